@@ -15,7 +15,7 @@ import (
 func Shortest(e *model.Entry, c machine.Configuration) machine.Selection {
 	sel := machine.Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
 	if sel.Scenario == "" {
-		sel.Scenario = e.DefaultScenarios()[0]
+		sel.Scenario = e.Cases()[0].Scenario
 	}
 	// The default of a setting may depend on other settings. So set one after the other
 	// until all values match.

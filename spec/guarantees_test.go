@@ -30,14 +30,14 @@ func TestSameGuarantees(t *testing.T) {
 		}
 		want := guarantees(e, machine.Selection{})
 		m, _ := e.Machine(machine.Selection{})
-		all := inspect.Selections(e)
+		all := e.Cases()
 		for i := range m.Config.Settings {
 			for _, value := range inspect.Values(m, i) {
-				all = append(all, inspect.Changed(m, machine.Selection{}, i, value))
+				all = append(all, machine.Case{Selection: inspect.Changed(m, machine.Selection{}, i, value)})
 			}
 		}
 		for _, sel := range all {
-			if got := guarantees(e, sel); !slices.Equal(got, want) {
+			if got := guarantees(e, sel.Selection); !slices.Equal(got, want) {
 				t.Errorf("%s %+v: got %q, want %q", e.Name, sel, got, want)
 			}
 		}

@@ -2,7 +2,6 @@ package vet
 
 import (
 	"iter"
-	"slices"
 	"strings"
 
 	"mc/checker"
@@ -13,22 +12,22 @@ import (
 // trialStates is the maximum number of states in searches for trying settings and parameters.
 const trialStates = 20_000
 
-// trials returns the configurations that the spec mentions and that inspect.Selections lists, with
-// their machines and without duplicates.
+// trials returns the configurations that the spec mentions, with their machines and without duplicates.
 func (v *vetting) trials() (all []*trial) {
 	seen := map[string]bool{}
-	for _, sel := range inspect.Selections(v.e) {
-		if m, err := v.e.Machine(sel); err == nil && !seen[settingsOf(m)] {
+	for _, c := range v.e.Cases() {
+		if m, err := v.e.Machine(c.Selection); err == nil && !seen[settingsOf(m)] {
 			seen[settingsOf(m)] = true
-			all = append(all, &trial{sel, m})
+			all = append(all, &trial{c.Default, c.Selection, m})
 		}
 	}
 	return all
 }
 
 type trial struct {
-	sel     machine.Selection
-	machine *machine.Machine
+	byDefault bool // see machine.Case
+	sel       machine.Selection
+	machine   *machine.Machine
 }
 
 // settingsOf returns the settings of a machine that are not at their defaults, as text.
@@ -105,7 +104,7 @@ func (v *vetting) variants(trials []*trial, i int) iter.Seq[machine.Selection] {
 			}
 		}
 		for _, t := range trials {
-			if len(t.sel.Set) > 0 || !slices.Contains(v.e.DefaultScenarios(), t.sel.Scenario) {
+			if !t.byDefault {
 				continue
 			}
 			for j := range t.machine.Config.Settings {

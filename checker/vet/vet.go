@@ -130,16 +130,13 @@ func (v *vetting) run() {
 
 // machines returns the machines of the default scenarios, with the fixes off and on.
 func (v *vetting) machines() (all []*machine.Machine) {
-	for _, fix := range []string{"off", "on"} {
-		for _, name := range v.e.DefaultScenarios() {
-			m, err := v.e.Machine(machine.Selection{Scenario: name, Fix: []string{fix}})
-			if err != nil {
-				v.faulty = true // reported by inspect
-				continue
-			}
-			if fix == "on" && len(m.Config.Fixes()) == 0 {
-				continue
-			}
+	for _, c := range v.e.Cases() {
+		if !c.Default {
+			continue
+		}
+		if m, err := v.e.Machine(c.Selection); err != nil {
+			v.faulty = true // reported by inspect
+		} else if c.Fix[0] == "off" || len(m.Config.Fixes()) > 0 {
 			all = append(all, m)
 		}
 	}

@@ -82,8 +82,8 @@ type Parameter struct {
 func (b Budget) Spec(ctx context.Context, e *model.Entry) *Inspection {
 	x := &inspector{ctx: ctx, budget: b.Filled(), entry: e, told: map[Problem]bool{}, matters: map[Parameter]bool{}, unsure: map[machine.Location]bool{}}
 	x.claims()
-	for _, sel := range Selections(e) {
-		m, err := e.Machine(sel)
+	for _, c := range e.Cases() {
+		m, err := e.Machine(c.Selection)
 		if err != nil {
 			x.report(e.Location(), "%v", unnamed(err))
 			continue
@@ -115,31 +115,6 @@ func unnamed(err error) string {
 		return unnamed(selection.Err)
 	}
 	return err.Error()
-}
-
-// Selections returns the configurations that are inspected.
-func Selections(e *model.Entry) (all []machine.Selection) {
-	seen := map[string]bool{}
-	add := func(sel machine.Selection) {
-		if key := fmt.Sprint(sel); !seen[key] {
-			seen[key] = true
-			all = append(all, sel)
-		}
-	}
-	for _, fix := range []string{"off", "on"} {
-		add(machine.Selection{Fix: []string{fix}})
-		for _, s := range e.Scenarios {
-			add(machine.Selection{Scenario: s.Name, Fix: []string{fix}})
-		}
-	}
-	for _, c := range e.Claims {
-		for i := range c.Cases {
-			for _, sel := range c.Cases[i].Selections() {
-				add(sel)
-			}
-		}
-	}
-	return all
 }
 
 // claims reports claims about properties that do not exist.

@@ -13,6 +13,12 @@ type Selection struct {
 	Fix      []string       `json:"fix"`      // names of fixes; "on" for all parts of the real fix, or "off"
 }
 
+// Case is a configuration that a spec names, as a scenario or in a claim.
+type Case struct {
+	Selection
+	Default bool // whether it is a scenario that is checked when none is named
+}
+
 // SelectionError reports a Selection that does not fit a spec. Err is often a
 // NameError or a ValueError.
 type SelectionError struct {

@@ -41,7 +41,7 @@ func (a *app) completions(c *cobra.Command) {
 		_ = c.RegisterFlagCompletionFunc(flag, func(c *cobra.Command, args []string, start string) (names []string, _ cobra.ShellCompDirective) {
 			done := start[:strings.LastIndex(start, ",")+1]
 			for _, e := range a.specs {
-				m, err := e.Machine(machine.Selection{Scenario: e.DefaultScenarios()[0]})
+				m, err := e.Machine(e.Cases()[0].Selection)
 				if err != nil || len(args) > 0 && !slices.Contains(args, e.Name) {
 					continue
 				}

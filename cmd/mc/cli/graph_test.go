@@ -16,7 +16,7 @@ func TestStateGraph(t *testing.T) {
 			continue
 		}
 		for _, fix := range []string{"off", "on"} {
-			m, err := e.Machine(machine.Selection{Scenario: e.DefaultScenarios()[0], Fix: []string{fix}})
+			m, err := e.Machine(machine.Selection{Scenario: e.Cases()[0].Scenario, Fix: []string{fix}})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -145,14 +145,14 @@ func machines(t *testing.T, e *model.Entry, r *rand.Rand) (all []*machine.Machin
 		all = append(all, m)
 		return m
 	}
-	for _, sel := range inspect.Selections(e) {
-		m := add(sel)
-		if len(sel.Set) > 0 || !slices.Contains(e.DefaultScenarios(), sel.Scenario) {
+	for _, c := range e.Cases() {
+		m := add(c.Selection)
+		if !c.Default {
 			continue
 		}
 		for i := range m.Config.Settings {
 			values := inspect.Values(m, i)
-			add(inspect.Changed(m, sel, i, values[r.IntN(len(values))]))
+			add(inspect.Changed(m, c.Selection, i, values[r.IntN(len(values))]))
 		}
 	}
 	return all
