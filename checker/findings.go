@@ -1,9 +1,10 @@
 package checker
 
 import (
+	"slices"
+
 	"mc/checker/internal/seen"
 	"mc/model/machine"
-	"slices"
 )
 
 // goal records that some state of a level shows a machine.Goal.
@@ -11,9 +12,6 @@ type goal struct {
 	level int // index of the level, which is the number of steps to the state
 	machine.Goal
 	target bool // whether the fault is that of search.target
-	// If derived is not nil, the goal is a state with this value. Property is then -1.
-	derived *derived
-	value   int
 }
 
 // is reports whether the goal is the given property.
@@ -21,7 +19,7 @@ func (g goal) is(property int) bool { return !g.SpecFault && g.Property == prope
 
 // steps returns the length of the behaviour that leads to the goal.
 func (g goal) steps(m *machine.Machine) int {
-	if !g.SpecFault && g.derived == nil && m.Properties[g.Property].Kind.Scope() == machine.OnSteps {
+	if !g.SpecFault && m.Properties[g.Property].Kind.Scope() == machine.OnSteps {
 		return g.level + 1
 	}
 	return g.level

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"math/rand/v2"
+
 	"mc/checker/internal/levels"
 	"mc/checker/internal/memory"
 	"mc/checker/internal/seen"
@@ -20,8 +21,6 @@ type observed struct {
 
 	log         *levels.Log // nil without Options.Log
 	noted       note        // what was known after the last level
-	derived     []derived   // derived values of type int
-	measured    int         // the level that measure visits
 	checksWraps bool        // check every step for integer wraparound
 
 	graph      *liveness.Graph         // nil without temporal properties
@@ -54,9 +53,7 @@ type observer struct {
 	wrapped  bool // some step wraps an integer
 	atEnd    bool // some new state has an integer at a limit of its type
 
-	unwritten []uint64  // states for the log
-	derived   []derived // in the level that measure visits
-	renamed   uint64    // renamings in which derived values were compared
+	unwritten []uint64 // states for the log
 }
 
 func newObserver(m *machine.Machine, index int) observer {

@@ -1,14 +1,14 @@
 package checker
 
 import (
-	"mc/model/machine"
 	"slices"
 	"time"
+
+	"mc/model/machine"
 )
 
 // report returns the results of the search, including the requested behaviours.
 func (s *search) report() *machine.Run {
-	s.aimAtExtremes()
 	r := s.counts(s.behavioursIfRoom())
 	r.Unshown, r.Unlogged = s.unshown, s.unlogged
 	r.MemoryBytes = s.set.Peak() + s.graphBytes() + s.extraBytes
@@ -66,7 +66,6 @@ func (s *search) counts(behaviours []*machine.Behaviour) *machine.Run {
 	for i, p := range s.o.Properties {
 		r.Results[i] = s.result(r, p, behaviours)
 	}
-	r.Extremes = s.extremes(behaviours)
 	if s.graph != nil {
 		r.Edges, r.EdgeBytes = s.graph.Edges(), s.graph.Bytes()
 	}

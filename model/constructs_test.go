@@ -306,31 +306,3 @@ func TestPropertyNames(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
-
-// For a derived value of type int, mc check reports the least and the greatest value, and the
-// number of steps to them. With --property Waiting, it also prints the traces.
-func Example_extremes() {
-	type Shop struct {
-		Queue uint8
-		Open  bool
-	}
-	check(model.Define("shop", "how long can the queue get?", func(*model.Config) *model.Spec[Shop] {
-		return &model.Spec[Shop]{
-			Init: []Shop{{}},
-			Actions: []model.Action[Shop]{
-				model.Act("Open", func(s *Shop) bool { return !s.Open }, func(s *Shop) { s.Open = true }),
-				model.Act("Come", func(s *Shop) bool { return s.Open && s.Queue < 4 }, func(s *Shop) { s.Queue++ }),
-				model.Act("Leave", func(s *Shop) bool { return s.Queue > 0 }, func(s *Shop) { s.Queue-- }),
-			},
-			Properties: []model.Property[Shop]{model.DeadlockFree[Shop]("GoesOn")},
-			Derived:    map[string]func(*Shop) any{"Waiting": func(s *Shop) any { return int(s.Queue) }},
-		}
-	}))
-	// Output:
-	// shop
-	//
-	//   ✓ GoesOn  holds
-	//
-	//   6 distinct states, 10 generated, depth 6; complete
-	//   Waiting ranges from 0 (0 steps) to 4 (5 steps)
-}

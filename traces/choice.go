@@ -14,7 +14,7 @@ import (
 // Behaviour is a trace in a document, with the results that it shows.
 type Behaviour struct {
 	*machine.Trace
-	Result *machine.Result   // nil for a spec error and for an extreme
+	Result *machine.Result   // nil for a spec error
 	Also   []*machine.Result // results of other properties with the same trace
 }
 
@@ -197,12 +197,11 @@ func (c *Choice) First(d *Document) (*Behaviour, bool) {
 // ones. If the spec models a bug, it selects the first counterexample: authors list the scenario and
 // the property first that show the bug. Otherwise it selects a shortest one. It selects a spec error
 // only if there is no counterexample. Each scenario and property that c names gets its own
-// behaviour. Each derived value that c names gets one to its least and one to its greatest value.
+// behaviour.
 func (c *Choice) Of(runs []machine.Run) (shown []Behaviour, others int) {
 	all := behaviours(runs, c.Properties)
-	ends := extremes(runs, c.Properties)
 	if c.All {
-		return append(all, ends...), 0
+		return all, 0
 	}
 	best := map[[2]string]int{}
 	for i, b := range all {
@@ -225,7 +224,7 @@ func (c *Choice) Of(runs []machine.Run) (shown []Behaviour, others int) {
 			shown = append(shown, b)
 		}
 	}
-	return append(shown, ends...), len(all) - len(shown)
+	return shown, len(all) - len(shown)
 }
 
 // better reports whether to print b and not a, which comes before it.
@@ -234,20 +233,6 @@ func better(b, a *Behaviour, first bool) bool {
 		return b.Fault == ""
 	}
 	return !first && len(b.Steps) < len(a.Steps)
-}
-
-// extremes returns the behaviours to the extremes of the named derived values.
-func extremes(runs []machine.Run, named []string) (all []Behaviour) {
-	for i := range runs {
-		for _, e := range runs[i].Extremes {
-			for _, x := range e.Ends() {
-				if x.Trace != nil && slices.Contains(named, e.Name) {
-					all = append(all, Behaviour{Trace: x.Trace})
-				}
-			}
-		}
-	}
-	return all
 }
 
 // key returns the scenario and property of a trace, if c names them.

@@ -192,34 +192,12 @@ func statistics(r *machine.Run) string {
 	return s
 }
 
-// extremesText returns the range of a derived value and the number of steps to its ends.
-func extremesText(r *machine.Run, e *machine.Extremes) string {
-	switch {
-	case e.Unknown != "":
-		return fmt.Sprintf("the range of %s is unknown: %s", e.Name, e.Unknown)
-	case e.Min.Value == e.Max.Value:
-		return fmt.Sprintf("%s is always %d%s", e.Name, e.Min.Value, extremesScope(r, e))
-	}
-	return fmt.Sprintf("%s ranges from %d (%s) to %d (%s)%s", e.Name, e.Min.Value, Plural(uint64(e.Min.Steps), "step"),
-		e.Max.Value, Plural(uint64(e.Max.Steps), "step"), extremesScope(r, e))
-}
-
-func extremesScope(r *machine.Run, e *machine.Extremes) string {
-	switch {
-	case e.Part:
-		return " in the states seen so far"
-	case r.Cut > 0:
-		return " up to the bound"
-	}
-	return ""
-}
-
 func warnings(r *machine.Run) (ws []span) {
 	warn := func(s style, format string, a ...any) { ws = append(ws, span{s, fmt.Sprintf(format, a...)}) }
 	if r.Seconds >= minSeconds && r.Walk == nil {
 		warn(normal, "%s", cost(r))
 	}
-	if len(r.Results)+len(r.Extremes) == 0 {
+	if len(r.Results) == 0 {
 		warn(strong, "no property was checked")
 	}
 	if r.FaultTrace != nil {
@@ -242,9 +220,6 @@ func warnings(r *machine.Run) (ws []span) {
 	}
 	if r.Walk != nil && r.Incomplete != "" {
 		warn(strong, "random walks may miss violations")
-	}
-	for i := range r.Extremes {
-		warn(normal, "%s", extremesText(r, &r.Extremes[i]))
 	}
 	switch {
 	case r.Cut > 0 && r.Walk != nil:

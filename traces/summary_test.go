@@ -131,26 +131,6 @@ func TestSummaryWidth(t *testing.T) {
 	}
 }
 
-func TestExtremesText(t *testing.T) {
-	up := machine.Extremes{Name: "Queue", Min: machine.Extreme{Value: -1, Steps: 1}, Max: machine.Extreme{Value: 4, Steps: 1200}}
-	same := machine.Extremes{Name: "Queue", Part: true}
-	for _, test := range []struct {
-		e    machine.Extremes
-		cut  uint64
-		want string
-	}{
-		{up, 0, "Queue ranges from -1 (1 step) to 4 (1,200 steps)"},
-		{up, 3, "Queue ranges from -1 (1 step) to 4 (1,200 steps) up to the bound"},
-		{same, 3, "Queue is always 0 in the states seen so far"},
-		{machine.Extremes{Name: "Queue", Unknown: "it fails"}, 0, "the range of Queue is unknown: it fails"},
-	} {
-		r := machine.Run{Extremes: []machine.Extremes{test.e}, Counts: machine.Counts{Cut: test.cut}}
-		if got := warnings(&r)[0].text; got != test.want {
-			t.Errorf("got %q, want %q", got, test.want)
-		}
-	}
-}
-
 func TestVerdictText(t *testing.T) {
 	for _, test := range []struct {
 		verdict machine.Verdict

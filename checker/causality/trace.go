@@ -1,8 +1,6 @@
 package causality
 
 import (
-	"fmt"
-
 	"mc/model/machine"
 )
 
@@ -26,15 +24,6 @@ func AddTraces(r *machine.Run) {
 			t.Lasts = m.Lasts(at, res.Behaviour.States[res.Behaviour.Steps()])
 		}
 		res.Trace = t
-	}
-	for i := range r.Extremes {
-		e := &r.Extremes[i]
-		for _, x := range e.Ends() {
-			if x.Behaviour != nil {
-				x.Trace = plain(r, x.Behaviour)
-				x.Trace.Property, x.Trace.Kind, x.Trace.Verdict = fmt.Sprint(e.Name, "=", x.Value), machine.Witness, machine.Reached
-			}
-		}
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 type Call struct {
 	Kind     CallKind
 	Label    Label  // for CallStep
-	Property int    // for CallProperty; for CallDerived, the index of the value
+	Property int    // for CallProperty
 	State    []byte // argument of the function
 }
 
@@ -23,7 +23,6 @@ const (
 	CallTerminal                 // Spec.Terminal
 	CallProperty                 // a property's predicate
 	CallRename                   // a renaming of symmetric members
-	CallDerived                  // a derived value
 )
 
 // Where returns the name of the called function for Fault.Where.
@@ -37,8 +36,6 @@ func (m *Machine) Where(c *Call) string {
 		return whereTerminal
 	case CallProperty:
 		return "property " + m.Properties[c.Property].Name
-	case CallDerived:
-		return "derived value " + m.spec.Derived[c.Property].Name
 	}
 	return whereRename
 }
@@ -135,9 +132,9 @@ func (m *Machine) callIn(record []uint64) *Call {
 		return nil
 	case r.kind == CallStep && int(r.index) < m.Instances:
 		c.Label = Label(r.index)
-	case r.kind == CallProperty && int(r.index) < len(m.Properties), r.kind == CallDerived && int(r.index) < len(m.spec.Derived):
+	case r.kind == CallProperty && int(r.index) < len(m.Properties):
 		c.Property = int(r.index)
-	case r.kind == CallStep, r.kind == CallProperty, r.kind >= CallDerived:
+	case r.kind == CallStep, r.kind == CallProperty, r.kind > CallRename:
 		return nil // partly written
 	}
 	state := make([]uint64, m.StateBytes/wordBytes)
@@ -169,8 +166,6 @@ func (m *Machine) Repeat(c *Call) {
 		_, _ = w.Terminal(state)
 	case c.Kind == CallRename:
 		_ = w.Canonize(state)
-	case c.Kind == CallDerived:
-		_, _, _ = w.Derived(c.Property, state)
 	case m.Properties[c.Property].Kind.Scope() == OnSteps:
 		batch := m.NewBatch(16)
 		_ = w.Expand(state, batch)

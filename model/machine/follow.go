@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
-	"unsafe"
 )
 
 // Misfit describes the first step of a trace, or of a list of instances, that a machine
@@ -197,21 +195,4 @@ func Differences(want, got []Field) (all []Difference) {
 		}
 	}
 	return all
-}
-
-// WithValue returns m with an additional witness: that a derived value of type int has the given
-// value. Its name has the form NAME=VALUE, as in the traces to the ends of a range. WithValue
-// returns nil if m has no such derived value.
-func (m *Machine) WithValue(name string) *Machine {
-	derived, text, _ := strings.Cut(name, "=")
-	want, err := strconv.Atoi(text)
-	i := slices.Index(m.DerivedNames(), derived)
-	if err != nil || i < 0 {
-		return nil
-	}
-	n, of := *m, m.spec.Derived[i].Of
-	n.Properties = append(slices.Clip(m.Properties), Property{
-		Name: name, Kind: Witness, P: func(s unsafe.Pointer) bool { return of(s) == want },
-	})
-	return &n
 }

@@ -47,8 +47,6 @@ type Run struct {
 	// Fields, and all counts in Actions except Steps, are only set if coverage was
 	// computed: in small state spaces or on request.
 	Fields []Values `json:"fields"`
-	// Extremes has the least and the greatest value of each derived value of type int.
-	Extremes []Extremes `json:"extremes,omitempty"`
 	// Growth describes what an incomplete search was growing by: the field and the action
 	// that differ most between the last level and earlier ones.
 	Growth string `json:"growth,omitempty"`
@@ -156,31 +154,6 @@ type Values struct {
 	Field  string `json:"field"`
 	Values int    `json:"values"`
 	More   bool   `json:"more,omitempty"`
-}
-
-// Extremes are the least and the greatest value of a derived value in the reachable states.
-type Extremes struct {
-	Name string  `json:"name"`
-	Min  Extreme `json:"min"`
-	Max  Extreme `json:"max"`
-	// Part reports whether the search was incomplete. Then states that it did not find may have
-	// other values.
-	Part bool `json:"part,omitempty"`
-	// Unknown is the reason why they are not known. Then Min and Max are zero.
-	Unknown string `json:"unknown,omitempty"`
-}
-
-// Ends returns Min and Max.
-func (e *Extremes) Ends() [2]*Extreme { return [2]*Extreme{&e.Min, &e.Max} }
-
-// Extreme is the least or the greatest value of a derived value.
-type Extreme struct {
-	Value int `json:"value"`
-	Steps int `json:"steps"` // length of the behaviour, even if it was not requested
-	// Behaviour is the first shortest behaviour to a state with this value, or nil if it was not
-	// requested. Trace is the same as text, added by causality.AddTraces.
-	Behaviour *Behaviour `json:"-"`
-	Trace     *Trace     `json:"trace,omitempty"`
 }
 
 // Result is the result of a search for one property. Commands add Gap and Compared.
