@@ -1,0 +1,105 @@
+package machine
+
+import (
+	"iter"
+	"slices"
+)
+
+// Reach yields the states of t in order, and adds the successors of each one to t before it yields it. So it is
+// a breadth-first search from the states that t has at first. It goes on after a fault of the spec.
+//
+// Reach is for small searches. It has no limits, and a call of the spec may not return. Package checker is
+// for the others.
+func (w *Worker) Reach(t *Tree) iter.Seq[*Visit] {
+	return func(yield func(*Visit) bool) {
+		for v := (&Visit{Steps: w.m.NewBatch(4)}); v.At < t.Len(); v.At++ {
+			v.State, v.To = t.State(v.At), v.To[:0]
+			v.Within, v.Fault = w.Successors(v.State, v.Steps)
+			for i, by := range v.Steps.Labels {
+				v.To = append(v.To, t.Add(v.Steps.State(i), by, v.At))
+			}
+			if !yield(v) {
+				return
+			}
+		}
+	}
+}
+
+// Visit is a state of a Tree and the steps from it. It is valid until Reach yields the next one.
+type Visit struct {
+	At     int // the number of the state
+	State  []byte
+	Within bool   // whether it is within the bound
+	Fault  *Fault // of the bound or of a step
+	Steps  *Batch // including those that change nothing
+	To     []int  // the number of the state after each step
+}
+
+// Successors replaces the contents of out by the successors of a state. There are none outside the bound of the
+// spec, or if there is a fault.
+func (w *Worker) Successors(state []byte, out *Batch) (within bool, fault *Fault) {
+	out.Truncate(0)
+	if within, fault = w.Within(state); !within || fault != nil {
+		return false, fault
+	}
+	return true, w.Expand(state, out)
+}
+
+// Only returns m with the other actions excluded, and without symmetry, which makes workers expensive.
+// The labels stay the same.
+func (m *Machine) Only(keep func(action string) bool) *Machine {
+	n := *m
+	n.Symmetry, n.Actions = nil, slices.Clone(m.Actions)
+	for i, a := range n.Actions {
+		n.Actions[i].Excluded = a.Excluded || !keep(a.Name)
+	}
+	return &n
+}
+
+// Tree is a set of states, numbered in the order in which they were added. It knows the first step to each one.
+type Tree struct {
+	states Batch
+	from   []int
+	index  map[string]int // all states but the first, since many trees have only one
+}
+
+// NewTree returns a tree with the given states as its roots.
+func (m *Machine) NewTree(roots ...[]byte) *Tree {
+	t := &Tree{states: *m.NewBatch(1)}
+	for _, s := range roots {
+		t.Add(s, 0, -1)
+	}
+	return t
+}
+
+// Len returns the number of states.
+func (t *Tree) Len() int { return len(t.from) }
+
+// State returns the i-th state. The slice stays valid and must not be changed.
+func (t *Tree) State(i int) []byte { return t.states.State(i) }
+
+// Step returns the step that first led to the i-th state. For a root, from is -1.
+func (t *Tree) Step(i int) (by Label, from int) { return t.states.Labels[i], t.from[i] }
+
+// Index returns the number of a state, and whether t has it.
+func (t *Tree) Index(state []byte) (int, bool) {
+	i, has := t.index[string(state)]
+	return i, has || t.Len() > 0 && string(t.State(0)) == string(state)
+}
+
+// Add returns the number of a state. If the state is new, it adds a copy, with the step that led there.
+func (t *Tree) Add(state []byte, by Label, from int) int {
+	if i, has := t.Index(state); has {
+		return i
+	}
+	i := t.Len()
+	if i == 1 {
+		t.index = map[string]int{}
+	}
+	if i > 0 {
+		t.index[string(state)] = i
+	}
+	t.states.Next(state, by)
+	t.from = append(t.from, from)
+	return i
+}
