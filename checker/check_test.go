@@ -13,6 +13,7 @@ import (
 	"mc/checker/testenv"
 	"mc/model"
 	"mc/model/machine"
+	"mc/model/story"
 	"mc/spec"
 )
 
@@ -26,26 +27,26 @@ func entry(t testing.TB, name string) *model.Entry {
 func TestPublishedCounts(t *testing.T) {
 	for _, c := range []struct {
 		spec                string
-		set                 model.Settings
+		set                 story.Settings
 		distinct, generated uint64
 		depth               int
 	}{
 		{"die-hard", nil, 16, 97, 8},
-		{"two-phase", model.Settings{"rms": 3}, 288, 1146, 11},
-		{"two-phase", model.Settings{"rms": 5}, 8832, 0, 0},
-		{"two-phase", model.Settings{"rms": 6}, 50816, 0, 0},
-		{"two-phase", model.Settings{"rms": 7}, 296448, 0, 0},
-		{"two-phase", model.Settings{"rms": 8}, 1745408, 18507778, 0},
-		{"ring", model.Settings{"procs": 5}, 36480, 0, 0},
+		{"two-phase", story.Settings{"rms": 3}, 288, 1146, 11},
+		{"two-phase", story.Settings{"rms": 5}, 8832, 0, 0},
+		{"two-phase", story.Settings{"rms": 6}, 50816, 0, 0},
+		{"two-phase", story.Settings{"rms": 7}, 296448, 0, 0},
+		{"two-phase", story.Settings{"rms": 8}, 1745408, 18507778, 0},
+		{"ring", story.Settings{"procs": 5}, 36480, 0, 0},
 		{"allocator", nil, 1690, 0, 7},
-		{"allocator", model.Settings{"schedule": false}, 400, 0, 6},
+		{"allocator", story.Settings{"schedule": false}, 400, 0, 6},
 		{"alternating-bit", nil, 240, 1392, 11},
-		{"paxos", model.Settings{"acceptors": 1, "values": 1, "quorum": 1}, 25, 82, 0},
-		{"lamport", model.Settings{"procs": 3}, 724274, 2729079, 62},
-		{"readers-writers", model.Settings{"actors": 3}, 21527, 59674, 13},
+		{"paxos", story.Settings{"acceptors": 1, "values": 1, "quorum": 1}, 25, 82, 0},
+		{"lamport", story.Settings{"procs": 3}, 724274, 2729079, 62},
+		{"readers-writers", story.Settings{"actors": 3}, 21527, 59674, 13},
 		// TLC's counts for EWD998.tla. Those in its comment are of an earlier version.
-		{"safra", model.Settings{"messages": 3}, 6876, 0, 28},
-		{"safra", model.Settings{"messages": 3, "nodes": 3}, 1520618, 0, 59},
+		{"safra", story.Settings{"messages": 3}, 6876, 0, 28},
+		{"safra", story.Settings{"messages": 3, "nodes": 3}, 1520618, 0, 59},
 		{"broadcast", nil, 14424, 0, 7}, // bcastByz of the examples of TLA+
 	} {
 		t.Run(fmt.Sprint(c.spec, c.set["rms"]), func(t *testing.T) {

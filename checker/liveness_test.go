@@ -17,6 +17,7 @@ import (
 	"mc/checker/testenv"
 	"mc/model"
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 // randomLively returns a small machine from random tables. It has fairness conditions
@@ -722,10 +723,10 @@ func TestStoppingInACutState(t *testing.T) {
 func TestNaiveCheckerAgreesOnSmallSpecs(t *testing.T) {
 	for _, c := range []struct {
 		spec, scenario string
-		set            model.Settings
+		set            story.Settings
 	}{
-		{"install-snapshot", "leader-moves", model.Settings{"leader-changes": 0}},
-		{"install-snapshot", "stall-ends", model.Settings{"leader-changes": 0, "purges": 0}},
+		{"install-snapshot", "leader-moves", story.Settings{"leader-changes": 0}},
+		{"install-snapshot", "stall-ends", story.Settings{"leader-changes": 0, "purges": 0}},
 	} {
 		for _, fix := range []string{"off", "on"} {
 			m := machineOf(t, entry(t, c.spec), machine.Selection{Scenario: c.scenario, Set: c.set, Fix: []string{fix}})

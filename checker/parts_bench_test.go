@@ -6,6 +6,7 @@ import (
 
 	"mc/model"
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 // BenchmarkExpand expands states of specs. It reports the time per successor and per
@@ -13,9 +14,9 @@ import (
 func BenchmarkExpand(b *testing.B) {
 	for _, c := range []struct {
 		spec string
-		set  model.Settings
+		set  story.Settings
 	}{
-		{"two-phase", model.Settings{"rms": 8}}, {"install-snapshot", nil}, {"append-window", nil},
+		{"two-phase", story.Settings{"rms": 8}}, {"install-snapshot", nil}, {"append-window", nil},
 		{"node-health", nil}, {"bcsid-map", nil},
 	} {
 		b.Run(c.spec, func(b *testing.B) {

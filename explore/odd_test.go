@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"mc/model"
+	"mc/model/story"
 	"mc/traces"
 )
 
@@ -46,8 +47,10 @@ var odd = []*model.Entry{
 	counting("refines", func(s *model.Spec[counter]) {
 		s.Properties = []model.Property[counter]{model.Refines("Implements", &model.Spec[counter]{Init: []counter{{}}}, func(s *counter) counter { return counter{N: s.N / 3} })}
 	}),
-	counting("empty-picture", func(s *model.Spec[counter]) { s.Picture = func(*model.Picture, *counter) {} }),
-	counting("empty-rows", func(s *model.Spec[counter]) { s.Picture = func(p *model.Picture, _ *counter) { p.Row("nothing") } }),
+	counting("empty-picture", func(s *model.Spec[counter]) { s.Story.Picture = func(*story.Picture, *counter) {} }),
+	counting("empty-rows", func(s *model.Spec[counter]) {
+		s.Story.Picture = func(p *story.Picture, _ *counter) { p.Row("nothing") }
+	}),
 	counting("derived", func(s *model.Spec[counter]) {
 		s.Derived = map[string]func(*counter) any{"Twice": func(s *counter) any { return int(s.N) * 2 }}
 	}),

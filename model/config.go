@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 // Config passes settings to the function that builds a spec. Reading a setting also
@@ -15,9 +16,9 @@ import (
 // once, at the top of the function, and do not let one setting decide whether another
 // is read.
 type Config struct {
-	key      string   // of the next setting
-	set      Settings // as given; names may be unknown
-	fixes    []string // as given: names, "on" or "off"
+	key      string         // of the next setting
+	set      story.Settings // as given; names may be unknown
+	fixes    []string       // as given: names, "on" or "off"
 	declared []machine.Setting
 	ranges   []machine.Range // of declared
 	errs     []error

@@ -10,6 +10,7 @@ import (
 	"mc/checker/causality"
 	"mc/model"
 	"mc/model/machine"
+	"mc/model/story"
 	"mc/traces"
 )
 
@@ -48,7 +49,7 @@ var Lock = model.Define("lock", "a lock server", func(c *model.Config) *model.Sp
 func Example() {
 	var runs []machine.Run
 	for _, fix := range []string{"off", "on"} {
-		m, err := Lock.Machine(machine.Selection{Set: model.Settings{"clients": 3}, Fix: []string{fix}})
+		m, err := Lock.Machine(machine.Selection{Set: story.Settings{"clients": 3}, Fix: []string{fix}})
 		if err != nil {
 			log.Fatal(err)
 		}
@@ -66,7 +67,7 @@ func Example() {
 	// lock · clients=3
 	//
 	// MutualExclusion is violated
-	//   3 steps; model/example_test.go:41
+	//   3 steps; model/example_test.go:42
 	//
 	//      0  initial state
 	//             2 fields are 0, false or empty
@@ -137,13 +138,6 @@ func ExampleSeq() {
 	first := queue.Pop()
 	fmt.Println(first, queue, queue.Len())
 	// Output: 1 [3] 1
-}
-
-func ExampleMap() {
-	var balance model.Map[Client, int16, [3]int16] // room for the clients 0 to 2
-	balance.Put(2, -50)
-	fmt.Println(balance, balance.Has(0), balance.Get(0))
-	// Output: {2: -50} false 0
 }
 
 func ExampleBag() {

@@ -42,5 +42,5 @@ func Temporal[S any](name string, f Formula[S]) Property[S] {
 
 // temporalOf returns a temporal property.
 func temporalOf[S any](name string, kind machine.Kind, f Formula[S]) Property[S] {
-	return Property[S]{&property{erased: machine.Property{Name: name, Kind: kind, Formula: f.untyped, Site: caller(2)}}}
+	return Property[S]{&property{erased: machine.Property{Name: name, Kind: kind, Formula: f.untyped, Site: machine.Caller(2)}}}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 // FuzzSelection builds machines from random selections. Either the machine's configuration
@@ -19,7 +20,7 @@ func FuzzSelection(f *testing.F) {
 		c.Fix("mend", "a fix")
 		c.Alternative("other", "another")
 		return &Spec[state]{Init: []state{{}}}
-	}).With(About{Scenarios: []Scenario{{Name: "two", Set: Settings{"n": 2}}}})
+	}).With(story.About{Scenarios: []story.Scenario{{Name: "two", Set: story.Settings{"n": 2}}}})
 	for _, s := range [][4]string{{"two", "n", "3", "on"}, {"", "how", "or so", "mend other"}, {"tow", "m", "", "off"}, {"two", "n", "010", "off on"}, {"", "mend", "on", ""}, {"", "n", "+1", "x"}} {
 		f.Add(s[0], s[1], s[2], s[3])
 	}
@@ -32,7 +33,7 @@ func FuzzSelection(f *testing.F) {
 			}
 			return
 		}
-		set := Settings{}
+		set := story.Settings{}
 		for _, s := range m.Config.Settings {
 			if !s.Fix {
 				set[s.Name] = s.Value

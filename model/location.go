@@ -9,14 +9,6 @@ import (
 	"mc/model/machine"
 )
 
-// caller returns the place outside this package that called one of its functions.
-// Skip is the number of functions of this package between that one and caller.
-func caller(skip int) machine.Site {
-	var pc [1]uintptr
-	runtime.Callers(2+skip, pc[:])
-	return machine.Site(pc[0])
-}
-
 // reader returns the place outside this package of the innermost call into it.
 func reader() machine.Site {
 	var pcs [8]uintptr // few functions of this package call each other

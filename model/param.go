@@ -61,7 +61,7 @@ func Subsets[E ID, W Unsigned](name string, n int) Param[Set[E, W]] {
 
 // domain returns the parameter without its type.
 func (p Param[A]) domain() machine.Domain {
-	d := machine.Domain{Name: p.Name}
+	d := machine.Domain{Name: p.Name, Err: p.err}
 	if p.err != nil {
 		return d
 	}

@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 // Property is a statement about a spec that mc checks. See the functions that return one.
@@ -58,26 +59,18 @@ func (p *property) appendTo(all *[]machine.Property, errs *[]error, question boo
 	}
 }
 
-// Doc describes what the property promises, to a reader who knows the real system.
-func (p Property[S]) Doc(text string) Property[S] { return Property[S]{p.untyped.explained(text)} }
-
-// Violated describes what is wrong if the property is violated: "two clients have the lock".
-// It is the headline of the counterexample. Without it, mc prints the text of Doc.
-func (p Property[S]) Violated(text string) Property[S] {
-	return Property[S]{p.untyped.with(func(p *machine.Property) { p.Violated = text })}
-}
-
-// Lasts explains a violation that nothing ends. The text is printed after the last state of a
-// counterexample: what would end the violation, and why that does not happen, with the values of
-// the state.
-func (p Property[S]) Lasts(why func(*S) string) Property[S] {
-	erased := func(s unsafe.Pointer) string { return why((*S)(s)) }
-	return Property[S]{p.untyped.with(func(p *machine.Property) { p.Lasts = erased })}
+// Doc describes what the property promises.
+func (p Property[S]) Doc(text string, notes ...story.Note) Property[S] {
+	q := p.untyped.explained(text)
+	for _, note := range notes {
+		q = q.with(note)
+	}
+	return Property[S]{q}
 }
 
 // propertyOf returns a property with the predicates p and q, which may be nil.
 func propertyOf[S any](name string, kind machine.Kind, p, q func(*S) bool) Property[S] {
-	return Property[S]{&property{erased: machine.Property{Name: name, Kind: kind, P: erase(p), Q: erase(q), Site: caller(2)}}}
+	return Property[S]{&property{erased: machine.Property{Name: name, Kind: kind, P: erase(p), Q: erase(q), Site: machine.Caller(2)}}}
 }
 
 // erase returns a predicate that takes its state without the type.
@@ -102,7 +95,7 @@ func Implies[S any](name string, p, q func(*S) bool) Property[S] {
 // EveryStep returns a step invariant: p holds for every step from a reachable state s
 // to a successor t. Steps that change nothing are ignored, as in TLA+'s [][p]_vars.
 func EveryStep[S any](name string, p func(s, t *S) bool) Property[S] {
-	return Property[S]{&property{erased: machine.Property{Name: name, Kind: machine.StepInvariant, Site: caller(1), Step: func(s, t unsafe.Pointer) bool {
+	return Property[S]{&property{erased: machine.Property{Name: name, Kind: machine.StepInvariant, Site: machine.Caller(1), Step: func(s, t unsafe.Pointer) bool {
 		return p((*S)(s), (*S)(t))
 	}}}}
 }
@@ -167,7 +160,7 @@ func noParts(err error) *property { return &property{err: err, each: []*property
 // The properties of the abstract spec and its Within are ignored. Complete it before calling Refines.
 func Refines[S, A any](name string, abstract *Spec[A], mapping func(*S) A) Property[S] {
 	spec, err := abstract.erase(name)
-	return Property[S]{refines(name, caller(1), spec, err, func(s, a unsafe.Pointer) { *(*A)(a) = mapping((*S)(s)) })}
+	return Property[S]{refines(name, machine.Caller(1), spec, err, func(s, a unsafe.Pointer) { *(*A)(a) = mapping((*S)(s)) })}
 }
 
 // refines is Refines without types. The error is that of the abstract spec.

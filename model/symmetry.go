@@ -28,14 +28,6 @@ func (s Set[E, W]) Renamed(r *Renaming[E]) (t Set[E, W]) {
 	return t
 }
 
-// Renamed returns m with its keys renamed by r.
-func (m *Map[K, V, A]) Renamed(r *Renaming[K]) (t Map[K, V, A]) {
-	for k, v := range m.All() {
-		t.Put(r.To(k), v)
-	}
-	return t
-}
-
 // Move reorders an array with one element for each member: Move(r, s.Phase[:]).
 func Move[E ID, T any](r *Renaming[E], places []T) {
 	var done [machine.MaxMembers]bool

@@ -84,13 +84,12 @@ func panics(f func()) (yes bool) {
 	return false
 }
 
-// FuzzSetAndMap plays the same operations on a Set, a Map and on Go maps.
-func FuzzSetAndMap(f *testing.F) {
+// FuzzSet plays the same operations on a Set and on a map.
+func FuzzSet(f *testing.F) {
 	f.Add([]byte{0, 1, 2, 3, 1, 1})
 	f.Fuzz(func(t *testing.T, ops []byte) {
 		var s Set[uint8, uint16]
-		var m Map[uint8, int8, [16]int8]
-		set, kv := map[uint8]bool{}, map[uint8]int8{}
+		set := map[uint8]bool{}
 		for len(ops) >= 2 {
 			op, k, v := ops[0]%4, ops[0]>>4, int8(ops[1])
 			ops = ops[2:]
@@ -98,22 +97,14 @@ func FuzzSetAndMap(f *testing.F) {
 			case 0:
 				s.Add(k)
 				set[k] = true
-				m.Put(k, v)
-				kv[k] = v
 			case 1:
 				s.Remove(k)
 				delete(set, k)
-				m.Remove(k)
-				delete(kv, k)
 			case 2:
 				s.Put(k, v > 0)
 				delete(set, k)
 				if v > 0 {
 					set[k] = true
-				}
-				m.PutIfAbsent(k, v)
-				if _, ok := kv[k]; !ok {
-					kv[k] = v
 				}
 			}
 			if s.Has(k) != set[k] || s.Len() != len(set) || s.Empty() != (len(set) == 0) {
@@ -124,16 +115,6 @@ func FuzzSetAndMap(f *testing.F) {
 			}
 			if s != SetOf[uint8, uint16](slices.Collect(maps.Keys(set))...) {
 				t.Fatalf("%v is not canonical", s)
-			}
-			if !maps.Equal(maps.Collect(m.All()), kv) || m.Len() != len(kv) || m.Get(k) != kv[k] {
-				t.Fatalf("got %v, want %v", m, kv)
-			}
-			var fresh Map[uint8, int8, [16]int8]
-			for k, v := range kv {
-				fresh.Put(k, v)
-			}
-			if m != fresh {
-				t.Fatalf("%v is not canonical", m)
 			}
 		}
 	})
@@ -168,11 +149,8 @@ func TestStrings(t *testing.T) {
 	var q Seq[uint8, [3]uint8]
 	q.Push(7)
 	q.Push(8)
-	var m Map[uint8, int8, [4]int8]
-	m.Put(2, -1)
 	for got, want := range map[string]string{
 		q.String():                            "[7 8]",
-		m.String():                            "{2: -1}",
 		SetOf[uint8, uint8](1, 3).String():    "{1, 3}",
 		Unfair.String() + "," + Weak.String(): "none,weak",
 	} {

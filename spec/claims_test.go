@@ -14,6 +14,7 @@ import (
 	"mc/checker/testenv"
 	"mc/model"
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
@@ -107,7 +108,7 @@ func readGolden(t *testing.T, path string) map[string]string {
 }
 
 // runCase checks a case in one scenario and returns its counts.
-func runCase(t *testing.T, e *model.Entry, id string, c *model.Case, sel machine.Selection, workers int) string {
+func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel machine.Selection, workers int) string {
 	t.Helper()
 	m, err := e.Machine(sel)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"mc/model"
 	"mc/model/inspect"
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 // TestSameGuarantees checks that a bug has the same guarantees in all configurations. Otherwise one
@@ -65,7 +66,7 @@ func TestGaps(t *testing.T) {
 			}
 			for _, res := range r.Results {
 				violated := res.Verdict != machine.Holds && res.Verdict != machine.Reached
-				listed := slices.ContainsFunc(e.Gaps, func(g model.Gap) bool {
+				listed := slices.ContainsFunc(e.Gaps, func(g story.Gap) bool {
 					return g.Property == res.Property && (g.Scenarios == nil && s.Default || slices.Contains(g.Scenarios, s.Name))
 				})
 				if violated && e.WhyOpen(s.Name, res.Property) == "" || !violated && listed {
@@ -75,7 +76,7 @@ func TestGaps(t *testing.T) {
 		}
 		for _, g := range e.Gaps {
 			for _, name := range g.Scenarios {
-				if !slices.ContainsFunc(e.Scenarios, func(s model.Scenario) bool { return s.Name == name }) {
+				if !slices.ContainsFunc(e.Scenarios, func(s story.Scenario) bool { return s.Name == name }) {
 					t.Errorf("%s: gap %s: no scenario %s", e.Name, g.Property, name)
 				}
 			}

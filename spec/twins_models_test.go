@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"mc/checker/testenv"
-	"mc/model"
+	"mc/model/story"
 )
 
 // message is a message of Paxos commit. Which fields it has depends on its kind.
@@ -51,7 +51,7 @@ func TestTLC(t *testing.T) {
 	}
 }
 
-func paxosTwin(set model.Settings) graph {
+func paxosTwin(set story.Settings) graph {
 	g, _ := paxosCommit(int8(number(set, "rms")), int8(number(set, "acceptors")), int8(number(set, "ballots")))
 	return g
 }
@@ -190,7 +190,7 @@ func paxosCommit(rms, acceptors, last int8) (g graph, more uint64) {
 
 // petersonTwin models the lock with a level, a victim and a program counter for each
 // process, numbered from 1.
-func petersonTwin(set model.Settings) graph {
+func petersonTwin(set story.Settings) graph {
 	type state struct {
 		line   [7]string
 		target [7]int // local variable of the process: the level it tries to enter
@@ -232,7 +232,7 @@ func petersonTwin(set model.Settings) graph {
 
 // electionTwin represents each channel as text with a letter for each message. Capital
 // letters are announcements.
-func electionTwin(set model.Settings) graph {
+func electionTwin(set story.Settings) graph {
 	type state struct {
 		number, role [7]byte
 		leader       [7]byte
@@ -291,7 +291,7 @@ func electionTwin(set model.Settings) graph {
 
 // chandyLamportTwin represents channels as text: t is a token, and m a marker. It keeps what each
 // process has recorded of itself and of its channels, and which channels it still records.
-func chandyLamportTwin(set model.Settings) graph {
+func chandyLamportTwin(set story.Settings) graph {
 	type state struct {
 		tokens    [3]int
 		channel   [3][3]string // by sender and receiver

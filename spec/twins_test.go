@@ -7,8 +7,8 @@ import (
 	"mc/checker"
 	"mc/checker/checkertest"
 	"mc/checker/testenv"
-	"mc/model"
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 // TestTwins compares specs that pack their states for speed with straightforward versions
@@ -17,27 +17,27 @@ import (
 func TestTwins(t *testing.T) {
 	for _, c := range []struct {
 		spec string
-		set  model.Settings
-		twin func(set model.Settings) graph
+		set  story.Settings
+		twin func(set story.Settings) graph
 		long bool
 	}{
-		{"paxos-commit", model.Settings{"rms": 1, "acceptors": 3, "ballots": 1}, paxosTwin, false},
-		{"paxos-commit", model.Settings{"rms": 1, "acceptors": 4, "ballots": 1}, paxosTwin, false},
-		{"paxos-commit", model.Settings{"rms": 2, "acceptors": 2, "ballots": 1}, paxosTwin, false},
-		{"paxos-commit", model.Settings{"rms": 2, "acceptors": 3, "ballots": 0}, paxosTwin, false},
-		{"paxos-commit", model.Settings{"rms": 1, "acceptors": 3, "ballots": 2}, paxosTwin, false},
-		{"paxos-commit", model.Settings{"rms": 2, "acceptors": 1, "ballots": 2}, paxosTwin, false},
-		{"peterson", model.Settings{"procs": 2}, petersonTwin, false},
-		{"peterson", model.Settings{"procs": 3}, petersonTwin, false},
-		{"peterson", model.Settings{"procs": 4}, petersonTwin, false},
-		{"peterson", model.Settings{"procs": 5}, petersonTwin, true},
-		{"election", model.Settings{"procs": 2}, electionTwin, false},
-		{"election", model.Settings{"procs": 4}, electionTwin, false},
-		{"election", model.Settings{"procs": 5}, electionTwin, false},
-		{"election", model.Settings{"procs": 7}, electionTwin, true},
-		{"chandy-lamport", model.Settings{"procs": 2, "tokens": 3}, chandyLamportTwin, false},
-		{"chandy-lamport", model.Settings{"procs": 3, "tokens": 1}, chandyLamportTwin, false},
-		{"chandy-lamport", model.Settings{"procs": 3, "tokens": 2}, chandyLamportTwin, true},
+		{"paxos-commit", story.Settings{"rms": 1, "acceptors": 3, "ballots": 1}, paxosTwin, false},
+		{"paxos-commit", story.Settings{"rms": 1, "acceptors": 4, "ballots": 1}, paxosTwin, false},
+		{"paxos-commit", story.Settings{"rms": 2, "acceptors": 2, "ballots": 1}, paxosTwin, false},
+		{"paxos-commit", story.Settings{"rms": 2, "acceptors": 3, "ballots": 0}, paxosTwin, false},
+		{"paxos-commit", story.Settings{"rms": 1, "acceptors": 3, "ballots": 2}, paxosTwin, false},
+		{"paxos-commit", story.Settings{"rms": 2, "acceptors": 1, "ballots": 2}, paxosTwin, false},
+		{"peterson", story.Settings{"procs": 2}, petersonTwin, false},
+		{"peterson", story.Settings{"procs": 3}, petersonTwin, false},
+		{"peterson", story.Settings{"procs": 4}, petersonTwin, false},
+		{"peterson", story.Settings{"procs": 5}, petersonTwin, true},
+		{"election", story.Settings{"procs": 2}, electionTwin, false},
+		{"election", story.Settings{"procs": 4}, electionTwin, false},
+		{"election", story.Settings{"procs": 5}, electionTwin, false},
+		{"election", story.Settings{"procs": 7}, electionTwin, true},
+		{"chandy-lamport", story.Settings{"procs": 2, "tokens": 3}, chandyLamportTwin, false},
+		{"chandy-lamport", story.Settings{"procs": 3, "tokens": 1}, chandyLamportTwin, false},
+		{"chandy-lamport", story.Settings{"procs": 3, "tokens": 2}, chandyLamportTwin, true},
 	} {
 		t.Run(fmt.Sprint(c.spec, c.set), func(t *testing.T) {
 			if c.long && testenv.Short() {
@@ -55,16 +55,16 @@ func TestTwins(t *testing.T) {
 func TestCounts(t *testing.T) {
 	for _, c := range []struct {
 		spec string
-		set  model.Settings
+		set  story.Settings
 		want graph
 		long bool
 	}{
 		// The distinct states and the depth are published; TestTLC explains the generated states.
-		{"paxos-commit", model.Settings{"rms": 2}, graph{1321761, 15242979, 28}, true},
-		{"peterson", model.Settings{"procs": 5}, graph{409308, 1431661, 55}, true},
-		{"peterson", model.Settings{"procs": 6}, graph{10187487, 40976545, 76}, true},
-		{"election", model.Settings{"procs": 6}, graph{93427, 314476, 22}, false},
-		{"election", model.Settings{"procs": 7}, graph{1705679, 6690376, 29}, true},
+		{"paxos-commit", story.Settings{"rms": 2}, graph{1321761, 15242979, 28}, true},
+		{"peterson", story.Settings{"procs": 5}, graph{409308, 1431661, 55}, true},
+		{"peterson", story.Settings{"procs": 6}, graph{10187487, 40976545, 76}, true},
+		{"election", story.Settings{"procs": 6}, graph{93427, 314476, 22}, false},
+		{"election", story.Settings{"procs": 7}, graph{1705679, 6690376, 29}, true},
 	} {
 		t.Run(fmt.Sprint(c.spec, c.set), func(t *testing.T) {
 			if c.long && testenv.Short() {
@@ -82,24 +82,24 @@ func TestCounts(t *testing.T) {
 func TestQuestions(t *testing.T) {
 	for _, c := range []struct {
 		spec, property string
-		set            model.Settings
+		set            story.Settings
 		want           machine.Verdict
 	}{
 		{"paxos-commit", "NonBlocking", nil, machine.Holds},
-		{"paxos-commit", "NonBlocking", model.Settings{"ballots": 0}, machine.Violated},
-		{"paxos-commit", "NonBlocking", model.Settings{"rms": 2, "acceptors": 1}, machine.Holds},
-		{"paxos-commit", "DecisionReachesAll", model.Settings{"rms": 2, "acceptors": 1}, machine.Holds},
-		{"peterson", "EachLevelHoldsOneBack", model.Settings{"procs": 4}, machine.Holds},
-		{"peterson", "NoStarvation", model.Settings{"procs": 2}, machine.Holds},
-		{"peterson", "NoStarvation", model.Settings{"procs": 4}, machine.Holds},
-		{"election", "Elected", model.Settings{"procs": 5}, machine.Holds},
-		{"election", "Settled", model.Settings{"procs": 5}, machine.Holds},
-		{"readers-writers", "Writes-0", model.Settings{"overtake": true}, machine.Violated},
-		{"broadcast", "Unforged", model.Settings{"faulty": 2}, machine.Violated},
-		{"broadcast", "Relay", model.Settings{"faulty": 2}, machine.Violated},
-		{"broadcast", "Unforged", model.Settings{"procs": 3}, machine.Violated},
-		{"chandy-lamport", "Possible", model.Settings{"ordered": false}, machine.Violated},
-		{"chandy-lamport", "Complete", model.Settings{"ordered": false}, machine.Violated},
+		{"paxos-commit", "NonBlocking", story.Settings{"ballots": 0}, machine.Violated},
+		{"paxos-commit", "NonBlocking", story.Settings{"rms": 2, "acceptors": 1}, machine.Holds},
+		{"paxos-commit", "DecisionReachesAll", story.Settings{"rms": 2, "acceptors": 1}, machine.Holds},
+		{"peterson", "EachLevelHoldsOneBack", story.Settings{"procs": 4}, machine.Holds},
+		{"peterson", "NoStarvation", story.Settings{"procs": 2}, machine.Holds},
+		{"peterson", "NoStarvation", story.Settings{"procs": 4}, machine.Holds},
+		{"election", "Elected", story.Settings{"procs": 5}, machine.Holds},
+		{"election", "Settled", story.Settings{"procs": 5}, machine.Holds},
+		{"readers-writers", "Writes-0", story.Settings{"overtake": true}, machine.Violated},
+		{"broadcast", "Unforged", story.Settings{"faulty": 2}, machine.Violated},
+		{"broadcast", "Relay", story.Settings{"faulty": 2}, machine.Violated},
+		{"broadcast", "Unforged", story.Settings{"procs": 3}, machine.Violated},
+		{"chandy-lamport", "Possible", story.Settings{"ordered": false}, machine.Violated},
+		{"chandy-lamport", "Complete", story.Settings{"ordered": false}, machine.Violated},
 	} {
 		t.Run(fmt.Sprint(c.property, c.set), func(t *testing.T) {
 			m := machineOf(t, c.spec, c.set)
@@ -117,7 +117,7 @@ type graph struct {
 	depth               int
 }
 
-func machineOf(t *testing.T, name string, set model.Settings) *machine.Machine {
+func machineOf(t *testing.T, name string, set story.Settings) *machine.Machine {
 	t.Helper()
 	for _, e := range All {
 		if e.Name == name {
@@ -133,7 +133,7 @@ func machineOf(t *testing.T, name string, set model.Settings) *machine.Machine {
 }
 
 // searched searches a spec with mc. All guarantees must hold.
-func searched(t *testing.T, name string, set model.Settings) graph {
+func searched(t *testing.T, name string, set story.Settings) graph {
 	t.Helper()
 	m := machineOf(t, name, set)
 	r := checkertest.Check(t, m, checker.Options{})
@@ -174,7 +174,7 @@ func measure[S comparable](init []S, next func(s S, to func(S))) (g graph) {
 	return g
 }
 
-func number(set model.Settings, name string) (n int) {
+func number(set story.Settings, name string) (n int) {
 	n, _ = set[name].(int)
 	return n
 }

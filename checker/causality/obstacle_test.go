@@ -7,13 +7,14 @@ import (
 
 	"mc/checker/internal/machines"
 	"mc/model"
+	"mc/model/guard"
 	"mc/model/machine"
 )
 
 func TestObstacles(t *testing.T) {
 	yes := func(*desk) bool { return true }
-	act := func(guard model.Conjuncts[func(*desk) bool]) model.Action[desk] {
-		return model.Act("Try", guard, func(s *desk) { s.D = 1 })
+	act := func(ready guard.Conjuncts[func(*desk) bool]) model.Action[desk] {
+		return guard.Act("Try", ready, func(s *desk) { s.D = 1 })
 	}
 	inc := func(name string, p func(*desk) *uint8) model.Action[desk] {
 		return model.Act(name, func(s *desk) bool { return *p(s) < 2 }, func(s *desk) { *p(s)++ })
@@ -27,17 +28,17 @@ func TestObstacles(t *testing.T) {
 		conjunct string // empty if it is enabled
 		fields   []string
 	}{
-		{"enabled", act(model.All(model.If("any", yes))), "", nil},
-		{"one field", act(model.All(model.If("any", yes), model.If("a", func(s *desk) bool { return s.A == 2 }))), "a", []string{"A"}},
-		{"two fields", act(model.All(model.If("sum", func(s *desk) bool { return s.A+s.B == 4 }))), "sum", []string{"A", "B"}},
-		{"either of two", act(model.All(model.If("sum", func(s *desk) bool { return s.A+s.B > 0 }))), "sum", []string{"A"}},
-		{"the fewest fields", act(model.All(model.If("sum", func(s *desk) bool { return s.A+s.B == 2 }))), "sum", []string{"A"}},
-		{"the first that is false", act(model.All(model.If("b", func(s *desk) bool { return s.B == 1 }), model.If("a", func(s *desk) bool { return s.A == 1 }))), "b", []string{"B"}},
-		{"later ones do not count", act(model.All(model.If("b", func(s *desk) bool { return s.B == 1 }), model.If("no", func(*desk) bool { return false }))), "b", []string{"B"}},
+		{"enabled", act(guard.All(guard.If("any", yes))), "", nil},
+		{"one field", act(guard.All(guard.If("any", yes), guard.If("a", func(s *desk) bool { return s.A == 2 }))), "a", []string{"A"}},
+		{"two fields", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B == 4 }))), "sum", []string{"A", "B"}},
+		{"either of two", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B > 0 }))), "sum", []string{"A"}},
+		{"the fewest fields", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B == 2 }))), "sum", []string{"A"}},
+		{"the first that is false", act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("a", func(s *desk) bool { return s.A == 1 }))), "b", []string{"B"}},
+		{"later ones do not count", act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("no", func(*desk) bool { return false }))), "b", []string{"B"}},
 		{"a plain guard", model.Act("Try", func(s *desk) bool { return s.A > 0 }, func(s *desk) { s.D = 1 }), "guard", []string{"A"}},
-		{"true nowhere", act(model.All(model.If("no", func(*desk) bool { return false }))), "no", nil},
-		{"hidden", act(model.All(model.If("secret", func(s *desk) bool { return s.Secret == 1 }))), "secret", nil},
-		{"excluded", act(model.All(model.If("a", func(s *desk) bool { return s.A == 2 }))).When(false), "excluded by the settings", nil},
+		{"true nowhere", act(guard.All(guard.If("no", func(*desk) bool { return false }))), "no", nil},
+		{"hidden", act(guard.All(guard.If("secret", func(s *desk) bool { return s.Secret == 1 }))), "secret", nil},
+		{"excluded", act(guard.All(guard.If("a", func(s *desk) bool { return s.A == 2 }))).When(false), "excluded by the settings", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m, err := model.Define("desk", "", func(*model.Config) *model.Spec[desk] {

@@ -12,6 +12,8 @@ import (
 
 	"mc/checker/vet"
 	"mc/model"
+	"mc/model/guard"
+	"mc/model/story"
 )
 
 // S is the state of the specs in these tests: two clients and a counter.
@@ -54,9 +56,9 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Finding {
 		s := &model.Spec[S]{
 			Init: []S{{}},
 			Actions: []model.Action[S]{
-				model.Act1("Come", clients, model.All(
-					model.If("out", func(s *S, c Client) bool { return !s.In.Has(c) }),
-					model.If("limit", func(s *S, _ Client) bool { return s.N < limit && (!fixed || s.In.Empty()) })),
+				guard.Act1("Come", clients, guard.All(
+					guard.If("out", func(s *S, c Client) bool { return !s.In.Has(c) }),
+					guard.If("limit", func(s *S, _ Client) bool { return s.N < limit && (!fixed || s.In.Empty()) })),
 					func(s *S, c Client) { s.In.Add(c); s.N++ }),
 				model.Act1("Go", clients, func(s *S, c Client) bool { return s.In.Has(c) }, func(s *S, c Client) { s.In.Remove(c) }),
 			},
@@ -69,12 +71,11 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Finding {
 			Symmetry: []model.Symmetry[S]{
 				model.Interchangeable("client", 2, func(s *S, r *model.Renaming[Client]) { s.In = s.In.Renamed(r) }),
 			},
-			Lanes: []string{"server"},
-			Draw:  func(d *model.Drawing, _, _ *S) { d.On("server") },
+			Story: story.Story[S]{Lanes: []string{"server"}, Draw: func(d *story.Drawing, _, _ *S) { d.On("server") }},
 		}
 		spoil(spec{s, c})
 		return s
-	}).With(model.About{Claims: []model.Claim{{ID: "1", Text: "", Cases: []model.Case{{Fix: []string{"on"}, Holds: []string{"OneByOne"}}}}}})
+	}).With(story.About{Claims: []story.Claim{{ID: "1", Text: "", Cases: []story.Case{{Fix: []string{"on"}, Holds: []string{"OneByOne"}}}}}})
 	timeout := time.Minute // never reached, even on a busy machine
 	if strings.Contains(t.Name(), "does_not_end") {
 		timeout = 50 * time.Millisecond
@@ -232,7 +233,7 @@ func TestMistakes(t *testing.T) {
 			_ = l.here() && s.act(model.Act1("Enter", model.Values("number", values...), func(s *S, n Number) bool { return s.N == 0 }, func(s *S, n Number) { s.N = n % 4 }))
 		}},
 		{"Draw that panics", "Rise: Draw: panic: no pen at vet_test.go", func(s spec, bad bool, l *line) {
-			s.Draw = func(d *model.Drawing, _, _ *S) {
+			s.Story.Draw = func(d *story.Drawing, _, _ *S) {
 				if d.On("server"); bad && d.Action == "Rise" {
 					panic("no pen")
 				}

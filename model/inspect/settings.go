@@ -13,6 +13,7 @@ import (
 
 	"mc/model"
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 // Effect is the effect of a setting in one configuration.
@@ -48,7 +49,7 @@ func EffectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 
 // CheckSettings returns a machine.SelectionError for each setting in set that has no effect in any of
 // the scenarios, neither with the fixes nor without. An empty name stands for the defaults.
-func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set model.Settings, fixes []string) error {
+func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set story.Settings, fixes []string) error {
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(set)) {
 		if slices.ContainsFunc(scenarios, func(scenario string) bool {

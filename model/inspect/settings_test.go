@@ -10,6 +10,7 @@ import (
 	"mc/model"
 	"mc/model/inspect"
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 // jar is the state of a spec that fills a jar with cups of water, and can spill it.
@@ -57,27 +58,27 @@ var filling = model.Define("filling", "", func(c *model.Config) *model.Spec[jar]
 func TestEffectOf(t *testing.T) {
 	for _, c := range []struct {
 		setting string
-		set     model.Settings
+		set     story.Settings
 		want    inspect.Effect
 	}{
 		{"size", nil, inspect.HasEffect},
 		{"spills", nil, inspect.HasEffect},
-		{"spills", model.Settings{"spills": 3}, inspect.HasEffect},
-		{"spills", model.Settings{"size": 9}, inspect.NoEffect},
+		{"spills", story.Settings{"spills": 3}, inspect.HasEffect},
+		{"spills", story.Settings{"size": 9}, inspect.NoEffect},
 		{"strength", nil, inspect.HasEffect},
 		{"unused", nil, inspect.NoEffect},
-		{"unused", model.Settings{"unused": true}, inspect.NoEffect},
+		{"unused", story.Settings{"unused": true}, inspect.NoEffect},
 		{"waste", nil, inspect.NoEffect},
-		{"waste", model.Settings{"waste": 4}, inspect.NoEffect},
-		{"waste", model.Settings{"careful": false}, inspect.HasEffect},
+		{"waste", story.Settings{"waste": 4}, inspect.NoEffect},
+		{"waste", story.Settings{"careful": false}, inspect.HasEffect},
 		{"strict", nil, inspect.NoEffect},
-		{"strict", model.Settings{"careful": false}, inspect.HasEffect},
+		{"strict", story.Settings{"careful": false}, inspect.HasEffect},
 		{"late", nil, inspect.NoEffect},
-		{"late", model.Settings{"size": 60_000}, inspect.Unknown},
+		{"late", story.Settings{"size": 60_000}, inspect.Unknown},
 		{"steady", nil, inspect.HasEffect},
-		{"steady", model.Settings{"size": 9}, inspect.NoEffect},
-		{"unused", model.Settings{"fault": "panics"}, inspect.NoEffect},
-		{"unused", model.Settings{"fault": "exits"}, inspect.Unknown},
+		{"steady", story.Settings{"size": 9}, inspect.NoEffect},
+		{"unused", story.Settings{"fault": "panics"}, inspect.NoEffect},
+		{"unused", story.Settings{"fault": "exits"}, inspect.Unknown},
 		{"no-such-setting", nil, inspect.Unknown},
 	} {
 		if got := inspect.EffectOf(t.Context(), filling, machine.Selection{Set: c.set}, c.setting); got != c.want {
@@ -87,19 +88,19 @@ func TestEffectOf(t *testing.T) {
 }
 
 func TestCheckSettings(t *testing.T) {
-	scenarios := []model.Scenario{{Name: "small"}, {Name: "large", Set: model.Settings{"size": 9}}, {Name: "careless", Set: model.Settings{"careful": false}}}
+	scenarios := []story.Scenario{{Name: "small"}, {Name: "large", Set: story.Settings{"size": 9}}, {Name: "careless", Set: story.Settings{"careful": false}}}
 	e := *filling
-	e.With(model.About{Scenarios: scenarios})
+	e.With(story.About{Scenarios: scenarios})
 	for _, c := range []struct {
 		scenarios []string
-		set       model.Settings
+		set       story.Settings
 		want      string
 	}{
-		{[]string{""}, model.Settings{"size": 4, "spills": 3}, "<nil>"},
-		{[]string{""}, model.Settings{"waste": 2}, "filling: waste=2: has no effect"},
-		{[]string{"small"}, model.Settings{"waste": 2, "unused": true, "size": 4}, "filling: unused=true: has no effect in scenario small\nfilling: waste=2: has no effect in scenario small"},
-		{[]string{"small", "large"}, model.Settings{"waste": 2}, "filling: waste=2: has no effect in the scenarios small, large"},
-		{[]string{"small", "careless"}, model.Settings{"waste": 2}, "<nil>"},
+		{[]string{""}, story.Settings{"size": 4, "spills": 3}, "<nil>"},
+		{[]string{""}, story.Settings{"waste": 2}, "filling: waste=2: has no effect"},
+		{[]string{"small"}, story.Settings{"waste": 2, "unused": true, "size": 4}, "filling: unused=true: has no effect in scenario small\nfilling: waste=2: has no effect in scenario small"},
+		{[]string{"small", "large"}, story.Settings{"waste": 2}, "filling: waste=2: has no effect in the scenarios small, large"},
+		{[]string{"small", "careless"}, story.Settings{"waste": 2}, "<nil>"},
 	} {
 		if got := fmt.Sprint(inspect.CheckSettings(t.Context(), &e, c.scenarios, c.set, nil)); got != c.want {
 			t.Errorf("%v %v: got %s, want %s", c.scenarios, c.set, got, c.want)
@@ -110,7 +111,7 @@ func TestCheckSettings(t *testing.T) {
 func TestEffectOfSpecThatHangs(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
-	sel := machine.Selection{Set: model.Settings{"fault": "hangs"}}
+	sel := machine.Selection{Set: story.Settings{"fault": "hangs"}}
 	if got := inspect.EffectOf(ctx, filling, sel, "unused"); got != inspect.Unknown {
 		t.Errorf("got %v, want %v", got, inspect.Unknown)
 	}

@@ -24,9 +24,9 @@ type crowd struct {
 	Heard  [most]uint8     // a bit for each member, renamed by hand
 	Bag    [3]uint8        // members plus 1, sorted
 	Queue  model.Seq[uint8, [9]uint8]
-	Votes  model.Map[uint8, uint8, [most]uint8] // by member
-	Term   uint16                               // does not refer to members
-	Log    [most]uint8                          // belongs to the server, not to members
+	Votes  [most]model.Optional[uint8] // by member
+	Term   uint16                      // does not refer to members
+	Log    [most]uint8                 // belongs to the server, not to members
 }
 
 func renameCrowd(s *crowd, r *model.Renaming[uint8]) {
@@ -58,9 +58,9 @@ func renameCrowd(s *crowd, r *model.Renaming[uint8]) {
 	for i, m := range s.Queue.Indexed() {
 		s.Queue.Put(i, r.To(m))
 	}
-	s.Votes = s.Votes.Renamed(r)
-	for m, v := range s.Votes.All() {
-		s.Votes.Put(m, r.To(v))
+	model.Move(r, s.Votes[:])
+	for m, v := range s.Votes {
+		s.Votes[m] = v.Renamed(r)
 	}
 }
 
@@ -106,7 +106,7 @@ func randomCrowd(r *rand.Rand, n int) (s crowd) {
 		s.In.Put(m, in && r.IntN(2) == 0)
 		s.Wide.Put(m, wide && r.IntN(2) == 0)
 		if votes && r.IntN(2) == 0 {
-			s.Votes.Put(m, who())
+			s.Votes[m] = model.Some(who())
 		}
 		if heard {
 			s.Heard[i] = uint8(r.IntN(1 << n))

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"mc/model"
+	"mc/model/guard"
 	"mc/model/machine"
 )
 
@@ -24,8 +25,8 @@ func jarMachine(t *testing.T, change func(*model.Spec[jar])) *machine.Machine {
 		s := &model.Spec[jar]{
 			Init: []jar{{}, {N: 4}, {N: 4, Hidden: 1}},
 			Actions: []model.Action[jar]{
-				model.Act1("Add", by,
-					model.All(model.If("room", func(s *jar, n uint8) bool { return s.N+n <= 5 }), model.If("closed", func(s *jar, _ uint8) bool { return s.Hidden < 2 })),
+				guard.Act1("Add", by,
+					guard.All(guard.If("room", func(s *jar, n uint8) bool { return s.N+n <= 5 }), guard.If("closed", func(s *jar, _ uint8) bool { return s.Hidden < 2 })),
 					func(s *jar, n uint8) { s.N += n }),
 				model.Act("Empty", func(s *jar) bool { return s.N > 0 }, func(s *jar) { s.N = 0 }),
 				model.Act("Peek", func(s *jar) bool { return s.Hidden == 1 }, func(s *jar) { s.M = 7 }),
@@ -97,8 +98,8 @@ func TestFollow(t *testing.T) {
 		{name: "open loop", take: "Add by=1; Add by=2; Empty; Add by=1", loop: 2, change: plain, steps: 4,
 			want: "step 4, Add(by=1): the loop does not close"},
 		{name: "conjunct", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) {
-			s.Actions[0] = model.Act1("Add", model.Param[uint8]{Name: "by", Values: []uint8{1, 2}},
-				model.All(model.If("one by one", func(_ *jar, n uint8) bool { return n == 1 })), func(s *jar, n uint8) { s.N += n })
+			s.Actions[0] = guard.Act1("Add", model.Param[uint8]{Name: "by", Values: []uint8{1, 2}},
+				guard.All(guard.If("one by one", func(_ *jar, n uint8) bool { return n == 1 })), func(s *jar, n uint8) { s.N += n })
 		}, steps: 0, want: `step 1, Add(by=2), is not possible: "one by one" is false`},
 		{name: "guard", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) {
 			s.Actions[1] = model.Act("Empty", func(s *jar) bool { return s.N > 2 }, func(s *jar) { s.N = 0 })

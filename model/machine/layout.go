@@ -78,14 +78,8 @@ func wordsOf(state []byte) []uint64 {
 	return unsafe.Slice((*uint64)(unsafe.Pointer(unsafe.SliceData(state))), len(state)/wordBytes)
 }
 
-// limited is implemented by generic state types that reject some type arguments.
-type limited interface{ Limit() error }
-
 // checkType appends an error for each part of t that is not flat data.
 func checkType(t reflect.Type, path string, errs *[]error) {
-	if l, ok := reflect.Zero(t).Interface().(limited); ok && l.Limit() != nil {
-		*errs = append(*errs, fmt.Errorf("state field %s: %w", path, l.Limit()))
-	}
 	switch t.Kind() {
 	case reflect.Bool,
 		reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64,

@@ -35,9 +35,6 @@ func TestLayoutRefuses(t *testing.T) {
 			C uintptr
 		}{}, []string{".A: int has the platform's size; want a sized integer such as int8", ".B: uint has", ".C: uintptr has"}},
 		{"unsafe pointer", struct{ U unsafe.Pointer }{}, []string{".U: unsafe.Pointer"}},
-		{"map with too many places", struct {
-			M [2]model.Map[uint8, uint8, [17]uint8]
-		}{}, []string{".M[]: a Map with 17 places; want at most 16"}},
 		{"not a struct", uint8(0), []string{"uint8; want a struct"}},
 		{"too large", struct{ A [1 << 16]uint8 }{}, []string{"65536 bytes; want at most 32768"}},
 	} {

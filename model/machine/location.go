@@ -20,6 +20,13 @@ type Location struct {
 // when needed.
 type Site uintptr
 
+// Caller returns the site of a call on the stack, like runtime.Caller.
+func Caller(skip int) Site {
+	var pc [1]uintptr
+	runtime.Callers(2+skip, pc[:])
+	return Site(pc[0])
+}
+
 // Location returns the source line of s, or the zero Location if s is 0.
 func (s Site) Location() Location {
 	if s == 0 {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"mc/model"
+	"mc/model/guard"
 	"mc/model/machine"
 )
 
@@ -27,7 +28,7 @@ func TestLocations(t *testing.T) {
 				model.Act1("Act1", params,
 					func(*located, uint8) bool { return true },
 					func(*located, uint8) {}).Fair(model.Weak).Doc("on several lines"),
-				model.Act2("Act2", params, params, model.All(model.If("no", func(*located, uint8, uint8) bool { return false })), func(*located, uint8, uint8) {}),
+				guard.Act2("Act2", params, params, guard.All(guard.If("no", func(*located, uint8, uint8) bool { return false })), func(*located, uint8, uint8) {}),
 				model.Act3("Act3", params, params, params, func(*located, uint8, uint8, uint8) bool { return true }, func(*located, uint8, uint8, uint8) {}).When(false),
 			},
 			Properties: []model.Property[located]{

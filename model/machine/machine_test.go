@@ -8,7 +8,9 @@ import (
 	"testing"
 
 	"mc/model"
+	"mc/model/guard"
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 type lock struct {
@@ -31,12 +33,11 @@ func lockEntry(change func(*model.Spec[lock])) *model.Entry {
 		c.Alternative("slow", "waits")
 		clients := model.Between[uint8]("client", 0, n-1)
 		s := &model.Spec[lock]{
-			Init:  []lock{{}},
-			Lanes: []string{"client", "server"},
+			Init: []lock{{}},
 			Actions: []model.Action[lock]{
-				model.Act1("Grant", clients,
-					model.All(model.If("free", func(s *lock, _ uint8) bool { return !s.Granted }),
-						model.If("not holding", func(s *lock, c uint8) bool { return !s.Holder[c] })),
+				guard.Act1("Grant", clients,
+					guard.All(guard.If("free", func(s *lock, _ uint8) bool { return !s.Granted }),
+						guard.If("not holding", func(s *lock, c uint8) bool { return !s.Holder[c] })),
 					func(s *lock, c uint8) { s.Holder[c], s.Granted = true, true }).FairEach(model.Strong),
 				model.Act("Restart", func(s *lock) bool { return s.Granted }, func(s *lock) { s.Granted = durable }).Fair(model.Weak),
 				model.Act3("Swap", clients, model.Values("how", colour(0), colour(1)), model.Values("x", true),
@@ -46,20 +47,20 @@ func lockEntry(change func(*model.Spec[lock])) *model.Entry {
 			Properties: []model.Property[lock]{model.Always("Mutex", func(s *lock) bool { return !(s.Holder[0] && s.Holder[1]) })},
 			Questions:  []model.Property[lock]{model.Reachable("Both", func(s *lock) bool { return s.Holder[0] && s.Holder[1] })},
 			Fairness:   []model.Fairness{{Name: "clients", Strength: model.Weak, Actions: []string{"Grant", "Swap"}, Per: "client"}},
-			Draw: func(d *model.Drawing, s, t *lock) {
+			Story: story.Story[lock]{Lanes: []string{"client", "server"}, Draw: func(d *story.Drawing, s, t *lock) {
 				d.On("server")
 				if d.Action == "Grant" {
 					d.Send(d.Arg(0), "client", "granted").Call("client", "now")
 				} else {
 					d.Receive(0)
 				}
-			},
+			}},
 		}
 		if change != nil {
 			change(s)
 		}
 		return s
-	}).With(model.About{Scenarios: []model.Scenario{{Name: "three", Set: model.Settings{"clients": 3, "fast": true}}, {Name: "wrong", Set: model.Settings{"clients": 7}}}})
+	}).With(story.About{Scenarios: []story.Scenario{{Name: "three", Set: story.Settings{"clients": 3, "fast": true}}, {Name: "wrong", Set: story.Settings{"clients": 7}}}})
 }
 
 func mustMachine(t *testing.T, e *model.Entry, sel machine.Selection) *machine.Machine {
@@ -257,7 +258,7 @@ func TestSpecErrors(t *testing.T) {
 		}, "fairness clients: action Grant has 2 parameters client; want one"},
 		{"fairness without strength", func(s *model.Spec[lock]) { s.Fairness[0].Strength = model.Unfair }, "fairness clients has no strength; want Weak or Strong"},
 		{"fairness of unknown strength", func(s *model.Spec[lock]) { s.Fairness[0].Strength = 3 }, "fairness clients has no strength; want Weak or Strong"},
-		{"lane twice", func(s *model.Spec[lock]) { s.Lanes = []string{"a", "a"} }, "lane a is declared twice"},
+		{"lane twice", func(s *model.Spec[lock]) { s.Story.Lanes = []string{"a", "a"} }, "lane a is declared twice"},
 		{"index without a parameter", func(s *model.Spec[lock]) {
 			from, to := model.Below[uint8]("from", 2), model.Below[uint8]("to", 2)
 			s.Actions = []model.Action[lock]{model.Act2("Grant", from, to, func(*lock, uint8, uint8) bool { return true }, func(*lock, uint8, uint8) {})}
@@ -380,7 +381,7 @@ func TestFaults(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
-				s.Actions, s.Fairness, s.Draw = []model.Action[lock]{c.action}, nil, nil
+				s.Actions, s.Fairness, s.Story.Draw = []model.Action[lock]{c.action}, nil, nil
 				noIndex(s)
 			}), machine.Selection{})
 			b := m.NewBatch(1)

@@ -24,7 +24,7 @@ type numbers struct {
 	L uint8 `wrap:"ok"`
 	M model.Set[uint8, uint8]
 	N model.Seq[uint8, [2]uint8]
-	O model.Map[uint8, uint8, [2]uint8]
+	O model.Optional[uint8]
 	P bool
 }
 
@@ -79,7 +79,7 @@ func TestWrap(t *testing.T) {
 			to = from
 			to.L, to.M, to.D = ^to.L, setOf(255).Minus(to.M), int16(end())
 			to.N.Push(255)
-			to.O.Put(1, 255)
+			to.O = model.Some[uint8](255)
 		}
 		want := between(from.A, to.A, 0, 255) || between(from.B, to.B, -128, 127) || between(from.C, to.C, 0, 65535) ||
 			between(from.D, to.D, -32768, 32767) || between(from.E, to.E, 0, 1<<32-1) || between(from.G, to.G, 0, 1<<64-1) ||

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mc/model"
+	"mc/model/guard"
 	"mc/model/machine"
 )
 
@@ -18,7 +19,7 @@ var cup = model.Define("cup", "", func(c *model.Config) *model.Spec[state] {
 	return &model.Spec[state]{
 		Init: []state{{N: 1}, {}},
 		Actions: []model.Action[state]{
-			model.Act1("Pour", by, model.All(model.If("no lid", func(s *state, n uint8) bool { return !lidded && s.N+n <= 3 })),
+			guard.Act1("Pour", by, guard.All(guard.If("no lid", func(s *state, n uint8) bool { return !lidded && s.N+n <= 3 })),
 				func(s *state, n uint8) { s.N += n }),
 			model.Act("Drip", func(s *state) bool { return s.N == 3 }, func(s *state) {
 				if s.N = 0; !tight {

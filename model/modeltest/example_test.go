@@ -4,9 +4,9 @@ import (
 	"os"
 	"testing"
 
-	"mc/model"
 	"mc/model/machine"
 	"mc/model/modeltest"
+	"mc/model/story"
 	"mc/spec/diehard"
 )
 
@@ -19,7 +19,7 @@ func ExampleRun() {
 
 func ExampleHolds() {
 	_ = func(t *testing.T) { // func TestThreeGallons(t *testing.T) {
-		modeltest.Holds(t, diehard.Entry, machine.Selection{Set: model.Settings{"want": 3}}, "Solved")
+		modeltest.Holds(t, diehard.Entry, machine.Selection{Set: story.Settings{"want": 3}}, "Solved")
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"mc/model"
 	"mc/model/machine"
+	"mc/model/story"
 )
 
 type buffered struct {
@@ -26,7 +27,7 @@ var bufferEntry = model.Define("buffer", "", func(*model.Config) *model.Spec[buf
 			model.Act("Count", func(s *buffered) bool { return s.N < 3 }, func(s *buffered) { s.N++ }),
 			model.Act("Clear", func(s *buffered) bool { return s.N > 0 }, func(s *buffered) { s.N = 0 }),
 		},
-		Picture: func(p *model.Picture, s *buffered) { p.Row("numbers").Range(model.Solid, 1, int(s.N)) },
+		Story: story.Story[buffered]{Picture: func(p *story.Picture, s *buffered) { p.Row("numbers").Range(story.Solid, 1, int(s.N)) }},
 	}
 })
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"mc/model"
+	"mc/model/story"
 )
 
 type state struct{ N, M uint8 }
@@ -63,19 +64,19 @@ func TestProblems(t *testing.T) {
 			s.Properties = nil
 		}, "Last: panic: boom"},
 		{"no lane", func(s *model.Spec[state]) {
-			s.Lanes, s.Draw = []string{"a"}, func(d *model.Drawing, _, _ *state) { d.On("b") }
+			s.Story.Lanes, s.Story.Draw = []string{"a"}, func(d *story.Drawing, _, _ *state) { d.On("b") }
 		}, `lane "b"; have a`},
 		{"message to nowhere", func(s *model.Spec[state]) {
-			s.Lanes, s.Draw = []string{"a"}, func(d *model.Drawing, _, _ *state) { d.On("a").Send(1, "c", "x") }
+			s.Story.Lanes, s.Story.Draw = []string{"a"}, func(d *story.Drawing, _, _ *state) { d.On("a").Send(1, "c", "x") }
 		}, `sends to lane "c"`},
 		{"panic of a picture", func(s *model.Spec[state]) {
-			s.Picture = func(p *model.Picture, s *state) { p.Row("n").Range(model.Solid, 1, int(s.N)/(2-int(s.N))) }
+			s.Story.Picture = func(p *story.Picture, s *state) { p.Row("n").Range(story.Solid, 1, int(s.N)/(2-int(s.N))) }
 		}, "Picture: panic: integer divide by zero at modeltest_test.go:"},
 		{"picture without a row", func(s *model.Spec[state]) {
-			s.Picture = func(p *model.Picture, s *state) { p.Box(model.Solid, "n") }
+			s.Story.Picture = func(p *story.Picture, s *state) { p.Box(story.Solid, "n") }
 		}, "Picture: panic: "},
 		{"two rows with one label", func(s *model.Spec[state]) {
-			s.Picture = func(p *model.Picture, s *state) { p.Row("n").Row("m").Row("n") }
+			s.Story.Picture = func(p *story.Picture, s *state) { p.Row("n").Row("m").Row("n") }
 		}, `Picture: two rows have the label "n"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -88,8 +89,8 @@ func TestProblems(t *testing.T) {
 }
 
 func TestClaimsMustName(t *testing.T) {
-	e := entry(func(*model.Spec[state]) {}).With(model.About{Claims: []model.Claim{{
-		ID: "1", Cases: []model.Case{{Holds: []string{"Small"}}, {Holds: []string{"Tall"}}, {Scenarios: []string{"big"}, Holds: []string{"Small"}}},
+	e := entry(func(*model.Spec[state]) {}).With(story.About{Claims: []story.Claim{{
+		ID: "1", Cases: []story.Case{{Holds: []string{"Small"}}, {Holds: []string{"Tall"}}, {Scenarios: []string{"big"}, Holds: []string{"Small"}}},
 	}}})
 	text := reported(t, func(t testing.TB) { Run(t, e) }).text
 	got := text.String()

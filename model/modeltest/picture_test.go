@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"mc/model"
+	"mc/model/story"
 )
 
 // journal has entries up to Last, of which the first ones are on disk.
@@ -17,10 +18,10 @@ var journalEntry = model.Define("journal", "", func(*model.Config) *model.Spec[j
 			model.Act("Add", func(s *journal) bool { return s.Last < 3 }, func(s *journal) { s.Last++ }),
 			model.Act("Save", func(s *journal) bool { return s.Saved < s.Last }, func(s *journal) { s.Saved = s.Last }),
 		},
-		Picture: func(p *model.Picture, s *journal) {
-			p.Row("memory").Range(model.Solid, 1, int(s.Last))
-			p.Row("disk").Range(model.Solid, 1, int(s.Saved)).Range(model.Open, int(s.Saved)+1, int(s.Last))
-		},
+		Story: story.Story[journal]{Picture: func(p *story.Picture, s *journal) {
+			p.Row("memory").Range(story.Solid, 1, int(s.Last))
+			p.Row("disk").Range(story.Solid, 1, int(s.Saved)).Range(story.Open, int(s.Saved)+1, int(s.Last))
+		}},
 	}
 })
 

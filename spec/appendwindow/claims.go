@@ -1,15 +1,17 @@
 package appendwindow
 
-import "mc/model"
+import (
+	"mc/model/story"
+)
 
 // Short names for the tables below.
 type (
 	names = []string
-	set   = model.Settings
+	set   = story.Settings
 )
 
 // scenarios differ in the reasons why requests are not answered and in what ends a hang.
-var scenarios = []model.Scenario{
+var scenarios = []story.Scenario{
 	{Name: "stall-1", Set: set{"window": 1, "follower-purges": true}, Default: true,
 		Doc: "the report's trigger, with a window of one request"},
 	{Name: "stall-2", Set: set{"window": 2, "follower-purges": true}, Default: true,
@@ -39,7 +41,7 @@ var scenarios = []model.Scenario{
 // released is the configuration of the releases with the bug.
 var released = set{"window": 2, "follower-purges": true}
 
-var gaps = []model.Gap{
+var gaps = []story.Gap{
 	{Property: "LeaderLearns",
 		Reason: "the leader learns of the last entry only when another one follows, because the fix neither flushes it in the follower nor repeats a lost reply"},
 }
@@ -67,44 +69,44 @@ var (
 )
 
 // claims lists the statements of the report and additional findings.
-var claims = []model.Claim{
+var claims = []story.Claim{
 	{ID: "1", Source: report,
 		Text: "A follower can stop receiving entries forever, although the leader has more of them.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Violated: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "1b", Source: report,
 		Text: "This happens when the follower takes a snapshot.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Violated: names{"NoPermanentHang"}},
 			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"follower-purges": false}, Holds: names{"NoPermanentHang"}}}},
 	{ID: "2", Source: ours,
 		Text: "A larger window does not help. The bug only needs a purge after the last write of a full window of requests.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-3"}, Set: set{"entries": 4}, Violated: names{"NoPermanentHang"}},
 			{Scenarios: names{"stall-3"}, Violated: names{"NoPermanentHang"}}}},
 	{ID: "3", Source: report,
 		Text: "Heartbeats succeed all the time.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Holds: names{"HeartbeatsFlow"}}}},
 	{ID: "4", Source: report,
 		Text:    "Because heartbeats succeed, the follower does not start an election.",
 		Refined: "It does not start one, but heartbeats are the reason only if replies were lost. A follower that waits for a flush does not start an election even if its leader is dead.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"leader-dies"}, Holds: names{"NoElectionWhileLed"}, Violated: names{"OrphanElects"}},
 			{Scenarios: names{"lost-1"}, Set: set{"leader-may-die": true}, Holds: names{"NoElectionWhileLed", "OrphanElects"}}}},
 	{ID: "5", Source: report,
 		Text: "The last request that timed out ends just before nextIndex. The follower has all entries of the window, and the map has exactly as many requests as the window allows.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2", "stall-3"}, Holds: names{"StuckShape", "WindowRespected"}}}},
 	{ID: "5b", Source: report,
 		Text:    "The follower's commit index stands still, below the end of its log.",
 		Refined: "It stands still in every hang. If a flush is missing, it is below the end of the log. If replies were lost, it can have reached the end.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2", "stall-3"}, Holds: names{"CommitStandsStill", "CommitBelowLogEnd"}},
 			{Scenarios: names{"lost-1", "lost-2"}, Holds: names{"CommitStandsStill"}, Violated: names{"CommitBelowLogEnd"}}}},
 	{ID: "6", Source: ours,
 		Text: "Only three things end a hang: a reset of the stream, a restart of the follower, and a purge of the leader's log beyond nextIndex.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2", "stall-3"}, Holds: names{"StuckStable"}},
 			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"resets": 1}, Holds: names{"StuckStable"}},
 			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"restarts": 1}, Holds: names{"StuckStable"}},
@@ -113,102 +115,102 @@ var claims = []model.Claim{
 			{Scenarios: names{"purge-escape"}, Holds: names{"StuckStable"}}}},
 	{ID: "7", Source: ours,
 		Text: "Timeouts alone are harmless. If late replies arrive, the follower gets all entries and the leader learns of it.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"clean-1", "clean-2", "clean-3"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns"}}}},
 	{ID: "7b", Source: ours,
 		Text: "A reply that arrives after its request timed out is found in the map and opens the window again.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"clean-1"}, Reachable: names{"LateReplyAfterTimeout"}}}},
 	{ID: "8", Source: ours,
 		Text: "The window must be full. If there are fewer entries than the window allows requests, the follower gets all of them.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-3"}, Set: set{"entries": 2}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "9", Source: ours,
 		Text: "Even if there are too few entries to fill the window, a purge leaves the last ones unflushed, and their replies are not sent.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-3"}, Set: set{"entries": 2}, Violated: names{"LeaderLearns"}}}},
 	{ID: "10", Source: ours,
 		Text: "Every reply that is lost permanently occupies a place in the window. When all places are occupied, the appender hangs, whether or not the follower has its own fix.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"lost-1", "lost-2"}, Violated: names{"NoPermanentHang"}},
 			{Scenarios: names{"lost-1", "lost-2"}, Fix: names{flushOnly}, Violated: names{"NoPermanentHang"}}}},
 	{ID: "11", Source: ours,
 		Text: "As long as fewer replies are lost than the window allows requests, the window is only smaller.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"lost-2"}, Set: set{"lost-replies": 1}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "12", Source: ours,
 		Text: "The appender also hangs if the follower's log thread is stuck. The window then at least limits the number of unanswered requests.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stuck-worker"}, Violated: names{"NoPermanentHang"}, Holds: names{"OutstandingBounded"}}}},
 	{ID: "13", Source: ours,
 		Text: "The follower's own fix does not help if replies are lost or its log thread is stuck.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"lost-1", "lost-2", "stuck-worker"}, Fix: names{flushOnly}, Violated: names{"NoPermanentHang"}}}},
 	{ID: "14", Source: report,
 		Text: "It is sufficient to remove a request from the map when it times out. Then the follower gets all entries, whether a purge skips a flush, replies are lost, or the log thread is stuck.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1"}, Set: set{"entries": 2}, Fix: names{"on"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}},
 			{Scenarios: names{"stall-2"}, Set: set{"entries": 3}, Fix: names{"on"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}},
 			{Scenarios: names{"stall-3"}, Set: set{"entries": 4}, Fix: names{"on"}, Holds: names{"NoPermanentHang"}},
 			{Scenarios: names{"lost-1", "lost-2", "stuck-worker"}, Fix: names{"on"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "15", Source: ours,
 		Text: "The leader's fix neither flushes the last entries nor sends a lost reply again, so the leader may never learn which entries the follower has.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1"}, Set: set{"entries": 2}, Fix: names{"on"}, Violated: names{"LeaderLearns"}},
 			{Scenarios: names{"lost-1", "stuck-worker"}, Fix: names{"on"}, Violated: names{"LeaderLearns"}}}},
 	{ID: "16", Source: ours,
 		Text: "With the fixes of the leader and of the follower, the follower gets all entries and the leader learns of it.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1"}, Set: set{"entries": 2}, Fix: bothFixes, Holds: names{"FollowerCatchesUp", "LeaderLearns", "HeartbeatsFlow"}},
 			{Scenarios: names{"stall-2"}, Set: set{"entries": 3}, Fix: bothFixes, Holds: names{"FollowerCatchesUp", "LeaderLearns", "HeartbeatsFlow"}}}},
 	{ID: "17", Source: report,
 		Text: "Perhaps the follower's purge of its log has a hidden defect. It has: RATIS-2116.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Violated: names{"NoPermanentHang"}},
 			{Scenarios: names{"stall-1", "stall-2"}, Fix: names{flushOnly}, Holds: names{"NoPermanentHang"}}}},
 	{ID: "17b", Source: ours,
 		Text: "The defect of the follower's purge is RATIS-2116: a write is not flushed if a purge follows it. The fix of RATIS-2116 alone ends the reported deadlock.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Fix: names{flushOnly}, Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns", "HeartbeatsFlow"}}}},
 	{ID: "18", Source: ours,
 		Text: "The leader's fix has a price: the window no longer limits the number of unanswered requests.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"clean-1", "stuck-worker"}, Fix: names{"on"}, Violated: names{"OutstandingBounded"}}}},
 	{ID: "19", Source: report,
 		Text: "Without a reset or restart, the hang ends if and only if the leader purges its log beyond nextIndex. Then the follower gets all entries.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"purge-escape"}, Holds: names{"ExitOnlyByPurge", "PurgeFrees", "PurgeRestores"}}}},
 	{ID: "20", Source: ours,
 		Text: "The leader can purge its log beyond nextIndex during a hang. A purge up to nextIndex or less does not end the hang.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"purge-escape"}, Reachable: names{"HungAndPurged", "PurgedToBoundaryStillStuck"}},
 			{Scenarios: names{"purge-escape"}, Set: set{"entries": 4}, Reachable: names{"PurgedBelowStillStuck"}}}},
 	{ID: "21", Source: ours,
 		Text: "If the leader purges only entries that all followers have committed, which is the default of Ratis, its purges do not end a hang.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"purge-escape"}, Set: set{"purge-upto-snapshot": false}, Unreachable: names{"HungAndPurged"}, Violated: names{"NoPermanentHang"}}}},
 	{ID: "22", Source: ours,
 		Text: "If the leader cannot commit without this follower, its purges do not end a hang either. The fix works there too.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"purge-escape"}, Set: set{"majority-without-follower": false}, Unreachable: names{"HungAndPurged"}, Violated: names{"NoPermanentHang"}},
 			{Scenarios: names{"purge-escape"}, Set: set{"majority-without-follower": false}, Fix: names{"on"}, Unreachable: names{"HungAndPurged"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "23", Source: ours,
 		Text: "A snapshot that is installed within the call also ends the reported deadlock, because the installation flushes the log.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"purge-escape"}, Set: set{"install": "sync"}, Holds: names{"PurgeFrees", "PurgeRestores"}, Unreachable: names{"StillStuckAfterInstall"}}}},
 	{ID: "24", Source: ours,
 		Text: "Places in the window that are lost to lost replies can survive an installation, because only a rejected heartbeat or request clears the map. They always survive if the snapshot is installed within the call. If it is installed in the background, they survive if no heartbeat is sent meanwhile.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"lost-1"}, Set: set{"entries": 4, "leader-purges": 1, "install": "sync"}, Reachable: names{"StillStuckAfterInstall"}},
 			{Scenarios: names{"lost-1"}, Set: set{"entries": 4, "leader-purges": 1}, Reachable: names{"StillStuckAfterInstall"}}}},
 	{ID: "25", Source: ours,
 		Text: "A reset of the stream, with or without an error, and a restart of the follower end a hang. Then the follower gets all entries.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"resets": 1}, Holds: names{"ResetCures", "StuckStable"}},
 			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"restarts": 1}, Holds: names{"ResetCures", "StuckStable"}}}},
 	{ID: "26", Source: report,
 		Text: "After a timeout it is safe to send more requests, because the follower checks each of them. It appends no entry after a gap and none that it has purged.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Set: safe2, Holds: names{"NoBadAppend", "CommitWithinLog"}},
 			{Set: safe1, Holds: names{"NoBadAppend", "CommitWithinLog"}},
 			{Set: purged, Holds: names{"NoBadAppend", "CommitWithinLog"}},
@@ -217,7 +219,7 @@ var claims = []model.Claim{
 			{Set: purged, Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}}}},
 	{ID: "27", Source: ours,
 		Text: "The follower has to check the previous entry and the first entry of a request, with and without the fix. Without the check of the previous entry, a reset leads to gaps. Without the check of the first entry, purged entries return after an installation.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Set: safe2.With(set{"no-prev-check": true}), Violated: names{"NoBadAppend"}},
 			{Set: safe1.With(set{"no-prev-check": true}), Violated: names{"NoBadAppend"}},
 			{Set: safe2.With(set{"no-prev-check": true}), Fix: names{"on"}, Violated: names{"NoBadAppend"}},
@@ -226,29 +228,29 @@ var claims = []model.Claim{
 			{Set: purged.With(set{"no-exists-check": true}), Fix: names{"on"}, Violated: names{"NoBadAppend"}}}},
 	{ID: "27b", Source: ours,
 		Text: "On a single stream that does not break, the order of the requests prevents gaps even without the check of the previous entry.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1, "no-prev-check": true}, Fix: names{"on"}, Holds: names{"NoBadAppend"}}}},
 	{ID: "28", Source: ours,
 		Text: "The fix has a new effect: a heartbeat can overtake a request that timed out early. It then names an entry that the follower lacks and is rejected, and the leader sends the request twice.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1}, Unreachable: names{"DuplicateSent"}},
 			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1}, Fix: names{"on"}, Reachable: names{"DuplicateSent"}}}},
 	{ID: "29", Source: ours,
 		Text: "Related: if an installation drops queued writes, their requests are never answered, and the appender hangs again, with or without the follower's fix.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4}, Fix: names{flushOnly}, Violated: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "29b", Source: ours,
 		Text: "Related: if an installation drops queued writes, with both fixes the follower gets all entries, but the leader does not learn of it.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4}, Fix: bothFixes, Holds: names{"FollowerCatchesUp"}, Violated: names{"LeaderLearns"}}}},
 	{ID: "29c", Source: ours,
 		Text: "Related: since Ratis 3.1.3 the follower's log then takes no more entries until a restart, because each append waits for the one before. Neither fix helps.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4, "append-chain": true}, Fix: bothFixes, Violated: names{"FollowerCatchesUp"}},
 			{Set: set{"leader-purges": 1, "entries": 4, "append-chain": true}, Fix: bothFixes, Holds: names{"FollowerCatchesUp"}}}},
 	{ID: "30", Source: ours,
 		Text: "Related: a request without new entries is acknowledged immediately, even if its entries are not flushed yet. If the reply waits for the flush, as since Ratis 3.1.3, all acknowledged entries are on disk.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Set: dup2, Violated: names{"AckedIsDurable"}},
 			{Set: dup1, Violated: names{"AckedIsDurable"}},
 			{Set: dup2, Fix: names{"on"}, Violated: names{"AckedIsDurable"}},
@@ -259,21 +261,21 @@ var claims = []model.Claim{
 			{Set: dup1.With(set{"append-chain": true, "owed": 5}), Fix: names{"on"}, Holds: names{"AckedIsDurable"}}}},
 	{ID: "31", Source: ours,
 		Text: "Related: a stream that breaks with an error does not change nextIndex. If there are no more entries to send, the leader never learns whether the last ones arrived.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Set: set{"window": 2, "entries": 3, "resets": 1, "reset-kinds": "error"}, Violated: names{"LeaderLearns"}}}},
 	{ID: "32", Source: ours,
 		Text: "With the leader's fix, a follower that waits for a flush still does not start an election after its leader has died. With the follower's fix it does.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"leader-dies"}, Set: set{"entries": 2}, Fix: names{"on"}, Violated: names{"OrphanElects"}},
 			{Scenarios: names{"leader-dies"}, Fix: names{flushOnly}, Holds: names{"OrphanElects"}},
 			{Scenarios: names{"leader-dies"}, Set: set{"entries": 2}, Fix: bothFixes, Holds: names{"OrphanElects"}}}},
 	{ID: "33", Source: ours,
 		Text: "A new stream carries only one request until its first reply. The reply to a heartbeat is sufficient, so this is not a problem.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"resets": 1, "reset-kinds": "error"}, Holds: names{"FirstReplyComes"}}}},
 	{ID: "34", Source: ours,
 		Text: "Since Ratis 3.1.3 (RATIS-2235) an append waits for the flush of the one before. There, the leader's fix alone would not end the deadlock: the leader sends more entries, but they do not reach the follower's log. The follower's fix ends it.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Violated: names{"NoPermanentHang", "FollowerCatchesUp"}},
 			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Fix: names{"on"}, Holds: names{"NoPermanentHang"}, Violated: names{"FollowerCatchesUp"}},
 			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Fix: names{flushOnly}, Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns"}}}},

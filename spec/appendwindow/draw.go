@@ -3,7 +3,7 @@ package appendwindow
 import (
 	"fmt"
 
-	"mc/model"
+	"mc/model/story"
 )
 
 const (
@@ -17,7 +17,7 @@ var lanes = []string{leaderLane, appenderLane, followerLane, workerLane}
 
 // draw identifies a request by its entries, a reply by its text, and a task of the log thread
 // by its index. A call to the step's own lane is a remark.
-func (r *rules) draw(d *model.Drawing, s, t *State) {
+func (r *rules) draw(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "ClientAppend", "LeaderPurge", "LeaderRolls", "LeaderDies":
 		drawLeader(d.On(leaderLane), s, t)
@@ -34,7 +34,7 @@ func (r *rules) draw(d *model.Drawing, s, t *State) {
 	}
 }
 
-func drawLeader(d *model.Drawing, s, t *State) {
+func drawLeader(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "ClientAppend":
 		d.Call(appenderLane, fmt.Sprintf("entry %d", s.LNext)).
@@ -53,7 +53,7 @@ func drawLeader(d *model.Drawing, s, t *State) {
 	}
 }
 
-func (r *rules) drawAppender(d *model.Drawing, s, t *State) {
+func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "SendLog":
 		q := t.ReqQ.Last()
@@ -119,7 +119,7 @@ func (r *rules) drawAppender(d *model.Drawing, s, t *State) {
 
 // drawRefusal draws the arrival of an INCONSISTENCY reply. The leader may continue at another entry
 // than the follower asks for.
-func drawRefusal(d *model.Drawing, t *State, wanted Index) {
+func drawRefusal(d *story.Drawing, t *State, wanted Index) {
 	if t.Next == wanted {
 		d.Describe("clears its window and continues at entry %d, as the follower asks", wanted)
 	} else {
@@ -127,7 +127,7 @@ func drawRefusal(d *model.Drawing, t *State, wanted Index) {
 	}
 }
 
-func (r *rules) drawTimeout(d *model.Drawing, s *State) {
+func (r *rules) drawTimeout(d *story.Drawing, s *State) {
 	which := "a request"
 	switch p := r.places[d.Arg(0)]; p.queue {
 	case reqQ:
@@ -174,7 +174,7 @@ func entries(first, last Index) string {
 	return "entries " + span(first, last)
 }
 
-func (r *rules) drawFollower(d *model.Drawing, s, t *State) {
+func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "RecvLog":
 		q := s.ReqQ.First()
@@ -233,7 +233,7 @@ func (r *rules) drawFollower(d *model.Drawing, s, t *State) {
 	}
 }
 
-func drawInstall(d *model.Drawing, s, t *State) {
+func drawInstall(d *story.Drawing, s, t *State) {
 	if d.Action == "InstallDone" {
 		d.Describe("has installed the snapshot, which only a notification uses")
 		return
@@ -251,7 +251,7 @@ func drawInstall(d *model.Drawing, s, t *State) {
 	}
 }
 
-func (r *rules) drawWorker(d *model.Drawing, s, t *State) {
+func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 	switch {
 	case d.Action == "WorkerSticks":
 		d.Describe("stops forever")

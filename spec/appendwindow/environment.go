@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mc/model"
+	"mc/model/guard"
 )
 
 // Ghost records what has happened, for properties and bounds. Actions do not depend on it.
@@ -22,17 +23,17 @@ func (r *rules) environment() []model.Action[State] {
 		return part{"bound", func(s *State) bool { return count(&s.Ghost) < most }}
 	}
 	return []model.Action[State]{
-		model.Act("AppenderRestart", with(slices.Concat(r.sendable(), []part{{"previous not known", func(s *State) bool { return !s.previousKnown() }}})...), r.appenderRestart).
+		guard.Act("AppenderRestart", with(slices.Concat(r.sendable(), []part{{"previous not known", func(s *State) bool { return !s.previousKnown() }}})...), r.appenderRestart).
 			Doc("LogAppenderBase.assertProtos throws, and LeaderStateImpl.restart creates a new appender").
 			Fair(model.Weak).
 			When(r.leaderPurges > 0),
-		model.Act("RecvOldLog", with(
+		guard.Act("RecvOldLog", with(
 			part{"request in transit", func(s *State) bool { return !s.OldQ.Empty() }}),
 			func(s *State) { r.receive(s, s.OldQ.Pop()) }).
 			Doc("RaftServerImpl.appendEntriesAsync for a request whose stream is broken: the reply is lost").
 			Fair(model.Weak).
 			When(r.old > 0 && r.resets > 0),
-		model.Act("ElectionTimeout", with(
+		guard.Act("ElectionTimeout", with(
 			part{"leader dead", func(s *State) bool { return !s.LAlive }},
 			part{"follower", func(s *State) bool { return !s.Cand }},
 			part{"no outstanding operation", func(s *State) bool { return s.outstandingOps() == 0 }},
@@ -42,37 +43,37 @@ func (r *rules) environment() []model.Action[State] {
 			Doc("FollowerState.run: no request for some time, and outstandingOp is 0").
 			Fair(model.Weak).
 			When(r.leaderMayDie),
-		model.Act1("LeaderPurge", model.Between[Index]("start", 1, int(r.last)), with1([]part{alive,
+		guard.Act1("LeaderPurge", model.Between[Index]("start", 1, int(r.last)), with1([]part{alive,
 			bound(func(g *Ghost) uint8 { return g.LeaderPurges }, r.leaderPurges),
 			{"new entries committed", func(s *State) bool { return s.LCommit > s.LSnap }}},
-			model.If("purgeable", r.purgeable)), r.leaderPurge).
+			guard.If("purgeable", r.purgeable)), r.leaderPurge).
 			Doc("StateMachineUpdater.takeSnapshot and SegmentedRaftLog.purgeImpl on the leader: drops closed segments; they may end at any entry but the last").
 			When(r.leaderPurges > 0),
-		model.Act2("StreamReset", model.Values("kind", r.kinds...), model.Between[uint8]("survive", 0, int(r.old)), model.All(
-			model.If("leader alive", func(s *State, _ ResetKind, _ uint8) bool { return s.LAlive }),
-			model.If("bound", func(s *State, _ ResetKind, _ uint8) bool { return s.Ghost.Resets < r.resets }),
-			model.If("that many in transit", func(s *State, _ ResetKind, n uint8) bool {
+		guard.Act2("StreamReset", model.Values("kind", r.kinds...), model.Between[uint8]("survive", 0, int(r.old)), guard.All(
+			guard.If("leader alive", func(s *State, _ ResetKind, _ uint8) bool { return s.LAlive }),
+			guard.If("bound", func(s *State, _ ResetKind, _ uint8) bool { return s.Ghost.Resets < r.resets }),
+			guard.If("that many in transit", func(s *State, _ ResetKind, n uint8) bool {
 				return int(n) <= s.ReqQ.Len() && s.OldQ.Len()+int(n) <= maxOld
 			})), r.streamReset).
 			Doc("GrpcLogAppender.resetClient, from AppendLogResponseHandler.onError or onCompleted").
 			When(r.resets > 0),
-		model.Act2("FollowerRestart", model.Values("kept", KeptFlushed, KeptWritten), model.Between[Index]("commit", 0, int(r.last)), model.All(
-			model.If("leader alive", func(s *State, _ Kept, _ Index) bool { return s.LAlive }),
-			model.If("bound", func(s *State, _ Kept, _ Index) bool { return s.Ghost.Restarts < r.restarts }),
-			model.If("commit index recorded", recorded)), r.followerRestart).
+		guard.Act2("FollowerRestart", model.Values("kept", KeptFlushed, KeptWritten), model.Between[Index]("commit", 0, int(r.last)), guard.All(
+			guard.If("leader alive", func(s *State, _ Kept, _ Index) bool { return s.LAlive }),
+			guard.If("bound", func(s *State, _ Kept, _ Index) bool { return s.Ghost.Restarts < r.restarts }),
+			guard.If("commit index recorded", recorded)), r.followerRestart).
 			Doc("the follower's process restarts, and the leader sees an error of the streams. RaftLogBase.open takes the commit index from the snapshot or from the last metadata entry").
 			When(r.restarts > 0),
-		model.Act("LoseReply", with(alive,
+		guard.Act("LoseReply", with(alive,
 			bound(func(g *Ghost) uint8 { return g.LostReplies }, r.lostReplies),
 			part{"reply in transit", func(s *State) bool { return !s.RepQ.Empty() }}), r.loseReply).
 			Doc("a reply is lost, but the stream continues").
 			When(r.lostReplies > 0),
-		model.Act("WorkerSticks", with(
+		guard.Act("WorkerSticks", with(
 			part{"runs", func(s *State) bool { return !s.Stuck }}),
 			func(s *State) { s.Stuck = true }).
 			Doc("SegmentedRaftLogWorker hangs while it accesses the disk").
 			When(r.stuckWorker),
-		model.Act("LeaderDies", with(alive), func(s *State) { s.LAlive = false }).
+		guard.Act("LeaderDies", with(alive), func(s *State) { s.LAlive = false }).
 			Doc("the leader's process ends; its last messages still arrive").
 			When(r.leaderMayDie),
 	}

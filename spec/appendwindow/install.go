@@ -2,6 +2,7 @@ package appendwindow
 
 import (
 	"mc/model"
+	"mc/model/guard"
 )
 
 // Notification is a request to install a snapshot, or its reply.
@@ -14,7 +15,7 @@ type Notification struct {
 // leader's log no longer has the entries that it lacks.
 func (r *rules) install() []model.Action[State] {
 	return []model.Action[State]{
-		model.Act("Notify", with(alive,
+		guard.Act("Notify", with(alive,
 			part{"no notification in transit", func(s *State) bool { return s.Inst.Phase == Idle }},
 			part{"no heartbeat due", func(s *State) bool { return !s.MustHb }},
 			part{"purged", func(s *State) bool { return s.mustInstall() }}),
@@ -22,18 +23,18 @@ func (r *rules) install() []model.Action[State] {
 			Doc("GrpcLogAppender.notifyInstallSnapshot, called if shouldNotifyToInstallSnapshot returns true").
 			Fair(model.Weak).
 			When(r.leaderPurges > 0),
-		model.Act("RecvNotify", with(
+		guard.Act("RecvNotify", with(
 			part{"notification in transit", func(s *State) bool { return s.Inst.Phase == Sent }}), r.recvNotify).
 			Doc("SnapshotInstallationHandler.notifyStateMachineToInstallSnapshot").
 			Fair(model.Weak).
 			When(r.leaderPurges > 0),
-		model.Act("InstallDone", with(
+		guard.Act("InstallDone", with(
 			part{"in progress", func(s *State) bool { return s.InProg != 0 && s.Installed == 0 }}),
 			func(s *State) { s.Installed = s.LSnap }).
 			Doc("StateMachine.FollowerEventApi.notifyInstallSnapshotFromLeader: its future completes").
 			Fair(model.Weak).
 			When(r.leaderPurges > 0 && !r.sync),
-		model.Act("RecvNotifyReply", with(alive,
+		guard.Act("RecvNotifyReply", with(alive,
 			part{"reply in transit", func(s *State) bool { return s.Inst.Phase > Sent }}), r.recvNotifyReply).
 			Doc("GrpcLogAppender.InstallSnapshotResponseHandler.onNext: counts as the first reply of the stream (Event.SNAPSHOT_REPLY), but does not change the RequestMap; a heartbeat follows").
 			Fair(model.Weak).

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"mc/model"
+	"mc/model/story"
 )
 
 // guarantees returns the properties that hold with the fix in the default scenarios, except for the
@@ -12,31 +13,31 @@ func (r *rules) guarantees() []model.Property[State] {
 	return []model.Property[State]{
 		r.noPermanentHang(),
 		model.EventuallyAlways("FollowerCatchesUp", func(s *State) bool { return r.caughtUp(s) || !s.LAlive }).
-			Doc("eventually the follower's log has all entries, unless the leader dies").
-			Violated("the follower never gets the last entries").
-			Lasts(r.whyBehind),
+			Doc("eventually the follower's log has all entries, unless the leader dies",
+				story.Violated("the follower never gets the last entries"),
+				story.Lasts(r.whyBehind)),
 		model.EventuallyAlways("LeaderLearns", func(s *State) bool { return s.Match == s.LNext-1 || !s.LAlive }).
-			Doc("eventually all entries are acknowledged, unless the leader dies").
-			Violated("the leader never learns that the follower has the last entries").
-			Lasts(r.whyUnacknowledged),
+			Doc("eventually all entries are acknowledged, unless the leader dies",
+				story.Violated("the leader never learns that the follower has the last entries"),
+				story.Lasts(r.whyUnacknowledged)),
 		model.AlwaysEventually("HeartbeatsFlow", func(s *State) bool { return s.Hb.Phase > Sent || !s.LAlive }).
-			Doc("heartbeats are answered again and again, unless the leader dies").
-			Violated("the follower stops answering heartbeats"),
+			Doc("heartbeats are answered again and again, unless the leader dies",
+				story.Violated("the follower stops answering heartbeats")),
 		model.Always("WindowRespected", func(s *State) bool { return s.pending() <= r.window }).
-			Doc("the RequestMap never has more log requests than the window allows").
-			Violated("the leader tracks more requests than its window allows"),
+			Doc("the RequestMap never has more log requests than the window allows",
+				story.Violated("the leader tracks more requests than its window allows")),
 		model.Always("NoBadAppend", func(s *State) bool { return !s.Ghost.Bad }).
-			Doc("the follower never appends an entry after a gap or one that it has purged").
-			Violated("the follower appends an entry after a gap, or one that it has purged"),
+			Doc("the follower never appends an entry after a gap or one that it has purged",
+				story.Violated("the follower appends an entry after a gap, or one that it has purged")),
 		model.Always("CommitWithinLog", func(s *State) bool { return s.FCommit <= max(s.FFlushed, s.FSnap) }).
-			Doc("all entries that the follower considers committed are on its disk").
-			Violated("the follower's commit index is beyond the last entry on its disk"),
+			Doc("all entries that the follower considers committed are on its disk",
+				story.Violated("the follower's commit index is beyond the last entry on its disk")),
 		model.Always("AckedIsDurable", func(s *State) bool { return s.Match <= max(s.FFlushed, s.FSnap) }).
-			Doc("all entries that the leader considers acknowledged are on the follower's disk").
-			Violated("the follower has acknowledged an entry that is not on its disk"),
+			Doc("all entries that the leader considers acknowledged are on the follower's disk",
+				story.Violated("the follower has acknowledged an entry that is not on its disk")),
 		model.Always("NoElectionWhileLed", func(s *State) bool { return !s.Cand || !s.LAlive }).
-			Doc("the follower is not a candidate while the leader is alive").
-			Violated("the follower starts an election although its leader is alive"),
+			Doc("the follower is not a candidate while the leader is alive",
+				story.Violated("the follower starts an election although its leader is alive")),
 
 		model.Reachable("AllAcknowledged", func(s *State) bool { return s.Match == r.last }).
 			Doc("all entries are acknowledged"),
@@ -52,51 +53,51 @@ func (r *rules) questions() []model.Property[State] {
 	return []model.Property[State]{
 		model.Always("StuckShape", func(s *State) bool {
 			return !r.stuck(s) || s.pending() == r.window && s.Next == s.FLast+1 && s.Match < s.FLast
-		}).Doc("in a hang the window is exactly full, and the follower has all entries that were sent").
-			Violated("the follower does not have all entries that the leader has sent"),
+		}).Doc("in a hang the window is exactly full, and the follower has all entries that were sent",
+			story.Violated("the follower does not have all entries that the leader has sent")),
 		model.EveryStep("CommitStandsStill", func(s, t *State) bool {
 			return !r.stuck(s) || !r.stuck(t) || t.FCommit == s.FCommit
-		}).Doc("during a hang the follower's commit index does not change").
-			Violated("the follower commits entries although it hangs"),
+		}).Doc("during a hang the follower's commit index does not change",
+			story.Violated("the follower commits entries although it hangs")),
 		model.Always("CommitBelowLogEnd", func(s *State) bool { return !r.stuck(s) || s.FCommit < s.FLast }).
-			Doc("in a hang the follower's commit index is below the end of its log").
-			Violated("the follower hangs, but has committed its whole log").
-			Lasts(r.whyStuck),
+			Doc("in a hang the follower's commit index is below the end of its log",
+				story.Violated("the follower hangs, but has committed its whole log"),
+				story.Lasts(r.whyStuck)),
 		model.EveryStep("StuckStable", func(s, t *State) bool {
 			reset := t.Ghost.Resets > s.Ghost.Resets || t.Ghost.Restarts > s.Ghost.Restarts
 			return !r.stuck(s) || r.stuck(t) || reset || !t.LAlive || purgedBeyondNext(s, t)
-		}).Doc("a hang ends only by a reset, a restart, the death of the leader, or a purge beyond nextIndex").
-			Violated("a hang ends in an unexpected way"),
+		}).Doc("a hang ends only by a reset, a restart, the death of the leader, or a purge beyond nextIndex",
+			story.Violated("a hang ends in an unexpected way")),
 		model.EveryStep("ExitOnlyByPurge", func(s, t *State) bool {
 			return !r.stuck(s) || r.stuck(t) || purgedBeyondNext(s, t)
-		}).Doc("a hang ends only by a purge of the leader's log beyond nextIndex").
-			Violated("a hang ends without a purge of the leader's log"),
+		}).Doc("a hang ends only by a purge of the leader's log beyond nextIndex",
+			story.Violated("a hang ends without a purge of the leader's log")),
 		model.LeadsTo("PurgeFrees", hungAndPurged, func(s *State) bool { return !r.hung(s) }).
-			Doc("a purge beyond nextIndex ends the hang").
-			Violated("the hang continues after a purge beyond the follower's next index").
-			Lasts(r.whyStuck),
+			Doc("a purge beyond nextIndex ends the hang",
+				story.Violated("the hang continues after a purge beyond the follower's next index"),
+				story.Lasts(r.whyStuck)),
 		model.LeadsTo("PurgeRestores", hungAndPurged, r.caughtUp).
-			Doc("after a purge beyond nextIndex the follower gets all entries").
-			Violated("a purge ends the hang, but the follower never gets the last entries").
-			Lasts(r.whyStuck),
+			Doc("after a purge beyond nextIndex the follower gets all entries",
+				story.Violated("a purge ends the hang, but the follower never gets the last entries"),
+				story.Lasts(r.whyStuck)),
 		model.LeadsTo("ResetCures", func(s *State) bool { return s.Ghost.ResetWhenStuck }, r.caughtUp).
-			Doc("after a reset or restart during a hang the follower gets all entries").
-			Violated("after a reset or restart the follower still never gets the last entries").
-			Lasts(r.whyStuck),
+			Doc("after a reset or restart during a hang the follower gets all entries",
+				story.Violated("after a reset or restart the follower still never gets the last entries"),
+				story.Lasts(r.whyStuck)),
 		model.LeadsTo("FirstReplyComes",
 			func(s *State) bool { return !s.FirstReply },
 			func(s *State) bool { return s.FirstReply }).
-			Doc("a new stream eventually gets its first reply; until then it carries only one request").
-			Violated("a new stream never gets a reply, so it carries only one request"),
+			Doc("a new stream eventually gets its first reply; until then it carries only one request",
+				story.Violated("a new stream never gets a reply, so it carries only one request")),
 		model.Always("OutstandingBounded", func(s *State) bool { return s.outstanding() <= r.window }).
-			Doc("there are never more unanswered log requests than the window allows").
-			Violated("more requests are unanswered than the window allows"),
+			Doc("there are never more unanswered log requests than the window allows",
+				story.Violated("more requests are unanswered than the window allows")),
 		model.LeadsTo("OrphanElects",
 			func(s *State) bool { return !s.LAlive },
 			func(s *State) bool { return s.Cand }).
-			Doc("after the death of the leader the follower becomes a candidate").
-			Violated("the leader is dead, but the follower never starts an election").
-			Lasts(r.whyNoElection),
+			Doc("after the death of the leader the follower becomes a candidate",
+				story.Violated("the leader is dead, but the follower never starts an election"),
+				story.Lasts(r.whyNoElection)),
 
 		model.Reachable("LateReplyAfterTimeout", func(s *State) bool {
 			pending, armed := s.tracked()

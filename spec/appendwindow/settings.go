@@ -5,11 +5,13 @@ import (
 	"slices"
 
 	"mc/model"
+	"mc/model/guard"
+	"mc/model/story"
 )
 
 // Entry is the spec.
 var Entry = model.Define("append-window", "a leader and its follower wait for each other, and no more data is copied", build).
-	With(model.About{Bug: "RATIS-2145", URL: "https://issues.apache.org/jira/browse/RATIS-2145", Scenarios: scenarios, Gaps: gaps, Claims: claims, Source: source})
+	With(story.About{Bug: "RATIS-2145", URL: "https://issues.apache.org/jira/browse/RATIS-2145", Scenarios: scenarios, Gaps: gaps, Claims: claims, Source: source})
 
 //go:embed *.go
 var source embed.FS
@@ -130,9 +132,7 @@ func (r *rules) spec() *model.Spec[State] {
 		Questions:  r.questions(),
 		Within:     func(s *State) bool { return s.Owed.Len() < r.owed || s.ReqQ.Empty() },
 		Terminal:   func(*State) bool { return true }, // the numbers of requests and faults are limited
-		Lanes:      lanes,
-		Draw:       r.draw,
-		Picture:    r.picture,
+		Story:      story.Story[State]{Lanes: lanes, Draw: r.draw, Picture: r.picture},
 	}
 }
 
@@ -144,15 +144,15 @@ type part struct {
 
 // with returns a guard for an action without parameters, and with1 one for an action with a
 // parameter and optional conditions on it.
-func with(parts ...part) (all model.Conjuncts[func(*State) bool]) {
+func with(parts ...part) (all guard.Conjuncts[func(*State) bool]) {
 	for _, p := range parts {
-		all = append(all, model.If(p.name, p.holds))
+		all = append(all, guard.If(p.name, p.holds))
 	}
 	return all
 }
 
-func with1[A any](parts []part, more ...model.Conjunct[func(*State, A) bool]) model.Conjuncts[func(*State, A) bool] {
-	return slices.Concat(model.For1[A](with(parts...)...), more)
+func with1[A any](parts []part, more ...guard.Conjunct[func(*State, A) bool]) guard.Conjuncts[func(*State, A) bool] {
+	return slices.Concat(guard.For1[A](with(parts...)...), more)
 }
 
 // alive is a condition of all actions of the leader.

@@ -3,7 +3,7 @@ package bcsidmap
 import (
 	"fmt"
 
-	"mc/model"
+	"mc/model/story"
 )
 
 // There are lanes for the clients, for the threads of their streams, for the apply thread,
@@ -33,7 +33,7 @@ func (r *rules) lanes() (lanes []string) {
 
 // draw draws an append as a message from the lane that causes it to the apply thread. The
 // id of the message is the index of the entry.
-func (r *rules) draw(d *model.Drawing, s, t *State) {
+func (r *rules) draw(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "ApplyBegin", "ApplyPut", "ApplyBody", "ApplyUpd":
 		r.drawApply(d.On(applyLane), s, t)
@@ -54,7 +54,7 @@ func (r *rules) draw(d *model.Drawing, s, t *State) {
 	}
 }
 
-func (r *rules) drawClient(d *model.Drawing, s, t *State, w Writer) {
+func (r *rules) drawClient(d *story.Drawing, s, t *State, w Writer) {
 	c, entry := r.into[w], t.Log.Len()
 	switch d.Action {
 	case "StreamInit":
@@ -82,7 +82,7 @@ func (r *rules) drawClient(d *model.Drawing, s, t *State, w Writer) {
 }
 
 // drawEnter draws the first request of a client, which creates the container.
-func (r *rules) drawEnter(d *model.Drawing, s, t *State, w Writer, what string) {
+func (r *rules) drawEnter(d *story.Drawing, s, t *State, w Writer, what string) {
 	c := r.into[w]
 	switch {
 	case t.Status[w] == Refused && !s.writable(c):
@@ -112,11 +112,11 @@ func (s *State) why(c Container) string {
 	return s.CState[c].String()
 }
 
-func drawAppend(d *model.Drawing, t *State) {
+func drawAppend(d *story.Drawing, t *State) {
 	d.Send(t.Log.Len(), applyLane, fmt.Sprintf("%v@%d", t.Log.Last().Op, t.Log.Len()))
 }
 
-func (r *rules) drawDatanode(d *model.Drawing, s, t *State) {
+func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 	lacking := ""
 	for _, c := range r.containers.Values {
 		if s.exists(c) && !t.SnapMap.Has(c) {
@@ -161,7 +161,7 @@ func (r *rules) drawDatanode(d *model.Drawing, s, t *State) {
 	}
 }
 
-func (r *rules) drawApply(d *model.Drawing, s, t *State) {
+func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 	e, entry := s.next(), fmt.Sprintf("log entry %d", s.Applied+1)
 	if e.Op == Conf {
 		d.Describe("applies %s, which contains no data", entry)
@@ -200,7 +200,7 @@ func (r *rules) drawApply(d *model.Drawing, s, t *State) {
 	r.drawEffect(d, s, t)
 }
 
-func (r *rules) drawStream(d *model.Drawing, s, t *State, w Writer) {
+func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
 	c := r.into[w]
 	switch {
 	case d.Action == "StreamUpd":
@@ -220,7 +220,7 @@ func (r *rules) drawStream(d *model.Drawing, s, t *State, w Writer) {
 
 // drawPutBack draws the two steps of the fix: the check of the map and the put. Another thread may put
 // the container into the map between them.
-func drawPutBack(d *model.Drawing, s, t *State, c Container) {
+func drawPutBack(d *story.Drawing, s, t *State, c Container) {
 	switch {
 	case !t.Map.Has(c):
 		d.Describe("finds that %v is on disk, but not in the map", c)
@@ -234,7 +234,7 @@ func drawPutBack(d *model.Drawing, s, t *State, c Container) {
 }
 
 // drawUpdate draws updateBCSID, which fails if the map lacks the container.
-func drawUpdate(d *model.Drawing, s, t *State, c Container) {
+func drawUpdate(d *story.Drawing, s, t *State, c Container) {
 	switch {
 	case t.Map.Has(c):
 		d.Describe("sets the BCSID of %v in the map to %d", c, t.Map.Get(c))
@@ -246,7 +246,7 @@ func drawUpdate(d *model.Drawing, s, t *State, c Container) {
 }
 
 // drawEffect draws the changes to the disk and the map.
-func (r *rules) drawEffect(d *model.Drawing, s, t *State) {
+func (r *rules) drawEffect(d *story.Drawing, s, t *State) {
 	for _, c := range r.containers.Values {
 		if s.CState[c] != t.CState[c] {
 			d.Call(datanodeLane, fmt.Sprintf("%v %v", c, t.CState[c]))

@@ -1,14 +1,17 @@
 package bcsidmap
 
-import "mc/model"
+import (
+	"mc/model"
+	"mc/model/guard"
+)
 
 // environment returns the other actions that affect the whole datanode or its disk.
 func (r *rules) environment() []model.Action[State] {
-	down := model.If("down", func(s *State, _ Container) bool { return !s.Up })
-	exists := model.If("container exists", func(s *State, c Container) bool { return s.exists(c) })
-	caughtUp := model.If("caught up", func(s *State) bool { return s.caughtUp() })
-	leave := model.Act("GroupRemove", serving0(caughtUp,
-		model.If("close asked", func(s *State) bool { return !r.removeOnRequest || s.CloseAsked })), r.leave).
+	down := guard.If("down", func(s *State, _ Container) bool { return !s.Up })
+	exists := guard.If("container exists", func(s *State, c Container) bool { return s.exists(c) })
+	caughtUp := guard.If("caught up", func(s *State) bool { return s.caughtUp() })
+	leave := guard.Act("GroupRemove", serving0(caughtUp,
+		guard.If("close asked", func(s *State) bool { return !r.removeOnRequest || s.CloseAsked })), r.leave).
 		Doc("ClosePipelineCommandHandler, ContainerStateMachine.notifyGroupRemove: quasi-closes the containers in the map").
 		When(r.remove)
 	if r.removeOnRequest {
@@ -16,21 +19,21 @@ func (r *rules) environment() []model.Action[State] {
 	}
 
 	return []model.Action[State]{
-		model.Act1("AppendCC", r.containers, serving1(exists,
-			model.If("first time", func(s *State, c Container) bool { return s.Log.Index(LogEntry{Op: CC, Of: uint8(c)}) < 0 }),
-			model.If("room in the log", func(s *State, _ Container) bool { return s.Log.Len() < r.log })),
+		guard.Act1("AppendCC", r.containers, serving1(exists,
+			guard.If("first time", func(s *State, c Container) bool { return s.Log.Index(LogEntry{Op: CC, Of: uint8(c)}) < 0 }),
+			guard.If("room in the log", func(s *State, _ Container) bool { return s.Log.Len() < r.log })),
 			func(s *State, c Container) { s.Log.Push(LogEntry{Op: CC, Of: uint8(c)}) }).
 			Doc("CloseContainerCommandHandler: SCM closes the container through the log").
 			Fair(model.Weak).
 			When(r.close),
 		leave,
-		model.Act1("Lose", r.containers, model.All(down, exists,
-			model.If("first time", func(s *State, _ Container) bool { return s.Ghost.Lost.Empty() })), r.vanish).
+		guard.Act1("Lose", r.containers, guard.All(down, exists,
+			guard.If("first time", func(s *State, _ Container) bool { return s.Ghost.Lost.Empty() })), r.vanish).
 			Doc("a container on disk is lost").
 			When(r.lose),
-		model.Act1("Corrupt", r.containers, model.All(down, exists,
-			model.If("first time", func(s *State, _ Container) bool { return s.Ghost.Corrupted.Empty() }),
-			model.If("in the snapshot", func(s *State, c Container) bool { return 0 < s.BCSID[c] && s.BCSID[c] <= s.SnapIdx })),
+		guard.Act1("Corrupt", r.containers, guard.All(down, exists,
+			guard.If("first time", func(s *State, _ Container) bool { return s.Ghost.Corrupted.Empty() }),
+			guard.If("in the snapshot", func(s *State, c Container) bool { return 0 < s.BCSID[c] && s.BCSID[c] <= s.SnapIdx })),
 			func(s *State, c Container) { s.BCSID[c] = 0; s.Ghost.Corrupted.Add(c) }).
 			Doc("the BCSID in a container's database becomes 0").
 			When(r.corrupt),

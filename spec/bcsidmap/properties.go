@@ -4,40 +4,41 @@ import (
 	"fmt"
 
 	"mc/model"
+	"mc/model/story"
 )
 
 // guarantees returns the properties that hold with the fix in the default scenarios, except for the
 // gaps.
 func (r *rules) guarantees() []model.Property[State] {
 	failure := model.Always("NoUpdateBcsidFailure", func(s *State) bool { return s.Ghost.Fails.Empty() }).
-		Doc("no PutBlock writes its block and then fails because the map lacks the container").
-		Violated("a PutBlock writes its block and fails, because its container is forgotten").
-		Lasts(r.whyForgotten)
+		Doc("no PutBlock writes its block and then fails because the map lacks the container",
+			story.Violated("a PutBlock writes its block and fails, because its container is forgotten"),
+			story.Lasts(r.whyForgotten))
 	return []model.Property[State]{
 		r.noPipelineClose(),
 		failure,
 		model.Always("NoApplyFailure", func(s *State) bool {
 			return !s.Ghost.Fails.Has(InReplay) && !s.Ghost.Fails.Has(Live) && !s.Ghost.Fails.Has(InSmallFile)
-		}).Doc("no PutBlock from the log fails in this way").
-			Violated("a PutBlock from the log fails, because its container is forgotten").
-			Lasts(r.whyForgotten),
+		}).Doc("no PutBlock from the log fails in this way",
+			story.Violated("a PutBlock from the log fails, because its container is forgotten"),
+			story.Lasts(r.whyForgotten)),
 		model.Always("NoStreamFailure", func(s *State) bool {
 			return !s.Ghost.Fails.Has(InMid) && !s.Ghost.Fails.Has(InClose)
-		}).Doc("no PutBlock on a stream thread fails in this way").
-			Violated("a stream's PutBlock fails, because its container is forgotten").
-			Lasts(r.whyForgotten),
+		}).Doc("no PutBlock on a stream thread fails in this way",
+			story.Violated("a stream's PutBlock fails, because its container is forgotten"),
+			story.Lasts(r.whyForgotten)),
 		model.Always("NoStuckMissing", r.each(func(s *State, c Container) bool {
 			return !(s.Up && s.Group == On && s.quiet() && s.Ghost.Touched.Has(c)) || s.Map.Has(c)
-		})).Doc("after a PutBlock, its container is in the map; otherwise the next PutBlock fails too").
-			Violated("the datanode does not know a container to which it has just written").
-			Lasts(r.whyForgotten),
+		})).Doc("after a PutBlock, its container is in the map; otherwise the next PutBlock fails too",
+			story.Violated("the datanode does not know a container to which it has just written"),
+			story.Lasts(r.whyForgotten)),
 		model.Always("StateMachineStaysHealthy", func(s *State) bool { return s.Healthy }).
-			Doc("the state machine continues to take snapshots and to accept data").
-			Violated("the replica is unhealthy: it takes no snapshots and refuses data").
-			Lasts(r.whyUnhealthy),
+			Doc("the state machine continues to take snapshots and to accept data",
+				story.Violated("the replica is unhealthy: it takes no snapshots and refuses data"),
+				story.Lasts(r.whyUnhealthy)),
 		model.EveryStep("ReaddOnlyFillsHoles", r.readdOnlyFillsHoles).
-			Doc("only updateBCSID changes a value that is already in the map").
-			Violated("adding a container to the map again overwrites its BCSID"),
+			Doc("only updateBCSID changes a value that is already in the map",
+				story.Violated("adding a container to the map again overwrites its BCSID")),
 		model.EveryStep("DiskBcsidNeverGoesBackwards", func(s, t *State) bool {
 			for _, c := range r.containers.Values {
 				if !t.faulty() && s.exists(c) && t.exists(c) && t.BCSID[c] < s.BCSID[c] {
@@ -45,8 +46,8 @@ func (r *rules) guarantees() []model.Property[State] {
 				}
 			}
 			return true
-		}).Doc("the BCSID of a container on disk does not decrease").
-			Violated("the BCSID of a container on disk decreases"),
+		}).Doc("the BCSID of a container on disk does not decrease",
+			story.Violated("the BCSID of a container on disk decreases")),
 		model.EveryStep("PersistedStaysPersisted", func(s, t *State) bool {
 			for _, w := range r.writers.Values {
 				retried := s.Status[w] == Failed && t.Status[w] == Idle
@@ -55,13 +56,13 @@ func (r *rules) guarantees() []model.Property[State] {
 				}
 			}
 			return true
-		}).Doc("no record of a block on disk is replaced by an earlier one").
-			Violated("an earlier record replaces the final record of a block"),
+		}).Doc("no record of a block on disk is replaced by an earlier one",
+			story.Violated("an earlier record replaces the final record of a block")),
 		model.EveryStep("SnapshotsAreOrderly", func(s, t *State) bool {
 			taken := s.SnapIdx != t.SnapIdx || s.SnapMap != t.SnapMap
 			return !taken || s.Healthy && s.Apc == Ready && (s.SnapIdx < t.SnapIdx || r.alwaysOnStop)
-		}).Doc("snapshots are taken of a healthy state machine, between two log entries, and each is newer than the last").
-			Violated("a snapshot is taken at the wrong time, or is older than the last one"),
+		}).Doc("snapshots are taken of a healthy state machine, between two log entries, and each is newer than the last",
+			story.Violated("a snapshot is taken at the wrong time, or is older than the last one")),
 		model.Always("ReplicaCompleteWhenCaughtUp", func(s *State) bool {
 			for _, w := range r.writers.Values {
 				if s.caughtUp() && !s.faulty() && s.Status[w] == Done && s.Blk[w] != Final {
@@ -69,33 +70,33 @@ func (r *rules) guarantees() []model.Property[State] {
 				}
 			}
 			return true
-		}).Doc("a replica that has applied the whole log has all blocks that clients have written successfully").
-			Violated("a replica lacks a block that a client has written successfully").
-			Lasts(r.whyUnhealthy),
+		}).Doc("a replica that has applied the whole log has all blocks that clients have written successfully",
+			story.Violated("a replica lacks a block that a client has written successfully"),
+			story.Lasts(r.whyUnhealthy)),
 		model.Always("MapNotAheadOfDisk", r.each(func(s *State, c Container) bool {
 			return s.faulty() || s.Map.Get(c) <= s.BCSID[c]
-		})).Doc("no BCSID in the map is higher than on disk").
-			Violated("a BCSID in the map is higher than on disk"),
+		})).Doc("no BCSID in the map is higher than on disk",
+			story.Violated("a BCSID in the map is higher than on disk")),
 		model.Always("NoFalseUnhealthy", r.each(func(s *State, c Container) bool {
 			return !s.Ghost.Corrupted.Empty() || s.CState[c] != Unhealthy
-		})).Doc("no intact container is marked UNHEALTHY").
-			Violated("an intact container is marked UNHEALTHY"),
+		})).Doc("no intact container is marked UNHEALTHY",
+			story.Violated("an intact container is marked UNHEALTHY")),
 		model.Always("SnapshotHides", r.each(func(s *State, c Container) bool {
 			return !(s.Up && s.SnapMap.Has(c)) || s.Map.Has(c)
-		})).Doc("containers in the last snapshot are in the map").
-			Violated("a container in the last snapshot is not in the map"),
+		})).Doc("containers in the last snapshot are in the map",
+			story.Violated("a container in the last snapshot is not in the map")),
 		model.Always("LoggedTrackedAfterReplay", r.tracked(func(s *State, c Container) bool {
 			return r.logged(s, c, func(e LogEntry) bool { return e.putsBlock() || e.Op == PSF || e.Op == WC })
-		})).Doc("after replay, every open container with a write in the log is in the map").
-			Violated("after replay, the map lacks an open container with a write in the log").
-			Lasts(r.whyForgotten),
+		})).Doc("after replay, every open container with a write in the log is in the map",
+			story.Violated("after replay, the map lacks an open container with a write in the log"),
+			story.Lasts(r.whyForgotten)),
 		model.Always("UsedTrackedAfterReplay", r.tracked(r.used)).
-			Doc("after replay, every open container with blocks is in the map").
-			Violated("after replay, the map lacks an open container with blocks").
-			Lasts(r.whyForgotten),
+			Doc("after replay, every open container with blocks is in the map",
+				story.Violated("after replay, the map lacks an open container with blocks"),
+				story.Lasts(r.whyForgotten)),
 		model.Always("MissingHasNoBcsid", r.tracked(func(s *State, c Container) bool { return s.BCSID[c] != 0 })).
-			Doc("after replay, open containers that are not in the map have the BCSID 0").
-			Violated("the map lacks an open container that has a BCSID"),
+			Doc("after replay, open containers that are not in the map have the BCSID 0",
+				story.Violated("the map lacks an open container that has a BCSID")),
 		model.Eventually("WritesEventuallySucceed", func(s *State) bool {
 			for _, w := range r.writers.Values {
 				givesUp := s.Status[w] == Failed && !r.retry
@@ -104,14 +105,14 @@ func (r *rules) guarantees() []model.Property[State] {
 				}
 			}
 			return true
-		}).Doc("every client writes its block eventually, or gives up after a failure").
-			Violated("a client can never write its block, however often it tries").
-			Lasts(r.whyForgotten),
+		}).Doc("every client writes its block eventually, or gives up after a failure",
+			story.Violated("a client can never write its block, however often it tries"),
+			story.Lasts(r.whyForgotten)),
 		model.EventuallyAlways("ReplicaRecovers", func(s *State) bool {
 			return s.Up && s.Healthy && int(s.Applied) == s.Log.Len()
-		}).Doc("eventually the replica is up and healthy and has applied the log").
-			Violated("a replica never becomes healthy again").
-			Lasts(r.whyUnhealthy),
+		}).Doc("eventually the replica is up and healthy and has applied the log",
+			story.Violated("a replica never becomes healthy again"),
+			story.Lasts(r.whyUnhealthy)),
 
 		model.Reachable("WritesDone", func(s *State) bool { return s.caughtUp() && r.done(s) }).
 			Doc("all writers are done, and the whole log is applied"),
@@ -135,8 +136,8 @@ func (r *rules) questions() []model.Property[State] {
 					}
 				}
 				return true
-			}).Doc("a container on disk that is missing from the map never returns to it").
-				Violated("a container that was missing from the map is in it again"))
+			}).Doc("a container on disk that is missing from the map never returns to it",
+				story.Violated("a container that was missing from the map is in it again")))
 	}
 	if r.retry {
 		all = append(all,
@@ -147,23 +148,23 @@ func (r *rules) questions() []model.Property[State] {
 					}
 				}
 				return true
-			}).Doc("each writer succeeds eventually, or is refused and uses another container").
-				Violated("a client tries the same container forever, and never succeeds").
-				Lasts(r.whyForgotten))
+			}).Doc("each writer succeeds eventually, or is refused and uses another container",
+				story.Violated("a client tries the same container forever, and never succeeds"),
+				story.Lasts(r.whyForgotten)))
 	}
 	if r.remove {
 		all = append(all,
 			model.LeadsTo("PipelineClosesOnRequest",
 				func(s *State) bool { return s.CloseAsked },
 				func(s *State) bool { return s.Group == Removed }).
-				Doc("if the datanode asks SCM to close the pipeline, it leaves the Raft group").
-				Violated("the datanode stays in the Raft group, although it has asked to close it"),
+				Doc("if the datanode asks SCM to close the pipeline, it leaves the Raft group",
+					story.Violated("the datanode stays in the Raft group, although it has asked to close it")),
 			model.LeadsTo("UnhealthyReplicaLeaves",
 				func(s *State) bool { return !s.Healthy },
 				func(s *State) bool { return s.Group == Removed || !s.Up }).
-				Doc("an unhealthy replica leaves the Raft group, because SCM closes the pipeline").
-				Violated("an unhealthy replica stays in the pipeline, and nobody is told").
-				Lasts(whyUntold))
+				Doc("an unhealthy replica leaves the Raft group, because SCM closes the pipeline",
+					story.Violated("an unhealthy replica stays in the pipeline, and nobody is told"),
+					story.Lasts(whyUntold)))
 	}
 	return append(all,
 		model.EveryStep("MapNeverGoesBackwards", func(s, t *State) bool {
@@ -173,11 +174,11 @@ func (r *rules) questions() []model.Property[State] {
 				}
 			}
 			return true
-		}).Doc("while the datanode is up, no value in the map decreases or disappears").
-			Violated("the BCSID of a container in the map decreases"),
+		}).Doc("while the datanode is up, no value in the map decreases or disappears",
+			story.Violated("the BCSID of a container in the map decreases")),
 		model.EveryStep("MapComesFromSnapshot", func(s, t *State) bool { return s.Up || !t.Up || t.Map == s.SnapMap }).
-			Doc("a restart fills the map from the last snapshot alone").
-			Violated("after a restart the map differs from the last snapshot"),
+			Doc("a restart fills the map from the last snapshot alone",
+				story.Violated("after a restart the map differs from the last snapshot")),
 		model.EveryStep("NoWriteAfterFailure", func(s, t *State) bool {
 			for _, w := range r.writers.Values {
 				if !s.Ghost.Fails.Empty() && s.lacks(r.into[w]) && t.Blk[w] > s.Blk[w] {
@@ -185,31 +186,31 @@ func (r *rules) questions() []model.Property[State] {
 				}
 			}
 			return true
-		}).Doc("after a PutBlock has failed, no other block is written to the container").
-			Violated("a forgotten container takes another block after a PutBlock has failed"),
+		}).Doc("after a PutBlock has failed, no other block is written to the container",
+			story.Violated("a forgotten container takes another block after a PutBlock has failed")),
 		model.Always("QuietMapMatchesDisk", r.each(func(s *State, c Container) bool {
 			return !(s.caughtUp() && s.Healthy && s.Ghost.Touched.Has(c) && s.Map.Has(c)) || s.Map.Get(c) == s.BCSID[c]
-		})).Doc("when the whole log is applied, the BCSIDs in the map and on disk are equal").
-			Violated("the BCSID of a container in the map remains different from that on disk"),
+		})).Doc("when the whole log is applied, the BCSIDs in the map and on disk are equal",
+			story.Violated("the BCSID of a container in the map remains different from that on disk")),
 		model.Always("AnyEntryTrackedAfterReplay", r.tracked(func(s *State, c Container) bool {
 			return r.logged(s, c, func(e LogEntry) bool { return e.Op != CC })
-		})).Doc("after replay, every open container with any entry in the log is in the map, even if it is only a stream's entry").
-			Violated("after replay, the map lacks an open container with an entry in the log").
-			Lasts(r.whyForgotten),
+		})).Doc("after replay, every open container with any entry in the log is in the map, even if it is only a stream's entry",
+			story.Violated("after replay, the map lacks an open container with an entry in the log"),
+			story.Lasts(r.whyForgotten)),
 		model.Always("SnapshotsCoverContainers", func(s *State) bool { return !s.Ghost.SnapMissed }).
-			Doc("every snapshot contains all containers on disk").
-			Violated("a snapshot lacks a container that is on disk"),
+			Doc("every snapshot contains all containers on disk",
+				story.Violated("a snapshot lacks a container that is on disk")),
 		model.Always("NothingLostUndetected", func(s *State) bool { return !s.Ghost.Undetected }).
-			Doc("a restart detects containers that are lost or whose BCSID has decreased").
-			Violated("a restart does not notice that a container is lost or has a lower BCSID"),
+			Doc("a restart detects containers that are lost or whose BCSID has decreased",
+				story.Violated("a restart does not notice that a container is lost or has a lower BCSID")),
 		model.Always("GroupRemoveClosesUsed", r.each(func(s *State, c Container) bool {
 			return s.Group == On || s.CState[c] != Open || !r.used(s, c)
-		})).Doc("after the datanode has left the group, no container with blocks is open").
-			Violated("a container with blocks stays open after the datanode has left the group"),
+		})).Doc("after the datanode has left the group, no container with blocks is open",
+			story.Violated("a container with blocks stays open after the datanode has left the group")),
 		model.Always("GroupRemoveClosesAll", r.each(func(s *State, c Container) bool {
 			return s.Group == On || s.CState[c] != Open
-		})).Doc("after the datanode has left the group, no container is open").
-			Violated("a container stays open after the datanode has left the group"),
+		})).Doc("after the datanode has left the group, no container is open",
+			story.Violated("a container stays open after the datanode has left the group")),
 
 		model.Reachable("PutBlockBeforeStreamEntry", func(s *State) bool {
 			for _, w := range r.writers.Values {

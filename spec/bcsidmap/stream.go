@@ -1,34 +1,37 @@
 package bcsidmap
 
-import "mc/model"
+import (
+	"mc/model"
+	"mc/model/guard"
+)
 
 // stream returns the actions of a stream thread for a PutBlock outside the log. They are
 // the same as those of the apply thread, but failures affect only the client.
 func (r *rules) stream() []model.Action[State] {
 	kinds := model.Values("kind", Mid, Final)
-	at := func(pc PC) model.Conjunct[func(*State, Writer) bool] {
-		return model.If("at "+pc.String(), func(s *State, w Writer) bool { return s.Spc[w] == pc })
+	at := func(pc PC) guard.Conjunct[func(*State, Writer) bool] {
+		return guard.If("at "+pc.String(), func(s *State, w Writer) bool { return s.Spc[w] == pc })
 	}
 	return []model.Action[State]{
-		model.Act2("StreamBegin", r.writers, kinds, serving2(
-			model.If("thread free", func(s *State, w Writer, _ Record) bool { return s.Spc[w] == Ready }),
-			model.If("mode", func(_ *State, w Writer, k Record) bool {
+		guard.Act2("StreamBegin", r.writers, kinds, serving2(
+			guard.If("thread free", func(s *State, w Writer, _ Record) bool { return s.Spc[w] == Ready }),
+			guard.If("mode", func(_ *State, w Writer, k Record) bool {
 				return r.mode[w] == NoRaft || r.mode[w] == Close && k == Final
 			}),
-			model.If("status", func(s *State, w Writer, k Record) bool {
+			guard.If("status", func(s *State, w Writer, k Record) bool {
 				return s.Status[w] == Streaming || s.Status[w] == MidSent && k == Final
 			}),
-			model.If("after a WriteChunk", func(s *State, w Writer, _ Record) bool { return r.mayPutBlock(s, w) })), r.streamBegin).
+			guard.If("after a WriteChunk", func(s *State, w Writer, _ Record) bool { return r.mayPutBlock(s, w) })), r.streamBegin).
 			Doc("ContainerStateMachine, a PutBlock that arrives on a stream (STREAM_LINK): HddsDispatcher.dispatchRequest checks the map").
 			When(r.has(NoRaft, Close)),
-		model.Act1("StreamPut", r.writers, serving1(at(Put)),
+		guard.Act1("StreamPut", r.writers, serving1(at(Put)),
 			func(s *State, w Writer) { r.putBack(s, r.into[w], s.Sval[w]); s.Spc[w], s.Sval[w] = Body, 0 }).
 			Doc("HddsDispatcher.dispatchRequest: the container is added to the map again").
 			When(r.readdStream && r.has(NoRaft, Close)),
-		model.Act1("StreamBody", r.writers, serving1(at(Body)), r.streamBody).
+		guard.Act1("StreamBody", r.writers, serving1(at(Body)), r.streamBody).
 			Doc("KeyValueHandler.handlePutBlock: the block is written, and the container's BCSID is read").
 			When(r.readdStream && r.has(NoRaft, Close)),
-		model.Act1("StreamUpd", r.writers, serving1(at(Update)), r.streamUpdate).
+		guard.Act1("StreamUpd", r.writers, serving1(at(Update)), r.streamUpdate).
 			Doc("HddsDispatcher.updateBCSID: the map must have the container").
 			When(r.has(NoRaft, Close)),
 	}

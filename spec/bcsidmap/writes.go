@@ -1,31 +1,34 @@
 package bcsidmap
 
-import "mc/model"
+import (
+	"mc/model"
+	"mc/model/guard"
+)
 
 // writes returns the actions of ordinary writes and small files, and those of writers that try again.
 func (r *rules) writes() []model.Action[State] {
 	return []model.Action[State]{
-		model.Act1("WriteData", r.writers, serving1(inStatus(Idle), r.inMode(WriteChunk)), r.writeData).
+		guard.Act1("WriteData", r.writers, serving1(inStatus(Idle), r.inMode(WriteChunk)), r.writeData).
 			Doc("ContainerStateMachine.write: WriteChunk in stage WRITE_DATA creates the container if it does not exist").
 			When(r.has(WriteChunk)),
-		model.Act1("CreatePut", r.writers, serving1(inStatus(Creating)),
+		guard.Act1("CreatePut", r.writers, serving1(inStatus(Creating)),
 			func(s *State, w Writer) { s.Map.PutIfAbsent(r.into[w], 0); s.Status[w] = r.created(w) }).
 			Doc("HddsDispatcher.dispatchRequest: the new container is added to the map").
 			When(r.fineCreate),
-		model.Act1("AppendWC", r.writers, serving1(inStatus(Written), r.room()),
+		guard.Act1("AppendWC", r.writers, serving1(inStatus(Written), r.room()),
 			func(s *State, w Writer) { s.send(WC, w); s.Status[w] = Chunked }).
 			Doc("BlockOutputStream.writeChunkToContainer: the WriteChunk is committed to the log").
 			When(r.has(WriteChunk)),
-		model.Act1("AppendPB", r.writers, serving1(inStatus(Chunked), r.room(), r.ordered()),
+		guard.Act1("AppendPB", r.writers, serving1(inStatus(Chunked), r.room(), r.ordered()),
 			func(s *State, w Writer) { s.send(PBFin, w); s.Status[w] = Done }).
 			Doc("BlockOutputStream.executePutBlock: the PutBlock of an ordinary write is committed to the log").
 			When(r.has(WriteChunk)),
-		model.Act1("AppendPSF", r.writers, serving1(inStatus(Idle), r.inMode(SmallFile),
-			model.If("container exists", func(s *State, w Writer) bool { return s.exists(r.into[w]) }), r.room()),
+		guard.Act1("AppendPSF", r.writers, serving1(inStatus(Idle), r.inMode(SmallFile),
+			guard.If("container exists", func(s *State, w Writer) bool { return s.exists(r.into[w]) }), r.room()),
 			func(s *State, w Writer) { s.send(PSF, w); s.Status[w] = Done }).
 			Doc("ContainerProtocolCalls.writeSmallFile: the PutSmallFile is committed to the log").
 			When(r.has(SmallFile)),
-		model.Act1("Retry", r.writers, serving1(inStatus(Failed)), r.tryAgain).
+		guard.Act1("Retry", r.writers, serving1(inStatus(Failed)), r.tryAgain).
 			Doc("KeyDataStreamOutput.handleException: the client writes the same data to a new block").
 			When(r.retry),
 	}

@@ -69,19 +69,15 @@ func build(c *model.Config) *model.Spec[State] {
 	spec := &model.Spec[State]{
 		Actions: []model.Action[State]{
 			model.Act3("Echo", procs, echoes, lies,
-				model.All(
-					model.If("told, or enough echoes", func(s *State, p Proc, e Procs, _ bool) bool {
-						heard := s.Heard[p].Union(e).Len()
-						return s.Phase[p] == Told || s.Phase[p] == Idle && heard >= n-2*t && heard < n-t
-					}),
-					model.If("sent", receives)),
+				func(s *State, p Proc, e Procs, lies bool) bool {
+					heard := s.Heard[p].Union(e).Len()
+					return (s.Phase[p] == Told || s.Phase[p] == Idle && heard >= n-2*t && heard < n-t) && receives(s, p, e, lies)
+				},
 				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Echoed, s.Heard[p].Union(e) }),
 			model.Act3("Accept", procs, echoes, lies,
-				model.All(
-					model.If("enough echoes", func(s *State, p Proc, e Procs, _ bool) bool {
-						return s.Phase[p] != Accepted && s.Heard[p].Union(e).Len() >= n-t
-					}),
-					model.If("sent", receives)),
+				func(s *State, p Proc, e Procs, lies bool) bool {
+					return s.Phase[p] != Accepted && s.Heard[p].Union(e).Len() >= n-t && receives(s, p, e, lies)
+				},
 				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Accepted, s.Heard[p].Union(e) }).
 				Doc("the process accepts, and sends an echo if it has not done so"),
 		},

@@ -15,6 +15,7 @@ import (
 	"slices"
 
 	"mc/model"
+	"mc/model/story"
 )
 
 const most = 7 // processes
@@ -168,8 +169,7 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("all processes learn the leader, and no more messages are sent"),
 		},
 		Terminal: func(s *State) bool { return told(s) && quiet(s) },
-		Lanes:    lanes,
-		Draw: func(d *model.Drawing, s, t *State) {
+		Story: story.Story[State]{Lanes: lanes, Draw: func(d *story.Drawing, s, t *State) {
 			p := Proc(d.Arg(0))
 			next := (int(p) + 1) % n
 			// A message is in each channel only once, so its text and the place identify it.
@@ -181,7 +181,7 @@ func build(c *model.Config) *model.Spec[State] {
 			if out := &t.Channel[p]; out.Len() > s.Channel[p].Len() {
 				d.Send(id(out.Last(), next), lanes[next], out.Last().String())
 			}
-		},
+		}},
 	}
 }
 

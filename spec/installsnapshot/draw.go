@@ -3,7 +3,7 @@ package installsnapshot
 import (
 	"fmt"
 
-	"mc/model"
+	"mc/model/story"
 )
 
 // There are lanes for the peers and for F's server, log threads and installation thread. A
@@ -23,7 +23,7 @@ type appendMsg struct{ from Index }
 // request is the message that starts an installation.
 const request = "install"
 
-func (r *rules) draw(d *model.Drawing, s, t *State) {
+func (r *rules) draw(d *story.Drawing, s, t *State) {
 	d.On(t.Leader.String())
 	switch d.Action {
 	case "Write":
@@ -96,7 +96,7 @@ func entries(from, to Index) string {
 	return fmt.Sprintf("entries %d..%d", from, to)
 }
 
-func (r *rules) drawEntry(d *model.Drawing, s, t *State) {
+func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
 	sent := entries(s.View, max(s.View, t.View-1))
 	switch r.check(s) {
 	case accept:
@@ -123,7 +123,7 @@ func (r *rules) drawEntry(d *model.Drawing, s, t *State) {
 }
 
 // drawHeartbeat draws F's reply too if it arrives in the same step.
-func (r *rules) drawHeartbeat(d *model.Drawing, s, t *State) {
+func (r *rules) drawHeartbeat(d *story.Drawing, s, t *State) {
 	missing, next := s.View-1, t.next()
 	switch {
 	case s.InProg != 0:
@@ -167,7 +167,7 @@ func duringInstall(s, t *State) string {
 
 // drawRejection draws the arrival of an INCONSISTENCY reply. The leader may continue at
 // another entry than F asks for.
-func drawRejection(d *model.Drawing, t *State, next Index) {
+func drawRejection(d *story.Drawing, t *State, next Index) {
 	d.On(server).Describe("asks %v for entry %d", t.Leader, next).
 		Call(t.Leader.String(), fmt.Sprintf("INCONSISTENCY, next %d", next))
 	if t.View != next {
@@ -175,7 +175,7 @@ func drawRejection(d *model.Drawing, t *State, next Index) {
 	}
 }
 
-func drawNotify(d *model.Drawing, s, t *State) {
+func drawNotify(d *story.Drawing, s, t *State) {
 	first := fmt.Sprintf("first index %d", s.First[s.Leader])
 	again := " again"
 	if s.Moved { // it may be the leader's first notification
@@ -207,7 +207,7 @@ func landing(a Append, t *State) string {
 	return fmt.Sprintf("cannot write %s", entries(a.From, a.To))
 }
 
-func (r *rules) drawFlush(d *model.Drawing, s, t *State) {
+func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
 	a := s.Acc.First()
 	d.Describe("flushes %s", entries(a.From, a.To))
 	if r.atomic {
@@ -218,7 +218,7 @@ func (r *rules) drawFlush(d *model.Drawing, s, t *State) {
 	}
 }
 
-func (r *rules) drawInstall(d *model.Drawing, s, t *State) {
+func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 	if s.Phase == Requested {
 		d.Receive(request)
 	}

@@ -1,6 +1,9 @@
 package installsnapshot
 
-import "mc/model"
+import (
+	"mc/model"
+	"mc/model/guard"
+)
 
 // Used counts events whose number is limited.
 type Used struct {
@@ -40,38 +43,38 @@ func (r *rules) stallOver(s *State) bool { return !r.stallEnds || s.Acc.Empty() 
 // and slow replies to heartbeats.
 func (r *rules) environment() []model.Action[State] {
 	return []model.Action[State]{
-		model.Act("Write", model.All(
-			model.If("bound", func(s *State) bool { return s.Last < r.indices })),
+		guard.Act("Write", guard.All(
+			guard.If("bound", func(s *State) bool { return s.Last < r.indices })),
 			func(s *State) { s.Last++ }).
 			Doc("RaftServerImpl.appendTransaction: a client's request is added to the leader's log").
 			When(r.writes),
-		model.Act("PeerDown", model.All(model.If("peer up", func(s *State) bool { return !s.PeerDown })),
+		guard.Act("PeerDown", guard.All(guard.If("peer up", func(s *State) bool { return !s.PeerDown })),
 			func(s *State) { s.PeerDown = true }).
 			Doc("the peer that does not lead stops").
 			When(r.peerDown),
-		model.Act("PeerUp", model.All(model.If("peer down", func(s *State) bool { return s.PeerDown })),
+		guard.Act("PeerUp", guard.All(guard.If("peer down", func(s *State) bool { return s.PeerDown })),
 			func(s *State) { s.PeerDown = false }).
 			Doc("the stopped peer starts again").
 			When(r.peerDown),
-		model.Act1("StreamReset", model.Values("lost", false, true), model.All(
-			model.If("bound", func(s *State, _ bool) bool { return int(s.Used.Resets) < r.resets }),
-			model.If("entry to lose", func(s *State, lost bool) bool { return !lost || !r.shouldNotify(s, s.View) && s.View <= s.Last })),
+		guard.Act1("StreamReset", model.Values("lost", false, true), guard.All(
+			guard.If("bound", func(s *State, _ bool) bool { return int(s.Used.Resets) < r.resets }),
+			guard.If("entry to lose", func(s *State, lost bool) bool { return !lost || !r.shouldNotify(s, s.View) && s.View <= s.Last })),
 			r.reset).
 			Doc("GrpcLogAppender.resetClient: the stream breaks, and an append on it may be lost").
 			When(r.resets > 0),
-		model.Act("RestartFollower", model.All(
-			model.If("bound", func(s *State) bool { return int(s.Used.Restarts) < r.restarts })),
+		guard.Act("RestartFollower", guard.All(
+			guard.If("bound", func(s *State) bool { return int(s.Used.Restarts) < r.restarts })),
 			r.restart).
 			Doc("OzoneManagerStateMachine.loadSnapshotInfoFromDB, ServerState.initRaftLog: the DB and the flushed log remain").
 			When(r.restarts > 0),
-		model.Act("ReceiveHeartbeatReply", model.All(
-			model.If("in transit", func(s *State) bool { return s.HbReply != 0 })),
+		guard.Act("ReceiveHeartbeatReply", guard.All(
+			guard.If("in transit", func(s *State) bool { return s.HbReply != 0 })),
 			(*State).receiveHeartbeatReply).
 			Doc("GrpcLogAppender.AppendLogResponseHandler.onNext: INCONSISTENCY, on the separate channel for heartbeats").
 			Fair(model.Weak).
 			When(!r.prompt),
-		model.Act("DownloadFails", model.All(
-			model.If("requested or downloading", func(s *State) bool { return s.Phase == Requested || s.Phase == Downloading })),
+		guard.Act("DownloadFails", guard.All(
+			guard.If("requested or downloading", func(s *State) bool { return s.Phase == Requested || s.Phase == Downloading })),
 			func(s *State) { s.Phase, s.Ckpt = Null, 0 }).
 			Doc("OzoneManager.installSnapshotFromLeader returns null").
 			When(r.nullReturn),

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"mc/model"
+	"mc/model/story"
 )
 
 // Ghost records what has happened, for properties. Actions do not depend on it.
@@ -21,26 +22,26 @@ func (r *rules) guarantees() []model.Property[State] {
 		model.LeadsTo("FinishedInstallIsUsed",
 			func(s *State) bool { return s.Phase.finished() },
 			func(s *State) bool { return s.InProg == 0 }).
-			Doc("the result of an installation is used, and F accepts appends again").
-			Violated("F waits forever for the end of an installation that has finished").
-			Lasts(r.whyStuck),
+			Doc("the result of an installation is used, and F accepts appends again",
+				story.Violated("F waits forever for the end of an installation that has finished"),
+				story.Lasts(r.whyStuck)),
 		model.EveryStep("StuckIsAbsorbing", func(s, t *State) bool {
 			rescue := s.Used.Restarts != t.Used.Restarts || s.Used.LeaderChanges != t.Used.LeaderChanges ||
 				s.First[s.Leader] != t.First[s.Leader]
 			return !r.stuck(s) || rescue || r.stuck(t)
-		}).Doc("only a restart of F, a new leader or a purge by the leader ends the stuck state").
-			Violated("F gets out of an unused installation without a restart, purge or new leader"),
+		}).Doc("only a restart of F, a new leader or a purge by the leader ends the stuck state",
+			story.Violated("F gets out of an unused installation without a restart, purge or new leader")),
 		model.EventuallyAlways("FollowerCatchesUp", func(s *State) bool { return s.InProg == 0 && s.Applied == s.Last }).
-			Doc("eventually no installation is in progress and F has applied the whole log").
-			Violated("F never catches up with its leader").
-			Lasts(r.whyBehind),
+			Doc("eventually no installation is in progress and F has applied the whole log",
+				story.Violated("F never catches up with its leader"),
+				story.Lasts(r.whyBehind)),
 		model.Always("NoDoubleApply", func(s *State) bool { return !s.Ghost.DoubleApplied }).
-			Doc("F never applies an entry that its DB already contains; OM would terminate").
-			Violated("F applies an entry that its database already contains; OM would terminate"),
+			Doc("F never applies an entry that its DB already contains; OM would terminate",
+				story.Violated("F applies an entry that its database already contains; OM would terminate")),
 		model.Always("AppendChainAlive", func(s *State) bool { return !s.Broken }).
-			Doc("the log never rejects an accepted append; if it did, all later ones would fail").
-			Violated("F cannot add an accepted entry to its log, and fails all later ones too").
-			Lasts(whyBroken),
+			Doc("the log never rejects an accepted append; if it did, all later ones would fail",
+				story.Violated("F cannot add an accepted entry to its log, and fails all later ones too"),
+				story.Lasts(whyBroken)),
 
 		model.Reachable("InstallFinishes", func(s *State) bool { return s.Phase == Done || s.Snap > 1 }).
 			Doc("an installation finishes"),

@@ -5,11 +5,12 @@ import (
 	"slices"
 
 	"mc/model"
+	"mc/model/story"
 )
 
 // Entry is the spec.
 var Entry = model.Define("install-snapshot", "a server installs a new database, but never uses it", build).
-	With(model.About{Bug: "HDDS-17573", URL: "https://issues.apache.org/jira/browse/HDDS-17573", Scenarios: scenarios, Gaps: gaps, Claims: claims, Source: source})
+	With(story.About{Bug: "HDDS-17573", URL: "https://issues.apache.org/jira/browse/HDDS-17573", Scenarios: scenarios, Gaps: gaps, Claims: claims, Source: source})
 
 //go:embed *.go
 var source embed.FS
@@ -26,9 +27,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Properties: r.guarantees(),
 		Questions:  r.questions(),
 		Terminal:   func(*State) bool { return true }, // the numbers of requests and faults are limited
-		Lanes:      lanes,
-		Draw:       r.draw,
-		Picture:    r.picture,
+		Story:      story.Story[State]{Lanes: lanes, Draw: r.draw, Picture: r.picture},
 	}
 }
 

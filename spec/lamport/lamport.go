@@ -98,9 +98,7 @@ func build(c *model.Config) *model.Spec[State] {
 				next(func(m Message) bool { return m == Ack }),
 				func(s *State, p, q Proc) { s.Net[q][p].Pop(); s.Acks[p].Add(q) }),
 			model.Act1("Enter", procs,
-				model.All(
-					model.If("all have answered", func(s *State, p Proc) bool { return s.Acks[p].Len() == n }),
-					model.If("it is the oldest", oldest)),
+				func(s *State, p Proc) bool { return s.Acks[p].Len() == n && oldest(s, p) },
 				func(s *State, p Proc) { s.Holds.Add(p) }),
 			model.Act1("Exit", procs,
 				func(s *State, p Proc) bool { return s.Holds.Has(p) },

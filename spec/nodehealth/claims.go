@@ -3,17 +3,17 @@ package nodehealth
 import (
 	"slices"
 
-	"mc/model"
+	"mc/model/story"
 )
 
 // Short names for the tables below.
 type (
 	names = []string
-	set   = model.Settings
+	set   = story.Settings
 )
 
 // scenarios differ in the server and in the way in which a datanode returns.
-var scenarios = []model.Scenario{
+var scenarios = []story.Scenario{
 	{Name: "recon", Set: set{"variant": Recon}, Default: true,
 		Doc: "Recon and a datanode that restarts"},
 	{Name: "recon-network", Set: set{"variant": Recon, "return": Reconnect}, Default: true,
@@ -43,7 +43,7 @@ var scenarios = []model.Scenario{
 // unchecked is the configuration of the releases without HDDS-14834.
 var unchecked = set{"variant": Recon, "handler-checks-health": false}
 
-var gaps = []model.Gap{
+var gaps = []story.Gap{
 	{Property: "NoEraseInCheckWindow",
 		Reason: "a datanode that has registered counts as DEAD until the next health check, and a handler that checks before that still removes its replicas"},
 }
@@ -78,135 +78,135 @@ var (
 )
 
 // claims lists the statements of the report and additional findings.
-var claims = []model.Claim{
+var claims = []story.Claim{
 	{ID: "1", Source: report,
 		Text: "First outcome: a DEAD datanode registers, its full report restores its replicas, and it stops again. The replicas stay forever, because the datanode was DEAD all the time and no new event is fired.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon", "recon-network"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon", "recon-network"},
 			Violated: outcome1}}},
 	{ID: "1a", Source: report,
 		Text: "As a result, Recon can show a container as HEALTHY although its only replica is on a dead datanode.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"recon", "recon-network"}, Violated: names{"HealthyContainerHasReachableCopy"}},
 			{Scenarios: names{"recon", "recon-network"}, Fix: names{"on"}, Holds: names{"HealthyContainerHasReachableCopy"}}}},
 	{ID: "2", Source: report,
 		Text: "The datanode has to stop twice for this.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Set: set{"stops": 1},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"stops": 1},
 			Holds: names{stranded}}}},
 	{ID: "2a", Source: report,
 		Text:    "The datanode restarts or loses its network.",
 		Refined: "In Recon either is enough. SCM accepts the first heartbeat after a network failure, so the datanode does not register, and none of the three outcomes occurs. The third one does if a full report comes with a heartbeat.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"recon", "recon-network", "scm"}, Violated: slices.Concat(outcome1, names{outcome2}, outcome3)},
 			{Scenarios: names{"scm-network"}, Holds: slices.Concat(outcome1, names{outcome2}, outcome3)},
 			{Scenarios: names{"scm-network"}, Set: set{"report-on-heartbeat": Full}, Holds: slices.Concat(outcome1, names{outcome2}), Violated: outcome3}}},
 	{ID: "3", Source: report,
 		Text: "Second outcome: a STALE datanode registers shortly before the end of the dead interval. It is declared DEAD anyway, and its replicas are removed although it is alive.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Violated: names{outcome2}}}},
 	{ID: "4", Source: report,
 		Text: "Third outcome: the datanode returns while the event of its earlier failure is waiting or being handled, and the handler removes its replicas.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Violated: outcome3}}},
 	{ID: "4a", Source: report,
 		Text: "The third outcome does not occur if the event has been handled before the datanode registers.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Set: set{"register-after-handler": true},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Set: set{"register-after-handler": true},
 			Holds: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}}}},
 	{ID: "5", Source: report,
 		Text: "As a result, a container can be MISSING although its datanode is HEALTHY.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Violated: names{missing}}}},
 	{ID: "6", Source: report,
 		Text: "Updating the heartbeat time at registration prevents the first two outcomes.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh},
 			Holds: slices.Concat(outcome1, names{outcome2})}}},
 	{ID: "7", Source: report,
 		Text: "It does not prevent the third one: even a datanode that is HEALTHY again loses its replicas.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh},
 			Violated: outcome3}}},
 	{ID: "8", Source: report,
 		Text: "A second check of the health alone prevents none of the three outcomes, because the datanode still looks DEAD until its first heartbeat.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Fix: names{recheck},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{recheck},
 			Violated: slices.Concat(forgets, names{outcome2, "NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"})}}},
 	{ID: "9", Source: report,
 		Text: "The second check only protects a datanode that is no longer DEAD.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Fix: names{recheck},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{recheck},
 			Holds: names{"NoEraseAfterResurrection"}}}},
 	{ID: "10", Source: report,
 		Text: "Together, the two changes prevent the first two outcomes. They also prevent the third one, except in a time window that the report mentions.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm", "recon"}, Fix: names{"on"}, Holds: fixed},
 			{Scenarios: names{"scm"}, Set: set{"containers": 2}, Fix: names{"on"}, Holds: fixed},
 			{Scenarios: names{"scm"}, Set: set{"stops": 3}, Fix: names{"on"}, Holds: fixed},
 			{Scenarios: names{"scm-two"}, Fix: names{"on"}, Holds: fixed}}},
 	{ID: "11", Source: report,
 		Text: "The second check must be made under the monitor that report threads hold. Otherwise the datanode can update its time and report between the check and the removal.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Fix: names{refresh, "recheck-without-monitor"},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Fix: names{refresh, "recheck-without-monitor"},
 			Violated: names{"NoEraseOutsideCheckWindow"}, Holds: names{"NoEraseAfterResurrection"}}}},
 	{ID: "12", Source: report,
 		Text: "Holding the monitor without the check does not help.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Fix: names{refresh, "monitor-without-recheck"},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Fix: names{refresh, "monitor-without-recheck"},
 			Violated: names{"NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"}}}},
 	{ID: "13", Source: report,
 		Text: "Not covered by the fix: the handler checks the health between a registration and the next health check, when the datanode still counts as DEAD.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"on"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"on"},
 			Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseInCheckWindow", missing}}}},
 	{ID: "14", Source: ours,
 		Text: "Checking the heartbeat time as well closes this window.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh, "recheck-heartbeat-age"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh, "recheck-heartbeat-age"},
 			Holds: slices.Concat(outcome1, names{outcome2}, outcome3, names{"NoEraseInCheckWindow", "NoEraseOfReturnedNode", missing})}}},
 	{ID: "15", Source: report,
 		Text: "Not covered by the fix: a report that waits in the queue for the dead interval or longer.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 3}, Fix: names{"on"},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 3}, Fix: names{"on"},
 			Violated: forgets}}},
 	{ID: "16", Source: report,
 		Text: "A shorter wait is harmless.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 2}, Fix: names{"on"},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 2}, Fix: names{"on"},
 			Holds: names{stranded, outcome2, "NoEraseOutsideCheckWindow"}}}},
 	{ID: "17", Source: ours,
 		Text: "Firing DEAD_NODE again when a DEAD datanode reports solves this. It is harmless if the handler also checks the heartbeat time.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 4}, Fix: extras,
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 4}, Fix: extras,
 			Holds: slices.Concat(forgets, names{outcome2, "NoEraseOutsideCheckWindow", "NoEraseInCheckWindow"})}}},
 	{ID: "18", Source: ours,
 		Text: "Firing the event again without other changes prevents only the first outcome, and the additional events affect live datanodes.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Fix: names{"refire-on-dead-report"},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Fix: names{"refire-on-dead-report"},
 			Holds: names{stranded}, Violated: names{outcome2, "NoEraseOutsideCheckWindow", "NoEraseByRefiredEvent"}}}},
 	{ID: "19", Source: report,
 		Text: "Rejected: ignoring the full report of a DEAD datanode prevents the first outcome, but loses replicas even if no handler is running.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"ignore-dead-reports"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"ignore-dead-reports"},
 			Holds: names{stranded}, Violated: names{missing, "NoLostRegistrationReport"}}}},
 	{ID: "20", Source: report,
 		Text: "It does not help a datanode that returns while it is STALE either.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Fix: names{"ignore-dead-reports"}, Violated: names{outcome2}},
 			{Scenarios: names{"scm"}, Fix: names{"ignore-dead-reports", recheck}, Violated: names{outcome2}}}},
 	{ID: "21", Source: report,
 		Text: "No report of a registration is lost, with and without the fix.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Holds: names{"NoLostRegistrationReport"}},
 			{Scenarios: names{"scm"}, Fix: names{"on"}, Holds: names{"NoLostRegistrationReport"}}}},
 	{ID: "22", Source: report,
 		Text: "When Recon copies SCM's database, it registers all datanodes in its node table. If registrations update the heartbeat time, dead datanodes look alive.",
-		Cases: []model.Case{{Scenarios: names{"recon-sync"}, Fix: names{refresh, recheck},
+		Cases: []story.Case{{Scenarios: names{"recon-sync"}, Fix: names{refresh, recheck},
 			Violated: names{"NoResurrectionWithoutContact"}}}},
 	{ID: "23", Source: report,
 		Text:    "Without the fix these registrations change nothing, because the table contains what the datanodes registered with.",
 		Refined: "Recon stores the address that a datanode sends when it registers again, but works with the address of the connection. If they differ, a registration from the table counts as a changed address, and dead datanodes look alive even without the fix.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"recon-sync"}, Holds: names{"NoResurrectionWithoutContact"}},
 			{Scenarios: names{"recon-sync"}, Set: set{"sync-changed-address": true}, Violated: names{"NoResurrectionWithoutContact"}}}},
 	{ID: "23a", Source: report,
 		Text: "With the third part of the fix Recon skips the datanodes that it knows, and dead ones stay DEAD.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"recon-sync"}, Fix: names{"on"}, Holds: names{"NoResurrectionWithoutContact"}},
 			{Scenarios: names{"recon-sync"}, Set: set{"sync-changed-address": true}, Fix: names{"on"}, Holds: names{"NoResurrectionWithoutContact"}}}},
 	{ID: "24", Source: report,
 		Text:    "A dead datanode that looks alive for some time is still forgotten, only later.",
 		Refined: "Nothing is left to forget, because Recon drops all replicas when it copies the database. Replicas that an old report adds afterwards are removed when the datanode is declared DEAD again.",
-		Cases: []model.Case{{Scenarios: names{"recon-sync"}, Fix: names{refresh, recheck},
+		Cases: []story.Case{{Scenarios: names{"recon-sync"}, Fix: names{refresh, recheck},
 			Holds: forgets}}},
 	{ID: "24a", Source: ours,
 		Text: "When Recon copies SCM's database, it drops the replicas of all datanodes. Every container is MISSING until the next full reports, with and without the fix. This needs no failure. An SCM that installs the database of its leader drops them too.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"recon-sync"}, Violated: names{"NoEraseBySync", missing}},
 			{Scenarios: names{"recon-sync"}, Fix: names{"on"}, Violated: names{"NoEraseBySync", missing}},
 			{Scenarios: names{"scm"}, Set: set{"snapshot-sync": 1}, Fix: names{"on"}, Violated: names{"NoEraseBySync", missing}},
@@ -214,40 +214,40 @@ var claims = []model.Claim{
 			{Scenarios: names{"recon-sync"}, Set: set{"report-on-heartbeat": FullFair}, Fix: names{"on"}, Holds: names{"MissingReplicaEventuallyRestored"}}}},
 	{ID: "25", Source: report,
 		Text: "The next full report restores what a live datanode has lost. Without a full report nothing does.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm", "recon"}, Set: set{"report-on-heartbeat": FullFair}, Holds: names{"MissingReplicaEventuallyRestored"}},
 			{Scenarios: names{"scm", "recon"}, Violated: names{"MissingReplicaEventuallyRestored"}}}},
 	{ID: "26", Source: report,
 		Text: "An incremental report restores the container that it names.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Set: set{"containers": 2, "report-on-heartbeat": Incremental},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Set: set{"containers": 2, "report-on-heartbeat": Incremental},
 			Reachable: names{"HealedByIncrementalReport"}}}},
 	{ID: "27", Source: report,
 		Text: "DEAD_NODE is fired only when a datanode becomes DEAD and when the operational state of a DEAD datanode changes.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Set: set{"op-changes": 1},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"op-changes": 1},
 			Holds: names{"DeadEventOnlyOnTransition"}}}},
 	{ID: "28", Source: report,
 		Text: "Workaround for the first outcome: a change of the operational state fires the event again, and the replicas are removed.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Set: set{"op-changes": Fair},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"op-changes": Fair},
 			Holds: names{"DeadNodeEventuallyForgotten"}}}},
 	{ID: "29", Source: report,
 		Text: "If a datanode returns with another address, other ports or another version, its heartbeat time is updated even without the fix, so the first two outcomes do not occur.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Set: set{"changed-address": "always"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Set: set{"changed-address": "always"},
 			Holds: slices.Concat(names{stranded}, impact, names{outcome2})}}},
 	{ID: "30", Source: report,
 		Text: "The third outcome still occurs, because a running handler does not stop.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Set: set{"changed-address": "always"},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"changed-address": "always"},
 			Violated: outcome3}}},
 	{ID: "31", Source: report,
 		Text: "Without the fix, a registered datanode stays STALE or DEAD until its first heartbeat that updates the time.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Holds: names{"LiveNodeLeavesDead"}, Violated: leaves}}},
 	{ID: "32", Source: report,
 		Text: "With the fix, the next health check after the registration ends this.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"on"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"on"},
 			Holds: slices.Concat(names{"LiveNodeLeavesDead"}, leaves)}}},
 	{ID: "33", Source: report,
 		Text: "The first two outcomes can occur until the first heartbeat that updates the time. In SCM this is the initial interval after the registration. Recon first asks for another registration, so it takes a whole heartbeat interval, and after a restart both intervals.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Set: wider,
 				Reachable:   names{"StrandedAfter0", "StrandedAfter1", "DeclaredDeadAfter0", "DeclaredDeadAfter1"},
 				Unreachable: names{"StrandedAfter2", "StrandedAfter3", "StrandedAfter4", "DeclaredDeadAfter2", "DeclaredDeadAfter3", "DeclaredDeadAfter4"}},
@@ -259,69 +259,69 @@ var claims = []model.Claim{
 				Unreachable: names{"StrandedAfter4", "DeclaredDeadAfter4"}}}},
 	{ID: "34", Source: report,
 		Text: "With the fix the first two outcomes never occur.",
-		Cases: []model.Case{{Scenarios: names{"scm", "recon-network", "recon"}, Set: wider, Fix: names{"on"},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon-network", "recon"}, Set: wider, Fix: names{"on"},
 			Unreachable: names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2", "StrandedAfter3", "StrandedAfter4", "DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter3", "DeclaredDeadAfter4"}}}},
 	{ID: "35", Source: report,
 		Text: "After the first outcome, SCM counts a replica that cannot be read and does not create another one.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm-pair"}, Violated: names{"FullReplicationIsReal"}},
 			{Scenarios: names{"scm-pair"}, Fix: names{"on"}, Holds: names{"FullReplicationIsReal"}}}},
 	{ID: "35a", Source: report,
 		Text:  "After the other two outcomes, SCM replicates a container that has all its replicas.",
-		Cases: []model.Case{{Scenarios: names{"scm-pair"}, Violated: names{missing}}}},
+		Cases: []story.Case{{Scenarios: names{"scm-pair"}, Violated: names{missing}}}},
 	{ID: "36", Source: report,
 		Text: "Other datanodes are not affected.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm-pair", "recon-pair"}, Holds: names{"BystanderUntouched"}},
 			{Scenarios: names{"scm-pair", "recon-pair"}, Fix: names{"on"}, Holds: names{"BystanderUntouched"}}}},
 	{ID: "37", Source: ours,
 		Text: "Recon may receive a full report with the same heartbeat that it answers with a request to register. It applies the report but does not update the time. If the datanode stops before it registers, the first outcome occurs in spite of the fix. The two additional changes prevent it.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"recon-network"}, Set: set{"report-on-heartbeat": Full}, Fix: names{"on"}, Violated: slices.Concat(names{stranded}, impact)},
 			{Scenarios: names{"recon-network"}, Set: set{"report-on-heartbeat": Full}, Fix: extras, Holds: slices.Concat(names{stranded}, impact)}}},
 	{ID: "38", Source: ours,
 		Text: "The fix needs a health check within the stale interval after the registration. If the server pauses for longer, the first outcome occurs.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Set: set{"check-delay": 2}, Fix: names{"on"}, Violated: names{stranded}},
 			{Scenarios: names{"scm"}, Set: set{"check-delay": 1}, Fix: names{"on"}, Holds: names{stranded}}}},
 	{ID: "39", Source: ours,
 		Text: "A changed address creates a new DatanodeInfo with a new monitor. A report can then be applied during a removal that holds the old monitor.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Set: set{"changed-address": "always"}, Fix: names{"on"}, Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}},
 			{Scenarios: names{"scm"}, Set: set{"changed-address": "always"}, Fix: extras, Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}}}},
 	{ID: "40", Source: ours,
 		Text: "If the operational state changes between the registration and the health check, it fires an event that removes the replicas of a live datanode, in spite of the fix. Checking the heartbeat time as well prevents this.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Set: set{"op-changes": 1}, Fix: names{"on"}, Violated: names{"NoEraseByOpStateEvent"}},
 			{Scenarios: names{"scm"}, Set: set{"op-changes": 1}, Fix: names{"on", "recheck-heartbeat-age"}, Holds: names{"NoEraseByOpStateEvent"}}}},
 	{ID: "41", Source: ours,
 		Text: "If the network between a datanode and SCM fails and the datanode returns with a heartbeat, its replicas are missing until its next full report. This needs no race, and the fix does not change it.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm-network"}, Violated: names{"NoMissingReplicaOnReconnectedNode"}},
 			{Scenarios: names{"scm-network"}, Fix: names{"on"}, Violated: names{"NoMissingReplicaOnReconnectedNode"}},
 			{Scenarios: names{"scm-network"}, Fix: extras, Violated: names{"NoMissingReplicaOnReconnectedNode"}}}},
 	{ID: "42", Source: ours,
 		Text: "HDDS-14834 checks the health before the datanode is removed from the network topology. The check is too early: the datanode can return before it is removed. The fix does not change this.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm-topology"}, Violated: names{"LiveNodeInTopology"}},
 			{Scenarios: names{"scm-topology"}, Set: set{"handler-checks-health": false}, Violated: names{"LiveNodeInTopology"}},
 			{Scenarios: names{"scm-topology"}, Fix: names{"on"}, Violated: names{"LiveNodeInTopology"}}}},
 	{ID: "42a", Source: ours,
 		Text: "In Recon no race is needed. ReconDeadNodeHandler.onMessage removes a dead datanode from the topology like SCM does. But HealthyReadOnlyNodeHandler, which adds it again when it returns, is registered only in SCM.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"recon-topology"}, Set: set{"register-after-handler": true}, Violated: names{"LiveNodeInTopology"}},
 			{Scenarios: names{"recon-topology"}, Set: set{"register-after-handler": true}, Fix: names{"on"}, Violated: names{"LiveNodeInTopology"}},
 			{Scenarios: names{"scm-topology"}, Set: set{"register-after-handler": true}, Fix: names{"on"}, Holds: names{"LiveNodeInTopology"}}}},
 	{ID: "43", Source: ours,
 		Text: "If the handler were a single step, updating the heartbeat time would seem to be sufficient.",
-		Cases: []model.Case{{Scenarios: names{"scm"}, Set: set{"handler-atomic": true}, Fix: names{refresh},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"handler-atomic": true}, Fix: names{refresh},
 			Holds: names{"NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"}, Violated: names{"NoEraseByEarlierDeadEvent"}}}},
 	{ID: "44", Source: report,
 		Text:        "How long a full report can take to arrive, and rejected registrations.",
 		NotModelled: "the time of one or two hours follows from a datanode's timers; a rejected registration changes nothing"},
 	{ID: "45", Source: ours,
 		Text: "Maintenance does no harm: the replicas that a dead datanode keeps are removed when it ends, because DEAD_NODE is fired again.",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Set: maintenance, Holds: names{stranded}},
 			{Scenarios: names{"scm"}, Set: maintenance, Fix: names{"on"}, Holds: names{stranded}}}},
 	{ID: "46", Source: ours,

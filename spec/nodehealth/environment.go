@@ -1,6 +1,9 @@
 package nodehealth
 
-import "mc/model"
+import (
+	"mc/model"
+	"mc/model/guard"
+)
 
 // environment returns the events that affect the server from outside.
 func (r *rules) environment() []model.Action[State] {
@@ -9,8 +12,8 @@ func (r *rules) environment() []model.Action[State] {
 		sync = "ReconStorageContainerManagerFacade.triggerScmDbSnapshotSync copies SCM's DB: ContainerStateManagerImpl.reinitialize drops all replicas, then ReconNodeManager.reinitialize registers all datanodes of the node table"
 	}
 	return []model.Action[State]{
-		model.Act("SnapshotSync", model.All(
-			model.If("syncs left", func(s *State) bool { return s.Syncs < r.syncs })), r.sync).
+		guard.Act("SnapshotSync", guard.All(
+			guard.If("syncs left", func(s *State) bool { return s.Syncs < r.syncs })), r.sync).
 			Doc(sync).
 			When(r.syncs > 0),
 		r.opStateChange(),
@@ -41,9 +44,9 @@ func (r *rules) sync(s *State) {
 }
 
 func (r *rules) opStateChange() model.Action[State] {
-	a := model.Act1("OpStateChange", r.nodes, model.All(
-		model.If("changes left", func(s *State, _ Node) bool { return r.ops == Fair || s.Ops < uint8(r.ops) }),
-		model.If("fires", func(s *State, n Node) bool {
+	a := guard.Act1("OpStateChange", r.nodes, guard.All(
+		guard.If("changes left", func(s *State, _ Node) bool { return r.ops == Fair || s.Ops < uint8(r.ops) }),
+		guard.If("fires", func(s *State, n Node) bool {
 			return r.ops != Fair || s.DN[n].Health == Dead && s.DeadQ.Empty()
 		})), r.changeOpState).
 		Doc("NodeStateManager.setNodeOperationalState, called by an operator or because another SCM did: fires DEAD_NODE if the datanode is DEAD").
@@ -71,7 +74,7 @@ func (r *rules) reportsOnHeartbeats() []model.Action[State] {
 	up := nodeIs("up", func(d *DN) bool { return d.Up })
 	heartbeats := nodeIs("heartbeat is next", func(d *DN) bool { return d.Phase == HB })
 	reports := r.reports == Full || r.reports == FullFair
-	full := model.Act1("HeartbeatFCR", r.nodes, model.All(up, heartbeats),
+	full := guard.Act1("HeartbeatFCR", r.nodes, guard.All(up, heartbeats),
 		func(s *State, n Node) { r.heartbeat(s, n, FCR) }).
 		Doc("HeartbeatEndpointTask: like Heartbeat, and queues a full report").
 		When(reports)
@@ -80,13 +83,13 @@ func (r *rules) reportsOnHeartbeats() []model.Action[State] {
 	}
 	return []model.Action[State]{
 		full,
-		model.Act2("HeartbeatICR", r.nodes, r.containers, model.All(
-			model.If("up", func(s *State, n Node, _ Container) bool { return s.DN[n].Up }),
-			model.If("heartbeat is next", func(s *State, n Node, _ Container) bool { return s.DN[n].Phase == HB })),
+		guard.Act2("HeartbeatICR", r.nodes, r.containers, guard.All(
+			guard.If("up", func(s *State, n Node, _ Container) bool { return s.DN[n].Up }),
+			guard.If("heartbeat is next", func(s *State, n Node, _ Container) bool { return s.DN[n].Phase == HB })),
 			func(s *State, n Node, c Container) { r.heartbeat(s, n, ICR+Report(c)) }).
 			Doc("HeartbeatEndpointTask: like Heartbeat, and queues an incremental report of one container").
 			When(r.reports == Incremental),
-		model.Act1("RegisterChanged", r.nodes, model.All(up,
+		guard.Act1("RegisterChanged", r.nodes, guard.All(up,
 			nodeIs("registration is next", func(d *DN) bool { return d.Phase == Boot })), r.registerChanged).
 			Doc("SCMNodeManager.register for a datanode whose address, ports or version have changed: NodeStateManager.updateNode creates a new DatanodeInfo").
 			FairEach(model.Weak).

@@ -1,21 +1,24 @@
 package nodehealth
 
-import "mc/model"
+import (
+	"mc/model"
+	"mc/model/guard"
+)
 
 // leavesTopology returns the actions for the network topology, which the handler changes last.
 func (r *rules) leavesTopology() []model.Action[State] {
-	at := func(pc PC) model.Conjunct[func(*State) bool] {
-		return model.If("at "+pc.String(), func(s *State) bool { return s.Handler.PC == pc })
+	at := func(pc PC) guard.Conjunct[func(*State) bool] {
+		return guard.If("at "+pc.String(), func(s *State) bool { return s.Handler.PC == pc })
 	}
 	return []model.Action[State]{
-		model.Act("RereadStatus", model.All(at(Reread)), r.reread).
+		guard.Act("RereadStatus", guard.All(at(Reread)), r.reread).
 			Doc("DeadNodeHandler.onMessage reads the health again and returns unless it is DEAD (HDDS-14834)").
 			When(r.topology && r.checksHealth),
-		model.Act("LeaveTopology", model.All(at(Leave)),
+		guard.Act("LeaveTopology", guard.All(at(Leave)),
 			func(s *State) { s.DN[s.Handler.Node].Absent = true; s.Handler = Handler{} }).
 			Doc("DeadNodeHandler.onMessage: NetworkTopology.remove").
 			When(r.topology),
-		model.Act1("JoinTopology", r.nodes, model.All(
+		guard.Act1("JoinTopology", r.nodes, guard.All(
 			nodeIs("event queued", func(d *DN) bool { return d.ROEvents > 0 })),
 			func(s *State, n Node) { s.DN[n].ROEvents--; s.DN[n].Absent = false }).
 			Doc("HealthyReadOnlyNodeHandler.onMessage, on another thread: NetworkTopology.add. ReconStorageContainerManagerFacade registers no such handler").

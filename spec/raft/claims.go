@@ -1,14 +1,16 @@
 package raft
 
-import "mc/model"
+import (
+	"mc/model/story"
+)
 
 // Short names for the tables below.
 type (
 	names = []string
-	set   = model.Settings
+	set   = story.Settings
 )
 
-var scenarios = []model.Scenario{
+var scenarios = []story.Scenario{
 	{Name: "membership", Set: set{"entries": 0, "messages": 1, "crashes": 1, "changes": 2, "late-changes": true}, Default: true,
 		Doc: "two terms, in which two servers are removed and applications take time to apply that"},
 	{Name: "joining", Set: set{"servers": 2, "spares": 1, "messages": 2, "changes": 1, "late-changes": true}, Default: true,
@@ -28,10 +30,10 @@ var scenarios = []model.Scenario{
 // paper lists the safety properties of the Raft paper.
 var paper = names{"ElectionSafety", "LeaderAppendOnly", "LogMatching", "LeaderCompleteness", "StateMachineSafety"}
 
-var claims = []model.Claim{
+var claims = []story.Claim{
 	{ID: "safe", Source: "Ongaro and Ousterhout, figure 3",
 		Text: "the library has the five safety properties of Raft",
-		Cases: []model.Case{{
+		Cases: []story.Case{{
 			Scenarios: names{"joining", "elections", "replication", "heartbeats", "snapshots", "single", "membership"},
 			Fix:       names{"on"}, Holds: paper,
 		}, {
@@ -39,7 +41,7 @@ var claims = []model.Claim{
 		}}},
 	{ID: "two-leaders", Source: "etcd-io/etcd#12133",
 		Text: "a term can have two leaders if a server starts an election while it has to apply a membership change",
-		Cases: []model.Case{
+		Cases: []story.Case{
 			{Scenarios: names{"membership"}, Violated: names{"ElectionSafety"}},
 			{Scenarios: names{"membership"}, Fix: names{"on"}, Holds: names{"ElectionSafety"}},
 		}},

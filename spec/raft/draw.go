@@ -3,12 +3,12 @@ package raft
 import (
 	"fmt"
 
-	"mc/model"
+	"mc/model/story"
 )
 
 var lanes = []string{"A", "B", "C", "D"}
 
-func (r *rules) draw(d *model.Drawing, s, t *State) {
+func (r *rules) draw(d *story.Drawing, s, t *State) {
 	id := ID(d.Arg(0))
 	if d.Action == "Receive" {
 		p := s.Network.At(d.Arg(0))
@@ -52,7 +52,7 @@ func (r *rules) draw(d *model.Drawing, s, t *State) {
 	}
 }
 
-func (r *rules) drawReceive(d *model.Drawing, p Packet, was, is *Server) {
+func (r *rules) drawReceive(d *story.Drawing, p Packet, was, is *Server) {
 	var commits string
 	if is.Commit > was.Commit {
 		commits = fmt.Sprintf(" and commits up to entry %d", is.Commit)

@@ -1,36 +1,38 @@
 package raft
 
-import "mc/model"
+import (
+	"mc/model/story"
+)
 
 // picture shows the role, configuration and log of each server. Entries that it does not know to be
 // committed are not there yet.
-func (r *rules) picture(p *model.Picture, s *State) {
+func (r *rules) picture(p *story.Picture, s *State) {
 	for id := range ID(r.servers + r.spares) {
 		n, log := &s.Server[id], Log(s.Log[id][:])
 		p.Row(id.String())
 		switch {
 		case n.Role != Leader:
-			p.Box(model.Solid, "%v in term %d", n.Role, n.Term)
+			p.Box(story.Solid, "%v in term %d", n.Role, n.Term)
 		case s.Leader[n.Term] != id:
-			p.Box(model.Wrong, "second leader of term %d", n.Term)
+			p.Box(story.Wrong, "second leader of term %d", n.Term)
 		default:
-			p.Box(model.Right, "leader of term %d", n.Term)
+			p.Box(story.Right, "leader of term %d", n.Term)
 		}
-		p.Box(model.Solid, "voters %v", n.Voters)
+		p.Box(story.Solid, "voters %v", n.Voters)
 		p.Row(id.String() + "'s log")
 		for i := Index(1); i <= log.last(); i++ {
-			look := model.Solid
+			look := story.Solid
 			if i > n.Commit {
-				look = model.Open
+				look = story.Open
 			}
 			p.At(look, int(i), "term %d", log.term(i))
 		}
 		if log.last() == 0 {
-			p.Box(model.Open, "empty")
+			p.Box(story.Open, "empty")
 		}
 	}
 	p.Row("messages")
 	for m := range s.Network.All() {
-		p.Box(model.Solid, "%v to %v: %v", m.From, m.To, m.Message)
+		p.Box(story.Solid, "%v to %v: %v", m.From, m.To, m.Message)
 	}
 }

@@ -2,6 +2,7 @@ package raft
 
 import (
 	"mc/model"
+	"mc/model/story"
 )
 
 func (r *rules) properties() []model.Property[State] {
@@ -27,7 +28,7 @@ func (r *rules) properties() []model.Property[State] {
 				}
 			}
 			return true
-		}).Doc("a term has at most one leader").Violated("a term has two leaders"),
+		}).Doc("a term has at most one leader", story.Violated("a term has two leaders")),
 		model.EveryStep("LeaderAppendOnly", func(s, t *State) bool {
 			for id := range r.servers + r.spares {
 				if s.Server[id].Role == Leader && t.Server[id].Role == Leader && s.Server[id].Term == t.Server[id].Term &&

@@ -4,11 +4,13 @@ import (
 	"embed"
 
 	"mc/model"
+	"mc/model/guard"
+	"mc/model/story"
 )
 
 // Entry is the spec.
 var Entry = model.Define("raft", "go.etcd.io/raft, the Raft library of etcd", build).
-	With(model.About{Scenarios: scenarios, Claims: claims, Source: source})
+	With(story.About{Scenarios: scenarios, Claims: claims, Source: source})
 
 //go:embed *.go
 var source embed.FS
@@ -50,10 +52,10 @@ func build(c *model.Config) *model.Spec[State] {
 	return &model.Spec[State]{
 		Init: []State{r.init()},
 		Actions: []model.Action[State]{
-			model.Act1("Campaign", servers, model.All(
-				model.If("not in the last term", func(s *State, id ID) bool { return int(s.Server[id].Term) < r.terms }),
-				model.If("promotable", func(s *State, id ID) bool { n := r.node(s, id); return n.promotable() }),
-				model.If("changes applied", func(s *State, id ID) bool { return !r.finish || s.Server[id].Applied == s.Server[id].Commit })),
+			guard.Act1("Campaign", servers, guard.All(
+				guard.If("not in the last term", func(s *State, id ID) bool { return int(s.Server[id].Term) < r.terms }),
+				guard.If("promotable", func(s *State, id ID) bool { n := r.node(s, id); return n.promotable() }),
+				guard.If("changes applied", func(s *State, id ID) bool { return !r.finish || s.Server[id].Applied == s.Server[id].Commit })),
 				func(s *State, id ID) {
 					n := r.node(s, id)
 					n.campaign()
@@ -65,19 +67,19 @@ func build(c *model.Config) *model.Spec[State] {
 					n.bcastHeartbeat()
 					r.settle(s, &n)
 				}).When(r.heartbeats).Doc("the heartbeat timeout has passed: bcastHeartbeat"),
-			model.Act1("Propose", servers, model.All(
-				model.If("leader", leads),
-				model.If("room", func(s *State, id ID) bool { return Log(s.Log[id][:]).last() < r.entries })),
+			guard.Act1("Propose", servers, guard.All(
+				guard.If("leader", leads),
+				guard.If("room", func(s *State, id ID) bool { return Log(s.Log[id][:]).last() < r.entries })),
 				func(s *State, id ID) {
 					n := r.node(s, id)
 					n.propose()
 					r.settle(s, &n)
 				}).When(r.entries > 0).Doc("a client adds an entry: stepLeader with MsgProp"),
-			model.Act2("ProposeConfChange", servers, model.Below[ID]("member", all), model.All(
-				model.If("leader", func(s *State, id, _ ID) bool { return leads(s, id) }),
-				model.If("changes left", func(s *State, _, _ ID) bool { return s.Changes.Len() < r.changes }),
-				model.If("no change pending", func(s *State, id, _ ID) bool { n := r.node(s, id); return n.mayChange() }),
-				model.If("somebody stays", func(s *State, id, member ID) bool {
+			guard.Act2("ProposeConfChange", servers, model.Below[ID]("member", all), guard.All(
+				guard.If("leader", func(s *State, id, _ ID) bool { return leads(s, id) }),
+				guard.If("changes left", func(s *State, _, _ ID) bool { return s.Changes.Len() < r.changes }),
+				guard.If("no change pending", func(s *State, id, _ ID) bool { n := r.node(s, id); return n.mayChange() }),
+				guard.If("somebody stays", func(s *State, id, member ID) bool {
 					return !s.Server[id].Voters.Has(member) || s.Server[id].Voters.Len() > 1
 				})),
 				func(s *State, id, member ID) {
@@ -122,9 +124,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Properties: r.properties(),
 		Questions:  r.questions(),
 		Terminal:   func(*State) bool { return true }, // the numbers of terms, messages and crashes are limited
-		Lanes:      lanes[:all],
-		Draw:       r.draw,
-		Picture:    r.picture,
+		Story:      story.Story[State]{Lanes: lanes[:all], Draw: r.draw, Picture: r.picture},
 	}
 }
 

@@ -56,14 +56,10 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, a Actor, k Kind) bool { return s.Queue.Index(Request{a, k}) < 0 },
 				func(s *State, a Actor, k Kind) { s.Queue.Push(Request{a, k}) }).FairEach(model.Weak),
 			model.Act2("Begin", actors, kinds,
-				model.All(
-					model.If("next in the queue", func(s *State, a Actor, k Kind) bool {
-						at := s.Queue.Index(Request{a, k})
-						return at == 0 || at > 0 && overtake
-					}),
-					model.If("free", func(s *State, _ Actor, k Kind) bool {
-						return s.Writing.Empty() && (k == Read || s.Reading.Empty())
-					})),
+				func(s *State, a Actor, k Kind) bool {
+					at := s.Queue.Index(Request{a, k})
+					return (at == 0 || at > 0 && overtake) && s.Writing.Empty() && (k == Read || s.Reading.Empty())
+				},
 				func(s *State, a Actor, k Kind) {
 					s.Queue.Remove(s.Queue.Index(Request{a, k}))
 					s.Reading.Put(a, k == Read)

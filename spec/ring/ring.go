@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"mc/model"
+	"mc/model/story"
 )
 
 const most = 6 // processes
@@ -90,9 +91,9 @@ func (p *Process) decide() {
 
 // Entry is the spec.
 var Entry = model.Define("ring", "election of a leader on a ring by Dolev, Klawe and Rodeh", build).
-	With(model.About{Scenarios: []model.Scenario{
+	With(story.About{Scenarios: []story.Scenario{
 		{Name: "large-steps", Default: true},
-		{Name: "small-steps", Set: model.Settings{"small-steps": true}},
+		{Name: "small-steps", Set: story.Settings{"small-steps": true}},
 	}})
 
 func build(c *model.Config) *model.Spec[State] {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"mc/model"
+	"mc/model/guard"
 	"mc/model/machine"
 )
 
@@ -111,10 +112,10 @@ func RandomSpec(r *rand.Rand) *model.Spec[Random] {
 			model.Act1(fmt.Sprint("B", i), param,
 				func(s *Random, k uint16) bool { return on2[(s.N*k)%uint16(n)] },
 				func(s *Random, k uint16) { set(s, (to2[s.N]+k)%uint16(n)) }),
-			model.Act2(fmt.Sprint("C", i), param, model.Values("v", true, false),
-				model.All(
-					model.If("a", func(s *Random, k uint16, v bool) bool { return on[(s.N+k)%uint16(n)] }),
-					model.If("b", func(s *Random, k uint16, v bool) bool { return on2[s.N] == v })),
+			guard.Act2(fmt.Sprint("C", i), param, model.Values("v", true, false),
+				guard.All(
+					guard.If("a", func(s *Random, k uint16, v bool) bool { return on[(s.N+k)%uint16(n)] }),
+					guard.If("b", func(s *Random, k uint16, v bool) bool { return on2[s.N] == v })),
 				func(s *Random, k uint16, v bool) { set(s, to[(s.N+k)%uint16(n)]) }))
 	}
 	spec := &model.Spec[Random]{Actions: actions}

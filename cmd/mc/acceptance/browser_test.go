@@ -21,6 +21,7 @@ import (
 
 	"mc/explore"
 	"mc/model"
+	"mc/model/story"
 	"mc/spec"
 )
 
@@ -321,7 +322,7 @@ func TestOddSpecs(t *testing.T) {
 		counting("refines", "", func(_ *model.Config, s *model.Spec[Small]) {
 			s.Properties = []model.Property[Small]{model.Refines("Implements", &model.Spec[Small]{Init: []Small{{}}}, func(s *Small) Small { return Small{s.N / 3} })}
 		}),
-		counting("empty-picture", "", func(_ *model.Config, s *model.Spec[Small]) { s.Picture = func(*model.Picture, *Small) {} }),
+		counting("empty-picture", "", func(_ *model.Config, s *model.Spec[Small]) { s.Story.Picture = func(*story.Picture, *Small) {} }),
 	}
 	for _, e := range specs {
 		if e != endless && e != spins {
@@ -363,12 +364,11 @@ func TestHostile(t *testing.T) {
 				Actions: []model.Action[lamp]{model.Act1("<script>", model.Values("by", label),
 					func(s *lamp, _ string) bool { return !s.On }, func(s *lamp, _ string) { s.On = forget; s.Used = true })},
 				Properties: []model.Property[lamp]{model.Always("<img>", func(s *lamp) bool { return !s.On })},
-				Lanes:      []string{label},
-				Draw:       func(d *model.Drawing, _, _ *lamp) { d.On(label).Describe("%s", label) },
+				Story:      story.Story[lamp]{Lanes: []string{label}, Draw: func(d *story.Drawing, _, _ *lamp) { d.On(label).Describe("%s", label) }},
 			}
 		}
-		specs := []*model.Entry{model.Define(label, label, build).With(model.About{
-			Bug: label, Scenarios: []model.Scenario{{Name: label, Doc: label, Default: true}},
+		specs := []*model.Entry{model.Define(label, label, build).With(story.About{
+			Bug: label, Scenarios: []story.Scenario{{Name: label, Doc: label, Default: true}},
 		})}
 		b.open(serve(t, specs), 400)
 		b.until(`document.querySelector("#verdict.bad") && document.querySelector("#table a.bad")`)

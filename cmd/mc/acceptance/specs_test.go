@@ -7,6 +7,8 @@ import (
 	"testing/fstest"
 
 	"mc/model"
+	"mc/model/guard"
+	"mc/model/story"
 	"mc/spec/diehard"
 	"mc/spec/twophase"
 )
@@ -41,8 +43,8 @@ var specs = []*model.Entry{
 		most := uint8(c.Int("most", 2, 1, 3, "the number to stop at"))
 		fixed := c.Fix("stop", "counting stops in time")
 		c.Alternative("never-start", "nothing is counted")
-		s.Actions[0] = model.Act("Inc", model.All(
-			model.If("not at the end", func(s *Small) bool { return s.N < 3 && (!fixed || s.N < most) })),
+		s.Actions[0] = guard.Act("Inc", guard.All(
+			guard.If("not at the end", func(s *Small) bool { return s.N < 3 && (!fixed || s.N < most) })),
 			func(s *Small) { s.N++ }).Doc("adds one").Fair(model.Weak)
 		s.Terminal = func(s *Small) bool { return fixed && s.N == most }
 		s.Properties = []model.Property[Small]{
@@ -51,8 +53,8 @@ var specs = []*model.Entry{
 			model.Reachable("Two", func(s *Small) bool { return s.N == 2 }).Doc("counting gets somewhere"),
 		}
 		s.Questions = []model.Property[Small]{below("StaysBelowTwo", 2).Doc("does it stay small?")}
-		s.Draw = func(d *model.Drawing, _, _ *Small) { d.On("bug") }
-	}).With(model.About{
+		s.Story.Draw = func(d *story.Drawing, _, _ *Small) { d.On("bug") }
+	}).With(story.About{
 		Bug: "TEST-1",
 		Source: fstest.MapFS{"bug.go": {Data: []byte(`// Package bug counts.
 //
@@ -66,16 +68,16 @@ type Small struct {
 	N uint8 // the number
 }
 `)}},
-		Scenarios: []model.Scenario{
+		Scenarios: []story.Scenario{
 			{Name: "usual", Doc: "as it is shipped", Default: true},
-			{Name: "small", Doc: "with a bound of one", Set: model.Settings{"most": 1}},
+			{Name: "small", Doc: "with a bound of one", Set: story.Settings{"most": 1}},
 		},
-		Claims: []model.Claim{
-			{ID: "C1", Text: "The counter passes its bound, and the fix mends that.", Source: "TEST-1", Cases: []model.Case{
+		Claims: []story.Claim{
+			{ID: "C1", Text: "The counter passes its bound, and the fix mends that.", Source: "TEST-1", Cases: []story.Case{
 				{Scenarios: []string{"usual", "small"}, Violated: []string{"Bounded"}, Reachable: []string{"Two"}},
 				{Scenarios: []string{"usual"}, Fix: []string{"on"}, Holds: []string{"Bounded", "NotAbove"}},
 				{Scenarios: []string{"usual"}, Fix: []string{"stop", "never-start"}, Holds: []string{"Bounded"}, SameStates: true},
-				{Scenarios: []string{"usual"}, Holds: []string{"StaysBelowTwo"}, Fix: []string{"stop"}, Set: model.Settings{"most": 1}, Long: true},
+				{Scenarios: []string{"usual"}, Holds: []string{"StaysBelowTwo"}, Fix: []string{"stop"}, Set: story.Settings{"most": 1}, Long: true},
 			}},
 			{ID: "C2", Text: "The counter is pretty.", Source: "ours", NotModelled: "beauty is no property"},
 		},
@@ -83,7 +85,7 @@ type Small struct {
 	counting("deadlock", "stops at three", func(_ *model.Config, s *model.Spec[Small]) {
 		s.Actions = s.Actions[:1]
 		s.Properties = []model.Property[Small]{model.DeadlockFree[Small]("GoesOn")}
-	}).With(model.About{Bug: "TEST-2"}),
+	}).With(story.About{Bug: "TEST-2"}),
 	diehard.Entry,
 	endless,
 	counting("full", "a sequence that is too short", func(_ *model.Config, s *model.Spec[Small]) {
@@ -216,11 +218,11 @@ var badSpecs = []*model.Entry{
 		return &model.Spec[Small]{Properties: []model.Property[Small]{
 			below("Low", 1), model.Reachable("High", func(s *Small) bool { return s.N > 0 }),
 		}}
-	}).With(model.About{Claims: []model.Claim{
+	}).With(story.About{Claims: []story.Claim{
 		{ID: "A", Text: "no cases"},
-		{ID: "B", Text: "wrong names", Cases: []model.Case{
+		{ID: "B", Text: "wrong names", Cases: []story.Case{
 			{Scenarios: []string{"usual"}, Holds: []string{"Low"}},
-			{Fix: []string{"on", "all"}, Set: model.Settings{"x": 1}, Holds: []string{"Low"}},
+			{Fix: []string{"on", "all"}, Set: story.Settings{"x": 1}, Holds: []string{"Low"}},
 			{Holds: []string{"Lo", "High"}, Violated: []string{"Low"}},
 			{SameStates: true, Reachable: []string{"High"}, Unreachable: []string{"High"}},
 			{},
@@ -233,8 +235,8 @@ var badSpecs = []*model.Entry{
 	model.Define("bad-state", "has a pointer in its state", func(*model.Config) *model.Spec[struct{ P *int }] { return nil }),
 	model.Define("bad-words", "claims what is not so", func(*model.Config) *model.Spec[Small] {
 		return &model.Spec[Small]{Init: []Small{{}}, Properties: []model.Property[Small]{below("Low", 1), below("Zero", 0)}}
-	}).With(model.About{Claims: []model.Claim{
-		{ID: "D", Text: "One row differs.", Source: "ours", Cases: []model.Case{{Holds: []string{"Low", "Zero"}}}},
+	}).With(story.About{Claims: []story.Claim{
+		{ID: "D", Text: "One row differs.", Source: "ours", Cases: []story.Case{{Holds: []string{"Low", "Zero"}}}},
 	}}),
 	model.Define("bad-texts", "::error::\x1b[31mred ##[error]", func(*model.Config) *model.Spec[Texts] {
 		return &model.Spec[Texts]{

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mc/model"
+	"mc/model/story"
 	"mc/traces"
 )
 
@@ -35,7 +36,7 @@ var parsed = model.Define("parsed", "counts", func(c *model.Config) *model.Spec[
 		},
 		Properties: []model.Property[state]{model.Always("Bounded", func(s *state) bool { return s.N <= most })},
 	}
-}).With(model.About{Scenarios: []model.Scenario{{Name: "usual", Set: model.Settings{"most": 1}}}})
+}).With(story.About{Scenarios: []story.Scenario{{Name: "usual", Set: story.Settings{"most": 1}}}})
 
 // inLines checks that text consists of printable lines that start with "mc: ".
 func inLines(t *testing.T, stderr string) {

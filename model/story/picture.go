@@ -1,4 +1,4 @@
-package model
+package story
 
 import (
 	"fmt"
@@ -6,12 +6,12 @@ import (
 	"mc/model/machine"
 )
 
-// Picture is a picture of a state: rows of boxes. Spec.Picture fills it in. A range of numbers is
+// Picture is a picture of a state: rows of boxes. Story.Picture fills it in. A range of numbers is
 // drawn below the same numbers of other rows:
 //
-//	p.Row("leader's log").Range(model.Solid, s.First, s.Last)
-//	p.Row("follower's log").Range(model.Solid, 1, s.Written).Range(model.Open, s.Written+1, s.Accepted)
-//	p.Row("installation").Box(model.Wrong, "finished, but not used")
+//	p.Row("leader's log").Range(story.Solid, s.First, s.Last)
+//	p.Row("follower's log").Range(story.Solid, 1, s.Written).Range(story.Open, s.Written+1, s.Accepted)
+//	p.Row("installation").Box(story.Wrong, "finished, but not used")
 type Picture struct{ rows []machine.Row }
 
 // Look is the meaning of a box, which becomes its colour.

@@ -1,4 +1,4 @@
-package model
+package story
 
 import (
 	"fmt"
@@ -6,7 +6,7 @@ import (
 	"mc/model/machine"
 )
 
-// Drawing describes a step to readers of traces and sequence charts. Spec.Draw fills it
+// Drawing describes a step to readers of traces and sequence charts. Story.Draw fills it
 // in.
 type Drawing struct {
 	Action   string
