@@ -6,8 +6,8 @@ import (
 
 	"mc/checker"
 	"mc/checker/checkertest"
+	"mc/checker/vet"
 	"mc/model"
-	"mc/model/inspect"
 	"mc/model/machine"
 	"mc/model/story"
 )
@@ -33,8 +33,8 @@ func TestSameGuarantees(t *testing.T) {
 		m, _ := e.Machine(machine.Selection{})
 		all := e.Cases()
 		for i := range m.Config.Settings {
-			for _, value := range inspect.Values(m, i) {
-				all = append(all, machine.Case{Selection: inspect.Changed(m, machine.Selection{}, i, value)})
+			for _, value := range vet.Values(m, i) {
+				all = append(all, machine.Case{Selection: vet.Changed(m, machine.Selection{}, i, value)})
 			}
 		}
 		for _, sel := range all {

@@ -5,7 +5,6 @@ import (
 
 	"mc/checker/testenv"
 	"mc/checker/vet"
-	"mc/model/inspect"
 )
 
 // TestVet runs mc vet on all specs. A few sample states are enough, since the test of each
@@ -16,7 +15,7 @@ func TestVet(t *testing.T) {
 	}
 	for _, e := range All {
 		t.Run(e.Name, func(t *testing.T) {
-			r := vet.Spec(t.Context(), e, vet.Options{Settings: true, Budget: inspect.Budget{States: 50, Walks: 2, Steps: 20}})
+			r := vet.Spec(t.Context(), e, vet.Options{Settings: true, Budget: vet.Budget{States: 50, Walks: 2, Steps: 20}})
 			for _, f := range r.Findings {
 				t.Errorf("%s:%d: %s", f.File, f.Line, f.Text)
 			}

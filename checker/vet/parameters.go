@@ -3,58 +3,58 @@ package vet
 import (
 	"slices"
 
-	"mc/checker"
-	"mc/model/inspect"
 	"mc/model/machine"
 )
 
-// idleParameter reports a parameter if all its values have the same effect. Package
-// inspect has found no difference in single states. This confirms it for whole state
-// spaces.
-func (v *vetting) idleParameter(p inspect.Parameter, trials []*trial) {
-	var a *machine.Action // of some machine that enables the action
-	for _, t := range trials {
-		i := slices.IndexFunc(t.machine.Actions, func(a machine.Action) bool { return a.Name == p.Action && !a.Excluded })
-		if i < 0 {
-			continue
-		}
-		v.progress("action %s", p.Action)
-		space, err := checker.Explore(v.ctx, t.machine, checker.SpaceOptions{Properties: []int{}, MaxNodes: trialStates, MaxStates: trialStates})
-		if err != nil {
-			continue // too large
-		}
-		if a = &t.machine.Actions[i]; parameterMatters(a, p.At, space) {
-			return
-		}
-	}
-	if a == nil {
-		v.incomplete("parameters of action %s were not checked: all scenarios have more than %d states; add a smaller one", p.Action, trialStates)
-		return
-	}
-	v.find(a.Location(), "action %s: parameter %s has no effect: all its values lead to the same states", a.Name, a.Params[p.At].Name)
+// parameter identifies a parameter by its action and position.
+type parameter struct {
+	action string
+	at     int
 }
 
-// parameterMatters reports whether the effect of an action depends on one of its
-// parameters: whether some step is possible with one value of the parameter but not
-// with all.
-func parameterMatters(a *machine.Action, at int, space *checker.Space) bool {
-	stride, values := 1, len(a.Params[at].Values)
-	for _, d := range a.Params[at+1:] {
-		stride *= len(d.Values)
+// compareArguments records which parameters make a difference in the steps from one state.
+func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
+	for i, l := range steps.Labels {
+		action, at := m.Locate(l)
+		a := &m.Actions[action]
+		for n, d := range a.Params {
+			if p := (parameter{a.Name, n}); len(d.Values) > 1 && !v.matters[p] {
+				next := at // if each value does the same as the next one, all do
+				next[n] = (at[n] + 1) % len(d.Values)
+				j, enabled := slices.BinarySearch(steps.Labels, a.Label(next))
+				v.matters[p] = !enabled || !slices.Equal(steps.State(i), steps.State(j))
+			}
+		}
 	}
-	for _, arc := range space.Arcs {
-		for _, l := range arc.Labels {
-			n := int(l) - int(a.First)
-			if n < 0 || n >= a.Instances {
+}
+
+// idleParameters reports the parameters that make no difference in the samples, nor in a whole state space.
+func (v *vetting) idleParameters() {
+	for p := range v.matters {
+		var a *machine.Action // of a machine that was searched completely
+		for _, t := range v.trials {
+			i := t.m.Action(p.action)
+			if i < 0 || t.m.Actions[i].Excluded {
 				continue
 			}
-			first := n - n/stride%values*stride
-			for k := range values {
-				if _, has := slices.BinarySearch(arc.Labels, a.First+machine.Label(first+k*stride)); !has {
-					return true
+			states := t.m.NewTree(t.m.Init...)
+			for s := range t.m.NewWorker().Reach(states) {
+				if v.matters[p] || states.Len() > trialStates || v.ctx.Err() != nil {
+					break
+				}
+				v.compareArguments(t.m, s.Steps)
+				if s.At == states.Len()-1 {
+					a = &t.m.Actions[i]
 				}
 			}
 		}
+		switch {
+		case v.matters[p] || v.ctx.Err() != nil:
+		case a == nil:
+			v.incomplete("parameters of action %s were not checked: all scenarios have more than %d states; add a smaller one", p.action, trialStates)
+		default:
+			v.report(a.Location(), "action %s: parameter %s has no effect: all its values lead to the same states", a.Name, a.Params[p.at].Name)
+		}
 	}
-	return false
+	slices.Sort(v.res.Incomplete)
 }

@@ -5,30 +5,11 @@ import (
 	"strings"
 
 	"mc/checker"
-	"mc/model/inspect"
 	"mc/model/machine"
 )
 
 // trialStates is the maximum number of states in searches for trying settings and parameters.
 const trialStates = 20_000
-
-// trials returns the configurations that the spec mentions, with their machines and without duplicates.
-func (v *vetting) trials() (all []*trial) {
-	seen := map[string]bool{}
-	for _, c := range v.e.Cases() {
-		if m, err := v.e.Machine(c.Selection); err == nil && !seen[settingsOf(m)] {
-			seen[settingsOf(m)] = true
-			all = append(all, &trial{c.Default, c.Selection, m})
-		}
-	}
-	return all
-}
-
-type trial struct {
-	byDefault bool // see machine.Case
-	sel       machine.Selection
-	machine   *machine.Machine
-}
 
 // settingsOf returns the settings of a machine that are not at their defaults, as text.
 func settingsOf(m *machine.Machine) string {
@@ -43,20 +24,19 @@ func settingsOf(m *machine.Machine) string {
 
 // settingFaults searches with each other value of each setting and reports the first fault, which
 // the defaults do not have.
-func (v *vetting) settingFaults(t *trial) {
-	o := v.options()
+func (v *vetting) settingFaults() {
+	t, o := v.trials[0], v.options()
 	o.MaxStates, o.Properties = min(trialStates, v.o.MaxStates), []int{}
-	for i, s := range t.machine.Config.Settings {
-		v.progress("values of %s", s.Name)
-		for _, value := range inspect.Values(t.machine, i) {
-			m, err := v.e.Machine(inspect.Changed(t.machine, t.sel, i, value))
+	for i, s := range t.m.Config.Settings {
+		v.o.Progress("values of " + s.Name)
+		for _, value := range Values(t.m, i) {
+			m, err := v.e.Machine(Changed(t.m, t.Selection, i, value))
 			if err != nil || value == s.Value {
 				continue
 			}
 			if r, err := checker.Check(v.ctx, m, o); err == nil && r.Fault != nil {
-				p := inspect.ProblemOf(m, v.e, r.Fault.Fault)
-				v.find(p.Location, "%s, with %s", p.Text, settingsOf(m))
-				v.faulty, v.res.Hangs = true, r.Hangs()
+				v.fault(m, *r.Fault.Fault, ", with "+settingsOf(m))
+				v.res.Hangs = r.Hangs()
 				return
 			}
 		}
@@ -64,29 +44,26 @@ func (v *vetting) settingFaults(t *trial) {
 }
 
 // idleSettings reports settings without effect.
-func (v *vetting) idleSettings(trials []*trial) {
-	m := trials[0].machine
+func (v *vetting) idleSettings() {
+	m := v.trials[0].m
 	for i, s := range m.Config.Settings {
-		v.progress("setting %s", s.Name)
+		v.o.Progress("setting " + s.Name)
 		what := "setting"
 		if s.Fix {
 			what = "fix"
 		}
-		tried := map[inspect.Effect]bool{}
-		for sel := range v.variants(trials, i) {
-			effect := inspect.EffectOf(v.ctx, v.e, sel, s.Name)
-			if tried[effect] = true; effect == inspect.HasEffect || v.ctx.Err() != nil {
+		tried := map[Effect]bool{}
+		for sel := range v.variants(i) {
+			effect := EffectOf(v.ctx, v.e, sel, s.Name)
+			if tried[effect] = true; effect == HasEffect || v.ctx.Err() != nil {
 				break
 			}
 		}
 		switch {
-		case tried[inspect.HasEffect]:
-		case v.ctx.Err() != nil:
-			v.incomplete("settings without effect: not all settings were tried")
-			return
-		case tried[inspect.NoEffect]:
-			v.find(s.Site.Location(), "%s %s has no effect: the values %s give the same states and verdicts",
-				what, s.Name, strings.Join(inspect.Values(m, i), ", "))
+		case tried[HasEffect] || v.ctx.Err() != nil:
+		case tried[NoEffect]:
+			v.report(s.Site.Location(), "%s %s has no effect: the values %s give the same states and verdicts",
+				what, s.Name, strings.Join(Values(m, i), ", "))
 		default:
 			v.incomplete("%s %s was not tried: all scenarios are too large; add a smaller one", what, s.Name)
 		}
@@ -96,20 +73,20 @@ func (v *vetting) idleSettings(trials []*trial) {
 // variants yields configurations in which the i-th setting may have an effect: all trials, and
 // the default scenarios with another value of one more setting, since many settings only matter
 // together.
-func (v *vetting) variants(trials []*trial, i int) iter.Seq[machine.Selection] {
+func (v *vetting) variants(i int) iter.Seq[machine.Selection] {
 	return func(yield func(machine.Selection) bool) {
-		for _, t := range trials {
-			if !yield(t.sel) {
+		for _, t := range v.trials {
+			if !yield(t.Selection) {
 				return
 			}
 		}
-		for _, t := range trials {
-			if !t.byDefault {
+		for _, t := range v.trials {
+			if !t.Default {
 				continue
 			}
-			for j := range t.machine.Config.Settings {
-				for _, value := range inspect.Values(t.machine, j) {
-					if j != i && !yield(inspect.Changed(t.machine, t.sel, j, value)) {
+			for j := range t.m.Config.Settings {
+				for _, value := range Values(t.m, j) {
+					if j != i && !yield(Changed(t.m, t.Selection, j, value)) {
 						return
 					}
 				}

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"mc/checker/conform"
+	"mc/checker/vet"
 	"mc/model"
-	"mc/model/inspect"
 	"mc/model/machine"
 )
 
@@ -108,7 +108,7 @@ func driverOf[Sys, S any](t testing.TB, e *model.Entry, a *Adapter[Sys, S]) *dri
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &driver{t: t, entry: e, on: a.On, m: m, internal: a.Internal, skip: a.Skip, atOnce: cmp.Or(a.AtOnce, 3), by: a.Caller, budget: inspect.Budget(a.Budget).Filled(), caller: caller(),
+	d := &driver{t: t, entry: e, on: a.On, m: m, internal: a.Internal, skip: a.Skip, atOnce: cmp.Or(a.AtOnce, 3), by: a.Caller, budget: vet.Budget(a.Budget).Filled(), caller: caller(),
 		eval: m.NewWorker(), batch: m.NewBatch(16), timeout: 10 * time.Second, glance: 5 * time.Millisecond}
 	if err := bind(d, a); err != nil {
 		t.Fatalf("%s: the adapter does not fit the spec:\n%v", e.Name, err)
@@ -136,7 +136,7 @@ type driver struct {
 	skip     []string
 	atOnce   int
 	by       string // Adapter.Caller
-	budget   inspect.Budget
+	budget   vet.Budget
 	caller   machine.Site
 
 	start   func(t testing.TB, initial []byte) reflect.Value

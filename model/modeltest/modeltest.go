@@ -16,11 +16,10 @@ import (
 
 	"mc/checker/vet"
 	"mc/model"
-	"mc/model/inspect"
 )
 
-// Budget limits the work. It has the fields States, Walks, Steps and Seed: see mc/model/inspect.Budget.
-type Budget inspect.Budget
+// Budget limits the work. It has the fields States, Walks, Steps and Seed: see mc/checker/vet.Budget.
+type Budget vet.Budget
 
 // mostStates limits the search of each scenario in Run.
 const mostStates = 1 << 17

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"mc/checker/vet"
 	"mc/model"
-	"mc/model/inspect"
 	"mc/model/machine"
 )
 
@@ -151,8 +151,8 @@ func machines(t *testing.T, e *model.Entry, r *rand.Rand) (all []*machine.Machin
 			continue
 		}
 		for i := range m.Config.Settings {
-			values := inspect.Values(m, i)
-			add(inspect.Changed(m, c.Selection, i, values[r.IntN(len(values))]))
+			values := vet.Values(m, i)
+			add(vet.Changed(m, c.Selection, i, values[r.IntN(len(values))]))
 		}
 	}
 	return all

@@ -1,9 +1,7 @@
-package inspect
+package vet
 
 import (
-	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"maps"
@@ -80,18 +78,49 @@ func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 	if i < 0 {
 		return Unknown
 	}
-	all := []*view{newView(m)}
+	var others []*evaluation
 	for _, value := range Values(m, i) {
 		if value == m.Config.Settings[i].Value {
 			continue
 		}
 		other, err := e.Machine(Changed(m, sel, i, value))
-		if err != nil {
-			return HasEffect // the other settings do not allow this value
+		if err != nil || outline(other) != outline(m) { // with an error, the other settings do not allow this value
+			return HasEffect
 		}
-		all = append(all, newView(other))
+		others = append(others, newEvaluation(other, other.NewWorker()))
 	}
-	return compare(ctx, all)
+	own, states := newEvaluation(m, m.NewWorker()), m.NewTree(m.Init...)
+	for v := range own.w.Reach(states) {
+		own.of(v.State)
+		for _, other := range others {
+			if !own.equal(other.of(v.State)) {
+				return HasEffect
+			}
+		}
+		if states.Len() > comparedStates || ctx.Err() != nil {
+			return Unknown
+		}
+	}
+	return NoEffect
+}
+
+// outline returns the initial states, the fairness, and the names of the actions and properties as text.
+func outline(m *machine.Machine) string {
+	text := fmt.Sprint(m.Init, m.Fairness)
+	for _, a := range m.Actions {
+		text += " " + a.Name
+	}
+	for _, p := range m.Properties {
+		text += fmt.Sprint(" ", p.Name, p.Kind, p.Question)
+	}
+	return text
+}
+
+// equal reports whether two machines do the same. It compares actions, because labels depend on the settings.
+func (e *evaluation) equal(o *evaluation) bool {
+	return e.within == o.within && e.ends == o.ends && slices.Equal(e.truths, o.truths) && slices.Equal(e.steps.Words(), o.steps.Words()) &&
+		slices.EqualFunc(e.steps.Labels, o.steps.Labels, func(a, b machine.Label) bool { return e.m.ActionOf(a) == o.m.ActionOf(b) }) &&
+		slices.EqualFunc(e.faults, o.faults, func(f, g *machine.Fault) bool { return f.Error() == g.Error() })
 }
 
 // Values returns the values to try for the i-th setting of m, beginning with the default: all if
@@ -133,105 +162,4 @@ func Changed(m *machine.Machine, sel machine.Selection, i int, value string) mac
 		sel.Fix = append(sel.Fix, s.Name)
 	}
 	return sel
-}
-
-// compare searches the state graphs of several machines of one spec together, as long as they are
-// the same.
-func compare(ctx context.Context, all []*view) Effect {
-	seen := map[string]bool{}
-	var queue [][]byte
-	add := func(s []byte) {
-		if !seen[string(s)] {
-			seen[string(s)] = true
-			queue = append(queue, slices.Clone(s))
-		}
-	}
-	for _, v := range all {
-		if v.outline != all[0].outline || !slices.EqualFunc(v.m.Init, all[0].m.Init, bytes.Equal) {
-			return HasEffect
-		}
-	}
-	for _, s := range all[0].m.Init {
-		add(s)
-	}
-	for ; len(queue) > 0; queue = queue[1:] {
-		if len(seen) > comparedStates || ctx.Err() != nil {
-			return Unknown
-		}
-		for _, v := range all {
-			if v.look(queue[0]); !bytes.Equal(v.seen, all[0].seen) {
-				return HasEffect
-			}
-		}
-		if steps := all[0].steps; steps != nil {
-			for i := range steps.Len() {
-				add(steps.State(i))
-			}
-		}
-	}
-	return NoEffect
-}
-
-// view is what compare sees of a machine.
-type view struct {
-	m       *machine.Machine
-	judge   *machine.Judge
-	onSteps []int  // properties of steps
-	outline string // the names of the actions and properties, and the fairness
-
-	// Of the current state:
-	seen  []byte         // the values of all properties, and the steps
-	steps *machine.Batch // nil if it has no successors
-}
-
-func newView(m *machine.Machine) *view {
-	v := &view{m: m, judge: m.NewJudge(nil), outline: fmt.Sprint(m.Fairness)}
-	for _, a := range m.Actions {
-		v.outline += " " + a.Name
-	}
-	for i, p := range m.Properties {
-		v.outline += fmt.Sprint(" ", p.Name, p.Kind, p.Question)
-		if p.Kind.Scope() == machine.OnSteps {
-			v.onSteps = append(v.onSteps, i)
-		}
-	}
-	return v
-}
-
-// look evaluates a state. A fault of the spec counts as a difference to a machine without it.
-func (v *view) look(s []byte) {
-	v.seen, v.steps = v.seen[:0], nil
-	note := func(n int, fault *machine.Fault) {
-		v.seen = binary.AppendVarint(v.seen, int64(n))
-		if fault != nil {
-			v.seen = append(v.seen, fault.Error()...)
-		}
-	}
-	for i := range v.m.Properties {
-		values, fault := v.judge.Values(i, s)
-		note(int(values), fault)
-	}
-	if within, fault := v.judge.Within(s); !within || fault != nil {
-		note(-1, fault)
-		return
-	}
-	steps, fault := v.judge.Steps(s)
-	if note(steps.Len(), fault); fault != nil {
-		return
-	}
-	for i, l := range steps.Labels {
-		note(v.m.ActionOf(l), nil)
-		v.seen = append(v.seen, steps.State(i)...)
-		shown, fault := v.judge.Shown(s, steps.State(i), v.onSteps, nil)
-		note(len(shown), fault)
-		for _, p := range shown {
-			note(p, nil)
-		}
-	}
-	if steps.Len() == 0 {
-		if terminal, fault := v.judge.Terminal(s); terminal || fault != nil {
-			note(1, fault)
-		}
-	}
-	v.steps = steps
 }

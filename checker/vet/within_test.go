@@ -1,7 +1,6 @@
-package inspect
+package vet
 
 import (
-	"context"
 	"testing"
 
 	"mc/model"
@@ -18,7 +17,7 @@ func TestBound(t *testing.T) {
 			Within:     func(s *log) bool { return s.Log.Len() <= 2 },
 		}
 	})
-	if seen := (Budget{}).Spec(context.Background(), e); len(seen.Problems) > 0 {
+	if seen := Spec(t.Context(), e, Options{}); len(seen.Findings) > 0 {
 		t.Errorf("got %+v", seen)
 	}
 }

@@ -1,4 +1,4 @@
-package inspect_test
+package vet_test
 
 import (
 	"context"
@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"mc/checker/vet"
 	"mc/model"
-	"mc/model/inspect"
 	"mc/model/machine"
 	"mc/model/story"
 )
@@ -59,29 +59,29 @@ func TestEffectOf(t *testing.T) {
 	for _, c := range []struct {
 		setting string
 		set     story.Settings
-		want    inspect.Effect
+		want    vet.Effect
 	}{
-		{"size", nil, inspect.HasEffect},
-		{"spills", nil, inspect.HasEffect},
-		{"spills", story.Settings{"spills": 3}, inspect.HasEffect},
-		{"spills", story.Settings{"size": 9}, inspect.NoEffect},
-		{"strength", nil, inspect.HasEffect},
-		{"unused", nil, inspect.NoEffect},
-		{"unused", story.Settings{"unused": true}, inspect.NoEffect},
-		{"waste", nil, inspect.NoEffect},
-		{"waste", story.Settings{"waste": 4}, inspect.NoEffect},
-		{"waste", story.Settings{"careful": false}, inspect.HasEffect},
-		{"strict", nil, inspect.NoEffect},
-		{"strict", story.Settings{"careful": false}, inspect.HasEffect},
-		{"late", nil, inspect.NoEffect},
-		{"late", story.Settings{"size": 60_000}, inspect.Unknown},
-		{"steady", nil, inspect.HasEffect},
-		{"steady", story.Settings{"size": 9}, inspect.NoEffect},
-		{"unused", story.Settings{"fault": "panics"}, inspect.NoEffect},
-		{"unused", story.Settings{"fault": "exits"}, inspect.Unknown},
-		{"no-such-setting", nil, inspect.Unknown},
+		{"size", nil, vet.HasEffect},
+		{"spills", nil, vet.HasEffect},
+		{"spills", story.Settings{"spills": 3}, vet.HasEffect},
+		{"spills", story.Settings{"size": 9}, vet.NoEffect},
+		{"strength", nil, vet.HasEffect},
+		{"unused", nil, vet.NoEffect},
+		{"unused", story.Settings{"unused": true}, vet.NoEffect},
+		{"waste", nil, vet.NoEffect},
+		{"waste", story.Settings{"waste": 4}, vet.NoEffect},
+		{"waste", story.Settings{"careful": false}, vet.HasEffect},
+		{"strict", nil, vet.NoEffect},
+		{"strict", story.Settings{"careful": false}, vet.HasEffect},
+		{"late", nil, vet.NoEffect},
+		{"late", story.Settings{"size": 60_000}, vet.Unknown},
+		{"steady", nil, vet.HasEffect},
+		{"steady", story.Settings{"size": 9}, vet.NoEffect},
+		{"unused", story.Settings{"fault": "panics"}, vet.NoEffect},
+		{"unused", story.Settings{"fault": "exits"}, vet.Unknown},
+		{"no-such-setting", nil, vet.Unknown},
 	} {
-		if got := inspect.EffectOf(t.Context(), filling, machine.Selection{Set: c.set}, c.setting); got != c.want {
+		if got := vet.EffectOf(t.Context(), filling, machine.Selection{Set: c.set}, c.setting); got != c.want {
 			t.Errorf("%s, with %v: got %v, want %v", c.setting, c.set, got, c.want)
 		}
 	}
@@ -102,7 +102,7 @@ func TestCheckSettings(t *testing.T) {
 		{[]string{"small", "large"}, story.Settings{"waste": 2}, "filling: waste=2: has no effect in the scenarios small, large"},
 		{[]string{"small", "careless"}, story.Settings{"waste": 2}, "<nil>"},
 	} {
-		if got := fmt.Sprint(inspect.CheckSettings(t.Context(), &e, c.scenarios, c.set, nil)); got != c.want {
+		if got := fmt.Sprint(vet.CheckSettings(t.Context(), &e, c.scenarios, c.set, nil)); got != c.want {
 			t.Errorf("%v %v: got %s, want %s", c.scenarios, c.set, got, c.want)
 		}
 	}
@@ -112,7 +112,7 @@ func TestEffectOfSpecThatHangs(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
 	sel := machine.Selection{Set: story.Settings{"fault": "hangs"}}
-	if got := inspect.EffectOf(ctx, filling, sel, "unused"); got != inspect.Unknown {
-		t.Errorf("got %v, want %v", got, inspect.Unknown)
+	if got := vet.EffectOf(ctx, filling, sel, "unused"); got != vet.Unknown {
+		t.Errorf("got %v, want %v", got, vet.Unknown)
 	}
 }
