@@ -29,7 +29,6 @@ type observed struct {
 
 	unshown  string
 	unlogged string // see machine.Run.Unlogged
-	slowdown string // see machine.Run.Slowdown
 }
 
 // observer is what other concerns keep of an expander.

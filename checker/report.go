@@ -41,7 +41,7 @@ func newRun(m *machine.Machine, o Options) *machine.Run {
 func (s *search) counts(behaviours []*machine.Behaviour) *machine.Run {
 	r := newRun(s.m, s.o)
 	r.Distinct, r.Generated, r.Exhausted, r.Incomplete = uint64(s.set.Len()), s.generated(), s.exhausted, s.incomplete
-	r.MemoryBytes, r.Seconds, r.Slowdown = s.set.Peak()+s.graphBytes(), s.seconds(), s.slowdown
+	r.MemoryBytes, r.Seconds = s.set.Peak()+s.graphBytes(), s.seconds()
 	for l := s.last(); l >= 0 && r.Depth == 0; l-- {
 		if s.size(l) > 0 {
 			r.Depth = l + 1

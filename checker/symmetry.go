@@ -3,9 +3,7 @@ package checker
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"mc/model/machine"
 )
@@ -71,33 +69,4 @@ func leftOut(m *machine.Machine, property int, list []machine.LeftOut) *machine.
 		return &machine.LeftOut{Property: p.Name, Reason: "it is temporal, and symmetry merges the states of a loop"}
 	}
 	return nil
-}
-
-// slowStates is the number of steps from which a search takes long enough to explain why.
-var slowStates = uint64(100_000)
-
-// explainSlowdown explains why symmetry takes more time than it saves, or returns "". Renaming a state
-// takes about as long as generating it. For each step, the search renames states, and saves the
-// steps to all renamings but one.
-func (s *search) explainSlowdown() string {
-	var all machine.SymmetryWork
-	for _, w := range s.workers {
-		one := w.judge.SymmetryWork()
-		all.States, all.Renamings, all.Renamed = all.States+one.States, all.Renamings+one.Renamings, all.Renamed+one.Renamed
-	}
-	steps := float64(all.States)
-	if all.States < slowStates || float64(all.Renamings) <= all.Renamed-steps {
-		return ""
-	}
-	text := fmt.Sprintf("%.1f renamings for each step, to search about %.1f times fewer states", float64(all.Renamings)/steps, all.Renamed/steps)
-	var names []string
-	for _, y := range s.m.Symmetry {
-		if y.Key == nil {
-			names = append(names, y.Name)
-		}
-	}
-	if len(names) > 0 {
-		text += "; a key for " + strings.Join(names, ", ") + " would help: see model.Symmetry.By"
-	}
-	return text
 }

@@ -505,35 +505,6 @@ func TestZeroMeansNone(t *testing.T) {
 	}
 }
 
-// TestSlowdown searches with a symmetric set that has no key, and then with a key for each member.
-func TestSlowdown(t *testing.T) {
-	type pair struct{ At [2]uint8 }
-	defer func(n uint64) { slowStates = n }(slowStates)
-	slowStates = 100
-	for _, keyed := range []bool{false, true} {
-		m := machineOf(t, model.Define("slow", "", func(*model.Config) *model.Spec[pair] {
-			set := model.Interchangeable("m", 2, func(s *pair, r *model.Renaming[uint8]) { model.Move(r, s.At[:]) })
-			if keyed {
-				set = set.By(func(s *pair, m int) uint64 { return uint64(s.At[m]) })
-			}
-			return &model.Spec[pair]{
-				Init: make([]pair, 1),
-				Actions: []model.Action[pair]{model.Act1("Up", model.Below[uint8]("m", 2),
-					func(s *pair, m uint8) bool { return s.At[m] < 20 }, func(s *pair, m uint8) { s.At[m]++ })},
-				Symmetry: []model.Symmetry[pair]{set},
-			}
-		}), machine.Selection{})
-		r := mustCheck(context.Background(), m, Options{Symmetry: true})
-		want := "2.9 renamings for each step, to search about 2.0 times fewer states; a key for m would help: see model.Symmetry.By"
-		if keyed {
-			want = ""
-		}
-		if r.Distinct != 21*22/2 || r.Slowdown != want {
-			t.Errorf("keyed=%v: got %d states, %q, want 231, %q", keyed, r.Distinct, r.Slowdown, want)
-		}
-	}
-}
-
 func TestSymmetryIsRefused(t *testing.T) {
 	m := machineOf(t, clubEntry(rand.New(rand.NewPCG(1, 3)), false, "", func(s *model.Spec[club]) {
 		s.Questions = []model.Property[club]{model.Eventually("E", func(*club) bool { return true })}

@@ -212,7 +212,6 @@ func warnings(r *machine.Run) (ws []span) {
 		{strong, "the log ends early: ", r.Unlogged},
 		{bad, "traces are missing: ", r.Unshown},
 		{normal, "growing by ", r.Growth},
-		{normal, "symmetry takes more time than it saves: ", r.Slowdown},
 	} {
 		if w.text != "" {
 			warn(w.style, "%s%s", w.what, w.text)

@@ -45,9 +45,7 @@ type canonizer struct {
 	tried int                  // orders tried for the current state
 	stop  func(tried int) bool // called after every triesPerStop orders, if not nil
 
-	current int          // the set whose function was called last
-	orbit   float64      // number of renamings of the current state that differ
-	done    SymmetryWork // so far
+	current int // the set whose function was called last
 
 	traits  [][]trait            // by set
 	newKeys [][MaxMembers]uint64 // scratch for refineKeys
@@ -91,7 +89,6 @@ var identity = func() (to [MaxMembers]uint8) {
 // rename renames the members of a set by c.to.
 func (c *canonizer) rename(set int, words []uint64) {
 	c.current = set
-	c.done.Renamings++
 	c.names[set](pointer(words), &c.to[set])
 	for _, p := range c.m.layout.pads {
 		words[p.word] &= p.mask
@@ -123,8 +120,6 @@ func (c *canonizer) canonize(words []uint64) bool {
 	for c.orders() > c.few && c.refineKeys(words) {
 		c.findRuns(words)
 	}
-	c.done.States++
-	c.done.Renamed += c.orbit
 	if len(c.runs) == 0 {
 		return true
 	}
@@ -157,7 +152,7 @@ func (c *canonizer) sort(set int, words []uint64) {
 
 // findRuns finds the runs of members with equal keys whose order matters.
 func (c *canonizer) findRuns(words []uint64) {
-	c.runs, c.orbit = c.runs[:0], 1
+	c.runs = c.runs[:0]
 	for set := range c.all {
 		n, keys := c.all[set].Members, &c.keys[set]
 		for from := 0; from < n; {
@@ -173,11 +168,11 @@ func (c *canonizer) findRuns(words []uint64) {
 	}
 }
 
-// group assigns each member of a run to a group of equivalent members, updates c.orbit, and
+// group assigns each member of a run to a group of equivalent members, and
 // returns the number of groups. Equivalence is transitive: exchanging a and c equals exchanging a
 // and b, then b and c, then a and b.
 func (c *canonizer) group(set, from, to int, words []uint64) (groups int) {
-	var first, size [MaxMembers]int // the first member and the size of each group
+	var first [MaxMembers]int // the first member and the size of each group
 	alike := &c.alike[set]
 	for i := from; i < to; i++ {
 		g := 0
@@ -193,8 +188,6 @@ func (c *canonizer) group(set, from, to int, words []uint64) (groups int) {
 			groups++
 		}
 		alike[i] = uint8(g)
-		size[g]++
-		c.orbit *= float64(i+1) / float64(size[g])
 	}
 	return groups
 }
@@ -275,21 +268,6 @@ func (w *Worker) Canonize(state []byte) (fault *Fault) {
 		return Stopped
 	}
 	return nil
-}
-
-// SymmetryWork counts what Canonize has done.
-type SymmetryWork struct {
-	States    uint64  // canonized
-	Renamings uint64  // calls of the spec's renaming functions
-	Renamed   float64 // sum of the approximate sizes of the states' orbits
-}
-
-// SymmetryWork returns the work of all calls of Canonize so far.
-func (w *Worker) SymmetryWork() (work SymmetryWork) {
-	if w.canon != nil {
-		work = w.canon.done
-	}
-	return work
 }
 
 // StopWhen makes Canonize call stop regularly with the number of orders tried. Canonize

@@ -32,8 +32,6 @@ type Run struct {
 	// LeftOut lists the symmetric sets that the search did not use, and the properties that it
 	// did not judge because of its options.
 	LeftOut []LeftOut `json:"leftOut,omitempty"`
-	// Slowdown explains why symmetry takes more time than it saves, if so.
-	Slowdown string `json:"slowdown,omitempty"`
 
 	// Walk is set for random walks. Distinct is then an estimate, Depth is the number of
 	// states of the longest walk, and Cut is the number of walks that reached the bound.

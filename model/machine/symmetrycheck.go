@@ -35,7 +35,6 @@ func (m *Machine) CheckSymmetry(w *Worker, state []byte, properties []int, most 
 	if w.canon == nil {
 		return nil
 	}
-	defer func(before SymmetryWork) { w.canon.done = before }(w.canon.done)
 	c := symmetryCheck{m: m, w: w, properties: properties, state: state}
 	if fault := c.look(); fault != nil {
 		return fault
