@@ -128,12 +128,9 @@ func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel machine
 	}
 	figures := []string{fmt.Sprint(r.Distinct), fmt.Sprint(r.Generated), fmt.Sprint(r.Depth)}
 	want := c.Expected()
-	known := false
 	for _, res := range r.Results {
 		name := res.Property
-		if differs := res.Verdict != want[name]; differs && c.Known != "" {
-			known = true
-		} else if differs {
+		if res.Verdict != want[name] {
 			t.Errorf("claim %s, %s %s, fix %q: %s: got %s, want %s", id, sel.Scenario, c.Set, c.Fix, name, res.Verdict, want[name])
 		}
 		figures = append(figures, name+" "+string(res.Verdict))
@@ -143,9 +140,6 @@ func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel machine
 				t.Errorf("claim %s: %s: %v", id, name, err)
 			}
 		}
-	}
-	if known != (c.Known != "") {
-		t.Errorf("claim %s, %s %s, fix %q: it agrees, and is said to be known to differ", id, sel.Scenario, c.Set, c.Fix)
 	}
 	return strings.Join(figures, ", ")
 }

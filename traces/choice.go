@@ -155,11 +155,11 @@ func firstFailure(runs []machine.Run) *machine.Result {
 	return nil
 }
 
-// Write writes a behaviour like Text, with its explanation.
-func (b *Behaviour) Write(w io.Writer, o TextOptions) error {
+// Text returns a behaviour as Report prints it.
+func (b *Behaviour) Text(o TextOptions) string {
 	p := newPrinter(o)
 	p.behaviour(b)
-	return p.writeTo(w)
+	return p.buf.String()
 }
 
 func (p *printer) behaviour(b *Behaviour) {
@@ -182,15 +182,15 @@ func (p *printer) behaviour(b *Behaviour) {
 	}
 }
 
-// First returns the first behaviour that Report would print. Formats for a single
+// First returns the first behaviour that Report would print, or nil. Formats for a single
 // behaviour use it.
-func (c *Choice) First(d *Document) (*Behaviour, bool) {
+func (c *Choice) First(d *Document) *Behaviour {
 	for _, runs := range BySpec(d.Runs) {
 		if shown, _ := c.Of(runs); len(shown) > 0 {
-			return &shown[0], true
+			return &shown[0]
 		}
 	}
-	return nil, false
+	return nil
 }
 
 // Of returns the behaviours to print for the runs of one spec, and the number of omitted

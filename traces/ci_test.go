@@ -46,37 +46,13 @@ func located() *Document {
 	return d
 }
 
-// claimed returns a document with claims that have every outcome.
-func claimed() *Document {
-	d := located()
-	run := func(i int) *int { return &i }
-	d.Claims = []Claim{
-		{Spec: "store", Bug: "STORE-17", ID: "C1", Text: "Replicas disagree.", Source: "STORE-17", Cases: []Case{
-			{Scenario: "crash", Fix: "off", Set: map[string]string{"crashes": "1", "rounds": "2"}, Run: run(0), Verdicts: []Checked{
-				{Property: "ReplicasAgree", Expected: machine.Holds, Found: machine.Violated, Outcome: Differs},
-				{Property: "NothingLost", Expected: machine.Holds, Found: machine.Holds, Outcome: Agrees},
-			}},
-			{Fix: "sync", Run: run(0), Known: "the report is in doubt", Verdicts: []Checked{
-				{Property: "Answered", Expected: machine.Unreachable, Found: machine.Reached, Outcome: Known},
-				{Text: "as many states as the case before", Outcome: Differs},
-			}},
-			{Fix: "on", Verdicts: []Checked{{Property: "NothingLost", Expected: machine.Holds, Outcome: Skipped}}},
-		}},
-		{Spec: "clock", ID: "C2", Text: "The clock ticks.", Cases: []Case{
-			{Fix: "off", Run: run(3), Verdicts: []Checked{{Property: "Ticks", Expected: machine.Holds, Found: machine.Incomplete, Outcome: Open}}},
-		}},
-		{Spec: "clock", ID: "C3", Text: "The clock is pretty.", NotModelled: "beauty is no property"},
-	}
-	return d
-}
-
 func inFormat(t testing.TB, format string, d *Document) string {
 	t.Helper()
-	return written(t, func(w io.Writer) error { return Formats.Named(format).Document(w, d, &Choice{}) })
+	return written(t, func(w io.Writer) error { return formatNamed(format).Document(w, d, &Choice{}) })
 }
 
 func TestCIGolden(t *testing.T) {
-	for name, d := range map[string]*Document{"check": located(), "claims": claimed()} {
+	for name, d := range map[string]*Document{"check": located()} {
 		for _, format := range ciFormats {
 			golden(t, "ci-"+name+"."+format, []byte(inFormat(t, format, d)))
 		}
@@ -153,18 +129,6 @@ func TestJUnitResults(t *testing.T) {
 		if !strings.Contains(text, part) {
 			t.Errorf("got %s, want in it %q", text, part)
 		}
-	}
-	want = []string{
-		"store · claim C1 | store.C1 | crash; fix off; crashes=1, rounds=2: ReplicasAgree holds | failed | 50",
-		"store · claim C1 | store.C1 | crash; fix off; crashes=1, rounds=2: NothingLost holds | passed | 51",
-		"store · claim C1 | store.C1 | fix sync: Answered unreachable | skipped | 52",
-		"store · claim C1 | store.C1 | fix sync: as many states as the case before | failed | 10",
-		"store · claim C1 | store.C1 | fix on: NothingLost holds | skipped | ",
-		"clock · claim C2 | clock.C2 | fix off: Ticks holds | error | 3",
-		"clock · claim C3 | clock.C3 | C3 | skipped | ",
-	}
-	if got := junitTests(t, inFormat(t, "junit", claimed())); !slices.Equal(got, want) {
-		t.Errorf("claims: got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
 }
 

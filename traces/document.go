@@ -15,6 +15,4 @@ type Document struct {
 	Version int           `json:"version"`
 	Exit    int           `json:"exit"` // exit code of the command
 	Runs    []machine.Run `json:"runs"`
-	// Claims are the claims checked by mc claims.
-	Claims []Claim `json:"claims,omitempty"`
 }

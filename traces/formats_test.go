@@ -24,16 +24,16 @@ func written(t testing.TB, write func(io.Writer) error) string {
 	return b.String()
 }
 
-// drawings are the functions with golden files in this test, by extension. Text and dot have their
+// drawings are the formats with golden files in this test, by extension. Text and dot have their
 // own tests.
-var drawings = map[string]func(io.Writer, *machine.Trace) error{".svg": SVG, ".mmd": writeMermaid}
+var drawings = map[string]string{".svg": "svg", ".mmd": "mermaid"}
 
 func TestFormatsGolden(t *testing.T) {
 	for _, name := range []string{"store", "lasso", "stutter", "fault", "hostile", "initial"} {
 		tr := samples(t)[name]
-		for ext, draw := range drawings {
+		for ext, format := range drawings {
 			t.Run(name+ext, func(t *testing.T) {
-				golden(t, name+ext, []byte(written(t, func(w io.Writer) error { return draw(w, tr) })))
+				golden(t, name+ext, []byte(written(t, func(w io.Writer) error { return writeIn(w, format, tr) })))
 			})
 		}
 	}
@@ -51,21 +51,6 @@ func TestMarkdownGolden(t *testing.T) {
 func TestJiraGolden(t *testing.T) {
 	c := &Choice{All: true, Command: func(t *machine.Trace) string { return "mc check " + t.Spec }}
 	golden(t, "document.jira", []byte(written(t, func(w io.Writer) error { return writeJira(w, document(), c) })))
-}
-
-func TestFormatOf(t *testing.T) {
-	for file, want := range map[string]string{
-		"a.svg": "svg", "a.SVG": "svg", "a.json": "json", "dir.svg/a.md": "markdown", "a.gv": "dot",
-		"svg": "", "a": "", "": "", "a.svgz": "",
-	} {
-		got := ""
-		if f := Formats.Of(file); f != nil {
-			got = f.Name
-		}
-		if got != want {
-			t.Errorf("%q: got %q, want %q", file, got, want)
-		}
-	}
 }
 
 // relabelled returns a trace in which all labels contain the given text.
@@ -153,9 +138,10 @@ func writeIn(w io.Writer, format string, tr *machine.Trace) error {
 	if format == "mermaid" { // part of Markdown
 		return writeMermaid(w, tr)
 	}
-	f := Formats.Named(format)
+	f := formatNamed(format)
 	if f.Document == nil {
-		return f.Behaviour(w, tr)
+		_, err := io.WriteString(w, f.Behaviour(tr))
+		return err
 	}
 	if tr.Kind = machine.Invariant; tr.Loop >= 0 {
 		tr.Kind = machine.Recurrent
@@ -233,3 +219,7 @@ func checkMermaid(t *testing.T, _ *machine.Trace, got, harmless string) {
 }
 
 var mermaidEntity = regexp.MustCompile(`#(\d+|amp|lt|gt|quot);`)
+
+func formatNamed(name string) Format {
+	return Formats[slices.IndexFunc(Formats, func(f Format) bool { return f.Name == name })]
+}

@@ -15,13 +15,9 @@ type jira struct{ strings.Builder }
 
 // writeJira writes the selected behaviours as text for a bug report: the steps with the code that
 // each of them stands for, the last state, why nothing ends it, what the fix changes, and the command
-// that finds it. If the document has claims, it writes a table of these instead.
+// that finds it.
 func writeJira(w io.Writer, d *Document, c *Choice) error {
 	var j jira
-	for i := range d.Claims {
-		mark, _ := d.Claims[i].Judged()
-		j.row("|", mark, d.Claims[i].Spec, d.Claims[i].ID, d.Claims[i].Text)
-	}
 	for _, runs := range BySpec(d.Runs) {
 		shown, _ := c.Of(runs)
 		for i := range shown {

@@ -27,7 +27,7 @@ func TestEncodeComplete(t *testing.T) {
 	tr := handmade()
 	tr.Meaning = "\x1b[31m \u202e \u009b \U000e0001 日本 \\u0041 <&>"
 	strange := &Document{Runs: []machine.Run{{Spec: "\x00", FaultTrace: tr}}}
-	for _, want := range []*Document{document(), claimed(), strange} {
+	for _, want := range []*Document{document(), strange} {
 		text := encoded(t, want)
 		for i, line := range strings.Split(text, "\n") {
 			if Plain(line) != line {

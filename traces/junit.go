@@ -122,8 +122,7 @@ func (t *test) junitText() *junitText {
 	var b strings.Builder
 	if t.trace != nil {
 		shown := Behaviour{Trace: t.trace, Result: t.result}
-		b.WriteString("\n")
-		_ = shown.Write(&b, TextOptions{}) // a strings.Builder returns no errors
+		b.WriteString("\n" + shown.Text(TextOptions{}))
 	}
 	if t.run != nil && t.run.Command != "" {
 		fmt.Fprintf(&b, "\nrepeat: %s\n", Plain(t.run.Command))

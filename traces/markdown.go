@@ -17,15 +17,9 @@ type markdown struct{ strings.Builder }
 const diagramBytes = 50_000
 
 // Markdown writes the selected behaviours of each spec as lists of steps with sequence diagrams,
-// followed by a table of all verdicts. If the document has claims, it writes a
-// table of these instead.
+// followed by a table of all verdicts.
 func Markdown(w io.Writer, d *Document, c *Choice) error {
 	var m markdown
-	if len(d.Claims) > 0 {
-		m.claims(d.Claims)
-		_, err := io.WriteString(w, strings.TrimRight(m.String(), "\n")+"\n")
-		return err
-	}
 	for _, runs := range BySpec(d.Runs) {
 		m.line("## %s\n", prose(selection(runs[0].Spec, runs[0].Bug, inCommon(runs))))
 		shown, others := c.Of(runs)
@@ -42,35 +36,6 @@ func Markdown(w io.Writer, d *Document, c *Choice) error {
 }
 
 func (m *markdown) line(format string, args ...any) { fmt.Fprintf(m, format+"\n", args...) }
-
-// claims writes a table for the claims of each report, and one for the findings beyond it. A claim
-// that is not as expected is followed by the verdicts that differ.
-func (m *markdown) claims(all []Claim) {
-	for i := range all {
-		c := &all[i]
-		first := i == 0 || all[i-1].Spec != c.Spec
-		if first {
-			m.line("\n## %s", prose(c.title()))
-		}
-		if first || all[i-1].beyond() != c.beyond() {
-			m.line("\n| | | %s |\n| --- | --- | --- |", c.group())
-		}
-		mark, why := c.Judged()
-		parts := []string{prose(c.Text)}
-		if why != "" {
-			parts = append(parts, "*"+prose(why)+"*")
-		}
-		for j := range c.Cases {
-			for _, v := range c.Cases[j].Verdicts {
-				if v.Outcome == Differs {
-					parts = append(parts, fmt.Sprintf("%s: %s, expected %s (%s)",
-						tableCode(v.Property+v.Text), prose(string(v.Found)), prose(string(v.Expected)), prose(c.Cases[j].Heading())))
-				}
-			}
-		}
-		m.line("| %s | %s | %s |", mark, prose(c.ID), strings.Join(parts, "<br>"))
-	}
-}
 
 // verdicts writes a table with a column for each run, and the statistics.
 func (m *markdown) verdicts(runs []machine.Run) {

@@ -1,9 +1,6 @@
 package traces
 
 import (
-	"fmt"
-	"strings"
-
 	"mc/model/machine"
 )
 
@@ -51,16 +48,10 @@ func statusOf(r *machine.Result) status {
 	return passed
 }
 
-// suitesOf returns the results of a document. If it has claims, their searches are
-// omitted, because many claims expect violations.
+// suitesOf returns the results of a document.
 func suitesOf(d *Document) (all []suite) {
-	for i := range d.Claims {
-		all = append(all, claimSuite(d, &d.Claims[i]))
-	}
-	if len(d.Claims) == 0 {
-		for i := range d.Runs {
-			all = append(all, runSuite(&d.Runs[i]))
-		}
+	for i := range d.Runs {
+		all = append(all, runSuite(&d.Runs[i]))
 	}
 	return all
 }
@@ -117,63 +108,4 @@ func resultTest(r *machine.Run, res *machine.Result) test {
 // faultTest returns the test for a spec error.
 func faultTest(r *machine.Run) test {
 	return test{name: "spec error", status: broken, kind: "fault", message: r.Spec + " has an error: " + r.FaultTrace.Fault, run: r, trace: r.FaultTrace, at: r.Location}
-}
-
-func claimSuite(d *Document, c *Claim) suite {
-	s := suite{name: c.Spec + " · claim " + c.ID, class: c.Spec + "." + c.ID, about: c.Text}
-	if c.NotModelled != "" {
-		s.tests = append(s.tests, test{name: c.ID, status: skipped, message: "not modelled: " + c.NotModelled, kind: "not modelled"})
-	}
-	for i := range c.Cases {
-		k := &c.Cases[i]
-		var run *machine.Run
-		if k.Run != nil {
-			run = &d.Runs[*k.Run]
-			s.seconds += run.Seconds
-		}
-		if run != nil && run.FaultTrace != nil {
-			s.tests = append(s.tests, faultTest(run))
-		}
-		for j := range k.Verdicts {
-			s.tests = append(s.tests, checkedTest(c, k, &k.Verdicts[j], run))
-		}
-	}
-	return s
-}
-
-func checkedTest(c *Claim, k *Case, v *Checked, run *machine.Run) test {
-	t := test{kind: "claim", run: run, status: map[Outcome]status{Agrees: passed, Differs: failed, Known: skipped, Open: broken, Skipped: skipped}[v.Outcome]}
-	want := v.Text
-	if v.Property != "" {
-		want = v.Property + " " + string(v.Expected)
-	}
-	t.name = k.Heading() + ": " + want
-	if run != nil {
-		t.at = run.Location
-		if t.result = run.Result(v.Property); t.result != nil {
-			t.at = t.result.Location
-		}
-	}
-	found := ""
-	if v.Found != "" {
-		found = "; found " + string(v.Found)
-	}
-	switch v.Outcome {
-	case Differs:
-		t.message = fmt.Sprintf("claim %s: %s: want %s%s", c.ID, k.Heading(), want, found)
-		if t.result != nil {
-			t.trace = t.result.Trace
-		}
-	case Known:
-		t.message = "known to differ: " + k.Known
-	case Open:
-		t.message = fmt.Sprintf("claim %s: %s: incomplete: want %s", c.ID, k.Heading(), want)
-		if run != nil && run.Incomplete != "" {
-			t.message += ", but " + run.Incomplete
-		}
-	case Skipped:
-		t.message = "skipped, because it takes long"
-	}
-	t.message = strings.TrimSpace(t.message)
-	return t
 }

@@ -54,9 +54,6 @@ type Case struct {
 	// SameStates requires as many distinct and generated states as in the case before.
 	SameStates bool
 	Long       bool // takes more than about 10 seconds
-	// Known explains why the verdicts are known to differ from the expected ones. A
-	// case with such a reason fails if they agree.
-	Known string
 }
 
 // Expected returns the expected verdict of each property that the case names.

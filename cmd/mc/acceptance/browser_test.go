@@ -273,12 +273,12 @@ func TestHonest(t *testing.T) {
 	}
 }
 
-// TestResults opens a page with results, which starts with the counterexample.
-func TestResults(t *testing.T) {
+// TestOneSpec opens the page of one spec, which starts with its counterexample.
+func TestOneSpec(t *testing.T) {
 	b := browser(t)
 	file := filepath.Join(t.TempDir(), "found.html")
-	if _, err := output(repository, mc(t), "check", "append-window", "--out", file); err == nil || !strings.Contains(err.Error(), "exit status 12") {
-		t.Fatalf("got %v, want exit status 12", err)
+	if _, err := output(repository, mc(t), "explore", "append-window", "--out", file); err != nil {
+		t.Fatal(err)
 	}
 	b.open("file://"+file, 400)
 	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#table a.bad")`)

@@ -1,23 +1,55 @@
 package cli
 
 import (
-	"bytes"
-	"context"
+	"cmp"
+	"errors"
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"mc/model"
 	"mc/model/machine"
+	"mc/model/story"
 	"mc/traces"
 )
 
-func (a *app) claimsCommand() *cobra.Command {
-	var specs, ids listFlag
-	var lim limits
-	var long, full bool
-	var outs repeatedFlag
-	c := &cobra.Command{
+// claims is one run of mc claims.
+type claims struct {
+	*searcher
+	sel        selection
+	ids        []string
+	long, full bool
+
+	planned         []*claim
+	jobs            []*job
+	byConfig        map[string]*job // cases with the same configuration share a search
+	marks, verdicts map[string]int  // how many claims and verdicts have each result
+}
+
+// claim is a claim with its searches.
+type claim struct {
+	story.Claim
+	entry  *model.Entry
+	trials []*trial
+}
+
+// trial is a case of a claim in one scenario.
+type trial struct {
+	*story.Case
+	scenario string
+	job      *job   // nil if the case is skipped
+	sameAs   *trial // if not nil, the number of states must be the same
+}
+
+// Results of comparing a verdict with the expected one, as they are counted.
+const agree, differ, undecided, skipped = "agree", "differ", "incomplete", "skipped (long)"
+
+func claimsCommand(a *app) *cobra.Command {
+	r := &claims{byConfig: map[string]*job{}, marks: map[string]int{}, verdicts: map[string]int{}}
+	cmd := &cobra.Command{
 		Use:   "claims [SPEC...]",
 		Short: "compare the verdicts of a spec with its claims",
 		Long: `A claim states which verdicts a spec should have in which configurations, and
@@ -26,275 +58,293 @@ with its outcome. Claims of a bug report are confirmed, refined (true in part)
 or refuted. Findings beyond the report follow.
 
 The last part lists the verdicts that are not as expected. Then the exit code
-is 18. With --full, each claim is followed by its verdicts.
+is 12. With --full, each claim is followed by its verdicts.
 
 Without a SPEC, it checks the claims of all specs.`,
 		Example: `  {mc} claims {spec}
   {mc} claims {spec} --id 3 --full`,
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.completeSpecs(0),
-	}
-	f := c.Flags()
-	f.Var(&specs, "spec", "check only the claims of the specs `NAMES`")
-	f.Var(&ids, "id", "check only the claims `IDS`")
-	f.BoolVar(&long, "long", false, "include cases that take more than about 10 seconds")
-	f.BoolVar(&full, "full", false, "print the verdicts of each claim, and counterexamples if they differ")
-	lim.flags(f)
-	outs.flag(f)
-	f.SortFlags = false
-	c.RunE = func(_ *cobra.Command, args []string) error {
-		specs = a.specArgs(specs, args)
-		plan := a.plan(specs, ids)
-		o := a.options(&lim)
-		o.NoCoverage = true
-		files := a.outputs(outs)
-		if err := a.usageError(); err != nil {
-			return err
-		}
-		ctx, cancel := lim.context()
-		defer cancel()
-		documents := len(outs) > 0 || inGitHub()
-		if !full && !documents {
-			o.Behaviours = []int{} // not printed
-		}
-		r := &claimRun{a: a, ctx: ctx, quiet: lim.quiet, long: long, full: full, marks: map[string]int{}, doc: traces.Document{Version: traces.Version}}
-		var jobs []*job
-		for _, t := range merge(plan, long) {
-			t.job = &job{target: t.target, options: o}
-			if documents {
-				t.job.command = t.command()
+		RunE: func(_ *cobra.Command, args []string) error {
+			r.sel.addSpecs(a, args)
+			if err := r.plan(); err != nil {
+				return err
 			}
-			jobs = append(jobs, t.job)
+			return r.run()
+		},
+	}
+	fs := cmd.Flags()
+	r.sel.flags(a, fs, "spec")
+	a.flag(fs, "id", "check only the claims `IDS`", parseList(&r.ids, "names"))
+	fs.BoolVar(&r.long, "long", false, "include cases that take more than about 10 seconds")
+	fs.BoolVar(&r.full, "full", false, "print the verdicts of each claim, and counterexamples if they differ")
+	r.searcher = newSearcher(a, fs)
+	return cmd
+}
+
+// plan finds the searches for the selected claims. It returns the errors in the command line and
+// in the claims.
+func (r *claims) plan() error {
+	var have []string
+	for _, e := range r.entries(r.sel.specs, anySpec) {
+		if len(r.sel.specs) > 0 && len(e.Claims) == 0 {
+			r.errorf("%s: the spec has no claims", e.Name)
 		}
-		startAll(ctx, jobs)
-		for i, claim := range plan {
-			if ctx.Err() != nil {
-				a.note("%v; not run: %s", context.Cause(ctx), idsOf(plan[i:]))
-				r.codes = append(r.codes, exitIncomplete)
-				break
+		var own []*claim // follow those of the report
+		for _, stated := range e.Claims {
+			c := &claim{Claim: stated, entry: e}
+			if have = append(have, c.ID); len(r.ids) > 0 && !slices.Contains(r.ids, c.ID) {
+				continue
 			}
-			r.heading(plan, i)
-			r.run(claim)
-			_ = a.out.Flush() // ignore errors as in check
+			if r.planClaim(c); c.ours() {
+				own = append(own, c)
+			} else {
+				r.planned = append(r.planned, c)
+			}
 		}
-		if r.differences.Len() > 0 && !full {
-			fmt.Fprintln(a.out, "\nNot as expected:")
-			_, _ = r.differences.WriteTo(a.out)
-		}
-		fmt.Fprintln(a.out)
-		return a.conclude(ctx, &r.doc, r.codes, r.counts(), traceFlags{sel: &selection{}}, files)
+		r.planned = append(r.planned, own...)
 	}
-	return c
+	if len(have) == 0 {
+		return cmp.Or(r.usageError(), errors.New("claims: no spec has claims"))
+	}
+	for _, id := range r.ids {
+		if !slices.Contains(have, id) {
+			r.addError(unknown("--id", "claim", id, have))
+		}
+	}
+	return r.usageError()
 }
 
-// claimRun is one run of mc claims.
-type claimRun struct {
-	a                 *app
-	ctx               context.Context
-	quiet, long, full bool
+// ours reports whether the claim is a finding of the spec's authors.
+func (c *claim) ours() bool { return c.Source == "ours" }
 
-	doc   traces.Document
-	codes []int
-
-	w           bytes.Buffer // verdicts of the current claim
-	differences bytes.Buffer // verdicts of all claims that are not as expected
-
-	marks                                     map[string]int // number of claims with each mark
-	agree, differ, known, incomplete, skipped int
-}
-
-func (r *claimRun) counts() string {
-	if len(r.doc.Claims) == 0 {
-		return "0 claims"
+// planClaim adds the trials of a claim, and reports its errors as those of the spec.
+func (r *claims) planClaim(c *claim) {
+	errorf := func(format string, args ...any) {
+		r.addError(&machine.SpecError{Spec: c.entry.Name, Err: fmt.Errorf("claim %s: %s", c.ID, fmt.Sprintf(format, args...))})
 	}
-	var claims []string
-	for _, c := range []struct{ mark, what string }{
-		{traces.Confirmed, "confirmed"}, {traces.Refined, "refined"}, {traces.Refuted, "refuted"},
-		{traces.Undecided, "undecided"}, {traces.Unmodelled, "not modelled"}, {traces.NotAsExpected, "not as expected"},
-	} {
-		if n := r.marks[c.mark]; n > 0 {
-			claims = append(claims, fmt.Sprint(n, " ", c.what))
+	if (len(c.Cases) == 0) != (c.NotModelled != "") {
+		errorf("want either cases or a reason why it is not modelled")
+	}
+	for i := range c.Cases {
+		k := &c.Cases[i]
+		all := k.Selections()
+		for _, sel := range all {
+			t := &trial{Case: k, scenario: sel.Scenario}
+			for _, err := range r.planTrial(c.entry, sel, t) {
+				errorf("case %d: %v", i+1, err)
+			}
+			if k.SameStates && (i == 0 || len(c.Cases[i-1].Selections()) != len(all)) {
+				errorf("case %d: want as many scenarios as in the previous case, to compare their states", i+1)
+			} else if k.SameStates {
+				t.sameAs = c.trials[len(c.trials)-len(all)]
+			}
+			c.trials = append(c.trials, t)
 		}
 	}
-	text := fmt.Sprintf("%s: %s. %s: %d agree, %d differ", plural(len(r.doc.Claims), "claim"), strings.Join(claims, ", "),
-		plural(r.agree+r.differ+r.known+r.incomplete+r.skipped, "verdict"), r.agree, r.differ)
-	for _, c := range []struct {
-		n    int
-		what string
-	}{{r.known, "known to differ"}, {r.incomplete, "incomplete"}, {r.skipped, "skipped (long)"}} {
-		if c.n > 0 {
-			text += fmt.Sprintf(", %d %s", c.n, c.what)
-		}
-	}
-	return text
 }
 
-// heading prints the spec before its first claim, and the title before each group of claims.
-func (r *claimRun) heading(plan []*plannedClaim, i int) {
-	c, w := plan[i], r.a.out
-	first := i == 0 || plan[i-1].entry != c.entry
+// planTrial sets the job of a trial, and returns the errors in its case.
+func (r *claims) planTrial(e *model.Entry, sel machine.Selection, t *trial) (errs []error) {
+	names, want := t.Properties(), t.Expected()
+	target, err := newTarget(e, sel, names)
+	for _, one := range splitErrors(err) {
+		if n, ok := errors.AsType[*machine.NameError](one); ok {
+			errs = append(errs, unknown("", n.Kind, n.Name, n.Have))
+		} else {
+			errs = append(errs, errors.Unwrap(one)) // without the name of the spec
+		}
+	}
+	if target.machine == nil {
+		return errs
+	}
+	for _, p := range target.machine.Properties {
+		if v, ok := want[p.Name]; ok && v != p.Kind.Shown() && v != p.Kind.Unshown() {
+			errs = append(errs, fmt.Errorf("%s: want the verdict %s or %s", p.Name, p.Kind.Shown(), p.Kind.Unshown()))
+		}
+	}
+	for i, name := range names {
+		if slices.Contains(names[:i], name) {
+			errs = append(errs, fmt.Errorf("%s is named twice", name))
+		}
+	}
+	if len(names) == 0 {
+		errs = append(errs, errors.New("want an expected verdict"))
+	}
+	if t.Long && !r.long {
+		return errs
+	}
+	key := fmt.Sprint(e.Name, target.machine.Config.Selection())
+	if t.job = r.byConfig[key]; t.job == nil {
+		if t.job = r.verdictsOnly(target); r.full {
+			t.job.options.Behaviours = nil // all
+		}
+		r.byConfig[key], r.jobs = t.job, append(r.jobs, t.job)
+	}
+	t.job.properties = appendNew(t.job.properties, names...)
+	return errs
+}
+
+// run runs the searches and prints each claim with its outcome.
+func (r *claims) run() error {
+	r.start(r.jobs)
+	var differences strings.Builder
+	for i, c := range r.planned {
+		if r.ctx.Err() != nil {
+			r.leftOut("not run", each(r.planned[i:], func(c *claim) string { return c.ID }))
+			break
+		}
+		r.printHeading(i)
+		table, results := r.compare(c)
+		mark, what, why := c.judge(results)
+		r.marks[what]++
+		page{r.out}.item(2, 9, mark+" "+c.ID, c.Text, why)
+		if r.full {
+			fmt.Fprint(r.out, table)
+		} else if slices.Contains(results, differ) {
+			page{&differences}.item(0, 0, "", c.ID+" "+c.Text)
+			differences.WriteString(table)
+		}
+		_ = r.out.Flush() // conclude returns the error
+	}
+	if differences.Len() > 0 {
+		fmt.Fprint(r.out, "\nNot as expected:\n", &differences)
+	}
+	fmt.Fprintln(r.out)
+	page{r.out}.text(0, counted(r.marks, "claim", "confirmed", "refined", "refuted", "undecided", "not modelled", "not as expected"))
+	return r.conclude(counted(r.verdicts, "verdict", agree, differ, undecided, skipped) + "; " + r.finish())
+}
+
+// counted returns the sum of counts and those that are not 0, such as "3 claims: 2 confirmed, 1 refuted".
+func counted(counts map[string]int, noun string, order ...string) string {
+	sum, parts := 0, []string(nil)
+	for _, what := range order {
+		if n := counts[what]; n > 0 {
+			sum, parts = sum+n, append(parts, fmt.Sprint(n, " ", what))
+		}
+	}
+	return strings.TrimSuffix(plural(sum, noun)+": "+strings.Join(parts, ", "), ": ")
+}
+
+// printHeading prints the spec before its first claim, and the title before each group of claims.
+func (r *claims) printHeading(i int) {
+	c := r.planned[i]
+	first := i == 0 || r.planned[i-1].entry != c.entry
 	if first {
 		if i > 0 {
-			fmt.Fprintln(w)
+			fmt.Fprintln(r.out)
 		}
-		fmt.Fprintln(w, titleOf(c.entry))
+		fmt.Fprintln(r.out, titleOf(c.entry))
 	}
-	if first || plan[i-1].ours() != c.ours() {
-		title := "The report:"
-		switch {
-		case c.ours() && c.entry.Bug != "":
-			title = "Beyond the report:"
-		case c.ours():
-			return
-		}
-		fmt.Fprintf(w, "\n%s\n", title)
+	if first && !c.ours() {
+		page{r.out}.heading("The report:")
+	} else if c.ours() && hasBug(c.entry) && (first || !r.planned[i-1].ours()) {
+		page{r.out}.heading("Beyond the report:")
 	}
 }
 
-// run searches the configurations of one claim and prints its outcome.
-func (r *claimRun) run(c *plannedClaim) {
-	claim := traces.Claim{Spec: c.entry.Name, Bug: c.entry.Bug, ID: c.ID, Text: c.Text, Source: c.Source, Refined: c.Refined, Refuted: c.Refuted, NotModelled: c.NotModelled}
-	r.doc.Claims = append(r.doc.Claims, claim)
+// judge returns the mark of a claim whose verdicts have these results, what it means, and an
+// explanation unless the claim is confirmed.
+func (c *claim) judge(results []string) (mark, what, why string) {
+	switch {
+	case slices.Contains(results, differ):
+		return "!", "not as expected", "some verdicts are not as expected"
+	case c.NotModelled != "":
+		return "–", "not modelled", "not modelled: " + c.NotModelled
+	case slices.Contains(results, undecided):
+		return "?", "undecided", "incomplete"
+	case c.Refuted != "":
+		return "✗", "refuted", "refuted: " + c.Refuted
+	case c.Refined != "":
+		return "≈", "refined", "refined: " + c.Refined
+	case !slices.Contains(results, agree):
+		return "?", "undecided", "skipped, because it takes long"
+	}
+	return "✓", "confirmed", ""
+}
+
+// compare compares the verdicts of a claim with the expected ones. It returns a table of them, and
+// the result for each one.
+func (r *claims) compare(c *claim) (table string, results []string) {
+	var b strings.Builder
 	if len(c.trials) > 0 {
-		fmt.Fprintf(&r.w, "    %-*s  %-11s  %-15s  %9s  %5s\n", c.width, "", "expected", "found", "states", "steps")
+		printRow(&b, " ", "", "expected", "found", "states", "steps")
 	}
 	for _, t := range c.trials {
-		r.trial(c, t)
-	}
-	p := page{r.a.out}
-	mark, why := r.doc.Claims[len(r.doc.Claims)-1].Judged()
-	r.marks[mark]++
-	p.item(2, 9, mark+" "+c.ID, c.Text, why)
-	if mark == traces.NotAsExpected {
-		page{&r.differences}.item(0, 0, "", "\n"+c.ID+" "+c.Text)
-		r.differences.Write(r.w.Bytes())
-	}
-	if r.full {
-		_, _ = r.w.WriteTo(r.a.out)
-	}
-	r.w.Reset()
-}
-
-// savedCase returns the current case in the document.
-func (r *claimRun) savedCase() *traces.Case {
-	cases := r.doc.Claims[len(r.doc.Claims)-1].Cases
-	return &cases[len(cases)-1]
-}
-
-// addVerdict adds a verdict to the current case in the document.
-func (r *claimRun) addVerdict(v traces.Checked) {
-	c := r.savedCase()
-	c.Verdicts = append(c.Verdicts, v)
-}
-
-func (r *claimRun) trial(c *plannedClaim, t *trial) {
-	claim := &r.doc.Claims[len(r.doc.Claims)-1]
-	set := map[string]string{}
-	for name, value := range t.set {
-		set[name] = fmt.Sprint(value)
-	}
-	claim.Cases = append(claim.Cases, traces.Case{Scenario: t.machine.Config.Scenario, Fix: t.fix, Set: set, Known: t.known})
-	skip := t.long && !r.long
-	switch {
-	case skip:
-	case r.ctx.Err() != nil: // the rows are marked incomplete
-		r.codes = append(r.codes, exitIncomplete)
-	default:
-		if s := t.search; s.run == nil {
-			for _, run := range r.a.results(r.ctx, []*job{s.job}, r.quiet) {
-				s.run, s.index = run, len(r.doc.Runs)
-			}
-			r.doc.Runs = append(r.doc.Runs, *s.run)
+		run := r.runOf(t)
+		page{&b}.text(2, t.heading(run))
+		if run != nil && endOf(run) >= specError {
+			r.found(endOf(run))
+			_ = traces.Report(&b, []machine.Run{*run}, &traces.Choice{}) // b returns no errors
 		}
-		t.run, r.savedCase().Run = t.search.run, &t.search.index
-	}
-	page{&r.w}.text(2, t.heading())
-	if t.run != nil && t.run.FaultTrace != nil {
-		r.codes = append(r.codes, exitOf(t.run))
-		traces.Text(&r.w, t.run.FaultTrace, r.a.textOptions(r.full))
-	}
-	differs := false
-	for _, e := range t.expected {
-		found := machine.Result{Verdict: machine.Incomplete}
-		if t.run != nil {
-			found = *t.run.Result(e.property)
+		for _, name := range t.Properties() {
+			results = append(results, r.compareVerdict(&b, t, run, name))
 		}
-		differs = r.row(c, t, e, found, skip) || differs
-	}
-	if t.known != "" && !skip && t.run != nil {
-		page{&r.w}.text(4, "known to differ: "+t.known)
-		if !differs && t.run.Incomplete == "" {
-			fmt.Fprintln(&r.w, "  ! no longer differs; remove Known from this case")
-			r.addVerdict(traces.Checked{Text: "listed as known to differ, but agrees", Outcome: traces.Differs})
-			r.differ++
-			r.codes = append(r.codes, exitClaim)
+		if was := r.runOf(t.sameAs); was != nil && run != nil && was.Incomplete+run.Incomplete == "" {
+			results = append(results, compareStates(&b, was, run))
 		}
 	}
-	r.compareStates(t)
+	for _, result := range results {
+		r.verdicts[result]++
+		r.found(map[string]outcome{differ: claimDiffers, undecided: incomplete}[result])
+	}
+	return b.String(), results
 }
 
-// row prints and counts one verdict. It reports whether the verdict differs from the
-// claim.
-func (r *claimRun) row(c *plannedClaim, t *trial, e expectation, found machine.Result, skip bool) (differs bool) {
-	mark, verdict := " ", string(found.Verdict)
-	checked := traces.Checked{Property: e.property, Expected: e.verdict, Found: found.Verdict, Outcome: traces.Agrees}
-	switch {
-	case skip:
-		verdict = "skipped (long)"
-		checked.Found, checked.Outcome = "", traces.Skipped
-		r.skipped++
-	case found.Verdict == e.verdict:
-		r.agree++
-	case found.Verdict == machine.Incomplete:
-		checked.Outcome = traces.Open
-		r.incomplete++
-		r.codes = append(r.codes, exitIncomplete)
-	case t.known != "":
-		mark, differs, checked.Outcome = "~", true, traces.Known
-		r.known++
-	default:
-		mark, differs, checked.Outcome = "!", true, traces.Differs
-		r.differ++
-		r.codes = append(r.codes, exitClaim)
+// runOf returns the search of a trial, or nil if there is none.
+func (r *claims) runOf(t *trial) *machine.Run {
+	if t == nil || t.job == nil {
+		return nil
 	}
-	r.addVerdict(checked)
-	name := e.property
-	if len(name) > c.width {
-		fmt.Fprintf(&r.w, "  %s %s\n", mark, name)
-		mark, name = " ", ""
-	}
-	line := fmt.Sprintf("  %s %-*s  %-11s  %-15s", mark, c.width, name, e.verdict, verdict)
-	if t.run != nil {
-		line += fmt.Sprintf("  %9s", number(t.run.Distinct))
-	}
-	if found.Verdict == machine.Violated || found.Verdict == machine.Reached {
-		line += fmt.Sprintf("  %5d", found.Steps)
-	}
-	fmt.Fprintln(&r.w, strings.TrimRight(line, " "))
-	if differs && r.full && found.Trace != nil {
-		fmt.Fprintln(&r.w)
-		b := traces.Behaviour{Trace: found.Trace, Result: &found}
-		_ = b.Write(&r.w, r.a.textOptions(true)) // ignore errors as in app.print
-		fmt.Fprintln(&r.w)
-	}
-	return differs
+	return r.result(t.job)
 }
 
-// compareStates compares the number of states with that of the previous case.
-func (r *claimRun) compareStates(t *trial) {
-	if t.sameAs == nil || t.run == nil || t.sameAs.run == nil || t.run.Incomplete != "" || t.sameAs.run.Incomplete != "" {
-		return
+// heading returns the configuration of a trial. Run may be nil.
+func (t *trial) heading(run *machine.Run) string {
+	parts := []string{t.scenario, "fix " + cmp.Or(strings.Join(t.Fix, ","), "off"), t.Set.String()}
+	if run != nil && run.Cut > 0 {
+		parts = append(parts, "bounded: "+traces.Plural(run.Cut, "state")+" cut")
 	}
-	was, is := t.sameAs.run, t.run
-	if was.Distinct == is.Distinct && was.Generated == is.Generated {
-		fmt.Fprintf(&r.w, "    same number of states as the previous case: %s, %s generated\n", number(is.Distinct), number(is.Generated))
-		r.agree++
-		r.addVerdict(traces.Checked{Text: "same number of states as the previous case", Outcome: traces.Agrees})
-		return
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), "; ")
+}
+
+// compareVerdict prints the expected and the actual verdict on a property, and returns the result.
+func (r *claims) compareVerdict(w io.Writer, t *trial, run *machine.Run, name string) string {
+	want := t.Expected()[name]
+	if t.job == nil {
+		printRow(w, " ", name, want, skipped, "", "")
+		return skipped
 	}
-	r.addVerdict(traces.Checked{Text: fmt.Sprintf("same number of states as the previous case: %s, %s generated", number(was.Distinct), number(was.Generated)), Outcome: traces.Differs})
-	fmt.Fprintf(&r.w, "  ! want as many states as the previous case: %s, %s generated;\n    got %s, %s generated\n",
-		number(was.Distinct), number(was.Generated), number(is.Distinct), number(is.Generated))
-	r.differ++
-	r.codes = append(r.codes, exitClaim)
+	if run == nil || run.Result(name).Verdict == machine.Incomplete {
+		printRow(w, " ", name, want, undecided, "", "")
+		return undecided
+	}
+	found, steps := run.Result(name), ""
+	if found.Verdict == found.Kind.Shown() {
+		steps = fmt.Sprint(found.Steps)
+	}
+	if found.Verdict == want {
+		printRow(w, " ", name, want, found.Verdict, number(run.Distinct), steps)
+		return agree
+	}
+	printRow(w, "!", name, want, found.Verdict, number(run.Distinct), steps)
+	if found.Trace != nil {
+		b := traces.Behaviour{Trace: found.Trace, Result: found}
+		fmt.Fprintf(w, "\n%s\n", b.Text(traces.TextOptions{Full: true, Color: r.color}))
+	}
+	return differ
+}
+
+func printRow(w io.Writer, mark, property string, want, found machine.Verdict, states, steps string) {
+	row := fmt.Sprintf("  %s %-31s %-11s  %-14s %10s  %5s", mark, traces.Plain(property), want, found, states, steps)
+	fmt.Fprintln(w, strings.TrimRight(row, " "))
+}
+
+// compareStates prints whether two searches have the same number of states, and returns the result.
+func compareStates(w io.Writer, was, is *machine.Run) string {
+	size := func(r *machine.Run) string { return number(r.Distinct) + ", " + number(r.Generated) + " generated" }
+	if size(was) != size(is) {
+		fmt.Fprintf(w, "  ! want as many states as the previous case: %s;\n    got %s\n", size(was), size(is))
+		return differ
+	}
+	fmt.Fprintf(w, "    same number of states as the previous case: %s\n", size(is))
+	return agree
 }

@@ -54,16 +54,16 @@ func TestExitOf(t *testing.T) {
 			result(machine.Invariant, machine.Holds), result(machine.Witness, machine.Reached), result(machine.Leads, machine.Holds),
 		}}, 0},
 		"invariant":        {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{witness, deadlock, step, invariant}, Incomplete: "x"}, 12},
-		"step invariant":   {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{deadlock, lasso, step}}, 15},
+		"step invariant":   {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{deadlock, lasso, step}}, 12},
 		"deadlock":         {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{lasso, deadlock}}, 11},
 		"liveness":         {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{witness, lasso}}, 13},
-		"witness":          {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{open, witness}}, 16},
+		"witness":          {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{open, witness}}, 10},
 		"fault":            {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{invariant}, FaultTrace: &machine.Trace{}}, 14},
 		"no initial state": {machine.Run{Incomplete: "no initial state", Results: []machine.Result{open}}, 10},
 		"incomplete":       {machine.Run{Counts: machine.Counts{Distinct: 1}, Incomplete: "x"}, 20},
 		"undecided":        {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{open}}, 20},
 	} {
-		if got := exitOf(&c.run); got != c.want {
+		if got := outcomeOf(&c.run).code(); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
 		}
 	}
@@ -110,12 +110,12 @@ func TestProgress(t *testing.T) {
 // TestPanicInFormat checks that a panic in one format does not affect other files.
 func TestPanicInFormat(t *testing.T) {
 	dir := t.TempDir()
-	file := func(name string) *output { return &output{flag: "--out", path: filepath.Join(dir, name)} }
-	panics := &traces.Format{Name: "bad", Document: func(io.Writer, *traces.Document, *traces.Choice) error { panic("spilled") }}
-	outs := outputs{{format: panics, file: file("a")}, {format: traces.Formats.Named("json"), file: file("b")}}
-	a := &app{err: io.Discard}
-	err := outs.write(a, &traces.Document{}, traces.Choice{})
-	if err == nil || !strings.HasPrefix(err.Error(), "--out bad="+dir+"/a: internal error: spilled (") || exitOfError(err) != exitOurFault {
+	t.Setenv("GITHUB_ACTIONS", "")
+	c := &check{searcher: &searcher{app: &app{err: io.Discard}}, outs: []string{"json=" + dir + "/a", "json=" + dir + "/b"}}
+	c.planOutputs(nil)
+	c.outputs[0].Format = traces.Format{Name: "bad", Document: func(io.Writer, *traces.Document, *traces.Choice) error { panic("spilled") }}
+	err := c.writeOutputs()
+	if err == nil || !strings.HasPrefix(err.Error(), "--out bad="+dir+"/a: internal error: spilled (") || exitOfError(err) != 70 {
 		t.Errorf("got %v", err)
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, "b")); err != nil || len(text) == 0 {
@@ -123,5 +123,17 @@ func TestPanicInFormat(t *testing.T) {
 	}
 	if left, _ := os.ReadDir(dir); len(left) != 1 {
 		t.Errorf("got %v, want one file", left)
+	}
+}
+
+func TestFormatOf(t *testing.T) {
+	for file, want := range map[string]string{
+		"a.svg": "svg", "a.SVG": "svg", "a.json": "json", "dir.svg/a.md": "markdown", "a.gv": "dot",
+		"svg": "", "a": "", "": "", "a.svgz": "",
+	} {
+		o, _ := parseOutput(file)
+		if got := o.Name; got != want {
+			t.Errorf("%q: got %q, want %q", file, got, want)
+		}
 	}
 }

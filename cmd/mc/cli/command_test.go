@@ -18,33 +18,30 @@ import (
 // all searches of claims and of mc check.
 func TestCommand(t *testing.T) {
 	a := &app{specs: spec.All}
-	targets := a.targets(&selection{})
-	targets = append(targets, a.targets(&selection{fixes: listFlag{"on"}, properties: listFlag{"all"}})...)
-	for _, c := range a.plan(nil, nil) {
-		for _, trial := range c.trials {
-			targets = append(targets, trial.target)
-		}
+	targets, _ := (&selection{}).targets(a)
+	fixed, _ := (&selection{fixes: []string{"on"}, properties: []string{"all"}}).targets(a)
+	r := &claims{searcher: &searcher{app: a}, long: true, byConfig: map[string]*job{}}
+	if err := r.plan(); err != nil {
+		t.Fatal(err)
 	}
-	if len(a.errs) > 0 {
-		t.Fatal(a.errs)
-	}
+	targets = slices.Concat(targets, fixed, each(r.jobs, func(j *job) target { return j.target }))
 	none := 0
 	for _, want := range targets {
 		line := want.command()
 		var s selection
 		f := pflag.NewFlagSet("check", pflag.ContinueOnError)
-		s.flags(f)
+		s.flags(a, f, "spec", "fix", "scenario", "set", "property")
 		if err := f.Parse(strings.Fields(strings.TrimPrefix(line, "mc check "))); err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}
-		got := a.targets(&s)
+		got, _ := s.targets(a)
 		if len(a.errs) > 0 || len(got) != 1 {
 			t.Fatalf("%s: %d searches, errors %v", line, len(got), a.errs)
 		}
 		if g, w := got[0].machine.Config.Settings, want.machine.Config.Settings; !reflect.DeepEqual(g, w) {
 			t.Errorf("%s: got %v, want %v", line, g, w)
 		}
-		if g, w := fmt.Sprint(got[0].properties), fmt.Sprint(slices.Sorted(slices.Values(want.properties))); got[0].entry != want.entry || g != w {
+		if g, w := fmt.Sprint(got[0].indices()), fmt.Sprint(want.indices()); got[0].entry != want.entry || g != w {
 			t.Errorf("%s: got properties %s, want %s", line, g, w)
 		}
 		if want.machine.Config.Scenario == "" {
@@ -71,5 +68,16 @@ func TestCommandQuotes(t *testing.T) {
 		if got := (target{entry: e, machine: m}).command(); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
+	}
+}
+
+// TestWithFix checks that a search with another fix has the same settings, also where --set restores a
+// default that the scenario changes.
+func TestWithFix(t *testing.T) {
+	s := selection{scenarios: []string{"usual"}, set: []string{"most=2"}}
+	targets, _ := s.targets(&app{specs: []*model.Entry{parsed}})
+	fixed, err := targets[0].withFix("on")
+	if want := "mc check --spec parsed --scenario usual --set most=2 --fix on"; err != nil || fixed.command() != want {
+		t.Errorf("got %s, %v, want %s", fixed.command(), err, want)
 	}
 }

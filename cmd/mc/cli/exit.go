@@ -4,199 +4,122 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
-
-	"github.com/spf13/cobra"
 
 	"mc/checker"
 	"mc/model/machine"
 )
 
-// Exit codes that do not follow from a verdict.
+// outcome is what a command has found. If several apply, the greatest one counts.
+type outcome int
+
 const (
-	exitUsage       = 2
-	exitNoInitial   = 10
-	exitSpecAtFault = 14
-	exitUnexpected  = 17
-	exitClaim       = 18
-	exitHangs       = 19
-	exitIncomplete  = 20
-	exitOurFault    = 70
-	exitIO          = 74
-	exitSignal      = 128 // plus the number of the signal
+	asExpected outcome = iota
+	incomplete
+	unreachable
+	noInitialState
+	temporalViolated
+	deadlock
+	claimDiffers
+	stepViolated
+	violated
+	specError
+	stepHangs
+	crashed
 )
 
-// exitCodes lists the exit codes of a search by priority. If several apply, the first one
-// counts.
-var exitCodes = []struct {
+// outcomes has the exit code of each outcome. The codes 10 to 14 follow those of TLC.
+var outcomes = [...]struct {
 	code int
 	text string
 }{
-	{exitOurFault, "internal error"},
-	{exitHangs, "a step of the spec does not return"},
-	{exitSpecAtFault, "the spec has an error"},
-	{12, "an invariant is violated"},
-	{15, "a step invariant is violated"},
-	{11, "a deadlock is reachable"},
-	{13, "a temporal property is violated"},
-	{exitNoInitial, "a spec has no initial state"},
-	{exitClaim, "a verdict differs from a claim"},
-	{16, "a state that should be reachable is not"},
-	{exitIncomplete, "incomplete"},
-	{0, "all results are as expected"},
+	asExpected:       {0, "all results are as expected"},
+	incomplete:       {20, "incomplete"},
+	unreachable:      {10, "a state that should be reachable is not"},
+	noInitialState:   {10, "a spec has no initial state"},
+	temporalViolated: {13, "a temporal property is violated"},
+	deadlock:         {11, "a deadlock is reachable"},
+	claimDiffers:     {12, "a verdict differs from a claim"},
+	stepViolated:     {12, "a step invariant is violated"},
+	violated:         {12, "an invariant is violated"},
+	specError:        {14, "the spec has an error"},
+	stepHangs:        {14, "a step of the spec does not return"},
+	crashed:          {70, "internal error"},
 }
 
-// exitText describes an exit code.
-func exitText(code int) string {
-	for _, m := range exitCodes {
-		if m.code == code {
-			return m.text
-		}
-	}
-	return fmt.Sprintf("interrupted by signal %d", code-exitSignal)
-}
+func (o outcome) code() int { return outcomes[o].code }
 
-// worst returns the code with the highest priority.
-func worst(codes ...int) int {
-	for _, m := range exitCodes {
-		if slices.Contains(codes, m.code) {
-			return m.code
-		}
-	}
-	return 0
-}
+// Exit codes that are no outcomes.
+const (
+	exitUsage  = 2
+	exitIO     = 74
+	exitSignal = 128 // plus the number of the signal
+)
 
-// exitOf returns the exit code of one search.
-func exitOf(r *machine.Run) int {
-	codes := []int{0}
-	if r.Crash != "" {
-		codes = append(codes, exitOurFault)
-	}
-	if r.Incomplete == checker.NoInitialState {
-		codes = append(codes, exitNoInitial)
-	}
-	if r.Incomplete == checker.StepDoesNotReturn {
-		codes = append(codes, exitHangs)
-	}
-	if r.FaultTrace != nil {
-		codes = append(codes, exitSpecAtFault)
-	}
-	if r.Incomplete != "" {
-		codes = append(codes, exitIncomplete)
-	}
-	for _, res := range r.Results {
-		if !res.Known() {
-			codes = append(codes, exitOfVerdict(res.Kind, res.Verdict))
-		}
-	}
-	return worst(codes...)
-}
-
-// exitUnfinished returns the exit code of a search whose violations are no news.
-func exitUnfinished(r *machine.Run) int {
+// endOf returns the outcome of a search apart from its verdicts.
+func endOf(r *machine.Run) outcome {
 	switch {
-	case r.FaultTrace != nil || r.Crash != "":
-		return exitOf(r)
+	case r.Crash != "":
+		return crashed
+	case r.Incomplete == checker.StepDoesNotReturn:
+		return stepHangs
+	case r.FaultTrace != nil:
+		return specError
+	case r.Incomplete == checker.NoInitialState:
+		return noInitialState
 	case r.Incomplete != "":
-		return exitIncomplete
+		return incomplete
 	}
-	return 0
+	return asExpected
 }
 
-// exitViolated maps the scope of a violated property to its exit code.
-var exitViolated = map[machine.Scope]int{machine.OnStates: 12, machine.OnSteps: 15, machine.OnEnds: 11, machine.OnBehaviours: 13}
-
-func exitOfVerdict(k machine.Kind, v machine.Verdict) int {
-	switch v {
-	case machine.Incomplete:
-		return exitIncomplete
-	case machine.Unreachable:
-		return 16
-	case machine.Violated:
-		return exitViolated[k.Scope()]
-	}
-	return 0
+// violations maps the scope of a violated property to the outcome.
+var violations = map[machine.Scope]outcome{
+	machine.OnStates: violated, machine.OnSteps: stepViolated, machine.OnEnds: deadlock, machine.OnBehaviours: temporalViolated,
 }
 
-// ioError is an error of a file or stream.
-type ioError struct{ err error }
-
-func (e *ioError) Error() string { return e.err.Error() }
-func (e *ioError) Unwrap() error { return e.err }
-
-// internalError is a panic of mc while it prints results.
-type internalError struct{ crash checker.Crash }
-
-func (e *internalError) Error() string { return "internal error: " + e.crash.Error() }
-
-// catchPanic calls show and returns its error, or an internalError if it panics. So a bug
-// in one format does not lose the other output.
-func catchPanic(show func() error) (err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = &internalError{checker.Caught(r)}
+// outcomeOf returns the outcome of a search and its verdicts. Known gaps do not count.
+func outcomeOf(r *machine.Run) outcome {
+	worst := endOf(r)
+	for _, res := range r.Results {
+		switch {
+		case res.Known():
+		case res.Verdict == machine.Incomplete:
+			worst = max(worst, incomplete)
+		case res.Verdict == machine.Unreachable:
+			worst = max(worst, unreachable)
+		case res.Verdict == machine.Violated:
+			worst = max(worst, violations[res.Kind.Scope()])
 		}
-	}()
-	return show()
+	}
+	return worst
 }
 
 // exitOfError returns the exit code of a command that failed. Errors in the command line
-// take precedence over errors in a spec.
+// take precedence over those of files, and these over errors in a spec.
 func exitOfError(err error) int {
-	codes := map[int]bool{}
+	if errors.Is(err, errInternal) {
+		return crashed.code()
+	}
+	code := specError.code()
 	for _, one := range splitErrors(err) {
-		var spec *machine.SpecError
-		var file *ioError
-		var internal *internalError
-		switch {
-		case errors.As(one, &internal):
-			codes[exitOurFault] = true
-		case errors.As(one, &spec):
-			codes[exitSpecAtFault] = true
-		case errors.As(one, &file):
-			codes[exitIO] = true
-		default:
-			codes[exitUsage] = true
+		if errors.As(one, new(ioError)) {
+			code = exitIO
+		} else if !errors.As(one, new(*machine.SpecError)) {
+			return exitUsage
 		}
 	}
-	for _, c := range []int{exitOurFault, exitUsage, exitIO} {
-		if codes[c] {
-			return c
-		}
-	}
-	return exitSpecAtFault
+	return code
 }
 
-// splitErrors returns the errors that were joined in err.
-func splitErrors(err error) []error {
-	many, ok := err.(interface{ Unwrap() []error })
-	if !ok {
-		return []error{err}
+func exitCodesHelp() string {
+	text := "The exit codes of mc. If several apply, the first one counts:\n\n"
+	for _, o := range slices.Backward(outcomes[:]) {
+		text += fmt.Sprintf("  %3d    %s\n", o.code, o.text)
 	}
-	var all []error
-	for _, one := range many.Unwrap() {
-		all = append(all, splitErrors(one)...)
-	}
-	return all
-}
-
-func exitCodesHelp() *cobra.Command {
-	var b strings.Builder
-	b.WriteString("The exit codes of mc. If several apply, the first one counts:\n\n")
-	for _, m := range exitCodes {
-		fmt.Fprintf(&b, "  %3d    %s\n", m.code, m.text)
-	}
-	b.WriteString(`
-Exit codes of other commands and of errors:
+	return text + `
+The help of logs and vet explains their codes. Other exit codes:
 
     2    error in the command line or in a file that it names
-   12    {mc} logs: the logs show a violation (15: of a step invariant)
-   14    {mc} vet: a spec has an error
-   17    {mc} logs: the spec cannot write these lines
-   20    {mc} vet: incomplete; {mc} logs: unclear
-   70    internal error
    74    a file or stream cannot be read or written
-  128+n  stopped by signal n before a violation was found
-`)
-	return &cobra.Command{Use: "exit-codes", Short: "list of exit codes", Long: strings.TrimRight(b.String(), "\n")}
+  128+n  stopped by signal n before a violation was found`
 }

@@ -5,23 +5,21 @@ package cli
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
+	"errors"
 	"fmt"
-	"slices"
+	"net"
+	"net/http"
+	"net/url"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"mc/explore"
-	"mc/traces"
 )
 
-// knownTime is the time limit for the searches whose results are stored in a page. Its
-// readers search the rest.
-const knownTime = 20 * time.Second
-
-func (a *app) exploreCommand() *cobra.Command {
-	var out textFlag
-	c := &cobra.Command{
+func exploreCommand(a *app) *cobra.Command {
+	cmd := &cobra.Command{
 		Use:   "explore [SPEC]",
 		Short: "explore specs and their bugs in a browser",
 		Long: `Explore serves a web page on this machine until it is interrupted. It prints the
@@ -35,55 +33,79 @@ that contains the program.`,
 		Example: `  {mc} explore
   {mc} explore {spec}
   {mc} explore --out bugs.html`,
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.completeSpecs(1),
 	}
-	f := c.Flags()
-	f.Var(&out, "out", "write the page to `FILE`")
-	c.RunE = func(_ *cobra.Command, args []string) error {
-		if len(args) > 1 {
-			a.errorf("want one spec name; see %s show", program)
-		}
+	out := cmd.Flags().String("out", "", "write the page to `FILE`")
+	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		start := "" // the spec to open
-		for _, name := range args {
-			if e := a.entry("explore", name); e != nil {
-				start = e.Name
-			}
+		if e := a.entry(args); e != nil && len(args) > 0 {
+			start = e.Name
 		}
-		if out.text == "-" {
-			a.badArg("--out", out.text, "want the name of a file")
+		var f *file
+		if *out == "-" {
+			a.badArg("--out", *out, "want the name of a file")
+		} else if cmd.Flags().Changed("out") {
+			f = a.file("--out", *out)
 		}
-		file := a.output("--out", out)
 		if err := a.usageError(); err != nil {
 			return err
 		}
-		if file == nil {
+		if f == nil {
 			return a.serveExplorer(start)
 		}
-		program, err := explore.Build("")
-		if err != nil {
-			return fmt.Errorf("explore: %w", err)
-		}
-		ctx, cancel := context.WithTimeout(context.Background(), knownTime)
-		defer cancel()
-		contents := explore.NewPage(ctx, a.specs, start)
-		contents.Program = program
-		var page bytes.Buffer
-		if err := contents.Write(&page); err != nil {
-			return err
-		}
-		size := float64(page.Len()) / 1e6
-		if err := file.write(&page); err != nil {
-			return err
-		}
-		a.note("%s: %.1f MB", out.text, size)
-		return nil
+		return a.writeExplorer(start, f)
 	}
-	return c
+	return cmd
 }
 
-// formats returns the formats of --out.
-func (a *app) formats() traces.FormatList {
-	const after = 2 // text and markdown
-	return append(slices.Insert(slices.Clone(traces.Formats), after, explore.Format(a.specs)), graphFormat)
+// knownTime is the time limit for the searches whose results are stored in a page. Its
+// readers search the rest.
+const knownTime = 20 * time.Second
+
+// writeExplorer writes the page to a file.
+func (a *app) writeExplorer(start string, f *file) error {
+	compiled, err := explore.Build("")
+	if err != nil {
+		return fmt.Errorf("explore: %w", err)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), knownTime)
+	defer cancel()
+	contents := explore.NewPage(ctx, a.specs, start)
+	contents.Program = compiled
+	var b bytes.Buffer
+	if err := contents.Write(&b); err != nil {
+		return err
+	}
+	if err := f.write(b.Bytes()); err != nil {
+		return err
+	}
+	a.note("%s: %.1f MB", f.path, float64(b.Len())/1e6)
+	return nil
+}
+
+// serveExplorer serves the page until the process is interrupted.
+func (a *app) serveExplorer(start string) error {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	host, token := listener.Addr().String(), rand.Text()
+	handler, err := explore.Handler(a.specs, host, token)
+	if err != nil {
+		return err
+	}
+	address := fmt.Sprintf("http://%s/%s/", host, token)
+	if start != "" {
+		address += "#spec=" + url.QueryEscape(start)
+	}
+	fmt.Fprintln(a.out, address)
+	if err := flush(a.out); err != nil {
+		return err
+	}
+	ctx, _ := a.untilSignal()
+	server := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second}
+	defer context.AfterFunc(ctx, func() { server.Close() })()
+	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
 }

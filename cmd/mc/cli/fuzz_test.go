@@ -6,14 +6,14 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"math"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
-	"time"
+
+	"github.com/spf13/pflag"
 
 	"mc/model"
 	"mc/model/story"
@@ -67,61 +67,38 @@ func FuzzFlags(f *testing.F) {
 			inLines(t, stderr.String())
 			return len(a.errs) == 0
 		}
-		w := textFlag{text, true}
-
-		var n uint64
-		if accepted(func(a *app) { n = a.number("--workers", w, 1, 1024) }) && (n < 1 || n > 1024) {
-			t.Errorf("workers: got %d", n)
-		}
-		memory := func(text string) (n int64, ok bool) {
-			ok = accepted(func(a *app) { n = a.options(&limits{memory: textFlag{text, true}}).MaxMemory })
-			return n, ok
-		}
-		if n, ok := memory(text); ok {
-			if again, ok := memory(strconv.FormatInt(n, 10)); n <= 0 || !ok || again != n {
-				t.Errorf("memory: got %d, then %d, %v", n, again, ok)
-			}
-		}
-		if accepted(func(a *app) { a.options(&limits{timeout: w}) }) {
-			d, err := time.ParseDuration(text)
-			if err != nil || d <= 0 || !accepted(func(a *app) { a.options(&limits{timeout: textFlag{d.String(), true}}) }) {
-				t.Errorf("timeout: got %v, %v", d, err)
-			}
-		}
-		var step time.Duration
-		if accepted(func(a *app) { step = a.stepTimeout(w) }) && step < 0 {
-			t.Errorf("step timeout: got %v", step)
-		}
-		accepted(func(a *app) {
-			lim := limits{depth: w}
-			o := a.walkOptions(&checkFlags{lim: lim, walks: w, seed: w}, a.options(&lim))
-			if len(a.errs) == 0 && (o.Walks < 1 || o.Walks > math.MaxInt32 || o.Depth != o.Walks || o.Seed != uint64(o.Walks)) {
-				t.Errorf("walks: got %+v", o)
-			}
-		})
-
-		var format *traces.Format
-		var path string
-		if accepted(func(a *app) { format, path = a.format(text) }) {
-			accepted(func(a *app) {
-				if again, same := a.format(format.Name + "=" + path); again.Name != format.Name || same != path {
-					t.Errorf("out: got %s and %q, then %s and %q", format.Name, path, again.Name, same)
-				}
+		for _, name := range []string{"workers", "max-states", "max-depth", "max-memory", "timeout", "step-timeout"} {
+			var s *searcher
+			ok := accepted(func(a *app) {
+				fs := &pflag.FlagSet{}
+				s = newSearcher(a, fs)
+				_ = fs.Set(name, text)
 			})
+			if o := s.options; ok && (o.Workers < 0 || o.Workers > 1024 || o.MaxDepth < 0 || o.StepTimeout < 0 || s.timeout < 0) {
+				t.Errorf("%s: got %+v", name, s)
+			}
+		}
+		var size, same int64
+		if parseSize(&size)(text) == nil && (size <= 0 || parseSize(&same)(strconv.FormatInt(size, 10)) != nil || same != size) {
+			t.Errorf("memory: got %d, then %d", size, same)
+		}
+		if o, err := parseOutput(text); err == nil {
+			if again, _ := parseOutput(o.Name + "=" + o.path); again.Name != o.Name || again.path != o.path {
+				t.Errorf("out: got %s and %q, then %s and %q", o.Name, o.path, again.Name, again.path)
+			}
 		}
 
-		var list listFlag
-		_ = list.Set(text)
-		again := listFlag{}
-		if _ = again.Set(list.String()); !slices.Equal(list, again) {
+		var list, again []string
+		_ = parseList(&list, "names")(text)
+		if _ = parseList(&again, "names")(strings.Join(list, ",")); !slices.Equal(list, again) {
 			t.Errorf("names: got %q, then %q", list, again)
 		}
 		for _, sel := range []selection{{specs: list}, {fixes: list}, {scenarios: list}, {set: list}, {properties: list}} {
 			if len(sel.specs) == 0 {
-				sel.specs = listFlag{"parsed"}
+				sel.specs = []string{"parsed"}
 			}
 			var found []target
-			if !accepted(func(a *app) { found = a.targets(&sel) }) {
+			if !accepted(func(a *app) { found, _ = sel.targets(a) }) {
 				continue
 			}
 			if len(found) != max(1, len(sel.scenarios)) {
@@ -129,13 +106,13 @@ func FuzzFlags(f *testing.F) {
 			}
 			for _, one := range found { // its settings must select it again
 				c := one.machine.Config
-				again := selection{specs: listFlag{"parsed"}, fixes: c.Fixes()}
+				again := selection{specs: []string{"parsed"}, fixes: c.Fixes()}
 				for _, s := range c.Settings {
 					if !s.Fix {
 						again.set = append(again.set, s.Name+"="+s.Value)
 					}
 				}
-				if !accepted(func(a *app) { found = a.targets(&again) }) || !reflect.DeepEqual(found[0].machine.Config.Settings, c.Settings) {
+				if !accepted(func(a *app) { found, _ = again.targets(a) }) || !reflect.DeepEqual(found[0].machine.Config.Settings, c.Settings) {
 					t.Errorf("%+v: got %v, then %v", sel, c.Settings, found)
 				}
 			}

@@ -56,10 +56,7 @@ func memoryIn(root fs.FS) uint64 {
 
 // number64 returns the number in a file, or 0 if there is none (such as "max").
 func number64(root fs.FS, file string) uint64 {
-	text, err := fs.ReadFile(root, file)
-	if err != nil {
-		return 0
-	}
+	text, _ := fs.ReadFile(root, file)
 	n, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
 	if err != nil {
 		return 0

@@ -4,6 +4,8 @@ import (
 	"runtime"
 	"testing"
 	"testing/fstest"
+
+	"github.com/spf13/pflag"
 )
 
 func TestMemoryIn(t *testing.T) {
@@ -48,11 +50,14 @@ func TestMemoryIn(t *testing.T) {
 
 // TestDefaultMemory checks that searches have a memory limit by default.
 func TestDefaultMemory(t *testing.T) {
-	got := (&app{}).options(&limits{}).MaxMemory
+	fs := &pflag.FlagSet{}
+	s := newSearcher(&app{}, fs)
+	got := s.options.MaxMemory
 	if got != defaultMemory() || runtime.GOOS == "linux" && got < 1<<20 {
 		t.Errorf("by default: got %d, want %d", got, defaultMemory())
 	}
-	if got := (&app{}).options(&limits{memory: textFlag{"1KiB", true}}).MaxMemory; got != 1024 {
+	_ = fs.Set("max-memory", "1KiB")
+	if got := s.options.MaxMemory; got != 1024 {
 		t.Errorf("given: got %d, want 1024", got)
 	}
 }

@@ -14,12 +14,13 @@ import (
 
 	"mc/checker/conform"
 	"mc/model/logs"
+	"mc/model/machine"
 	"mc/traces"
 )
 
-func (a *app) logsCommand() *cobra.Command {
+func logsCommand(a *app) *cobra.Command {
 	var sel selection
-	var internal listFlag
+	var internal []string
 	c := &cobra.Command{
 		Use:   "logs FILE...",
 		Short: "find out from log files whether a system has had one of the bugs",
@@ -34,19 +35,16 @@ input.
 With --spec, FILE is a recording that a Go program has written with package
 model/record, and {mc} checks whether the spec allows its events.
 
-The exit code is 12 if the logs show a bug, 17 if the spec does not allow a
+The exit code is 12 if the logs show a bug or the spec does not allow a
 recording, 20 if they cannot tell, and otherwise 0.`,
 		Example: `  {mc} logs om1.log om2.log.gz om3.log
   {mc} logs --spec {spec} recording.jsonl`,
-		Args: cobra.ArbitraryArgs,
 	}
 	f := c.Flags()
-	f.Var(&sel.specs, "spec", "the spec `NAME` of a recording")
-	addFlag(f, &sel.fixes, "fix", "off", "enable fixes: on, off or `NAMES`")
-	addFlag(f, &sel.scenarios, "scenario", "the first one", "use the scenario `NAME`")
-	f.Var(&sel.set, "set", "change settings: `k=v,...`")
-	addFlag(f, &internal, "internal", "none", "the actions `NAMES` write no events")
-	f.SortFlags = false
+	sel.flags(a, f, "spec", "fix", "scenario", "set")
+	f.Lookup("spec").Usage = "the spec `NAME` of a recording"
+	f.Lookup("scenario").Usage = "use the scenario `NAME` (default the first one)"
+	a.flag(f, "internal", "the actions `NAMES` write no events", parseList(&internal, "names"))
 	c.RunE = func(_ *cobra.Command, files []string) error {
 		if len(sel.specs) > 0 {
 			return a.checkRecording(&sel, internal, files)
@@ -64,7 +62,7 @@ recording, 20 if they cannot tell, and otherwise 0.`,
 		}
 		for _, name := range files {
 			if info, err := os.Stat(name); name != "-" && err != nil {
-				a.addError(&ioError{fmt.Errorf("%s: %w", name, cause(err))})
+				a.addError(fileError(name, err))
 			} else if name != "-" && info.IsDir() {
 				a.errorf("%s: is a directory; want log files", name)
 			}
@@ -72,20 +70,22 @@ recording, 20 if they cannot tell, and otherwise 0.`,
 		if err := a.usageError(); err != nil {
 			return err
 		}
+		worst := asExpected
 		for _, b := range a.bugs {
 			in, err := b.Read(files...)
 			if err != nil {
-				return &ioError{err}
+				return ioError{err}
 			}
-			a.code = worst(a.code, page{a.out}.bugs(b, in))
+			worst = max(worst, page{a.out}.bugs(b, in))
 		}
+		a.code = worst.code()
 		return nil
 	}
 	return c
 }
 
-// bugs prints what the logs say about each bug, the worst first, and returns the exit code.
-func (p page) bugs(b *logs.Bugs, in *logs.Logs) int {
+// bugs prints what the logs say about each bug, the worst first.
+func (p page) bugs(b *logs.Bugs, in *logs.Logs) outcome {
 	type result struct {
 		*logs.Signature
 		found []logs.Finding
@@ -101,7 +101,7 @@ func (p page) bugs(b *logs.Bugs, in *logs.Logs) int {
 	}
 	if len(results) == 0 {
 		p.text(0, fmt.Sprintf("Cannot tell: no log of %s.", b.System))
-		return exitIncomplete
+		return incomplete
 	}
 	slices.SortStableFunc(results, func(x, y result) int { return cmp.Compare(y.found[0].Answer, x.found[0].Answer) })
 	for _, r := range results {
@@ -113,7 +113,7 @@ func (p page) bugs(b *logs.Bugs, in *logs.Logs) int {
 	if len(in.Others) > 0 {
 		p.text(0, fmt.Sprintf("Skipped, because they are no logs of %s: %s.", b.System, strings.Join(in.Others, ", ")))
 	}
-	return map[logs.Answer]int{logs.Hit: 12, logs.CannotTell: exitIncomplete}[results[0].found[0].Answer]
+	return map[logs.Answer]outcome{logs.Hit: violated, logs.CannotTell: incomplete}[results[0].found[0].Answer]
 }
 
 // findings prints the findings about a bug.
@@ -158,13 +158,10 @@ func (a *app) checkRecording(sel *selection, internal, files []string) error {
 	if len(files) != 1 {
 		a.errorf("want one recording")
 	}
-	targets := a.targets(sel)
+	targets, _ := sel.targets(a)
 	if len(targets) > 0 {
 		m := targets[0].machine
-		var have []string
-		for _, action := range m.Actions {
-			have = append(have, action.Name)
-		}
+		have := each(m.Actions, func(action machine.Action) string { return action.Name })
 		for _, name := range internal {
 			if m.Action(name) < 0 {
 				a.addError(unknown("--internal", "action", name, have))
@@ -178,7 +175,7 @@ func (a *app) checkRecording(sel *selection, internal, files []string) error {
 	if files[0] != "-" {
 		var err error
 		if in, err = os.Open(files[0]); err != nil {
-			return &ioError{fmt.Errorf("%s: %w", files[0], cause(err))}
+			return fileError(files[0], err)
 		}
 		defer in.Close()
 	}
@@ -187,11 +184,8 @@ func (a *app) checkRecording(sel *selection, internal, files []string) error {
 	no := new(conform.Rejection)
 	switch {
 	case errors.As(err, &no):
-		a.code = exitUnexpected
-		lines := strings.Split(no.Error(), "\n") // with texts of the recording
-		for i := range lines {
-			lines[i] = traces.Plain(lines[i])
-		}
+		a.code = violated.code()
+		lines := each(strings.Split(no.Error(), "\n"), traces.Plain) // with texts of the recording
 		fmt.Fprintf(a.out, "No match: %s\n\n%s explained (exit code %d)\n", strings.Join(lines, "\n"), plural(n, "event"), a.code)
 	case err != nil:
 		return fmt.Errorf("%s: %w", files[0], err)

@@ -1,144 +1,158 @@
 package cli
 
 import (
+	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
-	"math/rand/v2"
+	"io"
 	"os"
+	"os/exec"
+	"os/signal"
 	"path/filepath"
+	"slices"
+	"strings"
+
+	"mc/traces"
 )
 
-// output is a file that is written at the end, completely or not at all. It is checked
-// before the search starts.
+// output is a value of --out. It has either a file or stdout.
 type output struct {
-	flag, path string
-	absolute   string   // absolute path, to compare files
-	direct     *os.File // an open device or pipe, which cannot be replaced
+	traces.Format
+	path   string
+	file   *file
+	stdout *bufio.Writer
 }
 
-// output checks the output file of a flag. It returns nil if the flag is not set or the
-// file name is empty.
-func (a *app) output(flag string, file textFlag) *output {
-	if !file.given {
+// formats returns the formats of --out.
+func formats() []traces.Format { return append(slices.Clone(traces.Formats), graphFormat) }
+
+// parseOutput splits FORMAT=FILE. If the format is missing, it follows from the file name.
+func parseOutput(text string) (output, error) {
+	name, path, named := strings.Cut(text, "=")
+	var names []string
+	for _, f := range formats() {
+		switch names = append(names, f.Name); {
+		case f.Name == name && named:
+			return output{Format: f, path: path}, nil
+		case f.Name == name:
+			return output{}, fmt.Errorf("--out %s: want %[1]s=FILE", text)
+		case !named && slices.Contains(f.Exts, strings.ToLower(filepath.Ext(text))):
+			return output{Format: f, path: text}, nil
+		}
+	}
+	if named {
+		return output{}, unknown("--out", "format", name, names)
+	}
+	return output{}, fmt.Errorf("--out %s: want FORMAT=FILE; formats are %s", text, strings.Join(names, ", "))
+}
+
+// planOutputs parses --out and reports its errors. If one output is standard output, nothing
+// else is printed there. Log may be nil.
+func (c *check) planOutputs(log *file) {
+	used, stdout := []*file{log}, c.out
+	for _, text := range appendNew(nil, c.outs...) { // badFlag parses flags several times
+		o, err := parseOutput(text)
+		switch {
+		case err != nil:
+			c.addError(err)
+		case o.path != "-":
+			if o.file = c.file("--out", o.path); o.file != nil && slices.ContainsFunc(used, o.file.replaces) {
+				c.badArg("--out", text, "file is already used; want another one")
+			}
+		case c.out != stdout:
+			c.badArg("--out", text, "standard output is already used; want a file")
+		default:
+			o.stdout, c.out = stdout, bufio.NewWriter(io.Discard)
+		}
+		if o.Name == graphFormat.Name {
+			if _, err := exec.LookPath("dot"); err != nil {
+				c.badArg("--out", text, "needs Graphviz: %w", err)
+			}
+		}
+		used, c.outputs = append(used, o.file), append(c.outputs, o)
+	}
+	if c.writes() {
+		signal.Ignore(brokenPipe) // so that files are also written in "mc check | head"
+	}
+}
+
+// writeOutputs writes the document to all outputs.
+func (c *check) writeOutputs() error {
+	if inGitHub() {
+		defer c.writeToGitHub()
+	}
+	return errors.Join(each(c.outputs, c.write)...)
+}
+
+func (c *check) write(o output) error {
+	show, first := c.show, c.show.First(&c.doc)
+	show.Text.Color = c.color && o.stdout != nil
+	if o.Behaviour != nil && first == nil {
+		c.note("--out %s: not written, because there is no counterexample; to write how a state is reached, name the property with --property", o.path)
 		return nil
 	}
-	o := &output{flag: flag, path: file.text}
-	if file.text == "" {
-		a.badArg(flag, "", "want a file name")
+	var b bytes.Buffer
+	err := catchPanic(func() error {
+		if o.Behaviour != nil {
+			b.WriteString(o.Behaviour(first.Trace))
+		} else if err := o.Document(&b, &c.doc, &show); err != nil {
+			return ioError{err}
+		}
 		return nil
-	}
-	if real, err := filepath.EvalSymlinks(file.text); err == nil {
-		o.path = real
-	}
-	o.absolute, a.writes = absolutePath(o.path), true
-	if err := o.check(); err != nil {
-		a.addError(o.wrap(err))
-	}
-	return o
-}
-
-// absolutePath returns the absolute path of a file, with symbolic links in its directory
-// resolved.
-func absolutePath(path string) string {
-	absolute, err := filepath.Abs(path)
+	})
 	if err != nil {
-		return path
+		return fmt.Errorf("--out %s=%s: %w", o.Name, o.path, err)
 	}
-	if dir, err := filepath.EvalSymlinks(filepath.Dir(absolute)); err == nil {
-		return filepath.Join(dir, filepath.Base(absolute))
+	if o.stdout != nil {
+		_, _ = b.WriteTo(o.stdout) // flush returns the error
+		return flush(o.stdout)
 	}
-	return absolute
-}
-
-func (o *output) check() error {
-	switch info, err := os.Stat(o.path); {
-	case err == nil && info.IsDir():
-		return errors.New("is a directory")
-	case err == nil:
-		f, err := os.OpenFile(o.path, os.O_WRONLY, 0)
-		if err != nil {
-			return err
-		}
-		if !info.Mode().IsRegular() {
-			// Keep a pipe open: its reader would exit if we closed it.
-			o.direct = f
-			return nil
-		}
-		f.Close()
-	case !errors.Is(err, fs.ErrNotExist):
-		return err
-	}
-	f, temporary, err := o.temporary()
-	if err != nil {
-		return err
-	}
-	err = f.Close()
-	if f.Name() == temporary {
-		err = errors.Join(err, os.Remove(temporary))
+	if err = o.file.write(b.Bytes()); err == nil && o.Behaviour != nil {
+		c.note("%s shows %s", o.path, first.Title())
 	}
 	return err
 }
 
-// temporary creates a temporary file in the same directory. On Linux, the file has no
-// name until it is complete, and path is the name to give it. Unlike os.CreateTemp, it
-// uses the default permissions.
-func (o *output) temporary() (f *os.File, path string, err error) {
-	dir, base := filepath.Split(o.path)
-	path = fmt.Sprintf("%s.%s.%08x", dir, base[:min(len(base), 200)], rand.Uint32()) // the limit is 255 bytes
-	if f, err = unnamed(filepath.Dir(o.path)); err != nil {
-		f, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-	}
-	return f, path, err
-}
+// inGitHub reports whether mc runs in a workflow of GitHub Actions.
+func inGitHub() bool { return os.Getenv("GITHUB_ACTIONS") == "true" }
 
-// write writes the file.
-func (o *output) write(content *bytes.Buffer) error {
-	if o.direct != nil {
-		_, err := content.WriteTo(o.direct)
-		return o.wrap(errors.Join(err, o.direct.Close()))
+// writeToGitHub writes annotations and adds to the summary of the step. The annotations go to
+// standard error, since standard output may be a document. Errors do not change the exit code.
+func (c *check) writeToGitHub() {
+	if !slices.Contains(c.outs, "github=-") {
+		_ = traces.GitHub(c.err, &c.doc, &c.show)
 	}
-	f, temporary, err := o.temporary()
-	if err != nil {
-		return o.wrap(err)
+	path := os.Getenv("GITHUB_STEP_SUMMARY")
+	if path == "" {
+		return
 	}
-	if old, err := os.Stat(o.path); err == nil {
-		_ = f.Chmod(old.Mode().Perm()) // keep the permissions
-	}
-	_, err = content.WriteTo(f)
-	if err == nil && f.Name() != temporary {
-		err = name(f, temporary)
-	}
-	err = errors.Join(err, f.Close())
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666)
 	if err == nil {
-		err = os.Rename(temporary, o.path)
+		err = cmp.Or(traces.Markdown(f, &c.doc, &c.show), f.Close())
 	}
 	if err != nil {
-		_ = os.Remove(temporary)
+		c.note("GITHUB_STEP_SUMMARY %v", fileError(path, err))
 	}
-	return o.wrap(err)
 }
 
-// wrap adds the flag and the file name to an error, and keeps only the first of joined
-// errors.
-func (o *output) wrap(err error) error {
-	if err == nil {
-		return nil
+func formatsHelp() string {
+	var list strings.Builder
+	for _, f := range formats() {
+		if len(f.Exts) > 0 {
+			f.About += " (" + strings.Join(f.Exts, ", ") + ")"
+		}
+		page{&list}.item(2, 13, f.Name, f.About)
 	}
-	return &ioError{&argError{o.flag, o.path, cause(splitErrors(err)[0])}}
-}
+	return `The flag --out FORMAT=FILE of check writes the results to a file. It may be
+repeated. FORMAT= may be omitted if FILE has one of the extensions below. The
+file - is standard output; then nothing else is printed there.
 
-// cause returns the system error behind an error of package os, without the operation and
-// the path.
-func cause(err error) error {
-	var path *fs.PathError
-	var link *os.LinkError
-	switch {
-	case errors.As(err, &path):
-		return path.Err
-	case errors.As(err, &link):
-		return link.Err
-	}
-	return err
+` + list.String() + `
+svg and dot contain one counterexample, the first one that is printed. Choose it
+with --scenario and --property.
+
+In GitHub Actions, check writes the format github to standard error, and the
+format markdown to the summary of the step.`
 }

@@ -24,17 +24,15 @@ type progress struct {
 	reported int // number of properties that were reported
 }
 
-// progressOn makes a search print its progress until the caller calls end.
-func (a *app) progressOn(t target, o *checker.Options) (end func()) {
-	p := &progress{target: t, w: a.err, every: 10 * time.Second}
-	if f, ok := a.err.(*os.File); ok && plainTerminal(f) {
+func newProgress(t target, w io.Writer) *progress {
+	p := &progress{target: t, w: w, every: 10 * time.Second}
+	if f, ok := w.(*os.File); ok && plainTerminal(f) {
 		p.every = time.Second / 4
 		if p.width, _, _ = term.GetSize(int(f.Fd())); p.width <= 0 {
 			p.width = columns
 		}
 	}
-	o.Progress, o.ProgressEvery = p.show, time.Second/4
-	return p.wipe
+	return p
 }
 
 // wipe erases the line on a terminal.
@@ -83,6 +81,3 @@ func (p *progress) line(now checker.Progress) string {
 	return fmt.Sprintf("%s: %s states, depth %d, %s/s, frontier %s, %s", p.target, number(now.Distinct), now.Depth,
 		number(uint64(rate)), number(now.Frontier), humanize.IBytes(uint64(now.Memory)))
 }
-
-// number formats n with thousands separators.
-func number(n uint64) string { return humanize.Comma(int64(n)) }

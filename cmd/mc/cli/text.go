@@ -3,8 +3,12 @@ package cli
 import (
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/dustin/go-humanize"
+	"golang.org/x/term"
 
 	"mc/traces"
 )
@@ -46,3 +50,15 @@ func (p page) item(indent, hang int, term string, parts ...string) {
 func (p page) heading(format string, args ...any) { fmt.Fprintf(p.w, "\n"+format+"\n", args...) }
 
 func plural(n int, noun string) string { return traces.Plural(uint64(n), noun) }
+
+// columns is the width of the output. It is fixed, so that the output is the same in
+// every terminal.
+const columns = 80
+
+// plainTerminal reports whether f is a terminal that can move its cursor.
+func plainTerminal(f *os.File) bool {
+	return term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb"
+}
+
+// number formats n with thousands separators.
+func number(n uint64) string { return humanize.Comma(int64(n)) }

@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+)
+
+// SIGHUP and SIGPIPE, for which package syscall has no names in a browser.
+const hangUp, brokenPipe = syscall.Signal(1), syscall.Signal(13)
+
+// interrupted is the reason for a search to end after a signal.
+type interrupted syscall.Signal
+
+func (i interrupted) Error() string {
+	names := map[syscall.Signal]string{syscall.SIGINT: "SIGINT", syscall.SIGTERM: "SIGTERM", hangUp: "SIGHUP"}
+	return "interrupted by " + names[syscall.Signal(i)]
+}
+
+// untilSignal returns a context that ends with the first SIGINT, SIGTERM or SIGHUP. A second signal
+// ends the process at once, without changing any output file.
+func (a *app) untilSignal() (context.Context, context.CancelCauseFunc) {
+	ctx, cancel := context.WithCancelCause(context.Background())
+	signals := make(chan os.Signal, 2)
+	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM)
+	if !signal.Ignored(hangUp) { // ignored under nohup
+		signal.Notify(signals, hangUp)
+	}
+	go func() {
+		cancel(interrupted((<-signals).(syscall.Signal)))
+		// Programs such as timeout(1) send a signal to the process and to its group.
+		// Count both as one.
+		time.Sleep(100 * time.Millisecond)
+		for len(signals) > 0 {
+			<-signals
+		}
+		second := <-signals
+		a.note("stopped by a second signal; results were not written")
+		os.Exit(exitSignal + int(second.(syscall.Signal)))
+	}()
+	return ctx, cancel
+}
