@@ -167,7 +167,7 @@ func TestGitHubCommands(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
-	if !strings.Contains(all[0][4], "\n3 leader: Append(key=a): log [CONF] → [CONF a=1]\n") || !strings.HasSuffix(all[0][4], "\nrepeat: mc check --spec store") {
+	if !strings.Contains(all[0][4], "\n     3  leader   Append(key=a): log [CONF] → [CONF a=1]\n") || !strings.HasSuffix(all[0][4], "\nrepeat: mc check --spec store") {
 		t.Errorf("got %s", all[0][4])
 	}
 }

@@ -5,7 +5,11 @@
 // Plain escapes it before it is printed.
 package traces
 
-import "mc/model/machine"
+import (
+	"io"
+
+	"mc/model/machine"
+)
 
 // Version is the version of the JSON format of a Document.
 const Version = 1
@@ -15,4 +19,38 @@ type Document struct {
 	Version int           `json:"version"`
 	Exit    int           `json:"exit"` // exit code of the command
 	Runs    []machine.Run `json:"runs"`
+}
+
+// Format is an output format. Either Document or Behaviour is set; the latter writes a
+// single behaviour.
+type Format struct {
+	Name  string
+	Exts  []string // file extensions, the usual one first
+	About string
+
+	Document  func(io.Writer, *Document, *Choice) error
+	Behaviour func(*machine.Trace) string
+}
+
+// Formats lists the formats of this package.
+var Formats = []Format{
+	{Name: "text", Exts: []string{".txt"}, About: "the output of mc check", Document: reports},
+	{Name: "markdown", Exts: []string{".md"}, About: "verdicts, steps and a diagram, for pull requests and issues", Document: Markdown},
+	{Name: "jira", Exts: []string{".jira"}, About: "a counterexample with the code of each step, to paste into Jira", Document: writeJira},
+	{Name: "json", Exts: []string{".json"}, About: "all results", Document: writeJSON},
+	{Name: "svg", Exts: []string{".svg"}, About: "a sequence chart with a lane for each component", Behaviour: drawSVG},
+	{Name: "dot", Exts: []string{".dot", ".gv"}, About: "the steps as a Graphviz graph", Behaviour: dotSource},
+	{Name: "verdicts", Exts: []string{".verdicts"}, About: "a line for each verdict, to compare with git diff", Document: writeVerdicts},
+	{Name: "junit", Exts: []string{".xml"}, About: "JUnit XML with a test for each property", Document: writeJUnit},
+	{Name: "github", About: "annotations for GitHub Actions", Document: GitHub},
+}
+
+// reports writes the results of all specs.
+func reports(w io.Writer, d *Document, c *Choice) error {
+	for _, runs := range bySpec(d.Runs) {
+		if err := Report(w, runs, c); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -7,21 +7,13 @@ import (
 	"mc/model/machine"
 )
 
-// explain prints why the lasso of a temporal property is possible and which fairness
+// explanationLines explains why the lasso of a temporal property is possible, and which fairness
 // conditions would exclude it, if known.
-func (p *printer) explain(r *machine.Result) {
-	p.margin = "  " // as in textTrace
-	for _, line := range explanationLines(r) {
-		p.para(detail, detail+2, span{normal, line})
-	}
-	p.margin = ""
-}
-
 func explanationLines(r *machine.Result) (lines []string) {
-	e := r.Explanation
-	if e == nil {
+	if r == nil || r.Explanation == nil {
 		return nil
 	}
+	e := r.Explanation
 	switch stays := endingOf(r.Trace) == stuttering; {
 	case stays && len(e.Neglected) == 0:
 		lines = append(lines, "may stop here, because no step is possible")
@@ -52,46 +44,52 @@ func explanationLines(r *machine.Result) (lines []string) {
 // neglectLines describes the actions that a loop neglects. Actions with the same
 // description share a line.
 func neglectLines(all []machine.Neglect) (lines []string) {
-	alike := map[string][]machine.Neglect{}
-	var order []string
+	var alike groups
 	for _, n := range all {
-		what := fmt.Sprintf("enabled in %d of %s of the loop, ", n.Enabled, Plural(uint64(n.States), "state"))
-		switch len(n.Conditions) {
-		case 0:
-			what += "not fair"
-		case 1:
-			what += n.Conditions[0] + " allows this"
-		default:
-			what += strings.Join(n.Conditions, ", ") + " allow this"
+		why := "not fair"
+		if len(n.Conditions) == 1 {
+			why = n.Conditions[0] + " allows this"
+		} else if len(n.Conditions) > 1 {
+			why = strings.Join(n.Conditions, ", ") + " allow this"
 		}
-		if alike[what] == nil {
-			order = append(order, what)
-		}
-		alike[what] = append(alike[what], n)
+		alike.add(fmt.Sprintf("enabled in %d of %s of the loop, %s", n.Enabled, Plural(uint64(n.States), "state"), why), n.Action)
 	}
-	for _, what := range order {
-		lines = append(lines, fmt.Sprintf("never takes %s (%s)", actions(alike[what]), what))
-	}
-	return lines
+	return alike.format("never takes %s (%s)")
 }
 
 // mayStop explains why a behaviour may stop although actions are enabled.
 func mayStop(enabled []machine.Neglect) string {
-	n := len(enabled)
-	if n == 1 {
-		return "may stop here: only " + enabled[0].Action + " is enabled, and it is not fair"
+	var names []string
+	for _, n := range enabled {
+		names = append(names, n.Action)
 	}
-	none := "none of them is fair"
-	if n == 2 {
-		none = "neither is fair"
-	}
-	return "may stop here: only " + actions(enabled[:n-1]) + " and " + enabled[n-1].Action + " are enabled, and " + none
+	why := [...]string{" is enabled, and it is not fair", " are enabled, and neither is fair", " are enabled, and none of them is fair"}
+	return "may stop here: only " + enumerated(names) + why[min(len(names), len(why))-1]
 }
 
-func actions(all []machine.Neglect) string {
-	names := make([]string, len(all))
-	for i, n := range all {
-		names[i] = n.Action
+// writeCauses prints the causes of a step, if enabled.
+func (p *printer) writeCauses(indent int, causes []machine.Cause) {
+	if !p.Causes || len(causes) == 0 {
+		return
 	}
-	return strings.Join(names, ", ")
+	lead, parts := "because of step ", []string(nil)
+	for _, c := range causes {
+		parts = append(parts, fmt.Sprintf("%d (%s)", c.Step, strings.Join(joinNames(c.Fields), ", ")))
+	}
+	if len(parts) > 1 {
+		lead = "because of steps "
+	}
+	p.para(indent, indent+2, span{faint, lead + enumerated(parts)})
+}
+
+// joinNames joins elements of an array: Status[w1], Status[w2] become Status[w1, w2].
+func joinNames(fields []string) (names []string) {
+	cs := make([]change, len(fields))
+	for i, f := range fields {
+		cs[i] = change{name: f}
+	}
+	for _, c := range joinElements(cs) {
+		names = append(names, c.name)
+	}
+	return names
 }

@@ -2,121 +2,78 @@ package traces
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"mc/model/machine"
 )
 
-// repair is what a fix changes for one property.
-type repair struct {
-	property      string
-	without, with []string // scenarios in which it is violated without and with the fix
-	compared      int      // number of scenarios
-}
-
-// repairs returns the properties that are violated with or without the fix, if the runs were
-// compared, and the names of the parts of the fix.
-func repairs(runs []machine.Run) (all []repair, fix []string) {
-	for _, name := range properties(runs) {
-		x := repair{property: name}
-		for i := range runs {
-			r := runs[i].Result(name)
-			if r == nil || r.Compared == nil {
-				continue
-			}
-			here, there := r.Verdict == machine.Violated, r.Compared.Verdict == machine.Violated
-			if fix = r.Compared.Fixes; len(fix) == 0 {
-				fix = runs[i].Config.Fixes()
-				here, there = there, here
-			}
-			x.compared++
-			if here {
-				x.without = append(x.without, runs[i].Config.Scenario)
-			}
-			if there {
-				x.with = append(x.with, runs[i].Config.Scenario)
-			}
-		}
-		if len(x.without)+len(x.with) > 0 {
-			all = append(all, x)
-		}
-	}
-	return all, fix
-}
-
-// fixes prints which properties the fix of a spec closes and which it does not, if the runs
-// were compared.
-func (p *printer) fixes(runs []machine.Run) {
-	lines := fixLines(runs, p.told) // a table names the properties
-	for _, l := range lines {
-		p.para(2, 4, span{l.style, l.mark}, span{normal, " " + l.text})
-	}
-	if lines != nil {
-		p.blank()
-	}
-}
-
-// fixLine says what a fix does to some properties.
+// fixLine describes what a fix does to some properties.
 type fixLine struct {
-	style      style
-	mark, text string
+	mark span
+	text string
 }
 
-// fixLines returns a line for the properties that the fix repairs, and for the others. If short, it
-// gives only the number of many repaired ones.
+// fixLines returns a line for the properties that the fix repairs, and lines for the others, if the
+// runs were compared. If short, it gives only the number of many repaired ones.
 func fixLines(runs []machine.Run, short bool) (lines []fixLine) {
-	all, fix := repairs(runs)
-	name := "the fix"
-	if len(fix) == 1 {
-		name += " " + fix[0]
-	}
-	var closed, open, worse []repair
-	for _, x := range all {
+	var repaired, open, worse groups
+	subject, repairs := "the fix", 0
+	for _, name := range properties(runs) {
+		x, where := effectOn(runs, name), ""
+		if len(x.fix) == 1 {
+			subject = "the fix " + x.fix[0]
+		}
+		if len(x.with) < x.compared {
+			where = " in " + strings.Join(x.with, ", ")
+		}
 		switch {
-		case len(x.with) == 0:
-			closed = append(closed, x)
-		case len(x.without) > 0:
-			open = append(open, x)
-		default:
-			worse = append(worse, x)
+		case x.without && x.with == nil:
+			repaired.add("", name)
+			repairs++
+		case x.without:
+			open.add(where, name)
+		case x.with != nil:
+			worse.add(where, name)
 		}
 	}
-	say := func(s style, mark, does string, which []repair, text string) {
-		if len(which) > 0 {
-			lines = append(lines, fixLine{s, mark, name + " " + does + " " + text})
-			name = "it"
+	if repairs > 2 && short {
+		repaired[0].names = fmt.Sprint(repairs, " properties")
+	}
+	add := func(mark span, verb string, which groups) {
+		if which != nil {
+			lines = append(lines, fixLine{mark, subject + " " + verb + " " + strings.Join(which.format("%s%s"), "; ")})
+			subject = "it"
 		}
 	}
-	repaired := listOf(closed)
-	if n := len(closed); n > 2 && short {
-		repaired = fmt.Sprintf("%d properties", n)
-	}
-	say(good, "✓", "repairs", closed, repaired)
-	say(bad, "✗", "does not repair", open, listOf(open))
-	say(bad, "✗", "violates", worse, listOf(worse))
+	add(span{good, "✓"}, "repairs", repaired)
+	add(span{bad, "✗"}, "does not repair", open)
+	add(span{bad, "✗"}, "violates", worse)
 	return lines
 }
 
-// listOf returns the names of properties, with the scenarios in which they are violated with the
-// fix, if not in all.
-func listOf(all []repair) string {
-	var groups []string
-	for len(all) > 0 {
-		first := all[0]
-		var names []string
-		all = slices.DeleteFunc(slices.Clone(all), func(x repair) bool {
-			same := slices.Equal(x.with, first.with)
-			if same {
-				names = append(names, x.property)
-			}
-			return same
-		})
-		text := strings.Join(names, ", ")
-		if len(first.with) > 0 && len(first.with) < first.compared {
-			text += " in " + strings.Join(first.with, ", ")
+// effect is what a fix changes for one property.
+type effect struct {
+	fix      []string // its parts
+	without  bool     // whether the property is violated without the fix
+	with     []string // scenarios in which it is violated with the fix
+	compared int      // number of scenarios
+}
+
+func effectOn(runs []machine.Run, property string) (x effect) {
+	for _, run := range runs {
+		r := run.Result(property)
+		if r == nil || r.Compared == nil || r.Verdict == machine.Incomplete {
+			continue
 		}
-		groups = append(groups, text)
+		without, with := r.Verdict, r.Compared.Verdict
+		if x.fix = r.Compared.Fixes; len(x.fix) == 0 {
+			x.fix, without, with = run.Config.Fixes(), with, without
+		}
+		x.compared++
+		x.without = x.without || without == machine.Violated
+		if with == machine.Violated {
+			x.with = append(x.with, run.Config.Scenario)
+		}
 	}
-	return strings.Join(groups, "; ")
+	return x
 }

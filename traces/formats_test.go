@@ -40,12 +40,8 @@ func TestFormatsGolden(t *testing.T) {
 }
 
 func TestMarkdownGolden(t *testing.T) {
-	for name, c := range map[string]*Choice{
-		"document.md":      {Properties: []string{"Answered"}},
-		"document.full.md": {All: true, Text: TextOptions{Full: true}},
-	} {
-		golden(t, name, []byte(written(t, func(w io.Writer) error { return Markdown(w, document(), c) })))
-	}
+	c := &Choice{Properties: []string{"Answered"}}
+	golden(t, "document.md", []byte(written(t, func(w io.Writer) error { return Markdown(w, document(), c) })))
 }
 
 func TestJiraGolden(t *testing.T) {
@@ -136,7 +132,7 @@ func TestHostileLabels(t *testing.T) {
 // writeIn returns a trace in a format, if necessary in a document.
 func writeIn(w io.Writer, format string, tr *machine.Trace) error {
 	if format == "mermaid" { // part of Markdown
-		return writeMermaid(w, tr)
+		return write(w, mermaidSource(tr))
 	}
 	f := formatNamed(format)
 	if f.Document == nil {

@@ -16,50 +16,30 @@ const githubMessage, githubTitle = 4096, 200
 // shows it next to the line of the spec.
 func GitHub(w io.Writer, d *Document, _ *Choice) error {
 	var b strings.Builder
-	for _, t := range problems(d) {
-		command := "error"
-		if t.status == broken && t.trace == nil { // no violation was found
-			command = "warning"
+	for _, r := range d.Runs {
+		for _, t := range testsOf(&r) {
+			if t.status == failed || t.status == broken {
+				b.WriteString(t.annotation(&r))
+			}
 		}
-		var properties []string
-		if t.at != (machine.Location{}) {
-			properties = append(properties, "file="+githubProperty(t.at.File), fmt.Sprintf("line=%d", t.at.Line))
-		}
-		properties = append(properties, "title="+githubProperty(clip(t.title(), githubTitle)))
-		fmt.Fprintf(&b, "::%s %s::%s\n", command, strings.Join(properties, ","), githubEscape(clip(t.annotation(), githubMessage)))
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return write(w, b.String())
 }
 
-// title returns the name of a test with its spec.
-func (t *test) title() string {
-	switch {
-	case t.run == nil:
-		return Plain(t.name)
-	case t.trace != nil && t.trace.Fault == "":
-		return Plain(t.run.Spec + ": " + headline(t.trace))
+// annotation returns the workflow command for a test of a search.
+func (t *test) annotation(r *machine.Run) string {
+	command, place, title := "error", "", t.name
+	if trace := t.shown.Trace; trace == nil && t.status == broken { // no violation was found
+		command = "warning"
+	} else if trace != nil && trace.Fault == "" {
+		title = headline(trace)
 	}
-	return Plain(t.run.Spec + ": " + t.name)
-}
-
-// annotation returns the text of an annotation: the problem, a line for each step, and
-// the command that repeats the search.
-func (t *test) annotation() string {
-	lines := []string{t.message}
-	if t.run != nil {
-		lines = append(lines, selection(t.run.Spec, t.run.Bug, t.run.Config))
+	if t.at.File != "" {
+		place = fmt.Sprintf("file=%s,line=%d,", githubValues.Replace(t.at.File), t.at.Line)
 	}
-	if t.trace != nil {
-		lines = append(lines, traceLines(t.trace)...)
-	}
-	if t.run != nil && t.run.Command != "" {
-		lines = append(lines, "repeat: "+t.run.Command)
-	}
-	for i := range lines {
-		lines[i] = Plain(lines[i])
-	}
-	return strings.Join(lines, "\n")
+	title = clip(Plain(r.Spec+": "+title), githubTitle)
+	text := clip(strings.TrimSpace(Plain(t.message)+"\n"+t.details(r)), githubMessage)
+	return fmt.Sprintf("::%s %stitle=%s::%s\n", command, place, githubValues.Replace(title), githubEscapes.Replace(text))
 }
 
 // clip shortens text to at most most bytes, if possible at a line break.
@@ -77,9 +57,6 @@ func clip(s string, most int) string {
 
 // GitHub decodes these characters in messages and in properties.
 var (
-	githubEscapes  = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
-	githubProperts = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
+	githubEscapes = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
+	githubValues  = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
 )
-
-func githubEscape(s string) string   { return githubEscapes.Replace(s) }
-func githubProperty(s string) string { return githubProperts.Replace(s) }

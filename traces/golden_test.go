@@ -49,11 +49,7 @@ func samples(t testing.TB) map[string]*machine.Trace {
 
 func textOf(t *testing.T, tr *machine.Trace, o TextOptions) string {
 	t.Helper()
-	var b bytes.Buffer
-	if err := Text(&b, tr, o); err != nil {
-		t.Fatal(err)
-	}
-	return b.String()
+	return (&Behaviour{Trace: tr}).Text(o)
 }
 
 func TestTextGolden(t *testing.T) {
@@ -162,16 +158,11 @@ func TestCausesText(t *testing.T) {
 	}
 }
 
-func TestTextReportsWriteErrors(t *testing.T) {
-	w := failing{}
-	if err := Text(w, lasso(), TextOptions{}); err != errFull {
-		t.Errorf("Text: got %v, want %v", err, errFull)
-	}
-	if err := Summary(w, document().Runs[:1], TextOptions{}); err != errFull {
-		t.Errorf("Summary: got %v, want %v", err, errFull)
-	}
-	if err := Encode(w, document()); err != errFull {
-		t.Errorf("Encode: got %v, want %v", err, errFull)
+func TestWriteErrors(t *testing.T) {
+	for _, f := range Formats {
+		if f.Document != nil && f.Document(failing{}, document(), &Choice{}) != errFull {
+			t.Errorf("%s: want the error of the writer", f.Name)
+		}
 	}
 }
 

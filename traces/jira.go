@@ -11,30 +11,27 @@ import (
 )
 
 // jira writes the markup of Jira, which shows Markdown as plain text.
-type jira struct{ strings.Builder }
+type jira struct{ markup }
 
 // writeJira writes the selected behaviours as text for a bug report: the steps with the code that
 // each of them stands for, the last state, why nothing ends it, what the fix changes, and the command
 // that finds it.
 func writeJira(w io.Writer, d *Document, c *Choice) error {
 	var j jira
-	for _, runs := range BySpec(d.Runs) {
+	for _, runs := range bySpec(d.Runs) {
 		shown, _ := c.Of(runs)
 		for i := range shown {
 			j.behaviour(shown[i].Trace)
 			for _, l := range fixLines(runs, false) {
-				j.line("%s %s\n", l.mark, jiraText(l.text))
+				j.line("%s %s\n", l.mark.text, jiraText(l.text))
 			}
 			if c.Command != nil {
 				j.block("$ " + c.Command(shown[i].Trace))
 			}
 		}
 	}
-	_, err := io.WriteString(w, j.String())
-	return err
+	return write(w, j.String())
 }
-
-func (j *jira) line(format string, args ...any) { fmt.Fprintf(j, format+"\n", args...) }
 
 // row writes a row of a table. Heads are separated by ||, other cells by |.
 func (j *jira) row(separator string, cells ...string) {
@@ -61,12 +58,8 @@ func (j *jira) behaviour(t *machine.Trace) {
 	j.row("||", "", "component", "step", "code")
 	for i := range t.Steps {
 		if i > 0 {
-			lane := ""
-			if len(c.lanes) > 0 {
-				lane = c.lanes[c.at[i]]
-			}
 			text, _ := c.tell(t, i)
-			j.row("|", fmt.Sprint(i), lane, text, t.Steps[i].Doc)
+			j.row("|", fmt.Sprint(i), c.lanes[c.at[i]], text, t.Steps[i].Doc)
 		}
 		if end != finite && i == t.Loop {
 			j.row("|", "", "", "forever:", "")

@@ -6,12 +6,13 @@ import (
 	"fmt"
 	"io"
 	"reflect"
-	"unicode/utf8"
+	"strings"
+	"unicode/utf16"
 )
 
-// Encode writes a document as JSON. The output is deterministic. Unprintable characters
+// writeJSON writes a document as JSON. The output is deterministic. Unprintable characters
 // are escaped, so that the file can be printed safely.
-func Encode(w io.Writer, d *Document) error {
+func writeJSON(w io.Writer, d *Document, _ *Choice) error {
 	d.Version = Version
 	text, err := JSON(d)
 	if err != nil {
@@ -19,9 +20,7 @@ func Encode(w io.Writer, d *Document) error {
 	}
 	var b bytes.Buffer
 	_ = json.Indent(&b, text, "", "  ") // it is valid
-	b.WriteByte('\n')
-	_, err = w.Write(escapeJSON(b.Bytes()))
-	return err
+	return write(w, escapeJSON(b.String())+"\n")
 }
 
 // JSON returns v as JSON. Nil slices and maps are written as empty ones, since readers can loop over
@@ -73,20 +72,16 @@ func withLists(v reflect.Value) reflect.Value {
 }
 
 // escapeJSON replaces unprintable characters in JSON by \u sequences.
-func escapeJSON(text []byte) []byte {
-	var b []byte
-	for len(text) > 0 {
-		r, n := utf8.DecodeRune(text)
-		switch {
-		case r == '\n' || !unprintable(r):
-			b = append(b, text[:n]...)
-		case r >= 0x10000:
-			r -= 0x10000
-			b = fmt.Appendf(b, `\u%04x\u%04x`, 0xd800+r>>10, 0xdc00+r&0x3ff)
-		default:
-			b = fmt.Appendf(b, `\u%04x`, r)
+func escapeJSON(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if r == '\n' || !unprintable(r) {
+			b.WriteRune(r)
+			continue
 		}
-		text = text[n:]
+		for _, unit := range utf16.AppendRune(nil, r) {
+			fmt.Fprintf(&b, `\u%04x`, unit)
+		}
 	}
-	return b
+	return b.String()
 }

@@ -11,7 +11,7 @@ import (
 func encoded(t *testing.T, d *Document) string {
 	t.Helper()
 	var b strings.Builder
-	if err := Encode(&b, d); err != nil {
+	if err := writeJSON(&b, d, nil); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()

@@ -1,12 +1,11 @@
 package traces
 
 import (
-	"bytes"
 	"encoding/xml"
 	"fmt"
 	"io"
-	"strconv"
-	"strings"
+
+	"mc/model/machine"
 )
 
 // JUnit XML as most CI systems read it; see https://llg.cubic.org/docs/junit. The
@@ -28,12 +27,7 @@ type (
 	junitSuite struct {
 		Name string `xml:"name,attr"`
 		junitCounts
-		Properties *[]junitProperty `xml:"properties>property"`
-		Cases      []junitCase      `xml:"testcase"`
-	}
-	junitProperty struct {
-		Name  string `xml:"name,attr"`
-		Value string `xml:"value,attr"`
+		Cases []junitCase `xml:"testcase"`
 	}
 	junitCase struct {
 		Name    string     `xml:"name,attr"`
@@ -51,83 +45,44 @@ type (
 	}
 )
 
-// writeJUnit writes a document as JUnit XML. Each search is a suite with a test for each
-// property. For claims, each claim is a suite with a test for each verdict.
+// writeJUnit writes a document as JUnit XML. Each search is a suite with a test for each property.
 func writeJUnit(w io.Writer, d *Document, _ *Choice) error {
-	all := junitSuites{Name: "mc"}
-	seconds := 0.0
-	for _, s := range suitesOf(d) {
-		j := junitSuiteOf(&s)
-		all.Tests += j.Tests
-		all.Failures += j.Failures
-		all.Errors += j.Errors
-		all.Skipped += j.Skipped
-		seconds += s.seconds
-		all.Suites = append(all.Suites, j)
+	all, seconds := junitSuites{Name: "mc"}, 0.0
+	for i := range d.Runs {
+		s := junitSuiteOf(&d.Runs[i])
+		all.Tests += s.Tests
+		all.Failures += s.Failures
+		all.Errors += s.Errors
+		all.Skipped += s.Skipped
+		seconds += d.Runs[i].Seconds
+		all.Suites = append(all.Suites, s)
 	}
-	all.Time = junitTime(seconds)
-	var b bytes.Buffer
-	b.WriteString(xml.Header)
-	e := xml.NewEncoder(&b)
-	e.Indent("", "  ")
-	if err := e.Encode(&all); err != nil {
+	all.Time = fmt.Sprintf("%.3f", seconds)
+	text, err := xml.MarshalIndent(all, "", "  ")
+	if err != nil {
 		return err
 	}
-	b.WriteByte('\n')
-	_, err := b.WriteTo(w)
-	return err
+	return write(w, xml.Header+string(text)+"\n")
 }
 
-func junitSuiteOf(s *suite) junitSuite {
-	j := junitSuite{Name: Plain(s.name)}
-	j.Time = junitTime(s.seconds)
-	var properties []junitProperty
-	add := func(name, value string) {
-		if value != "" {
-			properties = append(properties, junitProperty{name, Plain(value)})
-		}
-	}
-	add("claim", s.about)
-	if r := s.run; r != nil {
-		add("distinct states", strconv.FormatUint(r.Distinct, 10))
-		add("generated", strconv.FormatUint(r.Generated, 10))
-		add("depth", strconv.Itoa(r.Depth))
-		add("command", r.Command)
-	}
-	if properties != nil {
-		j.Properties = &properties
-	}
-	for i := range s.tests {
-		t := &s.tests[i]
-		c := junitCase{Name: Plain(t.name), Class: Plain(s.class), File: t.at.File, Line: t.at.Line}
-		j.Tests++
+func junitSuiteOf(r *machine.Run) junitSuite {
+	s := junitSuite{Name: Plain(selection(r.Spec, r.Bug, r.Config))}
+	for _, t := range testsOf(r) {
+		c := junitCase{Name: Plain(t.name), Class: Plain(r.Spec), File: t.at.File, Line: t.at.Line}
+		problem := &junitText{Message: Plain(t.message), Type: t.kind, Text: t.details(r)}
 		switch t.status {
 		case skipped:
-			j.Skipped++
-			c.Skipped = &junitText{Message: Plain(t.message)}
+			s.Skipped++
+			c.Skipped = &junitText{Message: problem.Message}
 		case broken:
-			j.Errors++
-			c.Error = t.junitText()
+			s.Errors++
+			c.Error = problem
 		case failed:
-			j.Failures++
-			c.Failure = t.junitText()
+			s.Failures++
+			c.Failure = problem
 		}
-		j.Cases = append(j.Cases, c)
+		s.Cases = append(s.Cases, c)
 	}
-	return j
+	s.Tests, s.Time = len(s.Cases), fmt.Sprintf("%.3f", r.Seconds)
+	return s
 }
-
-// junitText returns the message of a failed test with its trace.
-func (t *test) junitText() *junitText {
-	var b strings.Builder
-	if t.trace != nil {
-		shown := Behaviour{Trace: t.trace, Result: t.result}
-		b.WriteString("\n" + shown.Text(TextOptions{}))
-	}
-	if t.run != nil && t.run.Command != "" {
-		fmt.Fprintf(&b, "\nrepeat: %s\n", Plain(t.run.Command))
-	}
-	return &junitText{Message: Plain(t.message), Type: Plain(t.kind), Text: b.String()}
-}
-
-func junitTime(seconds float64) string { return strconv.FormatFloat(seconds, 'f', 3, 64) }

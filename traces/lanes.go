@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,7 +13,6 @@ import (
 type chart struct {
 	lanes  []string // lanes with at least one step or message
 	at     []int    // index of the lane of each step; -1 for none
-	index  map[string]int
 	arrows []arrow
 	// messages[i][j] is the arrow for Steps[i].Messages[j].
 	messages [][]int
@@ -44,19 +44,11 @@ func (a *arrow) later() string {
 	return "in flight"
 }
 
-// replied describes the answer to a call.
-func (a *arrow) replied() string {
-	if a.reply == "" {
-		return ""
-	}
-	return "; it replies " + a.reply
-}
-
 // sends reports whether a step sends m. Otherwise it receives m.
 func sends(m machine.Message) bool { return m.To != "" || m.Call }
 
 func chartOf(t *machine.Trace) *chart {
-	c := &chart{index: map[string]int{}, at: make([]int, len(t.Steps)), messages: make([][]int, len(t.Steps))}
+	c := &chart{at: make([]int, len(t.Steps)), messages: make([][]int, len(t.Steps))}
 	c.useLanes(t)
 	last := map[string]int{} // last arrow for each message ID
 	for i, s := range t.Steps {
@@ -85,15 +77,11 @@ func chartOf(t *machine.Trace) *chart {
 			if !sends(m) {
 				continue
 			}
-			text := m.Text
-			if text == "" {
-				text = m.ID
-			}
 			c.messages[i][j] = len(c.arrows)
 			if !m.Call {
 				last[m.ID] = len(c.arrows)
 			}
-			c.arrows = append(c.arrows, arrow{text: text, from: i, to: c.lane(m.To), call: m.Call, reply: m.Reply, next: -1})
+			c.arrows = append(c.arrows, arrow{text: cmp.Or(m.Text, m.ID), from: i, to: c.lane(m.To), call: m.Call, reply: m.Reply, next: -1})
 		}
 	}
 	if endingOf(t) == looping {
@@ -146,13 +134,8 @@ func (c *chart) useLanes(t *machine.Trace) {
 			}
 		}
 	}
-	isUsed := map[string]bool{}
-	for _, l := range used {
-		isUsed[l] = true
-	}
 	for _, l := range slices.Concat(t.Lanes, used) {
-		if _, have := c.index[l]; isUsed[l] && !have {
-			c.index[l] = len(c.lanes)
+		if !slices.Contains(c.lanes, l) && slices.Contains(used, l) {
 			c.lanes = append(c.lanes, l)
 		}
 	}
@@ -161,14 +144,9 @@ func (c *chart) useLanes(t *machine.Trace) {
 // noLane is the name printed for steps without a lane.
 const noLane = "(no lane)"
 
-func laneName(lane string) string {
-	if lane == "" {
-		return noLane
-	}
-	return lane
-}
+func laneName(lane string) string { return cmp.Or(lane, noLane) }
 
-func (c *chart) lane(name string) int { return c.index[laneName(name)] }
+func (c *chart) lane(name string) int { return slices.Index(c.lanes, laneName(name)) }
 
 // ending describes how a trace continues after its last step.
 type ending int
@@ -204,11 +182,14 @@ func (c *chart) lead(t *machine.Trace, i int) string {
 // tell returns what Steps[i] does: its sentence or, if it has none, its action. More contains the
 // rest: the changed fields, and the action or the messages.
 func (c *chart) tell(t *machine.Trace, i int) (text, more string) {
-	s := &t.Steps[i]
-	did := assigned(changes(t.Steps[i-1].Fields, s.Fields))
-	if s.Text != "" {
-		return s.Text, strings.TrimSuffix(s.String()+": "+strings.Join(did, "; "), ": ")
+	if i == 0 {
+		return "initial state", initialText(t)
 	}
+	s := &t.Steps[i]
+	if s.Text != "" {
+		return s.Text, actionText(t, i)
+	}
+	did := assigned(changes(t.Steps[i-1].Fields, s.Fields))
 	for j := range s.Messages {
 		did = append(did, c.message(i, j))
 	}
@@ -219,8 +200,10 @@ func (c *chart) tell(t *machine.Trace, i int) (text, more string) {
 func (c *chart) message(i, j int) string {
 	a := &c.arrows[c.messages[i][j]]
 	switch {
+	case a.reply != "":
+		return "calls " + c.lanes[a.to] + ": " + a.text + "; it replies " + a.reply
 	case a.call:
-		return strings.TrimSuffix("calls "+c.lanes[a.to]+": "+a.text, ": ") + a.replied()
+		return strings.TrimSuffix("calls "+c.lanes[a.to]+": "+a.text, ": ")
 	case a.from == i && a.inFlight():
 		return "sends " + a.text + " to " + c.lanes[a.to] + " (" + a.later() + ")"
 	case a.from == i:

@@ -1,9 +1,9 @@
 package traces
 
 import (
-	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -11,7 +11,7 @@ import (
 )
 
 // markdown writes GitHub Flavored Markdown for pull requests and issues.
-type markdown struct{ strings.Builder }
+type markdown struct{ markup }
 
 // diagramBytes is the size up to which GitHub draws a diagram.
 const diagramBytes = 50_000
@@ -20,129 +20,91 @@ const diagramBytes = 50_000
 // followed by a table of all verdicts.
 func Markdown(w io.Writer, d *Document, c *Choice) error {
 	var m markdown
-	for _, runs := range BySpec(d.Runs) {
-		m.line("## %s\n", prose(selection(runs[0].Spec, runs[0].Bug, inCommon(runs))))
+	for _, runs := range bySpec(d.Runs) {
+		m.line("## %s\n", prose(titleOf(runs)))
 		shown, others := c.Of(runs)
 		for i := range shown {
-			m.behaviour(&shown[i], c.Text)
+			m.behaviour(&shown[i])
 		}
 		if others > 0 {
 			m.line("%s not shown.\n", Plural(uint64(others), "other behaviour"))
 		}
 		m.verdicts(runs)
 	}
-	_, err := io.WriteString(w, strings.TrimRight(m.String(), "\n")+"\n")
-	return err
+	return write(w, strings.TrimRight(m.String(), "\n")+"\n")
 }
 
-func (m *markdown) line(format string, args ...any) { fmt.Fprintf(m, format+"\n", args...) }
-
-// verdicts writes a table with a column for each run, and the statistics.
+// verdicts writes a table with a column for each run, what the fix changes, and the statistics.
 func (m *markdown) verdicts(runs []machine.Run) {
 	t := tableOf(runs)
-	m.line("### Verdicts\n")
-	if len(t.Rows) > 0 {
-		head := "| property |"
-		for _, h := range t.Heads {
-			head += " " + prose(h) + " |"
-		}
-		m.line("%s meaning |\n|%s", head, strings.Repeat(" --- |", len(t.Heads)+2))
-		for _, row := range t.Rows {
-			line := "| " + tableCode(row.Name) + " |"
-			for _, c := range row.Cells {
-				line += " " + prose(c) + " |"
-			}
-			m.line("%s %s |", line, prose(row.Note))
-		}
-		m.line("")
+	m.WriteString("### Verdicts\n\n| property |")
+	for _, h := range t.heads {
+		m.WriteString(" " + prose(h) + " |")
 	}
-	for _, note := range t.Notes {
-		m.line("- %s", prose(note))
+	m.line(" meaning |\n|%s", strings.Repeat(" --- |", len(t.heads)+2))
+	for _, row := range t.rows {
+		m.WriteString("| " + tableCode(row.name) + " |")
+		for _, c := range row.cells {
+			m.WriteString(" " + prose(c.text) + " |")
+		}
+		m.line(" %s |", prose(row.note))
+	}
+	m.line("\n%s\n", strings.Join(append([]string{"✓ holds"}, t.legend()...), "; "))
+	for _, l := range fixLines(runs, false) {
+		m.line("- %s %s", l.mark.text, prose(l.text))
 	}
 	for i := range runs {
-		m.line("- %s: %s", prose(runName(&runs[i])), prose(statistics(&runs[i])))
+		m.line("- %s: %s", prose(t.heads[i]), prose(statistics(&runs[i])))
 		for _, s := range warnings(&runs[i]) {
-			m.line("- %s", prose(s.text))
+			m.line("  - %s", prose(s.text))
 		}
 	}
 	m.line("")
 }
 
-// glossary explains the fields that change.
-func (m *markdown) glossary(t *machine.Trace) {
-	if len(t.Docs) == 0 {
-		return
-	}
-	m.line("\n<details><summary>Fields</summary>\n")
-	for _, f := range t.Steps[0].Fields {
-		if doc := t.Docs[f.Name]; doc != "" {
-			m.line("- %s: %s", code(f.Name), prose(doc))
-		}
-	}
-	m.line("\n</details>")
-}
-
-func (m *markdown) behaviour(b *Behaviour, o TextOptions) {
+func (m *markdown) behaviour(b *Behaviour) {
 	t := b.Trace
 	m.line("### %s\n", prose(headline(t)))
 	if strings.TrimSpace(t.Meaning) != "" {
 		m.line("%s\n", prose(t.Meaning))
 	}
 	m.line("%s\n", prose(selection(t.Spec, "", t.Config)+"; "+extent(t)))
-	m.steps(t, o)
-	text, _ := verdictMark(t)
-	lines := []string{text}
-	if o.Causes {
-		lines = append(lines, causesText(t.Because))
+	m.steps(t)
+	verdict, _ := verdictMark(t)
+	m.line("%s\n", bold(verdict))
+	if rows := t.Steps[len(t.Steps)-1].Picture; rows != nil {
+		text := strings.Join(pictureLines(rows), "\n")
+		m.line("%s\n%s\n%[1]s\n", longer("``", text), text)
 	}
-	lines = append(lines, lastsLines(t)...)
-	lines = append(lines, b.otherResults()...)
-	if b.Result != nil {
-		lines = append(lines, explanationLines(b.Result)...)
-	}
-	for i, line := range lines {
-		switch {
-		case line == "":
-		case i == 0:
-			m.line("%s\n", bold(line))
-			m.picture(t.Steps[len(t.Steps)-1].Picture)
-		default:
+	for _, line := range slices.Concat(lastsLines(t), []string{b.otherResults()}, explanationLines(b.Result)) {
+		if line != "" {
 			m.line("- %s", prose(line))
 		}
 	}
-	m.glossary(t)
-	var diagram strings.Builder
-	_ = writeMermaid(&diagram, t) // a strings.Builder returns no errors
-	if diagram.Len() > diagramBytes {
+	if diagram := mermaidSource(t); len(diagram) > diagramBytes {
 		m.line("\nThe sequence diagram is too large for GitHub.\n")
-		return
-	}
-	m.line("\n<details><summary>Sequence diagram</summary>\n\n```mermaid\n%s```\n\n</details>\n", diagram.String())
-}
-
-// picture writes the picture of a state as preformatted text.
-func (m *markdown) picture(rows []machine.Row) {
-	if rows != nil {
-		text := strings.Join(pictureLines(rows), "\n")
-		fence := longer("``", text)
-		m.line("%s\n%s\n%[1]s\n", fence, text)
-	}
-}
-
-func (m *markdown) steps(t *machine.Trace, o TextOptions) {
-	c := chartOf(t)
-	end := endingOf(t)
-	if o.Full {
-		m.line("0. initial state")
-		m.fields(indentOf(0), joinElements(compare(nil, t.Steps[0].Fields)))
 	} else {
-		m.line("0. initial state<br><sub>%s</sub>", prose(initialText(t)))
+		m.line("\n<details><summary>Sequence diagram</summary>\n\n```mermaid\n%s```\n\n</details>\n", diagram)
 	}
-	seen := map[string]bool{}
-	for i := range t.Steps {
-		if i > 0 {
-			m.step(t, c, i, o, seen)
+}
+
+// steps writes a list of what the steps do, with their changes in small print.
+func (m *markdown) steps(t *machine.Trace) {
+	c, end := chartOf(t), endingOf(t)
+	for i, s := range t.Steps {
+		text, more := c.tell(t, i)
+		if i > 0 && s.Text == "" {
+			text = code(text)
+		} else {
+			text = prose(text)
 		}
+		if i > 0 && len(c.lanes) > 1 {
+			text = bold(c.lanes[c.at[i]]) + " " + text
+		}
+		if more != "" {
+			text += "<br><sub>" + prose(more) + "</sub>"
+		}
+		m.line("%d. %s", i, text)
 		if end != finite && i == t.Loop {
 			m.line("\n**Forever:**\n")
 		}
@@ -157,64 +119,12 @@ func (m *markdown) steps(t *machine.Trace, o TextOptions) {
 	}
 }
 
-// step writes what a step does, and its changes in small print. With o.Full, it writes a list of all
-// fields and messages instead.
-func (m *markdown) step(t *machine.Trace, c *chart, i int, o TextOptions, seen map[string]bool) {
-	s := &t.Steps[i]
-	text, more := c.tell(t, i)
-	if s.Text == "" {
-		text = code(text)
-	} else {
-		text = prose(text)
-	}
-	if len(c.lanes) > 1 {
-		text = bold(c.lanes[c.at[i]]) + " " + text
-	}
-	if !o.Full && more != "" {
-		text += "<br><sub>" + prose(more) + "</sub>"
-	}
-	m.line("%d. %s", i, text)
-	in := indentOf(i)
-	if o.Full {
-		if s.Text != "" {
-			m.line(in+"- %s", code(s.String()))
-		}
-		if strings.TrimSpace(s.Doc) != "" && !seen[s.Action] { // an empty item would turn the line above into a heading
-			m.line(in+"- %s", prose(s.Doc))
-		}
-		seen[s.Action] = true
-		for j := range s.Messages {
-			m.line(in+"- %s", prose(c.message(i, j)))
-		}
-		m.fields(in, joinElements(compare(t.Steps[i-1].Fields, s.Fields)))
-	}
-	if text := causesText(s.Because); o.Causes && text != "" {
-		m.line(in+"- %s", prose(text))
-	}
-}
-
-// indentOf returns the indentation of text that belongs to a numbered item.
-func indentOf(i int) string { return strings.Repeat(" ", len(strconv.Itoa(i))+len(". ")) }
-
-func (m *markdown) fields(in string, cs []change) {
-	for _, c := range cs {
-		if c.changed {
-			m.line(in+"- %s: %s → %s", code(c.name), code(value(c.from)), code(value(c.to)))
-		} else {
-			m.line(in+"- %s: %s", code(c.name), code(value(c.to)))
-		}
-	}
-}
-
-var backticks = regexp.MustCompile("`+")
-
 // longer returns more backticks than ticks and any run of them in s.
 func longer(ticks, s string) string {
-	longest := len(ticks)
-	for _, run := range backticks.FindAllString(s, -1) {
-		longest = max(longest, len(run))
+	for ticks += "`"; strings.Contains(s, ticks); {
+		ticks += "`"
 	}
-	return strings.Repeat("`", longest+1)
+	return ticks
 }
 
 // code returns s as inline code.

@@ -3,15 +3,14 @@ package traces
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"strings"
 
 	"mc/model/machine"
 )
 
-// writeMermaid writes a trace as a sequence diagram in the Mermaid language. Messages are
+// mermaidSource returns a trace as a sequence diagram in the Mermaid language. Messages are
 // drawn when they are received, or when they are sent if nobody receives them.
-func writeMermaid(w io.Writer, t *machine.Trace) error {
+func mermaidSource(t *machine.Trace) string {
 	t = withLanes(t)
 	m := &mermaid{trace: t, chart: chartOf(t)}
 	m.line("sequenceDiagram")
@@ -23,17 +22,14 @@ func writeMermaid(w io.Writer, t *machine.Trace) error {
 		m.line("  participant p0 as %s", mermaidText(t.Spec))
 	}
 	m.steps()
-	_, err := io.WriteString(w, m.String())
-	return err
+	return m.String()
 }
 
 type mermaid struct {
-	strings.Builder
+	markup
 	trace *machine.Trace
 	chart *chart
 }
-
-func (m *mermaid) line(format string, args ...any) { fmt.Fprintf(m, format+"\n", args...) }
 
 func (m *mermaid) steps() {
 	t := m.trace

@@ -22,13 +22,9 @@ func printable(s string) string {
 	var b strings.Builder
 	for len(s) > 0 {
 		r, n := utf8.DecodeRuneInString(s)
-		switch {
-		case r == utf8.RuneError && n == 1:
-			b.WriteString(`\x` + strconv.FormatUint(uint64(s[0]), 16))
-		case unprintable(r):
-			quoted := strconv.QuoteRune(r)
-			b.WriteString(quoted[1 : len(quoted)-1])
-		default:
+		if r == utf8.RuneError && n == 1 || unprintable(r) {
+			b.WriteString(strings.Trim(strconv.Quote(s[:n]), `"`))
+		} else {
 			b.WriteRune(r)
 		}
 		s = s[n:]
@@ -39,9 +35,6 @@ func printable(s string) string {
 // spellCommands escapes ::command at the start of a word and ##[command]. After wrapping,
 // these could be at the start of a line, where GitHub Actions executes them.
 func spellCommands(s string) string {
-	if !strings.Contains(s, "::") && !strings.Contains(s, "##[") {
-		return s
-	}
 	s = strings.ReplaceAll(s, "##[", `\x23#[`)
 	if strings.HasPrefix(s, "::") {
 		s = `\x3a` + s[1:]
@@ -92,11 +85,8 @@ func hump(s string, end int) int {
 // Wrap breaks text into lines of at most width columns, preferably at spaces. It replaces
 // each sequence of white space by one space.
 func Wrap(text string, width int) []string {
-	var words []string
-	for _, w := range strings.Fields(text) {
-		words = append(words, Plain(w))
-	}
-	if words == nil {
+	words := strings.Fields(text)
+	if len(words) == 0 {
 		return nil
 	}
 	return wrap(strings.Join(words, " "), width)
@@ -104,18 +94,15 @@ func Wrap(text string, width int) []string {
 
 // wrap breaks s into lines of at most width columns, preferably at spaces.
 func wrap(s string, width int) []string {
-	p := printer{width: width}
+	p := printer{TextOptions: TextOptions{Width: width}}
 	p.para(0, 0, span{normal, s})
 	return strings.Split(strings.TrimSuffix(p.buf.String(), "\n"), "\n")
 }
 
-// shorten cuts text after most characters and adds an ellipsis.
+// shorten cuts text to most characters, of which the last is an ellipsis.
 func shorten(s string, most int) string {
-	n := 0
-	for i := range s {
-		if n++; n == most {
-			return s[:i] + "…"
-		}
+	if r := []rune(s); len(r) >= most {
+		return string(r[:most-1]) + "…"
 	}
 	return s
 }
@@ -132,4 +119,20 @@ func Plural(n uint64, noun string) string {
 		noun += "s"
 	}
 	return humanize.Comma(int64(n)) + " " + noun
+}
+
+// widest returns the width of the widest line when it is printed.
+func widest(lines []string) (n int) {
+	for _, l := range lines {
+		n = max(n, columns(Plain(l)))
+	}
+	return n
+}
+
+// truncate returns at most most lines, with an ellipsis if some are missing.
+func truncate(lines []string, most int) []string {
+	if len(lines) > most {
+		lines = append(lines[:most-1:most-1], lines[most-1]+"…")
+	}
+	return lines
 }

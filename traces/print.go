@@ -1,11 +1,10 @@
 package traces
 
 import (
-	"bytes"
+	"cmp"
+	"fmt"
 	"io"
 	"strings"
-
-	"mc/model/machine"
 )
 
 // TextOptions control the text format.
@@ -35,18 +34,12 @@ type span struct {
 	text  string
 }
 
-// printer formats paragraphs. It buffers its output, so that only the final write can
-// fail.
+// printer formats paragraphs.
 type printer struct {
-	buf    bytes.Buffer
-	width  int
-	color  bool
-	causes bool
-	full   bool
-	margin string           // printed before every line
-	title  string           // printed already
-	where  machine.Location // where the property of the current trace is declared
-	told   bool             // whether a behaviour was printed
+	TextOptions
+	buf    strings.Builder
+	margin string // printed before every line
+	title  string // printed already
 }
 
 // minWidth is the minimum width of a page. minText is the minimum width of an indented
@@ -54,18 +47,20 @@ type printer struct {
 const minWidth, minText = 30, 15
 
 func newPrinter(o TextOptions) *printer {
-	p := &printer{width: o.Width, color: o.Color, causes: o.Causes, full: o.Full}
-	if p.width == 0 {
-		p.width = 80
-	}
-	p.width = max(p.width, minWidth)
-	return p
+	o.Width = max(cmp.Or(o.Width, 80), minWidth)
+	return &printer{TextOptions: o}
 }
 
-func (p *printer) writeTo(w io.Writer) error {
-	_, err := w.Write(p.buf.Bytes())
+// write writes a complete text. All formats build theirs first, so that only this call can fail.
+func write(w io.Writer, text string) error {
+	_, err := io.WriteString(w, text)
 	return err
 }
+
+// markup builds the text of a format line by line.
+type markup struct{ strings.Builder }
+
+func (m *markup) line(format string, args ...any) { fmt.Fprintf(m, format+"\n", args...) }
 
 func (p *printer) blank() {
 	p.buf.WriteString(strings.TrimRight(p.margin, " ") + "\n")
@@ -74,28 +69,26 @@ func (p *printer) blank() {
 // para prints a paragraph. The first line is indented by indent columns, the others by
 // hang. Lines break at spaces, or inside words that are longer than a line.
 func (p *printer) para(indent, hang int, spans ...span) {
-	width := p.width - columns(p.margin)
+	width := p.Width - columns(p.margin)
 	most := max(0, width-minText)
 	indent, hang = min(indent, most), min(hang, most)
 	line := strings.Repeat(" ", indent)
 	column := indent
-	begun := false // whether the line has a word
 	end := func() {
 		p.buf.WriteString(strings.TrimRight(p.margin+line, " ") + "\n")
-		line, column, begun = strings.Repeat(" ", hang), hang, false
+		line, column = strings.Repeat(" ", hang), hang
 	}
-	for _, w := range words(spans) {
-		space := 0
-		if begun && w.spaced {
-			space = 1
+	for i, word := range words(spans) {
+		needed := 1
+		for _, s := range word {
+			needed += columns(s.text)
 		}
-		if begun && column+space+w.columns() > width && w.spaced {
+		if i > 0 && column+needed > width {
 			end()
-			space = 0
+		} else if i > 0 {
+			line, column = line+" ", column+1
 		}
-		line += strings.Repeat(" ", space)
-		column += space
-		for _, s := range w.spans {
+		for _, s := range word {
 			for text := s.text; text != ""; {
 				head, tail := cut(text, width-column)
 				if column+columns(head) > width && column > hang {
@@ -109,45 +102,29 @@ func (p *printer) para(indent, hang int, spans ...span) {
 				}
 			}
 		}
-		begun = true
 	}
 	end()
 }
 
 func (p *printer) paint(s span) string {
-	if !p.color || s.style == normal || s.text == "" {
+	if !p.Color || s.style == normal || s.text == "" {
 		return s.text
 	}
 	return "\x1b[" + string(s.style) + "m" + s.text + "\x1b[0m"
 }
 
-// word is text between two spaces.
-type word struct {
-	spans  []span
-	spaced bool // whether a space precedes it
-}
-
-func (w word) columns() (n int) {
-	for _, s := range w.spans {
-		n += columns(s.text)
-	}
-	return n
-}
-
-// words splits spans into words and escapes control characters.
-func words(spans []span) []word {
-	var ws []word
+// words splits spans at spaces and escapes control characters. A word may have several styles.
+func words(spans []span) [][]span {
+	all := [][]span{nil}
 	for _, s := range spans {
 		for i, text := range strings.Split(Plain(s.text), " ") {
-			part := span{s.style, text}
-			if i > 0 || len(ws) == 0 {
-				ws = append(ws, word{spaced: i > 0})
+			if i > 0 {
+				all = append(all, nil)
 			}
-			last := &ws[len(ws)-1]
-			last.spans = append(last.spans, part)
+			all[len(all)-1] = append(all[len(all)-1], span{s.style, text})
 		}
 	}
-	return ws
+	return all
 }
 
 // padRight adds spaces to text up to a width. Para keeps these, except at the end of a

@@ -3,6 +3,7 @@ package traces
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -15,9 +16,7 @@ func TestSummaryGolden(t *testing.T) {
 	for i := range document().Runs {
 		for _, o := range []TextOptions{{}, {Coverage: true, Width: 60}} {
 			fmt.Fprintf(&b, "--- run %d, coverage %v, width %d\n", i, o.Coverage, o.Width)
-			if err := Summary(&b, document().Runs[i:i+1], o); err != nil {
-				t.Fatal(err)
-			}
+			b.WriteString(summaryOf(document().Runs[i:i+1], o))
 		}
 	}
 	golden(t, "summary.txt", b.Bytes())
@@ -57,9 +56,7 @@ func scenarios() []machine.Run {
 
 func TestScenariosGolden(t *testing.T) {
 	var b bytes.Buffer
-	if err := Summary(&b, scenarios(), TextOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	b.WriteString(summaryOf(scenarios(), TextOptions{}))
 	golden(t, "scenarios.txt", b.Bytes())
 }
 
@@ -120,9 +117,7 @@ func TestSummaryWidth(t *testing.T) {
 	other.Config.Scenario = strings.Repeat("scenario \u202e", 2)
 	for _, width := range []int{30, 50, 80, 200} {
 		var b bytes.Buffer
-		if err := Summary(&b, []machine.Run{r, other}, TextOptions{Coverage: true, Width: width}); err != nil {
-			t.Fatal(err)
-		}
+		b.WriteString(summaryOf([]machine.Run{r, other}, TextOptions{Coverage: true, Width: width}))
 		for _, line := range strings.Split(b.String(), "\n") {
 			if columns(line) > width || Plain(line) != line {
 				t.Errorf("width %d: got %q with %d columns", width, line, columns(line))
@@ -171,11 +166,32 @@ func TestFineProperties(t *testing.T) {
 		{[]machine.Run{run, other}, false, "all 4 properties hold", "A"},
 	} {
 		var b strings.Builder
-		if err := Summary(&b, c.runs, TextOptions{Full: c.full}); err != nil {
-			t.Fatal(err)
-		}
+		b.WriteString(summaryOf(c.runs, TextOptions{Full: c.full}))
 		if got := b.String(); !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
 			t.Errorf("full %v: got\n%swant %q, and not %q", c.full, got, c.want, c.not)
+		}
+	}
+}
+
+func summaryOf(runs []machine.Run, o TextOptions) string {
+	p := newPrinter(o)
+	p.summary(runs, true)
+	return p.buf.String()
+}
+
+// TestNoFalseTick checks that neither the line for a spec nor that for its fix claims more than the
+// verdicts do.
+func TestNoFalseTick(t *testing.T) {
+	open := []machine.Result{{Property: "P", Verdict: machine.Incomplete, Compared: &machine.Compared{Verdict: machine.Violated}}}
+	for want, run := range map[string]machine.Run{
+		"internal error: spilled":          {Crash: "spilled", Results: open},
+		"? s  incomplete: P is not judged": {Results: open},
+		"1 property holds (bounded)":       {Results: []machine.Result{{Verdict: machine.Holds, Bound: 1}}},
+	} {
+		run.Spec = "s"
+		got := written(t, func(w io.Writer) error { return Report(w, []machine.Run{run}, &Choice{Brief: 1}) })
+		if !strings.Contains(got, want) || strings.Contains(got, "repairs") {
+			t.Errorf("got %q, want %q and no repair", got, want)
 		}
 	}
 }

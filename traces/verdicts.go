@@ -3,106 +3,85 @@ package traces
 import (
 	"cmp"
 	"fmt"
-	"slices"
+	"io"
 	"strings"
+
+	"github.com/dustin/go-humanize"
 
 	"mc/model/machine"
 )
 
-// verdictTable is a table of the verdicts of one spec, with a column for each run.
-type verdictTable struct {
-	Heads []string
-	Rows  []verdictRow
-	Notes []string
-}
-
-// verdictRow is a property and what its verdict means.
-type verdictRow struct {
-	Name, Note string
-	Cells      []string
-}
-
-// tableOf returns the table for runs of the same spec. Properties that hold everywhere are only named
-// in a note.
-func tableOf(runs []machine.Run) *verdictTable {
-	t := &verdictTable{Heads: headsOf(runs, inCommon(runs))}
-	names := properties(runs)
-	var hold []string
-	for _, name := range names {
-		row := verdictRow{Name: name}
-		if !slices.ContainsFunc(runs, func(r machine.Run) bool {
-			res := r.Result(name)
-			return !fine(res) || res != nil && res.Verdict == machine.Reached
-		}) {
-			hold = append(hold, name)
-			continue
+// writeVerdicts writes the command of each search, and below it a line for its size and one for each
+// verdict. The text does not depend on the machine, so a file in a repository can be compared with git
+// diff.
+func writeVerdicts(w io.Writer, d *Document, _ *Choice) error {
+	var b strings.Builder
+	for i := range d.Runs {
+		r := &d.Runs[i]
+		fmt.Fprintf(&b, "%s\n  %d states, %d generated, depth %d\n", Plain(cmp.Or(r.Command, r.Spec)), r.Distinct, r.Generated, r.Depth)
+		if why := cmp.Or(r.Crash, r.Incomplete); why != "" {
+			fmt.Fprintf(&b, "  incomplete: %s\n", Plain(why))
 		}
-		for i := range runs {
-			r := runs[i].Result(name)
-			if r == nil {
-				row.Cells = append(row.Cells, "")
-				continue
-			}
-			if row.Note == "" || r.Verdict == machine.Violated {
-				row.Note = r.Meaning
-			}
-			row.Cells = append(row.Cells, verdictCell(r).text)
-		}
-		t.Rows = append(t.Rows, row)
-	}
-	t.faults(runs)
-	if len(hold) > 0 {
-		t.Notes = append(t.Notes, "✓ everywhere: "+strings.Join(hold, ", "))
-	}
-	fixes := newPrinter(TextOptions{Width: 4000})
-	fixes.fixes(runs)
-	for line := range strings.Lines(legend(runs, names, true) + "\n" + fixes.buf.String()) {
-		if line = strings.TrimSpace(line); line != "" {
-			t.Notes = append(t.Notes, line)
+		for j := range r.Results {
+			fmt.Fprintf(&b, "  %s %s\n", Plain(r.Results[j].Property), outcome(&r.Results[j]))
 		}
 	}
-	return t
+	return write(w, b.String())
 }
 
-// headsOf returns a distinct name for each run: its scenario, or the settings in which
-// the runs differ.
-func headsOf(runs []machine.Run, same machine.Configuration) []string {
-	names := heads(runs)
-	if distinct := slices.Compact(slices.Sorted(slices.Values(names))); len(distinct) == len(runs) && distinct[0] != "" {
-		return names
+// verdictText returns a verdict with its qualifications.
+func verdictText(r *machine.Result) string {
+	switch {
+	case r.Bound > 0:
+		return fmt.Sprintf("%s (bounded: %s cut)", r.Verdict, Plural(r.Bound, "state"))
+	case r.Vacuous:
+		return string(r.Verdict) + " (says nothing)"
 	}
-	for i, r := range runs {
-		own := r.Config
-		if same.Scenario != "" {
-			own.Scenario = ""
-		}
-		own.Settings = slices.DeleteFunc(slices.Clone(own.Settings), func(s machine.Setting) bool { return slices.Contains(same.Settings, s) })
-		names[i] = strings.TrimPrefix(runName(&machine.Run{Config: own, Walk: r.Walk}), "scenario ")
-	}
-	return names
+	return string(r.Verdict)
 }
 
-// faults adds a row for spec errors.
-func (t *verdictTable) faults(runs []machine.Run) {
-	row, any := verdictRow{Name: "spec error"}, false
-	for i := range runs {
-		cell := ""
-		if f := runs[i].FaultTrace; f != nil {
-			any = true
-			cell = "✗ " + fmt.Sprint(len(f.Steps)-1)
-		}
-		row.Cells = append(row.Cells, cell)
+// outcome returns the verdict and the length of its trace.
+func outcome(r *machine.Result) string {
+	s := verdictText(r)
+	if showsSteps(r) {
+		s += ", " + Plural(uint64(max(r.Steps, 0)), "step")
 	}
-	if any {
-		t.Rows = append(t.Rows, row)
+	if r.Known() {
+		s += ", a known gap"
 	}
+	return s
 }
 
-// runName returns the configuration of a run.
-func runName(r *machine.Run) string {
-	name := strings.TrimPrefix(selection("", "", r.Config), " · ")
-	if r.Walk != nil {
-		name += " · random walks"
+func verdictStyle(v machine.Verdict) (mark string, s style) {
+	switch v {
+	case machine.Holds, machine.Reached:
+		return "✓", good
+	case machine.Violated, machine.Unreachable:
+		return "✗", bad
 	}
-	return cmp.Or(name, "default settings")
+	return "?", strong
+}
+
+// verdictCell returns a short form of a verdict, which legend explains.
+func verdictCell(r *machine.Result) span {
+	mark, s := verdictStyle(r.Verdict)
+	if showsSteps(r) {
+		mark += " " + humanize.Comma(int64(r.Steps))
+	}
+	switch {
+	case r.Bound > 0:
+		mark += " bounded"
+	case r.Vacuous:
+		mark += " says nothing"
+	case r.Known():
+		mark = "(" + mark + ")"
+	}
+	return span{s, mark}
+}
+
+// showsSteps reports whether a behaviour of known length proves the verdict. The length of a lasso
+// is not known if the search stopped before building it.
+func showsSteps(r *machine.Result) bool {
+	proven := r.Verdict == machine.Violated || r.Verdict == machine.Reached
+	return proven && (r.Trace != nil || r.Steps > 0 || !r.Kind.Temporal())
 }

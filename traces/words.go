@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,17 +11,10 @@ import (
 
 // headline describes the result of a trace in a few words.
 func headline(t *machine.Trace) string {
-	switch {
-	case t.Fault != "":
+	if t.Fault != "" {
 		return t.Spec + ": spec error"
-	case t.Verdict == machine.Violated:
-		return t.Property + " is violated"
-	case t.Verdict == machine.Reached:
-		return t.Property + " is reachable"
-	case t.Property == "": // written by another tool
-		return "a behaviour of " + t.Spec
 	}
-	return strings.TrimSuffix(t.Property+": "+string(t.Verdict), ": ")
+	return t.Property + " is " + string(t.Verdict)
 }
 
 // extent returns the kind and length of a trace.
@@ -31,7 +25,7 @@ func extent(t *machine.Trace) string {
 	case t.Verdict == machine.Violated:
 		noun = "counterexample"
 	case t.Verdict == machine.Reached:
-		noun = "witness"
+		noun = "example"
 	}
 	if t.Shortest {
 		noun = "shortest " + noun
@@ -74,21 +68,16 @@ func selection(spec, bug string, c machine.Configuration) string {
 	case slices.ContainsFunc(c.Settings, func(s machine.Setting) bool { return s.Fix }):
 		parts = append(parts, "no fix")
 	}
-	if own := set(c, machine.Configuration{}); own != "" {
-		parts = append(parts, own)
-	}
-	return strings.Join(parts, " · ")
-}
-
-// set returns the settings that are neither defaults nor in known.
-func set(c, known machine.Configuration) string {
-	var parts []string
+	var set []string
 	for _, s := range c.Settings {
-		if !s.Fix && s.Value != s.Default && !slices.Contains(known.Settings, s) {
-			parts = append(parts, s.Name+"="+s.Value)
+		if !s.Fix && s.Value != s.Default {
+			set = append(set, s.Name+"="+s.Value)
 		}
 	}
-	return strings.Join(parts, ", ")
+	if set != nil {
+		parts = append(parts, strings.Join(set, ", "))
+	}
+	return strings.Join(parts, " · ")
 }
 
 // verdictMark returns the line that is printed where a trace decides its property.
@@ -123,12 +112,7 @@ func othersText(shown, others int) string {
 }
 
 // value returns the printed form of a value, with quotes if it is empty.
-func value(s string) string {
-	if s == "" {
-		return `""`
-	}
-	return s
-}
+func value(s string) string { return cmp.Or(s, `""`) }
 
 // Quoted returns s quoted for a shell, if necessary.
 func Quoted(s string) string {
@@ -138,4 +122,31 @@ func Quoted(s string) string {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// enumerated returns "a, b and c". There must be at least one item.
+func enumerated(items []string) string {
+	last := len(items) - 1
+	return strings.TrimPrefix(strings.Join(items[:last], ", ")+" and "+items[last], " and ")
+}
+
+// groups collects names that share a description, in the order of their first ones.
+type groups []group
+
+type group struct{ names, about string }
+
+func (g *groups) add(about, name string) {
+	if i := slices.IndexFunc(*g, func(x group) bool { return x.about == about }); i >= 0 {
+		(*g)[i].names += ", " + name
+	} else {
+		*g = append(*g, group{name, about})
+	}
+}
+
+// format formats the names and the description of each group.
+func (g groups) format(format string) (texts []string) {
+	for _, x := range g {
+		texts = append(texts, fmt.Sprintf(format, x.names, x.about))
+	}
+	return texts
 }

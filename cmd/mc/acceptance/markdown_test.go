@@ -50,7 +50,7 @@ func TestMarkdown(t *testing.T) {
 			}
 		}
 		var text, page strings.Builder
-		if err := traces.Markdown(&text, &d, &traces.Choice{All: true, Text: traces.TextOptions{Full: true}}); err != nil {
+		if err := traces.Markdown(&text, &d, &traces.Choice{All: true}); err != nil {
 			t.Fatal(err)
 		}
 		md := goldmark.New(goldmark.WithExtensions(extension.Table, extension.Strikethrough), goldmark.WithRendererOptions(html.WithUnsafe()))
