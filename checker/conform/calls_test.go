@@ -3,7 +3,6 @@ package conform
 import (
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -14,7 +13,7 @@ import (
 	"mc/model/record"
 )
 
-// TestOrder compares CheckAll with a search over all orders, for random machines and calls that overlap, in two
+// TestOrder compares Check with a search over all orders, for random machines and calls that overlap, in two
 // recordings. Some calls have no end.
 func TestOrder(t *testing.T) {
 	accepted, rejected := 0, 0
@@ -53,7 +52,7 @@ func TestOrder(t *testing.T) {
 			}
 		}
 		want := possible(m, calls, internal)
-		_, err := CheckAll(m, []io.Reader{strings.NewReader(strings.Join(lines[0], "\n")), strings.NewReader(strings.Join(lines[1], "\n"))}, internal)
+		_, err := Check(m, internal, strings.NewReader(strings.Join(lines[0], "\n")), strings.NewReader(strings.Join(lines[1], "\n")))
 		if no := new(Rejection); err != nil && !errors.As(err, &no) {
 			t.Fatalf("-seed %d, machine %d: %v", *seed, n, err)
 		}
@@ -146,7 +145,7 @@ func TestManyOpenCalls(t *testing.T) {
 			events = append(events, record.Event{Action: action, Args: record.Values{"i": i}})
 		}
 	}
-	if n, err := Check(m, written(t, events), []string{"Do"}); n != 40 || err != nil {
+	if n, err := Check(m, []string{"Do"}, written(t, events)); n != 40 || err != nil {
 		t.Errorf("got %d, %v", n, err)
 	}
 }

@@ -37,10 +37,10 @@ func TestNaive(t *testing.T) {
 		events := spoil(r, randomEvents(r, m, internal))
 		want := naive(m, events, internal)
 		got := len(events)
-		events2, err := Check(m, written(t, events), internal)
+		events2, err := Check(m, internal, written(t, events))
 		if no := new(Rejection); errors.As(err, &no) {
 			got = no.Line - 1
-			if strings.TrimSpace(no.Error()) == "" || no.Mismatch != nil && len(no.Mismatch.Blocked)+len(no.Mismatch.Differ) == 0 {
+			if why := no.Reasons[0]; !strings.Contains(why, "is not possible") && !strings.Contains(why, " has ") {
 				t.Errorf("-seed %d, machine %d: no reason: %v", *seed, n, no)
 			}
 		} else if err != nil {
@@ -205,17 +205,17 @@ func TestHistory(t *testing.T) {
 			continue
 		}
 		internal := []string{m.Actions[0].Name, m.Actions[len(m.Actions)-1].Name}
-		f, err := New(m, m.Init, internal, true)
+		f, err := New(m, internal)
 		if err != nil {
 			t.Fatal(err)
 		}
 		taken := 0
 		for _, e := range randomEvents(r, m, internal) {
-			o, err := newNames(m).observe(&e)
+			o, err := (&reader{m: m, fields: m.FieldNames()}).translate(e)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if ok, err := f.Step(o.steps, o.reading()); err != nil || !ok {
+			if ok, err := f.Step(o); err != nil || !ok {
 				t.Fatalf("-seed %d, machine %d: %v, %v", *seed, n, ok, err)
 			}
 			taken++
@@ -264,11 +264,9 @@ func TestRejections(t *testing.T) {
   Locked: the system has true, the spec has false
   the system looks as if the event had not happened
   possible before: Locked true`},
-		{"forbidden", `{"action":"Lock"}` + "\n" + `{"action":"Unlock","state":{"Open":true,"Locked":true}}`, `line 2: door does not allow {"action":"Unlock","state":{"Open":true,"Locked":true}}
+		{"two fields", `{"action":"Lock"}` + "\n" + `{"action":"Unlock","state":{"Open":true,"Locked":true}}`, `line 2: door does not allow {"action":"Unlock","state":{"Open":true,"Locked":true}}
   Open: the system has true, the spec has false
   Locked: the system has true, the spec has false
-  in the spec, Push(hands=0) would lead to the state of the system, but its guard is false: Locked is true, and false would do
-  in the spec, Push(hands=1) would lead to the state of the system, but its guard is false: Locked is true, and false would do
   possible before: Locked true`},
 		{"no such action", `{"action":"Kick"}`, "line 1: door does not allow {\"action\":\"Kick\"}\n  the spec has no action Kick"},
 		{"no such value", `{"action":"Push","args":{"hands":3}}`, "line 1: door does not allow {\"action\":\"Push\",\"args\":{\"hands\":3}}\n  Push has no hands 3; it has 0, 1"},
@@ -281,7 +279,7 @@ func TestRejections(t *testing.T) {
 		{"a typing error", `{"aktion":"Push"}`, `line 1: json: unknown field "aktion"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := Check(m, strings.NewReader(c.recording), nil)
+			_, err := Check(m, nil, strings.NewReader(c.recording))
 			if got := fmt.Sprint(err); got != c.want && (err != nil || c.want != "") {
 				t.Errorf("got\n%s\nwant\n%s", got, c.want)
 			}
@@ -291,7 +289,8 @@ func TestRejections(t *testing.T) {
 
 func TestNoInitialState(t *testing.T) {
 	m := machines.New(t, doors, machine.Selection{})
-	if _, err := New(m, nil, nil, false); err == nil {
+	m.Init = nil
+	if _, err := New(m, nil); err == nil {
 		t.Error("got no error")
 	}
 }
@@ -305,7 +304,7 @@ func BenchmarkCheck(b *testing.B) {
 	}).Bytes()
 	recording := bytes.Repeat(round, (b.N+3)/4)
 	b.ResetTimer()
-	if _, err := Check(m, bytes.NewReader(recording), nil); err != nil {
+	if _, err := Check(m, nil, bytes.NewReader(recording)); err != nil {
 		b.Fatal(err)
 	}
 }

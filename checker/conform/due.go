@@ -7,22 +7,19 @@ import (
 	"mc/model/machine"
 )
 
-// duties are the fairness conditions that only internal steps can satisfy in some state.
+// duties are the fairness conditions of a spec.
 type duties struct {
 	strong []bool                  // by condition
 	of     map[machine.Label][]int // the conditions that a step satisfies
-	eval   *machine.Worker         // evaluates all actions
 }
 
-func newDuties(m *machine.Machine, internal []bool) *duties {
-	d := &duties{of: map[machine.Label][]int{}, eval: m.NewWorker()}
-	for _, c := range m.Conditions() {
-		if slices.ContainsFunc(c.Labels, func(l machine.Label) bool { return internal[m.ActionOf(l)] }) {
-			for _, l := range c.Labels {
-				d.of[l] = append(d.of[l], len(d.strong))
-			}
-			d.strong = append(d.strong, c.Strength == machine.Strong)
+func newDuties(m *machine.Machine) *duties {
+	d := &duties{of: map[machine.Label][]int{}}
+	for i, c := range m.Conditions() {
+		for _, l := range c.Labels {
+			d.of[l] = append(d.of[l], i)
 		}
+		d.strong = append(d.strong, c.Strength == machine.Strong)
 	}
 	return d
 }
@@ -31,36 +28,27 @@ func newDuties(m *machine.Machine, internal []bool) *duties {
 // reading differs. There are none if the system may stay in the states that fit the last reading.
 // Otherwise, they are the steps in the first of these states. If gone is true, the system must leave
 // these states for good; otherwise, it may be back whenever it is read.
-func (f *Follower) Due() (steps []machine.Label, gone bool, err error) {
-	if n, err := f.Possible(); err != nil || n == 1 || f.internal == nil {
-		return nil, false, err // no internal step is enabled
+func (f *Follower) Due() (steps []machine.Label, gone bool) {
+	if f.Possible() == 1 || len(f.own) == 0 || f.now.err != nil {
+		return nil, false
 	}
-	g, err := f.graph()
-	fitting := f.now.entered
-	if err != nil || slices.Contains(g.recurrent(fitting), true) {
-		return nil, false, err
+	g, fitting := f.graph(), f.Fitting()
+	if slices.Contains(g.recurrent(fitting), true) {
+		return nil, false
 	}
 	for _, s := range g.steps[0] {
 		if slices.ContainsFunc(s.satisfies, func(c int) bool { return slices.Contains(g.owes[0], c) }) {
 			steps = append(steps, s.by)
 		}
 	}
-	return steps, !slices.Contains(g.recurrent(f.now.Len())[:fitting], true), nil
+	return steps, !slices.Contains(g.recurrent(f.now.Len())[:fitting], true)
 }
 
 // Rest follows a system that has had the time for all steps that fairness demands. Only those states
 // stay possible in which it may stay, or to which it may return again and again.
-func (f *Follower) Rest() error {
-	if err := f.close(f.now); err != nil || f.internal == nil {
-		return err
-	}
-	g, err := f.graph()
-	if err != nil {
-		return err
-	}
-	recurrent := g.recurrent(f.now.Len())
-	f.use(f.filtered(f.now, func(i int) bool { return recurrent[i] }), true)
-	return nil
+func (f *Follower) Rest() {
+	recurrent := f.graph().recurrent(f.Possible())
+	f.now = f.filter(f.now, func(i int) bool { return recurrent[i] })
 }
 
 // graph has the possible states and the internal steps between them.
@@ -76,39 +64,28 @@ type step struct {
 	satisfies []int
 }
 
-// graph returns the graph of the current layer, which must be closed.
-func (f *Follower) graph() (*graph, error) {
+// graph returns the graph of the current layer. Nothing is due in a state where the spec has a fault.
+func (f *Follower) graph() *graph {
 	n := f.now.Len()
 	g := &graph{f.duties, make([][]step, n), make([][]int, n)}
-	index := make(map[string]int, n)
 	for i := range n {
-		index[string(f.now.State(i))] = i
-	}
-	for i := range n {
-		state := f.now.State(i)
-		if within, fault := f.eval.Within(state); fault != nil {
-			return nil, fault
-		} else if !within {
-			continue
-		}
-		f.scratch.Truncate(0)
-		if fault := g.eval.Expand(state, f.scratch); fault != nil {
-			return nil, fault
-		}
+		state := f.State(i)
+		_, _ = f.eval.Successors(state, f.scratch)
 		f.scratch.Truncate(f.scratch.Sift(0, 0, f.scratch.Len(), state))
 		var others []int
 		for k, by := range f.scratch.Labels {
-			if !f.own[f.m.ActionOf(by)] {
+			if !f.Internal(by) {
 				others = append(others, g.of[by]...)
 				continue
 			}
+			to, _ := f.now.Index(f.scratch.State(k))
 			g.owes[i] = append(g.owes[i], g.of[by]...)
-			g.steps[i] = append(g.steps[i], step{by, index[string(f.scratch.State(k))], g.of[by]})
+			g.steps[i] = append(g.steps[i], step{by, to, g.of[by]})
 		}
 		slices.Sort(g.owes[i])
 		g.owes[i] = slices.DeleteFunc(slices.Compact(g.owes[i]), func(c int) bool { return slices.Contains(others, c) })
 	}
-	return g, nil
+	return g
 }
 
 // recurrent reports for each of the first n states whether it occurs again and again in a fair behaviour of

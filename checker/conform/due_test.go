@@ -70,21 +70,18 @@ func TestDue(t *testing.T) {
 			t.Fatal(err)
 		}
 		m := build(false)
-		f, err := New(m, m.Init, internal, false)
+		f, err := New(m, internal)
 		if err != nil {
 			t.Fatal(err)
 		}
-		steps, gone, err := f.Due()
-		if err != nil {
-			t.Fatal(err)
-		}
+		steps, gone := f.Due()
 		for i, got := range []bool{len(steps) > 0, gone} {
 			if r := search.Results[i]; got != (r.Verdict == machine.Holds) {
 				t.Fatalf("-seed %d, machine %d: from %v, %v is due, gone: %v; but %s is %s", *seed, n, init, steps, gone, r.Property, r.Verdict)
 			}
 		}
-		if err := f.Rest(); err != nil || f.now.Len() == 0 {
-			t.Fatalf("-seed %d, machine %d: no state to rest in: %v", *seed, n, err)
+		if f.Rest(); f.now.Len() == 0 {
+			t.Fatalf("-seed %d, machine %d: no state to rest in", *seed, n)
 		}
 		switch {
 		case len(steps) == 0:
@@ -118,12 +115,12 @@ func TestDueTogether(t *testing.T) {
 		}
 	}), machine.Selection{})
 	for i, want := range []string{"Open", ""} {
-		f, err := New(m, m.Init[i:i+1], []string{"Open"}, false)
+		f, err := New(m, []string{"Open"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		var got []string
-		due, _, err := f.Due()
+		due, _ := f.Restart(m.Init[i]).Due()
 		for _, l := range due {
 			got = append(got, m.Instance(l).String())
 		}

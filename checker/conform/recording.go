@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -18,100 +19,97 @@ import (
 
 // Rejection is the error for a recording that no behaviour of the spec explains.
 type Rejection struct {
-	Line     int // of the first event without an explanation, from 1
-	Event    string
-	Unknown  string    // a name or value that the spec does not have, or
-	Mismatch *Mismatch // why the event is not possible
-	machine  *machine.Machine
+	Line    int // of the first event without an explanation, from 1
+	Spec    string
+	Event   string
+	Reasons []string
 }
 
 func (r *Rejection) Error() string {
-	text := fmt.Sprintf("line %d: %s does not allow %s", r.Line, r.machine.Name, r.Event)
-	if r.Mismatch == nil {
-		return text + "\n  " + r.Unknown
-	}
-	reason, hints := r.Mismatch.Lines(r.machine, "the event")
-	return strings.Join(slices.Concat([]string{text}, reason, hints), "\n  ") + "\n  possible before: " + r.before()
+	return fmt.Sprintf("line %d: %s does not allow %s\n  %s", r.Line, r.Spec, r.Event, strings.Join(r.Reasons, "\n  "))
 }
 
-// before returns the fields of the state before the event that are not zero.
-func (r *Rejection) before() string {
+// Check reads the recordings of some processes and checks whether a behaviour of m explains them. Only the
+// events of the same recording have an order. The internal actions leave no events. Check returns the number
+// of events read. The error is a *Rejection if there is no such behaviour.
+func Check(m *machine.Machine, internal []string, recordings ...io.Reader) (events int, err error) {
+	f, err := New(m, internal)
+	if err != nil {
+		return 0, err
+	}
+	r := &reader{m: m, fields: m.FieldNames(), known: map[string]*line{}}
+	for i := 0; i < len(recordings) && err == nil; i++ {
+		err = r.read(i, recordings[i])
+	}
+	if len(recordings) == 1 && !r.overlap {
+		if events, no := r.follow(*f); !errors.Is(no, errTooMany) {
+			return events, cmp.Or(no, err) // the error in the earlier line
+		}
+	}
+	if err != nil {
+		return 0, err
+	}
+	calls := make([]Call, len(r.entries))
+	for i, e := range r.entries {
+		calls[i] = Call{e.Event, e.log, e.begin, e.end}
+	}
+	o := f.order(calls, nil)
+	if o.found || o.err != nil {
+		return len(calls), o.err
+	}
+	return len(calls), f.Restart(o.furthest.state).reject(r.entries[o.furthest.pending[0]])
+}
+
+// follow takes the steps of the entries in order, and returns how many the spec allows.
+func (r *reader) follow(f Follower) (int, error) {
+	for i, e := range r.entries {
+		if ok, err := f.Step(e.Event); err != nil {
+			return i, fmt.Errorf("line %d: %w", e.begin, err)
+		} else if !ok {
+			return i, f.reject(e)
+		}
+		f.now.before = nil // frees the memory of earlier states
+	}
+	return len(r.entries), nil
+}
+
+// reject returns the error for an entry that cannot come next.
+func (f *Follower) reject(e entry) *Rejection {
 	var fields []string
-	for _, f := range r.machine.Fields(r.Mismatch.Before) {
-		if !f.Zero {
-			fields = append(fields, f.Name+" "+f.Value)
+	for _, field := range f.m.Fields(f.State(0)) {
+		if !field.Zero {
+			fields = append(fields, field.Name+" "+field.Value)
 		}
 	}
-	if len(fields) == 0 {
-		return "all fields are 0, false or empty"
-	}
-	return some(fields, "; ")
+	_, reasons, hints := f.Explain(e.Event, "the event")
+	hints = append(hints, "possible before: "+cmp.Or(some(fields, "; "), "all fields are 0, false or empty"))
+	return &Rejection{e.begin, f.m.Name, e.text, append(reasons, hints...)}
 }
 
-// Check reads a recording and checks whether a behaviour of m from an initial state explains it.
-// The internal actions leave no events. Check returns the number of events read. The error is a
-// *Rejection if there is no such behaviour.
-func Check(m *machine.Machine, recording io.Reader, internal []string) (events int, err error) {
-	return CheckAll(m, []io.Reader{recording}, internal)
-}
-
-// CheckAll is Check for the recordings of several processes. Only the events of the same recording have an order.
-func CheckAll(m *machine.Machine, recordings []io.Reader, internal []string) (events int, err error) {
-	f, err := New(m, m.Init, internal, false)
-	if err != nil {
-		return 0, err
-	}
-	r := &reader{names: newNames(m), known: map[string]*observed{}}
-	for i, recording := range recordings {
-		if err = r.read(i, recording); err != nil {
-			break // unless something before is wrong, too
-		}
-	}
-	if len(recordings) == 1 && !r.calls {
-		events, no := follow(f, r.events)
-		if !errors.Is(no, ErrTooMany) {
-			return events, cmp.Or(no, err)
-		}
-		f = f.Restart(m.Init)
-	}
-	if err != nil {
-		return 0, err
-	}
-	return len(r.events), r.order(f)
-}
-
-// follow takes the steps of the events, which are in order, and returns how many the spec allows.
-func follow(f *Follower, events []event) (int, error) {
-	for i, e := range events {
-		ok, err := f.Step(e.steps, e.reading())
-		if err != nil {
-			return i, fmt.Errorf("line %d: %w", e.line, err)
-		}
-		if !ok {
-			return i, &Rejection{Line: e.line, Event: e.text, Mismatch: f.Explain(e.steps, e.reading()), machine: f.m}
-		}
-	}
-	return len(events), nil
-}
-
-// reader collects the events of recordings.
+// reader collects the entries of recordings.
 type reader struct {
-	*names
-	known  map[string]*observed // programs write the same lines again and again
-	events []event
-	calls  bool // whether some events are beginnings of calls
+	m       *machine.Machine
+	fields  []string
+	known   map[string]*line // programs write the same lines again and again
+	entries []entry
+	overlap bool // whether some lines are beginnings of calls
 }
 
-// event is a step, or a call that begins and ends in different lines.
-type event struct {
-	*observed
-	log, line, end int
+// entry is a step, or a call that begins and ends in different lines.
+type entry struct {
+	*line
+	log, begin, end int
 }
 
-// read adds the events of a recording. If the program was stopped, the last line may be incomplete.
+// line is a line of a recording and what it means.
+type line struct {
+	Event
+	text string
+}
+
+// read adds the entries of a recording. If the program was stopped, the last line may be incomplete.
 func (r *reader) read(log int, recording io.Reader) error {
-	open := map[uint64]int{} // calls
-	first := map[uint64]record.Event{}
+	open := map[uint64]int{} // the entries of calls that have not ended
 	incomplete := false
 	lines := bufio.NewScanner(recording)
 	lines.Buffer(make([]byte, 1<<16), math.MaxInt)
@@ -120,71 +118,41 @@ func (r *reader) read(log int, recording io.Reader) error {
 		return bufio.ScanLines(data, atEOF)
 	})
 	for number := 1; lines.Scan(); number++ {
-		line := bytes.TrimSpace(lines.Bytes())
-		if len(line) == 0 {
+		text := bytes.TrimSpace(lines.Bytes())
+		if l := r.known[string(text)]; l != nil {
+			r.entries = append(r.entries, entry{l, log, number, number})
 			continue
 		}
-		o := r.known[string(line)]
-		if o == nil {
-			e, err := decode(line)
-			if incomplete && errors.Is(err, io.ErrUnexpectedEOF) {
-				break
-			} else if err != nil {
-				return fmt.Errorf("line %d: %w", number, err)
-			}
-			i, ends := open[e.Call]
-			if ends {
-				e = merged(first[e.Call], e)
-				delete(open, e.Call)
-			}
-			if o, err = r.observe(&e); err != nil {
-				return &Rejection{Line: number, Event: string(line), Unknown: err.Error(), machine: r.m}
-			}
-			o.text = string(line)
-			switch {
-			case ends:
-				r.events[i].observed, r.events[i].end = o, number
-				continue
-			case e.Call > 0:
-				open[e.Call], first[e.Call], r.calls = len(r.events), e, true
-				r.events = append(r.events, event{o, log, number, Never})
-				continue
-			}
-			if len(r.known) == maxKnown {
-				clear(r.known)
-			}
-			r.known[string(line)] = o
+		e, err := decode(text)
+		if len(text) == 0 || incomplete && errors.Is(err, io.ErrUnexpectedEOF) {
+			continue
+		} else if err != nil {
+			return fmt.Errorf("line %d: %w", number, err)
 		}
-		r.events = append(r.events, event{o, log, number, number})
+		i, ends := open[e.Call]
+		if ends {
+			begin, _ := decode([]byte(r.entries[i].text))
+			args := record.Values{}
+			maps.Copy(args, e.Args)
+			maps.Copy(args, begin.Args)
+			e.Action, e.Args = cmp.Or(e.Action, begin.Action), args
+		}
+		l := &line{text: string(text)}
+		switch l.Event, err = r.translate(e); {
+		case err != nil:
+			return &Rejection{number, r.m.Name, l.text, []string{err.Error()}}
+		case ends:
+			r.entries[i].line, r.entries[i].end = l, number
+			delete(open, e.Call)
+		case e.Call > 0:
+			open[e.Call], r.overlap = len(r.entries), true
+			r.entries = append(r.entries, entry{l, log, number, Never})
+		default:
+			r.known[l.text] = l
+			r.entries = append(r.entries, entry{l, log, number, number})
+		}
 	}
 	return lines.Err()
-}
-
-// merged returns what is known about a call after its end.
-func merged(begin, end record.Event) record.Event {
-	end.Action = cmp.Or(end.Action, begin.Action)
-	if end.Args == nil {
-		end.Args = record.Values{}
-	}
-	for name, value := range begin.Args {
-		end.Args[name] = value
-	}
-	return end
-}
-
-// order looks for an order of all events.
-func (r *reader) order(f *Follower) error {
-	calls := make([]Call, len(r.events))
-	for i, e := range r.events {
-		calls[i] = Call{e.steps, e.reading(), e.log, e.line, e.end}
-	}
-	ok, longest, err := f.Order(calls, nil)
-	if ok || err != nil {
-		return err
-	}
-	e := r.events[longest.Next]
-	at := f.Restart([][]byte{longest.State})
-	return &Rejection{Line: e.line, Event: e.text, Mismatch: at.Explain(e.steps, e.reading()), machine: f.m}
 }
 
 // decode reads the only event of a line.
@@ -198,127 +166,76 @@ func decode(line []byte) (e record.Event, err error) {
 	return e, err
 }
 
-// maxKnown limits the memory for different lines.
-const maxKnown = 1 << 14
-
-// observed is an event in terms of a machine.
-type observed struct {
-	m      *machine.Machine
-	text   string // its line
-	steps  []Instances
-	fields []observedField
-}
-
-type observedField struct {
-	at     int // index of the field
-	text   string
-	fitted []byte // bytes of the field that last had this text
-}
-
-// reading returns o as a Reading, or nil if it has no fields.
-func (o *observed) reading() Reading {
-	if len(o.fields) == 0 {
-		return nil
+// translate returns a recorded event in terms of the machine. The error names what the machine does not have.
+func (r *reader) translate(recorded record.Event) (e Event, _ error) {
+	if recorded.Action != "" && r.m.Action(recorded.Action) < 0 {
+		return e, errors.New("the spec has no action " + recorded.Action)
 	}
-	return o
-}
-
-func (o *observed) Fits(state []byte) bool {
-	for i := range o.fields {
-		f := &o.fields[i]
-		now := o.m.FieldBytes(f.at, state)
-		if f.fitted != nil && string(f.fitted) == string(now) {
+	for i, a := range r.m.Actions {
+		if recorded.Action != "" && recorded.Action != a.Name {
 			continue
 		}
-		if o.m.FieldText(f.at, state) != f.text {
-			return false
+		if in, err := instance(&r.m.Actions[i], recorded.Args); err == nil {
+			e.Steps = append(e.Steps, in)
+		} else if recorded.Action != "" {
+			return e, err
 		}
-		f.fitted = append(f.fitted[:0], now...)
 	}
-	return true
+	if e.Steps == nil {
+		return e, errors.New("no action of the spec has these arguments")
+	}
+	state := &fieldValues{reader: r}
+	for name, value := range recorded.State {
+		at := slices.Index(r.fields, name)
+		if at < 0 {
+			return e, fmt.Errorf("the spec has no field %s; it has %s", name, some(r.fields, ", "))
+		}
+		state.values, e.Reading = append(state.values, fieldValue{at, fmt.Sprint(value)}), state
+	}
+	slices.SortFunc(state.values, func(f, g fieldValue) int { return f.at - g.at })
+	return e, nil
 }
 
-func (o *observed) Differences(state []byte) (all []machine.Difference) {
-	names := o.m.FieldNames()
-	for _, f := range o.fields {
-		if is := o.m.FieldText(f.at, state); is != f.text {
-			all = append(all, machine.Difference{Name: names[f.at], Want: is, Got: f.text})
+// instance returns an action with some of its arguments. The error names what the action does not have.
+func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
+	in := machine.Instance{Action: a.Name}
+	var names []string
+	for _, p := range a.Params {
+		names = append(names, p.Name)
+		if v, has := args[p.Name]; has {
+			text := fmt.Sprint(v)
+			if !slices.Contains(p.Values, text) {
+				return in, fmt.Errorf("%s has no %s %s; it has %s", a.Name, p.Name, text, some(p.Values, ", "))
+			}
+			in.Args = append(in.Args, machine.Arg{Name: p.Name, Value: text})
+		}
+	}
+	if len(in.Args) < len(args) {
+		return in, fmt.Errorf("%s has the parameters (%s)", a.Name, strings.Join(names, ", "))
+	}
+	return in, nil
+}
+
+// fieldValues is a Reading of some fields.
+type fieldValues struct {
+	*reader
+	values []fieldValue
+}
+
+type fieldValue struct {
+	at   int // index of the field
+	text string
+}
+
+func (r *fieldValues) Fits(state []byte) bool { return r.Differences(state) == nil }
+
+func (r *fieldValues) Differences(state []byte) (all []machine.Difference) {
+	for _, f := range r.values {
+		if is := r.m.FieldText(f.at, state); is != f.text {
+			all = append(all, machine.Difference{Name: r.fields[f.at], Want: is, Got: f.text})
 		}
 	}
 	return all
-}
-
-// names finds the parts of a machine by name.
-type names struct {
-	m       *machine.Machine
-	actions map[string]int
-	values  [][]map[string]int // by action and parameter
-	fields  map[string]int
-}
-
-func newNames(m *machine.Machine) *names {
-	indices := func(texts []string) map[string]int {
-		all := make(map[string]int, len(texts))
-		for i, text := range texts {
-			all[text] = i
-		}
-		return all
-	}
-	n := &names{m: m, actions: map[string]int{}, fields: indices(m.FieldNames())}
-	for i, a := range m.Actions {
-		n.actions[a.Name] = i
-		var values []map[string]int
-		for _, p := range a.Params {
-			values = append(values, indices(p.Values))
-		}
-		n.values = append(n.values, values)
-	}
-	return n
-}
-
-// observe translates an event. The error names what the machine does not have.
-func (n *names) observe(e *record.Event) (*observed, error) {
-	o := &observed{m: n.m}
-	if e.Action != "" {
-		i, has := n.actions[e.Action]
-		if !has {
-			return nil, errors.New("the spec has no action " + e.Action)
-		}
-		at, err := n.arguments(i, e.Args)
-		if err != nil {
-			return nil, err
-		}
-		o.steps = []Instances{{i, at}}
-	} else {
-		for i := range n.m.Actions {
-			if at, err := n.arguments(i, e.Args); err == nil {
-				o.steps = append(o.steps, Instances{i, at})
-			}
-		}
-		if len(o.steps) == 0 {
-			return nil, errors.New("no action of the spec has these arguments")
-		}
-	}
-	for name, value := range e.State {
-		at, has := n.fields[name]
-		if !has {
-			return nil, fmt.Errorf("the spec has no field %s; it has %s", name, some(n.m.FieldNames(), ", "))
-		}
-		o.fields = append(o.fields, observedField{at: at, text: textOf(value)})
-	}
-	slices.SortFunc(o.fields, func(f, g observedField) int { return f.at - g.at })
-	return o, nil
-}
-
-// textOf is fmt.Sprint, but faster for most values of JSON.
-func textOf(value any) string {
-	switch v := value.(type) {
-	case string:
-		return v
-	case json.Number:
-		return string(v)
-	}
-	return fmt.Sprint(value)
 }
 
 // some returns the first texts of a list for a message.
@@ -328,29 +245,4 @@ func some(texts []string, separator string) string {
 		return strings.Join(texts[:most], separator) + separator + "…"
 	}
 	return strings.Join(texts, separator)
-}
-
-// arguments returns the indices of the arguments' values. The error names what the action does not have.
-func (n *names) arguments(action int, args record.Values) (at [3]int, _ error) {
-	a := &n.m.Actions[action]
-	at = [3]int{Any, Any, Any}
-	found := 0
-	for i, p := range a.Params {
-		v, has := args[p.Name]
-		if !has {
-			continue
-		}
-		found++
-		if at[i], has = n.values[action][i][textOf(v)]; !has {
-			return at, fmt.Errorf("%s has no %s %v; it has %s", a.Name, p.Name, v, some(p.Values, ", "))
-		}
-	}
-	if found < len(args) {
-		var have []string
-		for _, p := range a.Params {
-			have = append(have, p.Name)
-		}
-		return at, fmt.Errorf("%s has the parameters (%s)", a.Name, strings.Join(have, ", "))
-	}
-	return at, nil
 }

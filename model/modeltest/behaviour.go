@@ -9,12 +9,14 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"mc/checker/conform"
 	"mc/model/machine"
+	"mc/model/modeltest/schedule"
 )
 
 // pause stands for a step in which the test waits for internal actions of the system.
@@ -23,24 +25,61 @@ const pause = ^machine.Label(0)
 // behaviour is a behaviour of the system and what the spec says about it.
 type behaviour struct {
 	*driver
-	initial int
-	asked   []machine.Label // what the test did: steps and pauses
-	taken   []observation   // what the system did; the first one is its start
+	script                // what the test did
+	taken   []observation // what the system did; the first one is its start
 	allowed *conform.Follower
 	failure *failure        // nil if the spec allows all of it
-	skipped bool            // whether a step was left out because it was not possible
 	options []machine.Label // of replay: the steps that the test could have taken next
 	rests   bool            // whether the system did not change during the last pause, and nothing followed
 
-	mu        sync.Mutex
-	calling   string // the current call into the system, or ""
-	abandoned bool   // whether the current call takes too long; nobody waits for it
+	limit     time.Duration // for each call
+	calling   atomic.Value  // the name of the last call into the system
+	ended     chan *failure
+	abandoned bool // whether a call took too long, so that nobody waits for the end
 }
 
-// observation is a step of the system and the state after it.
+// observation is a step of the system, or none after a pause, and the state after it.
 type observation struct {
-	by    machine.Label // or pause
-	state []byte        // the part that is compared; nil if unknown
+	conform.Event
+	state []byte // the part that is compared; nil if unknown
+}
+
+func (d *driver) observation(state []byte, step ...machine.Instance) observation {
+	o := observation{conform.Event{Steps: step}, state}
+	if state != nil {
+		o.Reading = &reading{d, state}
+	}
+	return o
+}
+
+func (b *behaviour) last() observation { return b.taken[len(b.taken)-1] }
+
+// took reports whether an observation has a certain step from a state.
+func (d *driver) took(o observation, state []byte, l machine.Label) bool {
+	return o.Steps != nil && slices.Contains(d.spec.Labels(state, o.Steps[0]), l)
+}
+
+// reading is a state of the system that is compared with states of the spec.
+type reading struct {
+	*driver
+	state []byte
+}
+
+func (d *driver) viewed(state []byte) []byte {
+	if d.view == nil {
+		return state
+	}
+	return d.view(state)
+}
+
+func (r *reading) Fits(state []byte) bool { return string(r.viewed(state)) == string(r.state) }
+
+func (r *reading) Differences(state []byte) []machine.Difference {
+	all := machine.Differences(r.m.Fields(r.viewed(state)), r.m.Fields(r.state))
+	if len(all) == 0 && !r.Fits(state) {
+		all = append(all, machine.Difference{Name: "a field that is not shown", Want: "another value", Got: "one value"})
+	}
+	return all
 }
 
 // failure describes what the system did and the spec does not allow.
@@ -72,86 +111,58 @@ func (k failureKind) slow() bool { return k == hangs || k == waits }
 //
 // The system runs on a goroutine of its own, so that play returns if a call hangs.
 func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)) *behaviour {
-	b := &behaviour{driver: d, initial: initial, allowed: d.spec.Restart(d.m.Init[initial : initial+1])}
+	b := &behaviour{driver: d, script: script{initial: initial}, allowed: d.spec.Restart(d.m.Init[initial]), limit: d.timeout, ended: make(chan *failure, 2)}
 	d.playing.Store(b)
-	done := make(chan struct{})
 	go func() {
-		defer close(done)
 		t := &systemT{TB: d.t}
 		t.ctx, t.cancel = context.WithCancel(d.t.Context())
 		defer b.finish(t)
-		b.steps(t, next)
+		b.run(t, next)
 	}()
-	const ticks = 4 // during the timeout
-	limit := time.NewTicker(d.timeout / ticks)
-	defer limit.Stop()
-	for last, same := int64(-1), 0; ; {
-		select {
-		case <-done:
-			return b
-		case <-limit.C:
-			b.mu.Lock()
-			now := d.progress.Load()
-			if same++; now != last {
-				last, same = now, 0
-			}
-			if b.calling != "" && same == ticks {
-				b.abandoned = true
-				b.failure = &failure{kind: hangs, where: b.calling, detail: fmt.Sprintf("after %v", d.timeout)}
-				b.mu.Unlock()
-				return b
-			}
-			b.mu.Unlock()
-		}
-	}
+	b.failure = <-b.ended
+	return b
 }
 
-// steps starts the system and takes the steps.
-func (b *behaviour) steps(t *systemT, next func(*behaviour) (machine.Label, bool)) {
+// run starts the system and takes the steps.
+func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool)) {
 	var sys reflect.Value
 	b.call(t, "New", func() { sys = b.start(t, b.m.Init[b.initial]) })
-	b.observe(pause, b.look(t, sys))
+	b.observe(b.look(t, sys))
 	for b.failure == nil {
 		l, ok := next(b)
 		if !ok {
 			break
 		}
-		b.asked = append(b.asked, l)
+		b.steps = append(b.steps, l)
 		if l == pause {
 			b.wait(t, sys)
 			continue
 		}
 		b.rests = false
-		by, err := l, error(nil)
-		name := b.m.Instance(l).String()
-		b.call(t, name, func() { by, err = b.perform(sys, l) })
+		r := b.request(b.allowed.State(0), l)
+		by, err := r.Instance, error(nil)
+		b.call(t, r.String(), func() { by, err = r.perform(sys) })
 		if b.failure == nil && err != nil {
-			b.failure = &failure{kind: refuses, where: name, detail: err.Error()}
+			b.failure = &failure{kind: refuses, where: r.String(), detail: err.Error()}
 		}
-		b.observe(by, b.look(t, sys))
+		b.observe(b.look(t, sys), by)
 	}
 	for b.read != nil && b.failure == nil {
-		if _, gone := b.due(); !gone {
+		if _, gone := b.allowed.Due(); !gone {
 			return
 		}
 		b.wait(t, sys)
 	}
 }
 
-// due is Due of b.allowed. If it is unknown what the system must do, it may do nothing.
-func (b *behaviour) due() (steps []machine.Label, gone bool) {
-	steps, gone, _ = b.allowed.Due()
-	return steps, gone
-}
-
 // wait lets time pass until the system changes. The system may also stay as it is, unless a step is due.
 func (b *behaviour) wait(t *systemT, sys reflect.Value) {
-	due, gone := b.due()
+	due, gone := b.allowed.Due()
 	limit := b.glance
 	if len(due) > 0 {
 		limit = b.timeout * time.Duration(b.unseen())
 	}
-	before := b.taken[len(b.taken)-1].state
+	before := b.last().state
 	const shortest = 100 * time.Microsecond
 	state, passed, nap := before, time.Duration(0), shortest
 	for passed < limit && string(state) == string(before) && b.failure == nil {
@@ -161,7 +172,7 @@ func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 		}
 		state = b.look(t, sys)
 		passed += nap
-		nap = min(2*nap, max(shortest, min(limit, b.timeout)/16)) // or play would take it for a hang
+		nap = min(2*nap, max(shortest, min(limit, b.timeout)/16)) // or call would take it for a hang
 	}
 	b.rests = string(state) == string(before)
 	if b.bubble == "" {
@@ -169,15 +180,13 @@ func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 	} else if b.rests { // other pauses take almost no real time
 		b.pauses -= b.glance
 	}
-	b.observe(pause, state)
+	b.observe(state)
 	switch {
 	case b.failure != nil || !b.rests:
 	case b.read != nil && gone:
 		b.failure = &failure{kind: waits, detail: fmt.Sprintf("Nothing changed for %v. If the system is only slow, set Adapter.Timeout.", limit)}
 	case b.read == nil && len(due) > 0:
-		if err := b.allowed.Rest(); err != nil {
-			b.failure = &failure{kind: specFails, detail: err.Error()}
-		}
+		b.allowed.Rest()
 	}
 }
 
@@ -187,34 +196,23 @@ func (b *behaviour) unseen() int {
 	if b.read != nil {
 		return b.allowed.Fitting()
 	}
-	all, _ := b.allowed.Possible()
-	return all
+	return b.allowed.Possible()
 }
 
 // mayPause reports whether it makes sense to wait for the system.
 func (b *behaviour) mayPause() bool {
-	all, err := b.allowed.Possible()
-	return all > b.allowed.Fitting() && err == nil && !b.rests && b.pauses > 0 && (b.read != nil || b.bubble != "")
+	return b.allowed.Possible() > b.allowed.Fitting() && !b.rests && b.pauses > 0 && (b.read != nil || b.bubble != "")
 }
 
 // possible reports whether the test can take a step now, whichever state the system is in.
 func (b *behaviour) possible(l machine.Label) bool {
-	ok, err := b.allowed.Certain(b.choice(l))
-	return ok && err == nil
+	return b.allowed.Certain(b.request(b.allowed.State(0), l).Instance)
 }
 
 // enabled returns the steps that the test can take in a state of the spec.
-func (d *driver) enabled(state []byte) (all []machine.Label) {
-	d.batch.Truncate(0)
-	if within, _ := d.eval.Within(state); !within || d.eval.Expand(state, d.batch) != nil {
-		return nil
-	}
-	for _, l := range d.batch.Labels {
-		if d.actions[d.m.ActionOf(l)].call.IsValid() {
-			all = append(all, l)
-		}
-	}
-	return all
+func (d *driver) enabled(state []byte) []machine.Label {
+	_, _ = d.eval.Successors(state, d.batch)
+	return slices.DeleteFunc(slices.Clone(d.batch.Labels), func(l machine.Label) bool { return !d.performs(l) })
 }
 
 // look reads the state of the system. It returns nil if states are not compared.
@@ -226,61 +224,39 @@ func (b *behaviour) look(t *systemT, sys reflect.Value) (state []byte) {
 }
 
 // observe compares a step and the state after it with the spec.
-func (b *behaviour) observe(by machine.Label, state []byte) {
+func (b *behaviour) observe(state []byte, step ...machine.Instance) {
 	if b.failure != nil {
 		return
 	}
-	o := observation{by, state}
+	o := b.observation(state, step...)
 	b.taken = append(b.taken, o)
-	ok, err := b.allowed.Step(b.selected(o), b.reading(o))
+	ok, err := b.allowed.Step(o.Event)
 	switch {
 	case err != nil:
 		b.failure = &failure{kind: specFails, detail: err.Error()}
-	case !ok && by != pause && o.state == nil:
+	case !ok && state == nil:
 		b.failure = &failure{kind: impossible}
 	case !ok:
 		b.failure = &failure{kind: differs}
 	}
 }
 
-// selected returns the step of an observation for a conform.Follower.
-func (d *driver) selected(o observation) []conform.Instances {
-	if o.by == pause {
-		return nil
-	}
-	action, at := d.m.Locate(o.by)
-	return []conform.Instances{{Action: action, At: at}}
-}
-
-// choice returns the instances that have the arguments of l. They differ in what the system chooses.
-func (d *driver) choice(l machine.Label) conform.Instances {
-	action, at := d.m.Locate(l)
-	for i := d.actions[action].chosen; i < len(at); i++ {
-		at[i] = conform.Any
-	}
-	return conform.Instances{Action: action, At: at}
-}
-
 // call calls the system. In a bubble, it also waits until all goroutines of the system wait, so that equal
 // steps have equal results.
 func (b *behaviour) call(t *systemT, what string, f func()) {
-	b.mu.Lock()
-	b.calling = what
-	b.mu.Unlock()
+	b.calling.Store(what)
+	timeout := time.AfterFunc(b.limit, func() { b.ended <- &failure{kind: hangs, where: what, detail: fmt.Sprintf("after %v", b.limit)} })
 	returned := false
 	defer func() {
 		r := recover()
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		if b.abandoned {
+		if b.abandoned = !timeout.Stop() || b.abandoned; b.abandoned {
 			runtime.Goexit()
 		}
-		b.calling = ""
 		b.progress.Add(1)
 		switch {
 		case b.failure != nil:
 		case r != nil:
-			b.failure = &failure{kind: panics, where: what, detail: fmt.Sprintf("%v\n%s", r, stack())}
+			b.failure = &failure{kind: panics, where: what, detail: fmt.Sprintf("%v\n%s", r, schedule.Frames(string(debug.Stack())))}
 		case t.Failed():
 			b.failure = &failure{kind: stops, where: what, detail: t.text()}
 		case !returned:
@@ -294,31 +270,13 @@ func (b *behaviour) call(t *systemT, what string, f func()) {
 	returned = true
 }
 
-// stack returns the frames between the panic and this package.
-func stack() string {
-	lines := strings.Split(string(debug.Stack()), "\n")
-	for i, line := range lines {
-		if strings.HasPrefix(line, "panic(") && i+2 < len(lines) {
-			lines = lines[i+2:]
-			break
-		}
-	}
-	return callers(lines)
-}
-
-// callers returns the first frames of a stack, without those of this package that called the system.
-func callers(lines []string) string {
-	end := slices.IndexFunc(lines, func(line string) bool {
-		return strings.HasPrefix(line, "reflect.Value.call(") || strings.Contains(line, "/modeltest.bind[...]")
-	})
-	if end < 0 {
-		end = len(lines)
-	}
-	return strings.Join(lines[:min(end, 24)], "\n")
-}
-
 // finish ends the behaviour: it calls the functions that were passed to Cleanup.
 func (b *behaviour) finish(t *systemT) {
+	defer func() { // also if one of them ends the goroutine
+		if !b.abandoned {
+			b.ended <- b.failure
+		}
+	}()
 	t.cancel()
 	for len(t.cleanups) > 0 {
 		f := t.cleanups[len(t.cleanups)-1]

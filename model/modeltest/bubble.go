@@ -5,11 +5,13 @@ import (
 	"os"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"mc/model/modeltest/schedule"
 )
 
 // bubbleOf returns the name of the testing/synctest bubble that the caller runs in, or "".
@@ -74,17 +76,9 @@ func (d *driver) watch() (stop func()) {
 // frozen returns the stacks of the goroutines that stop the clock of the bubble. Unless it is late, it returns
 // "" if one of them may still go on, because it does not wait for a lock.
 func (d *driver) frozen(late bool) string {
-	buf := make([]byte, 1<<20)
-	var frozen []string
-	for _, stack := range strings.Split(strings.TrimSpace(string(buf[:runtime.Stack(buf, true)])), "\n\n") {
-		head, _, _ := strings.Cut(stack, "\n")
-		switch {
-		case bubbleName.FindString(head) != d.bubble || strings.Contains(head, "(durable)"):
-		case late || strings.Contains(head, "[sync."):
-			frozen = append(frozen, callers(strings.Split(stack, "\n")))
-		default:
-			return ""
-		}
+	frozen := schedule.Busy(d.bubble)
+	if !late && slices.ContainsFunc(frozen, func(stack string) bool { return !strings.Contains(stack, " [sync.") }) {
+		return ""
 	}
 	return strings.Join(frozen, "\n\n")
 }
@@ -95,8 +89,8 @@ func (d *driver) abort(stacks string) {
 	if b == nil {
 		return
 	}
-	b.mu.Lock() // until the end
-	b.failure = &failure{kind: freezes, where: b.calling, detail: "The clock stands still while a goroutine runs, or waits for a sync.Mutex or for I/O. So the test\n" +
+	where, _ := b.calling.Load().(string)
+	b.failure = &failure{kind: freezes, where: where, detail: "The clock stands still while a goroutine runs, or waits for a sync.Mutex or for I/O. So the test\n" +
 		"cannot go on. If this is only a long wait, test without testing/synctest.\n\n" + stacks}
 	fmt.Printf("--- FAIL: %s\n    %s\n", d.t.Name(), strings.ReplaceAll(d.describe(shrunk{behaviour: b}), "\n", "\n    "))
 	os.Exit(1)
@@ -105,14 +99,7 @@ func (d *driver) abort(stacks string) {
 // Bubble runs f like synctest.Test, but goroutines of the system may be left when f returns. Some libraries have
 // goroutines that nobody can stop.
 func Bubble(t *testing.T, f func(t *testing.T)) {
-	ended := make(chan any)
-	go func() { // synctest.Test ends the goroutine that calls it if the test has failed
-		defer func() { ended <- recover() }()
-		synctest.Test(t, f)
-	}()
-	if p := <-ended; p != nil && !strings.Contains(fmt.Sprint(p), "blocked goroutines remain") {
-		panic(p)
-	}
+	schedule.InBubble(t, "blocked goroutines remain", f)
 	if t.Failed() {
 		t.FailNow()
 	}

@@ -1,15 +1,14 @@
 package modeltest
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
+	"iter"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -34,7 +33,10 @@ func Concurrent[Sys, S any](t *testing.T, e *model.Entry, a Adapter[Sys, S]) {
 	t.Helper()
 	d := driverOf(t, e, &a)
 	if !schedule.Ready() {
-		d.startAgain(t)
+		if text := os.Getenv(repeatVariable); text != "" {
+			d.parse(text, true) // may skip the test
+		}
+		startAgain(t)
 		return
 	}
 	c := &concurrent{driver: d, t: t, until: time.Now().Add(most)}
@@ -62,7 +64,7 @@ const (
 )
 
 // startAgain runs the test with points in the packages under test.
-func (d *driver) startAgain(t *testing.T) {
+func startAgain(t *testing.T) {
 	t.Helper()
 	root, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "mc").Output()
 	if err != nil {
@@ -75,7 +77,7 @@ func (d *driver) startAgain(t *testing.T) {
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("cannot build mc/checker/race: %v\n%s", err, out)
 	}
-	test := exec.Command(race, "-points", ".", "-run", pattern(t.Name()))
+	test := exec.Command(race, "-points", ".", "-run", schedule.Pattern(t))
 	if schedule.Detector {
 		test.Args = append(test.Args, "-race")
 	}
@@ -95,15 +97,6 @@ func (d *driver) startAgain(t *testing.T) {
 // resultVariable names the file for the result of the test that startAgain has started.
 const resultVariable = "MODELTEST_RESULT"
 
-// pattern returns the value of -run for a test.
-func pattern(name string) string {
-	var names []string
-	for _, name := range strings.Split(name, "/") {
-		names = append(names, "^"+regexp.QuoteMeta(name)+"$")
-	}
-	return strings.Join(names, "/")
-}
-
 // concurrent searches the schedules of calls.
 type concurrent struct {
 	*driver
@@ -117,25 +110,15 @@ type concurrent struct {
 	gone   bool // whether this has happened in the current group
 }
 
-// group is a few calls at once, after some others.
-type group struct {
-	initial int
-	path    []machine.Label
-	calls   []machine.Label
-}
-
 // run tests the system and returns what is to be reported. It is ok if there is no failure.
 func (c *concurrent) run() (text string, ok bool) {
-	s, err := c.explore()
-	if err != nil {
-		return err.Error(), false
-	}
+	s := c.explore()
 	all := true
 	for g := range c.choose(s) {
 		if all = time.Now().Before(c.until); !all {
 			break
 		}
-		if failure := c.search(g, ""); failure != "" {
+		if failure := c.search(g); failure != "" {
 			return failure, false
 		}
 	}
@@ -163,105 +146,54 @@ func (c *concurrent) run() (text string, ok bool) {
 	return text, true
 }
 
-// choose yields groups of calls: first those after few calls.
-func (c *concurrent) choose(s *space) func(yield func(group) bool) {
-	type arrival struct {
-		from    int
-		by      machine.Label
-		depth   int
-		initial int
-	}
-	came := make([]arrival, s.states.Len())
-	for i := range came {
-		came[i].from = -1
-	}
-	deepest := 0
-	for i, init := range c.m.Init {
-		came[s.index[string(init)]] = arrival{int(s.index[string(init)]), 0, 0, i}
-	}
-	for i := range s.steps {
-		for _, e := range s.steps[i] {
-			if came[e.to].from < 0 {
-				came[e.to] = arrival{i, e.by, came[i].depth + 1, came[i].initial}
-				deepest = came[e.to].depth
-			}
+// choose yields groups of calls: first those with few steps and calls in total.
+func (c *concurrent) choose(s *space) iter.Seq[script] {
+	paths := make([]script, s.states.Len())
+	for i := range paths {
+		paths[i].initial = i
+		if by, from := s.states.Step(i); from >= 0 {
+			paths[i] = script{initial: paths[from].initial, steps: append(slices.Clip(paths[from].steps), by)}
 		}
 	}
-	groups := func(i, size int, yield func(group) bool) bool {
-		g := group{initial: came[i].initial}
-		for at := i; came[at].from != at; at = came[at].from {
-			if by := came[at].by; c.actions[c.m.ActionOf(by)].call.IsValid() {
-				g.path = append(g.path, by)
-			}
-		}
-		slices.Reverse(g.path)
-		for _, g.calls = range combinations(c.callable(s.states.State(i)), size) {
-			if c.possibleAtOnce(s.states.State(i), g.calls) && !yield(g) {
-				return false
-			}
-		}
-		return true
-	}
-	return func(yield func(group) bool) {
-		for cost := 2; cost <= deepest+c.atOnce; cost++ {
-			for i := range s.steps {
-				if size := cost - came[i].depth; size >= 2 && size <= c.atOnce {
-					if !groups(i, size, yield) {
-						return
-					}
+	return func(yield func(script) bool) {
+		for total := 2; total <= len(paths[len(paths)-1].steps)+c.atOnce; total++ {
+			for i, g := range paths {
+				size, state := total-len(g.steps), s.states.State(i)
+				if size >= 2 && size <= c.atOnce && !combine(nil, c.callable(state), size, func(calls []machine.Label) bool {
+					g.calls = calls
+					return !c.possibleAtOnce(state, calls) || yield(g)
+				}) {
+					return
 				}
 			}
 		}
 	}
 }
 
-// combinations yields the choices of n elements, which may be equal.
-func combinations(all []machine.Label, n int) func(yield func(int, []machine.Label) bool) {
-	return func(yield func(int, []machine.Label) bool) {
-		var add func(from int, some []machine.Label) bool
-		add = func(from int, some []machine.Label) bool {
-			if len(some) == n {
-				return yield(0, slices.Clone(some))
-			}
-			for i := from; i < len(all); i++ {
-				if !add(i, append(some, all[i])) {
-					return false
-				}
-			}
-			return true
-		}
-		add(0, make([]machine.Label, 0, n))
+// combine yields chosen with each choice of n more elements, which may be equal. It returns false if yield does.
+func combine(chosen, from []machine.Label, n int, yield func([]machine.Label) bool) bool {
+	if n == 0 {
+		return yield(chosen)
 	}
-}
-
-// asked returns the first instance with the arguments of l.
-func (c *concurrent) asked(l machine.Label) machine.Label {
-	action, at := c.m.Locate(l)
-	a, n := &c.m.Actions[action], 0
-	for i, p := range a.Params {
-		n *= len(p.Values)
-		if i < c.actions[action].chosen {
-			n += at[i]
+	for i, l := range from {
+		if !combine(append(slices.Clip(chosen), l), from[i:], n-1, yield) {
+			return false
 		}
 	}
-	return a.First + machine.Label(n)
+	return true
 }
 
-// callable returns the calls that can begin in a state.
+// callable returns the calls that can begin in a state. Each is the first instance with its arguments.
 func (c *concurrent) callable(state []byte) (all []machine.Label) {
-	add := func(l machine.Label) {
-		if l = c.asked(l); !slices.Contains(all, l) {
-			all = append(all, l)
+	steps := c.enabled(state)
+	for i, a := range c.m.Actions {
+		if c.actions[i].waits && !a.Excluded {
+			steps = append(steps, c.spec.Labels(state, machine.Instance{Action: a.Name})...)
 		}
 	}
-	for _, l := range c.enabled(state) {
-		add(l)
-	}
-	for i := range c.m.Actions {
-		if a := &c.m.Actions[i]; c.actions[i].waits && !a.Excluded {
-			for l := a.First; int(l-a.First) < a.Instances; l++ {
-				add(l)
-			}
+	for _, l := range steps {
+		if l = c.spec.Labels(state, c.request(state, l).Instance)[0]; !slices.Contains(all, l) {
+			all = append(all, l)
 		}
 	}
 	return all
@@ -269,65 +201,69 @@ func (c *concurrent) callable(state []byte) (all []machine.Label) {
 
 // possibleAtOnce reports whether the spec allows the calls in any order, except for those that may have to wait,
 // and whether all of them return in some order.
-func (c *concurrent) possibleAtOnce(state []byte, calls []machine.Label) bool {
-	callers := map[string]bool{}
-	for _, l := range calls {
+func (c *concurrent) possibleAtOnce(state []byte, labels []machine.Label) bool {
+	var calls []request
+	callers := map[machine.Arg]bool{}
+	for _, l := range labels {
+		calls = append(calls, c.request(state, l))
 		for _, a := range c.m.Instance(l).Args {
-			if a.Name == c.by && callers[a.Value] {
+			if callers[a] {
 				return false
-			} else if a.Name == c.by {
-				callers[a.Value] = true
 			}
+			callers[a] = a.Name == c.by
 		}
 	}
-	all := false // whether all calls return in some order
-	left := make([]bool, len(calls))
-	seen := map[string]bool{}
-	var try func(state []byte) bool
-	try = func(state []byte) bool {
-		key := fmt.Sprint(left) + string(state)
-		if seen[key] {
-			return true
-		}
-		seen[key] = true
-		all = all || !slices.Contains(left, false)
-		next := c.m.NewBatch(4)
-		if within, _ := c.eval.Within(state); !within || c.eval.Expand(state, next) != nil {
-			return false
-		}
-		for i, call := range calls {
-			if left[i] {
-				continue
+	// after[set] has the states after the calls in a set of bits. Smaller sets are complete first.
+	after := []*machine.Tree{c.m.NewTree(state)}
+	for len(after) < 1<<len(calls) {
+		after = append(after, c.m.NewTree())
+	}
+	for set, states := range after {
+		for at := 0; at < states.Len(); at++ {
+			if within, fault := c.eval.Successors(states.State(at), c.batch); !within || fault != nil {
+				return false
 			}
-			enabled := false
-			left[i] = true
-			for n, l := range next.Labels {
-				if c.asked(l) == call {
-					enabled = true
-					if !try(next.State(n)) {
-						return false
+			add := func(to *machine.Tree, by func(machine.Label) bool) (enabled bool) {
+				for n, l := range c.batch.Labels {
+					if by(l) {
+						to.Add(c.batch.State(n), l, at)
+						enabled = true
 					}
 				}
+				return enabled
 			}
-			left[i] = false
-			if !enabled && !c.actions[c.m.ActionOf(call)].waits {
-				return false
+			add(states, c.spec.Internal)
+			for i, call := range calls {
+				steps := c.spec.Labels(states.State(at), call.Instance)
+				if set>>i&1 == 0 && !add(after[set|1<<i], func(l machine.Label) bool { return slices.Contains(steps, l) }) && !call.waits {
+					return false
+				}
 			}
 		}
-		for n, l := range next.Labels {
-			if slices.Contains(c.internal, c.m.Actions[c.m.ActionOf(l)].Name) && !try(next.State(n)) {
-				return false
-			}
-		}
-		return true
 	}
-	return try(state) && all
+	return after[len(after)-1].Len() > 0
 }
 
-// search runs a group under every schedule, or only under one. It returns a failure, or "".
-func (c *concurrent) search(g group, repeat string) string {
+// search runs a group under every schedule, or only under its own. It returns a failure, or "".
+func (c *concurrent) search(g script) string {
+	var before, calls []request
+	state := c.m.Init[g.initial]
+	for i, l := range g.steps {
+		if c.performs(l) {
+			before = append(before, c.request(state, l))
+		}
+		next, _, _ := c.eval.Step(state, l)
+		if state = slices.Clone(next); state == nil {
+			return fmt.Sprintf("%s: the spec does not allow step %d", repeatVariable, i+1)
+		}
+	}
+	list := "\n\n  " + together + "\n"
+	for i, l := range g.calls {
+		calls = append(calls, c.request(state, l))
+		list += "    " + calls[i].String() + "\n"
+	}
 	c.gone = false
-	r := schedule.Search(c.t, schedule.Options{Schedules: schedules, Repeat: repeat}, func(t *testing.T) { c.play(t, g) })
+	r := schedule.Search(c.t, schedule.Options{Schedules: schedules, Repeat: g.schedule}, func(t *testing.T) { c.play(t, c.m.Init[g.initial], before, calls) })
 	c.groups++
 	c.runs += r.Runs
 	if c.gone {
@@ -335,59 +271,21 @@ func (c *concurrent) search(g group, repeat string) string {
 	}
 	if r.Complete {
 		c.whole++
-	} else if c.cut == "" {
-		c.cut = r.Cut
 	}
+	c.cut = cmp.Or(c.cut, r.Cut)
 	if r.Fault == "" {
 		return ""
 	}
 	if !strings.Contains(r.Fault, together) {
-		r.Fault += "\n\n  " + together
-		for _, l := range g.calls {
-			r.Fault += "\n    " + c.nameOf(l)
-		}
-		r.Fault += "\n"
+		r.Fault += list
 	}
-	return fmt.Sprintf("%s: %s\n%s\nTo repeat only this:\n  %s=%s go test -run '%s' %s", c.entry.Name, r.Fault, r.Steps,
-		repeatVariable, c.encode(g, r.Schedule), pattern(c.t.Name()), strings.TrimSuffix(c.caller.Package(), "_test"))
-}
-
-// encode returns a group and a schedule as text.
-func (c *concurrent) encode(g group, schedule string) string {
-	numbers := func(labels []machine.Label) string {
-		return strings.Trim(strings.ReplaceAll(fmt.Sprint(labels), " ", ","), "[]")
-	}
-	return fmt.Sprintf("%s:%d:%s/%s/%s", c.entry.Name, g.initial, numbers(g.path), numbers(g.calls), schedule)
+	g.schedule = r.Schedule
+	return fmt.Sprintf("%s: %s\n%s\n%s", c.entry.Name, r.Fault, r.Steps, c.command(g))
 }
 
 // repeat runs a group under one schedule.
 func (c *concurrent) repeat(text string) (result string, ok bool) {
-	name, rest, _ := strings.Cut(text, ":")
-	initial, rest, _ := strings.Cut(rest, ":")
-	parts := strings.Split(rest, "/")
-	if name != c.entry.Name || len(parts) != 3 {
-		c.t.Skipf("%s=%s is for another test", repeatVariable, text)
-	}
-	var errs []error
-	number := func(s string, below int) int {
-		n, err := strconv.Atoi(s)
-		if err == nil && (n < 0 || n >= below) {
-			err = fmt.Errorf("there is no %d", n)
-		}
-		errs = append(errs, err)
-		return n
-	}
-	labels := func(s string) (all []machine.Label) {
-		for _, n := range strings.FieldsFunc(s, func(r rune) bool { return r == ',' }) {
-			all = append(all, machine.Label(number(n, c.m.Instances)))
-		}
-		return all
-	}
-	g := group{number(initial, len(c.m.Init)), labels(parts[0]), labels(parts[1])}
-	if err := errors.Join(errs...); err != nil {
-		return fmt.Sprintf("%s=%s: %v; the spec may have changed", repeatVariable, text, err), false
-	}
-	if failure := c.search(g, parts[2]); failure != "" {
+	if failure := c.search(c.parse(text, true)); failure != "" {
 		return failure, false
 	}
 	return c.entry.Name + ": the calls do what the spec allows", true
@@ -395,48 +293,43 @@ func (c *concurrent) repeat(text string) (result string, ok bool) {
 
 // answer is what a call has returned.
 type answer struct {
-	call       string
-	by         machine.Label
+	call, by   machine.Instance // without and with the results
 	err        error
 	begin, end int // end is 0 if the call waits
 }
 
-// play runs a new system.
-func (c *concurrent) play(t *testing.T, g group) {
+// play runs a new system. It makes some calls one by one, and then others at once.
+func (c *concurrent) play(t *testing.T, initial []byte, before, calls []request) {
 	schedule.Fixed(true)
 	st := &systemT{TB: t, ctx: schedule.Context("", t)}
-	sys := c.start(st, c.m.Init[g.initial])
-	f := c.spec.Restart(c.m.Init[g.initial : g.initial+1])
-	for _, l := range g.path {
-		if ok, err := f.Certain(c.choice(l)); !ok || err != nil {
+	sys, f := c.start(st, initial), c.spec.Restart(initial)
+	for _, r := range before {
+		if !f.Certain(r.Instance) {
 			c.gone = true
 			return
 		}
-		by, err := c.perform(sys, l)
+		by, err := r.perform(sys)
 		schedule.Idle("")
-		o := observation{by: by, state: c.state(sys)}
-		if ok, _ := f.Step(c.selected(o), c.reading(o)); !ok || err != nil {
-			schedule.Fail(fmt.Sprintf("the system does what the spec does not allow, although the calls come one by one. Drive says more.\n  %s", c.m.Instance(by)))
+		if ok, _ := f.Step(c.observation(c.state(sys), by).Event); !ok || err != nil {
+			schedule.Fail(fmt.Sprintf("the system does what the spec does not allow, although the calls come one by one. Drive says more.\n  %s", by))
 		}
 	}
 	schedule.Fixed(false)
-	answers := make([]answer, len(g.calls))
-	for i, l := range g.calls {
+	answers := make([]answer, len(calls))
+	for i, r := range calls {
 		a := &answers[i]
-		a.call = c.nameOf(l)
-		token := schedule.Spawn(a.call)
-		go func() {
-			defer token.Start()()
+		a.call = r.Instance
+		go schedule.Func(r.String(), func() {
 			a.begin = schedule.Begin()
-			a.by, a.err = c.perform(sys, l)
-			a.end = schedule.End(a.call)
-		}()
+			a.by, a.err = r.perform(sys)
+			a.end = schedule.End(r.String())
+		})()
 	}
 	schedule.Rest()
 	if st.Failed() {
 		schedule.Fail("the system fails the test\n" + st.text())
 	}
-	if fault := c.judge(f, answers, observation{state: c.state(sys)}); fault != "" {
+	if fault := c.judge(f, answers, c.observation(c.state(sys))); fault != "" {
 		schedule.Fail(fault)
 	}
 	for _, cleanup := range slices.Backward(st.cleanups) {
@@ -449,11 +342,4 @@ func (c *concurrent) state(sys reflect.Value) []byte {
 		return nil
 	}
 	return c.read(sys)
-}
-
-// nameOf returns a call with the arguments that the test chooses.
-func (c *concurrent) nameOf(l machine.Label) string {
-	in := c.m.Instance(l)
-	in.Args = in.Args[:c.actions[c.m.ActionOf(l)].chosen]
-	return in.String()
 }

@@ -3,25 +3,16 @@ package modeltest
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 
-	"mc/checker/conform"
 	"mc/model/machine"
 )
 
-// run tests the system.
-func (d *driver) run() {
+// cover takes each step of the spec on the system, up to the budget, and then walks at random.
+func (d *driver) cover() {
 	d.t.Helper()
-	if text := os.Getenv(repeatVariable); text != "" {
-		d.repeat(text)
-		return
-	}
-	s, err := d.explore()
-	if err != nil {
-		d.t.Fatal(err)
-	}
+	s := d.explore()
 	behaviours := 0
 	try := func(initial int, next func(*behaviour) (machine.Label, bool)) {
 		d.t.Helper()
@@ -53,137 +44,96 @@ const coverCalls = 100
 // space is the part of the state space that a test covers.
 type space struct {
 	*driver
-	states *machine.Batch
-	index  map[string]int32
+	states *machine.Tree
 	steps  [][]edge // by state; nil if the state was not expanded
 	whole  bool     // whether all states were expanded
 	random *rand.Rand
 
-	searches int       // number of calls of search
-	came     []arrival // by state
-	queue    []int32
-
-	tries   int             // number of attempts to take an edge
-	most    int             // maximum number of failed attempts for each edge
-	plan    []machine.Label // the next steps to an edge that was not taken
-	tried   *edge           // the last edge of the plan that the test has tried, or nil
-	expects int32           // the state where the plan continues
-	during  map[[2]int]bool // pairs of an action and an internal one that was possible at the time; false if it never happened
-	waited  map[step]bool   // steps after which the test has waited for a step that was due
-	seen    map[int]bool    // actions of the spec that explained a step
-}
-
-// step is a step and the state after it.
-type step struct {
-	by machine.Label
-	to string
+	tries  int             // number of attempts to take an edge
+	most   int             // maximum number of failed attempts for each edge
+	plan   []*edge         // the next steps to an edge that was not taken
+	tried  *edge           // the last edge of the plan that the test has tried, or nil
+	during map[[2]int]bool // pairs of an action and an internal one that was possible at the time; false if it never happened
+	waited map[string]bool // steps and states after which the test has waited for a step that was due
+	seen   map[int]bool    // actions of the spec that explained a step
 }
 
 // edge is a step that the test can perform, or an internal step.
 type edge struct {
 	by       machine.Label
-	to       int32
+	from, to int
 	internal bool
 	failed   int // attempts
 	taken    bool
 }
 
-// explore searches the state space breadth-first, up to the budget.
-func (d *driver) explore() (*space, error) {
-	s := &space{driver: d, states: d.m.NewBatch(16), index: map[string]int32{}, whole: true,
-		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[step]bool{}, during: map[[2]int]bool{}, seen: map[int]bool{}, most: 1}
+// explore searches the state space breadth-first, up to the budget. It ends the test if the spec has a fault.
+func (d *driver) explore() *space {
+	d.t.Helper()
+	s := &space{driver: d, states: d.m.NewTree(d.m.Init...),
+		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[string]bool{}, during: map[[2]int]bool{}, seen: map[int]bool{}, most: 1}
 	if !d.predictable() {
 		s.most = 5
 	}
-	add := func(state []byte) int32 {
-		i, has := s.index[string(state)]
-		if !has {
-			i = int32(s.states.Len())
-			s.index[string(state)] = i
-			s.states.Append(state)
-			s.steps = append(s.steps, nil)
+	w := d.m.Only(func(action string) bool { return !slices.Contains(d.skip, action) }).NewWorker()
+	for v := range w.Reach(s.states) {
+		if v.Fault != nil {
+			d.t.Fatal(v.Fault)
 		}
-		return i
-	}
-	for _, init := range d.m.Init {
-		add(init)
-	}
-	for i := 0; i < s.states.Len(); i++ {
-		if i == d.budget.States {
-			s.whole = false
+		s.steps = append(s.steps, make([][]edge, s.states.Len()-len(s.steps))...)
+		for i, l := range v.Steps.Labels {
+			s.steps[v.At] = append(s.steps[v.At], edge{by: l, from: v.At, to: v.To[i], internal: !d.performs(l)})
+		}
+		if v.At+1 == d.budget.States {
 			break
 		}
-		if within, fault := s.eval.Within(s.states.State(i)); fault != nil {
-			return nil, fault
-		} else if !within {
-			continue
-		}
-		s.batch.Truncate(0)
-		if fault := s.eval.Expand(s.states.State(i), s.batch); fault != nil {
-			return nil, fault
-		}
-		for n, l := range s.batch.Labels {
-			if slices.Contains(d.skip, d.m.Actions[d.m.ActionOf(l)].Name) {
-				continue
-			}
-			to := add(s.batch.State(n))
-			s.steps[i] = append(s.steps[i], edge{by: l, to: to, internal: !d.actions[d.m.ActionOf(l)].call.IsValid()})
-		}
 	}
-	return s, nil
+	s.whole = s.states.Len() <= d.budget.States
+	return s
 }
 
 // start returns an initial state from which an open edge can be reached, or -1.
 func (s *space) start() int {
 	s.plan, s.tried = nil, nil
-	return slices.IndexFunc(s.m.Init, func(init []byte) bool { return s.path(s.index[string(init)]) != nil })
+	for i := range s.m.Init {
+		if s.path(i, s.open) != nil {
+			return i
+		}
+	}
+	return -1
 }
 
-// path returns the shortest path from a state that ends with an open edge.
-func (s *space) path(from int32) []machine.Label {
-	return s.search(from, func(_ int32, e *edge) bool { return !e.internal && !e.taken && e.failed < s.most })
-}
+// open reports whether the test should try to take an edge.
+func (s *space) open(e *edge) bool { return !e.internal && !e.taken && e.failed < s.most }
 
-// search returns the shortest path from a state that ends with a certain edge.
-func (s *space) search(from int32, found func(from int32, e *edge) bool) (path []machine.Label) {
-	s.searches++
-	s.came = append(s.came, make([]arrival, s.states.Len()-len(s.came))...)
-	s.came[from] = arrival{-1, 0, s.searches}
-	s.queue = append(s.queue[:0], from)
-	for next := 0; next < len(s.queue); next++ {
-		at := s.queue[next]
-		for i := range s.steps[at] {
-			e := &s.steps[at][i]
-			if found(at, e) {
-				path = append(path, e.by)
-				for a := s.came[at]; a.from >= 0; a = s.came[a.from] {
-					path = append(path, s.steps[a.from][a.edge].by)
+// path returns the shortest path from a state that ends with a certain edge, or nil.
+func (s *space) path(from int, found func(*edge) bool) (path []*edge) {
+	came := make([]*edge, min(len(s.steps), s.budget.States)) // for the states that were expanded
+	for queue := []int{from}; len(queue) > 0; queue = queue[1:] {
+		for i := range s.steps[queue[0]] {
+			e := &s.steps[queue[0]][i]
+			if found(e) {
+				for ; e != nil; e = came[e.from] {
+					path = append(path, e)
 				}
 				slices.Reverse(path)
 				return path
 			}
-			if s.came[e.to].search != s.searches && e.failed < s.most {
-				s.came[e.to] = arrival{at, int32(i), s.searches}
-				s.queue = append(s.queue, e.to)
+			if e.to < len(came) && e.to != from && came[e.to] == nil && e.failed < s.most {
+				came[e.to], queue = e, append(queue, e.to)
 			}
 		}
 	}
 	return nil
 }
 
-// arrival is the edge by which a search first reached a state.
-type arrival struct {
-	from, edge int32
-	search     int
-}
-
 // mustWait reports whether a step of the system is due after a step of the test that has not led to this
 // state before. The system may hang only after certain steps.
 func (s *space) mustWait(b *behaviour) bool {
-	if due, _ := b.due(); len(due) == 0 || !b.mayPause() {
+	if due, _ := b.allowed.Due(); len(due) == 0 || !b.mayPause() {
 		return false
 	}
-	last := step{b.taken[len(b.taken)-1].by, string(b.allowed.State(0))}
+	last := fmt.Sprint(b.last().Steps, b.allowed.State(0))
 	before := s.waited[last]
 	s.waited[last] = true
 	return !before
@@ -191,10 +141,11 @@ func (s *space) mustWait(b *behaviour) bool {
 
 // next returns the next step of a behaviour that covers new edges.
 func (s *space) next(b *behaviour) (machine.Label, bool) {
-	at, known := s.index[string(b.allowed.State(0))]
-	if !known || at != s.expects {
+	at, known := s.states.Index(b.allowed.State(0))
+	if len(s.plan) > 0 && s.plan[0].from != at {
 		s.plan = nil // the system chose another way
-	} else if e := s.tried; e != nil && (e.internal || e.by == b.taken[len(b.taken)-1].by) {
+	}
+	if e := s.tried; e != nil && known && e.to == at && (e.internal || s.took(b.last(), s.states.State(e.from), e.by)) {
 		e.failed--
 		e.taken = true
 	}
@@ -204,15 +155,14 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 	}
 	for known {
 		if len(s.plan) == 0 {
-			if s.plan = s.path(at); len(s.plan) == 0 {
+			if s.plan = s.path(at, s.open); len(s.plan) == 0 {
 				break
 			}
 		}
-		i := slices.IndexFunc(s.steps[at], func(e edge) bool { return e.by == s.plan[0] })
-		e := &s.steps[at][i]
+		e := s.plan[0]
 		e.failed++ // until the next call
 		s.tries++
-		s.plan, s.tried, s.expects = s.plan[1:], e, e.to
+		s.plan, s.tried = s.plan[1:], e
 		switch {
 		case !e.internal && b.possible(e.by):
 			return e.by, true
@@ -226,17 +176,13 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 
 // walk returns the next step of a random walk.
 func (s *space) walk(b *behaviour) (machine.Label, bool) {
-	if len(b.asked) == b.budget.Steps {
-		return 0, false
-	}
-	n, err := b.allowed.Possible()
-	if err != nil {
+	if len(b.steps) == b.budget.Steps {
 		return 0, false
 	}
 	if s.mustWait(b) || b.mayPause() && s.random.IntN(2) == 0 {
 		return pause, true
 	}
-	steps := s.enabled(b.allowed.State(s.random.IntN(n)))
+	steps := s.enabled(b.allowed.State(s.random.IntN(b.allowed.Possible())))
 	for _, i := range s.random.Perm(len(steps)) {
 		if b.possible(steps[i]) {
 			return steps[i], true
@@ -250,7 +196,7 @@ func (s *space) count(b *behaviour) {
 	known := b.allowed.Behaviour()
 	for i, l := range known.Labels {
 		s.seen[s.m.ActionOf(l)] = true
-		if at, has := s.index[string(known.States[i])]; has {
+		if at, has := s.states.Index(known.States[i]); has {
 			for _, pair := range s.meanwhile(at, l) {
 				s.during[pair] = true
 			}
@@ -264,9 +210,9 @@ func (s *space) count(b *behaviour) {
 }
 
 // meanwhile returns the action of a step together with each internal action that is possible in the same state.
-func (s *space) meanwhile(at int32, by machine.Label) (pairs [][2]int) {
+func (s *space) meanwhile(at int, by machine.Label) (pairs [][2]int) {
 	for _, e := range s.steps[at] {
-		if e.internal && s.actions[s.m.ActionOf(by)].call.IsValid() {
+		if e.internal && s.performs(by) {
 			pairs = append(pairs, [2]int{s.m.ActionOf(by), s.m.ActionOf(e.by)})
 		}
 	}
@@ -275,12 +221,21 @@ func (s *space) meanwhile(at int32, by machine.Label) (pairs [][2]int) {
 
 // summary describes what was covered.
 func (s *space) summary(behaviours int) string {
-	taken, all := 0, 0
-	for _, steps := range s.steps {
-		for _, e := range steps {
-			all++
-			if e.taken {
-				taken++
+	var never []string
+	for i, a := range s.m.Actions {
+		if !s.seen[i] && !a.Excluded && !slices.Contains(s.skip, a.Name) {
+			never = append(never, a.Name)
+		}
+	}
+	taken, all := 0, slices.Concat(s.steps...)
+	for _, e := range all {
+		if e.taken {
+			taken++
+		}
+		for _, pair := range s.meanwhile(e.from, e.by) {
+			name := s.m.Actions[pair[0]].Name + " before " + s.m.Actions[pair[1]].Name
+			if !s.during[pair] && s.seen[pair[0]] && s.seen[pair[1]] && !slices.Contains(never, name) {
+				never = append(never, name)
 			}
 		}
 	}
@@ -288,22 +243,7 @@ func (s *space) summary(behaviours int) string {
 	if !s.whole {
 		of = fmt.Sprintf("the first %d states of the spec", s.budget.States)
 	}
-	text := fmt.Sprintf("took %d of %d steps of %s in %d behaviours", taken, all, of, behaviours)
-	var never []string
-	for i, a := range s.m.Actions {
-		if !s.seen[i] && !a.Excluded && !slices.Contains(s.skip, a.Name) {
-			never = append(never, a.Name)
-		}
-	}
-	for at, steps := range s.steps {
-		for _, e := range steps {
-			for _, pair := range s.meanwhile(int32(at), e.by) {
-				if name := s.m.Actions[pair[0]].Name + " before " + s.m.Actions[pair[1]].Name; !s.during[pair] && s.seen[pair[0]] && s.seen[pair[1]] && !slices.Contains(never, name) {
-					never = append(never, name)
-				}
-			}
-		}
-	}
+	text := fmt.Sprintf("took %d of %d steps of %s in %d behaviours", taken, len(all), of, behaviours)
 	if len(never) > 0 {
 		text += "; never: " + strings.Join(never, ", ")
 	}
@@ -311,35 +251,4 @@ func (s *space) summary(behaviours int) string {
 		text += "; skipped: " + strings.Join(s.skip, ", ")
 	}
 	return text
-}
-
-// reading is a state of the system that is compared with states of the spec.
-type reading struct {
-	*driver
-	state []byte
-}
-
-// reading returns the state in an observation, or nil if it is unknown.
-func (d *driver) reading(o observation) conform.Reading {
-	if o.state == nil {
-		return nil
-	}
-	return &reading{d, o.state}
-}
-
-func (d *driver) viewed(state []byte) []byte {
-	if d.view == nil {
-		return state
-	}
-	return d.view(state)
-}
-
-func (r *reading) Fits(state []byte) bool { return string(r.viewed(state)) == string(r.state) }
-
-func (r *reading) Differences(state []byte) []machine.Difference {
-	all := machine.Differences(r.m.Fields(r.viewed(state)), r.m.Fields(r.state))
-	if len(all) == 0 && !r.Fits(state) {
-		all = append(all, machine.Difference{Name: "a field that is not shown", Want: "another value", Got: "one value"})
-	}
-	return all
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"os"
 	"reflect"
 	"runtime"
 	"slices"
@@ -95,25 +97,25 @@ func Drive[Sys, S any](t testing.TB, e *model.Entry, a Adapter[Sys, S]) {
 		defer d.watch()()
 	}
 	d.pauses = 400 * d.glance
-	if a.Timeout > 0 {
-		d.timeout = a.Timeout
+	d.timeout = cmp.Or(max(a.Timeout, 0), d.timeout)
+	if text := os.Getenv(repeatVariable); text != "" {
+		d.repeat(d.parse(text, false))
+	} else {
+		d.cover()
 	}
-	d.run()
 }
 
 // driverOf returns the driver of an adapter. It fails the test if the adapter does not fit the spec.
 func driverOf[Sys, S any](t testing.TB, e *model.Entry, a *Adapter[Sys, S]) *driver {
 	t.Helper()
-	m, err := e.Machine(a.On)
-	if err != nil {
-		t.Fatal(err)
-	}
+	m := machineOf(t, e, a.On)
 	d := &driver{t: t, entry: e, on: a.On, m: m, internal: a.Internal, skip: a.Skip, atOnce: cmp.Or(a.AtOnce, 3), by: a.Caller, budget: vet.Budget(a.Budget).Filled(), caller: caller(),
 		eval: m.NewWorker(), batch: m.NewBatch(16), timeout: 10 * time.Second, glance: 5 * time.Millisecond}
-	if err := bind(d, a); err != nil {
+	err := bind(d, a)
+	if err != nil {
 		t.Fatalf("%s: the adapter does not fit the spec:\n%v", e.Name, err)
 	}
-	if d.spec, err = conform.New(m, m.Init, a.Internal, true); err != nil {
+	if d.spec, err = conform.New(m, a.Internal); err != nil {
 		t.Fatal(err)
 	}
 	return d
@@ -219,20 +221,10 @@ func bind[Sys, S any](d *driver, a *Adapter[Sys, S]) error {
 		}
 		d.actions = append(d.actions, p)
 	}
-	var unknown []string
-	for name := range a.Do {
+	for _, name := range slices.Concat(a.Internal, a.Waits, a.Skip, slices.Sorted(maps.Keys(a.Do))) {
 		if d.m.Action(name) < 0 {
-			unknown = append(unknown, name)
+			bad("the spec has no action %s", name)
 		}
-	}
-	for _, name := range slices.Concat(a.Internal, a.Waits, a.Skip) {
-		if d.m.Action(name) < 0 {
-			unknown = append(unknown, name)
-		}
-	}
-	slices.Sort(unknown)
-	for _, name := range unknown {
-		bad("the spec has no action %s", name)
 	}
 	return errors.Join(errs...)
 }
@@ -253,51 +245,51 @@ func performerOf(f any, sys reflect.Type, a *machine.Action) (p performer) {
 		return p
 	}
 	t := v.Type()
-	results := t.NumOut()
-	if results > 0 && t.Out(results-1) == reflect.TypeFor[error]() {
-		results--
+	in, out := slices.Collect(t.Ins()), slices.Collect(t.Outs())
+	if n := len(out); n > 0 && out[n-1] == reflect.TypeFor[error]() {
+		out = out[:n-1]
 	}
-	if t.IsVariadic() || t.NumIn() == 0 || !sys.AssignableTo(t.In(0)) || t.NumIn()-1+results != len(a.Params) {
+	fits := func(t reflect.Type, d machine.Domain) bool { return t == d.Typed.Type().Elem() }
+	if t.IsVariadic() || len(in) == 0 || !sys.AssignableTo(in[0]) || !slices.EqualFunc(append(in[1:], out...), a.Params, fits) {
 		return p
 	}
-	for i, param := range a.Params {
-		var has reflect.Type
-		if i < t.NumIn()-1 {
-			has = t.In(i + 1)
-		} else {
-			has = t.Out(i - (t.NumIn() - 1))
-		}
-		if has != param.Typed.Type().Elem() {
-			return p
-		}
-	}
-	return performer{call: v, chosen: t.NumIn() - 1}
+	return performer{call: v, chosen: len(in) - 1}
 }
 
-// perform takes the step that l stands for. It returns the instance that the system has taken: it
-// differs from l in the values that the system chooses.
-func (d *driver) perform(sys reflect.Value, l machine.Label) (machine.Label, error) {
-	i, at := d.m.Locate(l)
-	a, p := &d.m.Actions[i], d.actions[i]
-	args := []reflect.Value{sys}
-	for n := range p.chosen {
-		args = append(args, a.Params[n].Typed.Index(at[n]))
+// performs reports whether the test performs a step.
+func (d *driver) performs(l machine.Label) bool { return d.actions[d.m.ActionOf(l)].call.IsValid() }
+
+// request is a call of the system: an action with the arguments that the test chooses.
+type request struct {
+	machine.Instance
+	*performer
+	values  []reflect.Value  // of the arguments
+	results []machine.Domain // the other parameters
+}
+
+// request returns the call for a step from a state.
+func (d *driver) request(state []byte, l machine.Label) request {
+	action, at := d.m.Locate(l)
+	r := request{Instance: d.m.Instance(l), performer: &d.actions[action]}
+	r.Args, r.results = r.Args[:r.chosen:r.chosen], d.m.Actions[action].Params[r.chosen:]
+	for i := range r.chosen {
+		r.values = append(r.values, d.m.Actions[action].Params[i].Typed.Index(at[i]))
 	}
-	results := p.call.Call(args)
-	if n := len(results); n > len(a.Params)-p.chosen {
-		if err, _ := results[n-1].Interface().(error); err != nil {
-			return l, err
+	return r
+}
+
+// perform calls the system. It returns the instance that the system has taken.
+func (r request) perform(sys reflect.Value) (machine.Instance, error) {
+	results := r.call.Call(append([]reflect.Value{sys}, r.values...))
+	if n := len(r.results); len(results) > n && !results[n].IsNil() {
+		return r.Instance, results[n].Interface().(error)
+	}
+	for i, p := range r.results {
+		text := fmt.Sprint(results[i].Interface())
+		if !slices.Contains(p.Values, text) {
+			return r.Instance, fmt.Errorf("returned %s %s; the spec has %s", p.Name, text, strings.Join(p.Values[:min(len(p.Values), 20)], ", "))
 		}
+		r.Args = append(r.Args, machine.Arg{Name: p.Name, Value: text})
 	}
-	taken := 0
-	for n, param := range a.Params {
-		if n >= p.chosen {
-			text := fmt.Sprint(results[n-p.chosen].Interface())
-			if at[n] = slices.Index(param.Values, text); at[n] < 0 {
-				return l, fmt.Errorf("returned %s %s; the spec has %s", param.Name, text, strings.Join(param.Values[:min(len(param.Values), 20)], ", "))
-			}
-		}
-		taken = taken*len(param.Values) + at[n]
-	}
-	return a.First + machine.Label(taken), nil
+	return r.Instance, nil
 }

@@ -1,6 +1,7 @@
 package modeltest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,93 +19,65 @@ const together = "and then at once:"
 // the states before them.
 func (c *concurrent) judge(f *conform.Follower, answers []answer, after observation) string {
 	var calls []conform.Call
-	var waiting []answer
+	var returned, waiting []machine.Instance
 	for _, a := range answers {
 		switch {
 		case a.err != nil:
-			return c.report(f, answers, a.call+" returns an error, but the spec allows the call", a.err.Error())
+			return c.report(f, answers, a.call.String()+" returns an error, but the spec allows the call", a.err.Error())
 		case a.end == 0:
-			waiting = append(waiting, a)
+			waiting = append(waiting, a.call)
 		default:
-			calls = append(calls, conform.Call{Steps: c.selected(observation{by: a.by}), Begin: a.begin, End: a.end})
+			calls = append(calls, conform.Call{Event: c.observation(nil, a.by).Event, Begin: a.begin, End: a.end})
+			returned = append(returned, a.call)
 		}
 	}
-	reading := c.reading(after)
-	fits := func(state []byte) bool { return reading == nil || reading.Fits(state) }
-	var missed []string // what should have happened in a state that fits
-	explained := func(calls []conform.Call, fits func([]byte) bool) bool {
-		ok, _, err := f.Order(calls, fits)
-		return ok && err == nil
-	}
-	switch {
-	case explained(calls, func(state []byte) bool {
-		if !fits(state) {
+	var last []byte // a state after an order that explains the answers
+	missed := ""    // what should have happened in such a state that fits
+	ok := f.Order(calls, func(state []byte) bool {
+		if last = slices.Clone(state); !after.Fits(state) {
 			return false
 		}
 		missing := c.missing(state, waiting)
-		if missed == nil {
-			missed = missing
-		}
+		missed = cmp.Or(missed, c.either(state, missing))
 		return len(missing) == 0
-	}):
+	})
+	switch {
+	case ok:
 		return ""
-	case missed != nil:
-		what := "the system waits forever"
-		if len(waiting) > 0 {
-			what = waiting[0].call + " waits forever"
-		}
-		return c.report(f, answers, what, "but the spec allows "+strings.Join(missed, " or "))
-	case explained(calls, nil):
-		var last []byte
-		explained(calls, func(state []byte) bool { last = slices.Clone(state); return false })
-		var lines []string
-		for _, d := range reading.Differences(last) {
-			lines = append(lines, fmt.Sprintf("%s: the system has %s, the spec has %s", d.Name, d.Got, d.Want))
-		}
-		return c.report(f, answers, "no order of the calls leads to the state of the system", lines...)
+	case missed != "" && len(waiting) > 0:
+		return c.report(f, answers, waiting[0].String()+" waits forever", "but the spec allows "+missed)
+	case missed != "":
+		return c.report(f, answers, "the system waits forever", "but the spec allows "+missed)
+	case last != nil:
+		return c.report(f, answers, "no order of the calls leads to the state of the system", after.Differences(last)...)
 	}
-	return c.report(f, answers, "no order of the calls explains what they return", c.impossible(f, calls, answers)...)
+	return c.report(f, answers, "no order of the calls explains what they return", c.impossible(f, calls, returned)...)
 }
 
 // missing returns the steps that should happen in a state although nothing happens any more.
-func (c *concurrent) missing(state []byte, waiting []answer) (steps []string) {
-	f := c.spec.Restart([][]byte{state})
-	due, _, _ := f.Due()
-	for _, l := range due {
-		steps = append(steps, c.m.Instance(l).String())
-	}
-	if len(waiting) == 0 {
-		return steps
-	}
-	next := c.m.NewBatch(4)
-	if c.eval.Expand(state, next) != nil {
-		return steps
-	}
-	for _, l := range next.Labels {
-		if slices.ContainsFunc(waiting, func(a answer) bool { return a.call == c.nameOf(l) }) {
-			steps = append(steps, c.m.Instance(l).String())
+func (c *concurrent) missing(state []byte, waiting []machine.Instance) []machine.Label {
+	steps, _ := c.spec.Restart(state).Due()
+	for _, call := range waiting {
+		for _, l := range c.spec.Labels(state, call) {
+			if next, _, _ := c.eval.Step(state, l); next != nil && !slices.Contains(steps, l) {
+				steps = append(steps, l)
+			}
 		}
 	}
 	return steps
 }
 
-// impossible names the answers without which an order explains the others, and what they could be.
-func (c *concurrent) impossible(f *conform.Follower, calls []conform.Call, answers []answer) (lines []string) {
+// impossible names the answers without which an order explains the others, and what they could be. Each call has
+// an instance without its results.
+func (c *concurrent) impossible(f *conform.Follower, calls []conform.Call, asked []machine.Instance) (lines []string) {
+	state := f.State(0)
 	for i, call := range calls {
-		s := call.Steps[0]
-		a := answers[slices.IndexFunc(answers, func(a answer) bool { return a.begin == call.Begin })]
-		var would []string
-		for l := range c.m.Actions[s.Action].Instances {
-			by := c.m.Actions[s.Action].First + machine.Label(l)
-			calls[i].Steps = c.selected(observation{by: by})
-			if c.nameOf(by) == a.call && by != a.by {
-				if ok, _, err := f.Order(calls, nil); ok && err == nil {
-					would = append(would, c.m.Instance(by).String())
-				}
-			}
-		}
-		if calls[i].Steps = call.Steps; would != nil {
-			lines = append(lines, fmt.Sprintf("%s is impossible; the spec allows %s", c.m.Instance(a.by), strings.Join(would, " or ")))
+		would := slices.DeleteFunc(f.Labels(state, asked[i]), func(l machine.Label) bool {
+			calls[i].Steps = []machine.Instance{c.m.Instance(l)}
+			return !f.Order(calls, nil)
+		})
+		if calls[i] = call; len(would) > 0 {
+			lines = append(lines, fmt.Sprintf("%s is impossible; the spec allows %s", call.Steps[0], c.either(state, would)))
 		}
 	}
 	return lines
@@ -121,11 +94,11 @@ func (c *concurrent) report(f *conform.Follower, answers []answer, what string, 
 	fmt.Fprintf(&text, "\n  %s\n", together)
 	places := schedule.Waiting()
 	for _, a := range answers {
-		line := fmt.Sprintf("%s waits, at %s", a.call, places[a.call])
+		line := fmt.Sprintf("%s waits, at %s", a.call, places[a.call.String()])
 		if a.err != nil {
-			line = a.call + " fails"
+			line = a.call.String() + " fails"
 		} else if a.end > 0 {
-			line = c.m.Instance(a.by).String()
+			line = a.by.String()
 		}
 		fmt.Fprintf(&text, "    %s\n", line)
 	}

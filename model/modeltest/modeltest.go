@@ -11,11 +11,19 @@
 package modeltest
 
 import (
+	"errors"
 	"fmt"
+	"io"
+	"strings"
 	"testing"
 
+	"mc/checker"
+	"mc/checker/causality"
+	"mc/checker/conform"
 	"mc/checker/vet"
 	"mc/model"
+	"mc/model/machine"
+	"mc/traces"
 )
 
 // Budget limits the work. It has the fields States, Walks, Steps and Seed: see mc/checker/vet.Budget.
@@ -40,4 +48,88 @@ func Run(t testing.TB, e *model.Entry) {
 	for _, text := range r.Incomplete {
 		t.Log(e.Name + ": " + text)
 	}
+}
+
+// Holds searches all states of a spec in one configuration. It fails the test unless the named
+// properties hold and the named witnesses are reachable. Without names, it checks those that mc check
+// checks. It prints the same counterexample.
+func Holds(t testing.TB, e *model.Entry, on machine.Selection, properties ...string) {
+	t.Helper()
+	r := Search(t, e, on, properties...)
+	if len(r.Results) == 0 {
+		t.Errorf("%s has no property", e.Name)
+	}
+	for _, result := range r.Results {
+		if result.Verdict != machine.Holds && result.Verdict != machine.Reached {
+			t.Error(report(r))
+			return
+		}
+	}
+}
+
+// Search searches a spec like Holds and returns the result, whatever the verdicts are. It fails the
+// test only if the spec has a fault.
+func Search(t testing.TB, e *model.Entry, on machine.Selection, properties ...string) *machine.Run {
+	t.Helper()
+	m := machineOf(t, e, on)
+	var o checker.Options
+	for _, name := range properties {
+		i := m.Property(name)
+		if i < 0 {
+			t.Fatalf("%s has no property %s", m.Name, name)
+		}
+		o.Properties = append(o.Properties, i)
+	}
+	r, err := checker.Check(t.Context(), m, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Bug, r.Location = e.Bug, e.Location()
+	if r.Fault != nil {
+		t.Fatal(report(r))
+	}
+	return r
+}
+
+// report returns the output of mc check.
+func report(r *machine.Run) string {
+	causality.AddTraces(r)
+	var text strings.Builder
+	if err := traces.Report(&text, []machine.Run{*r}, &traces.Choice{}); err != nil {
+		return err.Error()
+	}
+	return text.String()
+}
+
+// Accepts reads events that a program has written with package record. It fails the test unless a
+// behaviour of the spec explains them, and names the first event that does not fit. The time is linear
+// in the number of events if few states are possible at a time.
+//
+// The program writes no events for the internal actions. They can happen at any time.
+func Accepts(t testing.TB, e *model.Entry, on machine.Selection, events io.Reader, internal ...string) {
+	t.Helper()
+	AcceptsAll(t, e, on, []io.Reader{events}, internal...)
+}
+
+// AcceptsAll is Accepts for the recordings of several processes. Only the events of the same recording have an
+// order.
+func AcceptsAll(t testing.TB, e *model.Entry, on machine.Selection, events []io.Reader, internal ...string) {
+	t.Helper()
+	n, err := conform.Check(machineOf(t, e, on), internal, events...)
+	if no := new(conform.Rejection); errors.As(err, &no) {
+		t.Fatal(no)
+	} else if err != nil {
+		t.Fatalf("%s: after %d events: %v", e.Name, n, err)
+	}
+	t.Logf("%s allows all %d events", e.Name, n)
+}
+
+// machineOf returns a spec in one configuration, or ends the test.
+func machineOf(t testing.TB, e *model.Entry, on machine.Selection) *machine.Machine {
+	t.Helper()
+	m, err := e.Machine(on)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
 }

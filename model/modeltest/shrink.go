@@ -16,20 +16,14 @@ type shrunk struct {
 
 // replay takes steps on a new system. It ends before a step that may be impossible.
 func (d *driver) replay(initial int, steps []machine.Label) *behaviour {
-	at := 0
 	return d.play(initial, func(b *behaviour) (machine.Label, bool) {
-		if at == len(steps) {
-			b.options = slices.DeleteFunc(b.enabled(b.allowed.State(0)), func(l machine.Label) bool { return !b.possible(l) })
-			if b.mayPause() {
-				b.options = append(b.options, pause)
-			}
-			return 0, false
+		if at := len(b.steps); at < len(steps) {
+			return steps[at], steps[at] == pause || b.possible(steps[at])
 		}
-		at++
-		if l := steps[at-1]; l == pause || b.possible(l) {
-			return l, true
+		b.options = slices.DeleteFunc(b.enabled(b.allowed.State(0)), func(l machine.Label) bool { return !b.possible(l) })
+		if b.mayPause() {
+			b.options = append(b.options, pause)
 		}
-		b.skipped = true
 		return 0, false
 	})
 }
@@ -57,7 +51,7 @@ func (d *driver) shrink(b *behaviour, s *space) shrunk {
 	x := d.shortened(b, s)
 	if d.timeout < timeout && !x.once {
 		d.timeout = timeout
-		if x.behaviour = d.replay(x.initial, x.asked); x.failure == nil { // it was only slow
+		if x.behaviour = d.replay(x.initial, x.steps); x.failure == nil { // it was only slow
 			return d.shortened(b, s)
 		}
 	}
@@ -69,10 +63,10 @@ func (d *driver) shortened(b *behaviour, s *space) shrunk {
 	if b.failure.kind == specFails {
 		return shrunk{behaviour: b}
 	}
-	x := &shrinker{driver: d, best: d.replay(b.initial, b.asked)}
+	x := &shrinker{driver: d, best: d.replay(b.initial, b.steps)}
 	for range 2 {
 		if x.best.failure == nil {
-			x.best = d.replay(b.initial, b.asked)
+			x.best = d.replay(b.initial, b.steps)
 		}
 	}
 	if x.best.failure == nil {
@@ -91,7 +85,7 @@ func (d *driver) shortened(b *behaviour, s *space) shrunk {
 // try takes some steps. A failure counts only if it is as slow as the first one.
 func (x *shrinker) try(initial int, steps []machine.Label) *behaviour {
 	b := x.replay(initial, steps)
-	if b.failure != nil && b.failure.kind.slow() == x.best.failure.kind.slow() && len(b.asked) < len(x.best.asked) {
+	if b.failure != nil && b.failure.kind.slow() == x.best.failure.kind.slow() && len(b.steps) < len(x.best.steps) {
 		x.best = b
 	}
 	return b
@@ -109,23 +103,19 @@ func (x *shrinker) late() bool {
 // tryAll tries the behaviours in the order of their length. It returns false if it did not reach the length of
 // the best one.
 func (x *shrinker) tryAll() bool {
-	type attempt struct {
-		initial int
-		steps   []machine.Label
-	}
-	var queue []attempt
+	var queue []script
 	for i := range x.m.Init {
-		queue = append(queue, attempt{initial: i})
+		queue = append(queue, script{initial: i})
 	}
 	x.allow(tryCalls)
-	for len(queue) > 0 && len(queue[0].steps) < len(x.best.asked) {
+	for len(queue) > 0 && len(queue[0].steps) < len(x.best.steps) {
 		if x.late() {
 			return false
 		}
 		a := queue[0]
 		queue = queue[1:]
 		for _, l := range x.try(a.initial, a.steps).options {
-			queue = append(queue, attempt{a.initial, append(slices.Clip(a.steps), l)})
+			queue = append(queue, script{initial: a.initial, steps: append(slices.Clip(a.steps), l)})
 		}
 	}
 	return true
@@ -133,12 +123,12 @@ func (x *shrinker) tryAll() bool {
 
 // dropSteps leaves out steps: first many at a time, then few. A loop of the spec can have any length.
 func (x *shrinker) dropSteps() {
-	x.allow(dropCalls * len(x.best.asked))
-	for size := len(x.best.asked) / 2; size > 0; {
+	x.allow(dropCalls * len(x.best.steps))
+	for size := len(x.best.steps) / 2; size > 0; {
 		removed := false
-		for at := 0; at+size <= len(x.best.asked) && !x.late(); {
-			steps := x.best.asked
-			if x.try(x.best.initial, slices.Concat(steps[:at], steps[at+size:])); len(x.best.asked) < len(steps) {
+		for at := 0; at+size <= len(x.best.steps) && !x.late(); {
+			steps := x.best.steps
+			if x.try(x.best.initial, slices.Concat(steps[:at], steps[at+size:])); len(x.best.steps) < len(steps) {
 				removed = true
 			} else {
 				at += max(1, size/16)
@@ -164,18 +154,15 @@ func (d *driver) predictable() bool {
 }
 
 // shortcut returns the shortest path of the spec to the state before the failure, and the last step.
-func (s *space) shortcut(b *behaviour) []machine.Label {
-	n := len(b.asked)
-	if n == 0 || b.asked[n-1] == pause {
+func (s *space) shortcut(b *behaviour) (steps []machine.Label) {
+	before, known := s.states.Index(b.allowed.State(0))
+	if !known || len(b.steps) == 0 || b.allowed.Possible() > 1 {
 		return nil
 	}
-	if possible, err := b.allowed.Possible(); err != nil || possible > 1 {
-		return nil
+	for _, e := range s.path(b.initial, func(e *edge) bool { return e.from == before && e.by == b.steps[len(b.steps)-1] }) {
+		if !e.internal {
+			steps = append(steps, e.by)
+		}
 	}
-	before, known := s.index[string(b.allowed.State(0))]
-	if !known {
-		return nil
-	}
-	path := s.search(int32(b.initial), func(from int32, e *edge) bool { return from == before && e.by == b.asked[n-1] })
-	return slices.DeleteFunc(path, func(l machine.Label) bool { return !s.actions[s.m.ActionOf(l)].call.IsValid() })
+	return steps
 }

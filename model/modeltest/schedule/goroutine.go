@@ -2,6 +2,7 @@ package schedule
 
 import (
 	"fmt"
+	"regexp"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -178,7 +179,7 @@ func (t *Token) Start() func() {
 	return func() {
 		if p := recover(); p != nil {
 			if !g.ending {
-				g.stop(&op{at: "panic", fault: fmt.Sprintf("panic: %v\n%s", p, frames(string(debug.Stack())))})
+				g.stop(&op{at: "panic", fault: fmt.Sprintf("panic: %v\n%s", p, Frames(string(debug.Stack())))})
 			}
 		}
 		if !g.ending {
@@ -188,18 +189,19 @@ func (t *Token) Start() func() {
 	}
 }
 
-// frames returns a stack without the frames of this package and of package runtime.
-func frames(stack string) string {
+// Frames returns the frames of a stack that belong to the code under test.
+func Frames(stack string) string {
 	var lines []string
 	all := strings.Split(stack, "\n")
 	for i := 1; i+1 < len(all); i += 2 {
-		if f := all[i]; !strings.Contains(f, "/schedule.") && !strings.HasPrefix(f, "runtime") && !strings.HasPrefix(f, "panic(") &&
-			!strings.HasPrefix(f, "testing.") && !strings.HasPrefix(f, "created by") {
-			lines = append(lines, "    "+f, "    "+all[i+1])
+		if !harness.MatchString(all[i]) {
+			lines = append(lines, "    "+all[i], "    "+all[i+1])
 		}
 	}
 	return strings.Join(lines, "\n")
 }
+
+var harness = regexp.MustCompile(`^(runtime|panic\(|testing\.|reflect\.|internal/)|/schedule\.|/modeltest\.(\(\*)?(behaviour|driver|concurrent|request|bind)\b`)
 
 // Fail ends the run with a fault.
 func Fail(fault string) {

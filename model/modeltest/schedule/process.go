@@ -119,11 +119,7 @@ func search(t *testing.T, o Options) (r Result, output string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var names []string
-	for _, name := range strings.Split(t.Name(), "/") {
-		names = append(names, "^"+regexp.QuoteMeta(name)+"$")
-	}
-	c := exec.Command(os.Args[0], "-test.run="+strings.Join(names, "/"), "-test.count=1")
+	c := exec.Command(os.Args[0], "-test.run="+Pattern(t), "-test.count=1")
 	c.Env = append(os.Environ(), Variable+"="+string(value), resultVariable+"="+file)
 	out, err := c.CombinedOutput()
 	data, _ := os.ReadFile(file)
@@ -131,6 +127,11 @@ func search(t *testing.T, o Options) (r Result, output string) {
 		r.Outside = fmt.Sprintf("the process ended (%v):\n%s", err, out)
 	}
 	return r, string(out)
+}
+
+// Pattern returns the value of -run that selects only t.
+func Pattern(t testing.TB) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(t.Name()), "/", "$/^") + "$"
 }
 
 func save(file string, r Result) {
@@ -217,7 +218,7 @@ func watch() (stop func()) {
 				return
 			case <-time.After(patience):
 				if progress.Load() == last {
-					Outside("a goroutine runs forever, or waits for something other than a channel or a lock of the test:\n" + busy())
+					Outside("a goroutine runs forever, or waits for something other than a channel or a lock of the test:\n" + strings.Join(Busy("synctest bubble"), "\n\n"))
 				}
 			}
 		}
@@ -225,14 +226,14 @@ func watch() (stop func()) {
 	return func() { close(ended) }
 }
 
-// busy returns the stacks of the goroutines in the bubble that do not wait.
-func busy() string {
-	buf := make([]byte, 1<<20)
-	var all []string
+// Busy returns the stacks of the goroutines that stop the clock of a bubble. Its name is as in stacks:
+// "synctest bubble 1", or without the number for all bubbles.
+func Busy(bubble string) (stacks []string) {
+	buf, name := make([]byte, 1<<20), regexp.MustCompile(bubble+`\b`)
 	for _, stack := range strings.Split(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
-		if head, _, _ := strings.Cut(stack, "\n"); strings.Contains(head, "synctest bubble") && !strings.Contains(head, "durable") {
-			all = append(all, frames(stack))
+		if head, _, _ := strings.Cut(stack, "\n"); name.MatchString(head) && !strings.Contains(head, "durable") {
+			stacks = append(stacks, head+"\n"+Frames(stack))
 		}
 	}
-	return strings.Join(all, "\n\n")
+	return stacks
 }

@@ -142,23 +142,13 @@ func (s *searcher) try(c chooser) *run {
 	_, ordered := c.(*tree)
 	r := &run{chooser: c, seed: s.seed, ordered: ordered, maxSteps: s.Steps, early: s.Early, ticks: s.Ticks, leaks: s.Leaks}
 	s.globals.restore()
-	ended := make(chan bool)
-	go func() { // synctest.Test ends the goroutine that calls it if the test has failed
-		defer close(ended)
-		defer func() {
-			running.Store(nil)
-			if p := recover(); p != nil && !strings.Contains(fmt.Sprint(p), "deadlock") {
-				panic(p)
-			}
-		}()
-		synctest.Test(s.t, func(t *testing.T) {
-			running.Store(r)
-			defer running.Store(nil)
-			r.failed = t.Failed
-			r.control(t.Name(), func() { s.f(t) })
-		})
-	}()
-	<-ended
+	InBubble(s.t, "deadlock", func(t *testing.T) {
+		running.Store(r)
+		defer running.Store(nil)
+		r.failed = t.Failed
+		r.control(t.Name(), func() { s.f(t) })
+	})
+	running.Store(nil) // also after a deadlock
 	hear()
 	s.choices = s.choices || r.choices
 	if chance := random.Load(); chance != nil {
@@ -168,6 +158,19 @@ func (s *searcher) try(c chooser) *run {
 		s.res.Cut = r.log[len(r.log)-1].at
 	}
 	return r
+}
+
+// InBubble is synctest.Test, but it returns if the test has failed, or if the bubble ends with a panic that
+// contains the harmless text.
+func InBubble(t *testing.T, harmless string, f func(*testing.T)) {
+	ended := make(chan any)
+	go func() {
+		defer func() { ended <- recover() }()
+		synctest.Test(t, f)
+	}()
+	if p := <-ended; p != nil && !strings.Contains(fmt.Sprint(p), harmless) {
+		panic(p)
+	}
 }
 
 // found reports a fault.

@@ -99,7 +99,7 @@ func TestRecordings(t *testing.T) {
 			t.Fatal(err)
 		}
 		number := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "etcd_"), ".log")
-		_, err = conform.Check(m, recorded(string(log)), nil)
+		_, err = conform.Check(m, nil, recorded(string(log)))
 		if no := new(conform.Rejection); err != nil && !errors.As(err, &no) || (err == nil) != slices.Contains(right, number) {
 			t.Errorf("%s: got %v", number, err)
 		}
