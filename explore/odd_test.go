@@ -51,9 +51,6 @@ var odd = []*model.Entry{
 	counting("empty-rows", func(s *model.Spec[counter]) {
 		s.Story.Picture = func(p *story.Picture, _ *counter) { p.Row("nothing") }
 	}),
-	counting("derived", func(s *model.Spec[counter]) {
-		s.Derived = map[string]func(*counter) any{"Twice": func(s *counter) any { return int(s.N) * 2 }}
-	}),
 }
 
 // TestLists checks that no answer about an unusual spec has null where a list belongs. The page loops

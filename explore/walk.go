@@ -22,8 +22,8 @@ type Path struct {
 func pathOf(m *machine.Machine, b *machine.Behaviour, property string) *Path {
 	p := &Path{Loop: b.Loop, Property: property}
 	p.Initial = slices.IndexFunc(m.Init, func(s []byte) bool { return slices.Equal(s, b.States[0]) })
-	for _, l := range b.Labels {
-		p.Steps = append(p.Steps, m.Instance(l).String())
+	for i, l := range b.Labels {
+		p.Steps = append(p.Steps, m.InstanceIn(b.States[i], l).String())
 	}
 	return p
 }
@@ -65,7 +65,13 @@ func instance(m *machine.Machine, text string) machine.Instance {
 			continue
 		}
 		for n := range a.Instances {
-			if in := m.Instance(a.First + machine.Label(n)); in.String() == text {
+			in := m.InstanceOf(machine.Move{Label: a.First + machine.Label(n)})
+			if a.Element != nil { // any text may be an element
+				last := &in.Args[len(in.Args)-1]
+				lead := strings.TrimSuffix(in.String(), last.Value+")")
+				last.Value = strings.TrimSuffix(strings.TrimPrefix(text, lead), ")")
+			}
+			if in.String() == text {
 				return in
 			}
 		}
@@ -295,7 +301,7 @@ func (p *Path) look(m *machine.Machine) (*Place, error) {
 	here := &Place{Fields: machine.RowsOf(m.Fields(state))}
 	for _, next := range following(m, state) {
 		if next.Fault != nil {
-			here.Steps = append(here.Steps, Step{Name: m.Instance(next.Labels[0]).String(), Fault: next.Fault.Error()})
+			here.Steps = append(here.Steps, Step{Name: m.InstanceIn(state, next.Labels[0]).String(), Fault: next.Fault.Error()})
 		} else {
 			here.Steps = append(here.Steps, stepsOf(m.Trace(next))[1])
 		}

@@ -1,172 +1,112 @@
 package model
 
 import (
-	"fmt"
 	"iter"
-	"reflect"
-	"strings"
-	"sync"
+	"slices"
 	"unsafe"
+
+	"mc/model/machine"
 )
 
-// Bag is a collection without an order, for records such as the messages on their way.
-// Bag[Message, [6]Message] has room for 6 messages. The zero value is the empty bag, and
-// == compares bags.
-//
-// Add keeps duplicates. A bag that is only filled with Include is a set. Like a Seq, a
-// bag that exceeds its length is reported as an error of the spec.
-//
-// An action that takes any element has its place as parameter, since the values of
-// parameters do not depend on the state:
-//
-//	model.Act1("Receive", model.Below[uint8]("message", 6),
-//		func(s *State, i uint8) bool { return int(i) < s.Net.Len() },
-//		func(s *State, i uint8) { m := s.Net.At(int(i)); s.Net.Remove(m); … })
-//
-// With FairEach, this action is fair for each place, not for each message: others may take its place
-// forever. If every message must arrive, use the possible messages as parameter.
-type Bag[T comparable, A Array[T]] struct {
-	sorted Seq[T, A] `bag:"elements"` // by fields in order of declaration, so that equal bags have equal bytes
+// Bag is a collection of records without an order, such as a network.
+// Bag[Message, [6]Message] has room for 6 messages.
+type Bag[T comparable, A array[T]] struct {
+	sorted Seq[T, A] // so that equal bags have equal bytes
+}
+
+// BagOf returns a bag with the given elements: BagOf[[6]Message](m, n).
+func BagOf[A array[T], T comparable](elements ...T) (b Bag[T, A]) {
+	for _, v := range elements {
+		b.Add(v)
+	}
+	return b
 }
 
 // Add adds v, even if the bag contains it.
-func (b *Bag[T, A]) Add(v T) {
-	at, order := b.sorted.Len(), orderOf[T]()
-	for at > 0 && order.less(unsafe.Pointer(&v), unsafe.Pointer(&b.sorted.data[at-1])) {
-		at--
-	}
-	b.sorted.Insert(at, v)
-}
+func (b *Bag[T, A]) Add(v T) { b.insert(v, true) }
 
-// Include adds v unless the bag contains it.
-func (b *Bag[T, A]) Include(v T) {
-	if !b.Has(v) {
-		b.Add(v)
+// Include adds v unless the bag contains it. This makes the bag a set.
+func (b *Bag[T, A]) Include(v T) { b.insert(v, false) }
+
+// insert adds v at its place in the order. If the bag contains it, it does so only if again is true.
+func (b *Bag[T, A]) insert(v T, again bool) {
+	all := b.sorted.slice()
+	at, found := orderOf[T]().search(unsafe.Pointer(&b.sorted.data), len(all), unsafe.Pointer(&v))
+	if found && !again {
+		return
 	}
+	if len(all) == cap(all) {
+		panic(machine.Full{Bound: len(all)})
+	}
+	all = all[:len(all)+1]
+	copy(all[at+1:], all[at:])
+	all[at] = v
+	b.sorted.n++
 }
 
 // Remove removes v once, if the bag contains it.
 func (b *Bag[T, A]) Remove(v T) {
-	if i := b.sorted.Index(v); i >= 0 {
-		b.sorted.Remove(i)
+	all := b.sorted.slice()
+	if at := slices.Index(all, v); at >= 0 {
+		copy(all[at:], all[at+1:])
+		var zero T
+		all[len(all)-1] = zero
+		b.sorted.n--
 	}
 }
 
 // Has reports whether the bag contains v.
-func (b *Bag[T, A]) Has(v T) bool { return b.sorted.Index(v) >= 0 }
+func (b *Bag[T, A]) Has(v T) bool { return slices.Contains(b.sorted.slice(), v) }
 
-// Count returns how often the bag contains v.
-func (b *Bag[T, A]) Count(v T) (n int) {
-	for e := range b.All() {
-		if e == v {
+// Count returns the number of elements for which p is true.
+func (b *Bag[T, A]) Count(p func(T) bool) (n int) {
+	for _, v := range b.sorted.slice() {
+		if p(v) {
 			n++
 		}
 	}
 	return n
 }
 
-// Len returns the number of elements, including duplicates.
-func (b *Bag[T, A]) Len() int { return b.sorted.Len() }
-
-// Cap returns the largest possible number of elements.
-func (b *Bag[T, A]) Cap() int { return b.sorted.Cap() }
-
-// Clear removes all elements.
-func (b *Bag[T, A]) Clear() { b.sorted.Clear() }
-
-// At returns the element at index i, 0 ≤ i < Len, in the order of All.
-func (b *Bag[T, A]) At(i int) T { return b.sorted.At(i) }
-
-// All yields the elements in ascending order. Structs are compared by their first field,
-// then by the next one.
-func (b *Bag[T, A]) All() iter.Seq[T] {
-	return func(yield func(T) bool) {
-		for v := range b.sorted.All() {
-			if !yield(v) {
-				return
-			}
-		}
-	}
-}
-
 // Renamed returns the bag with each element v replaced by rename(v).
 func (b *Bag[T, A]) Renamed(rename func(v T) T) (c Bag[T, A]) {
-	for v := range b.All() {
+	for _, v := range b.sorted.slice() {
 		c.Add(rename(v))
 	}
 	return c
 }
 
-// String returns text like {a, b, b}.
-func (b Bag[T, A]) String() string {
-	var elements []string
-	for v := range b.All() {
-		elements = append(elements, fmt.Sprint(v))
-	}
-	return "{" + strings.Join(elements, ", ") + "}"
-}
+// Len returns the number of elements.
+func (b *Bag[T, A]) Len() int { return b.sorted.Len() }
 
-// order lists the integers and booleans in a type. It compares values without regard to
-// padding.
-type order []place
+// Empty reports whether there are no elements.
+func (b *Bag[T, A]) Empty() bool { return b.sorted.Empty() }
 
-type place struct {
-	offset, bytes uintptr
-	sign          uint64 // the sign bit of a signed integer
-}
+// Clear removes all elements.
+func (b *Bag[T, A]) Clear() { b.sorted.Clear() }
 
-var orders sync.Map // by reflect.Type
+// All yields the elements sorted by their fields, including duplicates.
+func (b *Bag[T, A]) All() iter.Seq[T] { return slices.Values(b.sorted.slice()) }
 
-func orderOf[T any]() order {
-	t := reflect.TypeFor[T]()
-	if o, ok := orders.Load(t); ok {
-		return o.(order)
-	}
-	o := placesIn(t, 0, nil)
-	orders.Store(t, o)
-	return o
-}
+// Every reports whether p is true for all elements.
+func (b *Bag[T, A]) Every(p func(T) bool) bool { return b.sorted.Every(p) }
 
-// placesIn appends the places in a value of type t, which is part of a state.
-func placesIn(t reflect.Type, offset uintptr, o order) order {
-	switch t.Kind() {
-	case reflect.Struct:
-		for i := range t.NumField() {
-			if f := t.Field(i); f.Name != "_" {
-				o = placesIn(f.Type, offset+f.Offset, o)
-			}
-		}
-	case reflect.Array:
-		for i := range t.Len() {
-			o = placesIn(t.Elem(), offset+uintptr(i)*t.Elem().Size(), o)
-		}
-	case reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
-		o = append(o, place{offset, t.Size(), 1 << (t.Bits() - 1)})
-	default:
-		o = append(o, place{offset, t.Size(), 0})
-	}
-	return o
-}
+// Any reports whether p is true for some element.
+func (b *Bag[T, A]) Any(p func(T) bool) bool { return b.sorted.Any(p) }
 
-func (o order) less(a, b unsafe.Pointer) bool {
-	for _, p := range o {
-		if x, y := p.of(a), p.of(b); x != y {
-			return x < y
+// String returns text like {a, b}.
+func (b Bag[T, A]) String() string { return "{" + joined(b.All()) + "}" }
+
+func (*Bag[T, A]) room() int { return len(*new(A)) }
+
+func (b *Bag[T, A]) element(place int) T { return b.sorted.data[place] }
+
+func (b *Bag[T, A]) places() (set uint64) {
+	all := b.sorted.slice()
+	for i := range all {
+		if i == 0 || all[i] != all[i-1] {
+			set |= 1 << i
 		}
 	}
-	return false
-}
-
-// of returns a number that is in the same order as the values of the place.
-func (p place) of(v unsafe.Pointer) uint64 {
-	v = unsafe.Add(v, p.offset)
-	switch p.bytes {
-	case 1:
-		return uint64(*(*uint8)(v)) ^ p.sign
-	case 2:
-		return uint64(*(*uint16)(v)) ^ p.sign
-	case 4:
-		return uint64(*(*uint32)(v)) ^ p.sign
-	}
-	return *(*uint64)(v) ^ p.sign
+	return set
 }

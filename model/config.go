@@ -11,10 +11,8 @@ import (
 	"mc/model/story"
 )
 
-// Config passes settings to the function that builds a spec. Reading a setting also
-// declares it, with a name, a default, a range and an explanation. Read every setting
-// once, at the top of the function, and do not let one setting decide whether another
-// is read.
+// Config holds the settings of a spec. Reading one also declares it, so read
+// each of them once, at the top of the function that builds the spec.
 type Config struct {
 	key      string         // of the next setting
 	set      story.Settings // as given; names may be unknown
@@ -24,8 +22,7 @@ type Config struct {
 	errs     []error
 }
 
-// Key names the configuration key of the real system for which the next setting stands. Users may
-// give either name: c.Key("raft.window").Int("window", …).
+// Key gives the next setting a second name: its key in the real system.
 func (c *Config) Key(key string) *Config {
 	c.key = key
 	return c
@@ -48,8 +45,7 @@ func (c *Config) Bool(name string, def bool, doc string) bool {
 	return Choice(c, name, def, doc, false, true)
 }
 
-// Choice returns the value of a setting with a few options. Users write an option as
-// fmt.Sprint prints it.
+// Choice returns the value of a setting with a few options.
 func Choice[T any](c *Config, name string, def T, doc string, options ...T) T {
 	names := make([]string, len(options))
 	for i, o := range options {
@@ -72,14 +68,12 @@ func (c *Config) refuse(s *machine.Setting) {
 	c.errs = append(c.errs, &machine.ValueError{Kind: "setting", Value: name + "=" + s.Value, Problem: "want " + s.Want})
 }
 
-// Fix reports whether a fix is on. All fixes declared by Fix together are the real fix
-// of the bug. Selecting the fix "on" switches on all of them.
+// Fix reports whether a fix is on: by --fix NAME, or by --fix on.
 func (c *Config) Fix(name, doc string) bool {
 	return c.fix(machine.Setting{Name: name, Doc: doc, Fix: true, Part: true})
 }
 
-// Alternative reports whether an alternative fix is on: a rejected variant, a follow-up
-// or an idea. It is on only if it is selected by name; "on" does not include it.
+// Alternative is a Fix that --fix on leaves off, such as a rejected idea.
 func (c *Config) Alternative(name, doc string) bool {
 	return c.fix(machine.Setting{Name: name, Doc: doc, Fix: true})
 }

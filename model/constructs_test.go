@@ -66,6 +66,8 @@ func ExampleRefines() {
 	//             3 other fields are 0, false or empty
 	//      1  Withdraw: From 2 → 1; Moving 0 → 1; Transfers.Payer 2 → 1
 	//
+	//   Why: the nearest abstract step is Transfer: it would also set Payee to 1
+	//
 	//   ✗ Transfers  violated, 1 step  the last step is not a step of the abstract
 	//                                  spec
 	//
@@ -77,36 +79,6 @@ func ExampleRefines() {
 	//   ✓ Transfers  holds
 	//
 	//   5 distinct states, 5 generated, depth 5; complete
-}
-
-// A derived value is printed like a field of the state.
-func Example_derived() {
-	always := func(*Bank) bool { return true }
-	check(model.Define("savings", "interest", func(*model.Config) *model.Spec[Bank] {
-		return &model.Spec[Bank]{
-			Init:       []Bank{{From: 2, To: 1}},
-			Actions:    []model.Action[Bank]{model.Act("Double", always, func(s *Bank) { s.To *= 2 })},
-			Properties: []model.Property[Bank]{model.Always("Poor", func(s *Bank) bool { return s.To < 3 })},
-			Derived:    map[string]func(*Bank) any{"Total": func(s *Bank) any { return s.From + s.To }},
-		}
-	}))
-	// Output:
-	// savings
-	//
-	// Poor is violated
-	//   2 steps; model/constructs_test.go:89
-	//
-	//      0  initial state
-	//             From   2
-	//             To     1
-	//             Total  3
-	//             1 other field is 0, false or empty
-	//      1  Double: To 1 → 2; Total 3 → 4
-	//      2  Double: To 2 → 4; Total 4 → 6
-	//
-	//   ✗ Poor  violated, 2 steps
-	//
-	//   3 distinct states, 3 generated, depth 3; stopped early: all verdicts known
 }
 
 // Letter is sent again until it arrives.
@@ -172,14 +144,14 @@ func ExampleForEach() {
 	// queue
 	//
 	// Served-1 is violated
-	//   3 steps; model/constructs_test.go:166
+	//   3 steps; model/constructs_test.go:138
 	//
 	//      0  initial state
 	//             1 field is 0, false or empty
-	//      1  Ask(client=1): Waiting {} → {1}
+	//      1  Ask(client=1): Waiting +{1}
 	//   ┌─ forever:
-	//   │    2  Ask(client=0): Waiting {1} → {0, 1}
-	//   │    3  Serve(client=0): Waiting {0, 1} → {1}
+	//   │    2  Ask(client=0): Waiting +{0}
+	//   │    3  Serve(client=0): Waiting -{0}
 	//   └─ back to the state after step 1
 	//         ✗ Served-1 is violated if this goes on forever
 	//         all actions that are enabled in the loop are taken
@@ -225,7 +197,7 @@ func TestElements(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := fmt.Sprint(m.Fields(m.Init[0])[1].Elements), "[{1 -300} {2 7}]"; got != want {
+	if got, want := fmt.Sprint(m.Fields(m.Init[0])[1].Elements), "[{To: 1, Text: -300} {To: 2, Text: 7}]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -1,11 +1,5 @@
-// Package model describes systems as state machines for mc, a model checker. mc searches
-// all states that a system can reach and prints the shortest sequence of steps that
-// violates a property.
-//
-// # Getting started
-//
-// A spec is a state, a list of actions, and properties. This program checks a lock that
-// is forgotten when its server restarts:
+// Package model describes systems as state machines for mc, a model checker.
+// A spec is a state, a list of actions, and properties:
 //
 //	type Client uint8
 //
@@ -22,38 +16,48 @@
 //				model.Act1("Acquire", clients,
 //					func(s *State, c Client) bool { return !s.Locked },
 //					func(s *State, c Client) { s.Locked = true; s.Holding.Add(c) }),
-//				model.Act("Restart",
-//					func(s *State) bool { return s.Locked },
-//					func(s *State) { s.Locked = false }),
+//				model.Do("Restart", func(s *State) { s.Locked = false }),
 //			},
 //			Properties: []model.Property[State]{
-//				model.Always("MutualExclusion", func(s *State) bool { return s.Holding.Len() <= 1 }),
+//				model.Always("Mutex", func(s *State) bool { return s.Holding.Len() <= 1 }),
 //			},
 //		}
 //	})
 //
-//	func main() { os.Exit(cli.Main([]*model.Entry{Lock})) } // cli is mc/cmd/mc/cli
+//	func main() { os.Exit(cli.Main([]*model.Entry{Lock})) } // mc/cmd/mc/cli
 //
-// Run it with "go run . check". Package mc/model/modeltest checks a spec in go test, and
-// Go code against its spec.
+// Run it with "go run . check". To begin a spec, copy the module docs/template.
+// docs/specs.md translates each construct of TLA+.
 //
 // # Rules
 //
-//   - A state contains only sized integers, booleans, and arrays and structs of these.
-//     Set, Seq, Bag, Map and Optional are such types.
-//   - A guard only reads the state. An effect only writes it, always succeeds, and is
-//     deterministic. If a step can have several outcomes, make the outcome a parameter.
-//   - Temporal properties, such as LeadsTo, need fairness: Action.Fair declares that an
-//     action is not postponed forever.
-//   - The function passed to Define runs once for each configuration. It reads settings
-//     and fixes from its Config.
+//   - A state is a struct of sized integers, booleans, arrays, structs, and the
+//     collections below. It has no int, string, slice, map or pointer.
+//   - Give each kind of identifier a type (type Client uint8), and enumerations
+//     a String method. A record may have one too. Otherwise traces print its
+//     first field and those that are not zero: {From: 0, To: 1, Vote}.
+//   - A guard only reads the state; a nil guard is always true. An effect only
+//     writes it, always succeeds, and is deterministic. If a step can have
+//     several outcomes, make the outcome a parameter.
+//   - The values of a parameter do not depend on the state; the guard excludes
+//     some. ActOn chooses an element of the state, such as a message.
+//   - Temporal properties need fairness: see Action.Fair.
 //
-// # Tags
+// # Collections
 //
-// Fields of a state can have tags:
+// Set holds identifiers, Bag holds records, and Seq keeps an order. They are
+// values: zero is empty, = copies, and == compares. Their arrays have a length
+// of 1 to 32, 48 or 64, and exceeding it is reported as an error of the spec.
+// There are three ways to range over them:
 //
-//   - index:"client" on an array means that its indices are values of the parameter client.
-//     Traces then print the names of these values, and leave out other elements.
+//	s.Net.Every(func(m Message) bool { … })  // \A m \in net: …
+//	s.Net.Any(func(m Message) bool { … })    // \E m \in net: …
+//	for m := range s.Net.All() { … }         // do not change s.Net here
+//
+// # Tags of fields
+//
+//   - index:"client" on an array: its indices are the values of an action's
+//     parameter named client. Traces print these, and hide other elements.
 //   - show:"-" hides the field in traces.
-//   - wrap:"ok" allows its integers to overflow. Otherwise this is an error of the spec.
+//   - wrap:"ok" lets its integers overflow. Otherwise that is an error.
 package model

@@ -71,9 +71,11 @@ func Example() {
 	//
 	//      0  initial state
 	//             2 fields are 0, false or empty
-	//      1  Acquire(client=0): Locked false → true; Holding {} → {0}
+	//      1  Acquire(client=0): Locked false → true; Holding +{0}
 	//      2  Restart: Locked true → false
-	//      3  Acquire(client=1): Locked false → true; Holding {0} → {0, 1}
+	//      3  Acquire(client=1): Locked false → true; Holding +{1}
+	//
+	//   Why: Holding is {0, 1}; {0} would do
 	//
 	// lock · no fix · clients=3
 	//
@@ -149,8 +151,8 @@ func ExampleBag() {
 	net.Add(Message{To: 2, Text: 7})
 	net.Include(Message{To: 1, Text: 9})
 	net.Include(Message{To: 1, Text: 9}) // has it already
-	fmt.Println(net, net.Len(), net.At(0).Text)
-	// Output: {{1 9}, {2 7}} 2 9
+	fmt.Println(net, net.Len(), net.Any(func(m Message) bool { return m.To == 2 }))
+	// Output: {{To: 1, Text: 9}, {To: 2, Text: 7}} 2 true
 }
 
 func ExampleOptional() {

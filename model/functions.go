@@ -1,22 +1,20 @@
 package model
 
-// Functions returns all functions from 0, …, n-1 to the given values. A function f is an
-// array with the results f[0], …, f[n-1] and zeros after them. Use them as initial states
-// or as a parameter:
-//
-//	model.Values("votes", model.Functions[[3]bool](3, false, true)...)
-func Functions[A Array[T], T any](n int, values ...T) []A {
+// Functions returns all functions from 0, …, n-1 to the values, as arrays:
+// Functions[[3]bool](3, false, true). Untyped constants would be of type int,
+// so name their type too: Functions[[3]uint8, uint8](3, 0, 1).
+func Functions[A array[T], T any](n int, values ...T) []A {
 	return arrays[A](n, values, false)
 }
 
-// Permutations returns all orders of the given values, as arrays with zeros after them.
-func Permutations[A Array[T], T any](values ...T) []A {
+// Permutations returns all orders of the values, as arrays. See Functions.
+func Permutations[A array[T], T any](values ...T) []A {
 	return arrays[A](len(values), values, true)
 }
 
 // arrays returns all arrays whose first n elements are given values, each of them at most
 // once if once is true.
-func arrays[A Array[T], T any](n int, values []T, once bool) (all []A) {
+func arrays[A array[T], T any](n int, values []T, once bool) (all []A) {
 	used := make([]bool, len(values))
 	var a A
 	var fill func(at int)

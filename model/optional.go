@@ -2,15 +2,14 @@ package model
 
 import "fmt"
 
-// Optional is an identifier or none, such as the process that has a lock. The zero value
-// is none, and == compares: s.Holder == model.Some(c).
-type Optional[E ID] struct {
+// Optional is an identifier or, if zero, none: s.Holder == model.Some(c).
+type Optional[E integer] struct {
 	some bool
 	id   E `wrap:"ok"` // 0 unless some
 }
 
 // Some returns an Optional with an identifier.
-func Some[E ID](id E) Optional[E] { return Optional[E]{true, id} }
+func Some[E integer](id E) Optional[E] { return Optional[E]{true, id} }
 
 // Get returns the identifier, or false if there is none.
 func (o Optional[E]) Get() (id E, ok bool) { return o.id, o.some }

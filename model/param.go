@@ -3,15 +3,12 @@ package model
 import (
 	"fmt"
 	"reflect"
+	"slices"
 
 	"mc/model/machine"
 )
 
-// Param is a parameter of an action: a name and a list of values. The action can be
-// taken with each of them. Use a parameter for every choice that an action makes, so
-// that the trace shows it: Send(outcome=lost).
-//
-// If the values do not fit the type A, Entry.Machine returns an error.
+// Param is a choice that an action makes. Traces show it: Send(outcome=lost).
 type Param[A any] struct {
 	Name   string
 	Values []A
@@ -19,10 +16,10 @@ type Param[A any] struct {
 }
 
 // Below returns a parameter with the values 0, 1, …, n-1.
-func Below[A ID](name string, n int) Param[A] { return Between[A](name, 0, n-1) }
+func Below[A integer](name string, n int) Param[A] { return Between[A](name, 0, n-1) }
 
 // Between returns a parameter with the numbers from lo to hi, both included.
-func Between[A ID](name string, lo, hi int) Param[A] {
+func Between[A integer](name string, lo, hi int) Param[A] {
 	p := Param[A]{Name: name}
 	for i := lo; i <= hi && p.err == nil; i++ {
 		a := A(i)
@@ -47,8 +44,8 @@ func (p *Param[A]) add(a A) {
 // Values returns a parameter with the given values.
 func Values[A any](name string, values ...A) Param[A] { return Param[A]{Name: name, Values: values} }
 
-// Subsets returns a parameter whose values are all sets of the identifiers below n.
-func Subsets[E ID, W Unsigned](name string, n int) Param[Set[E, W]] {
+// Subsets returns a parameter with all sets of the identifiers below n.
+func Subsets[E integer, W unsigned](name string, n int) Param[Set[E, W]] {
 	p := Param[Set[E, W]]{Name: name}
 	for b := uint64(0); b>>n == 0 && p.err == nil; b++ {
 		if uint64(W(b)) != b {
@@ -58,6 +55,12 @@ func Subsets[E ID, W Unsigned](name string, n int) Param[Set[E, W]] {
 	}
 	return p
 }
+
+// Every reports whether f is true for all values: \A v \in P: f(v).
+func (p Param[A]) Every(f func(A) bool) bool { return every(p.Values, f) }
+
+// Any reports whether f is true for some value: \E v \in P: f(v).
+func (p Param[A]) Any(f func(A) bool) bool { return slices.ContainsFunc(p.Values, f) }
 
 // domain returns the parameter without its type.
 func (p Param[A]) domain() machine.Domain {
@@ -73,7 +76,7 @@ func (p Param[A]) domain() machine.Domain {
 		} else if n.CanInt() {
 			at = uint64(n.Int())
 		}
-		d.Values, d.Elements = append(d.Values, fmt.Sprint(v)), append(d.Elements, at)
+		d.Values, d.Elements = append(d.Values, machine.Text(v)), append(d.Elements, at)
 	}
 	return d
 }

@@ -9,7 +9,7 @@ import (
 	"mc/model/story"
 )
 
-// Property is a statement about a spec that mc checks. See the functions that return one.
+// Property is a statement about a spec that mc checks.
 type Property[S any] struct{ untyped *property }
 
 // property is a property without its state type. Code that does not depend on the type is compiled
@@ -68,6 +68,11 @@ func (p Property[S]) Doc(text string, notes ...story.Note) Property[S] {
 	return Property[S]{q}
 }
 
+// Of limits a property from EveryStep to the steps of the named actions.
+func (p Property[S]) Of(action string, more ...string) Property[S] {
+	return Property[S]{p.untyped.with(func(p *machine.Property) { p.Of = slices.Concat(p.Of, []string{action}, more) })}
+}
+
 // propertyOf returns a property with the predicates p and q, which may be nil.
 func propertyOf[S any](name string, kind machine.Kind, p, q func(*S) bool) Property[S] {
 	return Property[S]{&property{erased: machine.Property{Name: name, Kind: kind, P: erase(p), Q: erase(q), Site: machine.Caller(2)}}}
@@ -86,60 +91,53 @@ func Always[S any](name string, p func(*S) bool) Property[S] {
 	return propertyOf(name, machine.Invariant, p, nil)
 }
 
-// Implies returns an invariant: q holds in every reachable state in which p holds. If p
-// holds in none, mc reports the property as vacuous.
+// Implies returns the invariant p => q. mc reports if p is never true.
 func Implies[S any](name string, p, q func(*S) bool) Property[S] {
 	return propertyOf(name, machine.Invariant, func(s *S) bool { return !p(s) || q(s) }, p)
 }
 
-// EveryStep returns a step invariant: p holds for every step from a reachable state s
-// to a successor t. Steps that change nothing are ignored, as in TLA+'s [][p]_vars.
+// EveryStep returns [][p]_vars: p holds for each step that changes s into t.
 func EveryStep[S any](name string, p func(s, t *S) bool) Property[S] {
 	return Property[S]{&property{erased: machine.Property{Name: name, Kind: machine.StepInvariant, Site: machine.Caller(1), Step: func(s, t unsafe.Pointer) bool {
 		return p((*S)(s), (*S)(t))
 	}}}}
 }
 
-// Reachable returns a witness: p holds in some reachable state. Use it to show that the
-// interesting situations, such as a crash during a write, occur in the spec.
+// Reachable returns the property that p holds in some reachable state.
 func Reachable[S any](name string, p func(*S) bool) Property[S] {
 	return propertyOf(name, machine.Witness, p, nil)
 }
 
-// DeadlockFree returns the property that every reachable state has a step to another
-// state, or satisfies Spec.Terminal.
+// DeadlockFree lists the check for deadlocks in the results, under a name.
 func DeadlockFree[S any](name string) Property[S] {
 	return propertyOf[S](name, machine.NoDeadlock, nil, nil)
 }
 
-// LeadsTo returns the property that after every state in which p holds, q holds in the
-// same state or a later one. It is TLA+'s p ~> q.
+// LeadsTo returns p ~> q: whenever p holds, q holds then or later.
 func LeadsTo[S any](name string, p, q func(*S) bool) Property[S] {
 	return temporalOf(name, machine.Leads, Now(p).Implies(Now(q).Eventually()).Always())
 }
 
-// Eventually returns the property that p holds in some state of every behaviour.
+// Eventually returns <>p: p holds in some state of every behaviour.
 func Eventually[S any](name string, p func(*S) bool) Property[S] {
 	return temporalOf(name, machine.Eventual, Now(p).Eventually())
 }
 
-// EventuallyAlways returns the property that in every behaviour p holds from some state on.
+// EventuallyAlways returns <>[]p: from some state on, p holds forever.
 func EventuallyAlways[S any](name string, p func(*S) bool) Property[S] {
 	return temporalOf(name, machine.Stable, Now(p).Always().Eventually())
 }
 
-// AlwaysEventually returns the property that in every behaviour p holds again and again.
+// AlwaysEventually returns []<>p: p holds again and again.
 func AlwaysEventually[S any](name string, p func(*S) bool) Property[S] {
 	return temporalOf(name, machine.Recurrent, Now(p).Eventually().Always())
 }
 
-// ForEach returns one property for each value of a parameter, such as each client. Their names
-// end with the value: Served-0, Served-1. With a single LeadsTo for all clients, it would be
-// enough that any of them is served.
+// ForEach returns a property for each value of p: Served-0, Served-1.
 func ForEach[S, A any](p Param[A], property func(A) Property[S]) Property[S] {
 	all := noParts(p.err)
 	for _, v := range p.Values {
-		all.each = append(all.each, property(v).untyped.with(func(p *machine.Property) { p.Name += "-" + machine.Word(fmt.Sprint(v)) }))
+		all.each = append(all.each, property(v).untyped.with(func(p *machine.Property) { p.Name += "-" + machine.Word(machine.Text(v)) }))
 	}
 	return Property[S]{all}
 }
@@ -147,17 +145,11 @@ func ForEach[S, A any](p Param[A], property func(A) Property[S]) Property[S] {
 // noParts returns a property without parts.
 func noParts(err error) *property { return &property{err: err, each: []*property{}} }
 
-// Refines returns the property that the spec implements an abstract one. Each initial state
-// maps to an initial state of the abstract spec. Each step maps to a step of the abstract spec,
-// or to one that changes nothing there. Traces show both states; they leave out abstract fields
-// that repeat a field with the same name.
-//
-// If the abstract spec has fairness conditions, Refines returns another property for each of them,
-// named after it: Implements-Serve. They must be weak, and each step of their actions must disable
-// these actions; anything else is reported as an error. So declare actions that enable each other
-// fair separately. To count, use an action Count(n) that is enabled if the counter is n, with FairEach.
-//
-// The properties of the abstract spec and its Within are ignored. Complete it before calling Refines.
+// Refines returns the property that the spec implements an abstract one: each
+// initial state maps to an initial state, and each step to a step or to no
+// change. Each fairness condition of the abstract spec becomes a property too.
+// It must be weak, and its steps must disable it. Complete the abstract spec
+// before this call; its properties and its Within are ignored.
 func Refines[S, A any](name string, abstract *Spec[A], mapping func(*S) A) Property[S] {
 	spec, err := abstract.erase(name)
 	return Property[S]{refines(name, machine.Caller(1), spec, err, func(s, a unsafe.Pointer) { *(*A)(a) = mapping((*S)(s)) })}

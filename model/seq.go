@@ -3,13 +3,15 @@ package model
 import (
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
+	"unsafe"
 
 	"mc/model/machine"
 )
 
-// Array is the storage of a Seq or Map: an array of up to 32 elements, or of 48 or 64.
-type Array[T any] interface {
+// array is the storage of a Seq or Bag: an array of up to 32 elements, or of 48 or 64.
+type array[T any] interface {
 	[1]T | [2]T | [3]T | [4]T | [5]T | [6]T | [7]T | [8]T |
 		[9]T | [10]T | [11]T | [12]T | [13]T | [14]T | [15]T | [16]T |
 		[17]T | [18]T | [19]T | [20]T | [21]T | [22]T | [23]T | [24]T |
@@ -17,24 +19,22 @@ type Array[T any] interface {
 		[48]T | [64]T
 }
 
-// Seq is a sequence of limited length, for logs, queues and channels. Seq[Entry, [6]Entry]
-// has room for 6 entries. The zero value is the empty sequence, and == compares sequences.
-//
-// Adding an element to a full Seq panics. A search reports this as an error of the spec,
-// with the trace that leads there.
-type Seq[T comparable, A Array[T]] struct {
+// Seq is a log, queue or channel. Seq[Entry, [6]Entry] has room for 6 entries.
+type Seq[T comparable, A array[T]] struct {
 	n    uint8 `seq:"len"` // 0 ≤ n ≤ len(data), and data[i] is zero for n ≤ i
 	data A     `wrap:"ok"` // places are filled with whatever comes next
 }
 
-// Len returns the number of elements.
-func (q *Seq[T, A]) Len() int { return int(q.n) }
+// SeqOf returns a sequence with the given elements: SeqOf[[6]Entry](e, f).
+func SeqOf[A array[T], T comparable](elements ...T) (q Seq[T, A]) {
+	for _, v := range elements {
+		q.Push(v)
+	}
+	return q
+}
 
-// Cap returns the largest possible number of elements.
-func (q *Seq[T, A]) Cap() int { return len(q.data) }
-
-// Empty reports whether there are no elements.
-func (q *Seq[T, A]) Empty() bool { return q.n == 0 }
+// slice returns the elements, without copying them. Its capacity is that of the sequence.
+func (q *Seq[T, A]) slice() []T { return unsafe.Slice(&q.data[0], len(q.data))[:q.n] }
 
 func (q *Seq[T, A]) check(i int) {
 	if uint(i) >= uint(q.n) {
@@ -48,7 +48,7 @@ func (q *Seq[T, A]) At(i int) T { q.check(i); return q.data[i] }
 // Put replaces the element at index i, 0 ≤ i < Len.
 func (q *Seq[T, A]) Put(i int, v T) { q.check(i); q.data[i] = v }
 
-// First and Last return the elements at the two ends of a sequence that is not empty.
+// First and Last return the ends of a sequence that is not empty.
 func (q *Seq[T, A]) First() T { return q.At(0) }
 func (q *Seq[T, A]) Last() T  { return q.At(int(q.n) - 1) }
 
@@ -94,46 +94,59 @@ func (q *Seq[T, A]) Truncate(n int) {
 	q.n = uint8(n)
 }
 
+// Index returns the index of the first element equal to v, or -1.
+func (q *Seq[T, A]) Index(v T) int { return slices.Index(q.slice(), v) }
+
+// Indexed yields the indices and elements from first to last.
+func (q *Seq[T, A]) Indexed() iter.Seq2[int, T] { return slices.All(q.slice()) }
+
+// Len returns the number of elements.
+func (q *Seq[T, A]) Len() int { return int(q.n) }
+
+// Empty reports whether there are no elements.
+func (q *Seq[T, A]) Empty() bool { return q.n == 0 }
+
 // Clear removes all elements.
 func (q *Seq[T, A]) Clear() { *q = Seq[T, A]{} }
 
-// Index returns the index of the first element equal to v, or -1.
-func (q *Seq[T, A]) Index(v T) int {
-	for i := range int(q.n) {
-		if q.data[i] == v {
-			return i
-		}
-	}
-	return -1
-}
-
 // All yields the elements from first to last.
-func (q *Seq[T, A]) All() iter.Seq[T] {
-	return func(yield func(T) bool) {
-		for i := range int(q.n) {
-			if !yield(q.data[i]) {
-				return
-			}
-		}
+func (q *Seq[T, A]) All() iter.Seq[T] { return slices.Values(q.slice()) }
+
+// Every reports whether p is true for all elements.
+func (q *Seq[T, A]) Every(p func(T) bool) bool { return every(q.slice(), p) }
+
+// Any reports whether p is true for some element.
+func (q *Seq[T, A]) Any(p func(T) bool) bool { return slices.ContainsFunc(q.slice(), p) }
+
+// String returns text like [a, b].
+func (q Seq[T, A]) String() string { return "[" + joined(q.All()) + "]" }
+
+func (*Seq[T, A]) room() int { return len(*new(A)) }
+
+func (q *Seq[T, A]) element(place int) T { return q.data[place] }
+
+func (q *Seq[T, A]) places() (set uint64) {
+	for _, v := range q.slice() {
+		set |= 1 << q.Index(v)
 	}
+	return set
 }
 
-// Indexed yields the indices and elements from first to last.
-func (q *Seq[T, A]) Indexed() iter.Seq2[int, T] {
-	return func(yield func(int, T) bool) {
-		for i := range int(q.n) {
-			if !yield(i, q.data[i]) {
-				return
-			}
+// every reports whether p is true for all values.
+func every[T any](values []T, p func(T) bool) bool {
+	for _, v := range values {
+		if !p(v) {
+			return false
 		}
 	}
+	return true
 }
 
-// String returns text like [a b].
-func (q Seq[T, A]) String() string {
-	var elements []string
-	for v := range q.All() {
-		elements = append(elements, fmt.Sprint(v))
+// joined returns the values as text, separated by commas.
+func joined[T any](values iter.Seq[T]) string {
+	var texts []string
+	for v := range values {
+		texts = append(texts, machine.Text(v))
 	}
-	return "[" + strings.Join(elements, " ") + "]"
+	return strings.Join(texts, ", ")
 }

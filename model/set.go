@@ -4,25 +4,22 @@ import (
 	"fmt"
 	"iter"
 	"math/bits"
-	"strings"
 	"unsafe"
 )
 
-// Unsigned is the storage of a Set: one bit for each possible member.
-type Unsigned interface {
+// unsigned is the storage of a Set: one bit for each possible member.
+type unsigned interface {
 	~uint8 | ~uint16 | ~uint32 | ~uint64
 }
 
-// ID is a type for identifiers: small numbers from 0. Give each kind its own type, such as
-// type Client uint8, so that they cannot be mixed up.
-type ID interface {
+// integer is the type of an identifier or a parameter.
+type integer interface {
 	~uint8 | ~uint16 | ~uint32 | ~uint64 | ~int8 | ~int16 | ~int32 | ~int64
 }
 
-// Set is a set of identifiers. Set[Client, uint8] has room for the clients 0 to 7. The
-// zero value is the empty set, and == compares sets. Methods panic if an identifier does
-// not fit; a search reports this as an error of the spec.
-type Set[E ID, W Unsigned] struct {
+// Set is a set of identifiers, with a bit of W for each. Set[Client, uint8]
+// has room for the clients 0 to 7.
+type Set[E integer, W unsigned] struct {
 	bits W `wrap:"ok"`
 }
 
@@ -51,16 +48,7 @@ func (s *Set[E, W]) Put(e E, member bool) {
 	}
 }
 
-// Len returns the number of members.
-func (s Set[E, W]) Len() int { return bits.OnesCount64(uint64(s.bits)) }
-
-// Empty reports whether there are no members.
-func (s Set[E, W]) Empty() bool { return s.bits == 0 }
-
-// Clear removes all members.
-func (s *Set[E, W]) Clear() { s.bits = 0 }
-
-// Union, Intersect and Minus return the members of s or t, of both, and of s only.
+// Union, Intersect and Minus return s ∪ t, s ∩ t and s \ t.
 func (s Set[E, W]) Union(t Set[E, W]) Set[E, W]     { return Set[E, W]{s.bits | t.bits} }
 func (s Set[E, W]) Intersect(t Set[E, W]) Set[E, W] { return Set[E, W]{s.bits & t.bits} }
 func (s Set[E, W]) Minus(t Set[E, W]) Set[E, W]     { return Set[E, W]{s.bits &^ t.bits} }
@@ -68,7 +56,31 @@ func (s Set[E, W]) Minus(t Set[E, W]) Set[E, W]     { return Set[E, W]{s.bits &^
 // Contains reports whether all members of t are members of s.
 func (s Set[E, W]) Contains(t Set[E, W]) bool { return t.bits&^s.bits == 0 }
 
-// All yields the members in ascending order.
+// SetOf returns a set with the given members: SetOf[Client, uint8](0, 2).
+func SetOf[E integer, W unsigned](members ...E) Set[E, W] {
+	var s Set[E, W]
+	for _, e := range members {
+		s.Add(e)
+	}
+	return s
+}
+
+// Len returns the number of elements.
+func (s Set[E, W]) Len() int { return bits.OnesCount64(uint64(s.bits)) }
+
+// Empty reports whether there are no elements.
+func (s Set[E, W]) Empty() bool { return s.bits == 0 }
+
+// Clear removes all elements.
+func (s *Set[E, W]) Clear() { s.bits = 0 }
+
+// Any reports whether p is true for some element.
+func (s Set[E, W]) Any(p func(E) bool) bool { return !s.Every(func(e E) bool { return !p(e) }) }
+
+// String returns text like {a, b}.
+func (s Set[E, W]) String() string { return "{" + joined(s.All()) + "}" }
+
+// All yields the elements in ascending order.
 func (s Set[E, W]) All() iter.Seq[E] {
 	return func(yield func(E) bool) {
 		for b := uint64(s.bits); b != 0; b &= b - 1 {
@@ -79,20 +91,16 @@ func (s Set[E, W]) All() iter.Seq[E] {
 	}
 }
 
-// String returns text like {a, b}.
-func (s Set[E, W]) String() string {
-	var names []string
+// Every reports whether p is true for all elements.
+func (s Set[E, W]) Every(p func(E) bool) bool {
 	for e := range s.All() {
-		names = append(names, fmt.Sprint(e))
+		if !p(e) {
+			return false
+		}
 	}
-	return "{" + strings.Join(names, ", ") + "}"
+	return true
 }
 
-// SetOf returns a set with the given members.
-func SetOf[E ID, W Unsigned](members ...E) Set[E, W] {
-	var s Set[E, W]
-	for _, e := range members {
-		s.Add(e)
-	}
-	return s
-}
+func (s Set[E, W]) room() int           { return int(unsafe.Sizeof(s.bits)) * 8 }
+func (s Set[E, W]) element(place int) E { return E(place) }
+func (s Set[E, W]) places() uint64      { return uint64(s.bits) }

@@ -7,7 +7,7 @@ import (
 )
 
 // Renaming maps each member of a symmetric set to its new name.
-type Renaming[E ID] struct {
+type Renaming[E integer] struct {
 	to [machine.MaxMembers]uint8
 	n  int
 }
@@ -28,8 +28,8 @@ func (s Set[E, W]) Renamed(r *Renaming[E]) (t Set[E, W]) {
 	return t
 }
 
-// Move reorders an array with one element for each member: Move(r, s.Phase[:]).
-func Move[E ID, T any](r *Renaming[E], places []T) {
+// Move renames the indices of an array: Move(r, s.Phase[:]).
+func Move[E integer, T any](r *Renaming[E], places []T) {
 	var done [machine.MaxMembers]bool
 	for i := range min(r.n, len(places)) {
 		if done[i] {
@@ -45,15 +45,13 @@ func Move[E ID, T any](r *Renaming[E], places []T) {
 	}
 }
 
-// Symmetry is a set of interchangeable identifiers. Interchangeable returns one.
+// Symmetry is a set of interchangeable identifiers, for --symmetry.
 type Symmetry[S any] struct{ erased machine.Symmetry }
 
-// Interchangeable declares that exchanging the identifiers 0, …, n-1 makes no difference
-// to the system. The function rename must replace them by their new names everywhere in
-// the state, but not a 0 that means none: use Optional for that. The actions, the properties,
-// Within and Terminal must treat all of them alike. The checker tests this: with all
-// renamings in a small state space, and with samples in a large one.
-func Interchangeable[S any, E ID](name string, n int, rename func(s *S, r *Renaming[E])) Symmetry[S] {
+// Interchangeable declares that the spec treats the identifiers 0, …, n-1
+// alike; mc tests this. The function rename must replace them everywhere in
+// the state, but not a 0 that means none: use Optional for that.
+func Interchangeable[S any, E integer](name string, n int, rename func(s *S, r *Renaming[E])) Symmetry[S] {
 	return Symmetry[S]{machine.Symmetry{Name: name, Members: n, Renamer: func() func(unsafe.Pointer, *[machine.MaxMembers]uint8) {
 		r := &Renaming[E]{n: n} // kept, so that calls do not allocate
 		return func(s unsafe.Pointer, to *[machine.MaxMembers]uint8) {
@@ -63,9 +61,8 @@ func Interchangeable[S any, E ID](name string, n int, rename func(s *S, r *Renam
 	}}}
 }
 
-// By makes searches with many members faster. The key describes a member, such as by its
-// phase, and must depend neither on its name nor on the names of others. Only members
-// with equal keys are then tried in every order.
+// By speeds up searches with many members: only those with equal keys are
+// tried in every order. A key, such as a phase, must not depend on any name.
 func (y Symmetry[S]) By(key func(s *S, member int) uint64) Symmetry[S] {
 	y.erased.Key = func(s unsafe.Pointer, member int) uint64 { return key((*S)(s), member) }
 	return y

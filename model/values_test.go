@@ -21,13 +21,13 @@ func FuzzSeq(f *testing.F) {
 			switch {
 			case op == 0 || op == 1 && n == 0:
 				full = panics(func() { q.Push(uint16(v)) })
-				if n < q.Cap() {
+				if n < q.room() {
 					want = append(want, uint16(v))
 				}
 			case op == 1:
 				i := int(v) % (n + 1)
 				full = panics(func() { q.Insert(i, uint16(v)+300) })
-				if n < q.Cap() {
+				if n < q.room() {
 					want = slices.Insert(want, i, uint16(v)+300)
 				}
 			case n == 0:
@@ -57,8 +57,8 @@ func FuzzSeq(f *testing.F) {
 					t.Fatalf("Index: got %d, want %d", got, slices.Index(want, uint16(v)))
 				}
 			}
-			if full != (op <= 1 && n == q.Cap()) {
-				t.Fatalf("full sequence: panics %v with %d of %d", full, n, q.Cap())
+			if full != (op <= 1 && n == q.room()) {
+				t.Fatalf("full sequence: panics %v with %d of %d", full, n, q.room())
 			}
 			var got []uint16
 			for v := range q.All() {
@@ -150,7 +150,7 @@ func TestStrings(t *testing.T) {
 	q.Push(7)
 	q.Push(8)
 	for got, want := range map[string]string{
-		q.String():                            "[7 8]",
+		q.String():                            "[7, 8]",
 		SetOf[uint8, uint8](1, 3).String():    "{1, 3}",
 		Unfair.String() + "," + Weak.String(): "none,weak",
 	} {
@@ -186,7 +186,7 @@ func FuzzBag(f *testing.F) {
 					b.Remove(v)
 				}
 			})
-			if full != (add && len(want) == b.Cap()) {
+			if full != (add && len(want) == b.room()) {
 				t.Fatalf("full bag: panics %v with %d elements", full, len(want))
 			}
 			switch {
@@ -202,8 +202,8 @@ func FuzzBag(f *testing.F) {
 			if got := slices.Collect(b.All()); !slices.Equal(got, want) || b.Len() != len(want) {
 				t.Fatalf("got %v, want %v", got, want)
 			}
-			if n := len(slices.DeleteFunc(slices.Clone(want), func(r record) bool { return r != v })); b.Count(v) != n || b.Has(v) != (n > 0) {
-				t.Fatalf("got %d of %v in %v", b.Count(v), v, b)
+			if n := len(slices.DeleteFunc(slices.Clone(want), func(r record) bool { return r != v })); b.Count(func(r record) bool { return r == v }) != n || b.Has(v) != (n > 0) {
+				t.Fatalf("want %d of %v in %v", n, v, b)
 			}
 			if same := func(r record) record { return r }; b != b.Renamed(same) {
 				t.Fatalf("%v is not canonical", b)

@@ -14,7 +14,7 @@ func actionText(t *machine.Trace, i int) string {
 
 func assigned(cs []change) (texts []string) {
 	for _, c := range cs {
-		if c.changed {
+		if c.arrow {
 			texts = append(texts, c.name+" "+value(c.from)+" → "+value(c.to))
 		} else {
 			texts = append(texts, c.name+" "+value(c.to))

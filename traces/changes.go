@@ -12,7 +12,8 @@ import (
 type change struct {
 	name     string
 	from, to string
-	changed  bool // whether from differs from to; if not, from is empty
+	changed  bool
+	arrow    bool // whether to print from; if not, it is empty
 	zero     bool // whether to is zero, false or empty
 }
 
@@ -22,10 +23,9 @@ func compare(before, after []machine.Field) (cs []change) {
 	own := map[string]change{} // without the name; only needed if there is an abstract state
 	abstract := len(after) > 0 && after[len(after)-1].Of != ""
 	for i, f := range after {
-		c := change{to: f.Value, zero: isZero(f)}
+		c := change{to: f.Value, zero: f.Zero}
 		if i < len(before) && before[i].Value != f.Value {
-			c.from, c.to = shortened(before[i], f)
-			c.changed = true
+			c = changeOf(before[i], f)
 		}
 		if abstract && f.Of == "" {
 			own[f.Name] = c
@@ -38,27 +38,24 @@ func compare(before, after []machine.Field) (cs []change) {
 	return cs
 }
 
-// fewElements is the number of elements that a bag prints although they do not change.
-const fewElements = 1
+// changeOf returns how a field changes. For a set or bag, this is what it loses and gains: -{0} +{1, 2}.
+func changeOf(before, after machine.Field) change {
+	removed, added := before.Compare(after)
+	if removed == nil && added == nil {
+		return change{from: before.Value, to: after.Value, changed: true, arrow: true}
+	}
+	return change{to: strings.TrimSpace(signed("-", removed) + signed("+", added)), changed: true}
+}
 
-// shortened returns the values of a field before and after a step. For a bag, dots stand for the
-// elements that are in both.
-func shortened(before, after machine.Field) (from, to string) {
-	removed, added := slices.Clone(before.Elements), []string(nil)
-	for _, e := range after.Elements {
-		if i := slices.Index(removed, e); i >= 0 {
-			removed = slices.Delete(removed, i, i+1)
-		} else {
-			added = append(added, e)
-		}
+// signed returns elements in braces, after a space and a sign. Records have their own braces.
+func signed(sign string, elements []string) string {
+	switch {
+	case elements == nil:
+		return ""
+	case strings.HasPrefix(elements[0], "{"):
+		return " " + sign + strings.Join(elements, " "+sign)
 	}
-	if len(before.Elements)-len(removed) <= fewElements {
-		return before.Value, after.Value
-	}
-	text := func(elements []string) string {
-		return "{" + strings.Join(append([]string{"…"}, elements...), ", ") + "}"
-	}
-	return text(removed), text(added)
+	return " " + sign + "{" + strings.Join(elements, ", ") + "}"
 }
 
 // changes returns the fields that differ between two states.
@@ -75,18 +72,6 @@ func nonZero(fields []machine.Field) (cs []change, others int) {
 	})
 	others = len(fields) - len(cs)
 	return joinElements(cs), others
-}
-
-// isZero reports whether a reader needs no value to know that a field is zero, false or
-// empty. A zero value with a name of its own, such as "working", is worth printing.
-func isZero(f machine.Field) bool {
-	switch f.Value {
-	case "", "0", "false", "[]", "{}":
-		return true
-	case "-", "none", "absent":
-		return f.Zero
-	}
-	return false
 }
 
 // joinElements merges elements of an array with equal values. The result is at the

@@ -2,6 +2,7 @@ package traces
 
 import (
 	"fmt"
+	"slices"
 
 	"mc/model/machine"
 )
@@ -21,7 +22,7 @@ func handmade() *machine.Trace {
 	}
 	put := func(state [4]string, s machine.TraceStep) {
 		for i, n := range []string{"log", "acked", "value[a]", "value[b]"} {
-			s.Fields = append(s.Fields, machine.Field{Name: n, Value: state[i]})
+			s.Fields = append(s.Fields, machine.Field{Name: n, Value: state[i], Zero: slices.Contains([]string{"", "0", "false", "[]", "{}"}, state[i])})
 		}
 		t.Steps = append(t.Steps, s)
 	}
@@ -82,7 +83,7 @@ func lasso() *machine.Trace {
 		Lanes: []string{"client 0", "client 1", "server"}, Loop: 2,
 	}
 	add := func(lane, action, client string, waiting, holding string, ms ...machine.Message) {
-		s := machine.TraceStep{Lane: lane, Messages: ms, Fields: []machine.Field{{Name: "waiting", Value: waiting}, {Name: "holding", Value: holding}}}
+		s := machine.TraceStep{Lane: lane, Messages: ms, Fields: []machine.Field{{Name: "waiting", Value: waiting, Zero: waiting == "{}"}, {Name: "holding", Value: holding, Zero: holding == "{}"}}}
 		s.Action = action
 		if client != "" {
 			s.Args = []machine.Arg{{Name: "client", Value: client}}

@@ -110,7 +110,7 @@ func withLanes(t *machine.Trace) *machine.Trace {
 	drawn.Steps = slices.Clone(t.Steps)
 	parameters, values := map[string]bool{}, map[string]bool{}
 	for i, s := range t.Steps {
-		if len(s.Args) > 0 {
+		if len(s.Args) > 0 && !strings.HasPrefix(s.Args[0].Value, "{") { // a message or a set does not act
 			lane := s.Args[0].Name + " " + s.Args[0].Value
 			drawn.Steps[i].Lane = lane
 			parameters[s.Args[0].Name], values[lane] = true, true

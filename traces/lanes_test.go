@@ -138,15 +138,15 @@ func TestElements(t *testing.T) {
 		return machine.Field{Name: "Net", Value: "{" + text + "}", Elements: strings.Fields(text)}
 	}
 	for _, c := range [][3]string{
-		{"", "a", "{}→{a}"},
-		{"a", "a b", "{a}→{a b}"},
-		{"a b", "a b c", "{…}→{…, c}"},
-		{"a b b c", "a b c", "{…, b}→{…}"},
-		{"a b c", "b c d", "{…, a}→{…, d}"},
-		{"a b", "", "{a b}→{}"},
+		{"", "a", "+{a}"},
+		{"{a}", "{b} {c}", "-{a} +{b} +{c}"},
+		{"a b", "a b c", "+{c}"},
+		{"a b b c", "a b c", "-{b}"},
+		{"a b c", "b c d", "-{a} +{d}"},
+		{"a b", "", "-{a, b}"},
 	} {
 		got := changes([]machine.Field{bag(c[0])}, []machine.Field{bag(c[1])})[0]
-		if text := got.from + "→" + got.to; text != c[2] {
+		if text := got.from + got.to; text != c[2] {
 			t.Errorf("from %q to %q: got %s, want %s", c[0], c[1], text, c[2])
 		}
 	}

@@ -269,7 +269,7 @@ func merge(causes []Cause) (all []Cause) {
 // sameStep reports whether step i, counted from 0, has the same effect in the state
 // trial as in the behaviour.
 func (c *causal) sameStep(i int, trial []byte) bool {
-	next, blocked, fault := c.judge.Step(trial, c.b.Labels[i])
+	next, blocked, fault := c.judge.Make(trial, c.m.Move(c.b.States[i], c.b.Labels[i]))
 	if blocked != "" || fault != nil {
 		return false
 	}
@@ -300,7 +300,7 @@ func (c *causal) verdict(needed []bool) []question {
 	case machine.OnSteps:
 		needed[last] = true
 		return []question{{last - 1, func(trial []byte) bool {
-			next, blocked, fault := c.judge.Step(trial, c.b.Labels[last-1])
+			next, blocked, fault := c.judge.Make(trial, c.m.Move(c.b.States[last-1], c.b.Labels[last-1]))
 			if blocked != "" || fault != nil {
 				return false
 			}
@@ -346,28 +346,15 @@ func (c *causal) lasso(needed []bool) (all []question) {
 // condition is enabled that the loop does not take.
 func (c *causal) fairness(end int) (all []question) {
 	loop, _ := c.judge.Loop(c.b)
-	of := map[machine.Label][]int{} // conditions that the loop does not take, by label
-	for i, x := range c.m.Conditions() {
-		if !slices.ContainsFunc(loop, func(s machine.LoopState) bool { return x.Counts(s.Taken) }) {
-			for _, l := range x.Labels {
-				of[l] = append(of[l], i)
-			}
-		}
-	}
-	if len(of) == 0 {
-		return nil
-	}
-	for i := c.b.Loop; i < end; i++ {
-		was := map[int]bool{}
-		for _, l := range loop[i-c.b.Loop].Enabled {
-			for _, x := range of[l] {
-				was[x] = true
-			}
-		}
+	untaken := slices.DeleteFunc(c.m.ConditionsOn(loop), func(x machine.Condition) bool {
+		return slices.ContainsFunc(loop, func(s machine.LoopState) bool { return x.Counts(s.Taken) })
+	})
+	for i := c.b.Loop; i < end && len(untaken) > 0; i++ {
 		all = append(all, question{i, func(trial []byte) bool {
 			steps, fault := c.judge.Steps(trial)
-			return fault == nil && !slices.ContainsFunc(steps.Labels, func(l machine.Label) bool {
-				return slices.ContainsFunc(of[l], func(x int) bool { return !was[x] })
+			enabled := c.m.Moves(trial, steps.Labels)
+			return fault == nil && !slices.ContainsFunc(untaken, func(x machine.Condition) bool {
+				return x.Counts(enabled) && !x.Counts(loop[i-c.b.Loop].Enabled)
 			})
 		}})
 	}
@@ -385,8 +372,9 @@ func (c *causal) showsWithout(needed []bool) bool {
 			}
 			continue
 		}
+		l, there := c.m.Label(d.States[d.Steps()], c.m.Move(c.b.States[i], l))
 		next, blocked, fault := c.judge.Step(d.States[d.Steps()], l)
-		if blocked != "" || fault != nil {
+		if !there || blocked != "" || fault != nil {
 			return false
 		}
 		d.States, d.Labels = append(slices.Clip(d.States), slices.Clone(next)), append(d.Labels, l)

@@ -156,10 +156,11 @@ func (o *Obstacles) find(l machine.Label, blocked string) *Obstacle {
 
 // passes reports whether conjunct at of the guard and all previous ones are true in s.
 func (o *Obstacles) passes(s []byte, l machine.Label, guard []string, at int) bool {
+	l, there := o.m.Label(s, o.m.Move(o.state, l))
 	_, blocked, fault := o.eval.Step(s, l)
 	// A fault in the effect comes after the guard, but it cannot be distinguished from
 	// a fault in the guard.
-	return fault == nil && (blocked == "" || at >= 0 && slices.Index(guard, blocked) > at)
+	return there && fault == nil && (blocked == "" || at >= 0 && slices.Index(guard, blocked) > at)
 }
 
 // least sets as many parts of s as possible to their values in o.state, while the state

@@ -1,6 +1,7 @@
 package causality
 
 import (
+	"mc/checker/internal/engine"
 	"mc/model/machine"
 )
 
@@ -18,10 +19,12 @@ func AddTraces(r *machine.Run) {
 			continue
 		}
 		at := m.Property(res.Property)
+		m.Properties[at].Attribute(res.Behaviour)
 		t := trace(r, machine.Goal{Property: at}, res.Behaviour)
 		t.Property, t.Meaning, t.Kind, t.Verdict = res.Property, res.Meaning, res.Kind, res.Verdict
 		if res.Verdict == machine.Violated && r.Returns() {
 			t.Lasts = m.Lasts(at, res.Behaviour.States[res.Behaviour.Steps()])
+			t.Why = why(m, at, res.Behaviour)
 		}
 		res.Trace = t
 	}
@@ -71,4 +74,17 @@ func named(m *machine.Machine, causes []Cause) (all []machine.Cause) {
 		all = append(all, n)
 	}
 	return all
+}
+
+// why is Worker.Why, unless the spec explains the violation in its own words or does not return.
+func why(m *machine.Machine, property int, b *machine.Behaviour) []string {
+	if p := &m.Properties[property]; p.Violated != "" && p.Refines == nil {
+		return nil
+	}
+	w := m.NewWorker()
+	var reasons []string
+	if engine.Supervise(m, []*machine.Worker{w}, hangs, func() { reasons = w.Why(property, b) }) != nil {
+		return nil
+	}
+	return reasons
 }

@@ -83,7 +83,7 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 	loop, _ := g.m.NewJudge(nil).Loop(b)
 	// look counts the states of the loop in which one of the instances is enabled. It returns nil if
 	// there is none, or if one is taken.
-	look := func(is func(machine.Label) bool) (enabled []machine.Label, states int) {
+	look := func(is func(machine.Move) bool) (enabled []machine.Move, states int) {
 		for _, s := range loop {
 			if slices.ContainsFunc(s.Taken, is) {
 				return nil, 0
@@ -103,7 +103,7 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 	}
 	whole := map[int]bool{} // actions that are neglected as a whole
 	for i, a := range g.m.Actions {
-		is := func(l machine.Label) bool { return g.m.ActionOf(l) == i }
+		is := func(move machine.Move) bool { return g.m.ActionOf(move.Label) == i }
 		enabled, states := look(is)
 		if states == 0 {
 			continue
@@ -111,17 +111,18 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 		whole[i] = true
 		var conditions []string
 		for _, c := range declared {
-			if slices.ContainsFunc(c.Labels, func(l machine.Label) bool { return is(l) && slices.Contains(enabled, l) }) {
+			if slices.ContainsFunc(enabled, func(move machine.Move) bool { return is(move) && c.Has(move) }) {
 				conditions = append(conditions, c.Name)
 			}
 		}
 		add(a.Name, states, assumption{action: i, declared: -1}, conditions)
 	}
 	for i, c := range declared {
-		if slices.ContainsFunc(c.Labels, func(l machine.Label) bool { return whole[g.m.ActionOf(l)] }) {
+		if slices.ContainsFunc(c.Labels, func(l machine.Label) bool { return whole[g.m.ActionOf(l)] }) ||
+			slices.ContainsFunc(c.Moves, func(move machine.Move) bool { return whole[g.m.ActionOf(move.Label)] }) {
 			continue
 		}
-		if _, states := look(func(l machine.Label) bool { return slices.Contains(c.Labels, l) }); states > 0 {
+		if _, states := look(c.Has); states > 0 {
 			_, name, _ := strings.Cut(strings.TrimSuffix(c.Name, ")"), "(")
 			add(name, states, assumption{action: -1, declared: i}, []string{c.Name})
 		}

@@ -30,19 +30,24 @@ type Graph struct {
 	// search ended before.
 	Open bool
 
-	m       *machine.Machine
-	set     *seen.Set
-	at      []uint64 // by node: position of its edges plus 1, or 0 if it was not expanded
-	streams []*stream
-	classes []class
-	classOf []uint32     // by label
-	taken   atomic.Int64 // bytes of edges and positions
+	m        *machine.Machine
+	set      *seen.Set
+	at       []uint64 // by node: position of its edges plus 1, or 0 if it was not expanded
+	streams  []*stream
+	declared []machine.Condition
+	byPlace  bool // some edges have such a class
+	classes  []class
+	single   bool         // there is one class, so edges leave it out
+	classOf  []uint32     // by label
+	taken    atomic.Int64 // bytes of edges and positions
 }
 
 // class is a set of labels with the same action and the same fairness conditions.
 type class struct {
 	action     int
 	conditions []int
+	label      machine.Label // one of the labels
+	byPlace    bool          // it is the only one: a place of an action that is fair for each element
 }
 
 const (
@@ -71,12 +76,12 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 	if workers > maxStreams {
 		panic(fmt.Sprintf("checker: %d workers; want at most %d", workers, maxStreams))
 	}
-	g := &Graph{Effort: defaultEffort, m: m, set: set, classOf: make([]uint32, m.Instances)}
+	g := &Graph{Effort: defaultEffort, m: m, set: set, declared: m.Conditions(), classOf: make([]uint32, m.Instances)}
 	for range workers {
 		g.streams = append(g.streams, &stream{})
 	}
 	conditionsOf := make([][]int, m.Instances)
-	for i, c := range m.Conditions() {
+	for i, c := range g.declared {
 		for _, l := range c.Labels {
 			conditionsOf[l] = append(conditionsOf[l], i)
 		}
@@ -84,19 +89,22 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 	known := map[string]uint32{}
 	var key []byte
 	for l, conditions := range conditionsOf {
-		c := class{m.ActionOf(machine.Label(l)), conditions}
+		c := class{action: m.ActionOf(machine.Label(l)), conditions: conditions, label: machine.Label(l)}
+		c.byPlace = m.FairByElement(c.action)
+		g.byPlace = g.byPlace || c.byPlace
 		key = binary.AppendUvarint(key[:0], uint64(c.action))
 		for _, i := range conditions {
 			key = binary.AppendUvarint(key, uint64(i))
 		}
 		i, ok := known[string(key)]
-		if !ok {
+		if !ok || c.byPlace {
 			i = uint32(len(g.classes))
 			known[string(key)] = i
 			g.classes = append(g.classes, c)
 		}
 		g.classOf[l] = i
 	}
+	g.single = len(g.classes) <= 1 && !g.byPlace
 	return g
 }
 
@@ -180,7 +188,7 @@ func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []ma
 	for n, t := range targets {
 		i += binary.PutVarint(buf[i:], int64(t)-last)
 		last = int64(t)
-		if len(g.classes) > 1 {
+		if !g.single {
 			i += binary.PutUvarint(buf[i:], uint64(g.classOf[labels[n]]))
 		}
 	}
@@ -208,7 +216,7 @@ func (g *Graph) read(node uint32) edgeReader {
 	p := g.at[node] - 1
 	buf := g.streams[p>>streamShift].chunks[p>>chunkShift&(1<<(streamShift-chunkShift)-1)][p&(1<<chunkShift-1):]
 	n, size := binary.Uvarint(buf)
-	return edgeReader{rest: buf[size:], left: uint32(n), last: node, single: len(g.classes) <= 1}
+	return edgeReader{rest: buf[size:], left: uint32(n), last: node, single: g.single}
 }
 
 // next returns the next edge. ok is false after the last one.

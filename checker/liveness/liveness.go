@@ -44,7 +44,10 @@ func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *machine.
 		res := g.m.Properties[o.index].Result(v)
 		return &res
 	}
-	declared := g.m.Conditions()
+	if err := g.splitByElement(ctx); err != nil {
+		return nil, err
+	}
+	declared := g.declared
 	conditions := o.prepare(declared, nil)
 	if b := g.refutation(ctx, o, conditions); b != nil {
 		r = result(machine.Violated)

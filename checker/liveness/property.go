@@ -44,6 +44,9 @@ func (g *Graph) NewProperty(index int) *Property {
 
 // BytesFor returns the memory needed to check properties on a graph.
 func (g *Graph) BytesFor(properties []int) (n int64) {
+	if g.byPlace {
+		n = g.Bytes() // splitByElement writes the edges again
+	}
 	states, most := int64(g.set.Refs()), 0
 	for _, p := range properties {
 		m := g.m.Properties[p].Monitor

@@ -18,7 +18,7 @@ func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
 		action, at := m.Locate(l)
 		a := &m.Actions[action]
 		for n, d := range a.Params {
-			if p := (parameter{a.Name, n}); len(d.Values) > 1 && !v.matters[p] {
+			if p := (parameter{a.Name, n}); len(d.Values) > 1 && !a.IsElement(n) && !v.matters[p] {
 				next := at // if each value does the same as the next one, all do
 				next[n] = (at[n] + 1) % len(d.Values)
 				j, enabled := slices.BinarySearch(steps.Labels, a.Label(next))

@@ -29,7 +29,7 @@ const (
 func (m *Machine) Where(c *Call) string {
 	switch c.Kind {
 	case CallStep:
-		return m.Instance(c.Label).String()
+		return m.InstanceIn(c.State, c.Label).String()
 	case CallWithin:
 		return whereWithin
 	case CallTerminal:

@@ -82,7 +82,7 @@ func randomCrowd(r *rand.Rand, n int) (s crowd) {
 		}
 		slices.Sort(s.Bag[:])
 	}
-	for some() && s.Queue.Len() < s.Queue.Cap() {
+	for some() && s.Queue.Len() < most {
 		s.Queue.Push(who())
 	}
 	if some() {

@@ -1,7 +1,10 @@
 package machine
 
 import (
+	"errors"
 	"fmt"
+	"reflect"
+	"slices"
 	"strings"
 )
 
@@ -31,23 +34,51 @@ type Fairness struct {
 	Per      string
 }
 
+// MaxConditions is the maximum number of fairness conditions. Liveness checking keeps a
+// bit for each condition and kind of step.
+const MaxConditions = 1 << 12
+
 // Condition is a single fairness condition on a set of instances. A Fairness with Per
 // has one Condition for each value of the parameter.
 type Condition struct {
 	Name     string // "WF(Grant)", "SF(Grant(client=1))", "WF(client, writer=w1)"
 	Strength Strength
-	Labels   []Label
+	Labels   []Label // instances that count in every state
+	Moves    []Move  // instances that count only with a certain element
 }
 
-// Conditions returns the fairness conditions of the machine in order of declaration.
-func (m *Machine) Conditions() (all []Condition) {
+// Has reports whether a move counts for the condition.
+func (c *Condition) Has(move Move) bool {
+	return slices.Contains(c.Labels, move.Label) || slices.Contains(c.Moves, move)
+}
+
+// Counts reports whether any of the moves counts for the condition.
+func (c *Condition) Counts(moves []Move) bool { return slices.ContainsFunc(moves, c.Has) }
+
+// Conditions returns the fairness conditions of the machine in order of declaration. An action that is
+// fair for each element has conditions only for the given moves, since its elements are not known
+// in advance. So pass all moves that are enabled in the states of interest.
+func (m *Machine) Conditions(moves ...Move) (all []Condition) {
 	for _, f := range m.Fairness {
-		all = append(all, m.conditionsOf(f)...)
+		all = append(all, m.conditionsOf(f, moves)...)
 	}
 	return all
 }
 
-// countConditions returns the number of conditions, or any number above maxConditions.
+// FairByElement reports whether an action has a fairness condition for each element.
+func (m *Machine) FairByElement(action int) bool {
+	a := &m.Actions[action]
+	return slices.ContainsFunc(m.Fairness, func(f Fairness) bool {
+		return f.byElement(a) && slices.ContainsFunc(f.Actions, func(name string) bool { return strings.HasPrefix(name+"(", a.Name+"(") })
+	})
+}
+
+// byElement reports whether f distinguishes the elements of one of its actions.
+func (f *Fairness) byElement(a *Action) bool {
+	return a.Element != nil && (f.Per == "*" || f.Per == a.Params[len(a.Params)-1].Name)
+}
+
+// countConditions returns the number of conditions, or any number above MaxConditions.
 // It avoids building millions of conditions just to count them.
 func (m *Machine) countConditions() (n int) {
 	for _, f := range m.Fairness {
@@ -55,7 +86,7 @@ func (m *Machine) countConditions() (n int) {
 			n += m.Actions[m.Action(f.Actions[0])].Instances
 		}
 	}
-	if n > maxConditions {
+	if n > MaxConditions {
 		return n
 	}
 	return len(m.Conditions())
@@ -64,25 +95,80 @@ func (m *Machine) countConditions() (n int) {
 // Assume returns the fairness condition for all instances of an action together. The
 // spec need not declare it.
 func (m *Machine) Assume(action int, s Strength) Condition {
-	return m.conditionsOf(Fairness{Name: m.Actions[action].Name, Strength: s, Actions: []string{m.Actions[action].Name}})[0]
+	name := m.Actions[action].Name
+	return m.conditionsOf(Fairness{Name: name, Strength: s, Actions: []string{name}}, nil)[0]
 }
 
-// selected returns the action that an element of Fairness.Actions names, or -1, and the
-// instances that have its arguments.
-func (m *Machine) selected(name string) (action int, labels []Label) {
-	args := ""
-	if action = m.Action(name); action < 0 {
-		name, args, _ = strings.Cut(name, "(")
-		closed := false
-		if args, closed = strings.CutSuffix(args, ")"); !closed || m.Action(name) < 0 {
-			return -1, nil
+// conditionsOf returns the conditions of one declaration. See Conditions.
+func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
+	index := map[any]int{}
+	condition := func(move Move) *Condition {
+		key, name := m.keyOf(&f, move)
+		if _, known := index[key]; !known {
+			index[key] = len(all)
+			all = append(all, Condition{Name: [...]string{Weak: "WF", Strong: "SF"}[f.Strength] + "(" + name + ")", Strength: f.Strength})
 		}
-		action = m.Action(name)
+		return &all[index[key]]
 	}
-	a := &m.Actions[action]
+	for _, name := range f.Actions {
+		a, labels, _ := m.selected(name)
+		for _, l := range labels {
+			if !f.byElement(a) {
+				c := condition(Move{Label: l})
+				c.Labels = append(c.Labels, l)
+				continue
+			}
+			for _, move := range moves {
+				if move.Label == l {
+					c := condition(move)
+					c.Moves = append(c.Moves, move)
+				}
+			}
+		}
+	}
+	return all
+}
+
+// keyOf returns a key that is equal for the moves of the same condition, and the name of the condition.
+func (m *Machine) keyOf(f *Fairness, move Move) (key any, name string) {
+	in := m.InstanceOf(move)
+	i := slices.IndexFunc(in.Args, func(a Arg) bool { return a.Name == f.Per })
+	switch {
+	case f.Per == "":
+		return nil, f.Name
+	case f.Per == "*":
+		return move, in.String()
+	}
+	name = fmt.Sprintf("%s, %s=%s", f.Name, f.Per, in.Args[i].Value)
+	if v := reflect.ValueOf(m.Argument(move, i)); v.Kind() == reflect.Struct && v.Comparable() {
+		return v.Interface(), name // the text of a record may leave out fields
+	}
+	return name, name
+}
+
+// selected returns the action that an element of Fairness.Actions names, and the instances that have
+// its arguments.
+func (m *Machine) selected(name string) (a *Action, labels []Label, err error) {
+	action, args, closed := name, "", true
+	if m.Action(name) < 0 {
+		action, args, _ = strings.Cut(name, "(")
+		args, closed = strings.CutSuffix(args, ")")
+	}
+	if !closed || m.Action(action) < 0 {
+		return nil, nil, fmt.Errorf("no action %s", name)
+	}
+	a = &m.Actions[m.Action(action)]
+	// fixed returns an instance without the argument that depends on the state.
+	fixed := func(l Label) Instance {
+		in := m.InstanceOf(Move{Label: l})
+		if a.Element != nil {
+			in.Args = in.Args[:len(in.Args)-1]
+		}
+		return in
+	}
 	for n := range a.Instances {
 		l, rest := a.First+Label(n), args
-		for _, arg := range m.Instance(l).Args {
+		for _, arg := range fixed(l).Args {
 			if after, ok := strings.CutPrefix(rest+", ", arg.Name+"="+arg.Value+", "); ok {
 				rest = strings.TrimSuffix(after, ", ")
 			}
@@ -91,35 +177,33 @@ func (m *Machine) selected(name string) (action int, labels []Label) {
 			labels = append(labels, l)
 		}
 	}
-	return action, labels
+	if labels == nil && a.Instances > 0 {
+		err = fmt.Errorf("no instance %s; want the form %s", name, fixed(a.First))
+	}
+	return a, labels, err
 }
 
-func (m *Machine) conditionsOf(f Fairness) (all []Condition) {
-	prefix := map[Strength]string{Weak: "WF", Strong: "SF"}[f.Strength]
-	byKey := map[string]int{}
+// checkFairness returns an error for each problem of a declaration.
+func (m *Machine) checkFairness(f Fairness) error {
+	var errs []error
+	if f.Strength != Weak && f.Strength != Strong {
+		errs = append(errs, fmt.Errorf("fairness %s has no strength; want Weak or Strong", f.Name))
+	}
 	for _, name := range f.Actions {
-		_, labels := m.selected(name)
-		for _, l := range labels {
-			key := f.Name
-			switch f.Per {
-			case "":
-			case "*":
-				key = m.Instance(l).String()
-			default:
-				for _, arg := range m.Instance(l).Args {
-					if arg.Name == f.Per {
-						key = fmt.Sprintf("%s, %s=%s", f.Name, arg.Name, arg.Value)
-					}
-				}
-			}
-			i, ok := byKey[key]
-			if !ok {
-				i = len(all)
-				byKey[key] = i
-				all = append(all, Condition{Name: prefix + "(" + key + ")", Strength: f.Strength})
-			}
-			all[i].Labels = append(all[i].Labels, l)
+		a, _, err := m.selected(name)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("fairness %s: %w", f.Name, err))
+			continue
+		}
+		switch found := len(slices.DeleteFunc(slices.Clone(a.Params), func(p Domain) bool { return p.Name != f.Per })); {
+		case f.Per != "" && found == 0:
+			errs = append(errs, fmt.Errorf("fairness %s: action %s has no parameter %s", f.Name, name, f.Per))
+		case found > 1:
+			errs = append(errs, fmt.Errorf("fairness %s: action %s has %d parameters %s; want one", f.Name, name, found, f.Per))
 		}
 	}
-	return all
+	if len(f.Actions) == 0 {
+		errs = append(errs, fmt.Errorf("fairness %s: no actions", f.Name))
+	}
+	return errors.Join(errs...)
 }

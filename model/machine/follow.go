@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // Misfit describes the first step of a trace, or of a list of instances, that a machine
@@ -57,49 +56,13 @@ func FalsePart(conjunct string) string {
 	switch conjunct {
 	case wholeGuard:
 		return "its guard is false"
+	case absent:
+		return absent
 	case excluded:
 		return "it is " + excluded
 	}
 	return fmt.Sprintf("%q is false", conjunct)
 }
-
-// Find returns the label of an instance. If m has no such instance, unknown describes
-// the missing action, parameter or value.
-func (m *Machine) Find(in Instance) (l Label, unknown string) {
-	at := m.Action(in.Action)
-	if at < 0 {
-		return 0, "there is no action " + in.Action
-	}
-	a := &m.Actions[at]
-	var have, given []string
-	for _, p := range a.Params {
-		have = append(have, p.Name)
-	}
-	for _, g := range in.Args {
-		given = append(given, g.Name)
-	}
-	if !slices.Equal(have, given) {
-		return 0, fmt.Sprintf("%s has the parameters (%s)", a.Name, strings.Join(have, ", "))
-	}
-	n := 0
-	for i, p := range a.Params {
-		v := slices.Index(p.Values, in.Args[i].Value)
-		if v < 0 {
-			values := p.Values
-			more := ""
-			if len(values) > maxNamed {
-				values, more = values[:maxNamed], ", …"
-			}
-			return 0, fmt.Sprintf("there is no %s %s, only %s%s", p.Name, in.Args[i].Value, strings.Join(values, ", "), more)
-		}
-		n = n*len(p.Values) + v
-	}
-	return a.First + Label(n), ""
-}
-
-// maxNamed is the maximum number of values listed in the message about an unknown
-// value.
-const maxNamed = 8
 
 // Take takes the given steps, starting in the state from. If a step cannot be taken,
 // the behaviour ends before it and misfit is the reason. Otherwise misfit is nil.
@@ -108,7 +71,7 @@ func (m *Machine) Take(from []byte, steps []Instance) (b *Behaviour, misfit *Mis
 	w := m.NewWorker()
 	for i, in := range steps {
 		f := &Misfit{Step: i + 1, Instance: in}
-		if f.Label, f.Unknown = m.Find(in); f.Unknown != "" {
+		if f.Label, f.Unknown = m.Find(b.States[i], in); f.Unknown != "" {
 			return b, f
 		}
 		var next []byte

@@ -65,7 +65,7 @@ func steps(text string) (all []machine.Instance) {
 func TestFind(t *testing.T) {
 	m := jarMachine(t, func(*model.Spec[jar]) {})
 	for l := range m.Instances {
-		if got, unknown := m.Find(m.Instance(machine.Label(l))); got != machine.Label(l) || unknown != "" {
+		if got, unknown := m.Find(m.Init[0], m.Instance(machine.Label(l))); got != machine.Label(l) || unknown != "" {
 			t.Errorf("%s: got %d, %q, want %d", m.Instance(machine.Label(l)), got, unknown, l)
 		}
 	}
@@ -73,7 +73,7 @@ func TestFind(t *testing.T) {
 		"Ad by=1": "there is no action Ad", "Add": "Add has the parameters (by)", "Add of=1": "Add has the parameters (by)",
 		"Add by=1 to=2": "Add has the parameters (by)", "Add by=3": "there is no by 3, only 1, 2",
 	} {
-		if _, got := m.Find(steps(text)[0]); got != want {
+		if _, got := m.Find(m.Init[0], steps(text)[0]); got != want {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}

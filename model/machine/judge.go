@@ -146,7 +146,7 @@ func (j *Judge) Recheck(state []byte, b *Batch, first int) *Fault {
 	}
 	if by, differ := FirstDifference(b, first, j.again); differ {
 		return &Fault{
-			Kind: NotAFunction, Where: j.m.Instance(by).String(), Call: &Call{Label: by},
+			Kind: NotAFunction, Where: j.m.InstanceIn(state, by).String(), Call: &Call{Label: by},
 			What: "expanding one state twice gave different successors",
 		}
 	}

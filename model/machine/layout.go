@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -95,9 +96,17 @@ func checkType(t reflect.Type, path string, errs *[]error) {
 		*errs = append(*errs, fmt.Errorf(
 			"state field %s: %s has the platform's size; want a sized integer such as %s8", path, t, t.Kind()))
 	default:
-		*errs = append(*errs, fmt.Errorf(
-			"state field %s: %s is not allowed; want sized integers, booleans, arrays and structs of these", path, describeKind(t)))
+		want := cmp.Or(instead[t.Kind()], "sized integers, booleans, arrays and structs of these")
+		*errs = append(*errs, fmt.Errorf("state field %s: %s is not allowed; want %s", path, describeKind(t), want))
 	}
+}
+
+// instead says what a state can have in place of some kinds of types.
+var instead = map[reflect.Kind]string{
+	reflect.Slice:   "a model.Seq, such as model.Seq[uint8, [4]uint8] for up to 4 numbers",
+	reflect.Map:     "an array with an element for each key, a model.Set or a model.Bag",
+	reflect.String:  "a sized integer with a String method",
+	reflect.Pointer: "the value itself, or a model.Optional",
 }
 
 func describeKind(t reflect.Type) string {

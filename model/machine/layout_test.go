@@ -57,7 +57,7 @@ func TestDefineNamesTheField(t *testing.T) {
 	type State struct{ Log [2]Line }
 	e := model.Define("bad", "", func(*model.Config) *model.Spec[State] { return &model.Spec[State]{Init: []State{{}}} })
 	_, err := e.Machine(machine.Selection{})
-	want := "bad: state field State.Log[].Who: string is not allowed; want sized integers, booleans, arrays and structs of these"
+	want := "bad: state field State.Log[].Who: string is not allowed; want a sized integer with a String method"
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}

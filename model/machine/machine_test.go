@@ -263,7 +263,7 @@ func TestSpecErrors(t *testing.T) {
 			from, to := model.Below[uint8]("from", 2), model.Below[uint8]("to", 2)
 			s.Actions = []model.Action[lock]{model.Act2("Grant", from, to, func(*lock, uint8, uint8) bool { return true }, func(*lock, uint8, uint8) {})}
 			s.Fairness = nil
-		}, `state field Holder: index:"client" names no parameter of an action; parameters: from, to`},
+		}, `state field Holder: index:"client" must name the parameter of an action whose values are the indices; parameters: from, to`},
 		{"formula of too many predicates", func(s *model.Spec[lock]) {
 			f := model.Now(func(*lock) bool { return true })
 			for range 8 {

@@ -1,8 +1,10 @@
 package machine
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -16,15 +18,7 @@ type Refinement struct {
 	abstract *Machine
 	// mapping writes the abstract state for s to a, which is zero.
 	mapping func(s, a unsafe.Pointer)
-	views   sync.Pool // of *abstractView
-}
-
-// abstractView holds the abstract states of one step. Each goroutine has its own.
-type abstractView struct {
-	*Worker
-	from, to []byte
-	steps    *Batch // from expanded
-	expanded string // the state whose successors are in steps, or ""
+	views   *sync.Pool
 }
 
 // NewRefinement returns a refinement of the given spec.
@@ -41,24 +35,12 @@ func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refineme
 			return nil, fmt.Errorf("%s: mc cannot check strong fairness of an abstract spec", c.Name)
 		}
 	}
-	r := &Refinement{abstract: m, mapping: mapping}
-	r.views.New = func() any {
-		return &abstractView{m.NewWorker(), bytesOf(make([]uint64, m.StateBytes/wordBytes)), bytesOf(make([]uint64, m.StateBytes/wordBytes)), m.NewBatch(16), ""}
+	for i, a := range m.Actions {
+		if m.FairByElement(i) {
+			return nil, fmt.Errorf("%s: mc cannot check fairness for each element of an abstract spec; use a parameter", a.Name)
+		}
 	}
-	return r, nil
-}
-
-// expand sets steps to the steps from v.from. It panics if the spec has a fault.
-func (v *abstractView) expand() {
-	if v.expanded == string(v.from) { // the steps from a state are judged one after the other
-		return
-	}
-	v.expanded = ""
-	v.steps.Truncate(0)
-	if fault := v.Expand(v.from, v.steps); fault != nil {
-		panic(fault)
-	}
-	v.expanded = string(v.from)
+	return &Refinement{m, mapping, viewsOf(m)}, nil
 }
 
 // Fairness returns a property for each weak fairness condition of the abstract machine.
@@ -80,7 +62,7 @@ func (r *Refinement) Fairness() (all []Property) {
 
 // disabled reports whether no instance of c leads from the abstract state for s to a different one.
 func (r *Refinement) disabled(c *Condition, s unsafe.Pointer) bool {
-	v := r.views.Get().(*abstractView)
+	v := r.views.Get().(*view)
 	r.mapTo(s, v.from)
 	steps := func() (taken []Label, next [][]byte) {
 		v.expand()
@@ -95,8 +77,9 @@ func (r *Refinement) disabled(c *Condition, s unsafe.Pointer) bool {
 	for i, a := range next {
 		copy(v.from, a)
 		if again, _ := steps(); again != nil {
+			r.mapTo(s, v.to)
 			panic(&Fault{Kind: StaysEnabled, Where: c.Name,
-				What: fmt.Sprintf("%s is enabled after %s", r.abstract.Instance(again[0]), r.abstract.Instance(taken[i]))})
+				What: fmt.Sprintf("%s is enabled after %s", r.abstract.InstanceIn(a, again[0]), r.abstract.InstanceIn(v.to, taken[i]))})
 		}
 	}
 	r.views.Put(v)
@@ -115,25 +98,17 @@ func (r *Refinement) mapTo(s unsafe.Pointer, a []byte) {
 // keeps reports whether the step from s to t changes nothing in the abstract state or is a step
 // of the abstract machine. It panics with a *Fault if the abstract machine has one.
 func (r *Refinement) keeps(s, t unsafe.Pointer) bool {
-	v := r.views.Get().(*abstractView)
+	v := r.views.Get().(*view)
 	r.mapTo(s, v.from)
 	r.mapTo(t, v.to)
-	if string(v.from) == string(v.to) {
-		r.views.Put(v)
-		return true
-	}
-	v.expand()
-	found := false
-	for i := 0; i < v.steps.Len() && !found; i++ {
-		found = string(v.steps.State(i)) == string(v.to)
-	}
+	kept := string(v.from) == string(v.to) || v.step(nil) >= 0
 	r.views.Put(v)
-	return found
+	return kept
 }
 
 // begins reports whether the abstract state for s is initial.
 func (r *Refinement) begins(s []byte) bool {
-	v := r.views.Get().(*abstractView)
+	v := r.views.Get().(*view)
 	defer r.views.Put(v)
 	r.mapTo(unsafe.Pointer(unsafe.SliceData(s)), v.from)
 	return slices.ContainsFunc(r.abstract.Init, func(a []byte) bool { return string(a) == string(v.from) })
@@ -176,4 +151,55 @@ func (r *Refinement) fieldsOf(s unsafe.Pointer) (fields []Field) {
 	}()
 	r.mapTo(s, a)
 	return r.abstract.Fields(a)
+}
+
+// nearest describes the abstract steps that are most like the step from s to t: an enabled one, and one
+// that only its guard prevents.
+func (r *Refinement) nearest(s, t unsafe.Pointer) []string {
+	m, v := r.abstract, r.views.New().(*view)
+	r.mapTo(s, v.from)
+	r.mapTo(t, v.to)
+	before, after := m.Fields(v.from), m.Fields(v.to)
+	// A step is near if few fields differ after it. A field counts double if only one of the steps changes it.
+	var texts []string
+	least := math.MaxInt
+	v.expand()
+	for n, l := range v.steps.Labels {
+		var would []string
+		distance := 0
+		for i, f := range m.Fields(v.steps.State(n)) {
+			was, is := before[i].Value, after[i].Value
+			switch {
+			case f.Value == is:
+			case f.Value == was:
+				would, distance = append(would, fmt.Sprintf("leave %s at %s, not set it to %s", f.Name, was, is)), distance+2
+			case is == was:
+				would, distance = append(would, fmt.Sprintf("also set %s to %s", f.Name, f.Value)), distance+2
+			default:
+				would, distance = append(would, fmt.Sprintf("set %s to %s, not %s", f.Name, f.Value, is)), distance+1
+			}
+		}
+		if distance < least && string(v.steps.State(n)) != string(v.from) {
+			least = distance
+			texts = []string{fmt.Sprintf("the nearest abstract step is %s: it would %s", m.InstanceIn(v.from, l), cmp.Or(strings.Join(would, ", and "), "differ in hidden fields"))}
+		}
+	}
+	for l := range Label(m.Instances) {
+		if m.wouldLead(v.from, l, v.to) {
+			return slices.Insert(texts, 0, fmt.Sprintf("the abstract step %s would do this, but its guard is false", m.InstanceIn(v.from, l)))
+		}
+	}
+	if texts == nil {
+		return []string{"the abstract spec has no step here"}
+	}
+	return texts
+}
+
+// wouldLead reports whether the effect of an instance turns one state into the other, whatever its guard says.
+func (m *Machine) wouldLead(from []byte, by Label, to []byte) bool {
+	defer func() { _ = recover() }() // the effect may need the guard
+	action, at := m.Locate(by)
+	t := m.copyOf(from)
+	m.Actions[action].Apply(t, at)
+	return !m.Actions[action].Excluded && string(m.bytesOf(t)) == string(to)
 }

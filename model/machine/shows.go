@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"slices"
 
 	"mc/model/temporal"
 )
@@ -88,7 +87,7 @@ func (j *Judge) showsLasso(b *Behaviour, property int) error {
 	if fault != nil {
 		return fault
 	}
-	for _, c := range j.m.Conditions() {
+	for _, c := range j.m.ConditionsOn(loop) {
 		somewhere, everywhere, taken := false, true, false
 		for _, s := range loop {
 			enabled := c.Counts(s.Enabled)
@@ -108,15 +107,19 @@ func (j *Judge) showsLasso(b *Behaviour, property int) error {
 	return nil
 }
 
-// Counts reports whether the condition contains any of the instances.
-func (c *Condition) Counts(instances []Label) bool {
-	return slices.ContainsFunc(instances, func(l Label) bool { return slices.Contains(c.Labels, l) })
-}
-
 // LoopState lists the enabled and taken instances in a state of a loop.
 type LoopState struct {
-	Enabled []Label // instances that lead to a different state
-	Taken   []Label // enabled instances that lead to the next state
+	Enabled []Move // instances that lead to a different state
+	Taken   []Move // enabled instances that lead to the next state
+}
+
+// ConditionsOn returns the fairness conditions that a loop must satisfy.
+func (m *Machine) ConditionsOn(loop []LoopState) []Condition {
+	var moves []Move
+	for _, s := range loop {
+		moves = append(moves, s.Enabled...)
+	}
+	return m.Conditions(moves...)
 }
 
 // Loop returns the states that the lasso visits forever. If it stays in one state, no
@@ -127,10 +130,10 @@ func (j *Judge) Loop(b *Behaviour) (loop []LoopState, _ *Fault) {
 		if fault != nil {
 			return nil, fault
 		}
-		s := LoopState{Enabled: slices.Clone(steps.Labels)}
-		for n, l := range steps.Labels {
+		s := LoopState{Enabled: j.m.Moves(b.States[i], steps.Labels)}
+		for n := range steps.Labels {
 			if i < b.Steps() && bytes.Equal(steps.State(n), b.States[i+1]) {
-				s.Taken = append(s.Taken, l)
+				s.Taken = append(s.Taken, s.Enabled[n])
 			}
 		}
 		loop = append(loop, s)

@@ -10,6 +10,7 @@ import (
 // in.
 type Drawing struct {
 	Action   string
+	Element  any // of an action from model.ActOn
 	at       [3]int
 	lane     string
 	text     string

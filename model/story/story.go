@@ -22,8 +22,8 @@ type Story[S any] struct {
 func (y Story[S]) AddTo(spec *machine.Spec) {
 	spec.Lanes = y.Lanes
 	if y.Draw != nil {
-		spec.Draw = func(action string, at [3]int, s, t unsafe.Pointer) (string, string, []machine.Message) {
-			d := &Drawing{Action: action, at: at}
+		spec.Draw = func(action string, at [3]int, element any, s, t unsafe.Pointer) (string, string, []machine.Message) {
+			d := &Drawing{Action: action, Element: element, at: at}
 			y.Draw(d, (*S)(s), (*S)(t))
 			return d.lane, d.text, d.messages
 		}

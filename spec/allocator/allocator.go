@@ -7,11 +7,7 @@
 // a client before it still needs. Then everybody is served, and weak fairness is enough.
 package allocator
 
-import (
-	"slices"
-
-	"mc/model"
-)
+import "mc/model"
 
 const clients = 3
 
@@ -53,12 +49,7 @@ func build(c *model.Config) *model.Spec[State] {
 	// next reports whether no client before c in the schedule needs one of the resources.
 	next := func(s *State, c Client, r Resources) bool {
 		at := s.Schedule.Index(c)
-		for i, before := range s.Schedule.Indexed() {
-			if i < at && !s.Needs[before].Intersect(r).Empty() {
-				return false
-			}
-		}
-		return at >= 0
+		return at >= 0 && s.Schedule.Every(func(o Client) bool { return s.Schedule.Index(o) >= at || s.Needs[o].Intersect(r).Empty() })
 	}
 	waits := func(s *State, c Client) bool { return !s.Needs[c].Empty() && s.Schedule.Index(c) < 0 }
 
@@ -85,7 +76,7 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, c Client) { s.Has[c].Clear() }).FairEach(model.Weak),
 			model.Act1("Plan", orders,
 				func(s *State, _ [clients]Client) bool {
-					return slices.ContainsFunc(who.Values, func(c Client) bool { return waits(s, c) })
+					return who.Any(func(c Client) bool { return waits(s, c) })
 				},
 				func(s *State, order [clients]Client) {
 					for _, c := range order {
@@ -106,7 +97,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Refines("Simple", simple(who, what), func(s *State) Held { return s.Held }).
 				Doc("the schedule only restricts an allocator without one"),
 			model.Reachable("AllWait", func(s *State) bool {
-				return !slices.ContainsFunc(s.Needs[:], Resources.Empty)
+				return who.Every(func(c Client) bool { return !s.Needs[c].Empty() })
 			}).Doc("all clients can wait"),
 		},
 	}

@@ -47,7 +47,6 @@ func build(c *model.Config) *model.Spec[State] {
 	strength := model.Choice(c, "fairness", model.Strong, "fairness of receiving messages", model.Weak, model.Strong)
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 4, "different values"))
 	places := model.Below[uint8]("place", room)
-	always := func(*State) bool { return true }
 	arrives := func(s *State) bool { return !s.Data.Empty() }
 	returns := func(s *State) bool { return !s.Acks.Empty() }
 
@@ -60,7 +59,7 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State) bool { return !s.ready() },
 				func(s *State) { s.Data.Push(s.Sending) }).Fair(model.Weak),
 			model.Act("Receive", arrives, func(s *State) { s.Received = s.Data.Pop() }).Fair(strength),
-			model.Act("Ack", always, func(s *State) { s.Acks.Push(s.Received.Bit) }).Fair(model.Weak),
+			model.Do("Ack", func(s *State) { s.Acks.Push(s.Received.Bit) }).Fair(model.Weak),
 			model.Act("ReceiveAck", returns, func(s *State) { s.Acked = s.Acks.Pop() }).Fair(strength),
 			model.Act1("LoseData", places,
 				func(s *State, i uint8) bool { return int(i) < s.Data.Len() },
@@ -102,9 +101,7 @@ func transfer(values model.Param[Value]) *model.Spec[Ends] {
 		model.Act("Receive",
 			func(e *Ends) bool { return !e.ready() },
 			func(e *Ends) { e.Received = e.Sending }).Fair(model.Weak),
-		model.Act("ReceiveAck",
-			func(e *Ends) bool { return true },
-			func(e *Ends) { e.Acked = e.Received.Bit }).Fair(model.Weak),
+		model.Do("ReceiveAck", func(e *Ends) { e.Acked = e.Received.Bit }).Fair(model.Weak),
 	}}
 	for _, bit := range []Bit{0, 1} {
 		for _, v := range model.Functions[[2]Value](2, values.Values...) {

@@ -62,7 +62,7 @@ func build(c *model.Config) *model.Spec[State] {
 			}
 		}
 	}
-	ended := func(s *State) bool { return s.Markers[0].Len()+s.Markers[1].Len()+s.Markers[2].Len() == n*n }
+	ended := func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Markers[p].Len() == n }) }
 
 	return &model.Spec[State]{
 		Init: []State{{Has: [most]uint8{tokens}}},
@@ -84,9 +84,7 @@ func build(c *model.Config) *model.Spec[State] {
 							record(s, p)
 						}
 						s.Markers[p].Add(from)
-						return
-					}
-					if s.Has[p]++; s.Markers[p].Has(p) && !s.Markers[p].Has(from) {
+					} else if s.Has[p]++; s.Markers[p].Has(p) && !s.Markers[p].Has(from) {
 						s.Snapshot.Moving[from][p]++
 					}
 				}).FairEach(model.Weak),

@@ -87,7 +87,13 @@ func build(c *model.Config) *model.Spec[State] {
 		return 0
 	}
 	take := func(s *State, p Proc) Message { return s.Channel[(int(p)+n-1)%n].Pop() }
-	candidate := func(m Message) bool { return m != 0 && m&announced == 0 }
+	// offered returns the number of the candidate that a process receives next, or 0.
+	offered := func(s *State, p Proc) Number {
+		if m := head(s, p); m&announced == 0 {
+			return m.number()
+		}
+		return 0
+	}
 	leaders := func(s *State) (count int) {
 		for _, r := range s.Role[:n] {
 			if r == Leader {
@@ -97,9 +103,7 @@ func build(c *model.Config) *model.Spec[State] {
 		return count
 	}
 	told := func(s *State) bool { return !slices.Contains(s.Leader[:n], 0) }
-	quiet := func(s *State) bool {
-		return !slices.ContainsFunc(s.Channel[:n], func(c Channel) bool { return !c.Empty() })
-	}
+	quiet := func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Channel[p].Empty() }) }
 
 	return &model.Spec[State]{
 		Init: rings(n),
@@ -112,10 +116,7 @@ func build(c *model.Config) *model.Spec[State] {
 				}).FairEach(model.Weak).
 				Doc("the process sends its own number"),
 			model.Act1("PassOn", procs,
-				func(s *State, p Proc) bool {
-					m := head(s, p)
-					return candidate(m) && m.number() > s.Number[p]
-				},
+				func(s *State, p Proc) bool { return offered(s, p) > s.Number[p] },
 				func(s *State, p Proc) {
 					s.Role[p] = Relay
 					s.Channel[p].Push(take(s, p))
@@ -123,16 +124,12 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("the process passes on a larger number and can no longer become the leader"),
 			model.Act1("Drop", procs,
 				func(s *State, p Proc) bool {
-					m := head(s, p)
-					return candidate(m) && m.number() < s.Number[p] && s.Role[p] != Asleep
+					return offered(s, p) > 0 && offered(s, p) < s.Number[p] && s.Role[p] != Asleep
 				},
 				func(s *State, p Proc) { take(s, p) }).FairEach(model.Weak).
 				Doc("the process drops a smaller number; if it is asleep, it starts first"),
 			model.Act1("Win", procs,
-				func(s *State, p Proc) bool {
-					m := head(s, p)
-					return candidate(m) && m.number() == s.Number[p]
-				},
+				func(s *State, p Proc) bool { return offered(s, p) == s.Number[p] },
 				func(s *State, p Proc) {
 					s.Role[p], s.Leader[p] = Leader, s.Number[p]
 					s.Channel[p].Push(take(s, p) | announced)
@@ -152,15 +149,14 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Always("OneLeader", func(s *State) bool { return leaders(s) <= 1 }).
 				Doc("there is at most one leader"),
 			model.Always("LargestLeads", func(s *State) bool {
-				return !slices.ContainsFunc(s.Leader[:n], func(who Number) bool { return who != 0 && who != Number(n) })
+				return procs.Every(func(p Proc) bool { return s.Leader[p] == 0 || s.Leader[p] == Number(n) })
 			}).Doc("the leader that a process knows has the largest number"),
 			model.DeadlockFree[State]("NoDeadlock").
 				Doc("the system stops only when all processes know the leader and all channels are empty"),
 			model.Reachable("AllStart", func(s *State) bool {
 				return !slices.Contains(s.Role[:n], Asleep) && !slices.Contains(s.Role[:n], Relay)
 			}).Doc("every process can be a candidate"),
-			model.Reachable("AllKnow", func(s *State) bool { return !slices.Contains(s.Leader[:n], 0) }).
-				Doc("all processes can learn the leader"),
+			model.Reachable("AllKnow", told).Doc("all processes can learn the leader"),
 		},
 		Questions: []model.Property[State]{
 			model.Eventually("Elected", func(s *State) bool { return leaders(s) == 1 }).
@@ -187,11 +183,7 @@ func build(c *model.Config) *model.Spec[State] {
 
 // rings returns the initial states: all orders of the numbers that start with 1.
 func rings(n int) (all []State) {
-	var others []Number
-	for v := range n - 1 {
-		others = append(others, Number(v+2))
-	}
-	for _, order := range model.Permutations[[most - 1]Number](others...) {
+	for _, order := range model.Permutations[[most - 1]Number](model.Between[Number]("", 2, n).Values...) {
 		s := State{}
 		s.Number[0] = 1
 		copy(s.Number[1:], order[:])

@@ -70,12 +70,10 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 	// oldest reports whether p knows no request that is older than its own.
 	oldest := func(s *State, p Proc) bool {
-		for _, q := range procs.Values {
-			if mine, other := s.Knows[p][p], s.Knows[p][q]; other != 0 && (other < mine || other == mine && q < p) {
-				return false
-			}
-		}
-		return true
+		return procs.Every(func(q Proc) bool {
+			mine, other := s.Knows[p][p], s.Knows[p][q]
+			return other == 0 || mine < other || mine == other && p <= q
+		})
 	}
 
 	return &model.Spec[State]{
@@ -118,8 +116,6 @@ func build(c *model.Config) *model.Spec[State] {
 			model.DeadlockFree[State]("NoDeadlock").Doc("some process can always go on"),
 			model.Reachable("Held", func(s *State) bool { return s.Holds.Len() == 1 }).Doc("a process can get the lock"),
 		},
-		Within: func(s *State) bool {
-			return s.Clock[0] <= last && s.Clock[1] <= last && s.Clock[2] <= last
-		},
+		Within: func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Clock[p] <= last }) },
 	}
 }

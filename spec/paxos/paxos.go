@@ -86,7 +86,7 @@ func build(c *model.Config) *model.Spec[State] {
 		})
 	}
 	proposed := func(s *State, b Ballot) bool {
-		return slices.ContainsFunc(values.Values, func(v Value) bool { return s.Sent.Has(Message{Kind: Propose, Ballot: b, Value: v}) })
+		return s.Sent.Any(func(m Message) bool { return m.Kind == Propose && m.Ballot == b })
 	}
 	choice := func(s *State) (c Choice) {
 		var votes [4][2]int // by ballot and value
@@ -99,32 +99,28 @@ func build(c *model.Config) *model.Spec[State] {
 		}
 		return c
 	}
+	sent := func(s *State, _ Acceptor) *model.Bag[Message, [24]Message] { return &s.Sent }
 	chosen := func(s *State) bool { return !choice(s).Chosen.Empty() }
 
 	return &model.Spec[State]{
 		Init: []State{{}},
 		Actions: []model.Action[State]{
-			model.Act1("Prepare", ballots,
-				func(*State, Ballot) bool { return true },
+			model.Act1("Prepare", ballots, nil,
 				func(s *State, b Ballot) { s.Sent.Include(Message{Kind: Prepare, Ballot: b}) }),
-			model.Act2("Promise", acceptors, ballots,
-				func(s *State, a Acceptor, b Ballot) bool {
-					return b > s.Heard[a] && s.Sent.Has(Message{Kind: Prepare, Ballot: b})
-				},
-				func(s *State, a Acceptor, b Ballot) {
-					s.Heard[a] = b
-					s.Sent.Include(Message{Promise, b, a, s.Last[a], s.Voted[a]})
+			model.ActOn2("Promise", acceptors, sent,
+				func(s *State, a Acceptor, m Message) bool { return m.Kind == Prepare && m.Ballot > s.Heard[a] },
+				func(s *State, a Acceptor, m Message) {
+					s.Heard[a] = m.Ballot
+					s.Sent.Include(Message{Promise, m.Ballot, a, s.Last[a], s.Voted[a]})
 				}),
 			model.Act2("Propose", ballots, values,
 				func(s *State, b Ballot, v Value) bool { return !proposed(s, b) && safe(s, b, v) },
 				func(s *State, b Ballot, v Value) { s.Sent.Include(Message{Kind: Propose, Ballot: b, Value: v}) }),
-			model.Act3("Vote", acceptors, ballots, values,
-				func(s *State, a Acceptor, b Ballot, v Value) bool {
-					return b >= s.Heard[a] && s.Sent.Has(Message{Kind: Propose, Ballot: b, Value: v})
-				},
-				func(s *State, a Acceptor, b Ballot, v Value) {
-					s.Heard[a], s.Last[a], s.Voted[a] = b, b, v
-					s.Sent.Include(Message{Kind: Vote, Ballot: b, Acceptor: a, Value: v})
+			model.ActOn2("Vote", acceptors, sent,
+				func(s *State, a Acceptor, m Message) bool { return m.Kind == Propose && m.Ballot >= s.Heard[a] },
+				func(s *State, a Acceptor, m Message) {
+					s.Heard[a], s.Last[a], s.Voted[a] = m.Ballot, m.Ballot, m.Value
+					s.Sent.Include(Message{Kind: Vote, Ballot: m.Ballot, Acceptor: a, Value: m.Value})
 				}),
 		},
 		Fairness: []model.Fairness{ // of the last ballot and of all acceptors

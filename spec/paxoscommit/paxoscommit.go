@@ -88,12 +88,7 @@ func build(c *model.Config) *model.Spec[State] {
 	quorum.Values = slices.DeleteFunc(quorum.Values, func(q Acceptors) bool { return q.Len() != majority })
 
 	decided := func(i *Instance, v Phase) bool {
-		for b := range ballot.Values {
-			if i.Proposed[b] == v && i.Voted[b].Len() >= majority {
-				return true
-			}
-		}
-		return false
+		return ballot.Any(func(b Ballot) bool { return i.Proposed[b] == v && i.Voted[b].Len() >= majority })
 	}
 	// free reports whether the ballot of an acceptor is below b.
 	free := func(i *Instance, a Acceptor, b Ballot) bool {
@@ -115,10 +110,8 @@ func build(c *model.Config) *model.Spec[State] {
 		return Aborted
 	}
 	working := func(s *State, r RM) bool { return s.Phase[r] == Working }
-	some := func(is func(r RM) bool) bool { return slices.ContainsFunc(rm.Values, is) }
-	ended := func(s *State) bool {
-		return !some(func(r RM) bool { return s.Phase[r] == Working || s.Phase[r] == Prepared })
-	}
+	some := func(s *State, p Phase) bool { return slices.Contains(s.Phase[:n], p) }
+	ended := func(s *State) bool { return !some(s, Working) && !some(s, Prepared) }
 
 	return &model.Spec[State]{
 		Init: []State{{}},
@@ -133,8 +126,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act1("RMRcvAbortMsg", rm,
 				func(s *State, _ RM) bool { return s.Abort },
 				func(s *State, r RM) { s.Phase[r] = Aborted }).FairEach(model.Weak),
-			model.Act2("Phase1a", rm, later,
-				func(*State, RM, Ballot) bool { return true },
+			model.Act2("Phase1a", rm, later, nil,
 				func(s *State, r RM, b Ballot) { s.Instance[r].Begun.Add(b) }).FairEach(model.Weak).
 				When(beyond > 0).Doc("the ballot's leader asks the acceptors for promises"),
 			model.Act3("Phase2a", rm, later, quorum,
@@ -148,14 +140,10 @@ func build(c *model.Config) *model.Spec[State] {
 				}).FairEach(model.Weak).
 				When(beyond > 0).Doc("the ballot's leader has a quorum of promises and proposes"),
 			model.Act("DecideCommit",
-				func(s *State) bool {
-					return !some(func(r RM) bool { return !decided(&s.Instance[r], Prepared) })
-				},
+				func(s *State) bool { return rm.Every(func(r RM) bool { return decided(&s.Instance[r], Prepared) }) },
 				func(s *State) { s.Commit = true }).Fair(model.Weak),
 			model.Act("DecideAbort",
-				func(s *State) bool {
-					return some(func(r RM) bool { return decided(&s.Instance[r], Aborted) })
-				},
+				func(s *State) bool { return rm.Any(func(r RM) bool { return decided(&s.Instance[r], Aborted) }) },
 				func(s *State) { s.Abort = true }).Fair(model.Weak),
 			model.Act3("Phase1b", acceptor, rm, later,
 				func(s *State, a Acceptor, r RM, b Ballot) bool {
@@ -174,18 +162,17 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Properties: []model.Property[State]{
 			model.Always("TCConsistent", func(s *State) bool {
-				return !(some(func(r RM) bool { return s.Phase[r] == Committed }) &&
-					some(func(r RM) bool { return s.Phase[r] == Aborted }))
+				return !(some(s, Committed) && some(s, Aborted))
 			}).Doc("no resource manager commits while another aborts"),
 			model.Always("OneValue", func(s *State) bool {
-				return !some(func(r RM) bool {
+				return !rm.Any(func(r RM) bool {
 					return decided(&s.Instance[r], Prepared) && decided(&s.Instance[r], Aborted)
 				})
 			}).Doc("no instance of Paxos agrees on two values"),
 			model.DeadlockFree[State]("NoDeadlock").
 				Doc("the system stops only when all resource managers know the decision"),
 			model.Reachable("AllCommit", func(s *State) bool {
-				return !some(func(r RM) bool { return s.Phase[r] != Committed })
+				return rm.Every(func(r RM) bool { return s.Phase[r] == Committed })
 			}).Doc("the transaction can commit"),
 		},
 		Questions: []model.Property[State]{

@@ -102,15 +102,7 @@ func build(c *model.Config) *model.Spec[State] {
 						return false
 					}
 					level := s.At[p].level()
-					if s.Last[level-1] != Name(p+1) {
-						return true
-					}
-					for q, at := range s.At[:n] {
-						if at.level() >= level && Proc(q) != p {
-							return false
-						}
-					}
-					return true
+					return s.Last[level-1] != Name(p+1) || procs.Every(func(q Proc) bool { return s.At[q].level() < level || q == p })
 				},
 				func(s *State, p Proc) {
 					if s.At[p].level() == n-1 {

@@ -9,8 +9,6 @@
 package ring
 
 import (
-	"slices"
-
 	"mc/model"
 	"mc/model/story"
 )
@@ -115,9 +113,7 @@ func build(c *model.Config) *model.Spec[State] {
 		}
 		s.Process[p].Hand, s.Process[p].Next = Message{}, Receive
 	}
-	ended := func(s *State) bool {
-		return !slices.ContainsFunc(s.Process[:n], func(p Process) bool { return !p.Ended })
-	}
+	ended := func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Process[p].Ended }) }
 	spec := &model.Spec[State]{
 		Actions: []model.Action[State]{
 			model.Act1("Start", procs, next(Start),
@@ -130,11 +126,11 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Properties: []model.Property[State]{
 			model.Always("LargestLeads", func(s *State) bool {
-				return !slices.ContainsFunc(s.Process[:n], func(p Process) bool { return p.Leads && int(p.Number) != n })
+				return procs.Every(func(p Proc) bool { return !s.Process[p].Leads || int(s.Process[p].Number) == n })
 			}).Doc("only the largest number returns"),
 			model.DeadlockFree[State]("NoDeadlock").Doc("the election ends only when all processes know that there is a leader"),
 			model.Reachable("Ends", func(s *State) bool {
-				return ended(s) && slices.ContainsFunc(s.Process[:n], func(p Process) bool { return p.Leads })
+				return ended(s) && procs.Any(func(p Proc) bool { return s.Process[p].Leads })
 			}).Doc("the election can end with a leader"),
 		},
 		Terminal: ended,

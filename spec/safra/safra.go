@@ -8,11 +8,7 @@
 // token or colours. Implements checks that every step of the algorithm is allowed there.
 package safra
 
-import (
-	"slices"
-
-	"mc/model"
-)
+import "mc/model"
 
 const most = 4 // nodes
 
@@ -94,7 +90,7 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Terminal: func(s *State) bool { return s.work().Detected },
 		Within: func(s *State) bool {
-			return slices.Max(s.Count[:]) <= limit && slices.Max(s.Pending[:]) <= uint8(limit) && s.Token.Sum <= 3*limit
+			return nodes.Every(func(i Node) bool { return s.Count[i] <= limit && s.Pending[i] <= uint8(limit) }) && s.Token.Sum <= 3*limit
 		},
 	}
 	for _, active := range model.Functions[[most]bool](n, false, true) {

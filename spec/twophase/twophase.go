@@ -48,10 +48,7 @@ var Entry = model.Define("two-phase", "two-phase commit of Gray and Lamport", bu
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("rms", 3, 1, most, "resource managers")
 	rms := model.Below[RM]("rm", n)
-	all := model.Set[RM, uint8]{}
-	for _, r := range rms.Values {
-		all.Add(r)
-	}
+	all := model.SetOf[RM, uint8](rms.Values...)
 	deciding := func(s *State) bool { return s.Decision == Working }
 	working := func(s *State, r RM) bool { return s.Phase[r] == Working }
 	some := func(s *State, p Phase) bool { return slices.Contains(s.Phase[:n], p) }

@@ -94,7 +94,6 @@ func Exits(t testing.TB, where string) *machine.Machine {
 		if where == "bound" {
 			spec.Within = func(s *Spinning) bool { return leave("bound", s) }
 		}
-		spec.Derived = map[string]func(*Spinning) any{"Stays": func(s *Spinning) any { return leave(where, s) }}
 		return spec
 	}).Machine(machine.Selection{})
 	if err != nil {

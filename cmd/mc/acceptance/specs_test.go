@@ -161,10 +161,6 @@ var seats = model.Define("seats", "three seats, one as good as the other", func(
 		Symmetry: []model.Symmetry[Seats]{
 			model.Interchangeable("seat", 3, func(s *Seats, r *model.Renaming[Seat]) { s.Taken = s.Taken.Renamed(r) }),
 		},
-		Derived: map[string]func(*Seats) any{
-			"Free": func(s *Seats) any { return 3 - s.Taken.Len() },
-			"Row":  func(s *Seats) any { return s.Taken.String() },
-		},
 	}
 })
 

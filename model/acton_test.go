@@ -1,0 +1,302 @@
+package model_test
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"mc/checker"
+	"mc/checker/causality"
+	"mc/checker/testenv"
+	"mc/model"
+	"mc/model/machine"
+)
+
+type (
+	item  uint8
+	items = model.Set[item, uint8]
+	heap  = model.Bag[item, [3]item]
+	line  = model.Seq[item, [3]item]
+)
+
+type store struct {
+	N    uint8
+	Set  items
+	Bags [2]heap
+	Seq  line
+}
+
+// randomStore returns a random spec with actions on elements. Its naive twin has all possible elements as a
+// parameter instead, and a step invariant that looks for the steps of its action by itself.
+func randomStore(seed uint64, naive bool) *model.Spec[store] {
+	r := rand.New(rand.NewPCG(seed, 1))
+	all, sides := model.Below[item]("item", 3), model.Below[uint8]("side", 2)
+	table := func(n int) func(*store, item) int {
+		values := make([]int, 9)
+		for i := range values {
+			values[i] = r.IntN(n)
+		}
+		return func(s *store, v item) int { return values[3*s.N+uint8(v)] }
+	}
+	// step returns a random guard, and an effect that may remove its element and add another one.
+	step := func(remove func(*store, uint8, item)) (func(*store, uint8, item) bool, func(*store, uint8, item)) {
+		on, next, stays, what, where := table(5), table(3), table(4), table(3), table(5)
+		return func(s *store, _ uint8, v item) bool { return on(s, v) > 0 }, func(s *store, side uint8, v item) {
+			if stays(s, v) > 0 {
+				remove(s, side, v)
+			}
+			switch w, to := item(what(s, v)), where(s, v); {
+			case s.Set.Len()+s.Bags[0].Len()+s.Bags[1].Len()+s.Seq.Len() == 3:
+			case to < 2:
+				s.Bags[to].Add(w)
+			case to == 2:
+				s.Set.Add(w)
+			default:
+				s.Seq.Push(w)
+			}
+			s.N = uint8(next(s, v))
+		}
+	}
+	setGuard, setEffect := step(func(s *store, _ uint8, v item) { s.Set.Remove(v) })
+	bagGuard, bagEffect := step(func(s *store, side uint8, v item) { s.Bags[side].Remove(v) })
+	seqGuard, seqEffect := step(func(s *store, _ uint8, v item) { s.Seq.Remove(s.Seq.Index(v)) })
+	onSet, onSeq := func(s *store, v item) { setEffect(s, 0, v) }, func(s *store, v item) { seqEffect(s, 0, v) }
+	allowed := table(12)
+	kept := func(s, t *store) bool { return allowed(s, item(t.N)) > 0 }
+	spec := &model.Spec[store]{
+		Init: []store{{Bags: [2]heap{model.BagOf[[3]item, item](2, 0)}, Seq: model.SeqOf[[3]item, item](1)}},
+		Actions: []model.Action[store]{
+			model.ActOn("Set", func(s *store) *items { return &s.Set }, func(s *store, v item) bool { return setGuard(s, 0, v) }, onSet),
+			model.ActOn2("Bag", sides, func(s *store, side uint8) *heap { return &s.Bags[side] }, bagGuard, bagEffect),
+			model.ActOn("Seq", func(s *store) *line { return &s.Seq }, func(s *store, v item) bool { return seqGuard(s, 0, v) }, onSeq),
+		},
+		Properties: []model.Property[store]{model.EveryStep("Kept", kept).Of("Seq")},
+		Terminal:   func(*store) bool { return true },
+	}
+	if naive {
+		spec.Actions = []model.Action[store]{
+			model.Act1("Set", all, func(s *store, v item) bool { return s.Set.Has(v) && setGuard(s, 0, v) }, onSet),
+			model.Act2("Bag", sides, all, func(s *store, side uint8, v item) bool { return s.Bags[side].Has(v) && bagGuard(s, side, v) }, bagEffect),
+			model.Act1("Seq", all, func(s *store, v item) bool { return s.Seq.Index(v) >= 0 && seqGuard(s, 0, v) }, onSeq),
+		}
+		spec.Properties[0] = model.EveryStep("Kept", func(s, t *store) bool {
+			return kept(s, t) || !s.Seq.Any(func(v item) bool {
+				u := *s
+				onSeq(&u, v)
+				return seqGuard(s, 0, v) && u == *t
+			})
+		})
+	}
+	for i, a := range spec.Actions {
+		spec.Actions[i] = []model.Action[store]{a, a.Fair(model.Weak), a.FairEach(model.Weak), a.FairEach(model.Strong)}[r.IntN(4)]
+	}
+	spec.Fairness = [][]model.Fairness{nil,
+		{{Name: "group", Strength: model.Weak, Actions: []string{"Set", "Bag(side=1)", "Seq"}, Per: "item"}},
+		{{Name: "group", Strength: model.Strong, Actions: []string{"Bag"}, Per: "side"}},
+	}[r.IntN(3)]
+	spec.Properties = append(spec.Properties,
+		model.ForEach(all, func(v item) model.Property[store] {
+			return model.AlwaysEventually("LeavesBag", func(s *store) bool { return !s.Bags[0].Has(v) })
+		}),
+		model.AlwaysEventually("LeavesSeq", func(s *store) bool { return s.Seq.Index(1) < 0 }),
+		model.AlwaysEventually("LeavesSet", func(s *store) bool { return !s.Set.Has(1) }))
+	return spec
+}
+
+func machineOf[S any](spec *model.Spec[S]) (*machine.Machine, error) {
+	return model.Define("test", "", func(*model.Config) *model.Spec[S] { return spec }).Machine(machine.Selection{})
+}
+
+func searched[S any](t *testing.T, spec *model.Spec[S], workers int) *machine.Run {
+	t.Helper()
+	m, err := machineOf(spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	run, err := checker.Check(context.Background(), m, checker.Options{Workers: workers})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run
+}
+
+// TestActOnAgreesWithParameters compares counts and verdicts with the naive twin, and replays the
+// counterexamples there.
+func TestActOnAgreesWithParameters(t *testing.T) {
+	verdicts := map[string]int{}
+	seeds := uint64(200)
+	if !testenv.Short() {
+		seeds = 2000
+	}
+	for seed := range seeds {
+		got, want := searched(t, randomStore(seed, false), 2), searched(t, randomStore(seed, true), 1)
+		if got.Distinct != want.Distinct || got.Generated != want.Generated || got.Incomplete != "" {
+			t.Fatalf("seed %d: got %+v %s, want %+v", seed, got.Counts, got.Incomplete, want.Counts)
+		}
+		causality.AddTraces(got)
+		for i, res := range got.Results {
+			verdicts[fmt.Sprint(res.Property, res.Verdict)]++
+			if w := want.Results[i]; res.Verdict != w.Verdict {
+				t.Fatalf("seed %d, %s: got %s, want %s", seed, res.Property, res.Verdict, w.Verdict)
+			}
+			if res.Trace == nil {
+				continue
+			}
+			for _, m := range []*machine.Machine{got.Machine, want.Machine} {
+				b, misfit := m.Take(m.Init[0], res.Trace.Instances())
+				b.Loop = res.Trace.Loop
+				if err := m.Shows(b, machine.Goal{Property: i}); misfit != nil || err != nil {
+					t.Fatalf("seed %d, %s: got %v, %v", seed, res.Property, misfit, err)
+				}
+			}
+			if last := res.Trace.Steps[res.Steps]; i == 0 && last.Action != "Seq" {
+				t.Fatalf("seed %d: got the last step %s, want Seq", seed, last.Instance)
+			}
+		}
+	}
+	if len(verdicts) != 12 {
+		t.Errorf("got %v, want both verdicts for each property", verdicts)
+	}
+}
+
+func TestActOnDoesNotAllocate(t *testing.T) {
+	m, _ := machineOf(randomStore(1, false))
+	w, out := m.NewWorker(), m.NewBatch(16)
+	if n := testing.AllocsPerRun(10, func() { out.Truncate(0); _ = w.Expand(m.Init[0], out) }); n > 0 || out.Len() == 0 {
+		t.Errorf("got %v allocations for %d steps, want none", n, out.Len())
+	}
+}
+
+func TestTooManyFairElements(t *testing.T) {
+	type numbers = model.Bag[uint16, [1]uint16]
+	type state struct{ Net numbers }
+	run := searched(t, &model.Spec[state]{
+		Init: []state{{model.BagOf[[1]uint16, uint16](0)}},
+		Actions: []model.Action[state]{model.ActOn("Next", func(s *state) *numbers { return &s.Net }, nil,
+			func(s *state, n uint16) { s.Net = model.BagOf[[1]uint16]((n + 1) % 5000) }).FairEach(model.Weak)},
+		Properties: []model.Property[state]{model.Eventually("Seven", func(s *state) bool { return s.Net.Has(7) })},
+	}, 1)
+	if run.Results[0].Verdict != machine.Incomplete || !strings.Contains(run.Incomplete, "4096 conditions") {
+		t.Errorf("got %s, %q", run.Results[0].Verdict, run.Incomplete)
+	}
+}
+
+func TestErrorsOfProperties(t *testing.T) {
+	step := model.EveryStep("P", func(_, _ *store) bool { return true })
+	abstract := randomStore(0, false)
+	abstract.Actions, abstract.Fairness = []model.Action[store]{abstract.Actions[2].FairEach(model.Weak)}, nil
+	for want, p := range map[string]model.Property[store]{
+		"no action Seek":                     step.Of("Seek"),
+		"want the form Bag(side=0)":          step.Of("Bag(item=1)"),
+		"Of needs a property from EveryStep": model.Always("P", func(*store) bool { return true }).Of("Seq"),
+		"fairness for each element":          model.Refines("P", abstract, func(s *store) store { return *s }),
+	} {
+		spec := randomStore(0, false)
+		spec.Properties[0] = p
+		if _, err := machineOf(spec); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestWhy(t *testing.T) {
+	type state struct {
+		A, B uint8
+		Done bool
+	}
+	both := func(n uint8) *model.Spec[state] {
+		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{
+			model.Act("Both", func(s *state) bool { return s.A < n }, func(s *state) { s.A++; s.B++ }),
+		}}
+	}
+	for want, p := range map[string]model.Property[state]{
+		"B is 2; 1 would do": model.Always("P", func(s *state) bool { return s.A < 3 && s.B < 2 }),
+		"A is 1; 0 would do | Done is false; true would do":             model.Always("P", func(s *state) bool { return s.A == 0 || s.Done }),
+		"A is 1 and B is 1; 0 and 0 would do":                           model.Always("P", func(s *state) bool { return s.A == 0 && s.B == 0 }),
+		"A is 1; 0 would do":                                            model.EveryStep("P", func(s, t *state) bool { return s.A == t.A }).Of("Both"),
+		"A is 2; 1 would do":                                            model.Always("P", func(s *state) bool { return 1/(s.B+1-s.A) < 9 && s.A < 2 }),
+		"the nearest abstract step is Both: it would set B to 1, not 2": model.Refines("P", both(9), func(s *state) state { return state{A: s.A, B: 2 * s.B} }),
+		"the abstract step Both would do this, but its guard is false":  model.Refines("P", both(1), func(s *state) state { return *s }),
+	} {
+		spec := both(9)
+		spec.Properties = append(spec.Properties, p)
+		run := searched(t, spec, 1)
+		causality.AddTraces(run)
+		if got := strings.Join(run.Results[0].Trace.Why, " | "); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestQuantifiers(t *testing.T) {
+	type quantified interface {
+		Every(func(item) bool) bool
+		Any(func(item) bool) bool
+	}
+	sets := model.Subsets[item, uint8]("", 3).Values
+	for _, s := range sets {
+		v := slices.Collect(s.All())
+		for _, c := range []quantified{s, new(model.BagOf[[3]item](v...)), new(model.SeqOf[[3]item](v...)), model.Values("", v...)} {
+			for _, p := range sets {
+				if c.Every(p.Has) != p.Contains(s) || c.Any(p.Has) == p.Intersect(s).Empty() {
+					t.Errorf("%T %v in %v: got Every %v, Any %v", c, c, p, c.Every(p.Has), c.Any(p.Has))
+				}
+			}
+		}
+	}
+}
+
+// Each message is handled in the end if the action is fair for each of them.
+func ExampleActOn() {
+	type Message struct {
+		From, To Client
+		Vote     bool
+	}
+	type Net = model.Bag[Message, [2]Message]
+	type State struct{ Net Net }
+	receive := model.ActOn("Receive", func(s *State) *Net { return &s.Net }, nil, func(s *State, m Message) {
+		if s.Net.Remove(m); m.Vote {
+			s.Net.Add(Message{From: m.To, To: m.From, Vote: true})
+		}
+	})
+	for _, action := range []model.Action[State]{receive.Fair(model.Weak), receive.FairEach(model.Weak)} {
+		check(model.Define("votes", "a vote goes back and forth", func(*model.Config) *model.Spec[State] {
+			return &model.Spec[State]{
+				Init:    []State{{model.BagOf[[2]Message](Message{0, 1, true}, Message{0, 2, false})}},
+				Actions: []model.Action[State]{action},
+				Properties: []model.Property[State]{model.Eventually("OnlyVotes", func(s *State) bool {
+					return s.Net.Every(func(m Message) bool { return m.Vote })
+				})},
+			}
+		}))
+	}
+	// Output:
+	// votes
+	//
+	// OnlyVotes is violated
+	//   2 steps; model/acton_test.go:270
+	//
+	//      0  initial state
+	//             Net  {{From: 0, To: 1, Vote}, {From: 0, To: 2}}
+	//   ┌─ forever:
+	//   │    1  Receive(message={From: 0, To: 1, Vote}): Net -{From: 0, To: 1, Vote}
+	//   │         +{From: 1, Vote}
+	//   │    2  Receive(message={From: 1, Vote}): Net -{From: 1, Vote} +{From: 0, To:
+	//   │         1, Vote}
+	//   └─ back to the state after step 0
+	//         ✗ OnlyVotes is violated if this goes on forever
+	//         all actions that are enabled in the loop are taken
+	//
+	//   ✗ OnlyVotes  violated, 2 steps
+	//
+	//   4 distinct states, 7 generated, depth 3; complete
+	//
+	// votes
+	//
+	//   ✓ OnlyVotes  holds
+	//
+	//   4 distinct states, 7 generated, depth 3; complete
+}

@@ -1,0 +1,195 @@
+package machine
+
+import (
+	"fmt"
+	"slices"
+	"sort"
+	"strings"
+)
+
+// Label identifies a step from a given state. Labels are numbered from 0 in order of
+// declaration: by action, then by the values of its parameters. The last parameter
+// varies fastest.
+//
+// For an action on the elements of a collection, that parameter is a place in the collection. So
+// its labels stand for different elements in different states.
+type Label uint32
+
+// Move is an action and its arguments. Unlike a Label, it means the same in all states, and == compares
+// moves.
+type Move struct {
+	Label   Label // for an action on elements, that of the first place
+	Element any   // nil for other actions
+}
+
+// Instance is a Move as text.
+type Instance struct {
+	Action string `json:"action"`
+	Args   []Arg  `json:"args,omitempty"`
+}
+
+// Arg is a parameter and its value.
+type Arg struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+}
+
+func (i Instance) String() string {
+	if len(i.Args) == 0 {
+		return i.Action
+	}
+	args := make([]string, len(i.Args))
+	for n, a := range i.Args {
+		args[n] = a.Name + "=" + a.Value
+	}
+	return i.Action + "(" + strings.Join(args, ", ") + ")"
+}
+
+// ActionOf returns the index of the action that l belongs to.
+func (m *Machine) ActionOf(l Label) int {
+	return sort.Search(len(m.Actions), func(i int) bool { return m.Actions[i].First > l }) - 1
+}
+
+// Locate returns the index of the action of l and the index of each parameter's value.
+func (m *Machine) Locate(l Label) (action int, at [3]int) {
+	action = m.ActionOf(l)
+	return action, m.Actions[action].at(int(l - m.Actions[action].First))
+}
+
+// at converts the number of an instance into the indices of its parameters' values.
+func (a *Action) at(n int) (at [3]int) {
+	for i := len(a.Params) - 1; i >= 0; i-- {
+		at[i] = n % len(a.Params[i].Values)
+		n /= len(a.Params[i].Values)
+	}
+	return at
+}
+
+// Label returns the instance whose parameters have the values with the indices at.
+func (a *Action) Label(at [3]int) Label {
+	n := 0
+	for i, p := range a.Params {
+		n = n*len(p.Values) + at[i]
+	}
+	return a.First + Label(n)
+}
+
+// IsElement reports whether the i-th parameter is an element of a collection in the state.
+func (a *Action) IsElement(i int) bool { return a.Element != nil && i == len(a.Params)-1 }
+
+// Move returns what l means in a state. If l is an empty place, the move has no element.
+func (m *Machine) Move(state []byte, l Label) (move Move) {
+	move.Label = l
+	action, at := m.Locate(l)
+	if a := &m.Actions[action]; a.Element != nil && state != nil {
+		defer func() { _ = recover() }() // taking the step reports the fault
+		if move.Element = a.Element(m.copyOf(state), at); move.Element != nil {
+			move.Label -= Label(at[len(a.Params)-1])
+		}
+	}
+	return move
+}
+
+// Moves returns the Move of each label.
+func (m *Machine) Moves(state []byte, labels []Label) (all []Move) {
+	for _, l := range labels {
+		all = append(all, m.Move(state, l))
+	}
+	return all
+}
+
+// Label is the inverse of Move. It returns false if the state lacks the element of the move.
+func (m *Machine) Label(state []byte, move Move) (Label, bool) {
+	if move.Element == nil {
+		return move.Label, true
+	}
+	params := m.Actions[m.ActionOf(move.Label)].Params
+	for place := range params[len(params)-1].Values {
+		if l := move.Label + Label(place); m.Move(state, l) == move {
+			return l, true
+		}
+	}
+	return move.Label, false
+}
+
+// Argument returns the i-th argument of a move, in the spec's own type.
+func (m *Machine) Argument(move Move, i int) any {
+	action, at := m.Locate(move.Label)
+	if a := &m.Actions[action]; !a.IsElement(i) {
+		return a.Params[i].Typed.Index(at[i]).Interface()
+	}
+	return move.Element
+}
+
+// InstanceOf returns a move as text.
+func (m *Machine) InstanceOf(move Move) Instance {
+	action, at := m.Locate(move.Label)
+	a := &m.Actions[action]
+	in := Instance{Action: a.Name}
+	for i, p := range a.Params {
+		in.Args = append(in.Args, Arg{p.Name, p.Values[at[i]]})
+	}
+	if move.Element != nil {
+		in.Args[len(in.Args)-1].Value = Text(move.Element)
+	}
+	return in
+}
+
+// Instance returns the action and arguments of l.
+func (m *Machine) Instance(l Label) Instance { return m.InstanceOf(Move{Label: l}) }
+
+// InstanceIn returns the action and arguments of a step from a state. If different elements have the
+// same text, primes distinguish them.
+func (m *Machine) InstanceIn(state []byte, l Label) Instance {
+	move := m.Move(state, l)
+	in := m.InstanceOf(move)
+	for other := move.Label; other < l; other++ {
+		if e := m.Move(state, other).Element; e != nil && Text(e) == Text(move.Element) {
+			in.Args[len(in.Args)-1].Value += "'"
+		}
+	}
+	return in
+}
+
+// Find is the inverse of InstanceIn. If m has no such instance, unknown describes the missing
+// action, parameter or value.
+func (m *Machine) Find(state []byte, in Instance) (l Label, unknown string) {
+	at := m.Action(in.Action)
+	if at < 0 {
+		return 0, "there is no action " + in.Action
+	}
+	a := &m.Actions[at]
+	var have []string
+	for _, p := range a.Params {
+		have = append(have, p.Name)
+	}
+	if !slices.EqualFunc(have, in.Args, func(name string, given Arg) bool { return name == given.Name }) {
+		return 0, fmt.Sprintf("%s has the parameters (%s)", a.Name, strings.Join(have, ", "))
+	}
+	n := 0
+	for i, p := range a.Params {
+		n *= len(p.Values)
+		values, only := p.Values, ", only "+someOf(p.Values)
+		if a.IsElement(i) {
+			values, only = nil, ""
+			for place := range p.Values {
+				values = append(values, m.InstanceIn(state, a.First+Label(n+place)).Args[i].Value)
+			}
+		}
+		v := slices.Index(values, in.Args[i].Value)
+		if v < 0 {
+			return 0, fmt.Sprintf("there is no %s %s%s", p.Name, in.Args[i].Value, only)
+		}
+		n += v
+	}
+	return a.First + Label(n), ""
+}
+
+// someOf lists the first few values.
+func someOf(values []string) string {
+	const most = 8
+	if len(values) > most {
+		values = append(values[:most:most], "…")
+	}
+	return strings.Join(values, ", ")
+}

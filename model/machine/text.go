@@ -1,0 +1,61 @@
+package machine
+
+import (
+	"fmt"
+	"path"
+	"reflect"
+	"strings"
+)
+
+var stringer = reflect.TypeFor[fmt.Stringer]()
+
+// Text returns a value as traces print it. A record without a String method is printed as
+// {From: 0, To: 1, Vote}. Its zero fields are left out, except for the first one, which is often
+// the kind of the record.
+func Text(value any) string {
+	if value == nil {
+		return "nil"
+	}
+	v := reflect.New(reflect.TypeOf(value)).Elem()
+	v.Set(reflect.ValueOf(value))
+	return textOf(v)
+}
+
+// textOf is Text for an addressable value.
+func textOf(v reflect.Value) string {
+	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem() // it may be an unexported field
+	var parts []string
+	switch {
+	case v.Type().Implements(stringer):
+	case v.Kind() == reflect.Array:
+		for i := range v.Len() {
+			parts = append(parts, textOf(v.Index(i)))
+		}
+		return "[" + strings.Join(parts, ", ") + "]"
+	case v.Kind() == reflect.Struct:
+		for f, field := range v.Fields() {
+			flag := f.Type == reflect.TypeFor[bool]()
+			switch {
+			case f.Name == "_", field.IsZero() && (flag || f.Index[0] > 0):
+			case flag:
+				parts = append(parts, f.Name)
+			default:
+				parts = append(parts, f.Name+": "+textOf(field))
+			}
+		}
+		return "{" + strings.Join(parts, ", ") + "}"
+	}
+	return escaped(fmt.Sprint(v.Interface()))
+}
+
+// elementsOf returns the elements of a model.Set or model.Bag as text, or nil for other values.
+func elementsOf(v reflect.Value) (texts []string) {
+	name, _, _ := strings.Cut(v.Type().Name(), "[")
+	if v.Type().PkgPath() != path.Dir(ownPath) || name != "Set" && name != "Bag" {
+		return nil
+	}
+	for e := range v.Addr().MethodByName("All").Call(nil)[0].Seq() {
+		texts = append(texts, Text(e.Interface()))
+	}
+	return texts
+}

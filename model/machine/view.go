@@ -1,0 +1,86 @@
+package machine
+
+import (
+	"fmt"
+	"sync"
+	"unsafe"
+)
+
+// view finds the steps between two states, for properties that depend on them.
+type view struct {
+	*Worker
+	from, to []byte
+	steps    *Batch
+	expanded []byte // the state whose successors are in steps, or empty
+}
+
+// viewsOf returns a pool of views, since each goroutine needs its own.
+func viewsOf(m *Machine) *sync.Pool {
+	state := func() []byte { return bytesOf(make([]uint64, m.StateBytes/wordBytes)) }
+	return &sync.Pool{New: func() any { return &view{Worker: m.NewWorker(), from: state(), to: state(), steps: m.NewBatch(16)} }}
+}
+
+// expand sets v.steps to the steps from v.from. It panics with a *Fault if the spec has one.
+func (v *view) expand() {
+	if string(v.expanded) == string(v.from) { // the steps from a state are judged one after the other
+		return
+	}
+	v.expanded = v.expanded[:0]
+	v.steps.Truncate(0)
+	if fault := v.Expand(v.from, v.steps); fault != nil {
+		panic(fault)
+	}
+	v.expanded = append(v.expanded, v.from...)
+}
+
+// step returns the first label that leads from v.from to v.to, or -1. If only is not nil, it must be true
+// for the label.
+func (v *view) step(only []bool) int {
+	v.expand()
+	for i, l := range v.steps.Labels {
+		if (only == nil || only[l]) && string(v.steps.State(i)) == string(v.to) {
+			return int(l)
+		}
+	}
+	return -1
+}
+
+// limitToActions makes a step invariant ignore the steps that none of the actions in p.Of takes. As in TLA+, a
+// step is a pair of states, so it counts even if another action takes it too.
+func (m *Machine) limitToActions(p *Property) error {
+	if p.Step == nil {
+		return fmt.Errorf("property %s: Of needs a property from EveryStep", p.Name)
+	}
+	actions, only := map[string]bool{}, make([]bool, m.Instances)
+	for _, name := range p.Of {
+		a, labels, err := m.selected(name)
+		if err != nil {
+			return fmt.Errorf("property %s: %w", p.Name, err)
+		}
+		actions[a.Name] = true
+		for _, l := range labels {
+			only[l] = true
+		}
+	}
+	views, holds := viewsOf(m.Only(func(action string) bool { return actions[action] })), p.Step
+	by := func(s, t unsafe.Pointer) int {
+		v := views.Get().(*view)
+		copy(v.from, unsafe.Slice((*byte)(s), m.StateBytes))
+		copy(v.to, unsafe.Slice((*byte)(t), m.StateBytes))
+		l := v.step(only)
+		views.Put(v)
+		return l
+	}
+	p.by, p.Step = by, func(s, t unsafe.Pointer) bool { return by(s, t) < 0 || holds(s, t) }
+	return nil
+}
+
+// Attribute makes the last step of a counterexample one of the actions that the property is about. A search
+// names the first action that leads to the same state.
+func (p *Property) Attribute(b *Behaviour) {
+	if n := b.Steps(); p.by != nil && n > 0 {
+		if l := p.by(pointer(wordsOf(b.States[n-1])), pointer(wordsOf(b.States[n]))); l >= 0 {
+			b.Labels[n-1] = Label(l)
+		}
+	}
+}

@@ -1,0 +1,86 @@
+package model
+
+import (
+	"encoding/binary"
+	"reflect"
+	"sync/atomic"
+	"unsafe"
+)
+
+// order sorts the values of a type by their first field, then by the next one. It ignores padding.
+type order struct {
+	of     any     // a nil pointer to the type
+	size   uintptr // of a value, in bytes
+	digits []digit // the most significant one first
+	next   *order  // in orders
+}
+
+// digit is a byte of a value.
+type digit struct {
+	offset uintptr
+	sign   uint8 // the sign bit, in the highest byte of a signed integer
+}
+
+// orders lists the orders of all types in bags. There are few, so a list is faster than a map.
+var orders atomic.Pointer[order]
+
+func orderOf[T any]() *order {
+	for o := orders.Load(); o != nil; o = o.next {
+		if _, ok := o.of.(*T); ok {
+			return o
+		}
+	}
+	t := reflect.TypeFor[T]()
+	o := &order{of: (*T)(nil), size: t.Size(), next: orders.Load()}
+	o.add(t, 0)
+	orders.CompareAndSwap(o.next, o) // if it fails, the next call tries again
+	return o
+}
+
+// add appends the digits of a part of a value.
+func (o *order) add(t reflect.Type, offset uintptr) {
+	switch t.Kind() {
+	case reflect.Struct:
+		for f := range t.Fields() {
+			if f.Name != "_" {
+				o.add(f.Type, offset+f.Offset)
+			}
+		}
+	case reflect.Array:
+		for i := range uintptr(t.Len()) {
+			o.add(t.Elem(), offset+i*t.Elem().Size())
+		}
+	default:
+		littleEndian := binary.NativeEndian.Uint16([]byte{1, 0}) == 1
+		for i := range t.Size() {
+			d := digit{offset: offset + i}
+			if littleEndian {
+				d.offset = offset + t.Size() - 1 - i
+			}
+			if i == 0 && reflect.Zero(t).CanInt() {
+				d.sign = 0x80
+			}
+			o.digits = append(o.digits, d)
+		}
+	}
+}
+
+// search returns the index of the first of n sorted values that is not less than v, and whether it
+// equals v.
+func (o *order) search(sorted unsafe.Pointer, n int, v unsafe.Pointer) (at int, found bool) {
+values:
+	for ; at < n; at++ {
+		e := unsafe.Add(sorted, uintptr(at)*o.size)
+		for _, d := range o.digits {
+			x, y := *(*uint8)(unsafe.Add(e, d.offset))^d.sign, *(*uint8)(unsafe.Add(v, d.offset))^d.sign
+			if x < y {
+				continue values
+			}
+			if x > y {
+				return at, false
+			}
+		}
+		return at, true
+	}
+	return n, false
+}
