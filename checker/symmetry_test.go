@@ -357,7 +357,7 @@ func TestCanonizingStops(t *testing.T) {
 					for i, m := range s.Next {
 						s.Next[i] = r.To(m)
 					}
-				})},
+				}).By(func(s *circle, m int) uint64 { return uint64(s.Count[m]) })},
 			}
 		}), machine.Selection{})
 		r := mustCheck(ctx, m, Options{Symmetry: true, Workers: workers})

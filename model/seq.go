@@ -21,7 +21,7 @@ type array[T any] interface {
 
 // Seq is a log, queue or channel. Seq[Entry, [6]Entry] has room for 6 entries.
 type Seq[T comparable, A array[T]] struct {
-	n    uint8 `seq:"len"` // 0 ≤ n ≤ len(data), and data[i] is zero for n ≤ i
+	n    uint8 // 0 ≤ n ≤ len(data), and data[i] is zero for n ≤ i
 	data A     `wrap:"ok"` // places are filled with whatever comes next
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 // AddTraces turns the behaviours of a run into text, so that package traces can print them.
-// It adds the causes of each step and the value of every property. It calls the spec's code,
+// It adds the causes of each step. It calls the spec's code,
 // also in states that may be unreachable.
 func AddTraces(r *machine.Run) {
 	m := r.Machine
@@ -30,8 +30,7 @@ func AddTraces(r *machine.Run) {
 	}
 }
 
-// plain returns the trace of a behaviour without causes.
-func plain(r *machine.Run, b *machine.Behaviour) *machine.Trace {
+func trace(r *machine.Run, goal machine.Goal, b *machine.Behaviour) *machine.Trace {
 	m := r.Machine
 	if !r.Returns() {
 		m = m.Underived()
@@ -40,15 +39,6 @@ func plain(r *machine.Run, b *machine.Behaviour) *machine.Trace {
 	t.Shortest = b.Loop < 0 && r.Walk == nil
 	if !r.Returns() {
 		return t // the rest would repeat the call that does not return
-	}
-	t.Truths = m.Truths(b)
-	return t
-}
-
-func trace(r *machine.Run, goal machine.Goal, b *machine.Behaviour) *machine.Trace {
-	t, m := plain(r, b), r.Machine
-	if !r.Returns() {
-		return t
 	}
 	if c := Causes(m, goal, b); c != nil {
 		for i, causes := range c.Steps {

@@ -1,7 +1,6 @@
 package machine
 
 import (
-	"sync"
 	"unsafe"
 )
 
@@ -47,11 +46,9 @@ const (
 )
 
 // callRecord describes a worker's current call. In memory it is followed by the state
-// passed to the function and, for a step invariant, the successor. A record contains no
-// pointers, so it can be outside the Go heap, where another process can read it after a
-// crash.
+// passed to the function and, for a step invariant, the successor.
 type callRecord struct {
-	turn  uint64 // odd while a function of the spec runs; 0 if the record is unused
+	turn  uint64 // odd while a function of the spec runs
 	kind  CallKind
 	index uint32 // the label or property
 }
@@ -72,52 +69,6 @@ func (c *callRecord) end() { c.turn++ }
 func (m *Machine) recordSize() int {
 	const pair = 16
 	return (recordWords + 2*m.StateBytes/wordBytes + pair - 1) / pair * pair
-}
-
-// recordArena allocates the records of a machine's workers from given memory.
-type recordArena struct {
-	mu   sync.Mutex
-	free []uint64
-}
-
-// RecordIn makes new workers of m record their calls in the given memory until it is
-// full. The memory must be zero. The function forget clears it again. If this process
-// crashes, another one that shares the memory can read the calls with RecordedCalls.
-func (m *Machine) RecordIn(memory []uint64) (forget func()) {
-	a := &recordArena{free: memory}
-	m.records = a
-	return func() {
-		a.mu.Lock()
-		defer a.mu.Unlock()
-		clear(memory[:len(memory)-len(a.free)])
-		a.free = nil
-	}
-}
-
-// RecordedCalls returns the calls that were running when the process that called
-// RecordIn ended.
-func (m *Machine) RecordedCalls(memory []uint64) (calls []*Call) {
-	for size := m.recordSize(); len(memory) >= size && memory[0] != 0; memory = memory[size:] {
-		if c := m.callIn(memory); c != nil {
-			calls = append(calls, c)
-		}
-	}
-	return calls
-}
-
-// newRecord returns memory for a new worker's record.
-func (m *Machine) newRecord() []uint64 {
-	size := m.recordSize()
-	if a := m.records; a != nil {
-		a.mu.Lock()
-		defer a.mu.Unlock()
-		if len(a.free) >= size {
-			r := a.free[:size:size]
-			a.free = a.free[size:]
-			return r
-		}
-	}
-	return make([]uint64, size)
 }
 
 // callIn returns the call in a record, or nil. It is marked norace because the worker
@@ -152,27 +103,4 @@ func (m *Machine) callIn(record []uint64) *Call {
 func progress(record []uint64) (number uint64, calling bool) {
 	r := (*callRecord)(unsafe.Pointer(&record[0]))
 	return r.turn<<32 | uint64(r.index), r.turn%2 == 1
-}
-
-// Repeat makes a call again and ignores its result.
-func (m *Machine) Repeat(c *Call) {
-	w, state := m.NewWorker(), m.bytesOf(unsafe.Pointer(&c.State[0]))
-	switch {
-	case c.Kind == CallStep:
-		_, _, _ = w.Step(state, c.Label)
-	case c.Kind == CallWithin:
-		_, _ = w.Within(state)
-	case c.Kind == CallTerminal:
-		_, _ = w.Terminal(state)
-	case c.Kind == CallRename:
-		_ = w.Canonize(state)
-	case m.Properties[c.Property].Kind.Scope() == OnSteps:
-		batch := m.NewBatch(16)
-		_ = w.Expand(state, batch)
-		for i := range batch.Len() {
-			_, _ = w.JudgeStep(state, batch.State(i), []int{c.Property})
-		}
-	default:
-		_, _ = w.Values(c.Property, state)
-	}
 }

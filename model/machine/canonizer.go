@@ -27,8 +27,7 @@ type Symmetry struct {
 //
 // The keys are those of By. There are n! orders of n members with the same key. But if
 // exchanging two members does not change the state, their order does not matter. With k
-// groups of such equivalent members, n!/(n1!·…·nk!) orders are left. If there are still
-// many, refineKeys derives more keys from the state.
+// groups of such equivalent members, n!/(n1!·…·nk!) orders are left.
 //
 // Representatives are not cached: finding one takes less time than a lookup in a cache.
 type canonizer struct {
@@ -41,36 +40,29 @@ type canonizer struct {
 	runs  []run                // members with the same key whose order matters
 	alike [][MaxMembers]uint8  // by set and place: the group of equivalent members
 	to    [][MaxMembers]uint8  // by set: the renaming to apply
-	few   float64              // up to this number of orders, refineKeys is not used
 	tried int                  // orders tried for the current state
 	stop  func(tried int) bool // called after every triesPerStop orders, if not nil
 
 	current int // the set whose function was called last
 
-	traits  [][]trait            // by set
-	newKeys [][MaxMembers]uint64 // scratch for refineKeys
-	call    *callRecord          // of the worker
+	call *callRecord // of the worker
 }
 
 // run is a range of members in one set: from to to-1.
 type run struct{ set, from, to int }
 
-const (
-	fewOrders    = 120     // of five members; trying them is faster than refineKeys
-	triesPerStop = 1 << 12 // takes about a millisecond
-)
+const triesPerStop = 1 << 12 // takes about a millisecond
 
 func newCanonizer(m *Machine, call *callRecord) *canonizer {
 	words, all := m.StateBytes/wordBytes, m.Symmetry
 	c := &canonizer{
 		m: m, all: all, best: make([]uint64, words), work: make([]uint64, words),
-		keys: make([][MaxMembers]uint64, len(all)), newKeys: make([][MaxMembers]uint64, len(all)),
+		keys:  make([][MaxMembers]uint64, len(all)),
 		alike: make([][MaxMembers]uint8, len(all)), to: make([][MaxMembers]uint8, len(all)),
-		few: fewOrders, call: call,
+		call: call,
 	}
 	for _, y := range all {
 		c.names = append(c.names, y.Renamer())
-		c.traits = append(c.traits, traitsOf(m.spec.State, y.Members))
 	}
 	return c
 }
@@ -117,9 +109,6 @@ func (c *canonizer) canonize(words []uint64) bool {
 		}
 	}
 	c.findRuns(words)
-	for c.orders() > c.few && c.refineKeys(words) {
-		c.findRuns(words)
-	}
 	if len(c.runs) == 0 {
 		return true
 	}
@@ -190,20 +179,6 @@ func (c *canonizer) group(set, from, to int, words []uint64) (groups int) {
 		alike[i] = uint8(g)
 	}
 	return groups
-}
-
-// orders returns the number of orders to try.
-func (c *canonizer) orders() float64 {
-	n := 1.0
-	for _, r := range c.runs {
-		var members [MaxMembers]int // of each group so far
-		for i := r.from; i < r.to; i++ {
-			g := c.alike[r.set][i]
-			members[g]++
-			n *= float64(i-r.from+1) / float64(members[g])
-		}
-	}
-	return n
 }
 
 // try tries all orders of the runs from index on. It returns false if it was stopped.

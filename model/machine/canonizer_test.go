@@ -122,52 +122,48 @@ func randomCrowd(r *rand.Rand, n int) (s crowd) {
 
 // TestRepresentatives checks that a state and all its renamings have the same
 // representative, which is one of them. So two states have the same representative if
-// and only if they are renamings of each other. If few is 0, refineKeys is used even
-// for two members.
+// and only if they are renamings of each other.
 func TestRepresentatives(t *testing.T) {
 	seeds := uint64(600)
 	if testenv.Short() {
 		seeds = 200
 	}
-	for _, few := range []float64{0, machine.FewOrders} {
-		for seed := range seeds {
-			r := rand.New(rand.NewPCG(seed, 5))
-			n := 2 + r.IntN(5)
-			m := mustMachine(t, model.Define("crowd", "", func(*model.Config) *model.Spec[crowd] {
-				return &model.Spec[crowd]{Init: []crowd{randomCrowd(r, n)}, Symmetry: []model.Symmetry[crowd]{model.Interchangeable("m", n, renameCrowd)}}
-			}), machine.Selection{})
-			w := m.NewWorker()
-			w.SetFew(few)
-			rename := func(by uint64) string {
-				s := slices.Clone(m.Init[0])
-				if f := w.Rename(s, by); f != nil {
-					t.Fatal(f)
-				}
-				return string(s)
+	for seed := range seeds {
+		r := rand.New(rand.NewPCG(seed, 5))
+		n := 2 + r.IntN(5)
+		m := mustMachine(t, model.Define("crowd", "", func(*model.Config) *model.Spec[crowd] {
+			return &model.Spec[crowd]{Init: []crowd{randomCrowd(r, n)}, Symmetry: []model.Symmetry[crowd]{model.Interchangeable("m", n, renameCrowd)}}
+		}), machine.Selection{})
+		w := m.NewWorker()
+		rename := func(by uint64) string {
+			s := slices.Clone(m.Init[0])
+			if f := w.Rename(s, by); f != nil {
+				t.Fatal(f)
 			}
-			canonize := func(state string) string {
-				s := slices.Clone([]byte(state))
-				if f := w.Canonize(s); f != nil {
-					t.Fatal(f)
-				}
-				return string(s)
+			return string(s)
+		}
+		canonize := func(state string) string {
+			s := slices.Clone([]byte(state))
+			if f := w.Canonize(s); f != nil {
+				t.Fatal(f)
 			}
-			want := canonize(rename(0))
-			known := false
-			for by := range m.Renamings() {
-				s := rename(by)
-				known = known || s == want
-				if by%11 != 0 && n > 3 {
-					continue
-				}
-				if got := canonize(s); got != want {
-					t.Fatalf("few %v, seed %d, %d members: renaming %d has another representative:\n%v\n%v\n%v\n%v", few, seed, n, by,
-						m.Fields([]byte(rename(0))), m.Fields([]byte(s)), m.Fields([]byte(want)), m.Fields([]byte(got)))
-				}
+			return string(s)
+		}
+		want := canonize(rename(0))
+		known := false
+		for by := range m.Renamings() {
+			s := rename(by)
+			known = known || s == want
+			if by%11 != 0 && n > 3 {
+				continue
 			}
-			if !known {
-				t.Fatalf("few %v, seed %d: the representative is no renaming", few, seed)
+			if got := canonize(s); got != want {
+				t.Fatalf("seed %d, %d members: renaming %d has another representative:\n%v\n%v\n%v\n%v", seed, n, by,
+					m.Fields([]byte(rename(0))), m.Fields([]byte(s)), m.Fields([]byte(want)), m.Fields([]byte(got)))
 			}
+		}
+		if !known {
+			t.Fatalf("seed %d: the representative is no renaming", seed)
 		}
 	}
 }
@@ -195,7 +191,8 @@ func circleOf(t *testing.T, counts bool) (m *machine.Machine, renamings *int) {
 		}
 	}
 	return mustMachine(t, model.Define("circle", "", func(*model.Config) *model.Spec[circle] {
-		return &model.Spec[circle]{Init: []circle{s}, Symmetry: []model.Symmetry[circle]{model.Interchangeable("m", machine.MaxMembers, rename)}}
+		return &model.Spec[circle]{Init: []circle{s}, Symmetry: []model.Symmetry[circle]{model.Interchangeable("m", machine.MaxMembers, rename).
+			By(func(s *circle, m int) uint64 { return uint64(s.Count[m]) })}}
 	}), machine.Selection{}), renamings
 }
 

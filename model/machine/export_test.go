@@ -2,13 +2,7 @@ package machine
 
 import "unsafe"
 
-// FewOrders and SetFew are for tests of canonizing with and without refineKeys.
-const (
-	FewOrders    = fewOrders
-	TriesPerStop = triesPerStop
-)
-
-func (w *Worker) SetFew(few float64) { w.canon.few = few }
+const TriesPerStop = triesPerStop
 
 // BytesOf returns a state as the engines see it.
 func (m *Machine) BytesOf(state unsafe.Pointer) []byte { return m.bytesOf(state) }
