@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// TestPages runs all commands in README.md and docs and compares their output. It also
+// TestPages runs all commands in README.md, AGENTS.md and docs and compares their output. It also
 // builds all Go code in these files.
 func TestPages(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(repository, "docs", "*.md"))
@@ -20,7 +20,7 @@ func TestPages(t *testing.T) {
 		t.Fatal("no files in docs: ", err)
 	}
 	mc(t)
-	for _, file := range append(files, filepath.Join(repository, "README.md")) {
+	for _, file := range append(files, filepath.Join(repository, "AGENTS.md"), filepath.Join(repository, "README.md")) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
 			text, err := os.ReadFile(file)
@@ -216,6 +216,8 @@ func (p *page) build() {
 // run, which takes longer.
 func (p *page) run(line string) (string, error) {
 	if rest, ok := strings.CutPrefix(line, "go run . "); ok {
+		_, err := os.Stat(filepath.Join(p.dir, "..", "bin", "lock"))
+		p.stale = p.stale || err != nil // a command has written the code
 		p.build()
 		line = "../bin/lock " + rest
 	}
@@ -317,7 +319,7 @@ func TestLinks(t *testing.T) {
 		}
 		return code.ReplaceAllString(block.ReplaceAllString(string(text), ""), "")
 	}
-	for _, file := range append(files, filepath.Join(repository, "README.md"), filepath.Join(repository, "CONTRIBUTING.md")) {
+	for _, file := range append(files, filepath.Join(repository, "AGENTS.md"), filepath.Join(repository, "README.md"), filepath.Join(repository, "CONTRIBUTING.md")) {
 		for _, m := range link.FindAllStringSubmatch(prose(file), -1) {
 			to := file
 			if m[1] != "" {
