@@ -55,7 +55,7 @@ func TestGoexit(t *testing.T) {
 		obstacles := NewObstacles(m, m.Init[0], others)
 		for range 2 { // the second call needs a new worker
 			o, fault := obstacles.Of(m.Actions[1].First)
-			if fault != nil || o == nil || o.Conjunct != "guard" || o.Fields != nil || o.Nowhere {
+			if fault != nil || o == nil || o.Conjunct != "guard" || o.Fields != nil {
 				t.Errorf("got obstacle %+v, %v; want a guard without fields", o, fault)
 			}
 		}

@@ -1,7 +1,6 @@
 package causality
 
 import (
-	"bytes"
 	"slices"
 
 	"mc/checker/internal/engine"
@@ -23,8 +22,7 @@ type Obstacles struct {
 	eval  *machine.Worker
 	state []byte
 	parts []part
-	like  [][]byte       // states to compare with
-	trial *machine.Batch // scratch for least
+	like  [][]byte // states to compare with
 }
 
 // Obstacle describes why an instance is not enabled.
@@ -33,8 +31,6 @@ type Obstacle struct {
 	// Fields would need the values they have in Enough. It never contains Hidden.
 	Fields []int
 	Enough []byte
-	// Nowhere reports whether the conjunct is false in all states that were tried.
-	Nowhere bool
 }
 
 // Values returns the fields of the obstacle with their values in the state that it was found
@@ -58,7 +54,7 @@ const (
 // NewObstacles returns an Obstacles for a state. It compares the state with the others
 // first.
 func NewObstacles(m *machine.Machine, state []byte, others [][]byte) *Obstacles {
-	o := &Obstacles{m: m, eval: m.NewWorker(), state: state, parts: partsOf(m), like: others, trial: m.NewBatch(1)}
+	o := &Obstacles{m: m, eval: m.NewWorker(), state: state, parts: partsOf(m), like: others}
 	var like [][]byte
 	if o.supervise(func(o Obstacles) { like = o.nearby() }) {
 		o.like = like
@@ -73,46 +69,26 @@ func (o *Obstacles) supervise(search func(Obstacles)) bool {
 	if engine.Supervise(o.m, []*machine.Worker{c.eval}, hangs, func() { search(c) }) == nil {
 		return true
 	}
-	o.eval, o.trial = o.m.NewWorker(), o.m.NewBatch(1)
+	o.eval = o.m.NewWorker()
 	return false
 }
 
-// nearby returns o.like, some states near o.state and some near the initial states,
-// without duplicates.
+// nearby returns o.like, some states near o.state and some near the initial states.
 func (o *Obstacles) nearby() (all [][]byte) {
-	known := map[string]bool{}
-	add := func(s []byte) bool {
-		if known[string(s)] {
-			return false
-		}
-		known[string(s)] = true
-		all = append(all, slices.Clone(s))
-		return true
-	}
-	for _, s := range o.like {
-		add(s)
-	}
-	batch := o.m.NewBatch(16)
+	known := o.m.NewTree(o.like...)
 	for _, from := range [][][]byte{{o.state}, o.m.Init} {
-		first := len(all)
-		queue := slices.Clone(from)
-		for _, s := range from {
-			add(s)
-		}
-		for i := 0; i < len(queue) && len(all)-first < likeStates; i++ {
-			if within, fault := o.eval.Within(queue[i]); !within || fault != nil {
-				continue
-			}
-			batch.Truncate(0)
-			if o.eval.Expand(queue[i], batch) != nil {
-				continue
-			}
-			for j := range batch.Len() {
-				if add(batch.State(j)) {
-					queue = append(queue, all[len(all)-1])
-				}
+		near := o.m.NewTree(from...)
+		for range o.eval.Reach(near) {
+			if near.Len() >= likeStates {
+				break
 			}
 		}
+		for i := range near.Len() {
+			known.Add(near.State(i), 0, -1)
+		}
+	}
+	for i := range known.Len() {
+		all = append(all, known.State(i))
 	}
 	return all
 }
@@ -150,7 +126,6 @@ func (o *Obstacles) find(l machine.Label, blocked string) *Obstacle {
 			found.Fields, found.Enough = fields, enough
 		}
 	}
-	found.Nowhere = tried == 0 && len(o.like) > 0
 	return found
 }
 
@@ -167,9 +142,7 @@ func (o *Obstacles) passes(s []byte, l machine.Label, guard []string, at int) bo
 // still passes. It returns the remaining fields. The result is nil if hidden parts
 // remain.
 func (o *Obstacles) least(s []byte, l machine.Label, guard []string, at int) (fields []int, enough []byte) {
-	o.trial.Truncate(0)
-	o.trial.Append(s)
-	trial := o.trial.State(0)
+	trial := slices.Clone(s)
 	for i := range o.parts {
 		p := &o.parts[i]
 		if p.same(trial, o.state) {
@@ -185,5 +158,5 @@ func (o *Obstacles) least(s []byte, l machine.Label, guard []string, at int) (fi
 		}
 		fields = append(fields, p.field)
 	}
-	return fields, bytes.Clone(trial)
+	return fields, trial
 }
