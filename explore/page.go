@@ -8,8 +8,6 @@ import (
 	"embed"
 	"encoding/base64"
 	"io"
-	"reflect"
-	"slices"
 	"strings"
 	"text/template"
 
@@ -44,9 +42,7 @@ type Known struct {
 // not found before ctx ends are left to the page.
 func NewPage(ctx context.Context, specs []*model.Entry, start string) *Page {
 	p := &Page{Start: start}
-	all := list(specs)
-	slices.SortStableFunc(all, func(a, b Spec) int { return order(b.Name == start, a.Name == start) })
-	for _, s := range all {
+	for _, s := range list(specs) {
 		if s.Bug == "" && s.Name != start {
 			continue
 		}
@@ -78,12 +74,9 @@ func (p *Page) open(ctx context.Context, specs []*model.Entry, spec string, on m
 	return path
 }
 
-// know adds an answer, unless it is known already. It returns nil if there is none: then the page asks
+// know adds an answer. It returns nil if there is none: then the page asks
 // again, and shows the error.
 func (p *Page) know(ctx context.Context, specs []*model.Entry, q Question) any {
-	if i := slices.IndexFunc(p.Known, func(k Known) bool { return reflect.DeepEqual(k.Question, q) }); i >= 0 {
-		return p.Known[i].Answer
-	}
 	answer, err := q.answer(ctx, specs, func(uint64) {})
 	if found, ok := answer.(*Checked); err != nil || ok && found.Incomplete != "" {
 		return nil

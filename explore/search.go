@@ -54,11 +54,6 @@ func check(ctx context.Context, m *machine.Machine, progress func(uint64)) (*Che
 	if err != nil {
 		return nil, err
 	}
-	return checked(m, run)
-}
-
-// checked returns the result of a search.
-func checked(m *machine.Machine, run *machine.Run) (*Checked, error) {
 	c := &Checked{States: run.Distinct, Cut: run.Cut, Exhausted: run.Exhausted, Incomplete: run.Incomplete}
 	best := 0
 	if run.Fault != nil {
@@ -66,9 +61,6 @@ func checked(m *machine.Machine, run *machine.Run) (*Checked, error) {
 	}
 	for _, r := range run.Results {
 		p := m.Property(r.Property)
-		if p < 0 {
-			return nil, &machine.NameError{Kind: "property", Name: r.Property}
-		}
 		res := Result{Property: r.Property, Meaning: meaning(&m.Properties[p], r.Verdict), Verdict: r.Verdict, Gap: r.Gap}
 		if r.Behaviour != nil {
 			res.Path = pathOf(m, r.Behaviour, r.Property)

@@ -2,10 +2,10 @@ package explore
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"strings"
 
-	"mc/checker/causality"
 	"mc/model"
 	"mc/model/machine"
 )
@@ -117,14 +117,12 @@ type Walked struct {
 
 // Stop explains why a step is not possible.
 type Stop struct {
-	Step   int      `json:"step"`
-	Name   string   `json:"name"`
-	Why    string   `json:"why"`
-	Values []Change `json:"values"`
+	Step int    `json:"step"`
+	Name string `json:"name"`
+	Why  string `json:"why"`
 }
 
-// Change is a field with two values: without and with a fix, or the value that disables a step and
-// one that would enable it.
+// Change is a field with its values in two configurations.
 type Change struct {
 	Name string `json:"name"`
 	From string `json:"from"`
@@ -137,34 +135,26 @@ func (q *Question) walk(e *model.Entry, m *machine.Machine) (*Walked, error) {
 	if q.Path.Property != "" && goal.Property < 0 {
 		return nil, &machine.NameError{Kind: "property", Name: q.Path.Property}
 	}
-	var b *machine.Behaviour
-	var misfit *machine.Misfit
-	if q.Found == nil {
-		var err error
-		if b, misfit, err = q.Path.take(m); err != nil {
-			return nil, err
-		}
-		w.Shown = goal.Property >= 0 && m.Shows(b, goal) == nil
-	} else {
-		original, err := e.Machine(*q.Found)
-		if err != nil {
-			return nil, err
-		}
-		found, _, err := q.Path.take(original)
-		if err != nil {
-			return nil, err
-		}
-		if b, misfit, err = w.compare(m, original.Trace(found)); err != nil {
-			return nil, err
-		}
-		if goal.Property >= 0 {
-			_, err := m.ShownAfter(b, goal)
-			w.Shown = err == nil
-		}
+	path, found, err := q.original(e, m)
+	if err != nil {
+		return nil, err
+	}
+	b, misfit, err := path.take(m)
+	if err != nil {
+		return nil, err
+	}
+	if found != nil {
+		w.compare(m, b, found)
+	}
+	if goal.Property >= 0 && found != nil { // the changed system may fail earlier
+		_, err := m.ShownAfter(b, goal)
+		w.Shown = err == nil
+	} else if goal.Property >= 0 {
+		w.Shown = m.Shows(b, goal) == nil
 	}
 	if misfit != nil {
-		w.Stopped = stop(m, b, misfit)
-		if q.Found != nil && misfit.Blocked != "" && misfit.Step < len(w.Without) {
+		w.Stopped = stop(misfit)
+		if misfit.Blocked != "" && misfit.Step < len(w.Without) {
 			goOn(m, b, w.Without[misfit.Step].Lane, len(w.Without))
 			if w.Differs < 0 && b.Steps() >= misfit.Step {
 				w.Differs = misfit.Step
@@ -183,72 +173,49 @@ func (q *Question) walk(e *model.Entry, m *machine.Machine) (*Walked, error) {
 	return w, nil
 }
 
-// compare takes the steps of a trace of another configuration. It records the first difference.
-func (w *Walked) compare(m *machine.Machine, t *machine.Trace) (*machine.Behaviour, *machine.Misfit, error) {
-	w.Without = stepsOf(t)
-	b, differs, misfit := follow(m, t)
-	if len(b.States) == 0 {
-		return nil, nil, errors.New("the changed system begins in another state")
+// original returns the path to take on m. If it was found in another configuration, found is its
+// trace there, and the path begins in the most similar initial state of m.
+func (q *Question) original(e *model.Entry, m *machine.Machine) (path Path, found *machine.Trace, err error) {
+	if path = q.Path; q.Found == nil {
+		return path, nil, nil
 	}
-	if differs != nil {
-		w.Differs = differs.Step
-		for _, f := range differs.Differ {
-			w.Changed = append(w.Changed, Change{f.Name, f.Want, f.Got})
+	other, err := e.Machine(*q.Found)
+	if err != nil {
+		return path, nil, err
+	}
+	b, _, err := path.take(other)
+	if err != nil {
+		return path, nil, err
+	}
+	found, path.Steps, path.Loop = other.Trace(b), path.Steps[:b.Steps()], b.Loop
+	fewest := math.MaxInt
+	for i, s := range m.Init {
+		n := len(machine.Differences(found.Steps[0].Fields, found.Shown(m.Fields(s))))
+		if n < fewest || slices.Equal(s, b.States[0]) { // hidden fields count too
+			path.Initial, fewest = i, n
 		}
 	}
-	return b, misfit, nil
+	return path, found, nil
 }
 
-// follow takes the steps of a trace, and continues where a step leads to another state. The first
-// such step is differs. See machine.Machine.Follow for the other results.
-func follow(m *machine.Machine, t *machine.Trace) (b *machine.Behaviour, differs, misfit *machine.Misfit) {
-	b, misfit = m.Follow(t)
-	if misfit == nil || misfit.Differ == nil {
-		return b, nil, misfit
-	}
-	from, ok := nearestInitial(m, t)
-	if !ok {
-		return b, nil, misfit
-	}
-	b, misfit = m.Take(from, t.Instances())
-	if misfit == nil && t.Loop >= 0 {
-		b.Loop = t.Loop
-	}
-	for i, state := range b.States {
-		if d := machine.Differences(t.Steps[i].Fields, t.Shown(m.Fields(state))); len(d) > 0 {
-			return b, &machine.Misfit{Step: i, Instance: t.Steps[i].Instance, Differ: d}, misfit
+// compare records the first difference between b and its trace in another configuration.
+func (w *Walked) compare(m *machine.Machine, b *machine.Behaviour, found *machine.Trace) {
+	w.Without = stepsOf(found)
+	for i := 0; i < len(b.States) && w.Changed == nil; i++ {
+		for _, f := range machine.Differences(found.Steps[i].Fields, found.Shown(m.Fields(b.States[i]))) {
+			w.Differs, w.Changed = i, append(w.Changed, Change{f.Name, f.Want, f.Got})
 		}
 	}
-	return b, nil, misfit
 }
 
-// nearestInitial returns the initial state that is most similar to that of a trace.
-func nearestInitial(m *machine.Machine, t *machine.Trace) (state []byte, ok bool) {
-	fewest := -1
-	for _, s := range m.Init {
-		if n := len(machine.Differences(t.Steps[0].Fields, t.Shown(m.Fields(s)))); fewest < 0 || n < fewest {
-			state, fewest = s, n
-		}
-	}
-	return state, fewest >= 0
-}
-
-// stop explains why a step is not possible after b.
-func stop(m *machine.Machine, b *machine.Behaviour, f *machine.Misfit) *Stop {
+// stop explains why a step is not possible.
+func stop(f *machine.Misfit) *Stop {
 	s := &Stop{Step: f.Step, Name: f.Instance.String(), Why: f.Unknown}
 	switch {
 	case f.Blocked != "":
 		s.Why = machine.FalsePart(f.Blocked)
-		at := b.States[b.Steps()]
-		if o, _ := causality.NewObstacles(m, at, b.States).Of(f.Label); o != nil {
-			for _, v := range o.Values(m, at) {
-				s.Values = append(s.Values, Change{v.Name, v.Is, v.Would})
-			}
-		}
 	case f.Fault != nil:
 		s.Why = f.Fault.Error()
-	case f.Open:
-		s.Why = "the loop does not close"
 	}
 	return s
 }

@@ -2,7 +2,6 @@ package explore
 
 import (
 	"context"
-	"encoding/json"
 	"syscall/js"
 
 	"mc/model"
@@ -21,7 +20,6 @@ func Serve(specs []*model.Entry) {
 		}()
 		return nil
 	}))
-	ready, _ := json.Marshal("ready")
-	worker.Call("postMessage", string(ready))
+	worker.Call("postMessage", `"ready"`)
 	select {}
 }
