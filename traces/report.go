@@ -126,9 +126,9 @@ func (p *printer) summary(runs []machine.Run, notes bool) {
 	}
 }
 
-// alike reports whether two exhaustive searches differ only in their scenarios.
+// alike reports whether two searches differ only in their scenarios.
 func alike(a, b *machine.Run) bool {
-	return a.Config.Scenario != b.Config.Scenario && slices.Equal(a.Config.Fixes(), b.Config.Fixes()) && a.Walk == nil && b.Walk == nil
+	return a.Config.Scenario != b.Config.Scenario && slices.Equal(a.Config.Fixes(), b.Config.Fixes()) && (a.Walk == nil) == (b.Walk == nil)
 }
 
 // minMeaning is the minimum width of the column for meanings. If there is less space,
@@ -183,7 +183,11 @@ func (p *printer) severalRuns(runs []machine.Run, notes bool) {
 	for i := range runs {
 		distinct += runs[i].Distinct
 	}
-	p.para(2, 4, span{faint, strings.Join(append(t.legend(), Plural(distinct, "state")), "; ")})
+	foot := t.legend()
+	if runs[0].Walk == nil { // walks do not count states
+		foot = append(foot, Plural(distinct, "state"))
+	}
+	p.para(2, 4, span{faint, strings.Join(foot, "; ")})
 	for i := range runs {
 		for _, s := range warnings(&runs[i]) {
 			p.para(2, 4, span{strong, t.heads[i] + ": "}, s)
