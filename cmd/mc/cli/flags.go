@@ -115,10 +115,7 @@ func (a *app) flagError(c *cobra.Command, err error) (arg string, wrong error) {
 		var have []string
 		c.Flags().VisitAll(func(f *pflag.Flag) { have = append(have, "--"+f.Name) })
 		a.flagsUnknown = true
-		in, help := c.Name(), program+" help "+c.Name()
-		if !c.HasParent() {
-			in, help = "", program+" --help"
-		}
+		in, help := strings.TrimSpace(strings.TrimPrefix(c.CommandPath(), program)), c.CommandPath()+" --help"
 		return arg, &argError{in, arg, &unknownName{&machine.NameError{Kind: "flag", Name: arg, Have: have}, "see " + help}}
 	case errors.As(err, &value):
 		arg = "--" + value.GetFlag().Name
