@@ -2,7 +2,6 @@
 name: ci
 on:
   push:
-    branches: [main]
   pull_request:
 permissions:
   contents: read
@@ -15,8 +14,7 @@ jobs:
       with:
         go-version-file: go.mod
     - run: go build -o /tmp/mc ./cmd/mc
-    - run: /tmp/mc check --fix on --timeout 5m --out verdicts=.ci/verdicts | tee /tmp/result
-    - run: tail -1 /tmp/result | grep 'exit code 0'
+    - run: /tmp/mc check --fix on --timeout 5m --out verdicts=.ci/verdicts
     - run: git diff --exit-code .ci/verdicts
   tests:
     runs-on: ubuntu-latest

@@ -26,7 +26,7 @@ var update = flag.Bool("update", false, "update the expected output of commands,
 // TestMain makes this program available to scripts and shells as mc. Its specs are those of
 // specs_test.go that the environment variable SPECS names.
 func TestMain(m *testing.M) {
-	sets := map[string][]*model.Entry{"": specs, "bad": badSpecs, "logs": logging, "nil": {nil}}
+	sets := map[string][]*model.Entry{"": specs, "bad": badSpecs, "logs": logging, "exiting": {exiting}, "nil": {nil}}
 	testscript.Main(tests{m}, map[string]func(){
 		"mc": func() { os.Exit(cli.Main(sets[os.Getenv("SPECS")], spec.Bugs)) },
 	})

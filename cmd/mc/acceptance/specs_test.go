@@ -279,3 +279,8 @@ var logging = []*model.Entry{
 		}
 	}),
 }
+
+var exiting = counting("exiting", "ends the process in a step", func(_ *model.Config, s *model.Spec[Small]) {
+	s.Actions[1] = model.Act("Reset", func(s *Small) bool { return s.N == 3 }, func(*Small) { os.Exit(0) })
+	s.Properties = []model.Property[Small]{below("Bounded", 4)}
+})
