@@ -356,8 +356,8 @@ func TestCausesOfTheBugs(t *testing.T) {
 				} else if b.Loop < 0 && slices.Contains(c.Idle, true) {
 					t.Errorf("%s: a step of a shortest behaviour is not needed: %v", where, c.Idle)
 				}
-				again, misfit := m.Follow(m.Trace(b))
-				if misfit != nil || !slices.Equal(again.Labels, b.Labels) || again.Loop != b.Loop {
+				again, misfit := m.Take(b.States[0], m.Trace(b).Instances())
+				if misfit != nil || !slices.Equal(again.Labels, b.Labels) {
 					t.Errorf("%s: followed to %v: %v", where, again.Labels, misfit)
 				}
 			}

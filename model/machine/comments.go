@@ -59,24 +59,3 @@ func (c *Comments) read(f *ast.File) {
 		return false
 	})
 }
-
-// explain adds the comments of the fields that change in a trace.
-func (m *Machine) explain(t *Trace) {
-	if m.Comments == nil {
-		return
-	}
-	c, origins := m.Comments(), m.FieldOrigins()
-	for i, f := range t.Steps[0].Fields {
-		text := c.Fields[origins[f.Name]]
-		changes := false
-		for _, s := range t.Steps[1:] {
-			changes = changes || s.Fields[i].Value != f.Value
-		}
-		if changes && text != "" {
-			if t.Docs == nil {
-				t.Docs = map[string]string{}
-			}
-			t.Docs[f.Name] = text
-		}
-	}
-}

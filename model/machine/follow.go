@@ -1,23 +1,19 @@
 package machine
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 )
 
-// Misfit describes the first step of a trace, or of a list of instances, that a machine
-// cannot take.
+// Misfit describes the first step of a list of instances that a machine cannot take.
 type Misfit struct {
 	Step     int // 0 is the initial state, as in Trace.Steps
 	Instance Instance
 
 	// Exactly one of these is set. It is the reason.
-	Unknown string       // a missing action, parameter or value
-	Blocked string       // the guard's first false conjunct
-	Fault   *Fault       // the spec failed during the step
-	Differ  []Difference // the step leads to a different state than in the trace
-	Open    bool         // the loop of the lasso does not close
+	Unknown string // a missing action, parameter or value
+	Blocked string // the guard's first false conjunct
+	Fault   *Fault // the spec failed during the step
 
 	// Label is the label of Instance, if the machine has it.
 	Label Label
@@ -29,25 +25,15 @@ type Difference struct {
 	NoWant, NoGot   bool // the field is missing in this state
 }
 
-// Error returns one line, without the values that differ.
 func (f *Misfit) Error() string {
 	at := fmt.Sprintf("step %d, %s", f.Step, f.Instance)
-	if f.Step == 0 {
-		at = "the initial state"
-	}
 	switch {
 	case f.Unknown != "":
 		return at + ": " + f.Unknown
 	case f.Fault != nil:
 		return at + ": " + f.Fault.Error()
-	case f.Blocked != "":
-		return fmt.Sprintf("%s, is not possible: %s", at, FalsePart(f.Blocked))
-	case f.Open:
-		return at + ": the loop does not close"
-	case f.Step == 0:
-		return "no initial state is the one of the trace"
 	}
-	return at + ", leads to another state"
+	return fmt.Sprintf("%s, is not possible: %s", at, FalsePart(f.Blocked))
 }
 
 // FalsePart describes why an instance is blocked. The argument is a result of
@@ -84,28 +70,6 @@ func (m *Machine) Take(from []byte, steps []Instance) (b *Behaviour, misfit *Mis
 	return b, nil
 }
 
-// Follow takes the steps of a trace and compares the fields of each state. The
-// behaviour ends at the first difference, and misfit is the reason. If no initial state
-// matches, the behaviour has no states. If the whole trace matches, misfit is nil.
-func (m *Machine) Follow(t *Trace) (b *Behaviour, misfit *Misfit) {
-	b = &Behaviour{Loop: -1}
-	if len(m.Init) == 0 {
-		return b, &Misfit{Unknown: "there is none"}
-	}
-	instances := t.Instances()
-	// States with equal fields may differ in hidden ones, so try every initial state.
-	for _, s := range m.Init {
-		c, f := m.follow(t, s, instances)
-		if f == nil {
-			return c, nil
-		}
-		if misfit == nil || f.Step > misfit.Step || f.Step == 0 && misfit.Step == 0 && len(f.Differ) < len(misfit.Differ) {
-			b, misfit = c, f
-		}
-	}
-	return b, misfit
-}
-
 // Instances returns the instances of the trace's steps.
 func (t *Trace) Instances() []Instance {
 	all := make([]Instance, len(t.Steps)-1)
@@ -113,27 +77,6 @@ func (t *Trace) Instances() []Instance {
 		all[i] = t.Steps[i+1].Instance
 	}
 	return all
-}
-
-func (m *Machine) follow(t *Trace, from []byte, steps []Instance) (*Behaviour, *Misfit) {
-	b, misfit := m.Take(from, steps)
-	for i := range b.States {
-		if d := Differences(t.Steps[i].Fields, t.Shown(m.Fields(b.States[i]))); len(d) > 0 {
-			f := &Misfit{Step: i, Differ: d}
-			if i > 0 {
-				f.Instance, f.Label = steps[i-1], b.Labels[i-1]
-			}
-			b.States, b.Labels = b.States[:i], b.Labels[:max(0, i-1)]
-			return b, f
-		}
-	}
-	if last := b.Steps(); misfit == nil && t.Loop >= 0 {
-		if !bytes.Equal(b.States[last], b.States[t.Loop]) {
-			return b, &Misfit{Step: last, Instance: t.Steps[last].Instance, Open: true}
-		}
-		b.Loop = t.Loop
-	}
-	return b, misfit
 }
 
 // Differences returns the fields that differ between two states.

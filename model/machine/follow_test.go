@@ -79,24 +79,19 @@ func TestFind(t *testing.T) {
 	}
 }
 
-// TestFollow follows modified traces of one machine on another.
-func TestFollow(t *testing.T) {
+// TestMisfit takes steps on changed machines.
+func TestMisfit(t *testing.T) {
 	plain := func(*model.Spec[jar]) {}
 	for _, c := range []struct {
 		name, take string
 		from       int // initial state
-		loop       int // 0 for none
-		spoil      func(*machine.Trace)
 		change     func(*model.Spec[jar])
-		steps      int    // number of matching steps; -1 if the initial state does not match
+		steps      int    // number of matching steps
 		want       string // the misfit; empty if the trace matches
 	}{
 		{name: "fits", take: "Add by=2; Empty", change: plain, steps: 2},
 		{name: "no step", change: plain, steps: 0},
 		{name: "hidden", take: "Peek", from: 2, change: plain, steps: 1},
-		{name: "lasso", take: "Add by=1; Add by=2; Empty; Add by=1", loop: 1, change: plain, steps: 4},
-		{name: "open loop", take: "Add by=1; Add by=2; Empty; Add by=1", loop: 2, change: plain, steps: 4,
-			want: "step 4, Add(by=1): the loop does not close"},
 		{name: "conjunct", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) {
 			s.Actions[0] = guard.Act1("Add", model.Param[uint8]{Name: "by", Values: []uint8{1, 2}},
 				guard.All(guard.If("one by one", func(_ *jar, n uint8) bool { return n == 1 })), func(s *jar, n uint8) { s.N += n })
@@ -104,63 +99,31 @@ func TestFollow(t *testing.T) {
 		{name: "guard", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) {
 			s.Actions[1] = model.Act("Empty", func(s *jar) bool { return s.N > 2 }, func(s *jar) { s.N = 0 })
 		}, steps: 1, want: `step 2, Empty, is not possible: its guard is false`},
-		{name: "another state", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) {
-			s.Actions[1] = model.Act("Empty", func(s *jar) bool { return true }, func(s *jar) { s.N, s.M = 1, 3 })
-		}, steps: 1, want: "step 2, Empty, leads to another state"},
-		{name: "another beginning", take: "Add by=2", change: func(s *model.Spec[jar]) { s.Init = []jar{{N: 1, M: 1}, {M: 1}} },
-			steps: -1, want: "no initial state is the one of the trace"},
-		{name: "no beginning", take: "Add by=2", change: func(s *model.Spec[jar]) { s.Init = nil }, steps: -1, want: "the initial state: there is none"},
 		{name: "unknown", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) { s.Actions = s.Actions[:1] }, steps: 1,
 			want: "step 2, Empty: there is no action Empty"},
 		{name: "fault", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) {
 			s.Actions[1] = model.Act("Empty", func(s *jar) bool { return true }, func(s *jar) { panic("broken") })
 		}, steps: 1, want: "step 2, Empty: Empty: panic: broken"},
-		{name: "another field", take: "Add by=2", change: plain, steps: -1, spoil: func(t *machine.Trace) {
-			for i := range t.Steps {
-				t.Steps[i].Fields = append(t.Steps[i].Fields[:1:1], machine.Field{Name: "New", Value: "0"})
-			}
-		}, want: "no initial state is the one of the trace"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m := jarMachine(t, plain)
-			made, misfit := m.Take(m.Init[c.from], steps(c.take))
-			if misfit != nil {
-				t.Fatal(misfit)
-			}
-			if made.Loop = -1; c.loop > 0 {
-				made.Loop = c.loop
-			}
-			trace := m.Trace(made)
-			if c.spoil != nil {
-				c.spoil(trace)
-			}
-			b, misfit := jarMachine(t, c.change).Follow(trace)
+			m := jarMachine(t, c.change)
+			b, misfit := m.Take(m.Init[c.from], steps(c.take))
 			got := ""
 			if misfit != nil {
 				got, _, _ = strings.Cut(misfit.Error(), " at ")
 			}
-			if got != c.want || len(b.States)-1 != c.steps || b.Loop >= 0 != (c.loop > 0 && misfit == nil) {
-				t.Errorf("got %d steps, loop %d, %q, want %d steps, %q", len(b.States)-1, b.Loop, got, c.steps, c.want)
+			if got != c.want || len(b.States)-1 != c.steps {
+				t.Errorf("got %d steps, %q, want %d steps, %q", len(b.States)-1, got, c.steps, c.want)
 			}
 		})
 	}
 }
 
-// TestFollowDiffers checks which fields differ, and that the nearest initial state is
-// chosen.
-func TestFollowDiffers(t *testing.T) {
-	plain := jarMachine(t, func(*model.Spec[jar]) {})
-	b, _ := plain.Take(plain.Init[0], steps("Add by=2"))
-	trace := plain.Trace(b)
-	near := jarMachine(t, func(s *model.Spec[jar]) { s.Init = []jar{{N: 1, M: 1}, {M: 1}} })
-	_, f := near.Follow(trace)
-	if want := (machine.Difference{Name: "M", Want: "0", Got: "1"}); len(f.Differ) != 1 || f.Differ[0] != want {
-		t.Errorf("got %v, want %v", f.Differ, want)
-	}
-	trace.Steps[0].Fields = []machine.Field{{Name: "N", Value: "0"}, {Name: "Old", Value: "x"}}
-	_, f = plain.Follow(trace)
-	if want := []machine.Difference{{Name: "Old", Want: "x", NoGot: true}, {Name: "M", Got: "0", NoWant: true}}; len(f.Differ) != 2 || f.Differ[0] != want[0] || f.Differ[1] != want[1] {
-		t.Errorf("got %v, want %v", f.Differ, want)
+func TestDifferences(t *testing.T) {
+	got := machine.Differences([]machine.Field{{Name: "N", Value: "0"}, {Name: "Old", Value: "x"}}, []machine.Field{{Name: "N", Value: "1"}, {Name: "M", Value: "0"}})
+	want := []machine.Difference{{Name: "N", Want: "0", Got: "1"}, {Name: "Old", Want: "x", NoGot: true}, {Name: "M", Got: "0", NoWant: true}}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 
@@ -278,7 +241,7 @@ func TestFollowSaved(t *testing.T) {
 	if got, want := saved.Steps[1].Fields[0], (machine.Field{Name: "V", Value: `x\xff`}); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if _, misfit := m.Follow(saved); misfit != nil {
+	if _, misfit := m.Take(m.Init[0], saved.Instances()); misfit != nil {
 		t.Errorf("the saved trace does not fit: %v", misfit)
 	}
 }
