@@ -21,6 +21,7 @@ var allowed = []struct{ folder, own, others string }{
 	{"model/machine", "model/machine model/temporal", ""},
 	{"model/modeltest", "model checker traces", ""},
 	{"model", "model", ""},
+	{"spec/internal/sentences", "model checker", ""}, // only tests use it
 	{"spec", "model spec", ""},
 	{"checker/internal/memory", "", "golang.org/x/sys/unix"},
 	{"checker", "model checker", ""},
