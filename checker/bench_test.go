@@ -64,11 +64,9 @@ func BenchmarkWork(b *testing.B) {
 				s.run(context.Background())
 				defer s.close()
 			}
-			work, generated := s.set.Writers()[0].Work(), float64(s.generated())
+			generated := float64(s.tally.Generated)
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/generated, "ns/generated")
-			b.ReportMetric(float64(work.Slots)/generated, "slots/generated")
-			b.ReportMetric(float64(work.States)/generated, "compared/generated")
-			b.ReportMetric(float64(s.workers[0].expanded)*float64(m.Instances)/generated, "guards/generated")
+			b.ReportMetric(float64(s.set.Len())*float64(m.Instances)/generated, "guards/generated")
 			b.ReportMetric(float64(s.set.Peak())/float64(s.set.Len()), "B/state")
 			b.ReportMetric(0, "ns/op")
 		})

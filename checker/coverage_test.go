@@ -122,7 +122,7 @@ func TestGrowthIsNamed(t *testing.T) {
 		}
 	}), machine.Selection{})
 	r := mustCheck(context.Background(), m, Options{MaxStates: 5000, MaxDepth: 1000})
-	if want := "field Large (1 new value in the last level) and action Count (3 of its states)"; r.Growth != want {
+	if want := "field Large and action Count"; r.Growth != want {
 		t.Errorf("got %q, want %q", r.Growth, want)
 	}
 	if len(r.Fields) != 2 || r.Fields[0].Values != 3 {

@@ -70,3 +70,21 @@ func leftOut(m *machine.Machine, property int, list []machine.LeftOut) *machine.
 	}
 	return nil
 }
+
+// stopTrying reports whether to stop looking for the representative of a state, after trying this many
+// orders of members. After the search, it stops when the state needs more orders than any state of the
+// search: then the search has not seen it.
+func (w *worker) stopTrying(tried int) bool {
+	if w.s.done {
+		return !slices.ContainsFunc(w.s.workers, func(c *worker) bool { return tried <= max(c.tried, c.mostTried) })
+	}
+	if tried <= w.tried { // this is the next state
+		w.mostTried = max(w.mostTried, w.tried)
+	}
+	if w.s.stopped() {
+		w.tried = 0
+		return true
+	}
+	w.tried = tried
+	return false
+}

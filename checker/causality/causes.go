@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mc/checker"
-	"mc/checker/internal/seen"
+	"mc/checker/internal/memory"
 	"mc/model/machine"
 )
 
@@ -123,8 +123,8 @@ func newCausal(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *cau
 	}
 	for n := 1; n < len(b.States); n++ {
 		s, t := b.States[n-1], b.States[n]
-		before := seen.Words(s)
-		for w, word := range seen.Words(t) {
+		before := memory.Words(s)
+		for w, word := range memory.Words(t) {
 			if word == before[w] { // like most words
 				continue
 			}

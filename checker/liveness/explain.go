@@ -25,7 +25,7 @@ type neglect struct {
 // conditions on what the lasso neglects. Then it adds a condition on something that the next
 // lasso neglects, and so on.
 func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int) *machine.Explanation {
-	e := &machine.Explanation{}
+	e := &machine.Explanation{Part: g.Open}
 	type try struct {
 		assumed   []assumption
 		neglected []neglect

@@ -156,7 +156,7 @@ func (g *Graph) Edges() (n uint64) {
 func (g *Graph) Close() {
 	for _, s := range g.streams {
 		for _, c := range s.chunks {
-			memory.Release(seen.Words(c))
+			memory.Release(memory.Words(c))
 		}
 		s.chunks = nil
 	}

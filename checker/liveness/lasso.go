@@ -1,6 +1,7 @@
 package liveness
 
 import (
+	"bytes"
 	"context"
 	"iter"
 	"math"
@@ -398,7 +399,7 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 		if i > 0 {
 			steps, _ := judge.Steps(b.States[i-1])
 			at := 0
-			for !seen.Equal(steps.State(at), state) {
+			for !bytes.Equal(steps.State(at), state) {
 				at++
 			}
 			b.Labels = append(b.Labels, steps.Labels[at])

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"mc/checker/internal/machines"
+	"mc/checker/internal/memory"
 	"mc/checker/internal/seen"
 	"mc/model"
 	"mc/model/machine"
@@ -16,7 +17,7 @@ import (
 // explored returns the graph of a machine and its only property.
 func explored(t *testing.T, m *machine.Machine) (*Graph, *Property) {
 	t.Helper()
-	set := seen.New(m.StateBytes, 1)
+	set := seen.New(m.Init[0], 1)
 	w, q := set.Writers()[0], &seen.Query{}
 	var states [][]byte
 	var refs []seen.Ref
@@ -24,7 +25,7 @@ func explored(t *testing.T, m *machine.Machine) (*Graph, *Property) {
 		if set.Full() {
 			set.Grow()
 		}
-		w.Prepare(q, seen.Words(state))
+		w.Prepare(q, memory.Words(state))
 		if len(w.Insert(q, nil)) > 0 {
 			states, refs = append(states, slices.Clone(state)), append(refs, q.Refs[0])
 		}
@@ -123,7 +124,7 @@ func TestNoTimeForALasso(t *testing.T) {
 func BenchmarkEdges(b *testing.B) {
 	const nodes, fan = 1 << 16, 8
 	m := machines.New(b, machines.Find(b, spec.All, "two-phase"), machine.Selection{})
-	set := seen.New(8, 1)
+	set := seen.New(make([]byte, 8), 1)
 	defer set.Close()
 	for i := range uint64(nodes) {
 		if set.Full() {

@@ -2,8 +2,6 @@ package walk
 
 import (
 	"slices"
-
-	"mc/model/machine"
 )
 
 // choose returns the position of a random move in the batch, or -1 if all moves leave
@@ -36,14 +34,10 @@ func (w *walker) choose() int {
 			n -= w.weights[k]
 		}
 		i := w.moves[k]
-		switch within, fault := w.judge.Within(w.batch.State(i)); {
-		case fault != nil:
-			w.record(machine.Goal{SpecFault: true}, nil, w.batch.Labels[i])
-			return -1
-		case within:
-			return i
+		if within, fault := w.Judge.Within(w.Batch.State(i)); within || fault != nil {
+			return i // expanding the state records the fault
 		}
-		w.cut++
+		w.Cut++
 		w.moves, w.weights = slices.Delete(w.moves, k, k+1), slices.Delete(w.weights, k, k+1)
 	}
 	return -1
@@ -52,9 +46,9 @@ func (w *walker) choose() int {
 // weigh computes the weight of each move. Labels are ordered by action.
 func (w *walker) weigh() {
 	w.weights = w.weights[:0]
-	actions, a := w.m.Actions, 0
+	actions, a := w.run.m.Actions, 0
 	for _, i := range w.moves {
-		l := w.batch.Labels[i]
+		l := w.Batch.Labels[i]
 		for int(l-actions[a].First) >= actions[a].Instances {
 			a++
 		}

@@ -1,150 +1,115 @@
 package walk
 
 import (
+	"bytes"
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
-	"mc/checker"
+	"mc/checker/internal/engine"
 	"mc/model/machine"
 )
 
-// find is a walk that ends with a finding.
-type find struct {
-	walk    int
-	initial int // index into Machine.Init
-	labels  []machine.Label
-	fault   *machine.Fault // the fault, if judging the last state once does not show it
-}
-
-// candidates is the number of findings per property that are kept and shortened. The
+// candidates is the number of finds per goal that are kept and shortened. The
 // results contain the shortest behaviour, which often comes from a longer walk.
 const candidates = 4
 
-// before orders the findings of one property by length, then by the number of the walk.
-// A walk has at most one finding per property. So the findings that are kept do not
-// depend on the number of workers.
-func before(a, b find) int {
-	return cmp.Or(len(a.labels)-len(b.labels), a.walk-b.walk)
-}
-
-// finds contains the best findings for each goal.
-type finds map[machine.Goal][]find
-
-// keep adds a finding if it is one of the best candidates of its goal.
-func (f finds) keep(goal machine.Goal, one find) {
-	at, _ := slices.BinarySearchFunc(f[goal], one, before)
-	all := slices.Insert(f[goal], at, one)
-	f[goal] = all[:min(len(all), candidates)]
-}
-
-// collect moves the findings of the workers to s.finds and removes decided properties
-// from s.open.
+// collect adds the results of a round to s.done. It orders the finds by length, then by the number of the walk. A
+// walk has at most one for each goal. So the finds that are kept do not depend on the number of workers.
 func (s *walks) collect() {
+	s.collecting.Lock()
+	defer s.collecting.Unlock()
+	var finds []find
 	for _, w := range s.workers {
-		for goal, fs := range w.finds {
-			for _, f := range fs {
-				s.finds.keep(goal, f)
-			}
-		}
-		clear(w.finds)
+		s.done.Take(&w.Tally)
+		s.done.walks += w.walked
+		s.done.longest = max(s.done.longest, w.longest)
+		finds = append(finds, w.finds...)
+		w.walked, w.finds = 0, nil
 	}
-	s.open.Remove(func(p int) bool { return len(s.finds[machine.Goal{Property: p}]) > 0 })
+	slices.SortStableFunc(finds, func(a, b find) int { return cmp.Or(a.Steps-b.Steps, a.number-b.number) })
+	kept := map[machine.Goal]int{} // later rounds do not look for these goals
+	for _, f := range finds {
+		if kept[f.Goal]++; kept[f.Goal] <= candidates {
+			s.done.finds = append(s.done.finds, f)
+			s.done.Record(f.Finding)
+		}
+	}
 }
 
-// behaviours returns a behaviour for each goal with findings.
-func (s *walks) behaviours() map[machine.Goal]*machine.Behaviour {
-	type task struct {
-		goal machine.Goal
-		find
-	}
-	var tasks []task
-	for goal, fs := range s.finds {
-		for _, f := range fs {
-			tasks = append(tasks, task{goal, f})
+// report returns the results of the complete rounds. The workers shorten each find, with up to the
+// given number of steps.
+func (s *walks) report(workers []*walker, retries int) *machine.Run {
+	finds, tally := s.done.finds, s.done.Tally
+	shortened := make([]*machine.Behaviour, len(finds))
+	engine.Each(workers, len(finds), func(w *walker, i int) { shortened[i] = w.shorten(finds[i], retries) })
+	tally.Found = slices.Clone(tally.Found)
+	for i, b := range shortened {
+		if best := tally.Finding(finds[i].Goal); best.Behaviour == nil || shorter(b, best.Behaviour) {
+			best.Behaviour, best.Steps = b, b.Steps()
 		}
 	}
-	shortened := make([]*machine.Behaviour, len(tasks))
-	s.each(len(tasks), func(w *walker, i int) {
-		shortened[i] = w.newShortening(tasks[i].goal).shorten(tasks[i].find)
-	})
-	best := map[machine.Goal]*machine.Behaviour{}
-	for i, t := range tasks {
-		if b := best[t.goal]; b == nil || shorter(shortened[i], b) < 0 {
-			best[t.goal] = shortened[i]
-		}
-	}
-	goals := slices.Collect(maps.Keys(best))
-	polished := make([]*machine.Behaviour, len(goals))
-	s.each(len(goals), func(w *walker, i int) {
-		polished[i] = w.newShortening(goals[i]).polish(best[goals[i]])
-	})
-	for i, goal := range goals {
-		best[goal] = polished[i]
-	}
-	return best
+	r := s.plan.Report(&tally, nil)
+	r.Walk = &machine.Walk{Seed: s.o.Seed, Walks: s.done.walks, Steps: s.o.Depth}
+	r.Depth, r.Seconds = s.done.longest, time.Since(s.started).Seconds()
+	return r
 }
 
 // shorter orders behaviours by length, then by labels. Behaviours that show
 // non-determinism come last.
-func shorter(a, b *machine.Behaviour) int {
-	blames := func(b *machine.Behaviour) int {
-		if b.Fault != nil && b.Fault.Kind == machine.NotAFunction {
-			return 1
-		}
-		return 0
+func shorter(a, b *machine.Behaviour) bool {
+	varies := func(b *machine.Behaviour) bool { return b.Fault != nil && b.Fault.Kind == machine.NotAFunction }
+	if varies(a) != varies(b) {
+		return varies(b)
 	}
-	return cmp.Or(blames(a)-blames(b), a.Steps()-b.Steps(), slices.Compare(a.Labels, b.Labels))
+	return cmp.Or(a.Steps()-b.Steps(), slices.Compare(a.Labels, b.Labels)) < 0
 }
 
-// counts returns a run that contains only counts.
-func (s *walks) counts() *machine.Run {
-	r := s.m.NewRun(s.o.Properties)
-	r.Incomplete, r.Walk = s.incomplete, &machine.Walk{Seed: s.o.Seed, Steps: s.o.Depth}
+// unreturned returns the results of the complete rounds and the walk to a call that did not return. It takes
+// no steps that the walks have not taken, since these may not return either.
+func (s *walks) unreturned(fault *machine.Fault) *machine.Run {
+	s.collecting.Lock()
+	defer s.collecting.Unlock()
+	spare := s.newWalker()
+	r := s.report([]*walker{spare}, 0)
+	r.Walk.Walks++ // the walk with the fault
+	r.Fault = nil
+	engine.Blame(r, fault)
 	for _, w := range s.workers {
-		r.Walk.Walks += w.walked
-		r.Generated += w.generated
-		r.Cut += w.cut
-		r.Depth = max(r.Depth, w.longest)
-		r.AddSteps(w.steps)
-	}
-	return r
-}
-
-// reportProgress reports progress if it is due.
-func (s *walks) reportProgress() {
-	if s.o.Progress == nil || time.Since(s.reported) < s.o.ProgressEvery {
-		return
-	}
-	s.reported = time.Now()
-	r := s.counts()
-	s.o.Progress(checker.Progress{
-		Generated: r.Generated, Depth: r.Depth,
-		Walks: r.Walk.Walks, Elapsed: time.Since(s.started),
-	})
-}
-
-// report returns the results of the walks.
-func (s *walks) report() *machine.Run {
-	r := s.counts()
-	behaviours := s.behaviours()
-	r.Fault = behaviours[machine.Goal{SpecFault: true}]
-	for i, p := range s.o.Properties {
-		b := behaviours[machine.Goal{Property: p}]
-		switch {
-		case b == nil:
-		case b.Fault == nil:
-			info, res := &s.m.Properties[p], &r.Results[i]
-			*res = info.Result(info.Kind.Shown())
-			res.Steps, res.Behaviour = b.Steps(), b
-		case r.Fault == nil || shorter(b, r.Fault) < 0:
-			r.Fault = b
+		if c := w.Judge.Calling(); c != nil && fault.Call != nil && bytes.Equal(c.State, fault.Call.State) {
+			if b := spare.retrace(stuckPath(w)); spare.extend(b, fault.Call) {
+				b.Fault, r.Fault = fault, b
+			}
 		}
 	}
-	if r.Fault != nil {
-		r.Incomplete = checker.SpecAtFault
-	}
-	r.Seconds = time.Since(s.started).Seconds()
 	return r
+}
+
+// stuckPath returns the path of a stuck worker. It is marked norace because the worker
+// never synchronizes again.
+//
+//go:norace
+func stuckPath(w *walker) path {
+	p := path{initial: w.initial}
+	for i := range len(w.labels) { // one by one, since norace does not apply to copy
+		p.labels = append(p.labels, w.labels[i])
+	}
+	return p
+}
+
+// extend extends a behaviour to the state of a call. That may be a successor of its
+// last state, since walks also judge successors. It returns false if the behaviour does
+// not lead there.
+func (w *walker) extend(b *machine.Behaviour, call *machine.Call) bool {
+	last := b.States[b.Steps()]
+	if there := bytes.Equal(last, call.State); there || call.Kind == machine.CallStep {
+		return there
+	}
+	for i, l := range w.Successors(last).Labels {
+		if bytes.Equal(w.Batch.State(i), call.State) {
+			b.Labels, b.States = append(b.Labels, l), append(b.States, call.State)
+			return true
+		}
+	}
+	return false
 }

@@ -8,7 +8,7 @@ import (
 	"context"
 	"fmt"
 	"runtime"
-	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -54,131 +54,100 @@ const roundWalks = 256
 // anyway. If no walk shows a property, its verdict is Incomplete. Temporal properties are
 // always Incomplete. Run ends early when all other properties are decided. Only then is
 // the reason for an incomplete search empty. Behaviours are shortened, but they are not
-// always as short as possible: see shortening.
+// always as short as possible: see walker.shorten.
 //
-// The counts describe the walks, not the state space. Distinct is an estimate of the
-// number of different states judged. Generated and Actions count all generated
+// The counts describe the walks, not the state space. Generated and Actions count all generated
 // successors. Depth is the number of states in the longest walk. Cut is the number of
 // times that a walk turned back at the spec's bound.
 func Run(ctx context.Context, m *machine.Machine, o Options) *machine.Run {
 	s := newWalks(m, o)
 	var workers []*machine.Worker
 	for _, w := range s.workers {
-		workers = append(workers, w.judge.Worker)
+		workers = append(workers, w.Judge.Worker)
 	}
 	var r *machine.Run
-	blamed := engine.Supervise(m, workers, s.o.StepTimeout, func() { s.run(ctx); r = s.report() })
-	if blamed == nil {
-		return r.Reported()
+	fault := engine.Supervise(m, workers, o.StepTimeout, func() {
+		why := s.run(ctx)
+		if r = s.report(s.workers, maxRetries); r.Fault != nil {
+			why = checker.SpecAtFault
+		}
+		r.Incomplete = why
+	})
+	if fault != nil {
+		s.stop.Store(true)
+		return s.unreturned(fault).Reported()
 	}
-	s.stop.Store(true)
-	return s.unreturned(blamed).Reported()
+	return r.Reported()
 }
 
 // walks is the state of one call of Run.
 type walks struct {
-	m       *machine.Machine
-	o       Options
-	workers []*walker
+	m             *machine.Machine
+	o             Options
+	plan, untimed engine.Plan // with and without the temporal properties
+	workers       []*walker
+	open          machine.Agenda // undecided properties
+	started       time.Time
+	stop          atomic.Bool
 
-	open  machine.Agenda // undecided properties; temporal ones are never removed
-	finds finds          // the best ones
-
-	started    time.Time
-	reported   time.Time // time of the last progress report
-	done       int       // number of walks
-	stop       atomic.Bool
-	incomplete string
-	ended      atomic.Pointer[tally] // result of the complete rounds
+	collecting sync.Mutex // held to change done
+	done       rounds
 }
 
-// tally is the result of some rounds of walks.
-type tally struct {
-	finds  finds
-	counts *machine.Run
+// rounds is the result of the complete rounds.
+type rounds struct {
+	engine.Tally
+	finds   []find // the best ones
+	walks   uint64
+	longest int
 }
 
 func newWalks(m *machine.Machine, o Options) *walks {
-	if o.Workers <= 0 {
-		o.Workers = runtime.GOMAXPROCS(0)
-	}
 	o.Walks = cmp.Or(max(o.Walks, 0), DefaultWalks)
 	o.Depth = cmp.Or(max(o.Depth, 0), DefaultDepth)
 	o.ProgressEvery = cmp.Or(max(o.ProgressEvery, 0), time.Second)
-	o.Properties = m.Asked(o.Properties)
-	s := &walks{m: m, o: o, open: m.Agenda(o.Properties), finds: finds{}, started: time.Now()}
-	s.reported = s.started
-	for range o.Workers {
-		s.workers = append(s.workers, newWalker(s))
+	s := &walks{
+		m: m, o: o, started: time.Now(),
+		plan:    engine.Plan{Machine: m, Properties: m.Asked(o.Properties), StopAtFirst: o.StopAtFirst},
+		untimed: engine.Plan{Machine: m, Properties: engine.Untimed(m, o.Properties)},
+	}
+	for range cmp.Or(max(o.Workers, 0), runtime.GOMAXPROCS(0)) {
+		s.workers = append(s.workers, s.newWalker())
 	}
 	return s
 }
 
-func (s *walks) run(ctx context.Context) {
+// run takes rounds of walks. It returns the reason why they end, or "" if all properties are decided.
+func (s *walks) run(ctx context.Context) (why string) {
 	defer context.AfterFunc(ctx, func() { s.stop.Store(true) })()
-	for s.shouldContinue(ctx) {
-		n := min(roundWalks, s.o.Walks-s.done)
-		s.each(n, func(w *walker, i int) {
+	reported := s.started
+	for first := 0; ctx.Err() == nil; first += roundWalks {
+		if why, ends := s.plan.Ends(&s.done.Tally, 0); ends {
+			return why
+		}
+		if _, ends := s.untimed.Ends(&s.done.Tally, 0); ends || first >= s.o.Walks {
+			return s.undecided()
+		}
+		if s.o.Progress != nil && time.Since(reported) >= s.o.ProgressEvery && !s.stop.Load() {
+			reported = time.Now()
+			s.o.Progress(checker.Progress{Generated: s.done.Generated, Depth: s.done.longest, Walks: s.done.walks, Elapsed: time.Since(s.started)})
+		}
+		s.open = s.untimed.Undecided(&s.done.Tally)
+		engine.Each(s.workers, min(roundWalks, s.o.Walks-first), func(w *walker, i int) {
 			if !s.stop.Load() {
-				w.walk(s.done + i)
+				w.walk(first + i)
 			}
 		})
-		s.done += n
 		s.collect()
-		t := &tally{finds: finds{}, counts: s.counts()}
-		for goal, fs := range s.finds {
-			t.finds[goal] = slices.Clone(fs)
-		}
-		s.ended.Store(t)
 	}
-}
-
-// shouldContinue reports whether to start another round of walks.
-func (s *walks) shouldContinue(ctx context.Context) bool {
-	found, violated := false, false
-	for p, info := range s.m.Properties {
-		if len(s.finds[machine.Goal{Property: p}]) > 0 {
-			found, violated = true, violated || info.Kind.Shown() == machine.Violated
-		}
-	}
-	untimed := s.open
-	untimed[machine.OnBehaviours] = nil
-	switch {
-	case ctx.Err() != nil:
-		s.incomplete = context.Cause(ctx).Error()
-	case len(s.finds[machine.Goal{SpecFault: true}]) > 0:
-		s.incomplete = checker.SpecAtFault
-	case len(s.m.Init) == 0:
-		s.incomplete = checker.NoInitialState
-	case found && !s.open.Open(s.m, violated):
-		// All properties are decided.
-	case violated && s.o.StopAtFirst:
-		s.incomplete = checker.StoppedAtFirst
-	case s.done == s.o.Walks || found && !untimed.Open(s.m, violated):
-		s.incomplete = undecided(s.counts())
-	default:
-		s.reportProgress()
-		return true
-	}
-	return false
+	return context.Cause(ctx).Error()
 }
 
 // undecided returns the reason for an incomplete run whose walks have all been taken.
-func undecided(r *machine.Run) string {
-	blind := ""
-	if slices.ContainsFunc(r.Results, func(res machine.Result) bool { return res.Kind.Temporal() }) {
-		blind = "; they judge no temporal property"
+func (s *walks) undecided() string {
+	why := fmt.Sprintf("random walks: %s walks of up to %s steps, seed %d", engine.Grouped(s.done.walks), engine.Grouped(s.o.Depth), s.o.Seed)
+	if len(s.untimed.Properties) < len(s.plan.Properties) {
+		why += "; they judge no temporal property"
 	}
-	return fmt.Sprintf("random walks: %s walks of up to %s steps, seed %d%s",
-		engine.Grouped(int64(r.Walk.Walks)), engine.Grouped(int64(r.Walk.Steps)), r.Walk.Seed, blind)
-}
-
-// each calls visit for 0 to n-1, distributed over all workers.
-func (s *walks) each(n int, visit func(w *walker, i int)) {
-	var next atomic.Int64
-	engine.Together(s.workers, func(w *walker) {
-		for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
-			visit(w, i)
-		}
-	})
+	return why
 }

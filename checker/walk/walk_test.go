@@ -122,14 +122,21 @@ func needsEachStep(t *testing.T, name string, m *machine.Machine, r machine.Resu
 	t.Helper()
 	b := r.Behaviour
 	w := newWalks(m, Options{Properties: []int{m.Property(r.Property)}, Workers: 1}).workers[0]
-	s := w.newShortening(machine.Goal{Property: m.Property(r.Property)})
+	shows := func(from, to []byte) bool {
+		shown, _ := w.Judge.Shows(machine.Goal{Property: m.Property(r.Property)}, from, to)
+		return shown
+	}
+	distinct := b.States
+	if r.Kind.Scope() == machine.OnSteps { // the last step may lead back
+		distinct = distinct[:b.Steps()]
+	}
 	met := map[string]bool{}
-	for i, state := range b.States[:s.rejoins(b)] {
+	for i, state := range distinct {
 		if met[string(state)] {
 			t.Fatalf("%s: visits a state twice", name)
 		}
 		met[string(state)] = true
-		if within, _ := w.judge.Within(state); !within && i < b.Steps() {
+		if within, _ := w.Judge.Within(state); !within && i < b.Steps() {
 			t.Fatalf("%s: leaves the bound at step %d", name, i)
 		}
 	}
@@ -139,14 +146,14 @@ func needsEachStep(t *testing.T, name string, m *machine.Machine, r machine.Resu
 			previous = b.States[skip-1]
 		}
 		for i := skip; i < b.Steps(); i++ {
-			if s.shows(previous, at) {
+			if shows(previous, at) {
 				t.Fatalf("%s: does not need step %d", name, skip+1)
 			}
 			if i+1 == b.Steps() {
 				break
 			}
-			within, _ := w.judge.Within(at)
-			next, blocked, fault := w.judge.Step(at, b.Labels[i+1])
+			within, _ := w.Judge.Within(at)
+			next, blocked, fault := w.Judge.Step(at, b.Labels[i+1])
 			if !within || blocked != "" || fault != nil {
 				break
 			}

@@ -161,7 +161,7 @@ func (c *canonizer) findRuns(words []uint64) {
 // returns the number of groups. Equivalence is transitive: exchanging a and c equals exchanging a
 // and b, then b and c, then a and b.
 func (c *canonizer) group(set, from, to int, words []uint64) (groups int) {
-	var first [MaxMembers]int // the first member and the size of each group
+	var first [MaxMembers]int // the first member of each group
 	alike := &c.alike[set]
 	for i := from; i < to; i++ {
 		g := 0

@@ -1,5 +1,3 @@
-// Package engine runs the goroutines of searches and random walks. They call a spec's
-// code, which may panic, loop forever, or end its goroutine.
 package engine
 
 import (
@@ -83,10 +81,12 @@ func Together[W any](workers []W, work func(W)) {
 	}
 }
 
-// Grouped returns n in decimal with commas between groups of three digits.
-func Grouped(n int64) string {
-	if n < 1000 {
-		return fmt.Sprint(n)
-	}
-	return fmt.Sprintf("%s,%03d", Grouped(n/1000), n%1000)
+// Each calls visit for 0 to n-1. It distributes the calls over the workers, which run as in Together.
+func Each[W any](workers []W, n int, visit func(w W, i int)) {
+	var next atomic.Int64
+	Together(workers, func(w W) {
+		for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
+			visit(w, i)
+		}
+	})
 }

@@ -8,22 +8,13 @@ import (
 	"mc/model/machine"
 )
 
-// Unreturned is a call of a spec's code that did not return.
-type Unreturned struct {
-	Call  *machine.Call // nil if unknown
-	Fault *machine.Fault
-}
-
-// Endless reports whether the call is still running.
-func (u *Unreturned) Endless() bool { return u.Fault.Kind == machine.Endless }
-
 // Supervise calls search on a new goroutine and waits until it returns. It also ends if
 // a call of the spec's code takes longer than the timeout, unless that is 0. It returns
-// nil if search returned, and otherwise the call that did not. If search panics, it
+// nil if search returned, and otherwise the fault of the call that did not. If search panics, it
 // panics with a Crash.
 //
 // The workers must include all that search uses.
-func Supervise(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, search func()) *Unreturned {
+func Supervise(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, search func()) *machine.Fault {
 	done := make(chan struct{})
 	var panicked any
 	returned := false
@@ -38,7 +29,7 @@ func Supervise(m *machine.Machine, workers []*machine.Worker, timeout time.Durat
 		returned = true
 	}()
 	if call := endless(workers, timeout, done); call != nil {
-		return &Unreturned{call, FaultOf(m, call, machine.Endless, fmt.Sprintf("more than %v", timeout))}
+		return faultOf(m, call, machine.Endless, fmt.Sprintf("more than %v", timeout))
 	}
 	switch {
 	case panicked != nil:
@@ -48,10 +39,21 @@ func Supervise(m *machine.Machine, workers []*machine.Worker, timeout time.Durat
 	}
 	for _, w := range workers {
 		if c := w.Calling(); c != nil {
-			return &Unreturned{c, FaultOf(m, c, machine.Exits, "")}
+			return faultOf(m, c, machine.Exits, "")
 		}
 	}
-	return &Unreturned{nil, FaultOf(m, nil, machine.Exits, "")}
+	return &machine.Fault{Kind: machine.Exits, Where: "a function of the spec"}
+}
+
+// Blame marks a run as ended by a fault that Supervise has returned.
+func Blame(r *machine.Run, fault *machine.Fault) {
+	r.Incomplete, r.NeverTaken = SpecAtFault, nil
+	if fault.Kind == machine.Endless {
+		r.Incomplete = StepDoesNotReturn
+	}
+	if r.Fault == nil {
+		r.Fault = Untraced(r.Machine, fault)
+	}
 }
 
 // endless returns the first call that takes longer than the timeout, or nil if done is
@@ -61,14 +63,13 @@ func endless(workers []*machine.Worker, timeout time.Duration, done <-chan struc
 		<-done
 		return nil
 	}
-	tick := time.NewTicker(max(timeout/16, time.Millisecond))
-	defer tick.Stop()
+	tick := time.Tick(max(timeout/16, time.Millisecond))
 	last, since := make([]uint64, len(workers)), make([]time.Time, len(workers))
 	for {
 		select {
 		case <-done:
 			return nil
-		case <-tick.C:
+		case <-tick:
 		}
 		for i, w := range workers {
 			switch number, calling := w.Progress(); {
@@ -83,11 +84,8 @@ func endless(workers []*machine.Worker, timeout time.Duration, done <-chan struc
 	}
 }
 
-// FaultOf returns the fault for a call that did not return. The call may be nil.
-func FaultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, what string) *machine.Fault {
-	if call == nil {
-		return &machine.Fault{Kind: kind, Where: "a function of the spec", What: what}
-	}
+// faultOf returns the fault for a call that did not return.
+func faultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, what string) *machine.Fault {
 	f := &machine.Fault{Kind: kind, Where: m.Where(call), Label: call.Label, InStep: call.Kind == machine.CallStep, Call: call}
 	f.What = strings.TrimPrefix(what+", in the state "+fieldsText(m, call.State), ", ")
 	return f

@@ -4,7 +4,6 @@ package memory
 
 import (
 	"sync"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
@@ -77,7 +76,7 @@ func allocate(words int) ([]uint64, error) {
 	if len(b) >= hugeBytes {
 		preferHuge(b)
 	}
-	return asWords(b), nil
+	return Words(b), nil
 }
 
 // Release frees all words of one Allocate call.
@@ -88,8 +87,4 @@ func Release(w []uint64) {
 	if err := unix.Munmap(Bytes(w)); err != nil {
 		panic("memory: " + err.Error())
 	}
-}
-
-func asWords(b []byte) []uint64 {
-	return unsafe.Slice((*uint64)(unsafe.Pointer(unsafe.SliceData(b))), len(b)/WordBytes)
 }

@@ -17,5 +17,5 @@ func extend(w []uint64, words int) ([]uint64, error) {
 		return allocate(words)
 	}
 	b, err := unix.Mremap(Bytes(w), words*WordBytes, unix.MREMAP_MAYMOVE)
-	return asWords(b), err
+	return Words(b), err
 }

@@ -39,7 +39,7 @@ const benchBatch = 256
 func BenchmarkSet(b *testing.B) {
 	for _, states := range sizes(b) {
 		b.Run(fmt.Sprintf("%dMi", states>>20), func(b *testing.B) {
-			set := New(2*wordBytes, 1)
+			set := newWhole(2*wordBytes, 1)
 			defer set.Close()
 			w := set.Writers()[0]
 			var fresh []int
@@ -134,7 +134,7 @@ func BenchmarkHash(b *testing.B) {
 			hashes, k := make([]uint64, benchBatch), NewHasher(1)
 			b.ResetTimer()
 			for range b.N {
-				k.all(states, stride, hashes)
+				k.HashAll(states, stride, hashes)
 			}
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*benchBatch), "ns/hash")
 			b.ReportMetric(0, "ns/op")

@@ -39,9 +39,9 @@ func (k Hasher) Hash(state []uint64) uint64 {
 	return mix(h, k.k2)
 }
 
-// all hashes consecutive states of stride words. It is Hash in a loop, inlined for
+// HashAll hashes consecutive states of stride words. It is Hash in a loop, inlined for
 // short states, for which a call would take longer than the hash.
-func (k Hasher) all(states []uint64, stride int, hashes []uint64) {
+func (k Hasher) HashAll(states []uint64, stride int, hashes []uint64) {
 	switch stride {
 	case 1:
 		for i := range hashes {

@@ -27,8 +27,7 @@
 // misses. A core waits about a hundred nanoseconds for one miss, but only about ten for
 // each of many concurrent misses. So a search prepares a Query, which prefetches the
 // slots. It generates the next batch of successors before it looks up the states.
-// BenchmarkSet compares the set with the time to read a random word, and BenchmarkWork
-// in package checker counts slots and comparisons.
+// BenchmarkSet compares the set with the time to read a random word.
 //
 // The following did not help: grouping slots by cache lines, a plain store instead of
 // compare-and-swap for a single writer, batches of 512 states, and prefetching the
@@ -36,7 +35,6 @@
 package seen
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -70,7 +68,7 @@ type Set struct {
 	writers []*Writer
 	peak    int64 // maximum of Bytes while the table was growing
 
-	packing atomic.Pointer[packing] // nil if states are stored as they are
+	packing atomic.Pointer[packing]
 	next    atomic.Pointer[packing] // for Grow, if packing has no room for some varying bits
 	mu      sync.Mutex              // held to change them
 
@@ -81,33 +79,22 @@ type Set struct {
 	_      memory.Padding
 }
 
-// New returns an empty set for states of stateBytes bytes, which must be a multiple of
-// 8. It has the given number of writers. Each goroutine that inserts states needs its
-// own writer.
-func New(stateBytes, writers int) *Set {
-	if stateBytes <= 0 || stateBytes%wordBytes != 0 {
-		panic(fmt.Sprintf("seen: states of %d bytes", stateBytes))
-	}
-	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(stateBytes / wordBytes)}
+// New returns an empty set that stores states without the bits in which all of them are equal to
+// base. Each goroutine that inserts states needs one of the writers.
+func New(base []byte, writers int) *Set {
+	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(1)}
+	s.packing.Store(newPacking(slices.Clone(memory.Words(base)), make([]uint64, len(base)/wordBytes)))
 	// Beyond the load limit, there is always room for one batch of each writer.
 	s.table.use(memory.Allocate(max(1<<13, 8*MaxBatch*writers) + tailSlots))
 	s.limit.Store(s.table.load())
 	for i := range writers {
-		s.writers = append(s.writers, newWriter(s, i))
+		s.writers = append(s.writers, &Writer{set: s, index: i})
 	}
 	return s
 }
 
-// NewPacked returns an empty set that stores states without the bits in which all of them
-// are equal to base.
-func NewPacked(base []byte, writers int) *Set {
-	s := New(wordBytes, writers)
-	s.packing.Store(newPacking(slices.Clone(Words(base)), make([]uint64, len(base)/wordBytes)))
-	return s
-}
-
 // SkipKnown lets writers omit most known states from a Query. Then their Refs are undefined.
-// The set must be packed, and contain its base.
+// The set must contain its base.
 func (s *Set) SkipKnown() {
 	for _, w := range s.writers {
 		w.recent = &recent{}
@@ -146,16 +133,8 @@ func (s *Set) Writers() []*Writer { return s.writers }
 
 // Read writes the bytes of a state to state. It must not be called concurrently with Grow.
 func (s *Set) Read(r Ref, state []byte) {
-	stored := s.stored(r)
-	if p := s.packing.Load(); p != nil {
-		p.unpack(stored, Words(state))
-	} else {
-		copy(Words(state), stored)
-	}
+	s.packing.Load().unpack(unsafe.Slice((*uint64)(s.at(r)), s.stride), memory.Words(state))
 }
-
-// stored returns the words of a state in the arena.
-func (s *Set) stored(r Ref) []uint64 { return unsafe.Slice((*uint64)(s.at(r)), s.stride) }
 
 // Owner returns the writer that inserted the state and the state's number in the
 // writer's sequence. It must not be called concurrently with Insert.
@@ -173,17 +152,9 @@ func (s *Set) Exists(r Ref) bool {
 
 // Ref returns the reference of a state, or Missing.
 func (s *Set) Ref(state []byte) Ref {
-	words := Words(state)
-	if p := s.packing.Load(); p != nil {
-		packed := make([]uint64, len(p.used))
-		if !p.pack(words, packed) {
-			return Missing
-		}
-		words = packed
-	}
-	h := s.Hash(words)
-	r, _ := s.find(s.home(h), h, &words[0])
-	return r
+	var q Query
+	s.writers[0].Find(&q, memory.Words(state))
+	return q.Refs[0]
 }
 
 // find searches for a state, starting at the given slot. It returns its reference, or
@@ -248,19 +219,17 @@ func (s *Set) Grow() {
 		s.next.Store(nil)
 	case s.inPlace():
 		s.enlarge(s.nextHomes(), len(s.writers))
-	case p != nil:
-		s.rebuild(s.nextHomes(), newPacking(p.base, p.varies))
 	default:
-		s.rebuild(s.nextHomes(), nil)
+		s.rebuild(s.nextHomes(), newPacking(p.base, p.varies))
 	}
 	s.limit.Store(s.table.load())
 }
 
-// rebuild replaces the table by one with the given number of homes. If a packing is given
-// and takes less time than the current one or has more bits, it packs all states again.
+// rebuild replaces the table by one with the given number of homes. If the given packing
+// takes less time than the current one or has more bits, it packs all states again.
 func (s *Set) rebuild(homes int, to *packing) {
 	slots, from := memory.Allocate(homes+tailSlots), s.packing.Load()
-	if to != nil && (s.next.Load() != nil || to.cost() < from.cost()) {
+	if s.next.Load() != nil || to.cost() < from.cost() {
 		s.repack(from, to, slots)
 	}
 	old := s.slots
@@ -334,7 +303,7 @@ func (s *Set) fill() {
 		words := s.chunk(c)
 		for from := 0; from < n; from += MaxBatch {
 			to := min(from+MaxBatch, n)
-			s.all(words[from*s.stride:to*s.stride], s.stride, hashes[:to-from])
+			s.HashAll(words[from*s.stride:to*s.stride], s.stride, hashes[:to-from])
 			for j := from; j < to; j++ {
 				h := hashes[j-from]
 				s.put(h, tagOf(h)|uint64(c*chunkStates+j+1))
@@ -342,12 +311,3 @@ func (s *Set) fill() {
 		}
 	})
 }
-
-// Words returns the bytes of a state as words, without copying. They must be aligned to
-// 8 bytes.
-func Words(state []byte) []uint64 {
-	return unsafe.Slice((*uint64)(unsafe.Pointer(unsafe.SliceData(state))), len(state)/wordBytes)
-}
-
-// Equal reports whether two states are equal.
-func Equal(a, b []byte) bool { return slices.Equal(Words(a), Words(b)) }

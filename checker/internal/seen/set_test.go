@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"mc/checker/internal/memory"
 	"mc/checker/testenv"
 )
 
@@ -21,14 +22,22 @@ func state(stride int, n uint64) []uint64 {
 	return s
 }
 
+// newSet returns a set whose packing has no varying bits yet.
+func newSet(stateBytes, writers int) *Set { return New(make([]byte, stateBytes), writers) }
+
+// newWhole returns a set whose packing leaves states as they are.
+func newWhole(stateBytes, writers int) *Set {
+	s := newSet(stateBytes, writers)
+	s.extend(slices.Repeat([]uint64{^uint64(0)}, stateBytes/wordBytes))
+	if s.Full() {
+		s.Grow()
+	}
+	return s
+}
+
 // newSets returns constructors of the kinds of sets.
 func newSets() map[string]func(stateBytes, writers int) *Set {
-	return map[string]func(int, int) *Set{
-		"whole": New,
-		"packed": func(stateBytes, writers int) *Set {
-			return NewPacked(make([]byte, stateBytes), writers)
-		},
-	}
+	return map[string]func(int, int) *Set{"whole": newWhole, "packed": newSet}
 }
 
 // FuzzSet inserts the same states into a Set and a map, using two writers. The set
@@ -85,7 +94,7 @@ func FuzzSet(f *testing.F) {
 				if string(readState(set, r, stride)) != k || set.Ref([]byte(k)) != r {
 					t.Fatalf("%s: state %x is not at %d", name, k, r)
 				}
-				all, refs = append(all, Words([]byte(k))...), append(refs, r)
+				all, refs = append(all, memory.Words([]byte(k))...), append(refs, r)
 			}
 			other := state(stride, 1<<63|1<<31|1)
 			if r := set.Ref(key(other)); r != Missing {
@@ -187,7 +196,7 @@ func testConcurrentInsert(t *testing.T, newSet func(stateBytes, writers int) *Se
 			}
 			seen[v] = true
 			r := set.Writers()[i].Ref(seq)
-			if got := Words(readState(set, r, stride)); got[0] != v || got[1] != v*v {
+			if got := memory.Words(readState(set, r, stride)); got[0] != v || got[1] != v*v {
 				t.Fatalf("state %d of writer %d: got %v, want %d", seq, i, got, v)
 			}
 			if owner, n := set.Owner(r); owner != i || n != seq {
@@ -203,7 +212,7 @@ func testConcurrentInsert(t *testing.T, newSet func(stateBytes, writers int) *Se
 // TestSameHash inserts different states with the same hash, so that lookups must
 // compare whole states.
 func TestSameHash(t *testing.T) {
-	set := New(wordBytes, 1)
+	set := newWhole(wordBytes, 1)
 	defer set.Close()
 	w := set.Writers()[0]
 	const h = 0x123456789abcdef0
@@ -228,7 +237,7 @@ func TestSameHash(t *testing.T) {
 
 // TestAddAgain adds a state that another writer has added after the lookup.
 func TestAddAgain(t *testing.T) {
-	set := New(wordBytes, 2)
+	set := newWhole(wordBytes, 2)
 	defer set.Close()
 	one, other := set.Writers()[0], set.Writers()[1]
 	n, h := uint64(7), set.Hash([]uint64{7})
@@ -262,7 +271,7 @@ func TestGrowthInPlace(t *testing.T) {
 		{"beyond the tail", func(i int) uint64 { return ^uint64(0) }, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			set := New(wordBytes, 2)
+			set := newWhole(wordBytes, 2)
 			defer set.Close()
 			w := set.Writers()
 			grown := map[bool]int{}
@@ -315,7 +324,7 @@ func TestGrowthInPlace(t *testing.T) {
 				t.Fatalf("grew %d times by filling a new table", n)
 			}
 			for n := range next {
-				if r := set.Ref(key([]uint64{n})); r == Missing || Words(readState(set, r, 1))[0] != n {
+				if r := set.Ref(key([]uint64{n})); r == Missing || memory.Words(readState(set, r, 1))[0] != n {
 					t.Fatalf("%d is gone", n)
 				}
 			}
@@ -342,7 +351,7 @@ func TestGrowthInPlace(t *testing.T) {
 }
 
 func TestMemoryIsAccounted(t *testing.T) {
-	set := New(2*wordBytes, 1)
+	set := newWhole(2*wordBytes, 1)
 	defer set.Close()
 	start := set.Bytes()
 	for n := uint64(0); n < 1_500_000; n += MaxBatch {
@@ -386,7 +395,7 @@ func TestHashAllIsHash(t *testing.T) {
 		for i := range states {
 			states[i] = rand.Uint64()
 		}
-		k.all(states, stride, got)
+		k.HashAll(states, stride, got)
 		for i, h := range got {
 			if want := k.Hash(states[i*stride : (i+1)*stride]); h != want {
 				t.Errorf("%d words: got %x, want %x", stride, h, want)
@@ -428,7 +437,7 @@ func TestConstantsHideNothing(t *testing.T) {
 // TestKeysAreRandom checks that two sets have different collisions.
 func TestKeysAreRandom(t *testing.T) {
 	state := []uint64{1, 2}
-	a, b := New(2*wordBytes, 1), New(2*wordBytes, 1)
+	a, b := newWhole(2*wordBytes, 1), newWhole(2*wordBytes, 1)
 	defer a.Close()
 	defer b.Close()
 	if a.Hash(state) == b.Hash(state) {
@@ -444,7 +453,7 @@ func TestKeysAreRandom(t *testing.T) {
 // packing is greedy. The third has other bits.
 func TestGrowForAllWriters(t *testing.T) {
 	const stride = 3
-	set := NewPacked(make([]byte, stride*wordBytes), 3)
+	set := New(make([]byte, stride*wordBytes), 3)
 	defer set.Close()
 	set.packing.Store(newPacking(make([]uint64, stride), []uint64{0x1fffeaaa80, 0x1fffe000000, 0xffff}))
 	states := [][]uint64{{0, 0x3fffff800000, 0}, {0, 0x403fffff800000, 0}, {1 << 63, 0, 0}}

@@ -19,22 +19,9 @@ type Writer struct {
 	reported int // number of states included in Set.states
 	chunks   []int
 	room     []uint64 // the current chunk
-	work     Work
-	recent   *recent // nil if not used
+	recent   *recent  // nil if not used
 	_        memory.Padding
 }
-
-func newWriter(s *Set, index int) *Writer { return &Writer{set: s, index: index} }
-
-// Work counts the operations of lookups. Unlike the time, they do not depend on the
-// machine.
-type Work struct {
-	Slots  uint64 // slots read
-	States uint64 // states compared
-}
-
-// Work returns the work of all lookups by the writer.
-func (w *Writer) Work() Work { return w.work }
 
 // Len returns the number of states that the writer has inserted.
 func (w *Writer) Len() int { return w.states }
@@ -69,10 +56,8 @@ type Query struct {
 	at     []int32  // their positions among all states
 	hashes []uint64
 	homes  []int
-	next   int // the first one to insert
-
-	packed []uint64 // memory for states
-	plan   uint64   // of the packing, or 0 if not all states fit
+	next   int    // the first one to insert
+	plan   uint64 // of the packing, or 0 if not all states fit
 }
 
 // Left reports whether there are states to insert.
@@ -91,22 +76,19 @@ func (w *Writer) Prepare(q *Query, states []uint64) {
 		if w.recent.plan != q.plan {
 			w.recent.reset(p)
 		}
-		q.keep(w.recent.drop(q.states, q.at), w.set.stride)
+		n := w.recent.drop(q.states, q.at)
+		q.at, q.states = q.at[:n], q.states[:n*w.set.stride]
 	}
 	w.address(q)
 }
 
 // start starts a query for all states. It reports whether they fit into the packing.
 func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
-	q.all, q.states, q.next, q.plan = states, states, 0, 0
-	n := len(states) / w.set.stride
-	if p != nil {
-		n = len(states) / len(p.base)
-		q.packed = slices.Grow(q.packed[:0], n*len(p.used))[:n*len(p.used)]
-		q.states = q.packed
-		if fit = p.pack(states, q.packed); fit {
-			q.plan = p.plan
-		}
+	n := len(states) / len(p.base)
+	q.all, q.next, q.plan = states, 0, 0
+	q.states = slices.Grow(q.states[:0], n*len(p.used))[:n*len(p.used)]
+	if fit = p.pack(states, q.states); fit {
+		q.plan = p.plan
 	}
 	if n > cap(q.at) {
 		q.at, q.hashes, q.homes, q.Refs = make([]int32, 2*n), make([]uint64, 2*n), make([]int, 2*n), make([]Ref, 2*n)
@@ -115,17 +97,14 @@ func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
 	for i := range q.at {
 		q.at[i] = int32(i)
 	}
-	return fit || p == nil
+	return fit
 }
-
-// keep keeps the first n states to look up.
-func (q *Query) keep(n, stride int) { q.at, q.states = q.at[:n], q.states[:n*stride] }
 
 // address computes the hashes of the states, and prefetches their homes.
 func (w *Writer) address(q *Query) {
 	s := w.set
 	q.hashes, q.homes = q.hashes[:len(q.at)], q.homes[:len(q.at)]
-	s.all(q.states, s.stride, q.hashes)
+	s.HashAll(q.states, s.stride, q.hashes)
 	for i, h := range q.hashes {
 		q.homes[i] = s.home(h)
 	}
@@ -136,7 +115,7 @@ func (w *Writer) address(q *Query) {
 // positions of new states to fresh and returns it. Different writers can insert
 // concurrently.
 func (w *Writer) Insert(q *Query, fresh []int) []int {
-	if p := w.set.packing.Load(); p != nil && p.plan != q.plan {
+	if p := w.set.packing.Load(); p.plan != q.plan {
 		w.packAgain(q, p)
 	}
 	end := min(q.next+MaxBatch, len(q.at))
@@ -152,10 +131,9 @@ func (w *Writer) Insert(q *Query, fresh []int) []int {
 // packAgain packs the states of a query after Set.Grow has changed the packing.
 func (w *Writer) packAgain(q *Query, p *packing) {
 	words, stride := len(p.base), len(p.used)
-	q.packed = make([]uint64, len(q.at)*stride)
-	q.states, q.plan = q.packed, p.plan
+	q.states, q.plan = make([]uint64, len(q.at)*stride), p.plan
 	for i, at := range q.at {
-		if !p.pack(q.all[int(at)*words:][:words], q.packed[i*stride:]) {
+		if !p.pack(q.all[int(at)*words:][:words], q.states[i*stride:]) {
 			panic("seen: Insert without Grow")
 		}
 	}
@@ -182,7 +160,6 @@ func (w *Writer) Find(q *Query, states []uint64) {
 func (w *Writer) look(q *Query, from, to int, insert bool, fresh []int) []int {
 	s := w.set
 	stride, slots, homes, bases := s.stride, s.slots, s.homes, *s.bases.Load()
-	further, compared := 0, 0 // slots after the home, states
 	for i := from; i < to; i++ {
 		h, state := q.hashes[i], unsafe.Pointer(&q.states[i*stride])
 		// Compute the home again: the table may have grown since Prepare.
@@ -194,7 +171,6 @@ func (w *Writer) look(q *Query, from, to int, insert bool, fresh []int) []int {
 				break
 			}
 			if v&^refMask == tag {
-				compared++
 				at := Ref(v&refMask - 1)
 				chunk := int(at >> chunkBits)
 				if chunk >= len(bases) {
@@ -205,7 +181,6 @@ func (w *Writer) look(q *Query, from, to int, insert bool, fresh []int) []int {
 					break
 				}
 			}
-			further++
 			if slot++; slot == len(slots) {
 				slot = 0
 			}
@@ -218,8 +193,6 @@ func (w *Writer) look(q *Query, from, to int, insert bool, fresh []int) []int {
 		}
 		q.Refs[q.at[i]] = r
 	}
-	w.work.Slots += uint64(to - from + further)
-	w.work.States += uint64(compared)
 	return fresh
 }
 

@@ -1,0 +1,208 @@
+package engine
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"mc/checker/internal/memory"
+	"mc/checker/internal/seen"
+	"mc/model/machine"
+)
+
+// BatchStates is the number of successors in a full batch. It is large enough for the seen set to wait
+// for many cache misses at once, and small enough for the batch to stay in the cache.
+const BatchStates = 128
+
+// To detect non-deterministic specs, an expander expands its first checkFirst states
+// twice, and then one in checkEvery.
+const checkFirst, checkEvery = 64, 1 << 8
+
+// With symmetry, an expander compares states with their renamings: with all of them if
+// there are at most fewRenamings (as for four members), otherwise with a random one.
+// After compareFirst comparisons it does so only for one state in checkEvery. So small
+// state spaces are checked completely.
+const fewRenamings, compareFirst = 24, 1 << 13
+
+// Expander generates and judges states for one goroutine. The caller passes states to Expand until
+// the batch is full, calls Settle, takes the successors from Batch, and calls Clear. It passes
+// the new ones to JudgeStates.
+type Expander struct {
+	Tally
+	Judge   *machine.Judge
+	Open    machine.Agenda // the properties to judge
+	Batch   *machine.Batch // successors
+	Parents []Parent       // their predecessors
+
+	plan     *Plan
+	parents  []byte         // the states of Parents, until Settle
+	renamed  *machine.Batch // result of Representatives
+	shown    []int          // properties shown by the last state or step
+	random   *rand.Rand     // selects renamings
+	expanded uint64         // calls of Expand
+	compared uint64         // comparisons with renamings
+}
+
+// Parent is a state whose successors have the positions First to End-1 in a batch.
+type Parent struct {
+	Ref        seen.Ref
+	First, End int
+}
+
+// NewExpander returns an expander that judges all properties of the plan.
+func (p *Plan) NewExpander() *Expander {
+	m := p.Machine
+	return &Expander{
+		Tally: Tally{Steps: make([]uint64, m.Instances)},
+		Judge: m.NewJudge(p.Properties), Open: m.Agenda(p.Properties), Batch: m.NewBatch(2 * BatchStates),
+		plan: p, parents: memory.Bytes(make([]uint64, BatchStates*m.StateBytes/memory.WordBytes)),
+		renamed: m.NewBatch(1), random: rand.New(rand.NewPCG(0, 0)),
+	}
+}
+
+// Start adds the initial states to the batch.
+func (e *Expander) Start() {
+	for _, state := range e.plan.Machine.Init {
+		e.Batch.Append(state)
+	}
+	e.Generated += uint64(e.Batch.Len())
+	e.canonize(0)
+}
+
+// Expand adds the successors of a state to the batch, and reports whether that is full. The
+// reference is only copied to Parents.
+func (e *Expander) Expand(level int, r seen.Ref, state []byte) (full bool) {
+	e.expanded++
+	sampled := e.expanded%checkEvery == 0
+	if e.plan.Symmetry && (sampled || e.compared < compareFirst) {
+		e.recordOdd(level, state, e.sampleSymmetry(state))
+	}
+	within, fault := e.Judge.Within(state)
+	if fault == nil && !within {
+		e.Cut++
+		return false
+	}
+	first := e.Batch.Len()
+	if fault == nil {
+		fault = e.Judge.Expand(state, e.Batch)
+	}
+	if fault != nil {
+		e.RecordFault(level)
+		return false
+	}
+	if sampled || e.expanded <= checkFirst {
+		e.recordOdd(level, state, e.Judge.Recheck(state, e.Batch, first))
+	}
+	copy(e.parents[len(e.Parents)*len(state):], state)
+	e.Parents = append(e.Parents, Parent{r, first, e.Batch.Len()})
+	return e.Batch.Len() >= BatchStates || len(e.Parents) >= BatchStates
+}
+
+// Settle counts the steps to the successors in the batch, removes those that are equal to
+// their predecessor, and judges the steps to the others. It does so for a full batch,
+// because reading a word is slow right after its bytes were written one by one.
+func (e *Expander) Settle(level int) {
+	b, steps, size := e.Batch, e.Steps, e.plan.Machine.StateBytes
+	e.Generated += uint64(b.Len())
+	for _, l := range b.Labels {
+		steps[l]++
+	}
+	var fault *machine.Fault
+	kept := 0
+	for i := range e.Parents {
+		p, state := &e.Parents[i], e.parents[i*size:][:size]
+		p.First, p.End = kept, b.Sift(kept, p.First, p.End, state)
+		kept = p.End
+		if open := e.Open[machine.OnEnds]; len(open) > 0 && p.First == p.End {
+			e.shown, fault = e.Judge.EndsShown(state, open, e.shown[:0])
+			e.recordShown(Finding{Level: level, Steps: level}, state, fault)
+		}
+		if open := e.Open[machine.OnSteps]; len(open) > 0 {
+			for at := e.Judge.PassSteps(state, b, p.First, p.End, open); at < p.End; at++ {
+				e.shown, fault = e.Judge.Shown(state, b.State(at), open, e.shown[:0])
+				e.recordShown(Finding{Level: level, Steps: level + 1, By: b.Labels[at]}, state, fault)
+			}
+		}
+	}
+	b.Truncate(kept)
+	e.canonize(level)
+}
+
+// Clear empties the batch.
+func (e *Expander) Clear() {
+	e.Batch.Truncate(0)
+	e.Parents = e.Parents[:0]
+}
+
+// JudgeStates judges the states at the given positions in the batch.
+func (e *Expander) JudgeStates(level int, positions []int) {
+	for open := e.Open[machine.OnStates]; len(open) > 0; positions = positions[1:] {
+		if positions = e.Judge.Pass(e.Batch, positions, open); len(positions) == 0 {
+			return
+		}
+		e.JudgeState(level, e.Batch.Labels[positions[0]], e.Batch.State(positions[0]))
+	}
+}
+
+// JudgeState judges one state. The label is only copied to findings.
+func (e *Expander) JudgeState(level int, by machine.Label, state []byte) {
+	var fault *machine.Fault
+	e.shown, fault = e.Judge.Shown(nil, state, e.Open[machine.OnStates], e.shown[:0])
+	e.recordShown(Finding{Level: level, Steps: level, By: by}, state, fault)
+}
+
+// recordShown records a finding like f for each property in e.shown, and for the fault if not nil.
+func (e *Expander) recordShown(f Finding, state []byte, fault *machine.Fault) {
+	for _, f.Property = range e.shown {
+		if e.Finding(f.Goal) == nil {
+			e.Record(f)
+			// The printed behaviour may end in a renaming of the state, which must show the same.
+			e.recordOdd(f.Level, state, e.CheckSymmetry(state, []int{f.Property}))
+		}
+	}
+	if fault != nil {
+		f.Goal, f.Steps = SpecFault, f.Level
+		e.Record(f)
+	}
+}
+
+// RecordFault records that the spec fails in some state of a level.
+func (e *Expander) RecordFault(level int) {
+	e.Record(Finding{Goal: SpecFault, Level: level, Steps: level})
+}
+
+// recordOdd records a fault that judging the state again would not show. It ignores nil.
+func (e *Expander) recordOdd(level int, state []byte, fault *machine.Fault) {
+	if fault != nil && fault != machine.Stopped {
+		e.Record(Finding{Goal: SpecFault, Level: level, Steps: level, Fault: fault, State: slices.Clone(state)})
+	}
+}
+
+// CheckSymmetry compares a state with several of its renamings, if the search uses symmetry.
+func (e *Expander) CheckSymmetry(state []byte, properties []int) *machine.Fault {
+	if !e.plan.Symmetry {
+		return nil
+	}
+	return e.plan.Machine.CheckSymmetry(e.Judge.Worker, state, properties, fewRenamings, e.random)
+}
+
+// sampleSymmetry compares a state with all of its renamings if there are few, or else with one.
+func (e *Expander) sampleSymmetry(state []byte) *machine.Fault {
+	most := uint64(1)
+	if all := e.plan.Machine.Renamings(); all <= fewRenamings {
+		most = all - 1
+	}
+	e.compared += most
+	return e.plan.Machine.CheckSymmetry(e.Judge.Worker, state, e.plan.Properties, most, e.random)
+}
+
+// canonize replaces the states of the batch by their representatives, if the search uses symmetry. If
+// the judge is stopped meanwhile, it empties the batch.
+func (e *Expander) canonize(level int) {
+	for i := 0; e.plan.Symmetry && i < e.Batch.Len(); i++ {
+		if fault := e.Judge.Canonize(e.Batch.State(i)); fault == machine.Stopped {
+			e.Clear()
+		} else if fault != nil {
+			e.RecordFault(level)
+		}
+	}
+}

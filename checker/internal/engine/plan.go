@@ -1,0 +1,135 @@
+// Package engine has what the search in memory, the search in files and random walks share. A Plan
+// says what to check. An Expander generates and judges states, and adds what it finds to a Tally.
+// Together and Supervise run the goroutines: they call a spec's code, which may panic, loop
+// forever, or end its goroutine.
+package engine
+
+import (
+	"fmt"
+	"slices"
+
+	"mc/model/machine"
+)
+
+// Reasons for an incomplete search.
+const (
+	NoInitialState    = "no initial state"
+	SpecAtFault       = "the spec is at fault"
+	StepDoesNotReturn = "a step does not return"
+	StoppedAtFirst    = "stopped at the first violation"
+)
+
+// Plan says what a search checks, and when it ends. See checker.Options for the fields.
+type Plan struct {
+	Machine     *machine.Machine
+	Properties  []int // sorted, and not nil
+	Behaviours  []int
+	Symmetry    bool
+	StopAtFirst bool
+	MaxDepth    int
+}
+
+// Untimed returns the requested properties that are not temporal.
+func Untimed(m *machine.Machine, properties []int) []int {
+	return slices.DeleteFunc(m.Asked(properties), func(p int) bool { return m.Properties[p].Kind.Temporal() })
+}
+
+// Traces reports whether the behaviour to a goal is requested.
+func (p *Plan) Traces(goal machine.Goal) bool {
+	return goal.SpecFault || p.Behaviours == nil || slices.Contains(p.Behaviours, goal.Property)
+}
+
+// Undecided returns the properties without a finding.
+func (p *Plan) Undecided(t *Tally) machine.Agenda {
+	open := p.Machine.Agenda(p.Properties)
+	open.Remove(func(property int) bool { return t.Finding(machine.Goal{Property: property}) != nil })
+	return open
+}
+
+// Ends reports whether a search ends after the given number of levels, although states are left. The
+// reason is empty if all properties are decided.
+func (p *Plan) Ends(t *Tally, depth int) (why string, ends bool) {
+	m, open := p.Machine, p.Undecided(t)
+	violated := slices.ContainsFunc(t.Found, func(f Finding) bool {
+		return !f.SpecFault && m.Properties[f.Property].Kind.Shown() == machine.Violated
+	})
+	switch {
+	case t.Faulty():
+		return SpecAtFault, true
+	case len(m.Init) == 0:
+		return NoInitialState, true
+	case len(t.Found) > 0 && !open.Open(m, violated):
+		return "", true
+	case p.StopAtFirst && violated:
+		return StoppedAtFirst, true
+	case p.MaxDepth > 0 && depth >= p.MaxDepth:
+		return "depth limit of " + Grouped(p.MaxDepth) + " levels", true
+	}
+	return "", false
+}
+
+// Report returns a run with the counts and findings of a tally, and the sizes of the levels.
+// Properties without a finding are incomplete.
+func (p *Plan) Report(t *Tally, levels []uint64) *machine.Run {
+	m := p.Machine
+	r := m.NewRun(p.Properties)
+	for _, y := range m.Symmetry {
+		if p.Symmetry {
+			r.Symmetry = append(r.Symmetry, y.Name)
+		}
+	}
+	for _, n := range levels {
+		if n > 0 {
+			r.Levels, r.Distinct = append(r.Levels, n), r.Distinct+n
+		}
+	}
+	r.Depth, r.Generated, r.Cut = len(r.Levels), t.Generated, t.Cut
+	if t.Steps != nil {
+		r.AddSteps(t.Steps)
+	}
+	for _, f := range t.Found {
+		switch b := f.Behaviour; {
+		case b != nil && b.Fault != nil:
+			if r.Fault == nil || b.Steps() < r.Fault.Steps() {
+				r.Fault = b
+			}
+		case !f.SpecFault:
+			property := &m.Properties[f.Property]
+			res := r.Result(property.Name)
+			*res = property.Result(property.Kind.Shown())
+			res.Steps, res.Behaviour = f.Steps, b
+		}
+	}
+	if r.Fault != nil && r.Fault.Fault.InStep {
+		failed := m.Actions[m.ActionOf(r.Fault.Fault.Label)].Name
+		r.NeverTaken = slices.DeleteFunc(r.NeverTaken, func(name string) bool { return name == failed })
+	}
+	return r
+}
+
+// Conclude completes the report of a search that has expanded all states: properties without a finding
+// hold or are unreachable, unless they are temporal. The function exists reports whether some state
+// passes a test.
+func (p *Plan) Conclude(r *machine.Run, exists func(test func(*machine.Judge, []byte) bool) bool) {
+	r.Exhausted = true
+	for i, index := range p.Properties {
+		property, res := &p.Machine.Properties[index], &r.Results[i]
+		if res.Verdict != machine.Incomplete || property.Kind.Temporal() || r.Fault != nil {
+			continue
+		}
+		*res = property.Result(property.Kind.Unshown())
+		res.Bound = r.Cut
+		res.Vacuous = property.Implication() && !exists(func(j *machine.Judge, state []byte) bool {
+			v, fault := j.Values(index, state)
+			return v.Has(1) && fault == nil // the left side
+		})
+	}
+}
+
+// Grouped returns n in decimal with commas between groups of three digits.
+func Grouped[N int | int64 | uint64](n N) string {
+	if n < 1000 {
+		return fmt.Sprint(n)
+	}
+	return fmt.Sprintf("%s,%03d", Grouped(n/1000), n%1000)
+}

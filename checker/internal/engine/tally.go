@@ -1,0 +1,77 @@
+package engine
+
+import (
+	"slices"
+
+	"mc/model/machine"
+)
+
+// Tally is what a search or one of its workers has counted and found. Logs contain it as JSON.
+type Tally struct {
+	Generated, Cut uint64
+	Steps          []uint64  // by label
+	Found          []Finding // at most one for each goal
+}
+
+// Finding records that some state of a level shows a goal.
+type Finding struct {
+	machine.Goal
+	Level int           // number of steps to the state
+	Steps int           // length of the behaviour: for a step invariant, one more than Level
+	By    machine.Label // the step that revealed it, if any; for walks
+
+	// Fault and State are set for a fault that judging the state again would not show.
+	Fault *machine.Fault
+	State []byte
+
+	Behaviour *machine.Behaviour `json:"-"` // set after the search
+}
+
+// SpecFault is the goal of all faults.
+var SpecFault = machine.Goal{SpecFault: true}
+
+// Finding returns the finding for a goal, or nil.
+func (t *Tally) Finding(goal machine.Goal) *Finding {
+	for i := range t.Found {
+		if t.Found[i].Goal == goal {
+			return &t.Found[i]
+		}
+	}
+	return nil
+}
+
+// Faulty reports whether a fault of the spec was found.
+func (t *Tally) Faulty() bool { return t.Finding(SpecFault) != nil }
+
+// Decided returns a copy of the findings for properties.
+func (t *Tally) Decided() []Finding {
+	return slices.DeleteFunc(slices.Clone(t.Found), func(f Finding) bool { return f.SpecFault })
+}
+
+// Record adds a finding. Of two for the same goal, it keeps that of the earlier level.
+func (t *Tally) Record(f Finding) {
+	switch old := t.Finding(f.Goal); {
+	case old == nil:
+		t.Found = append(t.Found, f)
+	case f.Level < old.Level, f.Level == old.Level && old.Fault == nil && f.Fault != nil:
+		*old = f
+	}
+}
+
+// Take moves the counts and findings of another tally to t.
+func (t *Tally) Take(from *Tally) {
+	t.Generated += from.Generated
+	t.Cut += from.Cut
+	if t.Steps == nil {
+		t.Steps = slices.Clone(from.Steps)
+	} else {
+		for label, n := range from.Steps {
+			t.Steps[label] += n
+		}
+	}
+	for _, f := range from.Found {
+		t.Record(f)
+	}
+	clear(from.Steps)
+	*from = Tally{Steps: from.Steps}
+}

@@ -1,0 +1,98 @@
+package scale
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"mc/checker"
+	"mc/checker/internal/engine"
+	"mc/checker/internal/memory"
+	"mc/model/machine"
+)
+
+// Report returns the results of the complete levels. If the search is incomplete, why is the reason.
+func (s *Search) Report(why string) (r *machine.Run, err error) {
+	w, m := s.NewWorker(), s.plan.Machine
+	defer w.Close()
+	for i, f := range s.Tally.Found {
+		if s.plan.Traces(f.Goal) {
+			if s.Tally.Found[i].Behaviour, err = w.behaviour(&f); err != nil {
+				return nil, err
+			}
+		}
+	}
+	var sizes []uint64
+	for level := range s.Depth() {
+		sizes = append(sizes, s.size(level))
+	}
+	r = s.plan.Report(&s.Tally, sizes)
+	if s.exhausted() {
+		s.plan.Conclude(r, func(test func(*machine.Judge, []byte) bool) (found bool) {
+			for level := 0; level < s.Depth() && !found && err == nil; level++ {
+				err = w.each(level, func(state []byte) { found = found || test(w.e.Judge, state) })
+			}
+			return found
+		})
+	}
+	r.Incomplete, r.MemoryBytes, r.Seconds = why, s.o.MaxMemory, time.Since(s.started).Seconds()
+	r.LeaveOut(m.Asked(s.o.Properties), s.o.Properties != nil, checker.Unlogged(m))
+	return r.Reported(), err
+}
+
+// markBytes is about the memory for a key in a map, without its text.
+const markBytes = 48
+
+// behaviour returns the first of all shortest behaviours to a finding: see engine.Expander.Follow. If the
+// memory cannot hold all states on them, it marks only some, and returns any shortest behaviour.
+func (w *Worker) behaviour(f *engine.Finding) (*machine.Behaviour, error) {
+	e, m, marked := w.e, w.s.plan.Machine, make([]map[string]bool, f.Level+1)
+	leads := func(level int, state []byte) bool {
+		if level == f.Level {
+			return e.Shows(f, state)
+		}
+		e.Successors(state)
+		next := e.Representatives()
+		for i := range next.Len() {
+			if marked[level+1][string(next.State(i))] {
+				return true
+			}
+		}
+		return false
+	}
+	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+markBytes))
+	for level := f.Level; level >= 0; level-- {
+		marked[level] = map[string]bool{}
+		most := max(64, room/(level+1))
+		err := w.each(level, func(state []byte) {
+			if len(marked[level]) < most && leads(level, state) {
+				marked[level][string(state)] = true
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+		room -= len(marked[level])
+	}
+	b, err := e.Follow(f, func(level int, state []byte) bool { return marked[level][string(state)] })
+	if err == nil {
+		return b, nil
+	}
+	if odd := w.s.Tally.Finding(engine.SpecFault); odd != nil && odd.Fault != nil {
+		return engine.Untraced(m, odd.Fault), nil
+	}
+	return nil, engine.Mismatch(err)
+}
+
+// each calls visit for every state of a level.
+func (w *Worker) each(level int, visit func(state []byte)) (err error) {
+	for part, first := range w.s.Firsts[level] {
+		err = cmp.Or(err, w.readPart(part, first, w.s.Firsts[level+1][part], func(states []uint64) error {
+			for state := range slices.Chunk(states, w.s.stride) {
+				visit(memory.Bytes(state))
+			}
+			return nil
+		}))
+	}
+	return err
+}

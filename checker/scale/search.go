@@ -1,0 +1,215 @@
+package scale
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"runtime"
+	"slices"
+	"time"
+
+	"mc/checker"
+	"mc/checker/internal/engine"
+	"mc/checker/internal/levels"
+	"mc/checker/internal/memory"
+	"mc/model/machine"
+)
+
+// Search is a search in a directory.
+type Search struct {
+	record
+	o       checker.Options
+	plan    engine.Plan
+	dir     string
+	stride  int // words of a state
+	saved   int // depth of the last record in the directory
+	started time.Time
+}
+
+// record is what is known between two levels.
+type record struct {
+	Description string
+	Firsts      [][]int      // by level, up to the next one, and by part: the position of its first state
+	Tally       engine.Tally // of the complete levels, without expanding the last one
+	Pending     engine.Tally // of expanding the last level; it counts once the next one is complete
+}
+
+// suffix is added to the name of the log to name the directory.
+const suffix = ".parts"
+
+// minParts is the number of parts, unless a search begins with more workers.
+var minParts = 16
+
+// Open returns the search in the files beside o.Log. The error is fs.ErrNotExist if it has not begun.
+// Without o.MaxMemory, it uses 1 GiB.
+func Open(m *machine.Machine, o checker.Options) (*Search, error) {
+	o.Workers, o.MaxMemory = cmp.Or(max(0, o.Workers), runtime.GOMAXPROCS(0)), cmp.Or(o.MaxMemory, 1<<30)
+	s := &Search{o: o, dir: o.Log + suffix, stride: m.StateBytes / memory.WordBytes, started: time.Now()}
+	s.plan = engine.Plan{
+		Machine: m, Properties: engine.Untimed(m, o.Properties), Behaviours: o.Behaviours,
+		Symmetry: o.Symmetry, StopAtFirst: o.StopAtFirst, MaxDepth: o.MaxDepth,
+	}
+	for _, level := range s.levelDirs() {
+		if _, err := os.Stat(s.path(recordFile, level)); err == nil {
+			s.saved = max(s.saved, level)
+		}
+	}
+	want := levels.Describe(m, s.plan.Properties, o.Symmetry)
+	s.Description = want
+	err := readJSON(s.path(recordFile, s.saved), &s.record)
+	if s.Description != want {
+		err = fmt.Errorf("%s contains another search, or one by another version of the program", s.dir)
+	}
+	return s, err
+}
+
+// Begin is like Open, but begins the search if necessary. It locks the log until unlock is called.
+func Begin(m *machine.Machine, o checker.Options) (s *Search, unlock func() error, err error) {
+	log, err := levels.Open(o.Log, levels.Describe(m, engine.Untimed(m, o.Properties), o.Symmetry))
+	if err != nil {
+		return nil, nil, err
+	}
+	if s, err = Open(m, o); errors.Is(err, fs.ErrNotExist) {
+		if err = s.divide(log); err == nil {
+			err = s.seed()
+		}
+	}
+	if err != nil {
+		return nil, nil, errors.Join(err, log.Close())
+	}
+	return s, log.Close, nil
+}
+
+// divide writes the levels of the log to the parts.
+func (s *Search) divide(log *levels.Log) error {
+	out := make([]*bufio.Writer, max(minParts, s.o.Workers))
+	for part := range out {
+		f, err := create(s.path(partFile, part))
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		out[part] = bufio.NewWriterSize(f, 1<<15)
+	}
+	sizes := make([]int, len(out))
+	mark := func() { s.Firsts = append(s.Firsts, slices.Clone(sizes)) }
+	mark()
+	err := log.Read(&s.Pending, func(states []uint64) {
+		for state := range slices.Chunk(states, s.stride) {
+			part := partOf(hasher.Hash(state), len(out))
+			_, _ = out[part].Write(memory.Bytes(state)) // Flush returns the error
+			sizes[part]++
+		}
+	}, mark)
+	for _, w := range out {
+		err = cmp.Or(err, w.Flush())
+	}
+	return err
+}
+
+// seed writes the first candidates and the first record. The last level of the log has not been expanded, so
+// its states become candidates again. If the log has no level, the initial states do.
+func (s *Search) seed() error {
+	w, ends := s.NewWorker(), s.Firsts[s.Depth()]
+	defer w.Close()
+	if s.Depth() == 0 {
+		w.e.Start()
+		s.Pending.Take(&w.e.Tally)
+	} else {
+		s.Firsts = s.Firsts[:s.Depth()]
+	}
+	for part, first := range s.Firsts[s.Depth()] {
+		err := w.out.fill(s.path(nextFile, s.Depth(), part), func() error {
+			defer w.e.Clear()
+			return cmp.Or(w.out.add(w.e.Batch.Words()), w.readPart(part, first, ends[part], w.out.add))
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return s.Save()
+}
+
+// Parts returns the number of parts.
+func (s *Search) Parts() int { return len(s.Firsts[0]) }
+
+// Depth returns the number of complete levels.
+func (s *Search) Depth() int { return len(s.Firsts) - 1 }
+
+// before returns the number of states before a level.
+func (s *Search) before(level int) (n uint64) {
+	for _, first := range s.Firsts[level] {
+		n += uint64(first)
+	}
+	return n
+}
+
+// size returns the number of states in a complete level.
+func (s *Search) size(level int) uint64 { return s.before(level+1) - s.before(level) }
+
+// exhausted reports whether all states have been expanded.
+func (s *Search) exhausted() bool {
+	return s.Depth() > 1 && s.size(s.Depth()-1) == 0 && !s.Tally.Faulty()
+}
+
+// Ends reports whether the search ends with the last level. If it is incomplete then, why is the reason.
+func (s *Search) Ends() (why string, ends bool) {
+	if s.exhausted() {
+		return "", true
+	}
+	why, ends = s.plan.Ends(&s.Tally, s.Depth())
+	if limit := s.o.MaxStates; !ends && limit > 0 && s.before(s.Depth()) > limit {
+		return "limit of " + engine.Grouped(limit) + " states", true
+	}
+	return why, ends
+}
+
+// Join completes the next level, after the steps of all parts.
+func (s *Search) Join() error {
+	level, results := s.Depth(), make([]result, s.Parts())
+	for part := range results {
+		if err := readJSON(s.path(foundFile, level+1, part), &results[part]); err != nil {
+			return err
+		}
+	}
+	s.Tally.Take(&s.Pending)
+	var ends []int
+	for _, r := range results {
+		ends = append(ends, r.End)
+		s.Tally.Take(&r.Judged)
+		s.Pending.Take(&r.Expanded)
+	}
+	s.Firsts = append(s.Firsts, ends)
+	if level == s.saved {
+		return nil // a restarted search needs these candidates
+	}
+	return os.RemoveAll(s.path(levelDir, level))
+}
+
+// Save writes a record. Then the complete levels are safe, even if the machine stops.
+func (s *Search) Save() error {
+	level := s.Depth()
+	for part := range s.Parts() {
+		if err := cmp.Or(syncFile(s.path(partFile, part)), syncFile(s.path(nextFile, level, part))); err != nil {
+			return err
+		}
+	}
+	err := replace(s.path(recordFile, level), func(f *os.File) error {
+		return cmp.Or(json.NewEncoder(f).Encode(s.record), syncFile(f.Name()))
+	})
+	if err != nil {
+		return err
+	}
+	s.saved = level
+	_, _ = syncFile(s.path(levelDir, level)), syncFile(s.dir) // not all systems can do this for directories
+	for _, old := range s.levelDirs() {
+		if old < level {
+			_ = os.RemoveAll(s.path(levelDir, old)) // if it fails, the next call tries again
+		}
+	}
+	return nil
+}
