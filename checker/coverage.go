@@ -2,11 +2,10 @@ package checker
 
 import (
 	"bytes"
-	"context"
 	"maps"
-	"sync/atomic"
 	"time"
 
+	"mc/checker/internal/engine"
 	"mc/checker/internal/memory"
 	"mc/checker/internal/seen"
 	"mc/model/machine"
@@ -31,12 +30,12 @@ type coverage struct {
 // cover expands all states again and adds the coverage to r. It gives up if it takes too long after the
 // end of the context: a tenth of the time of the search, or as long as the search if coverage was requested.
 func (s *search) cover(r *machine.Run) {
-	var late atomic.Bool
 	budget := time.Since(s.started)
 	if !s.o.Coverage {
 		budget /= 10
 	}
-	defer context.AfterFunc(s.ctx, func() { time.AfterFunc(budget, func() { late.Store(true) }) })()
+	late, release := engine.Prolong(s.ctx, budget)
+	defer release()
 	names, reached := s.m.FieldNames(), make([]memory.Bits, len(s.m.Actions))
 	for i := range reached {
 		reached[i] = memory.NewBits(s.set.Refs())
@@ -51,11 +50,11 @@ func (s *search) cover(r *machine.Run) {
 	}
 	for index := range r.Depth {
 		s.each(index, func(w *worker, _ seen.Ref, state []byte) {
-			if !late.Load() {
+			if late.Err() == nil {
 				all[w.index].add(w, state)
 			}
 		})
-		if late.Load() {
+		if late.Err() != nil {
 			return
 		}
 	}

@@ -29,14 +29,14 @@ func (g *Graph) splitByElement(ctx context.Context) error {
 		}
 		targets, labels = targets[:0], labels[:0]
 		g.set.Read(seen.Ref(node), state)
-		e := g.read(node)
-		for target, c, ok := e.next(); ok; target, c, ok = e.next() {
+		for target, c := range g.edges(node) {
 			if place := g.classes[c]; place.byPlace {
 				move := g.m.Move(state, place.label)
+				var ok bool
 				if c, ok = classOf[move]; !ok {
 					c = uint32(len(g.classes))
 					classOf[move] = c
-					g.classes = append(g.classes, class{action: place.action, label: machine.Label(len(g.classOf))})
+					g.classes = append(g.classes, class{move: move, label: machine.Label(len(g.classOf))})
 					g.classOf = append(g.classOf, c) // for a label that the machine does not use
 				}
 			}
@@ -56,16 +56,5 @@ func (g *Graph) splitByElement(ctx context.Context) error {
 		return strings.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
 	})
 	g.byPlace, g.declared = false, g.m.Conditions(moves...)
-	for i, c := range g.classes[:len(g.classes)-len(moves)] {
-		classOf[machine.Move{Label: c.label}] = uint32(i)
-	}
-	for move, i := range classOf {
-		g.classes[i].conditions = nil
-		for n, c := range g.declared {
-			if c.Has(move) {
-				g.classes[i].conditions = append(g.classes[i].conditions, n)
-			}
-		}
-	}
 	return nil
 }

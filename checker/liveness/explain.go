@@ -2,7 +2,6 @@ package liveness
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -18,7 +17,8 @@ const (
 // would forbid that.
 type neglect struct {
 	machine.Neglect
-	assumption
+	remedy machine.Condition
+	rank   int // in a remedy: declared conditions come first, then actions
 }
 
 // explain explains a lasso. It searches for a smallest remedy. First it tries single
@@ -26,10 +26,7 @@ type neglect struct {
 // lasso neglects, and so on.
 func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int) *machine.Explanation {
 	e := &machine.Explanation{Part: g.Open}
-	type try struct {
-		assumed   []assumption
-		neglected []neglect
-	}
+	type try struct{ assumed, neglected []neglect }
 	queue := []try{{nil, g.neglected(declared, lasso)}}
 	for _, n := range queue[0].neglected {
 		e.Neglected = append(e.Neglected, n.Neglect)
@@ -37,14 +34,18 @@ func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Con
 	judged := map[string]bool{}
 	for ; len(queue) > 0; queue = queue[1:] {
 		for _, n := range queue[0].neglected {
-			assumed := append(slices.Clone(queue[0].assumed), n.assumption)
-			slices.SortFunc(assumed, assumption.compare)
-			key := fmt.Sprint(assumed)
+			assumed := append(slices.Clone(queue[0].assumed), n)
+			slices.SortFunc(assumed, func(a, b neglect) int { return a.rank - b.rank })
+			all, names := slices.Clone(declared), []string{}
+			for _, a := range assumed {
+				all, names = append(all, a.remedy), append(names, a.remedy.Name)
+			}
+			key := strings.Join(names, " ")
 			if judged[key] || e.Tried == maxTries {
 				continue
 			}
 			judged[key] = true
-			conditions := o.prepare(declared, assumed)
+			conditions := o.prepare(all)
 			found := g.fairComponents(ctx, o, conditions)
 			leaves := found.len() == 0 && g.Open && !g.judges(ctx, o, conditions)
 			if ctx.Err() != nil {
@@ -57,9 +58,7 @@ func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Con
 				continue
 			}
 			if found.len() == 0 {
-				for _, c := range conditions.all[len(declared):] {
-					e.Remedy = append(e.Remedy, c.Name)
-				}
+				e.Remedy = names
 				return e
 			}
 			if len(assumed) == maxRemedy || e.Tried == maxTries {
@@ -95,12 +94,6 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 		}
 		return enabled, states
 	}
-	add := func(name string, states int, a assumption, conditions []string) {
-		if a.strength = machine.Strong; states == len(loop) {
-			a.strength = machine.Weak
-		}
-		all = append(all, neglect{machine.Neglect{Action: name, Enabled: states, States: len(loop), Conditions: conditions}, a})
-	}
 	whole := map[int]bool{} // actions that are neglected as a whole
 	for i, a := range g.m.Actions {
 		is := func(move machine.Move) bool { return g.m.ActionOf(move.Label) == i }
@@ -115,7 +108,12 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 				conditions = append(conditions, c.Name)
 			}
 		}
-		add(a.Name, states, assumption{action: i, declared: -1}, conditions)
+		strength := machine.Strong
+		if states == len(loop) {
+			strength = machine.Weak
+		}
+		n := machine.Neglect{Action: a.Name, Enabled: states, States: len(loop), Conditions: conditions}
+		all = append(all, neglect{n, g.m.Assume(i, strength), len(declared) + i})
 	}
 	for i, c := range declared {
 		if slices.ContainsFunc(c.Labels, func(l machine.Label) bool { return whole[g.m.ActionOf(l)] }) ||
@@ -124,7 +122,9 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 		}
 		if _, states := look(c.Has); states > 0 {
 			_, name, _ := strings.Cut(strings.TrimSuffix(c.Name, ")"), "(")
-			add(name, states, assumption{action: -1, declared: i}, []string{c.Name})
+			n := machine.Neglect{Action: name, Enabled: states, States: len(loop), Conditions: []string{c.Name}}
+			c.Name, c.Strength = "SF("+name+")", machine.Strong // the lasso is fair, so c was weak
+			all = append(all, neglect{n, c, i})
 		}
 	}
 	return all

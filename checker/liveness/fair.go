@@ -12,7 +12,6 @@ import (
 // fairSearch looks for fair components that violate a property.
 type fairSearch struct {
 	ctx        context.Context
-	g          *Graph
 	o          *Property
 	conditions *conditionSet
 
@@ -43,9 +42,7 @@ func (g groups) at(i int) []uint32 {
 // fairComponents returns all maximal fair components that violate the property and can
 // be entered. If ctx ends, it returns those found so far.
 func (g *Graph) fairComponents(ctx context.Context, o *Property, conditions *conditionSet) groups {
-	f := &fairSearch{ctx: ctx, g: g, o: o, conditions: conditions}
-	f.run(o.roots(ctx))
-	return f.found
+	return o.fairFrom(ctx, conditions, o.roots(ctx))
 }
 
 // judges reports whether the graph can decide about the property: a violation cannot begin in any
@@ -53,15 +50,14 @@ func (g *Graph) fairComponents(ctx context.Context, o *Property, conditions *con
 func (g *Graph) judges(ctx context.Context, o *Property, conditions *conditionSet) bool {
 	all := &Property{g: g, monitor: anything, states: o.states, anywhere: true}
 	begins := false
-	f := &fairSearch{ctx: ctx, g: g, o: all, conditions: conditions}
-	f.run(func(yield func(uint32) bool) {
+	found := all.fairFrom(ctx, conditions, func(yield func(uint32) bool) {
 		for n := range o.roots(ctx) {
 			if begins = true; !yield(o.state(n)) {
 				return
 			}
 		}
 	})
-	return !begins || f.found.len() > 0
+	return !begins || found.len() > 0
 }
 
 // anything is a monitor that recognizes every behaviour as a violation.
@@ -77,7 +73,7 @@ func (g *Graph) needsFairness(ctx context.Context, o *Property) bool {
 	}
 	if !o.anywhere && (o.monitor.States() > 1 || o.monitor.Promises > 0) {
 		// There can still be a violation that ends elsewhere.
-		return g.fairComponents(ctx, o, o.prepare(nil, nil)).len() > 0 || ctx.Err() != nil
+		return g.fairComponents(ctx, o, o.prepare(nil)).len() > 0 || ctx.Err() != nil
 	}
 	return ctx.Err() != nil
 }
@@ -86,9 +82,8 @@ func (g *Graph) needsFairness(ctx context.Context, o *Property) bool {
 func (o *Property) roots(ctx context.Context) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		in := func(state uint32) bool {
-			for rest := o.begins(state); rest != 0; {
-				var n uint32
-				if n, rest = o.first(state, rest); !yield(n) {
+			for n := range o.pairs(state, o.begins(state)) {
+				if !yield(n) {
 					return false
 				}
 			}
@@ -110,40 +105,35 @@ func (o *Property) roots(ctx context.Context) iter.Seq[uint32] {
 	}
 }
 
-func (f *fairSearch) run(roots iter.Seq[uint32]) {
-	for _, b := range []*[]uint64{&f.taken, &f.any, &f.every, &f.at} {
-		*b = make([]uint64, f.conditions.words)
-	}
-	f.scc = newComponents(f.ctx, f.o, f.judge)
+// fairFrom returns the fair components that violate the property and can be reached from the roots.
+func (o *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq[uint32]) groups {
+	f := &fairSearch{ctx: ctx, o: o, conditions: c, taken: c.none(), any: c.none(), every: c.none(), at: c.none()}
+	f.scc = newComponents(ctx, o, f.judge)
 	defer f.scc.close()
 	for n := range roots {
 		f.scc.from(n)
 	}
-	f.searchRest()
-}
-
-// searchRest searches the parts of components that are left after removing nodes for
-// strong fairness. All other nodes have been visited.
-func (f *fairSearch) searchRest() {
-	for i := 0; i < f.again.len() && f.ctx.Err() == nil; i++ {
+	// Search what is left of components after removing nodes for strong fairness.
+	for i := 0; i < f.again.len() && ctx.Err() == nil; i++ {
 		for _, n := range f.again.at(i) {
 			f.scc.rank[n] = 0
 		}
-		for j := range f.again.at(i) {
-			f.scc.from(f.again.at(i)[j])
+		for _, n := range f.again.at(i) {
+			f.scc.from(n)
 		}
 	}
+	return f.found
 }
 
 // judge adds a component to f.found if it is fair and violates the property.
 func (f *fairSearch) judge(nodes []uint32, number uint32) {
 	// Most components are single nodes, and fairness forbids staying in most of them.
-	if len(nodes) == 1 && f.conditions.mustLeave(f.g, f.o.state(nodes[0])) {
+	if len(nodes) == 1 && f.conditions.mustLeave(f.o.g, f.o.state(nodes[0])) {
 		return
 	}
 	broken := ^uint32(0)
 	for _, n := range nodes {
-		if !f.g.expanded(f.o.state(n)) && len(f.conditions.all) > 0 {
+		if !f.o.g.expanded(f.o.state(n)) && len(f.conditions.all) > 0 {
 			return // not expanded, so the enabled conditions are unknown
 		}
 		if broken != 0 {
@@ -187,15 +177,10 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 		}
 		clear(f.at)
 		state, monitor := f.o.split(n)
-		for e := f.g.read(state); ; {
-			to, class, ok := e.next()
-			if !ok {
-				break
-			}
+		for to, class := range f.o.g.edges(state) {
 			f.conditions.add(class, f.at)
-			for rest := f.o.after(monitor, to); rest != 0; {
-				var target uint32
-				if target, rest = f.o.first(to, rest); f.scc.rank[target] == number {
+			for target := range f.o.pairs(to, f.o.after(monitor, to)) {
+				if f.scc.rank[target] == number {
 					f.conditions.add(class, f.taken)
 				}
 			}
@@ -215,7 +200,7 @@ func (f *fairSearch) reduce(nodes []uint32) {
 		if f.ctx.Err() != nil {
 			return
 		}
-		f.conditions.enabled(f.g, f.o.state(n), f.at)
+		f.conditions.enabled(f.o.g, f.o.state(n), f.at)
 		keep := true
 		for i, b := range f.at {
 			keep = keep && b&f.any[i] == 0

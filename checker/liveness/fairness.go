@@ -1,10 +1,6 @@
 package liveness
 
 import (
-	"cmp"
-	"slices"
-	"strings"
-
 	"mc/model/machine"
 )
 
@@ -18,70 +14,38 @@ type conditionSet struct {
 	of           [][]int // by class: the conditions that contain its labels
 }
 
-// assumption is a fairness condition that the spec does not declare: on a whole action, or on the
-// instances of a declared condition that is too weak. The other index is -1.
-type assumption struct {
-	action, declared int
-	strength         machine.Strength
-}
-
-func (a assumption) compare(b assumption) int {
-	return cmp.Or(a.action-b.action, a.declared-b.declared)
-}
-
-// covers reports whether the instances of a class belong to the assumption.
-func (a assumption) covers(c class) bool {
-	return a.action == c.action || slices.Contains(c.conditions, a.declared)
-}
-
-// condition returns the assumed condition.
-func (a assumption) condition(m *machine.Machine, declared []machine.Condition) machine.Condition {
-	if a.declared < 0 {
-		return m.Assume(a.action, a.strength)
-	}
-	c := declared[a.declared]
-	c.Strength = a.strength
-	c.Name = strings.Replace(c.Name, "WF(", "SF(", 1)
-	return c
-}
-
-// prepare returns a conditionSet of the declared conditions, or of none if nil, followed by one
-// condition for each assumption.
-func (o *Property) prepare(declared []machine.Condition, assumed []assumption) *conditionSet {
-	g, s := o.g, &conditionSet{all: slices.Clone(declared)}
-	for _, a := range assumed {
-		s.all = append(s.all, a.condition(g.m, declared))
-	}
-	s.words = (len(s.all)+o.monitor.Promises)/64 + 1
-	s.weak, s.strong = make([]uint64, s.words), make([]uint64, s.words)
-	for i, c := range s.all {
+// prepare returns the set of the given conditions. Each must have the moves of a whole action or of a
+// declared condition, so that it splits no class.
+func (o *Property) prepare(all []machine.Condition) *conditionSet {
+	s := &conditionSet{all: all, words: (len(all)+o.monitor.Promises)/64 + 1, of: make([][]int, len(o.g.classes))}
+	s.weak, s.strong = s.none(), s.none()
+	for i, c := range all {
 		if c.Strength == machine.Weak {
-			s.weak[i/64] |= 1 << (i % 64)
+			setBit(s.weak, i)
 		} else {
-			s.strong[i/64] |= 1 << (i % 64)
+			setBit(s.strong, i)
+		}
+		for class := range o.g.classes {
+			if c.Has(o.g.classes[class].move) {
+				s.of[class] = append(s.of[class], i)
+			}
 		}
 	}
 	for i := range o.monitor.Promises {
-		s.weak[(len(s.all)+i)/64] |= 1 << ((len(s.all) + i) % 64)
-	}
-	s.of = make([][]int, len(g.classes))
-	for i, c := range g.classes {
-		if declared != nil {
-			s.of[i] = c.conditions
-		}
-		for n, a := range assumed {
-			if a.covers(c) {
-				s.of[i] = append(slices.Clip(s.of[i]), len(declared)+n)
-			}
-		}
+		setBit(s.weak, len(all)+i)
 	}
 	return s
 }
 
+// none returns an empty set of conditions.
+func (s *conditionSet) none() []uint64 { return make([]uint64, s.words) }
+
+func setBit(bits []uint64, i int) { bits[i/64] |= 1 << (i % 64) }
+
 // add adds the conditions of a class to bits.
 func (s *conditionSet) add(class uint32, bits []uint64) {
 	for _, i := range s.of[class] {
-		bits[i/64] |= 1 << (i % 64)
+		setBit(bits, i)
 	}
 }
 
@@ -89,11 +53,7 @@ func (s *conditionSet) add(class uint32, bits []uint64) {
 // states, so these are the conditions of the edges.
 func (s *conditionSet) enabled(g *Graph, state uint32, bits []uint64) {
 	clear(bits)
-	for e := g.read(state); ; {
-		_, class, ok := e.next()
-		if !ok {
-			return
-		}
+	for _, class := range g.edges(state) {
 		s.add(class, bits)
 	}
 }
@@ -101,13 +61,10 @@ func (s *conditionSet) enabled(g *Graph, state uint32, bits []uint64) {
 // mustLeave reports whether some condition is enabled in a state. Then no fair behaviour
 // stays there forever.
 func (s *conditionSet) mustLeave(g *Graph, state uint32) bool {
-	for e := g.read(state); ; {
-		_, class, ok := e.next()
-		if !ok {
-			return false
-		}
+	for _, class := range g.edges(state) {
 		if len(s.of[class]) > 0 {
 			return true
 		}
 	}
+	return false
 }

@@ -3,6 +3,7 @@ package liveness
 import (
 	"encoding/binary"
 	"fmt"
+	"iter"
 	"sync/atomic"
 
 	"mc/checker/internal/memory"
@@ -37,17 +38,15 @@ type Graph struct {
 	declared []machine.Condition
 	byPlace  bool // some edges have such a class
 	classes  []class
-	single   bool         // there is one class, so edges leave it out
 	classOf  []uint32     // by label
 	taken    atomic.Int64 // bytes of edges and positions
 }
 
 // class is a set of labels with the same action and the same fairness conditions.
 type class struct {
-	action     int
-	conditions []int
-	label      machine.Label // one of the labels
-	byPlace    bool          // it is the only one: a place of an action that is fair for each element
+	move    machine.Move  // one of its moves
+	label   machine.Label // one of the labels
+	byPlace bool          // it is the only one: a place of an action that is fair for each element
 }
 
 const (
@@ -87,24 +86,17 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 		}
 	}
 	known := map[string]uint32{}
-	var key []byte
 	for l, conditions := range conditionsOf {
-		c := class{action: m.ActionOf(machine.Label(l)), conditions: conditions, label: machine.Label(l)}
-		c.byPlace = m.FairByElement(c.action)
+		label := machine.Label(l)
+		c := class{machine.Move{Label: label}, label, m.FairByElement(m.ActionOf(label))}
 		g.byPlace = g.byPlace || c.byPlace
-		key = binary.AppendUvarint(key[:0], uint64(c.action))
-		for _, i := range conditions {
-			key = binary.AppendUvarint(key, uint64(i))
-		}
-		i, ok := known[string(key)]
-		if !ok || c.byPlace {
-			i = uint32(len(g.classes))
-			known[string(key)] = i
+		key := fmt.Sprint(m.ActionOf(label), conditions)
+		if _, ok := known[key]; !ok || c.byPlace {
+			known[key] = uint32(len(g.classes))
 			g.classes = append(g.classes, c)
 		}
-		g.classOf[l] = i
+		g.classOf[l] = known[key]
 	}
-	g.single = len(g.classes) <= 1 && !g.byPlace
 	return g
 }
 
@@ -123,10 +115,8 @@ func (g *Graph) MakeRoom() {
 		old := g.at
 		g.at = memory.Allocate(len(old) + int(more/memory.WordBytes))
 		g.taken.Add(more)
-		if old != nil {
-			copy(g.at, old)
-			memory.Release(old)
-		}
+		copy(g.at, old)
+		memory.Release(old)
 	}
 }
 
@@ -160,10 +150,8 @@ func (g *Graph) Close() {
 		}
 		s.chunks = nil
 	}
-	if g.at != nil {
-		memory.Release(g.at)
-		g.at = nil
-	}
+	memory.Release(g.at)
+	g.at = nil
 }
 
 // maxEdgeBytes is the maximum size of an encoded edge: two varints of 40 and 32 bits.
@@ -188,20 +176,28 @@ func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []ma
 	for n, t := range targets {
 		i += binary.PutVarint(buf[i:], int64(t)-last)
 		last = int64(t)
-		if !g.single {
-			i += binary.PutUvarint(buf[i:], uint64(g.classOf[labels[n]]))
-		}
+		i += binary.PutUvarint(buf[i:], uint64(g.classOf[labels[n]]))
 	}
 	s.used = i
 	s.edges += uint64(len(targets))
 }
 
+// edges yields the target and the class of each edge of a node.
+func (g *Graph) edges(node uint32) iter.Seq2[uint32, uint32] {
+	return func(yield func(target, class uint32) bool) {
+		for e := g.read(node); ; {
+			if target, class, ok := e.next(); !ok || !yield(target, class) {
+				return
+			}
+		}
+	}
+}
+
 // edgeReader reads the edges of one node.
 type edgeReader struct {
-	rest   []byte
-	left   uint32
-	last   uint32
-	single bool
+	rest []byte
+	left uint32
+	last uint32
 }
 
 // expanded reports whether the edges of a node were written. There is no room for those of the
@@ -216,7 +212,7 @@ func (g *Graph) read(node uint32) edgeReader {
 	p := g.at[node] - 1
 	buf := g.streams[p>>streamShift].chunks[p>>chunkShift&(1<<(streamShift-chunkShift)-1)][p&(1<<chunkShift-1):]
 	n, size := binary.Uvarint(buf)
-	return edgeReader{rest: buf[size:], left: uint32(n), last: node, single: g.single}
+	return edgeReader{rest: buf[size:], left: uint32(n), last: node}
 }
 
 // next returns the next edge. ok is false after the last one.
@@ -224,28 +220,19 @@ func (e *edgeReader) next() (target, class uint32, ok bool) {
 	if e.left == 0 {
 		return 0, 0, false
 	}
-	e.left--
-	// Decoding the varints here is faster than binary.Varint: nearly all have one to
-	// three bytes.
-	b := e.rest
-	var u uint64
-	i, shift := 0, 0
-	for ; b[i] >= 0x80; i++ {
-		u |= uint64(b[i]&0x7f) << shift
-		shift += 7
-	}
-	u |= uint64(b[i]) << shift
-	i++
-	e.last = uint32(int64(e.last) + (int64(u>>1) ^ -int64(u&1)))
-	if !e.single {
-		class = uint32(b[i])
-		if b[i] >= 0x80 {
-			c, size := binary.Uvarint(b[i:])
-			class = uint32(c)
-			i += size - 1
+	distance, i := uvarint(e.rest, 0)
+	c, i := uvarint(e.rest, i)
+	e.last += uint32(distance>>1) ^ -uint32(distance&1) // the lowest bit is the sign
+	e.rest, e.left = e.rest[i:], e.left-1
+	return e.last, uint32(c), true
+}
+
+// uvarint returns the number at position i, and the position after it. It is faster than
+// binary.Uvarint, because it checks nothing.
+func uvarint(b []byte, i int) (n uint64, end int) {
+	for shift := 0; ; i, shift = i+1, shift+7 {
+		if n |= uint64(b[i]&0x7f) << (shift & 63); b[i] < 0x80 {
+			return n, i + 1
 		}
-		i++
 	}
-	e.rest = b[i:]
-	return e.last, class, true
 }

@@ -31,7 +31,7 @@ type lassoSearch struct {
 	most      int      // maximum length of a lasso
 
 	// A breadth-first search finds the nodes where a loop can begin. A key is a node after the violation
-	// has begun. Before, it is o.nodes() plus the state.
+	// has begun. Before, it is o.nodes() plus the state, as if the monitor had one more state.
 	parent   []uint32 // by key: the previous key plus 1; for initial states, the key itself plus 1
 	queue    []uint32 // keys
 	levels   []int    // by number of steps: index in queue of the first key that takes more
@@ -77,9 +77,6 @@ func (g *Graph) refutation(ctx context.Context, o *Property, conditions *conditi
 	l, words := g.newLassoSearch(o, conditions)
 	defer memory.Release(words)
 	for key := range l.keys(ctx) {
-		if _, waits := l.waits(key); waits {
-			continue
-		}
 		if _, monitor := o.split(key); monitor == o.monitor.Lost {
 			b := l.behaviour(&lasso{key: key})
 			b.Loop = -1
@@ -112,9 +109,7 @@ const begins = outside
 // arrive adds a state in which the violation has not begun before.
 func (l *lassoSearch) arrive(state, from uint32) {
 	if !l.o.anywhere {
-		for rest := l.o.begins(state); rest != 0; {
-			var n uint32
-			n, rest = l.o.first(state, rest)
+		for n := range l.o.pairs(state, l.o.begins(state)) {
 			l.enqueue(n, from)
 		}
 	}
@@ -137,10 +132,7 @@ func (l *lassoSearch) enqueue(key, from uint32) {
 
 // waits reports whether the violation has not begun yet. If so, it returns the state.
 func (l *lassoSearch) waits(key uint32) (state uint32, waits bool) {
-	if key < l.o.nodes() {
-		return 0, false
-	}
-	return key - l.o.nodes(), true
+	return key - l.o.nodes(), key >= l.o.nodes()
 }
 
 // keys yields the keys in breadth-first order, with the number of steps. It ends with ctx.
@@ -186,19 +178,12 @@ func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 // follow adds the successors of a key.
 func (l *lassoSearch) follow(key uint32) {
 	if state, waits := l.waits(key); waits {
-		for e := l.g.read(state); ; {
-			to, _, ok := e.next()
-			if !ok {
-				return
-			}
+		for to := range l.g.edges(state) {
 			l.arrive(to, key)
 		}
+		return
 	}
-	for e := l.o.read(key); ; {
-		n, _, ok := l.o.next(&e)
-		if !ok {
-			return
-		}
+	for n := range l.o.steps(key) {
 		if l.o.exists(n) {
 			l.enqueue(n, key)
 		}
@@ -270,11 +255,7 @@ func (l *lassoSearch) nearest(ctx context.Context, from uint32, edge func(class 
 		}
 	}()
 	for i := 0; i < len(queue) && ctx.Err() == nil; i++ {
-		for e := l.o.read(queue[i]); ; {
-			n, class, ok := l.o.next(&e)
-			if !ok {
-				break
-			}
+		for n, class := range l.o.steps(queue[i]) {
 			isNew := l.component[n] == inside
 			if !isNew && l.component[n] < visited {
 				continue // outside
@@ -303,11 +284,7 @@ func (l *lassoSearch) nearest(ctx context.Context, from uint32, edge func(class 
 // of the step count.
 func (l *lassoSearch) takenBy(from, to uint32, bits []uint64) {
 	clear(bits)
-	for e := l.o.read(from); ; {
-		t, class, ok := l.o.next(&e)
-		if !ok {
-			return
-		}
+	for t, class := range l.o.steps(from) {
 		if t == to {
 			l.add(class, bits)
 		}
@@ -375,11 +352,7 @@ func (l *lassoSearch) first(ctx context.Context, loops *loopSearch, width int) (
 func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 	var path []uint32
 	for key := found.key; ; key = l.parent[key] - 1 {
-		n := key
-		if state, waits := l.waits(key); waits {
-			n = state
-		}
-		path = append(path, n)
+		path = append(path, key)
 		if l.parent[key] == key+1 {
 			break
 		}
@@ -387,7 +360,7 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 	slices.Reverse(path)
 	states := slices.Concat(path, found.path, found.loop)
 	for i, n := range states {
-		states[i] = l.o.state(n)
+		states[i] = l.o.state(n) // also if n is a key that waits
 	}
 	b := &machine.Behaviour{Loop: found.prefix + len(found.path)}
 	if l.o.monitor.States() > 1 && len(found.loop) > 0 {

@@ -18,6 +18,7 @@ import (
 	"errors"
 	"time"
 
+	"mc/checker/internal/engine"
 	"mc/checker/internal/memory"
 	"mc/model/machine"
 )
@@ -36,58 +37,49 @@ func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *machine.
 			err = out
 		}
 	}()
-	if err := o.fits(); err != nil {
-		r := g.m.Properties[o.index].Result(machine.Incomplete)
-		return &r, err
-	}
-	result := func(v machine.Verdict) *machine.Result {
-		res := g.m.Properties[o.index].Result(v)
-		return &res
+	property := &g.m.Properties[o.index]
+	incomplete := new(property.Result(machine.Incomplete))
+	if uint64(o.monitor.States()+1)*uint64(o.states) > MaxNodes { // see the keys of lassoSearch
+		return incomplete, errors.New("too many states for " + property.Name)
 	}
 	if err := g.splitByElement(ctx); err != nil {
 		return nil, err
 	}
-	declared := g.declared
-	conditions := o.prepare(declared, nil)
+	conditions := o.prepare(g.declared)
 	if b := g.refutation(ctx, o, conditions); b != nil {
-		r = result(machine.Violated)
+		r = new(property.Result(machine.Violated))
 		r.Behaviour, r.Steps = b, b.Steps()
 		return r, nil
 	}
 	found := g.fairComponents(ctx, o, conditions)
-	verdict := machine.Incomplete
-	switch {
-	case found.len() > 0:
-		verdict = machine.Violated
-	case whole && g.Open && !g.judges(ctx, o, conditions) && ctx.Err() == nil:
-		return result(machine.Incomplete), ErrLeaves
-	case whole:
-		verdict = machine.Holds
-	}
-	if found.len() == 0 && ctx.Err() != nil {
-		return nil, TooLate(ctx)
-	}
-	r = result(verdict)
-	if verdict == machine.Holds {
+	if found.len() == 0 {
+		switch leaves := whole && g.Open && !g.judges(ctx, o, conditions); {
+		case ctx.Err() != nil:
+			return nil, TooLate(ctx)
+		case leaves:
+			return incomplete, ErrLeaves
+		case !whole:
+			return incomplete, nil
+		}
+		r = new(property.Result(machine.Holds))
 		r.Vacuous = !o.possible()
-		r.NeedsNoFairness = len(declared) > 0 && !r.Vacuous && !g.needsFairness(ctx, o)
-	}
-	if verdict != machine.Violated {
+		r.NeedsNoFairness = len(conditions.all) > 0 && !r.Vacuous && !g.needsFairness(ctx, o)
 		return r, nil
 	}
-	late, cancel := endsAfter(ctx, lassoGrace)
-	defer cancel()
+	r = new(property.Result(machine.Violated))
+	late, release := engine.Prolong(ctx, lassoGrace)
+	defer release()
 	effort := g.Effort
 	r.Behaviour = g.lasso(ctx, late, o, conditions, found, &effort)
 	if r.Behaviour == nil && late.Err() == nil {
 		// The search ended early. It has found the states, but not stored the steps to them.
-		return result(machine.Incomplete), nil
+		return incomplete, nil
 	}
 	if r.Behaviour == nil {
 		return r, errors.New(context.Cause(ctx).Error() + ", before a counterexample was built")
 	}
 	r.Steps = r.Behaviour.Steps()
-	r.Explanation = g.explain(ctx, o, declared, r.Behaviour, &effort)
+	r.Explanation = g.explain(ctx, o, conditions.all, r.Behaviour, &effort)
 	return r, nil
 }
 
@@ -99,16 +91,3 @@ func TooLate(ctx context.Context) error {
 // lassoGrace is the time left to create a lasso after the context has ended, if the
 // property is known to be violated.
 const lassoGrace = 100 * time.Millisecond
-
-// endsAfter returns a context that ends some time after ctx.
-func endsAfter(ctx context.Context, grace time.Duration) (context.Context, context.CancelFunc) {
-	late, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	stop := context.AfterFunc(ctx, func() {
-		select {
-		case <-time.After(grace):
-		case <-late.Done():
-		}
-		cancel()
-	})
-	return late, func() { stop(); cancel() }
-}

@@ -15,15 +15,9 @@ import (
 // If two unfinished loops have reached the same node, and the tally of one has all bits
 // of the other, then the other one can be dropped.
 
-// none returns an empty set of conditions.
-func (l *lassoSearch) none() []uint64 { return make([]uint64, l.words) }
-
 // newTally returns the tally of a loop that has only visited n.
 func (l *lassoSearch) newTally(n uint32) []uint64 {
-	t := slices.Concat(l.none(), l.none())
-	for i := range l.words {
-		t[l.words+i] = ^uint64(0)
-	}
+	t := append(l.none(), slices.Repeat([]uint64{^uint64(0)}, l.words)...)
 	l.enter(t, t, l.none(), l.enabledAt(n, l.none()))
 	return t
 }
@@ -59,8 +53,7 @@ func (s *conditionSet) fair(tally []uint64) bool {
 func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
 	l.enabled(l.g, l.o.state(n), bits)
 	for rest := l.o.broken(n); rest != 0; rest &= rest - 1 {
-		i := len(l.all) + mathbits.TrailingZeros32(rest)
-		bits[i/64] |= 1 << (i % 64)
+		setBit(bits, len(l.all)+mathbits.TrailingZeros32(rest))
 	}
 	return bits
 }
@@ -88,7 +81,7 @@ type loopSearch struct {
 	touched []uint32 // indices of nodes that have tallies
 	tally   []uint64
 	edgeTo  map[uint32]int // by target, while a node is read
-} // by target; scratch for read
+}
 
 // loopNode is a node inside a component.
 type loopNode struct {
@@ -258,11 +251,7 @@ func (l *loopSearch) read(node uint32) {
 	}
 	n, first := l.nodes[node].node, len(l.targets)
 	clear(l.edgeTo)
-	for e := l.o.read(n); ; {
-		t, class, ok := l.o.next(&e)
-		if !ok {
-			break
-		}
+	for t, class := range l.o.steps(n) {
 		l.effort -= edgeEffort
 		if l.component[t] != l.component[n] {
 			continue

@@ -82,7 +82,7 @@ func (c *countdown) Err() error { c.asked.Add(1); return nil }
 func TestEachPhaseLooksAtItsContext(t *testing.T) {
 	const n = 10000
 	g, o := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
-	conditions, effort := o.prepare(g.m.Conditions(), nil), g.Effort
+	conditions, effort := o.prepare(g.m.Conditions()), g.Effort
 	var found groups
 	for _, phase := range []struct {
 		name   string
@@ -107,7 +107,7 @@ func TestNoTimeForALasso(t *testing.T) {
 	g, o := explored(t, ringOf(t, 2, model.Eventually("E", func(s *ring) bool { return s.At == 2 })))
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
-	conditions, effort := o.prepare(g.m.Conditions(), nil), g.Effort
+	conditions, effort := o.prepare(g.m.Conditions()), g.Effort
 	found := g.fairComponents(context.Background(), o, conditions)
 	if found.len() != 1 {
 		t.Fatalf("got %d fair components, want 1", found.len())

@@ -1,7 +1,7 @@
 package liveness
 
 import (
-	"errors"
+	"iter"
 	"math/bits"
 	"slices"
 	"sync/atomic"
@@ -80,14 +80,6 @@ func (o *Property) Close() {
 // nodes returns an upper bound for the node numbers.
 func (o *Property) nodes() uint32 { return uint32(o.monitor.States()) * o.states }
 
-// fits returns an error if there are too many nodes. A search for lassos also needs a number for each state.
-func (o *Property) fits() error {
-	if uint64(o.monitor.States()+1)*uint64(o.states) > MaxNodes {
-		return errors.New("too many states for " + o.g.m.Properties[o.index].Name)
-	}
-	return nil
-}
-
 // split returns the state and the state of the monitor of a node.
 func (o *Property) split(node uint32) (state uint32, monitor int) {
 	if node < o.states {
@@ -101,10 +93,18 @@ func (o *Property) state(node uint32) uint32 {
 	return state
 }
 
-// first returns the first node of a state and a set of monitor states that is not empty, and the other
-// monitor states.
-func (o *Property) first(state uint32, monitors uint32) (node, rest uint32) {
-	return uint32(bits.TrailingZeros32(monitors))*o.states + state, monitors & (monitors - 1)
+// first returns the first node of a state and a set of monitor states that is not empty.
+func (o *Property) first(state uint32, monitors uint32) uint32 {
+	return uint32(bits.TrailingZeros32(monitors))*o.states + state
+}
+
+// pairs yields the nodes of a state and a set of monitor states.
+func (o *Property) pairs(state, monitors uint32) iter.Seq[uint32] {
+	return func(yield func(uint32) bool) {
+		for rest := monitors; rest != 0 && yield(o.first(state, rest)); {
+			rest &= rest - 1
+		}
+	}
 }
 
 // possible reports whether a violation could begin in some state if the rest of the behaviour was
@@ -153,7 +153,18 @@ func (o *Property) after(monitor int, state uint32) uint32 {
 	return o.monitor.Next(monitor, o.at(state))
 }
 
-// stepReader reads the steps from a node. Searches keep many of them on a stack.
+// steps yields the target and the class of each step from a node.
+func (o *Property) steps(node uint32) iter.Seq2[uint32, uint32] {
+	return func(yield func(target, class uint32) bool) {
+		for r := o.read(node); ; {
+			if target, class, ok := o.next(&r); !ok || !yield(target, class) {
+				return
+			}
+		}
+	}
+}
+
+// stepReader reads the steps from a node. The depth-first search keeps many of them on a stack.
 type stepReader struct {
 	edges   edgeReader
 	monitor uint32
@@ -178,6 +189,6 @@ func (o *Property) next(r *stepReader) (target, class uint32, ok bool) {
 		}
 		r.rest = o.after(int(r.monitor), to)
 	}
-	target, r.rest = o.first(r.edges.last, r.rest)
+	target, r.rest = o.first(r.edges.last, r.rest), r.rest&(r.rest-1)
 	return target, r.class, true
 }

@@ -3,13 +3,14 @@ package liveness
 import (
 	"context"
 	"runtime"
-	"sync"
 
+	"mc/checker/internal/engine"
 	"mc/checker/internal/memory"
 	"mc/checker/internal/seen"
 )
 
-// components finds the strongly connected components that are reachable from given roots. It uses Pearce's algorithm ("A Space-Efficient Algorithm for
+// components finds the strongly connected components that are reachable from given roots.
+// It uses Pearce's algorithm ("A Space-Efficient Algorithm for
 // Finding Strongly Connected Components", 2016), a variant of Tarjan's (1972) that
 // needs one number per node. This version is iterative.
 //
@@ -48,28 +49,18 @@ func newComponents(ctx context.Context, o *Property, visit func(nodes []uint32, 
 	nodes := int(o.nodes())
 	c.words = memory.Allocate((nodes + 1) / 2)
 	c.rank = memory.Halves(c.words)
-	inParallel(nodes, func(from, to int) {
-		for n := from; n < to; n++ {
-			if n%askEvery == 0 && ctx.Err() != nil {
-				return
-			}
+	cores := make([]struct{}, min(runtime.GOMAXPROCS(0), nodes>>16+1))
+	engine.Each(cores, nodes/askEvery+1, func(_ struct{}, block int) {
+		if ctx.Err() != nil {
+			return
+		}
+		for n := block * askEvery; n < min(nodes, (block+1)*askEvery); n++ {
 			if !o.g.set.Exists(seen.Ref(o.state(uint32(n)))) || !o.exists(uint32(n)) {
 				c.rank[n] = outside
 			}
 		}
 	})
 	return c
-}
-
-// inParallel splits the range from 0 to n into one part per processor and calls do for
-// each part.
-func inParallel(n int, do func(from, to int)) {
-	var wg sync.WaitGroup
-	part := n/runtime.GOMAXPROCS(0) + 1
-	for from := 0; from < n; from += part {
-		wg.Go(func() { do(from, min(from+part, n)) })
-	}
-	wg.Wait()
 }
 
 func (c *components) close() { memory.Release(c.words) }

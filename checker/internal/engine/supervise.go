@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"time"
@@ -105,4 +106,10 @@ func fieldsText(m *machine.Machine, state []byte) string {
 		return "where all fields are 0, false or empty"
 	}
 	return strings.Join(parts, ", ")
+}
+
+// Prolong returns a context that ends some time after ctx.
+func Prolong(ctx context.Context, by time.Duration) (_ context.Context, release func() bool) {
+	late, cancel := context.WithCancel(context.Background())
+	return late, context.AfterFunc(ctx, func() { time.AfterFunc(by, cancel) })
 }
