@@ -70,10 +70,7 @@ func (e *Expander) complete(f *Finding, b *machine.Behaviour, stored []byte) err
 // Successors replaces the batch by the successors of a state, and returns it. There are none if the
 // state is outside the bound or the spec fails.
 func (e *Expander) Successors(state []byte) *machine.Batch {
-	e.Clear()
-	if within, fault := e.Judge.Within(state); within && fault == nil {
-		_ = e.Judge.Expand(state, e.Batch)
-	}
+	_, _ = e.Judge.Successors(state, e.Batch)
 	return e.Batch
 }
 
