@@ -17,16 +17,16 @@ import (
 func TestWatchdog(t *testing.T) {
 	for _, c := range []struct {
 		name  string
-		at    machines.Spin
+		at    string
 		want  string
 		steps int // to the state
 	}{
-		{"guard", machines.Spin{Guard: true}, "Right(by=1): does not return: more than 40ms, in the state N=5, M=7", 12},
-		{"effect", machines.Spin{Effect: true}, "Up: does not return: more than 40ms, in the state N=5, M=7", 12},
-		{"property", machines.Spin{Property: true}, "property Inside: does not return: more than 40ms, in the state N=5, M=7", 12},
-		{"step invariant", machines.Spin{Step: true}, "property Grows: does not return: more than 40ms, in the state N=5, M=7", 12},
-		{"initial state", machines.Spin{Initial: true}, "property Begins: does not return: more than 40ms, in the state where all fields are 0, false or empty", 0},
-		{"once", machines.Spin{Wait: true}, "Right(by=0): does not return: more than 40ms, in the state N=5, M=7", 12},
+		{"guard", "guard", "Right(by=1): does not return: more than 40ms, in the state N=5, M=7", 12},
+		{"effect", "effect", "Up: does not return: more than 40ms, in the state N=5, M=7", 12},
+		{"property", "property", "property Inside: does not return: more than 40ms, in the state N=5, M=7", 12},
+		{"step invariant", "step", "property Grows: does not return: more than 40ms, in the state N=5, M=7", 12},
+		{"initial state", "initial", "property Begins: does not return: more than 40ms, in the state where all fields are 0, false or empty", 0},
+		{"once", "once", "Right(by=0): does not return: more than 40ms, in the state N=5, M=7", 12},
 	} {
 		for _, workers := range []int{1, 3} {
 			t.Run(c.name, func(t *testing.T) {
@@ -66,7 +66,7 @@ func TestWatchdog(t *testing.T) {
 // It ends a worker without a panic.
 func TestGoexit(t *testing.T) {
 	for where, want := range map[string]string{
-		"guard": "Right", "effect": "Right", "property": "property Inside", "step": "property Grows", "bound": "bound Within",
+		"guard": "Right(by=1)", "effect": "Up", "property": "property Inside", "step": "property Grows", "bound": "bound Within",
 	} {
 		m := machines.Exits(t, where)
 		want += ": ends its goroutine, like runtime.Goexit and t.FailNow: in the state N=5, M=7"

@@ -9,7 +9,7 @@ import (
 )
 
 func TestWatchdogOfWalks(t *testing.T) {
-	m := machines.Spins(t, machines.Spin{Guard: true})
+	m := machines.Spins(t, "guard")
 	for _, workers := range []int{1, 3} {
 		r := Run(t.Context(), m, Options{Workers: workers, Seed: 1, Walks: 20_000, Depth: 40, StepTimeout: 40 * time.Millisecond})
 		if !r.Hangs() || r.Incomplete != checker.StepDoesNotReturn {
@@ -18,8 +18,8 @@ func TestWatchdogOfWalks(t *testing.T) {
 		if got, want := r.Fault.Fault.Error(), "Right(by=1): does not return: more than 40ms, in the state N=5, M=7"; got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
-		if err := m.Replay(r.Fault); err != nil || m.Fields(r.Fault.States[r.Fault.Steps()])[0].Value != "5" {
-			t.Errorf("got %v, %v", err, m.Fields(r.Fault.States[r.Fault.Steps()]))
+		if err := m.Replay(r.Fault); err != nil || m.Underived().Fields(r.Fault.States[r.Fault.Steps()])[0].Value != "5" {
+			t.Errorf("got %v, %v", err, m.Underived().Fields(r.Fault.States[r.Fault.Steps()]))
 		}
 	}
 }
@@ -27,7 +27,7 @@ func TestWatchdogOfWalks(t *testing.T) {
 // TestGoexit checks that a call of runtime.Goexit is reported as a fault of the spec.
 func TestGoexit(t *testing.T) {
 	for where, want := range map[string]string{
-		"guard": "Right", "effect": "Right", "property": "property Inside", "step": "property Grows", "bound": "bound Within",
+		"guard": "Right(by=1)", "effect": "Up", "property": "property Inside", "step": "property Grows", "bound": "bound Within",
 	} {
 		m := machines.Exits(t, where)
 		want += ": ends its goroutine, like runtime.Goexit and t.FailNow: in the state N=5, M=7"
