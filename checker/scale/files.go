@@ -60,7 +60,10 @@ func replace(path string, write func(*os.File) error) error {
 
 // syncFile waits until a file is on the disk. Tests replace it.
 var syncFile = func(path string) error {
-	f, err := os.Open(path)
+	f, err := os.OpenFile(path, os.O_WRONLY, 0) // Windows needs this mode
+	if err != nil {
+		f, err = os.Open(path) // a directory
+	}
 	if err != nil {
 		return err
 	}
