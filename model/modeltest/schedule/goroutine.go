@@ -85,7 +85,6 @@ type goroutine struct {
 	arrived int    // when it was certain that it waits: the number of a pause; 0 if it is not
 	woken   bool   // by a sync.Cond
 	clock   clock
-	last    int // step at which it ran last
 }
 
 // grant lets a goroutine go on.
@@ -122,6 +121,13 @@ func park(o *op) grant {
 		return grant{kase: -1}
 	}
 	return g.stop(o)
+}
+
+// change is a point before an operation that never waits. The controller applies it to its own object for the
+// key. Without a search, the result is zero.
+func change[T any](at string, u use, apply func(x *object) T) T {
+	result, _ := park(&op{at: at, uses: []use{u}, then: func(r *run, _ *step) any { return apply(r.object(u.key)) }}).value.(T)
+	return result
 }
 
 func (g *goroutine) stop(o *op) grant {
@@ -177,10 +183,8 @@ func (t *Token) Start() func() {
 	g.busy.Store(true)
 	g.stop(&op{at: t.from})
 	return func() {
-		if p := recover(); p != nil {
-			if !g.ending {
-				g.stop(&op{at: "panic", fault: fmt.Sprintf("panic: %v\n%s", p, Frames(string(debug.Stack())))})
-			}
+		if p := recover(); p != nil && !g.ending {
+			g.stop(&op{at: "panic", fault: fmt.Sprintf("panic: %v\n%s", p, Frames(string(debug.Stack())))})
 		}
 		if !g.ending {
 			g.stop(&op{at: "end", ended: true})

@@ -26,11 +26,7 @@ func (c clock) knows(s *step) bool { return int(s.g) < len(c) && int(c[s.g]) > s
 
 // everything returns the clock of what happens after all steps.
 func (r *run) everything() clock {
-	c := make(clock, len(r.all))
-	for i := range c {
-		c[i] = int32(r.steps)
-	}
-	return c
+	return slices.Repeat(clock{int32(r.steps)}, len(r.all))
 }
 
 // usesOf returns what the next operation of a goroutine uses.
@@ -40,19 +36,27 @@ func (r *run) usesOf(g *goroutine) []use {
 	}
 	uses := slices.Clone(g.uses)
 	for _, c := range g.cases {
-		k := c.key()
+		k := c.side().key
 		if k == nil {
 			continue
 		}
 		u := use{k, alone}
-		if x := r.objects[k]; c.signals() || x != nil && x.closed {
+		if x := r.objects[k]; c.side().signal || x != nil && x.closed {
 			u.how = reads
 		}
-		if uses = append(uses, u); c.signals() {
+		if uses = append(uses, u); c.side().signal {
 			uses = append(uses, use{contexts, reads})
 		}
 	}
 	return uses
+}
+
+// usesOfMove returns what the goroutines of a move use.
+func (r *run) usesOfMove(m move) []use {
+	if m.partner < 0 {
+		return r.usesOf(r.all[m.g])
+	}
+	return slices.Concat(r.usesOf(r.all[m.g]), r.usesOf(r.all[m.partner]))
 }
 
 // contexts is the key of everything about contexts. A context ends together with those that were made from it.
@@ -72,9 +76,6 @@ func (r *run) conflicts(uses []use) (c clock) {
 
 // mark sets the clock of a step.
 func (r *run) mark(s *step) {
-	if !r.ordered {
-		return
-	}
 	others := join(r.conflicts(s.uses), make(clock, len(r.all)))
 	if s.clock = join(s.before, others); s.partner < 0 {
 		s.halves = []*step{s}
@@ -157,21 +158,14 @@ func (t *tree) before(r *run, s *step) {
 	t.sleep = nil
 	for _, m := range slices.Concat(n.sleep, n.done) {
 		apart := m.g != s.g && m.g != s.partner && (m.partner < 0 || m.partner != s.g && m.partner != s.partner)
-		if !apart || t.all || slices.Contains(t.sleep, m) {
-			continue
-		}
-		uses := r.usesOf(r.all[m.g])
-		if m.partner >= 0 {
-			uses = slices.Concat(uses, r.usesOf(r.all[m.partner]))
-		}
-		if independent(uses, s.uses) {
+		if apart && !t.all && !slices.Contains(t.sleep, m) && independent(r.usesOfMove(m), s.uses) {
 			t.sleep = append(t.sleep, m)
 		}
 	}
 }
 
 // took finds the earlier steps that could come after s.
-func (t *tree) took(r *run, s *step) {
+func (t *tree) took(s *step) {
 	if t.steps = append(t.steps, s); t.all {
 		return
 	}
@@ -263,9 +257,6 @@ func (p plan) choose(r *run, can []move) int {
 	}
 	return 0
 }
-func (plan) before(*run, *step) {}
-func (plan) took(*run, *step)   {}
-func (plan) over(*run)          {}
 
 // chance makes moves at random. If it is calm, the goroutine that ran last mostly goes on: some faults need a few
 // changes at the right moment, and others many.
@@ -280,6 +271,3 @@ func (c chance) choose(r *run, can []move) int {
 	}
 	return c.IntN(len(can))
 }
-func (chance) before(*run, *step) {}
-func (chance) took(*run, *step)   {}
-func (chance) over(*run)          {}

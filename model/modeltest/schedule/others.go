@@ -43,11 +43,10 @@ func CondWait(at string, c *sync.Cond) {
 		return
 	}
 	k := unsafe.Pointer(c)
-	park(&op{at: at, uses: []use{{k, alone}}, then: func(r *run, _ *step) any {
-		x := r.object(k)
+	change(at, use{k, alone}, func(x *object) any {
 		x.waiting = append(x.waiting, g)
 		return nil
-	}})
+	})
 	LockerUnlock(at, c.L)
 	park(&op{at: at, ready: func(*run) bool { return g.woken }, then: func(*run, *step) any { g.woken = false; return nil }})
 	acquire(k)
@@ -85,11 +84,10 @@ func Add(at string, w *sync.WaitGroup, n int) {
 		release(k)
 		g.notes = append(g.notes, note{use{k, done}, n})
 	default:
-		first := park(&op{at: at, uses: []use{{k, counts}}, then: func(r *run, _ *step) any {
-			x := r.object(k)
+		first := change(at, use{k, counts}, func(x *object) bool {
 			x.n += n
 			return x.n == n
-		}}).value.(bool)
+		})
 		if first {
 			read(k) // the race detector knows from it that the first Add must come before Wait
 		}
@@ -123,12 +121,10 @@ func Wait(at string, w *sync.WaitGroup) {
 // Go is w.Go(f).
 func Go(at string, w *sync.WaitGroup, f func()) {
 	Add(at, w, 1)
-	t := Spawn(at)
-	go func() {
-		defer t.Start()()
+	go Func(at, func() {
 		defer Done(at, w)
 		f()
-	}()
+	})()
 }
 
 // OnceDo is o.Do(f).
@@ -178,15 +174,14 @@ func Get(at string, p *sync.Pool) any {
 		return p.Get()
 	}
 	k := unsafe.Pointer(p)
-	v := park(&op{at: at, uses: []use{{k, alone}}, then: func(r *run, _ *step) any {
-		x := r.object(k)
+	v := change(at, use{k, alone}, func(x *object) any {
 		if len(x.pool) == 0 {
 			return nil
 		}
 		v := x.pool[len(x.pool)-1]
 		x.pool = x.pool[:len(x.pool)-1]
 		return v
-	}}).value
+	})
 	acquire(k)
 	if v == nil && p.New != nil {
 		return p.New()
@@ -202,11 +197,10 @@ func Put(at string, p *sync.Pool, v any) {
 	}
 	k := unsafe.Pointer(p)
 	release(k)
-	park(&op{at: at, uses: []use{{k, alone}}, then: func(r *run, _ *step) any {
-		x := r.object(k)
+	change(at, use{k, alone}, func(x *object) any {
 		x.pool = append(x.pool, v)
 		return nil
-	}})
+	})
 }
 
 // alarm is the time when a timer strikes.
@@ -242,16 +236,11 @@ func Sleep(at string, d time.Duration) {
 
 // Stop is t.Stop().
 func Stop(at string, t *time.Timer) bool {
-	struck := false
-	if current() != nil && t.C != nil {
-		k := pointer(t.C)
-		struck = park(&op{at: at, uses: []use{{k, alone}}, then: func(r *run, _ *step) any { // its value is lost
-			x := r.object(k)
-			had := x.held != nil
-			x.held = nil
-			return had
-		}}).value.(bool)
-	}
+	struck := t.C != nil && change(at, use{pointer(t.C), alone}, func(x *object) bool { // its value is lost
+		had := x.held != nil
+		x.held = nil
+		return had
+	})
 	return t.Stop() || struck
 }
 

@@ -50,8 +50,7 @@ func Send[C ~chan<- T | ~chan T, T any](at string, c C) func(T) {
 
 // Close is close(c).
 func Close[C ~chan<- T | ~chan T, T any](at string, c C) {
-	k := pointer(c)
-	park(&op{at: at, uses: []use{{k, alone}}, then: func(r *run, _ *step) any { r.object(k).closed = true; return nil }})
+	change(at, use{pointer(c), alone}, func(x *object) any { x.closed = true; return nil })
 	close(c)
 }
 
@@ -59,37 +58,42 @@ func pointer[C any](c C) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Point
 
 // Case is a case of a select statement.
 type Case interface {
-	key() unsafe.Pointer
-	sends() bool
-	signals() bool     // whether it receives from a channel that may belong to a context
+	side() *end
 	ready(r *run) bool // whether it can take place without a partner
-	meets(Case) bool   // whether the other case can be the partner
 	do(with Case)      // with the partner, or nil
-	share()            // makes what happened before visible to the partner
 	native() reflect.SelectCase
 	set(v reflect.Value, ok bool)
 }
 
+// end is the end of a channel that a case uses. Its address orders the case and its partner for the race detector.
+type end struct {
+	key      unsafe.Pointer
+	sends    bool
+	buffered bool
+	signal   bool // whether it receives from a channel that may belong to a context
+}
+
+func (e *end) side() *end { return e }
+
+// meets reports whether two cases can be partners.
+func (e *end) meets(o *end) bool { return e.key == o.key && e.sends != o.sends && !e.buffered }
+
 // RecvCase receives V.
 type RecvCase[T any] struct {
-	c      <-chan T
-	signal bool
-	V      T
-	OK     bool
+	end
+	c  <-chan T
+	V  T
+	OK bool
 }
 
 // RecvC is case <-c.
 func RecvC[C ~<-chan T | ~chan T, T any](c C) *RecvCase[T] {
 	_, signal := any(c).(<-chan struct{})
-	return &RecvCase[T]{c: c, signal: signal}
+	return &RecvCase[T]{end: end{pointer(c), false, cap(c) > 0, signal}, c: c}
 }
 
-func (r *RecvCase[T]) key() unsafe.Pointer { return pointer(r.c) }
-func (r *RecvCase[T]) sends() bool         { return false }
-func (r *RecvCase[T]) signals() bool       { return r.signal }
-
 func (r *RecvCase[T]) ready(run *run) bool {
-	x := run.object(r.key())
+	x := run.object(r.key)
 	if len(r.c) > 0 || x.closed || x.held != nil {
 		return true
 	}
@@ -106,22 +110,14 @@ func (r *RecvCase[T]) ready(run *run) bool {
 	}
 }
 
-func (r *RecvCase[T]) meets(c Case) bool {
-	_, ok := c.(*SendCase[T])
-	return ok && cap(r.c) == 0
-}
-
 func (r *RecvCase[T]) do(from Case) {
 	if from == nil {
 		r.V, r.OK = <-r.c
 		return
 	}
-	s := from.(*SendCase[T])
-	acquire(unsafe.Pointer(s))
-	r.take(s)
+	acquire(unsafe.Pointer(from.side()))
+	r.take(from.(*SendCase[T]))
 }
-
-func (r *RecvCase[T]) share() { release(unsafe.Pointer(r)) }
 
 func (r *RecvCase[T]) native() reflect.SelectCase {
 	return reflect.SelectCase{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(r.c)}
@@ -134,34 +130,25 @@ func (r *RecvCase[T]) take(s *SendCase[T]) { r.V, r.OK = s.v, true }
 
 // SendCase sends a value.
 type SendCase[T any] struct {
+	end
 	c chan<- T
 	v T
 }
 
 // SendC is case c <- v.
 func SendC[C ~chan<- T | ~chan T, T any](c C) func(T) *SendCase[T] {
-	return func(v T) *SendCase[T] { return &SendCase[T]{c, v} }
+	return func(v T) *SendCase[T] { return &SendCase[T]{end{pointer(c), true, cap(c) > 0, false}, c, v} }
 }
 
-func (s *SendCase[T]) key() unsafe.Pointer { return pointer(s.c) }
-func (s *SendCase[T]) sends() bool         { return true }
-func (s *SendCase[T]) signals() bool       { return false }
-func (s *SendCase[T]) ready(r *run) bool   { return len(s.c) < cap(s.c) || r.object(s.key()).closed }
-
-func (s *SendCase[T]) meets(c Case) bool {
-	_, ok := c.(*RecvCase[T])
-	return ok && cap(s.c) == 0
-}
+func (s *SendCase[T]) ready(r *run) bool { return len(s.c) < cap(s.c) || r.object(s.key).closed }
 
 func (s *SendCase[T]) do(to Case) {
 	if to == nil {
 		s.c <- s.v
 		return
 	}
-	acquire(unsafe.Pointer(to.(*RecvCase[T])))
+	acquire(unsafe.Pointer(to.side()))
 }
-
-func (s *SendCase[T]) share() { release(unsafe.Pointer(s)) }
 
 func (s *SendCase[T]) native() reflect.SelectCase {
 	return reflect.SelectCase{Dir: reflect.SelectSend, Chan: reflect.ValueOf(s.c), Send: reflect.ValueOf(&s.v).Elem()}
@@ -187,7 +174,7 @@ func Select(at string, dflt bool, cases ...Case) int {
 		return i
 	}
 	for _, c := range cases {
-		c.share()
+		release(unsafe.Pointer(c.side()))
 	}
 	next := park(&op{at: at, cases: cases, dflt: dflt})
 	if next.kase >= 0 {
@@ -202,92 +189,70 @@ func Select(at string, dflt bool, cases ...Case) int {
 // not be a point before Unlock.
 var TryLocks bool
 
-func tryLock(l interface {
-	TryLock() bool
-	Unlock()
-}) bool {
+// free reports whether a lock can be taken, and leaves it as it is.
+func free(tryLock func() bool, unlock func()) bool {
 	hide()
 	defer show()
-	if l.TryLock() {
-		l.Unlock()
-		return true
+	ok := tryLock()
+	if ok {
+		unlock()
 	}
-	return false
+	return ok
 }
 
 // Lock is m.Lock().
 func Lock(at string, m *sync.Mutex) {
-	park(&op{at: at, uses: []use{{unsafe.Pointer(m), alone}}, ready: func(*run) bool { return tryLock(m) }})
+	park(&op{at: at, uses: []use{{unsafe.Pointer(m), alone}}, ready: func(*run) bool { return free(m.TryLock, m.Unlock) }})
 	m.Lock()
 }
 
 // Unlock is m.Unlock().
 func Unlock(at string, m *sync.Mutex) {
-	if unlock(at, unsafe.Pointer(m), done, func() bool { return tryLock(m) }) {
-		m.Unlock()
-	}
+	unlock(at, use{unsafe.Pointer(m), done}, m.Unlock, func() bool { return free(m.TryLock, m.Unlock) })
 }
 
-// unlock notes that a lock becomes free. It returns false if this is an error, which would end the process.
-func unlock(at string, m unsafe.Pointer, how how, free func() bool) bool {
-	g := current()
-	switch {
+// unlock calls do and notes that a lock becomes free. If it is free already, the run fails: do would end the process.
+func unlock(at string, u use, do func(), free func() bool) {
+	switch g := current(); {
 	case g == nil:
-		return true
-	case free():
-		if !g.ending {
-			Fail("fatal error: unlock of unlocked mutex at " + at)
+		do()
+	case !free():
+		if TryLocks && !g.ending {
+			park(&op{at: at, uses: []use{{u.key, alone}}})
 		}
-		return false
-	case TryLocks && !g.ending:
-		park(&op{at: at, uses: []use{{m, alone}}})
+		g.notes = append(g.notes, note{use: u})
+		do()
+	case !g.ending:
+		Fail("fatal error: unlock of unlocked mutex at " + at)
 	}
-	g.notes = append(g.notes, note{use: use{m, how}})
-	return true
 }
 
 // WLock is m.Lock().
 func WLock(at string, m *sync.RWMutex) {
 	k := unsafe.Pointer(m)
-	if current() != nil { // a writer that waits keeps new readers out
-		writers := unsafe.Add(k, 1)
-		park(&op{at: at, uses: []use{{writers, counts}}, then: func(r *run, _ *step) any { r.object(writers).n++; return nil }})
-		park(&op{at: at, uses: []use{{k, alone}}, ready: func(*run) bool { return tryLock(m) },
-			then: func(r *run, _ *step) any { r.object(writers).n--; return nil }})
-	}
+	writers := unsafe.Add(k, 1) // a writer that waits keeps new readers out
+	change(at, use{writers, counts}, func(x *object) any { x.n++; return nil })
+	park(&op{at: at, uses: []use{{k, alone}}, ready: func(*run) bool { return free(m.TryLock, m.Unlock) },
+		then: func(r *run, _ *step) any { r.object(writers).n--; return nil }})
 	m.Lock()
 }
 
 // WUnlock is m.Unlock().
 func WUnlock(at string, m *sync.RWMutex) {
-	if unlock(at, unsafe.Pointer(m), done, func() bool { return tryRLock(m) }) {
-		m.Unlock()
-	}
-}
-
-func tryRLock(m *sync.RWMutex) bool {
-	hide()
-	defer show()
-	if m.TryRLock() {
-		m.RUnlock()
-		return true
-	}
-	return false
+	unlock(at, use{unsafe.Pointer(m), done}, m.Unlock, func() bool { return free(m.TryRLock, m.RUnlock) })
 }
 
 // RLock is m.RLock().
 func RLock(at string, m *sync.RWMutex) {
 	k := unsafe.Pointer(m)
 	writers := unsafe.Add(k, 1)
-	park(&op{at: at, uses: []use{{k, reads}, {writers, reads}}, ready: func(r *run) bool { return r.object(writers).n == 0 && tryRLock(m) }})
+	park(&op{at: at, uses: []use{{k, reads}, {writers, reads}}, ready: func(r *run) bool { return r.object(writers).n == 0 && free(m.TryRLock, m.RUnlock) }})
 	m.RLock()
 }
 
 // RUnlock is m.RUnlock().
 func RUnlock(at string, m *sync.RWMutex) {
-	if unlock(at, unsafe.Pointer(m), rdone, func() bool { return tryLock(m) }) {
-		m.RUnlock()
-	}
+	unlock(at, use{unsafe.Pointer(m), rdone}, m.RUnlock, func() bool { return free(m.TryLock, m.Unlock) })
 }
 
 // LockerLock is l.Lock().

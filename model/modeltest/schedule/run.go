@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,32 +24,29 @@ type object struct {
 // run is one run of a function under one schedule.
 type run struct {
 	chooser
-	ordered  bool // whether clocks are needed
-	maxSteps int
-	early    bool // whether timers may strike before all goroutines wait
-	ticks    bool // whether each step takes a microsecond
-	in       chan stop
-	now      atomic.Pointer[goroutine]
-	seq      atomic.Int32
-	all      []*goroutine
-	objects  map[unsafe.Pointer]*object
-	alarms   []alarm
-	picks    plan
-	seed     uint64 // of random numbers
-	steps    int
-	turns    int // number of choices
-	log      []logged
-	streak   int
-	races    int
-	failed   func() bool // whether the test has failed
-	leaks    bool
-	choices  bool // whether there was a choice
-	quiet    bool // whether there is nothing to choose yet
-	resting  bool // whether nothing happens any more
-	pauses   int  // how often all goroutines have waited
-	fault    string
-	cut      bool // whether it was ended after maxSteps
-	ended    bool // whether a redundant schedule was left
+	*Options
+	tree    *tree // the chooser, if the search is systematic
+	in      chan stop
+	now     atomic.Pointer[goroutine]
+	seq     atomic.Int32
+	all     []*goroutine
+	objects map[unsafe.Pointer]*object
+	alarms  []alarm
+	picks   plan
+	seed    uint64 // of random numbers
+	steps   int
+	turns   int // number of choices
+	log     []logged
+	streak  int
+	races   int
+	failed  func() bool // whether the test has failed
+	choices bool        // whether there was a choice
+	quiet   bool        // whether there is nothing to choose yet
+	resting bool        // whether nothing happens any more
+	pauses  int         // how often all goroutines have waited
+	fault   string
+	cut     bool // whether it was ended after Options.Steps
+	ended   bool // whether a redundant schedule was left
 }
 
 type logged struct {
@@ -60,11 +58,6 @@ type logged struct {
 // chooser decides which move comes next, or returns -1 to end the run.
 type chooser interface {
 	choose(r *run, can []move) int
-	// before is called when a move was chosen, and took when all goroutines have stopped again.
-	before(r *run, s *step)
-	took(r *run, s *step)
-	// over is called at the end, unless choose has ended the run.
-	over(r *run)
 }
 
 // move is a way to go on. A move of an unbuffered channel has a partner.
@@ -117,10 +110,8 @@ func (r *run) stopped(g *goroutine, o *op, s *step) {
 		}
 	}
 	r.alarms = append(r.alarms, o.alarms...)
-	g.op, g.parked, g.last = o, !o.ended, r.steps
-	if o.fault != "" && r.fault == "" {
-		r.fault = o.fault
-	}
+	g.op, g.parked = o, !o.ended
+	r.fault = cmp.Or(r.fault, o.fault)
 }
 
 func (r *run) object(key unsafe.Pointer) *object {
@@ -167,8 +158,7 @@ func (r *run) movesOf(g *goroutine, can []move) []move {
 	}
 	certain := false
 	for i, c := range g.cases {
-		k := c.key()
-		if k == nil || r.overtakes(g, c) {
+		if c.side().key == nil || r.overtakes(g, c) {
 			continue
 		}
 		if c.ready(r) {
@@ -182,7 +172,7 @@ func (r *run) movesOf(g *goroutine, can []move) []move {
 			}
 			for j, d := range p.cases {
 				// A move belongs to the side that need not wait, or else to the one that receives.
-				if d.key() == k && c.meets(d) && !r.overtakes(p, d) && !p.dflt && (g.dflt || !c.sends()) {
+				if c.side().meets(d.side()) && !r.overtakes(p, d) && !p.dflt && (g.dflt || !c.side().sends) {
 					can = append(can, move{id, int16(i), int16(p.id), int16(j)})
 					certain = certain || p.arrived > 0
 				}
@@ -201,7 +191,7 @@ func (r *run) overtakes(g *goroutine, c Case) bool {
 	for _, h := range r.all {
 		if h.arrived > 0 && h.parked && (g.arrived == 0 || h.arrived < g.arrived) && h.matched == nil {
 			for _, d := range h.cases {
-				if d.key() == c.key() && d.sends() == c.sends() {
+				if d.side().key == c.side().key && d.side().sends == c.side().sends {
 					return true
 				}
 			}
@@ -224,7 +214,7 @@ func (r *run) pause() {
 // when more happens than on other days.
 var Bubbled bool
 
-// control runs f to its end, to a fault, or for maxSteps.
+// control runs f to its end, to a fault, or for Options.Steps.
 func (r *run) control(name string, f func()) {
 	defer tell()
 	r.in, r.objects = make(chan stop, 64), map[unsafe.Pointer]*object{}
@@ -244,11 +234,11 @@ func (r *run) control(name string, f func()) {
 			}
 			continue
 		}
-		if r.steps >= r.maxSteps {
+		if r.steps >= r.Steps {
 			r.cut = true
 			break
 		}
-		if r.early && len(r.alarms) > 0 {
+		if r.Early && len(r.alarms) > 0 {
 			can = append(can, move{-1, -1, -1, -1})
 		}
 		if r.quiet {
@@ -271,8 +261,8 @@ func (r *run) control(name string, f func()) {
 		}
 		r.step(can[k], k > 0)
 	}
-	if !r.ended {
-		r.chooser.over(r)
+	if !r.ended && r.tree != nil {
+		r.tree.over(r)
 	}
 	switch {
 	case r.fault != "":
@@ -286,13 +276,13 @@ func (r *run) control(name string, f func()) {
 
 // done reports whether the test has ended. Then goroutines are given the chance to end, too.
 func (r *run) done() bool {
-	return !r.all[0].parked && (!r.leaks || !slices.ContainsFunc(r.all, func(g *goroutine) bool { return g.parked }))
+	return !r.all[0].parked && (!r.Leaks || !slices.ContainsFunc(r.all, func(g *goroutine) bool { return g.parked }))
 }
 
 // step makes a move.
 func (r *run) step(m move, other bool) {
 	g := r.all[m.g]
-	s := &step{move: m, number: r.steps, uses: r.usesOf(g), waits: g.ready != nil || g.cases != nil, before: g.clock}
+	s := &step{move: m, number: r.steps, uses: r.usesOfMove(m), waits: g.ready != nil || g.cases != nil, before: g.clock}
 	if g.idle {
 		r.pause()
 		s.before = r.everything()
@@ -303,15 +293,17 @@ func (r *run) step(m move, other bool) {
 	} else if m.partner >= 0 {
 		p := r.all[m.partner]
 		s.before = join(s.before, p.clock)
-		s.uses = append(slices.Clip(s.uses), r.usesOf(p)...)
 		next.from = p.cases[m.pkase]
 		p.matched = &grant{kase: int(m.pkase), from: g.cases[m.kase]}
 	} else if m.kase >= 0 {
-		x := r.object(g.cases[m.kase].key())
+		x := r.object(g.cases[m.kase].side().key)
 		next.from, x.held = x.held, nil
 	}
-	r.chooser.before(r, s)
-	r.mark(s)
+	if r.tree != nil {
+		r.tree.before(r, s)
+		r.mark(s)
+		r.tree.took(s)
+	}
 	g.clock = s.clock
 	if m.partner >= 0 {
 		p := r.all[m.partner]
@@ -325,21 +317,25 @@ func (r *run) step(m move, other bool) {
 	if r.streak++; g != r.now.Load() {
 		r.streak = 0
 	}
-	g.parked, g.arrived = false, 0
-	if r.steps++; r.ticks {
+	if r.steps++; r.Ticks {
 		time.Sleep(time.Microsecond)
 	}
 	progress.Add(1)
-	hide()
-	r.now.Store(g)
-	g.busy.Store(true)
-	g.turn <- next
-	show()
+	r.resume(g, next)
 	r.receive(s)
 	if g.busy.Load() {
 		Outside(g.at + " waits inside the standard library")
 	}
-	r.took(r, s)
+}
+
+// resume lets a goroutine go on.
+func (r *run) resume(g *goroutine, next grant) {
+	g.parked, g.arrived = false, 0
+	hide()
+	defer show()
+	r.now.Store(g)
+	g.busy.Store(true)
+	g.turn <- next
 }
 
 // pass lets time pass until something is possible. It returns false if nothing ever is.
@@ -352,9 +348,7 @@ func (r *run) pass() bool {
 		if r.alarms = r.alarms[1:]; next.every > 0 {
 			r.alarms = append(r.alarms, alarm{next.Add(next.every), next.every})
 		}
-		if wait := time.Until(next.Time); wait > 0 {
-			time.Sleep(wait)
-		}
+		time.Sleep(time.Until(next.Time))
 		if idle {
 			r.pause()
 		}
@@ -402,12 +396,7 @@ func (r *run) end() {
 		if !g.parked {
 			continue
 		}
-		g.parked = false
-		hide()
-		r.now.Store(g)
-		g.busy.Store(true)
-		g.turn <- grant{end: true}
-		show()
+		r.resume(g, grant{end: true})
 		synctest.Wait()
 		hear()
 		for len(r.in) > 0 { // goroutines that were started by a deferred function

@@ -39,7 +39,7 @@ func randomInstruction(r *rand.Rand, dones *int, first bool) instruction {
 		At("add", &s.n[i])
 		return int(s.n[i].Add(1))
 	}
-	switch []int{0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 7, 8, 8, 9, 10, 11, 12, 13, 14, 15, 16}[r.IntN(21)] {
+	switch []int{0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 7, 8, 8, 9, 10, 11, 12, 13, 14, 15, 16, 16, 17, 17}[r.IntN(24)] {
 	case 0:
 		return lock
 	case 1: // two locks, one within the other

@@ -79,7 +79,9 @@ func Search(t *testing.T, o Options, f func(*testing.T)) Result {
 		s.report(s.try(p))
 		return s.res
 	}
-	s.all()
+	if r := s.all(); r != nil {
+		s.found(r)
+	}
 	return s.res
 }
 
@@ -87,14 +89,13 @@ func Search(t *testing.T, o Options, f func(*testing.T)) Result {
 // race, for which there is no other search.
 const racyRuns = 30
 
-// all tries different schedules.
-func (s *searcher) all() {
+// all tries different schedules. It returns the first run with a fault, or nil.
+func (s *searcher) all() *run {
 	systematic := &tree{}
 	if s.Early { // time can pass anywhere, so there are too many
 		systematic = nil
 		if r := s.try(plan(nil)); r.fault != "" {
-			s.found(r)
-			return
+			return r
 		}
 	}
 	for start := time.Now(); s.res.Runs < s.Schedules && time.Since(start) < s.Time; {
@@ -105,17 +106,15 @@ func (s *searcher) all() {
 			}
 			switch {
 			case r.fault != "":
-				s.found(r)
-				return
+				return r
 			case systematic.lost:
 				s.res.Chance = cmp.Or(s.res.Chance, "the test does not always do the same")
 				systematic = nil
 			case !systematic.advance():
+				s.res.Complete = s.res.Cut == "" && s.res.Chance == ""
 				if !s.choices && s.res.Chance == "" {
-					s.res.Complete = s.res.Cut == ""
-					return
-				}
-				if s.res.Complete = s.res.Cut == "" && s.res.Chance == ""; s.res.Complete {
+					return nil
+				} else if s.res.Complete {
 					s.Schedules = s.res.Runs + racyRuns
 				}
 				systematic = nil
@@ -126,11 +125,11 @@ func (s *searcher) all() {
 				s.seed = uint64(s.res.Runs)
 			}
 			if r := s.try(chance{rand.New(rand.NewPCG(1, uint64(s.res.Runs))), s.res.Runs/2%2 == 0}); r.fault != "" {
-				s.found(r)
-				return
+				return r
 			}
 		}
 	}
+	return nil
 }
 
 // failed is the fault of a test that has called Fail.
@@ -139,8 +138,8 @@ const failed = "the test failed"
 // try runs f once.
 func (s *searcher) try(c chooser) *run {
 	s.res.Runs++
-	_, ordered := c.(*tree)
-	r := &run{chooser: c, seed: s.seed, ordered: ordered, maxSteps: s.Steps, early: s.Early, ticks: s.Ticks, leaks: s.Leaks}
+	r := &run{chooser: c, Options: &s.Options, seed: s.seed}
+	r.tree, _ = c.(*tree)
 	s.globals.restore()
 	InBubble(s.t, "deadlock", func(t *testing.T) {
 		running.Store(r)
@@ -248,11 +247,10 @@ func (p plan) String(seed uint64) string {
 func parse(text string) (p plan, seed uint64) {
 	text, after, _ := strings.Cut(text, "@")
 	seed, _ = strconv.ParseUint(after, 10, 64)
-	for _, d := range strings.Split(text, ",") {
-		step, move, _ := strings.Cut(d, ":")
-		i, _ := strconv.Atoi(step)
-		k, _ := strconv.Atoi(move)
-		p = append(p, deviation{i, k})
+	for _, part := range strings.Split(text, ",") {
+		var d deviation
+		fmt.Sscanf(part, "%d:%d", &d.turn, &d.move)
+		p = append(p, d)
 	}
 	return p, seed
 }
