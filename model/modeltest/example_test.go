@@ -51,10 +51,3 @@ func ExampleDrive() {
 		})
 	}
 }
-
-func ExampleCounterexample() {
-	_ = func(t *testing.T) { // func TestBigJugIsNeverFull(t *testing.T) {
-		spill := modeltest.Counterexample{Property: "NoSpill", Steps: []machine.Instance{{Action: "FillSmall"}, {Action: "SmallToBig"}}}
-		spill.Want(t, diehard.Entry, machine.Selection{}, modeltest.Prevented)
-	}
-}

@@ -7,7 +7,7 @@
 //	func TestHolds(t *testing.T) { modeltest.Holds(t, lock.Entry, machine.Selection{}) }
 //
 // Drive takes the steps of a spec on a real system and compares the states. Accepts does the same for
-// events that a program has recorded. Counterexample is a regression test for a single bug.
+// events that a program has recorded. Concurrent makes several calls at once, under every schedule.
 package modeltest
 
 import (

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"mc/model"
 	"mc/model/machine"
 )
 
@@ -38,3 +39,25 @@ func TestAccepts(t *testing.T) {
 		}
 	}
 }
+
+// cup holds up to three units and leaks without its fix.
+var cup = model.Define("cup", "", func(c *model.Config) *model.Spec[state] {
+	tight := c.Fix("tight", "")
+	by := model.Param[uint8]{Name: "by", Values: []uint8{1, 2}}
+	return &model.Spec[state]{
+		Init: []state{{N: 1}, {}},
+		Actions: []model.Action[state]{
+			model.Act1("Pour", by, func(s *state, n uint8) bool { return s.N+n <= 3 },
+				func(s *state, n uint8) { s.N += n }),
+			model.Act("Drip", func(s *state) bool { return s.N == 3 }, func(s *state) {
+				if s.N = 0; !tight {
+					s.M = 1
+				}
+			}),
+		},
+		Properties: []model.Property[state]{
+			model.Always("Dry", func(s *state) bool { return s.M == 0 }),
+			model.LeadsTo("Emptied", func(s *state) bool { return s.N == 3 }, func(s *state) bool { return s.N == 0 }),
+		},
+	}
+})
