@@ -5,11 +5,9 @@ package causality
 import (
 	"cmp"
 	"slices"
-	"sync/atomic"
 	"time"
 
-	"mc/checker"
-	"mc/checker/internal/memory"
+	"mc/checker/internal/engine"
 	"mc/model/machine"
 )
 
@@ -63,30 +61,11 @@ func Causes(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *Causal
 		return nil
 	}
 	c := newCausal(m, goal, b)
-	done := make(chan *Causality, 1)
-	var broken any
-	go func() {
-		defer close(done)
-		defer func() {
-			if r := recover(); r != nil {
-				broken = checker.Caught(r)
-			}
-		}()
-		done <- c.find()
-	}()
-	for seen := uint64(0); ; seen = c.tries.Load() {
-		select {
-		case found := <-done: // nil if the spec ended the goroutine
-			if broken != nil {
-				panic(broken)
-			}
-			return found
-		case <-time.After(hangs):
-			if c.tries.Load() == seen {
-				return nil
-			}
-		}
+	var found *Causality
+	if engine.Supervise(m, []*machine.Worker{c.judge.Worker}, hangs, func() { found = c.find() }) != nil {
+		return nil
 	}
+	return found
 }
 
 // causal looks for the causes in one behaviour.
@@ -96,10 +75,7 @@ type causal struct {
 	b     *machine.Behaviour
 	judge *machine.Judge
 	parts []part
-	tries atomic.Uint64
-	cost  uint64 // of one evaluation
-
-	trial *machine.Batch // a state of the behaviour with some parts reset
+	tries int // see maxEvaluations
 }
 
 // part is a visible field, or everything that is not a visible field.
@@ -110,28 +86,11 @@ type part struct {
 }
 
 func newCausal(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *causal {
-	c := &causal{m: m, goal: goal, b: b, judge: m.NewJudge(nil), trial: m.NewBatch(1)}
-	c.parts = partsOf(m)
-	c.cost = uint64(1 + len(c.parts)/fewParts)
-	at := make([]*part, m.StateBytes) // by byte: the part that contains it
-	for i := range c.parts {
-		for _, x := range c.parts[i].spans {
-			for j := x[0]; j < x[1]; j++ {
-				at[j] = &c.parts[i]
-			}
-		}
-	}
+	c := &causal{m: m, goal: goal, b: b, judge: m.NewJudge(nil), parts: partsOf(m)}
 	for n := 1; n < len(b.States); n++ {
-		s, t := b.States[n-1], b.States[n]
-		before := memory.Words(s)
-		for w, word := range memory.Words(t) {
-			if word == before[w] { // like most words
-				continue
-			}
-			for j := w * 8; j < w*8+8; j++ {
-				if p := at[j]; s[j] != t[j] && (len(p.writers) == 0 || p.writers[len(p.writers)-1] != n) {
-					p.writers = append(p.writers, n)
-				}
+		for i := range c.parts {
+			if p := &c.parts[i]; !p.same(b.States[n-1], b.States[n]) {
+				p.writers = append(p.writers, n)
 			}
 		}
 	}
@@ -190,7 +149,7 @@ func (c *causal) find() *Causality {
 		found.End = append(found.End, c.ask(q)...)
 	}
 	found.End = merge(found.End)
-	if c.tries.Load() > maxEvaluations {
+	if c.tries > maxEvaluations {
 		return nil
 	}
 	for _, cause := range found.End {
@@ -216,9 +175,7 @@ func (c *causal) find() *Causality {
 // cause. The parts that were written last come first: resetting an old part, such as the
 // leader, could give the same result for another reason, and hide a later cause.
 func (c *causal) ask(q question) (causes []Cause) {
-	c.trial.Truncate(0)
-	c.trial.Append(c.b.States[q.state])
-	trial := c.trial.State(0)
+	trial := slices.Clone(c.b.States[q.state])
 	written := func(p *part) int { // number of writers up to the state
 		n, _ := slices.BinarySearch(p.writers, q.state+1)
 		return n
@@ -236,7 +193,7 @@ func (c *causal) ask(q question) (causes []Cause) {
 		for n := written(p) - 1; n >= 0; n-- {
 			writer := p.writers[n]
 			p.copy(trial, c.b.States[writer-1])
-			if c.tries.Add(c.cost) > maxEvaluations {
+			if c.tries += 1 + len(c.parts)/fewParts; c.tries > maxEvaluations {
 				return nil
 			}
 			if !q.same(trial) {
@@ -379,5 +336,5 @@ func (c *causal) showsWithout(needed []bool) bool {
 		}
 		d.States, d.Labels = append(slices.Clip(d.States), slices.Clone(next)), append(d.Labels, l)
 	}
-	return c.m.Shows(d, c.goal) == nil
+	return c.judge.ShowsAfter(d, d.Steps(), c.goal) == nil
 }

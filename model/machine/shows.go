@@ -17,7 +17,7 @@ func (m *Machine) Shows(b *Behaviour, goal Goal) error {
 	if err := m.Replay(b); err != nil {
 		return err
 	}
-	return m.NewJudge(nil).shows(b, b.Steps(), goal)
+	return m.NewJudge(nil).ShowsAfter(b, b.Steps(), goal)
 }
 
 // ShownAfter returns the number of steps after which the behaviour first shows the
@@ -29,16 +29,16 @@ func (m *Machine) ShownAfter(b *Behaviour, goal Goal) (steps int, err error) {
 	j := m.NewJudge(nil)
 	if goal.SpecFault || b.Loop < 0 || !m.Properties[goal.Property].Kind.Temporal() {
 		for n := range b.Labels {
-			if j.shows(b, n, goal) == nil {
+			if j.ShowsAfter(b, n, goal) == nil {
 				return n, nil
 			}
 		}
 	}
-	return b.Steps(), j.shows(b, b.Steps(), goal)
+	return b.Steps(), j.ShowsAfter(b, b.Steps(), goal)
 }
 
-// shows is Shows for the first n steps of a behaviour that has been replayed.
-func (j *Judge) shows(b *Behaviour, n int, goal Goal) error {
+// ShowsAfter is Machine.Shows for the first n steps of a behaviour that has been replayed.
+func (j *Judge) ShowsAfter(b *Behaviour, n int, goal Goal) error {
 	var from []byte
 	if n > 0 {
 		from = b.States[n-1]

@@ -24,28 +24,9 @@ var bubbleName = regexp.MustCompile(`synctest bubble \d+`)
 
 // outside starts f on a goroutine that belongs to no bubble.
 func outside(f func()) {
-	select {
-	case outsiders <- f:
-	default:
-		// Only cleanup functions are certain to run outside of all bubbles.
-		runtime.AddCleanup(new([64]byte), func(int) { go serve(f) }, 0)
-		runtime.GC() // takes some milliseconds
-	}
-}
-
-var outsiders = make(chan func()) // to serve
-
-// serve starts f and, for a second, the functions of other calls of outside.
-func serve(f func()) {
-	end := time.After(time.Second)
-	for {
-		go f()
-		select {
-		case f = <-outsiders:
-		case <-end:
-			return
-		}
-	}
+	// Only cleanup functions are certain to run outside of all bubbles.
+	runtime.AddCleanup(new([64]byte), func(int) { go f() }, 0)
+	runtime.GC()
 }
 
 // patience is the real time without progress after which watch looks for the reason.

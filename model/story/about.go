@@ -43,5 +43,3 @@ func (a *About) WhyOpen(scenario, property string) string {
 	}
 	return ""
 }
-
-
