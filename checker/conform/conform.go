@@ -73,7 +73,7 @@ func New(m *machine.Machine, internal []string) (*Follower, error) {
 	if unknown := slices.DeleteFunc(slices.Clone(internal), func(name string) bool { return m.Action(name) >= 0 }); len(unknown) > 0 {
 		return nil, fmt.Errorf("%s has no action %s", m.Name, strings.Join(unknown, ", "))
 	}
-	f := &Follower{m: m, own: internal, eval: m.NewWorker(), duties: newDuties(m), scratch: m.NewBatch(16)}
+	f := &Follower{m: m, own: internal, eval: m.NewWorker(), duties: newDuties(m.Conditions()), scratch: m.NewBatch(16)}
 	f.internal = m.Only(func(action string) bool { return slices.Contains(internal, action) }).NewWorker()
 	return f.Restart(m.Init...), nil
 }
@@ -211,13 +211,19 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 		for at[i] = range a.Params[i].Values {
 			if len(args) == 0 || args[0].Name != a.Params[i].Name {
 				add(i+1, at, args)
-			} else if args[0].Value == a.Params[i].Values[at[i]] {
+			} else if text := args[0].Value; a.IsElement(i) && prints(f.m.Move(state, a.Label(at)).Element, text) ||
+				!a.IsElement(i) && a.Params[i].Values[at[i]] == text {
 				add(i+1, at, args[1:])
 			}
 		}
 	}
 	add(0, [3]int{}, step.Args)
 	return all
+}
+
+// prints reports whether traces or package record print a value as text.
+func prints(value any, text string) bool {
+	return value != nil && (machine.Text(value) == text || fmt.Sprint(value) == text)
 }
 
 // Behaviour returns a behaviour that explains all events so far.

@@ -1,6 +1,7 @@
 package conform
 
 import (
+	"maps"
 	"math"
 	"slices"
 
@@ -9,15 +10,18 @@ import (
 
 // duties are the fairness conditions of a spec.
 type duties struct {
-	strong []bool                  // by condition
-	of     map[machine.Label][]int // the conditions that a step satisfies
+	strong []bool                 // by condition
+	of     map[machine.Move][]int // the conditions that a step satisfies
 }
 
-func newDuties(m *machine.Machine) *duties {
-	d := &duties{of: map[machine.Label][]int{}}
-	for i, c := range m.Conditions() {
+func newDuties(conditions []machine.Condition) *duties {
+	d := &duties{of: map[machine.Move][]int{}}
+	for i, c := range conditions {
 		for _, l := range c.Labels {
-			d.of[l] = append(d.of[l], i)
+			c.Moves = append(c.Moves, machine.Move{Label: l})
+		}
+		for _, move := range c.Moves {
+			d.of[move] = append(d.of[move], i)
 		}
 		d.strong = append(d.strong, c.Strength == machine.Strong)
 	}
@@ -68,19 +72,30 @@ type step struct {
 func (f *Follower) graph() *graph {
 	n := f.now.Len()
 	g := &graph{f.duties, make([][]step, n), make([][]int, n)}
+	steps, elements := make([]*machine.Batch, n), map[machine.Move]bool{}
 	for i := range n {
-		state := f.State(i)
-		_, _ = f.eval.Successors(state, f.scratch)
-		f.scratch.Truncate(f.scratch.Sift(0, 0, f.scratch.Len(), state))
-		var others []int
-		for k, by := range f.scratch.Labels {
-			if !f.Internal(by) {
-				others = append(others, g.of[by]...)
-				continue
+		steps[i] = f.m.NewBatch(4)
+		_, _ = f.eval.Successors(f.State(i), steps[i])
+		for _, move := range f.m.Moves(f.State(i), steps[i].Labels) {
+			if move.Element != nil {
+				elements[move] = true
 			}
-			to, _ := f.now.Index(f.scratch.State(k))
-			g.owes[i] = append(g.owes[i], g.of[by]...)
-			g.steps[i] = append(g.steps[i], step{by, to, g.of[by]})
+		}
+	}
+	if len(elements) > 0 { // each may have a condition of its own
+		g.duties = newDuties(f.m.Conditions(slices.Collect(maps.Keys(elements))...))
+	}
+	for i := range n {
+		var others []int
+		for k, by := range steps[i].Labels {
+			satisfies := slices.Concat(g.of[machine.Move{Label: by}], g.of[f.m.Move(f.State(i), by)])
+			switch to, known := f.now.Index(steps[i].State(k)); {
+			case known && to == i:
+			case f.Internal(by):
+				g.owes[i], g.steps[i] = append(g.owes[i], satisfies...), append(g.steps[i], step{by, to, satisfies})
+			default:
+				others = append(others, satisfies...)
+			}
 		}
 		slices.Sort(g.owes[i])
 		g.owes[i] = slices.DeleteFunc(slices.Compact(g.owes[i]), func(c int) bool { return slices.Contains(others, c) })

@@ -57,13 +57,15 @@ func (e Event) Differences(state []byte) (lines []string) {
 func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 	obstacles, changes := causality.NewObstacles(f.m, state, nil), map[string]int{}
 	for _, s := range e.Steps {
-		labels := f.Labels(state, s)
+		labels := slices.DeleteFunc(f.Labels(state, s), func(l machine.Label) bool {
+			return f.m.Actions[f.m.ActionOf(l)].Element != nil && f.m.Move(state, l).Element == nil
+		})
 		for _, l := range labels[:min(len(labels), maxExplained-len(lines))] {
 			o, _ := obstacles.Of(l)
 			if o == nil {
 				continue
 			}
-			line := fmt.Sprintf("%s is not possible: %s", f.m.Instance(l), machine.FalsePart(o.Conjunct))
+			line := fmt.Sprintf("%s is not possible: %s", f.m.InstanceIn(state, l), machine.FalsePart(o.Conjunct))
 			values, separator := o.Values(f.m, state), ":"
 			for _, v := range values {
 				line += fmt.Sprintf("%s %s is %s, and %s would do", separator, v.Name, v.Is, v.Would)
@@ -71,6 +73,9 @@ func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 			}
 			lines, changes[line] = append(lines, line), cmp.Or(len(values), math.MaxInt)
 		}
+	}
+	if lines == nil {
+		return []string{e.Steps[0].String() + " is not possible: there is no such element"}
 	}
 	slices.SortStableFunc(lines, func(a, b string) int { return cmp.Compare(changes[a], changes[b]) })
 	return lines[:min(len(lines), maxReasons)]
@@ -86,7 +91,7 @@ func (f *Follower) alternatives(e Event, name string) []string {
 		}
 		_, _ = f.eval.Successors(state, f.scratch)
 		for n, l := range f.scratch.Labels {
-			in, next := f.m.Instance(l), f.scratch.State(n)
+			in, next := f.m.InstanceIn(state, l), f.scratch.State(n)
 			hint := fmt.Sprintf("in the spec, %s leads to the state of the system", in)
 			if !slices.Equal(next, state) && e.Fits(next) && !slices.Contains(others, hint) {
 				others = append(others, hint)

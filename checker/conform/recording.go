@@ -10,6 +10,7 @@ import (
 	"io"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -200,11 +201,16 @@ func (r *reader) translate(recorded record.Event) (e Event, _ error) {
 func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
 	in := machine.Instance{Action: a.Name}
 	var names []string
-	for _, p := range a.Params {
+	for i, p := range a.Params {
 		names = append(names, p.Name)
 		if v, has := args[p.Name]; has {
 			text := fmt.Sprint(v)
-			if !slices.Contains(p.Values, text) {
+			for n := 0; n < p.Typed.Len() && p.Typed.Index(n).Kind() == reflect.Struct; n++ {
+				if prints(p.Typed.Index(n).Interface(), text) {
+					text = p.Values[n]
+				}
+			}
+			if !a.IsElement(i) && !slices.Contains(p.Values, text) {
 				return in, fmt.Errorf("%s has no %s %s; it has %s", a.Name, p.Name, text, some(p.Values, ", "))
 			}
 			in.Args = append(in.Args, machine.Arg{Name: p.Name, Value: text})

@@ -192,8 +192,8 @@ func (c *concurrent) callable(state []byte) (all []machine.Label) {
 		}
 	}
 	for _, l := range steps {
-		if l = c.spec.Labels(state, c.request(state, l).Instance)[0]; !slices.Contains(all, l) {
-			all = append(all, l)
+		if same := c.spec.Labels(state, c.request(state, l).Instance); len(same) > 0 && !slices.Contains(all, same[0]) {
+			all = append(all, same[0])
 		}
 	}
 	return all
@@ -206,7 +206,7 @@ func (c *concurrent) possibleAtOnce(state []byte, labels []machine.Label) bool {
 	callers := map[machine.Arg]bool{}
 	for _, l := range labels {
 		calls = append(calls, c.request(state, l))
-		for _, a := range c.m.Instance(l).Args {
+		for _, a := range c.m.InstanceIn(state, l).Args {
 			if callers[a] {
 				return false
 			}

@@ -27,7 +27,8 @@ import (
 //	func(sys Sys, a A) (b B, err error)
 //
 // The test chooses the arguments. The system chooses what the function returns: any value is
-// accepted that the spec allows. An error means that the system cannot take the step.
+// accepted that the spec allows. An error means that the system cannot take the step. For model.ActOn,
+// the element is the last parameter.
 type Steps map[string]any
 
 // Adapter connects a system with a spec. Sys is the type of the system, and S the state type of
@@ -269,11 +270,12 @@ type request struct {
 
 // request returns the call for a step from a state.
 func (d *driver) request(state []byte, l machine.Label) request {
-	action, at := d.m.Locate(l)
-	r := request{Instance: d.m.Instance(l), performer: &d.actions[action]}
+	action, move := d.m.ActionOf(l), d.m.Move(state, l)
+	r := request{Instance: d.m.InstanceOf(move), performer: &d.actions[action]}
 	r.Args, r.results = r.Args[:r.chosen:r.chosen], d.m.Actions[action].Params[r.chosen:]
 	for i := range r.chosen {
-		r.values = append(r.values, d.m.Actions[action].Params[i].Typed.Index(at[i]))
+		// The zero value stands in for nil, which has no type.
+		r.values = append(r.values, cmp.Or(reflect.ValueOf(d.m.Argument(move, i)), reflect.Zero(r.call.Type().In(i+1))))
 	}
 	return r
 }
@@ -285,8 +287,8 @@ func (r request) perform(sys reflect.Value) (machine.Instance, error) {
 		return r.Instance, results[n].Interface().(error)
 	}
 	for i, p := range r.results {
-		text := fmt.Sprint(results[i].Interface())
-		if !slices.Contains(p.Values, text) {
+		text := machine.Text(results[i].Interface())
+		if p.Typed.Len() > 0 && !slices.Contains(p.Values, text) { // the elements of a collection are not listed
 			return r.Instance, fmt.Errorf("returned %s %s; the spec has %s", p.Name, text, strings.Join(p.Values[:min(len(p.Values), 20)], ", "))
 		}
 		r.Args = append(r.Args, machine.Arg{Name: p.Name, Value: text})
