@@ -101,6 +101,12 @@ func (f *Follower) Fitting() int { return f.now.entered }
 // State returns the i-th possible state.
 func (f *Follower) State(i int) []byte { return f.now.State(i) }
 
+// Has reports whether a state is possible.
+func (f *Follower) Has(state []byte) bool {
+	_, has := f.now.Index(state)
+	return has
+}
+
 // Step follows an event. It returns false if no behaviour of the spec fits. Then the possible states are still
 // those before the event, and Explain returns the reason. It returns an error if the spec has a fault, or
 // if too many states are possible.

@@ -106,8 +106,7 @@ type concurrent struct {
 	whole  int // under every schedule
 	runs   int
 	cut    string
-	missed int  // whose states the system did not reach
-	gone   bool // whether this has happened in the current group
+	missed int // whose states the system did not reach
 }
 
 // run tests the system and returns what is to be reported. It is ok if there is no failure.
@@ -262,11 +261,15 @@ func (c *concurrent) search(g script) string {
 		calls = append(calls, c.request(state, l))
 		list += "    " + calls[i].String() + "\n"
 	}
-	c.gone = false
-	r := schedule.Search(c.t, schedule.Options{Schedules: schedules, Repeat: g.schedule}, func(t *testing.T) { c.play(t, c.m.Init[g.initial], before, calls) })
+	reached := true
+	r := schedule.Search(c.t, schedule.Options{Schedules: schedules, Repeat: g.schedule}, func(t *testing.T) {
+		if !c.play(t, c.m.Init[g.initial], state, before, calls) {
+			reached = false
+		}
+	})
 	c.groups++
 	c.runs += r.Runs
-	if c.gone {
+	if !reached {
 		c.missed++
 	}
 	if r.Complete {
@@ -298,21 +301,24 @@ type answer struct {
 	begin, end int // end is 0 if the call waits
 }
 
-// play runs a new system. It makes some calls one by one, and then others at once.
-func (c *concurrent) play(t *testing.T, initial []byte, before, calls []request) {
+// play runs a new system. It makes some calls one by one, and then others at once. It returns false if the
+// system chooses a way that does not lead to the state for those.
+func (c *concurrent) play(t *testing.T, initial, state []byte, before, calls []request) bool {
 	schedule.Fixed(true)
 	st := &systemT{TB: t, ctx: schedule.Context("", t)}
 	sys, f := c.start(st, initial), c.spec.Restart(initial)
 	for _, r := range before {
 		if !f.Certain(r.Instance) {
-			c.gone = true
-			return
+			return false
 		}
 		by, err := r.perform(sys)
 		schedule.Idle("")
 		if ok, _ := f.Step(c.observation(c.state(sys), by).Event); !ok || err != nil {
 			schedule.Fail(fmt.Sprintf("the system does what the spec does not allow, although the calls come one by one. Drive says more.\n  %s", by))
 		}
+	}
+	if !f.Has(state) {
+		return false
 	}
 	schedule.Fixed(false)
 	answers := make([]answer, len(calls))
@@ -335,6 +341,7 @@ func (c *concurrent) play(t *testing.T, initial []byte, before, calls []request)
 	for _, cleanup := range slices.Backward(st.cleanups) {
 		cleanup()
 	}
+	return true
 }
 
 func (c *concurrent) state(sys reflect.Value) []byte {

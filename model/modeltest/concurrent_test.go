@@ -105,3 +105,23 @@ func TestConcurrent(t *testing.T) {
 		})
 	}
 }
+
+// TestOtherChoice has a correct system that never chooses the way to some state of the spec. It must not receive
+// the calls that are possible only there.
+func TestOtherChoice(t *testing.T) {
+	e := model.Define("fork", "", func(*model.Config) *model.Spec[number] {
+		way := model.Between[uint8]("way", 1, 2)
+		return &model.Spec[number]{Init: []number{{}}, Actions: []model.Action[number]{
+			model.Act1("Choose", way, func(s *number, _ uint8) bool { return s.N == 0 }, func(s *number, way uint8) { s.N = way }),
+			model.Act1("Walk", way, func(s *number, way uint8) bool { return s.N == way }, func(*number, uint8) {}),
+		}}
+	})
+	a := Adapter[int, number]{
+		New: func(testing.TB, number) int { return 0 },
+		Do:  Steps{"Choose": func(int) uint8 { return 1 }, "Walk": func(int, uint8) {}},
+	}
+	x := &concurrent{driver: driverOf(t, e, &a), t: t, until: time.Now().Add(time.Minute)}
+	if text, ok := x.run(); !ok || !strings.Contains(text, "did not reach the states for 2 of them") {
+		t.Errorf("got %s", text)
+	}
+}
