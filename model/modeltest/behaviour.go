@@ -159,8 +159,11 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 	due, gone := b.allowed.Due()
 	limit := b.glance
-	if len(due) > 0 {
-		limit = b.timeout * time.Duration(b.unseen())
+	switch { // the system may need the timeout for each state in which it can be before the test sees a change
+	case len(due) > 0 && b.read != nil:
+		limit = b.timeout * time.Duration(b.allowed.Fitting())
+	case len(due) > 0:
+		limit = b.timeout * time.Duration(b.allowed.Possible())
 	}
 	before := b.last().state
 	const shortest = 100 * time.Microsecond
@@ -188,15 +191,6 @@ func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 	case b.read == nil && len(due) > 0:
 		b.allowed.Rest()
 	}
-}
-
-// unseen returns the number of states in which the system can be before the test sees a change. It may need
-// the timeout for each of them.
-func (b *behaviour) unseen() int {
-	if b.read != nil {
-		return b.allowed.Fitting()
-	}
-	return b.allowed.Possible()
 }
 
 // mayPause reports whether it makes sense to wait for the system.
@@ -293,8 +287,8 @@ type systemT struct {
 	cancel   context.CancelFunc
 	cleanups []func()
 
+	failed   atomic.Bool
 	mu       sync.Mutex
-	failed   bool
 	messages []string
 }
 
@@ -304,7 +298,7 @@ func (t *systemT) Cleanup(f func())         { t.cleanups = append(t.cleanups, f)
 func (t *systemT) note(failed bool, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.failed = t.failed || failed
+	t.failed.CompareAndSwap(false, failed)
 	if text = strings.TrimSuffix(text, "\n"); text != "" {
 		t.messages = append(t.messages, text)
 	}
@@ -317,12 +311,7 @@ func (t *systemT) text() string {
 	return strings.Join(t.messages, "\n")
 }
 
-func (t *systemT) Failed() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.failed
-}
-
+func (t *systemT) Failed() bool                      { return t.failed.Load() }
 func (t *systemT) Helper()                           {}
 func (t *systemT) Log(args ...any)                   { t.note(false, fmt.Sprintln(args...)) }
 func (t *systemT) Logf(format string, args ...any)   { t.note(false, fmt.Sprintf(format, args...)) }

@@ -2,6 +2,7 @@ package modeltest
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -53,7 +54,6 @@ type space struct {
 	most   int             // maximum number of failed attempts for each edge
 	plan   []*edge         // the next steps to an edge that was not taken
 	tried  *edge           // the last edge of the plan that the test has tried, or nil
-	during map[[2]int]bool // pairs of an action and an internal one that was possible at the time; false if it never happened
 	waited map[string]bool // steps and states after which the test has waited for a step that was due
 	seen   map[int]bool    // actions of the spec that explained a step
 }
@@ -71,7 +71,7 @@ type edge struct {
 func (d *driver) explore() *space {
 	d.t.Helper()
 	s := &space{driver: d, states: d.m.NewTree(d.m.Init...),
-		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[string]bool{}, during: map[[2]int]bool{}, seen: map[int]bool{}, most: 1}
+		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[string]bool{}, seen: map[int]bool{}, most: 1}
 	if !d.predictable() {
 		s.most = 5
 	}
@@ -197,9 +197,6 @@ func (s *space) count(b *behaviour) {
 	for i, l := range known.Labels {
 		s.seen[s.m.ActionOf(l)] = true
 		if at, has := s.states.Index(known.States[i]); has {
-			for _, pair := range s.meanwhile(at, l) {
-				s.during[pair] = true
-			}
 			for j := range s.steps[at] {
 				if e := &s.steps[at][j]; e.by == l {
 					e.taken = true
@@ -207,16 +204,6 @@ func (s *space) count(b *behaviour) {
 			}
 		}
 	}
-}
-
-// meanwhile returns the action of a step together with each internal action that is possible in the same state.
-func (s *space) meanwhile(at int, by machine.Label) (pairs [][2]int) {
-	for _, e := range s.steps[at] {
-		if e.internal && s.performs(by) {
-			pairs = append(pairs, [2]int{s.m.ActionOf(by), s.m.ActionOf(e.by)})
-		}
-	}
-	return pairs
 }
 
 // summary describes what was covered.
@@ -227,18 +214,20 @@ func (s *space) summary(behaviours int) string {
 			never = append(never, a.Name)
 		}
 	}
+	pairs := map[string]bool{} // whether an action was taken while an internal one was possible
 	taken, all := 0, slices.Concat(s.steps...)
 	for _, e := range all {
 		if e.taken {
 			taken++
 		}
-		for _, pair := range s.meanwhile(e.from, e.by) {
-			name := s.m.Actions[pair[0]].Name + " before " + s.m.Actions[pair[1]].Name
-			if !s.during[pair] && s.seen[pair[0]] && s.seen[pair[1]] && !slices.Contains(never, name) {
-				never = append(never, name)
+		for _, other := range s.steps[e.from] {
+			if a, b := s.m.ActionOf(e.by), s.m.ActionOf(other.by); !e.internal && other.internal && s.seen[a] && s.seen[b] {
+				name := s.m.Actions[a].Name + " before " + s.m.Actions[b].Name
+				pairs[name] = pairs[name] || e.taken
 			}
 		}
 	}
+	never = append(never, slices.DeleteFunc(slices.Sorted(maps.Keys(pairs)), func(name string) bool { return pairs[name] })...)
 	of := "the spec"
 	if !s.whole {
 		of = fmt.Sprintf("the first %d states of the spec", s.budget.States)

@@ -110,7 +110,9 @@ func Drive[Sys, S any](t testing.TB, e *model.Entry, a Adapter[Sys, S]) {
 func driverOf[Sys, S any](t testing.TB, e *model.Entry, a *Adapter[Sys, S]) *driver {
 	t.Helper()
 	m := machineOf(t, e, a.On)
-	d := &driver{t: t, entry: e, on: a.On, m: m, internal: a.Internal, skip: a.Skip, atOnce: cmp.Or(a.AtOnce, 3), by: a.Caller, budget: vet.Budget(a.Budget).Filled(), caller: caller(),
+	var caller [1]uintptr // of Drive or Concurrent
+	runtime.Callers(3, caller[:])
+	d := &driver{t: t, entry: e, on: a.On, m: m, internal: a.Internal, skip: a.Skip, atOnce: cmp.Or(a.AtOnce, 3), by: a.Caller, budget: vet.Budget(a.Budget).Filled(), caller: machine.Site(caller[0]),
 		eval: m.NewWorker(), batch: m.NewBatch(16), timeout: 10 * time.Second, glance: 5 * time.Millisecond}
 	err := bind(d, a)
 	if err != nil {
@@ -120,13 +122,6 @@ func driverOf[Sys, S any](t testing.TB, e *model.Entry, a *Adapter[Sys, S]) *dri
 		t.Fatal(err)
 	}
 	return d
-}
-
-// caller returns the place where the test calls the exported function that calls driverOf.
-func caller() machine.Site {
-	var pc [1]uintptr
-	runtime.Callers(4, pc[:])
-	return machine.Site(pc[0])
 }
 
 // driver is an Adapter without its types.

@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -59,11 +60,8 @@ func Holds(t testing.TB, e *model.Entry, on machine.Selection, properties ...str
 	if len(r.Results) == 0 {
 		t.Errorf("%s has no property", e.Name)
 	}
-	for _, result := range r.Results {
-		if result.Verdict != machine.Holds && result.Verdict != machine.Reached {
-			t.Error(report(r))
-			return
-		}
+	if slices.ContainsFunc(r.Results, func(res machine.Result) bool { return res.Verdict != machine.Holds && res.Verdict != machine.Reached }) {
+		t.Error(report(r))
 	}
 }
 

@@ -64,10 +64,8 @@ func (d *driver) shortened(b *behaviour, s *space) shrunk {
 		return shrunk{behaviour: b}
 	}
 	x := &shrinker{driver: d, best: d.replay(b.initial, b.steps)}
-	for range 2 {
-		if x.best.failure == nil {
-			x.best = d.replay(b.initial, b.steps)
-		}
+	for attempts := 1; attempts < 3 && x.best.failure == nil; attempts++ {
+		x.best = d.replay(b.initial, b.steps)
 	}
 	if x.best.failure == nil {
 		return shrunk{behaviour: b, once: true}

@@ -10,13 +10,10 @@ import (
 type clock []int32
 
 func join(a, b clock) clock {
-	c := slices.Clone(a)
+	c := make(clock, max(len(a), len(b)))
+	copy(c, a)
 	for i, n := range b {
-		if i < len(c) {
-			c[i] = max(c[i], n)
-		} else {
-			c = append(c, n)
-		}
+		c[i] = max(c[i], n)
 	}
 	return c
 }

@@ -133,11 +133,8 @@ func OnceDo(at string, o *sync.Once, f func()) {
 		k := unsafe.Pointer(o)
 		first := park(&op{at: at, uses: []use{{k, alone}}, ready: func(r *run) bool { return r.object(k).n != 1 }, then: func(r *run, _ *step) any {
 			x := r.object(k)
-			if x.n > 0 {
-				return false
-			}
-			x.n = 1
-			return true
+			x.n = max(x.n, 1)
+			return x.n == 1
 		}}).value.(bool)
 		if first {
 			defer func() { g.notes = append(g.notes, note{use{k, done}, 1}) }()

@@ -71,15 +71,12 @@ func Search(t *testing.T, o Options, f func(*testing.T)) Result {
 	s := &searcher{Options: o, t: t, f: f}
 	s.globals.save()
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // there is never work for two
-	stop := watch()
-	defer stop()
+	defer watch()()
 	if o.Repeat != "" {
 		p, seed := parse(o.Repeat)
 		s.seed = seed
 		s.report(s.try(p))
-		return s.res
-	}
-	if r := s.all(); r != nil {
+	} else if r := s.all(); r != nil {
 		s.found(r)
 	}
 	return s.res
