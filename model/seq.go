@@ -126,8 +126,11 @@ func (*Seq[T, A]) room() int { return len(*new(A)) }
 func (q *Seq[T, A]) element(place int) T { return q.data[place] }
 
 func (q *Seq[T, A]) places() (set uint64) {
-	for _, v := range q.slice() {
-		set |= 1 << q.Index(v)
+	all := q.slice()
+	for i := range all {
+		if !slices.Contains(all[:i], all[i]) {
+			set |= 1 << i
+		}
 	}
 	return set
 }

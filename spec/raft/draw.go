@@ -11,7 +11,7 @@ var lanes = []string{"A", "B", "C", "D"}
 func (r *rules) draw(d *story.Drawing, s, t *State) {
 	id := ID(d.Arg(0))
 	if d.Action == "Receive" {
-		p := s.Network.At(d.Arg(0))
+		p := d.Element.(Packet)
 		id = p.To
 		d.Receive(p)
 	}
@@ -48,7 +48,7 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 	case "Restart":
 		d.Describe("crashes and starts again")
 	case "Receive":
-		r.drawReceive(d, s.Network.At(d.Arg(0)), was, is)
+		r.drawReceive(d, d.Element.(Packet), was, is)
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"mc/model/story"
 )
 
-func (r *rules) properties() []model.Property[State] {
+func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	log := func(s *State, id int) Log { return s.Log[id][:] }
 	// pairs returns a predicate that holds if f does for all pairs of different servers.
 	pairs := func(f func(s *State, a, b int) bool) func(*State) bool {
@@ -22,12 +22,7 @@ func (r *rules) properties() []model.Property[State] {
 	}
 	return []model.Property[State]{
 		model.Always("ElectionSafety", func(s *State) bool {
-			for id := range r.servers + r.spares {
-				if n := &s.Server[id]; n.Role == Leader && s.Leader[n.Term] != ID(id) {
-					return false
-				}
-			}
-			return true
+			return servers.Every(func(id ID) bool { return s.Server[id].Role != Leader || s.Leader[s.Server[id].Term] == id })
 		}).Doc("a term has at most one leader", story.Violated("a term has two leaders")),
 		model.EveryStep("LeaderAppendOnly", func(s, t *State) bool {
 			for id := range r.servers + r.spares {
@@ -56,20 +51,13 @@ func (r *rules) properties() []model.Property[State] {
 			return log(s, a).agreed(log(s, b)) >= min(s.Server[a].Commit, s.Server[b].Commit)
 		})).Doc("no two servers apply different entries at the same index"),
 		model.Reachable("Reelected", func(s *State) bool {
-			for id := range r.servers + r.spares {
-				if n := &s.Server[id]; n.Role == Leader && n.Term > 1 && n.Commit > 1 {
-					return true
-				}
-			}
-			return false
+			return servers.Any(func(id ID) bool {
+				n := &s.Server[id]
+				return n.Role == Leader && n.Term > 1 && n.Commit > 1
+			})
 		}).Doc("after a change of leaders, entries of both can be committed"),
 		model.Reachable("AllCommitted", func(s *State) bool {
-			for id := range r.servers {
-				if s.Server[id].Commit == 0 {
-					return false
-				}
-			}
-			return true
+			return servers.Every(func(id ID) bool { return int(id) >= r.servers || s.Server[id].Commit > 0 })
 		}).Doc("an entry can be committed on all servers"),
 	}
 }

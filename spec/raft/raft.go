@@ -46,7 +46,6 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 	all := r.servers + r.spares
 	servers := model.Below[ID]("server", all)
-	places := model.Below[uint8]("message", r.messages)
 	leads := func(s *State, id ID) bool { return s.Server[id].Role == Leader && s.Server[id].Voters.Has(id) }
 
 	return &model.Spec[State]{
@@ -98,10 +97,9 @@ func build(c *model.Config) *model.Spec[State] {
 					}
 					r.settle(s, &n)
 				}).When(r.late && r.changes > 0).Doc("the application applies a committed change: applyConfChange"),
-			model.Act1("Receive", places,
-				func(s *State, at uint8) bool { return int(at) < s.Network.Len() },
-				func(s *State, at uint8) {
-					p := s.Network.Remove(int(at))
+			model.ActOn("Receive", func(s *State) *model.Seq[Packet, [mostMessages]Packet] { return &s.Network }, nil,
+				func(s *State, p Packet) {
+					s.Network.Remove(s.Network.Index(p))
 					n := r.node(s, p.To)
 					if !p.Type.response() || n.Voters.Has(p.From) {
 						n.step(p.Message, p.Log[:])
@@ -121,7 +119,7 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Crashes++
 				}).When(r.crashes > 0).Doc("a server crashes and starts again: newRaft"),
 		},
-		Properties: r.properties(),
+		Properties: r.properties(servers),
 		Questions:  r.questions(),
 		Terminal:   func(*State) bool { return true }, // the numbers of terms, messages and crashes are limited
 		Story:      story.Story[State]{Lanes: lanes[:all], Draw: r.draw, Picture: r.picture},

@@ -55,8 +55,14 @@ func TestDrive(t *testing.T) {
 						}
 						return c.do(id, c.servers[id].ProposeConfChange(&change))
 					},
-					"Receive": func(c *cluster, at uint8) error {
-						p := c.state.Network.Remove(int(at))
+					"Receive": func(c *cluster, p raft.Packet) error {
+						// The system cannot show all of the log that a packet of the spec has.
+						for at, q := range c.state.Network.Indexed() {
+							if q.Message == p.Message {
+								p = c.state.Network.Remove(at)
+								break
+							}
+						}
 						err := c.servers[p.To].Step(c.sent[p])
 						if errors.Is(err, lib.ErrStepPeerNotFound) {
 							err = nil // the sender is no longer in the configuration
