@@ -105,8 +105,8 @@ func livelyMachine(t *testing.T, seed uint64, properties ...model.Property[rando
 
 // withRemedy returns the conditions of a machine, and those that an explanation names.
 func withRemedy(m *machine.Machine, remedy []string) []machine.Condition {
-	all := m.Conditions()
-	for _, c := range m.Conditions() { // a weak condition can become strong
+	all := allConditions(m)
+	for _, c := range allConditions(m) { // a weak condition can become strong
 		c.Strength, c.Name = machine.Strong, strings.Replace(c.Name, "WF(", "SF(", 1)
 		if slices.Contains(remedy, c.Name) {
 			all = append(all, c)
@@ -135,11 +135,11 @@ func agreeOnLiveness(t *testing.T, name string, m *machine.Machine, workers ...i
 			want[p.Name] = machine.Incomplete
 			continue
 		}
-		switch want[p.Name] = naiveVerdict(m, i, nil, m.Conditions()); want[p.Name] {
+		switch want[p.Name] = naiveVerdict(m, i, nil, allConditions(m)); want[p.Name] {
 		case machine.Violated:
 			violated++
 		case machine.Holds:
-			needsNone[p.Name] = len(m.Conditions()) > 0 && !naiveViolated(m, i, nil)
+			needsNone[p.Name] = len(allConditions(m)) > 0 && !naiveViolated(m, i, nil)
 		}
 	}
 	if len(temporal) == 0 {

@@ -19,7 +19,7 @@ type naiveGraph struct {
 	from  []int         // by node: the node before it, or -1
 	edges [][]naiveEdge
 	// enabled has the labels that lead to a different state, by node.
-	enabled []map[machine.Label]bool
+	enabled []map[machine.Move]bool
 	cut     []bool // outside the bound
 }
 
@@ -34,7 +34,7 @@ type naiveNode struct {
 
 type naiveEdge struct {
 	to     int
-	labels map[machine.Label]bool // every label that leads there
+	labels map[machine.Move]bool // every label that leads there
 }
 
 func newNaiveGraph(m *machine.Machine, property int, f *naiveFormula) *naiveGraph {
@@ -81,14 +81,14 @@ func newNaiveGraphOf(m *machine.Machine, kind machine.Kind, property int, f *nai
 	for i := 0; i < len(g.nodes); i++ {
 		n := g.nodes[i]
 		var out []naiveEdge
-		on := map[machine.Label]bool{}
+		on := map[machine.Move]bool{}
 		in, _ := w.Within(aligned(n.state))
 		if in {
 			batch.Truncate(0)
 			w.Expand(aligned(n.state), batch)
 		}
 		for j := 0; in && j < batch.Len(); j++ {
-			state, l := string(batch.State(j)), batch.Labels[j]
+			state, l := string(batch.State(j)), m.Move(aligned(n.state), batch.Labels[j])
 			if state == n.state {
 				continue
 			}
@@ -98,7 +98,7 @@ func newNaiveGraphOf(m *machine.Machine, kind machine.Kind, property int, f *nai
 				at := slices.IndexFunc(out, func(e naiveEdge) bool { return e.to == to })
 				if at < 0 {
 					at = len(out)
-					out = append(out, naiveEdge{to, map[machine.Label]bool{}})
+					out = append(out, naiveEdge{to, map[machine.Move]bool{}})
 				}
 				out[at].labels[l] = true
 			}
@@ -123,8 +123,26 @@ func (g *naiveGraph) mayStay(i int, conditions []machine.Condition) bool {
 	return true
 }
 
-func counts(c machine.Condition, labels map[machine.Label]bool) bool {
-	return slices.ContainsFunc(c.Labels, func(l machine.Label) bool { return labels[l] })
+func counts(c machine.Condition, moves map[machine.Move]bool) bool {
+	for move := range moves {
+		if c.Has(move) {
+			return true
+		}
+	}
+	return false
+}
+
+// allConditions returns the fairness conditions, including those for each element in a reachable state.
+func allConditions(m *machine.Machine) []machine.Condition {
+	var moves []machine.Move
+	for v := range m.NewWorker().Reach(m.NewTree(m.Init...)) {
+		for _, move := range m.Moves(v.State, v.Steps.Labels) {
+			if move.Element != nil && !slices.Contains(moves, move) {
+				moves = append(moves, move)
+			}
+		}
+	}
+	return m.Conditions(moves...)
 }
 
 // naiveViolated checks a temporal property without the engine. The property is a
@@ -265,13 +283,13 @@ func (g *naiveGraph) violatedAfter(from func(int) bool, conditions []machine.Con
 // searches all combinations of conditions that a loop may have satisfied. If there are
 // more than some thousand, it returns tooMany. The loop of leads-to begins after p.
 func naiveLasso(m *machine.Machine, property int) (states []string, loop int, tooMany bool) {
-	g, conditions := newNaiveGraph(m, property, nil), m.Conditions()
+	g, conditions := newNaiveGraph(m, property, nil), allConditions(m)
 	type made struct {
 		node int
 		did  string // for each condition whether it was taken, enabled, disabled; then whether a state was not p
 		from int
 	}
-	visit := func(did []byte, i int, labels map[machine.Label]bool) string {
+	visit := func(did []byte, i int, labels map[machine.Move]bool) string {
 		for k, c := range conditions {
 			if counts(c, labels) {
 				did[k] |= 1
