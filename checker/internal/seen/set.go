@@ -157,21 +157,6 @@ func (s *Set) Ref(state []byte) Ref {
 	return q.Refs[0]
 }
 
-// find searches for a state, starting at the given slot. It returns its reference, or
-// Missing and the empty slot where it belongs.
-func (s *Set) find(slot int, h uint64, state *uint64) (Ref, int) {
-	for tag := tagOf(h); ; slot = s.after(slot) {
-		switch v := atomic.LoadUint64(&s.slots[slot]); {
-		case v == 0:
-			return Missing, slot
-		case v&^refMask == tag:
-			if r := Ref(v&refMask - 1); same(s.at(r), unsafe.Pointer(state), s.stride) {
-				return r, slot
-			}
-		}
-	}
-}
-
 // same compares two states word by word, since most are short.
 func same(a, b unsafe.Pointer, words int) bool {
 	for i := range words {
@@ -305,8 +290,7 @@ func (s *Set) fill() {
 			to := min(from+MaxBatch, n)
 			s.HashAll(words[from*s.stride:to*s.stride], s.stride, hashes[:to-from])
 			for j := from; j < to; j++ {
-				h := hashes[j-from]
-				s.put(h, tagOf(h)|uint64(c*chunkStates+j+1))
+				s.put(hashes[j-from], Ref(c*chunkStates+j))
 			}
 		}
 	})

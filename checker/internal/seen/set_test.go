@@ -209,28 +209,23 @@ func testConcurrentInsert(t *testing.T, newSet func(stateBytes, writers int) *Se
 	}
 }
 
+// lookForged looks up a state of one word as if it had the given hash.
+func lookForged(w *Writer, n, h uint64, insert bool) (r Ref, isNew bool) {
+	q := &Query{states: []uint64{n}, hashes: []uint64{h}, at: []int32{0}, Refs: []Ref{0}}
+	fresh := w.look(q, 0, 1, insert, nil)
+	return q.Refs[0], len(fresh) > 0
+}
+
 // TestSameHash inserts different states with the same hash, so that lookups must
 // compare whole states.
 func TestSameHash(t *testing.T) {
 	set := newWhole(wordBytes, 1)
 	defer set.Close()
-	w := set.Writers()[0]
-	const h = 0x123456789abcdef0
-	look := func(n uint64) (r Ref, slot int) {
-		return set.find(set.home(h), h, &n)
-	}
-	for n := range uint64(100) {
-		r, slot := look(n)
-		if r != Missing {
-			t.Fatalf("%d is at %d before it is inserted", n, r)
-		}
-		if r, isNew := w.add(slot, h, &n); !isNew || r != Ref(n) {
-			t.Fatalf("%d: got place %d, new %v", n, r, isNew)
-		}
-	}
-	for n := range uint64(100) {
-		if r, _ := look(n); r != Ref(n) {
-			t.Fatalf("%d: got place %d", n, r)
+	for _, first := range []bool{true, false} {
+		for n := range uint64(100) {
+			if r, isNew := lookForged(set.Writers()[0], n, 0x123456789abcdef0, true); isNew != first || r != Ref(n) {
+				t.Fatalf("%d: got place %d, new %v", n, r, isNew)
+			}
 		}
 	}
 }
@@ -241,13 +236,11 @@ func TestAddAgain(t *testing.T) {
 	defer set.Close()
 	one, other := set.Writers()[0], set.Writers()[1]
 	n, h := uint64(7), set.Hash([]uint64{7})
-	_, slot := set.find(set.home(h), h, &n)
-	first, _ := one.add(slot, h, &n)
-	if r, isNew := other.add(slot, h, &n); isNew || r != first || other.Len() != 0 {
-		t.Errorf("got place %d, new %v, %d states, want place %d only", r, isNew, other.Len(), first)
+	first := one.add(set.home(h), h, &n)
+	if r := other.add(set.home(h), h, &n); r != Missing || other.Len() != 0 {
+		t.Errorf("got place %d and %d states, want none", r, other.Len())
 	}
-	m := uint64(8)
-	if r, isNew := other.add(slot, h, &m); !isNew || r == first {
+	if r, isNew := lookForged(other, 8, h, true); !isNew || r == first {
 		t.Errorf("another state with its hash: got place %d, new %v", r, isNew)
 	}
 }
@@ -303,11 +296,11 @@ func TestGrowthInPlace(t *testing.T) {
 				for i := range count {
 					n, h := forged(i)
 
-					r, slot := set.find(set.home(h), h, &n)
-					if r != Missing {
+					r, isNew := lookForged(w[0], n, h, true)
+					if !isNew {
 						t.Fatalf("%d is there already", i)
 					}
-					extra[n], _ = w[0].add(slot, h, &n)
+					extra[n] = r
 				}
 				if got := set.inPlace(); got != test.inPlace {
 					t.Fatalf("may grow in place: got %v, want %v", got, test.inPlace)
@@ -333,7 +326,7 @@ func TestGrowthInPlace(t *testing.T) {
 				if !test.inPlace {
 					h = set.Hash([]uint64{n}) // its original hash
 				}
-				if r, _ := set.find(set.home(h), h, &n); r != extra[n] {
+				if r, _ := lookForged(w[0], n, h, false); r != extra[n] {
 					t.Fatalf("forged state %d: got place %d, want %d", i, r, extra[n])
 				}
 			}

@@ -70,13 +70,6 @@ func (t *table) home(h uint64) int {
 	return int(hi)
 }
 
-func (t *table) after(slot int) int {
-	if slot++; slot == len(t.slots) {
-		return 0 // not expected to happen, but allowed
-	}
-	return slot
-}
-
 // claim stores an entry in an empty slot. It returns false if the slot is no longer
 // empty.
 func (t *table) claim(slot int, h uint64, r Ref) bool {
@@ -101,12 +94,10 @@ func (t *table) noteDistance(distance int) {
 }
 
 // put stores a new entry in the first empty slot at or after its home.
-func (t *table) put(h uint64, v uint64) {
-	home := t.home(h)
-	for slot := home; ; slot = t.after(slot) {
-		if atomic.LoadUint64(&t.slots[slot]) == 0 && atomic.CompareAndSwapUint64(&t.slots[slot], 0, v) {
-			t.noteDistance(slot - home)
-			return
+func (t *table) put(h uint64, r Ref) {
+	for slot := t.home(h); atomic.LoadUint64(&t.slots[slot]) != 0 || !t.claim(slot, h, r); {
+		if slot++; slot == len(t.slots) {
+			slot = 0 // not expected to happen, but allowed
 		}
 	}
 }
@@ -176,7 +167,7 @@ func (t *table) enlarge(homes, workers int) {
 	clear(t.slots[:end])
 	for slot, v := range bottom {
 		if v != 0 {
-			t.put(old.hashAt(slot, v), v)
+			t.put(old.hashAt(slot, v), Ref(v&refMask-1))
 		}
 	}
 }
@@ -186,7 +177,7 @@ func (t *table) move(old *table, from, to int) {
 	for slot := from; slot < to; slot++ {
 		if v := t.slots[slot]; v != 0 {
 			t.slots[slot] = 0
-			t.put(old.hashAt(slot, v), v)
+			t.put(old.hashAt(slot, v), Ref(v&refMask-1))
 		}
 	}
 }

@@ -167,7 +167,14 @@ func (w *Writer) look(q *Query, from, to int, insert bool, fresh []int) []int {
 		slot, tag, r := int(home), tagOf(h), Missing
 		for {
 			v := atomic.LoadUint64(&slots[slot])
+			if v == 0 && !insert {
+				break
+			}
 			if v == 0 {
+				if r = w.add(slot, h, (*uint64)(state)); r == Missing {
+					continue // the slot may now have this state
+				}
+				fresh = append(fresh, int(q.at[i]))
 				break
 			}
 			if v&^refMask == tag {
@@ -185,20 +192,14 @@ func (w *Writer) look(q *Query, from, to int, insert bool, fresh []int) []int {
 				slot = 0
 			}
 		}
-		if r == Missing && insert {
-			var isNew bool
-			if r, isNew = w.add(slot, h, (*uint64)(state)); isNew {
-				fresh = append(fresh, int(q.at[i]))
-			}
-		}
 		q.Refs[q.at[i]] = r
 	}
 	return fresh
 }
 
-// add appends a state to the writer's sequence and claims the slot for it. Another
-// writer may have claimed the slot meanwhile, for the same state or a different one.
-func (w *Writer) add(slot int, h uint64, state *uint64) (r Ref, isNew bool) {
+// add appends a state to the writer's sequence and claims the slot for it. It returns Missing
+// if another writer has claimed the slot meanwhile.
+func (w *Writer) add(slot int, h uint64, state *uint64) Ref {
 	s := w.set
 	offset := w.states & (chunkStates - 1)
 	if w.states>>chunkBits == len(w.chunks) {
@@ -207,11 +208,9 @@ func (w *Writer) add(slot int, h uint64, state *uint64) (r Ref, isNew bool) {
 	}
 	copy(w.room[offset*s.stride:], unsafe.Slice(state, s.stride))
 	mine := w.Ref(w.states)
-	for !s.claim(slot, h, mine) {
-		if r, slot = s.find(slot, h, state); r != Missing {
-			return r, false
-		}
+	if !s.claim(slot, h, mine) {
+		return Missing
 	}
 	w.states++
-	return mine, true
+	return mine
 }
