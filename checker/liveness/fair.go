@@ -136,9 +136,7 @@ func (f *fairSearch) judge(nodes []uint32, number uint32) {
 		if !f.o.g.expanded(f.o.state(n)) && len(f.conditions.all) > 0 {
 			return // not expanded, so the enabled conditions are unknown
 		}
-		if broken != 0 {
-			broken &= f.o.broken(n)
-		}
+		broken &= f.o.broken(n)
 	}
 	if broken != 0 {
 		return

@@ -17,7 +17,7 @@ import (
 // first of all shortest lassos.
 //
 // Finding it is as hard as the travelling salesman problem, since a loop may have to
-// take many different actions. So simple creates a first lasso by always going to the
+// take many different actions. So simpleLoop creates a first lasso by always going to the
 // nearest step that helps. Then shorten looks for shorter ones with bounded effort. For
 // most specs that is enough to find the first shortest one.
 
@@ -60,11 +60,13 @@ func (g *Graph) lasso(ctx, late context.Context, o *Property, conditions *condit
 			l.component[n] = uint32(i + 1)
 		}
 	}
-	best := l.simple(late)
-	if best == nil {
-		return nil
+	for n, first := range l.entrances(late) {
+		if loop, ok := l.simpleLoop(late, n); ok {
+			first.loop = loop
+			return l.behaviour(l.shorten(ctx, &first, effort))
+		}
 	}
-	return l.behaviour(l.shorten(ctx, best, effort))
+	return nil
 }
 
 // refutation returns a shortest behaviour after which the property is violated whatever follows, or
@@ -188,18 +190,6 @@ func (l *lassoSearch) follow(key uint32) {
 			l.enqueue(n, key)
 		}
 	}
-}
-
-// simple returns a lasso into the component that is reached first, or nil if ctx ends.
-func (l *lassoSearch) simple(ctx context.Context) *lasso {
-	for n, found := range l.entrances(ctx) {
-		var ok bool
-		if found.loop, ok = l.simpleLoop(ctx, n); ok {
-			return &found
-		}
-		break
-	}
-	return nil
 }
 
 // simpleLoop returns a fair loop. It always goes to the nearest step that satisfies
@@ -340,7 +330,8 @@ func (l *lassoSearch) first(ctx context.Context, loops *loopSearch, width int) (
 			best, l.most = &found, found.steps()-1
 		}
 		if exact {
-			loops.close(n) // later lassos that enter a loop through n are not shorter
+			i := loops.index(n)
+			loops.nodes[i].closed = true // later lassos that enter a loop through n are not shorter
 		}
 		all = all && exact
 	}

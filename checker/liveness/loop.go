@@ -122,9 +122,6 @@ func (l *loopSearch) end() {
 	l.effort = 0
 }
 
-// close excludes a node from loops until the next call of begin.
-func (l *loopSearch) close(n uint32) { l.nodes[l.index(n)].closed = true }
-
 // shortest returns the first shortest fair loop of up to most steps from a node, as the
 // list of following nodes. It returns nil if it finds none, and an empty loop if a
 // behaviour may stay at the node. exact reports whether no pair was dropped.

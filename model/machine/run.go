@@ -33,7 +33,7 @@ type Run struct {
 	// did not judge because of its options.
 	LeftOut []LeftOut `json:"leftOut,omitempty"`
 
-	// Walk is set for random walks. Distinct is then an estimate, Depth is the number of
+	// Walk is set for random walks. Distinct is then 0, Depth is the number of
 	// states of the longest walk, and Cut is the number of walks that reached the bound.
 	Walk *Walk `json:"walk,omitempty"`
 
@@ -132,9 +132,6 @@ type Walk struct {
 	Seed  uint64 `json:"seed"`
 	Walks uint64 `json:"walks"`
 	Steps int    `json:"steps,omitempty"` // maximum for each walk
-	// Sketch is set if these are a part of the walks. It is needed to estimate the number
-	// of distinct states in all parts.
-	Sketch string `json:"sketch,omitempty"`
 }
 
 // Count contains the number of steps of an action, of states in which it leads to a

@@ -60,11 +60,7 @@ func Blame(r *machine.Run, fault *machine.Fault) {
 // endless returns the first call that takes longer than the timeout, or nil if done is
 // closed first.
 func endless(workers []*machine.Worker, timeout time.Duration, done <-chan struct{}) *machine.Call {
-	if timeout <= 0 {
-		<-done
-		return nil
-	}
-	tick := time.Tick(max(timeout/16, time.Millisecond))
+	tick := time.Tick(min(timeout, max(timeout/16, time.Millisecond))) // never, without a timeout
 	last, since := make([]uint64, len(workers)), make([]time.Time, len(workers))
 	for {
 		select {

@@ -14,11 +14,11 @@ const hugeBytes = 1 << 22
 
 // spare holds released words for reuse by number of words. In a small search, getting
 // memory from the system takes longer than the search itself.
-var spare struct {
+var spare = struct {
 	sync.Mutex
 	words map[int][][]uint64
 	bytes int
-}
+}{words: map[int][][]uint64{}}
 
 // Only memory of up to keptBytes is kept, and at most mostSpareBytes in total.
 const (
@@ -44,24 +44,17 @@ func reuse(words int) []uint64 {
 // keep reports whether it has kept the words for reuse.
 func keep(w []uint64) bool {
 	bytes := len(w) * WordBytes
-	if bytes > keptBytes {
-		return false
-	}
 	spare.Lock()
 	defer spare.Unlock()
-	if spare.bytes+bytes > mostSpareBytes {
+	if bytes > keptBytes || spare.bytes+bytes > mostSpareBytes {
 		return false
-	}
-	if spare.words == nil {
-		spare.words = map[int][][]uint64{}
 	}
 	spare.words[len(w)] = append(spare.words[len(w)], w)
 	spare.bytes += bytes
 	return true
 }
 
-// allocate returns zeroed words from the system, outside the Go heap. The garbage
-// collector does not scan them, and pages take no memory until they are used.
+// allocate returns zeroed words from the system, or spare ones.
 func allocate(words int) ([]uint64, error) {
 	if words == 0 {
 		return nil, nil // mmap rejects size 0
