@@ -82,8 +82,8 @@ func (g *Graph) needsFairness(ctx context.Context, o *Property) bool {
 func (o *Property) roots(ctx context.Context) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		in := func(state uint32) bool {
-			for n := range o.pairs(state, o.begins(state)) {
-				if !yield(n) {
+			for rest := o.begins(state); rest != 0; rest &= rest - 1 {
+				if !yield(o.first(state, rest)) {
 					return false
 				}
 			}
@@ -177,8 +177,8 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 		state, monitor := f.o.split(n)
 		for to, class := range f.o.g.edges(state) {
 			f.conditions.add(class, f.at)
-			for target := range f.o.pairs(to, f.o.after(monitor, to)) {
-				if f.scc.rank[target] == number {
+			for rest := f.o.after(monitor, to); rest != 0; rest &= rest - 1 {
+				if f.scc.rank[f.o.first(to, rest)] == number {
 					f.conditions.add(class, f.taken)
 				}
 			}

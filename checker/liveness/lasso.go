@@ -111,8 +111,8 @@ const begins = outside
 // arrive adds a state in which the violation has not begun before.
 func (l *lassoSearch) arrive(state, from uint32) {
 	if !l.o.anywhere {
-		for n := range l.o.pairs(state, l.o.begins(state)) {
-			l.enqueue(n, from)
+		for rest := l.o.begins(state); rest != 0; rest &= rest - 1 {
+			l.enqueue(l.o.first(state, rest), from)
 		}
 	}
 	if !l.o.monitor.Initially {

@@ -171,3 +171,12 @@ func BenchmarkEdges(b *testing.B) {
 	b.ReportMetric(bytes, "B/edge")
 	b.ReportMetric(0, "ns/op")
 }
+
+func TestComponentsAllocateNothingPerState(t *testing.T) {
+	const n = 10000
+	g, o := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
+	conditions := o.prepare(g.declared)
+	if got := testing.AllocsPerRun(1, func() { g.fairComponents(t.Context(), o, conditions) }); got > n/20 {
+		t.Errorf("got %v allocations for %d states", got, n)
+	}
+}

@@ -98,15 +98,6 @@ func (o *Property) first(state uint32, monitors uint32) uint32 {
 	return uint32(bits.TrailingZeros32(monitors))*o.states + state
 }
 
-// pairs yields the nodes of a state and a set of monitor states.
-func (o *Property) pairs(state, monitors uint32) iter.Seq[uint32] {
-	return func(yield func(uint32) bool) {
-		for rest := monitors; rest != 0 && yield(o.first(state, rest)); {
-			rest &= rest - 1
-		}
-	}
-}
-
 // possible reports whether a violation could begin in some state if the rest of the behaviour was
 // suitable.
 func (o *Property) possible() bool {
