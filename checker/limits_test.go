@@ -107,7 +107,7 @@ func TestFaultsAreFindings(t *testing.T) {
 			var q model.Seq[uint8, [1]uint8]
 			q.Push(1)
 			q.Push(1)
-		}), "Odd: sequence is full", 2},
+		}), "Odd: Seq or Bag is full", 2},
 		{"writing guard", act(func(s *grid) bool {
 			if at(s) {
 				s.N[3] = 1

@@ -23,7 +23,7 @@ func pathOf(m *machine.Machine, b *machine.Behaviour, property string) *Path {
 	p := &Path{Loop: b.Loop, Property: property}
 	p.Initial = slices.IndexFunc(m.Init, func(s []byte) bool { return slices.Equal(s, b.States[0]) })
 	for i, l := range b.Labels {
-		p.Steps = append(p.Steps, m.InstanceIn(b.States[i], l).String())
+		p.Steps = append(p.Steps, m.Instance(b.States[i], l).String())
 	}
 	return p
 }
@@ -268,7 +268,7 @@ func (p *Path) look(m *machine.Machine) (*Place, error) {
 	here := &Place{Fields: machine.RowsOf(m.Fields(state))}
 	for _, next := range following(m, state) {
 		if next.Fault != nil {
-			here.Steps = append(here.Steps, Step{Name: m.InstanceIn(state, next.Labels[0]).String(), Fault: next.Fault.Error()})
+			here.Steps = append(here.Steps, Step{Name: m.Instance(state, next.Labels[0]).String(), Fault: next.Fault.Error()})
 		} else {
 			here.Steps = append(here.Steps, stepsOf(m.Trace(next))[1])
 		}

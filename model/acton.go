@@ -20,6 +20,7 @@ type collection[T any] interface {
 // ActOn returns an action with a step for each different element that the
 // guard allows: \E m \in net: A(m). The function of returns a pointer to a
 // Set, Bag or Seq. The element stays there unless the effect removes it.
+// Its parameter is named after its type, such as "message", or "element".
 func ActOn[S, T any, C collection[T]](name string, of func(*S) C, guard func(*S, T) bool, effect func(*S, T)) Action[S] {
 	x := newAction(name, effect != nil, placesOf[T, C](""))
 	onElements(&x,

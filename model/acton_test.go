@@ -184,6 +184,50 @@ func TestTooManyFairElements(t *testing.T) {
 	}
 }
 
+// sealed is an element whose text says nothing about it.
+type sealed uint8
+
+func (sealed) String() string { return "sealed" }
+
+// TestFairnessWithSameText has an element that is handled forever, and one that must get its turn.
+func TestFairnessWithSameText(t *testing.T) {
+	type set = model.Set[sealed, uint8]
+	type state struct{ Done [2]bool }
+	run := searched(t, &model.Spec[state]{
+		Init: []state{{}},
+		Actions: []model.Action[state]{model.ActOn("Flip", func(*state) set { return model.SetOf[sealed, uint8](0, 1) }, nil,
+			func(s *state, v sealed) { s.Done[v] = !s.Done[v] })},
+		Fairness:   []model.Fairness{{Name: "each", Strength: model.Weak, Actions: []string{"Flip"}, Per: "sealed"}},
+		Properties: []model.Property[state]{model.Eventually("Done", func(s *state) bool { return s.Done[1] })},
+	}, 1)
+	if got := run.Results[0].Verdict; got != machine.Holds {
+		t.Errorf("got %s, want holds", got)
+	}
+}
+
+// TestCauseOfMessage checks that receiving a message depends on the step that sent it, not on the last one.
+func TestCauseOfMessage(t *testing.T) {
+	run := searched(t, &model.Spec[store]{
+		Init: []store{{}},
+		Actions: []model.Action[store]{
+			model.Act("Send", func(s *store) bool { return s.N < 2 }, func(s *store) { s.Bags[0].Add(item(2 - s.N)); s.N++ }),
+			model.ActOn("Receive", func(s *store) *heap { return &s.Bags[0] }, nil, func(s *store, v item) { s.Bags[0].Remove(v); s.Set.Add(v) }),
+			model.Do("Never", func(*store) {}).When(false),
+		},
+		Properties: []model.Property[store]{
+			model.Always("P", func(s *store) bool { return s.N < 2 || !s.Set.Has(2) }),
+			model.EveryStep("Q", func(_, _ *store) bool { return false }).Of("Never"),
+		},
+	}, 1)
+	causality.AddTraces(run)
+	if got := run.Results[0].Trace.Steps[3].Because; len(got) != 1 || got[0].Step != 1 {
+		t.Errorf("got %v, want step 1", got)
+	}
+	if !run.Results[1].Vacuous {
+		t.Error("a property of an action that is never taken must say nothing")
+	}
+}
+
 func TestErrorsOfProperties(t *testing.T) {
 	step := model.EveryStep("P", func(_, _ *store) bool { return true })
 	abstract := randomStore(0, false)
@@ -205,7 +249,6 @@ func TestErrorsOfProperties(t *testing.T) {
 func TestWhy(t *testing.T) {
 	type state struct {
 		A, B uint8
-		Done bool
 	}
 	both := func(n uint8) *model.Spec[state] {
 		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{
@@ -213,11 +256,11 @@ func TestWhy(t *testing.T) {
 		}}
 	}
 	for want, p := range map[string]model.Property[state]{
-		"B is 2; 1 would do": model.Always("P", func(s *state) bool { return s.A < 3 && s.B < 2 }),
-		"A is 1; 0 would do | Done is false; true would do":             model.Always("P", func(s *state) bool { return s.A == 0 || s.Done }),
+		"B is 2; 1 would do":                                            model.Always("P", func(s *state) bool { return s.A < 3 && s.B < 2 }),
+		"A is 1; 0 would do | B is 1; 0 would do":                       model.Always("P", func(s *state) bool { return s.A == 0 || s.B == 0 }),
 		"A is 1 and B is 1; 0 and 0 would do":                           model.Always("P", func(s *state) bool { return s.A == 0 && s.B == 0 }),
 		"A is 1; 0 would do":                                            model.EveryStep("P", func(s, t *state) bool { return s.A == t.A }).Of("Both"),
-		"A is 2; 1 would do":                                            model.Always("P", func(s *state) bool { return 1/(s.B+1-s.A) < 9 && s.A < 2 }),
+		"A is 2; 1 would do":                                            model.Always("P", func(s *state) bool { return (s.B+1)/(s.B+1-s.A) < 9 && s.A < 2 }),
 		"the nearest abstract step is Both: it would set B to 1, not 2": model.Refines("P", both(9), func(s *state) state { return state{A: s.A, B: 2 * s.B} }),
 		"the abstract step Both would do this, but its guard is false":  model.Refines("P", both(1), func(s *state) state { return *s }),
 	} {
@@ -277,7 +320,7 @@ func ExampleActOn() {
 	// votes
 	//
 	// OnlyVotes is violated
-	//   2 steps; model/acton_test.go:270
+	//   2 steps; model/acton_test.go:313
 	//
 	//      0  initial state
 	//             Net  {{From: 0, To: 1, Vote}, {From: 0, To: 2}}
@@ -288,7 +331,8 @@ func ExampleActOn() {
 	//   │         1, Vote}
 	//   └─ back to the state after step 0
 	//         ✗ OnlyVotes is violated if this goes on forever
-	//         all actions that are enabled in the loop are taken
+	//         never takes Receive(message={From: 0, To: 2}) (enabled in 2 of 2 states
+	//           of the loop, WF(Receive) allows this)
 	//
 	//   ✗ OnlyVotes  violated, 2 steps
 	//

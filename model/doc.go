@@ -59,5 +59,6 @@
 //   - index:"client" on an array: its indices are the values of an action's
 //     parameter named client. Traces print these, and hide other elements.
 //   - show:"-" hides the field in traces.
-//   - wrap:"ok" lets its integers overflow. Otherwise that is an error.
+//   - wrap:"ok" lets its integers overflow. Otherwise that is an error, but mc
+//     cannot notice it in the elements of a collection.
 package model

@@ -148,8 +148,8 @@ func noParts(err error) *property { return &property{err: err, each: []*property
 // Refines returns the property that the spec implements an abstract one: each
 // initial state maps to an initial state, and each step to a step or to no
 // change. Each fairness condition of the abstract spec becomes a property too.
-// It must be weak, and its steps must disable it. Complete the abstract spec
-// before this call; its properties and its Within are ignored.
+// It must be weak and not for each element, and its steps must disable it.
+// Complete the abstract spec first; its properties and Within are ignored.
 func Refines[S, A any](name string, abstract *Spec[A], mapping func(*S) A) Property[S] {
 	spec, err := abstract.erase(name)
 	return Property[S]{refines(name, machine.Caller(1), spec, err, func(s, a unsafe.Pointer) { *(*A)(a) = mapping((*S)(s)) })}

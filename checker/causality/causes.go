@@ -231,9 +231,11 @@ func (c *causal) sameStep(i int, trial []byte) bool {
 		return false
 	}
 	for j := range c.parts {
-		p := &c.parts[j]
-		// If the step did not change the part, it must not change it in trial either.
-		if !p.same(next, c.b.States[i+1]) && (!p.same(c.b.States[i], c.b.States[i+1]) || !p.same(next, trial)) {
+		switch p, s, t := &c.parts[j], c.b.States[i], c.b.States[i+1]; {
+		case p.same(next, t):
+		case p.same(s, t) && p.same(trial, next): // neither step changes it
+		case p.field != Hidden && c.m.SameChange(p.field, s, t, trial, next): // other messages do not matter
+		default:
 			return false
 		}
 	}

@@ -19,7 +19,6 @@ func AddTraces(r *machine.Run) {
 			continue
 		}
 		at := m.Property(res.Property)
-		m.Properties[at].Attribute(res.Behaviour)
 		t := trace(r, machine.Goal{Property: at}, res.Behaviour)
 		t.Property, t.Meaning, t.Kind, t.Verdict = res.Property, res.Meaning, res.Kind, res.Verdict
 		if res.Verdict == machine.Violated && r.Returns() {
@@ -33,7 +32,7 @@ func AddTraces(r *machine.Run) {
 func trace(r *machine.Run, goal machine.Goal, b *machine.Behaviour) *machine.Trace {
 	m := r.Machine
 	if !r.Returns() {
-		m = m.Underived()
+		m = m.Concrete()
 	}
 	t := m.Trace(b)
 	t.Shortest = b.Loop < 0 && r.Walk == nil

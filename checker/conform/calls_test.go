@@ -107,7 +107,7 @@ func possible(m *machine.Machine, calls []interval, internal []string) bool {
 			if blocked != "" {
 				continue
 			}
-			to, in := string(next), m.Instance(machine.Label(l))
+			to, in := string(next), m.Instance(nil, machine.Label(l))
 			if within && len(internal) > 0 && in.Action == internal[0] && try(to, taken) {
 				return true
 			}

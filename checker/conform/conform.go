@@ -207,6 +207,16 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 		return nil
 	}
 	a := &f.m.Actions[action]
+	matches := func(i int, at [3]int, text string) bool {
+		if !a.IsElement(i) {
+			return a.Params[i].Values[at[i]] == text
+		}
+		element := f.m.Move(state, a.Label(at)).Element
+		if step.Element != nil {
+			return element == step.Element
+		}
+		return prints(element, text)
+	}
 	// add tries the values of the i-th parameter. The arguments are in the order of the parameters.
 	var add func(i int, at [3]int, args []machine.Arg)
 	add = func(i int, at [3]int, args []machine.Arg) {
@@ -217,8 +227,7 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 		for at[i] = range a.Params[i].Values {
 			if len(args) == 0 || args[0].Name != a.Params[i].Name {
 				add(i+1, at, args)
-			} else if text := args[0].Value; a.IsElement(i) && prints(f.m.Move(state, a.Label(at)).Element, text) ||
-				!a.IsElement(i) && a.Params[i].Values[at[i]] == text {
+			} else if matches(i, at, args[0].Value) {
 				add(i+1, at, args[1:])
 			}
 		}

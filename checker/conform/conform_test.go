@@ -86,7 +86,7 @@ func randomEvents(r *rand.Rand, m *machine.Machine, internal []string) (events [
 			break
 		}
 		i := r.IntN(b.Len())
-		in := m.Instance(b.Labels[i])
+		in := m.Instance(nil, b.Labels[i])
 		within, _ := w.Within(s)
 		s = slices.Clone(b.State(i))
 		if within && slices.Contains(internal, in.Action) {
@@ -159,7 +159,7 @@ func naive(m *machine.Machine, events []record.Event, internal []string) (most i
 			if blocked != "" {
 				continue
 			}
-			to, in := string(next), m.Instance(machine.Label(l))
+			to, in := string(next), m.Instance(nil, machine.Label(l))
 			if within && slices.Contains(internal, in.Action) {
 				follow(at{to, a.events, a.read})
 			}

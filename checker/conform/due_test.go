@@ -122,7 +122,7 @@ func TestDueTogether(t *testing.T) {
 		var got []string
 		due, _ := f.Restart(m.Init[i]).Due()
 		for _, l := range due {
-			got = append(got, m.Instance(l).String())
+			got = append(got, m.Instance(nil, l).String())
 		}
 		if strings.Join(got, " ") != want || err != nil {
 			t.Errorf("initial state %d: got %s, %v; want %s", i, got, err, want)

@@ -65,7 +65,7 @@ func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 			if o == nil {
 				continue
 			}
-			line := fmt.Sprintf("%s is not possible: %s", f.m.InstanceIn(state, l), machine.FalsePart(o.Conjunct))
+			line := fmt.Sprintf("%s is not possible: %s", f.m.Instance(state, l), machine.FalsePart(o.Conjunct))
 			values, separator := o.Values(f.m, state), ":"
 			for _, v := range values {
 				line += fmt.Sprintf("%s %s is %s, and %s would do", separator, v.Name, v.Is, v.Would)
@@ -91,7 +91,7 @@ func (f *Follower) alternatives(e Event, name string) []string {
 		}
 		_, _ = f.eval.Successors(state, f.scratch)
 		for n, l := range f.scratch.Labels {
-			in, next := f.m.InstanceIn(state, l), f.scratch.State(n)
+			in, next := f.m.Instance(state, l), f.scratch.State(n)
 			hint := fmt.Sprintf("in the spec, %s leads to the state of the system", in)
 			if !slices.Equal(next, state) && e.Fits(next) && !slices.Contains(others, hint) {
 				others = append(others, hint)

@@ -10,7 +10,6 @@ import (
 	"io"
 	"maps"
 	"math"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -205,7 +204,7 @@ func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
 		names = append(names, p.Name)
 		if v, has := args[p.Name]; has {
 			text := fmt.Sprint(v)
-			for n := 0; n < p.Typed.Len() && p.Typed.Index(n).Kind() == reflect.Struct; n++ {
+			for n := 0; n < p.Typed.Len() && !slices.Contains(p.Values, text); n++ {
 				if prints(p.Typed.Index(n).Interface(), text) {
 					text = p.Values[n]
 				}
@@ -237,7 +236,7 @@ func (r *fieldValues) Fits(state []byte) bool { return r.Differences(state) == n
 
 func (r *fieldValues) Differences(state []byte) (all []machine.Difference) {
 	for _, f := range r.values {
-		if is := r.m.FieldText(f.at, state); is != f.text {
+		if is := r.m.FieldText(f.at, state); is != f.text && !r.m.FieldLists(f.at, state, f.text) {
 			all = append(all, machine.Difference{Name: r.fields[f.at], Want: is, Got: f.text})
 		}
 	}

@@ -31,6 +31,9 @@ func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Con
 	for _, n := range queue[0].neglected {
 		e.Neglected = append(e.Neglected, n.Neglect)
 	}
+	if e.Neglected == nil {
+		e.Neglected = g.starved(declared, lasso)
+	}
 	judged := map[string]bool{}
 	for ; len(queue) > 0; queue = queue[1:] {
 		for _, n := range queue[0].neglected {
@@ -126,6 +129,30 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 			c.Name, c.Strength = "SF("+name+")", machine.Strong // the lasso is fair, so c was weak
 			all = append(all, neglect{n, c, i})
 		}
+	}
+	return all
+}
+
+// starved returns some instances that are enabled throughout the loop of a lasso, but never taken. Their
+// actions may be fair as a whole where they should be fair for each argument.
+func (g *Graph) starved(declared []machine.Condition, b *machine.Behaviour) (all []machine.Neglect) {
+	loop, fault := g.m.NewJudge(nil).Loop(b)
+	if fault != nil {
+		return nil
+	}
+	for _, move := range loop[0].Enabled {
+		if len(all) == maxRemedy || slices.ContainsFunc(loop, func(s machine.LoopState) bool {
+			return slices.Contains(s.Taken, move) || !slices.Contains(s.Enabled, move)
+		}) {
+			continue
+		}
+		n := machine.Neglect{Action: g.m.InstanceOf(move).String(), Enabled: len(loop), States: len(loop)}
+		for _, c := range declared {
+			if c.Has(move) {
+				n.Conditions = append(n.Conditions, c.Name)
+			}
+		}
+		all = append(all, n)
 	}
 	return all
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"mc/checker/internal/engine"
 	"mc/model/machine"
 )
 
@@ -34,7 +35,7 @@ func (v *vetting) samples() {
 	for _, t := range v.trials {
 		x := &sampler{vetting: v, m: t.m, w: t.m.NewWorker(), random: rand.New(rand.NewPCG(v.o.Budget.Seed, 1)), drawn: map[machine.Label]int{}}
 		x.w.StopWhen(func(tried int) bool { return tried > maxOrders })
-		x.guarantees, x.first, x.second = x.m.Asked(nil), newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
+		x.guarantees, x.first, x.second = engine.Untimed(x.m, x.m.Asked(nil)), newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
 		x.values()
 		x.sample(v.o.Budget)
 	}
@@ -47,7 +48,7 @@ type sampler struct {
 	w             *machine.Worker
 	random        *rand.Rand
 	drawn         map[machine.Label]int
-	guarantees    []int
+	guarantees    []int         // those that a search with symmetry judges
 	first, second *evaluation   // of the current state
 	earlier       []*evaluation // of some states before
 }

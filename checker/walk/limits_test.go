@@ -107,7 +107,7 @@ func TestWalksFindFaults(t *testing.T) {
 				q.Push(1)
 				q.Push(1)
 			}))
-		}, "Odd: sequence is full", 2},
+		}, "Odd: Seq or Bag is full", 2},
 		{"writing guard", func(s *model.Spec[machines.Grid]) {
 			s.Actions = append(s.Actions, model.Act("Odd", func(s *machines.Grid) bool {
 				if at(s) {

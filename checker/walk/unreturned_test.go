@@ -18,8 +18,8 @@ func TestWatchdogOfWalks(t *testing.T) {
 		if got, want := r.Fault.Fault.Error(), "Right(by=1): does not return: more than 40ms, in the state N=5, M=7"; got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
-		if err := m.Replay(r.Fault); err != nil || m.Underived().Fields(r.Fault.States[r.Fault.Steps()])[0].Value != "5" {
-			t.Errorf("got %v, %v", err, m.Underived().Fields(r.Fault.States[r.Fault.Steps()]))
+		if err := m.Replay(r.Fault); err != nil || m.Concrete().Fields(r.Fault.States[r.Fault.Steps()])[0].Value != "5" {
+			t.Errorf("got %v, %v", err, m.Concrete().Fields(r.Fault.States[r.Fault.Steps()]))
 		}
 	}
 }
@@ -36,7 +36,7 @@ func TestGoexit(t *testing.T) {
 			if r.Fault == nil || r.Fault.Fault.Error() != want || r.Incomplete != checker.SpecAtFault || r.Returns() {
 				t.Fatalf("%s: got %v, incomplete %q, want %s", where, r.Fault, r.Incomplete, want)
 			}
-			last := m.Underived().Fields(r.Fault.States[r.Fault.Steps()])
+			last := m.Concrete().Fields(r.Fault.States[r.Fault.Steps()])
 			if err := m.Replay(r.Fault); err != nil || last[0].Value != "5" || last[1].Value != "7" {
 				t.Errorf("%s: got %v, %v as the state, want 5, 7", where, last, err)
 			}

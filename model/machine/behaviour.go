@@ -40,9 +40,9 @@ func (m *Machine) Replay(b *Behaviour) error {
 		case fault != nil:
 			return fmt.Errorf("step %d: %w", i+1, fault)
 		case blocked != "":
-			return fmt.Errorf("step %d: %s: %s is false", i+1, m.InstanceIn(b.States[i], l), blocked)
+			return fmt.Errorf("step %d: %s: %s is false", i+1, m.Instance(b.States[i], l), blocked)
 		case string(next) != string(b.States[i+1]):
-			return fmt.Errorf("step %d: %s leads to another state", i+1, m.InstanceIn(b.States[i], l))
+			return fmt.Errorf("step %d: %s leads to another state", i+1, m.Instance(b.States[i], l))
 		}
 	}
 	return nil

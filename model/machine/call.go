@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"time"
 	"unsafe"
 )
 
@@ -28,7 +29,18 @@ const (
 func (m *Machine) Where(c *Call) string {
 	switch c.Kind {
 	case CallStep:
-		return m.InstanceIn(c.State, c.Label).String()
+		if m.Actions[m.ActionOf(c.Label)].Element == nil {
+			return m.Instance(nil, c.Label).String()
+		}
+		// Naming an element calls the spec, and that may be the very call that does not return.
+		name := make(chan Instance, 1)
+		go func() { name <- m.Instance(c.State, c.Label) }()
+		select {
+		case in := <-name:
+			return in.String()
+		case <-time.After(time.Second):
+			return m.Instance(nil, c.Label).String()
+		}
 	case CallWithin:
 		return whereWithin
 	case CallTerminal:

@@ -68,9 +68,22 @@ func (m *Machine) Conditions(moves ...Move) (all []Condition) {
 // FairByElement reports whether an action has a fairness condition for each element.
 func (m *Machine) FairByElement(action int) bool {
 	a := &m.Actions[action]
-	return slices.ContainsFunc(m.Fairness, func(f Fairness) bool {
-		return f.byElement(a) && slices.ContainsFunc(f.Actions, func(name string) bool { return strings.HasPrefix(name+"(", a.Name+"(") })
-	})
+	return slices.ContainsFunc(m.Fairness, func(f Fairness) bool { return f.byElement(a) && slices.Contains(m.actionsOf(&f), a) })
+}
+
+// actionsOf returns the actions that a declaration names.
+func (m *Machine) actionsOf(f *Fairness) (all []*Action) {
+	for i := range m.Actions {
+		if a := &m.Actions[i]; names(f.Actions, a.Name) {
+			all = append(all, a)
+		}
+	}
+	return all
+}
+
+// names reports whether a list like Fairness.Actions names an action, with or without arguments.
+func names(list []string, action string) bool {
+	return slices.ContainsFunc(list, func(name string) bool { return strings.HasPrefix(name+"(", action+"(") })
 }
 
 // byElement reports whether f distinguishes the elements of one of its actions.
@@ -101,9 +114,9 @@ func (m *Machine) Assume(action int, s Strength) Condition {
 
 // conditionsOf returns the conditions of one declaration. See Conditions.
 func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
-	index := map[any]int{}
+	index, byValue := map[any]int{}, slices.ContainsFunc(m.actionsOf(&f), f.byElement)
 	condition := func(move Move) *Condition {
-		key, name := m.keyOf(&f, move)
+		key, name := m.keyOf(&f, move, byValue)
 		if _, known := index[key]; !known {
 			index[key] = len(all)
 			all = append(all, Condition{Name: [...]string{Weak: "WF", Strong: "SF"}[f.Strength] + "(" + name + ")", Strength: f.Strength})
@@ -130,7 +143,7 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 }
 
 // keyOf returns a key that is equal for the moves of the same condition, and the name of the condition.
-func (m *Machine) keyOf(f *Fairness, move Move) (key any, name string) {
+func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, name string) {
 	in := m.InstanceOf(move)
 	i := slices.IndexFunc(in.Args, func(a Arg) bool { return a.Name == f.Per })
 	switch {
@@ -140,8 +153,8 @@ func (m *Machine) keyOf(f *Fairness, move Move) (key any, name string) {
 		return move, in.String()
 	}
 	name = fmt.Sprintf("%s, %s=%s", f.Name, f.Per, in.Args[i].Value)
-	if v := reflect.ValueOf(m.Argument(move, i)); v.Kind() == reflect.Struct && v.Comparable() {
-		return v.Interface(), name // the text of a record may leave out fields
+	if byValue {
+		return m.Argument(move, i), name // unlike the values of a parameter, elements may have the same text
 	}
 	return name, name
 }
@@ -186,6 +199,7 @@ func (m *Machine) selected(name string) (a *Action, labels []Label, err error) {
 // checkFairness returns an error for each problem of a declaration.
 func (m *Machine) checkFairness(f Fairness) error {
 	var errs []error
+	types := map[reflect.Type]bool{}
 	if f.Strength != Weak && f.Strength != Strong {
 		errs = append(errs, fmt.Errorf("fairness %s has no strength; want Weak or Strong", f.Name))
 	}
@@ -195,12 +209,18 @@ func (m *Machine) checkFairness(f Fairness) error {
 			errs = append(errs, fmt.Errorf("fairness %s: %w", f.Name, err))
 			continue
 		}
-		switch found := len(slices.DeleteFunc(slices.Clone(a.Params), func(p Domain) bool { return p.Name != f.Per })); {
+		per := slices.DeleteFunc(slices.Clone(a.Params), func(p Domain) bool { return p.Name != f.Per })
+		switch found := len(per); {
 		case f.Per != "" && found == 0:
 			errs = append(errs, fmt.Errorf("fairness %s: action %s has no parameter %s", f.Name, name, f.Per))
 		case found > 1:
 			errs = append(errs, fmt.Errorf("fairness %s: action %s has %d parameters %s; want one", f.Name, name, found, f.Per))
+		case found == 1 && per[0].Err == nil:
+			types[per[0].Typed.Type()] = true
 		}
+	}
+	if len(types) > 1 && slices.ContainsFunc(m.actionsOf(&f), f.byElement) {
+		errs = append(errs, fmt.Errorf("fairness %s: the parameters %s have different types; want that of the elements", f.Name, f.Per))
 	}
 	if len(f.Actions) == 0 {
 		errs = append(errs, fmt.Errorf("fairness %s: no actions", f.Name))

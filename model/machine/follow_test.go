@@ -65,8 +65,8 @@ func steps(text string) (all []machine.Instance) {
 func TestFind(t *testing.T) {
 	m := jarMachine(t, func(*model.Spec[jar]) {})
 	for l := range m.Instances {
-		if got, unknown := m.Find(m.Init[0], m.Instance(machine.Label(l))); got != machine.Label(l) || unknown != "" {
-			t.Errorf("%s: got %d, %q, want %d", m.Instance(machine.Label(l)), got, unknown, l)
+		if got, unknown := m.Find(m.Init[0], m.Instance(nil, machine.Label(l))); got != machine.Label(l) || unknown != "" {
+			t.Errorf("%s: got %d, %q, want %d", m.Instance(nil, machine.Label(l)), got, unknown, l)
 		}
 	}
 	for text, want := range map[string]string{

@@ -26,6 +26,8 @@ type Move struct {
 type Instance struct {
 	Action string `json:"action"`
 	Args   []Arg  `json:"args,omitempty"`
+	// Element is that of the move, if it is known. Its text may be the same as that of other elements.
+	Element any `json:"-"`
 }
 
 // Arg is a parameter and its value.
@@ -125,7 +127,7 @@ func (m *Machine) Argument(move Move, i int) any {
 func (m *Machine) InstanceOf(move Move) Instance {
 	action, at := m.Locate(move.Label)
 	a := &m.Actions[action]
-	in := Instance{Action: a.Name}
+	in := Instance{Action: a.Name, Element: move.Element}
 	for i, p := range a.Params {
 		in.Args = append(in.Args, Arg{p.Name, p.Values[at[i]]})
 	}
@@ -135,12 +137,9 @@ func (m *Machine) InstanceOf(move Move) Instance {
 	return in
 }
 
-// Instance returns the action and arguments of l.
-func (m *Machine) Instance(l Label) Instance { return m.InstanceOf(Move{Label: l}) }
-
-// InstanceIn returns the action and arguments of a step from a state. If different elements have the
-// same text, primes distinguish them.
-func (m *Machine) InstanceIn(state []byte, l Label) Instance {
+// Instance returns the action and arguments of a step from a state. If different elements have the
+// same text, primes distinguish them. If the state is nil, places stand for elements.
+func (m *Machine) Instance(state []byte, l Label) Instance {
 	move := m.Move(state, l)
 	in := m.InstanceOf(move)
 	for other := move.Label; other < l; other++ {
@@ -151,7 +150,7 @@ func (m *Machine) InstanceIn(state []byte, l Label) Instance {
 	return in
 }
 
-// Find is the inverse of InstanceIn. If m has no such instance, unknown describes the missing
+// Find is the inverse of Instance. If m has no such instance, unknown describes the missing
 // action, parameter or value.
 func (m *Machine) Find(state []byte, in Instance) (l Label, unknown string) {
 	at := m.Action(in.Action)
@@ -173,7 +172,7 @@ func (m *Machine) Find(state []byte, in Instance) (l Label, unknown string) {
 		if a.IsElement(i) {
 			values, only = nil, ""
 			for place := range p.Values {
-				values = append(values, m.InstanceIn(state, a.First+Label(n+place)).Args[i].Value)
+				values = append(values, m.Instance(state, a.First+Label(n+place)).Args[i].Value)
 			}
 		}
 		v := slices.Index(values, in.Args[i].Value)

@@ -146,7 +146,7 @@ func (j *Judge) Recheck(state []byte, b *Batch, first int) *Fault {
 	}
 	if by, differ := FirstDifference(b, first, j.again); differ {
 		return &Fault{
-			Kind: NotAFunction, Where: j.m.InstanceIn(state, by).String(), Call: &Call{Label: by},
+			Kind: NotAFunction, Where: j.m.Instance(state, by).String(), Call: &Call{Label: by},
 			What: "expanding one state twice gave different successors",
 		}
 	}
@@ -189,8 +189,14 @@ func (m *Machine) Asked(properties []int) []int {
 	return slices.Compact(asked)
 }
 
-// Reported removes the results that nobody has asked for: a default property that is not violated.
+// Reported completes the results of a search. It removes those that
+// nobody has asked for: a default property that is not violated.
 func (r *Run) Reported() *Run {
+	for i := range r.Results {
+		if p := &r.Machine.Properties[r.Machine.Property(r.Results[i].Property)]; p.Of != nil {
+			r.attribute(p, &r.Results[i])
+		}
+	}
 	r.Results = slices.DeleteFunc(r.Results, func(res Result) bool {
 		p := r.Machine.Property(res.Property)
 		return r.Machine.Properties[p].Default && res.Verdict != Violated

@@ -76,7 +76,7 @@ func TestLabels(t *testing.T) {
 	m := mustMachine(t, lockEntry(nil), machine.Selection{})
 	var got []string
 	for l := range m.Instances {
-		got = append(got, m.Instance(machine.Label(l)).String())
+		got = append(got, m.Instance(nil, machine.Label(l)).String())
 	}
 	want := "Grant(client=0) Grant(client=1) Restart " +
 		"Swap(client=0, how=red, x=true) Swap(client=0, how=green, x=true) " +
@@ -115,7 +115,7 @@ func TestFairnessOfInstances(t *testing.T) {
 		}), machine.Selection{})
 		var got []string
 		for _, l := range m.Conditions()[len(m.Conditions())-1].Labels {
-			got = append(got, m.Instance(l).String())
+			got = append(got, m.Instance(nil, l).String())
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("%s: got %v, want %s", name, got, want)
@@ -145,7 +145,7 @@ func TestStepAgreesWithExpand(t *testing.T) {
 				t.Fatal(f)
 			}
 			if string(next) != made[machine.Label(l)] || (why == "") != (made[machine.Label(l)] != "") {
-				t.Errorf("%s: got %x %q, want %x", m.Instance(machine.Label(l)), next, why, made[machine.Label(l)])
+				t.Errorf("%s: got %x %q, want %x", m.Instance(nil, machine.Label(l)), next, why, made[machine.Label(l)])
 			}
 			blocked[why] = true
 		}
@@ -375,7 +375,7 @@ func TestFaults(t *testing.T) {
 		{"panicking guard", model.Act("A", func(s *lock) bool { panic("boom") }, full), machine.Panicked, "A: panic: boom"},
 		{"index out of range", model.Act1("A", model.Values("c", 7), func(s *lock, c int) bool { return s.Holder[c] }, func(*lock, int) {}),
 			machine.Panicked, "A(c=7): panic: index out of range [7] with length 3"},
-		{"full sequence", model.Act("A", yes, full), machine.SequenceFull, "A: sequence is full: the bound is 1"},
+		{"full sequence", model.Act("A", yes, full), machine.SequenceFull, "A: Seq or Bag is full: the bound is 1"},
 		{"writing guard", model.Act("A", func(s *lock) bool { s.Granted = true; return true }, full), machine.SequenceFull, "A"},
 		{"writing guard alone", model.Act("A", func(s *lock) bool { s.Ghost++; return false }, full), machine.Writes, "guard of A"},
 	} {

@@ -79,7 +79,7 @@ func (r *Refinement) disabled(c *Condition, s unsafe.Pointer) bool {
 		if again, _ := steps(); again != nil {
 			r.mapTo(s, v.to)
 			panic(&Fault{Kind: StaysEnabled, Where: c.Name,
-				What: fmt.Sprintf("%s is enabled after %s", r.abstract.InstanceIn(a, again[0]), r.abstract.InstanceIn(v.to, taken[i]))})
+				What: fmt.Sprintf("%s is enabled after %s", r.abstract.Instance(a, again[0]), r.abstract.Instance(v.to, taken[i]))})
 		}
 	}
 	r.views.Put(v)
@@ -181,12 +181,12 @@ func (r *Refinement) nearest(s, t unsafe.Pointer) []string {
 		}
 		if distance < least && string(v.steps.State(n)) != string(v.from) {
 			least = distance
-			texts = []string{fmt.Sprintf("the nearest abstract step is %s: it would %s", m.InstanceIn(v.from, l), cmp.Or(strings.Join(would, ", and "), "differ in hidden fields"))}
+			texts = []string{fmt.Sprintf("the nearest abstract step is %s: it would %s", m.Instance(v.from, l), cmp.Or(strings.Join(would, ", and "), "differ in hidden fields"))}
 		}
 	}
 	for l := range Label(m.Instances) {
 		if m.wouldLead(v.from, l, v.to) {
-			return slices.Insert(texts, 0, fmt.Sprintf("the abstract step %s would do this, but its guard is false", m.InstanceIn(v.from, l)))
+			return slices.Insert(texts, 0, fmt.Sprintf("the abstract step %s would do this, but its guard is false", m.Instance(v.from, l)))
 		}
 	}
 	if texts == nil {

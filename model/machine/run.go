@@ -104,10 +104,11 @@ func (r *Run) Returns() bool {
 }
 
 // LeaveOut orders the results like the requested properties. It adds the reason for each one that was
-// not judged. If they were requested by name, these are also incomplete.
+// not judged. If they were requested by name, or if no other was judged, these are also incomplete.
 func (r *Run) LeaveOut(requested []int, named bool, why func(property int) LeftOut) {
 	judged := r.Results
 	r.Results = nil
+	named = named || !slices.ContainsFunc(judged, func(res Result) bool { return !r.Machine.Properties[r.Machine.Property(res.Property)].Default })
 	for _, p := range requested {
 		i := slices.IndexFunc(judged, func(res Result) bool { return res.Property == r.Machine.Properties[p].Name })
 		if i >= 0 {

@@ -36,7 +36,7 @@ func textOf(v reflect.Value) string {
 		for f, field := range v.Fields() {
 			flag := f.Type == reflect.TypeFor[bool]()
 			switch {
-			case f.Name == "_", field.IsZero() && (flag || f.Index[0] > 0):
+			case f.Name == "_", f.Tag.Get("show") == "-", field.IsZero() && (flag || f.Index[0] > 0):
 			case flag:
 				parts = append(parts, f.Name)
 			default:
@@ -48,14 +48,22 @@ func textOf(v reflect.Value) string {
 	return escaped(fmt.Sprint(v.Interface()))
 }
 
-// elementsOf returns the elements of a model.Set or model.Bag as text, or nil for other values.
-func elementsOf(v reflect.Value) (texts []string) {
-	name, _, _ := strings.Cut(v.Type().Name(), "[")
-	if v.Type().PkgPath() != path.Dir(ownPath) || name != "Set" && name != "Bag" {
-		return nil
+// elementsOf returns the type of a collection of package model, such as "Bag", and its elements. It returns
+// nothing for other values.
+func elementsOf(v reflect.Value) (kind string, elements []any) {
+	if kind = collectionKind(v.Type()); kind != "" {
+		for e := range v.Addr().MethodByName("All").Call(nil)[0].Seq() {
+			elements = append(elements, e.Interface())
+		}
 	}
-	for e := range v.Addr().MethodByName("All").Call(nil)[0].Seq() {
-		texts = append(texts, Text(e.Interface()))
+	return kind, elements
+}
+
+// collectionKind returns "Set", "Bag" or "Seq" for these types of package model, and otherwise "".
+func collectionKind(t reflect.Type) string {
+	name, _, _ := strings.Cut(t.Name(), "[")
+	if t.PkgPath() != path.Dir(ownPath) || name != "Set" && name != "Bag" && name != "Seq" {
+		return ""
 	}
-	return texts
+	return name
 }

@@ -2,6 +2,7 @@ package machine
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 	"unsafe"
 )
@@ -75,10 +76,13 @@ func (m *Machine) limitToActions(p *Property) error {
 	return nil
 }
 
-// Attribute makes the last step of a counterexample one of the actions that the property is about. A search
-// names the first action that leads to the same state.
-func (p *Property) Attribute(b *Behaviour) {
-	if n := b.Steps(); p.by != nil && n > 0 {
+// attribute completes the result of a property with Of. It says nothing if its actions are never taken. The
+// last step of its counterexample must be one of them, but a search names the first action that leads there.
+func (r *Run) attribute(p *Property, res *Result) {
+	res.Vacuous = res.Verdict == Holds && !slices.ContainsFunc(r.Actions, func(c Count) bool { return c.Steps > 0 && names(p.Of, c.Action) })
+	if b := res.Behaviour; b != nil {
+		defer func() { _ = recover() }() // the spec is not deterministic
+		n := b.Steps()
 		if l := p.by(pointer(wordsOf(b.States[n-1])), pointer(wordsOf(b.States[n]))); l >= 0 {
 			b.Labels[n-1] = Label(l)
 		}

@@ -2,7 +2,6 @@ package machine
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 )
@@ -17,7 +16,7 @@ const (
 // {0} would do". Each result is a different way to make it true. For a refinement, Why describes the
 // nearest abstract step. It returns nil for other properties.
 //
-// The reads of a Go function cannot be observed, so Why tries other values in each field. These states may
+// The reads of a Go function cannot be observed, so Why tries the earlier values of each field. These states may
 // be unreachable, and the spec may not return for them.
 func (w *Worker) Why(property int, b *Behaviour) (reasons []string) {
 	m, p := w.m, &w.m.Properties[property]
@@ -38,9 +37,9 @@ func (w *Worker) Why(property int, b *Behaviour) (reasons []string) {
 	case p.Kind != Invariant && p.Kind != StepInvariant:
 		return nil
 	}
-	trial, values := slices.Clone(last), m.valuesIn(b)
+	trial := slices.Clone(last)
 	for i := 0; i < len(m.fields) && len(reasons) < maxReasons && trials < maxTrials; i++ {
-		for _, v := range append(m.earlier(i, b), values[m.fields[i].typ]...) {
+		for _, v := range m.earlier(i, b)[1:] {
 			if copy(m.FieldBytes(i, trial), v); holds(trial) {
 				reasons = append(reasons, m.wouldDo(i, last, trial))
 				break
@@ -76,29 +75,11 @@ func (m *Machine) undo(before, last []byte, holds func([]byte) bool) []string {
 // earlier returns some values that a field has in a behaviour, the latest first.
 func (m *Machine) earlier(field int, b *Behaviour) (values []string) {
 	for _, s := range slices.Backward(b.States[max(0, len(b.States)-256):]) {
-		values = withValue(values, m.FieldBytes(field, s))
-	}
-	return values
-}
-
-// valuesIn returns some values for each type of field: those in a behaviour, zero and true.
-func (m *Machine) valuesIn(b *Behaviour) map[reflect.Type][]string {
-	values := map[reflect.Type][]string{reflect.TypeFor[bool](): {"\x01"}}
-	for i, f := range m.fields {
-		for _, v := range m.earlier(i, b) {
-			values[f.typ] = withValue(values[f.typ], []byte(v))
+		if v := string(m.FieldBytes(field, s)); len(values) < 16 && !slices.Contains(values, v) {
+			values = append(values, v)
 		}
-		values[f.typ] = withValue(values[f.typ], make([]byte, f.typ.Size()))
 	}
 	return values
-}
-
-// withValue adds a value to a short list of different ones.
-func withValue(values []string, v []byte) []string {
-	if len(values) == 16 || slices.Contains(values, string(v)) {
-		return values
-	}
-	return append(values, string(v))
 }
 
 // wouldDo describes a field in a state, and in another one that satisfies the property.

@@ -147,7 +147,7 @@ func (w *Worker) wrapFault(from, to []uint64, by Label) *Fault {
 		if n == nil || w.assigns(word.word, n, from, to, by) {
 			continue
 		}
-		f := &Fault{Kind: Wraps, Where: w.m.InstanceIn(bytesOf(from), by).String(), Label: by, InStep: true, Call: &Call{Label: by}}
+		f := &Fault{Kind: Wraps, Where: w.m.Instance(bytesOf(from), by).String(), Label: by, InStep: true, Call: &Call{Label: by}}
 		integersOf(w.m.spec.State, "", 0, func(t reflect.Type, path string, offset uintptr) {
 			if offset == n.offset {
 				value := func(state []uint64) any {

@@ -205,7 +205,7 @@ func (c *concurrent) possibleAtOnce(state []byte, labels []machine.Label) bool {
 	callers := map[machine.Arg]bool{}
 	for _, l := range labels {
 		calls = append(calls, c.request(state, l))
-		for _, a := range c.m.InstanceIn(state, l).Args {
+		for _, a := range c.m.Instance(state, l).Args {
 			if callers[a] {
 				return false
 			}

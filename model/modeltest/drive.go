@@ -282,8 +282,11 @@ func (r request) perform(sys reflect.Value) (machine.Instance, error) {
 		return r.Instance, results[n].Interface().(error)
 	}
 	for i, p := range r.results {
-		text := machine.Text(results[i].Interface())
-		if p.Typed.Len() > 0 && !slices.Contains(p.Values, text) { // the elements of a collection are not listed
+		value := results[i].Interface()
+		text := machine.Text(value)
+		if p.Typed.Len() == 0 { // the elements of a collection are not listed
+			r.Element = value
+		} else if at := slices.Index(p.Values, text); at < 0 || !reflect.DeepEqual(value, p.Typed.Index(at).Interface()) {
 			return r.Instance, fmt.Errorf("returned %s %s; the spec has %s", p.Name, text, strings.Join(p.Values[:min(len(p.Values), 20)], ", "))
 		}
 		r.Args = append(r.Args, machine.Arg{Name: p.Name, Value: text})

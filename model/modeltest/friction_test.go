@@ -80,7 +80,7 @@ func TestLate(t *testing.T) {
 		x := shrunk{behaviour: d.replay(0, []machine.Label{early.Labels[0], early.Labels[2], pause, early.Labels[3], pause})}
 		got := ""
 		for _, l := range x.late(early).Labels {
-			got += d.m.Instance(l).String() + " "
+			got += d.m.Instance(nil, l).String() + " "
 		}
 		if want := "Put Count Flush Put Flush "; got != want {
 			t.Errorf("got %s, want %s", got, want)

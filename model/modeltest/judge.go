@@ -73,7 +73,7 @@ func (c *concurrent) impossible(f *conform.Follower, calls []conform.Call, asked
 	state := f.State(0)
 	for i, call := range calls {
 		would := slices.DeleteFunc(f.Labels(state, asked[i]), func(l machine.Label) bool {
-			calls[i].Steps = []machine.Instance{c.m.InstanceIn(state, l)}
+			calls[i].Steps = []machine.Instance{c.m.Instance(state, l)}
 			return !f.Order(calls, nil)
 		})
 		if calls[i] = call; len(would) > 0 {

@@ -104,7 +104,7 @@ func (x *shrunk) explain() (known *machine.Behaviour, reason, hints []string) {
 func (d *driver) either(state []byte, steps []machine.Label) string {
 	var names []string
 	for _, l := range steps {
-		names = append(names, d.m.InstanceIn(state, l).String())
+		names = append(names, d.m.Instance(state, l).String())
 	}
 	return strings.Join(names, " or ")
 }
@@ -113,7 +113,7 @@ func (d *driver) either(state []byte, steps []machine.Label) string {
 func (x *shrunk) late(b *machine.Behaviour) *machine.Behaviour {
 	for n := b.Steps() - 1; n > 0; n-- {
 		for i := n - 1; i < b.Steps()-1 && !x.performs(b.Labels[i]); i++ {
-			swapped, misfit := x.m.Take(b.States[i], []machine.Instance{x.m.InstanceIn(b.States[i+1], b.Labels[i+1]), x.m.InstanceIn(b.States[i], b.Labels[i])})
+			swapped, misfit := x.m.Take(b.States[i], []machine.Instance{x.m.Instance(b.States[i+1], b.Labels[i+1]), x.m.Instance(b.States[i], b.Labels[i])})
 			c := machine.Behaviour{States: slices.Clone(b.States), Labels: slices.Clone(b.Labels), Loop: -1}
 			copy(c.States[i:], swapped.States)
 			copy(c.Labels[i:], swapped.Labels)

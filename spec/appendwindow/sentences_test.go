@@ -76,7 +76,7 @@ func acknowledgesNext(m *machine.Machine, s *State) bool {
 	take := func(actions ...string) bool { // the first that is possible
 		steps, _ := j.Steps(state)
 		for _, action := range actions {
-			i := slices.IndexFunc(steps.Labels, func(l machine.Label) bool { return m.Instance(l).Action == action })
+			i := slices.IndexFunc(steps.Labels, func(l machine.Label) bool { return m.Instance(nil, l).Action == action })
 			if i >= 0 {
 				state = slices.Clone(steps.State(i))
 				return true

@@ -60,7 +60,7 @@ func failsAfterRestart(m *machine.Machine, s *State) int {
 	state, j := m.Encode(&t), m.NewJudge(nil)
 	take := func(action string) bool {
 		steps, _ := j.Steps(state)
-		i := slices.IndexFunc(steps.Labels, func(l machine.Label) bool { return strings.HasPrefix(m.Instance(l).Action, action) })
+		i := slices.IndexFunc(steps.Labels, func(l machine.Label) bool { return strings.HasPrefix(m.Instance(nil, l).Action, action) })
 		if i >= 0 {
 			state = slices.Clone(steps.State(i))
 		}

@@ -93,7 +93,7 @@ func (c *checker[S]) walk(m *machine.Machine, r *rand.Rand) {
 		}
 		i := r.IntN(next.Len())
 		by, to := next.Labels[i], slices.Clone(next.State(i))
-		x := Case[S]{Machine: m, From: m.Decode(state).(*S), To: m.Decode(to).(*S), Step: m.Instance(by).String(), Text: m.Sentence(state, to, by)}
+		x := Case[S]{Machine: m, From: m.Decode(state).(*S), To: m.Decode(to).(*S), Step: m.Instance(state, by).String(), Text: m.Sentence(state, to, by)}
 		if n := utf8.RuneCountInString(x.Text); n == 0 || n > width {
 			c.report(&x, fmt.Sprintf("want 1 to %d characters", width))
 		}
