@@ -18,7 +18,7 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 	d.On(lanes[id])
 	for p := range t.Network.All() {
 		if s.Network.Index(p) < 0 {
-			d.Send(p, lanes[p.To], p.String())
+			d.Send(p, lanes[p.To], p.Message.String())
 		}
 	}
 	was, is := &s.Server[id], &t.Server[id]

@@ -33,6 +33,6 @@ func (r *rules) picture(p *story.Picture, s *State) {
 	}
 	p.Row("messages")
 	for m := range s.Network.All() {
-		p.Box(story.Solid, "%v to %v: %v", m.From, m.To, m.Message)
+		p.Box(story.Solid, "%v", m)
 	}
 }

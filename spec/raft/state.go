@@ -45,6 +45,8 @@ type Packet struct {
 	Log Entries
 }
 
+func (p Packet) String() string { return fmt.Sprintf("%v to %v: %v", p.From, p.To, p.Message) }
+
 // compare defines an order of all packets.
 func (p *Packet) compare(q *Packet) int {
 	return cmp.Or(cmp.Compare(p.To, q.To), cmp.Compare(p.From, q.From), cmp.Compare(p.Term, q.Term),
