@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"time"
+
+	"mc/explore"
+)
+
+// This is the only file of the package that uses the network. TestNoNetwork builds mc without it.
+
+// serveExplorer serves the page until the process is interrupted.
+func (a *app) serveExplorer(start string) error {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	host, token := listener.Addr().String(), rand.Text()
+	handler, err := explore.Handler(a.specs, host, token)
+	if err != nil {
+		return err
+	}
+	address := fmt.Sprintf("http://%s/%s/", host, token)
+	if start != "" {
+		address += "#spec=" + url.QueryEscape(start)
+	}
+	fmt.Fprintln(a.out, address)
+	if err := flush(a.out); err != nil {
+		return err
+	}
+	ctx, _ := a.untilSignal()
+	server := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second}
+	defer context.AfterFunc(ctx, func() { server.Close() })()
+	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}
