@@ -12,9 +12,12 @@ import (
 
 // collection is a Set, or a pointer to a Set, Bag or Seq.
 type collection[T any] interface {
-	room() int           // returns the number of places, at most 64
-	places() uint64      // returns a bit for the first place of each different element
-	element(place int) T // returns the element at one of these
+	// domain returns a value for each place, at most 64. For a Set, these are its possible members.
+	domain() []T
+	// places returns the value at each place, given the domain, and a bit for each place in use.
+	places(domain []T) ([]T, uint64)
+	// repeats reports whether an earlier place has the same element.
+	repeats(place int) bool
 }
 
 // ActOn returns an action with a step for each different element that the
@@ -22,7 +25,8 @@ type collection[T any] interface {
 // Set, Bag or Seq. The element stays there unless the effect removes it.
 // Its parameter is named after its type, such as "message", or "element".
 func ActOn[S, T any, C collection[T]](name string, of func(*S) C, guard func(*S, T) bool, effect func(*S, T)) Action[S] {
-	x := newAction(name, effect != nil, placesOf[T, C](""))
+	domain := domainOf[T, C]()
+	x := newAction(name, effect != nil, placesOf(domain, ""))
 	onElements(&x,
 		func(s *S, _ int) C { return of(s) },
 		func(s *S, _ int, v T) bool { return guard == nil || guard(s, v) },
@@ -31,11 +35,11 @@ func ActOn[S, T any, C collection[T]](name string, of func(*S) C, guard func(*S,
 		*x.Instance = first
 		from := (*S)(x.From)
 		c := of(from)
-		for set := c.places(); set != 0; set &= set - 1 {
+		for all, set := c.places(domain); set != 0; set &= set - 1 {
 			place := bits.TrailingZeros64(set)
 			*x.Instance = first + machine.Label(place)
-			if v := c.element(place); guard == nil || guard(from, v) {
-				effect(successor[S](x), v)
+			if (guard == nil || guard(from, all[place])) && !c.repeats(place) {
+				effect(successor[S](x), all[place])
 			}
 		}
 	}
@@ -44,8 +48,8 @@ func ActOn[S, T any, C collection[T]](name string, of func(*S) C, guard func(*S,
 
 // ActOn2 is ActOn with a parameter: \E p \in P: \E m \in inbox[p]: A(p, m).
 func ActOn2[S, A, T any, C collection[T]](name string, a Param[A], of func(*S, A) C, guard func(*S, A, T) bool, effect func(*S, A, T)) Action[S] {
-	as, places := a.Values, placesOf[T, C](a.Name)
-	x := newAction(name, effect != nil, a.domain(), places)
+	as, domain := a.Values, domainOf[T, C]()
+	x := newAction(name, effect != nil, a.domain(), placesOf(domain, a.Name))
 	onElements(&x,
 		func(s *S, i int) C { return of(s, as[i]) },
 		func(s *S, i int, v T) bool { return guard == nil || guard(s, as[i], v) },
@@ -55,14 +59,14 @@ func ActOn2[S, A, T any, C collection[T]](name string, a Param[A], of func(*S, A
 		for _, a := range as {
 			*x.Instance = first
 			c := of(from, a)
-			for set := c.places(); set != 0; set &= set - 1 {
+			for all, set := c.places(domain); set != 0; set &= set - 1 {
 				place := bits.TrailingZeros64(set)
 				*x.Instance = first + machine.Label(place)
-				if v := c.element(place); guard == nil || guard(from, a, v) {
-					effect(successor[S](x), a, v)
+				if (guard == nil || guard(from, a, all[place])) && !c.repeats(place) {
+					effect(successor[S](x), a, all[place])
 				}
 			}
-			first += machine.Label(len(places.Values))
+			first += machine.Label(len(domain))
 		}
 	}
 	return Action[S]{x}
@@ -71,10 +75,11 @@ func ActOn2[S, A, T any, C collection[T]](name string, a Param[A], of func(*S, A
 // onElements sets the functions of x that evaluate a single instance. The given functions take the
 // index of its first argument.
 func onElements[S, T any, C collection[T]](x *machine.Action, of func(*S, int) C, guard func(*S, int, T) bool, effect func(*S, int, T)) {
-	last := len(x.Params) - 1
+	last, domain := len(x.Params)-1, domainOf[T, C]()
 	element := func(s unsafe.Pointer, at [3]int) any {
-		if c := of((*S)(s), at[0]); c.places()>>at[last]&1 != 0 {
-			return c.element(at[last])
+		c, place := of((*S)(s), at[0]), at[last]
+		if all, set := c.places(domain); set>>place&1 != 0 && !c.repeats(place) {
+			return all[place]
 		}
 		return nil
 	}
@@ -90,19 +95,24 @@ func onElements[S, T any, C collection[T]](x *machine.Action, of func(*S, int) C
 	}
 }
 
+// domainOf returns the domain of a type of collections.
+func domainOf[T any, C collection[T]]() []T {
+	var c C
+	if t := reflect.TypeFor[C](); t.Kind() == reflect.Pointer {
+		c = reflect.New(t.Elem()).Interface().(C)
+	}
+	return c.domain()
+}
+
 // placesOf returns the places of a collection as a parameter. It is named after the type of the
 // elements, unless that name is taken or says nothing.
-func placesOf[T any, C collection[T]](taken string) machine.Domain {
+func placesOf[T any](domain []T, taken string) machine.Domain {
 	t := reflect.TypeFor[T]()
 	d := machine.Domain{Name: strings.ToLower(t.Name()), Typed: reflect.ValueOf([]T{})}
 	if t.PkgPath() == "" || d.Name == taken || strings.Contains(d.Name, "[") {
 		d.Name = "element"
 	}
-	var c C
-	if t := reflect.TypeFor[C](); t.Kind() == reflect.Pointer {
-		c = reflect.New(t.Elem()).Interface().(C)
-	}
-	for place := range c.room() {
+	for place := range domain {
 		d.Values = append(d.Values, fmt.Sprint("#", place))
 	}
 	return d

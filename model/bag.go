@@ -97,16 +97,6 @@ func (b *Bag[T, A]) Any(p func(T) bool) bool { return b.sorted.Any(p) }
 // String returns text like {a, b}.
 func (b Bag[T, A]) String() string { return "{" + joined(b.All()) + "}" }
 
-func (*Bag[T, A]) room() int { return len(*new(A)) }
-
-func (b *Bag[T, A]) element(place int) T { return b.sorted.data[place] }
-
-func (b *Bag[T, A]) places() (set uint64) {
-	all := b.sorted.slice()
-	for i := range all {
-		if i == 0 || all[i] != all[i-1] {
-			set |= 1 << i
-		}
-	}
-	return set
-}
+func (b *Bag[T, A]) domain() []T              { return b.sorted.domain() }
+func (b *Bag[T, A]) places([]T) ([]T, uint64) { return b.sorted.places(nil) }
+func (b *Bag[T, A]) repeats(i int) bool       { return i > 0 && b.sorted.data[i] == b.sorted.data[i-1] }

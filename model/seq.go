@@ -121,19 +121,9 @@ func (q *Seq[T, A]) Any(p func(T) bool) bool { return slices.ContainsFunc(q.slic
 // String returns text like [a, b].
 func (q Seq[T, A]) String() string { return "[" + joined(q.All()) + "]" }
 
-func (*Seq[T, A]) room() int { return len(*new(A)) }
-
-func (q *Seq[T, A]) element(place int) T { return q.data[place] }
-
-func (q *Seq[T, A]) places() (set uint64) {
-	all := q.slice()
-	for i := range all {
-		if !slices.Contains(all[:i], all[i]) {
-			set |= 1 << i
-		}
-	}
-	return set
-}
+func (q *Seq[T, A]) domain() []T              { return make([]T, len(q.data)) }
+func (q *Seq[T, A]) places([]T) ([]T, uint64) { return q.slice(), 1<<q.n - 1 }
+func (q *Seq[T, A]) repeats(i int) bool       { return slices.Contains(q.slice()[:i], q.data[i]) }
 
 // every reports whether p is true for all values.
 func every[T any](values []T, p func(T) bool) bool {

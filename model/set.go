@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"math/bits"
+	"slices"
 	"unsafe"
 )
 
@@ -101,6 +102,6 @@ func (s Set[E, W]) Every(p func(E) bool) bool {
 	return true
 }
 
-func (s Set[E, W]) room() int           { return int(unsafe.Sizeof(s.bits)) * 8 }
-func (s Set[E, W]) element(place int) E { return E(place) }
-func (s Set[E, W]) places() uint64      { return uint64(s.bits) }
+func (s Set[E, W]) domain() []E                     { return slices.Collect(Set[E, W]{^W(0)}.All()) }
+func (s Set[E, W]) places(domain []E) ([]E, uint64) { return domain, uint64(s.bits) }
+func (s Set[E, W]) repeats(int) bool                { return false }

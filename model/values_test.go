@@ -21,13 +21,13 @@ func FuzzSeq(f *testing.F) {
 			switch {
 			case op == 0 || op == 1 && n == 0:
 				full = panics(func() { q.Push(uint16(v)) })
-				if n < q.room() {
+				if n < len(q.data) {
 					want = append(want, uint16(v))
 				}
 			case op == 1:
 				i := int(v) % (n + 1)
 				full = panics(func() { q.Insert(i, uint16(v)+300) })
-				if n < q.room() {
+				if n < len(q.data) {
 					want = slices.Insert(want, i, uint16(v)+300)
 				}
 			case n == 0:
@@ -57,8 +57,8 @@ func FuzzSeq(f *testing.F) {
 					t.Fatalf("Index: got %d, want %d", got, slices.Index(want, uint16(v)))
 				}
 			}
-			if full != (op <= 1 && n == q.room()) {
-				t.Fatalf("full sequence: panics %v with %d of %d", full, n, q.room())
+			if full != (op <= 1 && n == len(q.data)) {
+				t.Fatalf("full sequence: panics %v with %d of %d", full, n, len(q.data))
 			}
 			var got []uint16
 			for v := range q.All() {
@@ -186,7 +186,7 @@ func FuzzBag(f *testing.F) {
 					b.Remove(v)
 				}
 			})
-			if full != (add && len(want) == b.room()) {
+			if full != (add && len(want) == len(b.sorted.data)) {
 				t.Fatalf("full bag: panics %v with %d elements", full, len(want))
 			}
 			switch {
