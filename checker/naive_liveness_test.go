@@ -222,25 +222,7 @@ func (g *naiveGraph) violatedAfter(from func(int) bool, conditions []machine.Con
 				}
 			}
 		}
-		reach := make([][]bool, len(g.nodes))
-		for i := range g.nodes {
-			reach[i] = make([]bool, len(g.nodes))
-			if !alive[i] {
-				continue
-			}
-			todo := []int{i}
-			reach[i][i] = true
-			for len(todo) > 0 {
-				u := todo[0]
-				todo = todo[1:]
-				for _, e := range g.edges[u] {
-					if alive[e.to] && !reach[i][e.to] {
-						reach[i][e.to] = true
-						todo = append(todo, e.to)
-					}
-				}
-			}
-		}
+		reach := g.reachWithin(alive)
 		for i := range g.nodes {
 			if !alive[i] {
 				continue
@@ -252,25 +234,7 @@ func (g *naiveGraph) violatedAfter(from func(int) bool, conditions []machine.Con
 					ok = true
 				}
 			}
-			for _, c := range conditions {
-				taken, everywhere, somewhere := false, true, false
-				for j := range g.nodes {
-					if !same(j) {
-						continue
-					}
-					on := counts(c, g.enabled[j])
-					everywhere, somewhere = everywhere && on, somewhere || on
-					for _, e := range g.edges[j] {
-						taken = taken || same(e.to) && counts(c, e.labels)
-					}
-				}
-				if c.Strength == model.Weak {
-					ok = ok && (taken || !everywhere)
-				} else {
-					ok = ok && (taken || !somewhere)
-				}
-			}
-			if ok {
+			if ok && g.fairWithin(same, conditions) {
 				return true
 			}
 		}
@@ -348,4 +312,52 @@ func naiveLasso(m *machine.Machine, property int) (states []string, loop int, to
 		}
 	}
 	return states, loop, false
+}
+
+// reachWithin returns which nodes lead to which others, through nodes that are alive.
+func (g *naiveGraph) reachWithin(alive []bool) [][]bool {
+	reach := make([][]bool, len(g.nodes))
+	for i := range g.nodes {
+		reach[i] = make([]bool, len(g.nodes))
+		if !alive[i] {
+			continue
+		}
+		todo := []int{i}
+		reach[i][i] = true
+		for len(todo) > 0 {
+			u := todo[0]
+			todo = todo[1:]
+			for _, e := range g.edges[u] {
+				if alive[e.to] && !reach[i][e.to] {
+					reach[i][e.to] = true
+					todo = append(todo, e.to)
+				}
+			}
+		}
+	}
+	return reach
+}
+
+// fairWithin reports whether a loop through all steps of a component is fair.
+func (g *naiveGraph) fairWithin(same func(int) bool, conditions []machine.Condition) bool {
+	ok := true
+	for _, c := range conditions {
+		taken, everywhere, somewhere := false, true, false
+		for j := range g.nodes {
+			if !same(j) {
+				continue
+			}
+			on := counts(c, g.enabled[j])
+			everywhere, somewhere = everywhere && on, somewhere || on
+			for _, e := range g.edges[j] {
+				taken = taken || same(e.to) && counts(c, e.labels)
+			}
+		}
+		if c.Strength == model.Weak {
+			ok = ok && (taken || !everywhere)
+		} else {
+			ok = ok && (taken || !somewhere)
+		}
+	}
+	return ok
 }

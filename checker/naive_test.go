@@ -113,16 +113,20 @@ func naiveCheck(m *machine.Machine, properties []int) naive {
 	}
 	n.distinct = uint64(len(depth))
 	for _, p := range properties {
-		switch k := m.Properties[p].Kind; {
-		case len(m.Init) == 0:
-			settle(p, machine.Incomplete, nil)
-		case k == machine.Witness:
-			settle(p, machine.Unreachable, nil)
-		default:
-			settle(p, machine.Holds, nil)
-		}
+		settle(p, naiveUnshown(m, p), nil)
 	}
 	return n
 }
 
 func aligned(s string) []byte { return append(make([]byte, 0, len(s)), s...) }
+
+// naiveUnshown returns the verdict of a property that no behaviour shows.
+func naiveUnshown(m *machine.Machine, p int) machine.Verdict {
+	switch {
+	case len(m.Init) == 0:
+		return machine.Incomplete
+	case m.Properties[p].Kind == machine.Witness:
+		return machine.Unreachable
+	}
+	return machine.Holds
+}

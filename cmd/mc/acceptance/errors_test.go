@@ -78,30 +78,7 @@ func TestErrors(t *testing.T) {
 			if len(row) == 4 {
 				left = strings.Fields(row[3])
 			}
-			for name, was := range before {
-				if after[name] != was {
-					t.Errorf("%s changed from %s to %s", name, was, after[name])
-					before[name] = after[name] // do not report this for the next rows too
-				}
-			}
-			for name := range after {
-				_, old := before[name]
-				switch i := slices.Index(left, name); {
-				case old:
-				case i < 0:
-					t.Errorf("unexpected file %s", name)
-				default:
-					left = slices.Delete(left, i, i+1)
-				}
-				if !old {
-					if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
-						t.Fatal(err)
-					}
-				}
-			}
-			if len(left) > 0 {
-				t.Errorf("missing files: %s", strings.Join(left, " "))
-			}
+			compareFiles(t, dir, before, after, left)
 		})
 	}
 	if *update {
@@ -183,4 +160,32 @@ func (h workFolder) files(t *testing.T) map[string]string {
 		t.Fatal(err)
 	}
 	return all
+}
+
+// compareFiles checks that a command has changed no file and created those in left. It removes new files.
+func compareFiles(t *testing.T, dir string, before, after map[string]string, left []string) {
+	for name, was := range before {
+		if after[name] != was {
+			t.Errorf("%s changed from %s to %s", name, was, after[name])
+			before[name] = after[name] // do not report this for the next rows too
+		}
+	}
+	for name := range after {
+		_, old := before[name]
+		switch i := slices.Index(left, name); {
+		case old:
+		case i < 0:
+			t.Errorf("unexpected file %s", name)
+		default:
+			left = slices.Delete(left, i, i+1)
+		}
+		if !old {
+			if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	if len(left) > 0 {
+		t.Errorf("missing files: %s", strings.Join(left, " "))
+	}
 }

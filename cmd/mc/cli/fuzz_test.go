@@ -78,15 +78,7 @@ func FuzzFlags(f *testing.F) {
 				t.Errorf("%s: got %+v", name, s)
 			}
 		}
-		var size, same int64
-		if parseSize(&size)(text) == nil && (size <= 0 || parseSize(&same)(strconv.FormatInt(size, 10)) != nil || same != size) {
-			t.Errorf("memory: got %d, then %d", size, same)
-		}
-		if o, err := parseOutput(text); err == nil {
-			if again, _ := parseOutput(o.Name + "=" + o.path); again.Name != o.Name || again.path != o.path {
-				t.Errorf("out: got %s and %q, then %s and %q", o.Name, o.path, again.Name, again.path)
-			}
-		}
+		parseTwice(t, text)
 
 		var list, again []string
 		_ = parseList(&list, "names")(text)
@@ -156,4 +148,17 @@ func FuzzMemoryIn(f *testing.F) {
 			}
 		}
 	})
+}
+
+// parseTwice checks that sizes and outputs stay the same when they are printed and parsed again.
+func parseTwice(t *testing.T, text string) {
+	var size, same int64
+	if parseSize(&size)(text) == nil && (size <= 0 || parseSize(&same)(strconv.FormatInt(size, 10)) != nil || same != size) {
+		t.Errorf("memory: got %d, then %d", size, same)
+	}
+	if o, err := parseOutput(text); err == nil {
+		if again, _ := parseOutput(o.Name + "=" + o.path); again.Name != o.Name || again.path != o.path {
+			t.Errorf("out: got %s and %q, then %s and %q", o.Name, o.path, again.Name, again.path)
+		}
+	}
 }
