@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"io"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -14,6 +16,7 @@ import (
 
 // The names in the directory: see the package comment.
 const (
+	markFile   = "made-by-mc"
 	partFile   = "part-%d"
 	levelDir   = "level-%d"
 	nextFile   = levelDir + "/next-%d"
@@ -95,19 +98,24 @@ func readWords(f *os.File, from, to int, buffer []uint64, visit func([]uint64) e
 // outbox sorts states by their parts and writes them to a file of candidates:
 //
 //	file  = {block}
-//	block = the position of each part in the block and of its end, in words; the states of each part
+//	block = head; the states of each part
+//	head  = the position of each part in the block and of its end, in words; the checksum of
+//	        each part; the number of the block from 1, or lastBlock
 type outbox struct {
 	stride int
 	parts  [][]uint64 // each has a fixed capacity
 	hashes []uint64
 	file   *os.File
+	blocks uint64 // in the file
 }
+
+const lastBlock = math.MaxUint64
 
 // fill replaces a file by the states that produce passes to add.
 func (o *outbox) fill(path string, produce func() error) error {
 	return replace(path, func(f *os.File) error {
-		o.file = f
-		return cmp.Or(produce(), o.writeBlock())
+		o.file, o.blocks = f, 0
+		return cmp.Or(produce(), o.writeBlock(lastBlock))
 	})
 }
 
@@ -116,7 +124,8 @@ func (o *outbox) add(states []uint64) error {
 	for i, h := range o.hashes {
 		part := &o.parts[partOf(h, len(o.parts))]
 		if *part = append(*part, states[i*o.stride:][:o.stride]...); len(*part) == cap(*part) {
-			if err := o.writeBlock(); err != nil {
+			o.blocks++
+			if err := o.writeBlock(o.blocks); err != nil {
 				return err
 			}
 		}
@@ -124,12 +133,15 @@ func (o *outbox) add(states []uint64) error {
 	return nil
 }
 
-func (o *outbox) writeBlock() error {
-	head := []uint64{uint64(len(o.parts) + 1)}
+func (o *outbox) writeBlock(number uint64) error {
+	head := []uint64{uint64(2*len(o.parts) + 2)}
 	for i, words := range o.parts {
 		head = append(head, head[i]+uint64(len(words)))
 	}
-	_, err := o.file.Write(memory.Bytes(head))
+	for _, words := range o.parts {
+		head = append(head, uint64(checksum(0, words)))
+	}
+	_, err := o.file.Write(memory.Bytes(append(head, number)))
 	for i, words := range o.parts {
 		if err == nil && len(words) > 0 {
 			_, err = o.file.Write(memory.Bytes(words))
@@ -146,17 +158,68 @@ func (w *Worker) readCandidates(path string, part int, visit func(states []uint6
 		return err
 	}
 	defer f.Close()
-	head := make([]uint64, w.s.Parts()+1)
-	for at := 0; ; at += int(head[w.s.Parts()]) {
-		if n, err := f.ReadAt(memory.Bytes(head), int64(at)*memory.WordBytes); err == io.EOF && n == 0 && at > 0 {
-			return nil
-		} else if err != nil {
-			return fmt.Errorf("%s: %w", path, err)
+	n := w.s.Parts()
+	head := make([]uint64, 2*n+2)
+	for at, block := 0, uint64(1); ; at, block = at+int(head[n]), block+1 {
+		if _, err := f.ReadAt(memory.Bytes(head), int64(at)*memory.WordBytes); err != nil {
+			return cmp.Or(w.s.damaged(path, err == io.EOF), err)
 		}
-		if err := readWords(f, at+int(head[part]), at+int(head[part+1]), w.candidates, visit); err != nil {
-			return err
+		var sum uint32
+		err := readWords(f, at+int(head[part]), at+int(head[part+1]), w.candidates, func(states []uint64) error {
+			if len(states)%w.s.stride != 0 {
+				return w.s.damaged(path, true)
+			}
+			sum = checksum(sum, states)
+			return visit(states)
+		})
+		last := head[2*n+1] == lastBlock
+		intact := head[0] == uint64(len(head)) && head[n+1+part] == uint64(sum) && (last || head[2*n+1] == block)
+		if err != nil || !intact || last {
+			return cmp.Or(err, w.s.damaged(path, !intact))
 		}
 	}
+}
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// checksum continues a checksum with more states.
+func checksum(sum uint32, states []uint64) uint32 {
+	return crc32.Update(sum, castagnoli, memory.Bytes(states))
+}
+
+// damaged returns an error if a file is damaged.
+func (s *Search) damaged(path string, is bool) error {
+	if !is {
+		return nil
+	}
+	return fmt.Errorf("%s is damaged; remove %s to continue from the log", path, s.dir)
+}
+
+// sums returns the checksum of the complete levels in each part.
+func (s *Search) sums() (sums []uint32, err error) {
+	w := s.NewWorker()
+	defer w.Close()
+	sums = make([]uint32, s.Parts())
+	for part, end := range s.Firsts[s.Depth()] {
+		err = cmp.Or(err, w.readPart(part, 0, end, func(states []uint64) error {
+			sums[part] = checksum(sums[part], states)
+			return nil
+		}))
+	}
+	return sums, err
+}
+
+// claim creates the directory, unless it has the files of somebody else.
+func (s *Search) claim() error {
+	entries, _ := os.ReadDir(s.dir)
+	if _, err := os.Stat(s.path(markFile)); err != nil && len(entries) > 0 {
+		return fmt.Errorf("%s has files that are not those of a search", s.dir)
+	}
+	f, err := create(s.path(markFile))
+	if err != nil {
+		return err
+	}
+	return f.Close()
 }
 
 // readPart calls visit for the states from to to-1 of a part.

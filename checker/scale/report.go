@@ -12,9 +12,14 @@ import (
 )
 
 // Report returns the results of the complete levels. If the search is incomplete, why is the reason.
+// To go on after that, open the search again.
 func (s *Search) Report(why string) (r *machine.Run, err error) {
 	w, m := s.NewWorker(), s.plan.Machine
 	defer w.Close()
+	if s.Logged != nil {
+		s.Tally.Take(&s.Pending)
+		s.Firsts, s.Logged = append(s.Firsts, s.Logged), nil
+	}
 	for i, f := range s.Tally.Found {
 		if s.plan.Traces(f.Goal) {
 			if s.Tally.Found[i].Behaviour, err = w.behaviour(&f); err != nil {
@@ -44,7 +49,7 @@ func (s *Search) Report(why string) (r *machine.Run, err error) {
 const markBytes = 48
 
 // behaviour returns the first of all shortest behaviours to a finding: see engine.Expander.Follow. If the
-// memory cannot hold all states on them, it marks only some, and returns any shortest behaviour.
+// memory cannot hold all states on them, it marks the least ones, since their order in the files varies.
 func (w *Worker) behaviour(f *engine.Finding) (*machine.Behaviour, error) {
 	e, m, marked := w.e, w.s.plan.Machine, make([]map[string]bool, f.Level+1)
 	leads := func(level int, state []byte) bool {
@@ -62,15 +67,24 @@ func (w *Worker) behaviour(f *engine.Finding) (*machine.Behaviour, error) {
 	}
 	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+markBytes))
 	for level := f.Level; level >= 0; level-- {
-		marked[level] = map[string]bool{}
 		most := max(64, room/(level+1))
+		var least []string
+		limit := "" // if not empty, there are enough states up to this one
 		err := w.each(level, func(state []byte) {
-			if len(marked[level]) < most && leads(level, state) {
-				marked[level][string(state)] = true
+			if (limit == "" || string(state) < limit) && leads(level, state) {
+				if least = append(least, string(state)); len(least) == most+most/4 {
+					slices.Sort(least)
+					least, limit = least[:most], least[most-1]
+				}
 			}
 		})
 		if err != nil {
 			return nil, err
+		}
+		slices.Sort(least)
+		marked[level] = map[string]bool{}
+		for _, state := range least[:min(most, len(least))] {
+			marked[level][state] = true
 		}
 		room -= len(marked[level])
 	}

@@ -34,6 +34,8 @@ type Search struct {
 type record struct {
 	Description string
 	Firsts      [][]int      // by level, up to the next one, and by part: the position of its first state
+	Sums        []uint32     // by part: the checksum of the complete levels
+	Logged      []int        // by part: the end of the last level of the log, until that level is complete again
 	Tally       engine.Tally // of the complete levels, without expanding the last one
 	Pending     engine.Tally // of expanding the last level; it counts once the next one is complete
 }
@@ -59,12 +61,18 @@ func Open(m *machine.Machine, o checker.Options) (*Search, error) {
 		}
 	}
 	want := levels.Describe(m, s.plan.Properties, o.Symmetry)
-	s.Description = want
-	err := readJSON(s.path(recordFile, s.saved), &s.record)
-	if s.Description != want {
-		err = fmt.Errorf("%s contains another search, or one by another version of the program", s.dir)
+	path := s.path(recordFile, s.saved)
+	if _, err := os.Stat(path); err != nil {
+		s.Description = want
+		return s, fs.ErrNotExist
 	}
-	return s, err
+	if readJSON(path, &s.record) != nil || s.Depth() != s.saved {
+		return nil, s.damaged(path, true)
+	}
+	if s.Description != want {
+		return nil, fmt.Errorf("%s contains another search, or one by another version of the program", s.dir)
+	}
+	return s, nil
 }
 
 // Begin is like Open, but begins the search if necessary. It locks the log until unlock is called.
@@ -77,6 +85,9 @@ func Begin(m *machine.Machine, o checker.Options) (s *Search, unlock func() erro
 		if err = s.divide(log); err == nil {
 			err = s.seed()
 		}
+	} else if err == nil {
+		sums, unread := s.sums()
+		err = s.damaged("a part", unread != nil || !slices.Equal(sums, s.Sums))
 	}
 	if err != nil {
 		return nil, nil, errors.Join(err, log.Close())
@@ -86,6 +97,9 @@ func Begin(m *machine.Machine, o checker.Options) (s *Search, unlock func() erro
 
 // divide writes the levels of the log to the parts.
 func (s *Search) divide(log *levels.Log) error {
+	if err := s.claim(); err != nil {
+		return err
+	}
 	out := make([]*bufio.Writer, max(minParts, s.o.Workers))
 	for part := range out {
 		f, err := create(s.path(partFile, part))
@@ -113,14 +127,14 @@ func (s *Search) divide(log *levels.Log) error {
 
 // seed writes the first candidates and the first record. The last level of the log has not been expanded, so
 // its states become candidates again. If the log has no level, the initial states do.
-func (s *Search) seed() error {
+func (s *Search) seed() (err error) {
 	w, ends := s.NewWorker(), s.Firsts[s.Depth()]
 	defer w.Close()
 	if s.Depth() == 0 {
 		w.e.Start()
 		s.Pending.Take(&w.e.Tally)
 	} else {
-		s.Firsts = s.Firsts[:s.Depth()]
+		s.Firsts, s.Logged = s.Firsts[:s.Depth()], ends
 	}
 	for part, first := range s.Firsts[s.Depth()] {
 		err := w.out.fill(s.path(nextFile, s.Depth(), part), func() error {
@@ -130,6 +144,9 @@ func (s *Search) seed() error {
 		if err != nil {
 			return err
 		}
+	}
+	if s.Sums, err = s.sums(); err != nil {
+		return err
 	}
 	return s.Save()
 }
@@ -178,12 +195,12 @@ func (s *Search) Join() error {
 	}
 	s.Tally.Take(&s.Pending)
 	var ends []int
-	for _, r := range results {
-		ends = append(ends, r.End)
+	for part, r := range results {
+		ends, s.Sums[part] = append(ends, r.End), r.Sum
 		s.Tally.Take(&r.Judged)
 		s.Pending.Take(&r.Expanded)
 	}
-	s.Firsts = append(s.Firsts, ends)
+	s.Firsts, s.Logged = append(s.Firsts, ends), nil
 	if level == s.saved {
 		return nil // a restarted search needs these candidates
 	}

@@ -29,6 +29,7 @@ type Worker struct {
 // result is what a step has found.
 type result struct {
 	End              int          // number of states in the part
+	Sum              uint32       // their checksum
 	Judged, Expanded engine.Tally // by judging the new states, and by expanding them
 }
 
@@ -71,7 +72,7 @@ func (w *Worker) Step(ctx context.Context, part int) error {
 	if err != nil {
 		return err
 	}
-	w.found = result{End: s.Firsts[level][part]}
+	w.found = result{End: s.Firsts[level][part], Sum: s.Sums[part]}
 	w.e.Open = s.plan.Undecided(&engine.Tally{Found: slices.Concat(s.Tally.Found, s.Pending.Found)})
 	w.e.Judge.StopWhen(func(int) bool { return ctx.Err() != nil })
 	fault := engine.Supervise(s.plan.Machine, []*machine.Worker{w.e.Judge.Worker}, s.o.StepTimeout, func() {
@@ -134,6 +135,7 @@ func (w *Worker) admit(ctx context.Context, part int) error {
 		return err
 	}
 	w.found.End += len(fresh) / size
+	w.found.Sum = checksum(w.found.Sum, memory.Words(fresh))
 	return w.expand(ctx, slices.Chunk(fresh, size))
 }
 
