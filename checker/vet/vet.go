@@ -47,7 +47,7 @@ type Result struct {
 	Findings []Finding // sorted by location, then text
 	// Incomplete lists the checks that were not completed, with the reason.
 	Incomplete []string
-	// Hangs reports whether a call of the spec's code did not end. It is still running.
+	// Hangs reports whether a call of the spec's code did not return. It may still be running.
 	Hangs bool
 }
 
@@ -267,7 +267,7 @@ func (v *vetting) search(t trial, o checker.Options) *machine.Run {
 		v.incomplete("%v", err)
 	case r.Fault != nil:
 		v.fault(t.m, *r.Fault.Fault, "")
-		v.res.Hangs = r.Hangs()
+		v.res.Hangs = !r.Returns()
 	case r.Incomplete != "":
 		v.incomplete("cannot check what is never enabled, reached or true %s: %s", where(t), r.Incomplete)
 	default:

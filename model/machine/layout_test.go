@@ -35,6 +35,7 @@ func TestLayoutRefuses(t *testing.T) {
 			C uintptr
 		}{}, []string{".A: int has the platform's size; want a sized integer such as int8", ".B: uint has", ".C: uintptr has"}},
 		{"unsafe pointer", struct{ U unsafe.Pointer }{}, []string{".U: unsafe.Pointer"}},
+		{"slice of numbers", struct{ Log []int }{}, []string{".Log: slice ([]int) is not allowed; want a model.Seq"}},
 		{"not a struct", uint8(0), []string{"uint8; want a struct"}},
 		{"too large", struct{ A [1 << 16]uint8 }{}, []string{"65536 bytes; want at most 32768"}},
 	} {

@@ -90,3 +90,7 @@ func (s *State) receiveHeartbeatReply() {
 	s.rejected(Rejection{Next: s.HbReply})
 	s.HbReply = 0
 }
+
+// refused reports whether F throws at the leader's notifications, because they name an index
+// below that of the installation in progress.
+func (s *State) refused() bool { return s.InProg > s.First[s.Leader] }

@@ -12,7 +12,7 @@ import (
 // file is a file that is written at the end, completely or not at all.
 type file struct {
 	flag, path string
-	direct     *os.File // an open device or pipe, which cannot be replaced
+	direct     *os.File // an open device, pipe or standard stream, which cannot be replaced
 }
 
 // file checks before a search that the file of a flag can be written. It returns nil after
@@ -47,8 +47,8 @@ func (f *file) replaces(g *file) bool {
 
 // probe returns the error that writing the file would have.
 func (f *file) probe() error {
-	if old, err := os.OpenFile(f.path, os.O_WRONLY, 0); err == nil {
-		if info, err := old.Stat(); err == nil && !info.Mode().IsRegular() {
+	if old, err := os.OpenFile(f.path, os.O_WRONLY|os.O_APPEND, 0); err == nil {
+		if info, err := old.Stat(); err == nil && (!info.Mode().IsRegular() || isStandard(info)) {
 			f.direct = old // the reader of a pipe would exit if we closed it
 			return nil
 		}
@@ -61,6 +61,13 @@ func (f *file) probe() error {
 		return err
 	}
 	return cmp.Or(temporary.Close(), os.Remove(temporary.Name()))
+}
+
+// isStandard reports whether standard output or standard error is redirected to a file.
+func isStandard(info os.FileInfo) bool {
+	out, _ := os.Stdout.Stat()
+	errs, _ := os.Stderr.Stat()
+	return os.SameFile(info, out) || os.SameFile(info, errs)
 }
 
 // temporary creates a file in the same directory. Unlike os.CreateTemp, it uses the default
