@@ -1,6 +1,8 @@
 package liveness
 
 import (
+	"slices"
+
 	"mc/model/machine"
 )
 
@@ -19,17 +21,22 @@ type conditionSet struct {
 func (o *Property) prepare(all []machine.Condition) *conditionSet {
 	s := &conditionSet{all: all, words: (len(all)+o.monitor.Promises)/64 + 1, of: make([][]int, len(o.g.classes))}
 	s.weak, s.strong = s.none(), s.none()
+	byLabel, byMove := map[machine.Label][]int{}, map[machine.Move][]int{}
 	for i, c := range all {
 		if c.Strength == machine.Weak {
 			setBit(s.weak, i)
 		} else {
 			setBit(s.strong, i)
 		}
-		for class := range o.g.classes {
-			if c.Has(o.g.classes[class].move) {
-				s.of[class] = append(s.of[class], i)
-			}
+		for _, l := range c.Labels {
+			byLabel[l] = append(byLabel[l], i)
 		}
+		for _, move := range c.Moves {
+			byMove[move] = append(byMove[move], i)
+		}
+	}
+	for i, c := range o.g.classes {
+		s.of[i] = slices.Concat(byLabel[c.move.Label], byMove[c.move])
 	}
 	for i := range o.monitor.Promises {
 		setBit(s.weak, len(all)+i)
