@@ -19,6 +19,9 @@ func (s *Search) Report(why string) (r *machine.Run, err error) {
 	if s.Logged != nil {
 		s.Tally.Take(&s.Pending)
 		s.Firsts, s.Logged = append(s.Firsts, s.Logged), nil
+		if reason, ends := s.Ends(); ends {
+			why = reason
+		}
 	}
 	for i, f := range s.Tally.Found {
 		if s.plan.Traces(f.Goal) {
