@@ -349,8 +349,8 @@ func TestCanonizingStops(t *testing.T) {
 					switch n := renamings.Add(1); {
 					case n == patience:
 						cancel(errors.New("interrupt"))
-					case n > patience:
-						time.Sleep(time.Microsecond) // let the interrupt take effect, even on a busy machine
+					case n > patience && n%16 == 0:
+						time.Sleep(time.Millisecond) // let the interrupt take effect, even on a busy machine
 					}
 					model.Move(r, s.Next[:])
 					model.Move(r, s.Count[:])

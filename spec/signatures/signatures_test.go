@@ -92,6 +92,7 @@ var periods = []struct{ files, bug, begin, end string }{
 // TestCut cuts the logs at lines of importance. A part may be a hit only if a server is stuck in it,
 // and not hit only if none is.
 func TestCut(t *testing.T) {
+	t.Parallel()
 	for _, p := range periods {
 		texts, times := read(t, p.files)
 		for _, at := range times {
@@ -105,6 +106,7 @@ func TestCut(t *testing.T) {
 
 // TestDamaged leaves out each line of importance.
 func TestDamaged(t *testing.T) {
+	t.Parallel()
 	for _, p := range periods {
 		texts, times := read(t, p.files)
 		for _, at := range times {
