@@ -52,7 +52,7 @@ func TestMain(m *testing.M) {
 func TestDyingWorkers(t *testing.T) {
 	program, err := exec.LookPath("temporal")
 	if err != nil {
-		t.Skip(err)
+		t.Skip("needs the program temporal, which .ci/run installs if it can: ", err)
 	}
 	server, err := testsuite.StartDevServer(t.Context(), testsuite.DevServerOptions{
 		ExistingPath: program, LogLevel: "never", ClientOptions: &client.Options{Logger: quiet{}},

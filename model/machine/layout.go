@@ -101,7 +101,7 @@ func checkType(t reflect.Type, path string, errs *[]error) {
 	}
 }
 
-// instead says what a state can have in place of some kinds of types.
+// instead suggests a replacement for some kinds of types that a state cannot contain.
 var instead = map[reflect.Kind]string{
 	reflect.Slice:   "a model.Seq, such as model.Seq[uint8, [4]uint8] for up to 4 numbers",
 	reflect.Map:     "an array with an element for each key, a model.Set or a model.Bag",

@@ -19,7 +19,7 @@ const (
 	StoppedAtFirst    = "stopped at the first violation"
 )
 
-// Plan says what a search checks, and when it ends. See checker.Options for the fields.
+// Plan describes what a search checks, and when it ends. See checker.Options for the fields.
 type Plan struct {
 	Machine     *machine.Machine
 	Properties  []int // sorted, and not nil

@@ -73,7 +73,7 @@ type Small struct {
 			{Name: "small", Doc: "with a bound of one", Set: story.Settings{"most": 1}},
 		},
 		Claims: []story.Claim{
-			{ID: "C1", Text: "The counter passes its bound, and the fix mends that.", Source: "TEST-1", Cases: []story.Case{
+			{ID: "C1", Text: "The counter passes its bound, and the fix stops that.", Source: "TEST-1", Cases: []story.Case{
 				{Scenarios: []string{"usual", "small"}, Violated: []string{"Bounded"}, Reachable: []string{"Two"}},
 				{Scenarios: []string{"usual"}, Fix: []string{"on"}, Holds: []string{"Bounded", "NotAbove"}},
 				{Scenarios: []string{"usual"}, Fix: []string{"stop", "never-start"}, Holds: []string{"Bounded"}, SameStates: true},
