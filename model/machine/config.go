@@ -56,6 +56,8 @@ type Setting struct {
 	Want    string `json:"want"` // the Range as text
 	Doc     string `json:"doc"`
 	Key     string `json:"key,omitempty"` // the configuration key of the real system, which is another name of the setting
+	// Bound is what the setting counts, such as "crashes", if it limits the state space.
+	Bound string `json:"bound,omitempty"`
 	// Fix reports whether the setting is a fix, which Selection.Fix switches on. Part
 	// reports whether it is a part of the real fix: "on" switches on all parts.
 	Fix  bool `json:"fix,omitempty"`

@@ -15,6 +15,7 @@ type Drawing struct {
 	lane     string
 	text     string
 	messages []machine.Message
+	onlyTime bool
 }
 
 // Arg returns the i-th argument of the step, as an index into the parameter's values.
@@ -27,6 +28,10 @@ func (d *Drawing) Describe(format string, args ...any) *Drawing {
 	d.text = fmt.Sprintf(format, args...)
 	return d
 }
+
+// TimePasses marks a step in which nothing happens except that time passes. Consecutive steps of
+// this kind are shown as one, with the sentence of the last, so describe the state that results.
+func (d *Drawing) TimePasses() *Drawing { d.onlyTime = true; return d }
 
 // On draws the step on a lane.
 func (d *Drawing) On(lane string) *Drawing { d.lane = lane; return d }
