@@ -38,6 +38,18 @@ func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, re
 	return closest, reasons, hints
 }
 
+// Closest returns the state after the step of an event that differs least from its reading, or a state before it
+// if the step is not possible.
+func (f *Follower) Closest(e Event) []byte {
+	closest, next, fewest := f.State(0), f.after(e.Steps), math.MaxInt
+	for i := range min(next.Len(), maxExplained) {
+		if n := len(e.Reading.Differences(next.State(i))); n < fewest {
+			closest, fewest = next.State(i), n
+		}
+	}
+	return closest
+}
+
 // Differences returns a line for each field in which the reading differs from a state.
 func (e Event) Differences(state []byte) (lines []string) {
 	for _, d := range e.Reading.Differences(state) {

@@ -70,7 +70,7 @@ func TestLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := bufferAdapter(3)
 		a.Read, a.View = func(b *buffer) buffered { return buffered{N: b.n} }, func(s buffered) buffered { return buffered{N: s.N} }
-		d := driverOf(t, bufferEntry, &a)
+		d := a.newDriver(t, bufferEntry)
 		d.bubble, d.glance, d.pauses = bubbleOf(), time.Minute, time.Hour
 		put, flush, count := machine.Instance{Action: "Put"}, machine.Instance{Action: "Flush"}, machine.Instance{Action: "Count"}
 		early, misfit := d.m.Take(d.m.Init[0], []machine.Instance{put, flush, count, put, flush})
