@@ -1,0 +1,30 @@
+# Reproduces every counterexample on the released jars of Ozone and Ratis.
+name: ozone
+on:
+  schedule:
+  - cron: "17 3 * * 1"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  reproductions:
+    runs-on: ubuntu-latest
+    timeout-minutes: 350
+    steps:
+    - uses: actions/checkout@v4
+    - uses: actions/setup-go@v5
+      with:
+        go-version-file: go.mod
+    - uses: actions/setup-java@v4
+      with:
+        distribution: temurin
+        java-version: 17
+        cache: maven
+    - run: test/ozone/run
+    - if: failure()
+      uses: actions/upload-artifact@v4
+      with:
+        name: logs
+        path: |
+          test/ozone/build/runs/**/*.log
+          test/ozone/build/runs/**/*.txt
