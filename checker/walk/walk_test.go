@@ -55,7 +55,7 @@ func TestWalksFindWhatTheSearchFinds(t *testing.T) {
 		spec, scenario string
 		longer         int // total number of steps beyond the shortest behaviours
 	}{
-		{"die-hard", "", 0}, {"two-phase", "", 0}, {"bcsid-map", "raft1", 0}, {"bcsid-map", "noraft2", 0}, {"bcsid-map", "mix", 1},
+		{"die-hard", "", 0}, {"two-phase", "", 0}, {"bcsid-map", "putblock-with-raft", 0}, {"bcsid-map", "putblock-without-raft", 0}, {"bcsid-map", "both-modes", 1},
 	} {
 		m := machines.New(t, machines.Find(t, spec.All, c.spec), machine.Selection{Scenario: c.scenario})
 		o := Options{Properties: machines.Untimed(m), Seed: 7, Walks: 3000}
@@ -184,7 +184,7 @@ func TestWalksAgreeOnRandomMachines(t *testing.T) {
 
 // TestWalksFindTheBug checks that one round of walks finds the bug in bcsid-map.
 func TestWalksFindTheBug(t *testing.T) {
-	m := machines.New(t, machines.Find(t, spec.All, "bcsid-map"), machine.Selection{Scenario: "raft1"})
+	m := machines.New(t, machines.Find(t, spec.All, "bcsid-map"), machine.Selection{Scenario: "putblock-with-raft"})
 	p := m.Property("NoUpdateBcsidFailure")
 	for seed := range uint64(20) {
 		r := Run(context.Background(), m, Options{Properties: []int{p}, Seed: seed})

@@ -1,13 +1,9 @@
-// Package bcsidmap models HDDS-17430 of Apache Ozone: after a restart a datanode does not
-// know a container that is intact on its disk, and fails every write to it.
+// Package bcsidmap models HDDS-17430 of Apache Ozone: after a datanode is killed, container2BCSIDMap
+// lacks a container that a stream has created, and every PutBlock to it fails in updateBCSID.
 //
-// A datanode stores data on its disk, in containers, and has a map of them in memory. After a
-// restart it repeats the commands in its log, which should also fill the map again.
-//
-// Datanodes form groups, called pipelines. A pipeline is a Raft group, implemented by the
-// library Apache Ratis, and each member runs a ContainerStateMachine. A container holds blocks.
-// The spec consists of one datanode in one pipeline. The other members and the clients are its
-// environment.
+// The spec consists of the ContainerStateMachine and the HddsDispatcher of one datanode in one
+// pipeline. The other datanodes and the clients are its environment, and the Raft log holds only
+// committed entries.
 //
 // Each container on disk has a block commit sequence id (BCSID): the Raft index of its last
 // block. The state machine also keeps the BCSIDs in memory, in container2BCSIDMap. A Ratis
@@ -27,7 +23,7 @@
 // then depends on how the stream's PutBlocks are sent. In mode raft they are log entries:
 // the first one is replayed, writes its block, does not find the container in the map, and
 // fails. The state machine is unhealthy from then on and takes no more snapshots. With the
-// next log entry for the container, it asks SCM, the manager of the cluster, to close the
+// next log entry for the container, it asks SCM to close the
 // pipeline. In mode noraft, PutBlocks run on the stream's own thread: the replay succeeds,
 // but every later PutBlock to the container writes its block and then fails. In mode close,
 // only the last PutBlock of a stream runs outside the log.
@@ -37,8 +33,8 @@
 // write and the update do not share a lock, and streams run concurrently with the apply
 // thread. Therefore each of them is a separate step in the spec.
 //
-// Only the mode raft is in a release: the spec follows Ozone 2.2.0 there. Mode close follows
-// the master branch of August 2026, and mode noraft the report. The scenarios ozone-1.4 to
-// ozone-2.2 stand for the releases; streams are off by default there
-// (hdds.container.ratis.datastream.enabled).
+// Only the mode raft is in a release: the spec follows Ozone 2.2.0 there, and test/ozone compares it
+// with the classes of that release. Mode close follows the master branch of August 2026, and mode
+// noraft the report. The scenarios ozone-1.4.0 to ozone-2.2.1 stand for the releases; streams are off
+// by default there (hdds.container.ratis.datastream.enabled).
 package bcsidmap

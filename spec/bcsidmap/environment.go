@@ -12,17 +12,17 @@ func (r *rules) environment() []model.Action[State] {
 	caughtUp := guard.If("caught up", func(s *State) bool { return s.caughtUp() })
 	leave := guard.Act("GroupRemove", serving0(caughtUp,
 		guard.If("close asked", func(s *State) bool { return !r.removeOnRequest || s.CloseAsked })), r.leave).
-		Doc("ClosePipelineCommandHandler, ContainerStateMachine.notifyGroupRemove: quasi-closes the containers in the map").
+		Doc("ClosePipelineCommandHandler, ContainerStateMachine.notifyGroupRemove: quasi-closes the containers in container2BCSIDMap").
 		When(r.remove)
 	if r.removeOnRequest {
 		leave = leave.Fair(model.Weak)
 	}
 
 	return []model.Action[State]{
-		guard.Act1("AppendCC", r.containers, serving1(exists,
-			guard.If("first time", func(s *State, c Container) bool { return s.Log.Index(LogEntry{Op: CC, Of: uint8(c)}) < 0 }),
+		guard.Act1("AppendCloseContainer", r.containers, serving1(exists,
+			guard.If("first time", func(s *State, c Container) bool { return s.Log.Index(LogEntry{Op: CloseContainer, Of: uint8(c)}) < 0 }),
 			guard.If("room in the log", func(s *State, _ Container) bool { return s.Log.Len() < r.log })),
-			func(s *State, c Container) { s.Log.Push(LogEntry{Op: CC, Of: uint8(c)}) }).
+			func(s *State, c Container) { s.Log.Push(LogEntry{Op: CloseContainer, Of: uint8(c)}) }).
 			Doc("CloseContainerCommandHandler: SCM closes the container through the log").
 			Fair(model.Weak).
 			When(r.close),
@@ -33,7 +33,9 @@ func (r *rules) environment() []model.Action[State] {
 			When(r.lose),
 		guard.Act1("Corrupt", r.containers, guard.All(down, exists,
 			guard.If("first time", func(s *State, _ Container) bool { return s.Ghost.Corrupted.Empty() }),
-			guard.If("in the snapshot", func(s *State, c Container) bool { return 0 < s.BCSID[c] && s.BCSID[c] <= s.SnapIdx })),
+			guard.If("in the snapshot", func(s *State, c Container) bool {
+				return 0 < s.BCSID[c] && s.BCSID[c] <= s.SnapshotIndex
+			})),
 			func(s *State, c Container) { s.BCSID[c] = 0; s.Ghost.Corrupted.Add(c) }).
 			Doc("the BCSID in a container's database becomes 0").
 			When(r.corrupt),
@@ -51,17 +53,17 @@ const (
 
 // Ghost records what has happened, for properties and bounds. Actions do not depend on it.
 type Ghost struct {
-	Fails      model.Set[Failure, uint8] // the situations in which updateBCSID has failed
-	Touched    Containers                // containers with a PutBlock since the last start
-	RecLen     Index                     // length of the log at the last restart
-	SnapMissed bool                      // a snapshot lacked a container that was on disk
-	Covered    Containers                // containers on disk with a log entry when the last snapshot was taken
-	Lost       Containers                // containers that were lost from the disk
-	Corrupted  Containers                // containers whose data was corrupted
-	Undetected bool                      // a restart did not detect a loss or a corruption
-	Crashes    uint8                     // number of crashes so far
-	Stops      uint8                     // number of regular stops so far
-	Snapshots  uint8                     // number of snapshots so far
+	Fails          model.Set[Failure, uint8] // the situations in which updateBCSID has failed
+	Touched        Containers                // containers with a PutBlock since the last start
+	ReplayEnd      Index                     // length of the log at the last restart
+	SnapshotMissed bool                      // a snapshot lacked a container that was on disk
+	Covered        Containers                // containers on disk with a log entry when the last snapshot was taken
+	Lost           Containers                // containers that were lost from the disk
+	Corrupted      Containers                // containers whose data was corrupted
+	Undetected     bool                      // a restart did not detect a loss or a corruption
+	Crashes        uint8                     // number of crashes so far
+	Stops          uint8                     // number of regular stops so far
+	Snapshots      uint8                     // number of snapshots so far
 }
 
 // Failure is a situation in which updateBCSID fails.
@@ -78,7 +80,7 @@ const (
 
 func (r *rules) stop(s *State) {
 	s.Ghost.Stops++
-	if r.snapshotOnStop && s.Healthy && (r.alwaysOnStop || s.Applied > s.SnapIdx) {
+	if r.snapshotOnStop && s.Healthy && (r.alwaysOnStop || s.Applied > s.SnapshotIndex) {
 		r.snapshot(s)
 	}
 	r.goDown(s)
@@ -86,7 +88,7 @@ func (r *rules) stop(s *State) {
 
 func (r *rules) snapshotHasAll(s *State) bool {
 	for _, c := range r.containers.Values {
-		if s.exists(c) && !s.SnapMap.Has(c) {
+		if s.exists(c) && !s.SnapshotMap.Has(c) {
 			return false
 		}
 	}
@@ -95,19 +97,19 @@ func (r *rules) snapshotHasAll(s *State) bool {
 
 func (r *rules) leave(s *State) {
 	s.Group = Removed
-	for c := range s.Map.All() {
-		if s.CState[c] == Open {
-			s.CState[c] = QuasiClosed
+	for c := range s.BCSIDMap.All() {
+		if s.ContainerState[c] == Open {
+			s.ContainerState[c] = QuasiClosed
 		}
 	}
 }
 
 func (r *rules) vanish(s *State, c Container) {
-	s.CState[c], s.BCSID[c] = Nowhere, 0
+	s.ContainerState[c], s.BCSID[c] = Nowhere, 0
 	s.Ghost.Lost.Add(c)
 	for _, w := range r.writers.Values {
 		if r.into[w] == c {
-			s.Blk[w], s.BlkBCSID[w] = NoRecord, 0
+			s.Block[w], s.BlockBCSID[w] = NoRecord, 0
 		}
 	}
 }
@@ -117,13 +119,13 @@ func (s *State) applyWithout(e LogEntry, c Container, raftStream bool) {
 	switch {
 	case e.putsBlock():
 		s.create(c)
-		s.Map.PutIfAbsent(c, 0)
-		s.Apc = Body
-	case e.Op == SE && raftStream:
+		s.BCSIDMap.PutIfAbsent(c, 0)
+		s.ApplyPC = Body
+	case e.Op == StreamEntry && raftStream:
 		s.create(c)
-		s.Map.PutIfAbsent(c, 0)
+		s.BCSIDMap.PutIfAbsent(c, 0)
 		s.advance()
-	case e.Op == SE, e.Op == PSF:
+	case e.Op == StreamEntry, e.Op == PutSmallFile:
 		s.create(c) // then a precondition fails, before the map is updated
 		s.fails(c, false)
 	default:

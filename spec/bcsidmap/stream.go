@@ -10,11 +10,11 @@ import (
 func (r *rules) stream() []model.Action[State] {
 	kinds := model.Values("kind", Mid, Final)
 	at := func(pc PC) guard.Conjunct[func(*State, Writer) bool] {
-		return guard.If("at "+pc.String(), func(s *State, w Writer) bool { return s.Spc[w] == pc })
+		return guard.If("at "+pc.String(), func(s *State, w Writer) bool { return s.StreamPC[w] == pc })
 	}
 	return []model.Action[State]{
 		guard.Act2("StreamBegin", r.writers, kinds, serving2(
-			guard.If("thread free", func(s *State, w Writer, _ Record) bool { return s.Spc[w] == Ready }),
+			guard.If("thread free", func(s *State, w Writer, _ Record) bool { return s.StreamPC[w] == Ready }),
 			guard.If("mode", func(_ *State, w Writer, k Record) bool {
 				return r.mode[w] == NoRaft || r.mode[w] == Close && k == Final
 			}),
@@ -22,26 +22,30 @@ func (r *rules) stream() []model.Action[State] {
 				return s.Status[w] == Streaming || s.Status[w] == MidSent && k == Final
 			}),
 			guard.If("after a WriteChunk", func(s *State, w Writer, _ Record) bool { return r.mayPutBlock(s, w) })), r.streamBegin).
-			Doc("ContainerStateMachine, a PutBlock that arrives on a stream (STREAM_LINK): HddsDispatcher.dispatchRequest checks the map").
+			Doc("ContainerStateMachine, a PutBlock that arrives on a stream (STREAM_LINK): " +
+				"HddsDispatcher.dispatchRequest checks container2BCSIDMap").
 			When(r.has(NoRaft, Close)),
 		guard.Act1("StreamPut", r.writers, serving1(at(Put)),
-			func(s *State, w Writer) { r.putBack(s, r.into[w], s.Sval[w]); s.Spc[w], s.Sval[w] = Body, 0 }).
-			Doc("HddsDispatcher.dispatchRequest: the container is added to the map again").
+			func(s *State, w Writer) {
+				r.putBack(s, r.into[w], s.StreamBCSID[w])
+				s.StreamPC[w], s.StreamBCSID[w] = Body, 0
+			}).
+			Doc("HddsDispatcher.dispatchRequest: the container is added to container2BCSIDMap again").
 			When(r.readdStream && r.has(NoRaft, Close)),
 		guard.Act1("StreamBody", r.writers, serving1(at(Body)), r.streamBody).
 			Doc("KeyValueHandler.handlePutBlock: the block is written, and the container's BCSID is read").
 			When(r.readdStream && r.has(NoRaft, Close)),
-		guard.Act1("StreamUpd", r.writers, serving1(at(Update)), r.streamUpdate).
-			Doc("HddsDispatcher.updateBCSID: the map must have the container").
+		guard.Act1("StreamUpdate", r.writers, serving1(at(Update)), r.streamUpdate).
+			Doc("HddsDispatcher.updateBCSID: container2BCSIDMap must have the container").
 			When(r.has(NoRaft, Close)),
 	}
 }
 
 func (r *rules) streamBegin(s *State, w Writer, k Record) {
 	c := r.into[w]
-	s.Skind[w] = k
+	s.StreamPutBlock[w] = k
 	if r.readdStream && s.lacks(c) {
-		s.Spc[w], s.Sval[w] = Put, s.BCSID[c]
+		s.StreamPC[w], s.StreamBCSID[w] = Put, s.BCSID[c]
 		return
 	}
 	r.streamBody(s, w)
@@ -51,23 +55,23 @@ func (r *rules) streamBody(s *State, w Writer) {
 	c := r.into[w]
 	if !s.exists(c) || !s.writable(c) {
 		s.Status[w] = Refused
-		s.Spc[w], s.Skind[w] = Ready, NoRecord
+		s.StreamPC[w], s.StreamPutBlock[w] = Ready, NoRecord
 		return
 	}
-	r.persist(s, w, s.Skind[w], 0, false)
-	s.Spc[w], s.Sval[w] = Update, s.BCSID[c]
+	r.persist(s, w, s.StreamPutBlock[w], 0, false)
+	s.StreamPC[w], s.StreamBCSID[w] = Update, s.BCSID[c]
 }
 
 // streamUpdate fails the request if the map lacks the container. The useless block stays on
 // disk.
 func (r *rules) streamUpdate(s *State, w Writer) {
-	c, k, v := r.into[w], s.Skind[w], s.Sval[w]
-	s.Spc[w], s.Skind[w], s.Sval[w] = Ready, NoRecord, 0
+	c, k, v := r.into[w], s.StreamPutBlock[w], s.StreamBCSID[w]
+	s.StreamPC[w], s.StreamPutBlock[w], s.StreamBCSID[w] = Ready, NoRecord, 0
 	failure, next := InMid, MidSent
 	if k == Final {
 		failure, next = InClose, StreamClosed
 	}
-	if !s.Map.Has(c) {
+	if !s.BCSIDMap.Has(c) {
 		s.Ghost.Fails.Add(failure)
 		s.Status[w] = Failed
 		return

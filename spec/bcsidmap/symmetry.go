@@ -10,16 +10,16 @@ func (r *rules) symmetry() []model.Symmetry[State] {
 	}
 	apart := r.into[0] != r.into[1]
 	return []model.Symmetry[State]{model.Interchangeable("writer", maxWriters, func(s *State, n *model.Renaming[Writer]) {
-		model.Move(n, s.Blk[:])
-		model.Move(n, s.BlkBCSID[:])
-		model.Move(n, s.Spc[:])
-		model.Move(n, s.Skind[:])
-		model.Move(n, s.Sval[:])
+		model.Move(n, s.Block[:])
+		model.Move(n, s.BlockBCSID[:])
+		model.Move(n, s.StreamPC[:])
+		model.Move(n, s.StreamPutBlock[:])
+		model.Move(n, s.StreamBCSID[:])
 		model.Move(n, s.Status[:])
-		model.Move(n, s.SESent[:])
+		model.Move(n, s.StreamEntrySent[:])
 		model.Move(n, s.Attempt[:])
 		for i, e := range s.Log.Indexed() {
-			if e.Op != Conf && (e.Op != CC || apart) {
+			if e.Op != Conf && (e.Op != CloseContainer || apart) {
 				e.Of = uint8(n.To(Writer(e.Of)))
 				s.Log.Put(i, e)
 			}
@@ -32,9 +32,9 @@ func (r *rules) symmetry() []model.Symmetry[State] {
 
 // renameContainers gives container c the new name of writer c.
 func renameContainers(s *State, n *model.Renaming[Writer]) {
-	model.Move(n, s.CState[:])
+	model.Move(n, s.ContainerState[:])
 	model.Move(n, s.BCSID[:])
-	for _, set := range []*Containers{&s.Witnessed, &s.Bad, &s.Missing,
+	for _, set := range []*Containers{&s.Witnessed, &s.UnhealthyContainers, &s.MissingContainers,
 		&s.Ghost.Touched, &s.Ghost.Covered, &s.Ghost.Lost, &s.Ghost.Corrupted} {
 		var renamed Containers
 		for c := range set.All() {
@@ -42,7 +42,7 @@ func renameContainers(s *State, n *model.Renaming[Writer]) {
 		}
 		*set = renamed
 	}
-	for _, m := range []*BCSIDs{&s.SnapMap, &s.Map} {
+	for _, m := range []*BCSIDs{&s.SnapshotMap, &s.BCSIDMap} {
 		var renamed BCSIDs
 		for c, v := range m.All() {
 			renamed.Put(Container(n.To(Writer(c))), v)

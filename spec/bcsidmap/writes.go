@@ -12,20 +12,20 @@ func (r *rules) writes() []model.Action[State] {
 			Doc("ContainerStateMachine.write: WriteChunk in stage WRITE_DATA creates the container if it does not exist").
 			When(r.has(WriteChunk)),
 		guard.Act1("CreatePut", r.writers, serving1(inStatus(Creating)),
-			func(s *State, w Writer) { s.Map.PutIfAbsent(r.into[w], 0); s.Status[w] = r.created(w) }).
-			Doc("HddsDispatcher.dispatchRequest: the new container is added to the map").
+			func(s *State, w Writer) { s.BCSIDMap.PutIfAbsent(r.into[w], 0); s.Status[w] = r.created(w) }).
+			Doc("HddsDispatcher.dispatchRequest: the new container is added to container2BCSIDMap").
 			When(r.fineCreate),
-		guard.Act1("AppendWC", r.writers, serving1(inStatus(Written), r.room()),
-			func(s *State, w Writer) { s.send(WC, w); s.Status[w] = Chunked }).
+		guard.Act1("AppendWriteChunk", r.writers, serving1(inStatus(Written), r.room()),
+			func(s *State, w Writer) { s.send(WriteChunkEntry, w); s.Status[w] = Chunked }).
 			Doc("BlockOutputStream.writeChunkToContainer: the WriteChunk is committed to the log").
 			When(r.has(WriteChunk)),
-		guard.Act1("AppendPB", r.writers, serving1(inStatus(Chunked), r.room(), r.ordered()),
-			func(s *State, w Writer) { s.send(PBFin, w); s.Status[w] = Done }).
+		guard.Act1("AppendPutBlock", r.writers, serving1(inStatus(Chunked), r.room(), r.ordered()),
+			func(s *State, w Writer) { s.send(LastPutBlock, w); s.Status[w] = Done }).
 			Doc("BlockOutputStream.executePutBlock: the PutBlock of an ordinary write is committed to the log").
 			When(r.has(WriteChunk)),
-		guard.Act1("AppendPSF", r.writers, serving1(inStatus(Idle), r.inMode(SmallFile),
+		guard.Act1("AppendPutSmallFile", r.writers, serving1(inStatus(Idle), r.inMode(SmallFile),
 			guard.If("container exists", func(s *State, w Writer) bool { return s.exists(r.into[w]) }), r.room()),
-			func(s *State, w Writer) { s.send(PSF, w); s.Status[w] = Done }).
+			func(s *State, w Writer) { s.send(PutSmallFile, w); s.Status[w] = Done }).
 			Doc("ContainerProtocolCalls.writeSmallFile: the PutSmallFile is committed to the log").
 			When(r.has(SmallFile)),
 		guard.Act1("Retry", r.writers, serving1(inStatus(Failed)), r.tryAgain).
@@ -35,9 +35,14 @@ func (r *rules) writes() []model.Action[State] {
 }
 
 func (r *rules) writeData(s *State, w Writer) {
-	if !s.Healthy || !s.writable(r.into[w]) {
+	// ContainerStateMachine.handleCommandResult tolerates only a container that is closed.
+	if c := r.into[w]; !s.Healthy || s.MissingContainers.Has(c) || s.ContainerState[c] == Unhealthy {
+		s.Healthy, s.CloseAsked, s.Status[w] = false, true, Refused
+		s.UnhealthyContainers.Add(c)
+		return
+	}
+	if !s.writable(r.into[w]) {
 		s.Status[w] = Refused
-		s.CloseAsked = s.CloseAsked || !s.Healthy
 		return
 	}
 	r.enter(s, w)
@@ -60,11 +65,11 @@ func (r *rules) tryAgain(s *State, w Writer) {
 			break
 		}
 	}
-	s.Status[w], s.SESent[w], s.Blk[w], s.BlkBCSID[w] = Idle, false, NoRecord, 0
+	s.Status[w], s.StreamEntrySent[w], s.Block[w], s.BlockBCSID[w] = Idle, false, NoRecord, 0
 }
 
 // mayPutBlock reports whether w may send a PutBlock. With putblock-after-writechunk it has
 // to wait for a WriteChunk.
 func (r *rules) mayPutBlock(s *State, w Writer) bool {
-	return !r.putBlockAfterWC || r.logged(s, r.into[w], func(e LogEntry) bool { return e.Op == WC })
+	return !r.putBlockAfterWC || r.logged(s, r.into[w], func(e LogEntry) bool { return e.Op == WriteChunkEntry })
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mc/model/story"
+	"mc/spec/internal/release"
 )
 
 // Short names for the tables below.
@@ -13,13 +14,13 @@ type (
 )
 
 // scenarios differ in the server and in the way in which a datanode returns.
-var scenarios = []story.Scenario{
+var scenarios = append([]story.Scenario{
 	{Name: "recon", Set: set{"variant": Recon}, Default: true,
 		Doc: "Recon and a datanode that restarts"},
 	{Name: "recon-network", Set: set{"variant": Recon, "return": Reconnect}, Default: true,
-		Doc: "Recon and a datanode that only loses its network: Recon asks it to register again"},
+		Doc: "Recon and a datanode that only loses its network: it gets a ReregisterCommand"},
 	{Name: "recon-sync", Set: set{"variant": Recon, "snapshot-sync": 1}, Default: true,
-		Doc: "Recon, which also copies SCM's database once, and a datanode that restarts"},
+		Doc: "Recon, which also installs a DB snapshot of SCM, and a datanode that restarts"},
 	{Name: "scm", Default: true,
 		Doc: "SCM and a datanode that restarts"},
 	{Name: "scm-pair", Set: set{"bystander": true},
@@ -34,18 +35,42 @@ var scenarios = []story.Scenario{
 		Doc: "SCM with its network topology, and a datanode that restarts"},
 	{Name: "recon-topology", Set: set{"variant": Recon, "topology": true},
 		Doc: "Recon with its network topology, and a datanode that restarts"},
-	{Name: "ozone-1.4", Set: unchecked, Doc: "Recon of Ozone 1.4.0 and 1.4.1; for SCM add variant=scm"},
-	{Name: "ozone-2.0", Set: unchecked, Doc: "Recon of Ozone 2.0.0; for SCM add variant=scm"},
-	{Name: "ozone-2.1", Set: unchecked, Doc: "Recon of Ozone 2.1.0 and 2.1.1; for SCM add variant=scm"},
-	{Name: "ozone-2.2", Set: set{"variant": Recon}, Doc: "Recon of Ozone 2.2.0; for SCM add variant=scm"},
+	{Name: "scm-upgrade", Set: set{"topology": true, "changed-version": true},
+		Doc: "SCM with its network topology, and a datanode that restarts with a new version"},
+}, releases()...)
+
+// releases returns a scenario for each release. Ozone 2.1.2 is taken to be like 2.1.1.
+func releases() (all []story.Scenario) {
+	for _, r := range release.All {
+		s := story.Scenario{Name: r.Scenario(), Set: set{"variant": Recon}, Doc: "Recon of Ozone " + r.Ozone}
+		if r.Ozone < "2.2.0" {
+			s.Set["handler-checks-health"] = false
+		}
+		if r.Ozone < "2.0.0" {
+			s.Set["register-compares"] = Address
+		}
+		if r.Ozone == "2.1.2" {
+			s.Doc += ", assumed to be like 2.1.1"
+		}
+		s.Doc += "; for SCM add variant=scm"
+		all = append(all, s)
+	}
+	return all
 }
 
-// unchecked is the configuration of the releases without HDDS-14834.
-var unchecked = set{"variant": Recon, "handler-checks-health": false}
+var outcomes = []story.Outcome{
+	{Text: "a DEAD datanode registers and stops again: its replicas stay forever",
+		Properties: names{"HealthyContainerHasReachableCopy", stranded, "DeadNodeEventuallyForgotten", "FullReplicationIsReal"}},
+	{Text: "a STALE datanode registers, is marked DEAD and loses its replicas",
+		Properties: names{outcome2}},
+	{Text: "DeadNodeHandler removes the replicas of a datanode that has returned",
+		Properties: names{"NoEraseOutsideCheckWindow", "NoEraseAfterResurrection", "NoEraseInCheckWindow"}},
+}
 
 var gaps = []story.Gap{
 	{Property: "NoEraseInCheckWindow",
-		Reason: "a datanode that has registered counts as DEAD until the next health check, and a handler that checks before that still removes its replicas"},
+		Reason: "a datanode stays DEAD from its registration to the next checkNodesHealth (3 s), and a " +
+			"DeadNodeHandler that rechecks in this window still removes its replicas"},
 }
 
 // Settings, fixes and properties that several claims share.
@@ -64,15 +89,21 @@ const (
 var (
 	extras = names{"on", "recheck-heartbeat-age", "refire-on-dead-report"}
 
-	wider = set{"stale": 4, "dead": 6, "gap": 3, "heartbeat-interval": 2, "initial-interval": 1, "measure-windows": true}
+	wider = set{"stale": 4, "dead": 8, "gap": 3, "heartbeat-interval": 2, "initial-interval": 1, "measure-windows": true}
 	// maintenance begins and ends while the datanode is down.
 	maintenance = set{"maintenance": true, "op-changes": 2, "stops": 1}
+
+	afterHandler = set{"register-after-handler": true}
+
+	inTopology = names{"LiveNodeInTopology", "LiveNodeHasRack"}
+	topology   = slices.Concat(inTopology, names{"DeadNodeLeavesTopology"})
 
 	leaves   = names{"RegisteredNodeLeavesStaleAtNextCheck", "RegisteredNodeLeavesDeadAtNextCheck"}
 	forgets  = names{stranded, "DeadNodeEventuallyForgotten"}
 	impact   = names{"HealthyContainerHasReachableCopy", "FullReplicationIsReal"}
 	outcome1 = slices.Concat(forgets, impact)
 	outcome3 = names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"}
+	firstTwo = slices.Concat(names{stranded}, impact, names{outcome2})
 	// fixed lists the properties that the fix guarantees.
 	fixed = slices.Concat(outcome1, names{outcome2, "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"})
 )
@@ -80,7 +111,8 @@ var (
 // claims lists the statements of the report and additional findings.
 var claims = []story.Claim{
 	{ID: "1", Source: report,
-		Text: "First outcome: a DEAD datanode registers, its full report restores its replicas, and it stops again. The replicas stay forever, because the datanode was DEAD all the time and no new event is fired.",
+		Text: "First outcome: a DEAD datanode registers, its full report restores its replicas, and it stops again. " +
+			"The replicas stay forever, because the datanode was DEAD all the time and no new event is fired.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon", "recon-network"},
 			Violated: outcome1}}},
 	{ID: "1a", Source: report,
@@ -93,30 +125,35 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"stops": 1},
 			Holds: names{stranded}}}},
 	{ID: "2a", Source: report,
-		Text:    "The datanode restarts or loses its network.",
-		Refined: "In Recon either is enough. SCM accepts the first heartbeat after a network failure, so the datanode does not register, and none of the three outcomes occurs. The third one does if a full report comes with a heartbeat.",
+		Text: "The datanode restarts or loses its network.",
+		Refined: "In Recon either is enough. SCM accepts the first heartbeat after a network failure, so the " +
+			"datanode does not register, and none of the three outcomes occurs. The third one does if a full report " +
+			"comes with a heartbeat.",
 		Cases: []story.Case{
 			{Scenarios: names{"recon", "recon-network", "scm"}, Violated: slices.Concat(outcome1, names{outcome2}, outcome3)},
 			{Scenarios: names{"scm-network"}, Holds: slices.Concat(outcome1, names{outcome2}, outcome3)},
-			{Scenarios: names{"scm-network"}, Set: set{"report-on-heartbeat": Full}, Holds: slices.Concat(outcome1, names{outcome2}), Violated: outcome3}}},
+			{Scenarios: names{"scm-network"}, Set: set{"report-on-heartbeat": Full}, Holds: slices.Concat(outcome1, names{outcome2}),
+				Violated: outcome3}}},
 	{ID: "3", Source: report,
-		Text: "Second outcome: a STALE datanode registers shortly before the end of the dead interval. It is declared DEAD anyway, and its replicas are removed although it is alive.",
+		Text: "Second outcome: a STALE datanode registers shortly before the end of the dead interval. It is marked " +
+			"DEAD anyway, and its replicas are removed although it is alive.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Violated: names{outcome2}}}},
 	{ID: "4", Source: report,
-		Text: "Third outcome: the datanode returns while the event of its earlier failure is waiting or being handled, and the handler removes its replicas.",
+		Text: "Third outcome: the datanode returns while the event of its earlier failure is waiting or being " +
+			"handled, and DeadNodeHandler removes its replicas.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Violated: outcome3}}},
 	{ID: "4a", Source: report,
 		Text: "The third outcome does not occur if the event has been handled before the datanode registers.",
-		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Set: set{"register-after-handler": true},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Set: afterHandler,
 			Holds: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}}}},
 	{ID: "5", Source: report,
 		Text: "As a result, a container can be MISSING although its datanode is HEALTHY.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Violated: names{missing}}}},
 	{ID: "6", Source: report,
-		Text: "Updating the heartbeat time at registration prevents the first two outcomes.",
+		Text: "Updating lastHeartbeatTime at registration prevents the first two outcomes.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh},
 			Holds: slices.Concat(outcome1, names{outcome2})}}},
 	{ID: "7", Source: report,
@@ -124,7 +161,8 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh},
 			Violated: outcome3}}},
 	{ID: "8", Source: report,
-		Text: "A second check of the health alone prevents none of the three outcomes, because the datanode still looks DEAD until its first heartbeat.",
+		Text: "A second check of the health alone prevents none of the three outcomes, because the datanode still " +
+			"looks DEAD until its first heartbeat.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{recheck},
 			Violated: slices.Concat(forgets, names{outcome2, "NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"})}}},
 	{ID: "9", Source: report,
@@ -132,14 +170,16 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{recheck},
 			Holds: names{"NoEraseAfterResurrection"}}}},
 	{ID: "10", Source: report,
-		Text: "Together, the two changes prevent the first two outcomes. They also prevent the third one, except in a time window that the report mentions.",
+		Text: "Together, the two changes prevent the first two outcomes. They also prevent the third one, except in " +
+			"a time window that the report mentions.",
 		Cases: []story.Case{
 			{Scenarios: names{"scm", "recon"}, Fix: names{"on"}, Holds: fixed},
 			{Scenarios: names{"scm"}, Set: set{"containers": 2}, Fix: names{"on"}, Holds: fixed},
 			{Scenarios: names{"scm"}, Set: set{"stops": 3}, Fix: names{"on"}, Holds: fixed},
 			{Scenarios: names{"scm-two"}, Fix: names{"on"}, Holds: fixed}}},
 	{ID: "11", Source: report,
-		Text: "The second check must be made under the monitor that report threads hold. Otherwise the datanode can update its time and report between the check and the removal.",
+		Text: "The second check must be made under the monitor that ContainerReportHandler holds. Otherwise the " +
+			"datanode can register and report between the check and the removal.",
 		Cases: []story.Case{{Scenarios: names{"scm"}, Fix: names{refresh, "recheck-without-monitor"},
 			Violated: names{"NoEraseOutsideCheckWindow"}, Holds: names{"NoEraseAfterResurrection"}}}},
 	{ID: "12", Source: report,
@@ -147,31 +187,35 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"scm"}, Fix: names{refresh, "monitor-without-recheck"},
 			Violated: names{"NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"}}}},
 	{ID: "13", Source: report,
-		Text: "Not covered by the fix: the handler checks the health between a registration and the next health check, when the datanode still counts as DEAD.",
+		Text: "Not covered by the fix: DeadNodeHandler checks the health between a registration and the next " +
+			"checkNodesHealth, when the datanode still counts as DEAD.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"on"},
 			Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseInCheckWindow", missing}}}},
 	{ID: "14", Source: ours,
-		Text: "Checking the heartbeat time as well closes this window.",
+		Text: "Checking lastHeartbeatTime as well closes this window.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh, "recheck-heartbeat-age"},
 			Holds: slices.Concat(outcome1, names{outcome2}, outcome3, names{"NoEraseInCheckWindow", "NoEraseOfReturnedNode", missing})}}},
 	{ID: "15", Source: report,
 		Text: "Not covered by the fix: a report that waits in the queue for the dead interval or longer.",
-		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 3}, Fix: names{"on"},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 4}, Fix: names{"on"},
 			Violated: forgets}}},
 	{ID: "16", Source: report,
 		Text: "A shorter wait is harmless.",
-		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 2}, Fix: names{"on"},
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 3}, Fix: names{"on"},
 			Holds: names{stranded, outcome2, "NoEraseOutsideCheckWindow"}}}},
 	{ID: "17", Source: ours,
-		Text: "Firing DEAD_NODE again when a DEAD datanode reports solves this. It is harmless if the handler also checks the heartbeat time.",
-		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 4}, Fix: extras,
+		Text: "Firing DEAD_NODE again when a DEAD datanode reports solves this. It is harmless if DeadNodeHandler " +
+			"also checks lastHeartbeatTime.",
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 5}, Fix: extras,
 			Holds: slices.Concat(forgets, names{outcome2, "NoEraseOutsideCheckWindow", "NoEraseInCheckWindow"})}}},
 	{ID: "18", Source: ours,
-		Text: "Firing the event again without other changes prevents only the first outcome, and the additional events affect live datanodes.",
+		Text: "Firing the event again without other changes prevents only the first outcome, and the additional " +
+			"events affect live datanodes.",
 		Cases: []story.Case{{Scenarios: names{"scm"}, Fix: names{"refire-on-dead-report"},
 			Holds: names{stranded}, Violated: names{outcome2, "NoEraseOutsideCheckWindow", "NoEraseByRefiredEvent"}}}},
 	{ID: "19", Source: report,
-		Text: "Rejected: ignoring the full report of a DEAD datanode prevents the first outcome, but loses replicas even if no handler is running.",
+		Text: "Rejected: ignoring the full report of a DEAD datanode prevents the first outcome, but loses replicas " +
+			"even if no DeadNodeHandler is running.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"ignore-dead-reports"},
 			Holds: names{stranded}, Violated: names{missing, "NoLostRegistrationReport"}}}},
 	{ID: "20", Source: report,
@@ -185,37 +229,52 @@ var claims = []story.Claim{
 			{Scenarios: names{"scm"}, Holds: names{"NoLostRegistrationReport"}},
 			{Scenarios: names{"scm"}, Fix: names{"on"}, Holds: names{"NoLostRegistrationReport"}}}},
 	{ID: "22", Source: report,
-		Text: "When Recon copies SCM's database, it registers all datanodes in its node table. If registrations update the heartbeat time, dead datanodes look alive.",
+		Text: "When Recon installs a DB snapshot of SCM, it registers all datanodes in its node table. If " +
+			"registrations update lastHeartbeatTime, dead datanodes look alive.",
 		Cases: []story.Case{{Scenarios: names{"recon-sync"}, Fix: names{refresh, recheck},
 			Violated: names{"NoResurrectionWithoutContact"}}}},
 	{ID: "23", Source: report,
-		Text:    "Without the fix these registrations change nothing, because the table contains what the datanodes registered with.",
-		Refined: "Recon stores the address that a datanode sends when it registers again, but works with the address of the connection. If they differ, a registration from the table counts as a changed address, and dead datanodes look alive even without the fix.",
+		Text: "Without the fix these registrations change nothing, because the table contains what the datanodes registered with.",
+		Refined: "Recon stores the address that a datanode sends when it registers again, but works with the address " +
+			"of the connection. If they differ, a registration from the table counts as a changed address, and dead " +
+			"datanodes look alive even without the fix.",
 		Cases: []story.Case{
 			{Scenarios: names{"recon-sync"}, Holds: names{"NoResurrectionWithoutContact"}},
-			{Scenarios: names{"recon-sync"}, Set: set{"sync-changed-address": true}, Violated: names{"NoResurrectionWithoutContact"}}}},
+			{Scenarios: names{"recon-sync"}, Set: set{"sync-changed-address": true},
+				Violated: names{"NoResurrectionWithoutContact"}}}},
 	{ID: "23a", Source: report,
 		Text: "With the third part of the fix Recon skips the datanodes that it knows, and dead ones stay DEAD.",
 		Cases: []story.Case{
 			{Scenarios: names{"recon-sync"}, Fix: names{"on"}, Holds: names{"NoResurrectionWithoutContact"}},
-			{Scenarios: names{"recon-sync"}, Set: set{"sync-changed-address": true}, Fix: names{"on"}, Holds: names{"NoResurrectionWithoutContact"}}}},
+			{Scenarios: names{"recon-sync"}, Set: set{"sync-changed-address": true}, Fix: names{"on"},
+				Holds: names{"NoResurrectionWithoutContact"}}}},
 	{ID: "24", Source: report,
-		Text:    "A dead datanode that looks alive for some time is still forgotten, only later.",
-		Refined: "Nothing is left to forget, because Recon drops all replicas when it copies the database. Replicas that an old report adds afterwards are removed when the datanode is declared DEAD again.",
+		Text: "A dead datanode that looks alive for some time is still forgotten, only later.",
+		Refined: "Nothing is left to forget, because Recon drops all replicas when it installs the snapshot. " +
+			"Replicas that an old report adds afterwards are removed when the datanode is marked DEAD again.",
 		Cases: []story.Case{{Scenarios: names{"recon-sync"}, Fix: names{refresh, recheck},
 			Holds: forgets}}},
 	{ID: "24a", Source: ours,
-		Text: "When Recon copies SCM's database, it drops the replicas of all datanodes. Every container is MISSING until the next full reports, with and without the fix. This needs no failure. An SCM that installs the database of its leader drops them too.",
+		Text: "When Recon installs a DB snapshot of SCM, it drops the replicas of all datanodes. Every container is " +
+			"MISSING until the next full reports, with and without the fix. This needs no failure. An SCM that " +
+			"installs a DB snapshot of its leader drops them too.",
 		Cases: []story.Case{
 			{Scenarios: names{"recon-sync"}, Violated: names{"NoEraseBySync", missing}},
 			{Scenarios: names{"recon-sync"}, Fix: names{"on"}, Violated: names{"NoEraseBySync", missing}},
 			{Scenarios: names{"scm"}, Set: set{"snapshot-sync": 1}, Fix: names{"on"}, Violated: names{"NoEraseBySync", missing}},
 			{Scenarios: names{"recon-pair"}, Set: set{"snapshot-sync": 1}, Fix: names{"on"}, Violated: names{"BystanderUntouched"}},
-			{Scenarios: names{"recon-sync"}, Set: set{"report-on-heartbeat": FullFair}, Fix: names{"on"}, Holds: names{"MissingReplicaEventuallyRestored"}}}},
+			{Scenarios: names{"recon-sync"}, Set: set{"report-on-heartbeat": FullFair}, Fix: names{"on"},
+				Holds: names{"MissingReplicaEventuallyRestored"}}}},
+	{ID: "24b", Source: ours,
+		Text: "If reinitialize keeps the replicas, a DB snapshot does no harm.",
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Set: set{"snapshot-sync": 1},
+			Fix:   names{"on", "recheck-heartbeat-age", "keep-replicas-on-reload"},
+			Holds: slices.Concat(fixed, names{"NoEraseBySync", missing})}}},
 	{ID: "25", Source: report,
 		Text: "The next full report restores what a live datanode has lost. Without a full report nothing does.",
 		Cases: []story.Case{
-			{Scenarios: names{"scm", "recon"}, Set: set{"report-on-heartbeat": FullFair}, Holds: names{"MissingReplicaEventuallyRestored"}},
+			{Scenarios: names{"scm", "recon"}, Set: set{"report-on-heartbeat": FullFair},
+				Holds: names{"MissingReplicaEventuallyRestored"}},
 			{Scenarios: names{"scm", "recon"}, Violated: names{"MissingReplicaEventuallyRestored"}}}},
 	{ID: "26", Source: report,
 		Text: "An incremental report restores the container that it names.",
@@ -230,37 +289,50 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"op-changes": Fair},
 			Holds: names{"DeadNodeEventuallyForgotten"}}}},
 	{ID: "29", Source: report,
-		Text: "If a datanode returns with another address, other ports or another version, its heartbeat time is updated even without the fix, so the first two outcomes do not occur.",
-		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Set: set{"changed-address": "always"},
-			Holds: slices.Concat(names{stranded}, impact, names{outcome2})}}},
+		Text: "If a datanode returns with another address, other ports or another version, its lastHeartbeatTime " +
+			"is updated even without the fix, so the first two outcomes do not occur.",
+		Refined: "This is true of the address, and since Ozone 2.0.0 of the version. New ports update nothing in any " +
+			"release up to 2.2.1; HDDS-12991 adds that.",
+		Cases: []story.Case{
+			{Scenarios: names{"scm", "recon"}, Set: set{"changed-address": "always"}, Holds: firstTwo},
+			{Scenarios: names{"scm", "recon"}, Set: set{"changed-version": true}, Holds: firstTwo},
+			{Scenarios: names{"ozone-1.4.1"}, Set: set{"changed-version": true}, Violated: firstTwo},
+			{Scenarios: names{"scm", "ozone-2.2.0"}, Set: set{"changed-ports": true}, Violated: firstTwo},
+			{Scenarios: names{"scm"}, Set: set{"changed-ports": true, "register-compares": Ports}, Holds: firstTwo}}},
 	{ID: "30", Source: report,
-		Text: "The third outcome still occurs, because a running handler does not stop.",
+		Text: "The third outcome still occurs, because a running DeadNodeHandler does not stop.",
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"changed-address": "always"},
 			Violated: outcome3}}},
 	{ID: "31", Source: report,
-		Text: "Without the fix, a registered datanode stays STALE or DEAD until its first heartbeat that updates the time.",
+		Text: "Without the fix, a registered datanode stays STALE or DEAD until its first heartbeat that updates lastHeartbeatTime.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Holds: names{"LiveNodeLeavesDead"}, Violated: leaves}}},
 	{ID: "32", Source: report,
-		Text: "With the fix, the next health check after the registration ends this.",
+		Text: "With the fix, the next checkNodesHealth after the registration ends this.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"on"},
 			Holds: slices.Concat(names{"LiveNodeLeavesDead"}, leaves)}}},
 	{ID: "33", Source: report,
-		Text: "The first two outcomes can occur until the first heartbeat that updates the time. In SCM this is the initial interval after the registration. Recon first asks for another registration, so it takes a whole heartbeat interval, and after a restart both intervals.",
+		Text: "The first two outcomes can occur until the first heartbeat that updates lastHeartbeatTime. In SCM " +
+			"this is the initial interval after the registration. Recon first asks for another registration, so it " +
+			"takes a whole heartbeat interval, and after a restart both intervals.",
 		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Set: wider,
-				Reachable:   names{"StrandedAfter0", "StrandedAfter1", "DeclaredDeadAfter0", "DeclaredDeadAfter1"},
-				Unreachable: names{"StrandedAfter2", "StrandedAfter3", "StrandedAfter4", "DeclaredDeadAfter2", "DeclaredDeadAfter3", "DeclaredDeadAfter4"}},
+				Reachable: names{"StrandedAfter0", "StrandedAfter1", "DeclaredDeadAfter0", "DeclaredDeadAfter1"},
+				Unreachable: names{"StrandedAfter2", "StrandedAfter3", "StrandedAfter4",
+					"DeclaredDeadAfter2", "DeclaredDeadAfter3", "DeclaredDeadAfter4"}},
 			{Scenarios: names{"recon-network"}, Set: wider,
-				Reachable:   names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2", "DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2"},
+				Reachable: names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2",
+					"DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2"},
 				Unreachable: names{"StrandedAfter3", "StrandedAfter4", "DeclaredDeadAfter3", "DeclaredDeadAfter4"}},
 			{Scenarios: names{"recon"}, Set: wider,
-				Reachable:   names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2", "StrandedAfter3", "DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter3"},
+				Reachable: names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2", "StrandedAfter3",
+					"DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter3"},
 				Unreachable: names{"StrandedAfter4", "DeclaredDeadAfter4"}}}},
 	{ID: "34", Source: report,
 		Text: "With the fix the first two outcomes never occur.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon-network", "recon"}, Set: wider, Fix: names{"on"},
-			Unreachable: names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2", "StrandedAfter3", "StrandedAfter4", "DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter3", "DeclaredDeadAfter4"}}}},
+			Unreachable: names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2", "StrandedAfter3", "StrandedAfter4",
+				"DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter3", "DeclaredDeadAfter4"}}}},
 	{ID: "35", Source: report,
 		Text: "After the first outcome, SCM counts a replica that cannot be read and does not create another one.",
 		Cases: []story.Case{
@@ -275,56 +347,96 @@ var claims = []story.Claim{
 			{Scenarios: names{"scm-pair", "recon-pair"}, Holds: names{"BystanderUntouched"}},
 			{Scenarios: names{"scm-pair", "recon-pair"}, Fix: names{"on"}, Holds: names{"BystanderUntouched"}}}},
 	{ID: "37", Source: ours,
-		Text: "Recon may receive a full report with the same heartbeat that it answers with a request to register. It applies the report but does not update the time. If the datanode stops before it registers, the first outcome occurs in spite of the fix. The two additional changes prevent it.",
+		Text: "Recon may receive a full report with the same heartbeat that it answers with a ReregisterCommand. It " +
+			"applies the report but does not update lastHeartbeatTime. If the datanode stops before it registers, " +
+			"the first outcome occurs in spite of the fix. The two additional changes prevent it.",
 		Cases: []story.Case{
-			{Scenarios: names{"recon-network"}, Set: set{"report-on-heartbeat": Full}, Fix: names{"on"}, Violated: slices.Concat(names{stranded}, impact)},
-			{Scenarios: names{"recon-network"}, Set: set{"report-on-heartbeat": Full}, Fix: extras, Holds: slices.Concat(names{stranded}, impact)}}},
+			{Scenarios: names{"recon-network"}, Set: set{"report-on-heartbeat": Full}, Fix: names{"on"},
+				Violated: slices.Concat(names{stranded}, impact)},
+			{Scenarios: names{"recon-network"}, Set: set{"report-on-heartbeat": Full}, Fix: extras,
+				Holds: slices.Concat(names{stranded}, impact)}}},
 	{ID: "38", Source: ours,
-		Text: "The fix needs a health check within the stale interval after the registration. If the server pauses for longer, the first outcome occurs.",
+		Text: "The fix needs a health check within the stale interval after the registration. If the server pauses " +
+			"for longer, the first outcome occurs.",
 		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Set: set{"check-delay": 2}, Fix: names{"on"}, Violated: names{stranded}},
 			{Scenarios: names{"scm"}, Set: set{"check-delay": 1}, Fix: names{"on"}, Holds: names{stranded}}}},
 	{ID: "39", Source: ours,
-		Text: "A changed address creates a new DatanodeInfo with a new monitor. A report can then be applied during a removal that holds the old monitor.",
+		Text: "A changed address creates a new DatanodeInfo with a new monitor. A report can then be applied during " +
+			"a removal that holds the old monitor.",
 		Cases: []story.Case{
-			{Scenarios: names{"scm"}, Set: set{"changed-address": "always"}, Fix: names{"on"}, Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}},
-			{Scenarios: names{"scm"}, Set: set{"changed-address": "always"}, Fix: extras, Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}}}},
+			{Scenarios: names{"scm"}, Set: set{"changed-address": "always"}, Fix: names{"on"},
+				Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}},
+			{Scenarios: names{"scm"}, Set: set{"changed-address": "always"}, Fix: extras,
+				Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}}}},
 	{ID: "40", Source: ours,
-		Text: "If the operational state changes between the registration and the health check, it fires an event that removes the replicas of a live datanode, in spite of the fix. Checking the heartbeat time as well prevents this.",
+		Text: "If the operational state changes between the registration and the health check, it fires an event " +
+			"that removes the replicas of a live datanode, in spite of the fix. Checking lastHeartbeatTime as well " +
+			"prevents this.",
 		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Set: set{"op-changes": 1}, Fix: names{"on"}, Violated: names{"NoEraseByOpStateEvent"}},
-			{Scenarios: names{"scm"}, Set: set{"op-changes": 1}, Fix: names{"on", "recheck-heartbeat-age"}, Holds: names{"NoEraseByOpStateEvent"}}}},
+			{Scenarios: names{"scm"}, Set: set{"op-changes": 1}, Fix: names{"on", "recheck-heartbeat-age"},
+				Holds: names{"NoEraseByOpStateEvent"}}}},
 	{ID: "41", Source: ours,
-		Text: "If the network between a datanode and SCM fails and the datanode returns with a heartbeat, its replicas are missing until its next full report. This needs no race, and the fix does not change it.",
+		Text: "If the network between a datanode and SCM fails and the datanode returns with a heartbeat, its " +
+			"replicas are missing until its next full report. This needs no race, and the fix does not change it.",
 		Cases: []story.Case{
 			{Scenarios: names{"scm-network"}, Violated: names{"NoMissingReplicaOnReconnectedNode"}},
 			{Scenarios: names{"scm-network"}, Fix: names{"on"}, Violated: names{"NoMissingReplicaOnReconnectedNode"}},
 			{Scenarios: names{"scm-network"}, Fix: extras, Violated: names{"NoMissingReplicaOnReconnectedNode"}}}},
 	{ID: "42", Source: ours,
-		Text: "HDDS-14834 checks the health before the datanode is removed from the network topology. The check is too early: the datanode can return before it is removed. The fix does not change this.",
+		Text: "HDDS-14834 checks the health before the datanode is removed from the network topology. The check is " +
+			"too early: the datanode can return before it is removed. The fix does not change this.",
 		Cases: []story.Case{
 			{Scenarios: names{"scm-topology"}, Violated: names{"LiveNodeInTopology"}},
 			{Scenarios: names{"scm-topology"}, Set: set{"handler-checks-health": false}, Violated: names{"LiveNodeInTopology"}},
 			{Scenarios: names{"scm-topology"}, Fix: names{"on"}, Violated: names{"LiveNodeInTopology"}}}},
 	{ID: "42a", Source: ours,
-		Text: "In Recon no race is needed. ReconDeadNodeHandler.onMessage removes a dead datanode from the topology like SCM does. But HealthyReadOnlyNodeHandler, which adds it again when it returns, is registered only in SCM.",
+		Text: "In Recon no race is needed. ReconDeadNodeHandler.onMessage removes a dead datanode from the topology " +
+			"like SCM does. But HealthyReadOnlyNodeHandler, which adds it again when it returns, is registered " +
+			"only in SCM.",
 		Cases: []story.Case{
-			{Scenarios: names{"recon-topology"}, Set: set{"register-after-handler": true}, Violated: names{"LiveNodeInTopology"}},
-			{Scenarios: names{"recon-topology"}, Set: set{"register-after-handler": true}, Fix: names{"on"}, Violated: names{"LiveNodeInTopology"}},
-			{Scenarios: names{"scm-topology"}, Set: set{"register-after-handler": true}, Fix: names{"on"}, Holds: names{"LiveNodeInTopology"}}}},
+			{Scenarios: names{"recon-topology"}, Set: afterHandler, Violated: names{"LiveNodeInTopology"}},
+			{Scenarios: names{"recon-topology"}, Set: afterHandler, Fix: names{"on"}, Violated: names{"LiveNodeInTopology"}},
+			{Scenarios: names{"scm-topology"}, Set: afterHandler, Fix: names{"on"}, Holds: names{"LiveNodeInTopology"}}}},
+	{ID: "42b", Source: ours,
+		Text: "With the fix, and if Recon handles HEALTHY_READONLY_NODE as SCM does, a datanode that returns after DeadNodeHandler has " +
+			"finished is in its topology again.",
+		Cases: []story.Case{{Scenarios: names{"recon-topology"}, Set: afterHandler, Fix: names{"on", "rejoin-topology-in-recon"},
+			Holds: inTopology}}},
+	{ID: "42c", Source: ours,
+		Text: "Since Ozone 2.0.0, a new version replaces the DatanodeInfo but not the node in the topology. A DEAD " +
+			"datanode becomes HEALTHY and stays outside. A live one loses its rack, and is not removed when it dies. " +
+			"This needs no race, and the fix does not change it.",
+		Cases: []story.Case{
+			{Scenarios: names{"scm-upgrade"}, Set: afterHandler, Violated: topology},
+			{Scenarios: names{"scm-upgrade"}, Set: afterHandler, Fix: names{"on"}, Violated: topology},
+			{Scenarios: names{"scm-upgrade"}, Set: afterHandler.With(set{"register-compares": Address}), Fix: names{"on"},
+				Holds: inTopology}}},
+	{ID: "42d", Source: ours,
+		Text: "Calling NetworkTopology.update for a new version, as for a new address, repairs this.",
+		Cases: []story.Case{{Scenarios: names{"scm-upgrade"}, Set: afterHandler, Fix: names{"update-topology-on-register"},
+			Holds: topology}}},
+	{ID: "42e", Source: ours,
+		Text: "A datanode with a new address drops out of the topology only if it registers between the calls of " +
+			"contains and remove in DeadNodeHandler.",
+		Cases: []story.Case{
+			{Scenarios: names{"scm-topology"}, Set: set{"changed-address": "always"}, Violated: names{"LiveNodeInTopology"}},
+			{Scenarios: names{"scm-topology"}, Set: afterHandler.With(set{"changed-address": "always"}), Holds: topology}}},
 	{ID: "43", Source: ours,
-		Text: "If the handler were a single step, updating the heartbeat time would seem to be sufficient.",
+		Text: "If DeadNodeHandler were a single step, updating lastHeartbeatTime would seem to be sufficient.",
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"handler-atomic": true}, Fix: names{refresh},
 			Holds: names{"NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"}, Violated: names{"NoEraseByEarlierDeadEvent"}}}},
 	{ID: "44", Source: report,
 		Text:        "How long a full report can take to arrive, and rejected registrations.",
 		NotModelled: "the time of one or two hours follows from a datanode's timers; a rejected registration changes nothing"},
 	{ID: "45", Source: ours,
-		Text: "Maintenance does no harm: the replicas that a dead datanode keeps are removed when it ends, because DEAD_NODE is fired again.",
+		Text: "Maintenance does no harm: the replicas that a dead datanode keeps are removed when it ends, because " +
+			"DEAD_NODE is fired again.",
 		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Set: maintenance, Holds: names{stranded}},
 			{Scenarios: names{"scm"}, Set: maintenance, Fix: names{"on"}, Holds: names{stranded}}}},
 	{ID: "46", Source: ours,
 		Text:        "New datanodes, and the order of locks in the fix.",
-		NotModelled: "a new datanode has a fresh heartbeat time; both handlers take the monitor before the locks of the containers"},
+		NotModelled: "a new datanode has a fresh lastHeartbeatTime; both handlers take the monitor before the locks of the containers"},
 }

@@ -9,10 +9,10 @@ type Ghost struct {
 // NodeGhost records what has happened to a datanode, for properties.
 type NodeGhost struct {
 	Registered bool    // it has registered since it returned
-	Seen       bool    // it has registered or updated its heartbeat time since it returned
+	Seen       bool    // it has registered or updated its lastHeartbeatTime since it returned
 	Applied    bool    // a report was applied after that
-	Contact    bool    // it has sent a request since it was declared DEAD
-	Erased     Erasure // how the handler has removed replicas of the live datanode
+	Contact    bool    // it has sent a request since it was marked DEAD
+	Erased     Erasure // how DeadNodeHandler has removed replicas of the live datanode
 	// Only with measure-windows:
 	SinceReg Ticks // ticks between its first registration after it returned and its next stop
 	LateAt   Late  // how late an event was
@@ -29,21 +29,21 @@ type Tag uint8
 
 // The causes.
 const (
-	Pre    Tag = iota + 1 // the datanode was declared DEAD before it returned
-	Post                  // the datanode was declared DEAD after it had returned and registered
+	Pre    Tag = iota + 1 // the datanode was marked DEAD before it returned
+	Post                  // the datanode was marked DEAD after it had returned and registered
 	Op                    // the operational state of a DEAD datanode changed
 	Refire                // a DEAD datanode sent a report
-	Sync                  // no event: the server replaced its database
+	Sync                  // no event: the server installed a DB snapshot
 )
 
-// Why is the state of a datanode when the handler began to remove its replicas. A better check
+// Why is the state of a datanode when DeadNodeHandler began to remove its replicas. A better check
 // could have seen it.
 type Why uint8
 
 // The states.
 const (
-	Unrefreshed Why = iota + 1 // DEAD with an old heartbeat time
-	Window                     // DEAD with a fresh heartbeat time; the next check will change it
+	Unrefreshed Why = iota + 1 // DEAD with an old lastHeartbeatTime
+	Window                     // DEAD with a fresh lastHeartbeatTime; the next check will change it
 	Resurrected                // no longer DEAD
 )
 

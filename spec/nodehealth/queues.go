@@ -1,35 +1,68 @@
 package nodehealth
 
-// enqueue adds a report to the queue. A full report replaces an older full one. A second report
-// of the same container is dropped.
-func (d *DN) enqueue(p Report) {
-	if i := d.ReportQ.Index(p); i >= 0 && !p.full() {
+// enqueue models ContainerReportQueue.add. A full report replaces an older full one.
+// ReconContainerReportQueue also merges an incremental report into one at the end of the queue.
+func (r *rules) enqueue(d *DN, p Report) {
+	if r.merges(d, p) {
+		p.Of = p.Of.Union(d.ReportQueue.Last().Of)
+		d.ReportQueue.Put(d.ReportQueue.Len()-1, p)
 		return
 	}
-	for i, q := range d.ReportQ.Indexed() {
+	for i, q := range d.ReportQueue.Indexed() {
 		if p.full() && q.full() {
-			d.ReportQ.Remove(i)
+			d.ReportQueue.Remove(i)
 			break
 		}
 	}
-	d.ReportQ.Push(p)
+	d.ReportQueue.Push(p)
+}
+
+func (r *rules) merges(d *DN, p Report) bool {
+	return r.variant == Recon && !p.full() && !d.ReportQueue.Empty() && !d.ReportQueue.Last().full()
 }
 
 // full reports whether the report contains all containers of the datanode.
-func (p Report) full() bool { return p < ICR }
+func (p Report) full() bool { return p.Kind != ICR }
 
-// deadPending reports whether a DEAD_NODE event of n waits or the handler may remove replicas of
+// queuedICRs returns the number of incremental reports in the queue.
+func (d *DN) queuedICRs() (n int) {
+	for p := range d.ReportQueue.All() {
+		if !p.full() {
+			n++
+		}
+	}
+	return n
+}
+
+// deadEvent returns a DEAD_NODE event of n. Only the topology depends on the object in it.
+func (r *rules) deadEvent(s *State, n Node, tag Tag) Event {
+	if !r.topology {
+		return Event{Node: n, Tag: tag}
+	}
+	return Event{Node: n, Info: s.DN[n].Info, Tag: tag}
+}
+
+// removesNext reports whether c is the lowest container that is left. DeadNodeHandler takes the
+// containers in a fixed order, and their numbers stand for it.
+func (h *Handler) removesNext(c Container) bool {
+	for first := range h.Todo.All() {
+		return c == first
+	}
+	return false
+}
+
+// deadPending reports whether a DEAD_NODE event of n waits or DeadNodeHandler may remove replicas of
 // n.
 func (s *State) deadPending(n Node) bool {
 	return s.queued(n) || s.handling(n) && s.Handler.PC <= Remove
 }
 
-// handling reports whether the handler is working on n.
+// handling reports whether DeadNodeHandler is working on n.
 func (s *State) handling(n Node) bool { return s.Handler.PC != Idle && s.Handler.Node == n }
 
 // queued reports whether a DEAD_NODE event of n waits.
 func (s *State) queued(n Node) bool {
-	for e := range s.DeadQ.All() {
+	for e := range s.DeadNodeEvents.All() {
 		if e.Node == n {
 			return true
 		}
@@ -37,17 +70,19 @@ func (s *State) queued(n Node) bool {
 	return false
 }
 
-// removing reports whether the handler is removing replicas of n and, if it locks, holds the
+// removing reports whether DeadNodeHandler is removing replicas of n and, if it locks, holds the
 // monitor of the DatanodeInfo that n has.
 func (s *State) removing(n Node) bool {
-	return s.Handler.PC == Remove && s.Handler.Node == n && s.Handler.Gen == s.DN[n].Gen
+	return s.Handler.PC == Remove && s.Handler.Node == n && s.Handler.Monitor == s.DN[n].Info
 }
 
 // drops reports whether a report is ignored, which is a rejected alternative to the fix.
-func (r *rules) drops(d *DN, p Report) bool { return r.ignoreDead && p == REG && d.Health == Dead }
+func (r *rules) drops(d *DN, p Report) bool {
+	return r.ignoreDead && p.Kind == Registration && d.Health == Dead
+}
 
 // settled reports whether the datanode has returned, does not have to register, and has no
 // waiting report.
 func (d *DN) settled() bool {
-	return d.Up && d.Ghost.Seen && d.Phase == HB && d.ReportQ.Empty()
+	return d.Up && d.Ghost.Seen && d.NextRequest == Heartbeat && d.ReportQueue.Empty()
 }

@@ -33,7 +33,7 @@ func TestFixes(t *testing.T) {
 // draws them again.
 var pictures = []struct{ file, args string }{
 	{"spec/appendwindow/testdata/stall-1.svg", "--spec append-window --scenario stall-1 --property NoPermanentHang"},
-	{"spec/bcsidmap/testdata/raft1.svg", "--spec bcsid-map --scenario raft1 --property NoPipelineCloseAsked"},
+	{"spec/bcsidmap/testdata/putblock-with-raft.svg", "--spec bcsid-map --scenario putblock-with-raft --property NoPipelineCloseAsked"},
 	{"spec/installsnapshot/testdata/slow-disk.svg", "--spec install-snapshot --scenario slow-disk --property NeverStuckInstalled"},
 	{"spec/nodehealth/testdata/recon.svg", "--spec node-health --scenario recon --property HealthyContainerHasReachableCopy"},
 }
