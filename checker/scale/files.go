@@ -192,7 +192,7 @@ func (s *Search) damaged(path string, is bool) error {
 	if !is {
 		return nil
 	}
-	return fmt.Errorf("%s is damaged; remove %s to continue from the log", path, s.dir)
+	return fmt.Errorf("%s is damaged; remove %s to continue from the checkpoint", path, s.dir)
 }
 
 // sums returns the checksum of the complete levels in each part.

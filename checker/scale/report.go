@@ -16,9 +16,9 @@ import (
 func (s *Search) Report(why string) (r *machine.Run, err error) {
 	w, m := s.NewWorker(), s.plan.Machine
 	defer w.Close()
-	if s.Logged != nil {
+	if s.Restored != nil {
 		s.Tally.Take(&s.Pending)
-		s.Firsts, s.Logged = append(s.Firsts, s.Logged), nil
+		s.Firsts, s.Restored = append(s.Firsts, s.Restored), nil
 		if reason, ends := s.Ends(); ends {
 			why = reason
 		}
@@ -44,7 +44,7 @@ func (s *Search) Report(why string) (r *machine.Run, err error) {
 		})
 	}
 	r.Incomplete, r.MemoryBytes, r.Seconds = why, s.o.MaxMemory, time.Since(s.started).Seconds()
-	r.LeaveOut(m.Asked(s.o.Properties), s.o.Properties != nil, checker.Unlogged(m))
+	r.LeaveOut(m.Asked(s.o.Properties), s.o.Properties != nil, checker.NoSteps(m))
 	return r.Reported(), err
 }
 

@@ -35,22 +35,22 @@ type record struct {
 	Description string
 	Firsts      [][]int      // by level, up to the next one, and by part: the position of its first state
 	Sums        []uint32     // by part: the checksum of the complete levels
-	Logged      []int        // by part: the end of the last level of the log, until that level is complete again
+	Restored    []int        // by part: the end of the last level of the checkpoint, until that level is complete again
 	Tally       engine.Tally // of the complete levels, without expanding the last one
 	Pending     engine.Tally // of expanding the last level; it counts once the next one is complete
 }
 
-// suffix is added to the name of the log to name the directory.
+// suffix is added to the name of the checkpoint to name the directory.
 const suffix = ".parts"
 
 // minParts is the number of parts, unless a search begins with more workers.
 var minParts = 16
 
-// Open returns the search in the files beside o.Log. The error is fs.ErrNotExist if it has not begun.
+// Open returns the search in the files beside o.Checkpoint. The error is fs.ErrNotExist if it has not begun.
 // Without o.MaxMemory, it uses 1 GiB.
 func Open(m *machine.Machine, o checker.Options) (*Search, error) {
 	o.Workers, o.MaxMemory = cmp.Or(max(0, o.Workers), runtime.GOMAXPROCS(0)), cmp.Or(o.MaxMemory, 1<<30)
-	s := &Search{o: o, dir: o.Log + suffix, stride: m.StateBytes / memory.WordBytes, started: time.Now()}
+	s := &Search{o: o, dir: o.Checkpoint + suffix, stride: m.StateBytes / memory.WordBytes, started: time.Now()}
 	s.plan = engine.Plan{
 		Machine: m, Properties: engine.Untimed(m, o.Properties), Behaviours: o.Behaviours,
 		Symmetry: o.Symmetry, StopAtFirst: o.StopAtFirst, MaxDepth: o.MaxDepth,
@@ -75,14 +75,14 @@ func Open(m *machine.Machine, o checker.Options) (*Search, error) {
 	return s, nil
 }
 
-// Begin is like Open, but begins the search if necessary. It locks the log until unlock is called.
+// Begin is like Open, but begins the search if necessary. It locks the checkpoint until unlock is called.
 func Begin(m *machine.Machine, o checker.Options) (s *Search, unlock func() error, err error) {
-	log, err := levels.Open(o.Log, levels.Describe(m, engine.Untimed(m, o.Properties), o.Symmetry))
+	file, err := levels.Open(o.Checkpoint, levels.Describe(m, engine.Untimed(m, o.Properties), o.Symmetry))
 	if err != nil {
 		return nil, nil, err
 	}
 	if s, err = Open(m, o); errors.Is(err, fs.ErrNotExist) {
-		if err = s.divide(log); err == nil {
+		if err = s.divide(file); err == nil {
 			err = s.seed()
 		}
 	} else if err == nil {
@@ -90,13 +90,13 @@ func Begin(m *machine.Machine, o checker.Options) (s *Search, unlock func() erro
 		err = s.damaged("a part", unread != nil || !slices.Equal(sums, s.Sums))
 	}
 	if err != nil {
-		return nil, nil, errors.Join(err, log.Close())
+		return nil, nil, errors.Join(err, file.Close())
 	}
-	return s, log.Close, nil
+	return s, file.Close, nil
 }
 
-// divide writes the levels of the log to the parts.
-func (s *Search) divide(log *levels.Log) error {
+// divide writes the levels of the checkpoint to the parts.
+func (s *Search) divide(file *levels.File) error {
 	if err := s.claim(); err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func (s *Search) divide(log *levels.Log) error {
 	sizes := make([]int, len(out))
 	mark := func() { s.Firsts = append(s.Firsts, slices.Clone(sizes)) }
 	mark()
-	err := log.Read(&s.Pending, func(states []uint64) {
+	err := file.Read(&s.Pending, func(states []uint64) {
 		for state := range slices.Chunk(states, s.stride) {
 			part := partOf(hasher.Hash(state), len(out))
 			_, _ = out[part].Write(memory.Bytes(state)) // Flush returns the error
@@ -125,8 +125,8 @@ func (s *Search) divide(log *levels.Log) error {
 	return err
 }
 
-// seed writes the first candidates and the first record. The last level of the log has not been expanded, so
-// its states become candidates again. If the log has no level, the initial states do.
+// seed writes the first candidates and the first record. The last level of the checkpoint has not been expanded, so
+// its states become candidates again. If the checkpoint has no level, the initial states do.
 func (s *Search) seed() (err error) {
 	w, ends := s.NewWorker(), s.Firsts[s.Depth()]
 	defer w.Close()
@@ -134,7 +134,7 @@ func (s *Search) seed() (err error) {
 		w.e.Start()
 		s.Pending.Take(&w.e.Tally)
 	} else {
-		s.Firsts, s.Logged = s.Firsts[:s.Depth()], ends
+		s.Firsts, s.Restored = s.Firsts[:s.Depth()], ends
 	}
 	for part, first := range s.Firsts[s.Depth()] {
 		err := w.out.fill(s.path(nextFile, s.Depth(), part), func() error {
@@ -200,7 +200,7 @@ func (s *Search) Join() error {
 		s.Tally.Take(&r.Judged)
 		s.Pending.Take(&r.Expanded)
 	}
-	s.Firsts, s.Logged = append(s.Firsts, ends), nil
+	s.Firsts, s.Restored = append(s.Firsts, ends), nil
 	if level == s.saved {
 		return nil // a restarted search needs these candidates
 	}

@@ -25,8 +25,8 @@ type Run struct {
 	Crash string `json:"crash,omitempty"`
 	// Unshown is the reason why behaviours are missing although the verdicts are known.
 	Unshown string `json:"unshown,omitempty"`
-	// Unlogged is the reason why the log of the search ends early, so that it would continue there.
-	Unlogged string   `json:"unlogged,omitempty"`
+	// Unsaved is the reason why the checkpoint of the search ends early, so that it would continue there.
+	Unsaved  string   `json:"unsaved,omitempty"`
 	Location Location `json:"location,omitzero"`  // definition of the spec
 	Symmetry []string `json:"symmetry,omitempty"` // symmetric sets; if present, states are orbits
 	// LeftOut lists the symmetric sets that the search did not use, and the properties that it

@@ -43,7 +43,7 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
-	t := cluster.Task{Spec: args[1], Options: checker.Options{Log: file, MaxMemory: 1 << 30}}
+	t := cluster.Task{Spec: args[1], Options: checker.Options{Checkpoint: file, MaxMemory: 1 << 30}}
 	if len(args) > 2 {
 		t.Selection.Scenario = args[2]
 	}
