@@ -10,42 +10,6 @@ type (
 	set   = story.Settings
 )
 
-// scenarios differ in the reasons why requests are not answered and in what ends a hang.
-var scenarios = []story.Scenario{
-	{Name: "stall-1", Set: set{"window": 1, "follower-purges": true}, Default: true,
-		Doc: "the report's trigger, with a window of one request"},
-	{Name: "stall-2", Set: set{"window": 2, "follower-purges": true}, Default: true,
-		Doc: "the same, with a window of two"},
-	{Name: "stall-3", Set: set{"window": 3, "follower-purges": true},
-		Doc: "the same, with a window of three"},
-	{Name: "lost-1", Set: set{"window": 1, "lost-replies": 1}, Default: true,
-		Doc: "one reply is lost"},
-	{Name: "lost-2", Set: set{"window": 2, "lost-replies": 2},
-		Doc: "two replies are lost, as many as the window allows"},
-	{Name: "stuck-worker", Set: set{"window": 2, "stuck-worker": true},
-		Doc: "the thread of the follower's log stops forever"},
-	{Name: "purge-escape", Set: set{"window": 1, "follower-purges": true, "leader-purges": 1},
-		Doc: "the report's trigger, and the leader may purge its log, which ended the hang in the reported cluster"},
-	{Name: "leader-dies", Set: set{"window": 1, "follower-purges": true, "leader-may-die": true},
-		Doc: "the report's trigger, and the leader may stop forever"},
-	{Name: "clean-1", Set: set{"window": 1},
-		Doc: "only late replies"},
-	{Name: "clean-2", Set: set{"window": 2},
-		Doc: "the same, with a window of two"},
-	{Name: "clean-3", Set: set{"window": 3},
-		Doc: "the same, with a window of three"},
-	{Name: "ratis-3.1.0", Set: released, Doc: "Ratis 3.1.0, but with a window of two requests instead of 8"},
-	{Name: "ozone-1.4.0", Set: released, Doc: "the same for Ozone 1.4.0, which contains Ratis 3.0.1"},
-}
-
-// released is the configuration of the releases with the bug.
-var released = set{"window": 2, "follower-purges": true}
-
-var gaps = []story.Gap{
-	{Property: "LeaderLearns",
-		Reason: "the leader learns of the last entry only when another one follows, because the fix neither flushes it in the follower nor repeats a lost reply"},
-}
-
 const (
 	report = "RATIS-2145"
 	ours   = "ours"
@@ -66,6 +30,8 @@ var (
 	// The same, and the leader's purge makes the follower install a snapshot, which purges
 	// the follower's log.
 	purged = set{"window": 1, "entries": 2, "wires": 1, "resets": 1, "old-stream": 1, "leader-purges": 1}
+	// The leader's purge makes the follower reload while a write is queued.
+	dropped = set{"window": 1, "follower-purges": false, "leader-purges": 1, "entries": 4}
 )
 
 // claims lists the statements of the report and additional findings.
@@ -89,23 +55,27 @@ var claims = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Holds: names{"HeartbeatsFlow"}}}},
 	{ID: "4", Source: report,
-		Text:    "Because heartbeats succeed, the follower does not start an election.",
-		Refined: "It does not start one, but heartbeats are the reason only if replies were lost. A follower that waits for a flush does not start an election even if its leader is dead.",
+		Text: "Because heartbeats succeed, the follower does not start an election.",
+		Refined: "It does not start one, but heartbeats are the reason only if replies were lost. " +
+			"A follower that waits for a flush does not start an election even if its leader is dead.",
 		Cases: []story.Case{
 			{Scenarios: names{"leader-dies"}, Holds: names{"NoElectionWhileLed"}, Violated: names{"OrphanElects"}},
 			{Scenarios: names{"lost-1"}, Set: set{"leader-may-die": true}, Holds: names{"NoElectionWhileLed", "OrphanElects"}}}},
 	{ID: "5", Source: report,
-		Text: "The last request that timed out ends just before nextIndex. The follower has all entries of the window, and the map has exactly as many requests as the window allows.",
+		Text: "The last request that timed out ends just before nextIndex. The follower has all entries of the " +
+			"window, and pendingRequests has exactly as many requests as the window allows.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2", "stall-3"}, Holds: names{"StuckShape", "WindowRespected"}}}},
 	{ID: "5b", Source: report,
-		Text:    "The follower's commit index stands still, below the end of its log.",
-		Refined: "It stands still in every hang. If a flush is missing, it is below the end of the log. If replies were lost, it can have reached the end.",
+		Text: "The follower's commitIndex stands still, below the end of its log.",
+		Refined: "It stands still in every hang. If a flush is missing, it is below the end of the log. " +
+			"If replies were lost, it can have reached the end.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2", "stall-3"}, Holds: names{"CommitStandsStill", "CommitBelowLogEnd"}},
 			{Scenarios: names{"lost-1", "lost-2"}, Holds: names{"CommitStandsStill"}, Violated: names{"CommitBelowLogEnd"}}}},
 	{ID: "6", Source: ours,
-		Text: "Only three things end a hang: a reset of the stream, a restart of the follower, and a purge of the leader's log beyond nextIndex.",
+		Text: "Only three things end a hang: a reset of the stream, a restart of the follower, " +
+			"and a purge of the leader's log beyond nextIndex.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2", "stall-3"}, Holds: names{"StuckStable"}},
 			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"resets": 1}, Holds: names{"StuckStable"}},
@@ -116,9 +86,10 @@ var claims = []story.Claim{
 	{ID: "7", Source: ours,
 		Text: "Timeouts alone are harmless. If late replies arrive, the follower gets all entries and the leader learns of it.",
 		Cases: []story.Case{
-			{Scenarios: names{"clean-1", "clean-2", "clean-3"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns"}}}},
+			{Scenarios: names{"clean-1", "clean-2", "clean-3"},
+				Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns"}}}},
 	{ID: "7b", Source: ours,
-		Text: "A reply that arrives after its request timed out is found in the map and opens the window again.",
+		Text: "A reply that arrives after its request timed out is found in pendingRequests and opens the window again.",
 		Cases: []story.Case{
 			{Scenarios: names{"clean-1"}, Reachable: names{"LateReplyAfterTimeout"}}}},
 	{ID: "8", Source: ours,
@@ -126,11 +97,13 @@ var claims = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{"stall-3"}, Set: set{"entries": 2}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "9", Source: ours,
-		Text: "Even if there are too few entries to fill the window, a purge leaves the last ones unflushed, and their replies are not sent.",
+		Text: "Even if there are too few entries to fill the window, a purge leaves the last ones unflushed, " +
+			"and their replies are not sent.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-3"}, Set: set{"entries": 2}, Violated: names{"LeaderLearns"}}}},
 	{ID: "10", Source: ours,
-		Text: "Every reply that is lost permanently occupies a place in the window. When all places are occupied, the appender hangs, whether or not the follower has its own fix.",
+		Text: "Every reply that is lost permanently occupies a place in the window. When all places are occupied, " +
+			"the appender hangs, whether or not the follower has its own fix.",
 		Cases: []story.Case{
 			{Scenarios: names{"lost-1", "lost-2"}, Violated: names{"NoPermanentHang"}},
 			{Scenarios: names{"lost-1", "lost-2"}, Fix: names{flushOnly}, Violated: names{"NoPermanentHang"}}}},
@@ -139,45 +112,56 @@ var claims = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{"lost-2"}, Set: set{"lost-replies": 1}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "12", Source: ours,
-		Text: "The appender also hangs if the follower's log thread is stuck. The window then at least limits the number of unanswered requests.",
+		Text: "The appender also hangs if the follower's log worker is stuck. The window then at least limits the " +
+			"number of unanswered requests.",
 		Cases: []story.Case{
 			{Scenarios: names{"stuck-worker"}, Violated: names{"NoPermanentHang"}, Holds: names{"OutstandingBounded"}}}},
 	{ID: "13", Source: ours,
-		Text: "The follower's own fix does not help if replies are lost or its log thread is stuck.",
+		Text: "The follower's own fix does not help if replies are lost or its log worker is stuck.",
 		Cases: []story.Case{
 			{Scenarios: names{"lost-1", "lost-2", "stuck-worker"}, Fix: names{flushOnly}, Violated: names{"NoPermanentHang"}}}},
 	{ID: "14", Source: report,
-		Text: "It is sufficient to remove a request from the map when it times out. Then the follower gets all entries, whether a purge skips a flush, replies are lost, or the log thread is stuck.",
+		Text: "It is sufficient to remove a request from pendingRequests when it times out. " +
+			"Then the follower gets all entries, whether a purge skips a flush, replies are lost, or the log worker is stuck.",
 		Cases: []story.Case{
-			{Scenarios: names{"stall-1"}, Set: set{"entries": 2}, Fix: names{"on"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}},
-			{Scenarios: names{"stall-2"}, Set: set{"entries": 3}, Fix: names{"on"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}},
+			{Scenarios: names{"stall-1"}, Set: set{"entries": 2}, Fix: names{"on"},
+				Holds: names{"NoPermanentHang", "FollowerCatchesUp"}},
+			{Scenarios: names{"stall-2"}, Set: set{"entries": 3}, Fix: names{"on"},
+				Holds: names{"NoPermanentHang", "FollowerCatchesUp"}},
 			{Scenarios: names{"stall-3"}, Set: set{"entries": 4}, Fix: names{"on"}, Holds: names{"NoPermanentHang"}},
-			{Scenarios: names{"lost-1", "lost-2", "stuck-worker"}, Fix: names{"on"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
+			{Scenarios: names{"lost-1", "lost-2", "stuck-worker"}, Fix: names{"on"},
+				Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "15", Source: ours,
-		Text: "The leader's fix neither flushes the last entries nor sends a lost reply again, so the leader may never learn which entries the follower has.",
+		Text: "The leader's fix neither flushes the last entries nor sends a lost reply again, " +
+			"so the leader may never learn which entries the follower has.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-1"}, Set: set{"entries": 2}, Fix: names{"on"}, Violated: names{"LeaderLearns"}},
 			{Scenarios: names{"lost-1", "stuck-worker"}, Fix: names{"on"}, Violated: names{"LeaderLearns"}}}},
 	{ID: "16", Source: ours,
 		Text: "With the fixes of the leader and of the follower, the follower gets all entries and the leader learns of it.",
 		Cases: []story.Case{
-			{Scenarios: names{"stall-1"}, Set: set{"entries": 2}, Fix: bothFixes, Holds: names{"FollowerCatchesUp", "LeaderLearns", "HeartbeatsFlow"}},
-			{Scenarios: names{"stall-2"}, Set: set{"entries": 3}, Fix: bothFixes, Holds: names{"FollowerCatchesUp", "LeaderLearns", "HeartbeatsFlow"}}}},
+			{Scenarios: names{"stall-1"}, Set: set{"entries": 2}, Fix: bothFixes,
+				Holds: names{"FollowerCatchesUp", "LeaderLearns", "HeartbeatsFlow"}},
+			{Scenarios: names{"stall-2"}, Set: set{"entries": 3}, Fix: bothFixes,
+				Holds: names{"FollowerCatchesUp", "LeaderLearns", "HeartbeatsFlow"}}}},
 	{ID: "17", Source: report,
 		Text: "Perhaps the follower's purge of its log has a hidden defect. It has: RATIS-2116.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Violated: names{"NoPermanentHang"}},
 			{Scenarios: names{"stall-1", "stall-2"}, Fix: names{flushOnly}, Holds: names{"NoPermanentHang"}}}},
 	{ID: "17b", Source: ours,
-		Text: "The defect of the follower's purge is RATIS-2116: a write is not flushed if a purge follows it. The fix of RATIS-2116 alone ends the reported deadlock.",
+		Text: "The defect of the follower's purge is RATIS-2116: a write is not flushed if a purge follows it. " +
+			"The fix of RATIS-2116 alone ends the reported deadlock.",
 		Cases: []story.Case{
-			{Scenarios: names{"stall-1", "stall-2"}, Fix: names{flushOnly}, Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns", "HeartbeatsFlow"}}}},
+			{Scenarios: names{"stall-1", "stall-2"}, Fix: names{flushOnly},
+				Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns", "HeartbeatsFlow"}}}},
 	{ID: "18", Source: ours,
 		Text: "The leader's fix has a price: the window no longer limits the number of unanswered requests.",
 		Cases: []story.Case{
 			{Scenarios: names{"clean-1", "stuck-worker"}, Fix: names{"on"}, Violated: names{"OutstandingBounded"}}}},
 	{ID: "19", Source: report,
-		Text: "Without a reset or restart, the hang ends if and only if the leader purges its log beyond nextIndex. Then the follower gets all entries.",
+		Text: "Without a reset or restart, the hang ends if and only if the leader purges its log beyond nextIndex. " +
+			"Then the follower gets all entries.",
 		Cases: []story.Case{
 			{Scenarios: names{"purge-escape"}, Holds: names{"ExitOnlyByPurge", "PurgeFrees", "PurgeRestores"}}}},
 	{ID: "20", Source: ours,
@@ -186,30 +170,41 @@ var claims = []story.Claim{
 			{Scenarios: names{"purge-escape"}, Reachable: names{"HungAndPurged", "PurgedToBoundaryStillStuck"}},
 			{Scenarios: names{"purge-escape"}, Set: set{"entries": 4}, Reachable: names{"PurgedBelowStillStuck"}}}},
 	{ID: "21", Source: ours,
-		Text: "If the leader purges only entries that all followers have committed, which is the default of Ratis, its purges do not end a hang.",
+		Text: "If the leader purges only entries that all followers have committed, which is the default of Ratis, " +
+			"its purges do not end a hang.",
 		Cases: []story.Case{
-			{Scenarios: names{"purge-escape"}, Set: set{"purge-upto-snapshot": false}, Unreachable: names{"HungAndPurged"}, Violated: names{"NoPermanentHang"}}}},
+			{Scenarios: names{"purge-escape"}, Set: set{"purge-upto-snapshot": false},
+				Unreachable: names{"HungAndPurged"}, Violated: names{"NoPermanentHang"}}}},
 	{ID: "22", Source: ours,
 		Text: "If the leader cannot commit without this follower, its purges do not end a hang either. The fix works there too.",
 		Cases: []story.Case{
-			{Scenarios: names{"purge-escape"}, Set: set{"majority-without-follower": false}, Unreachable: names{"HungAndPurged"}, Violated: names{"NoPermanentHang"}},
-			{Scenarios: names{"purge-escape"}, Set: set{"majority-without-follower": false}, Fix: names{"on"}, Unreachable: names{"HungAndPurged"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
+			{Scenarios: names{"purge-escape"}, Set: set{"majority-without-follower": false},
+				Unreachable: names{"HungAndPurged"}, Violated: names{"NoPermanentHang"}},
+			{Scenarios: names{"purge-escape"}, Set: set{"majority-without-follower": false}, Fix: names{"on"},
+				Unreachable: names{"HungAndPurged"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "23", Source: ours,
-		Text: "A snapshot that is installed within the call also ends the reported deadlock, because the installation flushes the log.",
+		Text: "A snapshot that is installed within the call also ends the reported deadlock, " +
+			"because the installation flushes the log.",
 		Cases: []story.Case{
-			{Scenarios: names{"purge-escape"}, Set: set{"install": "sync"}, Holds: names{"PurgeFrees", "PurgeRestores"}, Unreachable: names{"StillStuckAfterInstall"}}}},
+			{Scenarios: names{"purge-escape"}, Set: set{"install": "sync"},
+				Holds: names{"PurgeFrees", "PurgeRestores"}, Unreachable: names{"StillStuckAfterInstall"}}}},
 	{ID: "24", Source: ours,
-		Text: "Places in the window that are lost to lost replies can survive an installation, because only a rejected heartbeat or request clears the map. They always survive if the snapshot is installed within the call. If it is installed in the background, they survive if no heartbeat is sent meanwhile.",
+		Text: "Places in the window that are lost to lost replies can survive an installation, " +
+			"because only a rejected heartbeat or request clears pendingRequests. They always survive if the snapshot " +
+			"is installed within the call. If it is installed in the background, they survive if no heartbeat is sent meanwhile.",
 		Cases: []story.Case{
-			{Scenarios: names{"lost-1"}, Set: set{"entries": 4, "leader-purges": 1, "install": "sync"}, Reachable: names{"StillStuckAfterInstall"}},
+			{Scenarios: names{"lost-1"}, Set: set{"entries": 4, "leader-purges": 1, "install": "sync"},
+				Reachable: names{"StillStuckAfterInstall"}},
 			{Scenarios: names{"lost-1"}, Set: set{"entries": 4, "leader-purges": 1}, Reachable: names{"StillStuckAfterInstall"}}}},
 	{ID: "25", Source: ours,
-		Text: "A reset of the stream, with or without an error, and a restart of the follower end a hang. Then the follower gets all entries.",
+		Text: "A reset of the stream, with or without an error, and a restart of the follower end a hang. " +
+			"Then the follower gets all entries.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"resets": 1}, Holds: names{"ResetCures", "StuckStable"}},
 			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"restarts": 1}, Holds: names{"ResetCures", "StuckStable"}}}},
 	{ID: "26", Source: report,
-		Text: "After a timeout it is safe to send more requests, because the follower checks each of them. It appends no entry after a gap and none that it has purged.",
+		Text: "After a timeout it is safe to send more requests, because the follower checks each of them. " +
+			"It appends no entry after a gap and none that it has purged.",
 		Cases: []story.Case{
 			{Set: safe2, Holds: names{"NoBadAppend", "CommitWithinLog"}},
 			{Set: safe1, Holds: names{"NoBadAppend", "CommitWithinLog"}},
@@ -218,7 +213,9 @@ var claims = []story.Claim{
 			{Set: safe1.With(set{"owed": 5}), Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}},
 			{Set: purged, Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}}}},
 	{ID: "27", Source: ours,
-		Text: "The follower has to check the previous entry and the first entry of a request, with and without the fix. Without the check of the previous entry, a reset leads to gaps. Without the check of the first entry, purged entries return after an installation.",
+		Text: "The follower has to check the previous entry and the first entry of a request, " +
+			"with and without the fix. Without the check of the previous entry, a reset leads to gaps. " +
+			"Without the check of the first entry, purged entries return after an installation.",
 		Cases: []story.Case{
 			{Set: safe2.With(set{"no-prev-check": true}), Violated: names{"NoBadAppend"}},
 			{Set: safe1.With(set{"no-prev-check": true}), Violated: names{"NoBadAppend"}},
@@ -227,29 +224,48 @@ var claims = []story.Claim{
 			{Set: purged.With(set{"no-exists-check": true}), Violated: names{"NoBadAppend"}},
 			{Set: purged.With(set{"no-exists-check": true}), Fix: names{"on"}, Violated: names{"NoBadAppend"}}}},
 	{ID: "27b", Source: ours,
-		Text: "On a single stream that does not break, the order of the requests prevents gaps even without the check of the previous entry.",
+		Text: "On a single stream that does not break, the order of the requests prevents gaps even without the check " +
+			"of the previous entry.",
 		Cases: []story.Case{
-			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1, "no-prev-check": true}, Fix: names{"on"}, Holds: names{"NoBadAppend"}}}},
+			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1, "no-prev-check": true}, Fix: names{"on"},
+				Holds: names{"NoBadAppend"}}}},
 	{ID: "28", Source: ours,
-		Text: "The fix has a new effect: a heartbeat can overtake a request that timed out early. It then names an entry that the follower lacks and is rejected, and the leader sends the request twice.",
+		Text: "The fix has a new effect: a heartbeat can overtake a request that timed out early. " +
+			"It then names an entry that the follower lacks and is rejected, and the leader sends the request twice.",
 		Cases: []story.Case{
 			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1}, Unreachable: names{"DuplicateSent"}},
-			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1}, Fix: names{"on"}, Reachable: names{"DuplicateSent"}}}},
+			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1}, Fix: names{"on"},
+				Reachable: names{"DuplicateSent"}}}},
 	{ID: "29", Source: ours,
-		Text: "Related: if an installation drops queued writes, their requests are never answered, and the appender hangs again, with or without the follower's fix.",
+		Text: "Related: if an installation drops queued writes, their requests are never answered, " +
+			"and the appender hangs again, with or without the follower's fix.",
 		Cases: []story.Case{
-			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4}, Fix: names{flushOnly}, Violated: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
+			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4}, Fix: names{flushOnly},
+				Violated: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "29b", Source: ours,
-		Text: "Related: if an installation drops queued writes, with both fixes the follower gets all entries, but the leader does not learn of it.",
+		Text: "Related: if an installation drops queued writes, with both fixes the follower gets all entries, " +
+			"but the leader does not learn of it.",
 		Cases: []story.Case{
-			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4}, Fix: bothFixes, Holds: names{"FollowerCatchesUp"}, Violated: names{"LeaderLearns"}}}},
+			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4}, Fix: bothFixes,
+				Holds: names{"FollowerCatchesUp"}, Violated: names{"LeaderLearns"}}}},
 	{ID: "29c", Source: ours,
-		Text: "Related: since Ratis 3.1.3 the follower's log then takes no more entries until a restart, because each append waits for the one before. Neither fix helps.",
+		Text: "Related: since Ratis 3.1.3 the follower's log then takes no more entries until a restart, " +
+			"because each append waits for the one before. Neither fix helps.",
 		Cases: []story.Case{
-			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4, "append-chain": true}, Fix: bothFixes, Violated: names{"FollowerCatchesUp"}},
+			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4, "append-chain": true}, Fix: bothFixes,
+				Violated: names{"FollowerCatchesUp"}},
 			{Set: set{"leader-purges": 1, "entries": 4, "append-chain": true}, Fix: bothFixes, Holds: names{"FollowerCatchesUp"}}}},
+	{ID: "29d", Source: ours,
+		Text: "If the reload completes the futures of the writes that it drops, the follower gets all entries and the " +
+			"leader learns of it.",
+		Cases: []story.Case{
+			{Scenarios: names{"ozone-2.2.0"}, Set: dropped, Violated: names{"FollowerCatchesUp"}},
+			{Scenarios: names{"ozone-2.2.0"}, Set: dropped, Fix: names{"complete-dropped-writes"},
+				Holds: names{"FollowerCatchesUp", "LeaderLearns"}}}},
 	{ID: "30", Source: ours,
-		Text: "Related: a request without new entries is acknowledged immediately, even if its entries are not flushed yet. If the reply waits for the flush, as since Ratis 3.1.3, all acknowledged entries are on disk.",
+		Text: "Related: a request without new entries is acknowledged immediately, " +
+			"even if its entries are not flushed yet. If the reply waits for the flush, as since Ratis 3.1.3, " +
+			"all acknowledged entries are on disk.",
 		Cases: []story.Case{
 			{Set: dup2, Violated: names{"AckedIsDurable"}},
 			{Set: dup1, Violated: names{"AckedIsDurable"}},
@@ -259,24 +275,46 @@ var claims = []story.Claim{
 			{Set: dup1.With(set{"append-chain": true}), Holds: names{"AckedIsDurable"}},
 			{Set: dup2.With(set{"append-chain": true}), Fix: names{"on"}, Holds: names{"AckedIsDurable"}},
 			{Set: dup1.With(set{"append-chain": true, "owed": 5}), Fix: names{"on"}, Holds: names{"AckedIsDurable"}}}},
+	{ID: "30a", Source: ours,
+		Text: "Without the append chain, it is sufficient that the reply to a repeated request waits for the flush of its entries.",
+		Cases: []story.Case{
+			{Set: safe2, Violated: names{"AckedIsDurable"}},
+			{Set: safe2, Fix: names{"ack-after-flush"}, Holds: names{"AckedIsDurable"}},
+			{Set: safe2, Fix: names{"complete", "ack-after-flush"}, Holds: names{"AckedIsDurable"}}}},
 	{ID: "31", Source: ours,
-		Text: "Related: a stream that breaks with an error does not change nextIndex. If there are no more entries to send, the leader never learns whether the last ones arrived.",
+		Text: "Related: a stream that breaks with an error does not change nextIndex. If there are no more entries to " +
+			"send, the leader never learns whether the last ones arrived.",
 		Cases: []story.Case{
 			{Set: set{"window": 2, "entries": 3, "resets": 1, "reset-kinds": "error"}, Violated: names{"LeaderLearns"}}}},
+	{ID: "31a", Source: ours,
+		Text: "If the reply to a heartbeat carries a matchIndex, the leader learns of the last entries after a broken stream " +
+			"and, with its own fix, after a lost reply. No entry is acknowledged before it is flushed.",
+		Cases: []story.Case{
+			{Set: set{"window": 2, "entries": 3, "resets": 1, "reset-kinds": "error"}, Fix: names{"match-on-heartbeat"},
+				Holds: names{"LeaderLearns", "AckedIsDurable"}},
+			{Scenarios: names{"ozone-2.2.0"}, Set: set{"entries": 2, "resets": 1, "old-stream": 1}, Fix: names{"match-on-heartbeat"},
+				Holds: names{"LeaderLearns", "AckedIsDurable"}},
+			{Scenarios: names{"lost-1"}, Fix: names{"on", "match-on-heartbeat"}, Holds: names{"LeaderLearns", "AckedIsDurable"}}}},
 	{ID: "32", Source: ours,
-		Text: "With the leader's fix, a follower that waits for a flush still does not start an election after its leader has died. With the follower's fix it does.",
+		Text: "With the leader's fix, a follower that waits for a flush still does not start an election after its " +
+			"leader has died. With the follower's fix it does.",
 		Cases: []story.Case{
 			{Scenarios: names{"leader-dies"}, Set: set{"entries": 2}, Fix: names{"on"}, Violated: names{"OrphanElects"}},
 			{Scenarios: names{"leader-dies"}, Fix: names{flushOnly}, Holds: names{"OrphanElects"}},
 			{Scenarios: names{"leader-dies"}, Set: set{"entries": 2}, Fix: bothFixes, Holds: names{"OrphanElects"}}}},
 	{ID: "33", Source: ours,
-		Text: "A new stream carries only one request until its first reply. The reply to a heartbeat is sufficient, so this is not a problem.",
+		Text: "A new stream carries only one request until its first reply. The reply to a heartbeat is sufficient, " +
+			"so this is not a problem.",
 		Cases: []story.Case{
 			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"resets": 1, "reset-kinds": "error"}, Holds: names{"FirstReplyComes"}}}},
 	{ID: "34", Source: ours,
-		Text: "Since Ratis 3.1.3 (RATIS-2235) an append waits for the flush of the one before. There, the leader's fix alone would not end the deadlock: the leader sends more entries, but they do not reach the follower's log. The follower's fix ends it.",
+		Text: "Since Ratis 3.1.3 (RATIS-2235) an append waits for the flush of the one before. There, " +
+			"the leader's fix alone would not end the deadlock: the leader sends more entries, " +
+			"but they do not reach the follower's log. The follower's fix ends it.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Violated: names{"NoPermanentHang", "FollowerCatchesUp"}},
-			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Fix: names{"on"}, Holds: names{"NoPermanentHang"}, Violated: names{"FollowerCatchesUp"}},
-			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Fix: names{flushOnly}, Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns"}}}},
+			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Fix: names{"on"},
+				Holds: names{"NoPermanentHang"}, Violated: names{"FollowerCatchesUp"}},
+			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Fix: names{flushOnly},
+				Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns"}}}},
 }

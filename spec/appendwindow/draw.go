@@ -8,20 +8,20 @@ import (
 
 const (
 	leaderLane   = "leader"
-	appenderLane = "sender"
+	appenderLane = "appender"
 	followerLane = "follower"
-	workerLane   = "disk"
+	workerLane   = "log worker"
 )
 
 var lanes = []string{leaderLane, appenderLane, followerLane, workerLane}
 
-// draw identifies a request by its entries, a reply by its text, and a task of the log thread
+// draw identifies a request by its entries, a reply by its text, and a task of the log worker
 // by its index. A call to the step's own lane is a remark.
 func (r *rules) draw(d *story.Drawing, s, t *State) {
 	switch d.Action {
-	case "ClientAppend", "LeaderPurge", "LeaderRolls", "LeaderDies":
+	case "ClientAppend", "LeaderPurge", "LeaderDies":
 		drawLeader(d.On(leaderLane), s, t)
-	case "RecvLog", "RecvOldLog", "RecvHeartbeat", "SendReply", "FollowerPurge", "FollowerRestart", "FollowerRolls", "FollowerRollsToo", "ElectionTimeout":
+	case "RecvLog", "RecvOldLog", "RecvHeartbeat", "SendReply", "FollowerPurge", "FollowerRestart", "ElectionTimeout":
 		r.drawFollower(d.On(followerLane), s, t)
 	case "RecvNotify", "InstallDone":
 		drawInstall(d.On(followerLane), s, t)
@@ -37,17 +37,15 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 func drawLeader(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "ClientAppend":
-		d.Call(appenderLane, fmt.Sprintf("entry %d", s.LNext)).
-			Describe("adds data of a client to its log, as entry %d", s.LNext)
+		d.Call(appenderLane, fmt.Sprintf("entry %d", s.LogNextIndex)).
+			Describe("appends a client's entry at index %d", s.LogNextIndex)
 	case "LeaderPurge":
-		d.Call(appenderLane, fmt.Sprintf("log begins at %d", t.LStart))
-		if t.LStart == s.LStart {
-			d.Describe("takes a snapshot at entry %d, but has no old segment to purge", t.LSnap)
+		d.Call(appenderLane, fmt.Sprintf("first index %d", t.FirstIndex))
+		if t.FirstIndex == s.FirstIndex {
+			d.Describe("takes a snapshot at %d, but has no closed segment to purge", t.LeaderSnapshot)
 		} else {
-			d.Describe("takes a snapshot at entry %d and purges %s", t.LSnap, entries(s.LStart, t.LStart-1))
+			d.Describe("takes a snapshot and purges its log; its first index is %d", t.FirstIndex)
 		}
-	case "LeaderRolls":
-		d.Describe("begins a new segment of its log")
 	case "LeaderDies":
 		d.Describe("dies")
 	}
@@ -56,63 +54,66 @@ func drawLeader(d *story.Drawing, s, t *State) {
 func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "SendLog":
-		q := t.ReqQ.Last()
-		d.Send(q.id(), followerLane, "append "+span(q.First, q.Last))
+		q := t.Requests.Last()
+		d.Send(q.id(), followerLane, "AppendEntries "+span(q.First, q.Last))
 		if t.pending() >= r.window {
-			d.Describe("sends %s to the follower, and now has to wait for a reply", entries(q.First, q.Last))
+			d.Describe("sends AppendEntries %s; pendingRequests is full", span(q.First, q.Last))
 		} else {
-			d.Describe("sends %s to the follower", entries(q.First, q.Last))
+			d.Describe("sends AppendEntries %s", span(q.First, q.Last))
 		}
 	case "SendHeartbeat":
-		d.Send("heartbeat", followerLane, t.Hb.String())
-		if t.Hb.At == 0 {
-			d.Describe("sends a heartbeat that names no previous entry")
+		d.Send("heartbeat", followerLane, t.Heartbeat.String())
+		if t.Heartbeat.At == 0 {
+			d.Describe("sends a heartbeat without a previous entry")
 		} else {
-			d.Describe("sends a heartbeat that names the previous entry, %d", t.Hb.At)
+			d.Describe("sends a heartbeat with previous entry %d", t.Heartbeat.At)
 		}
 	case "AppenderRestart":
-		d.Describe("restarts: the entry before the next one, %d, is purged", s.Next)
+		d.Describe("has purged previous entry %d, throws and is restarted", s.NextIndex-1)
 	case "Notify":
-		d.Send("install", followerLane, t.Inst.String()).
-			Describe("no longer has entry %d and tells the follower to install a snapshot", s.Next)
+		d.Send("install", followerLane, t.Notification.String()).
+			Describe("nextIndex %d < first index %d: sends an install notification", s.NextIndex, s.FirstIndex)
 	case "RecvLogReply":
-		p := s.RepQ.First()
+		p := s.Replies.First()
 		d.Receive(p.text())
 		switch {
 		case p.Verdict == Inconsistency:
 			drawRefusal(d, t, p.At)
 		case p.Track == Fired:
-			d.Describe("gets the late reply for entry %d and frees its place in the window", p.At)
-		case t.Match == s.Match:
-			d.Describe("gets another reply for entry %d", p.At)
+			d.Describe("gets a late SUCCESS for %d, which leaves pendingRequests", p.At)
+		case t.MatchIndex == s.MatchIndex:
+			d.Describe("gets another SUCCESS for %d", p.At)
 		default:
-			d.Describe("learns that the follower has entry %d", p.At)
+			d.Describe("gets SUCCESS; matchIndex is %d", p.At)
 		}
 	case "RecvHeartbeatReply":
 		d.Receive("heartbeat reply")
-		if s.Hb.Phase == Refused {
-			drawRefusal(d, t, s.Hb.At)
-		} else {
-			d.Describe("sees the heartbeat succeed, which acknowledges no entry")
+		switch {
+		case s.Heartbeat.Phase == Refused:
+			drawRefusal(d, t, s.Heartbeat.At)
+		case t.MatchIndex > s.MatchIndex:
+			d.Describe("gets SUCCESS for the heartbeat; matchIndex is %d", t.MatchIndex)
+		default:
+			d.Describe("gets SUCCESS for the heartbeat; matchIndex stays %d", t.MatchIndex)
 		}
 	case "RecvNotifyReply":
 		d.Receive("install reply")
-		if s.Inst.Phase == InProgress {
-			d.Describe("learns that the installation is in progress")
+		if s.Notification.Phase == InProgress {
+			d.Describe("gets IN_PROGRESS for the notification")
 		} else {
-			d.Describe("learns that the follower has a snapshot and continues at entry %d", t.Next)
+			d.Describe("gets the follower's snapshot index; nextIndex is %d", t.NextIndex)
 		}
 	case "StreamReset":
 		if r.kinds[d.Arg(0)] == Error {
-			d.Describe("loses its connection to the follower and clears its window")
+			d.Describe("stream fails: clears pendingRequests, keeps nextIndex %d", t.NextIndex)
 		} else {
-			d.Describe("sees the follower end the stream and starts a new one at entry %d", t.Next)
+			d.Describe("stream completes: clears pendingRequests; nextIndex is %d", t.NextIndex)
 		}
 	case "LoseReply":
-		p := s.RepQ.First()
-		d.Receive(p.text()).Describe("never gets the reply for entry %d", p.At)
+		p := s.Replies.First()
+		d.Receive(p.text()).Describe("never gets the SUCCESS for %d", p.At)
 		if p.Verdict == Inconsistency {
-			d.Describe("never gets the reply that asks for entry %d", p.At)
+			d.Describe("never gets the INCONSISTENCY with nextIndex %d", p.At)
 		}
 	}
 }
@@ -120,44 +121,44 @@ func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 // drawRefusal draws the arrival of an INCONSISTENCY reply. The leader may continue at another entry
 // than the follower asks for.
 func drawRefusal(d *story.Drawing, t *State, wanted Index) {
-	if t.Next == wanted {
-		d.Describe("clears its window and continues at entry %d, as the follower asks", wanted)
+	if t.NextIndex == wanted {
+		d.Describe("INCONSISTENCY: clears pendingRequests; nextIndex is %d", wanted)
 	} else {
-		d.Describe("clears its window; the follower asks for entry %d, it continues at %d", wanted, t.Next)
+		d.Describe("INCONSISTENCY with nextIndex %d: continues at %d instead", wanted, t.NextIndex)
 	}
 }
 
 func (r *rules) drawTimeout(d *story.Drawing, s *State) {
-	which := "a request"
+	which := "the request"
 	switch p := r.places[d.Arg(0)]; p.queue {
 	case reqQ:
-		q := s.ReqQ.At(int(p.i))
-		which = entries(q.First, q.Last)
+		q := s.Requests.At(int(p.i))
+		which = "request " + span(q.First, q.Last)
 	case owed:
-		which = r.answered(s.Owed.At(int(p.i)).Reply)
+		which = r.answered(s.UnsentReplies.At(int(p.i)).Reply)
 	case repQ:
-		which = r.answered(s.RepQ.At(int(p.i)))
+		which = r.answered(s.Replies.At(int(p.i)))
 	}
 	if r.removeOnTimeout {
-		d.Call(appenderLane, which+" leaves the map").
-			Describe("gets no reply for %s in 3 s, and goes on without it", which)
+		d.Call(appenderLane, which+" is removed").
+			Describe("%s times out and leaves pendingRequests", which)
 	} else {
-		d.Call(appenderLane, which+" stays in the map").
-			Describe("gets no reply for %s in 3 s, but still waits for it", which)
+		d.Call(appenderLane, which+" stays pending").
+			Describe("%s times out, but stays in pendingRequests", which)
 	}
 }
 
-// answered names the entries of the request that p answers. A reply has only the last or the first one.
+// answered names the request that p answers by its entries. A reply has only the last or the first one.
 func (r *rules) answered(p Reply) string {
 	switch {
 	case p.Verdict == Inconsistency && r.batch > 1:
-		return fmt.Sprintf("entries from %d on", p.First)
+		return fmt.Sprintf("request from %d", p.First)
 	case p.Verdict == Inconsistency:
-		return entries(p.First, p.First)
+		return fmt.Sprintf("request %d", p.First)
 	case r.batch > 1:
-		return fmt.Sprintf("entries up to %d", p.At)
+		return fmt.Sprintf("request up to %d", p.At)
 	}
-	return entries(p.At, p.At)
+	return fmt.Sprintf("request %d", p.At)
 }
 
 // id identifies a request in transit.
@@ -177,106 +178,117 @@ func entries(first, last Index) string {
 func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "RecvLog":
-		q := s.ReqQ.First()
+		q := s.Requests.First()
 		d.Receive(q.id())
-		o := t.Owed.Last()
+		o := t.UnsentReplies.Last()
 		switch {
 		case o.Verdict == Inconsistency:
-			d.Describe("rejects %s and asks for entry %d", entries(q.First, q.Last), o.At)
-		case t.FLast == s.FLast:
-			d.Describe("accepts %s, which it already has", entries(q.First, q.Last))
-		case t.Blocked:
-			d.Describe("accepts %s, but waits for a write that the installation has dropped", entries(q.First, q.Last))
+			d.Describe("rejects %s: INCONSISTENCY, nextIndex %d", entries(q.First, q.Last), o.At)
+		case t.LastAccepted == s.LastAccepted:
+			d.Describe("accepts %s, which it has already accepted", entries(q.First, q.Last))
+		case t.ChainBlocked:
+			d.Describe("accepts %s, but the append chain is blocked", entries(q.First, q.Last))
 		case r.logEnd(t) == r.logEnd(s):
-			d.Describe("accepts %s, but first has to flush entry %d", entries(q.First, q.Last), r.logEnd(s))
+			d.Describe("accepts %s, which waits for the flush of %d", entries(q.First, q.Last), r.logEnd(s))
 		default:
-			d.Describe("accepts %s and passes it on to its disk", entries(q.First, q.Last))
+			d.Describe("accepts %s and queues a WriteLog", entries(q.First, q.Last))
 		}
 	case "RecvOldLog":
-		q := s.OldQ.First()
+		q := s.OldRequests.First()
 		d.Receive(q.id())
-		if t.FLast == s.FLast {
-			d.Describe("gets %s from the lost connection and adds nothing to its log", entries(q.First, q.Last))
+		if t.LastAccepted == s.LastAccepted {
+			d.Describe("gets %s from the old stream, and adds nothing", entries(q.First, q.Last))
 		} else {
-			d.Describe("gets %s from the lost connection and accepts it", entries(q.First, q.Last))
+			d.Describe("gets %s from the old stream, and accepts it", entries(q.First, q.Last))
 		}
 	case "RecvHeartbeat":
-		d.Receive("heartbeat").Send("heartbeat reply", appenderLane, t.Hb.String())
+		d.Receive("heartbeat").Send("heartbeat reply", appenderLane, t.Heartbeat.String())
 		switch {
-		case t.Hb.Phase == Refused:
-			d.Describe("rejects the heartbeat and asks for entry %d", t.Hb.At)
-		case t.FCommit > s.FCommit:
-			d.Describe("answers the heartbeat and commits up to entry %d", t.FCommit)
+		case t.Heartbeat.Phase == Refused:
+			d.Describe("rejects the heartbeat: INCONSISTENCY, nextIndex %d", t.Heartbeat.At)
+		case t.FollowerCommit > s.FollowerCommit:
+			d.Describe("accepts the heartbeat; its commitIndex is %d", t.FollowerCommit)
 		default:
-			d.Describe("answers the heartbeat")
+			d.Describe("accepts the heartbeat")
 		}
 	case "SendReply":
-		p := t.RepQ.Last()
+		p := t.Replies.Last()
 		d.Send(p.text(), appenderLane, p.text())
 		if p.Verdict == Inconsistency {
-			d.Describe("replies that it needs entry %d", p.At)
+			d.Describe("replies INCONSISTENCY with nextIndex %d", p.At)
 		} else {
-			d.Describe("acknowledges entry %d", p.At)
+			d.Describe("replies SUCCESS with matchIndex %d", p.At)
 		}
 	case "FollowerPurge":
 		d.Send(purgeTask, workerLane, "PurgeLog").
-			Describe("takes a snapshot and tells its disk to delete old entries")
+			Describe("takes a snapshot and queues a PurgeLog")
 	case "FollowerRestart":
-		d.Describe("restarts; its log ends at entry %d, its commit index is %d", t.FLast, t.FCommit)
-	case "FollowerRolls", "FollowerRollsToo":
-		d.Describe("begins a new segment of its log")
+		d.Describe("restarts; its log ends at %d, its commitIndex is %d", t.LastAccepted, t.FollowerCommit)
 	case "ElectionTimeout":
 		d.Describe("hears from no leader and starts an election")
 	}
-	for i := s.FLast + 1; i <= t.FLast; i++ {
+	for i := s.LastAccepted + 1; i <= t.LastAccepted; i++ {
 		d.Send(writeTask(i), workerLane, fmt.Sprintf("WriteLog %d", i))
 	}
 }
 
 func drawInstall(d *story.Drawing, s, t *State) {
 	if d.Action == "InstallDone" {
-		d.Describe("has installed the snapshot, which only a notification uses")
+		d.Describe("installs the snapshot; the reload waits for a notification")
 		return
 	}
-	d.Receive("install").Send("install reply", appenderLane, t.Inst.String())
+	d.Receive("install").Send("install reply", appenderLane, t.Notification.String())
 	switch {
-	case t.Inst.Phase == Already:
-		d.Describe("replies that it already has a snapshot at entry %d", t.Inst.At)
-	case t.Inst.Phase == SnapshotInstalled:
-		d.Describe("uses the snapshot; its log continues after entry %d", t.FLast)
-	case s.InProg == 0:
+	case t.Notification.Phase == Already:
+		d.Describe("replies ALREADY_INSTALLED at index %d", t.Notification.At)
+	case t.Notification.Phase == SnapshotInstalled:
+		d.Describe("reloads the state machine at index %d", t.Notification.At)
+		if t.dropped() > s.dropped() {
+			d.Describe("reloads at index %d, and drops the queued WriteLog", t.Notification.At)
+		}
+	case s.InProgressIndex == 0:
 		d.Describe("begins to install a snapshot")
 	default:
-		d.Describe("replies that the installation is still in progress")
+		d.Describe("replies IN_PROGRESS to the notification")
 	}
+}
+
+// dropped returns the number of replies that wait for a WriteLog that was dropped.
+func (s *State) dropped() (n int) {
+	for o := range s.UnsentReplies.All() {
+		if o.Need == Never {
+			n++
+		}
+	}
+	return n
 }
 
 func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 	switch {
 	case d.Action == "WorkerSticks":
 		d.Describe("stops forever")
-	case t.FWritten == s.FWritten: // a purge
+	case t.LastWritten == s.LastWritten: // a purge
 		d.Receive(purgeTask)
-		if t.FFlushed < t.FWritten && r.idle(t) {
-			d.Call(workerLane, fmt.Sprintf("idle, %s not flushed", span(t.FFlushed+1, t.FWritten))).
-				Describe("deletes old entries and goes idle, without flushing %s", entries(t.FFlushed+1, t.FWritten))
+		if t.FlushIndex < t.LastWritten && r.idle(t) {
+			d.Call(workerLane, fmt.Sprintf("idle, %s not flushed", span(t.FlushIndex+1, t.LastWritten))).
+				Describe("runs the PurgeLog and goes idle without flushing %s", entries(t.FlushIndex+1, t.LastWritten))
 		} else {
-			d.Describe("deletes old entries")
+			d.Describe("runs the PurgeLog")
 		}
-	case t.FFlushed > s.FFlushed:
-		d.Receive(writeTask(t.FWritten)).Call(followerLane, fmt.Sprintf("flushed up to %d", t.FFlushed))
-		if s.FFlushed == s.FWritten {
-			d.Describe("writes and flushes entry %d", t.FWritten)
+	case t.FlushIndex > s.FlushIndex:
+		d.Receive(writeTask(t.LastWritten)).Call(followerLane, fmt.Sprintf("flushed up to %d", t.FlushIndex))
+		if s.FlushIndex == s.LastWritten {
+			d.Describe("writes and flushes entry %d", t.LastWritten)
 		} else {
-			d.Describe("writes entry %d and flushes %s", t.FWritten, entries(s.FFlushed+1, t.FFlushed))
+			d.Describe("writes entry %d and flushes %s", t.LastWritten, entries(s.FlushIndex+1, t.FlushIndex))
 		}
 	default:
-		next := "another write"
-		if t.Purge == t.FWritten {
-			next = "a deletion"
+		next := "a WriteLog"
+		if t.PurgeLogAfter == t.LastWritten {
+			next = "a PurgeLog"
 		}
-		d.Receive(writeTask(t.FWritten)).Call(workerLane, fmt.Sprintf("%d written, no flush", t.FWritten)).
-			Describe("writes entry %d, but does not flush it yet: %s is next", t.FWritten, next)
+		d.Receive(writeTask(t.LastWritten)).Call(workerLane, fmt.Sprintf("%d written, no flush", t.LastWritten)).
+			Describe("writes entry %d, but does not flush: %s is next", t.LastWritten, next)
 	}
 }
 
@@ -322,7 +334,7 @@ func (p Reply) String() string { return p.text() + p.Track.suffix() }
 // text returns the reply as the follower sends it.
 func (p Reply) text() string {
 	if p.Verdict == Inconsistency {
-		return fmt.Sprintf("INCONSISTENCY(next=%d)", p.At)
+		return fmt.Sprintf("INCONSISTENCY(nextIndex=%d)", p.At)
 	}
 	return fmt.Sprintf("SUCCESS(%d)", p.At)
 }
@@ -345,10 +357,12 @@ func (h Heartbeat) String() string {
 	switch {
 	case h.Phase == Idle:
 		return "-"
+	case h.Phase == Accepted && h.At > 0:
+		return fmt.Sprintf("SUCCESS(%d)", h.At)
 	case h.Phase == Accepted:
 		return "SUCCESS"
 	case h.Phase == Refused:
-		return fmt.Sprintf("INCONSISTENCY(next=%d)", h.At)
+		return fmt.Sprintf("INCONSISTENCY(nextIndex=%d)", h.At)
 	case h.At == 0:
 		return "heartbeat"
 	}

@@ -23,72 +23,76 @@ func (r *rules) environment() []model.Action[State] {
 		return part{"bound", func(s *State) bool { return count(&s.Ghost) < most }}
 	}
 	return []model.Action[State]{
-		guard.Act("AppenderRestart", with(slices.Concat(r.sendable(), []part{{"previous not known", func(s *State) bool { return !s.previousKnown() }}})...), r.appenderRestart).
+		guard.Act("AppenderRestart", with(slices.Concat(r.sendable(), []part{
+			{"previous entry purged", func(s *State) bool { return !s.previousKnown() }}})...), r.appenderRestart).
 			Doc("LogAppenderBase.assertProtos throws, and LeaderStateImpl.restart creates a new appender").
 			Fair(model.Weak).
 			When(r.leaderPurges > 0),
 		guard.Act("RecvOldLog", with(
-			part{"request in transit", func(s *State) bool { return !s.OldQ.Empty() }}),
-			func(s *State) { r.receive(s, s.OldQ.Pop()) }).
+			part{"request in transit", func(s *State) bool { return !s.OldRequests.Empty() }}),
+			func(s *State) { r.receive(s, s.OldRequests.Pop()) }).
 			Doc("RaftServerImpl.appendEntriesAsync for a request whose stream is broken: the reply is lost").
 			Fair(model.Weak).
 			When(r.old > 0 && r.resets > 0),
 		guard.Act("ElectionTimeout", with(
-			part{"leader dead", func(s *State) bool { return !s.LAlive }},
-			part{"follower", func(s *State) bool { return !s.Cand }},
+			part{"leader dead", func(s *State) bool { return !s.LeaderAlive }},
+			part{"follower", func(s *State) bool { return !s.Candidate }},
 			part{"no outstanding operation", func(s *State) bool { return s.outstandingOps() == 0 }},
 			part{"nothing arrives", func(s *State) bool {
-				return s.ReqQ.Empty() && s.OldQ.Empty() && s.Hb.Phase != Sent && s.Inst.Phase != Sent
-			}}), func(s *State) { s.Cand = true }).
+				return s.Requests.Empty() && s.OldRequests.Empty() && s.Heartbeat.Phase != Sent && s.Notification.Phase != Sent
+			}}), func(s *State) { s.Candidate = true }).
 			Doc("FollowerState.run: no request for some time, and outstandingOp is 0").
 			Fair(model.Weak).
 			When(r.leaderMayDie),
 		guard.Act1("LeaderPurge", model.Between[Index]("start", 1, int(r.last)), with1([]part{alive,
 			bound(func(g *Ghost) uint8 { return g.LeaderPurges }, r.leaderPurges),
-			{"new entries committed", func(s *State) bool { return s.LCommit > s.LSnap }}},
+			{"new entries committed", func(s *State) bool { return s.LeaderCommit > s.LeaderSnapshot }}},
 			guard.If("purgeable", r.purgeable)), r.leaderPurge).
-			Doc("StateMachineUpdater.takeSnapshot and SegmentedRaftLog.purgeImpl on the leader: drops closed segments; they may end at any entry but the last").
+			Doc("StateMachineUpdater.takeSnapshot and SegmentedRaftLog.purgeImpl on the leader: " +
+				"drops closed segments; they may end at any entry but the last").
 			When(r.leaderPurges > 0),
 		guard.Act2("StreamReset", model.Values("kind", r.kinds...), model.Between[uint8]("survive", 0, int(r.old)), guard.All(
-			guard.If("leader alive", func(s *State, _ ResetKind, _ uint8) bool { return s.LAlive }),
+			guard.If("leader alive", func(s *State, _ ResetKind, _ uint8) bool { return s.LeaderAlive }),
 			guard.If("bound", func(s *State, _ ResetKind, _ uint8) bool { return s.Ghost.Resets < r.resets }),
 			guard.If("that many in transit", func(s *State, _ ResetKind, n uint8) bool {
-				return int(n) <= s.ReqQ.Len() && s.OldQ.Len()+int(n) <= maxOld
+				return int(n) <= s.Requests.Len() && s.OldRequests.Len()+int(n) <= maxOld
 			})), r.streamReset).
 			Doc("GrpcLogAppender.resetClient, from AppendLogResponseHandler.onError or onCompleted").
 			When(r.resets > 0),
-		guard.Act2("FollowerRestart", model.Values("kept", KeptFlushed, KeptWritten), model.Between[Index]("commit", 0, int(r.last)), guard.All(
-			guard.If("leader alive", func(s *State, _ Kept, _ Index) bool { return s.LAlive }),
-			guard.If("bound", func(s *State, _ Kept, _ Index) bool { return s.Ghost.Restarts < r.restarts }),
-			guard.If("commit index recorded", recorded)), r.followerRestart).
-			Doc("the follower's process restarts, and the leader sees an error of the streams. RaftLogBase.open takes the commit index from the snapshot or from the last metadata entry").
+		guard.Act2("FollowerRestart", model.Values("kept", KeptFlushed, KeptWritten),
+			model.Between[Index]("commit", 0, int(r.last)), guard.All(
+				guard.If("leader alive", func(s *State, _ Kept, _ Index) bool { return s.LeaderAlive }),
+				guard.If("bound", func(s *State, _ Kept, _ Index) bool { return s.Ghost.Restarts < r.restarts }),
+				guard.If("commit index recorded", recorded)), r.followerRestart).
+			Doc("the follower's process restarts, and the leader sees an error of the streams. " +
+				"RaftLogBase.open takes the commit index from the snapshot or from the last metadata entry").
 			When(r.restarts > 0),
 		guard.Act("LoseReply", with(alive,
 			bound(func(g *Ghost) uint8 { return g.LostReplies }, r.lostReplies),
-			part{"reply in transit", func(s *State) bool { return !s.RepQ.Empty() }}), r.loseReply).
+			part{"reply in transit", func(s *State) bool { return !s.Replies.Empty() }}), r.loseReply).
 			Doc("a reply is lost, but the stream continues").
 			When(r.lostReplies > 0),
 		guard.Act("WorkerSticks", with(
-			part{"runs", func(s *State) bool { return !s.Stuck }}),
-			func(s *State) { s.Stuck = true }).
+			part{"log worker runs", func(s *State) bool { return !s.WorkerStuck }}),
+			func(s *State) { s.WorkerStuck = true }).
 			Doc("SegmentedRaftLogWorker hangs while it accesses the disk").
 			When(r.stuckWorker),
-		guard.Act("LeaderDies", with(alive), func(s *State) { s.LAlive = false }).
+		guard.Act("LeaderDies", with(alive), func(s *State) { s.LeaderAlive = false }).
 			Doc("the leader's process ends; its last messages still arrive").
 			When(r.leaderMayDie),
 	}
 }
 
 func (r *rules) appenderRestart(s *State) {
-	s.Next, s.Match, s.LfSnap, s.FirstReply = 1, 0, 0, false
+	s.NextIndex, s.MatchIndex, s.FollowerSnapshotIndex, s.FirstReplyReceived = 1, 0, 0, false
 	s.dropStreams()
 }
 
 // outstandingOps models outstandingOp of FollowerState: requests that are accepted but not
 // flushed.
 func (s *State) outstandingOps() (n int) {
-	for i := range s.Owed.Len() {
-		if s.unflushed(s.Owed.At(i)) {
+	for i := range s.UnsentReplies.Len() {
+		if s.unflushed(s.UnsentReplies.At(i)) {
 			n++
 		}
 	}
@@ -100,51 +104,51 @@ func (r *rules) streamReset(s *State, kind ResetKind, survive uint8) {
 	s.Ghost.Resets++
 	s.Ghost.ResetWhenStuck = s.Ghost.ResetWhenStuck || r.stuck(s)
 	for i := range int(survive) {
-		q := s.ReqQ.At(i)
+		q := s.Requests.At(i)
 		q.Track = Untracked
-		s.OldQ.Push(q)
+		s.OldRequests.Push(q)
 	}
 	s.dropStreams()
-	s.FirstReply = kind == Complete
+	s.FirstReplyReceived = kind == Complete
 	if kind == Complete {
-		s.Next = s.Match + 1
+		s.NextIndex = s.MatchIndex + 1
 	}
 }
 
 // lastKept returns the last entry of the follower's log after a restart.
 func (s *State) lastKept(kept Kept) Index {
 	if kept == KeptWritten {
-		return max(s.FWritten, s.FSnap)
+		return max(s.LastWritten, s.SnapshotIndex)
 	}
-	return max(s.FFlushed, s.FSnap)
+	return max(s.FlushIndex, s.SnapshotIndex)
 }
 
 // recorded reports whether a restarted follower can find this commit index: in its snapshot,
 // or in a metadata entry, which the leader appends after it has committed other entries.
 func recorded(s *State, kept Kept, commit Index) bool {
-	return commit == s.FSnap || s.FSnap < commit && commit <= s.LCommit && commit < s.lastKept(kept)
+	return commit == s.SnapshotIndex || s.SnapshotIndex < commit && commit <= s.LeaderCommit && commit < s.lastKept(kept)
 }
 
 func (r *rules) followerRestart(s *State, kept Kept, commit Index) {
 	s.Ghost.Restarts++
 	s.Ghost.ResetWhenStuck = s.Ghost.ResetWhenStuck || r.stuck(s)
 	s.dropStreams()
-	s.FirstReply = false
-	s.OldQ.Clear()
-	s.Inst = Notification{}
+	s.FirstReplyReceived = false
+	s.OldRequests.Clear()
+	s.Notification = Notification{}
 	last := s.lastKept(kept)
-	s.FLast, s.FWritten, s.FFlushed = last, last, last
-	s.FCommit = commit
-	s.Purge = 0
-	s.InProg, s.Installed, s.Stuck, s.Blocked = 0, 0, false, false
+	s.LastAccepted, s.LastWritten, s.FlushIndex = last, last, last
+	s.FollowerCommit = commit
+	s.PurgeLogAfter = 0
+	s.InProgressIndex, s.InstalledIndex, s.WorkerStuck, s.ChainBlocked = 0, 0, false, false
 }
 
 func (r *rules) loseReply(s *State) {
 	s.Ghost.LostReplies++
-	switch s.RepQ.Pop().Track {
+	switch s.Replies.Pop().Track {
 	case Armed:
-		s.LeakU++
+		s.LostPending++
 	case Fired:
-		s.LeakT++
+		s.LostTimedOut++
 	}
 }

@@ -15,57 +15,70 @@ func TestFacts(t *testing.T) {
 	type c = *sentences.Case[State]
 	index := func(x c, i int) Index { return Index(x.Number(i)) }
 	waiting := func(x c, i Index) bool { // a reply to the leader waits for the flush of entry i
-		for o := range x.To.Owed.All() {
-			if o.Verdict == Success && o.Need == i && i > x.To.FFlushed {
+		for o := range x.To.UnsentReplies.All() {
+			if o.Verdict == Success && o.Need == i && i > x.To.FlushIndex {
 				return true
 			}
 		}
 		return false
 	}
-	quiet := func(x c) bool { return x.To.ReqQ.Empty() && x.To.Owed.Empty() && x.To.RepQ.Empty() && x.To.LAlive }
+	quiet := func(x c) bool {
+		return x.To.Requests.Empty() && x.To.UnsentReplies.Empty() && x.To.Replies.Empty() && x.To.LeaderAlive
+	}
 	sentences.Check(t, Entry, sentences.Facts[State]{
-		`^the leader sends entry (\d+) only after a reply, because its window is full \((\d) of (\d)\)`: func(x c) bool {
-			return index(x, 1) == x.To.Next && x.To.Next < x.To.LNext && x.Number(2) == x.To.pending() && x.Part(3) == x.Setting("window") && x.Number(2) >= x.Number(3)
+		`^the leader sends entry (\d+) only after a reply, because pendingRequests is full \((\d) of (\d)\)`: func(x c) bool {
+			return index(x, 1) == x.To.NextIndex && x.To.NextIndex < x.To.LogNextIndex &&
+				x.Number(2) == x.To.pending() && x.Part(3) == x.Setting("window") && x.Number(2) >= x.Number(3)
 		},
-		`acknowledges entry (\d+), not a heartbeat`: func(x c) bool { return index(x, 1) == x.To.Match+1 && index(x, 1) < x.To.LNext && x.To.LAlive },
-		`replies when entry (\d+) is flushed`:       func(x c) bool { return waiting(x, index(x, 1)) },
-		`the thread that does it has stopped`:       func(x c) bool { return x.To.Stuck },
-		`it flushes only when it has more to write`: func(x c) bool {
-			return !x.To.Stuck && x.To.Purge == 0 && (x.To.FWritten == x.To.FLast || x.Setting("append-chain") == "true")
+		`raises matchIndex to (\d+), not that`: func(x c) bool {
+			return index(x, 1) == x.To.MatchIndex+1 && index(x, 1) < x.To.LogNextIndex && x.To.LeaderAlive
 		},
-		`The reply is lost`:   func(x c) bool { return quiet(x) && (x.To.LeakT > 0 || x.To.FLast > x.To.Match) },
-		`The request is lost`: func(x c) bool { return quiet(x) && x.To.FLast == x.To.Match },
+		`replies when entry (\d+) is flushed`: func(x c) bool { return waiting(x, index(x, 1)) },
+		`its log worker has stopped`:          func(x c) bool { return x.To.WorkerStuck },
+		`flushes only after another WriteLog`: func(x c) bool {
+			return !x.To.WorkerStuck && x.To.PurgeLogAfter == 0 &&
+				(x.To.LastWritten == x.To.LastAccepted || x.Setting("append-chain") == "true")
+		},
+		`The reply is lost`:   func(x c) bool { return quiet(x) && (x.To.LostTimedOut > 0 || x.To.LastAccepted > x.To.MatchIndex) },
+		`The request is lost`: func(x c) bool { return quiet(x) && x.To.LastAccepted == x.To.MatchIndex },
 		`Another entry would help`: func(x c) bool {
 			return acknowledgesNext(x.Machine, x.To)
 		},
 		`starts no election while an accepted entry waits`: func(x c) bool { return x.To.outstandingOps() > 0 },
 
-		`continues at entry (\d+), as the follower asks`: func(x c) bool {
-			return index(x, 1) == x.To.Next && (x.From.Hb.Phase == Refused && x.From.Hb.At == x.To.Next || !x.From.RepQ.Empty() && x.From.RepQ.First().At == x.To.Next)
+		`INCONSISTENCY: clears pendingRequests; nextIndex is (\d+)`: func(x c) bool {
+			return index(x, 1) == x.To.NextIndex && (x.From.Heartbeat.Phase == Refused &&
+				x.From.Heartbeat.At == x.To.NextIndex || !x.From.Replies.Empty() && x.From.Replies.First().At == x.To.NextIndex)
 		},
-		`learns that the follower has entry (\d+)`: func(x c) bool { return x.To.Match == index(x, 1) && x.From.Match < x.To.Match },
-		`never gets the reply for entry (\d+)`: func(x c) bool {
-			return x.From.RepQ.First().Verdict == Success && x.From.RepQ.First().At == index(x, 1)
+		`; matchIndex is (\d+)`: func(x c) bool { return x.To.MatchIndex == index(x, 1) && x.From.MatchIndex < x.To.MatchIndex },
+		`never gets the SUCCESS for (\d+)`: func(x c) bool {
+			return x.From.Replies.First().Verdict == Success && x.From.Replies.First().At == index(x, 1)
 		},
-		`gets no reply for entry (\d+) in 3 s`: func(x c) bool {
+		`request (\d+) times out`: func(x c) bool {
 			at := x.Step[len(x.Step)-3] - '0'
 			var p Reply
 			switch {
-			case strings.Contains(x.Step, "ReqQ"):
-				return x.From.ReqQ.At(int(at)).Last == index(x, 1)
-			case strings.Contains(x.Step, "Owed"):
-				p = x.From.Owed.At(int(at)).Reply
+			case strings.Contains(x.Step, "=Requests"):
+				return x.From.Requests.At(int(at)).Last == index(x, 1)
+			case strings.Contains(x.Step, "UnsentReplies"):
+				p = x.From.UnsentReplies.At(int(at)).Reply
 			default:
-				p = x.From.RepQ.At(int(at))
+				p = x.From.Replies.At(int(at))
 			}
 			return p.Verdict == Success && p.At == index(x, 1) || p.Verdict == Inconsistency && p.First == index(x, 1)
 		},
-		`which it already has`:                         func(x c) bool { return x.To.FLast == x.From.FLast },
-		`now has to wait for a reply`:                  func(x c) bool { return fmt.Sprint(x.To.pending()) == x.Setting("window") },
-		`passes it on to its disk`:                     func(x c) bool { return x.To.FLast > x.From.FLast },
-		`goes idle, without flushing`:                  func(x c) bool { return x.To.FFlushed < x.To.FWritten && x.To.Purge == 0 },
-		`does not flush it yet: a deletion is next`:    func(x c) bool { return x.To.Purge == x.To.FWritten && x.To.FFlushed < x.To.FWritten },
-		`does not flush it yet: another write is next`: func(x c) bool { return x.To.FLast > x.To.FWritten && x.To.FFlushed < x.To.FWritten },
+		`which it has already accepted`: func(x c) bool { return x.To.LastAccepted == x.From.LastAccepted },
+		`; pendingRequests is full`:     func(x c) bool { return fmt.Sprint(x.To.pending()) == x.Setting("window") },
+		`queues a WriteLog`:             func(x c) bool { return x.To.LastAccepted > x.From.LastAccepted },
+		`goes idle without flushing`: func(x c) bool {
+			return x.To.FlushIndex < x.To.LastWritten && x.To.PurgeLogAfter == 0
+		},
+		`does not flush: a PurgeLog is next`: func(x c) bool {
+			return x.To.PurgeLogAfter == x.To.LastWritten && x.To.FlushIndex < x.To.LastWritten
+		},
+		`does not flush: a WriteLog is next`: func(x c) bool {
+			return x.To.LastAccepted > x.To.LastWritten && x.To.FlushIndex < x.To.LastWritten
+		},
 	})
 }
 
@@ -88,9 +101,10 @@ func acknowledgesNext(m *machine.Machine, s *State) bool {
 		return true // the bound of the spec
 	}
 	for range 50 {
-		take("RecvLogReply", "SendReply", "WorkerStep", "RecvLog", "SendLog", "AppenderRestart", "RecvNotifyReply", "RecvNotify", "InstallDone", "Notify",
+		take("RecvLogReply", "SendReply", "WorkerStep", "RecvLog", "SendLog", "AppenderRestart",
+			"RecvNotifyReply", "RecvNotify", "InstallDone", "Notify",
 			"RecvHeartbeatReply", "RecvHeartbeat", "SendHeartbeat")
-		if m.Decode(state).(*State).Match > s.Match {
+		if m.Decode(state).(*State).MatchIndex > s.MatchIndex {
 			return true
 		}
 	}

@@ -11,40 +11,6 @@ type (
 	set   = story.Settings
 )
 
-// scenarios lists the main schedules. The defaults of the settings are
-// those of slow-disk.
-var scenarios = []story.Scenario{
-	{Name: "slow-disk", Default: true,
-		Doc: "the leader does not change during an installation; writing an accepted append to F's log may take any time"},
-	{Name: "stall-ends", Set: set{"stall-ends-before-swap": true}, Default: true,
-		Doc: "the same, but all accepted appends are in F's log before the DB is replaced"},
-	{Name: "leader-moves", Set: set{"stable-leader": false, "stall-ends-before-swap": true}.With(atomic), Default: true,
-		Doc: "the leader may change during an installation, and the disk is fast: the schedule of HDDS-16932"},
-	{Name: "ozone-1.4", Set: unchained, Doc: "Ozone 1.4.0 with Ratis 3.0.1, and Ozone 1.4.1 with Ratis 3.1.1"},
-	{Name: "ozone-2.0", Set: unchained, Doc: "Ozone 2.0.0 with Ratis 3.1.2"},
-	{Name: "ozone-2.1", Set: released, Doc: "Ozone 2.1.0 and 2.1.1 with Ratis 3.2.0"},
-	{Name: "ozone-2.2", Set: released, Doc: "Ozone 2.2.0 with Ratis 3.2.1"},
-}
-
-// Configurations of the releases. The chain of appends came with Ratis 3.1.3.
-var (
-	released  = set{"om-waits-for-applied": false, "stable-leader": false}
-	unchained = released.With(set{"append-compose": false})
-)
-
-// gaps of the fix: it does not cancel appends that F has accepted before the installation, and OM
-// does not wait until committed entries are applied.
-var gaps = []story.Gap{
-	{Property: "FollowerCatchesUp", Scenarios: names{"slow-disk", "ozone-2.1", "ozone-2.2"},
-		Reason: "an append that F accepted before the installation can fail after it, and then F's log takes no more entries until a restart; the fix does not cancel such appends"},
-	{Property: "NoDoubleApply", Scenarios: names{"slow-disk"},
-		Reason: "an append that F accepted before the installation can be applied after F's database was replaced; the fix does not cancel such appends"},
-	{Property: "NoDoubleApply", Scenarios: names{"ozone-1.4", "ozone-2.0", "ozone-2.1", "ozone-2.2"},
-		Reason: "OM replaces its database while committed entries are not applied yet, and then applies them again; the fix does not change this"},
-	{Property: "AppendChainAlive", Scenarios: names{"slow-disk", "ozone-2.1", "ozone-2.2"},
-		Reason: "an append that F accepted before the installation no longer fits into F's log after it; the fix does not cancel such appends"},
-}
-
 const (
 	report = "HDDS-17573"
 	ours   = "ours"
@@ -52,8 +18,17 @@ const (
 
 var atomic = set{"append-compose": false, "check-append-atomic": true} // no append is between the check and the log
 
+// boundary lets F accept at most the entries 2 and 3, so that the new leader's first index is a boundary case.
+var boundary = set{"last": 4, "indices": 5}
+
+// flushStall lets an append wait only for the flush of the one before. F needs one more entry for that.
+var flushStall = set{"check-append-atomic": true, "last": 6, "indices": 7}
+
+// small shows the bug with fewer states, because the leader needs no previous entry.
+var small = set{"last": 4, "indices": 5, "entries": 2, "needs-previous": false}
+
 // peerDown is the configuration of claim 27.
-var peerDown = set{"peer-down": true, "writes": true, "indices": 6}
+var peerDown = small.With(set{"peer-down": true, "writes": true, "indices": 6})
 
 // claims lists the statements of the report and additional findings.
 var claims = []story.Claim{
@@ -62,34 +37,47 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"slow-disk"},
 			Violated: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "1a", Source: report,
-		Text:  "F refuses appends during an installation. Only a notification reads the result, and the leader sends one only if it no longer has the entry that F needs next.",
+		Text: "F rejects AppendEntries during an installation. Only a notification reads the result, " +
+			"and the leader sends one only if it no longer has the entry that F needs next.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Holds: names{"InstallBlocksAppends", "OnlyNotificationEndsInstall"}}}},
 	{ID: "1b", Source: report,
-		Text: "The observed indices are in this order: the first index of the leader, the next index of F, the index of the checkpoint.",
+		Text: "The observed indices are in this order: the first index of the leader, the nextIndex of F, " +
+			"the index of the checkpoint.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"},
 			Reachable: names{"StuckAsObserved"}}}},
 	{ID: "2", Source: report,
 		Text: "A flush that stalls is sufficient: the append behind it is written to the log after the notification.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"check-append-atomic": true, "indices": 6, "last": 5},
+		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: flushStall,
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "3", Source: report,
 		Text: "The stall may end while OM is still downloading. The bug was reproduced in this way.",
 		Cases: []story.Case{{Scenarios: names{"stall-ends"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "3a", Source: report,
-		Text:    "The trigger: F has not accepted the last entries of the old leader, so it rejects the first request of the new one.",
-		Refined: "This is necessary with the chain of appends. Without it, F also rejects the request if it has accepted the last entries, but not written them to its log.",
+		Text: "The trigger: F has not accepted the last entries of the old leader, so it rejects the first request of the new one.",
+		Refined: "This is necessary with the append chain. Without it, F also rejects the request if it has accepted " +
+			"the last entries, but not written them to its log.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Set: set{"f-accepts-all": true}, Holds: names{"NeverStuckInstalled"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"f-accepts-all": true, "append-compose": false}, Violated: names{"NeverStuckInstalled"}}}},
+			{Scenarios: names{"slow-disk"}, Set: set{"f-accepts-all": true, "append-compose": false},
+				Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "3b", Source: report,
 		Text:    "The new leader has purged entries beyond the end of F's log, but not all that F has accepted.",
 		Refined: "What counts is the end of the log that F has reported to the new leader. The log itself may have grown since.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-purged": "accepted"}, Holds: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-purged": "in-log"}, Violated: names{"NeverStuckInstalled"}}}},
+	{ID: "3c", Source: ours,
+		Text: "In Ratis 3.2.0 and 3.2.1, F recovers if nextIndex is ever exactly the leader's first index. The previous entry " +
+			"is missing, so the appender restarts, and its successor notifies F until F has reloaded. " +
+			"In Ratis 3.3.0, F can be stuck in this case too.",
+		Cases: []story.Case{
+			{Scenarios: names{"slow-disk"}, Set: boundary, Holds: names{"NeverStuckInstalled"}},
+			{Scenarios: names{"slow-disk"}, Set: boundary.With(set{"missing-previous": Notify}),
+				Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "4", Source: report,
-		Text: "OM's installer assumes that the commit index does not change during the installation. This is wrong: flushes increase it, with and without the chain of appends.",
+		Text: "OM's installer assumes that the commitIndex does not change during the installation. This is wrong: " +
+			"flushes increase it, with and without the append chain.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Violated: names{"CommitIndexFixedDuringInstall"}},
 			{Scenarios: names{"slow-disk"}, Set: atomic, Violated: names{"CommitIndexFixedDuringInstall"}}}},
@@ -97,6 +85,12 @@ var claims = []story.Claim{
 		Text: "OM has the bug that HDDS-16932 found in SCM: on a fast disk, a new leader during the download is sufficient.",
 		Cases: []story.Case{{Scenarios: names{"leader-moves"},
 			Violated: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
+	{ID: "5b", Source: ours,
+		Text: "In Ozone 2.2, an OM that no longer leads refuses the download. If the leader changes before the download, " +
+			"F is therefore stuck with a null result, and otherwise with an installed checkpoint.",
+		Cases: []story.Case{
+			{Scenarios: names{"leader-moves"}, Violated: names{"NeverStuckNull", "NeverStuckCheckpoint"}},
+			{Scenarios: names{"leader-moves"}, Set: set{"download-needs-leader": false}, Holds: names{"NeverStuckNull"}}}},
 	{ID: "5a", Source: report,
 		Text: "HDDS-16932 itself: SCM gets stuck if the leader changes during the download.",
 		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": SCM},
@@ -110,7 +104,7 @@ var claims = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk", "stall-ends"}, Fix: names{"on"},
 				Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"check-append-atomic": true, "indices": 6, "last": 5}, Fix: names{"on"},
+			{Scenarios: names{"slow-disk"}, Set: flushStall, Fix: names{"on"},
 				Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "8", Source: report,
 		Text: "New leaders and null results leave none either.",
@@ -137,77 +131,108 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Fix: names{"om-check-preswap"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "13", Source: report,
-		Text: "After the DB is replaced it is too late to give up: Ratis continues from its old index with a DB that is newer. Without this check the same schedules are harmless.",
+		Text: "After the DB is replaced it is too late to give up: Ratis continues from its old index with a DB that " +
+			"is newer. Without this check the same schedules are harmless.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-ends"}, Set: set{"lag": true}, Holds: names{"NoDoubleApply", "AppendChainAlive"}},
-			{Scenarios: names{"stall-ends"}, Set: set{"lag": true}, Fix: names{"om-check-postswap"}, Violated: names{"NoDoubleApply", "AppendChainAlive"}}}},
+			{Scenarios: names{"stall-ends"}, Set: set{"lag": true}, Fix: names{"om-check-postswap"},
+				Violated: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "14", Source: report,
 		Text: "SCM may give up at completion if the leader has changed, because its DB is replaced only in the reload.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": SCM, "lag": true}, Fix: names{"leader-check-complete"},
+		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": SCM, "lag": true},
+			Fix:   names{"leader-check-complete"},
 			Holds: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "15", Source: report,
 		Text: "OM must not do this, because its DB has already been replaced.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"stable-leader": false, "lag": true}, Fix: names{"leader-check-complete"},
+		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"stable-leader": false, "lag": true},
+			Fix:      names{"leader-check-complete"},
 			Violated: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "16", Source: report,
-		Text:    "Without the chain of appends (append-entries.compose.enabled=false), and if an accepted append is written to the log immediately, the bug needs a new leader.",
-		Refined: "The key exists only since Ratis 3.2.2, which no release of Ozone up to 2.2 contains. Ratis up to 3.1.2, in Ozone up to 2.0, has no chain.",
+		Text: "Without the append chain (append-entries.compose.enabled=false), " +
+			"and if an accepted append is written to the log immediately, the bug needs a new leader.",
+		Refined: "The key exists only since Ratis 3.2.2, which no release of Ozone up to 2.2 contains. " +
+			"Ratis up to 3.1.2, in Ozone up to 2.0, has no chain.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: atomic,
 			Holds: names{"NeverStuckInstalled"}}}},
 	{ID: "17", Source: report,
-		Text: "Without the chain of appends (before Ratis 3.1.3, or switched off since 3.2.2) there is still a gap between checking and writing an append. This gap is sufficient for the bug.",
+		Text: "Without the append chain (before Ratis 3.1.3, or switched off since 3.2.2) there is still a gap " +
+			"between checking and writing an append. This gap is sufficient for the bug.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"append-compose": false},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "18", Source: ours,
-		Text: "Without the chain of appends, the gap between checking and writing an append is sufficient for the bug only if the append has two entries. With one entry, a rejection still leads to a notification.",
+		Text: "Without the append chain, the gap between checking and writing an append is sufficient for the bug " +
+			"only if the append has two entries. With one entry, a rejection still leads to a notification.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"append-compose": false, "entries": 1},
 			Holds: names{"NeverStuckInstalled"}}}},
 	{ID: "19", Source: report,
-		Text: "Switching off the chain of appends, which is possible since Ratis 3.2.2, does not help against new leaders.",
+		Text: "Switching off the append chain, which is possible since Ratis 3.2.2, does not help against new leaders.",
 		Cases: []story.Case{{Scenarios: names{"leader-moves"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "20", Source: report,
-		Text:    "If purges wait for the slowest member, nothing is ever installed. The bug needs the default configuration.",
-		Refuted: "If the leader's log begins with F's next entry, the entry before it is missing too, and the leader notifies F. So F gets stuck in this configuration as well.",
+		Text: "If purges wait for the slowest member, nothing is ever installed. The bug needs the default configuration.",
+		Refuted: "If the leader's log begins with F's next entry, the previous entry is missing, and the leader notifies F. " +
+			"F then gets stuck if the leader changes during the installation, and in Ratis 3.3.0 also on a slow disk.",
 		Cases: []story.Case{
-			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false}, Violated: names{"NeverStuckInstalled"}},
+			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false},
+				Holds: names{"NeverStuckInstalled"}, Reachable: names{"InstallFinishes"}},
+			{Scenarios: names{"leader-moves"}, Set: set{"purge-upto-snapshot": false}, Violated: names{"NeverStuckInstalled"}},
+			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false, "missing-previous": Notify},
+				Violated: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false, "resets": 1, "stable-leader": false, "needs-previous": false},
 				Unreachable: names{"InstallFinishes"}}}},
 	{ID: "20a", Source: report,
-		Text:    "F must lack about a million transactions, because a purge removes at least that many (ozone.om.ratis.log.purge.gap).",
+		Text: "F must lack about a million transactions, because a purge removes at least that many " +
+			"(ozone.om.ratis.log.purge.gap).",
 		Refined: "A purge removes that many, but F may lack fewer. It is sufficient that the purge goes beyond the end of F's log.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"purge-gap": 3, "last": 6, "indices": 6, "leader-changes": 0, "resets": 1},
+		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"purge-gap": 3, "last": 6, "indices": 7, "leader-changes": 0, "resets": 1},
 			Violated: names{"NeverStuckInstalled"}, Reachable: names{"StuckWithinPurgeGap"}}}},
 	{ID: "21", Source: report,
 		Text: "Workaround: restart F, which then forgets the installation.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"restarts": 1},
-			Reachable: names{"EscapeByRestart"}, Holds: names{"RestartEndsInstall"}}}},
+		Refuted: "F forgets the installation, but keeps its open log segment, which ends below the checkpoint. The next entry " +
+			"leaves a gap (RATIS-2507), and F takes no entries. This was seen on Ozone 2.2.0 (Ratis 3.2.1) and on Ratis 3.3.0; " +
+			"the report speaks of Ratis 3.3.1. A restart helps only if the DB is not ahead of the log, as after a failed download.",
+		Cases: []story.Case{
+			{Scenarios: names{"restart"}, Holds: names{"RestartEndsInstall"}, Violated: names{"RestartLeavesNoGap", "EscapeWorks"}},
+			{Scenarios: names{"leader-moves"}, Set: set{"restarts": 1}, Reachable: names{"EscapeByRestart"}}}},
+	{ID: "21a", Source: ours,
+		Text: "A restart helps if Ratis drops an open segment that ends below the snapshot index when it loads the log.",
+		Cases: []story.Case{{Scenarios: names{"restart"}, Fix: names{"drop-stale-segment"},
+			Holds: names{"RestartLeavesNoGap", "EscapeWorks"}, Reachable: names{"EscapeByRestart"}}}},
 	{ID: "22", Source: report,
 		Text: "Workaround: the leader purges the entry that F asks for next, and therefore has to notify F.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"purges": 2, "writes": true, "indices": 6},
+		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"purges": 2, "writes": true},
 			Reachable: names{"EscapeByPurge"}}}},
 	{ID: "23", Source: report,
 		Text: "Workaround: change to a leader whose log begins at a higher index.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 2, "purges": 2, "indices": 6, "stable-leader": false},
+		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 2, "purges": 2, "indices": 7, "stable-leader": false},
 			Reachable: names{"EscapeByLeader"}}}},
 	{ID: "24", Source: report,
-		Text:    "Each of these three events brings F back.",
-		Refined: "A restart does. A purge or a new leader does not if the leader's log still begins below the index of F's first notification: F then throws at every notification.",
+		Text: "Each of these three events brings F back.",
+		Refuted: "A restart does not (claim 21). A purge or a new leader does not if the leader's first index is still below " +
+			"that of F's first notification: F then throws at every notification.",
 		Cases: []story.Case{
-			{Scenarios: names{"slow-disk"}, Set: set{"restarts": 1}, Holds: names{"EscapeWorks"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"restarts": 1, "leader-changes": 2, "purges": 2, "indices": 6}, Violated: names{"EscapeWorks"}}}},
+			{Scenarios: names{"restart"}, Violated: names{"EscapeWorks"}},
+			{Scenarios: names{"leader-moves"}, Set: set{"leader-changes": 2, "purges": 2, "last": 4},
+				Violated: names{"EscapeWorks"}}}},
 	{ID: "24a", Source: ours,
 		Text: "A purge or a new leader brings F back if the leader's log does not begin below the index of F's first notification.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"restarts": 1, "leader-changes": 2, "purges": 2, "indices": 6},
+		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"leader-changes": 2, "purges": 2, "last": 4},
 			Holds: names{"EscapeAboveInstallWorks"}}}},
 	{ID: "25", Source: report,
-		Text: "Nothing else ends the stuck state: neither waiting in an idle cluster nor client writes, broken streams or failed installations.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Holds: names{"StuckIsAbsorbing"}}, {Scenarios: names{"slow-disk"}, Set: set{"writes": true, "resets": 1, "null-return": true, "purges": 2, "stable-leader": false},
-			Holds: names{"StuckIsAbsorbing"}}}},
-	{ID: "25a", Source: ours,
-		Text: "The definition of the stuck state is complete: every finished installation is used or becomes stuck. If the leader notifies F only after F has rejected an entry, this requires that the rejection eventually arrives before a heartbeat overtakes it.",
+		Text: "Nothing else ends the stuck state: neither waiting in an idle cluster nor client writes, " +
+			"broken streams or failed installations.",
 		Cases: []story.Case{
-			{Scenarios: names{"slow-disk", "stall-ends", "leader-moves"}, Set: set{"null-return": true, "resets": 1}, Holds: names{"NotStuckIsUsed"}},
+			{Scenarios: names{"slow-disk"}, Holds: names{"StuckIsAbsorbing"}},
+			{Scenarios: names{"slow-disk"},
+				Set:   small.With(set{"writes": true, "resets": 1, "null-return": true, "purges": 2, "stable-leader": false}),
+				Holds: names{"StuckIsAbsorbing"}}}},
+	{ID: "25a", Source: ours,
+		Text: "The definition of the stuck state is complete: every finished installation is used or becomes stuck. " +
+			"If the leader notifies F only after F has rejected an entry, this requires that the rejection eventually " +
+			"arrives before a heartbeat overtakes it.",
+		Cases: []story.Case{
+			{Scenarios: names{"slow-disk", "stall-ends", "leader-moves"}, Set: set{"null-return": true, "resets": 1},
+				Holds: names{"NotStuckIsUsed"}},
 			{Scenarios: names{"slow-disk"}, Set: set{"notify-fairness": model.Weak}, Violated: names{"NotStuckIsUsed"}}}},
 	{ID: "26", Source: report,
 		Text: "The other two members continue to commit entries.",
@@ -218,11 +243,13 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: peerDown,
 			Reachable: names{"StuckWithNoMargin"}, Violated: names{"CommitsWithPeerDown"}}}},
 	{ID: "27a", Source: ours,
-		Text: "With the fix, F replaces the failed member if the stall has ended when the DB is replaced. Otherwise an old append may break the chain of appends (claim 33), unless the reload cancels it.",
+		Text: "With the fix, F replaces the failed member if the stall has ended when the DB is replaced. " +
+			"Otherwise an old append may break the append chain (claim 33), unless the reload cancels it.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-ends"}, Set: peerDown, Fix: names{"on"}, Holds: names{"CommitsWithPeerDown"}},
 			{Scenarios: names{"slow-disk"}, Set: peerDown, Fix: names{"on"}, Violated: names{"CommitsWithPeerDown"}},
-			{Scenarios: names{"slow-disk"}, Set: peerDown, Fix: names{"on", "cancel-stale-appends"}, Holds: names{"CommitsWithPeerDown"}}}},
+			{Scenarios: names{"slow-disk"}, Set: peerDown, Fix: names{"on", "cancel-stale-appends"},
+				Holds: names{"CommitsWithPeerDown"}}}},
 	{ID: "28", Source: report,
 		Text:    "The bug needs a stall that spans a change of the leader.",
 		Refuted: "The leader need not change. A broken stream that loses one append is sufficient.",
@@ -230,13 +257,15 @@ var claims = []story.Claim{
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0}, Holds: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0, "resets": 1}, Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "29", Source: ours,
-		Text: "F can refuse the notification of a new leader if the leader's first index is between F's next index and that of the installation. The fix solves this too.",
+		Text: "F can refuse the notification of a new leader if the leader's first index is between F's nextIndex and " +
+			"that of the installation. The fix solves this too.",
 		Cases: []story.Case{
 			{Scenarios: names{"leader-moves"}, Set: set{"purges": 2}, Violated: names{"NeverStuckRefused"}},
 			{Scenarios: names{"leader-moves"}, Set: set{"purges": 2}, Fix: names{"on"}, Holds: names{"NeverStuckRefused"}}}},
 	{ID: "30", Source: ours,
 		Text: "SCM's check leaves a gap: the leader can change after the future is complete.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": SCM, "lag": true}, Fix: names{"leader-check-complete"},
+		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": SCM, "lag": true},
+			Fix:      names{"leader-check-complete"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "31", Source: ours,
 		Text: "The same check in OM, before it replaces its DB, is safe and leaves the same gap.",
@@ -247,45 +276,75 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"state-machine": SCM},
 			Violated: names{"NeverStuckInstalled"}, Holds: names{"NoDoubleApply"}}}},
 	{ID: "33", Source: ours,
-		Text: "Related: an append that is written to the log while the DB is replaced is applied a second time, and one that is written after the reload breaks the chain. The fix does not help with either, and no new leader is needed.",
+		Text: "Related: an append that is written to the log while the DB is replaced is applied a second time, " +
+			"and one that is written after the reload breaks the chain. The fix does not help with either, " +
+			"and no new leader is needed.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Violated: names{"NoDoubleApply", "AppendChainAlive"}},
-			{Scenarios: names{"slow-disk"}, Fix: names{"on"}, Violated: names{"NoDoubleApply", "AppendChainAlive", "FollowerCatchesUp"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0, "purges": 2, "writes": true}, Violated: names{"NoDoubleApply", "AppendChainAlive"}},
+			{Scenarios: names{"slow-disk"}, Fix: names{"on"},
+				Violated: names{"NoDoubleApply", "AppendChainAlive", "FollowerCatchesUp"}},
+			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0, "purges": 2, "writes": true},
+				Violated: names{"NoDoubleApply", "AppendChainAlive"}},
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0, "purges": 2, "writes": true}, Fix: names{"on"},
 				Violated: names{"NoDoubleApply", "AppendChainAlive", "FollowerCatchesUp"}}}},
 	{ID: "34", Source: ours,
-		Text: "Together with two more changes the fix solves all problems: the reload cancels waiting appends, and no entries are applied between the replacement of the DB and the reload.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"stable-leader": false}, Fix: names{"on", "cancel-stale-appends", "hold-apply"},
+		Text: "Together with two more changes the fix solves all problems: the reload cancels waiting appends, " +
+			"and no entries are applied between the replacement of the DB and the reload.",
+		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"stable-leader": false},
+			Fix:   names{"on", "cancel-stale-appends", "hold-apply"},
 			Holds: names{"NeverStuckInstalled", "NoDoubleApply", "AppendChainAlive", "FollowerCatchesUp"}}}},
+	{ID: "34a", Source: ours,
+		Text: "If F may restart between the replacement of the DB and the reload, Ratis must also drop the stale open segment.",
+		Cases: []story.Case{
+			{Scenarios: names{"restart"}, Fix: names{"on", "cancel-stale-appends", "hold-apply"},
+				Violated: names{"FollowerCatchesUp"}},
+			{Scenarios: names{"restart"}, Fix: names{"complete"},
+				Holds: names{"NeverStuckInstalled", "NoDoubleApply", "AppendChainAlive", "FollowerCatchesUp"}}}},
+	{ID: "34b", Source: ours,
+		Text: "Related: in Ratis 3.3.0 the leader notifies F forever if its log begins right after F's snapshot. " +
+			"This is RATIS-2500. " +
+			"Neither Ratis 3.2.1 nor a release with that fix has the loop.",
+		Cases: []story.Case{
+			{Scenarios: names{"restart"}, Set: set{"missing-previous": Notify}, Fix: names{"complete"},
+				Violated: names{"FollowerCatchesUp"}},
+			{Scenarios: names{"restart"}, Set: set{"missing-previous": NotifyOnce}, Fix: names{"complete"},
+				Holds: names{"FollowerCatchesUp"}}}},
 	{ID: "35", Source: ours,
 		Text: "These two changes alone do not fix the bug.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Fix: names{"cancel-stale-appends", "hold-apply"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "36", Source: ours,
-		Text: "A slow reply to a heartbeat can start an installation that F does not need and in which it gets stuck, even if accepted appends are written immediately. The fix solves this.",
+		Text: "A slow reply to a heartbeat can start an installation that F does not need and in which it gets stuck, " +
+			"even if accepted appends are written immediately. The fix solves this.",
 		Cases: []story.Case{
-			{Scenarios: names{"stall-ends"}, Set: atomic.With(set{"prompt-heartbeat-replies": false}), Violated: names{"NeverStuckInstalled"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"prompt-heartbeat-replies": false}, Fix: names{"on"}, Holds: names{"NeverStuckInstalled"}}}},
+			{Scenarios: names{"stall-ends"}, Set: atomic.With(set{"prompt-heartbeat-replies": false}),
+				Violated: names{"NeverStuckInstalled"}},
+			{Scenarios: names{"leader-moves"}, Set: set{"prompt-heartbeat-replies": false}, Fix: names{"on"},
+				Holds: names{"NeverStuckInstalled"}}}},
 	{ID: "37", Source: ours,
-		Text: "Related: no release waits until all entries that F knows to be committed are applied before OM replaces its DB. They are then applied again, and since Ozone 2.0.0 OM terminates. This needs neither a slow disk nor a new leader, and the fix does not help.",
+		Text: "Related: no release waits until all entries that F knows to be committed are applied before OM " +
+			"replaces its DB. They are then applied again, and since Ozone 2.0.0 OM terminates. " +
+			"This needs neither a slow disk nor a new leader, and the fix does not help.",
 		Cases: []story.Case{
-			{Scenarios: names{"ozone-1.4", "ozone-2.0", "ozone-2.1", "ozone-2.2"}, Violated: names{"NoDoubleApply"}},
-			{Scenarios: names{"ozone-2.2"}, Fix: names{"on"}, Violated: names{"NoDoubleApply"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"om-waits-for-applied": false, "leader-changes": 0}, Violated: names{"NoDoubleApply"}},
+			{Scenarios: names{"ozone-1.4.0", "ozone-2.0.0", "ozone-2.1.0", "ozone-2.2.0"}, Violated: names{"NoDoubleApply"}},
+			{Scenarios: names{"ozone-2.2.0"}, Fix: names{"on"}, Violated: names{"NoDoubleApply"}},
+			{Scenarios: names{"leader-moves"}, Set: set{"om-waits-for-applied": false, "leader-changes": 0},
+				Violated: names{"NoDoubleApply"}},
 			{Scenarios: names{"leader-moves"}, Set: set{"leader-changes": 0}, Holds: names{"NoDoubleApply"}}}},
 	{ID: "38", Source: report,
-		Text: "Before RATIS-1481, the callback of the future reloaded but did not end the installation. F then gets stuck as soon as a heartbeat tells the leader the new next index.",
+		Text: "Before RATIS-1481, the callback of the future reloaded but did not end the installation. " +
+			"F then gets stuck as soon as a heartbeat tells the leader the new nextIndex.",
 		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"pre-ratis-1481": true, "accepted": 1, "check-append-atomic": true},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "39", Source: ours,
 		Text: "A callback that reloads and also ends the installation would be an alternative fix, except for null results.",
 		Cases: []story.Case{
-			{Scenarios: names{"stall-ends"}, Set: set{"stable-leader": false, "notify-fairness": model.Weak}, Fix: names{"reload-at-completion"},
+			{Scenarios: names{"stall-ends"}, Set: set{"stable-leader": false, "notify-fairness": model.Weak, "download-needs-leader": false},
+				Fix:   names{"reload-at-completion"},
 				Holds: names{"NeverStuckInstalled", "FollowerCatchesUp"}},
 			{Scenarios: names{"leader-moves"}, Set: set{"null-return": true}, Fix: names{"reload-at-completion"},
 				Violated: names{"NeverStuckNull"}}}},
 	{ID: "40", Source: report,
-		Text:        "How rare the bug is, and what it costs to switch off the chain of appends.",
+		Text:        "How rare the bug is, and what it costs to switch off the append chain.",
 		NotModelled: "the spec has neither frequencies nor times"},
 }

@@ -12,10 +12,10 @@ import (
 const (
 	server  = "F"
 	logs    = "F's log"
-	install = "installer"
+	install = "F's OM"
 )
 
-var lanes = []string{A.String(), B.String(), server, logs, install}
+var lanes = []string{L1.String(), L2.String(), server, logs, install}
 
 // appendMsg is an accepted append. It is in transit until it is in the log.
 type appendMsg struct{ from Index }
@@ -27,29 +27,29 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 	d.On(t.Leader.String())
 	switch d.Action {
 	case "Write":
-		d.Describe("adds a client's write to its log as entry %d", t.Last)
+		d.Describe("appends a client's transaction at index %d", t.LastIndex)
 	case "CommitPair":
-		d.Describe("commits its log up to entry %d together with %v", t.Commit, t.Leader.other()).
-			Call(t.Leader.other().String(), fmt.Sprintf("commit %d", t.Commit))
+		d.Describe("commits up to index %d with %v", t.LeaderCommit, t.Leader.other()).
+			Call(t.Leader.other().String(), fmt.Sprintf("commitIndex %d", t.LeaderCommit))
 	case "PeerDown":
 		d.On(t.Leader.other().String()).Describe("goes down")
 	case "PeerUp":
 		d.On(t.Leader.other().String()).Describe("is up again")
 	case "SnapshotAndPurge":
-		p := []Peer{A, B}[d.Arg(0)]
-		d.On(p.String()).Describe("deletes %s from its log, but not from its database", entries(s.First[p], t.First[p]-1))
+		p := Peer(d.Arg(0))
+		d.On(p.String()).Describe("takes a snapshot and purges its log; its first index is %d", t.FirstIndex[p])
 	case "TransferLeadership":
-		d.Describe("becomes the leader and adds entry %d to its log", t.Last).
-			Call(s.Leader.String(), fmt.Sprintf("leads from entry %d on", t.Last))
+		d.Describe("becomes the leader; appends configuration entry %d", t.LastIndex).
+			Call(s.Leader.String(), "new term")
 	case "StreamReset":
-		d.Describe("loses its stream to F")
-		if t.View > s.View {
-			d.Describe("loses its stream to F, and entry %d with it", s.View)
+		d.Describe("loses its gRPC stream to F")
+		if t.NextIndex > s.NextIndex {
+			d.Describe("loses its gRPC stream to F, and AppendEntries %d with it", s.NextIndex)
 		}
 	case "RestartFollower":
-		d.On(server).Describe("restarts with its database at entry %d", t.DB)
-		if s.InProg != 0 {
-			d.Describe("restarts with its database at entry %d and forgets the installation", t.DB)
+		d.On(server).Describe("restarts with its DB at index %d", t.DBIndex)
+		if t.StaleSegment {
+			d.Describe("restarts with its DB at index %d; its open segment ends at %d", t.DBIndex, t.LogEnd)
 		}
 
 	case "SendEntry":
@@ -58,88 +58,90 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 		r.drawHeartbeat(d, s, t)
 	case "NotifyInstall":
 		drawNotify(d, s, t)
+	case "AppenderRestart":
+		d.Describe("has purged previous entry %d: restarts its GrpcLogAppender", s.NextIndex-1)
 	case "ReceiveHeartbeatReply":
-		drawRejection(d, t, s.HbReply)
+		drawRejection(d, t, s.HeartbeatReply)
 	case "ReceiveEntryReply":
 		drawRejection(d, t, s.EntryReply.Next)
 	case "ReceiveAck":
-		d.On(server).Describe("confirms to %v that it has entry %d", t.Leader, s.Ack).
-			Call(t.Leader.String(), fmt.Sprintf("SUCCESS, match %d", s.Ack))
+		d.On(server).Describe("replies SUCCESS with matchIndex %d", s.SuccessReply).
+			Call(t.Leader.String(), fmt.Sprintf("SUCCESS, matchIndex %d", s.SuccessReply))
 	case "ReceiveInstallReply":
-		d.On(server).Describe("tells %v that it has a snapshot at entry %d", t.Leader, s.InstallReply).
-			Call(t.Leader.String(), fmt.Sprintf("installed %d", s.InstallReply))
+		d.On(server).Describe("reports snapshot index %d; %v sets nextIndex to %d", s.InstallReply, t.Leader, t.NextIndex).
+			Call(t.Leader.String(), fmt.Sprintf("snapshot index %d", s.InstallReply))
 
 	case "LandQueued":
-		a := s.Acc.At(s.count(Written))
+		a := s.AcceptedAppends.At(s.count(Written))
 		d.On(logs).Receive(appendMsg{a.From}).Describe("%s", landing(a, t))
 	case "Flush":
 		r.drawFlush(d.On(logs), s, t)
 	case "Apply":
-		d.On(logs).Describe("applies entry %d to the database", t.Applied)
-		if t.Applied <= s.DB {
-			d.Describe("applies entry %d again, although the database contains it", t.Applied)
+		d.On(server).Describe("applies transaction %d to the OM DB", t.AppliedIndex)
+		if t.AppliedIndex <= s.DBIndex {
+			d.Describe("applies transaction %d, but the OM DB is already at index %d", t.AppliedIndex, s.DBIndex)
 		}
-		d.Call(install, fmt.Sprintf("DB: entry %d", t.Applied))
+		d.Call(install, fmt.Sprintf("applyTransaction %d", t.AppliedIndex))
 
 	default:
 		r.drawInstall(d.On(install), s, t)
 	}
 }
 
-func entries(from, to Index) string {
+// span returns text for a range of indices.
+func span(from, to Index) string {
 	if from == to {
-		return fmt.Sprintf("entry %d", from)
+		return fmt.Sprint(from)
 	}
-	if from+1 == to {
-		return fmt.Sprintf("entries %d and %d", from, to)
-	}
-	return fmt.Sprintf("entries %d..%d", from, to)
+	return fmt.Sprintf("%d..%d", from, to)
 }
 
 func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
-	sent := entries(s.View, max(s.View, t.View-1))
+	sent := "AppendEntries " + span(s.NextIndex, max(s.NextIndex, t.NextIndex-1))
 	switch r.check(s) {
 	case accept:
-		d.Send(appendMsg{s.View}, logs, sent)
+		d.Send(appendMsg{s.NextIndex}, logs, sent)
 		switch {
 		case t.LogEnd > s.LogEnd:
-			d.Describe("sends %s, which F writes to its log", sent)
-		case t.Acc.Len() == s.Acc.Len():
-			d.Describe("sends %s, which F accepts, but cannot write", sent)
+			d.Describe("sends %s; F appends, but has not flushed", sent)
+		case t.AcceptedAppends.Len() == s.AcceptedAppends.Len():
+			d.Describe("sends %s; F accepts, but RaftLog.append fails", sent)
+		case r.compose && s.count(Written) > 0:
+			d.Describe("sends %s; F accepts, but its flush is slow", sent)
 		default:
-			d.Describe("sends %s, which F accepts and will write later", sent)
+			d.Describe("sends %s; F accepts, but its log is slow", sent)
 		}
 	case again:
-		d.Describe("sends %s again, which F has accepted before", sent).Call(server, sent)
+		d.Describe("sends %s, which F has accepted before", sent).Call(server, sent)
 	case present:
 		d.Describe("sends %s, which F has in its log", sent).Call(server, sent)
 	case old:
-		d.Describe("sends %s; F rejects it, because it is already committed", sent).Call(server, sent+": rejected")
+		d.Describe("sends %s; F rejects it as already committed", sent).Call(server, sent+": rejected")
 	case gap:
-		d.Describe("sends %s; %s and rejects it", sent, s.without(s.View-1)).Call(server, sent+": rejected")
+		d.Describe("sends %s; %s and rejects it", sent, s.without(s.NextIndex-1)).Call(server, sent+": rejected")
 	case busy:
-		d.Describe("sends %s; %s", sent, duringInstall(s, t)).Call(server, sent+": rejected")
+		d.Describe("%s; %s", sent, duringInstall(s, t)).Call(server, sent+": rejected")
 	}
 }
 
 // drawHeartbeat draws F's reply too if it arrives in the same step.
 func (r *rules) drawHeartbeat(d *story.Drawing, s, t *State) {
-	missing, next := s.View-1, t.next()
+	missing, next := s.NextIndex-1, t.next()
 	switch {
-	case s.InProg != 0:
-		d.Describe("sends a heartbeat; %s", duringInstall(s, t))
-	case t.FCommit > s.FCommit:
-		d.Describe("sends a heartbeat; F learns that entry %d is committed", t.FCommit).
-			Call(server, fmt.Sprintf("heartbeat, commit %d", t.FCommit))
+	case t.InProgressIndex != 0:
+		d.Describe("heartbeat; F rejects: installation in progress, nextIndex %d", next)
+	case s.InProgressIndex != 0:
+		d.Describe("heartbeat; %s", duringInstall(s, t))
+	case t.FollowerCommit > s.FollowerCommit:
+		d.Describe("heartbeat; F raises its commitIndex to %d", t.FollowerCommit).
+			Call(server, fmt.Sprintf("heartbeat, commitIndex %d", t.FollowerCommit))
 		return
-	case r.prompt:
-		next = min(next, missing)
-		d.Describe("sends a heartbeat; %s and asks for entry %d", s.without(missing), next)
 	default:
-		d.Describe("sends a heartbeat; %s and rejects it", s.without(missing))
+		next = min(next, missing)
+		d.Describe("heartbeat; %s: INCONSISTENCY, nextIndex %d", s.without(missing), next)
 	}
 	if r.prompt {
-		d.Call(server, "heartbeat").Reply(fmt.Sprintf("INCONSISTENCY, next %d", next))
+		d.Call(server, "heartbeat").Reply(fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
 	} else {
 		d.Call(server, "heartbeat: rejected")
 	}
@@ -147,7 +149,7 @@ func (r *rules) drawHeartbeat(d *story.Drawing, s, t *State) {
 
 // without describes that F's log does not have entry i.
 func (s *State) without(i Index) string {
-	if i < s.Snap {
+	if i < s.SnapshotIndex {
 		return fmt.Sprintf("F has purged entry %d", i)
 	}
 	return fmt.Sprintf("F lacks entry %d", i)
@@ -157,64 +159,66 @@ func (s *State) without(i Index) string {
 // With the fix, F reads the result if the installation is finished.
 func duringInstall(s, t *State) string {
 	switch {
-	case t.InProg != 0:
-		return `F refuses: "installation in progress"`
+	case t.InProgressIndex != 0:
+		return "F rejects: installation in progress"
 	case s.Phase == Null:
-		return "F sees that the installation has failed"
+		return "F ends the failed installation"
 	}
-	return "F now uses its new database"
+	return fmt.Sprintf("F reloads the state machine at index %d", t.AppliedIndex)
 }
 
 // drawRejection draws the arrival of an INCONSISTENCY reply. The leader may continue at
 // another entry than F asks for.
 func drawRejection(d *story.Drawing, t *State, next Index) {
-	d.On(server).Describe("asks %v for entry %d", t.Leader, next).
-		Call(t.Leader.String(), fmt.Sprintf("INCONSISTENCY, next %d", next))
-	if t.View != next {
-		d.Describe("asks %v for entry %d; %[1]v continues at entry %[3]d", t.Leader, next, t.View)
+	d.On(server).Describe("replies INCONSISTENCY with nextIndex %d", next).
+		Call(t.Leader.String(), fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
+	if t.NextIndex != next {
+		d.Describe("replies INCONSISTENCY with nextIndex %d; %v continues at %d", next, t.Leader, t.NextIndex)
 	}
 }
 
 func drawNotify(d *story.Drawing, s, t *State) {
-	first := fmt.Sprintf("first index %d", s.First[s.Leader])
-	again := " again"
-	if s.Moved { // it may be the leader's first notification
-		again = ""
-	}
+	first := s.FirstIndex[s.Leader]
+	label := fmt.Sprintf("notify, first index %d", first)
 	switch {
-	case s.InProg == 0 && t.InProg != 0:
-		missing := min(s.View, s.First[s.Leader]-1)
-		d.Describe("no longer has entry %d, so it tells F to install its database", missing).Send(request, install, first)
+	case s.InProgressIndex == 0 && t.InProgressIndex != 0:
+		d.Send(request, install, label)
+		switch {
+		case s.NextIndex < first:
+			d.Describe("F's nextIndex %d < first index %d: sends an install notification", s.NextIndex, first)
+		case s.Bootstrapping:
+			d.Describe("has a new GrpcLogAppender: sends an install notification")
+		default:
+			d.Describe("has purged previous entry %d: sends an install notification", first-1)
+		}
 		return
-	case s.InProg == 0:
-		d.Describe("notifies F, which already has a database with entry %d", t.InstallReply)
-	case s.Phase == Null:
-		d.Describe("notifies F%s; F sees that the installation has failed", again)
+	case s.InProgressIndex == 0:
+		d.Describe("install notification; F replies ALREADY_INSTALLED at index %d", t.InstallReply)
 	default:
-		d.Describe("notifies F%s; F now uses the new database, up to entry %d", again, t.InstallReply)
+		d.Describe("install notification; %s", duringInstall(s, t))
 	}
-	d.Call(server, first)
+	d.Call(server, label)
 }
 
 // landing describes the attempt to write an accepted append to the log.
 func landing(a Append, t *State) string {
 	switch {
 	case t.accepted(a.From) >= 0:
-		return fmt.Sprintf("writes %s; F now needs entry %d", entries(a.From, a.To), t.next())
-	case t.Broken:
-		return fmt.Sprintf("cannot write %s; all later ones fail too", entries(a.From, a.To))
+		return fmt.Sprintf("appends %s; F's nextIndex is now %d", span(a.From, a.To), t.next())
+	case t.ChainFailed:
+		return fmt.Sprintf("cannot append %s; the append chain fails", span(a.From, a.To))
 	}
-	return fmt.Sprintf("cannot write %s", entries(a.From, a.To))
+	return "cannot append " + span(a.From, a.To)
 }
 
 func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
-	a := s.Acc.First()
-	d.Describe("flushes %s", entries(a.From, a.To))
+	a := s.AcceptedAppends.First()
+	d.Describe("flushes %s; F's commitIndex is %d", span(a.From, a.To), t.FollowerCommit)
 	if r.atomic {
 		d.Receive(appendMsg{a.From})
 	}
 	if r.atomic && s.count(Queued) > 0 {
-		d.Describe("flushes %s, then %s", entries(a.From, a.To), landing(s.Acc.At(1), t))
+		d.Describe("flushes %s, then %s", span(a.From, a.To), landing(s.AcceptedAppends.At(1), t))
 	}
 }
 
@@ -228,55 +232,55 @@ func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 	}
 	reason := "the leader has changed"
 	if log && s.hasFirst() {
-		reason = fmt.Sprintf("F's log now has entry %d", s.InProg)
+		reason = fmt.Sprintf("F's log now has entry %d", s.InProgressIndex)
+	}
+	source := s.Leader // of the notification
+	if s.LeaderMoved {
+		source = source.other()
 	}
 	switch {
-	case t.Phase == Downloading && t.Moved: // the server that sent the notification may no longer be the leader
-		d.Describe("downloads the database of the leader that notified it, up to entry %d", t.Ckpt)
 	case t.Phase == Downloading:
-		d.Describe("downloads %v's database, up to entry %d", t.Leader, t.Ckpt).
-			Call(t.Leader.String(), fmt.Sprintf("checkpoint at %d", t.Ckpt))
-	case t.Phase == Swapped && t.DB == s.DB:
-		d.Describe("keeps its own database, which is as new")
+		d.Describe("downloads a checkpoint at index %d from %v", t.CheckpointIndex, source).
+			Call(source.String(), fmt.Sprintf("checkpoint at %d", t.CheckpointIndex))
+	case t.Phase == Null && d.Action == "TakeCheckpoint":
+		d.Describe("gets no checkpoint from %v, which no longer leads; returns null", source).
+			Call(source.String(), "download").Reply("503")
+	case t.Phase == Swapped && t.DBIndex == s.DBIndex:
+		d.Describe("keeps its DB, which is as new as the checkpoint")
 	case t.Phase == Swapped:
-		d.Describe("replaces its own database with it")
+		d.Describe("replaces its DB with the checkpoint")
 	case t.Phase == Null && d.Action == "DownloadFails":
-		d.Describe("fails to download the database and returns null")
+		d.Describe("fails to download the checkpoint; returns null")
 	case t.Phase == Null:
-		d.Describe("drops the new database, because its own one is not older")
+		d.Describe("drops the checkpoint, which is not newer; returns null")
 	case t.Phase == Done && r.reloadEarly:
-		d.Describe("finishes; F uses the new database, but still refuses entries")
+		d.Describe("completes the future; F reloads, but stays in progress")
+	case t.Phase == Done && r.appendPath:
+		d.Describe("completes the future; the reload waits for any request")
 	case t.Phase == Done:
-		d.Describe("is done; F uses the database when told again to install one")
-		if r.appendPath {
-			d.Describe("is done; F uses the database at the leader's next request")
-		}
+		d.Describe("completes the future; the reload waits for a notification")
 	case !r.givesUp(s, log, leader):
-		d.Describe("finishes; F uses the new database, up to entry %d, and accepts entries again", t.Snap)
+		d.Describe("completes the future; F reloads the state machine at index %d", t.AppliedIndex)
 	case d.Action == "SwapDb":
-		d.Describe("gives up before it replaces its database, because %s", reason)
+		d.Describe("gives up before it replaces its DB: %s", reason)
 	default:
-		d.Describe("reports a failure, because %s", reason)
+		d.Describe("fails the future: %s", reason)
 	}
 }
 
-func (p Peer) String() string { return [...]string{"A", "B"}[p] }
+func (p Peer) String() string { return [...]string{"L1", "L2"}[p] }
 
 func (r Rejection) String() string {
 	if r.First == 0 {
-		return fmt.Sprintf("next %d for a forgotten append", r.Next)
+		return fmt.Sprintf("nextIndex %d", r.Next)
 	}
-	return fmt.Sprintf("next %d for append %d", r.Next, r.First)
+	return fmt.Sprintf("nextIndex %d for request %d", r.Next, r.First)
 }
 
 func (s Stage) String() string { return [...]string{"queued", "written"}[s] }
 
 func (a Append) String() string {
-	text := fmt.Sprintf("%d", a.From)
-	if a.To > a.From {
-		text += fmt.Sprintf("..%d", a.To)
-	}
-	text += fmt.Sprintf(" %v, commit %d", a.Stage, a.Commit)
+	text := fmt.Sprintf("%s %v, commit %d", span(a.From, a.To), a.Stage, a.Commit)
 	if !a.Current {
 		text += ", old leader"
 	}

@@ -17,7 +17,7 @@ type Used struct {
 func (r *rules) mayPurge(s *State, p Peer, f Index) bool {
 	switch {
 	case p == s.Leader:
-		return r.mayStart(s, f) && (r.purgeFreely || f <= max(s.Match, 1)+1)
+		return r.mayStart(s, f) && (r.purgeFreely || f <= max(s.MatchIndex, 1)+1)
 	case s.PeerDown:
 		return false
 	}
@@ -26,8 +26,8 @@ func (r *rules) mayPurge(s *State, p Peer, f Index) bool {
 
 // mayTransfer reports whether the settings let the other peer become the leader.
 func (r *rules) mayTransfer(s *State) bool {
-	return (!r.stableLeader || s.InProg == 0) && (!r.acceptsAll || s.lastAccepted() == s.Last) &&
-		r.mayStart(s, s.First[s.Leader.other()])
+	return (!r.stableLeader || s.InProgressIndex == 0) && (!r.acceptsAll || s.lastAccepted() == s.LastIndex) &&
+		r.mayStart(s, s.FirstIndex[s.Leader.other()])
 }
 
 // mayStart reports whether the log of F's leader may start at f. See the setting leader-purged.
@@ -37,15 +37,15 @@ func (r *rules) mayStart(s *State, f Index) bool {
 
 // stallOver reports whether the settings let OM continue although accepted appends may wait for the
 // disk.
-func (r *rules) stallOver(s *State) bool { return !r.stallEnds || s.Acc.Empty() }
+func (r *rules) stallOver(s *State) bool { return !r.stallEnds || s.AcceptedAppends.Empty() }
 
 // environment returns the actions that only some scenarios and claims need: client writes, faults,
 // and slow replies to heartbeats.
 func (r *rules) environment() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act("Write", guard.All(
-			guard.If("bound", func(s *State) bool { return s.Last < r.indices })),
-			func(s *State) { s.Last++ }).
+			guard.If("bound", func(s *State) bool { return s.LastIndex < r.indices })),
+			func(s *State) { s.LastIndex++ }).
 			Doc("RaftServerImpl.appendTransaction: a client's request is added to the leader's log").
 			When(r.writes),
 		guard.Act("PeerDown", guard.All(guard.If("peer up", func(s *State) bool { return !s.PeerDown })),
@@ -58,24 +58,27 @@ func (r *rules) environment() []model.Action[State] {
 			When(r.peerDown),
 		guard.Act1("StreamReset", model.Values("lost", false, true), guard.All(
 			guard.If("bound", func(s *State, _ bool) bool { return int(s.Used.Resets) < r.resets }),
-			guard.If("entry to lose", func(s *State, lost bool) bool { return !lost || !r.shouldNotify(s, s.View) && s.View <= s.Last })),
+			guard.If("entry to lose", func(s *State, lost bool) bool {
+				return !lost || !r.needsSnapshot(s, s.NextIndex) && s.NextIndex <= s.LastIndex
+			})),
 			r.reset).
 			Doc("GrpcLogAppender.resetClient: the stream breaks, and an append on it may be lost").
 			When(r.resets > 0),
 		guard.Act("RestartFollower", guard.All(
 			guard.If("bound", func(s *State) bool { return int(s.Used.Restarts) < r.restarts })),
 			r.restart).
-			Doc("OzoneManagerStateMachine.loadSnapshotInfoFromDB, ServerState.initRaftLog: the DB and the flushed log remain").
+			Doc("OzoneManagerStateMachine.loadSnapshotInfoFromDB, SegmentedRaftLog.loadLogSegments: " +
+				"the DB and the flushed log remain").
 			When(r.restarts > 0),
 		guard.Act("ReceiveHeartbeatReply", guard.All(
-			guard.If("in transit", func(s *State) bool { return s.HbReply != 0 })),
+			guard.If("in transit", func(s *State) bool { return s.HeartbeatReply != 0 })),
 			(*State).receiveHeartbeatReply).
 			Doc("GrpcLogAppender.AppendLogResponseHandler.onNext: INCONSISTENCY, on the separate channel for heartbeats").
 			Fair(model.Weak).
 			When(!r.prompt),
 		guard.Act("DownloadFails", guard.All(
 			guard.If("requested or downloading", func(s *State) bool { return s.Phase == Requested || s.Phase == Downloading })),
-			func(s *State) { s.Phase, s.Ckpt = Null, 0 }).
+			func(s *State) { s.Phase, s.CheckpointIndex = Null, 0 }).
 			Doc("OzoneManager.installSnapshotFromLeader returns null").
 			When(r.nullReturn),
 	}
@@ -85,17 +88,28 @@ func (r *rules) reset(s *State, lost bool) {
 	s.Used.Resets++
 	s.dropReplies()
 	if lost {
-		s.View++
+		s.NextIndex++
 	}
+}
+
+// restartLeavesGap reports whether F would start with an open log segment that ends below its DB.
+// SegmentedRaftLog.loadLogSegments purges only closed segments, and only a reload closes the open one.
+// The entry after the DB's last one then does not fit into the segment (RATIS-2507).
+func (s *State) restartLeavesGap() bool {
+	return s.StaleSegment || s.SnapshotIndex < s.flushed() && s.flushed() < s.DBIndex
 }
 
 func (r *rules) restart(s *State) {
 	stuck := r.stuck(s)
 	s.Used.Restarts++
-	s.LogEnd, s.Snap = max(s.flushed(), s.DB), max(s.Snap, s.DB)
-	s.FCommit, s.Applied, s.OSnap = s.DB, s.DB, s.DB
-	s.Acc.Clear()
-	s.Broken = false
+	s.StaleSegment = s.restartLeavesGap() && !r.dropStale
+	s.LogEnd, s.SnapshotIndex = s.flushed(), max(s.SnapshotIndex, s.DBIndex)
+	if !s.StaleSegment {
+		s.LogEnd = max(s.LogEnd, s.SnapshotIndex)
+	}
+	s.FollowerCommit, s.AppliedIndex, s.TransactionInfo = s.DBIndex, s.DBIndex, s.DBIndex
+	s.AcceptedAppends.Clear()
+	s.ChainFailed = false
 	s.endInstall()
 	s.dropReplies()
 	s.opens(Restart, stuck)

@@ -11,85 +11,101 @@ import (
 // effects of the bug.
 func (r *rules) questions() []model.Property[State] {
 	escaped := func(way Escape) func(*State) bool {
-		return func(s *State) bool { return s.Ghost.Escape == way && s.InProg == 0 }
+		return func(s *State) bool { return s.Ghost.Escape == way && s.free() }
 	}
 	var all []model.Property[State]
 	if !r.appendPath && !r.reloadAtEnd { // the purpose of these fixes is to change this
 		all = append(all, model.EveryStep("OnlyNotificationEndsInstall", func(s, t *State) bool {
 			ends := s.Phase.finished() && !t.Phase.finished() && s.Used.Restarts == t.Used.Restarts
-			return !ends || r.shouldNotify(s, s.View)
-		}).Doc("the result of an installation is read only if the leader lacks the entry that F needs next",
+			return !ends || r.shouldNotify(s)
+		}).Doc("the result of an installation is read only by an install notification",
 			story.Violated("F reads the result of an installation without a notification")))
 	}
 	return append(all,
+		model.Always("NeverStuckCheckpoint", func(s *State) bool { return !(r.stuck(s) && s.Phase == Done) }).
+			Doc("F never has an installed checkpoint that no notification will make it reload",
+				story.Violated("F has installed a checkpoint, but never reloads its state machine"),
+				story.Lasts(r.whyStuck)),
 		model.Always("NeverStuckNull", func(s *State) bool { return !(r.stuck(s) && s.Phase == Null) }).
-			Doc("F never has a failed installation that nothing will look at",
-				story.Violated("F holds a failed installation that nothing will look at"),
+			Doc("F never has a null result of an installation that no notification will read",
+				story.Violated("F's installation has failed, but stays in progress forever"),
 				story.Lasts(r.whyStuck)),
 		model.Always("NeverStuckRefused", func(s *State) bool {
-			return !(r.stuck(s) && s.refused() && s.next() < s.First[s.Leader])
+			return !(r.stuck(s) && s.refused() && s.next() < s.FirstIndex[s.Leader])
 		}).Doc("F is never stuck while its leader keeps notifying it of an index below that of the installation",
 			story.Violated("F throws at every notification of its leader"),
 			story.Lasts(r.whyStuck)),
 		model.LeadsTo("NotStuckIsUsed",
 			func(s *State) bool { return s.Phase.finished() },
-			func(s *State) bool { return s.InProg == 0 || r.stuck(s) }).
+			func(s *State) bool { return s.InProgressIndex == 0 || r.stuck(s) }).
 			Doc("a finished installation is used or becomes stuck; this shows that the definition of stuck is complete",
 				story.Violated("F does not use a finished installation, although its leader would notify it"),
 				story.Lasts(r.whyUnused)),
 		model.EveryStep("InstallBlocksAppends", func(s, t *State) bool {
-			return s.InProg == 0 || t.Acc.Len() <= s.Acc.Len()
-		}).Doc("F accepts no appends during an installation",
-			story.Violated("F accepts an append during an installation")),
+			return s.InProgressIndex == 0 || t.AcceptedAppends.Len() <= s.AcceptedAppends.Len()
+		}).Doc("F accepts no AppendEntries during an installation",
+			story.Violated("F accepts AppendEntries during an installation")),
 		model.EveryStep("CommitIndexFixedDuringInstall", func(s, t *State) bool {
-			return s.InProg == 0 || t.InProg == 0 || s.FCommit == t.FCommit
-		}).Doc("F's commit index does not change during an installation, as a comment in OM claims",
-			story.Violated("F's commit index changes during an installation")),
+			return s.InProgressIndex == 0 || t.InProgressIndex == 0 || s.FollowerCommit == t.FollowerCommit
+		}).Doc("F's commitIndex does not change during an installation, as a comment in OM claims",
+			story.Violated("F's commitIndex changes during an installation")),
 		model.EveryStep("RestartEndsInstall", func(s, t *State) bool {
-			return s.Used.Restarts == t.Used.Restarts || t.InProg == 0
+			return s.Used.Restarts == t.Used.Restarts || t.InProgressIndex == 0
 		}).Doc("after a restart no installation is in progress",
 			story.Violated("F is still installing after a restart")),
+		model.Always("RestartLeavesNoGap", func(s *State) bool { return !s.StaleSegment }).
+			Doc("after a restart, F's open log segment does not end below its snapshot index",
+				story.Violated("F restarts with a gap between its Raft log and its DB (RATIS-2507)")),
 		model.LeadsTo("CommitsWithPeerDown",
-			func(s *State) bool { return s.PeerDown && s.Commit < s.Last },
-			func(s *State) bool { return !s.PeerDown || s.Commit == s.Last }).
+			func(s *State) bool { return s.PeerDown && s.LeaderCommit < s.LastIndex },
+			func(s *State) bool { return !s.PeerDown || s.LeaderCommit == s.LastIndex }).
 			Doc("while the other peer is down, the leader and F commit new entries",
 				story.Violated("one peer is down, and F does not replace it: nothing is committed any more"),
 				story.Lasts(r.whyBehind)),
 		model.LeadsTo("EscapeWorks",
 			func(s *State) bool { return s.Ghost.Escape != NoEscape },
-			func(s *State) bool { return s.InProg == 0 || s.Ghost.Escape == NoEscape }).
-			Doc("when a way out of the stuck state opens, F takes it, unless another event closes it",
-				story.Violated("F does not use its installation, although it is notified again or restarted"),
-				story.Lasts(r.whyStuck)),
+			func(s *State) bool { return s.free() || s.Ghost.Escape == NoEscape }).
+			Doc("after a restart, or a purge past its nextIndex, a stuck F can append again, unless another event intervenes",
+				story.Violated("F takes no entries, although it is notified again or restarted"),
+				story.Lasts(r.whyBehind)),
 		model.LeadsTo("EscapeAboveInstallWorks",
-			func(s *State) bool { return s.Ghost.Escape != NoEscape && !s.refused() },
-			func(s *State) bool { return s.InProg == 0 || s.Ghost.Escape == NoEscape }).
-			Doc("F takes the way out if the leader's first index is not below that of the installation",
-				story.Violated("F does not use its installation, although it is notified again or restarted"),
+			func(s *State) bool { return s.Ghost.Escape > Restart && !s.refused() },
+			func(s *State) bool { return s.InProgressIndex == 0 || s.Ghost.Escape == NoEscape }).
+			Doc("a purge past F's nextIndex ends the installation if the leader's first index is not below the notified one",
+				story.Violated("F does not reload, although it is notified again"),
 				story.Lasts(r.whyStuck)),
 
-		model.Reachable("CommitsWhileStuck", func(s *State) bool { return r.stuck(s) && s.Commit > s.Ckpt && s.Ckpt > 0 }).
-			Doc("the cluster commits entries beyond the checkpoint while F is stuck"),
+		model.Reachable("CommitsWhileStuck", func(s *State) bool {
+			return r.stuck(s) && s.LeaderCommit > s.CheckpointIndex && s.CheckpointIndex > 0
+		}).Doc("the cluster commits entries beyond the checkpoint while F is stuck"),
 		model.Reachable("StuckAsObserved", func(s *State) bool {
-			return r.stuck(s) && s.First[s.Leader] < s.next() && s.next() < s.Ckpt
-		}).Doc("F is stuck, and its next index lies between the leader's first index and the checkpoint"),
-		model.Reachable("StuckWithinPurgeGap", func(s *State) bool { return r.stuck(s) && s.Last-s.LogEnd < r.purgeGap }).
+			return r.stuck(s) && s.FirstIndex[s.Leader] < s.next() && s.next() < s.CheckpointIndex
+		}).Doc("F is stuck, and its nextIndex lies between the leader's first index and the checkpoint"),
+		model.Reachable("StuckWithinPurgeGap", func(s *State) bool { return r.stuck(s) && s.LastIndex-s.LogEnd < r.purgeGap }).
 			Doc("F is stuck, although it lacks fewer entries than a purge removes"),
-		model.Reachable("StuckWithNoMargin", func(s *State) bool { return r.stuck(s) && s.PeerDown && s.Commit < s.Last }).
+		model.Reachable("StuckWithNoMargin", func(s *State) bool { return r.stuck(s) && s.PeerDown && s.LeaderCommit < s.LastIndex }).
 			Doc("F is stuck, the other peer is down, and a write waits for a majority"),
-		model.Reachable("EscapeByRestart", escaped(Restart)).Doc("a restart has freed F from the stuck state"),
-		model.Reachable("EscapeByPurge", escaped(Purge)).Doc("a purge beyond its next index has freed F from the stuck state"),
-		model.Reachable("EscapeByLeader", escaped(NewLeader)).Doc("a leader whose log begins beyond F's next index has freed F from the stuck state"))
+		model.Reachable("EscapeByRestart", escaped(Restart)).
+			Doc("a restart has freed F from the stuck state"),
+		model.Reachable("EscapeByPurge", escaped(Purge)).
+			Doc("a purge beyond its nextIndex has freed F from the stuck state"),
+		model.Reachable("EscapeByLeader", escaped(NewLeader)).
+			Doc("a leader whose log begins beyond F's nextIndex has freed F from the stuck state"))
 }
+
+// free reports whether F can append entries to its log.
+func (s *State) free() bool { return s.InProgressIndex == 0 && !s.StaleSegment }
 
 // whyUnused explains why F does not use a finished installation although it is not stuck: the leader
 // notifies F only after F has rejected the entry that it needs next.
 func (r *rules) whyUnused(s *State) string {
 	next := s.next()
-	if r.notify == model.Strong || !s.Phase.finished() || r.shouldNotify(s, next) || !r.shouldNotify(s, s.afterReject(next, next)) {
+	if r.notify == model.Strong || !s.Phase.finished() ||
+		r.needsSnapshot(s, next) || !r.needsSnapshot(s, s.afterReject(next, next)) {
 		return ""
 	}
-	return fmt.Sprintf("%v notifies F only if the rejection of entry %d arrives before that of a heartbeat, and a heartbeat may always overtake it.", s.Leader, next)
+	return fmt.Sprintf("%v notifies F only if the rejection of entry %d arrives before that of a heartbeat, "+
+		"and a heartbeat may always overtake it.", s.Leader, next)
 }
 
 // Escape is an event that opens a way out of the stuck state.

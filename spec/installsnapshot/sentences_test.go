@@ -9,57 +9,78 @@ import (
 // TestFacts checks what sentences say about the state of F and its leader.
 func TestFacts(t *testing.T) {
 	type c = *sentences.Case[State]
-	leader := func(x c) bool { return x.To.Leader.String() == x.Part(1) }
 	index := func(x c, i int) Index { return Index(x.Number(i)) }
-	rulesOf := func(x c) *rules { return &rules{needsPrevious: x.Setting("needs-previous") == "true"} }
+	on := func(x c, fix string) bool { return x.Setting(fix) == "on" }
+	first := func(s *State) Index { return s.FirstIndex[s.Leader] }
+	rulesOf := func(x c) *rules {
+		r := &rules{needsPrevious: x.Setting("needs-previous") == "true", dropStale: on(x, "drop-stale-segment")}
+		for r.missingPrevious.String() != x.Setting("missing-previous") {
+			r.missingPrevious++
+		}
+		return r
+	}
+	restarted := func(x c) *State {
+		s := *x.To
+		rulesOf(x).restart(&s)
+		return &s
+	}
 	sentences.Check(t, Entry, sentences.Facts[State]{
-		`^F needs entry (\d) next, and ([AB])'s log begins at (\d), so [AB] does not tell F`: func(x c) bool {
-			return x.Part(2) == x.To.Leader.String() && rulesOf(x).stuck(x.To) && index(x, 1) == x.To.next() && index(x, 3) == x.To.First[x.To.Leader]
+		`(L\d) sends none: its first index is (\d), and F's nextIndex is (\d)`: func(x c) bool {
+			return x.Part(1) == x.To.Leader.String() && rulesOf(x).unnotified(x.To) &&
+				index(x, 2) == first(x.To) && index(x, 3) == x.To.next()
 		},
-		`delete entry (\d)`: func(x c) bool {
+		`purge past index (\d)`: func(x c) bool {
 			s := *x.To
-			s.First[s.Leader] = index(x, 1) + 1
+			s.FirstIndex[s.Leader] = index(x, 1) + 1
 			return !rulesOf(x).unnotified(&s) && !s.refused()
 		},
-		`^([AB]) tells F to install a database, because its log begins at entry (\d). F refuses, because its installation began with entry (\d)`: func(x c) bool {
-			return leader(x) && !rulesOf(x).unnotified(x.To) && index(x, 2) == x.To.First[x.To.Leader] && index(x, 3) == x.To.InProg && index(x, 2) < index(x, 3)
+		`first index (\d) is below the (\d) of the installation`: func(x c) bool {
+			return index(x, 1) == first(x.To) && index(x, 2) == x.To.InProgressIndex && x.To.refused()
 		},
-		`F's log ends at entry (\d) and takes no more entries`: func(x c) bool { return x.To.Broken && index(x, 1) == x.To.LogEnd },
-		`restart F`: func(x c) bool {
-			s := *x.To
-			(&rules{}).restart(&s)
-			return s.InProg == 0 && !s.Broken
+		`F's log stays at index (\d)`: func(x c) bool { return x.To.ChainFailed && index(x, 1) == x.To.LogEnd },
+		`A restart of F ends this`:    func(x c) bool { return restarted(x).free() && !restarted(x).ChainFailed },
+		`Do not restart F`:            func(x c) bool { return restarted(x).StaleSegment },
+		`segment ends at index (\d) and its DB at (\d)`: func(x c) bool {
+			return index(x, 1) == x.To.LogEnd && index(x, 2) == x.To.DBIndex && x.To.LogEnd < x.To.DBIndex
 		},
 		`if the rejection of entry (\d) arrives`: func(x c) bool {
-			return x.Setting("notify-fairness") == "weak" && x.To.Phase.finished() && index(x, 1) == x.To.next() && !rulesOf(x).shouldNotify(x.To, index(x, 1)) && rulesOf(x).shouldNotify(x.To, index(x, 1)-1)
+			r, next := rulesOf(x), index(x, 1)
+			return x.Setting("notify-fairness") == "weak" && x.To.Phase.finished() && next == x.To.next() &&
+				!r.needsSnapshot(x.To, next) && r.needsSnapshot(x.To, next-1)
 		},
 
 		`F lacks entry (\d)`: func(x c) bool {
 			accepted := x.Setting("append-compose") == "true" && x.From.accepted(index(x, 1)) >= 0
-			return index(x, 1) > max(x.From.LogEnd, x.From.Snap) && !accepted
+			return index(x, 1) > max(x.From.LogEnd, x.From.SnapshotIndex) && !accepted
 		},
-		`F has purged entry (\d)`:                 func(x c) bool { return index(x, 1) < x.From.Snap },
-		`because it is already committed`:         func(x c) bool { return x.From.View <= max(x.From.FCommit, x.From.OSnap) },
-		`which F writes to its log`:               func(x c) bool { return x.To.LogEnd > x.From.LogEnd },
-		`"installation in progress"`:              func(x c) bool { return x.From.InProg != 0 && x.To.InProg != 0 },
-		`F now uses (its|the) new database`:       func(x c) bool { return x.From.Phase == Done && x.To.InProg == 0 && x.To.Snap >= x.From.Ckpt },
-		`the installation has failed`:             func(x c) bool { return x.From.Phase == Null && x.To.InProg == 0 },
-		`notifies F again`:                        func(x c) bool { return x.From.InProg != 0 && !x.From.Moved },
-		`no longer has entry (\d), so it tells F`: func(x c) bool { return index(x, 1) < x.From.First[x.From.Leader] && x.To.Phase == Requested },
+		`F has purged entry (\d)`:        func(x c) bool { return index(x, 1) < x.From.SnapshotIndex },
+		`has purged previous entry (\d)`: func(x c) bool { return index(x, 1) == first(x.From)-1 && x.From.NextIndex == first(x.From) },
+		`as already committed`: func(x c) bool {
+			return x.From.NextIndex <= max(x.From.FollowerCommit, x.From.TransactionInfo)
+		},
+		`F appends, but has not flushed`: func(x c) bool { return x.To.LogEnd > x.From.LogEnd },
+		`its flush is slow`:              func(x c) bool { return x.To.flushed() < x.To.LogEnd },
+		`installation in progress`:       func(x c) bool { return x.From.InProgressIndex != 0 && x.To.InProgressIndex != 0 },
+		`F reloads the state machine at index (\d)`: func(x c) bool {
+			return x.To.InProgressIndex == 0 && x.To.SnapshotIndex >= x.From.CheckpointIndex && index(x, 1) == x.To.DBIndex
+		},
+		`ends the failed installation`: func(x c) bool { return x.From.Phase == Null && x.To.InProgressIndex == 0 },
+		`nextIndex (\d) < first index (\d)`: func(x c) bool {
+			return index(x, 1) == x.From.NextIndex && index(x, 2) == first(x.From) && index(x, 1) < index(x, 2) && x.To.Phase == Requested
+		},
 
-		`downloads ([AB])'s database`: func(x c) bool { return leader(x) && !x.From.Moved },
-		`the leader that notified it`: func(x c) bool { return x.From.Moved },
-		`because F's log now has entry (\d)`: func(x c) bool {
-			return (x.Setting("om-check-preswap") == "on" || x.Setting("om-check-postswap") == "on") && index(x, 1) == x.From.InProg && x.From.LogEnd >= index(x, 1)
+		`a checkpoint at index \d from (L\d)`: func(x c) bool { return (x.Part(1) == x.To.Leader.String()) != x.To.LeaderMoved },
+		`from (L\d), which no longer leads`:   func(x c) bool { return x.Part(1) != x.To.Leader.String() },
+		`the reload waits for a notification`: func(x c) bool { return x.To.Phase == Done && !on(x, "ratis-append-path") },
+		`the reload waits for any request`:    func(x c) bool { return x.To.Phase == Done && on(x, "ratis-append-path") },
+		`the OM DB is already at index (\d)`:  func(x c) bool { return x.To.AppliedIndex <= index(x, 1) && index(x, 1) == x.From.DBIndex },
+		`the append chain fails`:              func(x c) bool { return x.To.ChainFailed },
+		`F's log now has entry (\d)`: func(x c) bool {
+			return (on(x, "om-check-preswap") || on(x, "om-check-postswap")) &&
+				index(x, 1) == x.From.InProgressIndex && x.From.LogEnd >= index(x, 1)
 		},
-		`because the leader has changed`: func(x c) bool {
-			return x.From.Moved && (x.Setting("leader-check-preswap") == "on" || x.Setting("leader-check-complete") == "on")
+		`the leader has changed`: func(x c) bool {
+			return x.From.LeaderMoved && (on(x, "leader-check-preswap") || on(x, "leader-check-complete"))
 		},
-		`F uses the new database, up to entry (\d), and accepts entries again`: func(x c) bool { return x.To.InProg == 0 && index(x, 1) == x.To.Snap && x.To.Snap >= x.From.Ckpt },
-		`F uses the database when told again`:                                  func(x c) bool { return x.To.Phase == Done && x.Setting("ratis-append-path") == "off" },
-		`F uses the database at the leader's next request`:                     func(x c) bool { return x.To.Phase == Done && x.Setting("ratis-append-path") == "on" },
-		`although the database contains it`:                                    func(x c) bool { return x.To.Applied <= x.From.DB },
-		`all later ones fail too`:                                              func(x c) bool { return x.To.Broken },
-		`forgets the installation`:                                             func(x c) bool { return x.From.InProg != 0 && x.To.InProg == 0 },
 	})
 }
