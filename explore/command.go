@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"slices"
 	"strings"
 
 	"mc/model"
@@ -28,10 +29,30 @@ func shortest(e *model.Entry, c machine.Configuration) machine.Selection {
 			}
 		}
 	}
-	if c.Fixed() {
-		sel.Fix = []string{"on"}
-	}
+	sel.Fix = ShortestFixes(e, sel, c.Fixes(), "on", "complete")
 	return sel
+}
+
+// ShortestFixes returns a short value of --fix that switches on exactly the given fixes in a selection.
+// It may begin with one of the groups, which are "on" or "complete".
+func ShortestFixes(e *model.Entry, sel machine.Selection, fixes []string, groups ...string) []string {
+	best := fixes
+	for _, name := range append([]string{""}, groups...) {
+		group := strings.Fields(name)
+		sel.Fix = group
+		m, err := e.Machine(sel)
+		if err != nil {
+			continue
+		}
+		has := m.Config.Fixes()
+		rest := slices.DeleteFunc(slices.Clone(fixes), func(f string) bool { return slices.Contains(has, f) })
+		exact := len(has)+len(rest) == len(fixes)
+		candidate := slices.Concat(group, rest)
+		if exact && (len(candidate) < len(best) || len(has) > 0 && len(candidate) == len(best) && slices.Equal(best, fixes)) {
+			best = candidate
+		}
+	}
+	return best
 }
 
 // Command returns the command line that searches a configuration of a spec for violations of

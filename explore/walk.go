@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"mc/checker/causality"
 	"mc/model"
 	"mc/model/machine"
+	"mc/traces"
 )
 
 // Path is a sequence of steps from an initial state.
@@ -85,6 +87,8 @@ type Step struct {
 	Lane  string `json:"lane"`
 	Text  string `json:"text"`  // a sentence about it, if the spec has one
 	Fault string `json:"fault"` // an error in the spec
+	// Fields are the values after the step. They are only set in Walked.Steps.
+	Fields []traces.FieldChange `json:"fields,omitempty"`
 }
 
 func stepsOf(t *machine.Trace) (all []Step) {
@@ -163,6 +167,9 @@ func (q *Question) walk(e *model.Entry, m *machine.Machine) (*Walked, error) {
 	}
 	t := m.Trace(b)
 	w.Path, w.Steps, w.Pictures = pathOf(m, b, q.Path.Property), stepsOf(t), t.Pictures()
+	for i := range w.Steps {
+		w.Steps[i].Fields = traces.FieldsAfter(t, i)
+	}
 	if goal.Property >= 0 {
 		p := &m.Properties[goal.Property]
 		w.Meaning, w.Witness = meaning(p, p.Kind.Shown()), p.Kind == machine.Witness
@@ -253,10 +260,9 @@ func following(m *machine.Machine, state []byte) (all []*machine.Behaviour) {
 	return all
 }
 
-// Place is the answer to "look": the last state of a path and the steps that are possible there.
+// Place is the answer to "look": the steps that are possible at the end of a path.
 type Place struct {
-	Fields []machine.Row `json:"fields"`
-	Steps  []Step        `json:"steps"`
+	Steps []Step `json:"steps"`
 }
 
 func (p *Path) look(m *machine.Machine) (*Place, error) {
@@ -265,7 +271,7 @@ func (p *Path) look(m *machine.Machine) (*Place, error) {
 		return nil, err
 	}
 	state := b.States[b.Steps()]
-	here := &Place{Fields: machine.RowsOf(m.Fields(state))}
+	here := &Place{}
 	for _, next := range following(m, state) {
 		if next.Fault != nil {
 			here.Steps = append(here.Steps, Step{Name: m.Instance(state, next.Labels[0]).String(), Fault: next.Fault.Error()})
@@ -274,4 +280,28 @@ func (p *Path) look(m *machine.Machine) (*Place, error) {
 		}
 	}
 	return here, nil
+}
+
+// Drawings is the answer to "draw": the files that mc check --out writes for a path.
+type Drawings struct {
+	Chart string `json:"chart"` // a sequence chart as SVG
+	Dot   string `json:"dot"`
+}
+
+func (p *Path) draw(e *model.Entry, m *machine.Machine) (*Drawings, error) {
+	b, err := p.takeAll(m)
+	if err != nil {
+		return nil, err
+	}
+	t := m.Trace(b)
+	if i := m.Property(p.Property); i >= 0 && m.Shows(b, machine.Goal{Property: i}) == nil {
+		run := m.NewRun([]int{i})
+		run.Results[0] = m.Properties[i].Result(m.Properties[i].Kind.Shown())
+		run.Results[0].Behaviour = b
+		causality.AddTraces(run)
+		t = run.Results[0].Trace
+		t.Shortest, t.Command = false, Command(programName(), e, m.Config, []string{p.Property})
+	}
+	t.Bug = e.Bug
+	return &Drawings{Chart: traces.SVG(t), Dot: traces.Dot(t)}, nil
 }

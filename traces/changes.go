@@ -106,3 +106,27 @@ func joinElements(cs []change) []change {
 	}
 	return joined
 }
+
+// FieldChange is the value of a field after a step. Change is empty unless the step has changed it: then
+// it is the old and the new value, or what a collection has lost and gained.
+type FieldChange struct {
+	Name   string `json:"name"`
+	Value  string `json:"value"`
+	Change string `json:"change,omitempty"`
+}
+
+// FieldsAfter returns the fields of the state after Steps[i] of a trace, in their order.
+func FieldsAfter(t *machine.Trace, i int) (all []FieldChange) {
+	for j, f := range t.Steps[i].Fields {
+		x := FieldChange{Name: f.Name, Value: value(f.Value)}
+		if before := t.Steps[max(0, i-1)].Fields; j < len(before) && before[j].Value != f.Value {
+			c := changeOf(before[j], f)
+			x.Change = value(c.to)
+			if c.arrow {
+				x.Change = value(c.from) + " → " + x.Change
+			}
+		}
+		all = append(all, x)
+	}
+	return all
+}

@@ -40,41 +40,81 @@ type Choice struct {
 	All                   bool     // print all counterexamples, not only the first
 	Brief                 int      // if not 0, print one line for each spec, with this width of the names
 	More                  string   // how to see the others, printed after their number
+	Gaps                  bool     // known gaps are shown if there is no other counterexample
 	Text                  TextOptions
-	// Command returns the command line that finds a trace. It may be nil.
-	Command func(*machine.Trace) string
+	// Graphs returns a line that says how to get pictures of a counterexample. It may be nil.
+	Graphs func(*machine.Trace) string
 }
 
-// bySpec groups runs by spec.
+// bySpec splits runs where the spec changes.
 func bySpec(runs []machine.Run) (specs [][]machine.Run) {
-	for i := range runs {
-		if i == 0 || runs[i].Spec != runs[i-1].Spec {
-			specs = append(specs, nil)
+	for len(runs) > 0 {
+		n := 1
+		for n < len(runs) && runs[n].Spec == runs[0].Spec {
+			n++
 		}
-		last := &specs[len(specs)-1]
-		*last = append(*last, runs[i])
+		specs, runs = append(specs, runs[:n:n]), runs[n:]
 	}
 	return specs
 }
 
-// First returns the first behaviour that Report would print, or nil. Formats for a single
-// behaviour use it.
-func (c *Choice) First(d *Document) *Behaviour {
+// Firsts returns the first behaviour that Report would print for each spec that has one.
+func (c *Choice) Firsts(d *Document) (all []Behaviour) {
 	for _, runs := range bySpec(d.Runs) {
-		if shown, _ := c.Of(runs); len(shown) > 0 {
-			return &shown[0]
+		if shown, _ := c.Of(runs, d.Assessment(runs[0].Spec)); len(shown) > 0 {
+			all = append(all, shown[0])
 		}
 	}
-	return nil
+	return all
+}
+
+// Each returns the behaviours that deserve a picture each: those that Report would print, and one for
+// each outcome of a report that is reachable. With fixes, it adds one for each problem that remains.
+func (c *Choice) Each(d *Document) (all []Behaviour) {
+	add := func(b Behaviour) {
+		if b.Trace != nil && !slices.ContainsFunc(all, func(o Behaviour) bool { return o.Trace == b.Trace }) {
+			all = append(all, b)
+		}
+	}
+	for _, runs := range bySpec(d.Runs) {
+		a := d.Assessment(runs[0].Spec)
+		shown, _ := c.Of(runs, a)
+		for _, b := range shown {
+			add(b)
+		}
+		if a == nil {
+			a = Assess(nil, runs, true)
+		}
+		problems := a.Problems()
+		if reached := len(problems) - len(a.Others); reached > 0 && !a.Fixed {
+			problems = problems[:reached]
+		}
+		for _, p := range problems {
+			add(Behaviour{Trace: p.Result.Trace, Result: p.Result})
+		}
+	}
+	return all
+}
+
+// wanted reports whether the trace of a result is a candidate for printing.
+func (c *Choice) wanted(r *machine.Result) bool {
+	return r.Status() == machine.Failed || slices.Contains(c.Properties, r.Property) || c.All && r.Status() == machine.KnownGap
 }
 
 // Of returns the behaviours to print for the runs of one spec, and the number of omitted
-// ones. If the spec models a bug, it selects the first counterexample: authors list the scenario and
+// ones. The assessment may be nil. If the spec models a bug, Of selects the counterexample of the first
+// outcome, or else the first one: authors list the scenario and
 // the property first that show the bug. Otherwise it selects a shortest one. It selects a spec error
 // only if there is no counterexample. Each scenario and property that c names gets its own
 // behaviour.
-func (c *Choice) Of(runs []machine.Run) (shown []Behaviour, others int) {
-	all := behaviours(runs, c.Properties)
+func (c *Choice) Of(runs []machine.Run, a *Assessment) (shown []Behaviour, others int) {
+	all := behaviours(runs, c.wanted)
+	if all == nil && c.Gaps {
+		all = behaviours(runs, (*machine.Result).Fails)
+	}
+	if a != nil && len(a.Problems()) > 0 {
+		all = moveToFront(all, a.Problems()[0].Result)
+	}
 	if c.All {
 		return all, 0
 	}
@@ -96,6 +136,19 @@ func (c *Choice) Of(runs []machine.Run) (shown []Behaviour, others int) {
 	return shown, len(all) - len(shown)
 }
 
+// moveToFront makes the behaviour that shows a result the first one, under the name of that result.
+func moveToFront(all []Behaviour, r *machine.Result) []Behaviour {
+	for i, b := range all {
+		if at := slices.Index(b.Also, r); at >= 0 {
+			b.Also[at], b.Result, b.Trace = b.Result, r, r.Trace
+		}
+		if b.Result == r {
+			return slices.Insert(slices.Delete(all, i, i+1), 0, b)
+		}
+	}
+	return all
+}
+
 // better reports whether to print b and not a, which comes before it.
 func better(b, a *Behaviour, first bool) bool {
 	if (b.Fault == "") != (a.Fault == "") {
@@ -115,9 +168,9 @@ func (c *Choice) key(t *machine.Trace) (key [2]string) {
 	return key
 }
 
-// behaviours returns the spec errors, unexpected counterexamples and named results.
+// behaviours returns the spec errors, and the traces of the wanted results.
 // Properties that share a trace are merged.
-func behaviours(runs []machine.Run, named []string) (all []Behaviour) {
+func behaviours(runs []machine.Run, wanted func(*machine.Result) bool) (all []Behaviour) {
 	for i := range runs {
 		first := len(all)
 		if f := runs[i].FaultTrace; f != nil {
@@ -125,7 +178,7 @@ func behaviours(runs []machine.Run, named []string) (all []Behaviour) {
 		}
 		for j := range runs[i].Results {
 			r := &runs[i].Results[j]
-			if r.Trace == nil || (r.Verdict == machine.Reached || r.Known()) && !slices.Contains(named, r.Property) {
+			if r.Trace == nil || !wanted(r) {
 				continue
 			}
 			same := slices.IndexFunc(all[first:], func(b Behaviour) bool {

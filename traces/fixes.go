@@ -51,6 +51,17 @@ func fixLines(runs []machine.Run, short bool) (lines []fixLine) {
 	return lines
 }
 
+// fixItems returns what the fixes change: by outcome if there is an assessment, otherwise by property.
+func fixItems(runs []machine.Run, a *Assessment) (all []item) {
+	if a != nil {
+		return a.items()
+	}
+	for _, l := range fixLines(runs, false) {
+		all = append(all, item{mark: l.mark.text, text: l.text})
+	}
+	return all
+}
+
 // effect is what a fix changes for one property.
 type effect struct {
 	fix      []string // its parts
@@ -66,7 +77,8 @@ func effectOn(runs []machine.Run, property string) (x effect) {
 			continue
 		}
 		without, with := r.Verdict, r.Compared.Verdict
-		if x.fix = r.Compared.Fixes; len(x.fix) == 0 {
+		x.fix = r.Compared.Fixes
+		if len(x.fix) < len(run.Config.Fixes()) {
 			x.fix, without, with = run.Config.Fixes(), with, without
 		}
 		x.compared++

@@ -18,7 +18,7 @@ func GitHub(w io.Writer, d *Document, _ *Choice) error {
 	var b strings.Builder
 	for _, r := range d.Runs {
 		for _, t := range testsOf(&r) {
-			if t.status == failed || t.status == broken {
+			if t.status == failed || t.status == broken || t.vacuous() {
 				b.WriteString(t.annotation(&r))
 			}
 		}
@@ -26,10 +26,12 @@ func GitHub(w io.Writer, d *Document, _ *Choice) error {
 	return write(w, b.String())
 }
 
+func (t *test) vacuous() bool { return t.shown.Result != nil && t.shown.Result.Vacuous }
+
 // annotation returns the workflow command for a test of a search.
 func (t *test) annotation(r *machine.Run) string {
 	command, place, title := "error", "", t.name
-	if trace := t.shown.Trace; trace == nil && t.status == broken { // no violation was found
+	if trace := t.shown.Trace; trace == nil && t.status != failed { // no violation was found
 		command = "warning"
 	} else if trace != nil && trace.Fault == "" {
 		title = headline(trace)

@@ -2,7 +2,6 @@ package traces
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"regexp"
 	"strings"
@@ -19,14 +18,24 @@ type jira struct{ markup }
 func writeJira(w io.Writer, d *Document, c *Choice) error {
 	var j jira
 	for _, runs := range bySpec(d.Runs) {
-		shown, _ := c.Of(runs)
+		a := d.Assessment(runs[0].Spec)
+		shown, _ := c.Of(runs, a)
 		for i := range shown {
 			j.behaviour(shown[i].Trace)
-			for _, l := range fixLines(runs, false) {
-				j.line("%s %s\n", l.mark.text, jiraText(l.text))
+			if command := shown[i].Command; command != "" {
+				j.block("$ " + command)
 			}
-			if c.Command != nil {
-				j.block("$ " + c.Command(shown[i].Trace))
+		}
+		if shown == nil {
+			mark, text, _ := overall(runs)
+			j.line("h3. %s\n\n%s %s\n", jiraText(titleOf(runs)), mark, jiraText(text))
+		}
+		for _, x := range fixItems(runs, a) {
+			j.line("%s %s\n", x.mark, jiraText(x.text))
+		}
+		for _, line := range append(caveats(runs), boundsOf(runs)) {
+			if line != "" {
+				j.line("%s\n", jiraText(line))
 			}
 		}
 	}
@@ -53,13 +62,13 @@ func (j *jira) block(lines ...string) {
 func (j *jira) behaviour(t *machine.Trace) {
 	c := chartOf(t)
 	end := endingOf(t)
-	j.line("h3. %s\n", jiraText(cmp.Or(strings.TrimSpace(t.Meaning), headline(t))))
-	j.line("%s in %s; %s\n", jiraText(headline(t)), jiraText(selection(t.Spec, "", t.Config)), jiraText(extent(t)))
+	j.line("h3. %s\n", jiraText(cmp.Or(strings.TrimSpace(meaningText(t.Meaning, t.Expected)), headline(t))))
+	j.line("%s in %s; %s\n", jiraText(headline(t)), jiraText(selection(t.Spec, t.Bug, t.Config)), jiraText(extent(t)))
 	j.row("||", "", "component", "step", "code")
 	for i := range t.Steps {
-		if i > 0 {
+		if i > 0 && !folded(t, i) {
 			text, _ := c.tell(t, i)
-			j.row("|", fmt.Sprint(i), c.lanes[c.at[i]], text, t.Steps[i].Doc)
+			j.row("|", stepNumber(t, i), c.lanes[c.at[i]], text, t.Steps[i].Doc)
 		}
 		if end != finite && i == t.Loop {
 			j.row("|", "", "", "forever:", "")

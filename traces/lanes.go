@@ -167,6 +167,28 @@ func endingOf(t *machine.Trace) ending {
 	return looping
 }
 
+// folded reports whether Steps[i] is shown together with the next step, because only time passes in
+// both. A loop never begins between them.
+func folded(t *machine.Trace, i int) bool {
+	return i+1 < len(t.Steps) && t.Steps[i].OnlyTime && t.Steps[i+1].OnlyTime && i != t.Loop
+}
+
+// firstFolded returns the first of the steps that are shown together with Steps[i], which is their last.
+func firstFolded(t *machine.Trace, i int) int {
+	for i > 0 && folded(t, i-1) {
+		i--
+	}
+	return i
+}
+
+// stepNumber returns the number of Steps[i], or a range such as 3-5 if earlier steps are folded into it.
+func stepNumber(t *machine.Trace, i int) string {
+	if first := firstFolded(t, i); first < i {
+		return fmt.Sprint(first, "-", i)
+	}
+	return fmt.Sprint(i)
+}
+
 // lead returns the start of the text about Steps[i]: its lane, if there are several. The lane is the
 // subject of a sentence.
 func (c *chart) lead(t *machine.Trace, i int) string {
@@ -189,7 +211,7 @@ func (c *chart) tell(t *machine.Trace, i int) (text, more string) {
 	if s.Text != "" {
 		return s.Text, actionText(t, i)
 	}
-	did := assigned(changes(t.Steps[i-1].Fields, s.Fields))
+	did := assigned(changes(t.Steps[firstFolded(t, i)-1].Fields, s.Fields))
 	for j := range s.Messages {
 		did = append(did, c.message(i, j))
 	}

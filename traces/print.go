@@ -106,6 +106,33 @@ func (p *printer) para(indent, hang int, spans ...span) {
 	end()
 }
 
+// command prints a command line. It breaks it before flags, with backslashes, so that it can be pasted.
+func (p *printer) command(indent int, command string) {
+	for _, line := range CommandLines(command, p.Width-indent) {
+		p.buf.WriteString(strings.Repeat(" ", indent) + p.paint(span{faint, line}) + "\n")
+	}
+}
+
+// CommandLines breaks a command line before flags, so that its lines have at most width columns if
+// possible. All but the last end with a backslash.
+func CommandLines(command string, width int) []string {
+	parts := strings.Split(Plain(command), " --")
+	lines := parts[:1:1]
+	for i, part := range parts[1:] {
+		last, room := &lines[len(lines)-1], width
+		if i+2 < len(parts) {
+			room -= len(` \`)
+		}
+		if columns(*last+" --"+part) <= room || strings.Count(*last, "'")%2 == 1 {
+			*last += " --" + part
+		} else {
+			*last += ` \`
+			lines = append(lines, "  --"+part)
+		}
+	}
+	return lines
+}
+
 func (p *printer) paint(s span) string {
 	if !p.Color || s.style == normal || s.text == "" {
 		return s.text

@@ -17,7 +17,8 @@ type test struct {
 	at      machine.Location
 }
 
-// status is the status of a test. A broken test could not be judged completely.
+// status is the status of a test. A broken test could not be checked completely. A skipped one has
+// shown nothing, or only what is known, and does not affect the exit code.
 type status uint8
 
 const (
@@ -27,34 +28,38 @@ const (
 	skipped
 )
 
-// statusOf returns the status of a result.
-func statusOf(r *machine.Result) status {
-	switch {
-	case r.Known():
-		return skipped
-	case r.Verdict == machine.Incomplete:
-		return broken
-	case r.Verdict == machine.Violated || r.Verdict == machine.Unreachable:
-		return failed
+// testOf returns the test for a result. Ended is why its search ended early, or "".
+func testOf(r *machine.Result, ended string) test {
+	t := test{name: r.Property, kind: string(r.Kind), shown: Behaviour{Trace: r.Trace, Result: r}, at: r.Location}
+	t.message = r.Property + ": " + outcome(r)
+	if why := cmp.Or(r.Reason, ended); why != "" && r.Status() == machine.Undecided {
+		t.message += ", since " + why
 	}
-	return passed
+	if r.Meaning != "" {
+		t.message += ": " + meaningText(r.Meaning, r.Expected)
+	}
+	switch r.Status() {
+	case machine.Failed:
+		t.status = failed
+	case machine.KnownGap:
+		t.status, t.message = skipped, "known gap: "+r.Gap+" ("+r.Property+" is "+verdictText(r)+")"
+	case machine.Vacuous:
+		t.status, t.message = skipped, vacuousText(r)
+	case machine.Undecided:
+		t.status = broken
+		if abandoned(r) { // another test of the search fails
+			t.status = skipped
+		}
+	}
+	return t
 }
 
 // testsOf returns a test for each property of a search, and one for the search if these do not show
 // how it ended.
 func testsOf(r *machine.Run) (all []test) {
 	why := cmp.Or(r.Crash, r.Incomplete)
-	for _, res := range r.Results {
-		t := test{res.Property, statusOf(&res), res.Property + ": " + outcome(&res), string(res.Kind), Behaviour{Trace: res.Trace, Result: &res}, res.Location}
-		if t.status == broken && why != "" {
-			t.message += ", since " + why
-		}
-		if t.status == skipped {
-			t.message = "known gap: " + res.Gap + " (" + res.Property + " is " + verdictText(&res) + ")"
-		} else if res.Meaning != "" {
-			t.message += ": " + res.Meaning
-		}
-		all = append(all, t)
+	for i := range r.Results {
+		all = append(all, testOf(&r.Results[i], why))
 	}
 	switch f := r.FaultTrace; {
 	case f != nil:
@@ -62,9 +67,15 @@ func testsOf(r *machine.Run) (all []test) {
 	case why != "" && !slices.ContainsFunc(all, func(t test) bool { return t.status == broken }):
 		return append(all, test{name: "search", status: broken, kind: "incomplete", message: "incomplete: " + why, at: r.Location})
 	case all == nil:
-		return []test{{name: "search", at: r.Location}}
+		return []test{{name: "search", status: broken, kind: "incomplete", message: "incomplete: no property was checked", at: r.Location}}
 	}
 	return all
+}
+
+// qualified reports whether a test passes, but its verdict says less than "holds".
+func (t *test) qualified() bool {
+	r := t.shown.Result
+	return t.status == passed && verdictText(r) != string(r.Verdict)
 }
 
 // details returns the trace of a test and the command that repeats its search.

@@ -31,13 +31,14 @@ func writeVerdicts(w io.Writer, d *Document, _ *Choice) error {
 
 // verdictText returns a verdict with its qualifications.
 func verdictText(r *machine.Result) string {
-	switch {
-	case r.Bound > 0:
-		return fmt.Sprintf("%s (bounded: %s cut)", r.Verdict, Plural(r.Bound, "state"))
-	case r.Vacuous:
-		return string(r.Verdict) + " (says nothing)"
+	text := string(r.Verdict)
+	if r.Vacuous {
+		text += " vacuously"
 	}
-	return string(r.Verdict)
+	if r.Bound > 0 {
+		text += fmt.Sprintf(" (bounded: %s cut)", Plural(r.Bound, "state"))
+	}
+	return text
 }
 
 // outcome returns the verdict and the length of its trace.
@@ -46,7 +47,7 @@ func outcome(r *machine.Result) string {
 	if showsSteps(r) {
 		s += ", " + Plural(uint64(max(r.Steps, 0)), "step")
 	}
-	if r.Known() {
+	if r.Gap != "" {
 		s += ", a known gap"
 	}
 	return s
@@ -68,12 +69,13 @@ func verdictCell(r *machine.Result) span {
 	if showsSteps(r) {
 		mark += " " + humanize.Comma(int64(r.Steps))
 	}
-	switch {
-	case r.Bound > 0:
+	if r.Vacuous {
+		mark += " vacuous"
+	}
+	if r.Bound > 0 {
 		mark += " bounded"
-	case r.Vacuous:
-		mark += " says nothing"
-	case r.Known():
+	}
+	if r.Status() == machine.KnownGap {
 		mark = "(" + mark + ")"
 	}
 	return span{s, mark}

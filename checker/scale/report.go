@@ -44,7 +44,7 @@ func (s *Search) Report(why string) (r *machine.Run, err error) {
 		})
 	}
 	r.Incomplete, r.MemoryBytes, r.Seconds = why, s.o.MaxMemory, time.Since(s.started).Seconds()
-	r.LeaveOut(m.Asked(s.o.Properties), s.o.Properties != nil, checker.NoSteps(m))
+	r.LeaveOut(m.Asked(s.o.Properties), checker.NoSteps(m))
 	return r.Reported(), err
 }
 

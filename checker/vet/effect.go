@@ -46,12 +46,14 @@ func EffectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 }
 
 // CheckSettings returns a machine.SelectionError for each setting in set that has no effect in any of
-// the scenarios, neither with the fixes nor without. An empty name stands for the defaults.
+// the scenarios, neither with the fixes nor without. A value that the setting has anyway is no
+// error. An empty name stands for the defaults.
 func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set story.Settings, fixes []string) error {
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(set)) {
 		if slices.ContainsFunc(scenarios, func(scenario string) bool {
-			return EffectOf(ctx, e, machine.Selection{Scenario: scenario, Set: set, Fix: fixes}, name) != NoEffect ||
+			return isDefault(e, machine.Selection{Scenario: scenario, Set: set, Fix: fixes}, name) ||
+				EffectOf(ctx, e, machine.Selection{Scenario: scenario, Set: set, Fix: fixes}, name) != NoEffect ||
 				len(fixes) > 0 && EffectOf(ctx, e, machine.Selection{Scenario: scenario, Set: set}, name) != NoEffect
 		}) {
 			continue
@@ -67,6 +69,23 @@ func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set 
 		}})
 	}
 	return errors.Join(errs...)
+}
+
+// isDefault reports whether a selection gives a setting its default, or the value of the scenario.
+func isDefault(e *model.Entry, sel machine.Selection, name string) bool {
+	with, err := e.Machine(sel)
+	if err != nil {
+		return false
+	}
+	i := slices.IndexFunc(with.Config.Settings, func(s machine.Setting) bool { return s.Name == name || s.Key == name })
+	if i < 0 {
+		return false
+	}
+	given := with.Config.Settings[i]
+	sel.Set = maps.Clone(sel.Set)
+	delete(sel.Set, name)
+	without, err := e.Machine(sel)
+	return given.Value == given.Default || err == nil && slices.Contains(without.Config.Settings, given)
 }
 
 func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name string) Effect {

@@ -214,10 +214,10 @@ var mistakes = []struct {
 	{"witness that is not reached", "Ten is never reached in the default configuration", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Reachable("Ten", func(s *S) bool { return s.N == 10 || !bad }))
 	}},
-	{"implication that is vacuous", "property Ten says nothing", func(s spec, bad bool, l *line) {
+	{"implication that is vacuous", "property Ten holds vacuously", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Implies("Ten", func(s *S) bool { return s.N == 10 || !bad }, func(s *S) bool { return true }))
 	}},
-	{"leads-to that is vacuous", "property Ten says nothing", func(s spec, bad bool, l *line) {
+	{"leads-to that is vacuous", "property Ten holds vacuously", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.LeadsTo("Ten", func(s *S) bool { return s.N == 10 || !bad }, func(s *S) bool { return true }))
 	}},
 	{"String that panics", "field N: its String method panics", func(s spec, bad bool, _ *line) {

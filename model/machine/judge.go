@@ -189,18 +189,13 @@ func (m *Machine) Asked(properties []int) []int {
 	return slices.Compact(asked)
 }
 
-// Reported completes the results of a search. It removes those that
-// nobody has asked for: a default property that is not violated.
+// Reported completes the results of step invariants that are limited to some actions, and returns r.
 func (r *Run) Reported() *Run {
 	for i := range r.Results {
 		if p := &r.Machine.Properties[r.Machine.Property(r.Results[i].Property)]; p.Of != nil {
 			r.attribute(p, &r.Results[i])
 		}
 	}
-	r.Results = slices.DeleteFunc(r.Results, func(res Result) bool {
-		p := r.Machine.Property(res.Property)
-		return r.Machine.Properties[p].Default && res.Verdict != Violated
-	})
 	return r
 }
 

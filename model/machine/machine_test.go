@@ -169,7 +169,7 @@ func TestSelectionErrors(t *testing.T) {
 		{"name and key", machine.Selection{Set: map[string]any{"clients": 2, "lock.clients.max": 2}}, "lock: lock.clients.max=2: clients is the same setting"},
 		{"no number", machine.Selection{Set: map[string]any{"clients": "two"}}, "lock: clients=two: want 1 to 3"},
 		{"no such choice", machine.Selection{Set: map[string]any{"paint": "blue"}}, "lock: paint=blue: want red|green"},
-		{"no such fix", machine.Selection{Fix: []string{"durabel"}}, "lock: no such fix: durabel; have on, off, durable, slow"},
+		{"no such fix", machine.Selection{Fix: []string{"durabel"}}, "lock: no such fix: durabel; have on, off, complete, durable, slow"},
 		{"off and more", machine.Selection{Fix: []string{"off", "slow"}}, "lock: off: want it alone"},
 		{"a fix is no setting", machine.Selection{Set: map[string]any{"slow": "on"}}, "lock: no such setting: slow; have clients, fast, paint"},
 		{"no such scenario", machine.Selection{Scenario: "four"}, "lock: no such scenario: four; have three, wrong"},
@@ -177,7 +177,7 @@ func TestSelectionErrors(t *testing.T) {
 		{"all at once", machine.Selection{Set: map[string]any{"clients": "0", "fats": "1"}, Fix: []string{"x"}},
 			"lock: clients=0: want 1 to 3\n" +
 				"lock: no such setting: fats; have clients, fast, paint\n" +
-				"lock: no such fix: x; have on, off, durable, slow"},
+				"lock: no such fix: x; have on, off, complete, durable, slow"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, err := lockEntry(nil).Machine(c.sel)

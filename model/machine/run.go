@@ -30,8 +30,10 @@ type Run struct {
 	Location Location `json:"location,omitzero"`  // definition of the spec
 	Symmetry []string `json:"symmetry,omitempty"` // symmetric sets; if present, states are orbits
 	// LeftOut lists the symmetric sets that the search did not use, and the properties that it
-	// did not judge because of its options.
+	// did not check because of its options. Second has the counts of the search that checked these
+	// properties without the options, if there was one.
 	LeftOut []LeftOut `json:"leftOut,omitempty"`
+	Second  *Counts   `json:"second,omitempty"`
 
 	// Walk is set for random walks. Distinct is then 0, Depth is the number of
 	// states of the longest walk, and Cut is the number of walks that reached the bound.
@@ -103,24 +105,6 @@ func (r *Run) Returns() bool {
 	return r.Fault == nil || !slices.Contains([]FaultKind{Endless, Exits, Crashes}, r.Fault.Fault.Kind)
 }
 
-// LeaveOut orders the results like the requested properties. It adds the reason for each one that was
-// not judged. If they were requested by name, or if no other was judged, these are also incomplete.
-func (r *Run) LeaveOut(requested []int, named bool, why func(property int) LeftOut) {
-	judged := r.Results
-	r.Results = nil
-	named = named || !slices.ContainsFunc(judged, func(res Result) bool { return !r.Machine.Properties[r.Machine.Property(res.Property)].Default })
-	for _, p := range requested {
-		i := slices.IndexFunc(judged, func(res Result) bool { return res.Property == r.Machine.Properties[p].Name })
-		if i >= 0 {
-			r.Results = append(r.Results, judged[i])
-			continue
-		}
-		if r.LeftOut = append(r.LeftOut, why(p)); named {
-			r.Results = append(r.Results, r.Machine.Properties[p].Result(Incomplete))
-		}
-	}
-}
-
 // LeftOut is a symmetric set that a search did not use, or a property that it did not judge.
 type LeftOut struct {
 	Property string `json:"property,omitempty"`
@@ -152,15 +136,20 @@ type Values struct {
 	More   bool   `json:"more,omitempty"`
 }
 
-// Result is the result of a search for one property. Commands add Gap and Compared.
+// Result is the result of a search for one property. Commands add Required and Compared.
 type Result struct {
-	Property string  `json:"property"`
-	Kind     Kind    `json:"kind"`
-	Meaning  string  `json:"meaning,omitempty"`
+	Property string `json:"property"`
+	Kind     Kind   `json:"kind"`
+	Meaning  string `json:"meaning,omitempty"`
+	// Expected reports whether Meaning says what should be true, although the verdict is that it is not.
+	Expected bool    `json:"expected,omitempty"`
 	Verdict  Verdict `json:"verdict"`
 	// Gap explains why the property stays violated with the fix, if the spec lists this
-	// violation as known. Then it does not affect the exit code.
-	Gap string `json:"gap,omitempty"`
+	// violation as known. Then it does not affect the exit code, unless it is Required.
+	Gap      string `json:"gap,omitempty"`
+	Required bool   `json:"required,omitempty"`
+	// Reason is why the verdict is incomplete. [Run.Settle] sets it.
+	Reason string `json:"reason,omitempty"`
 	// Compared is the result with the opposite fixes, if known.
 	Compared *Compared `json:"compared,omitempty"`
 	// Location is where the spec defines the property.
@@ -194,11 +183,19 @@ func (p *Property) Result(v Verdict) Result {
 	if v == Violated {
 		r.Gap = p.Gap
 	}
+	r.Expected = r.Meaning != "" && (v == Unreachable || v == Violated && p.Violated == "")
 	return r
 }
 
-// Known reports whether the property is violated and the spec lists this as a known gap.
-func (r *Result) Known() bool { return r.Gap != "" && r.Verdict == Violated }
+// Compare adds the known verdicts of a search with other fixes to the results of r.
+func (r *Run) Compare(other *Run) {
+	for i := range r.Results {
+		res := &r.Results[i]
+		if c := other.Result(res.Property); c != nil && c.Verdict != Incomplete {
+			res.Compared = &Compared{Fixes: other.Config.Fixes(), Verdict: c.Verdict, Steps: c.Steps}
+		}
+	}
+}
 
 // Compared is the result for the same property without the fixes or, if the search had none,
 // with the fix of the spec.

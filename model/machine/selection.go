@@ -10,8 +10,11 @@ import (
 type Selection struct {
 	Scenario string         `json:"scenario"` // the name of a scenario; empty for the defaults of the settings
 	Set      map[string]any `json:"set"`      // values as fmt.Sprint prints them: 3 and "3" are the same
-	Fix      []string       `json:"fix"`      // names of fixes; "on" for all parts of the real fix, or "off"
+	Fix      []string       `json:"fix"`      // names of fixes; "on" for all parts of the real fix, "complete", or "off"
 }
+
+// Fixes reports whether the selection switches on some fix.
+func (s Selection) Fixes() bool { return len(s.Fix) > 0 && s.Fix[0] != "off" }
 
 // Case is a configuration that a spec names, as a scenario or in a claim.
 type Case struct {

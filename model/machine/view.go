@@ -76,7 +76,7 @@ func (m *Machine) limitToActions(p *Property) error {
 	return nil
 }
 
-// attribute completes the result of a property with Of. It says nothing if its actions are never taken. The
+// attribute completes the result of a property with Of. It holds vacuously if its actions are never taken. The
 // last step of its counterexample must be one of them, but a search names the first action that leads there.
 func (r *Run) attribute(p *Property, res *Result) {
 	res.Vacuous = res.Verdict == Holds && !slices.ContainsFunc(r.Actions, func(c Count) bool { return c.Steps > 0 && names(p.Of, c.Action) })

@@ -30,7 +30,7 @@ func TestNoNetwork(t *testing.T) {
 		return file
 	}
 	for file, text := range map[string]string{
-		"cmd/mc/cli/serve.go": "package cli\n\nfunc (a *app) serveExplorer(string) error { return nil }\n",
+		"cmd/mc/cli/serve.go": "package cli\n\nfunc (a *app) serveExplorer(map[string][]string, int) error { return nil }\n",
 		"explore/server.go":   "package explore\n",
 	} {
 		replace[filepath.Join(repository, file)] = write(filepath.Base(file), text)

@@ -35,6 +35,9 @@ func TestCommand(t *testing.T) {
 			t.Fatalf("%s: %v", line, err)
 		}
 		got, _ := s.targets(a)
+		a.errs = slices.DeleteFunc(a.errs, func(err error) bool { // a claim may be that a setting has none
+			return strings.Contains(err.Error(), "has no effect")
+		})
 		if len(a.errs) > 0 || len(got) != 1 {
 			t.Fatalf("%s: %d searches, errors %v", line, len(got), a.errs)
 		}

@@ -1,0 +1,122 @@
+package machine
+
+import (
+	"cmp"
+	"slices"
+)
+
+// An obligation is one property of one configuration that somebody has asked mc to check. Freedom
+// from deadlock is a property like any other. [Machine.NewRun] lists the obligations before any
+// search, each as an incomplete [Result]. After that, the list only changes by [Run.Decide], which
+// can neither add nor remove an entry. So an engine that skips a property, is never started, or
+// crashes leaves its obligations incomplete. Exit codes, all formats, the page and package modeltest
+// read nothing but [Result.Status] and [Run.Passed].
+
+// Status is what a [Result] means for whoever asked for it.
+type Status string
+
+// The statuses. Only the first three allow exit code 0.
+const (
+	Passed    Status = "passed"     // it holds, or the witness is reachable
+	Vacuous   Status = "vacuous"    // it holds, but only because its antecedent is never true
+	KnownGap  Status = "known gap"  // it is violated, the spec says so, and it is not Required
+	Undecided Status = "incomplete" // no search has decided it
+	Failed    Status = "failed"     // it is violated, or the witness is unreachable
+)
+
+// Status returns what the verdict means for whoever asked for the property.
+func (r *Result) Status() Status {
+	switch {
+	case r.Verdict == Violated && r.Gap != "" && !r.Required:
+		return KnownGap
+	case r.Verdict == Violated, r.Verdict == Unreachable:
+		return Failed
+	case r.Verdict == Holds && r.Vacuous:
+		return Vacuous
+	case r.Verdict == Holds, r.Verdict == Reached:
+		return Passed
+	}
+	return Undecided
+}
+
+// Fails reports whether the property is violated or the witness unreachable, be that a known gap or not.
+func (r *Result) Fails() bool { return r.Status() == Failed || r.Status() == KnownGap }
+
+// Holds reports whether the property holds, perhaps vacuously, or the witness is reachable.
+func (r *Result) Holds() bool { return r.Status() == Passed || r.Status() == Vacuous }
+
+// Has reports whether some result has the status.
+func (r *Run) Has(s Status) bool {
+	return slices.ContainsFunc(r.Results, func(res Result) bool { return res.Status() == s })
+}
+
+// Passed reports whether the search has ended normally, had something to check, and has left no
+// obligation failed or undecided.
+func (r *Run) Passed() bool {
+	ended := r.Crash == "" && r.Incomplete == "" && r.Fault == nil && r.FaultTrace == nil
+	return ended && len(r.Results) > 0 && !r.Has(Failed) && !r.Has(Undecided)
+}
+
+// Require makes the known gaps of r count as failures.
+func (r *Run) Require() {
+	for i := range r.Results {
+		r.Results[i].Required = true
+	}
+}
+
+// Decide replaces incomplete results of r by those with a verdict. It ignores results for other
+// properties, and never changes a verdict.
+func (r *Run) Decide(results []Result) {
+	for _, found := range results {
+		own := r.Result(found.Property)
+		if own != nil && own.Verdict == Incomplete && found.Verdict != Incomplete {
+			found.Required = own.Required
+			*own = found
+		}
+	}
+}
+
+// Settle copies the counts and all else from the run of a search to r, except for the list of
+// obligations: that only changes as by [Run.Decide]. Results that stay incomplete get a Reason.
+func (r *Run) Settle(search *Run) {
+	obligations := r.Results
+	*r = *search
+	r.Results = obligations
+	r.Decide(search.Results)
+	for i := range r.Results {
+		if res := &r.Results[i]; res.Verdict == Incomplete {
+			res.Reason = r.whyUndecided(res.Property)
+		}
+	}
+}
+
+// EndedAtViolation is the Reason of an obligation that a search gave up because another one had failed.
+const EndedAtViolation = "the search ended at a violation"
+
+func (r *Run) whyUndecided(property string) string {
+	if why := cmp.Or(r.Crash, r.Incomplete); why != "" {
+		return why
+	}
+	if r.Has(Failed) {
+		return EndedAtViolation
+	}
+	for _, l := range r.LeftOut {
+		if l.Property == property {
+			return l.Reason
+		}
+	}
+	return "the search did not check it"
+}
+
+// LeaveOut gives r a result for each requested property, in their order. Those that the search did
+// not check are incomplete, and are added to r.LeftOut with the reason that why returns.
+func (r *Run) LeaveOut(requested []int, why func(property int) LeftOut) {
+	checked := r.Results
+	for _, p := range requested {
+		if r.Result(r.Machine.Properties[p].Name) == nil {
+			r.LeftOut = append(r.LeftOut, why(p))
+		}
+	}
+	r.Results = r.Machine.NewRun(requested).Results
+	r.Decide(checked)
+}
