@@ -26,7 +26,7 @@ type Signature struct {
 	Bug      string // issue
 	Fixed    string // versions that do not have it; empty if there is none
 	Remedy   string // what to do until then
-	Needs    string // whose logs show the bug
+	Needs    string // whose logs show the bug; empty if it is only looked for after a certain event
 	Patterns []*Pattern
 	// Find returns a finding for each server that could have the bug, or nothing if none of the
 	// needed logs is there. The events are those of the patterns.
@@ -97,8 +97,11 @@ func (e *Event) Place() string { return fmt.Sprintf("%s:%d", filepath.Base(e.Fil
 // String returns the part of the message that the pattern describes.
 func (e *Event) String() string { return strings.Join(strings.Fields(e.args[0]), " ") }
 
+// Contains reports whether the whole message, with its stack trace, contains a text.
+func (e *Event) Contains(text string) bool { return strings.Contains(e.text, text) }
+
 // Repeated reports whether the message stands for several that were written earlier.
-func (e *Event) Repeated() bool { return strings.Contains(e.text, "(Repeated ") }
+func (e *Event) Repeated() bool { return e.Contains("(Repeated ") }
 
 // Sorted returns the events that are not nil, in order of time.
 func Sorted(events ...*Event) []*Event {

@@ -3,6 +3,7 @@ package signatures
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"mc/model/logs"
 )
@@ -13,9 +14,9 @@ import (
 var appendWindow = logs.Signature{
 	Bug:      "RATIS-2145",
 	Fixed:    "Ratis 3.1.1 and Ozone 1.4.1",
-	Remedy:   "restart the follower, or transfer the leadership. It can happen again.",
+	Remedy:   "restart the follower, or let the leader take a snapshot and purge its log. It can happen again.",
 	Needs:    "the logs of the leader and its followers, with warnings",
-	Patterns: []*logs.Pattern{timedOut, unreachable, lost, notifies, receives, purges, dies, starts, rolls, opens, leads, follows},
+	Patterns: []*logs.Pattern{timedOut, unreachable, lost, notifies, receives, purges, dies, starts, rolls, opens, leads, follows, newer},
 	Find:     findAppendWindow,
 }
 
@@ -26,7 +27,12 @@ var (
 	unreachable = logs.Message("<leader>@<group>-><follower>-GrpcLogAppender: Timed out HEARTBEAT appendEntries",
 		"<leader>@<group>-><follower>-GrpcLogAppender: HEARTBEAT appendEntries Timeout")
 	lost     = logs.Message("<leader>@<group>-><follower>-AppendLogResponseHandler: Failed appendEntries")
-	notifies = logs.Message("<leader>@<group>-><follower>-GrpcLogAppender: notifyInstallSnapshot with firstAvailable=*followerNextIndex={next}")
+	notifies = logs.Message("<leader>@<group>-><follower>-GrpcLogAppender: " +
+		"notifyInstallSnapshot with firstAvailable=*followerNextIndex={next}")
+
+	// Releases after the fix word some messages differently: since Ratis 3.2.1, and since 3.3.0.
+	newer = logs.Message("<leader>@<group>-><peer>-InstallSnapshotNotification: ",
+		"<leader>@<group>-><peer>-GrpcLogAppender: Timed out appendEntries, *cid={id}:")
 
 	// Written by the follower.
 	purges   = logs.Message("<follower>@<group>-SegmentedRaftLog: purgeIndex: updateToMax old=*, new={index}, updated? true")
@@ -106,8 +112,9 @@ func findAppendWindow(in *logs.Logs) []logs.Finding {
 		case dies:
 			ended(a, e)
 			f := logs.Finding{Server: a.follower, For: in.End("").Sub(e.Time), Evidence: []*logs.Event{e}}
-			found = append(found, f.Say(logs.NotHit, "the log of %s failed at %s. It gets no entries since: see the error.", a.follower, clock(e.Time)))
-		case follows:
+			found = append(found, f.Say(logs.NotHit, "the log of %s failed at %s. It gets no entries since: "+
+				"see the error.", a.follower, clock(e.Time)))
+		case follows, newer:
 		default: // unreachable, lost, notifies, receives, starts
 			ended(a, e)
 		}
@@ -130,6 +137,9 @@ func (a *appender) judge(in *logs.Logs, end *logs.Event) logs.Finding {
 	stuck := until.Sub(a.last.Time)
 	f := logs.Finding{Server: a.follower, For: stuck, Evidence: logs.Sorted(a.first, a.last, a.purge, a.goesOn, end)}
 	switch {
+	case hasFix(in, a.leader, until):
+		return f.Say(logs.NotHit, "%s replied late at %s, but the release of its leader %s has the "+
+			"fix.", a.follower, clock(a.last.Time), a.leader)
 	case by == dies:
 		return f.Say(logs.NotHit, "%s replied late, and its log failed at %s.", a.follower, clock(until))
 	case by == notifies && stuck >= long && end.Int("next") <= a.index+1:
@@ -138,17 +148,20 @@ func (a *appender) judge(in *logs.Logs, end *logs.Event) logs.Finding {
 		f.Missing = fmt.Sprintf("the log of %s from %s to %s", a.follower, clock(a.first.Time.Add(-long)), clock(until))
 		return f.Say(logs.CannotTell, "%s replied late at %s, and no log shows whether it went on.", a.follower, clock(a.last.Time))
 	case by == rolls || by == opens || by == timedOut:
-		return f.Say(logs.NotHit, "%s replied late from %s on, but got more entries by %s without help.", a.follower, clock(a.first.Time), clock(until))
+		return f.Say(logs.NotHit, "%s replied late from %s on, but got more entries by %s without "+
+			"help.", a.follower, clock(a.first.Time), clock(until))
 	case stuck < long && (by == unreachable || by == lost):
 		return f.Say(logs.NotHit, "%s could not be reached at %s, also not for heartbeats.", a.follower, clock(until))
 	case stuck < long && end != nil:
 		return f.Say(logs.NotHit, "%s replied late at %s, and went on %s later.", a.follower, clock(a.last.Time), length(stuck))
 	case stuck < long || a.goesOn == nil:
 		f.Missing = "the logs of the next minute in which clients write"
-		return f.Say(logs.CannotTell, "%s replied late at %s, and the leader %s wrote nothing until %s.", a.follower, clock(a.last.Time), a.leader, clock(until))
+		return f.Say(logs.CannotTell, "%s replied late at %s, and the leader %s wrote nothing until "+
+			"%s.", a.follower, clock(a.last.Time), a.leader, clock(until))
 	case a.purge == nil || a.first.Time.Sub(a.purge.Time) > long:
 		f.Missing = "a stack trace of " + a.follower + " (jstack): is its SegmentedRaftLogWorker in force0? Then its disk hangs"
-		return f.Say(logs.CannotTell, "%s gets nothing since %s, but its log did not purge segments, which this bug needs.", a.follower, clock(a.last.Time))
+		return f.Say(logs.CannotTell, "%s gets nothing since %s, but its log did not purge segments, "+
+			"which this bug needs.", a.follower, clock(a.last.Time))
 	}
 	f = f.Say(logs.Hit, "%s got no entries from %s to %s (%s), but answered heartbeats, while the leader %s went on.",
 		a.follower, clock(a.first.Time), clock(until), length(until.Sub(a.first.Time)), a.leader)
@@ -158,11 +171,18 @@ func (a *appender) judge(in *logs.Logs, end *logs.Event) logs.Finding {
 	return f
 }
 
+// hasFix reports whether a leader has written a message of a release with the fix by some time.
+func hasFix(in *logs.Logs, leader string, by time.Time) bool {
+	return slices.ContainsFunc(in.Events, func(e *logs.Event) bool {
+		return e.Pattern == newer && e.Get("leader") == leader && !e.Time.After(by)
+	})
+}
+
 // withoutTimeouts decides logs in which no request times out. They may begin after the last timeout.
 func withoutTimeouts(in *logs.Logs) logs.Finding {
 	var leader, elected, first *logs.Event // first is the leader's first new segment
 	for _, e := range in.Events {
-		if e.Get("leader") != "" {
+		if name := e.Get("leader"); name != "" && name != "null" { // Ratis prints null during an election
 			leader = e
 		}
 		if e.Pattern == leads {
@@ -179,7 +199,11 @@ func withoutTimeouts(in *logs.Logs) logs.Finding {
 		return f.Say(logs.CannotTell, "%s leads at %s, and its log is not there.", name, clock(leader.Time))
 	}
 	if elected != nil && elected.Get("leader") == name {
-		return logs.Finding{}.Say(logs.NotHit, "no request of %s timed out since it leads, from %s on.", name, clock(elected.Time))
+		return logs.Finding{}.Say(logs.NotHit, "no request of %s timed out since it became the leader at "+
+			"%s.", name, clock(elected.Time))
+	}
+	if hasFix(in, name, in.End("")) {
+		return logs.Finding{}.Say(logs.NotHit, "the release of the leader %s has the fix.", name)
 	}
 	behind := slices.DeleteFunc(in.Servers(), func(m string) bool { return m == name })
 	for _, e := range in.Events {
@@ -187,7 +211,8 @@ func withoutTimeouts(in *logs.Logs) logs.Finding {
 		case e.Pattern == notifies || e.Pattern == starts || e.Pattern == lost:
 			f.Missing = fmt.Sprintf("older logs of %s and %s", name, e.Get("follower"))
 			f.Evidence = []*logs.Event{e}
-			return f.Say(logs.CannotTell, "%s was restarted, or needed a snapshot, at %s, and no log shows why.", e.Get("follower"), clock(e.Time))
+			return f.Say(logs.CannotTell, "%s was restarted, or needed a snapshot, at %s, "+
+				"and no log shows why.", e.Get("follower"), clock(e.Time))
 		case e.Pattern != rolls && e.Pattern != opens:
 		case e.Get("member") == name && first == nil:
 			first = e

@@ -41,7 +41,7 @@ var recordings = []struct {
 	{"hang-*", "RATIS-2145", logs.Hit, "ozone-om-1 got no entries from 16:43:14"},
 	{"restarted-*", "RATIS-2145", logs.Hit, "(22s)"},
 	{"slow-*", "RATIS-2145", logs.NotHit, "no request of x1 timed out"},
-	{"slow-*", "HDDS-17573", logs.NotHit, "x2 installed a snapshot at 16:49:49, and used it"},
+	{"slow-*", "HDDS-17573", logs.NotHit, "x2 installed a snapshot at 16:49:49, and reloaded"},
 	{"idle-*", "RATIS-2145", logs.CannotTell, "next minute in which clients write"},
 	{"disk-hangs-*", "RATIS-2145", logs.Hit, "A disk that hangs looks the same"},
 	{"incomplete-leader*", "RATIS-2145", logs.CannotTell, "the log of n3 from 20:30:07"},
@@ -51,8 +51,8 @@ var recordings = []struct {
 	{"first-purge-*", "RATIS-2145", logs.Hit, "scm2 got no entries"},
 	{"unreachable-*", "RATIS-2145", logs.NotHit, "also not for heartbeats"},
 	{"leader-only.log", "HDDS-17573", logs.NotHit, "as its leader says"},
-	{"install-stuck.log", "HDDS-17573", logs.Hit, "refused all entries until 21:14:46"},
-	{"install-used.log", "HDDS-17573", logs.NotHit, "used it at 21:16:10"},
+	{"install-stuck.log", "HDDS-17573", logs.Hit, "rejected all AppendEntries until 21:14:46"},
+	{"install-used.log", "HDDS-17573", logs.NotHit, "reloaded at 21:16:10"},
 	{"datanode.log", "HDDS-17430", logs.Hit, "could not commit a block"},
 	{"scm.log", "HDDS-17067", logs.CannotTell, "audit log of SCM"},
 }
@@ -86,6 +86,15 @@ var periods = []struct{ files, bug, begin, end string }{
 	{"unreachable-*", "RATIS-2145", "", ""},
 	{"install-stuck.log", "HDDS-17573", "2026-12-17 21:14:22,000", ""},
 	{"install-used.log", "HDDS-17573", "", ""},
+	{"released/om-slow-disk/*.gz", "HDDS-17573", "2026-12-25 13:10:41,436", ""},
+	{"released/om-download-refused/*.gz", "HDDS-17573", "2026-12-25 13:04:29,557", ""},
+	{"released/om-recovers/*.gz", "HDDS-17573", "", ""},
+	{"released/om-recovers/*.gz", "finding 3", "", ""},
+	{"released/om-finding1/*.gz", "finding 1", "2026-12-25 12:50:24,943", "2026-12-25 12:50:24,944"},
+	{"released/om-finding2/*.gz", "finding 2", "2026-12-25 13:12:08,068", ""},
+	{"released/om-finding2/*.gz", "finding 3", "", ""},
+	{"released/ratis-finding3/*.gz", "finding 3", "2026-12-25 12:39:39,049", ""},
+	{"released/ratis-finding3/*.gz", "RATIS-2145", "", ""},
 	{"datanode.log", "HDDS-17430", "2026-05-11 14:03:24,077", ""},
 }
 
@@ -163,16 +172,24 @@ func read(t *testing.T, pattern string) (texts, times []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	large, most := strings.HasPrefix(pattern, "released/"), 12
+	if large {
+		most = 2
+	}
+	seen := map[*logs.Pattern]int{}
 	for _, e := range in.Events {
-		times = append(times, e.Time.Format("2006-01-02 15:04:05,000"))
+		seen[e.Pattern]++
+		if n := seen[e.Pattern]; !large || n&(n-1) == 0 { // a message may be repeated a thousand times
+			times = append(times, e.Time.Format("2006-01-02 15:04:05,000"))
+		}
 	}
 	times = slices.Compact(times)
-	if os.Getenv("MC_LONG") == "" && len(times) > 12 {
-		every := len(times) / 12
-		for i := range 12 {
-			times[i] = times[i*every]
+	if os.Getenv("MC_LONG") == "" && len(times) > most {
+		every := len(times) / most
+		for i := range most {
+			times[i] = times[(i+1)*every-1]
 		}
-		times = times[:12]
+		times = times[:most]
 	}
 	for _, name := range files {
 		f, err := os.Open(name)
