@@ -36,11 +36,12 @@ type reproduction struct {
 
 var (
 	quick = flag.Bool("quick", false, "run only the quick reproductions, once each")
+	keep  = flag.Bool("keep", false, "keep the data and logs of runs that pass")
 	list  = flag.Bool("list", false, "list the reproductions instead of running them")
 	times = flag.Int("times", 0, "run each reproduction `N` times (default 3 for most)")
 )
 
-const usage = `usage: test/ozone/run [--quick] [--list] [--times N] [NAME...]
+const usage = `usage: test/ozone/run [--quick] [--list] [--keep] [--times N] [NAME...]
 
 NAME is the name of a reproduction, its beginning up to a hyphen, or a bug.
 The exit code is 0 if all ran as mc predicts, 1 if not, and 2 if none could run.
