@@ -294,6 +294,7 @@ func (p *Path) draw(e *model.Entry, m *machine.Machine) (*Drawings, error) {
 		return nil, err
 	}
 	t := m.Trace(b)
+	causality.AddFlows(t)
 	if i := m.Property(p.Property); i >= 0 && m.Shows(b, machine.Goal{Property: i}) == nil {
 		run := m.NewRun([]int{i})
 		run.Results[0] = m.Properties[i].Result(m.Properties[i].Kind.Shown())

@@ -98,7 +98,8 @@ func (c *Choice) Each(d *Document) (all []Behaviour) {
 
 // wanted reports whether the trace of a result is a candidate for printing.
 func (c *Choice) wanted(r *machine.Result) bool {
-	return r.Status() == machine.Failed || slices.Contains(c.Properties, r.Property) || c.All && r.Status() == machine.KnownGap
+	everything := c.All && slices.Contains(c.Properties, "all")
+	return everything || r.Status() == machine.Failed || slices.Contains(c.Properties, r.Property) || c.All && r.Fails()
 }
 
 // Of returns the behaviours to print for the runs of one spec, and the number of omitted

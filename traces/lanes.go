@@ -27,6 +27,9 @@ type arrow struct {
 	takers []int  // steps that receive it, ascending
 	call   bool   // received in the same step
 	reply  string // the answer to a call, if any
+	lostBy int    // the step that loses it; 0 if none does
+	isCopy bool   // it is the duplicate of another message
+	again  []int  // the takers that receive it once more
 	next   int    // in a loop, the step that receives it in the next iteration; -1 if none does
 }
 
@@ -72,6 +75,11 @@ func chartOf(t *machine.Trace) *chart {
 			}
 			c.messages[i][j] = a
 			c.arrows[a].takers = append(c.arrows[a].takers, i)
+			if m.Lost {
+				c.arrows[a].lostBy = i
+			} else if m.Copy {
+				c.arrows[a].again = append(c.arrows[a].again, i)
+			}
 		}
 		for j, m := range s.Messages {
 			if !sends(m) {
@@ -81,7 +89,9 @@ func chartOf(t *machine.Trace) *chart {
 			if !m.Call {
 				last[m.ID] = len(c.arrows)
 			}
-			c.arrows = append(c.arrows, arrow{text: cmp.Or(m.Text, m.ID), from: i, to: c.lane(m.To), call: m.Call, reply: m.Reply, next: -1})
+			c.arrows = append(c.arrows, arrow{
+				text: cmp.Or(m.Text, m.ID), from: i, to: c.lane(m.To), call: m.Call, reply: m.Reply, isCopy: m.Copy, next: -1,
+			})
 		}
 	}
 	if endingOf(t) == looping {
@@ -102,24 +112,43 @@ func (c *chart) nextRound(t *machine.Trace, last map[string]int) {
 	}
 }
 
-// withLanes returns the trace for pictures. If the spec has no drawings, the first argument of a step
-// is its lane, provided that these arguments are few and belong to the same parameter.
+// withLanes returns the trace for sequence charts. If the spec draws no steps, the lanes and messages are
+// those that were derived from it. Its actors come first, sorted.
 func withLanes(t *machine.Trace) *machine.Trace {
-	const most = 8
+	const mostLanes = 12
 	drawn := *t
-	drawn.Steps = slices.Clone(t.Steps)
-	parameters, values := map[string]bool{}, map[string]bool{}
-	for i, s := range t.Steps {
-		if len(s.Args) > 0 && !strings.HasPrefix(s.Args[0].Value, "{") { // a message or a set does not act
-			lane := s.Args[0].Name + " " + s.Args[0].Value
-			drawn.Steps[i].Lane = lane
-			parameters[s.Args[0].Name], values[lane] = true, true
+	drawn.Steps, drawn.Lanes = slices.Clone(t.Steps), nil
+	for i := 1; i < len(t.Steps); i++ {
+		flow := t.Steps[i].Flow
+		if flow == nil {
+			return t
+		}
+		drawn.Steps[i].Lane, drawn.Steps[i].Messages = flow.Actor, flow.Messages
+		drawn.Lanes = append(drawn.Lanes, flow.Actor)
+		for _, m := range flow.Messages {
+			if sends(m) {
+				drawn.Lanes = append(drawn.Lanes, m.To)
+			}
 		}
 	}
-	if !slices.Equal(t.Lanes, []string{t.Spec}) || len(parameters) != 1 || len(values) > most {
+	sortLanes(drawn.Lanes)
+	drawn.Lanes = slices.Compact(drawn.Lanes)
+	if len(drawn.Lanes) == 0 || len(drawn.Lanes) > mostLanes {
 		return t
 	}
 	return &drawn
+}
+
+// sortLanes sorts lanes by the first appearance of their kind, and those of a kind by their numbers.
+func sortLanes(lanes []string) {
+	kind := func(lane string) string { return strings.TrimRight(lane, "0123456789") }
+	first := map[string]int{}
+	for i, lane := range slices.Backward(lanes) {
+		first[kind(lane)] = i
+	}
+	slices.SortFunc(lanes, func(a, b string) int {
+		return cmp.Or(first[kind(a)]-first[kind(b)], len(a)-len(b), strings.Compare(a, b))
+	})
 }
 
 // useLanes finds the lanes with steps or messages, in the order of the spec. Undeclared
@@ -189,14 +218,13 @@ func stepNumber(t *machine.Trace, i int) string {
 	return fmt.Sprint(i)
 }
 
-// lead returns the start of the text about Steps[i]: its lane, if there are several. The lane is the
-// subject of a sentence.
+// lead returns the start of the text about Steps[i]: its lane, if there are several.
 func (c *chart) lead(t *machine.Trace, i int) string {
 	switch {
 	case len(c.lanes) < 2:
 		return ""
-	case t.Steps[i].Text != "":
-		return c.lanes[c.at[i]] + " "
+	case t.Steps[i].Flow != nil:
+		return "" // the action has its actor as an argument
 	}
 	return c.lanes[c.at[i]] + ": "
 }
@@ -213,7 +241,9 @@ func (c *chart) tell(t *machine.Trace, i int) (text, more string) {
 	}
 	did := assigned(changes(t.Steps[firstFolded(t, i)-1].Fields, s.Fields))
 	for j := range s.Messages {
-		did = append(did, c.message(i, j))
+		if s.Flow == nil { // otherwise the changes say it
+			did = append(did, c.message(i, j))
+		}
 	}
 	return s.String(), strings.Join(did, "; ")
 }
@@ -230,6 +260,8 @@ func (c *chart) message(i, j int) string {
 		return "sends " + a.text + " to " + c.lanes[a.to] + " (" + a.later() + ")"
 	case a.from == i:
 		return "sends " + a.text + " to " + c.lanes[a.to]
+	case a.lostBy == i:
+		return "loses " + a.text
 	case a.from < 0:
 		return "receives " + a.text + ", in flight from the start"
 	}

@@ -155,11 +155,29 @@ func TestElements(t *testing.T) {
 // TestWithLanes checks the lanes of specs without drawings.
 func TestWithLanes(t *testing.T) {
 	tr := samples(t)["two-phase"]
-	if got, want := chartOf(withLanes(tr)).lanes, []string{"two-phase", "rm 0", "rm 1"}; !slices.Equal(got, want) {
+	if got, want := chartOf(withLanes(tr)).lanes, []string{"rm 0", "rm 1", "two-phase"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	tr.Steps[1].Args[0].Name = "other"
-	if got, want := chartOf(withLanes(tr)).lanes, []string{"two-phase"}; !slices.Equal(got, want) {
-		t.Errorf("with two parameters: got %q, want %q", got, want)
+}
+
+// TestDerivedArrows checks the arrows of specs without drawings: from a step to a step, and how they are drawn.
+func TestDerivedArrows(t *testing.T) {
+	for _, c := range []struct{ spec, property, lanes, arrows string }{
+		{"paxos", "Chosen", "ballot 1, acceptor 0, acceptor 1", "1-2 1-3 2-4 3-4 4-5 4-6"},
+		{"handshake", "NoGhostConnection", "client, network, server", "1-2 1-3 2-5copy"},
+		{"handshake", "SurvivesLoss", "client, server, network", "1-5lost 2-3 3-4"},
+		{"lamport", "Held", "proc 0, proc 1", "1-2 2-3"},
+		{"die-hard", "Solved", "die-hard", ""},
+	} {
+		chart := chartOf(withLanes(search(t, machineOf(t, c.spec, machine.Selection{}), c.property)))
+		var arrows []string
+		for _, a := range chart.arrows {
+			for _, taker := range a.takers {
+				arrows = append(arrows, fmt.Sprint(a.from, "-", taker, strings.TrimPrefix(a.classTo(taker), "arrow")))
+			}
+		}
+		if lanes, got := strings.Join(chart.lanes, ", "), strings.Join(arrows, " "); lanes != c.lanes || got != c.arrows {
+			t.Errorf("%s %s: got %s and %s, want %s and %s", c.spec, c.property, lanes, got, c.lanes, c.arrows)
+		}
 	}
 }

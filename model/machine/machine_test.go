@@ -338,7 +338,7 @@ func TestTrace(t *testing.T) {
 	if got, want := strings.Join(fields, " "), "Holder[0]=truefalse Holder[1]=truefalse Granted=truefalse Inner.Hops=0true"; got != want {
 		t.Errorf("got fields %s, want %s", got, want)
 	}
-	if got := fmt.Sprint(last.String(), last.Lane, last.Messages); got != "Grant(client=0)server[{0 client granted false } { client now true }]" {
+	if got := fmt.Sprint(last.String(), last.Lane, last.Messages); got != "Grant(client=0)server[{0 client granted false  false false} { client now true  false false}]" {
 		t.Errorf("got step %s", got)
 	}
 

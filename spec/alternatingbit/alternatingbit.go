@@ -27,16 +27,16 @@ const room = 4 // messages in a channel
 
 // Ends are the variables of the sender and the receiver, and the state of the abstract protocol.
 type Ends struct {
-	Sending  Packet
-	Acked    Bit // the last one that came back; equal to that of Sending if the sender is ready
-	Received Packet
+	Sending  Packet `lane:"sender"`
+	Acked    Bit    `lane:"sender"` // the last one that came back; equal to that of Sending if the sender is ready
+	Received Packet `lane:"receiver"`
 }
 
 // State adds the channels.
 type State struct {
 	Ends
-	Data model.Seq[Packet, [room]Packet]
-	Acks model.Seq[Bit, [room]Bit]
+	Data model.Seq[Packet, [room]Packet] `lane:"sender>receiver"`
+	Acks model.Seq[Bit, [room]Bit]       `lane:"receiver>sender"`
 }
 
 // Entry is the spec.

@@ -15,7 +15,6 @@ import (
 	"slices"
 
 	"mc/model"
-	"mc/model/story"
 )
 
 const most = 7 // processes
@@ -73,11 +72,6 @@ var Entry = model.Define("election", "election of a leader on a ring by Chang an
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, most, "processes on the ring")
 	procs := model.Below[Proc]("proc", n)
-
-	lanes := make([]string, n)
-	for p := range lanes {
-		lanes[p] = fmt.Sprint("process ", p)
-	}
 
 	// head returns the message that a process receives next, or 0.
 	head := func(s *State, p Proc) Message {
@@ -165,19 +159,6 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("all processes learn the leader, and no more messages are sent"),
 		},
 		Terminal: func(s *State) bool { return told(s) && quiet(s) },
-		Story: story.Story[State]{Lanes: lanes, Draw: func(d *story.Drawing, s, t *State) {
-			p := Proc(d.Arg(0))
-			next := (int(p) + 1) % n
-			// A message is in each channel only once, so its text and the place identify it.
-			id := func(m Message, to int) string { return fmt.Sprintf("%v to %d", m, to) }
-			d.On(lanes[p])
-			if d.Action != "Start" {
-				d.Receive(id(head(s, p), int(p)))
-			}
-			if out := &t.Channel[p]; out.Len() > s.Channel[p].Len() {
-				d.Send(id(out.Last(), next), lanes[next], out.Last().String())
-			}
-		}},
 	}
 }
 

@@ -1,0 +1,134 @@
+// Package handshake opens connections over a network that loses, duplicates and reorders segments, after
+// Tomlinson, "Selecting sequence numbers" (1975), and section 3.4 of RFC 793.
+//
+// With two segments, the server takes a delayed duplicate of a SYN for a new connection, which no client wants.
+// With the fix, it waits until the client acknowledges the server's own sequence number.
+//
+// The spec teaches how to model an unreliable network by a bag, and how the tag lane names the two ends in a
+// sequence chart.
+package handshake
+
+import "mc/model"
+
+// Kind is the control bits of a segment.
+type Kind uint8
+
+// The kinds of segment.
+const (
+	Syn Kind = iota
+	SynAck
+	Ack
+)
+
+func (k Kind) String() string { return [...]string{"SYN", "SYN-ACK", "ACK"}[k] }
+
+// Segment has the initial sequence numbers that its sender knows, or 0.
+type Segment struct {
+	Kind           Kind
+	Client, Server uint8
+}
+
+// Net is the segments in flight.
+type Net = model.Bag[Segment, [6]Segment]
+
+// Phase is the state of one end of the connection.
+type Phase uint8
+
+// The phases.
+const (
+	Closed Phase = iota
+	Opening
+	Established
+)
+
+func (p Phase) String() string { return [...]string{"closed", "opening", "established"}[p] }
+
+// End is the client or the server.
+type End struct {
+	Phase     Phase
+	Own, Peer uint8 // the initial sequence numbers of its last connection
+	Opened    uint8 // how many connections it has established
+}
+
+// State is both ends and the network.
+type State struct {
+	Client End `lane:"client"`
+	Server End `lane:"server"`
+	Net    Net
+	Faults uint8 // of the network so far
+}
+
+// Entry is the spec.
+var Entry = model.Define("handshake", "a connection opened with two segments, or with three", build)
+
+func build(c *model.Config) *model.Spec[State] {
+	threeWay := c.Fix("three-way", "the server waits for an ACK of its own sequence number")
+	attempts := uint8(c.Bound("attempts").Int("attempts", 2, 1, 3, "connections that the client tries to open"))
+	faults := uint8(c.Bound("network faults").Int("faults", 1, 0, 2, "segments that are lost or duplicated"))
+	net := func(s *State) *Net { return &s.Net }
+	faulty := func(s *State, _ Segment) bool { return s.Faults < faults }
+
+	return &model.Spec[State]{
+		Init: []State{{}},
+		Actions: []model.Action[State]{
+			model.Act("Connect",
+				func(s *State) bool { return s.Client.Phase != Established && s.Client.Own < attempts },
+				func(s *State) {
+					s.Client.Phase = Opening
+					s.Client.Own++
+					s.Net.Add(Segment{Kind: Syn, Client: s.Client.Own})
+				}),
+			model.ActOn("Accept", net,
+				func(s *State, m Segment) bool { return m.Kind == Syn && s.Server.Phase == Closed },
+				func(s *State, m Segment) {
+					s.Net.Remove(m)
+					s.Server.Phase, s.Server.Peer = Opening, m.Client
+					s.Server.Own++
+					s.Net.Add(Segment{SynAck, m.Client, s.Server.Own})
+					if !threeWay {
+						s.Server.establish()
+					}
+				}),
+			model.ActOn("Confirm", net,
+				func(s *State, m Segment) bool {
+					return m.Kind == SynAck && s.Client.Phase == Opening && m.Client == s.Client.Own
+				},
+				func(s *State, m Segment) {
+					s.Net.Remove(m)
+					s.Client.Peer = m.Server
+					s.Client.establish()
+					if threeWay {
+						s.Net.Add(Segment{Ack, m.Client, m.Server})
+					}
+				}),
+			model.ActOn("Establish", net,
+				func(s *State, m Segment) bool {
+					return m.Kind == Ack && s.Server.Phase == Opening && m.Server == s.Server.Own
+				},
+				func(s *State, m Segment) { s.Net.Remove(m); s.Server.establish() }).When(threeWay),
+			model.Act("ServerCloses",
+				func(s *State) bool { return s.Server.Phase != Closed }, func(s *State) { s.Server.Phase = Closed }),
+			model.Act("ClientCloses",
+				func(s *State) bool { return s.Client.Phase == Established }, func(s *State) { s.Client.Phase = Closed }),
+			model.ActOn("Lose", net, faulty, func(s *State, m Segment) { s.Faults++; s.Net.Remove(m) }),
+			model.ActOn("Duplicate", net, faulty, func(s *State, m Segment) { s.Faults++; s.Net.Add(m) }),
+		},
+		Properties: []model.Property[State]{
+			model.Always("NoGhostConnection", func(s *State) bool { return s.Server.Opened <= s.Client.Own }).
+				Doc("the server establishes no more connections than the client has asked for"),
+			model.Reachable("Connected", func(s *State) bool { return s.Client.Phase == Established && s.Server.Phase == Established }).
+				Doc("both ends can establish a connection"),
+		},
+		Questions: []model.Property[State]{
+			model.Reachable("SurvivesLoss", func(s *State) bool {
+				return s.Faults > 0 && s.Net.Empty() && s.Client.Phase == Established && s.Client.Own > s.Server.Own
+			}).Doc("the client can connect although a SYN is lost"),
+		},
+		Terminal: func(s *State) bool { return s.Client.Own == attempts },
+	}
+}
+
+func (e *End) establish() {
+	e.Phase = Established
+	e.Opened++
+}
