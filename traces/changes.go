@@ -40,11 +40,57 @@ func compare(before, after []machine.Field) (cs []change) {
 
 // changeOf returns how a field changes. For a set or bag, this is what it loses and gains: -{0} +{1, 2}.
 func changeOf(before, after machine.Field) change {
+	if after.Ordered {
+		if text := sequenceChange(before.Elements, after.Elements); text != "" {
+			return change{to: text, changed: true}
+		}
+		return change{from: before.Value, to: after.Value, changed: true, arrow: true}
+	}
 	removed, added := before.Compare(after)
 	if removed == nil && added == nil {
 		return change{from: before.Value, to: after.Value, changed: true, arrow: true}
 	}
 	return change{to: strings.TrimSpace(signed("-", removed) + signed("+", added)), changed: true}
+}
+
+// sequenceChange returns what was taken from a sequence and added to it, with an ellipsis for the elements that
+// stay: -[1, …] +[…, 4]. It returns "" if none stays, or if none seems to change.
+func sequenceChange(before, after []string) string {
+	if slices.Equal(before, after) {
+		return ""
+	}
+	shorter := min(len(before), len(after))
+	prefix, suffix, overlap := 0, 0, shorter
+	for prefix < shorter && before[prefix] == after[prefix] {
+		prefix++
+	}
+	for prefix+suffix < shorter && before[len(before)-1-suffix] == after[len(after)-1-suffix] {
+		suffix++
+	}
+	for !slices.Equal(before[len(before)-overlap:], after[:overlap]) {
+		overlap--
+	}
+	// part prints the elements from to to-1.
+	part := func(sign string, all []string, from, to int) string {
+		if from == to {
+			return ""
+		}
+		texts := slices.Clone(all[from:to])
+		if from > 0 {
+			texts = slices.Insert(texts, 0, "…")
+		}
+		if to < len(all) {
+			texts = append(texts, "…")
+		}
+		return " " + sign + "[" + strings.Join(texts, ", ") + "]"
+	}
+	switch {
+	case overlap > prefix+suffix: // a queue has lost its head and gained a tail
+		return strings.TrimSpace(part("-", before, 0, len(before)-overlap) + part("+", after, overlap, len(after)))
+	case prefix+suffix > 0:
+		return strings.TrimSpace(part("-", before, prefix, len(before)-suffix) + part("+", after, prefix, len(after)-suffix))
+	}
+	return ""
 }
 
 // signed returns elements in braces, after a space and a sign. Records have their own braces.

@@ -18,7 +18,7 @@ func GitHub(w io.Writer, d *Document, _ *Choice) error {
 	var b strings.Builder
 	for _, r := range d.Runs {
 		for _, t := range testsOf(&r) {
-			if t.status == failed || t.status == broken || t.vacuous() {
+			if t.status == failed || t.status == broken || t.vacuous() || t.assumesSymmetry() {
 				b.WriteString(t.annotation(&r))
 			}
 		}
@@ -27,6 +27,8 @@ func GitHub(w io.Writer, d *Document, _ *Choice) error {
 }
 
 func (t *test) vacuous() bool { return t.shown.Result != nil && t.shown.Result.Vacuous }
+
+func (t *test) assumesSymmetry() bool { return t.shown.Result != nil && t.shown.Result.AssumesSymmetry }
 
 // annotation returns the workflow command for a test of a search.
 func (t *test) annotation(r *machine.Run) string {

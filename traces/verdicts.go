@@ -35,6 +35,9 @@ func verdictText(r *machine.Result) string {
 	if r.Vacuous {
 		text += " vacuously"
 	}
+	if r.AssumesSymmetry {
+		text += ", assuming symmetry"
+	}
 	if r.Bound > 0 {
 		text += fmt.Sprintf(" (bounded: %s cut)", Plural(r.Bound, "state"))
 	}
@@ -71,6 +74,9 @@ func verdictCell(r *machine.Result) span {
 	}
 	if r.Vacuous {
 		mark += " vacuous"
+	}
+	if r.AssumesSymmetry {
+		mark += " assuming symmetry"
 	}
 	if r.Bound > 0 {
 		mark += " bounded"

@@ -133,20 +133,30 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 	return all
 }
 
-// starved returns some instances that are enabled throughout the loop of a lasso, but never taken. Their
-// actions may be fair as a whole where they should be fair for each argument.
+// starved returns some instances that are enabled in the loop of a lasso, but never taken: those that are enabled
+// most often. Their actions may be fair as a whole where they should be fair for each argument.
 func (g *Graph) starved(declared []machine.Condition, b *machine.Behaviour) (all []machine.Neglect) {
 	loop, fault := g.m.NewJudge(nil).Loop(b)
 	if fault != nil {
 		return nil
 	}
-	for _, move := range loop[0].Enabled {
-		if len(all) == maxRemedy || slices.ContainsFunc(loop, func(s machine.LoopState) bool {
-			return slices.Contains(s.Taken, move) || !slices.Contains(s.Enabled, move)
-		}) {
-			continue
+	var moves []machine.Move // in the order of the loop
+	enabled, taken := map[machine.Move]int{}, map[machine.Move]bool{}
+	for _, s := range loop {
+		for _, move := range s.Enabled {
+			if enabled[move] == 0 {
+				moves = append(moves, move)
+			}
+			enabled[move]++
 		}
-		n := machine.Neglect{Action: g.m.InstanceOf(move).String(), Enabled: len(loop), States: len(loop)}
+		for _, move := range s.Taken {
+			taken[move] = true
+		}
+	}
+	moves = slices.DeleteFunc(moves, func(move machine.Move) bool { return taken[move] })
+	slices.SortStableFunc(moves, func(a, b machine.Move) int { return enabled[b] - enabled[a] })
+	for _, move := range moves[:min(len(moves), maxRemedy)] {
+		n := machine.Neglect{Action: g.m.InstanceOf(move).String(), Enabled: enabled[move], States: len(loop)}
 		for _, c := range declared {
 			if c.Has(move) {
 				n.Conditions = append(n.Conditions, c.Name)

@@ -133,7 +133,7 @@ func (f *fairSearch) judge(nodes []uint32, number uint32) {
 	}
 	broken := ^uint32(0)
 	for _, n := range nodes {
-		if !f.o.g.expanded(f.o.state(n)) && len(f.conditions.all) > 0 {
+		if !f.o.g.expanded(f.o.state(n)) && f.conditions.some {
 			return // not expanded, so the enabled conditions are unknown
 		}
 		broken &= f.o.broken(n)

@@ -11,6 +11,7 @@ import (
 // for each index in all, and then one for each promise of the monitor: see enabledAt.
 type conditionSet struct {
 	all          []machine.Condition
+	some         bool // whether there is any condition, in all or for an element that the search has not met
 	words        int
 	weak, strong []uint64
 	of           [][]int // by class: the conditions that contain its labels
@@ -19,7 +20,7 @@ type conditionSet struct {
 // prepare returns the set of the given conditions. Each must have the moves of a whole action or of a
 // declared condition, so that it splits no class.
 func (o *Property) prepare(all []machine.Condition) *conditionSet {
-	s := &conditionSet{all: all, words: (len(all)+o.monitor.Promises)/64 + 1, of: make([][]int, len(o.g.classes))}
+	s := &conditionSet{all: all, some: len(all) > 0, words: (len(all)+o.monitor.Promises)/64 + 1, of: make([][]int, len(o.g.classes))}
 	s.weak, s.strong = s.none(), s.none()
 	byLabel, byMove := map[machine.Label][]int{}, map[machine.Move][]int{}
 	for i, c := range all {

@@ -31,15 +31,16 @@ type Graph struct {
 	// search ended before.
 	Open bool
 
-	m        *machine.Machine
-	set      *seen.Set
-	at       []uint64 // by node: position of its edges plus 1, or 0 if it was not expanded
-	streams  []*stream
-	declared []machine.Condition
-	byPlace  bool // some edges have such a class
-	classes  []class
-	classOf  []uint32     // by label
-	taken    atomic.Int64 // bytes of edges and positions
+	m         *machine.Machine
+	set       *seen.Set
+	at        []uint64 // by node: position of its edges plus 1, or 0 if it was not expanded
+	streams   []*stream
+	declared  []machine.Condition
+	byElement bool // some action is fair for each element
+	byPlace   bool // some edges have such a class
+	classes   []class
+	classOf   []uint32     // by label
+	taken     atomic.Int64 // bytes of edges and positions
 }
 
 // class is a set of labels with the same action and the same fairness conditions.
@@ -97,6 +98,7 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 		}
 		g.classOf[l] = known[key]
 	}
+	g.byElement = g.byPlace
 	return g
 }
 

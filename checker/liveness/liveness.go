@@ -46,6 +46,7 @@ func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *machine.
 		return nil, err
 	}
 	conditions := o.prepare(g.declared)
+	conditions.some = conditions.some || g.byElement
 	if b := g.refutation(ctx, o, conditions); b != nil {
 		r = new(property.Result(machine.Violated))
 		r.Behaviour, r.Steps = b, b.Steps()

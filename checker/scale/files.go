@@ -3,6 +3,7 @@ package scale
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
@@ -73,12 +74,34 @@ var syncFile = func(path string) error {
 	return cmp.Or(f.Sync(), f.Close())
 }
 
-func readJSON(path string, into any) error {
+// seedOf returns the first value of the checksums in a file. It ties them to the search and the name of the file, so
+// that no file can stand in for another.
+func (s *Search) seedOf(path string) uint32 {
+	name := filepath.Base(filepath.Dir(path)) + "/" + filepath.Base(path)
+	return crc32.Checksum([]byte(s.description+name), castagnoli)
+}
+
+// writeJSON writes a value to a file that will be renamed to path: a checksum in 8 digits, and then JSON.
+func (s *Search) writeJSON(f *os.File, path string, value any) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(f, "%08x%s", crc32.Update(s.seedOf(path), castagnoli, text), text)
+	return err
+}
+
+// readJSON reads a file that writeJSON has written.
+func (s *Search) readJSON(path string, into any) error {
+	const digits = 8
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal(text, into)
+	if len(text) < digits || string(text[:digits]) != fmt.Sprintf("%08x", crc32.Update(s.seedOf(path), castagnoli, text[digits:])) {
+		return s.damaged(path, true)
+	}
+	return json.Unmarshal(text[digits:], into)
 }
 
 // readWords reads the words from to to-1 of a file. It calls visit each time it has filled the buffer.
@@ -100,13 +123,17 @@ func readWords(f *os.File, from, to int, buffer []uint64, visit func([]uint64) e
 //	file  = {block}
 //	block = head; the states of each part
 //	head  = the position of each part in the block and of its end, in words; the checksum of
-//	        each part; the number of the block from 1, or lastBlock
+//	        each part; the number of the block from 1, or lastBlock; the checksum of the head so far
+//
+// The checksum of a head continues that of the head before.
 type outbox struct {
 	stride int
 	parts  [][]uint64 // each has a fixed capacity
 	hashes []uint64
 	file   *os.File
 	blocks uint64 // in the file
+	sum    uint32 // of its last head
+	seedOf func(path string) uint32
 }
 
 const lastBlock = math.MaxUint64
@@ -114,7 +141,7 @@ const lastBlock = math.MaxUint64
 // fill replaces a file by the states that produce passes to add.
 func (o *outbox) fill(path string, produce func() error) error {
 	return replace(path, func(f *os.File) error {
-		o.file, o.blocks = f, 0
+		o.file, o.blocks, o.sum = f, 0, o.seedOf(path)
 		return cmp.Or(produce(), o.writeBlock(lastBlock))
 	})
 }
@@ -134,14 +161,16 @@ func (o *outbox) add(states []uint64) error {
 }
 
 func (o *outbox) writeBlock(number uint64) error {
-	head := []uint64{uint64(2*len(o.parts) + 2)}
+	head := []uint64{uint64(2*len(o.parts) + 3)}
 	for i, words := range o.parts {
 		head = append(head, head[i]+uint64(len(words)))
 	}
 	for _, words := range o.parts {
 		head = append(head, uint64(checksum(0, words)))
 	}
-	_, err := o.file.Write(memory.Bytes(append(head, number)))
+	head = append(head, number)
+	o.sum = checksum(o.sum, head)
+	_, err := o.file.Write(memory.Bytes(append(head, uint64(o.sum))))
 	for i, words := range o.parts {
 		if err == nil && len(words) > 0 {
 			_, err = o.file.Write(memory.Bytes(words))
@@ -159,25 +188,29 @@ func (w *Worker) readCandidates(path string, part int, visit func(states []uint6
 	}
 	defer f.Close()
 	n := w.s.Parts()
-	head := make([]uint64, 2*n+2)
-	for at, block := 0, uint64(1); ; at, block = at+int(head[n]), block+1 {
+	head, headSum := make([]uint64, 2*n+3), w.s.seedOf(path)
+	for at, last := 0, false; !last; at += int(head[n]) {
 		if _, err := f.ReadAt(memory.Bytes(head), int64(at)*memory.WordBytes); err != nil {
 			return cmp.Or(w.s.damaged(path, err == io.EOF), err)
 		}
+		headSum = checksum(headSum, head[:2*n+2])
+		if head[2*n+2] != uint64(headSum) {
+			return w.s.damaged(path, true)
+		}
 		var sum uint32
 		err := readWords(f, at+int(head[part]), at+int(head[part+1]), w.candidates, func(states []uint64) error {
-			if len(states)%w.s.stride != 0 {
-				return w.s.damaged(path, true)
-			}
 			sum = checksum(sum, states)
 			return visit(states)
 		})
-		last := head[2*n+1] == lastBlock
-		intact := head[0] == uint64(len(head)) && head[n+1+part] == uint64(sum) && (last || head[2*n+1] == block)
-		if err != nil || !intact || last {
-			return cmp.Or(err, w.s.damaged(path, !intact))
+		if err != nil {
+			return cmp.Or(w.s.damaged(path, errors.Is(err, io.EOF)), err)
 		}
+		if head[n+1+part] != uint64(sum) {
+			return w.s.damaged(path, true)
+		}
+		last = head[2*n+1] == lastBlock
 	}
+	return nil
 }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -192,7 +225,7 @@ func (s *Search) damaged(path string, is bool) error {
 	if !is {
 		return nil
 	}
-	return fmt.Errorf("%s is damaged; remove %s to continue from the checkpoint", path, s.dir)
+	return fmt.Errorf("%s is damaged or belongs to another search; remove %s to continue from the checkpoint", path, s.dir)
 }
 
 // sums returns the checksum of the complete levels in each part.

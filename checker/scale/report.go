@@ -36,7 +36,7 @@ func (s *Search) Report(why string) (r *machine.Run, err error) {
 	}
 	r = s.plan.Report(&s.Tally, sizes)
 	if s.exhausted() {
-		s.plan.Conclude(r, func(test func(*machine.Judge, []byte) bool) (found bool) {
+		s.plan.Conclude(r, &s.Tally, func(test func(*machine.Judge, []byte) bool) (found bool) {
 			for level := 0; level < s.Depth() && !found && err == nil; level++ {
 				err = w.each(level, func(state []byte) { found = found || test(w.e.Judge, state) })
 			}
@@ -45,7 +45,9 @@ func (s *Search) Report(why string) (r *machine.Run, err error) {
 	}
 	r.Incomplete, r.MemoryBytes, r.Seconds = why, s.o.MaxMemory, time.Since(s.started).Seconds()
 	r.LeaveOut(m.Asked(s.o.Properties), checker.NoSteps(m))
-	return r.Reported(), err
+	obligations := m.NewRun(s.o.Properties)
+	obligations.Settle(r.Reported())
+	return obligations, err
 }
 
 // markBytes is about the memory for a key in a map, without its text.

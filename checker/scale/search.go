@@ -3,9 +3,7 @@ package scale
 import (
 	"bufio"
 	"cmp"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"runtime"
@@ -22,22 +20,22 @@ import (
 // Search is a search in a directory.
 type Search struct {
 	record
-	o       checker.Options
-	plan    engine.Plan
-	dir     string
-	stride  int // words of a state
-	saved   int // depth of the last record in the directory
-	started time.Time
+	o           checker.Options
+	plan        engine.Plan
+	dir         string
+	description string // of the search; all checksums depend on it
+	stride      int    // words of a state
+	saved       int    // depth of the last record in the directory
+	started     time.Time
 }
 
 // record is what is known between two levels.
 type record struct {
-	Description string
-	Firsts      [][]int      // by level, up to the next one, and by part: the position of its first state
-	Sums        []uint32     // by part: the checksum of the complete levels
-	Restored    []int        // by part: the end of the last level of the checkpoint, until that level is complete again
-	Tally       engine.Tally // of the complete levels, without expanding the last one
-	Pending     engine.Tally // of expanding the last level; it counts once the next one is complete
+	Firsts   [][]int      // by level, up to the next one, and by part: the position of its first state
+	Sums     []uint32     // by part: the checksum of the complete levels
+	Restored []int        // by part: the end of the last level of the checkpoint, until that level is complete again
+	Tally    engine.Tally // of the complete levels, without expanding the last one
+	Pending  engine.Tally // of expanding the last level; it counts once the next one is complete
 }
 
 // suffix is added to the name of the checkpoint to name the directory.
@@ -49,7 +47,7 @@ var minParts = 16
 // Open returns the search in the files beside o.Checkpoint. The error is fs.ErrNotExist if it has not begun.
 // Without o.MaxMemory, it uses 1 GiB.
 func Open(m *machine.Machine, o checker.Options) (*Search, error) {
-	o.Workers, o.MaxMemory = cmp.Or(max(0, o.Workers), runtime.GOMAXPROCS(0)), cmp.Or(o.MaxMemory, 1<<30)
+	o.Workers, o.MaxMemory = cmp.Or(max(0, o.Workers), runtime.GOMAXPROCS(0)), memory.Limit(cmp.Or(o.MaxMemory, 1<<30))
 	s := &Search{o: o, dir: o.Checkpoint + suffix, stride: m.StateBytes / memory.WordBytes, started: time.Now()}
 	s.plan = engine.Plan{
 		Machine: m, Properties: engine.Untimed(m, o.Properties), Behaviours: o.Behaviours,
@@ -60,17 +58,13 @@ func Open(m *machine.Machine, o checker.Options) (*Search, error) {
 			s.saved = max(s.saved, level)
 		}
 	}
-	want := levels.Describe(m, s.plan.Properties, o.Symmetry)
+	s.description = levels.Describe(m, s.plan.Properties, o.Symmetry)
 	path := s.path(recordFile, s.saved)
 	if _, err := os.Stat(path); err != nil {
-		s.Description = want
 		return s, fs.ErrNotExist
 	}
-	if readJSON(path, &s.record) != nil || s.Depth() != s.saved {
+	if s.readJSON(path, &s.record) != nil || s.Depth() != s.saved {
 		return nil, s.damaged(path, true)
-	}
-	if s.Description != want {
-		return nil, fmt.Errorf("%s contains another search, or one by another version of the program", s.dir)
 	}
 	return s, nil
 }
@@ -189,7 +183,7 @@ func (s *Search) Ends() (why string, ends bool) {
 func (s *Search) Join() error {
 	level, results := s.Depth(), make([]result, s.Parts())
 	for part := range results {
-		if err := readJSON(s.path(foundFile, level+1, part), &results[part]); err != nil {
+		if err := s.readJSON(s.path(foundFile, level+1, part), &results[part]); err != nil {
 			return err
 		}
 	}
@@ -216,7 +210,7 @@ func (s *Search) Save() error {
 		}
 	}
 	err := replace(s.path(recordFile, level), func(f *os.File) error {
-		return cmp.Or(json.NewEncoder(f).Encode(s.record), syncFile(f.Name()))
+		return cmp.Or(s.writeJSON(f, s.path(recordFile, level), s.record), syncFile(f.Name()))
 	})
 	if err != nil {
 		return err

@@ -3,7 +3,6 @@ package scale
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"iter"
 	"os"
 	"slices"
@@ -46,7 +45,7 @@ func (s *Search) NewWorker() *Worker {
 	wholeStates := func(words int) int { return max(1, words/s.stride) * s.stride }
 	section := wholeStates(min(sectionWords, share/4/s.Parts()))
 	w := &Worker{
-		s: s, e: s.plan.NewExpander(), table: table{stride: s.stride}, out: outbox{stride: s.stride},
+		s: s, e: s.plan.NewExpander(), table: table{stride: s.stride}, out: outbox{stride: s.stride, seedOf: s.seedOf},
 		words:      memory.Allocate(s.Parts()*section + max(share/2, s.stride+tableWords)),
 		candidates: make([]uint64, wholeStates(bufferWords)), known: make([]uint64, wholeStates(bufferWords)),
 	}
@@ -74,6 +73,7 @@ func (w *Worker) Step(ctx context.Context, part int) error {
 	}
 	w.found = result{End: s.Firsts[level][part], Sum: s.Sums[part]}
 	w.e.Open = s.plan.Undecided(&engine.Tally{Found: slices.Concat(s.Tally.Found, s.Pending.Found)})
+	w.e.Verified = max(w.e.Verified, s.Tally.Orbits+s.Pending.Orbits)
 	w.e.Judge.StopWhen(func(int) bool { return ctx.Err() != nil })
 	fault := engine.Supervise(s.plan.Machine, []*machine.Worker{w.e.Judge.Worker}, s.o.StepTimeout, func() {
 		err = w.out.fill(s.path(nextFile, level+1, part), func() error { return w.sift(ctx, part) })
@@ -85,7 +85,8 @@ func (w *Worker) Step(ctx context.Context, part int) error {
 	if err != nil {
 		return err
 	}
-	return replace(s.path(foundFile, level+1, part), func(f *os.File) error { return json.NewEncoder(f).Encode(w.found) })
+	path := s.path(foundFile, level+1, part)
+	return replace(path, func(f *os.File) error { return s.writeJSON(f, path, w.found) })
 }
 
 // sift reads the candidates for a part into the table, and admits them whenever it is full. The size of
@@ -118,12 +119,17 @@ func (w *Worker) admit(ctx context.Context, part int) error {
 	if w.table.n == 0 {
 		return nil
 	}
+	var sum uint32
 	err := w.readPart(part, 0, w.found.End, func(known []uint64) error {
+		sum = checksum(sum, known)
 		w.table.drop(known)
 		return context.Cause(ctx)
 	})
 	if err != nil {
 		return err
+	}
+	if sum != w.found.Sum {
+		return w.s.damaged(w.s.path(partFile, part), true)
 	}
 	f, err := create(w.s.path(partFile, part))
 	if err != nil {

@@ -168,7 +168,7 @@ var mistakes = []struct {
 	{"action that is never enabled", "action Burst is never enabled in the default configuration", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act("Burst", func(s *S) bool { return s.N == 7 || !bad && s.N == 2 }, func(s *S) { s.N = 3 }))
 	}},
-	{"action that stutters", "action Rest is never enabled in the default configuration", func(s spec, bad bool, l *line) {
+	{"action that stutters", "action Rest changes no state in the default configuration", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act("Rest", func(s *S) bool { return s.N == 2 }, func(s *S) {
 			if !bad {
 				s.N = 3

@@ -215,7 +215,7 @@ func (m *Machine) checkFairness(f Fairness) error {
 			errs = append(errs, fmt.Errorf("fairness %s: action %s has no parameter %s", f.Name, name, f.Per))
 		case found > 1:
 			errs = append(errs, fmt.Errorf("fairness %s: action %s has %d parameters %s; want one", f.Name, name, found, f.Per))
-		case found == 1 && per[0].Err == nil:
+		case found == 1:
 			types[per[0].Typed.Type()] = true
 		}
 	}

@@ -170,6 +170,8 @@ type Result struct {
 
 	// Explanation describes why the lasso is possible.
 	Explanation *Explanation `json:"explanation,omitempty"`
+	// AssumesSymmetry reports whether the verdict rests on symmetric sets that were only checked with samples.
+	AssumesSymmetry bool `json:"assumesSymmetry,omitempty"`
 	// Vacuous reports whether the condition of the property never occurs.
 	// NeedsNoFairness reports whether the property also holds without the declared
 	// fairness.

@@ -41,7 +41,7 @@ func (m *Machine) CheckSymmetry(w *Worker, state []byte, properties []int, most 
 	}
 	if all := m.Renamings(); all-1 <= most {
 		for by := uint64(1); by < all; by++ {
-			if fault := c.compare(by); fault != nil {
+			if fault := c.compare(c.numbered(by)); fault != nil {
 				return c.blame(by, fault)
 			}
 		}
@@ -49,11 +49,55 @@ func (m *Machine) CheckSymmetry(w *Worker, state []byte, properties []int, most 
 	}
 	for range most {
 		by := r.Uint64()
-		if fault := c.compare(by); fault != nil {
+		if fault := c.compare(c.numbered(by)); fault != nil {
 			return c.blame(by, fault)
 		}
 	}
 	return nil
+}
+
+// VerifySymmetry compares all states in the orbit of a state with each other, as CheckSymmetry does. It stops after
+// about most states, and returns the number of those that it has visited. Like Canonize, it can return Stopped.
+//
+// An orbit is often much smaller than the group of all renamings. It is enumerated with two generators for each
+// set: the exchange of the first two members, and the rotation of all. Each state of the orbit is compared with its
+// images under them. Comparing only the representative would prove nothing about the other states.
+func (m *Machine) VerifySymmetry(w *Worker, state []byte, properties []int, most uint64) (states uint64, _ *Fault) {
+	if w.canon == nil {
+		return 0, nil
+	}
+	// Finding a representative can take as long as enumerating the orbit. Different representatives in one
+	// orbit only make the search larger, so a part of the orbit is enough to notice them.
+	const canonized = 24
+	c := symmetryCheck{m: m, w: w, properties: properties}
+	orbit := m.NewTree(state)
+	for at := 0; at < orbit.Len() && uint64(at) <= most; at++ {
+		if w.canon.stop != nil && w.canon.stop(0) {
+			return uint64(at), Stopped
+		}
+		c.state, c.anyRepresentative = orbit.State(at), at >= canonized
+		if fault := c.look(); fault != nil {
+			return uint64(at + 1), fault
+		}
+		for set, y := range m.Symmetry {
+			for _, length := range slices.Compact([]int{min(2, y.Members), y.Members}) {
+				fault := c.compare(func(state []byte) *Fault { return w.rotate(state, set, length) })
+				if fault != nil && fault != Stopped {
+					fault.Set = y.Name
+				}
+				if fault != nil {
+					return uint64(at + 1), fault
+				}
+				orbit.Add(c.states.State(1), 0, at)
+			}
+		}
+	}
+	return uint64(orbit.Len()), nil
+}
+
+// numbered returns the renaming with the given number: see Worker.Rename.
+func (c *symmetryCheck) numbered(by uint64) func(state []byte) *Fault {
+	return func(state []byte) *Fault { return c.w.Rename(state, by) }
 }
 
 // blame adds the symmetric set to a fault that renaming the state by the given number shows. It
@@ -69,7 +113,7 @@ func (c *symmetryCheck) blame(by uint64, fault *Fault) *Fault {
 		one := symmetryCheck{m: c.m, w: c.w, properties: c.properties, state: state}
 		found := one.look()
 		if found == nil {
-			found = one.compare(by % all * unit)
+			found = one.compare(c.numbered(by % all * unit))
 		}
 		if fault.Set = y.Name; found != nil && found != Stopped {
 			found.Set = y.Name
@@ -91,6 +135,8 @@ type symmetryCheck struct {
 	steps      *Batch // from state
 	seed       maphash.Seed
 
+	anyRepresentative bool // whether to skip the comparison of representatives
+
 	states  *Batch // the representative of state, a renaming, and its representative
 	renamed *Batch // steps, with their states renamed
 	others  *Batch // steps from the renaming
@@ -98,37 +144,40 @@ type symmetryCheck struct {
 
 // look evaluates the state.
 func (c *symmetryCheck) look() (fault *Fault) {
-	c.steps, c.states, c.renamed, c.others = c.m.NewBatch(16), c.m.NewBatch(3), c.m.NewBatch(16), c.m.NewBatch(16)
-	c.seed = maphash.MakeSeed()
+	if c.steps == nil {
+		c.steps, c.states, c.renamed, c.others = c.m.NewBatch(16), c.m.NewBatch(3), c.m.NewBatch(16), c.m.NewBatch(16)
+		c.seed = maphash.MakeSeed()
+	}
+	c.steps.Truncate(0)
+	c.states.Truncate(0)
 	for range 3 {
 		c.states.Append(c.state)
 	}
 	if c.within, fault = c.w.Within(c.state); fault == nil && c.within {
 		fault = c.w.Expand(c.state, c.steps)
 	}
-	return cmp.Or(fault, c.w.Canonize(c.states.State(0)))
+	if fault != nil || c.anyRepresentative {
+		return fault
+	}
+	return c.w.Canonize(c.states.State(0))
 }
 
-// compare compares the state with the renaming by the given number.
-func (c *symmetryCheck) compare(by uint64) *Fault {
-	other, representative := c.states.State(1), c.states.State(2)
+// compare compares the state with one of its renamings.
+func (c *symmetryCheck) compare(rename func(state []byte) *Fault) *Fault {
+	other := c.states.State(1)
 	copy(other, c.state)
-	if fault := c.w.Rename(other, by); fault != nil {
+	if fault := rename(other); fault != nil {
 		return fault
 	}
-	copy(representative, other)
-	if fault := c.w.Canonize(representative); fault != nil {
+	if fault := c.compareRepresentatives(other); fault != nil {
 		return fault
-	}
-	if string(representative) != string(c.states.State(0)) {
-		return &Fault{Kind: Asymmetric, Where: whereRename, What: "a state and its renaming have different representatives: the renaming function does not compose, or By depends on a member's number"}
 	}
 	within, fault := c.w.Within(other)
 	if fault != nil {
 		return fault
 	}
 	if within && c.within {
-		if fault := c.compareSteps(other, by); fault != nil {
+		if fault := c.compareSteps(other, rename); fault != nil {
 			return fault
 		}
 	}
@@ -150,8 +199,25 @@ func (c *symmetryCheck) compare(by uint64) *Fault {
 	return nil
 }
 
+// compareRepresentatives compares the representative of the state with that of its renaming.
+func (c *symmetryCheck) compareRepresentatives(other []byte) *Fault {
+	if c.anyRepresentative {
+		return nil
+	}
+	representative := c.states.State(2)
+	copy(representative, other)
+	if fault := c.w.Canonize(representative); fault != nil {
+		return fault
+	}
+	if string(representative) == string(c.states.State(0)) {
+		return nil
+	}
+	return &Fault{Kind: Asymmetric, Where: whereRename, What: "a state and its renaming have different representatives: " +
+		"the renaming function does not compose, or By depends on a member's number"}
+}
+
 // compareSteps compares the steps from the state with those from its renaming.
-func (c *symmetryCheck) compareSteps(other []byte, by uint64) *Fault {
+func (c *symmetryCheck) compareSteps(other []byte, rename func(state []byte) *Fault) *Fault {
 	c.others.Truncate(0)
 	if fault := c.w.Expand(other, c.others); fault != nil {
 		return &Fault{Kind: Asymmetric, Where: fault.Where, Call: fault.Call, What: "it fails only in a renaming of the state: " + fault.What}
@@ -159,7 +225,7 @@ func (c *symmetryCheck) compareSteps(other []byte, by uint64) *Fault {
 	c.renamed.Truncate(0)
 	for i, l := range c.steps.Labels {
 		t := c.renamed.Next(c.steps.State(i), l)
-		if fault := c.w.Rename(t, by); fault != nil {
+		if fault := rename(t); fault != nil {
 			return fault
 		}
 		for _, p := range c.properties {

@@ -10,8 +10,7 @@ import (
 var stringer = reflect.TypeFor[fmt.Stringer]()
 
 // Text returns a value as traces print it. A record without a String method is printed as
-// {From: 0, To: 1, Vote}. Its zero fields are left out, except for the first one, which is often
-// the kind of the record.
+// {From: 0, To: 1, Granted: false}, with all fields that lack the tag show:"-".
 func Text(value any) string {
 	if value == nil {
 		return "nil"
@@ -34,12 +33,7 @@ func textOf(v reflect.Value) string {
 		return "[" + strings.Join(parts, ", ") + "]"
 	case v.Kind() == reflect.Struct:
 		for f, field := range v.Fields() {
-			flag := f.Type == reflect.TypeFor[bool]()
-			switch {
-			case f.Name == "_", f.Tag.Get("show") == "-", field.IsZero() && (flag || f.Index[0] > 0):
-			case flag:
-				parts = append(parts, f.Name)
-			default:
+			if f.Name != "_" && f.Tag.Get("show") != "-" {
 				parts = append(parts, f.Name+": "+textOf(field))
 			}
 		}

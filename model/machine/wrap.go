@@ -2,77 +2,61 @@ package machine
 
 import (
 	"fmt"
+	"math"
+	"math/bits"
 	"reflect"
 	"unsafe"
 )
 
-// A counter that grows forever has infinitely many values in the real system. In a spec
-// it wraps around, which closes a loop that the system does not have. So a step that
-// takes an integer from the smallest to the largest value of its type, or back, is a
-// fault, unless it assigns the value: 255 is a common word for "none". The tag wrap:"ok" on a
-// field allows all such steps.
+// A counter that grows forever has infinitely many values in the real system. In a spec it wraps
+// around, which closes a loop that the system does not have. So a step that wraps an integer is a
+// fault, unless the field has the tag wrap:"ok".
+//
+// Go does not report overflow, so it is inferred: the effect is applied again with other values of
+// the integer, to see whether it adds to it or multiplies it. That takes time. It is done only for
+// steps that begin or end with a large integer: one in the upper three quarters of an unsigned type,
+// or in the outer three quarters of a signed one. An addition cannot wrap otherwise, nor can a
+// multiplication by up to 4.
 
 // integerWord describes a word of a state and the integers in it that must not wrap.
 type integerWord struct {
 	word     int
-	rest     uint64 // all bits except the highest byte of each integer
-	signs    uint64 // the highest bit of each signed integer
-	unsigned uint64 // all bits of the unsigned integers
+	unsigned uint64 // the two highest bits of each unsigned integer
+	signed   uint64 // the two highest bits of each signed integer
 	integers []integer
 }
 
-// integer describes the place of an integer in a word, and the limits of its type
-// there.
+// integer describes the place of an integer in a word.
 type integer struct {
-	mask, least, most uint64
-	offset            uintptr // in the state
+	mask   uint64  // its bits in the word
+	sign   uint64  // its highest bit after shifting it down, or 0 if it is unsigned
+	offset uintptr // in the state
 }
 
-// mayWrap reports whether a step may have wrapped an integer of the word. Wrapping
-// flips all bits of the integer, including its highest byte. Few other steps do that.
-func (w *integerWord) mayWrap(from, to uint64) bool { return hasZeroByte(^(from ^ to) | w.rest) }
+// large returns a word with some bit of each large integer set.
+func (w *integerWord) large(word uint64) uint64 { return word&w.unsigned | (word^word<<1)&w.signed }
 
-// hasZeroByte reports whether a byte of the word is zero.
-func hasZeroByte(word uint64) bool {
-	return (word-0x0101010101010101)&^word&0x8080808080808080 != 0
-}
-
-// Relax sets whether Expand accepts steps that wrap an integer. Such a step starts or
-// ends in a state for which AtEnd returns true.
+// Relax sets whether Expand accepts steps that wrap an integer. Such a step is only noticed if it starts or
+// ends in a state for which HasLarge returns true.
 func (w *Worker) Relax(relaxed bool) { w.relaxed = relaxed }
 
-// AtEnd reports whether an integer that must not wrap has the smallest or largest value
-// of its type. For unsigned integers, 0 does not count.
-func (w *Worker) AtEnd(state []byte) bool {
+// HasLarge reports whether an integer that must not wrap is so large that a step may wrap it.
+func (w *Worker) HasLarge(state []byte) bool {
 	words := wordsOf(state)
 	for i := range w.m.layout.integers {
 		n := &w.m.layout.integers[i]
-		// With the sign bit flipped, the limits are 0 and the largest unsigned value.
-		// Then 0 is a limit only for signed integers.
-		word := words[n.word] ^ n.signs
-		if hasZeroByte(^word|n.rest) || n.signs != 0 && hasZeroByte(word|n.rest|n.unsigned) {
-			for j := range n.integers {
-				x := &n.integers[j]
-				if v := words[n.word] & x.mask; v == x.most || v == x.least && v != 0 {
-					return true
-				}
-			}
+		if n.large(words[n.word]) != 0 {
+			return true
 		}
 	}
 	return false
 }
 
-// wrapped returns the first integer of the word that the step wraps, or nil.
-func (w *integerWord) wrapped(from, to uint64) *integer {
-	for i := range w.integers {
-		n := &w.integers[i]
-		a, b := from&n.mask, to&n.mask
-		if a == n.least && b == n.most || a == n.most && b == n.least {
-			return n
-		}
-	}
-	return nil
-}
+// most returns the highest rank of the integer.
+func (n *integer) most() uint64 { return n.mask >> bits.TrailingZeros64(n.mask) }
+
+// rank returns the value of the integer in a word, minus the smallest value of its type.
+func (n *integer) rank(word uint64) uint64 { return word&n.mask>>bits.TrailingZeros64(n.mask) ^ n.sign }
 
 // integersOf calls yield for each integer of type t that must not wrap. The path is
 // that of the innermost field.
@@ -109,42 +93,141 @@ func (l *layout) findIntegers(t reflect.Type) {
 			return state[w]
 		}
 		if len(l.integers) == 0 || l.integers[len(l.integers)-1].word != w {
-			l.integers = append(l.integers, integerWord{word: w, rest: ^uint64(0)})
+			l.integers = append(l.integers, integerWord{word: w})
 		}
 		all := ^uint64(0) >> (64 - bits)
-		n := integer{mask: set(all), most: set(all), offset: offset}
-		if v.CanInt() {
-			n.least, n.most = set(1<<(bits-1)), set(all>>1)
-		}
+		n := integer{mask: set(all), offset: offset}
 		word := &l.integers[len(l.integers)-1]
-		word.integers = append(word.integers, n)
-		word.rest &^= set(all >> (bits - 8) << (bits - 8))
 		if v.CanInt() {
-			word.signs |= n.least
+			n.sign = 1 << (bits - 1)
+			word.signed |= set(3 << (bits - 2))
 		} else {
-			word.unsigned |= n.mask
+			word.unsigned |= set(3 << (bits - 2))
 		}
+		word.integers = append(word.integers, n)
 		set(0)
 	})
 }
 
-// assigns reports whether a step assigns its new value to an integer, and does not compute it from the
-// old one. It takes the same step where the integer has another value. If that fails, it returns false.
-func (w *Worker) assigns(word int, n *integer, from, to []uint64, by Label) (same bool) {
+// experiment is a step that changes an integer. It can be taken again with other values of the integer.
+type experiment struct {
+	*integer
+	w    *Worker
+	word int
+	from []uint64
+	by   Label
+}
+
+// load puts the state into w.probe, with the given rank for the integer.
+func (e *experiment) load(rank uint64) {
+	copy(e.w.probe, e.from)
+	e.w.probe[e.word] = e.from[e.word]&^e.mask | (rank^e.sign)<<bits.TrailingZeros64(e.mask)&e.mask
+}
+
+// result returns the rank of the integer after the effect, if it has the given rank before.
+func (e *experiment) result(rank uint64) uint64 {
+	e.load(rank)
+	i, at := e.w.m.Locate(e.by)
+	e.w.m.Actions[i].Apply(pointer(e.w.probe), at)
+	return e.rank(e.w.probe[e.word])
+}
+
+// enabled reports whether the guard is true if the integer has the given rank.
+func (e *experiment) enabled(rank uint64) bool {
+	e.load(rank)
+	i, at := e.w.m.Locate(e.by)
+	return e.w.m.Actions[i].blocked(pointer(e.w.probe), at) < 0
+}
+
+// wraps reports whether the step, which changes the rank of the integer from a to b, wraps it.
+func (e *experiment) wraps(a, b uint64) (wraps bool) {
+	most := e.most()
+	if b == a+1 && a < most || b == a-1 && a > 0 {
+		return false
+	}
+	// The states of the experiment may be unreachable, so a panic there says nothing. Only a step from one
+	// end of the type to the other is suspect enough to need evidence that it is an assignment.
 	defer func() { _ = recover() }()
-	copy(w.probe, from)
-	w.probe[word] ^= n.mask & -n.mask // its lowest bit
-	i, at := w.m.Locate(by)
-	w.m.Actions[i].Apply(pointer(w.probe), at)
-	return w.probe[word]&n.mask == to[word]&n.mask
+	wraps = a == 0 && b == most || a == most && b == 0
+	factor := (e.result(a^1) - b) & most
+	if a&1 == 1 {
+		factor = -factor & most
+	}
+	switch {
+	case factor == 0:
+		return false // an assignment; 255 is a common word for "none"
+	case wraps:
+		return true
+	case factor == 1:
+		return e.sumWraps(a, b)
+	}
+	return e.productWraps(a, b, factor)
+}
+
+// sumWraps is wraps for an effect that seems to add to the integer. Adding 200 to a byte cannot be told from
+// subtracting 56, so it takes the smaller operand.
+func (e *experiment) sumWraps(a, b uint64) bool {
+	most := e.most()
+	up, down := (b-a)&most, (a-b)&most
+	// last is the last rank from which the step stays within the type, and end is where it leads.
+	operand, last, end := up, most-up, most
+	if down < up {
+		operand, last, end = down, down, 0
+	}
+	if up == down || (up < down) == (a < b) {
+		return false
+	}
+	if e.result(last) != end {
+		return false // such as a remainder, which starts again before the end of the type
+	}
+	// A guard that forbids the step there suggests that a large operand has the other sign.
+	return operand <= most/8 || e.enabled(last)
+}
+
+// productWraps is wraps for an effect that seems to multiply the integer, and perhaps adds to it.
+func (e *experiment) productWraps(a, b, factor uint64) bool {
+	most, zero := e.most(), e.sign // ranks
+	offset := (e.result(zero) - zero) & most
+	for _, rank := range [...]uint64{a, a ^ 2, a / 2, most} {
+		if e.result(rank) != (factor*(rank-zero)+offset+zero)&most {
+			return false
+		}
+	}
+	// A product that wraps is wrong by at least the size of the type, so floats are exact enough.
+	size := float64(most) + 1
+	k := float64(factor)
+	if factor > most/2 {
+		k = -float64(-factor & most)
+	}
+	miss := k*(float64(a)-float64(zero)) + float64(offset) - (float64(b) - float64(zero))
+	if offset > most/2 && math.Abs(miss-size) < size/2 {
+		return false // the offset is negative
+	}
+	return math.Abs(miss) > size/2
+}
+
+// wrapped returns the first integer of a word that a step wraps, or nil.
+func (w *Worker) wrapped(word *integerWord, from, to []uint64, by Label) *integer {
+	a, b := from[word.word], to[word.word]
+	large := word.large(a) | word.large(b)
+	for i := range word.integers {
+		n := &word.integers[i]
+		if large&n.mask == 0 || (a^b)&n.mask == 0 {
+			continue
+		}
+		e := experiment{n, w, word.word, from, by}
+		if e.wraps(n.rank(a), n.rank(b)) {
+			return n
+		}
+	}
+	return nil
 }
 
 // wrapFault returns a fault if the step wraps an integer.
 func (w *Worker) wrapFault(from, to []uint64, by Label) *Fault {
 	for i := range w.m.layout.integers {
-		word := &w.m.layout.integers[i]
-		n := word.wrapped(from[word.word], to[word.word])
-		if n == nil || w.assigns(word.word, n, from, to, by) {
+		n := w.wrapped(&w.m.layout.integers[i], from, to, by)
+		if n == nil {
 			continue
 		}
 		f := &Fault{Kind: Wraps, Where: w.m.Instance(bytesOf(from), by).String(), Label: by, InStep: true, Call: &Call{Label: by}}

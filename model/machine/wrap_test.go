@@ -108,8 +108,10 @@ func TestWrap(t *testing.T) {
 	}
 }
 
-func between[T comparable](from, to, least, most T) bool {
-	return from == least && to == most || from == most && to == least
+// between reports whether the shorter way from one value to another leads over the ends of their type.
+func between[T int8 | int16 | int32 | int64 | uint8 | uint16 | uint32 | uint64](from, to, least, most T) bool {
+	low, high := min(from, to), max(from, to)
+	return uint64(high)-uint64(low) > (uint64(most)-uint64(least))/2+1
 }
 
 func TestWrapNamesTheField(t *testing.T) {

@@ -6,9 +6,10 @@ import (
 	"mc/model/machine"
 )
 
-// Tally is what a search or one of its workers has counted and found. Logs contain it as JSON.
+// Tally is what a search or one of its workers has counted and found. Checkpoints contain it as JSON.
 type Tally struct {
 	Generated, Cut uint64
+	Orbits         uint64    // states in the orbits whose symmetry was verified; beyond VerifiedStates, some were not
 	Steps          []uint64  // by label
 	Found          []Finding // at most one for each goal
 }
@@ -62,6 +63,7 @@ func (t *Tally) Record(f Finding) {
 func (t *Tally) Take(from *Tally) {
 	t.Generated += from.Generated
 	t.Cut += from.Cut
+	t.Orbits += from.Orbits
 	if t.Steps == nil {
 		t.Steps = slices.Clone(from.Steps)
 	} else {

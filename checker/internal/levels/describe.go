@@ -1,6 +1,8 @@
 package levels
 
 import (
+	"crypto/rand"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
@@ -11,26 +13,40 @@ import (
 	"mc/model/machine"
 )
 
-// Describe returns a text that identifies a search. Another build of the program may have another spec.
+// Describe returns a text that identifies a search. It covers all that can be seen of a machine without calling
+// the spec. The code is covered by a hash of the program.
 func Describe(m *machine.Machine, properties []int, symmetry bool) string {
-	text, err := json.Marshal([]any{m.Name, m.Config, properties, symmetry, programHash()})
-	if err != nil {
-		panic(err) // settings and numbers cannot fail
+	all := []any{m.Config, properties, symmetry, m.StateBytes, m.FieldNames(), m.Init, m.Fairness}
+	for _, a := range m.Actions {
+		all = append(all, a.Name, a.Excluded, a.Guard, a.Params)
+		for _, p := range a.Params {
+			all = append(all, p.Elements)
+		}
 	}
-	return string(text)
+	for _, p := range m.Properties {
+		all = append(all, p.Name, p.Kind)
+	}
+	for _, y := range m.Symmetry {
+		all = append(all, y.Name, y.Members)
+	}
+	h := sha256.New()
+	if err := json.NewEncoder(h).Encode(all); err != nil {
+		panic(err) // texts and numbers cannot fail
+	}
+	return fmt.Sprintf("%s %x %s", m.Name, h.Sum(nil), programHash())
 }
 
-// programHash returns a hash of the program's file, or "" if it cannot be read.
+// programHash returns a hash of the program's file, or a random text if it cannot be read.
 var programHash = sync.OnceValue(func() string {
 	path, _ := os.Executable()
 	f, err := os.Open(path)
 	if err != nil {
-		return ""
+		return rand.Text()
 	}
 	defer f.Close()
 	h := crc32.New(castagnoli) // a secure hash would take longer than most searches
 	if _, err := io.Copy(h, f); err != nil {
-		return ""
+		return rand.Text()
 	}
 	return fmt.Sprintf("%x", h.Sum(nil))
 })

@@ -123,27 +123,27 @@ func (o openings) Open(name string) (fs.File, error) {
 	return o.FS.Open(name)
 }
 
-// FuzzMemoryIn checks that the memory limit is unknown or a number in one of the files,
+// FuzzMemoryIn checks that the memory limit is the physical memory or a number in one of the files,
 // and that no other files are opened.
 func FuzzMemoryIn(f *testing.F) {
-	f.Add("MemTotal: 8388608 kB\n", "0::/ci/job\n", "2147483648\n")
-	f.Add("MemTotal: -1 kB\n", "5:cpu,memory:/docker/1f\n0::/\n", "max")
-	f.Add("MemTotal: 99999999999999999999 kB", "0::/../../etc\n", "18446744073709551616")
-	f.Add("", "0::/\n", "13835058055282163712") // 12 EiB
-	f.Add("MemTotal:\n", "0::"+strings.Repeat("/a", 100), "0")
-	f.Fuzz(func(t *testing.T, meminfo, groups, limit string) {
-		root := fstest.MapFS{"proc/meminfo": {Data: []byte(meminfo)}, "proc/self/cgroup": {Data: []byte(groups)}}
+	f.Add(uint64(8<<30), "0::/ci/job\n", "2147483648\n")
+	f.Add(uint64(0), "5:cpu,memory:/docker/1f\n0::/\n", "max")
+	f.Add(^uint64(0), "0::/../../etc\n", "18446744073709551616")
+	f.Add(uint64(0), "0::/\n", "13835058055282163712") // 12 EiB
+	f.Add(uint64(1), "0::"+strings.Repeat("/a", 100), "0")
+	f.Fuzz(func(t *testing.T, physical uint64, groups, limit string) {
+		root := fstest.MapFS{"proc/self/cgroup": {Data: []byte(groups)}}
 		for _, file := range []string{"sys/fs/cgroup/memory.max", "sys/fs/cgroup/memory/memory.limit_in_bytes", "sys/fs/cgroup/ci/job/memory.max"} {
 			root[file] = &fstest.MapFile{Data: []byte(limit)}
 		}
 		o := openings{root, map[string]bool{}}
-		got := memoryIn(o)
+		got := memoryIn(o, physical)
 		n, _ := strconv.ParseUint(strings.TrimSpace(limit), 10, 64)
-		if got != n && got != physical(o) || shareOf(got) < 0 || uint64(shareOf(got)) > got {
+		if got != n && got != physical || shareOf(got) < 0 || uint64(shareOf(got)) > got {
 			t.Errorf("got %d, share %d", got, shareOf(got))
 		}
 		for _, name := range slices.Sorted(maps.Keys(o.names)) {
-			if name != "proc/meminfo" && name != "proc/self/cgroup" && !strings.HasPrefix(name, "sys/fs/cgroup/") {
+			if name != "proc/self/cgroup" && !strings.HasPrefix(name, "sys/fs/cgroup/") {
 				t.Errorf("opened %q", name)
 			}
 		}

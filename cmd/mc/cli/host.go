@@ -7,6 +7,8 @@ import (
 	"path"
 	"strconv"
 	"strings"
+
+	"github.com/pbnjay/memory"
 )
 
 // memoryShare is the share of the memory that a search uses by default. The rest is for
@@ -14,17 +16,17 @@ import (
 const memoryShare = 0.8
 
 // defaultMemory returns the default of --max-memory in bytes, or 0 for no limit.
-func defaultMemory() int64 { return shareOf(memoryIn(os.DirFS("/"))) }
+func defaultMemory() int64 { return shareOf(memoryIn(os.DirFS("/"), memory.TotalMemory())) }
 
 func shareOf(bytes uint64) int64 {
 	return int64(min(uint64(float64(bytes)*memoryShare), math.MaxInt64))
 }
 
-// memoryIn returns the smallest memory limit of this process in bytes: that of the machine, or of
+// memoryIn returns the smallest memory limit of this process in bytes: the physical memory, or that of
 // its control group (cgroup) or a parent group. Go's runtime does the same for cores. It reads the
-// files below root, which may be missing or malformed, and returns 0 if they set no limit.
-func memoryIn(root fs.FS) uint64 {
-	least := physical(root)
+// files below root, which may be missing or malformed, as on systems other than Linux. 0 means unknown.
+func memoryIn(root fs.FS, physical uint64) uint64 {
+	least := physical
 	take := func(file string) {
 		if n := number64(root, file); n > 0 && (least == 0 || n < least) {
 			least = n
@@ -62,18 +64,4 @@ func number64(root fs.FS, file string) uint64 {
 		return 0
 	}
 	return n
-}
-
-// physical returns the memory of the machine in bytes, or 0 if unknown.
-func physical(root fs.FS) uint64 {
-	text, _ := fs.ReadFile(root, "proc/meminfo")
-	for line := range strings.Lines(string(text)) {
-		if f := strings.Fields(line); len(f) == 3 && f[0] == "MemTotal:" && f[2] == "kB" {
-			n, err := strconv.ParseUint(f[1], 10, 53)
-			if err == nil {
-				return n << 10
-			}
-		}
-	}
-	return 0
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"runtime"
 	"testing"
 	"testing/fstest"
 
@@ -10,36 +9,34 @@ import (
 
 func TestMemoryIn(t *testing.T) {
 	const gib = 1 << 30
-	meminfo := "MemFree: 17 kB\nMemTotal:       8388608 kB\n"
 	for name, c := range map[string]struct {
 		files map[string]string
 		want  uint64
 	}{
-		"nothing there":   {nil, 0},
-		"a machine alone": {map[string]string{"proc/meminfo": meminfo}, 8 * gib},
-		"version 2": {map[string]string{"proc/meminfo": meminfo, "proc/self/cgroup": "0::/ci/job\n",
+		"a machine alone": {nil, 8 * gib},
+		"version 2": {map[string]string{"proc/self/cgroup": "0::/ci/job\n",
 			"sys/fs/cgroup/ci/job/memory.max": "2147483648\n"}, 2 * gib},
-		"a group around it": {map[string]string{"proc/meminfo": meminfo, "proc/self/cgroup": "0::/ci/job\n",
+		"a group around it": {map[string]string{"proc/self/cgroup": "0::/ci/job\n",
 			"sys/fs/cgroup/ci/job/memory.max": "max\n", "sys/fs/cgroup/ci/memory.max": "3221225472\n"}, 3 * gib},
-		"a container": {map[string]string{"proc/meminfo": meminfo, "proc/self/cgroup": "0::/\n",
+		"a container": {map[string]string{"proc/self/cgroup": "0::/\n",
 			"sys/fs/cgroup/memory.max": "1073741824\n"}, gib},
-		"a container with the host's path": {map[string]string{"proc/meminfo": meminfo, "proc/self/cgroup": "5:cpu,memory:/docker/1f\n0::/\n",
+		"a container with the host's path": {map[string]string{"proc/self/cgroup": "5:cpu,memory:/docker/1f\n0::/\n",
 			"sys/fs/cgroup/memory/memory.limit_in_bytes": "1073741824\n"}, gib},
-		"a path out of the namespace": {map[string]string{"proc/meminfo": meminfo, "proc/self/cgroup": "0::/../../x\n",
+		"a path out of the namespace": {map[string]string{"proc/self/cgroup": "0::/../../x\n",
 			"sys/fs/cgroup/x/memory.max": "1073741824\n"}, gib},
-		"version 1 without a limit": {map[string]string{"proc/meminfo": meminfo, "proc/self/cgroup": "4:memory:/user\n",
+		"version 1 without a limit": {map[string]string{"proc/self/cgroup": "4:memory:/user\n",
 			"sys/fs/cgroup/memory/user/memory.limit_in_bytes": "9223372036854771712\n"}, 8 * gib},
-		"another controller": {map[string]string{"proc/meminfo": meminfo, "proc/self/cgroup": "4:memory_x:/user\n3:cpu:/user\n",
+		"another controller": {map[string]string{"proc/self/cgroup": "4:memory_x:/user\n3:cpu:/user\n",
 			"sys/fs/cgroup/memory/user/memory.limit_in_bytes": "1\n"}, 8 * gib},
 		"a group alone": {map[string]string{"proc/self/cgroup": "0::/\n", "sys/fs/cgroup/memory.max": "1073741824"}, gib},
-		"nonsense": {map[string]string{"proc/meminfo": "MemTotal: -1 kB\nMemTotal:\nMemTotal: 99999999999999999999 kB\n", "proc/self/cgroup": "x\n::\n0::\n\n:::::",
-			"sys/fs/cgroup/memory.max": "-3\n"}, 0},
+		"nonsense": {map[string]string{"proc/self/cgroup": "x\n::\n0::\n\n:::::",
+			"sys/fs/cgroup/memory.max": "-3\n"}, 8 * gib},
 	} {
 		root := fstest.MapFS{}
 		for file, text := range c.files {
 			root[file] = &fstest.MapFile{Data: []byte(text)}
 		}
-		if got := memoryIn(root); got != c.want {
+		if got := memoryIn(root, 8*gib); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
 		}
 	}
@@ -53,7 +50,7 @@ func TestDefaultMemory(t *testing.T) {
 	fs := &pflag.FlagSet{}
 	s := newSearcher(&app{}, fs)
 	got := s.options.MaxMemory
-	if got != defaultMemory() || runtime.GOOS == "linux" && got < 1<<20 {
+	if got != defaultMemory() || got < 1<<20 {
 		t.Errorf("by default: got %d, want %d", got, defaultMemory())
 	}
 	_ = fs.Set("max-memory", "1KiB")

@@ -1,0 +1,5 @@
+//go:build !linux
+
+package memory
+
+func addressRoom() int64 { return unlimited }
