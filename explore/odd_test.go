@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"mc/model"
 	"mc/model/story"
@@ -127,5 +128,21 @@ func TestMemory(t *testing.T) {
 	}
 	if !strings.Contains(c.Incomplete, "memory") {
 		t.Errorf("got %+v, want a search that ends at the limit of its memory", c)
+	}
+}
+
+// TestHangs checks that a step that does not return is reported by a search, and by a look at its state.
+func TestHangs(t *testing.T) {
+	defer func(d time.Duration) { stepTimeout = d }(stepTimeout)
+	stepTimeout = 200 * time.Millisecond
+	type state struct{ N uint8 }
+	specs := []*model.Entry{model.Define("hang", "", func(*model.Config) *model.Spec[state] {
+		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{model.Do("Block", func(*state) { <-t.Context().Done() })}}
+	})}
+	for _, ask := range []string{"check", "look"} {
+		question := `{"ask": "` + ask + `", "spec": "hang"}`
+		if got := Answer(t.Context(), specs, []byte(question), func(uint64) {}); !strings.Contains(string(got), "does not return") {
+			t.Errorf("%s: got %s", ask, got)
+		}
 	}
 }

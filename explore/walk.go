@@ -87,7 +87,7 @@ type Step struct {
 	Lane  string `json:"lane"`
 	Text  string `json:"text"`  // a sentence about it, if the spec has one
 	Fault string `json:"fault"` // an error in the spec
-	// Fields are the values after the step. They are only set in Walked.Steps.
+	// Fields are those that the step changes, or all in the initial state. They are only set in Walked.Steps.
 	Fields []traces.FieldChange `json:"fields,omitempty"`
 }
 
@@ -168,7 +168,7 @@ func (q *Question) walk(e *model.Entry, m *machine.Machine) (*Walked, error) {
 	t := m.Trace(b)
 	w.Path, w.Steps, w.Pictures = pathOf(m, b, q.Path.Property), stepsOf(t), t.Pictures()
 	for i := range w.Steps {
-		w.Steps[i].Fields = traces.FieldsAfter(t, i)
+		w.Steps[i].Fields = slices.DeleteFunc(traces.FieldsAfter(t, i), func(f traces.FieldChange) bool { return i > 0 && f.Change == "" })
 	}
 	if goal.Property >= 0 {
 		p := &m.Properties[goal.Property]

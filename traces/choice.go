@@ -42,8 +42,9 @@ type Choice struct {
 	More                  string   // how to see the others, printed after their number
 	Gaps                  bool     // known gaps are shown if there is no other counterexample
 	Text                  TextOptions
-	// Graphs returns a line that says how to get pictures of a counterexample. It may be nil.
-	Graphs func(*machine.Trace) string
+	// Explore returns the command that opens a trace in a browser. If it is not nil, a line after the
+	// counterexamples says how to get their graphs.
+	Explore func(*machine.Trace) string
 }
 
 // bySpec splits runs where the spec changes.

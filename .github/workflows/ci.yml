@@ -14,8 +14,12 @@ jobs:
       with:
         go-version-file: go.mod
     - run: go build -o /tmp/mc ./cmd/mc
-    - run: /tmp/mc check --fix on --timeout 5m --out verdicts=.ci/verdicts
-    - run: git diff --exit-code .ci/verdicts
+    - run: .ci/invariants /tmp/mc graphs
+    - uses: actions/upload-artifact@v4
+      if: always()
+      with:
+        name: graphs
+        path: graphs/
   tests:
     runs-on: ubuntu-latest
     steps:

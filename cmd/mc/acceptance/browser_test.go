@@ -264,12 +264,52 @@ func TestOtherWays(t *testing.T) {
 	b.until(`document.querySelector("#alert a")`)
 }
 
+// TestNarrowed checks that the page calls an outcome narrowed where mc check does, and leads to what remains.
+func TestNarrowed(t *testing.T) {
+	b := browser(t)
+	b.open(serve(t, spec.All)+"#spec=node-health&property=NoEraseAfterResurrection", 1400)
+	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#steps abbr")?.title.length > 10`)
+	b.click("#fix")
+	b.until(`document.querySelector("#verdict.bad")?.textContent.includes("narrowed, not closed")`)
+	b.click("#answer a")
+	b.until(`location.hash.includes("property=NoEraseInCheckWindow") && location.hash.includes("step=")`)
+}
+
+// TestAuthor uses the page as the author of a spec without drawing code does.
+func TestAuthor(t *testing.T) {
+	b := browser(t)
+	url := serve(t, spec.All)
+	b.open(url+"#spec=handshake", 1400)
+	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#chart img")?.naturalWidth > 0`)
+	b.until(`decodeURIComponent(document.querySelector("#chart a[download$='.svg']").href).includes("a duplicate")`)
+	b.click("#fields summary")
+	b.until(`document.querySelector("#fields .changed").textContent.includes("closed → established")`)
+	b.click("#graph summary")
+	b.until(`document.querySelectorAll("#graph .node").length === 6 && document.querySelector("#graph .node.bad")`)
+	b.until(`decodeURIComponent(document.querySelector("#graph a[download$='.dot']").href).includes("digraph")`)
+
+	b.click(`[id="fix three-way"]`)
+	b.until(`document.querySelector("#verdict.good") && document.querySelector('[id="fix three-way"]').checked`)
+	b.click(`[id="fix three-way"]`)
+	b.until(`document.querySelector("#verdict.bad") && !document.querySelector('[id="fix three-way"]').checked`)
+	b.until(`(e => (e.value = "0", e.dispatchEvent(new Event("change"))))(document.getElementById("set faults"))`)
+	b.until(`document.querySelector("#verdict.good") && document.querySelector("#table").textContent.includes("network faults 0")`)
+
+	for link, want := range map[string]string{
+		"spec=nope": "no spec nope", "spec=handshake&property=Nope": "Nope", "spec=handshake&scenario=nope": "nope",
+		"spec=handshake&fix=on&property=NoGhostConnection": "holds", "spec=handshake&bug=1": "bug", "nope": "nope",
+	} {
+		b.open(url+"#"+link, 1400)
+		b.until(fmt.Sprintf(`document.querySelector("#alert")?.textContent.includes(%q) && !document.querySelector(".step")`, want))
+	}
+}
+
 // TestHonest checks what the page says about searches that did not cover everything.
 func TestHonest(t *testing.T) {
 	b := browser(t)
 	url := explorer(t)
-	for spec, want := range map[string]string{"lamport": "up to the bounds", "two-phase": "All 288 possible states"} {
-		b.open(url+"#spec="+spec+"&initial=0", 1400)
+	for name, want := range map[string]string{"lamport": "up to the bounds", "two-phase": "All 288 possible states"} {
+		b.open(url+"#spec="+name+"&initial=0", 1400)
 		b.until(fmt.Sprintf(`document.querySelector("#verdict.good")?.textContent.includes(%q)`, want))
 	}
 }
