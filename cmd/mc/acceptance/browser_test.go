@@ -421,7 +421,7 @@ func TestHostile(t *testing.T) {
 		if got := valueOf[string](b, `document.querySelector(".step[data-step='1']").textContent`); !strings.Contains(got, label) {
 			t.Errorf("got %q, want %q in it", got, label)
 		}
-		if n := valueOf[int](b, `document.querySelectorAll("main img, main script, main [onmouseover]").length`); n != 0 {
+		if n := valueOf[int](b, `document.querySelectorAll("main img:not(#chart > img), main script, main [onmouseover]").length`); n != 0 {
 			t.Errorf("%q: got %d elements", label, n)
 		}
 	}

@@ -91,7 +91,7 @@ func newPage(t *testing.T) *page {
 // block processes a fenced block and returns its updated text.
 func (p *page) block(language, text string) string {
 	switch language {
-	case "tla":
+	case "tla", "python": // a test of package modeltest runs the Python program
 	case "go":
 		if testFile.MatchString(text) {
 			p.golang(text)
