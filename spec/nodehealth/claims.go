@@ -59,11 +59,11 @@ func releases() (all []story.Scenario) {
 }
 
 var outcomes = []story.Outcome{
-	{Text: "a DEAD datanode registers and stops again: its replicas stay forever",
+	{Text: "a DEAD datanode registers and stops: its replicas stay forever",
 		Properties: names{"HealthyContainerHasReachableCopy", stranded, "DeadNodeEventuallyForgotten", "FullReplicationIsReal"}},
-	{Text: "a STALE datanode registers, is marked DEAD and loses its replicas",
+	{Text: "a STALE datanode registers, is marked DEAD, loses its replicas",
 		Properties: names{outcome2}},
-	{Text: "DeadNodeHandler removes the replicas of a datanode that has returned",
+	{Text: "DeadNodeHandler removes the replicas of a datanode that is back",
 		Properties: names{"NoEraseOutsideCheckWindow", "NoEraseAfterResurrection", "NoEraseInCheckWindow"}},
 }
 
@@ -71,6 +71,9 @@ var gaps = []story.Gap{
 	{Property: "NoEraseInCheckWindow",
 		Reason: "a datanode stays DEAD from its registration to the next checkNodesHealth (3 s), and a " +
 			"DeadNodeHandler that rechecks in this window still removes its replicas"},
+	{Property: "NoEraseOutsideCheckWindow", Scenarios: names{"scm-upgrade"},
+		Reason: "a new version replaces the DatanodeInfo, so the container report does not wait for a DeadNodeHandler " +
+			"that has locked the old one"},
 }
 
 // Settings, fixes and properties that several claims share.
@@ -400,9 +403,9 @@ var claims = []story.Claim{
 			{Scenarios: names{"recon-topology"}, Set: afterHandler, Fix: names{"on"}, Violated: names{"LiveNodeInTopology"}},
 			{Scenarios: names{"scm-topology"}, Set: afterHandler, Fix: names{"on"}, Holds: names{"LiveNodeInTopology"}}}},
 	{ID: "42b", Source: ours,
-		Text: "With the fix, and if Recon handles HEALTHY_READONLY_NODE as SCM does, a datanode that returns after DeadNodeHandler has " +
+		Text: "If Recon handles HEALTHY_READONLY_NODE as SCM does, a datanode that returns after DeadNodeHandler has " +
 			"finished is in its topology again.",
-		Cases: []story.Case{{Scenarios: names{"recon-topology"}, Set: afterHandler, Fix: names{"on", "rejoin-topology-in-recon"},
+		Cases: []story.Case{{Scenarios: names{"recon-topology"}, Set: afterHandler, Fix: names{"rejoin-topology-in-recon"},
 			Holds: inTopology}}},
 	{ID: "42c", Source: ours,
 		Text: "Since Ozone 2.0.0, a new version replaces the DatanodeInfo but not the node in the topology. A DEAD " +
@@ -411,7 +414,7 @@ var claims = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{"scm-upgrade"}, Set: afterHandler, Violated: topology},
 			{Scenarios: names{"scm-upgrade"}, Set: afterHandler, Fix: names{"on"}, Violated: topology},
-			{Scenarios: names{"scm-upgrade"}, Set: afterHandler.With(set{"register-compares": Address}), Fix: names{"on"},
+			{Scenarios: names{"scm-upgrade"}, Set: afterHandler.With(set{"register-compares": Address}),
 				Holds: inTopology}}},
 	{ID: "42d", Source: ours,
 		Text: "Calling NetworkTopology.update for a new version, as for a new address, repairs this.",
