@@ -1,0 +1,143 @@
+package signatures
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"mc/model/logs"
+)
+
+// TestHDDSOnReleases checks the logs of SCM, Recon and datanodes in testdata/released. The file want says "hit BUG" or
+// "no BUG". Leaving out a file or cutting the logs short must not make the answer wrong.
+func TestHDDSOnReleases(t *testing.T) {
+	// The container report was applied a second after the registration, but no line says so.
+	const undecidable = "scm-report-after-handler"
+	var dirs []string
+	for _, kind := range []string{"scm", "recon", "datanode"} {
+		found, _ := filepath.Glob("testdata/released/" + kind + "-*")
+		if len(found) == 0 {
+			t.Fatalf("testdata/released: no logs of %s", kind)
+		}
+		dirs = append(dirs, found...)
+	}
+	for _, dir := range dirs {
+		bug, hit := wanted(t, dir)
+		want := logs.NotHit
+		if hit {
+			want = logs.Hit
+		} else if filepath.Base(dir) == undecidable {
+			want = logs.CannotTell
+		}
+		files, _ := filepath.Glob(dir + "/*.gz")
+		all := answers(t, files...)
+		if f, ok := all[bug]; !ok || f.Answer != want {
+			t.Errorf("%s: got %s, want %s: %s", dir, f.Answer, want, f.Text)
+		}
+		for other, f := range all {
+			if other != bug && f.Answer == logs.Hit {
+				t.Errorf("%s: got a hit by %s: %s", dir, other, f.Text)
+			}
+		}
+		for _, file := range files {
+			if f, ok := answers(t, file)[bug]; ok && f.Answer != want && f.Answer != logs.CannotTell {
+				t.Errorf("only %s: got %s: %s", file, f.Answer, f.Text)
+			}
+		}
+		if !hit {
+			texts, times := read(t, strings.TrimPrefix(dir, "testdata/")+"/*.gz")
+			for _, at := range times {
+				check(t, bug, dir+" until "+at, texts, false, false, func(l string) bool { return l <= at })
+				check(t, bug, dir+" after "+at, texts, false, false, func(l string) bool { return l > at })
+			}
+		}
+	}
+}
+
+// messages has a line of Ozone 2.2.0 for each word of TestNodeHealth. Those that begin with "|" are in the audit log.
+var messages = map[string]string{
+	"register":    `| INFO  | SCMAudit | user=u | ip=null | op=REGISTER {"datanodeDetails":"d1(host/192.0.2.1)"} | ret=SUCCESS |`,
+	"refused":     `| ERROR | SCMAudit | user=u | ip=null | op=REGISTER {"datanodeDetails":"d1(host/192.0.2.1)"} | ret=FAILURE |`,
+	"heartbeat":   `| INFO  | SCMAudit | user=u | ip=null | op=SEND_HEARTBEAT {"datanodeUUID":"d1","command":"[]"} | ret=SUCCESS |`,
+	"other":       `| INFO  | SCMAudit | user=u | ip=null | op=SEND_HEARTBEAT {"datanodeUUID":"d2","command":"[]"} | ret=SUCCESS |`,
+	"stale":       "Datanode d1(host/192.0.2.1) moved to stale state. Finalizing its pipelines []",
+	"dead":        "A dead datanode is detected. d1(host/192.0.2.1)",
+	"cleared":     "Clearing command queue of size 0 for DN d1(host/192.0.2.1)",
+	"readonly":    "Datanode d1(host/192.0.2.1) moved to HEALTHY READONLY state.",
+	"upgraded":    "Updated datanode d1(host/192.0.2.1) IN_SERVICE(no expiry)-DEAD to d1(host/192.0.2.1) IN_SERVICE(no expiry)-HEALTHY",
+	"maintenance": "Starting Maintenance for node d1(host/192.0.2.1)",
+	"idle":        "nothing of interest",
+	"monitor":     "Replication Monitor Thread took 1 milliseconds for processing 2 containers.",
+	"stored":      "Updated nodes db table for d1(host/192.0.2.1)",
+	"stored-2.0":  "Updating nodeDB for host",
+	"ask":         "Sending ReregisterCommand() for d1(host/192.0.2.1)",
+	"loaded":      "Loaded 1 nodes from node DB.",
+}
+
+// TestNodeHealth checks histories with the default intervals. A number is the time in seconds of the lines after it.
+func TestNodeHealth(t *testing.T) {
+	const (
+		stale = "0 heartbeat 300 stale "
+		dead  = stale + "600 dead cleared "
+		recon = "300 stale 600 dead cleared "
+	)
+	for _, row := range []struct {
+		name, lines string
+		want        logs.Answer
+	}{
+		{"gone", dead + "900 other", logs.NotHit},
+		{"returns", dead + "700 register 702 heartbeat 704 readonly 1000 other", logs.NotHit},
+		{"returns with a new version", dead + "700 upgraded register 1000 other", logs.NotHit},
+		{"refused", dead + "700 refused 1000 other", logs.NotHit},
+		{"stranded", dead + "700 register 1000 other", logs.Hit},
+		{"stranded for an hour", dead + "700 register 4300 register 4302 heartbeat 4304 readonly", logs.Hit},
+		{"logs end at the registration", dead + "700 register 701 other", logs.CannotTell},
+		{"logs begin after the death", "0 monitor 700 register 1000 other", logs.CannotTell},
+		{"dies again later", dead + "700 register 702 heartbeat 704 readonly 1002 stale 1302 dead cleared 1400 other", logs.NotHit},
+		{"marked DEAD after registering", stale + "599 register 600 dead cleared 601 heartbeat 603 readonly", logs.Hit},
+		{"registers and is gone", stale + "599 register 600 dead cleared 900 other idle", logs.NotHit},
+		{"returns in time", stale + "590 register 592 heartbeat 594 readonly 900 other", logs.NotHit},
+		{"slow handler", stale + "600 dead 610 register 612 heartbeat 614 readonly 700 cleared", logs.Hit},
+		{"slow handler in maintenance", "0 maintenance " + stale + "600 dead 610 register 612 heartbeat 700 cleared", logs.CannotTell},
+		{"handler still runs", stale + "600 dead 610 register 612 heartbeat", logs.CannotTell},
+		{"old event before HDDS-14834", stale + "610 register 612 heartbeat 614 readonly 672 heartbeat 680 dead cleared", logs.Hit},
+		{"network fails long after a restart", stale + "400 register 402 heartbeat 404 readonly 5000 heartbeat " +
+			"5300 stale 5600 dead cleared 5700 heartbeat 5703 readonly", logs.NotHit},
+
+		{"Recon: stranded", recon + "700 stored 1000 idle", logs.Hit},
+		{"Recon 2.0.0: stranded", recon + "700 stored-2.0 1000 idle", logs.Hit},
+		{"Recon: reloads its node table", recon + "700 stored loaded 1000 idle", logs.NotHit},
+		{"Recon: nothing after the second registration", recon + "700 stored 702 ask stored 1000 idle", logs.CannotTell},
+		{"Recon: back, and gone again", recon + "700 stored 702 ask stored 2000 stale", logs.NotHit},
+		{"Recon: marked DEAD after registering", "300 stale 580 ask stored 600 dead cleared 900 idle", logs.Hit},
+		{"Recon: the second registration repairs it", "300 stale 599 stored 600 dead cleared 601 ask stored 2000 stale", logs.NotHit},
+	} {
+		texts := map[string]string{}
+		var at time.Time
+		for word := range strings.FieldsSeq(row.lines) {
+			if d, err := time.ParseDuration(word + "s"); err == nil {
+				at = time.Date(2026, 3, 2, 11, 0, 0, 0, time.UTC).Add(d)
+				continue
+			}
+			file, text := "server.log", "[main] INFO org.apache.hadoop.hdds.scm.node.Handler: "+messages[word]
+			if strings.HasPrefix(messages[word], "|") {
+				file, text = "audit.log", messages[word]
+			}
+			at = at.Add(time.Millisecond)
+			texts[file] += fmt.Sprintln(at.Format("2006-01-02 15:04:05,000"), text)
+		}
+		var files []string
+		for name, text := range texts {
+			files = append(files, filepath.Join(t.TempDir(), name))
+			if err := os.WriteFile(files[len(files)-1], []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if f, ok := answers(t, files...)["HDDS-17067"]; !ok || f.Answer != row.want {
+			t.Errorf("%s: got %s, want %s: %s", row.name, f.Answer, row.want, f.Text)
+		}
+	}
+}
