@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"context"
 	"errors"
 	"math"
 	"slices"
@@ -288,18 +289,18 @@ type Drawings struct {
 	Dot   string `json:"dot"`
 }
 
-func (p *Path) draw(e *model.Entry, m *machine.Machine) (*Drawings, error) {
+func (p *Path) draw(ctx context.Context, e *model.Entry, m *machine.Machine) (*Drawings, error) {
 	b, err := p.takeAll(m)
 	if err != nil {
 		return nil, err
 	}
 	t := m.Trace(b)
-	causality.AddFlows(t)
+	causality.AddFlows(ctx, t)
 	if i := m.Property(p.Property); i >= 0 && m.Shows(b, machine.Goal{Property: i}) == nil {
 		run := m.NewRun([]int{i})
 		run.Results[0] = m.Properties[i].Result(m.Properties[i].Kind.Shown())
 		run.Results[0].Behaviour = b
-		causality.AddTraces(run)
+		causality.AddTraces(ctx, run, 0)
 		t = run.Results[0].Trace
 		t.Shortest, t.Command = false, Command(programName(), e, m.Config, []string{p.Property})
 	}

@@ -156,7 +156,7 @@ func better(b, a *Behaviour, first bool) bool {
 	if (b.Fault == "") != (a.Fault == "") {
 		return b.Fault == ""
 	}
-	return !first && len(b.Steps) < len(a.Steps)
+	return !first && b.Length() < a.Length()
 }
 
 // key returns the scenario and property of a trace, if c names them.

@@ -213,9 +213,9 @@ func firstFolded(t *machine.Trace, i int) int {
 // stepNumber returns the number of Steps[i], or a range such as 3-5 if earlier steps are folded into it.
 func stepNumber(t *machine.Trace, i int) string {
 	if first := firstFolded(t, i); first < i {
-		return fmt.Sprint(first, "-", i)
+		return fmt.Sprint(t.Skipped+first, "-", t.Skipped+i)
 	}
-	return fmt.Sprint(i)
+	return fmt.Sprint(t.Skipped + i)
 }
 
 // lead returns the start of the text about Steps[i]: its lane, if there are several.
@@ -233,7 +233,7 @@ func (c *chart) lead(t *machine.Trace, i int) string {
 // rest: the changed fields, and the action or the messages.
 func (c *chart) tell(t *machine.Trace, i int) (text, more string) {
 	if i == 0 {
-		return "initial state", initialText(t)
+		return firstState(t), initialText(t)
 	}
 	s := &t.Steps[i]
 	if s.Text != "" {
@@ -266,6 +266,14 @@ func (c *chart) message(i, j int) string {
 		return "receives " + a.text + ", in flight from the start"
 	}
 	return fmt.Sprintf("receives %s from %s, step %d", a.text, c.lanes[c.at[a.from]], a.from)
+}
+
+// firstState returns the name of the state in Steps[0].
+func firstState(t *machine.Trace) string {
+	if t.Skipped > 0 {
+		return "state after " + Plural(uint64(t.Skipped), "step") + " that are not shown"
+	}
+	return "initial state"
 }
 
 // initialText returns the fields of the initial state that are not zero.

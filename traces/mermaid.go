@@ -66,7 +66,7 @@ func (m *mermaid) everywhere() string {
 // undelivered messages. If it has no sentence, the note contains its action and the changed fields.
 func (m *mermaid) step(i int) {
 	s, at := &m.trace.Steps[i], m.chart.at[i]
-	lines := []string{fmt.Sprintf("%d %s", i, cmp.Or(s.Text, s.String()))}
+	lines := []string{fmt.Sprintf("%d %s", m.trace.Skipped+i, cmp.Or(s.Text, s.String()))}
 	if s.Text == "" {
 		lines = append(lines, assigned(changes(m.trace.Steps[i-1].Fields, s.Fields))...)
 	}

@@ -46,9 +46,9 @@ func drawStates(g *dot.Graph, t *machine.Trace, id string) []dot.Node {
 		nodes[i].Attrs("shape", "box", "fontname", font, "fontsize", fontSize, "color", grey, "margin", "0.04", "group", id+"states")
 		nodes[i].Attrs("label", stateTable(t, i, fields, rows))
 		if i > 0 {
-			label := fmt.Sprint(i, " ", s.Instance)
+			label := fmt.Sprint(t.Skipped+i, " ", s.Instance)
 			if s.Text != "" {
-				label = fmt.Sprint(i, " ", c.lead(t, i), s.Text)
+				label = fmt.Sprint(t.Skipped+i, " ", c.lead(t, i), s.Text)
 			}
 			lines := truncate(wrap(Plain(label), edgeColumns), maxLines)
 			for n := range lines {
@@ -63,7 +63,7 @@ func drawStates(g *dot.Graph, t *machine.Trace, id string) []dot.Node {
 // stateTable returns the label of the state after Steps[i], with the given rows of its fields.
 func stateTable(t *machine.Trace, i int, fields []FieldChange, rows []int) dot.HTML {
 	var b strings.Builder
-	heading, colour := fmt.Sprint("state ", i), grey
+	heading, colour := fmt.Sprint("state ", t.Skipped+i), grey
 	if mark, s := verdictMark(t); i == len(t.Steps)-1 && mark != "" {
 		heading, colour = heading+": "+mark, map[style]string{bad: red, good: blue}[s]
 	}
@@ -133,7 +133,7 @@ func (x *textTrace) lastState() {
 		others, omitted = others[:mostLines], len(others)-mostLines
 	}
 	x.blank()
-	title := fmt.Sprint("State after step ", last)
+	title := fmt.Sprint("State after step ", t.Length())
 	if read != nil {
 		title += "; " + t.Property + " reads the fields with *"
 	}

@@ -55,7 +55,7 @@ func TestCausesOnRandomMachines(t *testing.T) {
 			continue
 		}
 		behaviours++
-		c := Causes(m, machine.Goal{}, b)
+		c := Causes(t.Context(), m, machine.Goal{}, b)
 		if c == nil {
 			t.Fatalf("seed %d: no causes", seed)
 		}
@@ -187,7 +187,7 @@ func TestShortestHasNoIdleSteps(t *testing.T) {
 		if b == nil || b.Steps() == 0 {
 			continue
 		}
-		if c := Causes(m, machine.Goal{}, b); c == nil || slices.Contains(c.Idle, true) {
+		if c := Causes(t.Context(), m, machine.Goal{}, b); c == nil || slices.Contains(c.Idle, true) {
 			t.Errorf("seed %d: got %v", seed, c)
 		}
 	}
@@ -216,7 +216,7 @@ func causesOf(t *testing.T, spec *model.Spec[desk], take string, loop int) strin
 		t.Fatal(misfit)
 	}
 	b.Loop = loop
-	c := Causes(m, machine.Goal{SpecFault: m.Properties[0].Default}, b)
+	c := Causes(t.Context(), m, machine.Goal{SpecFault: m.Properties[0].Default}, b)
 	if c == nil {
 		return "nil"
 	}
@@ -350,7 +350,7 @@ func TestCausesOfTheBugs(t *testing.T) {
 					continue
 				}
 				where := fmt.Sprintf("%s %s: %s", name, sc.Name, res.Property)
-				c := Causes(m, machine.Goal{Property: m.Property(res.Property)}, b)
+				c := Causes(t.Context(), m, machine.Goal{Property: m.Property(res.Property)}, b)
 				if c == nil || len(c.End) == 0 {
 					t.Errorf("%s: got no causes", where)
 				} else if b.Loop < 0 && slices.Contains(c.Idle, true) {

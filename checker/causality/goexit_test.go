@@ -45,7 +45,7 @@ func newExiting(t *testing.T) (*machine.Machine, *machine.Behaviour) {
 // that only they evaluate.
 func TestGoexit(t *testing.T) {
 	m, b := newExiting(t)
-	if c := Causes(m, machine.Goal{}, b); c != nil {
+	if c := Causes(t.Context(), m, machine.Goal{}, b); c != nil {
 		t.Errorf("got causes %v, want none", c)
 	}
 	// The guard of B is true in this state. Comparing it with the initial one ends the

@@ -50,7 +50,14 @@ func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Con
 			judged[key] = true
 			conditions := o.prepare(all)
 			found := g.fairComponents(ctx, o, conditions)
-			leaves := found.len() == 0 && g.Open && !g.judges(ctx, o, conditions)
+			holds, last := found.empty(), len(assumed) == maxRemedy || e.Tried+1 == maxTries
+			var next *machine.Behaviour
+			if holds || last {
+				found.close()
+			} else {
+				next = g.lasso(ctx, ctx, o, conditions, found, effort)
+			}
+			leaves := holds && g.Open && !g.judges(ctx, o, conditions)
 			if ctx.Err() != nil {
 				e.CutShort = true
 				return e
@@ -60,14 +67,13 @@ func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Con
 				e.Leaves = true
 				continue
 			}
-			if found.len() == 0 {
+			if holds {
 				e.Remedy = names
 				return e
 			}
-			if len(assumed) == maxRemedy || e.Tried == maxTries {
+			if last {
 				continue
 			}
-			next := g.lasso(ctx, ctx, o, conditions, found, effort)
 			if next == nil {
 				e.CutShort = true
 				return e

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"unsafe"
 
+	"mc/checker/internal/memory"
 	"mc/checker/internal/seen"
 	"mc/model/temporal"
 )
@@ -21,26 +22,48 @@ type fairSearch struct {
 	scc                   *components
 }
 
-// groups is a list of node lists.
+// groups is a list of node lists, none of them empty, in memory outside the Go heap. The last node of each list has
+// the bit endsGroup. Its owner must close it.
 type groups struct {
 	nodes []uint32
-	ends  []int
+	words []uint64 // the memory of nodes
 }
 
-func (g *groups) add(nodes []uint32) {
-	g.nodes = append(g.nodes, nodes...)
-	g.ends = append(g.ends, len(g.nodes))
+const endsGroup = 1 << 31
+
+// newGroups returns an empty list with room for n nodes.
+func newGroups(n int) groups {
+	words := memory.Allocate((n + 1) / 2)
+	return groups{memory.Halves(words)[:0], words}
 }
-func (g groups) len() int { return len(g.ends) }
-func (g groups) at(i int) []uint32 {
-	if i == 0 {
-		return g.nodes[:g.ends[0]]
+
+func (g *groups) close()      { memory.Release(g.words) }
+func (g *groups) empty() bool { return len(g.nodes) == 0 }
+
+// end ends the list that consists of the nodes from an index on, unless there are none.
+func (g *groups) end(from int) {
+	if last := len(g.nodes) - 1; last >= from {
+		g.nodes[last] |= endsGroup
 	}
-	return g.nodes[g.ends[i-1]:g.ends[i]]
+}
+
+// lastStart returns the index at which the last list begins.
+func (g *groups) lastStart() int {
+	i := len(g.nodes) - 1
+	for i > 0 && g.nodes[i-1]&endsGroup == 0 {
+		i--
+	}
+	return i
+}
+
+// exist closes g, and reports whether it had a list.
+func (g groups) exist() bool {
+	defer g.close()
+	return !g.empty()
 }
 
 // fairComponents returns all maximal fair components that violate the property and can
-// be entered. If ctx ends, it returns those found so far.
+// be entered. If ctx ends, it returns those found so far. The caller must close them.
 func (g *Graph) fairComponents(ctx context.Context, o *Property, conditions *conditionSet) groups {
 	return o.fairFrom(ctx, conditions, o.roots(ctx))
 }
@@ -57,7 +80,7 @@ func (g *Graph) judges(ctx context.Context, o *Property, conditions *conditionSe
 			}
 		}
 	})
-	return !begins || found.len() > 0
+	return found.exist() || !begins
 }
 
 // anything is a monitor that recognizes every behaviour as a violation.
@@ -73,7 +96,7 @@ func (g *Graph) needsFairness(ctx context.Context, o *Property) bool {
 	}
 	if !o.anywhere && (o.monitor.States() > 1 || o.monitor.Promises > 0) {
 		// There can still be a violation that ends elsewhere.
-		return g.fairComponents(ctx, o, o.prepare(nil)).len() > 0 || ctx.Err() != nil
+		return g.fairComponents(ctx, o, o.prepare(nil)).exist() || ctx.Err() != nil
 	}
 	return ctx.Err() != nil
 }
@@ -110,17 +133,24 @@ func (o *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq
 	f := &fairSearch{ctx: ctx, o: o, conditions: c, taken: c.none(), any: c.none(), every: c.none(), at: c.none()}
 	f.scc = newComponents(ctx, o, f.judge)
 	defer f.scc.close()
+	// The lists that wait in f.again are disjoint. So are those that are added while the last one is searched,
+	// and they are parts of it. That makes at most twice as many nodes as there are.
+	f.again = newGroups(2 * int(o.nodes()))
+	defer f.again.close()
+	f.found = newGroups(int(o.nodes())) // maximal fair components are disjoint
 	for n := range roots {
 		f.scc.from(n)
 	}
 	// Search what is left of components after removing nodes for strong fairness.
-	for i := 0; i < f.again.len() && ctx.Err() == nil; i++ {
-		for _, n := range f.again.at(i) {
-			f.scc.rank[n] = 0
+	for !f.again.empty() && ctx.Err() == nil {
+		from, to := f.again.lastStart(), len(f.again.nodes)
+		for _, n := range f.again.nodes[from:to] {
+			f.scc.rank[n&^endsGroup] = 0
 		}
-		for _, n := range f.again.at(i) {
-			f.scc.from(n)
+		for _, n := range f.again.nodes[from:to] {
+			f.scc.from(n &^ endsGroup)
 		}
+		f.again.nodes = append(f.again.nodes[:from], f.again.nodes[to:]...)
 	}
 	return f.found
 }
@@ -155,7 +185,8 @@ func (f *fairSearch) judge(nodes []uint32, number uint32) {
 		unfair = unfair || f.any[i] != 0
 	}
 	if !unfair {
-		f.found.add(nodes)
+		f.found.nodes = append(f.found.nodes, nodes...)
+		f.found.end(0)
 		return
 	}
 	f.reduce(nodes)
@@ -193,7 +224,7 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 
 // reduce queues the part of a component in which the conditions in f.any stay disabled.
 func (f *fairSearch) reduce(nodes []uint32) {
-	var rest []uint32
+	defer f.again.end(len(f.again.nodes))
 	for _, n := range nodes {
 		if f.ctx.Err() != nil {
 			return
@@ -204,10 +235,7 @@ func (f *fairSearch) reduce(nodes []uint32) {
 			keep = keep && b&f.any[i] == 0
 		}
 		if keep {
-			rest = append(rest, n)
+			f.again.nodes = append(f.again.nodes, n)
 		}
-	}
-	if len(rest) > 0 {
-		f.again.add(rest)
 	}
 }

@@ -27,6 +27,8 @@ type Graph struct {
 	// compared words in tallies. With defaultEffort, the result is a shortest lasso for
 	// most specs.
 	Effort int
+	// LoopBytes limits the memory on the Go heap for the same search, in bytes; 0 for no limit.
+	LoopBytes int64
 	// Open reports whether some states were not expanded, because they are outside the bound or the
 	// search ended before.
 	Open bool

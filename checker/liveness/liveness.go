@@ -31,6 +31,8 @@ var ErrLeaves = errors.New("nothing to judge: every fair behaviour that could vi
 // the property is incomplete unless it is violated. The result is nil if ctx ended or memory
 // ran out first. The error is the reason why the result or a part of it is missing, such
 // as the behaviour of a violated property.
+//
+// [Graph.Complete] must have succeeded. Several goroutines may check different properties at once.
 func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *machine.Result, err error) {
 	defer func() {
 		if out := memory.Recovered(recover()); out != nil {
@@ -42,9 +44,6 @@ func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *machine.
 	if uint64(o.monitor.States()+1)*uint64(o.states) > MaxNodes { // see the keys of lassoSearch
 		return incomplete, errors.New("too many states for " + property.Name)
 	}
-	if err := g.splitByElement(ctx); err != nil {
-		return nil, err
-	}
 	conditions := o.prepare(g.declared)
 	conditions.some = conditions.some || g.byElement
 	if b := g.refutation(ctx, o, conditions); b != nil {
@@ -53,7 +52,8 @@ func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *machine.
 		return r, nil
 	}
 	found := g.fairComponents(ctx, o, conditions)
-	if found.len() == 0 {
+	if found.empty() {
+		found.close()
 		switch leaves := whole && g.Open && !g.judges(ctx, o, conditions); {
 		case ctx.Err() != nil:
 			return nil, TooLate(ctx)

@@ -105,6 +105,14 @@ func newLoopSearch(l *lassoSearch, effort *int) *loopSearch {
 	return &loopSearch{lassoSearch: l, rest: effort, at: map[uint32]uint32{}, edgeTo: map[uint32]int{}, tally: make([]uint64, 2*l.words)}
 }
 
+// bytes estimates the memory of l. Slices and maps double as they grow, and so does the heap between two
+// collections.
+func (l *loopSearch) bytes() int64 {
+	const nodeBytes, edgeBytes, pairBytes, slack = 80, 4, 16, 4
+	set := 8 * l.words
+	return slack * int64(len(l.nodes)*(nodeBytes+3*set)+len(l.targets)*(edgeBytes+set)+cap(l.pairs)*(pairBytes+2*set))
+}
+
 // begin starts a series of searches, which may use half of the remaining effort. It
 // reopens all closed nodes.
 func (l *loopSearch) begin() {
@@ -146,6 +154,10 @@ func (l *loopSearch) shortest(from uint32, most, width int) (loop []uint32, exac
 	for level, steps := 0, 1; steps <= most && level < len(l.pairs); steps++ {
 		end := len(l.pairs)
 		for i := level; i < end; i++ {
+			if limit := l.g.LoopBytes; limit > 0 && l.bytes() > limit {
+				l.effort, *l.rest = 0, 0
+				return nil, false
+			}
 			if l.expand(i, start, steps < most) {
 				return l.path(i, from), exact
 			}

@@ -41,7 +41,7 @@ type Run struct {
 
 	Counts
 	Seconds     float64  `json:"seconds"`
-	MemoryBytes int64    `json:"memoryBytes"` // peak, excluding the Go heap
+	MemoryBytes int64    `json:"memoryBytes"` // peak: what the search has allocated or, in commands, what the system has seen
 	Actions     []Count  `json:"actions"`     // without actions that the settings exclude
 	NeverTaken  []string `json:"neverTaken,omitempty"`
 	// Fields, and all counts in Actions except Steps, are only set if coverage was

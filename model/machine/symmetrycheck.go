@@ -212,8 +212,12 @@ func (c *symmetryCheck) compareRepresentatives(other []byte) *Fault {
 	if string(representative) == string(c.states.State(0)) {
 		return nil
 	}
-	return &Fault{Kind: Asymmetric, Where: whereRename, What: "a state and its renaming have different representatives: " +
-		"the renaming function does not compose, or By depends on a member's number"}
+	return &Fault{
+		Kind: Asymmetric, Where: whereRename,
+		What: "a state and its renaming have different representatives: " +
+			"the renaming function does not compose, or renames an integer that has no identifier type of its own",
+		Keys: c.w.canon.derived.misleading(wordsOf(c.state), wordsOf(other)),
+	}
 }
 
 // compareSteps compares the steps from the state with those from its renaming.

@@ -109,9 +109,6 @@ func build(c *model.Config) *model.Spec[State] {
 		}
 		return Aborted
 	}
-	count := func(q Acceptors, a int) uint64 {
-		return uint64(q.Intersect(model.SetOf[Acceptor, uint8](Acceptor(a))).Len())
-	}
 	working := func(s *State, r RM) bool { return s.Phase[r] == Working }
 	some := func(s *State, p Phase) bool { return slices.Contains(s.Phase[:n], p) }
 	ended := func(s *State) bool { return !some(s, Working) && !some(s, Prepared) }
@@ -196,13 +193,6 @@ func build(c *model.Config) *model.Spec[State] {
 						*p, *v = p.Renamed(r), v.Renamed(r)
 					}
 				}
-			}).By(func(s *State, a int) (key uint64) {
-				for _, i := range s.Instance[:n] { // a sum, since their order must not matter
-					for b := range mostBallots {
-						key += count(i.Promised[b], a)<<(4*b) + count(i.Voted[b], a)<<(4*b+2)
-					}
-				}
-				return key
 			}),
 		},
 		Terminal: ended,

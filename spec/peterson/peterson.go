@@ -154,7 +154,7 @@ func build(c *model.Config) *model.Spec[State] {
 						s.Last[i] = Name(r.To(Proc(name-1)) + 1)
 					}
 				}
-			}).By(func(s *State, p int) uint64 { return uint64(s.At[p]) }),
+			}),
 		},
 	}
 }

@@ -51,6 +51,6 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
-	causality.AddTraces(r)
+	causality.AddTraces(context.Background(), r, 0)
 	return traces.Report(os.Stdout, []machine.Run{*r}, &traces.Choice{})
 }

@@ -166,6 +166,11 @@ func (r *claims) planTrial(e *model.Entry, sel machine.Selection, t *trial) (err
 			errs = append(errs, fmt.Errorf("%s is named twice", name))
 		}
 	}
+	for _, name := range names {
+		if target.machine.Property(name) < 0 && target.machine.Named(name) != nil {
+			errs = append(errs, fmt.Errorf("%s is a family of properties; want its members", name))
+		}
+	}
 	if len(names) == 0 {
 		errs = append(errs, errors.New("want an expected verdict"))
 	}
