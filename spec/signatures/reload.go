@@ -210,19 +210,17 @@ func (r *reload) judge() logs.Finding {
 	at := clock(r.reloaded.Time)
 	unflushed := r.closed != nil && r.closed.Int("index") > r.moved.Int("flushed")
 	// A request times out after 3 s. If the log worker was idle for most of them, the disk is not the reason.
-	overdue := func(e *logs.Event) bool {
-		return e != nil && r.purged != nil && e.Time.Sub(r.purged.Time) >= 2*time.Second
-	}
+	overdue := r.timeouts.count > 0 && r.purged != nil && r.timeouts.last.Time.Sub(r.purged.Time) >= 2*time.Second
 	switch {
 	case !unflushed && (r.closed != nil || r.appended != nil || r.timeouts.count == 0):
 		return f.Say(logs.NotHit, "%s had flushed its log when it reloaded at %s.", r.follower, at)
 	case r.appended != nil && r.appended.Pattern == staleAppend,
-		r.appended != nil && !(overdue(r.timeouts.first) && r.timeouts.first.Time.Sub(r.appended.Time) < long/2):
+		r.appended != nil && (r.timeouts.count == 0 || r.timeouts.first.Time.Sub(r.appended.Time) >= long/2):
 		return f.Say(logs.NotHit, "no append of %s waited for a dropped write after its reload at %s.", r.follower, at)
 	case r.appended != nil:
 		f.Missing = "the leader's matchIndex for it: without the append chain, a dropped write blocks only the replies"
 		return f.Say(logs.CannotTell, "%s reloaded at %s with writes outstanding. It appends entries, but its replies time out.", r.follower, at)
-	case unflushed && overdue(r.timeouts.last):
+	case unflushed && overdue:
 		f.For = r.timeouts.last.Time.Sub(r.reloaded.Time)
 		return f.Say(logs.Hit, "%s reloaded at %s while entry %d waited for its log worker. It has appended nothing since, "+
 			"although the log worker is idle, and AppendEntries timed out until %s.",
