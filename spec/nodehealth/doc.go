@@ -35,6 +35,9 @@
 // request, while a report is overdue, or before checkNodesHealth has run again, since all of these
 // take less time than the intervals. DeadNodeHandler may take any number of ticks between its steps.
 //
+// Every full report in the spec is complete. A real datanode may register with Recon before it has
+// loaded its containers; the spec leaves that out.
+//
 // The spec follows Ozone 2.2.0, and test/ozone compares it with the classes of that release. The
 // scenarios ozone-1.4.0 to ozone-2.2.1 stand for the releases.
 package nodehealth
