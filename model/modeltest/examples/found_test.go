@@ -1,4 +1,4 @@
-// Package examples tests five libraries against their specs. Each test fails, because it finds a public bug: see the
+// Package examples tests libraries against their specs. Each test fails, because it finds a public bug: see the
 // comment at its top. This test checks that they do, and that they accept the releases with a fix.
 package examples
 
@@ -10,9 +10,10 @@ import (
 	"testing"
 )
 
+// libraries lists what Drive finds, and the releases with a fix. TestRates has what Concurrent finds.
 var libraries = []struct{ dir, finds, fixed string }{
-	{"semaphore", "Acquire(client=1, n=1) waits forever\n", "golang.org/x/sync@v0.23.0"},
-	{"puddle", "waits forever:\n", "github.com/jackc/puddle@v1.3.0"},
+	{"semaphore", "", "golang.org/x/sync@v0.23.0"},
+	{"puddle", "", "github.com/jackc/puddle@v1.3.0"},
 	{"grpc", "Connections[0] is IDLE, and TRANSIENT_FAILURE would do\n", "google.golang.org/grpc@v1.49.0"},
 	{"lru", "✗ Lost: the system has 1, the spec has 0\n", ""},
 	{"radix", "✗ Watched: the system has {1}, the spec has {}\n", ""},
@@ -20,6 +21,9 @@ var libraries = []struct{ dir, finds, fixed string }{
 
 func TestFound(t *testing.T) {
 	for _, l := range libraries {
+		if l.finds == "" {
+			continue
+		}
 		out, err := exec.Command("go", "test", "./"+l.dir).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), l.finds) {
 			t.Errorf("%s: want %q, got\n%s", l.dir, l.finds, out)
@@ -42,15 +46,21 @@ func TestFixed(t *testing.T) {
 		t.Fatal(err)
 	}
 	edit := []string{"mod", "edit", "-replace=mc=" + root}
-	test := []string{"test"}
+	test, withYields := []string{"test"}, []string{"test", toolexec(t, "."), "-vet=off"}
 	for _, l := range libraries {
-		if l.fixed != "" {
-			path, _, _ := strings.Cut(l.fixed, "@")
-			edit, test = append(edit, "-replace="+path+"="+l.fixed), append(test, "./"+l.dir)
+		if l.fixed == "" {
+			continue
+		}
+		path, _, _ := strings.Cut(l.fixed, "@")
+		edit = append(edit, "-replace="+path+"="+l.fixed)
+		if l.finds == "" {
+			withYields = append(withYields, "./"+l.dir)
+		} else {
+			test = append(test, "./"+l.dir)
 		}
 	}
 	t.Setenv("GOFLAGS", "-mod=mod -modfile="+mod)
-	for _, args := range [][]string{append(edit, mod), test} {
+	for _, args := range [][]string{append(edit, mod), test, withYields} {
 		if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
 			t.Errorf("go %s: %v\n%s", strings.Join(args, " "), err, out)
 		}

@@ -1,0 +1,41 @@
+package modeltest
+
+import (
+	"regexp"
+	"runtime"
+	"strings"
+)
+
+// goroutines returns the stacks of the goroutines whose first line is wanted, each with that line and its frames.
+func goroutines(wanted func(head string) bool) (stacks []string) {
+	var all []byte
+	for size := 1 << 20; len(all) == cap(all); size *= 4 {
+		all = make([]byte, size)
+		all = all[:runtime.Stack(all, true)]
+	}
+	for stack := range strings.SplitSeq(string(all), "\n\n") {
+		head, _, _ := strings.Cut(stack, "\n")
+		if wanted(head) {
+			stacks = append(stacks, head+"\n"+frames(stack))
+		}
+	}
+	return stacks
+}
+
+// frames returns the frames of a stack that belong to the system, without addresses.
+func frames(stack string) string {
+	var lines []string
+	all := strings.Split(stack, "\n")
+	for i := 1; i+1 < len(all); i += 2 {
+		if !harness.MatchString(all[i]) {
+			lines = append(lines, "    "+addresses.ReplaceAllString(all[i], ""), "        "+addresses.ReplaceAllString(strings.TrimSpace(all[i+1]), ""))
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+var (
+	harness = regexp.MustCompile(`^(runtime|panic\(|testing\.|reflect\.|internal/|sync\.runtime_)` +
+		`|/modeltest\.(\(\*)?(behaviour|driver|trial|request|bind|spawn|yield|newYieldHook)\b|\.yield(After)?_`)
+	addresses = regexp.MustCompile(`\([^()]*\)$| \+0x[0-9a-f]+$`)
+)
