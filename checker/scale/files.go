@@ -57,6 +57,7 @@ func replace(path string, write func(*os.File) error) error {
 		return err
 	}
 	if err := cmp.Or(write(f), f.Close()); err != nil {
+		_ = os.Remove(f.Name()) // the disk may be full
 		return err
 	}
 	return os.Rename(f.Name(), path)
@@ -180,14 +181,13 @@ func (o *outbox) writeBlock(number uint64) error {
 	return err
 }
 
-// readCandidates calls visit for the states of a part in a file that an outbox has written.
-func (w *Worker) readCandidates(path string, part int, visit func(states []uint64) error) error {
-	f, err := os.Open(path)
+// readCandidates calls visit for the states of a part in the file that the outbox of the part from has written.
+func (w *Worker) readCandidates(from, part int, visit func(states []uint64) error) error {
+	f, err := w.s.candidatesOf(from)
 	if err != nil {
 		return err
 	}
-	defer f.Close()
-	n := w.s.Parts()
+	n, path := w.s.Parts(), f.Name()
 	head, headSum := make([]uint64, 2*n+3), w.s.seedOf(path)
 	for at, last := 0, false; !last; at += int(head[n]) {
 		if _, err := f.ReadAt(memory.Bytes(head), int64(at)*memory.WordBytes); err != nil {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"sync"
 	"time"
 
 	"mc/checker"
@@ -27,6 +28,9 @@ type Search struct {
 	stride      int    // words of a state
 	saved       int    // depth of the last record in the directory
 	started     time.Time
+
+	opening    sync.Mutex
+	candidates map[int]*os.File // by part: the files of the next level, which all steps of this process share
 }
 
 // record is what is known between two levels.
@@ -69,6 +73,44 @@ func Open(m *machine.Machine, o checker.Options) (*Search, error) {
 	return s, nil
 }
 
+// Reload continues s at the last record in its directory, which other processes may have written. It must not be
+// called during a step. After an error, s is unchanged.
+func (s *Search) Reload() error {
+	now, err := Open(s.plan.Machine, s.o)
+	if err == nil {
+		s.Close()
+		s.record, s.saved = now.record, now.saved
+	}
+	return err
+}
+
+// candidatesOf returns the open file with the candidates for the next level that come from a part. Each step reads
+// from all of these files, so opening them for each step would take time in the square of the number of parts.
+func (s *Search) candidatesOf(part int) (*os.File, error) {
+	s.opening.Lock()
+	defer s.opening.Unlock()
+	if f := s.candidates[part]; f != nil {
+		return f, nil
+	}
+	f, err := os.Open(s.path(nextFile, s.Depth(), part))
+	if err != nil {
+		return nil, err
+	}
+	if s.candidates == nil {
+		s.candidates = map[int]*os.File{}
+	}
+	s.candidates[part] = f
+	return f, nil
+}
+
+// Close closes the files that steps have opened. It must not be called during a step. Later steps open them again.
+func (s *Search) Close() {
+	for _, f := range s.candidates {
+		f.Close() // it was only read
+	}
+	s.candidates = nil
+}
+
 // Begin is like Open, but begins the search if necessary. It locks the checkpoint until unlock is called.
 func Begin(m *machine.Machine, o checker.Options) (s *Search, unlock func() error, err error) {
 	file, err := levels.Open(o.Checkpoint, levels.Describe(m, engine.Untimed(m, o.Properties), o.Symmetry))
@@ -94,7 +136,7 @@ func (s *Search) divide(file *levels.File) error {
 	if err := s.claim(); err != nil {
 		return err
 	}
-	out := make([]*bufio.Writer, max(minParts, s.o.Workers))
+	out := make([]*bufio.Writer, cmp.Or(s.o.Partitions, max(minParts, s.o.Workers)))
 	for part := range out {
 		f, err := create(s.path(partFile, part))
 		if err != nil {
@@ -187,6 +229,7 @@ func (s *Search) Join() error {
 			return err
 		}
 	}
+	s.Close()
 	s.Tally.Take(&s.Pending)
 	var ends []int
 	for part, r := range results {

@@ -107,7 +107,7 @@ func (w *Worker) sift(ctx context.Context, part int) error {
 		return context.Cause(ctx)
 	}
 	for from := range s.Parts() {
-		if err := w.readCandidates(s.path(nextFile, s.Depth(), from), part, add); err != nil {
+		if err := w.readCandidates(from, part, add); err != nil {
 			return err
 		}
 	}

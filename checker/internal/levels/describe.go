@@ -33,11 +33,11 @@ func Describe(m *machine.Machine, properties []int, symmetry bool) string {
 	if err := json.NewEncoder(h).Encode(all); err != nil {
 		panic(err) // texts and numbers cannot fail
 	}
-	return fmt.Sprintf("%s %x %s", m.Name, h.Sum(nil), programHash())
+	return fmt.Sprintf("%s %x %s", m.Name, h.Sum(nil), ProgramHash())
 }
 
-// programHash returns a hash of the program's file, or a random text if it cannot be read.
-var programHash = sync.OnceValue(func() string {
+// ProgramHash returns a hash of the program's file, or a random text if it cannot be read.
+var ProgramHash = sync.OnceValue(func() string {
 	path, _ := os.Executable()
 	f, err := os.Open(path)
 	if err != nil {

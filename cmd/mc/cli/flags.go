@@ -119,7 +119,10 @@ func (a *app) flagError(c *cobra.Command, err error) (arg string, wrong error) {
 		return arg, &argError{in, arg, &unknownName{&machine.NameError{Kind: "flag", Name: arg, Have: have}, "see " + help}}
 	case errors.As(err, &value):
 		arg = "--" + value.GetFlag().Name
-		return arg, fmt.Errorf("%s=%s: want true or false", arg, value.GetValue()) // only booleans fail
+		if value.GetFlag().Value.Type() != "bool" { // a flag of an Extension
+			return arg, fmt.Errorf("%s=%s: %w", arg, value.GetValue(), value.Unwrap())
+		}
+		return arg, fmt.Errorf("%s=%s: want true or false", arg, value.GetValue())
 	case errors.As(err, &none):
 		arg = "--" + none.GetSpecifiedName()
 		return arg, fmt.Errorf("%s: want a value", arg)

@@ -15,8 +15,8 @@ import (
 // the Go heap, which --max-memory does not count, and for other processes.
 const memoryShare = 0.8
 
-// defaultMemory returns the default of --max-memory in bytes, or 0 for no limit.
-func defaultMemory() int64 { return shareOf(memoryIn(os.DirFS("/"), memory.TotalMemory())) }
+// DefaultMemory returns the default of --max-memory in bytes, or 0 for no limit.
+func DefaultMemory() int64 { return shareOf(memoryIn(os.DirFS("/"), memory.TotalMemory())) }
 
 func shareOf(bytes uint64) int64 {
 	return int64(min(uint64(float64(bytes)*memoryShare), math.MaxInt64))

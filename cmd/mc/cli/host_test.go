@@ -50,8 +50,8 @@ func TestDefaultMemory(t *testing.T) {
 	fs := &pflag.FlagSet{}
 	s := newSearcher(&app{}, fs)
 	got := s.options.MaxMemory
-	if got != defaultMemory() || got < 1<<20 {
-		t.Errorf("by default: got %d, want %d", got, defaultMemory())
+	if got != DefaultMemory() || got < 1<<20 {
+		t.Errorf("by default: got %d, want %d", got, DefaultMemory())
 	}
 	_ = fs.Set("max-memory", "1KiB")
 	if got := s.options.MaxMemory; got != 1024 {
