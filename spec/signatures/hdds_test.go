@@ -93,6 +93,7 @@ func TestNodeHealth(t *testing.T) {
 		{"returns with a new version", dead + "700 upgraded register 1000 other", logs.NotHit},
 		{"refused", dead + "700 refused 1000 other", logs.NotHit},
 		{"stranded", dead + "700 register 1000 other", logs.Hit},
+		{"stranded in an idle cluster", dead + "700 register 1000 monitor", logs.Hit},
 		{"stranded for an hour", dead + "700 register 4300 register 4302 heartbeat 4304 readonly", logs.Hit},
 		{"logs end at the registration", dead + "700 register 701 other", logs.CannotTell},
 		{"logs begin after the death", "0 monitor 700 register 1000 other", logs.CannotTell},
