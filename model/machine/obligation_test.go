@@ -1,0 +1,73 @@
+package machine
+
+import "testing"
+
+func TestStatus(t *testing.T) {
+	for _, c := range []struct {
+		result       Result
+		want         Status
+		holds, fails bool
+	}{
+		{Result{Verdict: Holds}, Passed, true, false},
+		{Result{Verdict: Reached}, Passed, true, false},
+		{Result{Verdict: Holds, Vacuous: true}, Vacuous, true, false},
+		{Result{Verdict: Holds, Gap: "known"}, Passed, true, false},
+		{Result{Verdict: Violated}, Failed, false, true},
+		{Result{Verdict: Violated, Gap: "known"}, KnownGap, false, true},
+		{Result{Verdict: Violated, Gap: "known", Required: true}, Failed, false, true},
+		{Result{Verdict: Unreachable, Gap: "known"}, Failed, false, true},
+		{Result{Verdict: Incomplete, Vacuous: true}, Undecided, false, false},
+		{Result{}, Undecided, false, false},
+	} {
+		if r := c.result; r.Status() != c.want || r.Holds() != c.holds || r.Fails() != c.fails {
+			t.Errorf("%+v: got %s, holds=%v, fails=%v", c, r.Status(), r.Holds(), r.Fails())
+		}
+	}
+}
+
+func TestPassed(t *testing.T) {
+	fine := []Result{{Verdict: Holds}, {Verdict: Violated, Gap: "known"}}
+	if r := (Run{Results: fine}); !r.Passed() {
+		t.Error("a run with a known gap has not passed")
+	}
+	for _, r := range []Run{
+		{},
+		{Results: fine, Crash: "crash"},
+		{Results: fine, Incomplete: "limit"},
+		{Results: fine, Fault: &Behaviour{}},
+		{Results: fine, FaultTrace: &Trace{}},
+		{Results: []Result{{Verdict: Holds}, {Verdict: Incomplete}}},
+		{Results: []Result{{Verdict: Holds}, {Verdict: Violated}}},
+	} {
+		if r.Passed() {
+			t.Errorf("%+v has passed", r)
+		}
+	}
+}
+
+// TestSettle checks that a search can decide obligations, but neither add, remove nor reopen one.
+func TestSettle(t *testing.T) {
+	obligations := func() *Run {
+		return &Run{Results: []Result{
+			{Property: "A", Verdict: Incomplete, Required: true}, {Property: "B", Verdict: Incomplete}, {Property: "C", Verdict: Holds},
+		}}
+	}
+	holds := Result{Property: "A", Verdict: Holds}
+	for reason, search := range map[string]*Run{
+		"the search did not check it": {Results: []Result{holds, {Property: "C", Verdict: Violated}, {Property: "D", Verdict: Holds}}},
+		"temporal":                    {Results: []Result{holds}, LeftOut: []LeftOut{{Property: "D", Reason: "other"}, {Property: "B", Reason: "temporal"}}},
+		"limit":                       {Results: []Result{holds, {Property: "C", Verdict: Incomplete}}, Incomplete: "limit"},
+		"crash":                       {Results: []Result{holds}, Incomplete: "limit", Crash: "crash"},
+		EndedAtViolation:              {Results: []Result{{Property: "A", Verdict: Violated, Gap: "known"}}},
+	} {
+		r := obligations()
+		r.Settle(search)
+		if len(r.Results) != 3 || r.Passed() {
+			t.Fatalf("%s: got %+v", reason, r.Results)
+		}
+		a, b, c := r.Results[0], r.Results[1], r.Results[2]
+		if a.Verdict != search.Results[0].Verdict || !a.Required || a.Reason != "" || b.Reason != reason || c.Verdict != Holds {
+			t.Errorf("%s: got %+v", reason, r.Results)
+		}
+	}
+}
