@@ -235,7 +235,8 @@ func (r *reload) judge() logs.Finding {
 var segmentGap = logs.Signature{
 	Bug: "RATIS-2507",
 	Remedy: "stop the follower, move the files log_* out of its Ratis directory, keep raft-meta, and start it. " +
-		"Do so only while the other two members are healthy.",
+		"Do so only while the other two members are healthy. The change for RATIS-2507 in Ratis 3.3.0 " +
+		"only keeps the entry off the disk.",
 	Patterns: []*logs.Pattern{logBehind, leavesGap, starts},
 	Find:     findSegmentGap,
 }

@@ -52,6 +52,8 @@ var recordings = []struct {
 	{"unreachable-*", "RATIS-2145", logs.NotHit, "also not for heartbeats"},
 	{"leader-only.log", "HDDS-17573", logs.NotHit, "as its leader says"},
 	{"install-stuck.log", "HDDS-17573", logs.Hit, "rejected all AppendEntries until 21:14:46"},
+	{"gap-*", "HDDS-17573", logs.Hit, "no notification made it reload"},
+	{"gap-*", "RATIS-2507", logs.Hit, "its log at index 6 and its snapshot at 7"},
 	{"install-used.log", "HDDS-17573", logs.NotHit, "reloaded at 21:16:10"},
 	{"datanode.log", "HDDS-17430", logs.Hit, "could not commit a block"},
 	{"scm.log", "HDDS-17067", logs.CannotTell, "audit log of SCM"},
