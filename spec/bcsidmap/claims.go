@@ -60,7 +60,7 @@ var scenarios = append([]story.Scenario{
 // releases returns a scenario for each release. Ozone 2.1.0 was the first one with HDDS-11650.
 func releases() (all []story.Scenario) {
 	for _, r := range release.All {
-		s := story.Scenario{Name: r.Scenario(), Set: set{"writer-1": Raft, "writer-2": Raft, "log": 4}, Doc: "two streams in Ozone " + r.Ozone}
+		s := story.Scenario{Name: r.Scenario(), Set: set{"writer-1": Raft, "writer-2": Raft}, Doc: "two streams in Ozone " + r.Ozone}
 		if r.Ozone < "2.1.0" {
 			s.Set["no-witnessed-table"] = true
 		}
