@@ -46,7 +46,7 @@ func TestFixed(t *testing.T) {
 		t.Fatal(err)
 	}
 	edit := []string{"mod", "edit", "-replace=mc=" + root}
-	test, withYields := []string{"test"}, []string{"test", toolexec(t, "."), "-vet=off"}
+	test, withYields := []string{"test"}, []string{"test", toolexec(t, "."), "-trimpath", "-vet=off"}
 	for _, l := range libraries {
 		if l.fixed == "" {
 			continue

@@ -32,6 +32,7 @@ func mustGo(t *testing.T, dir string, args ...string) string {
 }
 
 // toolexec builds the command yields as the module in dir sees it, and returns the flag that uses it.
+// The tests add -trimpath, so that all of them and those of the docs share one build of the standard library.
 func toolexec(t *testing.T, dir string) string {
 	t.Helper()
 	tool := filepath.Join(t.TempDir(), "yields.exe")
@@ -63,7 +64,7 @@ var concurrentCases = []struct{ dir, test, finds string }{
 // program may fail in 50. Otherwise a bug has up to three attempts, and a correct program one.
 func TestRates(t *testing.T) {
 	bin, tool := t.TempDir(), toolexec(t, ".")
-	mustGo(t, ".", "test", tool, "-vet=off", "-c", "-o", bin, "./concurrent", "./pond", "./puddle", "./semaphore", "./ttlcache")
+	mustGo(t, ".", "test", tool, "-trimpath", "-vet=off", "-c", "-o", bin, "./concurrent", "./pond", "./puddle", "./semaphore", "./ttlcache")
 	var all sync.WaitGroup
 	slots := make(chan struct{}, 8) // most of the time is spent waiting for blocked calls
 	for _, c := range concurrentCases {
@@ -142,7 +143,7 @@ func TestBuildModes(t *testing.T) {
 			for _, args := range mode.setup {
 				mustGo(t, dir, args...)
 			}
-			test := append([]string{"test", "-v", "-vet=off", toolexec(t, dir)}, mode.flags...)
+			test := append([]string{"test", "-v", "-trimpath", "-vet=off", toolexec(t, dir)}, mode.flags...)
 			out, _ := goIn(dir, test...)
 			want := []string{"--- FAIL: TestLostUpdate", "N: the system has 1, the spec has 2", "--- PASS: TestCorrect"}
 			switch mode.name {
