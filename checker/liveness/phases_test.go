@@ -109,8 +109,8 @@ func TestNoTimeForALasso(t *testing.T) {
 	cancel()
 	conditions, effort := o.prepare(g.m.Conditions()), g.Effort
 	found := g.fairComponents(context.Background(), o, conditions)
-	if found.len() != 1 {
-		t.Fatalf("got %d fair components, want 1", found.len())
+	if found.empty() || found.lastStart() != 0 {
+		t.Fatal("got no or several fair components, want 1")
 	}
 	if b := g.lasso(ended, context.Background(), o, conditions, found, &effort); b == nil || b.Steps() != 2 {
 		t.Errorf("with time for a plain lasso: got %v, want one of 2 steps", b)
