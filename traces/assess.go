@@ -63,17 +63,17 @@ type Problem struct {
 // whether fixes were asked for. To tell "closed" from "not reachable" and "narrowed" from "reachable",
 // their results must have been compared with searches without fixes: see [machine.Run.Compare].
 //
-// An outcome is left out unless the searches have all of its properties, in one of its scenarios or
-// in a scenario that no outcome names.
+// An outcome is left out unless there is a search of one of its scenarios, or of one that no outcome
+// names. If these searches have none of its properties, it is [Unknown].
 func Assess(outcomes []story.Outcome, runs []machine.Run, fixed bool) *Assessment {
 	a := &Assessment{Spec: runs[0].Spec, Fixed: fixed}
 	covered := map[*machine.Result]bool{}
 	for _, o := range outcomes {
-		found := findingsOf(o, outcomes, runs)
+		found, searched := findingsOf(o, outcomes, runs)
 		for _, p := range found {
 			covered[p.Result] = true
 		}
-		if found != nil {
+		if searched {
 			a.Outcomes = append(a.Outcomes, assessOutcome(o, found, fixed))
 		}
 	}
@@ -102,8 +102,8 @@ func problemOf(r *machine.Run, res *machine.Result) Problem {
 }
 
 // findingsOf returns the results that decide an outcome, in the order of its properties and then of
-// its scenarios. It returns nil if there is no search for it, or if one lacks a property.
-func findingsOf(o story.Outcome, all []story.Outcome, runs []machine.Run) (found []Problem) {
+// its scenarios. It also reports whether there is a search for it.
+func findingsOf(o story.Outcome, all []story.Outcome, runs []machine.Run) (found []Problem, searched bool) {
 	var relevant []*machine.Run
 	for _, scenario := range o.Scenarios {
 		if i := slices.IndexFunc(runs, func(r machine.Run) bool { return r.Config.Scenario == scenario }); i >= 0 {
@@ -117,22 +117,18 @@ func findingsOf(o story.Outcome, all []story.Outcome, runs []machine.Run) (found
 		}
 	}
 	for _, property := range o.Properties {
-		before := len(found)
 		for _, r := range relevant {
 			if res := r.Result(property); res != nil {
 				found = append(found, problemOf(r, res))
 			}
 		}
-		if len(found) == before {
-			return nil
-		}
 	}
-	return found
+	return found, relevant != nil
 }
 
 func assessOutcome(o story.Outcome, found []Problem, fixed bool) Outcome {
 	x := Outcome{Text: o.Text, Properties: o.Properties}
-	undecided, repaired := false, false
+	undecided, repaired := found == nil, false
 	for i, p := range found {
 		switch was := p.Result.Compared; {
 		case p.Result.Fails():

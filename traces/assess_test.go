@@ -2,6 +2,7 @@ package traces
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -63,11 +64,14 @@ func TestAssess(t *testing.T) {
 		{true, "p: A=xv B=vv X=?", "? closed, but other results are incomplete | closed | "},
 		{true, "p: A=xv B=vv limit; q: A=xv B=vv", "? closed, but other results are incomplete | closed | "},
 		{true, "p: A=xv B=vv crash", "? closed, but other results are incomplete | closed | "},
-		// An outcome needs all its properties, and ignores the scenarios of other outcomes.
-		{true, "p: A=xv C=xv D=xx", "! closed, but 1 other problem remains | closed | D in p"},
+		// An outcome ignores the scenarios of other outcomes, and is not closed without its properties.
+		{true, "p: C=xv D=xx", "! closed, but 1 other problem remains | closed | D in p"},
+		{true, "Another: C=xv", "? incomplete | incomplete, closed | "},
 		{true, "release: C=xv D=xx", "✗ narrowed, not closed | closed, reachable | D in release"},
 	} {
-		a := Assess(outcomes, runsOf(c.runs), c.fixed)
+		// Each case has the outcomes whose properties it names.
+		named := slices.DeleteFunc(slices.Clone(outcomes), func(o story.Outcome) bool { return !strings.Contains(c.runs, o.Properties[0]) })
+		a := Assess(named, runsOf(c.runs), c.fixed)
 		var verdicts, problems []string
 		for _, o := range a.Outcomes {
 			verdicts = append(verdicts, string(o.Verdict))

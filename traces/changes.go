@@ -85,7 +85,7 @@ func sequenceChange(before, after []string) string {
 		return " " + sign + "[" + strings.Join(texts, ", ") + "]"
 	}
 	switch {
-	case overlap > prefix+suffix: // a queue has lost its head and gained a tail
+	case overlap > 0 && overlap >= prefix+suffix: // a queue has lost its head and gained a tail; if in doubt, it was that
 		return strings.TrimSpace(part("-", before, 0, len(before)-overlap) + part("+", after, overlap, len(after)))
 	case prefix+suffix > 0:
 		return strings.TrimSpace(part("-", before, prefix, len(before)-suffix) + part("+", after, prefix, len(after)-suffix))

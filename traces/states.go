@@ -156,12 +156,17 @@ func (x *textTrace) lastState() {
 
 // fieldLines prints a field after its lead. A collection of records that does not fit gets a line for each one.
 func (x *textTrace) fieldLines(lead string, hang int, value string) {
-	parts := []string{value}
-	if hang+columns(value) > x.Width {
-		parts = strings.SplitAfter(value, "}, ")
-	}
-	x.para(4, hang+2, span{normal, lead + parts[0]})
-	for _, part := range parts[1:] {
-		x.para(hang+1, hang+2, span{normal, part})
+	parts := recordsOf(value)
+	switch {
+	case hang+columns(value) <= x.Width || len(parts) == 1:
+		x.para(4, hang+2, span{normal, lead + value})
+	default:
+		x.para(4, hang+2, span{normal, lead})
+		for _, part := range parts {
+			x.para(8, 10, span{normal, part})
+		}
 	}
 }
+
+// recordsOf splits the text of a collection after each of its records.
+func recordsOf(value string) []string { return strings.SplitAfter(value, "}, ") }

@@ -12,7 +12,8 @@ import (
 // actors finds out who takes a step, for the sequence charts of specs that do not say so.
 //
 // An actor is a value of a parameter that identifies a process. That is a parameter by which the state is
-// indexed, or one that has an identifier type of its own and comes first in several actions.
+// indexed, one that is named like an end of a message, or one that has an identifier type of its own and comes first in
+// several actions.
 type actors struct {
 	m      *Machine
 	byName map[string]string       // the kind of actor that a parameter stands for, such as "client"
@@ -21,34 +22,41 @@ type actors struct {
 
 func newActors(m *Machine) *actors {
 	x := &actors{m, map[string]string{}, map[reflect.Type]string{}}
-	leads := map[string]int{}
+	leads := map[reflect.Type]int{}
 	for _, a := range m.Actions {
-		if len(a.Params) == 0 || a.IsElement(0) || !a.Params[0].Typed.IsValid() {
-			continue
-		}
-		p := a.Params[0]
-		typ := p.Typed.Type().Elem()
-		if !isInteger(typ) {
-			continue
-		}
-		leads[p.Name]++
-		own := typ.PkgPath() != ""
-		indexes := slices.ContainsFunc(m.fields, func(f fieldInfo) bool { return f.owner.Name == p.Name })
-		if !indexes && !(own && (leads[p.Name] > 1 || m.isMember(typ))) {
-			continue
-		}
-		x.byName[p.Name] = p.Name
-		if own && x.byType[typ] == "" {
-			x.byType[typ] = p.Name
-			if endpoint.MatchString(p.Name) {
-				x.byType[typ] = strings.ToLower(typ.Name())
+		for i, p := range a.Params {
+			if a.IsElement(i) || !p.Typed.IsValid() || !isInteger(p.Typed.Type().Elem()) {
+				continue
 			}
-		}
-		if own {
-			x.byName[p.Name] = x.byType[typ]
+			typ, isEnd := p.Typed.Type().Elem(), endpoint.MatchString(p.Name)
+			own := typ.PkgPath() != ""
+			if i == 0 {
+				leads[typ]++
+			}
+			indexes := slices.ContainsFunc(m.fields, func(f fieldInfo) bool { return f.owner.Name == p.Name })
+			if isEnd && (own || len(a.Params) > 1) || i == 0 && (indexes || own && (leads[typ] > 1 || m.isMember(typ))) {
+				x.add(p.Name, typ, isEnd)
+			}
 		}
 	}
 	return x
+}
+
+// add notes that the values of a parameter are actors. Names such as "from" and "to" do not say of which kind.
+func (x *actors) add(name string, typ reflect.Type, isEnd bool) {
+	kind := name
+	switch own := typ.PkgPath() != ""; {
+	case own && x.byType[typ] != "":
+		kind = x.byType[typ]
+	case own && isEnd:
+		kind = strings.ToLower(typ.Name())
+	case isEnd:
+		kind = "node"
+	}
+	x.byName[name] = kind
+	if typ.PkgPath() != "" {
+		x.byType[typ] = kind
+	}
 }
 
 func isInteger(t reflect.Type) bool { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64 }
@@ -78,10 +86,16 @@ func actorName(kind, value string) string {
 	return kind + " " + value
 }
 
-// ofStep returns the actor of a step from s to t, or "". It is the first argument, or else the receiver of
+// ofStep returns the actor of a step from s to t, or "". It is the argument "to" of a step that takes a message,
+// or else the first argument, or else the receiver of
 // the message that the step acts on, or else the owner of the fields that it changes.
 func (x *actors) ofStep(s, t []byte, l Label) string {
 	move := x.m.Move(s, l)
+	for i, p := range x.m.Actions[x.m.ActionOf(l)].Params {
+		if kind := x.byName[p.Name]; kind != "" && destination.MatchString(p.Name) && x.takes(s, t) {
+			return actorName(kind, Text(x.m.Argument(move, i)))
+		}
+	}
 	if kind := x.kindOf(l); kind != "" {
 		return actorName(kind, Text(x.m.Argument(move, 0)))
 	}
@@ -89,6 +103,15 @@ func (x *actors) ofStep(s, t []byte, l Label) string {
 		return to
 	}
 	return x.owner(s, t)
+}
+
+// takes reports whether a Bag or Seq has fewer elements in t than in s.
+func (x *actors) takes(s, t []byte) bool {
+	return slices.ContainsFunc(x.m.fields, func(f fieldInfo) bool {
+		kind, before := elementsOf(f.value(s))
+		_, after := elementsOf(f.value(t))
+		return kind != "Set" && len(after) < len(before)
+	})
 }
 
 // kindOf returns the kind of actor that the first argument of a step is, or "".

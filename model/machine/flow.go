@@ -28,6 +28,7 @@ const networkLane = "network"
 // repeated or duplicated it. Only the names of the action and its arguments can tell.
 var (
 	losing      = regexp.MustCompile(`Lose|Loss|Drop|^(lose|drop)|=(lost|lose|dropped|drop)\b|\b(lost|lose|dropped|drop)=true`)
+	receiving   = regexp.MustCompile(`(?i)rec(ei)?v|rcv|deliver|handle|consume|ignore|take|pop|process|read|serve|get|ack`)
 	duplicating = regexp.MustCompile(`Dup|^dup|=dup|\bdup\w*=true`)
 )
 
@@ -144,7 +145,7 @@ func (x *flows) step(step int, s, t []byte, l Label) {
 			read = append(read, t)
 		}
 	}
-	lost := len(removed) > 0 && added == nil && losing.MatchString(name)
+	lost := len(removed) > 0 && added == nil && (losing.MatchString(name) || x.onlyRemoves(removed, s, t) && !receiving.MatchString(name))
 	copies := false
 	if removed == nil && len(added) == 1 {
 		original := x.find(added[0].field, added[0].element)
@@ -156,12 +157,26 @@ func (x *flows) step(step int, s, t []byte, l Label) {
 	if (lost || copies) && x.kindOf(l) == "" {
 		flow.Actor = networkLane
 	}
+	if copies {
+		x.chosen = nil // making a copy is not receiving
+	}
 	for _, t := range slices.Concat(removed, read) {
 		x.receive(step, t, lost && slices.Contains(removed, t))
 	}
 	for _, t := range added {
 		x.send(step, x.add(t.field, t.element, step), copies)
 	}
+}
+
+// onlyRemoves reports whether a step changes nothing but the bags and sequences from which it removes parcels.
+func (x *flows) onlyRemoves(removed []*parcel, s, t []byte) bool {
+	for i, f := range x.m.fields {
+		loses := collectionKind(f.typ) != "Set" && slices.ContainsFunc(removed, func(p *parcel) bool { return p.field == i })
+		if !loses && string(x.m.FieldBytes(i, s)) != string(x.m.FieldBytes(i, t)) {
+			return false
+		}
+	}
+	return true
 }
 
 // without returns the elements of a that remain if each element of b cancels one that is equal.

@@ -3,32 +3,32 @@ package machine
 import (
 	"reflect"
 	"slices"
+	"time"
 )
 
-// Reads returns the names of the fields on which a property depends near the end of a behaviour, in the order
-// of the state. It returns nil for freedom from deadlock.
+// Limits of [Worker.Reads].
+const (
+	sampledStates = 1 << 10
+	maxReadTrials = 1 << 18
+	readsTime     = 2 * time.Second // for the sample, and again for the trials; only slow specs reach it
+)
+
+// Reads returns the names of the fields on which a property depends, in the order of the state. It returns nil for
+// freedom from deadlock.
 //
-// The reads of a Go function cannot be observed, so Reads changes one field at a time, to its other values in
-// the behaviour and to neighbouring numbers. It may miss a field. These states may be unreachable, and the
-// spec may not return for them.
+// The reads of a Go function cannot be observed. So Reads changes one field at a time, in the last states of the
+// behaviour and in some other reachable ones, to other values that it has there and to neighbouring numbers. It may
+// miss a field. The changed states may be unreachable, and the spec may not return for them.
 func (w *Worker) Reads(property int, b *Behaviour) (names []string) {
-	const lastStates = 4
-	m, trials := w.m, 0
+	m := w.m
 	if m.Properties[property].Kind == NoDeadlock {
 		return nil
 	}
-	for i, f := range m.fields {
-		values, matters := m.earlier(i, b), false
-		for at := b.Steps(); at >= 0 && at > b.Steps()-lastStates && !matters && trials < maxTrials; at-- {
-			before, state := b.States[max(0, at-1)], b.States[at]
-			want, trial := w.truth(property, before, state), slices.Clone(state)
-			for _, v := range slices.Concat(values, neighbours(f.typ, m.FieldBytes(i, state))) {
-				trials++
-				copy(m.FieldBytes(i, trial), v)
-				matters = matters || w.truth(property, before, trial) != want
-			}
-		}
-		if matters {
+	sample := w.sample(b)
+	trials := max(64, maxReadTrials/max(1, len(m.fields))) // for each field
+	started := time.Now()
+	for i, f := range m.fields[:min(len(m.fields), maxReadTrials/trials)] {
+		if w.dependsOn(property, i, sample, trials, started) {
 			names = append(names, f.name)
 		}
 	}
@@ -40,6 +40,52 @@ func (w *Worker) Reads(property int, b *Behaviour) (names []string) {
 		}
 	}
 	return names
+}
+
+// sample returns reachable states, each with a state before it: the last ones of a behaviour, and then those near it.
+func (w *Worker) sample(b *Behaviour) (steps [][2][]byte) {
+	const lastStates = 16
+	var roots [][]byte
+	for at := b.Steps(); at >= 0 && len(roots) < lastStates; at-- {
+		roots, steps = append(roots, b.States[at]), append(steps, [2][]byte{b.States[max(0, at-1)], b.States[at]})
+	}
+	tree, started := w.m.NewTree(roots...), time.Now()
+	for range w.Reach(tree) {
+		if tree.Len() >= sampledStates || time.Since(started) > readsTime {
+			break
+		}
+	}
+	for i := range min(tree.Len(), sampledStates) {
+		if _, from := tree.Step(i); from >= 0 {
+			steps = append(steps, [2][]byte{tree.State(from), tree.State(i)})
+		}
+	}
+	return steps
+}
+
+// dependsOn reports whether another value of a field changes a predicate of a property in some state of a sample.
+func (w *Worker) dependsOn(property, field int, sample [][2][]byte, trials int, started time.Time) bool {
+	const mostValues = 8
+	var values []string
+	for _, step := range sample {
+		if v := string(w.m.FieldBytes(field, step[1])); len(values) < mostValues && !slices.Contains(values, v) {
+			values = append(values, v)
+		}
+	}
+	for _, step := range sample {
+		want, trial := w.truth(property, step[0], step[1]), slices.Clone(step[1])
+		for _, v := range slices.Concat(values, neighbours(w.m.fields[field].typ, w.m.FieldBytes(field, step[1]))) {
+			copy(w.m.FieldBytes(field, trial), v)
+			if w.truth(property, step[0], trial) != want {
+				return true
+			}
+			trials--
+		}
+		if trials <= 0 || time.Since(started) > readsTime {
+			break
+		}
+	}
+	return false
 }
 
 // neighbours returns the values next to that of a boolean or of an integer of one byte.

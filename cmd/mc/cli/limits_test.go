@@ -33,7 +33,7 @@ func TestLongTrace(t *testing.T) {
 // TestFamily checks that the name given to ForEach selects its properties, and no other whose name begins with it.
 func TestFamily(t *testing.T) {
 	specs := []*model.Entry{counting("family", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
-		s.Properties = append(s.Properties, never("Not-one", 1),
+		s.Properties = append(s.Properties, never("Not-one", 1), never("Not", 7),
 			model.ForEach(model.Between[uint8]("n", 8, 9), func(n uint8) model.Property[counter] { return never("Not", n) }))
 	})}
 	if code, text := runCommand(specs, "check", "--property", "Not"); code != 0 || !strings.Contains(text, "Not-8") || !strings.Contains(text, "Not-9") {

@@ -48,12 +48,28 @@ var edgeSpecs = []*model.Entry{
 			s.Terminal = nil
 		}
 	}),
+	counting("cut", story.About{}, func(c *model.Config, s *model.Spec[counter]) {
+		s.Properties = append(s.Properties, never("NotThree", 3))
+		if c.Fix("bound", "") {
+			s.Within = is(0)
+		}
+	}),
 	counting("premise", story.About{}, func(c *model.Config, s *model.Spec[counter]) {
 		c.Int("unused", 2, 1, 3, "has no effect")
 		s.Properties = append(s.Properties, model.Implies("Guarded", is(9), is(8)))
 	}),
 	counting("slow", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
 		s.Actions = append(s.Actions, model.Do("Wait", func(*counter) { time.Sleep(200 * time.Millisecond) }))
+	}),
+	counting("hidden", story.About{
+		Scenarios: []story.Scenario{{Name: "usual", Default: true}, {Name: "rare", Set: story.Settings{"bad": 1}}},
+		Outcomes:  []story.Outcome{{Text: "it is bad", Properties: []string{"Good"}, Scenarios: []string{"usual", "rare"}}},
+	}, func(c *model.Config, s *model.Spec[counter]) {
+		bad := uint8(c.Int("bad", 9, 1, 9, ""))
+		c.Fix("nothing", "")
+		if !c.Alternative("remove", "") {
+			s.Questions = append(s.Questions, never("Good", bad))
+		}
 	}),
 	counting("bug", story.About{
 		Bug:      "TEST-1",
@@ -99,6 +115,9 @@ func TestNoFalsePass(t *testing.T) {
 		{"check bug --fix skip-1", 12, "✓ closed: it is 1 ✗ reachable: it is 2 or 3"},
 		{"check bug --fix complete --max-depth 2", 20, `\? incomplete: it is 1`},
 		{"check bug --fix complete", 0, "✓ closed: it is 2 or 3 .* bounds: counters 1"},
+		{"check hidden --fix on", 12, "✗ reachable: it is bad"},
+		{"check hidden --fix remove", 14, "the fix removes its property Good"},
+		{"fixes cut", 0, `✓ on \(bounded.* repairs NotThree \(bounded\)`},
 		{"fixes bug", 0, "repair everything ✓ on, skip-3 bounds"},
 		{"fixes gap", 0, "no set of fixes repairs everything.* ✗ violates NoDeadlock"},
 	} {
