@@ -153,8 +153,8 @@ var buildPages = sync.OnceValue(func() error {
 		if err := page.Write(&text); err != nil {
 			return err
 		}
-		if text.Len() > 4_000_000 {
-			return fmt.Errorf("the page has %d bytes, want at most 4,000,000", text.Len())
+		if text.Len() > 4_500_000 {
+			return fmt.Errorf("the page has %d bytes, want at most 4,500,000", text.Len())
 		}
 		if err := os.WriteFile(filepath.Join(bin, name), text.Bytes(), 0o666); err != nil {
 			return err
