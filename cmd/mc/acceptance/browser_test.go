@@ -316,11 +316,11 @@ func TestHonest(t *testing.T) {
 
 // TestOneSpec opens the page of one spec, which starts with its counterexample.
 func TestOneSpec(t *testing.T) {
-	b := browser(t)
 	file := filepath.Join(t.TempDir(), "found.html")
 	if _, err := output(repository, mc(t), "explore", "append-window", "--out", file); err != nil {
 		t.Fatal(err)
 	}
+	b := browser(t)
 	b.open("file://"+file, 400)
 	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#table a.bad")`)
 }
