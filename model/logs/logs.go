@@ -85,7 +85,9 @@ type Event struct {
 	Time    time.Time
 	File    string
 	Line    int
+	Log     string // File without the suffixes of rotation and compression, as om.log for om.log.2.gz
 
+	age  int    // the number of the rotation
 	text string // with the lines of a stack trace
 	form *regexp.Regexp
 	args []string
@@ -118,9 +120,10 @@ type Logs struct {
 }
 
 // part is a part of a file whose lines are in order of time. A file has several if someone has pasted
-// logs together.
+// logs together. A part goes on in the next file of a rotated log.
 type part struct {
-	file     string
+	log      string // as in Event
+	age      int    // of the file in which it ends
 	from, to time.Time
 	servers  map[string]bool // those that wrote it
 }
@@ -153,10 +156,10 @@ func (l *Logs) End(server string) time.Time {
 	return end
 }
 
-// SameLog reports whether the part of the file that has an event also covers a time.
+// SameLog reports whether the part of the log that has an event also covers a time.
 func (l *Logs) SameLog(e *Event, at time.Time) bool {
 	return slices.ContainsFunc(l.parts, func(p *part) bool {
-		return p.file == e.File && !p.from.After(at) && !p.to.Before(at) && !p.from.After(e.Time) && !p.to.Before(e.Time)
+		return p.log == e.Log && !p.from.After(at) && !p.to.Before(at) && !p.from.After(e.Time) && !p.to.Before(e.Time)
 	})
 }
 

@@ -8,9 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode/utf16"
@@ -36,6 +38,8 @@ type reader struct {
 	patterns []*Pattern
 
 	name string
+	log  string // see rotation
+	age  int
 	part *part
 	open map[string]*message // by what stands before the time, such as the name of a container
 	last *message
@@ -56,6 +60,7 @@ func (b *Bugs) Read(names ...string) (*Logs, error) {
 	all := &Logs{}
 	for _, name := range names {
 		r := &reader{Logs: all, writer: b.Writer, patterns: patterns, name: name, open: map[string]*message{}}
+		r.log, r.age = rotation(name)
 		if err := r.file(); err != nil {
 			return nil, err
 		}
@@ -64,9 +69,44 @@ func (b *Bugs) Read(names ...string) (*Logs, error) {
 		}
 	}
 	slices.SortFunc(all.Events, func(x, y *Event) int {
-		return cmp.Or(x.Time.Compare(y.Time), cmp.Compare(x.File, y.File), cmp.Compare(x.Line, y.Line))
+		return cmp.Or(x.Time.Compare(y.Time), cmp.Compare(x.Log, y.Log), cmp.Compare(y.age, x.age),
+			cmp.Compare(x.File, y.File), cmp.Compare(x.Line, y.Line))
 	})
+	all.joinRotated()
 	return all, nil
+}
+
+// rotatedName matches the names that log4j and logrotate give to the files of a log: with a number or a date.
+var rotatedName = regexp.MustCompile(`^(.*\.(?:log|out))(?:\.(\d{1,4})|([.-]\d[\d_.-]{7,}))?(?:\.gz)?$`)
+
+// rotation returns the log to which a file belongs, and how often the file was rotated, or -1 if that is unknown.
+func rotation(file string) (log string, age int) {
+	m := rotatedName.FindStringSubmatch(file)
+	switch {
+	case m == nil:
+		return file, 0
+	case m[3] != "":
+		return m[1], -1
+	}
+	age, _ = strconv.Atoi(m[2]) // 0 without a number
+	return m[1], age
+}
+
+// joinRotated joins the parts of files with consecutive numbers, between which no line can be missing.
+func (l *Logs) joinRotated() {
+	slices.SortStableFunc(l.parts, func(x, y *part) int { return cmp.Or(cmp.Compare(x.log, y.log), cmp.Compare(y.age, x.age)) })
+	var joined []*part
+	for _, p := range l.parts {
+		if n := len(joined); n > 0 {
+			if last := joined[n-1]; last.log == p.log && p.age >= 0 && last.age == p.age+1 && !p.from.Before(last.to.Add(-time.Second)) {
+				last.to, last.age = p.to, p.age
+				maps.Copy(last.servers, p.servers)
+				continue
+			}
+		}
+		joined = append(joined, p)
+	}
+	l.parts = joined
 }
 
 func (r *reader) file() error {
@@ -145,7 +185,7 @@ func (r *reader) add(n int, line string) {
 	r.last = &message{time: at, file: r.name, line: n, text: text}
 	r.open[prefix] = r.last
 	if r.part == nil || at.Before(r.part.to.Add(-time.Minute)) {
-		r.part = &part{file: r.name, from: at, to: at, servers: map[string]bool{}}
+		r.part = &part{log: r.log, age: r.age, from: at, to: at, servers: map[string]bool{}}
 		r.parts = append(r.parts, r.part)
 	}
 	if at.After(r.part.to) {
@@ -177,6 +217,7 @@ func (r *reader) continued(prefix, line string) *message {
 func (r *reader) finish(m *message) {
 	for _, p := range r.patterns {
 		if e := p.match(*m); e != nil {
+			e.Log, e.age = r.log, r.age
 			r.Events, r.ours = append(r.Events, e), true
 		}
 	}

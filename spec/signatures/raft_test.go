@@ -1,8 +1,13 @@
 package signatures
 
 import (
+	"bytes"
+	"compress/gzip"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -64,4 +69,59 @@ func wanted(t *testing.T, dir string) (bug string, hit bool) {
 	}
 	answer, bug, _ := strings.Cut(strings.TrimSpace(string(text)), " ")
 	return strings.Replace(bug, "finding-", "finding ", 1), answer == "hit"
+}
+
+// TestRotated splits each log into files as log4j does. That must not change an answer.
+func TestRotated(t *testing.T) {
+	t.Parallel()
+	for _, set := range []string{"om-finding1", "om-download-refused", "scm-stranded"} {
+		files, _ := filepath.Glob("testdata/released/" + set + "/*.log.gz")
+		dir, rotated := t.TempDir(), []string{}
+		for _, file := range files {
+			lines := linesOf(t, file)
+			parts := slices.Collect(slices.Chunk(lines, len(lines)/7+1))
+			slices.Reverse(parts)
+			for age, part := range parts {
+				name := filepath.Join(dir, strings.TrimSuffix(filepath.Base(file), ".gz"))
+				if age > 0 {
+					name += "." + strconv.Itoa(age)
+				}
+				if err := os.WriteFile(name, []byte(strings.Join(part, "")), 0o666); err != nil {
+					t.Fatal(err)
+				}
+				rotated = append(rotated, name)
+			}
+		}
+		got, want := answers(t, rotated...), answers(t, files...)
+		for bug, f := range want {
+			if got[bug].Answer != f.Answer || len(got) != len(want) {
+				t.Errorf("%s: got %s for %s, want %s: %s", set, got[bug].Answer, bug, f.Answer, got[bug].Text)
+			}
+		}
+	}
+}
+
+// linesOf returns the lines of a compressed file, with their line ends.
+func linesOf(t *testing.T, file string) []string {
+	t.Helper()
+	packed, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	z, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := io.ReadAll(z)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.Collect(strings.Lines(string(text)))
+}
+
+// TestOnlyTimeouts has only the leader's log of finding 3, which shows that something is wrong, but not what.
+func TestOnlyTimeouts(t *testing.T) {
+	if f := answers(t, "testdata/released/ratis-finding3/node-3.log.gz")["finding 3"]; f.Answer != logs.CannotTell {
+		t.Errorf("got %s: %s", f.Answer, f.Text)
+	}
 }

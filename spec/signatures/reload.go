@@ -2,6 +2,7 @@ package signatures
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -34,12 +35,12 @@ func findDoubleApply(in *logs.Logs) (found []logs.Finding) {
 		opened, replaced, reload *logs.Event
 		dead                     bool
 	}
-	oms := map[string]*om{} // by file
+	oms := map[string]*om{} // by log
 	for _, e := range in.Events {
-		o := oms[e.File]
+		o := oms[e.Log]
 		if o == nil {
 			o = &om{name: "an OM"}
-			oms[e.File] = o
+			oms[e.Log] = o
 		}
 		f := logs.Finding{Server: o.name, Evidence: logs.Sorted(o.opened, o.replaced, e)}
 		// The double buffer flushes a transaction a moment after Ratis has applied it.
@@ -49,10 +50,13 @@ func findDoubleApply(in *logs.Logs) (found []logs.Finding) {
 			*o = om{name: e.Get("follower")}
 		case e.Pattern == opensCheckpoint:
 			o.opened, o.replaced, o.reload = e, nil, nil
-			found = append(found, f.Say(logs.NotHit, "%s did not terminate while it installed a checkpoint at %s.", o.name, clock(e.Time)))
 		case e.Pattern == replacesDB:
 			o.replaced = e
 		case e.Pattern == reloads:
+			if o.opened != nil && o.reload == nil {
+				found = append(found, f.Say(logs.NotHit, "%s did not terminate while it installed a checkpoint at %s.",
+					o.name, clock(o.opened.Time)))
+			}
 			o.reload = e
 		case o.dead || e.Pattern == terminates && e.Contains("< oldTermIndex"):
 		case e.Pattern == goesBack && o.replaced != nil && e.Int("old") == o.replaced.Int("index"):
@@ -175,9 +179,17 @@ type reload struct {
 func findDroppedWrites(in *logs.Logs) (found []logs.Finding) {
 	var all []*reload
 	last := map[string]*reload{} // by group and follower
+	started, unexplained := map[string]bool{}, map[string]series{}
 	for _, e := range in.Events {
 		key := e.Get("group") + e.Get("follower")
 		r := last[key]
+		started[key] = started[key] || e.Pattern == starts
+		if timeouts := unexplained[key]; e.Pattern == timedOut && r == nil && !started[key] {
+			timeouts.add(e)
+			unexplained[key] = timeouts
+		} else if e.Pattern == startsSegment || e.Pattern == starts || e.Pattern == movesFlushIndex {
+			delete(unexplained, key)
+		}
 		switch {
 		case e.Pattern == movesFlushIndex:
 			last[key] = &reload{follower: e.Get("follower"), moved: e}
@@ -200,6 +212,13 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Finding) {
 	for _, r := range all {
 		if r.reloaded != nil { // a truncation and a start also set flushIndex
 			found = append(found, r.judge())
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(unexplained)) {
+		timeout := unexplained[key].last
+		if follower := timeout.Get("follower"); in.End(timeout.Get("leader")).Sub(timeout.Time) < long {
+			f := logs.Finding{Server: follower, Evidence: logs.Sorted(timeout), Missing: "the log of " + follower + " from its last reload or start on"}
+			found = append(found, f.Say(logs.CannotTell, "AppendEntries to %s still timed out at %s.", follower, clock(timeout.Time)))
 		}
 	}
 	return found
@@ -247,19 +266,19 @@ var (
 )
 
 func findSegmentGap(in *logs.Logs) (found []logs.Finding) {
-	behind, names := map[string]*logs.Event{}, map[string]string{} // by file
+	behind, names := map[string]*logs.Event{}, map[string]string{} // by log
 	for _, e := range in.Events {
-		name := cmp.Or(names[e.File], "a follower")
-		f := logs.Finding{Server: name, Evidence: logs.Sorted(behind[e.File], e)}
+		name := cmp.Or(names[e.Log], "a follower")
+		f := logs.Finding{Server: name, Evidence: logs.Sorted(behind[e.Log], e)}
 		switch {
 		case e.Pattern == starts:
-			names[e.File] = e.Get("follower")
+			names[e.Log] = e.Get("follower")
 		case e.Pattern == logBehind:
-			behind[e.File] = e
+			behind[e.Log] = e
 		case e.Pattern != leavesGap:
-		case behind[e.File] != nil && e.Int("index") == behind[e.File].Int("index")+1:
+		case behind[e.Log] != nil && e.Int("index") == behind[e.Log].Int("index")+1:
 			found = append(found, f.Say(logs.Hit, "%s started with its log at index %d and its snapshot at %d. The next entry left a gap at %s.",
-				name, behind[e.File].Int("end"), behind[e.File].Int("index"), clock(e.Time)))
+				name, behind[e.Log].Int("end"), behind[e.Log].Int("index"), clock(e.Time)))
 		default:
 			f.Missing = "the follower's log from its last start on"
 			found = append(found, f.Say(logs.CannotTell, "entry %d left a gap in a log segment at %s.", e.Int("index"), clock(e.Time)))
