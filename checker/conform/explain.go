@@ -54,7 +54,9 @@ func (f *Follower) Closest(e Event) []byte {
 func (e Event) Differences(state []byte) (lines []string) {
 	for _, d := range e.Reading.Differences(state) {
 		var has []string
-		if !d.NoGot {
+		if d.NoGot {
+			has = append(has, "the system has no such field")
+		} else {
 			has = append(has, "the system has "+d.Got)
 		}
 		if !d.NoWant {
