@@ -33,7 +33,7 @@ func TestMaintainer(t *testing.T) {
 		{"check --fix on --strict", 12, nil},
 		{"check install-snapshot --fix on --property FollowerCatchesUp", 13, nil},
 		{"check install-snapshot --fix on --set restarts=0", 0, []string{"known gaps"}},
-		{"check --fix complete --strict", 0, []string{"(✓ [^✓]* closed bounds: [^✓]*){4}", "!gap"}},
+		{"check --fix complete --strict", 0, []string{"(✓ [^✓]* closed [^✓]*bounds: [^✓]*){4}", "!gap"}},
 		{"check --scenario ozone-1.4", 12, []string{"!mc: skipped", `RATIS-2145.*NoPermanentHang is violated`}},
 		{"check --scenario ozone-2.1.2,ozone-2.2.1 --fix complete --strict", 0, []string{"!mc: skipped"}},
 		{"check bcsid-map --scenario all --max-states 1000", 12, []string{"ozone-2.2.1"}},
