@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -38,6 +39,10 @@ func TestSameGuarantees(t *testing.T) {
 			}
 		}
 		for _, sel := range all {
+			want := want
+			if sel.Scenario == "stuck-worker" || fmt.Sprint(sel.Set["stuck-worker"]) == "true" { // Ratis does not promise it then
+				want = slices.DeleteFunc(slices.Clone(want), func(name string) bool { return name == "LeaderLearns" })
+			}
 			if got := guarantees(e, sel.Selection); !slices.Equal(got, want) {
 				t.Errorf("%s %+v: got %q, want %q", e.Name, sel, got, want)
 			}

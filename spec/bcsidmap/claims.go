@@ -371,8 +371,8 @@ var claims = []story.Claim{
 		Text: "Two changes in persistPutBlock repair these: it keeps the chunks of a longer block, and never lowers " +
 			"the BCSID of the container.",
 		Cases: []story.Case{
-			{Scenarios: names{onClose, twoOnClose}, Fix: names{"on", "keep-final-block"}, Holds: names{"PersistedStaysPersisted"}},
-			{Scenarios: names{onClose}, Fix: names{"on", "keep-final-block"}, Holds: names{"ReplicaCompleteWhenCaughtUp"}},
+			{Scenarios: names{onClose}, Fix: names{"on", "keep-final-block"}, Holds: names{"PersistedStaysPersisted", "ReplicaCompleteWhenCaughtUp"}},
+			{Scenarios: names{twoOnClose}, Fix: names{"on", "keep-final-block"}, Holds: names{"PersistedStaysPersisted"}},
 			{Scenarios: names{twoOnClose}, Fix: names{"on", "only-raise-bcsid"},
 				Holds: names{"DiskBcsidNeverGoesBackwards", "MapNotAheadOfDisk", "NoFalseUnhealthy", "NoPipelineCloseAsked"}}}},
 	{ID: "25", Source: ours,

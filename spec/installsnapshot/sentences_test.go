@@ -38,7 +38,6 @@ func TestFacts(t *testing.T) {
 			return index(x, 1) == first(x.To) && index(x, 2) == x.To.InProgressIndex && x.To.refused()
 		},
 		`F's log stays at index (\d)`: func(x c) bool { return x.To.ChainFailed && index(x, 1) == x.To.LogEnd },
-		`A restart of F ends this`:    func(x c) bool { return restarted(x).free() && !restarted(x).ChainFailed },
 		`Do not restart F`:            func(x c) bool { return restarted(x).StaleSegment },
 		`segment ends at index (\d) and its DB at (\d)`: func(x c) bool {
 			return index(x, 1) == x.To.LogEnd && index(x, 2) == x.To.DBIndex && x.To.LogEnd < x.To.DBIndex

@@ -334,8 +334,7 @@ func TestStop(t *testing.T) {
 	b.click("#possible button")
 	b.until(`document.querySelectorAll(".step").length === 2 && document.querySelector("#again")`)
 	b.click("#again")
-	b.click("#table .stop")
-	b.until(`document.querySelector("#again")`)
+	b.until(`document.querySelector("#table .stop")?.click() ?? document.querySelector("#again")`) // the button may be replaced
 }
 
 // serve serves the page for some specs and returns its URL.
