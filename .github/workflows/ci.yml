@@ -32,3 +32,11 @@ jobs:
         distribution: temurin
         java-version: 17
     - run: .ci/run
+  long:
+    runs-on: ubuntu-latest
+    steps:
+    - uses: actions/checkout@v4
+    - uses: actions/setup-go@v5
+      with:
+        go-version-file: go.mod
+    - run: .ci/long
