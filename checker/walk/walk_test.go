@@ -107,9 +107,11 @@ func againstSearch(t *testing.T, name string, m *machine.Machine, r *machine.Run
 		}
 		needsEachStep(t, name+": "+p, m, x)
 	}
-	open := slices.ContainsFunc(r.Results, func(x machine.Result) bool { return x.Verdict == machine.Incomplete })
 	violated := slices.ContainsFunc(r.Results, func(x machine.Result) bool { return x.Verdict == machine.Violated })
 	// Unless something is violated, walks go on to look for deadlocks.
+	open := slices.ContainsFunc(r.Results, func(x machine.Result) bool {
+		return x.Verdict == machine.Incomplete && (!violated || x.Property != "NoDeadlock")
+	})
 	if open = open || len(r.Results) == 0; open && r.Incomplete == "" || !open && violated && r.Incomplete != "" || r.Exhausted {
 		t.Fatalf("%s: got incomplete %q, exhausted %v", name, r.Incomplete, r.Exhausted)
 	}
