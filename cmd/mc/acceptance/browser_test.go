@@ -329,12 +329,13 @@ func TestOneSpec(t *testing.T) {
 func TestStop(t *testing.T) {
 	b := browser(t)
 	b.open(explorer(t)+"#spec=election&set.procs=7&initial=0", 1400)
-	b.click("#table .stop")
-	b.until(`document.querySelector("#table").textContent.includes("stopped")`)
+	// A click at a position can miss the button while the page is still being laid out.
+	const stop = `document.querySelector("#table .stop")?.click() ?? `
+	b.until(stop + `document.querySelector("#table")?.textContent.includes("stopped")`)
 	b.click("#possible button")
 	b.until(`document.querySelectorAll(".step").length === 2 && document.querySelector("#again")`)
 	b.click("#again")
-	b.until(`document.querySelector("#table .stop")?.click() ?? document.querySelector("#again")`) // the button may be replaced
+	b.until(stop + `document.querySelector("#again")`)
 }
 
 // serve serves the page for some specs and returns its URL.
