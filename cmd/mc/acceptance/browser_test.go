@@ -96,12 +96,11 @@ func (b *tab) open(url string, width int64) {
 	}
 }
 
-// click clicks on an element when it is visible.
+// click clicks on an element when it is visible. It does not click at its position, since a result that
+// arrives in between may move it.
 func (b *tab) click(selector string) {
 	b.Helper()
-	if err := chromedp.Do(b.ctx, chromedp.Click(selector)); err != nil {
-		b.Fatalf("%s: %v", selector, err)
-	}
+	b.until(fmt.Sprintf(`(e => e?.checkVisibility() && !e.disabled && (e.click(), true))(document.querySelector(%q))`, selector))
 }
 
 func valueOf[T any](b *tab, expression string) T {
