@@ -5,9 +5,9 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"mc/checker/testenv"
+	"mc/internal/machine"
+	"mc/internal/testenv"
 	"mc/model"
-	"mc/model/machine"
 )
 
 // letter is a message with padding.

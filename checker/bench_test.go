@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"mc/internal/machine"
 	"mc/model"
-	"mc/model/machine"
 )
 
 // BenchmarkLivenessAgainstSafety searches a space of a million states twice in turn:

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"mc/checker/internal/engine"
-	"mc/checker/internal/memory"
 	"mc/checker/internal/seen"
-	"mc/model/machine"
+	"mc/internal/machine"
+	"mc/internal/memory"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"mc/checker/testenv"
+	"mc/internal/machine"
+	"mc/internal/testenv"
 	"mc/model"
-	"mc/model/machine"
 )
 
 // naiveCoverage computes the coverage of a machine with maps.

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"unsafe"
 
+	"mc/internal/machine"
 	"mc/model"
-	"mc/model/machine"
-	"mc/spec/twophase"
+	"mc/spec/classic/twophase"
 )
 
 // byHand returns two-phase commit with handwritten steps for this engine: a single

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"mc/checker/internal/machines"
-	"mc/checker/testenv"
-	"mc/model/machine"
+	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/internal/testenv"
 )
 
 type (

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"mc/checker/testenv"
+	"mc/internal/machine"
+	"mc/internal/testenv"
 	"mc/model"
-	"mc/model/machine"
 )
 
 // naiveFormula is a temporal formula. The naive checker guesses in each state which temporal parts are

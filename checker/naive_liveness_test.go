@@ -3,8 +3,8 @@ package checker
 import (
 	"slices"
 
+	"mc/internal/machine"
 	"mc/model"
-	"mc/model/machine"
 )
 
 // naiveGraph is the product of a machine and a monitor for one temporal property. It

@@ -1,7 +1,7 @@
 package checker
 
 import (
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // naive is the result of the naive checker: a map and a queue, without any

@@ -4,8 +4,8 @@ import (
 	"context"
 	"testing"
 
+	"mc/internal/machine"
 	"mc/model"
-	"mc/model/machine"
 	"mc/model/story"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"mc/checker/internal/machines"
-	"mc/model/machine"
+	"mc/internal/machine"
+	"mc/internal/machines"
 )
 
 // TestReach compares Worker.Reach on random machines with a search that takes one instance at a time and

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"unsafe"
 
-	"mc/checker/testenv"
+	"mc/internal/machine"
+	"mc/internal/testenv"
 	"mc/model"
-	"mc/model/machine"
 )
 
 // abstracted is the state of an abstract machine.

@@ -3,7 +3,7 @@ package checker
 import (
 	"context"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // CheckLeftOut checks the properties that the first search r has left out because of symmetry or a

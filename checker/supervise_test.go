@@ -6,10 +6,10 @@ import (
 	"time"
 	"unsafe"
 
-	"mc/checker/internal/machines"
-	"mc/checker/testenv"
+	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/internal/testenv"
 	"mc/model"
-	"mc/model/machine"
 )
 
 // TestWatchdog checks that a search ends if a function hangs. It must report the

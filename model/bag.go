@@ -5,7 +5,7 @@ import (
 	"slices"
 	"unsafe"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Bag is a collection of records without an order, such as a network.

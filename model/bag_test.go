@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"mc/checker"
+	"mc/internal/machine"
 	"mc/model"
-	"mc/model/machine"
 )
 
 const room = 8

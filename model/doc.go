@@ -24,9 +24,9 @@
 //		}
 //	})
 //
-//	func main() { os.Exit(cli.Main([]*model.Entry{Lock})) } // mc/cmd/mc/cli
+//	func main() { os.Exit(cli.Main([]*model.Entry{Lock})) } // mc/cli
 //
-// Run it with "go run . check". To begin a spec, copy the module docs/template.
+// Run it with "go run . check". To begin a spec, copy the module examples/template.
 // docs/specs.md translates each construct of TLA+.
 //
 // # Rules

@@ -1,8 +1,8 @@
 package model
 
 import (
-	"mc/model/machine"
-	"mc/model/temporal"
+	"mc/internal/machine"
+	"mc/internal/temporal"
 )
 
 // Formula is a temporal formula for Temporal.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // reader returns the place outside this package of the innermost call into it.

@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Param is a choice that an action makes. Traces show it: Send(outcome=lost).

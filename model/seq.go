@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unsafe"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // array is the storage of a Seq or Bag: an array of up to 32 elements, or of 48 or 64.

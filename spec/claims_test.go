@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"mc/checker"
-	"mc/checker/checkertest"
-	"mc/checker/testenv"
+	"mc/internal/checkertest"
+	"mc/internal/machine"
+	"mc/internal/testenv"
 	"mc/model"
-	"mc/model/machine"
 	"mc/model/story"
 )
 

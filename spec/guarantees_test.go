@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"mc/checker"
-	"mc/checker/checkertest"
-	"mc/checker/vet"
+	"mc/internal/checkertest"
+	"mc/internal/machine"
+	"mc/internal/vet"
 	"mc/model"
-	"mc/model/machine"
 	"mc/model/story"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"mc/model/machine"
-	"mc/model/modeltest"
-	"mc/model/record"
+	"mc/internal/machine"
+	"mc/modeltest"
+	"mc/modeltest/record"
 )
 
 // TestRecordings records a random walk of each spec within its bound, with all arguments and some

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/checker/testenv"
+	"mc/internal/testenv"
 	"mc/model/story"
 )
 

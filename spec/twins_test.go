@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"mc/checker"
-	"mc/checker/checkertest"
-	"mc/checker/testenv"
-	"mc/model/machine"
+	"mc/internal/checkertest"
+	"mc/internal/machine"
+	"mc/internal/testenv"
 	"mc/model/story"
 )
 

@@ -3,8 +3,8 @@ package spec
 import (
 	"testing"
 
-	"mc/checker/testenv"
-	"mc/checker/vet"
+	"mc/internal/testenv"
+	"mc/internal/vet"
 )
 
 // TestVet runs mc vet on all specs. A few sample states are enough, since the test of each

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 	"mc/model/story"
 )
 

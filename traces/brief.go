@@ -3,7 +3,7 @@ package traces
 import (
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // actionText returns the action of Steps[i] with the fields that it changes.

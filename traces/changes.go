@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // change is a field before and after a step. It may stand for several elements of an

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Behaviour is a trace in a document, with the results that it shows.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // ciFormats are the formats for CI systems. They are the extensions of their golden files.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // explanationLines explains why the lasso of a temporal property is possible, and which fairness

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // fixLine describes what a fix does to some properties.

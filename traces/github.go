@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // githubMessage is the maximum length of a message in bytes. GitHub cuts longer ones.

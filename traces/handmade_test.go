@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // handmade returns a trace of a small replicated store with all kinds of messages:

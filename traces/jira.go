@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // jira writes the markup of Jira, which shows Markdown as plain text.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 func encoded(t *testing.T, d *Document) string {

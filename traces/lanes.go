@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // chart is a trace as a sequence of events on lanes. Text and pictures are based on it.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // events returns a trace with steps written as "lane: message, …". A message is "id>lane"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // mermaidSource returns a trace as a sequence diagram in the Mermaid language. Messages are

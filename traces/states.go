@@ -7,7 +7,7 @@ import (
 
 	"github.com/emicklei/dot"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // This file shows the states of specs that draw no pictures: as tables of their fields.

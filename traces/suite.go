@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // test is a result for a CI system.

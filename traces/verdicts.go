@@ -8,7 +8,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // writeVerdicts writes the command of each search, and below it a line for its size and one for each

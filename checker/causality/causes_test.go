@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"mc/checker"
-	"mc/checker/checkertest"
-	"mc/checker/internal/machines"
-	"mc/checker/testenv"
+	"mc/internal/checkertest"
+	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/internal/testenv"
 	"mc/model"
-	"mc/model/machine"
 	"mc/spec"
 )
 

@@ -4,9 +4,9 @@ import (
 	"runtime"
 	"testing"
 
-	"mc/checker/internal/machines"
+	"mc/internal/machine"
+	"mc/internal/machines"
 	"mc/model"
-	"mc/model/machine"
 )
 
 type exitState struct{ A, B, C uint8 }

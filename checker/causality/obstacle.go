@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"mc/checker/internal/engine"
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Obstacles finds out why instances are not enabled in a state. The result is the first

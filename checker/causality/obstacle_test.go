@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"mc/checker/internal/machines"
+	"mc/internal/machine"
+	"mc/internal/machines"
 	"mc/model"
 	"mc/model/guard"
-	"mc/model/machine"
 )
 
 func TestObstacles(t *testing.T) {

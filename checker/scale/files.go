@@ -12,7 +12,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"mc/checker/internal/memory"
+	"mc/internal/memory"
 )
 
 // The names in the directory: see the package comment.

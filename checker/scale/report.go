@@ -7,8 +7,8 @@ import (
 
 	"mc/checker"
 	"mc/checker/internal/engine"
-	"mc/checker/internal/memory"
-	"mc/model/machine"
+	"mc/internal/machine"
+	"mc/internal/memory"
 )
 
 // Report returns the results of the complete levels. If the search is incomplete, why is the reason.

@@ -14,8 +14,8 @@ import (
 	"mc/checker"
 	"mc/checker/internal/engine"
 	"mc/checker/internal/levels"
-	"mc/checker/internal/memory"
-	"mc/model/machine"
+	"mc/internal/machine"
+	"mc/internal/memory"
 )
 
 // Search is a search in a directory.
@@ -54,7 +54,7 @@ func Open(m *machine.Machine, o checker.Options) (*Search, error) {
 	o.Workers, o.MaxMemory = cmp.Or(max(0, o.Workers), runtime.GOMAXPROCS(0)), memory.Limit(cmp.Or(o.MaxMemory, 1<<30))
 	s := &Search{o: o, dir: o.Checkpoint + suffix, stride: m.StateBytes / memory.WordBytes, started: time.Now()}
 	s.plan = engine.Plan{
-		Machine: m, Properties: engine.Untimed(m, o.Properties), Behaviours: o.Behaviours,
+		Machine: m, Properties: m.Safety(o.Properties), Behaviours: o.Behaviours,
 		Symmetry: o.Symmetry, StopAtFirst: o.StopAtFirst, MaxDepth: o.MaxDepth,
 	}
 	for _, level := range s.levelDirs() {
@@ -113,7 +113,7 @@ func (s *Search) Close() {
 
 // Begin is like Open, but begins the search if necessary. It locks the checkpoint until unlock is called.
 func Begin(m *machine.Machine, o checker.Options) (s *Search, unlock func() error, err error) {
-	file, err := levels.Open(o.Checkpoint, levels.Describe(m, engine.Untimed(m, o.Properties), o.Symmetry))
+	file, err := levels.Open(o.Checkpoint, levels.Describe(m, m.Safety(o.Properties), o.Symmetry))
 	if err != nil {
 		return nil, nil, err
 	}

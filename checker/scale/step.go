@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"mc/checker/internal/engine"
-	"mc/checker/internal/memory"
-	"mc/model/machine"
+	"mc/internal/machine"
+	"mc/internal/memory"
 )
 
 // Worker takes the steps of a search, one at a time. It uses its share of Options.MaxMemory.

@@ -3,8 +3,8 @@ package scale
 import (
 	"slices"
 
-	"mc/checker/internal/memory"
 	"mc/checker/internal/seen"
+	"mc/internal/memory"
 )
 
 // hasher must be the same on all machines. The highest bits of a hash select the part, the middle ones a

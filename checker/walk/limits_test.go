@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"mc/checker"
-	"mc/checker/internal/machines"
+	"mc/internal/machine"
+	"mc/internal/machines"
 	"mc/model"
-	"mc/model/machine"
 )
 
 func TestWalksProveNothing(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mc/checker/internal/engine"
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // candidates is the number of finds per goal that are kept and shortened. The

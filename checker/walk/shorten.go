@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"mc/checker/internal/engine"
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // maxRetries limits the time for one find to about a quarter of a second.

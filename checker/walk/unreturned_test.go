@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"mc/checker"
-	"mc/checker/internal/machines"
+	"mc/internal/machines"
 )
 
 func TestWatchdogOfWalks(t *testing.T) {

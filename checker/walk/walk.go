@@ -14,7 +14,7 @@ import (
 
 	"mc/checker"
 	"mc/checker/internal/engine"
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Options configure random walks. The zero value checks all guarantees of the machine
@@ -109,7 +109,7 @@ func newWalks(m *machine.Machine, o Options) *walks {
 	s := &walks{
 		m: m, o: o, started: time.Now(),
 		plan:    engine.Plan{Machine: m, Properties: m.Asked(o.Properties), StopAtFirst: o.StopAtFirst},
-		untimed: engine.Plan{Machine: m, Properties: engine.Untimed(m, o.Properties)},
+		untimed: engine.Plan{Machine: m, Properties: m.Safety(o.Properties)},
 	}
 	for range cmp.Or(max(o.Workers, 0), runtime.GOMAXPROCS(0)) {
 		s.workers = append(s.workers, s.newWalker())

@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"mc/checker"
-	"mc/checker/checkertest"
-	"mc/checker/internal/machines"
-	"mc/checker/testenv"
-	"mc/model/machine"
+	"mc/internal/checkertest"
+	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/internal/testenv"
 	"mc/spec"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"mc/checker/internal/engine"
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // walker takes walks on one goroutine.

@@ -5,7 +5,7 @@ package main
 import (
 	"os"
 
-	"mc/cmd/mc/cli"
+	"mc/cli"
 	"mc/spec"
 )
 

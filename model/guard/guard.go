@@ -13,8 +13,8 @@ import (
 	"slices"
 	"unsafe"
 
+	"mc/internal/machine"
 	"mc/model"
-	"mc/model/machine"
 )
 
 // Conjunct is a named condition. F is the type of the guard.

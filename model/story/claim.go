@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Settings maps the names of settings to values: {"queue-delay": 3, "mode": "fast"}.

@@ -3,7 +3,7 @@ package story
 import (
 	"fmt"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Drawing describes a step to readers of traces and sequence charts. Story.Draw fills it

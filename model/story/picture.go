@@ -3,7 +3,7 @@ package story
 import (
 	"fmt"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Picture is a picture of a state: rows of boxes. Story.Picture fills it in. A range of numbers is

@@ -8,7 +8,7 @@ package story
 import (
 	"unsafe"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Story describes the steps and states of a spec to readers. All fields may be nil.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 	"mc/spec/internal/sentences"
 )
 

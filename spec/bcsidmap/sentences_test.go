@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 	"mc/spec/internal/sentences"
 )
 

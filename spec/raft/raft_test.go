@@ -3,9 +3,9 @@ package raft
 import (
 	"testing"
 
-	"mc/checker/testenv"
-	"mc/model/machine"
-	"mc/model/modeltest"
+	"mc/internal/machine"
+	"mc/internal/testenv"
+	"mc/modeltest"
 )
 
 func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }

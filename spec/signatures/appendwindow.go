@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mc/model/logs"
+	"mc/internal/logs"
 )
 
 // The leader sends at most 8 requests without a reply. In Ratis 3.0.0 to 3.1.0, a request that times

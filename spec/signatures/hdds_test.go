@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mc/model/logs"
+	"mc/internal/logs"
 )
 
 // TestHDDSOnReleases checks the logs of SCM, Recon and datanodes in testdata/released. The file want says "hit BUG" or

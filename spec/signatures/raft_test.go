@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/model/logs"
+	"mc/internal/logs"
 )
 
 // TestRaftOnReleases checks the logs of OM and Ratis in testdata/released. The file want says "hit BUG" or "no BUG".

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"mc/model/logs"
+	"mc/internal/logs"
 )
 
 // This file has what else can go wrong around a snapshot installation: the findings 1 to 3 of docs/bugs.md,

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"time"
 
-	"mc/model/logs"
+	"mc/internal/logs"
 )
 
 // Bugs are the bugs that logs can show.

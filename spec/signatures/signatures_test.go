@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/model/logs"
+	"mc/internal/logs"
 )
 
 // answers returns what the logs say about each bug whose logs are there.

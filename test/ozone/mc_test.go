@@ -13,8 +13,8 @@ import (
 	"sync"
 	"testing"
 
+	"mc/internal/machine"
 	"mc/model"
-	"mc/model/machine"
 	"mc/traces"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mc/checker/internal/memory"
+	"mc/internal/memory"
 )
 
 // Crash is a panic that was passed on to another goroutine.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Behaviours are created after the search. A search does not store the parent of each

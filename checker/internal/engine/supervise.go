@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Supervise calls search on a new goroutine and waits until it returns. It also ends if

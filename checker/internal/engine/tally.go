@@ -3,7 +3,7 @@ package engine
 import (
 	"slices"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Tally is what a search or one of its workers has counted and found. Checkpoints contain it as JSON.

@@ -10,7 +10,7 @@ import (
 	"os"
 	"sync"
 
-	"mc/model/machine"
+	"mc/internal/machine"
 )
 
 // Describe returns a text that identifies a search. It covers all that can be seen of a machine without calling

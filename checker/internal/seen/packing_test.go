@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"mc/checker/testenv"
+	"mc/internal/testenv"
 )
 
 // TestPacking packs random states with more and more varying bits. Unpacking must return the

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mc/checker/internal/memory"
+	"mc/internal/memory"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"unsafe"
 
-	"mc/checker/internal/memory"
+	"mc/internal/memory"
 )
 
 // Writer inserts states for one goroutine. It numbers the states that it inserts 0, 1,

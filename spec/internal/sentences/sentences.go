@@ -10,9 +10,9 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"mc/checker/vet"
+	"mc/internal/machine"
+	"mc/internal/vet"
 	"mc/model"
-	"mc/model/machine"
 )
 
 // Facts maps parts of sentences, as regular expressions, to functions that report whether they are true.

@@ -7,8 +7,8 @@ import (
 	lib "go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
-	"mc/model/machine"
-	"mc/model/modeltest"
+	"mc/internal/machine"
+	"mc/modeltest"
 	"mc/spec/raft"
 )
 

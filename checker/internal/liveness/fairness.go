@@ -1,0 +1,78 @@
+package liveness
+
+import (
+	"slices"
+
+	"mc/internal/machine"
+)
+
+// conditionSet contains the fairness conditions for checking a property, indexed by
+// class. Sets of conditions are []uint64 with a fixed number of words. They have a bit
+// for each index in all, and then one for each promise of the monitor: see enabledAt.
+type conditionSet struct {
+	all          []machine.Condition
+	some         bool // whether there is any condition, in all or for an element that the search has not met
+	words        int
+	weak, strong []uint64
+	of           [][]int // by class: the conditions that contain its labels
+}
+
+// prepare returns the set of the given conditions. Each must have the moves of a whole action or of a
+// declared condition, so that it splits no class.
+func (o *Property) prepare(all []machine.Condition) *conditionSet {
+	s := &conditionSet{all: all, some: len(all) > 0, words: (len(all)+o.monitor.Promises)/64 + 1, of: make([][]int, len(o.g.classes))}
+	s.weak, s.strong = s.none(), s.none()
+	byLabel, byMove := map[machine.Label][]int{}, map[machine.Move][]int{}
+	for i, c := range all {
+		if c.Strength == machine.Weak {
+			setBit(s.weak, i)
+		} else {
+			setBit(s.strong, i)
+		}
+		for _, l := range c.Labels {
+			byLabel[l] = append(byLabel[l], i)
+		}
+		for _, move := range c.Moves {
+			byMove[move] = append(byMove[move], i)
+		}
+	}
+	for i, c := range o.g.classes {
+		s.of[i] = slices.Concat(byLabel[c.move.Label], byMove[c.move])
+	}
+	for i := range o.monitor.Promises {
+		setBit(s.weak, len(all)+i)
+	}
+	return s
+}
+
+// none returns an empty set of conditions.
+func (s *conditionSet) none() []uint64 { return make([]uint64, s.words) }
+
+func setBit(bits []uint64, i int) { bits[i/64] |= 1 << (i % 64) }
+
+// add adds the conditions of a class to bits.
+func (s *conditionSet) add(class uint32, bits []uint64) {
+	for _, i := range s.of[class] {
+		setBit(bits, i)
+	}
+}
+
+// enabled sets bits to the conditions enabled in a state. All edges lead to different
+// states, so these are the conditions of the edges.
+func (s *conditionSet) enabled(g *Graph, state uint32, bits []uint64) {
+	clear(bits)
+	for _, class := range g.edges(state) {
+		s.add(class, bits)
+	}
+}
+
+// mustLeave reports whether some condition is enabled in a state. Then no fair behaviour
+// stays there forever.
+func (s *conditionSet) mustLeave(g *Graph, state uint32) bool {
+	for _, class := range g.edges(state) {
+		if len(s.of[class]) > 0 {
+			return true
+		}
+	}
+	return false
+}

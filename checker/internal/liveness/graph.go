@@ -1,0 +1,242 @@
+package liveness
+
+import (
+	"encoding/binary"
+	"fmt"
+	"iter"
+	"sync/atomic"
+
+	"mc/checker/internal/seen"
+	"mc/internal/machine"
+	"mc/internal/memory"
+)
+
+// Graph contains the steps between different states. The states themselves are in the
+// seen set.
+//
+// The nodes are the references of the states. The worker that expands a node writes its
+// edges to its own stream, in the order of their labels:
+//
+//	number of edges, then for each: target - previous target, class
+//
+// as varints. For the first edge, the node itself takes the place of the previous
+// target. Edges have a class instead of a label, since fairness depends only on the
+// class.
+type Graph struct {
+	// Effort limits the search for short lassos of one property. It is the number of
+	// compared words in tallies. With defaultEffort, the result is a shortest lasso for
+	// most specs.
+	Effort int
+	// LoopBytes limits the memory on the Go heap for the same search, in bytes; 0 for no limit.
+	LoopBytes int64
+	// Open reports whether some states were not expanded, because they are outside the bound or the
+	// search ended before.
+	Open bool
+
+	m         *machine.Machine
+	set       *seen.Set
+	at        []uint64 // by node: position of its edges plus 1, or 0 if it was not expanded
+	streams   []*stream
+	declared  []machine.Condition
+	byElement bool // some action is fair for each element
+	byPlace   bool // some edges have such a class
+	classes   []class
+	classOf   []uint32     // by label
+	taken     atomic.Int64 // bytes of edges and positions
+}
+
+// class is a set of labels with the same action and the same fairness conditions.
+type class struct {
+	move    machine.Move  // one of its moves
+	label   machine.Label // one of the labels
+	byPlace bool          // it is the only one: a place of an action that is fair for each element
+}
+
+const (
+	streamShift = 52 // a position is worker<<52 | chunk<<24 | offset
+	chunkShift  = 24
+	maxStreams  = 1<<(64-streamShift) - 1
+	chunkBytes  = 1 << 20
+)
+
+// MaxNodes is the maximum reference of a state in a graph. Creating a lasso needs twice
+// as many numbers.
+const MaxNodes = 1<<31 - 1
+
+// defaultEffort is the Effort of a new graph.
+const defaultEffort = 1 << 27
+
+// stream contains the edges written by one worker.
+type stream struct {
+	chunks [][]byte
+	used   int // bytes of the last chunk
+	edges  uint64
+}
+
+// NewGraph returns a graph without steps, to be written by the given number of workers.
+func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
+	if workers > maxStreams {
+		panic(fmt.Sprintf("checker: %d workers; want at most %d", workers, maxStreams))
+	}
+	g := &Graph{Effort: defaultEffort, m: m, set: set, declared: m.Conditions(), classOf: make([]uint32, m.Instances)}
+	for range workers {
+		g.streams = append(g.streams, &stream{})
+	}
+	conditionsOf := make([][]int, m.Instances)
+	for i, c := range g.declared {
+		for _, l := range c.Labels {
+			conditionsOf[l] = append(conditionsOf[l], i)
+		}
+	}
+	known := map[string]uint32{}
+	for l, conditions := range conditionsOf {
+		label := machine.Label(l)
+		c := class{machine.Move{Label: label}, label, m.FairByElement(m.ActionOf(label))}
+		g.byPlace = g.byPlace || c.byPlace
+		key := fmt.Sprint(m.ActionOf(label), conditions)
+		if _, ok := known[key]; !ok || c.byPlace {
+			known[key] = uint32(len(g.classes))
+			g.classes = append(g.classes, c)
+		}
+		g.classOf[l] = known[key]
+	}
+	g.byElement = g.byPlace
+	return g
+}
+
+// RoomBytes returns the additional memory that the graph takes after MakeRoom.
+func (g *Graph) RoomBytes() int64 {
+	if n := g.set.Refs(); n > len(g.at) {
+		return int64(max(n-len(g.at), len(g.at))) * memory.WordBytes
+	}
+	return 0
+}
+
+// MakeRoom makes room for the edges of all current nodes. It must not be called
+// concurrently with Write.
+func (g *Graph) MakeRoom() {
+	if more := g.RoomBytes(); more > 0 {
+		old := g.at
+		g.at = memory.Allocate(len(old) + int(more/memory.WordBytes))
+		g.taken.Add(more)
+		copy(g.at, old)
+		memory.Release(old)
+	}
+}
+
+// initial returns the references of the initial states. Some are missing if the search has ended
+// before it had inserted all of them.
+func (g *Graph) initial() (all []uint32) {
+	for _, state := range g.m.Init {
+		if r := g.set.Ref(state); r != seen.Missing {
+			all = append(all, uint32(r))
+		}
+	}
+	return all
+}
+
+// Bytes returns the memory used for steps.
+func (g *Graph) Bytes() int64 { return g.taken.Load() }
+
+// Edges returns the number of steps.
+func (g *Graph) Edges() (n uint64) {
+	for _, s := range g.streams {
+		n += s.edges
+	}
+	return n
+}
+
+// Close releases the memory of the graph. Edges and Bytes still return the same.
+func (g *Graph) Close() {
+	for _, s := range g.streams {
+		for _, c := range s.chunks {
+			memory.Release(memory.Words(c))
+		}
+		s.chunks = nil
+	}
+	memory.Release(g.at)
+	g.at = nil
+}
+
+// maxEdgeBytes is the maximum size of an encoded edge: two varints of 40 and 32 bits.
+const maxEdgeBytes = 6 + 5
+
+// Write adds the steps from a state to different states. Workers may call it
+// concurrently.
+func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []machine.Label) {
+	s := g.streams[worker]
+	need := binary.MaxVarintLen64 + len(targets)*maxEdgeBytes
+	if len(s.chunks) == 0 || s.used >= 1<<chunkShift || len(s.chunks[len(s.chunks)-1])-s.used < need {
+		n := max(chunkBytes, (need+memory.WordBytes-1)/memory.WordBytes*memory.WordBytes)
+		s.chunks = append(s.chunks, memory.Bytes(memory.Allocate(n/memory.WordBytes)))
+		s.used = 0
+		g.taken.Add(int64(n))
+	}
+	buf := s.chunks[len(s.chunks)-1]
+	g.at[node] = 1 + (uint64(worker)<<streamShift | uint64(len(s.chunks)-1)<<chunkShift | uint64(s.used))
+	i := s.used
+	i += binary.PutUvarint(buf[i:], uint64(len(targets)))
+	last := int64(node)
+	for n, t := range targets {
+		i += binary.PutVarint(buf[i:], int64(t)-last)
+		last = int64(t)
+		i += binary.PutUvarint(buf[i:], uint64(g.classOf[labels[n]]))
+	}
+	s.used = i
+	s.edges += uint64(len(targets))
+}
+
+// edges yields the target and the class of each edge of a node.
+func (g *Graph) edges(node uint32) iter.Seq2[uint32, uint32] {
+	return func(yield func(target, class uint32) bool) {
+		for e := g.read(node); ; {
+			if target, class, ok := e.next(); !ok || !yield(target, class) {
+				return
+			}
+		}
+	}
+}
+
+// edgeReader reads the edges of one node.
+type edgeReader struct {
+	rest []byte
+	left uint32
+	last uint32
+}
+
+// expanded reports whether the edges of a node were written. There is no room for those of the
+// last nodes if the search was stopped.
+func (g *Graph) expanded(node uint32) bool { return int(node) < len(g.at) && g.at[node] != 0 }
+
+// read returns a reader for the edges of a node. A node that was not expanded has none.
+func (g *Graph) read(node uint32) edgeReader {
+	if !g.expanded(node) {
+		return edgeReader{}
+	}
+	p := g.at[node] - 1
+	buf := g.streams[p>>streamShift].chunks[p>>chunkShift&(1<<(streamShift-chunkShift)-1)][p&(1<<chunkShift-1):]
+	n, size := binary.Uvarint(buf)
+	return edgeReader{rest: buf[size:], left: uint32(n), last: node}
+}
+
+// next returns the next edge. ok is false after the last one.
+func (e *edgeReader) next() (target, class uint32, ok bool) {
+	if e.left == 0 {
+		return 0, 0, false
+	}
+	distance, i := uvarint(e.rest, 0)
+	c, i := uvarint(e.rest, i)
+	e.last += uint32(distance>>1) ^ -uint32(distance&1) // the lowest bit is the sign
+	e.rest, e.left = e.rest[i:], e.left-1
+	return e.last, uint32(c), true
+}
+
+// uvarint returns the number at position i, and the position after it. It is faster than
+// binary.Uvarint, because it checks nothing.
+func uvarint(b []byte, i int) (n uint64, end int) {
+	for shift := 0; ; i, shift = i+1, shift+7 {
+		if n |= uint64(b[i]&0x7f) << (shift & 63); b[i] < 0x80 {
+			return n, i + 1
+		}
+	}
+}

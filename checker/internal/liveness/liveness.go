@@ -1,0 +1,94 @@
+// Package liveness checks temporal properties on the explored state graph.
+//
+// A temporal.Monitor follows each behaviour and recognizes whether it violates the property. If a
+// fair behaviour does, there is also one that enters a strongly connected component of the graph of
+// states and monitor states, and stays there forever. The property is violated if there is such a
+// component that is fair and in which the monitor keeps its promises.
+//
+// The reduction to components is from Lichtenstein and Pnueli, "Checking That Finite
+// State Concurrent Programs Satisfy Their Linear Specification", 1985. Removing nodes
+// for strong fairness is from Emerson and Lei, "Modalities for Model Checking", 1987.
+// There is one difference: a behaviour may always stutter. So every single node is a
+// component with a step to itself, which does not count as taken for any fairness
+// condition.
+package liveness
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"mc/checker/internal/engine"
+	"mc/internal/machine"
+	"mc/internal/memory"
+)
+
+// ErrLeaves is the reason why a property is incomplete although all states within the bound were
+// searched.
+var ErrLeaves = errors.New("nothing to judge: every fair behaviour that could violate a temporal property leaves the bound")
+
+// Judge checks a property. If not all states within the bound were expanded, whole is false, and
+// the property is incomplete unless it is violated. The result is nil if ctx ended or memory
+// ran out first. The error is the reason why the result or a part of it is missing, such
+// as the behaviour of a violated property.
+//
+// [Graph.Complete] must have succeeded. Several goroutines may check different properties at once.
+func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *machine.Result, err error) {
+	defer func() {
+		if out := memory.Recovered(recover()); out != nil {
+			err = out
+		}
+	}()
+	property := &g.m.Properties[o.index]
+	incomplete := new(property.Result(machine.Incomplete))
+	if uint64(o.monitor.States()+1)*uint64(o.states) > MaxNodes { // see the keys of lassoSearch
+		return incomplete, errors.New("too many states for " + property.Name)
+	}
+	conditions := o.prepare(g.declared)
+	conditions.some = conditions.some || g.byElement
+	if b := g.refutation(ctx, o, conditions); b != nil {
+		r = new(property.Result(machine.Violated))
+		r.Behaviour, r.Steps = b, b.Steps()
+		return r, nil
+	}
+	found := g.fairComponents(ctx, o, conditions)
+	if found.empty() {
+		found.close()
+		switch leaves := whole && g.Open && !g.judges(ctx, o, conditions); {
+		case ctx.Err() != nil:
+			return nil, TooLate(ctx)
+		case leaves:
+			return incomplete, ErrLeaves
+		case !whole:
+			return incomplete, nil
+		}
+		r = new(property.Result(machine.Holds))
+		r.Vacuous = !o.possible()
+		r.NeedsNoFairness = len(conditions.all) > 0 && !r.Vacuous && !g.needsFairness(ctx, o)
+		return r, nil
+	}
+	r = new(property.Result(machine.Violated))
+	late, release := engine.Prolong(ctx, lassoGrace)
+	defer release()
+	effort := g.Effort
+	r.Behaviour = g.lasso(ctx, late, o, conditions, found, &effort)
+	if r.Behaviour == nil && late.Err() == nil {
+		// The search ended early. It has found the states, but not stored the steps to them.
+		return incomplete, nil
+	}
+	if r.Behaviour == nil {
+		return r, errors.New(context.Cause(ctx).Error() + ", before a counterexample was built")
+	}
+	r.Steps = r.Behaviour.Steps()
+	r.Explanation = g.explain(ctx, o, conditions.all, r.Behaviour, &effort)
+	return r, nil
+}
+
+// TooLate returns the error for properties that were not checked because ctx has ended.
+func TooLate(ctx context.Context) error {
+	return errors.New(context.Cause(ctx).Error() + ", before temporal properties")
+}
+
+// lassoGrace is the time left to create a lasso after the context has ended, if the
+// property is known to be violated.
+const lassoGrace = 100 * time.Millisecond

@@ -1,0 +1,182 @@
+package liveness
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	"mc/checker/internal/seen"
+	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/internal/memory"
+	"mc/model"
+	"mc/spec"
+)
+
+// explored returns the graph of a machine and its only property.
+func explored(t *testing.T, m *machine.Machine) (*Graph, *Property) {
+	t.Helper()
+	set := seen.New(m.Init[0], 1)
+	w, q := set.Writers()[0], &seen.Query{}
+	var states [][]byte
+	var refs []seen.Ref
+	add := func(state []byte) seen.Ref {
+		if set.Full() {
+			set.Grow()
+		}
+		w.Prepare(q, memory.Words(state))
+		if len(w.Insert(q, nil)) > 0 {
+			states, refs = append(states, slices.Clone(state)), append(refs, q.Refs[0])
+		}
+		return q.Refs[0]
+	}
+	for _, state := range m.Init {
+		add(state)
+	}
+	judge := m.NewJudge(nil)
+	var targets [][]seen.Ref
+	var labels [][]machine.Label
+	for i := 0; i < len(states); i++ {
+		steps, _ := judge.Steps(states[i])
+		targets, labels = append(targets, nil), append(labels, slices.Clone(steps.Labels))
+		for n := range steps.Len() {
+			targets[i] = append(targets[i], add(steps.State(n)))
+		}
+	}
+	g := NewGraph(m, set, 1)
+	g.MakeRoom()
+	o := g.NewProperty(0)
+	for i, r := range refs {
+		g.Write(0, r, targets[i], labels[i])
+		v, _ := judge.Values(0, states[i])
+		o.Add(r, v)
+	}
+	t.Cleanup(func() { o.Close(); g.Close(); set.Close() })
+	return g, o
+}
+
+// ring is the state of a machine whose states form a cycle.
+type ring struct{ At uint16 }
+
+func ringOf(t *testing.T, n uint16, property model.Property[ring]) *machine.Machine {
+	return machines.New(t, model.Define("ring", "", func(*model.Config) *model.Spec[ring] {
+		return &model.Spec[ring]{
+			Init:       []ring{{}},
+			Actions:    []model.Action[ring]{model.Act("Next", func(*ring) bool { return true }, func(s *ring) { s.At = (s.At + 1) % n }).Fair(model.Weak)},
+			Properties: []model.Property[ring]{property},
+		}
+	}), machine.Selection{})
+}
+
+// countdown is a context that counts the calls of Err.
+type countdown struct {
+	context.Context
+	asked atomic.Int64
+}
+
+func (c *countdown) Err() error { c.asked.Add(1); return nil }
+
+// TestEachPhaseLooksAtItsContext checks that each phase of checking a property calls
+// ctx.Err often enough. It counts the calls for a cycle of states.
+func TestEachPhaseLooksAtItsContext(t *testing.T) {
+	const n = 10000
+	g, o := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
+	conditions, effort := o.prepare(g.m.Conditions()), g.Effort
+	var found groups
+	for _, phase := range []struct {
+		name   string
+		do     func(ctx context.Context)
+		visits int64 // number of visits per state
+	}{
+		{"components", func(ctx context.Context) { found = g.fairComponents(ctx, o, conditions) }, 2},
+		{"plain lasso", func(ctx context.Context) { g.lasso(context.Background(), ctx, o, conditions, found, &effort) }, 1},
+		{"shorter lasso", func(ctx context.Context) { g.lasso(ctx, context.Background(), o, conditions, found, &effort) }, 1},
+	} {
+		ctx := &countdown{Context: context.Background()}
+		phase.do(ctx)
+		if asked := ctx.asked.Load(); asked < phase.visits*n {
+			t.Errorf("%s: looked %d times at the context, want at least %d", phase.name, asked, phase.visits*n)
+		}
+	}
+}
+
+// TestNoTimeForALasso checks a violated property when there is no time to create a
+// lasso.
+func TestNoTimeForALasso(t *testing.T) {
+	g, o := explored(t, ringOf(t, 2, model.Eventually("E", func(s *ring) bool { return s.At == 2 })))
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	conditions, effort := o.prepare(g.m.Conditions()), g.Effort
+	found := g.fairComponents(context.Background(), o, conditions)
+	if found.empty() || found.lastStart() != 0 {
+		t.Fatal("got no or several fair components, want 1")
+	}
+	if b := g.lasso(ended, context.Background(), o, conditions, found, &effort); b == nil || b.Steps() != 2 {
+		t.Errorf("with time for a plain lasso: got %v, want one of 2 steps", b)
+	}
+	if b := g.lasso(ended, ended, o, conditions, found, &effort); b != nil {
+		t.Errorf("without time: got %v, want none", b)
+	}
+}
+
+// BenchmarkEdges writes and reads the edges of a graph.
+func BenchmarkEdges(b *testing.B) {
+	const nodes, fan = 1 << 16, 8
+	m := machines.New(b, machines.Find(b, spec.All, "two-phase"), machine.Selection{})
+	set := seen.New(make([]byte, 8), 1)
+	defer set.Close()
+	for i := range uint64(nodes) {
+		if set.Full() {
+			set.Grow()
+		}
+		w, q := set.Writers()[0], &seen.Query{}
+		w.Prepare(q, []uint64{i})
+		w.Insert(q, nil)
+	}
+	labels, targets := make([]machine.Label, fan), make([]seen.Ref, fan)
+	for i := range labels {
+		labels[i] = machine.Label(i % m.Instances)
+	}
+	var write, read, bytes float64
+	for range b.N {
+		g := NewGraph(m, set, 1)
+		g.MakeRoom()
+		b.ResetTimer()
+		for n := range seen.Ref(nodes) {
+			for i := range targets {
+				targets[i] = (n*7 + seen.Ref(i)*131) % nodes
+			}
+			g.Write(0, n, targets, labels)
+		}
+		write += float64(b.Elapsed().Nanoseconds())
+		bytes = float64(g.streams[0].used+(len(g.streams[0].chunks)-1)*chunkBytes) / float64(g.Edges())
+		b.ResetTimer()
+		edges := uint64(0)
+		for n := range uint32(nodes) {
+			e := g.read(n)
+			for _, _, ok := e.next(); ok; _, _, ok = e.next() {
+				edges++
+			}
+		}
+		read += float64(b.Elapsed().Nanoseconds())
+		if edges != nodes*fan {
+			b.Fatalf("read %d edges", edges)
+		}
+		g.Close()
+	}
+	all := float64(b.N * nodes * fan)
+	b.ReportMetric(write/all, "ns/written")
+	b.ReportMetric(read/all, "ns/read")
+	b.ReportMetric(bytes, "B/edge")
+	b.ReportMetric(0, "ns/op")
+}
+
+func TestComponentsAllocateNothingPerState(t *testing.T) {
+	const n = 10000
+	g, o := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
+	conditions := o.prepare(g.declared)
+	if got := testing.AllocsPerRun(1, func() { g.fairComponents(t.Context(), o, conditions) }); got > n/20 {
+		t.Errorf("got %v allocations for %d states", got, n)
+	}
+}

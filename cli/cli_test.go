@@ -1,0 +1,139 @@
+package cli
+
+import (
+	"bytes"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"mc/checker"
+	"mc/internal/machine"
+	"mc/traces"
+)
+
+func TestMain(m *testing.M) {
+	program = "mc"
+	os.Exit(m.Run())
+}
+
+func TestHelpFitsThePage(t *testing.T) {
+	var check func(c *cobra.Command)
+	check = func(c *cobra.Command) {
+		c.InitDefaultHelpFlag()
+		for _, line := range strings.Split(c.Long+"\n"+c.UsageString(), "\n") {
+			if n := utf8.RuneCountInString(line); n > columns && c.Name() != "completion" {
+				t.Errorf("help of %s: got a line of %d columns, want at most %d: %s", c.Name(), n, columns, line)
+			}
+		}
+		for _, sub := range c.Commands() {
+			check(sub)
+		}
+	}
+	check((&app{}).root())
+}
+
+func TestExitOf(t *testing.T) {
+	result := func(k machine.Kind, v machine.Verdict) machine.Result { return machine.Result{Kind: k, Verdict: v} }
+	invariant := result(machine.Invariant, machine.Violated)
+	step := result(machine.StepInvariant, machine.Violated)
+	deadlock := result(machine.NoDeadlock, machine.Violated)
+	lasso := result(machine.Leads, machine.Violated)
+	witness := result(machine.Witness, machine.Unreachable)
+	open := result(machine.Invariant, machine.Incomplete)
+	for name, c := range map[string]struct {
+		run  machine.Run
+		want int
+	}{
+		"as expected": {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{
+			result(machine.Invariant, machine.Holds), result(machine.Witness, machine.Reached), result(machine.Leads, machine.Holds),
+		}}, 0},
+		"invariant":        {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{witness, deadlock, step, invariant}, Incomplete: "x"}, 12},
+		"step invariant":   {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{deadlock, lasso, step}}, 12},
+		"deadlock":         {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{lasso, deadlock}}, 11},
+		"liveness":         {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{witness, lasso}}, 13},
+		"witness":          {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{open, witness}}, 10},
+		"fault":            {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{invariant}, FaultTrace: &machine.Trace{}}, 14},
+		"no initial state": {machine.Run{Incomplete: "no initial state", Results: []machine.Result{open}}, 10},
+		"incomplete":       {machine.Run{Counts: machine.Counts{Distinct: 1}, Incomplete: "x"}, 20},
+		"undecided":        {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{open}}, 20},
+	} {
+		if got := outcomeOf(&c.run).code(); got != c.want {
+			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestNearest(t *testing.T) {
+	have := []string{"bcsid-map", "die-hard", "two-phase", "on", "off"}
+	for name, want := range map[string]string{
+		"bcsidmap": "bcsid-map", "BCSID": "bcsid-map", "diehard": "die-hard", "phase": "two-phase", "of": "on off",
+		"zz": "", "raft": "", "": "",
+	} {
+		if got := strings.Join(nearest(name, have), " "); got != want {
+			t.Errorf("%q: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestProgress(t *testing.T) {
+	first := checker.Progress{Distinct: 1_000_000, Depth: 7, Frontier: 2_500, Memory: 3 << 20, Elapsed: 10 * time.Second}
+	second := first
+	second.Distinct, second.Elapsed = 4_000_000, 20*time.Second
+
+	var out bytes.Buffer
+	p := &progress{target: target{entry: parsed, machine: &machine.Machine{Config: machine.Configuration{Scenario: "usual"}}}, w: &out}
+	p.show(first)
+	p.show(second)
+	p.wipe()
+	want := "mc: parsed usual: 1,000,000 states, depth 7, 100,000/s, frontier 2,500, 3.0 MiB\n" +
+		"mc: parsed usual: 4,000,000 states, depth 7, 300,000/s, frontier 2,500, 3.0 MiB\n"
+	if out.String() != want {
+		t.Errorf("elsewhere: got %q, want %q", out.String(), want)
+	}
+
+	out.Reset()
+	p.width, p.last = 22, checker.Progress{}
+	p.show(first)
+	p.show(second)
+	p.wipe()
+	if want := wipe + "parsed usual: 1,000,0" + wipe + "parsed usual: 4,000,0" + wipe; out.String() != want {
+		t.Errorf("on a terminal: got %q, want %q", out.String(), want)
+	}
+}
+
+// TestPanicInFormat checks that a panic in one format does not affect other files.
+func TestPanicInFormat(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("GITHUB_ACTIONS", "")
+	c := &check{searcher: &searcher{app: &app{err: io.Discard}}, outs: []string{"json=" + dir + "/a", "json=" + dir + "/b"}}
+	c.planOutputs(nil)
+	c.outputs[0].Format = traces.Format{Name: "bad", Document: func(io.Writer, *traces.Document, *traces.Choice) error { panic("spilled") }}
+	err := c.writeOutputs()
+	if err == nil || !strings.HasPrefix(err.Error(), "--out bad="+dir+"/a: internal error: spilled (") || exitOfError(err) != 70 {
+		t.Errorf("got %v", err)
+	}
+	if text, err := os.ReadFile(filepath.Join(dir, "b")); err != nil || len(text) == 0 {
+		t.Errorf("got %q, %v for the other file", text, err)
+	}
+	if left, _ := os.ReadDir(dir); len(left) != 1 {
+		t.Errorf("got %v, want one file", left)
+	}
+}
+
+func TestFormatOf(t *testing.T) {
+	for file, want := range map[string]string{
+		"a.svg": "svg", "a.SVG": "svg", "a.json": "json", "dir.svg/a.md": "markdown", "a.gv": "dot",
+		"svg": "", "a": "", "": "", "a.svgz": "",
+	} {
+		o, _ := parseOutput(file)
+		if got := o.Name; got != want {
+			t.Errorf("%q: got %q, want %q", file, got, want)
+		}
+	}
+}

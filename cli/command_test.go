@@ -1,0 +1,86 @@
+package cli
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"mc/internal/machine"
+	"mc/model"
+	"mc/spec"
+)
+
+// TestCommand checks that the command of a run selects exactly the same search. It covers
+// all searches of claims and of mc check.
+func TestCommand(t *testing.T) {
+	a := &app{specs: spec.All}
+	targets, _ := (&selection{}).targets(a)
+	fixed, _ := (&selection{fixes: []string{"on"}, properties: []string{"all"}}).targets(a)
+	r := &claims{searcher: &searcher{app: a}, long: true, byConfig: map[string]*job{}}
+	if err := r.plan(); err != nil {
+		t.Fatal(err)
+	}
+	targets = slices.Concat(targets, fixed, each(r.jobs, func(j *job) target { return j.target }))
+	none := 0
+	for _, want := range targets {
+		line := want.command()
+		var s selection
+		f := pflag.NewFlagSet("check", pflag.ContinueOnError)
+		s.flags(a, f, "spec", "fix", "scenario", "set", "property")
+		if err := f.Parse(strings.Fields(strings.TrimPrefix(line, "mc check "))); err != nil {
+			t.Fatalf("%s: %v", line, err)
+		}
+		got, _ := s.targets(a)
+		a.errs = slices.DeleteFunc(a.errs, func(err error) bool { // a claim may be that a setting has none
+			return strings.Contains(err.Error(), "has no effect")
+		})
+		if len(a.errs) > 0 || len(got) != 1 {
+			t.Fatalf("%s: %d searches, errors %v", line, len(got), a.errs)
+		}
+		if g, w := got[0].machine.Config.Settings, want.machine.Config.Settings; !reflect.DeepEqual(g, w) {
+			t.Errorf("%s: got %v, want %v", line, g, w)
+		}
+		if g, w := fmt.Sprint(got[0].indices()), fmt.Sprint(want.indices()); got[0].entry != want.entry || g != w {
+			t.Errorf("%s: got properties %s, want %s", line, g, w)
+		}
+		if want.machine.Config.Scenario == "" {
+			none++
+		}
+	}
+	if len(targets) < 300 || none == 0 {
+		t.Errorf("only %d searches, %d without a scenario", len(targets), none)
+	}
+}
+
+func TestCommandQuotes(t *testing.T) {
+	e := model.Define("s", "a spec", func(c *model.Config) *model.Spec[struct{ N uint8 }] {
+		model.Choice(c, "how", "so", "a setting", "so", "it's so", "$(x)")
+		return &model.Spec[struct{ N uint8 }]{Init: []struct{ N uint8 }{{}}, Actions: nil}
+	})
+	for value, want := range map[string]string{
+		"so": "mc check --spec s", "it's so": `mc check --spec s --set 'how=it'\''s so'`, "$(x)": "mc check --spec s --set 'how=$(x)'",
+	} {
+		m, err := e.Machine(machine.Selection{Set: map[string]any{"how": value}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := (target{entry: e, machine: m}).command(); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+// TestWithFix checks that a search with another fix has the same settings, also where --set restores a
+// default that the scenario changes.
+func TestWithFix(t *testing.T) {
+	s := selection{scenarios: []string{"usual"}, set: []string{"most=2"}}
+	targets, _ := s.targets(&app{specs: []*model.Entry{parsed}})
+	fixed, err := targets[0].withFix("on")
+	if want := "mc check --spec parsed --scenario usual --set most=2 --fix on"; err != nil || fixed.command() != want {
+		t.Errorf("got %s, %v, want %s", fixed.command(), err, want)
+	}
+}

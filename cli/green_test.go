@@ -1,0 +1,272 @@
+package cli
+
+import (
+	"bufio"
+	"encoding/json"
+	"encoding/xml"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"mc/internal/explore"
+	"mc/internal/machine"
+	"mc/internal/testenv"
+	"mc/model"
+	"mc/model/story"
+	"mc/modeltest"
+	"mc/traces"
+)
+
+var onlySeed = flag.Int("seed", -1, "run TestGreenMeansChecked with this seed only")
+
+// runCommand runs a command line as Main does, and returns its exit code and all that it prints.
+func runCommand(specs []*model.Entry, args ...string) (code int, printed string) {
+	var out, messages strings.Builder
+	a := &app{specs: specs, args: args, out: bufio.NewWriter(&out), err: &messages}
+	return a.run(), out.String() + messages.String()
+}
+
+// greenTrial is one command line on random specs.
+type greenTrial struct {
+	*testing.T
+	specs   []*model.Entry
+	graphs  map[string]*reference
+	dir     string
+	args    []string
+	named   []string // properties
+	limited bool     // whether the options may end a search early
+	excused bool     // whether known gaps do not count
+}
+
+// TestGreenMeansChecked runs mc check on random specs with random combinations of options. Exit code 0 must
+// imply that the reference checker finds nothing but known gaps, every verdict must be that of the
+// reference, and all formats must agree. Without limits, mc must also decide everything.
+func TestGreenMeansChecked(t *testing.T) {
+	t.Setenv("GITHUB_ACTIONS", "")
+	seeds, codes := 1000, map[int]int{}
+	if !testenv.Short() {
+		seeds = 5000
+	}
+	for seed := range seeds {
+		if *onlySeed >= 0 {
+			seed = *onlySeed
+		}
+		x := newGreenTrial(t, rand.New(rand.NewPCG(38, uint64(seed))))
+		code, printed := x.run()
+		codes[code]++
+		if t.Failed() || *onlySeed >= 0 {
+			t.Logf("repeat with -seed %d: mc %s\n%s", seed, strings.Join(x.args, " "), printed)
+			return
+		}
+		os.RemoveAll(x.dir)
+	}
+	t.Log("exit codes:", codes)
+	for _, code := range []int{0, 10, 11, 12, 13, 20} {
+		if codes[code] < seeds/200 {
+			t.Errorf("got the exit codes %v, want more of %d", codes, code)
+		}
+	}
+}
+
+func newGreenTrial(t *testing.T, r *rand.Rand) *greenTrial {
+	x := &greenTrial{T: t, graphs: map[string]*reference{}, dir: t.TempDir(), args: []string{"check", "-q"}}
+	for i := range 1 + r.IntN(5)/4 {
+		spec, name := newRandomSpec(r), fmt.Sprint("spec", i)
+		x.specs, x.graphs[name] = append(x.specs, spec.entry(name)), newReference(spec)
+	}
+	sometimes := func(oneIn int, args ...string) bool {
+		chosen := r.IntN(oneIn) == 0
+		if chosen {
+			x.args = append(x.args, args...)
+		}
+		return chosen
+	}
+	limit := func(oneIn int, args ...string) { x.limited = sometimes(oneIn, args...) || x.limited }
+	x.excused = sometimes(2, "--fix", "on")
+	x.excused = !sometimes(6, "--strict") && x.excused
+	sometimes(2, "--workers", fmt.Sprint(1+r.IntN(4)))
+	limit(8, "--stop-at-first")
+	limit(10, "--timeout", fmt.Sprint(1+r.IntN(1000), "us"))
+	if properties := x.graphs["spec0"].properties; len(properties) > 0 && len(x.specs) == 1 && r.IntN(6) == 0 {
+		x.named, x.excused = []string{properties[r.IntN(len(properties))].name}, false
+		x.args = append(x.args, "--property", x.named[0])
+	}
+	if sometimes(20, "--walks", "20") {
+		x.limited = true
+		return x
+	}
+	sometimes(3, "--symmetry")
+	checkpoint := len(x.specs) == 1 && sometimes(5, "--checkpoint", filepath.Join(x.dir, "saved"))
+	if checkpoint && r.IntN(2) == 0 { // continue an earlier search
+		runCommand(x.specs, append(slices.Clone(x.args), "--max-depth", fmt.Sprint(1+r.IntN(4)))...)
+	}
+	limit(8, "--max-states", fmt.Sprint(1+r.IntN(30)))
+	limit(8, "--max-depth", fmt.Sprint(1+r.IntN(8)))
+	limit(12, "--max-memory", fmt.Sprint(1<<r.IntN(14), "KiB"))
+	return x
+}
+
+func (x *greenTrial) read(name string) string {
+	text, err := os.ReadFile(filepath.Join(x.dir, name))
+	if err != nil {
+		x.Error(err)
+	}
+	return string(text)
+}
+
+// run runs the command line and checks everything that it writes.
+func (x *greenTrial) run() (code int, printed string) {
+	args := slices.Clone(x.args)
+	for _, format := range []string{"json", "junit", "verdicts", "markdown", "jira", "github"} {
+		args = append(args, "--out", format+"="+filepath.Join(x.dir, format))
+	}
+	code, printed = runCommand(x.specs, args...)
+	var d traces.Document
+	if err := json.Unmarshal([]byte(x.read("json")), &d); err != nil || d.Exit != code || len(d.Runs) != len(x.specs) {
+		x.Errorf("got exit code %d, and JSON with exit code %d and %d runs: %v", code, d.Exit, len(d.Runs), err)
+		return code, printed
+	}
+	failures, cut := 0, false
+	var results []machine.Result
+	for _, run := range d.Runs {
+		failures += x.compare(&run)
+		results, cut = append(results, run.Results...), cut || len(x.graphs[run.Spec].cut) > 0
+	}
+	brokenSymmetry := strings.Contains(strings.Join(strings.Fields(printed), " "), "without --symmetry or without --checkpoint")
+	switch {
+	case code == 0 && failures > 0:
+		x.Errorf("got exit code 0, but the reference finds %d failures", failures)
+	case !slices.Contains([]int{0, 10, 11, 12, 13, 20}, code):
+		x.Errorf("got exit code %d", code)
+	case x.limited || cut || brokenSymmetry:
+	case code == incomplete.code() || code != 0 && failures == 0:
+		x.Errorf("got exit code %d without a limit, and the reference finds %d failures", code, failures)
+	default:
+		x.compareOtherDoors(code)
+	}
+	x.compareFormats(code, printed, results)
+	return code, printed
+}
+
+// compare compares a run with the reference, and returns how many of the reference's failures count.
+func (x *greenTrial) compare(run *machine.Run) (failures int) {
+	g := x.graphs[run.Spec]
+	obligations := append(slices.Clone(g.properties), claimed{name: "NoDeadlock", kind: machine.NoDeadlock})
+	obligations = slices.DeleteFunc(obligations, func(c claimed) bool { return x.named != nil && !slices.Contains(x.named, c.name) })
+	if len(run.Results) != len(obligations) {
+		x.Errorf("%s: got %d results, want %d", run.Spec, len(run.Results), len(obligations))
+	}
+	for _, c := range obligations {
+		fails, res := g.fails(c), run.Result(c.name)
+		known := x.excused && slices.ContainsFunc(g.gaps, func(gap story.Gap) bool { return gap.Property == c.name })
+		if fails && !known {
+			failures++
+		}
+		vacuous := c.kind == machine.Invariant && c.q != nil && len(subset(g.all, c.p)) == 0
+		switch {
+		case res == nil:
+			x.Errorf("%s: %s has no result", run.Spec, c.name)
+		case res.Verdict == machine.Incomplete:
+			if res.Reason == "" {
+				x.Errorf("%s: %s is incomplete without a reason", run.Spec, c.name)
+			}
+		case res.Fails() && c.kind.Temporal() && len(g.cut) > 0: // a behaviour may stop in a state that was cut
+		case res.Fails() != fails, fails && known != (res.Status() == machine.KnownGap), vacuous && !res.Vacuous:
+			x.Errorf("%s: %s: got %s, %s; want fails=%v known=%v vacuous=%v", run.Spec, c.name, res.Verdict, res.Status(), fails, known, vacuous)
+		case res.Verdict == machine.Holds && (res.Bound > 0) != (len(g.cut) > 0):
+			x.Errorf("%s: %s holds with %d states cut, want %d", run.Spec, c.name, res.Bound, len(g.cut))
+		}
+	}
+	return failures
+}
+
+// compareFormats checks that all formats show the results of the JSON file.
+func (x *greenTrial) compareFormats(code int, printed string, results []machine.Result) {
+	var junit struct {
+		Cases []struct {
+			Name    string    `xml:"name,attr"`
+			Failure *struct{} `xml:"failure"`
+			Error   *struct{} `xml:"error"`
+			Skipped *struct{} `xml:"skipped"`
+		} `xml:"testsuite>testcase"`
+	}
+	if err := xml.Unmarshal([]byte(x.read("junit")), &junit); err != nil {
+		x.Error(err)
+	}
+	red, at, has := false, 0, map[machine.Status]bool{}
+	for _, c := range junit.Cases {
+		red = red || c.Failure != nil || c.Error != nil
+		if at == len(results) || c.Name != results[at].Property {
+			continue // a test for the whole search
+		}
+		status := results[at].Status()
+		plain := c.Failure == nil && c.Error == nil && c.Skipped == nil
+		if plain != (status == machine.Passed) || (c.Failure != nil) != (status == machine.Failed) {
+			x.Errorf("JUnit: got %+v, want %s", c, status)
+		}
+		has[status] = true
+		at++
+	}
+	if at < len(results) || red != (code != 0) {
+		x.Errorf("JUnit: got %d of %d results, red=%v, with exit code %d", at, len(results), red, code)
+	}
+	if code == 0 && (has[machine.Failed] || has[machine.Undecided]) {
+		x.Errorf("got exit code 0 with the statuses %v", has)
+	}
+	verdicts := x.read("verdicts")
+	for _, res := range results {
+		if !strings.Contains(verdicts, "  "+res.Property+" "+string(res.Verdict)) {
+			x.Errorf("verdicts: %s is not %s in\n%s", res.Property, res.Verdict, verdicts)
+		}
+	}
+	texts := map[string]string{"text": printed, "verdicts": verdicts, "markdown": x.read("markdown"), "jira": x.read("jira"), "github": x.read("github")}
+	for format, text := range texts {
+		text = strings.Join(strings.Fields(text), " ")
+		if strings.Contains(text, "vacuous") != has[machine.Vacuous] {
+			x.Errorf("%s: want vacuous=%v in %s", format, has[machine.Vacuous], text)
+		}
+		if says := strings.Contains(text, "incomplete"); code == 0 && says || code == incomplete.code() && !says {
+			x.Errorf("%s: got incomplete=%v with exit code %d in %s", format, says, code, text)
+		}
+	}
+	if !strings.Contains(printed, fmt.Sprintf("(exit code %d)\n", code)) {
+		x.Errorf("the text lacks the exit code %d", code)
+	}
+}
+
+// failures records whether a test fails.
+type failures struct {
+	testing.TB
+	failed bool
+}
+
+func (f *failures) Error(...any) { f.failed = true }
+func (f *failures) Log(...any)   {}
+
+// compareOtherDoors checks that the page and modeltest.Holds agree with an exit code.
+func (x *greenTrial) compareOtherDoors(code int) {
+	if len(x.specs) > 1 || x.named != nil {
+		return
+	}
+	q := explore.Question{Ask: "check", Spec: "spec0"}
+	if x.excused {
+		q.On.Fix = []string{"on"}
+	}
+	question, _ := json.Marshal(q)
+	var page explore.Checked
+	if err := json.Unmarshal(explore.Answer(x.Context(), x.specs, question, func(uint64) {}), &page); err != nil || page.Passed != (code == 0) {
+		x.Errorf("the page: got passed=%v, %v, with exit code %d", page.Passed, err, code)
+	}
+	if !x.excused {
+		f := &failures{TB: x.T}
+		modeltest.Holds(f, x.specs[0], machine.Selection{Fix: []string{"on"}})
+		if f.failed != (code != 0) {
+			x.Errorf("modeltest.Holds: got failed=%v with exit code %d", f.failed, code)
+		}
+	}
+}

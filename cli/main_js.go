@@ -1,0 +1,18 @@
+package cli
+
+import (
+	"github.com/spf13/cobra"
+
+	"mc/internal/explore"
+	"mc/internal/logs"
+	"mc/model"
+)
+
+// Main answers the questions of the page that explores the given specs. It does not return.
+func Main(specs []*model.Entry, _ ...*logs.Bugs) int {
+	explore.Serve(specs)
+	return 0
+}
+
+// exploreCommand returns a command without a function: a browser has no command line.
+func exploreCommand(*app) *cobra.Command { return &cobra.Command{} }

@@ -1,0 +1,322 @@
+package cli
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+
+	"mc/internal/machine"
+	"mc/model"
+	"mc/model/story"
+)
+
+// This file has random specs, and a reference checker for them that shares no code with mc's engines.
+
+type member uint8
+
+// club is the state of a random spec: interchangeable members, a shared number, and messages.
+type club struct {
+	Phase  [3]uint8
+	Shared uint8
+	Mail   model.Bag[uint8, [2]uint8]
+}
+
+// rule is an action with one parameter. For a rule on mail, that is a message instead of a member.
+type rule struct {
+	name   string
+	onMail bool
+	guard  func(*club, uint8) bool
+	effect func(*club, uint8)
+	fair   model.Strength
+	each   bool // the fairness applies to each value of the parameter
+}
+
+// claimed is a property of a random spec.
+type claimed struct {
+	name string
+	kind machine.Kind
+	p, q func(*club) bool // q is the consequent, if there is one; for a step invariant, it is about the successor
+}
+
+// randomSpec describes a spec both to mc and to the reference checker.
+type randomSpec struct {
+	members          int
+	rules            []rule
+	properties       []claimed
+	gaps             []story.Gap
+	within, terminal func(*club) bool // may be nil
+}
+
+// newRandomSpec returns a spec whose members are mostly interchangeable. Its properties are mostly true, so
+// that many specs pass or fail for a single reason.
+func newRandomSpec(r *rand.Rand) *randomSpec {
+	x := &randomSpec{members: 2 + r.IntN(2)}
+	for i := range 2 + r.IntN(3) {
+		x.rules = append(x.rules, x.newRule(r, fmt.Sprint("A", i)))
+	}
+	kinds := []machine.Kind{machine.Invariant, machine.StepInvariant, machine.Witness, machine.Leads, machine.Recurrent, machine.Stable}
+	for i := range r.IntN(4) {
+		c := claimed{name: fmt.Sprint("P", i), kind: kinds[r.IntN(len(kinds))], p: x.newPredicate(r, 0.93)}
+		if c.kind == machine.Leads || c.kind == machine.StepInvariant || c.kind == machine.Invariant && r.IntN(2) == 0 {
+			c.p, c.q = x.newPredicate(r, 0.15), x.newPredicate(r, 0.8)
+		}
+		if c.kind == machine.Witness {
+			c.p = x.newPredicate(r, 0.15)
+		}
+		x.properties = append(x.properties, c)
+		if c.kind != machine.Witness && r.IntN(3) == 0 {
+			x.gaps = append(x.gaps, story.Gap{Property: c.name, Reason: "it is known"})
+		}
+	}
+	if r.IntN(4) == 0 {
+		x.within = x.newPredicate(r, 0.9)
+	}
+	if r.IntN(3) > 0 {
+		x.terminal = x.newPredicate(r, 0.9)
+	}
+	return x
+}
+
+// newPredicate returns a random function of the shared number and of how many members are in phase 1. Now
+// and then it looks at the first member instead, which breaks the symmetry.
+func (x *randomSpec) newPredicate(r *rand.Rand, chance float64) func(*club) bool {
+	var table [3][4]bool
+	for i := range 12 {
+		table[i/4][i%4] = r.Float64() < chance
+	}
+	if r.IntN(12) == 0 {
+		return func(s *club) bool { return table[s.Shared][s.Phase[0]] }
+	}
+	return func(s *club) bool {
+		n := 0
+		for _, phase := range s.Phase {
+			n += int(phase % 2)
+		}
+		return table[s.Shared][n]
+	}
+}
+
+func (x *randomSpec) newRule(r *rand.Rand, name string) rule {
+	var allowed [3][3]bool
+	var phase, shared [3][3]uint8
+	for i := range 9 {
+		allowed[i/3][i%3], phase[i/3][i%3], shared[i/3][i%3] = r.IntN(3) > 0, uint8(r.IntN(3)), uint8(r.IntN(3))
+	}
+	a := rule{name: name, onMail: r.IntN(4) == 0, fair: model.Strength(r.IntN(3)), each: r.IntN(2) == 0}
+	if a.onMail {
+		a.guard = func(s *club, m uint8) bool { return allowed[m][s.Shared] }
+		a.effect = func(s *club, m uint8) {
+			s.Mail.Remove(m)
+			s.Shared = shared[m][s.Shared]
+		}
+		return a
+	}
+	sends, onlyLast := r.IntN(3) == 0, r.IntN(25) == 0
+	a.guard = func(s *club, m uint8) bool {
+		return allowed[s.Phase[m]][s.Shared] && (!onlyLast || int(m) == x.members-1)
+	}
+	a.effect = func(s *club, m uint8) {
+		if sends && s.Mail.Len() < 2 {
+			s.Mail.Add(s.Phase[m] % 2)
+		}
+		s.Phase[m], s.Shared = phase[s.Phase[m]][s.Shared], shared[s.Phase[m]][s.Shared]
+	}
+	return a
+}
+
+// entry returns the spec for mc. Its fix changes nothing, but makes the gaps known.
+func (x *randomSpec) entry(name string) *model.Entry {
+	return model.Define(name, "a random spec", func(c *model.Config) *model.Spec[club] {
+		c.Fix("fix", "changes nothing")
+		s := &model.Spec[club]{Init: []club{{}}, Within: x.within, Terminal: x.terminal}
+		s.Actions, s.Properties = each(x.rules, x.action), each(x.properties, claimed.property)
+		s.Symmetry = append(s.Symmetry, model.Interchangeable("member", x.members, func(s *club, r *model.Renaming[member]) {
+			model.Move(r, s.Phase[:])
+		}))
+		return s
+	}).With(story.About{Gaps: x.gaps})
+}
+
+func (x *randomSpec) action(a rule) model.Action[club] {
+	action := model.Act1(a.name, model.Below[member]("member", x.members),
+		func(s *club, m member) bool { return a.guard(s, uint8(m)) }, func(s *club, m member) { a.effect(s, uint8(m)) })
+	if a.onMail {
+		action = model.ActOn(a.name, func(s *club) *model.Bag[uint8, [2]uint8] { return &s.Mail }, a.guard, a.effect)
+	}
+	if a.each && a.fair != model.Unfair {
+		return action.FairEach(a.fair)
+	}
+	return action.Fair(a.fair)
+}
+
+func (c claimed) property() model.Property[club] {
+	switch {
+	case c.kind == machine.Witness:
+		return model.Reachable(c.name, c.p)
+	case c.kind == machine.StepInvariant:
+		return model.EveryStep(c.name, func(s, t *club) bool { return !c.p(s) || c.q(t) })
+	case c.kind == machine.Leads:
+		return model.LeadsTo(c.name, c.p, c.q)
+	case c.kind == machine.Recurrent:
+		return model.AlwaysEventually(c.name, c.p)
+	case c.kind == machine.Stable:
+		return model.EventuallyAlways(c.name, c.p)
+	case c.q != nil:
+		return model.Implies(c.name, c.p, c.q)
+	}
+	return model.Always(c.name, c.p)
+}
+
+// transition is a step to a different state. Condition is the fairness condition that it serves.
+type transition struct {
+	to        club
+	condition condition
+}
+
+type condition struct {
+	rule     int
+	argument uint8 // 0 unless the rule is fair for each argument
+}
+
+type states = map[club]bool
+
+// reference is the state graph of a random spec.
+type reference struct {
+	*randomSpec
+	all  states
+	next map[club][]transition
+	cut  states
+}
+
+func newReference(x *randomSpec) *reference {
+	g := &reference{x, states{{}: true}, map[club][]transition{}, states{}}
+	for queue := []club{{}}; len(queue) > 0; queue = queue[1:] {
+		s := queue[0]
+		if x.within != nil && !x.within(&s) {
+			g.cut[s] = true
+			continue
+		}
+		g.next[s] = x.transitions(s)
+		for _, t := range g.next[s] {
+			if !g.all[t.to] {
+				g.all[t.to] = true
+				queue = append(queue, t.to)
+			}
+		}
+	}
+	return g
+}
+
+func (x *randomSpec) transitions(s club) (all []transition) {
+	for i, a := range x.rules {
+		for argument := range uint8(x.members) {
+			if a.onMail && !s.Mail.Has(argument) || !a.guard(&s, argument) {
+				continue
+			}
+			t := transition{s, condition{rule: i}}
+			a.effect(&t.to, argument)
+			if a.each {
+				t.condition.argument = argument
+			}
+			if t.to != s {
+				all = append(all, t)
+			}
+		}
+	}
+	return all
+}
+
+// subset returns the states of a set for which p is true.
+func subset(in states, p func(*club) bool) states {
+	found := maps.Clone(in)
+	maps.DeleteFunc(found, func(s club, _ bool) bool { return !p(&s) })
+	return found
+}
+
+func not(p func(*club) bool) func(*club) bool { return func(s *club) bool { return !p(s) } }
+
+// reach returns the states that can be reached from some of from without leaving a set.
+func (g *reference) reach(from, in states) states {
+	found := maps.Clone(from)
+	for queue := slices.Collect(maps.Keys(from)); len(queue) > 0; queue = queue[1:] {
+		for _, t := range g.next[queue[0]] {
+			if in[t.to] && !found[t.to] {
+				found[t.to] = true
+				queue = append(queue, t.to)
+			}
+		}
+	}
+	return found
+}
+
+// fails reports whether the property is violated, or the witness unreachable. It looks for loops only
+// within the bound.
+func (g *reference) fails(c claimed) bool {
+	inside := subset(g.all, func(s *club) bool { return !g.cut[*s] })
+	anywhere := func(*club) bool { return true }
+	switch c.kind {
+	case machine.Witness:
+		return len(subset(g.all, c.p)) == 0
+	case machine.NoDeadlock:
+		return len(subset(inside, func(s *club) bool { return g.next[*s] == nil && (g.terminal == nil || !g.terminal(s)) })) > 0
+	case machine.StepInvariant:
+		return len(subset(subset(inside, c.p), func(s *club) bool {
+			return slices.ContainsFunc(g.next[*s], func(t transition) bool { return !c.q(&t.to) })
+		})) > 0
+	case machine.Leads:
+		waiting := subset(inside, not(c.q))
+		return g.hasFairLoop(g.reach(subset(waiting, c.p), waiting), anywhere)
+	case machine.Recurrent:
+		return g.hasFairLoop(subset(inside, not(c.p)), anywhere)
+	case machine.Stable:
+		return g.hasFairLoop(inside, not(c.p))
+	}
+	if c.q != nil {
+		return len(subset(subset(g.all, c.p), not(c.q))) > 0
+	}
+	return len(subset(g.all, not(c.p))) > 0
+}
+
+// hasFairLoop reports whether a fair behaviour can stay in a set, and visit a state with p again and again.
+func (g *reference) hasFairLoop(in states, p func(*club) bool) bool {
+	rest, before := maps.Clone(in), &reference{next: map[club][]transition{}}
+	for s := range in {
+		for _, t := range g.next[s] {
+			before.next[t.to] = append(before.next[t.to], transition{to: s})
+		}
+	}
+	for s := range rest { // without the states that are deleted on the way
+		back := before.reach(states{s: true}, rest)
+		component := subset(g.reach(states{s: true}, rest), func(t *club) bool { return back[*t] })
+		maps.DeleteFunc(rest, func(t club, _ bool) bool { return component[t] })
+		if len(subset(component, p)) > 0 && g.isFair(component, p) {
+			return true
+		}
+	}
+	return false
+}
+
+// isFair is hasFairLoop for a strongly connected component that has a state with p.
+func (g *reference) isFair(component states, p func(*club) bool) bool {
+	enabled, taken := map[condition]states{}, map[condition]bool{}
+	for s := range component {
+		for _, t := range g.next[s] {
+			if enabled[t.condition] == nil {
+				enabled[t.condition] = states{}
+			}
+			enabled[t.condition][s] = true
+			taken[t.condition] = taken[t.condition] || component[t.to]
+		}
+	}
+	for c, in := range enabled {
+		switch fair := g.rules[c.rule].fair; {
+		case taken[c]:
+		case fair == model.Weak && len(in) == len(component):
+			return false
+		case fair == model.Strong:
+			return g.hasFairLoop(subset(component, func(s *club) bool { return !in[*s] }), p)
+		}
+	}
+	return true
+}

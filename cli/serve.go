@@ -1,0 +1,46 @@
+//go:build !js
+
+package cli
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"time"
+
+	"mc/internal/explore"
+)
+
+// This is the only file of the package that uses the network. TestNoNetwork builds mc without it.
+
+// serveExplorer serves the page until the process is interrupted.
+func (a *app) serveExplorer(start url.Values, port int) error {
+	listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+	if err != nil {
+		return fileError(fmt.Sprint("--port ", port), err)
+	}
+	host, token := listener.Addr().String(), rand.Text()
+	handler, err := explore.Handler(a.specs, host, token)
+	if err != nil {
+		return err
+	}
+	address := fmt.Sprintf("http://%s/%s/", host, token)
+	if len(start) > 0 {
+		address += "#" + start.Encode()
+	}
+	fmt.Fprintln(a.out, address)
+	if err := flush(a.out); err != nil {
+		return err
+	}
+	ctx, _ := a.untilSignal()
+	server := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second}
+	defer context.AfterFunc(ctx, func() { server.Close() })()
+	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}

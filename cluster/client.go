@@ -1,0 +1,130 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	enums "go.temporal.io/api/enums/v1"
+	"go.temporal.io/sdk/client"
+	"go.temporal.io/sdk/temporal"
+
+	"mc/checker"
+	"mc/checker/internal/levels"
+	"mc/checker/scale"
+	"mc/internal/machine"
+)
+
+// task describes a search to workers.
+type task struct {
+	Spec      string
+	Selection machine.Selection
+	Options   checker.Options // Checkpoint is an absolute path. A worker has its own Workers and MaxMemory.
+	Program   string          // the hash of the program that has begun it
+}
+
+func newTask(m *machine.Machine, o checker.Options) task {
+	if path, err := filepath.Abs(o.Checkpoint); err == nil {
+		o.Checkpoint = path
+	}
+	return task{m.Name, m.Config.Selection(), o, levels.ProgramHash()}
+}
+
+// distribute lets the workers of a server continue a search until it ends, a worker fails, the server is lost, or
+// ctx ends. Then s is at the last level that they have completed.
+func distribute(ctx context.Context, server string, s *scale.Search, t task) error {
+	if _, ended := s.Ends(); ended {
+		return nil
+	}
+	c, err := dial(ctx, server)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	// A workflow with the same name is left from a check that was killed, since the caller has locked the
+	// checkpoint. It may have other limits. Its steps that are still running do no harm.
+	run, err := c.ExecuteWorkflow(ctx, client.StartWorkflowOptions{
+		ID: "mc " + t.Options.Checkpoint, TaskQueue: queue, WorkflowTaskTimeout: patience,
+		WorkflowIDConflictPolicy: enums.WORKFLOW_ID_CONFLICT_POLICY_TERMINATE_EXISTING,
+	}, searchLevels, t)
+	if err != nil {
+		return fmt.Errorf("the Temporal server at %s: %w", server, err)
+	}
+	ended := follow(ctx, c, run, s)
+	if ended != nil {
+		stopping, cancel := context.WithTimeout(context.Background(), time.Second/2)
+		defer cancel()
+		_ = c.TerminateWorkflow(stopping, run.GetID(), "", ended.Error()) // it may have ended, or the server may be gone
+	}
+	// A worker may be replacing the record just now.
+	for range 10 {
+		if err = s.Reload(); err == nil {
+			return ended
+		}
+		time.Sleep(50 * time.Millisecond)
+	}
+	return err
+}
+
+// follow reports the progress of a workflow until it ends, and returns its error.
+func follow(ctx context.Context, c client.Client, run client.WorkflowRun, s *scale.Search) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	done := make(chan error, 1)
+	go func() { done <- run.Get(ctx, nil) }()
+	go watchServer(ctx, c, cancel)
+	for tick := time.Tick(time.Second / 2); ; {
+		select {
+		case <-tick:
+			if s.Reload() == nil {
+				s.ReportProgress()
+			}
+		case err := <-done:
+			if err != nil && ctx.Err() != nil {
+				return context.Cause(ctx)
+			}
+			return reason(err)
+		}
+	}
+}
+
+// watchServer ends a search if its server stays silent, and prints a line if it has no workers.
+func watchServer(ctx context.Context, c client.Client, cancel context.CancelCauseFunc) {
+	answered, warned := time.Now(), false
+	for tick := time.Tick(patience / 4); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick:
+		}
+		asking, stop := context.WithTimeout(ctx, patience)
+		q, err := c.DescribeTaskQueue(asking, queue, enums.TASK_QUEUE_TYPE_ACTIVITY)
+		stop()
+		switch {
+		case err == nil:
+			answered = time.Now()
+			if len(q.Pollers) == 0 && !warned {
+				warned = true
+				fmt.Fprintf(os.Stderr, "%s: waiting for workers; start them with: %[1]s worker\n", filepath.Base(os.Args[0]))
+			}
+		case time.Since(answered) > 3*patience:
+			cancel(errors.New("the Temporal server no longer answers"))
+		}
+	}
+}
+
+// reason returns the error of an activity without the layers that Temporal has added.
+func reason(err error) error {
+	failed, ok := errors.AsType[*temporal.ApplicationError](err)
+	if !ok {
+		return err
+	}
+	var fault machine.Fault
+	if failed.Type() == faultType && failed.Details(&fault) == nil {
+		return &fault
+	}
+	return errors.New(failed.Message())
+}

@@ -1,0 +1,136 @@
+// Package cluster is the command line of mc for searches that need many machines. Its command check is that of mc,
+// with the same options, output and exit codes. It searches in memory until that is full. With --checkpoint, it then
+// continues on all machines that run the command worker. For your own specs, write:
+//
+//	func main() { os.Exit(cluster.Main([]*model.Entry{lock.Entry})) }
+//
+// The machines share the directory of the checkpoint, and a Temporal server, which distributes the steps of package
+// scale: see https://temporal.io. If a worker stops, its steps are repeated elsewhere. No state passes through the
+// server. All machines must run the same build of the program. docs/cluster.md shows the commands.
+//
+// This is a module of its own, so that mc does not depend on Temporal.
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"os"
+	"runtime"
+	"strconv"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"go.temporal.io/sdk/client"
+	"go.temporal.io/sdk/log"
+
+	"mc/checker"
+	"mc/checker/scale"
+	"mc/cli"
+	"mc/internal/logs"
+	"mc/internal/machine"
+	"mc/model"
+)
+
+// maxPartitions is the most activities that a workflow of Temporal may have pending by default.
+const maxPartitions = 2000
+
+// Main is like [cli.Main], with the command worker, and with the flags --server and --partitions of check.
+func Main(specs []*model.Entry, bugs ...*logs.Bugs) int {
+	var server string
+	partitions := count{most: maxPartitions}
+	return cli.Extension{
+		Commands: []*cobra.Command{workerCommand(specs)},
+		CheckFlags: func(fs *pflag.FlagSet) {
+			serverFlag(fs, &server)
+			fs.Var(&partitions, "partitions", "divide the states into `N` parts when the workers take over; that many cores can work (default 16)")
+		},
+		Search: func(ctx context.Context, e *model.Entry, m *machine.Machine, o checker.Options) (*machine.Run, error) {
+			o.Partitions = partitions.n
+			return scale.CheckWith(ctx, m, o, func(ctx context.Context, s *scale.Search) error {
+				return distribute(ctx, server, s, newTask(m, o))
+			})
+		},
+	}.Main(specs, bugs...)
+}
+
+func serverFlag(fs *pflag.FlagSet, to *string) {
+	fs.StringVar(to, "server", cmp.Or(os.Getenv("TEMPORAL_ADDRESS"), "127.0.0.1:7233"), "the Temporal server at `HOST:PORT`, or in TEMPORAL_ADDRESS")
+}
+
+func workerCommand(specs []*model.Entry) *cobra.Command {
+	var server string
+	cores, memory := count{most: 1024}, size(0)
+	cmd := &cobra.Command{
+		Use:   "worker",
+		Short: "work for the searches of check --checkpoint",
+		Long: `Worker takes parts of the searches that check hands over when its memory is
+full. It runs until it is interrupted. It must be the same program file as that
+of check, and see the checkpoint under the same absolute path.`,
+		Example: "  {mc} worker --server temporal.example.org:7233",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := dial(cmd.Context(), server)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			a := &activities{specs: specs, cores: cmp.Or(cores.n, runtime.GOMAXPROCS(0)), memory: cmp.Or(int64(memory), cli.DefaultMemory())}
+			fmt.Fprintf(os.Stderr, "%s: working for %s with %d cores\n", workerName(), server, a.cores)
+			return work(c, a)
+		},
+	}
+	serverFlag(cmd.Flags(), &server)
+	cmd.Flags().Var(&cores, "workers", "work on `N` parts at a time (default one per core)")
+	cmd.Flags().Var(&memory, "max-memory", "use at most `SIZE` for states, such as 2GiB (default 80 % of the memory)")
+	return cmd
+}
+
+// dial connects to a server. The errors that matter are returned, so the log of the client is discarded.
+func dial(ctx context.Context, server string) (client.Client, error) {
+	c, err := client.DialContext(ctx, client.Options{HostPort: server, Logger: log.NewStructuredLogger(slog.New(slog.DiscardHandler))})
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), fmt.Errorf("no Temporal server answers at %s; start one, or name it with --server", server))
+	}
+	return c, nil
+}
+
+// workerName identifies this process in errors.
+func workerName() string {
+	host, _ := os.Hostname()
+	return fmt.Sprintf("worker %d on %s", os.Getpid(), host)
+}
+
+// count is the value of a flag from 1 to most, or 0 if it is not given.
+type count struct{ n, most int }
+
+func (c *count) String() string { return strconv.Itoa(c.n) }
+func (c *count) Type() string   { return "int" }
+
+func (c *count) Set(text string) error {
+	n, err := strconv.Atoi(text)
+	if err != nil || n < 1 || n > c.most {
+		return fmt.Errorf("want 1 to %d", c.most)
+	}
+	c.n = n
+	return nil
+}
+
+// size is the value of a flag in bytes, or 0 if it is not given.
+type size int64
+
+func (s *size) String() string { return strconv.FormatInt(int64(*s), 10) }
+func (s *size) Type() string   { return "size" }
+
+func (s *size) Set(text string) error {
+	n, err := humanize.ParseBytes(text)
+	if err != nil || n == 0 || n > math.MaxInt64 {
+		return errors.New("want a size such as 2GiB")
+	}
+	*s = size(n)
+	return nil
+}

@@ -1,0 +1,98 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"path/filepath"
+	"reflect"
+	"sync/atomic"
+	"testing"
+
+	"go.temporal.io/sdk/activity"
+	"go.temporal.io/sdk/testsuite"
+
+	"mc/checker"
+	"mc/checker/scale"
+	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/model"
+)
+
+// flaky loses the results of some activities, so they are repeated.
+type flaky struct {
+	*activities
+	lost atomic.Int64
+}
+
+func (f *flaky) Step(ctx context.Context, t task, level, part int) error {
+	return f.lose(ctx, f.activities.Step(ctx, t, level, part))
+}
+
+func (f *flaky) Join(ctx context.Context, t task, level int) (position, error) {
+	at, err := f.activities.Join(ctx, t, level)
+	return at, f.lose(ctx, err)
+}
+
+func (f *flaky) lose(ctx context.Context, err error) error {
+	if err != nil || activity.GetInfo(ctx).Attempt > 3 || rand.IntN(5) > 0 {
+		return err
+	}
+	f.lost.Add(1)
+	return errors.New("lost")
+}
+
+// TestWorkflow runs searches in Temporal's test environment and compares their results with those
+// of a search in memory.
+func TestWorkflow(t *testing.T) {
+	lost, behaviours := 0, 0
+	for seed := range uint64(40) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		e := machines.RandomEntry(r)
+		m := machines.New(t, e, machine.Selection{})
+		if len(m.Init) == 0 {
+			continue
+		}
+		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), Properties: machines.Untimed(m)}
+		if _, unlock, err := scale.Begin(m, o); err != nil || unlock() != nil {
+			t.Fatal(seed, err)
+		}
+		var suite testsuite.WorkflowTestSuite
+		suite.SetLogger(quiet{})
+		env := suite.NewTestWorkflowEnvironment()
+		a := &flaky{activities: &activities{specs: []*model.Entry{e}, cores: 2, memory: 1 << 24}}
+		env.RegisterActivity(a)
+		env.ExecuteWorkflow(searchLevels, newTask(m, o))
+		if err := env.GetWorkflowError(); err != nil {
+			t.Fatal(seed, err)
+		}
+		lost += int(a.lost.Load())
+		s, err := scale.Open(m, o)
+		if err != nil {
+			t.Fatal(seed, err)
+		}
+		got, err := s.Report("")
+		if err != nil {
+			t.Fatal(seed, err)
+		}
+		want, _ := checker.Check(context.Background(), m, checker.Options{Properties: o.Properties, NoCoverage: true})
+		if got.Generated != want.Generated || !reflect.DeepEqual(got.Levels, want.Levels) {
+			t.Fatalf("seed %d: got %v, want %v", seed, got.Levels, want.Levels)
+		}
+		for i, w := range want.Results {
+			if g := got.Results[i]; g.Verdict != w.Verdict || !reflect.DeepEqual(g.Behaviour, w.Behaviour) {
+				t.Fatalf("seed %d: got %+v, want %+v", seed, g, w)
+			} else if w.Behaviour != nil {
+				behaviours++
+			}
+		}
+	}
+	t.Log(lost, "results lost,", behaviours, "behaviours")
+}
+
+type quiet struct{}
+
+func (quiet) Debug(string, ...any) {}
+func (quiet) Info(string, ...any)  {}
+func (quiet) Warn(string, ...any)  {}
+func (quiet) Error(string, ...any) {}

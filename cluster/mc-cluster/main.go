@@ -1,0 +1,11 @@
+// Command mc-cluster is mc with the command worker: see package cluster.
+package main
+
+import (
+	"os"
+
+	"mc/cluster"
+	"mc/spec"
+)
+
+func main() { os.Exit(cluster.Main(spec.All, spec.Bugs)) }

@@ -1,0 +1,237 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"sync"
+	"time"
+
+	"go.temporal.io/sdk/activity"
+	"go.temporal.io/sdk/client"
+	"go.temporal.io/sdk/temporal"
+	"go.temporal.io/sdk/worker"
+	"go.temporal.io/sdk/workflow"
+
+	"mc/checker/internal/levels"
+	"mc/checker/scale"
+	"mc/internal/machine"
+	"mc/model"
+)
+
+// queue is the name of the task queue of all workers.
+const queue = "mc"
+
+// faultType is the type of the errors of activities whose details are a machine.Fault.
+const faultType = "spec error"
+
+// maxEvents limits the history of a workflow. When its worker dies, another one must replay all of it.
+const maxEvents = 1000
+
+// patience is the time after which the tasks of a silent worker go to another one. Tests shorten it.
+var patience = 10 * time.Second
+
+// work works for all searches until the process is interrupted.
+func work(c client.Client, a *activities) error {
+	w := worker.New(c, queue, worker.Options{
+		MaxConcurrentActivityExecutionSize: a.cores, // more would exceed the memory, and leave other workers idle
+		MaxHeartbeatThrottleInterval:       patience / 4,
+		StickyScheduleToStartTimeout:       patience / 2,
+	})
+	w.RegisterWorkflow(searchLevels)
+	w.RegisterActivity(a)
+	return w.Run(worker.InterruptCh())
+}
+
+// position is how far a search has come.
+type position struct {
+	Depth, Parts int
+	Ended        bool
+}
+
+func positionOf(s *scale.Search) position {
+	_, ended := s.Ends()
+	return position{s.Depth(), s.Parts(), ended}
+}
+
+// searchLevels is the workflow that continues a search until it ends. It finds one level after the other, all
+// parts at once.
+func searchLevels(ctx workflow.Context, t task) error {
+	ctx = workflow.WithActivityOptions(ctx, workflow.ActivityOptions{
+		StartToCloseTimeout: 24 * time.Hour, HeartbeatTimeout: patience,
+		// The limit is for a step that kills each worker that takes it.
+		RetryPolicy: &temporal.RetryPolicy{InitialInterval: patience / 10, BackoffCoefficient: 1, MaximumAttempts: 100},
+	})
+	var a *activities
+	var at position
+	err := workflow.ExecuteActivity(ctx, a.Look, t).Get(ctx, &at)
+	for err == nil && !at.Ended {
+		if workflow.GetInfo(ctx).GetCurrentHistoryLength() > maxEvents {
+			return workflow.NewContinueAsNewError(ctx, searchLevels, t)
+		}
+		var steps []workflow.Future
+		for part := range at.Parts {
+			steps = append(steps, workflow.ExecuteActivity(ctx, a.Step, t, at.Depth, part))
+		}
+		for _, step := range steps {
+			if err := step.Get(ctx, nil); err != nil {
+				return err
+			}
+		}
+		err = workflow.ExecuteActivity(ctx, a.Join, t, at.Depth).Get(ctx, &at)
+	}
+	return err
+}
+
+// activities are what workers do. Each can be repeated, also after it has succeeded.
+type activities struct {
+	specs  []*model.Entry
+	cores  int
+	memory int64 // bytes for all cores
+
+	mu      sync.Mutex // guards current and its users. Also, the code of a spec need not support concurrent builds.
+	current *level
+}
+
+// level is a search at one of its levels. The steps of a worker share it, so that it opens each file once.
+type level struct {
+	*scale.Search
+	workflow string // the run of the workflow: a later one may be about other files under the same name
+	users    int
+}
+
+// open opens a search, which must have at least the given number of levels. The caller holds a.mu.
+func (a *activities) open(t task, depth int) (*scale.Search, error) {
+	if t.Program != levels.ProgramHash() {
+		return nil, errors.New("it runs another build of the program; copy the same file to all machines")
+	}
+	i := slices.IndexFunc(a.specs, func(e *model.Entry) bool { return e.Name == t.Spec })
+	if i < 0 {
+		return nil, fmt.Errorf("it has no spec %s", t.Spec)
+	}
+	m, err := a.specs[i].Machine(t.Selection)
+	if err != nil {
+		return nil, err
+	}
+	t.Options.Workers, t.Options.MaxMemory = a.cores, a.memory
+	s, err := scale.Open(m, t.Options)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && s.Depth() < depth {
+		err = fmt.Errorf("%s lacks level %d; do all machines share this directory?", t.Options.Checkpoint, depth)
+	}
+	return s, err
+}
+
+// own is like open for an activity that shares nothing.
+func (a *activities) own(t task, depth int) (*scale.Search, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.open(t, depth)
+}
+
+// share is like open for the steps of a level. The caller must release the result.
+func (a *activities) share(t task, workflow string, depth int) (*level, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if l := a.current; l == nil || l.workflow != workflow || l.Depth() != depth {
+		s, err := a.open(t, depth)
+		if err != nil {
+			return nil, err
+		}
+		if l != nil && l.users == 0 {
+			l.Close()
+		}
+		a.current = &level{Search: s, workflow: workflow}
+	}
+	a.current.users++
+	return a.current, nil
+}
+
+// release ends the use of a level. The files of the last one stay open for a while, for its other steps. They must
+// be closed in the end, since the system frees the space of a removed file only then.
+func (a *activities) release(l *level) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	l.users--
+	if l.users == 0 && l != a.current {
+		l.Close()
+	}
+	time.AfterFunc(patience, func() {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		if l.users == 0 {
+			l.Close()
+		}
+	})
+}
+
+// Look returns the position of a search.
+func (a *activities) Look(ctx context.Context, t task) (at position, err error) {
+	err = do(ctx, func() error {
+		s, err := a.own(t, 0)
+		if err == nil {
+			at = positionOf(s)
+		}
+		return err
+	})
+	return at, err
+}
+
+// Step finds the states of one part in a level.
+func (a *activities) Step(ctx context.Context, t task, depth, part int) error {
+	return do(ctx, func() error {
+		l, err := a.share(t, activity.GetInfo(ctx).WorkflowExecution.RunID, depth)
+		if err != nil {
+			return err
+		}
+		defer a.release(l)
+		if l.Depth() > depth {
+			return nil
+		}
+		w := l.NewWorker()
+		defer w.Close()
+		return w.Step(ctx, part)
+	})
+}
+
+// Join completes a level.
+func (a *activities) Join(ctx context.Context, t task, depth int) (at position, err error) {
+	err = do(ctx, func() error {
+		s, err := a.own(t, depth)
+		if err == nil && s.Depth() == depth {
+			err = s.Join()
+		}
+		if err != nil {
+			return err
+		}
+		at = positionOf(s)
+		return s.Save()
+	})
+	return at, err
+}
+
+// do calls work, and meanwhile tells the server that this worker is alive. An error ends the search, unless the
+// worker is stopping or has been replaced.
+func do(ctx context.Context, work func() error) error {
+	done, tick := make(chan bool), time.Tick(patience/4)
+	defer close(done)
+	go func() {
+		for {
+			select {
+			case <-done:
+				return
+			case <-tick:
+				activity.RecordHeartbeat(ctx)
+			}
+		}
+	}()
+	err := work()
+	if err == nil || ctx.Err() != nil {
+		return err
+	}
+	if fault, ok := errors.AsType[*machine.Fault](err); ok {
+		return temporal.NewNonRetryableApplicationError(err.Error(), faultType, nil, fault)
+	}
+	return temporal.NewNonRetryableApplicationError(workerName()+": "+err.Error(), "", nil)
+}

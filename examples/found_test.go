@@ -1,0 +1,68 @@
+// Package examples tests libraries against their specs. Each test fails, because it finds a public bug: see the
+// comment at its top. This test checks that they do, and that they accept the releases with a fix.
+package examples
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// libraries lists what Drive finds, and the releases with a fix. TestRates has what Concurrent finds.
+var libraries = []struct{ dir, finds, fixed string }{
+	{"semaphore", "", "golang.org/x/sync@v0.23.0"},
+	{"puddle", "", "github.com/jackc/puddle@v1.3.0"},
+	{"grpc", "Connections[0] is IDLE, and TRANSIENT_FAILURE would do\n", "google.golang.org/grpc@v1.49.0"},
+	{"lru", "✗ Lost: the system has 1, the spec has 0\n", ""},
+	{"radix", "✗ Watched: the system has {1}, the spec has {}\n", ""},
+}
+
+func TestFound(t *testing.T) {
+	for _, l := range libraries {
+		if l.finds == "" {
+			continue
+		}
+		out, err := exec.Command("go", "test", "./"+l.dir).CombinedOutput()
+		if err == nil || !strings.Contains(string(out), l.finds) {
+			t.Errorf("%s: want %q, got\n%s", l.dir, l.finds, out)
+		}
+	}
+}
+
+// TestFixed tests the releases that have a fix.
+func TestFixed(t *testing.T) {
+	mod := filepath.Join(t.TempDir(), "fixed.mod")
+	text, err := os.ReadFile("go.mod")
+	if err != nil {
+		t.Fatal(err)
+	}
+	root, err := filepath.Abs("..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(mod, text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	edit := []string{"mod", "edit", "-replace=mc=" + root}
+	test, withYields := []string{"test"}, []string{"test", toolexec(t, "."), "-trimpath", "-vet=off"}
+	for _, l := range libraries {
+		if l.fixed == "" {
+			continue
+		}
+		path, _, _ := strings.Cut(l.fixed, "@")
+		edit = append(edit, "-replace="+path+"="+l.fixed)
+		if l.finds == "" {
+			withYields = append(withYields, "./"+l.dir)
+		} else {
+			test = append(test, "./"+l.dir)
+		}
+	}
+	t.Setenv("GOFLAGS", "-mod=mod -modfile="+mod)
+	for _, args := range [][]string{append(edit, mod), test, withYields} {
+		if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
+			t.Errorf("go %s: %v\n%s", strings.Join(args, " "), err, out)
+		}
+	}
+}

@@ -1,0 +1,29 @@
+module mc/examples
+
+go 1.26.0
+
+require (
+	github.com/alitto/pond/v2 v2.3.1
+	github.com/anishathalye/porcupine v1.3.1
+	github.com/hashicorp/go-immutable-radix/v2 v2.1.0
+	github.com/hashicorp/golang-lru/v2 v2.0.7
+	github.com/jackc/puddle v1.1.3
+	github.com/jellydator/ttlcache/v3 v3.4.0
+	golang.org/x/sync v0.23.0
+	google.golang.org/grpc v1.47.0
+	mc v0.0.0
+)
+
+require (
+	github.com/dustin/go-humanize v1.0.1 // indirect
+	github.com/emicklei/dot v1.6.2 // indirect
+	github.com/golang/protobuf v1.5.2 // indirect
+	github.com/rivo/uniseg v0.4.7 // indirect
+	golang.org/x/sys v0.50.0 // indirect
+	google.golang.org/protobuf v1.27.1 // indirect
+)
+
+replace mc => ..
+
+// The version with the bug, whatever other modules require.
+replace golang.org/x/sync => golang.org/x/sync v0.0.0-20190911185100-cd5d95a43a6e

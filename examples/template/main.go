@@ -1,0 +1,100 @@
+// Command tickets is a spec to begin with: clients ask a server for numbered tickets.
+//
+// Copy this folder next to a checkout named mc. There, run "go mod tidy", then "go run . check".
+package main
+
+import (
+	"os"
+
+	"mc/cli"
+	"mc/model"
+)
+
+const most = 3 // clients; a state has a fixed size
+
+// Client is an identifier. Each kind has its own type.
+type Client uint8
+
+// Kind is an enumeration. Traces print the result of its String method.
+type Kind uint8
+
+const (
+	Request Kind = iota
+	Reply
+)
+
+func (k Kind) String() string { return [...]string{"request", "reply"}[k] }
+
+// Message is a record. The fields that its kind does not need stay zero.
+type Message struct {
+	Kind   Kind
+	Client Client
+	Ticket uint8
+}
+
+// Net has room for one message per client. The = matters: a new type would have no methods.
+type Net = model.Bag[Message, [most]Message]
+
+// State is everything that the next step depends on.
+type State struct {
+	Waiting model.Set[Client, uint8]
+	Ticket  [most]uint8 `index:"client"` // 0 for none; the tag names the parameter below
+	Issued  uint8
+	Net     Net
+}
+
+var entry = model.Define("tickets", "a server that issues tickets", build)
+
+func build(c *model.Config) *model.Spec[State] {
+	// Read settings once, here. Change them with --set clients=3.
+	n := c.Int("clients", 2, 2, most, "number of clients")
+	last := uint8(c.Int("tickets", 4, most, 100, "last ticket looked at"))
+	clients := model.Below[Client]("client", n) // a parameter does not depend on the state
+
+	return &model.Spec[State]{
+		Init: []State{{}},
+		Actions: []model.Action[State]{
+			// \E c \in Clients: Ask(c). The guard only reads, and the effect changes a copy of the state.
+			model.Act1("Ask", clients,
+				func(s *State, c Client) bool { return !s.Waiting.Has(c) },
+				func(s *State, c Client) {
+					s.Waiting.Add(c)
+					s.Net.Add(Message{Kind: Request, Client: c})
+				}),
+			// \E m \in net: Receive(m). The guard nil allows every message.
+			model.ActOn("Receive", func(s *State) *Net { return &s.Net }, nil,
+				func(s *State, m Message) {
+					s.Net.Remove(m)
+					switch m.Kind {
+					case Request:
+						s.Issued++
+						s.Net.Add(Message{Kind: Reply, Client: m.Client, Ticket: s.Issued})
+					case Reply:
+						s.Waiting.Remove(m.Client)
+						s.Ticket[m.Client] = m.Ticket
+					}
+				}).FairEach(model.Weak), // no message is delayed forever
+		},
+		Properties: []model.Property[State]{
+			// An invariant: no two clients have the same ticket.
+			model.Always("Unique", func(s *State) bool {
+				return clients.Every(func(c Client) bool {
+					return s.Ticket[c] == 0 || !clients.Any(func(d Client) bool { return d != c && s.Ticket[d] == s.Ticket[c] })
+				})
+			}),
+			// A temporal property for each client. It needs the fairness above.
+			model.ForEach(clients, func(c Client) model.Property[State] {
+				return model.LeadsTo("Served",
+					func(s *State) bool { return s.Waiting.Has(c) },
+					func(s *State) bool { return !s.Waiting.Has(c) })
+			}),
+			// An example that must exist. Without one, a spec in which nothing happens would pass.
+			model.Reachable("AllServed", func(s *State) bool {
+				return clients.Every(func(c Client) bool { return s.Ticket[c] > 0 })
+			}),
+		},
+		Within: func(s *State) bool { return s.Issued <= last }, // a bound, since Issued grows forever
+	}
+}
+
+func main() { os.Exit(cli.Main([]*model.Entry{entry})) }

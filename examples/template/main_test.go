@@ -1,0 +1,14 @@
+package main
+
+import (
+	"testing"
+
+	"mc/internal/machine"
+	"mc/modeltest"
+)
+
+// TestSpec looks for errors in the spec itself, such as guards that write.
+func TestSpec(t *testing.T) { modeltest.Run(t, entry) }
+
+// TestProperties searches all states, like "go run . check".
+func TestProperties(t *testing.T) { modeltest.Holds(t, entry, machine.Selection{}) }

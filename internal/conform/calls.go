@@ -1,0 +1,149 @@
+package conform
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"math"
+	"slices"
+
+	"mc/internal/machine"
+)
+
+// Call is a call that takes one step of the spec at some moment between its beginning and its end.
+type Call struct {
+	Event
+	// Begin and End are positions in a log. A call whose end comes before the beginning of another one takes its
+	// step first. The calls of different logs can have any order.
+	Log, Begin, End int
+}
+
+// Never is the end of a call that has not returned. It may have taken its step.
+const Never = math.MaxInt
+
+// maxOrders is the maximum number of states in which Order looks for the next step.
+const maxOrders = 1 << 20
+
+var errTooLong = errors.New("too many orders of the calls are possible; the events must say more about the state")
+
+// Order reports whether the calls can take their steps in some order, beginning in a state of f. In the end, the
+// system is in a state that fits, unless this is nil.
+//
+// Order is a depth-first search that remembers which steps were taken and the state after them (Wing and Gong,
+// "Testing and Verifying Concurrent Objects", 1993; Lowe, "Testing for Linearizability", 2017). Internal steps are
+// taken only if there is no other way.
+func (f *Follower) Order(calls []Call, fits func(state []byte) bool) bool {
+	return f.order(calls, fits).found
+}
+
+func (f *Follower) order(calls []Call, fits func(state []byte) bool) *order {
+	o := &order{Follower: f, calls: calls, fits: fits, seen: map[string]bool{}}
+	for i, c := range calls {
+		for len(o.logs) <= c.Log {
+			o.logs = append(o.logs, nil)
+		}
+		o.logs[c.Log] = append(o.logs[c.Log], i)
+	}
+	start := moment{begun: make([]int, len(o.logs)), unread: -1}
+	for log := range o.logs {
+		slices.SortStableFunc(o.logs[log], func(i, j int) int { return cmp.Compare(calls[i].Begin, calls[j].Begin) })
+		o.begin(&start, log)
+	}
+	for i := range f.Fitting() {
+		start.state = f.State(i)
+		o.search(start)
+	}
+	return o
+}
+
+// order is a search for an order of calls. All numbers of calls are indices into calls.
+type order struct {
+	*Follower
+	calls []Call
+	logs  [][]int // the calls of each log, by beginning
+	fits  func(state []byte) bool
+	seen  map[string]bool
+
+	found    bool
+	err      error
+	furthest moment // the first one with the most steps taken
+}
+
+// moment is a state of the search.
+type moment struct {
+	state   []byte
+	begun   []int // for each log, the number of calls that have begun
+	pending []int // those of them that have not taken their step, by end
+	taken   int   // the number of the others
+	unread  int   // the call whose reading must fit before the next one takes its step, or -1
+}
+
+// begin adds the calls of a log that begin before one of its pending calls ends.
+func (o *order) begin(m *moment, log int) {
+	for _, next := range o.logs[log][m.begun[log]:] {
+		if slices.ContainsFunc(m.pending, func(i int) bool { return o.calls[i].Log == log && o.calls[i].End < o.calls[next].Begin }) {
+			break
+		}
+		m.pending = append(m.pending, next)
+		m.begun[log]++
+	}
+	slices.SortFunc(m.pending, func(i, j int) int { return cmp.Or(cmp.Compare(o.calls[i].End, o.calls[j].End), i-j) })
+}
+
+// search looks for an order of the remaining steps.
+func (o *order) search(m moment) {
+	if m.unread >= 0 && o.calls[m.unread].Fits(m.state) {
+		m.unread = -1
+	}
+	if !o.visit(m) {
+		return
+	}
+	next := o.m.NewBatch(1)
+	if m.unread < 0 {
+		ended := len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
+		if o.found = ended && (o.fits == nil || o.fits(m.state)); o.found {
+			return
+		}
+		if o.furthest.state == nil || m.taken > o.furthest.taken {
+			o.furthest = m
+			o.furthest.state = slices.Clone(m.state)
+		}
+		for n, i := range m.pending {
+			if fault := o.take(m.state, o.calls[i].Steps, next); fault != nil || next.Len() > 0 {
+				after := moment{nil, slices.Clone(m.begun), slices.Concat(m.pending[:n], m.pending[n+1:]), m.taken + 1, i}
+				o.begin(&after, o.calls[i].Log)
+				o.searchAll(after, next, fault)
+			}
+		}
+	}
+	_, fault := o.internal.Successors(m.state, next)
+	o.searchAll(m, next, fault)
+}
+
+// searchAll searches from m with each of some states, or ends the search if there is a fault.
+func (o *order) searchAll(m moment, states *machine.Batch, fault *machine.Fault) {
+	if fault != nil && !o.found {
+		o.err = cmp.Or(o.err, error(fault))
+	}
+	for i := range states.Len() {
+		m.state = states.State(i)
+		o.search(m)
+	}
+}
+
+// visit remembers a moment. It reports whether it is new and the search goes on.
+func (o *order) visit(m moment) bool {
+	key := append(make([]byte, 0, 128), m.state...)
+	for _, numbers := range [][]int{{m.unread}, m.begun, m.pending} {
+		for _, n := range numbers {
+			key = binary.AppendVarint(key, int64(n))
+		}
+	}
+	if o.found || o.err != nil || o.seen[string(key)] {
+		return false
+	}
+	if o.seen[string(key)] = true; len(o.seen) > maxOrders {
+		o.err = errTooLong
+	}
+	return o.err == nil
+}

@@ -1,0 +1,264 @@
+// Package conform follows a running system through the states of its spec. It answers one question:
+// which states of the model are possible after these events?
+//
+// A Follower holds the set of possible states. For each event it replaces the set by the successors
+// that fit the event. If there are none, no behaviour of the spec explains the events. Usually one
+// state is possible, so the time is linear in the number of events. Tests of real systems
+// (modeltest.Drive) and recordings (Check) share this code.
+package conform
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+)
+
+// Event is what is known about a step of a system. Internal steps can happen before the step, and between it and
+// the reading.
+type Event struct {
+	// Steps has the instances of which the system took one. Missing arguments can have any value. If it is nil,
+	// there were only internal steps.
+	Steps   []machine.Instance
+	Reading Reading // of the state after the step, or nil
+}
+
+// Reading is what is known about the state of a system.
+type Reading interface {
+	// Fits reports whether the system can be in a state of the model.
+	Fits(state []byte) bool
+	// Differences returns how the state of the system (Got) differs from a state of the model (Want).
+	Differences(state []byte) []machine.Difference
+}
+
+// Fits reports whether the reading, if there is one, fits a state.
+func (e Event) Fits(state []byte) bool { return e.Reading == nil || e.Reading.Fits(state) }
+
+// maxPossible is the maximum number of states that a Follower holds.
+const maxPossible = 1 << 16
+
+var errTooMany = fmt.Errorf("more than %d states are possible; the events must say more about the state", maxPossible)
+
+// Follower holds the states that are possible after some events.
+type Follower struct {
+	m        *machine.Machine
+	own      []string // the internal actions
+	eval     *machine.Worker
+	internal *machine.Worker // evaluates only the internal actions
+	duties   *duties
+	scratch  *machine.Batch
+
+	now *layer
+}
+
+// layer is a set of possible states. The first ones were reached from a state of the layer before, and the others
+// by an internal step from another state of this layer.
+type layer struct {
+	*machine.Tree
+	before  *layer // nil at the beginning
+	entered int    // number of states that come from there
+	err     error  // why states are missing
+}
+
+// stay is the label of a state that was copied from the layer before.
+const stay = ^machine.Label(0)
+
+// New returns a Follower for a system that is in an initial state. The internal actions can
+// happen at any time without an event, within the bound of the spec.
+func New(m *machine.Machine, internal []string) (*Follower, error) {
+	if len(m.Init) == 0 {
+		return nil, fmt.Errorf("%s has no initial state", m.Name)
+	}
+	if unknown := slices.DeleteFunc(slices.Clone(internal), func(name string) bool { return m.Action(name) >= 0 }); len(unknown) > 0 {
+		return nil, fmt.Errorf("%s has no action %s", m.Name, strings.Join(unknown, ", "))
+	}
+	f := &Follower{m: m, own: internal, eval: m.NewWorker(), duties: newDuties(m.Conditions()), scratch: m.NewBatch(16)}
+	f.internal = m.Only(func(action string) bool { return slices.Contains(internal, action) }).NewWorker()
+	return f.Restart(m.Init...), nil
+}
+
+// Restart returns a Follower for a system that is in one of the given states. It shares memory with f, so they must
+// not be used at the same time.
+func (f *Follower) Restart(states ...[]byte) *Follower {
+	n := *f
+	n.now = f.enter(nil, f.m.NewTree(states...))
+	return &n
+}
+
+// Internal reports whether a step belongs to an internal action.
+func (f *Follower) Internal(l machine.Label) bool {
+	return slices.Contains(f.own, f.m.Actions[f.m.ActionOf(l)].Name)
+}
+
+// Possible returns the number of possible states, including those after internal steps.
+func (f *Follower) Possible() int { return f.now.Len() }
+
+// Fitting returns the number of possible states that fit the last reading. They come first. The system
+// may have left them by internal steps since then.
+func (f *Follower) Fitting() int { return f.now.entered }
+
+// State returns the i-th possible state.
+func (f *Follower) State(i int) []byte { return f.now.State(i) }
+
+// Has reports whether a state is possible.
+func (f *Follower) Has(state []byte) bool {
+	_, has := f.now.Index(state)
+	return has
+}
+
+// Step follows an event. It returns false if no behaviour of the spec fits. Then the possible states are still
+// those before the event, and Explain returns the reason. It returns an error if the spec has a fault, or
+// if too many states are possible.
+func (f *Follower) Step(e Event) (ok bool, err error) {
+	next := f.after(e.Steps)
+	if next.err == nil && e.Reading != nil {
+		next = f.filter(next, func(i int) bool { return e.Fits(next.State(i)) })
+	}
+	if next.err != nil || next.Len() == 0 {
+		return false, next.err
+	}
+	f.now = next
+	return true, nil
+}
+
+// Certain reports whether a step is possible now, whichever of the possible states the system is in.
+func (f *Follower) Certain(step machine.Instance) bool {
+	for i := range f.now.Len() {
+		if f.take(f.State(i), []machine.Instance{step}, f.scratch) != nil || f.scratch.Len() == 0 {
+			return false
+		}
+	}
+	return f.now.err == nil
+}
+
+// after returns the layer after one of some steps.
+func (f *Follower) after(steps []machine.Instance) *layer {
+	if steps == nil || f.now.err != nil {
+		return f.now
+	}
+	states := f.m.NewTree()
+	for i := range f.now.Len() {
+		if err := check(states, f.take(f.State(i), steps, f.scratch)); err != nil {
+			return &layer{states, f.now, states.Len(), err}
+		}
+		for n, by := range f.scratch.Labels {
+			states.Add(f.scratch.State(n), by, i)
+		}
+	}
+	return f.enter(f.now, states)
+}
+
+// filter returns the layer that begins with some states of another one.
+func (f *Follower) filter(l *layer, keep func(i int) bool) *layer {
+	states := f.m.NewTree()
+	for i := range l.Len() {
+		if keep(i) {
+			states.Add(l.State(i), stay, i)
+		}
+	}
+	return f.enter(l, states)
+}
+
+// enter returns a layer with some states and those that internal steps lead to.
+func (f *Follower) enter(before *layer, states *machine.Tree) *layer {
+	l := &layer{Tree: states, before: before, entered: states.Len()}
+	if len(f.own) == 0 {
+		return l
+	}
+	for v := range f.internal.Reach(states) {
+		if l.err = check(states, v.Fault); l.err != nil {
+			break
+		}
+	}
+	return l
+}
+
+// check returns an error if there is a fault or there are too many states.
+func check(states *machine.Tree, fault *machine.Fault) error {
+	switch {
+	case fault != nil:
+		return fault
+	case states.Len() > maxPossible:
+		return errTooMany
+	}
+	return nil
+}
+
+// take replaces the contents of out by the successors of a state by some steps.
+func (f *Follower) take(state []byte, steps []machine.Instance, out *machine.Batch) *machine.Fault {
+	out.Truncate(0)
+	for _, s := range steps {
+		for _, l := range f.Labels(state, s) {
+			if next, blocked, fault := f.eval.Step(state, l); fault != nil {
+				return fault
+			} else if blocked == "" {
+				out.Next(next, l)
+			}
+		}
+	}
+	return nil
+}
+
+// Labels returns the instances that a step of an event can stand for in a state.
+func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.Label) {
+	action := f.m.Action(step.Action)
+	if action < 0 {
+		return nil
+	}
+	a := &f.m.Actions[action]
+	matches := func(i int, at [3]int, text string) bool {
+		if !a.IsElement(i) {
+			return a.Params[i].Values[at[i]] == text
+		}
+		element := f.m.Move(state, a.Label(at)).Element
+		if step.Element != nil {
+			return element == step.Element
+		}
+		return prints(element, text)
+	}
+	// add tries the values of the i-th parameter. The arguments are in the order of the parameters.
+	var add func(i int, at [3]int, args []machine.Arg)
+	add = func(i int, at [3]int, args []machine.Arg) {
+		if i == len(a.Params) {
+			all = append(all, a.Label(at))
+			return
+		}
+		for at[i] = range a.Params[i].Values {
+			if len(args) == 0 || args[0].Name != a.Params[i].Name {
+				add(i+1, at, args)
+			} else if matches(i, at, args[0].Value) {
+				add(i+1, at, args[1:])
+			}
+		}
+	}
+	add(0, [3]int{}, step.Args)
+	return all
+}
+
+// prints reports whether traces or package record print a value as text.
+func prints(value any, text string) bool {
+	return value != nil && (machine.Text(value) == text || fmt.Sprint(value) == text)
+}
+
+// Behaviour returns a behaviour that explains all events so far.
+func (f *Follower) Behaviour() *machine.Behaviour { return f.now.behaviour(0) }
+
+// behaviour returns the behaviour that leads to a state of l.
+func (l *layer) behaviour(at int) *machine.Behaviour {
+	b := &machine.Behaviour{Loop: -1}
+	for l.before != nil || at >= l.entered {
+		by, from := l.Step(at)
+		if by != stay {
+			b.States, b.Labels = append(b.States, l.State(at)), append(b.Labels, by)
+		}
+		if at < l.entered {
+			l = l.before
+		}
+		at = from
+	}
+	b.States = append(b.States, l.State(at))
+	slices.Reverse(b.States)
+	slices.Reverse(b.Labels)
+	return b
+}

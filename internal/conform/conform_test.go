@@ -1,0 +1,310 @@
+package conform
+
+import (
+	"bytes"
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/model"
+	"mc/modeltest/record"
+)
+
+var seed = flag.Uint64("seed", 1, "seed of random machines and recordings")
+
+// TestNaive compares Check with a search over all behaviours, for random machines and recordings.
+// Most recordings are changed: an event is replaced, dropped or swapped.
+func TestNaive(t *testing.T) {
+	accepted, rejected, late := 0, 0, 0
+	for n := range uint64(1500) {
+		r := rand.New(rand.NewPCG(*seed, n))
+		m := machines.New(t, machines.RandomEntry(r), machine.Selection{})
+		if len(m.Init) == 0 {
+			continue
+		}
+		var internal []string
+		for _, a := range m.Actions {
+			if r.IntN(4) == 0 {
+				internal = append(internal, a.Name)
+			}
+		}
+		events := spoil(r, randomEvents(r, m, internal))
+		want := naive(m, events, internal)
+		got := len(events)
+		events2, err := Check(m, internal, written(t, events))
+		if no := new(Rejection); errors.As(err, &no) {
+			got = no.Line - 1
+			if why := no.Reasons[0]; !strings.Contains(why, "is not possible") && !strings.Contains(why, " has ") {
+				t.Errorf("-seed %d, machine %d: no reason: %v", *seed, n, no)
+			}
+		} else if err != nil {
+			t.Fatalf("-seed %d, machine %d: %v", *seed, n, err)
+		}
+		if got != want || events2 != got {
+			t.Fatalf("-seed %d, machine %d: %d events explained, want %d of\n%s", *seed, n, got, want, written(t, events))
+		}
+		switch {
+		case got == len(events):
+			accepted++
+		case got > 0:
+			late++
+			fallthrough
+		default:
+			rejected++
+		}
+	}
+	t.Logf("%d recordings accepted, %d rejected, %d of them after the first event", accepted, rejected, late)
+	if min(accepted, rejected, late) < 40 {
+		t.Error("want at least 40 of each")
+	}
+}
+
+func written(t testing.TB, events []record.Event) *bytes.Buffer {
+	var out bytes.Buffer
+	w := record.NewWriter(&out)
+	for _, e := range events {
+		if err := w.Write(e); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return &out
+}
+
+// randomEvents records a random walk. It omits some actions, arguments and fields.
+func randomEvents(r *rand.Rand, m *machine.Machine, internal []string) (events []record.Event) {
+	w, b := m.NewWorker(), m.NewBatch(16)
+	s := m.Init[r.IntN(len(m.Init))]
+	for range r.IntN(12) {
+		b.Truncate(0)
+		if w.Expand(s, b) != nil || b.Len() == 0 {
+			break
+		}
+		i := r.IntN(b.Len())
+		in := m.Instance(nil, b.Labels[i])
+		within, _ := w.Within(s)
+		s = slices.Clone(b.State(i))
+		if within && slices.Contains(internal, in.Action) {
+			continue
+		}
+		e := record.Event{Args: record.Values{}, State: record.Values{}}
+		if r.IntN(4) > 0 {
+			e.Action = in.Action
+		}
+		for _, a := range in.Args {
+			if r.IntN(3) > 0 {
+				e.Args[a.Name] = a.Value
+			}
+		}
+		for _, f := range m.Fields(s) {
+			if r.IntN(3) == 0 {
+				e.State[f.Name] = f.Value
+			}
+		}
+		events = append(events, e)
+	}
+	return events
+}
+
+// spoil changes up to one event.
+func spoil(r *rand.Rand, events []record.Event) []record.Event {
+	if len(events) < 2 {
+		return events
+	}
+	i, j := r.IntN(len(events)), r.IntN(len(events))
+	switch r.IntN(4) {
+	case 0:
+		events[i] = events[j]
+	case 1:
+		events = slices.Delete(events, i, i+1)
+	case 2:
+		events[i], events[j] = events[j], events[i]
+	}
+	return events
+}
+
+// naive returns the largest number of events that a behaviour explains. It follows every behaviour,
+// one step at a time, and compares texts.
+func naive(m *machine.Machine, events []record.Event, internal []string) (most int) {
+	type at struct {
+		state  string
+		events int
+		read   bool // whether the fields of the last event were compared
+	}
+	w := m.NewWorker()
+	seen := map[at]bool{}
+	var follow func(at)
+	follow = func(a at) {
+		if seen[a] {
+			return
+		}
+		seen[a] = true
+		state := aligned(m, a.state)
+		if a.read {
+			most = max(most, a.events)
+		} else if fields := m.Fields(state); !slices.ContainsFunc(fields, func(f machine.Field) bool {
+			v, has := events[a.events-1].State[f.Name]
+			return has && v != f.Value
+		}) {
+			follow(at{a.state, a.events, true})
+		}
+		within, _ := w.Within(state)
+		for l := range m.Instances {
+			next, blocked, _ := w.Step(state, machine.Label(l))
+			if blocked != "" {
+				continue
+			}
+			to, in := string(next), m.Instance(nil, machine.Label(l))
+			if within && slices.Contains(internal, in.Action) {
+				follow(at{to, a.events, a.read})
+			}
+			if a.read && a.events < len(events) && fits(&events[a.events], in) {
+				follow(at{to, a.events + 1, false})
+			}
+		}
+	}
+	for _, s := range m.Init {
+		follow(at{string(s), 0, true})
+	}
+	return most
+}
+
+func fits(e *record.Event, in machine.Instance) bool {
+	if e.Action != "" && e.Action != in.Action {
+		return false
+	}
+	for name, value := range e.Args {
+		if !slices.Contains(in.Args, machine.Arg{Name: name, Value: fmt.Sprint(value)}) {
+			return false
+		}
+	}
+	return true
+}
+
+// aligned returns a state in aligned memory.
+func aligned(m *machine.Machine, state string) []byte {
+	b := m.NewBatch(1)
+	b.Append(make([]byte, m.StateBytes))
+	copy(b.State(0), state)
+	return b.State(0)
+}
+
+// TestHistory checks that the behaviour of a Follower can be replayed and has the steps that were
+// followed.
+func TestHistory(t *testing.T) {
+	internalSteps := 0
+	for n := range uint64(500) {
+		r := rand.New(rand.NewPCG(*seed, n))
+		m := machines.New(t, machines.RandomEntry(r), machine.Selection{})
+		if len(m.Init) == 0 {
+			continue
+		}
+		internal := []string{m.Actions[0].Name, m.Actions[len(m.Actions)-1].Name}
+		f, err := New(m, internal)
+		if err != nil {
+			t.Fatal(err)
+		}
+		taken := 0
+		for _, e := range randomEvents(r, m, internal) {
+			o, err := (&reader{m: m, fields: m.FieldNames()}).translate(e)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if ok, err := f.Step(o); err != nil || !ok {
+				t.Fatalf("-seed %d, machine %d: %v, %v", *seed, n, ok, err)
+			}
+			taken++
+		}
+		b := f.Behaviour()
+		if err := m.Replay(b); err != nil {
+			t.Fatalf("-seed %d, machine %d: %v", *seed, n, err)
+		}
+		if b.Steps() < taken {
+			t.Errorf("-seed %d, machine %d: %d steps, want at least %d", *seed, n, b.Steps(), taken)
+		}
+		internalSteps += b.Steps() - taken
+	}
+	if internalSteps < 30 {
+		t.Errorf("only %d internal steps", internalSteps)
+	}
+}
+
+type door struct {
+	Open, Locked bool
+	Opened       uint8
+}
+
+var doors = model.Define("door", "", func(*model.Config) *model.Spec[door] {
+	return &model.Spec[door]{Init: []door{{}}, Actions: []model.Action[door]{
+		model.Act1("Push", model.Below[uint8]("hands", 2), func(d *door, _ uint8) bool { return !d.Open && !d.Locked },
+			func(d *door, _ uint8) { d.Open = true; d.Opened = (d.Opened + 1) % 4 }),
+		model.Act("Close", func(d *door) bool { return d.Open }, func(d *door) { d.Open = false }),
+		model.Act("Lock", func(d *door) bool { return !d.Open }, func(d *door) { d.Locked = true }),
+		model.Act("Unlock", func(d *door) bool { return d.Locked }, func(d *door) { d.Locked = false }),
+	}}
+})
+
+func TestRejections(t *testing.T) {
+	m := machines.New(t, doors, machine.Selection{})
+	for _, c := range []struct{ name, recording, want string }{
+		{"accepted", `{"action":"Push","args":{"hands":1}}` + "\n\n" + `{"state":{"Open":false}}`, ""},
+		{"blocked", `{"action":"Push"}` + "\n" + `{"action":"Lock"}`, `line 2: door does not allow {"action":"Lock"}
+  Lock is not possible: its guard is false: Open is true, and false would do
+  possible before: Open true; Opened 1`},
+		{"blocked for all arguments", `{"action":"Lock"}` + "\n" + `{"action":"Push"}`, `line 2: door does not allow {"action":"Push"}
+  Push(hands=0) is not possible: its guard is false: Locked is true, and false would do
+  Push(hands=1) is not possible: its guard is false: Locked is true, and false would do
+  possible before: Locked true`},
+		{"another state", `{"action":"Lock"}` + "\n" + `{"action":"Unlock","state":{"Locked":true}}`, `line 2: door does not allow {"action":"Unlock","state":{"Locked":true}}
+  Locked: the system has true, the spec has false
+  the system looks as if the event had not happened
+  possible before: Locked true`},
+		{"two fields", `{"action":"Lock"}` + "\n" + `{"action":"Unlock","state":{"Open":true,"Locked":true}}`, `line 2: door does not allow {"action":"Unlock","state":{"Open":true,"Locked":true}}
+  Open: the system has true, the spec has false
+  Locked: the system has true, the spec has false
+  possible before: Locked true`},
+		{"no such action", `{"action":"Kick"}`, "line 1: door does not allow {\"action\":\"Kick\"}\n  the spec has no action Kick"},
+		{"no such value", `{"action":"Push","args":{"hands":3}}`, "line 1: door does not allow {\"action\":\"Push\",\"args\":{\"hands\":3}}\n  Push has no hands 3; it has 0, 1"},
+		{"no such parameter", `{"action":"Push","args":{"feet":3}}`, "line 1: door does not allow {\"action\":\"Push\",\"args\":{\"feet\":3}}\n  Push has the parameters (hands)"},
+		{"no action has it", `{"args":{"feet":3}}`, "line 1: door does not allow {\"args\":{\"feet\":3}}\n  no action of the spec has these arguments"},
+		{"no such field", `{"state":{"Colour":"red"}}`, "line 1: door does not allow {\"state\":{\"Colour\":\"red\"}}\n  the spec has no field Colour; it has Open, Locked, Opened"},
+		{"two events", `{"action":"Push"} {"action":"Close"}`, "line 1: want one event in each line"},
+		{"no JSON", "\n{\n", "line 2: unexpected EOF"},
+		{"a program that was stopped", `{"action":"Push"}` + "\n" + `{"action":"Clo`, ""},
+		{"a typing error", `{"aktion":"Push"}`, `line 1: json: unknown field "aktion"`},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			_, err := Check(m, nil, strings.NewReader(c.recording))
+			if got := fmt.Sprint(err); got != c.want && (err != nil || c.want != "") {
+				t.Errorf("got\n%s\nwant\n%s", got, c.want)
+			}
+		})
+	}
+}
+
+func TestNoInitialState(t *testing.T) {
+	m := machines.New(t, doors, machine.Selection{})
+	m.Init = nil
+	if _, err := New(m, nil); err == nil {
+		t.Error("got no error")
+	}
+}
+
+// BenchmarkCheck reports the time for each event of a recording.
+func BenchmarkCheck(b *testing.B) {
+	m := machines.New(b, doors, machine.Selection{})
+	round := written(b, []record.Event{
+		{Action: "Push", Args: record.Values{"hands": 1}, State: record.Values{"Open": true}},
+		{Action: "Close"}, {Action: "Lock"}, {Action: "Unlock", State: record.Values{"Locked": false}},
+	}).Bytes()
+	recording := bytes.Repeat(round, (b.N+3)/4)
+	b.ResetTimer()
+	if _, err := Check(m, nil, bytes.NewReader(recording)); err != nil {
+		b.Fatal(err)
+	}
+}

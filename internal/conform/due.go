@@ -1,0 +1,197 @@
+package conform
+
+import (
+	"maps"
+	"math"
+	"slices"
+
+	"mc/internal/machine"
+)
+
+// duties are the fairness conditions of a spec.
+type duties struct {
+	strong []bool                 // by condition
+	of     map[machine.Move][]int // the conditions that a step satisfies
+}
+
+func newDuties(conditions []machine.Condition) *duties {
+	d := &duties{of: map[machine.Move][]int{}}
+	for i, c := range conditions {
+		for _, l := range c.Labels {
+			c.Moves = append(c.Moves, machine.Move{Label: l})
+		}
+		for _, move := range c.Moves {
+			d.of[move] = append(d.of[move], i)
+		}
+		d.strong = append(d.strong, c.Strength == machine.Strong)
+	}
+	return d
+}
+
+// Due returns the steps of which fairness demands one if the test does nothing more, so that the next
+// reading differs. There are none if the system may stay in the states that fit the last reading.
+// Otherwise, they are the steps in the first of these states. If gone is true, the system must leave
+// these states for good; otherwise, it may be back whenever it is read.
+func (f *Follower) Due() (steps []machine.Label, gone bool) {
+	if f.Possible() == 1 || len(f.own) == 0 || f.now.err != nil {
+		return nil, false
+	}
+	g, fitting := f.graph(), f.Fitting()
+	if slices.Contains(g.recurrent(fitting), true) {
+		return nil, false
+	}
+	for _, s := range g.steps[0] {
+		if slices.ContainsFunc(s.satisfies, func(c int) bool { return slices.Contains(g.owes[0], c) }) {
+			steps = append(steps, s.by)
+		}
+	}
+	return steps, !slices.Contains(g.recurrent(f.now.Len())[:fitting], true)
+}
+
+// Rest follows a system that has had the time for all steps that fairness demands. Only those states
+// stay possible in which it may stay, or to which it may return again and again.
+func (f *Follower) Rest() {
+	recurrent := f.graph().recurrent(f.Possible())
+	f.now = f.filter(f.now, func(i int) bool { return recurrent[i] })
+}
+
+// graph has the possible states and the internal steps between them.
+type graph struct {
+	*duties
+	steps [][]step // by state; without steps that change nothing
+	owes  [][]int  // by state: the conditions for which internal steps are enabled, and no others
+}
+
+type step struct {
+	by        machine.Label
+	to        int
+	satisfies []int
+}
+
+// graph returns the graph of the current layer. Nothing is due in a state where the spec has a fault.
+func (f *Follower) graph() *graph {
+	n := f.now.Len()
+	g := &graph{f.duties, make([][]step, n), make([][]int, n)}
+	steps, elements := make([]*machine.Batch, n), map[machine.Move]bool{}
+	for i := range n {
+		steps[i] = f.m.NewBatch(4)
+		_, _ = f.eval.Successors(f.State(i), steps[i])
+		for _, move := range f.m.Moves(f.State(i), steps[i].Labels) {
+			if move.Element != nil {
+				elements[move] = true
+			}
+		}
+	}
+	if len(elements) > 0 { // each may have a condition of its own
+		g.duties = newDuties(f.m.Conditions(slices.Collect(maps.Keys(elements))...))
+	}
+	for i := range n {
+		var others []int
+		for k, by := range steps[i].Labels {
+			satisfies := slices.Concat(g.of[machine.Move{Label: by}], g.of[f.m.Move(f.State(i), by)])
+			switch to, known := f.now.Index(steps[i].State(k)); {
+			case known && to == i:
+			case f.Internal(by):
+				g.owes[i], g.steps[i] = append(g.owes[i], satisfies...), append(g.steps[i], step{by, to, satisfies})
+			default:
+				others = append(others, satisfies...)
+			}
+		}
+		slices.Sort(g.owes[i])
+		g.owes[i] = slices.DeleteFunc(slices.Compact(g.owes[i]), func(c int) bool { return slices.Contains(others, c) })
+	}
+	return g
+}
+
+// recurrent reports for each of the first n states whether it occurs again and again in a fair behaviour of
+// internal steps between these states. Package liveness explains why it is enough to look at strongly
+// connected components.
+func (g *graph) recurrent(n int) []bool {
+	found := make([]bool, n)
+	all := make([]int, n)
+	for i := range all {
+		all[i] = i
+	}
+	var search func(states []int)
+	search = func(states []int) {
+		for _, part := range g.components(states) {
+			fair := g.fair(part)
+			if len(fair) < len(part) {
+				search(fair)
+				continue
+			}
+			for _, s := range part {
+				found[s] = true
+			}
+		}
+	}
+	search(all)
+	return found
+}
+
+// fair returns the states of a component without those that a fair behaviour must leave for good.
+func (g *graph) fair(part []int) (rest []int) {
+	in, taken, owed := map[int]bool{}, map[int]bool{}, map[int]int{}
+	for _, s := range part {
+		in[s] = true
+	}
+	for _, s := range part {
+		for _, c := range g.owes[s] {
+			owed[c]++
+		}
+		for _, t := range g.steps[s] {
+			for _, c := range t.satisfies {
+				taken[c] = taken[c] || in[t.to]
+			}
+		}
+	}
+	violated := func(c int) bool { return !taken[c] && (g.strong[c] || owed[c] == len(part)) }
+	for _, s := range part {
+		if !slices.ContainsFunc(g.owes[s], violated) {
+			rest = append(rest, s)
+		}
+	}
+	return rest
+}
+
+// components returns the strongly connected components of some states (Tarjan, "Depth-First Search and
+// Linear Graph Algorithms", 1972).
+func (g *graph) components(states []int) (all [][]int) {
+	const complete = math.MaxInt
+	low := make(map[int]int, len(states)) // 0 if not visited
+	for _, s := range states {
+		low[s] = 0
+	}
+	visited := 0
+	var open []int
+	var visit func(int) int
+	visit = func(s int) int {
+		visited++
+		number, at := visited, len(open)
+		open = append(open, s)
+		low[s] = number
+		for _, t := range g.steps[s] {
+			n, in := low[t.to]
+			if in && n == 0 {
+				n = visit(t.to)
+			}
+			if in {
+				low[s] = min(low[s], n)
+			}
+		}
+		if low[s] == number {
+			all = append(all, slices.Clone(open[at:]))
+			for _, t := range open[at:] {
+				low[t] = complete
+			}
+			open = open[:at]
+		}
+		return low[s]
+	}
+	for _, s := range states {
+		if low[s] == 0 {
+			visit(s)
+		}
+	}
+	return all
+}

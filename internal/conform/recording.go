@@ -1,0 +1,253 @@
+package conform
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+	"mc/modeltest/record"
+)
+
+// Rejection is the error for a recording that no behaviour of the spec explains.
+type Rejection struct {
+	Line    int // of the first event without an explanation, from 1
+	Spec    string
+	Event   string
+	Reasons []string
+}
+
+func (r *Rejection) Error() string {
+	return fmt.Sprintf("line %d: %s does not allow %s\n  %s", r.Line, r.Spec, r.Event, strings.Join(r.Reasons, "\n  "))
+}
+
+// Check reads the recordings of some processes and checks whether a behaviour of m explains them. Only the
+// events of the same recording have an order. The internal actions leave no events. Check returns the number
+// of events read. The error is a *Rejection if there is no such behaviour.
+func Check(m *machine.Machine, internal []string, recordings ...io.Reader) (events int, err error) {
+	f, err := New(m, internal)
+	if err != nil {
+		return 0, err
+	}
+	r := &reader{m: m, fields: m.FieldNames(), known: map[string]*line{}}
+	for i := 0; i < len(recordings) && err == nil; i++ {
+		err = r.read(i, recordings[i])
+	}
+	if len(recordings) == 1 && !r.overlap {
+		if events, no := r.follow(*f); !errors.Is(no, errTooMany) {
+			return events, cmp.Or(no, err) // the error in the earlier line
+		}
+	}
+	if err != nil {
+		return 0, err
+	}
+	calls := make([]Call, len(r.entries))
+	for i, e := range r.entries {
+		calls[i] = Call{e.Event, e.log, e.begin, e.end}
+	}
+	o := f.order(calls, nil)
+	if o.found || o.err != nil {
+		return len(calls), o.err
+	}
+	return len(calls), f.Restart(o.furthest.state).reject(r.entries[o.furthest.pending[0]])
+}
+
+// follow takes the steps of the entries in order, and returns how many the spec allows.
+func (r *reader) follow(f Follower) (int, error) {
+	for i, e := range r.entries {
+		if ok, err := f.Step(e.Event); err != nil {
+			return i, fmt.Errorf("line %d: %w", e.begin, err)
+		} else if !ok {
+			return i, f.reject(e)
+		}
+		f.now.before = nil // frees the memory of earlier states
+	}
+	return len(r.entries), nil
+}
+
+// reject returns the error for an entry that cannot come next.
+func (f *Follower) reject(e entry) *Rejection {
+	var fields []string
+	for _, field := range f.m.Fields(f.State(0)) {
+		if !field.Zero {
+			fields = append(fields, field.Name+" "+field.Value)
+		}
+	}
+	_, reasons, hints := f.Explain(e.Event, "the event")
+	hints = append(hints, "possible before: "+cmp.Or(some(fields, "; "), "all fields are 0, false or empty"))
+	return &Rejection{e.begin, f.m.Name, e.text, append(reasons, hints...)}
+}
+
+// reader collects the entries of recordings.
+type reader struct {
+	m       *machine.Machine
+	fields  []string
+	known   map[string]*line // programs write the same lines again and again
+	entries []entry
+	overlap bool // whether some lines are beginnings of calls
+}
+
+// entry is a step, or a call that begins and ends in different lines.
+type entry struct {
+	*line
+	log, begin, end int
+}
+
+// line is a line of a recording and what it means.
+type line struct {
+	Event
+	text string
+}
+
+// read adds the entries of a recording. If the program was stopped, the last line may be incomplete.
+func (r *reader) read(log int, recording io.Reader) error {
+	open := map[uint64]int{} // the entries of calls that have not ended
+	incomplete := false
+	lines := bufio.NewScanner(recording)
+	lines.Buffer(make([]byte, 1<<16), math.MaxInt)
+	lines.Split(func(data []byte, atEOF bool) (int, []byte, error) {
+		incomplete = atEOF && bytes.IndexByte(data, '\n') < 0
+		return bufio.ScanLines(data, atEOF)
+	})
+	for number := 1; lines.Scan(); number++ {
+		text := bytes.TrimSpace(lines.Bytes())
+		if l := r.known[string(text)]; l != nil {
+			r.entries = append(r.entries, entry{l, log, number, number})
+			continue
+		}
+		e, err := decode(text)
+		if len(text) == 0 || incomplete && errors.Is(err, io.ErrUnexpectedEOF) {
+			continue
+		} else if err != nil {
+			return fmt.Errorf("line %d: %w", number, err)
+		}
+		i, ends := open[e.Call]
+		if ends {
+			begin, _ := decode([]byte(r.entries[i].text))
+			args := record.Values{}
+			maps.Copy(args, e.Args)
+			maps.Copy(args, begin.Args)
+			e.Action, e.Args = cmp.Or(e.Action, begin.Action), args
+		}
+		l := &line{text: string(text)}
+		switch l.Event, err = r.translate(e); {
+		case err != nil:
+			return &Rejection{number, r.m.Name, l.text, []string{err.Error()}}
+		case ends:
+			r.entries[i].line, r.entries[i].end = l, number
+			delete(open, e.Call)
+		case e.Call > 0:
+			open[e.Call], r.overlap = len(r.entries), true
+			r.entries = append(r.entries, entry{l, log, number, Never})
+		default:
+			r.known[l.text] = l
+			r.entries = append(r.entries, entry{l, log, number, number})
+		}
+	}
+	return lines.Err()
+}
+
+// decode reads the only event of a line.
+func decode(line []byte) (e record.Event, err error) {
+	d := json.NewDecoder(bytes.NewReader(line))
+	d.UseNumber()
+	d.DisallowUnknownFields()
+	if err = d.Decode(&e); err == nil && d.InputOffset() < int64(len(line)) {
+		err = errors.New("want one event in each line")
+	}
+	return e, err
+}
+
+// translate returns a recorded event in terms of the machine. The error names what the machine does not have.
+func (r *reader) translate(recorded record.Event) (e Event, _ error) {
+	if recorded.Action != "" && r.m.Action(recorded.Action) < 0 {
+		return e, errors.New("the spec has no action " + recorded.Action)
+	}
+	for i, a := range r.m.Actions {
+		if recorded.Action != "" && recorded.Action != a.Name {
+			continue
+		}
+		if in, err := instance(&r.m.Actions[i], recorded.Args); err == nil {
+			e.Steps = append(e.Steps, in)
+		} else if recorded.Action != "" {
+			return e, err
+		}
+	}
+	if e.Steps == nil {
+		return e, errors.New("no action of the spec has these arguments")
+	}
+	state := &fieldValues{reader: r}
+	for name, value := range recorded.State {
+		at := slices.Index(r.fields, name)
+		if at < 0 {
+			return e, fmt.Errorf("the spec has no field %s; it has %s", name, some(r.fields, ", "))
+		}
+		state.values, e.Reading = append(state.values, fieldValue{at, fmt.Sprint(value)}), state
+	}
+	slices.SortFunc(state.values, func(f, g fieldValue) int { return f.at - g.at })
+	return e, nil
+}
+
+// instance returns an action with some of its arguments. The error names what the action does not have.
+func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
+	in := machine.Instance{Action: a.Name}
+	var names []string
+	for i, p := range a.Params {
+		names = append(names, p.Name)
+		if v, has := args[p.Name]; has {
+			text := fmt.Sprint(v)
+			for n := 0; n < p.Typed.Len() && !slices.Contains(p.Values, text); n++ {
+				if prints(p.Typed.Index(n).Interface(), text) {
+					text = p.Values[n]
+				}
+			}
+			if !a.IsElement(i) && !slices.Contains(p.Values, text) {
+				return in, fmt.Errorf("%s has no %s %s; it has %s", a.Name, p.Name, text, some(p.Values, ", "))
+			}
+			in.Args = append(in.Args, machine.Arg{Name: p.Name, Value: text})
+		}
+	}
+	if len(in.Args) < len(args) {
+		return in, fmt.Errorf("%s has the parameters (%s)", a.Name, strings.Join(names, ", "))
+	}
+	return in, nil
+}
+
+// fieldValues is a Reading of some fields.
+type fieldValues struct {
+	*reader
+	values []fieldValue
+}
+
+type fieldValue struct {
+	at   int // index of the field
+	text string
+}
+
+func (r *fieldValues) Fits(state []byte) bool { return r.Differences(state) == nil }
+
+func (r *fieldValues) Differences(state []byte) (all []machine.Difference) {
+	for _, f := range r.values {
+		if is := r.m.FieldText(f.at, state); is != f.text && !r.m.FieldLists(f.at, state, f.text) {
+			all = append(all, machine.Difference{Name: r.fields[f.at], Want: is, Got: f.text})
+		}
+	}
+	return all
+}
+
+// some returns the first texts of a list for a message.
+func some(texts []string, separator string) string {
+	const most = 20
+	if len(texts) > most {
+		return strings.Join(texts[:most], separator) + separator + "…"
+	}
+	return strings.Join(texts, separator)
+}

@@ -1,0 +1,94 @@
+package explore
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+
+	"mc/internal/machine"
+	"mc/model"
+	"mc/model/guard"
+)
+
+type client uint8
+
+type state struct {
+	Holding model.Set[client, uint8]
+	Granted bool
+}
+
+// lock is a lock server that forgets its lock when it restarts, unless it is fixed.
+var lock = model.Define("lock", "a lock server", func(c *model.Config) *model.Spec[state] {
+	clients := model.Below[client]("client", 2)
+	durable := c.Fix("durable", "keep the lock")
+	return &model.Spec[state]{
+		Init: []state{{}},
+		Actions: []model.Action[state]{
+			guard.Act1("Grant", clients, guard.For1[client](guard.If("free", func(s *state) bool { return !s.Granted })),
+				func(s *state, c client) { s.Holding.Add(c); s.Granted = true }),
+			model.Act("Restart", func(s *state) bool { return s.Granted }, func(s *state) { s.Granted = durable }),
+		},
+		Properties: []model.Property[state]{
+			model.Always("Mutex", func(s *state) bool { return s.Holding.Len() <= 1 }),
+		},
+		Terminal: func(*state) bool { return true },
+	}
+})
+
+func ask[T any](t *testing.T, question string) (answer T) {
+	t.Helper()
+	text := Answer(t.Context(), []*model.Entry{lock}, []byte(question), func(uint64) {})
+	if err := json.Unmarshal(text, &answer); err != nil {
+		t.Fatalf("%s: %v in %s", question, err, text)
+	}
+	return answer
+}
+
+// TestFix finds a counterexample and replays it with the fix.
+func TestFix(t *testing.T) {
+	found := ask[Checked](t, `{"ask": "check", "spec": "lock"}`)
+	if found.Passed || found.Results[0].Verdict != machine.Violated {
+		t.Fatalf("got %+v, want a violated property", found.Results)
+	}
+	path, _ := json.Marshal(found.Results[0].Path)
+	if w := ask[Walked](t, `{"ask": "walk", "spec": "lock", "path": `+string(path)+`}`); !w.Shown || w.Stopped != nil || len(w.Steps) != 4 {
+		t.Errorf("got %+v, want a counterexample with 3 steps", w)
+	}
+	w := ask[Walked](t, `{"ask": "walk", "spec": "lock", "on": {"fix": ["on"]}, "found": {}, "path": `+string(path)+`}`)
+	if w.Shown || w.Differs != 2 || w.Stopped == nil || w.Stopped.Step != 3 {
+		t.Fatalf("got %+v, want it to differ at step 2 and stop at step 3", w)
+	}
+	if want := (Change{"Granted", "false", "true"}); len(w.Changed) != 1 || w.Changed[0] != want {
+		t.Errorf("got %+v, want %+v", w.Changed, want)
+	}
+}
+
+func TestLook(t *testing.T) {
+	got := ask[Place](t, `{"ask": "look", "spec": "lock", "path": {"steps": ["Grant(client=1)"], "loop": -1}}`).Steps
+	if len(got) != 1 || got[0].Name != "Restart" {
+		t.Errorf("got %+v, want Restart to be possible", got)
+	}
+}
+
+func TestFind(t *testing.T) {
+	got := ask[Path](t, `{"ask": "find", "spec": "lock", "path": {"steps": ["Grant(client=1)", "Restart"], "loop": -1}}`)
+	if want := []string{"Grant(client=1)", "Restart", "Grant(client=0)"}; !slices.Equal(got.Steps, want) || got.Property != "Mutex" {
+		t.Errorf("got %+v, want the steps %v", got, want)
+	}
+	if got := ask[*Path](t, `{"ask": "find", "spec": "lock", "on": {"fix": ["on"]}}`); got != nil {
+		t.Errorf("got %+v, want no path with the fix", got)
+	}
+}
+
+func TestErrors(t *testing.T) {
+	for _, q := range []string{
+		``, `{}`, `{"ask": "check", "spec": "none"}`, `{"ask": "dance", "spec": "lock"}`,
+		`{"ask": "check", "spec": "lock", "on": {"fix": ["none"]}}`,
+		`{"ask": "look", "spec": "lock", "path": {"steps": ["Grant(client=7)"]}}`,
+		`{"ask": "walk", "spec": "lock", "path": {"initial": 1}}`,
+	} {
+		if got := ask[struct{ Error string }](t, q); got.Error == "" {
+			t.Errorf("%s: got no error", q)
+		}
+	}
+}

@@ -1,0 +1,321 @@
+// Package machine evaluates specs without knowing their state type. It is for engines
+// and tools. Specs are written with package model.
+//
+// A state is a slice of bytes, and two states are equal if their bytes are equal. An
+// engine creates one Worker for each goroutine. The worker adds the successors of a
+// state to a Batch, without allocating memory. Each successor has a Label, which
+// Machine.Instance translates into an action and its arguments.
+//
+// A spec's functions run on copies of states. A function that panics, writes to the
+// state when it should only read it, or exceeds the bound of a sequence is reported as
+// a Fault.
+package machine
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"mc/internal/temporal"
+)
+
+// Spec is a spec without its state type, as created by package model. Its functions
+// take pointers to values of type State.
+type Spec struct {
+	Name       string
+	State      reflect.Type
+	Init       []unsafe.Pointer
+	Actions    []Action
+	Properties []Property // guarantees first, then questions
+	Fairness   []Fairness // in addition to that of the actions
+	Symmetry   []Symmetry
+	Within     func(s unsafe.Pointer) bool // nil if there is no bound
+	Terminal   func(s unsafe.Pointer) bool // nil if no behaviour may end
+	Lanes      []string
+	// Draw describes the step from s to t: its Lane, Text, Messages and OnlyTime. It may be nil.
+	Draw func(action string, at [3]int, element any, s, t unsafe.Pointer) TraceStep
+	// Picture returns a picture of a state. It may be nil.
+	Picture func(s unsafe.Pointer) []Row
+}
+
+// Machine is a spec with fixed settings. It is immutable and may be shared.
+type Machine struct {
+	Name       string
+	Config     Configuration
+	StateBytes int      // bytes of a state, a multiple of 8
+	Init       [][]byte // initial states in order of declaration, without duplicates
+	Actions    []Action
+	Properties []Property // guarantees first, then questions
+	Fairness   []Fairness // conditions declared by actions first
+	Symmetry   []Symmetry
+	Lanes      []string
+	Instances  int              // of all actions
+	Ranges     []Range          // of Config.Settings
+	Comments   func() *Comments // in the source of the spec; may be nil
+
+	spec        *Spec
+	ignoredKeys []string // see WithoutKeys
+	layout      layout
+	fields      []fieldInfo
+}
+
+// Action is a named disjunct of the next-state relation.
+type Action struct {
+	Name      string
+	Doc       string
+	Params    []Domain
+	Guard     []string // names of the guard's conjuncts, if any
+	Fair      Strength
+	FairEach  bool  // each instance has its own fairness condition
+	First     Label // the instances are First, …, First+Instances-1
+	Instances int
+	Excluded  bool // disabled by the settings
+	Site      Site
+	Err       error // why the action is invalid
+
+	// Expand adds the successors by all instances. The first instance has the label
+	// base.
+	Expand func(x *Expansion, base Label)
+	// Holds evaluates a conjunct of the guard. A guard without names is one conjunct. The values
+	// of the parameters have the indices at.
+	Holds func(conjunct int, s unsafe.Pointer, at [3]int) bool
+	// Apply turns t, a copy of a state, into its successor.
+	Apply func(t unsafe.Pointer, at [3]int)
+	// Element is nil unless the last parameter is a place in a collection of the state. It returns
+	// the element there, or nil if there is none or an earlier place has the same.
+	Element func(s unsafe.Pointer, at [3]int) any
+	// ElementBytes returns the bytes of the element at a place that is in use, without copying them.
+	ElementBytes func(s unsafe.Pointer, at [3]int) []byte
+}
+
+// blocked returns the index of the guard's first false conjunct, or -1.
+func (a *Action) blocked(s unsafe.Pointer, at [3]int) int {
+	for c := range max(1, len(a.Guard)) {
+		if !a.Holds(c, s, at) {
+			return c
+		}
+	}
+	return -1
+}
+
+// Property is a statement about the behaviours of a machine.
+type Property struct {
+	Name     string
+	Doc      string // what the property promises
+	Violated string // what is wrong if it does not hold
+	// Lasts explains why nothing ends a violation in a decoded state. It may be nil.
+	Lasts    func(s any) string
+	Kind     Kind
+	Family   string // the name that ForEach has made it from, or ""
+	Question bool   // judged only if requested by name
+	Gap      string // see Result
+	// Default marks the property that no state is a deadlock, which a machine has if its spec
+	// declares none of this kind. A search does not go on for its sake after a violation.
+	Default bool
+	Site    Site
+	// Refines is set if the property says that the machine implements an abstract one. New then
+	// sets Kind and the predicates.
+	Refines *Refinement
+
+	// P is the predicate of a property of states. Q is the left side of an invariant made by
+	// Implies. Step is the predicate of a step invariant.
+	P, Q func(s unsafe.Pointer) bool
+	Step func(s, t unsafe.Pointer) bool
+	// Of names the actions whose steps a step invariant is about, as in Fairness. Nil means all.
+	Of      []string
+	by      func(s, t unsafe.Pointer) int  // returns the label with which one of them takes a step, or -1
+	anyStep func(s, t unsafe.Pointer) bool // Step without regard to Of
+	// Formula is what a temporal property says. New sets its Monitor.
+	Formula *temporal.Formula
+	Monitor *temporal.Monitor
+}
+
+// Means explains a verdict: what is wrong if the property is violated, or else what it
+// promises.
+func (p *Property) Means(v Verdict) string {
+	if v == Violated && p.Violated != "" {
+		return p.Violated
+	}
+	return p.Doc
+}
+
+// Implication reports whether the invariant was made by Implies. Its left side is the
+// second predicate.
+func (p *Property) Implication() bool { return p.Kind == Invariant && p.Q != nil }
+
+// Domain is a parameter and its values as text.
+type Domain struct {
+	Name   string   `json:"name"`
+	Values []string `json:"values"`
+	// Elements are the indices of the array elements that belong to the values.
+	Elements []uint64 `json:"-"`
+	// Typed holds the values as a slice of the parameter's type.
+	Typed reflect.Value `json:"-"`
+}
+
+// NewWorker returns a new worker for one goroutine.
+func (m *Machine) NewWorker() *Worker { return newWorker(m) }
+
+// Property returns the index of the property with the given name, or -1.
+func (m *Machine) Property(name string) int {
+	return slices.IndexFunc(m.Properties, func(p Property) bool { return p.Name == name })
+}
+
+// Named returns the names of the properties that a name selects: the one with that name, and the members of
+// the family with that name.
+func (m *Machine) Named(name string) (names []string) {
+	for _, p := range m.Properties {
+		if p.Name == name || p.Family == name && name != "" {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+// Action returns the index of the action with the given name, or -1.
+func (m *Machine) Action(name string) int {
+	return slices.IndexFunc(m.Actions, func(a Action) bool { return a.Name == name })
+}
+
+// MaxInstances is the maximum number of instances of a machine. Searches keep a counter
+// for each of them.
+const MaxInstances = 1 << 22
+
+// New returns the machine of a spec. The error lists all problems of the spec.
+func New(spec *Spec, config Configuration) (*Machine, error) {
+	l, err := layoutOf(spec.State)
+	if err != nil {
+		return nil, err
+	}
+	m := &Machine{
+		Name: spec.Name, Config: config, StateBytes: l.stride, layout: l, spec: spec,
+		Lanes: spec.Lanes, Properties: spec.Properties, Symmetry: spec.Symmetry,
+	}
+	if len(m.Lanes) == 0 {
+		m.Lanes = []string{spec.Name}
+	}
+	errs := m.addActions(spec.Actions)
+	for i, p := range m.Properties {
+		if m.Property(p.Name) < i {
+			errs = append(errs, fmt.Errorf("property %s is declared twice", p.Name))
+		}
+		errs = append(errs, checkName("property", p.Name))
+	}
+	if len(m.Actions) > 0 && !slices.ContainsFunc(m.Properties, func(p Property) bool { return p.Kind == NoDeadlock }) {
+		if m.Property("NoDeadlock") >= 0 {
+			errs = append(errs, errors.New("property NoDeadlock: that is the name of the check for deadlocks; want another name"))
+		}
+		m.Properties = append(slices.Clip(m.Properties), Property{
+			Name: "NoDeadlock", Kind: NoDeadlock, Default: true,
+			Violated: "no step is possible; if the system may end here, say so in Terminal",
+		})
+	}
+	for _, f := range spec.Fairness {
+		errs = append(errs, m.checkFairness(f))
+		m.Fairness = append(m.Fairness, f)
+	}
+	if errors.Join(errs...) == nil && m.countConditions() > MaxConditions {
+		errs = append(errs, fmt.Errorf("the actions have more than %d fairness conditions", MaxConditions))
+	}
+	if d := firstDuplicate(m.Lanes); d != "" {
+		errs = append(errs, fmt.Errorf("lane %s is declared twice", d))
+	}
+	m.fields = m.fieldsIn(spec.State, fieldInfo{}, "", &errs)
+	for _, y := range m.Symmetry {
+		if y.Members < 1 || y.Members > MaxMembers {
+			errs = append(errs, fmt.Errorf("symmetric set %s has %d members; want 1 to %d", y.Name, y.Members, MaxMembers))
+		}
+	}
+	known := map[string]bool{}
+	for _, s := range spec.Init {
+		if b := m.bytesOf(s); !known[string(b)] {
+			known[string(b)] = true
+			m.Init = append(m.Init, b)
+		}
+	}
+	for i := range m.Properties {
+		p := &m.Properties[i]
+		if p.anyStep = p.Step; p.Of != nil {
+			errs = append(errs, m.limitToActions(p))
+		}
+		if p.Refines != nil {
+			m.judgeRefinement(p)
+		}
+		if p.Kind.Temporal() {
+			if p.Monitor, err = temporal.NewMonitor(p.Formula); err != nil {
+				errs = append(errs, fmt.Errorf("property %s: %w", p.Name, err))
+			}
+		}
+	}
+	return m, errors.Join(errs...)
+}
+
+// addActions adds the actions and their fairness conditions, and numbers the instances.
+func (m *Machine) addActions(actions []Action) (errs []error) {
+	for _, a := range actions {
+		a.First, a.Instances = Label(m.Instances), 1
+		for i := range a.Params {
+			p := &a.Params[i]
+			a.Instances = min(a.Instances*len(p.Values), MaxInstances+1)
+			if d := firstDuplicate(p.Values); d != "" {
+				errs = append(errs, fmt.Errorf("action %s: parameter %s has the value %s twice", a.Name, p.Name, d))
+			}
+		}
+		if m.Action(a.Name) >= 0 {
+			errs = append(errs, fmt.Errorf("action %s is declared twice", a.Name))
+		}
+		errs = append(errs, a.Err, checkName("action", a.Name))
+		m.Instances += a.Instances
+		m.Actions = append(m.Actions, a)
+		if a.Fair != Unfair {
+			f := Fairness{Name: a.Name, Strength: a.Fair, Actions: []string{a.Name}}
+			if a.FairEach {
+				f.Per = "*"
+			}
+			m.Fairness = append(m.Fairness, f)
+		}
+	}
+	if m.Instances > MaxInstances {
+		errs = append(errs, fmt.Errorf("the actions have more than %d instances", MaxInstances))
+	}
+	return errs
+}
+
+// bytesOf returns a copy of a state in the spec's own memory. Padding is cleared.
+func (m *Machine) bytesOf(state unsafe.Pointer) []byte {
+	words := make([]uint64, m.StateBytes/wordBytes)
+	b := unsafe.Slice((*byte)(unsafe.Pointer(&words[0])), m.StateBytes)
+	copy(b, unsafe.Slice((*byte)(state), m.layout.size))
+	for _, p := range m.layout.pads {
+		words[p.word] &= p.mask
+	}
+	return b
+}
+
+// checkName returns an error if the name cannot be used on a command line.
+func checkName(what, name string) error {
+	if name == "" || strings.ContainsAny(name, " ,=\t\n\"") {
+		return fmt.Errorf("%s name %q: want a word without spaces, commas, quotes or =", what, name)
+	}
+	return nil
+}
+
+// Word returns text as a part of a name: {0, 1} becomes {0-1}, and Serve(client=0) becomes
+// Serve-client-0.
+func Word(text string) string {
+	return strings.NewReplacer(", ", "-", ": ", "-", ",", "-", " ", "-", "\t", "-", "\n", "-", "=", "-", "(", "-", ")", "", `"`, "").Replace(text)
+}
+
+func firstDuplicate(names []string) string {
+	seen := make(map[string]bool, len(names))
+	for _, n := range names {
+		if seen[n] {
+			return n
+		}
+		seen[n] = true
+	}
+	return ""
+}

@@ -1,0 +1,417 @@
+package machine_test
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+
+	"mc/internal/machine"
+	"mc/model"
+	"mc/model/guard"
+	"mc/model/story"
+)
+
+type lock struct {
+	Holder  [3]bool `index:"client"`
+	Granted bool
+	Ghost   uint8 `show:"-"`
+	Inner   struct{ Hops uint8 }
+}
+
+type colour uint8
+
+func (c colour) String() string { return [...]string{"red", "green"}[c] }
+
+func lockEntry(change func(*model.Spec[lock])) *model.Entry {
+	return model.Define("lock", "a lock", func(c *model.Config) *model.Spec[lock] {
+		n := c.Key("lock.clients.max").Int("clients", 2, 1, 3, "clients")
+		c.Bool("fast", false, "no meaning")
+		model.Choice(c, "paint", colour(0), "no meaning", colour(0), colour(1))
+		durable := c.Fix("durable", "grants survive")
+		c.Alternative("slow", "waits")
+		clients := model.Between[uint8]("client", 0, n-1)
+		s := &model.Spec[lock]{
+			Init: []lock{{}},
+			Actions: []model.Action[lock]{
+				guard.Act1("Grant", clients,
+					guard.All(guard.If("free", func(s *lock, _ uint8) bool { return !s.Granted }),
+						guard.If("not holding", func(s *lock, c uint8) bool { return !s.Holder[c] })),
+					func(s *lock, c uint8) { s.Holder[c], s.Granted = true, true }).FairEach(model.Strong),
+				model.Act("Restart", func(s *lock) bool { return s.Granted }, func(s *lock) { s.Granted = durable }).Fair(model.Weak),
+				model.Act3("Swap", clients, model.Values("how", colour(0), colour(1)), model.Values("x", true),
+					func(s *lock, c uint8, how colour, x bool) bool { return s.Holder[c] },
+					func(s *lock, c uint8, how colour, x bool) { s.Inner.Hops = c + uint8(how) + 1 }),
+			},
+			Properties: []model.Property[lock]{model.Always("Mutex", func(s *lock) bool { return !(s.Holder[0] && s.Holder[1]) })},
+			Questions:  []model.Property[lock]{model.Reachable("Both", func(s *lock) bool { return s.Holder[0] && s.Holder[1] })},
+			Fairness:   []model.Fairness{{Name: "clients", Strength: model.Weak, Actions: []string{"Grant", "Swap"}, Per: "client"}},
+			Story: story.Story[lock]{Lanes: []string{"client", "server"}, Draw: func(d *story.Drawing, s, t *lock) {
+				d.On("server")
+				if d.Action == "Grant" {
+					d.Send(d.Arg(0), "client", "granted").Call("client", "now")
+				} else {
+					d.Receive(0)
+				}
+			}},
+		}
+		if change != nil {
+			change(s)
+		}
+		return s
+	}).With(story.About{Scenarios: []story.Scenario{{Name: "three", Set: story.Settings{"clients": 3, "fast": true}}, {Name: "wrong", Set: story.Settings{"clients": 7}}}})
+}
+
+func mustMachine(t *testing.T, e *model.Entry, sel machine.Selection) *machine.Machine {
+	t.Helper()
+	m, err := e.Machine(sel)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+func TestLabels(t *testing.T) {
+	m := mustMachine(t, lockEntry(nil), machine.Selection{})
+	var got []string
+	for l := range m.Instances {
+		got = append(got, m.Instance(nil, machine.Label(l)).String())
+	}
+	want := "Grant(client=0) Grant(client=1) Restart " +
+		"Swap(client=0, how=red, x=true) Swap(client=0, how=green, x=true) " +
+		"Swap(client=1, how=red, x=true) Swap(client=1, how=green, x=true)"
+	if strings.Join(got, " ") != want {
+		t.Errorf("got %v, want %s", got, want)
+	}
+	if got := fmt.Sprint(m.Fairness); got != "[{Grant strong [Grant] *} {Restart weak [Restart] } {clients weak [Grant Swap] client}]" {
+		t.Errorf("got fairness %s", got)
+	}
+}
+
+// TestUnfairActions checks that an action declared as unfair has no fairness condition.
+func TestUnfairActions(t *testing.T) {
+	m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
+		s.Actions[0], s.Actions[1] = s.Actions[0].FairEach(model.Unfair), s.Actions[1].Fair(model.Unfair)
+		s.Fairness = nil
+	}), machine.Selection{})
+	if got := m.Conditions(); len(got) > 0 {
+		t.Errorf("got conditions %v, want none", got)
+	}
+}
+
+// TestFairnessOfInstances checks which instances belong to a fairness condition.
+func TestFairnessOfInstances(t *testing.T) {
+	for name, want := range map[string]string{
+		"Grant":                   "Grant(client=0) Grant(client=1)",
+		"Grant(client=1)":         "Grant(client=1)",
+		"Swap(how=red)":           "Swap(client=0, how=red, x=true) Swap(client=1, how=red, x=true)",
+		"Swap(client=0, x=true)":  "Swap(client=0, how=red, x=true) Swap(client=0, how=green, x=true)",
+		"Swap(how=red, x=true)":   "Swap(client=0, how=red, x=true) Swap(client=1, how=red, x=true)",
+		"Swap(client=1, how=red)": "Swap(client=1, how=red, x=true)",
+	} {
+		m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
+			s.Fairness = []model.Fairness{{Name: "some", Strength: model.Weak, Actions: []string{name}}}
+		}), machine.Selection{})
+		var got []string
+		for _, l := range m.Conditions()[len(m.Conditions())-1].Labels {
+			got = append(got, m.Instance(nil, l).String())
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: got %v, want %s", name, got, want)
+		}
+	}
+}
+
+// TestStepAgreesWithExpand compares Step with Expand in some states: the successors of
+// enabled instances, and the guards of the others.
+func TestStepAgreesWithExpand(t *testing.T) {
+	m := mustMachine(t, lockEntry(nil), machine.Selection{})
+	w, b := m.NewWorker(), m.NewBatch(1)
+	blocked := map[string]bool{}
+	s := m.Init[0]
+	for i := range 6 {
+		b.Truncate(0)
+		if f := w.Expand(s, b); f != nil {
+			t.Fatal(f)
+		}
+		made := map[machine.Label]string{}
+		for i, l := range b.Labels {
+			made[l] = string(b.State(i))
+		}
+		for l := range m.Instances {
+			next, why, f := w.Step(s, machine.Label(l))
+			if f != nil {
+				t.Fatal(f)
+			}
+			if string(next) != made[machine.Label(l)] || (why == "") != (made[machine.Label(l)] != "") {
+				t.Errorf("%s: got %x %q, want %x", m.Instance(nil, machine.Label(l)), next, why, made[machine.Label(l)])
+			}
+			blocked[why] = true
+		}
+		s = append([]byte(nil), b.State(i%b.Len())...)
+	}
+	for _, want := range []string{"free", "guard"} {
+		if !blocked[want] {
+			t.Errorf("no step was blocked by %q: %v", want, blocked)
+		}
+	}
+}
+
+func TestSelectionErrors(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		sel  machine.Selection
+		want string
+	}{
+		{"out of range", machine.Selection{Set: map[string]any{"clients": 9}}, "lock: clients=9: want 1 to 3"},
+		{"out of range by key", machine.Selection{Set: map[string]any{"lock.clients.max": 9}}, "lock: lock.clients.max=9: want 1 to 3"},
+		{"name and key", machine.Selection{Set: map[string]any{"clients": 2, "lock.clients.max": 2}}, "lock: lock.clients.max=2: clients is the same setting"},
+		{"no number", machine.Selection{Set: map[string]any{"clients": "two"}}, "lock: clients=two: want 1 to 3"},
+		{"no such choice", machine.Selection{Set: map[string]any{"paint": "blue"}}, "lock: paint=blue: want red|green"},
+		{"no such fix", machine.Selection{Fix: []string{"durabel"}}, "lock: no such fix: durabel; have on, off, complete, durable, slow"},
+		{"off and more", machine.Selection{Fix: []string{"off", "slow"}}, "lock: off: want it alone"},
+		{"a fix is no setting", machine.Selection{Set: map[string]any{"slow": "on"}}, "lock: no such setting: slow; have clients, fast, paint"},
+		{"no such scenario", machine.Selection{Scenario: "four"}, "lock: no such scenario: four; have three, wrong"},
+		{"wrong scenario", machine.Selection{Scenario: "wrong", Fix: []string{"on"}}, "lock: scenario wrong: clients=7: want 1 to 3"},
+		{"all at once", machine.Selection{Set: map[string]any{"clients": "0", "fats": "1"}, Fix: []string{"x"}},
+			"lock: clients=0: want 1 to 3\n" +
+				"lock: no such setting: fats; have clients, fast, paint\n" +
+				"lock: no such fix: x; have on, off, complete, durable, slow"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			_, err := lockEntry(nil).Machine(c.sel)
+			if err == nil || err.Error() != c.want {
+				t.Errorf("got %v\nwant %s", err, c.want)
+			}
+		})
+	}
+}
+
+// TestKey sets a setting by its configuration key, which replaces the value of the scenario.
+func TestKey(t *testing.T) {
+	m, err := lockEntry(nil).Machine(machine.Selection{Scenario: "three", Set: map[string]any{"lock.clients.max": 1}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range m.Config.Settings {
+		if s.Name == "clients" && (s.Value != "1" || s.Key != "lock.clients.max") {
+			t.Errorf("got %+v, want the value 1", s)
+		}
+	}
+}
+
+func TestSpecErrors(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		change func(*model.Spec[lock])
+		want   string
+	}{
+		{"action twice", func(s *model.Spec[lock]) { s.Actions = append(s.Actions, s.Actions[1]) }, "action Restart is declared twice"},
+		{"property twice", func(s *model.Spec[lock]) { s.Questions = s.Properties }, "property Mutex is declared twice"},
+		{"bad name", func(s *model.Spec[lock]) {
+			s.Actions[1] = model.Act("a b", func(*lock) bool { return true }, func(*lock) {})
+		}, `action name "a b": want a word`},
+		{"value twice", func(s *model.Spec[lock]) {
+			s.Actions[0] = model.Act1("Grant", model.Values("v", 1, 1), func(*lock, int) bool { return true }, func(*lock, int) {})
+			s.Fairness = nil
+		}, "action Grant: parameter v has the value 1 twice"},
+		{"values beyond the type", func(s *model.Spec[lock]) {
+			s.Actions[0] = model.Act1("Grant", model.Below[int8]("client", 200), func(*lock, int8) bool { return true }, func(*lock, int8) {})
+		}, "parameter client: the values 0 to 199 do not fit int8"},
+		{"values below the type", func(s *model.Spec[lock]) {
+			s.Actions[0] = model.Act1("Grant", model.Between[uint64]("client", -1, 1), func(*lock, uint64) bool { return true }, func(*lock, uint64) {})
+		}, "parameter client: the values -1 to 1 do not fit uint64"},
+		{"values beyond the named type", func(s *model.Spec[lock]) {
+			s.Actions[0] = model.Act2("Grant", model.Below[colour]("a", 1), model.Below[colour]("client", 257), func(*lock, colour, colour) bool { return true }, func(*lock, colour, colour) {})
+		}, "parameter client: the values 0 to 256 do not fit machine_test.colour, which has 8 bits"},
+		{"too many values", func(s *model.Spec[lock]) {
+			s.Actions[0] = model.Act1("Grant", model.Below[uint64]("client", math.MaxInt), func(*lock, uint64) bool { return true }, func(*lock, uint64) {})
+		}, "parameter client has more than 4194304 values"},
+		{"subsets beyond the type", func(s *model.Spec[lock]) {
+			s.Actions[0] = model.Act1("Grant", model.Subsets[uint8, uint8]("client", 9), func(*lock, model.Set[uint8, uint8]) bool { return true }, func(*lock, model.Set[uint8, uint8]) {})
+		}, "parameter client: sets of 9 members do not fit uint8"},
+		{"too many subsets", func(s *model.Spec[lock]) {
+			s.Actions[0] = model.Act1("Grant", model.Subsets[uint8, uint64]("client", 64), func(*lock, model.Set[uint8, uint64]) bool { return true }, func(*lock, model.Set[uint8, uint64]) {})
+		}, "parameter client has more than 4194304 values"},
+		{"too many instances", func(s *model.Spec[lock]) {
+			c := model.Below[uint8]("client", 200)
+			s.Actions[0] = model.Act3("Grant", c, c, c, func(_ *lock, _, _, _ uint8) bool { return true }, func(_ *lock, _, _, _ uint8) {}).FairEach(model.Weak)
+			s.Fairness = nil
+		}, "the actions have more than 4194304 instances"},
+		{"too many conditions", func(s *model.Spec[lock]) {
+			c := model.Below[uint8]("client", 100)
+			s.Actions[0] = model.Act3("Grant", c, c, c, func(_ *lock, _, _, _ uint8) bool { return true }, func(_ *lock, _, _, _ uint8) {}).FairEach(model.Weak)
+			s.Fairness = nil
+		}, "the actions have more than 4096 fairness conditions"},
+		{"too many and too few members", func(s *model.Spec[lock]) {
+			rename := func(*lock, *model.Renaming[uint8]) {}
+			s.Symmetry = []model.Symmetry[lock]{model.Interchangeable("a", 17, rename), model.Interchangeable("b", 0, rename)}
+		}, "symmetric set a has 17 members; want 1 to 16\nlock: symmetric set b has 0 members; want 1 to 16"},
+		{"fairness of nothing", func(s *model.Spec[lock]) { s.Fairness[0].Actions = []string{"Gone"} }, "fairness clients: no action Gone"},
+		{"fairness of a missing instance", func(s *model.Spec[lock]) { s.Fairness[0].Actions = []string{"Grant(client=9)"} }, "fairness clients: no instance Grant(client=9); want the form Grant(client=0)"},
+		{"fairness of an open instance", func(s *model.Spec[lock]) { s.Fairness[0].Actions = []string{"Grant(client=a"} }, "fairness clients: no action Grant(client=a"},
+		{"fairness per nothing", func(s *model.Spec[lock]) { s.Fairness[0].Per = "how" }, "fairness clients: action Grant has no parameter how"},
+		{"fairness per one of two", func(s *model.Spec[lock]) {
+			c := model.Below[uint8]("client", 2)
+			s.Actions[0] = model.Act2("Grant", c, c, func(*lock, uint8, uint8) bool { return true }, func(*lock, uint8, uint8) {})
+		}, "fairness clients: action Grant has 2 parameters client; want one"},
+		{"fairness without strength", func(s *model.Spec[lock]) { s.Fairness[0].Strength = model.Unfair }, "fairness clients has no strength; want Weak or Strong"},
+		{"fairness of unknown strength", func(s *model.Spec[lock]) { s.Fairness[0].Strength = 3 }, "fairness clients has no strength; want Weak or Strong"},
+		{"lane twice", func(s *model.Spec[lock]) { s.Story.Lanes = []string{"a", "a"} }, "lane a is declared twice"},
+		{"index without a parameter", func(s *model.Spec[lock]) {
+			from, to := model.Below[uint8]("from", 2), model.Below[uint8]("to", 2)
+			s.Actions = []model.Action[lock]{model.Act2("Grant", from, to, func(*lock, uint8, uint8) bool { return true }, func(*lock, uint8, uint8) {})}
+			s.Fairness = nil
+		}, `state field Holder: index:"client" must name the parameter of an action whose values are the indices; parameters: from, to`},
+		{"formula of too many predicates", func(s *model.Spec[lock]) {
+			f := model.Now(func(*lock) bool { return true })
+			for range 8 {
+				f = f.And(model.Now(func(*lock) bool { return true }))
+			}
+			s.Properties[0] = model.Temporal("All", f.Always())
+		}, "property All: the formula has 9 predicates, more than 8"},
+		{"panic", func(s *model.Spec[lock]) { panic("boom") }, "lock: build: boom"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			_, err := lockEntry(c.change).Machine(machine.Selection{})
+			var spec *machine.SpecError
+			if !errors.As(err, &spec) || !strings.Contains(err.Error(), c.want) {
+				t.Errorf("got %v, want a SpecError with %s", err, c.want)
+			}
+		})
+	}
+}
+
+func TestSettings(t *testing.T) {
+	m := mustMachine(t, lockEntry(nil), machine.Selection{Scenario: "three", Set: map[string]any{"paint": "green"}, Fix: []string{"on", "slow"}})
+	var got []string
+	for _, s := range m.Config.Settings {
+		got = append(got, s.Name+"="+s.Value)
+	}
+	if want := "clients=3 fast=true paint=green durable=on slow=on"; strings.Join(got, " ") != want {
+		t.Errorf("got %v, want %s", got, want)
+	}
+	on := mustMachine(t, lockEntry(nil), machine.Selection{Fix: []string{"on"}})
+	if got := fmt.Sprint(on.Config.Fixes()); got != "[durable]" {
+		t.Errorf("--fix on: got %s, want [durable]", got)
+	}
+}
+
+// TestElementsAreNamed names the elements of an array by a parameter. Actions have
+// different values for it, and the first action does not have all.
+func TestElementsAreNamed(t *testing.T) {
+	type state struct {
+		At [4]uint8 `index:"ballot"`
+	}
+	act := func(name string, p model.Param[colour]) model.Action[state] {
+		return model.Act1(name, p, func(*state, colour) bool { return true }, func(*state, colour) {})
+	}
+	m := mustMachine(t, model.Define("ballots", "", func(*model.Config) *model.Spec[state] {
+		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{
+			act("Second", model.Between[colour]("ballot", 1, 1)), act("Both", model.Below[colour]("ballot", 2)),
+		}}
+	}), machine.Selection{})
+	if got := fmt.Sprint(m.FieldNames()); got != "[At[red] At[green]]" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestTrace(t *testing.T) {
+	m := mustMachine(t, lockEntry(nil), machine.Selection{})
+	b := &machine.Behaviour{States: [][]byte{m.Init[0]}, Loop: -1}
+	w := m.NewWorker()
+	for _, l := range []machine.Label{1, 2, 0} {
+		next, _, _ := w.Step(b.States[len(b.States)-1], l)
+		b.Labels = append(b.Labels, l)
+		b.States = append(b.States, append([]byte(nil), next...))
+	}
+	if err := m.Replay(b); err != nil {
+		t.Fatal(err)
+	}
+	trace := m.Trace(b)
+	last := trace.Steps[3]
+	var fields []string
+	for _, f := range last.Fields {
+		fields = append(fields, fmt.Sprint(f.Name, "=", f.Value, f.Zero))
+	}
+	if got, want := strings.Join(fields, " "), "Holder[0]=truefalse Holder[1]=truefalse Granted=truefalse Inner.Hops=0true"; got != want {
+		t.Errorf("got fields %s, want %s", got, want)
+	}
+	if got := fmt.Sprint(last.String(), last.Lane, last.Messages); got != "Grant(client=0)server[{0 client granted false  false false} { client now true  false false}]" {
+		t.Errorf("got step %s", got)
+	}
+
+	b.Labels[2] = 1
+	if err := m.Replay(b); err == nil || err.Error() != "step 3: Grant(client=1): not holding is false" {
+		t.Errorf("replay with a wrong label: got %v", err)
+	}
+	b.Labels[2] = 0
+	b.States[3][0] = 0
+	if err := m.Replay(b); err == nil || err.Error() != "step 3: Grant(client=0) leads to another state" {
+		t.Errorf("replay with a wrong state: got %v", err)
+	}
+	b.States[0] = b.States[1]
+	if err := m.Replay(b); err == nil || err.Error() != "step 0: the first state is not initial" {
+		t.Errorf("replay with a wrong beginning: got %v", err)
+	}
+}
+
+func TestFaults(t *testing.T) {
+	full := func(s *lock) {
+		var q model.Seq[uint8, [1]uint8]
+		q.Push(1)
+		q.Push(2)
+	}
+	yes := func(*lock) bool { return true }
+	for _, c := range []struct {
+		name   string
+		action model.Action[lock]
+		kind   machine.FaultKind
+		want   string
+	}{
+		{"panicking effect", model.Act("A", yes, func(s *lock) { panic("boom") }), machine.Panicked, "A: panic: boom"},
+		{"panic of two lines", model.Act("A", yes, func(s *lock) { panic("boom\nboom \xff") }), machine.Panicked, `A: panic: boom\nboom \xff at `},
+		{"panicking guard", model.Act("A", func(s *lock) bool { panic("boom") }, full), machine.Panicked, "A: panic: boom"},
+		{"index out of range", model.Act1("A", model.Values("c", 7), func(s *lock, c int) bool { return s.Holder[c] }, func(*lock, int) {}),
+			machine.Panicked, "A(c=7): panic: index out of range [7] with length 3"},
+		{"full sequence", model.Act("A", yes, full), machine.SequenceFull, "A: Seq or Bag is full: the bound is 1"},
+		{"writing guard", model.Act("A", func(s *lock) bool { s.Granted = true; return true }, full), machine.SequenceFull, "A"},
+		{"writing guard alone", model.Act("A", func(s *lock) bool { s.Ghost++; return false }, full), machine.Writes, "guard of A"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
+				s.Actions, s.Fairness, s.Story.Draw = []model.Action[lock]{c.action}, nil, nil
+				noIndex(s)
+			}), machine.Selection{})
+			b := m.NewBatch(1)
+			f := m.NewWorker().Expand(m.Init[0], b)
+			if f == nil || f.Kind != c.kind || !strings.Contains(f.Error(), c.want) || b.Len() != 0 {
+				t.Errorf("got %v and %d successors, want %s: %s", f, b.Len(), c.kind, c.want)
+			}
+		})
+	}
+}
+
+// noIndex declares an action with the parameter that names the elements of Holder.
+func noIndex(s *model.Spec[lock]) {
+	s.Actions = append(s.Actions, model.Act1("Other", model.Below[uint8]("client", 2),
+		func(*lock, uint8) bool { return false }, func(*lock, uint8) {}))
+}
+
+// TestExpandAllocatesNothing checks that Expand does not allocate memory.
+func TestExpandAllocatesNothing(t *testing.T) {
+	m := mustMachine(t, lockEntry(nil), machine.Selection{})
+	w, b := m.NewWorker(), m.NewBatch(64)
+	s := m.Init[0]
+	properties := []int{0, 1}
+	if n := testing.AllocsPerRun(100, func() {
+		b.Truncate(0)
+		w.Expand(s, b)
+		w.Judge(s, properties)
+		w.Within(s)
+		w.Values(0, s)
+	}); n != 0 {
+		t.Errorf("got %v allocations for each expansion, want 0", n)
+	}
+}

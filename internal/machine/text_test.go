@@ -1,0 +1,46 @@
+package machine_test
+
+import (
+	"strings"
+	"testing"
+
+	"mc/internal/machine"
+	"mc/model"
+)
+
+func TestZerosArePrinted(t *testing.T) {
+	type client uint8
+	type vote struct {
+		Voter, Candidate client
+		Term             uint8
+		Granted          bool
+	}
+	if got, want := machine.Text(vote{Voter: 1}), "{Voter: 1, Candidate: 0, Term: 0, Granted: false}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	m, err := model.Define("votes", "", func(*model.Config) *model.Spec[vote] {
+		return &model.Spec[vote]{Init: []vote{{}}, Actions: []model.Action[vote]{model.Do("Stay", func(*vote) {})}}
+	}).Machine(machine.Selection{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := m.Fields(m.Init[0]); f[1].Zero || !f[2].Zero {
+		t.Errorf("got %+v, want that only the counter can be left out of an initial state", f)
+	}
+}
+
+// TestTruncatedParameter uses a parameter that does not fit its type outside of any action.
+func TestTruncatedParameter(t *testing.T) {
+	type state struct{ N uint8 }
+	_, err := model.Define("ports", "", func(*model.Config) *model.Spec[state] {
+		ports := model.Below[uint8]("port", 300)
+		low := func(*state) bool { return ports.Every(func(p uint8) bool { return int(p) < 256 }) }
+		return &model.Spec[state]{
+			Init: []state{{}}, Actions: []model.Action[state]{model.Do("Stay", func(*state) {})},
+			Properties: []model.Property[state]{model.Always("Low", low)},
+		}
+	}).Machine(machine.Selection{})
+	if err == nil || !strings.Contains(err.Error(), "the values 0 to 299 do not fit uint8") {
+		t.Errorf("got %v, want an error", err)
+	}
+}

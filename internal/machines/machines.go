@@ -1,0 +1,157 @@
+// Package machines provides specs for the tests of several engines.
+package machines
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"mc/internal/machine"
+	"mc/model"
+	"mc/model/guard"
+)
+
+// New returns the machine for a selection.
+func New(t testing.TB, e *model.Entry, sel machine.Selection) *machine.Machine {
+	t.Helper()
+	m, err := e.Machine(sel)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// Find returns the spec with the given name.
+func Find(t testing.TB, all []*model.Entry, name string) *model.Entry {
+	t.Helper()
+	i := slices.IndexFunc(all, func(e *model.Entry) bool { return e.Name == name })
+	if i < 0 {
+		t.Fatalf("no spec %s", name)
+	}
+	return all[i]
+}
+
+// Untimed returns the properties that are not temporal.
+func Untimed(m *machine.Machine) []int {
+	all := []int{}
+	for i, p := range m.Properties {
+		if !p.Kind.Temporal() {
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
+// Grid is a state of four counters that only go up. It has (side+1)^4 values.
+type Grid struct{ N [4]uint8 }
+
+// GridEntry returns a spec that increments each of four counters up to side. If change
+// is not nil, it can modify the spec.
+func GridEntry(side uint8, change func(*model.Spec[Grid])) *model.Entry {
+	return model.Define("grid", "counters", func(*model.Config) *model.Spec[Grid] {
+		s := &model.Spec[Grid]{
+			Init: []Grid{{}},
+			Actions: []model.Action[Grid]{model.Act1("Up", model.Below[uint8]("i", 4),
+				func(s *Grid, i uint8) bool { return s.N[i] < side },
+				func(s *Grid, i uint8) { s.N[i]++ })},
+			Properties: []model.Property[Grid]{
+				model.Always("InRange", func(s *Grid) bool { return s.N[0] <= side }),
+			},
+		}
+		if change != nil {
+			change(s)
+		}
+		return s
+	})
+}
+
+// Random is the state of a random machine: a number, and other fields after padding.
+type Random struct {
+	N uint16
+	B uint8
+	_ uint8
+	L int32
+}
+
+// RandomEntry returns the entry of a RandomSpec.
+func RandomEntry(r *rand.Rand) *model.Entry {
+	spec := RandomSpec(r)
+	return model.Define("random", "a random machine", func(*model.Config) *model.Spec[Random] { return spec })
+}
+
+// RandomSpec returns a spec made from random tables. It has up to three initial
+// states, actions with up to two parameters, up to three properties of each kind,
+// sometimes a bound, and sometimes terminal states.
+func RandomSpec(r *rand.Rand) *model.Spec[Random] {
+	n := 1 + r.IntN(1+r.IntN(60))
+	dense := r.Float64() * r.Float64()
+	chance := func(p float64) []bool {
+		b := make([]bool, n)
+		for i := range b {
+			b[i] = r.Float64() < p
+		}
+		return b
+	}
+	move := func() ([]bool, []uint16) {
+		to := make([]uint16, n)
+		for i := range to {
+			to[i] = uint16(r.IntN(n))
+		}
+		return chance(dense), to
+	}
+	set := func(s *Random, to uint16) { s.N, s.B, s.L = to, uint8(to*7), -int32(to) }
+	var actions []model.Action[Random]
+	for i := range 1 + r.IntN(3) {
+		on, to := move()
+		on2, to2 := move()
+		k := r.IntN(4)
+		param := model.Between[uint16]("k", 1, k)
+		actions = append(actions,
+			model.Act(fmt.Sprint("A", i), func(s *Random) bool { return on[s.N] }, func(s *Random) { set(s, to[s.N]) }),
+			model.Act1(fmt.Sprint("B", i), param,
+				func(s *Random, k uint16) bool { return on2[(s.N*k)%uint16(n)] },
+				func(s *Random, k uint16) { set(s, (to2[s.N]+k)%uint16(n)) }),
+			guard.Act2(fmt.Sprint("C", i), param, model.Values("v", true, false),
+				guard.All(
+					guard.If("a", func(s *Random, k uint16, v bool) bool { return on[(s.N+k)%uint16(n)] }),
+					guard.If("b", func(s *Random, k uint16, v bool) bool { return on2[s.N] == v })),
+				func(s *Random, k uint16, v bool) { set(s, to[(s.N+k)%uint16(n)]) }))
+	}
+	spec := &model.Spec[Random]{Actions: actions}
+	for range r.IntN(4) {
+		s := Random{}
+		set(&s, uint16(r.IntN(n)))
+		spec.Init = append(spec.Init, s)
+	}
+	add := func(name string, make func(name string) model.Property[Random]) {
+		for i := range r.IntN(4) {
+			spec.Properties = append(spec.Properties, make(fmt.Sprint(name, i)))
+		}
+	}
+	add("I", func(name string) model.Property[Random] {
+		p := chance(1 - r.Float64()*0.2)
+		return model.Always(name, func(s *Random) bool { return p[s.N] })
+	})
+	add("W", func(name string) model.Property[Random] {
+		p := chance(r.Float64() * 0.2)
+		return model.Reachable(name, func(s *Random) bool { return p[s.N] })
+	})
+	add("S", func(name string) model.Property[Random] {
+		p, q := chance(1-r.Float64()*0.3), chance(1-r.Float64()*0.3)
+		return model.EveryStep(name, func(s, t *Random) bool { return p[s.N] || q[t.N] })
+	})
+	add("D", model.DeadlockFree[Random])
+	r.Shuffle(len(spec.Properties), func(i, j int) {
+		spec.Properties[i], spec.Properties[j] = spec.Properties[j], spec.Properties[i]
+	})
+	if r.IntN(3) == 0 {
+		in := chance(0.9)
+		spec.Within = func(s *Random) bool { return in[s.N] }
+	}
+	if r.IntN(2) == 0 {
+		end := chance(0.3)
+		spec.Terminal = func(s *Random) bool { return end[s.N] }
+	}
+	return spec
+}

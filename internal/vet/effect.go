@@ -1,0 +1,184 @@
+package vet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"mc/internal/machine"
+	"mc/model"
+	"mc/model/story"
+)
+
+// Effect is the effect of a setting in one configuration.
+type Effect uint8
+
+// The effects.
+const (
+	Unknown  Effect = iota // no difference was found, but not all states were compared
+	NoEffect               // all values of the setting give the same state graph and properties
+	HasEffect
+)
+
+// comparedStates is the maximum number of states in which values of a setting are compared.
+const comparedStates = 10_000
+
+// EffectOf compares the values of a setting or fix in a configuration, step by step from the
+// initial states. It stops at the first difference, which is usually found after a few states.
+// It calls the spec's code, which may not return; when ctx ends, the effect is Unknown.
+func EffectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name string) Effect {
+	found := make(chan Effect, 1)
+	go func() {
+		effect := Unknown // also if the spec's code ends this goroutine
+		defer func() { found <- effect }()
+		effect = effectOf(ctx, e, sel, name)
+	}()
+	select {
+	case effect := <-found:
+		return effect
+	case <-ctx.Done():
+		return Unknown
+	}
+}
+
+// CheckSettings returns a machine.SelectionError for each setting in set that has no effect in any of
+// the scenarios, neither with the fixes nor without. A value that the setting has anyway is no
+// error. An empty name stands for the defaults.
+func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set story.Settings, fixes []string) error {
+	var errs []error
+	for _, name := range slices.Sorted(maps.Keys(set)) {
+		if slices.ContainsFunc(scenarios, func(scenario string) bool {
+			return isDefault(e, machine.Selection{Scenario: scenario, Set: set, Fix: fixes}, name) ||
+				EffectOf(ctx, e, machine.Selection{Scenario: scenario, Set: set, Fix: fixes}, name) != NoEffect ||
+				len(fixes) > 0 && EffectOf(ctx, e, machine.Selection{Scenario: scenario, Set: set}, name) != NoEffect
+		}) {
+			continue
+		}
+		problem := "has no effect"
+		if len(scenarios) > 1 {
+			problem += " in the scenarios " + strings.Join(scenarios, ", ")
+		} else if scenarios[0] != "" {
+			problem += " in scenario " + scenarios[0]
+		}
+		errs = append(errs, &machine.SelectionError{Spec: e.Name, Err: &machine.ValueError{
+			Kind: "setting", Value: fmt.Sprint(name, "=", set[name]), Problem: problem,
+		}})
+	}
+	return errors.Join(errs...)
+}
+
+// isDefault reports whether a selection gives a setting its default, or the value of the scenario.
+func isDefault(e *model.Entry, sel machine.Selection, name string) bool {
+	with, err := e.Machine(sel)
+	if err != nil {
+		return false
+	}
+	i := slices.IndexFunc(with.Config.Settings, func(s machine.Setting) bool { return s.Name == name || s.Key == name })
+	if i < 0 {
+		return false
+	}
+	given := with.Config.Settings[i]
+	sel.Set = maps.Clone(sel.Set)
+	delete(sel.Set, name)
+	without, err := e.Machine(sel)
+	return given.Value == given.Default || err == nil && slices.Contains(without.Config.Settings, given)
+}
+
+func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name string) Effect {
+	m, err := e.Machine(sel)
+	if err != nil {
+		return Unknown
+	}
+	i := slices.IndexFunc(m.Config.Settings, func(s machine.Setting) bool { return s.Name == name || s.Key == name })
+	if i < 0 {
+		return Unknown
+	}
+	var others []*evaluation
+	for _, value := range Values(m, i) {
+		if value == m.Config.Settings[i].Value {
+			continue
+		}
+		other, err := e.Machine(Changed(m, sel, i, value))
+		if err != nil || outline(other) != outline(m) { // with an error, the other settings do not allow this value
+			return HasEffect
+		}
+		others = append(others, newEvaluation(other, other.NewWorker()))
+	}
+	own, states := newEvaluation(m, m.NewWorker()), m.NewTree(m.Init...)
+	for v := range own.w.Reach(states) {
+		own.of(v.State)
+		for _, other := range others {
+			if !own.equal(other.of(v.State)) {
+				return HasEffect
+			}
+		}
+		if states.Len() > comparedStates || ctx.Err() != nil {
+			return Unknown
+		}
+	}
+	return NoEffect
+}
+
+// outline returns the initial states, the fairness, and the names of the actions and properties as text.
+func outline(m *machine.Machine) string {
+	text := fmt.Sprint(m.Init, m.Fairness)
+	for _, a := range m.Actions {
+		text += " " + a.Name
+	}
+	for _, p := range m.Properties {
+		text += fmt.Sprint(" ", p.Name, p.Kind, p.Question)
+	}
+	return text
+}
+
+// equal reports whether two machines do the same. It compares actions, because labels depend on the settings.
+func (e *evaluation) equal(o *evaluation) bool {
+	return e.within == o.within && e.ends == o.ends && slices.Equal(e.truths, o.truths) && slices.Equal(e.steps.Words(), o.steps.Words()) &&
+		slices.EqualFunc(e.steps.Labels, o.steps.Labels, func(a, b machine.Label) bool { return e.m.ActionOf(a) == o.m.ActionOf(b) }) &&
+		slices.EqualFunc(e.faults, o.faults, func(f, g *machine.Fault) bool { return f.Error() == g.Error() })
+}
+
+// Values returns the values to try for the i-th setting of m, beginning with the default: all if
+// they are listed, otherwise the limits of the range and some neighbours.
+func Values(m *machine.Machine, i int) []string {
+	s, r := m.Config.Settings[i], m.Ranges[i]
+	all := []string{s.Default}
+	others := r.Values
+	if others == nil {
+		def, _ := strconv.Atoi(s.Default)
+		for _, n := range []int{r.Min, r.Min + 1, def - 1, def + 1, r.Max} {
+			if r.Min <= n && n <= r.Max {
+				others = append(others, strconv.Itoa(n))
+			}
+		}
+	}
+	for _, value := range others {
+		if !slices.Contains(all, value) {
+			all = append(all, value)
+		}
+	}
+	return all
+}
+
+// Changed returns the selection that created m, with another value of its i-th setting.
+func Changed(m *machine.Machine, sel machine.Selection, i int, value string) machine.Selection {
+	s := m.Config.Settings[i]
+	if !s.Fix {
+		sel.Set = maps.Clone(sel.Set)
+		if sel.Set == nil {
+			sel.Set = map[string]any{}
+		}
+		delete(sel.Set, s.Key)
+		sel.Set[s.Name] = value
+		return sel
+	}
+	sel.Fix = slices.DeleteFunc(m.Config.Fixes(), func(name string) bool { return name == s.Name })
+	if value == "on" {
+		sel.Fix = append(sel.Fix, s.Name)
+	}
+	return sel
+}

@@ -1,0 +1,215 @@
+package vet
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+)
+
+// Budget limits the sample states of each configuration.
+type Budget struct {
+	States int // states to explore breadth-first; 0 means 2,000
+	Walks  int // random walks; 0 means 20
+	Steps  int // steps of each walk; 0 means 200
+	Seed   uint64
+}
+
+// Filled returns the budget with defaults in place of zeros.
+func (b Budget) Filled() Budget {
+	return Budget{cmp.Or(b.States, 2000), cmp.Or(b.Walks, 20), cmp.Or(b.Steps, 200), b.Seed}
+}
+
+const (
+	maxOrders = 1 << 14 // of members, to find the representative of a state; with more, renaming is not checked
+	drawings  = 5       // how often the drawing of an instance is checked
+)
+
+// samples looks for errors that a search may miss: code that is not deterministic, renamings that do not commute
+// with the actions, and drawings that fail.
+func (v *vetting) samples() {
+	v.o.Progress("single states")
+	for _, t := range v.trials {
+		x := &sampler{vetting: v, m: t.m, w: t.m.NewWorker(), random: rand.New(rand.NewPCG(v.o.Budget.Seed, 1)), drawn: map[machine.Label]int{}}
+		x.w.StopWhen(func(tried int) bool { return tried > maxOrders })
+		x.guarantees, x.first, x.second = x.m.Safety(x.m.Asked(nil)), newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
+		x.values()
+		x.sample(v.o.Budget)
+	}
+}
+
+// sampler checks states of one machine.
+type sampler struct {
+	*vetting
+	m             *machine.Machine
+	w             *machine.Worker
+	random        *rand.Rand
+	drawn         map[machine.Label]int
+	guarantees    []int         // those that a search with symmetry judges
+	first, second *evaluation   // of the current state
+	earlier       []*evaluation // of some states before
+}
+
+// sample checks the states near the initial ones, and those of random walks.
+func (x *sampler) sample(b Budget) {
+	for v := range x.w.Reach(x.m.NewTree(x.m.Init...)) {
+		if v.At == b.States || x.ctx.Err() != nil {
+			break
+		}
+		x.check(v.State)
+	}
+	for range b.Walks {
+		s := x.m.Init[x.random.IntN(len(x.m.Init))]
+		for range b.Steps {
+			steps := x.check(s)
+			if steps.Len() == 0 || x.ctx.Err() != nil {
+				break
+			}
+			s = slices.Clone(steps.State(x.random.IntN(steps.Len())))
+		}
+	}
+	for _, e := range slices.Backward(x.earlier) { // results may depend on the time or on earlier calls
+		x.repeat(e)
+	}
+}
+
+// check checks a state and the steps from it, and returns these.
+func (x *sampler) check(s []byte) *machine.Batch {
+	e := x.first.of(s)
+	for _, f := range e.faults {
+		x.fault(x.m, *f, "")
+	}
+	if err := x.m.PictureError(s); err != nil {
+		x.fail(x.e.Location(), "%v", err)
+	}
+	if len(e.faults) > 0 || !x.repeat(e) || !e.within {
+		return e.steps
+	}
+	for i, l := range e.steps.Labels {
+		if alone, _, _ := x.w.Step(s, l); !slices.Equal(alone, e.steps.State(i)) {
+			x.unsteadyStep(l)
+		}
+		if x.drawn[l]++; x.drawn[l] <= drawings {
+			x.drawing(s, e.steps.State(i), l)
+		}
+	}
+	if f := x.m.CheckSymmetry(x.w, s, x.guarantees, 1, x.random); f != nil && f != machine.Stopped {
+		x.fault(x.m, *f, "")
+	}
+	x.compareArguments(x.m, e.steps)
+	if x.random.IntN(4) == 0 {
+		x.earlier, x.first = append(x.earlier, e), newEvaluation(x.m, x.w)
+	}
+	return e.steps
+}
+
+// repeat evaluates a state again and reports whether the result is the same.
+func (x *sampler) repeat(was *evaluation) bool {
+	is := x.second.of(was.state)
+	if l, differs := machine.FirstDifference(was.steps, 0, is.steps); differs {
+		x.unsteadyStep(l)
+		return false
+	}
+	for p := range is.truths {
+		if is.truths[p] != was.truths[p] {
+			x.fault(x.m, *x.m.FaultIn(&machine.Call{Kind: machine.CallProperty, Property: p}, machine.NotAFunction, "it was true and false of one state"), "")
+		}
+	}
+	return slices.Equal(is.truths, was.truths)
+}
+
+func (x *sampler) unsteadyStep(l machine.Label) {
+	x.fault(x.m, machine.Fault{Kind: machine.NotAFunction, Call: &machine.Call{Label: l}, What: "expanding one state twice gave different successors"}, "")
+}
+
+// values checks the names of the parameters' values.
+func (x *sampler) values() {
+	for i := range x.m.Actions {
+		a := &x.m.Actions[i]
+		for _, d := range a.Params {
+			for _, v := range d.Values {
+				if panicked(v) {
+					x.fail(a.Location(), "action %s: parameter %s: its String method panics: %s", a.Name, d.Name, v)
+				}
+			}
+		}
+	}
+}
+
+// drawing checks the drawing of a step and the text of its states.
+func (x *sampler) drawing(s, t []byte, l machine.Label) {
+	a := &x.m.Actions[x.m.ActionOf(l)]
+	if f := x.m.DrawFault(s, t, l); f != nil {
+		x.fail(a.Location(), "%s: %s", a.Name, f)
+		return
+	}
+	trace := x.m.Trace(&machine.Behaviour{States: [][]byte{s, t}, Labels: []machine.Label{l}, Loop: -1})
+	step := trace.Steps[1]
+	have := strings.Join(x.m.Lanes, ", ")
+	if !slices.Contains(x.m.Lanes, step.Lane) {
+		x.fail(a.Location(), "%s is drawn on lane %q; have %s", step.Action, step.Lane, have)
+	}
+	for _, msg := range step.Messages {
+		if msg.To != "" && !slices.Contains(x.m.Lanes, msg.To) {
+			x.fail(a.Location(), "%s sends to lane %q; have %s", step.Action, msg.To, have)
+		}
+	}
+	for _, f := range step.Fields {
+		if panicked(f.Value) {
+			x.fail(x.e.Location(), "field %s: its String method panics: %s", f.Name, f.Value)
+		}
+	}
+}
+
+// panicked reports whether package fmt printed a panic of a String method, as its documentation
+// describes.
+func panicked(text string) bool { return strings.Contains(text, "(PANIC=") }
+
+// evaluation has the results of all functions of a spec in one state.
+type evaluation struct {
+	m *machine.Machine
+	w *machine.Worker
+
+	state  []byte
+	within bool
+	ends   bool           // whether there is no step, and a behaviour may end here
+	steps  *machine.Batch // to other states
+	truths []uint64       // by property: the values of its predicates, or a hash of the steps that violate it
+	faults []*machine.Fault
+}
+
+func newEvaluation(m *machine.Machine, w *machine.Worker) *evaluation {
+	return &evaluation{m: m, w: w, steps: m.NewBatch(4), truths: make([]uint64, len(m.Properties))}
+}
+
+// of evaluates a state, in place of the last one, and returns e.
+func (e *evaluation) of(s []byte) *evaluation {
+	m, w := e.m, e.w
+	e.state, e.within, e.ends, e.faults = s, false, false, nil
+	note := func(f *machine.Fault) {
+		if f != nil {
+			e.faults = append(e.faults, f)
+		}
+	}
+	within, fault := w.Successors(s, e.steps)
+	note(fault)
+	e.steps.Truncate(e.steps.Sift(0, 0, e.steps.Len(), s))
+	if within {
+		terminal, fault := w.Terminal(s)
+		note(fault)
+		e.within, e.ends = true, terminal && e.steps.Len() == 0
+	}
+	for p := range m.Properties {
+		values, fault := w.Values(p, s)
+		note(fault)
+		e.truths[p] = uint64(values)
+		for i := 0; i < e.steps.Len() && m.Properties[p].Step != nil; i++ {
+			violated, fault := w.JudgeStep(s, e.steps.State(i), []int{p})
+			note(fault)
+			e.truths[p] = 31*e.truths[p] + uint64(violated+1)
+		}
+	}
+	return e
+}

@@ -1,0 +1,96 @@
+package vet
+
+import (
+	"iter"
+	"strings"
+
+	"mc/checker"
+	"mc/internal/machine"
+)
+
+// trialStates is the maximum number of states in searches for trying settings and parameters.
+const trialStates = 20_000
+
+// settingsOf returns the settings of a machine that are not at their defaults, as text.
+func settingsOf(m *machine.Machine) string {
+	var set []string
+	for _, s := range m.Config.Settings {
+		if s.Value != s.Default {
+			set = append(set, s.Name+"="+s.Value)
+		}
+	}
+	return strings.Join(set, " ")
+}
+
+// settingFaults searches with each other value of each setting and reports the first fault, which
+// the defaults do not have.
+func (v *vetting) settingFaults() {
+	t, o := v.trials[0], v.options()
+	o.MaxStates, o.Properties = min(trialStates, v.o.MaxStates), []int{}
+	for i, s := range t.m.Config.Settings {
+		v.o.Progress("values of " + s.Name)
+		for _, value := range Values(t.m, i) {
+			m, err := v.e.Machine(Changed(t.m, t.Selection, i, value))
+			if err != nil || value == s.Value {
+				continue
+			}
+			if r, err := checker.Check(v.ctx, m, o); err == nil && r.Fault != nil {
+				v.fault(m, *r.Fault.Fault, ", with "+settingsOf(m))
+				v.res.Hangs = !r.Returns()
+				return
+			}
+		}
+	}
+}
+
+// idleSettings reports settings without effect.
+func (v *vetting) idleSettings() {
+	m := v.trials[0].m
+	for i, s := range m.Config.Settings {
+		v.o.Progress("setting " + s.Name)
+		what := "setting"
+		if s.Fix {
+			what = "fix"
+		}
+		tried := map[Effect]bool{}
+		for sel := range v.variants(i) {
+			effect := EffectOf(v.ctx, v.e, sel, s.Name)
+			if tried[effect] = true; effect == HasEffect || v.ctx.Err() != nil {
+				break
+			}
+		}
+		switch {
+		case tried[HasEffect] || v.ctx.Err() != nil:
+		case tried[NoEffect]:
+			v.report(s.Site.Location(), "%s %s has no effect: the values %s give the same states and verdicts",
+				what, s.Name, strings.Join(Values(m, i), ", "))
+		default:
+			v.incomplete("%s %s was not tried: all scenarios are too large; add a smaller one", what, s.Name)
+		}
+	}
+}
+
+// variants yields configurations in which the i-th setting may have an effect: all trials, and
+// the default scenarios with another value of one more setting, since many settings only matter
+// together.
+func (v *vetting) variants(i int) iter.Seq[machine.Selection] {
+	return func(yield func(machine.Selection) bool) {
+		for _, t := range v.trials {
+			if !yield(t.Selection) {
+				return
+			}
+		}
+		for _, t := range v.trials {
+			if !t.Default {
+				continue
+			}
+			for j := range t.m.Config.Settings {
+				for _, value := range Values(t.m, j) {
+					if j != i && !yield(Changed(t.m, t.Selection, j, value)) {
+						return
+					}
+				}
+			}
+		}
+	}
+}

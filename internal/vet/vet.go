@@ -1,0 +1,304 @@
+// Package vet finds errors in specs, for mc vet and modeltest.Run. It searches the default scenarios,
+// evaluates sample states of all configurations (sample.go), and tries the settings (settings.go).
+//
+// It reports actions that are never enabled, witnesses that are never reached and
+// properties that hold vacuously, but only if the state spaces were searched
+// completely. It reports a setting without effect only after trying its values in all
+// configurations that the spec mentions, and together with changes of another setting.
+package vet
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"mc/checker"
+	"mc/internal/machine"
+	"mc/model"
+)
+
+// Options limit the work. The zero value selects the defaults.
+type Options struct {
+	Workers   int
+	MaxStates uint64 // per search; 0 means 5,000,000
+	MaxMemory int64
+	// StepTimeout is the same as in checker.Options. If a call of the spec does not
+	// end, vetting stops.
+	StepTimeout time.Duration
+	Budget      Budget
+	Settings    bool // also look for settings without effect, which can take long
+	// Progress, if not nil, is called with a description of each part of the work.
+	Progress func(what string)
+}
+
+// Finding is an error at a line of the spec.
+type Finding struct {
+	machine.Location
+	Text string `json:"text"`           // one sentence
+	Hint bool   `json:"hint,omitempty"` // it may be as intended
+}
+
+// Result is the result of vetting one spec.
+type Result struct {
+	Findings []Finding // sorted by location, then text
+	// Incomplete lists the checks that were not completed, with the reason.
+	Incomplete []string
+	// Hangs reports whether a call of the spec's code did not return. It may still be running.
+	Hangs bool
+}
+
+// Spec checks a spec. When ctx ends, it returns what it has found.
+func Spec(ctx context.Context, e *model.Entry, o Options) *Result {
+	o.MaxStates, o.Budget = cmp.Or(o.MaxStates, 5_000_000), o.Budget.Filled()
+	if o.Progress == nil {
+		o.Progress = func(string) {}
+	}
+	v := &vetting{ctx: ctx, e: e, o: o, found: map[Finding]bool{}, unsteady: map[machine.Location]Finding{}, matters: map[parameter]bool{}}
+	v.run()
+	for f := range v.found {
+		if cause, has := v.unsteady[f.Location]; !has || f == cause {
+			v.res.Findings = append(v.res.Findings, f)
+		}
+	}
+	slices.SortFunc(v.res.Findings, func(a, b Finding) int {
+		return cmp.Or(strings.Compare(a.File, b.File), a.Line-b.Line, strings.Compare(a.Text, b.Text))
+	})
+	return &v.res
+}
+
+// vetting is the state of one call of Spec.
+type vetting struct {
+	ctx    context.Context
+	e      *model.Entry
+	o      Options
+	trials []trial
+
+	res    Result
+	found  map[Finding]bool
+	faulty bool // whether the code of the spec fails
+	// unsteady has the findings about code that is not deterministic. Others at the same place are consequences.
+	unsteady map[machine.Location]Finding
+	matters  map[parameter]bool // for actions that were enabled: whether the value has made a difference
+}
+
+// trial is a configuration that the spec mentions.
+type trial struct {
+	machine.Case
+	m *machine.Machine
+}
+
+func (v *vetting) run() {
+	// The searches come before the samples, because they notice calls that do not return.
+	checks := []func(){v.searches, v.samples}
+	if v.o.Settings {
+		checks = append(checks, v.settingFaults, v.idleParameters, v.idleSettings)
+	}
+	v.build()
+	v.claims()
+	for i, check := range checks {
+		switch check(); {
+		case v.res.Hangs:
+			v.incomplete("other checks were skipped: a step does not return")
+		case v.ctx.Err() != nil:
+			v.incomplete("%v, so other checks were skipped", context.Cause(v.ctx))
+		case v.faulty && i > 0: // a search stops at its first fault, and the samples find more
+			v.incomplete("other checks were skipped: the spec is at fault")
+		default:
+			continue
+		}
+		return
+	}
+}
+
+// report adds a finding.
+func (v *vetting) report(at machine.Location, format string, a ...any) {
+	v.found[Finding{Location: at, Text: fmt.Sprintf(format, a...)}] = true
+}
+
+// fail adds a finding about code that fails.
+func (v *vetting) fail(at machine.Location, format string, a ...any) {
+	v.faulty = true
+	v.report(at, format, a...)
+}
+
+// fault reports a fault at the action, property or spec that caused it. The text leaves out the arguments
+// of the action, so that it is the same in all states.
+func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
+	at := v.e.Location()
+	switch c := f.Call; {
+	case c == nil:
+	case c.Kind == machine.CallProperty:
+		at = m.Properties[c.Property].Location()
+	case c.Kind == machine.CallStep:
+		a := &m.Actions[m.ActionOf(c.Label)]
+		at, f.Where = a.Location(), "action "+a.Name
+		if f.Kind == machine.Writes {
+			f.Where = "guard of " + a.Name
+		}
+	}
+	found := Finding{Location: at, Text: f.Error() + suffix}
+	v.found[found], v.faulty = true, true
+	if f.Kind == machine.NotAFunction {
+		v.unsteady[at] = found
+	}
+}
+
+func (v *vetting) incomplete(format string, a ...any) {
+	v.res.Incomplete = append(v.res.Incomplete, fmt.Sprintf(format, a...))
+}
+
+// build adds a trial for each configuration, unless an earlier one has the same settings and is searched as well.
+func (v *vetting) build() {
+	for _, c := range v.e.Cases() {
+		m, err := v.e.Machine(c.Selection)
+		switch {
+		case err != nil:
+			v.fail(v.e.Location(), "%s", unnamed(err))
+		case len(m.Init) == 0:
+			v.fail(v.e.Location(), "no initial state")
+		case !slices.ContainsFunc(v.trials, func(t trial) bool { return (t.Default || !c.Default) && settingsOf(t.m) == settingsOf(m) }):
+			v.trials = append(v.trials, trial{c, m})
+		}
+	}
+}
+
+// unnamed returns the text of an error of Entry.Machine without the name of the spec.
+func unnamed(err error) string {
+	if all, ok := err.(interface{ Unwrap() []error }); ok {
+		var texts []string
+		for _, one := range all.Unwrap() {
+			texts = append(texts, unnamed(one))
+		}
+		return strings.Join(texts, "; ")
+	}
+	if spec := new(machine.SpecError); errors.As(err, &spec) {
+		return unnamed(spec.Err)
+	}
+	if selection := new(machine.SelectionError); errors.As(err, &selection) {
+		return unnamed(selection.Err)
+	}
+	return err.Error()
+}
+
+// claims reports claims about properties that do not exist, and fixes that no claim uses.
+func (v *vetting) claims() {
+	var fixes []string
+	for _, claim := range v.e.Claims {
+		for _, c := range claim.Cases {
+			fixes = append(fixes, c.Fix...)
+			for _, sel := range c.Selections() {
+				m, err := v.e.Machine(sel) // build has reported the error
+				for _, name := range c.Properties() {
+					if err == nil && m.Property(name) < 0 {
+						v.fail(v.e.Location(), "claim %s: no property %s", claim.ID, name)
+					}
+				}
+			}
+		}
+	}
+	if len(v.e.Claims) == 0 || len(v.trials) == 0 {
+		return
+	}
+	for _, s := range v.trials[0].m.Config.Settings {
+		if s.Fix && !slices.Contains(fixes, s.Name) && !(s.Part && slices.Contains(fixes, "on")) {
+			v.report(s.Site.Location(), "fix %s is not part of any claim, so its effect is not checked", s.Name)
+		}
+	}
+}
+
+// searches searches the default scenarios and reports what happens in none of them.
+func (v *vetting) searches() {
+	never, refuted := map[string]machine.Location{}, map[string]bool{} // by the text of the finding
+	suspect := func(at machine.Location, text string, happens bool) {
+		never[text], refuted[text] = at, refuted[text] || happens
+	}
+	trials := slices.DeleteFunc(slices.Clone(v.trials), func(t trial) bool { return !t.Default })
+	changes := map[string]bool{} // for each action that is taken: whether it changes a state
+	witness, whole := false, !v.faulty
+	for _, t := range trials {
+		witness = witness || slices.ContainsFunc(t.m.Properties, func(p machine.Property) bool { return p.Kind == machine.Witness })
+		v.o.Progress(strings.TrimSpace("scenario " + t.Scenario))
+		// The search for the guarantees ends when they are decided, so a second one covers the actions.
+		cover := v.options()
+		cover.Properties, cover.NoCoverage, cover.Coverage = []int{}, false, true
+		for _, o := range []checker.Options{v.options(), cover} {
+			r := v.search(t, o)
+			if r == nil {
+				whole = false
+				break
+			}
+			for _, c := range r.Actions {
+				suspect(t.m.Actions[t.m.Action(c.Action)].Location(), "action "+c.Action+" is never enabled", c.Steps > 0)
+				if c.Steps > 0 {
+					changes[c.Action] = changes[c.Action] || c.Enabled > 0
+				}
+			}
+			for _, res := range r.Results {
+				suspect(res.Location, res.Property+" is never reached", res.Verdict != machine.Unreachable)
+				suspect(res.Location, "property "+res.Property+" holds vacuously: its antecedent is never true", !res.Vacuous)
+			}
+		}
+		if v.res.Hangs {
+			return
+		}
+	}
+	if !witness && len(trials) > 0 {
+		v.found[Finding{v.e.Location(), "add a Reachable property, to see that the interesting states occur", true}] = true
+	}
+	for action, changed := range changes {
+		if whole && !changed { // a read is such an action, so this is only a hint
+			m := trials[slices.IndexFunc(trials, func(t trial) bool { return t.m.Action(action) >= 0 })].m
+			v.found[Finding{m.Actions[m.Action(action)].Location(), "action " + action + " changes no state " + where(trials...), true}] = true
+		}
+	}
+	for text, at := range never {
+		if whole && !refuted[text] {
+			v.report(at, "%s %s", text, where(trials...))
+		}
+	}
+}
+
+func (v *vetting) options() checker.Options {
+	return checker.Options{
+		Workers: v.o.Workers, MaxStates: v.o.MaxStates, MaxMemory: v.o.MaxMemory, StepTimeout: v.o.StepTimeout,
+		NoCoverage: true, Behaviours: []int{},
+	}
+}
+
+// search returns the result of a search. If that is not complete, it reports the reason and returns nil.
+func (v *vetting) search(t trial, o checker.Options) *machine.Run {
+	r, err := checker.Check(v.ctx, t.m, o)
+	switch {
+	case err != nil:
+		v.incomplete("%v", err)
+	case r.Fault != nil:
+		v.fault(t.m, *r.Fault.Fault, "")
+		v.res.Hangs = !r.Returns()
+	case r.Incomplete != "":
+		v.incomplete("cannot check what is never enabled, reached or true %s: %s", where(t), r.Incomplete)
+	default:
+		return r
+	}
+	return nil
+}
+
+// where names the scenarios of some trials for the text of a finding.
+func where(trials ...trial) string {
+	var names []string
+	for _, t := range trials {
+		if s := t.Scenario; s != "" && !slices.Contains(names, s) {
+			names = append(names, s)
+		}
+	}
+	switch len(names) {
+	case 0:
+		return "in the default configuration"
+	case 1:
+		return "in scenario " + names[0]
+	}
+	return "in the scenarios " + strings.Join(names, ", ")
+}

@@ -1,0 +1,393 @@
+package modeltest
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mc/internal/conform"
+	"mc/internal/machine"
+)
+
+// pause stands for a step in which the test waits for internal actions of the system.
+const pause = ^machine.Label(0)
+
+// behaviour is a behaviour of the system and what the spec says about it.
+type behaviour struct {
+	*driver
+	script                 // what the test did
+	taken    []observation // what the system did; the first one is its start
+	allowed  *conform.Follower
+	failure  *failure        // nil if the spec allows all of it
+	options  []machine.Label // of replay: the steps that the test could have taken next
+	scripted bool            // whether the test, and not fairness, says which internal steps to wait for
+	rests    bool            // whether the system did not change during the last pause, and nothing followed
+
+	limit     time.Duration // for each call
+	calling   atomic.Value  // the name of the last call into the system
+	ended     chan *failure
+	abandoned bool // whether a call took too long, so that nobody waits for the end
+}
+
+// observation is a step of the system, or none after a pause, and the state after it.
+type observation struct {
+	conform.Event
+	state snapshot // nil if unknown
+}
+
+// snapshot is the part of the state of a system that is compared.
+type snapshot interface {
+	conform.Reading
+	equal(other snapshot) bool
+}
+
+func (d *driver) observation(state snapshot, step ...machine.Instance) observation {
+	return observation{conform.Event{Steps: step, Reading: state}, state}
+}
+
+func (b *behaviour) last() observation { return b.taken[len(b.taken)-1] }
+
+// took reports whether an observation has a certain step from a state.
+func (d *driver) took(o observation, state []byte, l machine.Label) bool {
+	return o.Steps != nil && slices.Contains(d.spec.Labels(state, o.Steps[0]), l)
+}
+
+// reading is the state of a system in Go.
+type reading struct {
+	*driver
+	state []byte
+}
+
+func (d *driver) viewed(state []byte) []byte {
+	if d.view == nil {
+		return state
+	}
+	return d.view(state)
+}
+
+func (r *reading) Fits(state []byte) bool { return string(r.viewed(state)) == string(r.state) }
+
+func (r *reading) equal(other snapshot) bool {
+	return string(r.state) == string(other.(*reading).state)
+}
+
+func (r *reading) Differences(state []byte) []machine.Difference {
+	all := machine.Differences(r.m.Fields(r.viewed(state)), r.m.Fields(r.state))
+	if len(all) == 0 && !r.Fits(state) {
+		all = append(all, machine.Difference{Name: "a field that is not shown", Want: "another value", Got: "one value"})
+	}
+	return all
+}
+
+// failure describes what the system did and the spec does not allow.
+type failure struct {
+	kind   failureKind
+	where  string // the call that failed, if any
+	detail string // several lines
+}
+
+type failureKind string
+
+const (
+	differs    failureKind = "is in a state that the spec does not allow"
+	impossible failureKind = "takes a step that the spec does not allow"
+	refuses    failureKind = "returns an error, but the spec allows the step"
+	declines   failureKind = "is declined, but the spec allows the step"
+	breaks     failureKind = "gets no answer"
+	panics     failureKind = "panics"
+	hangs      failureKind = "does not return"
+	waits      failureKind = "waits forever"
+	freezes    failureKind = "stops the clock of testing/synctest"
+	stops      failureKind = "fails the test"
+	exits      failureKind = "ends its goroutine"
+	specFails  failureKind = "cannot be compared with the spec"
+)
+
+// failureOf returns the failure of a call that returned err, or nil.
+func failureOf(call string, err error) *failure {
+	if err == nil {
+		return nil
+	}
+	f := &failure{kind: refuses, where: call, detail: err.Error()}
+	switch err.(type) {
+	case *protocolError:
+		f.kind = breaks
+	case declinedError:
+		f.kind = declines
+	}
+	return f
+}
+
+// slow reports whether the failure is that nothing happened before a timeout.
+func (k failureKind) slow() bool { return k == hangs || k == waits }
+
+// play runs a new system. The function next returns the next step of the test, or false at the end.
+//
+// The system runs on a goroutine of its own, so that play returns if a call hangs.
+func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)) *behaviour {
+	b := &behaviour{driver: d, script: script{initial: initial}, allowed: d.spec.Restart(d.m.Init[initial]), limit: d.timeout, ended: make(chan *failure, 2)}
+	if d.remote != nil {
+		b.limit += d.remote.timeout + 2*exitTimeout // the process has a timeout of its own, which says more
+	}
+	d.playing.Store(b)
+	go func() {
+		t := &systemT{TB: d.t}
+		t.ctx, t.cancel = context.WithCancel(d.t.Context())
+		defer b.finish(t)
+		b.run(t, next)
+	}()
+	b.failure = <-b.ended
+	return b
+}
+
+// run starts the system and takes the steps.
+func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool)) {
+	var sys reflect.Value
+	start := "New"
+	if b.remote != nil {
+		start = resetAction
+	}
+	b.attempt(t, start, func() (err error) {
+		sys, err = b.start(t, b.m.Init[b.initial])
+		return err
+	})
+	b.observe(b.settled(t, sys))
+	for b.failure == nil {
+		l, ok := next(b)
+		if !ok {
+			break
+		}
+		b.steps = append(b.steps, l)
+		if l == pause {
+			b.wait(t, sys)
+			continue
+		}
+		b.rests = false
+		r := b.request(b.allowed.State(0), l)
+		by := r.Instance
+		b.attempt(t, r.String(), func() (err error) {
+			by, err = r.perform(sys)
+			return err
+		})
+		b.observe(b.settled(t, sys, by), by)
+	}
+	for b.read != nil && !b.scripted && b.failure == nil {
+		if _, gone := b.allowed.Due(); !gone {
+			return
+		}
+		b.wait(t, sys)
+	}
+}
+
+// wait lets time pass until the system changes. The system may also stay as it is, unless a step is due.
+func (b *behaviour) wait(t *systemT, sys reflect.Value) {
+	due, gone := b.allowed.Due()
+	limit := b.glance
+	switch { // the system may need the timeout for each state in which it can be before the test sees a change
+	case b.scripted:
+		limit = b.timeout
+	case len(due) > 0 && b.read != nil:
+		limit = b.timeout * time.Duration(b.allowed.Fitting())
+	case len(due) > 0:
+		limit = b.timeout * time.Duration(b.allowed.Possible())
+	}
+	before := b.last().state
+	const shortest = 100 * time.Microsecond
+	state, passed, nap := before, time.Duration(0), shortest
+	unchanged := func() bool { return state == nil || state.equal(before) }
+	for passed < limit && unchanged() && b.failure == nil {
+		b.call(t, "a goroutine of the system", func() { time.Sleep(nap) })
+		if b.waited != nil && b.failure == nil {
+			b.call(t, "Wait", func() { b.waited(sys) })
+		}
+		state = b.look(t, sys)
+		passed += nap
+		nap = min(2*nap, max(shortest, min(limit, b.timeout)/16)) // or call would take it for a hang
+		if b.remote != nil {
+			nap = min(nap, pollInterval)
+		}
+	}
+	b.rests = unchanged()
+	if b.bubble == "" {
+		b.pauses -= passed
+	} else if b.rests { // other pauses take almost no real time
+		b.pauses -= b.glance
+	}
+	b.observe(state)
+	switch {
+	case b.failure != nil || !b.rests || b.scripted:
+	case b.read != nil && gone:
+		b.failure = &failure{kind: waits, detail: fmt.Sprintf("Nothing changed for %v. If the system is only slow, set Adapter.Timeout.", limit)}
+	case b.read == nil && len(due) > 0:
+		b.allowed.Rest()
+	}
+}
+
+// mayPause reports whether it makes sense to wait for the system.
+func (b *behaviour) mayPause() bool {
+	return b.allowed.Possible() > b.allowed.Fitting() && !b.rests && b.pauses > 0 && (b.read != nil || b.bubble != "")
+}
+
+// possible reports whether the test can take a step now, whichever state the system is in.
+func (b *behaviour) possible(l machine.Label) bool {
+	return b.allowed.Certain(b.request(b.allowed.State(0), l).Instance)
+}
+
+// enabled returns the steps that the test can take in a state of the spec.
+func (d *driver) enabled(state []byte) []machine.Label {
+	_, _ = d.eval.Successors(state, d.batch)
+	return slices.DeleteFunc(slices.Clone(d.batch.Labels), func(l machine.Label) bool { return !d.performs(l) })
+}
+
+// look reads the state of the system. It returns nil if states are not compared.
+func (b *behaviour) look(t *systemT, sys reflect.Value) (state snapshot) {
+	if b.read != nil && b.failure == nil {
+		b.attempt(t, "Read", func() (err error) {
+			state, err = b.read(sys)
+			return err
+		})
+	}
+	return state
+}
+
+// pollInterval is the longest time between two readings of a process while the test waits for it.
+const pollInterval = 50 * time.Millisecond
+
+// settled reads the state of the system after a step, until it fits or ProcessAdapter.Settle has passed.
+func (b *behaviour) settled(t *systemT, sys reflect.Value, step ...machine.Instance) snapshot {
+	state := b.look(t, sys)
+	if b.remote == nil || b.remote.settle <= 0 {
+		return state
+	}
+	for until := time.Now().Add(b.remote.settle); b.failure == nil && time.Now().Before(until); {
+		if state.Fits(b.allowed.Closest(b.observation(state, step...).Event)) {
+			break
+		}
+		time.Sleep(pollInterval)
+		state = b.look(t, sys)
+	}
+	return state
+}
+
+// attempt is call for a function whose error is a failure.
+func (b *behaviour) attempt(t *systemT, what string, f func() error) {
+	var err error
+	b.call(t, what, func() { err = f() })
+	if b.failure == nil {
+		b.failure = failureOf(what, err)
+	}
+}
+
+// observe compares a step and the state after it with the spec.
+func (b *behaviour) observe(state snapshot, step ...machine.Instance) {
+	if b.failure != nil {
+		return
+	}
+	o := b.observation(state, step...)
+	b.taken = append(b.taken, o)
+	ok, err := b.allowed.Step(o.Event)
+	switch {
+	case err != nil:
+		b.failure = &failure{kind: specFails, detail: err.Error()}
+	case !ok && state == nil:
+		b.failure = &failure{kind: impossible}
+	case !ok:
+		b.failure = &failure{kind: differs}
+	}
+}
+
+// call calls the system. In a bubble, it also waits until all goroutines of the system wait, so that equal
+// steps have equal results.
+func (b *behaviour) call(t *systemT, what string, f func()) {
+	b.calling.Store(what)
+	timeout := time.AfterFunc(b.limit, func() { b.ended <- &failure{kind: hangs, where: what, detail: fmt.Sprintf("after %v", b.limit)} })
+	returned := false
+	defer func() {
+		r := recover()
+		if b.abandoned = !timeout.Stop() || b.abandoned; b.abandoned {
+			runtime.Goexit()
+		}
+		b.progress.Add(1)
+		switch {
+		case b.failure != nil:
+		case r != nil:
+			b.failure = &failure{kind: panics, where: what, detail: fmt.Sprintf("%v\n%s", r, frames(string(debug.Stack())))}
+		case t.Failed():
+			b.failure = &failure{kind: stops, where: what, detail: t.text()}
+		case !returned:
+			b.failure = &failure{kind: exits, where: what}
+		}
+	}()
+	f()
+	if b.bubble != "" {
+		synctest.Wait()
+	}
+	returned = true
+}
+
+// finish ends the behaviour: it calls the functions that were passed to Cleanup.
+func (b *behaviour) finish(t *systemT) {
+	defer func() { // also if one of them ends the goroutine
+		if !b.abandoned {
+			b.ended <- b.failure
+		}
+	}()
+	t.cancel()
+	for len(t.cleanups) > 0 {
+		f := t.cleanups[len(t.cleanups)-1]
+		t.cleanups = t.cleanups[:len(t.cleanups)-1]
+		b.call(t, "Cleanup", f)
+	}
+	b.call(t, "a goroutine of the system", func() {}) // notices a failure since the last call
+}
+
+// systemT is the testing.TB of one behaviour. A failure ends the behaviour, but not the test.
+type systemT struct {
+	testing.TB
+	ctx      context.Context
+	cancel   context.CancelFunc
+	cleanups []func()
+
+	failed   atomic.Bool
+	mu       sync.Mutex
+	messages []string
+}
+
+func (t *systemT) Context() context.Context { return t.ctx }
+func (t *systemT) Cleanup(f func())         { t.cleanups = append(t.cleanups, f) }
+
+func (t *systemT) note(failed bool, text string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.failed.CompareAndSwap(false, failed)
+	if text = strings.TrimSuffix(text, "\n"); text != "" {
+		t.messages = append(t.messages, text)
+	}
+}
+
+// text returns the messages of the test.
+func (t *systemT) text() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return strings.Join(t.messages, "\n")
+}
+
+func (t *systemT) Failed() bool                      { return t.failed.Load() }
+func (t *systemT) Helper()                           {}
+func (t *systemT) Log(args ...any)                   { t.note(false, fmt.Sprintln(args...)) }
+func (t *systemT) Logf(format string, args ...any)   { t.note(false, fmt.Sprintf(format, args...)) }
+func (t *systemT) Fail()                             { t.note(true, "") }
+func (t *systemT) Error(args ...any)                 { t.note(true, fmt.Sprintln(args...)) }
+func (t *systemT) Errorf(format string, args ...any) { t.note(true, fmt.Sprintf(format, args...)) }
+func (t *systemT) FailNow()                          { t.Fail(); runtime.Goexit() }
+func (t *systemT) Fatal(args ...any)                 { t.Error(args...); runtime.Goexit() }
+func (t *systemT) Fatalf(format string, args ...any) { t.Errorf(format, args...); runtime.Goexit() }

@@ -1,0 +1,329 @@
+package modeltest
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"mc/internal/machine"
+	"mc/model"
+)
+
+// Concurrent is a randomized linearizability test, with the adapter that [Drive] uses. It leads the system to a state
+// of the spec, makes two or more calls that are possible there on goroutines of their own, and repeats that for many
+// states and groups of calls. Some order of the calls that agrees with real time must explain what they return and
+// the state after them (Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990).
+// A call may block longer than Adapter.Timeout only if Adapter.Waits has its action and the spec does not allow the
+// step in the end.
+//
+// If this is not so, Concurrent looks for fewer calls that fail, and ends the test with their history, the stack
+// of each blocked call, and a command that repeats these calls. It also fails if it could not check any run.
+//
+// A test that passes proves nothing: it logs the number of runs, and the system may fail under a schedule that
+// did not occur. Rare schedules are far more likely with the command [mc/modeltest/yields]; without it, the
+// log says so.
+//
+// The clock is real, and Adapter.Read must be safe for concurrent use. Calls that block are never released. A panic
+// on a goroutine that the system has started ends the process. Concurrent changes GOMAXPROCS while it runs, so
+// its calls in parallel tests take turns.
+func Concurrent[Sys, S any](t testing.TB, e *model.Entry, a Adapter[Sys, S]) {
+	t.Helper()
+	c := &concurrent{driver: a.newDriver(t, e), wanted: cmp.Or(max(a.Runs, 0), defaultRuns)}
+	if c.bubble != "" {
+		t.Fatal("Concurrent cannot run within testing/synctest")
+	}
+	if a.Runs <= 0 {
+		c.patience = defaultPatience
+	}
+	groups := c.groups(os.Getenv(repeatVariable))
+	if len(groups) == 0 {
+		t.Fatalf("%s: no two calls are possible at once, so nothing was checked", e.Name)
+	}
+	exclusive.Lock()
+	defer exclusive.Unlock()
+	r, f := c.stress(groups, c.wanted, c.patience, c.timeout)
+	if f != nil {
+		runs := c.runs
+		r, f = c.shrink(groups, r, f)
+		t.Fatalf("%s: %s\n  Run %d was the first to fail. %s\n", e.Name, r.report(f), runs, indented(c.command(r.script)))
+	}
+	if c.runs == c.missed {
+		t.Fatalf("%s: the system never reached a state in which calls are possible at once, so nothing was checked", e.Name)
+	}
+	t.Logf("%s: %s", e.Name, c.summary(groups))
+	if a.Read == nil {
+		t.Logf("%s: without Read, no state was compared: only errors, panics and blocked calls were checked", e.Name)
+	}
+}
+
+// exclusive is held to change GOMAXPROCS and yieldHook.
+var exclusive sync.Mutex
+
+// Limits of a test.
+const (
+	defaultRuns     = 20_000
+	defaultPatience = 30 * time.Second // for all of them
+	maxGroups       = 1000
+	maxGoroutines   = 10_000 // that runs have left behind
+	maxMisses       = 10     // of a group that has never been reached
+)
+
+// concurrent runs groups of calls.
+type concurrent struct {
+	*driver
+	wanted   int           // number of runs
+	patience time.Duration // after which no run begins; 0 for no limit
+
+	runs     int
+	missed   int           // runs in which the system chose a way to another state
+	overlaps int           // runs in which calls overlapped
+	napped   time.Duration // the time for which the test has chosen to wait for calls
+	cut      string        // why there were fewer runs than wanted
+}
+
+// group is a script with its calls prepared.
+type group struct {
+	script
+	before, atOnce []request
+	state          []byte // between them
+
+	checked, misses int
+	possible        map[string]bool // by state: whether the calls can begin there
+	linearizable    map[string]bool // outcomes that the spec is known to allow
+}
+
+// groups returns the smallest groups of calls, or only the one in a value of repeatVariable.
+func (c *concurrent) groups(repeat string) (all []*group) {
+	c.t.Helper()
+	if repeat != "" {
+		return []*group{c.group(c.parse(repeat, true))}
+	}
+	for s := range c.choose(c.explore()) {
+		all = append(all, c.group(s))
+		if len(all) == maxGroups {
+			break
+		}
+	}
+	return all
+}
+
+func (c *concurrent) group(s script) *group {
+	c.t.Helper()
+	g := &group{script: s, state: c.m.Init[s.initial], possible: map[string]bool{}, linearizable: map[string]bool{}}
+	for i, l := range s.steps {
+		if c.performs(l) {
+			g.before = append(g.before, c.request(g.state, l))
+		}
+		next, _, _ := c.eval.Step(g.state, l)
+		if next == nil {
+			c.t.Fatalf("%s: the spec does not allow step %d", repeatVariable, i+1)
+		}
+		g.state = slices.Clone(next)
+	}
+	g.atOnce = c.requests(g.state, s.calls)
+	return g
+}
+
+func (c *concurrent) requests(state []byte, labels []machine.Label) (all []request) {
+	for _, l := range labels {
+		all = append(all, c.request(state, l))
+	}
+	return all
+}
+
+// stress runs the groups in turn until one fails, and gives calls the limit to return. It begins on one
+// processor, where runs are cheap and do not depend on the load of the machine. Without yields, goroutines only
+// switch there when they block, so most runs are on several.
+func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Duration) (*trial, *fault) {
+	procs := runtime.GOMAXPROCS(1)
+	defer runtime.GOMAXPROCS(procs)
+	share := 0.25 // of the runs and the time that is for one processor
+	if yieldsLinked {
+		share = 0.75
+	}
+	start, napped, others, parallel := time.Now(), c.napped, runtime.NumGoroutine(), false
+	groups = slices.Clone(groups)
+	for i := 0; i < runs && len(groups) > 0; i++ {
+		progress := float64(i) / float64(runs)
+		if patience > 0 {
+			// Waiting for the system counts more than other time, which a busy machine stretches.
+			spent := max(6*(c.napped-napped), time.Since(start))
+			progress = max(progress, float64(spent)/float64(patience))
+		}
+		switch {
+		case progress >= 1:
+			c.cut = "There was no time for more; see Adapter.Runs."
+			return nil, nil
+		case runtime.NumGoroutine()-others > maxGoroutines:
+			c.cut = fmt.Sprintf("The runs ended because they left %d goroutines behind.", maxGoroutines)
+			return nil, nil
+		case progress >= share && !parallel && runtime.NumCPU() > 1:
+			runtime.GOMAXPROCS(max(procs, 2))
+			parallel = true
+		}
+		at := i % len(groups)
+		r := &trial{concurrent: c, group: groups[at]}
+		if f := r.run(parallel, limit); f != nil {
+			return r, f
+		}
+		if r.checked == 0 && r.misses >= maxMisses {
+			groups = slices.Delete(groups, at, at+1)
+		}
+	}
+	return nil, nil
+}
+
+// shrink returns a failure of the smallest group that fails within a fraction of the runs.
+func (c *concurrent) shrink(groups []*group, r *trial, f *fault) (*trial, *fault) {
+	size := func(g *group) int { return len(g.steps) + len(g.calls) }
+	smaller := func(than *group) []*group {
+		return slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return size(g) >= size(than) })
+	}
+	// To save time, calls get only a part of the timeout. The last candidate gets all of it.
+	best, candidate := r, f
+	for {
+		next, fault := c.stress(smaller(best.group), c.wanted/4, defaultPatience/6, c.timeout/20)
+		if fault == nil {
+			break
+		}
+		best, candidate = next, fault
+	}
+	if best != r && !candidate.final {
+		candidate = best.await(c.timeout)
+	}
+	if candidate == nil {
+		return r, f // it was only slow
+	}
+	return best, candidate
+}
+
+// summary describes what was checked.
+func (c *concurrent) summary(groups []*group) string {
+	checked := len(slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return g.checked == 0 }))
+	lines := []string{
+		fmt.Sprintf("no failure in %d runs of %d groups of up to %d calls", c.runs-c.missed, checked, c.atOnce),
+		fmt.Sprintf("Calls overlapped in %d runs. Other schedules may fail.", c.overlaps),
+	}
+	if c.missed > 0 {
+		lines = append(lines, fmt.Sprintf("In %d more runs, the system did not reach the state for the calls.", c.missed))
+	}
+	if c.cut != "" {
+		lines = append(lines, c.cut)
+	}
+	if !yieldsLinked {
+		lines = append(lines, "The code has no yields, so rare schedules hardly ever occur. To add them:",
+			"  "+indented(withYields("", c.testArguments())))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// indented indents all lines but the first for a report.
+func indented(text string) string { return strings.ReplaceAll(text, "\n", "\n  ") }
+
+// choose yields groups of calls: first those with few steps and calls in total.
+func (c *concurrent) choose(s *space) iter.Seq[script] {
+	paths := make([]script, s.states.Len())
+	for i := range paths {
+		paths[i].initial = i
+		if by, from := s.states.Step(i); from >= 0 {
+			paths[i] = script{initial: paths[from].initial, steps: append(slices.Clip(paths[from].steps), by)}
+		}
+	}
+	return func(yield func(script) bool) {
+		for total := 2; total <= len(paths[len(paths)-1].steps)+c.atOnce; total++ {
+			for i, g := range paths {
+				size, state := total-len(g.steps), s.states.State(i)
+				if size >= 2 && size <= c.atOnce && !combine(nil, c.callable(state), size, func(calls []machine.Label) bool {
+					g.calls = calls
+					return c.sameCaller(state, calls) || !c.possibleAtOnce(state, c.requests(state, calls)) || yield(g)
+				}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// combine yields chosen with each choice of n more elements, which may be equal. It returns false if yield does.
+func combine(chosen, from []machine.Label, n int, yield func([]machine.Label) bool) bool {
+	if n == 0 {
+		return yield(chosen)
+	}
+	for i, l := range from {
+		if !combine(append(slices.Clip(chosen), l), from[i:], n-1, yield) {
+			return false
+		}
+	}
+	return true
+}
+
+// callable returns the calls that can begin in a state. Each is the first instance with its arguments.
+func (c *concurrent) callable(state []byte) (all []machine.Label) {
+	steps := c.enabled(state)
+	for i, a := range c.m.Actions {
+		if c.actions[i].waits && !a.Excluded {
+			steps = append(steps, c.spec.Labels(state, machine.Instance{Action: a.Name})...)
+		}
+	}
+	for _, l := range steps {
+		if same := c.spec.Labels(state, c.request(state, l).Instance); len(same) > 0 && !slices.Contains(all, same[0]) {
+			all = append(all, same[0])
+		}
+	}
+	return all
+}
+
+// sameCaller reports whether two of the calls have the same value for Adapter.Caller.
+func (c *concurrent) sameCaller(state []byte, labels []machine.Label) bool {
+	callers := map[machine.Arg]bool{}
+	for _, l := range labels {
+		for _, a := range c.m.Instance(state, l).Args {
+			if callers[a] {
+				return true
+			}
+			callers[a] = a.Name == c.by
+		}
+	}
+	return false
+}
+
+// possibleAtOnce reports whether the spec allows the calls in any order, except for those that may have to wait,
+// and whether all of them return in some order.
+func (c *concurrent) possibleAtOnce(state []byte, calls []request) bool {
+	// after[set] has the states after the calls in a set of bits. Smaller sets are complete first.
+	after := []*machine.Tree{c.m.NewTree(state)}
+	for len(after) < 1<<len(calls) {
+		after = append(after, c.m.NewTree())
+	}
+	for set, states := range after {
+		for at := 0; at < states.Len(); at++ {
+			if within, fault := c.eval.Successors(states.State(at), c.batch); !within || fault != nil {
+				return false
+			}
+			add := func(to *machine.Tree, by func(machine.Label) bool) (enabled bool) {
+				for n, l := range c.batch.Labels {
+					if by(l) {
+						to.Add(c.batch.State(n), l, at)
+						enabled = true
+					}
+				}
+				return enabled
+			}
+			add(states, c.spec.Internal)
+			for i, call := range calls {
+				steps := c.spec.Labels(states.State(at), call.Instance)
+				if set>>i&1 == 0 && !add(after[set|1<<i], func(l machine.Label) bool { return slices.Contains(steps, l) }) && !call.waits {
+					return false
+				}
+			}
+		}
+	}
+	return after[len(after)-1].Len() > 0
+}

@@ -1,0 +1,328 @@
+package modeltest
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+)
+
+// cover takes each step of the spec on the system, up to the budget, and then walks at random.
+func (d *driver) cover() Coverage {
+	d.t.Helper()
+	s := d.explore()
+	behaviours := 0
+	try := func(initial int, next func(*behaviour) (machine.Label, bool)) {
+		d.t.Helper()
+		b := d.play(initial, next)
+		switch {
+		case b.failure == nil:
+		case d.remote == nil:
+			d.t.Fatal(d.describe(d.shrink(b, s)))
+		case b.failure.kind == breaks || b.failure.kind == hangs || b.failure.kind == specFails:
+			s.reportDifferences(false)
+			d.t.Fatal(d.describe(shrunk{behaviour: b}))
+		default:
+			s.record(b)
+		}
+		behaviours++
+		s.count(b)
+	}
+	for limit := int64(coverCalls * d.budget.States); d.progress.Load() < limit; {
+		initial, before := s.start(), s.tries
+		if initial < 0 {
+			break
+		}
+		try(initial, s.next)
+		if s.tries == before {
+			s.done[initial] = true // the system chooses not to go on from there
+		}
+	}
+	for range d.budget.Walks {
+		try(s.random.IntN(len(d.m.Init)), s.walk)
+	}
+	if d.remote != nil {
+		s.recordNoChoice()
+		s.reportDifferences(s.whole)
+	}
+	c := s.coverage()
+	d.t.Logf("%s: %s", d.entry.Name, s.summary(c, behaviours))
+	if d.remote != nil && c.Agree == 0 {
+		d.t.Errorf("%s: no transition agrees, so nothing was checked", d.entry.Name)
+	}
+	return c
+}
+
+// coverCalls limits the number of calls that cover a state space: so many for each state.
+const coverCalls = 100
+
+// space is the part of the state space that a test covers.
+type space struct {
+	*driver
+	states *machine.Tree
+	steps  [][]edge // by state; nil if the state was not expanded
+	whole  bool     // whether all states were expanded
+	random *rand.Rand
+
+	tries  int             // number of attempts to take an edge
+	most   int             // maximum number of failed attempts for each edge
+	plan   []*edge         // the next steps to an edge that was not taken
+	tried  *edge           // the last edge of the plan that the test has tried, or nil
+	waited map[string]bool // steps and states after which the test has waited for a step that was due
+	seen   map[int]bool    // actions of the spec that explained a step
+
+	done  []bool  // by state: whether no open edge can be reached from it
+	came  []*edge // by state: how the last search reached it
+	queue []int   // the states that the last search reached
+
+	found   map[difference][]*edge    // with a process: the edges at which each kind of difference occurred
+	example map[difference]*behaviour // the shortest behaviour so far
+}
+
+// edge is a step that the test can perform, or an internal step.
+type edge struct {
+	by       machine.Label
+	from, to int
+	internal bool
+	failed   int // attempts
+	taken    bool
+	differs  bool       // whether the system differed after it, on any path
+	declined *behaviour // in which the system chose otherwise, or nil
+}
+
+// explore searches the state space breadth-first, up to the budget. It ends the test if the spec has a fault.
+func (d *driver) explore() *space {
+	d.t.Helper()
+	s := &space{driver: d, states: d.m.NewTree(d.m.Init...),
+		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[string]bool{}, seen: map[int]bool{}, most: 1,
+		found: map[difference][]*edge{}, example: map[difference]*behaviour{}}
+	if !d.predictable() {
+		s.most = 5
+	}
+	w := d.m.Only(func(action string) bool { return !slices.Contains(d.skip, action) }).NewWorker()
+	for v := range w.Reach(s.states) {
+		if v.Fault != nil {
+			d.t.Fatal(v.Fault)
+		}
+		s.steps = append(s.steps, make([][]edge, s.states.Len()-len(s.steps))...)
+		for i, l := range v.Steps.Labels {
+			s.steps[v.At] = append(s.steps[v.At], edge{by: l, from: v.At, to: v.To[i], internal: !d.performs(l)})
+		}
+		if v.At+1 == d.budget.States {
+			break
+		}
+	}
+	s.done, s.came = make([]bool, len(s.steps)), make([]*edge, len(s.steps))
+	s.whole = s.states.Len() <= d.budget.States
+	return s
+}
+
+// initials returns the numbers of the initial states.
+func (s *space) initials() (all []int) {
+	for i := range s.m.Init {
+		all = append(all, i)
+	}
+	return all
+}
+
+// start returns an initial state from which an open edge can be reached, or -1.
+func (s *space) start() int {
+	s.tried = nil
+	for i := range s.m.Init {
+		s.plan = s.pathToOpen(i)
+		if s.plan != nil {
+			return i
+		}
+	}
+	return -1
+}
+
+// open reports whether the test should try to take an edge.
+func (s *space) open(e *edge) bool { return !e.internal && !e.taken && e.failed < s.most }
+
+// pathToOpen returns the shortest path from a state that ends with an open edge, or nil.
+func (s *space) pathToOpen(from int) []*edge {
+	if s.done[from] {
+		return nil
+	}
+	path := s.search(s.open, s.done, from)
+	if path == nil {
+		// Edges never open again, so later searches can leave these states out.
+		for _, state := range s.queue {
+			s.done[state] = true
+		}
+	}
+	return path
+}
+
+// path returns the shortest path from one of some states that ends with a certain edge, or nil.
+func (s *space) path(found func(*edge) bool, from ...int) []*edge {
+	return s.search(found, nil, from...)
+}
+
+// search is path without the states to avoid, which may be nil. It leaves the states that it reached in s.queue.
+func (s *space) search(found func(*edge) bool, avoid []bool, from ...int) (path []*edge) {
+	for _, state := range s.queue {
+		s.came[state] = nil
+	}
+	root := new(edge)
+	s.queue = append(s.queue[:0], from...)
+	for _, state := range from {
+		s.came[state] = root
+	}
+	for at := 0; at < len(s.queue); at++ {
+		edges := s.steps[s.queue[at]]
+		for i := range edges {
+			e := &edges[i]
+			if found(e) {
+				for ; e != root; e = s.came[e.from] {
+					path = append(path, e)
+				}
+				slices.Reverse(path)
+				return path
+			}
+			if s.came[e.to] == nil && e.failed < s.most && (avoid == nil || !avoid[e.to]) {
+				s.came[e.to], s.queue = e, append(s.queue, e.to)
+			}
+		}
+	}
+	return nil
+}
+
+// mustWait reports whether a step of the system is due after a step of the test that has not led to this
+// state before. The system may hang only after certain steps.
+func (s *space) mustWait(b *behaviour) bool {
+	if due, _ := b.allowed.Due(); len(due) == 0 || !b.mayPause() {
+		return false
+	}
+	last := fmt.Sprint(b.last().Steps, b.allowed.State(0))
+	before := s.waited[last]
+	s.waited[last] = true
+	return !before
+}
+
+// next returns the next step of a behaviour that covers new edges.
+func (s *space) next(b *behaviour) (machine.Label, bool) {
+	at, known := s.states.Index(b.allowed.State(0))
+	if len(s.plan) > 0 && s.plan[0].from != at {
+		s.plan = nil // the system chose another way
+	}
+	if e := s.tried; e != nil && known && e.to == at && (e.internal || s.took(b.last(), s.states.State(e.from), e.by)) {
+		e.failed--
+		e.taken = true
+	}
+	s.tried = nil
+	if s.mustWait(b) {
+		return pause, true
+	}
+	for known {
+		if len(s.plan) == 0 {
+			s.plan = s.pathToOpen(at)
+			if len(s.plan) == 0 {
+				break
+			}
+		}
+		if s.remote != nil && s.remote.ahead && len(s.remote.sent) == 0 {
+			s.sendAhead()
+		}
+		e := s.plan[0]
+		e.failed++ // until the next call
+		s.tries++
+		s.plan, s.tried = s.plan[1:], e
+		switch {
+		case !e.internal && b.possible(e.by):
+			return e.by, true
+		case b.mayPause(): // the system must take a step, or the step may be possible after one
+			return pause, true
+		}
+		s.plan, s.tried = nil, nil
+	}
+	return 0, false
+}
+
+// sendAhead extends the plan to the end of the behaviour, as if the system agreed, and sends its steps at once.
+func (s *space) sendAhead() {
+	const maxSteps = 64 // their requests fit into a pipe
+	planned := map[*edge]bool{}
+	for more := s.plan; more != nil && len(s.plan) < maxSteps; {
+		last := more[len(more)-1]
+		planned[last] = true
+		more = s.search(func(e *edge) bool { return s.open(e) && !planned[e] }, s.done, last.to)
+		s.plan = append(s.plan, more...)
+	}
+	var requests []string
+	for _, e := range s.plan[:min(len(s.plan), maxSteps)] {
+		requests = append(requests, stepRequest(s.request(s.states.State(e.from), e.by).Instance))
+	}
+	s.remote.sendAhead(requests)
+}
+
+// walk returns the next step of a random walk.
+func (s *space) walk(b *behaviour) (machine.Label, bool) {
+	if len(b.steps) == b.budget.Steps {
+		return 0, false
+	}
+	if s.mustWait(b) || b.mayPause() && s.random.IntN(2) == 0 {
+		return pause, true
+	}
+	steps := s.enabled(b.allowed.State(s.random.IntN(b.allowed.Possible())))
+	for _, i := range s.random.Perm(len(steps)) {
+		if b.possible(steps[i]) {
+			return steps[i], true
+		}
+	}
+	return pause, b.mayPause()
+}
+
+// count records what a behaviour has covered.
+func (s *space) count(b *behaviour) {
+	known := b.allowed.Behaviour()
+	for i, l := range known.Labels {
+		s.seen[s.m.ActionOf(l)] = true
+		if at, has := s.states.Index(known.States[i]); has {
+			for j := range s.steps[at] {
+				if e := &s.steps[at][j]; e.by == l {
+					e.taken = true
+				}
+			}
+		}
+	}
+}
+
+// summary describes what was covered.
+func (s *space) summary(c Coverage, behaviours int) string {
+	var never []string
+	for i, a := range s.m.Actions {
+		if !s.seen[i] && !a.Excluded && !slices.Contains(s.skip, a.Name) {
+			never = append(never, a.Name)
+		}
+	}
+	pairs := map[string]bool{} // whether an action was taken while an internal one was possible
+	for _, e := range slices.Concat(s.steps...) {
+		for _, other := range s.steps[e.from] {
+			if a, b := s.m.ActionOf(e.by), s.m.ActionOf(other.by); !e.internal && other.internal && s.seen[a] && s.seen[b] {
+				name := s.m.Actions[a].Name + " before " + s.m.Actions[b].Name
+				pairs[name] = pairs[name] || e.taken
+			}
+		}
+	}
+	never = append(never, slices.DeleteFunc(slices.Sorted(maps.Keys(pairs)), func(name string) bool { return pairs[name] })...)
+	of := "the spec"
+	if !s.whole {
+		of = fmt.Sprintf("the first %d states of the spec", s.budget.States)
+	}
+	text := fmt.Sprintf("took %d of %d steps of %s in %d behaviours", c.Agree, c.Transitions, of, behaviours)
+	if s.remote != nil && c.rest() != "" {
+		text += "; " + c.rest()
+	}
+	if len(never) > 0 {
+		text += "; never: " + strings.Join(never, ", ")
+	}
+	if len(s.skip) > 0 {
+		text += "; skipped: " + strings.Join(s.skip, ", ")
+	}
+	return text
+}

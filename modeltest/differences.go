@@ -1,0 +1,232 @@
+package modeltest
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+)
+
+// resetAction stands for the start of a system where an action is expected.
+const resetAction = "reset"
+
+// difference is a kind of difference between a spec and a system in another process.
+type difference struct {
+	action string
+	fields string // sorted, without their owners, separated by ", "
+}
+
+func (k difference) String() string { return k.action + ": " + k.fields }
+
+// difference returns the kind of the failure of b. For Go systems, all failures are of the same kind.
+func (b *behaviour) difference() difference {
+	if b.remote == nil {
+		return difference{}
+	}
+	k := difference{action: resetAction}
+	for _, l := range b.steps {
+		if l != pause {
+			k.action = b.m.Actions[b.m.ActionOf(l)].Name
+		}
+	}
+	switch b.failure.kind {
+	case refuses:
+		k.fields = "error"
+	case declines:
+		k.fields = "declined"
+	case differs:
+		closest := b.allowed.Closest(b.last().Event)
+		var names []string
+		for _, d := range b.last().Reading.Differences(closest) {
+			name, _, _ := strings.Cut(d.Name[strings.LastIndex(d.Name, ".")+1:], "[")
+			names = append(names, name)
+		}
+		slices.Sort(names)
+		k.fields = strings.Join(slices.Compact(names), ", ")
+	default:
+		k.fields = string(b.failure.kind)
+	}
+	return k
+}
+
+// covers reports whether a difference is the accepted one.
+func (a Accepted) covers(k difference) bool {
+	other := func(field string) bool { return !slices.Contains(a.Fields, field) }
+	return a.Action == k.action && !slices.ContainsFunc(strings.Split(k.fields, ", "), other)
+}
+
+// record notes a behaviour that failed, and what it says about its last transition.
+func (s *space) record(b *behaviour) {
+	e := s.lastEdge(b)
+	k := b.difference()
+	if b.failure.kind == declines && slices.Contains(s.remote.choices, k.action) {
+		if e != nil {
+			e.declined, e.failed = b, s.most
+		}
+		return
+	}
+	if e != nil {
+		e.differs, e.failed = true, s.most
+	}
+	s.found[k] = append(s.found[k], e)
+	if len(s.found[k]) == 1 || len(b.steps) < len(s.example[k].steps) {
+		s.example[k] = b
+	}
+}
+
+// lastEdge returns the transition at which a behaviour failed, or nil if it is not known.
+func (s *space) lastEdge(b *behaviour) *edge {
+	at, known := s.states.Index(b.allowed.State(0))
+	if !known || len(b.steps) == 0 {
+		return nil
+	}
+	for i, e := range s.steps[at] {
+		if e.by == b.steps[len(b.steps)-1] {
+			return &s.steps[at][i]
+		}
+	}
+	return nil
+}
+
+// recordNoChoice records a difference for each state in which the system declined all its choices.
+func (s *space) recordNoChoice() {
+	for _, edges := range s.steps {
+		var declined *edge
+		other := false
+		for i, e := range edges {
+			if e.declined != nil && !e.taken {
+				declined = &edges[i]
+			} else if slices.Contains(s.remote.choices, s.m.Actions[s.m.ActionOf(e.by)].Name) {
+				other = true
+			}
+		}
+		if declined == nil || other {
+			continue
+		}
+		b := declined.declined
+		k := b.difference()
+		declined.differs = true
+		s.found[k] = append(s.found[k], declined)
+		s.example[k] = cmp.Or(s.example[k], b)
+	}
+}
+
+// reportDifferences fails the test for each kind of difference that is not accepted. If complete is set, it
+// also fails for accepted differences that did not occur.
+func (s *space) reportDifferences(complete bool) {
+	s.t.Helper()
+	used := make([]bool, len(s.remote.accept))
+	kinds := slices.SortedFunc(maps.Keys(s.found), func(a, b difference) int { return cmp.Compare(a.String(), b.String()) })
+	for _, k := range kinds {
+		at := slices.IndexFunc(s.remote.accept, func(a Accepted) bool { return a.covers(k) })
+		if at >= 0 {
+			used[at] = true
+			s.t.Logf("%s: accepted difference %s (%s)", s.entry.Name, k, s.remote.accept[at].Reason)
+			continue
+		}
+		x := shrunk{behaviour: s.example[k]}
+		if s.remote.broken == nil {
+			x = s.shrink(s.nearest(k), s)
+		}
+		s.t.Errorf("difference %s\n%s", k, s.describe(x))
+	}
+	for i, a := range s.remote.accept {
+		if complete && !used[i] {
+			s.t.Errorf("%s: the accepted difference %s: %s did not occur", s.entry.Name, a.Action, strings.Join(a.Fields, ", "))
+		}
+	}
+}
+
+// nearest returns a behaviour with a kind of difference. It takes the shortest path to the transition
+// with this difference that is nearest to an initial state.
+func (s *space) nearest(k difference) *behaviour {
+	best, edges := s.example[k], map[*edge]bool{}
+	for _, e := range s.found[k] {
+		edges[e] = true
+	}
+	// If the difference depends on what the spec does not model, the shortest path may not show it.
+	const attempts = 20
+	for range attempts {
+		path := s.path(func(e *edge) bool { return edges[e] }, s.initials()...)
+		if path == nil || len(path) >= len(best.steps) {
+			break
+		}
+		var steps []machine.Label
+		for _, e := range path {
+			if !e.internal {
+				steps = append(steps, e.by)
+			}
+		}
+		b := s.replay(path[0].from, steps)
+		if b.failure != nil && b.difference() == k {
+			return b
+		}
+		delete(edges, path[len(path)-1])
+	}
+	return best
+}
+
+// Coverage counts the transitions of a spec by what [Drive] found out about them.
+// Transitions = Agree + Differ + Declined + Behind + Left.
+type Coverage struct {
+	Transitions int  // from the states that were explored, without those of skipped actions
+	Whole       bool // whether these are all states of the spec; see Budget.States
+
+	Agree    int // taken, and the system was as the spec says
+	Differ   int // taken with a difference, accepted or not
+	Declined int // not taken, because the system chooses otherwise
+	Behind   int // reachable only through transitions that differ or were declined
+	Left     int // not taken for another reason, such as the budget or the timing of internal actions
+}
+
+// coverage counts the transitions.
+func (s *space) coverage() Coverage {
+	c := Coverage{Whole: s.whole}
+	reached := make([]bool, len(s.steps))
+	queue := s.initials()
+	for _, i := range queue {
+		reached[i] = true
+	}
+	for ; len(queue) > 0; queue = queue[1:] {
+		for _, e := range s.steps[queue[0]] {
+			if !reached[e.to] && !e.differs && (e.taken || e.declined == nil) {
+				reached[e.to], queue = true, append(queue, e.to)
+			}
+		}
+	}
+	for _, edges := range s.steps {
+		for _, e := range edges {
+			c.Transitions++
+			switch {
+			case e.differs:
+				c.Differ++
+			case e.taken:
+				c.Agree++
+			case e.declined != nil:
+				c.Declined++
+			case !reached[e.from]:
+				c.Behind++
+			default:
+				c.Left++
+			}
+		}
+	}
+	return c
+}
+
+// rest describes the transitions that do not agree, or returns "" if there are none.
+func (c Coverage) rest() string {
+	var parts []string
+	for _, part := range []struct {
+		n    int
+		text string
+	}{{c.Differ, "differ"}, {c.Declined, "declined"}, {c.Behind, "behind those"}, {c.Left, "left"}} {
+		if part.n > 0 {
+			parts = append(parts, fmt.Sprint(part.n, " ", part.text))
+		}
+	}
+	return strings.Join(parts, ", ")
+}

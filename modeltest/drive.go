@@ -1,0 +1,334 @@
+package modeltest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"mc/internal/conform"
+	"mc/internal/machine"
+	"mc/internal/vet"
+	"mc/model"
+)
+
+// Steps maps names of actions to functions that perform them on a system. For an action with the
+// parameters a and b, the function has one of these types, each with or without the error:
+//
+//	func(sys Sys, a A, b B) error
+//	func(sys Sys, a A) (b B, err error)
+//
+// The test chooses the arguments. The system chooses what the function returns: any value is
+// accepted that the spec allows. An error means that the system cannot take the step. For model.ActOn,
+// the element is the last parameter.
+type Steps map[string]any
+
+// Adapter connects a system with a spec. Sys is the type of the system, and S the state type of
+// the spec.
+type Adapter[Sys, S any] struct {
+	On machine.Selection // the configuration of the spec
+
+	// New starts the system in an initial state of the spec. Each behaviour has a system of its own.
+	// Functions passed to t.Cleanup are called at the end of the behaviour.
+	New func(t testing.TB, initial S) Sys
+	// Do has a function for each action that the test performs.
+	Do Steps
+	// Internal lists the actions that the system takes on its own, such as the steps of a
+	// background goroutine. They can happen at any time. Drive waits up to Timeout for those that
+	// fairness demands, and fails if nothing happens. For others, it waits some milliseconds, or a
+	// minute within testing/synctest.
+	Internal []string
+	// Skip lists actions that the test leaves out. The log of the test names them.
+	Skip []string
+	// Waits lists the actions whose functions wait until the spec allows the step, such as receiving
+	// from an empty queue. Concurrent also calls them before.
+	Waits []string
+	// AtOnce is the largest number of calls that Concurrent makes at once. 0 means 3.
+	AtOnce int
+	// Runs is the number of runs of Concurrent. 0 means 20,000, or fewer if they take 30 seconds, or if the
+	// test has waited 5 seconds for blocked calls.
+	Runs int
+	// Caller is the name of a parameter that says who calls, such as "client". Nobody makes two calls at
+	// once. It may be empty.
+	Caller string
+	// Wait is called whenever Drive has waited, before it reads the state. It may be nil. A system with
+	// a simulated clock or network can use it to let time pass there.
+	Wait func(Sys)
+
+	// Read returns the state of the system. If it is nil, states are not compared.
+	Read func(Sys) S
+	// View returns the part of a state that Read knows, for example State{Granted: s.Granted}. Only
+	// this part is compared. If it is nil, states must be equal.
+	View func(s S) S
+
+	// Budget limits the test: the number of states of the spec whose steps are covered, and
+	// the random walks that follow.
+	Budget Budget
+	// Timeout is more than the system needs for a call or an internal action. 0 means 10 seconds, or
+	// 25 hours within testing/synctest, where waiting takes no time.
+	Timeout time.Duration
+}
+
+// Drive tests a system against its spec. It performs the steps of behaviours of the spec on the
+// system, and compares the states after each step. The behaviours cover every step that is possible
+// in a small state space, or a part of a large one; the log of the test says how much. Random walks
+// follow.
+//
+// If the system does something that the spec does not allow, or waits forever where the spec demands
+// a step, Drive looks for a shorter behaviour with this result and prints it, with hints whether the
+// system or the spec is wrong, and a command that repeats only this behaviour.
+//
+// Drive does not try steps that the spec forbids. The system must be deterministic, except for
+// internal actions and returned values.
+//
+// Systems with goroutines or timers are best tested within testing/synctest. There, Drive waits after
+// each call until all goroutines of the system wait, and moves the clock only between calls. So equal
+// seeds have equal results, and hangs are found at once. If the clock stands still, because a goroutine
+// waits for a sync.Mutex that stays locked, Drive prints the behaviour and ends the process.
+//
+// With a [ProcessAdapter], the system runs in another process, and Drive reports all kinds of difference.
+func Drive(t testing.TB, e *model.Entry, system System) Coverage {
+	t.Helper()
+	d := system.newDriver(t, e)
+	defer d.enter()()
+	if text := os.Getenv(repeatVariable); text != "" {
+		d.repeat(d.parse(text, false))
+		return Coverage{}
+	}
+	return d.cover()
+}
+
+// System is an [Adapter] or a [ProcessAdapter].
+type System interface {
+	// newDriver fails the test if the adapter does not fit the spec.
+	newDriver(t testing.TB, e *model.Entry) *driver
+}
+
+func (a Adapter[Sys, S]) newDriver(t testing.TB, e *model.Entry) *driver {
+	t.Helper()
+	d := newDriver(t, e, a.On, a.Internal, a.Skip, a.Budget)
+	d.atOnce, d.by = cmp.Or(a.AtOnce, 3), a.Caller
+	d.timeout = cmp.Or(max(a.Timeout, 0), 10*time.Second)
+	d.bubble = bubbleOf()
+	if d.bubble != "" {
+		d.timeout, d.glance = cmp.Or(max(a.Timeout, 0), 25*time.Hour), time.Minute
+	}
+	if err := bind(d, &a); err != nil {
+		t.Fatalf("%s: the adapter does not fit the spec:\n%v", e.Name, err)
+	}
+	return d
+}
+
+// newDriver returns a driver that is not yet connected with a system.
+func newDriver(t testing.TB, e *model.Entry, on machine.Selection, internal, skip []string, budget Budget) *driver {
+	t.Helper()
+	m := machineOf(t, e, on)
+	var caller [1]uintptr // of Drive, Replay or Concurrent
+	runtime.Callers(4, caller[:])
+	// The adapter reports unknown actions together with its other errors.
+	known := slices.DeleteFunc(slices.Clone(internal), func(name string) bool { return m.Action(name) < 0 })
+	spec, err := conform.New(m, known)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &driver{
+		t: t, entry: e, on: on, m: m, internal: internal, skip: skip,
+		budget: vet.Budget(budget).Filled(), caller: machine.Site(caller[0]), glance: 5 * time.Millisecond,
+		spec: spec, eval: m.NewWorker(), batch: m.NewBatch(16),
+	}
+}
+
+// enter prepares d for playing behaviours. The caller must call leave afterwards.
+func (d *driver) enter() (leave func()) {
+	d.pauses = 400 * d.glance
+	if d.bubble == "" {
+		return func() {}
+	}
+	return d.watch()
+}
+
+// driver is an Adapter without its types.
+type driver struct {
+	t        testing.TB
+	entry    *model.Entry
+	on       machine.Selection
+	m        *machine.Machine
+	internal []string
+	skip     []string
+	atOnce   int
+	by       string // Adapter.Caller
+	budget   vet.Budget
+	caller   machine.Site
+
+	start   func(t testing.TB, initial []byte) (reflect.Value, error)
+	waited  func(sys reflect.Value)                   // nil without Adapter.Wait
+	read    func(sys reflect.Value) (snapshot, error) // nil if states are not compared
+	view    func(state []byte) []byte                 // nil if states must be equal
+	actions []performer                               // by action
+	remote  *remote                                   // nil for a system in Go
+
+	bubble  string        // the testing/synctest bubble, or ""
+	timeout time.Duration // for calls and for internal steps that are due
+	glance  time.Duration // for other internal steps
+	pauses  time.Duration // left for waiting, except at the end of a behaviour
+
+	spec     *conform.Follower // in the initial states
+	eval     *machine.Worker
+	batch    *machine.Batch            // scratch
+	playing  atomic.Pointer[behaviour] // the last behaviour
+	progress atomic.Int64              // number of calls of all systems
+}
+
+// performer performs an action on a system.
+type performer struct {
+	call   reflect.Value // the function of an Adapter, or invalid
+	remote *remote       // the process that performs the action, or nil
+	chosen int           // number of arguments; the system returns the other parameters
+	waits  bool          // whether the call waits until the step is possible
+}
+
+// performed reports whether the test performs the action.
+func (p *performer) performed() bool { return p.call.IsValid() || p.remote != nil }
+
+// bind connects d with an adapter. The error lists everything that does not fit.
+func bind[Sys, S any](d *driver, a *Adapter[Sys, S]) error {
+	var errs []error
+	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("  "+format, args...)) }
+	if state := d.m.Decode(d.m.Init[0]); reflect.TypeOf(state) != reflect.TypeFor[*S]() {
+		bad("the adapter has states of type %v, the spec has %v", reflect.TypeFor[S](), reflect.TypeOf(state).Elem())
+	} else {
+		d.start = func(t testing.TB, initial []byte) (reflect.Value, error) {
+			sys := a.New(t, *d.m.Decode(initial).(*S))
+			return reflect.ValueOf(&sys).Elem(), nil
+		}
+		if a.Read != nil {
+			d.read = func(sys reflect.Value) (snapshot, error) {
+				s := a.Read(*sys.Addr().Interface().(*Sys))
+				return &reading{d, d.viewed(d.m.Encode(&s))}, nil
+			}
+		}
+		if a.Wait != nil {
+			d.waited = func(sys reflect.Value) { a.Wait(*sys.Addr().Interface().(*Sys)) }
+		}
+		if a.View != nil {
+			d.view = func(state []byte) []byte {
+				s := a.View(*d.m.Decode(state).(*S))
+				return d.m.Encode(&s)
+			}
+		}
+	}
+	if a.New == nil {
+		bad("New is missing")
+	}
+	for i := range d.m.Actions {
+		action := &d.m.Actions[i]
+		f, has := a.Do[action.Name]
+		internal, skipped := slices.Contains(a.Internal, action.Name), slices.Contains(a.Skip, action.Name)
+		var p performer
+		switch {
+		case !has && !internal && !skipped && !action.Excluded:
+			bad("%s has no function; want %s, or add it to Skip", action.Name, signature(reflect.TypeFor[Sys](), action))
+		case skipped && (has || internal):
+			bad("%s is in Skip, but has a function or is internal", action.Name)
+		case has && internal:
+			bad("%s has a function, but is also internal", action.Name)
+		case has:
+			if p = performerOf(f, reflect.TypeFor[Sys](), action); !p.call.IsValid() {
+				bad("%s has a %T; want %s", action.Name, f, signature(reflect.TypeFor[Sys](), action))
+			}
+		}
+		if p.waits = slices.Contains(a.Waits, action.Name); p.waits && !has {
+			bad("%s waits, but has no function", action.Name)
+		}
+		d.actions = append(d.actions, p)
+	}
+	for _, name := range slices.Concat(a.Internal, a.Waits, a.Skip, slices.Sorted(maps.Keys(a.Do))) {
+		if d.m.Action(name) < 0 {
+			bad("the spec has no action %s", name)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// signature returns the usual type of the function for an action.
+func signature(sys reflect.Type, a *machine.Action) string {
+	types := []string{sys.String()}
+	for _, p := range a.Params {
+		types = append(types, p.Typed.Type().Elem().String())
+	}
+	return "func(" + strings.Join(types, ", ") + ") error"
+}
+
+// performerOf returns a performer that calls f, or the zero performer if the type of f does not fit.
+func performerOf(f any, sys reflect.Type, a *machine.Action) (p performer) {
+	v := reflect.ValueOf(f)
+	if !v.IsValid() || v.Kind() != reflect.Func || v.IsNil() {
+		return p
+	}
+	t := v.Type()
+	in, out := slices.Collect(t.Ins()), slices.Collect(t.Outs())
+	if n := len(out); n > 0 && out[n-1] == reflect.TypeFor[error]() {
+		out = out[:n-1]
+	}
+	fits := func(t reflect.Type, d machine.Domain) bool { return t == d.Typed.Type().Elem() }
+	if t.IsVariadic() || len(in) == 0 || !sys.AssignableTo(in[0]) || !slices.EqualFunc(append(in[1:], out...), a.Params, fits) {
+		return p
+	}
+	return performer{call: v, chosen: len(in) - 1}
+}
+
+// performs reports whether the test performs a step.
+func (d *driver) performs(l machine.Label) bool { return d.actions[d.m.ActionOf(l)].performed() }
+
+// request is a call of the system: an action with the arguments that the test chooses.
+type request struct {
+	machine.Instance
+	*performer
+	values  []reflect.Value  // of the arguments
+	results []machine.Domain // the other parameters
+}
+
+// request returns the call for a step from a state.
+func (d *driver) request(state []byte, l machine.Label) request {
+	action, move := d.m.ActionOf(l), d.m.Move(state, l)
+	r := request{Instance: d.m.InstanceOf(move), performer: &d.actions[action]}
+	r.Args, r.results = r.Args[:r.chosen:r.chosen], d.m.Actions[action].Params[r.chosen:]
+	if r.remote != nil {
+		return r
+	}
+	for i := range r.chosen {
+		// The zero value stands in for nil, which has no type.
+		r.values = append(r.values, cmp.Or(reflect.ValueOf(d.m.Argument(move, i)), reflect.Zero(r.call.Type().In(i+1))))
+	}
+	return r
+}
+
+// perform calls the system. It returns the instance that the system has taken.
+func (r request) perform(sys reflect.Value) (machine.Instance, error) {
+	if r.remote != nil {
+		return r.Instance, r.remote.send(stepRequest(r.Instance))
+	}
+	results := r.call.Call(append([]reflect.Value{sys}, r.values...))
+	if n := len(r.results); len(results) > n && !results[n].IsNil() {
+		return r.Instance, results[n].Interface().(error)
+	}
+	for i, p := range r.results {
+		value := results[i].Interface()
+		text := machine.Text(value)
+		if p.Typed.Len() == 0 { // the elements of a collection are not listed
+			r.Element = value
+		} else if at := slices.Index(p.Values, text); at < 0 || !reflect.DeepEqual(value, p.Typed.Index(at).Interface()) {
+			return r.Instance, fmt.Errorf("returned %s %s; the spec has %s", p.Name, text, strings.Join(p.Values[:min(len(p.Values), 20)], ", "))
+		}
+		r.Args = append(r.Args, machine.Arg{Name: p.Name, Value: text})
+	}
+	return r.Instance, nil
+}

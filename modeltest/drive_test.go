@@ -1,0 +1,529 @@
+package modeltest
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mc/internal/machine"
+	"mc/model"
+)
+
+var seed = flag.Uint64("seed", 1, "seed of random machines")
+
+// fakeT is a testing.TB that records what Drive reports.
+type fakeT struct {
+	testing.TB
+	failed, skipped bool
+	text            strings.Builder
+}
+
+func (f *fakeT) Helper()                      {}
+func (f *fakeT) Logf(format string, a ...any) { fmt.Fprintf(&f.text, format+"\n", a...) }
+func (f *fakeT) Skipf(format string, a ...any) {
+	f.skipped = true
+	f.Logf(format, a...)
+	runtime.Goexit()
+}
+func (f *fakeT) Fatal(a ...any)                 { f.failed = true; fmt.Fprintln(&f.text, a...); runtime.Goexit() }
+func (f *fakeT) Error(a ...any)                 { f.failed = true; fmt.Fprintln(&f.text, a...) }
+func (f *fakeT) Errorf(format string, a ...any) { f.Error(fmt.Sprintf(format, a...)) }
+func (f *fakeT) Fatalf(format string, a ...any) { f.Fatal(fmt.Sprintf(format, a...)) }
+
+// driven calls Drive and returns what it reports.
+func driven[Sys, S any](t *testing.T, e *model.Entry, a Adapter[Sys, S]) *fakeT {
+	return reported(t, func(t testing.TB) { Drive(t, e, a) })
+}
+
+// reported returns what a test reports.
+func reported(t *testing.T, test func(testing.TB)) *fakeT {
+	f := &fakeT{TB: t}
+	done := make(chan bool)
+	go func() {
+		defer close(done)
+		test(f)
+	}()
+	<-done
+	return f
+}
+
+// table is a random machine with a numeric state. The action Go's argument k leads from n to to[k][n],
+// unless this is negative.
+type table struct{ to [3][]int }
+
+func randomTable(r *rand.Rand) (x table) {
+	n := 2 + r.IntN(12)
+	for k := range x.to {
+		for range n {
+			x.to[k] = append(x.to[k], r.IntN(2*n)-n)
+		}
+	}
+	return x
+}
+
+type number struct{ N uint8 }
+
+func (x *table) entry() *model.Entry {
+	return model.Define("table", "", func(*model.Config) *model.Spec[number] {
+		return &model.Spec[number]{
+			Init: []number{{}},
+			Actions: []model.Action[number]{model.Act1("Go", model.Below[uint8]("k", len(x.to)),
+				func(s *number, k uint8) bool { return x.to[k][s.N] >= 0 },
+				func(s *number, k uint8) { s.N = uint8(x.to[k][s.N]) })},
+		}
+	})
+}
+
+// distance returns the number of steps to each state, or -1.
+func (x *table) distances() []int {
+	far := make([]int, len(x.to[0]))
+	for i := range far {
+		far[i] = -1
+	}
+	far[0] = 0
+	for range far {
+		for _, to := range x.to {
+			for from, n := range to {
+				if n >= 0 && far[from] >= 0 && (far[n] < 0 || far[n] > far[from]+1) {
+					far[n] = far[from] + 1
+				}
+			}
+		}
+	}
+	return far
+}
+
+// TestPlantedBugs drives systems that interpret the table of their spec, with one changed entry. Drive must
+// find the change if it is reachable, with a shortest behaviour, and accept all other systems.
+func TestPlantedBugs(t *testing.T) {
+	found, hidden := 0, 0
+	for n := range uint64(200) {
+		r := rand.New(rand.NewPCG(*seed, n))
+		spec := randomTable(r)
+		system := spec
+		k, from := r.IntN(len(spec.to)), r.IntN(len(spec.to[0]))
+		system.to[k] = append([]int(nil), spec.to[k]...)
+		system.to[k][from] = r.IntN(len(spec.to[0]))
+		want := -1 // length of the shortest behaviour that shows the change
+		if far := spec.distances()[from]; far >= 0 && spec.to[k][from] >= 0 && spec.to[k][from] != system.to[k][from] {
+			want = far + 1
+		}
+		got := driven(t, spec.entry(), Adapter[*int, number]{
+			New:    func(testing.TB, number) *int { return new(int) },
+			Do:     Steps{"Go": func(s *int, k uint8) { *s = system.to[k][*s] }},
+			Read:   func(s *int) number { return number{uint8(*s)} },
+			Budget: Budget{Walks: 2},
+		})
+		text := got.text.String()
+		switch {
+		case want < 0:
+			hidden++
+			var taken, all int
+			if _, err := fmt.Sscanf(text, "table: took %d of %d steps of the spec", &taken, &all); err != nil || taken != all {
+				t.Fatalf("-seed %d, machine %d: Drive does not take all steps, or rejects a correct system:\n%s", *seed, n, text)
+			}
+		case !got.failed:
+			t.Fatalf("-seed %d, machine %d: Drive did not find the change of %d, %d:\n%s", *seed, n, k, from, text)
+		default:
+			found++
+			if !strings.Contains(text, fmt.Sprintf("\n  %4d  Go(k=%d)", want, k)) || strings.Contains(text, fmt.Sprintf("\n  %4d  ", want+1)) || !strings.Contains(text, "No shorter") {
+				t.Errorf("-seed %d, machine %d: want %d steps, got\n%s", *seed, n, want, text)
+			}
+		}
+	}
+	if min(found, hidden) < 20 {
+		t.Errorf("%d changes found, %d unreachable; want at least 20 of each", found, hidden)
+	}
+}
+
+// TestLateBugs drives systems that fail when they take some step for the sixth time. The behaviour that Drive
+// prints should be almost as short as possible. Drive need not find them all: a random walk can end early.
+func TestLateBugs(t *testing.T) {
+	const times = 6
+	found, want, got := 0, 0, 0
+	for n := range uint64(40) {
+		spec := randomTable(rand.New(rand.NewPCG(*seed, n)))
+		type state struct{ at, taken int }
+		least := map[state]int{{0, 0}: 0}
+		best := 0
+		for queue := []state{{0, 0}}; len(queue) > 0 && best == 0; queue = queue[1:] {
+			for k, to := range spec.to {
+				s := queue[0]
+				next := state{to[s.at], s.taken}
+				if next.at < 0 {
+					continue
+				}
+				if k == 0 {
+					next.taken++
+				}
+				if _, has := least[next]; !has {
+					least[next] = least[s] + 1
+					queue = append(queue, next)
+				}
+				if next.taken == times && best == 0 {
+					best = least[next]
+				}
+			}
+		}
+		type system struct{ state }
+		f := driven(t, spec.entry(), Adapter[*system, number]{
+			New: func(testing.TB, number) *system { return &system{} },
+			Do: Steps{"Go": func(s *system, k uint8) error {
+				if k == 0 {
+					if s.taken++; s.taken == times {
+						return errors.New("worn out")
+					}
+				}
+				s.at = spec.to[k][s.at]
+				return nil
+			}},
+			Read: func(s *system) number { return number{uint8(s.at)} },
+		})
+		if f.failed && best == 0 {
+			t.Fatalf("-seed %d, machine %d: Drive rejects a correct system:\n%s", *seed, n, f.text.String())
+		}
+		if f.failed {
+			found++
+			want += best
+			got += strings.Count(f.text.String(), "  Go(k=")
+		}
+	}
+	t.Logf("%d bugs found after %d steps; %d would do", found, got, want)
+	if found < 10 || got < want || got > want*3/2 {
+		t.Error("want at least 10 bugs and at most 50 % more steps")
+	}
+}
+
+// restless is a system that takes internal steps at any time: the argument 2 of its table.
+type restless struct {
+	*table
+	at     int
+	random *rand.Rand
+}
+
+func (s *restless) stir() *restless {
+	for s.to[2][s.at] >= 0 && s.random.IntN(3) == 0 {
+		s.at = s.to[2][s.at]
+	}
+	return s
+}
+
+// TestInternalSteps drives correct systems that take internal steps at random, and systems with one
+// changed entry. Drive must accept the correct ones. It cannot find every change: the step may never be
+// certain to be possible, or an internal step may lead to the same state.
+func TestInternalSteps(t *testing.T) { synctest.Test(t, testInternalSteps) }
+
+func testInternalSteps(t *testing.T) {
+	found, missed := 0, 0
+	for n := range uint64(300) {
+		r := rand.New(rand.NewPCG(*seed, n))
+		spec := randomTable(r)
+		system := spec
+		drive := func() *fakeT {
+			e := model.Define("table", "", func(*model.Config) *model.Spec[number] {
+				return &model.Spec[number]{Init: []number{{}}, Actions: []model.Action[number]{
+					model.Act1("Go", model.Below[uint8]("k", 2),
+						func(s *number, k uint8) bool { return spec.to[k][s.N] >= 0 },
+						func(s *number, k uint8) { s.N = uint8(spec.to[k][s.N]) }),
+					model.Act("Stir", func(s *number) bool { return spec.to[2][s.N] >= 0 }, func(s *number) { s.N = uint8(spec.to[2][s.N]) }),
+				}}
+			})
+			return driven(t, e, Adapter[*restless, number]{
+				New:      func(testing.TB, number) *restless { return &restless{&system, 0, r} },
+				Do:       Steps{"Go": func(s *restless, k uint8) { s.stir(); s.at = s.to[k][s.at]; s.stir() }},
+				Internal: []string{"Stir"},
+				Read:     func(s *restless) number { return number{uint8(s.stir().at)} },
+				Budget:   Budget{Walks: 5, Steps: 50},
+			})
+		}
+		if got := drive(); got.failed {
+			t.Fatalf("-seed %d, machine %d: Drive rejects a correct system:\n%s", *seed, n, got.text.String())
+		}
+		k, from := r.IntN(2), r.IntN(len(spec.to[0]))
+		far := spec.distances()[from]
+		if system.to[k] = slices.Clone(spec.to[k]); far < 0 || spec.to[k][from] < 0 {
+			continue
+		}
+		if system.to[k][from] = r.IntN(len(spec.to[0])); system.to[k][from] == spec.to[k][from] {
+			continue
+		}
+		if drive().failed {
+			found++
+		} else {
+			missed++
+		}
+	}
+	t.Logf("%d changes found, %d missed", found, missed)
+	if found < 15 {
+		t.Error("want at least 15 found")
+	}
+}
+
+type client uint8
+
+type lock struct {
+	Waiting, Holding model.Set[client, uint8]
+	Granted          bool
+}
+
+var lockEntry = model.Define("lock", "a lock server", func(c *model.Config) *model.Spec[lock] {
+	clients := model.Below[client]("client", 2)
+	durable := c.Fix("durable-grant", "")
+	return &model.Spec[lock]{
+		Init: []lock{{}},
+		Actions: []model.Action[lock]{
+			model.Act1("Ask", clients,
+				func(s *lock, c client) bool { return !s.Waiting.Has(c) && !s.Holding.Has(c) },
+				func(s *lock, c client) { s.Waiting.Add(c) }),
+			model.Act1("Grant", clients,
+				func(s *lock, c client) bool { return !s.Granted && s.Waiting.Has(c) },
+				func(s *lock, c client) { s.Waiting.Remove(c); s.Holding.Add(c); s.Granted = true }),
+			model.Act1("Release", clients,
+				func(s *lock, c client) bool { return s.Holding.Has(c) },
+				func(s *lock, c client) { s.Holding.Remove(c); s.Granted = false }),
+			model.Act("Restart",
+				func(s *lock) bool { return s.Granted },
+				func(s *lock) { s.Granted = durable }),
+		},
+		Properties: []model.Property[lock]{model.Always("MutualExclusion", func(s *lock) bool { return s.Holding.Len() <= 1 })},
+	}
+})
+
+// server grants its lock on a goroutine, some time after it was asked.
+type server struct {
+	asks, releases chan client
+	reads          chan chan lock
+	stop           chan bool
+	every          time.Duration // time between grants
+	greedy         bool          // grants the lock to everybody
+}
+
+func (s *server) run() {
+	var state lock
+	grant := time.NewTicker(s.every)
+	defer grant.Stop()
+	for {
+		select {
+		case c := <-s.asks:
+			state.Waiting.Add(c)
+		case c := <-s.releases:
+			state.Holding.Remove(c)
+			state.Granted = false
+		case <-grant.C:
+			for c := range state.Waiting.All() {
+				if !state.Granted || s.greedy {
+					state.Waiting.Remove(c)
+					state.Holding.Add(c)
+					state.Granted = true
+				}
+			}
+		case r := <-s.reads:
+			r <- state
+		case <-s.stop:
+			return
+		}
+	}
+}
+
+// serverAdapter connects a server.
+func serverAdapter(every time.Duration, greedy bool) Adapter[*server, lock] {
+	return Adapter[*server, lock]{
+		On: machine.Selection{Fix: []string{"on"}},
+		New: func(t testing.TB, _ lock) *server {
+			s := &server{make(chan client), make(chan client), make(chan chan lock), make(chan bool), every, greedy}
+			go s.run()
+			t.Cleanup(func() { close(s.stop) })
+			return s
+		},
+		Do: Steps{
+			"Ask":     func(s *server, c client) { s.asks <- c },
+			"Release": func(s *server, c client) { s.releases <- c },
+			"Restart": func(s *server) {},
+		},
+		Internal: []string{"Grant"},
+		Read: func(s *server) lock {
+			r := make(chan lock)
+			s.reads <- r
+			return <-r
+		},
+	}
+}
+
+// TestBackground drives a server with a background goroutine, in real time and in a bubble.
+func TestBackground(t *testing.T) {
+	drive := func(t *testing.T, every time.Duration, greedy bool) {
+		a := serverAdapter(every, greedy)
+		a.Budget, a.Timeout = Budget{Walks: 2, Steps: 50}, time.Second
+		if got := driven(t, lockEntry, a); got.failed != greedy || greedy != strings.Contains(got.text.String(), "the state of the system violates MutualExclusion\n") {
+			t.Errorf("greedy %v: failed %v\n%s", greedy, got.failed, got.text.String())
+		}
+	}
+	for _, greedy := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) { drive(t, time.Minute/2, greedy) })
+	}
+	drive(t, time.Millisecond, false)
+}
+
+// switches is the spec of a switch that can be read in two ways.
+type switches struct{ On, Broken bool }
+
+var switchEntry = model.Define("switch", "", func(*model.Config) *model.Spec[switches] {
+	return &model.Spec[switches]{
+		Init: []switches{{}, {On: true}},
+		Actions: []model.Action[switches]{
+			model.Act("Press", func(s *switches) bool { return !s.Broken }, func(s *switches) { s.On = !s.On }),
+			model.Act1("Try", model.Values("works", true, false),
+				func(s *switches, works bool) bool { return !s.Broken }, func(s *switches, works bool) { s.Broken = !works }),
+		},
+	}
+})
+
+// bulb is a switch whose functions a test can replace.
+type bulb struct {
+	switches
+	presses int
+}
+
+func bulbAdapter() Adapter[*bulb, switches] {
+	return Adapter[*bulb, switches]{
+		New: func(_ testing.TB, s switches) *bulb { return &bulb{switches: s} },
+		Do: Steps{
+			"Press": func(b *bulb) { b.On = !b.On; b.presses++ },
+			"Try":   func(b *bulb) (works bool) { b.Broken = b.presses%3 == 2; return !b.Broken },
+		},
+		Read: func(b *bulb) switches { return b.switches },
+	}
+}
+
+// TestReports checks what Drive reports about systems that fail in different ways.
+func TestReports(t *testing.T) {
+	calls := 0
+	for _, c := range []struct {
+		name  string
+		spoil func(*Adapter[*bulb, switches])
+		want  []string // parts of the text, in order
+	}{
+		{"correct", func(*Adapter[*bulb, switches]) {}, []string{"switch: took"}},
+		{"no functions", func(a *Adapter[*bulb, switches]) {
+			a.New, a.Do, a.Internal = nil, Steps{"Try": func(*bulb, int) {}, "Prss": nil}, []string{"Off"}
+		}, []string{"the adapter does not fit the spec:", "New is missing", "Press has no function; want func(*modeltest.bulb) error",
+			"Try has a func(*modeltest.bulb, int); want func(*modeltest.bulb, bool) error", "the spec has no action Off", "the spec has no action Prss"}},
+		{"twice", func(a *Adapter[*bulb, switches]) { a.Internal = []string{"Press"} }, []string{"Press has a function, but is also internal"}},
+		{"another state", func(a *Adapter[*bulb, switches]) {
+			a.Do["Press"] = func(b *bulb) { b.On = true }
+		}, []string{"the system is in a state that the spec does not allow\n", "0  initial state", "On  true", "1  Press", "✗ On: the system has true, the spec has false",
+			"the system looks as if Press had not happened", "MODELTEST=switch:1:0 go test -run '^TestReports$/^another_state$' ", "/modeltest"}},
+		{"ignored fields", func(a *Adapter[*bulb, switches]) {
+			a.Do["Press"] = func(b *bulb) { b.On = true }
+			a.View = func(s switches) switches { return switches{Broken: s.Broken} }
+			a.Read = func(b *bulb) switches { return switches{Broken: b.Broken} }
+		}, []string{"switch: took"}},
+		{"an error", func(a *Adapter[*bulb, switches]) {
+			a.Do["Press"] = func(b *bulb) error {
+				if b.presses++; b.presses == 2 {
+					return errors.New("stuck")
+				}
+				b.On = !b.On
+				return nil
+			}
+		}, []string{"switch: Press returns an error, but the spec allows the step", "1  Press", "2  Press", "stuck"}},
+		{"a panic", func(a *Adapter[*bulb, switches]) {
+			a.Do["Press"] = func(b *bulb) { panic("sparks") }
+		}, []string{"switch: Press panics", "1  Press", "sparks\n", "drive_test.go:", "MODELTEST"}},
+		{"New fails", func(a *Adapter[*bulb, switches]) {
+			a.New = func(t testing.TB, s switches) *bulb { t.Fatal("no power"); return nil }
+		}, []string{"switch: New fails the test", "0  initial state", "no power"}},
+		{"Goexit", func(a *Adapter[*bulb, switches]) { a.Do["Press"] = func(b *bulb) { runtime.Goexit() } }, []string{"switch: Press ends its goroutine"}},
+		{"Cleanup fails", func(a *Adapter[*bulb, switches]) {
+			a.New = func(t testing.TB, s switches) *bulb {
+				t.Cleanup(func() { t.Error("on fire") })
+				return &bulb{switches: s}
+			}
+		}, []string{"switch: Cleanup fails the test", "on fire"}},
+		{"a goroutine fails", func(a *Adapter[*bulb, switches]) {
+			a.New = func(t testing.TB, s switches) *bulb {
+				ended := make(chan bool)
+				go func() {
+					defer close(ended)
+					<-t.Context().Done()
+					t.Error("smoke")
+				}()
+				t.Cleanup(func() { <-ended })
+				return &bulb{switches: s}
+			}
+		}, []string{"switch: Cleanup fails the test", "smoke"}},
+		{"not deterministic", func(a *Adapter[*bulb, switches]) {
+			a.Do["Press"] = func(b *bulb) {
+				if calls++; calls != 5 {
+					b.On = !b.On
+				}
+			}
+		}, []string{"On: the system has", "the system is not deterministic"}},
+		{"an unknown result", func(a *Adapter[*bulb, switches]) {
+			a.Do["Try"] = func(b *bulb) (works bool) { b.Broken = true; return true }
+		}, []string{"✗ Broken: the system has true, the spec has false", "in the spec, Try(works=false) leads to the state of the system"}},
+		{"a hang", func(a *Adapter[*bulb, switches]) {
+			a.Do["Press"] = func(b *bulb) { time.Sleep(72 * time.Hour) }
+		}, []string{"switch: Press does not return", "1  Press", "✗ does not return", "after 25h0m0s"}},
+		{"a deadlock", func(a *Adapter[*bulb, switches]) {
+			a.Budget.States = 1 // begin with random walks, which are long
+			a.Do["Press"] = func(b *bulb) {
+				if b.presses++; b.presses == 3 {
+					time.Sleep(72 * time.Hour)
+				}
+				b.On = !b.On
+			}
+		}, []string{"switch: Press does not return", "3  Press", "✗ does not return"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				a := bulbAdapter()
+				c.spoil(&a)
+				got := driven(t, switchEntry, a)
+				time.Sleep(100 * time.Hour) // until the call that hangs returns
+				rest, ok := got.text.String(), true
+				for _, part := range c.want {
+					if _, rest, ok = strings.Cut(rest, part); !ok {
+						t.Fatalf("%q is missing in\n%s", part, got.text.String())
+					}
+				}
+				if passes := strings.Contains(c.want[0], "took"); passes == got.failed {
+					t.Errorf("failed: %v", got.failed)
+				}
+			})
+		})
+	}
+}
+
+// TestRepeat repeats a behaviour.
+func TestRepeat(t *testing.T) {
+	broken := bulbAdapter()
+	broken.Do["Press"] = func(b *bulb) { b.On = b.presses < 2; b.presses++ }
+	first := driven(t, switchEntry, broken)
+	_, command, _ := strings.Cut(first.text.String(), "MODELTEST=")
+	steps, _, _ := strings.Cut(command, " ")
+	for _, c := range []struct {
+		steps   string
+		adapter Adapter[*bulb, switches]
+		want    string
+	}{
+		{steps, broken, "On: the system has"},
+		{steps, bulbAdapter(), "the behaviour is as the spec allows"},
+		{"lock:0:1", broken, "is for another spec"},
+		{"switch:2:1", broken, "no initial state 2"},
+		{"switch:0:9", broken, "no step 9"},
+		{"switch:0", broken, "want SPEC:INITIAL:STEPS"},
+	} {
+		t.Setenv(repeatVariable, c.steps)
+		if got := driven(t, switchEntry, c.adapter).text.String(); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got\n%s\nwant %s", c.steps, got, c.want)
+		}
+	}
+}

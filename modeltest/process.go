@@ -1,0 +1,281 @@
+package modeltest
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"mc/internal/child"
+	"mc/internal/machine"
+)
+
+// Process is a program in any language that performs the actions of a spec on a system. A [ProcessAdapter]
+// connects it with the spec. It serves one test at a time, but any number in turn.
+//
+// The program reads one JSON object from each line of its standard input:
+//
+//	{"op":"reset","spec":"lock","settings":{"clients":"2"},"initial":{"Holder":"none"}}
+//	{"op":"step","action":"Acquire","args":{"client":"c1"}}
+//	{"op":"read"}
+//
+// Reset replaces the system by a new one. It has all settings of the spec, and the compared fields with their
+// values in the initial state. Step performs an action; the arguments are in the order of the parameters. Read
+// changes nothing, and is only sent with Internal or Settle. All values are strings, as traces print them.
+//
+// The program answers each request with one line on its standard output, and flushes it:
+//
+//	{"fields":{"Holder":"c1"}}
+//	{"error":"IllegalStateException: not registered"}
+//	{"declined":"the lock goes to c2"}
+//
+// Fields is the state after the request; see [Fields] for its values. Error means that the system failed.
+// Declined means that the spec leaves a choice open and the system chooses otherwise; see
+// ProcessAdapter.Choices. After an error or a declined step, the next request is a reset, except with [ProcessAdapter.Ahead].
+//
+// Everything else that the program prints belongs on its standard error. It should exit at the end of its input.
+type Process struct {
+	name   string
+	in     *os.File
+	out    *bufio.Scanner
+	stderr *tail
+	kill   func()
+	exited chan struct{}
+	status string   // how it exited; valid when exited is closed
+	broken error    // the first violation of the protocol
+	sent   []string // requests whose answers have not been read
+}
+
+const (
+	processTimeout = time.Minute     // the default for an answer
+	exitTimeout    = 5 * time.Second // for exiting after the end of the input
+	maxAnswerBytes = 16 << 20
+)
+
+// StartProcess starts cmd, whose Stdin and Stdout must be nil. The end of its standard error is kept for
+// error messages; all of it goes to cmd.Stderr, if that is set. When the test ends, the process is killed,
+// on Unix with its process group.
+func StartProcess(t testing.TB, cmd *exec.Cmd) *Process {
+	t.Helper()
+	p, err := startProcess(cmd)
+	if err != nil {
+		t.Fatalf("cannot start %s: %v", cmd.Args[0], err)
+	}
+	t.Cleanup(p.Stop)
+	return p
+}
+
+func startProcess(cmd *exec.Cmd) (*Process, error) {
+	p := &Process{name: cmd.Args[0], stderr: new(tail), exited: make(chan struct{})}
+	theirIn, in, err := os.Pipe()
+	if err != nil {
+		return nil, err
+	}
+	defer theirIn.Close()
+	out, theirOut, err := os.Pipe()
+	if err != nil {
+		return nil, errors.Join(err, in.Close())
+	}
+	defer theirOut.Close()
+	cmd.Stdin, cmd.Stdout = theirIn, theirOut
+	cmd.Stderr = io.MultiWriter(p.stderr, cmp.Or(cmd.Stderr, io.Discard))
+	cmd.WaitDelay = time.Second // its children may keep the standard error open
+	kill, err := child.Start(cmd)
+	if err != nil {
+		return nil, errors.Join(err, in.Close(), out.Close())
+	}
+	p.in, p.out = in, bufio.NewScanner(out)
+	p.out.Buffer(nil, maxAnswerBytes)
+	p.kill = func() {
+		kill()
+		_ = in.Close()
+		_ = out.Close()
+	}
+	go func() {
+		_ = cmd.Wait()
+		p.status = cmd.ProcessState.String()
+		kill() // its children may keep the standard output open, also those outside of its process group
+		time.AfterFunc(exitTimeout, func() { _ = out.Close() })
+		close(p.exited)
+	}()
+	return p, nil
+}
+
+// Stop closes the input of the process, gives it 5 seconds to exit, and kills it.
+func (p *Process) Stop() {
+	_ = p.in.Close()
+	p.awaitExit(exitTimeout)
+}
+
+// awaitExit kills the process after it has had some time to exit. It reports whether it exited in that time.
+func (p *Process) awaitExit(limit time.Duration) (exited bool) {
+	select {
+	case <-p.exited:
+		exited = true
+	case <-time.After(limit):
+	}
+	p.kill()
+	<-p.exited
+	return exited
+}
+
+// Do performs an action outside of any spec, such as a remedy after [Replay], and returns the fields of the
+// answer as text. The arguments have the names "1", "2" and so on. It fails the test unless the program answers
+// with fields within the timeout.
+func (p *Process) Do(t testing.TB, timeout time.Duration, action string, args ...string) map[string]string {
+	t.Helper()
+	step := machine.Instance{Action: action}
+	for i, value := range args {
+		step.Args = append(step.Args, machine.Arg{Name: fmt.Sprint(i + 1), Value: value})
+	}
+	fields, err := p.ask(stepRequest(step), timeout)
+	if err != nil {
+		t.Fatalf("%s %s: %v", action, strings.Join(args, " "), err)
+	}
+	return fields
+}
+
+// Reset starts a new system outside of any spec, for [Process.Do]. It is like Do otherwise.
+func (p *Process) Reset(t testing.TB, timeout time.Duration, spec string, settings map[string]string) map[string]string {
+	t.Helper()
+	fields, err := p.ask(resetRequest(spec, settings, map[string]string{}), timeout)
+	if err != nil {
+		t.Fatalf("reset: %v", err)
+	}
+	return fields
+}
+
+const readRequest = `{"op":"read"}`
+
+func resetRequest(spec string, settings, initial map[string]string) string {
+	if settings == nil {
+		settings = map[string]string{}
+	}
+	return fmt.Sprintf(`{"op":"reset","spec":%s,"settings":%s,"initial":%s}`, toJSON(spec), toJSON(settings), toJSON(initial))
+}
+
+func stepRequest(step machine.Instance) string {
+	var args []string // a map would lose the order
+	for _, a := range step.Args {
+		args = append(args, toJSON(a.Name)+":"+toJSON(a.Value))
+	}
+	return fmt.Sprintf(`{"op":"step","action":%s,"args":{%s}}`, toJSON(step.Action), strings.Join(args, ","))
+}
+
+func toJSON[T string | map[string]string](value T) string {
+	text, _ := json.Marshal(value) // cannot fail for these types
+	return string(text)
+}
+
+// declinedError is the answer that the system chooses another step.
+type declinedError string
+
+func (e declinedError) Error() string { return "declined: " + string(e) }
+
+// protocolError reports a program that exited, hung or printed something that is no answer.
+type protocolError struct{ problem, request, stderr string }
+
+func (e *protocolError) Error() string {
+	text := fmt.Sprintf("%s\nThe request was %s\n", e.problem, e.request)
+	if e.stderr == "" {
+		return text + "Its standard error is empty."
+	}
+	return text + "Its standard error ends with:\n  " + strings.ReplaceAll(e.stderr, "\n", "\n  ")
+}
+
+// sendAhead sends requests without waiting for their answers. The next calls of ask read these.
+func (p *Process) sendAhead(requests []string) {
+	p.sent = requests
+	_, _ = p.in.WriteString(strings.Join(requests, "\n") + "\n") // if this fails, ask reports it
+}
+
+// ask sends a request and returns the fields of the answer as text. After a *protocolError the process is dead.
+func (p *Process) ask(request string, timeout time.Duration) (map[string]string, error) {
+	if p.broken != nil {
+		return nil, p.broken
+	}
+	var late atomic.Bool
+	timer := time.AfterFunc(timeout, func() {
+		late.Store(true)
+		p.kill()
+	})
+	if len(p.sent) > 0 && p.sent[0] == request {
+		p.sent = p.sent[1:]
+	} else {
+		for range p.sent { // the behaviour has ended before these steps
+			p.out.Scan()
+		}
+		p.sent = nil
+		_, _ = p.in.WriteString(request + "\n") // if this fails, what the program has printed says more
+	}
+	answered := p.out.Scan()
+	timer.Stop()
+
+	var answer struct {
+		Fields          map[string]any
+		Error, Declined *string
+	}
+	problem := ""
+	switch {
+	case late.Load():
+		problem = fmt.Sprintf("did not answer within %v", timeout)
+	case errors.Is(p.out.Err(), bufio.ErrTooLong):
+		problem = fmt.Sprintf("printed a line of more than %d bytes", maxAnswerBytes)
+	case !answered && p.awaitExit(exitTimeout):
+		problem = "ended with " + p.status
+	case !answered:
+		problem = "closed its standard output"
+	case !decode(p.out.Bytes(), &answer) || answer.Fields == nil && answer.Error == nil && answer.Declined == nil:
+		problem = fmt.Sprintf("printed %.200q; want a JSON object with fields, error or declined", p.out.Text())
+	case answer.Error != nil:
+		return nil, errors.New(*answer.Error)
+	case answer.Declined != nil:
+		return nil, declinedError(*answer.Declined)
+	default:
+		return Fields(answer.Fields).texts(), nil
+	}
+	p.awaitExit(0)
+	p.broken = &protocolError{p.name + " " + problem, request, p.stderr.String()}
+	return nil, p.broken
+}
+
+// decode reports whether line is exactly one JSON value that fits into v. Numbers keep their text.
+func decode(line []byte, v any) bool {
+	d := json.NewDecoder(bytes.NewReader(line))
+	d.UseNumber()
+	return d.Decode(v) == nil && len(bytes.TrimSpace(line[d.InputOffset():])) == 0
+}
+
+// tail keeps the end of what is written to it.
+type tail struct {
+	mu   sync.Mutex
+	text []byte
+}
+
+func (t *tail) Write(b []byte) (int, error) {
+	const maxBytes = 8 << 10
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.text = append(t.text, b...)
+	t.text = t.text[max(0, len(t.text)-maxBytes):]
+	return len(b), nil
+}
+
+// String returns the last lines.
+func (t *tail) String() string {
+	const maxLines = 40
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	lines := strings.Split(strings.TrimSpace(string(t.text)), "\n")
+	return strings.Join(lines[max(0, len(lines)-maxLines):], "\n")
+}

@@ -1,0 +1,98 @@
+package modeltest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"mc/internal/machine"
+	"mc/model"
+)
+
+// Replay performs one behaviour of the spec on the system, such as a counterexample, and compares the states
+// after each step. The steps are written as traces print them: "Tick", "Acquire(client=c1)". It ends the test if
+// the spec does not allow them, or at the first difference, even an accepted one.
+//
+// At a step of an internal action, Replay waits until the system looks like the state after it, or a later one
+// before the next step of the test. A [Process] stays in the last state, for [Process.Do].
+func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
+	t.Helper()
+	d := system.newDriver(t, e)
+	defer d.enter()()
+	initial, want, err := d.find(steps)
+	if err != nil {
+		t.Fatalf("%s: %v", e.Name, err)
+	}
+	at := 0
+	b := d.play(initial, func(b *behaviour) (machine.Label, bool) {
+		b.scripted = true
+		first := at
+		for at < len(steps) && !d.performs(want.Labels[at]) {
+			at++
+		}
+		if at > first && !b.last().Fits(want.States[at]) {
+			if b.rests {
+				b.failure = &failure{kind: waits, detail: fmt.Sprintf("The system did not take step %d, %s.", at, steps[at-1])}
+				return 0, false
+			}
+			at = first
+			return pause, true
+		}
+		if at == len(steps) {
+			return 0, false
+		}
+		// The system may be in a state that only looks the same, with an element in another place.
+		l, _ := d.m.Label(b.allowed.State(0), d.m.Move(want.States[at], want.Labels[at]))
+		at++
+		return l, true
+	})
+	if b.failure != nil {
+		t.Fatal(d.explanation(shrunk{behaviour: b}))
+	}
+}
+
+// find returns a behaviour with the given steps, and the index of its initial state.
+func (d *driver) find(steps []string) (initial int, b *machine.Behaviour, err error) {
+	longest := -1
+	for initial, state := range d.m.Init {
+		b, problem := d.follow(state, steps)
+		if problem == nil {
+			return initial, b, nil
+		}
+		if b.Steps() > longest {
+			longest, err = b.Steps(), problem
+		}
+	}
+	return 0, nil, err
+}
+
+// follow takes steps from a state. With an error, it returns those that are possible.
+func (d *driver) follow(state []byte, steps []string) (*machine.Behaviour, error) {
+	b := &machine.Behaviour{States: [][]byte{state}, Loop: -1}
+	for i, step := range steps {
+		if fault := d.expand(state); fault != nil {
+			return b, fault
+		}
+		var enabled []string
+		for _, l := range d.batch.Labels {
+			enabled = append(enabled, d.m.Instance(state, l).String())
+		}
+		n := slices.Index(enabled, step)
+		if n < 0 {
+			return b, fmt.Errorf("the spec does not allow step %d, %s; it allows %s", i+1, step, strings.Join(enabled, ", "))
+		}
+		if action := d.m.Actions[d.m.ActionOf(d.batch.Labels[n])].Name; slices.Contains(d.skip, action) {
+			return b, fmt.Errorf("step %d, %s, is in Skip", i+1, step)
+		}
+		state = slices.Clone(d.batch.State(n))
+		b.States, b.Labels = append(b.States, state), append(b.Labels, d.batch.Labels[n])
+	}
+	return b, nil
+}
+
+// expand replaces the contents of d.batch by the successors of a state, also outside the bound of the spec.
+func (d *driver) expand(state []byte) *machine.Fault {
+	d.batch.Truncate(0)
+	return d.eval.Expand(state, d.batch)
+}

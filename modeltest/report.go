@@ -1,0 +1,207 @@
+package modeltest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mc/internal/conform"
+	"mc/internal/machine"
+	"mc/internal/vet"
+	"mc/traces"
+)
+
+// repeat runs one behaviour.
+func (d *driver) repeat(s script) {
+	d.t.Helper()
+	switch b := d.replay(s.initial, s.steps); {
+	case b.failure != nil:
+		d.t.Fatal(d.describe(shrunk{behaviour: b}))
+	case len(b.steps) < len(s.steps):
+		d.t.Fatalf("%s: the spec does not allow step %d", repeatVariable, len(b.steps)+1)
+	}
+	d.t.Logf("%s: the behaviour is as the spec allows", d.entry.Name)
+}
+
+// describe returns the message about a failure, with the command that repeats it.
+func (d *driver) describe(x shrunk) string {
+	return d.explanation(x) + "\n  " + strings.ReplaceAll(d.command(x.script), "\n", "\n  ") + "\n"
+}
+
+// explanation returns the trace of a failure, its reason and hints.
+func (d *driver) explanation(x shrunk) string {
+	var text strings.Builder
+	known, reason, hints := x.explain()
+	fmt.Fprintf(&text, "%s: %s %s\n\n", d.entry.Name, cmp.Or(x.failure.where, "the system"), x.failure.kind)
+	notes := make([][]string, known.Steps())
+	if len(notes) > 0 {
+		for _, r := range reason {
+			notes[len(notes)-1] = append(notes[len(notes)-1], "✗ "+r)
+		}
+		reason = nil
+	}
+	if err := traces.Noted(&text, d.m.Trace(known), notes, traces.TextOptions{}); err != nil {
+		return err.Error()
+	}
+	section := func(lines ...string) {
+		if all := strings.Join(lines, "\n"); all != "" {
+			fmt.Fprintf(&text, "\n  %s\n", strings.ReplaceAll(all, "\n", "\n  "))
+		}
+	}
+	section(reason...)
+	section(x.pictures(known)...)
+	section(x.failure.detail)
+	const width = 78
+	for i, hint := range hints {
+		hints[i] = strings.Join(traces.Wrap(hint, width), "\n")
+	}
+	section(hints...)
+	switch {
+	case x.once:
+		section("This did not happen again in 3 attempts with the same steps: the system is not deterministic.")
+	case x.shortest && d.remote != nil:
+		section("No shorter behaviour has this difference.")
+	case x.shortest:
+		section("No shorter behaviour fails.")
+	}
+	return text.String()
+}
+
+// pictures returns the last state of the system and that of the spec, as the spec draws them. Without a
+// picture, the reason lists the fields that differ.
+func (x *shrunk) pictures(known *machine.Behaviour) []string {
+	if x.failure.kind != differs {
+		return nil
+	}
+	r, inGo := x.last().state.(*reading)
+	if !inGo || x.m.PictureError(r.state) != nil {
+		return nil
+	}
+	system, spec := x.m.Picture(r.state), x.m.Picture(x.viewed(known.States[known.Steps()]))
+	return traces.Compared(system, spec, x.view == nil)
+}
+
+// explain returns the behaviour of the spec that is closest to that of the system, with the step that failed,
+// the reason of the failure, and hints for deciding whether the system or the spec is wrong.
+func (x *shrunk) explain() (known *machine.Behaviour, reason, hints []string) {
+	if x.failure.kind == differs || x.failure.kind == impossible {
+		o, step := x.last(), "the last step"
+		if o.Steps != nil {
+			step = o.Steps[0].String()
+		}
+		known, reason, hints = x.allowed.Explain(o.Event, step)
+		return x.late(known), reason, slices.Concat(x.violated(o.state), hints, x.otherwise())
+	}
+	known = x.allowed.Behaviour()
+	if x.failure.kind == waits {
+		due, _ := x.allowed.Due()
+		if x.scripted {
+			return known, nil, nil
+		}
+		return known, []string{"the system should take " + x.either(x.allowed.State(0), due)}, x.otherwise()
+	}
+	n := len(x.steps)
+	if n == 0 || len(x.taken) > n || x.steps[n-1] == pause {
+		return known, nil, nil // the last step was completed
+	}
+	next, blocked, fault := x.m.NewWorker().Step(known.States[known.Steps()], x.steps[n-1])
+	if blocked == "" && fault == nil {
+		known.Labels, known.States = append(known.Labels, x.steps[n-1]), append(known.States, slices.Clone(next))
+		reason = []string{string(x.failure.kind)}
+	}
+	return known, reason, nil
+}
+
+// either returns some steps from a state as text.
+func (d *driver) either(state []byte, steps []machine.Label) string {
+	var names []string
+	for _, l := range steps {
+		names = append(names, d.m.Instance(state, l).String())
+	}
+	return strings.Join(names, " or ")
+}
+
+// late returns a behaviour with the same steps, in which each internal step comes as late as possible.
+func (x *shrunk) late(b *machine.Behaviour) *machine.Behaviour {
+	for n := b.Steps() - 1; n > 0; n-- {
+		for i := n - 1; i < b.Steps()-1 && !x.performs(b.Labels[i]); i++ {
+			swapped, misfit := x.m.Take(b.States[i], []machine.Instance{x.m.Instance(b.States[i+1], b.Labels[i+1]), x.m.Instance(b.States[i], b.Labels[i])})
+			c := machine.Behaviour{States: slices.Clone(b.States), Labels: slices.Clone(b.Labels), Loop: -1}
+			copy(c.States[i:], swapped.States)
+			copy(c.Labels[i:], swapped.Labels)
+			if misfit != nil || !slices.Equal(c.States[i+2], b.States[i+2]) || !x.explains(&c) {
+				break
+			}
+			b = &c
+		}
+	}
+	return b
+}
+
+// explains reports whether a behaviour fits everything that was observed before the last step.
+func (x *shrunk) explains(b *machine.Behaviour) bool {
+	at := 0
+	for _, o := range x.taken[:len(x.taken)-1] {
+		for found := o.Steps == nil; !found && at < b.Steps(); at++ {
+			found = x.performs(b.Labels[at])
+		}
+		for ; !o.Fits(b.States[at]); at++ {
+			if at == b.Steps() || x.performs(b.Labels[at]) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// violated names the invariants of the spec that are false in the state of the system.
+func (x *shrunk) violated(state snapshot) (hints []string) {
+	r, inGo := state.(*reading)
+	if !inGo || x.view != nil {
+		return nil // the state is not known completely
+	}
+	w := x.m.NewWorker()
+	for i, p := range x.m.Properties {
+		if p.Kind != machine.Invariant || p.Question {
+			continue
+		}
+		if v, fault := w.Values(i, r.state); !v.Has(0) && fault == nil {
+			hints = append(hints, fmt.Sprintf("the state of the system violates %s", p.Name))
+		}
+	}
+	return hints
+}
+
+// otherwise names the fixes of the spec that explain the behaviour if they are switched.
+func (x *shrunk) otherwise() (hints []string) {
+	for i, s := range x.m.Config.Settings {
+		if !s.Fix {
+			continue
+		}
+		with, value := "with", "on"
+		if s.Value == "on" {
+			with, value = "without", "off"
+		}
+		if m, err := x.entry.Machine(vet.Changed(x.m, x.on, i, value)); err == nil && x.fits(m) {
+			hints = append(hints, fmt.Sprintf("the spec allows this behaviour %s the fix %s", with, s.Name))
+		}
+	}
+	return hints
+}
+
+// fits reports whether another configuration of the spec allows what the system did.
+func (x *shrunk) fits(m *machine.Machine) bool {
+	f, err := conform.New(m, x.internal)
+	if err != nil || x.initial >= len(m.Init) {
+		return false
+	}
+	f = f.Restart(m.Init[x.initial])
+	for _, o := range x.taken {
+		if ok, _ := f.Step(o.Event); !ok {
+			return false
+		}
+	}
+	_, gone := f.Due()
+	return x.failure.kind != waits || !gone
+}

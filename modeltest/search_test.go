@@ -1,0 +1,63 @@
+package modeltest
+
+import (
+	"strings"
+	"testing"
+
+	"mc/internal/machine"
+	"mc/model"
+)
+
+func TestHolds(t *testing.T) {
+	for _, c := range []struct {
+		fix        string
+		properties []string
+		want       string
+	}{
+		{"tight", []string{"Dry"}, ""},
+		{"off", nil, "Emptied is violated\n"},
+		{"off", []string{"Dry"}, "Drip: N 3 → 0; M 0 → 1"},
+		{"off", []string{"Wet"}, "cup has no property Wet"},
+		{"loose", nil, "no such fix: loose"},
+	} {
+		got := reported(t, func(t testing.TB) { Holds(t, cup, machine.Selection{Fix: []string{c.fix}}, c.properties...) })
+		if text := got.text.String(); got.failed != (c.want != "") || !strings.Contains(text, c.want) {
+			t.Errorf("fix %s, %s: got\n%s\nwant %q", c.fix, c.properties, text, c.want)
+		}
+	}
+}
+
+func TestAccepts(t *testing.T) {
+	for _, c := range []struct{ events, want string }{
+		{`{"action":"Press"}` + "\n" + `{"action":"Press","state":{"On":true}}`, "switch allows all 2 events"},
+		{`{"action":"Press","state":{"On":true}}` + "\n" + `{"state":{"On":true},"action":"Press"}`, "line 2: switch does not allow"},
+		{"{\n", "after 0 events: line 1: "},
+	} {
+		got := reported(t, func(t testing.TB) { Accepts(t, switchEntry, machine.Selection{}, strings.NewReader(c.events)) })
+		if text := got.text.String(); !strings.Contains(text, c.want) {
+			t.Errorf("%s: got\n%s\nwant %s", c.events, text, c.want)
+		}
+	}
+}
+
+// cup holds up to three units and leaks without its fix.
+var cup = model.Define("cup", "", func(c *model.Config) *model.Spec[state] {
+	tight := c.Fix("tight", "")
+	by := model.Param[uint8]{Name: "by", Values: []uint8{1, 2}}
+	return &model.Spec[state]{
+		Init: []state{{N: 1}, {}},
+		Actions: []model.Action[state]{
+			model.Act1("Pour", by, func(s *state, n uint8) bool { return s.N+n <= 3 },
+				func(s *state, n uint8) { s.N += n }),
+			model.Act("Drip", func(s *state) bool { return s.N == 3 }, func(s *state) {
+				if s.N = 0; !tight {
+					s.M = 1
+				}
+			}),
+		},
+		Properties: []model.Property[state]{
+			model.Always("Dry", func(s *state) bool { return s.M == 0 }),
+			model.LeadsTo("Emptied", func(s *state) bool { return s.N == 3 }, func(s *state) bool { return s.N == 0 }),
+		},
+	}
+})

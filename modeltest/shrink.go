@@ -1,0 +1,172 @@
+package modeltest
+
+import (
+	"slices"
+	"time"
+
+	"mc/internal/machine"
+)
+
+// shrunk is the result of looking for a shorter behaviour with a failure.
+type shrunk struct {
+	*behaviour
+	shortest bool // whether all shorter behaviours were tried
+	once     bool // whether the failure did not occur again
+}
+
+// replay takes steps on a new system. It ends before a step that may be impossible.
+func (d *driver) replay(initial int, steps []machine.Label) *behaviour {
+	return d.play(initial, func(b *behaviour) (machine.Label, bool) {
+		if at := len(b.steps); at < len(steps) {
+			return steps[at], steps[at] == pause || b.possible(steps[at])
+		}
+		b.options = slices.DeleteFunc(b.enabled(b.allowed.State(0)), func(l machine.Label) bool { return !b.possible(l) })
+		if b.mayPause() {
+			b.options = append(b.options, pause)
+		}
+		return 0, false
+	})
+}
+
+// shrinker looks for a shorter behaviour that fails.
+type shrinker struct {
+	*driver
+	best  *behaviour
+	until time.Time // in real time
+	calls int64     // of all systems, when to stop
+}
+
+// Limits for the number of calls of the system. The second one is for each step of the behaviour.
+const (
+	tryCalls  = 40000 // for trying all short behaviours
+	dropCalls = 200   // for leaving out steps
+)
+
+// shrink looks for a shorter behaviour that fails. To save time, systems that hang first get less of it.
+func (d *driver) shrink(b *behaviour, s *space) shrunk {
+	timeout := d.timeout
+	if b.failure.kind.slow() {
+		d.timeout = min(timeout, max(timeout/10, time.Second))
+	}
+	x := d.shortened(b, s)
+	if d.timeout < timeout && !x.once {
+		d.timeout = timeout
+		if x.behaviour = d.replay(x.initial, x.steps); x.failure == nil { // it was only slow
+			return d.shortened(b, s)
+		}
+	}
+	d.timeout = timeout
+	return x
+}
+
+func (d *driver) shortened(b *behaviour, s *space) shrunk {
+	if b.failure.kind == specFails {
+		return shrunk{behaviour: b}
+	}
+	x := &shrinker{driver: d, best: d.replay(b.initial, b.steps)}
+	for attempts := 1; attempts < 3 && x.best.failure == nil; attempts++ {
+		x.best = d.replay(b.initial, b.steps)
+	}
+	if x.best.failure == nil {
+		return shrunk{behaviour: b, once: true}
+	}
+	if path := s.shortcut(x.best); path != nil {
+		x.try(b.initial, path)
+	}
+	shortest := x.tryAll()
+	if !shortest {
+		x.dropSteps()
+	}
+	return shrunk{behaviour: x.best, shortest: shortest && d.predictable()}
+}
+
+// try takes some steps. A failure counts only if it is as slow as the first one, and of the same kind.
+func (x *shrinker) try(initial int, steps []machine.Label) *behaviour {
+	b := x.replay(initial, steps)
+	if b.failure == nil || len(b.steps) >= len(x.best.steps) {
+		return b
+	}
+	if b.failure.kind.slow() == x.best.failure.kind.slow() && b.difference() == x.best.difference() {
+		x.best = b
+	}
+	return b
+}
+
+// allow sets the limits for some attempts.
+func (x *shrinker) allow(calls int) {
+	x.calls, x.until = x.progress.Load()+int64(calls), time.Now().Add(10*time.Second)
+}
+
+func (x *shrinker) late() bool {
+	return x.progress.Load() > x.calls || x.bubble == "" && time.Now().After(x.until)
+}
+
+// tryAll tries the behaviours in the order of their length. It returns false if it did not reach the length of
+// the best one.
+func (x *shrinker) tryAll() bool {
+	var queue []script
+	for i := range x.m.Init {
+		queue = append(queue, script{initial: i})
+	}
+	x.allow(tryCalls)
+	if x.remote != nil {
+		x.allow(tryCalls / 10) // calls are slower, and there may be many kinds of difference
+	}
+	for len(queue) > 0 && len(queue[0].steps) < len(x.best.steps) {
+		if x.late() {
+			return false
+		}
+		a := queue[0]
+		queue = queue[1:]
+		for _, l := range x.try(a.initial, a.steps).options {
+			queue = append(queue, script{initial: a.initial, steps: append(slices.Clip(a.steps), l)})
+		}
+	}
+	return true
+}
+
+// dropSteps leaves out steps: first many at a time, then few. A loop of the spec can have any length.
+func (x *shrinker) dropSteps() {
+	x.allow(dropCalls * len(x.best.steps))
+	for size := len(x.best.steps) / 2; size > 0; {
+		removed := false
+		for at := 0; at+size <= len(x.best.steps) && !x.late(); {
+			steps := x.best.steps
+			if x.try(x.best.initial, slices.Concat(steps[:at], steps[at+size:])); len(x.best.steps) < len(steps) {
+				removed = true
+			} else {
+				at += max(1, size/16)
+			}
+		}
+		switch {
+		case size > 16:
+			size /= 2
+		case size > 1 || !removed:
+			size--
+		}
+	}
+}
+
+// predictable reports whether the test chooses everything.
+func (d *driver) predictable() bool {
+	for i, a := range d.m.Actions {
+		if p := d.actions[i]; !a.Excluded && !slices.Contains(d.skip, a.Name) && (!p.performed() || p.chosen < len(a.Params)) {
+			return false
+		}
+	}
+	return true
+}
+
+// shortcut returns the shortest path of the spec to the state before the failure, and the last step.
+func (s *space) shortcut(b *behaviour) (steps []machine.Label) {
+	before, known := s.states.Index(b.allowed.State(0))
+	if !known || len(b.steps) == 0 || b.allowed.Possible() > 1 {
+		return nil
+	}
+	for _, e := range s.path(func(e *edge) bool { return e.from == before && e.by == b.steps[len(b.steps)-1] }, b.initial) {
+		if !e.internal {
+			steps = append(steps, e.by)
+		}
+	}
+	return steps
+}

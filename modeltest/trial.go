@@ -1,0 +1,408 @@
+package modeltest
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"mc/internal/conform"
+	"mc/internal/machine"
+)
+
+// trial is one run of a group on a new system. Only the goroutine of the test uses the spec. The system is only
+// called on other goroutines, so that the test goes on if a call blocks.
+type trial struct {
+	*concurrent
+	*group
+	st       *systemT
+	sys      reflect.Value
+	allowed  *conform.Follower // after the calls that come one by one
+	results  []byte            // of these calls
+	calls    []*call           // those at once
+	reader   *task             // the call of Read that has not been evaluated, or nil
+	snapshot snapshot          // its result
+	stuck    *task             // New, Cleanup or a single call, if it has blocked
+
+	launched, arrived, clock atomic.Int32
+}
+
+// task is a call into the system on a goroutine of its own.
+type task struct {
+	name      string
+	goroutine atomic.Value // the beginning of its stack trace: "goroutine 21 "
+	done      chan struct{}
+	failure   string // why it did not return, if it has ended otherwise; valid when done
+}
+
+// call is one of the calls at once.
+type call struct {
+	*task
+	request
+	begin, end atomic.Int32 // on the clock of the trial; 0 before
+
+	by  machine.Instance // with the results; valid after the end
+	err error
+}
+
+// fault is what the system did and the spec does not allow.
+type fault struct {
+	what    string // the first line of the report
+	why     []string
+	answers []answer
+	final   bool // whether waiting longer cannot help
+}
+
+// spawn calls f on a new goroutine.
+func spawn(name string, f func()) *task {
+	k := &task{name: name, done: make(chan struct{})}
+	go func() {
+		returned := false
+		defer close(k.done)
+		defer func() {
+			if p := recover(); p != nil {
+				k.failure = fmt.Sprintf("%s panics: %v\n%s", name, p, frames(string(debug.Stack())))
+			} else if !returned {
+				k.failure = name + " ends its goroutine"
+			}
+		}()
+		var head [32]byte
+		id, _, _ := strings.Cut(string(head[:runtime.Stack(head[:], false)]), "[")
+		k.goroutine.Store(id)
+		f()
+		returned = true
+	}()
+	return k
+}
+
+// ended reports whether the task has ended.
+func (k *task) ended() bool {
+	select {
+	case <-k.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// wait reports whether the task ends within some time. It waits in several parts, so that the time in which the
+// whole process was stopped counts little.
+func (k *task) wait(limit time.Duration) bool {
+	const parts = 8
+	for range parts {
+		select {
+		case <-k.done:
+			return true
+		case <-time.After(limit / parts):
+		}
+	}
+	return k.ended()
+}
+
+// single makes one call into the system and waits for it.
+func (r *trial) single(name string, f func()) *fault {
+	k := spawn(name, f)
+	if !k.wait(r.timeout) {
+		r.stuck = k
+		return &fault{what: name + " waits forever", final: true}
+	}
+	return r.ended(k)
+}
+
+// ended returns the fault if a task that has ended did not return, or if the system has failed the test.
+func (r *trial) ended(k *task) *fault {
+	what, why := k.failure, ""
+	if r.st.Failed() {
+		what, why = "the system fails the test", r.st.text()
+	} else if first, stack, ok := strings.Cut(k.failure, "\n"); ok {
+		what, why = first, "the stack was\n"+stack
+	}
+	if what == "" {
+		return nil
+	}
+	f := &fault{what: what, answers: r.answers(), final: true}
+	if why != "" {
+		f.why = []string{why}
+	}
+	return f
+}
+
+// run plays the group and returns the fault, if any. Then the system is left as it is, since it may never stop.
+func (r *trial) run(parallel bool, limit time.Duration) *fault {
+	r.runs++
+	reached, f := r.prepare()
+	if f != nil {
+		return f
+	}
+	if !reached {
+		r.missed++
+		r.misses++
+		return r.finish()
+	}
+	yieldHook = newYieldHook()
+	defer func() { yieldHook = nil }()
+	r.launch(parallel)
+	if f := r.await(limit); f != nil {
+		return f
+	}
+	r.checked++
+	if r.overlapped() {
+		r.overlaps++
+	}
+	return r.finish()
+}
+
+// prepare starts the system and makes the calls that come one by one. It returns false if there is a fault, or if
+// the system chooses a way that does not lead to the state for the other calls.
+func (r *trial) prepare() (bool, *fault) {
+	r.st = &systemT{TB: r.t}
+	r.st.ctx, r.st.cancel = context.WithCancel(r.t.Context())
+	r.allowed = r.spec.Restart(r.m.Init[r.initial])
+	if f := r.single("New", func() { r.sys, _ = r.start(r.st, r.m.Init[r.initial]) }); f != nil {
+		return false, f
+	}
+	for _, step := range r.before {
+		if ok, f := r.reach(func() bool { return r.allowed.Certain(step.Instance) }); !ok {
+			return false, f
+		}
+		var by machine.Instance
+		var err error
+		if f := r.single(step.String(), func() { by, err = step.perform(r.sys) }); f != nil {
+			return false, f
+		}
+		if err != nil {
+			return false, &fault{what: step.String() + " " + string(refuses), why: []string{err.Error()}, final: true}
+		}
+		if f := r.follow(r.observation(nil, by)); f != nil {
+			return false, f
+		}
+		r.results = appendArgs(r.results, by)
+	}
+	return r.reach(r.ready)
+}
+
+// follow compares an observation between the calls that come one by one with the spec.
+func (r *trial) follow(o observation) *fault {
+	ok, err := r.allowed.Step(o.Event)
+	if err != nil {
+		return &fault{what: "the system " + string(specFails), why: []string{err.Error()}, final: true}
+	}
+	if !ok {
+		_, why, _ := r.allowed.Explain(o.Event, "the call")
+		return &fault{what: "the system differs from the spec, although the calls come one by one", why: why, final: true}
+	}
+	return nil
+}
+
+// ready reports whether the calls of the group can begin, whichever of the possible states the system is in.
+func (r *trial) ready() bool {
+	if !r.allowed.Has(r.state) {
+		return false
+	}
+	for i := range r.allowed.Possible() {
+		state := r.allowed.State(i)
+		ok, known := r.possible[string(state)]
+		if !known {
+			ok = r.possibleAtOnce(state, r.atOnce)
+			r.possible[string(state)] = ok
+		}
+		if !ok {
+			return false
+		}
+	}
+	return true
+}
+
+// reach waits a short time for internal steps after which a condition on the possible states is true.
+func (r *trial) reach(condition func() bool) (bool, *fault) {
+	for nap := time.Microsecond; !condition(); nap *= 4 {
+		if r.read == nil || r.allowed.Possible() == 1 || nap > r.glance {
+			return false, nil
+		}
+		time.Sleep(nap)
+		var state snapshot
+		if f := r.single("Read", func() { state, _ = r.read(r.sys) }); f != nil {
+			return false, f
+		}
+		if f := r.follow(r.observation(state)); f != nil {
+			return false, f
+		}
+	}
+	return true, nil
+}
+
+// launch starts the calls in a random order, and gives them the time to return if they do not block.
+func (r *trial) launch(parallel bool) {
+	n := int32(len(r.atOnce))
+	r.calls = make([]*call, n)
+	spread := 64 << rand.IntN(7)
+	for _, i := range rand.Perm(int(n)) {
+		c := &call{request: r.atOnce[i]}
+		r.calls[i] = c
+		c.task = spawn(c.request.String(), func() {
+			r.launched.Add(1)
+			for r.launched.Load() < n {
+				runtime.Gosched() // moves to the global queue, where every processor looks
+			}
+			if parallel {
+				r.meet(rand.IntN(spread))
+			} else {
+				yield(rand.IntN(1 << rand.IntN(6)))
+			}
+			c.begin.Store(r.clock.Add(1))
+			c.by, c.err = c.perform(r.sys)
+			c.end.Store(r.clock.Add(1))
+		})
+	}
+	running := func(c *call) bool { return !c.task.ended() }
+	for turns := 0; turns < 6*longestYield && slices.ContainsFunc(r.calls, running); {
+		runtime.Gosched()
+		if r.launched.Load() == n {
+			turns++
+		}
+	}
+}
+
+// meet spins until a second call has arrived, and then for a delay, so that two calls begin within nanoseconds.
+// It gives up after some microseconds: on a busy machine, the other one may get no processor.
+func (r *trial) meet(delay int) {
+	const patience = 1 << 15
+	pair := (r.arrived.Add(1) + 1) &^ 1
+	for spins := 0; spins < patience && r.arrived.Load() < min(pair, int32(len(r.calls))); spins++ {
+	}
+	for range delay {
+	}
+}
+
+// await returns nil as soon as the spec allows what the calls have done. Otherwise it returns the fault, when it is
+// final or the limit has passed. It can be called again with a longer limit.
+func (r *trial) await(limit time.Duration) *fault {
+	// Only the intended naps count, so that a slow machine gets more time.
+	for slept, nap := time.Duration(0), 10*time.Microsecond; ; slept, nap = slept+nap, min(2*nap, limit/16) {
+		f := r.check(limit)
+		if f == nil || f.final || r.reader != nil || slept > limit {
+			return f
+		}
+		time.Sleep(nap)
+		r.napped += nap
+	}
+}
+
+// check returns why the spec does not allow the answers so far and the state of the system, or nil.
+func (r *trial) check(limit time.Duration) *fault {
+	for _, c := range r.calls {
+		if !c.task.ended() {
+			continue
+		}
+		if f := r.ended(c.task); f != nil {
+			return f
+		}
+	}
+	answers := r.answers()
+	if r.reader != nil && r.reader.wait(limit) {
+		r.reader = nil // it may be older than the answers
+	}
+	key := slices.Clone(r.results)
+	for _, a := range answers {
+		if a.err != nil {
+			return &fault{a.call.String() + " " + string(refuses), []string{a.err.Error()}, answers, true}
+		}
+		key = appendArgs(append(key, byte(a.begin), byte(a.end)), a.by)
+	}
+	// The state is only read if the answers are allowed, so that Read rarely meets a call that is still running.
+	f := r.verdict(key, answers, nil)
+	if f != nil || r.read == nil {
+		return f
+	}
+	if r.reader == nil {
+		r.reader = spawn("Read", func() { r.snapshot, _ = r.read(r.sys) })
+	}
+	if !r.reader.wait(limit) {
+		return &fault{what: "Read waits forever", answers: answers}
+	}
+	reader := r.reader
+	r.reader = nil
+	if f := r.ended(reader); f != nil {
+		return f
+	}
+	return r.verdict(append(append(key, 0), r.snapshot.(*reading).state...), answers, r.snapshot)
+}
+
+// verdict is judge with a cache. The key identifies the answers and the state.
+func (r *trial) verdict(key []byte, answers []answer, state snapshot) *fault {
+	// With internal actions, the possible states before the calls also depend on what was read.
+	if r.linearizable[string(key)] && r.allowed.Possible() == 1 {
+		return nil
+	}
+	f := r.judge(r.allowed, answers, r.observation(state))
+	if f == nil {
+		r.linearizable[string(key)] = r.allowed.Possible() == 1
+		return nil
+	}
+	f.answers = answers
+	f.final = len(r.internal) == 0 && !slices.ContainsFunc(answers, func(a answer) bool { return a.end == 0 })
+	return f
+}
+
+// answer is what a call has done so far.
+type answer struct {
+	call, by   machine.Instance // without and with the results
+	err        error
+	begin, end int // 0 if it has not begun, or not returned
+	task       *task
+}
+
+func (r *trial) answers() []answer {
+	all := make([]answer, len(r.calls))
+	for i, c := range r.calls {
+		all[i] = answer{call: c.Instance, end: int(c.end.Load()), begin: int(c.begin.Load()), task: c.task}
+		if all[i].end > 0 {
+			all[i].by, all[i].err = c.by, c.err
+		}
+	}
+	return all
+}
+
+// overlapped reports whether a call began while another one was running.
+func (r *trial) overlapped() bool {
+	for _, c := range r.calls {
+		begin, end := c.begin.Load(), c.end.Load()
+		if begin > 0 && (end > begin+1 || end == 0 && r.clock.Load() > begin) {
+			return true
+		}
+	}
+	return false
+}
+
+// finish calls the functions that were passed to Cleanup.
+func (r *trial) finish() *fault {
+	r.st.cancel()
+	if len(r.st.cleanups) == 0 && !r.st.Failed() {
+		return nil
+	}
+	f := r.single("Cleanup", func() {
+		for _, cleanup := range slices.Backward(r.st.cleanups) {
+			cleanup()
+		}
+	})
+	if f != nil {
+		f.answers = r.answers()
+	}
+	return f
+}
+
+func appendArgs(key []byte, step machine.Instance) []byte {
+	for _, a := range step.Args {
+		key = append(append(key, a.Value...), 0)
+	}
+	if step.Element != nil { // different elements may have the same text
+		key = fmt.Appendf(key, "%#v", step.Element)
+	}
+	return key
+}

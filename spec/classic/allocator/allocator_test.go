@@ -1,0 +1,9 @@
+package allocator
+
+import (
+	"testing"
+
+	"mc/modeltest"
+)
+
+func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }

@@ -1,0 +1,30 @@
+package chandylamport
+
+import (
+	"testing"
+
+	"mc/internal/machine"
+	"mc/model"
+	"mc/modeltest"
+)
+
+func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }
+
+// TestNeverThere finds a snapshot of a state that the system has never been in: process 0 has a token,
+// and the other one is on its way to it. The search continues only from other states.
+func TestNeverThere(t *testing.T) {
+	there := System{Has: [most]uint8{1}}
+	there.Moving[1][0] = 1
+	e := model.Define("chandy-lamport", "", func(c *model.Config) *model.Spec[State] {
+		s := build(c)
+		s.Within = func(s *State) bool { return s.Has != there.Has || s.Net[1][0].Index(Token) < 0 }
+		s.Properties = []model.Property[State]{
+			model.Reachable("NeverThere", func(t *State) bool {
+				ended := t.Markers[0].Len()+t.Markers[1].Len() == 4
+				return ended && t.Snapshot == there && s.Within(t)
+			}),
+		}
+		return s
+	})
+	modeltest.Holds(t, e, machine.Selection{})
+}

@@ -1,0 +1,9 @@
+package election
+
+import (
+	"testing"
+
+	"mc/modeltest"
+)
+
+func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }

@@ -1,0 +1,427 @@
+package acceptance
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/log"
+	"github.com/chromedp/cdproto/runtime"
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+
+	"mc/internal/explore"
+	"mc/model"
+	"mc/model/story"
+	"mc/spec"
+)
+
+// patience is the maximum time for the page to react on a busy machine.
+const patience = 30 * time.Second
+
+// tab is a tab of a browser. It records all errors.
+type tab struct {
+	*testing.T
+	ctx  context.Context
+	mu   sync.Mutex
+	errs []string
+}
+
+// browser starts a headless browser.
+func browser(t *testing.T) *tab {
+	t.Helper()
+	var program string
+	for _, name := range []string{"chromium", "chromium-browser", "google-chrome", "chrome-headless-shell"} {
+		if path, err := exec.LookPath(name); err == nil {
+			program = path
+			break
+		}
+	}
+	if program == "" {
+		t.Skip("Chromium is not installed")
+	}
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program))
+	if os.Geteuid() == 0 {
+		options = append(options, chromedp.NoSandbox)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	t.Cleanup(cancel)
+	ctx, cancel = chromedp.NewExecAllocator(ctx, options...)
+	t.Cleanup(cancel)
+	ctx, cancel = chromedp.NewContext(ctx)
+	t.Cleanup(cancel)
+	b := &tab{T: t, ctx: ctx}
+	wrong := func(format string, args ...any) {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.errs = append(b.errs, fmt.Sprintf(format, args...))
+	}
+	err := chromedp.Listen(ctx, func(event any) {
+		switch e := event.(type) {
+		case *log.EventEntryAdded:
+			wrong("log: %s", e.Entry.Text)
+		case *runtime.EventConsoleAPICalled:
+			wrong("console: %s", e.Type)
+		case *runtime.EventExceptionThrown:
+			wrong("exception: %s", e.ExceptionDetails.Text)
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		for _, w := range b.errs {
+			t.Error(w)
+		}
+	})
+	return b
+}
+
+// open loads a page in a new document.
+func (b *tab) open(url string, width int64) {
+	b.Helper()
+	if err := chromedp.Do(b.ctx, chromedp.EmulateViewport(width, 900), chromedp.Navigate("about:blank"), chromedp.Navigate(url)); err != nil {
+		b.Fatal(err)
+	}
+}
+
+// click clicks on an element when it is visible. It does not click at its position, since a result that
+// arrives in between may move it.
+func (b *tab) click(selector string) {
+	b.Helper()
+	b.until(fmt.Sprintf(`(e => e?.checkVisibility() && !e.disabled && (e.click(), true))(document.querySelector(%q))`, selector))
+}
+
+func valueOf[T any](b *tab, expression string) T {
+	b.Helper()
+	v, err := chromedp.Run(b.ctx, chromedp.Evaluate[T](expression))
+	if err != nil {
+		b.Fatalf("%s: %v", expression, err)
+	}
+	return v
+}
+
+// until waits until a JavaScript expression is true.
+func (b *tab) until(condition string) {
+	b.Helper()
+	for start := time.Now(); !valueOf[bool](b, "!!("+condition+")"); time.Sleep(20 * time.Millisecond) {
+		if time.Since(start) > patience {
+			b.Fatalf("%s: never true in %q", condition, valueOf[string](b, `document.querySelector("main").textContent`))
+		}
+	}
+}
+
+// fits checks that the page is not wider than its window.
+func (b *tab) fits() {
+	b.Helper()
+	if over := valueOf[int](b, `document.documentElement.scrollWidth - innerWidth`); over > 0 {
+		b.Errorf("%s: the page is %d pixels wider than its window", valueOf[string](b, "location.hash"), over)
+	}
+}
+
+// explorer writes the page for the specs of the repository and returns its URL.
+func explorer(t *testing.T) string {
+	t.Helper()
+	if err := buildPages(); err != nil {
+		t.Fatal(err)
+	}
+	return "file://" + filepath.Join(bin, "page.html")
+}
+
+// buildPages writes a page, and the same page without the model checker.
+var buildPages = sync.OnceValue(func() error {
+	program, err := explore.Build(module + "/cmd/mc")
+	if err != nil {
+		return err
+	}
+	page := explore.NewPage(context.Background(), spec.All, "")
+	for name, program := range map[string]*explore.Program{"page.html": program, "first.html": nil} {
+		page.Program = program
+		var text bytes.Buffer
+		if err := page.Write(&text); err != nil {
+			return err
+		}
+		if text.Len() > 4_500_000 {
+			return fmt.Errorf("the page has %d bytes, want at most 4,500,000", text.Len())
+		}
+		if err := os.WriteFile(filepath.Join(bin, name), text.Bytes(), 0o666); err != nil {
+			return err
+		}
+	}
+	return nil
+})
+
+// bugs are the specs of the bugs.
+var bugs = []string{"append-window", "bcsid-map", "install-snapshot", "node-health"}
+
+// TestFirstScreens opens each bug, switches on its fix and reopens the link, on a desktop and on a phone.
+// The page lacks the model checker: readers see all of this without waiting for it.
+func TestFirstScreens(t *testing.T) {
+	b := browser(t)
+	url := strings.Replace(explorer(t), "page.html", "first.html", 1)
+	for _, width := range []int64{1366, 390} {
+		for _, bug := range bugs {
+			b.open(url, width)
+			b.click(fmt.Sprintf(`#bugs a[href="#spec=%s"]`, bug))
+			b.until(`document.querySelector("#verdict.bad") && document.querySelector("#table a.bad")`)
+			b.fits()
+			visible(b, "#lead", "#answer", "#fix", "#stage .picture")
+
+			// The same place becomes green, and shows the first step that differs.
+			b.click("#fix")
+			b.until(`document.querySelector("#verdict.good") && document.querySelector("#fix[aria-checked=true]")`)
+			b.fits()
+			visible(b, "#answer", "#fix", "#stage .was", "#stage .picture")
+			b.until(`document.querySelector(".differs.good[aria-current]")`)
+
+			const shown = `document.querySelector("main").textContent`
+			link, want := valueOf[string](b, "location.href"), valueOf[string](b, shown)
+			b.open(link, width)
+			b.until(`document.querySelector("#verdict.good")`)
+			if got := valueOf[string](b, shown); got != want {
+				t.Errorf("%s: got %q, want %q", link, got, want)
+			}
+		}
+	}
+}
+
+// press presses a key until an element has the focus.
+func (b *tab) press(key, selector string) {
+	b.Helper()
+	for range 40 {
+		if err := chromedp.Do(b.ctx, chromedp.KeyEvent(key)); err != nil {
+			b.Fatal(err)
+		}
+		if valueOf[bool](b, fmt.Sprintf("document.activeElement.matches(%q)", selector)) {
+			return
+		}
+	}
+	b.Fatalf("%s does not get the focus", selector)
+}
+
+// TestKeyboard opens a bug, switches on its fix, goes back one step and takes another one, with keys alone.
+func TestKeyboard(t *testing.T) {
+	b := browser(t)
+	b.open(explorer(t), 1366)
+	b.until(`document.querySelector("#bugs a")`)
+	b.press(kb.Tab, `#bugs a[href="#spec=install-snapshot"]`)
+	b.press(kb.Enter, "body")
+	b.until(`document.querySelector("#verdict.bad")`)
+	b.press(kb.Tab, "#fix")
+	b.press(" ", "#fix")
+	b.until(`document.activeElement.matches("#fix[aria-checked=true]")`)
+	b.until(`document.querySelector("#verdict.good") && document.querySelector(".step[aria-current]").dataset.step === "10"`)
+	b.press(kb.ArrowLeft, "#fix")
+	b.until(`document.querySelector(".step[aria-current]").dataset.step === "9"`)
+	b.press(kb.Tab, "#more summary")
+	b.press(kb.Enter, "#more[open] summary")
+	b.until(`document.querySelector("#possible button")`)
+	b.press(kb.Tab, "#possible li:last-child button")
+	b.press(kb.Enter, "body")
+	b.until(`document.querySelectorAll(".step").length === 11 && !document.querySelector("#stage .was")`)
+	b.press(kb.Tab, ".step")
+	b.press(kb.ArrowUp, `.step[data-step="9"][aria-current]`)
+}
+
+// visible checks that elements begin in the window, without scrolling.
+func visible(b *tab, selectors ...string) {
+	b.Helper()
+	for _, s := range selectors {
+		if top := valueOf[float64](b, fmt.Sprintf(`document.querySelector(%q).getBoundingClientRect().top`, s)); top < 0 || top > 650 {
+			b.Errorf("%s: %s begins at %v, out of sight", valueOf[string](b, "location.hash"), s, top)
+		}
+	}
+}
+
+// TestOtherWays switches the fix in paths that do not end with it: one that was found with
+// another fix, one whose problem occurs in other ways, and a path without a problem.
+func TestOtherWays(t *testing.T) {
+	b := browser(t)
+	url := explorer(t)
+	b.open(url+"#spec=install-snapshot&fix=om-check-postswap", 1400)
+	b.click("#table td:last-child a.bad")
+	b.until(`location.hash.includes("step=") && document.querySelector("#verdict.bad")`) // both are replaced soon
+	b.until(`(document.querySelector("#fix").click(), true)`)
+	b.until(`document.querySelector("#fix[aria-checked=true]") && !document.querySelector("#verdict .searching")`)
+	b.open(url+"#spec=install-snapshot&initial=0", 1400)
+	b.click("#violate")
+	b.until(`document.querySelector("#verdict.bad")`)
+	b.open(url+"#spec=install-snapshot&initial=0&step=SendHeartbeat&at=-5&property=NeverStuckInstalled", 400)
+	b.until(`document.querySelector("#verdict.bad a")`)
+	b.open(url+"#spec=install-snapshot&initial=0&property=Nope", 400)
+	b.until(`document.querySelector("#alert a")`)
+}
+
+// TestNarrowed checks that the page calls an outcome narrowed where mc check does, and leads to what remains.
+func TestNarrowed(t *testing.T) {
+	b := browser(t)
+	b.open(serve(t, spec.All)+"#spec=node-health&property=NoEraseAfterResurrection", 1400)
+	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#steps abbr")?.title.length > 10`)
+	b.click("#fix")
+	b.until(`document.querySelector("#verdict.bad")?.textContent.includes("narrowed, not closed")`)
+	b.click("#answer a")
+	b.until(`location.hash.includes("property=NoEraseInCheckWindow") && location.hash.includes("step=")`)
+}
+
+// TestAuthor uses the page as the author of a spec without drawing code does.
+func TestAuthor(t *testing.T) {
+	b := browser(t)
+	url := serve(t, spec.All)
+	b.open(url+"#spec=handshake", 1400)
+	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#chart img")?.naturalWidth > 0`)
+	b.until(`decodeURIComponent(document.querySelector("#chart a[download$='.svg']").href).includes("a duplicate")`)
+	b.click("#fields summary")
+	b.until(`document.querySelector("#fields .changed").textContent.includes("closed → established")`)
+	b.click("#graph summary")
+	b.until(`document.querySelectorAll("#graph .node").length === 6 && document.querySelector("#graph .node.bad")`)
+	b.until(`decodeURIComponent(document.querySelector("#graph a[download$='.dot']").href).includes("digraph")`)
+
+	b.click(`[id="fix three-way"]`)
+	b.until(`document.querySelector("#verdict.good") && document.querySelector('[id="fix three-way"]').checked`)
+	b.click(`[id="fix three-way"]`)
+	b.until(`document.querySelector("#verdict.bad") && !document.querySelector('[id="fix three-way"]').checked`)
+	b.until(`(e => (e.value = "0", e.dispatchEvent(new Event("change"))))(document.getElementById("set faults"))`)
+	b.until(`document.querySelector("#verdict.good") && document.querySelector("#table").textContent.includes("network faults 0")`)
+
+	for link, want := range map[string]string{
+		"spec=nope": "no spec nope", "spec=handshake&property=Nope": "Nope", "spec=handshake&scenario=nope": "nope",
+		"spec=handshake&fix=on&property=NoGhostConnection": "holds", "spec=handshake&bug=1": "bug", "nope": "nope",
+	} {
+		b.open(url+"#"+link, 1400)
+		b.until(fmt.Sprintf(`document.querySelector("#alert")?.textContent.includes(%q) && !document.querySelector(".step")`, want))
+	}
+}
+
+// TestHonest checks what the page says about searches that did not cover everything.
+func TestHonest(t *testing.T) {
+	b := browser(t)
+	url := explorer(t)
+	for name, want := range map[string]string{"lamport": "up to the bounds", "two-phase": "All 288 possible states"} {
+		b.open(url+"#spec="+name+"&initial=0", 1400)
+		b.until(fmt.Sprintf(`document.querySelector("#verdict.good")?.textContent.includes(%q)`, want))
+	}
+}
+
+// TestOneSpec opens the page of one spec, which starts with its counterexample.
+func TestOneSpec(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "found.html")
+	if _, err := output(repository, mc(t), "explore", "append-window", "--out", file); err != nil {
+		t.Fatal(err)
+	}
+	b := browser(t)
+	b.open("file://"+file, 400)
+	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#table a.bad")`)
+}
+
+// TestStop stops a large search in a web worker and searches again.
+func TestStop(t *testing.T) {
+	b := browser(t)
+	b.open(explorer(t)+"#spec=election&set.procs=7&initial=0", 1400)
+	// A click at a position can miss the button while the page is still being laid out.
+	const stop = `document.querySelector("#table .stop")?.click() ?? `
+	b.until(stop + `document.querySelector("#table")?.textContent.includes("stopped")`)
+	b.click("#possible button")
+	b.until(`document.querySelectorAll(".step").length === 2 && document.querySelector("#again")`)
+	b.click("#again")
+	b.until(stop + `document.querySelector("#again")`)
+}
+
+// serve serves the page for some specs and returns its URL.
+func serve(t *testing.T, specs []*model.Entry) string {
+	t.Helper()
+	var handler http.Handler
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { handler.ServeHTTP(w, r) }))
+	t.Cleanup(server.Close)
+	var err error
+	if handler, err = explore.Handler(specs, server.Listener.Addr().String(), "token"); err != nil {
+		t.Fatal(err)
+	}
+	return server.URL + "/token/"
+}
+
+// TestOddSpecs opens specs that lack something or have errors.
+func TestOddSpecs(t *testing.T) {
+	b := browser(t)
+	odd := []*model.Entry{
+		counting("no-actions", "", func(_ *model.Config, s *model.Spec[Small]) { s.Actions = nil }),
+		counting("at-once", "", func(_ *model.Config, s *model.Spec[Small]) { s.Properties = []model.Property[Small]{below("Never", 0)} }),
+		counting("temporal", "", func(_ *model.Config, s *model.Spec[Small]) {
+			s.Properties = []model.Property[Small]{model.Eventually("Ends", func(s *Small) bool { return s.N == 4 })}
+		}),
+		counting("refines", "", func(_ *model.Config, s *model.Spec[Small]) {
+			s.Properties = []model.Property[Small]{model.Refines("Implements", &model.Spec[Small]{Init: []Small{{}}}, func(s *Small) Small { return Small{s.N / 3} })}
+		}),
+		counting("empty-picture", "", func(_ *model.Config, s *model.Spec[Small]) { s.Story.Picture = func(*story.Picture, *Small) {} }),
+	}
+	for _, e := range specs {
+		if e != endless && e != spins {
+			odd = append(odd, e)
+		}
+	}
+	url := serve(t, odd)
+	for _, e := range odd {
+		b.open(url+"#spec="+e.Name, 390)
+		if e.Name == "no-start" {
+			b.until(`document.querySelector("#alert")?.textContent.includes("The spec has no initial state")`)
+			continue
+		}
+		b.until(`document.querySelector("#table h2") && !document.querySelector(".searching")`)
+		b.fits()
+		valueOf[int](b, `document.querySelectorAll("details").forEach(d => { d.open = true }), 0`)
+		b.until(`document.querySelector("#more").childElementCount > 1`)
+		if valueOf[bool](b, `!!document.querySelector("#alert")`) {
+			t.Errorf("%s: got an error: %s", e.Name, valueOf[string](b, `document.querySelector("#alert").textContent`))
+		}
+	}
+}
+
+// lamp is the state of the specs in TestHostile.
+type lamp struct{ On, Used bool }
+
+// TestHostile checks that strings of a spec are shown as text and do not widen the page. It
+// uses the server, so it also tests the other way to ask questions.
+func TestHostile(t *testing.T) {
+	b := browser(t)
+	for _, label := range []string{
+		`</script><script>alert(1)</script>`, `<img src=x onerror=alert(1)>`, `"><b onmouseover='x'>`, "&lt;&amp;&#60;", "<!--", "&step=x#=%41+",
+		strings.Repeat("x", 500), "__proto__", "\u2028x", "{{.}}", "${x}",
+	} {
+		build := func(c *model.Config) *model.Spec[lamp] {
+			forget := !c.Fix("fix", label)
+			return &model.Spec[lamp]{
+				Init: []lamp{{}},
+				Actions: []model.Action[lamp]{model.Act1("<script>", model.Values("by", label),
+					func(s *lamp, _ string) bool { return !s.On }, func(s *lamp, _ string) { s.On = forget; s.Used = true })},
+				Properties: []model.Property[lamp]{model.Always("<img>", func(s *lamp) bool { return !s.On })},
+				Story:      story.Story[lamp]{Lanes: []string{label}, Draw: func(d *story.Drawing, _, _ *lamp) { d.On(label).Describe("%s", label) }},
+			}
+		}
+		specs := []*model.Entry{model.Define(label, label, build).With(story.About{
+			Bug: label, Scenarios: []story.Scenario{{Name: label, Doc: label, Default: true}},
+		})}
+		b.open(serve(t, specs), 400)
+		b.until(`document.querySelector("#verdict.bad") && document.querySelector("#table a.bad")`)
+		b.fits()
+		b.click("#fix")
+		b.until(`document.querySelector("#verdict.good")`)
+		valueOf[int](b, `document.querySelectorAll("details").forEach(d => { d.open = true }), 0`)
+		b.fits()
+		if got := valueOf[string](b, `document.querySelector(".step[data-step='1']").textContent`); !strings.Contains(got, label) {
+			t.Errorf("got %q, want %q in it", got, label)
+		}
+		if n := valueOf[int](b, `document.querySelectorAll("main img:not(#chart > img), main script, main [onmouseover]").length`); n != 0 {
+			t.Errorf("%q: got %d elements", label, n)
+		}
+	}
+}
