@@ -4,14 +4,11 @@ import (
 	"bufio"
 	"bytes"
 	"io"
-	"io/fs"
-	"maps"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
-	"testing/fstest"
 
 	"github.com/spf13/pflag"
 
@@ -107,44 +104,6 @@ func FuzzFlags(f *testing.F) {
 				if !accepted(func(a *app) { found, _ = again.targets(a) }) || !reflect.DeepEqual(found[0].machine.Config.Settings, c.Settings) {
 					t.Errorf("%+v: got %v, then %v", sel, c.Settings, found)
 				}
-			}
-		}
-	})
-}
-
-// openings is a file system that records the names of opened files.
-type openings struct {
-	fs.FS
-	names map[string]bool
-}
-
-func (o openings) Open(name string) (fs.File, error) {
-	o.names[name] = true
-	return o.FS.Open(name)
-}
-
-// FuzzMemoryIn checks that the memory limit is the physical memory or a number in one of the files,
-// and that no other files are opened.
-func FuzzMemoryIn(f *testing.F) {
-	f.Add(uint64(8<<30), "0::/ci/job\n", "2147483648\n")
-	f.Add(uint64(0), "5:cpu,memory:/docker/1f\n0::/\n", "max")
-	f.Add(^uint64(0), "0::/../../etc\n", "18446744073709551616")
-	f.Add(uint64(0), "0::/\n", "13835058055282163712") // 12 EiB
-	f.Add(uint64(1), "0::"+strings.Repeat("/a", 100), "0")
-	f.Fuzz(func(t *testing.T, physical uint64, groups, limit string) {
-		root := fstest.MapFS{"proc/self/cgroup": {Data: []byte(groups)}}
-		for _, file := range []string{"sys/fs/cgroup/memory.max", "sys/fs/cgroup/memory/memory.limit_in_bytes", "sys/fs/cgroup/ci/job/memory.max"} {
-			root[file] = &fstest.MapFile{Data: []byte(limit)}
-		}
-		o := openings{root, map[string]bool{}}
-		got := memoryIn(o, physical)
-		n, _ := strconv.ParseUint(strings.TrimSpace(limit), 10, 64)
-		if got != n && got != physical || shareOf(got) < 0 || uint64(shareOf(got)) > got {
-			t.Errorf("got %d, share %d", got, shareOf(got))
-		}
-		for _, name := range slices.Sorted(maps.Keys(o.names)) {
-			if name != "proc/self/cgroup" && !strings.HasPrefix(name, "sys/fs/cgroup/") {
-				t.Errorf("opened %q", name)
 			}
 		}
 	})
