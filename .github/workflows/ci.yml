@@ -1,4 +1,4 @@
-# Searches the specs of the four bugs, and runs all tests.
+# Searches the specs of the four bugs, runs go test on Linux, macOS and Windows, and all other tests on Linux.
 name: ci
 on:
   push:
@@ -20,7 +20,20 @@ jobs:
       with:
         name: graphs
         path: graphs/
-  tests:
+  systems: # what needs only Go
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    steps:
+    - uses: actions/checkout@v4
+    - uses: actions/setup-go@v5
+      with:
+        go-version-file: go.mod
+    - run: go test ./...
+    - run: go run ./cmd/mc check --fix complete --strict
+  gate:
     runs-on: ubuntu-latest
     steps:
     - uses: actions/checkout@v4

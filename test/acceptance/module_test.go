@@ -3,7 +3,9 @@ package acceptance
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -30,7 +32,7 @@ func TestNoNetwork(t *testing.T) {
 		return file
 	}
 	for file, text := range map[string]string{
-		"cli/serve.go":      "package cli\n\nfunc (a *app) serveExplorer(map[string][]string, int) error { return nil }\n",
+		"cli/serve.go":               "package cli\n\nfunc (a *app) serveExplorer(map[string][]string, int) error { return nil }\n",
 		"internal/explore/server.go": "package explore\n",
 	} {
 		replace[filepath.Join(repository, file)] = write(filepath.Base(file), text)
@@ -52,7 +54,8 @@ func TestNoNetwork(t *testing.T) {
 }
 
 // socketFunction matches the functions that create or connect sockets, in the output of go tool nm.
-var socketFunction = regexp.MustCompile(`(?mi) (?:.*/)?(?:(?:syscall|unix)\.(?:socket|connect)|(?:http|tls)\..*|net\.(?:Dial|Listen|\(\*(?:Dialer|Resolver)\)\..*))$`)
+var socketFunction = regexp.MustCompile(`(?mi) (?:.*/)?(?:(?:syscall|unix)\.(?:socket|connect)|(?:http|tls)\..*|` +
+	`net\.(?:Dial|Listen|\(\*(?:Dialer|Resolver)\)\..*))$`)
 
 func networking(t *testing.T, program string) []string {
 	t.Helper()
@@ -65,8 +68,8 @@ func networking(t *testing.T, program string) []string {
 
 var shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
 
-// TestRename renames a copy of the module with the command in CONTRIBUTING.md. Then it compiles
-// everything and runs tests that contain the name. README.md has a program that imports the module.
+// TestRename renames a copy of the module with the command in CONTRIBUTING.md, and vendors it. Then
+// it compiles everything and runs the tests that depend on the path of the module or read its files.
 func TestRename(t *testing.T) {
 	if testenv.Short() {
 		t.Skip("compiles all packages again")
@@ -85,7 +88,11 @@ func TestRename(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, line := range []string{
-		string(command[1]), "go vet ./...", "go test ./cmd/mc", "go test -C test/acceptance -run 'TestPages/README|TestPinned' .",
+		string(command[1]),
+		"go mod vendor",
+		"go vet -mod=vendor ./...",
+		"go test -mod=vendor ./cmd/mc ./modeltest/yields",
+		"go test -C test/acceptance -run 'TestPages/README|TestPinned' .", // README.md has a program that imports the module
 	} {
 		if _, err := output(dir, "sh", "-c", line); err != nil {
 			t.Fatal(err)
@@ -113,13 +120,14 @@ func TestSite(t *testing.T) {
 }
 
 // TestPinned checks that a module keeps its old version of golang.org/x/sync if it imports the
-// packages for tests and recordings.
+// packages for tests and trace validation.
 func TestPinned(t *testing.T) {
 	dir := t.TempDir()
 	const pin = "golang.org/x/sync v0.0.0-20190911185100-cd5d95a43a6e"
 	for name, text := range map[string]string{
-		"go.mod":       "module user\n\ngo 1.26.0\n\nrequire (\n\t" + pin + "\n\t" + module + " v0.0.0\n)\n\nreplace " + module + " => " + repository + "\n",
-		"user_test.go": "package user\n\nimport (\n\t_ \"golang.org/x/sync/errgroup\"\n\t_ \"" + module + "/modeltest\"\n\t_ \"" + module + "/modeltest/record\"\n)\n",
+		"go.mod": fmt.Sprintf("module user\n\ngo 1.26.0\n\nrequire (\n\t%s\n\t%s v0.0.0\n)\n\nreplace %[2]s => %s\n", pin, module, repository),
+		"user_test.go": fmt.Sprintf("package user\n\nimport (\n\t_ %q\n\t_ %q\n\t_ %q\n)\n",
+			"golang.org/x/sync/errgroup", module+"/modeltest", module+"/modeltest/record"),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
 			t.Fatal(err)
@@ -131,5 +139,22 @@ func TestPinned(t *testing.T) {
 	mod, err := os.ReadFile(filepath.Join(dir, "go.mod"))
 	if err != nil || !strings.Contains(string(mod), pin+"\n") {
 		t.Errorf("%v: got go.mod\n%s\nwant %s", err, mod, pin)
+	}
+}
+
+// TestWithoutGo checks that the program of a release works without Go and without the source.
+func TestWithoutGo(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"--version":                    runtime.Version(),
+		"show install-snapshot --full": "Fairness conditions",
+		"check node-health -o graphs/": "wrote " + filepath.Join("graphs", "HDDS-17067"),
+	} {
+		cmd := exec.Command(mc(t), strings.Fields(line)...)
+		cmd.Dir, cmd.Env = t.TempDir(), []string{"PATH="}
+		out, _ := cmd.CombinedOutput() // check finds the bug, so its exit code is not 0
+		if !strings.Contains(string(out), want) {
+			t.Errorf("mc %s: got\n%s\nwant %q", line, out, want)
+		}
 	}
 }

@@ -1,0 +1,25 @@
+# Builds mc for Linux, macOS and Windows when a tag such as v0.1.0 is pushed, and drafts a release with the files.
+name: release
+on:
+  push:
+    tags: ["v*"]
+permissions:
+  contents: write
+jobs:
+  binaries:
+    runs-on: ubuntu-latest
+    steps:
+    - uses: actions/checkout@v4
+      with:
+        fetch-depth: 0 # Go takes the version from the tags
+    - uses: actions/setup-go@v5
+      with:
+        go-version-file: go.mod
+    - run: go test ./...
+    - run: .ci/release "$RUNNER_TEMP/dist"
+    - name: The program knows its version
+      run: |
+        "$RUNNER_TEMP/dist/mc-linux-amd64" --version | grep -F " $GITHUB_REF_NAME "
+    - run: gh release create "$GITHUB_REF_NAME" "$RUNNER_TEMP"/dist/* --draft --verify-tag --notes-file CHANGELOG.md
+      env:
+        GH_TOKEN: ${{ github.token }}
