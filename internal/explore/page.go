@@ -16,7 +16,7 @@ import (
 	"mc/traces"
 )
 
-//go:embed page.html page.css page.js worker.js
+//go:embed web
 var files embed.FS
 
 // Page is a page that explores the specs of a program. It needs no other files.
@@ -92,7 +92,7 @@ func (p *Page) Write(w io.Writer) error {
 		program, connect = &Program{}, "'self'"
 	}
 	read := func(name string) string {
-		text, err := files.ReadFile(name)
+		text, err := files.ReadFile("web/" + name)
 		if err != nil {
 			panic(err) // the file is embedded
 		}
