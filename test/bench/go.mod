@@ -6,8 +6,6 @@ require mc v0.0.0
 
 replace mc => ../..
 
-require github.com/goatx/goat v0.6.0
-
 tool golang.org/x/perf/cmd/benchstat
 
 require (

@@ -26,7 +26,6 @@ func TestReading(t *testing.T) {
 		{"rumur", "\t 200 states explored in 0s, with 800 rules fired and 3 states in the queue.\n\nStatus:\n\n\tNo error found.\n\n" +
 			"State Space Explored:\n\n\t288 states, 1145 rules fired in 0s.\n", readRumur, counts{288, 1146}},
 		{"rumur finds an error", "Status:\n\n\t1 error(s) found.\n\nState Space Explored:\n\n\t288 states, 1145 rules fired in 0s.\n", readRumur, counts{}},
-		{"goat", "Total Worlds: 289\nExecution Time: 75ms\n288 distinct states, 1146 generated\n", readMC, counts{288, 1146}},
 		{"tlc", "Progress(5): 1,000 states generated (9 s/min), 200 distinct states found (9 ds/min), 14 states left on queue.\n" +
 			"1146 states generated, 288 distinct states found, 0 states left on queue.\n", readTLC, counts{288, 1146}},
 		{"tlc stops early", "1146 states generated, 288 distinct states found, 12 states left on queue.\n", readTLC, counts{}},
@@ -107,7 +106,7 @@ func TestPairs(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			var log strings.Builder
 			b := bench{workshop: &workshop{ctx: context.Background(), folder: t.TempDir()}, rounds: 2, log: &log}
-			text := b.measure([]benchModel{twoPhase(4, true)}, c.peers)
+			text := b.measure([]benchModel{twoPhase(4)}, c.peers)
 			var rows []string
 			for line := range strings.Lines(text) {
 				if cells := strings.Split(line, " | "); strings.HasPrefix(line, "| two-phase") {
@@ -135,7 +134,7 @@ func TestTwins(t *testing.T) {
 	}
 	defer w.close()
 	b := bench{workshop: w}
-	for _, m := range []benchModel{twoPhase(3, true), paxosCommit(1), peterson(3)} {
+	for _, m := range []benchModel{twoPhase(3), paxosCommit(1), peterson(3)} {
 		command, err := mc.build(w, m)
 		if err != nil {
 			t.Fatal(err)

@@ -8,24 +8,22 @@ type benchModel struct {
 	size    int
 	setting string // the setting of the spec that determines the size
 	twin    string // file name of the other models, without extension
-	goat    bool   // run goat, which is too slow for large models
 }
 
 func (m benchModel) String() string { return fmt.Sprint(m.spec, " ", m.size) }
 
-func twoPhase(rms int, goat bool) benchModel {
-	return benchModel{"two-phase", rms, "rms", "twophase", goat}
+func twoPhase(rms int) benchModel {
+	return benchModel{"two-phase", rms, "rms", "twophase"}
 }
 func paxosCommit(rms int) benchModel {
-	return benchModel{"paxos-commit", rms, "rms", "paxoscommit", false}
+	return benchModel{"paxos-commit", rms, "rms", "paxoscommit"}
 }
 func peterson(procs int) benchModel {
-	return benchModel{"peterson", procs, "procs", "peterson", false}
+	return benchModel{"peterson", procs, "procs", "peterson"}
 }
 
-// models are measured by default. quickModels take only seconds. Two-phase commit with
-// 6 resource managers is the largest model that goat finishes in two minutes.
+// models are measured by default. quickModels take only seconds.
 var (
-	models      = []benchModel{twoPhase(8, false), paxosCommit(2), peterson(5), peterson(6), twoPhase(6, true)}
-	quickModels = []benchModel{twoPhase(4, true), paxosCommit(1), peterson(4)}
+	models      = []benchModel{twoPhase(8), paxosCommit(2), peterson(5), peterson(6)}
+	quickModels = []benchModel{twoPhase(4), paxosCommit(1), peterson(4)}
 )

@@ -42,7 +42,6 @@ var peers = []peer{
 	{"mc-2-workers", always, nil, mcCommand("--workers", "2"), readMC},
 	{"spin", installed("spin", "gcc"), []string{"spin", "-V"}, buildSPIN, readSPIN},
 	{"rumur", installed("rumur", "gcc"), []string{"rumur", "--version"}, buildRumur, readRumur},
-	{"goat", noGoat, []string{"go", "-C", "../goat", "list", "-m", "github.com/goatx/goat"}, goatCommand, readMC},
 	{"tlc", inEnvironment("BENCH_TLC"), nil, external("BENCH_TLC"), readTLC},
 	{"stateright", inEnvironment("BENCH_STATERIGHT"), nil, external("BENCH_STATERIGHT"), readStateright},
 }
@@ -140,19 +139,6 @@ func readRumur(output string) (counts, error) {
 	c, err := find(rumurCounts, output, 2, 1)
 	c.generated++ // the start state
 	return c, err
-}
-
-// noGoat builds the nested module and returns an error if that fails.
-func noGoat(w *workshop) error {
-	_, err := w.do(filepath.Join(w.bench, "goat"), "go", "build", "-o", filepath.Join(w.folder, "goat"), ".")
-	return err
-}
-
-func goatCommand(w *workshop, m benchModel) ([]string, error) {
-	if !m.goat {
-		return nil, errNoModel
-	}
-	return []string{filepath.Join(w.folder, "goat"), fmt.Sprint(m.size)}, nil
 }
 
 // external returns a function that runs a command from the environment. The arguments
