@@ -58,16 +58,14 @@ func BenchmarkWork(b *testing.B) {
 	} {
 		b.Run(c.spec+"-"+c.value, func(b *testing.B) {
 			m := machineOf(b, entry(b, c.spec), machine.Selection{Set: map[string]any{c.setting: c.value}})
-			var s *search
+			var r *machine.Run
 			for b.Loop() {
-				s = newSearch(m, Options{Workers: 1, NoCoverage: true, Behaviours: []int{}})
-				s.run(context.Background())
-				defer s.close()
+				r = mustCheck(b.Context(), m, Options{Workers: 1, NoCoverage: true, Behaviours: []int{}})
 			}
-			generated := float64(s.tally.Generated)
+			generated := float64(r.Generated)
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/generated, "ns/generated")
-			b.ReportMetric(float64(s.set.Len())*float64(m.Instances)/generated, "guards/generated")
-			b.ReportMetric(float64(s.set.Peak())/float64(s.set.Len()), "B/state")
+			b.ReportMetric(float64(r.Distinct)*float64(m.Instances)/generated, "guards/generated")
+			b.ReportMetric(float64(r.MemoryBytes)/float64(r.Distinct), "B/state")
 			b.ReportMetric(0, "ns/op")
 		})
 	}

@@ -170,7 +170,7 @@ func TestGrowthOfLargeSearches(t *testing.T) {
 		for o.Workers = 1; o.Workers <= 3; o.Workers++ {
 			expanded.Store(0)
 			r := mustCheck(context.Background(), m, o)
-			if r.Distinct <= coverageStates || r.Fields != nil {
+			if r.Distinct <= 1<<16 || r.Fields != nil {
 				t.Fatalf("%+v: got %d states, fields %v", o, r.Distinct, r.Fields)
 			}
 			if want := "field Log and action Append"; r.Growth != want {
@@ -210,6 +210,7 @@ func TestCoverageEndsWithTheContext(t *testing.T) {
 			t.Errorf("asked %v: got growth %q, fields %v, want growth only", asked, r.Growth, r.Fields)
 		}
 		// It may finish a block of states and evaluate some of them again.
+		const blockStates = 128
 		if n := calls.Load(); n > patience+2*blockStates+patience/4 {
 			t.Errorf("asked %v: got %d calls, want few more than %d", asked, n, patience)
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/internal/machines"
 	"mc/internal/testenv"
 	"mc/model"
 )
@@ -199,18 +200,18 @@ func (f *naiveFormula) kept(nodes []naiveNode, in func(int) bool) bool {
 
 // TestNaiveCheckerAgreesOnFormulas checks random temporal formulas on random machines.
 func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
-	machines := 6000
+	seeds := 6000
 	if testenv.Short() {
-		machines = 600
+		seeds = 600
 	}
 	violated, longest, lost := 0, 0, 0
-	for seed := range uint64(machines) {
+	for seed := range uint64(seeds) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		f := randomNaiveFormula(r, 2+r.IntN(4))
 		if f.number(&f.all); len(f.all) > 4 {
 			continue
 		}
-		m := livelyMachine(t, seed, model.Temporal("F", f.formula()))
+		m := machines.Lively(t, seed, model.Temporal("F", f.formula()))
 		if len(m.Init) == 0 {
 			continue
 		}
@@ -241,8 +242,8 @@ func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d of %d formulas are violated, %d whatever follows; the longest counterexample has %d steps", violated, machines, lost, longest)
-	if violated < machines/4 || violated > machines*3/4 || longest < 5 || lost < machines/100 {
+	t.Logf("%d of %d formulas are violated, %d whatever follows; the longest counterexample has %d steps", violated, seeds, lost, longest)
+	if violated < seeds/4 || violated > seeds*3/4 || longest < 5 || lost < seeds/100 {
 		t.Error("the formulas are too similar")
 	}
 }

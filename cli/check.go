@@ -12,8 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"mc/checker/scale"
-	"mc/checker/walk"
+	"mc/checker"
 	"mc/internal/explore"
 	"mc/internal/machine"
 	"mc/model"
@@ -25,7 +24,8 @@ type check struct {
 	*searcher
 	sel            selection
 	show           traces.Choice
-	walks          walk.Options
+	walks          int
+	seed           uint64
 	outs           []string
 	checkpoint     string
 	stop, symmetry bool
@@ -84,8 +84,8 @@ which find violations but prove nothing.`,
 	fs.BoolVar(&c.stop, "stop-at-first", false, "stop at the first violation")
 	fs.BoolVar(&c.symmetry, "symmetry", false, "treat members of symmetric sets as interchangeable")
 	fs.StringVar(&c.checkpoint, "checkpoint", "", "keep the states in `FILE`, and continue a search that has left it")
-	a.flag(fs, "walks", "take `N` random walks of up to --max-depth steps instead of searching all states", parseNumber(&c.walks.Walks, 1, math.MaxInt32))
-	a.flag(fs, "seed", "start random walks from the seed `N` (default 0)", parseNumber(&c.walks.Seed, 0, math.MaxUint64))
+	a.flag(fs, "walks", "take `N` random walks of up to --max-depth steps instead of searching all states", parseNumber(&c.walks, 1, math.MaxInt32))
+	a.flag(fs, "seed", "start random walks from the seed `N` (default 0)", parseNumber(&c.seed, 0, math.MaxUint64))
 	c.searcher = newSearcher(a, fs)
 	if add := a.extension.CheckFlags; add != nil {
 		add(fs)
@@ -99,6 +99,10 @@ func (c *check) plan(fs *pflag.FlagSet) error {
 	o := &c.options
 	o.StopAtFirst, o.Symmetry, o.Coverage = c.stop, c.symmetry, c.show.Text.Coverage
 	o.NoCoverage = !o.Coverage && !c.writes()
+	o.AllSteps = c.show.Text.Full
+	if configure := c.extension.Configure; configure != nil {
+		configure(o)
+	}
 	var log *file
 	if c.checkpoint != "" && len(targets) > 1 {
 		c.badArg("--checkpoint", c.checkpoint, "want one search; choose one of %d with --spec and --scenario", len(targets))
@@ -142,7 +146,7 @@ func (c *check) refuse(fs *pflag.FlagSet, targets []target) {
 		}
 		o := c.options
 		o.Properties = t.indices()
-		c.addError(explained(scale.Refuse(t.machine, o)))
+		c.addError(explained(checker.Validate(t.machine, o)))
 	}
 	if fs.Changed("seed") && !fs.Changed("walks") {
 		c.badArg("--seed", "", "only with --walks")
@@ -191,10 +195,10 @@ func (c *check) writes() bool { return len(c.outs) > 0 || inGitHub() }
 
 // planJob returns the search of a target. It looks only for what is printed or written.
 func (c *check) planJob(t target) *job {
-	j := &job{target: t, options: c.options, allSteps: c.show.Text.Full, check: c.extension.Search}
+	j := &job{target: t, options: c.options}
 	switch {
-	case c.walks.Walks > 0:
-		j.walk = &c.walks
+	case c.walks > 0:
+		j.options.Simulate, j.options.Seed = c.walks, c.seed
 		return j
 	case c.show.Brief > 0 && !c.writes():
 		j = c.verdictsOnly(t)
@@ -387,8 +391,8 @@ func (c *check) repeatedFlags() (flags string) {
 	if c.symmetry {
 		flags = " --symmetry"
 	}
-	if c.walks.Walks > 0 {
-		flags = fmt.Sprintf(" --walks %d --seed %d", c.walks.Walks, c.walks.Seed)
+	if c.walks > 0 {
+		flags = fmt.Sprintf(" --walks %d --seed %d", c.walks, c.seed)
 		if depth := c.options.MaxDepth; depth > 0 {
 			flags += fmt.Sprint(" --max-depth ", depth)
 		}

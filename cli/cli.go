@@ -11,7 +11,6 @@ package cli
 
 import (
 	"bufio"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -25,7 +24,6 @@ import (
 
 	"mc/checker"
 	"mc/internal/logs"
-	"mc/internal/machine"
 	"mc/model"
 	"mc/traces"
 )
@@ -40,9 +38,8 @@ type Extension struct {
 	Commands []*cobra.Command
 	// CheckFlags adds flags to the command check. It may be nil.
 	CheckFlags func(*pflag.FlagSet)
-	// Search replaces the searches of check whose traces are printed: see [checker.Check]. The machine was built from the
-	// entry with m.Config.Selection(). An error makes the search incomplete.
-	Search func(ctx context.Context, e *model.Entry, m *machine.Machine, o checker.Options) (*machine.Run, error)
+	// Configure changes the options of the searches of check, after its flags are parsed. It may be nil.
+	Configure func(*checker.Options)
 }
 
 // app is one run of the command line.

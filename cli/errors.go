@@ -11,6 +11,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/supervise"
 )
 
 // addError records errors in the command line.
@@ -161,7 +162,7 @@ var errInternal = errors.New("internal error")
 func catchPanic(f func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			err = fmt.Errorf("%w: %v", errInternal, checker.Caught(r))
+			err = fmt.Errorf("%w: %v", errInternal, supervise.Recovered(r))
 		}
 	}()
 	return f()

@@ -8,8 +8,8 @@ import (
 	"io"
 	"slices"
 
-	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/stategraph"
 	"mc/traces"
 )
 
@@ -62,12 +62,12 @@ func stateGraph(m *machine.Machine, property int) (*traces.StateGraph, error) {
 		return rows
 	}
 	merged := phase(m.Init[0]) != nil
-	o := checker.SpaceOptions{Properties: []int{property}, MaxNodes: graphBoxes, MaxStates: graphStates}
+	o := stategraph.Options{Properties: []int{property}, MaxNodes: graphBoxes, MaxStates: graphStates}
 	if merged {
 		o.Group = func(state []byte) string { return fmt.Sprint(phase(state)) }
 	}
-	space, err := checker.Explore(context.Background(), m, o)
-	if large := new(checker.TooLarge); errors.As(err, &large) {
+	space, err := stategraph.Build(context.Background(), m, o)
+	if large := new(stategraph.TooLarge); errors.As(err, &large) {
 		return nil, fmt.Errorf("%s has %w; choose a smaller scenario, or merge states with story.Picture.Phase", m.Name, err)
 	} else if err != nil {
 		return nil, err

@@ -12,10 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/checker"
-	"mc/checker/causality"
-	"mc/checker/scale"
-	"mc/checker/walk"
 	"mc/internal/machine"
+	"mc/internal/supervise"
 	"mc/model"
 )
 
@@ -33,7 +31,7 @@ type searcher struct {
 
 // newSearcher adds the flags for limits to a command.
 func newSearcher(a *app, fs *pflag.FlagSet) *searcher {
-	s := &searcher{app: a, options: checker.Options{MaxMemory: DefaultMemory(), StepTimeout: 10 * time.Second}}
+	s := &searcher{app: a, options: checker.Options{MaxMemory: DefaultMemory(), StepTimeout: 10 * time.Second, Traces: true}}
 	o := &s.options
 	a.flag(fs, "workers", "search with `N` goroutines (default one per core)", parseNumber(&o.Workers, 1, 1024))
 	a.flag(fs, "max-states", "stop after `N` distinct states", parseNumber(&o.MaxStates, 1, math.MaxUint64))
@@ -117,11 +115,7 @@ func (s *searcher) conclude(text string) error {
 type job struct {
 	target
 	options  checker.Options
-	walk     *walk.Options          // take random walks instead
 	progress func(checker.Progress) // may be nil
-	// check is the Search of an Extension, or nil.
-	check    func(context.Context, *model.Entry, *machine.Machine, checker.Options) (*machine.Run, error)
-	allSteps bool // render traces of any length
 
 	tried chan struct{} // closed when startAll is done with the job; nil if it does not try it
 	run   *machine.Run  // the result
@@ -158,7 +152,7 @@ func (j *job) guarded(ctx context.Context, o checker.Options) *machine.Run {
 	go func() {
 		defer func() {
 			if p := recover(); p != nil {
-				r.Crash = checker.Caught(p).Error()
+				r.Crash = supervise.Recovered(p).Error()
 			}
 			close(done)
 		}()
@@ -177,42 +171,18 @@ func (j *job) unsearched(why error) *machine.Run {
 	return r
 }
 
-func (j *job) search(ctx context.Context, o checker.Options) (r *machine.Run) {
-	var err error
-	switch {
-	case j.walk != nil:
-		w := *j.walk
-		w.Workers, w.StopAtFirst, w.StepTimeout, w.Depth = o.Workers, o.StopAtFirst, o.StepTimeout, o.MaxDepth
-		w.Properties, w.Progress, w.ProgressEvery = o.Properties, o.Progress, o.ProgressEvery
-		r = walk.Run(ctx, j.machine, w)
-	case j.check != nil:
-		r, err = j.check(ctx, j.entry, j.machine, o)
-	default:
-		r, err = scale.Check(ctx, j.machine, o)
-	}
+func (j *job) search(ctx context.Context, o checker.Options) *machine.Run {
+	r, err := checker.Check(ctx, j.machine, o)
 	if err != nil {
 		r = j.machine.NewRun(o.Properties)
 		r.Incomplete = err.Error()
 	}
 	if o.Checkpoint != "" && r.Fault != nil && r.Fault.Fault.Set != "" { // without a checkpoint, the search would begin again
 		r.Incomplete = fmt.Sprintf("%v; search without --symmetry or without --checkpoint", r.Fault.Fault)
-		r.Fault = nil
+		r.Fault, r.FaultTrace = nil, nil
 	}
-	causality.AddTraces(ctx, r, j.mostSteps(o))
 	r.MemoryBytes = cmp.Or(peakMemory(), r.MemoryBytes)
 	return r
-}
-
-// mostSteps returns how many steps of a trace are rendered, or 0 for all. They may take a tenth of the memory.
-func (j *job) mostSteps(o checker.Options) int {
-	const stepBytes, least, most = 2 << 10, 1000, 100_000
-	switch {
-	case j.allSteps:
-		return 0
-	case o.MaxMemory == 0:
-		return most
-	}
-	return int(min(most, max(least, o.MaxMemory/10/stepBytes)))
 }
 
 // processBytes is about the memory of mc without any state. It counts for at most a third of a limit.
@@ -231,7 +201,7 @@ func small(o checker.Options) checker.Options {
 // out to be large or fails, it is repeated on all cores when its turn comes.
 func startAll(ctx context.Context, jobs []*job) {
 	cores := min(runtime.GOMAXPROCS(0), len(jobs))
-	if cores < 2 || jobs[0].walk != nil || jobs[0].options.Workers > 0 {
+	if cores < 2 || jobs[0].options.Simulate > 0 || jobs[0].options.Workers > 0 {
 		return
 	}
 	queue := make(chan *job, len(jobs))

@@ -13,9 +13,8 @@ import (
 	"go.temporal.io/sdk/temporal"
 
 	"mc/checker"
-	"mc/checker/internal/levels"
-	"mc/checker/scale"
 	"mc/internal/machine"
+	"mc/internal/program"
 )
 
 // task describes a search to workers.
@@ -30,13 +29,13 @@ func newTask(m *machine.Machine, o checker.Options) task {
 	if path, err := filepath.Abs(o.Checkpoint); err == nil {
 		o.Checkpoint = path
 	}
-	return task{m.Name, m.Config.Selection(), o, levels.ProgramHash()}
+	return task{m.Name, m.Config.Selection(), o, program.Hash()}
 }
 
 // distribute lets the workers of a server continue a search until it ends, a worker fails, the server is lost, or
 // ctx ends. Then s is at the last level that they have completed.
-func distribute(ctx context.Context, server string, s *scale.Search, t task) error {
-	if _, ended := s.Ends(); ended {
+func distribute(ctx context.Context, server string, s *checker.DiskSearch, t task) error {
+	if s.Done() {
 		return nil
 	}
 	c, err := dial(ctx, server)
@@ -70,7 +69,7 @@ func distribute(ctx context.Context, server string, s *scale.Search, t task) err
 }
 
 // follow reports the progress of a workflow until it ends, and returns its error.
-func follow(ctx context.Context, c client.Client, run client.WorkflowRun, s *scale.Search) error {
+func follow(ctx context.Context, c client.Client, run client.WorkflowRun, s *checker.DiskSearch) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	done := make(chan error, 1)
@@ -79,9 +78,7 @@ func follow(ctx context.Context, c client.Client, run client.WorkflowRun, s *sca
 	for tick := time.Tick(time.Second / 2); ; {
 		select {
 		case <-tick:
-			if s.Reload() == nil {
-				s.ReportProgress()
-			}
+			_ = s.Reload() // to report progress; a worker may be replacing the record just now
 		case err := <-done:
 			if err != nil && ctx.Err() != nil {
 				return context.Cause(ctx)

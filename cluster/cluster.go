@@ -29,10 +29,8 @@ import (
 	"go.temporal.io/sdk/log"
 
 	"mc/checker"
-	"mc/checker/scale"
 	"mc/cli"
 	"mc/internal/logs"
-	"mc/internal/machine"
 	"mc/model"
 )
 
@@ -49,11 +47,11 @@ func Main(specs []*model.Entry, bugs ...*logs.Bugs) int {
 			serverFlag(fs, &server)
 			fs.Var(&partitions, "partitions", "divide the states into `N` parts when the workers take over; that many cores can work (default 16)")
 		},
-		Search: func(ctx context.Context, e *model.Entry, m *machine.Machine, o checker.Options) (*machine.Run, error) {
+		Configure: func(o *checker.Options) {
 			o.Partitions = partitions.n
-			return scale.CheckWith(ctx, m, o, func(ctx context.Context, s *scale.Search) error {
-				return distribute(ctx, server, s, newTask(m, o))
-			})
+			o.Cluster = func(ctx context.Context, s *checker.DiskSearch) error {
+				return distribute(ctx, server, s, newTask(s.Machine, s.Options))
+			}
 		},
 	}.Main(specs, bugs...)
 }

@@ -13,7 +13,6 @@ import (
 	"go.temporal.io/sdk/testsuite"
 
 	"mc/checker"
-	"mc/checker/scale"
 	"mc/internal/machine"
 	"mc/internal/machines"
 	"mc/model"
@@ -53,28 +52,21 @@ func TestWorkflow(t *testing.T) {
 		if len(m.Init) == 0 {
 			continue
 		}
-		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), Properties: machines.Untimed(m)}
-		if _, unlock, err := scale.Begin(m, o); err != nil || unlock() != nil {
-			t.Fatal(seed, err)
-		}
+		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), Properties: machines.Untimed(m), MaxMemory: 1}
 		var suite testsuite.WorkflowTestSuite
 		suite.SetLogger(quiet{})
 		env := suite.NewTestWorkflowEnvironment()
 		a := &flaky{activities: &activities{specs: []*model.Entry{e}, cores: 2, memory: 1 << 24}}
 		env.RegisterActivity(a)
-		env.ExecuteWorkflow(searchLevels, newTask(m, o))
-		if err := env.GetWorkflowError(); err != nil {
-			t.Fatal(seed, err)
+		o.Cluster = func(_ context.Context, s *checker.DiskSearch) error {
+			env.ExecuteWorkflow(searchLevels, newTask(m, o))
+			return errors.Join(env.GetWorkflowError(), s.Reload())
+		}
+		got, err := checker.Check(t.Context(), m, o)
+		if err != nil || !env.IsWorkflowCompleted() || env.GetWorkflowError() != nil {
+			t.Fatal(seed, err, env.GetWorkflowError())
 		}
 		lost += int(a.lost.Load())
-		s, err := scale.Open(m, o)
-		if err != nil {
-			t.Fatal(seed, err)
-		}
-		got, err := s.Report("")
-		if err != nil {
-			t.Fatal(seed, err)
-		}
 		want, _ := checker.Check(context.Background(), m, checker.Options{Properties: o.Properties, NoCoverage: true})
 		if got.Generated != want.Generated || !reflect.DeepEqual(got.Levels, want.Levels) {
 			t.Fatalf("seed %d: got %v, want %v", seed, got.Levels, want.Levels)

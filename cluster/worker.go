@@ -15,9 +15,9 @@ import (
 	"go.temporal.io/sdk/worker"
 	"go.temporal.io/sdk/workflow"
 
-	"mc/checker/internal/levels"
-	"mc/checker/scale"
+	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/program"
 	"mc/model"
 )
 
@@ -51,9 +51,9 @@ type position struct {
 	Ended        bool
 }
 
-func positionOf(s *scale.Search) position {
-	_, ended := s.Ends()
-	return position{s.Depth(), s.Parts(), ended}
+func positionOf(s *checker.DiskSearch) position {
+	depth, parts := s.Position()
+	return position{depth, parts, s.Done()}
 }
 
 // searchLevels is the workflow that continues a search until it ends. It finds one level after the other, all
@@ -97,14 +97,15 @@ type activities struct {
 
 // level is a search at one of its levels. The steps of a worker share it, so that it opens each file once.
 type level struct {
-	*scale.Search
+	*checker.DiskSearch
+	depth    int
 	workflow string // the run of the workflow: a later one may be about other files under the same name
 	users    int
 }
 
 // open opens a search, which must have at least the given number of levels. The caller holds a.mu.
-func (a *activities) open(t task, depth int) (*scale.Search, error) {
-	if t.Program != levels.ProgramHash() {
+func (a *activities) open(t task, depth int) (*checker.DiskSearch, error) {
+	if t.Program != program.Hash() {
 		return nil, errors.New("it runs another build of the program; copy the same file to all machines")
 	}
 	i := slices.IndexFunc(a.specs, func(e *model.Entry) bool { return e.Name == t.Spec })
@@ -116,15 +117,15 @@ func (a *activities) open(t task, depth int) (*scale.Search, error) {
 		return nil, err
 	}
 	t.Options.Workers, t.Options.MaxMemory = a.cores, a.memory
-	s, err := scale.Open(m, t.Options)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && s.Depth() < depth {
+	s, err := checker.OpenDiskSearch(m, t.Options)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && positionOf(s).Depth < depth {
 		err = fmt.Errorf("%s lacks level %d; do all machines share this directory?", t.Options.Checkpoint, depth)
 	}
 	return s, err
 }
 
 // own is like open for an activity that shares nothing.
-func (a *activities) own(t task, depth int) (*scale.Search, error) {
+func (a *activities) own(t task, depth int) (*checker.DiskSearch, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.open(t, depth)
@@ -134,7 +135,7 @@ func (a *activities) own(t task, depth int) (*scale.Search, error) {
 func (a *activities) share(t task, workflow string, depth int) (*level, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if l := a.current; l == nil || l.workflow != workflow || l.Depth() != depth {
+	if l := a.current; l == nil || l.workflow != workflow || l.depth != depth {
 		s, err := a.open(t, depth)
 		if err != nil {
 			return nil, err
@@ -142,7 +143,7 @@ func (a *activities) share(t task, workflow string, depth int) (*level, error) {
 		if l != nil && l.users == 0 {
 			l.Close()
 		}
-		a.current = &level{Search: s, workflow: workflow}
+		a.current = &level{DiskSearch: s, depth: positionOf(s).Depth, workflow: workflow}
 	}
 	a.current.users++
 	return a.current, nil
@@ -186,12 +187,10 @@ func (a *activities) Step(ctx context.Context, t task, depth, part int) error {
 			return err
 		}
 		defer a.release(l)
-		if l.Depth() > depth {
+		if l.depth > depth {
 			return nil
 		}
-		w := l.NewWorker()
-		defer w.Close()
-		return w.Step(ctx, part)
+		return l.Step(ctx, part)
 	})
 }
 
@@ -199,14 +198,14 @@ func (a *activities) Step(ctx context.Context, t task, depth, part int) error {
 func (a *activities) Join(ctx context.Context, t task, depth int) (at position, err error) {
 	err = do(ctx, func() error {
 		s, err := a.own(t, depth)
-		if err == nil && s.Depth() == depth {
-			err = s.Join()
+		if err == nil && positionOf(s).Depth == depth {
+			err = s.CompleteLevel()
 		}
 		if err != nil {
 			return err
 		}
 		at = positionOf(s)
-		return s.Save()
+		return nil
 	})
 	return at, err
 }

@@ -12,7 +12,6 @@
 package modeltest
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -20,7 +19,6 @@ import (
 	"testing"
 
 	"mc/checker"
-	"mc/checker/causality"
 	"mc/internal/conform"
 	"mc/internal/machine"
 	"mc/internal/vet"
@@ -75,7 +73,7 @@ func Holds(t testing.TB, e *model.Entry, on machine.Selection, properties ...str
 func Search(t testing.TB, e *model.Entry, on machine.Selection, properties ...string) *machine.Run {
 	t.Helper()
 	m := machineOf(t, e, on)
-	var o checker.Options
+	o := checker.Options{Traces: true}
 	for _, name := range properties {
 		if m.Named(name) == nil {
 			t.Fatalf("%s has no property %s", m.Name, name)
@@ -99,7 +97,6 @@ func Search(t testing.TB, e *model.Entry, on machine.Selection, properties ...st
 
 // report returns the output of mc check.
 func report(r *machine.Run) string {
-	causality.AddTraces(context.Background(), r, 0)
 	var text strings.Builder
 	if err := traces.Report(&text, []machine.Run{*r}, &traces.Choice{}); err != nil {
 		return err.Error()

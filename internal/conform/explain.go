@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"mc/checker/causality"
 	"mc/internal/machine"
+	"mc/internal/obstacle"
 )
 
 const (
@@ -69,7 +69,7 @@ func (e Event) Differences(state []byte) (lines []string) {
 
 // blocked returns why the step of an event is not possible in a state, for the instances that need the fewest changes.
 func (f *Follower) blocked(state []byte, e Event) (lines []string) {
-	obstacles, changes := causality.NewObstacles(f.m, state, nil), map[string]int{}
+	obstacles, changes := obstacle.NewFinder(f.m, state, nil), map[string]int{}
 	for _, s := range e.Steps {
 		labels := slices.DeleteFunc(f.Labels(state, s), func(l machine.Label) bool {
 			return f.m.Actions[f.m.ActionOf(l)].Element != nil && f.m.Move(state, l).Element == nil

@@ -19,8 +19,8 @@ import (
 	"strings"
 	"time"
 
-	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/supervise"
 	"mc/model"
 	"mc/model/story"
 	"mc/traces"
@@ -86,7 +86,7 @@ func Answer(ctx context.Context, specs []*model.Entry, question []byte, progress
 func (q *Question) answer(ctx context.Context, specs []*model.Entry, progress func(uint64)) (_ any, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			err = checker.Caught(r)
+			err = supervise.Recovered(r)
 		}
 	}()
 	if q.Ask == "specs" {
@@ -129,7 +129,7 @@ func inTime(f func() (any, error)) (any, error) {
 		r := result{err: errors.New("the spec has ended its goroutine")}
 		defer func() {
 			if p := recover(); p != nil {
-				r.err = checker.Caught(p)
+				r.err = supervise.Recovered(p)
 			}
 			done <- r
 		}()

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"mc/checker/causality"
+	"mc/checker"
 	"mc/internal/machine"
 	"mc/model"
 	"mc/traces"
@@ -294,15 +294,9 @@ func (p *Path) draw(ctx context.Context, e *model.Entry, m *machine.Machine) (*D
 	if err != nil {
 		return nil, err
 	}
-	t := m.Trace(b)
-	causality.AddFlows(ctx, t)
-	if i := m.Property(p.Property); i >= 0 && m.Shows(b, machine.Goal{Property: i}) == nil {
-		run := m.NewRun([]int{i})
-		run.Results[0] = m.Properties[i].Result(m.Properties[i].Kind.Shown())
-		run.Results[0].Behaviour = b
-		causality.AddTraces(ctx, run, 0)
-		t = run.Results[0].Trace
-		t.Shortest, t.Command = false, Command(programName(), e, m.Config, []string{p.Property})
+	t := checker.Explain(ctx, m, b, m.Property(p.Property))
+	if t.Property != "" {
+		t.Command = Command(programName(), e, m.Config, []string{p.Property})
 	}
 	t.Bug = e.Bug
 	return &Drawings{Chart: traces.SVG(t), Dot: traces.Dot(t)}, nil

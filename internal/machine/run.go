@@ -15,7 +15,7 @@ type Run struct {
 	Results []Result      `json:"results"` // one for each requested property, in the order of the machine
 	// Fault is a shortest behaviour that ends with a fault of the spec, or nil. The
 	// search ends after the level with the first fault. FaultTrace is the same as text,
-	// added by causality.AddTraces.
+	// added with checker.Options.Traces.
 	Fault      *Behaviour `json:"-"`
 	FaultTrace *Trace     `json:"fault,omitempty"`
 	// Incomplete is the reason why the search ended early. It is empty if all states
@@ -161,7 +161,7 @@ type Result struct {
 	// Behaviour is a shortest counterexample or witness, or nil if there is none or it
 	// was not requested. If there are several, it is the first one by the declaration
 	// order of initial states and instances, for any number of workers. Trace is the same
-	// as text, added by causality.AddTraces.
+	// as text, added with checker.Options.Traces.
 	//
 	// For a temporal property it is a lasso. It is a shortest one if that can be found
 	// with bounded effort, and nil if the context ended first.

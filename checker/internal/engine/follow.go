@@ -136,3 +136,14 @@ func Untraced(m *machine.Machine, fault *machine.Fault) *machine.Behaviour {
 func Mismatch(why error) error {
 	return fmt.Errorf("cannot replay the counterexample: %w; this is an error in mc, or the spec has variables outside its state", why)
 }
+
+// Blame marks a run as ended by a call of the spec's code that did not return.
+func Blame(r *machine.Run, fault *machine.Fault) {
+	r.Incomplete, r.NeverTaken = SpecAtFault, nil
+	if fault.Kind == machine.Endless {
+		r.Incomplete = StepDoesNotReturn
+	}
+	if r.Fault == nil {
+		r.Fault = Untraced(r.Machine, fault)
+	}
+}

@@ -44,9 +44,14 @@ func (t *Tally) Finding(goal machine.Goal) *Finding {
 // Faulty reports whether a fault of the spec was found.
 func (t *Tally) Faulty() bool { return t.Finding(SpecFault) != nil }
 
-// Decided returns a copy of the findings for properties.
-func (t *Tally) Decided() []Finding {
-	return slices.DeleteFunc(slices.Clone(t.Found), func(f Finding) bool { return f.SpecFault })
+// Decided returns the properties that have a finding, in the order in which they were found.
+func (t *Tally) Decided() (all []Decision) {
+	for _, f := range t.Found {
+		if !f.SpecFault {
+			all = append(all, Decision{Property: f.Property, Steps: f.Steps})
+		}
+	}
+	return all
 }
 
 // Record adds a finding. Of two for the same goal, it keeps that of the earlier level.

@@ -18,9 +18,9 @@ import (
 	"errors"
 	"time"
 
-	"mc/checker/internal/engine"
 	"mc/internal/machine"
 	"mc/internal/memory"
+	"mc/internal/supervise"
 )
 
 // ErrLeaves is the reason why a property is incomplete although all states within the bound were
@@ -68,7 +68,7 @@ func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *machine.
 		return r, nil
 	}
 	r = new(property.Result(machine.Violated))
-	late, release := engine.Prolong(ctx, lassoGrace)
+	late, release := supervise.Prolong(ctx, lassoGrace)
 	defer release()
 	effort := g.Effort
 	r.Behaviour = g.lasso(ctx, late, o, conditions, found, &effort)

@@ -4,9 +4,9 @@ import (
 	"context"
 	"runtime"
 
-	"mc/checker/internal/engine"
 	"mc/checker/internal/seen"
 	"mc/internal/memory"
+	"mc/internal/supervise"
 )
 
 // components finds the strongly connected components that are reachable from given roots.
@@ -51,7 +51,7 @@ func newComponents(ctx context.Context, o *Property, visit func(nodes []uint32, 
 	c.rank, c.stack, c.resume = numbers[:nodes], numbers[nodes:], c.words[nodes:]
 	c.open, c.top = c.stack[:0], nodes
 	cores := make([]struct{}, min(runtime.GOMAXPROCS(0), nodes>>16+1))
-	engine.Each(cores, nodes/askEvery+1, func(_ struct{}, block int) {
+	supervise.Each(cores, nodes/askEvery+1, func(_ struct{}, block int) {
 		if ctx.Err() != nil {
 			return
 		}

@@ -1,0 +1,103 @@
+package bfs
+
+import (
+	"bytes"
+	"maps"
+	"time"
+
+	"mc/checker/internal/seen"
+	"mc/internal/machine"
+	"mc/internal/memory"
+	"mc/internal/supervise"
+)
+
+const (
+	// coverageStates is the size up to which a state space always gets a coverage pass,
+	// since it takes no noticeable time.
+	coverageStates = 1 << 16
+	// maxValues is the maximum number of values counted per field.
+	maxValues = 1 << 12
+)
+
+// coverage is what one worker has seen in a coverage pass.
+type coverage struct {
+	values  []map[string]bool // by field
+	before  []byte            // the previous state; most fields are equal to it
+	enabled []uint64          // by action
+	reached []memory.Bits     // by action: the states it leads to; shared by all workers
+}
+
+// cover expands all states again and adds the coverage to r. It gives up if it takes too long after the
+// end of the context: a tenth of the time of the search, or as long as the search if coverage was requested.
+func (s *search) cover(r *machine.Run) {
+	budget := time.Since(s.started)
+	if !s.o.Coverage {
+		budget /= 10
+	}
+	late, release := supervise.Prolong(s.ctx, budget)
+	defer release()
+	names, reached := s.m.FieldNames(), make([]memory.Bits, len(s.m.Actions))
+	for i := range reached {
+		reached[i] = memory.NewBits(s.set.Refs())
+		defer reached[i].Close()
+	}
+	all := make([]coverage, len(s.workers))
+	for i := range all {
+		all[i] = coverage{enabled: make([]uint64, len(reached)), reached: reached}
+		for range names {
+			all[i].values = append(all[i].values, map[string]bool{})
+		}
+	}
+	for index := range r.Depth {
+		s.each(index, func(w *worker, _ seen.Ref, state []byte) {
+			if late.Err() == nil {
+				all[w.index].add(w, state)
+			}
+		})
+		if late.Err() != nil {
+			return
+		}
+	}
+	for i, name := range names {
+		values := all[0].values[i]
+		for _, c := range all[1:] {
+			maps.Copy(values, c.values[i])
+		}
+		r.Fields = append(r.Fields, machine.Values{Field: name, Values: min(len(values), maxValues), More: len(values) > maxValues})
+	}
+	for i := range r.Actions {
+		count := &r.Actions[i]
+		a := s.m.Action(count.Action)
+		for _, c := range all {
+			count.Enabled += c.enabled[a]
+		}
+		count.Distinct = reached[a].Count()
+	}
+}
+
+// add adds a state and its successors to the coverage.
+func (c *coverage) add(w *worker, state []byte) {
+	m := w.s.m
+	for i, values := range c.values {
+		value := m.FieldBytes(i, state)
+		changed := c.before == nil || !bytes.Equal(value, m.FieldBytes(i, c.before))
+		if changed && len(values) <= maxValues && !values[string(value)] {
+			values[string(value)] = true
+		}
+	}
+	c.before = append(c.before[:0], state...)
+	previous := -1 // labels are ordered by action
+	for i, r := range w.lookUp(state, nil) {
+		if bytes.Equal(w.Batch.State(i), state) {
+			continue
+		}
+		a := m.ActionOf(w.Batch.Labels[i])
+		if a != previous {
+			c.enabled[a]++
+			previous = a
+		}
+		if r != seen.Missing {
+			c.reached[a].Add(uint64(r))
+		}
+	}
+}

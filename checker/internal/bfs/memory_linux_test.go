@@ -1,0 +1,56 @@
+//go:build !race
+
+package bfs
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+	"testing"
+
+	"mc/checker/internal/engine"
+	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/internal/testenv"
+	"mc/model"
+)
+
+// TestNoMemoryForBehaviours removes the available memory after the search.
+func TestNoMemoryForBehaviours(t *testing.T) {
+	if testenv.Short() {
+		t.Skip("long")
+	}
+	if os.Getenv("MC_ALONE") == "" { // other tests leave memory that the process can use again
+		alone := exec.Command(os.Args[0], "-test.run=^TestNoMemoryForBehaviours$")
+		alone.Env = append(os.Environ(), "MC_ALONE=yes")
+		if out, err := alone.CombinedOutput(); err != nil {
+			t.Errorf("%v\n%s", err, out)
+		}
+		return
+	}
+	violatedLast := func(s *model.Spec[machines.Grid]) {
+		s.Properties[0] = model.Always("InRange", func(s *machines.Grid) bool { return s.N != [4]uint8{41, 41, 41, 41} })
+	}
+	s := newSearch(machines.New(t, machines.GridEntry(41, violatedLast), machine.Selection{}), engine.Options{Workers: 1})
+	defer s.close()
+	s.run(context.Background())
+	var were syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_AS, &were); err != nil {
+		t.Skip(err)
+	}
+	few := were
+	few.Cur = uint64(testenv.Kilobytes(t, "VmSize"))<<10 + 1<<18
+	if err := syscall.Setrlimit(syscall.RLIMIT_AS, &few); err != nil {
+		t.Skip(err)
+	}
+	r := s.report()
+	if err := syscall.Setrlimit(syscall.RLIMIT_AS, &were); err != nil {
+		t.Fatal(err)
+	}
+	if r.Results[0].Verdict != machine.Violated || r.Results[0].Behaviour != nil || r.Incomplete != "" ||
+		!strings.HasPrefix(r.Unshown, "out of memory: ") {
+		t.Errorf("got %s, incomplete: %q, without behaviours: %q", r.Results[0].Verdict, r.Incomplete, r.Unshown)
+	}
+}

@@ -1,0 +1,37 @@
+package bfs
+
+import (
+	"cmp"
+	"time"
+
+	"mc/checker/internal/engine"
+)
+
+// watch reports progress until stop is called.
+func (s *search) watch() (stop func()) {
+	if s.o.Progress == nil {
+		return func() {}
+	}
+	done, tick := make(chan bool), time.Tick(cmp.Or(s.o.ProgressEvery, time.Second))
+	go func() {
+		for {
+			select {
+			case <-done:
+				return
+			case <-tick:
+				s.o.Progress(s.now())
+			}
+		}
+	}()
+	return func() { done <- true }
+}
+
+// now returns the progress. It can be called at any time.
+func (s *search) now() engine.Progress {
+	p := *s.progress.Load()
+	p.Distinct, p.Memory, p.Elapsed = uint64(s.set.Known()), s.bytes(), time.Since(s.started)
+	for _, w := range s.workers {
+		p.Generated += w.published.Load()
+	}
+	return p
+}

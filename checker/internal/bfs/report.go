@@ -1,0 +1,35 @@
+package bfs
+
+import (
+	"time"
+
+	"mc/internal/machine"
+)
+
+// report returns the results of the search, including the requested behaviours.
+func (s *search) report() *machine.Run {
+	var sizes []uint64
+	for index := range s.last() + 1 {
+		sizes = append(sizes, uint64(s.size(index)))
+	}
+	unshown := s.behaviours()
+	r := s.plan.Report(&s.tally, sizes)
+	r.Incomplete, r.Unshown, r.Unsaved = s.incomplete, unshown, s.unsaved
+	r.MemoryBytes = s.set.Peak() + s.graphBytes() + s.extraBytes
+	if s.exhausted {
+		s.plan.Conclude(r, &s.tally, s.exists)
+	}
+	if s.graph != nil {
+		s.reportTemporal(r)
+	}
+	if r.Fault == nil && !s.tally.Faulty() && r.Distinct > 0 {
+		if s.o.Coverage || !s.o.NoCoverage && r.Distinct <= coverageStates {
+			s.cover(r)
+		}
+		if !r.Exhausted && r.Incomplete != "" {
+			r.Growth = s.growth(r.Depth - 1)
+		}
+	}
+	r.Seconds = time.Since(s.started).Seconds()
+	return r
+}

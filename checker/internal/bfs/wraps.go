@@ -1,0 +1,53 @@
+package bfs
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"mc/checker/internal/engine"
+	"mc/checker/internal/seen"
+	"mc/internal/machine"
+)
+
+// watchWraps starts to check steps for integer wraparound when that becomes necessary. The check takes
+// time, and a wrapping step starts or ends in a state with a large
+// integer. Most specs have no such states. If the last level has the first one, only steps from the level
+// before can have led to it, so they are checked again.
+func (s *search) watchWraps() {
+	if s.checksWraps || !slices.ContainsFunc(s.workers, func(w *worker) bool { return w.hasLarge }) {
+		return
+	}
+	s.checkWraps()
+	if s.last() == 0 {
+		return
+	}
+	var wrapped atomic.Bool
+	s.each(s.last()-1, func(w *worker, _ seen.Ref, state []byte) {
+		defer w.Clear()
+		if _, fault := w.Judge.Successors(state, w.Batch); fault != nil && fault.Kind == machine.Wraps {
+			w.RecordFault(s.last() - 1)
+			wrapped.Store(true)
+		}
+	})
+	for _, w := range s.workers { // other findings may be a consequence of the wrapped integer
+		w.Found = slices.DeleteFunc(w.Found, func(f engine.Finding) bool { return wrapped.Load() && !f.SpecFault })
+	}
+}
+
+// checkWraps makes the workers check every step from now on.
+func (s *search) checkWraps() {
+	s.checksWraps = true
+	for _, w := range s.workers {
+		w.Judge.Relax(false)
+	}
+}
+
+// noteLarge notes whether a new state has a large integer: see machine.Worker.HasLarge.
+func (w *worker) noteLarge() {
+	for _, i := range w.newStates {
+		if w.s.checksWraps || w.hasLarge {
+			return
+		}
+		w.hasLarge = w.Judge.HasLarge(w.Batch.State(i))
+	}
+}

@@ -1,0 +1,142 @@
+package causality
+
+import (
+	"context"
+	"time"
+
+	"mc/internal/machine"
+	"mc/internal/supervise"
+)
+
+// grace is the time that explanations get after the context has ended.
+const grace = 100 * time.Millisecond
+
+// LateSteps is the most steps of a trace that is made after the context has ended.
+const LateSteps = 2000
+
+// AddTraces turns the behaviours of a run into text, so that package traces can print them. Of a behaviour with
+// more than mostSteps steps it renders only the last ones, unless that is 0. A step takes about 2 KB.
+//
+// It adds the causes of each step and other explanations, for which it calls the spec's code, also in states that
+// may be unreachable. Those that are not ready shortly after ctx has ended are left out, but no trace is.
+func AddTraces(ctx context.Context, r *machine.Run, mostSteps int) {
+	if ctx.Err() != nil && (mostSteps == 0 || mostSteps > LateSteps) {
+		mostSteps = LateSteps
+	}
+	ctx, release := supervise.Prolong(ctx, grace)
+	defer release()
+	m := r.Machine
+	if r.Fault != nil {
+		r.FaultTrace = trace(ctx, r, machine.Goal{SpecFault: true}, r.Fault, mostSteps)
+	}
+	for i := range r.Results {
+		res := &r.Results[i]
+		if res.Behaviour == nil {
+			continue
+		}
+		at, b := m.Property(res.Property), res.Behaviour
+		t := trace(ctx, r, machine.Goal{Property: at}, b, mostSteps)
+		t.Property, t.Meaning, t.Kind, t.Verdict = res.Property, res.Meaning, res.Kind, res.Verdict
+		t.Expected = res.Expected
+		res.Trace = t
+		if !r.Returns() {
+			continue
+		}
+		if res.Verdict == machine.Violated {
+			t.Lasts = m.Lasts(at, b.States[b.Steps()])
+			if p := &m.Properties[at]; p.Violated == "" || p.Refines != nil { // unless the spec has its own words
+				t.Why = supervised(ctx, m, func(w *machine.Worker) []string { return w.Why(at, b) })
+			}
+		}
+		if t.Steps[0].Picture == nil {
+			t.Reads = supervised(ctx, m, func(w *machine.Worker) []string { return w.Reads(at, b) })
+		}
+	}
+}
+
+func trace(ctx context.Context, r *machine.Run, goal machine.Goal, b *machine.Behaviour, mostSteps int) *machine.Trace {
+	m := r.Machine
+	if !r.Returns() {
+		m = m.Concrete()
+	}
+	t := m.TraceOfEnd(b, mostSteps)
+	t.Shortest = b.Loop < 0 && r.Walk == nil
+	if !r.Returns() || t.Skipped > 0 {
+		return t // the rest would repeat the call that does not return, or name steps that are not shown
+	}
+	addFlows(ctx, t)
+	if c := Causes(ctx, m, goal, b); c != nil {
+		for i, causes := range c.Steps {
+			t.Steps[i+1].Because, t.Steps[i+1].Idle = named(m, causes), c.Idle[i]
+		}
+		t.Because = named(m, c.End)
+	}
+	return t
+}
+
+// named replaces the indices of fields by their names.
+func named(m *machine.Machine, causes []Cause) (all []machine.Cause) {
+	names := m.FieldNames()
+	for _, c := range causes {
+		n := machine.Cause{Step: c.Step}
+		for _, f := range c.Fields {
+			if f == machine.Hidden {
+				n.Fields = append(n.Fields, "what is not shown")
+			} else {
+				n.Fields = append(n.Fields, names[f])
+			}
+		}
+		all = append(all, n)
+	}
+	return all
+}
+
+// addFlows adds to a trace from [machine.Machine.Trace] what a sequence chart needs, unless ctx ends first: see
+// [machine.Worker.Flows].
+func addFlows(ctx context.Context, t *machine.Trace) {
+	flows := supervised(ctx, t.Machine, func(w *machine.Worker) []machine.Flow { return w.Flows(t.Behaviour) })
+	for i := 1; i < len(flows); i++ {
+		t.Steps[i].Flow = &flows[i]
+	}
+}
+
+// supervised returns the result of f, or nil if a call of the spec's code in it does not return. If ctx ends
+// first, it returns nil at once, and f goes on for the limited number of calls that it makes.
+func supervised[T any](ctx context.Context, m *machine.Machine, f func(*machine.Worker) []T) []T {
+	if ctx.Err() != nil {
+		return nil
+	}
+	done := make(chan []T, 1)
+	go func() {
+		defer close(done)
+		defer func() { _ = recover() }() // an explanation is not worth the result
+		w := m.NewWorker()
+		var results []T
+		if supervise.Run(m, []*machine.Worker{w}, supervise.ExplainTimeout, func() { results = f(w) }) == nil {
+			done <- results
+		}
+	}()
+	select {
+	case results := <-done:
+		return results
+	case <-ctx.Done():
+		return nil
+	}
+}
+
+// Explain returns the trace of any behaviour of m. If the behaviour violates the property with the given index, or
+// reaches that witness, the trace is explained like one from [AddTraces]. The index may be -1.
+func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, property int) *machine.Trace {
+	if property < 0 || m.Shows(b, machine.Goal{Property: property}) != nil {
+		t := m.Trace(b)
+		addFlows(ctx, t)
+		return t
+	}
+	p, run := &m.Properties[property], m.NewRun([]int{property})
+	run.Results[0] = p.Result(p.Kind.Shown())
+	run.Results[0].Behaviour = b
+	AddTraces(ctx, run, 0)
+	t := run.Results[0].Trace
+	t.Shortest = false
+	return t
+}

@@ -1,0 +1,312 @@
+package disk_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"mc/checker"
+	"mc/checker/internal/disk"
+	"mc/checker/internal/engine"
+	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/internal/testenv"
+	"mc/model"
+	"mc/spec"
+)
+
+func TestMain(m *testing.M) {
+	disk.MakeFast()
+	m.Run()
+}
+
+func inMemory(t *testing.T, m *machine.Machine, o checker.Options) *machine.Run {
+	t.Helper()
+	o.NoCoverage = true
+	r, err := checker.Check(t.Context(), m, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// begin moves the search of a checkpoint to disk.
+func begin(t *testing.T, m *machine.Machine, o checker.Options) {
+	t.Helper()
+	_, unlock, err := disk.Begin(m, engine.Options{
+		Properties: o.Properties, Symmetry: o.Symmetry, Checkpoint: o.Checkpoint, Partitions: o.Partitions,
+		Workers: o.Workers, MaxMemory: o.MaxMemory,
+	})
+	if err != nil || unlock() != nil {
+		t.Fatal(err)
+	}
+}
+
+// inFiles continues the search in files, even if there is enough memory.
+func inFiles(ctx context.Context, t *testing.T, m *machine.Machine, o checker.Options) *machine.Run {
+	t.Helper()
+	if o.Checkpoint == "" {
+		o.Checkpoint = filepath.Join(t.TempDir(), "log")
+	}
+	begin(t, m, o)
+	r, err := checker.Check(ctx, m, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func compare(t *testing.T, name any, got, want *machine.Run) {
+	t.Helper()
+	got.Seconds, got.MemoryBytes, got.Growth = want.Seconds, want.MemoryBytes, want.Growth
+	if !reflect.DeepEqual(got, want) {
+		t.Fatalf("%v:\ngot  %+v\nwant %+v", name, got, want)
+	}
+}
+
+// TestRandomMachines compares the results with those of the search in memory, from the start and
+// from a level where the search in memory ended. Tables have room for only a few states.
+func TestRandomMachines(t *testing.T) {
+	seeds := uint64(400)
+	if testenv.Short() {
+		seeds = 100
+	}
+	for seed := range seeds {
+		r := rand.New(rand.NewPCG(seed, 0))
+		m := machines.New(t, machines.RandomEntry(r), machine.Selection{})
+		if len(m.Init) == 0 {
+			continue
+		}
+		o := checker.Options{Properties: machines.Untimed(m), StopAtFirst: r.IntN(4) == 0}
+		want := inMemory(t, m, o)
+		for _, depth := range []int{0, 1, 1 + r.IntN(9)} {
+			o := o
+			if o.Checkpoint, o.MaxDepth = filepath.Join(t.TempDir(), "log"), depth; depth > 0 {
+				inMemory(t, m, o)
+			}
+			var got *machine.Run
+			for _, o.MaxDepth = range []int{depth + r.IntN(3), 0} {
+				o.Workers, o.MaxMemory = 1+r.IntN(4), 1+r.Int64N(1000)
+				got = inFiles(t.Context(), t, m, o)
+			}
+			compare(t, []any{"seed", seed, "from depth", depth}, got, want)
+		}
+	}
+}
+
+// TestInterruptions ends a search in the middle of levels, and continues it with other amounts of memory.
+func TestInterruptions(t *testing.T) {
+	var left atomic.Int64
+	var cancel context.CancelFunc
+	m := machines.New(t, machines.GridEntry(9, func(s *model.Spec[machines.Grid]) {
+		s.Terminal = func(*machines.Grid) bool { return true }
+		s.Within = func(*machines.Grid) bool {
+			if left.Add(-1) == 0 {
+				cancel()
+			}
+			return true
+		}
+	}), machine.Selection{})
+	want, log := inMemory(t, m, checker.Options{}), filepath.Join(t.TempDir(), "log")
+	for round := range int64(100) {
+		var ctx context.Context
+		ctx, cancel = context.WithCancel(t.Context())
+		s, unlock, err := disk.Begin(m, engine.Options{Checkpoint: log, MaxMemory: 4000 << (round % 5)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		left.Store(1000)
+		ended := s.Run(ctx)
+		left.Store(0)
+		got, err := s.Finish(ended)
+		err = errors.Join(err, unlock())
+		cancel()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got.Incomplete == "" && round > 5 {
+			compare(t, round, got, want)
+			return
+		}
+	}
+	t.Error("the search does not end")
+}
+
+func TestBeyondMemory(t *testing.T) {
+	m := machines.New(t, machines.Find(t, spec.All, "two-phase"), machine.Selection{Set: map[string]any{"rms": 6}})
+	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: 500_000, Workers: 2, Behaviours: []int{}}
+	got, err := checker.Check(t.Context(), m, o)
+	if _, missing := checker.OpenDiskSearch(m, o); err != nil || missing != nil {
+		t.Fatal(err, missing)
+	}
+	compare(t, "all states", got, inMemory(t, m, checker.Options{Behaviours: []int{}}))
+
+	o.Symmetry = true
+	if _, err := checker.OpenDiskSearch(m, o); err == nil || !strings.Contains(err.Error(), "another search") {
+		t.Errorf("files of another search: got %v", err)
+	}
+	o = checker.Options{Symmetry: true}
+	compare(t, "symmetry", inFiles(t.Context(), t, m, o), inMemory(t, m, o))
+}
+
+func TestFaults(t *testing.T) {
+	type grid = machines.Grid
+	odd := func(effect func(*grid)) *machine.Machine {
+		return machines.New(t, machines.GridEntry(3, func(s *model.Spec[grid]) {
+			s.Actions = append(s.Actions, model.Act("Odd", func(s *grid) bool { return s.N[0] == 2 }, effect))
+			s.Symmetry = []model.Symmetry[grid]{model.Interchangeable("counter", 4, func(s *grid, r *model.Renaming[uint8]) {
+				for i, n := range s.N {
+					s.N[r.To(uint8(i))] = n
+				}
+			})}
+		}), machine.Selection{})
+	}
+	var calls atomic.Uint32
+	for kind, m := range map[machine.FaultKind]*machine.Machine{
+		machine.Panicked:     odd(func(*grid) { panic("boom") }),
+		machine.Wraps:        odd(func(s *grid) { s.N[1]-- }),
+		machine.NotAFunction: odd(func(s *grid) { s.N[1] = uint8(calls.Add(1) % 3) }),
+		machine.Asymmetric:   odd(func(s *grid) { s.N[0] = 0 }),
+		machine.Endless:      machines.Spins(t, "once"),
+		machine.Exits:        machines.Exits(t, "guard"),
+	} {
+		o := checker.Options{Workers: 2, Properties: []int{}, Symmetry: kind == machine.Asymmetric, StepTimeout: time.Second / 2}
+		if r := inFiles(t.Context(), t, m, o); r.Fault == nil || r.Fault.Fault.Kind != kind || r.Incomplete == "" {
+			t.Errorf("%s: got %+v, incomplete %q", kind, r.Fault, r.Incomplete)
+		}
+	}
+}
+
+// corner returns a grid with an early violation, and a late one to which many ways lead.
+func corner(t *testing.T) *machine.Machine {
+	return machines.New(t, machines.GridEntry(6, func(s *model.Spec[machines.Grid]) {
+		s.Properties = append(s.Properties,
+			model.Always("Early", func(s *machines.Grid) bool { return s.N[0] < 2 }),
+			model.Always("Late", func(s *machines.Grid) bool { return s.N != [4]uint8{6, 6, 6, 6} }))
+	}), machine.Selection{})
+}
+
+// TestDamage changes a file between two runs. The second one must say so, and keep the early violation
+// if the states are intact.
+func TestDamage(t *testing.T) {
+	m := corner(t)
+	for _, name := range []string{"part-1", "level-9/next-1", "level-9/record"} {
+		for how, change := range map[string]func([]byte) []byte{
+			"zeros": func(b []byte) []byte { return make([]byte, len(b)) },
+			"a bit": func(b []byte) []byte { b[len(b)-1] ^= 1; return b },
+			"cut":   func(b []byte) []byte { return b[:min(8*int(b[16]), len(b)/2)] }, // after the first block
+		} {
+			o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: 2000, MaxDepth: 9, Workers: 1}
+			inFiles(t.Context(), t, m, o)
+			path := filepath.Join(o.Checkpoint+".parts", name)
+			if b, err := os.ReadFile(path); err != nil || os.WriteFile(path, change(b), 0o666) != nil {
+				t.Fatal(err)
+			}
+			o.MaxDepth = 0
+			r, err := checker.Check(t.Context(), m, o)
+			if strings.Contains(name, "next") {
+				if err != nil || r.Result("Early").Behaviour == nil {
+					t.Fatalf("%s, %s: got %v, want the violation", name, how, err)
+				}
+				err = errors.New(r.Incomplete)
+			}
+			if err == nil || !strings.Contains(err.Error(), "is damaged") {
+				t.Errorf("%s, %s: got %v", name, how, err)
+			}
+		}
+	}
+}
+
+func TestWorkersChangeNoBehaviour(t *testing.T) {
+	m := corner(t)
+	want := inFiles(t.Context(), t, m, checker.Options{MaxMemory: 2000, Workers: 1})
+	compare(t, "5 workers", inFiles(t.Context(), t, m, checker.Options{MaxMemory: 2000, Workers: 5}), want)
+}
+
+// TestNoStep ends the search in files before it completes a level. It must report all that the checkpoint knows.
+func TestNoStep(t *testing.T) {
+	m, o := corner(t), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxDepth: 3}
+	want := inMemory(t, m, o)
+	o.MaxDepth = 1
+	got := inFiles(t.Context(), t, m, o)
+	got.Incomplete = want.Incomplete
+	got.Settle(new(*got)) // the reasons of the results
+	compare(t, "no step", got, want)
+}
+
+func TestForeignDirectory(t *testing.T) {
+	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: 2000}
+	if err := os.MkdirAll(filepath.Join(o.Checkpoint+".parts", "level-1"), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	if r, err := checker.Check(t.Context(), corner(t), o); err != nil || !strings.Contains(r.Incomplete, "not those of a search") {
+		t.Errorf("got %v, %+v", err, r)
+	}
+}
+
+// TestEveryFileIsChecked changes bytes of each file, removes it, and replaces it by its neighbour. A search that
+// goes on from there must have the right result or none.
+func TestEveryFileIsChecked(t *testing.T) {
+	m, o := corner(t), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), MaxMemory: 2000, MaxDepth: 3, Workers: 1, Behaviours: []int{}}
+	inFiles(t.Context(), t, m, o)
+	dir := o.Checkpoint + ".parts"
+	intact := t.TempDir()
+	if err := os.CopyFS(intact, os.DirFS(dir)); err != nil {
+		t.Fatal(err)
+	}
+	o.MaxDepth = 4
+	want := inFiles(t.Context(), t, m, o)
+	stride := 1
+	if testenv.Short() {
+		stride = 23
+	}
+	try := func(name, how string, change func(path string) error) {
+		t.Helper()
+		if err := errors.Join(os.RemoveAll(dir), os.CopyFS(dir, os.DirFS(intact)), change(filepath.Join(dir, name))); err != nil {
+			t.Fatal(err)
+		}
+		r, err := checker.Check(t.Context(), m, o)
+		if err == nil && r.Incomplete == want.Incomplete && (name != "level-3/record" || how != "removed") {
+			t.Errorf("%s, %s: not noticed", name, how)
+		}
+	}
+	for name, neighbour := range map[string]string{"part-0": "part-1", "level-3/next-0": "level-3/next-1", "level-3/record": "level-3/found-0"} {
+		content, err := os.ReadFile(filepath.Join(intact, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		try(name, "removed", os.Remove)
+		try(name, "replaced", func(path string) error { return os.Rename(filepath.Join(dir, neighbour), path) })
+		for i := 0; i < len(content); i += stride {
+			flipped := slices.Clone(content)
+			flipped[i] ^= 1
+			try(name, fmt.Sprint("byte ", i), func(path string) error { return os.WriteFile(path, flipped, 0o666) })
+		}
+	}
+}
+
+// TestCapturedValue changes what a function of the spec has captured between two searches in the same files.
+func TestCapturedValue(t *testing.T) {
+	for _, changed := range []bool{false, true} {
+		narrow := false
+		m := machines.New(t, machines.GridEntry(9, func(s *model.Spec[machines.Grid]) {
+			s.Terminal = func(*machines.Grid) bool { return true }
+			s.Within = func(g *machines.Grid) bool { return !narrow || *g == machines.Grid{} }
+		}), machine.Selection{})
+		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxDepth: 4}
+		inFiles(t.Context(), t, m, o)
+		narrow, o.MaxDepth = changed, 0
+		if _, err := checker.Check(t.Context(), m, o); (err != nil) != changed {
+			t.Errorf("changed is %v, but the error is %v", changed, err)
+		}
+	}
+}

@@ -1,0 +1,67 @@
+package simulation
+
+import (
+	"slices"
+)
+
+// choose returns the position of a random move in the batch, or -1 if all moves leave
+// the bound.
+//
+// Choosing all moves with the same probability finds few bugs. Many bugs occur only if
+// one action is delayed while another one is taken repeatedly. The probability of that
+// falls with every step. For example, such walks hardly ever commit in two-phase commit
+// with seven managers, since any of them may abort first.
+//
+// So every walk has its own weights. Each action and each instance gets a random power
+// of two from 1 to 1/128. The probability of an instance is proportional to the product
+// of both. Groce, Zhang, Eide, Chen and Regehr ("Swarm Testing", 2012) exclude some
+// features from each test. A low weight only delays them, so that no walk gets stuck.
+//
+// The variants were compared for 109 findings in ten configurations of bcsid-map,
+// two-phase and die-hard, with nine seeds each and 3,000 walks. Of the 981 cases, this
+// one missed none. With weights for actions only, walks missed 1; with weights for
+// instances only, 5. Choosing an instance with equal probabilities missed 32, and
+// choosing first an action and then an instance missed 39.
+func (w *walker) choose() int {
+	w.weigh()
+	for len(w.moves) > 0 {
+		total := uint64(0)
+		for _, n := range w.weights {
+			total += n
+		}
+		k, n := 0, w.random.Uint64N(total)
+		for ; n >= w.weights[k]; k++ {
+			n -= w.weights[k]
+		}
+		i := w.moves[k]
+		if within, fault := w.Judge.Within(w.Batch.State(i)); within || fault != nil {
+			return i // expanding the state records the fault
+		}
+		w.Cut++
+		w.moves, w.weights = slices.Delete(w.moves, k, k+1), slices.Delete(w.weights, k, k+1)
+	}
+	return -1
+}
+
+// weigh computes the weight of each move. Labels are ordered by action.
+func (w *walker) weigh() {
+	w.weights = w.weights[:0]
+	actions, a := w.run.m.Actions, 0
+	for _, i := range w.moves {
+		l := w.Batch.Labels[i]
+		for int(l-actions[a].First) >= actions[a].Instances {
+			a++
+		}
+		put := spread(w.weightSeed+uint64(a))%8 + spread(^w.weightSeed+uint64(l))%8
+		w.weights = append(w.weights, 1<<14>>put)
+	}
+}
+
+// spread returns a hash of x. It is the final part of SplitMix64 (Steele, Lea and
+// Flood, "Fast Splittable Pseudorandom Number Generators", 2014).
+func spread(x uint64) uint64 {
+	x *= 0x9e3779b97f4a7c15
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
+}

@@ -1,0 +1,215 @@
+package simulation
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"mc/checker/internal/engine"
+	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/model"
+)
+
+func TestWalksProveNothing(t *testing.T) {
+	m := machines.New(t, machines.GridEntry(2, func(s *model.Spec[machines.Grid]) {
+		s.Properties = append(s.Properties,
+			model.Reachable("Never", func(s *machines.Grid) bool { return s.N[0] > 2 }),
+			model.DeadlockFree[machines.Grid]("D"),
+			model.Eventually("Ends", func(s *machines.Grid) bool { return s.N[0] == 2 }))
+		s.Terminal = func(*machines.Grid) bool { return true }
+	}), machine.Selection{})
+	r := Run(context.Background(), m, Options{Seed: 7, Walks: 1000})
+	for _, x := range r.Results {
+		if x.Verdict != machine.Incomplete {
+			t.Errorf("%s: got %s, want incomplete", x.Property, x.Verdict)
+		}
+	}
+	if want := "random walks: 1,000 walks of up to 100 steps, seed 7; they judge no temporal property"; r.Incomplete != want {
+		t.Errorf("got %q, want %q", r.Incomplete, want)
+	}
+	if r.Depth != 9 || r.Walk.Walks != 1000 || r.Exhausted {
+		t.Errorf("got depth %d, %d walks, exhausted %v, want 9, 1000, false", r.Depth, r.Walk.Walks, r.Exhausted)
+	}
+	// Each walk generates its initial state and all successors of the states that it
+	// visits.
+	if sum := r.Actions[0].Steps + r.Walk.Walks; r.Generated != sum {
+		t.Errorf("got %d states generated, want %d", r.Generated, sum)
+	}
+}
+
+func TestWalksEnd(t *testing.T) {
+	canceled, cancel := context.WithCancelCause(context.Background())
+	cancel(errors.New("interrupt"))
+	low := func(s *model.Spec[machines.Grid]) {
+		s.Properties = append(s.Properties, model.Always("Low", func(s *machines.Grid) bool { return s.N[1] < 2 }))
+	}
+	for _, c := range []struct {
+		name   string
+		ctx    context.Context
+		change func(*model.Spec[machines.Grid])
+		o      Options
+		want   string
+		walks  uint64
+		depth  int
+	}{
+		{"interrupt", canceled, low, Options{}, "interrupt", 0, 0},
+		{"no initial state", context.Background(), func(s *model.Spec[machines.Grid]) { s.Init = nil }, Options{}, "no initial state", 0, 0},
+		{"walks", context.Background(), low, Options{Walks: 1001, Depth: 50}, "random walks: 1,001 walks of up to 50 steps, seed 0", 1001, 51},
+		{"first violation", context.Background(), low, Options{StopAtFirst: true}, "stopped at the first violation", roundWalks, 101},
+		{"witness", context.Background(), func(s *model.Spec[machines.Grid]) {
+			s.Properties = append(s.Properties, model.Reachable("One", func(s *machines.Grid) bool { return s.N[0] == 1 }))
+		}, Options{StopAtFirst: true, Walks: 1001, Depth: 50}, "random walks: 1,001 walks of up to 50 steps, seed 0", 1001, 51},
+		{"all decided", context.Background(), low, Options{Properties: []int{1}}, "", roundWalks, 101},
+		{"bound", context.Background(), func(s *model.Spec[machines.Grid]) {
+			s.Within = func(s *machines.Grid) bool { return s.N[0]+s.N[1]+s.N[2]+s.N[3] < 5 }
+		}, Options{Walks: 10}, "random walks: 10 walks of up to 100 steps, seed 0", 10, 5},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := Run(c.ctx, machines.New(t, machines.GridEntry(40, c.change), machine.Selection{}), c.o)
+			if r.Incomplete != c.want || r.Walk.Walks != c.walks || r.Depth != c.depth {
+				t.Errorf("got %q, %d walks, depth %d, want %q, %d, %d", r.Incomplete, r.Walk.Walks, r.Depth, c.want, c.walks, c.depth)
+			}
+			if bounded := c.name == "bound"; bounded != (r.Cut > 0) {
+				t.Errorf("got %d cut", r.Cut)
+			}
+		})
+	}
+}
+
+func TestWalksFindFaults(t *testing.T) {
+	at := func(s *machines.Grid) bool { return s.N == [4]uint8{1, 0, 1, 0} }
+	boom := func(s *machines.Grid) bool {
+		if at(s) {
+			panic("boom")
+		}
+		return true
+	}
+	property := func(p model.Property[machines.Grid]) func(*model.Spec[machines.Grid]) {
+		return func(s *model.Spec[machines.Grid]) { s.Properties = append(s.Properties, p) }
+	}
+	for _, c := range []struct {
+		name   string
+		change func(*model.Spec[machines.Grid])
+		want   string
+		steps  int
+	}{
+		{"effect", func(s *model.Spec[machines.Grid]) {
+			s.Actions = append(s.Actions, model.Act("Odd", at, func(*machines.Grid) { panic("boom") }))
+		}, "Odd: panic: boom at limits_test.go:", 2},
+		{"full sequence", func(s *model.Spec[machines.Grid]) {
+			s.Actions = append(s.Actions, model.Act("Odd", at, func(*machines.Grid) {
+				var q model.Seq[uint8, [1]uint8]
+				q.Push(1)
+				q.Push(1)
+			}))
+		}, "Odd: Seq or Bag is full", 2},
+		{"writing guard", func(s *model.Spec[machines.Grid]) {
+			s.Actions = append(s.Actions, model.Act("Odd", func(s *machines.Grid) bool {
+				if at(s) {
+					s.N[3] = 1
+				}
+				return false
+			}, func(*machines.Grid) {}))
+		}, "guard of Odd", 2},
+		{"property", property(model.Always("Odd", boom)), "property Odd: panic: boom", 2},
+		{"step property", property(model.EveryStep("Odd", func(_, t *machines.Grid) bool { return boom(t) })), "property Odd: panic: boom", 1},
+		{"bound", func(s *model.Spec[machines.Grid]) { s.Within = boom }, "bound Within: panic: boom", 2},
+		{"terminal", func(s *model.Spec[machines.Grid]) {
+			property(model.DeadlockFree[machines.Grid]("D"))(s)
+			s.Terminal = func(*machines.Grid) bool { panic("boom") }
+		}, "Terminal: panic: boom", 12},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			m := machines.New(t, machines.GridEntry(3, c.change), machine.Selection{})
+			r := sameForAll(t, c.name, m, Options{Walks: 5000})
+			if r.Fault == nil || !strings.HasPrefix(r.Fault.Fault.Error(), c.want) || r.Fault.Steps() != c.steps {
+				t.Fatalf("got fault %+v, want %q after %d steps", r.Fault, c.want, c.steps)
+			}
+			if r.Incomplete != "the spec is at fault" || m.Replay(r.Fault) != nil {
+				t.Errorf("got %q, replay: %v", r.Incomplete, m.Replay(r.Fault))
+			}
+		})
+	}
+}
+
+// TestWalksBlameLots runs a spec with random effects.
+func TestWalksBlameLots(t *testing.T) {
+	for range 20 {
+		m := machines.New(t, machines.GridEntry(8, func(s *model.Spec[machines.Grid]) {
+			s.Actions = append(s.Actions, model.Act("Lots",
+				func(s *machines.Grid) bool { return s.N[0] < 8 },
+				func(s *machines.Grid) { s.N[0] += uint8(rand.IntN(2)) }))
+			s.Properties[0] = model.Always("InRange", func(s *machines.Grid) bool { return s.N[0] < 7 || s.N[3] < 7 })
+		}), machine.Selection{})
+		r := Run(context.Background(), m, Options{Workers: 2, Walks: 100})
+		if r.Fault == nil || r.Fault.Fault.Kind != machine.NotAFunction || r.Fault.Fault.Where != "Lots" {
+			t.Fatalf("got %v", r.Fault)
+		}
+	}
+}
+
+func TestWalksTellProgress(t *testing.T) {
+	var told []engine.Progress
+	Run(context.Background(), machines.New(t, machines.GridEntry(20, nil), machine.Selection{}), Options{
+		ProgressEvery: time.Microsecond, Walks: 4 * roundWalks,
+		Progress: func(p engine.Progress) { told = append(told, p) },
+	})
+	for i, p := range told {
+		if p.Walks != uint64(i)*roundWalks || i > 0 && p.Generated == 0 {
+			t.Errorf("got %+v", p)
+		}
+	}
+	if len(told) != 4 {
+		t.Errorf("got %d reports, want 4", len(told))
+	}
+}
+
+// TestWalksAllocateNothingPerStep compares the allocations of walks with those of walks
+// that are 50 times as long.
+func TestWalksAllocateNothingPerStep(t *testing.T) {
+	m := machines.New(t, machines.GridEntry(200, nil), machine.Selection{})
+	allocs := func(depth int) float64 {
+		return testing.AllocsPerRun(1, func() {
+			Run(context.Background(), m, Options{Workers: 1, Walks: 100, Depth: depth})
+		})
+	}
+	if short, long := allocs(10), allocs(500); long-short > 20 {
+		t.Errorf("got %v allocations for 1,000 steps and %v for 50,000", short, long)
+	}
+}
+
+// TestGuardsMustBeFunctions runs specs with a guard whose result changes after some
+// calls. Walks must report the guard or nothing.
+func TestGuardsMustBeFunctions(t *testing.T) {
+	noticed := 0
+	for after := range int64(12) {
+		for _, first := range []bool{false, true} {
+			for others := range 3 { // none, before, behind
+				var calls atomic.Int64
+				m := machines.New(t, machines.GridEntry(1, func(s *model.Spec[machines.Grid]) {
+					s.Terminal = func(*machines.Grid) bool { return true }
+					fickle := model.Act("Fickle",
+						func(s *machines.Grid) bool { return (calls.Add(1) <= after) == first },
+						func(s *machines.Grid) { s.N[0] = 2 })
+					s.Actions = [][]model.Action[machines.Grid]{{fickle}, {s.Actions[0], fickle}, {fickle, s.Actions[0]}}[others]
+				}), machine.Selection{})
+				r := Run(context.Background(), m, Options{Workers: 1, Walks: 10})
+				if r.Fault == nil {
+					continue
+				}
+				noticed++
+				if f := r.Fault.Fault; f.Kind != machine.NotAFunction || f.Where != "Fickle" {
+					t.Errorf("%v for %d calls, others %d: got %v", first, after, others, f)
+				}
+			}
+		}
+	}
+	if noticed < 50 {
+		t.Errorf("noticed %d times, want at least 50", noticed)
+	}
+}

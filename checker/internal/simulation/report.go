@@ -1,0 +1,116 @@
+package simulation
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"time"
+
+	"mc/checker/internal/engine"
+	"mc/internal/machine"
+	"mc/internal/supervise"
+)
+
+// candidates is the number of finds per goal that are kept and shortened. The
+// results contain the shortest behaviour, which often comes from a longer walk.
+const candidates = 4
+
+// collect adds the results of a round to s.done. It orders the finds by length, then by the number of the walk. A
+// walk has at most one for each goal. So the finds that are kept do not depend on the number of workers.
+func (s *walks) collect() {
+	s.collecting.Lock()
+	defer s.collecting.Unlock()
+	var finds []find
+	for _, w := range s.workers {
+		s.done.Take(&w.Tally)
+		s.done.walks += w.walked
+		s.done.longest = max(s.done.longest, w.longest)
+		finds = append(finds, w.finds...)
+		w.walked, w.finds = 0, nil
+	}
+	slices.SortStableFunc(finds, func(a, b find) int { return cmp.Or(a.Steps-b.Steps, a.number-b.number) })
+	kept := map[machine.Goal]int{} // later rounds do not look for these goals
+	for _, f := range finds {
+		if kept[f.Goal]++; kept[f.Goal] <= candidates {
+			s.done.finds = append(s.done.finds, f)
+			s.done.Record(f.Finding)
+		}
+	}
+}
+
+// report returns the results of the complete rounds. The workers shorten each find, with up to the
+// given number of steps.
+func (s *walks) report(workers []*walker, retries int) *machine.Run {
+	finds, tally := s.done.finds, s.done.Tally
+	shortened := make([]*machine.Behaviour, len(finds))
+	supervise.Each(workers, len(finds), func(w *walker, i int) { shortened[i] = w.shorten(finds[i], retries) })
+	tally.Found = slices.Clone(tally.Found)
+	for i, b := range shortened {
+		if best := tally.Finding(finds[i].Goal); best.Behaviour == nil || shorter(b, best.Behaviour) {
+			best.Behaviour, best.Steps = b, b.Steps()
+		}
+	}
+	r := s.plan.Report(&tally, nil)
+	r.Walk = &machine.Walk{Seed: s.o.Seed, Walks: s.done.walks, Steps: s.o.Depth}
+	r.Depth, r.Seconds = s.done.longest, time.Since(s.started).Seconds()
+	return r
+}
+
+// shorter orders behaviours by length, then by labels. Behaviours that show
+// non-determinism come last.
+func shorter(a, b *machine.Behaviour) bool {
+	varies := func(b *machine.Behaviour) bool { return b.Fault != nil && b.Fault.Kind == machine.NotAFunction }
+	if varies(a) != varies(b) {
+		return varies(b)
+	}
+	return cmp.Or(a.Steps()-b.Steps(), slices.Compare(a.Labels, b.Labels)) < 0
+}
+
+// unreturned returns the results of the complete rounds and the walk to a call that did not return. It takes
+// no steps that the walks have not taken, since these may not return either.
+func (s *walks) unreturned(fault *machine.Fault) *machine.Run {
+	s.collecting.Lock()
+	defer s.collecting.Unlock()
+	spare := s.newWalker()
+	r := s.report([]*walker{spare}, 0)
+	r.Walk.Walks++ // the walk with the fault
+	r.Fault = nil
+	engine.Blame(r, fault)
+	for _, w := range s.workers {
+		if c := w.Judge.Calling(); c != nil && fault.Call != nil && bytes.Equal(c.State, fault.Call.State) {
+			if b := spare.retrace(stuckPath(w)); spare.extend(b, fault.Call) {
+				b.Fault, r.Fault = fault, b
+			}
+		}
+	}
+	return r
+}
+
+// stuckPath returns the path of a stuck worker. It is marked norace because the worker
+// never synchronizes again.
+//
+//go:norace
+func stuckPath(w *walker) path {
+	p := path{initial: w.initial}
+	for i := range len(w.labels) { // one by one, since norace does not apply to copy
+		p.labels = append(p.labels, w.labels[i])
+	}
+	return p
+}
+
+// extend extends a behaviour to the state of a call. That may be a successor of its
+// last state, since walks also judge successors. It returns false if the behaviour does
+// not lead there.
+func (w *walker) extend(b *machine.Behaviour, call *machine.Call) bool {
+	last := b.States[b.Steps()]
+	if there := bytes.Equal(last, call.State); there || call.Kind == machine.CallStep {
+		return there
+	}
+	for i, l := range w.Successors(last).Labels {
+		if bytes.Equal(w.Batch.State(i), call.State) {
+			b.Labels, b.States = append(b.Labels, l), append(b.States, call.State)
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,142 @@
+package simulation
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"mc/checker/internal/engine"
+	"mc/internal/machine"
+)
+
+// maxRetries limits the time for one find to about a quarter of a second.
+const maxRetries = 1 << 20
+
+// shorten returns the behaviour of a find without unnecessary steps:
+//
+//   - It removes loops between two visits of the same state.
+//   - It removes steps, first half of them, finally single ones, if the remaining
+//     ones still show the goal (Zeller and Hildebrandt, "Simplifying and Isolating
+//     Failure-Inducing Input", 2002). Steps that are no longer enabled then are
+//     removed too.
+//
+// The result needs each of its steps, unless that takes more tries of steps than retries. It is not
+// always a shortest behaviour.
+func (w *walker) shorten(f find, retries int) *machine.Behaviour {
+	m, whole := w.run.m, w.retrace(f.path)
+	if f.Fault != nil {
+		return withFault(m, whole, f.Fault)
+	}
+	if whole.Steps() < len(f.labels) {
+		call := &machine.Call{Label: f.labels[whole.Steps()]}
+		fault := m.FaultIn(call, machine.NotAFunction, "a walk took it in a state where it is not enabled any more")
+		return cmp.Or(w.diagnose(whole), withFault(m, whole, fault))
+	}
+	b := w.drop(withoutLoops(whole, f.Level), f.Goal, retries)
+	if f.SpecFault {
+		b.Fault = w.Judge.Fault(b.States[b.Steps()])
+	}
+	if err := m.Shows(b, f.Goal); err != nil {
+		if b = cmp.Or(w.diagnose(b), w.diagnose(whole)); b == nil {
+			panic(engine.Mismatch(err))
+		}
+	}
+	return b
+}
+
+// retrace takes the steps of a path again, as far as it can.
+func (w *walker) retrace(p path) *machine.Behaviour {
+	b := &machine.Behaviour{States: [][]byte{w.run.m.Init[p.initial]}, Loop: -1}
+	for i, l := range p.labels {
+		next, blocked, fault := w.Judge.Step(b.States[i], l)
+		if blocked != "" || fault != nil {
+			break
+		}
+		b.Labels, b.States = append(b.Labels, l), append(b.States, slices.Clone(next))
+	}
+	return b
+}
+
+// withoutLoops removes the steps between two visits of the same state, among the first n steps.
+func withoutLoops(b *machine.Behaviour, n int) *machine.Behaviour {
+	last := map[string]int{}
+	for i, state := range b.States[:n+1] {
+		last[string(state)] = i
+	}
+	c := &machine.Behaviour{Loop: -1}
+	for i := 0; i < len(b.States); i++ {
+		if i <= n {
+			i = last[string(b.States[i])]
+		}
+		c.States = append(c.States, b.States[i])
+		if i < len(b.Labels) {
+			c.Labels = append(c.Labels, b.Labels[i])
+		}
+	}
+	return c
+}
+
+// drop removes groups of steps of decreasing size until no single step can be removed.
+func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, retries int) *machine.Behaviour {
+	for size := max(1, b.Steps()/2); ; size = max(1, size/2) {
+		before := b.Steps()
+		for at := 0; at+size <= b.Steps() && retries > 0; {
+			if !w.leadsTo(goal, b.States[at], b.Labels[at+size:], &retries) {
+				at += size
+				continue
+			}
+			b.States, b.Labels = b.States[:at+1], append(b.Labels[:at], w.Batch.Labels...)
+			for i := range w.Batch.Len() {
+				b.States = append(b.States, slices.Clone(w.Batch.State(i)))
+			}
+		}
+		if size == 1 && b.Steps() == before {
+			return b
+		}
+	}
+}
+
+// leadsTo takes steps from a state until the goal is shown, and reports whether that happens. It skips
+// steps that are not enabled, and writes the others to the batch.
+func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label, retries *int) bool {
+	w.Clear()
+	for _, l := range labels {
+		*retries--
+		next, blocked, fault := w.Judge.Step(state, l)
+		if fault != nil {
+			return false
+		}
+		if blocked != "" || bytes.Equal(next, state) {
+			continue
+		}
+		next = w.Batch.Next(next, l)
+		if shown, _ := w.Judge.Shows(goal, state, next); shown {
+			return true
+		}
+		if within, fault := w.Judge.Within(next); !within || fault != nil {
+			return false
+		}
+		state = next
+	}
+	return false
+}
+
+// diagnose is called if a walk cannot be repeated. It returns the part of b up to the first state that
+// gives different results when evaluated again, with that fault, or nil.
+func (w *walker) diagnose(b *machine.Behaviour) *machine.Behaviour {
+	for i, state := range b.States {
+		if f := w.Judge.RecheckOften(state); f != nil {
+			return withFault(w.run.m, &machine.Behaviour{States: b.States[:i+1], Labels: b.Labels[:i], Loop: -1}, f)
+		}
+	}
+	return nil
+}
+
+// withFault returns b with the given fault, or only an initial state if b cannot be replayed.
+func withFault(m *machine.Machine, b *machine.Behaviour, f *machine.Fault) *machine.Behaviour {
+	if m.Replay(b) != nil {
+		return engine.Untraced(m, f)
+	}
+	b.Fault = f
+	return b
+}

@@ -1,0 +1,153 @@
+// Package simulation takes random walks through state spaces that are too large to search.
+// Walks can find violations and reach witnesses, but they cannot prove that a property
+// holds.
+package simulation
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"mc/checker/internal/engine"
+	"mc/internal/machine"
+	"mc/internal/supervise"
+)
+
+// Options configure random walks. The zero value checks all guarantees of the machine
+// on all cores, with DefaultWalks walks of up to DefaultDepth steps.
+type Options struct {
+	Properties  []int // indices into Machine.Properties; nil for the guarantees
+	Workers     int   // number of goroutines; 0 for one per core
+	Seed        uint64
+	Walks       int  // maximum number of walks; 0 for DefaultWalks
+	Depth       int  // maximum number of steps per walk; 0 for DefaultDepth
+	StopAtFirst bool // end after the first round of walks with a violation
+	// StepTimeout is the same as in checker.Options.
+	StepTimeout time.Duration
+
+	// Progress, if not nil, is called between rounds of walks, about every
+	// ProgressEvery (default: one second).
+	Progress      func(engine.Progress) `json:"-"`
+	ProgressEvery time.Duration
+}
+
+// Defaults of Options.
+const (
+	DefaultWalks = 10_000
+	DefaultDepth = 100
+)
+
+// roundWalks is the number of walks in a round. After each round, run decides whether
+// to continue. The number does not depend on the number of workers, so neither do the
+// results.
+const roundWalks = 256
+
+// Run takes random walks through the machine. The random numbers of a walk depend only
+// on Seed and the number of the walk. So the results are the same for any number of
+// workers, unless ctx ends early.
+//
+// A walk judges the states that it visits and all their successors, which it generates
+// anyway. If no walk shows a property, its verdict is Incomplete. Temporal properties are
+// always Incomplete. Run ends early when all other properties are decided. Only then is
+// the reason for an incomplete search empty. Behaviours are shortened, but they are not
+// always as short as possible: see walker.shorten.
+//
+// The counts describe the walks, not the state space. Generated and Actions count all generated
+// successors. Depth is the number of states in the longest walk. Cut is the number of
+// times that a walk turned back at the spec's bound.
+func Run(ctx context.Context, m *machine.Machine, o Options) *machine.Run {
+	s := newWalks(m, o)
+	var workers []*machine.Worker
+	for _, w := range s.workers {
+		workers = append(workers, w.Judge.Worker)
+	}
+	var r *machine.Run
+	fault := supervise.Run(m, workers, o.StepTimeout, func() {
+		why := s.run(ctx)
+		if r = s.report(s.workers, maxRetries); r.Fault != nil {
+			why = engine.SpecAtFault
+		}
+		r.Incomplete = why
+	})
+	if fault != nil {
+		s.stop.Store(true)
+		return s.unreturned(fault).Reported()
+	}
+	return r.Reported()
+}
+
+// walks is the state of one call of Run.
+type walks struct {
+	m             *machine.Machine
+	o             Options
+	plan, untimed engine.Plan // with and without the temporal properties
+	workers       []*walker
+	open          machine.Agenda // undecided properties
+	started       time.Time
+	stop          atomic.Bool
+
+	collecting sync.Mutex // held to change done
+	done       rounds
+}
+
+// rounds is the result of the complete rounds.
+type rounds struct {
+	engine.Tally
+	finds   []find // the best ones
+	walks   uint64
+	longest int
+}
+
+func newWalks(m *machine.Machine, o Options) *walks {
+	o.Walks = cmp.Or(max(o.Walks, 0), DefaultWalks)
+	o.Depth = cmp.Or(max(o.Depth, 0), DefaultDepth)
+	o.ProgressEvery = cmp.Or(max(o.ProgressEvery, 0), time.Second)
+	s := &walks{
+		m: m, o: o, started: time.Now(),
+		plan:    engine.Plan{Machine: m, Properties: m.Asked(o.Properties), StopAtFirst: o.StopAtFirst},
+		untimed: engine.Plan{Machine: m, Properties: m.Safety(o.Properties)},
+	}
+	for range cmp.Or(max(o.Workers, 0), runtime.GOMAXPROCS(0)) {
+		s.workers = append(s.workers, s.newWalker())
+	}
+	return s
+}
+
+// run takes rounds of walks. It returns the reason why they end, or "" if all properties are decided.
+func (s *walks) run(ctx context.Context) (why string) {
+	defer context.AfterFunc(ctx, func() { s.stop.Store(true) })()
+	reported := s.started
+	for first := 0; ctx.Err() == nil; first += roundWalks {
+		if why, ends := s.plan.Ends(&s.done.Tally, 0); ends {
+			return why
+		}
+		if _, ends := s.untimed.Ends(&s.done.Tally, 0); ends || first >= s.o.Walks {
+			return s.undecided()
+		}
+		if s.o.Progress != nil && time.Since(reported) >= s.o.ProgressEvery && !s.stop.Load() {
+			reported = time.Now()
+			s.o.Progress(engine.Progress{Generated: s.done.Generated, Depth: s.done.longest, Walks: s.done.walks, Elapsed: time.Since(s.started)})
+		}
+		s.open = s.untimed.Undecided(&s.done.Tally)
+		supervise.Each(s.workers, min(roundWalks, s.o.Walks-first), func(w *walker, i int) {
+			if !s.stop.Load() {
+				w.walk(first + i)
+			}
+		})
+		s.collect()
+	}
+	return context.Cause(ctx).Error()
+}
+
+// undecided returns the reason for an incomplete run whose walks have all been taken.
+func (s *walks) undecided() string {
+	why := fmt.Sprintf("random walks: %s walks of up to %s steps, seed %d", engine.Grouped(s.done.walks), engine.Grouped(s.o.Depth), s.o.Seed)
+	if len(s.untimed.Properties) < len(s.plan.Properties) {
+		why += "; they judge no temporal property"
+	}
+	return why
+}

@@ -1,0 +1,45 @@
+package simulation
+
+import (
+	"testing"
+	"time"
+
+	"mc/checker/internal/engine"
+	"mc/internal/machines"
+)
+
+func TestWatchdogOfWalks(t *testing.T) {
+	m := machines.Spins(t, "guard")
+	for _, workers := range []int{1, 3} {
+		r := Run(t.Context(), m, Options{Workers: workers, Seed: 1, Walks: 20_000, Depth: 40, StepTimeout: 40 * time.Millisecond})
+		if !r.Hangs() || r.Incomplete != engine.StepDoesNotReturn {
+			t.Fatalf("got fault %v, incomplete %q", r.Fault, r.Incomplete)
+		}
+		if got, want := r.Fault.Fault.Error(), "Right(by=1): does not return: more than 40ms, in the state N=5, M=7"; got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+		if err := m.Replay(r.Fault); err != nil || m.Concrete().Fields(r.Fault.States[r.Fault.Steps()])[0].Value != "5" {
+			t.Errorf("got %v, %v", err, m.Concrete().Fields(r.Fault.States[r.Fault.Steps()]))
+		}
+	}
+}
+
+// TestGoexit checks that a call of runtime.Goexit is reported as a fault of the spec.
+func TestGoexit(t *testing.T) {
+	for where, want := range map[string]string{
+		"guard": "Right(by=1)", "effect": "Up", "property": "property Inside", "step": "property Grows", "bound": "bound Within",
+	} {
+		m := machines.Exits(t, where)
+		want += ": ends its goroutine, like runtime.Goexit and t.FailNow: in the state N=5, M=7"
+		for _, workers := range []int{1, 3} {
+			r := Run(t.Context(), m, Options{Workers: workers, Seed: 1, Walks: 20_000, Depth: 40})
+			if r.Fault == nil || r.Fault.Fault.Error() != want || r.Incomplete != engine.SpecAtFault || r.Returns() {
+				t.Fatalf("%s: got %v, incomplete %q, want %s", where, r.Fault, r.Incomplete, want)
+			}
+			last := m.Concrete().Fields(r.Fault.States[r.Fault.Steps()])
+			if err := m.Replay(r.Fault); err != nil || last[0].Value != "5" || last[1].Value != "7" {
+				t.Errorf("%s: got %v, %v as the state, want 5, 7", where, last, err)
+			}
+		}
+	}
+}

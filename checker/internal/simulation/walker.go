@@ -1,0 +1,107 @@
+package simulation
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"mc/checker/internal/engine"
+	"mc/internal/machine"
+)
+
+// walker takes walks on one goroutine.
+type walker struct {
+	engine.Expander
+	run    *walks
+	pcg    *rand.PCG // source of random
+	random *rand.Rand
+
+	walked  uint64 // in this round
+	finds   []find // in this round
+	longest int    // number of states in the longest walk
+
+	// The current walk.
+	path
+	here       []byte
+	weightSeed uint64   // seed of the weights
+	moves      []int    // positions in the batch to choose from
+	weights    []uint64 // of the moves
+}
+
+// path is the beginning of a walk.
+type path struct {
+	number  int // of the walk
+	initial int // index into Machine.Init
+	labels  []machine.Label
+}
+
+// find is a finding at the end of a path.
+type find struct {
+	engine.Finding
+	path
+}
+
+func (s *walks) newWalker() *walker {
+	pcg := rand.NewPCG(0, 0)
+	return &walker{Expander: *s.untimed.NewExpander(), run: s, pcg: pcg, random: rand.New(pcg)}
+}
+
+// walk takes the walk with the given number. It ends after the maximum number of steps,
+// in a state without a step to a different one within the bound, or at a fault of the
+// spec.
+func (w *walker) walk(number int) {
+	w.begin(number)
+	for w.keepFinds() && len(w.labels) < w.run.o.Depth && !w.run.stop.Load() {
+		w.expandHere()
+		if !w.keepFinds() {
+			break
+		}
+		i := w.choose()
+		if i < 0 {
+			break
+		}
+		w.labels = append(w.labels, w.Batch.Labels[i])
+		copy(w.here, w.Batch.State(i))
+	}
+	w.longest = max(w.longest, len(w.labels)+1)
+}
+
+// begin chooses and judges the first state of a walk.
+func (w *walker) begin(number int) {
+	s := w.run
+	w.pcg.Seed(s.o.Seed, uint64(number))
+	w.weightSeed = w.random.Uint64()
+	w.path = path{number, w.random.IntN(len(s.m.Init)), w.labels[:0]}
+	w.here = append(w.here[:0], s.m.Init[w.initial]...)
+	for scope, properties := range s.open {
+		w.Open[scope] = append(w.Open[scope][:0], properties...)
+	}
+	w.walked++
+	w.Generated++
+	w.JudgeState(0, 0, w.here)
+}
+
+// expandHere makes the successors of the current state the moves, and judges them and the steps to them.
+func (w *walker) expandHere() {
+	level := len(w.labels)
+	w.Clear()
+	w.Expand(level, 0, w.here)
+	w.Settle(level)
+	w.moves = w.moves[:0]
+	for i := range w.Batch.Len() {
+		w.moves = append(w.moves, i)
+	}
+	w.JudgeStates(level+1, w.moves)
+}
+
+// keepFinds moves new findings to w.finds, and stops judging their properties in this walk. It
+// returns false at a fault.
+func (w *walker) keepFinds() bool {
+	faulty := w.Faulty()
+	for _, f := range w.Found {
+		labels := append(slices.Clone(w.labels), f.By)[:f.Steps] // the current state may show it
+		w.finds = append(w.finds, find{f, path{w.number, w.initial, labels}})
+		w.Open.Remove(func(p int) bool { return p == f.Property })
+	}
+	w.Found = w.Found[:0]
+	return !faulty
+}

@@ -1,0 +1,127 @@
+package checker
+
+import (
+	"context"
+	"time"
+
+	"mc/checker/internal/engine"
+	"mc/checker/internal/simulation"
+)
+
+// Options configure [Check]. The zero value checks all guarantees of the spec in memory, on all cores and
+// without limits.
+type Options struct {
+	// Properties are the indices into the Properties of the machine that are checked. nil means the spec's
+	// guarantees, including freedom from deadlock.
+	Properties []int
+	// Workers is the number of goroutines. 0 means one per core.
+	Workers int
+	// StopAtFirst ends the search after the first level with a violation. Witnesses and known gaps do not count.
+	StopAtFirst bool
+
+	// Symmetry stores one representative of each orbit: a set of states that are equal up to renaming members of
+	// the spec's symmetric sets. A set whose members turn out not to be interchangeable is not used, and a property
+	// that distinguishes members gets a second search without symmetry: see Run.LeftOut. With Checkpoint, both are
+	// errors of the spec.
+	//
+	// Temporal properties get the second search too. A loop of representatives may end in a renaming of its first
+	// state, so it need not be a loop of the system, and fairness conditions of different members cannot be
+	// distinguished (Emerson and Sistla, "Utilizing Symmetry when Model Checking under Fairness Assumptions", 1995).
+	Symmetry bool
+
+	// Checkpoint, if not empty, is a file for the states of all complete levels. If it has levels of the same
+	// search, the search continues after them. When the states exceed MaxMemory, it continues on disk, in the
+	// directory Checkpoint+".parts". Temporal properties get a second search, in memory.
+	Checkpoint string
+	// Partitions is the number of pieces into which the states are divided when the search moves to disk. That many
+	// cores can work at once. 0 means 16, or Workers if that is more.
+	Partitions int
+	// Cluster, if not nil, is called to do the search on disk in place of this process. It returns when
+	// [DiskSearch.Done] or when it gives up, with s at the last complete level. Its error becomes the reason why the
+	// run is incomplete. Package cluster provides such a function.
+	Cluster func(ctx context.Context, s *DiskSearch) error `json:"-"`
+
+	// Simulate, if positive, is the number of random walks to take instead of searching all states. Each has up to
+	// MaxDepth steps, by default 100. They do not check temporal properties, and no property holds. The same Seed
+	// gives the same walks, for any number of workers.
+	Simulate int
+	Seed     uint64
+
+	// Behaviours lists the properties for which a counterexample or a path to the witness is rebuilt. nil means all.
+	// Rebuilding can take as long as the search.
+	Behaviours []int
+	// Traces adds a [Trace] to each result with a behaviour: its steps as text, with their causes. Package traces
+	// needs it. Explanations that are not ready shortly after the context has ended are left out, but no trace is.
+	// Of a long behaviour, a trace has the last steps that fit into a tenth of MaxMemory (at least 1,000, at most
+	// 100,000), unless AllSteps is set.
+	Traces, AllSteps bool
+	// Coverage forces a coverage pass, which counts the values of each field and the states in which each action is
+	// enabled. State spaces of up to 65,536 states get one anyway, unless NoCoverage is set. A search on disk has none.
+	Coverage, NoCoverage bool
+
+	// Limits; 0 means none. A search that reaches a limit is incomplete.
+	MaxStates uint64 // distinct states; exceeded by a few thousand per worker, and on disk by one level
+	MaxDepth  int    // levels, including the initial states
+	MaxMemory int64  // bytes; lowered if the address space is limited
+	// OtherMemory is the part of MaxMemory that is left to the rest of the process, in bytes.
+	OtherMemory int64
+
+	// StepTimeout is the time limit for a single call of a guard, effect or property; 0 means none. A call that
+	// exceeds it is an error of the spec. Its goroutine keeps running: see Run.Hangs.
+	StepTimeout time.Duration
+
+	// Progress, if not nil, is called about every ProgressEvery (default: one second). Calls do not overlap.
+	Progress      func(Progress) `json:"-"`
+	ProgressEvery time.Duration
+}
+
+// Progress describes a running search.
+type Progress struct {
+	Distinct, Generated uint64 // states without and with duplicates
+	Depth               int    // levels started
+	Frontier            uint64 // states of the last complete level, which are being expanded
+	Memory              int64  // bytes
+	Walks               uint64 // random walks of a simulation
+	Elapsed             time.Duration
+	// Found lists the violated properties and reached witnesses so far, as indices into the Properties of the
+	// machine, with the length of their behaviours.
+	Found []struct{ Property, Steps int }
+}
+
+func (o *Options) forSearch() engine.Options {
+	return engine.Options{
+		Properties: o.Properties, Behaviours: o.Behaviours, Workers: o.Workers,
+		StopAtFirst: o.StopAtFirst, Symmetry: o.Symmetry, Coverage: o.Coverage, NoCoverage: o.NoCoverage,
+		Checkpoint: o.Checkpoint, Partitions: o.Partitions,
+		MaxStates: o.MaxStates, MaxDepth: o.MaxDepth, MaxMemory: o.MaxMemory, OtherMemory: o.OtherMemory,
+		StepTimeout: o.StepTimeout, Progress: o.progressFunc(), ProgressEvery: o.ProgressEvery,
+	}
+}
+
+func (o *Options) forSimulation() simulation.Options {
+	return simulation.Options{
+		Properties: o.Properties, Workers: o.Workers, StopAtFirst: o.StopAtFirst,
+		Walks: o.Simulate, Seed: o.Seed, Depth: o.MaxDepth,
+		StepTimeout: o.StepTimeout, Progress: o.progressFunc(), ProgressEvery: o.ProgressEvery,
+	}
+}
+
+func (o *Options) progressFunc() func(engine.Progress) {
+	report := o.Progress
+	if report == nil {
+		return nil
+	}
+	return func(p engine.Progress) { report(Progress(p)) }
+}
+
+// maxTraceSteps returns how many steps of a behaviour become text, or 0 for all.
+func (o *Options) maxTraceSteps() int {
+	const stepBytes, least, most = 2 << 10, 1000, 100_000
+	switch {
+	case o.AllSteps:
+		return 0
+	case o.MaxMemory == 0:
+		return most
+	}
+	return int(min(most, max(least, o.MaxMemory/10/stepBytes)))
+}

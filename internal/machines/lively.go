@@ -1,0 +1,95 @@
+package machines
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"mc/internal/machine"
+	"mc/model"
+)
+
+// randomLively returns a small machine from random tables. It has fairness conditions
+// of every form and temporal properties of every kind.
+func randomLively(r *rand.Rand) *model.Spec[Random] {
+	n := 1 + r.IntN(1+r.IntN(12))
+	dense := 0.2 + 0.8*r.Float64()
+	chance := func(p float64) []bool {
+		b := make([]bool, n)
+		for i := range b {
+			b[i] = r.Float64() < p
+		}
+		return b
+	}
+	spec := &model.Spec[Random]{}
+	for range []int{0, 1, 1, 1, 1, 2, 3, 4}[r.IntN(8)] {
+		spec.Init = append(spec.Init, Random{N: uint16(r.IntN(n))})
+	}
+	names := []string{}
+	k := model.Between[uint16]("k", 0, r.IntN(3))
+	strengths := []model.Strength{model.Unfair, model.Weak, model.Strong}
+	for i := range 1 + r.IntN(3) {
+		on, to := chance(dense*r.Float64()), make([]uint16, n*3)
+		for j := range to {
+			to[j] = uint16(r.IntN(n))
+		}
+		name := fmt.Sprint("A", i)
+		names = append(names, name)
+		a := model.Act1(name, k,
+			func(s *Random, k uint16) bool { return on[(s.N+k)%uint16(n)] },
+			func(s *Random, k uint16) { s.N = to[int(s.N)*3+int(k)] })
+		switch fair := strengths[r.IntN(3)]; r.IntN(3) {
+		case 0:
+			a = a.Fair(fair)
+		case 1:
+			a = a.FairEach(fair)
+		}
+		spec.Actions = append(spec.Actions, a)
+	}
+	for i := range max(0, r.IntN(5)-2) {
+		r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+		if r.IntN(3) == 0 {
+			names[0] = strings.TrimSuffix(names[0], "(k=0)") + "(k=0)"
+		}
+		spec.Fairness = append(spec.Fairness, model.Fairness{
+			Name: fmt.Sprint("F", i), Strength: strengths[1+r.IntN(2)],
+			Actions: slices.Clone(names[:1+r.IntN(len(names))]), Per: []string{"", "k"}[r.IntN(2)],
+		})
+	}
+	pred := func() func(*Random) bool {
+		b := chance(r.Float64())
+		return func(s *Random) bool { return b[s.N] }
+	}
+	for _, i := range []string{"1", "2"} {
+		spec.Properties = append(spec.Properties, model.LeadsTo("L"+i, pred(), pred()), model.Eventually("E"+i, pred()),
+			model.EventuallyAlways("S"+i, pred()), model.AlwaysEventually("R"+i, pred()))
+	}
+	if r.IntN(4) == 0 {
+		in := chance(0.8)
+		spec.Within = func(s *Random) bool { return in[s.N] }
+	}
+	return spec
+}
+
+// Lively returns a random machine. If properties are given, it has these. It has few strong
+// conditions, because the naive checker tries all subsets of them.
+func Lively(t *testing.T, seed uint64, properties ...model.Property[Random]) *machine.Machine {
+	for r := rand.New(rand.NewPCG(seed, 2)); ; {
+		spec := randomLively(r)
+		if properties != nil {
+			spec.Properties = properties
+		}
+		e := model.Define("lively", "a machine made by chance", func(*model.Config) *model.Spec[Random] { return spec })
+		m, strong := New(t, e, machine.Selection{}), 0
+		for _, c := range m.Conditions() {
+			if c.Strength == model.Strong {
+				strong++
+			}
+		}
+		if strong < 7 {
+			return m
+		}
+	}
+}

@@ -1,0 +1,163 @@
+// Package obstacle explains why an instance of an action is not enabled in a state.
+package obstacle
+
+import (
+	"slices"
+
+	"mc/internal/machine"
+	"mc/internal/supervise"
+)
+
+// Finder finds out why instances are not enabled in a state. The result is the first
+// conjunct of the guard that is false, and the fields whose values make it false.
+//
+// To find the fields, it compares the state with others in which this conjunct and all
+// previous ones are true. Of the fields that differ, it sets as many as possible to the
+// values in the state, as long as the conjunct stays true. The remaining ones are the
+// obstacle. The result is the smallest obstacle for any of the other states. These are
+// the states given to NewFinder, some near the state, and some near the initial
+// states. If the conjunct is not true in any of them, there are no fields in the
+// result.
+type Finder struct {
+	m     *machine.Machine
+	eval  *machine.Worker
+	state []byte
+	parts []machine.Part
+	like  [][]byte // states to compare with
+}
+
+// Obstacle describes why an instance is not enabled.
+type Obstacle struct {
+	Conjunct string
+	// Fields would need the values they have in Enough. It never contains Hidden.
+	Fields []int
+	Enough []byte
+}
+
+// Values returns the fields of the obstacle with their values in the state that it was found
+// for, and with values that would enable the instance.
+func (o *Obstacle) Values(m *machine.Machine, state []byte) (values []machine.Needed) {
+	if o.Enough == nil {
+		return nil
+	}
+	is, would := m.Fields(state), m.Fields(o.Enough)
+	for _, f := range o.Fields {
+		values = append(values, machine.Needed{Name: is[f].Name, Is: is[f].Value, Would: would[f].Value})
+	}
+	return values
+}
+
+const (
+	likeStates = 2000 // maximum number of states near each start
+	likeTried  = 8    // maximum number of states to compare with
+)
+
+// NewFinder returns an Finder for a state. It compares the state with the others
+// first.
+func NewFinder(m *machine.Machine, state []byte, others [][]byte) *Finder {
+	o := &Finder{m: m, eval: m.NewWorker(), state: state, parts: m.Parts(), like: others}
+	var like [][]byte
+	if o.run(func(o Finder) { like = o.nearby() }) {
+		o.like = like
+	}
+	return o
+}
+
+// run calls search with a copy of o. It returns false if a function of the spec
+// does not return. Then search may still be running, so o gets a new worker.
+func (o *Finder) run(search func(Finder)) bool {
+	c := *o
+	if supervise.Run(o.m, []*machine.Worker{c.eval}, supervise.ExplainTimeout, func() { search(c) }) == nil {
+		return true
+	}
+	o.eval = o.m.NewWorker()
+	return false
+}
+
+// nearby returns o.like, some states near o.state and some near the initial states.
+func (o *Finder) nearby() (all [][]byte) {
+	known := o.m.NewTree(o.like...)
+	for _, from := range [][][]byte{{o.state}, o.m.Init} {
+		near := o.m.NewTree(from...)
+		for range o.eval.Reach(near) {
+			if near.Len() >= likeStates {
+				break
+			}
+		}
+		for i := range near.Len() {
+			known.Add(near.State(i), 0, -1)
+		}
+	}
+	for i := range known.Len() {
+		all = append(all, known.State(i))
+	}
+	return all
+}
+
+// Of returns why an instance is not enabled, or nil if it is. If evaluating the
+// instance fails, it returns the fault. The result has no fields if a function of the
+// spec does not return for one of the states that are tried.
+func (o *Finder) Of(l machine.Label) (*Obstacle, *machine.Fault) {
+	_, blocked, fault := o.eval.Step(o.state, l)
+	if blocked == "" || fault != nil {
+		return nil, fault
+	}
+	var found *Obstacle
+	if o.run(func(o Finder) { found = o.find(l, blocked) }) {
+		return found, nil
+	}
+	return &Obstacle{Conjunct: blocked}, nil
+}
+
+// find returns the smallest obstacle for an instance with the given false conjunct.
+func (o *Finder) find(l machine.Label, blocked string) *Obstacle {
+	found := &Obstacle{Conjunct: blocked}
+	guard := o.m.Actions[o.m.ActionOf(l)].Guard
+	at := slices.Index(guard, blocked) // -1 if the guard has no named conjuncts
+	tried := 0
+	for _, s := range o.like {
+		if tried == likeTried {
+			break
+		}
+		if !o.passes(s, l, guard, at) {
+			continue
+		}
+		tried++
+		if fields, enough := o.least(s, l, guard, at); enough != nil && (found.Enough == nil || len(fields) < len(found.Fields)) {
+			found.Fields, found.Enough = fields, enough
+		}
+	}
+	return found
+}
+
+// passes reports whether conjunct at of the guard and all previous ones are true in s.
+func (o *Finder) passes(s []byte, l machine.Label, guard []string, at int) bool {
+	l, there := o.m.Label(s, o.m.Move(o.state, l))
+	_, blocked, fault := o.eval.Step(s, l)
+	// A fault in the effect comes after the guard, but it cannot be distinguished from
+	// a fault in the guard.
+	return there && fault == nil && (blocked == "" || at >= 0 && slices.Index(guard, blocked) > at)
+}
+
+// least sets as many parts of s as possible to their values in o.state, while the state
+// still passes. It returns the remaining fields. The result is nil if hidden parts
+// remain.
+func (o *Finder) least(s []byte, l machine.Label, guard []string, at int) (fields []int, enough []byte) {
+	trial := slices.Clone(s)
+	for i := range o.parts {
+		p := &o.parts[i]
+		if p.Equal(trial, o.state) {
+			continue
+		}
+		p.Copy(trial, o.state)
+		if o.passes(trial, l, guard, at) {
+			continue
+		}
+		p.Copy(trial, s)
+		if p.Field == machine.Hidden {
+			return nil, nil
+		}
+		fields = append(fields, p.Field)
+	}
+	return fields, trial
+}

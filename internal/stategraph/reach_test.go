@@ -1,0 +1,51 @@
+package stategraph
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"mc/internal/machine"
+	"mc/internal/machines"
+)
+
+// TestReach compares Worker.Reach on random machines with a search that takes one instance at a time and
+// keeps its states in a list.
+func TestReach(t *testing.T) {
+	all, cut := 0, 0
+	for n := range uint64(500) {
+		m := machines.New(t, machines.RandomEntry(rand.New(rand.NewPCG(1, n))), machine.Selection{})
+		w, tree, states, visits := m.NewWorker(), m.NewTree(m.Init...), slices.Clone(m.Init), 0
+		for v := range m.NewWorker().Reach(tree) {
+			var labels []machine.Label
+			var to []int
+			within, _ := w.Within(states[visits])
+			for l := machine.Label(0); within && int(l) < m.Instances; l++ {
+				next, blocked, _ := w.Step(states[visits], l)
+				if blocked != "" {
+					continue
+				}
+				i := slices.IndexFunc(states, func(s []byte) bool { return slices.Equal(s, next) })
+				if i < 0 {
+					i, states = len(states), append(states, slices.Clone(next))
+					if by, from := tree.Step(i); by != l || from != visits {
+						t.Fatalf("machine %d, state %d: got step %d from %d, want %d from %d", n, i, by, from, l, visits)
+					}
+				}
+				labels, to = append(labels, l), append(to, i)
+			}
+			if v.At != visits || !slices.Equal(v.State, states[visits]) || v.Within != within || !slices.Equal(v.Steps.Labels, labels) || !slices.Equal(v.To, to) {
+				t.Fatalf("machine %d, state %d: got %+v, want the steps %v to %v", n, visits, v, labels, to)
+			}
+			if visits++; !within {
+				cut++
+			}
+		}
+		if all += visits; visits != len(states) || tree.Len() != len(states) {
+			t.Fatalf("machine %d: got %d visits and %d states, want %d", n, visits, tree.Len(), len(states))
+		}
+	}
+	if all < 1000 || cut < 20 {
+		t.Errorf("only %d states, %d of them outside the bound", all, cut)
+	}
+}

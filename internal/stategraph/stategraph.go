@@ -1,0 +1,156 @@
+// Package stategraph builds the graph of a small state space, for drawing it.
+package stategraph
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"mc/internal/machine"
+)
+
+// Graph is the graph of a state space. Similar states may be merged into one node.
+type Graph struct {
+	Nodes  []Node // in breadth-first order
+	Arcs   []Arc  // by From, then To
+	States int    // number of states searched; more than nodes if some were merged
+}
+
+// Node is a state, or several merged states.
+type Node struct {
+	State  []byte // the first of the merged states
+	States int
+	// For merged states, these are true if they are true for one of them.
+	Initial  bool
+	Deadlock bool  // no step to a different state, but no behaviour may end here
+	Cut      bool  // outside the bound, so its steps are missing
+	Shows    []int // violated properties and reached witnesses
+}
+
+// Arc contains the steps from one node to a different one.
+type Arc struct {
+	From, To int
+	Labels   []machine.Label // without duplicates, ascending
+	Shows    []int           // step invariants that a step violates
+}
+
+// Options configure Build.
+type Options struct {
+	Properties []int // properties to evaluate; nil for the guarantees
+	// Group returns the same text for similar states. These are merged, except that states which violate
+	// a property share no node with others. If it is nil, no states are merged.
+	Group     func(state []byte) string
+	MaxNodes  int
+	MaxStates int // maximum number of states searched
+}
+
+// TooLarge is the error for a space with too many nodes or states.
+type TooLarge struct {
+	Limit int
+	Of    string // "nodes" or "states"
+}
+
+func (e *TooLarge) Error() string { return fmt.Sprintf("more than %d %s", e.Limit, e.Of) }
+
+// Build returns the graph of a state space. The error wraps TooLarge if the graph is
+// too large, or a machine.Fault if the spec fails.
+func Build(ctx context.Context, m *machine.Machine, o Options) (*Graph, error) {
+	asked, tree := m.Asked(o.Properties), m.NewTree(m.Init...)
+	b := &builder{m: m, o: o, judge: m.NewJudge(asked), agenda: m.Agenda(asked), groups: map[string]int{}, arcs: map[[2]int]*Arc{}}
+	for v := range b.judge.Reach(tree) {
+		for b.States < tree.Len() {
+			if err := b.addState(tree.State(b.States)); err != nil {
+				return nil, err
+			}
+		}
+		if fault := cmp.Or(v.Fault, b.addSteps(v)); fault != nil {
+			return nil, fault
+		}
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
+		}
+	}
+	for _, a := range b.arcs {
+		slices.Sort(a.Labels)
+		b.Arcs = append(b.Arcs, *a)
+	}
+	slices.SortFunc(b.Arcs, func(x, y Arc) int { return cmp.Or(x.From-y.From, x.To-y.To) })
+	return &b.Graph, nil
+}
+
+type builder struct {
+	Graph
+	m      *machine.Machine
+	o      Options
+	judge  *machine.Judge
+	agenda machine.Agenda
+	nodeOf []int          // by state
+	groups map[string]int // the node of each group
+	arcs   map[[2]int]*Arc
+}
+
+// addState judges the next state and adds it to its node.
+func (b *builder) addState(state []byte) error {
+	shown, fault := b.judge.Shown(nil, state, b.agenda[machine.OnStates], nil)
+	if fault != nil {
+		return fault
+	}
+	key := string(state)
+	if b.o.Group != nil {
+		violates := slices.ContainsFunc(shown, func(p int) bool { return b.m.Properties[p].Kind != machine.Witness })
+		key = fmt.Sprint(violates, b.o.Group(state))
+	}
+	if _, ok := b.groups[key]; !ok {
+		b.groups[key] = len(b.Nodes)
+		b.Nodes = append(b.Nodes, Node{State: state, Initial: b.States < len(b.m.Init)})
+	}
+	b.nodeOf = append(b.nodeOf, b.groups[key])
+	node := &b.Nodes[b.groups[key]]
+	node.Shows = union(node.Shows, shown...)
+	node.States++
+	b.States++
+	switch {
+	case len(b.Nodes) > b.o.MaxNodes:
+		return &TooLarge{b.o.MaxNodes, "nodes"}
+	case b.States > b.o.MaxStates:
+		return &TooLarge{b.o.MaxStates, "states"}
+	}
+	return nil
+}
+
+// addSteps judges the steps from a state and adds them to their arcs.
+func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
+	from := b.nodeOf[v.At]
+	node := &b.Nodes[from]
+	node.Cut = node.Cut || !v.Within
+	if v.Within && !slices.ContainsFunc(v.To, func(to int) bool { return to != v.At }) {
+		terminal, fault := b.judge.Terminal(v.State)
+		node.Deadlock = node.Deadlock || !terminal
+		return fault
+	}
+	for i, l := range v.Steps.Labels {
+		to := b.nodeOf[v.To[i]]
+		if to == from {
+			continue
+		}
+		shown, fault := b.judge.Shown(v.State, v.Steps.State(i), b.agenda[machine.OnSteps], nil)
+		if fault != nil {
+			return fault
+		}
+		a := cmp.Or(b.arcs[[2]int{from, to}], &Arc{From: from, To: to})
+		a.Labels, a.Shows = union(a.Labels, l), union(a.Shows, shown...)
+		b.arcs[[2]int{from, to}] = a
+	}
+	return nil
+}
+
+// union appends the elements of b that a does not contain.
+func union[E comparable](a []E, b ...E) []E {
+	for _, x := range b {
+		if !slices.Contains(a, x) {
+			a = append(a, x)
+		}
+	}
+	return a
+}

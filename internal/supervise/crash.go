@@ -1,0 +1,92 @@
+package supervise
+
+import (
+	"fmt"
+	"runtime"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"mc/internal/memory"
+)
+
+// Crash is a panic that was passed on to another goroutine.
+type Crash struct {
+	Value any
+	Where string // function and line where the panic began
+}
+
+func (c Crash) Error() string { return fmt.Sprintf("%v (%s)", c.Value, c.Where) }
+
+// Recovered returns the crash of a recovered panic. It reads the location of the panic
+// from the stack, so it must be called while the function that recovered r runs. If that was
+// called by the deferred function of another panic with the same value, as in memory.Recovered, the
+// location is that of the first one.
+func Recovered(r any) Crash {
+	if c, ok := r.(Crash); ok {
+		return c
+	}
+	var pcs [100]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
+	where, panicked := "an unknown place", false
+	for {
+		f, more := frames.Next()
+		switch inRuntime := strings.HasPrefix(f.Function, "runtime."); {
+		case f.Function == "runtime.gopanic":
+			panicked = true
+		case panicked && !inRuntime:
+			where, panicked = fmt.Sprintf("%s, line %d", f.Function, f.Line), false
+		}
+		if !more {
+			return Crash{r, where}
+		}
+	}
+}
+
+// goexit is the panic value of Together if a worker called runtime.Goexit.
+type goexit struct{}
+
+// Together calls work for all workers concurrently. If a worker panics or calls
+// runtime.Goexit, it panics. memory.Exhausted is passed on unchanged, since searches
+// handle it.
+func Together[W any](workers []W, work func(W)) {
+	if len(workers) == 1 {
+		work(workers[0])
+		return
+	}
+	var wg sync.WaitGroup
+	var broken atomic.Pointer[any]
+	for _, w := range workers {
+		wg.Go(func() {
+			returned := false
+			defer func() {
+				r := recover()
+				if r == nil && returned {
+					return
+				}
+				if r == nil {
+					r = goexit{}
+				} else if _, lacking := r.(memory.Exhausted); !lacking {
+					r = Recovered(r)
+				}
+				broken.CompareAndSwap(nil, &r)
+			}()
+			work(w)
+			returned = true
+		})
+	}
+	wg.Wait()
+	if r := broken.Load(); r != nil {
+		panic(*r)
+	}
+}
+
+// Each calls visit for 0 to n-1. It distributes the calls over the workers, which run as in Together.
+func Each[W any](workers []W, n int, visit func(w W, i int)) {
+	var next atomic.Int64
+	Together(workers, func(w W) {
+		for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
+			visit(w, i)
+		}
+	})
+}

@@ -1,0 +1,43 @@
+package supervise
+
+import (
+	"strings"
+	"testing"
+
+	"mc/internal/memory"
+)
+
+// TestCaughtNamesThePlace checks that a crash names the function that panicked, also if others have
+// looked at the panic and passed it on.
+func TestCaughtNamesThePlace(t *testing.T) {
+	for name, crash := range map[string]func(){
+		"directly": outOfRange,
+		"passed on": func() {
+			defer func() { _ = memory.Recovered(recover()) }()
+			outOfRange()
+		},
+		"passed on twice": func() {
+			defer func() { _ = memory.Recovered(recover()) }()
+			func() {
+				defer func() { _ = memory.Recovered(recover()) }()
+				outOfRange()
+			}()
+		},
+		"in another goroutine": func() { Together([]int{0, 1}, func(int) { outOfRange() }) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			defer func() {
+				if c := Recovered(recover()); !strings.Contains(c.Where, ".outOfRange, line ") {
+					t.Errorf("got %v", c)
+				}
+			}()
+			crash()
+		})
+	}
+}
+
+//go:noinline
+func outOfRange() {
+	var none []int
+	_ = none[len(none)]
+}
