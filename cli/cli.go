@@ -3,8 +3,6 @@
 //
 //	func main() { os.Exit(cli.Main([]*model.Entry{lock.Entry})) }
 //
-// Add the bugs that mc logs looks for, if there are any.
-//
 // Each command validates all of its arguments before it starts, and reports all errors at
 // once. Results go to standard output, everything else to standard error.
 package cli
@@ -23,7 +21,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/checker"
-	"mc/internal/logs"
 	"mc/model"
 	"mc/traces"
 )
@@ -45,7 +42,6 @@ type Extension struct {
 // app is one run of the command line.
 type app struct {
 	specs     []*model.Entry
-	bugs      []*logs.Bugs // for mc logs
 	args      []string
 	extension Extension
 

@@ -55,7 +55,7 @@ recording, 20 if they cannot tell, and otherwise 0.`,
 			}
 		})
 		switch {
-		case len(a.bugs) == 0:
+		case len(logs.Of(a.specs)) == 0:
 			a.errorf("missing --spec")
 		case len(files) == 0:
 			a.errorf("want log files")
@@ -71,7 +71,7 @@ recording, 20 if they cannot tell, and otherwise 0.`,
 			return err
 		}
 		worst := asExpected
-		for _, b := range a.bugs {
+		for _, b := range logs.Of(a.specs) {
 			in, err := b.Read(files...)
 			if err != nil {
 				return ioError{err}
@@ -88,19 +88,19 @@ recording, 20 if they cannot tell, and otherwise 0.`,
 func (p page) bugs(b *logs.Bugs, in *logs.Logs) outcome {
 	type result struct {
 		*logs.Signature
-		found []logs.Finding
+		found []logs.Diagnosis
 	}
 	var results []result
 	var without []string
 	for _, s := range b.Signatures {
-		if found := s.Answers(in); len(found) > 0 {
+		if found := s.Diagnose(in); len(found) > 0 {
 			results = append(results, result{s, found})
 		} else if s.Needs != "" {
 			without = append(without, fmt.Sprintf("%s needs %s", s.Bug, s.Needs))
 		}
 	}
 	if len(results) == 0 {
-		p.text(0, fmt.Sprintf("Cannot tell: no log of %s.", b.System))
+		p.text(0, fmt.Sprintf("Cannot tell: no log of %s.", b.System.Name))
 		return incomplete
 	}
 	slices.SortStableFunc(results, func(x, y result) int { return cmp.Compare(y.found[0].Answer, x.found[0].Answer) })
@@ -110,14 +110,14 @@ func (p page) bugs(b *logs.Bugs, in *logs.Logs) outcome {
 	if len(without) > 0 {
 		p.text(0, "Not searched for: "+strings.Join(without, "; ")+".")
 	}
-	if len(in.Others) > 0 {
-		p.text(0, fmt.Sprintf("Skipped, because they are no logs of %s: %s.", b.System, strings.Join(in.Others, ", ")))
+	if len(in.Skipped) > 0 {
+		p.text(0, fmt.Sprintf("Skipped, because they are no logs of %s: %s.", b.System.Name, strings.Join(in.Skipped, ", ")))
 	}
 	return map[logs.Answer]outcome{logs.Hit: violated, logs.CannotTell: incomplete}[results[0].found[0].Answer]
 }
 
 // findings prints the findings about a bug.
-func (p page) findings(s *logs.Signature, found []logs.Finding) {
+func (p page) findings(s *logs.Signature, found []logs.Diagnosis) {
 	for _, f := range found {
 		answer := map[logs.Answer]string{logs.Hit: "Hit by", logs.CannotTell: "Cannot tell about", logs.NotHit: "Not hit by"}[f.Answer]
 		p.text(0, fmt.Sprintf("%s %s: %s", answer, s.Bug, f.Text))

@@ -7,19 +7,18 @@ import (
 	"os"
 	_ "unsafe" // for go:linkname
 
-	"mc/internal/logs"
 	"mc/model"
 )
 
-// Main runs the command line of this process with the given specs, and the bugs that logs can show.
+// Main runs the command line of this process with the given specs.
 // It returns the exit code.
-func Main(specs []*model.Entry, bugs ...*logs.Bugs) int {
-	return Extension{}.Main(specs, bugs...)
+func Main(specs []*model.Entry) int {
+	return Extension{}.Main(specs)
 }
 
 // Main is like the function [Main], with the additions of x.
-func (x Extension) Main(specs []*model.Entry, bugs ...*logs.Bugs) int {
-	a := &app{extension: x, specs: specs, bugs: bugs, args: os.Args[1:], out: bufio.NewWriter(os.Stdout), err: os.Stderr}
+func (x Extension) Main(specs []*model.Entry) int {
+	a := &app{extension: x, specs: specs, args: os.Args[1:], out: bufio.NewWriter(os.Stdout), err: os.Stderr}
 	// See https://no-color.org: any non-empty value disables colours.
 	a.color = plainTerminal(os.Stdout) && os.Getenv("NO_COLOR") == ""
 	setPanicOnExit0(true)

@@ -4,12 +4,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"mc/internal/explore"
-	"mc/internal/logs"
 	"mc/model"
 )
 
 // Main answers the questions of the page that explores the given specs. It does not return.
-func Main(specs []*model.Entry, _ ...*logs.Bugs) int {
+func Main(specs []*model.Entry) int {
 	explore.Serve(specs)
 	return 0
 }

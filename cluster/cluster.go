@@ -30,7 +30,6 @@ import (
 
 	"mc/checker"
 	"mc/cli"
-	"mc/internal/logs"
 	"mc/model"
 )
 
@@ -38,7 +37,7 @@ import (
 const maxPartitions = 2000
 
 // Main is like [cli.Main], with the command worker, and with the flags --server and --partitions of check.
-func Main(specs []*model.Entry, bugs ...*logs.Bugs) int {
+func Main(specs []*model.Entry) int {
 	var server string
 	partitions := count{most: maxPartitions}
 	return cli.Extension{
@@ -53,7 +52,7 @@ func Main(specs []*model.Entry, bugs ...*logs.Bugs) int {
 				return distribute(ctx, server, s, newTask(s.Machine, s.Options))
 			}
 		},
-	}.Main(specs, bugs...)
+	}.Main(specs)
 }
 
 func serverFlag(fs *pflag.FlagSet, to *string) {

@@ -8,4 +8,4 @@ import (
 	"mc/spec"
 )
 
-func main() { os.Exit(cluster.Main(spec.All, spec.Bugs)) }
+func main() { os.Exit(cluster.Main(spec.All)) }

@@ -9,4 +9,4 @@ import (
 	"mc/spec"
 )
 
-func main() { os.Exit(cli.Main(spec.All, spec.Bugs)) }
+func main() { os.Exit(cli.Main(spec.All)) }

@@ -11,17 +11,19 @@ import (
 
 var (
 	colour = regexp.MustCompile(`\x1b\[[0-9;]*m`)
-	// stamp finds the time of a line, wherever its prefix ends.
-	stamp = regexp.MustCompile(`(\d{4})[-/](\d\d)[-/](\d\d)[ T](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(Z|[+-]\d\d:?\d\d)?`)
-	epoch = regexp.MustCompile(`^\[?(\d{13})\b`)
-	// short is the time of journalctl, without a year, or of logback, without a date.
-	short = regexp.MustCompile(`^(?:[A-Z][a-z]{2} [ \d]\d )?\d\d:\d\d:\d\d(?:\.\d{3})?\b`)
+	// dateTime matches a full time stamp. Its groups are year, month, day, time, fraction and zone.
+	dateTime = regexp.MustCompile(`(\d{4})[-/](\d\d)[-/](\d\d)[ T](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(Z|[+-]\d\d:?\d\d)?`)
+	// unixMillis matches milliseconds since 1970.
+	unixMillis = regexp.MustCompile(`^\[?(\d{13})\b`)
+	// shortTime matches the time of journalctl, without a year, or of logback, without a date.
+	shortTime = regexp.MustCompile(`^(?:[A-Z][a-z]{2} [ \d]\d )?\d\d:\d\d:\d\d(?:\.\d{3})?\b`)
 )
 
-// furthest is where the time of a line must begin at the latest.
-const furthest = 120
+// maxHeadBytes is the part of a line in which a time stamp counts as the time of the line.
+const maxHeadBytes = 120
 
-// parse returns the time of a line, or none, and the text before and after it.
+// parse returns the time of a line, and the text before and after it. If the line has no time, at is zero
+// and text is the whole line.
 func parse(line string) (at time.Time, prefix, text string) {
 	if strings.Contains(line, "\x1b") {
 		line = colour.ReplaceAllString(line, "")
@@ -30,24 +32,20 @@ func parse(line string) (at time.Time, prefix, text string) {
 		at, text = parseJSON(line)
 		return at, "", text
 	}
-	head := line[:min(len(line), furthest)]
-	if m := stamp.FindStringSubmatchIndex(head); m != nil {
-		part := func(i int) string { return head[max(m[2*i], 0):max(m[2*i+1], 0)] }
-		layout, text := time.DateTime, part(1)+"-"+part(2)+"-"+part(3)+" "+part(4)
-		if zone := strings.Replace(part(6), ":", "", 1); zone != "" {
-			layout, text = layout+"Z0700", text+zone
+	head := line[:min(len(line), maxHeadBytes)]
+	if m := dateTime.FindStringSubmatch(head); m != nil {
+		at, err := parseDateTime(m)
+		if err != nil {
+			return time.Time{}, "", line
 		}
-		if at, err := time.Parse(layout, text); err == nil {
-			fraction, _ := time.ParseDuration("0." + part(5) + "s") // the pattern has digits there
-			return at.Add(fraction).UTC(), line[:m[0]], line[m[1]:]
-		}
-		return time.Time{}, "", line
+		prefix, text, _ = strings.Cut(line, m[0])
+		return at, prefix, text
 	}
-	if m := epoch.FindStringSubmatch(line); m != nil {
+	if m := unixMillis.FindStringSubmatch(line); m != nil {
 		ms, _ := strconv.ParseInt(m[1], 10, 64) // the pattern has 13 digits
 		return time.UnixMilli(ms).UTC(), "", line[len(m[0]):]
 	}
-	if m := short.FindString(line); m != "" {
+	if m := shortTime.FindString(line); m != "" {
 		for _, layout := range []string{time.Stamp, time.TimeOnly} {
 			if at, err := time.Parse(layout, m); err == nil {
 				return at.AddDate(time.Now().Year(), 0, 0), "", line[len(m):]
@@ -57,7 +55,20 @@ func parse(line string) (at time.Time, prefix, text string) {
 	return time.Time{}, "", line
 }
 
-// parseJSON reads a line of docker, logstash, journald or a log collector.
+// parseDateTime converts a match of dateTime to UTC. A time without a zone is taken as UTC.
+func parseDateTime(m []string) (time.Time, error) {
+	year, month, day, clock, digits, zone := m[1], m[2], m[3], m[4], m[5], m[6]
+	layout, text := time.DateTime, year+"-"+month+"-"+day+" "+clock
+	if zone != "" {
+		layout += "Z0700"
+		text += strings.Replace(zone, ":", "", 1)
+	}
+	at, err := time.Parse(layout, text)
+	fraction, _ := time.ParseDuration("0." + digits + "s") // the pattern has digits there
+	return at.Add(fraction).UTC(), err
+}
+
+// parseJSON returns the time and the message in a line of docker, logstash, journald or a log collector.
 func parseJSON(line string) (time.Time, string) {
 	var fields map[string]any
 	if json.Unmarshal([]byte(line), &fields) != nil {
@@ -83,7 +94,7 @@ func parseJSON(line string) (time.Time, string) {
 	if err != nil {
 		return time.Time{}, text
 	}
-	for unix > 1e11 { // milliseconds or less
+	for unix > 1e11 { // as seconds this would be after the year 5000, so the unit is smaller
 		unix /= 1000
 	}
 	return time.UnixMicro(int64(unix * 1e6)).UTC(), text

@@ -1,5 +1,11 @@
-// Package logs finds known bugs in log files. A Signature recognises a bug by the messages that the
-// affected servers write, and says what else would decide it.
+// Package logs finds known bugs in log files, for mc logs.
+//
+// A [Signature] recognises one bug. It lists the messages of interest as patterns ([Message]), and has a
+// function that turns their occurrences into a [Diagnosis] for each server. [Of] collects the signatures
+// of some specs, and [Bugs.Read] reads the files once for all of them.
+//
+// The absence of a message proves nothing, unless a file covers the time at which it would have been
+// written. So [Logs] also records which server's log covers which times.
 package logs
 
 import (
@@ -9,31 +15,90 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
+
+	"mc/model"
 )
+
+// A System is the software that writes the logs.
+type System struct {
+	Name   string         // such as "Ozone or Ratis"
+	Writer *regexp.Regexp // its first group is the name of the server that wrote a line
+}
 
 // Bugs are the known bugs of a system.
 type Bugs struct {
-	System string // whose logs these are, such as "Ozone or Ratis"
-	// Writer finds the name of the server that wrote a line: its first group.
-	Writer     *regexp.Regexp
+	System     *System
 	Signatures []*Signature
+}
+
+// Of returns the signatures of the specs, grouped by system. Those of reported bugs come first.
+func Of(specs []*model.Entry) []*Bugs {
+	var reported, others []*Signature
+	for _, e := range specs {
+		for _, listed := range e.Signatures {
+			s, ok := listed.(*Signature)
+			switch {
+			case ok && s.Bug == e.Bug:
+				reported = append(reported, s)
+			case ok:
+				others = append(others, s)
+			}
+		}
+	}
+	var all []*Bugs
+	bySystem := map[*System]*Bugs{}
+	for _, s := range append(reported, others...) {
+		b := bySystem[s.System]
+		if b == nil {
+			b = &Bugs{System: s.System}
+			bySystem[s.System] = b
+			all = append(all, b)
+		}
+		b.Signatures = append(b.Signatures, s)
+	}
+	return all
 }
 
 // A Signature recognises a bug in the logs of a system.
 type Signature struct {
-	Bug      string // issue
-	Fixed    string // versions that do not have it; empty if there is none
+	System   *System
+	Bug      string // the name of the bug, such as "RATIS-2145"
+	Fixed    string // the first versions without the bug; empty if there is none
 	Remedy   string // what to do until then
 	Needs    string // whose logs show the bug; empty if it is only looked for after a certain event
 	Patterns []*Pattern
-	// Find returns a finding for each server that could have the bug, or nothing if none of the
-	// needed logs is there. The events are those of the patterns.
-	Find func(*Logs) []Finding
+	// Find returns a diagnosis for each server that could have the bug, or nil if none of the
+	// needed logs is there. It gets only the events of Patterns.
+	Find func(*Logs) []Diagnosis
 }
 
-// An Answer is what the logs say about a bug. Silence proves nothing, unless a file covers the time.
+// BugName returns s.Bug. It implements [story.Signature].
+func (s *Signature) BugName() string { return s.Bug }
+
+// Diagnose returns the diagnoses with the most important answer, at most one for each server and the
+// longest outage first. It returns nil if the needed logs are not there.
+func (s *Signature) Diagnose(in *Logs) []Diagnosis {
+	own := *in
+	own.Events = slices.DeleteFunc(slices.Clone(in.Events), func(e *Event) bool { return !e.Is(s.Patterns...) })
+	found := s.Find(&own)
+	slices.SortStableFunc(found, func(a, b Diagnosis) int {
+		return cmp.Or(cmp.Compare(b.Answer, a.Answer), cmp.Compare(b.For, a.For), cmp.Compare(a.Server, b.Server))
+	})
+	var worst []Diagnosis
+	done := map[string]bool{} // by server
+	for _, d := range found {
+		if d.Answer == found[0].Answer && !done[d.Server] {
+			done[d.Server] = true
+			worst = append(worst, d)
+		}
+	}
+	return worst
+}
+
+// An Answer states whether the logs show a bug.
 type Answer int
 
 // Answers, from the least to the most important.
@@ -45,39 +110,27 @@ const (
 
 func (a Answer) String() string { return [...]string{"not hit", "cannot tell", "hit"}[a] }
 
-// A Finding is the answer for one server.
-type Finding struct {
+// A Diagnosis is the answer for one server, with its reasons.
+type Diagnosis struct {
 	Answer
 	Server   string
-	For      time.Duration // how long it was stuck
-	Text     string        // sentences that say what happened
+	For      time.Duration // how long the server was stuck
+	Text     string        // sentences that describe what happened
 	Evidence []*Event      // in order of time
-	Missing  string        // what would decide it, if the logs cannot tell
+	Missing  string        // what would decide the answer, if it is CannotTell
 }
 
-// Say returns the finding with an answer and a text.
-func (f Finding) Say(a Answer, format string, args ...any) Finding {
-	f.Answer, f.Text = a, fmt.Sprintf(format, args...)
-	return f
+// Conclude returns a copy of d with an answer and a formatted text.
+func (d Diagnosis) Conclude(a Answer, format string, args ...any) Diagnosis {
+	d.Answer, d.Text = a, fmt.Sprintf(format, args...)
+	return d
 }
 
-// Answers returns the worst finding for each server, or nothing if the needed logs are not there.
-// Less important answers are left out.
-func (s *Signature) Answers(in *Logs) (worst []Finding) {
-	own := *in
-	own.Events = slices.DeleteFunc(slices.Clone(in.Events), func(e *Event) bool { return !slices.Contains(s.Patterns, e.Pattern) })
-	found, done := s.Find(&own), map[string]bool{}
-	slices.SortStableFunc(found, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(b.Answer, a.Answer), cmp.Compare(b.For, a.For), cmp.Compare(a.Server, b.Server))
-	})
-	for _, f := range found {
-		if f.Answer == found[0].Answer && !done[f.Server] {
-			done[f.Server] = true
-			worst = append(worst, f)
-		}
-	}
-	return worst
-}
+// Clock formats a time for the text of a diagnosis: "16:43:14".
+func Clock(t time.Time) string { return t.Format(time.TimeOnly) }
+
+// Elapsed formats a duration for the text of a diagnosis: "3m40s".
+func Elapsed(d time.Duration) string { return d.Round(time.Second).String() }
 
 // An Event is a message that matches a pattern.
 type Event struct {
@@ -87,10 +140,27 @@ type Event struct {
 	Line    int
 	Log     string // File without the suffixes of rotation and compression, as om.log for om.log.2.gz
 
-	age  int    // the number of the rotation
-	text string // with the lines of a stack trace
-	form *regexp.Regexp
-	args []string
+	age  int            // how often File was rotated
+	text string         // the whole message, with the lines of a stack trace
+	form *regexp.Regexp // the form of Pattern that matches
+	args []string       // the match of form, and its groups
+}
+
+// Is reports whether the event has one of the patterns.
+func (e *Event) Is(patterns ...*Pattern) bool { return slices.Contains(patterns, e.Pattern) }
+
+// Get returns an argument of the message, or "" if it has none with this name.
+func (e *Event) Get(name string) string {
+	if i := e.form.SubexpIndex(name); i > 0 {
+		return e.args[i]
+	}
+	return ""
+}
+
+// Int returns a numeric argument of the message, or 0 if it has none with this name.
+func (e *Event) Int(name string) int {
+	n, _ := strconv.Atoi(e.Get(name)) // the pattern has digits there
+	return n
 }
 
 // Place returns the file and line of the event.
@@ -112,15 +182,32 @@ func Sorted(events ...*Event) []*Event {
 	return slices.Compact(events)
 }
 
-// Logs are the events of all files, in order of time.
-type Logs struct {
-	Events []*Event
-	Others []string // files that are no logs of the system
-	parts  []*part
+// A Series summarises events of one kind that belong together. The zero value is empty.
+type Series struct {
+	First, Last *Event
+	Count       int
 }
 
-// part is a part of a file whose lines are in order of time. A file has several if someone has pasted
-// logs together. A part goes on in the next file of a rotated log.
+// Add appends an event.
+func (s *Series) Add(e *Event) {
+	s.First, s.Last = cmp.Or(s.First, e), e
+	s.Count++
+}
+
+// Lasts reports whether there are at least n > 0 events, and at least d between the first and the last.
+func (s *Series) Lasts(n int, d time.Duration) bool {
+	return s.Count >= n && s.Last.Time.Sub(s.First.Time) >= d
+}
+
+// Logs are the events of all files, in order of time.
+type Logs struct {
+	Events  []*Event
+	Skipped []string // files that are no logs of the system
+	parts   []*part
+}
+
+// A part is a run of lines in order of time. A file has several if someone has pasted logs together. A
+// part continues in the next file of a rotated log.
 type part struct {
 	log      string // as in Event
 	age      int    // of the file in which it ends
@@ -128,11 +215,14 @@ type part struct {
 	servers  map[string]bool // those that wrote it
 }
 
-// Covers reports whether a file has lines of a server from before the end of a time until after its
-// beginning. What happened at other times is unknown, even if another file of this server is there.
+// overlaps reports whether the part has a time in common with the period from start to end.
+func (p *part) overlaps(start, end time.Time) bool { return !p.from.After(end) && !p.to.Before(start) }
+
+// Covers reports whether a log of a server overlaps a period.
+// What happened at other times is unknown, even if another file of this server is there.
 func (l *Logs) Covers(server string, from, to time.Time) bool {
 	return slices.ContainsFunc(l.parts, func(p *part) bool {
-		return p.servers[server] && !p.from.After(to) && !p.to.Before(from)
+		return p.servers[server] && p.overlaps(from, to)
 	})
 }
 
@@ -159,7 +249,7 @@ func (l *Logs) End(server string) time.Time {
 // SameLog reports whether the part of the log that has an event also covers a time.
 func (l *Logs) SameLog(e *Event, at time.Time) bool {
 	return slices.ContainsFunc(l.parts, func(p *part) bool {
-		return p.log == e.Log && !p.from.After(at) && !p.to.Before(at) && !p.from.After(e.Time) && !p.to.Before(e.Time)
+		return p.log == e.Log && p.overlaps(at, at) && p.overlaps(e.Time, e.Time)
 	})
 }
 

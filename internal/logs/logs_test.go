@@ -18,7 +18,7 @@ var (
 	fails = Message("<server>@g1: failed at index {index}")
 	why   = Message("java.io.IOException: *\tat Disk.write(")
 	bugs  = Bugs{
-		Writer:     regexp.MustCompile(`(\w+)@g1`),
+		System:     &System{Writer: regexp.MustCompile(`(\w+)@g1`)},
 		Signatures: []*Signature{{Patterns: []*Pattern{fails, why}}},
 	}
 )
@@ -83,19 +83,19 @@ func wide(text string) string {
 
 // TestRead reads the same messages as different tools write them.
 func TestRead(t *testing.T) {
-	const usual = "2006-01-02 15:04:05,000"
+	const usual, iso = "2006-01-02 15:04:05,000", "2006-01-02T15:04:05.000"
 	for name, text := range map[string]string{
 		"log4j":          each("", usual),
 		"slashes":        each("", "2006/01/02 15:04:05,000"),
-		"offset":         strings.ReplaceAll(each("", "2006-01-02T15:04:05.000")+"", " [main]", "+00:00 [main]"),
-		"other offset":   strings.ReplaceAll(strings.ReplaceAll(each("", "2006-01-02T15:04:05.000"), "T19:", "T21:"), " [main]", "+0200 [main]"),
+		"offset":         strings.ReplaceAll(each("", iso), " [main]", "+00:00 [main]"),
+		"other offset":   strings.ReplaceAll(strings.ReplaceAll(each("", iso), "T19:", "T21:"), " [main]", "+0200 [main]"),
 		"docker compose": each("om1-1  | ", usual),
 		"kubectl":        each("[pod/om-0/om] ", usual),
 		"colours":        each("\x1b[36mom1  |\x1b[0m ", usual),
 		"journald":       each("Dec 17 19:43:59 host om[123]: ", usual),
-		"milliseconds": strings.NewReplacer(fmt.Sprint(at(0).Unix()), fmt.Sprint(at(0).UnixMilli())).Replace(collected(false, func(at time.Time, text string) any {
+		"milliseconds": collected(false, func(at time.Time, text string) any {
 			return map[string]any{"timeMillis": at.UnixMilli(), "message": text}
-		})),
+		}),
 		"docker":      collected(true, func(at time.Time, text string) any { return map[string]any{"time": at, "log": text + "\n"} }),
 		"logstash":    collected(false, func(at time.Time, text string) any { return map[string]any{"@timestamp": at, "message": text} }),
 		"zipped":      zipped(each("", usual)),
@@ -111,7 +111,7 @@ func TestRead(t *testing.T) {
 		if fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("%s: got %q, want %q", name, got, want)
 		}
-		if !in.Covers("s1", at(1), at(1)) || in.Covers("s1", at(5), at(9)) || len(in.Others) > 0 {
+		if !in.Covers("s1", at(1), at(1)) || in.Covers("s1", at(5), at(9)) || len(in.Skipped) > 0 {
 			t.Errorf("%s: wrong times or servers", name)
 		}
 	}
@@ -132,8 +132,10 @@ func read(t *testing.T, text string) *Logs {
 
 // TestReadOthers reads files that are no logs of the system.
 func TestReadOthers(t *testing.T) {
-	for _, text := range []string{"", "\x00\x01\x02", strings.Repeat("x", 1<<20), "{", `{"time":1}`, "2026-12-17 19:43:59 GET /", "2026-99-99 99:99:99 x"} {
-		if in := read(t, text); len(in.Others) != 1 || len(in.Events) > 0 {
+	for _, text := range []string{
+		"", "\x00\x01\x02", strings.Repeat("x", 1<<20), "{", `{"time":1}`, "2026-12-17 19:43:59 GET /", "2026-99-99 99:99:99 x",
+	} {
+		if in := read(t, text); len(in.Skipped) != 1 || len(in.Events) > 0 {
 			t.Errorf("%.30q: got %v", text, in)
 		}
 	}

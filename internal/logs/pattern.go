@@ -2,7 +2,6 @@ package logs
 
 import (
 	"regexp"
-	"strconv"
 	"strings"
 )
 
@@ -11,8 +10,8 @@ type Pattern struct{ forms []form }
 
 // form is one wording of a message.
 type form struct {
-	words  string // the longest text without placeholders; most lines do not contain it
-	regexp *regexp.Regexp
+	literal string // the longest text without placeholders; most lines do not contain it
+	regexp  *regexp.Regexp
 }
 
 var placeholder = regexp.MustCompile(`<\w+>|\{\w+\}|\*`)
@@ -22,51 +21,49 @@ var placeholder = regexp.MustCompile(`<\w+>|\{\w+\}|\*`)
 func Message(texts ...string) *Pattern {
 	p := &Pattern{}
 	for _, text := range texts {
-		f, expr, next := form{}, "(?s)", 0
-		for _, at := range append(placeholder.FindAllStringIndex(text, -1), []int{len(text), len(text)}) {
-			words, arg := text[next:at[0]], text[at[0]:at[1]]
-			if len(words) > len(f.words) {
-				f.words = words
-			}
-			expr += regexp.QuoteMeta(words)
-			switch name := strings.Trim(arg, "<>{}"); {
-			case arg == "*":
-				expr += `.*`
-			case strings.HasPrefix(arg, "<"):
-				expr += `(?P<` + name + `>[^\s@>:,"(\[]+)`
-			case arg != "":
-				expr += `(?P<` + name + `>\d+)`
-			}
-			next = at[1]
-		}
-		f.regexp = regexp.MustCompile(expr)
-		p.forms = append(p.forms, f)
+		p.forms = append(p.forms, compile(text))
 	}
 	return p
 }
 
-// match returns the event that a message is, or nil.
+// compile translates a text with placeholders into a regular expression.
+func compile(text string) form {
+	var f form
+	expr := "(?s)"
+	args := placeholder.FindAllString(text, -1)
+	for i, literal := range placeholder.Split(text, -1) {
+		if len(literal) > len(f.literal) {
+			f.literal = literal
+		}
+		expr += regexp.QuoteMeta(literal)
+		if i < len(args) {
+			expr += expand(args[i])
+		}
+	}
+	f.regexp = regexp.MustCompile(expr)
+	return f
+}
+
+// expand returns the regular expression for a placeholder.
+func expand(arg string) string {
+	name := strings.Trim(arg, "<>{}")
+	switch arg[0] {
+	case '<':
+		return `(?P<` + name + `>[^\s@>:,"(\[]+)`
+	case '{':
+		return `(?P<` + name + `>\d+)`
+	}
+	return `.*`
+}
+
+// match returns the message as an event if it has the pattern, and otherwise nil.
 func (p *Pattern) match(m message) *Event {
 	for _, f := range p.forms {
-		if strings.Contains(m.text, f.words) {
+		if strings.Contains(m.text, f.literal) {
 			if args := f.regexp.FindStringSubmatch(m.text); args != nil {
 				return &Event{Pattern: p, Time: m.time, File: m.file, Line: m.line, text: m.text, form: f.regexp, args: args}
 			}
 		}
 	}
 	return nil
-}
-
-// Get returns an argument of the message, or nothing if it has none with this name.
-func (e *Event) Get(name string) string {
-	if i := e.form.SubexpIndex(name); i > 0 {
-		return e.args[i]
-	}
-	return ""
-}
-
-// Int returns a number in the message.
-func (e *Event) Int(name string) int {
-	n, _ := strconv.Atoi(e.Get(name)) // the pattern has digits there
-	return n
 }

@@ -19,8 +19,9 @@ import (
 )
 
 const (
-	longestLine    = 1 << 16 // the rest of a line is ignored
-	longestMessage = 1 << 14 // and that of a stack trace
+	maxLineBytes    = 1 << 16 // the rest of a line is ignored
+	maxMessageBytes = 1 << 14 // the rest of a stack trace is ignored
+	maxPrefixes     = 1000    // with more, the text before the time is not the name of a source
 )
 
 // message is a log message that following lines may continue.
@@ -37,17 +38,17 @@ type reader struct {
 	writer   *regexp.Regexp
 	patterns []*Pattern
 
-	name string
-	log  string // see rotation
-	age  int
-	part *part
-	open map[string]*message // by what stands before the time, such as the name of a container
-	last *message
-	ours bool // whether a line is from the system
+	name       string
+	log        string // see rotation
+	age        int
+	part       *part
+	open       map[string]*message // the last message of each prefix, such as the name of a container
+	last       *message            // the last message of all
+	fromSystem bool                // the system has written some line of the file
 }
 
 // Read reads the messages that the signatures need. Files may be compressed, rotated, or pasted
-// together, in any order; the name - is standard input.
+// together, in any order; the name - is standard input. It returns an error if a file cannot be read.
 func (b *Bugs) Read(names ...string) (*Logs, error) {
 	var patterns []*Pattern
 	for _, s := range b.Signatures {
@@ -59,13 +60,13 @@ func (b *Bugs) Read(names ...string) (*Logs, error) {
 	}
 	all := &Logs{}
 	for _, name := range names {
-		r := &reader{Logs: all, writer: b.Writer, patterns: patterns, name: name, open: map[string]*message{}}
+		r := &reader{Logs: all, writer: b.System.Writer, patterns: patterns, name: name, open: map[string]*message{}}
 		r.log, r.age = rotation(name)
-		if err := r.file(); err != nil {
+		if err := r.readFile(); err != nil {
 			return nil, err
 		}
-		if !r.ours {
-			all.Others = append(all.Others, name)
+		if !r.fromSystem {
+			all.Skipped = append(all.Skipped, name)
 		}
 	}
 	slices.SortFunc(all.Events, func(x, y *Event) int {
@@ -97,28 +98,36 @@ func (l *Logs) joinRotated() {
 	slices.SortStableFunc(l.parts, func(x, y *part) int { return cmp.Or(cmp.Compare(x.log, y.log), cmp.Compare(y.age, x.age)) })
 	var joined []*part
 	for _, p := range l.parts {
-		if n := len(joined); n > 0 {
-			if last := joined[n-1]; last.log == p.log && p.age >= 0 && last.age == p.age+1 && !p.from.Before(last.to.Add(-time.Second)) {
-				last.to, last.age = p.to, p.age
-				maps.Copy(last.servers, p.servers)
-				continue
-			}
+		if len(joined) == 0 || !p.continues(joined[len(joined)-1]) {
+			joined = append(joined, p)
+			continue
 		}
-		joined = append(joined, p)
+		last := joined[len(joined)-1]
+		last.to, last.age = p.to, p.age
+		maps.Copy(last.servers, p.servers)
 	}
 	l.parts = joined
 }
 
-func (r *reader) file() error {
+// continues reports whether p is in the file that directly follows that of older. Threads log concurrently, so
+// the times of the two files may overlap by a moment.
+func (p *part) continues(older *part) bool {
+	nextFile := older.log == p.log && p.age >= 0 && older.age == p.age+1
+	return nextFile && !p.from.Before(older.to.Add(-time.Second))
+}
+
+// readFile adds the events and parts of the file.
+func (r *reader) readFile() error {
 	file := os.Stdin
 	if r.name != "-" {
 		var err error
-		if file, err = os.Open(r.name); err != nil {
+		file, err = os.Open(r.name)
+		if err != nil {
 			return err
 		}
 		defer file.Close()
 	}
-	in, err := decoded(bufio.NewReaderSize(file, longestLine))
+	in, err := decode(bufio.NewReaderSize(file, maxLineBytes))
 	if err != nil {
 		return fmt.Errorf("%s: %w", r.name, err)
 	}
@@ -127,18 +136,18 @@ func (r *reader) file() error {
 		if line != "" {
 			r.add(n, line)
 		}
-		if err != nil && err != io.EOF {
-			return fmt.Errorf("%s: %w", r.name, err)
-		}
-		if err != nil {
+		if err == io.EOF {
 			r.finishAll()
 			return nil
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", r.name, err)
 		}
 	}
 }
 
-// decoded returns the text of a file that may be compressed, or in UTF-16 as PowerShell writes it.
-func decoded(in *bufio.Reader) (*bufio.Reader, error) {
+// decode returns the text of a file that may be compressed, or in UTF-16 as PowerShell writes it.
+func decode(in *bufio.Reader) (*bufio.Reader, error) {
 	magic, _ := in.Peek(2)
 	switch {
 	case bytes.Equal(magic, []byte{0x1f, 0x8b}):
@@ -146,7 +155,7 @@ func decoded(in *bufio.Reader) (*bufio.Reader, error) {
 		if err != nil {
 			return nil, err
 		}
-		return decoded(bufio.NewReaderSize(z, longestLine))
+		return decode(bufio.NewReaderSize(z, maxLineBytes))
 	case bytes.Equal(magic, []byte{0xff, 0xfe}):
 		raw, err := io.ReadAll(in)
 		units := make([]uint16, len(raw)/2)
@@ -168,22 +177,28 @@ func readLine(in *bufio.Reader) (string, error) {
 	return text, err
 }
 
-// add adds a line, which begins a message or continues one.
+// add adds line n, which begins a message or continues one.
 func (r *reader) add(n int, line string) {
 	at, prefix, text := parse(line)
-	if at.IsZero() || trace.MatchString(text) {
-		if m := r.continued(prefix, line); m != nil && len(m.text) < longestMessage {
+	if at.IsZero() || stackTraceLine.MatchString(text) {
+		if m := r.continued(prefix, line); m != nil && len(m.text) < maxMessageBytes {
 			m.text += "\n" + text
 		}
 		return
 	}
 	if m := r.open[prefix]; m != nil {
 		r.finish(m)
-	} else if len(r.open) >= 1000 { // what stands before the time is no name
+	} else if len(r.open) >= maxPrefixes {
 		r.finishAll()
 	}
 	r.last = &message{time: at, file: r.name, line: n, text: text}
 	r.open[prefix] = r.last
+	r.cover(at, text)
+}
+
+// cover records the time and the writer of a message in the current part.
+func (r *reader) cover(at time.Time, text string) {
+	// If the time jumps back, another log has been pasted here.
 	if r.part == nil || at.Before(r.part.to.Add(-time.Minute)) {
 		r.part = &part{log: r.log, age: r.age, from: at, to: at, servers: map[string]bool{}}
 		r.parts = append(r.parts, r.part)
@@ -192,7 +207,7 @@ func (r *reader) add(n int, line string) {
 		r.part.to = at
 	}
 	if m := r.writer.FindStringSubmatch(text); m != nil {
-		r.ours = true
+		r.fromSystem = true
 		// A log that has only warnings does not show what else its server did.
 		if !strings.Contains(text, "WARN") {
 			r.part.servers[m[1]] = true
@@ -213,12 +228,13 @@ func (r *reader) continued(prefix, line string) *message {
 	return r.last
 }
 
-// finish adds the events that a complete message is.
+// finish adds an event for each pattern that matches a complete message.
 func (r *reader) finish(m *message) {
 	for _, p := range r.patterns {
 		if e := p.match(*m); e != nil {
 			e.Log, e.age = r.log, r.age
-			r.Events, r.ours = append(r.Events, e), true
+			r.Events = append(r.Events, e)
+			r.fromSystem = true
 		}
 	}
 }
@@ -230,5 +246,5 @@ func (r *reader) finishAll() {
 	clear(r.open)
 }
 
-// trace matches a line of a stack trace, which docker and journald give a time of its own.
-var trace = regexp.MustCompile(`^(?: std(?:out|err) F |.{0,80}\]: )?\s*(?:\tat |\.\.\. \d+ more|Caused by: |java\.[\w.]+(?:Exception|Error)\b)`)
+// stackTraceLine matches a line of a stack trace, which docker and journald give a time of its own.
+var stackTraceLine = regexp.MustCompile(`^(?: std(?:out|err) F |.{0,80}\]: )?\s*(?:\tat |\.\.\. \d+ more|Caused by: |java\.[\w.]+(?:Exception|Error)\b)`)

@@ -11,7 +11,7 @@ import (
 // TestRotatedFilesAreJoined checks that the time between two files is covered only if no file can be missing.
 func TestRotatedFilesAreJoined(t *testing.T) {
 	begins := Message("<server> begins")
-	bugs := &Bugs{Writer: regexp.MustCompile(`(om\d)`), Signatures: []*Signature{{Patterns: []*Pattern{begins}}}}
+	bugs := &Bugs{System: &System{Writer: regexp.MustCompile(`(om\d)`)}, Signatures: []*Signature{{Patterns: []*Pattern{begins}}}}
 	for older, want := range map[string]bool{"om.log.1": true, "om.log.2": false, "om.log.2026-01-01": false, "scm.log.1": false} {
 		dir, files := t.TempDir(), []string{}
 		for name, text := range map[string]string{

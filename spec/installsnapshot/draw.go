@@ -10,12 +10,12 @@ import (
 // request is drawn on the lane of the leader that sends it. A step can send messages only
 // from its own lane, so F's replies are drawn on F's lane when they arrive.
 const (
-	server  = "F"
-	logs    = "F's log"
-	install = "F's OM"
+	serverLane = "F"
+	logLane    = "F's log"
+	omLane     = "F's OM"
 )
 
-var lanes = []string{L1.String(), L2.String(), server, logs, install}
+var lanes = []string{L1.String(), L2.String(), serverLane, logLane, omLane}
 
 // appendMsg is an accepted append. It is in transit until it is in the log.
 type appendMsg struct{ from Index }
@@ -47,7 +47,7 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 			d.Describe("loses its gRPC stream to F, and AppendEntries %d with it", s.NextIndex)
 		}
 	case "RestartFollower":
-		d.On(server).Describe("restarts with its DB at index %d", t.DBIndex)
+		d.On(serverLane).Describe("restarts with its DB at index %d", t.DBIndex)
 		if t.StaleSegment {
 			d.Describe("restarts with its DB at index %d; its open segment ends at %d", t.DBIndex, t.LogEnd)
 		}
@@ -65,26 +65,26 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 	case "ReceiveEntryReply":
 		drawRejection(d, t, s.EntryReply.Next)
 	case "ReceiveAck":
-		d.On(server).Describe("replies SUCCESS with matchIndex %d", s.SuccessReply).
+		d.On(serverLane).Describe("replies SUCCESS with matchIndex %d", s.SuccessReply).
 			Call(t.Leader.String(), fmt.Sprintf("SUCCESS, matchIndex %d", s.SuccessReply))
 	case "ReceiveInstallReply":
-		d.On(server).Describe("reports snapshot index %d; %v sets nextIndex to %d", s.InstallReply, t.Leader, t.NextIndex).
+		d.On(serverLane).Describe("reports snapshot index %d; %v sets nextIndex to %d", s.InstallReply, t.Leader, t.NextIndex).
 			Call(t.Leader.String(), fmt.Sprintf("snapshot index %d", s.InstallReply))
 
 	case "LandQueued":
 		a := s.AcceptedAppends.At(s.count(Written))
-		d.On(logs).Receive(appendMsg{a.From}).Describe("%s", landing(a, t))
+		d.On(logLane).Receive(appendMsg{a.From}).Describe("%s", landing(a, t))
 	case "Flush":
-		r.drawFlush(d.On(logs), s, t)
+		r.drawFlush(d.On(logLane), s, t)
 	case "Apply":
-		d.On(server).Describe("applies transaction %d to the OM DB", t.AppliedIndex)
+		d.On(serverLane).Describe("applies transaction %d to the OM DB", t.AppliedIndex)
 		if t.AppliedIndex <= s.DBIndex {
 			d.Describe("applies transaction %d, but the OM DB is already at index %d", t.AppliedIndex, s.DBIndex)
 		}
-		d.Call(install, fmt.Sprintf("applyTransaction %d", t.AppliedIndex))
+		d.Call(omLane, fmt.Sprintf("applyTransaction %d", t.AppliedIndex))
 
 	default:
-		r.drawInstall(d.On(install), s, t)
+		r.drawInstall(d.On(omLane), s, t)
 	}
 }
 
@@ -100,7 +100,7 @@ func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
 	sent := "AppendEntries " + span(s.NextIndex, max(s.NextIndex, t.NextIndex-1))
 	switch r.check(s) {
 	case accept:
-		d.Send(appendMsg{s.NextIndex}, logs, sent)
+		d.Send(appendMsg{s.NextIndex}, logLane, sent)
 		switch {
 		case t.LogEnd > s.LogEnd:
 			d.Describe("sends %s; F appends, but has not flushed", sent)
@@ -112,15 +112,15 @@ func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
 			d.Describe("sends %s; F accepts, but its log is slow", sent)
 		}
 	case again:
-		d.Describe("sends %s, which F has accepted before", sent).Call(server, sent)
+		d.Describe("sends %s, which F has accepted before", sent).Call(serverLane, sent)
 	case present:
-		d.Describe("sends %s, which F has in its log", sent).Call(server, sent)
+		d.Describe("sends %s, which F has in its log", sent).Call(serverLane, sent)
 	case old:
-		d.Describe("sends %s; F rejects it as already committed", sent).Call(server, sent+": rejected")
+		d.Describe("sends %s; F rejects it as already committed", sent).Call(serverLane, sent+": rejected")
 	case gap:
-		d.Describe("sends %s; %s and rejects it", sent, s.without(s.NextIndex-1)).Call(server, sent+": rejected")
+		d.Describe("sends %s; %s and rejects it", sent, s.without(s.NextIndex-1)).Call(serverLane, sent+": rejected")
 	case busy:
-		d.Describe("%s; %s", sent, duringInstall(s, t)).Call(server, sent+": rejected")
+		d.Describe("%s; %s", sent, duringInstall(s, t)).Call(serverLane, sent+": rejected")
 	}
 }
 
@@ -134,16 +134,16 @@ func (r *rules) drawHeartbeat(d *story.Drawing, s, t *State) {
 		d.Describe("heartbeat; %s", duringInstall(s, t))
 	case t.FollowerCommit > s.FollowerCommit:
 		d.Describe("heartbeat; F raises its commitIndex to %d", t.FollowerCommit).
-			Call(server, fmt.Sprintf("heartbeat, commitIndex %d", t.FollowerCommit))
+			Call(serverLane, fmt.Sprintf("heartbeat, commitIndex %d", t.FollowerCommit))
 		return
 	default:
 		next = min(next, missing)
 		d.Describe("heartbeat; %s: INCONSISTENCY, nextIndex %d", s.without(missing), next)
 	}
 	if r.prompt {
-		d.Call(server, "heartbeat").Reply(fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
+		d.Call(serverLane, "heartbeat").Reply(fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
 	} else {
-		d.Call(server, "heartbeat: rejected")
+		d.Call(serverLane, "heartbeat: rejected")
 	}
 }
 
@@ -170,7 +170,7 @@ func duringInstall(s, t *State) string {
 // drawRejection draws the arrival of an INCONSISTENCY reply. The leader may continue at
 // another entry than F asks for.
 func drawRejection(d *story.Drawing, t *State, next Index) {
-	d.On(server).Describe("replies INCONSISTENCY with nextIndex %d", next).
+	d.On(serverLane).Describe("replies INCONSISTENCY with nextIndex %d", next).
 		Call(t.Leader.String(), fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
 	if t.NextIndex != next {
 		d.Describe("replies INCONSISTENCY with nextIndex %d; %v continues at %d", next, t.Leader, t.NextIndex)
@@ -182,7 +182,7 @@ func drawNotify(d *story.Drawing, s, t *State) {
 	label := fmt.Sprintf("notify, first index %d", first)
 	switch {
 	case s.InProgressIndex == 0 && t.InProgressIndex != 0:
-		d.Send(request, install, label)
+		d.Send(request, omLane, label)
 		switch {
 		case s.NextIndex < first:
 			d.Describe("F's nextIndex %d < first index %d: sends an install notification", s.NextIndex, first)
@@ -197,7 +197,7 @@ func drawNotify(d *story.Drawing, s, t *State) {
 	default:
 		d.Describe("install notification; %s", duringInstall(s, t))
 	}
-	d.Call(server, label)
+	d.Call(serverLane, label)
 }
 
 // landing describes the attempt to write an accepted append to the log.

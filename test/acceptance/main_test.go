@@ -18,7 +18,6 @@ import (
 
 	"mc/cli"
 	"mc/model"
-	"mc/spec"
 )
 
 var update = flag.Bool("update", false, "update the expected output of commands, and the pictures of specs")
@@ -28,7 +27,7 @@ var update = flag.Bool("update", false, "update the expected output of commands,
 func TestMain(m *testing.M) {
 	sets := map[string][]*model.Entry{"": specs, "bad": badSpecs, "logs": logging, "exiting": {exiting}, "nil": {nil}}
 	testscript.Main(tests{m}, map[string]func(){
-		"mc": func() { os.Exit(cli.Main(sets[os.Getenv("SPECS")], spec.Bugs)) },
+		"mc": func() { os.Exit(cli.Main(sets[os.Getenv("SPECS")])) },
 	})
 }
 

@@ -1,4 +1,4 @@
-package signatures
+package spec
 
 import (
 	"fmt"
@@ -11,16 +11,16 @@ import (
 	"mc/internal/logs"
 )
 
-// TestHDDSOnReleases checks the logs of SCM, Recon and datanodes in testdata/released. The file want says "hit BUG" or
+// TestLogsOfHDDSReleases checks the logs of SCM, Recon and datanodes in testdata/logs/released. The file want says "hit BUG" or
 // "no BUG". Leaving out a file or cutting the logs short must not make the answer wrong.
-func TestHDDSOnReleases(t *testing.T) {
+func TestLogsOfHDDSReleases(t *testing.T) {
 	// The container report was applied a second after the registration, but no line says so.
 	const undecidable = "scm-report-after-handler"
 	var dirs []string
 	for _, kind := range []string{"scm", "recon", "datanode"} {
-		found, _ := filepath.Glob("testdata/released/" + kind + "-*")
+		found, _ := filepath.Glob("testdata/logs/released/" + kind + "-*")
 		if len(found) == 0 {
-			t.Fatalf("testdata/released: no logs of %s", kind)
+			t.Fatalf("testdata/logs/released: no logs of %s", kind)
 		}
 		dirs = append(dirs, found...)
 	}
@@ -33,32 +33,32 @@ func TestHDDSOnReleases(t *testing.T) {
 			want = logs.CannotTell
 		}
 		files, _ := filepath.Glob(dir + "/*.gz")
-		all := answers(t, files...)
-		if f, ok := all[bug]; !ok || f.Answer != want {
-			t.Errorf("%s: got %s, want %s: %s", dir, f.Answer, want, f.Text)
+		all := diagnose(t, files...)
+		if d, ok := all[bug]; !ok || d.Answer != want {
+			t.Errorf("%s: got %s, want %s: %s", dir, d.Answer, want, d.Text)
 		}
-		for other, f := range all {
-			if other != bug && f.Answer == logs.Hit {
-				t.Errorf("%s: got a hit by %s: %s", dir, other, f.Text)
+		for other, d := range all {
+			if other != bug && d.Answer == logs.Hit {
+				t.Errorf("%s: got a hit by %s: %s", dir, other, d.Text)
 			}
 		}
 		for _, file := range files {
-			if f, ok := answers(t, file)[bug]; ok && f.Answer != want && f.Answer != logs.CannotTell {
-				t.Errorf("only %s: got %s: %s", file, f.Answer, f.Text)
+			if d, ok := diagnose(t, file)[bug]; ok && d.Answer != want && d.Answer != logs.CannotTell {
+				t.Errorf("only %s: got %s: %s", file, d.Answer, d.Text)
 			}
 		}
 		if !hit {
-			texts, times := read(t, strings.TrimPrefix(dir, "testdata/")+"/*.gz")
-			for _, at := range times {
-				check(t, bug, dir+" until "+at, texts, false, false, func(l string) bool { return l <= at })
-				check(t, bug, dir+" after "+at, texts, false, false, func(l string) bool { return l > at })
+			set := readLogSet(t, strings.TrimPrefix(dir, "testdata/logs/")+"/*.gz")
+			for _, at := range set.times {
+				set.until(at).check(t, bug, false)
+				set.after(at).check(t, bug, false)
 			}
 		}
 	}
 }
 
-// messages has a line of Ozone 2.2.0 for each word of TestNodeHealth. Those that begin with "|" are in the audit log.
-var messages = map[string]string{
+// nodeMessages has a line of Ozone 2.2.0 for each word of TestLogsOfNodeHealth. Those that begin with "|" are in the audit log.
+var nodeMessages = map[string]string{
 	"register":    `| INFO  | SCMAudit | user=u | ip=null | op=REGISTER {"datanodeDetails":"d1(host/192.0.2.1)"} | ret=SUCCESS |`,
 	"refused":     `| ERROR | SCMAudit | user=u | ip=null | op=REGISTER {"datanodeDetails":"d1(host/192.0.2.1)"} | ret=FAILURE |`,
 	"heartbeat":   `| INFO  | SCMAudit | user=u | ip=null | op=SEND_HEARTBEAT {"datanodeUUID":"d1","command":"[]"} | ret=SUCCESS |`,
@@ -77,8 +77,8 @@ var messages = map[string]string{
 	"loaded":      "Loaded 1 nodes from node DB.",
 }
 
-// TestNodeHealth checks histories with the default intervals. A number is the time in seconds of the lines after it.
-func TestNodeHealth(t *testing.T) {
+// TestLogsOfNodeHealth checks histories with the default intervals. A number is the time in seconds of the lines after it.
+func TestLogsOfNodeHealth(t *testing.T) {
 	const (
 		stale = "0 heartbeat 300 stale "
 		dead  = stale + "600 dead cleared "
@@ -123,9 +123,9 @@ func TestNodeHealth(t *testing.T) {
 				at = time.Date(2026, 3, 2, 11, 0, 0, 0, time.UTC).Add(d)
 				continue
 			}
-			file, text := "server.log", "[main] INFO org.apache.hadoop.hdds.scm.node.Handler: "+messages[word]
-			if strings.HasPrefix(messages[word], "|") {
-				file, text = "audit.log", messages[word]
+			file, text := "server.log", "[main] INFO org.apache.hadoop.hdds.scm.node.Handler: "+nodeMessages[word]
+			if strings.HasPrefix(nodeMessages[word], "|") {
+				file, text = "audit.log", nodeMessages[word]
 			}
 			at = at.Add(time.Millisecond)
 			texts[file] += fmt.Sprintln(at.Format("2006-01-02 15:04:05,000"), text)
@@ -137,8 +137,8 @@ func TestNodeHealth(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if f, ok := answers(t, files...)["HDDS-17067"]; !ok || f.Answer != row.want {
-			t.Errorf("%s: got %s, want %s: %s", row.name, f.Answer, row.want, f.Text)
+		if d, ok := diagnose(t, files...)["HDDS-17067"]; !ok || d.Answer != row.want {
+			t.Errorf("%s: got %s, want %s: %s", row.name, d.Answer, row.want, d.Text)
 		}
 	}
 }

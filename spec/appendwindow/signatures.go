@@ -1,0 +1,253 @@
+package appendwindow
+
+import (
+	"fmt"
+	"mc/internal/logs"
+	"mc/spec/internal/messages"
+	"slices"
+	"time"
+)
+
+// signature recognises RATIS-2145.
+//
+// The leader sends at most 8 requests without a reply. In Ratis 3.0.0 to 3.1.0, a request that times
+// out keeps its place. If the follower's log worker purges segments instead of flushing the last
+// entries, it never replies, and gets nothing more. Heartbeats still succeed.
+var signature = &logs.Signature{
+	System: messages.Ozone,
+	Bug:    "RATIS-2145",
+	Fixed:  "Ratis 3.1.1 and Ozone 1.4.1",
+	Remedy: "restart the follower, or let the leader take a snapshot and purge its log. It can happen again.",
+	Needs:  "the logs of the leader and its followers, with warnings",
+	Patterns: []*logs.Pattern{
+		msgTimeout, msgHeartbeatTimeout, msgStreamError, messages.InstallNotification, msgNewerRelease,
+		msgPurge, msgInstall, msgWorkerFailure, messages.FollowerStart, msgRoll, msgNewSegment, msgElected, msgNewLeader,
+	},
+	Find: findHang,
+}
+
+var (
+	// Written by the leader.
+	msgTimeout = logs.Message("<leader>@<group>-><follower>-GrpcLogAppender: Timed out appendEntries, *i:{index})",
+		"<leader>@<group>-><follower>-GrpcLogAppender:  appendEntries Timeout, *i:{index})") // Ratis 3.0.0
+	msgHeartbeatTimeout = logs.Message("<leader>@<group>-><follower>-GrpcLogAppender: Timed out HEARTBEAT appendEntries",
+		"<leader>@<group>-><follower>-GrpcLogAppender: HEARTBEAT appendEntries Timeout")
+	msgStreamError = logs.Message("<leader>@<group>-><follower>-AppendLogResponseHandler: Failed appendEntries")
+
+	// Releases after the fix word some messages differently: since Ratis 3.2.1, and since 3.3.0.
+	msgNewerRelease = logs.Message("<leader>@<group>-><peer>-InstallSnapshotNotification: ",
+		"<leader>@<group>-><peer>-GrpcLogAppender: Timed out appendEntries, *cid={id}:")
+
+	// Written by the follower.
+	msgPurge         = logs.Message("<follower>@<group>-SegmentedRaftLog: purgeIndex: updateToMax old=*, new={index}, updated? true")
+	msgInstall       = logs.Message("<follower>@<group>: receive installSnapshot: ")
+	msgWorkerFailure = logs.Message("<follower>@<group>-SegmentedRaftLogWorker hit exception")
+
+	// Written by both.
+	msgRoll       = logs.Message("<member>@<group>-SegmentedRaftLogWorker: Rolling segment * to index:{index}")
+	msgNewSegment = logs.Message("<member>@<group>-SegmentedRaftLogWorker: created new log segment *log_inprogress_{first}")
+	msgElected    = logs.Message("<leader>@<group>: changes role from *CANDIDATE to LEADER")
+	msgNewLeader  = logs.Message("<member>@<group>: change Leader from * to <leader> at term")
+)
+
+// lastEntry returns the last entry that a member certainly has when it begins a new segment.
+func lastEntry(e *logs.Event) int {
+	if e.Is(msgNewSegment) {
+		return e.Int("first") - 1
+	}
+	return e.Int("index")
+}
+
+// An appenderHistory is what the logs show of the GrpcLogAppender for one follower.
+type appenderHistory struct {
+	leader, group, follower string
+
+	first, last    *logs.Event // the current series of timeouts; first is nil if there is none
+	index          int         // the last entry in the requests that timed out
+	leaderProgress *logs.Event // a new segment of the leader after the timeouts
+	purge          *logs.Event // the last purge of the follower's log
+}
+
+// findHang returns a diagnosis for each series of timeouts.
+func findHang(in *logs.Logs) []logs.Diagnosis {
+	var found []logs.Diagnosis
+	appenders := map[string]*appenderHistory{}
+	// endSeries ends a series of timeouts at an event: the follower continues, or someone helps it.
+	endSeries := func(a *appenderHistory, end *logs.Event) {
+		if a.first != nil {
+			found = append(found, a.diagnose(in, end))
+			a.first = nil
+		}
+	}
+	for _, e := range in.Events {
+		group, member, follower := e.Get("group"), e.Get("member"), e.Get("follower")
+		a := appenders[messages.Follower(e)]
+		if a == nil && follower != "" {
+			a = &appenderHistory{group: group, follower: follower}
+			appenders[messages.Follower(e)] = a
+		}
+		switch e.Pattern {
+		case msgTimeout:
+			if a.last == nil || e.Time.Sub(a.last.Time) > messages.StuckAfter {
+				endSeries(a, e) // the leader has sent more
+			}
+			a.addTimeout(e)
+		case msgPurge:
+			a.purge = e
+		case msgRoll, msgNewSegment:
+			for _, a := range appenders {
+				switch {
+				case a.group != group || a.first == nil || lastEntry(e) < a.index: // no progress past these timeouts
+				case a.follower == member:
+					endSeries(a, e)
+				case a.leader == member:
+					a.leaderProgress = e
+				}
+			}
+		case msgElected:
+			for _, a := range appenders {
+				if a.group == group {
+					endSeries(a, e)
+				}
+			}
+		case msgWorkerFailure:
+			endSeries(a, e)
+			d := logs.Diagnosis{Server: follower, For: in.End("").Sub(e.Time), Evidence: []*logs.Event{e}}
+			found = append(found, d.Conclude(logs.NotHit,
+				"the log of %s failed at %s. It gets no entries since: see the error.", follower, logs.Clock(e.Time)))
+		case msgHeartbeatTimeout, msgStreamError, messages.InstallNotification, msgInstall, messages.FollowerStart:
+			endSeries(a, e)
+		}
+	}
+	for _, a := range appenders {
+		endSeries(a, nil)
+	}
+	if len(found) == 0 && len(in.Servers()) > 0 {
+		return []logs.Diagnosis{diagnoseWithoutTimeouts(in)}
+	}
+	return found
+}
+
+// addTimeout begins or continues a series of timeouts.
+func (a *appenderHistory) addTimeout(e *logs.Event) {
+	if a.first == nil {
+		a.first, a.index = e, 0
+	}
+	a.leader = e.Get("leader")
+	a.last = e
+	a.index = max(a.index, e.Int("index"))
+	a.leaderProgress = nil
+}
+
+// diagnose decides whether a series of timeouts was the bug. The series ended with the event end, or with the
+// logs if end is nil.
+func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosis {
+	until := in.End("")
+	if end != nil {
+		until = end.Time
+	}
+	endsWith := func(patterns ...*logs.Pattern) bool { return end != nil && end.Is(patterns...) }
+	silence := until.Sub(a.last.Time)
+	stuck := silence >= messages.StuckAfter
+	shortlyBefore := a.first.Time.Add(-messages.StuckAfter)
+	firstAt, lastAt, endAt := logs.Clock(a.first.Time), logs.Clock(a.last.Time), logs.Clock(until)
+
+	d := logs.Diagnosis{Server: a.follower, For: silence, Evidence: logs.Sorted(a.first, a.last, a.purge, a.leaderProgress, end)}
+	switch {
+	case hasFix(in, a.leader, until):
+		return d.Conclude(logs.NotHit, "%s replied late at %s, but the release of its leader %s has the fix.",
+			a.follower, lastAt, a.leader)
+	case endsWith(msgWorkerFailure):
+		return d.Conclude(logs.NotHit, "%s replied late, and its log failed at %s.", a.follower, endAt)
+	case stuck && endsWith(messages.InstallNotification) && end.Int("next") <= a.index+1:
+		// The nextIndex in the notification proves that the leader has sent nothing since. This is a hit.
+	case stuck && !in.Covers(a.follower, shortlyBefore, a.first.Time):
+		d.Missing = fmt.Sprintf("the log of %s from %s to %s", a.follower, logs.Clock(shortlyBefore), endAt)
+		return d.Conclude(logs.CannotTell, "%s replied late at %s, and no log shows whether it went on.", a.follower, lastAt)
+	case endsWith(msgRoll, msgNewSegment, msgTimeout):
+		return d.Conclude(logs.NotHit, "%s replied late from %s on, but got more entries by %s without help.",
+			a.follower, firstAt, endAt)
+	case !stuck && endsWith(msgHeartbeatTimeout, msgStreamError):
+		return d.Conclude(logs.NotHit, "%s could not be reached at %s, also not for heartbeats.", a.follower, endAt)
+	case !stuck && end != nil:
+		return d.Conclude(logs.NotHit, "%s replied late at %s, and went on %s later.", a.follower, lastAt, logs.Elapsed(silence))
+	case !stuck || a.leaderProgress == nil:
+		d.Missing = "the logs of the next minute in which clients write"
+		return d.Conclude(logs.CannotTell, "%s replied late at %s, and the leader %s wrote nothing until %s.",
+			a.follower, lastAt, a.leader, endAt)
+	case a.purge == nil || a.purge.Time.Before(shortlyBefore):
+		d.Missing = "a stack trace of " + a.follower + " (jstack): is its SegmentedRaftLogWorker in force0? Then its disk hangs"
+		return d.Conclude(logs.CannotTell, "%s gets nothing since %s, but its log did not purge segments, which this bug needs.",
+			a.follower, lastAt)
+	}
+	d = d.Conclude(logs.Hit, "%s got no entries from %s to %s (%s), but answered heartbeats, while the leader %s went on.",
+		a.follower, firstAt, endAt, logs.Elapsed(until.Sub(a.first.Time)), a.leader)
+	if end == nil {
+		d.Text += " A disk that hangs looks the same: then jstack shows its SegmentedRaftLogWorker in force0."
+	}
+	return d
+}
+
+// hasFix reports whether a leader has written a message of a release with the fix by some time.
+func hasFix(in *logs.Logs, leader string, by time.Time) bool {
+	return slices.ContainsFunc(in.Events, func(e *logs.Event) bool {
+		return e.Is(msgNewerRelease) && e.Get("leader") == leader && !e.Time.After(by)
+	})
+}
+
+// diagnoseWithoutTimeouts decides logs in which no request times out. They may begin after the last timeout.
+func diagnoseWithoutTimeouts(in *logs.Logs) logs.Diagnosis {
+	var leader, elected *logs.Event // the last event that names a leader, and the last election
+	for _, e := range in.Events {
+		if name := e.Get("leader"); name != "" && name != "null" { // Ratis prints null during an election
+			leader = e
+		}
+		if e.Is(msgElected) {
+			elected = e
+		}
+	}
+	d := logs.Diagnosis{Missing: "the log of the leader, with its warnings"}
+	if leader == nil {
+		return d.Conclude(logs.CannotTell, "no line says who the leader is.")
+	}
+	name := leader.Get("leader")
+	if !slices.Contains(in.Servers(), name) {
+		d.Missing = "the log of " + name
+		return d.Conclude(logs.CannotTell, "%s leads at %s, and its log is not there.", name, logs.Clock(leader.Time))
+	}
+	if elected != nil && elected.Get("leader") == name {
+		return logs.Diagnosis{}.Conclude(logs.NotHit, "no request of %s timed out since it became the leader at "+
+			"%s.", name, logs.Clock(elected.Time))
+	}
+	if hasFix(in, name, in.End("")) {
+		return logs.Diagnosis{}.Conclude(logs.NotHit, "the release of the leader %s has the fix.", name)
+	}
+	return diagnoseProgress(in, name)
+}
+
+// diagnoseProgress decides logs without timeouts that begin after the election of the leader with this name. No
+// follower hangs if each has reached the leader's first new segment.
+func diagnoseProgress(in *logs.Logs, name string) logs.Diagnosis {
+	var d logs.Diagnosis
+	var first *logs.Event // the leader's first new segment
+	behind := slices.DeleteFunc(in.Servers(), func(m string) bool { return m == name })
+	for _, e := range in.Events {
+		switch {
+		case e.Is(messages.InstallNotification, messages.FollowerStart, msgStreamError):
+			d.Missing = fmt.Sprintf("older logs of %s and %s", name, e.Get("follower"))
+			d.Evidence = []*logs.Event{e}
+			return d.Conclude(logs.CannotTell, "%s was restarted, or needed a snapshot, at %s, "+
+				"and no log shows why.", e.Get("follower"), logs.Clock(e.Time))
+		case !e.Is(msgRoll, msgNewSegment):
+		case e.Get("member") == name && first == nil:
+			first = e
+		case first != nil && lastEntry(e) >= lastEntry(first):
+			behind = slices.DeleteFunc(behind, func(m string) bool { return m == e.Get("member") })
+		}
+	}
+	if first == nil || len(behind) > 0 || len(in.Servers()) == 1 {
+		d.Missing = fmt.Sprintf("older logs of %s, or later ones in which all followers begin new segments", name)
+		return d.Conclude(logs.CannotTell, "no request of the leader %s timed out, but these logs may begin after it happened.", name)
+	}
+	return logs.Diagnosis{}.Conclude(logs.NotHit, "no request of the leader %s timed out, and all followers went on.", name)
+}

@@ -1,0 +1,132 @@
+package appendwindow
+
+import (
+	"cmp"
+	"maps"
+	"mc/internal/logs"
+	"mc/spec/internal/messages"
+	"slices"
+	"time"
+)
+
+// droppedWritesSignature recognises finding 3 of docs/bugs.md.
+//
+// A reload clears the queue of the log worker. The futures of the dropped writes never complete, and since
+// Ratis 3.1.3 all later appends wait for them. Nothing is logged but the leader's timeouts.
+var droppedWritesSignature = &logs.Signature{
+	System: messages.Ozone,
+	Bug:    "finding 3",
+	Remedy: "restart the follower. That is safe here, because it has reloaded. See finding 3 in docs/bugs.md.",
+	Patterns: []*logs.Pattern{
+		msgFlushIndex, msgCloseSegment, messages.Reload, msgPurge,
+		messages.AppendFailure, messages.SegmentStart, msgTimeout, messages.FollowerStart,
+	},
+	Find: findDroppedWrites,
+}
+
+var (
+	msgFlushIndex   = logs.Message("<follower>@<group>-SegmentedRaftLogWorker: flushIndex: setUnconditionally {flushed} -> {index}")
+	msgCloseSegment = logs.Message("<follower>@<group>-SegmentedRaftLogWorker: Closing segment * to index: {index}")
+)
+
+// A reloadHistory is what the logs show of a reload, and of the appends after it.
+type reloadHistory struct {
+	follower      string
+	moved, closed *logs.Event // flushIndex is set to the snapshot, and the open segment is closed
+	reloaded      *logs.Event
+	purged        *logs.Event // the log worker has run all tasks that are left from before
+	appended      *logs.Event // the first append after the reload, whether it succeeds or not
+	timeouts      logs.Series // of entries after the snapshot
+}
+
+// findDroppedWrites returns a diagnosis for each reload, and for timeouts that may follow one that the logs lack.
+func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
+	var all []*reloadHistory
+	last := map[string]*reloadHistory{} // by follower
+	for _, e := range in.Events {
+		key := messages.Follower(e)
+		r := last[key]
+		switch {
+		case e.Is(msgFlushIndex):
+			last[key] = &reloadHistory{follower: e.Get("follower"), moved: e}
+			all = append(all, last[key])
+		case r == nil:
+		case e.Is(messages.FollowerStart):
+			delete(last, key)
+		case e.Is(msgCloseSegment):
+			r.closed = e
+		case e.Is(messages.Reload):
+			r.reloaded = e
+		case e.Is(msgPurge):
+			r.purged = cmp.Or(r.purged, e)
+		case !e.Is(msgTimeout):
+			r.appended = cmp.Or(r.appended, e)
+		case e.Int("index") > r.moved.Int("index"):
+			r.timeouts.Add(e)
+		}
+	}
+	for _, r := range all {
+		if r.reloaded != nil { // a truncation and a start also set flushIndex
+			found = append(found, r.diagnose())
+		}
+	}
+	return append(found, unexplainedTimeouts(in)...)
+}
+
+// unexplainedTimeouts finds followers whose requests time out until the end of the leader's log, while their own
+// log shows neither their last reload nor their start.
+func unexplainedTimeouts(in *logs.Logs) (found []logs.Diagnosis) {
+	explained := map[string]bool{}          // by follower
+	lastTimeout := map[string]*logs.Event{} // by follower
+	for _, e := range in.Events {
+		key := messages.Follower(e)
+		switch {
+		case e.Is(messages.FollowerStart, msgFlushIndex):
+			explained[key] = true
+			delete(lastTimeout, key)
+		case e.Is(messages.SegmentStart): // it appends entries
+			delete(lastTimeout, key)
+		case e.Is(msgTimeout) && !explained[key]:
+			lastTimeout[key] = e
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(lastTimeout)) {
+		timeout := lastTimeout[key]
+		if in.End(timeout.Get("leader")).Sub(timeout.Time) >= messages.StuckAfter {
+			continue // the timeouts have ended
+		}
+		follower := timeout.Get("follower")
+		d := logs.Diagnosis{Server: follower, Evidence: logs.Sorted(timeout)}
+		d.Missing = "the log of " + follower + " from its last reload or start on"
+		found = append(found, d.Conclude(logs.CannotTell, "AppendEntries to %s still timed out at %s.", follower, logs.Clock(timeout.Time)))
+	}
+	return found
+}
+
+// diagnose decides whether appends wait for a write that the reload has dropped.
+func (r *reloadHistory) diagnose() logs.Diagnosis {
+	d := logs.Diagnosis{Server: r.follower, Evidence: logs.Sorted(r.moved, r.closed, r.reloaded, r.purged, r.timeouts.Last)}
+	at := logs.Clock(r.reloaded.Time)
+	unflushed := r.closed != nil && r.closed.Int("index") > r.moved.Int("flushed")
+	// A request times out after 3 s. If the log worker was idle for most of them, the disk is not the reason.
+	overdue := r.timeouts.Count > 0 && r.purged != nil && r.timeouts.Last.Time.Sub(r.purged.Time) >= 2*time.Second
+	appendsInTime := r.appended != nil &&
+		(r.timeouts.Count == 0 || r.timeouts.First.Time.Sub(r.appended.Time) >= messages.StuckAfter/2)
+	switch {
+	case !unflushed && (r.closed != nil || r.appended != nil || r.timeouts.Count == 0):
+		return d.Conclude(logs.NotHit, "%s had flushed its log when it reloaded at %s.", r.follower, at)
+	case appendsInTime, r.appended != nil && r.appended.Is(messages.AppendFailure):
+		return d.Conclude(logs.NotHit, "no append of %s waited for a dropped write after its reload at %s.", r.follower, at)
+	case r.appended != nil:
+		d.Missing = "the leader's matchIndex for it: without the append chain, a dropped write blocks only the replies"
+		return d.Conclude(logs.CannotTell, "%s reloaded at %s with writes outstanding. It appends entries, but its replies time out.",
+			r.follower, at)
+	case unflushed && overdue:
+		d.For = r.timeouts.Last.Time.Sub(r.reloaded.Time)
+		return d.Conclude(logs.Hit, "%s reloaded at %s while entry %d waited for its log worker. It has appended nothing since, "+
+			"although the log worker is idle, and AppendEntries timed out until %s.",
+			r.follower, at, r.closed.Int("index"), logs.Clock(r.timeouts.Last.Time))
+	}
+	d.Missing = "the logs of " + r.follower + " and its leader for a minute in which clients write"
+	return d.Conclude(logs.CannotTell, "%s reloaded at %s, perhaps with writes outstanding, and has appended nothing since.", r.follower, at)
+}

@@ -1,0 +1,79 @@
+package bcsidmap
+
+import (
+	"mc/internal/logs"
+	"mc/spec/internal/messages"
+	"slices"
+)
+
+// signature recognises HDDS-17430.
+//
+// A container that StreamInit has created is not in container2BCSIDMap after a restart without a
+// snapshot. HddsDispatcher.updateBCSID then throws for each PutBlock to it.
+var signature = &logs.Signature{
+	System: messages.Ozone,
+	Bug:    "HDDS-17430",
+	Remedy: "stop datanodes gracefully instead of killing them. " +
+		"The datanode asks SCM to close the pipeline at the next write to the container.",
+	Needs:    "the log of a datanode, from its last start on",
+	Patterns: []*logs.Pattern{msgUpdateBCSID, msgIllegalArgument, msgStackTrace, msgApplyFailure, msgWriteRefused, msgSnapshotLoaded},
+	Find:     findFailedUpdates,
+}
+
+var (
+	msgSnapshotLoaded = logs.Message("<group>: *etting the last applied index to")
+	msgApplyFailure   = logs.Message("failed to applyTransaction at logIndex {index} for <command>",
+		"ApplyTransaction failed. cmd <command> logIndex {index} exception")
+	msgWriteRefused = logs.Message("Prev writes to container") // follows any failure
+	// Stack traces. The line before them differs between commands that go through Raft and others.
+	msgUpdateBCSID     = logs.Message("HddsDispatcher.updateBCSID(")
+	msgIllegalArgument = logs.Message("java.lang.IllegalArgumentException")
+	msgStackTrace      = logs.Message("pplyTransaction*\tat *HddsDispatcher.", "pplyTransaction*Exception: *\tat ")
+)
+
+// findFailedUpdates returns a hit for the first exception of updateBCSID. Without one, it returns a diagnosis for
+// each other failure.
+func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
+	// A message with a stack trace matches several patterns, and is an event for each.
+	type place struct {
+		file string
+		line int
+	}
+	patterns := map[place][]*logs.Pattern{}
+	for _, e := range in.Events {
+		message := place{e.File, e.Line}
+		patterns[message] = append(patterns[message], e.Pattern)
+	}
+	loaded := map[string]*logs.Event{} // by log: the last start of a pipeline
+	explained := map[string]bool{}     // by log: a failure has a stack trace without updateBCSID
+	var last *logs.Event               // the last start in any log
+	for _, e := range in.Events {
+		has := func(p *logs.Pattern) bool { return slices.Contains(patterns[place{e.File, e.Line}], p) }
+		d := logs.Diagnosis{Evidence: logs.Sorted(loaded[e.Log], e)}
+		switch {
+		case e.Is(msgSnapshotLoaded):
+			loaded[e.Log], last = e, e
+		case e.Is(msgUpdateBCSID) && has(msgIllegalArgument):
+			return []logs.Diagnosis{d.Conclude(logs.Hit,
+				"a datanode could not commit a block at %s, because container2BCSIDMap lacks its container.", logs.Clock(e.Time))}
+		case e.Is(msgWriteRefused) && !explained[e.Log] && loaded[e.Log] == nil:
+			d.Missing = "the earlier log of this datanode, with the first error"
+			found = append(found, d.Conclude(logs.CannotTell,
+				"a write was refused at %s, because an earlier one had failed.", logs.Clock(e.Time)))
+		case !e.Is(msgApplyFailure) || has(msgWriteRefused): // not a failure of its own
+		case has(msgStackTrace):
+			explained[e.Log] = true
+			found = append(found, d.Conclude(logs.NotHit,
+				"a transaction failed at %s, but for another reason: see its stack trace.", logs.Clock(e.Time)))
+		default:
+			d.Missing = "the whole stack trace of this error"
+			found = append(found, d.Conclude(logs.CannotTell, "a transaction failed at %s.", logs.Clock(e.Time)))
+		}
+	}
+	if found == nil && last != nil {
+		d := logs.Diagnosis{Evidence: logs.Sorted(last)}
+		found = append(found, d.Conclude(logs.NotHit, "no PutBlock failed in updateBCSID from the start of the pipeline at %s until %s.",
+			logs.Clock(last.Time), logs.Clock(in.End(""))))
+	}
+	return found
+}

@@ -1,0 +1,226 @@
+package installsnapshot
+
+import (
+	"cmp"
+	"fmt"
+	"mc/internal/logs"
+	"mc/spec/internal/messages"
+	"strings"
+	"time"
+)
+
+// signature recognises HDDS-17573.
+//
+// During a snapshot installation, a follower rejects all AppendEntries. Only the leader's next install
+// notification ends that, and makes it reload. If its log has grown past the leader's first index by then,
+// or another leader still has all entries, no notification comes.
+var signature = &logs.Signature{
+	System: messages.Ozone,
+	Bug:    "HDDS-17573",
+	Remedy: "let the leader take a snapshot and purge its log past the follower's nextIndex, or transfer the leadership " +
+		"to a peer that has done so. Do not restart a follower that has installed the checkpoint: on Ozone 2.2.0 it stays " +
+		"stuck, and after a second restart OM does not start (RATIS-2507). If the download had failed, a restart is " +
+		"the only remedy that was tried, and it works.",
+	Needs: "the log of the follower",
+	Patterns: []*logs.Pattern{
+		messages.InstallNotification, msgInProgress, msgCaughtUp, msgInconsistencyReceived, msgInstallStart, msgInstalled,
+		msgInstallFailure, messages.Reload, msgNoSnapshot, msgAppendRejected, msgInconsistencySent, messages.FollowerStart,
+	},
+	Find: findUnreadResults,
+}
+
+var (
+	// Written by the leader.
+	msgInProgress = logs.Message("<leader>@<group>-><follower>-InstallSnapshotNotification: in progress,",
+		"<leader>@<group>-><follower>-InstallSnapshotResponseHandler: InstallSnapshot in progress.")
+	msgCaughtUp = logs.Message("<leader>@<group>-><follower>-InstallSnapshotNotification: follower nextIndex = {next} >= leader startIndex",
+		"<leader>@<group>-><follower>-InstallSnapshotResponseHandler: Follower can catch up leader after install the snapshot")
+	msgInconsistencyReceived = logs.Message(
+		"<leader>@<group>-><follower>-AppendLogResponseHandler: received INCONSISTENCY reply with nextIndex {next}")
+
+	// Written by the follower.
+	msgInstallStart = logs.Message(
+		"<follower>@<group>: notifyInstallSnapshot: nextIndex is {next} but the leader's first available index is {first}.")
+	msgInstalled  = logs.Message("<follower>@<group>: StateMachine successfully installed snapshot index {index}.")
+	msgNoSnapshot = logs.Message("<follower>@<group>: InstallSnapshot notification result: SNAPSHOT_UNAVAILABLE",
+		"<follower>@<group>: InstallSnapshot notification result: ALREADY_INSTALLED",
+		"<follower>@<group>: Failed to notify StateMachine to InstallSnapshot")
+	msgAppendRejected    = logs.Message("<follower>@<group>: Failed appendEntries as snapshot ({first}) installation is in progress")
+	msgInconsistencySent = logs.Message("<follower>@<group>: appendEntries* reply *INCONSISTENCY,nextIndex={next},",
+		"<follower>@<group>: inconsistency entries. Reply:*INCONSISTENCY,nextIndex={next},")
+
+	// Written by the follower's OM before it returns null. These messages do not name their writer.
+	msgInstallFailure = logs.Message("Failed to download snapshot from Leader <leader>", "Failed to install snapshot from Leader OM.",
+		"Cannot proceed with InstallSnapshot as OM is at TermIndex", "as OM failed to replace DB with downloaded checkpoint",
+		"Abort install snapshot from Leader.")
+)
+
+// An installation begins with the leader's first notification, and ends when the follower reads its result.
+type installation struct {
+	follower string
+	notified *logs.Event // the last notification, in the leader's log
+	silent   bool        // the leader has sent no notification for a long time
+	begin    *logs.Event
+	result   *logs.Event // installed, or failed
+	refused  logs.Series // since the result, if there is one
+	replied  *logs.Event // the last one
+	end      *logs.Event // the result is read, or the follower is restarted
+}
+
+// installations groups the events by the installation that they belong to.
+func installations(in *logs.Logs) (all []*installation) {
+	open := map[string]*installation{} // by follower
+	for _, e := range in.Events {
+		if e.Repeated() || e.Is(msgInconsistencyReceived) {
+			continue // a repeated message is about some seconds earlier
+		}
+		if e.Is(msgInstallFailure) { // it names no follower, so it belongs to the installation in the same log
+			for _, i := range open {
+				own := cmp.Or(i.refused.Last, i.begin)
+				if own != nil && own.Log == e.Log && i.result == nil {
+					i.result, i.refused = e, logs.Series{}
+				}
+			}
+			continue
+		}
+		key := messages.Follower(e)
+		i := open[key]
+		if i != nil && e.Is(msgInstallStart) && i.begin != nil { // the line about its end is missing
+			i.end = e
+			i = nil
+		}
+		if i == nil {
+			if e.Is(msgInconsistencySent, messages.Reload, msgNoSnapshot, msgCaughtUp, messages.FollowerStart) {
+				continue // nothing is being installed
+			}
+			i = &installation{follower: e.Get("follower")}
+			open[key] = i
+			all = append(all, i)
+		}
+		i.add(e)
+		if i.end != nil {
+			delete(open, key)
+		}
+	}
+	return all
+}
+
+// findUnreadResults returns a diagnosis for each installation.
+func findUnreadResults(in *logs.Logs) (found []logs.Diagnosis) {
+	for _, i := range installations(in) {
+		found = append(found, i.diagnose(in))
+	}
+	found = append(found, unexplainedRejections(in)...)
+	servers := strings.Join(in.Servers(), ", ")
+	switch {
+	case len(found) > 0 || servers == "":
+		return found
+	case !in.Lasts(messages.StuckAfter): // a follower that is stuck rejects requests again and again
+		d := logs.Diagnosis{Missing: "logs of a longer time"}
+		return []logs.Diagnosis{d.Conclude(logs.CannotTell, "the logs of %s are too short.", servers)}
+	}
+	return []logs.Diagnosis{logs.Diagnosis{}.Conclude(logs.NotHit, "no snapshot was installed in the logs of %s.", servers)}
+}
+
+// add records an event of the installation.
+func (i *installation) add(e *logs.Event) {
+	switch e.Pattern {
+	case messages.InstallNotification, msgInProgress:
+		i.silent = i.silent || i.notified != nil && e.Time.Sub(i.notified.Time) >= messages.StuckAfter
+		i.notified = e
+	case msgInstallStart:
+		i.begin = e
+	case msgInstalled:
+		i.result, i.refused = e, logs.Series{}
+	case msgAppendRejected:
+		i.refused.Add(e)
+	case msgInconsistencySent:
+		i.replied = e
+	default:
+		i.end = e
+	}
+}
+
+// diagnose decides whether the follower has kept rejecting requests after the result of the installation.
+func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
+	until := in.End(i.follower)
+	if i.end != nil {
+		until = i.end.Time
+	}
+	d := logs.Diagnosis{Server: i.follower, Evidence: logs.Sorted(i.notified, i.begin, i.result, i.refused.Last, i.replied, i.end)}
+	endsInTime := i.end != nil && !i.silent && !i.refused.Lasts(2, messages.StuckAfter)
+	switch {
+	case i.result != nil:
+		return i.diagnoseResult(d, until)
+	case i.begin == nil && i.refused.Last != nil:
+		d.Missing = fmt.Sprintf("the log of %s before %s, which shows whether the installation had finished",
+			i.follower, logs.Clock(i.refused.First.Time))
+		return d.Conclude(logs.CannotTell, "%s rejected all AppendEntries until %s, because an installation was in progress.",
+			i.follower, logs.Clock(i.refused.Last.Time))
+	case endsInTime && i.end.Is(msgCaughtUp):
+		return d.Conclude(logs.NotHit, "%s installed a snapshot, and reloaded by %s, as its leader says.", i.follower, logs.Clock(until))
+	case endsInTime:
+		return d.Conclude(logs.NotHit, "the snapshot installation of %s ended at %s.", i.follower, logs.Clock(until))
+	case i.begin != nil && i.end != nil:
+		d.Missing = "the messages of its state machine, which show when the download ended"
+		return d.Conclude(logs.CannotTell, "an installation of %s was in progress from %s to %s, and no line shows its result.",
+			i.follower, logs.Clock(i.begin.Time), logs.Clock(until))
+	case i.begin != nil:
+		d.Missing = "later logs of " + i.follower
+		return d.Conclude(logs.CannotTell, "%s began to install a snapshot at %s, and had not finished at %s.",
+			i.follower, logs.Clock(i.begin.Time), logs.Clock(until))
+	}
+	d.Missing = fmt.Sprintf("the log of %s around %s", i.follower, logs.Clock(i.notified.Time))
+	return d.Conclude(logs.CannotTell, "the leader sent %s an install notification at %s, and no log shows what it did.",
+		i.follower, logs.Clock(i.notified.Time))
+}
+
+// diagnoseResult decides whether a notification has read the result in time. A leader that notifies does so before
+// each heartbeat, so only the few requests that are in transit can be rejected after the result.
+func (i *installation) diagnoseResult(d logs.Diagnosis, until time.Time) logs.Diagnosis {
+	what, next := "installed a snapshot", "reload"
+	if i.result.Is(msgInstallFailure) {
+		what, next = "failed to install a snapshot", "end the installation"
+	}
+	at := logs.Clock(i.result.Time)
+	d.For = until.Sub(i.result.Time)
+	switch {
+	case i.refused.Lasts(3, messages.StuckAfter) || i.end == nil && i.refused.Lasts(20, messages.StuckAfter/4):
+		return d.Conclude(logs.Hit, "%s %s at %s, but no notification made it %s. It rejected all AppendEntries until %s (%s).",
+			i.follower, what, at, next, logs.Clock(i.refused.Last.Time), logs.Elapsed(i.refused.Last.Time.Sub(i.result.Time)))
+	case i.end == nil:
+		d.Missing = "the next minute of the log of " + i.follower
+		return d.Conclude(logs.CannotTell, "%s %s at %s, and its log ends %s later.", i.follower, what, at, logs.Elapsed(d.For))
+	case i.end.Is(messages.FollowerStart) && i.refused.Count > 0:
+		return d.Conclude(logs.CannotTell, "%s %s at %s, and was restarted before a notification was overdue.", i.follower, what, at)
+	case i.end.Is(messages.Reload) || i.end.Is(msgCaughtUp):
+		return d.Conclude(logs.NotHit, "%s %s at %s, and reloaded at %s.", i.follower, what, at, logs.Clock(until))
+	}
+	return d.Conclude(logs.NotHit, "%s %s at %s, and the installation ended at %s.", i.follower, what, at, logs.Clock(until))
+}
+
+// unexplainedRejections finds followers that keep rejecting the requests of their leader while their own log is missing.
+func unexplainedRejections(in *logs.Logs) (found []logs.Diagnosis) {
+	byFollower := map[string]*logs.Series{}
+	for _, e := range in.Events {
+		follower := e.Get("follower")
+		s := byFollower[follower]
+		switch {
+		case e.Is(messages.InstallNotification, msgCaughtUp):
+			delete(byFollower, follower)
+		case !e.Is(msgInconsistencyReceived) || e.Repeated() || in.Covers(follower, e.Time, e.Time):
+		case s == nil || e.Time.Sub(s.Last.Time) > 2*messages.StuckAfter:
+			byFollower[follower] = &logs.Series{First: e, Last: e, Count: 1}
+		default:
+			s.Add(e)
+		}
+	}
+	for follower, s := range byFollower {
+		if s.Lasts(2, messages.StuckAfter/4) {
+			d := logs.Diagnosis{Server: follower, Evidence: logs.Sorted(s.First, s.Last), Missing: "the log of " + follower}
+			found = append(found, d.Conclude(logs.CannotTell, "%s replied INCONSISTENCY from %s to %s, and no log shows why.",
+				follower, logs.Clock(s.First.Time), logs.Clock(s.Last.Time)))
+		}
+	}
+	return found
+}
