@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
 )
@@ -122,7 +123,7 @@ func TestBags(t *testing.T) {
 			if got.verdicts[p] != v {
 				t.Fatalf("seed %d: %s: got %s, want %s", seed, m.Properties[p].Name, got.verdicts[p], v)
 			}
-			if v == machine.Violated {
+			if v == result.Violated {
 				violated++
 			}
 		}

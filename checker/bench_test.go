@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model"
 )
 
@@ -35,7 +36,7 @@ func BenchmarkLivenessAgainstSafety(b *testing.B) {
 				}
 			}
 			var safety, both []float64
-			var last *machine.Run
+			var last *result.Run
 			for b.Loop() {
 				safety = append(safety, mustCheck(context.Background(), m, Options{Properties: invariants}).Seconds)
 				last = mustCheck(context.Background(), m, Options{Properties: all})
@@ -58,7 +59,7 @@ func BenchmarkWork(b *testing.B) {
 	} {
 		b.Run(c.spec+"-"+c.value, func(b *testing.B) {
 			m := machineOf(b, entry(b, c.spec), machine.Selection{Set: map[string]any{c.setting: c.value}})
-			var r *machine.Run
+			var r *result.Run
 			for b.Loop() {
 				r = mustCheck(b.Context(), m, Options{Workers: 1, NoCoverage: true, Behaviours: []int{}})
 			}

@@ -8,13 +8,15 @@ import (
 	"testing"
 	"time"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
 )
 
 // naiveCoverage computes the coverage of a machine with maps.
-func naiveCoverage(m *machine.Machine) (actions []machine.Count, values []int, levels []uint64) {
+func naiveCoverage(m *machine.Machine) (actions []result.Count, values []int, levels []uint64) {
 	w, batch := m.NewWorker(), m.NewBatch(1)
 	known := map[string]bool{}
 	led := make([]map[string]bool, len(m.Actions))
@@ -22,7 +24,7 @@ func naiveCoverage(m *machine.Machine) (actions []machine.Count, values []int, l
 		led[i] = map[string]bool{}
 	}
 	for _, a := range m.Actions {
-		actions = append(actions, machine.Count{Action: a.Name})
+		actions = append(actions, result.Count{Action: a.Name})
 	}
 	fields := make([]map[string]bool, len(m.FieldNames()))
 	for i := range fields {
@@ -33,7 +35,7 @@ func naiveCoverage(m *machine.Machine) (actions []machine.Count, values []int, l
 		if !known[s] {
 			known[s] = true
 			level = append(level, s)
-			for i, f := range m.Fields(aligned(s)) {
+			for i, f := range describe.Fields(m, aligned(s)) {
 				fields[i][f.Value] = true
 			}
 		}

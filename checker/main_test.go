@@ -7,6 +7,7 @@ import (
 
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/internal/testenv"
 )
 
@@ -31,14 +32,14 @@ func allProperties(m *machine.Machine) []int {
 }
 
 // figures returns the parts of a run that must not depend on the number of workers.
-func figures(r *machine.Run) machine.Run {
+func figures(r *result.Run) result.Run {
 	f := *r
 	f.Seconds, f.MemoryBytes, f.Results = 0, 0, slices.Clone(r.Results)
 	return f
 }
 
 // copyCoverage makes runs comparable of which one has no coverage.
-func copyCoverage(to, from *machine.Run) {
+func copyCoverage(to, from *result.Run) {
 	to.Fields = from.Fields
 	for i, c := range from.Actions {
 		to.Actions[i].Enabled, to.Actions[i].Distinct = c.Enabled, c.Distinct
@@ -46,7 +47,7 @@ func copyCoverage(to, from *machine.Run) {
 }
 
 // mustCheck calls Check and panics if the options cannot be combined.
-func mustCheck(ctx context.Context, m *machine.Machine, o Options) *machine.Run {
+func mustCheck(ctx context.Context, m *machine.Machine, o Options) *result.Run {
 	r, err := Check(ctx, m, o)
 	if err != nil {
 		panic(err)

@@ -11,6 +11,7 @@ import (
 
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
 )
@@ -217,7 +218,7 @@ func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
 		}
 		g := newNaiveGraph(m, 0, f)
 		want := naiveVerdict(m, 0, f, m.Conditions())
-		if want == machine.Violated {
+		if want == result.Violated {
 			violated++
 		}
 		for _, workers := range []int{1, 3} {
@@ -225,7 +226,7 @@ func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
 			if res.Verdict != want {
 				t.Fatalf("seed %d: got %s, want %s", seed, res.Verdict, want)
 			}
-			if res.Verdict == machine.Violated {
+			if res.Verdict == result.Violated {
 				longest = max(longest, res.Steps)
 				if res.Behaviour.Loop < 0 {
 					lost++
@@ -233,11 +234,11 @@ func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
 				if b := res.Behaviour; b.Loop > 0 && b.Steps() > b.Loop && slices.Equal(b.States[b.Loop-1], b.States[b.Steps()-1]) && m.Properties[0].Monitor.States() > 1 {
 					t.Fatalf("seed %d: the loop begins later than necessary", seed)
 				}
-				if err := m.Shows(res.Behaviour, machine.Goal{}); err != nil {
+				if err := m.Verify(res.Behaviour, machine.Goal{}); err != nil {
 					t.Fatalf("seed %d: %v", seed, err)
 				}
 			}
-			if none := res.Verdict == machine.Holds && !res.Vacuous && len(m.Conditions()) > 0 && !g.violated(nil); res.NeedsNoFairness != none {
+			if none := res.Verdict == result.Holds && !res.Vacuous && len(m.Conditions()) > 0 && !g.violated(nil); res.NeedsNoFairness != none {
 				t.Fatalf("seed %d: needs no fairness: got %v, want %v", seed, res.NeedsNoFairness, none)
 			}
 		}

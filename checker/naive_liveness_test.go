@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model"
 )
 
@@ -51,9 +52,9 @@ func newNaiveGraphOf(m *machine.Machine, kind machine.Kind, property int, f *nai
 		v, _ := w.Values(property, aligned(state))
 		p, q := v.Has(0), v.Has(1)
 		switch g.kind {
-		case machine.Leads:
+		case machine.LeadsTo:
 			bit = (bit || p) && !q
-		case machine.Eventual:
+		case machine.Eventually:
 			bit = bit && !p
 		default:
 			bit = false
@@ -74,7 +75,7 @@ func newNaiveGraphOf(m *machine.Machine, kind machine.Kind, property int, f *nai
 	for _, s := range m.Init {
 		for _, truth := range f.truths(string(s), -1) {
 			if f == nil || !f.of(string(s), truth) {
-				meet(g.kind == machine.Eventual, truth, string(s), -1)
+				meet(g.kind == machine.Eventually, truth, string(s), -1)
 			}
 		}
 	}
@@ -115,9 +116,9 @@ func (g *naiveGraph) mayStay(i int, conditions []machine.Condition) bool {
 	switch {
 	case g.cut[i] && len(conditions) > 0:
 		return false
-	case g.kind == machine.Leads, g.kind == machine.Eventual:
+	case g.kind == machine.LeadsTo, g.kind == machine.Eventually:
 		return g.nodes[i].bit
-	case g.kind == machine.Recurrent:
+	case g.kind == machine.AlwaysEventually:
 		return !g.p[i]
 	}
 	return true
@@ -135,7 +136,7 @@ func counts(c machine.Condition, moves map[machine.Move]bool) bool {
 // allConditions returns the fairness conditions, including those for each element in a reachable state.
 func allConditions(m *machine.Machine) []machine.Condition {
 	var moves []machine.Move
-	for v := range m.NewWorker().Reach(m.NewTree(m.Init...)) {
+	for v := range m.NewWorker().Search(m.NewTree(m.Init...)) {
 		for _, move := range m.Moves(v.State, v.Steps.Labels) {
 			if move.Element != nil && !slices.Contains(moves, move) {
 				moves = append(moves, move)
@@ -159,34 +160,34 @@ func (g *naiveGraph) violated(conditions []machine.Condition) bool {
 
 // naiveVerdict is the verdict on a temporal property, with which nothing is claimed about states that
 // were cut: it is incomplete if no fair behaviour that could violate the property avoids them.
-func naiveVerdict(m *machine.Machine, property int, f *naiveFormula, conditions []machine.Condition) machine.Verdict {
+func naiveVerdict(m *machine.Machine, property int, f *naiveFormula, conditions []machine.Condition) result.Verdict {
 	if newNaiveGraph(m, property, f).violated(conditions) || f.refuted(m) {
-		return machine.Violated
+		return result.Violated
 	}
 	all := newNaiveGraphOf(m, machine.Formula, property, nil) // its nodes are the states
 	if !slices.Contains(all.cut, true) {
-		return machine.Holds
+		return result.Holds
 	}
 	w, begin := m.NewWorker(), make([]bool, len(all.nodes))
 	for i, n := range all.nodes {
 		v, _ := w.Values(property, aligned(n.state))
 		switch m.Properties[property].Kind {
-		case machine.Leads:
+		case machine.LeadsTo:
 			begin[i] = v.Has(0) && !v.Has(1)
-		case machine.Eventual:
+		case machine.Eventually:
 			begin[i] = all.depth[i] == 0 && !v.Has(0)
-		case machine.Recurrent:
+		case machine.AlwaysEventually:
 			begin[i] = !v.Has(0)
-		case machine.Stable:
+		case machine.EventuallyAlways:
 			begin[i] = true
 		case machine.Formula:
 			begin[i] = f.mayFail(n.state, all.depth[i] == 0)
 		}
 	}
 	if !slices.Contains(begin, true) || all.violatedAfter(func(i int) bool { return begin[i] }, conditions) {
-		return machine.Holds
+		return result.Holds
 	}
-	return machine.Incomplete
+	return result.Incomplete
 }
 
 // violatedAfter reports whether a violation stays in nodes that can be reached from the given ones.
@@ -228,9 +229,9 @@ func (g *naiveGraph) violatedAfter(from func(int) bool, conditions []machine.Con
 				continue
 			}
 			same := func(j int) bool { return alive[j] && reach[i][j] && reach[j][i] }
-			ok := g.kind != machine.Stable && g.f.kept(g.nodes, same)
+			ok := g.kind != machine.EventuallyAlways && g.f.kept(g.nodes, same)
 			for j := range g.nodes {
-				if g.kind == machine.Stable && same(j) && !g.p[j] {
+				if g.kind == machine.EventuallyAlways && same(j) && !g.p[j] {
 					ok = true
 				}
 			}
@@ -275,7 +276,7 @@ func naiveLasso(m *machine.Machine, property int) (states []string, loop int, to
 				return false
 			}
 		}
-		return g.kind != machine.Stable || did[len(conditions)] == 1
+		return g.kind != machine.EventuallyAlways || did[len(conditions)] == 1
 	}
 	least := 1 << 30
 	for start := range g.nodes {

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // naive is the result of the naive checker: a map and a queue, without any
@@ -9,7 +10,7 @@ import (
 type naive struct {
 	distinct, generated, cut uint64
 	depth                    int
-	verdicts                 map[int]machine.Verdict
+	verdicts                 map[int]result.Verdict
 	// The first shortest counterexample or witness, by order of declaration. A queue in
 	// that order finds the first of all shortest behaviours first.
 	behaviours map[int]*machine.Behaviour
@@ -17,7 +18,7 @@ type naive struct {
 }
 
 func naiveCheck(m *machine.Machine, properties []int) naive {
-	n := naive{verdicts: map[int]machine.Verdict{}, behaviours: map[int]*machine.Behaviour{}, taken: make([]uint64, len(m.Actions))}
+	n := naive{verdicts: map[int]result.Verdict{}, behaviours: map[int]*machine.Behaviour{}, taken: make([]uint64, len(m.Actions))}
 	w := m.NewWorker()
 	batch := m.NewBatch(1)
 	must := func(f *machine.Fault) {
@@ -37,7 +38,7 @@ func naiveCheck(m *machine.Machine, properties []int) naive {
 		b.States, b.Labels = append(b.States, []byte(s)), append(b.Labels, by[s])
 		return b
 	}
-	settle := func(p int, v machine.Verdict, b func() *machine.Behaviour) {
+	settle := func(p int, v result.Verdict, b func() *machine.Behaviour) {
 		if _, done := n.verdicts[p]; !done {
 			n.verdicts[p] = v
 			if b != nil {
@@ -60,9 +61,9 @@ func naiveCheck(m *machine.Machine, properties []int) naive {
 				v, f := w.Values(p, aligned(s))
 				must(f)
 				if k == machine.Witness && v.Has(0) {
-					settle(p, machine.Reached, func() *machine.Behaviour { return to(s) })
+					settle(p, result.Reachable, func() *machine.Behaviour { return to(s) })
 				} else if k == machine.Invariant && !v.Has(0) {
-					settle(p, machine.Violated, func() *machine.Behaviour { return to(s) })
+					settle(p, result.Violated, func() *machine.Behaviour { return to(s) })
 				}
 			}
 		}
@@ -89,10 +90,10 @@ func naiveCheck(m *machine.Machine, properties []int) naive {
 				moves = true
 				for _, p := range properties {
 					if m.Properties[p].Kind == machine.StepInvariant {
-						at, f := w.JudgeStep(aligned(s), aligned(t), []int{p})
+						at, f := w.CheckStep(aligned(s), aligned(t), []int{p})
 						must(f)
 						if at == 0 {
-							settle(p, machine.Violated, func() *machine.Behaviour {
+							settle(p, result.Violated, func() *machine.Behaviour {
 								b := to(s)
 								b.States, b.Labels = append(b.States, []byte(t)), append(b.Labels, l)
 								return b
@@ -107,7 +108,7 @@ func naiveCheck(m *machine.Machine, properties []int) naive {
 		must(f)
 		for _, p := range properties {
 			if m.Properties[p].Kind == machine.NoDeadlock && !moves && !end {
-				settle(p, machine.Violated, func() *machine.Behaviour { return to(s) })
+				settle(p, result.Violated, func() *machine.Behaviour { return to(s) })
 			}
 		}
 	}
@@ -121,12 +122,12 @@ func naiveCheck(m *machine.Machine, properties []int) naive {
 func aligned(s string) []byte { return append(make([]byte, 0, len(s)), s...) }
 
 // naiveUnshown returns the verdict of a property that no behaviour shows.
-func naiveUnshown(m *machine.Machine, p int) machine.Verdict {
+func naiveUnshown(m *machine.Machine, p int) result.Verdict {
 	switch {
 	case len(m.Init) == 0:
-		return machine.Incomplete
+		return result.Incomplete
 	case m.Properties[p].Kind == machine.Witness:
-		return machine.Unreachable
+		return result.Unreachable
 	}
-	return machine.Holds
+	return result.Holds
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model"
 	"mc/model/story"
 )
@@ -72,7 +73,7 @@ func searchWide[P any](b *testing.B) {
 		}
 	})
 	m := machineOf(b, e, machine.Selection{})
-	var r *machine.Run
+	var r *result.Run
 	b.ResetTimer()
 	for range b.N {
 		r = mustCheck(context.Background(), m, Options{Workers: 1})

@@ -9,6 +9,7 @@ import (
 	"unsafe"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
 )
@@ -76,7 +77,7 @@ func TestRefinement(t *testing.T) {
 		agree(t, fmt.Sprint("seed ", seed), m, 1, 3)
 		naive := naiveCheck(m, allProperties(m))
 		want := 1
-		if naive.verdicts[2] == machine.Violated {
+		if naive.verdicts[2] == result.Violated {
 			want = 2
 		}
 		if naive.verdicts[0] != naive.verdicts[want] || !reflect.DeepEqual(naive.behaviours[0], naive.behaviours[want]) {
@@ -99,7 +100,7 @@ func TestRefinementWithFairness(t *testing.T) {
 	if testenv.Short() {
 		machines = 500
 	}
-	got := map[machine.Verdict]int{}
+	got := map[result.Verdict]int{}
 	for seed := range uint64(machines) {
 		r := rand.New(rand.NewPCG(seed, 7))
 		n, k := 1+r.IntN(12), 2+r.IntN(4)
@@ -152,9 +153,9 @@ func TestRefinementWithFairness(t *testing.T) {
 				g.edges[i] = slices.DeleteFunc(g.edges[i], func(e naiveEdge) bool { return goes[of(i)*k+of(e.to)] })
 			}
 		}
-		want := machine.Holds
+		want := result.Holds
 		if g.violated(m.Conditions()) {
-			want = machine.Violated
+			want = result.Violated
 		}
 		res := mustCheck(t.Context(), m, Options{Properties: []int{p}}).Results[0]
 		if res.Verdict != want {
@@ -163,7 +164,7 @@ func TestRefinementWithFairness(t *testing.T) {
 		got[want]++
 	}
 	t.Log(got)
-	if got[machine.Holds] < machines/10 || got[machine.Violated] < machines/10 {
+	if got[result.Holds] < machines/10 || got[result.Violated] < machines/10 {
 		t.Errorf("got %v: the machines are too similar", got)
 	}
 }

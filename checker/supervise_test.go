@@ -8,6 +8,7 @@ import (
 
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
 )
@@ -48,12 +49,12 @@ func TestWatchdog(t *testing.T) {
 					return
 				}
 				// There are 91 states in the 13 complete levels.
-				if left, above := r.Results[0], r.Results[1]; left.Verdict != machine.Violated || left.Steps != 3 || left.Behaviour == nil ||
-					above.Verdict != machine.Reached || r.Distinct != 91 || r.Depth != 13 {
+				if left, above := r.Results[0], r.Results[1]; left.Verdict != result.Violated || left.Steps != 3 || left.Behaviour == nil ||
+					above.Verdict != result.Reachable || r.Distinct != 91 || r.Depth != 13 {
 					t.Errorf("got %+v, %+v, %d states, depth %d", left, above, r.Distinct, r.Depth)
 				}
 				for _, res := range r.Results[2:] {
-					if res.Verdict != machine.Incomplete {
+					if res.Verdict != result.Incomplete {
 						t.Errorf("%s: got %s, want incomplete", res.Property, res.Verdict)
 					}
 				}
@@ -70,16 +71,16 @@ func TestGoexit(t *testing.T) {
 	} {
 		m := machines.Exits(t, where)
 		want += ": ends its goroutine, like runtime.Goexit and t.FailNow: in the state N=5, M=7"
-		check := func(r *machine.Run) {
+		check := func(r *result.Run) {
 			t.Helper()
-			if r.Fault == nil || r.Fault.Fault.Error() != want || r.Incomplete != SpecAtFault || r.Returns() {
+			if r.Fault == nil || r.Fault.Fault.Error() != want || r.Incomplete != SpecAtFault || r.SpecReturns() {
 				t.Fatalf("%s: got %v, incomplete %q, want %s", where, r.Fault, r.Incomplete, want)
 			}
 			last := r.Fault.States[r.Fault.Steps()]
 			if err := m.Replay(r.Fault); err != nil || spinningOf(last) != (spinning{N: 5, M: 7}) {
 				t.Errorf("%s: got %+v, %v as the state, want 5, 7", where, spinningOf(last), err)
 			}
-			if left := r.Results[0]; left.Verdict != machine.Violated || left.Behaviour == nil {
+			if left := r.Results[0]; left.Verdict != result.Violated || left.Behaviour == nil {
 				t.Errorf("%s: got %+v, want what was found before", where, left)
 			}
 		}

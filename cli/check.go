@@ -15,6 +15,7 @@ import (
 	"mc/checker"
 	"mc/internal/explore"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model"
 	"mc/traces"
 )
@@ -129,8 +130,8 @@ func (c *check) plan(fs *pflag.FlagSet) error {
 }
 
 // obligations returns the run of a job before its search: all results are incomplete.
-func (c *check) obligations(j *job) machine.Run {
-	run := j.machine.NewRun(j.indices())
+func (c *check) obligations(j *job) result.Run {
+	run := result.NewRun(j.machine, j.indices())
 	if c.strict || len(j.properties) > 0 {
 		run.Require()
 	}
@@ -177,13 +178,13 @@ func (c *check) planText(targets []target) {
 
 // exploreCommand returns the command that opens a trace in a browser. It leaves out what the page chooses
 // anyway: the first default scenario, and its first failure.
-func (c *check) exploreCommand(t *machine.Trace) string {
+func (c *check) exploreCommand(t *result.Trace) string {
 	sel := selection{set: c.sel.set, fixes: c.sel.fixes}
 	if t.Config.Scenario != c.entry([]string{t.Spec}).DefaultScenarios()[0] {
 		sel.scenarios = []string{t.Config.Scenario}
 	}
 	results := c.doc.Of(t.Spec)[0].Results
-	first := slices.IndexFunc(results, func(r machine.Result) bool { return r.Status() == machine.Failed })
+	first := slices.IndexFunc(results, func(r result.Result) bool { return r.Status() == result.Failed })
 	if len(c.sel.properties) > 0 || first < 0 || results[first].Trace != t {
 		sel.properties = strings.Fields(t.Property)
 	}
@@ -273,7 +274,7 @@ func (c *check) run() (err error) {
 
 // settle runs a job and enters its results into its list of obligations, with the verdicts of the
 // opposite search.
-func (c *check) settle(j *job, run *machine.Run) {
+func (c *check) settle(j *job, run *result.Run) {
 	found := c.result(j)
 	if found == nil {
 		found = j.unsearched(context.Cause(c.ctx))
@@ -296,12 +297,12 @@ func (c *check) settle(j *job, run *machine.Run) {
 }
 
 // commandFor returns the command that shows the result of a run for one property.
-func (c *check) commandFor(e *model.Entry, run *machine.Run, property string) string {
+func (c *check) commandFor(e *model.Entry, run *result.Run, property string) string {
 	return explore.Command(program, e, run.Config, []string{property}) + c.repeatedFlags()
 }
 
 // assess adds to the document what the runs of a spec show about the outcomes of its report.
-func (c *check) assess(jobs []*job, runs []machine.Run) {
+func (c *check) assess(jobs []*job, runs []result.Run) {
 	e := jobs[0].entry
 	a := traces.Assess(e.Outcomes, runs, jobs[0].sel.Fixes())
 	if len(a.Outcomes) == 0 || len(c.sel.properties) > 0 {
@@ -320,10 +321,10 @@ func (c *check) assess(jobs []*job, runs []machine.Run) {
 
 // shortCommand returns a command that prints the counterexample of a problem. It keeps the selection of
 // this command, and names the scenario only if the property fails in an earlier one too.
-func (c *check) shortCommand(e *model.Entry, runs []machine.Run, p *traces.Problem) string {
+func (c *check) shortCommand(e *model.Entry, runs []result.Run, p *traces.Problem) string {
 	sel := c.sel
 	sel.properties = []string{p.Property}
-	first := slices.IndexFunc(runs, func(r machine.Run) bool { return r.Result(p.Property) != nil && r.Result(p.Property).Fails() })
+	first := slices.IndexFunc(runs, func(r result.Run) bool { return r.Result(p.Property) != nil && r.Result(p.Property).Fails() })
 	if &runs[first] != p.Run || len(sel.scenarios) > 0 {
 		sel.scenarios = strings.Fields(p.Scenario)
 	}
@@ -331,10 +332,10 @@ func (c *check) shortCommand(e *model.Entry, runs []machine.Run, p *traces.Probl
 }
 
 // assessFix returns the assessment of the opposite searches, or nil if one of them was not made.
-func (c *check) assessFix(jobs []*job, runs []machine.Run) *traces.Assessment {
-	var fixed []machine.Run
+func (c *check) assessFix(jobs []*job, runs []result.Run) *traces.Assessment {
+	var fixed []result.Run
 	for i, j := range jobs {
-		compared := slices.ContainsFunc(runs[i].Results, func(r machine.Result) bool { return r.Compared != nil })
+		compared := slices.ContainsFunc(runs[i].Results, func(r result.Result) bool { return r.Compared != nil })
 		if !compared {
 			return nil
 		}
@@ -379,7 +380,7 @@ func (c *check) holdWith(jobs []*job, more []string) bool {
 			return false
 		}
 		with.options.StopAtFirst = true
-		if run := with.result(c.ctx); run == nil || !run.Passed() || run.Has(machine.KnownGap) {
+		if run := with.result(c.ctx); run == nil || !run.Passed() || run.Has(result.KnownGap) {
 			return false
 		}
 	}
@@ -413,7 +414,7 @@ func (c *check) print(e *model.Entry) error {
 
 // printEnd prints what to do next and the last line, sets the exit code, and writes the outputs.
 func (c *check) printEnd() error {
-	counts, verdicts := map[machine.Status]int{}, 0
+	counts, verdicts := map[result.Status]int{}, 0
 	for i := range c.doc.Runs {
 		c.found(outcomeOf(&c.doc.Runs[i]))
 		for _, res := range c.doc.Runs[i].Results {
@@ -426,12 +427,12 @@ func (c *check) printEnd() error {
 	}
 	c.printNeeded()
 	text := c.finish()
-	if c.code == 0 && counts[machine.Passed] < verdicts {
-		text = plural(counts[machine.Passed], "verdict") + " as expected"
-		if n := counts[machine.Vacuous]; n > 0 {
+	if c.code == 0 && counts[result.Passed] < verdicts {
+		text = plural(counts[result.Passed], "verdict") + " as expected"
+		if n := counts[result.Vacuous]; n > 0 {
 			text += fmt.Sprintf(", %d vacuous", n)
 		}
-		if n := counts[machine.KnownGap]; n > 0 {
+		if n := counts[result.KnownGap]; n > 0 {
 			text += ", " + plural(n, "known gap")
 		}
 	}
@@ -445,15 +446,15 @@ func (c *check) printEnd() error {
 
 // printNext prints the commands that show more than the brief results do.
 func (c *check) printNext() {
-	first := func(s machine.Status) int {
-		return slices.IndexFunc(c.doc.Runs, func(r machine.Run) bool { return r.Has(s) })
+	first := func(s result.Status) int {
+		return slices.IndexFunc(c.doc.Runs, func(r result.Run) bool { return r.Has(s) })
 	}
 	fmt.Fprintln(c.out)
 	flags := c.sel.String()
 	if c.strict {
 		flags += " --strict"
 	}
-	if i := first(machine.Failed); i >= 0 {
+	if i := first(result.Failed); i >= 0 {
 		fmt.Fprintf(c.out, "To see a counterexample: %s check %s%s\n", program, c.doc.Runs[i].Spec, flags)
 		check := strings.Join(append([]string{program, "check"}, c.sel.specs...), " ")
 		if len(c.outs) == 0 {
@@ -462,7 +463,7 @@ func (c *check) printNext() {
 		if flags == "" && len(c.doc.Assessments) > 0 {
 			fmt.Fprintf(c.out, "To see what the fixes change: %s --fix on\n", check)
 		}
-	} else if i := first(machine.KnownGap); i >= 0 {
+	} else if i := first(result.KnownGap); i >= 0 {
 		fmt.Fprintf(c.out, "To see why these remain: %s check %s%s\n", program, c.doc.Runs[i].Spec, flags)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model"
 	"mc/model/story"
 	"mc/traces"
@@ -157,8 +158,8 @@ func (r *claims) planTrial(e *model.Entry, sel machine.Selection, t *trial) (err
 		return errs
 	}
 	for _, p := range target.machine.Properties {
-		if v, ok := want[p.Name]; ok && v != p.Kind.Shown() && v != p.Kind.Unshown() {
-			errs = append(errs, fmt.Errorf("%s: want the verdict %s or %s", p.Name, p.Kind.Shown(), p.Kind.Unshown()))
+		if v, ok := want[p.Name]; ok && v != result.IfFound(p.Kind) && v != result.IfNotFound(p.Kind) {
+			errs = append(errs, fmt.Errorf("%s: want the verdict %s or %s", p.Name, result.IfFound(p.Kind), result.IfNotFound(p.Kind)))
 		}
 	}
 	for i, name := range names {
@@ -278,7 +279,7 @@ func (r *claims) compare(c *claim) (table string, results []string) {
 		page{&b}.text(2, t.heading(run))
 		if run != nil && endOf(run) >= specError {
 			r.found(endOf(run))
-			_ = traces.Report(&b, []machine.Run{*run}, &traces.Choice{}) // b returns no errors
+			_ = traces.Report(&b, []result.Run{*run}, &traces.Choice{}) // b returns no errors
 		}
 		for _, name := range t.Properties() {
 			results = append(results, r.compareVerdict(&b, t, run, name))
@@ -295,7 +296,7 @@ func (r *claims) compare(c *claim) (table string, results []string) {
 }
 
 // runOf returns the search of a trial, or nil if there is none.
-func (r *claims) runOf(t *trial) *machine.Run {
+func (r *claims) runOf(t *trial) *result.Run {
 	if t == nil || t.job == nil {
 		return nil
 	}
@@ -303,7 +304,7 @@ func (r *claims) runOf(t *trial) *machine.Run {
 }
 
 // heading returns the configuration of a trial. Run may be nil.
-func (t *trial) heading(run *machine.Run) string {
+func (t *trial) heading(run *result.Run) string {
 	parts := []string{t.scenario, "fix " + cmp.Or(strings.Join(t.Fix, ","), "off"), t.Set.String()}
 	if run != nil && run.Cut > 0 {
 		parts = append(parts, "bounded: "+traces.Plural(run.Cut, "state")+" cut")
@@ -312,18 +313,18 @@ func (t *trial) heading(run *machine.Run) string {
 }
 
 // compareVerdict prints the expected and the actual verdict on a property, and returns the result.
-func (r *claims) compareVerdict(w io.Writer, t *trial, run *machine.Run, name string) string {
+func (r *claims) compareVerdict(w io.Writer, t *trial, run *result.Run, name string) string {
 	want := t.Expected()[name]
 	if t.job == nil {
 		printRow(w, " ", name, want, skipped, "", "")
 		return skipped
 	}
-	if run == nil || run.Result(name).Verdict == machine.Incomplete {
+	if run == nil || run.Result(name).Verdict == result.Incomplete {
 		printRow(w, " ", name, want, undecided, "", "")
 		return undecided
 	}
 	found, steps := run.Result(name), ""
-	if found.Verdict == found.Kind.Shown() {
+	if found.Verdict == result.IfFound(found.Kind) {
 		steps = fmt.Sprint(found.Steps)
 	}
 	if found.Verdict == want {
@@ -338,14 +339,14 @@ func (r *claims) compareVerdict(w io.Writer, t *trial, run *machine.Run, name st
 	return differ
 }
 
-func printRow(w io.Writer, mark, property string, want, found machine.Verdict, states, steps string) {
+func printRow(w io.Writer, mark, property string, want, found result.Verdict, states, steps string) {
 	row := fmt.Sprintf("  %s %-31s %-11s  %-14s %10s  %5s", mark, traces.Plain(property), want, found, states, steps)
 	fmt.Fprintln(w, strings.TrimRight(row, " "))
 }
 
 // compareStates prints whether two searches have the same number of states, and returns the result.
-func compareStates(w io.Writer, was, is *machine.Run) string {
-	size := func(r *machine.Run) string { return number(r.Distinct) + ", " + number(r.Generated) + " generated" }
+func compareStates(w io.Writer, was, is *result.Run) string {
+	size := func(r *result.Run) string { return number(r.Distinct) + ", " + number(r.Generated) + " generated" }
 	if size(was) != size(is) {
 		fmt.Fprintf(w, "  ! want as many states as the previous case: %s;\n    got %s\n", size(was), size(is))
 		return differ

@@ -14,6 +14,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/traces"
 )
 
@@ -39,29 +40,29 @@ func TestHelpFitsThePage(t *testing.T) {
 }
 
 func TestExitOf(t *testing.T) {
-	result := func(k machine.Kind, v machine.Verdict) machine.Result { return machine.Result{Kind: k, Verdict: v} }
-	invariant := result(machine.Invariant, machine.Violated)
-	step := result(machine.StepInvariant, machine.Violated)
-	deadlock := result(machine.NoDeadlock, machine.Violated)
-	lasso := result(machine.Leads, machine.Violated)
-	witness := result(machine.Witness, machine.Unreachable)
-	open := result(machine.Invariant, machine.Incomplete)
+	resultOf := func(k machine.Kind, v result.Verdict) result.Result { return result.Result{Kind: k, Verdict: v} }
+	invariant := resultOf(machine.Invariant, result.Violated)
+	step := resultOf(machine.StepInvariant, result.Violated)
+	deadlock := resultOf(machine.NoDeadlock, result.Violated)
+	lasso := resultOf(machine.LeadsTo, result.Violated)
+	witness := resultOf(machine.Witness, result.Unreachable)
+	open := resultOf(machine.Invariant, result.Incomplete)
 	for name, c := range map[string]struct {
-		run  machine.Run
+		run  result.Run
 		want int
 	}{
-		"as expected": {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{
-			result(machine.Invariant, machine.Holds), result(machine.Witness, machine.Reached), result(machine.Leads, machine.Holds),
+		"as expected": {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{
+			resultOf(machine.Invariant, result.Holds), resultOf(machine.Witness, result.Reachable), resultOf(machine.LeadsTo, result.Holds),
 		}}, 0},
-		"invariant":        {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{witness, deadlock, step, invariant}, Incomplete: "x"}, 12},
-		"step invariant":   {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{deadlock, lasso, step}}, 12},
-		"deadlock":         {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{lasso, deadlock}}, 11},
-		"liveness":         {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{witness, lasso}}, 13},
-		"witness":          {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{open, witness}}, 10},
-		"fault":            {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{invariant}, FaultTrace: &machine.Trace{}}, 14},
-		"no initial state": {machine.Run{Incomplete: "no initial state", Results: []machine.Result{open}}, 10},
-		"incomplete":       {machine.Run{Counts: machine.Counts{Distinct: 1}, Incomplete: "x"}, 20},
-		"undecided":        {machine.Run{Counts: machine.Counts{Distinct: 1}, Results: []machine.Result{open}}, 20},
+		"invariant":        {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{witness, deadlock, step, invariant}, Incomplete: "x"}, 12},
+		"step invariant":   {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{deadlock, lasso, step}}, 12},
+		"deadlock":         {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{lasso, deadlock}}, 11},
+		"liveness":         {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{witness, lasso}}, 13},
+		"witness":          {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{open, witness}}, 10},
+		"fault":            {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{invariant}, FaultTrace: &result.Trace{}}, 14},
+		"no initial state": {result.Run{Incomplete: "no initial state", Results: []result.Result{open}}, 10},
+		"incomplete":       {result.Run{Counts: result.Counts{Distinct: 1}, Incomplete: "x"}, 20},
+		"undecided":        {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{open}}, 20},
 	} {
 		if got := outcomeOf(&c.run).code(); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)

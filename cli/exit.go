@@ -7,6 +7,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // outcome is what a command has found. If several apply, the greatest one counts.
@@ -56,7 +57,7 @@ const (
 )
 
 // endOf returns the outcome of a search apart from its verdicts.
-func endOf(r *machine.Run) outcome {
+func endOf(r *result.Run) outcome {
 	switch {
 	case r.Crash != "":
 		return crashed
@@ -79,15 +80,15 @@ var violations = map[machine.Scope]outcome{
 
 // outcomeOf returns the outcome of a search and its obligations. It is asExpected only if the run has
 // passed; all else merely chooses among the other exit codes.
-func outcomeOf(r *machine.Run) outcome {
+func outcomeOf(r *result.Run) outcome {
 	if r.Passed() {
 		return asExpected
 	}
 	worst := max(incomplete, endOf(r))
 	for _, res := range r.Results {
 		switch {
-		case res.Status() != machine.Failed:
-		case res.Verdict == machine.Unreachable:
+		case res.Status() != result.Failed:
+		case res.Verdict == result.Unreachable:
 			worst = max(worst, unreachable)
 		default:
 			worst = max(worst, violations[res.Kind.Scope()])

@@ -6,22 +6,23 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 func TestOutcomeOf(t *testing.T) {
-	holds := []machine.Result{{Verdict: machine.Holds}}
-	failed := func(kind machine.Kind) machine.Result { return machine.Result{Kind: kind, Verdict: machine.Violated} }
-	for want, runs := range map[outcome][]machine.Run{
+	holds := []result.Result{{Verdict: result.Holds}}
+	failed := func(kind machine.Kind) result.Result { return result.Result{Kind: kind, Verdict: result.Violated} }
+	for want, runs := range map[outcome][]result.Run{
 		asExpected:       {{Results: holds}},
-		incomplete:       {{}, {Results: holds, Incomplete: "limit"}, {Results: []machine.Result{{Verdict: machine.Incomplete}}}},
+		incomplete:       {{}, {Results: holds, Incomplete: "limit"}, {Results: []result.Result{{Verdict: result.Incomplete}}}},
 		noInitialState:   {{Results: holds, Incomplete: checker.NoInitialState}},
-		unreachable:      {{Results: []machine.Result{{Kind: machine.Witness, Verdict: machine.Unreachable}}}},
-		temporalViolated: {{Results: []machine.Result{failed(machine.Leads), {Kind: machine.Invariant, Verdict: machine.Violated, Gap: "known"}}}},
-		deadlock:         {{Results: []machine.Result{failed(machine.Leads), failed(machine.NoDeadlock)}, Incomplete: "limit"}},
-		stepViolated:     {{Results: []machine.Result{failed(machine.StepInvariant), failed(machine.NoDeadlock)}}},
-		violated:         {{Results: []machine.Result{failed(machine.Invariant)}}},
-		specError:        {{Results: holds, FaultTrace: &machine.Trace{}}},
-		stepHangs:        {{Results: holds, FaultTrace: &machine.Trace{}, Incomplete: checker.StepDoesNotReturn}},
+		unreachable:      {{Results: []result.Result{{Kind: machine.Witness, Verdict: result.Unreachable}}}},
+		temporalViolated: {{Results: []result.Result{failed(machine.LeadsTo), {Kind: machine.Invariant, Verdict: result.Violated, Gap: "known"}}}},
+		deadlock:         {{Results: []result.Result{failed(machine.LeadsTo), failed(machine.NoDeadlock)}, Incomplete: "limit"}},
+		stepViolated:     {{Results: []result.Result{failed(machine.StepInvariant), failed(machine.NoDeadlock)}}},
+		violated:         {{Results: []result.Result{failed(machine.Invariant)}}},
+		specError:        {{Results: holds, FaultTrace: &result.Trace{}}},
+		stepHangs:        {{Results: holds, FaultTrace: &result.Trace{}, Incomplete: checker.StepDoesNotReturn}},
 		crashed:          {{Results: holds, Crash: "crash"}},
 	} {
 		for _, r := range runs {
@@ -30,7 +31,7 @@ func TestOutcomeOf(t *testing.T) {
 			}
 		}
 	}
-	if got := endOf(&machine.Run{Incomplete: "limit"}); got != incomplete {
+	if got := endOf(&result.Run{Incomplete: "limit"}); got != incomplete {
 		t.Errorf("a search that has ended early: got %q", outcomes[got].text)
 	}
 	spec, file := &machine.SpecError{Err: errors.New("spec")}, ioError{errors.New("file")}

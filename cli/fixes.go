@@ -12,6 +12,7 @@ import (
 	"mc/checker"
 	"mc/internal/explore"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/traces"
 )
 
@@ -106,7 +107,7 @@ func compareFixes(s *searcher, scenarios []target) error {
 }
 
 // search returns the run of a job. If that has not ended normally, it reports why and returns nil.
-func (f *fixSearch) search(j *job) *machine.Run {
+func (f *fixSearch) search(j *job) *result.Run {
 	run := f.result(j)
 	if run == nil {
 		run = j.unsearched(context.Cause(f.ctx))
@@ -178,10 +179,10 @@ func (f *fixSearch) repairs(fixes []string) (bool, error) {
 			return false, nil
 		}
 		f.remember(i, run)
-		removed := slices.ContainsFunc(f.scenarios[i].machine.NewRun(f.scenarios[i].indices()).Results, func(r machine.Result) bool {
+		removed := slices.ContainsFunc(result.NewRun(f.scenarios[i].machine, f.scenarios[i].indices()).Results, func(r result.Result) bool {
 			return run.Result(r.Property) == nil && r.Kind != machine.NoDeadlock
 		})
-		if !run.Passed() || run.Has(machine.KnownGap) || removed {
+		if !run.Passed() || run.Has(result.KnownGap) || removed {
 			return false, nil
 		}
 		if run.Cut > 0 {
@@ -192,10 +193,10 @@ func (f *fixSearch) repairs(fixes []string) (bool, error) {
 }
 
 // remember keeps the counterexamples of a search in a scenario.
-func (f *fixSearch) remember(scenario int, run *machine.Run) {
+func (f *fixSearch) remember(scenario int, run *result.Run) {
 	for _, res := range run.Results {
-		if res.Verdict == machine.Violated && res.Trace != nil {
-			steps := each(res.Trace.Steps[1:], func(s machine.TraceStep) machine.Instance { return s.Instance })
+		if res.Verdict == result.Violated && res.Trace != nil {
+			steps := each(res.Trace.Steps[1:], func(s result.TraceStep) machine.Instance { return s.Instance })
 			f.refutations = append(f.refutations, refutation{scenario, res.Property, res.Behaviour.States[0], steps, res.Behaviour.Loop})
 		}
 	}
@@ -207,18 +208,18 @@ func (r *refutation) refutes(m *machine.Machine) bool {
 	if property < 0 || m.Properties[property].Question || len(m.Init) == 0 || len(r.initial) != m.StateBytes {
 		return false
 	}
-	b, misfit := m.Take(r.initial, r.steps)
+	b, misfit := m.Follow(r.initial, r.steps)
 	if misfit != nil {
 		return false
 	}
-	judge := m.NewJudge(nil)
+	judge := m.NewEvaluator(nil)
 	for _, state := range b.States[:b.Steps()] { // a search does not go beyond the bound
 		if within, _ := judge.Within(state); !within {
 			return false
 		}
 	}
 	b.Loop = r.loop
-	return m.Shows(b, machine.Goal{Property: property}) == nil
+	return m.Verify(b, machine.Goal{Property: property}) == nil
 }
 
 // printMinimal prints the minimal sets, each as a value of --fix, and where they were checked.
@@ -267,7 +268,7 @@ func effects(without, with []*job) (lines []string) {
 	const repairs, partly, breaks = "✓ repairs ", "! repairs only in some scenarios ", "✗ violates "
 	changed, listed := map[string][]string{}, []string(nil)
 	for _, j := range without {
-		listed = appendNew(listed, each(j.run.Results, func(r machine.Result) string { return r.Property })...)
+		listed = appendNew(listed, each(j.run.Results, func(r result.Result) string { return r.Property })...)
 	}
 	for _, property := range listed {
 		repaired, open, broken, name := false, false, false, property

@@ -8,7 +8,9 @@ import (
 	"io"
 	"slices"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/stategraph"
 	"mc/traces"
 )
@@ -37,11 +39,11 @@ var graphFormat = traces.Format{
 }
 
 // graphed returns the first violated safety property, if possible no known gap, or else the first property.
-func graphed(runs []machine.Run) (run *machine.Run, property string) {
-	for _, status := range []machine.Status{machine.Failed, machine.KnownGap} {
+func graphed(runs []result.Run) (run *result.Run, property string) {
+	for _, status := range []result.Status{result.Failed, result.KnownGap} {
 		for i := range runs {
 			for _, r := range runs[i].Results {
-				if r.Status() == status && r.Verdict == machine.Violated && !r.Kind.Temporal() {
+				if r.Status() == status && r.Verdict == result.Violated && !r.Kind.Temporal() {
 					return &runs[i], r.Property
 				}
 			}
@@ -53,7 +55,7 @@ func graphed(runs []machine.Run) (run *machine.Run, property string) {
 // stateGraph returns a graph that marks the violations of a property.
 func stateGraph(m *machine.Machine, property int) (*traces.StateGraph, error) {
 	phase := func(state []byte) (rows []machine.Row) {
-		for _, r := range m.Picture(state) {
+		for _, r := range describe.Picture(m, state) {
 			r.Boxes = slices.DeleteFunc(r.Boxes, func(b machine.Box) bool { return b.Column > 0 })
 			if r.Phase && len(r.Boxes) > 0 {
 				rows = append(rows, r)
@@ -73,11 +75,11 @@ func stateGraph(m *machine.Machine, property int) (*traces.StateGraph, error) {
 		return nil, err
 	}
 	p := &m.Properties[property]
-	g := &traces.StateGraph{Spec: m.Name, Config: m.Config, Violation: cmp.Or(p.Means(machine.Violated), p.Name+" is violated"), States: space.States}
+	g := &traces.StateGraph{Spec: m.Name, Config: m.Config, Violation: cmp.Or(result.Meaning(p, result.Violated), p.Name+" is violated"), States: space.States}
 	for _, n := range space.Nodes {
 		node := traces.StateNode{Rows: phase(n.State), States: n.States, Initial: n.Initial, Cut: n.Cut, Violates: len(n.Shows) > 0 || n.Deadlock && p.Kind == machine.NoDeadlock}
 		if !merged {
-			node.Rows = m.Trace(&machine.Behaviour{States: [][]byte{n.State}, Loop: -1}).Pictures()[0]
+			node.Rows = describe.Pictures(describe.Trace(m, &machine.Behaviour{States: [][]byte{n.State}, Loop: -1}))[0]
 		}
 		g.Nodes = append(g.Nodes, node)
 	}

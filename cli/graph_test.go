@@ -20,7 +20,7 @@ func TestStateGraph(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			g, err := stateGraph(m, m.Asked(nil)[0])
+			g, err := stateGraph(m, m.Requested(nil)[0])
 			if err != nil {
 				t.Fatal(err)
 			}

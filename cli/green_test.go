@@ -15,6 +15,7 @@ import (
 
 	"mc/internal/explore"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
 	"mc/model/story"
@@ -132,7 +133,7 @@ func (x *greenTrial) run() (code int, printed string) {
 		return code, printed
 	}
 	failures, cut := 0, false
-	var results []machine.Result
+	var results []result.Result
 	for _, run := range d.Runs {
 		failures += x.compare(&run)
 		results, cut = append(results, run.Results...), cut || len(x.graphs[run.Spec].cut) > 0
@@ -154,7 +155,7 @@ func (x *greenTrial) run() (code int, printed string) {
 }
 
 // compare compares a run with the reference, and returns how many of the reference's failures count.
-func (x *greenTrial) compare(run *machine.Run) (failures int) {
+func (x *greenTrial) compare(run *result.Run) (failures int) {
 	g := x.graphs[run.Spec]
 	obligations := append(slices.Clone(g.properties), claimed{name: "NoDeadlock", kind: machine.NoDeadlock})
 	obligations = slices.DeleteFunc(obligations, func(c claimed) bool { return x.named != nil && !slices.Contains(x.named, c.name) })
@@ -171,14 +172,14 @@ func (x *greenTrial) compare(run *machine.Run) (failures int) {
 		switch {
 		case res == nil:
 			x.Errorf("%s: %s has no result", run.Spec, c.name)
-		case res.Verdict == machine.Incomplete:
+		case res.Verdict == result.Incomplete:
 			if res.Reason == "" {
 				x.Errorf("%s: %s is incomplete without a reason", run.Spec, c.name)
 			}
 		case res.Fails() && c.kind.Temporal() && len(g.cut) > 0: // a behaviour may stop in a state that was cut
-		case res.Fails() != fails, fails && known != (res.Status() == machine.KnownGap), vacuous && !res.Vacuous:
+		case res.Fails() != fails, fails && known != (res.Status() == result.KnownGap), vacuous && !res.Vacuous:
 			x.Errorf("%s: %s: got %s, %s; want fails=%v known=%v vacuous=%v", run.Spec, c.name, res.Verdict, res.Status(), fails, known, vacuous)
-		case res.Verdict == machine.Holds && (res.Bound > 0) != (len(g.cut) > 0):
+		case res.Verdict == result.Holds && (res.Bound > 0) != (len(g.cut) > 0):
 			x.Errorf("%s: %s holds with %d states cut, want %d", run.Spec, c.name, res.Bound, len(g.cut))
 		}
 	}
@@ -186,7 +187,7 @@ func (x *greenTrial) compare(run *machine.Run) (failures int) {
 }
 
 // compareFormats checks that all formats show the results of the JSON file.
-func (x *greenTrial) compareFormats(code int, printed string, results []machine.Result) {
+func (x *greenTrial) compareFormats(code int, printed string, results []result.Result) {
 	var junit struct {
 		Cases []struct {
 			Name    string    `xml:"name,attr"`
@@ -198,7 +199,7 @@ func (x *greenTrial) compareFormats(code int, printed string, results []machine.
 	if err := xml.Unmarshal([]byte(x.read("junit")), &junit); err != nil {
 		x.Error(err)
 	}
-	red, at, has := false, 0, map[machine.Status]bool{}
+	red, at, has := false, 0, map[result.Status]bool{}
 	for _, c := range junit.Cases {
 		red = red || c.Failure != nil || c.Error != nil
 		if at == len(results) || c.Name != results[at].Property {
@@ -206,7 +207,7 @@ func (x *greenTrial) compareFormats(code int, printed string, results []machine.
 		}
 		status := results[at].Status()
 		plain := c.Failure == nil && c.Error == nil && c.Skipped == nil
-		if plain != (status == machine.Passed) || (c.Failure != nil) != (status == machine.Failed) {
+		if plain != (status == result.Passed) || (c.Failure != nil) != (status == result.Failed) {
 			x.Errorf("JUnit: got %+v, want %s", c, status)
 		}
 		has[status] = true
@@ -215,7 +216,7 @@ func (x *greenTrial) compareFormats(code int, printed string, results []machine.
 	if at < len(results) || red != (code != 0) {
 		x.Errorf("JUnit: got %d of %d results, red=%v, with exit code %d", at, len(results), red, code)
 	}
-	if code == 0 && (has[machine.Failed] || has[machine.Undecided]) {
+	if code == 0 && (has[result.Failed] || has[result.Undecided]) {
 		x.Errorf("got exit code 0 with the statuses %v", has)
 	}
 	verdicts := x.read("verdicts")
@@ -227,8 +228,8 @@ func (x *greenTrial) compareFormats(code int, printed string, results []machine.
 	texts := map[string]string{"text": printed, "verdicts": verdicts, "markdown": x.read("markdown"), "jira": x.read("jira"), "github": x.read("github")}
 	for format, text := range texts {
 		text = strings.Join(strings.Fields(text), " ")
-		if strings.Contains(text, "vacuous") != has[machine.Vacuous] {
-			x.Errorf("%s: want vacuous=%v in %s", format, has[machine.Vacuous], text)
+		if strings.Contains(text, "vacuous") != has[result.Vacuous] {
+			x.Errorf("%s: want vacuous=%v in %s", format, has[result.Vacuous], text)
 		}
 		if says := strings.Contains(text, "incomplete"); code == 0 && says || code == incomplete.code() && !says {
 			x.Errorf("%s: got incomplete=%v with exit code %d in %s", format, says, code, text)

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"unicode"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/traces"
 )
 
@@ -185,7 +185,7 @@ func fileName(parts ...string) string {
 // draw writes behaviours to an output whose format draws them.
 func (c *check) draw(o output, shown ...traces.Behaviour) error {
 	return c.emit(o, func(b *bytes.Buffer) error {
-		b.WriteString(o.Behaviour(each(shown, func(b traces.Behaviour) *machine.Trace { return b.Trace })...))
+		b.WriteString(o.Behaviour(each(shown, func(b traces.Behaviour) *result.Trace { return b.Trace })...))
 		return nil
 	})
 }

@@ -55,10 +55,10 @@ func newRandomSpec(r *rand.Rand) *randomSpec {
 	for i := range 2 + r.IntN(3) {
 		x.rules = append(x.rules, x.newRule(r, fmt.Sprint("A", i)))
 	}
-	kinds := []machine.Kind{machine.Invariant, machine.StepInvariant, machine.Witness, machine.Leads, machine.Recurrent, machine.Stable}
+	kinds := []machine.Kind{machine.Invariant, machine.StepInvariant, machine.Witness, machine.LeadsTo, machine.AlwaysEventually, machine.EventuallyAlways}
 	for i := range r.IntN(4) {
 		c := claimed{name: fmt.Sprint("P", i), kind: kinds[r.IntN(len(kinds))], p: x.newPredicate(r, 0.93)}
-		if c.kind == machine.Leads || c.kind == machine.StepInvariant || c.kind == machine.Invariant && r.IntN(2) == 0 {
+		if c.kind == machine.LeadsTo || c.kind == machine.StepInvariant || c.kind == machine.Invariant && r.IntN(2) == 0 {
 			c.p, c.q = x.newPredicate(r, 0.15), x.newPredicate(r, 0.8)
 		}
 		if c.kind == machine.Witness {
@@ -156,11 +156,11 @@ func (c claimed) property() model.Property[club] {
 		return model.Reachable(c.name, c.p)
 	case c.kind == machine.StepInvariant:
 		return model.EveryStep(c.name, func(s, t *club) bool { return !c.p(s) || c.q(t) })
-	case c.kind == machine.Leads:
+	case c.kind == machine.LeadsTo:
 		return model.LeadsTo(c.name, c.p, c.q)
-	case c.kind == machine.Recurrent:
+	case c.kind == machine.AlwaysEventually:
 		return model.AlwaysEventually(c.name, c.p)
-	case c.kind == machine.Stable:
+	case c.kind == machine.EventuallyAlways:
 		return model.EventuallyAlways(c.name, c.p)
 	case c.q != nil:
 		return model.Implies(c.name, c.p, c.q)
@@ -264,12 +264,12 @@ func (g *reference) fails(c claimed) bool {
 		return len(subset(subset(inside, c.p), func(s *club) bool {
 			return slices.ContainsFunc(g.next[*s], func(t transition) bool { return !c.q(&t.to) })
 		})) > 0
-	case machine.Leads:
+	case machine.LeadsTo:
 		waiting := subset(inside, not(c.q))
 		return g.hasFairLoop(g.reach(subset(waiting, c.p), waiting), anywhere)
-	case machine.Recurrent:
+	case machine.AlwaysEventually:
 		return g.hasFairLoop(subset(inside, not(c.p)), anywhere)
-	case machine.Stable:
+	case machine.EventuallyAlways:
 		return g.hasFairLoop(inside, not(c.p))
 	}
 	if c.q != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/checker"
-	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/supervise"
 	"mc/model"
 )
@@ -57,7 +57,7 @@ func (s *searcher) start(jobs []*job) {
 }
 
 // result returns the result of a job, and prints its progress.
-func (s *searcher) result(j *job) *machine.Run {
+func (s *searcher) result(j *job) *result.Run {
 	p := newProgress(j.target, s.err)
 	if !s.quiet {
 		j.progress = func(now checker.Progress) {
@@ -118,7 +118,7 @@ type job struct {
 	progress func(checker.Progress) // may be nil
 
 	tried chan struct{} // closed when startAll is done with the job; nil if it does not try it
-	run   *machine.Run  // the result
+	run   *result.Run   // the result
 }
 
 // verdictsOnly returns a job that finds no behaviours and statistics.
@@ -130,7 +130,7 @@ func (s *searcher) verdictsOnly(t target) *job {
 
 // result returns the result of the search, and runs it unless there is one. It returns nil if ctx
 // has ended before.
-func (j *job) result(ctx context.Context) *machine.Run {
+func (j *job) result(ctx context.Context) *result.Run {
 	if j.tried != nil {
 		<-j.tried
 	}
@@ -144,10 +144,10 @@ func (j *job) result(ctx context.Context) *machine.Run {
 
 // guarded runs the search. A panic of mc becomes a result, so that it does not affect other searches.
 // So does a call of runtime.Goexit by a method String of the spec.
-func (j *job) guarded(ctx context.Context, o checker.Options) *machine.Run {
+func (j *job) guarded(ctx context.Context, o checker.Options) *result.Run {
 	o.Properties, o.OtherMemory = j.indices(), min(processBytes, o.MaxMemory/3)
-	obligations := j.machine.NewRun(o.Properties)
-	r, done := j.machine.NewRun(o.Properties), make(chan struct{})
+	obligations := result.NewRun(j.machine, o.Properties)
+	r, done := result.NewRun(j.machine, o.Properties), make(chan struct{})
 	r.Crash = "the spec ended its goroutine while its trace was written"
 	go func() {
 		defer func() {
@@ -165,16 +165,16 @@ func (j *job) guarded(ctx context.Context, o checker.Options) *machine.Run {
 }
 
 // unsearched returns the run of a job that was never started.
-func (j *job) unsearched(why error) *machine.Run {
-	r := j.machine.NewRun(j.indices())
+func (j *job) unsearched(why error) *result.Run {
+	r := result.NewRun(j.machine, j.indices())
 	r.Bug, r.Location, r.Incomplete = j.entry.Bug, j.entry.Location(), fmt.Sprint("not searched: ", why)
 	return r
 }
 
-func (j *job) search(ctx context.Context, o checker.Options) *machine.Run {
+func (j *job) search(ctx context.Context, o checker.Options) *result.Run {
 	r, err := checker.Check(ctx, j.machine, o)
 	if err != nil {
-		r = j.machine.NewRun(o.Properties)
+		r = result.NewRun(j.machine, o.Properties)
 		r.Incomplete = err.Error()
 	}
 	if o.Checkpoint != "" && r.Fault != nil && r.Fault.Fault.Set != "" { // without a checkpoint, the search would begin again

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/model"
 	"mc/model/story"
@@ -56,7 +57,7 @@ condition, property and claim, and explains the terms.`,
 // only if they are few.
 func (p page) overview(e *model.Entry, m *machine.Machine) {
 	p.text(0, titleOf(e)+": "+e.Doc)
-	if lead, _, _ := strings.Cut(machine.CommentsIn(e.Source).Story, "\n\n"); lead != "" {
+	if lead, _, _ := strings.Cut(describe.CommentsIn(e.Source).Story, "\n\n"); lead != "" {
 		fmt.Fprintln(p.w)
 		p.text(0, lead)
 	}
@@ -154,7 +155,7 @@ func bug(e *model.Entry) string {
 // spec describes a spec in its first configuration. It leaves out empty sections.
 func (p page) spec(e *model.Entry, m *machine.Machine) {
 	p.item(0, len(e.Name)+2, e.Name, bug(e)+e.Doc)
-	about := machine.CommentsIn(e.Source)
+	about := describe.CommentsIn(e.Source)
 	if about.Story != "" {
 		fmt.Fprintln(p.w)
 		p.text(0, about.Story)
@@ -215,7 +216,7 @@ func (p page) section(title string, items section) {
 }
 
 // fieldsOf lists the commented fields of the state.
-func fieldsOf(m *machine.Machine, about *machine.Comments) (list section) {
+func fieldsOf(m *machine.Machine, about *describe.Comments) (list section) {
 	index := regexp.MustCompile(`\[[^\]]*\]`) // of an array element
 	origins, listed := m.FieldOrigins(), map[string]bool{}
 	for _, name := range m.FieldNames() {
@@ -239,8 +240,8 @@ func actionsOf(m *machine.Machine) (list section) {
 		if act.Excluded {
 			excluded = strings.TrimSuffix("excluded by the settings of scenario "+m.Config.Scenario, " of scenario ")
 		}
-		if len(act.Guard) > 0 {
-			guard = "when " + strings.Join(act.Guard, "; ")
+		if len(act.Conjuncts) > 0 {
+			guard = "when " + strings.Join(act.Conjuncts, "; ")
 		}
 		list.add(act.Name, act.Doc, strings.TrimSuffix(params, ";"), guard, excluded)
 	}

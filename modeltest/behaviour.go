@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"mc/internal/conform"
+	"mc/internal/describe"
 	"mc/internal/machine"
 )
 
@@ -80,10 +81,10 @@ func (r *reading) equal(other snapshot) bool {
 	return string(r.state) == string(other.(*reading).state)
 }
 
-func (r *reading) Differences(state []byte) []machine.Difference {
-	all := machine.Differences(r.m.Fields(r.viewed(state)), r.m.Fields(r.state))
+func (r *reading) Differences(state []byte) []describe.Difference {
+	all := describe.Differences(describe.Fields(r.m, r.viewed(state)), describe.Fields(r.m, r.state))
 	if len(all) == 0 && !r.Fits(state) {
-		all = append(all, machine.Difference{Name: "a field that is not shown", Want: "another value", Got: "one value"})
+		all = append(all, describe.Difference{Name: "a field that is not shown", Want: "another value", Got: "one value"})
 	}
 	return all
 }

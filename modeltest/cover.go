@@ -103,7 +103,7 @@ func (d *driver) explore() *space {
 		s.most = 5
 	}
 	w := d.m.Only(func(action string) bool { return !slices.Contains(d.skip, action) }).NewWorker()
-	for v := range w.Reach(s.states) {
+	for v := range w.Search(s.states) {
 		if v.Fault != nil {
 			d.t.Fatal(v.Fault)
 		}

@@ -73,7 +73,7 @@ func TestLate(t *testing.T) {
 		d := a.newDriver(t, bufferEntry)
 		d.bubble, d.glance, d.pauses = bubbleOf(), time.Minute, time.Hour
 		put, flush, count := machine.Instance{Action: "Put"}, machine.Instance{Action: "Flush"}, machine.Instance{Action: "Count"}
-		early, misfit := d.m.Take(d.m.Init[0], []machine.Instance{put, flush, count, put, flush})
+		early, misfit := d.m.Follow(d.m.Init[0], []machine.Instance{put, flush, count, put, flush})
 		if misfit != nil {
 			t.Fatal(misfit)
 		}

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 
 	"mc/internal/conform"
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/traces"
 )
@@ -89,7 +90,7 @@ func (r *trial) report(f *fault) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s\n\n", f.what)
 	b := r.allowed.Behaviour()
-	if err := traces.Noted(&text, r.m.Trace(b), make([][]string, b.Steps()), traces.TextOptions{}); err != nil {
+	if err := traces.Noted(&text, describe.Trace(r.m, b), make([][]string, b.Steps()), traces.TextOptions{}); err != nil {
 		return err.Error()
 	}
 	if len(f.answers) > 0 {

@@ -21,6 +21,7 @@ import (
 	"mc/checker"
 	"mc/internal/conform"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/vet"
 	"mc/model"
 	"mc/traces"
@@ -63,14 +64,14 @@ func Holds(t testing.TB, e *model.Entry, on machine.Selection, properties ...str
 		t.Errorf("%s has no property", e.Name)
 	case !r.Passed():
 		t.Error(report(r))
-	case r.Has(machine.Vacuous) || r.Cut > 0:
+	case r.Has(result.Vacuous) || r.Cut > 0:
 		t.Log(report(r))
 	}
 }
 
 // Search searches a spec like Holds and returns the result, whatever the verdicts are. It fails the
 // test only if the spec has a fault.
-func Search(t testing.TB, e *model.Entry, on machine.Selection, properties ...string) *machine.Run {
+func Search(t testing.TB, e *model.Entry, on machine.Selection, properties ...string) *result.Run {
 	t.Helper()
 	m := machineOf(t, e, on)
 	o := checker.Options{Traces: true}
@@ -82,7 +83,7 @@ func Search(t testing.TB, e *model.Entry, on machine.Selection, properties ...st
 			o.Properties = append(o.Properties, m.Property(member))
 		}
 	}
-	r := m.NewRun(o.Properties)
+	r := result.NewRun(m, o.Properties)
 	found, err := checker.Check(t.Context(), m, o)
 	if err != nil {
 		t.Fatal(err)
@@ -96,9 +97,9 @@ func Search(t testing.TB, e *model.Entry, on machine.Selection, properties ...st
 }
 
 // report returns the output of mc check.
-func report(r *machine.Run) string {
+func report(r *result.Run) string {
 	var text strings.Builder
-	if err := traces.Report(&text, []machine.Run{*r}, &traces.Choice{}); err != nil {
+	if err := traces.Report(&text, []result.Run{*r}, &traces.Choice{}); err != nil {
 		return err.Error()
 	}
 	return text.String()

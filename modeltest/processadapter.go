@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mc/internal/conform"
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/model"
 )
@@ -198,13 +199,13 @@ var _ conform.Reading = (*namedFields)(nil)
 
 func (f *namedFields) Fits(state []byte) bool { return len(f.Differences(state)) == 0 }
 
-func (f *namedFields) Differences(state []byte) (all []machine.Difference) {
+func (f *namedFields) Differences(state []byte) (all []describe.Difference) {
 	for name, want := range f.expected(state) {
 		if got, has := f.got[name]; !has || got != want {
-			all = append(all, machine.Difference{Name: name, Want: want, Got: got, NoGot: !has})
+			all = append(all, describe.Difference{Name: name, Want: want, Got: got, NoGot: !has})
 		}
 	}
-	slices.SortFunc(all, func(a, b machine.Difference) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(all, func(a, b describe.Difference) int { return cmp.Compare(a.Name, b.Name) })
 	return all
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mc/internal/conform"
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/vet"
 	"mc/traces"
@@ -41,7 +42,7 @@ func (d *driver) explanation(x shrunk) string {
 		}
 		reason = nil
 	}
-	if err := traces.Noted(&text, d.m.Trace(known), notes, traces.TextOptions{}); err != nil {
+	if err := traces.Noted(&text, describe.Trace(d.m, known), notes, traces.TextOptions{}); err != nil {
 		return err.Error()
 	}
 	section := func(lines ...string) {
@@ -75,10 +76,10 @@ func (x *shrunk) pictures(known *machine.Behaviour) []string {
 		return nil
 	}
 	r, inGo := x.last().state.(*reading)
-	if !inGo || x.m.PictureError(r.state) != nil {
+	if !inGo || describe.PictureError(x.m, r.state) != nil {
 		return nil
 	}
-	system, spec := x.m.Picture(r.state), x.m.Picture(x.viewed(known.States[known.Steps()]))
+	system, spec := describe.Picture(x.m, r.state), describe.Picture(x.m, x.viewed(known.States[known.Steps()]))
 	return traces.Compared(system, spec, x.view == nil)
 }
 
@@ -106,7 +107,7 @@ func (x *shrunk) explain() (known *machine.Behaviour, reason, hints []string) {
 		return known, nil, nil // the last step was completed
 	}
 	next, blocked, fault := x.m.NewWorker().Step(known.States[known.Steps()], x.steps[n-1])
-	if blocked == "" && fault == nil {
+	if blocked == nil && fault == nil {
 		known.Labels, known.States = append(known.Labels, x.steps[n-1]), append(known.States, slices.Clone(next))
 		reason = []string{string(x.failure.kind)}
 	}
@@ -126,7 +127,7 @@ func (d *driver) either(state []byte, steps []machine.Label) string {
 func (x *shrunk) late(b *machine.Behaviour) *machine.Behaviour {
 	for n := b.Steps() - 1; n > 0; n-- {
 		for i := n - 1; i < b.Steps()-1 && !x.performs(b.Labels[i]); i++ {
-			swapped, misfit := x.m.Take(b.States[i], []machine.Instance{x.m.Instance(b.States[i+1], b.Labels[i+1]), x.m.Instance(b.States[i], b.Labels[i])})
+			swapped, misfit := x.m.Follow(b.States[i], []machine.Instance{x.m.Instance(b.States[i+1], b.Labels[i+1]), x.m.Instance(b.States[i], b.Labels[i])})
 			c := machine.Behaviour{States: slices.Clone(b.States), Labels: slices.Clone(b.Labels), Loop: -1}
 			copy(c.States[i:], swapped.States)
 			copy(c.Labels[i:], swapped.Labels)

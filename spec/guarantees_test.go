@@ -8,6 +8,7 @@ import (
 	"mc/checker"
 	"mc/internal/checkertest"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/vet"
 	"mc/model"
 	"mc/model/story"
@@ -21,7 +22,7 @@ func TestSameGuarantees(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, p := range m.Asked(nil) {
+		for _, p := range m.Requested(nil) {
 			names = append(names, m.Properties[p].Name)
 		}
 		return names
@@ -70,7 +71,7 @@ func TestGaps(t *testing.T) {
 				continue // too large
 			}
 			for _, res := range r.Results {
-				violated := res.Verdict != machine.Holds && res.Verdict != machine.Reached
+				violated := res.Verdict != result.Holds && res.Verdict != result.Reachable
 				listed := slices.ContainsFunc(e.Gaps, func(g story.Gap) bool {
 					return g.Property == res.Property && (g.Scenarios == nil && s.Default || slices.Contains(g.Scenarios, s.Name))
 				})

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/modeltest"
 	"mc/modeltest/record"
@@ -23,7 +24,7 @@ func TestRecordings(t *testing.T) {
 			var file bytes.Buffer
 			events := record.NewWriter(&file)
 			r := rand.New(rand.NewPCG(1, 1))
-			j, state := m.NewJudge(nil), m.Init[0]
+			j, state := m.NewEvaluator(nil), m.Init[0]
 			for range 300 {
 				if within, fault := j.Within(state); !within || fault != nil {
 					break
@@ -42,7 +43,7 @@ func TestRecordings(t *testing.T) {
 				for _, a := range in.Args {
 					event.Args[a.Name] = a.Value
 				}
-				for _, f := range m.Fields(state)[:len(m.FieldNames())] {
+				for _, f := range describe.Fields(m, state)[:len(m.FieldNames())] {
 					if r.IntN(4) == 0 {
 						event.State[f.Name] = f.Value
 					}

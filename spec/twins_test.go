@@ -7,6 +7,7 @@ import (
 	"mc/checker"
 	"mc/internal/checkertest"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model/story"
 )
@@ -83,23 +84,23 @@ func TestQuestions(t *testing.T) {
 	for _, c := range []struct {
 		spec, property string
 		set            story.Settings
-		want           machine.Verdict
+		want           result.Verdict
 	}{
-		{"paxos-commit", "NonBlocking", nil, machine.Holds},
-		{"paxos-commit", "NonBlocking", story.Settings{"ballots": 0}, machine.Violated},
-		{"paxos-commit", "NonBlocking", story.Settings{"rms": 2, "acceptors": 1}, machine.Holds},
-		{"paxos-commit", "DecisionReachesAll", story.Settings{"rms": 2, "acceptors": 1}, machine.Holds},
-		{"peterson", "EachLevelHoldsOneBack", story.Settings{"procs": 4}, machine.Holds},
-		{"peterson", "NoStarvation", story.Settings{"procs": 2}, machine.Holds},
-		{"peterson", "NoStarvation", story.Settings{"procs": 4}, machine.Holds},
-		{"election", "Elected", story.Settings{"procs": 5}, machine.Holds},
-		{"election", "Settled", story.Settings{"procs": 5}, machine.Holds},
-		{"readers-writers", "Writes-0", story.Settings{"overtake": true}, machine.Violated},
-		{"broadcast", "Unforged", story.Settings{"faulty": 2}, machine.Violated},
-		{"broadcast", "Relay", story.Settings{"faulty": 2}, machine.Violated},
-		{"broadcast", "Unforged", story.Settings{"procs": 3}, machine.Violated},
-		{"chandy-lamport", "Possible", story.Settings{"ordered": false}, machine.Violated},
-		{"chandy-lamport", "Complete", story.Settings{"ordered": false}, machine.Violated},
+		{"paxos-commit", "NonBlocking", nil, result.Holds},
+		{"paxos-commit", "NonBlocking", story.Settings{"ballots": 0}, result.Violated},
+		{"paxos-commit", "NonBlocking", story.Settings{"rms": 2, "acceptors": 1}, result.Holds},
+		{"paxos-commit", "DecisionReachesAll", story.Settings{"rms": 2, "acceptors": 1}, result.Holds},
+		{"peterson", "EachLevelHoldsOneBack", story.Settings{"procs": 4}, result.Holds},
+		{"peterson", "NoStarvation", story.Settings{"procs": 2}, result.Holds},
+		{"peterson", "NoStarvation", story.Settings{"procs": 4}, result.Holds},
+		{"election", "Elected", story.Settings{"procs": 5}, result.Holds},
+		{"election", "Settled", story.Settings{"procs": 5}, result.Holds},
+		{"readers-writers", "Writes-0", story.Settings{"overtake": true}, result.Violated},
+		{"broadcast", "Unforged", story.Settings{"faulty": 2}, result.Violated},
+		{"broadcast", "Relay", story.Settings{"faulty": 2}, result.Violated},
+		{"broadcast", "Unforged", story.Settings{"procs": 3}, result.Violated},
+		{"chandy-lamport", "Possible", story.Settings{"ordered": false}, result.Violated},
+		{"chandy-lamport", "Complete", story.Settings{"ordered": false}, result.Violated},
 	} {
 		t.Run(fmt.Sprint(c.property, c.set), func(t *testing.T) {
 			m := machineOf(t, c.spec, c.set)
@@ -141,7 +142,7 @@ func searched(t *testing.T, name string, set story.Settings) graph {
 		t.Fatalf("fault %v, incomplete: %s", r.Fault, r.Incomplete)
 	}
 	for _, res := range r.Results {
-		if res.Verdict != machine.Holds && res.Verdict != machine.Reached {
+		if res.Verdict != result.Holds && res.Verdict != result.Reachable {
 			t.Errorf("%s: got %s", res.Property, res.Verdict)
 		}
 	}

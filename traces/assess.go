@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model/story"
 )
 
@@ -55,8 +56,8 @@ type Problem struct {
 	Window      string `json:"window,omitempty"` // why the fix does not prevent it, if the spec says so
 	Command     string `json:"command,omitempty"`
 
-	Run    *machine.Run    `json:"-"`
-	Result *machine.Result `json:"-"`
+	Run    *result.Run    `json:"-"`
+	Result *result.Result `json:"-"`
 }
 
 // Assess returns what the searches of a spec show about the outcomes of its report. Fixed reports
@@ -65,9 +66,9 @@ type Problem struct {
 //
 // An outcome is left out unless there is a search of one of its scenarios, or of one that no outcome
 // names. If these searches have none of its properties, it is [Unknown].
-func Assess(outcomes []story.Outcome, runs []machine.Run, fixed bool) *Assessment {
+func Assess(outcomes []story.Outcome, runs []result.Run, fixed bool) *Assessment {
 	a := &Assessment{Spec: runs[0].Spec, Fixed: fixed}
-	covered := map[*machine.Result]bool{}
+	covered := map[*result.Result]bool{}
 	for _, o := range outcomes {
 		found, searched := findingsOf(o, outcomes, runs)
 		for _, p := range found {
@@ -83,7 +84,7 @@ func Assess(outcomes []story.Outcome, runs []machine.Run, fixed bool) *Assessmen
 		a.Bounded = a.Bounded || r.Cut > 0
 		for j := range r.Results {
 			p := problemOf(r, &r.Results[j])
-			a.Undecided = a.Undecided || p.Result.Status() == machine.Undecided
+			a.Undecided = a.Undecided || p.Result.Status() == result.Undecided
 			listed := slices.ContainsFunc(a.Others, func(o Problem) bool { return o.Consequence == p.Consequence })
 			if p.Result.Fails() && !covered[p.Result] && !listed {
 				a.Others = append(a.Others, p)
@@ -93,7 +94,7 @@ func Assess(outcomes []story.Outcome, runs []machine.Run, fixed bool) *Assessmen
 	return a
 }
 
-func problemOf(r *machine.Run, res *machine.Result) Problem {
+func problemOf(r *result.Run, res *result.Result) Problem {
 	consequence := res.Property + " is " + string(res.Verdict)
 	if res.Meaning != "" && !res.Expected {
 		consequence = res.Meaning
@@ -103,10 +104,10 @@ func problemOf(r *machine.Run, res *machine.Result) Problem {
 
 // findingsOf returns the results that decide an outcome, in the order of its properties and then of
 // its scenarios. It also reports whether there is a search for it.
-func findingsOf(o story.Outcome, all []story.Outcome, runs []machine.Run) (found []Problem, searched bool) {
-	var relevant []*machine.Run
+func findingsOf(o story.Outcome, all []story.Outcome, runs []result.Run) (found []Problem, searched bool) {
+	var relevant []*result.Run
 	for _, scenario := range o.Scenarios {
-		if i := slices.IndexFunc(runs, func(r machine.Run) bool { return r.Config.Scenario == scenario }); i >= 0 {
+		if i := slices.IndexFunc(runs, func(r result.Run) bool { return r.Config.Scenario == scenario }); i >= 0 {
 			relevant = append(relevant, &runs[i])
 		}
 	}
@@ -133,9 +134,9 @@ func assessOutcome(o story.Outcome, found []Problem, fixed bool) Outcome {
 		switch was := p.Result.Compared; {
 		case p.Result.Fails():
 			x.Problem = cmp.Or(x.Problem, &found[i])
-		case p.Result.Status() == machine.Undecided:
+		case p.Result.Status() == result.Undecided:
 			undecided = true
-		case fixed && was != nil && was.Verdict == machine.Violated:
+		case fixed && was != nil && was.Verdict == result.Violated:
 			repaired = true
 		}
 	}
@@ -285,7 +286,7 @@ func (p *printer) briefAssessment(a *Assessment, lead func(mark span, text strin
 
 // boundsOf returns the bounds of some searches, such as "bounds: log entries 5, crashes 1 to 2", or "" if
 // the spec marks none.
-func boundsOf(runs []machine.Run) string {
+func boundsOf(runs []result.Run) string {
 	var names []string
 	values := map[string][]string{}
 	for _, r := range runs {
@@ -315,7 +316,7 @@ func boundsOf(runs []machine.Run) string {
 
 // Bounds returns the line that lists the bounds of some configurations, or "" if the spec marks none.
 func Bounds(configs ...machine.Configuration) string {
-	runs := make([]machine.Run, len(configs))
+	runs := make([]result.Run, len(configs))
 	for i, c := range configs {
 		runs[i].Config = c
 	}

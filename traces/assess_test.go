@@ -7,18 +7,19 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model/story"
 )
 
 // runsOf returns searches written as "scenario: A=xv B=v; ...". The letters are the verdicts without and with the
 // fix: v holds, x is violated, ? is incomplete. A single letter was not compared.
-func runsOf(text string) (runs []machine.Run) {
-	verdicts := map[byte]machine.Verdict{'v': machine.Holds, 'x': machine.Violated, '?': machine.Incomplete}
+func runsOf(text string) (runs []result.Run) {
+	verdicts := map[byte]result.Verdict{'v': result.Holds, 'x': result.Violated, '?': result.Incomplete}
 	for part := range strings.SplitSeq(text, "; ") {
 		scenario, results, _ := strings.Cut(part, ":")
-		r := machine.Run{Spec: "s", Config: machine.Configuration{Scenario: scenario}}
-		for _, result := range strings.Fields(results) {
-			switch name, letters, _ := strings.Cut(result, "="); name {
+		r := result.Run{Spec: "s", Config: machine.Configuration{Scenario: scenario}}
+		for _, item := range strings.Fields(results) {
+			switch name, letters, _ := strings.Cut(item, "="); name {
 			case "cut":
 				r.Cut = 1
 			case "limit":
@@ -26,9 +27,9 @@ func runsOf(text string) (runs []machine.Run) {
 			case "crash":
 				r.Crash = "crash"
 			default:
-				res := machine.Result{Property: name, Verdict: verdicts[letters[len(letters)-1]], Meaning: "bad " + name, Expected: name == "Y"}
+				res := result.Result{Property: name, Verdict: verdicts[letters[len(letters)-1]], Meaning: "bad " + name, Expected: name == "Y"}
 				if len(letters) == 2 {
-					res.Compared = &machine.Compared{Verdict: verdicts[letters[0]]}
+					res.Compared = &result.Compared{Verdict: verdicts[letters[0]]}
 				}
 				r.Results = append(r.Results, res)
 			}

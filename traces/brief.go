@@ -3,11 +3,11 @@ package traces
 import (
 	"strings"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // actionText returns the action of Steps[i] with the fields that it changes.
-func actionText(t *machine.Trace, i int) string {
+func actionText(t *result.Trace, i int) string {
 	did := assigned(changes(t.Steps[i-1].Fields, t.Steps[i].Fields))
 	return strings.TrimSuffix(t.Steps[i].String()+": "+strings.Join(did, "; "), ": ")
 }

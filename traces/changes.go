@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // change is a field before and after a step. It may stand for several elements of an
@@ -19,7 +20,7 @@ type change struct {
 
 // compare returns a change for each field of a state. It leaves out fields of an abstract state
 // that only repeat a field with the same name.
-func compare(before, after []machine.Field) (cs []change) {
+func compare(before, after []result.Field) (cs []change) {
 	own := map[string]change{} // without the name; only needed if there is an abstract state
 	abstract := len(after) > 0 && after[len(after)-1].Of != ""
 	for i, f := range after {
@@ -39,7 +40,7 @@ func compare(before, after []machine.Field) (cs []change) {
 }
 
 // changeOf returns how a field changes. For a set or bag, this is what it loses and gains: -{0} +{1, 2}.
-func changeOf(before, after machine.Field) change {
+func changeOf(before, after result.Field) change {
 	if after.Ordered {
 		if text := sequenceChange(before.Elements, after.Elements); text != "" {
 			return change{to: text, changed: true}
@@ -105,14 +106,14 @@ func signed(sign string, elements []string) string {
 }
 
 // changes returns the fields that differ between two states.
-func changes(before, after []machine.Field) []change {
+func changes(before, after []result.Field) []change {
 	cs := slices.DeleteFunc(compare(before, after), func(c change) bool { return !c.changed })
 	return joinElements(cs)
 }
 
 // nonZero returns the fields of an initial state without those that are zero, false or
 // empty, and the number of these.
-func nonZero(fields []machine.Field) (cs []change, others int) {
+func nonZero(fields []result.Field) (cs []change, others int) {
 	cs = slices.DeleteFunc(compare(nil, fields), func(c change) bool {
 		return c.zero
 	})
@@ -162,7 +163,7 @@ type FieldChange struct {
 }
 
 // FieldsAfter returns the fields of the state after Steps[i] of a trace, in their order.
-func FieldsAfter(t *machine.Trace, i int) (all []FieldChange) {
+func FieldsAfter(t *result.Trace, i int) (all []FieldChange) {
 	for j, f := range t.Steps[i].Fields {
 		x := FieldChange{Name: f.Name, Value: value(f.Value)}
 		if before := t.Steps[max(0, i-1)].Fields; j < len(before) && before[j].Value != f.Value {

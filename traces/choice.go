@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // Behaviour is a trace in a document, with the results that it shows.
 type Behaviour struct {
-	*machine.Trace
-	Result *machine.Result   // nil for a spec error
-	Also   []*machine.Result // results of other properties with the same trace
+	*result.Trace
+	Result *result.Result   // nil for a spec error
+	Also   []*result.Result // results of other properties with the same trace
 }
 
 // Title returns a one-line description.
@@ -29,7 +29,7 @@ func (b *Behaviour) Title() string {
 func (b *Behaviour) otherResults() string {
 	var also groups
 	for _, r := range b.Also {
-		also.add(map[machine.Verdict]string{machine.Violated: "violates", machine.Reached: "reaches"}[r.Verdict], r.Property)
+		also.add(map[result.Verdict]string{result.Violated: "violates", result.Reachable: "reaches"}[r.Verdict], r.Property)
 	}
 	return strings.Join(also.format("this also %[2]s %[1]s"), "; ")
 }
@@ -44,11 +44,11 @@ type Choice struct {
 	Text                  TextOptions
 	// Explore returns the command that opens a trace in a browser. If it is not nil, a line after the
 	// counterexamples says how to get their graphs.
-	Explore func(*machine.Trace) string
+	Explore func(*result.Trace) string
 }
 
 // bySpec splits runs where the spec changes.
-func bySpec(runs []machine.Run) (specs [][]machine.Run) {
+func bySpec(runs []result.Run) (specs [][]result.Run) {
 	for len(runs) > 0 {
 		n := 1
 		for n < len(runs) && runs[n].Spec == runs[0].Spec {
@@ -98,9 +98,9 @@ func (c *Choice) Each(d *Document) (all []Behaviour) {
 }
 
 // wanted reports whether the trace of a result is a candidate for printing.
-func (c *Choice) wanted(r *machine.Result) bool {
+func (c *Choice) wanted(r *result.Result) bool {
 	everything := c.All && slices.Contains(c.Properties, "all")
-	return everything || r.Status() == machine.Failed || slices.Contains(c.Properties, r.Property) || c.All && r.Fails()
+	return everything || r.Status() == result.Failed || slices.Contains(c.Properties, r.Property) || c.All && r.Fails()
 }
 
 // Of returns the behaviours to print for the runs of one spec, and the number of omitted
@@ -109,10 +109,10 @@ func (c *Choice) wanted(r *machine.Result) bool {
 // the property first that show the bug. Otherwise it selects a shortest one. It selects a spec error
 // only if there is no counterexample. Each scenario and property that c names gets its own
 // behaviour.
-func (c *Choice) Of(runs []machine.Run, a *Assessment) (shown []Behaviour, others int) {
+func (c *Choice) Of(runs []result.Run, a *Assessment) (shown []Behaviour, others int) {
 	all := behaviours(runs, c.wanted)
 	if all == nil && c.Gaps {
-		all = behaviours(runs, (*machine.Result).Fails)
+		all = behaviours(runs, (*result.Result).Fails)
 	}
 	if a != nil && len(a.Problems()) > 0 {
 		all = moveToFront(all, a.Problems()[0].Result)
@@ -139,7 +139,7 @@ func (c *Choice) Of(runs []machine.Run, a *Assessment) (shown []Behaviour, other
 }
 
 // moveToFront makes the behaviour that shows a result the first one, under the name of that result.
-func moveToFront(all []Behaviour, r *machine.Result) []Behaviour {
+func moveToFront(all []Behaviour, r *result.Result) []Behaviour {
 	for i, b := range all {
 		if at := slices.Index(b.Also, r); at >= 0 {
 			b.Also[at], b.Result, b.Trace = b.Result, r, r.Trace
@@ -160,7 +160,7 @@ func better(b, a *Behaviour, first bool) bool {
 }
 
 // key returns the scenario and property of a trace, if c names them.
-func (c *Choice) key(t *machine.Trace) (key [2]string) {
+func (c *Choice) key(t *result.Trace) (key [2]string) {
 	if slices.Contains(c.Scenarios, t.Config.Scenario) {
 		key[0] = t.Config.Scenario
 	}
@@ -172,7 +172,7 @@ func (c *Choice) key(t *machine.Trace) (key [2]string) {
 
 // behaviours returns the spec errors, and the traces of the wanted results.
 // Properties that share a trace are merged.
-func behaviours(runs []machine.Run, wanted func(*machine.Result) bool) (all []Behaviour) {
+func behaviours(runs []result.Run, wanted func(*result.Result) bool) (all []Behaviour) {
 	for i := range runs {
 		first := len(all)
 		if f := runs[i].FaultTrace; f != nil {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // ciFormats are the formats for CI systems. They are the extensions of their golden files.
@@ -35,12 +36,12 @@ func located() *Document {
 		}
 	}
 	d.Runs[0].Results[0].Trace.Steps[6].Idle = true
-	early := machine.Run{Spec: "clock", Incomplete: "time limit of 1m", Counts: machine.Counts{Distinct: 7}, Results: []machine.Result{
-		{Property: "Ticks", Kind: machine.Recurrent, Verdict: machine.Incomplete, Location: machine.Location{File: "spec/clock, new/a:b.go", Line: 3}},
+	early := result.Run{Spec: "clock", Incomplete: "time limit of 1m", Counts: result.Counts{Distinct: 7}, Results: []result.Result{
+		{Property: "Ticks", Kind: machine.AlwaysEventually, Verdict: result.Incomplete, Location: machine.Location{File: "spec/clock, new/a:b.go", Line: 3}},
 	}}
-	gap := machine.Run{Spec: "lock", Counts: machine.Counts{Distinct: 12, Exhausted: true}, Results: []machine.Result{
-		{Property: "FirstIsServed", Kind: machine.Leads, Verdict: machine.Violated, Gap: "clients may starve", Trace: d.Runs[1].Results[0].Trace, Steps: 5},
-		{Property: "Exclusion", Kind: machine.Invariant, Verdict: machine.Holds},
+	gap := result.Run{Spec: "lock", Counts: result.Counts{Distinct: 12, Exhausted: true}, Results: []result.Result{
+		{Property: "FirstIsServed", Kind: machine.LeadsTo, Verdict: result.Violated, Gap: "clients may starve", Trace: d.Runs[1].Results[0].Trace, Steps: 5},
+		{Property: "Exclusion", Kind: machine.Invariant, Verdict: result.Holds},
 	}}
 	d.Runs = append(d.Runs, early, gap)
 	return d
@@ -184,7 +185,7 @@ func TestClip(t *testing.T) {
 	}
 }
 
-func checkJUnit(t *testing.T, _ *machine.Trace, got, harmless string) {
+func checkJUnit(t *testing.T, _ *result.Trace, got, harmless string) {
 	status := func(text string) (all []string) {
 		for _, line := range junitTests(t, text) {
 			fields := strings.Split(line, " | ")
@@ -200,7 +201,7 @@ func checkJUnit(t *testing.T, _ *machine.Trace, got, harmless string) {
 	}
 }
 
-func checkGitHub(t *testing.T, _ *machine.Trace, got, harmless string) {
+func checkGitHub(t *testing.T, _ *result.Trace, got, harmless string) {
 	all := annotations(t, got)
 	if want := annotations(t, harmless); len(all) != len(want) {
 		t.Errorf("got %d annotations, want %d", len(all), len(want))

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"strings"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // explanationLines explains why the lasso of a temporal property is possible, and which fairness
 // conditions would exclude it, if known.
-func explanationLines(r *machine.Result) (lines []string) {
+func explanationLines(r *result.Result) (lines []string) {
 	if r == nil || r.Explanation == nil {
 		return nil
 	}
@@ -43,7 +43,7 @@ func explanationLines(r *machine.Result) (lines []string) {
 
 // neglectLines describes the actions that a loop neglects. Actions with the same
 // description share a line.
-func neglectLines(all []machine.Neglect) (lines []string) {
+func neglectLines(all []result.Neglect) (lines []string) {
 	var alike groups
 	for _, n := range all {
 		why := "not fair"
@@ -58,7 +58,7 @@ func neglectLines(all []machine.Neglect) (lines []string) {
 }
 
 // mayStop explains why a behaviour may stop although actions are enabled.
-func mayStop(enabled []machine.Neglect) string {
+func mayStop(enabled []result.Neglect) string {
 	var names []string
 	for _, n := range enabled {
 		names = append(names, n.Action)
@@ -68,7 +68,7 @@ func mayStop(enabled []machine.Neglect) string {
 }
 
 // writeCauses prints the causes of a step, if enabled.
-func (p *printer) writeCauses(indent int, causes []machine.Cause) {
+func (p *printer) writeCauses(indent int, causes []result.Cause) {
 	if !p.Causes || len(causes) == 0 {
 		return
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // fixLine describes what a fix does to some properties.
@@ -15,7 +15,7 @@ type fixLine struct {
 
 // fixLines returns a line for the properties that the fix repairs, and lines for the others, if the
 // runs were compared. If short, it gives only the number of many repaired ones.
-func fixLines(runs []machine.Run, short bool) (lines []fixLine) {
+func fixLines(runs []result.Run, short bool) (lines []fixLine) {
 	var repaired, open, worse groups
 	subject, repairs := "the fix", 0
 	for _, name := range properties(runs) {
@@ -52,7 +52,7 @@ func fixLines(runs []machine.Run, short bool) (lines []fixLine) {
 }
 
 // fixItems returns what the fixes change: by outcome if there is an assessment, otherwise by property.
-func fixItems(runs []machine.Run, a *Assessment) (all []item) {
+func fixItems(runs []result.Run, a *Assessment) (all []item) {
 	if a != nil {
 		return a.items()
 	}
@@ -70,10 +70,10 @@ type effect struct {
 	compared int      // number of scenarios
 }
 
-func effectOn(runs []machine.Run, property string) (x effect) {
+func effectOn(runs []result.Run, property string) (x effect) {
 	for _, run := range runs {
 		r := run.Result(property)
-		if r == nil || r.Compared == nil || r.Verdict == machine.Incomplete {
+		if r == nil || r.Compared == nil || r.Verdict == result.Incomplete {
 			continue
 		}
 		without, with := r.Verdict, r.Compared.Verdict
@@ -82,8 +82,8 @@ func effectOn(runs []machine.Run, property string) (x effect) {
 			x.fix, without, with = run.Config.Fixes(), with, without
 		}
 		x.compared++
-		x.without = x.without || without == machine.Violated
-		if with == machine.Violated {
+		x.without = x.without || without == result.Violated
+		if with == result.Violated {
 			x.with = append(x.with, run.Config.Scenario)
 		}
 	}

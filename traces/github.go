@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // githubMessage is the maximum length of a message in bytes. GitHub cuts longer ones.
@@ -31,7 +31,7 @@ func (t *test) vacuous() bool { return t.shown.Result != nil && t.shown.Result.V
 func (t *test) assumesSymmetry() bool { return t.shown.Result != nil && t.shown.Result.AssumesSymmetry }
 
 // annotation returns the workflow command for a test of a search.
-func (t *test) annotation(r *machine.Run) string {
+func (t *test) annotation(r *result.Run) string {
 	command, place, title := "error", "", t.name
 	if trace := t.shown.Trace; trace == nil && t.status != failed { // no violation was found
 		command = "warning"

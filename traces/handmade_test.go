@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // handmade returns a trace of a small replicated store with all kinds of messages:
 // received soon, late or twice, by the same or another lane, in flight, and calls.
-func handmade() *machine.Trace {
-	t := &machine.Trace{
-		Spec: "store", Property: "ReplicasAgree", Kind: machine.Invariant, Shortest: true, Verdict: machine.Violated, Loop: -1,
+func handmade() *result.Trace {
+	t := &result.Trace{
+		Spec: "store", Property: "ReplicasAgree", Kind: machine.Invariant, Shortest: true, Verdict: result.Violated, Loop: -1,
 		Meaning: "whatever the leader has acknowledged is on every replica that is up",
 		Lanes:   []string{"client", "unused", "leader", "log", "replica"},
 		Config: machine.Configuration{Scenario: "crash", Settings: []machine.Setting{
@@ -20,9 +21,9 @@ func handmade() *machine.Trace {
 			{Name: "sync", Value: "on", Default: "off", Fix: true},
 		}},
 	}
-	put := func(state [4]string, s machine.TraceStep) {
+	put := func(state [4]string, s result.TraceStep) {
 		for i, n := range []string{"log", "acked", "value[a]", "value[b]"} {
-			s.Fields = append(s.Fields, machine.Field{Name: n, Value: state[i], Zero: slices.Contains([]string{"", "0", "false", "[]", "{}"}, state[i])})
+			s.Fields = append(s.Fields, result.Field{Name: n, Value: state[i], Zero: slices.Contains([]string{"", "0", "false", "[]", "{}"}, state[i])})
 		}
 		t.Steps = append(t.Steps, s)
 	}
@@ -33,43 +34,43 @@ func handmade() *machine.Trace {
 		}
 		return in
 	}
-	put([4]string{"[CONF]", "0", "", ""}, machine.TraceStep{})
-	put([4]string{"[CONF]", "0", "", ""}, machine.TraceStep{
+	put([4]string{"[CONF]", "0", "", ""}, result.TraceStep{})
+	put([4]string{"[CONF]", "0", "", ""}, result.TraceStep{
 		Instance: step("Write", "key", "a", "value", "1"), Doc: "Client.put", Lane: "client",
 		Messages: []machine.Message{{ID: "1", To: "leader", Text: "put a=1"}},
 	})
-	put([4]string{"[CONF]", "0", "", ""}, machine.TraceStep{
+	put([4]string{"[CONF]", "0", "", ""}, result.TraceStep{
 		Instance: step("Write", "key", "b", "value", "2"), Doc: "Client.put", Lane: "client",
 		Messages: []machine.Message{{ID: "2", To: "leader", Text: "put b=2"}},
 	})
-	put([4]string{"[CONF a=1]", "0", "", ""}, machine.TraceStep{
+	put([4]string{"[CONF a=1]", "0", "", ""}, result.TraceStep{
 		Instance: step("Append", "key", "a"), Doc: "Leader.submit", Lane: "leader",
 		Messages: []machine.Message{
 			{ID: "1"}, {ID: "e1", To: "replica", Text: "append a=1 with a long explanation on its arrow"},
 			{ID: "r1", To: "client", Text: "ok"}, {To: "log", Text: "fsync", Call: true},
 		},
 	})
-	put([4]string{"[CONF a=1 b=2]", "1", "", ""}, machine.TraceStep{
+	put([4]string{"[CONF a=1 b=2]", "1", "", ""}, result.TraceStep{
 		Instance: step("Append", "key", "b"), Doc: "Leader.submit", Lane: "leader",
 		Messages: []machine.Message{{ID: "2"}, {ID: "e2", To: "replica", Text: "append b=2"}, {ID: "t", To: "leader", Text: "timer"}},
 	})
-	put([4]string{"[CONF a=1 b=2]", "1", "1", ""}, machine.TraceStep{
+	put([4]string{"[CONF a=1 b=2]", "1", "1", ""}, result.TraceStep{
 		Instance: step("Apply", "index", "1"), Lane: "replica",
 		Messages: []machine.Message{{ID: "e1"}, {ID: "a1", To: "leader", Text: "applied 1"}},
 	})
-	put([4]string{"[CONF a=1 b=2]", "1", "", ""}, machine.TraceStep{
+	put([4]string{"[CONF a=1 b=2]", "1", "", ""}, result.TraceStep{
 		Instance: step("Crash"), Lane: "replica", Messages: []machine.Message{{ID: "x", To: "client", Text: "gone"}},
 	})
-	put([4]string{"[CONF a=1 b=2]", "2", "", ""}, machine.TraceStep{
+	put([4]string{"[CONF a=1 b=2]", "2", "", ""}, result.TraceStep{
 		Instance: step("Tick"), Lane: "leader", Messages: []machine.Message{{ID: "t"}, {ID: "a1"}, {ID: "0"}},
 	})
-	put([4]string{"[CONF a=1 b=2]", "2", "1", ""}, machine.TraceStep{
+	put([4]string{"[CONF a=1 b=2]", "2", "1", ""}, result.TraceStep{
 		Instance: step("Apply", "index", "1", "replayed", "true"), Lane: "replica", Messages: []machine.Message{{ID: "e1"}},
 	})
-	put([4]string{"[CONF a=1 b=2]", "2", "1", "2"}, machine.TraceStep{
+	put([4]string{"[CONF a=1 b=2]", "2", "1", "2"}, result.TraceStep{
 		Instance: step("Apply", "index", "2"), Lane: "replica", Messages: []machine.Message{{ID: "e2"}},
 	})
-	put([4]string{"[CONF a=1 b=2]", "2", "1", "3"}, machine.TraceStep{
+	put([4]string{"[CONF a=1 b=2]", "2", "1", "3"}, result.TraceStep{
 		Instance: step("Answer"), Lane: "client", Messages: []machine.Message{{ID: "r1"}},
 	})
 	return t
@@ -77,13 +78,13 @@ func handmade() *machine.Trace {
 
 // lasso returns a behaviour in which one client is served repeatedly and the other one
 // never.
-func lasso() *machine.Trace {
-	t := &machine.Trace{
-		Spec: "lock", Property: "FirstIsServed", Meaning: "a client that waits is served", Verdict: machine.Violated,
+func lasso() *result.Trace {
+	t := &result.Trace{
+		Spec: "lock", Property: "FirstIsServed", Meaning: "a client that waits is served", Verdict: result.Violated,
 		Lanes: []string{"client 0", "client 1", "server"}, Loop: 2,
 	}
 	add := func(lane, action, client string, waiting, holding string, ms ...machine.Message) {
-		s := machine.TraceStep{Lane: lane, Messages: ms, Fields: []machine.Field{{Name: "waiting", Value: waiting, Zero: waiting == "{}"}, {Name: "holding", Value: holding, Zero: holding == "{}"}}}
+		s := result.TraceStep{Lane: lane, Messages: ms, Fields: []result.Field{{Name: "waiting", Value: waiting, Zero: waiting == "{}"}, {Name: "holding", Value: holding, Zero: holding == "{}"}}}
 		s.Action = action
 		if client != "" {
 			s.Args = []machine.Arg{{Name: "client", Value: client}}
@@ -100,14 +101,14 @@ func lasso() *machine.Trace {
 }
 
 // stutter returns a behaviour that stops.
-func stutter() *machine.Trace {
+func stutter() *result.Trace {
 	t := lasso()
 	t.Steps = t.Steps[:3]
 	return t
 }
 
 // faulty returns a trace that ends in a spec error.
-func faulty() *machine.Trace {
+func faulty() *result.Trace {
 	t := handmade()
 	t.Property, t.Meaning, t.Verdict = "", "", ""
 	t.Steps = t.Steps[:3]
@@ -116,7 +117,7 @@ func faulty() *machine.Trace {
 }
 
 // hostile returns a trace with labels that could affect terminals, graphs or layouts.
-func hostile() *machine.Trace {
+func hostile() *result.Trace {
 	t := handmade()
 	evil := []string{
 		"\x1b[31mred\x1b[0m", "a\nb\tc\r", "\u202egnp.exe\u2066", "\"><b>&amp;</b>\\N\\\"", "]]>{}|<x>", "\xff\xfe", "\u009b31m",
@@ -149,24 +150,24 @@ func hostile() *machine.Trace {
 			}
 		}
 		for j := range s.Fields {
-			s.Fields[j] = machine.Field{Name: evil[j%len(evil)] + s.Fields[j].Name, Value: next(s.Fields[j].Value)}
+			s.Fields[j] = result.Field{Name: evil[j%len(evil)] + s.Fields[j].Name, Value: next(s.Fields[j].Value)}
 		}
 	}
 	return t
 }
 
 // causal returns a trace with causes and an unnecessary step.
-func causal() *machine.Trace {
+func causal() *result.Trace {
 	t := handmade()
-	t.Steps[3].Because = []machine.Cause{{Step: 1, Fields: []string{"log"}}}
-	t.Steps[4].Because = []machine.Cause{{Step: 2, Fields: []string{"log"}}, {Step: 3, Fields: []string{"value[a]", "value[b]", "log"}}}
+	t.Steps[3].Because = []result.Cause{{Step: 1, Fields: []string{"log"}}}
+	t.Steps[4].Because = []result.Cause{{Step: 2, Fields: []string{"log"}}, {Step: 3, Fields: []string{"value[a]", "value[b]", "log"}}}
 	t.Steps[6].Idle = true
-	t.Because = []machine.Cause{{Step: 4, Fields: []string{"acked"}}, {Step: 8, Fields: []string{"value[a]"}}, {Step: 10, Fields: []string{"value[b]"}}}
+	t.Because = []result.Cause{{Step: 4, Fields: []string{"acked"}}, {Step: 8, Fields: []string{"value[a]"}}, {Step: 10, Fields: []string{"value[b]"}}}
 	return t
 }
 
 // initialOnly returns a counterexample without steps.
-func initialOnly() *machine.Trace {
+func initialOnly() *result.Trace {
 	t := handmade()
 	t.Steps = t.Steps[:1]
 	return t
@@ -174,8 +175,8 @@ func initialOnly() *machine.Trace {
 
 // document returns a document with a run for each way in which a search can end.
 func document() *Document {
-	result := func(property string, kind machine.Kind, v machine.Verdict, t *machine.Trace) machine.Result {
-		r := machine.Result{Property: property, Kind: kind, Verdict: v, Trace: t}
+	resultOf := func(property string, kind machine.Kind, v result.Verdict, t *result.Trace) result.Result {
+		r := result.Result{Property: property, Kind: kind, Verdict: v, Trace: t}
 		if t != nil {
 			t.Property, t.Kind, t.Verdict = property, kind, v
 			r.Meaning, r.Steps = t.Meaning, len(t.Steps)-1
@@ -184,41 +185,41 @@ func document() *Document {
 	}
 	reached := handmade()
 	reached.Meaning = "a write is answered"
-	counts := []machine.Count{
+	counts := []result.Count{
 		{Action: "Write", Steps: 1204, Enabled: 200, Distinct: 150}, {Action: "Append", Steps: 1, Enabled: 1, Distinct: 1}, {Action: "Crash"},
 	}
-	bounded := result("NothingLost", machine.Invariant, machine.Holds, nil)
+	bounded := resultOf("NothingLost", machine.Invariant, result.Holds, nil)
 	bounded.Bound, bounded.Meaning = 1204, "no write disappears"
-	return &Document{Version: Version, Exit: 12, Runs: []machine.Run{
+	return &Document{Version: Version, Exit: 12, Runs: []result.Run{
 		{
 			Spec: "store", Bug: "STORE-17", Config: handmade().Config,
-			Results: []machine.Result{
-				result("ReplicasAgree", machine.Invariant, machine.Violated, handmade()), bounded,
-				result("Answered", machine.Witness, machine.Reached, reached),
-				result("Impossible", machine.Witness, machine.Unreachable, nil),
+			Results: []result.Result{
+				resultOf("ReplicasAgree", machine.Invariant, result.Violated, handmade()), bounded,
+				resultOf("Answered", machine.Witness, result.Reachable, reached),
+				resultOf("Impossible", machine.Witness, result.Unreachable, nil),
 			},
-			Counts:  machine.Counts{Distinct: 288, Generated: 1146, Depth: 11, Cut: 1204, Exhausted: true, StateBytes: 24, Levels: []uint64{1, 12, 275}},
+			Counts:  result.Counts{Distinct: 288, Generated: 1146, Depth: 11, Cut: 1204, Exhausted: true, StateBytes: 24, Levels: []uint64{1, 12, 275}},
 			Seconds: 0.25, MemoryBytes: 1 << 20,
 			Actions: counts, NeverTaken: []string{"Crash"},
-			Fields: []machine.Values{{Field: "log", Values: 40}, {Field: "acked", Values: 4096, More: true}},
+			Fields: []result.Values{{Field: "log", Values: 40}, {Field: "acked", Values: 4096, More: true}},
 			Growth: "field acked (7 new values in the last level) and action Write (9 of its states)",
 		},
 		{
-			Spec: "lock", Results: []machine.Result{explained(result("FirstIsServed", machine.Leads, machine.Violated, lasso()))},
-			Counts: machine.Counts{Distinct: 12, Generated: 40, Depth: 5}, Seconds: 61.5,
+			Spec: "lock", Results: []result.Result{explained(resultOf("FirstIsServed", machine.LeadsTo, result.Violated, lasso()))},
+			Counts: result.Counts{Distinct: 12, Generated: 40, Depth: 5}, Seconds: 61.5,
 		},
 		{
 			Spec: "store", Config: handmade().Config, FaultTrace: faulty(), Incomplete: "the memory of 1 GB is full",
-			Results: []machine.Result{result("ReplicasAgree", machine.Invariant, machine.Incomplete, nil)},
-			Counts:  machine.Counts{Distinct: 1, Generated: 1, Depth: 1},
+			Results: []result.Result{resultOf("ReplicasAgree", machine.Invariant, result.Incomplete, nil)},
+			Counts:  result.Counts{Distinct: 1, Generated: 1, Depth: 1},
 		},
 	}}
 }
 
 // explained adds an explanation to a lasso.
-func explained(r machine.Result) machine.Result {
-	r.Explanation = &machine.Explanation{
-		Neglected: []machine.Neglect{
+func explained(r result.Result) result.Result {
+	r.Explanation = &result.Explanation{
+		Neglected: []result.Neglect{
 			{Action: "Grant", Enabled: 2, States: 4, Conditions: []string{"WF(Grant)"}},
 			{Action: "Flush", Enabled: 4, States: 4},
 		},

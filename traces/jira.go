@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // jira writes the markup of Jira, which shows Markdown as plain text.
@@ -59,7 +59,7 @@ func (j *jira) block(lines ...string) {
 	j.line("{noformat}\n")
 }
 
-func (j *jira) behaviour(t *machine.Trace) {
+func (j *jira) behaviour(t *result.Trace) {
 	c := chartOf(t)
 	end := endingOf(t)
 	j.line("h3. %s\n", jiraText(cmp.Or(strings.TrimSpace(meaningText(t.Meaning, t.Expected)), headline(t))))

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 func encoded(t *testing.T, d *Document) string {
@@ -26,7 +26,7 @@ func TestEncodeGolden(t *testing.T) {
 func TestEncodeComplete(t *testing.T) {
 	tr := handmade()
 	tr.Meaning = "\x1b[31m \u202e \u009b \U000e0001 日本 \\u0041 <&>"
-	strange := &Document{Runs: []machine.Run{{Spec: "\x00", FaultTrace: tr}}}
+	strange := &Document{Runs: []result.Run{{Spec: "\x00", FaultTrace: tr}}}
 	for _, want := range []*Document{document(), strange} {
 		text := encoded(t, want)
 		for i, line := range strings.Split(text, "\n") {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // chart is a trace as a sequence of events on lanes. Text and pictures are based on it.
@@ -50,7 +51,7 @@ func (a *arrow) later() string {
 // sends reports whether a step sends m. Otherwise it receives m.
 func sends(m machine.Message) bool { return m.To != "" || m.Call }
 
-func chartOf(t *machine.Trace) *chart {
+func chartOf(t *result.Trace) *chart {
 	c := &chart{at: make([]int, len(t.Steps)), messages: make([][]int, len(t.Steps))}
 	c.useLanes(t)
 	last := map[string]int{} // last arrow for each message ID
@@ -102,7 +103,7 @@ func chartOf(t *machine.Trace) *chart {
 
 // nextRound finds messages that a loop sends in one iteration and receives in the next
 // one.
-func (c *chart) nextRound(t *machine.Trace, last map[string]int) {
+func (c *chart) nextRound(t *result.Trace, last map[string]int) {
 	for i := t.Loop + 1; i < len(t.Steps); i++ {
 		for _, m := range t.Steps[i].Messages {
 			if a, ok := last[m.ID]; ok && !sends(m) && c.arrows[a].from >= i && c.arrows[a].next < 0 {
@@ -114,7 +115,7 @@ func (c *chart) nextRound(t *machine.Trace, last map[string]int) {
 
 // withLanes returns the trace for sequence charts. If the spec draws no steps, the lanes and messages are
 // those that were derived from it. Its actors come first, sorted.
-func withLanes(t *machine.Trace) *machine.Trace {
+func withLanes(t *result.Trace) *result.Trace {
 	const mostLanes = 12
 	drawn := *t
 	drawn.Steps, drawn.Lanes = slices.Clone(t.Steps), nil
@@ -153,7 +154,7 @@ func sortLanes(lanes []string) {
 
 // useLanes finds the lanes with steps or messages, in the order of the spec. Undeclared
 // lanes come last.
-func (c *chart) useLanes(t *machine.Trace) {
+func (c *chart) useLanes(t *result.Trace) {
 	var used []string
 	for _, s := range t.Steps[1:] {
 		used = append(used, laneName(s.Lane))
@@ -186,7 +187,7 @@ const (
 	looping           // continues after Steps[Loop] forever
 )
 
-func endingOf(t *machine.Trace) ending {
+func endingOf(t *result.Trace) ending {
 	switch last := len(t.Steps) - 1; {
 	case t.Loop < 0 || t.Loop > last:
 		return finite
@@ -198,12 +199,12 @@ func endingOf(t *machine.Trace) ending {
 
 // folded reports whether Steps[i] is shown together with the next step, because only time passes in
 // both. A loop never begins between them.
-func folded(t *machine.Trace, i int) bool {
+func folded(t *result.Trace, i int) bool {
 	return i+1 < len(t.Steps) && t.Steps[i].OnlyTime && t.Steps[i+1].OnlyTime && i != t.Loop
 }
 
 // firstFolded returns the first of the steps that are shown together with Steps[i], which is their last.
-func firstFolded(t *machine.Trace, i int) int {
+func firstFolded(t *result.Trace, i int) int {
 	for i > 0 && folded(t, i-1) {
 		i--
 	}
@@ -211,7 +212,7 @@ func firstFolded(t *machine.Trace, i int) int {
 }
 
 // stepNumber returns the number of Steps[i], or a range such as 3-5 if earlier steps are folded into it.
-func stepNumber(t *machine.Trace, i int) string {
+func stepNumber(t *result.Trace, i int) string {
 	if first := firstFolded(t, i); first < i {
 		return fmt.Sprint(t.Skipped+first, "-", t.Skipped+i)
 	}
@@ -219,7 +220,7 @@ func stepNumber(t *machine.Trace, i int) string {
 }
 
 // lead returns the start of the text about Steps[i]: its lane, if there are several.
-func (c *chart) lead(t *machine.Trace, i int) string {
+func (c *chart) lead(t *result.Trace, i int) string {
 	switch {
 	case len(c.lanes) < 2:
 		return ""
@@ -231,7 +232,7 @@ func (c *chart) lead(t *machine.Trace, i int) string {
 
 // tell returns what Steps[i] does: its sentence or, if it has none, its action. More contains the
 // rest: the changed fields, and the action or the messages.
-func (c *chart) tell(t *machine.Trace, i int) (text, more string) {
+func (c *chart) tell(t *result.Trace, i int) (text, more string) {
 	if i == 0 {
 		return firstState(t), initialText(t)
 	}
@@ -269,7 +270,7 @@ func (c *chart) message(i, j int) string {
 }
 
 // firstState returns the name of the state in Steps[0].
-func firstState(t *machine.Trace) string {
+func firstState(t *result.Trace) string {
 	if t.Skipped > 0 {
 		return "state after " + Plural(uint64(t.Skipped), "step") + " that are not shown"
 	}
@@ -277,7 +278,7 @@ func firstState(t *machine.Trace) string {
 }
 
 // initialText returns the fields of the initial state that are not zero.
-func initialText(t *machine.Trace) string {
+func initialText(t *result.Trace) string {
 	shown, others := nonZero(t.Steps[0].Fields)
 	items := assigned(shown)
 	if others > 0 {

@@ -7,15 +7,16 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // events returns a trace with steps written as "lane: message, …". A message is "id>lane"
 // if sent, "id" if received, and "!lane" for a call.
-func events(loop int, steps ...string) *machine.Trace {
-	t := &machine.Trace{Lanes: []string{"a", "b", "c", "d"}, Loop: loop, Steps: []machine.TraceStep{{}}}
+func events(loop int, steps ...string) *result.Trace {
+	t := &result.Trace{Lanes: []string{"a", "b", "c", "d"}, Loop: loop, Steps: []result.TraceStep{{}}}
 	for i, s := range steps {
 		lane, rest, _ := strings.Cut(s, ":")
-		step := machine.TraceStep{Lane: lane, Instance: machine.Instance{Action: fmt.Sprint("Step", i+1)}}
+		step := result.TraceStep{Lane: lane, Instance: machine.Instance{Action: fmt.Sprint("Step", i+1)}}
 		for m := range strings.SplitSeq(rest, ",") {
 			m = strings.TrimSpace(m)
 			id, to, sent := strings.Cut(m, ">")
@@ -57,7 +58,7 @@ func (c *chart) arrowStrings() (ss []string) {
 func TestChart(t *testing.T) {
 	for _, test := range []struct {
 		name  string
-		trace *machine.Trace
+		trace *result.Trace
 		lanes string
 		want  []string
 	}{
@@ -87,10 +88,10 @@ func TestChart(t *testing.T) {
 }
 
 func TestChanges(t *testing.T) {
-	state := func(s string) (fields []machine.Field) {
+	state := func(s string) (fields []result.Field) {
 		for f := range strings.FieldsSeq(s) {
 			name, v, _ := strings.Cut(f, "=")
-			fields = append(fields, machine.Field{Name: name, Value: v})
+			fields = append(fields, result.Field{Name: name, Value: v})
 		}
 		return fields
 	}
@@ -120,8 +121,8 @@ func TestChanges(t *testing.T) {
 // TestAbstractFields checks that fields of an abstract state are only shown if they do not repeat a
 // field with the same name.
 func TestAbstractFields(t *testing.T) {
-	state := func(own, same, other, unnamed string) []machine.Field {
-		return []machine.Field{{Name: "A", Value: own}, {Name: "P.A", Value: same, Of: "P"}, {Name: "Q.A", Value: other, Of: "Q"}, {Name: "P.B", Value: unnamed, Of: "P"}}
+	state := func(own, same, other, unnamed string) []result.Field {
+		return []result.Field{{Name: "A", Value: own}, {Name: "P.A", Value: same, Of: "P"}, {Name: "Q.A", Value: other, Of: "Q"}, {Name: "P.B", Value: unnamed, Of: "P"}}
 	}
 	var got []string
 	for _, c := range compare(state("1", "1", "1", "1"), state("2", "2", "3", "2")) {
@@ -134,8 +135,8 @@ func TestAbstractFields(t *testing.T) {
 
 // TestElements checks that changes of a bag are printed without the elements that stay.
 func TestElements(t *testing.T) {
-	bag := func(text string) machine.Field {
-		return machine.Field{Name: "Net", Value: "{" + text + "}", Elements: strings.Fields(text)}
+	bag := func(text string) result.Field {
+		return result.Field{Name: "Net", Value: "{" + text + "}", Elements: strings.Fields(text)}
 	}
 	for _, c := range [][3]string{
 		{"", "a", "+{a}"},
@@ -145,7 +146,7 @@ func TestElements(t *testing.T) {
 		{"a b c", "b c d", "-{a} +{d}"},
 		{"a b", "", "-{a, b}"},
 	} {
-		got := changes([]machine.Field{bag(c[0])}, []machine.Field{bag(c[1])})[0]
+		got := changes([]result.Field{bag(c[0])}, []result.Field{bag(c[1])})[0]
 		if text := got.from + got.to; text != c[2] {
 			t.Errorf("from %q to %q: got %s, want %s", c[0], c[1], text, c[2])
 		}

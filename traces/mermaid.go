@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"strings"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // mermaidSource returns a trace as a sequence diagram in the Mermaid language. Messages are
 // drawn when they are received, or when they are sent if nobody receives them.
-func mermaidSource(t *machine.Trace) string {
+func mermaidSource(t *result.Trace) string {
 	t = withLanes(t)
 	m := &mermaid{trace: t, chart: chartOf(t)}
 	m.line("sequenceDiagram")
@@ -27,7 +27,7 @@ func mermaidSource(t *machine.Trace) string {
 
 type mermaid struct {
 	markup
-	trace *machine.Trace
+	trace *result.Trace
 	chart *chart
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/emicklei/dot"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // This file shows the states of specs that draw no pictures: as tables of their fields.
@@ -23,7 +23,7 @@ const (
 
 // drawStates adds the states of a trace from top to bottom, with the steps on the edges. It returns the node of
 // each state. The first table has all fields, and the others those that change or that the property reads.
-func drawStates(g *dot.Graph, t *machine.Trace, id string) []dot.Node {
+func drawStates(g *dot.Graph, t *result.Trace, id string) []dot.Node {
 	c, nodes, last := chartOf(t), make([]dot.Node, len(t.Steps)), len(t.Steps)-1
 	relevant := map[string]bool{}
 	for i := range t.Steps {
@@ -61,7 +61,7 @@ func drawStates(g *dot.Graph, t *machine.Trace, id string) []dot.Node {
 }
 
 // stateTable returns the label of the state after Steps[i], with the given rows of its fields.
-func stateTable(t *machine.Trace, i int, fields []FieldChange, rows []int) dot.HTML {
+func stateTable(t *result.Trace, i int, fields []FieldChange, rows []int) dot.HTML {
 	var b strings.Builder
 	heading, colour := fmt.Sprint("state ", t.Skipped+i), grey
 	if mark, s := verdictMark(t); i == len(t.Steps)-1 && mark != "" {
@@ -83,7 +83,7 @@ func stateTable(t *machine.Trace, i int, fields []FieldChange, rows []int) dot.H
 
 // valueLines returns the value of a field as lines of an HTML label. What has changed is bold. A collection that
 // does not fit on a line gets one for each element.
-func valueLines(before, after machine.Field) string {
+func valueLines(before, after result.Field) string {
 	var b strings.Builder
 	write := func(format, s string) {
 		for _, line := range truncate(wrap(Plain(s), valueColumns), mostLines) {
@@ -117,7 +117,7 @@ func valueLines(before, after machine.Field) string {
 }
 
 // readFields returns the fields of the last state that the property of a trace reads.
-func readFields(t *machine.Trace) []change {
+func readFields(t *result.Trace) []change {
 	all := compare(nil, t.Steps[len(t.Steps)-1].Fields)
 	return joinElements(slices.DeleteFunc(all, func(c change) bool { return !slices.Contains(t.Reads, c.name) }))
 }

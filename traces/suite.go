@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // test is a result for a CI system.
@@ -29,23 +30,23 @@ const (
 )
 
 // testOf returns the test for a result. Ended is why its search ended early, or "".
-func testOf(r *machine.Result, ended string) test {
+func testOf(r *result.Result, ended string) test {
 	t := test{name: r.Property, kind: string(r.Kind), shown: Behaviour{Trace: r.Trace, Result: r}, at: r.Location}
 	t.message = r.Property + ": " + outcome(r)
-	if why := cmp.Or(r.Reason, ended); why != "" && r.Status() == machine.Undecided {
+	if why := cmp.Or(r.Reason, ended); why != "" && r.Status() == result.Undecided {
 		t.message += ", since " + why
 	}
 	if r.Meaning != "" {
 		t.message += ": " + meaningText(r.Meaning, r.Expected)
 	}
 	switch r.Status() {
-	case machine.Failed:
+	case result.Failed:
 		t.status = failed
-	case machine.KnownGap:
+	case result.KnownGap:
 		t.status, t.message = skipped, "known gap: "+r.Gap+" ("+r.Property+" is "+verdictText(r)+")"
-	case machine.Vacuous:
+	case result.Vacuous:
 		t.status, t.message = skipped, vacuousText(r)
-	case machine.Undecided:
+	case result.Undecided:
 		t.status = broken
 		if abandoned(r) { // another test of the search fails
 			t.status = skipped
@@ -56,7 +57,7 @@ func testOf(r *machine.Result, ended string) test {
 
 // testsOf returns a test for each property of a search, and one for the search if these do not show
 // how it ended.
-func testsOf(r *machine.Run) (all []test) {
+func testsOf(r *result.Run) (all []test) {
 	why := cmp.Or(r.Crash, r.Incomplete)
 	for i := range r.Results {
 		all = append(all, testOf(&r.Results[i], why))
@@ -79,7 +80,7 @@ func (t *test) qualified() bool {
 }
 
 // details returns the trace of a test and the command that repeats its search.
-func (t *test) details(r *machine.Run) (text string) {
+func (t *test) details(r *result.Run) (text string) {
 	if t.shown.Trace != nil {
 		text = "\n" + t.shown.Text(TextOptions{})
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // writeVerdicts writes the command of each search, and below it a line for its size and one for each
@@ -30,7 +30,7 @@ func writeVerdicts(w io.Writer, d *Document, _ *Choice) error {
 }
 
 // verdictText returns a verdict with its qualifications.
-func verdictText(r *machine.Result) string {
+func verdictText(r *result.Result) string {
 	text := string(r.Verdict)
 	if r.Vacuous {
 		text += " vacuously"
@@ -45,7 +45,7 @@ func verdictText(r *machine.Result) string {
 }
 
 // outcome returns the verdict and the length of its trace.
-func outcome(r *machine.Result) string {
+func outcome(r *result.Result) string {
 	s := verdictText(r)
 	if showsSteps(r) {
 		s += ", " + Plural(uint64(max(r.Steps, 0)), "step")
@@ -56,18 +56,18 @@ func outcome(r *machine.Result) string {
 	return s
 }
 
-func verdictStyle(v machine.Verdict) (mark string, s style) {
+func verdictStyle(v result.Verdict) (mark string, s style) {
 	switch v {
-	case machine.Holds, machine.Reached:
+	case result.Holds, result.Reachable:
 		return "✓", good
-	case machine.Violated, machine.Unreachable:
+	case result.Violated, result.Unreachable:
 		return "✗", bad
 	}
 	return "?", strong
 }
 
 // verdictCell returns a short form of a verdict, which legend explains.
-func verdictCell(r *machine.Result) span {
+func verdictCell(r *result.Result) span {
 	mark, s := verdictStyle(r.Verdict)
 	if showsSteps(r) {
 		mark += " " + humanize.Comma(int64(r.Steps))
@@ -81,7 +81,7 @@ func verdictCell(r *machine.Result) span {
 	if r.Bound > 0 {
 		mark += " bounded"
 	}
-	if r.Status() == machine.KnownGap {
+	if r.Status() == result.KnownGap {
 		mark = "(" + mark + ")"
 	}
 	return span{s, mark}
@@ -89,7 +89,7 @@ func verdictCell(r *machine.Result) span {
 
 // showsSteps reports whether a behaviour of known length proves the verdict. The length of a lasso
 // is not known if the search stopped before building it.
-func showsSteps(r *machine.Result) bool {
-	proven := r.Verdict == machine.Violated || r.Verdict == machine.Reached
+func showsSteps(r *result.Result) bool {
+	proven := r.Verdict == result.Violated || r.Verdict == result.Reachable
 	return proven && (r.Trace != nil || r.Steps > 0 || !r.Kind.Temporal())
 }

@@ -7,10 +7,11 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // Check calls checker.Check and fails the test if it returns an error.
-func Check(t testing.TB, m *machine.Machine, o checker.Options) *machine.Run {
+func Check(t testing.TB, m *machine.Machine, o checker.Options) *result.Run {
 	t.Helper()
 	r, err := checker.Check(t.Context(), m, o)
 	if err != nil {

@@ -104,7 +104,7 @@ func possible(m *machine.Machine, calls []interval, internal []string) bool {
 		within, _ := w.Within(aligned(m, state))
 		for l := range m.Instances {
 			next, blocked, _ := w.Step(aligned(m, state), machine.Label(l))
-			if blocked != "" {
+			if blocked != nil {
 				continue
 			}
 			to, in := string(next), m.Instance(nil, machine.Label(l))

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 )
 
@@ -29,7 +30,7 @@ type Reading interface {
 	// Fits reports whether the system can be in a state of the model.
 	Fits(state []byte) bool
 	// Differences returns how the state of the system (Got) differs from a state of the model (Want).
-	Differences(state []byte) []machine.Difference
+	Differences(state []byte) []describe.Difference
 }
 
 // Fits reports whether the reading, if there is one, fits a state.
@@ -166,7 +167,7 @@ func (f *Follower) enter(before *layer, states *machine.Tree) *layer {
 	if len(f.own) == 0 {
 		return l
 	}
-	for v := range f.internal.Reach(states) {
+	for v := range f.internal.Search(states) {
 		if l.err = check(states, v.Fault); l.err != nil {
 			break
 		}
@@ -192,7 +193,7 @@ func (f *Follower) take(state []byte, steps []machine.Instance, out *machine.Bat
 		for _, l := range f.Labels(state, s) {
 			if next, blocked, fault := f.eval.Step(state, l); fault != nil {
 				return fault
-			} else if blocked == "" {
+			} else if blocked == nil {
 				out.Next(next, l)
 			}
 		}

@@ -10,8 +10,10 @@ import (
 	"strings"
 	"testing"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/model"
 	"mc/modeltest/record"
 )
@@ -101,7 +103,7 @@ func randomEvents(r *rand.Rand, m *machine.Machine, internal []string) (events [
 				e.Args[a.Name] = a.Value
 			}
 		}
-		for _, f := range m.Fields(s) {
+		for _, f := range describe.Fields(m, s) {
 			if r.IntN(3) == 0 {
 				e.State[f.Name] = f.Value
 			}
@@ -147,7 +149,7 @@ func naive(m *machine.Machine, events []record.Event, internal []string) (most i
 		state := aligned(m, a.state)
 		if a.read {
 			most = max(most, a.events)
-		} else if fields := m.Fields(state); !slices.ContainsFunc(fields, func(f machine.Field) bool {
+		} else if fields := describe.Fields(m, state); !slices.ContainsFunc(fields, func(f result.Field) bool {
 			v, has := events[a.events-1].State[f.Name]
 			return has && v != f.Value
 		}) {
@@ -156,7 +158,7 @@ func naive(m *machine.Machine, events []record.Event, internal []string) (most i
 		within, _ := w.Within(state)
 		for l := range m.Instances {
 			next, blocked, _ := w.Step(state, machine.Label(l))
-			if blocked != "" {
+			if blocked != nil {
 				continue
 			}
 			to, in := string(next), m.Instance(nil, machine.Label(l))

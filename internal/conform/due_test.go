@@ -10,6 +10,7 @@ import (
 	"mc/checker"
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/model"
 )
 
@@ -76,7 +77,7 @@ func TestDue(t *testing.T) {
 		}
 		steps, gone := f.Due()
 		for i, got := range []bool{len(steps) > 0, gone} {
-			if r := search.Results[i]; got != (r.Verdict == machine.Holds) {
+			if r := search.Results[i]; got != (r.Verdict == result.Holds) {
 				t.Fatalf("-seed %d, machine %d: from %v, %v is due, gone: %v; but %s is %s", *seed, n, init, steps, gone, r.Property, r.Verdict)
 			}
 		}

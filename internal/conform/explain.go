@@ -79,7 +79,7 @@ func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 			if o == nil {
 				continue
 			}
-			line := fmt.Sprintf("%s is not possible: %s", f.m.Instance(state, l), machine.FalsePart(o.Conjunct))
+			line := fmt.Sprintf("%s is not possible: %s", f.m.Instance(state, l), o.Reason)
 			values, separator := o.Values(f.m, state), ":"
 			for _, v := range values {
 				line += fmt.Sprintf("%s %s is %s, and %s would do", separator, v.Name, v.Is, v.Would)

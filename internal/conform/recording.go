@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/modeltest/record"
 )
@@ -76,7 +77,7 @@ func (r *reader) follow(f Follower) (int, error) {
 // reject returns the error for an entry that cannot come next.
 func (f *Follower) reject(e entry) *Rejection {
 	var fields []string
-	for _, field := range f.m.Fields(f.State(0)) {
+	for _, field := range describe.Fields(f.m, f.State(0)) {
 		if !field.Zero {
 			fields = append(fields, field.Name+" "+field.Value)
 		}
@@ -234,10 +235,10 @@ type fieldValue struct {
 
 func (r *fieldValues) Fits(state []byte) bool { return r.Differences(state) == nil }
 
-func (r *fieldValues) Differences(state []byte) (all []machine.Difference) {
+func (r *fieldValues) Differences(state []byte) (all []describe.Difference) {
 	for _, f := range r.values {
 		if is := r.m.FieldText(f.at, state); is != f.text && !r.m.FieldLists(f.at, state, f.text) {
-			all = append(all, machine.Difference{Name: r.fields[f.at], Want: is, Got: f.text})
+			all = append(all, describe.Difference{Name: r.fields[f.at], Want: is, Got: f.text})
 		}
 	}
 	return all

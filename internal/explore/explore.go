@@ -19,6 +19,7 @@ import (
 	"strings"
 	"time"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/supervise"
 	"mc/model"
@@ -102,7 +103,7 @@ func (q *Question) answer(ctx context.Context, specs []*model.Entry, progress fu
 	}
 	switch q.Ask {
 	case "describe":
-		return describe(specs[i], m), nil
+		return descriptionOf(specs[i], m), nil
 	case "check":
 		return q.check(ctx, specs[i], m, progress)
 	case "walk":
@@ -165,11 +166,9 @@ func preferring[T any](all []T, f func(T) bool) []T {
 	return append(first, slices.DeleteFunc(slices.Clone(all), f)...)
 }
 
-func describe(e *model.Entry, m *machine.Machine) Description {
+func descriptionOf(e *model.Entry, m *machine.Machine) Description {
 	d := Description{Settings: m.Config.Settings, Command: Command(programName(), e, m.Config, nil)}
-	if m.Comments != nil {
-		d.Story = m.Comments().Story
-	}
+	d.Story = describe.CommentsIn(e.Source).Story
 	const most = 64 // values in a list to choose from
 	for _, r := range m.Ranges {
 		values := r.Values

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model"
 	"mc/model/guard"
 )
@@ -47,7 +47,7 @@ func ask[T any](t *testing.T, question string) (answer T) {
 // TestFix finds a counterexample and replays it with the fix.
 func TestFix(t *testing.T) {
 	found := ask[Checked](t, `{"ask": "check", "spec": "lock"}`)
-	if found.Passed || found.Results[0].Verdict != machine.Violated {
+	if found.Passed || found.Results[0].Verdict != result.Violated {
 		t.Fatalf("got %+v, want a violated property", found.Results)
 	}
 	path, _ := json.Marshal(found.Results[0].Path)

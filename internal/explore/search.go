@@ -9,6 +9,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model"
 	"mc/traces"
 )
@@ -32,23 +33,23 @@ type Checked struct {
 
 // Result is the verdict on a property, with a counterexample or witness.
 type Result struct {
-	Property string          `json:"property"`
-	Meaning  string          `json:"meaning"`
-	Verdict  machine.Verdict `json:"verdict"`
-	Status   machine.Status  `json:"status"`
-	Gap      string          `json:"gap"` // why the fix leaves the property violated, if that is known
-	Path     *Path           `json:"path"`
+	Property string         `json:"property"`
+	Meaning  string         `json:"meaning"`
+	Verdict  result.Verdict `json:"verdict"`
+	Status   result.Status  `json:"status"`
+	Gap      string         `json:"gap"` // why the fix leaves the property violated, if that is known
+	Path     *Path          `json:"path"`
 }
 
 // meaning explains a verdict on a property, if necessary with the name of the property.
-func meaning(p *machine.Property, v machine.Verdict) string {
-	if v == machine.Holds {
-		return cmp.Or(p.Means(v), p.Name+" holds")
+func meaning(p *machine.Property, v result.Verdict) string {
+	if v == result.Holds {
+		return cmp.Or(result.Meaning(p, v), p.Name+" holds")
 	}
-	if p.Result(v).Expected {
+	if result.New(p, v).Expected {
 		return p.Name + " is " + string(v) + "; expected: " + p.Doc
 	}
-	return cmp.Or(p.Means(v), p.Name+" is "+string(v))
+	return cmp.Or(result.Meaning(p, v), p.Name+" is "+string(v))
 }
 
 // maxMemory is the maximum size of a search in bytes. Nobody can set it in a page, and a browser has
@@ -66,8 +67,8 @@ func options(progress func(uint64)) checker.Options {
 }
 
 // search returns the obligations of m with their verdicts.
-func search(ctx context.Context, m *machine.Machine, o checker.Options) (*machine.Run, error) {
-	run := m.NewRun(o.Properties)
+func search(ctx context.Context, m *machine.Machine, o checker.Options) (*result.Run, error) {
+	run := result.NewRun(m, o.Properties)
 	found, err := checker.Check(ctx, m, o)
 	if err != nil {
 		return nil, err
@@ -84,9 +85,9 @@ func assess(ctx context.Context, e *model.Entry, sel machine.Selection, o checke
 		scenarios = []string{sel.Scenario}
 	}
 	o.Behaviours = []int{}
-	var runs []machine.Run
+	var runs []result.Run
 	for _, scenario := range scenarios {
-		var both []*machine.Run
+		var both []*result.Run
 		for _, fix := range [][]string{sel.Fix, nil} {
 			m, err := e.Machine(machine.Selection{Scenario: scenario, Set: sel.Set, Fix: fix})
 			if err != nil {
@@ -118,7 +119,7 @@ func (q *Question) check(ctx context.Context, e *model.Entry, m *machine.Machine
 		return nil, err
 	}
 	c := checked(run)
-	for _, p := range traces.Assess(e.Outcomes, []machine.Run{*run}, false).Problems() {
+	for _, p := range traces.Assess(e.Outcomes, []result.Run{*run}, false).Problems() {
 		if e.Outcomes != nil && p.Result.Behaviour != nil {
 			c.First = pathOf(m, p.Result.Behaviour, p.Property)
 			break
@@ -143,7 +144,7 @@ func propertyNames(m *machine.Machine) (names []string) {
 }
 
 // checked returns a run as the page reads it.
-func checked(run *machine.Run) *Checked {
+func checked(run *result.Run) *Checked {
 	m := run.Machine
 	c := &Checked{
 		States: run.Distinct, Cut: run.Cut, Exhausted: run.Exhausted, Incomplete: run.Incomplete,
@@ -160,9 +161,9 @@ func checked(run *machine.Run) *Checked {
 			res.Path = pathOf(m, r.Behaviour, r.Property)
 			worth := 1
 			switch {
-			case r.Verdict == machine.Violated && r.Gap == "":
+			case r.Verdict == result.Violated && r.Gap == "":
 				worth = 3
-			case r.Verdict == machine.Violated:
+			case r.Verdict == result.Violated:
 				worth = 2
 			}
 			if worth > best {
@@ -184,7 +185,7 @@ func (q *Question) find(ctx context.Context, m *machine.Machine, progress func(u
 	from, o := *m, options(progress)
 	from.Init = [][]byte{b.States[b.Steps()]}
 	o.StopAtFirst = true
-	o.Properties = slices.DeleteFunc(m.Asked(nil), func(i int) bool {
+	o.Properties = slices.DeleteFunc(m.Requested(nil), func(i int) bool {
 		k := m.Properties[i].Kind
 		return k.Temporal() || k == machine.Witness
 	})

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"mc/checker"
+	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model"
 	"mc/traces"
 )
@@ -32,7 +34,7 @@ func pathOf(m *machine.Machine, b *machine.Behaviour, property string) *Path {
 }
 
 // take takes the steps of the path on m.
-func (p *Path) take(m *machine.Machine) (*machine.Behaviour, *machine.Misfit, error) {
+func (p *Path) take(m *machine.Machine) (*machine.Behaviour, *machine.StepError, error) {
 	if len(m.Init) == 0 {
 		return nil, nil, errors.New("the spec has no initial state")
 	}
@@ -43,7 +45,7 @@ func (p *Path) take(m *machine.Machine) (*machine.Behaviour, *machine.Misfit, er
 	for _, text := range p.Steps {
 		steps = append(steps, instance(m, text))
 	}
-	b, misfit := m.Take(m.Init[p.Initial], steps)
+	b, misfit := m.Follow(m.Init[p.Initial], steps)
 	if misfit == nil && p.Loop >= 0 && p.Loop < len(b.States) {
 		b.Loop = p.Loop
 	}
@@ -92,7 +94,7 @@ type Step struct {
 	Fields []traces.FieldChange `json:"fields,omitempty"`
 }
 
-func stepsOf(t *machine.Trace) (all []Step) {
+func stepsOf(t *result.Trace) (all []Step) {
 	for _, s := range t.Steps {
 		all = append(all, Step{Name: s.Instance.String(), Lane: s.Lane, Text: s.Text})
 	}
@@ -152,30 +154,30 @@ func (q *Question) walk(e *model.Entry, m *machine.Machine) (*Walked, error) {
 		w.compare(m, b, found)
 	}
 	if goal.Property >= 0 && found != nil { // the changed system may fail earlier
-		_, err := m.ShownAfter(b, goal)
+		_, err := m.StepsToGoal(b, goal)
 		w.Shown = err == nil
 	} else if goal.Property >= 0 {
-		w.Shown = m.Shows(b, goal) == nil
+		w.Shown = m.Verify(b, goal) == nil
 	}
 	if misfit != nil {
 		w.Stopped = stop(misfit)
-		if misfit.Blocked != "" && misfit.Step < len(w.Without) {
+		if misfit.Blocked != nil && misfit.Step < len(w.Without) {
 			goOn(m, b, w.Without[misfit.Step].Lane, len(w.Without))
 			if w.Differs < 0 && b.Steps() >= misfit.Step {
 				w.Differs = misfit.Step
 			}
 		}
 	}
-	t := m.Trace(b)
-	w.Path, w.Steps, w.Pictures = pathOf(m, b, q.Path.Property), stepsOf(t), t.Pictures()
+	t := describe.Trace(m, b)
+	w.Path, w.Steps, w.Pictures = pathOf(m, b, q.Path.Property), stepsOf(t), describe.Pictures(t)
 	for i := range w.Steps {
 		w.Steps[i].Fields = slices.DeleteFunc(traces.FieldsAfter(t, i), func(f traces.FieldChange) bool { return i > 0 && f.Change == "" })
 	}
 	if goal.Property >= 0 {
 		p := &m.Properties[goal.Property]
-		w.Meaning, w.Witness = meaning(p, p.Kind.Shown()), p.Kind == machine.Witness
+		w.Meaning, w.Witness = meaning(p, result.IfFound(p.Kind)), p.Kind == machine.Witness
 		if w.Shown && !w.Witness {
-			w.Lasts = m.Lasts(goal.Property, b.States[b.Steps()])
+			w.Lasts = describe.Lasts(m, goal.Property, b.States[b.Steps()])
 		}
 	}
 	return w, nil
@@ -183,7 +185,7 @@ func (q *Question) walk(e *model.Entry, m *machine.Machine) (*Walked, error) {
 
 // original returns the path to take on m. If it was found in another configuration, found is its
 // trace there, and the path begins in the most similar initial state of m.
-func (q *Question) original(e *model.Entry, m *machine.Machine) (path Path, found *machine.Trace, err error) {
+func (q *Question) original(e *model.Entry, m *machine.Machine) (path Path, found *result.Trace, err error) {
 	if path = q.Path; q.Found == nil {
 		return path, nil, nil
 	}
@@ -195,10 +197,10 @@ func (q *Question) original(e *model.Entry, m *machine.Machine) (path Path, foun
 	if err != nil {
 		return path, nil, err
 	}
-	found, path.Steps, path.Loop = other.Trace(b), path.Steps[:b.Steps()], b.Loop
+	found, path.Steps, path.Loop = describe.Trace(other, b), path.Steps[:b.Steps()], b.Loop
 	fewest := math.MaxInt
 	for i, s := range m.Init {
-		n := len(machine.Differences(found.Steps[0].Fields, found.Shown(m.Fields(s))))
+		n := len(describe.Differences(found.Steps[0].Fields, found.Visible(describe.Fields(m, s))))
 		if n < fewest || slices.Equal(s, b.States[0]) { // hidden fields count too
 			path.Initial, fewest = i, n
 		}
@@ -207,21 +209,21 @@ func (q *Question) original(e *model.Entry, m *machine.Machine) (path Path, foun
 }
 
 // compare records the first difference between b and its trace in another configuration.
-func (w *Walked) compare(m *machine.Machine, b *machine.Behaviour, found *machine.Trace) {
+func (w *Walked) compare(m *machine.Machine, b *machine.Behaviour, found *result.Trace) {
 	w.Without = stepsOf(found)
 	for i := 0; i < len(b.States) && w.Changed == nil; i++ {
-		for _, f := range machine.Differences(found.Steps[i].Fields, found.Shown(m.Fields(b.States[i]))) {
+		for _, f := range describe.Differences(found.Steps[i].Fields, found.Visible(describe.Fields(m, b.States[i]))) {
 			w.Differs, w.Changed = i, append(w.Changed, Change{f.Name, f.Want, f.Got})
 		}
 	}
 }
 
 // stop explains why a step is not possible.
-func stop(f *machine.Misfit) *Stop {
+func stop(f *machine.StepError) *Stop {
 	s := &Stop{Step: f.Step, Name: f.Instance.String(), Why: f.Unknown}
 	switch {
-	case f.Blocked != "":
-		s.Why = machine.FalsePart(f.Blocked)
+	case f.Blocked != nil:
+		s.Why = f.Blocked.Reason
 	case f.Fault != nil:
 		s.Why = f.Fault.Error()
 	}
@@ -234,7 +236,7 @@ func goOn(m *machine.Machine, b *machine.Behaviour, lane string, most int) {
 	for range most {
 		var only *machine.Behaviour
 		for _, next := range following(m, b.States[b.Steps()]) {
-			if next.Fault != nil || m.Trace(next).Steps[1].Lane != lane {
+			if next.Fault != nil || describe.Trace(m, next).Steps[1].Lane != lane {
 				continue
 			}
 			if only != nil {
@@ -254,7 +256,7 @@ func following(m *machine.Machine, state []byte) (all []*machine.Behaviour) {
 	w := m.NewWorker()
 	for l := range machine.Label(m.Instances) {
 		next, blocked, fault := w.Step(state, l)
-		if blocked == "" && (fault != nil || !slices.Equal(next, state)) {
+		if blocked == nil && (fault != nil || !slices.Equal(next, state)) {
 			all = append(all, &machine.Behaviour{States: [][]byte{state, slices.Clone(next)}, Labels: []machine.Label{l}, Loop: -1, Fault: fault})
 		}
 	}
@@ -277,7 +279,7 @@ func (p *Path) look(m *machine.Machine) (*Place, error) {
 		if next.Fault != nil {
 			here.Steps = append(here.Steps, Step{Name: m.Instance(state, next.Labels[0]).String(), Fault: next.Fault.Error()})
 		} else {
-			here.Steps = append(here.Steps, stepsOf(m.Trace(next))[1])
+			here.Steps = append(here.Steps, stepsOf(describe.Trace(m, next))[1])
 		}
 	}
 	return here, nil

@@ -1,6 +1,10 @@
 package machine
 
-import "fmt"
+import (
+	"bytes"
+	"fmt"
+	"slices"
+)
 
 // Behaviour is a finite prefix of a behaviour, or a lasso.
 type Behaviour struct {
@@ -23,11 +27,7 @@ func (m *Machine) Replay(b *Behaviour) error {
 	if len(b.States) != len(b.Labels)+1 {
 		return fmt.Errorf("%d states and %d steps", len(b.States), len(b.Labels))
 	}
-	initial := false
-	for _, s := range m.Init {
-		initial = initial || string(s) == string(b.States[0])
-	}
-	if !initial {
+	if !slices.ContainsFunc(m.Init, func(s []byte) bool { return bytes.Equal(s, b.States[0]) }) {
 		return fmt.Errorf("step 0: the first state is not initial")
 	}
 	w := m.NewWorker()
@@ -39,8 +39,8 @@ func (m *Machine) Replay(b *Behaviour) error {
 		switch {
 		case fault != nil:
 			return fmt.Errorf("step %d: %w", i+1, fault)
-		case blocked != "":
-			return fmt.Errorf("step %d: %s: %s is false", i+1, m.Instance(b.States[i], l), blocked)
+		case blocked != nil:
+			return fmt.Errorf("step %d: %s: %s", i+1, m.Instance(b.States[i], l), blocked.Reason)
 		case string(next) != string(b.States[i+1]):
 			return fmt.Errorf("step %d: %s leads to another state", i+1, m.Instance(b.States[i], l))
 		}

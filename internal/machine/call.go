@@ -48,13 +48,14 @@ func (m *Machine) Where(c *Call) string {
 	case CallProperty:
 		return "property " + m.Properties[c.Property].Name
 	}
-	return whereRename
+	return WhereRename
 }
 
 const (
 	whereWithin   = "bound Within"
 	whereTerminal = "Terminal"
-	whereRename   = "renaming"
+	// WhereRename is the Fault.Where of a function that renames symmetric members.
+	WhereRename = "renaming"
 )
 
 // callRecord describes a worker's current call. In memory it is followed by the state
@@ -104,7 +105,7 @@ func (m *Machine) callIn(record []uint64) *Call {
 	for i := range state {
 		state[i] = record[recordWords+i]
 	}
-	c.State = m.bytesOf(unsafe.Pointer(&state[0]))
+	c.State = m.stateAt(unsafe.Pointer(&state[0]))
 	return c
 }
 

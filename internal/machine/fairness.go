@@ -34,6 +34,9 @@ type Fairness struct {
 	Per      string
 }
 
+// perInstance is the Fairness.Per of an action each of whose instances has a condition of its own.
+const perInstance = "*"
+
 // MaxConditions is the maximum number of fairness conditions. Liveness checking keeps a
 // bit for each condition and kind of step.
 const MaxConditions = 1 << 12
@@ -42,6 +45,7 @@ const MaxConditions = 1 << 12
 // has one Condition for each value of the parameter.
 type Condition struct {
 	Name     string // "WF(Grant)", "SF(Grant(client=1))", "WF(client, writer=w1)"
+	Subject  string // the part of Name in parentheses
 	Strength Strength
 	Labels   []Label // instances that count in every state
 	Moves    []Move  // instances that count only with a certain element
@@ -74,28 +78,28 @@ func (m *Machine) FairByElement(action int) bool {
 // actionsOf returns the actions that a declaration names.
 func (m *Machine) actionsOf(f *Fairness) (all []*Action) {
 	for i := range m.Actions {
-		if a := &m.Actions[i]; names(f.Actions, a.Name) {
+		if a := &m.Actions[i]; namesAction(f.Actions, a.Name) {
 			all = append(all, a)
 		}
 	}
 	return all
 }
 
-// names reports whether a list like Fairness.Actions names an action, with or without arguments.
-func names(list []string, action string) bool {
+// namesAction reports whether a list like Fairness.Actions names an action, with or without arguments.
+func namesAction(list []string, action string) bool {
 	return slices.ContainsFunc(list, func(name string) bool { return strings.HasPrefix(name+"(", action+"(") })
 }
 
 // byElement reports whether f distinguishes the elements of one of its actions.
 func (f *Fairness) byElement(a *Action) bool {
-	return a.Element != nil && (f.Per == "*" || f.Per == a.Params[len(a.Params)-1].Name)
+	return a.Element != nil && (f.Per == perInstance || f.Per == a.Params[len(a.Params)-1].Name)
 }
 
 // countConditions returns the number of conditions, or any number above MaxConditions.
 // It avoids building millions of conditions just to count them.
 func (m *Machine) countConditions() (n int) {
 	for _, f := range m.Fairness {
-		if f.Per == "*" {
+		if f.Per == perInstance {
 			n += m.Actions[m.Action(f.Actions[0])].Instances
 		}
 	}
@@ -105,35 +109,40 @@ func (m *Machine) countConditions() (n int) {
 	return len(m.Conditions())
 }
 
-// Assume returns the fairness condition for all instances of an action together. The
+// ConditionFor returns the fairness condition for all instances of an action together. The
 // spec need not declare it.
-func (m *Machine) Assume(action int, s Strength) Condition {
+func (m *Machine) ConditionFor(action int, s Strength) Condition {
 	name := m.Actions[action].Name
 	return m.conditionsOf(Fairness{Name: name, Strength: s, Actions: []string{name}}, nil)[0]
 }
 
 // conditionsOf returns the conditions of one declaration. See Conditions.
 func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
-	index, byValue := map[any]int{}, slices.ContainsFunc(m.actionsOf(&f), f.byElement)
-	condition := func(move Move) *Condition {
+	byValue := slices.ContainsFunc(m.actionsOf(&f), f.byElement)
+	operator := "WF"
+	if f.Strength == Strong {
+		operator = "SF"
+	}
+	index := map[any]int{} // into all, by the result of keyOf
+	conditionOf := func(move Move) *Condition {
 		key, name := m.keyOf(&f, move, byValue)
 		if _, known := index[key]; !known {
 			index[key] = len(all)
-			all = append(all, Condition{Name: [...]string{Weak: "WF", Strong: "SF"}[f.Strength] + "(" + name + ")", Strength: f.Strength})
+			all = append(all, Condition{Name: operator + "(" + name + ")", Subject: name, Strength: f.Strength})
 		}
 		return &all[index[key]]
 	}
 	for _, name := range f.Actions {
-		a, labels, _ := m.selected(name)
+		a, labels, _ := m.instancesNamed(name) // New has validated the name
 		for _, l := range labels {
 			if !f.byElement(a) {
-				c := condition(Move{Label: l})
+				c := conditionOf(Move{Label: l})
 				c.Labels = append(c.Labels, l)
 				continue
 			}
 			for _, move := range moves {
 				if move.Label == l {
-					c := condition(move)
+					c := conditionOf(move)
 					c.Moves = append(c.Moves, move)
 				}
 			}
@@ -142,14 +151,15 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 	return all
 }
 
-// keyOf returns a key that is equal for the moves of the same condition, and the name of the condition.
+// keyOf returns a key that is equal for the moves of the same condition, and the subject of the
+// condition. With byValue, the key is the argument itself instead of its text.
 func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, name string) {
 	in := m.InstanceOf(move)
 	i := slices.IndexFunc(in.Args, func(a Arg) bool { return a.Name == f.Per })
 	switch {
 	case f.Per == "":
 		return nil, f.Name
-	case f.Per == "*":
+	case f.Per == perInstance:
 		return move, in.String()
 	}
 	name = fmt.Sprintf("%s, %s=%s", f.Name, f.Per, in.Args[i].Value)
@@ -159,9 +169,9 @@ func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, name str
 	return name, name
 }
 
-// selected returns the action that an element of Fairness.Actions names, and the instances that have
+// instancesNamed returns the action that an element of Fairness.Actions names, and the instances that have
 // its arguments.
-func (m *Machine) selected(name string) (a *Action, labels []Label, err error) {
+func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err error) {
 	action, args, closed := name, "", true
 	if m.Action(name) < 0 {
 		action, args, _ = strings.Cut(name, "(")
@@ -180,6 +190,7 @@ func (m *Machine) selected(name string) (a *Action, labels []Label, err error) {
 		return in
 	}
 	for n := range a.Instances {
+		// An instance matches if nothing is left of args after removing its arguments, in order.
 		l, rest := a.First+Label(n), args
 		for _, arg := range fixed(l).Args {
 			if after, ok := strings.CutPrefix(rest+", ", arg.Name+"="+arg.Value+", "); ok {
@@ -196,15 +207,15 @@ func (m *Machine) selected(name string) (a *Action, labels []Label, err error) {
 	return a, labels, err
 }
 
-// checkFairness returns an error for each problem of a declaration.
-func (m *Machine) checkFairness(f Fairness) error {
+// validateFairness returns an error for each problem of a declaration.
+func (m *Machine) validateFairness(f Fairness) error {
 	var errs []error
 	types := map[reflect.Type]bool{}
 	if f.Strength != Weak && f.Strength != Strong {
 		errs = append(errs, fmt.Errorf("fairness %s has no strength; want Weak or Strong", f.Name))
 	}
 	for _, name := range f.Actions {
-		a, _, err := m.selected(name)
+		a, _, err := m.instancesNamed(name)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("fairness %s: %w", f.Name, err))
 			continue

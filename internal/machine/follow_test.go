@@ -7,7 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model"
 	"mc/model/guard"
 )
@@ -107,7 +109,7 @@ func TestMisfit(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := jarMachine(t, c.change)
-			b, misfit := m.Take(m.Init[c.from], steps(c.take))
+			b, misfit := m.Follow(m.Init[c.from], steps(c.take))
 			got := ""
 			if misfit != nil {
 				got, _, _ = strings.Cut(misfit.Error(), " at ")
@@ -120,8 +122,8 @@ func TestMisfit(t *testing.T) {
 }
 
 func TestDifferences(t *testing.T) {
-	got := machine.Differences([]machine.Field{{Name: "N", Value: "0"}, {Name: "Old", Value: "x"}}, []machine.Field{{Name: "N", Value: "1"}, {Name: "M", Value: "0"}})
-	want := []machine.Difference{{Name: "N", Want: "0", Got: "1"}, {Name: "Old", Want: "x", NoGot: true}, {Name: "M", Got: "0", NoWant: true}}
+	got := describe.Differences([]result.Field{{Name: "N", Value: "0"}, {Name: "Old", Value: "x"}}, []result.Field{{Name: "N", Value: "1"}, {Name: "M", Value: "0"}})
+	want := []describe.Difference{{Name: "N", Want: "0", Got: "1"}, {Name: "Old", Want: "x", NoGot: true}, {Name: "M", Got: "0", NoWant: true}}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
@@ -172,7 +174,7 @@ func TestShows(t *testing.T) {
 				c.change = func(*model.Spec[jar]) {}
 			}
 			m := jarMachine(t, c.change)
-			b, misfit := m.Take(m.Init[c.from], steps(c.take))
+			b, misfit := m.Follow(m.Init[c.from], steps(c.take))
 			if misfit != nil {
 				t.Fatal(misfit)
 			}
@@ -181,7 +183,7 @@ func TestShows(t *testing.T) {
 			if !goal.SpecFault {
 				goal.Property = m.Property(c.property)
 			}
-			n, err := m.ShownAfter(b, goal)
+			n, err := m.StepsToGoal(b, goal)
 			got := ""
 			if err != nil {
 				got = err.Error()
@@ -196,9 +198,9 @@ func TestShows(t *testing.T) {
 // TestShowsReplays checks that a behaviour of a different machine shows nothing.
 func TestShowsReplays(t *testing.T) {
 	m := jarMachine(t, func(*model.Spec[jar]) {})
-	b, _ := m.Take(m.Init[0], steps("Add by=2; Add by=1"))
+	b, _ := m.Follow(m.Init[0], steps("Add by=2; Add by=1"))
 	b.States[1] = m.Init[1]
-	if m.Shows(b, machine.Goal{}) == nil {
+	if m.Verify(b, machine.Goal{}) == nil {
 		t.Error("a step that leads elsewhere is taken for one of the machine")
 	}
 }
@@ -230,18 +232,18 @@ func TestFollowSaved(t *testing.T) {
 	next, _, _ := w.Step(m.Init[0], 1)
 	b.States, b.Labels = append(b.States, slices.Clone(next)), []machine.Label{1}
 
-	text, err := json.Marshal(m.Trace(b))
+	text, err := json.Marshal(describe.Trace(m, b))
 	if err != nil {
 		t.Fatal(err)
 	}
-	saved := &machine.Trace{}
+	saved := &result.Trace{}
 	if err := json.Unmarshal(text, saved); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := saved.Steps[1].Fields[0], (machine.Field{Name: "V", Value: `x\xff`}); !reflect.DeepEqual(got, want) {
+	if got, want := saved.Steps[1].Fields[0], (result.Field{Name: "V", Value: `x\xff`}); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if _, misfit := m.Take(m.Init[0], saved.Instances()); misfit != nil {
+	if _, misfit := m.Follow(m.Init[0], saved.Instances()); misfit != nil {
 		t.Errorf("the saved trace does not fit: %v", misfit)
 	}
 }

@@ -83,11 +83,15 @@ func (a *Action) IsElement(i int) bool { return a.Element != nil && i == len(a.P
 func (m *Machine) Move(state []byte, l Label) (move Move) {
 	move.Label = l
 	action, at := m.Locate(l)
-	if a := &m.Actions[action]; a.Element != nil && state != nil {
-		defer func() { _ = recover() }() // taking the step reports the fault
-		if move.Element = a.Element(m.copyOf(state), at); move.Element != nil {
-			move.Label -= Label(at[len(a.Params)-1])
-		}
+	a := &m.Actions[action]
+	if a.Element == nil || state == nil {
+		return move
+	}
+	defer func() { _ = recover() }() // taking the step reports the fault
+	move.Element = a.Element(m.Scratch(state), at)
+	if move.Element != nil {
+		place := at[len(a.Params)-1]
+		move.Label -= Label(place)
 	}
 	return move
 }
@@ -165,19 +169,19 @@ func (m *Machine) Find(state []byte, in Instance) (l Label, unknown string) {
 	if !slices.EqualFunc(have, in.Args, func(name string, given Arg) bool { return name == given.Name }) {
 		return 0, fmt.Sprintf("%s has the parameters (%s)", a.Name, strings.Join(have, ", "))
 	}
-	n := 0
+	n := 0 // the number of the instance, whose digits are the indices of its arguments
 	for i, p := range a.Params {
 		n *= len(p.Values)
-		values, only := p.Values, ", only "+someOf(p.Values)
-		if a.IsElement(i) {
-			values, only = nil, ""
+		values, hint := p.Values, ", only "+someOf(p.Values)
+		if a.IsElement(i) { // its values are the elements in this state
+			values, hint = nil, ""
 			for place := range p.Values {
 				values = append(values, m.Instance(state, a.First+Label(n+place)).Args[i].Value)
 			}
 		}
 		v := slices.Index(values, in.Args[i].Value)
 		if v < 0 {
-			return 0, fmt.Sprintf("there is no %s %s%s", p.Name, in.Args[i].Value, only)
+			return 0, fmt.Sprintf("there is no %s %s%s", p.Name, in.Args[i].Value, hint)
 		}
 		n += v
 	}

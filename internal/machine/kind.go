@@ -1,9 +1,25 @@
 package machine
 
-// Scope determines where a property is judged.
+// Kind is the kind of a property.
+type Kind string
+
+// The kinds of property.
+const (
+	Invariant        Kind = "invariant"         // holds in every state
+	StepInvariant    Kind = "step invariant"    // holds between every state and its successors
+	Witness          Kind = "witness"           // some state satisfies it
+	NoDeadlock       Kind = "deadlock freedom"  // every state has a step to a different one, or is terminal
+	LeadsTo          Kind = "leads-to"          // after every p, some q
+	Eventually       Kind = "eventually"        // some p
+	EventuallyAlways Kind = "eventually always" // from some state on, p in all states
+	AlwaysEventually Kind = "always eventually" // p infinitely often
+	Formula          Kind = "formula"           // any temporal formula
+)
+
+// Scope determines where a property is checked.
 type Scope uint8
 
-// The scopes.
+// The scopes. Properties of the first three are safety properties.
 const (
 	OnStates     Scope = iota // in every state
 	OnSteps                   // for every step to a different state
@@ -11,46 +27,18 @@ const (
 	OnBehaviours              // for infinite behaviours: the property is temporal
 )
 
-// kindInfo describes a kind of property. All differences between kinds belong here,
-// except for those of a single engine or output format.
-type kindInfo struct {
-	kind    Kind
-	scope   Scope
-	shown   Verdict // if a behaviour shows the property; see Judge.Shows
-	unshown Verdict // if no behaviour shows it
-}
-
-var kinds = []kindInfo{
-	{Invariant, OnStates, Violated, Holds},
-	{StepInvariant, OnSteps, Violated, Holds},
-	{Witness, OnStates, Reached, Unreachable},
-	{NoDeadlock, OnEnds, Violated, Holds},
-	{Leads, OnBehaviours, Violated, Holds},
-	{Eventual, OnBehaviours, Violated, Holds},
-	{Stable, OnBehaviours, Violated, Holds},
-	{Recurrent, OnBehaviours, Violated, Holds},
-	{Formula, OnBehaviours, Violated, Holds},
-}
-
-func (k Kind) info() kindInfo {
-	for _, i := range kinds {
-		if i.kind == k {
-			return i
-		}
+// Scope returns the scope of properties of this kind. Searches distinguish properties only by their scope.
+func (k Kind) Scope() Scope {
+	switch k {
+	case StepInvariant:
+		return OnSteps
+	case NoDeadlock:
+		return OnEnds
+	case LeadsTo, Eventually, EventuallyAlways, AlwaysEventually, Formula:
+		return OnBehaviours
 	}
-	return kindInfo{}
+	return OnStates
 }
 
-// Scope returns the scope of properties of this kind.
-func (k Kind) Scope() Scope { return k.info().scope }
-
-// Temporal reports whether properties of this kind are judged on infinite behaviours.
+// Temporal reports whether properties of this kind are checked on infinite behaviours.
 func (k Kind) Temporal() bool { return k.Scope() == OnBehaviours }
-
-// Shown returns the verdict if some behaviour shows the property: Violated, or Reached
-// for a witness.
-func (k Kind) Shown() Verdict { return k.info().shown }
-
-// Unshown returns the verdict if no behaviour shows the property: Holds, or Unreachable
-// for a witness.
-func (k Kind) Unshown() Verdict { return k.info().unshown }

@@ -31,8 +31,8 @@ type pad struct {
 	mask uint64
 }
 
-// CheckState returns an error if t cannot be the state type of a spec.
-func CheckState(t reflect.Type) error {
+// ValidateStateType returns an error if t cannot be the state type of a spec.
+func ValidateStateType(t reflect.Type) error {
 	_, err := layoutOf(t)
 	return err
 }
@@ -41,7 +41,7 @@ func CheckState(t reflect.Type) error {
 // not allowed.
 func layoutOf(t reflect.Type) (layout, error) {
 	var errs []error
-	checkType(t, t.Name(), &errs)
+	validateType(t, t.Name(), &errs)
 	if err := errors.Join(errs...); err != nil {
 		return layout{}, err
 	}
@@ -55,7 +55,7 @@ func layoutOf(t reflect.Type) (layout, error) {
 	if l.size > wordBytes {
 		l.stride = (l.size + wordBytes - 1) / wordBytes * wordBytes
 	}
-	used := bytesOf(make([]uint64, l.stride/wordBytes))
+	used := Bytes(make([]uint64, l.stride/wordBytes))
 	markUsed(t, used)
 	for i := l.size; i < l.stride; i++ {
 		used[i] = 0xff // past the end: always zero
@@ -69,28 +69,18 @@ func layoutOf(t reflect.Type) (layout, error) {
 	return l, nil
 }
 
-// bytesOf returns the words of a state as bytes, without copying.
-func bytesOf(words []uint64) []byte {
-	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(words))), len(words)*wordBytes)
-}
-
-// wordsOf returns the bytes of a state as words, without copying.
-func wordsOf(state []byte) []uint64 {
-	return unsafe.Slice((*uint64)(unsafe.Pointer(unsafe.SliceData(state))), len(state)/wordBytes)
-}
-
-// checkType appends an error for each part of t that is not flat data.
-func checkType(t reflect.Type, path string, errs *[]error) {
+// validateType appends an error for each part of t that is not flat data.
+func validateType(t reflect.Type, path string, errs *[]error) {
 	switch t.Kind() {
 	case reflect.Bool,
 		reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64,
 		reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
 	case reflect.Array:
-		checkType(t.Elem(), path+"[]", errs)
+		validateType(t.Elem(), path+"[]", errs)
 	case reflect.Struct:
 		for i := range t.NumField() {
 			f := t.Field(i)
-			checkType(f.Type, path+"."+f.Name, errs)
+			validateType(f.Type, path+"."+f.Name, errs)
 		}
 	case reflect.Int, reflect.Uint, reflect.Uintptr:
 		*errs = append(*errs, fmt.Errorf(

@@ -40,7 +40,7 @@ func TestLayoutRefuses(t *testing.T) {
 		{"too large", struct{ A [1 << 16]uint8 }{}, []string{"65536 bytes; want at most 32768"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			err := machine.CheckState(reflect.TypeOf(c.state))
+			err := machine.ValidateStateType(reflect.TypeOf(c.state))
 			if err == nil {
 				t.Fatal("got no error")
 			}

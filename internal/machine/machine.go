@@ -1,14 +1,16 @@
-// Package machine evaluates specs without knowing their state type. It is for engines
-// and tools. Specs are written with package model.
+// Package machine executes the steps of a spec without knowing its state type. Specs are written
+// with package model, which erases their types into a [Spec].
 //
-// A state is a slice of bytes, and two states are equal if their bytes are equal. An
-// engine creates one Worker for each goroutine. The worker adds the successors of a
-// state to a Batch, without allocating memory. Each successor has a Label, which
-// Machine.Instance translates into an action and its arguments.
+// A state is a slice of bytes, and two states are equal if their bytes are equal. A search creates
+// one [Worker] for each goroutine. The worker adds the successors of a state to a [Batch], without
+// allocating memory. Each successor has a [Label], which [Machine.Instance] translates into an
+// action and its arguments. An [Evaluator] checks properties in states, steps and behaviours.
 //
-// A spec's functions run on copies of states. A function that panics, writes to the
-// state when it should only read it, or exceeds the bound of a sequence is reported as
-// a Fault.
+// A spec's functions run on copies of states. A function that panics, writes to the state when it
+// should only read it, or exceeds the bound of a sequence is reported as a [Fault].
+//
+// Three packages build on this one: symmetry finds the representatives of states, result holds the
+// verdicts of searches, and describe turns states and behaviours into text for people.
 package machine
 
 import (
@@ -35,8 +37,8 @@ type Spec struct {
 	Within     func(s unsafe.Pointer) bool // nil if there is no bound
 	Terminal   func(s unsafe.Pointer) bool // nil if no behaviour may end
 	Lanes      []string
-	// Draw describes the step from s to t: its Lane, Text, Messages and OnlyTime. It may be nil.
-	Draw func(action string, at [3]int, element any, s, t unsafe.Pointer) TraceStep
+	// Draw describes the step from s to t. It may be nil.
+	Draw func(action string, at [3]int, element any, s, t unsafe.Pointer) Drawing
 	// Picture returns a picture of a state. It may be nil.
 	Picture func(s unsafe.Pointer) []Row
 }
@@ -52,14 +54,14 @@ type Machine struct {
 	Fairness   []Fairness // conditions declared by actions first
 	Symmetry   []Symmetry
 	Lanes      []string
-	Instances  int              // of all actions
-	Ranges     []Range          // of Config.Settings
-	Comments   func() *Comments // in the source of the spec; may be nil
+	Instances  int          // of all actions
+	Ranges     []Range      // of Config.Settings
+	Fields     []StateField // the visible ones, in order of declaration
+	Spec       *Spec        // from which the machine was made
+	// IgnoredKeys names the fields from which package symmetry derives no sort keys.
+	IgnoredKeys []string
 
-	spec        *Spec
-	ignoredKeys []string // see WithoutKeys
-	layout      layout
-	fields      []fieldInfo
+	layout layout
 }
 
 // Action is a named disjunct of the next-state relation.
@@ -67,7 +69,7 @@ type Action struct {
 	Name      string
 	Doc       string
 	Params    []Domain
-	Guard     []string // names of the guard's conjuncts, if any
+	Conjuncts []string // names of the guard's conjuncts, if any
 	Fair      Strength
 	FairEach  bool  // each instance has its own fairness condition
 	First     Label // the instances are First, …, First+Instances-1
@@ -89,11 +91,13 @@ type Action struct {
 	Element func(s unsafe.Pointer, at [3]int) any
 	// ElementBytes returns the bytes of the element at a place that is in use, without copying them.
 	ElementBytes func(s unsafe.Pointer, at [3]int) []byte
+
+	blockers []Blocker // for each conjunct of the guard
 }
 
-// blocked returns the index of the guard's first false conjunct, or -1.
-func (a *Action) blocked(s unsafe.Pointer, at [3]int) int {
-	for c := range max(1, len(a.Guard)) {
+// falseConjunct returns the index of the guard's first false conjunct, or -1.
+func (a *Action) falseConjunct(s unsafe.Pointer, at [3]int) int {
+	for c := range max(1, len(a.Conjuncts)) {
 		if !a.Holds(c, s, at) {
 			return c
 		}
@@ -110,8 +114,8 @@ type Property struct {
 	Lasts    func(s any) string
 	Kind     Kind
 	Family   string // the name that ForEach has made it from, or ""
-	Question bool   // judged only if requested by name
-	Gap      string // see Result
+	Question bool   // checked only if requested by name
+	Gap      string // why the fix leaves the property violated, if the spec lists that as known
 	// Default marks the property that no state is a deadlock, which a machine has if its spec
 	// declares none of this kind. A search does not go on for its sake after a violation.
 	Default bool
@@ -126,25 +130,29 @@ type Property struct {
 	Step func(s, t unsafe.Pointer) bool
 	// Of names the actions whose steps a step invariant is about, as in Fairness. Nil means all.
 	Of      []string
-	by      func(s, t unsafe.Pointer) int  // returns the label with which one of them takes a step, or -1
-	anyStep func(s, t unsafe.Pointer) bool // Step without regard to Of
+	labelOf func(s, t unsafe.Pointer) int  // returns the label with which one of them takes a step, or -1
+	AnyStep func(s, t unsafe.Pointer) bool // Step without regard to Of; New sets it
 	// Formula is what a temporal property says. New sets its Monitor.
 	Formula *temporal.Formula
 	Monitor *temporal.Monitor
 }
 
-// Means explains a verdict: what is wrong if the property is violated, or else what it
-// promises.
-func (p *Property) Means(v Verdict) string {
-	if v == Violated && p.Violated != "" {
-		return p.Violated
-	}
-	return p.Doc
-}
-
 // Implication reports whether the invariant was made by Implies. Its left side is the
 // second predicate.
 func (p *Property) Implication() bool { return p.Kind == Invariant && p.Q != nil }
+
+// MaxMembers is the maximum size of a symmetric set.
+const MaxMembers = 16
+
+// Symmetry is a set of interchangeable members.
+type Symmetry struct {
+	Name    string
+	Members int
+	Member  reflect.Type // of the identifiers; may be nil
+	// Renamer returns a function that renames the members in a state. Each goroutine
+	// needs its own.
+	Renamer func() func(s unsafe.Pointer, to *[MaxMembers]uint8)
+}
 
 // Domain is a parameter and its values as text.
 type Domain struct {
@@ -155,9 +163,6 @@ type Domain struct {
 	// Typed holds the values as a slice of the parameter's type.
 	Typed reflect.Value `json:"-"`
 }
-
-// NewWorker returns a new worker for one goroutine.
-func (m *Machine) NewWorker() *Worker { return newWorker(m) }
 
 // Property returns the index of the property with the given name, or -1.
 func (m *Machine) Property(name string) int {
@@ -184,73 +189,104 @@ func (m *Machine) Action(name string) int {
 // for each of them.
 const MaxInstances = 1 << 22
 
-// New returns the machine of a spec. The error lists all problems of the spec.
+// New returns the machine of a spec. The error lists all problems of the spec. The machine is nil
+// only if the state type is invalid.
 func New(spec *Spec, config Configuration) (*Machine, error) {
 	l, err := layoutOf(spec.State)
 	if err != nil {
 		return nil, err
 	}
 	m := &Machine{
-		Name: spec.Name, Config: config, StateBytes: l.stride, layout: l, spec: spec,
+		Name: spec.Name, Config: config, StateBytes: l.stride, layout: l, Spec: spec,
 		Lanes: spec.Lanes, Properties: spec.Properties, Symmetry: spec.Symmetry,
 	}
 	if len(m.Lanes) == 0 {
 		m.Lanes = []string{spec.Name}
 	}
 	errs := m.addActions(spec.Actions)
-	for i, p := range m.Properties {
-		if m.Property(p.Name) < i {
-			errs = append(errs, fmt.Errorf("property %s is declared twice", p.Name))
-		}
-		errs = append(errs, checkName("property", p.Name))
-	}
-	if len(m.Actions) > 0 && !slices.ContainsFunc(m.Properties, func(p Property) bool { return p.Kind == NoDeadlock }) {
-		if m.Property("NoDeadlock") >= 0 {
-			errs = append(errs, errors.New("property NoDeadlock: that is the name of the check for deadlocks; want another name"))
-		}
-		m.Properties = append(slices.Clip(m.Properties), Property{
-			Name: "NoDeadlock", Kind: NoDeadlock, Default: true,
-			Violated: "no step is possible; if the system may end here, say so in Terminal",
-		})
-	}
+	errs = append(errs, m.validatePropertyNames(), m.addDeadlockProperty())
 	for _, f := range spec.Fairness {
-		errs = append(errs, m.checkFairness(f))
+		errs = append(errs, m.validateFairness(f))
 		m.Fairness = append(m.Fairness, f)
 	}
+	// Conditions can only be counted if the actions that they name exist.
 	if errors.Join(errs...) == nil && m.countConditions() > MaxConditions {
 		errs = append(errs, fmt.Errorf("the actions have more than %d fairness conditions", MaxConditions))
 	}
 	if d := firstDuplicate(m.Lanes); d != "" {
 		errs = append(errs, fmt.Errorf("lane %s is declared twice", d))
 	}
-	m.fields = m.fieldsIn(spec.State, fieldInfo{}, "", &errs)
+	errs = append(errs, m.addFields(StateField{Type: spec.State}, ""))
 	for _, y := range m.Symmetry {
 		if y.Members < 1 || y.Members > MaxMembers {
 			errs = append(errs, fmt.Errorf("symmetric set %s has %d members; want 1 to %d", y.Name, y.Members, MaxMembers))
 		}
 	}
-	known := map[string]bool{}
-	for _, s := range spec.Init {
-		if b := m.bytesOf(s); !known[string(b)] {
-			known[string(b)] = true
-			m.Init = append(m.Init, b)
-		}
-	}
+	m.addInitialStates(spec.Init)
 	for i := range m.Properties {
-		p := &m.Properties[i]
-		if p.anyStep = p.Step; p.Of != nil {
-			errs = append(errs, m.limitToActions(p))
-		}
-		if p.Refines != nil {
-			m.judgeRefinement(p)
-		}
-		if p.Kind.Temporal() {
-			if p.Monitor, err = temporal.NewMonitor(p.Formula); err != nil {
-				errs = append(errs, fmt.Errorf("property %s: %w", p.Name, err))
-			}
-		}
+		errs = append(errs, m.compile(&m.Properties[i]))
 	}
 	return m, errors.Join(errs...)
+}
+
+// validatePropertyNames returns an error for each name that is invalid or used twice.
+func (m *Machine) validatePropertyNames() error {
+	var errs []error
+	for i, p := range m.Properties {
+		if m.Property(p.Name) < i {
+			errs = append(errs, fmt.Errorf("property %s is declared twice", p.Name))
+		}
+		errs = append(errs, validateName("property", p.Name))
+	}
+	return errors.Join(errs...)
+}
+
+// addDeadlockProperty adds the property NoDeadlock, unless the spec declares one of that kind.
+func (m *Machine) addDeadlockProperty() error {
+	declared := slices.ContainsFunc(m.Properties, func(p Property) bool { return p.Kind == NoDeadlock })
+	if declared || len(m.Actions) == 0 {
+		return nil
+	}
+	if m.Property("NoDeadlock") >= 0 {
+		return errors.New("property NoDeadlock: that is the name of the check for deadlocks; want another name")
+	}
+	m.Properties = append(slices.Clip(m.Properties), Property{
+		Name: "NoDeadlock", Kind: NoDeadlock, Default: true,
+		Violated: "no step is possible; if the system may end here, say so in Terminal",
+	})
+	return nil
+}
+
+// addInitialStates adds a copy of each different state to m.Init.
+func (m *Machine) addInitialStates(states []unsafe.Pointer) {
+	known := map[string]bool{}
+	for _, s := range states {
+		state := m.stateAt(s)
+		if !known[string(state)] {
+			known[string(state)] = true
+			m.Init = append(m.Init, state)
+		}
+	}
+}
+
+// compile sets the parts of a property that depend on the machine's actions and initial states.
+func (m *Machine) compile(p *Property) error {
+	var errs []error
+	p.AnyStep = p.Step
+	if p.Of != nil {
+		errs = append(errs, m.limitToActions(p))
+	}
+	if p.Refines != nil {
+		m.setRefinementPredicate(p)
+	}
+	if p.Kind.Temporal() {
+		monitor, err := temporal.NewMonitor(p.Formula)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("property %s: %w", p.Name, err))
+		}
+		p.Monitor = monitor
+	}
+	return errors.Join(errs...)
 }
 
 // addActions adds the actions and their fairness conditions, and numbers the instances.
@@ -267,13 +303,14 @@ func (m *Machine) addActions(actions []Action) (errs []error) {
 		if m.Action(a.Name) >= 0 {
 			errs = append(errs, fmt.Errorf("action %s is declared twice", a.Name))
 		}
-		errs = append(errs, a.Err, checkName("action", a.Name))
+		errs = append(errs, a.Err, validateName("action", a.Name))
 		m.Instances += a.Instances
+		a.blockers = blockersOf(a.Conjuncts)
 		m.Actions = append(m.Actions, a)
 		if a.Fair != Unfair {
 			f := Fairness{Name: a.Name, Strength: a.Fair, Actions: []string{a.Name}}
 			if a.FairEach {
-				f.Per = "*"
+				f.Per = perInstance
 			}
 			m.Fairness = append(m.Fairness, f)
 		}
@@ -284,31 +321,24 @@ func (m *Machine) addActions(actions []Action) (errs []error) {
 	return errs
 }
 
-// bytesOf returns a copy of a state in the spec's own memory. Padding is cleared.
-func (m *Machine) bytesOf(state unsafe.Pointer) []byte {
-	words := make([]uint64, m.StateBytes/wordBytes)
-	b := unsafe.Slice((*byte)(unsafe.Pointer(&words[0])), m.StateBytes)
-	copy(b, unsafe.Slice((*byte)(state), m.layout.size))
-	for _, p := range m.layout.pads {
-		words[p.word] &= p.mask
-	}
-	return b
-}
-
-// checkName returns an error if the name cannot be used on a command line.
-func checkName(what, name string) error {
+// validateName returns an error if the name cannot be used on a command line.
+func validateName(what, name string) error {
 	if name == "" || strings.ContainsAny(name, " ,=\t\n\"") {
 		return fmt.Errorf("%s name %q: want a word without spaces, commas, quotes or =", what, name)
 	}
 	return nil
 }
 
-// Word returns text as a part of a name: {0, 1} becomes {0-1}, and Serve(client=0) becomes
+// NamePart returns text as a part of a name: {0, 1} becomes {0-1}, and Serve(client=0) becomes
 // Serve-client-0.
-func Word(text string) string {
-	return strings.NewReplacer(", ", "-", ": ", "-", ",", "-", " ", "-", "\t", "-", "\n", "-", "=", "-", "(", "-", ")", "", `"`, "").Replace(text)
+func NamePart(text string) string {
+	return strings.NewReplacer(
+		", ", "-", ": ", "-", ",", "-", " ", "-", "\t", "-", "\n", "-", "=", "-", "(", "-",
+		")", "", `"`, "",
+	).Replace(text)
 }
 
+// firstDuplicate returns the first name that occurs a second time, or "".
 func firstDuplicate(names []string) string {
 	seen := make(map[string]bool, len(names))
 	for _, n := range names {

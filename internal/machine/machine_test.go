@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/model"
 	"mc/model/guard"
@@ -144,14 +145,16 @@ func TestStepAgreesWithExpand(t *testing.T) {
 			if f != nil {
 				t.Fatal(f)
 			}
-			if string(next) != made[machine.Label(l)] || (why == "") != (made[machine.Label(l)] != "") {
-				t.Errorf("%s: got %x %q, want %x", m.Instance(nil, machine.Label(l)), next, why, made[machine.Label(l)])
+			if string(next) != made[machine.Label(l)] || (why == nil) != (made[machine.Label(l)] != "") {
+				t.Errorf("%s: got %x %v, want %x", m.Instance(nil, machine.Label(l)), next, why, made[machine.Label(l)])
 			}
-			blocked[why] = true
+			if why != nil {
+				blocked[why.Reason] = true
+			}
 		}
 		s = append([]byte(nil), b.State(i%b.Len())...)
 	}
-	for _, want := range []string{"free", "guard"} {
+	for _, want := range []string{`"free" is false`, "its guard is false"} {
 		if !blocked[want] {
 			t.Errorf("no step was blocked by %q: %v", want, blocked)
 		}
@@ -329,7 +332,7 @@ func TestTrace(t *testing.T) {
 	if err := m.Replay(b); err != nil {
 		t.Fatal(err)
 	}
-	trace := m.Trace(b)
+	trace := describe.Trace(m, b)
 	last := trace.Steps[3]
 	var fields []string
 	for _, f := range last.Fields {
@@ -343,7 +346,7 @@ func TestTrace(t *testing.T) {
 	}
 
 	b.Labels[2] = 1
-	if err := m.Replay(b); err == nil || err.Error() != "step 3: Grant(client=1): not holding is false" {
+	if err := m.Replay(b); err == nil || err.Error() != `step 3: Grant(client=1): "not holding" is false` {
 		t.Errorf("replay with a wrong label: got %v", err)
 	}
 	b.Labels[2] = 0
@@ -408,7 +411,7 @@ func TestExpandAllocatesNothing(t *testing.T) {
 	if n := testing.AllocsPerRun(100, func() {
 		b.Truncate(0)
 		w.Expand(s, b)
-		w.Judge(s, properties)
+		w.CheckState(s, properties)
 		w.Within(s)
 		w.Values(0, s)
 	}); n != 0 {

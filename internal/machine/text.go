@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"unicode/utf8"
 )
 
 var stringer = reflect.TypeFor[fmt.Stringer]()
@@ -14,49 +15,102 @@ func Text(value any) string {
 	if value == nil {
 		return "nil"
 	}
-	v := reflect.New(reflect.TypeOf(value)).Elem()
-	v.Set(reflect.ValueOf(value))
-	return textOf(v)
+	return TextOf(Addressable(value))
 }
 
-// textOf is Text for an addressable value.
-func textOf(v reflect.Value) string {
+// Addressable returns an addressable copy of a value that is not nil.
+func Addressable(value any) reflect.Value {
+	v := reflect.New(reflect.TypeOf(value)).Elem()
+	v.Set(reflect.ValueOf(value))
+	return v
+}
+
+// TextOf is Text for an addressable value.
+func TextOf(v reflect.Value) string {
 	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem() // it may be an unexported field
 	var parts []string
 	switch {
 	case v.Type().Implements(stringer):
 	case v.Kind() == reflect.Array:
 		for i := range v.Len() {
-			parts = append(parts, textOf(v.Index(i)))
+			parts = append(parts, TextOf(v.Index(i)))
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
 	case v.Kind() == reflect.Struct:
 		for f, field := range v.Fields() {
 			if f.Name != "_" && f.Tag.Get("show") != "-" {
-				parts = append(parts, f.Name+": "+textOf(field))
+				parts = append(parts, f.Name+": "+TextOf(field))
 			}
 		}
 		return "{" + strings.Join(parts, ", ") + "}"
 	}
-	return escaped(fmt.Sprint(v.Interface()))
+	return Escape(fmt.Sprint(v.Interface()))
 }
 
-// elementsOf returns the type of a collection of package model, such as "Bag", and its elements. It returns
-// nothing for other values.
-func elementsOf(v reflect.Value) (kind string, elements []any) {
-	if kind = collectionKind(v.Type()); kind != "" {
-		for e := range v.Addr().MethodByName("All").Call(nil)[0].Seq() {
-			elements = append(elements, e.Interface())
+// Escape replaces bytes that are not valid UTF-8 by escapes such as \xff. JSON cannot
+// represent them, and a saved trace must stay comparable with its behaviour.
+func Escape(s string) string {
+	if utf8.ValidString(s) {
+		return s
+	}
+	var b strings.Builder
+	for len(s) > 0 {
+		r, n := utf8.DecodeRuneInString(s)
+		if r == utf8.RuneError && n == 1 {
+			fmt.Fprintf(&b, `\x%02x`, s[0])
+		} else {
+			b.WriteString(s[:n])
 		}
+		s = s[n:]
 	}
-	return kind, elements
+	return b.String()
 }
 
-// collectionKind returns "Set", "Bag" or "Seq" for these types of package model, and otherwise "".
-func collectionKind(t reflect.Type) string {
-	name, _, _ := strings.Cut(t.Name(), "[")
-	if t.PkgPath() != modelPath || name != "Set" && name != "Bag" && name != "Seq" {
-		return ""
+// Collection is a kind of collection of package model.
+type Collection uint8
+
+// The kinds of collections.
+const (
+	NoCollection Collection = iota
+	Set
+	Bag
+	Seq
+)
+
+// CollectionOf returns which collection of package model t is. This package cannot import model,
+// so it goes by the name of the type.
+func CollectionOf(t reflect.Type) Collection {
+	if t.PkgPath() != modelPath {
+		return NoCollection
 	}
-	return name
+	name, _, _ := strings.Cut(t.Name(), "[")
+	switch name {
+	case "Set":
+		return Set
+	case "Bag":
+		return Bag
+	case "Seq":
+		return Seq
+	}
+	return NoCollection
 }
+
+// Elements returns the elements of an addressable collection of package model, and nil for other values.
+func Elements(v reflect.Value) (elements []any) {
+	if CollectionOf(v.Type()) == NoCollection {
+		return nil
+	}
+	all := v.Addr().MethodByName("All").Call(nil)[0]
+	for e := range all.Seq() {
+		elements = append(elements, e.Interface())
+	}
+	return elements
+}
+
+// IsOptional reports whether t is an Optional of package model.
+func IsOptional(t reflect.Type) bool {
+	return t.PkgPath() == modelPath && strings.HasPrefix(t.Name(), "Optional[")
+}
+
+// IsInteger reports whether t is a signed or unsigned integer type.
+func IsInteger(t reflect.Type) bool { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64 }

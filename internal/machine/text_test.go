@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/model"
 )
@@ -24,7 +25,7 @@ func TestZerosArePrinted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f := m.Fields(m.Init[0]); f[1].Zero || !f[2].Zero {
+	if f := describe.Fields(m, m.Init[0]); f[1].Zero || !f[2].Zero {
 		t.Errorf("got %+v, want that only the counter can be left out of an initial state", f)
 	}
 }

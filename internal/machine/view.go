@@ -17,13 +17,14 @@ type view struct {
 
 // viewsOf returns a pool of views, since each goroutine needs its own.
 func viewsOf(m *Machine) *sync.Pool {
-	state := func() []byte { return bytesOf(make([]uint64, m.StateBytes/wordBytes)) }
-	return &sync.Pool{New: func() any { return &view{Worker: m.NewWorker(), from: state(), to: state(), steps: m.NewBatch(16)} }}
+	return &sync.Pool{New: func() any {
+		return &view{Worker: m.NewWorker(), from: m.newState(), to: m.newState(), steps: m.NewBatch(16)}
+	}}
 }
 
 // expand sets v.steps to the steps from v.from. It panics with a *Fault if the spec has one.
 func (v *view) expand() {
-	if string(v.expanded) == string(v.from) { // the steps from a state are judged one after the other
+	if string(v.expanded) == string(v.from) { // the steps from a state are checked one after the other
 		return
 	}
 	v.expanded = v.expanded[:0]
@@ -46,6 +47,18 @@ func (v *view) step(only []bool) int {
 	return -1
 }
 
+// stepsOf returns the steps of a fairness condition that lead from v.from to a different state.
+func (v *view) stepsOf(c *Condition) (labels []Label, successors [][]byte) {
+	v.expand()
+	for i, l := range v.steps.Labels {
+		if slices.Contains(c.Labels, l) && string(v.steps.State(i)) != string(v.from) {
+			labels = append(labels, l)
+			successors = append(successors, slices.Clone(v.steps.State(i)))
+		}
+	}
+	return labels, successors
+}
+
 // limitToActions makes a step invariant ignore the steps that none of the actions in p.Of takes. As in TLA+, a
 // step is a pair of states, so it counts even if another action takes it too.
 func (m *Machine) limitToActions(p *Property) error {
@@ -54,7 +67,7 @@ func (m *Machine) limitToActions(p *Property) error {
 	}
 	actions, only := map[string]bool{}, make([]bool, m.Instances)
 	for _, name := range p.Of {
-		a, labels, err := m.selected(name)
+		a, labels, err := m.instancesNamed(name)
 		if err != nil {
 			return fmt.Errorf("property %s: %w", p.Name, err)
 		}
@@ -63,8 +76,8 @@ func (m *Machine) limitToActions(p *Property) error {
 			only[l] = true
 		}
 	}
-	views, holds := viewsOf(m.Only(func(action string) bool { return actions[action] })), p.Step
-	by := func(s, t unsafe.Pointer) int {
+	views := viewsOf(m.Only(func(action string) bool { return actions[action] }))
+	labelOf := func(s, t unsafe.Pointer) int {
 		v := views.Get().(*view)
 		copy(v.from, unsafe.Slice((*byte)(s), m.StateBytes))
 		copy(v.to, unsafe.Slice((*byte)(t), m.StateBytes))
@@ -72,19 +85,21 @@ func (m *Machine) limitToActions(p *Property) error {
 		views.Put(v)
 		return l
 	}
-	p.by, p.Step = by, func(s, t unsafe.Pointer) bool { return by(s, t) < 0 || holds(s, t) }
+	holds := p.Step
+	p.labelOf = labelOf
+	p.Step = func(s, t unsafe.Pointer) bool { return labelOf(s, t) < 0 || holds(s, t) }
 	return nil
 }
 
-// attribute completes the result of a property with Of. It holds vacuously if its actions are never taken. The
-// last step of its counterexample must be one of them, but a search names the first action that leads there.
-func (r *Run) attribute(p *Property, res *Result) {
-	res.Vacuous = res.Verdict == Holds && !slices.ContainsFunc(r.Actions, func(c Count) bool { return c.Steps > 0 && names(p.Of, c.Action) })
-	if b := res.Behaviour; b != nil {
-		defer func() { _ = recover() }() // the spec is not deterministic
-		n := b.Steps()
-		if l := p.by(pointer(wordsOf(b.States[n-1])), pointer(wordsOf(b.States[n]))); l >= 0 {
-			b.Labels[n-1] = Label(l)
-		}
+// AppliesTo reports whether p.Of names an action.
+func (p *Property) AppliesTo(action string) bool { return namesAction(p.Of, action) }
+
+// RelabelLastStep gives the last step of b the label of an action in p.Of that leads to the same
+// state, if there is one.
+func (p *Property) RelabelLastStep(b *Behaviour) {
+	defer func() { _ = recover() }() // only a spec that is not deterministic fails here
+	n := b.Steps()
+	if l := p.labelOf(Pointer(Words(b.States[n-1])), Pointer(Words(b.States[n]))); l >= 0 {
+		b.Labels[n-1] = Label(l)
 	}
 }

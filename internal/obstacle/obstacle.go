@@ -4,6 +4,7 @@ package obstacle
 import (
 	"slices"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/supervise"
 )
@@ -28,7 +29,7 @@ type Finder struct {
 
 // Obstacle describes why an instance is not enabled.
 type Obstacle struct {
-	Conjunct string
+	Reason string // as in [machine.Blocker]
 	// Fields would need the values they have in Enough. It never contains Hidden.
 	Fields []int
 	Enough []byte
@@ -36,13 +37,13 @@ type Obstacle struct {
 
 // Values returns the fields of the obstacle with their values in the state that it was found
 // for, and with values that would enable the instance.
-func (o *Obstacle) Values(m *machine.Machine, state []byte) (values []machine.Needed) {
+func (o *Obstacle) Values(m *machine.Machine, state []byte) (values []describe.Needed) {
 	if o.Enough == nil {
 		return nil
 	}
-	is, would := m.Fields(state), m.Fields(o.Enough)
+	is, would := describe.Fields(m, state), describe.Fields(m, o.Enough)
 	for _, f := range o.Fields {
-		values = append(values, machine.Needed{Name: is[f].Name, Is: is[f].Value, Would: would[f].Value})
+		values = append(values, describe.Needed{Name: is[f].Name, Is: is[f].Value, Would: would[f].Value})
 	}
 	return values
 }
@@ -79,7 +80,7 @@ func (o *Finder) nearby() (all [][]byte) {
 	known := o.m.NewTree(o.like...)
 	for _, from := range [][][]byte{{o.state}, o.m.Init} {
 		near := o.m.NewTree(from...)
-		for range o.eval.Reach(near) {
+		for range o.eval.Search(near) {
 			if near.Len() >= likeStates {
 				break
 			}
@@ -99,31 +100,29 @@ func (o *Finder) nearby() (all [][]byte) {
 // spec does not return for one of the states that are tried.
 func (o *Finder) Of(l machine.Label) (*Obstacle, *machine.Fault) {
 	_, blocked, fault := o.eval.Step(o.state, l)
-	if blocked == "" || fault != nil {
+	if blocked == nil || fault != nil {
 		return nil, fault
 	}
 	var found *Obstacle
 	if o.run(func(o Finder) { found = o.find(l, blocked) }) {
 		return found, nil
 	}
-	return &Obstacle{Conjunct: blocked}, nil
+	return &Obstacle{Reason: blocked.Reason}, nil
 }
 
 // find returns the smallest obstacle for an instance with the given false conjunct.
-func (o *Finder) find(l machine.Label, blocked string) *Obstacle {
-	found := &Obstacle{Conjunct: blocked}
-	guard := o.m.Actions[o.m.ActionOf(l)].Guard
-	at := slices.Index(guard, blocked) // -1 if the guard has no named conjuncts
+func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
+	found := &Obstacle{Reason: blocked.Reason}
 	tried := 0
 	for _, s := range o.like {
 		if tried == likeTried {
 			break
 		}
-		if !o.passes(s, l, guard, at) {
+		if !o.passes(s, l, blocked.Conjunct) {
 			continue
 		}
 		tried++
-		if fields, enough := o.least(s, l, guard, at); enough != nil && (found.Enough == nil || len(fields) < len(found.Fields)) {
+		if fields, enough := o.least(s, l, blocked.Conjunct); enough != nil && (found.Enough == nil || len(fields) < len(found.Fields)) {
 			found.Fields, found.Enough = fields, enough
 		}
 	}
@@ -131,18 +130,18 @@ func (o *Finder) find(l machine.Label, blocked string) *Obstacle {
 }
 
 // passes reports whether conjunct at of the guard and all previous ones are true in s.
-func (o *Finder) passes(s []byte, l machine.Label, guard []string, at int) bool {
+func (o *Finder) passes(s []byte, l machine.Label, at int) bool {
 	l, there := o.m.Label(s, o.m.Move(o.state, l))
 	_, blocked, fault := o.eval.Step(s, l)
 	// A fault in the effect comes after the guard, but it cannot be distinguished from
 	// a fault in the guard.
-	return there && fault == nil && (blocked == "" || at >= 0 && slices.Index(guard, blocked) > at)
+	return there && fault == nil && (blocked == nil || at >= 0 && blocked.Conjunct > at)
 }
 
 // least sets as many parts of s as possible to their values in o.state, while the state
 // still passes. It returns the remaining fields. The result is nil if hidden parts
 // remain.
-func (o *Finder) least(s []byte, l machine.Label, guard []string, at int) (fields []int, enough []byte) {
+func (o *Finder) least(s []byte, l machine.Label, at int) (fields []int, enough []byte) {
 	trial := slices.Clone(s)
 	for i := range o.parts {
 		p := &o.parts[i]
@@ -150,7 +149,7 @@ func (o *Finder) least(s []byte, l machine.Label, guard []string, at int) (field
 			continue
 		}
 		p.Copy(trial, o.state)
-		if o.passes(trial, l, guard, at) {
+		if o.passes(trial, l, at) {
 			continue
 		}
 		p.Copy(trial, s)

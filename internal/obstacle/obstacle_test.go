@@ -28,22 +28,32 @@ func TestObstacles(t *testing.T) {
 		inc("A", func(s *desk) *uint8 { return &s.A }), inc("B", func(s *desk) *uint8 { return &s.B }), inc("Secret", func(s *desk) *uint8 { return &s.Secret }),
 	}
 	for _, c := range []struct {
-		name     string
-		try      model.Action[desk]
-		conjunct string // empty if it is enabled
-		fields   []string
+		name   string
+		try    model.Action[desk]
+		reason string // empty if it is enabled
+		fields []string
 	}{
 		{"enabled", act(guard.All(guard.If("any", yes))), "", nil},
-		{"one field", act(guard.All(guard.If("any", yes), guard.If("a", func(s *desk) bool { return s.A == 2 }))), "a", []string{"A"}},
-		{"two fields", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B == 4 }))), "sum", []string{"A", "B"}},
-		{"either of two", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B > 0 }))), "sum", []string{"A"}},
-		{"the fewest fields", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B == 2 }))), "sum", []string{"A"}},
-		{"the first that is false", act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("a", func(s *desk) bool { return s.A == 1 }))), "b", []string{"B"}},
-		{"later ones do not count", act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("no", func(*desk) bool { return false }))), "b", []string{"B"}},
-		{"a plain guard", model.Act("Try", func(s *desk) bool { return s.A > 0 }, func(s *desk) { s.D = 1 }), "guard", []string{"A"}},
-		{"true nowhere", act(guard.All(guard.If("no", func(*desk) bool { return false }))), "no", nil},
-		{"hidden", act(guard.All(guard.If("secret", func(s *desk) bool { return s.Secret == 1 }))), "secret", nil},
-		{"excluded", act(guard.All(guard.If("a", func(s *desk) bool { return s.A == 2 }))).When(false), "excluded by the settings", nil},
+		{"one field", act(guard.All(guard.If("any", yes), guard.If("a", func(s *desk) bool { return s.A == 2 }))),
+			`"a" is false`, []string{"A"}},
+		{"two fields", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B == 4 }))),
+			`"sum" is false`, []string{"A", "B"}},
+		{"either of two", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B > 0 }))),
+			`"sum" is false`, []string{"A"}},
+		{"the fewest fields", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B == 2 }))),
+			`"sum" is false`, []string{"A"}},
+		{"the first that is false", act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("a", func(s *desk) bool { return s.A == 1 }))),
+			`"b" is false`, []string{"B"}},
+		{"later ones do not count", act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("no", func(*desk) bool { return false }))),
+			`"b" is false`, []string{"B"}},
+		{"a plain guard", model.Act("Try", func(s *desk) bool { return s.A > 0 }, func(s *desk) { s.D = 1 }),
+			"its guard is false", []string{"A"}},
+		{"true nowhere", act(guard.All(guard.If("no", func(*desk) bool { return false }))),
+			`"no" is false`, nil},
+		{"hidden", act(guard.All(guard.If("secret", func(s *desk) bool { return s.Secret == 1 }))),
+			`"secret" is false`, nil},
+		{"excluded", act(guard.All(guard.If("a", func(s *desk) bool { return s.A == 2 }))).When(false),
+			"it is excluded by the settings", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m, err := model.Define("desk", "", func(*model.Config) *model.Spec[desk] {
@@ -56,8 +66,8 @@ func TestObstacles(t *testing.T) {
 			if fault != nil {
 				t.Fatal(fault)
 			}
-			if (got == nil) != (c.conjunct == "") {
-				t.Fatalf("got %v, want %q", got, c.conjunct)
+			if (got == nil) != (c.reason == "") {
+				t.Fatalf("got %v, want %q", got, c.reason)
 			}
 			if got == nil {
 				return
@@ -66,8 +76,8 @@ func TestObstacles(t *testing.T) {
 			for _, f := range got.Fields {
 				fields = append(fields, m.FieldNames()[f])
 			}
-			if got.Conjunct != c.conjunct || !slices.Equal(fields, c.fields) {
-				t.Errorf("got %q because of %v, want %q because of %v", got.Conjunct, fields, c.conjunct, c.fields)
+			if got.Reason != c.reason || !slices.Equal(fields, c.fields) {
+				t.Errorf("got %q because of %v, want %q because of %v", got.Reason, fields, c.reason, c.fields)
 			}
 		})
 	}

@@ -16,13 +16,13 @@ func TestReach(t *testing.T) {
 	for n := range uint64(500) {
 		m := machines.New(t, machines.RandomEntry(rand.New(rand.NewPCG(1, n))), machine.Selection{})
 		w, tree, states, visits := m.NewWorker(), m.NewTree(m.Init...), slices.Clone(m.Init), 0
-		for v := range m.NewWorker().Reach(tree) {
+		for v := range m.NewWorker().Search(tree) {
 			var labels []machine.Label
 			var to []int
 			within, _ := w.Within(states[visits])
 			for l := machine.Label(0); within && int(l) < m.Instances; l++ {
 				next, blocked, _ := w.Step(states[visits], l)
-				if blocked != "" {
+				if blocked != nil {
 					continue
 				}
 				i := slices.IndexFunc(states, func(s []byte) bool { return slices.Equal(s, next) })

@@ -56,9 +56,9 @@ func (e *TooLarge) Error() string { return fmt.Sprintf("more than %d %s", e.Limi
 // Build returns the graph of a state space. The error wraps TooLarge if the graph is
 // too large, or a machine.Fault if the spec fails.
 func Build(ctx context.Context, m *machine.Machine, o Options) (*Graph, error) {
-	asked, tree := m.Asked(o.Properties), m.NewTree(m.Init...)
-	b := &builder{m: m, o: o, judge: m.NewJudge(asked), agenda: m.Agenda(asked), groups: map[string]int{}, arcs: map[[2]int]*Arc{}}
-	for v := range b.judge.Reach(tree) {
+	asked, tree := m.Requested(o.Properties), m.NewTree(m.Init...)
+	b := &builder{m: m, o: o, judge: m.NewEvaluator(asked), agenda: m.Agenda(asked), groups: map[string]int{}, arcs: map[[2]int]*Arc{}}
+	for v := range b.judge.Search(tree) {
 		for b.States < tree.Len() {
 			if err := b.addState(tree.State(b.States)); err != nil {
 				return nil, err
@@ -83,7 +83,7 @@ type builder struct {
 	Graph
 	m      *machine.Machine
 	o      Options
-	judge  *machine.Judge
+	judge  *machine.Evaluator
 	agenda machine.Agenda
 	nodeOf []int          // by state
 	groups map[string]int // the node of each group
@@ -92,7 +92,7 @@ type builder struct {
 
 // addState judges the next state and adds it to its node.
 func (b *builder) addState(state []byte) error {
-	shown, fault := b.judge.Shown(nil, state, b.agenda[machine.OnStates], nil)
+	shown, fault := b.judge.AppendReached(nil, state, b.agenda[machine.OnStates], nil)
 	if fault != nil {
 		return fault
 	}
@@ -134,7 +134,7 @@ func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 		if to == from {
 			continue
 		}
-		shown, fault := b.judge.Shown(v.State, v.Steps.State(i), b.agenda[machine.OnSteps], nil)
+		shown, fault := b.judge.AppendReached(v.State, v.Steps.State(i), b.agenda[machine.OnSteps], nil)
 		if fault != nil {
 			return fault
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 )
 
@@ -85,7 +86,7 @@ func faultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, wha
 // fieldsText returns the fields of a state that are not zero.
 func fieldsText(m *machine.Machine, state []byte) string {
 	var parts []string
-	for _, f := range m.Concrete().Fields(state) {
+	for _, f := range describe.Fields(m.Concrete(), state) {
 		switch f.Value {
 		case "", "0", "false", "{}", "[]":
 		default:

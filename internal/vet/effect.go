@@ -109,7 +109,7 @@ func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 		others = append(others, newEvaluation(other, other.NewWorker()))
 	}
 	own, states := newEvaluation(m, m.NewWorker()), m.NewTree(m.Init...)
-	for v := range own.w.Reach(states) {
+	for v := range own.w.Search(states) {
 		own.of(v.State)
 		for _, other := range others {
 			if !own.equal(other.of(v.State)) {

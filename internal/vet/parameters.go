@@ -38,7 +38,7 @@ func (v *vetting) idleParameters() {
 				continue
 			}
 			states := t.m.NewTree(t.m.Init...)
-			for s := range t.m.NewWorker().Reach(states) {
+			for s := range t.m.NewWorker().Search(states) {
 				if v.matters[p] || states.Len() > trialStates || v.ctx.Err() != nil {
 					break
 				}

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/symmetry"
 )
 
 // Budget limits the sample states of each configuration.
@@ -33,8 +35,9 @@ func (v *vetting) samples() {
 	v.o.Progress("single states")
 	for _, t := range v.trials {
 		x := &sampler{vetting: v, m: t.m, w: t.m.NewWorker(), random: rand.New(rand.NewPCG(v.o.Budget.Seed, 1)), drawn: map[machine.Label]int{}}
-		x.w.StopWhen(func(tried int) bool { return tried > maxOrders })
-		x.guarantees, x.first, x.second = x.m.Safety(x.m.Asked(nil)), newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
+		x.canonizer = symmetry.NewCanonizer(x.w)
+		x.canonizer.StopWhen(func(tried int) bool { return tried > maxOrders })
+		x.guarantees, x.first, x.second = x.m.Safety(x.m.Requested(nil)), newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
 		x.values()
 		x.sample(v.o.Budget)
 	}
@@ -45,6 +48,7 @@ type sampler struct {
 	*vetting
 	m             *machine.Machine
 	w             *machine.Worker
+	canonizer     *symmetry.Canonizer
 	random        *rand.Rand
 	drawn         map[machine.Label]int
 	guarantees    []int         // those that a search with symmetry judges
@@ -54,7 +58,7 @@ type sampler struct {
 
 // sample checks the states near the initial ones, and those of random walks.
 func (x *sampler) sample(b Budget) {
-	for v := range x.w.Reach(x.m.NewTree(x.m.Init...)) {
+	for v := range x.w.Search(x.m.NewTree(x.m.Init...)) {
 		if v.At == b.States || x.ctx.Err() != nil {
 			break
 		}
@@ -81,7 +85,7 @@ func (x *sampler) check(s []byte) *machine.Batch {
 	for _, f := range e.faults {
 		x.fault(x.m, *f, "")
 	}
-	if err := x.m.PictureError(s); err != nil {
+	if err := describe.PictureError(x.m, s); err != nil {
 		x.fail(x.e.Location(), "%v", err)
 	}
 	if len(e.faults) > 0 || !x.repeat(e) || !e.within {
@@ -95,7 +99,7 @@ func (x *sampler) check(s []byte) *machine.Batch {
 			x.drawing(s, e.steps.State(i), l)
 		}
 	}
-	if f := x.m.CheckSymmetry(x.w, s, x.guarantees, 1, x.random); f != nil && f != machine.Stopped {
+	if f := x.canonizer.Check(s, x.guarantees, 1, x.random); f != nil && f != symmetry.Stopped {
 		x.fault(x.m, *f, "")
 	}
 	x.compareArguments(x.m, e.steps)
@@ -114,14 +118,14 @@ func (x *sampler) repeat(was *evaluation) bool {
 	}
 	for p := range is.truths {
 		if is.truths[p] != was.truths[p] {
-			x.fault(x.m, *x.m.FaultIn(&machine.Call{Kind: machine.CallProperty, Property: p}, machine.NotAFunction, "it was true and false of one state"), "")
+			x.fault(x.m, *x.m.FaultIn(&machine.Call{Kind: machine.CallProperty, Property: p}, machine.Nondeterministic, "it was true and false of one state"), "")
 		}
 	}
 	return slices.Equal(is.truths, was.truths)
 }
 
 func (x *sampler) unsteadyStep(l machine.Label) {
-	x.fault(x.m, machine.Fault{Kind: machine.NotAFunction, Call: &machine.Call{Label: l}, What: "expanding one state twice gave different successors"}, "")
+	x.fault(x.m, machine.Fault{Kind: machine.Nondeterministic, Call: &machine.Call{Label: l}, What: "expanding one state twice gave different successors"}, "")
 }
 
 // values checks the names of the parameters' values.
@@ -141,11 +145,11 @@ func (x *sampler) values() {
 // drawing checks the drawing of a step and the text of its states.
 func (x *sampler) drawing(s, t []byte, l machine.Label) {
 	a := &x.m.Actions[x.m.ActionOf(l)]
-	if f := x.m.DrawFault(s, t, l); f != nil {
+	if f := describe.DrawFault(x.m, s, t, l); f != nil {
 		x.fail(a.Location(), "%s: %s", a.Name, f)
 		return
 	}
-	trace := x.m.Trace(&machine.Behaviour{States: [][]byte{s, t}, Labels: []machine.Label{l}, Loop: -1})
+	trace := describe.Trace(x.m, &machine.Behaviour{States: [][]byte{s, t}, Labels: []machine.Label{l}, Loop: -1})
 	step := trace.Steps[1]
 	have := strings.Join(x.m.Lanes, ", ")
 	if !slices.Contains(x.m.Lanes, step.Lane) {
@@ -169,8 +173,9 @@ func panicked(text string) bool { return strings.Contains(text, "(PANIC=") }
 
 // evaluation has the results of all functions of a spec in one state.
 type evaluation struct {
-	m *machine.Machine
-	w *machine.Worker
+	m         *machine.Machine
+	w         *machine.Worker
+	canonizer *symmetry.Canonizer
 
 	state  []byte
 	within bool
@@ -195,7 +200,7 @@ func (e *evaluation) of(s []byte) *evaluation {
 	}
 	within, fault := w.Successors(s, e.steps)
 	note(fault)
-	e.steps.Truncate(e.steps.Sift(0, 0, e.steps.Len(), s))
+	e.steps.Truncate(e.steps.DropStuttering(0, 0, e.steps.Len(), s))
 	if within {
 		terminal, fault := w.Terminal(s)
 		note(fault)
@@ -206,7 +211,7 @@ func (e *evaluation) of(s []byte) *evaluation {
 		note(fault)
 		e.truths[p] = uint64(values)
 		for i := 0; i < e.steps.Len() && m.Properties[p].Step != nil; i++ {
-			violated, fault := w.JudgeStep(s, e.steps.State(i), []int{p})
+			violated, fault := w.CheckStep(s, e.steps.State(i), []int{p})
 			note(fault)
 			e.truths[p] = 31*e.truths[p] + uint64(violated+1)
 		}

@@ -36,7 +36,7 @@ func (v *vetting) settingFaults() {
 			}
 			if r, err := checker.Check(v.ctx, m, o); err == nil && r.Fault != nil {
 				v.fault(m, *r.Fault.Fault, ", with "+settingsOf(m))
-				v.res.Hangs = !r.Returns()
+				v.res.Hangs = !r.SpecReturns()
 				return
 			}
 		}

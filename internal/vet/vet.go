@@ -18,6 +18,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/model"
 )
 
@@ -142,7 +143,7 @@ func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
 	}
 	found := Finding{Location: at, Text: f.Error() + suffix}
 	v.found[found], v.faulty = true, true
-	if f.Kind == machine.NotAFunction {
+	if f.Kind == machine.Nondeterministic {
 		v.unsteady[at] = found
 	}
 }
@@ -238,7 +239,7 @@ func (v *vetting) searches() {
 				}
 			}
 			for _, res := range r.Results {
-				suspect(res.Location, res.Property+" is never reached", res.Verdict != machine.Unreachable)
+				suspect(res.Location, res.Property+" is never reached", res.Verdict != result.Unreachable)
 				suspect(res.Location, "property "+res.Property+" holds vacuously: its antecedent is never true", !res.Vacuous)
 			}
 		}
@@ -270,14 +271,14 @@ func (v *vetting) options() checker.Options {
 }
 
 // search returns the result of a search. If that is not complete, it reports the reason and returns nil.
-func (v *vetting) search(t trial, o checker.Options) *machine.Run {
+func (v *vetting) search(t trial, o checker.Options) *result.Run {
 	r, err := checker.Check(v.ctx, t.m, o)
 	switch {
 	case err != nil:
 		v.incomplete("%v", err)
 	case r.Fault != nil:
 		v.fault(t.m, *r.Fault.Fault, "")
-		v.res.Hangs = !r.Returns()
+		v.res.Hangs = !r.SpecReturns()
 	case r.Incomplete != "":
 		v.incomplete("cannot check what is never enabled, reached or true %s: %s", where(t), r.Incomplete)
 	default:

@@ -111,7 +111,7 @@ func named[S, F any](action model.Action[S], guard Conjuncts[F], call func(F, *S
 	a := &action.Untyped
 	a.Site = machine.Caller(2)
 	for _, c := range guard {
-		a.Guard = append(a.Guard, c.name)
+		a.Conjuncts = append(a.Conjuncts, c.name)
 	}
 	a.Holds = func(conjunct int, s unsafe.Pointer, at [3]int) bool {
 		return len(guard) == 0 || call(guard[conjunct].f, (*S)(s), at)

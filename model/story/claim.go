@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // Settings maps the names of settings to values: {"queue-delay": 3, "mode": "fast"}.
@@ -57,10 +58,10 @@ type Case struct {
 }
 
 // Expected returns the expected verdict of each property that the case names.
-func (c *Case) Expected() map[string]machine.Verdict {
-	want := map[string]machine.Verdict{}
-	for verdict, names := range map[machine.Verdict][]string{
-		machine.Holds: c.Holds, machine.Violated: c.Violated, machine.Reached: c.Reachable, machine.Unreachable: c.Unreachable,
+func (c *Case) Expected() map[string]result.Verdict {
+	want := map[string]result.Verdict{}
+	for verdict, names := range map[result.Verdict][]string{
+		result.Holds: c.Holds, result.Violated: c.Violated, result.Reachable: c.Reachable, result.Unreachable: c.Unreachable,
 	} {
 		for _, name := range names {
 			want[name] = verdict

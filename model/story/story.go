@@ -22,10 +22,10 @@ type Story[S any] struct {
 func (y Story[S]) AddTo(spec *machine.Spec) {
 	spec.Lanes = y.Lanes
 	if y.Draw != nil {
-		spec.Draw = func(action string, at [3]int, element any, s, t unsafe.Pointer) machine.TraceStep {
+		spec.Draw = func(action string, at [3]int, element any, s, t unsafe.Pointer) machine.Drawing {
 			d := &Drawing{Action: action, Element: element, at: at}
 			y.Draw(d, (*S)(s), (*S)(t))
-			return machine.TraceStep{Lane: d.lane, Text: d.text, Messages: d.messages, OnlyTime: d.onlyTime}
+			return machine.Drawing{Lane: d.lane, Text: d.text, Messages: d.messages, OnlyTime: d.onlyTime}
 		}
 	}
 	if y.Picture != nil {

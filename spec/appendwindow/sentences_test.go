@@ -85,7 +85,7 @@ func TestFacts(t *testing.T) {
 // acknowledgesNext reports whether the leader learns of the next entry if a client appends another one. It
 // takes no steps of the environment.
 func acknowledgesNext(m *machine.Machine, s *State) bool {
-	state, j := m.Encode(s), m.NewJudge(nil)
+	state, j := m.Encode(s), m.NewEvaluator(nil)
 	take := func(actions ...string) bool { // the first that is possible
 		steps, _ := j.Steps(state)
 		for _, action := range actions {

@@ -63,7 +63,7 @@ func failsAfterRestart(m *machine.Machine, s *State) int {
 	t := *s
 	t.Up, t.Applied, t.LastApplied, t.Healthy, t.ApplyPC, t.ApplyBCSID = false, 0, 0, true, Ready, 0
 	t.UnhealthyContainers, t.BCSIDMap, t.MissingContainers = Containers{}, BCSIDs{}, Containers{}
-	state, j := m.Encode(&t), m.NewJudge(nil)
+	state, j := m.Encode(&t), m.NewEvaluator(nil)
 	take := func(action string) bool {
 		steps, _ := j.Steps(state)
 		i := slices.IndexFunc(steps.Labels, func(l machine.Label) bool { return strings.HasPrefix(m.Instance(nil, l).Action, action) })

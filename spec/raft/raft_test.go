@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/modeltest"
 )
@@ -31,7 +32,7 @@ func TestScenarios(t *testing.T) {
 			}
 			r := modeltest.Search(t, Entry, machine.Selection{Scenario: row.scenario, Fix: []string{"on"}})
 			for _, res := range r.Results {
-				if res.Verdict != machine.Holds && res.Verdict != machine.Reached {
+				if res.Verdict != result.Holds && res.Verdict != result.Reachable {
 					t.Errorf("%s: got %s", res.Property, res.Verdict)
 				}
 			}

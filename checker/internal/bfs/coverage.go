@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"mc/checker/internal/seen"
-	"mc/internal/machine"
 	"mc/internal/memory"
+	"mc/internal/result"
 	"mc/internal/supervise"
 )
 
@@ -29,7 +29,7 @@ type coverage struct {
 
 // cover expands all states again and adds the coverage to r. It gives up if it takes too long after the
 // end of the context: a tenth of the time of the search, or as long as the search if coverage was requested.
-func (s *search) cover(r *machine.Run) {
+func (s *search) cover(r *result.Run) {
 	budget := time.Since(s.started)
 	if !s.o.Coverage {
 		budget /= 10
@@ -63,7 +63,7 @@ func (s *search) cover(r *machine.Run) {
 		for _, c := range all[1:] {
 			maps.Copy(values, c.values[i])
 		}
-		r.Fields = append(r.Fields, machine.Values{Field: name, Values: min(len(values), maxValues), More: len(values) > maxValues})
+		r.Fields = append(r.Fields, result.Values{Field: name, Values: min(len(values), maxValues), More: len(values) > maxValues})
 	}
 	for i := range r.Actions {
 		count := &r.Actions[i]

@@ -13,6 +13,7 @@ import (
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
 )
@@ -49,8 +50,8 @@ func TestNoMemoryForBehaviours(t *testing.T) {
 	if err := syscall.Setrlimit(syscall.RLIMIT_AS, &were); err != nil {
 		t.Fatal(err)
 	}
-	if r.Results[0].Verdict != machine.Violated || r.Results[0].Behaviour != nil || r.Incomplete != "" ||
-		!strings.HasPrefix(r.Unshown, "out of memory: ") {
-		t.Errorf("got %s, incomplete: %q, without behaviours: %q", r.Results[0].Verdict, r.Incomplete, r.Unshown)
+	if r.Results[0].Verdict != result.Violated || r.Results[0].Behaviour != nil || r.Incomplete != "" ||
+		!strings.HasPrefix(r.NoTraces, "out of memory: ") {
+		t.Errorf("got %s, incomplete: %q, without behaviours: %q", r.Results[0].Verdict, r.Incomplete, r.NoTraces)
 	}
 }

@@ -3,18 +3,18 @@ package bfs
 import (
 	"time"
 
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // report returns the results of the search, including the requested behaviours.
-func (s *search) report() *machine.Run {
+func (s *search) report() *result.Run {
 	var sizes []uint64
 	for index := range s.last() + 1 {
 		sizes = append(sizes, uint64(s.size(index)))
 	}
 	unshown := s.behaviours()
 	r := s.plan.Report(&s.tally, sizes)
-	r.Incomplete, r.Unshown, r.Unsaved = s.incomplete, unshown, s.unsaved
+	r.Incomplete, r.NoTraces, r.Unsaved = s.incomplete, unshown, s.unsaved
 	r.MemoryBytes = s.set.Peak() + s.graphBytes() + s.extraBytes
 	if s.exhausted {
 		s.plan.Conclude(r, &s.tally, s.exists)

@@ -13,6 +13,7 @@ import (
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
 	"mc/internal/memory"
+	"mc/internal/result"
 	"mc/internal/supervise"
 )
 
@@ -44,10 +45,10 @@ type search struct {
 	checkpoint  *checkpoint.File                // nil without Options.Checkpoint
 	unsaved     string                          // see machine.Run.Unsaved
 
-	temporal   []int                   // the temporal properties
-	graph      *liveness.Graph         // nil without them
-	judged     map[int]*machine.Result // their results
-	extraBytes int64                   // used after the search, for temporal properties and behaviours
+	temporal   []int                  // the temporal properties
+	graph      *liveness.Graph        // nil without them
+	judged     map[int]*result.Result // their results
+	extraBytes int64                  // used after the search, for temporal properties and behaviours
 }
 
 // level has the sequence number of the level's first state for each writer of the set.
@@ -83,7 +84,7 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
-	o.Properties = m.Asked(o.Properties)
+	o.Properties = m.Requested(o.Properties)
 	o.MaxMemory = memory.Limit(o.MaxMemory)
 	base := make([]byte, m.StateBytes)
 	if len(m.Init) > 0 {
@@ -92,7 +93,7 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	s := &search{
 		m: m, o: o, set: seen.New(base, o.Workers), levels: []level{make(level, o.Workers)}, started: time.Now(),
 		plan:     o.Plan(m, o.Properties),
-		temporal: m.Agenda(o.Properties)[machine.OnBehaviours], judged: map[int]*machine.Result{},
+		temporal: m.Agenda(o.Properties)[machine.OnBehaviours], judged: map[int]*result.Result{},
 	}
 	s.progress.Store(&engine.Progress{Depth: 1})
 	if len(s.temporal) > 0 {
@@ -103,8 +104,8 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 			Expander: *s.plan.NewExpander(), s: s, index: i, out: out,
 			held: m.NewBatch(2 * engine.BatchStates), visited: make([]uint64, visitedStates*m.StateBytes/memory.WordBytes),
 		}
-		w.Judge.Relax(true)
-		w.Judge.StopWhen(w.stopTrying)
+		w.Evaluator.AllowOverflow(true)
+		w.Canonizer.StopWhen(w.stopTrying)
 		s.workers = append(s.workers, w)
 	}
 	return s
@@ -314,11 +315,11 @@ func (w *worker) visitBlock(states seen.Sequence, from, to int, visit func(*work
 }
 
 // exists reports whether some state passes a test.
-func (s *search) exists(test func(*machine.Judge, []byte) bool) bool {
+func (s *search) exists(test func(*machine.Evaluator, []byte) bool) bool {
 	var found atomic.Bool
 	for index := 0; index <= s.last() && !found.Load(); index++ {
 		s.each(index, func(w *worker, _ seen.Ref, state []byte) {
-			if !found.Load() && test(w.Judge, state) {
+			if !found.Load() && test(w.Evaluator, state) {
 				found.Store(true)
 			}
 		})

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mc/checker/internal/engine"
-	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // CheckLeftOut checks the properties that the first search r has left out because of symmetry or a
@@ -13,7 +13,7 @@ import (
 //
 // If r has failed or is incomplete, they stay incomplete: the second search is at least as large as
 // the first, and would only delay its answer.
-func CheckLeftOut(ctx context.Context, r *machine.Run, o engine.Options) {
+func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
 	m := r.Machine
 	o.Properties = nil
 	for _, l := range r.LeftOut {
@@ -21,15 +21,15 @@ func CheckLeftOut(ctx context.Context, r *machine.Run, o engine.Options) {
 			o.Properties = append(o.Properties, m.Property(l.Property))
 		}
 	}
-	if o.Properties == nil || r.Incomplete != "" || r.Fault != nil || r.Has(machine.Failed) {
+	if o.Properties == nil || r.Incomplete != "" || r.Fault != nil || r.Has(result.Failed) {
 		return
 	}
 	o.Symmetry, o.Checkpoint = false, ""
 	o.Coverage, o.NoCoverage = false, true
-	second := newSearch(m, o).runSupervised(ctx).Reported()
+	second := newSearch(m, o).runSupervised(ctx).AttributeSteps()
 	r.Decide(second.Results)
 	r.Second = &second.Counts
-	r.Fault, r.Incomplete, r.Unshown = second.Fault, second.Incomplete, second.Unshown
+	r.Fault, r.Incomplete, r.NoTraces = second.Fault, second.Incomplete, second.NoTraces
 	r.Seconds += second.Seconds
 	r.MemoryBytes = max(r.MemoryBytes, second.MemoryBytes)
 }

@@ -8,6 +8,7 @@ import (
 	"mc/checker/internal/engine"
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/supervise"
 )
 
@@ -18,13 +19,13 @@ import (
 
 // runSupervised runs the search. If a call of the spec's code does not return, it reports
 // that as a fault.
-func (s *search) runSupervised(ctx context.Context) *machine.Run {
+func (s *search) runSupervised(ctx context.Context) *result.Run {
 	var workers []*machine.Worker
 	for _, w := range s.workers {
-		workers = append(workers, w.Judge.Worker)
+		workers = append(workers, w.Evaluator.Worker)
 	}
 	defer s.watch()()
-	var whole *machine.Run
+	var whole *result.Run
 	fault := supervise.Run(s.m, workers, s.o.StepTimeout, func() {
 		defer s.close()
 		s.run(ctx)
@@ -35,13 +36,13 @@ func (s *search) runSupervised(ctx context.Context) *machine.Run {
 		return whole
 	}
 	s.giveUp(engine.SpecAtFault) // stops the other workers
-	found := make(chan *machine.Run, 1)
+	found := make(chan *result.Run, 1)
 	go func() {
 		defer close(found)
 		defer func() { _ = recover() }() // other code of the spec may fail too
 		found <- s.searchTo(fault)
 	}()
-	var r *machine.Run
+	var r *result.Run
 	select {
 	case r = <-found:
 	case <-time.After(2*time.Since(s.started) + time.Second):
@@ -61,7 +62,7 @@ const retraceStates = 1 << 20
 
 // searchTo searches for the state of a call that did not return, without repeating the
 // call. It returns nil if it does not find the state.
-func (s *search) searchTo(fault *machine.Fault) *machine.Run {
+func (s *search) searchTo(fault *machine.Fault) *result.Run {
 	o, call := s.o, fault.Call
 	if call == nil {
 		return nil
@@ -76,7 +77,7 @@ func (s *search) searchTo(fault *machine.Fault) *machine.Run {
 	t := newSearch(s.m, o)
 	defer t.close()
 	target := slices.Clone(call.State)
-	if o.Symmetry && t.workers[0].Judge.Canonize(target) != nil {
+	if o.Symmetry && t.workers[0].Canonizer.Canonize(target) != nil {
 		return nil
 	}
 	for t.insertInit(); !t.stopped() && !t.tally.Faulty() && t.size(t.last()) > 0; t.expandLevel() {

@@ -7,16 +7,18 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
+	"mc/internal/result"
+	"mc/internal/symmetry"
 )
 
 // checkSymmetric searches with symmetry. If members of a symmetric set turn out not to be
 // interchangeable, it repeats the search without that set. If only a property distinguishes
 // them, it repeats the search without that property. Such a property is incomplete. If the keys
 // that order the members were misleading, it repeats the search with fewer of them.
-func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *machine.Run {
-	all, part := m.Asked(o.Properties), *m
+func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
+	all, part := m.Requested(o.Properties), *m
 	begins := beginsBadly(ctx, m, o, all)
-	var sets, properties []machine.LeftOut
+	var sets, properties []result.LeftOut
 	for {
 		o.Properties = []int{}
 		for _, p := range all {
@@ -30,30 +32,30 @@ func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *
 			for _, res := range begins {
 				r.Results = append(r.Results, *res)
 			}
-			r.LeaveOut(all, func(p int) machine.LeftOut { return *leftOut(&part, p, properties) })
+			r.LeaveOut(all, func(p int) result.LeftOut { return *leftOut(&part, p, properties) })
 			return r
 		}
 		fault := r.Fault.Fault
 		if fault.Keys != nil { // each retry ignores at least one more field, so this ends
-			part = *part.WithoutKeys(fault.Keys)
+			part = *symmetry.WithoutKeys(&part, fault.Keys)
 			continue
 		}
 		if fault.Kind == machine.NamesMember && fault.Call.Kind == machine.CallProperty {
-			properties = append(properties, machine.LeftOut{
+			properties = append(properties, result.LeftOut{
 				Property: m.Properties[fault.Call.Property].Name, Set: fault.Set, Reason: "it distinguishes members of " + fault.Set,
 			})
 			continue
 		}
-		sets = append(sets, machine.LeftOut{Set: fault.Set, Reason: fault.Where + ": " + cmp.Or(fault.What, string(fault.Kind))})
+		sets = append(sets, result.LeftOut{Set: fault.Set, Reason: fault.Where + ": " + cmp.Or(fault.What, string(fault.Kind))})
 		part.Symmetry = slices.DeleteFunc(slices.Clone(part.Symmetry), func(y machine.Symmetry) bool { return y.Name == fault.Set })
-		properties = slices.DeleteFunc(properties, func(l machine.LeftOut) bool { return l.Set == fault.Set })
+		properties = slices.DeleteFunc(properties, func(l result.LeftOut) bool { return l.Set == fault.Set })
 	}
 }
 
 // beginsBadly returns the results of refinements that an initial state violates. They are judged
 // without symmetry: a renaming of that state need not be initial.
-func beginsBadly(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*machine.Result {
-	results := map[int]*machine.Result{}
+func beginsBadly(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*result.Result {
+	results := map[int]*result.Result{}
 	for _, p := range properties {
 		if m.Properties[p].Refines != nil && m.Properties[p].Kind == machine.Invariant {
 			o := engine.Options{Properties: []int{p}, Behaviours: o.Behaviours, MaxDepth: 1, NoCoverage: true, StepTimeout: o.StepTimeout}
@@ -65,13 +67,13 @@ func beginsBadly(ctx context.Context, m *machine.Machine, o engine.Options, prop
 
 // leftOut returns why a property is not judged with the symmetric sets of m, or nil. The list has
 // the properties that distinguish members.
-func leftOut(m *machine.Machine, property int, list []machine.LeftOut) *machine.LeftOut {
+func leftOut(m *machine.Machine, property int, list []result.LeftOut) *result.LeftOut {
 	p := &m.Properties[property]
-	if i := slices.IndexFunc(list, func(l machine.LeftOut) bool { return l.Property == p.Name }); i >= 0 {
+	if i := slices.IndexFunc(list, func(l result.LeftOut) bool { return l.Property == p.Name }); i >= 0 {
 		return &list[i]
 	}
 	if p.Kind.Temporal() && len(m.Symmetry) > 0 {
-		return &machine.LeftOut{Property: p.Name, Reason: "it is temporal, and symmetry merges the states of a loop"}
+		return &result.LeftOut{Property: p.Name, Reason: "it is temporal, and symmetry merges the states of a loop"}
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
 	"mc/internal/memory"
+	"mc/internal/result"
 	"mc/internal/supervise"
 )
 
@@ -45,7 +46,7 @@ func (s *search) judgeTemporal(ctx context.Context) {
 		s.incomplete = cmp.Or(s.incomplete, err.Error())
 		return
 	}
-	results, errs := make([]*machine.Result, len(properties)), make([]error, len(properties))
+	results, errs := make([]*result.Result, len(properties)), make([]error, len(properties))
 	supervise.Each(s.workers[:together], len(properties), func(_ *worker, i int) {
 		results[i], errs[i] = s.graph.Judge(ctx, properties[i], s.exhausted)
 	})
@@ -54,7 +55,7 @@ func (s *search) judgeTemporal(ctx context.Context) {
 			s.incomplete = cmp.Or(s.incomplete, errs[i].Error())
 		}
 		if r := results[i]; r != nil && r.Behaviour != nil {
-			if err := s.m.Shows(r.Behaviour, machine.Goal{Property: p}); err != nil {
+			if err := s.m.Verify(r.Behaviour, machine.Goal{Property: p}); err != nil {
 				panic(engine.Mismatch(err))
 			}
 			if !s.plan.Traces(machine.Goal{Property: p}) {
@@ -97,7 +98,7 @@ func (s *search) predicates(ctx context.Context) (all []*liveness.Property) {
 				return
 			}
 			for i, property := range s.temporal {
-				v, fault := w.Judge.Values(property, state)
+				v, fault := w.Evaluator.Values(property, state)
 				if fault != nil {
 					w.RecordFault(index)
 				}
@@ -131,14 +132,14 @@ func (s *search) growGraph() {
 }
 
 // reportTemporal adds the results of judgeTemporal to r.
-func (s *search) reportTemporal(r *machine.Run) {
+func (s *search) reportTemporal(r *result.Run) {
 	r.Edges, r.EdgeBytes = s.graph.Edges(), s.graph.Bytes()
 	for i, p := range s.o.Properties {
 		switch res := s.judged[p]; {
 		case res == nil:
-		case res.Verdict == machine.Violated:
+		case res.Verdict == result.Violated:
 			r.Results[i] = *res
-		case res.Verdict == machine.Holds && r.Fault == nil:
+		case res.Verdict == result.Holds && r.Fault == nil:
 			r.Results[i] = *res
 			r.Results[i].Bound = r.Cut
 		}

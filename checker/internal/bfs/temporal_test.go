@@ -7,6 +7,7 @@ import (
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
 )
@@ -40,16 +41,16 @@ func TestLassosWithLittleEffort(t *testing.T) {
 			s := newSearch(m, engine.Options{Workers: 1})
 			s.graph.Effort = effort
 			s.run(context.Background())
-			results := s.report().Reported().Results
+			results := s.report().AttributeSteps().Results
 			s.close()
 			for i, r := range results {
 				if r.Verdict != shortest[i].Verdict {
 					t.Fatalf("seed %d: got %s, want %s", seed, r.Verdict, shortest[i].Verdict)
 				}
-				if r.Verdict != machine.Violated {
+				if r.Verdict != result.Violated {
 					continue
 				}
-				if err := m.Shows(r.Behaviour, machine.Goal{Property: m.Property(r.Property)}); err != nil {
+				if err := m.Verify(r.Behaviour, machine.Goal{Property: m.Property(r.Property)}); err != nil {
 					t.Fatalf("seed %d: %s: effort %d: %v", seed, r.Property, effort, err)
 				}
 				if r.Steps < shortest[i].Steps {
@@ -73,8 +74,8 @@ func TestNoLasso(t *testing.T) {
 	s := newSearch(m, engine.Options{Workers: 1})
 	defer s.close()
 	s.run(context.Background())
-	s.judged[0] = &machine.Result{Verdict: machine.Violated}
-	if r := s.report().Results[0]; r.Verdict != machine.Violated || r.Behaviour != nil || r.Steps != 0 {
+	s.judged[0] = &result.Result{Verdict: result.Violated}
+	if r := s.report().Results[0]; r.Verdict != result.Violated || r.Behaviour != nil || r.Steps != 0 {
 		t.Errorf("got %s with behaviour %v, want violated without one", r.Verdict, r.Behaviour)
 	}
 }

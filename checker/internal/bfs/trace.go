@@ -205,7 +205,7 @@ func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 		return fault
 	}
 	var found atomic.Pointer[machine.Fault]
-	varies := s.exists(func(j *machine.Judge, state []byte) bool {
+	varies := s.exists(func(j *machine.Evaluator, state []byte) bool {
 		found.CompareAndSwap(nil, j.RecheckOften(state))
 		return found.Load() != nil
 	})
@@ -236,7 +236,7 @@ func (s *search) compareSteps() *machine.Fault {
 	}
 	for l, before := range s.tally.Steps {
 		if steps[l].Load() != before || strays[l].Load() {
-			return s.m.FaultIn(&machine.Call{Label: machine.Label(l)}, machine.NotAFunction, "expanding the same states again gave different successors")
+			return s.m.FaultIn(&machine.Call{Label: machine.Label(l)}, machine.Nondeterministic, "expanding the same states again gave different successors")
 		}
 	}
 	return nil

@@ -24,7 +24,7 @@ func (s *search) watchWraps() {
 	var wrapped atomic.Bool
 	s.each(s.last()-1, func(w *worker, _ seen.Ref, state []byte) {
 		defer w.Clear()
-		if _, fault := w.Judge.Successors(state, w.Batch); fault != nil && fault.Kind == machine.Wraps {
+		if _, fault := w.Evaluator.Successors(state, w.Batch); fault != nil && fault.Kind == machine.Overflow {
 			w.RecordFault(s.last() - 1)
 			wrapped.Store(true)
 		}
@@ -38,7 +38,7 @@ func (s *search) watchWraps() {
 func (s *search) checkWraps() {
 	s.checksWraps = true
 	for _, w := range s.workers {
-		w.Judge.Relax(false)
+		w.Evaluator.AllowOverflow(false)
 	}
 }
 
@@ -48,6 +48,6 @@ func (w *worker) noteLarge() {
 		if w.s.checksWraps || w.hasLarge {
 			return
 		}
-		w.hasLarge = w.Judge.HasLarge(w.Batch.State(i))
+		w.hasLarge = w.Evaluator.MayOverflow(w.Batch.State(i))
 	}
 }

@@ -50,7 +50,7 @@ const (
 // evaluates the spec in mixtures of the behaviour's states, and gives up if a function of the spec does not
 // return for one of them. If the function loops forever, its goroutine keeps running.
 func Causes(ctx context.Context, m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *Causality {
-	if b.Fault != nil && (b.Fault.Kind == machine.NotAFunction || b.Fault.Kind == machine.Asymmetric) || m.Shows(b, goal) != nil {
+	if b.Fault != nil && (b.Fault.Kind == machine.Nondeterministic || b.Fault.Kind == machine.Asymmetric) || m.Verify(b, goal) != nil {
 		return nil
 	}
 	c := newCausal(m, goal, b)
@@ -68,7 +68,7 @@ type causal struct {
 	m     *machine.Machine
 	goal  machine.Goal
 	b     *machine.Behaviour
-	judge *machine.Judge
+	judge *machine.Evaluator
 	parts []part
 	tries int // see maxEvaluations
 }
@@ -80,7 +80,7 @@ type part struct {
 }
 
 func newCausal(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *causal {
-	c := &causal{m: m, goal: goal, b: b, judge: m.NewJudge(nil)}
+	c := &causal{m: m, goal: goal, b: b, judge: m.NewEvaluator(nil)}
 	for _, p := range m.Parts() {
 		c.parts = append(c.parts, part{Part: p})
 	}
@@ -188,8 +188,8 @@ func merge(causes []Cause) (all []Cause) {
 // sameStep reports whether step i, counted from 0, has the same effect in the state
 // trial as in the behaviour.
 func (c *causal) sameStep(i int, trial []byte) bool {
-	next, blocked, fault := c.judge.Make(trial, c.m.Move(c.b.States[i], c.b.Labels[i]))
-	if blocked != "" || fault != nil {
+	next, blocked, fault := c.judge.StepByMove(trial, c.m.Move(c.b.States[i], c.b.Labels[i]))
+	if blocked != nil || fault != nil {
 		return false
 	}
 	for j := range c.parts {
@@ -221,16 +221,16 @@ func (c *causal) verdict(needed []bool) []question {
 	case machine.OnSteps:
 		needed[last] = true
 		return []question{{last - 1, func(trial []byte) bool {
-			next, blocked, fault := c.judge.Make(trial, c.m.Move(c.b.States[last-1], c.b.Labels[last-1]))
-			if blocked != "" || fault != nil {
+			next, blocked, fault := c.judge.StepByMove(trial, c.m.Move(c.b.States[last-1], c.b.Labels[last-1]))
+			if blocked != nil || fault != nil {
 				return false
 			}
-			shown, _ := c.judge.Shows(c.goal, trial, slices.Clone(next))
+			shown, _ := c.judge.Reaches(c.goal, trial, slices.Clone(next))
 			return shown
 		}}}
 	}
 	return []question{{last, func(trial []byte) bool {
-		shown, _ := c.judge.Shows(c.goal, nil, trial)
+		shown, _ := c.judge.Reaches(c.goal, nil, trial)
 		return shown
 	}}}
 }
@@ -295,10 +295,10 @@ func (c *causal) showsWithout(needed []bool) bool {
 		}
 		l, there := c.m.Label(d.States[d.Steps()], c.m.Move(c.b.States[i], l))
 		next, blocked, fault := c.judge.Step(d.States[d.Steps()], l)
-		if !there || blocked != "" || fault != nil {
+		if !there || blocked != nil || fault != nil {
 			return false
 		}
 		d.States, d.Labels = append(d.States, slices.Clone(next)), append(d.Labels, l)
 	}
-	return c.judge.ShowsAfter(d, d.Steps(), c.goal) == nil
+	return c.judge.VerifyPrefix(d, d.Steps(), c.goal) == nil
 }

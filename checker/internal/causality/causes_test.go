@@ -9,8 +9,10 @@ import (
 
 	"mc/checker/internal/bfs"
 	"mc/checker/internal/engine"
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
 	"mc/spec"
@@ -22,7 +24,7 @@ func stroll(m *machine.Machine, r *rand.Rand, most int) *machine.Behaviour {
 	b := &machine.Behaviour{States: [][]byte{m.Init[0]}, Loop: -1}
 	w, batch := m.NewWorker(), m.NewBatch(8)
 	for range most {
-		if m.Shows(b, machine.Goal{}) == nil {
+		if m.Verify(b, machine.Goal{}) == nil {
 			return b
 		}
 		here := b.States[b.Steps()]
@@ -211,7 +213,7 @@ func causesOf(t *testing.T, spec *model.Spec[desk], take string, loop int) strin
 	for _, name := range strings.Fields(take) {
 		steps = append(steps, machine.Instance{Action: name})
 	}
-	b, misfit := m.Take(m.Init[0], steps)
+	b, misfit := m.Follow(m.Init[0], steps)
 	if misfit != nil {
 		t.Fatal(misfit)
 	}
@@ -356,7 +358,7 @@ func TestCausesOfTheBugs(t *testing.T) {
 				} else if b.Loop < 0 && slices.Contains(c.Idle, true) {
 					t.Errorf("%s: a step of a shortest behaviour is not needed: %v", where, c.Idle)
 				}
-				again, misfit := m.Take(b.States[0], m.Trace(b).Instances())
+				again, misfit := m.Follow(b.States[0], describe.Trace(m, b).Instances())
 				if misfit != nil || !slices.Equal(again.Labels, b.Labels) {
 					t.Errorf("%s: followed to %v: %v", where, again.Labels, misfit)
 				}
@@ -366,7 +368,7 @@ func TestCausesOfTheBugs(t *testing.T) {
 }
 
 // search returns the result of an exhaustive search.
-func search(t *testing.T, m *machine.Machine, o engine.Options) *machine.Run {
+func search(t *testing.T, m *machine.Machine, o engine.Options) *result.Run {
 	r, _ := bfs.Search(t.Context(), m, o)
 	return r
 }

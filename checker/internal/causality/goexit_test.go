@@ -35,7 +35,7 @@ func newExiting(t *testing.T) (*machine.Machine, *machine.Behaviour) {
 			},
 		}
 	}), machine.Selection{})
-	b, misfit := m.Take(m.Init[0], []machine.Instance{{Action: "A"}, {Action: "B"}, {Action: "C"}})
+	b, misfit := m.Follow(m.Init[0], []machine.Instance{{Action: "A"}, {Action: "B"}, {Action: "C"}})
 	if misfit != nil {
 		t.Fatal(misfit)
 	}
@@ -51,12 +51,12 @@ func TestGoexit(t *testing.T) {
 	}
 	// The guard of B is true in this state. Comparing it with the initial one ends the
 	// goroutine.
-	b, _ = m.Take(m.Init[0], []machine.Instance{{Action: "A"}, {Action: "C"}})
+	b, _ = m.Follow(m.Init[0], []machine.Instance{{Action: "A"}, {Action: "C"}})
 	for _, others := range [][][]byte{nil, b.States[2:]} {
 		obstacles := obstacle.NewFinder(m, m.Init[0], others)
 		for range 2 { // the second call needs a new worker
 			o, fault := obstacles.Of(m.Actions[1].First)
-			if fault != nil || o == nil || o.Conjunct != "guard" || o.Fields != nil {
+			if fault != nil || o == nil || o.Reason != "its guard is false" || o.Fields != nil {
 				t.Errorf("got obstacle %+v, %v; want a guard without fields", o, fault)
 			}
 		}

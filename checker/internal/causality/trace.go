@@ -4,7 +4,9 @@ import (
 	"context"
 	"time"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/supervise"
 )
 
@@ -19,7 +21,7 @@ const LateSteps = 2000
 //
 // It adds the causes of each step and other explanations, for which it calls the spec's code, also in states that
 // may be unreachable. Those that are not ready shortly after ctx has ended are left out, but no trace is.
-func AddTraces(ctx context.Context, r *machine.Run, mostSteps int) {
+func AddTraces(ctx context.Context, r *result.Run, mostSteps int) {
 	if ctx.Err() != nil && (mostSteps == 0 || mostSteps > LateSteps) {
 		mostSteps = LateSteps
 	}
@@ -39,29 +41,29 @@ func AddTraces(ctx context.Context, r *machine.Run, mostSteps int) {
 		t.Property, t.Meaning, t.Kind, t.Verdict = res.Property, res.Meaning, res.Kind, res.Verdict
 		t.Expected = res.Expected
 		res.Trace = t
-		if !r.Returns() {
+		if !r.SpecReturns() {
 			continue
 		}
-		if res.Verdict == machine.Violated {
-			t.Lasts = m.Lasts(at, b.States[b.Steps()])
+		if res.Verdict == result.Violated {
+			t.Lasts = describe.Lasts(m, at, b.States[b.Steps()])
 			if p := &m.Properties[at]; p.Violated == "" || p.Refines != nil { // unless the spec has its own words
-				t.Why = supervised(ctx, m, func(w *machine.Worker) []string { return w.Why(at, b) })
+				t.Why = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Why(w, at, b) })
 			}
 		}
 		if t.Steps[0].Picture == nil {
-			t.Reads = supervised(ctx, m, func(w *machine.Worker) []string { return w.Reads(at, b) })
+			t.Reads = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Reads(w, at, b) })
 		}
 	}
 }
 
-func trace(ctx context.Context, r *machine.Run, goal machine.Goal, b *machine.Behaviour, mostSteps int) *machine.Trace {
+func trace(ctx context.Context, r *result.Run, goal machine.Goal, b *machine.Behaviour, mostSteps int) *result.Trace {
 	m := r.Machine
-	if !r.Returns() {
+	if !r.SpecReturns() {
 		m = m.Concrete()
 	}
-	t := m.TraceOfEnd(b, mostSteps)
-	t.Shortest = b.Loop < 0 && r.Walk == nil
-	if !r.Returns() || t.Skipped > 0 {
+	t := describe.TraceOfEnd(m, b, mostSteps)
+	t.Shortest = b.Loop < 0 && r.Simulation == nil
+	if !r.SpecReturns() || t.Skipped > 0 {
 		return t // the rest would repeat the call that does not return, or name steps that are not shown
 	}
 	addFlows(ctx, t)
@@ -75,10 +77,10 @@ func trace(ctx context.Context, r *machine.Run, goal machine.Goal, b *machine.Be
 }
 
 // named replaces the indices of fields by their names.
-func named(m *machine.Machine, causes []Cause) (all []machine.Cause) {
+func named(m *machine.Machine, causes []Cause) (all []result.Cause) {
 	names := m.FieldNames()
 	for _, c := range causes {
-		n := machine.Cause{Step: c.Step}
+		n := result.Cause{Step: c.Step}
 		for _, f := range c.Fields {
 			if f == machine.Hidden {
 				n.Fields = append(n.Fields, "what is not shown")
@@ -93,8 +95,8 @@ func named(m *machine.Machine, causes []Cause) (all []machine.Cause) {
 
 // addFlows adds to a trace from [machine.Machine.Trace] what a sequence chart needs, unless ctx ends first: see
 // [machine.Worker.Flows].
-func addFlows(ctx context.Context, t *machine.Trace) {
-	flows := supervised(ctx, t.Machine, func(w *machine.Worker) []machine.Flow { return w.Flows(t.Behaviour) })
+func addFlows(ctx context.Context, t *result.Trace) {
+	flows := supervised(ctx, t.Machine, func(w *machine.Worker) []result.Flow { return describe.Flows(w, t.Behaviour) })
 	for i := 1; i < len(flows); i++ {
 		t.Steps[i].Flow = &flows[i]
 	}
@@ -126,14 +128,14 @@ func supervised[T any](ctx context.Context, m *machine.Machine, f func(*machine.
 
 // Explain returns the trace of any behaviour of m. If the behaviour violates the property with the given index, or
 // reaches that witness, the trace is explained like one from [AddTraces]. The index may be -1.
-func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, property int) *machine.Trace {
-	if property < 0 || m.Shows(b, machine.Goal{Property: property}) != nil {
-		t := m.Trace(b)
+func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, property int) *result.Trace {
+	if property < 0 || m.Verify(b, machine.Goal{Property: property}) != nil {
+		t := describe.Trace(m, b)
 		addFlows(ctx, t)
 		return t
 	}
-	p, run := &m.Properties[property], m.NewRun([]int{property})
-	run.Results[0] = p.Result(p.Kind.Shown())
+	p, run := &m.Properties[property], result.NewRun(m, []int{property})
+	run.Results[0] = result.New(p, result.IfFound(p.Kind))
 	run.Results[0].Behaviour = b
 	AddTraces(ctx, run, 0)
 	t := run.Results[0].Trace

@@ -14,7 +14,7 @@ import (
 func Describe(m *machine.Machine, properties []int, symmetry bool) string {
 	all := []any{m.Config, properties, symmetry, m.StateBytes, m.FieldNames(), m.Init, m.Fairness}
 	for _, a := range m.Actions {
-		all = append(all, a.Name, a.Excluded, a.Guard, a.Params)
+		all = append(all, a.Name, a.Excluded, a.Conjuncts, a.Params)
 		for _, p := range a.Params {
 			all = append(all, p.Elements)
 		}

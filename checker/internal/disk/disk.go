@@ -28,6 +28,7 @@ import (
 	"mc/checker/internal/checkpoint"
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/supervise"
 )
 
@@ -57,7 +58,7 @@ func (s *Search) Recheck(ctx context.Context) error {
 	saved := engine.Tally{Found: slices.Concat(s.Tally.Found, s.Pending.Found)}
 	for _, res := range r.Results {
 		goal := machine.Goal{Property: m.Property(res.Property)}
-		differs = differs || res.Verdict == res.Kind.Shown() && saved.Finding(goal) == nil
+		differs = differs || res.Verdict == result.IfFound(res.Kind) && saved.Finding(goal) == nil
 	}
 	if differs {
 		return errors.New(s.o.Checkpoint + " is the checkpoint of a spec with other steps or properties")
@@ -66,7 +67,7 @@ func (s *Search) Recheck(ctx context.Context) error {
 }
 
 // Finish saves and reports the complete levels, also if an error has ended the search.
-func (s *Search) Finish(ended error) (*machine.Run, error) {
+func (s *Search) Finish(ended error) (*result.Run, error) {
 	s.Close()
 	why, _ := s.Ends()
 	if ended != nil {

@@ -19,6 +19,7 @@ import (
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
 	"mc/spec"
@@ -29,7 +30,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func inMemory(t *testing.T, m *machine.Machine, o checker.Options) *machine.Run {
+func inMemory(t *testing.T, m *machine.Machine, o checker.Options) *result.Run {
 	t.Helper()
 	o.NoCoverage = true
 	r, err := checker.Check(t.Context(), m, o)
@@ -52,7 +53,7 @@ func begin(t *testing.T, m *machine.Machine, o checker.Options) {
 }
 
 // inFiles continues the search in files, even if there is enough memory.
-func inFiles(ctx context.Context, t *testing.T, m *machine.Machine, o checker.Options) *machine.Run {
+func inFiles(ctx context.Context, t *testing.T, m *machine.Machine, o checker.Options) *result.Run {
 	t.Helper()
 	if o.Checkpoint == "" {
 		o.Checkpoint = filepath.Join(t.TempDir(), "log")
@@ -65,7 +66,7 @@ func inFiles(ctx context.Context, t *testing.T, m *machine.Machine, o checker.Op
 	return r
 }
 
-func compare(t *testing.T, name any, got, want *machine.Run) {
+func compare(t *testing.T, name any, got, want *result.Run) {
 	t.Helper()
 	got.Seconds, got.MemoryBytes, got.Growth = want.Seconds, want.MemoryBytes, want.Growth
 	if !reflect.DeepEqual(got, want) {
@@ -93,7 +94,7 @@ func TestRandomMachines(t *testing.T) {
 			if o.Checkpoint, o.MaxDepth = filepath.Join(t.TempDir(), "log"), depth; depth > 0 {
 				inMemory(t, m, o)
 			}
-			var got *machine.Run
+			var got *result.Run
 			for _, o.MaxDepth = range []int{depth + r.IntN(3), 0} {
 				o.Workers, o.MaxMemory = 1+r.IntN(4), 1+r.Int64N(1000)
 				got = inFiles(t.Context(), t, m, o)
@@ -172,12 +173,12 @@ func TestFaults(t *testing.T) {
 	}
 	var calls atomic.Uint32
 	for kind, m := range map[machine.FaultKind]*machine.Machine{
-		machine.Panicked:     odd(func(*grid) { panic("boom") }),
-		machine.Wraps:        odd(func(s *grid) { s.N[1]-- }),
-		machine.NotAFunction: odd(func(s *grid) { s.N[1] = uint8(calls.Add(1) % 3) }),
-		machine.Asymmetric:   odd(func(s *grid) { s.N[0] = 0 }),
-		machine.Endless:      machines.Spins(t, "once"),
-		machine.Exits:        machines.Exits(t, "guard"),
+		machine.Panicked:         odd(func(*grid) { panic("boom") }),
+		machine.Overflow:         odd(func(s *grid) { s.N[1]-- }),
+		machine.Nondeterministic: odd(func(s *grid) { s.N[1] = uint8(calls.Add(1) % 3) }),
+		machine.Asymmetric:       odd(func(s *grid) { s.N[0] = 0 }),
+		machine.Endless:          machines.Spins(t, "once"),
+		machine.Exits:            machines.Exits(t, "guard"),
 	} {
 		o := checker.Options{Workers: 2, Properties: []int{}, Symmetry: kind == machine.Asymmetric, StepTimeout: time.Second / 2}
 		if r := inFiles(t.Context(), t, m, o); r.Fault == nil || r.Fault.Fault.Kind != kind || r.Incomplete == "" {

@@ -9,11 +9,12 @@ import (
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
 	"mc/internal/memory"
+	"mc/internal/result"
 )
 
 // Report returns the results of the complete levels. If the search is incomplete, why is the reason.
 // To go on after that, open the search again.
-func (s *Search) Report(why string) (r *machine.Run, err error) {
+func (s *Search) Report(why string) (r *result.Run, err error) {
 	w, m := s.NewWorker(), s.plan.Machine
 	defer w.Close()
 	if s.Restored != nil {
@@ -36,17 +37,17 @@ func (s *Search) Report(why string) (r *machine.Run, err error) {
 	}
 	r = s.plan.Report(&s.Tally, sizes)
 	if s.exhausted() {
-		s.plan.Conclude(r, &s.Tally, func(test func(*machine.Judge, []byte) bool) (found bool) {
+		s.plan.Conclude(r, &s.Tally, func(test func(*machine.Evaluator, []byte) bool) (found bool) {
 			for level := 0; level < s.Depth() && !found && err == nil; level++ {
-				err = w.each(level, func(state []byte) { found = found || test(w.e.Judge, state) })
+				err = w.each(level, func(state []byte) { found = found || test(w.e.Evaluator, state) })
 			}
 			return found
 		})
 	}
 	r.Incomplete, r.MemoryBytes, r.Seconds = why, s.o.MaxMemory, time.Since(s.Started).Seconds()
-	r.LeaveOut(m.Asked(s.o.Properties), bfs.NoSteps(m))
-	obligations := m.NewRun(s.o.Properties)
-	obligations.Settle(r.Reported())
+	r.LeaveOut(m.Requested(s.o.Properties), bfs.NoSteps(m))
+	obligations := result.NewRun(m, s.o.Properties)
+	obligations.Settle(r.AttributeSteps())
 	return obligations, err
 }
 

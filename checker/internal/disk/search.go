@@ -228,7 +228,7 @@ func (s *Search) Ends() (why string, ends bool) {
 
 // Join completes the next level, after the steps of all parts.
 func (s *Search) Join() error {
-	level, results := s.Depth(), make([]result, s.Parts())
+	level, results := s.Depth(), make([]stepResult, s.Parts())
 	for part := range results {
 		if err := s.readJSON(s.path(foundFile, level+1, part), &results[part]); err != nil {
 			return err

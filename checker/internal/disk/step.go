@@ -19,15 +19,15 @@ type Worker struct {
 	e     *engine.Expander
 	table table
 	out   outbox
-	found result // of the current step
-	hangs bool   // a call of the spec's code is still running
+	found stepResult // of the current step
+	hangs bool       // a call of the spec's code is still running
 
 	words, tableMemory []uint64 // all memory, and that for the table
 	candidates, known  []uint64 // buffers for reading
 }
 
-// result is what a step has found.
-type result struct {
+// stepResult is what a step has found.
+type stepResult struct {
 	End              int          // number of states in the part
 	Sum              uint32       // their checksum
 	Judged, Expanded engine.Tally // by judging the new states, and by expanding them
@@ -72,11 +72,11 @@ func (w *Worker) Step(ctx context.Context, part int) error {
 	if err != nil {
 		return err
 	}
-	w.found = result{End: s.Firsts[level][part], Sum: s.Sums[part]}
+	w.found = stepResult{End: s.Firsts[level][part], Sum: s.Sums[part]}
 	w.e.Open = s.plan.Undecided(&engine.Tally{Found: slices.Concat(s.Tally.Found, s.Pending.Found)})
 	w.e.Verified = max(w.e.Verified, s.Tally.Orbits+s.Pending.Orbits)
-	w.e.Judge.StopWhen(func(int) bool { return ctx.Err() != nil })
-	fault := supervise.Run(s.plan.Machine, []*machine.Worker{w.e.Judge.Worker}, s.o.StepTimeout, func() {
+	w.e.Canonizer.StopWhen(func(int) bool { return ctx.Err() != nil })
+	fault := supervise.Run(s.plan.Machine, []*machine.Worker{w.e.Evaluator.Worker}, s.o.StepTimeout, func() {
 		err = w.out.fill(s.path(nextFile, level+1, part), func() error { return w.sift(ctx, part) })
 	})
 	if fault != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 // Behaviours are created after the search. A search does not store the parent of each
@@ -70,7 +71,7 @@ func (e *Expander) complete(f *Finding, b *machine.Behaviour, stored []byte) err
 // Successors replaces the batch by the successors of a state, and returns it. There are none if the
 // state is outside the bound or the spec fails.
 func (e *Expander) Successors(state []byte) *machine.Batch {
-	_, _ = e.Judge.Successors(state, e.Batch)
+	_, _ = e.Evaluator.Successors(state, e.Batch)
 	return e.Batch
 }
 
@@ -82,7 +83,7 @@ func (e *Expander) Representatives() *machine.Batch {
 	e.renamed.Truncate(0)
 	for i := range e.Batch.Len() {
 		e.renamed.Append(e.Batch.State(i))
-		_ = e.Judge.Canonize(e.renamed.State(i)) // the search has recorded faults
+		_ = e.Canonizer.Canonize(e.renamed.State(i)) // the search has recorded faults
 	}
 	return e.renamed
 }
@@ -99,7 +100,7 @@ func (e *Expander) Shows(f *Finding, state []byte) bool {
 	case f.Steps > f.Level:
 		return e.stepTo(f.Goal, state) >= 0
 	}
-	shown, _ := e.Judge.Shows(f.Goal, nil, state)
+	shown, _ := e.Evaluator.Reaches(f.Goal, nil, state)
 	return shown
 }
 
@@ -107,7 +108,7 @@ func (e *Expander) Shows(f *Finding, state []byte) bool {
 // whose step shows the goal, or -1.
 func (e *Expander) stepTo(goal machine.Goal, state []byte) int {
 	for i := range e.Successors(state).Len() {
-		if shown, _ := e.Judge.Shows(goal, state, e.Batch.State(i)); shown {
+		if shown, _ := e.Evaluator.Reaches(goal, state, e.Batch.State(i)); shown {
 			return i
 		}
 	}
@@ -116,11 +117,11 @@ func (e *Expander) stepTo(goal machine.Goal, state []byte) int {
 
 // faultAt returns the fault shown by judging or expanding a state.
 func (e *Expander) faultAt(state []byte) *machine.Fault {
-	if fault := e.Judge.Fault(state); fault != nil || !e.plan.Symmetry {
+	if fault := e.Evaluator.Fault(state); fault != nil || !e.plan.Symmetry {
 		return fault
 	}
 	for i := range e.Successors(state).Len() {
-		if fault := e.Judge.Canonize(e.Batch.State(i)); fault != nil {
+		if fault := e.Canonizer.Canonize(e.Batch.State(i)); fault != nil {
 			return fault
 		}
 	}
@@ -138,7 +139,7 @@ func Mismatch(why error) error {
 }
 
 // Blame marks a run as ended by a call of the spec's code that did not return.
-func Blame(r *machine.Run, fault *machine.Fault) {
+func Blame(r *result.Run, fault *machine.Fault) {
 	r.Incomplete, r.NeverTaken = SpecAtFault, nil
 	if fault.Kind == machine.Endless {
 		r.Incomplete = StepDoesNotReturn

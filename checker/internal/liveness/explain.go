@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mc/internal/machine"
+	"mc/internal/result"
 )
 
 const (
@@ -16,7 +17,7 @@ const (
 // neglect is something that a lasso never does although it is possible, and the fairness that
 // would forbid that.
 type neglect struct {
-	machine.Neglect
+	result.Neglect
 	remedy machine.Condition
 	rank   int // in a remedy: declared conditions come first, then actions
 }
@@ -24,8 +25,8 @@ type neglect struct {
 // explain explains a lasso. It searches for a smallest remedy. First it tries single
 // conditions on what the lasso neglects. Then it adds a condition on something that the next
 // lasso neglects, and so on.
-func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int) *machine.Explanation {
-	e := &machine.Explanation{Part: g.Open}
+func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int) *result.Explanation {
+	e := &result.Explanation{Part: g.Open}
 	type try struct{ assumed, neglected []neglect }
 	queue := []try{{nil, g.neglected(declared, lasso)}}
 	for _, n := range queue[0].neglected {
@@ -88,7 +89,7 @@ func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Con
 // but are not taken in it. Of an action that is taken, it returns the instances that have a
 // fairness condition of their own and are not taken.
 func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (all []neglect) {
-	loop, _ := g.m.NewJudge(nil).Loop(b)
+	loop, _ := g.m.NewEvaluator(nil).Loop(b)
 	// look counts the states of the loop in which one of the instances is enabled. It returns nil if
 	// there is none, or if one is taken.
 	look := func(is func(machine.Move) bool) (enabled []machine.Move, states int) {
@@ -121,8 +122,8 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 		if states == len(loop) {
 			strength = machine.Weak
 		}
-		n := machine.Neglect{Action: a.Name, Enabled: states, States: len(loop), Conditions: conditions}
-		all = append(all, neglect{n, g.m.Assume(i, strength), len(declared) + i})
+		n := result.Neglect{Action: a.Name, Enabled: states, States: len(loop), Conditions: conditions}
+		all = append(all, neglect{n, g.m.ConditionFor(i, strength), len(declared) + i})
 	}
 	for i, c := range declared {
 		if slices.ContainsFunc(c.Labels, func(l machine.Label) bool { return whole[g.m.ActionOf(l)] }) ||
@@ -131,7 +132,7 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 		}
 		if _, states := look(c.Has); states > 0 {
 			_, name, _ := strings.Cut(strings.TrimSuffix(c.Name, ")"), "(")
-			n := machine.Neglect{Action: name, Enabled: states, States: len(loop), Conditions: []string{c.Name}}
+			n := result.Neglect{Action: name, Enabled: states, States: len(loop), Conditions: []string{c.Name}}
 			c.Name, c.Strength = "SF("+name+")", machine.Strong // the lasso is fair, so c was weak
 			all = append(all, neglect{n, c, i})
 		}
@@ -141,8 +142,8 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 
 // starved returns some instances that are enabled in the loop of a lasso, but never taken: those that are enabled
 // most often. Their actions may be fair as a whole where they should be fair for each argument.
-func (g *Graph) starved(declared []machine.Condition, b *machine.Behaviour) (all []machine.Neglect) {
-	loop, fault := g.m.NewJudge(nil).Loop(b)
+func (g *Graph) starved(declared []machine.Condition, b *machine.Behaviour) (all []result.Neglect) {
+	loop, fault := g.m.NewEvaluator(nil).Loop(b)
 	if fault != nil {
 		return nil
 	}
@@ -162,7 +163,7 @@ func (g *Graph) starved(declared []machine.Condition, b *machine.Behaviour) (all
 	moves = slices.DeleteFunc(moves, func(move machine.Move) bool { return taken[move] })
 	slices.SortStableFunc(moves, func(a, b machine.Move) int { return enabled[b] - enabled[a] })
 	for _, move := range moves[:min(len(moves), maxRemedy)] {
-		n := machine.Neglect{Action: g.m.InstanceOf(move).String(), Enabled: enabled[move], States: len(loop)}
+		n := result.Neglect{Action: g.m.InstanceOf(move).String(), Enabled: enabled[move], States: len(loop)}
 		for _, c := range declared {
 			if c.Has(move) {
 				n.Conditions = append(n.Conditions, c.Name)

@@ -363,7 +363,7 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 	if l.o.monitor.States() > 1 && len(found.loop) > 0 {
 		states, b.Loop = fold(states, b.Loop)
 	}
-	judge, state := l.g.m.NewJudge(nil), memory.Bytes(make([]uint64, l.g.m.StateBytes/8))
+	judge, state := l.g.m.NewEvaluator(nil), memory.Bytes(make([]uint64, l.g.m.StateBytes/8))
 	for i, n := range states {
 		l.g.set.Read(seen.Ref(n), state)
 		if i > 0 {

@@ -18,8 +18,8 @@ import (
 	"errors"
 	"time"
 
-	"mc/internal/machine"
 	"mc/internal/memory"
+	"mc/internal/result"
 	"mc/internal/supervise"
 )
 
@@ -33,21 +33,21 @@ var ErrLeaves = errors.New("nothing to judge: every fair behaviour that could vi
 // as the behaviour of a violated property.
 //
 // [Graph.Complete] must have succeeded. Several goroutines may check different properties at once.
-func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *machine.Result, err error) {
+func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *result.Result, err error) {
 	defer func() {
 		if out := memory.Recovered(recover()); out != nil {
 			err = out
 		}
 	}()
 	property := &g.m.Properties[o.index]
-	incomplete := new(property.Result(machine.Incomplete))
+	incomplete := new(result.New(property, result.Incomplete))
 	if uint64(o.monitor.States()+1)*uint64(o.states) > MaxNodes { // see the keys of lassoSearch
 		return incomplete, errors.New("too many states for " + property.Name)
 	}
 	conditions := o.prepare(g.declared)
 	conditions.some = conditions.some || g.byElement
 	if b := g.refutation(ctx, o, conditions); b != nil {
-		r = new(property.Result(machine.Violated))
+		r = new(result.New(property, result.Violated))
 		r.Behaviour, r.Steps = b, b.Steps()
 		return r, nil
 	}
@@ -62,12 +62,12 @@ func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *machine.
 		case !whole:
 			return incomplete, nil
 		}
-		r = new(property.Result(machine.Holds))
+		r = new(result.New(property, result.Holds))
 		r.Vacuous = !o.possible()
 		r.NeedsNoFairness = len(conditions.all) > 0 && !r.Vacuous && !g.needsFairness(ctx, o)
 		return r, nil
 	}
-	r = new(property.Result(machine.Violated))
+	r = new(result.New(property, result.Violated))
 	late, release := supervise.Prolong(ctx, lassoGrace)
 	defer release()
 	effort := g.Effort

@@ -34,7 +34,7 @@ func explored(t *testing.T, m *machine.Machine) (*Graph, *Property) {
 	for _, state := range m.Init {
 		add(state)
 	}
-	judge := m.NewJudge(nil)
+	judge := m.NewEvaluator(nil)
 	var targets [][]seen.Ref
 	var labels [][]machine.Label
 	for i := 0; i < len(states); i++ {

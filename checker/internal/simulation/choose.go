@@ -34,7 +34,7 @@ func (w *walker) choose() int {
 			n -= w.weights[k]
 		}
 		i := w.moves[k]
-		if within, fault := w.Judge.Within(w.Batch.State(i)); within || fault != nil {
+		if within, fault := w.Evaluator.Within(w.Batch.State(i)); within || fault != nil {
 			return i // expanding the state records the fault
 		}
 		w.Cut++

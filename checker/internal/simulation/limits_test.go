@@ -12,6 +12,7 @@ import (
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/model"
 )
 
@@ -25,19 +26,19 @@ func TestWalksProveNothing(t *testing.T) {
 	}), machine.Selection{})
 	r := Run(context.Background(), m, Options{Seed: 7, Walks: 1000})
 	for _, x := range r.Results {
-		if x.Verdict != machine.Incomplete {
+		if x.Verdict != result.Incomplete {
 			t.Errorf("%s: got %s, want incomplete", x.Property, x.Verdict)
 		}
 	}
 	if want := "random walks: 1,000 walks of up to 100 steps, seed 7; they judge no temporal property"; r.Incomplete != want {
 		t.Errorf("got %q, want %q", r.Incomplete, want)
 	}
-	if r.Depth != 9 || r.Walk.Walks != 1000 || r.Exhausted {
-		t.Errorf("got depth %d, %d walks, exhausted %v, want 9, 1000, false", r.Depth, r.Walk.Walks, r.Exhausted)
+	if r.Depth != 9 || r.Simulation.Walks != 1000 || r.Exhausted {
+		t.Errorf("got depth %d, %d walks, exhausted %v, want 9, 1000, false", r.Depth, r.Simulation.Walks, r.Exhausted)
 	}
 	// Each walk generates its initial state and all successors of the states that it
 	// visits.
-	if sum := r.Actions[0].Steps + r.Walk.Walks; r.Generated != sum {
+	if sum := r.Actions[0].Steps + r.Simulation.Walks; r.Generated != sum {
 		t.Errorf("got %d states generated, want %d", r.Generated, sum)
 	}
 }
@@ -71,8 +72,8 @@ func TestWalksEnd(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := Run(c.ctx, machines.New(t, machines.GridEntry(40, c.change), machine.Selection{}), c.o)
-			if r.Incomplete != c.want || r.Walk.Walks != c.walks || r.Depth != c.depth {
-				t.Errorf("got %q, %d walks, depth %d, want %q, %d, %d", r.Incomplete, r.Walk.Walks, r.Depth, c.want, c.walks, c.depth)
+			if r.Incomplete != c.want || r.Simulation.Walks != c.walks || r.Depth != c.depth {
+				t.Errorf("got %q, %d walks, depth %d, want %q, %d, %d", r.Incomplete, r.Simulation.Walks, r.Depth, c.want, c.walks, c.depth)
 			}
 			if bounded := c.name == "bound"; bounded != (r.Cut > 0) {
 				t.Errorf("got %d cut", r.Cut)
@@ -147,7 +148,7 @@ func TestWalksBlameLots(t *testing.T) {
 			s.Properties[0] = model.Always("InRange", func(s *machines.Grid) bool { return s.N[0] < 7 || s.N[3] < 7 })
 		}), machine.Selection{})
 		r := Run(context.Background(), m, Options{Workers: 2, Walks: 100})
-		if r.Fault == nil || r.Fault.Fault.Kind != machine.NotAFunction || r.Fault.Fault.Where != "Lots" {
+		if r.Fault == nil || r.Fault.Fault.Kind != machine.Nondeterministic || r.Fault.Fault.Where != "Lots" {
 			t.Fatalf("got %v", r.Fault)
 		}
 	}
@@ -203,7 +204,7 @@ func TestGuardsMustBeFunctions(t *testing.T) {
 					continue
 				}
 				noticed++
-				if f := r.Fault.Fault; f.Kind != machine.NotAFunction || f.Where != "Fickle" {
+				if f := r.Fault.Fault; f.Kind != machine.Nondeterministic || f.Where != "Fickle" {
 					t.Errorf("%v for %d calls, others %d: got %v", first, after, others, f)
 				}
 			}

@@ -8,6 +8,7 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/supervise"
 )
 
@@ -40,7 +41,7 @@ func (s *walks) collect() {
 
 // report returns the results of the complete rounds. The workers shorten each find, with up to the
 // given number of steps.
-func (s *walks) report(workers []*walker, retries int) *machine.Run {
+func (s *walks) report(workers []*walker, retries int) *result.Run {
 	finds, tally := s.done.finds, s.done.Tally
 	shortened := make([]*machine.Behaviour, len(finds))
 	supervise.Each(workers, len(finds), func(w *walker, i int) { shortened[i] = w.shorten(finds[i], retries) })
@@ -51,7 +52,7 @@ func (s *walks) report(workers []*walker, retries int) *machine.Run {
 		}
 	}
 	r := s.plan.Report(&tally, nil)
-	r.Walk = &machine.Walk{Seed: s.o.Seed, Walks: s.done.walks, Steps: s.o.Depth}
+	r.Simulation = &result.Simulation{Seed: s.o.Seed, Walks: s.done.walks, Steps: s.o.Depth}
 	r.Depth, r.Seconds = s.done.longest, time.Since(s.started).Seconds()
 	return r
 }
@@ -59,7 +60,7 @@ func (s *walks) report(workers []*walker, retries int) *machine.Run {
 // shorter orders behaviours by length, then by labels. Behaviours that show
 // non-determinism come last.
 func shorter(a, b *machine.Behaviour) bool {
-	varies := func(b *machine.Behaviour) bool { return b.Fault != nil && b.Fault.Kind == machine.NotAFunction }
+	varies := func(b *machine.Behaviour) bool { return b.Fault != nil && b.Fault.Kind == machine.Nondeterministic }
 	if varies(a) != varies(b) {
 		return varies(b)
 	}
@@ -68,16 +69,16 @@ func shorter(a, b *machine.Behaviour) bool {
 
 // unreturned returns the results of the complete rounds and the walk to a call that did not return. It takes
 // no steps that the walks have not taken, since these may not return either.
-func (s *walks) unreturned(fault *machine.Fault) *machine.Run {
+func (s *walks) unreturned(fault *machine.Fault) *result.Run {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()
 	spare := s.newWalker()
 	r := s.report([]*walker{spare}, 0)
-	r.Walk.Walks++ // the walk with the fault
+	r.Simulation.Walks++ // the walk with the fault
 	r.Fault = nil
 	engine.Blame(r, fault)
 	for _, w := range s.workers {
-		if c := w.Judge.Calling(); c != nil && fault.Call != nil && bytes.Equal(c.State, fault.Call.State) {
+		if c := w.Evaluator.Calling(); c != nil && fault.Call != nil && bytes.Equal(c.State, fault.Call.State) {
 			if b := spare.retrace(stuckPath(w)); spare.extend(b, fault.Call) {
 				b.Fault, r.Fault = fault, b
 			}

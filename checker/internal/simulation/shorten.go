@@ -29,14 +29,14 @@ func (w *walker) shorten(f find, retries int) *machine.Behaviour {
 	}
 	if whole.Steps() < len(f.labels) {
 		call := &machine.Call{Label: f.labels[whole.Steps()]}
-		fault := m.FaultIn(call, machine.NotAFunction, "a walk took it in a state where it is not enabled any more")
+		fault := m.FaultIn(call, machine.Nondeterministic, "a walk took it in a state where it is not enabled any more")
 		return cmp.Or(w.diagnose(whole), withFault(m, whole, fault))
 	}
 	b := w.drop(withoutLoops(whole, f.Level), f.Goal, retries)
 	if f.SpecFault {
-		b.Fault = w.Judge.Fault(b.States[b.Steps()])
+		b.Fault = w.Evaluator.Fault(b.States[b.Steps()])
 	}
-	if err := m.Shows(b, f.Goal); err != nil {
+	if err := m.Verify(b, f.Goal); err != nil {
 		if b = cmp.Or(w.diagnose(b), w.diagnose(whole)); b == nil {
 			panic(engine.Mismatch(err))
 		}
@@ -48,8 +48,8 @@ func (w *walker) shorten(f find, retries int) *machine.Behaviour {
 func (w *walker) retrace(p path) *machine.Behaviour {
 	b := &machine.Behaviour{States: [][]byte{w.run.m.Init[p.initial]}, Loop: -1}
 	for i, l := range p.labels {
-		next, blocked, fault := w.Judge.Step(b.States[i], l)
-		if blocked != "" || fault != nil {
+		next, blocked, fault := w.Evaluator.Step(b.States[i], l)
+		if blocked != nil || fault != nil {
 			break
 		}
 		b.Labels, b.States = append(b.Labels, l), append(b.States, slices.Clone(next))
@@ -102,18 +102,18 @@ func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label
 	w.Clear()
 	for _, l := range labels {
 		*retries--
-		next, blocked, fault := w.Judge.Step(state, l)
+		next, blocked, fault := w.Evaluator.Step(state, l)
 		if fault != nil {
 			return false
 		}
-		if blocked != "" || bytes.Equal(next, state) {
+		if blocked != nil || bytes.Equal(next, state) {
 			continue
 		}
 		next = w.Batch.Next(next, l)
-		if shown, _ := w.Judge.Shows(goal, state, next); shown {
+		if shown, _ := w.Evaluator.Reaches(goal, state, next); shown {
 			return true
 		}
-		if within, fault := w.Judge.Within(next); !within || fault != nil {
+		if within, fault := w.Evaluator.Within(next); !within || fault != nil {
 			return false
 		}
 		state = next
@@ -125,7 +125,7 @@ func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label
 // gives different results when evaluated again, with that fault, or nil.
 func (w *walker) diagnose(b *machine.Behaviour) *machine.Behaviour {
 	for i, state := range b.States {
-		if f := w.Judge.RecheckOften(state); f != nil {
+		if f := w.Evaluator.RecheckOften(state); f != nil {
 			return withFault(w.run.m, &machine.Behaviour{States: b.States[:i+1], Labels: b.Labels[:i], Loop: -1}, f)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
+	"mc/internal/result"
 	"mc/internal/supervise"
 )
 
@@ -59,13 +60,13 @@ const roundWalks = 256
 // The counts describe the walks, not the state space. Generated and Actions count all generated
 // successors. Depth is the number of states in the longest walk. Cut is the number of
 // times that a walk turned back at the spec's bound.
-func Run(ctx context.Context, m *machine.Machine, o Options) *machine.Run {
+func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
 	s := newWalks(m, o)
 	var workers []*machine.Worker
 	for _, w := range s.workers {
-		workers = append(workers, w.Judge.Worker)
+		workers = append(workers, w.Evaluator.Worker)
 	}
-	var r *machine.Run
+	var r *result.Run
 	fault := supervise.Run(m, workers, o.StepTimeout, func() {
 		why := s.run(ctx)
 		if r = s.report(s.workers, maxRetries); r.Fault != nil {
@@ -75,9 +76,9 @@ func Run(ctx context.Context, m *machine.Machine, o Options) *machine.Run {
 	})
 	if fault != nil {
 		s.stop.Store(true)
-		return s.unreturned(fault).Reported()
+		return s.unreturned(fault).AttributeSteps()
 	}
-	return r.Reported()
+	return r.AttributeSteps()
 }
 
 // walks is the state of one call of Run.
@@ -108,7 +109,7 @@ func newWalks(m *machine.Machine, o Options) *walks {
 	o.ProgressEvery = cmp.Or(max(o.ProgressEvery, 0), time.Second)
 	s := &walks{
 		m: m, o: o, started: time.Now(),
-		plan:    engine.Plan{Machine: m, Properties: m.Asked(o.Properties), StopAtFirst: o.StopAtFirst},
+		plan:    engine.Plan{Machine: m, Properties: m.Requested(o.Properties), StopAtFirst: o.StopAtFirst},
 		untimed: engine.Plan{Machine: m, Properties: m.Safety(o.Properties)},
 	}
 	for range cmp.Or(max(o.Workers, 0), runtime.GOMAXPROCS(0)) {

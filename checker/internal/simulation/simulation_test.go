@@ -12,21 +12,22 @@ import (
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
 	"mc/internal/machines"
+	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/spec"
 )
 
 // figures returns the parts of a report that must not depend on the number of workers.
-func figures(r *machine.Run) machine.Run {
+func figures(r *result.Run) result.Run {
 	f := *r
 	f.Seconds = 0
 	return f
 }
 
 // sameForAll checks that the report is the same for different numbers of workers.
-func sameForAll(t *testing.T, name string, m *machine.Machine, o Options) *machine.Run {
+func sameForAll(t *testing.T, name string, m *machine.Machine, o Options) *result.Run {
 	t.Helper()
-	var first *machine.Run
+	var first *result.Run
 	workers := []int{1, 2, 3, 8}
 	if testenv.Short() {
 		workers = []int{1, 3}
@@ -80,10 +81,10 @@ func TestWalksFindWhatTheSearchFinds(t *testing.T) {
 
 // againstSearch compares a report of walks with a complete search and checks each
 // behaviour. It returns the total number of steps beyond the shortest behaviours.
-func againstSearch(t *testing.T, name string, m *machine.Machine, r *machine.Run) (longer int) {
+func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Run) (longer int) {
 	t.Helper()
 	want := search(t, m, engine.Options{Properties: machines.Untimed(m)})
-	stuck := map[machine.Verdict]bool{} // verdicts of deadlock properties, which must be the same
+	stuck := map[result.Verdict]bool{} // verdicts of deadlock properties, which must be the same
 	for i, x := range r.Results {
 		p := x.Property
 		if x.Kind == machine.NoDeadlock {
@@ -92,7 +93,7 @@ func againstSearch(t *testing.T, name string, m *machine.Machine, r *machine.Run
 			}
 		}
 		if x.Behaviour == nil {
-			if x.Verdict != machine.Incomplete {
+			if x.Verdict != result.Incomplete {
 				t.Fatalf("%s: %s: got %s without a behaviour", name, p, x.Verdict)
 			}
 			continue
@@ -102,15 +103,15 @@ func againstSearch(t *testing.T, name string, m *machine.Machine, r *machine.Run
 			t.Fatalf("%s: %s: got %s in %d steps, want %s in %d", name, p, x.Verdict, x.Behaviour.Steps(), shortest.Verdict, shortest.Behaviour.Steps())
 		}
 		longer += x.Behaviour.Steps() - shortest.Behaviour.Steps()
-		if err := m.Shows(x.Behaviour, machine.Goal{Property: m.Property(x.Property)}); err != nil {
+		if err := m.Verify(x.Behaviour, machine.Goal{Property: m.Property(x.Property)}); err != nil {
 			t.Fatalf("%s: %s: %v", name, p, err)
 		}
 		needsEachStep(t, name+": "+p, m, x)
 	}
-	violated := slices.ContainsFunc(r.Results, func(x machine.Result) bool { return x.Verdict == machine.Violated })
+	violated := slices.ContainsFunc(r.Results, func(x result.Result) bool { return x.Verdict == result.Violated })
 	// Unless something is violated, walks go on to look for deadlocks.
-	open := slices.ContainsFunc(r.Results, func(x machine.Result) bool {
-		return x.Verdict == machine.Incomplete && (!violated || x.Property != "NoDeadlock")
+	open := slices.ContainsFunc(r.Results, func(x result.Result) bool {
+		return x.Verdict == result.Incomplete && (!violated || x.Property != "NoDeadlock")
 	})
 	if open = open || len(r.Results) == 0; open && r.Incomplete == "" || !open && violated && r.Incomplete != "" || r.Exhausted {
 		t.Fatalf("%s: got incomplete %q, exhausted %v", name, r.Incomplete, r.Exhausted)
@@ -120,12 +121,12 @@ func againstSearch(t *testing.T, name string, m *machine.Machine, r *machine.Run
 
 // needsEachStep checks that a behaviour visits no state twice, stays within the bound
 // until its last state, and does not show the finding if any single step is removed.
-func needsEachStep(t *testing.T, name string, m *machine.Machine, r machine.Result) {
+func needsEachStep(t *testing.T, name string, m *machine.Machine, r result.Result) {
 	t.Helper()
 	b := r.Behaviour
 	w := newWalks(m, Options{Properties: []int{m.Property(r.Property)}, Workers: 1}).workers[0]
 	shows := func(from, to []byte) bool {
-		shown, _ := w.Judge.Shows(machine.Goal{Property: m.Property(r.Property)}, from, to)
+		shown, _ := w.Evaluator.Reaches(machine.Goal{Property: m.Property(r.Property)}, from, to)
 		return shown
 	}
 	distinct := b.States
@@ -138,7 +139,7 @@ func needsEachStep(t *testing.T, name string, m *machine.Machine, r machine.Resu
 			t.Fatalf("%s: visits a state twice", name)
 		}
 		met[string(state)] = true
-		if within, _ := w.Judge.Within(state); !within && i < b.Steps() {
+		if within, _ := w.Evaluator.Within(state); !within && i < b.Steps() {
 			t.Fatalf("%s: leaves the bound at step %d", name, i)
 		}
 	}
@@ -154,9 +155,9 @@ func needsEachStep(t *testing.T, name string, m *machine.Machine, r machine.Resu
 			if i+1 == b.Steps() {
 				break
 			}
-			within, _ := w.Judge.Within(at)
-			next, blocked, fault := w.Judge.Step(at, b.Labels[i+1])
-			if !within || blocked != "" || fault != nil {
+			within, _ := w.Evaluator.Within(at)
+			next, blocked, fault := w.Evaluator.Step(at, b.Labels[i+1])
+			if !within || blocked != nil || fault != nil {
 				break
 			}
 			previous, at = at, slices.Clone(next)
@@ -191,14 +192,14 @@ func TestWalksFindTheBug(t *testing.T) {
 	for seed := range uint64(20) {
 		r := Run(context.Background(), m, Options{Properties: []int{p}, Seed: seed})
 		x := r.Results[0]
-		if x.Verdict != machine.Violated || x.Behaviour.Steps() != 7 || r.Walk.Walks != roundWalks || r.Incomplete != "" {
-			t.Errorf("seed %d: got %s after %d walks, %q, want violated after one round", seed, x.Verdict, r.Walk.Walks, r.Incomplete)
+		if x.Verdict != result.Violated || x.Behaviour.Steps() != 7 || r.Simulation.Walks != roundWalks || r.Incomplete != "" {
+			t.Errorf("seed %d: got %s after %d walks, %q, want violated after one round", seed, x.Verdict, r.Simulation.Walks, r.Incomplete)
 		}
 	}
 }
 
 // search returns the result of an exhaustive search.
-func search(t *testing.T, m *machine.Machine, o engine.Options) *machine.Run {
+func search(t *testing.T, m *machine.Machine, o engine.Options) *result.Run {
 	r, _ := bfs.Search(t.Context(), m, o)
 	return r
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"mc/checker/internal/engine"
+	"mc/internal/describe"
 	"mc/internal/machines"
 )
 
@@ -18,8 +19,8 @@ func TestWatchdogOfWalks(t *testing.T) {
 		if got, want := r.Fault.Fault.Error(), "Right(by=1): does not return: more than 40ms, in the state N=5, M=7"; got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
-		if err := m.Replay(r.Fault); err != nil || m.Concrete().Fields(r.Fault.States[r.Fault.Steps()])[0].Value != "5" {
-			t.Errorf("got %v, %v", err, m.Concrete().Fields(r.Fault.States[r.Fault.Steps()]))
+		if err := m.Replay(r.Fault); err != nil || describe.Fields(m.Concrete(), r.Fault.States[r.Fault.Steps()])[0].Value != "5" {
+			t.Errorf("got %v, %v", err, describe.Fields(m.Concrete(), r.Fault.States[r.Fault.Steps()]))
 		}
 	}
 }
@@ -33,10 +34,10 @@ func TestGoexit(t *testing.T) {
 		want += ": ends its goroutine, like runtime.Goexit and t.FailNow: in the state N=5, M=7"
 		for _, workers := range []int{1, 3} {
 			r := Run(t.Context(), m, Options{Workers: workers, Seed: 1, Walks: 20_000, Depth: 40})
-			if r.Fault == nil || r.Fault.Fault.Error() != want || r.Incomplete != engine.SpecAtFault || r.Returns() {
+			if r.Fault == nil || r.Fault.Fault.Error() != want || r.Incomplete != engine.SpecAtFault || r.SpecReturns() {
 				t.Fatalf("%s: got %v, incomplete %q, want %s", where, r.Fault, r.Incomplete, want)
 			}
-			last := m.Concrete().Fields(r.Fault.States[r.Fault.Steps()])
+			last := describe.Fields(m.Concrete(), r.Fault.States[r.Fault.Steps()])
 			if err := m.Replay(r.Fault); err != nil || last[0].Value != "5" || last[1].Value != "7" {
 				t.Errorf("%s: got %v, %v as the state, want 5, 7", where, last, err)
 			}

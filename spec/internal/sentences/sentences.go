@@ -10,6 +10,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/vet"
 	"mc/model"
@@ -82,7 +83,7 @@ type checker[S any] struct {
 }
 
 func (c *checker[S]) walk(m *machine.Machine, r *rand.Rand) {
-	j, state := m.NewJudge([]int{}), m.Init[r.IntN(len(m.Init))]
+	j, state := m.NewEvaluator([]int{}), m.Init[r.IntN(len(m.Init))]
 	for range steps {
 		next, fault := j.Steps(state)
 		if fault != nil {
@@ -93,14 +94,14 @@ func (c *checker[S]) walk(m *machine.Machine, r *rand.Rand) {
 		}
 		i := r.IntN(next.Len())
 		by, to := next.Labels[i], slices.Clone(next.State(i))
-		x := Case[S]{Machine: m, From: m.Decode(state).(*S), To: m.Decode(to).(*S), Step: m.Instance(state, by).String(), Text: m.Sentence(state, to, by)}
+		x := Case[S]{Machine: m, From: m.Decode(state).(*S), To: m.Decode(to).(*S), Step: m.Instance(state, by).String(), Text: describe.Sentence(m, state, to, by)}
 		if n := utf8.RuneCountInString(x.Text); n == 0 || n > width {
 			c.report(&x, fmt.Sprintf("want 1 to %d characters", width))
 		}
 		c.check(x)
 		x.From, x.Step = x.To, ""
 		for p := range m.Properties {
-			if x.Text = m.Lasts(p, to); x.Text != "" {
+			if x.Text = describe.Lasts(m, p, to); x.Text != "" {
 				c.check(x)
 			}
 		}

@@ -1,43 +1,45 @@
-package machine
+package result
 
-import "slices"
+import (
+	"slices"
 
-// Run contains the results of one search. Package traces prints it, and its JSON is the
-// format of saved results. The fields without JSON are for programs: they are nil if the run
-// was read from a file or comes from another process.
+	"mc/internal/machine"
+)
+
+// Run contains the results of one search. Package traces prints it, also as JSON.
 //
 // Commands add Bug, Location and Command.
 type Run struct {
-	Machine *Machine      `json:"-"`
-	Spec    string        `json:"spec"`
-	Bug     string        `json:"bug,omitempty"`
-	Config  Configuration `json:"config"`
-	Results []Result      `json:"results"` // one for each requested property, in the order of the machine
+	Machine *machine.Machine      `json:"-"`
+	Spec    string                `json:"spec"`
+	Bug     string                `json:"bug,omitempty"`
+	Config  machine.Configuration `json:"config"`
+	Results []Result              `json:"results"` // one for each requested property, in the order of the machine
 	// Fault is a shortest behaviour that ends with a fault of the spec, or nil. The
 	// search ends after the level with the first fault. FaultTrace is the same as text,
 	// added with checker.Options.Traces.
-	Fault      *Behaviour `json:"-"`
-	FaultTrace *Trace     `json:"fault,omitempty"`
+	Fault      *machine.Behaviour `json:"-"`
+	FaultTrace *Trace             `json:"fault,omitempty"`
 	// Incomplete is the reason why the search ended early. It is empty if all states
 	// were searched or all properties were decided.
 	Incomplete string `json:"incomplete,omitempty"`
 	// Crash is an internal error that ended the search.
 	Crash string `json:"crash,omitempty"`
-	// Unshown is the reason why behaviours are missing although the verdicts are known.
-	Unshown string `json:"unshown,omitempty"`
+	// NoTraces is the reason why behaviours are missing although the verdicts are known.
+	NoTraces string `json:"unshown,omitempty"`
 	// Unsaved is the reason why the checkpoint of the search ends early, so that it would continue there.
-	Unsaved  string   `json:"unsaved,omitempty"`
-	Location Location `json:"location,omitzero"`  // definition of the spec
-	Symmetry []string `json:"symmetry,omitempty"` // symmetric sets; if present, states are orbits
+	Unsaved  string           `json:"unsaved,omitempty"`
+	Location machine.Location `json:"location,omitzero"`  // definition of the spec
+	Symmetry []string         `json:"symmetry,omitempty"` // symmetric sets; if present, states are orbits
 	// LeftOut lists the symmetric sets that the search did not use, and the properties that it
 	// did not check because of its options. Second has the counts of the search that checked these
 	// properties without the options, if there was one.
 	LeftOut []LeftOut `json:"leftOut,omitempty"`
 	Second  *Counts   `json:"second,omitempty"`
 
-	// Walk is set for random walks. Distinct is then 0, Depth is the number of
+	// Simulation is set if the search was a simulation. Distinct is then 0, Depth is the number of
 	// states of the longest walk, and Cut is the number of walks that reached the bound.
-	Walk *Walk `json:"walk,omitempty"`
+	Simulation *Simulation `json:"walk,omitempty"`
 
 	Counts
 	Seconds     float64  `json:"seconds"`
@@ -57,10 +59,10 @@ type Run struct {
 
 // NewRun returns a run without any counts. The given properties, or the guarantees if
 // nil, are incomplete.
-func (m *Machine) NewRun(properties []int) *Run {
+func NewRun(m *machine.Machine, properties []int) *Run {
 	r := &Run{Machine: m, Spec: m.Name, Config: m.Config, Counts: Counts{StateBytes: m.StateBytes}}
-	for _, p := range m.Asked(properties) {
-		r.Results = append(r.Results, m.Properties[p].Result(Incomplete))
+	for _, p := range m.Requested(properties) {
+		r.Results = append(r.Results, New(&m.Properties[p], Incomplete))
 	}
 	for _, a := range m.Actions {
 		if !a.Excluded {
@@ -97,23 +99,23 @@ func (r *Run) Result(property string) *Result {
 // Hangs reports whether the search ended because a call of the spec's code does not end.
 // That call keeps using a core and the memory of the search is not released, so the
 // process should exit soon.
-func (r *Run) Hangs() bool { return r.Fault != nil && r.Fault.Fault.Kind == Endless }
+func (r *Run) Hangs() bool { return r.Fault != nil && r.Fault.Fault.Kind == machine.Endless }
 
-// Returns reports whether the spec's code can safely be called again for the states in
+// SpecReturns reports whether the spec's code can safely be called again for the states in
 // the behaviours. It is false if a call in one of them did not return.
-func (r *Run) Returns() bool {
-	return r.Fault == nil || !slices.Contains([]FaultKind{Endless, Exits, Crashes}, r.Fault.Fault.Kind)
+func (r *Run) SpecReturns() bool {
+	return r.Fault == nil || r.Fault.Fault.Kind != machine.Endless && r.Fault.Fault.Kind != machine.Exits
 }
 
-// LeftOut is a symmetric set that a search did not use, or a property that it did not judge.
+// LeftOut is a symmetric set that a search did not use, or a property that it did not check.
 type LeftOut struct {
 	Property string `json:"property,omitempty"`
 	Set      string `json:"set,omitempty"` // with a property, the set whose members it distinguishes
 	Reason   string `json:"reason"`
 }
 
-// Walk contains the parameters of random walks.
-type Walk struct {
+// Simulation contains the parameters of a simulation, which takes random walks.
+type Simulation struct {
 	Seed  uint64 `json:"seed"`
 	Walks uint64 `json:"walks"`
 	Steps int    `json:"steps,omitempty"` // maximum for each walk
@@ -138,9 +140,9 @@ type Values struct {
 
 // Result is the result of a search for one property. Commands add Required and Compared.
 type Result struct {
-	Property string `json:"property"`
-	Kind     Kind   `json:"kind"`
-	Meaning  string `json:"meaning,omitempty"`
+	Property string       `json:"property"`
+	Kind     machine.Kind `json:"kind"`
+	Meaning  string       `json:"meaning,omitempty"`
 	// Expected reports whether Meaning says what should be true, although the verdict is that it is not.
 	Expected bool    `json:"expected,omitempty"`
 	Verdict  Verdict `json:"verdict"`
@@ -153,7 +155,7 @@ type Result struct {
 	// Compared is the result with the opposite fixes, if known.
 	Compared *Compared `json:"compared,omitempty"`
 	// Location is where the spec defines the property.
-	Location Location `json:"location,omitzero"`
+	Location machine.Location `json:"location,omitzero"`
 	// Bound is the number of states that were cut. It is 0 if this does not affect the
 	// verdict.
 	Bound uint64 `json:"bound,omitempty"`
@@ -165,8 +167,8 @@ type Result struct {
 	//
 	// For a temporal property it is a lasso. It is a shortest one if that can be found
 	// with bounded effort, and nil if the context ended first.
-	Behaviour *Behaviour `json:"-"`
-	Trace     *Trace     `json:"trace,omitempty"`
+	Behaviour *machine.Behaviour `json:"-"`
+	Trace     *Trace             `json:"trace,omitempty"`
 
 	// Explanation describes why the lasso is possible.
 	Explanation *Explanation `json:"explanation,omitempty"`
@@ -177,16 +179,6 @@ type Result struct {
 	// fairness.
 	Vacuous         bool `json:"vacuous,omitempty"`
 	NeedsNoFairness bool `json:"needsNoFairness,omitempty"`
-}
-
-// Result returns a result with the given verdict.
-func (p *Property) Result(v Verdict) Result {
-	r := Result{Property: p.Name, Kind: p.Kind, Meaning: p.Means(v), Verdict: v, Location: p.Location()}
-	if v == Violated {
-		r.Gap = p.Gap
-	}
-	r.Expected = r.Meaning != "" && (v == Unreachable || v == Violated && p.Violated == "")
-	return r
 }
 
 // Compare adds the known verdicts of a search with other fixes to the results of r.
@@ -221,7 +213,7 @@ type Explanation struct {
 	Leaves bool `json:"leaves,omitempty"`
 	// CutShort reports whether the search for a remedy was cut short.
 	CutShort bool `json:"cutShort,omitempty"`
-	// Part reports whether only a part of the states was judged.
+	// Part reports whether only a part of the states was checked.
 	Part bool `json:"part,omitempty"`
 }
 
@@ -232,4 +224,23 @@ type Neglect struct {
 	Enabled    int      `json:"enabled"`              // number of states of the loop in which it is enabled
 	States     int      `json:"states"`               // number of states of the loop
 	Conditions []string `json:"conditions,omitempty"` // names of the declared conditions on its enabled instances
+}
+
+// AttributeSteps completes the results of step invariants that are limited to some actions, and
+// returns r. Such a property holds vacuously if its actions are never taken. The last step of its
+// counterexample must be one of them, but a search names the first action that leads to the state.
+func (r *Run) AttributeSteps() *Run {
+	for i := range r.Results {
+		res := &r.Results[i]
+		p := &r.Machine.Properties[r.Machine.Property(res.Property)]
+		if p.Of == nil {
+			continue
+		}
+		taken := slices.ContainsFunc(r.Actions, func(c Count) bool { return c.Steps > 0 && p.AppliesTo(c.Action) })
+		res.Vacuous = res.Verdict == Holds && !taken
+		if res.Behaviour != nil {
+			p.RelabelLastStep(res.Behaviour)
+		}
+	}
+	return r
 }

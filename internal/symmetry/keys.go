@@ -1,9 +1,11 @@
-package machine
+package symmetry
 
 import (
 	"math/bits"
 	"reflect"
 	"slices"
+
+	"mc/internal/machine"
 )
 
 // sortKeys derives a key for each member of a symmetric set that does not depend on any name.
@@ -16,9 +18,9 @@ import (
 // Keys only select which renamings are tried, and every representative is a renaming of its state. So wrong keys
 // cannot merge different orbits: at worst, one orbit gets several representatives. That happens if an integer is
 // renamed only under a condition that the test states do not meet. The checks of symmetry notice it and name the
-// field in [Fault.Keys], and the search begins again without it: see [Machine.WithoutKeys].
+// field in [machine.Fault.Keys], and the search begins again without it: see [WithoutKeys].
 type sortKeys struct {
-	c      *canonizer
+	c      *Canonizer
 	boxes  []box
 	fields []string        // by byte: the field that it belongs to, without indices, if it has keys
 	ones   []uint64        // 1 in each byte of the fields outside boxes
@@ -40,6 +42,7 @@ type atom struct {
 	element string // empty for a bit
 }
 
+// weight is what an atom adds to the key of a member.
 type weight struct {
 	set, member int
 	value       uint64
@@ -51,11 +54,12 @@ const (
 	maxElements = 1 << 14 // remembered for each box
 )
 
-func newSortKeys(c *canonizer) *sortKeys {
+// newSortKeys finds the boxes of the state, and the weights of all other bits.
+func newSortKeys(c *Canonizer) *sortKeys {
 	k := &sortKeys{c: c, plain: make([]uint64, len(c.work)), ofBit: make([][]weight, 64*len(c.work))}
 	k.orbits, k.ones = map[role]uint64{}, make([]uint64, len(c.work))
 	k.fields = make([]string, c.m.StateBytes)
-	k.add(c.m.spec.State, "state", 0)
+	k.add(c.m.Spec.State, "state", 0)
 	for bit := range k.ofBit {
 		if k.fields[bit/8] != "" {
 			k.ofBit[bit] = k.weights(atom{index: bit})
@@ -69,9 +73,10 @@ func newSortKeys(c *canonizer) *sortKeys {
 
 // add finds the boxes in a part of the state, and its other fields.
 func (k *sortKeys) add(t reflect.Type, field string, at int) {
-	ignored := slices.Contains(k.c.m.ignoredKeys, field)
-	switch isSeq := collectionKind(t) == "Seq"; {
-	case isSeq, isOptional(t):
+	ignored := slices.Contains(k.c.m.IgnoredKeys, field)
+	isSeq := machine.CollectionOf(t) == machine.Seq // also the inside of a Bag
+	switch {
+	case isSeq, machine.IsOptional(t):
 		data := t.Field(1)
 		if isSeq {
 			data.Type = data.Type.Elem()
@@ -88,9 +93,9 @@ func (k *sortKeys) add(t reflect.Type, field string, at int) {
 			k.add(t.Elem(), field, at+i*int(t.Elem().Size()))
 		}
 	default:
-		identifier := t.PkgPath() != "" && slices.ContainsFunc(k.c.all, func(y Symmetry) bool { return y.Member == t })
+		identifier := t.PkgPath() != "" && slices.ContainsFunc(k.c.sets, func(y machine.Symmetry) bool { return y.Member == t })
 		for i := range int(t.Size()) {
-			bytesOf(k.ones)[at+i] = 1
+			machine.Bytes(k.ones)[at+i] = 1
 			if !ignored && !identifier {
 				k.fields[at+i] = field
 			}
@@ -124,19 +129,19 @@ func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 }
 
 // keysIn returns the keys that one field contributes, sorted within each set.
-func (k *sortKeys) keysIn(field string, words []uint64) [][MaxMembers]uint64 {
+func (k *sortKeys) keysIn(field string, words []uint64) [][machine.MaxMembers]uint64 {
 	only := slices.Clone(words)
 	for i, f := range k.fields {
-		if f != field && bytesOf(k.ones)[i] == 1 {
-			bytesOf(only)[i] = 0
+		if f != field && machine.Bytes(k.ones)[i] == 1 {
+			machine.Bytes(only)[i] = 0
 		}
 	}
 	for _, b := range k.boxes {
 		if b.field != field {
-			bytesOf(only)[b.at] = 0
+			machine.Bytes(only)[b.at] = 0
 		}
 	}
-	keys := make([][MaxMembers]uint64, len(k.c.all))
+	keys := make([][machine.MaxMembers]uint64, len(k.c.sets))
 	k.compute(only, keys)
 	for set := range keys {
 		slices.Sort(keys[set][:])
@@ -144,15 +149,15 @@ func (k *sortKeys) keysIn(field string, words []uint64) [][MaxMembers]uint64 {
 	return keys
 }
 
-// WithoutKeys returns a copy of m that derives no keys from the fields in a [Fault.Keys].
-func (m *Machine) WithoutKeys(fields []string) *Machine {
+// WithoutKeys returns a copy of m that derives no keys from the fields in a [machine.Fault.Keys].
+func WithoutKeys(m *machine.Machine, fields []string) *machine.Machine {
 	n := *m
-	n.ignoredKeys = slices.Concat(m.ignoredKeys, fields)
+	n.IgnoredKeys = slices.Concat(m.IgnoredKeys, fields)
 	return &n
 }
 
 // compute sets the keys of all members of all sets.
-func (k *sortKeys) compute(words []uint64, keys [][MaxMembers]uint64) {
+func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 	clear(keys)
 	add := func(all []weight) {
 		for _, w := range all {
@@ -164,7 +169,7 @@ func (k *sortKeys) compute(words []uint64, keys [][MaxMembers]uint64) {
 			add(k.ofBit[64*i+bits.TrailingZeros64(rest)])
 		}
 	}
-	state := bytesOf(words)
+	state := machine.Bytes(words)
 	for i, b := range k.boxes {
 		for n := range int(state[b.at]) {
 			element := state[b.data+n*b.elementBytes:][:b.elementBytes]
@@ -183,10 +188,11 @@ func (k *sortKeys) compute(words []uint64, keys [][MaxMembers]uint64) {
 
 // weights returns the weights of the members in an atom, or nil if renaming does not map it to atoms.
 func (k *sortKeys) weights(a atom) (all []weight) {
-	for set, y := range k.c.all {
+	for set, y := range k.c.sets {
 		values := make([]uint64, y.Members)
 		for member := range values {
-			if values[member] = k.orbitHash(a, set, member); values[member] == 0 {
+			values[member] = k.orbitHash(a, set, member)
+			if values[member] == 0 {
 				return nil
 			}
 		}
@@ -204,7 +210,8 @@ func (k *sortKeys) weights(a atom) (all []weight) {
 func mostCommon(values []uint64) (common uint64) {
 	count := map[uint64]int{}
 	for _, v := range slices.Sorted(slices.Values(values)) {
-		if count[v]++; count[v] > count[common] {
+		count[v]++
+		if count[v] > count[common] {
 			common = v
 		}
 	}
@@ -219,7 +226,7 @@ type role struct {
 
 // hash must be the same in all processes, since they share representatives through files.
 func (r role) hash() uint64 {
-	h := uint64(r.index*MaxMembers + r.member + 1)
+	h := uint64(r.index*machine.MaxMembers + r.member + 1)
 	for _, b := range []byte(r.element + "..") {
 		h = (h ^ h>>29 ^ uint64(b)<<32) * 0x9e3779b97f4a7c15
 	}
@@ -235,17 +242,19 @@ func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
 	seen := map[role]bool{orbit[0]: true}
 	for i := 0; i < len(orbit); i++ {
 		sum += orbit[i].hash()
-		for by, y := range k.c.all {
+		for by, y := range k.c.sets {
 			for _, to := range generators(y.Members) {
-				next, ok := orbit[i], false
-				if next.atom, ok = k.renamed(next.atom, by, &to); !ok || len(orbit) > maxOrbit {
+				renamed, ok := k.renamed(orbit[i].atom, by, &to)
+				if !ok || len(orbit) > maxOrbit {
 					return 0
 				}
+				next := role{renamed, set, orbit[i].member}
 				if by == set {
 					next.member = int(to[next.member])
 				}
 				if !seen[next] {
-					seen[next], orbit = true, append(orbit, next)
+					seen[next] = true
+					orbit = append(orbit, next)
 				}
 			}
 		}
@@ -260,33 +269,46 @@ func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
 }
 
 // generators returns an exchange and a rotation. Together they give all renamings of n members.
-func generators(n int) [2][MaxMembers]uint8 {
+func generators(n int) [2][machine.MaxMembers]uint8 {
 	exchange, rotation := identity, identity
 	exchange[0], exchange[n-1] = uint8(n-1), 0
 	for i := range n {
 		rotation[i] = uint8((i + 1) % n)
 	}
-	return [...][MaxMembers]uint8{exchange, rotation}
+	return [...][machine.MaxMembers]uint8{exchange, rotation}
 }
 
 // renamed returns the atom into which a renaming turns a, or false if there is not exactly one.
-func (k *sortKeys) renamed(a atom, set int, to *[MaxMembers]uint8) (b atom, ok bool) {
+func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b atom, ok bool) {
 	defer func() { _ = recover() }() // the state is unreachable, so the spec may reject it
-	c, found := k.c, 0
-	with, without, state := c.work, c.best, bytesOf(c.work)
-	clear(with)
-	c.to[set] = *to
+	k.c.to[set] = *to
 	if a.element != "" {
-		state[k.boxes[a.index].at] = 1
-		copy(state[k.boxes[a.index].data:], a.element)
-		c.rename(set, with)
-		for i, x := range k.boxes {
-			if found += int(state[x.at]); state[x.at] > 0 {
-				b = atom{i, string(state[x.data:][:x.elementBytes])}
-			}
-		}
-		return b, found == 1
+		return k.renamedElement(a, set)
 	}
+	return k.renamedBit(a, set)
+}
+
+// renamedElement applies the current renaming of a set to a state with only one element in one box.
+func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
+	state := machine.Bytes(k.c.work)
+	clear(state)
+	state[k.boxes[a.index].at] = 1
+	copy(state[k.boxes[a.index].data:], a.element)
+	k.c.rename(set, k.c.work)
+	elements := 0
+	for i, x := range k.boxes {
+		elements += int(state[x.at])
+		if state[x.at] > 0 {
+			b = atom{i, string(state[x.data:][:x.elementBytes])}
+		}
+	}
+	return b, elements == 1
+}
+
+// renamedBit applies the current renaming of a set to pairs of states that differ only in one bit.
+func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
+	c := k.c
+	with, without := c.work, c.best
 	// The bit must move to the same place, and keep its value, whatever the other fields contain.
 	for fill := range uint64(fills) {
 		for i, ones := range k.ones {

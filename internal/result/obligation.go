@@ -1,4 +1,4 @@
-package machine
+package result
 
 import (
 	"cmp"
@@ -6,7 +6,7 @@ import (
 )
 
 // An obligation is one property of one configuration that somebody has asked mc to check. Freedom
-// from deadlock is a property like any other. [Machine.NewRun] lists the obligations before any
+// from deadlock is a property like any other. [NewRun] lists the obligations before any
 // search, each as an incomplete [Result]. After that, the list only changes by [Run.Decide], which
 // can neither add nor remove an entry. So an engine that skips a property, is never started, or
 // crashes leaves its obligations incomplete. Exit codes, all formats, the page and package modeltest
@@ -33,7 +33,7 @@ func (r *Result) Status() Status {
 		return Failed
 	case r.Verdict == Holds && r.Vacuous:
 		return Vacuous
-	case r.Verdict == Holds, r.Verdict == Reached:
+	case r.Verdict == Holds, r.Verdict == Reachable:
 		return Passed
 	}
 	return Undecided
@@ -117,6 +117,6 @@ func (r *Run) LeaveOut(requested []int, why func(property int) LeftOut) {
 			r.LeftOut = append(r.LeftOut, why(p))
 		}
 	}
-	r.Results = r.Machine.NewRun(requested).Results
+	r.Results = NewRun(r.Machine, requested).Results
 	r.Decide(checked)
 }

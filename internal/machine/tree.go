@@ -5,14 +5,15 @@ import (
 	"slices"
 )
 
-// Reach yields the states of t in order, and adds the successors of each one to t before it yields it. So it is
+// Search yields the states of t in order, and adds the successors of each one to t before it yields it. So it is
 // a breadth-first search from the states that t has at first. It goes on after a fault of the spec.
 //
-// Reach is for small searches. It has no limits, and a call of the spec may not return. Package checker is
+// Search is for small searches. It has no limits, and a call of the spec may not return. Package checker is
 // for the others.
-func (w *Worker) Reach(t *Tree) iter.Seq[*Visit] {
+func (w *Worker) Search(t *Tree) iter.Seq[*Visit] {
 	return func(yield func(*Visit) bool) {
-		for v := (&Visit{Steps: w.m.NewBatch(4)}); v.At < t.Len(); v.At++ {
+		v := &Visit{Steps: w.Machine.NewBatch(4)}
+		for ; v.At < t.Len(); v.At++ {
 			v.State, v.To = t.State(v.At), v.To[:0]
 			v.Within, v.Fault = w.Successors(v.State, v.Steps)
 			for i, by := range v.Steps.Labels {
@@ -25,7 +26,7 @@ func (w *Worker) Reach(t *Tree) iter.Seq[*Visit] {
 	}
 }
 
-// Visit is a state of a Tree and the steps from it. It is valid until Reach yields the next one.
+// Visit is a state of a Tree and the steps from it. It is valid until Search yields the next one.
 type Visit struct {
 	At     int // the number of the state
 	State  []byte
@@ -39,14 +40,15 @@ type Visit struct {
 // spec, or if there is a fault.
 func (w *Worker) Successors(state []byte, out *Batch) (within bool, fault *Fault) {
 	out.Truncate(0)
-	if within, fault = w.Within(state); !within || fault != nil {
+	within, fault = w.Within(state)
+	if !within || fault != nil {
 		return false, fault
 	}
 	return true, w.Expand(state, out)
 }
 
-// Only returns m with the other actions excluded, and without symmetry, which makes workers expensive.
-// The labels stay the same.
+// Only returns m with the other actions excluded, and without symmetry, which the
+// remaining actions may lack. The labels stay the same.
 func (m *Machine) Only(keep func(action string) bool) *Machine {
 	n := *m
 	n.Symmetry, n.Actions = nil, slices.Clone(m.Actions)
@@ -84,7 +86,10 @@ func (t *Tree) Step(i int) (by Label, from int) { return t.states.Labels[i], t.f
 // Index returns the number of a state, and whether t has it.
 func (t *Tree) Index(state []byte) (int, bool) {
 	i, has := t.index[string(state)]
-	return i, has || t.Len() > 0 && string(t.State(0)) == string(state)
+	if has {
+		return i, true
+	}
+	return 0, t.Len() > 0 && string(t.State(0)) == string(state)
 }
 
 // Add returns the number of a state. If the state is new, it adds a copy, with the step that led there.

@@ -1,6 +1,10 @@
-package machine
+package result
 
-import "testing"
+import (
+	"testing"
+
+	"mc/internal/machine"
+)
 
 func TestStatus(t *testing.T) {
 	for _, c := range []struct {
@@ -9,7 +13,7 @@ func TestStatus(t *testing.T) {
 		holds, fails bool
 	}{
 		{Result{Verdict: Holds}, Passed, true, false},
-		{Result{Verdict: Reached}, Passed, true, false},
+		{Result{Verdict: Reachable}, Passed, true, false},
 		{Result{Verdict: Holds, Vacuous: true}, Vacuous, true, false},
 		{Result{Verdict: Holds, Gap: "known"}, Passed, true, false},
 		{Result{Verdict: Violated}, Failed, false, true},
@@ -34,7 +38,7 @@ func TestPassed(t *testing.T) {
 		{},
 		{Results: fine, Crash: "crash"},
 		{Results: fine, Incomplete: "limit"},
-		{Results: fine, Fault: &Behaviour{}},
+		{Results: fine, Fault: &machine.Behaviour{}},
 		{Results: fine, FaultTrace: &Trace{}},
 		{Results: []Result{{Verdict: Holds}, {Verdict: Incomplete}}},
 		{Results: []Result{{Verdict: Holds}, {Verdict: Violated}}},

@@ -1,11 +1,14 @@
-package machine_test
+package symmetry_test
 
 import (
 	"math/rand/v2"
 	"slices"
 	"testing"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/machines"
+	"mc/internal/symmetry"
 	"mc/internal/testenv"
 	"mc/model"
 )
@@ -131,10 +134,10 @@ func TestRepresentatives(t *testing.T) {
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 5))
 		n := 2 + r.IntN(5)
-		m := mustMachine(t, model.Define("crowd", "", func(*model.Config) *model.Spec[crowd] {
+		m := machines.New(t, model.Define("crowd", "", func(*model.Config) *model.Spec[crowd] {
 			return &model.Spec[crowd]{Init: []crowd{randomCrowd(r, n)}, Symmetry: []model.Symmetry[crowd]{model.Interchangeable("m", n, renameCrowd)}}
 		}), machine.Selection{})
-		w := m.NewWorker()
+		w := symmetry.NewCanonizer(m.NewWorker())
 		rename := func(by uint64) string {
 			s := slices.Clone(m.Init[0])
 			if f := w.Rename(s, by); f != nil {
@@ -151,7 +154,7 @@ func TestRepresentatives(t *testing.T) {
 		}
 		want := canonize(rename(0))
 		known := false
-		for by := range m.Renamings() {
+		for by := range symmetry.Renamings(m) {
 			s := rename(by)
 			known = known || s == want
 			if by%11 != 0 && n > 3 {
@@ -159,7 +162,7 @@ func TestRepresentatives(t *testing.T) {
 			}
 			if got := canonize(s); got != want {
 				t.Fatalf("seed %d, %d members: renaming %d has another representative:\n%v\n%v\n%v\n%v", seed, n, by,
-					m.Fields([]byte(rename(0))), m.Fields([]byte(s)), m.Fields([]byte(want)), m.Fields([]byte(got)))
+					describe.Fields(m, []byte(rename(0))), describe.Fields(m, []byte(s)), describe.Fields(m, []byte(want)), describe.Fields(m, []byte(got)))
 			}
 		}
 		if !known {
@@ -190,7 +193,7 @@ func circleOf(t *testing.T, counts bool) (m *machine.Machine, renamings *int) {
 			s.Next[i] = r.To(m)
 		}
 	}
-	return mustMachine(t, model.Define("circle", "", func(*model.Config) *model.Spec[circle] {
+	return machines.New(t, model.Define("circle", "", func(*model.Config) *model.Spec[circle] {
 		return &model.Spec[circle]{Init: []circle{s}, Symmetry: []model.Symmetry[circle]{model.Interchangeable("m", machine.MaxMembers, rename)}}
 	}), machine.Selection{}), renamings
 }
@@ -199,7 +202,7 @@ func circleOf(t *testing.T, counts bool) (m *machine.Machine, renamings *int) {
 // count. There are 16! orders.
 func TestManyMembers(t *testing.T) {
 	m, renamings := circleOf(t, true)
-	w := m.NewWorker()
+	w := symmetry.NewCanonizer(m.NewWorker())
 	w.Canonize(slices.Clone(m.Init[0])) // derives the keys
 	var first string
 	for by := range uint64(20) {
@@ -225,33 +228,33 @@ func TestManyMembers(t *testing.T) {
 // their neighbours.
 func TestCanonizeStops(t *testing.T) {
 	m, renamings := circleOf(t, false)
-	w := m.NewWorker()
+	w := symmetry.NewCanonizer(m.NewWorker())
 	asked := 0
-	w.StopWhen(func(tried int) bool { asked++; return tried > 2*machine.TriesPerStop })
-	if f := w.Canonize(slices.Clone(m.Init[0])); f != machine.Stopped {
+	w.StopWhen(func(tried int) bool { asked++; return tried > 2*symmetry.TriesPerStop })
+	if f := w.Canonize(slices.Clone(m.Init[0])); f != symmetry.Stopped {
 		t.Errorf("got %v, want Stopped", f)
 	}
-	if asked != 3 || *renamings > 20*machine.TriesPerStop {
-		t.Errorf("asked %d times in %d renamings, want 3 in at most %d", asked, *renamings, 20*machine.TriesPerStop)
+	if asked != 3 || *renamings > 20*symmetry.TriesPerStop {
+		t.Errorf("asked %d times in %d renamings, want 3 in at most %d", asked, *renamings, 20*symmetry.TriesPerStop)
 	}
 }
 
 // TestRenamings checks the renamings of three members and of two sets.
 func TestRenamings(t *testing.T) {
 	type pair struct{ A, B [3]uint8 }
-	m := mustMachine(t, model.Define("pair", "", func(*model.Config) *model.Spec[pair] {
+	m := machines.New(t, model.Define("pair", "", func(*model.Config) *model.Spec[pair] {
 		return &model.Spec[pair]{Init: []pair{{[3]uint8{1, 2, 3}, [3]uint8{1, 2, 3}}}, Symmetry: []model.Symmetry[pair]{
 			model.Interchangeable("a", 3, func(s *pair, r *model.Renaming[uint8]) { model.Move(r, s.A[:]) }),
 			model.Interchangeable("b", 2, func(s *pair, r *model.Renaming[uint8]) { model.Move(r, s.B[:]) }),
 		}}
 	}), machine.Selection{})
-	if m.Renamings() != 12 {
-		t.Fatalf("got %d renamings, want 12", m.Renamings())
+	if symmetry.Renamings(m) != 12 {
+		t.Fatalf("got %d renamings, want 12", symmetry.Renamings(m))
 	}
 	known := map[string]bool{}
-	for by := range m.Renamings() {
+	for by := range symmetry.Renamings(m) {
 		s := slices.Clone(m.Init[0])
-		m.NewWorker().Rename(s, by)
+		symmetry.NewCanonizer(m.NewWorker()).Rename(s, by)
 		if known[string(s)] || (by == 0) != (string(s) == string(m.Init[0])) {
 			t.Errorf("renaming %d makes %v", by, s)
 		}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
-	"unsafe"
 
 	"mc/internal/machine"
 	"mc/model"
@@ -87,10 +86,10 @@ func TestWrap(t *testing.T) {
 		for i := range from.F {
 			want = want || between(from.F[i], to.F[i], -1<<31, 1<<31-1)
 		}
-		state := m.BytesOf(unsafe.Pointer(&from))
+		state := m.Encode(&from)
 		batch.Truncate(0)
 		fault := w.Expand(state, batch)
-		if got := fault != nil; got != want || want && fault.Kind != machine.Wraps {
+		if got := fault != nil; got != want || want && fault.Kind != machine.Overflow {
 			t.Fatalf("from %+v to %+v: got %v, want %v", from, to, fault, want)
 		}
 		if _, _, again := w.Step(state, 0); fmt.Sprint(again) != fmt.Sprint(fault) {

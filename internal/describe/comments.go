@@ -1,4 +1,4 @@
-package machine
+package describe
 
 import (
 	"go/ast"
@@ -27,13 +27,15 @@ func CommentsIn(source fs.FS) *Comments {
 		if err != nil {
 			continue
 		}
-		if f, _ := parser.ParseFile(token.NewFileSet(), name, text, parser.ParseComments|parser.SkipObjectResolution); f != nil {
+		f, _ := parser.ParseFile(token.NewFileSet(), name, text, parser.ParseComments|parser.SkipObjectResolution)
+		if f != nil { // even with a syntax error
 			c.read(f)
 		}
 	}
 	return c
 }
 
+// read adds the package comment of a file, and the comments of the fields of its struct types.
 func (c *Comments) read(f *ast.File) {
 	if _, story, ok := strings.Cut(f.Doc.Text(), "\n\n"); ok {
 		c.Story = string(new(comment.Printer).Text(new(comment.Parser).Parse(story)))

@@ -1,12 +1,14 @@
-package machine
+package describe
 
 import (
 	"reflect"
 	"slices"
 	"time"
+
+	"mc/internal/machine"
 )
 
-// Limits of [Worker.Reads].
+// Limits of [Reads].
 const (
 	sampledStates = 1 << 10
 	maxReadTrials = 1 << 18
@@ -19,21 +21,21 @@ const (
 // The reads of a Go function cannot be observed. So Reads changes one field at a time, in the last states of the
 // behaviour and in some other reachable ones, to other values that it has there and to neighbouring numbers. It may
 // miss a field. The changed states may be unreachable, and the spec may not return for them.
-func (w *Worker) Reads(property int, b *Behaviour) (names []string) {
-	m := w.m
-	if m.Properties[property].Kind == NoDeadlock {
+func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []string) {
+	m := w.Machine
+	if m.Properties[property].Kind == machine.NoDeadlock {
 		return nil
 	}
-	sample := w.sample(b)
-	trials := max(64, maxReadTrials/max(1, len(m.fields))) // for each field
+	sample := sampleSteps(w, b)
+	trials := max(64, maxReadTrials/max(1, len(m.Fields))) // for each field
 	started := time.Now()
-	for i, f := range m.fields[:min(len(m.fields), maxReadTrials/trials)] {
-		if w.dependsOn(property, i, sample, trials, started) {
-			names = append(names, f.name)
+	for i, f := range m.Fields[:min(len(m.Fields), maxReadTrials/trials)] {
+		if dependsOn(w, property, i, sample, trials, started) {
+			names = append(names, f.Name)
 		}
 	}
 	if p := &m.Properties[property]; p.Refines != nil {
-		for _, f := range m.fieldsOf(nil, b.States[b.Steps()]) {
+		for _, f := range fieldsOf(m, nil, b.States[b.Steps()]) {
 			if f.Of == p.Name {
 				names = append(names, f.Name)
 			}
@@ -42,41 +44,46 @@ func (w *Worker) Reads(property int, b *Behaviour) (names []string) {
 	return names
 }
 
-// sample returns reachable states, each with a state before it: the last ones of a behaviour, and then those near it.
-func (w *Worker) sample(b *Behaviour) (steps [][2][]byte) {
+// transition is a pair of states.
+type transition struct{ from, to []byte }
+
+// sampleSteps returns the last steps of a behaviour, and then steps of a breadth-first search from there.
+func sampleSteps(w *machine.Worker, b *machine.Behaviour) (steps []transition) {
 	const lastStates = 16
 	var roots [][]byte
 	for at := b.Steps(); at >= 0 && len(roots) < lastStates; at-- {
-		roots, steps = append(roots, b.States[at]), append(steps, [2][]byte{b.States[max(0, at-1)], b.States[at]})
+		roots = append(roots, b.States[at])
+		steps = append(steps, transition{b.States[max(0, at-1)], b.States[at]})
 	}
-	tree, started := w.m.NewTree(roots...), time.Now()
-	for range w.Reach(tree) {
+	tree, started := w.Machine.NewTree(roots...), time.Now()
+	for range w.Search(tree) {
 		if tree.Len() >= sampledStates || time.Since(started) > readsTime {
 			break
 		}
 	}
 	for i := range min(tree.Len(), sampledStates) {
 		if _, from := tree.Step(i); from >= 0 {
-			steps = append(steps, [2][]byte{tree.State(from), tree.State(i)})
+			steps = append(steps, transition{tree.State(from), tree.State(i)})
 		}
 	}
 	return steps
 }
 
 // dependsOn reports whether another value of a field changes a predicate of a property in some state of a sample.
-func (w *Worker) dependsOn(property, field int, sample [][2][]byte, trials int, started time.Time) bool {
+// It gives up after the given number of trials, or readsTime after started.
+func dependsOn(w *machine.Worker, property, field int, sample []transition, trials int, started time.Time) bool {
 	const mostValues = 8
 	var values []string
 	for _, step := range sample {
-		if v := string(w.m.FieldBytes(field, step[1])); len(values) < mostValues && !slices.Contains(values, v) {
+		if v := string(w.Machine.FieldBytes(field, step.to)); len(values) < mostValues && !slices.Contains(values, v) {
 			values = append(values, v)
 		}
 	}
 	for _, step := range sample {
-		want, trial := w.truth(property, step[0], step[1]), slices.Clone(step[1])
-		for _, v := range slices.Concat(values, neighbours(w.m.fields[field].typ, w.m.FieldBytes(field, step[1]))) {
-			copy(w.m.FieldBytes(field, trial), v)
-			if w.truth(property, step[0], trial) != want {
+		want, trial := truth(w, property, step.from, step.to), slices.Clone(step.to)
+		for _, v := range slices.Concat(values, neighbours(w.Machine.Fields[field].Type, w.Machine.FieldBytes(field, step.to))) {
+			copy(w.Machine.FieldBytes(field, trial), v)
+			if truth(w, property, step.from, trial) != want {
 				return true
 			}
 			trials--
@@ -93,7 +100,7 @@ func neighbours(t reflect.Type, value []byte) []string {
 	switch {
 	case t.Kind() == reflect.Bool:
 		return []string{string([]byte{1 - value[0]})}
-	case !isInteger(t) || len(value) != 1:
+	case !machine.IsInteger(t) || len(value) != 1:
 		return nil
 	case value[0] == 0:
 		return []string{"\x01"}
@@ -103,27 +110,26 @@ func neighbours(t reflect.Type, value []byte) []string {
 
 // truth returns the values of a property's predicates in a state as bits, or -1 if one of them panics. Only a
 // step invariant looks at the state before.
-func (w *Worker) truth(property int, before, state []byte) (bits int) {
-	p := &w.m.Properties[property]
-	if p.Kind != StepInvariant {
-		values, fault := w.Values(property, w.m.bytesOf(w.m.copyOf(state)))
+func truth(w *machine.Worker, property int, before, state []byte) (bits int) {
+	m, p := w.Machine, &w.Machine.Properties[property]
+	if p.Kind != machine.StepInvariant {
+		values, fault := w.Values(property, m.Clone(state))
 		if fault != nil {
 			return -1
 		}
 		return int(values)
 	}
-	var fault *Fault
-	defer w.recovered(&fault)
-	bits = -1
-	w.call.begin(CallProperty, property)
-	step := p.anyStep
+	holds := p.AnyStep
 	if p.Refines != nil {
-		step = p.Step
+		holds = p.Step
 	}
-	holds := step(w.m.copyOf(before), w.m.copyOf(state))
-	w.call.end()
-	if holds {
-		return 1
+	fault := w.Protect(machine.CallProperty, property, state, func() {
+		if holds(m.Scratch(before), m.Scratch(state)) {
+			bits = 1
+		}
+	})
+	if fault != nil {
+		return -1
 	}
-	return 0
+	return bits
 }

@@ -36,15 +36,15 @@ type integer struct {
 // large returns a word with some bit of each large integer set.
 func (w *integerWord) large(word uint64) uint64 { return word&w.unsigned | (word^word<<1)&w.signed }
 
-// Relax sets whether Expand accepts steps that wrap an integer. Such a step is only noticed if it starts or
-// ends in a state for which HasLarge returns true.
-func (w *Worker) Relax(relaxed bool) { w.relaxed = relaxed }
+// AllowOverflow sets whether Expand accepts steps that wrap an integer. Such a step is only noticed if it starts or
+// ends in a state for which MayOverflow returns true.
+func (w *Worker) AllowOverflow(relaxed bool) { w.allowOverflow = relaxed }
 
-// HasLarge reports whether an integer that must not wrap is so large that a step may wrap it.
-func (w *Worker) HasLarge(state []byte) bool {
-	words := wordsOf(state)
-	for i := range w.m.layout.integers {
-		n := &w.m.layout.integers[i]
+// MayOverflow reports whether an integer that must not wrap is so large that a step may wrap it.
+func (w *Worker) MayOverflow(state []byte) bool {
+	words := Words(state)
+	for i := range w.Machine.layout.integers {
+		n := &w.Machine.layout.integers[i]
 		if n.large(words[n.word]) != 0 {
 			return true
 		}
@@ -82,7 +82,7 @@ func (l *layout) findIntegers(t reflect.Type) {
 	state := make([]uint64, l.stride/wordBytes)
 	integersOf(t, "", 0, func(t reflect.Type, _ string, offset uintptr) {
 		w, bits := int(offset/wordBytes), t.Bits()
-		v := reflect.NewAt(t, unsafe.Pointer(&bytesOf(state)[offset])).Elem()
+		v := reflect.NewAt(t, unsafe.Pointer(&Bytes(state)[offset])).Elem()
 		// set returns the word in which the integer has the given bits.
 		set := func(value uint64) uint64 {
 			if v.CanInt() {
@@ -127,16 +127,16 @@ func (e *experiment) load(rank uint64) {
 // result returns the rank of the integer after the effect, if it has the given rank before.
 func (e *experiment) result(rank uint64) uint64 {
 	e.load(rank)
-	i, at := e.w.m.Locate(e.by)
-	e.w.m.Actions[i].Apply(pointer(e.w.probe), at)
+	i, at := e.w.Machine.Locate(e.by)
+	e.w.Machine.Actions[i].Apply(Pointer(e.w.probe), at)
 	return e.rank(e.w.probe[e.word])
 }
 
 // enabled reports whether the guard is true if the integer has the given rank.
 func (e *experiment) enabled(rank uint64) bool {
 	e.load(rank)
-	i, at := e.w.m.Locate(e.by)
-	return e.w.m.Actions[i].blocked(pointer(e.w.probe), at) < 0
+	i, at := e.w.Machine.Locate(e.by)
+	return e.w.Machine.Actions[i].falseConjunct(Pointer(e.w.probe), at) < 0
 }
 
 // wraps reports whether the step, which changes the rank of the integer from a to b, wraps it.
@@ -149,8 +149,9 @@ func (e *experiment) wraps(a, b uint64) (wraps bool) {
 	// end of the type to the other is suspect enough to need evidence that it is an assignment.
 	defer func() { _ = recover() }()
 	wraps = a == 0 && b == most || a == most && b == 0
+	// The factor is the change of the result if the integer grows by 1. Its neighbour a^1 always exists.
 	factor := (e.result(a^1) - b) & most
-	if a&1 == 1 {
+	if a&1 == 1 { // the neighbour is smaller
 		factor = -factor & most
 	}
 	switch {
@@ -175,7 +176,7 @@ func (e *experiment) sumWraps(a, b uint64) bool {
 		operand, last, end = down, down, 0
 	}
 	if up == down || (up < down) == (a < b) {
-		return false
+		return false // the integer has moved in the direction of the smaller operand
 	}
 	if e.result(last) != end {
 		return false // such as a remainder, which starts again before the end of the type
@@ -193,6 +194,7 @@ func (e *experiment) productWraps(a, b, factor uint64) bool {
 			return false
 		}
 	}
+	// The effect is x → factor·x + offset. It wraps if b differs from the result without a modulus.
 	// A product that wraps is wrong by at least the size of the type, so floats are exact enough.
 	size := float64(most) + 1
 	k := float64(factor)
@@ -225,16 +227,16 @@ func (w *Worker) wrapped(word *integerWord, from, to []uint64, by Label) *intege
 
 // wrapFault returns a fault if the step wraps an integer.
 func (w *Worker) wrapFault(from, to []uint64, by Label) *Fault {
-	for i := range w.m.layout.integers {
-		n := w.wrapped(&w.m.layout.integers[i], from, to, by)
+	for i := range w.Machine.layout.integers {
+		n := w.wrapped(&w.Machine.layout.integers[i], from, to, by)
 		if n == nil {
 			continue
 		}
-		f := &Fault{Kind: Wraps, Where: w.m.Instance(bytesOf(from), by).String(), Label: by, InStep: true, Call: &Call{Label: by}}
-		integersOf(w.m.spec.State, "", 0, func(t reflect.Type, path string, offset uintptr) {
+		f := &Fault{Kind: Overflow, Where: w.Machine.Instance(Bytes(from), by).String(), Label: by, InStep: true, Call: &Call{Label: by}}
+		integersOf(w.Machine.Spec.State, "", 0, func(t reflect.Type, path string, offset uintptr) {
 			if offset == n.offset {
 				value := func(state []uint64) any {
-					return reflect.NewAt(t, unsafe.Pointer(&bytesOf(state)[offset])).Elem()
+					return reflect.NewAt(t, unsafe.Pointer(&Bytes(state)[offset])).Elem()
 				}
 				f.What = fmt.Sprintf(`%s goes from %d to %d: use a wider type than %s, a bound, or the tag wrap:"ok"`,
 					path[1:], value(from), value(to), t.Kind())

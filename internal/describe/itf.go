@@ -1,10 +1,11 @@
-package machine
+package describe
 
 import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
+
+	"mc/internal/machine"
 )
 
 // ITF returns a behaviour in the Informal Trace Format of Apalache and Quint (Apalache's ADR-015), as a
@@ -15,17 +16,18 @@ import (
 // None. An array is a list, or a #map if it has an index tag. As with quint run --mbt, mbt::actionTaken is the
 // action that has led to a state, and mbt::nondetPicks has an option for each parameter of the spec. In a lasso,
 // the last state equals that at the index loop.
-func (m *Machine) ITF(b *Behaviour, description string) map[string]any {
+func ITF(m *machine.Machine, b *machine.Behaviour, description string) map[string]any {
 	const action, picks = "mbt::actionTaken", "mbt::nondetPicks"
 	var states []any
 	var variables []string
 	for i, s := range b.States {
 		state := map[string]any{}
-		variables = m.addRecord(state, reflect.ValueOf(m.Decode(s)).Elem())
-		state["#meta"], state[action], state[picks] = map[string]any{"index": i}, "init", m.picks(nil)
+		variables = addRecord(m, state, reflect.ValueOf(m.Decode(s)).Elem())
+		state["#meta"] = map[string]any{"index": i}
+		state[action], state[picks] = "init", nondetPicks(m, nil)
 		if i > 0 {
 			move := m.Move(b.States[i-1], b.Labels[i-1])
-			state[action], state[picks] = m.Actions[m.ActionOf(move.Label)].Name, m.picks(&move)
+			state[action], state[picks] = m.Actions[m.ActionOf(move.Label)].Name, nondetPicks(m, &move)
 		}
 		states = append(states, state)
 	}
@@ -40,8 +42,8 @@ func (m *Machine) ITF(b *Behaviour, description string) map[string]any {
 	return trace
 }
 
-// picks returns a record with an option for each parameter of any action. Move may be nil.
-func (m *Machine) picks(move *Move) map[string]any {
+// nondetPicks returns a record with an option for each parameter of any action. Move may be nil.
+func nondetPicks(m *machine.Machine, move *machine.Move) map[string]any {
 	all := map[string]any{}
 	for _, a := range m.Actions {
 		for _, p := range a.Params {
@@ -50,12 +52,13 @@ func (m *Machine) picks(move *Move) map[string]any {
 	}
 	if move != nil {
 		for i, p := range m.Actions[m.ActionOf(move.Label)].Params {
-			all[p.Name] = itfOption(m.itfOf(m.Argument(*move, i)))
+			all[p.Name] = itfOption(itfOf(m, m.Argument(*move, i)))
 		}
 	}
 	return all
 }
 
+// itfOption returns the variant Some with a converted value, or None for nil.
 func itfOption(value any) map[string]any {
 	if value == nil {
 		return map[string]any{"tag": "None", "value": map[string]any{"#tup": []any{}}}
@@ -65,18 +68,19 @@ func itfOption(value any) map[string]any {
 
 // addRecord adds the fields of a struct to a record, and returns their names. The fields of an embedded struct
 // count as its own. A state that is no struct becomes the variable "state".
-func (m *Machine) addRecord(record map[string]any, v reflect.Value) (names []string) {
+func addRecord(m *machine.Machine, record map[string]any, v reflect.Value) (names []string) {
 	if v.Kind() != reflect.Struct || isOwnType(v.Type()) {
-		record["state"] = m.itfValue(v, "")
+		record["state"] = itfValue(m, v, "")
 		return []string{"state"}
 	}
 	for f, field := range v.Fields() {
 		switch {
 		case f.Name == "_":
 		case f.Anonymous && f.Type.Kind() == reflect.Struct && !isOwnType(f.Type) && !shadows(v.Type(), f):
-			names = append(names, m.addRecord(record, field)...)
+			names = append(names, addRecord(m, record, field)...)
 		default:
-			record[f.Name], names = m.itfValue(field, f.Tag.Get("index")), append(names, f.Name)
+			record[f.Name] = itfValue(m, field, f.Tag.Get("index"))
+			names = append(names, f.Name)
 		}
 	}
 	return names
@@ -91,72 +95,74 @@ func shadows(outer reflect.Type, embedded reflect.StructField) bool {
 }
 
 // isOwnType reports whether a type is a collection or an Optional of package model.
-func isOwnType(t reflect.Type) bool { return collectionKind(t) != "" || isOptional(t) }
-
-func isOptional(t reflect.Type) bool {
-	return t.PkgPath() == modelPath && strings.HasPrefix(t.Name(), "Optional[")
+func isOwnType(t reflect.Type) bool {
+	return machine.CollectionOf(t) != machine.NoCollection || machine.IsOptional(t)
 }
 
-func (m *Machine) itfOf(value any) any {
+// itfOf converts any value. It returns nil for nil.
+func itfOf(m *machine.Machine, value any) any {
 	if value == nil {
 		return nil
 	}
-	v := reflect.New(reflect.TypeOf(value)).Elem()
-	v.Set(reflect.ValueOf(value))
-	return m.itfValue(v, "")
+	return itfValue(m, machine.Addressable(value), "")
 }
 
 // itfValue converts an addressable value. Index is its index tag.
-func (m *Machine) itfValue(v reflect.Value, index string) any {
+func itfValue(m *machine.Machine, v reflect.Value, index string) any {
 	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem() // it may be an unexported field
 	switch t := v.Type(); {
-	case collectionKind(t) != "":
-		return m.itfCollection(elementsOf(v))
-	case isOptional(t):
+	case machine.CollectionOf(t) != machine.NoCollection:
+		return itfCollection(m, machine.CollectionOf(t), machine.Elements(v))
+	case machine.IsOptional(t):
 		got := v.Addr().MethodByName("Get").Call(nil)
 		if !got[1].Bool() {
 			return itfOption(nil)
 		}
-		return itfOption(m.itfOf(got[0].Interface()))
+		return itfOption(itfOf(m, got[0].Interface()))
 	case t.Kind() == reflect.Struct:
 		record := map[string]any{}
-		m.addRecord(record, v)
+		addRecord(m, record, v)
 		return record
 	case t.Kind() == reflect.Array && index != "":
-		return m.itfMap(v, index)
+		return itfMap(m, v, index)
 	case t.Kind() == reflect.Array, t.Kind() == reflect.Slice:
 		list := []any{}
 		for i := range v.Len() {
-			list = append(list, m.itfValue(v.Index(i), ""))
+			list = append(list, itfValue(m, v.Index(i), ""))
 		}
 		return list
 	case t.Kind() == reflect.Bool:
 		return v.Bool()
-	case isInteger(t) && !t.Implements(stringer):
+	case machine.IsInteger(t) && !t.Implements(reflect.TypeFor[fmt.Stringer]()):
 		return map[string]any{"#bigint": fmt.Sprint(v.Interface())}
 	}
-	return textOf(v)
+	return machine.TextOf(v)
 }
 
-func (m *Machine) itfCollection(kind string, elements []any) any {
+// itfCollection converts the elements of a Set, Bag or Seq.
+func itfCollection(m *machine.Machine, kind machine.Collection, elements []any) any {
 	list := []any{}
-	for i, e := range elements {
-		switch {
-		case kind != "Bag":
-			list = append(list, m.itfOf(e))
-		case slices.Index(elements, e) == i:
-			count := len(elements) - len(slices.DeleteFunc(slices.Clone(elements), func(o any) bool { return o == e }))
-			list = append(list, []any{m.itfOf(e), m.itfOf(count)})
+	if kind == machine.Bag {
+		counts := map[any]int{}
+		for _, e := range elements {
+			counts[e]++
 		}
+		for _, e := range slices.Compact(elements) { // a Bag is sorted
+			list = append(list, []any{itfOf(m, e), itfOf(m, counts[e])})
+		}
+		return map[string]any{"#map": list}
 	}
-	if kind == "Seq" {
-		return list
+	for _, e := range elements {
+		list = append(list, itfOf(m, e))
 	}
-	return map[string]any{map[string]string{"Set": "#set", "Bag": "#map"}[kind]: list}
+	if kind == machine.Set {
+		return map[string]any{"#set": list}
+	}
+	return list
 }
 
 // itfMap converts an array whose indices are the values of a parameter.
-func (m *Machine) itfMap(array reflect.Value, parameter string) any {
+func itfMap(m *machine.Machine, array reflect.Value, parameter string) any {
 	keys := make([]any, array.Len())
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
@@ -165,7 +171,7 @@ func (m *Machine) itfMap(array reflect.Value, parameter string) any {
 			}
 			for n, at := range p.Elements {
 				if at < uint64(len(keys)) {
-					keys[at] = m.itfOf(p.Typed.Index(n).Interface())
+					keys[at] = itfOf(m, p.Typed.Index(n).Interface())
 				}
 			}
 		}
@@ -173,7 +179,7 @@ func (m *Machine) itfMap(array reflect.Value, parameter string) any {
 	pairs := []any{}
 	for i, key := range keys {
 		if key != nil {
-			pairs = append(pairs, []any{key, m.itfValue(array.Index(i), "")})
+			pairs = append(pairs, []any{key, itfValue(m, array.Index(i), "")})
 		}
 	}
 	return map[string]any{"#map": pairs}

@@ -1,4 +1,4 @@
-package machine
+package describe
 
 import (
 	"cmp"
@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"mc/internal/machine"
 )
 
 // actors finds out who takes a step, for the sequence charts of specs that do not say so.
@@ -15,27 +17,30 @@ import (
 // indexed, one that is named like an end of a message, or one that has an identifier type of its own and comes first in
 // several actions.
 type actors struct {
-	m      *Machine
+	m      *machine.Machine
 	byName map[string]string       // the kind of actor that a parameter stands for, such as "client"
 	byType map[reflect.Type]string // the same for identifier types
 }
 
-func newActors(m *Machine) *actors {
+// newActors finds the parameters of m's actions whose values are actors.
+func newActors(m *machine.Machine) *actors {
 	x := &actors{m, map[string]string{}, map[reflect.Type]string{}}
-	leads := map[reflect.Type]int{}
+	firstIn := map[reflect.Type]int{} // the number of actions whose first parameter has a type
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
-			if a.IsElement(i) || !p.Typed.IsValid() || !isInteger(p.Typed.Type().Elem()) {
+			if a.IsElement(i) || !p.Typed.IsValid() || !machine.IsInteger(p.Typed.Type().Elem()) {
 				continue
 			}
-			typ, isEnd := p.Typed.Type().Elem(), endpoint.MatchString(p.Name)
-			own := typ.PkgPath() != ""
+			typ := p.Typed.Type().Elem()
 			if i == 0 {
-				leads[typ]++
+				firstIn[typ]++
 			}
-			indexes := slices.ContainsFunc(m.fields, func(f fieldInfo) bool { return f.owner.Name == p.Name })
-			if isEnd && (own || len(a.Params) > 1) || i == 0 && (indexes || own && (leads[typ] > 1 || m.isMember(typ))) {
-				x.add(p.Name, typ, isEnd)
+			hasOwnType, isEndpoint := typ.PkgPath() != "", endpoint.MatchString(p.Name)
+			indexesState := slices.ContainsFunc(m.Fields, func(f machine.StateField) bool { return f.Owner.Name == p.Name })
+			isIdentifier := hasOwnType && (firstIn[typ] > 1 || hasSetOf(m, typ))
+			endsMessage := isEndpoint && (hasOwnType || len(a.Params) > 1)
+			if endsMessage || i == 0 && (indexesState || isIdentifier) {
+				x.add(p.Name, typ, isEndpoint)
 			}
 		}
 	}
@@ -45,7 +50,8 @@ func newActors(m *Machine) *actors {
 // add notes that the values of a parameter are actors. Names such as "from" and "to" do not say of which kind.
 func (x *actors) add(name string, typ reflect.Type, isEnd bool) {
 	kind := name
-	switch own := typ.PkgPath() != ""; {
+	own := typ.PkgPath() != ""
+	switch {
 	case own && x.byType[typ] != "":
 		kind = x.byType[typ]
 	case own && isEnd:
@@ -54,20 +60,18 @@ func (x *actors) add(name string, typ reflect.Type, isEnd bool) {
 		kind = "node"
 	}
 	x.byName[name] = kind
-	if typ.PkgPath() != "" {
+	if own {
 		x.byType[typ] = kind
 	}
 }
 
-func isInteger(t reflect.Type) bool { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64 }
-
-// isMember reports whether the state has a Set of a type.
-func (m *Machine) isMember(t reflect.Type) bool {
-	return slices.ContainsFunc(m.fields, func(f fieldInfo) bool {
-		if collectionKind(f.typ) != "Set" {
+// hasSetOf reports whether the state has a Set of a type.
+func hasSetOf(m *machine.Machine, t reflect.Type) bool {
+	return slices.ContainsFunc(m.Fields, func(f machine.StateField) bool {
+		if f.Collection() != machine.Set {
 			return false
 		}
-		has, _ := reflect.PointerTo(f.typ).MethodByName("Has")
+		has, _ := reflect.PointerTo(f.Type).MethodByName("Has")
 		return has.Type.In(1) == t
 	})
 }
@@ -89,15 +93,15 @@ func actorName(kind, value string) string {
 // ofStep returns the actor of a step from s to t, or "". It is the argument "to" of a step that takes a message,
 // or else the first argument, or else the receiver of
 // the message that the step acts on, or else the owner of the fields that it changes.
-func (x *actors) ofStep(s, t []byte, l Label) string {
+func (x *actors) ofStep(s, t []byte, l machine.Label) string {
 	move := x.m.Move(s, l)
 	for i, p := range x.m.Actions[x.m.ActionOf(l)].Params {
 		if kind := x.byName[p.Name]; kind != "" && destination.MatchString(p.Name) && x.takes(s, t) {
-			return actorName(kind, Text(x.m.Argument(move, i)))
+			return actorName(kind, machine.Text(x.m.Argument(move, i)))
 		}
 	}
 	if kind := x.kindOf(l); kind != "" {
-		return actorName(kind, Text(x.m.Argument(move, 0)))
+		return actorName(kind, machine.Text(x.m.Argument(move, 0)))
 	}
 	if to := x.receiver(move.Element); to != "" {
 		return to
@@ -107,15 +111,13 @@ func (x *actors) ofStep(s, t []byte, l Label) string {
 
 // takes reports whether a Bag or Seq has fewer elements in t than in s.
 func (x *actors) takes(s, t []byte) bool {
-	return slices.ContainsFunc(x.m.fields, func(f fieldInfo) bool {
-		kind, before := elementsOf(f.value(s))
-		_, after := elementsOf(f.value(t))
-		return kind != "Set" && len(after) < len(before)
+	return slices.ContainsFunc(x.m.Fields, func(f machine.StateField) bool {
+		return f.Collection() != machine.Set && len(f.Elements(t)) < len(f.Elements(s))
 	})
 }
 
 // kindOf returns the kind of actor that the first argument of a step is, or "".
-func (x *actors) kindOf(l Label) string {
+func (x *actors) kindOf(l machine.Label) string {
 	a := &x.m.Actions[x.m.ActionOf(l)]
 	if len(a.Params) == 0 || a.IsElement(0) || !a.Params[0].Typed.IsValid() {
 		return ""
@@ -128,10 +130,8 @@ func (x *actors) receiver(message any) string {
 	if message == nil || reflect.TypeOf(message).Kind() != reflect.Struct {
 		return ""
 	}
-	v := reflect.New(reflect.TypeOf(message)).Elem()
-	v.Set(reflect.ValueOf(message))
-	for f, field := range v.Fields() {
-		if !destination.MatchString(f.Name) || !isInteger(f.Type) {
+	for f, field := range machine.Addressable(message).Fields() {
+		if !destination.MatchString(f.Name) || !machine.IsInteger(f.Type) {
 			continue
 		}
 		kind := x.byType[f.Type]
@@ -139,7 +139,7 @@ func (x *actors) receiver(message any) string {
 			kind = strings.ToLower(f.Type.Name())
 		}
 		if kind != "" {
-			return actorName(kind, textOf(field))
+			return actorName(kind, machine.TextOf(field))
 		}
 	}
 	return ""
@@ -149,20 +149,19 @@ func (x *actors) receiver(message any) string {
 // one. Others may write to a collection, so that counts only if nothing else has an owner.
 func (x *actors) owner(s, t []byte) string {
 	var plain, collections []string
-	for i := range x.m.fields {
-		f := &x.m.fields[i]
-		if string(x.m.FieldBytes(i, s)) == string(x.m.FieldBytes(i, t)) {
+	for i := range x.m.Fields {
+		f := &x.m.Fields[i]
+		if !x.m.FieldDiffers(i, s, t) {
 			continue
 		}
-		from, to, isChannel := strings.Cut(f.lane, ">")
-		switch _, before := elementsOf(f.value(s)); {
+		sender, receiver, isChannel := strings.Cut(f.Lane, ">")
+		switch {
+		case isChannel && len(f.Elements(t)) > len(f.Elements(s)):
+			collections = append(collections, sender)
 		case isChannel:
-			if _, after := elementsOf(f.value(t)); len(after) <= len(before) {
-				from = to
-			}
-			collections = append(collections, from)
+			collections = append(collections, receiver)
 		case x.ofField(f) == "":
-		case collectionKind(f.typ) != "":
+		case f.Collection() != machine.NoCollection:
 			collections = append(collections, x.ofField(f))
 		default:
 			plain = append(plain, x.ofField(f))
@@ -178,12 +177,12 @@ func (x *actors) owner(s, t []byte) string {
 }
 
 // ofField returns the actor that a field belongs to, or "". For a channel, that is its receiver.
-func (x *actors) ofField(f *fieldInfo) string {
-	if f.lane != "" {
-		return f.lane[strings.LastIndex(f.lane, ">")+1:]
+func (x *actors) ofField(f *machine.StateField) string {
+	if f.Lane != "" {
+		return f.Lane[strings.LastIndex(f.Lane, ">")+1:]
 	}
-	if kind := x.byName[f.owner.Name]; kind != "" {
-		return actorName(kind, f.owner.Value)
+	if kind := x.byName[f.Owner.Name]; kind != "" {
+		return actorName(kind, f.Owner.Value)
 	}
 	return ""
 }

@@ -1,4 +1,4 @@
-package machine
+package result
 
 // Counts are the numbers that describe a search.
 type Counts struct {

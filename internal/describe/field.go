@@ -1,0 +1,93 @@
+package describe
+
+import (
+	"fmt"
+	"slices"
+
+	"mc/internal/machine"
+	"mc/internal/result"
+)
+
+// Fields returns the visible fields of a state as text, in order of declaration. The fields of the
+// abstract states of refinements follow.
+func Fields(m *machine.Machine, state []byte) []result.Field { return fieldsOf(m, m.Fields, state) }
+
+// fieldsOf is like Fields, but has only some of the state's own fields.
+func fieldsOf(m *machine.Machine, own []machine.StateField, state []byte) []result.Field {
+	aligned := m.Clone(state)
+	fields := make([]result.Field, len(own))
+	for i := range own {
+		fields[i] = fieldOf(&own[i], aligned)
+	}
+	for _, p := range m.Properties {
+		if p.Refines == nil {
+			continue
+		}
+		for _, f := range abstractFields(m, p.Refines, state) {
+			f.Name, f.Of = p.Name+"."+f.Name, p.Name
+			fields = append(fields, f)
+		}
+	}
+	return fields
+}
+
+// fieldOf returns one field of an aligned state as text.
+func fieldOf(f *machine.StateField, state []byte) result.Field {
+	v := f.Value(state)
+	// The zero value of a named integer type is an identifier or a constant like any other.
+	named := machine.IsInteger(f.Type) && f.Type.PkgPath() != ""
+	field := result.Field{Name: f.Name, Value: machine.TextOf(v), Zero: v.IsZero() && !named, Ordered: f.Collection() == machine.Seq}
+	for _, e := range f.Elements(state) {
+		field.Elements = append(field.Elements, machine.Text(e))
+	}
+	return field
+}
+
+// abstractFields returns the fields of the abstract state for a state of m. If the mapping panics,
+// their values are the text of the panic, as in package fmt.
+func abstractFields(m *machine.Machine, r *machine.Refinement, state []byte) (fields []result.Field) {
+	defer func() {
+		if p := recover(); p != nil {
+			fields = Fields(r.Abstract, make([]byte, r.Abstract.StateBytes))
+			for i := range fields {
+				fields[i].Value = machine.Escape(fmt.Sprintf("(PANIC=%v)", p))
+			}
+		}
+	}()
+	return Fields(r.Abstract, r.Map(m, state))
+}
+
+// Difference is a field that differs between two states.
+type Difference struct {
+	Name, Want, Got string
+	NoWant, NoGot   bool // the field is missing in this state
+}
+
+// Differences returns the fields that differ between two states.
+func Differences(want, got []result.Field) (all []Difference) {
+	if slices.EqualFunc(want, got, func(f, g result.Field) bool { return f.Name == g.Name && f.Value == g.Value }) {
+		return nil
+	}
+	values := make(map[string]string, len(got))
+	for _, f := range got {
+		values[f.Name] = f.Value
+	}
+	for _, f := range want {
+		v, has := values[f.Name]
+		delete(values, f.Name)
+		if !has || v != f.Value {
+			all = append(all, Difference{Name: f.Name, Want: f.Value, Got: v, NoGot: !has})
+		}
+	}
+	for _, f := range got {
+		if _, left := values[f.Name]; left {
+			all = append(all, Difference{Name: f.Name, Got: f.Value, NoWant: true})
+		}
+	}
+	return all
+}
+
+// Needed is a field with its value and a value that would enable an instance.
+type Needed struct {
+	Name, Is, Would string
+}

@@ -1,0 +1,258 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+
+	"mc/internal/machine"
+	"mc/internal/result"
+)
+
+// Limits of [Flows]. A longer chart cannot be read anyway.
+const (
+	maxFlowSteps  = 1000
+	maxFlowGuards = 1 << 14 // evaluations of guards
+)
+
+// networkLane is the lane of steps that lose or duplicate a message.
+const networkLane = "network"
+
+// A step that removes a message may have received it or lost it, and one that adds it again may have
+// repeated or duplicated it. Only the names of the action and its arguments can tell.
+var (
+	losing      = regexp.MustCompile(`Lose|Loss|Drop|^(lose|drop)|=(lost|lose|dropped|drop)\b|\b(lost|lose|dropped|drop)=true`)
+	receiving   = regexp.MustCompile(`(?i)rec(ei)?v|rcv|deliver|handle|consume|ignore|take|pop|process|read|serve|get|ack`)
+	duplicating = regexp.MustCompile(`Dup|^dup|=dup|\bdup\w*=true`)
+)
+
+// transit is an element of a collection in transit, from the step that adds it to the one that removes it.
+type transit struct {
+	id      string
+	field   int
+	element any
+	added   int      // the step; 0 if it is in the initial state
+	takers  []string // the actors that have had it as an argument
+}
+
+// flows is the state of a call of Flows.
+type flows struct {
+	*actors
+	w        *machine.Worker
+	all      []result.Flow
+	live     []*transit // oldest first
+	chosen   any        // the element that is the argument of the current step, or nil
+	elements int        // made so far
+	guards   int        // evaluated so far
+}
+
+// Flows derives a sequence chart from a behaviour: one Flow for each state, the first of them empty. It
+// returns nil if the spec draws its own steps, or if the behaviour is too long.
+//
+// An arrow leads from the step that adds an element to a Set, Bag or Seq to each step that has the element as
+// its argument, removes it, or would be disabled without it. To find the last kind, Flows evaluates guards in
+// states that may be unreachable, and the spec may not return for them.
+func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
+	m := w.Machine
+	if m.Spec.Draw != nil || b.Steps() > maxFlowSteps || b.Steps()*len(m.Fields) > maxTraceFields {
+		return nil
+	}
+	x := &flows{actors: newActors(m), w: w, all: make([]result.Flow, len(b.States))}
+	states := make([][]byte, len(b.States))
+	for i, s := range b.States {
+		states[i] = m.Clone(s)
+	}
+	for i, l := range b.Labels {
+		x.all[i+1].Actor = x.ofStep(states[i], states[i+1], l)
+	}
+	x.nameOthers(b)
+	for f := range m.Fields {
+		for _, e := range m.Fields[f].Elements(states[0]) {
+			x.add(f, e, 0)
+		}
+	}
+	for i, l := range b.Labels {
+		x.step(i+1, states[i], states[i+1], l)
+	}
+	return x.all
+}
+
+// nameOthers gives lanes to the steps without an actor. They share one, unless no step has an actor: then
+// each action gets its own, so that messages have somewhere to go.
+func (x *flows) nameOthers(b *machine.Behaviour) {
+	const mostLanes = 6
+	var actions []string
+	for i, l := range b.Labels {
+		if name := x.m.Actions[x.m.ActionOf(l)].Name; x.all[i+1].Actor == "" && !slices.Contains(actions, name) {
+			actions = append(actions, name)
+		}
+	}
+	nobody := !slices.ContainsFunc(x.all, func(f result.Flow) bool { return f.Actor != "" })
+	sends := slices.ContainsFunc(x.m.Fields, func(f machine.StateField) bool { return f.Collection() != machine.NoCollection })
+	for i, l := range b.Labels {
+		switch f := &x.all[i+1]; {
+		case f.Actor != "":
+		case nobody && sends && len(actions) <= mostLanes:
+			f.Actor = x.m.Actions[x.m.ActionOf(l)].Name
+		default:
+			f.Actor = x.m.Name
+		}
+	}
+}
+
+// add notes that a step has added an element to a collection.
+func (x *flows) add(field int, element any, step int) *transit {
+	x.elements++
+	t := &transit{id: fmt.Sprint("#", x.elements), field: field, element: element, added: step}
+	x.live = append(x.live, t)
+	return t
+}
+
+const anyField = -1
+
+// find returns the oldest transit for an element in a field, which may be anyField. It returns nil if there is none.
+func (x *flows) find(field int, element any) *transit {
+	i := slices.IndexFunc(x.live, func(t *transit) bool { return t.element == element && (field == anyField || t.field == field) })
+	if i < 0 {
+		return nil
+	}
+	return x.live[i]
+}
+
+// step adds the messages of the step from s to t, which has the given number.
+func (x *flows) step(step int, s, t []byte, l machine.Label) {
+	x.chosen = x.m.Move(s, l).Element
+	name := x.m.Instance(s, l).String()
+	removed, added := x.changes(s, t)
+
+	// The step reads the elements that enable it, and its argument if it leaves that in place.
+	read := x.needed(s, l)
+	if !slices.ContainsFunc(removed, func(p *transit) bool { return p.element == x.chosen }) {
+		read = appendNew(read, x.find(anyField, x.chosen))
+	}
+
+	lost := false
+	if len(removed) > 0 && added == nil {
+		lost = losing.MatchString(name) || x.onlyRemoves(removed, s, t) && !receiving.MatchString(name)
+	}
+	duplicates := false
+	if removed == nil && len(added) == 1 {
+		original := x.find(added[0].field, added[0].element)
+		duplicates = original != nil && (original.element == x.chosen || duplicating.MatchString(name))
+		if duplicates {
+			read = appendNew(read, original)
+			x.chosen = nil // making a copy is not receiving
+		}
+	}
+	if (lost || duplicates) && x.kindOf(l) == "" {
+		x.all[step].Actor = networkLane
+	}
+
+	for _, p := range slices.Concat(removed, read) {
+		x.receive(step, p, lost && slices.Contains(removed, p))
+	}
+	for _, p := range added {
+		x.send(step, x.add(p.field, p.element, step), duplicates)
+	}
+}
+
+// changes returns the elements that are in s but not in t, and removes them from x.live. It also returns
+// the field and element of those that are only in t.
+func (x *flows) changes(s, t []byte) (removed, added []*transit) {
+	for i := range x.m.Fields {
+		before, after := x.m.Fields[i].Elements(s), x.m.Fields[i].Elements(t)
+		for _, e := range without(before, after) {
+			gone := x.find(i, e)
+			removed = append(removed, gone)
+			x.live = slices.DeleteFunc(x.live, func(p *transit) bool { return p == gone })
+		}
+		for _, e := range without(after, before) {
+			added = append(added, &transit{field: i, element: e})
+		}
+	}
+	return removed, added
+}
+
+// appendNew appends p to a list unless it is nil or already there.
+func appendNew(list []*transit, p *transit) []*transit {
+	if p == nil || slices.Contains(list, p) {
+		return list
+	}
+	return append(list, p)
+}
+
+// onlyRemoves reports whether a step changes nothing but the bags and sequences from which it removes elements.
+func (x *flows) onlyRemoves(removed []*transit, s, t []byte) bool {
+	for i, f := range x.m.Fields {
+		loses := f.Collection() != machine.Set && slices.ContainsFunc(removed, func(p *transit) bool { return p.field == i })
+		if !loses && x.m.FieldDiffers(i, s, t) {
+			return false
+		}
+	}
+	return true
+}
+
+// without returns the elements of a that remain if each element of b cancels one that is equal.
+func without(a, b []any) []any {
+	a = slices.Clone(a)
+	for _, e := range b {
+		if i := slices.Index(a, e); i >= 0 {
+			a = slices.Delete(a, i, i+1)
+		}
+	}
+	return a
+}
+
+// send begins the arrow of a transit. Unless a step acts on it, it points to its destination, if that is known.
+func (x *flows) send(step int, t *transit, isCopy bool) {
+	f, flow := &x.m.Fields[t.field], &x.all[step]
+	to := flow.Actor
+	if f.Collection() != machine.Set {
+		to = cmp.Or(x.receiver(t.element), x.ofField(f), to)
+	}
+	flow.Messages = append(flow.Messages, machine.Message{ID: t.id, To: to, Text: machine.Text(t.element), Copy: isCopy})
+}
+
+// receive ends an arrow of a transit. An actor that adds something to a set and later uses it sends no message.
+func (x *flows) receive(step int, t *transit, lost bool) {
+	flow := &x.all[step]
+	inSet := x.m.Fields[t.field].Collection() == machine.Set
+	if t.added == 0 || inSet && x.all[t.added].Actor == flow.Actor {
+		return
+	}
+	again := !inSet && t.element == x.chosen && slices.Contains(t.takers, flow.Actor) && flow.Actor != networkLane
+	flow.Messages = append(flow.Messages, machine.Message{ID: t.id, Lost: lost, Copy: again && !lost})
+	if t.element == x.chosen {
+		t.takers = append(t.takers, flow.Actor)
+	}
+}
+
+// needed returns elements in sets and bags that enable a step, and none of which can be left out. It removes
+// one after the other from a copy of the state, so it also finds a quorum among more messages.
+func (x *flows) needed(state []byte, l machine.Label) (needed []*transit) {
+	move, rest := x.m.Move(state, l), slices.Clone(state)
+	for _, t := range slices.Backward(x.live) {
+		f := &x.m.Fields[t.field]
+		if t.added == 0 || t.element == move.Element || f.Collection() == machine.Seq || x.guards >= maxFlowGuards {
+			continue
+		}
+		trial := x.m.Clone(rest)
+		f.Value(trial).Addr().MethodByName("Remove").Call([]reflect.Value{reflect.ValueOf(t.element)})
+		if x.enabled(trial, move) {
+			rest = trial
+		} else {
+			needed = append(needed, t)
+		}
+	}
+	slices.Reverse(needed)
+	return needed
+}
+
+// enabled reports whether the guard of a move is true in a state, and does not panic.
+func (x *flows) enabled(state []byte, move machine.Move) bool {
+	x.guards++
+	_, blocked, fault := x.w.StepByMove(state, move)
+	return blocked == nil && fault == nil
+}

@@ -1,0 +1,173 @@
+package describe
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+	"mc/internal/result"
+)
+
+// Limits of [Why].
+const (
+	maxReasons = 4       // results
+	maxTrials  = 1 << 12 // states in which it evaluates the property
+	shortValue = 24      // in bytes; longer sets are described by their differences
+)
+
+// Why explains which part of an invariant is false at the end of a counterexample: "Holding is {0, 1};
+// {0} would do". Each result is a different way to make it true. For a refinement, Why describes the
+// nearest abstract step. It returns nil for other properties.
+//
+// The reads of a Go function cannot be observed, so Why tries the earlier values of each field. These states may
+// be unreachable, and the spec may not return for them.
+func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []string) {
+	m, p := w.Machine, &w.Machine.Properties[property]
+	before, last := b.States[max(0, b.Steps()-1)], b.States[b.Steps()]
+	switch {
+	case p.Refines != nil && p.Kind == machine.StepInvariant:
+		// If the spec fails, there are no reasons.
+		_ = w.Protect(machine.CallProperty, property, last, func() {
+			reasons = nearestSteps(p.Refines.Abstract, p.Refines.Map(m, before), p.Refines.Map(m, last))
+		})
+		return reasons
+	case p.Refines != nil, p.Kind != machine.Invariant && p.Kind != machine.StepInvariant:
+		return nil
+	}
+	trials := 0
+	holds := func(state []byte) bool {
+		trials++
+		return holdsIn(w, property, before, state)
+	}
+	for field := 0; field < len(m.Fields) && len(reasons) < maxReasons && trials < maxTrials; field++ {
+		trial := slices.Clone(last)
+		for _, value := range recentValues(m, field, b)[1:] {
+			copy(m.FieldBytes(field, trial), value)
+			if holds(trial) {
+				reasons = append(reasons, wouldDo(&m.Fields[field], last, trial))
+				break
+			}
+		}
+	}
+	if reasons == nil && holds(before) { // no single field is enough
+		return changesToUndo(m, before, last, holds)
+	}
+	return reasons
+}
+
+// holdsIn reports whether an invariant holds in a state, or a step invariant for the step to it. It
+// returns false if the property panics.
+func holdsIn(w *machine.Worker, property int, before, state []byte) (holds bool) {
+	m, p := w.Machine, &w.Machine.Properties[property]
+	_ = w.Protect(machine.CallProperty, property, state, func() {
+		if p.Kind == machine.Invariant {
+			holds = p.P(m.Scratch(state))
+		} else {
+			holds = p.AnyStep(m.Scratch(before), m.Scratch(state))
+		}
+	})
+	return holds
+}
+
+// changesToUndo describes which changes of a step must be undone together for a property to hold.
+// It undoes all of them, and then redoes each one that keeps the property true.
+func changesToUndo(m *machine.Machine, before, last []byte, holds func([]byte) bool) []string {
+	trial := slices.Clone(last)
+	for i := range m.Fields {
+		copy(m.FieldBytes(i, trial), m.FieldBytes(i, before))
+	}
+	if !holds(trial) { // because of a hidden field
+		return nil
+	}
+	var is, would []string
+	for i, f := range m.Fields {
+		copy(m.FieldBytes(i, trial), m.FieldBytes(i, last))
+		if !holds(trial) {
+			copy(m.FieldBytes(i, trial), m.FieldBytes(i, before))
+			is = append(is, f.Name+" is "+m.FieldText(i, last))
+			would = append(would, m.FieldText(i, before))
+		}
+	}
+	return []string{strings.Join(is, " and ") + "; " + strings.Join(would, " and ") + " would do"}
+}
+
+// recentValues returns the bytes of the different values that a field has near the end of a behaviour,
+// the latest first.
+func recentValues(m *machine.Machine, field int, b *machine.Behaviour) (values []string) {
+	const mostStates, mostValues = 256, 16
+	for _, s := range slices.Backward(b.States[max(0, len(b.States)-mostStates):]) {
+		if v := string(m.FieldBytes(field, s)); len(values) < mostValues && !slices.Contains(values, v) {
+			values = append(values, v)
+		}
+	}
+	return values
+}
+
+// wouldDo describes a field in a state, and in another one that satisfies the property.
+func wouldDo(f *machine.StateField, state, other []byte) string {
+	is, would := fieldOf(f, state), fieldOf(f, other)
+	removed, added := is.Compare(would)
+	switch {
+	case len(is.Value) > shortValue && added == nil && removed != nil:
+		return fmt.Sprintf("%s has %s; removing that would do", is.Name, strings.Join(removed, ", "))
+	case len(is.Value) > shortValue && removed == nil && added != nil:
+		return fmt.Sprintf("%s lacks %s; adding that would do", is.Name, strings.Join(added, ", "))
+	}
+	return fmt.Sprintf("%s is %s; %s would do", is.Name, is.Value, would.Value)
+}
+
+// nearestSteps describes the steps of an abstract machine that are most like a change between two of
+// its states: one that only its guard prevents, and an enabled one. It returns nil if the machine fails.
+func nearestSteps(abstract *machine.Machine, from, to []byte) (texts []string) {
+	steps, fault := abstract.NewEvaluator(nil).Steps(from)
+	if fault != nil {
+		return nil
+	}
+	for l := range machine.Label(abstract.Instances) {
+		if !abstract.Actions[abstract.ActionOf(l)].Excluded && bytes.Equal(abstract.ApplyEffect(from, l), to) {
+			texts = append(texts, fmt.Sprintf("the abstract step %s would do this, but its guard is false", abstract.Instance(from, l)))
+			break
+		}
+	}
+	before, after := Fields(abstract, from), Fields(abstract, to)
+	nearest, least := "", math.MaxInt
+	for i, l := range steps.Labels {
+		clauses, distance := compareEffects(before, after, Fields(abstract, steps.State(i)))
+		if distance < least {
+			would := cmp.Or(strings.Join(clauses, ", and "), "differ in hidden fields")
+			nearest, least = fmt.Sprintf("the nearest abstract step is %s: it would %s", abstract.Instance(from, l), would), distance
+		}
+	}
+	if nearest != "" {
+		texts = append(texts, nearest)
+	}
+	if texts == nil {
+		return []string{"the abstract spec has no step here"}
+	}
+	return texts
+}
+
+// compareEffects describes how a step from before to other differs from the step from before to after.
+// The distance is the number of fields that differ. A field counts double if only one of the steps changes it.
+func compareEffects(before, after, other []result.Field) (clauses []string, distance int) {
+	for i, f := range other {
+		was, is := before[i].Value, after[i].Value
+		switch {
+		case f.Value == is:
+		case f.Value == was:
+			clauses = append(clauses, fmt.Sprintf("leave %s at %s, not set it to %s", f.Name, was, is))
+			distance += 2
+		case is == was:
+			clauses = append(clauses, fmt.Sprintf("also set %s to %s", f.Name, f.Value))
+			distance += 2
+		default:
+			clauses = append(clauses, fmt.Sprintf("set %s to %s, not %s", f.Name, f.Value, is))
+			distance++
+		}
+	}
+	return clauses, distance
+}

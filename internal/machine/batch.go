@@ -1,0 +1,111 @@
+package machine
+
+import (
+	"slices"
+	"unsafe"
+)
+
+// Batch is a reusable list of successors. It grows as needed.
+type Batch struct {
+	Labels []Label  // the instance that led to each state
+	words  []uint64 // cap(Labels) states
+	stride int      // words per state
+}
+
+// NewBatch returns an empty batch for states of m, with room for n states.
+func (m *Machine) NewBatch(n int) *Batch {
+	stride := m.StateBytes / wordBytes
+	return &Batch{
+		Labels: make([]Label, 0, n),
+		words:  make([]uint64, n*stride),
+		stride: stride,
+	}
+}
+
+// Len returns the number of states.
+func (b *Batch) Len() int { return len(b.Labels) }
+
+// State returns the i-th state. It has Machine.StateBytes bytes and is aligned to 8
+// bytes. The slice is valid until the batch changes.
+func (b *Batch) State(i int) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(&b.words[i*b.stride])), b.stride*wordBytes)
+}
+
+// Words returns all states as one slice of words. It is valid until the batch changes.
+func (b *Batch) Words() []uint64 { return b.words[:len(b.Labels)*b.stride] }
+
+// Next appends a copy of state with the given label and returns its bytes. The caller
+// changes them into the successor.
+func (b *Batch) Next(state []byte, label Label) []byte {
+	b.Append(state)
+	b.Labels[b.Len()-1] = label
+	return b.State(b.Len() - 1)
+}
+
+// Append appends a state without a label.
+func (b *Batch) Append(state []byte) {
+	if b.Len() == cap(b.Labels) {
+		b.grow()
+	}
+	b.Labels = append(b.Labels, 0)
+	copy(b.words[(b.Len()-1)*b.stride:], Words(state))
+}
+
+// grow at least doubles the capacity.
+func (b *Batch) grow() {
+	b.Labels = slices.Grow(b.Labels, 2*cap(b.Labels)-len(b.Labels)+1)
+	b.words = append(b.words, make([]uint64, cap(b.Labels)*b.stride-len(b.words))...)
+}
+
+// DropStuttering takes the successors of state at the positions first to end-1. It moves those
+// that differ from state to the position to, in order, and returns the position after them.
+func (b *Batch) DropStuttering(to, first, end int, state []byte) int {
+	one := Words(state)
+	if len(one) == 2 {
+		// Branch-free: the processor cannot predict which steps stutter.
+		w := b.words
+		for i := first; i < end; i++ {
+			x, y := w[2*i], w[2*i+1]
+			w[2*to], w[2*to+1] = x, y
+			b.Labels[to] = b.Labels[i]
+			d := (x ^ one[0]) | (y ^ one[1])
+			to += int((d | -d) >> 63) // 1 unless d is 0
+		}
+		return to
+	}
+	for i := first; i < end; i++ {
+		s := b.words[i*b.stride : (i+1)*b.stride]
+		if s[0] == one[0] && slices.Equal(s[1:], one[1:]) {
+			continue
+		}
+		if to != i {
+			copy(b.words[to*b.stride:], s)
+			b.Labels[to] = b.Labels[i]
+		}
+		to++
+	}
+	return to
+}
+
+// Truncate keeps only the first n states.
+func (b *Batch) Truncate(n int) { b.Labels = b.Labels[:n] }
+
+// FirstDifference compares two expansions of a state. The first one is in a from
+// position first on, the second one is all of b. It returns the first instance with
+// different successors.
+func FirstDifference(a *Batch, first int, b *Batch) (by Label, differ bool) {
+	n := a.Len() - first
+	for i := range max(n, b.Len()) {
+		switch {
+		case i == n:
+			return b.Labels[i], true
+		case i == b.Len():
+			return a.Labels[first+i], true
+		case a.Labels[first+i] != b.Labels[i]:
+			return min(a.Labels[first+i], b.Labels[i]), true
+		case !slices.Equal(a.State(first+i), b.State(i)):
+			return b.Labels[i], true
+		}
+	}
+	return 0, false
+}

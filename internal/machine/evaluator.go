@@ -1,0 +1,226 @@
+package machine
+
+import (
+	"bytes"
+	"slices"
+)
+
+// Evaluator decides whether a state, step or behaviour violates a property, reaches a
+// witness, is a deadlock, or reveals a fault of the spec. All engines and tools use it,
+// so they agree.
+//
+// An Evaluator must only be used by one goroutine at a time.
+type Evaluator struct {
+	*Worker
+	properties []int
+	agenda     Agenda // of the properties
+	steps      *Batch // scratch
+	again      *Batch // scratch for Recheck
+}
+
+// NewEvaluator returns an evaluator for the given properties, or for all properties if nil.
+func (m *Machine) NewEvaluator(properties []int) *Evaluator {
+	if properties == nil {
+		for i := range m.Properties {
+			properties = append(properties, i)
+		}
+	}
+	return &Evaluator{
+		Worker: m.NewWorker(), properties: properties, agenda: m.Agenda(properties),
+		steps: m.NewBatch(16), again: m.NewBatch(16),
+	}
+}
+
+// Goal is what a behaviour can lead to: a violated property, a witness that is reached,
+// or a fault of the spec.
+type Goal struct {
+	Property  int  // index into Machine.Properties
+	SpecFault bool // whether it is a fault of the spec; if so, Property is 0
+}
+
+// Reaches reports whether the state to, or for a step invariant the step to it, reaches the goal.
+// The state from is nil if to is the first state. For temporal properties, see [Machine.Verify].
+func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *Fault) {
+	if goal.SpecFault {
+		return e.Fault(to) != nil, nil
+	}
+	switch e.Machine.Properties[goal.Property].Kind.Scope() {
+	case OnStates:
+		from = nil
+	case OnSteps:
+		if from == nil || bytes.Equal(from, to) {
+			return false, nil
+		}
+	default:
+		return e.deadlock(to)
+	}
+	reached, fault := e.AppendReached(from, to, []int{goal.Property}, nil)
+	return len(reached) > 0, fault
+}
+
+// AppendReached appends to reached the properties that are violated and the witnesses that are true.
+// If from is nil, it checks the state to, and all properties must have the scope OnStates. Otherwise
+// it checks the step, which must lead to a different state, and all must have the scope OnSteps.
+func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([]int, *Fault) {
+	for len(properties) > 0 {
+		var at int
+		var fault *Fault
+		if from == nil {
+			at, fault = e.CheckState(to, properties)
+		} else {
+			at, fault = e.CheckStep(from, to, properties)
+		}
+		if at < 0 {
+			return reached, fault
+		}
+		reached, properties = append(reached, properties[at]), properties[at+1:]
+	}
+	return reached, nil
+}
+
+// AppendDeadlocks checks a state without a step to a different state. If it is a deadlock, it
+// appends the properties to reached. They must have the scope OnEnds.
+func (e *Evaluator) AppendDeadlocks(state []byte, properties, reached []int) ([]int, *Fault) {
+	terminal, fault := e.Terminal(state)
+	if terminal || fault != nil {
+		return reached, fault
+	}
+	return append(reached, properties...), nil
+}
+
+// Steps returns the steps from state to different states, in the order of their labels.
+// It ignores the spec's bound. The batch is valid until the next call of a method of e.
+func (e *Evaluator) Steps(state []byte) (*Batch, *Fault) {
+	e.steps.Truncate(0)
+	fault := e.Expand(state, e.steps)
+	e.steps.Truncate(e.steps.DropStuttering(0, 0, e.steps.Len(), state))
+	return e.steps, fault
+}
+
+// deadlock reports whether state has no step to a different state although it is within
+// the bound and not terminal.
+func (e *Evaluator) deadlock(state []byte) (bool, *Fault) {
+	within, fault := e.Within(state)
+	if !within || fault != nil {
+		return false, fault
+	}
+	if steps, fault := e.Steps(state); steps.Len() > 0 || fault != nil {
+		return false, fault
+	}
+	terminal, fault := e.Terminal(state)
+	return !terminal && fault == nil, fault
+}
+
+// Fault returns the first fault found when checking state and the steps from it, or nil.
+func (e *Evaluator) Fault(state []byte) *Fault {
+	for _, p := range e.properties {
+		if _, fault := e.Values(p, state); fault != nil {
+			return fault
+		}
+	}
+	within, fault := e.Within(state)
+	if !within || fault != nil {
+		return fault
+	}
+	steps, fault := e.Steps(state)
+	if fault != nil {
+		return fault
+	}
+	for i := range steps.Len() {
+		if _, fault := e.AppendReached(state, steps.State(i), e.agenda[OnSteps], nil); fault != nil {
+			return fault
+		}
+	}
+	if steps.Len() == 0 {
+		_, fault = e.Terminal(state)
+	}
+	return fault
+}
+
+// Recheck expands and checks state a second time. It returns a fault if the spec is not
+// deterministic: if the successors differ from those in b, starting at first, or if a
+// property is both true and false.
+func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *Fault {
+	e.again.Truncate(0)
+	if fault := e.Expand(state, e.again); fault != nil {
+		return fault
+	}
+	if by, differ := FirstDifference(b, first, e.again); differ {
+		return &Fault{
+			Kind: Nondeterministic, Where: e.Machine.Instance(state, by).String(), Call: &Call{Label: by},
+			What: "expanding one state twice gave different successors",
+		}
+	}
+	for _, p := range e.properties {
+		once, _ := e.Values(p, state)
+		if twice, _ := e.Values(p, state); once != twice {
+			return &Fault{
+				Kind: Nondeterministic, Where: "property " + e.Machine.Properties[p].Name, Call: &Call{Kind: CallProperty, Property: p},
+				What: "it was true and false of one state",
+			}
+		}
+	}
+	return nil
+}
+
+// RecheckOften calls Recheck up to 16 times, for a spec that is only sometimes not deterministic.
+func (e *Evaluator) RecheckOften(state []byte) (fault *Fault) {
+	e.steps.Truncate(0)
+	if e.Expand(state, e.steps) == nil {
+		for i := 0; i < 16 && fault == nil; i++ {
+			fault = e.Recheck(state, e.steps, 0)
+		}
+	}
+	return fault
+}
+
+// Requested returns the given properties, sorted and without duplicates. If properties is
+// nil, it returns the guarantees of the machine.
+func (m *Machine) Requested(properties []int) []int {
+	asked := slices.Clone(properties)
+	if properties == nil {
+		asked = []int{}
+		for i, p := range m.Properties {
+			if !p.Question {
+				asked = append(asked, i)
+			}
+		}
+	}
+	slices.Sort(asked)
+	return slices.Compact(asked)
+}
+
+// Safety is like Requested, without the temporal properties.
+func (m *Machine) Safety(properties []int) []int {
+	return slices.DeleteFunc(m.Requested(properties), func(p int) bool { return m.Properties[p].Kind.Temporal() })
+}
+
+// Agenda is a list of properties for each Scope.
+type Agenda [OnBehaviours + 1][]int
+
+// Agenda groups the properties by scope.
+func (m *Machine) Agenda(properties []int) (a Agenda) {
+	for _, p := range properties {
+		s := m.Properties[p].Kind.Scope()
+		a[s] = append(a[s], p)
+	}
+	return a
+}
+
+// Remove removes the properties for which decided returns true.
+func (a *Agenda) Remove(decided func(property int) bool) {
+	for s := range a {
+		a[s] = slices.DeleteFunc(a[s], decided)
+	}
+}
+
+// Open reports whether a property is left that must be decided. If the search has already found a
+// violation, that excludes the implicit check for deadlocks: see Property.Default.
+func (a *Agenda) Open(m *Machine, violated bool) bool {
+	for _, properties := range a {
+		if slices.ContainsFunc(properties, func(p int) bool { return !violated || !m.Properties[p].Default }) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,106 @@
+package machine
+
+import (
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// FaultKind is a kind of error in a spec's code.
+type FaultKind string
+
+// The kinds of faults.
+const (
+	Panicked         FaultKind = "panic"
+	SequenceFull     FaultKind = "Seq or Bag is full"
+	Writes           FaultKind = "writes to the state"
+	Nondeterministic FaultKind = "not deterministic"
+	Asymmetric       FaultKind = "members of a symmetric set are not interchangeable"
+	NamesMember      FaultKind = "depends on a certain member of a symmetric set"
+	Overflow         FaultKind = "integer wraps around"
+	// StaysEnabled is a fault of an abstract fairness condition. See Refinement.Fairness.
+	StaysEnabled FaultKind = "mc cannot check this fairness, since its own steps do not disable it"
+
+	// Calls that do not return.
+	Endless FaultKind = "does not return"
+	Exits   FaultKind = "ends its goroutine, like runtime.Goexit and t.FailNow"
+)
+
+// Full is the panic value of a sequence that would exceed its bound.
+type Full struct{ Bound int } // maximum number of elements
+
+func (f Full) Error() string {
+	return fmt.Sprintf("the bound is %d", f.Bound)
+}
+
+// Fault is an error in the spec's own code, found while evaluating it.
+type Fault struct {
+	Kind  FaultKind
+	Where string // "action Grant(client=1)", "property Mutex"
+	What  string // text of the panic, with file:line if known
+	Label Label  // the instance that failed, if InStep
+	// InStep reports whether a guard or effect failed.
+	InStep bool
+	// Call is the call that failed, without a state; nil if unknown.
+	Call *Call
+	// Set is the symmetric set that causes the fault, or "".
+	Set string
+	// Keys names the fields whose keys may have caused the fault instead of the spec: see package symmetry.
+	Keys []string
+}
+
+func (f *Fault) Error() string {
+	if f.What == "" {
+		return fmt.Sprintf("%s: %s", f.Where, f.Kind)
+	}
+	return fmt.Sprintf("%s: %s: %s", f.Where, f.Kind, f.What)
+}
+
+// FaultIn returns a fault in the called function.
+func (m *Machine) FaultIn(c *Call, kind FaultKind, what string) *Fault {
+	return &Fault{Kind: kind, Where: m.Where(c), What: what, Call: c}
+}
+
+// FaultOf turns a recovered panic into a fault. The deferred function must call it
+// directly, while the panicking frames are still on the stack.
+func FaultOf(r any, where string) *Fault {
+	if f, ok := r.(*Fault); ok { // of an abstract machine
+		return &Fault{Kind: f.Kind, Where: where + ": " + f.Where, What: f.What}
+	}
+	what := strings.TrimPrefix(fmt.Sprint(r), "runtime error: ")
+	what = strings.Replace(what, "os.Exit(0) during test", "os.Exit(0)", 1) // cli.Main forbids it too
+	what = strings.ReplaceAll(Escape(what), "\n", `\n`)                     // one line, as errors are
+	f := &Fault{Kind: Panicked, Where: where, What: what}
+	if _, ok := r.(Full); ok {
+		f.Kind = SequenceFull
+	}
+	if at := specFrame(); at != "" {
+		f.What += " at " + at
+	}
+	return f
+}
+
+// The import paths of this package and of package model, whatever the module is named.
+var (
+	ownPath   = reflect.TypeFor[Machine]().PkgPath()
+	modelPath = strings.TrimSuffix(ownPath, "internal/machine") + "model"
+)
+
+// specFrame returns file:line of the innermost frame outside of runtime, os, this
+// package and package model.
+func specFrame() string {
+	const skipped = 4 // Callers, this function, FaultOf and the deferred function
+	var pcs [64]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(skipped, pcs[:])])
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		if !slices.Contains([]string{"runtime", "os", ownPath, modelPath}, packageOf(f.Function)) {
+			return fmt.Sprintf("%s:%d", filepath.Base(f.File), f.Line)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,219 @@
+package machine
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"unsafe"
+)
+
+// StateField describes a visible field of a state. Structs and arrays are split into their parts,
+// unless they have a String method.
+//
+// The tag index:"param" on an array names a parameter. Its values become the names of the elements
+// with the same number. Elements without a value are hidden. The tag show:"-" hides a field. The tag
+// lane:"server" puts steps that change the field on that lane of a sequence chart; on a channel,
+// it is lane:"client>server".
+type StateField struct {
+	Name   string  // such as Jobs[3].Done
+	Origin string  // the struct type and field that declare it, such as State.Locked
+	Offset uintptr // in the state, in bytes
+	Type   reflect.Type
+	Owner  Arg    // the parameter and value of the outermost index tag, if any
+	Lane   string // the innermost lane tag
+}
+
+// Value returns the value of the field in a state that is aligned to 8 bytes.
+func (f *StateField) Value(state []byte) reflect.Value {
+	return reflect.NewAt(f.Type, unsafe.Pointer(&state[f.Offset])).Elem()
+}
+
+// Collection returns which kind of collection the field is.
+func (f *StateField) Collection() Collection { return CollectionOf(f.Type) }
+
+// Elements returns the elements of the field in an aligned state, or nil if it is no collection.
+func (f *StateField) Elements(state []byte) []any { return Elements(f.Value(state)) }
+
+// FieldAt returns the offset and size of the i-th field in bytes.
+func (m *Machine) FieldAt(i int) (offset, bytes int) {
+	f := &m.Fields[i]
+	return int(f.Offset), int(f.Type.Size())
+}
+
+// FieldBytes returns the bytes of the i-th field of a state, without copying them.
+func (m *Machine) FieldBytes(i int, state []byte) []byte {
+	offset, bytes := m.FieldAt(i)
+	return state[offset : offset+bytes]
+}
+
+// FieldDiffers reports whether the i-th field has different values in two states.
+func (m *Machine) FieldDiffers(i int, s, t []byte) bool {
+	return string(m.FieldBytes(i, s)) != string(m.FieldBytes(i, t))
+}
+
+// FieldText returns the value of the i-th field of a state as text. The state must be aligned to 8 bytes.
+func (m *Machine) FieldText(i int, state []byte) string { return TextOf(m.Fields[i].Value(state)) }
+
+// FieldLists reports whether the i-th field is a Seq, and text is how package fmt prints a slice of its elements.
+func (m *Machine) FieldLists(i int, state []byte, text string) bool {
+	f := &m.Fields[i]
+	return f.Collection() == Seq && fmt.Sprint(f.Elements(state)) == text
+}
+
+// SameChange reports whether the i-th field is a Bag that loses and gains the same elements from s to t as
+// from u to v.
+func (m *Machine) SameChange(i int, s, t, u, v []byte) bool {
+	f := &m.Fields[i]
+	if f.Collection() != Bag {
+		return false
+	}
+	sum := func(a, b []byte) map[any]int {
+		counts := map[any]int{}
+		for _, e := range append(f.Elements(a), f.Elements(b)...) {
+			counts[e]++
+		}
+		return counts
+	}
+	return maps.Equal(sum(t, u), sum(v, s)) // t - s = v - u, without negative counts
+}
+
+// Concrete returns m without abstract states. Use it for states in which a
+// function of the spec did not return, since computing them may not return either.
+func (m *Machine) Concrete() *Machine {
+	n := *m
+	n.Properties = slices.Clone(m.Properties)
+	for i := range n.Properties {
+		n.Properties[i].Refines = nil
+	}
+	return &n
+}
+
+// FieldNames returns the names of the fields.
+func (m *Machine) FieldNames() []string {
+	names := make([]string, len(m.Fields))
+	for i, f := range m.Fields {
+		names[i] = f.Name
+	}
+	return names
+}
+
+// FieldOrigins maps the name of each field to the struct type and field that declare it, such as
+// State.Locked.
+func (m *Machine) FieldOrigins() map[string]string {
+	origins := make(map[string]string, len(m.Fields))
+	for _, f := range m.Fields {
+		origins[f.Name] = f.Origin
+	}
+	return origins
+}
+
+// JoinElement returns the name of a field in an element of an array, such as Jobs[3].Done.
+func JoinElement(array, element, rest string) string { return array + "[" + element + "]" + rest }
+
+// SplitElement is the inverse of JoinElement. It returns false if name contains no element.
+func SplitElement(name string) (array, element, rest string, ok bool) {
+	array, rest, ok = strings.Cut(name, "[")
+	element, rest, closed := strings.Cut(rest, "]")
+	return array, element, rest, ok && closed
+}
+
+// addFields adds a part of the state to m.Fields, or else its own parts. The index is the value of
+// its index tag. It returns an error for each index tag that names no parameter.
+func (m *Machine) addFields(f StateField, index string) error {
+	isState := f.Name == ""
+	switch {
+	case !isState && f.Type.Implements(stringer):
+	case f.Type.Kind() == reflect.Array:
+		return m.addArrayFields(f, index)
+	case f.Type.Kind() == reflect.Struct:
+		return m.addStructFields(f)
+	}
+	m.Fields = append(m.Fields, f)
+	return nil
+}
+
+// addArrayFields calls addFields for each element of an array that has a name.
+func (m *Machine) addArrayFields(array StateField, index string) error {
+	names := make([]string, array.Type.Len())
+	if index == "" {
+		for i := range names {
+			names[i] = strconv.Itoa(i)
+		}
+	} else if !m.nameElements(index, names) {
+		return fmt.Errorf("state field %s: index:%q must name the parameter of an action whose values are the indices; parameters: %s",
+			array.Name, index, cmp.Or(strings.Join(m.parameters(), ", "), "none"))
+	}
+	var errs []error
+	for i, name := range names {
+		if name == "" {
+			continue
+		}
+		element := array
+		element.Name = JoinElement(array.Name, name, "")
+		element.Type = array.Type.Elem()
+		element.Offset += uintptr(i) * element.Type.Size()
+		if index != "" && array.Owner.Name == "" {
+			element.Owner = Arg{index, name}
+		}
+		errs = append(errs, m.addFields(element, ""))
+	}
+	return errors.Join(errs...)
+}
+
+// addStructFields calls addFields for each visible field of a struct.
+func (m *Machine) addStructFields(outer StateField) error {
+	var errs []error
+	for f := range outer.Type.Fields() {
+		if f.Name == "_" || f.Tag.Get("show") == "-" {
+			continue
+		}
+		inner := StateField{
+			Name: f.Name, Origin: outer.Type.Name() + "." + f.Name, Offset: outer.Offset + f.Offset, Type: f.Type,
+			Owner: outer.Owner, Lane: cmp.Or(f.Tag.Get("lane"), outer.Lane),
+		}
+		if f.Anonymous {
+			inner.Name = outer.Name
+		} else if outer.Name != "" {
+			inner.Name = outer.Name + "." + f.Name
+		}
+		errs = append(errs, m.addFields(inner, f.Tag.Get("index")))
+	}
+	return errors.Join(errs...)
+}
+
+// parameters returns the names of the parameters of all actions.
+func (m *Machine) parameters() (names []string) {
+	for _, a := range m.Actions {
+		for i, p := range a.Params {
+			if !a.IsElement(i) && !slices.Contains(names, p.Name) {
+				names = append(names, p.Name)
+			}
+		}
+	}
+	return names
+}
+
+// nameElements names the elements of an array by the values of the parameter with the
+// given name. Actions may have different values for it. It returns false if no action
+// has the parameter.
+func (m *Machine) nameElements(parameter string, names []string) (found bool) {
+	for _, a := range m.Actions {
+		for i, p := range a.Params {
+			if p.Name != parameter || a.IsElement(i) {
+				continue
+			}
+			found = true
+			for i, v := range p.Values {
+				if at := p.Elements[i]; at < uint64(len(names)) && names[at] == "" {
+					names[at] = v
+				}
+			}
+		}
+	}
+	return found
+}

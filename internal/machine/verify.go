@@ -1,0 +1,178 @@
+package machine
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"mc/internal/temporal"
+)
+
+// Verify returns nil if the behaviour reaches the goal: in its last state, its last
+// step, or, if the property is temporal, its loop. Without a loop, a temporal property must be violated
+// whatever follows. The error describes what is missing.
+//
+// Verify uses only the behaviour, so it can verify the result of a search.
+func (m *Machine) Verify(b *Behaviour, goal Goal) error {
+	if err := m.Replay(b); err != nil {
+		return err
+	}
+	return m.NewEvaluator(nil).VerifyPrefix(b, b.Steps(), goal)
+}
+
+// StepsToGoal returns the number of steps after which the behaviour first reaches the
+// goal, or the error of Verify. If there is a loop, a temporal property needs the whole lasso.
+func (m *Machine) StepsToGoal(b *Behaviour, goal Goal) (steps int, err error) {
+	if err := m.Replay(b); err != nil {
+		return b.Steps(), err
+	}
+	e := m.NewEvaluator(nil)
+	if goal.SpecFault || b.Loop < 0 || !m.Properties[goal.Property].Kind.Temporal() {
+		for n := range b.Labels {
+			if e.VerifyPrefix(b, n, goal) == nil {
+				return n, nil
+			}
+		}
+	}
+	return b.Steps(), e.VerifyPrefix(b, b.Steps(), goal)
+}
+
+// VerifyPrefix is [Machine.Verify] for the first n steps of a behaviour that has been replayed.
+func (e *Evaluator) VerifyPrefix(b *Behaviour, n int, goal Goal) error {
+	var from []byte
+	if n > 0 {
+		from = b.States[n-1]
+	}
+	if goal.SpecFault {
+		if e.Fault(b.States[n]) == nil {
+			return errors.New("the spec does not fail in the last state")
+		}
+		return nil
+	}
+	p := &e.Machine.Properties[goal.Property]
+	if p.Kind.Temporal() {
+		if b.Loop >= 0 {
+			return e.verifyLasso(b, goal.Property)
+		}
+		return e.verifyRefuted(&Behaviour{States: b.States[:n+1], Labels: b.Labels[:n], Loop: -1}, goal.Property)
+	}
+	reached, fault := e.Reaches(goal, from, b.States[n])
+	switch {
+	case fault != nil:
+		return fault
+	case reached:
+		return nil
+	case p.Kind.Scope() == OnSteps && (n == 0 || bytes.Equal(from, b.States[n])):
+		return errors.New("the last state has no step leading to it")
+	case p.Kind == Witness:
+		return fmt.Errorf("%s is not reached in the last state", p.Name)
+	}
+	return fmt.Errorf("%s holds in the last state", p.Name)
+}
+
+// verifyRefuted returns nil if a finite behaviour violates a temporal property, whatever follows it.
+func (e *Evaluator) verifyRefuted(b *Behaviour, property int) error {
+	prefix, fault := e.Lasso(b, property)
+	if fault != nil {
+		return fault
+	}
+	if e.Machine.Properties[property].Monitor.Refuted(prefix.States) < 0 {
+		return errors.New("it has no loop")
+	}
+	return nil
+}
+
+// verifyLasso returns nil if the behaviour is a closed, fair lasso that violates the
+// temporal property.
+func (e *Evaluator) verifyLasso(b *Behaviour, property int) error {
+	if !bytes.Equal(b.States[b.Steps()], b.States[b.Loop]) {
+		return errors.New("the loop does not close")
+	}
+	loop, fault := e.Loop(b)
+	if fault != nil {
+		return fault
+	}
+	for _, c := range e.Machine.ConditionsOn(loop) {
+		if !c.satisfiedBy(loop) {
+			return fmt.Errorf("the loop is not fair: %s", c.Name)
+		}
+	}
+	lasso, fault := e.Lasso(b, property)
+	if fault != nil {
+		return fault
+	}
+	if p := &e.Machine.Properties[property]; p.Monitor.Violation(lasso) < 0 {
+		return fmt.Errorf("the lasso satisfies %s", p.Name)
+	}
+	return nil
+}
+
+// satisfiedBy reports whether repeating a loop forever is fair to the condition.
+func (c *Condition) satisfiedBy(loop []LoopState) bool {
+	enabled := 0
+	for _, s := range loop {
+		if c.Counts(s.Taken) {
+			return true
+		}
+		if c.Counts(s.Enabled) {
+			enabled++
+		}
+	}
+	// The steps of the condition are never taken. Weak fairness allows that if they are disabled
+	// again and again, and strong fairness only if they stay disabled.
+	if c.Strength == Weak {
+		return enabled < len(loop)
+	}
+	return enabled == 0
+}
+
+// LoopState lists the enabled and taken instances in a state of a loop.
+type LoopState struct {
+	Enabled []Move // instances that lead to a different state
+	Taken   []Move // enabled instances that lead to the next state
+}
+
+// ConditionsOn returns the fairness conditions that a loop must satisfy.
+func (m *Machine) ConditionsOn(loop []LoopState) []Condition {
+	var moves []Move
+	for _, s := range loop {
+		moves = append(moves, s.Enabled...)
+	}
+	return m.Conditions(moves...)
+}
+
+// Loop returns the states that the lasso visits forever. If it stays in one state, no
+// instance is taken there.
+func (e *Evaluator) Loop(b *Behaviour) (loop []LoopState, _ *Fault) {
+	for i := b.Loop; i < max(b.Loop+1, b.Steps()); i++ {
+		steps, fault := e.Steps(b.States[i])
+		if fault != nil {
+			return nil, fault
+		}
+		s := LoopState{Enabled: e.Machine.Moves(b.States[i], steps.Labels)}
+		for n := range steps.Labels {
+			if i < b.Steps() && bytes.Equal(steps.State(n), b.States[i+1]) {
+				s.Taken = append(s.Taken, s.Enabled[n])
+			}
+		}
+		loop = append(loop, s)
+	}
+	return loop, nil
+}
+
+// Lasso returns the values of the temporal property's predicates along a behaviour. If it has no loop, it
+// stays in its last state.
+func (e *Evaluator) Lasso(b *Behaviour, property int) (l temporal.Lasso, _ *Fault) {
+	l.Loop = b.Loop
+	if b.Loop < 0 {
+		l.Loop = b.Steps()
+	}
+	for _, state := range b.States[:max(l.Loop+1, b.Steps())] {
+		v, fault := e.Values(property, state)
+		if fault != nil {
+			return l, fault
+		}
+		l.States = append(l.States, v)
+	}
+	return l, nil
+}

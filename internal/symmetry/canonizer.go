@@ -1,0 +1,275 @@
+// Package symmetry reduces a state space by symmetric sets, whose members are interchangeable. A
+// search stores only one representative of each orbit, which a [Canonizer] finds. The reduction is
+// sound only if the spec treats all members alike, so the canonizer also tests that: see
+// [Canonizer.Verify].
+//
+// The method is that of Ip and Dill, "Better verification through symmetry", 1996. Their scalarsets
+// are types; here the spec has a function that renames the members, and sort keys are derived from it.
+package symmetry
+
+import (
+	"slices"
+	"unsafe"
+
+	"mc/internal/machine"
+)
+
+// Canonizer finds the representative of a state. Among the renamings of the state in
+// which the members are sorted by key, it is the smallest one, compared word by word.
+// Two states are renamings of each other if and only if they have the same
+// representative.
+//
+// The keys are those of sortKeys. There are n! orders of n members with the same key. But if
+// exchanging two members does not change the state, their order does not matter. With k
+// groups of such equivalent members, n!/(n1!·…·nk!) orders are left.
+//
+// Representatives are not cached: finding one takes less time than a lookup in a cache.
+type Canonizer struct {
+	w        *machine.Worker
+	m        *machine.Machine
+	sets     []machine.Symmetry
+	renamers []func(s unsafe.Pointer, to *[machine.MaxMembers]uint8) // by set: the spec's function
+	best     []uint64                                                // the smallest renaming so far
+	work     []uint64                                                // the renaming that is being tried
+	keys     [][machine.MaxMembers]uint64                            // by set and place, ascending
+	runs     []run                                                   // members with the same key whose order matters
+	alike    [][machine.MaxMembers]uint8                             // by set and place: the group of equivalent members
+	to       [][machine.MaxMembers]uint8                             // by set: the renaming to apply
+	tried    int                                                     // orders tried for the current state
+	stop     func(tried int) bool                                    // called after every triesPerStop orders, if not nil
+
+	derived *sortKeys // nil before the first state
+	current int       // the set whose function was called last
+}
+
+// run is a range of members in one set: from to to-1.
+type run struct{ set, from, to int }
+
+const triesPerStop = 1 << 12 // takes about a millisecond
+
+// NewCanonizer returns a canonizer for the goroutine that uses w. If the machine has no symmetric
+// sets, each state is its own representative.
+func NewCanonizer(w *machine.Worker) *Canonizer {
+	m := w.Machine
+	words, sets := m.StateBytes/8, len(m.Symmetry)
+	c := &Canonizer{
+		w: w, m: m, sets: m.Symmetry, best: make([]uint64, words), work: make([]uint64, words),
+		keys: make([][machine.MaxMembers]uint64, sets), alike: make([][machine.MaxMembers]uint8, sets), to: make([][machine.MaxMembers]uint8, sets),
+	}
+	for _, y := range m.Symmetry {
+		c.renamers = append(c.renamers, y.Renamer())
+	}
+	return c
+}
+
+// identity is the renaming that changes nothing.
+var identity = func() (to [machine.MaxMembers]uint8) {
+	for i := range to {
+		to[i] = uint8(i)
+	}
+	return to
+}()
+
+// rename renames the members of a set by c.to.
+func (c *Canonizer) rename(set int, words []uint64) {
+	c.current = set
+	c.renamers[set](machine.Pointer(words), &c.to[set])
+	c.m.ClearPadding(words)
+}
+
+// exchange renames the members i and j of a set to each other.
+func (c *Canonizer) exchange(set, i, j int, words []uint64) {
+	to := &c.to[set]
+	*to = identity
+	to[i], to[j] = to[j], to[i]
+	c.rename(set, words)
+}
+
+// canonize replaces a state by its representative. If it is stopped, it returns false
+// and leaves an arbitrary renaming.
+func (c *Canonizer) canonize(words []uint64) bool {
+	if c.derived == nil {
+		c.derived = newSortKeys(c)
+	}
+	c.derived.compute(words, c.keys)
+	for set := range c.sets {
+		c.sort(set, words)
+	}
+	c.findRuns(words)
+	if len(c.runs) == 0 {
+		return true // all sorted renamings are this same state
+	}
+	copy(c.best, words)
+	copy(c.work, words)
+	c.tried = 0
+	done := c.try(0)
+	copy(words, c.best)
+	return done
+}
+
+// sort sorts the members of a set by key.
+func (c *Canonizer) sort(set int, words []uint64) {
+	keys := c.keys[set]
+	order := identity // order[i] is the member that moves to place i
+	for i := 1; i < c.sets[set].Members; i++ {
+		for j := i; j > 0 && keys[order[j]] < keys[order[j-1]]; j-- {
+			order[j], order[j-1] = order[j-1], order[j]
+		}
+	}
+	if order == identity {
+		return
+	}
+	for place, member := range order {
+		c.to[set][member] = uint8(place)
+		c.keys[set][place] = keys[member]
+	}
+	c.rename(set, words)
+}
+
+// findRuns finds the runs of members with equal keys whose order matters.
+func (c *Canonizer) findRuns(words []uint64) {
+	c.runs = c.runs[:0]
+	for set := range c.sets {
+		n, keys := c.sets[set].Members, &c.keys[set]
+		for from := 0; from < n; {
+			to := from + 1
+			for to < n && keys[to] == keys[from] {
+				to++
+			}
+			if c.group(set, from, to, words) > 1 {
+				c.runs = append(c.runs, run{set, from, to})
+			}
+			from = to
+		}
+	}
+}
+
+// group assigns each member of a run to a group of equivalent members, and
+// returns the number of groups. Equivalence is transitive: exchanging a and c equals exchanging a
+// and b, then b and c, then a and b.
+func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
+	var first [machine.MaxMembers]int // the first member of each group
+	alike := &c.alike[set]
+	for i := from; i < to; i++ {
+		g := 0
+		for ; g < groups; g++ {
+			copy(c.work, words)
+			c.exchange(set, first[g], i, c.work)
+			if slices.Equal(c.work, words) {
+				break
+			}
+		}
+		if g == groups {
+			first[g] = i
+			groups++
+		}
+		alike[i] = uint8(g)
+	}
+	return groups
+}
+
+// try tries all orders of the runs from index on. It returns false if it was stopped.
+func (c *Canonizer) try(index int) bool {
+	if index < len(c.runs) {
+		return c.permute(index, c.runs[index].from)
+	}
+	if slices.Compare(c.work, c.best) < 0 {
+		copy(c.best, c.work)
+	}
+	c.tried++
+	if c.tried%triesPerStop != 0 {
+		return true
+	}
+	c.w.ReportProgress() // no single call of the spec's code takes long
+	return c.stop == nil || !c.stop(c.tried)
+}
+
+// permute tries each member of a run from the position from on at that position, and continues with the
+// next one. It restores the order afterwards, unless it is stopped and returns false.
+func (c *Canonizer) permute(index, from int) bool {
+	r := c.runs[index]
+	if from >= r.to-1 {
+		return c.try(index + 1)
+	}
+	alike := &c.alike[r.set]
+	triedGroups := 0 // a bit for each
+	for i := from; i < r.to; i++ {
+		if triedGroups>>alike[i]&1 != 0 {
+			// An equivalent member has been at this position. Exchanging the two does not change
+			// the state, so this one would give the same renamings.
+			continue
+		}
+		triedGroups |= 1 << alike[i]
+		if i > from {
+			c.exchange(r.set, from, i, c.work)
+			alike[from], alike[i] = alike[i], alike[from]
+		}
+		if !c.permute(index, from+1) {
+			return false
+		}
+		if i > from {
+			c.exchange(r.set, from, i, c.work)
+			alike[from], alike[i] = alike[i], alike[from]
+		}
+	}
+	return true
+}
+
+// Stopped is returned by a [Canonizer] that was stopped. It is not a fault of the spec.
+var Stopped = &machine.Fault{Kind: "stopped", Where: machine.WhereRename}
+
+// protect calls f, which renames the members of a state. If the spec panics, the fault names the symmetric set.
+func (c *Canonizer) protect(state []byte, f func()) *machine.Fault {
+	fault := c.w.Protect(machine.CallRename, 0, state, f)
+	if fault != nil {
+		fault.Set = c.sets[c.current].Name
+	}
+	return fault
+}
+
+// Canonize replaces state by the representative of its orbit. All renamings of a state have the same
+// representative. Canonize returns [Stopped] if the function passed to [Canonizer.StopWhen] stops it.
+func (c *Canonizer) Canonize(state []byte) *machine.Fault {
+	if len(c.sets) == 0 {
+		return nil
+	}
+	done := false
+	fault := c.protect(state, func() { done = c.canonize(machine.Words(state)) })
+	if fault == nil && !done {
+		return Stopped
+	}
+	return fault
+}
+
+// StopWhen makes Canonize call stop regularly with the number of orders tried. Canonize
+// ends when stop returns true.
+func (c *Canonizer) StopWhen(stop func(tried int) bool) { c.stop = stop }
+
+// Rename replaces state by the renaming with the given number, modulo [Renamings]. Number 0 is the identity.
+func (c *Canonizer) Rename(state []byte, number uint64) *machine.Fault {
+	return c.protect(state, func() {
+		for set := range c.sets {
+			// This is the shuffle of Fisher and Yates, with the digits of number as its choices.
+			to := &c.to[set]
+			*to = identity
+			for i := c.sets[set].Members - 1; i > 0; i-- {
+				j := i - int(number%uint64(i+1))
+				number /= uint64(i + 1)
+				to[i], to[j] = to[j], to[i]
+			}
+			if *to != identity {
+				c.rename(set, machine.Words(state))
+			}
+		}
+	})
+}
+
+// rotate renames each of the first n members of a set to the next one, and the last of them to the first.
+func (c *Canonizer) rotate(state []byte, set, n int) *machine.Fault {
+	to := &c.to[set]
+	*to = identity
+	for i := range n {
+		to[i] = uint8((i + 1) % n)
+	}
+	return c.protect(state, func() { c.rename(set, machine.Words(state)) })
+}

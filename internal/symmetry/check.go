@@ -1,0 +1,328 @@
+package symmetry
+
+import (
+	"cmp"
+	"hash/maphash"
+	"maps"
+	"math"
+	"math/bits"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+)
+
+// Renamings returns the number of renamings of a state, including the identity. The
+// result is at most math.MaxUint64.
+func Renamings(m *machine.Machine) uint64 { return renamingsOf(m.Symmetry...) }
+
+// renamingsOf returns the product of the factorials of the sizes of the sets, or math.MaxUint64 if that is less.
+func renamingsOf(sets ...machine.Symmetry) uint64 {
+	n := uint64(1)
+	for _, y := range sets {
+		for i := 2; i <= y.Members; i++ {
+			hi, lo := bits.Mul64(n, uint64(i))
+			if hi > 0 {
+				return math.MaxUint64
+			}
+			n = lo
+		}
+	}
+	return n
+}
+
+// Check compares a state with all its renamings, or with most random ones if
+// there are more. It returns a fault if a renaming has a different representative or
+// different successors, or if Within, a property or Terminal has a different value.
+// Terminal is only compared if a property uses it. Fault.Set is the symmetric set whose
+// members are treated differently.
+func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.Rand) *machine.Fault {
+	if len(c.sets) == 0 {
+		return nil
+	}
+	x := comparison{Canonizer: c, properties: properties, state: state}
+	if fault := x.expand(); fault != nil {
+		return fault
+	}
+	if all := Renamings(c.m); all-1 <= most {
+		for by := uint64(1); by < all; by++ {
+			if fault := x.compare(x.numbered(by)); fault != nil {
+				return x.blame(by, fault)
+			}
+		}
+		return nil
+	}
+	for range most {
+		by := r.Uint64()
+		if fault := x.compare(x.numbered(by)); fault != nil {
+			return x.blame(by, fault)
+		}
+	}
+	return nil
+}
+
+// Verify compares all states in the orbit of a state with each other, as Check does. It stops after
+// about most states, and returns the number of those that it has visited. Like Canonize, it can return Stopped.
+//
+// An orbit is often much smaller than the group of all renamings. It is enumerated with two generators for each
+// set: the exchange of the first two members, and the rotation of all. Each state of the orbit is compared with its
+// images under them. Comparing only the representative would prove nothing about the other states.
+func (c *Canonizer) Verify(state []byte, properties []int, most uint64) (states uint64, _ *machine.Fault) {
+	if len(c.sets) == 0 {
+		return 0, nil
+	}
+	// Finding a representative can take as long as enumerating the orbit. Different representatives in one
+	// orbit only make the search larger, so a part of the orbit is enough to notice them.
+	const canonized = 24
+	x := comparison{Canonizer: c, properties: properties}
+	orbit := c.m.NewTree(state)
+	for at := 0; at < orbit.Len() && uint64(at) <= most; at++ {
+		if c.stop != nil && c.stop(0) {
+			return uint64(at), Stopped
+		}
+		x.state, x.anyRepresentative = orbit.State(at), at >= canonized
+		if fault := x.expand(); fault != nil {
+			return uint64(at + 1), fault
+		}
+		for set, y := range c.sets {
+			for _, length := range slices.Compact([]int{min(2, y.Members), y.Members}) {
+				fault := x.compare(func(state []byte) *machine.Fault { return c.rotate(state, set, length) })
+				if fault != nil {
+					if fault != Stopped { // which all canonizers share
+						fault.Set = y.Name
+					}
+					return uint64(at + 1), fault
+				}
+				orbit.Add(x.states.State(1), 0, at)
+			}
+		}
+	}
+	return uint64(orbit.Len()), nil
+}
+
+// numbered returns the renaming with the given number: see [Canonizer.Rename].
+func (x *comparison) numbered(by uint64) func(state []byte) *machine.Fault {
+	return func(state []byte) *machine.Fault { return x.Rename(state, by) }
+}
+
+// blame finds the symmetric set that causes a fault in the renaming with the given number. It applies
+// the renaming to one set after the other, until that causes a fault too, and returns that one.
+func (x *comparison) blame(by uint64, fault *machine.Fault) *machine.Fault {
+	if fault == Stopped {
+		return fault
+	}
+	state := slices.Clone(x.state)
+	unit := uint64(1) // renames no member of the sets before
+	for _, y := range x.m.Symmetry {
+		all := renamingsOf(y)
+		one := comparison{Canonizer: x.Canonizer, properties: x.properties, state: state}
+		found := one.expand()
+		if found == nil {
+			found = one.compare(x.numbered(by % all * unit))
+		}
+		fault.Set = y.Name
+		if found != nil && found != Stopped {
+			found.Set = y.Name
+			return found
+		}
+		by, unit = by/all, unit*all
+		state = slices.Clone(one.states.State(1))
+	}
+	return fault
+}
+
+// comparison compares one state with its renamings.
+type comparison struct {
+	*Canonizer
+	properties []int
+	state      []byte
+	within     bool
+	steps      *machine.Batch // from state
+	seed       maphash.Seed
+
+	anyRepresentative bool // whether to skip the comparison of representatives
+
+	states  *machine.Batch // the representative of state, a renaming, and its representative
+	renamed *machine.Batch // steps, with their states renamed
+	others  *machine.Batch // steps from the renaming
+}
+
+// expand sets within, steps and the representative for x.state.
+func (x *comparison) expand() (fault *machine.Fault) {
+	if x.steps == nil {
+		x.steps, x.states, x.renamed, x.others = x.m.NewBatch(16), x.m.NewBatch(3), x.m.NewBatch(16), x.m.NewBatch(16)
+		x.seed = maphash.MakeSeed()
+	}
+	x.steps.Truncate(0)
+	x.states.Truncate(0)
+	for range 3 {
+		x.states.Append(x.state)
+	}
+	x.within, fault = x.w.Within(x.state)
+	if fault == nil && x.within {
+		fault = x.w.Expand(x.state, x.steps)
+	}
+	if fault != nil || x.anyRepresentative {
+		return fault
+	}
+	return x.Canonize(x.states.State(0))
+}
+
+// compare compares the state with one of its renamings.
+func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.Fault {
+	other := x.states.State(1)
+	copy(other, x.state)
+	if fault := rename(other); fault != nil {
+		return fault
+	}
+	if fault := x.compareRepresentatives(other); fault != nil {
+		return fault
+	}
+	within, fault := x.w.Within(other)
+	if fault != nil {
+		return fault
+	}
+	if within && x.within {
+		if fault := x.compareSteps(other, rename); fault != nil {
+			return fault
+		}
+	}
+	if within != x.within {
+		return x.namesMember(&machine.Call{Kind: machine.CallWithin})
+	}
+	for _, p := range x.properties {
+		if x.m.Properties[p].Kind.Scope() == machine.OnEnds {
+			ends1, f1 := x.w.Terminal(x.state)
+			if ends2, f2 := x.w.Terminal(other); ends1 != ends2 || (f1 == nil) != (f2 == nil) {
+				return x.namesMember(&machine.Call{Kind: machine.CallTerminal})
+			}
+		}
+		v1, f1 := x.w.Values(p, x.state)
+		if v2, f2 := x.w.Values(p, other); v1 != v2 || (f1 == nil) != (f2 == nil) {
+			return x.namesMember(&machine.Call{Kind: machine.CallProperty, Property: p})
+		}
+	}
+	return nil
+}
+
+// compareRepresentatives compares the representative of the state with that of its renaming.
+func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
+	if x.anyRepresentative {
+		return nil
+	}
+	representative := x.states.State(2)
+	copy(representative, other)
+	if fault := x.Canonize(representative); fault != nil {
+		return fault
+	}
+	if string(representative) == string(x.states.State(0)) {
+		return nil
+	}
+	return &machine.Fault{
+		Kind: machine.Asymmetric, Where: machine.WhereRename,
+		What: "a state and its renaming have different representatives: " +
+			"the renaming function does not compose, or renames an integer that has no identifier type of its own",
+		Keys: x.derived.misleading(machine.Words(x.state), machine.Words(other)),
+	}
+}
+
+// compareSteps compares the steps from the state with those from its renaming.
+func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machine.Fault) *machine.Fault {
+	x.others.Truncate(0)
+	if fault := x.w.Expand(other, x.others); fault != nil {
+		what := "it fails only in a renaming of the state: " + fault.What
+		return &machine.Fault{Kind: machine.Asymmetric, Where: fault.Where, Call: fault.Call, What: what}
+	}
+	x.renamed.Truncate(0)
+	for i, l := range x.steps.Labels {
+		t := x.renamed.Next(x.steps.State(i), l)
+		if fault := rename(t); fault != nil {
+			return fault
+		}
+		for _, p := range x.properties {
+			if x.m.Properties[p].Kind.Scope() != machine.OnSteps {
+				continue
+			}
+			at1, f1 := x.w.CheckStep(x.state, x.steps.State(i), []int{p})
+			if at2, f2 := x.w.CheckStep(other, t, []int{p}); at1 != at2 || (f1 == nil) != (f2 == nil) {
+				return x.namesMember(&machine.Call{Kind: machine.CallProperty, Property: p})
+			}
+		}
+	}
+	if x.sum(x.renamed) == x.sum(x.others) {
+		return nil
+	}
+	// Labels differ in a renaming, so steps are compared by action and successor. The sums also differ
+	// if only the number of equal steps does, which is harmless.
+	for action := range x.m.Actions {
+		if !x.sameSuccessors(action, "") {
+			a := &x.m.Actions[action]
+			return &machine.Fault{Kind: machine.Asymmetric, Where: "action " + a.Name, Call: &machine.Call{Label: a.First}, What: x.diagnose(action)}
+		}
+	}
+	return nil
+}
+
+// sameSuccessors reports whether the renamed successors of the state by an action are the successors of
+// the renaming. It ignores the fields of one variable, if that is not "".
+func (x *comparison) sameSuccessors(action int, ignored string) bool {
+	successors := func(b *machine.Batch) map[string]bool {
+		set := map[string]bool{}
+		for i, l := range b.Labels {
+			if x.m.ActionOf(l) != action {
+				continue
+			}
+			state := slices.Clone(b.State(i))
+			for j := range x.m.Fields {
+				if ignored != "" && x.variableOf(j) == ignored {
+					clear(x.m.FieldBytes(j, state))
+				}
+			}
+			set[string(state)] = true
+		}
+		return set
+	}
+	return maps.Equal(successors(x.renamed), successors(x.others))
+}
+
+// variableOf returns the name of the array that a field belongs to, or else its own name.
+func (x *comparison) variableOf(field int) string {
+	array, _, _, _ := machine.SplitElement(x.m.Fields[field].Name)
+	return array
+}
+
+// diagnose returns the likely reasons why the successors by an action differ in the renaming.
+func (x *comparison) diagnose(action int) string {
+	var suspects []string // variables apart from which the successors are the same
+	renamed := map[string]bool{}
+	for j := range x.m.Fields {
+		variable := x.variableOf(j)
+		if !slices.Contains(suspects, variable) && x.sameSuccessors(action, variable) {
+			suspects = append(suspects, variable)
+		}
+		for i := range x.steps.Labels {
+			if x.m.FieldDiffers(j, x.steps.State(i), x.renamed.State(i)) {
+				renamed[variable] = true
+			}
+		}
+	}
+	forgotten := slices.DeleteFunc(slices.Clone(suspects), func(variable string) bool { return renamed[variable] })
+	if len(forgotten) == 0 && len(suspects) > 0 {
+		return "it treats members differently, or " + strings.Join(suspects, " or ") + " is also renamed where 0 means none"
+	}
+	return cmp.Or(strings.Join(forgotten, " or "), "a field") + " is not renamed, or it treats members differently"
+}
+
+// sum returns a hash of the steps in a batch that does not depend on their order.
+func (x *comparison) sum(b *machine.Batch) (sum uint64) {
+	for i, l := range b.Labels {
+		sum += maphash.Bytes(x.seed, b.State(i)) * uint64(2*x.m.ActionOf(l)+1)
+	}
+	return sum
+}
+
+// namesMember returns the fault of a function whose value changes if the members are renamed.
+func (x *comparison) namesMember(call *machine.Call) *machine.Fault {
+	return x.m.FaultIn(call, machine.NamesMember, "it has different values in a state and its renaming")
+}

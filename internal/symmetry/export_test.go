@@ -1,0 +1,3 @@
+package symmetry
+
+const TriesPerStop = triesPerStop
