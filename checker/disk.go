@@ -34,7 +34,9 @@ func OpenDiskSearch(m *machine.Machine, o Options) (*DiskSearch, error) {
 }
 
 // Position returns the number of complete levels and the number of partitions.
-func (s *DiskSearch) Position() (depth, partitions int) { return s.search.Depth(), s.search.Parts() }
+func (s *DiskSearch) Position() (depth, partitions int) {
+	return s.search.Depth(), s.search.Partitions()
+}
 
 // Done reports whether the search needs no further level: it has expanded all states, decided all properties,
 // found an error in the spec, or reached a limit.
@@ -47,18 +49,13 @@ func (s *DiskSearch) Done() bool {
 // an error if ctx ends, or if a file is damaged or cannot be written. The error is a [*Fault] if a call of the spec's
 // code does not return.
 func (s *DiskSearch) Step(ctx context.Context, partition int) error {
-	w := s.search.NewWorker()
-	defer w.Close()
-	return w.Step(ctx, partition)
+	return s.search.Step(ctx, partition)
 }
 
 // CompleteLevel adds the level whose steps have all succeeded, and waits until it is safely on disk. It returns an
 // error if a step is missing, or if a file is damaged or cannot be written.
 func (s *DiskSearch) CompleteLevel() error {
-	if err := s.search.Join(); err != nil {
-		return err
-	}
-	return s.search.Save()
+	return s.search.CompleteLevel()
 }
 
 // Reload moves s to the last level that any process has completed, and reports it to Options.Progress. The errors

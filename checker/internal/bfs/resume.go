@@ -27,7 +27,7 @@ type note struct {
 // level.
 func (s *search) restore() bool {
 	var err error
-	if s.checkpoint, err = checkpoint.Open(s.o.Checkpoint, checkpoint.Describe(s.m, s.o.Properties, s.o.Symmetry)); err != nil {
+	if s.checkpoint, err = checkpoint.Open(s.o.Checkpoint, checkpoint.Identify(s.m, s.o.Properties, s.o.Symmetry)); err != nil {
 		s.giveUp(err.Error())
 		return false
 	}
@@ -126,7 +126,7 @@ func (s *search) writeLevel() {
 		w.unwritten = w.unwritten[:0]
 	}
 	busy := s.each(s.last(), func(w *worker, _ seen.Ref, state []byte) {
-		if len(w.unwritten)+len(state)/memory.WordBytes > checkpoint.MaxWords {
+		if len(w.unwritten)+len(state)/memory.WordBytes > checkpoint.BatchWords {
 			write(w)
 		}
 		w.unwritten = append(w.unwritten, memory.Words(state)...)
@@ -137,7 +137,7 @@ func (s *search) writeLevel() {
 	for _, w := range busy {
 		write(w)
 	}
-	if err := s.checkpoint.End(note{s.tally, s.checksWraps}); err != nil {
+	if err := s.checkpoint.EndLevel(note{s.tally, s.checksWraps}); err != nil {
 		s.closeCheckpoint(err)
 	}
 }

@@ -1,19 +1,20 @@
-// Package checkpoint stores the levels of a breadth-first search in one file. It only appends
-// to it, so what is there is never lost:
+// Package checkpoint stores the levels of a breadth-first search in one file. It only appends to the file, so a
+// crash cannot damage what is already there:
 //
 //	file  = {frame}
-//	frame = kind and size of the content in 4 bytes; checksum in 4 bytes; content
+//	frame = kind in 1 byte; size of the content in 3 bytes; checksum in 4 bytes; content
 //
-// The checksum covers the kind, size and content of this frame and of all before it. So it also
-// shows that a frame is missing or in the wrong place.
+// The checksum covers the kind, size and content of this frame and of all before it. So it also shows that a frame
+// is missing or in the wrong place.
 //
-// The first frame describes the search. Then follow the states of each level, in any order,
-// and a frame that ends the level. About once a second there is a note with all else that the
-// search knows. A search continues after the last note before the first damage.
+// The first frame describes the search. Then follow the states of each level, packed and in any order, and a frame
+// that ends the level. About once a second, a commit frame follows with everything else that the search knows.
+// A search continues after the last commit before the first damage, and discards the rest.
 package checkpoint
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"encoding/json"
@@ -23,194 +24,258 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"runtime"
 	"slices"
 	"time"
 
+	"github.com/gofrs/flock"
+
+	"mc/checker/internal/seen"
 	"mc/internal/memory"
 )
 
 // The kinds of frames.
 const (
-	search = iota + 1
-	states
-	end
-	note
+	descriptionFrame = iota + 1
+	maskFrame        // the mask of the seen.Codec for the following states
+	statesFrame
+	endFrame // of a level
+	commitFrame
 )
 
-// Every is the time between two notes: about this much work is lost if the process is killed.
-const Every = time.Second
+// headBytes is the size of a frame without its content.
+const headBytes = 8
 
-// MaxWords is the maximum size of the states in a frame.
-const MaxWords = 1 << 13
+// Interval is the time between two commits: about this much work is lost if the process is killed.
+const Interval = time.Second
+
+// BatchWords is a good size for the states in one call of [File.Add].
+const BatchWords = 1 << 13
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// File is an open file. Its methods must not be called concurrently.
+// File is an open checkpoint. Its methods must not be called concurrently.
 type File struct {
-	file  *os.File
-	out   *bufio.Writer
-	sum   uint32 // the checksum of the last frame
-	note  []byte // for the last level, if it is not written yet and no states follow
-	noted time.Time
+	file *os.File
+	lock *flock.Flock
+	out  *bufio.Writer
+	sum  uint32 // the checksum of the last frame
+
+	base   []uint64    // see seen.Codec
+	codec  *seen.Codec // of the last mask that this process has written, or nil
+	packed []uint64    // buffer
+
+	uncommitted []byte // the summary of the last level, if it is not written yet and no states follow
+	committed   time.Time
 }
 
-// Open opens the file, or creates it for the search with the given description. The caller must pass
-// the levels to Read before it appends others. No other process can open it until Close.
-func Open(path, description string) (*File, error) {
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o666)
+// Open opens the checkpoint of a search, or creates it. No other process can open it until Close. The caller must
+// call Read before it adds levels. Open returns an error if the file is in use or belongs to another search.
+func Open(path string, search Search) (*File, error) {
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o666)
 	if err != nil {
 		return nil, err
 	}
-	l := &File{file: f, out: bufio.NewWriterSize(f, 1<<18), noted: time.Now()}
-	if err := l.claim(description); err != nil {
+	lockPath := path
+	if runtime.GOOS == "windows" { // a lock there would keep us from reading the file
+		lockPath += ".lock"
+	}
+	f := &File{
+		file: file, lock: flock.New(lockPath, flock.SetFlag(os.O_RDWR|os.O_CREATE)),
+		out: bufio.NewWriterSize(file, 1<<18), base: search.Base, committed: time.Now(),
+	}
+	if err := f.claim(search.Description); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	return l, nil
+	return f, nil
 }
 
-// Validate returns the error that Open would return for an existing file. It creates and changes nothing.
-func Validate(path, description string) error {
+// Validate returns the error that Open would return for an existing file. It does not create or change the file.
+func Validate(path string, search Search) error {
 	info, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
-	case err != nil:
-		return err
-	case !info.Mode().IsRegular():
+	case err != nil || !info.Mode().IsRegular():
 		return errors.New(path + " is not a regular file")
 	case info.Size() == 0:
 		return nil
 	}
-	f, err := Open(path, description)
+	f, err := Open(path, search)
 	if err != nil {
 		return err
 	}
 	return f.Close()
 }
 
-// claim locks the file and checks that it begins with the description. If the file is empty, it
-// writes the description.
-func (l *File) claim(description string) error {
-	if err := lock(l.file); err != nil {
-		return err
+// claim locks the file and checks that it begins with the description. If the file is empty, it writes the
+// description.
+func (f *File) claim(description string) error {
+	locked, err := f.lock.TryLock()
+	if err != nil {
+		return fmt.Errorf("cannot lock %s: %w", f.file.Name(), err)
 	}
-	if info, err := l.file.Stat(); err == nil && info.Size() == 0 {
-		l.write(search, []byte(description))
-		return l.out.Flush()
+	if !locked {
+		return fmt.Errorf("%s is in use by another search", f.file.Name())
 	}
-	kind, there, err := next(l.file, nil, &l.sum)
+	if info, err := f.file.Stat(); err == nil && info.Size() == 0 {
+		f.write(descriptionFrame, []byte(description))
+		return f.out.Flush()
+	}
+	frames := f.newReader()
+	kind, content, err := frames.next()
 	switch {
-	case err != nil || kind != search:
-		return fmt.Errorf("%s is damaged, or no checkpoint of a search", l.file.Name())
-	case string(there) != description:
-		return fmt.Errorf("%s is the checkpoint of another search, or of another version of the program", l.file.Name())
+	case err != nil || kind != descriptionFrame:
+		return fmt.Errorf("%s is damaged, or no checkpoint of a search", f.file.Name())
+	case string(content) != description:
+		return fmt.Errorf("%s is the checkpoint of another search, or of another version of the program", f.file.Name())
 	}
 	return nil
 }
 
-// Read calls add for the states of all levels up to the last note, and ended after each level.
-// It decodes that note, if any, and removes all that follows.
-func (l *File) Read(into any, add func(states []uint64), ended func()) error {
-	var size, valid int64
-	last := []byte("null")
-	_ = l.frames(func(kind byte, content []byte, sum uint32) { // the last frame may be incomplete
-		size += 8 + int64(len(content))
-		switch kind {
-		case search:
-			valid, l.sum = size, sum
-		case note:
-			valid, l.sum, last = size, sum, slices.Clone(content)
-		}
-	})
-	_, err := l.file.Seek(valid, io.SeekStart)
-	if err := errors.Join(err, json.Unmarshal(last, into), l.file.Truncate(valid)); err != nil {
+// Read calls add for the states of all committed levels, and endLevel after each level. It decodes the summary of
+// the last commit, if there is one. The states are only valid during the call of add.
+func (f *File) Read(summary any, add func(states []uint64), endLevel func()) error {
+	if err := f.rollBack(summary); err != nil {
 		return err
 	}
-	return l.frames(func(kind byte, content []byte, _ uint32) {
-		switch kind {
-		case states:
-			add(memory.Words(content))
-		case end:
-			ended()
-		}
-	})
-}
-
-// frames calls visit for all frames.
-func (l *File) frames(visit func(kind byte, content []byte, sum uint32)) error {
-	r := bufio.NewReader(io.NewSectionReader(l.file, 0, 1<<62))
-	buffer := memory.Bytes(make([]uint64, MaxWords)) // aligned
-	var sum uint32
+	var codec *seen.Codec
+	var states []uint64
+	frames := f.newReader()
 	for {
-		kind, content, err := next(r, buffer, &sum)
-		if err == io.EOF {
+		kind, content, err := frames.next()
+		switch {
+		case err == io.EOF:
 			return nil
-		} else if err != nil {
+		case err != nil:
 			return err
+		case kind == maskFrame:
+			codec = seen.NewCodec(f.base, memory.Words(content))
+		case kind == statesFrame:
+			states = codec.Unpack(states, memory.Words(content))
+			add(states)
+		case kind == endFrame:
+			endLevel()
 		}
-		visit(kind, content, sum)
 	}
 }
 
-// next reads the next frame and continues the checksum. It uses the memory of buffer if that is large enough.
-func next(r io.Reader, buffer []byte, sum *uint32) (kind byte, content []byte, err error) {
-	var head [8]byte
-	if _, err := io.ReadFull(r, head[:]); err != nil {
-		return 0, nil, err
+// rollBack cuts the file after its last intact commit, and decodes the summary of that commit.
+//
+// A commit is only written directly after the end of a level, and its checksum covers all frames before it. So the
+// remaining levels are complete, and are exactly those that the summary describes.
+func (f *File) rollBack(summary any) error {
+	var keptBytes int64
+	last := []byte("null")
+	frames := f.newReader()
+	for {
+		kind, content, err := frames.next()
+		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, errChecksum) {
+			break // the process was killed here, or the file is damaged
+		}
+		if err != nil {
+			return err // it may be readable later, so nothing is cut
+		}
+		if kind == descriptionFrame || kind == commitFrame {
+			keptBytes, f.sum = frames.offset, frames.sum
+		}
+		if kind == commitFrame {
+			last = bytes.Clone(content)
+		}
 	}
-	size := int(binary.LittleEndian.Uint32(head[:]) >> 8)
-	if cap(buffer) < size {
-		buffer = make([]byte, size)
-	}
-	if _, err := io.ReadFull(r, buffer[:size]); err != nil {
-		return 0, nil, err
-	}
-	*sum = frameSum(*sum, head[:4], buffer[:size])
-	if *sum != binary.LittleEndian.Uint32(head[4:]) {
-		return 0, nil, errors.New("damaged")
-	}
-	return head[0], buffer[:size], nil
+	_, err := f.file.Seek(keptBytes, io.SeekStart)
+	return errors.Join(err, json.Unmarshal(last, summary), f.file.Truncate(keptBytes))
 }
 
-func frameSum(before uint32, head, content []byte) uint32 {
-	return crc32.Update(crc32.Update(before, castagnoli, head), castagnoli, content)
+// Add appends states of a new level. The next call of EndLevel or Close returns the error, if there is one.
+func (f *File) Add(states []uint64) {
+	f.uncommitted = nil // it does not describe these states
+	if f.codec == nil {
+		f.useMask(make([]uint64, len(f.base)))
+	}
+	packed, fit := f.codec.Pack(f.packed[:0], states)
+	if !fit {
+		f.useMask(f.codec.MaskFor(states))
+		packed, _ = f.codec.Pack(packed, states)
+	}
+	f.packed = packed
+	f.write(statesFrame, memory.Bytes(packed))
 }
 
-// write appends a frame. The error is that of the next Flush.
-func (l *File) write(kind byte, content []byte) {
-	var head [8]byte
-	binary.LittleEndian.PutUint32(head[:], uint32(len(content))<<8|uint32(kind))
-	l.sum = frameSum(l.sum, head[:4], content)
-	binary.LittleEndian.PutUint32(head[4:], l.sum)
-	_, _ = l.out.Write(head[:])
-	_, _ = l.out.Write(content)
+func (f *File) useMask(mask []uint64) {
+	f.codec = seen.NewCodec(f.base, mask)
+	f.write(maskFrame, memory.Bytes(mask))
 }
 
-// Add appends states of a new level, at most MaxWords words.
-func (l *File) Add(some []uint64) {
-	l.note = nil
-	l.write(states, memory.Bytes(some))
-}
-
-// End ends the level. It writes the note if the last one is old.
-func (l *File) End(what any) (err error) {
-	l.write(end, nil)
-	if l.note, err = json.Marshal(what); err != nil || time.Since(l.noted) < Every {
+// EndLevel ends the level. If the last commit is older than Interval, it commits with the summary, as JSON.
+func (f *File) EndLevel(summary any) (err error) {
+	f.write(endFrame, nil)
+	f.uncommitted, err = json.Marshal(summary)
+	if err != nil || time.Since(f.committed) < Interval {
 		return err
 	}
-	return l.save()
+	return f.commit()
 }
 
-// save writes the note, if any. Then the levels are safe, even if the machine stops.
-func (l *File) save() error {
-	if l.note == nil {
+// commit writes the uncommitted summary, if any. Then the levels are safe, even if the machine stops.
+func (f *File) commit() error {
+	if f.uncommitted == nil {
 		return nil
 	}
-	l.write(note, l.note)
-	err := cmp.Or(l.out.Flush(), l.file.Sync())
-	l.note, l.noted = nil, time.Now()
+	f.write(commitFrame, f.uncommitted)
+	err := cmp.Or(f.out.Flush(), f.file.Sync())
+	f.uncommitted, f.committed = nil, time.Now()
 	return err
 }
 
-// Close writes the last note and closes the file.
-func (l *File) Close() error { return errors.Join(l.save(), l.file.Close()) }
+// Close commits the last level, and closes and unlocks the file.
+func (f *File) Close() error { return errors.Join(f.commit(), f.file.Close(), f.lock.Close()) }
+
+// write appends a frame. The next Flush returns the error.
+func (f *File) write(kind byte, content []byte) {
+	var head [headBytes]byte
+	binary.LittleEndian.PutUint32(head[:], uint32(len(content))<<8|uint32(kind))
+	f.sum = frameSum(f.sum, head[:4], content)
+	binary.LittleEndian.PutUint32(head[4:], f.sum)
+	_, _ = f.out.Write(head[:])
+	_, _ = f.out.Write(content)
+}
+
+func frameSum(before uint32, kindAndSize, content []byte) uint32 {
+	return crc32.Update(crc32.Update(before, castagnoli, kindAndSize), castagnoli, content)
+}
+
+// frameReader reads the frames of a file from its beginning.
+type frameReader struct {
+	in     *bufio.Reader
+	buffer []uint64 // words, so that the content is aligned
+	offset int64    // of the next frame
+	sum    uint32   // of the last frame
+}
+
+var errChecksum = errors.New("the checkpoint is damaged")
+
+func (f *File) newReader() *frameReader {
+	return &frameReader{in: bufio.NewReader(io.NewSectionReader(f.file, 0, 1<<62))}
+}
+
+// next returns the next frame, or io.EOF. The content is valid until the next call.
+func (r *frameReader) next() (kind byte, content []byte, err error) {
+	var head [headBytes]byte
+	if _, err := io.ReadFull(r.in, head[:]); err != nil {
+		return 0, nil, err
+	}
+	size := int(binary.LittleEndian.Uint32(head[:]) >> 8)
+	words := size/memory.WordBytes + 1
+	r.buffer = slices.Grow(r.buffer[:0], words)[:words]
+	content = memory.Bytes(r.buffer)[:size]
+	if _, err := io.ReadFull(r.in, content); err != nil {
+		return 0, nil, err
+	}
+	r.sum = frameSum(r.sum, head[:4], content)
+	if r.sum != binary.LittleEndian.Uint32(head[4:]) {
+		return 0, nil, errChecksum
+	}
+	r.offset += headBytes + int64(size)
+	return head[0], content, nil
+}

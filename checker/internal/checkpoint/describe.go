@@ -6,12 +6,21 @@ import (
 	"fmt"
 
 	"mc/internal/machine"
+	"mc/internal/memory"
 	"mc/internal/program"
 )
 
-// Describe returns a text that identifies a search. It covers all that can be seen of a machine without calling
-// the spec. The code is covered by a hash of the program.
-func Describe(m *machine.Machine, properties []int, symmetry bool) string {
+// Search is what a checkpoint must know about its search.
+type Search struct {
+	// Description differs between any two searches that must not continue each other.
+	Description string
+	// Base is the state against which the others are packed: see seen.Codec.
+	Base []uint64
+}
+
+// Identify describes a search. That covers all that can be seen of a machine without calling the spec. The code of
+// the spec is covered by a hash of the program.
+func Identify(m *machine.Machine, properties []int, symmetry bool) Search {
 	all := []any{m.Config, properties, symmetry, m.StateBytes, m.FieldNames(), m.Init, m.Fairness}
 	for _, a := range m.Actions {
 		all = append(all, a.Name, a.Excluded, a.Conjuncts, a.Params)
@@ -29,5 +38,9 @@ func Describe(m *machine.Machine, properties []int, symmetry bool) string {
 	if err := json.NewEncoder(h).Encode(all); err != nil {
 		panic(err) // texts and numbers cannot fail
 	}
-	return fmt.Sprintf("%s %x %s", m.Name, h.Sum(nil), program.Hash())
+	base := make([]uint64, m.StateBytes/memory.WordBytes)
+	if len(m.Init) > 0 {
+		copy(memory.Bytes(base), m.Init[0])
+	}
+	return Search{Description: fmt.Sprintf("%s %x %s", m.Name, h.Sum(nil), program.Hash()), Base: base}
 }

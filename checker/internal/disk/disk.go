@@ -1,135 +1,361 @@
-// Package disk continues a search whose states no longer fit into memory, or that many machines
-// shall continue together. Its verdicts and counts are those of the search in memory. With little
-// memory, a counterexample may be another one of the same length.
+// Package disk continues a breadth-first search whose states no longer fit into memory, in one process or in many.
+// Its verdicts and counts are those of the search in memory. With little memory, a counterexample may be another
+// one of the same length.
 //
-// The states are divided into parts by their hashes. Worker.Step finds the states of one part in the
-// next level, and their successors. It only reads files that no other step of the level writes, and
-// finds the same states in the same order each time. So it can be repeated, on any machine that has the
-// directory, and all parts can be done at once or one after the other. Search.Join ends the level.
+// The states are divided into partitions by their hashes. For each level, there is one step for each partition. It
+// reads the candidates for the partition: the successors of the last level. It drops the duplicates among them all
+// at once (delayed duplicate detection: Stern and Dill, "Using Magnetic Disk instead of Main Memory in the Murphi
+// Verifier", 1998). It appends the others to the partition, checks them, and writes their successors.
 //
-//	part-P           the states of part P, level after level
-//	level-L/next-P   the candidates for level L: successors of the states in part P
-//	level-L/found-P  what the step that wrote them has found
-//	level-L/record   all else that is known before level L; a search continues at the last record
+//	states-P              the states of partition P, level after level: see states.go
+//	index/P/*             which blocks of these may have a state with a given fingerprint: see index.go
+//	level-L/candidates-P  the candidates for level L that partition P has generated: see candidates.go
+//	level-L/result-P      what that step has counted and found, if several processes work together
+//	level-L/record        all else that is known before level L; a search continues at the last record
 //
-// A step has only its candidates in memory. It reads all known states of the part, and drops the
-// candidates that are among them (Stern and Dill, "Using Magnetic Disk instead of Main Memory in
-// the Murphi Verifier", 1998). That takes a few nanoseconds for each state and level, so it suits
-// searches with up to some hundred levels.
+// # Why a step can be repeated
+//
+// A step reads only the complete levels of its own partition, and the candidates, which no step of this level
+// changes. Whatever its memory, it appends the same bytes at the same offsets of states-P, and writes the same
+// candidates in the same order. It writes all other files under a temporary name and renames them. So the steps of a
+// level can run in any order, on any machine, and even twice at the same time. What a killed step leaves behind is
+// beyond the offsets in the last record, and is written again.
 package disk
 
 import (
+	"cmp"
 	"context"
-	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"runtime"
 	"slices"
+	"sync"
 	"time"
 
-	"mc/checker/internal/bfs"
 	"mc/checker/internal/checkpoint"
 	"mc/checker/internal/engine"
+	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/internal/memory"
 	"mc/internal/supervise"
 )
 
-// Recheck searches the first states again in memory, and returns an error if the files disagree with that. The
-// description of a search cannot cover what the functions of a spec have captured, such as a limit from a file.
-func (s *Search) Recheck(ctx context.Context) error {
-	const states, leastMemory = 1 << 16, 8 << 20
-	if s.Depth() == 0 {
-		return nil
+// Search is a search in a directory.
+type Search struct {
+	record
+	Started time.Time // of the whole check, for reports
+
+	o          engine.Options
+	plan       engine.Plan
+	identity   checkpoint.Search
+	dir        string
+	stateWords int
+	savedDepth int // of the last record in the directory
+
+	mu         sync.Mutex             // guards the following caches, which concurrent steps share
+	candidates map[int]*candidateFile // for the next level, by the partition that has generated them
+	codecs     map[string]*seen.Codec // by the bytes of their masks
+}
+
+// record is what is known between two levels. It is saved as JSON.
+type record struct {
+	// ID is random. All checksums depend on it, so that no file of another search can stand in for one of this.
+	ID uint64
+	// Offsets[L][P] is where level L begins in the file of partition P, in words. The last row is for the next level.
+	Offsets [][]int64
+	Sizes   []uint64 // states of each complete level
+	// Masks are those of the codecs in the files of states. Each includes the one before, and the last one fits all
+	// candidates for the next level.
+	Masks [][]uint64
+	// Restored is the last level of the checkpoint, until the steps have completed that level again.
+	Restored *restoredLevel
+	Tally    engine.Tally // of the complete levels, without expanding the last one
+	Pending  engine.Tally // of expanding the last level; it counts once the next one is complete
+
+	Distinct uint64 // the sum of Sizes
+}
+
+// restoredLevel is a level whose states are in the files, but have not been expanded.
+type restoredLevel struct {
+	Ends []int64 // by partition
+	Size uint64
+}
+
+// addLevel adds a complete level that ends at the given offsets.
+func (r *record) addLevel(ends []int64, size uint64) {
+	r.Offsets, r.Sizes = append(r.Offsets, ends), append(r.Sizes, size)
+	r.Distinct += size
+}
+
+// Depth returns the number of complete levels.
+func (r *record) Depth() int { return len(r.Sizes) }
+
+// Partitions returns the number of partitions.
+func (r *record) Partitions() int { return len(r.Offsets[0]) }
+
+// defaultMemory is used if the options have no limit.
+const defaultMemory = 1 << 30
+
+// newSearch returns a search without a record.
+func newSearch(m *machine.Machine, o engine.Options) *Search {
+	if o.Workers <= 0 {
+		o.Workers = runtime.GOMAXPROCS(0)
 	}
-	m := s.plan.Machine
-	r, _ := bfs.Search(ctx, m, engine.Options{
-		Properties: s.plan.Properties, Symmetry: s.o.Symmetry, Workers: s.o.Workers, StepTimeout: s.o.StepTimeout,
-		MaxStates: states, MaxDepth: s.Depth(), MaxMemory: max(s.o.MaxMemory, leastMemory), Behaviours: []int{}, NoCoverage: true,
-	})
-	if s.Tally.Faulty() || s.Pending.Faulty() || r.LeftOut != nil {
-		return nil
+	o.MaxMemory = memory.Limit(cmp.Or(o.MaxMemory, defaultMemory))
+	plan := o.Plan(m, m.Safety(o.Properties))
+	return &Search{
+		Started: time.Now(), o: o, plan: plan, identity: checkpoint.Identify(m, plan.Properties, o.Symmetry),
+		dir: o.Checkpoint + dirSuffix, stateWords: m.StateBytes / memory.WordBytes,
+		candidates: map[int]*candidateFile{}, codecs: map[string]*seen.Codec{},
 	}
-	differs := r.Fault != nil
-	sizes := r.Levels[:max(0, len(r.Levels)-1)] // the last one may be incomplete
-	if r.Incomplete == "" {
-		sizes = append(r.Levels, 0)
+}
+
+// Begun reports whether the search of a checkpoint has moved to disk.
+func Begun(checkpoint string) bool {
+	_, found := lastRecord(checkpoint + dirSuffix)
+	return found
+}
+
+// Open returns the search in the files beside o.Checkpoint. The error wraps fs.ErrNotExist if it has not begun.
+func Open(m *machine.Machine, o engine.Options) (*Search, error) {
+	s := newSearch(m, o)
+	if err := s.Reload(); err != nil {
+		return nil, err
 	}
-	for level, n := range sizes[:min(len(sizes), s.Depth())] {
-		differs = differs || n != s.size(level)
+	return s, nil
+}
+
+// Reload continues s at the last record in its directory, which other processes may have written. It must not be
+// called during a step. After an error, s is unchanged.
+func (s *Search) Reload() error {
+	depth, found := lastRecord(s.dir)
+	if !found {
+		return fmt.Errorf("%s: %w", s.dir, fs.ErrNotExist)
 	}
-	saved := engine.Tally{Found: slices.Concat(s.Tally.Found, s.Pending.Found)}
-	for _, res := range r.Results {
-		goal := machine.Goal{Property: m.Property(res.Property)}
-		differs = differs || res.Verdict == result.IfFound(res.Kind) && saved.Finding(goal) == nil
+	var r record
+	name := fmt.Sprintf(recordName, depth)
+	if err := s.readJSON(name, s.recordSeed(name), &r); err != nil {
+		return err
 	}
-	if differs {
-		return errors.New(s.o.Checkpoint + " is the checkpoint of a spec with other steps or properties")
+	s.Close()
+	s.record, s.savedDepth = r, depth
+	return nil
+}
+
+// Close closes the files that steps have opened. It must not be called during a step. Later steps open them again.
+func (s *Search) Close() {
+	for partition, f := range s.candidates {
+		if f.file != nil {
+			_ = f.file.Close() // it was only read
+			delete(s.candidates, partition)
+		}
+	}
+}
+
+// codec returns the codec for a mask.
+func (s *Search) codec(mask []uint64) *seen.Codec {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c := s.codecs[string(memory.Bytes(mask))]
+	if c == nil {
+		c = seen.NewCodec(s.identity.Base, mask)
+		s.codecs[string(memory.Bytes(mask))] = c
+	}
+	return c
+}
+
+// lastCodec returns the codec that fits all states up to the next level.
+func (s *Search) lastCodec() *seen.Codec { return s.codec(s.Masks[len(s.Masks)-1]) }
+
+// exhausted reports whether all states have been expanded.
+func (s *Search) exhausted() bool {
+	return s.Depth() > 1 && s.Sizes[s.Depth()-1] == 0 && !s.Tally.Faulty()
+}
+
+// Ends reports whether the search ends with the last level. If it is incomplete then, why is the reason.
+func (s *Search) Ends() (why string, ends bool) {
+	if s.exhausted() {
+		return "", true
+	}
+	why, ends = s.plan.Ends(&s.Tally, s.Depth())
+	if limit := s.o.MaxStates; !ends && limit > 0 && s.Distinct > limit {
+		return "limit of " + engine.Grouped(limit) + " states", true
+	}
+	return why, ends
+}
+
+// Run searches in this process until the search ends, or returns the error of a step.
+//
+// Unlike steps in different processes, it keeps the partitions open, has a filter of their fingerprints in memory,
+// and passes results and small sets of candidates from level to level without files. That is what makes narrow
+// levels cheap.
+func (s *Search) Run(ctx context.Context) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	workers := make([]*worker, s.o.Workers)
+	for i := range workers {
+		workers[i] = s.newWorker()
+		workers[i].outbox.keepWords = s.budget(keptCandidatesShare) / s.Partitions()
+		defer workers[i].close()
+	}
+	partitions := make([]*partition, s.Partitions())
+	for i := range partitions {
+		p, err := s.openPartition(i)
+		if err != nil {
+			return err
+		}
+		defer p.close()
+		partitions[i] = p
+	}
+	// forEach calls do for all partitions on all workers, and returns the first error.
+	forEach := func(do func(w *worker, p *partition) error) error {
+		supervise.Each(workers, len(partitions), func(w *worker, i int) {
+			if ctx.Err() != nil {
+				return
+			}
+			if err := do(w, partitions[i]); err != nil {
+				cancel(err)
+			}
+		})
+		return context.Cause(ctx)
+	}
+	if err := forEach(func(w *worker, p *partition) error { return w.loadFilter(ctx, p) }); err != nil {
+		return err
+	}
+	results := make([]stepResult, len(partitions))
+	saved, reported := time.Now(), time.Time{}
+	for {
+		if _, ends := s.Ends(); ends {
+			return nil
+		}
+		err := forEach(func(w *worker, p *partition) (err error) {
+			if w == workers[0] && time.Since(reported) >= cmp.Or(s.o.ProgressEvery, time.Second) {
+				s.ReportProgress()
+				reported = time.Now()
+			}
+			results[p.number], err = w.step(ctx, p)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		s.completeLevel(results)
+		if time.Since(saved) > checkpoint.Interval {
+			if err := s.save(); err != nil {
+				return err
+			}
+			saved = time.Now()
+		}
+	}
+}
+
+// Step takes the step of one partition for the next level, and writes its result for [Search.CompleteLevel]. If a
+// call of the spec's code does not return, the error is a *machine.Fault.
+func (s *Search) Step(ctx context.Context, partition int) error {
+	w := s.newWorker()
+	defer w.close()
+	p, err := s.openPartition(partition)
+	if err != nil {
+		return err
+	}
+	defer p.close()
+	outcome, err := w.step(ctx, p)
+	if err != nil {
+		return err
+	}
+	name := fmt.Sprintf(resultName, s.Depth()+1, partition)
+	return s.writeJSON(name, s.seed(name), outcome, false)
+}
+
+// CompleteLevel completes and saves the next level, after [Search.Step] has succeeded for all partitions.
+func (s *Search) CompleteLevel() error {
+	results := make([]stepResult, s.Partitions())
+	for i := range results {
+		name := fmt.Sprintf(resultName, s.Depth()+1, i)
+		if err := s.readJSON(name, s.seed(name), &results[i]); err != nil {
+			return err
+		}
+	}
+	s.completeLevel(results)
+	return s.save()
+}
+
+// completeLevel is the barrier between two levels: it adds the results of all steps to the record.
+func (s *Search) completeLevel(results []stepResult) {
+	s.Close()
+	clear(s.candidates)
+	if s.Depth() != s.savedDepth { // otherwise a restarted search needs these candidates
+		_ = os.RemoveAll(s.path(fmt.Sprintf(levelName, s.Depth()))) // if it fails, save tries again
+	}
+
+	// The search in memory expands a level only after it has decided to go on, while a step expands its states at
+	// once. So the results of expanding count one level later, and both searches end with the same counts.
+	s.Tally.Take(&s.Pending)
+	var ends []int64
+	var size uint64
+	mask := slices.Clone(s.lastCodec().Mask())
+	for i := range results {
+		r := &results[i]
+		ends = append(ends, r.End)
+		size += r.States
+		s.Tally.Take(&r.Checked)
+		s.Pending.Take(&r.Expanded)
+		for word := range mask {
+			mask[word] |= r.Mask[word]
+		}
+		if r.kept != nil {
+			s.candidates[i] = r.kept
+		}
+	}
+	s.addLevel(ends, size)
+	s.Restored = nil
+	if !slices.Equal(mask, s.lastCodec().Mask()) {
+		s.Masks = append(s.Masks, mask)
+		clear(s.codecs) // most were for masks between the last two
+	}
+}
+
+// save writes a record. Then the complete levels are safe, even if the machine stops.
+//
+// Everything that the record refers to is on disk before the record is, and the previous record and its
+// candidates are removed last. So there is a usable record at any moment.
+func (s *Search) save() error {
+	depth := s.Depth()
+	for i := range s.Partitions() {
+		candidates := fmt.Sprintf(candidatesName, depth, i)
+		if f := s.candidates[i]; f != nil && f.file == nil {
+			if err := s.writeFile(candidates, memory.Bytes(f.words), false); err != nil {
+				return err
+			}
+		}
+		if err := cmp.Or(syncFile(s.path(fmt.Sprintf(statesName, i))), syncFile(s.path(candidates))); err != nil {
+			return err
+		}
+	}
+	name := fmt.Sprintf(recordName, depth)
+	if err := s.writeJSON(name, s.recordSeed(name), s.record, true); err != nil {
+		return err
+	}
+	s.savedDepth = depth
+	// Not all systems can sync directories.
+	_ = syncFile(s.path(fmt.Sprintf(levelName, depth)))
+	_ = syncFile(s.dir)
+	for _, level := range levelsIn(s.dir) {
+		if level < depth {
+			_ = os.RemoveAll(s.path(fmt.Sprintf(levelName, level))) // if it fails, the next call tries again
+		}
 	}
 	return nil
 }
 
-// Finish saves and reports the complete levels, also if an error has ended the search.
-func (s *Search) Finish(ended error) (*result.Run, error) {
-	s.Close()
-	why, _ := s.Ends()
-	if ended != nil {
-		why = ended.Error()
-	}
-	var unsaved error
-	if s.saved != s.Depth() {
-		unsaved = s.Save()
-	}
-	r, err := s.Report(why)
-	if err != nil {
-		return nil, err
-	}
-	if unsaved != nil {
-		r.Unsaved = unsaved.Error()
-	}
-	if fault, ok := ended.(*machine.Fault); ok {
-		engine.Blame(r, fault)
-	}
-	return r, nil
-}
-
-// Run searches in this process until the search ends or a step fails.
-func (s *Search) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	workers := make([]*Worker, s.o.Workers)
-	for i := range workers {
-		workers[i] = s.NewWorker()
-		defer workers[i].Close()
-	}
-	for saved := time.Now(); ; {
-		if _, ends := s.Ends(); ends {
-			return nil
-		}
-		supervise.Each(workers, s.Parts(), func(w *Worker, part int) {
-			if w == workers[0] {
-				s.ReportProgress()
-			}
-			if err := w.Step(ctx, part); err != nil {
-				cancel(err)
-			}
-		})
-		err := context.Cause(ctx)
-		if err == nil {
-			err = s.Join()
-		}
-		if err == nil && time.Since(saved) > checkpoint.Every {
-			err, saved = s.Save(), time.Now()
-		}
-		if err != nil {
-			return err
-		}
-	}
-}
-
 // ReportProgress passes the counts of the complete levels to Options.Progress.
 func (s *Search) ReportProgress() {
-	if depth := s.Depth(); s.o.Progress != nil && depth > 0 {
-		s.o.Progress(engine.Progress{
-			Distinct: s.before(depth), Generated: s.Tally.Generated, Depth: depth, Frontier: s.size(depth - 1),
-			Memory: s.o.MaxMemory, Elapsed: time.Since(s.Started), Found: s.Tally.Decided(),
-		})
+	if s.o.Progress == nil || s.Depth() == 0 {
+		return
 	}
+	s.o.Progress(engine.Progress{
+		Distinct: s.Distinct, Generated: s.Tally.Generated, Depth: s.Depth(), Frontier: s.Sizes[s.Depth()-1],
+		Memory: s.o.MaxMemory, Elapsed: time.Since(s.Started), Found: s.Tally.Decided(),
+	})
 }

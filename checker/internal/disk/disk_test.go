@@ -26,7 +26,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	disk.MakeFast()
+	disk.MakeSmall()
 	m.Run()
 }
 
@@ -128,7 +128,7 @@ func TestInterruptions(t *testing.T) {
 		left.Store(1000)
 		ended := s.Run(ctx)
 		left.Store(0)
-		got, err := s.Finish(ended)
+		got, err := s.Finish(t.Context(), ended)
 		err = errors.Join(err, unlock())
 		cancel()
 		if err != nil {
@@ -200,7 +200,7 @@ func corner(t *testing.T) *machine.Machine {
 // if the states are intact.
 func TestDamage(t *testing.T) {
 	m := corner(t)
-	for _, name := range []string{"part-1", "level-9/next-1", "level-9/record"} {
+	for _, name := range []string{"states-1", "level-9/candidates-1", "level-9/record"} {
 		for how, change := range map[string]func([]byte) []byte{
 			"zeros": func(b []byte) []byte { return make([]byte, len(b)) },
 			"a bit": func(b []byte) []byte { b[len(b)-1] ^= 1; return b },
@@ -214,7 +214,7 @@ func TestDamage(t *testing.T) {
 			}
 			o.MaxDepth = 0
 			r, err := checker.Check(t.Context(), m, o)
-			if strings.Contains(name, "next") {
+			if strings.Contains(name, "candidates") {
 				if err != nil || r.Result("Early").Behaviour == nil {
 					t.Fatalf("%s, %s: got %v, want the violation", name, how, err)
 				}
@@ -280,7 +280,7 @@ func TestEveryFileIsChecked(t *testing.T) {
 			t.Errorf("%s, %s: not noticed", name, how)
 		}
 	}
-	for name, neighbour := range map[string]string{"part-0": "part-1", "level-3/next-0": "level-3/next-1", "level-3/record": "level-3/found-0"} {
+	for name, neighbour := range map[string]string{"states-0": "states-1", "level-3/candidates-0": "level-3/candidates-1", "level-3/record": "level-3/candidates-0"} {
 		content, err := os.ReadFile(filepath.Join(intact, name))
 		if err != nil {
 			t.Fatal(err)

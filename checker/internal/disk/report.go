@@ -1,118 +1,142 @@
 package disk
 
 import (
-	"cmp"
+	"context"
+	"errors"
 	"slices"
 	"time"
 
 	"mc/checker/internal/bfs"
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/memory"
 	"mc/internal/result"
 )
 
-// Report returns the results of the complete levels. If the search is incomplete, why is the reason.
-// To go on after that, open the search again.
-func (s *Search) Report(why string) (r *result.Run, err error) {
-	w, m := s.NewWorker(), s.plan.Machine
-	defer w.Close()
-	if s.Restored != nil {
+// Finish saves the complete levels and returns their results, with the requested behaviours. If an error has ended
+// the search, that is the reason why the run is incomplete, or an error of the spec if it is a *machine.Fault.
+// Afterwards s must not be used.
+func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
+	s.Close()
+	var unsaved error
+	if s.savedDepth != s.Depth() {
+		unsaved = s.save()
+	}
+	if s.Restored != nil { // no level was completed on disk, so report all that the checkpoint knows
 		s.Tally.Take(&s.Pending)
-		s.Firsts, s.Restored = append(s.Firsts, s.Restored), nil
-		if reason, ends := s.Ends(); ends {
-			why = reason
+		s.addLevel(s.Restored.Ends, s.Restored.Size)
+	}
+	r, err := s.report(ctx)
+	if err != nil {
+		return nil, err
+	}
+	why, ends := s.Ends()
+	if !ends && ended != nil {
+		why = ended.Error()
+	}
+	r.Incomplete = why
+	if unsaved != nil {
+		r.Unsaved = unsaved.Error()
+	}
+	if fault, ok := errors.AsType[*machine.Fault](ended); ok {
+		engine.Blame(r, fault)
+	}
+	return r.AttributeSteps(), nil
+}
+
+// report returns the results of the complete levels.
+func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
+	w, m := s.newWorker(), s.plan.Machine
+	defer w.close()
+	for i := range s.Tally.Found {
+		f := &s.Tally.Found[i]
+		if !s.plan.Traces(f.Goal) {
+			continue
+		}
+		f.Behaviour, err = w.rebuild(ctx, f)
+		if err != nil {
+			return nil, err
 		}
 	}
-	for i, f := range s.Tally.Found {
-		if s.plan.Traces(f.Goal) {
-			if s.Tally.Found[i].Behaviour, err = w.behaviour(&f); err != nil {
-				return nil, err
-			}
-		}
-	}
-	var sizes []uint64
-	for level := range s.Depth() {
-		sizes = append(sizes, s.size(level))
-	}
-	r = s.plan.Report(&s.Tally, sizes)
+	r = s.plan.Report(&s.Tally, s.Sizes)
 	if s.exhausted() {
 		s.plan.Conclude(r, &s.Tally, func(test func(*machine.Evaluator, []byte) bool) (found bool) {
 			for level := 0; level < s.Depth() && !found && err == nil; level++ {
-				err = w.each(level, func(state []byte) { found = found || test(w.e.Evaluator, state) })
+				err = w.readLevel(level, func(state []byte) (more bool) {
+					found = test(w.expander.Evaluator, state)
+					return !found
+				})
 			}
 			return found
 		})
 	}
-	r.Incomplete, r.MemoryBytes, r.Seconds = why, s.o.MaxMemory, time.Since(s.Started).Seconds()
+	r.MemoryBytes, r.Seconds = s.o.MaxMemory, time.Since(s.Started).Seconds()
 	r.LeaveOut(m.Requested(s.o.Properties), bfs.NoSteps(m))
-	obligations := result.NewRun(m, s.o.Properties)
-	obligations.Settle(r.AttributeSteps())
-	return obligations, err
+	return r, err
 }
 
-// markBytes is about the memory for a key in a map, without its text.
-const markBytes = 48
-
-// behaviour returns the first of all shortest behaviours to a finding: see engine.Expander.Follow. If the
-// memory cannot hold all states on them, it marks the least ones, since their order in the files varies.
-func (w *Worker) behaviour(f *engine.Finding) (*machine.Behaviour, error) {
-	e, m, marked := w.e, w.s.plan.Machine, make([]map[string]bool, f.Level+1)
-	leads := func(level int, state []byte) bool {
-		if level == f.Level {
-			return e.Shows(f, state)
-		}
-		e.Successors(state)
-		next := e.Representatives()
-		for i := range next.Len() {
-			if marked[level+1][string(next.State(i))] {
-				return true
-			}
-		}
-		return false
-	}
-	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+markBytes))
+// rebuild returns the first of all shortest behaviours to a finding: see engine.Expander.Follow. If the memory cannot
+// hold all states on them, or ctx ends, it returns another shortest one.
+func (w *worker) rebuild(ctx context.Context, f *engine.Finding) (*machine.Behaviour, error) {
+	const (
+		mapEntryBytes = 48 // about the memory for a key in a map, without its text
+		leastMarks    = 64 // for each level
+	)
+	m := w.s.plan.Machine
+	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+mapEntryBytes))
+	marked := make([]map[string]bool, f.Level+1)
 	for level := f.Level; level >= 0; level-- {
-		most := max(64, room/(level+1))
-		var least []string
-		limit := "" // if not empty, there are enough states up to this one
-		err := w.each(level, func(state []byte) {
-			if (limit == "" || string(state) < limit) && leads(level, state) {
-				if least = append(least, string(state)); len(least) == most+most/4 {
-					slices.Sort(least)
-					least, limit = least[:most], least[most-1]
-				}
-			}
-		})
+		leads := func(state []byte) bool { return w.expander.Shows(f, state) }
+		if level < f.Level {
+			leads = func(state []byte) bool { return w.hasSuccessorIn(marked[level+1], state) }
+		}
+		states, err := w.leastStates(ctx, level, max(leastMarks, room/(level+1)), leads)
 		if err != nil {
 			return nil, err
 		}
-		slices.Sort(least)
 		marked[level] = map[string]bool{}
-		for _, state := range least[:min(most, len(least))] {
+		for _, state := range states {
 			marked[level][state] = true
 		}
-		room -= len(marked[level])
+		room -= len(states)
 	}
-	b, err := e.Follow(f, func(level int, state []byte) bool { return marked[level][string(state)] })
+	b, err := w.expander.Follow(f, func(level int, state []byte) bool { return marked[level][string(state)] })
 	if err == nil {
 		return b, nil
 	}
-	if odd := w.s.Tally.Finding(engine.SpecFault); odd != nil && odd.Fault != nil {
-		return engine.Untraced(m, odd.Fault), nil
+	// A spec that is not deterministic or not symmetric explains why the behaviour cannot be replayed.
+	if known := w.s.Tally.Finding(engine.SpecFault); known != nil && known.Fault != nil {
+		return engine.Untraced(m, known.Fault), nil
 	}
 	return nil, engine.Mismatch(err)
 }
 
-// each calls visit for every state of a level.
-func (w *Worker) each(level int, visit func(state []byte)) (err error) {
-	for part, first := range w.s.Firsts[level] {
-		err = cmp.Or(err, w.readPart(part, first, w.s.Firsts[level+1][part], func(states []uint64) error {
-			for state := range slices.Chunk(states, w.s.stride) {
-				visit(memory.Bytes(state))
-			}
-			return nil
-		}))
+// hasSuccessorIn reports whether a state has a successor in a set.
+func (w *worker) hasSuccessorIn(set map[string]bool, state []byte) bool {
+	w.expander.Successors(state)
+	successors := w.expander.Representatives()
+	for i := range successors.Len() {
+		if set[string(successors.State(i))] {
+			return true
+		}
 	}
-	return err
+	return false
+}
+
+// leastStates returns the n least states of a level that pass a test. Unlike the first n, they do not depend on the
+// number of workers and partitions. Once ctx has ended, it returns as soon as it has one.
+func (w *worker) leastStates(ctx context.Context, level, n int, test func(state []byte) bool) ([]string, error) {
+	var least []string
+	bound := "" // if not empty, n states up to this one have passed
+	err := w.readLevel(level, func(state []byte) (more bool) {
+		if (bound == "" || string(state) < bound) && test(state) {
+			least = append(least, string(state))
+		}
+		if len(least) > n+n/4 {
+			slices.Sort(least)
+			least, bound = least[:n], least[n-1]
+		}
+		return len(least) == 0 || ctx.Err() == nil
+	})
+	slices.Sort(least)
+	return least[:min(n, len(least))], err
 }

@@ -1,10 +1,8 @@
 package disk
 
 import (
-	"cmp"
 	"context"
-	"iter"
-	"os"
+	"fmt"
 	"slices"
 
 	"mc/checker/internal/engine"
@@ -13,158 +11,247 @@ import (
 	"mc/internal/supervise"
 )
 
-// Worker takes the steps of a search, one at a time. It uses its share of Options.MaxMemory.
-type Worker struct {
-	s     *Search
-	e     *engine.Expander
-	table table
-	out   outbox
-	found stepResult // of the current step
-	hangs bool       // a call of the spec's code is still running
+// The shares of the memory, in sixteenths.
+const (
+	tableShare          = 6
+	filterShare         = 6
+	outboxShare         = 2
+	indexShare          = 1 // for sorting new entries
+	keptCandidatesShare = 1
+)
 
-	words, tableMemory []uint64 // all memory, and that for the table
-	candidates, known  []uint64 // buffers for reading
+// budget returns a share of the memory in words, for all workers together.
+func (s *Search) budget(share int) int {
+	return int(max(0, s.o.MaxMemory-s.o.OtherMemory) / memory.WordBytes / 16 * int64(share))
+}
+
+const (
+	maxSectionWords = 1 << 15 // of the unpacked states in a section of candidates
+	maxCandidates   = 1 << 30 // in a table
+)
+
+// worker takes steps, one at a time.
+type worker struct {
+	s        *Search
+	expander *engine.Expander
+	result   stepResult // of the current step
+	hangs    bool       // a call of the spec's code is still running
+
+	inbox  inbox
+	table  table
+	writer stateWriter
+	outbox outbox
+	reader stateReader
+	pages  blockReader // of the index
+
+	allocated   []uint64 // outside the Go heap: tableMemory, entries and the sections of the outbox
+	tableMemory []uint64
+	entries     []uint64 // buffers
+	hashes      []uint64
+	blocks      []uint32
 }
 
 // stepResult is what a step has found.
 type stepResult struct {
-	End              int          // number of states in the part
-	Sum              uint32       // their checksum
-	Judged, Expanded engine.Tally // by judging the new states, and by expanding them
+	States   uint64       // number of new states
+	End      int64        // the offset after them in the file of the partition
+	Mask     []uint64     // fits all their successors
+	Checked  engine.Tally // from checking the new states
+	Expanded engine.Tally // from expanding them
+
+	kept *candidateFile // the successors, if they were not written to disk
 }
 
-const (
-	bufferWords   = 1 << 13 // for reading; fits into the cache
-	sectionWords  = 1 << 15 // maximum size of one part in a block of candidates
-	maxCandidates = 1 << 30 // in a table
-)
+// newWorker returns a worker with its share of the memory. The caller must close it.
+func (s *Search) newWorker() *worker {
+	share := func(sixteenths int) int { return s.budget(sixteenths) / s.o.Workers }
+	sectionStates := max(1, min(maxSectionWords, share(outboxShare)/s.Partitions())/s.stateWords)
+	sectionWords := sectionStates * s.stateWords
+	tableSize := max(share(tableShare), 2*(s.stateWords+tableWords))
+	entries := max(share(indexShare), s.blockStates())
 
-// NewWorker returns a worker. The caller must close it.
-func (s *Search) NewWorker() *Worker {
-	// Half of the memory is for the table, and up to a quarter for the outbox. The rest is left for buffers.
-	share := int(s.o.MaxMemory / memory.WordBytes / int64(s.o.Workers))
-	wholeStates := func(words int) int { return max(1, words/s.stride) * s.stride }
-	section := wholeStates(min(sectionWords, share/4/s.Parts()))
-	w := &Worker{
-		s: s, e: s.plan.NewExpander(), table: table{stride: s.stride}, out: outbox{stride: s.stride, seedOf: s.seedOf},
-		words:      memory.Allocate(s.Parts()*section + max(share/2, s.stride+tableWords)),
-		candidates: make([]uint64, wholeStates(bufferWords)), known: make([]uint64, wholeStates(bufferWords)),
+	w := &worker{
+		s: s, expander: s.plan.NewExpander(),
+		table:     table{stateWords: s.stateWords},
+		outbox:    outbox{s: s, spans: make([][]uint64, s.Partitions())},
+		allocated: memory.Allocate(tableSize + entries + s.Partitions()*sectionWords),
 	}
-	for part := range s.Parts() {
-		w.out.parts = append(w.out.parts, w.words[part*section:][:0:section])
+	free := w.allocated
+	take := func(words int) []uint64 {
+		taken := free[:words:words]
+		free = free[words:]
+		return taken
 	}
-	w.tableMemory = w.words[s.Parts()*section:]
+	w.tableMemory, w.entries = take(tableSize), take(entries)
+	for range s.Partitions() {
+		w.outbox.sections = append(w.outbox.sections, take(sectionWords))
+	}
 	return w
 }
 
-// Close releases the memory of the worker.
-func (w *Worker) Close() {
-	if !w.hangs {
-		memory.Release(w.words)
+// close releases the memory of the worker.
+func (w *worker) close() {
+	if !w.hangs { // otherwise the call may still read its state from this memory
+		memory.Release(w.allocated)
 	}
 }
 
-// Step finds the states of a part in the next level, judges them, and writes their successors. If a call
-// of the spec's code does not return, the error is a *machine.Fault. After an error, the worker can
-// only be closed.
-func (w *Worker) Step(ctx context.Context, part int) error {
-	s, level, err := w.s, w.s.Depth(), context.Cause(ctx)
-	if err != nil {
-		return err
-	}
-	w.found = stepResult{End: s.Firsts[level][part], Sum: s.Sums[part]}
-	w.e.Open = s.plan.Undecided(&engine.Tally{Found: slices.Concat(s.Tally.Found, s.Pending.Found)})
-	w.e.Verified = max(w.e.Verified, s.Tally.Orbits+s.Pending.Orbits)
-	w.e.Canonizer.StopWhen(func(int) bool { return ctx.Err() != nil })
-	fault := supervise.Run(s.plan.Machine, []*machine.Worker{w.e.Evaluator.Worker}, s.o.StepTimeout, func() {
-		err = w.out.fill(s.path(nextFile, level+1, part), func() error { return w.sift(ctx, part) })
+// step finds the states of a partition in the next level, checks them, and writes their successors. If a call of the
+// spec's code does not return, the error is a *machine.Fault. After an error, the worker and the partition can only
+// be closed.
+func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
+	s, e := w.s, w.expander
+	// These depend only on the record. So all steps of a level check the same properties, in whatever order they run.
+	e.Open = s.plan.Undecided(s.allFindings())
+	e.Verified = max(e.Verified, s.Tally.Orbits+s.Pending.Orbits)
+	e.Canonizer.StopWhen(func(int) bool { return ctx.Err() != nil })
+	w.result = stepResult{}
+	w.writer.reset(s, p.number, p.file, s.Offsets[s.Depth()][p.number])
+
+	var err error
+	fault := supervise.Run(s.plan.Machine, []*machine.Worker{e.Evaluator.Worker}, s.o.StepTimeout, func() {
+		successors := fmt.Sprintf(candidatesName, s.Depth()+1, p.number)
+		w.result.kept, err = w.outbox.collect(successors, func() error { return w.admitAll(ctx, p) })
 	})
 	if fault != nil {
 		w.hangs = fault.Kind == machine.Endless
-		return fault
+		return stepResult{}, fault
 	}
-	if err != nil {
-		return err
-	}
-	path := s.path(foundFile, level+1, part)
-	return replace(path, func(f *os.File) error { return s.writeJSON(f, path, w.found) })
+	w.result.End, w.result.Mask = w.writer.end, w.outbox.codec.Mask()
+	return w.result, err
 }
 
-// sift reads the candidates for a part into the table, and admits them whenever it is full. The size of
+// admitAll reads the candidates for a partition into the table, and admits them whenever it is full.
+//
+// A new state is admitted at its first occurrence among the candidates, wherever the table is emptied. So the size of
 // the table does not affect the order of the new states.
-func (w *Worker) sift(ctx context.Context, part int) error {
+func (w *worker) admitAll(ctx context.Context, p *partition) error {
 	s := w.s
 	// A table that is not larger than necessary may fit into the cache.
-	expected := int(min(maxCandidates, s.Pending.Generated/uint64(s.Parts())*9/8+64))
-	words := w.tableMemory[:min(len(w.tableMemory), expected*(s.stride+tableWords))]
+	expected := min(maxCandidates, s.Pending.Generated/uint64(s.Partitions())*9/8+64)
+	words := w.tableMemory[:min(uint64(len(w.tableMemory)), expected*uint64(s.stateWords+tableWords))]
 	w.table.reset(words)
 	add := func(states []uint64) error {
 		for rest := w.table.add(states); len(rest) > 0; rest = w.table.add(rest) {
-			if err := w.admit(ctx, part); err != nil {
+			if err := w.admit(ctx, p); err != nil {
 				return err
 			}
 			w.table.reset(words)
 		}
 		return context.Cause(ctx)
 	}
-	for from := range s.Parts() {
-		if err := w.readCandidates(from, part, add); err != nil {
+	for source := range s.Partitions() {
+		f, err := s.candidatesFrom(source)
+		if err != nil {
+			return err
+		}
+		if err := w.inbox.read(s, f, p.number, add); err != nil {
 			return err
 		}
 	}
-	return w.admit(ctx, part)
+	if err := w.admit(ctx, p); err != nil {
+		return err
+	}
+	return w.writer.endLevel()
 }
 
-// admit appends the new states in the table to a part, and judges and expands them.
-func (w *Worker) admit(ctx context.Context, part int) error {
-	if w.table.n == 0 {
+// admit appends the new states in the table to the partition, and checks and expands them.
+func (w *worker) admit(ctx context.Context, p *partition) error {
+	if err := w.markKnown(ctx, p); err != nil {
+		return err
+	}
+	fresh := w.table.takeNew(p.filter)
+	w.result.States += uint64(len(fresh) / w.s.stateWords)
+	if err := w.writer.add(fresh); err != nil {
+		return err
+	}
+	return w.expand(ctx, memory.Bytes(fresh))
+}
+
+// markKnown marks all candidates in the table that the partition has already, also from this step.
+//
+// Each state of the partition is in one of three places: in the writer's partial block, in the file after the indexed
+// part, or in the range of a run. They are searched from the newest to the oldest, since most duplicates are recent.
+func (w *worker) markKnown(ctx context.Context, p *partition) error {
+	w.table.markKnown(w.writer.partial)
+	if len(w.table.suspects(p.filter)) == 0 {
 		return nil
 	}
-	var sum uint32
-	err := w.readPart(part, 0, w.found.End, func(known []uint64) error {
-		sum = checksum(sum, known)
-		w.table.drop(known)
-		return context.Cause(ctx)
+	if err := w.writer.flush(); err != nil {
+		return err
+	}
+	if err := w.extendIndex(ctx, p, w.writer.end); err != nil {
+		return err
+	}
+	err := w.scan(p, p.indexed(), w.writer.end, func(_ int64, states []uint64) error {
+		w.table.markKnown(states)
+		return nil
 	})
 	if err != nil {
 		return err
 	}
-	if sum != w.found.Sum {
-		return w.s.damaged(w.s.path(partFile, part), true)
-	}
-	f, err := create(w.s.path(partFile, part))
-	if err != nil {
-		return err
-	}
-	fresh, size := memory.Bytes(w.table.remaining()), w.s.plan.Machine.StateBytes
-	_, err = f.WriteAt(fresh, int64(w.found.End)*int64(size))
-	if err := cmp.Or(err, f.Close()); err != nil {
-		return err
-	}
-	w.found.End += len(fresh) / size
-	w.found.Sum = checksum(w.found.Sum, memory.Words(fresh))
-	return w.expand(ctx, slices.Chunk(fresh, size))
-}
-
-// expand judges new states, and adds their successors to the outbox.
-func (w *Worker) expand(ctx context.Context, states iter.Seq[[]byte]) error {
-	e, level := w.e, w.s.Depth()
-	for state := range states {
-		e.JudgeState(level, 0, state)
-	}
-	w.found.Judged.Take(&e.Tally)
-	defer w.found.Expanded.Take(&e.Tally)
-	flush := func() error {
-		defer e.Clear()
-		e.Settle(level)
-		return cmp.Or(w.out.add(e.Batch.Words()), context.Cause(ctx))
-	}
-	for state := range states {
-		if full := e.Expand(level, 0, state); full {
-			if err := flush(); err != nil {
-				return err
-			}
+	for _, r := range slices.Backward(p.runs) {
+		suspects := w.table.suspects(p.filter)
+		if len(suspects) == 0 {
+			break
+		}
+		if err := w.markKnownInRun(ctx, p, r, suspects); err != nil {
+			return err
 		}
 	}
-	return flush()
+	return nil
+}
+
+// markKnownInRun reads the blocks in the range of a run that have a state with one of the fingerprints, and marks
+// the candidates that are in them.
+func (w *worker) markKnownInRun(ctx context.Context, p *partition, r *run, fingerprints []uint32) error {
+	blocks, err := w.findBlocks(r, fingerprints)
+	if err != nil || len(blocks) == 0 {
+		return err
+	}
+	rangeWords := int64(blocks[len(blocks)-1]-blocks[0]) * blockAlignment
+	fullBlock := blockWords(w.s.blockStates() * w.writer.codec.Words())
+	w.reader.reset(w.s, p.name, p.seed, p.file, aheadWords(len(blocks), rangeWords+int64(fullBlock), fullBlock))
+	for _, block := range blocks {
+		states, _, err := w.reader.read(int64(block) * blockAlignment)
+		if err != nil {
+			return err
+		}
+		w.table.markKnown(states)
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+	}
+	return nil
+}
+
+// expand checks consecutive new states, and adds their successors to the outbox.
+func (w *worker) expand(ctx context.Context, states []byte) error {
+	e, level, stateBytes := w.expander, w.s.Depth(), w.s.plan.Machine.StateBytes
+	for state := range slices.Chunk(states, stateBytes) {
+		e.JudgeState(level, 0, state)
+	}
+	w.result.Checked.Take(&e.Tally)
+	defer w.result.Expanded.Take(&e.Tally)
+	for state := range slices.Chunk(states, stateBytes) {
+		if full := e.Expand(level, 0, state); !full {
+			continue
+		}
+		if err := w.sendBatch(ctx); err != nil {
+			return err
+		}
+	}
+	return w.sendBatch(ctx)
+}
+
+// sendBatch moves the successors in the expander's batch to the outbox.
+func (w *worker) sendBatch(ctx context.Context) error {
+	e := w.expander
+	defer e.Clear()
+	e.Settle(w.s.Depth())
+	if err := w.outbox.add(e.Batch.Words()); err != nil {
+		return err
+	}
+	// If ctx has ended, Settle may have dropped successors. Then the step must fail.
+	return context.Cause(ctx)
 }

@@ -7,52 +7,63 @@ import (
 	"mc/internal/memory"
 )
 
-// hasher must be the same on all machines. The highest bits of a hash select the part, the middle ones a
-// bit of the filter, and the lowest ones a slot.
+// hasher must be the same in all processes. The upper half of a hash selects the partition, and the lower half is the
+// fingerprint.
 var hasher = seen.NewHasher(1)
 
-// scaled maps the lowest 32 bits of a hash to a number below n.
-func scaled(h uint64, n int) int { return int(uint64(uint32(h)) * uint64(n) >> 32) }
+func partitionOf(hash uint64, partitions int) int { return scaled(uint32(hash>>32), partitions) }
+func fingerprintOf(hash uint64) uint32            { return uint32(hash) }
 
-func partOf(h uint64, parts int) int { return scaled(h>>32, parts) }
+// scaled maps x to a number below n, and keeps the order.
+func scaled(x uint32, n int) int { return int(uint64(x) * uint64(n) >> 32) }
 
 // hashAll returns the hashes of consecutive states, in the memory of buffer.
-func hashAll(states []uint64, stride int, buffer []uint64) []uint64 {
-	n := len(states) / stride
+func hashAll(states []uint64, stateWords int, buffer []uint64) []uint64 {
+	n := len(states) / stateWords
 	buffer = slices.Grow(buffer[:0], n)[:n]
-	hasher.HashAll(states, stride, buffer)
+	hasher.HashAll(states, stateWords, buffer)
 	return buffer
 }
 
-// table is a set of candidates in memory of a fixed size. Unlike a seen.Set, it is made for looking up
-// states that are not there.
+// table is a set of candidates, in memory of a fixed size. Candidates that turn out to be known are marked.
 type table struct {
-	stride int
-	states []uint64 // in the order of insertion
-	n      int      // their number
-	slots  []uint32 // open addressing: the number of a state plus 1, or 0
-	filter []uint32 // two bits for each state; rejects 99 % of the other states
-	known  []uint32 // by state: 1 if it is dropped
-	hashes []uint64
+	stateWords int
+	n          int // number of candidates
+
+	// By candidate, in the order of insertion.
+	states       []uint64
+	fingerprints []uint32
+	known        []uint32 // 1 or 0
+
+	slots  []uint32 // open addressing with linear probing: the number of a candidate plus 1, or 0
+	filter filter   // of the fingerprints; saves probing for nearly all other states
+	sought []uint32 // memory for the result of suspects
+	hashes []uint64 // buffer
 }
 
-// tableWords is the number of words that a table needs for each state, in addition to the state.
-const tableWords = 2
+// tableWords is the number of words that a table needs for each candidate, in addition to the state.
+const tableWords = 3
 
-// reset empties the table, and places it in the given memory.
+// reset empties the table, and places it in the given memory, which has room for at least two candidates.
 func (t *table) reset(words []uint64) {
-	room := len(words) / (t.stride + tableWords)
-	rest := memory.Halves(words[room*t.stride:])
-	clear(rest)
-	t.states, t.n = words[:room*t.stride], 0
-	t.slots, t.filter, t.known = rest[:2*room], rest[2*room:3*room], rest[3*room:4*room]
+	room := len(words) / (t.stateWords + tableWords)
+	take := func(n int) []uint64 {
+		taken := words[:n:n]
+		words = words[n:]
+		return taken
+	}
+	t.n, t.states = 0, take(room*t.stateWords)
+	clear(words)
+	t.slots, t.filter = memory.Halves(take(room)), take(room/2)
+	rest := memory.Halves(words)
+	t.fingerprints, t.known, t.sought = rest[:room], rest[room:2*room], rest[2*room:3*room]
 }
 
-func (t *table) state(i int) []uint64 { return t.states[i*t.stride:][:t.stride] }
+func (t *table) state(i int) []uint64 { return t.states[i*t.stateWords:][:t.stateWords] }
 
-// slot returns the slot of a state, or the empty one where it belongs.
-func (t *table) slot(h uint64, state []uint64) *uint32 {
-	for i := scaled(h, len(t.slots)); ; i++ {
+// slot returns the slot of a state, or the empty one where it belongs. At most half of the slots are used.
+func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
+	for i := scaled(fingerprint, len(t.slots)); ; i++ {
 		if i == len(t.slots) {
 			i = 0
 		}
@@ -62,50 +73,61 @@ func (t *table) slot(h uint64, state []uint64) *uint32 {
 	}
 }
 
-// filterBits returns the place of a hash in a filter.
-func filterBits(filter []uint32, h uint64) (word *uint32, bits uint32) {
-	return &filter[scaled(h>>20, len(filter))], 1<<(h&31) | 1<<(h>>5&31)
-}
-
 // add adds states until the table is full, and returns the remaining ones.
 func (t *table) add(states []uint64) (rest []uint64) {
-	t.hashes = hashAll(states, t.stride, t.hashes)
+	t.hashes = hashAll(states, t.stateWords, t.hashes)
 	for _, h := range t.hashes {
 		if t.n == len(t.known) {
 			break
 		}
-		if slot := t.slot(h, states[:t.stride]); *slot == 0 {
+		fingerprint := fingerprintOf(h)
+		if slot := t.slot(fingerprint, states[:t.stateWords]); *slot == 0 {
 			copy(t.state(t.n), states)
+			t.fingerprints[t.n] = fingerprint
+			t.filter.add(fingerprint)
 			t.n++
 			*slot = uint32(t.n)
-			word, bits := filterBits(t.filter, h)
-			*word |= bits
 		}
-		states = states[t.stride:]
+		states = states[t.stateWords:]
 	}
 	return states
 }
 
-// drop drops the given states. It is the innermost loop of a deep search.
-func (t *table) drop(states []uint64) {
-	t.hashes = hashAll(states, t.stride, t.hashes)
-	filter := t.filter
+// markKnown marks the candidates that are equal to one of the states.
+func (t *table) markKnown(states []uint64) {
+	t.hashes = hashAll(states, t.stateWords, t.hashes)
 	for i, h := range t.hashes {
-		if word, bits := filterBits(filter, h); *word&bits == bits {
-			if n := *t.slot(h, states[i*t.stride:][:t.stride]); n != 0 {
-				t.known[n-1] = 1
-			}
+		fingerprint := fingerprintOf(h)
+		if !t.filter.mayHave(fingerprint) {
+			continue
+		}
+		if n := *t.slot(fingerprint, states[i*t.stateWords:][:t.stateWords]); n != 0 {
+			t.known[n-1] = 1
 		}
 	}
 }
 
-// remaining returns the states that were not dropped. Afterwards the table must be reset.
-func (t *table) remaining() []uint64 {
-	kept := t.states[:0]
-	for i, known := range t.known[:t.n] {
-		if known == 0 {
-			kept = append(kept, t.state(i)...)
+// suspects returns the fingerprints of the unmarked candidates that the filter of a partition may have. They are in
+// the order of the slots, which is nearly sorted. The result is valid until the next call.
+func (t *table) suspects(partition filter) []uint32 {
+	sought := t.sought[:0]
+	for _, n := range t.slots {
+		if n != 0 && t.known[n-1] == 0 && partition.mayHave(t.fingerprints[n-1]) {
+			sought = append(sought, t.fingerprints[n-1])
 		}
 	}
-	return kept
+	return sought
+}
+
+// takeNew returns the unmarked candidates in the order of insertion, and adds them to the filter of a partition.
+// Afterwards the table must be reset.
+func (t *table) takeNew(partition filter) []uint64 {
+	fresh := t.states[:0]
+	for i, known := range t.known[:t.n] {
+		if known == 0 {
+			fresh = append(fresh, t.state(i)...)
+			partition.add(t.fingerprints[i])
+		}
+	}
+	return fresh
 }

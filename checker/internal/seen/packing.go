@@ -130,6 +130,15 @@ func (p *packing) extended(varies []uint64) *packing {
 	return &e
 }
 
+// addVarying adds to varies the bits in which consecutive states differ from base.
+func (p *packing) addVarying(varies, states []uint64) {
+	for state := range slices.Chunk(states, len(p.base)) {
+		for i, word := range state {
+			varies[i] |= word ^ p.base[i]
+		}
+	}
+}
+
 // fits reports whether a state differs from base only in known varying bits.
 func (p *packing) fits(state []uint64) bool {
 	for i, word := range state {

@@ -267,9 +267,7 @@ func (s *Set) extend(states []uint64) {
 	if next != nil {
 		copy(varies, next.varies)
 	}
-	for i, word := range states {
-		varies[i%len(varies)] |= word ^ p.base[i%len(varies)]
-	}
+	p.addVarying(varies, states)
 	if next == nil {
 		if e := p.extended(varies); e != nil {
 			s.packing.Store(e)

@@ -1,0 +1,214 @@
+package disk
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"slices"
+
+	"mc/checker/internal/bfs"
+	"mc/checker/internal/checkpoint"
+	"mc/checker/internal/engine"
+	"mc/internal/machine"
+	"mc/internal/result"
+)
+
+// minPartitions is the default number of partitions, unless there are more workers. Tests lower it.
+var minPartitions = 16
+
+// Begin is like Open, but moves the levels of the checkpoint to disk if that has not happened yet. Otherwise it
+// verifies the states that are there. It locks the checkpoint until unlock is called.
+func Begin(m *machine.Machine, o engine.Options) (s *Search, unlock func() error, err error) {
+	s = newSearch(m, o)
+	file, err := checkpoint.Open(o.Checkpoint, s.identity)
+	if err != nil {
+		return nil, nil, err
+	}
+	if Begun(o.Checkpoint) {
+		err = s.resume()
+	} else {
+		err = s.create(file)
+	}
+	if err != nil {
+		return nil, nil, errors.Join(err, file.Close())
+	}
+	return s, file.Close, nil
+}
+
+// resume loads the last record, and verifies the checksums of all states.
+func (s *Search) resume() error {
+	if err := s.Reload(); err != nil {
+		return err
+	}
+	w := s.newWorker()
+	defer w.close()
+	for i, end := range s.Offsets[s.Depth()] {
+		if err := w.readPartition(i, 0, end, func([]uint64) error { return nil }); err != nil {
+			return err
+		}
+	}
+	// The index is never synced, so a crash of the machine may have damaged it. Steps build it again.
+	return os.RemoveAll(s.path(indexName))
+}
+
+// create writes the first files of the search, and its first record.
+func (s *Search) create(file *checkpoint.File) error {
+	if err := s.claimDirectory(); err != nil {
+		return err
+	}
+	s.ID = rand.Uint64()
+	s.Offsets = [][]int64{make([]int64, cmp.Or(s.o.Partitions, max(minPartitions, s.o.Workers)))}
+	if err := s.findMask(file); err != nil {
+		return err
+	}
+	if err := s.divide(file); err != nil {
+		return err
+	}
+	if err := s.writeFirstCandidates(); err != nil {
+		return err
+	}
+	return s.save()
+}
+
+// claimDirectory creates an empty directory for the search. It returns an error if there are files of somebody else.
+func (s *Search) claimDirectory() error {
+	entries, _ := os.ReadDir(s.dir) // usually it does not exist
+	if _, err := os.Stat(s.path(markerName)); errors.Is(err, fs.ErrNotExist) && len(entries) > 0 {
+		return fmt.Errorf("%s has files that are not those of a search", s.dir)
+	}
+	// A process that was killed before its first record may have left an index.
+	return cmp.Or(s.writeFile(markerName, nil, false), os.RemoveAll(s.path(indexName)))
+}
+
+// findMask sets the first mask, which fits all states of the checkpoint.
+func (s *Search) findMask(file *checkpoint.File) error {
+	mask := make([]uint64, s.stateWords)
+	narrowest := s.codec(mask)
+	err := file.Read(new(engine.Tally), func(states []uint64) {
+		for word, bits := range narrowest.MaskFor(states) {
+			mask[word] |= bits
+		}
+	}, func() {})
+	s.Masks = [][]uint64{mask}
+	return err
+}
+
+// divide writes the levels of the checkpoint to the partitions.
+func (s *Search) divide(file *checkpoint.File) error {
+	writers := make([]*stateWriter, s.Partitions())
+	for i := range writers {
+		f, err := os.OpenFile(s.path(fmt.Sprintf(statesName, i)), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666)
+		if err != nil {
+			return err
+		}
+		defer f.Close() // save syncs the file, and returns the errors that closing could
+		writers[i] = &stateWriter{}
+		writers[i].reset(s, i, f, 0)
+	}
+	var failed error
+	var size uint64
+	add := func(states []uint64) {
+		for state := range slices.Chunk(states, s.stateWords) {
+			failed = cmp.Or(failed, writers[partitionOf(hasher.Hash(state), len(writers))].add(state))
+			size++
+		}
+	}
+	endLevel := func() {
+		var ends []int64
+		for _, w := range writers {
+			failed = cmp.Or(failed, w.endLevel())
+			ends = append(ends, w.end)
+		}
+		s.addLevel(ends, size)
+		size = 0
+	}
+	err := file.Read(&s.Pending, add, endLevel)
+	return cmp.Or(err, failed)
+}
+
+// writeFirstCandidates writes the candidates for the first steps. The last level of the checkpoint has not been
+// expanded, so its states become candidates again. If the checkpoint has no level, the initial states do.
+func (s *Search) writeFirstCandidates() error {
+	w := s.newWorker()
+	defer w.close()
+	if s.Depth() > 0 {
+		// The steps will write the same states in the same order with the same codec, and so the same bytes. The level
+		// stays readable even if only some of them succeed.
+		last := s.Depth() - 1
+		s.Restored = &restoredLevel{Ends: s.Offsets[last+1], Size: s.Sizes[last]}
+		s.Offsets, s.Sizes = s.Offsets[:last+1], s.Sizes[:last]
+		s.Distinct -= s.Restored.Size
+	} else {
+		w.expander.Start()
+		s.Pending.Take(&w.expander.Tally)
+		s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words())
+	}
+	for i, begin := range s.Offsets[s.Depth()] {
+		_, err := w.outbox.collect(fmt.Sprintf(candidatesName, s.Depth(), i), func() error {
+			if s.Restored != nil {
+				return w.readPartition(i, begin, s.Restored.Ends[i], w.outbox.add)
+			}
+			defer w.expander.Clear() // only the first file gets the initial states
+			return w.outbox.add(w.expander.Batch.Words())
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Recheck searches the first states again in memory, and returns an error if the files disagree with that. The
+// identity of a search cannot cover what the functions of a spec have captured, such as a limit from a file.
+func (s *Search) Recheck(ctx context.Context) error {
+	const states, leastMemory = 1 << 16, 8 << 20
+	if s.Depth() == 0 || s.Tally.Faulty() || s.Pending.Faulty() {
+		return nil
+	}
+	r, _ := bfs.Search(ctx, s.plan.Machine, engine.Options{
+		Properties: s.plan.Properties, Behaviours: []int{}, Symmetry: s.o.Symmetry, NoCoverage: true,
+		Workers: s.o.Workers, StepTimeout: s.o.StepTimeout,
+		MaxStates: states, MaxDepth: s.Depth(), MaxMemory: max(s.o.MaxMemory, leastMemory),
+	})
+	if r.LeftOut != nil {
+		return nil // it has dropped a symmetric set or a property, so the counts cannot be compared
+	}
+	if !s.agreesWith(r) {
+		return errors.New(s.o.Checkpoint + " is the checkpoint of a spec with other steps or properties")
+	}
+	return nil
+}
+
+// agreesWith reports whether s has the levels and the findings of a shorter search.
+func (s *Search) agreesWith(r *result.Run) bool {
+	if r.Fault != nil {
+		return false
+	}
+	sizes := r.Levels
+	if r.Exhausted {
+		sizes = append(slices.Clone(sizes), 0)
+	} else if len(sizes) > 0 {
+		sizes = sizes[:len(sizes)-1] // the last level may be incomplete
+	}
+	common := min(len(sizes), s.Depth())
+	if !slices.Equal(sizes[:common], s.Sizes[:common]) {
+		return false
+	}
+	saved := s.allFindings()
+	for _, res := range r.Results {
+		goal := machine.Goal{Property: s.plan.Machine.Property(res.Property)}
+		if res.Verdict == result.IfFound(res.Kind) && saved.Finding(goal) == nil {
+			return false
+		}
+	}
+	return true
+}
+
+// allFindings returns the findings of the complete levels, including those from expanding the last one.
+func (s *Search) allFindings() *engine.Tally {
+	return &engine.Tally{Found: slices.Concat(s.Tally.Found, s.Pending.Found)}
+}

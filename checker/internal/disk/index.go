@@ -1,0 +1,294 @@
+package disk
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"slices"
+
+	"mc/internal/memory"
+)
+
+// The index of a partition has an entry for each state: its fingerprint, and the block of states that contains it.
+// It only selects blocks to read. Whether a candidate is known is then decided by comparing whole states, so equal
+// fingerprints cost time but hide no state.
+//
+// The index is a log-structured merge tree (O'Neil, Cheng, Gawlick and O'Neil, 1996). A run is a file with the sorted
+// entries for a range of blocks. The runs cover a prefix of the states, and each is several times larger than the
+// next. The remaining states are few, and are scanned. The name of a run says which range it covers, and its content
+// follows from the states in this range. So the index needs no record: a step uses the runs that it finds, and
+// builds those that are missing.
+//
+//	run  = {page}
+//	page = header; sorted entries; zeros up to pageWords
+//	tag  = the number of entries
+//
+// An entry is in the page that is proportional to its fingerprint or, if that is full, in the next one with room.
+// So a lookup usually reads one page, and needs nothing in memory.
+//
+// PEBBLE
+const (
+	runName     = indexName + "/%d/" + runBaseName // in the directory of the partition
+	runBaseName = "%d-%d-%d"                       // begin, end, entries
+
+	pageWords   = 128
+	pageEntries = pageWords - 1
+	pageLoad    = pageEntries * 7 / 8 // the average number of entries in a page
+
+	// mergeRatio is the least ratio of the sizes of two neighbouring runs. A larger one means fewer runs to look at, and
+	// more merging.
+	mergeRatio = 4
+)
+
+// unindexedWords is the size of the states from which building a run is cheaper than scanning them again and again.
+// Tests lower it.
+var unindexedWords int64 = 1 << 12
+
+// An entry has the fingerprint in its upper half, so entries sort by it.
+func newEntry(fingerprint uint32, blockOffset int64) uint64 {
+	return uint64(fingerprint)<<32 | uint64(blockOffset/blockAlignment)
+}
+
+func entryFingerprint(entry uint64) uint32 { return uint32(entry >> 32) }
+
+// run is a file of the index.
+type run struct {
+	begin, end int64 // the offsets of the states that it covers
+	entries    int
+	name       string
+	seed       uint32
+	file       *os.File
+}
+
+func (s *Search) newRun(partition int, begin, end int64, entries int) *run {
+	name := fmt.Sprintf(runName, partition, begin, end, entries)
+	return &run{begin: begin, end: end, entries: entries, name: name, seed: s.seed(name)}
+}
+
+// homePages returns the number of pages without those at the end that only take what has not fitted before.
+func (r *run) homePages() int { return r.entries/pageLoad + 1 }
+
+// home returns the first page that may have a fingerprint.
+func (r *run) home(fingerprint uint32) int { return scaled(fingerprint, r.homePages()) }
+
+// openRuns opens the fewest runs that cover the longest prefix of the states before the offset end.
+func (s *Search) openRuns(partition int, end int64) (runs []*run) {
+	files, _ := os.ReadDir(s.path(fmt.Sprint(indexName, "/", partition))) // none at first
+	var found []*run
+	for _, f := range files {
+		var r run
+		// A run beyond end is left from an earlier attempt at this step. Its last states must count as new again.
+		if _, err := fmt.Sscanf(f.Name(), runBaseName, &r.begin, &r.end, &r.entries); err == nil && r.end <= end {
+			found = append(found, s.newRun(partition, r.begin, r.end, r.entries))
+		}
+	}
+	slices.SortFunc(found, func(a, b *run) int { return cmp.Or(cmp.Compare(a.begin, b.begin), cmp.Compare(b.end, a.end)) })
+	var covered int64
+	for _, r := range found {
+		if r.end <= covered {
+			_ = os.Remove(s.path(r.name)) // a step was killed before it could
+		}
+		if r.begin != covered {
+			continue
+		}
+		if f, err := os.Open(s.path(r.name)); err == nil { // another attempt may have merged it just now
+			r.file, covered = f, r.end
+			runs = append(runs, r)
+		}
+	}
+	return runs
+}
+
+// indexed returns the offset up to which the runs cover the states.
+func (p *partition) indexed() int64 {
+	if len(p.runs) == 0 {
+		return 0
+	}
+	return p.runs[len(p.runs)-1].end
+}
+
+// extendIndex adds runs for the states before the offset end, unless only few are missing.
+func (w *worker) extendIndex(ctx context.Context, p *partition, end int64) error {
+	if end-p.indexed() < unindexedWords {
+		return nil
+	}
+	entries := w.entries[:0]
+	err := w.scan(p, p.indexed(), end, func(offset int64, states []uint64) error {
+		w.hashes = hashAll(states, w.s.stateWords, w.hashes)
+		if len(entries)+len(w.hashes) > cap(entries) {
+			if err := w.addRun(ctx, p, entries, offset); err != nil {
+				return err
+			}
+			entries = entries[:0]
+		}
+		for _, h := range w.hashes {
+			entries = append(entries, newEntry(fingerprintOf(h), offset))
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return w.addRun(ctx, p, entries, end)
+}
+
+// addRun adds the entries for the states from p.indexed() up to end. It merges them with all runs that would not be
+// mergeRatio times as large as the new one.
+func (w *worker) addRun(ctx context.Context, p *partition, entries []uint64, end int64) error {
+	slices.Sort(entries)
+	sources := []*cursor{{entries: entries}}
+	kept, begin, total := len(p.runs), p.indexed(), len(entries)
+	for kept > 0 && p.runs[kept-1].entries/mergeRatio < total {
+		kept--
+		old := p.runs[kept]
+		begin = old.begin
+		total += old.entries
+		c := &cursor{unread: old.entries}
+		c.pages.reset(w.s, old.name, old.seed, old.file, min(sequentialWords, old.homePages()*pageWords))
+		sources = append(sources, c)
+	}
+
+	merged := w.s.newRun(p.number, begin, end, total)
+	d, err := w.s.newDraft(merged.name)
+	if err != nil {
+		return err
+	}
+	if err := d.finish(writeRun(ctx, d, merged, sources)); err != nil {
+		return err
+	}
+	merged.file, err = w.s.open(merged.name, os.O_RDONLY)
+	if err != nil {
+		return err
+	}
+	for _, old := range p.runs[kept:] {
+		_ = old.file.Close()
+		_ = os.Remove(w.s.path(old.name)) // if it fails, openRuns tries again
+	}
+	p.runs = append(p.runs[:kept], merged)
+	return nil
+}
+
+// cursor is a position in sorted entries, which are in memory or in a run.
+type cursor struct {
+	entries  []uint64 // the next ones
+	unread   int      // number of entries in the following pages
+	pages    blockReader
+	nextPage int
+}
+
+// fill reads pages until c.entries is not empty or the run has ended.
+func (c *cursor) fill() (err error) {
+	for len(c.entries) == 0 && c.unread > 0 && err == nil {
+		c.entries, err = readPage(&c.pages, c.nextPage)
+		c.unread -= len(c.entries)
+		c.nextPage++
+	}
+	return err
+}
+
+// readPage returns the entries in a page of a run.
+func readPage(run *blockReader, page int) ([]uint64, error) {
+	block, err := run.block(int64(page)*pageWords, pageWords)
+	if err != nil {
+		return nil, err
+	}
+	return block[1 : 1+tagOf(block)], nil
+}
+
+// writeRun writes the pages of a run with the entries of all sources.
+func writeRun(ctx context.Context, d *draft, r *run, sources []*cursor) error {
+	out := bufio.NewWriterSize(d, sequentialWords*memory.WordBytes)
+	block := make([]uint64, pageWords)
+	page, used := 0, 0
+	endPage := func() {
+		clear(block[1+used:])
+		seal(block, uint32(used), r.seed, int64(page)*pageWords)
+		_, _ = out.Write(memory.Bytes(block)) // Flush returns the error
+		page, used = page+1, 0
+	}
+	for i := range r.entries {
+		if i%sequentialWords == 0 && ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		entry, err := takeLeast(sources)
+		if err != nil {
+			return err
+		}
+		for page < r.home(entryFingerprint(entry)) {
+			endPage()
+		}
+		used++
+		block[used] = entry
+		if used == pageEntries {
+			endPage()
+		}
+	}
+	// Every home must exist, and the last page must have room, since a lookup reads on after a full one.
+	endPage()
+	for page < r.homePages() {
+		endPage()
+	}
+	return out.Flush()
+}
+
+// takeLeast removes the least entry from the sources. One of them must have an entry left.
+func takeLeast(sources []*cursor) (uint64, error) {
+	var least *cursor
+	for _, c := range sources {
+		if len(c.entries) == 0 {
+			if err := c.fill(); err != nil {
+				return 0, err
+			}
+		}
+		if len(c.entries) > 0 && (least == nil || c.entries[0] < least.entries[0]) {
+			least = c
+		}
+	}
+	entry := least.entries[0]
+	least.entries = least.entries[1:]
+	return entry, nil
+}
+
+// findBlocks returns the blocks that have a state with one of the fingerprints, as offsets divided by blockAlignment,
+// sorted and without duplicates. It is fast if the fingerprints are nearly sorted.
+func (w *worker) findBlocks(r *run, fingerprints []uint32) ([]uint32, error) {
+	w.pages.reset(w.s, r.name, r.seed, r.file, aheadWords(len(fingerprints), int64(r.homePages())*pageWords, pageWords))
+	blocks := w.blocks[:0]
+	var entries []uint64
+	loaded := -1 // the page of entries
+	for _, fingerprint := range fingerprints {
+		for page := r.home(fingerprint); ; page++ {
+			if page != loaded {
+				var err error
+				entries, err = readPage(&w.pages, page)
+				if err != nil {
+					return nil, err
+				}
+				loaded = page
+			}
+			i, _ := slices.BinarySearch(entries, newEntry(fingerprint, 0))
+			for ; i < len(entries) && entryFingerprint(entries[i]) == fingerprint; i++ {
+				blocks = append(blocks, uint32(entries[i]))
+			}
+			// An entry is only moved beyond full pages, and the entries are sorted across pages.
+			if len(entries) < pageEntries || i < len(entries) {
+				break
+			}
+		}
+	}
+	slices.Sort(blocks)
+	w.blocks = slices.Compact(blocks)
+	return w.blocks, nil
+}
+
+// aheadWords returns how much to read at once for a number of ascending reads in a range of a file: much if they are
+// close together, and otherwise only the size of one.
+func aheadWords(reads int, rangeWords int64, oneWords int) int {
+	const closeWords = 1 << 10 // copying these takes about as long as a call of the system
+	if rangeWords < int64(reads)*closeWords {
+		return int(min(rangeWords, sequentialWords))
+	}
+	return oneWords
+}

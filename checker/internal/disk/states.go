@@ -1,0 +1,275 @@
+package disk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"mc/checker/internal/seen"
+	"mc/internal/memory"
+)
+
+// The file of a partition has its states in the order in which they were found:
+//
+//	file  = {block}
+//	block = header; packed states; zeros up to a multiple of blockAlignment words
+//	tag   = the index of the codec's mask in record.Masks; the number of states, in the lowest countBits
+//
+// Each level begins a new block. All other blocks are full.
+const (
+	countBits      = 12
+	blockAlignment = 8
+	// maxOffset limits a file to 256 GiB, so that the index can refer to a block with 32 bits.
+	maxOffset = blockAlignment << 32
+)
+
+// blockStateWords is the size of the states in a full block, unpacked. A hit in the index unpacks a whole block.
+// Tests lower it.
+var blockStateWords = 512
+
+// blockStates returns the number of states in a full block.
+func (s *Search) blockStates() int { return max(1, blockStateWords/s.stateWords) }
+
+// blockWords returns the size of a block with packed states of the given total size.
+func blockWords(packedWords int) int {
+	return (1 + packedWords + blockAlignment - 1) / blockAlignment * blockAlignment
+}
+
+// partition is an open partition. Only one step at a time can use it.
+type partition struct {
+	number int
+	name   string
+	seed   uint32
+	file   *os.File
+	runs   []*run // of the index, oldest first
+	filter filter // nil unless the search runs in one process
+}
+
+// openPartition opens the states and the index of a partition.
+func (s *Search) openPartition(number int) (*partition, error) {
+	p, err := s.openStates(number, os.O_RDWR)
+	if err != nil {
+		return nil, err
+	}
+	p.runs = s.openRuns(number, s.Offsets[s.Depth()][number])
+	return p, nil
+}
+
+// openStates opens a partition without its index.
+func (s *Search) openStates(number, flag int) (*partition, error) {
+	name := fmt.Sprintf(statesName, number)
+	f, err := s.open(name, flag)
+	if err != nil {
+		return nil, err
+	}
+	return &partition{number: number, name: name, seed: s.seed(name), file: f}, nil
+}
+
+func (p *partition) close() {
+	_ = p.file.Close() // save syncs the file, and returns the errors that closing could
+	for _, r := range p.runs {
+		_ = r.file.Close()
+	}
+	memory.Release(p.filter)
+}
+
+// stateWriter appends the states of a level to the file of a partition.
+type stateWriter struct {
+	s       *Search
+	file    *os.File
+	seed    uint32
+	codec   *seen.Codec
+	partial []uint64 // states for the next block
+	blocks  []uint64 // complete blocks that are not written yet
+	end     int64    // the offset after them
+}
+
+// reset makes w write to a partition, from the given offset on.
+func (w *stateWriter) reset(s *Search, partition int, file *os.File, offset int64) {
+	*w = stateWriter{
+		s: s, file: file, seed: s.seed(fmt.Sprintf(statesName, partition)), codec: s.lastCodec(),
+		partial: w.partial[:0], blocks: w.blocks[:0], end: offset,
+	}
+}
+
+// add appends consecutive states.
+func (w *stateWriter) add(states []uint64) error {
+	full := w.s.blockStates() * w.s.stateWords
+	for len(states) > 0 {
+		n := min(len(states), full-len(w.partial))
+		w.partial, states = append(w.partial, states[:n]...), states[n:]
+		if len(w.partial) < full {
+			continue
+		}
+		if err := w.endBlock(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// endBlock makes a block of w.partial.
+func (w *stateWriter) endBlock() error {
+	const bufferedWords = 1 << 12
+	start := len(w.blocks)
+	blocks, fit := w.codec.Pack(append(w.blocks, 0), w.partial)
+	if !fit {
+		// The mask came from the steps that wrote these candidates. So one of them was repeated with other results.
+		return errors.New("a repeated step has found other states: the spec is not deterministic")
+	}
+	size := blockWords(len(blocks) - start - 1)
+	blocks = append(blocks, make([]uint64, start+size-len(blocks))...)
+	tag := (len(w.s.Masks)-1)<<countBits | len(w.partial)/w.s.stateWords
+	seal(blocks[start:], uint32(tag), w.seed, w.end)
+	w.blocks, w.partial = blocks, w.partial[:0]
+	w.end += int64(size)
+	if w.end >= maxOffset {
+		return fmt.Errorf("%s has reached 256 GiB; search again with more partitions", w.file.Name())
+	}
+	if len(w.blocks) < bufferedWords {
+		return nil
+	}
+	return w.flush()
+}
+
+// flush writes the complete blocks. It keeps w.partial, so where blocks end does not depend on when it is called.
+func (w *stateWriter) flush() error {
+	offset := w.end - int64(len(w.blocks))
+	_, err := w.file.WriteAt(memory.Bytes(w.blocks), offset*memory.WordBytes)
+	w.blocks = w.blocks[:0]
+	return err
+}
+
+// endLevel writes all states.
+func (w *stateWriter) endLevel() error {
+	if len(w.partial) > 0 {
+		if err := w.endBlock(); err != nil {
+			return err
+		}
+	}
+	return w.flush()
+}
+
+// stateReader reads blocks from the file of a partition.
+type stateReader struct {
+	blockReader
+	codec  *seen.Codec // of the last block
+	mask   int         // its index in record.Masks
+	states []uint64    // buffer
+}
+
+// read returns the states of the block at an offset, and the offset of the next block. The states are valid until the
+// next call.
+func (r *stateReader) read(offset int64) (states []uint64, next int64, err error) {
+	header, err := r.words(offset, 1)
+	if err != nil {
+		return nil, 0, err
+	}
+	// The tag is needed to find the end of the block, so it is used before the checksum is verified.
+	mask, count := int(tagOf(header)>>countBits), int(tagOf(header)%(1<<countBits))
+	if mask >= len(r.s.Masks) || count == 0 || count > r.s.blockStates() {
+		return nil, 0, r.s.errDamaged(r.name)
+	}
+	if r.codec == nil || mask != r.mask {
+		r.codec, r.mask = r.s.codec(r.s.Masks[mask]), mask
+	}
+	packedWords := count * r.codec.Words()
+	block, err := r.block(offset, blockWords(packedWords))
+	if err != nil {
+		return nil, 0, err
+	}
+	r.states = r.codec.Unpack(r.states, block[1:1+packedWords])
+	return r.states, offset + int64(len(block)), nil
+}
+
+// scan calls visit for the blocks of a partition from the offset begin up to end.
+func (w *worker) scan(p *partition, begin, end int64, visit func(offset int64, states []uint64) error) error {
+	w.reader.reset(w.s, p.name, p.seed, p.file, int(min(end-begin, sequentialWords)))
+	for offset := begin; offset < end; {
+		states, next, err := w.reader.read(offset)
+		if err != nil {
+			return err
+		}
+		if err := visit(offset, states); err != nil {
+			return err
+		}
+		offset = next
+	}
+	return nil
+}
+
+// readPartition is like scan for a partition that is not open.
+func (w *worker) readPartition(number int, begin, end int64, visit func(states []uint64) error) error {
+	p, err := w.s.openStates(number, os.O_RDONLY)
+	if err != nil {
+		return err
+	}
+	defer p.close()
+	return w.scan(p, begin, end, func(_ int64, states []uint64) error { return visit(states) })
+}
+
+// readLevel calls visit for the states of a complete level, until it returns false.
+func (w *worker) readLevel(level int, visit func(state []byte) (more bool)) error {
+	for i, begin := range w.s.Offsets[level] {
+		err := w.readPartition(i, begin, w.s.Offsets[level+1][i], func(states []uint64) error {
+			for state := range slices.Chunk(states, w.s.stateWords) {
+				if !visit(memory.Bytes(state)) {
+					return errEnough
+				}
+			}
+			return nil
+		})
+		if err == errEnough {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// errEnough ends a scan early.
+var errEnough = errors.New("enough")
+
+// filter is a Bloom filter of the fingerprints in a partition, with all bits of a fingerprint in one word (Putze,
+// Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). It has a fixed size. The fuller it
+// gets, the more new states are looked up in the index. It never hides a known state.
+type filter []uint64
+
+// place returns the word and the bits of a fingerprint.
+func (f filter) place(fingerprint uint32) (word *uint64, bits uint64) {
+	x := uint64(fingerprint) * 0x9e3779b97f4a7c15 // the highest bits depend on the whole fingerprint
+	return &f[scaled(fingerprint, len(f))], 1<<(x>>58) | 1<<(x>>52%64) | 1<<(x>>46%64)
+}
+
+func (f filter) add(fingerprint uint32) {
+	if f != nil {
+		word, bits := f.place(fingerprint)
+		*word |= bits
+	}
+}
+
+// mayHave reports false only if the fingerprint was not added. A nil filter may have all.
+func (f filter) mayHave(fingerprint uint32) bool {
+	if f == nil {
+		return true
+	}
+	word, bits := f.place(fingerprint)
+	return *word&bits == bits
+}
+
+// loadFilter gives a partition a filter with all its states.
+func (w *worker) loadFilter(ctx context.Context, p *partition) error {
+	s := w.s
+	p.filter = memory.Allocate(max(1, s.budget(filterShare)/s.Partitions()))
+	return w.scan(p, 0, s.Offsets[s.Depth()][p.number], func(_ int64, states []uint64) error {
+		w.hashes = hashAll(states, s.stateWords, w.hashes)
+		for _, h := range w.hashes {
+			p.filter.add(fingerprintOf(h))
+		}
+		return context.Cause(ctx)
+	})
+}

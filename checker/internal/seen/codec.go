@@ -1,0 +1,75 @@
+package seen
+
+import (
+	"math/bits"
+	"slices"
+	"unsafe"
+)
+
+// Codec packs states for files, as a [Set] packs them in memory: it keeps only the bits of a mask, and takes all
+// other bits from a base state. Codecs with the same base and mask give the same words, in any process.
+// A Codec is safe for concurrent use.
+type Codec struct{ p *packing }
+
+// NewCodec returns a codec for states that differ from base only in the bits of mask. For large states that takes
+// milliseconds.
+func NewCodec(base, mask []uint64) *Codec { return &Codec{newPacking(base, mask)} }
+
+// Mask returns the mask of the codec. The caller must not change it.
+func (c *Codec) Mask() []uint64 { return c.p.varies }
+
+// Words returns the size of a packed state, which is at least 1.
+func (c *Codec) Words() int { return len(c.p.used) }
+
+// MaskFor returns the mask of the codec, with all bits added in which one of the states differs from the base.
+func (c *Codec) MaskFor(states []uint64) []uint64 {
+	mask := slices.Clone(c.p.varies)
+	c.p.addVarying(mask, states)
+	return mask
+}
+
+// Pack appends consecutive states to out. If one of them differs from the base outside the mask, it returns out
+// unchanged and false.
+func (c *Codec) Pack(out, states []uint64) (_ []uint64, fit bool) {
+	start, words := len(out), len(states)/len(c.p.base)*c.Words()
+	out = slices.Grow(out, words)[:start+words]
+	if !c.p.pack(states, out[start:]) {
+		return out[:start], false
+	}
+	return out, true
+}
+
+// Unpack returns the states that [Codec.Pack] has packed, in the memory of buffer if that is large enough.
+func (c *Codec) Unpack(buffer, packed []uint64) []uint64 {
+	stateWords, packedWords := len(c.p.base), c.Words()
+	n := len(packed) / packedWords
+	states := slices.Grow(buffer[:0], n*stateWords)[:n*stateWords]
+	block := max(1, packedAtOnce/stateWords)
+	for first := 0; first < n; first += block {
+		end := min(first+block, n)
+		c.p.unpackBlock(packed[first*packedWords:end*packedWords], states[first*stateWords:end*stateWords])
+	}
+	return states
+}
+
+// unpackBlock is the inverse of packBlock.
+func (p *packing) unpackBlock(packed, states []uint64) {
+	words, stride := len(p.base), len(p.used)
+	// Fill the states with the base, doubling the filled part each time.
+	for filled := copy(states, p.base); filled < len(states); filled *= 2 {
+		copy(states[filled:], states[:filled])
+	}
+	for _, m := range p.moves {
+		restoreBits(unsafe.Pointer(&states[m.word]), unsafe.Pointer(&packed[m.to]), len(states)/words, words*wordBytes, stride*wordBytes, m)
+	}
+}
+
+// restoreBits undoes a move for n states.
+//
+//go:noinline
+func restoreBits(to, from unsafe.Pointer, n, stateBytes, packedBytes int, m move) {
+	for i := range n {
+		packed := *(*uint64)(unsafe.Add(from, i*packedBytes))
+		*(*uint64)(unsafe.Add(to, i*stateBytes)) ^= bits.RotateLeft64(packed, -m.turn) & m.mask
+	}
+}
