@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/checker"
+	"mc/internal/catalog"
 	"mc/internal/explore"
 	"mc/internal/machine"
 	"mc/internal/result"
@@ -180,7 +181,7 @@ func (c *check) planText(targets []target) {
 // anyway: the first default scenario, and its first failure.
 func (c *check) exploreCommand(t *result.Trace) string {
 	sel := selection{set: c.sel.set, fixes: c.sel.fixes}
-	if t.Config.Scenario != c.entry([]string{t.Spec}).DefaultScenarios()[0] {
+	if t.Config.Scenario != catalog.DefaultScenarios(c.entry([]string{t.Spec}))[0] {
 		sel.scenarios = []string{t.Config.Scenario}
 	}
 	results := c.doc.Of(t.Spec)[0].Results

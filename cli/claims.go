@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mc/internal/catalog"
 	"mc/internal/machine"
 	"mc/internal/result"
 	"mc/model"
@@ -127,13 +128,13 @@ func (r *claims) planClaim(c *claim) {
 	}
 	for i := range c.Cases {
 		k := &c.Cases[i]
-		all := k.Selections()
+		all := catalog.Selections(k)
 		for _, sel := range all {
 			t := &trial{Case: k, scenario: sel.Scenario}
 			for _, err := range r.planTrial(c.entry, sel, t) {
 				errorf("case %d: %v", i+1, err)
 			}
-			if k.SameStates && (i == 0 || len(c.Cases[i-1].Selections()) != len(all)) {
+			if k.SameStates && (i == 0 || len(catalog.Selections(&c.Cases[i-1])) != len(all)) {
 				errorf("case %d: want as many scenarios as in the previous case, to compare their states", i+1)
 			} else if k.SameStates {
 				t.sameAs = c.trials[len(c.trials)-len(all)]
@@ -145,7 +146,7 @@ func (r *claims) planClaim(c *claim) {
 
 // planTrial sets the job of a trial, and returns the errors in its case.
 func (r *claims) planTrial(e *model.Entry, sel machine.Selection, t *trial) (errs []error) {
-	names, want := t.Properties(), t.Expected()
+	names, want := t.Properties(), catalog.Expected(t.Case)
 	target, err := newTarget(e, sel, names)
 	for _, one := range splitErrors(err) {
 		if n, ok := errors.AsType[*machine.NameError](one); ok {
@@ -314,7 +315,7 @@ func (t *trial) heading(run *result.Run) string {
 
 // compareVerdict prints the expected and the actual verdict on a property, and returns the result.
 func (r *claims) compareVerdict(w io.Writer, t *trial, run *result.Run, name string) string {
-	want := t.Expected()[name]
+	want := catalog.Expected(t.Case)[name]
 	if t.job == nil {
 		printRow(w, " ", name, want, skipped, "", "")
 		return skipped

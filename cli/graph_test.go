@@ -3,6 +3,7 @@ package cli
 import (
 	"testing"
 
+	"mc/internal/catalog"
 	"mc/internal/machine"
 	"mc/spec"
 )
@@ -16,7 +17,7 @@ func TestStateGraph(t *testing.T) {
 			continue
 		}
 		for _, fix := range []string{"off", "on"} {
-			m, err := e.Machine(machine.Selection{Scenario: e.Cases()[0].Scenario, Fix: []string{fix}})
+			m, err := e.Machine(machine.Selection{Scenario: catalog.Cases(e)[0].Scenario, Fix: []string{fix}})
 			if err != nil {
 				t.Fatal(err)
 			}

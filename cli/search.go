@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/checker"
+	"mc/internal/catalog"
 	"mc/internal/result"
 	"mc/internal/supervise"
 	"mc/model"
@@ -159,7 +160,7 @@ func (j *job) guarded(ctx context.Context, o checker.Options) *result.Run {
 		r = j.search(ctx, o)
 	}()
 	<-done
-	r.Bug, r.Location = j.entry.Bug, j.entry.Location()
+	r.Bug, r.Location = j.entry.Bug, catalog.Location(j.entry)
 	obligations.Settle(r)
 	return obligations
 }
@@ -167,7 +168,7 @@ func (j *job) guarded(ctx context.Context, o checker.Options) *result.Run {
 // unsearched returns the run of a job that was never started.
 func (j *job) unsearched(why error) *result.Run {
 	r := result.NewRun(j.machine, j.indices())
-	r.Bug, r.Location, r.Incomplete = j.entry.Bug, j.entry.Location(), fmt.Sprint("not searched: ", why)
+	r.Bug, r.Location, r.Incomplete = j.entry.Bug, catalog.Location(j.entry), fmt.Sprint("not searched: ", why)
 	return r
 }
 

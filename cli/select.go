@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mc/internal/catalog"
 	"mc/internal/explore"
 	"mc/internal/machine"
 	"mc/internal/vet"
@@ -127,7 +128,7 @@ func (s *selection) targetsOf(e *model.Entry, set story.Settings) (found []targe
 // a version without its last numbers. Other unknown names are kept, so that they are reported.
 func (s *selection) scenariosOf(e *model.Entry) (names []string) {
 	if len(s.scenarios) == 0 {
-		return e.DefaultScenarios()
+		return catalog.DefaultScenarios(e)
 	}
 	have := each(e.Scenarios, func(x story.Scenario) string { return x.Name })
 	for _, name := range s.scenarios {
@@ -136,7 +137,7 @@ func (s *selection) scenariosOf(e *model.Entry) (names []string) {
 		case slices.Contains(have, name):
 			names = appendNew(names, name)
 		case name == "all":
-			names = appendNew(appendNew(names, e.DefaultScenarios()...), have...)
+			names = appendNew(appendNew(names, catalog.DefaultScenarios(e)...), have...)
 		case len(series) > 0:
 			names = appendNew(names, series...)
 		default:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mc/internal/catalog"
 	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/model"
@@ -39,7 +40,7 @@ condition, property and claim, and explains the terms.`,
 			a.list()
 			return nil
 		}
-		m, err := e.Machine(e.Cases()[0].Selection)
+		m, err := e.Machine(catalog.Cases(e)[0].Selection)
 		if err != nil {
 			return err
 		}

@@ -9,7 +9,8 @@ import (
 )
 
 // Bag is a collection of records without an order, such as a network.
-// Bag[Message, [6]Message] has room for 6 messages.
+// Bag[Message, [6]Message] has room for 6 messages. Adding another one panics,
+// which mc reports as a spec error. The zero value is empty, and == compares bags.
 type Bag[T comparable, A array[T]] struct {
 	sorted Seq[T, A] // so that equal bags have equal bytes
 }
@@ -22,10 +23,11 @@ func BagOf[A array[T], T comparable](elements ...T) (b Bag[T, A]) {
 	return b
 }
 
-// Add adds v, even if the bag contains it.
+// Add adds v, even if the bag contains it. It panics if the bag is full.
 func (b *Bag[T, A]) Add(v T) { b.insert(v, true) }
 
-// Include adds v unless the bag contains it. This makes the bag a set.
+// Include adds v unless the bag contains it. This makes the bag a set. It panics if v is new
+// and the bag is full.
 func (b *Bag[T, A]) Include(v T) { b.insert(v, false) }
 
 // insert adds v at its place in the order. If the bag contains it, it does so only if again is true.
@@ -96,6 +98,8 @@ func (b *Bag[T, A]) Any(p func(T) bool) bool { return b.sorted.Any(p) }
 
 // String returns text like {a, b}.
 func (b Bag[T, A]) String() string { return "{" + joined(b.All()) + "}" }
+
+// These methods implement collection, for ActOn.
 
 func (b *Bag[T, A]) domain() []T              { return b.sorted.domain() }
 func (b *Bag[T, A]) places([]T) ([]T, uint64) { return b.sorted.places(nil) }

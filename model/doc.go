@@ -29,23 +29,34 @@
 // Run it with "go run . check". To begin a spec, copy the module examples/template.
 // docs/specs.md translates each construct of TLA+.
 //
+// # Map of the package
+//
+//   - [Define] names a [Spec], which reads its settings from a [Config].
+//   - [Do], [Act], [Act1], [Act2] and [Act3] make an [Action] with 0 to 3 values
+//     of a [Param]. [ActOn] makes one that chooses an element of the state.
+//   - [Always], [Reachable], [LeadsTo] and others make a [Property]. [Refines]
+//     compares the spec with an abstract one.
+//   - [Set], [Bag], [Seq] and [Optional] are types for fields of the state.
+//   - [Interchangeable] declares a symmetric set.
+//   - [Entry.Machine] returns the input of [mc/checker.Check].
+//
 // # Rules
 //
 //   - A state is a struct of sized integers, booleans, arrays, structs, and the
 //     collections below. It has no int, string, slice, map or pointer.
 //   - Give each kind of identifier a type (type Client uint8), and enumerations
 //     a String method. A record may have one too. Otherwise traces print its
-//     first field and those that are not zero: {From: 0, To: 1, Vote}.
+//     fields: {From: 0, To: 1, Granted: false}.
 //   - A guard only reads the state; a nil guard is always true. An effect only
 //     writes it, always succeeds, and is deterministic. If a step can have
 //     several outcomes, make the outcome a parameter.
 //   - The values of a parameter do not depend on the state; the guard excludes
-//     some. ActOn chooses an element of the state, such as a message.
-//   - Temporal properties need fairness: see Action.Fair.
+//     some. [ActOn] chooses an element of the state, such as a message.
+//   - Temporal properties need fairness: see [Action.Fair].
 //
 // # Collections
 //
-// Set holds identifiers, Bag holds records, and Seq keeps an order. They are
+// [Set] holds identifiers, [Bag] holds records, and [Seq] keeps an order. They are
 // values: zero is empty, = copies, and == compares. Their arrays have a length
 // of 1 to 32, 48 or 64, and exceeding it is reported as an error of the spec.
 // There are three ways to range over them:

@@ -5,7 +5,7 @@ import (
 	"mc/internal/temporal"
 )
 
-// Formula is a temporal formula for Temporal.
+// Formula is a temporal formula for [Temporal]. It is built from [Now] and the operators of TLA+.
 type Formula[S any] struct{ untyped *temporal.Formula }
 
 // Now returns the formula that p holds in the state.
@@ -30,7 +30,8 @@ func (f Formula[S]) Or(g Formula[S]) Formula[S] { return Formula[S]{f.untyped.Or
 func (f Formula[S]) Implies(g Formula[S]) Formula[S] { return f.Not().Or(g) }
 
 // Temporal returns the property that f is true at the start of each behaviour:
-// Now(closed).Implies(Now(quiet).Always()). It may call Now up to 8 times.
+// Now(closed).Implies(Now(quiet).Always()). A formula with more than 8
+// results of [Now], or one that is too large for the monitor, is a [*SpecError].
 func Temporal[S any](name string, f Formula[S]) Property[S] {
 	return temporalOf(name, machine.Formula, f)
 }

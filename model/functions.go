@@ -2,12 +2,13 @@ package model
 
 // Functions returns all functions from 0, …, n-1 to the values, as arrays:
 // Functions[[3]bool](3, false, true). Untyped constants would be of type int,
-// so name their type too: Functions[[3]uint8, uint8](3, 0, 1).
+// so name their type too: Functions[[3]uint8, uint8](3, 0, 1). It panics if n exceeds
+// the length of the array.
 func Functions[A array[T], T any](n int, values ...T) []A {
 	return arrays[A](n, values, false)
 }
 
-// Permutations returns all orders of the values, as arrays. See Functions.
+// Permutations returns all orders of the values, as arrays. See [Functions].
 func Permutations[A array[T], T any](values ...T) []A {
 	return arrays[A](len(values), values, true)
 }

@@ -9,8 +9,8 @@ import (
 	"mc/internal/machine"
 )
 
-// reader returns the place outside this package of the innermost call into it.
-func reader() machine.Site {
+// outsideCaller returns the place outside this package of the innermost call into it.
+func outsideCaller() machine.Site {
 	var pcs [8]uintptr // few functions of this package call each other
 	for _, pc := range pcs[:runtime.Callers(2, pcs[:])] {
 		if isOutside(pc) {

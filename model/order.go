@@ -24,6 +24,7 @@ type digit struct {
 // orders lists the orders of all types in bags. There are few, so a list is faster than a map.
 var orders atomic.Pointer[order]
 
+// orderOf returns the order of a type. It computes it on first use.
 func orderOf[T any]() *order {
 	for o := orders.Load(); o != nil; o = o.next {
 		if _, ok := o.of.(*T); ok {

@@ -14,7 +14,7 @@ type Param[A any] struct {
 	Values []A
 }
 
-// Below returns a parameter with the values 0, 1, …, n-1.
+// Below returns a parameter with the values 0, 1, …, n-1. It panics like [Between].
 func Below[A integer](name string, n int) Param[A] { return Between[A](name, 0, n-1) }
 
 // Between returns a parameter with the numbers from lo to hi, both included. It panics if they do not fit A, which
@@ -70,7 +70,7 @@ func (p Param[A]) Any(f func(A) bool) bool { return slices.ContainsFunc(p.Values
 func (p Param[A]) domain() machine.Domain {
 	d := machine.Domain{Name: p.Name, Typed: reflect.ValueOf(p.Values)}
 	for i, v := range p.Values {
-		at := uint64(i)
+		at := uint64(i) // the array element that belongs to v: an integer is its own index
 		if n := reflect.ValueOf(v); n.CanUint() {
 			at = n.Uint()
 		} else if n.CanInt() {

@@ -20,6 +20,8 @@ type array[T any] interface {
 }
 
 // Seq is a log, queue or channel. Seq[Entry, [6]Entry] has room for 6 entries.
+// The zero value is empty, and == compares sequences. Indices begin at 0. An index out of
+// range or adding to a full sequence panics, which mc reports as a spec error.
 type Seq[T comparable, A array[T]] struct {
 	n    uint8 // 0 ≤ n ≤ len(data), and data[i] is zero for n ≤ i
 	data A     `wrap:"ok"` // places are filled with whatever comes next
@@ -36,26 +38,35 @@ func SeqOf[A array[T], T comparable](elements ...T) (q Seq[T, A]) {
 // slice returns the elements, without copying them. Its capacity is that of the sequence.
 func (q *Seq[T, A]) slice() []T { return unsafe.Slice(&q.data[0], len(q.data))[:q.n] }
 
+// check panics unless i is the index of an element.
 func (q *Seq[T, A]) check(i int) {
 	if uint(i) >= uint(q.n) {
 		panic(fmt.Sprintf("sequence index %d: want 0 to %d", i, int(q.n)-1))
 	}
 }
 
-// At returns the element at index i, 0 ≤ i < Len.
-func (q *Seq[T, A]) At(i int) T { q.check(i); return q.data[i] }
+// At returns the element at index i. It panics unless 0 ≤ i < Len.
+func (q *Seq[T, A]) At(i int) T {
+	q.check(i)
+	return q.data[i]
+}
 
-// Put replaces the element at index i, 0 ≤ i < Len.
-func (q *Seq[T, A]) Put(i int, v T) { q.check(i); q.data[i] = v }
+// Put replaces the element at index i. It panics unless 0 ≤ i < Len.
+func (q *Seq[T, A]) Put(i int, v T) {
+	q.check(i)
+	q.data[i] = v
+}
 
-// First and Last return the ends of a sequence that is not empty.
+// First returns the first element. It panics if there is none.
 func (q *Seq[T, A]) First() T { return q.At(0) }
-func (q *Seq[T, A]) Last() T  { return q.At(int(q.n) - 1) }
 
-// Push appends v.
+// Last returns the last element. It panics if there is none.
+func (q *Seq[T, A]) Last() T { return q.At(int(q.n) - 1) }
+
+// Push appends v. It panics if the sequence is full.
 func (q *Seq[T, A]) Push(v T) { q.Insert(int(q.n), v) }
 
-// Insert inserts v before the element at index i, 0 ≤ i ≤ Len.
+// Insert inserts v before the element at index i, 0 ≤ i ≤ Len. It panics if the sequence is full.
 func (q *Seq[T, A]) Insert(i int, v T) {
 	if int(q.n) == len(q.data) {
 		panic(machine.Full{Bound: len(q.data)})
@@ -79,7 +90,7 @@ func (q *Seq[T, A]) Remove(i int) T {
 	return v
 }
 
-// Pop removes the first element and returns it.
+// Pop removes the first element and returns it. It panics if there is none.
 func (q *Seq[T, A]) Pop() T { return q.Remove(0) }
 
 // Truncate keeps the first n elements, 0 ≤ n ≤ Len.
@@ -120,6 +131,8 @@ func (q *Seq[T, A]) Any(p func(T) bool) bool { return slices.ContainsFunc(q.slic
 
 // String returns text like [a, b].
 func (q Seq[T, A]) String() string { return "[" + joined(q.All()) + "]" }
+
+// These methods implement collection, for ActOn.
 
 func (q *Seq[T, A]) domain() []T              { return make([]T, len(q.data)) }
 func (q *Seq[T, A]) places([]T) ([]T, uint64) { return q.slice(), 1<<q.n - 1 }

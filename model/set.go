@@ -19,11 +19,13 @@ type integer interface {
 }
 
 // Set is a set of identifiers, with a bit of W for each. Set[Client, uint8]
-// has room for the clients 0 to 7.
+// has room for the clients 0 to 7. Any other identifier makes its methods panic,
+// which mc reports as a spec error. The zero value is empty, and == compares sets.
 type Set[E integer, W unsigned] struct {
 	bits W `wrap:"ok"`
 }
 
+// bit returns the mask of e, and panics if there is no room for it.
 func (s Set[E, W]) bit(e E) W {
 	if width := unsafe.Sizeof(s.bits) * 8; uint64(e) >= uint64(width) {
 		panic(fmt.Sprintf("set member %v: want 0 to %d", e, width-1))
@@ -49,10 +51,14 @@ func (s *Set[E, W]) Put(e E, member bool) {
 	}
 }
 
-// Union, Intersect and Minus return s ∪ t, s ∩ t and s \ t.
-func (s Set[E, W]) Union(t Set[E, W]) Set[E, W]     { return Set[E, W]{s.bits | t.bits} }
+// Union returns s ∪ t.
+func (s Set[E, W]) Union(t Set[E, W]) Set[E, W] { return Set[E, W]{s.bits | t.bits} }
+
+// Intersect returns s ∩ t.
 func (s Set[E, W]) Intersect(t Set[E, W]) Set[E, W] { return Set[E, W]{s.bits & t.bits} }
-func (s Set[E, W]) Minus(t Set[E, W]) Set[E, W]     { return Set[E, W]{s.bits &^ t.bits} }
+
+// Minus returns s \ t.
+func (s Set[E, W]) Minus(t Set[E, W]) Set[E, W] { return Set[E, W]{s.bits &^ t.bits} }
 
 // Contains reports whether all members of t are members of s.
 func (s Set[E, W]) Contains(t Set[E, W]) bool { return t.bits&^s.bits == 0 }
@@ -101,6 +107,8 @@ func (s Set[E, W]) Every(p func(E) bool) bool {
 	}
 	return true
 }
+
+// These methods implement collection, for ActOn.
 
 func (s Set[E, W]) domain() []E                     { return slices.Collect(Set[E, W]{^W(0)}.All()) }
 func (s Set[E, W]) places(domain []E) ([]E, uint64) { return domain, uint64(s.bits) }

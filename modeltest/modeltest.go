@@ -19,6 +19,7 @@ import (
 	"testing"
 
 	"mc/checker"
+	"mc/internal/catalog"
 	"mc/internal/conform"
 	"mc/internal/machine"
 	"mc/internal/result"
@@ -89,7 +90,7 @@ func Search(t testing.TB, e *model.Entry, on machine.Selection, properties ...st
 		t.Fatal(err)
 	}
 	r.Settle(found)
-	r.Bug, r.Location = e.Bug, e.Location()
+	r.Bug, r.Location = e.Bug, catalog.Location(e)
 	if r.Fault != nil {
 		t.Fatal(report(r))
 	}

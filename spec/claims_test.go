@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mc/checker"
+	"mc/internal/catalog"
 	"mc/internal/checkertest"
 	"mc/internal/machine"
 	"mc/internal/testenv"
@@ -41,7 +42,7 @@ func runClaims(t *testing.T, e *model.Entry) {
 		for n := range claim.Cases {
 			c := &claim.Cases[n]
 			var now []string
-			for _, sel := range c.Selections() {
+			for _, sel := range catalog.Selections(c) {
 				key := strings.Join([]string{claim.ID, sel.Scenario, c.Set.String(), strings.Join(c.Fix, ",")}, " | ")
 				if testenv.Short() && (c.Long || runs%20 != 0) {
 					runs++
@@ -127,7 +128,7 @@ func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel machine
 		t.Errorf("claim %s: %v", id, r.Fault.Fault)
 	}
 	figures := []string{fmt.Sprint(r.Distinct), fmt.Sprint(r.Generated), fmt.Sprint(r.Depth)}
-	want := c.Expected()
+	want := catalog.Expected(c)
 	for _, res := range r.Results {
 		name := res.Property
 		if res.Verdict != want[name] {

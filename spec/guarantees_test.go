@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mc/checker"
+	"mc/internal/catalog"
 	"mc/internal/checkertest"
 	"mc/internal/machine"
 	"mc/internal/result"
@@ -33,10 +34,10 @@ func TestSameGuarantees(t *testing.T) {
 		}
 		want := guarantees(e, machine.Selection{})
 		m, _ := e.Machine(machine.Selection{})
-		all := e.Cases()
+		all := catalog.Cases(e)
 		for i := range m.Config.Settings {
 			for _, value := range vet.Values(m, i) {
-				all = append(all, machine.Case{Selection: vet.Changed(m, machine.Selection{}, i, value)})
+				all = append(all, catalog.Case{Selection: vet.Changed(m, machine.Selection{}, i, value)})
 			}
 		}
 		for _, sel := range all {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/catalog"
 	"mc/internal/machine"
 	"mc/model"
 	"mc/traces"
@@ -15,7 +16,7 @@ import (
 func shortest(e *model.Entry, c machine.Configuration) machine.Selection {
 	sel := machine.Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
 	if sel.Scenario == "" {
-		sel.Scenario = e.Cases()[0].Scenario
+		sel.Scenario = catalog.Cases(e)[0].Scenario
 	}
 	// The default of a setting may depend on other settings. So set one after the other
 	// until all values match.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mc/checker"
+	"mc/internal/catalog"
 	"mc/internal/machine"
 	"mc/internal/result"
 	"mc/model"
@@ -80,7 +81,7 @@ func search(ctx context.Context, m *machine.Machine, o checker.Options) (*result
 // assess returns the assessment that mc check prints for a selection with fixes. A default scenario
 // stands for all of them, since a fix closes an outcome only if it does so in each one.
 func assess(ctx context.Context, e *model.Entry, sel machine.Selection, o checker.Options) (*traces.Assessment, error) {
-	scenarios := e.DefaultScenarios()
+	scenarios := catalog.DefaultScenarios(e)
 	if !slices.Contains(scenarios, sel.Scenario) {
 		scenarios = []string{sel.Scenario}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"mc/internal/catalog"
 	"mc/internal/machine"
 	"mc/model"
 	"mc/model/guard"
@@ -62,7 +63,7 @@ func TestLocations(t *testing.T) {
 		}
 	}
 	m := mustMachine(t, e, machine.Selection{})
-	check("spec", "Define(", e.Location())
+	check("spec", "Define(", catalog.Location(e))
 	for _, a := range m.Actions {
 		check(a.Name, fmt.Sprintf("%s(%q,", a.Name, a.Name), a.Location())
 	}

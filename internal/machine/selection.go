@@ -16,12 +16,6 @@ type Selection struct {
 // Fixes reports whether the selection switches on some fix.
 func (s Selection) Fixes() bool { return len(s.Fix) > 0 && s.Fix[0] != "off" }
 
-// Case is a configuration that a spec names, as a scenario or in a claim.
-type Case struct {
-	Selection
-	Default bool // whether it is a scenario that is checked when none is named
-}
-
 // SelectionError reports a Selection that does not fit a spec. Err is often a
 // NameError or a ValueError.
 type SelectionError struct {

@@ -1,6 +1,9 @@
 package temporal
 
-import "math/bits"
+import (
+	"math/bits"
+	"slices"
+)
 
 // Lasso is an infinite behaviour: the values of its predicates in each state. After the last state, it
 // continues with the one at the index Loop.
@@ -27,7 +30,7 @@ func (m *Monitor) Violation(b Lasso) int {
 // Refuted returns the number of states after which the formula is violated whatever follows, or -1 if that
 // is never known.
 func (m *Monitor) Refuted(states []Values) int {
-	at := uint32(0)
+	at := uint32(0) // the set of states that the monitor may be in
 	for i, v := range states {
 		next := uint32(0)
 		if i == 0 || !m.Initially {
@@ -36,7 +39,8 @@ func (m *Monitor) Refuted(states []Values) int {
 		for rest := at; rest != 0; rest &= rest - 1 {
 			next |= m.next[bits.TrailingZeros32(rest)][v]
 		}
-		if at = next; m.Lost >= 0 && at>>m.Lost&1 != 0 {
+		at = next
+		if m.Lost >= 0 && at>>m.Lost&1 != 0 {
 			return i + 1
 		}
 	}
@@ -52,30 +56,34 @@ func (m *Monitor) evaluate(f *Formula, b Lasso) []bool {
 	switch f.op {
 	case now, notNow:
 		for i := range is {
-			is[i] = m.holds(f, b, i)
+			is[i] = b.States[i].Has(m.predicate[f.is]) == (f.op == now)
 		}
-		return is
-	case and, or:
+	case and:
 		x, y := m.evaluate(f.parts[0], b), m.evaluate(f.parts[1], b)
 		for i := range is {
-			is[i] = x[i] && y[i] || f.op == or && (x[i] || y[i])
+			is[i] = x[i] && y[i]
 		}
-		return is
-	}
-	part := m.evaluate(f.parts[0], b)
-	found := false // whether the part is sometimes true, or for always: sometimes false
-	for i := b.Loop; i < len(part); i++ {
-		found = found || part[i] == (f.op == eventually)
-	}
-	for i := len(part) - 1; i >= 0; i-- {
-		found = found || part[i] == (f.op == eventually)
-		is[i] = found == (f.op == eventually)
+	case or:
+		x, y := m.evaluate(f.parts[0], b), m.evaluate(f.parts[1], b)
+		for i := range is {
+			is[i] = x[i] || y[i]
+		}
+	case always: // each state is followed by the later ones and by the whole loop
+		part := m.evaluate(f.parts[0], b)
+		all := !slices.Contains(part[b.Loop:], false)
+		for i := range slices.Backward(is) {
+			all = all && part[i]
+			is[i] = all
+		}
+	case eventually:
+		part := m.evaluate(f.parts[0], b)
+		some := slices.Contains(part[b.Loop:], true)
+		for i := range slices.Backward(is) {
+			some = some || part[i]
+			is[i] = some
+		}
 	}
 	return is
-}
-
-func (m *Monitor) holds(f *Formula, b Lasso, state int) bool {
-	return b.States[state].Has(m.predicate[f.is]) == (f.op == now)
 }
 
 // Needed returns the predicates on which a violation depends, for each state. As long as their values stay
@@ -86,6 +94,7 @@ func (m *Monitor) Needed(b Lasso, begin int) []Values {
 	return n.of
 }
 
+// needs is the state of a call of Needed.
 type needs struct {
 	m    *Monitor
 	b    Lasso
@@ -94,6 +103,7 @@ type needs struct {
 	is   map[*Formula][]bool // results of evaluate
 }
 
+// evaluate is Monitor.evaluate with a cache.
 func (n *needs) evaluate(f *Formula) []bool {
 	if n.is[f] == nil {
 		n.is[f] = n.m.evaluate(f, n.b)

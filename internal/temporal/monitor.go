@@ -52,9 +52,12 @@ type Monitor struct {
 
 var errTooComplicated = errors.New("the formula is too complicated; split it into several properties")
 
-// NewMonitor returns a monitor for f.
+// NewMonitor returns a monitor for f. It returns an error if f has more than 8 predicates, or the monitor
+// would have more than 30 states.
 func NewMonitor(f *Formula) (*Monitor, error) {
 	m := &Monitor{formula: f, violation: f.Not(), predicate: map[*func(unsafe.Pointer) bool]int{}}
+	// A violation of []g begins wherever g is false. Other formulas are about the initial state, unless
+	// their truth does not depend on where the behaviour begins.
 	if m.violation.op == eventually {
 		m.violation = m.violation.parts[0]
 	} else {
@@ -63,7 +66,8 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 	c := &compiler{m: m, duty: map[string]int{}, index: map[*Formula]int{}}
 	c.name(m.violation)
 	if n := len(m.Predicates); n > maxPredicates {
-		return nil, fmt.Errorf("the formula has %d predicates, more than %d; split it into several properties, or use the result of Now again", n, maxPredicates)
+		return nil, fmt.Errorf("the formula has %d predicates, more than %d; "+
+			"split it into several properties, or use the result of Now again", n, maxPredicates)
 	}
 	if len(c.duties) > maxDuties {
 		return nil, errTooComplicated
@@ -85,7 +89,10 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 // allValues yields all values that the predicates can have.
 func (m *Monitor) allValues() iter.Seq[Values] {
 	return func(yield func(Values) bool) {
-		for v := 0; v < 1<<len(m.Predicates) && yield(Values(v)); v++ {
+		for v := range 1 << len(m.Predicates) {
+			if !yield(Values(v)) {
+				return
+			}
 		}
 	}
 }
@@ -171,6 +178,7 @@ func (c *compiler) satisfy(f *Formula, at Values) []duties {
 	case or:
 		return smallest(append(c.satisfy(f.parts[0], at), c.satisfy(f.parts[1], at)...))
 	}
+	// []g is g now and []g later. <>g is g now or <>g later. []<>g only has a promise.
 	later := []duties{1 << c.index[f]}
 	if f.recurs() != nil {
 		return later
@@ -253,7 +261,9 @@ func (c *compiler) expand(state duties) {
 			i := bits.TrailingZeros32(uint32(rest))
 			f := c.duties[i]
 			sets = both(sets, c.satisfy(f, v))
-			if g := f.recurs(); c.promise[i] >= 0 && (g == nil || len(c.satisfy(g, v)) == 0) {
+			// The duty <>g is still open. The duty []<>g is kept in the states that satisfy g.
+			g := f.recurs()
+			if c.promise[i] >= 0 && (g == nil || len(c.satisfy(g, v)) == 0) {
 				b |= 1 << c.promise[i]
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/catalog"
 	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/symmetry"
@@ -86,7 +87,7 @@ func (x *sampler) check(s []byte) *machine.Batch {
 		x.fault(x.m, *f, "")
 	}
 	if err := describe.PictureError(x.m, s); err != nil {
-		x.fail(x.e.Location(), "%v", err)
+		x.fail(catalog.Location(x.e), "%v", err)
 	}
 	if len(e.faults) > 0 || !x.repeat(e) || !e.within {
 		return e.steps
@@ -162,7 +163,7 @@ func (x *sampler) drawing(s, t []byte, l machine.Label) {
 	}
 	for _, f := range step.Fields {
 		if panicked(f.Value) {
-			x.fail(x.e.Location(), "field %s: its String method panics: %s", f.Name, f.Value)
+			x.fail(catalog.Location(x.e), "field %s: its String method panics: %s", f.Name, f.Value)
 		}
 	}
 }

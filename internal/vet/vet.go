@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"mc/checker"
+	"mc/internal/catalog"
 	"mc/internal/machine"
 	"mc/internal/result"
 	"mc/model"
@@ -88,7 +89,7 @@ type vetting struct {
 
 // trial is a configuration that the spec mentions.
 type trial struct {
-	machine.Case
+	catalog.Case
 	m *machine.Machine
 }
 
@@ -129,7 +130,7 @@ func (v *vetting) fail(at machine.Location, format string, a ...any) {
 // fault reports a fault at the action, property or spec that caused it. The text leaves out the arguments
 // of the action, so that it is the same in all states.
 func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
-	at := v.e.Location()
+	at := catalog.Location(v.e)
 	switch c := f.Call; {
 	case c == nil:
 	case c.Kind == machine.CallProperty:
@@ -154,13 +155,13 @@ func (v *vetting) incomplete(format string, a ...any) {
 
 // build adds a trial for each configuration, unless an earlier one has the same settings and is searched as well.
 func (v *vetting) build() {
-	for _, c := range v.e.Cases() {
+	for _, c := range catalog.Cases(v.e) {
 		m, err := v.e.Machine(c.Selection)
 		switch {
 		case err != nil:
-			v.fail(v.e.Location(), "%s", unnamed(err))
+			v.fail(catalog.Location(v.e), "%s", unnamed(err))
 		case len(m.Init) == 0:
-			v.fail(v.e.Location(), "no initial state")
+			v.fail(catalog.Location(v.e), "no initial state")
 		case !slices.ContainsFunc(v.trials, func(t trial) bool { return (t.Default || !c.Default) && settingsOf(t.m) == settingsOf(m) }):
 			v.trials = append(v.trials, trial{c, m})
 		}
@@ -191,11 +192,11 @@ func (v *vetting) claims() {
 	for _, claim := range v.e.Claims {
 		for _, c := range claim.Cases {
 			fixes = append(fixes, c.Fix...)
-			for _, sel := range c.Selections() {
+			for _, sel := range catalog.Selections(&c) {
 				m, err := v.e.Machine(sel) // build has reported the error
 				for _, name := range c.Properties() {
 					if err == nil && m.Property(name) < 0 {
-						v.fail(v.e.Location(), "claim %s: no property %s", claim.ID, name)
+						v.fail(catalog.Location(v.e), "claim %s: no property %s", claim.ID, name)
 					}
 				}
 			}
@@ -248,7 +249,7 @@ func (v *vetting) searches() {
 		}
 	}
 	if !witness && len(trials) > 0 {
-		v.found[Finding{v.e.Location(), "add a Reachable property, to see that the interesting states occur", true}] = true
+		v.found[Finding{catalog.Location(v.e), "add a Reachable property, to see that the interesting states occur", true}] = true
 	}
 	for action, changed := range changes {
 		if whole && !changed { // a read is such an action, so this is only a hint

@@ -17,14 +17,14 @@ import (
 	"mc/model"
 )
 
-// Conjunct is a named condition. F is the type of the guard.
+// Conjunct is a named condition, as made by [If]. F is the type of the guard.
 type Conjunct[F any] struct {
 	name  string
 	f     F
 	state any // func(*S) bool if the condition reads only the state, or nil
 }
 
-// Conjuncts is a guard. Its conditions are evaluated in order, until one is false.
+// Conjuncts is a guard, as made by [All]. Its conditions are evaluated in order, until one is false.
 type Conjuncts[F any] []Conjunct[F]
 
 // If names a condition in a word or two.
@@ -42,7 +42,7 @@ func For1[A, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S, A)
 	return all
 }
 
-// For2 is like For1 for two parameters.
+// For2 is like [For1] for two parameters.
 func For2[A, B, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S, A, B) bool]) {
 	for _, p := range parts {
 		all = append(all, Conjunct[func(*S, A, B) bool]{p.name, func(s *S, _ A, _ B) bool { return p.f(s) }, p.f})
@@ -50,14 +50,14 @@ func For2[A, B, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S,
 	return all
 }
 
-// Act is model.Act with named conditions.
+// Act is [model.Act] with named conditions.
 func Act[S any](name string, guard Conjuncts[func(*S) bool], effect func(*S)) model.Action[S] {
 	_, rest := split[S](guard)
 	x := model.Act(name, orOnly(rest, func(s *S) bool { return hold(rest, s) }), effect)
 	return named(x, guard, func(f func(*S) bool, s *S, _ [3]int) bool { return f(s) })
 }
 
-// Act1 is model.Act1 with named conditions.
+// Act1 is [model.Act1] with named conditions.
 func Act1[S, A any](name string, a model.Param[A], guard Conjuncts[func(*S, A) bool], effect func(*S, A)) model.Action[S] {
 	_, rest := split[S](guard)
 	x := model.Act1(name, a, orOnly(rest, func(s *S, a A) bool {
@@ -66,8 +66,10 @@ func Act1[S, A any](name string, a model.Param[A], guard Conjuncts[func(*S, A) b
 	return named(x, guard, func(f func(*S, A) bool, s *S, at [3]int) bool { return f(s, a.Values[at[0]]) })
 }
 
-// Act2 is model.Act2 with named conditions.
-func Act2[S, A, B any](name string, a model.Param[A], b model.Param[B], guard Conjuncts[func(*S, A, B) bool], effect func(*S, A, B)) model.Action[S] {
+// Act2 is [model.Act2] with named conditions.
+func Act2[S, A, B any](
+	name string, a model.Param[A], b model.Param[B], guard Conjuncts[func(*S, A, B) bool], effect func(*S, A, B),
+) model.Action[S] {
 	_, rest := split[S](guard)
 	x := model.Act2(name, a, b, orOnly(rest, func(s *S, a A, b B) bool {
 		return !slices.ContainsFunc(rest, func(f func(*S, A, B) bool) bool { return !f(s, a, b) })
@@ -108,7 +110,7 @@ func hold[S any](conditions []func(*S) bool, s *S) bool {
 // named adds the names and the common conditions of a guard to an action. The function call
 // evaluates a condition for the arguments with the given indices.
 func named[S, F any](action model.Action[S], guard Conjuncts[F], call func(F, *S, [3]int) bool) model.Action[S] {
-	a := &action.Untyped
+	a := machine.Inside(&action)
 	a.Site = machine.Caller(2)
 	for _, c := range guard {
 		a.Conjuncts = append(a.Conjuncts, c.name)
@@ -119,7 +121,8 @@ func named[S, F any](action model.Action[S], guard Conjuncts[F], call func(F, *S
 	if common, _ := split[S](guard); common != nil {
 		expand := a.Expand
 		a.Expand = func(x *machine.Expansion, first machine.Label) {
-			if *x.Instance = first; hold(common, (*S)(x.From)) {
+			*x.Instance = first
+			if hold(common, (*S)(x.From)) {
 				expand(x, first)
 			}
 		}

@@ -5,9 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"mc/internal/machine"
-	"mc/internal/result"
 )
 
 // Settings maps the names of settings to values: {"queue-delay": 3, "mode": "fast"}.
@@ -57,32 +54,7 @@ type Case struct {
 	Long       bool // takes more than about 10 seconds
 }
 
-// Expected returns the expected verdict of each property that the case names.
-func (c *Case) Expected() map[string]result.Verdict {
-	want := map[string]result.Verdict{}
-	for verdict, names := range map[result.Verdict][]string{
-		result.Holds: c.Holds, result.Violated: c.Violated, result.Reachable: c.Reachable, result.Unreachable: c.Unreachable,
-	} {
-		for _, name := range names {
-			want[name] = verdict
-		}
-	}
-	return want
-}
-
 // Properties returns the names of the properties, in the order of the fields.
 func (c *Case) Properties() []string {
 	return slices.Concat(c.Holds, c.Violated, c.Reachable, c.Unreachable)
-}
-
-// Selections returns the configurations of the case, one for each scenario.
-func (c *Case) Selections() (all []machine.Selection) {
-	scenarios := c.Scenarios
-	if len(scenarios) == 0 {
-		scenarios = []string{""}
-	}
-	for _, s := range scenarios {
-		all = append(all, machine.Selection{Scenario: s, Set: c.Set, Fix: c.Fix})
-	}
-	return all
 }

@@ -6,13 +6,17 @@ import (
 	"mc/internal/machine"
 )
 
-// Picture is a picture of a state: rows of boxes. Story.Picture fills it in. A range of numbers is
-// drawn below the same numbers of other rows:
+// Picture is a picture of a state: rows of boxes. The function Picture of a [Story] fills it in.
+// A range of numbers is drawn below the same numbers of other rows:
 //
 //	p.Row("leader's log").Range(story.Solid, s.First, s.Last)
 //	p.Row("follower's log").Range(story.Solid, 1, s.Written).Range(story.Open, s.Written+1, s.Accepted)
 //	p.Row("installation").Box(story.Wrong, "finished, but not used")
-type Picture struct{ rows []machine.Row }
+//
+// The methods return the picture, and add to its last row. They panic if there is none.
+type Picture struct{ rows }
+
+type rows = machine.Opaque[[]machine.Row]
 
 // Look is the meaning of a box, which becomes its colour.
 type Look = machine.Look
@@ -28,14 +32,15 @@ const (
 // Row begins a row. In all states, the rows of the same part of the system have the same label, and no
 // other row has it.
 func (p *Picture) Row(label string) *Picture {
-	p.rows = append(p.rows, machine.Row{Label: label})
+	all := machine.Inside(p)
+	*all = append(*all, machine.Row{Label: label})
 	return p
 }
 
 // Phase makes the row a part of the phase of the system. A graph of all states (--out graph=FILE) has
 // one box for each phase.
 func (p *Picture) Phase() *Picture {
-	p.rows[len(p.rows)-1].Phase = true
+	p.lastRow().Phase = true
 	return p
 }
 
@@ -47,7 +52,7 @@ func (p *Picture) Range(look Look, first, last int) *Picture {
 	return p
 }
 
-// At adds a box with text below the number n of other rows. Numbers must not be negative.
+// At adds a box with text below the number n of other rows. It panics if n is negative.
 func (p *Picture) At(look Look, n int, format string, args ...any) *Picture {
 	if n < 0 {
 		panic(fmt.Sprintf("the box at %d has a negative number", n))
@@ -61,7 +66,12 @@ func (p *Picture) Box(look Look, format string, args ...any) *Picture {
 }
 
 func (p *Picture) add(b machine.Box) *Picture {
-	r := &p.rows[len(p.rows)-1]
+	r := p.lastRow()
 	r.Boxes = append(r.Boxes, b)
 	return p
+}
+
+func (p *Picture) lastRow() *machine.Row {
+	all := *machine.Inside(p)
+	return &all[len(all)-1]
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"mc/internal/catalog"
 	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/vet"
@@ -146,7 +147,7 @@ func machines(t *testing.T, e *model.Entry, r *rand.Rand) (all []*machine.Machin
 		all = append(all, m)
 		return m
 	}
-	for _, c := range e.Cases() {
+	for _, c := range catalog.Cases(e) {
 		m := add(c.Selection)
 		if !c.Default {
 			continue

@@ -1,0 +1,89 @@
+// Package catalog lists the configurations that a spec names in its scenarios and claims.
+package catalog
+
+import (
+	"fmt"
+	"slices"
+
+	"mc/internal/machine"
+	"mc/internal/result"
+	"mc/model"
+	"mc/model/story"
+)
+
+// Location returns the line where a spec is defined.
+func Location(e *model.Entry) machine.Location { return machine.Inside(e).Location() }
+
+// Case is a configuration that a spec names, as a scenario or in a claim.
+type Case struct {
+	model.Selection
+	Default bool // whether it is a scenario that is checked when none is named
+}
+
+// Cases returns the configurations of a spec, each once: its scenarios without the fix, then with
+// it, then those of its claims. The first one is the first default scenario.
+func Cases(e *model.Entry) (all []Case) {
+	seen := map[string]bool{}
+	add := func(c Case) {
+		if key := fmt.Sprint(c.Selection); !seen[key] {
+			seen[key] = true
+			all = append(all, c)
+		}
+	}
+	defaults := slices.DeleteFunc(slices.Clone(e.Scenarios), func(s story.Scenario) bool { return !s.Default })
+	unnamed := []story.Scenario{{Default: len(defaults) == 0}} // the defaults of all settings
+	for _, fix := range []string{"off", "on"} {
+		for _, s := range slices.Concat(defaults, unnamed, e.Scenarios) {
+			add(Case{model.Selection{Scenario: s.Name, Fix: []string{fix}}, s.Default})
+		}
+	}
+	for _, claim := range e.Claims {
+		for i := range claim.Cases {
+			for _, sel := range Selections(&claim.Cases[i]) {
+				add(Case{Selection: sel})
+			}
+		}
+	}
+	return all
+}
+
+// DefaultScenarios returns the scenarios that are checked if none is named: those that the spec marks, and those
+// of its outcomes. If it marks none, the first is the empty name, which stands for the defaults of all settings.
+func DefaultScenarios(e *model.Entry) (names []string) {
+	if !slices.ContainsFunc(e.Scenarios, func(s story.Scenario) bool { return s.Default }) {
+		names = []string{""}
+	}
+	for _, s := range e.Scenarios {
+		inOutcome := slices.ContainsFunc(e.Outcomes, func(o story.Outcome) bool { return slices.Contains(o.Scenarios, s.Name) })
+		if s.Default || inOutcome {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
+
+// Selections returns the configurations of a claim's case, one for each scenario.
+func Selections(c *story.Case) (all []model.Selection) {
+	scenarios := c.Scenarios
+	if len(scenarios) == 0 {
+		scenarios = []string{""}
+	}
+	for _, s := range scenarios {
+		all = append(all, model.Selection{Scenario: s, Set: c.Set, Fix: c.Fix})
+	}
+	return all
+}
+
+// Expected returns the expected verdict of each property that a claim's case names.
+func Expected(c *story.Case) map[string]result.Verdict {
+	lists := map[result.Verdict][]string{
+		result.Holds: c.Holds, result.Violated: c.Violated, result.Reachable: c.Reachable, result.Unreachable: c.Unreachable,
+	}
+	want := map[string]result.Verdict{}
+	for verdict, names := range lists {
+		for _, name := range names {
+			want[name] = verdict
+		}
+	}
+	return want
+}
