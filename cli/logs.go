@@ -180,7 +180,7 @@ func (a *app) checkRecording(sel *selection, internal, files []string) error {
 		defer in.Close()
 	}
 	m := targets[0].machine
-	n, err := conform.Check(m, internal, in)
+	n, err := conform.ValidateTrace(m, internal, in)
 	no := new(conform.Rejection)
 	switch {
 	case errors.As(err, &no):

@@ -22,16 +22,16 @@ import (
 // pause stands for a step in which the test waits for internal actions of the system.
 const pause = ^machine.Label(0)
 
-// behaviour is a behaviour of the system and what the spec says about it.
+// behaviour is one run of the system, from New to Cleanup, and the states of the spec that explain it.
 type behaviour struct {
 	*driver
-	script                 // what the test did
-	taken    []observation // what the system did; the first one is its start
-	allowed  *conform.Follower
-	failure  *failure        // nil if the spec allows all of it
-	options  []machine.Label // of replay: the steps that the test could have taken next
-	scripted bool            // whether the test, and not fairness, says which internal steps to wait for
-	rests    bool            // whether the system did not change during the last pause, and nothing followed
+	script                  // what the test did
+	taken     []observation // what the system did; the first one is its start
+	allowed   *conform.Follower
+	failure   *failure        // nil if the spec allows all of it
+	options   []machine.Label // of replay: the steps that the test could have taken next
+	scripted  bool            // whether the test, and not fairness, says which internal steps to wait for
+	unchanged bool            // whether the system did not change during the last pause, and nothing followed
 
 	limit     time.Duration // for each call
 	calling   atomic.Value  // the name of the last call into the system
@@ -51,6 +51,7 @@ type snapshot interface {
 	equal(other snapshot) bool
 }
 
+// observation returns the observation of a step, if one is given, and of the state after it.
 func (d *driver) observation(state snapshot, step ...machine.Instance) observation {
 	return observation{conform.Event{Steps: step, Reading: state}, state}
 }
@@ -68,6 +69,7 @@ type reading struct {
 	state []byte
 }
 
+// viewed returns the part of a state that is compared: see Adapter.View.
 func (d *driver) viewed(state []byte) []byte {
 	if d.view == nil {
 		return state
@@ -96,6 +98,7 @@ type failure struct {
 	detail string // several lines
 }
 
+// failureKind completes a sentence about a call or the system.
 type failureKind string
 
 const (
@@ -135,9 +138,10 @@ func (k failureKind) slow() bool { return k == hangs || k == waits }
 //
 // The system runs on a goroutine of its own, so that play returns if a call hangs.
 func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)) *behaviour {
-	b := &behaviour{driver: d, script: script{initial: initial}, allowed: d.spec.Restart(d.m.Init[initial]), limit: d.timeout, ended: make(chan *failure, 2)}
+	b := &behaviour{driver: d, script: script{initial: initial}, allowed: d.spec.Restart(d.m.Init[initial]), limit: d.timeout}
+	b.ended = make(chan *failure, 2) // both a timeout and finish may send
 	if d.remote != nil {
-		b.limit += d.remote.timeout + 2*exitTimeout // the process has a timeout of its own, which says more
+		b.limit += d.remote.timeout + 2*exitTimeout // the process has a timeout of its own, whose error is more precise
 	}
 	d.playing.Store(b)
 	go func() {
@@ -161,7 +165,7 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 		sys, err = b.start(t, b.m.Init[b.initial])
 		return err
 	})
-	b.observe(b.settled(t, sys))
+	b.observe(b.readSettled(t, sys))
 	for b.failure == nil {
 		l, ok := next(b)
 		if !ok {
@@ -172,15 +176,16 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 			b.wait(t, sys)
 			continue
 		}
-		b.rests = false
+		b.unchanged = false
 		r := b.request(b.allowed.State(0), l)
 		by := r.Instance
 		b.attempt(t, r.String(), func() (err error) {
 			by, err = r.perform(sys)
 			return err
 		})
-		b.observe(b.settled(t, sys, by), by)
+		b.observe(b.readSettled(t, sys, by), by)
 	}
+	// The behaviour must not end while fairness demands that the system leave its state.
 	for b.read != nil && !b.scripted && b.failure == nil {
 		if _, gone := b.allowed.Due(); !gone {
 			return
@@ -192,50 +197,67 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 // wait lets time pass until the system changes. The system may also stay as it is, unless a step is due.
 func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 	due, gone := b.allowed.Due()
-	limit := b.glance
-	switch { // the system may need the timeout for each state in which it can be before the test sees a change
-	case b.scripted:
-		limit = b.timeout
-	case len(due) > 0 && b.read != nil:
-		limit = b.timeout * time.Duration(b.allowed.Fitting())
-	case len(due) > 0:
-		limit = b.timeout * time.Duration(b.allowed.Possible())
-	}
-	before := b.last().state
-	const shortest = 100 * time.Microsecond
-	state, passed, nap := before, time.Duration(0), shortest
-	unchanged := func() bool { return state == nil || state.equal(before) }
-	for passed < limit && unchanged() && b.failure == nil {
-		b.call(t, "a goroutine of the system", func() { time.Sleep(nap) })
-		if b.waited != nil && b.failure == nil {
-			b.call(t, "Wait", func() { b.waited(sys) })
-		}
-		state = b.look(t, sys)
-		passed += nap
-		nap = min(2*nap, max(shortest, min(limit, b.timeout)/16)) // or call would take it for a hang
-		if b.remote != nil {
-			nap = min(nap, pollInterval)
-		}
-	}
-	b.rests = unchanged()
+	limit := b.waitLimit(len(due) > 0)
+	state, passed := b.pollUntilChange(t, sys, limit)
+	b.unchanged = state == nil || state.equal(b.last().state)
 	if b.bubble == "" {
-		b.pauses -= passed
-	} else if b.rests { // other pauses take almost no real time
-		b.pauses -= b.glance
+		b.pauseBudget -= passed
+	} else if b.unchanged { // other pauses take almost no real time
+		b.pauseBudget -= b.shortWait
 	}
 	b.observe(state)
 	switch {
-	case b.failure != nil || !b.rests || b.scripted:
+	case b.failure != nil || !b.unchanged || b.scripted:
 	case b.read != nil && gone:
-		b.failure = &failure{kind: waits, detail: fmt.Sprintf("Nothing changed for %v. If the system is only slow, set Adapter.Timeout.", limit)}
+		detail := fmt.Sprintf("Nothing changed for %v. If the system is only slow, set Adapter.Timeout.", limit)
+		b.failure = &failure{kind: waits, detail: detail}
 	case b.read == nil && len(due) > 0:
-		b.allowed.Rest()
+		b.allowed.Rest() // nothing can be observed, so assume that the due steps have happened
 	}
 }
 
-// mayPause reports whether it makes sense to wait for the system.
+// waitLimit returns how long to wait for a change. If a step is due, the system may need the timeout for
+// each state in which it can be before the test sees a change.
+func (b *behaviour) waitLimit(due bool) time.Duration {
+	switch {
+	case b.scripted:
+		return b.timeout
+	case !due:
+		return b.shortWait
+	case b.read != nil:
+		return b.timeout * time.Duration(b.allowed.Fitting())
+	}
+	return b.timeout * time.Duration(b.allowed.Possible())
+}
+
+// pollUntilChange reads the state at growing intervals, until it differs from the last observation, a call
+// fails or the limit has passed. It returns the last state, which is nil if states are not compared.
+func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Duration) (state snapshot, passed time.Duration) {
+	const shortest = 100 * time.Microsecond
+	longest := max(shortest, min(limit, b.timeout)/16) // or call would take the sleep for a hang
+	if b.remote != nil {
+		longest = min(longest, pollInterval)
+	}
+	before := b.last().state
+	state = before
+	for interval := shortest; passed < limit && b.failure == nil; interval = min(2*interval, longest) {
+		b.call(t, "a goroutine of the system", func() { time.Sleep(interval) })
+		if b.afterWait != nil && b.failure == nil {
+			b.call(t, "Wait", func() { b.afterWait(sys) })
+		}
+		state = b.readState(t, sys)
+		passed += interval
+		if state != nil && !state.equal(before) {
+			break
+		}
+	}
+	return state, passed
+}
+
+// mayPause reports whether it makes sense to wait for the system: an internal step is possible, the last
+// pause was not in vain, there is time left, and the test can notice the step or waiting costs nothing.
 func (b *behaviour) mayPause() bool {
-	return b.allowed.Possible() > b.allowed.Fitting() && !b.rests && b.pauses > 0 && (b.read != nil || b.bubble != "")
+	return b.allowed.Possible() > b.allowed.Fitting() && !b.unchanged && b.pauseBudget > 0 && (b.read != nil || b.bubble != "")
 }
 
 // possible reports whether the test can take a step now, whichever state the system is in.
@@ -249,8 +271,8 @@ func (d *driver) enabled(state []byte) []machine.Label {
 	return slices.DeleteFunc(slices.Clone(d.batch.Labels), func(l machine.Label) bool { return !d.performs(l) })
 }
 
-// look reads the state of the system. It returns nil if states are not compared.
-func (b *behaviour) look(t *systemT, sys reflect.Value) (state snapshot) {
+// readState reads the state of the system. It returns nil if states are not compared.
+func (b *behaviour) readState(t *systemT, sys reflect.Value) (state snapshot) {
 	if b.read != nil && b.failure == nil {
 		b.attempt(t, "Read", func() (err error) {
 			state, err = b.read(sys)
@@ -263,9 +285,9 @@ func (b *behaviour) look(t *systemT, sys reflect.Value) (state snapshot) {
 // pollInterval is the longest time between two readings of a process while the test waits for it.
 const pollInterval = 50 * time.Millisecond
 
-// settled reads the state of the system after a step, until it fits or ProcessAdapter.Settle has passed.
-func (b *behaviour) settled(t *systemT, sys reflect.Value, step ...machine.Instance) snapshot {
-	state := b.look(t, sys)
+// readSettled reads the state of the system after a step, until it fits or ProcessAdapter.Settle has passed.
+func (b *behaviour) readSettled(t *systemT, sys reflect.Value, step ...machine.Instance) snapshot {
+	state := b.readState(t, sys)
 	if b.remote == nil || b.remote.settle <= 0 {
 		return state
 	}
@@ -274,7 +296,7 @@ func (b *behaviour) settled(t *systemT, sys reflect.Value, step ...machine.Insta
 			break
 		}
 		time.Sleep(pollInterval)
-		state = b.look(t, sys)
+		state = b.readState(t, sys)
 	}
 	return state
 }
@@ -306,16 +328,21 @@ func (b *behaviour) observe(state snapshot, step ...machine.Instance) {
 	}
 }
 
-// call calls the system. In a bubble, it also waits until all goroutines of the system wait, so that equal
-// steps have equal results.
+// call calls the system, and sets b.failure if that panics, hangs or fails the test. In a bubble, it also
+// waits until all goroutines of the system wait, so that equal steps have equal results.
 func (b *behaviour) call(t *systemT, what string, f func()) {
 	b.calling.Store(what)
-	timeout := time.AfterFunc(b.limit, func() { b.ended <- &failure{kind: hangs, where: what, detail: fmt.Sprintf("after %v", b.limit)} })
+	timeout := time.AfterFunc(b.limit, func() {
+		b.ended <- &failure{kind: hangs, where: what, detail: fmt.Sprintf("after %v", b.limit)}
+	})
 	returned := false
 	defer func() {
 		r := recover()
-		if b.abandoned = !timeout.Stop() || b.abandoned; b.abandoned {
-			runtime.Goexit()
+		if !timeout.Stop() {
+			b.abandoned = true
+		}
+		if b.abandoned {
+			runtime.Goexit() // play has returned, and its caller now owns b
 		}
 		b.progress.Add(1)
 		switch {
@@ -366,11 +393,13 @@ type systemT struct {
 func (t *systemT) Context() context.Context { return t.ctx }
 func (t *systemT) Cleanup(f func())         { t.cleanups = append(t.cleanups, f) }
 
+// note records a message, and that the behaviour has failed if failed is true.
 func (t *systemT) note(failed bool, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.failed.CompareAndSwap(false, failed)
-	if text = strings.TrimSuffix(text, "\n"); text != "" {
+	text = strings.TrimSuffix(text, "\n")
+	if text != "" {
 		t.messages = append(t.messages, text)
 	}
 }

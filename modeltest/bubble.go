@@ -37,17 +37,26 @@ var patience = 2 * time.Second
 func (d *driver) watch() (stop func()) {
 	var stopped atomic.Bool
 	outside(func() {
-		const looks = 4
-		stacks := ""
-		for last, same := int64(0), 0; !stopped.Load(); time.Sleep(patience / looks) {
-			if now := d.progress.Load(); now != last {
-				last, same, stacks = now, 0, ""
-			} else if same++; same >= looks {
-				before, late := stacks, same >= 30*looks
-				if stacks = d.frozen(late); stacks != "" && (stacks == before || late) {
-					d.abort(stacks)
-				}
+		const (
+			suspicious = 4               // looks without progress that take as long as patience
+			hopeless   = 30 * suspicious // after these, even a running goroutine counts as stuck
+		)
+		progress, idleLooks, lastStacks := int64(0), 0, ""
+		for ; !stopped.Load(); time.Sleep(patience / suspicious) {
+			if now := d.progress.Load(); now != progress {
+				progress, idleLooks, lastStacks = now, 0, ""
+				continue
 			}
+			idleLooks++
+			if idleLooks < suspicious {
+				continue
+			}
+			late := idleLooks >= hopeless
+			stacks := d.frozen(late)
+			if stacks != "" && (stacks == lastStacks || late) {
+				d.abort(stacks)
+			}
+			lastStacks = stacks
 		}
 	})
 	return func() { stopped.Store(true) }
@@ -71,20 +80,22 @@ func (d *driver) abort(stacks string) {
 		return
 	}
 	where, _ := b.calling.Load().(string)
-	b.failure = &failure{kind: freezes, where: where, detail: "The clock stands still while a goroutine runs, or waits for a sync.Mutex or for I/O. So the test\n" +
-		"cannot go on. If this is only a long wait, test without testing/synctest.\n\n" + stacks}
-	fmt.Printf("--- FAIL: %s\n    %s\n", d.t.Name(), strings.ReplaceAll(d.describe(shrunk{behaviour: b}), "\n", "\n    "))
+	const why = "The clock stands still while a goroutine runs, or waits for a sync.Mutex or for I/O. So the test\n" +
+		"cannot go on. If this is only a long wait, test without testing/synctest.\n\n"
+	b.failure = &failure{kind: freezes, where: where, detail: why + stacks}
+	fmt.Printf("--- FAIL: %s\n    %s\n", d.t.Name(), strings.ReplaceAll(d.failureMessage(counterexample{behaviour: b}), "\n", "\n    "))
 	os.Exit(1)
 }
 
-// Bubble runs f like synctest.Test, but goroutines of the system may be left when f returns. Some libraries have
-// goroutines that nobody can stop.
+// Bubble runs f like [synctest.Test], but goroutines of the system may be left when f returns. Some libraries have
+// goroutines that nobody can stop. It ends the test if f fails it, and passes on any other panic.
 func Bubble(t *testing.T, f func(t *testing.T)) {
 	ended := make(chan any)
 	go func() {
 		defer func() { ended <- recover() }()
 		synctest.Test(t, f)
 	}()
+	// The runtime has no exported value for this panic, so only its text identifies it.
 	if p := <-ended; p != nil && !strings.Contains(fmt.Sprint(p), "blocked goroutines remain") {
 		panic(p)
 	}

@@ -81,11 +81,11 @@ type concurrent struct {
 	wanted   int           // number of runs
 	patience time.Duration // after which no run begins; 0 for no limit
 
-	runs     int
-	missed   int           // runs in which the system chose a way to another state
-	overlaps int           // runs in which calls overlapped
-	napped   time.Duration // the time for which the test has chosen to wait for calls
-	cut      string        // why there were fewer runs than wanted
+	runs       int
+	missed     int           // runs in which the system chose a way to another state
+	overlaps   int           // runs in which calls overlapped
+	slept      time.Duration // the time for which the test has chosen to wait for calls
+	stoppedWhy string        // why there were fewer runs than wanted
 }
 
 // group is a script with its calls prepared.
@@ -114,6 +114,7 @@ func (c *concurrent) groups(repeat string) (all []*group) {
 	return all
 }
 
+// group prepares the calls of a script. It ends the test if the spec does not allow its steps.
 func (c *concurrent) group(s script) *group {
 	c.t.Helper()
 	g := &group{script: s, state: c.m.Init[s.initial], possible: map[string]bool{}, linearizable: map[string]bool{}}
@@ -131,6 +132,7 @@ func (c *concurrent) group(s script) *group {
 	return g
 }
 
+// requests returns the calls for some steps from a state.
 func (c *concurrent) requests(state []byte, labels []machine.Label) (all []request) {
 	for _, l := range labels {
 		all = append(all, c.request(state, l))
@@ -141,28 +143,30 @@ func (c *concurrent) requests(state []byte, labels []machine.Label) (all []reque
 // stress runs the groups in turn until one fails, and gives calls the limit to return. It begins on one
 // processor, where runs are cheap and do not depend on the load of the machine. Without yields, goroutines only
 // switch there when they block, so most runs are on several.
-func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Duration) (*trial, *fault) {
+func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Duration) (*trial, *violation) {
 	procs := runtime.GOMAXPROCS(1)
 	defer runtime.GOMAXPROCS(procs)
 	share := 0.25 // of the runs and the time that is for one processor
 	if yieldsLinked {
 		share = 0.75
 	}
-	start, napped, others, parallel := time.Now(), c.napped, runtime.NumGoroutine(), false
+	start, napped := time.Now(), c.slept
+	others := runtime.NumGoroutine() // not of these runs
+	parallel := false
 	groups = slices.Clone(groups)
 	for i := 0; i < runs && len(groups) > 0; i++ {
 		progress := float64(i) / float64(runs)
 		if patience > 0 {
 			// Waiting for the system counts more than other time, which a busy machine stretches.
-			spent := max(6*(c.napped-napped), time.Since(start))
+			spent := max(6*(c.slept-napped), time.Since(start))
 			progress = max(progress, float64(spent)/float64(patience))
 		}
 		switch {
 		case progress >= 1:
-			c.cut = "There was no time for more; see Adapter.Runs."
+			c.stoppedWhy = "There was no time for more; see Adapter.Runs."
 			return nil, nil
 		case runtime.NumGoroutine()-others > maxGoroutines:
-			c.cut = fmt.Sprintf("The runs ended because they left %d goroutines behind.", maxGoroutines)
+			c.stoppedWhy = fmt.Sprintf("The runs ended because they left %d goroutines behind.", maxGoroutines)
 			return nil, nil
 		case progress >= share && !parallel && runtime.NumCPU() > 1:
 			runtime.GOMAXPROCS(max(procs, 2))
@@ -181,7 +185,7 @@ func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Dura
 }
 
 // shrink returns a failure of the smallest group that fails within a fraction of the runs.
-func (c *concurrent) shrink(groups []*group, r *trial, f *fault) (*trial, *fault) {
+func (c *concurrent) shrink(groups []*group, r *trial, f *violation) (*trial, *violation) {
 	size := func(g *group) int { return len(g.steps) + len(g.calls) }
 	smaller := func(than *group) []*group {
 		return slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return size(g) >= size(than) })
@@ -214,8 +218,8 @@ func (c *concurrent) summary(groups []*group) string {
 	if c.missed > 0 {
 		lines = append(lines, fmt.Sprintf("In %d more runs, the system did not reach the state for the calls.", c.missed))
 	}
-	if c.cut != "" {
-		lines = append(lines, c.cut)
+	if c.stoppedWhy != "" {
+		lines = append(lines, c.stoppedWhy)
 	}
 	if !yieldsLinked {
 		lines = append(lines, "The code has no yields, so rare schedules hardly ever occur. To add them:",
@@ -229,7 +233,7 @@ func indented(text string) string { return strings.ReplaceAll(text, "\n", "\n  "
 
 // choose yields groups of calls: first those with few steps and calls in total.
 func (c *concurrent) choose(s *space) iter.Seq[script] {
-	paths := make([]script, s.states.Len())
+	paths := make([]script, s.states.Len()) // a shortest one to each state; the last is the longest
 	for i := range paths {
 		paths[i].initial = i
 		if by, from := s.states.Step(i); from >= 0 {
@@ -240,28 +244,36 @@ func (c *concurrent) choose(s *space) iter.Seq[script] {
 		for total := 2; total <= len(paths[len(paths)-1].steps)+c.atOnce; total++ {
 			for i, g := range paths {
 				size, state := total-len(g.steps), s.states.State(i)
-				if size >= 2 && size <= c.atOnce && !combine(nil, c.callable(state), size, func(calls []machine.Label) bool {
+				if size < 2 || size > c.atOnce {
+					continue
+				}
+				for calls := range multisets(c.callable(state), size) {
 					g.calls = calls
-					return c.sameCaller(state, calls) || !c.possibleAtOnce(state, c.requests(state, calls)) || yield(g)
-				}) {
-					return
+					usable := !c.sameCaller(state, calls) && c.possibleAtOnce(state, c.requests(state, calls))
+					if usable && !yield(g) {
+						return
+					}
 				}
 			}
 		}
 	}
 }
 
-// combine yields chosen with each choice of n more elements, which may be equal. It returns false if yield does.
-func combine(chosen, from []machine.Label, n int, yield func([]machine.Label) bool) bool {
-	if n == 0 {
-		return yield(chosen)
-	}
-	for i, l := range from {
-		if !combine(append(slices.Clip(chosen), l), from[i:], n-1, yield) {
-			return false
+// multisets yields each choice of n elements, which may be equal, once.
+func multisets(from []machine.Label, n int) iter.Seq[[]machine.Label] {
+	return func(yield func([]machine.Label) bool) {
+		if n == 0 {
+			yield(nil)
+			return
+		}
+		for i, first := range from {
+			for rest := range multisets(from[i:], n-1) {
+				if !yield(append([]machine.Label{first}, rest...)) {
+					return
+				}
+			}
 		}
 	}
-	return true
 }
 
 // callable returns the calls that can begin in a state. Each is the first instance with its arguments.
@@ -285,10 +297,13 @@ func (c *concurrent) sameCaller(state []byte, labels []machine.Label) bool {
 	callers := map[machine.Arg]bool{}
 	for _, l := range labels {
 		for _, a := range c.m.Instance(state, l).Args {
+			if a.Name != c.callerParam {
+				continue
+			}
 			if callers[a] {
 				return true
 			}
-			callers[a] = a.Name == c.by
+			callers[a] = true
 		}
 	}
 	return false
@@ -307,6 +322,7 @@ func (c *concurrent) possibleAtOnce(state []byte, calls []request) bool {
 			if within, fault := c.eval.Successors(states.State(at), c.batch); !within || fault != nil {
 				return false
 			}
+			// add adds the successors by some labels to a tree, and reports whether there were any.
 			add := func(to *machine.Tree, by func(machine.Label) bool) (enabled bool) {
 				for n, l := range c.batch.Labels {
 					if by(l) {
@@ -318,8 +334,12 @@ func (c *concurrent) possibleAtOnce(state []byte, calls []request) bool {
 			}
 			add(states, c.spec.Internal)
 			for i, call := range calls {
+				if set>>i&1 != 0 {
+					continue // it has taken its step
+				}
 				steps := c.spec.Labels(states.State(at), call.Instance)
-				if set>>i&1 == 0 && !add(after[set|1<<i], func(l machine.Label) bool { return slices.Contains(steps, l) }) && !call.waits {
+				enabled := add(after[set|1<<i], func(l machine.Label) bool { return slices.Contains(steps, l) })
+				if !enabled && !call.waits {
 					return false
 				}
 			}

@@ -18,15 +18,8 @@ func (d *driver) cover() Coverage {
 	try := func(initial int, next func(*behaviour) (machine.Label, bool)) {
 		d.t.Helper()
 		b := d.play(initial, next)
-		switch {
-		case b.failure == nil:
-		case d.remote == nil:
-			d.t.Fatal(d.describe(d.shrink(b, s)))
-		case b.failure.kind == breaks || b.failure.kind == hangs || b.failure.kind == specFails:
-			s.reportDifferences(false)
-			d.t.Fatal(d.describe(shrunk{behaviour: b}))
-		default:
-			s.record(b)
+		if b.failure != nil {
+			s.handleFailure(b)
 		}
 		behaviours++
 		s.count(b)
@@ -56,6 +49,21 @@ func (d *driver) cover() Coverage {
 	return c
 }
 
+// handleFailure ends the test for a system in Go, and for a process that cannot go on. Other failures of a
+// process are recorded, so that all kinds of difference are found.
+func (s *space) handleFailure(b *behaviour) {
+	s.t.Helper()
+	switch kind := b.failure.kind; {
+	case s.remote == nil:
+		s.t.Fatal(s.failureMessage(s.shrink(b, s)))
+	case kind == breaks || kind == hangs || kind == specFails:
+		s.reportDifferences(false)
+		s.t.Fatal(s.failureMessage(counterexample{behaviour: b}))
+	default:
+		s.record(b)
+	}
+}
+
 // coverCalls limits the number of calls that cover a state space: so many for each state.
 const coverCalls = 100
 
@@ -67,16 +75,16 @@ type space struct {
 	whole  bool     // whether all states were expanded
 	random *rand.Rand
 
-	tries  int             // number of attempts to take an edge
-	most   int             // maximum number of failed attempts for each edge
-	plan   []*edge         // the next steps to an edge that was not taken
-	tried  *edge           // the last edge of the plan that the test has tried, or nil
-	waited map[string]bool // steps and states after which the test has waited for a step that was due
-	seen   map[int]bool    // actions of the spec that explained a step
+	tries       int             // number of attempts to take an edge
+	maxAttempts int             // maximum number of failed attempts for each edge
+	plan        []*edge         // the next steps to an edge that was not taken
+	tried       *edge           // the last edge of the plan that the test has tried, or nil
+	waited      map[string]bool // steps and states after which the test has waited for a step that was due
+	seen        map[int]bool    // actions of the spec that explained a step
 
-	done  []bool  // by state: whether no open edge can be reached from it
-	came  []*edge // by state: how the last search reached it
-	queue []int   // the states that the last search reached
+	done      []bool  // by state: whether no open edge can be reached from it
+	reachedBy []*edge // by state: how the last search reached it
+	queue     []int   // the states that the last search reached
 
 	found   map[difference][]*edge    // with a process: the edges at which each kind of difference occurred
 	example map[difference]*behaviour // the shortest behaviour so far
@@ -97,10 +105,10 @@ type edge struct {
 func (d *driver) explore() *space {
 	d.t.Helper()
 	s := &space{driver: d, states: d.m.NewTree(d.m.Init...),
-		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[string]bool{}, seen: map[int]bool{}, most: 1,
+		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[string]bool{}, seen: map[int]bool{}, maxAttempts: 1,
 		found: map[difference][]*edge{}, example: map[difference]*behaviour{}}
 	if !d.predictable() {
-		s.most = 5
+		s.maxAttempts = 5 // the system may choose another step by chance
 	}
 	w := d.m.Only(func(action string) bool { return !slices.Contains(d.skip, action) }).NewWorker()
 	for v := range w.Search(s.states) {
@@ -115,7 +123,7 @@ func (d *driver) explore() *space {
 			break
 		}
 	}
-	s.done, s.came = make([]bool, len(s.steps)), make([]*edge, len(s.steps))
+	s.done, s.reachedBy = make([]bool, len(s.steps)), make([]*edge, len(s.steps))
 	s.whole = s.states.Len() <= d.budget.States
 	return s
 }
@@ -141,7 +149,7 @@ func (s *space) start() int {
 }
 
 // open reports whether the test should try to take an edge.
-func (s *space) open(e *edge) bool { return !e.internal && !e.taken && e.failed < s.most }
+func (s *space) open(e *edge) bool { return !e.internal && !e.taken && e.failed < s.maxAttempts }
 
 // pathToOpen returns the shortest path from a state that ends with an open edge, or nil.
 func (s *space) pathToOpen(from int) []*edge {
@@ -163,29 +171,32 @@ func (s *space) path(found func(*edge) bool, from ...int) []*edge {
 	return s.search(found, nil, from...)
 }
 
-// search is path without the states to avoid, which may be nil. It leaves the states that it reached in s.queue.
+// search is a breadth-first search from some states for an edge for which found is true, and returns the
+// path that ends with it. It skips edges that have failed too often, and the states to avoid, which may be
+// nil. It leaves the states that it reached in s.queue.
 func (s *space) search(found func(*edge) bool, avoid []bool, from ...int) (path []*edge) {
 	for _, state := range s.queue {
-		s.came[state] = nil
+		s.reachedBy[state] = nil
 	}
 	root := new(edge)
 	s.queue = append(s.queue[:0], from...)
 	for _, state := range from {
-		s.came[state] = root
+		s.reachedBy[state] = root
 	}
 	for at := 0; at < len(s.queue); at++ {
 		edges := s.steps[s.queue[at]]
 		for i := range edges {
 			e := &edges[i]
 			if found(e) {
-				for ; e != root; e = s.came[e.from] {
+				for ; e != root; e = s.reachedBy[e.from] {
 					path = append(path, e)
 				}
 				slices.Reverse(path)
 				return path
 			}
-			if s.came[e.to] == nil && e.failed < s.most && (avoid == nil || !avoid[e.to]) {
-				s.came[e.to], s.queue = e, append(s.queue, e.to)
+			if s.reachedBy[e.to] == nil && e.failed < s.maxAttempts && (avoid == nil || !avoid[e.to]) {
+				s.reachedBy[e.to] = e
+				s.queue = append(s.queue, e.to)
 			}
 		}
 	}
@@ -204,15 +215,27 @@ func (s *space) mustWait(b *behaviour) bool {
 	return !before
 }
 
-// next returns the next step of a behaviour that covers new edges.
+// confirmTried marks the edge that the test has just tried as taken, if the system has followed it to the state at.
+func (s *space) confirmTried(b *behaviour, at int) {
+	e := s.tried
+	if e == nil || e.to != at {
+		return
+	}
+	if e.internal || s.took(b.last(), s.states.State(e.from), e.by) {
+		e.failed--
+		e.taken = true
+	}
+}
+
+// next returns the next step of a behaviour that covers new edges, or false at its end. It follows a plan
+// to the nearest open edge, and makes a new one whenever the system leaves it.
 func (s *space) next(b *behaviour) (machine.Label, bool) {
 	at, known := s.states.Index(b.allowed.State(0))
 	if len(s.plan) > 0 && s.plan[0].from != at {
 		s.plan = nil // the system chose another way
 	}
-	if e := s.tried; e != nil && known && e.to == at && (e.internal || s.took(b.last(), s.states.State(e.from), e.by)) {
-		e.failed--
-		e.taken = true
+	if known {
+		s.confirmTried(b, at)
 	}
 	s.tried = nil
 	if s.mustWait(b) {
@@ -229,7 +252,7 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 			s.sendAhead()
 		}
 		e := s.plan[0]
-		e.failed++ // until the next call
+		e.failed++ // confirmTried takes this back
 		s.tries++
 		s.plan, s.tried = s.plan[1:], e
 		switch {
@@ -292,24 +315,34 @@ func (s *space) count(b *behaviour) {
 	}
 }
 
-// summary describes what was covered.
-func (s *space) summary(c Coverage, behaviours int) string {
-	var never []string
+// neverTaken lists the actions that never explained a step. It also lists "A before B" if the test never
+// managed to take A while the internal action B was enabled.
+func (s *space) neverTaken() (never []string) {
 	for i, a := range s.m.Actions {
 		if !s.seen[i] && !a.Excluded && !slices.Contains(s.skip, a.Name) {
 			never = append(never, a.Name)
 		}
 	}
-	pairs := map[string]bool{} // whether an action was taken while an internal one was possible
+	taken := map[string]bool{} // by pair
 	for _, e := range slices.Concat(s.steps...) {
 		for _, other := range s.steps[e.from] {
-			if a, b := s.m.ActionOf(e.by), s.m.ActionOf(other.by); !e.internal && other.internal && s.seen[a] && s.seen[b] {
-				name := s.m.Actions[a].Name + " before " + s.m.Actions[b].Name
-				pairs[name] = pairs[name] || e.taken
+			a, b := s.m.ActionOf(e.by), s.m.ActionOf(other.by)
+			if !e.internal && other.internal && s.seen[a] && s.seen[b] {
+				pair := s.m.Actions[a].Name + " before " + s.m.Actions[b].Name
+				taken[pair] = taken[pair] || e.taken
 			}
 		}
 	}
-	never = append(never, slices.DeleteFunc(slices.Sorted(maps.Keys(pairs)), func(name string) bool { return pairs[name] })...)
+	for _, pair := range slices.Sorted(maps.Keys(taken)) {
+		if !taken[pair] {
+			never = append(never, pair)
+		}
+	}
+	return never
+}
+
+// summary describes what was covered.
+func (s *space) summary(c Coverage, behaviours int) string {
 	of := "the spec"
 	if !s.whole {
 		of = fmt.Sprintf("the first %d states of the spec", s.budget.States)
@@ -318,7 +351,7 @@ func (s *space) summary(c Coverage, behaviours int) string {
 	if s.remote != nil && c.rest() != "" {
 		text += "; " + c.rest()
 	}
-	if len(never) > 0 {
+	if never := s.neverTaken(); len(never) > 0 {
 		text += "; never: " + strings.Join(never, ", ")
 	}
 	if len(s.skip) > 0 {

@@ -41,7 +41,8 @@ func (b *behaviour) difference() difference {
 		closest := b.allowed.Closest(b.last().Event)
 		var names []string
 		for _, d := range b.last().Reading.Differences(closest) {
-			name, _, _ := strings.Cut(d.Name[strings.LastIndex(d.Name, ".")+1:], "[")
+			last := d.Name[strings.LastIndex(d.Name, ".")+1:] // Nodes[2].replicas[1] becomes replicas
+			name, _, _ := strings.Cut(last, "[")
 			names = append(names, name)
 		}
 		slices.Sort(names)
@@ -58,18 +59,18 @@ func (a Accepted) covers(k difference) bool {
 	return a.Action == k.action && !slices.ContainsFunc(strings.Split(k.fields, ", "), other)
 }
 
-// record notes a behaviour that failed, and what it says about its last transition.
+// record notes a behaviour that failed, and marks its last transition as declined or different.
 func (s *space) record(b *behaviour) {
 	e := s.lastEdge(b)
 	k := b.difference()
 	if b.failure.kind == declines && slices.Contains(s.remote.choices, k.action) {
 		if e != nil {
-			e.declined, e.failed = b, s.most
+			e.declined, e.failed = b, s.maxAttempts
 		}
 		return
 	}
 	if e != nil {
-		e.differs, e.failed = true, s.most
+		e.differs, e.failed = true, s.maxAttempts
 	}
 	s.found[k] = append(s.found[k], e)
 	if len(s.found[k]) == 1 || len(b.steps) < len(s.example[k].steps) {
@@ -95,7 +96,7 @@ func (s *space) lastEdge(b *behaviour) *edge {
 func (s *space) recordNoChoice() {
 	for _, edges := range s.steps {
 		var declined *edge
-		other := false
+		other := false // whether there is a choice that was not declined
 		for i, e := range edges {
 			if e.declined != nil && !e.taken {
 				declined = &edges[i]
@@ -127,11 +128,11 @@ func (s *space) reportDifferences(complete bool) {
 			s.t.Logf("%s: accepted difference %s (%s)", s.entry.Name, k, s.remote.accept[at].Reason)
 			continue
 		}
-		x := shrunk{behaviour: s.example[k]}
+		x := counterexample{behaviour: s.example[k]}
 		if s.remote.broken == nil {
 			x = s.shrink(s.nearest(k), s)
 		}
-		s.t.Errorf("difference %s\n%s", k, s.describe(x))
+		s.t.Errorf("difference %s\n%s", k, s.failureMessage(x))
 	}
 	for i, a := range s.remote.accept {
 		if complete && !used[i] {
@@ -185,7 +186,7 @@ type Coverage struct {
 // coverage counts the transitions.
 func (s *space) coverage() Coverage {
 	c := Coverage{Whole: s.whole}
-	reached := make([]bool, len(s.steps))
+	reached := make([]bool, len(s.steps)) // without a transition that differs or was declined
 	queue := s.initials()
 	for _, i := range queue {
 		reached[i] = true
@@ -193,7 +194,8 @@ func (s *space) coverage() Coverage {
 	for ; len(queue) > 0; queue = queue[1:] {
 		for _, e := range s.steps[queue[0]] {
 			if !reached[e.to] && !e.differs && (e.taken || e.declined == nil) {
-				reached[e.to], queue = true, append(queue, e.to)
+				reached[e.to] = true
+				queue = append(queue, e.to)
 			}
 		}
 	}

@@ -27,14 +27,14 @@ import (
 //	func(sys Sys, a A) (b B, err error)
 //
 // The test chooses the arguments. The system chooses what the function returns: any value is
-// accepted that the spec allows. An error means that the system cannot take the step. For model.ActOn,
+// accepted that the spec allows. An error means that the system cannot take the step. For [model.ActOn],
 // the element is the last parameter.
 type Steps map[string]any
 
 // Adapter connects a system with a spec. Sys is the type of the system, and S the state type of
-// the spec.
+// the spec. [Drive], [Replay] and [Concurrent] fail the test with a list of what does not fit the spec.
 type Adapter[Sys, S any] struct {
-	On machine.Selection // the configuration of the spec
+	On model.Selection // the configuration of the spec
 
 	// New starts the system in an initial state of the spec. Each behaviour has a system of its own.
 	// Functions passed to t.Cleanup are called at the end of the behaviour.
@@ -95,10 +95,14 @@ type Adapter[Sys, S any] struct {
 // waits for a sync.Mutex that stays locked, Drive prints the behaviour and ends the process.
 //
 // With a [ProcessAdapter], the system runs in another process, and Drive reports all kinds of difference.
+//
+// The result counts the transitions that were covered. It is zero if the environment variable MODELTEST
+// selects a single behaviour.
 func Drive(t testing.TB, e *model.Entry, system System) Coverage {
 	t.Helper()
 	d := system.newDriver(t, e)
-	defer d.enter()()
+	leave := d.enter()
+	defer leave()
 	if text := os.Getenv(repeatVariable); text != "" {
 		d.repeat(d.parse(text, false))
 		return Coverage{}
@@ -115,20 +119,20 @@ type System interface {
 func (a Adapter[Sys, S]) newDriver(t testing.TB, e *model.Entry) *driver {
 	t.Helper()
 	d := newDriver(t, e, a.On, a.Internal, a.Skip, a.Budget)
-	d.atOnce, d.by = cmp.Or(a.AtOnce, 3), a.Caller
+	d.atOnce, d.callerParam = cmp.Or(a.AtOnce, 3), a.Caller
 	d.timeout = cmp.Or(max(a.Timeout, 0), 10*time.Second)
 	d.bubble = bubbleOf()
 	if d.bubble != "" {
-		d.timeout, d.glance = cmp.Or(max(a.Timeout, 0), 25*time.Hour), time.Minute
+		d.timeout, d.shortWait = cmp.Or(max(a.Timeout, 0), 25*time.Hour), time.Minute
 	}
-	if err := bind(d, &a); err != nil {
+	if err := a.bind(d); err != nil {
 		t.Fatalf("%s: the adapter does not fit the spec:\n%v", e.Name, err)
 	}
 	return d
 }
 
 // newDriver returns a driver that is not yet connected with a system.
-func newDriver(t testing.TB, e *model.Entry, on machine.Selection, internal, skip []string, budget Budget) *driver {
+func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip []string, budget Budget) *driver {
 	t.Helper()
 	m := machineOf(t, e, on)
 	var caller [1]uintptr // of Drive, Replay or Concurrent
@@ -141,14 +145,15 @@ func newDriver(t testing.TB, e *model.Entry, on machine.Selection, internal, ski
 	}
 	return &driver{
 		t: t, entry: e, on: on, m: m, internal: internal, skip: skip,
-		budget: vet.Budget(budget).Filled(), caller: machine.Site(caller[0]), glance: 5 * time.Millisecond,
+		budget: vet.Budget(budget).Filled(), caller: machine.Site(caller[0]), shortWait: 5 * time.Millisecond,
 		spec: spec, eval: m.NewWorker(), batch: m.NewBatch(16),
 	}
 }
 
 // enter prepares d for playing behaviours. The caller must call leave afterwards.
 func (d *driver) enter() (leave func()) {
-	d.pauses = 400 * d.glance
+	const maxPauses = 400 // in which nothing happens
+	d.pauseBudget = maxPauses * d.shortWait
 	if d.bubble == "" {
 		return func() {}
 	}
@@ -157,28 +162,28 @@ func (d *driver) enter() (leave func()) {
 
 // driver is an Adapter without its types.
 type driver struct {
-	t        testing.TB
-	entry    *model.Entry
-	on       machine.Selection
-	m        *machine.Machine
-	internal []string
-	skip     []string
-	atOnce   int
-	by       string // Adapter.Caller
-	budget   vet.Budget
-	caller   machine.Site
+	t           testing.TB
+	entry       *model.Entry
+	on          model.Selection
+	m           *machine.Machine
+	internal    []string
+	skip        []string
+	atOnce      int
+	callerParam string // Adapter.Caller
+	budget      vet.Budget
+	caller      machine.Site
 
-	start   func(t testing.TB, initial []byte) (reflect.Value, error)
-	waited  func(sys reflect.Value)                   // nil without Adapter.Wait
-	read    func(sys reflect.Value) (snapshot, error) // nil if states are not compared
-	view    func(state []byte) []byte                 // nil if states must be equal
-	actions []performer                               // by action
-	remote  *remote                                   // nil for a system in Go
+	start     func(t testing.TB, initial []byte) (reflect.Value, error)
+	afterWait func(sys reflect.Value)                   // nil without Adapter.Wait
+	read      func(sys reflect.Value) (snapshot, error) // nil if states are not compared
+	view      func(state []byte) []byte                 // nil if states must be equal
+	actions   []performer                               // by action
+	remote    *remote                                   // nil for a system in Go
 
-	bubble  string        // the testing/synctest bubble, or ""
-	timeout time.Duration // for calls and for internal steps that are due
-	glance  time.Duration // for other internal steps
-	pauses  time.Duration // left for waiting, except at the end of a behaviour
+	bubble      string        // the testing/synctest bubble, or ""
+	timeout     time.Duration // for calls and for internal steps that are due
+	shortWait   time.Duration // for other internal steps
+	pauseBudget time.Duration // left for waiting, except at the end of a behaviour
 
 	spec     *conform.Follower // in the initial states
 	eval     *machine.Worker
@@ -198,64 +203,94 @@ type performer struct {
 // performed reports whether the test performs the action.
 func (p *performer) performed() bool { return p.call.IsValid() || p.remote != nil }
 
-// bind connects d with an adapter. The error lists everything that does not fit.
-func bind[Sys, S any](d *driver, a *Adapter[Sys, S]) error {
-	var errs []error
-	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("  "+format, args...)) }
-	if state := d.m.Decode(d.m.Init[0]); reflect.TypeOf(state) != reflect.TypeFor[*S]() {
-		bad("the adapter has states of type %v, the spec has %v", reflect.TypeFor[S](), reflect.TypeOf(state).Elem())
-	} else {
-		d.start = func(t testing.TB, initial []byte) (reflect.Value, error) {
-			sys := a.New(t, *d.m.Decode(initial).(*S))
-			return reflect.ValueOf(&sys).Elem(), nil
+// mismatches lists the ways in which an adapter does not fit its spec.
+type mismatches []error
+
+func (m *mismatches) add(format string, args ...any) {
+	*m = append(*m, fmt.Errorf("  "+format, args...))
+}
+
+// checkStateType adds a mismatch and returns false unless the states of the machine have the given type.
+func (m *mismatches) checkStateType(spec *machine.Machine, adapter reflect.Type) bool {
+	if spec.Spec.State != adapter {
+		m.add("the adapter has states of type %v, the spec has %v", adapter, spec.Spec.State)
+	}
+	return spec.Spec.State == adapter
+}
+
+// checkActions adds a mismatch for each name that is no action of the machine.
+func (m *mismatches) checkActions(spec *machine.Machine, names []string) {
+	for _, name := range names {
+		if spec.Action(name) < 0 {
+			m.add("the spec has no action %s", name)
 		}
-		if a.Read != nil {
-			d.read = func(sys reflect.Value) (snapshot, error) {
-				s := a.Read(*sys.Addr().Interface().(*Sys))
-				return &reading{d, d.viewed(d.m.Encode(&s))}, nil
-			}
-		}
-		if a.Wait != nil {
-			d.waited = func(sys reflect.Value) { a.Wait(*sys.Addr().Interface().(*Sys)) }
-		}
-		if a.View != nil {
-			d.view = func(state []byte) []byte {
-				s := a.View(*d.m.Decode(state).(*S))
-				return d.m.Encode(&s)
-			}
-		}
+	}
+}
+
+// bind connects d with the adapter. The error lists everything that does not fit.
+func (a *Adapter[Sys, S]) bind(d *driver) error {
+	var bad mismatches
+	if bad.checkStateType(d.m, reflect.TypeFor[S]()) {
+		a.bindState(d)
 	}
 	if a.New == nil {
-		bad("New is missing")
+		bad.add("New is missing")
 	}
 	for i := range d.m.Actions {
-		action := &d.m.Actions[i]
-		f, has := a.Do[action.Name]
-		internal, skipped := slices.Contains(a.Internal, action.Name), slices.Contains(a.Skip, action.Name)
-		var p performer
-		switch {
-		case !has && !internal && !skipped && !action.Excluded:
-			bad("%s has no function; want %s, or add it to Skip", action.Name, signature(reflect.TypeFor[Sys](), action))
-		case skipped && (has || internal):
-			bad("%s is in Skip, but has a function or is internal", action.Name)
-		case has && internal:
-			bad("%s has a function, but is also internal", action.Name)
-		case has:
-			if p = performerOf(f, reflect.TypeFor[Sys](), action); !p.call.IsValid() {
-				bad("%s has a %T; want %s", action.Name, f, signature(reflect.TypeFor[Sys](), action))
-			}
-		}
-		if p.waits = slices.Contains(a.Waits, action.Name); p.waits && !has {
-			bad("%s waits, but has no function", action.Name)
-		}
-		d.actions = append(d.actions, p)
+		d.actions = append(d.actions, a.performerFor(&d.m.Actions[i], &bad))
 	}
-	for _, name := range slices.Concat(a.Internal, a.Waits, a.Skip, slices.Sorted(maps.Keys(a.Do))) {
-		if d.m.Action(name) < 0 {
-			bad("the spec has no action %s", name)
+	bad.checkActions(d.m, slices.Concat(a.Internal, a.Waits, a.Skip, slices.Sorted(maps.Keys(a.Do))))
+	return errors.Join(bad...)
+}
+
+// bindState gives d the functions New, Read, Wait and View of the adapter, with states as bytes.
+func (a *Adapter[Sys, S]) bindState(d *driver) {
+	typed := func(sys reflect.Value) Sys { return *sys.Addr().Interface().(*Sys) }
+	d.start = func(t testing.TB, initial []byte) (reflect.Value, error) {
+		sys := a.New(t, *d.m.Decode(initial).(*S))
+		return reflect.ValueOf(&sys).Elem(), nil // keeps the type Sys, even if that is an interface
+	}
+	if a.Read != nil {
+		d.read = func(sys reflect.Value) (snapshot, error) {
+			s := a.Read(typed(sys))
+			return &reading{d, d.viewed(d.m.Encode(&s))}, nil
 		}
 	}
-	return errors.Join(errs...)
+	if a.Wait != nil {
+		d.afterWait = func(sys reflect.Value) { a.Wait(typed(sys)) }
+	}
+	if a.View != nil {
+		d.view = func(state []byte) []byte {
+			s := a.View(*d.m.Decode(state).(*S))
+			return d.m.Encode(&s)
+		}
+	}
+}
+
+// performerFor returns how the adapter performs an action. Each action must have a function, be internal or
+// be skipped, and only one of these.
+func (a *Adapter[Sys, S]) performerFor(action *machine.Action, bad *mismatches) (p performer) {
+	name, sys := action.Name, reflect.TypeFor[Sys]()
+	f, has := a.Do[name]
+	internal, skipped := slices.Contains(a.Internal, name), slices.Contains(a.Skip, name)
+	switch {
+	case !has && !internal && !skipped && !action.Excluded:
+		bad.add("%s has no function; want %s, or add it to Skip", name, signature(sys, action))
+	case skipped && (has || internal):
+		bad.add("%s is in Skip, but has a function or is internal", name)
+	case has && internal:
+		bad.add("%s has a function, but is also internal", name)
+	case has:
+		p = performerOf(f, sys, action)
+		if !p.performed() {
+			bad.add("%s has a %T; want %s", name, f, signature(sys, action))
+		}
+	}
+	p.waits = slices.Contains(a.Waits, name)
+	if p.waits && !has {
+		bad.add("%s waits, but has no function", name)
+	}
+	return p
 }
 
 // signature returns the usual type of the function for an action.
@@ -278,8 +313,12 @@ func performerOf(f any, sys reflect.Type, a *machine.Action) (p performer) {
 	if n := len(out); n > 0 && out[n-1] == reflect.TypeFor[error]() {
 		out = out[:n-1]
 	}
+	if t.IsVariadic() || len(in) == 0 || !sys.AssignableTo(in[0]) {
+		return p
+	}
+	// The arguments after the system, followed by the results, are the parameters of the action.
 	fits := func(t reflect.Type, d machine.Domain) bool { return t == d.Typed.Type().Elem() }
-	if t.IsVariadic() || len(in) == 0 || !sys.AssignableTo(in[0]) || !slices.EqualFunc(append(in[1:], out...), a.Params, fits) {
+	if !slices.EqualFunc(append(in[1:], out...), a.Params, fits) {
 		return p
 	}
 	return performer{call: v, chosen: len(in) - 1}
@@ -326,7 +365,9 @@ func (r request) perform(sys reflect.Value) (machine.Instance, error) {
 		if p.Typed.Len() == 0 { // the elements of a collection are not listed
 			r.Element = value
 		} else if at := slices.Index(p.Values, text); at < 0 || !reflect.DeepEqual(value, p.Typed.Index(at).Interface()) {
-			return r.Instance, fmt.Errorf("returned %s %s; the spec has %s", p.Name, text, strings.Join(p.Values[:min(len(p.Values), 20)], ", "))
+			const mostValues = 20
+			have := strings.Join(p.Values[:min(len(p.Values), mostValues)], ", ")
+			return r.Instance, fmt.Errorf("returned %s %s; the spec has %s", p.Name, text, have)
 		}
 		r.Args = append(r.Args, machine.Arg{Name: p.Name, Value: text})
 	}

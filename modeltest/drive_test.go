@@ -12,7 +12,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mc/internal/machine"
 	"mc/model"
 )
 
@@ -335,7 +334,7 @@ func (s *server) run() {
 // serverAdapter connects a server.
 func serverAdapter(every time.Duration, greedy bool) Adapter[*server, lock] {
 	return Adapter[*server, lock]{
-		On: machine.Selection{Fix: []string{"on"}},
+		On: model.Selection{Fix: []string{"on"}},
 		New: func(t testing.TB, _ lock) *server {
 			s := &server{make(chan client), make(chan client), make(chan chan lock), make(chan bool), every, greedy}
 			go s.run()

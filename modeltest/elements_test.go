@@ -8,7 +8,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"mc/internal/machine"
 	"mc/model"
 	"mc/modeltest/record"
 )
@@ -106,7 +105,7 @@ func TestRecordedElements(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got := reported(t, func(t testing.TB) { Accepts(t, mailEntry, machine.Selection{}, &events) }).text.String()
+	got := reported(t, func(t testing.TB) { Accepts(t, mailEntry, model.Selection{}, &events) }).text.String()
 	if !strings.HasPrefix(got, "line 5: ") || !strings.Contains(got, "there is no such element") {
 		t.Errorf("got %s", got)
 	}
@@ -151,7 +150,7 @@ func TestRecordedLists(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := reported(t, func(t testing.TB) { Accepts(t, e, machine.Selection{}, &events) }).text.String(); !strings.HasPrefix(got, "line 2: ") {
+	if got := reported(t, func(t testing.TB) { Accepts(t, e, model.Selection{}, &events) }).text.String(); !strings.HasPrefix(got, "line 2: ") {
 		t.Errorf("got %s", got)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"mc/internal/machine"
+	"mc/model"
 	"mc/model/story"
 	"mc/modeltest"
 	"mc/spec/classic/diehard"
@@ -19,7 +19,7 @@ func ExampleRun() {
 
 func ExampleHolds() {
 	_ = func(t *testing.T) { // func TestThreeGallons(t *testing.T) {
-		modeltest.Holds(t, diehard.Entry, machine.Selection{Set: story.Settings{"want": 3}}, "Solved")
+		modeltest.Holds(t, diehard.Entry, model.Selection{Set: story.Settings{"want": 3}}, "Solved")
 	}
 }
 
@@ -30,7 +30,7 @@ func ExampleAccepts() {
 			t.Fatal(err)
 		}
 		defer file.Close()
-		modeltest.Accepts(t, diehard.Entry, machine.Selection{}, file)
+		modeltest.Accepts(t, diehard.Entry, model.Selection{}, file)
 	}
 }
 

@@ -71,15 +71,15 @@ func TestLate(t *testing.T) {
 		a := bufferAdapter(3)
 		a.Read, a.View = func(b *buffer) buffered { return buffered{N: b.n} }, func(s buffered) buffered { return buffered{N: s.N} }
 		d := a.newDriver(t, bufferEntry)
-		d.bubble, d.glance, d.pauses = bubbleOf(), time.Minute, time.Hour
+		d.bubble, d.shortWait, d.pauseBudget = bubbleOf(), time.Minute, time.Hour
 		put, flush, count := machine.Instance{Action: "Put"}, machine.Instance{Action: "Flush"}, machine.Instance{Action: "Count"}
 		early, misfit := d.m.Follow(d.m.Init[0], []machine.Instance{put, flush, count, put, flush})
 		if misfit != nil {
 			t.Fatal(misfit)
 		}
-		x := shrunk{behaviour: d.replay(0, []machine.Label{early.Labels[0], early.Labels[2], pause, early.Labels[3], pause})}
+		x := counterexample{behaviour: d.replay(0, []machine.Label{early.Labels[0], early.Labels[2], pause, early.Labels[3], pause})}
 		got := ""
-		for _, l := range x.late(early).Labels {
+		for _, l := range x.postponeInternal(early).Labels {
 			got += d.m.Instance(nil, l).String() + " "
 		}
 		if want := "Put Count Flush Put Flush "; got != want {

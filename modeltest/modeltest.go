@@ -1,14 +1,21 @@
 // Package modeltest tests specs, and Go code against its spec.
 //
-// Every spec should have a test with Run, which finds errors in its functions, and Holds, which searches
-// all states for violated properties:
+// Every spec should have a test with [Run], which finds errors in its functions, and one with [Holds],
+// which searches all states for violated properties:
 //
 //	func TestSpec(t *testing.T)  { modeltest.Run(t, lock.Entry) }
-//	func TestHolds(t *testing.T) { modeltest.Holds(t, lock.Entry, machine.Selection{}) }
+//	func TestHolds(t *testing.T) { modeltest.Holds(t, lock.Entry, model.Selection{}) }
 //
-// [Drive] takes the steps of a spec on a real system and compares the states, in Go with an [Adapter] and in any
-// other language with a [ProcessAdapter]. [Replay] does so for one behaviour, and [Accepts] for
-// events that a program has recorded. [Concurrent] is a randomized linearizability test.
+// There are three ways to test whether a real system conforms to its spec:
+//
+//   - Model-based testing: [Drive] takes the steps of the spec on the system and compares the states, in
+//     Go with an [Adapter] and in any other language with a [ProcessAdapter]. [Replay] does so for one
+//     behaviour, such as a counterexample.
+//   - Linearizability: [Concurrent] makes several calls at once, with the same adapter.
+//   - Trace validation: [Accepts] checks the events that a program has written with [mc/modeltest/record].
+//
+// No function returns an error. All of them end the test with [testing.TB.Fatal] if the spec cannot be
+// built in the selected configuration, or if its code panics.
 package modeltest
 
 import (
@@ -28,14 +35,20 @@ import (
 	"mc/traces"
 )
 
-// Budget limits the work. It has the fields States, Walks, Steps and Seed: see mc/internal/vet.Budget.
-type Budget vet.Budget
+// Budget limits the work of [Drive] and [Concurrent]. The zero value selects the defaults.
+type Budget struct {
+	States int    // states of the spec, in breadth-first order, whose steps are covered; 0 means 2,000
+	Walks  int    // random walks that follow; 0 means 20
+	Steps  int    // steps of each walk; 0 means 200
+	Seed   uint64 // of the walks
+}
 
 // mostStates limits the search of each scenario in Run.
 const mostStates = 1 << 17
 
 // Run fails the test for each error that mc vet finds in a spec, such as guards that write, effects that
-// are not deterministic, and actions that are never enabled. It does not look for settings without effect.
+// are not deterministic, and actions that are never enabled. It searches up to 131,072 states of each
+// default scenario, and logs what it could not check. It does not look for settings without effect.
 func Run(t testing.TB, e *model.Entry) {
 	t.Helper()
 	r := vet.Spec(t.Context(), e, vet.Options{MaxStates: mostStates})
@@ -56,7 +69,7 @@ func Run(t testing.TB, e *model.Entry) {
 // properties hold and the named witnesses are reachable. Without names, it checks those that mc check
 // checks. It prints the same counterexample. Known gaps fail the test, as with mc check --strict. If a
 // property holds only vacuously or up to the spec's bound, Holds logs that.
-func Holds(t testing.TB, e *model.Entry, on machine.Selection, properties ...string) {
+func Holds(t testing.TB, e *model.Entry, on model.Selection, properties ...string) {
 	t.Helper()
 	r := Search(t, e, on, properties...)
 	r.Require()
@@ -70,9 +83,9 @@ func Holds(t testing.TB, e *model.Entry, on machine.Selection, properties ...str
 	}
 }
 
-// Search searches a spec like Holds and returns the result, whatever the verdicts are. It fails the
-// test only if the spec has a fault.
-func Search(t testing.TB, e *model.Entry, on machine.Selection, properties ...string) *result.Run {
+// Search searches a spec like [Holds] and returns the result, whatever the verdicts are. It fails the
+// test only if the spec has an error or lacks a named property.
+func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...string) *result.Run {
 	t.Helper()
 	m := machineOf(t, e, on)
 	o := checker.Options{Traces: true}
@@ -106,31 +119,34 @@ func report(r *result.Run) string {
 	return text.String()
 }
 
-// Accepts reads events that a program has written with package record. It fails the test unless a
-// behaviour of the spec explains them, and names the first event that does not fit. The time is linear
-// in the number of events if few states are possible at a time.
+// Accepts validates a trace: the events that a program has written with [mc/modeltest/record], one JSON object
+// per line. It fails the test unless a behaviour of the spec explains them, and names the first event that
+// does not fit. It also fails if a line is no event, or if the events leave too many states possible. The
+// time is linear in the number of events if few states are possible at a time.
 //
-// The program writes no events for the internal actions. They can happen at any time.
-func Accepts(t testing.TB, e *model.Entry, on machine.Selection, events io.Reader, internal ...string) {
+// The program writes no events for the internal actions. They can happen at any time. The method is that of
+// Cirstea, Kuppe, Loillier and Merz, "Validating traces of distributed programs against TLA+ specifications", 2024.
+func Accepts(t testing.TB, e *model.Entry, on model.Selection, events io.Reader, internal ...string) {
 	t.Helper()
 	AcceptsAll(t, e, on, []io.Reader{events}, internal...)
 }
 
-// AcceptsAll is Accepts for the recordings of several processes. Only the events of the same recording have an
-// order.
-func AcceptsAll(t testing.TB, e *model.Entry, on machine.Selection, events []io.Reader, internal ...string) {
+// AcceptsAll is like [Accepts] for the traces of several processes. Only the events of the same trace have
+// an order.
+func AcceptsAll(t testing.TB, e *model.Entry, on model.Selection, events []io.Reader, internal ...string) {
 	t.Helper()
-	n, err := conform.Check(machineOf(t, e, on), internal, events...)
-	if no := new(conform.Rejection); errors.As(err, &no) {
-		t.Fatal(no)
-	} else if err != nil {
+	n, err := conform.ValidateTrace(machineOf(t, e, on), internal, events...)
+	if rejection, ok := errors.AsType[*conform.Rejection](err); ok {
+		t.Fatal(rejection)
+	}
+	if err != nil {
 		t.Fatalf("%s: after %d events: %v", e.Name, n, err)
 	}
 	t.Logf("%s allows all %d events", e.Name, n)
 }
 
 // machineOf returns a spec in one configuration, or ends the test.
-func machineOf(t testing.TB, e *model.Entry, on machine.Selection) *machine.Machine {
+func machineOf(t testing.TB, e *model.Entry, on model.Selection) *machine.Machine {
 	t.Helper()
 	m, err := e.Machine(on)
 	if err != nil {

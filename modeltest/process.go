@@ -64,7 +64,7 @@ const (
 
 // StartProcess starts cmd, whose Stdin and Stdout must be nil. The end of its standard error is kept for
 // error messages; all of it goes to cmd.Stderr, if that is set. When the test ends, the process is killed,
-// on Unix with its process group.
+// on Unix with its process group. StartProcess ends the test if cmd cannot be started.
 func StartProcess(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
 	p, err := startProcess(cmd)
@@ -75,6 +75,7 @@ func StartProcess(t testing.TB, cmd *exec.Cmd) *Process {
 	return p
 }
 
+// startProcess starts cmd with pipes for its input and output, and waits for its end in the background.
 func startProcess(cmd *exec.Cmd) (*Process, error) {
 	p := &Process{name: cmd.Args[0], stderr: new(tail), exited: make(chan struct{})}
 	theirIn, in, err := os.Pipe()
@@ -209,15 +210,7 @@ func (p *Process) ask(request string, timeout time.Duration) (map[string]string,
 		late.Store(true)
 		p.kill()
 	})
-	if len(p.sent) > 0 && p.sent[0] == request {
-		p.sent = p.sent[1:]
-	} else {
-		for range p.sent { // the behaviour has ended before these steps
-			p.out.Scan()
-		}
-		p.sent = nil
-		_, _ = p.in.WriteString(request + "\n") // if this fails, what the program has printed says more
-	}
+	p.transmit(request)
 	answered := p.out.Scan()
 	timer.Stop()
 
@@ -247,6 +240,20 @@ func (p *Process) ask(request string, timeout time.Duration) (map[string]string,
 	p.awaitExit(0)
 	p.broken = &protocolError{p.name + " " + problem, request, p.stderr.String()}
 	return nil, p.broken
+}
+
+// transmit sends a request unless it is the next one that was sent ahead. Afterwards, the next line of the
+// output is its answer.
+func (p *Process) transmit(request string) {
+	if len(p.sent) > 0 && p.sent[0] == request {
+		p.sent = p.sent[1:]
+		return
+	}
+	for range p.sent { // the behaviour has ended before these steps
+		p.out.Scan()
+	}
+	p.sent = nil
+	_, _ = p.in.WriteString(request + "\n") // if this fails, the program's output explains more
 }
 
 // decode reports whether line is exactly one JSON value that fits into v. Numbers keep their text.

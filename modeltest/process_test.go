@@ -263,7 +263,7 @@ func TestReplay(t *testing.T) {
 // BenchmarkProcess covers 120,000 transitions.
 func BenchmarkProcess(b *testing.B) {
 	a := gridAdapter(gridProgram(b), "")
-	a.On = machine.Selection{Set: map[string]any{"limit": 200}}
+	a.On = model.Selection{Set: map[string]any{"limit": 200}}
 	for b.Loop() {
 		Drive(b, gridEntry, a)
 	}

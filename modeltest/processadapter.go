@@ -24,7 +24,7 @@ import (
 // fields that differ after it.
 type ProcessAdapter[S any] struct {
 	Process *Process
-	On      machine.Selection // the configuration of the spec
+	On      model.Selection   // the configuration of the spec
 	Options map[string]string // further settings, for the program alone
 
 	// Compare names the fields of the state that are compared, as traces print them. The name of an array or
@@ -88,47 +88,9 @@ func (a ProcessAdapter[S]) newDriver(t testing.TB, e *model.Entry) *driver {
 
 // bind connects d with the adapter. The error lists everything that does not fit.
 func (a *ProcessAdapter[S]) bind(d *driver) error {
-	var errs []error
-	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("  "+format, args...)) }
-	if got := reflect.TypeOf(d.m.Decode(d.m.Init[0])).Elem(); got != reflect.TypeFor[S]() {
-		bad("the adapter has states of type %v, the spec has %v", reflect.TypeFor[S](), got)
-	}
-	if a.Process == nil {
-		bad("Process is missing")
-	}
-	if a.Ahead && (len(a.Internal) > 0 || a.Settle > 0) {
-		bad("Ahead cannot be combined with Internal or Settle")
-	}
-	if len(a.Compare) == 0 && a.View == nil {
-		bad("nothing is compared; want Compare or View")
-	}
-	names, compared := d.m.FieldNames(), map[string]int{}
-	for _, want := range a.Compare {
-		found := false
-		for i, name := range names {
-			if name == want || strings.HasPrefix(name, want+".") || strings.HasPrefix(name, want+"[") {
-				compared[name], found = i, true
-			}
-		}
-		if !found {
-			bad("the spec has no field %s; have %s", want, strings.Join(names, ", "))
-		}
-	}
-	actions := slices.Concat(a.Internal, a.Skip, a.Choices)
-	for _, known := range a.Accept {
-		if known.Reason == "" {
-			bad("the accepted difference after %s has no reason", known.Action)
-		}
-		if known.Action != resetAction {
-			actions = append(actions, known.Action)
-		}
-	}
-	for _, name := range actions {
-		if d.m.Action(name) < 0 {
-			bad("the spec has no action %s", name)
-		}
-	}
-
+	var bad mismatches
+	a.validate(d.m, &bad)
+	compared := comparedFields(d.m, a.Compare, &bad)
 	r := d.remote
 	r.expected = func(state []byte) map[string]string {
 		var view Fields
@@ -136,8 +98,8 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 			view = a.View(d.m.Decode(state).(*S))
 		}
 		want := view.texts()
-		for name, i := range compared {
-			want[name] = d.m.FieldText(i, state)
+		for _, i := range compared {
+			want[d.m.Fields[i].Name] = d.m.FieldText(i, state)
 		}
 		return want
 	}
@@ -157,7 +119,48 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 		}
 		d.actions = append(d.actions, p)
 	}
-	return errors.Join(errs...)
+	return errors.Join(bad...)
+}
+
+// validate adds a mismatch for each field of the adapter that is missing or does not fit the machine.
+func (a *ProcessAdapter[S]) validate(m *machine.Machine, bad *mismatches) {
+	bad.checkStateType(m, reflect.TypeFor[S]())
+	if a.Process == nil {
+		bad.add("Process is missing")
+	}
+	if a.Ahead && (len(a.Internal) > 0 || a.Settle > 0) {
+		bad.add("Ahead cannot be combined with Internal or Settle")
+	}
+	if len(a.Compare) == 0 && a.View == nil {
+		bad.add("nothing is compared; want Compare or View")
+	}
+	actions := slices.Concat(a.Internal, a.Skip, a.Choices)
+	for _, known := range a.Accept {
+		if known.Reason == "" {
+			bad.add("the accepted difference after %s has no reason", known.Action)
+		}
+		if known.Action != resetAction {
+			actions = append(actions, known.Action)
+		}
+	}
+	bad.checkActions(m, actions)
+}
+
+// comparedFields returns the indices of the fields that ProcessAdapter.Compare names, with their parts.
+func comparedFields(m *machine.Machine, compare []string, bad *mismatches) (fields []int) {
+	names := m.FieldNames()
+	for _, want := range compare {
+		before := len(fields)
+		for i, name := range names {
+			if name == want || strings.HasPrefix(name, want+".") || strings.HasPrefix(name, want+"[") {
+				fields = append(fields, i)
+			}
+		}
+		if len(fields) == before {
+			bad.add("the spec has no field %s; have %s", want, strings.Join(names, ", "))
+		}
+	}
+	return fields
 }
 
 // remote is a ProcessAdapter without its type.
@@ -178,6 +181,7 @@ func (r *remote) send(request string) (err error) {
 	return err
 }
 
+// read returns the fields of the last answer, or asks for new ones if it has returned those before.
 func (r *remote) read(reflect.Value) (snapshot, error) {
 	if r.unread == nil {
 		if err := r.send(readRequest); err != nil {
@@ -220,6 +224,7 @@ func (f Fields) texts() map[string]string {
 	return all
 }
 
+// valueText returns a Go value or a decoded JSON value as it is compared: see [Fields].
 func valueText(value any) string {
 	switch value := value.(type) {
 	case nil:

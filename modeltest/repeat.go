@@ -24,10 +24,9 @@ type script struct {
 
 // command returns the command that repeats a script.
 func (d *driver) command(s script) string {
-	numbers := strings.NewReplacer(" ", ",", "[", "", "]", "", fmt.Sprint(pause), "-")
-	text := numbers.Replace(fmt.Sprint(s.steps))
+	text := formatSteps(s.steps)
 	if s.calls != nil {
-		text += "/" + numbers.Replace(fmt.Sprint(s.calls))
+		text += "/" + formatSteps(s.calls)
 	}
 	variable := fmt.Sprintf("%s=%s:%d:%s", repeatVariable, d.entry.Name, s.initial, text)
 	if s.calls == nil {
@@ -64,29 +63,53 @@ func (d *driver) parse(text string, concurrent bool) (s script) {
 	if parts[0] != d.entry.Name || atOnce != concurrent {
 		d.t.Skipf("%s=%s is for another spec or test", repeatVariable, text)
 	}
-	var errs []error
-	labels := func(list string, internal bool) (all []machine.Label) {
-		for _, step := range strings.Fields(strings.ReplaceAll(list, ",", " ")) {
-			if l, err := strconv.Atoi(step); err == nil && l >= 0 && l < d.m.Instances && (internal || d.performs(machine.Label(l))) {
-				all = append(all, machine.Label(l))
-			} else if step == "-" && !concurrent {
-				all = append(all, pause)
-			} else {
-				errs = append(errs, errors.New("there is no step "+step))
-			}
-		}
-		return all
-	}
+	var initialErr error
 	initial, err := strconv.Atoi(parts[1])
 	if err != nil || initial < 0 || initial >= len(d.m.Init) {
-		errs = append(errs, errors.New("there is no initial state "+parts[1]))
+		initialErr = errors.New("there is no initial state " + parts[1])
 	}
-	s = script{initial, labels(steps, concurrent), labels(calls, false)}
+	// Before the calls of Concurrent there are internal steps, where Drive has pauses.
+	stepLabels, stepsErr := d.parseSteps(steps, concurrent, !concurrent)
+	callLabels, callsErr := d.parseSteps(calls, false, false)
+	s = script{initial, stepLabels, callLabels}
+	errs := []error{initialErr, stepsErr, callsErr}
 	if concurrent && len(s.calls) < 2 {
 		errs = append(errs, errors.New("want two calls or more"))
 	}
-	if errs != nil {
-		d.t.Fatalf("%s=%s: %v; the spec may have changed", repeatVariable, text, errors.Join(errs...))
+	if err := errors.Join(errs...); err != nil {
+		d.t.Fatalf("%s=%s: %v; the spec may have changed", repeatVariable, text, err)
 	}
 	return s
+}
+
+// parseSteps parses labels that are separated by commas. Internal steps and pauses, written as -, are
+// errors unless they are allowed.
+func (d *driver) parseSteps(list string, allowInternal, allowPause bool) ([]machine.Label, error) {
+	var labels []machine.Label
+	var errs []error
+	for _, step := range strings.Fields(strings.ReplaceAll(list, ",", " ")) {
+		n, err := strconv.Atoi(step)
+		exists := err == nil && n >= 0 && n < d.m.Instances
+		switch {
+		case exists && (allowInternal || d.performs(machine.Label(n))):
+			labels = append(labels, machine.Label(n))
+		case step == "-" && allowPause:
+			labels = append(labels, pause)
+		default:
+			errs = append(errs, errors.New("there is no step "+step))
+		}
+	}
+	return labels, errors.Join(errs...)
+}
+
+// formatSteps is the inverse of parseSteps.
+func formatSteps(labels []machine.Label) string {
+	texts := make([]string, len(labels))
+	for i, l := range labels {
+		texts[i] = fmt.Sprint(l)
+		if l == pause {
+			texts[i] = "-"
+		}
+	}
+	return strings.Join(texts, ",")
 }

@@ -19,7 +19,8 @@ import (
 func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 	t.Helper()
 	d := system.newDriver(t, e)
-	defer d.enter()()
+	leave := d.enter()
+	defer leave()
 	initial, want, err := d.find(steps)
 	if err != nil {
 		t.Fatalf("%s: %v", e.Name, err)
@@ -27,12 +28,12 @@ func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 	at := 0
 	b := d.play(initial, func(b *behaviour) (machine.Label, bool) {
 		b.scripted = true
-		first := at
+		first := at // skip the internal steps, and wait until the system has taken them
 		for at < len(steps) && !d.performs(want.Labels[at]) {
 			at++
 		}
 		if at > first && !b.last().Fits(want.States[at]) {
-			if b.rests {
+			if b.unchanged {
 				b.failure = &failure{kind: waits, detail: fmt.Sprintf("The system did not take step %d, %s.", at, steps[at-1])}
 				return 0, false
 			}
@@ -48,7 +49,7 @@ func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 		return l, true
 	})
 	if b.failure != nil {
-		t.Fatal(d.explanation(shrunk{behaviour: b}))
+		t.Fatal(d.explanation(counterexample{behaviour: b}))
 	}
 }
 

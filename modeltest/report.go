@@ -16,22 +16,23 @@ import (
 // repeat runs one behaviour.
 func (d *driver) repeat(s script) {
 	d.t.Helper()
-	switch b := d.replay(s.initial, s.steps); {
+	b := d.replay(s.initial, s.steps)
+	switch {
 	case b.failure != nil:
-		d.t.Fatal(d.describe(shrunk{behaviour: b}))
+		d.t.Fatal(d.failureMessage(counterexample{behaviour: b}))
 	case len(b.steps) < len(s.steps):
 		d.t.Fatalf("%s: the spec does not allow step %d", repeatVariable, len(b.steps)+1)
 	}
 	d.t.Logf("%s: the behaviour is as the spec allows", d.entry.Name)
 }
 
-// describe returns the message about a failure, with the command that repeats it.
-func (d *driver) describe(x shrunk) string {
+// failureMessage returns the message about a failure, with the command that repeats it.
+func (d *driver) failureMessage(x counterexample) string {
 	return d.explanation(x) + "\n  " + strings.ReplaceAll(d.command(x.script), "\n", "\n  ") + "\n"
 }
 
 // explanation returns the trace of a failure, its reason and hints.
-func (d *driver) explanation(x shrunk) string {
+func (d *driver) explanation(x counterexample) string {
 	var text strings.Builder
 	known, reason, hints := x.explain()
 	fmt.Fprintf(&text, "%s: %s %s\n\n", d.entry.Name, cmp.Or(x.failure.where, "the system"), x.failure.kind)
@@ -59,7 +60,7 @@ func (d *driver) explanation(x shrunk) string {
 	}
 	section(hints...)
 	switch {
-	case x.once:
+	case x.flaky:
 		section("This did not happen again in 3 attempts with the same steps: the system is not deterministic.")
 	case x.shortest && d.remote != nil:
 		section("No shorter behaviour has this difference.")
@@ -71,7 +72,7 @@ func (d *driver) explanation(x shrunk) string {
 
 // pictures returns the last state of the system and that of the spec, as the spec draws them. Without a
 // picture, the reason lists the fields that differ.
-func (x *shrunk) pictures(known *machine.Behaviour) []string {
+func (x *counterexample) pictures(known *machine.Behaviour) []string {
 	if x.failure.kind != differs {
 		return nil
 	}
@@ -85,14 +86,14 @@ func (x *shrunk) pictures(known *machine.Behaviour) []string {
 
 // explain returns the behaviour of the spec that is closest to that of the system, with the step that failed,
 // the reason of the failure, and hints for deciding whether the system or the spec is wrong.
-func (x *shrunk) explain() (known *machine.Behaviour, reason, hints []string) {
+func (x *counterexample) explain() (known *machine.Behaviour, reason, hints []string) {
 	if x.failure.kind == differs || x.failure.kind == impossible {
 		o, step := x.last(), "the last step"
 		if o.Steps != nil {
 			step = o.Steps[0].String()
 		}
 		known, reason, hints = x.allowed.Explain(o.Event, step)
-		return x.late(known), reason, slices.Concat(x.violated(o.state), hints, x.otherwise())
+		return x.postponeInternal(known), reason, slices.Concat(x.invariantHints(o.state), hints, x.fixHints())
 	}
 	known = x.allowed.Behaviour()
 	if x.failure.kind == waits {
@@ -100,7 +101,7 @@ func (x *shrunk) explain() (known *machine.Behaviour, reason, hints []string) {
 		if x.scripted {
 			return known, nil, nil
 		}
-		return known, []string{"the system should take " + x.either(x.allowed.State(0), due)}, x.otherwise()
+		return known, []string{"the system should take " + x.joinSteps(x.allowed.State(0), due)}, x.fixHints()
 	}
 	n := len(x.steps)
 	if n == 0 || len(x.taken) > n || x.steps[n-1] == pause {
@@ -114,8 +115,8 @@ func (x *shrunk) explain() (known *machine.Behaviour, reason, hints []string) {
 	return known, reason, nil
 }
 
-// either returns some steps from a state as text.
-func (d *driver) either(state []byte, steps []machine.Label) string {
+// joinSteps returns some steps from a state as text.
+func (d *driver) joinSteps(state []byte, steps []machine.Label) string {
 	var names []string
 	for _, l := range steps {
 		names = append(names, d.m.Instance(state, l).String())
@@ -123,30 +124,44 @@ func (d *driver) either(state []byte, steps []machine.Label) string {
 	return strings.Join(names, " or ")
 }
 
-// late returns a behaviour with the same steps, in which each internal step comes as late as possible.
-func (x *shrunk) late(b *machine.Behaviour) *machine.Behaviour {
+// postponeInternal returns a behaviour with the same steps, in which each internal step comes as late as possible.
+func (x *counterexample) postponeInternal(b *machine.Behaviour) *machine.Behaviour {
 	for n := b.Steps() - 1; n > 0; n-- {
 		for i := n - 1; i < b.Steps()-1 && !x.performs(b.Labels[i]); i++ {
-			swapped, misfit := x.m.Follow(b.States[i], []machine.Instance{x.m.Instance(b.States[i+1], b.Labels[i+1]), x.m.Instance(b.States[i], b.Labels[i])})
-			c := machine.Behaviour{States: slices.Clone(b.States), Labels: slices.Clone(b.Labels), Loop: -1}
-			copy(c.States[i:], swapped.States)
-			copy(c.Labels[i:], swapped.Labels)
-			if misfit != nil || !slices.Equal(c.States[i+2], b.States[i+2]) || !x.explains(&c) {
+			swapped := swapSteps(x.m, b, i)
+			if swapped == nil || !x.explains(swapped) {
 				break
 			}
-			b = &c
+			b = swapped
 		}
 	}
 	return b
 }
 
+// swapSteps returns b with the steps i and i+1 in the other order, or nil unless they commute.
+func swapSteps(m *machine.Machine, b *machine.Behaviour, i int) *machine.Behaviour {
+	first, second := m.Instance(b.States[i], b.Labels[i]), m.Instance(b.States[i+1], b.Labels[i+1])
+	pair, err := m.Follow(b.States[i], []machine.Instance{second, first})
+	if err != nil || !slices.Equal(pair.States[2], b.States[i+2]) {
+		return nil
+	}
+	swapped := &machine.Behaviour{States: slices.Clone(b.States), Labels: slices.Clone(b.Labels), Loop: -1}
+	copy(swapped.States[i:], pair.States)
+	copy(swapped.Labels[i:], pair.Labels)
+	return swapped
+}
+
 // explains reports whether a behaviour fits everything that was observed before the last step.
-func (x *shrunk) explains(b *machine.Behaviour) bool {
+func (x *counterexample) explains(b *machine.Behaviour) bool {
 	at := 0
 	for _, o := range x.taken[:len(x.taken)-1] {
-		for found := o.Steps == nil; !found && at < b.Steps(); at++ {
-			found = x.performs(b.Labels[at])
+		if o.Steps != nil { // go to the state after the next step of the test
+			for at < b.Steps() && !x.performs(b.Labels[at]) {
+				at++
+			}
+			at = min(at+1, b.Steps())
 		}
+		// Only internal steps may come before the state that was read.
 		for ; !o.Fits(b.States[at]); at++ {
 			if at == b.Steps() || x.performs(b.Labels[at]) {
 				return false
@@ -156,8 +171,8 @@ func (x *shrunk) explains(b *machine.Behaviour) bool {
 	return true
 }
 
-// violated names the invariants of the spec that are false in the state of the system.
-func (x *shrunk) violated(state snapshot) (hints []string) {
+// invariantHints names the invariants of the spec that are false in the state of the system.
+func (x *counterexample) invariantHints(state snapshot) (hints []string) {
 	r, inGo := state.(*reading)
 	if !inGo || x.view != nil {
 		return nil // the state is not known completely
@@ -174,8 +189,8 @@ func (x *shrunk) violated(state snapshot) (hints []string) {
 	return hints
 }
 
-// otherwise names the fixes of the spec that explain the behaviour if they are switched.
-func (x *shrunk) otherwise() (hints []string) {
+// fixHints names the fixes of the spec that explain the behaviour if they are switched.
+func (x *counterexample) fixHints() (hints []string) {
 	for i, s := range x.m.Config.Settings {
 		if !s.Fix {
 			continue
@@ -192,7 +207,7 @@ func (x *shrunk) otherwise() (hints []string) {
 }
 
 // fits reports whether another configuration of the spec allows what the system did.
-func (x *shrunk) fits(m *machine.Machine) bool {
+func (x *counterexample) fits(m *machine.Machine) bool {
 	f, err := conform.New(m, x.internal)
 	if err != nil || x.initial >= len(m.Init) {
 		return false

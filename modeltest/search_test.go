@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/machine"
 	"mc/model"
 )
 
@@ -20,7 +19,7 @@ func TestHolds(t *testing.T) {
 		{"off", []string{"Wet"}, "cup has no property Wet"},
 		{"loose", nil, "no such fix: loose"},
 	} {
-		got := reported(t, func(t testing.TB) { Holds(t, cup, machine.Selection{Fix: []string{c.fix}}, c.properties...) })
+		got := reported(t, func(t testing.TB) { Holds(t, cup, model.Selection{Fix: []string{c.fix}}, c.properties...) })
 		if text := got.text.String(); got.failed != (c.want != "") || !strings.Contains(text, c.want) {
 			t.Errorf("fix %s, %s: got\n%s\nwant %q", c.fix, c.properties, text, c.want)
 		}
@@ -33,7 +32,7 @@ func TestAccepts(t *testing.T) {
 		{`{"action":"Press","state":{"On":true}}` + "\n" + `{"state":{"On":true},"action":"Press"}`, "line 2: switch does not allow"},
 		{"{\n", "after 0 events: line 1: "},
 	} {
-		got := reported(t, func(t testing.TB) { Accepts(t, switchEntry, machine.Selection{}, strings.NewReader(c.events)) })
+		got := reported(t, func(t testing.TB) { Accepts(t, switchEntry, model.Selection{}, strings.NewReader(c.events)) })
 		if text := got.text.String(); !strings.Contains(text, c.want) {
 			t.Errorf("%s: got\n%s\nwant %s", c.events, text, c.want)
 		}

@@ -7,11 +7,11 @@ import (
 	"mc/internal/machine"
 )
 
-// shrunk is the result of looking for a shorter behaviour with a failure.
-type shrunk struct {
+// counterexample is the result of looking for a shorter behaviour with a failure.
+type counterexample struct {
 	*behaviour
 	shortest bool // whether all shorter behaviours were tried
-	once     bool // whether the failure did not occur again
+	flaky    bool // whether the failure did not occur again
 }
 
 // replay takes steps on a new system. It ends before a step that may be impossible.
@@ -43,15 +43,16 @@ const (
 )
 
 // shrink looks for a shorter behaviour that fails. To save time, systems that hang first get less of it.
-func (d *driver) shrink(b *behaviour, s *space) shrunk {
+func (d *driver) shrink(b *behaviour, s *space) counterexample {
 	timeout := d.timeout
 	if b.failure.kind.slow() {
 		d.timeout = min(timeout, max(timeout/10, time.Second))
 	}
 	x := d.shortened(b, s)
-	if d.timeout < timeout && !x.once {
+	if d.timeout < timeout && !x.flaky {
 		d.timeout = timeout
-		if x.behaviour = d.replay(x.initial, x.steps); x.failure == nil { // it was only slow
+		x.behaviour = d.replay(x.initial, x.steps)
+		if x.failure == nil { // it was only slow
 			return d.shortened(b, s)
 		}
 	}
@@ -59,16 +60,18 @@ func (d *driver) shrink(b *behaviour, s *space) shrunk {
 	return x
 }
 
-func (d *driver) shortened(b *behaviour, s *space) shrunk {
+// shortened repeats a failure, and then tries a shortest path of the spec, all shorter behaviours as far as
+// time allows, and the behaviour without some steps.
+func (d *driver) shortened(b *behaviour, s *space) counterexample {
 	if b.failure.kind == specFails {
-		return shrunk{behaviour: b}
+		return counterexample{behaviour: b}
 	}
 	x := &shrinker{driver: d, best: d.replay(b.initial, b.steps)}
 	for attempts := 1; attempts < 3 && x.best.failure == nil; attempts++ {
 		x.best = d.replay(b.initial, b.steps)
 	}
 	if x.best.failure == nil {
-		return shrunk{behaviour: b, once: true}
+		return counterexample{behaviour: b, flaky: true}
 	}
 	if path := s.shortcut(x.best); path != nil {
 		x.try(b.initial, path)
@@ -77,7 +80,7 @@ func (d *driver) shortened(b *behaviour, s *space) shrunk {
 	if !shortest {
 		x.dropSteps()
 	}
-	return shrunk{behaviour: x.best, shortest: shortest && d.predictable()}
+	return counterexample{behaviour: x.best, shortest: shortest && d.predictable()}
 }
 
 // try takes some steps. A failure counts only if it is as slow as the first one, and of the same kind.
@@ -92,12 +95,13 @@ func (x *shrinker) try(initial int, steps []machine.Label) *behaviour {
 	return b
 }
 
-// allow sets the limits for some attempts.
-func (x *shrinker) allow(calls int) {
+// setLimits sets the limits for some attempts.
+func (x *shrinker) setLimits(calls int) {
 	x.calls, x.until = x.progress.Load()+int64(calls), time.Now().Add(10*time.Second)
 }
 
-func (x *shrinker) late() bool {
+// exhausted reports whether the limits of setLimits are exceeded.
+func (x *shrinker) exhausted() bool {
 	return x.progress.Load() > x.calls || x.bubble == "" && time.Now().After(x.until)
 }
 
@@ -108,12 +112,12 @@ func (x *shrinker) tryAll() bool {
 	for i := range x.m.Init {
 		queue = append(queue, script{initial: i})
 	}
-	x.allow(tryCalls)
+	x.setLimits(tryCalls)
 	if x.remote != nil {
-		x.allow(tryCalls / 10) // calls are slower, and there may be many kinds of difference
+		x.setLimits(tryCalls / 10) // calls are slower, and there may be many kinds of difference
 	}
 	for len(queue) > 0 && len(queue[0].steps) < len(x.best.steps) {
-		if x.late() {
+		if x.exhausted() {
 			return false
 		}
 		a := queue[0]
@@ -127,12 +131,13 @@ func (x *shrinker) tryAll() bool {
 
 // dropSteps leaves out steps: first many at a time, then few. A loop of the spec can have any length.
 func (x *shrinker) dropSteps() {
-	x.allow(dropCalls * len(x.best.steps))
+	x.setLimits(dropCalls * len(x.best.steps))
 	for size := len(x.best.steps) / 2; size > 0; {
 		removed := false
-		for at := 0; at+size <= len(x.best.steps) && !x.late(); {
+		for at := 0; at+size <= len(x.best.steps) && !x.exhausted(); {
 			steps := x.best.steps
-			if x.try(x.best.initial, slices.Concat(steps[:at], steps[at+size:])); len(x.best.steps) < len(steps) {
+			x.try(x.best.initial, slices.Concat(steps[:at], steps[at+size:]))
+			if len(x.best.steps) < len(steps) {
 				removed = true
 			} else {
 				at += max(1, size/16)
@@ -141,16 +146,19 @@ func (x *shrinker) dropSteps() {
 		switch {
 		case size > 16:
 			size /= 2
-		case size > 1 || !removed:
+		case size > 1 || !removed: // single steps are tried until none can go
 			size--
 		}
 	}
 }
 
-// predictable reports whether the test chooses everything.
+// predictable reports whether the test chooses everything: no action is internal or has results.
 func (d *driver) predictable() bool {
 	for i, a := range d.m.Actions {
-		if p := d.actions[i]; !a.Excluded && !slices.Contains(d.skip, a.Name) && (!p.performed() || p.chosen < len(a.Params)) {
+		if a.Excluded || slices.Contains(d.skip, a.Name) {
+			continue
+		}
+		if p := d.actions[i]; !p.performed() || p.chosen < len(a.Params) {
 			return false
 		}
 	}

@@ -28,14 +28,16 @@ func frames(stack string) string {
 	all := strings.Split(stack, "\n")
 	for i := 1; i+1 < len(all); i += 2 {
 		if !harness.MatchString(all[i]) {
-			lines = append(lines, "    "+addresses.ReplaceAllString(all[i], ""), "        "+addresses.ReplaceAllString(strings.TrimSpace(all[i+1]), ""))
+			function, file := all[i], strings.TrimSpace(all[i+1])
+			lines = append(lines, "    "+addresses.ReplaceAllString(function, ""), "        "+addresses.ReplaceAllString(file, ""))
 		}
 	}
 	return strings.Join(lines, "\n")
 }
 
 var (
+	// harness matches the functions of Go and of this package through which the system is called.
 	harness = regexp.MustCompile(`^(runtime|panic\(|testing\.|reflect\.|internal/|sync\.runtime_)` +
-		`|/modeltest\.(\(\*)?(behaviour|driver|trial|request|bind|spawn|yield|newYieldHook)\b|\.yield(After)?_`)
+		`|/modeltest\.(\(\*)?(behaviour|driver|trial|request|Adapter|spawn|yield|newYieldHook)\b|\.yield(After)?_`)
 	addresses = regexp.MustCompile(`\([^()]*\)$| \+0x[0-9a-f]+$`)
 )

@@ -30,7 +30,9 @@ type trial struct {
 	snapshot snapshot          // its result
 	stuck    *task             // New, Cleanup or a single call, if it has blocked
 
-	launched, arrived, clock atomic.Int32
+	launched atomic.Int32 // calls whose goroutine has started
+	arrived  atomic.Int32 // calls that have entered meet
+	clock    atomic.Int32 // counts the beginnings and ends of calls
 }
 
 // task is a call into the system on a goroutine of its own.
@@ -39,6 +41,7 @@ type task struct {
 	goroutine atomic.Value // the beginning of its stack trace: "goroutine 21 "
 	done      chan struct{}
 	failure   string // why it did not return, if it has ended otherwise; valid when done
+	stack     string // of a panic
 }
 
 // call is one of the calls at once.
@@ -51,12 +54,12 @@ type call struct {
 	err error
 }
 
-// fault is what the system did and the spec does not allow.
-type fault struct {
-	what    string // the first line of the report
-	why     []string
-	answers []answer
-	final   bool // whether waiting longer cannot help
+// violation is what the system did and the spec does not allow.
+type violation struct {
+	what       string // the first line of the report
+	why        []string
+	operations []operation
+	final      bool // whether waiting longer cannot help
 }
 
 // spawn calls f on a new goroutine.
@@ -67,7 +70,7 @@ func spawn(name string, f func()) *task {
 		defer close(k.done)
 		defer func() {
 			if p := recover(); p != nil {
-				k.failure = fmt.Sprintf("%s panics: %v\n%s", name, p, frames(string(debug.Stack())))
+				k.failure, k.stack = fmt.Sprintf("%s panics: %v", name, p), frames(string(debug.Stack()))
 			} else if !returned {
 				k.failure = name + " ends its goroutine"
 			}
@@ -105,36 +108,36 @@ func (k *task) wait(limit time.Duration) bool {
 	return k.ended()
 }
 
-// single makes one call into the system and waits for it.
-func (r *trial) single(name string, f func()) *fault {
+// callAlone makes one call into the system and waits for it.
+func (r *trial) callAlone(name string, f func()) *violation {
 	k := spawn(name, f)
 	if !k.wait(r.timeout) {
 		r.stuck = k
-		return &fault{what: name + " waits forever", final: true}
+		return &violation{what: name + " waits forever", final: true}
 	}
-	return r.ended(k)
+	return r.violationOf(k)
 }
 
-// ended returns the fault if a task that has ended did not return, or if the system has failed the test.
-func (r *trial) ended(k *task) *fault {
+// violationOf returns the violation if a task that has ended did not return, or if the system has failed the test.
+func (r *trial) violationOf(k *task) *violation {
 	what, why := k.failure, ""
 	if r.st.Failed() {
 		what, why = "the system fails the test", r.st.text()
-	} else if first, stack, ok := strings.Cut(k.failure, "\n"); ok {
-		what, why = first, "the stack was\n"+stack
+	} else if k.stack != "" {
+		why = "the stack was\n" + k.stack
 	}
 	if what == "" {
 		return nil
 	}
-	f := &fault{what: what, answers: r.answers(), final: true}
+	f := &violation{what: what, operations: r.operations(), final: true}
 	if why != "" {
 		f.why = []string{why}
 	}
 	return f
 }
 
-// run plays the group and returns the fault, if any. Then the system is left as it is, since it may never stop.
-func (r *trial) run(parallel bool, limit time.Duration) *fault {
+// run plays the group and returns the violation, if any. Then the system is left as it is, since it may never stop.
+func (r *trial) run(parallel bool, limit time.Duration) *violation {
 	r.runs++
 	reached, f := r.prepare()
 	if f != nil {
@@ -158,44 +161,44 @@ func (r *trial) run(parallel bool, limit time.Duration) *fault {
 	return r.finish()
 }
 
-// prepare starts the system and makes the calls that come one by one. It returns false if there is a fault, or if
+// prepare starts the system and makes the calls that come one by one. It returns false if there is a violation, or if
 // the system chooses a way that does not lead to the state for the other calls.
-func (r *trial) prepare() (bool, *fault) {
+func (r *trial) prepare() (bool, *violation) {
 	r.st = &systemT{TB: r.t}
 	r.st.ctx, r.st.cancel = context.WithCancel(r.t.Context())
 	r.allowed = r.spec.Restart(r.m.Init[r.initial])
-	if f := r.single("New", func() { r.sys, _ = r.start(r.st, r.m.Init[r.initial]) }); f != nil {
+	if f := r.callAlone("New", func() { r.sys, _ = r.start(r.st, r.m.Init[r.initial]) }); f != nil {
 		return false, f
 	}
 	for _, step := range r.before {
-		if ok, f := r.reach(func() bool { return r.allowed.Certain(step.Instance) }); !ok {
+		if ok, f := r.waitUntil(func() bool { return r.allowed.Certain(step.Instance) }); !ok {
 			return false, f
 		}
 		var by machine.Instance
 		var err error
-		if f := r.single(step.String(), func() { by, err = step.perform(r.sys) }); f != nil {
+		if f := r.callAlone(step.String(), func() { by, err = step.perform(r.sys) }); f != nil {
 			return false, f
 		}
 		if err != nil {
-			return false, &fault{what: step.String() + " " + string(refuses), why: []string{err.Error()}, final: true}
+			return false, &violation{what: step.String() + " " + string(refuses), why: []string{err.Error()}, final: true}
 		}
 		if f := r.follow(r.observation(nil, by)); f != nil {
 			return false, f
 		}
 		r.results = appendArgs(r.results, by)
 	}
-	return r.reach(r.ready)
+	return r.waitUntil(r.ready)
 }
 
 // follow compares an observation between the calls that come one by one with the spec.
-func (r *trial) follow(o observation) *fault {
+func (r *trial) follow(o observation) *violation {
 	ok, err := r.allowed.Step(o.Event)
 	if err != nil {
-		return &fault{what: "the system " + string(specFails), why: []string{err.Error()}, final: true}
+		return &violation{what: "the system " + string(specFails), why: []string{err.Error()}, final: true}
 	}
 	if !ok {
 		_, why, _ := r.allowed.Explain(o.Event, "the call")
-		return &fault{what: "the system differs from the spec, although the calls come one by one", why: why, final: true}
+		return &violation{what: "the system differs from the spec, although the calls come one by one", why: why, final: true}
 	}
 	return nil
 }
@@ -219,15 +222,15 @@ func (r *trial) ready() bool {
 	return true
 }
 
-// reach waits a short time for internal steps after which a condition on the possible states is true.
-func (r *trial) reach(condition func() bool) (bool, *fault) {
+// waitUntil waits a short time for internal steps after which a condition on the possible states is true.
+func (r *trial) waitUntil(condition func() bool) (bool, *violation) {
 	for nap := time.Microsecond; !condition(); nap *= 4 {
-		if r.read == nil || r.allowed.Possible() == 1 || nap > r.glance {
+		if r.read == nil || r.allowed.Possible() == 1 || nap > r.shortWait {
 			return false, nil
 		}
 		time.Sleep(nap)
 		var state snapshot
-		if f := r.single("Read", func() { state, _ = r.read(r.sys) }); f != nil {
+		if f := r.callAlone("Read", func() { state, _ = r.read(r.sys) }); f != nil {
 			return false, f
 		}
 		if f := r.follow(r.observation(state)); f != nil {
@@ -241,7 +244,7 @@ func (r *trial) reach(condition func() bool) (bool, *fault) {
 func (r *trial) launch(parallel bool) {
 	n := int32(len(r.atOnce))
 	r.calls = make([]*call, n)
-	spread := 64 << rand.IntN(7)
+	spread := 64 << rand.IntN(7) // the longest delay of a call, in iterations of an empty loop
 	for _, i := range rand.Perm(int(n)) {
 		c := &call{request: r.atOnce[i]}
 		r.calls[i] = c
@@ -273,95 +276,106 @@ func (r *trial) launch(parallel bool) {
 // It gives up after some microseconds: on a busy machine, the other one may get no processor.
 func (r *trial) meet(delay int) {
 	const patience = 1 << 15
-	pair := (r.arrived.Add(1) + 1) &^ 1
+	pair := (r.arrived.Add(1) + 1) &^ 1 // the first two wait for 2 arrivals, the next two for 4
 	for spins := 0; spins < patience && r.arrived.Load() < min(pair, int32(len(r.calls))); spins++ {
 	}
 	for range delay {
 	}
 }
 
-// await returns nil as soon as the spec allows what the calls have done. Otherwise it returns the fault, when it is
+// await returns nil as soon as the spec allows what the calls have done. Otherwise it returns the violation, when it is
 // final or the limit has passed. It can be called again with a longer limit.
-func (r *trial) await(limit time.Duration) *fault {
+func (r *trial) await(limit time.Duration) *violation {
 	// Only the intended naps count, so that a slow machine gets more time.
-	for slept, nap := time.Duration(0), 10*time.Microsecond; ; slept, nap = slept+nap, min(2*nap, limit/16) {
+	slept := time.Duration(0)
+	for nap := 10 * time.Microsecond; ; nap = min(2*nap, limit/16) {
 		f := r.check(limit)
 		if f == nil || f.final || r.reader != nil || slept > limit {
 			return f
 		}
 		time.Sleep(nap)
-		r.napped += nap
+		slept += nap
+		r.slept += nap
 	}
 }
 
-// check returns why the spec does not allow the answers so far and the state of the system, or nil.
-func (r *trial) check(limit time.Duration) *fault {
+// check returns why the spec does not allow the operations so far and the state of the system, or nil.
+func (r *trial) check(limit time.Duration) *violation {
 	for _, c := range r.calls {
 		if !c.task.ended() {
 			continue
 		}
-		if f := r.ended(c.task); f != nil {
+		if f := r.violationOf(c.task); f != nil {
 			return f
 		}
 	}
-	answers := r.answers()
+	operations := r.operations()
 	if r.reader != nil && r.reader.wait(limit) {
-		r.reader = nil // it may be older than the answers
+		r.reader = nil // it may be older than the operations
 	}
 	key := slices.Clone(r.results)
-	for _, a := range answers {
+	for _, a := range operations {
 		if a.err != nil {
-			return &fault{a.call.String() + " " + string(refuses), []string{a.err.Error()}, answers, true}
+			return &violation{a.call.String() + " " + string(refuses), []string{a.err.Error()}, operations, true}
 		}
 		key = appendArgs(append(key, byte(a.begin), byte(a.end)), a.by)
 	}
-	// The state is only read if the answers are allowed, so that Read rarely meets a call that is still running.
-	f := r.verdict(key, answers, nil)
+	// The state is only read if the operations are allowed, so that Read rarely meets a call that is still running.
+	f := r.checkCached(key, operations, nil)
 	if f != nil || r.read == nil {
 		return f
 	}
+	return r.checkState(key, operations, limit)
+}
+
+// checkState reads the state of the system, and returns why the spec does not allow it after the operations, or nil.
+// A Read that does not return within the limit is left running, for the next call.
+func (r *trial) checkState(key []byte, operations []operation, limit time.Duration) *violation {
 	if r.reader == nil {
 		r.reader = spawn("Read", func() { r.snapshot, _ = r.read(r.sys) })
 	}
 	if !r.reader.wait(limit) {
-		return &fault{what: "Read waits forever", answers: answers}
+		return &violation{what: "Read waits forever", operations: operations}
 	}
 	reader := r.reader
 	r.reader = nil
-	if f := r.ended(reader); f != nil {
+	if f := r.violationOf(reader); f != nil {
 		return f
 	}
-	return r.verdict(append(append(key, 0), r.snapshot.(*reading).state...), answers, r.snapshot)
+	key = slices.Concat(key, []byte{0}, r.snapshot.(*reading).state)
+	return r.checkCached(key, operations, r.snapshot)
 }
 
-// verdict is judge with a cache. The key identifies the answers and the state.
-func (r *trial) verdict(key []byte, answers []answer, state snapshot) *fault {
+// checkCached is checkLinearizable with a cache. The key identifies the operations and the state.
+func (r *trial) checkCached(key []byte, operations []operation, state snapshot) *violation {
 	// With internal actions, the possible states before the calls also depend on what was read.
 	if r.linearizable[string(key)] && r.allowed.Possible() == 1 {
 		return nil
 	}
-	f := r.judge(r.allowed, answers, r.observation(state))
+	f := r.checkLinearizable(r.allowed, operations, r.observation(state))
 	if f == nil {
 		r.linearizable[string(key)] = r.allowed.Possible() == 1
 		return nil
 	}
-	f.answers = answers
-	f.final = len(r.internal) == 0 && !slices.ContainsFunc(answers, func(a answer) bool { return a.end == 0 })
+	f.operations = operations
+	// Only an internal step or a call that is still running could repair it.
+	f.final = len(r.internal) == 0 && !slices.ContainsFunc(operations, func(a operation) bool { return a.end == 0 })
 	return f
 }
 
-// answer is what a call has done so far.
-type answer struct {
+// operation is what a call has done so far.
+type operation struct {
 	call, by   machine.Instance // without and with the results
 	err        error
 	begin, end int // 0 if it has not begun, or not returned
 	task       *task
 }
 
-func (r *trial) answers() []answer {
-	all := make([]answer, len(r.calls))
+// operations returns what each of the calls at once has done so far.
+func (r *trial) operations() []operation {
+	all := make([]operation, len(r.calls))
 	for i, c := range r.calls {
-		all[i] = answer{call: c.Instance, end: int(c.end.Load()), begin: int(c.begin.Load()), task: c.task}
+		all[i] = operation{call: c.Instance, end: int(c.end.Load()), begin: int(c.begin.Load()), task: c.task}
 		if all[i].end > 0 {
 			all[i].by, all[i].err = c.by, c.err
 		}
@@ -373,6 +387,7 @@ func (r *trial) answers() []answer {
 func (r *trial) overlapped() bool {
 	for _, c := range r.calls {
 		begin, end := c.begin.Load(), c.end.Load()
+		// Each beginning and end advances the clock by 1, so a larger gap means that another call had one.
 		if begin > 0 && (end > begin+1 || end == 0 && r.clock.Load() > begin) {
 			return true
 		}
@@ -381,22 +396,23 @@ func (r *trial) overlapped() bool {
 }
 
 // finish calls the functions that were passed to Cleanup.
-func (r *trial) finish() *fault {
+func (r *trial) finish() *violation {
 	r.st.cancel()
 	if len(r.st.cleanups) == 0 && !r.st.Failed() {
 		return nil
 	}
-	f := r.single("Cleanup", func() {
+	f := r.callAlone("Cleanup", func() {
 		for _, cleanup := range slices.Backward(r.st.cleanups) {
 			cleanup()
 		}
 	})
 	if f != nil {
-		f.answers = r.answers()
+		f.operations = r.operations()
 	}
 	return f
 }
 
+// appendArgs appends the arguments of a step to the key of a cache.
 func appendArgs(key []byte, step machine.Instance) []byte {
 	for _, a := range step.Args {
 		key = append(append(key, a.Value...), 0)

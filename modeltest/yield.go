@@ -44,6 +44,7 @@ func newYieldHook() func(site uint32) {
 	}
 }
 
+// yield lets other goroutines go first, several times.
 func yield(times int) {
 	for range times {
 		runtime.Gosched()

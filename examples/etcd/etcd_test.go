@@ -15,7 +15,6 @@ import (
 	_ "github.com/anishathalye/porcupine" // for its test data
 
 	"mc/internal/conform"
-	"mc/internal/machine"
 	"mc/model"
 	"mc/modeltest/record"
 )
@@ -80,7 +79,7 @@ func recorded(log string) *bytes.Buffer {
 }
 
 func TestRecordings(t *testing.T) {
-	m, err := register.Machine(machine.Selection{})
+	m, err := register.Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +98,7 @@ func TestRecordings(t *testing.T) {
 			t.Fatal(err)
 		}
 		number := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "etcd_"), ".log")
-		_, err = conform.Check(m, nil, recorded(string(log)))
+		_, err = conform.ValidateTrace(m, nil, recorded(string(log)))
 		if no := new(conform.Rejection); err != nil && !errors.As(err, &no) || (err == nil) != slices.Contains(right, number) {
 			t.Errorf("%s: got %v", number, err)
 		}

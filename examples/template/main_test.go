@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"mc/internal/machine"
+	"mc/model"
 	"mc/modeltest"
 )
 
@@ -11,4 +11,4 @@ import (
 func TestSpec(t *testing.T) { modeltest.Run(t, entry) }
 
 // TestProperties searches all states, like "go run . check".
-func TestProperties(t *testing.T) { modeltest.Holds(t, entry, machine.Selection{}) }
+func TestProperties(t *testing.T) { modeltest.Holds(t, entry, model.Selection{}) }

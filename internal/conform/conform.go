@@ -1,10 +1,11 @@
-// Package conform follows a running system through the states of its spec. It answers one question:
-// which states of the model are possible after these events?
+// Package conform checks whether a running system conforms to its spec. It answers one question: which
+// states of the spec are possible after these events?
 //
 // A Follower holds the set of possible states. For each event it replaces the set by the successors
 // that fit the event. If there are none, no behaviour of the spec explains the events. Usually one
-// state is possible, so the time is linear in the number of events. Tests of real systems
-// (modeltest.Drive) and recordings (Check) share this code.
+// state is possible, so the time is linear in the number of events. Model-based tests
+// (modeltest.Drive), trace validation ([ValidateTrace]) and the check of linearizability
+// ([Follower.Linearizable]) share this code.
 package conform
 
 import (
@@ -43,12 +44,12 @@ var errTooMany = fmt.Errorf("more than %d states are possible; the events must s
 
 // Follower holds the states that are possible after some events.
 type Follower struct {
-	m        *machine.Machine
-	own      []string // the internal actions
-	eval     *machine.Worker
-	internal *machine.Worker // evaluates only the internal actions
-	duties   *duties
-	scratch  *machine.Batch
+	m               *machine.Machine
+	internalActions []string // the internal actions
+	eval            *machine.Worker
+	internal        *machine.Worker // evaluates only the internal actions
+	fairness        *fairness
+	scratch         *machine.Batch
 
 	now *layer
 }
@@ -66,15 +67,17 @@ type layer struct {
 const stay = ^machine.Label(0)
 
 // New returns a Follower for a system that is in an initial state. The internal actions can
-// happen at any time without an event, within the bound of the spec.
+// happen at any time without an event, within the bound of the spec. It returns an error if the spec
+// has no initial state or lacks one of these actions.
 func New(m *machine.Machine, internal []string) (*Follower, error) {
 	if len(m.Init) == 0 {
 		return nil, fmt.Errorf("%s has no initial state", m.Name)
 	}
-	if unknown := slices.DeleteFunc(slices.Clone(internal), func(name string) bool { return m.Action(name) >= 0 }); len(unknown) > 0 {
+	unknown := slices.DeleteFunc(slices.Clone(internal), func(name string) bool { return m.Action(name) >= 0 })
+	if len(unknown) > 0 {
 		return nil, fmt.Errorf("%s has no action %s", m.Name, strings.Join(unknown, ", "))
 	}
-	f := &Follower{m: m, own: internal, eval: m.NewWorker(), duties: newDuties(m.Conditions()), scratch: m.NewBatch(16)}
+	f := &Follower{m: m, internalActions: internal, eval: m.NewWorker(), fairness: newFairness(m.Conditions()), scratch: m.NewBatch(16)}
 	f.internal = m.Only(func(action string) bool { return slices.Contains(internal, action) }).NewWorker()
 	return f.Restart(m.Init...), nil
 }
@@ -89,7 +92,7 @@ func (f *Follower) Restart(states ...[]byte) *Follower {
 
 // Internal reports whether a step belongs to an internal action.
 func (f *Follower) Internal(l machine.Label) bool {
-	return slices.Contains(f.own, f.m.Actions[f.m.ActionOf(l)].Name)
+	return slices.Contains(f.internalActions, f.m.Actions[f.m.ActionOf(l)].Name)
 }
 
 // Possible returns the number of possible states, including those after internal steps.
@@ -140,7 +143,7 @@ func (f *Follower) after(steps []machine.Instance) *layer {
 	}
 	states := f.m.NewTree()
 	for i := range f.now.Len() {
-		if err := check(states, f.take(f.State(i), steps, f.scratch)); err != nil {
+		if err := layerError(states, f.take(f.State(i), steps, f.scratch)); err != nil {
 			return &layer{states, f.now, states.Len(), err}
 		}
 		for n, by := range f.scratch.Labels {
@@ -164,19 +167,20 @@ func (f *Follower) filter(l *layer, keep func(i int) bool) *layer {
 // enter returns a layer with some states and those that internal steps lead to.
 func (f *Follower) enter(before *layer, states *machine.Tree) *layer {
 	l := &layer{Tree: states, before: before, entered: states.Len()}
-	if len(f.own) == 0 {
+	if len(f.internalActions) == 0 {
 		return l
 	}
 	for v := range f.internal.Search(states) {
-		if l.err = check(states, v.Fault); l.err != nil {
+		l.err = layerError(states, v.Fault)
+		if l.err != nil {
 			break
 		}
 	}
 	return l
 }
 
-// check returns an error if there is a fault or there are too many states.
-func check(states *machine.Tree, fault *machine.Fault) error {
+// layerError returns an error if there is a fault or there are too many states.
+func layerError(states *machine.Tree, fault *machine.Fault) error {
 	switch {
 	case fault != nil:
 		return fault
@@ -191,9 +195,11 @@ func (f *Follower) take(state []byte, steps []machine.Instance, out *machine.Bat
 	out.Truncate(0)
 	for _, s := range steps {
 		for _, l := range f.Labels(state, s) {
-			if next, blocked, fault := f.eval.Step(state, l); fault != nil {
+			next, blocked, fault := f.eval.Step(state, l)
+			if fault != nil {
 				return fault
-			} else if blocked == nil {
+			}
+			if blocked == nil {
 				out.Next(next, l)
 			}
 		}
@@ -225,8 +231,10 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 			all = append(all, a.Label(at))
 			return
 		}
-		for at[i] = range a.Params[i].Values {
-			if len(args) == 0 || args[0].Name != a.Params[i].Name {
+		given := len(args) > 0 && args[0].Name == a.Params[i].Name
+		for value := range a.Params[i].Values {
+			at[i] = value
+			if !given {
 				add(i+1, at, args)
 			} else if matches(i, at, args[0].Value) {
 				add(i+1, at, args[1:])
@@ -248,6 +256,8 @@ func (f *Follower) Behaviour() *machine.Behaviour { return f.now.behaviour(0) }
 // behaviour returns the behaviour that leads to a state of l.
 func (l *layer) behaviour(at int) *machine.Behaviour {
 	b := &machine.Behaviour{Loop: -1}
+	// Go back until a state with which the first layer began. The predecessor of a state with which a
+	// layer began is in the layer before, and that of any other state in the same one.
 	for l.before != nil || at >= l.entered {
 		by, from := l.Step(at)
 		if by != stay {

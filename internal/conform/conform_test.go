@@ -39,7 +39,7 @@ func TestNaive(t *testing.T) {
 		events := spoil(r, randomEvents(r, m, internal))
 		want := naive(m, events, internal)
 		got := len(events)
-		events2, err := Check(m, internal, written(t, events))
+		events2, err := ValidateTrace(m, internal, written(t, events))
 		if no := new(Rejection); errors.As(err, &no) {
 			got = no.Line - 1
 			if why := no.Reasons[0]; !strings.Contains(why, "is not possible") && !strings.Contains(why, " has ") {
@@ -281,7 +281,7 @@ func TestRejections(t *testing.T) {
 		{"a typing error", `{"aktion":"Push"}`, `line 1: json: unknown field "aktion"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := Check(m, nil, strings.NewReader(c.recording))
+			_, err := ValidateTrace(m, nil, strings.NewReader(c.recording))
 			if got := fmt.Sprint(err); got != c.want && (err != nil || c.want != "") {
 				t.Errorf("got\n%s\nwant\n%s", got, c.want)
 			}
@@ -306,7 +306,7 @@ func BenchmarkCheck(b *testing.B) {
 	}).Bytes()
 	recording := bytes.Repeat(round, (b.N+3)/4)
 	b.ResetTimer()
-	if _, err := Check(m, nil, bytes.NewReader(recording)); err != nil {
+	if _, err := ValidateTrace(m, nil, bytes.NewReader(recording)); err != nil {
 		b.Fatal(err)
 	}
 }

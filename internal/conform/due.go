@@ -8,14 +8,15 @@ import (
 	"mc/internal/machine"
 )
 
-// duties are the fairness conditions of a spec.
-type duties struct {
+// fairness holds the fairness conditions of a spec.
+type fairness struct {
 	strong []bool                 // by condition
 	of     map[machine.Move][]int // the conditions that a step satisfies
 }
 
-func newDuties(conditions []machine.Condition) *duties {
-	d := &duties{of: map[machine.Move][]int{}}
+// newFairness indexes conditions by the steps that satisfy them.
+func newFairness(conditions []machine.Condition) *fairness {
+	d := &fairness{of: map[machine.Move][]int{}}
 	for i, c := range conditions {
 		for _, l := range c.Labels {
 			c.Moves = append(c.Moves, machine.Move{Label: l})
@@ -33,7 +34,7 @@ func newDuties(conditions []machine.Condition) *duties {
 // Otherwise, they are the steps in the first of these states. If gone is true, the system must leave
 // these states for good; otherwise, it may be back whenever it is read.
 func (f *Follower) Due() (steps []machine.Label, gone bool) {
-	if f.Possible() == 1 || len(f.own) == 0 || f.now.err != nil {
+	if f.Possible() == 1 || len(f.internalActions) == 0 || f.now.err != nil {
 		return nil, false
 	}
 	g, fitting := f.graph(), f.Fitting()
@@ -57,11 +58,12 @@ func (f *Follower) Rest() {
 
 // graph has the possible states and the internal steps between them.
 type graph struct {
-	*duties
+	*fairness
 	steps [][]step // by state; without steps that change nothing
 	owes  [][]int  // by state: the conditions for which internal steps are enabled, and no others
 }
 
+// step is an internal step to the state with the index to.
 type step struct {
 	by        machine.Label
 	to        int
@@ -71,7 +73,7 @@ type step struct {
 // graph returns the graph of the current layer. Nothing is due in a state where the spec has a fault.
 func (f *Follower) graph() *graph {
 	n := f.now.Len()
-	g := &graph{f.duties, make([][]step, n), make([][]int, n)}
+	g := &graph{f.fairness, make([][]step, n), make([][]int, n)}
 	steps, elements := make([]*machine.Batch, n), map[machine.Move]bool{}
 	for i := range n {
 		steps[i] = f.m.NewBatch(4)
@@ -83,24 +85,33 @@ func (f *Follower) graph() *graph {
 		}
 	}
 	if len(elements) > 0 { // each may have a condition of its own
-		g.duties = newDuties(f.m.Conditions(slices.Collect(maps.Keys(elements))...))
+		g.fairness = newFairness(f.m.Conditions(slices.Collect(maps.Keys(elements))...))
 	}
 	for i := range n {
-		var others []int
-		for k, by := range steps[i].Labels {
-			satisfies := slices.Concat(g.of[machine.Move{Label: by}], g.of[f.m.Move(f.State(i), by)])
-			switch to, known := f.now.Index(steps[i].State(k)); {
-			case known && to == i:
-			case f.Internal(by):
-				g.owes[i], g.steps[i] = append(g.owes[i], satisfies...), append(g.steps[i], step{by, to, satisfies})
-			default:
-				others = append(others, satisfies...)
-			}
-		}
-		slices.Sort(g.owes[i])
-		g.owes[i] = slices.DeleteFunc(slices.Compact(g.owes[i]), func(c int) bool { return slices.Contains(others, c) })
+		f.addSteps(g, i, steps[i])
 	}
 	return g
+}
+
+// addSteps sets the internal steps from the i-th state and the conditions that the system owes there. It does
+// not owe a condition that a step of the test could satisfy.
+func (f *Follower) addSteps(g *graph, i int, successors *machine.Batch) {
+	var owed, ofTest []int
+	for k, by := range successors.Labels {
+		to, known := f.now.Index(successors.State(k))
+		if known && to == i {
+			continue // stuttering
+		}
+		satisfies := slices.Concat(g.of[machine.Move{Label: by}], g.of[f.m.Move(f.State(i), by)])
+		if f.Internal(by) {
+			owed = append(owed, satisfies...)
+			g.steps[i] = append(g.steps[i], step{by, to, satisfies})
+		} else {
+			ofTest = append(ofTest, satisfies...)
+		}
+	}
+	slices.Sort(owed)
+	g.owes[i] = slices.DeleteFunc(slices.Compact(owed), func(c int) bool { return slices.Contains(ofTest, c) })
 }
 
 // recurrent reports for each of the first n states whether it occurs again and again in a fair behaviour of
@@ -145,6 +156,8 @@ func (g *graph) fair(part []int) (rest []int) {
 			}
 		}
 	}
+	// A condition that no step within the component satisfies is violated by visiting a state that owes it
+	// again and again if it is strong, and only if all states owe it if it is weak.
 	violated := func(c int) bool { return !taken[c] && (g.strong[c] || owed[c] == len(part)) }
 	for _, s := range part {
 		if !slices.ContainsFunc(g.owes[s], violated) {
@@ -157,8 +170,8 @@ func (g *graph) fair(part []int) (rest []int) {
 // components returns the strongly connected components of some states (Tarjan, "Depth-First Search and
 // Linear Graph Algorithms", 1972).
 func (g *graph) components(states []int) (all [][]int) {
-	const complete = math.MaxInt
-	low := make(map[int]int, len(states)) // 0 if not visited
+	const complete = math.MaxInt          // the low-link of a state whose component is known, so that it lowers no other
+	low := make(map[int]int, len(states)) // the low-link of each state; 0 if not visited
 	for _, s := range states {
 		low[s] = 0
 	}

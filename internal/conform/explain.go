@@ -85,7 +85,8 @@ func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 				line += fmt.Sprintf("%s %s is %s, and %s would do", separator, v.Name, v.Is, v.Would)
 				separator = ";"
 			}
-			lines, changes[line] = append(lines, line), cmp.Or(len(values), math.MaxInt)
+			lines = append(lines, line)
+			changes[line] = cmp.Or(len(values), math.MaxInt) // last if no change is known to help
 		}
 	}
 	if lines == nil {

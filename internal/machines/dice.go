@@ -24,6 +24,7 @@ type Table struct {
 	out   [DiceSides * DiceSides]uint8
 }
 
+// Of returns the value of the function in a state.
 func (t *Table) Of(d *Dice) uint8 {
 	return t.out[int(d.F[t.Reads[0]])*DiceSides+int(d.F[t.Reads[1]])]
 }
@@ -71,4 +72,8 @@ func NewDice(t testing.TB, r *rand.Rand) (m *machine.Machine, actions []*DiceAct
 	return m, actions, bad
 }
 
-func DiceOf(state []byte) (d Dice) { copy(d.F[:], state); return d }
+// DiceOf decodes a state.
+func DiceOf(state []byte) (d Dice) {
+	copy(d.F[:], state)
+	return d
+}

@@ -51,11 +51,15 @@ func EffectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set story.Settings, fixes []string) error {
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(set)) {
-		if slices.ContainsFunc(scenarios, func(scenario string) bool {
-			return isDefault(e, machine.Selection{Scenario: scenario, Set: set, Fix: fixes}, name) ||
-				EffectOf(ctx, e, machine.Selection{Scenario: scenario, Set: set, Fix: fixes}, name) != NoEffect ||
-				len(fixes) > 0 && EffectOf(ctx, e, machine.Selection{Scenario: scenario, Set: set}, name) != NoEffect
-		}) {
+		accepted := func(scenario string) bool {
+			fixed := machine.Selection{Scenario: scenario, Set: set, Fix: fixes}
+			if isDefault(e, fixed, name) || EffectOf(ctx, e, fixed, name) != NoEffect {
+				return true
+			}
+			unfixed := machine.Selection{Scenario: scenario, Set: set}
+			return len(fixes) > 0 && EffectOf(ctx, e, unfixed, name) != NoEffect
+		}
+		if slices.ContainsFunc(scenarios, accepted) {
 			continue
 		}
 		problem := "has no effect"
@@ -88,6 +92,7 @@ func isDefault(e *model.Entry, sel machine.Selection, name string) bool {
 	return given.Value == given.Default || err == nil && slices.Contains(without.Config.Settings, given)
 }
 
+// effectOf is EffectOf on the goroutine of the caller.
 func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name string) Effect {
 	m, err := e.Machine(sel)
 	if err != nil {
@@ -137,9 +142,13 @@ func outline(m *machine.Machine) string {
 
 // equal reports whether two machines do the same. It compares actions, because labels depend on the settings.
 func (e *evaluation) equal(o *evaluation) bool {
-	return e.within == o.within && e.ends == o.ends && slices.Equal(e.truths, o.truths) && slices.Equal(e.steps.Words(), o.steps.Words()) &&
-		slices.EqualFunc(e.steps.Labels, o.steps.Labels, func(a, b machine.Label) bool { return e.m.ActionOf(a) == o.m.ActionOf(b) }) &&
-		slices.EqualFunc(e.faults, o.faults, func(f, g *machine.Fault) bool { return f.Error() == g.Error() })
+	sameAction := func(a, b machine.Label) bool { return e.m.ActionOf(a) == o.m.ActionOf(b) }
+	sameFault := func(f, g *machine.Fault) bool { return f.Kind == g.Kind && f.Where == g.Where && f.What == g.What }
+	return e.within == o.within && e.ends == o.ends &&
+		slices.Equal(e.truths, o.truths) &&
+		slices.Equal(e.steps.Words(), o.steps.Words()) &&
+		slices.EqualFunc(e.steps.Labels, o.steps.Labels, sameAction) &&
+		slices.EqualFunc(e.faults, o.faults, sameFault)
 }
 
 // Values returns the values to try for the i-th setting of m, beginning with the default: all if

@@ -28,33 +28,41 @@ func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
 	}
 }
 
-// idleParameters reports the parameters that make no difference in the samples, nor in a whole state space.
-func (v *vetting) idleParameters() {
+// unusedParameters reports the parameters that make no difference in the samples, nor in a whole state space.
+func (v *vetting) unusedParameters() {
 	for p := range v.matters {
-		var a *machine.Action // of a machine that was searched completely
-		for _, t := range v.trials {
-			i := t.m.Action(p.action)
-			if i < 0 || t.m.Actions[i].Excluded {
-				continue
-			}
-			states := t.m.NewTree(t.m.Init...)
-			for s := range t.m.NewWorker().Search(states) {
-				if v.matters[p] || states.Len() > trialStates || v.ctx.Err() != nil {
-					break
-				}
-				v.compareArguments(t.m, s.Steps)
-				if s.At == states.Len()-1 {
-					a = &t.m.Actions[i]
-				}
-			}
-		}
+		a := v.searchForEffect(p)
 		switch {
 		case v.matters[p] || v.ctx.Err() != nil:
 		case a == nil:
-			v.incomplete("parameters of action %s were not checked: all scenarios have more than %d states; add a smaller one", p.action, trialStates)
+			v.incomplete("parameters of action %s were not checked: all scenarios have more than %d states; add a smaller one",
+				p.action, trialStates)
 		default:
-			v.report(a.Location(), "action %s: parameter %s has no effect: all its values lead to the same states", a.Name, a.Params[p.at].Name)
+			v.report(a.Location(), "action %s: parameter %s has no effect: all its values lead to the same states",
+				a.Name, a.Params[p.at].Name)
 		}
 	}
 	slices.Sort(v.res.Incomplete)
+}
+
+// searchForEffect searches the small trials until a parameter makes a difference. It returns its action in a
+// machine that was searched completely, or nil if there is none.
+func (v *vetting) searchForEffect(p parameter) (complete *machine.Action) {
+	for _, t := range v.trials {
+		i := t.m.Action(p.action)
+		if i < 0 || t.m.Actions[i].Excluded {
+			continue
+		}
+		states := t.m.NewTree(t.m.Init...)
+		for s := range t.m.NewWorker().Search(states) {
+			if v.matters[p] || states.Len() > trialStates || v.ctx.Err() != nil {
+				break
+			}
+			v.compareArguments(t.m, s.Steps)
+			if s.At == states.Len()-1 {
+				complete = &t.m.Actions[i]
+			}
+		}
+	}
+	return complete
 }

@@ -35,10 +35,12 @@ const (
 func (v *vetting) samples() {
 	v.o.Progress("single states")
 	for _, t := range v.trials {
-		x := &sampler{vetting: v, m: t.m, w: t.m.NewWorker(), random: rand.New(rand.NewPCG(v.o.Budget.Seed, 1)), drawn: map[machine.Label]int{}}
+		x := &sampler{vetting: v, m: t.m, w: t.m.NewWorker(), drawn: map[machine.Label]int{}}
+		x.random = rand.New(rand.NewPCG(v.o.Budget.Seed, 1))
 		x.canonizer = symmetry.NewCanonizer(x.w)
 		x.canonizer.StopWhen(func(tried int) bool { return tried > maxOrders })
-		x.guarantees, x.first, x.second = x.m.Safety(x.m.Requested(nil)), newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
+		x.safety = x.m.Safety(nil)
+		x.first, x.second = newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
 		x.values()
 		x.sample(v.o.Budget)
 	}
@@ -52,7 +54,7 @@ type sampler struct {
 	canonizer     *symmetry.Canonizer
 	random        *rand.Rand
 	drawn         map[machine.Label]int
-	guarantees    []int         // those that a search with symmetry judges
+	safety        []int         // those that a search with symmetry checks
 	first, second *evaluation   // of the current state
 	earlier       []*evaluation // of some states before
 }
@@ -94,17 +96,18 @@ func (x *sampler) check(s []byte) *machine.Batch {
 	}
 	for i, l := range e.steps.Labels {
 		if alone, _, _ := x.w.Step(s, l); !slices.Equal(alone, e.steps.State(i)) {
-			x.unsteadyStep(l)
+			x.reportNondeterministic(l)
 		}
-		if x.drawn[l]++; x.drawn[l] <= drawings {
+		x.drawn[l]++
+		if x.drawn[l] <= drawings {
 			x.drawing(s, e.steps.State(i), l)
 		}
 	}
-	if f := x.canonizer.Check(s, x.guarantees, 1, x.random); f != nil && f != symmetry.Stopped {
+	if f := x.canonizer.Check(s, x.safety, 1, x.random); f != nil && f != symmetry.Stopped {
 		x.fault(x.m, *f, "")
 	}
 	x.compareArguments(x.m, e.steps)
-	if x.random.IntN(4) == 0 {
+	if x.random.IntN(4) == 0 { // keep a quarter of the evaluations, to repeat them at the end
 		x.earlier, x.first = append(x.earlier, e), newEvaluation(x.m, x.w)
 	}
 	return e.steps
@@ -114,19 +117,22 @@ func (x *sampler) check(s []byte) *machine.Batch {
 func (x *sampler) repeat(was *evaluation) bool {
 	is := x.second.of(was.state)
 	if l, differs := machine.FirstDifference(was.steps, 0, is.steps); differs {
-		x.unsteadyStep(l)
+		x.reportNondeterministic(l)
 		return false
 	}
 	for p := range is.truths {
 		if is.truths[p] != was.truths[p] {
-			x.fault(x.m, *x.m.FaultIn(&machine.Call{Kind: machine.CallProperty, Property: p}, machine.Nondeterministic, "it was true and false of one state"), "")
+			call := &machine.Call{Kind: machine.CallProperty, Property: p}
+			x.fault(x.m, *x.m.FaultIn(call, machine.Nondeterministic, "it was true and false of one state"), "")
 		}
 	}
 	return slices.Equal(is.truths, was.truths)
 }
 
-func (x *sampler) unsteadyStep(l machine.Label) {
-	x.fault(x.m, machine.Fault{Kind: machine.Nondeterministic, Call: &machine.Call{Label: l}, What: "expanding one state twice gave different successors"}, "")
+// reportNondeterministic reports that an instance is not deterministic.
+func (x *sampler) reportNondeterministic(l machine.Label) {
+	const what = "expanding one state twice gave different successors"
+	x.fault(x.m, machine.Fault{Kind: machine.Nondeterministic, Call: &machine.Call{Label: l}, What: what}, "")
 }
 
 // values checks the names of the parameters' values.
@@ -174,9 +180,8 @@ func panicked(text string) bool { return strings.Contains(text, "(PANIC=") }
 
 // evaluation has the results of all functions of a spec in one state.
 type evaluation struct {
-	m         *machine.Machine
-	w         *machine.Worker
-	canonizer *symmetry.Canonizer
+	m *machine.Machine
+	w *machine.Worker
 
 	state  []byte
 	within bool

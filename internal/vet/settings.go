@@ -43,8 +43,8 @@ func (v *vetting) settingFaults() {
 	}
 }
 
-// idleSettings reports settings without effect.
-func (v *vetting) idleSettings() {
+// unusedSettings reports settings without effect.
+func (v *vetting) unusedSettings() {
 	m := v.trials[0].m
 	for i, s := range m.Config.Settings {
 		v.o.Progress("setting " + s.Name)
@@ -55,7 +55,8 @@ func (v *vetting) idleSettings() {
 		tried := map[Effect]bool{}
 		for sel := range v.variants(i) {
 			effect := EffectOf(v.ctx, v.e, sel, s.Name)
-			if tried[effect] = true; effect == HasEffect || v.ctx.Err() != nil {
+			tried[effect] = true
+			if effect == HasEffect || v.ctx.Err() != nil {
 				break
 			}
 		}

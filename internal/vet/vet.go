@@ -59,10 +59,13 @@ func Spec(ctx context.Context, e *model.Entry, o Options) *Result {
 	if o.Progress == nil {
 		o.Progress = func(string) {}
 	}
-	v := &vetting{ctx: ctx, e: e, o: o, found: map[Finding]bool{}, unsteady: map[machine.Location]Finding{}, matters: map[parameter]bool{}}
+	v := &vetting{
+		ctx: ctx, e: e, o: o,
+		found: map[Finding]bool{}, nondeterministic: map[machine.Location]Finding{}, matters: map[parameter]bool{},
+	}
 	v.run()
 	for f := range v.found {
-		if cause, has := v.unsteady[f.Location]; !has || f == cause {
+		if cause, has := v.nondeterministic[f.Location]; !has || f == cause {
 			v.res.Findings = append(v.res.Findings, f)
 		}
 	}
@@ -82,9 +85,9 @@ type vetting struct {
 	res    Result
 	found  map[Finding]bool
 	faulty bool // whether the code of the spec fails
-	// unsteady has the findings about code that is not deterministic. Others at the same place are consequences.
-	unsteady map[machine.Location]Finding
-	matters  map[parameter]bool // for actions that were enabled: whether the value has made a difference
+	// nondeterministic has the findings about code that is not deterministic. Others at the same place are consequences.
+	nondeterministic map[machine.Location]Finding
+	matters          map[parameter]bool // for actions that were enabled: whether the value has made a difference
 }
 
 // trial is a configuration that the spec mentions.
@@ -93,27 +96,36 @@ type trial struct {
 	m *machine.Machine
 }
 
+// run performs all checks, from the cheapest to the most expensive.
 func (v *vetting) run() {
 	// The searches come before the samples, because they notice calls that do not return.
 	checks := []func(){v.searches, v.samples}
 	if v.o.Settings {
-		checks = append(checks, v.settingFaults, v.idleParameters, v.idleSettings)
+		checks = append(checks, v.settingFaults, v.unusedParameters, v.unusedSettings)
 	}
 	v.build()
 	v.claims()
 	for i, check := range checks {
-		switch check(); {
-		case v.res.Hangs:
-			v.incomplete("other checks were skipped: a step does not return")
-		case v.ctx.Err() != nil:
-			v.incomplete("%v, so other checks were skipped", context.Cause(v.ctx))
-		case v.faulty && i > 0: // a search stops at its first fault, and the samples find more
-			v.incomplete("other checks were skipped: the spec is at fault")
-		default:
-			continue
+		check()
+		// A search stops at its first fault, and the samples find more. So faults skip only later checks.
+		if why := v.whySkip(i > 0); why != "" {
+			v.incomplete("%s", why)
+			return
 		}
-		return
 	}
+}
+
+// whySkip returns why the remaining checks are skipped, or "" if they can run.
+func (v *vetting) whySkip(afterFault bool) string {
+	switch {
+	case v.res.Hangs:
+		return "other checks were skipped: a step does not return"
+	case v.ctx.Err() != nil:
+		return fmt.Sprintf("%v, so other checks were skipped", context.Cause(v.ctx))
+	case v.faulty && afterFault:
+		return "other checks were skipped: the spec is at fault"
+	}
+	return ""
 }
 
 // report adds a finding.
@@ -145,10 +157,11 @@ func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
 	found := Finding{Location: at, Text: f.Error() + suffix}
 	v.found[found], v.faulty = true, true
 	if f.Kind == machine.Nondeterministic {
-		v.unsteady[at] = found
+		v.nondeterministic[at] = found
 	}
 }
 
+// incomplete notes a check that was not completed, with the reason.
 func (v *vetting) incomplete(format string, a ...any) {
 	v.res.Incomplete = append(v.res.Incomplete, fmt.Sprintf(format, a...))
 }
@@ -157,12 +170,13 @@ func (v *vetting) incomplete(format string, a ...any) {
 func (v *vetting) build() {
 	for _, c := range catalog.Cases(v.e) {
 		m, err := v.e.Machine(c.Selection)
+		covers := func(t trial) bool { return (t.Default || !c.Default) && settingsOf(t.m) == settingsOf(m) }
 		switch {
 		case err != nil:
 			v.fail(catalog.Location(v.e), "%s", unnamed(err))
 		case len(m.Init) == 0:
 			v.fail(catalog.Location(v.e), "no initial state")
-		case !slices.ContainsFunc(v.trials, func(t trial) bool { return (t.Default || !c.Default) && settingsOf(t.m) == settingsOf(m) }):
+		case !slices.ContainsFunc(v.trials, covers):
 			v.trials = append(v.trials, trial{c, m})
 		}
 	}
@@ -177,10 +191,10 @@ func unnamed(err error) string {
 		}
 		return strings.Join(texts, "; ")
 	}
-	if spec := new(machine.SpecError); errors.As(err, &spec) {
+	if spec, ok := errors.AsType[*model.SpecError](err); ok {
 		return unnamed(spec.Err)
 	}
-	if selection := new(machine.SelectionError); errors.As(err, &selection) {
+	if selection, ok := errors.AsType[*model.SelectionError](err); ok {
 		return unnamed(selection.Err)
 	}
 	return err.Error()
@@ -206,7 +220,8 @@ func (v *vetting) claims() {
 		return
 	}
 	for _, s := range v.trials[0].m.Config.Settings {
-		if s.Fix && !slices.Contains(fixes, s.Name) && !(s.Part && slices.Contains(fixes, "on")) {
+		claimed := slices.Contains(fixes, s.Name) || s.Part && slices.Contains(fixes, "on")
+		if s.Fix && !claimed {
 			v.report(s.Site.Location(), "fix %s is not part of any claim, so its effect is not checked", s.Name)
 		}
 	}
@@ -214,56 +229,68 @@ func (v *vetting) claims() {
 
 // searches searches the default scenarios and reports what happens in none of them.
 func (v *vetting) searches() {
-	never, refuted := map[string]machine.Location{}, map[string]bool{} // by the text of the finding
-	suspect := func(at machine.Location, text string, happens bool) {
-		never[text], refuted[text] = at, refuted[text] || happens
-	}
 	trials := slices.DeleteFunc(slices.Clone(v.trials), func(t trial) bool { return !t.Default })
-	changes := map[string]bool{} // for each action that is taken: whether it changes a state
-	witness, whole := false, !v.faulty
+	seen := occurrences{}
+	hasWitness, complete := false, !v.faulty
 	for _, t := range trials {
-		witness = witness || slices.ContainsFunc(t.m.Properties, func(p machine.Property) bool { return p.Kind == machine.Witness })
+		if slices.ContainsFunc(t.m.Properties, func(p machine.Property) bool { return p.Kind == machine.Witness }) {
+			hasWitness = true
+		}
 		v.o.Progress(strings.TrimSpace("scenario " + t.Scenario))
-		// The search for the guarantees ends when they are decided, so a second one covers the actions.
+		// The search for the properties ends when they are decided, so a second one covers the actions.
 		cover := v.options()
 		cover.Properties, cover.NoCoverage, cover.Coverage = []int{}, false, true
 		for _, o := range []checker.Options{v.options(), cover} {
 			r := v.search(t, o)
 			if r == nil {
-				whole = false
+				complete = false
 				break
 			}
-			for _, c := range r.Actions {
-				suspect(t.m.Actions[t.m.Action(c.Action)].Location(), "action "+c.Action+" is never enabled", c.Steps > 0)
-				if c.Steps > 0 {
-					changes[c.Action] = changes[c.Action] || c.Enabled > 0
-				}
-			}
-			for _, res := range r.Results {
-				suspect(res.Location, res.Property+" is never reached", res.Verdict != result.Unreachable)
-				suspect(res.Location, "property "+res.Property+" holds vacuously: its antecedent is never true", !res.Vacuous)
-			}
+			seen.add(r)
 		}
 		if v.res.Hangs {
 			return
 		}
 	}
-	if !witness && len(trials) > 0 {
+	if !hasWitness && len(trials) > 0 {
 		v.found[Finding{catalog.Location(v.e), "add a Reachable property, to see that the interesting states occur", true}] = true
 	}
-	for action, changed := range changes {
-		if whole && !changed { // a read is such an action, so this is only a hint
-			m := trials[slices.IndexFunc(trials, func(t trial) bool { return t.m.Action(action) >= 0 })].m
-			v.found[Finding{m.Actions[m.Action(action)].Location(), "action " + action + " changes no state " + where(trials...), true}] = true
-		}
-	}
-	for text, at := range never {
-		if whole && !refuted[text] {
-			v.report(at, "%s %s", text, where(trials...))
+	for _, o := range seen {
+		if f := o.finding; complete && !o.occurred {
+			f.Text += " " + where(trials...)
+			v.found[f] = true
 		}
 	}
 }
 
+// occurrences records whether something has occurred in any search. The key is the text of the finding,
+// since scenarios may declare the same action in different lines.
+type occurrences map[string]occurrence
+
+type occurrence struct {
+	finding  Finding // to report unless it has occurred
+	occurred bool
+}
+
+// add records which actions were taken in a search and changed a state, which witnesses were reached, and
+// which antecedents were true.
+func (o occurrences) add(r *result.Run) {
+	note := func(f Finding, occurred bool) { o[f.Text] = occurrence{f, occurred || o[f.Text].occurred} }
+	for _, c := range r.Actions {
+		at := r.Machine.Actions[r.Machine.Action(c.Action)].Location()
+		note(Finding{Location: at, Text: "action " + c.Action + " is never enabled"}, c.Steps > 0)
+		if c.Steps > 0 { // a read changes no state, so this is only a hint
+			note(Finding{Location: at, Text: "action " + c.Action + " changes no state", Hint: true}, c.Enabled > 0)
+		}
+	}
+	for _, res := range r.Results {
+		note(Finding{Location: res.Location, Text: res.Property + " is never reached"}, res.Verdict != result.Unreachable)
+		vacuous := "property " + res.Property + " holds vacuously: its antecedent is never true"
+		note(Finding{Location: res.Location, Text: vacuous}, !res.Vacuous)
+	}
+}
+
+// options returns the options of a search without coverage and counterexamples.
 func (v *vetting) options() checker.Options {
 	return checker.Options{
 		Workers: v.o.Workers, MaxStates: v.o.MaxStates, MaxMemory: v.o.MaxMemory, StepTimeout: v.o.StepTimeout,

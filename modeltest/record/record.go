@@ -2,8 +2,8 @@
 //
 //	{"action":"Grant","args":{"client":"1"},"state":{"Granted":"true"}}
 //
-// Function Accepts of package modeltest checks whether a spec allows such a recording. This
-// package depends only on the standard library, so that programs can import it.
+// Such a trace is the input of trace validation: [mc/modeltest.Accepts] checks whether a spec allows it.
+// This package depends only on the standard library, so that programs can import it.
 package record
 
 import (
@@ -31,7 +31,7 @@ type Event struct {
 // this text.
 type Values map[string]any
 
-// MarshalJSON implements json.Marshaler.
+// MarshalJSON implements [json.Marshaler]. It never fails.
 func (v Values) MarshalJSON() ([]byte, error) {
 	texts := make(map[string]string, len(v))
 	for name, value := range v {
@@ -42,7 +42,7 @@ func (v Values) MarshalJSON() ([]byte, error) {
 
 // Writer writes events. It may be used by several goroutines. The order of events matters, so call
 // Write where the step takes effect, for example while the program holds its lock. If there is no such
-// place, use Begin. A nil Writer discards all events.
+// place, use [Writer.Begin]. A nil Writer discards all events.
 type Writer struct {
 	mu    sync.Mutex
 	out   io.Writer
@@ -58,7 +58,7 @@ func NewWriter(out io.Writer) *Writer { return &Writer{out: out} }
 //	v := queue.Get()
 //	end(record.Event{Args: record.Values{"v": v}})
 //
-// A call without an end may have taken its step or not.
+// A call without an end may have taken its step or not. The function end returns the errors of both writes.
 func (w *Writer) Begin(e Event) (end func(Event) error) {
 	if w == nil {
 		return func(Event) error { return nil }
@@ -71,7 +71,7 @@ func (w *Writer) Begin(e Event) (end func(Event) error) {
 	}
 }
 
-// Write writes an event.
+// Write writes an event as one line. It returns the error of the underlying writer.
 func (w *Writer) Write(e Event) error {
 	if w == nil {
 		return nil

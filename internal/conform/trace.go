@@ -18,7 +18,7 @@ import (
 	"mc/modeltest/record"
 )
 
-// Rejection is the error for a recording that no behaviour of the spec explains.
+// Rejection is the error for a trace that no behaviour of the spec explains.
 type Rejection struct {
 	Line    int // of the first event without an explanation, from 1
 	Spec    string
@@ -30,21 +30,23 @@ func (r *Rejection) Error() string {
 	return fmt.Sprintf("line %d: %s does not allow %s\n  %s", r.Line, r.Spec, r.Event, strings.Join(r.Reasons, "\n  "))
 }
 
-// Check reads the recordings of some processes and checks whether a behaviour of m explains them. Only the
-// events of the same recording have an order. The internal actions leave no events. Check returns the number
+// ValidateTrace reads the traces of some processes and checks whether a behaviour of m explains them. Only the
+// events of the same trace have an order. The internal actions leave no events. Check returns the number
 // of events read. The error is a *Rejection if there is no such behaviour.
-func Check(m *machine.Machine, internal []string, recordings ...io.Reader) (events int, err error) {
+func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (events int, err error) {
 	f, err := New(m, internal)
 	if err != nil {
 		return 0, err
 	}
 	r := &reader{m: m, fields: m.FieldNames(), known: map[string]*line{}}
-	for i := 0; i < len(recordings) && err == nil; i++ {
-		err = r.read(i, recordings[i])
+	for i := 0; i < len(traces) && err == nil; i++ {
+		err = r.read(i, traces[i])
 	}
-	if len(recordings) == 1 && !r.overlap {
-		if events, no := r.follow(*f); !errors.Is(no, errTooMany) {
-			return events, cmp.Or(no, err) // the error in the earlier line
+	if len(traces) == 1 && !r.overlap {
+		// The order is known. If too many states are possible, the depth-first search below may still succeed.
+		events, rejection := r.follow(*f)
+		if !errors.Is(rejection, errTooMany) {
+			return events, cmp.Or(rejection, err) // the error in the earlier line
 		}
 	}
 	if err != nil {
@@ -64,9 +66,11 @@ func Check(m *machine.Machine, internal []string, recordings ...io.Reader) (even
 // follow takes the steps of the entries in order, and returns how many the spec allows.
 func (r *reader) follow(f Follower) (int, error) {
 	for i, e := range r.entries {
-		if ok, err := f.Step(e.Event); err != nil {
+		ok, err := f.Step(e.Event)
+		if err != nil {
 			return i, fmt.Errorf("line %d: %w", e.begin, err)
-		} else if !ok {
+		}
+		if !ok {
 			return i, f.reject(e)
 		}
 		f.now.before = nil // frees the memory of earlier states
@@ -83,11 +87,11 @@ func (f *Follower) reject(e entry) *Rejection {
 		}
 	}
 	_, reasons, hints := f.Explain(e.Event, "the event")
-	hints = append(hints, "possible before: "+cmp.Or(some(fields, "; "), "all fields are 0, false or empty"))
+	hints = append(hints, "possible before: "+cmp.Or(abbreviated(fields, "; "), "all fields are 0, false or empty"))
 	return &Rejection{e.begin, f.m.Name, e.text, append(reasons, hints...)}
 }
 
-// reader collects the entries of recordings.
+// reader collects the entries of traces.
 type reader struct {
 	m       *machine.Machine
 	fields  []string
@@ -102,17 +106,17 @@ type entry struct {
 	log, begin, end int
 }
 
-// line is a line of a recording and what it means.
+// line is a line of a trace and what it means.
 type line struct {
 	Event
 	text string
 }
 
-// read adds the entries of a recording. If the program was stopped, the last line may be incomplete.
-func (r *reader) read(log int, recording io.Reader) error {
+// read adds the entries of a trace. If the program was stopped, the last line may be incomplete.
+func (r *reader) read(log int, trace io.Reader) error {
 	open := map[uint64]int{} // the entries of calls that have not ended
 	incomplete := false
-	lines := bufio.NewScanner(recording)
+	lines := bufio.NewScanner(trace)
 	lines.Buffer(make([]byte, 1<<16), math.MaxInt)
 	lines.Split(func(data []byte, atEOF bool) (int, []byte, error) {
 		incomplete = atEOF && bytes.IndexByte(data, '\n') < 0
@@ -127,19 +131,17 @@ func (r *reader) read(log int, recording io.Reader) error {
 		e, err := decode(text)
 		if len(text) == 0 || incomplete && errors.Is(err, io.ErrUnexpectedEOF) {
 			continue
-		} else if err != nil {
+		}
+		if err != nil {
 			return fmt.Errorf("line %d: %w", number, err)
 		}
 		i, ends := open[e.Call]
 		if ends {
-			begin, _ := decode([]byte(r.entries[i].text))
-			args := record.Values{}
-			maps.Copy(args, e.Args)
-			maps.Copy(args, begin.Args)
-			e.Action, e.Args = cmp.Or(e.Action, begin.Action), args
+			e = withBeginning(e, r.entries[i].text)
 		}
 		l := &line{text: string(text)}
-		switch l.Event, err = r.translate(e); {
+		l.Event, err = r.translate(e)
+		switch {
 		case err != nil:
 			return &Rejection{number, r.m.Name, l.text, []string{err.Error()}}
 		case ends:
@@ -156,12 +158,23 @@ func (r *reader) read(log int, recording io.Reader) error {
 	return lines.Err()
 }
 
+// withBeginning adds the action and arguments in the line that began a call to the event that ends it.
+func withBeginning(end record.Event, beginning string) record.Event {
+	begin, _ := decode([]byte(beginning)) // it was decoded before
+	args := record.Values{}
+	maps.Copy(args, end.Args)
+	maps.Copy(args, begin.Args)
+	end.Action, end.Args = cmp.Or(end.Action, begin.Action), args
+	return end
+}
+
 // decode reads the only event of a line.
 func decode(line []byte) (e record.Event, err error) {
 	d := json.NewDecoder(bytes.NewReader(line))
 	d.UseNumber()
 	d.DisallowUnknownFields()
-	if err = d.Decode(&e); err == nil && d.InputOffset() < int64(len(line)) {
+	err = d.Decode(&e)
+	if err == nil && d.InputOffset() < int64(len(line)) {
 		err = errors.New("want one event in each line")
 	}
 	return e, err
@@ -189,9 +202,10 @@ func (r *reader) translate(recorded record.Event) (e Event, _ error) {
 	for name, value := range recorded.State {
 		at := slices.Index(r.fields, name)
 		if at < 0 {
-			return e, fmt.Errorf("the spec has no field %s; it has %s", name, some(r.fields, ", "))
+			return e, fmt.Errorf("the spec has no field %s; it has %s", name, abbreviated(r.fields, ", "))
 		}
-		state.values, e.Reading = append(state.values, fieldValue{at, fmt.Sprint(value)}), state
+		state.values = append(state.values, fieldValue{at, fmt.Sprint(value)})
+		e.Reading = state
 	}
 	slices.SortFunc(state.values, func(f, g fieldValue) int { return f.at - g.at })
 	return e, nil
@@ -203,23 +217,34 @@ func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
 	var names []string
 	for i, p := range a.Params {
 		names = append(names, p.Name)
-		if v, has := args[p.Name]; has {
-			text := fmt.Sprint(v)
-			for n := 0; n < p.Typed.Len() && !slices.Contains(p.Values, text); n++ {
-				if prints(p.Typed.Index(n).Interface(), text) {
-					text = p.Values[n]
-				}
-			}
-			if !a.IsElement(i) && !slices.Contains(p.Values, text) {
-				return in, fmt.Errorf("%s has no %s %s; it has %s", a.Name, p.Name, text, some(p.Values, ", "))
-			}
-			in.Args = append(in.Args, machine.Arg{Name: p.Name, Value: text})
+		value, has := args[p.Name]
+		if !has {
+			continue
 		}
+		text := spelling(p, fmt.Sprint(value))
+		if !a.IsElement(i) && !slices.Contains(p.Values, text) {
+			return in, fmt.Errorf("%s has no %s %s; it has %s", a.Name, p.Name, text, abbreviated(p.Values, ", "))
+		}
+		in.Args = append(in.Args, machine.Arg{Name: p.Name, Value: text})
 	}
 	if len(in.Args) < len(args) {
 		return in, fmt.Errorf("%s has the parameters (%s)", a.Name, strings.Join(names, ", "))
 	}
 	return in, nil
+}
+
+// spelling returns how traces print the value of a parameter that a program has written as text. That differs
+// for records. If the parameter has no such value, it returns text.
+func spelling(p machine.Domain, text string) string {
+	if slices.Contains(p.Values, text) {
+		return text
+	}
+	for n := range p.Typed.Len() {
+		if prints(p.Typed.Index(n).Interface(), text) {
+			return p.Values[n]
+		}
+	}
+	return text
 }
 
 // fieldValues is a Reading of some fields.
@@ -244,8 +269,8 @@ func (r *fieldValues) Differences(state []byte) (all []describe.Difference) {
 	return all
 }
 
-// some returns the first texts of a list for a message.
-func some(texts []string, separator string) string {
+// abbreviated returns the first texts of a list for a message.
+func abbreviated(texts []string, separator string) string {
 	const most = 20
 	if len(texts) > most {
 		return strings.Join(texts[:most], separator) + separator + "…"

@@ -52,7 +52,7 @@ func TestOrder(t *testing.T) {
 			}
 		}
 		want := possible(m, calls, internal)
-		_, err := Check(m, internal, strings.NewReader(strings.Join(lines[0], "\n")), strings.NewReader(strings.Join(lines[1], "\n")))
+		_, err := ValidateTrace(m, internal, strings.NewReader(strings.Join(lines[0], "\n")), strings.NewReader(strings.Join(lines[1], "\n")))
 		if no := new(Rejection); err != nil && !errors.As(err, &no) {
 			t.Fatalf("-seed %d, machine %d: %v", *seed, n, err)
 		}
@@ -145,7 +145,7 @@ func TestManyOpenCalls(t *testing.T) {
 			events = append(events, record.Event{Action: action, Args: record.Values{"i": i}})
 		}
 	}
-	if n, err := Check(m, []string{"Do"}, written(t, events)); n != 40 || err != nil {
+	if n, err := ValidateTrace(m, []string{"Do"}, written(t, events)); n != 40 || err != nil {
 		t.Errorf("got %d, %v", n, err)
 	}
 }

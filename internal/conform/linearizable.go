@@ -21,21 +21,22 @@ type Call struct {
 // Never is the end of a call that has not returned. It may have taken its step.
 const Never = math.MaxInt
 
-// maxOrders is the maximum number of states in which Order looks for the next step.
+// maxOrders is the maximum number of states in which Linearizable looks for the next step.
 const maxOrders = 1 << 20
 
 var errTooLong = errors.New("too many orders of the calls are possible; the events must say more about the state")
 
-// Order reports whether the calls can take their steps in some order, beginning in a state of f. In the end, the
+// Linearizable reports whether the calls can take their steps in some order, beginning in a state of f. In the end, the
 // system is in a state that fits, unless this is nil.
 //
-// Order is a depth-first search that remembers which steps were taken and the state after them (Wing and Gong,
+// It is a depth-first search that remembers which steps were taken and the state after them (Wing and Gong,
 // "Testing and Verifying Concurrent Objects", 1993; Lowe, "Testing for Linearizability", 2017). Internal steps are
 // taken only if there is no other way.
-func (f *Follower) Order(calls []Call, fits func(state []byte) bool) bool {
+func (f *Follower) Linearizable(calls []Call, fits func(state []byte) bool) bool {
 	return f.order(calls, fits).found
 }
 
+// order runs the search of Linearizable and returns its final state.
 func (f *Follower) order(calls []Call, fits func(state []byte) bool) *order {
 	o := &order{Follower: f, calls: calls, fits: fits, seen: map[string]bool{}}
 	for i, c := range calls {
@@ -81,7 +82,8 @@ type moment struct {
 // begin adds the calls of a log that begin before one of its pending calls ends.
 func (o *order) begin(m *moment, log int) {
 	for _, next := range o.logs[log][m.begun[log]:] {
-		if slices.ContainsFunc(m.pending, func(i int) bool { return o.calls[i].Log == log && o.calls[i].End < o.calls[next].Begin }) {
+		precedes := func(i int) bool { return o.calls[i].Log == log && o.calls[i].End < o.calls[next].Begin }
+		if slices.ContainsFunc(m.pending, precedes) {
 			break
 		}
 		m.pending = append(m.pending, next)
@@ -90,7 +92,7 @@ func (o *order) begin(m *moment, log int) {
 	slices.SortFunc(m.pending, func(i, j int) int { return cmp.Or(cmp.Compare(o.calls[i].End, o.calls[j].End), i-j) })
 }
 
-// search looks for an order of the remaining steps.
+// search looks for an order of the remaining steps: it tries each pending call next, and then internal steps.
 func (o *order) search(m moment) {
 	if m.unread >= 0 && o.calls[m.unread].Fits(m.state) {
 		m.unread = -1
@@ -100,8 +102,10 @@ func (o *order) search(m moment) {
 	}
 	next := o.m.NewBatch(1)
 	if m.unread < 0 {
+		// Calls that never return come last in pending, and need not take their step.
 		ended := len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
-		if o.found = ended && (o.fits == nil || o.fits(m.state)); o.found {
+		o.found = ended && (o.fits == nil || o.fits(m.state))
+		if o.found {
 			return
 		}
 		if o.furthest.state == nil || m.taken > o.furthest.taken {
@@ -109,8 +113,12 @@ func (o *order) search(m moment) {
 			o.furthest.state = slices.Clone(m.state)
 		}
 		for n, i := range m.pending {
-			if fault := o.take(m.state, o.calls[i].Steps, next); fault != nil || next.Len() > 0 {
-				after := moment{nil, slices.Clone(m.begun), slices.Concat(m.pending[:n], m.pending[n+1:]), m.taken + 1, i}
+			fault := o.take(m.state, o.calls[i].Steps, next)
+			if fault != nil || next.Len() > 0 {
+				after := moment{
+					begun: slices.Clone(m.begun), pending: slices.Concat(m.pending[:n], m.pending[n+1:]),
+					taken: m.taken + 1, unread: i,
+				}
 				o.begin(&after, o.calls[i].Log)
 				o.searchAll(after, next, fault)
 			}
@@ -142,7 +150,8 @@ func (o *order) visit(m moment) bool {
 	if o.found || o.err != nil || o.seen[string(key)] {
 		return false
 	}
-	if o.seen[string(key)] = true; len(o.seen) > maxOrders {
+	o.seen[string(key)] = true
+	if len(o.seen) > maxOrders {
 		o.err = errTooLong
 	}
 	return o.err == nil

@@ -1,0 +1,114 @@
+package modeltest
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"mc/internal/describe"
+	"mc/traces"
+)
+
+// report describes a violation: the steps before the calls, their history, and the stacks of those that block.
+func (r *trial) report(f *violation) string {
+	var text strings.Builder
+	fmt.Fprintf(&text, "%s\n\n", f.what)
+	b := r.allowed.Behaviour()
+	if err := traces.Noted(&text, describe.Trace(r.m, b), make([][]string, b.Steps()), traces.TextOptions{}); err != nil {
+		return err.Error()
+	}
+	if len(f.operations) > 0 {
+		fmt.Fprintf(&text, "\n  and then at once:\n\n%s", history(f.operations))
+	}
+	if len(f.why) > 0 {
+		text.WriteString("\n")
+	}
+	for _, line := range f.why {
+		fmt.Fprintf(&text, "  ✗ %s\n", line)
+	}
+	for i, a := range inOrder(f.operations) {
+		text.WriteString(a.task.blockedAt(fmt.Sprintf(" on goroutine %d", i+1)))
+	}
+	text.WriteString(r.reader.blockedAt(""))
+	text.WriteString(r.stuck.blockedAt(""))
+	if !f.final {
+		fmt.Fprintf(&text, "\n  Nothing changed within %v. If the system is only slow, set Adapter.Timeout.\n", r.timeout)
+	}
+	return text.String()
+}
+
+// blockedAt returns the stack of a task for a report, with a suffix for its name. It returns "" if the task
+// is nil or has ended.
+func (k *task) blockedAt(suffix string) string {
+	if k == nil || k.ended() {
+		return ""
+	}
+	id, _ := k.goroutine.Load().(string)
+	stacks := goroutines(func(head string) bool { return strings.HasPrefix(head, id+"[") })
+	if stacks == nil {
+		return ""
+	}
+	return fmt.Sprintf("\n  %s%s is at %s\n", k.name, suffix, strings.TrimPrefix(stacks[0], id))
+}
+
+// inOrder returns the operations in the order in which the calls began.
+func inOrder(operations []operation) []operation {
+	begin := func(a operation) int { return cmp.Or(a.begin, math.MaxInt) } // a call that has not begun comes last
+	return slices.SortedStableFunc(slices.Values(operations), func(a, b operation) int { return cmp.Compare(begin(a), begin(b)) })
+}
+
+// history returns a table with a column for each goroutine. Time runs downwards.
+func history(operations []operation) string {
+	operations = inOrder(operations)
+	last := 0
+	for _, a := range operations {
+		last = max(last, a.begin, a.end)
+	}
+	var text strings.Builder
+	w := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
+	for now := 0; now <= last+1; now++ {
+		for i, a := range operations {
+			cell := a.cell(now, now > last)
+			if now == 0 {
+				cell = fmt.Sprint("goroutine ", i+1)
+			}
+			fmt.Fprintf(w, "%s\t", cell)
+		}
+		fmt.Fprintln(w)
+	}
+	_ = w.Flush() // a Builder has no errors
+	var lines string
+	for line := range strings.Lines(text.String()) {
+		line = strings.TrimRight(line, " \n")
+		if line != "" {
+			lines += "    " + line + "\n"
+		}
+	}
+	return lines
+}
+
+// cell returns what the history shows of a call at some time, or after the last one.
+func (a operation) cell(now int, end bool) string {
+	switch {
+	case now == a.begin:
+		return a.call.String()
+	case a.begin == 0 || now < a.begin || a.end > 0 && now > a.end:
+		return ""
+	case now == a.end && a.err != nil:
+		return "fails"
+	case now == a.end:
+		var results []string
+		for _, arg := range a.by.Args[len(a.call.Args):] {
+			results = append(results, " "+arg.Name+"="+arg.Value)
+		}
+		return "returns" + strings.Join(results, ",")
+	case !end:
+		return "│"
+	case a.task.ended() && a.task.failure != "":
+		return "ends abnormally"
+	}
+	return "has not returned"
+}
