@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"mc/internal/conform"
+	"mc/internal/conformance"
 	"mc/internal/logs"
 	"mc/internal/machine"
 	"mc/traces"
@@ -180,8 +180,8 @@ func (a *app) checkRecording(sel *selection, internal, files []string) error {
 		defer in.Close()
 	}
 	m := targets[0].machine
-	n, err := conform.ValidateTrace(m, internal, in)
-	no := new(conform.Rejection)
+	n, err := conformance.ValidateTrace(m, internal, in)
+	no := new(conformance.Rejection)
 	switch {
 	case errors.As(err, &no):
 		a.code = violated.code()

@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mc/internal/conform"
+	"mc/internal/conformance"
 	"mc/internal/describe"
 	"mc/internal/machine"
 )
@@ -27,7 +27,7 @@ type behaviour struct {
 	*driver
 	script                  // what the test did
 	taken     []observation // what the system did; the first one is its start
-	allowed   *conform.Follower
+	allowed   *conformance.Follower
 	failure   *failure        // nil if the spec allows all of it
 	options   []machine.Label // of replay: the steps that the test could have taken next
 	scripted  bool            // whether the test, and not fairness, says which internal steps to wait for
@@ -41,19 +41,19 @@ type behaviour struct {
 
 // observation is a step of the system, or none after a pause, and the state after it.
 type observation struct {
-	conform.Event
+	conformance.Event
 	state snapshot // nil if unknown
 }
 
 // snapshot is the part of the state of a system that is compared.
 type snapshot interface {
-	conform.Reading
+	conformance.Reading
 	equal(other snapshot) bool
 }
 
 // observation returns the observation of a step, if one is given, and of the state after it.
 func (d *driver) observation(state snapshot, step ...machine.Instance) observation {
-	return observation{conform.Event{Steps: step, Reading: state}, state}
+	return observation{conformance.Event{Steps: step, Reading: state}, state}
 }
 
 func (b *behaviour) last() observation { return b.taken[len(b.taken)-1] }

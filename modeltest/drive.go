@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"mc/internal/conform"
+	"mc/internal/conformance"
 	"mc/internal/machine"
 	"mc/internal/vet"
 	"mc/model"
@@ -139,7 +139,7 @@ func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip 
 	runtime.Callers(4, caller[:])
 	// The adapter reports unknown actions together with its other errors.
 	known := slices.DeleteFunc(slices.Clone(internal), func(name string) bool { return m.Action(name) < 0 })
-	spec, err := conform.New(m, known)
+	spec, err := conformance.New(m, known)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -185,7 +185,7 @@ type driver struct {
 	shortWait   time.Duration // for other internal steps
 	pauseBudget time.Duration // left for waiting, except at the end of a behaviour
 
-	spec     *conform.Follower // in the initial states
+	spec     *conformance.Follower // in the initial states
 	eval     *machine.Worker
 	batch    *machine.Batch            // scratch
 	playing  atomic.Pointer[behaviour] // the last behaviour

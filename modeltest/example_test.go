@@ -1,7 +1,9 @@
 package modeltest_test
 
 import (
+	"fmt"
 	"os"
+	"strings"
 	"testing"
 
 	"mc/model"
@@ -9,6 +11,21 @@ import (
 	"mc/modeltest"
 	"mc/spec/classic/diehard"
 )
+
+// printer stands in for the *testing.T of a test, and prints its log.
+type printer struct{ testing.TB }
+
+func (printer) Helper()                         {}
+func (printer) Logf(format string, args ...any) { fmt.Printf(format+"\n", args...) }
+
+// Trace validation: the spec of the two jugs allows the events that a program has written.
+func Example() {
+	events := strings.NewReader(`{"action":"FillBig"}
+{"action":"BigToSmall","state":{"Big":"2"}}
+`)
+	modeltest.Accepts(printer{}, diehard.Entry, model.Selection{}, events)
+	// Output: die-hard allows all 2 events
+}
 
 func ExampleRun() {
 	// In a file ending in _test.go:
@@ -24,7 +41,7 @@ func ExampleHolds() {
 }
 
 func ExampleAccepts() {
-	_ = func(t *testing.T) { // func TestRecording(t *testing.T) {
+	_ = func(t *testing.T) { // func TestTrace(t *testing.T) {
 		file, err := os.Open("events.jsonl") // written with package record
 		if err != nil {
 			t.Fatal(err)

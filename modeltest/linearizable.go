@@ -4,21 +4,21 @@ import (
 	"fmt"
 	"slices"
 
-	"mc/internal/conform"
+	"mc/internal/conformance"
 	"mc/internal/machine"
 )
 
 // checkLinearizable returns why the spec does not allow the operations and the state after the calls, or nil. The follower is in
 // the states before them.
-func (c *concurrent) checkLinearizable(f *conform.Follower, operations []operation, after observation) *violation {
-	var calls []conform.Call
+func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []operation, after observation) *violation {
+	var calls []conformance.Call
 	var returned, waiting []machine.Instance
 	for _, a := range operations {
 		if a.end == 0 {
 			waiting = append(waiting, a.call)
 			continue
 		}
-		calls = append(calls, conform.Call{Event: c.observation(nil, a.by).Event, Begin: a.begin, End: a.end})
+		calls = append(calls, conformance.Call{Event: c.observation(nil, a.by).Event, Begin: a.begin, End: a.end})
 		returned = append(returned, a.call)
 	}
 	var last []byte       // a state after an order that explains the operations
@@ -66,7 +66,7 @@ func (c *concurrent) overdueSteps(state []byte, waiting []machine.Instance, know
 
 // impossibleResults names the operations without which an order explains the others, and what they could be. Each call has
 // an instance without its results.
-func (c *concurrent) impossibleResults(f *conform.Follower, calls []conform.Call, asked []machine.Instance) (lines []string) {
+func (c *concurrent) impossibleResults(f *conformance.Follower, calls []conformance.Call, asked []machine.Instance) (lines []string) {
 	state := f.State(0)
 	for i, call := range calls {
 		// Try each other result of this call, with the results of all other calls as they were.

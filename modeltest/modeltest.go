@@ -27,7 +27,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/catalog"
-	"mc/internal/conform"
+	"mc/internal/conformance"
 	"mc/internal/machine"
 	"mc/internal/result"
 	"mc/internal/vet"
@@ -135,8 +135,8 @@ func Accepts(t testing.TB, e *model.Entry, on model.Selection, events io.Reader,
 // an order.
 func AcceptsAll(t testing.TB, e *model.Entry, on model.Selection, events []io.Reader, internal ...string) {
 	t.Helper()
-	n, err := conform.ValidateTrace(machineOf(t, e, on), internal, events...)
-	if rejection, ok := errors.AsType[*conform.Rejection](err); ok {
+	n, err := conformance.ValidateTrace(machineOf(t, e, on), internal, events...)
+	if rejection, ok := errors.AsType[*conformance.Rejection](err); ok {
 		t.Fatal(rejection)
 	}
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"mc/internal/conform"
+	"mc/internal/conformance"
 	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/model"
@@ -199,7 +199,7 @@ type namedFields struct {
 	got map[string]string
 }
 
-var _ conform.Reading = (*namedFields)(nil)
+var _ conformance.Reading = (*namedFields)(nil)
 
 func (f *namedFields) Fits(state []byte) bool { return len(f.Differences(state)) == 0 }
 

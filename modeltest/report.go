@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mc/internal/conform"
+	"mc/internal/conformance"
 	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/vet"
@@ -208,7 +208,7 @@ func (x *counterexample) fixHints() (hints []string) {
 
 // fits reports whether another configuration of the spec allows what the system did.
 func (x *counterexample) fits(m *machine.Machine) bool {
-	f, err := conform.New(m, x.internal)
+	f, err := conformance.New(m, x.internal)
 	if err != nil || x.initial >= len(m.Init) {
 		return false
 	}

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mc/internal/conform"
+	"mc/internal/conformance"
 	"mc/internal/machine"
 )
 
@@ -23,12 +23,12 @@ type trial struct {
 	*group
 	st       *systemT
 	sys      reflect.Value
-	allowed  *conform.Follower // after the calls that come one by one
-	results  []byte            // of these calls
-	calls    []*call           // those at once
-	reader   *task             // the call of Read that has not been evaluated, or nil
-	snapshot snapshot          // its result
-	stuck    *task             // New, Cleanup or a single call, if it has blocked
+	allowed  *conformance.Follower // after the calls that come one by one
+	results  []byte                // of these calls
+	calls    []*call               // those at once
+	reader   *task                 // the call of Read that has not been evaluated, or nil
+	snapshot snapshot              // its result
+	stuck    *task                 // New, Cleanup or a single call, if it has blocked
 
 	launched atomic.Int32 // calls whose goroutine has started
 	arrived  atomic.Int32 // calls that have entered meet

@@ -14,7 +14,7 @@ import (
 
 	_ "github.com/anishathalye/porcupine" // for its test data
 
-	"mc/internal/conform"
+	"mc/internal/conformance"
 	"mc/model"
 	"mc/modeltest/record"
 )
@@ -98,8 +98,8 @@ func TestRecordings(t *testing.T) {
 			t.Fatal(err)
 		}
 		number := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "etcd_"), ".log")
-		_, err = conform.ValidateTrace(m, nil, recorded(string(log)))
-		if no := new(conform.Rejection); err != nil && !errors.As(err, &no) || (err == nil) != slices.Contains(right, number) {
+		_, err = conformance.ValidateTrace(m, nil, recorded(string(log)))
+		if no := new(conformance.Rejection); err != nil && !errors.As(err, &no) || (err == nil) != slices.Contains(right, number) {
 			t.Errorf("%s: got %v", number, err)
 		}
 	}

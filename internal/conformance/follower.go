@@ -1,4 +1,4 @@
-// Package conform checks whether a running system conforms to its spec. It answers one question: which
+// Package conformance checks whether a running system conforms to its spec. It answers one question: which
 // states of the spec are possible after these events?
 //
 // A Follower holds the set of possible states. For each event it replaces the set by the successors
@@ -6,7 +6,7 @@
 // state is possible, so the time is linear in the number of events. Model-based tests
 // (modeltest.Drive), trace validation ([ValidateTrace]) and the check of linearizability
 // ([Follower.Linearizable]) share this code.
-package conform
+package conformance
 
 import (
 	"fmt"
