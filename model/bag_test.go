@@ -55,7 +55,8 @@ func BenchmarkBag(b *testing.B) {
 					func(s *bagPost, from, _ uint8) bool { return s.Sent[from] < 2 },
 					func(s *bagPost, from, to uint8) { s.Sent[from]++; s.Net.Include(letter{from, to, 0}) }),
 				model.ActOn("Forward", func(s *bagPost) *model.Bag[letter, [room]letter] { return &s.Net }, nil, func(s *bagPost, l letter) {
-					if s.Net.Remove(l); l.Hops < 4 {
+					s.Net.Remove(l)
+					if l.Hops < 4 {
 						s.Net.Include(letter{l.To, (l.To + 1) % 3, l.Hops + 1})
 					}
 				}),
@@ -70,7 +71,8 @@ func BenchmarkBag(b *testing.B) {
 					func(s *arrayPost, at uint8) bool { return at < s.N },
 					func(s *arrayPost, at uint8) {
 						l := s.Net[at]
-						if s.remove(at); l.Hops < 4 {
+						s.remove(at)
+						if l.Hops < 4 {
 							s.include(letter{l.To, (l.To + 1) % 3, l.Hops + 1})
 						}
 					}),

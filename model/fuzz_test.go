@@ -21,7 +21,8 @@ func FuzzSelection(f *testing.F) {
 		c.Alternative("other", "another")
 		return &Spec[state]{Init: []state{{}}}
 	}).With(story.About{Scenarios: []story.Scenario{{Name: "two", Set: story.Settings{"n": 2}}}})
-	for _, s := range [][4]string{{"two", "n", "3", "on"}, {"", "how", "or so", "mend other"}, {"tow", "m", "", "off"}, {"two", "n", "010", "off on"}, {"", "mend", "on", ""}, {"", "n", "+1", "x"}} {
+	for _, s := range [][4]string{{"two", "n", "3", "on"}, {"", "how", "or so", "mend other"},
+		{"tow", "m", "", "off"}, {"two", "n", "010", "off on"}, {"", "mend", "on", ""}, {"", "n", "+1", "x"}} {
 		f.Add(s[0], s[1], s[2], s[3])
 	}
 	f.Fuzz(func(t *testing.T, scenario, name, value, fixes string) {

@@ -202,7 +202,9 @@ func FuzzBag(f *testing.F) {
 			if got := slices.Collect(b.All()); !slices.Equal(got, want) || b.Len() != len(want) {
 				t.Fatalf("got %v, want %v", got, want)
 			}
-			if n := len(slices.DeleteFunc(slices.Clone(want), func(r record) bool { return r != v })); b.Count(func(r record) bool { return r == v }) != n || b.Has(v) != (n > 0) {
+			if n := len(slices.DeleteFunc(slices.Clone(want), func(r record) bool {
+				return r != v
+			})); b.Count(func(r record) bool { return r == v }) != n || b.Has(v) != (n > 0) {
 				t.Fatalf("want %d of %v in %v", n, v, b)
 			}
 			if same := func(r record) record { return r }; b != b.Renamed(same) {
@@ -216,7 +218,9 @@ func TestFunctions(t *testing.T) {
 	if got, want := Functions[[3]bool](2, false, true), [][3]bool{{}, {false, true}, {true}, {true, true}}; !slices.Equal(got, want) {
 		t.Errorf("got functions %v, want %v", got, want)
 	}
-	if got, want := Permutations[[4]uint8](Between[uint8]("", 1, 3).Values...), [][4]uint8{{1, 2, 3}, {1, 3, 2}, {2, 1, 3}, {2, 3, 1}, {3, 1, 2}, {3, 2, 1}}; !slices.Equal(got, want) {
+	if got, want := Permutations[[4]uint8](Between[uint8]("", 1, 3).Values...), [][4]uint8{
+		{1, 2, 3}, {1, 3, 2}, {2, 1, 3}, {2, 3, 1}, {3, 1, 2}, {3, 2, 1},
+	}; !slices.Equal(got, want) {
 		t.Errorf("got permutations %v, want %v", got, want)
 	}
 }

@@ -30,7 +30,8 @@ type faults struct{ torn, silent, lost, hangs, panics bool }
 
 func (c *counter) add() (n uint8) {
 	c.mu.Lock()
-	if n = c.n + 1; c.faults.torn {
+	n = c.n + 1
+	if c.faults.torn {
 		c.mu.Unlock()
 		runtime.Gosched()
 		c.mu.Lock()
@@ -77,7 +78,8 @@ func TestConcurrent(t *testing.T) {
 			"✗ Add(n=1) is impossible; the spec allows Add(n=2)\n", "MODELTEST=counter:0:/0,0 ",
 		}},
 		"silent": {faults{silent: true}, []string{
-			"counter: Wait waits forever\n", "has not returned", "✗ the spec allows Wait\n", "[sync.Cond.Wait]", "(*counter).wait\n", "concurrent_test.go:",
+			"counter: Wait waits forever\n", "has not returned", "✗ the spec allows Wait\n",
+			"[sync.Cond.Wait]", "(*counter).wait\n", "concurrent_test.go:",
 		}},
 		"lost":   {faults{lost: true}, []string{"no linearization leads to the state of the system\n", "✗ N: the system has 2, the spec has 3\n"}},
 		"hangs":  {faults{hangs: true}, []string{" waits forever\n", "[sync.Mutex.Lock]"}},

@@ -132,7 +132,8 @@ func TestPlantedBugs(t *testing.T) {
 			t.Fatalf("-seed %d, machine %d: Drive did not find the change of %d, %d:\n%s", *seed, n, k, from, text)
 		default:
 			found++
-			if !strings.Contains(text, fmt.Sprintf("\n  %4d  Go(k=%d)", want, k)) || strings.Contains(text, fmt.Sprintf("\n  %4d  ", want+1)) || !strings.Contains(text, "No shorter") {
+			if !strings.Contains(text, fmt.Sprintf("\n  %4d  Go(k=%d)", want, k)) ||
+				strings.Contains(text, fmt.Sprintf("\n  %4d  ", want+1)) || !strings.Contains(text, "No shorter") {
 				t.Errorf("-seed %d, machine %d: want %d steps, got\n%s", *seed, n, want, text)
 			}
 		}
@@ -176,7 +177,8 @@ func TestLateBugs(t *testing.T) {
 			New: func(testing.TB, number) *system { return &system{} },
 			Do: Steps{"Go": func(s *system, k uint8) error {
 				if k == 0 {
-					if s.taken++; s.taken == times {
+					s.taken++
+					if s.taken == times {
 						return errors.New("worn out")
 					}
 				}
@@ -247,10 +249,12 @@ func testInternalSteps(t *testing.T) {
 		}
 		k, from := r.IntN(2), r.IntN(len(spec.to[0]))
 		far := spec.distances()[from]
-		if system.to[k] = slices.Clone(spec.to[k]); far < 0 || spec.to[k][from] < 0 {
+		system.to[k] = slices.Clone(spec.to[k])
+		if far < 0 || spec.to[k][from] < 0 {
 			continue
 		}
-		if system.to[k][from] = r.IntN(len(spec.to[0])); system.to[k][from] == spec.to[k][from] {
+		system.to[k][from] = r.IntN(len(spec.to[0]))
+		if system.to[k][from] == spec.to[k][from] {
 			continue
 		}
 		if drive().failed {
@@ -360,7 +364,8 @@ func TestBackground(t *testing.T) {
 	drive := func(t *testing.T, every time.Duration, greedy bool) {
 		a := serverAdapter(every, greedy)
 		a.Budget, a.Timeout = Budget{Walks: 2, Steps: 50}, time.Second
-		if got := driven(t, lockEntry, a); got.failed != greedy || greedy != strings.Contains(got.text.String(), "the state of the system violates MutualExclusion\n") {
+		if got := driven(t, lockEntry, a); got.failed != greedy ||
+			greedy != strings.Contains(got.text.String(), "the state of the system violates MutualExclusion\n") {
 			t.Errorf("greedy %v: failed %v\n%s", greedy, got.failed, got.text.String())
 		}
 	}
@@ -413,11 +418,13 @@ func TestReports(t *testing.T) {
 		{"no functions", func(a *Adapter[*bulb, switches]) {
 			a.New, a.Do, a.Internal = nil, Steps{"Try": func(*bulb, int) {}, "Prss": nil}, []string{"Off"}
 		}, []string{"the adapter does not fit the spec:", "New is missing", "Press has no function; want func(*modeltest.bulb) error",
-			"Try has a func(*modeltest.bulb, int); want func(*modeltest.bulb, bool) error", "the spec has no action Off", "the spec has no action Prss"}},
+			"Try has a func(*modeltest.bulb, int); want func(*modeltest.bulb, bool) error",
+			"the spec has no action Off", "the spec has no action Prss"}},
 		{"twice", func(a *Adapter[*bulb, switches]) { a.Internal = []string{"Press"} }, []string{"Press has a function, but is also internal"}},
 		{"another state", func(a *Adapter[*bulb, switches]) {
 			a.Do["Press"] = func(b *bulb) { b.On = true }
-		}, []string{"the system is in a state that the spec does not allow\n", "0  initial state", "On  true", "1  Press", "✗ On: the system has true, the spec has false",
+		}, []string{"the system is in a state that the spec does not allow\n", "0  initial state",
+			"On  true", "1  Press", "✗ On: the system has true, the spec has false",
 			"the system looks as if Press had not happened", "MODELTEST=switch:1:0 go test -run '^TestReports$/^another_state$' ", "/modeltest"}},
 		{"ignored fields", func(a *Adapter[*bulb, switches]) {
 			a.Do["Press"] = func(b *bulb) { b.On = true }
@@ -426,7 +433,8 @@ func TestReports(t *testing.T) {
 		}, []string{"switch: took"}},
 		{"an error", func(a *Adapter[*bulb, switches]) {
 			a.Do["Press"] = func(b *bulb) error {
-				if b.presses++; b.presses == 2 {
+				b.presses++
+				if b.presses == 2 {
 					return errors.New("stuck")
 				}
 				b.On = !b.On
@@ -439,7 +447,8 @@ func TestReports(t *testing.T) {
 		{"New fails", func(a *Adapter[*bulb, switches]) {
 			a.New = func(t testing.TB, s switches) *bulb { t.Fatal("no power"); return nil }
 		}, []string{"switch: New fails the test", "0  initial state", "no power"}},
-		{"Goexit", func(a *Adapter[*bulb, switches]) { a.Do["Press"] = func(b *bulb) { runtime.Goexit() } }, []string{"switch: Press ends its goroutine"}},
+		{"Goexit", func(a *Adapter[*bulb, switches]) { a.Do["Press"] = func(b *bulb) { runtime.Goexit() } },
+			[]string{"switch: Press ends its goroutine"}},
 		{"Cleanup fails", func(a *Adapter[*bulb, switches]) {
 			a.New = func(t testing.TB, s switches) *bulb {
 				t.Cleanup(func() { t.Error("on fire") })
@@ -460,7 +469,8 @@ func TestReports(t *testing.T) {
 		}, []string{"switch: Cleanup fails the test", "smoke"}},
 		{"not deterministic", func(a *Adapter[*bulb, switches]) {
 			a.Do["Press"] = func(b *bulb) {
-				if calls++; calls != 5 {
+				calls++
+				if calls != 5 {
 					b.On = !b.On
 				}
 			}
@@ -474,7 +484,8 @@ func TestReports(t *testing.T) {
 		{"a deadlock", func(a *Adapter[*bulb, switches]) {
 			a.Budget.States = 1 // begin with random walks, which are long
 			a.Do["Press"] = func(b *bulb) {
-				if b.presses++; b.presses == 3 {
+				b.presses++
+				if b.presses == 3 {
 					time.Sleep(72 * time.Hour)
 				}
 				b.On = !b.On
@@ -489,7 +500,8 @@ func TestReports(t *testing.T) {
 				time.Sleep(100 * time.Hour) // until the call that hangs returns
 				rest, ok := got.text.String(), true
 				for _, part := range c.want {
-					if _, rest, ok = strings.Cut(rest, part); !ok {
+					_, rest, ok = strings.Cut(rest, part)
+					if !ok {
 						t.Fatalf("%q is missing in\n%s", part, got.text.String())
 					}
 				}

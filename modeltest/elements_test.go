@@ -68,10 +68,11 @@ func TestElements(t *testing.T) {
 		take          any
 		drive, atOnce string
 	}{
-		"argument":      {(*mailbox).take, "took 12 of 12 steps", "no failure in"},
-		"result":        {(*mailbox).first, "mail: took", "groups of up to 3 calls"},
-		"another one":   {func(b *mailbox, _ letter) { b.first() }, "in the spec, Take(letter={From: ", "groups of up to 3 calls"},
-		"wrong result":  {func(b *mailbox) letter { b.first(); return letter{3, 3} }, "Take(letter={From: 3, To: 3}) is not possible: there is no such", "is impossible; the spec allows Take(letter={From: "},
+		"argument":    {(*mailbox).take, "took 12 of 12 steps", "no failure in"},
+		"result":      {(*mailbox).first, "mail: took", "groups of up to 3 calls"},
+		"another one": {func(b *mailbox, _ letter) { b.first() }, "in the spec, Take(letter={From: ", "groups of up to 3 calls"},
+		"wrong result": {func(b *mailbox) letter { b.first(); return letter{3, 3} },
+			"Take(letter={From: 3, To: 3}) is not possible: there is no such", "is impossible; the spec allows Take(letter={From: "},
 		"never happens": {nil, "the system should take Take(letter={From: 1, To: 2})", "the system waits forever"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -96,7 +97,7 @@ func TestElements(t *testing.T) {
 	}
 }
 
-// TestRecordedElements checks a recording whose arguments are records.
+// TestRecordedElements checks a trace whose arguments are records.
 func TestRecordedElements(t *testing.T) {
 	var events bytes.Buffer
 	for i, action := range []string{"Post", "Post", "Take", "Take", "Take"} {
@@ -136,7 +137,7 @@ func TestSameText(t *testing.T) {
 	}
 }
 
-// TestRecordedLists checks a recording that has an array as argument, and a slice for a Seq.
+// TestRecordedLists checks a trace that has an array as argument, and a slice for a Seq.
 func TestRecordedLists(t *testing.T) {
 	type state struct{ Log model.Seq[uint8, [2]uint8] }
 	e := model.Define("log", "", func(*model.Config) *model.Spec[state] {
@@ -146,7 +147,8 @@ func TestRecordedLists(t *testing.T) {
 	})
 	var events bytes.Buffer
 	for _, log := range [][]int{{1, 2}, {2, 1}} {
-		if err := record.NewWriter(&events).Write(record.Event{Action: "Put", Args: record.Values{"v": [2]uint8{1, 2}}, State: record.Values{"Log": log}}); err != nil {
+		if err := record.NewWriter(&events).Write(record.Event{Action: "Put",
+			Args: record.Values{"v": [2]uint8{1, 2}}, State: record.Values{"Log": log}}); err != nil {
 			t.Fatal(err)
 		}
 	}

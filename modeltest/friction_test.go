@@ -55,7 +55,8 @@ func bufferAdapter(most uint8) Adapter[*buffer, buffered] {
 func TestSummary(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := bufferAdapter(3)
-		if got := driven(t, bufferEntry, a).text.String(); !strings.Contains(got, "took 14 of 14 steps") || !strings.Contains(got, "; skipped: Clear") || strings.Contains(got, "never") {
+		if got := driven(t, bufferEntry, a).text.String(); !strings.Contains(got, "took 14 of 14 steps") ||
+			!strings.Contains(got, "; skipped: Clear") || strings.Contains(got, "never") {
 			t.Errorf("got %s", got)
 		}
 		a.Do["Put"] = func(*buffer) {} // flushes at once

@@ -49,7 +49,8 @@ var cup = model.Define("cup", "", func(c *model.Config) *model.Spec[state] {
 			model.Act1("Pour", by, func(s *state, n uint8) bool { return s.N+n <= 3 },
 				func(s *state, n uint8) { s.N += n }),
 			model.Act("Drip", func(s *state) bool { return s.N == 3 }, func(s *state) {
-				if s.N = 0; !tight {
+				s.N = 0
+				if !tight {
 					s.M = 1
 				}
 			}),

@@ -44,7 +44,8 @@ func (s *lazy) step(k uint8) {
 func (s *lazy) reaches() bool {
 	later := func(from int, stop func(int) bool) bool {
 		for range s.to[2] {
-			if from = s.to[2][from]; from < 0 || stop(from) {
+			from = s.to[2][from]
+			if from < 0 || stop(from) {
 				return from >= 0
 			}
 		}
@@ -164,7 +165,8 @@ func TestWaits(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			drive := func(t *testing.T) {
 				a := cacheAdapter(c.ttl)
-				if a.Timeout = c.timeout; c.unread {
+				a.Timeout = c.timeout
+				if c.unread {
 					a.Read = nil
 				}
 				if got := driven(t, cacheEntry, a); got.failed != (c.want != "") || !strings.Contains(got.text.String(), c.want) {
@@ -194,7 +196,8 @@ func TestUnseenSteps(t *testing.T) {
 			model.Act("Expire", func(s *aging) bool { return s.Age == 2 }, func(s *aging) { *s = aging{} }).Fair(model.Weak),
 		}}
 	})
-	for ttl, want := range map[time.Duration]string{3 * 24 * time.Hour: "took 4 of 4 steps", 0: "the system should take Age\n\n  Nothing changed for 75h0m0s."} {
+	for ttl, want := range map[time.Duration]string{3 * 24 * time.Hour: "took 4 of 4 steps",
+		0: "the system should take Age\n\n  Nothing changed for 75h0m0s."} {
 		synctest.Test(t, func(t *testing.T) {
 			got := driven(t, e, Adapter[*cache, aging]{
 				New:      func(testing.TB, aging) *cache { return &cache{ttl: ttl} },

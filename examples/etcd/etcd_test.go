@@ -1,4 +1,4 @@
-// Package etcd checks recordings of etcd under failures, which come with the linearizability checker Porcupine.
+// Package etcd checks traces of etcd under failures, which come with the linearizability checker Porcupine.
 package etcd
 
 import (
@@ -61,7 +61,8 @@ func recorded(log string) *bytes.Buffer {
 			continue
 		case operation == "cas":
 			from, to, _ := strings.Cut(text, " ")
-			if args["from"], args["to"] = from, to; kind != "invoke" {
+			args["from"], args["to"] = from, to
+			if kind != "invoke" {
 				args["ok"] = kind == "ok"
 			}
 		case text != "nil":
@@ -78,7 +79,7 @@ func recorded(log string) *bytes.Buffer {
 	return &out
 }
 
-func TestRecordings(t *testing.T) {
+func TestTraces(t *testing.T) {
 	m, err := register.Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
@@ -89,9 +90,10 @@ func TestRecordings(t *testing.T) {
 	}
 	files, err := filepath.Glob(filepath.Join(strings.TrimSpace(string(dir)), "test_data", "jepsen", "etcd_*.log"))
 	if err != nil || len(files) < 102 {
-		t.Fatalf("%d recordings, %v", len(files), err)
+		t.Fatalf("%d traces, %v", len(files), err)
 	}
-	right := []string{"002", "005", "007", "018", "025", "031", "038", "045", "048", "049", "051", "053", "056", "067", "075", "076", "080", "087", "092", "095", "098", "100", "101", "102"}
+	right := []string{"002", "005", "007", "018", "025", "031", "038", "045", "048", "049", "051",
+		"053", "056", "067", "075", "076", "080", "087", "092", "095", "098", "100", "101", "102"}
 	for _, file := range files {
 		log, err := os.ReadFile(file)
 		if err != nil {

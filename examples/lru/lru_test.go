@@ -34,7 +34,9 @@ func spec(*model.Config) *model.Spec[State] {
 	return &model.Spec[State]{
 		Init: []State{{}},
 		Actions: []model.Action[State]{
-			model.Act1("Open", model.Below[Key]("key", keys), func(s *State, k Key) bool { return !s.has(k) }, func(s *State, k Key) { s.Fresh.Push(k) }),
+			model.Act1("Open", model.Below[Key]("key", keys), func(s *State, k Key) bool {
+				return !s.has(k)
+			}, func(s *State, k Key) { s.Fresh.Push(k) }),
 			model.Act("Expire", func(s *State) bool { return !s.Fresh.Empty() }, func(s *State) { s.Fresh.Pop() }),
 		},
 	}

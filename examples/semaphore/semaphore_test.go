@@ -61,7 +61,8 @@ func start(testing.TB, State) *system {
 }
 
 func (s *system) acquire(c Client, n uint8) (ok bool) {
-	if ok = s.Acquire(s.ctx[c], int64(n)) == nil; ok {
+	ok = s.Acquire(s.ctx[c], int64(n)) == nil
+	if ok {
 		s.held[c] = n
 	}
 	return ok

@@ -37,7 +37,8 @@ func TestDue(t *testing.T) {
 		for i := range actions {
 			name, to := fmt.Sprint("A", i), make([]int, 2*states)
 			for j := range to {
-				if to[j] = r.IntN(states+2) - 2; r.IntN(5) > 0 {
+				to[j] = r.IntN(states+2) - 2
+				if r.IntN(5) > 0 {
 					to[j] = max(to[j], min(j/2+1, states-1)) // most steps lead up
 				}
 			}
@@ -81,7 +82,8 @@ func TestDue(t *testing.T) {
 				t.Fatalf("-seed %d, machine %d: from %v, %v is due, gone: %v; but %s is %s", *seed, n, init, steps, gone, r.Property, r.Verdict)
 			}
 		}
-		if f.Rest(); f.now.Len() == 0 {
+		f.Rest()
+		if f.now.Len() == 0 {
 			t.Fatalf("-seed %d, machine %d: no state to rest in", *seed, n)
 		}
 		switch {
@@ -96,7 +98,8 @@ func TestDue(t *testing.T) {
 			due++
 		}
 	}
-	t.Logf("the system must leave for good in %d machines, %d of them with several possible states; it may return in %d and stay in %d", due, many, mayReturn, mayStay)
+	t.Logf("the system must leave for good in %d machines, %d of them with several possible states; it may return in %d and stay in %d",
+		due, many, mayReturn, mayStay)
 	if min(many, mayReturn, mayStay) < 10 {
 		t.Error("want at least 10 of each")
 	}

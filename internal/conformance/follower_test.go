@@ -18,10 +18,10 @@ import (
 	"mc/modeltest/record"
 )
 
-var seed = flag.Uint64("seed", 1, "seed of random machines and recordings")
+var seed = flag.Uint64("seed", 1, "seed of random machines and traces")
 
-// TestNaive compares Check with a search over all behaviours, for random machines and recordings.
-// Most recordings are changed: an event is replaced, dropped or swapped.
+// TestNaive compares ValidateTrace with a search over all behaviours, for random machines and traces.
+// Most traces are changed: an event is replaced, dropped or swapped.
 func TestNaive(t *testing.T) {
 	accepted, rejected, late := 0, 0, 0
 	for n := range uint64(1500) {
@@ -61,7 +61,7 @@ func TestNaive(t *testing.T) {
 			rejected++
 		}
 	}
-	t.Logf("%d recordings accepted, %d rejected, %d of them after the first event", accepted, rejected, late)
+	t.Logf("%d traces accepted, %d rejected, %d of them after the first event", accepted, rejected, late)
 	if min(accepted, rejected, late) < 40 {
 		t.Error("want at least 40 of each")
 	}
@@ -253,7 +253,7 @@ var doors = model.Define("door", "", func(*model.Config) *model.Spec[door] {
 
 func TestRejections(t *testing.T) {
 	m := machines.New(t, doors, machine.Selection{})
-	for _, c := range []struct{ name, recording, want string }{
+	for _, c := range []struct{ name, trace, want string }{
 		{"accepted", `{"action":"Push","args":{"hands":1}}` + "\n\n" + `{"state":{"Open":false}}`, ""},
 		{"blocked", `{"action":"Push"}` + "\n" + `{"action":"Lock"}`, `line 2: door does not allow {"action":"Lock"}
   Lock is not possible: its guard is false: Open is true, and false would do
@@ -262,26 +262,32 @@ func TestRejections(t *testing.T) {
   Push(hands=0) is not possible: its guard is false: Locked is true, and false would do
   Push(hands=1) is not possible: its guard is false: Locked is true, and false would do
   possible before: Locked true`},
-		{"another state", `{"action":"Lock"}` + "\n" + `{"action":"Unlock","state":{"Locked":true}}`, `line 2: door does not allow {"action":"Unlock","state":{"Locked":true}}
+		{"another state", `{"action":"Lock"}` + "\n" + `{"action":"Unlock","state":{"Locked":true}}`,
+			`line 2: door does not allow {"action":"Unlock","state":{"Locked":true}}
   Locked: the system has true, the spec has false
   the system looks as if the event had not happened
   possible before: Locked true`},
-		{"two fields", `{"action":"Lock"}` + "\n" + `{"action":"Unlock","state":{"Open":true,"Locked":true}}`, `line 2: door does not allow {"action":"Unlock","state":{"Open":true,"Locked":true}}
+		{"two fields", `{"action":"Lock"}` + "\n" + `{"action":"Unlock","state":{"Open":true,"Locked":true}}`,
+			`line 2: door does not allow {"action":"Unlock","state":{"Open":true,"Locked":true}}
   Open: the system has true, the spec has false
   Locked: the system has true, the spec has false
   possible before: Locked true`},
 		{"no such action", `{"action":"Kick"}`, "line 1: door does not allow {\"action\":\"Kick\"}\n  the spec has no action Kick"},
-		{"no such value", `{"action":"Push","args":{"hands":3}}`, "line 1: door does not allow {\"action\":\"Push\",\"args\":{\"hands\":3}}\n  Push has no hands 3; it has 0, 1"},
-		{"no such parameter", `{"action":"Push","args":{"feet":3}}`, "line 1: door does not allow {\"action\":\"Push\",\"args\":{\"feet\":3}}\n  Push has the parameters (hands)"},
-		{"no action has it", `{"args":{"feet":3}}`, "line 1: door does not allow {\"args\":{\"feet\":3}}\n  no action of the spec has these arguments"},
-		{"no such field", `{"state":{"Colour":"red"}}`, "line 1: door does not allow {\"state\":{\"Colour\":\"red\"}}\n  the spec has no field Colour; it has Open, Locked, Opened"},
+		{"no such value", `{"action":"Push","args":{"hands":3}}`,
+			"line 1: door does not allow {\"action\":\"Push\",\"args\":{\"hands\":3}}\n  Push has no hands 3; it has 0, 1"},
+		{"no such parameter", `{"action":"Push","args":{"feet":3}}`,
+			"line 1: door does not allow {\"action\":\"Push\",\"args\":{\"feet\":3}}\n  Push has the parameters (hands)"},
+		{"no action has it", `{"args":{"feet":3}}`,
+			"line 1: door does not allow {\"args\":{\"feet\":3}}\n  no action of the spec has these arguments"},
+		{"no such field", `{"state":{"Colour":"red"}}`,
+			"line 1: door does not allow {\"state\":{\"Colour\":\"red\"}}\n  the spec has no field Colour; it has Open, Locked, Opened"},
 		{"two events", `{"action":"Push"} {"action":"Close"}`, "line 1: want one event in each line"},
 		{"no JSON", "\n{\n", "line 2: unexpected EOF"},
 		{"a program that was stopped", `{"action":"Push"}` + "\n" + `{"action":"Clo`, ""},
 		{"a typing error", `{"aktion":"Push"}`, `line 1: json: unknown field "aktion"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := ValidateTrace(m, nil, strings.NewReader(c.recording))
+			_, err := ValidateTrace(m, nil, strings.NewReader(c.trace))
 			if got := fmt.Sprint(err); got != c.want && (err != nil || c.want != "") {
 				t.Errorf("got\n%s\nwant\n%s", got, c.want)
 			}
@@ -297,16 +303,16 @@ func TestNoInitialState(t *testing.T) {
 	}
 }
 
-// BenchmarkCheck reports the time for each event of a recording.
-func BenchmarkCheck(b *testing.B) {
+// BenchmarkValidateTrace reports the time for each event of a trace.
+func BenchmarkValidateTrace(b *testing.B) {
 	m := machines.New(b, doors, machine.Selection{})
 	round := written(b, []record.Event{
 		{Action: "Push", Args: record.Values{"hands": 1}, State: record.Values{"Open": true}},
 		{Action: "Close"}, {Action: "Lock"}, {Action: "Unlock", State: record.Values{"Locked": false}},
 	}).Bytes()
-	recording := bytes.Repeat(round, (b.N+3)/4)
+	trace := bytes.Repeat(round, (b.N+3)/4)
 	b.ResetTimer()
-	if _, err := ValidateTrace(m, nil, bytes.NewReader(recording)); err != nil {
+	if _, err := ValidateTrace(m, nil, bytes.NewReader(trace)); err != nil {
 		b.Fatal(err)
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"mc/modeltest/record"
 )
 
-// TestOrder compares Check with a search over all orders, for random machines and calls that overlap, in two
-// recordings. Some calls have no end.
+// TestOrder compares ValidateTrace with a search over all orders, for random machines and calls that overlap, in two
+// traces. Some calls have no end.
 func TestOrder(t *testing.T) {
 	accepted, rejected := 0, 0
 	for n := range uint64(1000) {
@@ -25,7 +25,8 @@ func TestOrder(t *testing.T) {
 		}
 		internal := []string{m.Actions[0].Name}[:r.IntN(4)/3]
 		events := spoil(r, randomEvents(r, m, internal))
-		if events = events[:min(len(events), 6)]; len(events) == 0 {
+		events = events[:min(len(events), 6)]
+		if len(events) == 0 {
 			continue
 		}
 		calls := make([]interval, len(events))
@@ -127,7 +128,7 @@ func possible(m *machine.Machine, calls []interval, internal []string) bool {
 	return false
 }
 
-// TestManyOpenCalls checks a recording whose events allow too many states at a time.
+// TestManyOpenCalls checks a trace whose events allow too many states at a time.
 func TestManyOpenCalls(t *testing.T) {
 	type flags struct{ Begun, Done [20]bool }
 	e := model.Define("flags", "", func(*model.Config) *model.Spec[flags] {

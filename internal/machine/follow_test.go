@@ -28,7 +28,8 @@ func jarMachine(t *testing.T, change func(*model.Spec[jar])) *machine.Machine {
 			Init: []jar{{}, {N: 4}, {N: 4, Hidden: 1}},
 			Actions: []model.Action[jar]{
 				guard.Act1("Add", by,
-					guard.All(guard.If("room", func(s *jar, n uint8) bool { return s.N+n <= 5 }), guard.If("closed", func(s *jar, _ uint8) bool { return s.Hidden < 2 })),
+					guard.All(guard.If("room", func(s *jar, n uint8) bool { return s.N+n <= 5 }),
+						guard.If("closed", func(s *jar, _ uint8) bool { return s.Hidden < 2 })),
 					func(s *jar, n uint8) { s.N += n }),
 				model.Act("Empty", func(s *jar) bool { return s.N > 0 }, func(s *jar) { s.N = 0 }),
 				model.Act("Peek", func(s *jar) bool { return s.Hidden == 1 }, func(s *jar) { s.M = 7 }),
@@ -122,7 +123,8 @@ func TestMisfit(t *testing.T) {
 }
 
 func TestDifferences(t *testing.T) {
-	got := describe.Differences([]result.Field{{Name: "N", Value: "0"}, {Name: "Old", Value: "x"}}, []result.Field{{Name: "N", Value: "1"}, {Name: "M", Value: "0"}})
+	got := describe.Differences([]result.Field{{Name: "N", Value: "0"}, {Name: "Old", Value: "x"}},
+		[]result.Field{{Name: "N", Value: "1"}, {Name: "M", Value: "0"}})
 	want := []describe.Difference{{Name: "N", Want: "0", Got: "1"}, {Name: "Old", Want: "x", NoGot: true}, {Name: "M", Got: "0", NoWant: true}}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
@@ -155,7 +157,10 @@ func TestShows(t *testing.T) {
 			stuck(s)
 			s.Terminal = func(s *jar) bool { return s.N == 5 }
 		}, "Moves holds in the last state", 0},
-		{"cut", "Moves", "Add by=1", 1, -1, func(s *model.Spec[jar]) { stuck(s); s.Within = func(s *jar) bool { return s.N < 5 } }, "Moves holds in the last state", 0},
+		{"cut", "Moves", "Add by=1", 1, -1, func(s *model.Spec[jar]) {
+			stuck(s)
+			s.Within = func(s *jar) bool { return s.N < 5 }
+		}, "Moves holds in the last state", 0},
 		{"lasso that stays", "Emptied", "Add by=2", 0, 1, nil, "", 1},
 		{"no lasso", "Emptied", "Add by=2", 0, -1, nil, "it has no loop", 0},
 		{"never begun", "Emptied", "Add by=1", 0, 1, nil, "the lasso satisfies Emptied", 0},

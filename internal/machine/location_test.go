@@ -29,8 +29,11 @@ func TestLocations(t *testing.T) {
 				model.Act1("Act1", params,
 					func(*located, uint8) bool { return true },
 					func(*located, uint8) {}).Fair(model.Weak).Doc("on several lines"),
-				guard.Act2("Act2", params, params, guard.All(guard.If("no", func(*located, uint8, uint8) bool { return false })), func(*located, uint8, uint8) {}),
-				model.Act3("Act3", params, params, params, func(*located, uint8, uint8, uint8) bool { return true }, func(*located, uint8, uint8, uint8) {}).When(false),
+				guard.Act2("Act2", params, params, guard.All(guard.If("no", func(*located, uint8, uint8) bool { return false })),
+					func(*located, uint8, uint8) {}),
+				model.Act3("Act3", params, params, params, func(*located, uint8, uint8, uint8) bool {
+					return true
+				}, func(*located, uint8, uint8, uint8) {}).When(false),
 			},
 			Properties: []model.Property[located]{
 				model.Always("Always", yes),

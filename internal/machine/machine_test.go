@@ -61,7 +61,9 @@ func lockEntry(change func(*model.Spec[lock])) *model.Entry {
 			change(s)
 		}
 		return s
-	}).With(story.About{Scenarios: []story.Scenario{{Name: "three", Set: story.Settings{"clients": 3, "fast": true}}, {Name: "wrong", Set: story.Settings{"clients": 7}}}})
+	}).With(story.About{Scenarios: []story.Scenario{
+		{Name: "three", Set: story.Settings{"clients": 3, "fast": true}}, {Name: "wrong", Set: story.Settings{"clients": 7}},
+	}})
 }
 
 func mustMachine(t *testing.T, e *model.Entry, sel machine.Selection) *machine.Machine {
@@ -169,7 +171,8 @@ func TestSelectionErrors(t *testing.T) {
 	}{
 		{"out of range", machine.Selection{Set: map[string]any{"clients": 9}}, "lock: clients=9: want 1 to 3"},
 		{"out of range by key", machine.Selection{Set: map[string]any{"lock.clients.max": 9}}, "lock: lock.clients.max=9: want 1 to 3"},
-		{"name and key", machine.Selection{Set: map[string]any{"clients": 2, "lock.clients.max": 2}}, "lock: lock.clients.max=2: clients is the same setting"},
+		{"name and key", machine.Selection{Set: map[string]any{"clients": 2, "lock.clients.max": 2}},
+			"lock: lock.clients.max=2: clients is the same setting"},
 		{"no number", machine.Selection{Set: map[string]any{"clients": "two"}}, "lock: clients=two: want 1 to 3"},
 		{"no such choice", machine.Selection{Set: map[string]any{"paint": "blue"}}, "lock: paint=blue: want red|green"},
 		{"no such fix", machine.Selection{Fix: []string{"durabel"}}, "lock: no such fix: durabel; have on, off, complete, durable, slow"},
@@ -223,28 +226,37 @@ func TestSpecErrors(t *testing.T) {
 			s.Actions[0] = model.Act1("Grant", model.Below[int8]("client", 200), func(*lock, int8) bool { return true }, func(*lock, int8) {})
 		}, "parameter client: the values 0 to 199 do not fit int8"},
 		{"values below the type", func(s *model.Spec[lock]) {
-			s.Actions[0] = model.Act1("Grant", model.Between[uint64]("client", -1, 1), func(*lock, uint64) bool { return true }, func(*lock, uint64) {})
+			s.Actions[0] = model.Act1("Grant", model.Between[uint64]("client", -1, 1),
+				func(*lock, uint64) bool { return true }, func(*lock, uint64) {})
 		}, "parameter client: the values -1 to 1 do not fit uint64"},
 		{"values beyond the named type", func(s *model.Spec[lock]) {
-			s.Actions[0] = model.Act2("Grant", model.Below[colour]("a", 1), model.Below[colour]("client", 257), func(*lock, colour, colour) bool { return true }, func(*lock, colour, colour) {})
+			s.Actions[0] = model.Act2("Grant", model.Below[colour]("a", 1), model.Below[colour]("client", 257),
+				func(*lock, colour, colour) bool { return true }, func(*lock, colour, colour) {})
 		}, "parameter client: the values 0 to 256 do not fit machine_test.colour, which has 8 bits"},
 		{"too many values", func(s *model.Spec[lock]) {
-			s.Actions[0] = model.Act1("Grant", model.Below[uint64]("client", math.MaxInt), func(*lock, uint64) bool { return true }, func(*lock, uint64) {})
+			s.Actions[0] = model.Act1("Grant", model.Below[uint64]("client", math.MaxInt),
+				func(*lock, uint64) bool { return true }, func(*lock, uint64) {})
 		}, "parameter client has more than 4194304 values"},
 		{"subsets beyond the type", func(s *model.Spec[lock]) {
-			s.Actions[0] = model.Act1("Grant", model.Subsets[uint8, uint8]("client", 9), func(*lock, model.Set[uint8, uint8]) bool { return true }, func(*lock, model.Set[uint8, uint8]) {})
+			s.Actions[0] = model.Act1("Grant", model.Subsets[uint8, uint8]("client", 9),
+				func(*lock, model.Set[uint8, uint8]) bool { return true }, func(*lock, model.Set[uint8, uint8]) {})
 		}, "parameter client: sets of 9 members do not fit uint8"},
 		{"too many subsets", func(s *model.Spec[lock]) {
-			s.Actions[0] = model.Act1("Grant", model.Subsets[uint8, uint64]("client", 64), func(*lock, model.Set[uint8, uint64]) bool { return true }, func(*lock, model.Set[uint8, uint64]) {})
+			s.Actions[0] = model.Act1("Grant", model.Subsets[uint8, uint64]("client", 64),
+				func(*lock, model.Set[uint8, uint64]) bool { return true }, func(*lock, model.Set[uint8, uint64]) {})
 		}, "parameter client has more than 4194304 values"},
 		{"too many instances", func(s *model.Spec[lock]) {
 			c := model.Below[uint8]("client", 200)
-			s.Actions[0] = model.Act3("Grant", c, c, c, func(_ *lock, _, _, _ uint8) bool { return true }, func(_ *lock, _, _, _ uint8) {}).FairEach(model.Weak)
+			s.Actions[0] = model.Act3("Grant", c, c, c, func(_ *lock, _, _, _ uint8) bool {
+				return true
+			}, func(_ *lock, _, _, _ uint8) {}).FairEach(model.Weak)
 			s.Fairness = nil
 		}, "the actions have more than 4194304 instances"},
 		{"too many conditions", func(s *model.Spec[lock]) {
 			c := model.Below[uint8]("client", 100)
-			s.Actions[0] = model.Act3("Grant", c, c, c, func(_ *lock, _, _, _ uint8) bool { return true }, func(_ *lock, _, _, _ uint8) {}).FairEach(model.Weak)
+			s.Actions[0] = model.Act3("Grant", c, c, c, func(_ *lock, _, _, _ uint8) bool {
+				return true
+			}, func(_ *lock, _, _, _ uint8) {}).FairEach(model.Weak)
 			s.Fairness = nil
 		}, "the actions have more than 4096 fairness conditions"},
 		{"too many and too few members", func(s *model.Spec[lock]) {
@@ -252,19 +264,26 @@ func TestSpecErrors(t *testing.T) {
 			s.Symmetry = []model.Symmetry[lock]{model.Interchangeable("a", 17, rename), model.Interchangeable("b", 0, rename)}
 		}, "symmetric set a has 17 members; want 1 to 16\nlock: symmetric set b has 0 members; want 1 to 16"},
 		{"fairness of nothing", func(s *model.Spec[lock]) { s.Fairness[0].Actions = []string{"Gone"} }, "fairness clients: no action Gone"},
-		{"fairness of a missing instance", func(s *model.Spec[lock]) { s.Fairness[0].Actions = []string{"Grant(client=9)"} }, "fairness clients: no instance Grant(client=9); want the form Grant(client=0)"},
-		{"fairness of an open instance", func(s *model.Spec[lock]) { s.Fairness[0].Actions = []string{"Grant(client=a"} }, "fairness clients: no action Grant(client=a"},
+		{"fairness of a missing instance", func(s *model.Spec[lock]) { s.Fairness[0].Actions = []string{"Grant(client=9)"} },
+			"fairness clients: no instance Grant(client=9); want the form Grant(client=0)"},
+		{"fairness of an open instance", func(s *model.Spec[lock]) {
+			s.Fairness[0].Actions = []string{"Grant(client=a"}
+		}, "fairness clients: no action Grant(client=a"},
 		{"fairness per nothing", func(s *model.Spec[lock]) { s.Fairness[0].Per = "how" }, "fairness clients: action Grant has no parameter how"},
 		{"fairness per one of two", func(s *model.Spec[lock]) {
 			c := model.Below[uint8]("client", 2)
 			s.Actions[0] = model.Act2("Grant", c, c, func(*lock, uint8, uint8) bool { return true }, func(*lock, uint8, uint8) {})
 		}, "fairness clients: action Grant has 2 parameters client; want one"},
-		{"fairness without strength", func(s *model.Spec[lock]) { s.Fairness[0].Strength = model.Unfair }, "fairness clients has no strength; want Weak or Strong"},
-		{"fairness of unknown strength", func(s *model.Spec[lock]) { s.Fairness[0].Strength = 3 }, "fairness clients has no strength; want Weak or Strong"},
+		{"fairness without strength", func(s *model.Spec[lock]) { s.Fairness[0].Strength = model.Unfair },
+			"fairness clients has no strength; want Weak or Strong"},
+		{"fairness of unknown strength", func(s *model.Spec[lock]) { s.Fairness[0].Strength = 3 },
+			"fairness clients has no strength; want Weak or Strong"},
 		{"lane twice", func(s *model.Spec[lock]) { s.Story.Lanes = []string{"a", "a"} }, "lane a is declared twice"},
 		{"index without a parameter", func(s *model.Spec[lock]) {
 			from, to := model.Below[uint8]("from", 2), model.Below[uint8]("to", 2)
-			s.Actions = []model.Action[lock]{model.Act2("Grant", from, to, func(*lock, uint8, uint8) bool { return true }, func(*lock, uint8, uint8) {})}
+			s.Actions = []model.Action[lock]{
+				model.Act2("Grant", from, to, func(*lock, uint8, uint8) bool { return true }, func(*lock, uint8, uint8) {}),
+			}
 			s.Fairness = nil
 		}, `state field Holder: index:"client" must name the parameter of an action whose values are the indices; parameters: from, to`},
 		{"formula of too many predicates", func(s *model.Spec[lock]) {
@@ -341,7 +360,8 @@ func TestTrace(t *testing.T) {
 	if got, want := strings.Join(fields, " "), "Holder[0]=truefalse Holder[1]=truefalse Granted=truefalse Inner.Hops=0true"; got != want {
 		t.Errorf("got fields %s, want %s", got, want)
 	}
-	if got := fmt.Sprint(last.String(), last.Lane, last.Messages); got != "Grant(client=0)server[{0 client granted false  false false} { client now true  false false}]" {
+	if got := fmt.Sprint(last.String(), last.Lane,
+		last.Messages); got != "Grant(client=0)server[{0 client granted false  false false} { client now true  false false}]" {
 		t.Errorf("got step %s", got)
 	}
 

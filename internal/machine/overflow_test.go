@@ -39,7 +39,8 @@ func setOf(bits uint8) (s model.Set[uint8, uint8]) {
 // assign the same values, which is no error.
 func TestWrap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	ends := []uint64{0, 1, 0x7e, 0x7f, 0x80, 0x81, 0xfe, 0xff, 0x7fff, 0x8000, 0xffff, 0x7fffffff, 0x80000000, 0xffffffff, 1<<63 - 1, 1 << 63, ^uint64(0)}
+	ends := []uint64{0, 1, 0x7e, 0x7f, 0x80, 0x81, 0xfe, 0xff, 0x7fff, 0x8000,
+		0xffff, 0x7fffffff, 0x80000000, 0xffffffff, 1<<63 - 1, 1 << 63, ^uint64(0)}
 	end := func() uint64 { return ends[r.IntN(len(ends))] }
 	random := func() (s numbers) {
 		s.A, s.B, s.C, s.D, s.E, s.G, s.H = uint8(end()), int8(end()), uint16(end()), int16(end()), uint32(end()), end(), int64(end())
@@ -54,7 +55,8 @@ func TestWrap(t *testing.T) {
 		return &model.Spec[numbers]{Init: []numbers{{}}, Actions: []model.Action[numbers]{
 			model.Act1("Go", model.Values("how", "add", "assign"), func(*numbers, string) bool { return true }, func(s *numbers, how string) {
 				was := *s
-				if *s = to; how == "assign" {
+				*s = to
+				if how == "assign" {
 					return
 				}
 				s.A, s.B, s.C, s.D = was.A+(to.A-from.A), was.B+(to.B-from.B), was.C+(to.C-from.C), was.D+(to.D-from.D)

@@ -129,7 +129,8 @@ func TestMonitorsAgreeWithFormulas(t *testing.T) {
 			}
 			if at := m.Refuted(b.States); at >= 0 {
 				refuted++
-				other := Lasso{States: append(append([]Values(nil), b.States[:at]...), Values(r.IntN(1<<len(m.Predicates))), Values(r.IntN(1<<len(m.Predicates)))), Loop: at}
+				other := Lasso{States: append(append([]Values(nil), b.States[:at]...),
+					Values(r.IntN(1<<len(m.Predicates))), Values(r.IntN(1<<len(m.Predicates)))), Loop: at}
 				if m.Satisfied(other)[0] {
 					t.Fatalf("seed %d: %v satisfies the formula, although its first %d states refute it", seed, other, at)
 				}
@@ -148,7 +149,8 @@ func TestMonitorsAgreeWithFormulas(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d behaviours violate their formula, %d of them whatever follows, %d do not; monitors have up to %d states, %d were too large", violated, refuted, satisfied, most, rejected)
+	t.Logf("%d behaviours violate their formula, %d of them whatever follows, %d do not; monitors have up to %d states, %d were too large",
+		violated, refuted, satisfied, most, rejected)
 	if violated < formulas || satisfied < formulas || refuted < formulas || most < 5 || rejected > formulas/100 {
 		t.Error("the formulas are too similar")
 	}
@@ -181,7 +183,8 @@ func TestSmallMonitors(t *testing.T) {
 			t.Fatal(err)
 		}
 		if m.States() != c.states || m.Promises != c.promises || m.Initially != c.initially {
-			t.Errorf("%s: got %d states, %d promises, initially %v; want %d, %d, %v", c.name, m.States(), m.Promises, m.Initially, c.states, c.promises, c.initially)
+			t.Errorf("%s: got %d states, %d promises, initially %v; want %d, %d, %v",
+				c.name, m.States(), m.Promises, m.Initially, c.states, c.promises, c.initially)
 		}
 		premise := ""
 		for v := range Values(1 << len(m.Predicates)) {

@@ -31,7 +31,8 @@ var filling = model.Define("filling", "", func(c *model.Config) *model.Spec[jar]
 		Init: []jar{{}},
 		Actions: []model.Action[jar]{
 			model.Act("Fill", func(s *jar) bool { return s.Cups < size }, func(s *jar) {
-				switch s.Cups++; {
+				s.Cups++
+				switch {
 				case late && s.Cups == 50_000:
 					s.Cups++
 				case fault == "panics":
@@ -44,7 +45,8 @@ var filling = model.Define("filling", "", func(c *model.Config) *model.Spec[jar]
 			}).Fair(strength),
 			model.Act("Spill", func(s *jar) bool { return s.Cups == size && s.Spilt < spills && size < 9 && !steady }, func(s *jar) {
 				s.Spilt++
-				if s.Cups--; !careful {
+				s.Cups--
+				if !careful {
 					s.Cups -= min(s.Cups, waste)
 				}
 			}),
@@ -88,7 +90,8 @@ func TestEffectOf(t *testing.T) {
 }
 
 func TestCheckSettings(t *testing.T) {
-	scenarios := []story.Scenario{{Name: "small"}, {Name: "large", Set: story.Settings{"size": 9}}, {Name: "careless", Set: story.Settings{"careful": false}}}
+	scenarios := []story.Scenario{{Name: "small"}, {Name: "large", Set: story.Settings{"size": 9}},
+		{Name: "careless", Set: story.Settings{"careful": false}}}
 	e := *filling
 	e.With(story.About{Scenarios: scenarios})
 	for _, c := range []struct {
@@ -98,7 +101,8 @@ func TestCheckSettings(t *testing.T) {
 	}{
 		{[]string{""}, story.Settings{"size": 4, "spills": 3}, "<nil>"},
 		{[]string{""}, story.Settings{"waste": 2}, "filling: waste=2: has no effect"},
-		{[]string{"small"}, story.Settings{"waste": 2, "unused": true, "size": 4}, "filling: unused=true: has no effect in scenario small\nfilling: waste=2: has no effect in scenario small"},
+		{[]string{"small"}, story.Settings{"waste": 2, "unused": true, "size": 4},
+			"filling: unused=true: has no effect in scenario small\nfilling: waste=2: has no effect in scenario small"},
 		{[]string{"small", "large"}, story.Settings{"waste": 2}, "filling: waste=2: has no effect in the scenarios small, large"},
 		{[]string{"small", "careless"}, story.Settings{"waste": 2}, "<nil>"},
 	} {

@@ -87,7 +87,7 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Finding {
 	return r.Findings
 }
 
-// Variables outside the state, and a guard, for mistakes.
+// Variables outside the state, and a guard, for specErrors.
 var (
 	calls   = 0
 	cities  = map[string]int{"Ulm": 1, "Bonn": 2, "Kiel": 3}
@@ -95,8 +95,8 @@ var (
 	up      = func(s *S) bool { return s.N < 2 }
 )
 
-// mistakes lists the errors that vet must find.
-var mistakes = []struct {
+// specErrors lists the errors that vet must find.
+var specErrors = []struct {
 	name string
 	want string // part of the finding
 	make func(s spec, bad bool, l *line)
@@ -151,7 +151,8 @@ var mistakes = []struct {
 		calls = 0
 		_ = l.here() && s.act(model.Act("Rise", up, func(s *S) {
 			s.N = 2
-			if calls++; bad && calls > 200 {
+			calls++
+			if bad && calls > 200 {
 				s.N = 3
 			}
 		}))
@@ -160,7 +161,9 @@ var mistakes = []struct {
 		_ = l.here() && s.ask(model.Always("Maybe", func(*S) bool { return !bad || rand.IntN(2) == 0 }))
 	}},
 	{"renaming that does not commute", "action Enter: members of a symmetric set are not interchangeable", func(s spec, bad bool, l *line) {
-		_ = l.here() && s.act(model.Act1("Enter", clients, func(s *S, c Client) bool { return s.N == 0 && (!bad || c > 0) }, func(s *S, c Client) { s.In.Add(c); s.N = 3 }))
+		_ = l.here() && s.act(model.Act1("Enter", clients, func(s *S, c Client) bool {
+			return s.N == 0 && (!bad || c > 0)
+		}, func(s *S, c Client) { s.In.Add(c); s.N = 3 }))
 	}},
 	{"property that names a member", "property First: depends on a certain member of a symmetric set", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Always("First", func(s *S) bool { return !bad || s.In.Len() != 1 || s.In.Has(0) }))
@@ -175,11 +178,12 @@ var mistakes = []struct {
 			}
 		}))
 	}},
-	{"setting that changes nothing", "setting colour has no effect: the values red, green, blue give the same states and verdicts", func(s spec, bad bool, l *line) {
-		if colour := l.here() && model.Choice(s.c, "colour", "red", "", "red", "green", "blue") == "blue"; colour && !bad {
-			s.Init[0].N = 1
-		}
-	}},
+	{"setting that changes nothing", "setting colour has no effect: the values red, green, blue give the same states and verdicts",
+		func(s spec, bad bool, l *line) {
+			if colour := l.here() && model.Choice(s.c, "colour", "red", "", "red", "green", "blue") == "blue"; colour && !bad {
+				s.Init[0].N = 1
+			}
+		}},
 	{"setting that changes something only with another one", "setting colour has no effect: the values red, blue", func(s spec, bad bool, l *line) {
 		paint := s.c.Bool("paint", false, "")
 		blue := l.here() && model.Choice(s.c, "colour", "red", "", "red", "blue") == "blue"
@@ -190,17 +194,20 @@ var mistakes = []struct {
 			s.Init[0].N = 1
 		}
 	}},
-	{"number that changes nothing", "setting most has no effect: the values 5, 0, 1, 4, 6, 9 give the same states and verdicts", func(s spec, bad bool, l *line) {
-		if l.here() && s.c.Int("most", 5, 0, 9, "") == 9 && !bad {
-			s.Init[0].N = 1
-		}
-	}},
-	{"parameter that changes nothing", "action Enter: parameter how has no effect", func(s spec, bad bool, l *line) {
-		_ = l.here() && s.act(model.Act1("Enter", model.Values("how", "fast", "slow"), func(s *S, _ string) bool { return s.N == 0 }, func(s *S, how string) {
-			if s.N = 2; how == "slow" && !bad {
-				s.N = 3
+	{"number that changes nothing", "setting most has no effect: the values 5, 0, 1, 4, 6, 9 give the same states and verdicts",
+		func(s spec, bad bool, l *line) {
+			if l.here() && s.c.Int("most", 5, 0, 9, "") == 9 && !bad {
+				s.Init[0].N = 1
 			}
-		}))
+		}},
+	{"parameter that changes nothing", "action Enter: parameter how has no effect", func(s spec, bad bool, l *line) {
+		_ = l.here() && s.act(model.Act1("Enter", model.Values("how", "fast", "slow"),
+			func(s *S, _ string) bool { return s.N == 0 }, func(s *S, how string) {
+				s.N = 2
+				if how == "slow" && !bad {
+					s.N = 3
+				}
+			}))
 	}},
 	{"fix without a claim", "fix other is not part of any claim", func(s spec, bad bool, l *line) {
 		read := s.c.Alternative
@@ -222,7 +229,8 @@ var mistakes = []struct {
 	}},
 	{"String that panics", "field N: its String method panics", func(s spec, bad bool, _ *line) {
 		s.act(model.Act("Rise", up, func(s *S) {
-			if s.N = 3; bad {
+			s.N = 3
+			if bad {
 				s.N = 9
 			}
 		}))
@@ -232,11 +240,13 @@ var mistakes = []struct {
 		if bad {
 			values[1] = 9
 		}
-		_ = l.here() && s.act(model.Act1("Enter", model.Values("number", values...), func(s *S, n Number) bool { return s.N == 0 }, func(s *S, n Number) { s.N = n % 4 }))
+		_ = l.here() && s.act(model.Act1("Enter", model.Values("number", values...),
+			func(s *S, n Number) bool { return s.N == 0 }, func(s *S, n Number) { s.N = n % 4 }))
 	}},
 	{"Draw that panics", "Rise: Draw: panic: no pen at vet_test.go", func(s spec, bad bool, l *line) {
 		s.Story.Draw = func(d *story.Drawing, _, _ *S) {
-			if d.On("server"); bad && d.Action == "Rise" {
+			d.On("server")
+			if bad && d.Action == "Rise" {
 				panic("no pen")
 			}
 		}
@@ -269,11 +279,11 @@ var mistakes = []struct {
 	}},
 }
 
-// TestMistakes checks that each error is reported with its line, and nothing else, and
+// TestSpecErrors checks that each error is reported with its line, and nothing else, and
 // that there is no finding without the error. The line is the one that calls l.here.
-func TestMistakes(t *testing.T) {
+func TestSpecErrors(t *testing.T) {
 	calls, started = 0, time.Now()
-	for _, c := range mistakes {
+	for _, c := range specErrors {
 		t.Run(c.name, func(t *testing.T) {
 			var l line
 			if found := vetted(t, func(s spec) { c.make(s, false, &l) }); len(found) > 0 {
