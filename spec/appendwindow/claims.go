@@ -14,19 +14,19 @@ const (
 	report = "RATIS-2145"
 	ours   = "ours"
 
-	flushOnly = "flush-before-non-write"
+	flushFix = "flush-before-non-write"
 )
 
 var (
-	bothFixes = names{"on", flushOnly}
+	bothFixes = names{"on", flushFix}
 
-	// Configurations in which requests are sent again: two requests in transit
-	// of up to two entries each, or one at a time of one entry. With the fix,
-	// ever more of them may be unanswered.
-	dup2  = set{"window": 2, "entries": 2, "batch": 2, "early-timeouts": 1, "resets": 1}
-	dup1  = set{"window": 1, "entries": 3, "wires": 1, "early-timeouts": 1, "resets": 1}
-	safe2 = dup2.With(set{"old-stream": 2})
-	safe1 = dup1.With(set{"old-stream": 1})
+	// In these configurations the leader sends requests again: two in transit of up to two entries each, or one
+	// at a time of one entry. With the fix, ever more of them may be unanswered.
+	resendTwo = set{"window": 2, "entries": 2, "batch": 2, "early-timeouts": 1, "resets": 1}
+	resendOne = set{"window": 1, "entries": 3, "wires": 1, "early-timeouts": 1, "resets": 1}
+	// The same, and requests of the broken stream still arrive.
+	oldStreamTwo = resendTwo.With(set{"old-stream": 2})
+	oldStreamOne = resendOne.With(set{"old-stream": 1})
 	// The same, and the leader's purge makes the follower install a snapshot, which purges
 	// the follower's log.
 	purged = set{"window": 1, "entries": 2, "wires": 1, "resets": 1, "old-stream": 1, "leader-purges": 1}
@@ -34,7 +34,7 @@ var (
 	dropped = set{"window": 1, "follower-purges": false, "leader-purges": 1, "entries": 4}
 )
 
-// claims lists the statements of the report and additional findings.
+// claims lists the statements of the report and our own that support docs/bugs.md. The IDs are stable, so they have gaps.
 var claims = []story.Claim{
 	{ID: "1", Source: report,
 		Text: "A follower can stop receiving entries forever, although the leader has more of them.",
@@ -45,11 +45,6 @@ var claims = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Violated: names{"NoPermanentHang"}},
 			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"follower-purges": false}, Holds: names{"NoPermanentHang"}}}},
-	{ID: "2", Source: ours,
-		Text: "A larger window does not help. The bug only needs a purge after the last write of a full window of requests.",
-		Cases: []story.Case{
-			{Scenarios: names{"stall-3"}, Set: set{"entries": 4}, Violated: names{"NoPermanentHang"}},
-			{Scenarios: names{"stall-3"}, Violated: names{"NoPermanentHang"}}}},
 	{ID: "3", Source: report,
 		Text: "Heartbeats succeed all the time.",
 		Cases: []story.Case{
@@ -73,53 +68,12 @@ var claims = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2", "stall-3"}, Holds: names{"CommitStandsStill", "CommitBelowLogEnd"}},
 			{Scenarios: names{"lost-1", "lost-2"}, Holds: names{"CommitStandsStill"}, Violated: names{"CommitBelowLogEnd"}}}},
-	{ID: "6", Source: ours,
-		Text: "Only three things end a hang: a reset of the stream, a restart of the follower, " +
-			"and a purge of the leader's log beyond nextIndex.",
-		Cases: []story.Case{
-			{Scenarios: names{"stall-1", "stall-2", "stall-3"}, Holds: names{"StuckStable"}},
-			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"resets": 1}, Holds: names{"StuckStable"}},
-			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"restarts": 1}, Holds: names{"StuckStable"}},
-			{Scenarios: names{"stall-3"}, Set: set{"entries": 4, "owed": 4, "resets": 1}, Holds: names{"StuckStable"}, Long: true},
-			{Scenarios: names{"stall-3"}, Set: set{"entries": 4, "owed": 4, "restarts": 1}, Holds: names{"StuckStable"}, Long: true},
-			{Scenarios: names{"purge-escape"}, Holds: names{"StuckStable"}}}},
-	{ID: "7", Source: ours,
-		Text: "Timeouts alone are harmless. If late replies arrive, the follower gets all entries and the leader learns of it.",
-		Cases: []story.Case{
-			{Scenarios: names{"clean-1", "clean-2", "clean-3"},
-				Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns"}}}},
-	{ID: "7b", Source: ours,
-		Text: "A reply that arrives after its request timed out is found in pendingRequests and opens the window again.",
-		Cases: []story.Case{
-			{Scenarios: names{"clean-1"}, Reachable: names{"LateReplyAfterTimeout"}}}},
-	{ID: "8", Source: ours,
-		Text: "The window must be full. If there are fewer entries than the window allows requests, the follower gets all of them.",
-		Cases: []story.Case{
-			{Scenarios: names{"stall-3"}, Set: set{"entries": 2}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
-	{ID: "9", Source: ours,
-		Text: "Even if there are too few entries to fill the window, a purge leaves the last ones unflushed, " +
-			"and their replies are not sent.",
-		Cases: []story.Case{
-			{Scenarios: names{"stall-3"}, Set: set{"entries": 2}, Violated: names{"LeaderLearns"}}}},
 	{ID: "10", Source: ours,
 		Text: "Every reply that is lost permanently occupies a place in the window. When all places are occupied, " +
 			"the appender hangs, whether or not the follower has its own fix.",
 		Cases: []story.Case{
 			{Scenarios: names{"lost-1", "lost-2"}, Violated: names{"NoPermanentHang"}},
-			{Scenarios: names{"lost-1", "lost-2"}, Fix: names{flushOnly}, Violated: names{"NoPermanentHang"}}}},
-	{ID: "11", Source: ours,
-		Text: "As long as fewer replies are lost than the window allows requests, the window is only smaller.",
-		Cases: []story.Case{
-			{Scenarios: names{"lost-2"}, Set: set{"lost-replies": 1}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
-	{ID: "12", Source: ours,
-		Text: "The appender also hangs if the follower's log worker is stuck. The window then at least limits the " +
-			"number of unanswered requests.",
-		Cases: []story.Case{
-			{Scenarios: names{"stuck-worker"}, Violated: names{"NoPermanentHang"}, Holds: names{"OutstandingBounded"}}}},
-	{ID: "13", Source: ours,
-		Text: "The follower's own fix does not help if replies are lost or its log worker is stuck.",
-		Cases: []story.Case{
-			{Scenarios: names{"lost-1", "lost-2", "stuck-worker"}, Fix: names{flushOnly}, Violated: names{"NoPermanentHang"}}}},
+			{Scenarios: names{"lost-1", "lost-2"}, Fix: names{flushFix}, Violated: names{"NoPermanentHang"}}}},
 	{ID: "14", Source: report,
 		Text: "It is sufficient to remove a request from pendingRequests when it times out. " +
 			"Then the follower gets all entries, whether a purge skips a flush, replies are lost, or the log worker is stuck.",
@@ -148,99 +102,43 @@ var claims = []story.Claim{
 		Text: "Perhaps the follower's purge of its log has a hidden defect. It has: RATIS-2116.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-1", "stall-2"}, Violated: names{"NoPermanentHang"}},
-			{Scenarios: names{"stall-1", "stall-2"}, Fix: names{flushOnly}, Holds: names{"NoPermanentHang"}}}},
+			{Scenarios: names{"stall-1", "stall-2"}, Fix: names{flushFix}, Holds: names{"NoPermanentHang"}}}},
 	{ID: "17b", Source: ours,
 		Text: "The defect of the follower's purge is RATIS-2116: a write is not flushed if a purge follows it. " +
 			"The fix of RATIS-2116 alone ends the reported deadlock.",
 		Cases: []story.Case{
-			{Scenarios: names{"stall-1", "stall-2"}, Fix: names{flushOnly},
+			{Scenarios: names{"stall-1", "stall-2"}, Fix: names{flushFix},
 				Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns", "HeartbeatsFlow"}}}},
-	{ID: "18", Source: ours,
-		Text: "The leader's fix has a price: the window no longer limits the number of unanswered requests.",
-		Cases: []story.Case{
-			{Scenarios: names{"clean-1", "stuck-worker"}, Fix: names{"on"}, Violated: names{"OutstandingBounded"}}}},
 	{ID: "19", Source: report,
 		Text: "Without a reset or restart, the hang ends if and only if the leader purges its log beyond nextIndex. " +
 			"Then the follower gets all entries.",
 		Cases: []story.Case{
-			{Scenarios: names{"purge-escape"}, Holds: names{"ExitOnlyByPurge", "PurgeFrees", "PurgeRestores"}}}},
-	{ID: "20", Source: ours,
-		Text: "The leader can purge its log beyond nextIndex during a hang. A purge up to nextIndex or less does not end the hang.",
-		Cases: []story.Case{
-			{Scenarios: names{"purge-escape"}, Reachable: names{"HungAndPurged", "PurgedToBoundaryStillStuck"}},
-			{Scenarios: names{"purge-escape"}, Set: set{"entries": 4}, Reachable: names{"PurgedBelowStillStuck"}}}},
-	{ID: "21", Source: ours,
-		Text: "If the leader purges only entries that all followers have committed, which is the default of Ratis, " +
-			"its purges do not end a hang.",
-		Cases: []story.Case{
-			{Scenarios: names{"purge-escape"}, Set: set{"purge-upto-snapshot": false},
-				Unreachable: names{"HungAndPurged"}, Violated: names{"NoPermanentHang"}}}},
-	{ID: "22", Source: ours,
-		Text: "If the leader cannot commit without this follower, its purges do not end a hang either. The fix works there too.",
-		Cases: []story.Case{
-			{Scenarios: names{"purge-escape"}, Set: set{"majority-without-follower": false},
-				Unreachable: names{"HungAndPurged"}, Violated: names{"NoPermanentHang"}},
-			{Scenarios: names{"purge-escape"}, Set: set{"majority-without-follower": false}, Fix: names{"on"},
-				Unreachable: names{"HungAndPurged"}, Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
-	{ID: "23", Source: ours,
-		Text: "A snapshot that is installed within the call also ends the reported deadlock, " +
-			"because the installation flushes the log.",
-		Cases: []story.Case{
-			{Scenarios: names{"purge-escape"}, Set: set{"install": "sync"},
-				Holds: names{"PurgeFrees", "PurgeRestores"}, Unreachable: names{"StillStuckAfterInstall"}}}},
+			{Scenarios: names{"purge-escape"}, Holds: names{"ExitOnlyByPurge", "PurgeFrees", "PurgeRestores"},
+				Reachable: names{"HungAndPurged"}}}},
 	{ID: "24", Source: ours,
-		Text: "Places in the window that are lost to lost replies can survive an installation, " +
-			"because only a rejected heartbeat or request clears pendingRequests. They always survive if the snapshot " +
-			"is installed within the call. If it is installed in the background, they survive if no heartbeat is sent meanwhile.",
+		Text: "Requests whose replies are lost can stay in pendingRequests after an installation, because only a " +
+			"rejected heartbeat or request clears it. They stay if no heartbeat is sent during the installation.",
 		Cases: []story.Case{
-			{Scenarios: names{"lost-1"}, Set: set{"entries": 4, "leader-purges": 1, "install": "sync"},
-				Reachable: names{"StillStuckAfterInstall"}},
 			{Scenarios: names{"lost-1"}, Set: set{"entries": 4, "leader-purges": 1}, Reachable: names{"StillStuckAfterInstall"}}}},
 	{ID: "25", Source: ours,
-		Text: "A reset of the stream, with or without an error, and a restart of the follower end a hang. " +
-			"Then the follower gets all entries.",
+		Text: "A reset of the stream, with or without an error, ends a hang. Then the follower gets all entries.",
 		Cases: []story.Case{
-			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"resets": 1}, Holds: names{"ResetCures", "StuckStable"}},
-			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"restarts": 1}, Holds: names{"ResetCures", "StuckStable"}}}},
+			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"resets": 1}, Holds: names{"ResetCures"}}}},
 	{ID: "26", Source: report,
 		Text: "After a timeout it is safe to send more requests, because the follower checks each of them. " +
 			"It appends no entry after a gap and none that it has purged.",
 		Cases: []story.Case{
-			{Set: safe2, Holds: names{"NoBadAppend", "CommitWithinLog"}},
-			{Set: safe1, Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: oldStreamTwo, Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: oldStreamOne, Holds: names{"NoBadAppend", "CommitWithinLog"}},
 			{Set: purged, Holds: names{"NoBadAppend", "CommitWithinLog"}},
-			{Set: safe2, Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}},
-			{Set: safe1.With(set{"owed": 5}), Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: oldStreamTwo, Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: oldStreamOne.With(set{"owed": 5}), Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}},
 			{Set: purged, Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}}}},
-	{ID: "27", Source: ours,
-		Text: "The follower has to check the previous entry and the first entry of a request, " +
-			"with and without the fix. Without the check of the previous entry, a reset leads to gaps. " +
-			"Without the check of the first entry, purged entries return after an installation.",
-		Cases: []story.Case{
-			{Set: safe2.With(set{"no-prev-check": true}), Violated: names{"NoBadAppend"}},
-			{Set: safe1.With(set{"no-prev-check": true}), Violated: names{"NoBadAppend"}},
-			{Set: safe2.With(set{"no-prev-check": true}), Fix: names{"on"}, Violated: names{"NoBadAppend"}},
-			{Set: safe1.With(set{"no-prev-check": true}), Fix: names{"on"}, Violated: names{"NoBadAppend"}},
-			{Set: purged.With(set{"no-exists-check": true}), Violated: names{"NoBadAppend"}},
-			{Set: purged.With(set{"no-exists-check": true}), Fix: names{"on"}, Violated: names{"NoBadAppend"}}}},
-	{ID: "27b", Source: ours,
-		Text: "On a single stream that does not break, the order of the requests prevents gaps even without the check " +
-			"of the previous entry.",
-		Cases: []story.Case{
-			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1, "no-prev-check": true}, Fix: names{"on"},
-				Holds: names{"NoBadAppend"}}}},
-	{ID: "28", Source: ours,
-		Text: "The fix has a new effect: a heartbeat can overtake a request that timed out early. " +
-			"It then names an entry that the follower lacks and is rejected, and the leader sends the request twice.",
-		Cases: []story.Case{
-			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1}, Unreachable: names{"DuplicateSent"}},
-			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"early-timeouts": 1}, Fix: names{"on"},
-				Reachable: names{"DuplicateSent"}}}},
 	{ID: "29", Source: ours,
 		Text: "Related: if an installation drops queued writes, their requests are never answered, " +
 			"and the appender hangs again, with or without the follower's fix.",
 		Cases: []story.Case{
-			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4}, Fix: names{flushOnly},
+			{Set: set{"leader-purges": 1, "orphan-on-install": true, "entries": 4}, Fix: names{flushFix},
 				Violated: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
 	{ID: "29b", Source: ours,
 		Text: "Related: if an installation drops queued writes, with both fixes the follower gets all entries, " +
@@ -267,20 +165,20 @@ var claims = []story.Claim{
 			"even if its entries are not flushed yet. If the reply waits for the flush, as since Ratis 3.1.3, " +
 			"all acknowledged entries are on disk.",
 		Cases: []story.Case{
-			{Set: dup2, Violated: names{"AckedIsDurable"}},
-			{Set: dup1, Violated: names{"AckedIsDurable"}},
-			{Set: dup2, Fix: names{"on"}, Violated: names{"AckedIsDurable"}},
-			{Set: dup1, Fix: names{"on"}, Violated: names{"AckedIsDurable"}},
-			{Set: dup2.With(set{"append-chain": true}), Holds: names{"AckedIsDurable"}},
-			{Set: dup1.With(set{"append-chain": true}), Holds: names{"AckedIsDurable"}},
-			{Set: dup2.With(set{"append-chain": true}), Fix: names{"on"}, Holds: names{"AckedIsDurable"}},
-			{Set: dup1.With(set{"append-chain": true, "owed": 5}), Fix: names{"on"}, Holds: names{"AckedIsDurable"}}}},
+			{Set: resendTwo, Violated: names{"AckedIsDurable"}},
+			{Set: resendOne, Violated: names{"AckedIsDurable"}},
+			{Set: resendTwo, Fix: names{"on"}, Violated: names{"AckedIsDurable"}},
+			{Set: resendOne, Fix: names{"on"}, Violated: names{"AckedIsDurable"}},
+			{Set: resendTwo.With(set{"append-chain": true}), Holds: names{"AckedIsDurable"}},
+			{Set: resendOne.With(set{"append-chain": true}), Holds: names{"AckedIsDurable"}},
+			{Set: resendTwo.With(set{"append-chain": true}), Fix: names{"on"}, Holds: names{"AckedIsDurable"}},
+			{Set: resendOne.With(set{"append-chain": true, "owed": 5}), Fix: names{"on"}, Holds: names{"AckedIsDurable"}}}},
 	{ID: "30a", Source: ours,
 		Text: "Without the append chain, it is sufficient that the reply to a repeated request waits for the flush of its entries.",
 		Cases: []story.Case{
-			{Set: safe2, Violated: names{"AckedIsDurable"}},
-			{Set: safe2, Fix: names{"ack-after-flush"}, Holds: names{"AckedIsDurable"}},
-			{Set: safe2, Fix: names{"complete", "ack-after-flush"}, Holds: names{"AckedIsDurable"}}}},
+			{Set: oldStreamTwo, Violated: names{"AckedIsDurable"}},
+			{Set: oldStreamTwo, Fix: names{"ack-after-flush"}, Holds: names{"AckedIsDurable"}},
+			{Set: oldStreamTwo, Fix: names{"complete", "ack-after-flush"}, Holds: names{"AckedIsDurable"}}}},
 	{ID: "31", Source: ours,
 		Text: "Related: a stream that breaks with an error does not change nextIndex. If there are no more entries to " +
 			"send, the leader never learns whether the last ones arrived.",
@@ -295,18 +193,6 @@ var claims = []story.Claim{
 			{Scenarios: names{"ozone-2.2.0"}, Set: set{"entries": 2, "resets": 1, "old-stream": 1}, Fix: names{"match-on-heartbeat"},
 				Holds: names{"LeaderLearns", "AckedIsDurable"}},
 			{Scenarios: names{"lost-1"}, Fix: names{"on", "match-on-heartbeat"}, Holds: names{"LeaderLearns", "AckedIsDurable"}}}},
-	{ID: "32", Source: ours,
-		Text: "With the leader's fix, a follower that waits for a flush still does not start an election after its " +
-			"leader has died. With the follower's fix it does.",
-		Cases: []story.Case{
-			{Scenarios: names{"leader-dies"}, Set: set{"entries": 2}, Fix: names{"on"}, Violated: names{"OrphanElects"}},
-			{Scenarios: names{"leader-dies"}, Fix: names{flushOnly}, Holds: names{"OrphanElects"}},
-			{Scenarios: names{"leader-dies"}, Set: set{"entries": 2}, Fix: bothFixes, Holds: names{"OrphanElects"}}}},
-	{ID: "33", Source: ours,
-		Text: "A new stream carries only one request until its first reply. The reply to a heartbeat is sufficient, " +
-			"so this is not a problem.",
-		Cases: []story.Case{
-			{Scenarios: names{"clean-1", "clean-2"}, Set: set{"resets": 1, "reset-kinds": "error"}, Holds: names{"FirstReplyComes"}}}},
 	{ID: "34", Source: ours,
 		Text: "Since Ratis 3.1.3 (RATIS-2235) an append waits for the flush of the one before. There, " +
 			"the leader's fix alone would not end the deadlock: the leader sends more entries, " +
@@ -315,6 +201,6 @@ var claims = []story.Claim{
 			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Violated: names{"NoPermanentHang", "FollowerCatchesUp"}},
 			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Fix: names{"on"},
 				Holds: names{"NoPermanentHang"}, Violated: names{"FollowerCatchesUp"}},
-			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Fix: names{flushOnly},
+			{Scenarios: names{"stall-2"}, Set: set{"append-chain": true}, Fix: names{flushFix},
 				Holds: names{"NoPermanentHang", "FollowerCatchesUp", "LeaderLearns"}}}},
 }

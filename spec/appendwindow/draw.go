@@ -15,13 +15,13 @@ const (
 
 var lanes = []string{leaderLane, appenderLane, followerLane, workerLane}
 
-// draw identifies a request by its entries, a reply by its text, and a task of the log worker
-// by its index. A call to the step's own lane is a remark.
+// draw describes the step from s to t. It identifies a request by its entries, a reply by its text, and a task
+// of the log worker by its index. A call to the step's own lane is a remark.
 func (r *rules) draw(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "ClientAppend", "LeaderPurge", "LeaderDies":
 		drawLeader(d.On(leaderLane), s, t)
-	case "RecvLog", "RecvOldLog", "RecvHeartbeat", "SendReply", "FollowerPurge", "FollowerRestart", "ElectionTimeout":
+	case "RecvLog", "RecvOldLog", "RecvHeartbeat", "SendReply", "FollowerPurge", "ElectionTimeout":
 		r.drawFollower(d.On(followerLane), s, t)
 	case "RecvNotify", "InstallDone":
 		drawInstall(d.On(followerLane), s, t)
@@ -78,8 +78,8 @@ func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 		d.Receive(p.text())
 		switch {
 		case p.Verdict == Inconsistency:
-			drawRefusal(d, t, p.At)
-		case p.Track == Fired:
+			drawRejection(d, t, p.At)
+		case p.Track == TimedOut:
 			d.Describe("gets a late SUCCESS for %d, which leaves pendingRequests", p.At)
 		case t.MatchIndex == s.MatchIndex:
 			d.Describe("gets another SUCCESS for %d", p.At)
@@ -89,8 +89,8 @@ func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 	case "RecvHeartbeatReply":
 		d.Receive("heartbeat reply")
 		switch {
-		case s.Heartbeat.Phase == Refused:
-			drawRefusal(d, t, s.Heartbeat.At)
+		case s.Heartbeat.Phase == Rejected:
+			drawRejection(d, t, s.Heartbeat.At)
 		case t.MatchIndex > s.MatchIndex:
 			d.Describe("gets SUCCESS for the heartbeat; matchIndex is %d", t.MatchIndex)
 		default:
@@ -104,7 +104,7 @@ func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 			d.Describe("gets the follower's snapshot index; nextIndex is %d", t.NextIndex)
 		}
 	case "StreamReset":
-		if r.kinds[d.Arg(0)] == Error {
+		if r.resetKinds[d.Arg(0)] == Error {
 			d.Describe("stream fails: clears pendingRequests, keeps nextIndex %d", t.NextIndex)
 		} else {
 			d.Describe("stream completes: clears pendingRequests; nextIndex is %d", t.NextIndex)
@@ -118,9 +118,9 @@ func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 	}
 }
 
-// drawRefusal draws the arrival of an INCONSISTENCY reply. The leader may continue at another entry
+// drawRejection draws the arrival of an INCONSISTENCY reply. The leader may continue at another entry
 // than the follower asks for.
-func drawRefusal(d *story.Drawing, t *State, wanted Index) {
+func drawRejection(d *story.Drawing, t *State, wanted Index) {
 	if t.NextIndex == wanted {
 		d.Describe("INCONSISTENCY: clears pendingRequests; nextIndex is %d", wanted)
 	} else {
@@ -128,16 +128,17 @@ func drawRefusal(d *story.Drawing, t *State, wanted Index) {
 	}
 }
 
+// drawTimeout draws the timeout of the request at the place that is the argument of the step.
 func (r *rules) drawTimeout(d *story.Drawing, s *State) {
 	which := "the request"
 	switch p := r.places[d.Arg(0)]; p.queue {
-	case reqQ:
+	case inRequests:
 		q := s.Requests.At(int(p.i))
 		which = "request " + span(q.First, q.Last)
-	case owed:
-		which = r.answered(s.UnsentReplies.At(int(p.i)).Reply)
-	case repQ:
-		which = r.answered(s.Replies.At(int(p.i)))
+	case inUnsentReplies:
+		which = r.requestName(s.UnsentReplies.At(int(p.i)).Reply)
+	case inReplies:
+		which = r.requestName(s.Replies.At(int(p.i)))
 	}
 	if r.removeOnTimeout {
 		d.Call(appenderLane, which+" is removed").
@@ -148,8 +149,8 @@ func (r *rules) drawTimeout(d *story.Drawing, s *State) {
 	}
 }
 
-// answered names the request that p answers by its entries. A reply has only the last or the first one.
-func (r *rules) answered(p Reply) string {
+// requestName names the request that p answers by its entries. A reply has only the last or the first one.
+func (r *rules) requestName(p Reply) string {
 	switch {
 	case p.Verdict == Inconsistency && r.batch > 1:
 		return fmt.Sprintf("request from %d", p.First)
@@ -204,7 +205,7 @@ func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 	case "RecvHeartbeat":
 		d.Receive("heartbeat").Send("heartbeat reply", appenderLane, t.Heartbeat.String())
 		switch {
-		case t.Heartbeat.Phase == Refused:
+		case t.Heartbeat.Phase == Rejected:
 			d.Describe("rejects the heartbeat: INCONSISTENCY, nextIndex %d", t.Heartbeat.At)
 		case t.FollowerCommit > s.FollowerCommit:
 			d.Describe("accepts the heartbeat; its commitIndex is %d", t.FollowerCommit)
@@ -222,8 +223,6 @@ func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 	case "FollowerPurge":
 		d.Send(purgeTask, workerLane, "PurgeLog").
 			Describe("takes a snapshot and queues a PurgeLog")
-	case "FollowerRestart":
-		d.Describe("restarts; its log ends at %d, its commitIndex is %d", t.LastAccepted, t.FollowerCommit)
 	case "ElectionTimeout":
 		d.Describe("hears from no leader and starts an election")
 	}
@@ -232,6 +231,7 @@ func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 	}
 }
 
+// drawInstall draws the follower's steps of a snapshot installation.
 func drawInstall(d *story.Drawing, s, t *State) {
 	if d.Action == "InstallDone" {
 		d.Describe("installs the snapshot; the reload waits for a notification")
@@ -239,7 +239,7 @@ func drawInstall(d *story.Drawing, s, t *State) {
 	}
 	d.Receive("install").Send("install reply", appenderLane, t.Notification.String())
 	switch {
-	case t.Notification.Phase == Already:
+	case t.Notification.Phase == AlreadyInstalled:
 		d.Describe("replies ALREADY_INSTALLED at index %d", t.Notification.At)
 	case t.Notification.Phase == SnapshotInstalled:
 		d.Describe("reloads the state machine at index %d", t.Notification.At)
@@ -263,6 +263,7 @@ func (s *State) dropped() (n int) {
 	return n
 }
 
+// drawWorker draws a task of the log worker, and whether it flushes.
 func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 	switch {
 	case d.Action == "WorkerSticks":
@@ -292,6 +293,7 @@ func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 	}
 }
 
+// purgeTask and writeTask identify the log worker's tasks as messages.
 const purgeTask = "purge"
 
 func writeTask(i Index) string { return fmt.Sprintf("write %d", i) }
@@ -300,7 +302,7 @@ func (t Track) String() string { return [...]string{"untracked", "armed", "timed
 
 // suffix returns text for the state, or nothing for the usual one.
 func (t Track) suffix() string {
-	if t == Armed {
+	if t == Pending {
 		return ""
 	}
 	return "," + t.String()
@@ -339,7 +341,7 @@ func (p Reply) text() string {
 	return fmt.Sprintf("SUCCESS(%d)", p.At)
 }
 
-func (o Owed) String() string {
+func (o UnsentReply) String() string {
 	waits := ",awaits-flush"
 	switch o.Need {
 	case 0:
@@ -361,7 +363,7 @@ func (h Heartbeat) String() string {
 		return fmt.Sprintf("SUCCESS(%d)", h.At)
 	case h.Phase == Accepted:
 		return "SUCCESS"
-	case h.Phase == Refused:
+	case h.Phase == Rejected:
 		return fmt.Sprintf("INCONSISTENCY(nextIndex=%d)", h.At)
 	case h.At == 0:
 		return "heartbeat"
@@ -375,7 +377,7 @@ func (n Notification) String() string {
 		return fmt.Sprintf("install(first=%d)", n.At)
 	case InProgress:
 		return "IN_PROGRESS"
-	case Already:
+	case AlreadyInstalled:
 		return fmt.Sprintf("ALREADY_INSTALLED(%d)", n.At)
 	case SnapshotInstalled:
 		return fmt.Sprintf("SNAPSHOT_INSTALLED(%d)", n.At)

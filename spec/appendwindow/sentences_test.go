@@ -47,7 +47,7 @@ func TestFacts(t *testing.T) {
 		`starts no election while an accepted entry waits`: func(x c) bool { return x.To.outstandingOps() > 0 },
 
 		`INCONSISTENCY: clears pendingRequests; nextIndex is (\d+)`: func(x c) bool {
-			return index(x, 1) == x.To.NextIndex && (x.From.Heartbeat.Phase == Refused &&
+			return index(x, 1) == x.To.NextIndex && (x.From.Heartbeat.Phase == Rejected &&
 				x.From.Heartbeat.At == x.To.NextIndex || !x.From.Replies.Empty() && x.From.Replies.First().At == x.To.NextIndex)
 		},
 		`; matchIndex is (\d+)`: func(x c) bool { return x.To.MatchIndex == index(x, 1) && x.From.MatchIndex < x.To.MatchIndex },

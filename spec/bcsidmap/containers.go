@@ -5,22 +5,22 @@ func (r *rules) container(e LogEntry) Container {
 	if e.Op == CloseContainer {
 		return Container(e.Of)
 	}
-	return r.into[e.Of]
+	return r.containerOf[e.Of]
 }
 
-func (s *State) exists(c Container) bool { return s.ContainerState[c] != Nowhere }
+func (s *State) exists(c Container) bool { return s.ContainerState[c] != Absent }
 
-// lacks reports whether c exists but is not in the map.
-func (s *State) lacks(c Container) bool { return s.exists(c) && !s.BCSIDMap.Has(c) }
+// mapLacks reports whether c exists but is not in the map.
+func (s *State) mapLacks(c Container) bool { return s.exists(c) && !s.BCSIDMap.Has(c) }
 
 // writable reports whether a command may write to c or create it.
 func (s *State) writable(c Container) bool {
-	return !s.MissingContainers.Has(c) && (s.ContainerState[c] == Open || s.ContainerState[c] == Nowhere)
+	return !s.MissingContainers.Has(c) && (s.ContainerState[c] == Open || s.ContainerState[c] == Absent)
 }
 
-// putBack adds an existing container to the map again. v is the BCSID that the thread read
+// readdContainer adds an existing container to the map again. v is the BCSID that the thread read
 // when it found that the map lacks c.
-func (r *rules) putBack(s *State, c Container, v Index) {
+func (r *rules) readdContainer(s *State, c Container, v Index) {
 	if r.overwrite {
 		s.BCSIDMap.Put(c, v)
 	} else {
@@ -29,21 +29,13 @@ func (r *rules) putBack(s *State, c Container, v Index) {
 	s.MissingContainers.Remove(c)
 }
 
-// update is the last part of updateBCSID. The map has c.
-func (r *rules) update(s *State, c Container, v Index) {
-	if r.updateMax {
-		v = max(v, s.BCSIDMap.Get(c))
-	}
-	s.BCSIDMap.Put(c, v)
-}
+// nextEntry returns the entry that is being applied or comes next.
+func (s *State) nextEntry() LogEntry { return s.Log.At(int(s.Applied)) }
 
-// next returns the entry that is being applied or comes next.
-func (s *State) next() LogEntry { return s.Log.At(int(s.Applied)) }
-
-// logged reports whether the log has an entry of c that satisfies the condition.
-func (r *rules) logged(s *State, c Container, such func(LogEntry) bool) bool {
+// logged reports whether the log has an entry of c that matches.
+func (r *rules) logged(s *State, c Container, matches func(LogEntry) bool) bool {
 	for e := range s.Log.All() {
-		if e.Op != Conf && r.container(e) == c && such(e) {
+		if e.Op != Conf && r.container(e) == c && matches(e) {
 			return true
 		}
 	}
@@ -52,13 +44,15 @@ func (r *rules) logged(s *State, c Container, such func(LogEntry) bool) bool {
 
 func (e LogEntry) putsBlock() bool { return e.Op == MidPutBlock || e.Op == LastPutBlock }
 
-func (s *State) send(op Op, w Writer) {
+// appendEntry appends an entry of w to the log.
+func (s *State) appendEntry(op Op, w Writer) {
 	s.Log.Push(LogEntry{Op: op, Of: uint8(w), Try: s.Attempt[w]})
 }
 
 // quiet reports whether no command is in progress.
 func (s *State) quiet() bool { return s.ApplyPC == Ready && s.StreamPC == [maxWriters]PC{} }
 
+// caughtUp reports whether the datanode is in the pipeline and has applied the whole log.
 func (s *State) caughtUp() bool {
-	return s.Up && s.Group == On && s.quiet() && int(s.Applied) == s.Log.Len()
+	return s.Up && s.Group == Member && s.quiet() && int(s.Applied) == s.Log.Len()
 }

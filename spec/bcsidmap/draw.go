@@ -43,7 +43,7 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 	case "Snapshot", "Crash", "Stop", "Restart", "GroupRemove", "Lose", "Corrupt", "AppendCloseContainer":
 		r.drawDatanode(d.On(datanodeLane), s, t)
 	case "CreatePut":
-		c := r.into[r.writers.Values[d.Arg(0)]]
+		c := r.containerOf[r.writers.Values[d.Arg(0)]]
 		d.On(datanodeLane).Describe("adds %v to container2BCSIDMap", c)
 		if s.BCSIDMap.Has(c) {
 			d.Describe("finds %v in container2BCSIDMap", c)
@@ -55,17 +55,15 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 }
 
 func (r *rules) drawClient(d *story.Drawing, s, t *State, w Writer) {
-	c, entry := r.into[w], t.Log.Len()
+	c, entry := r.containerOf[w], t.Log.Len()
 	switch d.Action {
 	case "StreamInit":
-		r.drawEnter(d, s, t, w, "sends StreamInit")
+		r.drawOpenContainer(d, s, t, w, "sends StreamInit")
 	case "WriteData":
-		r.drawEnter(d, s, t, w, "sends WriteChunk data")
+		r.drawOpenContainer(d, s, t, w, "sends WriteChunk data")
 	case "AppendWriteChunk":
 		d.Describe("commits a WriteChunk at index %d", entry)
-	case "AppendPutBlock":
-		d.Describe("commits a PutBlock at index %d", entry)
-	case "AppendMidPutBlock":
+	case "AppendPutBlock", "AppendMidPutBlock":
 		d.Describe("commits a PutBlock at index %d", entry)
 	case "AppendLastPutBlock":
 		d.Describe("commits its last PutBlock at index %d", entry)
@@ -81,17 +79,17 @@ func (r *rules) drawClient(d *story.Drawing, s, t *State, w Writer) {
 	}
 }
 
-// drawEnter draws the first request of a client, which creates the container.
-func (r *rules) drawEnter(d *story.Drawing, s, t *State, w Writer, what string) {
-	c := r.into[w]
+// drawOpenContainer draws the first request of a client, which creates the container.
+func (r *rules) drawOpenContainer(d *story.Drawing, s, t *State, w Writer, what string) {
+	c := r.containerOf[w]
 	switch {
 	case t.Status[w] == Refused && !s.writable(c):
-		d.Describe("%s; refused, because %v is %s", what, c, s.why(c))
+		d.Describe("%s; refused, because %v is %s", what, c, s.whyUnwritable(c))
 	case t.Status[w] == Refused:
 		d.Describe("%s; refused: the state machine is unhealthy", what)
 	case s.exists(c):
 		d.Describe("%s; %v exists already", what, c)
-	case t.lacks(c):
+	case t.mapLacks(c):
 		d.Describe("%s: creates %v, not yet in the map", what, c)
 	case d.Action == "StreamInit":
 		d.Describe("%s: creates %v, without a log entry", what, c)
@@ -101,8 +99,8 @@ func (r *rules) drawEnter(d *story.Drawing, s, t *State, w Writer, what string) 
 	d.Call(datanodeLane, d.Action)
 }
 
-// why describes why c cannot be written.
-func (s *State) why(c Container) string {
+// whyUnwritable describes why c cannot be written.
+func (s *State) whyUnwritable(c Container) string {
 	switch {
 	case s.MissingContainers.Has(c):
 		return "lost"
@@ -112,10 +110,12 @@ func (s *State) why(c Container) string {
 	return s.ContainerState[c].String()
 }
 
+// drawAppend draws the last log entry as a message to the apply thread.
 func drawAppend(d *story.Drawing, t *State) {
 	d.Send(t.Log.Len(), applyLane, fmt.Sprintf("%v %d", t.Log.Last().Op, t.Log.Len()))
 }
 
+// drawDatanode draws a step of the datanode's process or disk.
 func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 	lacking := ""
 	for _, c := range r.containers.Values {
@@ -164,8 +164,9 @@ func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 	}
 }
 
+// drawApply draws a step of the apply thread. Its cases follow those of applyBegin and applyBody.
 func (r *rules) drawApply(d *story.Drawing, s, t *State) {
-	e, entry := s.next(), fmt.Sprintf("%v %d", s.next().Op, s.Applied+1)
+	e, entry := s.nextEntry(), fmt.Sprintf("%v %d", s.nextEntry().Op, s.Applied+1)
 	if e.Op == Conf {
 		d.Describe("skips index %d, a configuration entry", s.Applied+1)
 		return
@@ -174,18 +175,19 @@ func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 		d.Receive(int(s.Applied) + 1)
 	}
 	c := r.container(e)
+	failed := t.UnhealthyContainers != s.UnhealthyContainers
 	switch {
 	case d.Action == "ApplyUpdate":
 		drawUpdate(d, t, c)
 	case d.Action == "ApplyPut" || t.ApplyPC == Put:
-		drawPutBack(d, s, t, c)
+		drawReadd(d, s, t, c)
 	case d.Action == "ApplyBegin" && s.UnhealthyContainers.Has(c) && !s.Healthy:
 		d.Describe("refuses %s; asks SCM to close the pipeline", entry)
 	case s.MissingContainers.Has(c), s.ContainerState[c] == Unhealthy:
-		d.Describe("fails %s, since %v is %s; asks to close the pipeline", entry, c, s.why(c))
-	case !s.exists(c) && t.UnhealthyContainers != s.UnhealthyContainers && t.exists(c): // only a request of a client may create it
+		d.Describe("fails %s, since %v is %s; asks to close the pipeline", entry, c, s.whyUnwritable(c))
+	case !s.exists(c) && failed && t.exists(c): // only a request of a client may create it
 		d.Describe("creates %v anew, and then fails %s", c, entry)
-	case !s.exists(c) && t.UnhealthyContainers != s.UnhealthyContainers:
+	case !s.exists(c) && failed:
 		d.Describe("fails %s, because %v is not on disk", entry, c)
 	case !s.exists(c):
 		d.Describe("applies %s and creates %v", entry, c)
@@ -205,15 +207,16 @@ func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 	r.drawEffect(d, s, t)
 }
 
+// drawStream draws a step of a PutBlock without Raft.
 func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
-	c := r.into[w]
+	c := r.containerOf[w]
 	switch {
 	case d.Action == "StreamUpdate":
 		drawUpdate(d, t, c)
 	case d.Action == "StreamPut" || t.StreamPC[w] == Put:
-		drawPutBack(d, s, t, c)
+		drawReadd(d, s, t, c)
 	case t.Status[w] == Refused:
-		d.Describe("refuses a PutBlock, because %v is %s", c, s.why(c))
+		d.Describe("refuses a PutBlock, because %v is %s", c, s.whyUnwritable(c))
 	case t.BCSID[c] < s.BCSID[c]:
 		d.Describe("persists its last PutBlock; the BCSID of %v falls to %d", c, t.BCSID[c])
 	case t.StreamPutBlock[w] == Final:
@@ -227,9 +230,9 @@ func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
 	}
 }
 
-// drawPutBack draws the two steps of the fix: the check of the map and the put. Another thread may put
+// drawReadd draws the two steps of the fix: the check of the map and the put. Another thread may put
 // the container into the map between them.
-func drawPutBack(d *story.Drawing, s, t *State, c Container) {
+func drawReadd(d *story.Drawing, s, t *State, c Container) {
 	switch {
 	case !t.BCSIDMap.Has(c):
 		d.Describe("finds %v on disk, but not in container2BCSIDMap", c)

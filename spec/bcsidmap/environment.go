@@ -20,7 +20,9 @@ func (r *rules) environment() []model.Action[State] {
 
 	return []model.Action[State]{
 		guard.Act1("AppendCloseContainer", r.containers, serving1(exists,
-			guard.If("first time", func(s *State, c Container) bool { return s.Log.Index(LogEntry{Op: CloseContainer, Of: uint8(c)}) < 0 }),
+			guard.If("first time", func(s *State, c Container) bool {
+				return s.Log.Index(LogEntry{Op: CloseContainer, Of: uint8(c)}) < 0
+			}),
 			guard.If("room in the log", func(s *State, _ Container) bool { return s.Log.Len() < r.log })),
 			func(s *State, c Container) { s.Log.Push(LogEntry{Op: CloseContainer, Of: uint8(c)}) }).
 			Doc("CloseContainerCommandHandler: SCM closes the container through the log").
@@ -28,7 +30,7 @@ func (r *rules) environment() []model.Action[State] {
 			When(r.close),
 		leave,
 		guard.Act1("Lose", r.containers, guard.All(down, exists,
-			guard.If("first time", func(s *State, _ Container) bool { return s.Ghost.Lost.Empty() })), r.vanish).
+			guard.If("first time", func(s *State, _ Container) bool { return s.Ghost.Lost.Empty() })), r.loseContainer).
 			Doc("a container on disk is lost").
 			When(r.lose),
 		guard.Act1("Corrupt", r.containers, guard.All(down, exists,
@@ -36,7 +38,10 @@ func (r *rules) environment() []model.Action[State] {
 			guard.If("in the snapshot", func(s *State, c Container) bool {
 				return 0 < s.BCSID[c] && s.BCSID[c] <= s.SnapshotIndex
 			})),
-			func(s *State, c Container) { s.BCSID[c] = 0; s.Ghost.Corrupted.Add(c) }).
+			func(s *State, c Container) {
+				s.BCSID[c] = 0
+				s.Ghost.Corrupted.Add(c)
+			}).
 			Doc("the BCSID in a container's database becomes 0").
 			When(r.corrupt),
 	}
@@ -47,7 +52,7 @@ type Membership uint8
 
 // The two memberships.
 const (
-	On Membership = iota
+	Member Membership = iota
 	Removed
 )
 
@@ -78,14 +83,16 @@ const (
 	InClose                    // for the last PutBlock of a stream
 )
 
+// stop stops the datanode gracefully.
 func (r *rules) stop(s *State) {
 	s.Ghost.Stops++
-	if r.snapshotOnStop && s.Healthy && (r.alwaysOnStop || s.Applied > s.SnapshotIndex) {
+	if s.Healthy && (r.alwaysOnStop || s.Applied > s.SnapshotIndex) {
 		r.snapshot(s)
 	}
 	r.goDown(s)
 }
 
+// snapshotHasAll reports whether the snapshot has all containers on disk.
 func (r *rules) snapshotHasAll(s *State) bool {
 	for _, c := range r.containers.Values {
 		if s.exists(c) && !s.SnapshotMap.Has(c) {
@@ -95,6 +102,7 @@ func (r *rules) snapshotHasAll(s *State) bool {
 	return true
 }
 
+// leave takes the datanode out of the pipeline. Containers that the map lacks stay open.
 func (r *rules) leave(s *State) {
 	s.Group = Removed
 	for c := range s.BCSIDMap.All() {
@@ -104,18 +112,20 @@ func (r *rules) leave(s *State) {
 	}
 }
 
-func (r *rules) vanish(s *State, c Container) {
-	s.ContainerState[c], s.BCSID[c] = Nowhere, 0
+// loseContainer removes a container and its blocks from the disk.
+func (r *rules) loseContainer(s *State, c Container) {
+	s.ContainerState[c], s.BCSID[c] = Absent, 0
 	s.Ghost.Lost.Add(c)
 	for _, w := range r.writers.Values {
-		if r.into[w] == c {
+		if r.containerOf[w] == c {
 			s.Block[w], s.BlockBCSID[w] = NoRecord, 0
 		}
 	}
 }
 
-// applyWithout applies an entry whose container is not on disk.
-func (s *State) applyWithout(e LogEntry, c Container, raftStream bool) {
+// applyWithoutContainer applies an entry whose container is not on disk. raftStream is true if the PutBlocks of its
+// writer go through Raft.
+func (s *State) applyWithoutContainer(e LogEntry, c Container, raftStream bool) {
 	switch {
 	case e.putsBlock():
 		s.create(c)
@@ -127,8 +137,8 @@ func (s *State) applyWithout(e LogEntry, c Container, raftStream bool) {
 		s.advance()
 	case e.Op == StreamEntry, e.Op == PutSmallFile:
 		s.create(c) // then a precondition fails, before the map is updated
-		s.fails(c, false)
+		s.throw(c)
 	default:
-		s.fails(c, true)
+		s.fail(c)
 	}
 }

@@ -35,7 +35,7 @@ func TestFacts(t *testing.T) {
 		`adds (c\d) to container2BCSIDMap with BCSID (\d+)`: func(x c) bool {
 			return !x.From.BCSIDMap.Has(id(x, 1)) && int(x.To.BCSIDMap.Get(id(x, 1))) == x.Number(2)
 		},
-		`finds (c\d) on disk, but not in`: func(x c) bool { return x.To.lacks(id(x, 1)) },
+		`finds (c\d) on disk, but not in`: func(x c) bool { return x.To.mapLacks(id(x, 1)) },
 		`sets (c\d) in container2BCSIDMap to (\d+)`: func(x c) bool {
 			return x.From.BCSIDMap.Has(id(x, 1)) && int(x.To.BCSIDMap.Get(id(x, 1))) == x.Number(2)
 		},

@@ -20,39 +20,41 @@ func (r *rules) stream() []model.Action[State] {
 			}),
 			guard.If("status", func(s *State, w Writer, k Record) bool {
 				return s.Status[w] == Streaming || s.Status[w] == MidSent && k == Final
-			}),
-			guard.If("after a WriteChunk", func(s *State, w Writer, _ Record) bool { return r.mayPutBlock(s, w) })), r.streamBegin).
+			})), r.streamBegin).
 			Doc("ContainerStateMachine, a PutBlock that arrives on a stream (STREAM_LINK): " +
 				"HddsDispatcher.dispatchRequest checks container2BCSIDMap").
-			When(r.has(NoRaft, Close)),
+			When(r.hasWriter(NoRaft, Close)),
 		guard.Act1("StreamPut", r.writers, serving1(at(Put)),
 			func(s *State, w Writer) {
-				r.putBack(s, r.into[w], s.StreamBCSID[w])
+				r.readdContainer(s, r.containerOf[w], s.StreamBCSID[w])
 				s.StreamPC[w], s.StreamBCSID[w] = Body, 0
 			}).
 			Doc("HddsDispatcher.dispatchRequest: the container is added to container2BCSIDMap again").
-			When(r.readdStream && r.has(NoRaft, Close)),
+			When(r.readdStream && r.hasWriter(NoRaft, Close)),
 		guard.Act1("StreamBody", r.writers, serving1(at(Body)), r.streamBody).
 			Doc("KeyValueHandler.handlePutBlock: the block is written, and the container's BCSID is read").
-			When(r.readdStream && r.has(NoRaft, Close)),
+			When(r.readdStream && r.hasWriter(NoRaft, Close)),
 		guard.Act1("StreamUpdate", r.writers, serving1(at(Update)), r.streamUpdate).
 			Doc("HddsDispatcher.updateBCSID: container2BCSIDMap must have the container").
-			When(r.has(NoRaft, Close)),
+			When(r.hasWriter(NoRaft, Close)),
 	}
 }
 
+// streamBegin takes a PutBlock that writes the record k. Unless it has to add the container to the map first,
+// the handler runs in the same step.
 func (r *rules) streamBegin(s *State, w Writer, k Record) {
-	c := r.into[w]
+	c := r.containerOf[w]
 	s.StreamPutBlock[w] = k
-	if r.readdStream && s.lacks(c) {
+	if r.readdStream && s.mapLacks(c) {
 		s.StreamPC[w], s.StreamBCSID[w] = Put, s.BCSID[c]
 		return
 	}
 	r.streamBody(s, w)
 }
 
+// streamBody runs the handler of the PutBlock, which writes the block.
 func (r *rules) streamBody(s *State, w Writer) {
-	c := r.into[w]
+	c := r.containerOf[w]
 	if !s.exists(c) || !s.writable(c) {
 		s.Status[w] = Refused
 		s.StreamPC[w], s.StreamPutBlock[w] = Ready, NoRecord
@@ -65,7 +67,7 @@ func (r *rules) streamBody(s *State, w Writer) {
 // streamUpdate fails the request if the map lacks the container. The useless block stays on
 // disk.
 func (r *rules) streamUpdate(s *State, w Writer) {
-	c, k, v := r.into[w], s.StreamPutBlock[w], s.StreamBCSID[w]
+	c, k, v := r.containerOf[w], s.StreamPutBlock[w], s.StreamBCSID[w]
 	s.StreamPC[w], s.StreamPutBlock[w], s.StreamBCSID[w] = Ready, NoRecord, 0
 	failure, next := InMid, MidSent
 	if k == Final {
@@ -76,6 +78,6 @@ func (r *rules) streamUpdate(s *State, w Writer) {
 		s.Status[w] = Failed
 		return
 	}
-	r.update(s, c, v)
+	s.BCSIDMap.Put(c, v)
 	s.Status[w] = next
 }

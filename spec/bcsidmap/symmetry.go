@@ -8,7 +8,7 @@ func (r *rules) symmetry() []model.Symmetry[State] {
 	if r.mode[0] != r.mode[1] {
 		return nil
 	}
-	apart := r.into[0] != r.into[1]
+	apart := r.containerOf[0] != r.containerOf[1]
 	return []model.Symmetry[State]{model.Interchangeable("writer", maxWriters, func(s *State, n *model.Renaming[Writer]) {
 		model.Move(n, s.Block[:])
 		model.Move(n, s.BlockBCSID[:])

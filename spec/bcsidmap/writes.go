@@ -10,55 +10,68 @@ func (r *rules) writes() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act1("WriteData", r.writers, serving1(inStatus(Idle), r.inMode(WriteChunk)), r.writeData).
 			Doc("ContainerStateMachine.write: WriteChunk in stage WRITE_DATA creates the container if it does not exist").
-			When(r.has(WriteChunk)),
+			When(r.hasWriter(WriteChunk)),
 		guard.Act1("CreatePut", r.writers, serving1(inStatus(Creating)),
-			func(s *State, w Writer) { s.BCSIDMap.PutIfAbsent(r.into[w], 0); s.Status[w] = r.created(w) }).
+			func(s *State, w Writer) {
+				s.BCSIDMap.PutIfAbsent(r.containerOf[w], 0)
+				s.Status[w] = r.statusAfterCreation(w)
+			}).
 			Doc("HddsDispatcher.dispatchRequest: the new container is added to container2BCSIDMap").
 			When(r.fineCreate),
-		guard.Act1("AppendWriteChunk", r.writers, serving1(inStatus(Written), r.room()),
-			func(s *State, w Writer) { s.send(WriteChunkEntry, w); s.Status[w] = Chunked }).
+		guard.Act1("AppendWriteChunk", r.writers, serving1(inStatus(Written), r.roomInLog()),
+			func(s *State, w Writer) {
+				s.appendEntry(WriteChunkEntry, w)
+				s.Status[w] = Chunked
+			}).
 			Doc("BlockOutputStream.writeChunkToContainer: the WriteChunk is committed to the log").
-			When(r.has(WriteChunk)),
-		guard.Act1("AppendPutBlock", r.writers, serving1(inStatus(Chunked), r.room(), r.ordered()),
-			func(s *State, w Writer) { s.send(LastPutBlock, w); s.Status[w] = Done }).
+			When(r.hasWriter(WriteChunk)),
+		guard.Act1("AppendPutBlock", r.writers, serving1(inStatus(Chunked), r.roomInLog()),
+			func(s *State, w Writer) {
+				s.appendEntry(LastPutBlock, w)
+				s.Status[w] = Done
+			}).
 			Doc("BlockOutputStream.executePutBlock: the PutBlock of an ordinary write is committed to the log").
-			When(r.has(WriteChunk)),
+			When(r.hasWriter(WriteChunk)),
 		guard.Act1("AppendPutSmallFile", r.writers, serving1(inStatus(Idle), r.inMode(SmallFile),
-			guard.If("container exists", func(s *State, w Writer) bool { return s.exists(r.into[w]) }), r.room()),
-			func(s *State, w Writer) { s.send(PutSmallFile, w); s.Status[w] = Done }).
+			guard.If("container exists", func(s *State, w Writer) bool { return s.exists(r.containerOf[w]) }), r.roomInLog()),
+			func(s *State, w Writer) {
+				s.appendEntry(PutSmallFile, w)
+				s.Status[w] = Done
+			}).
 			Doc("ContainerProtocolCalls.writeSmallFile: the PutSmallFile is committed to the log").
-			When(r.has(SmallFile)),
-		guard.Act1("Retry", r.writers, serving1(inStatus(Failed)), r.tryAgain).
+			When(r.hasWriter(SmallFile)),
+		guard.Act1("Retry", r.writers, serving1(inStatus(Failed)), r.retryWrite).
 			Doc("KeyDataStreamOutput.handleException: the client writes the same data to a new block").
 			When(r.retry),
 	}
 }
 
+// writeData writes the data of a WriteChunk, before its log entry is committed.
 func (r *rules) writeData(s *State, w Writer) {
 	// ContainerStateMachine.handleCommandResult tolerates only a container that is closed.
-	if c := r.into[w]; !s.Healthy || s.MissingContainers.Has(c) || s.ContainerState[c] == Unhealthy {
+	if c := r.containerOf[w]; !s.Healthy || s.MissingContainers.Has(c) || s.ContainerState[c] == Unhealthy {
 		s.Healthy, s.CloseAsked, s.Status[w] = false, true, Refused
 		s.UnhealthyContainers.Add(c)
 		return
 	}
-	if !s.writable(r.into[w]) {
+	if !s.writable(r.containerOf[w]) {
 		s.Status[w] = Refused
 		return
 	}
-	r.enter(s, w)
+	r.openContainer(s, w)
 }
 
-// created returns the status of w after its container was created.
-func (r *rules) created(w Writer) Status {
+// statusAfterCreation returns the status of w after its container was created.
+func (r *rules) statusAfterCreation(w Writer) Status {
 	if r.mode[w] == WriteChunk {
 		return Written
 	}
 	return Streaming
 }
 
-// tryAgain starts a new block. The number of the attempt increases only if the log has
+// retryWrite starts a new block. The number of the attempt increases only if the log has
 // PutBlocks of the old one. This keeps the numbers finite.
-func (r *rules) tryAgain(s *State, w Writer) {
+func (r *rules) retryWrite(s *State, w Writer) {
 	for e := range s.Log.All() {
 		if e.putsBlock() && Writer(e.Of) == w && e.Try == s.Attempt[w] {
 			s.Attempt[w]++
@@ -66,10 +79,4 @@ func (r *rules) tryAgain(s *State, w Writer) {
 		}
 	}
 	s.Status[w], s.StreamEntrySent[w], s.Block[w], s.BlockBCSID[w] = Idle, false, NoRecord, 0
-}
-
-// mayPutBlock reports whether w may send a PutBlock. With putblock-after-writechunk it has
-// to wait for a WriteChunk.
-func (r *rules) mayPutBlock(s *State, w Writer) bool {
-	return !r.putBlockAfterWC || r.logged(s, r.into[w], func(e LogEntry) bool { return e.Op == WriteChunkEntry })
 }

@@ -1,7 +1,6 @@
 package installsnapshot
 
 import (
-	"mc/model"
 	"mc/model/story"
 )
 
@@ -16,7 +15,8 @@ const (
 	ours   = "ours"
 )
 
-var atomic = set{"append-compose": false, "check-append-atomic": true} // no append is between the check and the log
+// atomic leaves no time between the check of an append and its entry into the log.
+var atomic = set{"append-compose": false, "check-append-atomic": true}
 
 // boundary lets F accept at most the entries 2 and 3, so that the new leader's first index is a boundary case.
 var boundary = set{"last": 4, "indices": 5}
@@ -30,7 +30,7 @@ var small = set{"last": 4, "indices": 5, "entries": 2, "needs-previous": false}
 // peerDown is the configuration of claim 27.
 var peerDown = small.With(set{"peer-down": true, "writes": true, "indices": 6})
 
-// claims lists the statements of the report and additional findings.
+// claims lists the statements of the report and our own that support docs/bugs.md. The IDs are stable, so they have gaps.
 var claims = []story.Claim{
 	{ID: "1", Source: report,
 		Text: "An installation can finish and remain unused forever, although the leader does not change and never stops sending.",
@@ -159,11 +159,6 @@ var claims = []story.Claim{
 			"between checking and writing an append. This gap is sufficient for the bug.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"append-compose": false},
 			Violated: names{"NeverStuckInstalled"}}}},
-	{ID: "18", Source: ours,
-		Text: "Without the append chain, the gap between checking and writing an append is sufficient for the bug " +
-			"only if the append has two entries. With one entry, a rejection still leads to a notification.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"append-compose": false, "entries": 1},
-			Holds: names{"NeverStuckInstalled"}}}},
 	{ID: "19", Source: report,
 		Text: "Switching off the append chain, which is possible since Ratis 3.2.2, does not help against new leaders.",
 		Cases: []story.Case{{Scenarios: names{"leader-moves"},
@@ -178,13 +173,15 @@ var claims = []story.Claim{
 			{Scenarios: names{"leader-moves"}, Set: set{"purge-upto-snapshot": false}, Violated: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false, "missing-previous": Notify},
 				Violated: names{"NeverStuckInstalled"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false, "resets": 1, "stable-leader": false, "needs-previous": false},
+			{Scenarios: names{"slow-disk"},
+				Set:         set{"purge-upto-snapshot": false, "resets": 1, "stable-leader": false, "needs-previous": false},
 				Unreachable: names{"InstallFinishes"}}}},
 	{ID: "20a", Source: report,
 		Text: "F must lack about a million transactions, because a purge removes at least that many " +
 			"(ozone.om.ratis.log.purge.gap).",
 		Refined: "A purge removes that many, but F may lack fewer. It is sufficient that the purge goes beyond the end of F's log.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"purge-gap": 3, "last": 6, "indices": 7, "leader-changes": 0, "resets": 1},
+		Cases: []story.Case{{Scenarios: names{"slow-disk"},
+			Set:      set{"purge-gap": 3, "last": 6, "indices": 7, "leader-changes": 0, "resets": 1},
 			Violated: names{"NeverStuckInstalled"}, Reachable: names{"StuckWithinPurgeGap"}}}},
 	{ID: "21", Source: report,
 		Text: "Workaround: restart F, which then forgets the installation.",
@@ -204,7 +201,8 @@ var claims = []story.Claim{
 			Reachable: names{"EscapeByPurge"}}}},
 	{ID: "23", Source: report,
 		Text: "Workaround: change to a leader whose log begins at a higher index.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 2, "purges": 2, "indices": 7, "stable-leader": false},
+		Cases: []story.Case{{Scenarios: names{"slow-disk"},
+			Set:       set{"leader-changes": 2, "purges": 2, "indices": 7, "stable-leader": false},
 			Reachable: names{"EscapeByLeader"}}}},
 	{ID: "24", Source: report,
 		Text: "Each of these three events brings F back.",
@@ -230,10 +228,8 @@ var claims = []story.Claim{
 		Text: "The definition of the stuck state is complete: every finished installation is used or becomes stuck. " +
 			"If the leader notifies F only after F has rejected an entry, this requires that the rejection eventually " +
 			"arrives before a heartbeat overtakes it.",
-		Cases: []story.Case{
-			{Scenarios: names{"slow-disk", "stall-ends", "leader-moves"}, Set: set{"null-return": true, "resets": 1},
-				Holds: names{"NotStuckIsUsed"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"notify-fairness": model.Weak}, Violated: names{"NotStuckIsUsed"}}}},
+		Cases: []story.Case{{Scenarios: names{"slow-disk", "stall-ends", "leader-moves"}, Set: set{"null-return": true, "resets": 1},
+			Holds: names{"NotStuckIsUsed"}}}},
 	{ID: "26", Source: report,
 		Text: "The other two members continue to commit entries.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"},
@@ -242,39 +238,12 @@ var claims = []story.Claim{
 		Text: "But they have no redundancy: if one of them fails, nothing is committed.",
 		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: peerDown,
 			Reachable: names{"StuckWithNoMargin"}, Violated: names{"CommitsWithPeerDown"}}}},
-	{ID: "27a", Source: ours,
-		Text: "With the fix, F replaces the failed member if the stall has ended when the DB is replaced. " +
-			"Otherwise an old append may break the append chain (claim 33), unless the reload cancels it.",
-		Cases: []story.Case{
-			{Scenarios: names{"stall-ends"}, Set: peerDown, Fix: names{"on"}, Holds: names{"CommitsWithPeerDown"}},
-			{Scenarios: names{"slow-disk"}, Set: peerDown, Fix: names{"on"}, Violated: names{"CommitsWithPeerDown"}},
-			{Scenarios: names{"slow-disk"}, Set: peerDown, Fix: names{"on", "cancel-stale-appends"},
-				Holds: names{"CommitsWithPeerDown"}}}},
 	{ID: "28", Source: report,
 		Text:    "The bug needs a stall that spans a change of the leader.",
 		Refuted: "The leader need not change. A broken stream that loses one append is sufficient.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0}, Holds: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0, "resets": 1}, Violated: names{"NeverStuckInstalled"}}}},
-	{ID: "29", Source: ours,
-		Text: "F can refuse the notification of a new leader if the leader's first index is between F's nextIndex and " +
-			"that of the installation. The fix solves this too.",
-		Cases: []story.Case{
-			{Scenarios: names{"leader-moves"}, Set: set{"purges": 2}, Violated: names{"NeverStuckRefused"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"purges": 2}, Fix: names{"on"}, Holds: names{"NeverStuckRefused"}}}},
-	{ID: "30", Source: ours,
-		Text: "SCM's check leaves a gap: the leader can change after the future is complete.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": SCM, "lag": true},
-			Fix:      names{"leader-check-complete"},
-			Violated: names{"NeverStuckInstalled"}}}},
-	{ID: "31", Source: ours,
-		Text: "The same check in OM, before it replaces its DB, is safe and leaves the same gap.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"lag": true}, Fix: names{"leader-check-preswap"},
-			Holds: names{"NoDoubleApply", "AppendChainAlive"}, Violated: names{"NeverStuckInstalled"}}}},
-	{ID: "32", Source: ours,
-		Text: "SCM gets stuck on a slow disk too, but does not apply entries twice.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"state-machine": SCM},
-			Violated: names{"NeverStuckInstalled"}, Holds: names{"NoDoubleApply"}}}},
 	{ID: "33", Source: ours,
 		Text: "Related: an append that is written to the log while the DB is replaced is applied a second time, " +
 			"and one that is written after the reload breaks the chain. The fix does not help with either, " +
@@ -309,18 +278,6 @@ var claims = []story.Claim{
 				Violated: names{"FollowerCatchesUp"}},
 			{Scenarios: names{"restart"}, Set: set{"missing-previous": NotifyOnce}, Fix: names{"complete"},
 				Holds: names{"FollowerCatchesUp"}}}},
-	{ID: "35", Source: ours,
-		Text: "These two changes alone do not fix the bug.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Fix: names{"cancel-stale-appends", "hold-apply"},
-			Violated: names{"NeverStuckInstalled"}}}},
-	{ID: "36", Source: ours,
-		Text: "A slow reply to a heartbeat can start an installation that F does not need and in which it gets stuck, " +
-			"even if accepted appends are written immediately. The fix solves this.",
-		Cases: []story.Case{
-			{Scenarios: names{"stall-ends"}, Set: atomic.With(set{"prompt-heartbeat-replies": false}),
-				Violated: names{"NeverStuckInstalled"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"prompt-heartbeat-replies": false}, Fix: names{"on"},
-				Holds: names{"NeverStuckInstalled"}}}},
 	{ID: "37", Source: ours,
 		Text: "Related: no release waits until all entries that F knows to be committed are applied before OM " +
 			"replaces its DB. They are then applied again, and since Ozone 2.0.0 OM terminates. " +
@@ -334,16 +291,8 @@ var claims = []story.Claim{
 	{ID: "38", Source: report,
 		Text: "Before RATIS-1481, the callback of the future reloaded but did not end the installation. " +
 			"F then gets stuck as soon as a heartbeat tells the leader the new nextIndex.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"pre-ratis-1481": true, "accepted": 1, "check-append-atomic": true},
+		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"pre-ratis-1481": true, "check-append-atomic": true},
 			Violated: names{"NeverStuckInstalled"}}}},
-	{ID: "39", Source: ours,
-		Text: "A callback that reloads and also ends the installation would be an alternative fix, except for null results.",
-		Cases: []story.Case{
-			{Scenarios: names{"stall-ends"}, Set: set{"stable-leader": false, "notify-fairness": model.Weak, "download-needs-leader": false},
-				Fix:   names{"reload-at-completion"},
-				Holds: names{"NeverStuckInstalled", "FollowerCatchesUp"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"null-return": true}, Fix: names{"reload-at-completion"},
-				Violated: names{"NeverStuckNull"}}}},
 	{ID: "40", Source: report,
 		Text:        "How rare the bug is, and what it costs to switch off the append chain.",
 		NotModelled: "the spec has neither frequencies nor times"},

@@ -7,7 +7,7 @@ import (
 )
 
 // There are lanes for the peers and for F's server, log threads and installation thread. A
-// request is drawn on the lane of the leader that sends it. A step can send messages only
+// installMsg is drawn on the lane of the leader that sends it. A step can send messages only
 // from its own lane, so F's replies are drawn on F's lane when they arrive.
 const (
 	serverLane = "F"
@@ -20,9 +20,11 @@ var lanes = []string{L1.String(), L2.String(), serverLane, logLane, omLane}
 // appendMsg is an accepted append. It is in transit until it is in the log.
 type appendMsg struct{ from Index }
 
-// request is the message that starts an installation.
-const request = "install"
+// request is the ID of the message that starts an installation.
+const installMsg = "install"
 
+// draw describes the step from s to t. Steps belong to the lane of the leader, unless a case chooses another
+// one.
 func (r *rules) draw(d *story.Drawing, s, t *State) {
 	d.On(t.Leader.String())
 	switch d.Action {
@@ -55,13 +57,11 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 	case "SendEntry":
 		r.drawEntry(d, s, t)
 	case "SendHeartbeat":
-		r.drawHeartbeat(d, s, t)
+		drawHeartbeat(d, s, t)
 	case "NotifyInstall":
 		drawNotify(d, s, t)
 	case "AppenderRestart":
 		d.Describe("has purged previous entry %d: restarts its GrpcLogAppender", s.NextIndex-1)
-	case "ReceiveHeartbeatReply":
-		drawRejection(d, t, s.HeartbeatReply)
 	case "ReceiveEntryReply":
 		drawRejection(d, t, s.EntryReply.Next)
 	case "ReceiveAck":
@@ -73,7 +73,7 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 
 	case "LandQueued":
 		a := s.AcceptedAppends.At(s.count(Written))
-		d.On(logLane).Receive(appendMsg{a.From}).Describe("%s", landing(a, t))
+		d.On(logLane).Receive(appendMsg{a.From}).Describe("%s", describeAppend(a, t))
 	case "Flush":
 		r.drawFlush(d.On(logLane), s, t)
 	case "Apply":
@@ -96,68 +96,65 @@ func span(from, to Index) string {
 	return fmt.Sprintf("%d..%d", from, to)
 }
 
+// drawEntry draws an AppendEntries request with F's answer.
 func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
 	sent := "AppendEntries " + span(s.NextIndex, max(s.NextIndex, t.NextIndex-1))
 	switch r.check(s) {
-	case accept:
+	case acceptNew:
 		d.Send(appendMsg{s.NextIndex}, logLane, sent)
 		switch {
 		case t.LogEnd > s.LogEnd:
 			d.Describe("sends %s; F appends, but has not flushed", sent)
 		case t.AcceptedAppends.Len() == s.AcceptedAppends.Len():
 			d.Describe("sends %s; F accepts, but RaftLog.append fails", sent)
-		case r.compose && s.count(Written) > 0:
+		case r.appendChain && s.count(Written) > 0:
 			d.Describe("sends %s; F accepts, but its flush is slow", sent)
 		default:
 			d.Describe("sends %s; F accepts, but its log is slow", sent)
 		}
-	case again:
+	case acceptAgain:
 		d.Describe("sends %s, which F has accepted before", sent).Call(serverLane, sent)
-	case present:
+	case acceptPresent:
 		d.Describe("sends %s, which F has in its log", sent).Call(serverLane, sent)
-	case old:
+	case rejectCommitted:
 		d.Describe("sends %s; F rejects it as already committed", sent).Call(serverLane, sent+": rejected")
-	case gap:
-		d.Describe("sends %s; %s and rejects it", sent, s.without(s.NextIndex-1)).Call(serverLane, sent+": rejected")
-	case busy:
-		d.Describe("%s; %s", sent, duringInstall(s, t)).Call(serverLane, sent+": rejected")
+	case rejectGap:
+		d.Describe("sends %s; %s and rejects it", sent, s.describeMissing(s.NextIndex-1)).Call(serverLane, sent+": rejected")
+	case rejectInstalling:
+		d.Describe("%s; %s", sent, describeDuringInstall(s, t)).Call(serverLane, sent+": rejected")
 	}
 }
 
-// drawHeartbeat draws F's reply too if it arrives in the same step.
-func (r *rules) drawHeartbeat(d *story.Drawing, s, t *State) {
+// drawHeartbeat draws a heartbeat, and F's reply if that is a rejection.
+func drawHeartbeat(d *story.Drawing, s, t *State) {
 	missing, next := s.NextIndex-1, t.next()
 	switch {
 	case t.InProgressIndex != 0:
 		d.Describe("heartbeat; F rejects: installation in progress, nextIndex %d", next)
 	case s.InProgressIndex != 0:
-		d.Describe("heartbeat; %s", duringInstall(s, t))
+		d.Describe("heartbeat; %s", describeDuringInstall(s, t))
 	case t.FollowerCommit > s.FollowerCommit:
 		d.Describe("heartbeat; F raises its commitIndex to %d", t.FollowerCommit).
 			Call(serverLane, fmt.Sprintf("heartbeat, commitIndex %d", t.FollowerCommit))
 		return
 	default:
 		next = min(next, missing)
-		d.Describe("heartbeat; %s: INCONSISTENCY, nextIndex %d", s.without(missing), next)
+		d.Describe("heartbeat; %s: INCONSISTENCY, nextIndex %d", s.describeMissing(missing), next)
 	}
-	if r.prompt {
-		d.Call(serverLane, "heartbeat").Reply(fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
-	} else {
-		d.Call(serverLane, "heartbeat: rejected")
-	}
+	d.Call(serverLane, "heartbeat").Reply(fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
 }
 
-// without describes that F's log does not have entry i.
-func (s *State) without(i Index) string {
+// describeMissing describes why F's log does not have entry i.
+func (s *State) describeMissing(i Index) string {
 	if i < s.SnapshotIndex {
 		return fmt.Sprintf("F has purged entry %d", i)
 	}
 	return fmt.Sprintf("F lacks entry %d", i)
 }
 
-// duringInstall describes F's reaction to an append or heartbeat during an installation.
+// describeDuringInstall describes F's reaction to an append or heartbeat during an installation.
 // With the fix, F reads the result if the installation is finished.
-func duringInstall(s, t *State) string {
+func describeDuringInstall(s, t *State) string {
 	switch {
 	case t.InProgressIndex != 0:
 		return "F rejects: installation in progress"
@@ -177,12 +174,13 @@ func drawRejection(d *story.Drawing, t *State, next Index) {
 	}
 }
 
+// drawNotify draws an install notification with F's answer.
 func drawNotify(d *story.Drawing, s, t *State) {
 	first := s.FirstIndex[s.Leader]
 	label := fmt.Sprintf("notify, first index %d", first)
 	switch {
 	case s.InProgressIndex == 0 && t.InProgressIndex != 0:
-		d.Send(request, omLane, label)
+		d.Send(installMsg, omLane, label)
 		switch {
 		case s.NextIndex < first:
 			d.Describe("F's nextIndex %d < first index %d: sends an install notification", s.NextIndex, first)
@@ -195,15 +193,15 @@ func drawNotify(d *story.Drawing, s, t *State) {
 	case s.InProgressIndex == 0:
 		d.Describe("install notification; F replies ALREADY_INSTALLED at index %d", t.InstallReply)
 	default:
-		d.Describe("install notification; %s", duringInstall(s, t))
+		d.Describe("install notification; %s", describeDuringInstall(s, t))
 	}
 	d.Call(serverLane, label)
 }
 
-// landing describes the attempt to write an accepted append to the log.
-func landing(a Append, t *State) string {
+// describeAppend describes the attempt to write an accepted append to the log.
+func describeAppend(a Append, t *State) string {
 	switch {
-	case t.accepted(a.From) >= 0:
+	case t.findAccepted(a.From) >= 0:
 		return fmt.Sprintf("appends %s; F's nextIndex is now %d", span(a.From, a.To), t.next())
 	case t.ChainFailed:
 		return fmt.Sprintf("cannot append %s; the append chain fails", span(a.From, a.To))
@@ -211,28 +209,22 @@ func landing(a Append, t *State) string {
 	return "cannot append " + span(a.From, a.To)
 }
 
+// drawFlush draws a flush. With check-append-atomic, the next append enters the log in the same step.
 func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
 	a := s.AcceptedAppends.First()
 	d.Describe("flushes %s; F's commitIndex is %d", span(a.From, a.To), t.FollowerCommit)
-	if r.atomic {
+	if r.atomicAppend {
 		d.Receive(appendMsg{a.From})
 	}
-	if r.atomic && s.count(Queued) > 0 {
-		d.Describe("flushes %s, then %s", span(a.From, a.To), landing(s.AcceptedAppends.At(1), t))
+	if r.atomicAppend && s.count(Queued) > 0 {
+		d.Describe("flushes %s, then %s", span(a.From, a.To), describeAppend(s.AcceptedAppends.At(1), t))
 	}
 }
 
+// drawInstall draws a step of OM's InstallSnapshotThread.
 func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 	if s.Phase == Requested {
-		d.Receive(request)
-	}
-	log, leader := r.preSwap, r.leaderPreSwap
-	if d.Action == "CompleteFuture" {
-		log, leader = r.postSwap, r.leaderAtEnd
-	}
-	reason := "the leader has changed"
-	if log && s.hasFirst() {
-		reason = fmt.Sprintf("F's log now has entry %d", s.InProgressIndex)
+		d.Receive(installMsg)
 	}
 	source := s.Leader // of the notification
 	if s.LeaderMoved {
@@ -253,18 +245,18 @@ func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 		d.Describe("fails to download the checkpoint; returns null")
 	case t.Phase == Null:
 		d.Describe("drops the checkpoint, which is not newer; returns null")
-	case t.Phase == Done && r.reloadEarly:
+	case t.Phase == Done && r.callbackReloads:
 		d.Describe("completes the future; F reloads, but stays in progress")
-	case t.Phase == Done && r.appendPath:
+	case t.Phase == Done && r.readResultOnAppend:
 		d.Describe("completes the future; the reload waits for any request")
 	case t.Phase == Done:
 		d.Describe("completes the future; the reload waits for a notification")
-	case !r.givesUp(s, log, leader):
-		d.Describe("completes the future; F reloads the state machine at index %d", t.AppliedIndex)
 	case d.Action == "SwapDb":
-		d.Describe("gives up before it replaces its DB: %s", reason)
+		d.Describe("gives up before it replaces its DB: F's log now has entry %d", s.InProgressIndex)
+	case r.checkLogAfterSwap && s.logReachedFirst():
+		d.Describe("fails the future: F's log now has entry %d", s.InProgressIndex)
 	default:
-		d.Describe("fails the future: %s", reason)
+		d.Describe("fails the future: the leader has changed")
 	}
 }
 

@@ -13,34 +13,35 @@ type Used struct {
 	Restarts      uint8 // number of restarts of F so far
 }
 
-// mayPurge reports whether the settings let peer p purge its log below f.
-func (r *rules) mayPurge(s *State, p Peer, f Index) bool {
+// mayPurge reports whether the settings let peer p purge its log below first.
+func (r *rules) mayPurge(s *State, p Peer, first Index) bool {
 	switch {
 	case p == s.Leader:
-		return r.mayStart(s, f) && (r.purgeFreely || f <= max(s.MatchIndex, 1)+1)
+		return r.mayStart(s, first) && (r.purgeUpToSnapshot || first <= max(s.MatchIndex, 1)+1)
 	case s.PeerDown:
 		return false
 	}
-	return r.purgeFreely || f <= 2 // this peer has not heard from F since the start
+	return r.purgeUpToSnapshot || first <= 2 // this peer has not heard from F since the start
 }
 
 // mayTransfer reports whether the settings let the other peer become the leader.
 func (r *rules) mayTransfer(s *State) bool {
-	return (!r.stableLeader || s.InProgressIndex == 0) && (!r.acceptsAll || s.lastAccepted() == s.LastIndex) &&
-		r.mayStart(s, s.FirstIndex[s.Leader.other()])
+	if r.stableLeader && s.InProgressIndex != 0 || r.acceptsAll && s.lastAccepted() != s.LastIndex {
+		return false
+	}
+	return r.mayStart(s, s.FirstIndex[s.Leader.other()])
 }
 
-// mayStart reports whether the log of F's leader may start at f. See the setting leader-purged.
-func (r *rules) mayStart(s *State, f Index) bool {
-	return (!r.purgesInLog || f <= s.next()) && (!r.purgesAccepted || f > s.lastAccepted())
+// mayStart reports whether the log of F's leader may start at first. See the setting leader-purged.
+func (r *rules) mayStart(s *State, first Index) bool {
+	return (!r.purgesInLog || first <= s.next()) && (!r.purgesAccepted || first > s.lastAccepted())
 }
 
 // stallOver reports whether the settings let OM continue although accepted appends may wait for the
 // disk.
 func (r *rules) stallOver(s *State) bool { return !r.stallEnds || s.AcceptedAppends.Empty() }
 
-// environment returns the actions that only some scenarios and claims need: client writes, faults,
-// and slow replies to heartbeats.
+// environment returns the actions that only some scenarios and claims need: client writes and faults.
 func (r *rules) environment() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act("Write", guard.All(
@@ -70,12 +71,6 @@ func (r *rules) environment() []model.Action[State] {
 			Doc("OzoneManagerStateMachine.loadSnapshotInfoFromDB, SegmentedRaftLog.loadLogSegments: " +
 				"the DB and the flushed log remain").
 			When(r.restarts > 0),
-		guard.Act("ReceiveHeartbeatReply", guard.All(
-			guard.If("in transit", func(s *State) bool { return s.HeartbeatReply != 0 })),
-			(*State).receiveHeartbeatReply).
-			Doc("GrpcLogAppender.AppendLogResponseHandler.onNext: INCONSISTENCY, on the separate channel for heartbeats").
-			Fair(model.Weak).
-			When(!r.prompt),
 		guard.Act("DownloadFails", guard.All(
 			guard.If("requested or downloading", func(s *State) bool { return s.Phase == Requested || s.Phase == Downloading })),
 			func(s *State) { s.Phase, s.CheckpointIndex = Null, 0 }).
@@ -84,6 +79,8 @@ func (r *rules) environment() []model.Action[State] {
 	}
 }
 
+// reset breaks the stream. If lost is true, the leader has just sent an entry on it, and keeps the raised
+// nextIndex.
 func (r *rules) reset(s *State, lost bool) {
 	s.Used.Resets++
 	s.dropReplies()
@@ -99,11 +96,13 @@ func (s *State) restartLeavesGap() bool {
 	return s.StaleSegment || s.SnapshotIndex < s.flushed() && s.flushed() < s.DBIndex
 }
 
+// restart restarts F. It keeps its DB and the flushed part of its log.
 func (r *rules) restart(s *State) {
 	stuck := r.stuck(s)
 	s.Used.Restarts++
-	s.StaleSegment = s.restartLeavesGap() && !r.dropStale
-	s.LogEnd, s.SnapshotIndex = s.flushed(), max(s.SnapshotIndex, s.DBIndex)
+	s.StaleSegment = s.restartLeavesGap() && !r.dropStaleSegment
+	s.LogEnd = s.flushed()
+	s.SnapshotIndex = max(s.SnapshotIndex, s.DBIndex)
 	if !s.StaleSegment {
 		s.LogEnd = max(s.LogEnd, s.SnapshotIndex)
 	}
@@ -112,5 +111,5 @@ func (r *rules) restart(s *State) {
 	s.ChainFailed = false
 	s.endInstall()
 	s.dropReplies()
-	s.opens(Restart, stuck)
+	s.recordEscape(Restart, stuck)
 }

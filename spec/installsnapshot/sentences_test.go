@@ -13,7 +13,7 @@ func TestFacts(t *testing.T) {
 	on := func(x c, fix string) bool { return x.Setting(fix) == "on" }
 	first := func(s *State) Index { return s.FirstIndex[s.Leader] }
 	rulesOf := func(x c) *rules {
-		r := &rules{needsPrevious: x.Setting("needs-previous") == "true", dropStale: on(x, "drop-stale-segment")}
+		r := &rules{needsPrevious: x.Setting("needs-previous") == "true", dropStaleSegment: on(x, "drop-stale-segment")}
 		for r.missingPrevious.String() != x.Setting("missing-previous") {
 			r.missingPrevious++
 		}
@@ -26,30 +26,25 @@ func TestFacts(t *testing.T) {
 	}
 	sentences.Check(t, Entry, sentences.Facts[State]{
 		`(L\d) sends none: its first index is (\d), and F's nextIndex is (\d)`: func(x c) bool {
-			return x.Part(1) == x.To.Leader.String() && rulesOf(x).unnotified(x.To) &&
+			return x.Part(1) == x.To.Leader.String() && rulesOf(x).neverNotified(x.To) &&
 				index(x, 2) == first(x.To) && index(x, 3) == x.To.next()
 		},
 		`purge past index (\d)`: func(x c) bool {
 			s := *x.To
 			s.FirstIndex[s.Leader] = index(x, 1) + 1
-			return !rulesOf(x).unnotified(&s) && !s.refused()
+			return !rulesOf(x).neverNotified(&s) && !s.refusesNotifications()
 		},
 		`first index (\d) is below the (\d) of the installation`: func(x c) bool {
-			return index(x, 1) == first(x.To) && index(x, 2) == x.To.InProgressIndex && x.To.refused()
+			return index(x, 1) == first(x.To) && index(x, 2) == x.To.InProgressIndex && x.To.refusesNotifications()
 		},
 		`F's log stays at index (\d)`: func(x c) bool { return x.To.ChainFailed && index(x, 1) == x.To.LogEnd },
 		`Do not restart F`:            func(x c) bool { return restarted(x).StaleSegment },
 		`segment ends at index (\d) and its DB at (\d)`: func(x c) bool {
 			return index(x, 1) == x.To.LogEnd && index(x, 2) == x.To.DBIndex && x.To.LogEnd < x.To.DBIndex
 		},
-		`if the rejection of entry (\d) arrives`: func(x c) bool {
-			r, next := rulesOf(x), index(x, 1)
-			return x.Setting("notify-fairness") == "weak" && x.To.Phase.finished() && next == x.To.next() &&
-				!r.needsSnapshot(x.To, next) && r.needsSnapshot(x.To, next-1)
-		},
 
 		`F lacks entry (\d)`: func(x c) bool {
-			accepted := x.Setting("append-compose") == "true" && x.From.accepted(index(x, 1)) >= 0
+			accepted := x.Setting("append-compose") == "true" && x.From.findAccepted(index(x, 1)) >= 0
 			return index(x, 1) > max(x.From.LogEnd, x.From.SnapshotIndex) && !accepted
 		},
 		`F has purged entry (\d)`:        func(x c) bool { return index(x, 1) < x.From.SnapshotIndex },
@@ -79,7 +74,7 @@ func TestFacts(t *testing.T) {
 				index(x, 1) == x.From.InProgressIndex && x.From.LogEnd >= index(x, 1)
 		},
 		`the leader has changed`: func(x c) bool {
-			return x.From.LeaderMoved && (on(x, "leader-check-preswap") || on(x, "leader-check-complete"))
+			return x.From.LeaderMoved && on(x, "leader-check-complete")
 		},
 	})
 }

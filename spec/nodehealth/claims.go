@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"mc/model/story"
-	"mc/spec/internal/release"
 )
 
 // Short names for the tables below.
@@ -12,69 +11,6 @@ type (
 	names = []string
 	set   = story.Settings
 )
-
-// scenarios differ in the server and in the way in which a datanode returns.
-var scenarios = append([]story.Scenario{
-	{Name: "recon", Set: set{"variant": Recon}, Default: true,
-		Doc: "Recon and a datanode that restarts"},
-	{Name: "recon-network", Set: set{"variant": Recon, "return": Reconnect}, Default: true,
-		Doc: "Recon and a datanode that only loses its network: it gets a ReregisterCommand"},
-	{Name: "recon-sync", Set: set{"variant": Recon, "snapshot-sync": 1}, Default: true,
-		Doc: "Recon, which also installs a DB snapshot of SCM, and a datanode that restarts"},
-	{Name: "scm", Default: true,
-		Doc: "SCM and a datanode that restarts"},
-	{Name: "scm-pair", Set: set{"bystander": true},
-		Doc: "SCM, a datanode that restarts and one that never stops"},
-	{Name: "scm-network", Set: set{"return": Reconnect},
-		Doc: "SCM and a datanode that only loses its network: SCM accepts its next heartbeat, and no full report follows"},
-	{Name: "recon-pair", Set: set{"variant": Recon, "bystander": true},
-		Doc: "Recon, a datanode that restarts and one that never stops"},
-	{Name: "scm-two", Set: set{"faulty": 2},
-		Doc: "SCM and two datanodes that restart"},
-	{Name: "scm-topology", Set: set{"topology": true},
-		Doc: "SCM with its network topology, and a datanode that restarts"},
-	{Name: "recon-topology", Set: set{"variant": Recon, "topology": true},
-		Doc: "Recon with its network topology, and a datanode that restarts"},
-	{Name: "scm-upgrade", Set: set{"topology": true, "changed-version": true},
-		Doc: "SCM with its network topology, and a datanode that restarts with a new version"},
-}, releases()...)
-
-// releases returns a scenario for each release. Ozone 2.1.2 is taken to be like 2.1.1.
-func releases() (all []story.Scenario) {
-	for _, r := range release.All {
-		s := story.Scenario{Name: r.Scenario(), Set: set{"variant": Recon}, Doc: "Recon of Ozone " + r.Ozone}
-		if r.Ozone < "2.2.0" {
-			s.Set["handler-checks-health"] = false
-		}
-		if r.Ozone < "2.0.0" {
-			s.Set["register-compares"] = Address
-		}
-		if r.Ozone == "2.1.2" {
-			s.Doc += ", assumed to be like 2.1.1"
-		}
-		s.Doc += "; for SCM add variant=scm"
-		all = append(all, s)
-	}
-	return all
-}
-
-var outcomes = []story.Outcome{
-	{Text: "a DEAD datanode registers and stops: its replicas stay forever",
-		Properties: names{"HealthyContainerHasReachableCopy", stranded, "DeadNodeEventuallyForgotten", "FullReplicationIsReal"}},
-	{Text: "a STALE datanode registers, is marked DEAD, loses its replicas",
-		Properties: names{outcome2}},
-	{Text: "DeadNodeHandler removes the replicas of a datanode that is back",
-		Properties: names{"NoEraseOutsideCheckWindow", "NoEraseAfterResurrection", "NoEraseInCheckWindow"}},
-}
-
-var gaps = []story.Gap{
-	{Property: "NoEraseInCheckWindow",
-		Reason: "a datanode stays DEAD from its registration to the next checkNodesHealth (3 s), and a " +
-			"DeadNodeHandler that rechecks in this window still removes its replicas"},
-	{Property: "NoEraseOutsideCheckWindow", Scenarios: names{"scm-upgrade"},
-		Reason: "a new version replaces the DatanodeInfo, so the container report does not wait for a DeadNodeHandler " +
-			"that has locked the old one"},
-}
 
 // Settings, fixes and properties that several claims share.
 const (
@@ -90,11 +26,8 @@ const (
 )
 
 var (
-	extras = names{"on", "recheck-heartbeat-age", "refire-on-dead-report"}
-
+	// wider has intervals that are long enough to tell the time windows of SCM and Recon apart.
 	wider = set{"stale": 4, "dead": 8, "gap": 3, "heartbeat-interval": 2, "initial-interval": 1, "measure-windows": true}
-	// maintenance begins and ends while the datanode is down.
-	maintenance = set{"maintenance": true, "op-changes": 2, "stops": 1}
 
 	afterHandler = set{"register-after-handler": true}
 
@@ -111,7 +44,7 @@ var (
 	fixed = slices.Concat(outcome1, names{outcome2, "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"})
 )
 
-// claims lists the statements of the report and additional findings.
+// claims lists the statements of the report and our own that support docs/bugs.md. The IDs are stable, so they have gaps.
 var claims = []story.Claim{
 	{ID: "1", Source: report,
 		Text: "First outcome: a DEAD datanode registers, its full report restores its replicas, and it stops again. " +
@@ -197,7 +130,8 @@ var claims = []story.Claim{
 	{ID: "14", Source: ours,
 		Text: "Checking lastHeartbeatTime as well closes this window.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh, "recheck-heartbeat-age"},
-			Holds: slices.Concat(outcome1, names{outcome2}, outcome3, names{"NoEraseInCheckWindow", "NoEraseOfReturnedNode", missing})}}},
+			Holds: slices.Concat(outcome1, names{outcome2}, outcome3,
+				names{"NoEraseInCheckWindow", "NoEraseOfReturnedNode", missing})}}},
 	{ID: "15", Source: report,
 		Text: "Not covered by the fix: a report that waits in the queue for the dead interval or longer.",
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 4}, Fix: names{"on"},
@@ -206,16 +140,6 @@ var claims = []story.Claim{
 		Text: "A shorter wait is harmless.",
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 3}, Fix: names{"on"},
 			Holds: names{stranded, outcome2, "NoEraseOutsideCheckWindow"}}}},
-	{ID: "17", Source: ours,
-		Text: "Firing DEAD_NODE again when a DEAD datanode reports solves this. It is harmless if DeadNodeHandler " +
-			"also checks lastHeartbeatTime.",
-		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 5}, Fix: extras,
-			Holds: slices.Concat(forgets, names{outcome2, "NoEraseOutsideCheckWindow", "NoEraseInCheckWindow"})}}},
-	{ID: "18", Source: ours,
-		Text: "Firing the event again without other changes prevents only the first outcome, and the additional " +
-			"events affect live datanodes.",
-		Cases: []story.Case{{Scenarios: names{"scm"}, Fix: names{"refire-on-dead-report"},
-			Holds: names{stranded}, Violated: names{outcome2, "NoEraseOutsideCheckWindow", "NoEraseByRefiredEvent"}}}},
 	{ID: "19", Source: report,
 		Text: "Rejected: ignoring the full report of a DEAD datanode prevents the first outcome, but loses replicas " +
 			"even if no DeadNodeHandler is running.",
@@ -352,41 +276,14 @@ var claims = []story.Claim{
 	{ID: "37", Source: ours,
 		Text: "Recon may receive a full report with the same heartbeat that it answers with a ReregisterCommand. It " +
 			"applies the report but does not update lastHeartbeatTime. If the datanode stops before it registers, " +
-			"the first outcome occurs in spite of the fix. The two additional changes prevent it.",
-		Cases: []story.Case{
-			{Scenarios: names{"recon-network"}, Set: set{"report-on-heartbeat": Full}, Fix: names{"on"},
-				Violated: slices.Concat(names{stranded}, impact)},
-			{Scenarios: names{"recon-network"}, Set: set{"report-on-heartbeat": Full}, Fix: extras,
-				Holds: slices.Concat(names{stranded}, impact)}}},
-	{ID: "38", Source: ours,
-		Text: "The fix needs a health check within the stale interval after the registration. If the server pauses " +
-			"for longer, the first outcome occurs.",
-		Cases: []story.Case{
-			{Scenarios: names{"scm"}, Set: set{"check-delay": 2}, Fix: names{"on"}, Violated: names{stranded}},
-			{Scenarios: names{"scm"}, Set: set{"check-delay": 1}, Fix: names{"on"}, Holds: names{stranded}}}},
+			"the first outcome occurs even with the complete fix.",
+		Cases: []story.Case{{Scenarios: names{"recon-network"}, Set: set{"report-on-heartbeat": Full}, Fix: names{"complete"},
+			Violated: slices.Concat(names{stranded}, impact)}}},
 	{ID: "39", Source: ours,
 		Text: "A changed address creates a new DatanodeInfo with a new monitor. A report can then be applied during " +
-			"a removal that holds the old monitor.",
-		Cases: []story.Case{
-			{Scenarios: names{"scm"}, Set: set{"changed-address": "always"}, Fix: names{"on"},
-				Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}},
-			{Scenarios: names{"scm"}, Set: set{"changed-address": "always"}, Fix: extras,
-				Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}}}},
-	{ID: "40", Source: ours,
-		Text: "If the operational state changes between the registration and the health check, it fires an event " +
-			"that removes the replicas of a live datanode, in spite of the fix. Checking lastHeartbeatTime as well " +
-			"prevents this.",
-		Cases: []story.Case{
-			{Scenarios: names{"scm"}, Set: set{"op-changes": 1}, Fix: names{"on"}, Violated: names{"NoEraseByOpStateEvent"}},
-			{Scenarios: names{"scm"}, Set: set{"op-changes": 1}, Fix: names{"on", "recheck-heartbeat-age"},
-				Holds: names{"NoEraseByOpStateEvent"}}}},
-	{ID: "41", Source: ours,
-		Text: "If the network between a datanode and SCM fails and the datanode returns with a heartbeat, its " +
-			"replicas are missing until its next full report. This needs no race, and the fix does not change it.",
-		Cases: []story.Case{
-			{Scenarios: names{"scm-network"}, Violated: names{"NoMissingReplicaOnReconnectedNode"}},
-			{Scenarios: names{"scm-network"}, Fix: names{"on"}, Violated: names{"NoMissingReplicaOnReconnectedNode"}},
-			{Scenarios: names{"scm-network"}, Fix: extras, Violated: names{"NoMissingReplicaOnReconnectedNode"}}}},
+			"a removal that holds the old monitor, even with the complete fix.",
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"changed-address": "always"}, Fix: names{"complete"},
+			Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}}}},
 	{ID: "42", Source: ours,
 		Text: "HDDS-14834 checks the health before the datanode is removed from the network topology. The check is " +
 			"too early: the datanode can return before it is removed. The fix does not change this.",
@@ -420,26 +317,7 @@ var claims = []story.Claim{
 		Text: "Calling NetworkTopology.update for a new version, as for a new address, repairs this.",
 		Cases: []story.Case{{Scenarios: names{"scm-upgrade"}, Set: afterHandler, Fix: names{"update-topology-on-register"},
 			Holds: topology}}},
-	{ID: "42e", Source: ours,
-		Text: "A datanode with a new address drops out of the topology only if it registers between the calls of " +
-			"contains and remove in DeadNodeHandler.",
-		Cases: []story.Case{
-			{Scenarios: names{"scm-topology"}, Set: set{"changed-address": "always"}, Violated: names{"LiveNodeInTopology"}},
-			{Scenarios: names{"scm-topology"}, Set: afterHandler.With(set{"changed-address": "always"}), Holds: topology}}},
-	{ID: "43", Source: ours,
-		Text: "If DeadNodeHandler were a single step, updating lastHeartbeatTime would seem to be sufficient.",
-		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"handler-atomic": true}, Fix: names{refresh},
-			Holds: names{"NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"}, Violated: names{"NoEraseByEarlierDeadEvent"}}}},
 	{ID: "44", Source: report,
 		Text:        "How long a full report can take to arrive, and rejected registrations.",
 		NotModelled: "the time of one or two hours follows from a datanode's timers; a rejected registration changes nothing"},
-	{ID: "45", Source: ours,
-		Text: "Maintenance does no harm: the replicas that a dead datanode keeps are removed when it ends, because " +
-			"DEAD_NODE is fired again.",
-		Cases: []story.Case{
-			{Scenarios: names{"scm"}, Set: maintenance, Holds: names{stranded}},
-			{Scenarios: names{"scm"}, Set: maintenance, Fix: names{"on"}, Holds: names{stranded}}}},
-	{ID: "46", Source: ours,
-		Text:        "New datanodes, and the order of locks in the fix.",
-		NotModelled: "a new datanode has a fresh lastHeartbeatTime; both handlers take the monitor before the locks of the containers"},
 }

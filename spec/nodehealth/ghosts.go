@@ -1,6 +1,6 @@
 package nodehealth
 
-// Ghost records other events, for properties.
+// Ghost records events that belong to no single datanode, for properties.
 type Ghost struct {
 	BadResurrection bool // a datanode stopped being DEAD without having contacted the server
 	HealedByICR     bool // an incremental report restored one of two removed replicas
@@ -15,36 +15,35 @@ type NodeGhost struct {
 	Erased     Erasure // how DeadNodeHandler has removed replicas of the live datanode
 	// Only with measure-windows:
 	SinceReg Ticks // ticks between its first registration after it returned and its next stop
-	LateAt   Late  // how late an event was
+	LateAt   Late  // when it was marked DEAD after it had registered
 }
 
 // Erasure is the removal of a replica that a live datanode had reported.
 type Erasure struct {
-	Tag Tag
-	Why Why
+	Cause    Cause
+	Observed Observed
 }
 
-// Tag is the cause of a DEAD_NODE event.
-type Tag uint8
+// Cause is the cause of a DEAD_NODE event.
+type Cause uint8
 
 // The causes.
 const (
-	Pre    Tag = iota + 1 // the datanode was marked DEAD before it returned
-	Post                  // the datanode was marked DEAD after it had returned and registered
-	Op                    // the operational state of a DEAD datanode changed
-	Refire                // a DEAD datanode sent a report
-	Sync                  // no event: the server installed a DB snapshot
+	DiedBeforeReturn      Cause = iota + 1 // the datanode was marked DEAD before it returned
+	DiedAfterRegistration                  // the datanode was marked DEAD after it had returned and registered
+	OpStateChanged                         // the operational state of a DEAD datanode changed
+	DBSnapshot                             // no event: the server installed a DB snapshot
 )
 
-// Why is the state of a datanode when DeadNodeHandler began to remove its replicas. A better check
+// Observed is the state of a datanode when DeadNodeHandler began to remove its replicas. A better check
 // could have seen it.
-type Why uint8
+type Observed uint8
 
 // The states.
 const (
-	Unrefreshed Why = iota + 1 // DEAD with an old lastHeartbeatTime
-	Window                     // DEAD with a fresh lastHeartbeatTime; the next check will change it
-	Resurrected                // no longer DEAD
+	DeadAndOld   Observed = iota + 1 // DEAD with an old lastHeartbeatTime
+	DeadButFresh                     // DEAD with a fresh lastHeartbeatTime; the next check will change it
+	NotDead                          // no longer DEAD
 )
 
 // Late is 0, or one plus the number of ticks between the registration of a datanode and its

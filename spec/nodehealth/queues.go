@@ -17,6 +17,7 @@ func (r *rules) enqueue(d *DN, p Report) {
 	d.ReportQueue.Push(p)
 }
 
+// merges reports whether Recon merges a report into the last one in the queue.
 func (r *rules) merges(d *DN, p Report) bool {
 	return r.variant == Recon && !p.full() && !d.ReportQueue.Empty() && !d.ReportQueue.Last().full()
 }
@@ -35,11 +36,11 @@ func (d *DN) queuedICRs() (n int) {
 }
 
 // deadEvent returns a DEAD_NODE event of n. Only the topology depends on the object in it.
-func (r *rules) deadEvent(s *State, n Node, tag Tag) Event {
+func (r *rules) deadEvent(s *State, n Node, cause Cause) Event {
 	if !r.topology {
-		return Event{Node: n, Tag: tag}
+		return Event{Node: n, Cause: cause}
 	}
-	return Event{Node: n, Info: s.DN[n].Info, Tag: tag}
+	return Event{Node: n, Info: s.DN[n].Info, Cause: cause}
 }
 
 // removesNext reports whether c is the lowest container that is left. DeadNodeHandler takes the
@@ -70,9 +71,9 @@ func (s *State) queued(n Node) bool {
 	return false
 }
 
-// removing reports whether DeadNodeHandler is removing replicas of n and, if it locks, holds the
+// holdsMonitor reports whether DeadNodeHandler is removing replicas of n and, if it locks, holds the
 // monitor of the DatanodeInfo that n has.
-func (s *State) removing(n Node) bool {
+func (s *State) holdsMonitor(n Node) bool {
 	return s.Handler.PC == Remove && s.Handler.Node == n && s.Handler.Monitor == s.DN[n].Info
 }
 

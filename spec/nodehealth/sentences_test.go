@@ -59,7 +59,6 @@ func TestFacts(t *testing.T) {
 		`stops again|loses its network again`: func(x c) bool { return x.From.DN[self(x)].Stops > 0 },
 
 		`since (dn\d) is no longer DEAD`:                 func(x c) bool { return from(x, 1).Health != Dead && x.To.Handler.PC == Idle },
-		`removes the replicas of (dn\d) in one step`:     func(x c) bool { return !from(x, 1).Replicas.Empty() && to(x, 1).Replicas.Empty() },
 		`finds no containers of (dn\d)`:                  func(x c) bool { return from(x, 1).NodeContainers.Empty() },
 		`checks again, and keeps the replicas of (dn\d)`: func(x c) bool { return from(x, 1).Health != Dead || from(x, 1).HeartbeatAge < 2 },
 		`removes the replica of (c\d) on (dn\d)`: func(x c) bool {

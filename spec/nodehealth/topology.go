@@ -30,6 +30,7 @@ func (r *rules) leavesTopology() []model.Action[State] {
 	}
 }
 
+// checkTopology ends DeadNodeHandler if the DatanodeInfo in its event has no rack.
 func checkTopology(s *State) {
 	s.Handler.PC = Leave
 	if s.DN[s.Handler.Node].WithoutRack.Has(s.Handler.Info) {
@@ -78,6 +79,7 @@ func (r *rules) afterRemoval(s *State) {
 	s.Handler = h
 }
 
+// reread ends DeadNodeHandler unless the datanode is still DEAD.
 func (r *rules) reread(s *State) {
 	if s.DN[s.Handler.Node].Health == Dead {
 		s.Handler.PC = Contains

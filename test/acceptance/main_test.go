@@ -18,6 +18,7 @@ import (
 
 	"mc/cli"
 	"mc/model"
+	"mc/spec"
 )
 
 var update = flag.Bool("update", false, "update the expected output of commands, and the pictures of specs")
@@ -25,7 +26,7 @@ var update = flag.Bool("update", false, "update the expected output of commands,
 // TestMain makes this program available to scripts and shells as mc. Its specs are those of
 // specs_test.go that the environment variable SPECS names.
 func TestMain(m *testing.M) {
-	sets := map[string][]*model.Entry{"": specs, "bad": badSpecs, "logs": logging, "exiting": {exiting}, "nil": {nil}}
+	sets := map[string][]*model.Entry{"": specs, "bad": badSpecs, "logs": logging, "exiting": {exiting}, "nil": {nil}, "all": spec.All}
 	testscript.Main(tests{m}, map[string]func(){
 		"mc": func() { os.Exit(cli.Main(sets[os.Getenv("SPECS")])) },
 	})

@@ -22,8 +22,8 @@ func (s *State) lastAccepted() Index {
 	return last
 }
 
-// accepted returns the index of the accepted append that contains entry i, or -1.
-func (s *State) accepted(i Index) int {
+// findAccepted returns the position in AcceptedAppends of the accepted append that contains entry i, or -1.
+func (s *State) findAccepted(i Index) int {
 	for n, a := range s.AcceptedAppends.Indexed() {
 		if a.From <= i && i <= a.To {
 			return n
@@ -42,19 +42,20 @@ func (s *State) count(stage Stage) (n int) {
 	return n
 }
 
-// room reports whether F can accept another append. Without the chain, the thread that writes
+// canAccept reports whether F can accept another append. Without the chain, the thread that writes
 // the append also reads the next request.
-func (r *rules) room(s *State) bool {
-	return s.AcceptedAppends.Len() < r.accepted && (r.compose || s.count(Queued) == 0)
+func (r *rules) canAccept(s *State) bool {
+	return s.AcceptedAppends.Len() < maxQueued && (r.appendChain || s.count(Queued) == 0)
 }
 
-// awaited reports whether an append will be or was answered with SUCCESS.
-func (s *State) awaited() bool {
-	current := false
+// successPending reports whether the leader still has to receive a SUCCESS reply, sent or not.
+func (s *State) successPending() bool {
 	for a := range s.AcceptedAppends.All() {
-		current = current || a.Current
+		if a.Current {
+			return true
+		}
 	}
-	return current || s.SuccessReply != 0
+	return s.SuccessReply != 0
 }
 
 // dropQueued fails the appends that are not in the log yet.
@@ -66,31 +67,28 @@ func (s *State) dropQueued() {
 	}
 }
 
-// memory is known if the leader still has the first entry of a request when the reply
-// arrives. A rejection makes it forget all requests.
-type memory uint8
+// requestStatus is known if the request of a reply is still in pendingRequests. A rejection clears them.
+type requestStatus uint8
 
 const (
-	known memory = iota
+	known requestStatus = iota
 	forgotten
 )
 
-func (m memory) String() string { return [...]string{"known", "forgotten"}[m] }
+func (q requestStatus) String() string { return [...]string{"known", "forgotten"}[q] }
+
+func (r Rejection) status() requestStatus {
+	if r.First == 0 {
+		return forgotten
+	}
+	return known
+}
 
 // dropReplies drops all current and future replies to a leader.
 func (s *State) dropReplies() {
-	s.HeartbeatReply, s.EntryReply, s.SuccessReply, s.InstallReply = 0, Rejection{}, 0, 0
+	s.EntryReply, s.SuccessReply, s.InstallReply = Rejection{}, 0, 0
 	for i, a := range s.AcceptedAppends.Indexed() {
 		a.Current = false
 		s.AcceptedAppends.Put(i, a)
 	}
 }
-
-func (s *State) receiveHeartbeatReply() {
-	s.rejected(Rejection{Next: s.HeartbeatReply})
-	s.HeartbeatReply = 0
-}
-
-// refused reports whether F throws at the leader's notifications, because they name an index
-// below that of the installation in progress.
-func (s *State) refused() bool { return s.InProgressIndex > s.FirstIndex[s.Leader] }

@@ -1,20 +1,18 @@
 package installsnapshot
 
 import (
-	"fmt"
-
 	"mc/model"
 	"mc/model/story"
 )
 
-// questions returns properties that hold only in some configurations, and witnesses of the
+// optionalProperties returns properties that hold only in some configurations, and witnesses of the
 // effects of the bug.
-func (r *rules) questions() []model.Property[State] {
+func (r *rules) optionalProperties() []model.Property[State] {
 	escaped := func(way Escape) func(*State) bool {
-		return func(s *State) bool { return s.Ghost.Escape == way && s.free() }
+		return func(s *State) bool { return s.Ghost.Escape == way && s.canAppend() }
 	}
 	var all []model.Property[State]
-	if !r.appendPath && !r.reloadAtEnd { // the purpose of these fixes is to change this
+	if !r.readResultOnAppend { // the purpose of the fix is to change this
 		all = append(all, model.EveryStep("OnlyNotificationEndsInstall", func(s, t *State) bool {
 			ends := s.Phase.finished() && !t.Phase.finished() && s.Used.Restarts == t.Used.Restarts
 			return !ends || r.shouldNotify(s)
@@ -30,17 +28,11 @@ func (r *rules) questions() []model.Property[State] {
 			Doc("F never has a null result of an installation that no notification will read",
 				story.Violated("F's installation has failed, but stays in progress forever"),
 				story.Lasts(r.whyStuck)),
-		model.Always("NeverStuckRefused", func(s *State) bool {
-			return !(r.stuck(s) && s.refused() && s.next() < s.FirstIndex[s.Leader])
-		}).Doc("F is never stuck while its leader keeps notifying it of an index below that of the installation",
-			story.Violated("F throws at every notification of its leader"),
-			story.Lasts(r.whyStuck)),
 		model.LeadsTo("NotStuckIsUsed",
 			func(s *State) bool { return s.Phase.finished() },
 			func(s *State) bool { return s.InProgressIndex == 0 || r.stuck(s) }).
 			Doc("a finished installation is used or becomes stuck; this shows that the definition of stuck is complete",
-				story.Violated("F does not use a finished installation, although its leader would notify it"),
-				story.Lasts(r.whyUnused)),
+				story.Violated("F does not use a finished installation, although its leader would notify it")),
 		model.EveryStep("InstallBlocksAppends", func(s, t *State) bool {
 			return s.InProgressIndex == 0 || t.AcceptedAppends.Len() <= s.AcceptedAppends.Len()
 		}).Doc("F accepts no AppendEntries during an installation",
@@ -64,12 +56,12 @@ func (r *rules) questions() []model.Property[State] {
 				story.Lasts(r.whyBehind)),
 		model.LeadsTo("EscapeWorks",
 			func(s *State) bool { return s.Ghost.Escape != NoEscape },
-			func(s *State) bool { return s.free() || s.Ghost.Escape == NoEscape }).
+			func(s *State) bool { return s.canAppend() || s.Ghost.Escape == NoEscape }).
 			Doc("after a restart, or a purge past its nextIndex, a stuck F can append again, unless another event intervenes",
 				story.Violated("F takes no entries, although it is notified again or restarted"),
 				story.Lasts(r.whyBehind)),
 		model.LeadsTo("EscapeAboveInstallWorks",
-			func(s *State) bool { return s.Ghost.Escape > Restart && !s.refused() },
+			func(s *State) bool { return s.Ghost.Escape > Restart && !s.refusesNotifications() },
 			func(s *State) bool { return s.InProgressIndex == 0 || s.Ghost.Escape == NoEscape }).
 			Doc("a purge past F's nextIndex ends the installation if the leader's first index is not below the notified one",
 				story.Violated("F does not reload, although it is notified again"),
@@ -93,22 +85,10 @@ func (r *rules) questions() []model.Property[State] {
 			Doc("a leader whose log begins beyond F's nextIndex has freed F from the stuck state"))
 }
 
-// free reports whether F can append entries to its log.
-func (s *State) free() bool { return s.InProgressIndex == 0 && !s.StaleSegment }
+// canAppend reports whether F can append entries to its log.
+func (s *State) canAppend() bool { return s.InProgressIndex == 0 && !s.StaleSegment }
 
-// whyUnused explains why F does not use a finished installation although it is not stuck: the leader
-// notifies F only after F has rejected the entry that it needs next.
-func (r *rules) whyUnused(s *State) string {
-	next := s.next()
-	if r.notify == model.Strong || !s.Phase.finished() ||
-		r.needsSnapshot(s, next) || !r.needsSnapshot(s, s.afterReject(next, next)) {
-		return ""
-	}
-	return fmt.Sprintf("%v notifies F only if the rejection of entry %d arrives before that of a heartbeat, "+
-		"and a heartbeat may always overtake it.", s.Leader, next)
-}
-
-// Escape is an event that opens a way out of the stuck state.
+// Escape is an event that should end the stuck state.
 type Escape uint8
 
 // The events.
@@ -119,11 +99,11 @@ const (
 	NewLeader
 )
 
-// opens records whether a step opens a way out of the stuck state. A step of the same kind
-// that does not open one may close an open one.
-func (s *State) opens(way Escape, out bool) {
+// recordEscape records an event if it should end the stuck state. Otherwise it forgets the last such event, whose
+// effect this one may undo.
+func (s *State) recordEscape(event Escape, endsStuck bool) {
 	s.Ghost.Escape = NoEscape
-	if out {
-		s.Ghost.Escape = way
+	if endsStuck {
+		s.Ghost.Escape = event
 	}
 }

@@ -1,0 +1,106 @@
+package nodehealth
+
+import (
+	"mc/model/story"
+	"mc/spec/internal/release"
+	"mc/spec/internal/terms"
+)
+
+// scenarios differ in the server and in the way in which a datanode returns.
+var scenarios = append([]story.Scenario{
+	{Name: "recon", Set: set{"variant": Recon}, Default: true,
+		Doc: "Recon and a datanode that restarts"},
+	{Name: "recon-network", Set: set{"variant": Recon, "return": Reconnect}, Default: true,
+		Doc: "Recon and a datanode that only loses its network: it gets a ReregisterCommand"},
+	{Name: "recon-sync", Set: set{"variant": Recon, "snapshot-sync": 1}, Default: true,
+		Doc: "Recon, which also installs a DB snapshot of SCM, and a datanode that restarts"},
+	{Name: "scm", Default: true,
+		Doc: "SCM and a datanode that restarts"},
+	{Name: "scm-pair", Set: set{"bystander": true},
+		Doc: "SCM, a datanode that restarts and one that never stops"},
+	{Name: "scm-network", Set: set{"return": Reconnect},
+		Doc: "SCM and a datanode that only loses its network: SCM accepts its next heartbeat, and no full report follows"},
+	{Name: "recon-pair", Set: set{"variant": Recon, "bystander": true},
+		Doc: "Recon, a datanode that restarts and one that never stops"},
+	{Name: "scm-two", Set: set{"faulty": 2},
+		Doc: "SCM and two datanodes that restart"},
+	{Name: "scm-topology", Set: set{"topology": true},
+		Doc: "SCM with its network topology, and a datanode that restarts"},
+	{Name: "recon-topology", Set: set{"variant": Recon, "topology": true},
+		Doc: "Recon with its network topology, and a datanode that restarts"},
+	{Name: "scm-upgrade", Set: set{"topology": true, "changed-version": true},
+		Doc: "SCM with its network topology, and a datanode that restarts with a new version"},
+}, releases()...)
+
+// releases returns a scenario for each release. Ozone 2.1.2 is taken to be like 2.1.1.
+func releases() (all []story.Scenario) {
+	for _, r := range release.All {
+		s := story.Scenario{Name: r.Scenario(), Set: set{"variant": Recon}, Doc: "Recon of Ozone " + r.Ozone}
+		if r.Ozone < "2.2.0" {
+			s.Set["handler-checks-health"] = false
+		}
+		if r.Ozone < "2.0.0" {
+			s.Set["register-compares"] = Address
+		}
+		if r.Ozone == "2.1.2" {
+			s.Doc += ", assumed to be like 2.1.1"
+		}
+		s.Doc += "; for SCM add variant=scm"
+		all = append(all, s)
+	}
+	return all
+}
+
+var outcomes = []story.Outcome{
+	{Text: "a DEAD datanode registers and stops: its replicas stay forever",
+		Properties: names{"HealthyContainerHasReachableCopy", stranded, "DeadNodeEventuallyForgotten", "FullReplicationIsReal"}},
+	{Text: "a STALE datanode registers, is marked DEAD, loses its replicas",
+		Properties: names{outcome2}},
+	{Text: "DeadNodeHandler removes the replicas of a datanode that is back",
+		Properties: names{"NoEraseOutsideCheckWindow", "NoEraseAfterResurrection", "NoEraseInCheckWindow"}},
+}
+
+var gaps = []story.Gap{
+	{Property: "NoEraseInCheckWindow",
+		Reason: "a datanode stays DEAD from its registration to the next checkNodesHealth (3 s), and a " +
+			"DeadNodeHandler that rechecks in this window still removes its replicas"},
+	{Property: "NoEraseOutsideCheckWindow", Scenarios: names{"scm-upgrade"},
+		Reason: "a new version replaces the DatanodeInfo, so the container report does not wait for a DeadNodeHandler " +
+			"that has locked the old one"},
+}
+
+var glossary = []story.Term{
+	terms.SCM, terms.Datanode, terms.Container, terms.Pipeline,
+	{Name: "Recon", Doc: "The monitoring server of Ozone. It embeds the classes of SCM, and datanodes report to it too."},
+	{Name: "replica", Doc: "The copy of a container on one datanode. SCM and Recon keep their lists of replicas in memory only."},
+	{Name: "container report", Doc: "A list of replicas that a datanode sends. A full one (FCR) comes with each " +
+		"registration, and every hour or two."},
+	{Name: "ICR", Doc: "An incremental container report. It names only replicas that have changed."},
+	{Name: "ContainerReportHandler", Doc: "The thread that applies full container reports. It does not look at the " +
+		"health of the datanode."},
+	{Name: "DatanodeInfo", Doc: "The server's object for a datanode, with its health, its lastHeartbeatTime and its rack."},
+	{Name: "lastHeartbeatTime", Doc: "When the server last accepted a heartbeat of a datanode. The health of the " +
+		"datanode follows from it."},
+	{Name: "NodeStateManager", Doc: "The class that keeps the health of the datanodes, and fires an event when it changes."},
+	{Name: "checkNodesHealth", Doc: "The method of NodeStateManager that compares each lastHeartbeatTime with the " +
+		"stale and dead intervals, every 3 s."},
+	{Name: "STALE", Doc: "The health of a datanode without a heartbeat for ozone.scm.stale.node.interval (5 minutes)."},
+	{Name: "DEAD", Doc: "The health of a datanode without a heartbeat for ozone.scm.dead.node.interval (10 minutes)."},
+	{Name: "HEALTHY_READONLY", Doc: "The health of a STALE or DEAD datanode that has sent a heartbeat again. The " +
+		"next check makes it HEALTHY."},
+	{Name: "DEAD_NODE", Doc: "The event that fires when a datanode becomes DEAD, " +
+		"or when the operational state of a DEAD one changes."},
+	{Name: "DeadNodeHandler", Doc: "The thread that handles DEAD_NODE: it closes the containers of the datanode, " +
+		"destroys its pipelines and removes its replicas."},
+	{Name: "HealthyReadOnlyNodeHandler", Doc: "The thread of SCM that adds a datanode to the network topology when " +
+		"it becomes HEALTHY_READONLY."},
+	{Name: "MISSING", Doc: "A container without any replica in the server's list."},
+	{Name: "ReregisterCommand", Doc: "A reply to a heartbeat that makes the datanode register again. Recon sends it " +
+		"after a long silence."},
+	{Name: "network topology", Doc: "The tree of racks and datanodes (NetworkTopology). Placement policies choose " +
+		"datanodes from it and count racks in it."},
+	{Name: "operational state", Doc: "What an operator has set for a datanode, " +
+		"such as IN_SERVICE, DECOMMISSIONING or IN_MAINTENANCE."},
+	{Name: "DB snapshot", Doc: "A copy of the RocksDB database of SCM. Recon, or an SCM follower that is far behind, " +
+		"installs it in place of its own."},
+}
