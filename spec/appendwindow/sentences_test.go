@@ -7,14 +7,14 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/spec/internal/sentences"
+	"mc/spec/internal/spectest"
 )
 
 // TestFacts checks what sentences say about the appender and the follower.
 func TestFacts(t *testing.T) {
-	type c = *sentences.Case[State]
-	index := func(x c, i int) Index { return Index(x.Number(i)) }
-	waiting := func(x c, i Index) bool { // a reply to the leader waits for the flush of entry i
+	type sentence = *spectest.Sentence[State]
+	index := func(x sentence, i int) Index { return Index(x.Number(i)) }
+	waiting := func(x sentence, i Index) bool { // a reply to the leader waits for the flush of entry i
 		for o := range x.To.UnsentReplies.All() {
 			if o.Verdict == Success && o.Need == i && i > x.To.FlushIndex {
 				return true
@@ -22,39 +22,45 @@ func TestFacts(t *testing.T) {
 		}
 		return false
 	}
-	quiet := func(x c) bool {
+	quiet := func(x sentence) bool {
 		return x.To.Requests.Empty() && x.To.UnsentReplies.Empty() && x.To.Replies.Empty() && x.To.LeaderAlive
 	}
-	sentences.Check(t, Entry, sentences.Facts[State]{
-		`^the leader sends entry (\d+) only after a reply, because pendingRequests is full \((\d) of (\d)\)`: func(x c) bool {
+	spectest.CheckSentences(t, Entry, spectest.Facts[State]{
+		`^the leader sends entry (\d+) only after a reply, because pendingRequests is full \((\d) of (\d)\)`: func(x sentence) bool {
 			return index(x, 1) == x.To.NextIndex && x.To.NextIndex < x.To.LogNextIndex &&
 				x.Number(2) == x.To.pending() && x.Part(3) == x.Setting("window") && x.Number(2) >= x.Number(3)
 		},
-		`raises matchIndex to (\d+), not that`: func(x c) bool {
+		`raises matchIndex to (\d+), not that`: func(x sentence) bool {
 			return index(x, 1) == x.To.MatchIndex+1 && index(x, 1) < x.To.LogNextIndex && x.To.LeaderAlive
 		},
-		`replies when entry (\d+) is flushed`: func(x c) bool { return waiting(x, index(x, 1)) },
-		`its log worker has stopped`:          func(x c) bool { return x.To.WorkerStuck },
-		`flushes only after another WriteLog`: func(x c) bool {
+		`replies when entry (\d+) is flushed`: func(x sentence) bool { return waiting(x, index(x, 1)) },
+		`its log worker has stopped`:          func(x sentence) bool { return x.To.WorkerStuck },
+		`flushes only after another WriteLog`: func(x sentence) bool {
 			return !x.To.WorkerStuck && x.To.PurgeLogAfter == 0 &&
 				(x.To.LastWritten == x.To.LastAccepted || x.Setting("append-chain") == "true")
 		},
-		`The reply is lost`:   func(x c) bool { return quiet(x) && (x.To.LostTimedOut > 0 || x.To.LastAccepted > x.To.MatchIndex) },
-		`The request is lost`: func(x c) bool { return quiet(x) && x.To.LastAccepted == x.To.MatchIndex },
-		`Another entry would help`: func(x c) bool {
+		`The reply is lost`: func(x sentence) bool {
+			return quiet(x) && (x.To.LostTimedOut > 0 || x.To.LastAccepted > x.To.MatchIndex)
+		},
+		`The request is lost`: func(x sentence) bool { return quiet(x) && x.To.LastAccepted == x.To.MatchIndex },
+		`Another entry would help`: func(x sentence) bool {
 			return acknowledgesNext(x.Machine, x.To)
 		},
-		`starts no election while an accepted entry waits`: func(x c) bool { return x.To.outstandingOps() > 0 },
+		`starts no election while an accepted entry waits`: func(x sentence) bool {
+			return x.To.outstandingOps() > 0
+		},
 
-		`INCONSISTENCY: clears pendingRequests; nextIndex is (\d+)`: func(x c) bool {
+		`INCONSISTENCY: clears pendingRequests; nextIndex is (\d+)`: func(x sentence) bool {
 			return index(x, 1) == x.To.NextIndex && (x.From.Heartbeat.Phase == Rejected &&
 				x.From.Heartbeat.At == x.To.NextIndex || !x.From.Replies.Empty() && x.From.Replies.First().At == x.To.NextIndex)
 		},
-		`; matchIndex is (\d+)`: func(x c) bool { return x.To.MatchIndex == index(x, 1) && x.From.MatchIndex < x.To.MatchIndex },
-		`never gets the SUCCESS for (\d+)`: func(x c) bool {
+		`; matchIndex is (\d+)`: func(x sentence) bool {
+			return x.To.MatchIndex == index(x, 1) && x.From.MatchIndex < x.To.MatchIndex
+		},
+		`never gets the SUCCESS for (\d+)`: func(x sentence) bool {
 			return x.From.Replies.First().Verdict == Success && x.From.Replies.First().At == index(x, 1)
 		},
-		`request (\d+) times out`: func(x c) bool {
+		`request (\d+) times out`: func(x sentence) bool {
 			at := x.Step[len(x.Step)-3] - '0'
 			var p Reply
 			switch {
@@ -67,16 +73,18 @@ func TestFacts(t *testing.T) {
 			}
 			return p.Verdict == Success && p.At == index(x, 1) || p.Verdict == Inconsistency && p.First == index(x, 1)
 		},
-		`which it has already accepted`: func(x c) bool { return x.To.LastAccepted == x.From.LastAccepted },
-		`; pendingRequests is full`:     func(x c) bool { return fmt.Sprint(x.To.pending()) == x.Setting("window") },
-		`queues a WriteLog`:             func(x c) bool { return x.To.LastAccepted > x.From.LastAccepted },
-		`goes idle without flushing`: func(x c) bool {
+		`which it has already accepted`: func(x sentence) bool { return x.To.LastAccepted == x.From.LastAccepted },
+		`; pendingRequests is full`: func(x sentence) bool {
+			return fmt.Sprint(x.To.pending()) == x.Setting("window")
+		},
+		`queues a WriteLog`: func(x sentence) bool { return x.To.LastAccepted > x.From.LastAccepted },
+		`goes idle without flushing`: func(x sentence) bool {
 			return x.To.FlushIndex < x.To.LastWritten && x.To.PurgeLogAfter == 0
 		},
-		`does not flush: a PurgeLog is next`: func(x c) bool {
+		`does not flush: a PurgeLog is next`: func(x sentence) bool {
 			return x.To.PurgeLogAfter == x.To.LastWritten && x.To.FlushIndex < x.To.LastWritten
 		},
-		`does not flush: a WriteLog is next`: func(x c) bool {
+		`does not flush: a WriteLog is next`: func(x sentence) bool {
 			return x.To.LastAccepted > x.To.LastWritten && x.To.FlushIndex < x.To.LastWritten
 		},
 	})
@@ -85,9 +93,9 @@ func TestFacts(t *testing.T) {
 // acknowledgesNext reports whether the leader learns of the next entry if a client appends another one. It
 // takes no steps of the environment.
 func acknowledgesNext(m *machine.Machine, s *State) bool {
-	state, j := m.Encode(s), m.NewEvaluator(nil)
+	state, evaluator := m.Encode(s), m.NewEvaluator(nil)
 	take := func(actions ...string) bool { // the first that is possible
-		steps, _ := j.Steps(state)
+		steps, _ := evaluator.Steps(state)
 		for _, action := range actions {
 			i := slices.IndexFunc(steps.Labels, func(l machine.Label) bool { return m.Instance(nil, l).Action == action })
 			if i >= 0 {
