@@ -33,7 +33,7 @@ type Canonizer struct {
 	work     []uint64                                                // the renaming that is being tried
 	keys     [][machine.MaxMembers]uint64                            // by set and place, ascending
 	runs     []run                                                   // members with the same key whose order matters
-	alike    [][machine.MaxMembers]uint8                             // by set and place: the group of equivalent members
+	groupOf  [][machine.MaxMembers]uint8                             // by set and place: the group of equivalent members
 	to       [][machine.MaxMembers]uint8                             // by set: the renaming to apply
 	tried    int                                                     // orders tried for the current state
 	stop     func(tried int) bool                                    // called after every triesPerStop orders, if not nil
@@ -54,7 +54,7 @@ func NewCanonizer(w *machine.Worker) *Canonizer {
 	words, sets := m.StateBytes/8, len(m.Symmetry)
 	c := &Canonizer{
 		w: w, m: m, sets: m.Symmetry, best: make([]uint64, words), work: make([]uint64, words),
-		keys: make([][machine.MaxMembers]uint64, sets), alike: make([][machine.MaxMembers]uint8, sets), to: make([][machine.MaxMembers]uint8, sets),
+		keys: make([][machine.MaxMembers]uint64, sets), groupOf: make([][machine.MaxMembers]uint8, sets), to: make([][machine.MaxMembers]uint8, sets),
 	}
 	for _, y := range m.Symmetry {
 		c.renamers = append(c.renamers, y.Renamer())
@@ -102,7 +102,7 @@ func (c *Canonizer) canonize(words []uint64) bool {
 	copy(c.best, words)
 	copy(c.work, words)
 	c.tried = 0
-	done := c.try(0)
+	done := c.tryOrders(0)
 	copy(words, c.best)
 	return done
 }
@@ -149,7 +149,7 @@ func (c *Canonizer) findRuns(words []uint64) {
 // and b, then b and c, then a and b.
 func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 	var first [machine.MaxMembers]int // the first member of each group
-	alike := &c.alike[set]
+	alike := &c.groupOf[set]
 	for i := from; i < to; i++ {
 		g := 0
 		for ; g < groups; g++ {
@@ -168,8 +168,8 @@ func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 	return groups
 }
 
-// try tries all orders of the runs from index on. It returns false if it was stopped.
-func (c *Canonizer) try(index int) bool {
+// tryOrders tries all orders of the runs from index on. It returns false if it was stopped.
+func (c *Canonizer) tryOrders(index int) bool {
 	if index < len(c.runs) {
 		return c.permute(index, c.runs[index].from)
 	}
@@ -189,9 +189,9 @@ func (c *Canonizer) try(index int) bool {
 func (c *Canonizer) permute(index, from int) bool {
 	r := c.runs[index]
 	if from >= r.to-1 {
-		return c.try(index + 1)
+		return c.tryOrders(index + 1)
 	}
-	alike := &c.alike[r.set]
+	alike := &c.groupOf[r.set]
 	triedGroups := 0 // a bit for each
 	for i := from; i < r.to; i++ {
 		if triedGroups>>alike[i]&1 != 0 {

@@ -48,7 +48,7 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 	if all := Renamings(c.m); all-1 <= most {
 		for by := uint64(1); by < all; by++ {
 			if fault := x.compare(x.numbered(by)); fault != nil {
-				return x.blame(by, fault)
+				return x.attribute(by, fault)
 			}
 		}
 		return nil
@@ -56,7 +56,7 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 	for range most {
 		by := r.Uint64()
 		if fault := x.compare(x.numbered(by)); fault != nil {
-			return x.blame(by, fault)
+			return x.attribute(by, fault)
 		}
 	}
 	return nil
@@ -106,9 +106,9 @@ func (x *comparison) numbered(by uint64) func(state []byte) *machine.Fault {
 	return func(state []byte) *machine.Fault { return x.Rename(state, by) }
 }
 
-// blame finds the symmetric set that causes a fault in the renaming with the given number. It applies
+// attribute finds the symmetric set that causes a fault in the renaming with the given number. It applies
 // the renaming to one set after the other, until that causes a fault too, and returns that one.
-func (x *comparison) blame(by uint64, fault *machine.Fault) *machine.Fault {
+func (x *comparison) attribute(by uint64, fault *machine.Fault) *machine.Fault {
 	if fault == Stopped {
 		return fault
 	}

@@ -27,9 +27,9 @@ type coverage struct {
 	reached []memory.Bits     // by action: the states it leads to; shared by all workers
 }
 
-// cover expands all states again and adds the coverage to r. It gives up if it takes too long after the
+// addCoverage expands all states again and adds the coverage to r. It gives up if it takes too long after the
 // end of the context: a tenth of the time of the search, or as long as the search if coverage was requested.
-func (s *search) cover(r *result.Run) {
+func (s *search) addCoverage(r *result.Run) {
 	budget := time.Since(s.started)
 	if !s.o.Coverage {
 		budget /= 10
@@ -49,7 +49,7 @@ func (s *search) cover(r *result.Run) {
 		}
 	}
 	for index := range r.Depth {
-		s.each(index, func(w *worker, _ seen.Ref, state []byte) {
+		s.visitLevel(index, func(w *worker, _ seen.Ref, state []byte) {
 			if late.Err() == nil {
 				all[w.index].add(w, state)
 			}

@@ -44,7 +44,7 @@ func (s *search) growth(last int) string {
 // sample returns evenly spaced states of a level.
 func (s *search) sample(index int) (states [][]byte) {
 	most := max(16, min(1<<10, 1<<15/(len(s.m.FieldNames())+1), 1<<18/s.m.StateBytes))
-	step := s.size(index)/most + 1
+	step := s.levelSize(index)/most + 1
 	for owner, first := range s.levels[index] {
 		for seq := first; seq < s.levels[index+1][owner]; seq += step {
 			state := memory.Bytes(make([]uint64, s.m.StateBytes/memory.WordBytes))

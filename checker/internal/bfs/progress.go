@@ -7,8 +7,8 @@ import (
 	"mc/checker/internal/engine"
 )
 
-// watch reports progress until stop is called.
-func (s *search) watch() (stop func()) {
+// watchProgress reports progress until stop is called.
+func (s *search) watchProgress() (stop func()) {
 	if s.o.Progress == nil {
 		return func() {}
 	}
@@ -19,15 +19,15 @@ func (s *search) watch() (stop func()) {
 			case <-done:
 				return
 			case <-tick:
-				s.o.Progress(s.now())
+				s.o.Progress(s.currentProgress())
 			}
 		}
 	}()
 	return func() { done <- true }
 }
 
-// now returns the progress. It can be called at any time.
-func (s *search) now() engine.Progress {
+// currentProgress returns the progress. It can be called at any time.
+func (s *search) currentProgress() engine.Progress {
 	p := *s.progress.Load()
 	p.Distinct, p.Memory, p.Elapsed = uint64(s.set.Known()), s.bytes(), time.Since(s.started)
 	for _, w := range s.workers {

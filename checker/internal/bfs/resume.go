@@ -18,8 +18,8 @@ import (
 // file: the states are in memory.
 
 // note is what a search knows after a level, except for its states.
-type note struct {
-	engine.Tally
+type levelSummary struct {
+	engine.Summary
 	Wraps bool // search.checksWraps
 }
 
@@ -28,30 +28,30 @@ type note struct {
 func (s *search) restore() bool {
 	var err error
 	if s.checkpoint, err = checkpoint.Open(s.o.Checkpoint, checkpoint.Identify(s.m, s.o.Properties, s.o.Symmetry)); err != nil {
-		s.giveUp(err.Error())
+		s.stop(err.Error())
 		return false
 	}
-	w, n, whole := s.workers[0], note{}, true
+	w, n, whole := s.workers[0], levelSummary{}, true
 	err = s.checkpoint.Read(&n, func(states []uint64) {
-		for w.out.Prepare(&w.query, states); whole && w.query.Left(); {
+		for w.out.Prepare(&w.query, states); whole && w.query.Pending(); {
 			whole = w.insertPart()
 		}
 	}, s.addLevel)
 	if err != nil {
-		s.giveUp(err.Error())
+		s.stop(err.Error())
 	}
-	if s.last() < 0 {
+	if s.lastLevel() < 0 {
 		return false
 	}
 	if whole && err == nil { // otherwise the states of its findings may be missing
-		s.tally = n.Tally
+		s.summary = n.Summary
 	}
 	if n.Wraps {
-		s.checkWraps()
+		s.checkOverflow()
 	}
 	if whole && err == nil && !s.agrees() {
-		s.tally = engine.Tally{}
-		s.giveUp(s.o.Checkpoint + " is the checkpoint of a spec with other steps or properties")
+		s.summary = engine.Summary{}
+		s.stop(s.o.Checkpoint + " is the checkpoint of a spec with other steps or properties")
 	}
 	s.collect()
 	return true
@@ -64,8 +64,8 @@ const recheckedStates = 1 << 16
 // does not cover what the functions of a spec have captured, such as a limit from a file.
 func (s *search) agrees() bool {
 	states := 0
-	for index := range s.last() + 1 {
-		states += s.size(index)
+	for index := range s.lastLevel() + 1 {
+		states += s.levelSize(index)
 		if states > recheckedStates {
 			return true
 		}
@@ -78,33 +78,33 @@ func (s *search) agrees() bool {
 
 // levelAgrees reports whether all successors of a level are known, and it shows exactly the recorded findings.
 func (s *search) levelAgrees(index int) bool {
-	expanded := index < s.last()
-	var open []engine.Finding
+	expanded := index < s.lastLevel()
+	var open []engine.Discovery
 	for _, p := range s.o.Properties {
-		f, scope := engine.Finding{Goal: machine.Goal{Property: p}, Level: index, Steps: index}, s.m.Properties[p].Kind.Scope()
+		f, scope := engine.Discovery{Goal: machine.Goal{Property: p}, Level: index, Steps: index}, s.m.Properties[p].Kind.Scope()
 		if scope == machine.OnSteps {
 			f.Steps++
 		}
-		found := s.tally.Finding(f.Goal)
+		found := s.summary.Discovery(f.Goal)
 		if (found == nil || found.Level >= index) && (scope == machine.OnStates || expanded && scope != machine.OnBehaviours) {
 			open = append(open, f)
 		}
 	}
 	var stray atomic.Bool
 	shown := make([]atomic.Bool, len(open))
-	s.each(index, func(w *worker, _ seen.Ref, state []byte) {
+	s.visitLevel(index, func(w *worker, _ seen.Ref, state []byte) {
 		defer w.Clear()
 		if expanded && slices.Contains(w.lookUp(state, nil), seen.Missing) {
 			stray.Store(true)
 		}
 		for i := range open {
-			if w.Shows(&open[i], state) {
+			if w.Exhibits(&open[i], state) {
 				shown[i].Store(true)
 			}
 		}
 	})
 	for i, f := range open {
-		found := s.tally.Finding(f.Goal)
+		found := s.summary.Discovery(f.Goal)
 		if shown[i].Load() != (found != nil && found.Level == index) {
 			return false
 		}
@@ -115,7 +115,7 @@ func (s *search) levelAgrees(index int) bool {
 // writeLevel appends the last level to the file. If that fails, the search continues without it, and
 // the results say so.
 func (s *search) writeLevel() {
-	if s.checkpoint == nil || s.tally.Faulty() || s.stopped() {
+	if s.checkpoint == nil || s.summary.HasFault() || s.stopped() {
 		return
 	}
 	var writing sync.Mutex
@@ -125,7 +125,7 @@ func (s *search) writeLevel() {
 		s.checkpoint.Add(w.unwritten)
 		w.unwritten = w.unwritten[:0]
 	}
-	busy := s.each(s.last(), func(w *worker, _ seen.Ref, state []byte) {
+	busy := s.visitLevel(s.lastLevel(), func(w *worker, _ seen.Ref, state []byte) {
 		if len(w.unwritten)+len(state)/memory.WordBytes > checkpoint.BatchWords {
 			write(w)
 		}
@@ -137,7 +137,7 @@ func (s *search) writeLevel() {
 	for _, w := range busy {
 		write(w)
 	}
-	if err := s.checkpoint.EndLevel(note{s.tally, s.checksWraps}); err != nil {
+	if err := s.checkpoint.EndLevel(levelSummary{s.summary, s.checksOverflow}); err != nil {
 		s.closeCheckpoint(err)
 	}
 }

@@ -29,7 +29,7 @@ func (s *search) exceeds(extra int64) bool {
 	why := s.noRoom(s.bytes() + s.levelBytes() + s.trailBytes() + extra)
 	if why != "" {
 		s.full.Store(true)
-		s.giveUp(why)
+		s.stop(why)
 	}
 	return why != ""
 }
@@ -58,6 +58,6 @@ func (s *search) levelBytes() int64 {
 // recoverMemory stops the search if the system is out of memory. It must be deferred.
 func (s *search) recoverMemory() {
 	if err := memory.Recovered(recover()); err != nil {
-		s.giveUp(err.Error())
+		s.stop(err.Error())
 	}
 }

@@ -29,7 +29,7 @@ type search struct {
 	workers []*worker
 	levels  []level
 	known   []seen.Sequence // the states of all complete levels, by writer
-	tally   engine.Tally    // of all complete levels
+	summary engine.Summary  // of all complete levels
 
 	growing    sync.Mutex // held to grow the table, together with the gates of all workers
 	stopReason atomic.Pointer[string]
@@ -39,16 +39,16 @@ type search struct {
 	exhausted  bool
 	incomplete string
 
-	started     time.Time
-	progress    atomic.Pointer[engine.Progress] // after the last level
-	checksWraps bool                            // see watchWraps
-	checkpoint  *checkpoint.File                // nil without Options.Checkpoint
-	unsaved     string                          // see machine.Run.Unsaved
+	started        time.Time
+	progress       atomic.Pointer[engine.Progress] // after the last level
+	checksOverflow bool                            // see watchWraps
+	checkpoint     *checkpoint.File                // nil without Options.Checkpoint
+	unsaved        string                          // see machine.Run.Unsaved
 
-	temporal   []int                  // the temporal properties
-	graph      *liveness.Graph        // nil without them
-	judged     map[int]*result.Result // their results
-	extraBytes int64                  // used after the search, for temporal properties and behaviours
+	temporal        []int                  // the temporal properties
+	graph           *liveness.Graph        // nil without them
+	temporalResults map[int]*result.Result // their results
+	extraBytes      int64                  // used after the search, for temporal properties and behaviours
 }
 
 // level has the sequence number of the level's first state for each writer of the set.
@@ -93,7 +93,7 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	s := &search{
 		m: m, o: o, set: seen.New(base, o.Workers), levels: []level{make(level, o.Workers)}, started: time.Now(),
 		plan:     o.Plan(m, o.Properties),
-		temporal: m.Agenda(o.Properties)[machine.OnBehaviours], judged: map[int]*result.Result{},
+		temporal: m.Agenda(o.Properties)[machine.OnBehaviours], temporalResults: map[int]*result.Result{},
 	}
 	s.progress.Store(&engine.Progress{Depth: 1})
 	if len(s.temporal) > 0 {
@@ -115,7 +115,7 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 // limit is reached.
 func (s *search) run(ctx context.Context) {
 	s.ctx = ctx
-	defer context.AfterFunc(ctx, func() { s.giveUp(context.Cause(ctx).Error()) })()
+	defer context.AfterFunc(ctx, func() { s.stop(context.Cause(ctx).Error()) })()
 	if s.o.Checkpoint == "" || !s.restore() {
 		s.insertInit()
 	}
@@ -127,8 +127,8 @@ func (s *search) run(ctx context.Context) {
 	}
 	s.done = true
 	if s.graph != nil {
-		if !s.tally.Faulty() {
-			s.judgeTemporal(ctx)
+		if !s.summary.HasFault() {
+			s.checkLiveness(ctx)
 		}
 		s.graph.Close() // to have memory for the behaviours
 	}
@@ -140,16 +140,16 @@ func (s *search) ends() (ends bool) {
 		s.incomplete = *why
 		return true
 	}
-	if s.last() > 0 && s.size(s.last()) == 0 && !s.tally.Faulty() {
+	if s.lastLevel() > 0 && s.levelSize(s.lastLevel()) == 0 && !s.summary.HasFault() {
 		s.exhausted = true
 		return true
 	}
-	s.incomplete, ends = s.plan.Ends(&s.tally, s.last()+1)
+	s.incomplete, ends = s.plan.Ends(&s.summary, s.lastLevel()+1)
 	return ends
 }
 
-// giveUp stops the search after a few more blocks of states.
-func (s *search) giveUp(why string) { s.stopReason.CompareAndSwap(nil, &why) }
+// stop stops the search after a few more blocks of states.
+func (s *search) stop(why string) { s.stopReason.CompareAndSwap(nil, &why) }
 
 // stopped reports whether giveUp was called.
 func (s *search) stopped() bool { return s.stopReason.Load() != nil }
@@ -157,7 +157,7 @@ func (s *search) stopped() bool { return s.stopReason.Load() != nil }
 // insertInit makes the first level from the initial states.
 func (s *search) insertInit() {
 	w := s.workers[0]
-	w.Start()
+	w.AddInitial()
 	w.out.Prepare(&w.query, w.Batch.Words())
 	w.insert()
 	s.endLevel()
@@ -167,11 +167,11 @@ func (s *search) insertInit() {
 // are undecided at the start are judged on the whole level, so that the result does not depend
 // on the order of states.
 func (s *search) expandLevel() {
-	last, open := s.last(), s.plan.Undecided(&s.tally)
+	last, open := s.lastLevel(), s.plan.Undecided(&s.summary)
 	for _, w := range s.workers {
-		w.Open, w.Verified = open, s.tally.Orbits
+		w.Undecided, w.Verified = open, s.summary.Orbits
 	}
-	busy := s.each(last, func(w *worker, r seen.Ref, state []byte) {
+	busy := s.visitLevel(last, func(w *worker, r seen.Ref, state []byte) {
 		if full := w.Expand(last, r, state); full {
 			w.flush()
 		}
@@ -186,7 +186,7 @@ func (s *search) expandLevel() {
 // flush starts the query for the current batch. While the processor prefetches memory for it,
 // flush inserts the previous batch.
 func (w *worker) flush() {
-	w.Settle(w.s.last())
+	w.CheckSteps(w.s.lastLevel())
 	w.gate.Lock()
 	w.out.Prepare(&w.query, w.Batch.Words())
 	w.gate.Unlock()
@@ -196,7 +196,7 @@ func (w *worker) flush() {
 	w.insert()
 	w.published.Store(w.Generated)
 	if limit := w.s.o.MaxStates; limit > 0 && uint64(w.s.set.Known()) > limit {
-		w.s.giveUp("limit of " + engine.Grouped(limit) + " states")
+		w.s.stop("limit of " + engine.Grouped(limit) + " states")
 	}
 }
 
@@ -205,9 +205,9 @@ func (w *worker) insert() {
 	s := w.s
 	defer w.Clear()
 	defer s.recoverMemory()
-	for w.query.Left() && w.insertPart() {
+	for w.query.Pending() && w.insertPart() {
 		w.noteLarge()
-		w.JudgeStates(s.last()+1, w.newStates)
+		w.CheckStates(s.lastLevel()+1, w.newStates)
 	}
 	if s.graph != nil && !s.stopped() {
 		for _, p := range w.Parents {
@@ -233,7 +233,7 @@ func (w *worker) insertPart() bool {
 // endLevel completes the level that has just been inserted.
 func (s *search) endLevel() {
 	s.addLevel()
-	s.watchWraps()
+	s.watchOverflow()
 	s.collect()
 	s.growGraph()
 	s.writeLevel()
@@ -253,17 +253,17 @@ func (s *search) addLevel() {
 // collect moves the counts and findings of the workers to s.tally.
 func (s *search) collect() {
 	for _, w := range s.workers {
-		s.tally.Take(&w.Tally)
+		s.summary.MoveFrom(&w.Summary)
 		w.published.Store(0)
 	}
-	s.progress.Store(&engine.Progress{Generated: s.tally.Generated, Depth: s.last() + 1, Frontier: uint64(s.size(s.last())), Found: s.tally.Decided()})
+	s.progress.Store(&engine.Progress{Generated: s.summary.Generated, Depth: s.lastLevel() + 1, Frontier: uint64(s.levelSize(s.lastLevel())), Found: s.summary.Decided()})
 }
 
-// last returns the index of the last complete level.
-func (s *search) last() int { return len(s.levels) - 2 }
+// lastLevel returns the index of the last complete level.
+func (s *search) lastLevel() int { return len(s.levels) - 2 }
 
-// size returns the number of states in a level.
-func (s *search) size(index int) (n int) {
+// levelSize returns the number of states in a level.
+func (s *search) levelSize(index int) (n int) {
 	for i, first := range s.levels[index] {
 		n += s.levels[index+1][i] - first
 	}
@@ -275,11 +275,11 @@ const (
 	visitedStates = 16  // number of states that it reads from the set at a time
 )
 
-// each calls visit for every state of a level, and returns the workers that took part. They take
+// visitLevel calls visit for every state of a level, and returns the workers that took part. They take
 // blocks of consecutive states of one writer. Small levels are visited by one worker. After giveUp,
 // the remaining blocks are skipped.
-func (s *search) each(index int, visit func(*worker, seen.Ref, []byte)) (busy []*worker) {
-	if busy = s.workers; s.size(index) <= 2*blockStates {
+func (s *search) visitLevel(index int, visit func(*worker, seen.Ref, []byte)) (busy []*worker) {
+	if busy = s.workers; s.levelSize(index) <= 2*blockStates {
 		busy = busy[:1]
 	}
 	taken := make([]atomic.Int64, len(s.known)) // number of blocks, by writer
@@ -317,8 +317,8 @@ func (w *worker) visitBlock(states seen.Sequence, from, to int, visit func(*work
 // exists reports whether some state passes a test.
 func (s *search) exists(test func(*machine.Evaluator, []byte) bool) bool {
 	var found atomic.Bool
-	for index := 0; index <= s.last() && !found.Load(); index++ {
-		s.each(index, func(w *worker, _ seen.Ref, state []byte) {
+	for index := 0; index <= s.lastLevel() && !found.Load(); index++ {
+		s.visitLevel(index, func(w *worker, _ seen.Ref, state []byte) {
 			if !found.Load() && test(w.Evaluator, state) {
 				found.Store(true)
 			}

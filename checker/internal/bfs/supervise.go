@@ -24,7 +24,7 @@ func (s *search) runSupervised(ctx context.Context) *result.Run {
 	for _, w := range s.workers {
 		workers = append(workers, w.Evaluator.Worker)
 	}
-	defer s.watch()()
+	defer s.watchProgress()()
 	var whole *result.Run
 	fault := supervise.Run(s.m, workers, s.o.StepTimeout, func() {
 		defer s.close()
@@ -35,7 +35,7 @@ func (s *search) runSupervised(ctx context.Context) *result.Run {
 	if fault == nil {
 		return whole
 	}
-	s.giveUp(engine.SpecAtFault) // stops the other workers
+	s.stop(engine.SpecAtFault) // stops the other workers
 	found := make(chan *result.Run, 1)
 	go func() {
 		defer close(found)
@@ -48,11 +48,11 @@ func (s *search) runSupervised(ctx context.Context) *result.Run {
 	case <-time.After(2*time.Since(s.started) + time.Second):
 	}
 	if r == nil {
-		p := s.now()
-		r = s.plan.Report(&engine.Tally{Generated: p.Generated}, nil)
+		p := s.currentProgress()
+		r = s.plan.Report(&engine.Summary{Generated: p.Generated}, nil)
 		r.Distinct, r.Depth, r.MemoryBytes = p.Distinct, p.Depth, p.Memory
 	}
-	engine.Blame(r, fault)
+	engine.EndWithFault(r, fault)
 	r.Seconds = time.Since(s.started).Seconds()
 	return r
 }
@@ -80,9 +80,9 @@ func (s *search) searchTo(fault *machine.Fault) *result.Run {
 	if o.Symmetry && t.workers[0].Canonizer.Canonize(target) != nil {
 		return nil
 	}
-	for t.insertInit(); !t.stopped() && !t.tally.Faulty() && t.size(t.last()) > 0; t.expandLevel() {
+	for t.insertInit(); !t.stopped() && !t.summary.HasFault() && t.levelSize(t.lastLevel()) > 0; t.expandLevel() {
 		if t.set.Ref(target) != seen.Missing {
-			t.tally.Record(engine.Finding{Goal: engine.SpecFault, Level: t.last(), Fault: fault, State: target})
+			t.summary.Record(engine.Discovery{Goal: engine.SpecFault, Level: t.lastLevel(), Fault: fault, State: target})
 			t.plan.Properties = s.plan.Properties // to report the skipped ones as incomplete
 			return t.report()
 		}

@@ -17,12 +17,12 @@ import (
 // that order the members were misleading, it repeats the search with fewer of them.
 func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
 	all, part := m.Requested(o.Properties), *m
-	begins := beginsBadly(ctx, m, o, all)
+	begins := checkInitialRefinements(ctx, m, o, all)
 	var sets, properties []result.LeftOut
 	for {
 		o.Properties = []int{}
 		for _, p := range all {
-			if begins[p] == nil && leftOut(&part, p, properties) == nil {
+			if begins[p] == nil && whyLeftOut(&part, p, properties) == nil {
 				o.Properties = append(o.Properties, p)
 			}
 		}
@@ -32,7 +32,7 @@ func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *
 			for _, res := range begins {
 				r.Results = append(r.Results, *res)
 			}
-			r.LeaveOut(all, func(p int) result.LeftOut { return *leftOut(&part, p, properties) })
+			r.LeaveOut(all, func(p int) result.LeftOut { return *whyLeftOut(&part, p, properties) })
 			return r
 		}
 		fault := r.Fault.Fault
@@ -52,9 +52,9 @@ func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *
 	}
 }
 
-// beginsBadly returns the results of refinements that an initial state violates. They are judged
+// checkInitialRefinements returns the results of refinements that an initial state violates. They are judged
 // without symmetry: a renaming of that state need not be initial.
-func beginsBadly(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*result.Result {
+func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*result.Result {
 	results := map[int]*result.Result{}
 	for _, p := range properties {
 		if m.Properties[p].Refines != nil && m.Properties[p].Kind == machine.Invariant {
@@ -65,9 +65,9 @@ func beginsBadly(ctx context.Context, m *machine.Machine, o engine.Options, prop
 	return results
 }
 
-// leftOut returns why a property is not judged with the symmetric sets of m, or nil. The list has
+// whyLeftOut returns why a property is not judged with the symmetric sets of m, or nil. The list has
 // the properties that distinguish members.
-func leftOut(m *machine.Machine, property int, list []result.LeftOut) *result.LeftOut {
+func whyLeftOut(m *machine.Machine, property int, list []result.LeftOut) *result.LeftOut {
 	p := &m.Properties[property]
 	if i := slices.IndexFunc(list, func(l result.LeftOut) bool { return l.Property == p.Name }); i >= 0 {
 		return &list[i]

@@ -13,22 +13,22 @@ import (
 	"mc/internal/supervise"
 )
 
-// judgeTemporal checks the temporal properties on the explored graph. If the search was
+// checkLiveness checks the temporal properties on the explored graph. If the search was
 // incomplete, it can still find a lasso in the explored part.
 //
 // If ctx ends, properties that are still undecided remain incomplete. A property that
 // is already known to be violated remains violated, even without a lasso.
-func (s *search) judgeTemporal(ctx context.Context) {
+func (s *search) checkLiveness(ctx context.Context) {
 	defer func() {
 		if err := memory.Recovered(recover()); err != nil {
 			s.incomplete = err.Error()
 		}
 	}()
 	if ctx.Err() != nil {
-		s.incomplete = cmp.Or(s.incomplete, liveness.TooLate(ctx).Error())
+		s.incomplete = cmp.Or(s.incomplete, liveness.ErrUnchecked(ctx).Error())
 		return
 	}
-	together, why := s.planTemporal()
+	together, why := s.planLiveness()
 	if why != "" {
 		s.incomplete = why + ", before temporal properties"
 		return
@@ -37,18 +37,18 @@ func (s *search) judgeTemporal(ctx context.Context) {
 	for _, p := range properties {
 		defer p.Close()
 	}
-	if s.collect(); s.tally.Faulty() {
+	if s.collect(); s.summary.HasFault() {
 		s.incomplete, s.exhausted = engine.SpecAtFault, false
 		return
 	}
-	s.graph.Open = !s.exhausted || s.tally.Cut > 0
-	if err := s.graph.Complete(ctx); err != nil {
+	s.graph.Partial = !s.exhausted || s.summary.Cut > 0
+	if err := s.graph.SplitByElement(ctx); err != nil {
 		s.incomplete = cmp.Or(s.incomplete, err.Error())
 		return
 	}
 	results, errs := make([]*result.Result, len(properties)), make([]error, len(properties))
 	supervise.Each(s.workers[:together], len(properties), func(_ *worker, i int) {
-		results[i], errs[i] = s.graph.Judge(ctx, properties[i], s.exhausted)
+		results[i], errs[i] = s.graph.Check(ctx, properties[i], s.exhausted)
 	})
 	for i, p := range s.temporal { // in their order, so that the number of workers changes no result
 		if errs[i] != nil {
@@ -56,19 +56,19 @@ func (s *search) judgeTemporal(ctx context.Context) {
 		}
 		if r := results[i]; r != nil && r.Behaviour != nil {
 			if err := s.m.Verify(r.Behaviour, machine.Goal{Property: p}); err != nil {
-				panic(engine.Mismatch(err))
+				panic(engine.ReplayError(err))
 			}
-			if !s.plan.Traces(machine.Goal{Property: p}) {
+			if !s.plan.WantsBehaviour(machine.Goal{Property: p}) {
 				r.Behaviour = nil // only its length was requested
 			}
 		}
-		s.judged[p] = results[i]
+		s.temporalResults[p] = results[i]
 	}
 }
 
-// planTemporal returns how many temporal properties fit into memory at the same time, and divides the rest
+// planLiveness returns how many temporal properties fit into memory at the same time, and divides the rest
 // of it among their searches for short loops. If not even one fits, it returns the reason.
-func (s *search) planTemporal() (together int, why string) {
+func (s *search) planLiveness() (together int, why string) {
 	const leastLoopBytes = 1 << 20
 	shared, each := s.graph.BytesFor(s.temporal)
 	used := s.bytes() + s.levelBytes() + shared
@@ -92,8 +92,8 @@ func (s *search) predicates(ctx context.Context) (all []*liveness.Property) {
 	for _, p := range s.temporal {
 		all = append(all, s.graph.NewProperty(p))
 	}
-	for index := range s.last() + 1 {
-		s.each(index, func(w *worker, r seen.Ref, state []byte) {
+	for index := range s.lastLevel() + 1 {
+		s.visitLevel(index, func(w *worker, r seen.Ref, state []byte) {
 			if ctx.Err() != nil {
 				return
 			}
@@ -123,7 +123,7 @@ func (s *search) growGraph() {
 		return
 	}
 	if s.set.Refs() > liveness.MaxNodes {
-		s.giveUp("limit of " + engine.Grouped(liveness.MaxNodes) + " states where temporal properties are asked")
+		s.stop("limit of " + engine.Grouped(liveness.MaxNodes) + " states where temporal properties are asked")
 		return
 	}
 	if !s.exceeds(s.graph.RoomBytes()) {
@@ -135,7 +135,7 @@ func (s *search) growGraph() {
 func (s *search) reportTemporal(r *result.Run) {
 	r.Edges, r.EdgeBytes = s.graph.Edges(), s.graph.Bytes()
 	for i, p := range s.o.Properties {
-		switch res := s.judged[p]; {
+		switch res := s.temporalResults[p]; {
 		case res == nil:
 		case res.Verdict == result.Violated:
 			r.Results[i] = *res

@@ -74,7 +74,7 @@ func TestNoLasso(t *testing.T) {
 	s := newSearch(m, engine.Options{Workers: 1})
 	defer s.close()
 	s.run(context.Background())
-	s.judged[0] = &result.Result{Verdict: result.Violated}
+	s.temporalResults[0] = &result.Result{Verdict: result.Violated}
 	if r := s.report().Results[0]; r.Verdict != result.Violated || r.Behaviour != nil || r.Steps != 0 {
 		t.Errorf("got %s with behaviour %v, want violated without one", r.Verdict, r.Behaviour)
 	}
@@ -100,7 +100,7 @@ func TestPlanTemporal(t *testing.T) {
 		{used + 3*each + 3*spare, spare, 3},
 	} {
 		s.o.MaxMemory, s.graph.LoopBytes, s.extraBytes = c.limit, 0, 0
-		together, why := s.planTemporal()
+		together, why := s.planLiveness()
 		if together != c.together || (why != "") != (together == 0) || s.graph.LoopBytes != c.loopBytes {
 			t.Errorf("%+v: got %d at once with %d bytes for loops: %s", c, together, s.graph.LoopBytes, why)
 		}

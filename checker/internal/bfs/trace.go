@@ -13,13 +13,13 @@ import (
 
 // trail has the states on the shortest behaviours to a finding: see engine.Expander.Follow.
 type trail struct {
-	*engine.Finding
+	*engine.Discovery
 	marks memory.Bits // by reference
 }
 
-// behaviours adds the requested behaviours to the findings. If the system is out of memory, it returns
+// rebuildBehaviours adds the requested behaviours to the findings. If the system is out of memory, it returns
 // the reason.
-func (s *search) behaviours() (unshown string) {
+func (s *search) rebuildBehaviours() (unshown string) {
 	defer func() {
 		if err := memory.Recovered(recover()); err != nil {
 			unshown = err.Error()
@@ -28,10 +28,10 @@ func (s *search) behaviours() (unshown string) {
 	if s.ctx != nil {
 		defer context.AfterFunc(s.ctx, func() { s.late.Store(true) })()
 	}
-	var all []*engine.Finding
-	for i, f := range s.tally.Found {
-		if s.plan.Traces(f.Goal) {
-			all = append(all, &s.tally.Found[i])
+	var all []*engine.Discovery
+	for i, f := range s.summary.Found {
+		if s.plan.WantsBehaviour(f.Goal) {
+			all = append(all, &s.summary.Found[i])
 		}
 	}
 	// One pass over the states serves as many findings as fit. The search has left room for one.
@@ -47,7 +47,7 @@ func (s *search) behaviours() (unshown string) {
 }
 
 // follow adds the behaviours to some findings.
-func (s *search) follow(findings []*engine.Finding) {
+func (s *search) follow(findings []*engine.Discovery) {
 	var trails, unmarked []trail
 	deepest := -1
 	for _, f := range findings {
@@ -63,9 +63,9 @@ func (s *search) follow(findings []*engine.Finding) {
 		next = s.markLevel(unmarked, index, next)
 	}
 	for _, t := range trails {
-		b, err := s.workers[0].Follow(t.Finding, func(index int, state []byte) bool { return s.marked(t, index, s.set.Ref(state)) })
+		b, err := s.workers[0].Follow(t.Discovery, func(index int, state []byte) bool { return s.marked(t, index, s.set.Ref(state)) })
 		if err != nil {
-			b = engine.Untraced(s.m, s.diagnose(b, err))
+			b = engine.FaultWithoutPath(s.m, s.diagnose(b, err))
 		}
 		t.Behaviour = b
 	}
@@ -99,7 +99,7 @@ func (s *search) dive(t trail) bool {
 		s.set.Read(r, state)
 		if index < t.Level {
 			path = append(path, slices.Clone(w.lookUp(state, nil)))
-		} else if w.Shows(t.Finding, state) {
+		} else if w.Exhibits(t.Discovery, state) {
 			for _, level := range path {
 				t.marks.Add(uint64(level[0]))
 			}
@@ -130,7 +130,7 @@ const maxFilterWords = 1 << 15
 // Once the context has ended, it stops as soon as each trail has a mark. Every marked state leads to the finding,
 // so the behaviour is still a shortest one, but perhaps not the first.
 func (s *search) markLevel(trails []trail, index int, next filter) filter {
-	this := make(filter, min(maxFilterWords, s.size(index)+1))
+	this := make(filter, min(maxFilterWords, s.levelSize(index)+1))
 	bit := func(f filter, state []byte) uint64 { return s.set.Hash(memory.Words(state)) % uint64(len(f)*64) }
 	reached, missing := make([]atomic.Bool, len(trails)), atomic.Int64{}
 	for _, t := range trails {
@@ -138,7 +138,7 @@ func (s *search) markLevel(trails []trail, index int, next filter) filter {
 			missing.Add(1)
 		}
 	}
-	s.each(index, func(w *worker, r seen.Ref, state []byte) {
+	s.visitLevel(index, func(w *worker, r seen.Ref, state []byte) {
 		if missing.Load() == 0 && s.late.Load() {
 			return
 		}
@@ -148,7 +148,7 @@ func (s *search) markLevel(trails []trail, index int, next filter) filter {
 		}
 		for i, t := range trails {
 			leads := slices.ContainsFunc(successors, func(r seen.Ref) bool { return s.marked(t, index+1, r) })
-			if leads || t.Level == index && w.Shows(t.Finding, state) {
+			if leads || t.Level == index && w.Exhibits(t.Discovery, state) {
 				t.marks.Add(uint64(r))
 				this.Add(bit(this, state))
 				if !reached[i].Load() && !reached[i].Swap(true) {
@@ -193,7 +193,7 @@ func (w *worker) lookUp(state []byte, wanted func(successor []byte) bool) []seen
 // gives different results when evaluated again, it returns that fault. Otherwise the error is in mc,
 // and it panics.
 func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
-	if f := s.tally.Finding(engine.SpecFault); f != nil && f.Fault != nil {
+	if f := s.summary.Discovery(engine.SpecFault); f != nil && f.Fault != nil {
 		return f.Fault
 	}
 	for _, state := range b.States {
@@ -210,7 +210,7 @@ func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 		return found.Load() != nil
 	})
 	if !varies {
-		panic(engine.Mismatch(why))
+		panic(engine.ReplayError(why))
 	}
 	return found.Load()
 }
@@ -223,8 +223,8 @@ func (s *search) compareSteps() *machine.Fault {
 		return nil // the last level was not expanded completely
 	}
 	steps, strays := make([]atomic.Uint64, s.m.Instances), make([]atomic.Bool, s.m.Instances)
-	for index := range s.last() {
-		s.each(index, func(w *worker, _ seen.Ref, state []byte) {
+	for index := range s.lastLevel() {
+		s.visitLevel(index, func(w *worker, _ seen.Ref, state []byte) {
 			defer w.Clear()
 			for i, r := range w.lookUp(state, nil) {
 				steps[w.Batch.Labels[i]].Add(1)
@@ -234,7 +234,7 @@ func (s *search) compareSteps() *machine.Fault {
 			}
 		})
 	}
-	for l, before := range s.tally.Steps {
+	for l, before := range s.summary.Steps {
 		if steps[l].Load() != before || strays[l].Load() {
 			return s.m.FaultIn(&machine.Call{Label: machine.Label(l)}, machine.Nondeterministic, "expanding the same states again gave different successors")
 		}

@@ -53,7 +53,7 @@ func Causes(ctx context.Context, m *machine.Machine, goal machine.Goal, b *machi
 	if b.Fault != nil && (b.Fault.Kind == machine.Nondeterministic || b.Fault.Kind == machine.Asymmetric) || m.Verify(b, goal) != nil {
 		return nil
 	}
-	c := newCausal(m, goal, b)
+	c := newAnalysis(m, goal, b)
 	c.ctx = ctx
 	var found *Causality
 	if supervise.Run(m, []*machine.Worker{c.judge.Worker}, supervise.ExplainTimeout, func() { found = c.find() }) != nil {
@@ -62,8 +62,8 @@ func Causes(ctx context.Context, m *machine.Machine, goal machine.Goal, b *machi
 	return found
 }
 
-// causal looks for the causes in one behaviour.
-type causal struct {
+// analysis looks for the causes in one behaviour.
+type analysis struct {
 	ctx   context.Context
 	m     *machine.Machine
 	goal  machine.Goal
@@ -79,8 +79,8 @@ type part struct {
 	writers []int // steps that change it, ascending
 }
 
-func newCausal(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *causal {
-	c := &causal{m: m, goal: goal, b: b, judge: m.NewEvaluator(nil)}
+func newAnalysis(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *analysis {
+	c := &analysis{m: m, goal: goal, b: b, judge: m.NewEvaluator(nil)}
 	for _, p := range m.Parts() {
 		c.parts = append(c.parts, part{Part: p})
 	}
@@ -94,21 +94,21 @@ func newCausal(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *cau
 	return c
 }
 
-// question asks whether a state of the behaviour with some parts reset still gives the
+// probe asks whether a state of the behaviour with some parts reset still gives the
 // same result.
-type question struct {
+type probe struct {
 	state int
 	same  func(trial []byte) bool
 }
 
-func (c *causal) find() *Causality {
+func (c *analysis) find() *Causality {
 	found := &Causality{Idle: make([]bool, c.b.Steps())}
 	for i := range c.b.Steps() {
-		found.Steps = append(found.Steps, c.ask(question{i, func(trial []byte) bool { return c.sameStep(i, trial) }}))
+		found.Steps = append(found.Steps, c.causesOf(probe{i, func(trial []byte) bool { return c.sameStep(i, trial) }}))
 	}
 	needed := make([]bool, c.b.Steps()+1)
-	for _, q := range c.verdict(needed) {
-		found.End = append(found.End, c.ask(q)...)
+	for _, q := range c.endProbes(needed) {
+		found.End = append(found.End, c.causesOf(q)...)
 	}
 	found.End = merge(found.End)
 	if c.tries > maxEvaluations || c.ctx.Err() != nil {
@@ -124,7 +124,7 @@ func (c *causal) find() *Causality {
 			}
 		}
 	}
-	if c.showsWithout(needed) {
+	if c.reproducesWith(needed) {
 		for i := range found.Idle {
 			found.Idle[i] = !needed[i+1]
 		}
@@ -132,11 +132,11 @@ func (c *causal) find() *Causality {
 	return found
 }
 
-// ask resets the parts of a state one after the other to older values, as long as the
+// causesOf resets the parts of a state one after the other to older values, as long as the
 // result is the same. If a part cannot be reset further, the step that wrote it is a
 // cause. The parts that were written last come first: resetting an old part, such as the
 // leader, could give the same result for another reason, and hide a later cause.
-func (c *causal) ask(q question) (causes []Cause) {
+func (c *analysis) causesOf(q probe) (causes []Cause) {
 	trial := slices.Clone(c.b.States[q.state])
 	written := func(p *part) int { // number of writers up to the state
 		n, _ := slices.BinarySearch(p.writers, q.state+1)
@@ -187,7 +187,7 @@ func merge(causes []Cause) (all []Cause) {
 
 // sameStep reports whether step i, counted from 0, has the same effect in the state
 // trial as in the behaviour.
-func (c *causal) sameStep(i int, trial []byte) bool {
+func (c *analysis) sameStep(i int, trial []byte) bool {
 	next, blocked, fault := c.judge.StepByMove(trial, c.m.Move(c.b.States[i], c.b.Labels[i]))
 	if blocked != nil || fault != nil {
 		return false
@@ -204,23 +204,23 @@ func (c *causal) sameStep(i int, trial []byte) bool {
 	return true
 }
 
-// verdict returns the questions for the finding. It sets needed for the steps that
+// endProbes returns the questions for the finding. It sets needed for the steps that
 // belong to the finding itself.
-func (c *causal) verdict(needed []bool) []question {
+func (c *analysis) endProbes(needed []bool) []probe {
 	last := c.b.Steps()
 	if c.goal.SpecFault {
 		was := c.judge.Fault(c.b.States[last])
-		return []question{{last, func(trial []byte) bool {
+		return []probe{{last, func(trial []byte) bool {
 			is := c.judge.Fault(trial)
 			return is != nil && is.Kind == was.Kind && is.Where == was.Where && is.What == was.What
 		}}}
 	}
 	switch c.m.Properties[c.goal.Property].Kind.Scope() {
 	case machine.OnBehaviours:
-		return c.lasso(needed)
+		return c.lassoProbes(needed)
 	case machine.OnSteps:
 		needed[last] = true
-		return []question{{last - 1, func(trial []byte) bool {
+		return []probe{{last - 1, func(trial []byte) bool {
 			next, blocked, fault := c.judge.StepByMove(trial, c.m.Move(c.b.States[last-1], c.b.Labels[last-1]))
 			if blocked != nil || fault != nil {
 				return false
@@ -229,16 +229,16 @@ func (c *causal) verdict(needed []bool) []question {
 			return shown
 		}}}
 	}
-	return []question{{last, func(trial []byte) bool {
+	return []probe{{last, func(trial []byte) bool {
 		shown, _ := c.judge.Reaches(c.goal, nil, trial)
 		return shown
 	}}}
 }
 
-// lasso returns the questions for the violation of a temporal property. All steps of
+// lassoProbes returns the questions for the violation of a temporal property. All steps of
 // the loop are needed. The predicates on which the violation depends must keep their values.
 // No fairness condition that the loop does not take may become enabled.
-func (c *causal) lasso(needed []bool) (all []question) {
+func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 	b, last := c.b, c.b.Steps()
 	lasso, fault := c.judge.Lasso(b, c.goal.Property)
 	if fault != nil {
@@ -252,7 +252,7 @@ func (c *causal) lasso(needed []bool) (all []question) {
 		if of == 0 {
 			continue
 		}
-		all = append(all, question{i, func(trial []byte) bool {
+		all = append(all, probe{i, func(trial []byte) bool {
 			v, fault := c.judge.Values(c.goal.Property, trial)
 			return fault == nil && (v^lasso.States[i])&of == 0
 		}})
@@ -260,18 +260,18 @@ func (c *causal) lasso(needed []bool) (all []question) {
 	if b.Loop < 0 {
 		return all
 	}
-	return append(all, c.fairness(len(lasso.States))...)
+	return append(all, c.fairnessProbes(len(lasso.States))...)
 }
 
-// fairness returns a question for each state of the loop: whether no additional fairness
+// fairnessProbes returns a question for each state of the loop: whether no additional fairness
 // condition is enabled that the loop does not take.
-func (c *causal) fairness(end int) (all []question) {
+func (c *analysis) fairnessProbes(end int) (all []probe) {
 	loop, _ := c.judge.Loop(c.b)
 	untaken := slices.DeleteFunc(c.m.ConditionsOn(loop), func(x machine.Condition) bool {
 		return slices.ContainsFunc(loop, func(s machine.LoopState) bool { return x.Counts(s.Taken) })
 	})
 	for i := c.b.Loop; i < end && len(untaken) > 0; i++ {
-		all = append(all, question{i, func(trial []byte) bool {
+		all = append(all, probe{i, func(trial []byte) bool {
 			steps, fault := c.judge.Steps(trial)
 			enabled := c.m.Moves(trial, steps.Labels)
 			return fault == nil && !slices.ContainsFunc(untaken, func(x machine.Condition) bool {
@@ -282,9 +282,9 @@ func (c *causal) fairness(end int) (all []question) {
 	return all
 }
 
-// showsWithout reports whether the behaviour shows the same with only the needed steps.
+// reproducesWith reports whether the behaviour shows the same with only the needed steps.
 // All steps of a loop are needed.
-func (c *causal) showsWithout(needed []bool) bool {
+func (c *analysis) reproducesWith(needed []bool) bool {
 	d := &machine.Behaviour{States: slices.Clone(c.b.States[:1]), Loop: c.b.Loop, Fault: c.b.Fault}
 	for i, l := range c.b.Labels {
 		if !needed[i+1] {

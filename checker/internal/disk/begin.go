@@ -88,7 +88,7 @@ func (s *Search) claimDirectory() error {
 func (s *Search) findMask(file *checkpoint.File) error {
 	mask := make([]uint64, s.stateWords)
 	narrowest := s.codec(mask)
-	err := file.Read(new(engine.Tally), func(states []uint64) {
+	err := file.Read(new(engine.Summary), func(states []uint64) {
 		for word, bits := range narrowest.MaskFor(states) {
 			mask[word] |= bits
 		}
@@ -143,8 +143,8 @@ func (s *Search) writeFirstCandidates() error {
 		s.Offsets, s.Sizes = s.Offsets[:last+1], s.Sizes[:last]
 		s.Distinct -= s.Restored.Size
 	} else {
-		w.expander.Start()
-		s.Pending.Take(&w.expander.Tally)
+		w.expander.AddInitial()
+		s.Pending.MoveFrom(&w.expander.Summary)
 		s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words())
 	}
 	for i, begin := range s.Offsets[s.Depth()] {
@@ -166,7 +166,7 @@ func (s *Search) writeFirstCandidates() error {
 // identity of a search cannot cover what the functions of a spec have captured, such as a limit from a file.
 func (s *Search) Recheck(ctx context.Context) error {
 	const states, leastMemory = 1 << 16, 8 << 20
-	if s.Depth() == 0 || s.Tally.Faulty() || s.Pending.Faulty() {
+	if s.Depth() == 0 || s.Summary.HasFault() || s.Pending.HasFault() {
 		return nil
 	}
 	r, _ := bfs.Search(ctx, s.plan.Machine, engine.Options{
@@ -201,7 +201,7 @@ func (s *Search) agreesWith(r *result.Run) bool {
 	saved := s.allFindings()
 	for _, res := range r.Results {
 		goal := machine.Goal{Property: s.plan.Machine.Property(res.Property)}
-		if res.Verdict == result.IfFound(res.Kind) && saved.Finding(goal) == nil {
+		if res.Verdict == result.IfFound(res.Kind) && saved.Discovery(goal) == nil {
 			return false
 		}
 	}
@@ -209,6 +209,6 @@ func (s *Search) agreesWith(r *result.Run) bool {
 }
 
 // allFindings returns the findings of the complete levels, including those from expanding the last one.
-func (s *Search) allFindings() *engine.Tally {
-	return &engine.Tally{Found: slices.Concat(s.Tally.Found, s.Pending.Found)}
+func (s *Search) allFindings() *engine.Summary {
+	return &engine.Summary{Found: slices.Concat(s.Summary.Found, s.Pending.Found)}
 }

@@ -70,8 +70,8 @@ type record struct {
 	Masks [][]uint64
 	// Restored is the last level of the checkpoint, until the steps have completed that level again.
 	Restored *restoredLevel
-	Tally    engine.Tally // of the complete levels, without expanding the last one
-	Pending  engine.Tally // of expanding the last level; it counts once the next one is complete
+	Summary  engine.Summary // of the complete levels, without expanding the last one
+	Pending  engine.Summary // of expanding the last level; it counts once the next one is complete
 
 	Distinct uint64 // the sum of Sizes
 }
@@ -170,7 +170,7 @@ func (s *Search) lastCodec() *seen.Codec { return s.codec(s.Masks[len(s.Masks)-1
 
 // exhausted reports whether all states have been expanded.
 func (s *Search) exhausted() bool {
-	return s.Depth() > 1 && s.Sizes[s.Depth()-1] == 0 && !s.Tally.Faulty()
+	return s.Depth() > 1 && s.Sizes[s.Depth()-1] == 0 && !s.Summary.HasFault()
 }
 
 // Ends reports whether the search ends with the last level. If it is incomplete then, why is the reason.
@@ -178,7 +178,7 @@ func (s *Search) Ends() (why string, ends bool) {
 	if s.exhausted() {
 		return "", true
 	}
-	why, ends = s.plan.Ends(&s.Tally, s.Depth())
+	why, ends = s.plan.Ends(&s.Summary, s.Depth())
 	if limit := s.o.MaxStates; !ends && limit > 0 && s.Distinct > limit {
 		return "limit of " + engine.Grouped(limit) + " states", true
 	}
@@ -291,7 +291,7 @@ func (s *Search) completeLevel(results []stepResult) {
 
 	// The search in memory expands a level only after it has decided to go on, while a step expands its states at
 	// once. So the results of expanding count one level later, and both searches end with the same counts.
-	s.Tally.Take(&s.Pending)
+	s.Summary.MoveFrom(&s.Pending)
 	var ends []int64
 	var size uint64
 	mask := slices.Clone(s.lastCodec().Mask())
@@ -299,8 +299,8 @@ func (s *Search) completeLevel(results []stepResult) {
 		r := &results[i]
 		ends = append(ends, r.End)
 		size += r.States
-		s.Tally.Take(&r.Checked)
-		s.Pending.Take(&r.Expanded)
+		s.Summary.MoveFrom(&r.Checked)
+		s.Pending.MoveFrom(&r.Expanded)
 		for word := range mask {
 			mask[word] |= r.Mask[word]
 		}
@@ -355,7 +355,7 @@ func (s *Search) ReportProgress() {
 		return
 	}
 	s.o.Progress(engine.Progress{
-		Distinct: s.Distinct, Generated: s.Tally.Generated, Depth: s.Depth(), Frontier: s.Sizes[s.Depth()-1],
-		Memory: s.o.MaxMemory, Elapsed: time.Since(s.Started), Found: s.Tally.Decided(),
+		Distinct: s.Distinct, Generated: s.Summary.Generated, Depth: s.Depth(), Frontier: s.Sizes[s.Depth()-1],
+		Memory: s.o.MaxMemory, Elapsed: time.Since(s.Started), Found: s.Summary.Decided(),
 	})
 }

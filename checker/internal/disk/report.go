@@ -22,7 +22,7 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 		unsaved = s.save()
 	}
 	if s.Restored != nil { // no level was completed on disk, so report all that the checkpoint knows
-		s.Tally.Take(&s.Pending)
+		s.Summary.MoveFrom(&s.Pending)
 		s.addLevel(s.Restored.Ends, s.Restored.Size)
 	}
 	r, err := s.report(ctx)
@@ -38,7 +38,7 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 		r.Unsaved = unsaved.Error()
 	}
 	if fault, ok := errors.AsType[*machine.Fault](ended); ok {
-		engine.Blame(r, fault)
+		engine.EndWithFault(r, fault)
 	}
 	return r.AttributeSteps(), nil
 }
@@ -47,9 +47,9 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 	w, m := s.newWorker(), s.plan.Machine
 	defer w.close()
-	for i := range s.Tally.Found {
-		f := &s.Tally.Found[i]
-		if !s.plan.Traces(f.Goal) {
+	for i := range s.Summary.Found {
+		f := &s.Summary.Found[i]
+		if !s.plan.WantsBehaviour(f.Goal) {
 			continue
 		}
 		f.Behaviour, err = w.rebuild(ctx, f)
@@ -57,9 +57,9 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 			return nil, err
 		}
 	}
-	r = s.plan.Report(&s.Tally, s.Sizes)
+	r = s.plan.Report(&s.Summary, s.Sizes)
 	if s.exhausted() {
-		s.plan.Conclude(r, &s.Tally, func(test func(*machine.Evaluator, []byte) bool) (found bool) {
+		s.plan.Conclude(r, &s.Summary, func(test func(*machine.Evaluator, []byte) bool) (found bool) {
 			for level := 0; level < s.Depth() && !found && err == nil; level++ {
 				err = w.readLevel(level, func(state []byte) (more bool) {
 					found = test(w.expander.Evaluator, state)
@@ -76,7 +76,7 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 
 // rebuild returns the first of all shortest behaviours to a finding: see engine.Expander.Follow. If the memory cannot
 // hold all states on them, or ctx ends, it returns another shortest one.
-func (w *worker) rebuild(ctx context.Context, f *engine.Finding) (*machine.Behaviour, error) {
+func (w *worker) rebuild(ctx context.Context, f *engine.Discovery) (*machine.Behaviour, error) {
 	const (
 		mapEntryBytes = 48 // about the memory for a key in a map, without its text
 		leastMarks    = 64 // for each level
@@ -85,7 +85,7 @@ func (w *worker) rebuild(ctx context.Context, f *engine.Finding) (*machine.Behav
 	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+mapEntryBytes))
 	marked := make([]map[string]bool, f.Level+1)
 	for level := f.Level; level >= 0; level-- {
-		leads := func(state []byte) bool { return w.expander.Shows(f, state) }
+		leads := func(state []byte) bool { return w.expander.Exhibits(f, state) }
 		if level < f.Level {
 			leads = func(state []byte) bool { return w.hasSuccessorIn(marked[level+1], state) }
 		}
@@ -104,10 +104,10 @@ func (w *worker) rebuild(ctx context.Context, f *engine.Finding) (*machine.Behav
 		return b, nil
 	}
 	// A spec that is not deterministic or not symmetric explains why the behaviour cannot be replayed.
-	if known := w.s.Tally.Finding(engine.SpecFault); known != nil && known.Fault != nil {
-		return engine.Untraced(m, known.Fault), nil
+	if known := w.s.Summary.Discovery(engine.SpecFault); known != nil && known.Fault != nil {
+		return engine.FaultWithoutPath(m, known.Fault), nil
 	}
-	return nil, engine.Mismatch(err)
+	return nil, engine.ReplayError(err)
 }
 
 // hasSuccessorIn reports whether a state has a successor in a set.

@@ -53,11 +53,11 @@ type worker struct {
 
 // stepResult is what a step has found.
 type stepResult struct {
-	States   uint64       // number of new states
-	End      int64        // the offset after them in the file of the partition
-	Mask     []uint64     // fits all their successors
-	Checked  engine.Tally // from checking the new states
-	Expanded engine.Tally // from expanding them
+	States   uint64         // number of new states
+	End      int64          // the offset after them in the file of the partition
+	Mask     []uint64       // fits all their successors
+	Checked  engine.Summary // from checking the new states
+	Expanded engine.Summary // from expanding them
 
 	kept *candidateFile // the successors, if they were not written to disk
 }
@@ -102,8 +102,8 @@ func (w *worker) close() {
 func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 	s, e := w.s, w.expander
 	// These depend only on the record. So all steps of a level check the same properties, in whatever order they run.
-	e.Open = s.plan.Undecided(s.allFindings())
-	e.Verified = max(e.Verified, s.Tally.Orbits+s.Pending.Orbits)
+	e.Undecided = s.plan.Undecided(s.allFindings())
+	e.Verified = max(e.Verified, s.Summary.Orbits+s.Pending.Orbits)
 	e.Canonizer.StopWhen(func(int) bool { return ctx.Err() != nil })
 	w.result = stepResult{}
 	w.writer.reset(s, p.number, p.file, s.Offsets[s.Depth()][p.number])
@@ -229,10 +229,10 @@ func (w *worker) markKnownInRun(ctx context.Context, p *partition, r *run, finge
 func (w *worker) expand(ctx context.Context, states []byte) error {
 	e, level, stateBytes := w.expander, w.s.Depth(), w.s.plan.Machine.StateBytes
 	for state := range slices.Chunk(states, stateBytes) {
-		e.JudgeState(level, 0, state)
+		e.CheckState(level, 0, state)
 	}
-	w.result.Checked.Take(&e.Tally)
-	defer w.result.Expanded.Take(&e.Tally)
+	w.result.Checked.MoveFrom(&e.Summary)
+	defer w.result.Expanded.MoveFrom(&e.Summary)
 	for state := range slices.Chunk(states, stateBytes) {
 		if full := e.Expand(level, 0, state); !full {
 			continue
@@ -248,7 +248,7 @@ func (w *worker) expand(ctx context.Context, states []byte) error {
 func (w *worker) sendBatch(ctx context.Context) error {
 	e := w.expander
 	defer e.Clear()
-	e.Settle(w.s.Depth())
+	e.CheckSteps(w.s.Depth())
 	if err := w.outbox.add(e.Batch.Words()); err != nil {
 		return err
 	}

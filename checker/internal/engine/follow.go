@@ -23,7 +23,7 @@ import (
 //
 // With symmetry the marked states are representatives, while the behaviour has the successors
 // themselves. So members keep their names.
-func (e *Expander) Follow(f *Finding, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
+func (e *Expander) Follow(f *Discovery, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
 	b := &machine.Behaviour{Loop: -1}
 	e.Clear()
 	for _, state := range e.plan.Machine.Init {
@@ -50,11 +50,11 @@ func (e *Expander) Follow(f *Finding, marked func(level int, state []byte) bool)
 
 // complete checks that a behaviour leads to a finding, and adds the last step or the fault. The
 // search knows its last state as stored.
-func (e *Expander) complete(f *Finding, b *machine.Behaviour, stored []byte) error {
+func (e *Expander) complete(f *Discovery, b *machine.Behaviour, stored []byte) error {
 	switch last := b.States[f.Level]; {
 	case bytes.Equal(stored, f.State):
 		b.Fault = f.Fault
-	case !e.Shows(f, last):
+	case !e.Exhibits(f, last):
 		return errors.New("the last state does not show it")
 	case f.SpecFault:
 		b.Fault = e.faultAt(last)
@@ -88,8 +88,8 @@ func (e *Expander) Representatives() *machine.Batch {
 	return e.renamed
 }
 
-// Shows reports whether a state in the level of a finding shows it. It changes the batch.
-func (e *Expander) Shows(f *Finding, state []byte) bool {
+// Exhibits reports whether a state in the level of a finding shows it. It changes the batch.
+func (e *Expander) Exhibits(f *Discovery, state []byte) bool {
 	switch {
 	case bytes.Equal(state, f.State):
 		return true
@@ -128,23 +128,23 @@ func (e *Expander) faultAt(state []byte) *machine.Fault {
 	return nil
 }
 
-// Untraced returns the behaviour for a fault to which no way is known: only an initial state.
-func Untraced(m *machine.Machine, fault *machine.Fault) *machine.Behaviour {
+// FaultWithoutPath returns the behaviour for a fault to which no way is known: only an initial state.
+func FaultWithoutPath(m *machine.Machine, fault *machine.Fault) *machine.Behaviour {
 	return &machine.Behaviour{States: m.Init[:1], Loop: -1, Fault: fault}
 }
 
-// Mismatch returns the error for a counterexample that cannot be replayed.
-func Mismatch(why error) error {
+// ReplayError returns the error for a counterexample that cannot be replayed.
+func ReplayError(why error) error {
 	return fmt.Errorf("cannot replay the counterexample: %w; this is an error in mc, or the spec has variables outside its state", why)
 }
 
-// Blame marks a run as ended by a call of the spec's code that did not return.
-func Blame(r *result.Run, fault *machine.Fault) {
+// EndWithFault marks a run as ended by a call of the spec's code that did not return.
+func EndWithFault(r *result.Run, fault *machine.Fault) {
 	r.Incomplete, r.NeverTaken = SpecAtFault, nil
 	if fault.Kind == machine.Endless {
 		r.Incomplete = StepDoesNotReturn
 	}
 	if r.Fault == nil {
-		r.Fault = Untraced(r.Machine, fault)
+		r.Fault = FaultWithoutPath(r.Machine, fault)
 	}
 }

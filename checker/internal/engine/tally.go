@@ -6,16 +6,16 @@ import (
 	"mc/internal/machine"
 )
 
-// Tally is what a search or one of its workers has counted and found. Checkpoints contain it as JSON.
-type Tally struct {
+// Summary is what a search or one of its workers has counted and found. Checkpoints contain it as JSON.
+type Summary struct {
 	Generated, Cut uint64
-	Orbits         uint64    // states in the orbits whose symmetry was verified; beyond VerifiedStates, some were not
-	Steps          []uint64  // by label
-	Found          []Finding // at most one for each goal
+	Orbits         uint64      // states in the orbits whose symmetry was verified; beyond VerifiedStates, some were not
+	Steps          []uint64    // by label
+	Found          []Discovery // at most one for each goal
 }
 
-// Finding records that some state of a level shows a goal.
-type Finding struct {
+// Discovery records that some state of a level shows a goal.
+type Discovery struct {
 	machine.Goal
 	Level int           // number of steps to the state
 	Steps int           // length of the behaviour: for a step invariant, one more than Level
@@ -31,8 +31,8 @@ type Finding struct {
 // SpecFault is the goal of all faults.
 var SpecFault = machine.Goal{SpecFault: true}
 
-// Finding returns the finding for a goal, or nil.
-func (t *Tally) Finding(goal machine.Goal) *Finding {
+// Discovery returns the finding for a goal, or nil.
+func (t *Summary) Discovery(goal machine.Goal) *Discovery {
 	for i := range t.Found {
 		if t.Found[i].Goal == goal {
 			return &t.Found[i]
@@ -41,11 +41,11 @@ func (t *Tally) Finding(goal machine.Goal) *Finding {
 	return nil
 }
 
-// Faulty reports whether a fault of the spec was found.
-func (t *Tally) Faulty() bool { return t.Finding(SpecFault) != nil }
+// HasFault reports whether a fault of the spec was found.
+func (t *Summary) HasFault() bool { return t.Discovery(SpecFault) != nil }
 
 // Decided returns the properties that have a finding, in the order in which they were found.
-func (t *Tally) Decided() (all []Decision) {
+func (t *Summary) Decided() (all []Decision) {
 	for _, f := range t.Found {
 		if !f.SpecFault {
 			all = append(all, Decision{Property: f.Property, Steps: f.Steps})
@@ -55,8 +55,8 @@ func (t *Tally) Decided() (all []Decision) {
 }
 
 // Record adds a finding. Of two for the same goal, it keeps that of the earlier level.
-func (t *Tally) Record(f Finding) {
-	switch old := t.Finding(f.Goal); {
+func (t *Summary) Record(f Discovery) {
+	switch old := t.Discovery(f.Goal); {
 	case old == nil:
 		t.Found = append(t.Found, f)
 	case f.Level < old.Level, f.Level == old.Level && old.Fault == nil && f.Fault != nil:
@@ -64,8 +64,8 @@ func (t *Tally) Record(f Finding) {
 	}
 }
 
-// Take moves the counts and findings of another tally to t.
-func (t *Tally) Take(from *Tally) {
+// MoveFrom moves the counts and findings of another tally to t.
+func (t *Summary) MoveFrom(from *Summary) {
 	t.Generated += from.Generated
 	t.Cut += from.Cut
 	t.Orbits += from.Orbits
@@ -80,5 +80,5 @@ func (t *Tally) Take(from *Tally) {
 		t.Record(f)
 	}
 	clear(from.Steps)
-	*from = Tally{Steps: from.Steps}
+	*from = Summary{Steps: from.Steps}
 }

@@ -34,9 +34,9 @@ func (p *place) slot(element []byte) *recentElement {
 	return &p.recent[h>>26]
 }
 
-// Complete prepares the graph for checking properties. It adds the conditions of actions that are fair for each element, once the search has ended and
+// SplitByElement prepares the graph for checking properties. It adds the conditions of actions that are fair for each element, once the search has ended and
 // the elements are known. The edges of such actions get a class for each element instead of each place.
-func (g *Graph) Complete(ctx context.Context) error {
+func (g *Graph) SplitByElement(ctx context.Context) error {
 	if !g.byPlace || len(g.m.Init) == 0 {
 		return nil
 	}
@@ -81,7 +81,7 @@ func (g *Graph) Complete(ctx context.Context) error {
 			return errTooManyElements
 		}
 		if ctx.Err() != nil {
-			return TooLate(ctx)
+			return ErrUnchecked(ctx)
 		}
 		g.Write(0, seen.Ref(node), targets, labels)
 		g.streams[0].edges -= uint64(len(targets))

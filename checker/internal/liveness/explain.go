@@ -26,7 +26,7 @@ type neglect struct {
 // conditions on what the lasso neglects. Then it adds a condition on something that the next
 // lasso neglects, and so on.
 func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int) *result.Explanation {
-	e := &result.Explanation{Part: g.Open}
+	e := &result.Explanation{Part: g.Partial}
 	type try struct{ assumed, neglected []neglect }
 	queue := []try{{nil, g.neglected(declared, lasso)}}
 	for _, n := range queue[0].neglected {
@@ -58,7 +58,7 @@ func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Con
 			} else {
 				next = g.lasso(ctx, ctx, o, conditions, found, effort)
 			}
-			leaves := holds && g.Open && !g.judges(ctx, o, conditions)
+			leaves := holds && g.Partial && !g.canDecide(ctx, o, conditions)
 			if ctx.Err() != nil {
 				e.CutShort = true
 				return e

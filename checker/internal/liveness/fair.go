@@ -16,10 +16,10 @@ type fairSearch struct {
 	o          *Property
 	conditions *conditionSet
 
-	taken, any, every, at []uint64 // scratch for judge: sets of conditions
-	found                 groups
-	again                 groups // parts of components that remain after removing nodes
-	scc                   *components
+	taken, enabledSomewhere, enabledEverywhere, enabledHere []uint64 // scratch for judge: sets of conditions
+	found                                                   groups
+	again                                                   groups // parts of components that remain after removing nodes
+	scc                                                     *components
 }
 
 // groups is a list of node lists, none of them empty, in memory outside the Go heap. The last node of each list has
@@ -56,8 +56,8 @@ func (g *groups) lastStart() int {
 	return i
 }
 
-// exist closes g, and reports whether it had a list.
-func (g groups) exist() bool {
+// closeAndReport closes g, and reports whether it had a list.
+func (g groups) closeAndReport() bool {
 	defer g.close()
 	return !g.empty()
 }
@@ -68,9 +68,9 @@ func (g *Graph) fairComponents(ctx context.Context, o *Property, conditions *con
 	return o.fairFrom(ctx, conditions, o.roots(ctx))
 }
 
-// judges reports whether the graph can decide about the property: a violation cannot begin in any
+// canDecide reports whether the graph can decide about the property: a violation cannot begin in any
 // state, or some fair behaviour stays in expanded states after a state in which it can.
-func (g *Graph) judges(ctx context.Context, o *Property, conditions *conditionSet) bool {
+func (g *Graph) canDecide(ctx context.Context, o *Property, conditions *conditionSet) bool {
 	all := &Property{g: g, monitor: anything, states: o.states, anywhere: true}
 	begins := false
 	found := all.fairFrom(ctx, conditions, func(yield func(uint32) bool) {
@@ -80,7 +80,7 @@ func (g *Graph) judges(ctx context.Context, o *Property, conditions *conditionSe
 			}
 		}
 	})
-	return found.exist() || !begins
+	return found.closeAndReport() || !begins
 }
 
 // anything is a monitor that recognizes every behaviour as a violation.
@@ -90,13 +90,13 @@ var anything, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { r
 // behaviour may stop in any state. If ctx ends, it returns true.
 func (g *Graph) needsFairness(ctx context.Context, o *Property) bool {
 	for n := range o.roots(ctx) {
-		if o.broken(n) == 0 {
+		if o.brokenPromises(n) == 0 {
 			return true
 		}
 	}
 	if !o.anywhere && (o.monitor.States() > 1 || o.monitor.Promises > 0) {
 		// There can still be a violation that ends elsewhere.
-		return g.fairComponents(ctx, o, o.prepare(nil)).exist() || ctx.Err() != nil
+		return g.fairComponents(ctx, o, o.prepare(nil)).closeAndReport() || ctx.Err() != nil
 	}
 	return ctx.Err() != nil
 }
@@ -106,7 +106,7 @@ func (o *Property) roots(ctx context.Context) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		in := func(state uint32) bool {
 			for rest := o.begins(state); rest != 0; rest &= rest - 1 {
-				if !yield(o.first(state, rest)) {
+				if !yield(o.firstNode(state, rest)) {
 					return false
 				}
 			}
@@ -121,7 +121,7 @@ func (o *Property) roots(ctx context.Context) iter.Seq[uint32] {
 			return
 		}
 		for state := range o.states {
-			if state%askEvery == 0 && ctx.Err() != nil || o.g.set.Exists(seen.Ref(state)) && !in(state) {
+			if state%checkContextEvery == 0 && ctx.Err() != nil || o.g.set.Exists(seen.Ref(state)) && !in(state) {
 				return
 			}
 		}
@@ -130,8 +130,8 @@ func (o *Property) roots(ctx context.Context) iter.Seq[uint32] {
 
 // fairFrom returns the fair components that violate the property and can be reached from the roots.
 func (o *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq[uint32]) groups {
-	f := &fairSearch{ctx: ctx, o: o, conditions: c, taken: c.none(), any: c.none(), every: c.none(), at: c.none()}
-	f.scc = newComponents(ctx, o, f.judge)
+	f := &fairSearch{ctx: ctx, o: o, conditions: c, taken: c.none(), enabledSomewhere: c.none(), enabledEverywhere: c.none(), enabledHere: c.none()}
+	f.scc = newComponents(ctx, o, f.checkComponent)
 	defer f.scc.close()
 	// The lists that wait in f.again are disjoint. So are those that are added while the last one is searched,
 	// and they are parts of it. That makes at most twice as many nodes as there are.
@@ -155,8 +155,8 @@ func (o *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq
 	return f.found
 }
 
-// judge adds a component to f.found if it is fair and violates the property.
-func (f *fairSearch) judge(nodes []uint32, number uint32) {
+// checkComponent adds a component to f.found if it is fair and violates the property.
+func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	// Most components are single nodes, and fairness forbids staying in most of them.
 	if len(nodes) == 1 && f.conditions.mustLeave(f.o.g, f.o.state(nodes[0])) {
 		return
@@ -166,7 +166,7 @@ func (f *fairSearch) judge(nodes []uint32, number uint32) {
 		if !f.o.g.expanded(f.o.state(n)) && f.conditions.some {
 			return // not expanded, so the enabled conditions are unknown
 		}
-		broken &= f.o.broken(n)
+		broken &= f.o.brokenPromises(n)
 	}
 	if broken != 0 {
 		return
@@ -176,13 +176,13 @@ func (f *fairSearch) judge(nodes []uint32, number uint32) {
 	}
 	unfair := false
 	for i, taken := range f.taken {
-		if f.conditions.weak[i]&f.every[i]&^taken != 0 {
+		if f.conditions.weak[i]&f.enabledEverywhere[i]&^taken != 0 {
 			return // no part of the component is fair either
 		}
 		// Now f.any contains the conditions that must stay disabled in every fair run
 		// inside the component.
-		f.any[i] &= f.conditions.strong[i] &^ taken
-		unfair = unfair || f.any[i] != 0
+		f.enabledSomewhere[i] &= f.conditions.strong[i] &^ taken
+		unfair = unfair || f.enabledSomewhere[i] != 0
 	}
 	if !unfair {
 		f.found.nodes = append(f.found.nodes, nodes...)
@@ -196,27 +196,27 @@ func (f *fairSearch) judge(nodes []uint32, number uint32) {
 // some state or in every state of it. It returns false if the search is stopped.
 func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 	clear(f.taken)
-	clear(f.any)
-	for i := range f.every {
-		f.every[i] = ^uint64(0)
+	clear(f.enabledSomewhere)
+	for i := range f.enabledEverywhere {
+		f.enabledEverywhere[i] = ^uint64(0)
 	}
 	for _, n := range nodes {
 		if f.ctx.Err() != nil {
 			return false
 		}
-		clear(f.at)
+		clear(f.enabledHere)
 		state, monitor := f.o.split(n)
 		for to, class := range f.o.g.edges(state) {
-			f.conditions.add(class, f.at)
+			f.conditions.add(class, f.enabledHere)
 			for rest := f.o.after(monitor, to); rest != 0; rest &= rest - 1 {
-				if f.scc.rank[f.o.first(to, rest)] == number {
+				if f.scc.rank[f.o.firstNode(to, rest)] == number {
 					f.conditions.add(class, f.taken)
 				}
 			}
 		}
-		for i, b := range f.at {
-			f.any[i] |= b
-			f.every[i] &= b
+		for i, b := range f.enabledHere {
+			f.enabledSomewhere[i] |= b
+			f.enabledEverywhere[i] &= b
 		}
 	}
 	return true
@@ -229,10 +229,10 @@ func (f *fairSearch) reduce(nodes []uint32) {
 		if f.ctx.Err() != nil {
 			return
 		}
-		f.conditions.enabled(f.o.g, f.o.state(n), f.at)
+		f.conditions.enabled(f.o.g, f.o.state(n), f.enabledHere)
 		keep := true
-		for i, b := range f.at {
-			keep = keep && b&f.any[i] == 0
+		for i, b := range f.enabledHere {
+			keep = keep && b&f.enabledSomewhere[i] == 0
 		}
 		if keep {
 			f.again.nodes = append(f.again.nodes, n)

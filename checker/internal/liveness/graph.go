@@ -29,9 +29,9 @@ type Graph struct {
 	Effort int
 	// LoopBytes limits the memory on the Go heap for the same search, in bytes; 0 for no limit.
 	LoopBytes int64
-	// Open reports whether some states were not expanded, because they are outside the bound or the
+	// Partial reports whether some states were not expanded, because they are outside the bound or the
 	// search ended before.
-	Open bool
+	Partial bool
 
 	m         *machine.Machine
 	set       *seen.Set

@@ -29,7 +29,7 @@ type lassoSearch struct {
 
 	component []uint32 // by node: the number of its fair component, from 1, or 0
 	near      []uint32 // memory for the queue of nearest
-	most      int      // maximum length of a lasso
+	maxSteps  int      // maximum length of a lasso
 
 	// A breadth-first search finds the nodes where a loop can begin. A key is a node after the violation
 	// has begun. Before, it is o.nodes() plus the state, as if the monitor had one more state.
@@ -101,24 +101,24 @@ func (g *Graph) newLassoSearch(o *Property, conditions *conditionSet) (_ *lassoS
 	numbers := memory.Halves(words)
 	l := &lassoSearch{
 		g: g, o: o, conditionSet: conditions,
-		component: numbers[:nodes], near: numbers[nodes:][:0:nodes], most: math.MaxInt,
+		component: numbers[:nodes], near: numbers[nodes:][:0:nodes], maxSteps: math.MaxInt,
 		parent: numbers[2*nodes:][:keys], queue: numbers[2*nodes+keys:][:0],
 	}
 	for _, state := range g.initial() {
-		l.arrive(state, begins)
+		l.arrive(state, noParent)
 	}
 	l.levels = []int{len(l.queue)}
 	return l, words
 }
 
-// begins is the previous key of an initial state.
-const begins = outside
+// noParent is the previous key of an initial state.
+const noParent = outside
 
 // arrive adds a state in which the violation has not begun before.
 func (l *lassoSearch) arrive(state, from uint32) {
 	if !l.o.anywhere {
 		for rest := l.o.begins(state); rest != 0; rest &= rest - 1 {
-			l.enqueue(l.o.first(state, rest), from)
+			l.enqueue(l.o.firstNode(state, rest), from)
 		}
 	}
 	if !l.o.monitor.Initially {
@@ -131,7 +131,7 @@ func (l *lassoSearch) enqueue(key, from uint32) {
 	if l.parent[key] != 0 {
 		return
 	}
-	if from == begins {
+	if from == noParent {
 		from = key
 	}
 	l.parent[key] = from + 1
@@ -168,7 +168,7 @@ func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 	return func(yield func(uint32, lasso) bool) {
 		for key, steps := range l.keys(ctx) {
-			if steps > l.most {
+			if steps > l.maxSteps {
 				return
 			}
 			n := key
@@ -201,7 +201,7 @@ func (l *lassoSearch) follow(key uint32) {
 // simpleLoop returns a fair loop. It always goes to the nearest step that satisfies
 // another condition, and finally back to start. ok is false if ctx ends.
 func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint32, ok bool) {
-	tally, missing, taken, enabled := l.newTally(start), l.none(), l.none(), l.none()
+	tally, missing, taken, enabled := l.newProgress(start), l.none(), l.none(), l.none()
 	for at := start; ; {
 		fair := l.fair(tally)
 		if fair && at == start {
@@ -294,9 +294,9 @@ func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *la
 	defer loops.end()
 	best = l.nearby(ctx, best, loops)
 	for width, all := narrow, false; width <= 1<<16 && !all; width *= 64 {
-		l.most = best.steps()
+		l.maxSteps = best.steps()
 		var better *lasso
-		if better, all = l.first(ctx, loops, width); better != nil {
+		if better, all = l.firstShortest(ctx, loops, width); better != nil {
 			best = better
 		}
 	}
@@ -321,19 +321,19 @@ func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch
 	return best
 }
 
-// first returns the first shortest lasso of up to l.most steps, or nil if it finds
+// firstShortest returns the first shortest lasso of up to l.most steps, or nil if it finds
 // none. all reports whether it considered all lassos.
-func (l *lassoSearch) first(ctx context.Context, loops *loopSearch, width int) (best *lasso, all bool) {
+func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, width int) (best *lasso, all bool) {
 	loops.begin()
 	all = true
 	for n, found := range l.entrances(ctx) {
 		if loops.effort <= 0 && width > narrow {
 			return best, false // the narrow search continues, because it also looks for states to stay in
 		}
-		loop, exact := loops.shortest(n, l.most-found.prefix, width)
+		loop, exact := loops.shortest(n, l.maxSteps-found.prefix, width)
 		if loop != nil {
 			found.loop = loop
-			best, l.most = &found, found.steps()-1
+			best, l.maxSteps = &found, found.steps()-1
 		}
 		if exact {
 			i := loops.index(n)

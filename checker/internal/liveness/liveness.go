@@ -27,13 +27,13 @@ import (
 // searched.
 var ErrLeaves = errors.New("nothing to judge: every fair behaviour that could violate a temporal property leaves the bound")
 
-// Judge checks a property. If not all states within the bound were expanded, whole is false, and
+// Check checks a property. If not all states within the bound were expanded, whole is false, and
 // the property is incomplete unless it is violated. The result is nil if ctx ended or memory
 // ran out first. The error is the reason why the result or a part of it is missing, such
 // as the behaviour of a violated property.
 //
 // [Graph.Complete] must have succeeded. Several goroutines may check different properties at once.
-func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *result.Result, err error) {
+func (g *Graph) Check(ctx context.Context, o *Property, whole bool) (r *result.Result, err error) {
 	defer func() {
 		if out := memory.Recovered(recover()); out != nil {
 			err = out
@@ -54,16 +54,16 @@ func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *result.R
 	found := g.fairComponents(ctx, o, conditions)
 	if found.empty() {
 		found.close()
-		switch leaves := whole && g.Open && !g.judges(ctx, o, conditions); {
+		switch leaves := whole && g.Partial && !g.canDecide(ctx, o, conditions); {
 		case ctx.Err() != nil:
-			return nil, TooLate(ctx)
+			return nil, ErrUnchecked(ctx)
 		case leaves:
 			return incomplete, ErrLeaves
 		case !whole:
 			return incomplete, nil
 		}
 		r = new(result.New(property, result.Holds))
-		r.Vacuous = !o.possible()
+		r.Vacuous = !o.premiseOccurs()
 		r.NeedsNoFairness = len(conditions.all) > 0 && !r.Vacuous && !g.needsFairness(ctx, o)
 		return r, nil
 	}
@@ -84,8 +84,8 @@ func (g *Graph) Judge(ctx context.Context, o *Property, whole bool) (r *result.R
 	return r, nil
 }
 
-// TooLate returns the error for properties that were not checked because ctx has ended.
-func TooLate(ctx context.Context) error {
+// ErrUnchecked returns the error for properties that were not checked because ctx has ended.
+func ErrUnchecked(ctx context.Context) error {
 	return errors.New(context.Cause(ctx).Error() + ", before temporal properties")
 }
 

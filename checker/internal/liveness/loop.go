@@ -16,7 +16,7 @@ import (
 // of the other, then the other one can be dropped.
 
 // newTally returns the tally of a loop that has only visited n.
-func (l *lassoSearch) newTally(n uint32) []uint64 {
+func (l *lassoSearch) newProgress(n uint32) []uint64 {
 	t := append(l.none(), slices.Repeat([]uint64{^uint64(0)}, l.words)...)
 	l.enter(t, t, l.none(), l.enabledAt(n, l.none()))
 	return t
@@ -52,7 +52,7 @@ func (s *conditionSet) fair(tally []uint64) bool {
 // promise is not kept, and no step takes them.
 func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
 	l.enabled(l.g, l.o.state(n), bits)
-	for rest := l.o.broken(n); rest != 0; rest &= rest - 1 {
+	for rest := l.o.brokenPromises(n); rest != 0; rest &= rest - 1 {
 		setBit(bits, len(l.all)+mathbits.TrailingZeros32(rest))
 	}
 	return bits
@@ -77,32 +77,32 @@ type loopSearch struct {
 	takes   []uint64          // by edge: set of conditions taken by it
 	enables []uint64          // by index in nodes: set of conditions enabled there
 
-	pairs   []pair
-	touched []uint32 // indices of nodes that have tallies
-	tally   []uint64
-	edgeTo  map[uint32]int // by target, while a node is read
+	pairs    []pair
+	touched  []uint32 // indices of nodes that have tallies
+	progress []uint64
+	edgeTo   map[uint32]int // by target, while a node is read
 }
 
 // loopNode is a node inside a component.
 type loopNode struct {
 	node        uint32
 	first, last int // edges; 0, 0 before read
-	tallies     []uint64
+	progresses  []uint64
 	closed      bool // ignore loops through the node
 }
 
 // pair is a node and a tally, reached from another pair.
 type pair struct {
-	node, tally uint32 // index in nodes, and in its tallies
-	from        int32
-	ones        int32 // number of bits set in the tally
+	node, progress uint32 // index in nodes, and in its tallies
+	from           int32
+	ones           int32 // number of bits set in the tally
 }
 
 // edgeEffort is the effort for reading or following an edge.
 const edgeEffort = 16
 
 func newLoopSearch(l *lassoSearch, effort *int) *loopSearch {
-	return &loopSearch{lassoSearch: l, rest: effort, at: map[uint32]uint32{}, edgeTo: map[uint32]int{}, tally: make([]uint64, 2*l.words)}
+	return &loopSearch{lassoSearch: l, rest: effort, at: map[uint32]uint32{}, edgeTo: map[uint32]int{}, progress: make([]uint64, 2*l.words)}
 }
 
 // bytes estimates the memory of l. Slices and maps double as they grow, and so does the heap between two
@@ -134,7 +134,7 @@ func (l *loopSearch) end() {
 // list of following nodes. It returns nil if it finds none, and an empty loop if a
 // behaviour may stay at the node. exact reports whether no pair was dropped.
 func (l *loopSearch) shortest(from uint32, most, width int) (loop []uint32, exact bool) {
-	if most >= 0 && l.o.broken(from) == 0 && !l.mustLeave(l.g, l.o.state(from)) {
+	if most >= 0 && l.o.brokenPromises(from) == 0 && !l.mustLeave(l.g, l.o.state(from)) {
 		return []uint32{}, true
 	}
 	if l.effort <= 0 {
@@ -142,11 +142,11 @@ func (l *loopSearch) shortest(from uint32, most, width int) (loop []uint32, exac
 	}
 	start := l.index(from)
 	l.pairs = l.pairs[:0]
-	copy(l.tally, l.newTally(from))
+	copy(l.progress, l.newProgress(from))
 	l.reach(start, -1)
 	defer func() {
 		for _, i := range l.touched {
-			l.nodes[i].tallies = l.nodes[i].tallies[:0]
+			l.nodes[i].progresses = l.nodes[i].progresses[:0]
 		}
 		l.touched = l.touched[:0]
 	}()
@@ -181,15 +181,15 @@ func (l *loopSearch) expand(i int, start uint32, more bool) bool {
 	p := l.pairs[i]
 	l.read(p.node)
 	n, w := &l.nodes[p.node], l.words
-	tally := n.tallies[int(p.tally)*2*w:][:2*w]
+	tally := n.progresses[int(p.progress)*2*w:][:2*w]
 	for e := n.first; e < n.last && l.effort > 0; e++ {
 		to := l.targets[e]
 		l.effort -= edgeEffort
 		if l.nodes[to].closed || !more && to != start {
 			continue
 		}
-		l.enter(l.tally, tally, l.takes[e*w:][:w], l.enables[int(to)*w:][:w])
-		if to == start && l.fair(l.tally) {
+		l.enter(l.progress, tally, l.takes[e*w:][:w], l.enables[int(to)*w:][:w])
+		if to == start && l.fair(l.progress) {
 			return true
 		}
 		if more {
@@ -203,21 +203,21 @@ func (l *loopSearch) expand(i int, start uint32, more bool) bool {
 // least as good.
 func (l *loopSearch) reach(node uint32, from int) {
 	n := &l.nodes[node]
-	for known := n.tallies; len(known) > 0; known = known[len(l.tally):] {
-		l.effort -= len(l.tally)
-		if covers(known, l.tally) {
+	for known := n.progresses; len(known) > 0; known = known[len(l.progress):] {
+		l.effort -= len(l.progress)
+		if covers(known, l.progress) {
 			return
 		}
 	}
-	if len(n.tallies) == 0 {
+	if len(n.progresses) == 0 {
 		l.touched = append(l.touched, node)
 	}
 	ones := 0
-	for _, b := range l.tally {
+	for _, b := range l.progress {
 		ones += mathbits.OnesCount64(b)
 	}
-	l.pairs = append(l.pairs, pair{node, uint32(len(n.tallies) / len(l.tally)), int32(from), int32(ones)})
-	n.tallies = append(n.tallies, l.tally...)
+	l.pairs = append(l.pairs, pair{node, uint32(len(n.progresses) / len(l.progress)), int32(from), int32(ones)})
+	n.progresses = append(n.progresses, l.progress...)
 }
 
 // covers reports whether a has all bits of b.

@@ -95,22 +95,22 @@ func (o *Property) state(node uint32) uint32 {
 	return state
 }
 
-// first returns the first node of a state and a set of monitor states that is not empty.
-func (o *Property) first(state uint32, monitors uint32) uint32 {
+// firstNode returns the first node of a state and a set of monitor states that is not empty.
+func (o *Property) firstNode(state uint32, monitors uint32) uint32 {
 	return uint32(bits.TrailingZeros32(monitors))*o.states + state
 }
 
-// possible reports whether a violation could begin in some state if the rest of the behaviour was
+// premiseOccurs reports whether a violation could begin in some state if the rest of the behaviour was
 // suitable.
-func (o *Property) possible() bool {
+func (o *Property) premiseOccurs() bool {
 	if o.monitor.Initially {
-		return slices.ContainsFunc(o.g.initial(), func(state uint32) bool { return o.monitor.Premise(o.at(state)) })
+		return slices.ContainsFunc(o.g.initial(), func(state uint32) bool { return o.monitor.Premise(o.valuesAt(state)) })
 	}
 	return o.premise.Load()
 }
 
-// at returns the values of the predicates in a state.
-func (o *Property) at(state uint32) (v temporal.Values) {
+// valuesAt returns the values of the predicates in a state.
+func (o *Property) valuesAt(state uint32) (v temporal.Values) {
 	for i, is := range o.values {
 		if is.Has(uint64(state)) {
 			v |= 1 << i
@@ -120,21 +120,21 @@ func (o *Property) at(state uint32) (v temporal.Values) {
 }
 
 // begins returns the monitor states with which a violation can begin in a state.
-func (o *Property) begins(state uint32) uint32 { return o.monitor.Begin(o.at(state)) }
+func (o *Property) begins(state uint32) uint32 { return o.monitor.Begin(o.valuesAt(state)) }
 
 // exists reports whether the monitor can be in its state of the node.
 func (o *Property) exists(node uint32) bool {
 	state, monitor := o.split(node)
-	return o.monitor.Next(monitor, o.at(state))>>monitor&1 != 0
+	return o.monitor.Next(monitor, o.valuesAt(state))>>monitor&1 != 0
 }
 
-// broken returns the promises that are not kept in a node.
-func (o *Property) broken(node uint32) uint32 {
+// brokenPromises returns the promises that are not kept in a node.
+func (o *Property) brokenPromises(node uint32) uint32 {
 	if o.monitor.Promises == 0 {
 		return 0
 	}
 	state, monitor := o.split(node)
-	return o.monitor.Broken(monitor, o.at(state))
+	return o.monitor.Broken(monitor, o.valuesAt(state))
 }
 
 // after returns the monitor states that can follow one if the next state is the given one. If the monitor
@@ -143,7 +143,7 @@ func (o *Property) after(monitor int, state uint32) uint32 {
 	if o.monitor.States() == 1 {
 		return 1
 	}
-	return o.monitor.Next(monitor, o.at(state))
+	return o.monitor.Next(monitor, o.valuesAt(state))
 }
 
 // steps yields the target and the class of each step from a node.
@@ -182,6 +182,6 @@ func (o *Property) next(r *stepReader) (target, class uint32, ok bool) {
 		}
 		r.rest = o.after(int(r.monitor), to)
 	}
-	target, r.rest = o.first(r.edges.last, r.rest), r.rest&(r.rest-1)
+	target, r.rest = o.firstNode(r.edges.last, r.rest), r.rest&(r.rest-1)
 	return target, r.class, true
 }

@@ -36,9 +36,9 @@ type components struct {
 
 const outside = ^uint32(0)
 
-// askEvery is the number of nodes that a loop over all nodes visits between two checks
+// checkContextEvery is the number of nodes that a loop over all nodes visits between two checks
 // of its context.
-const askEvery = 1 << 10
+const checkContextEvery = 1 << 10
 
 // notRoot marks a node on the stack that is known not to be the root of its component.
 const notRoot = 1 << 31
@@ -51,11 +51,11 @@ func newComponents(ctx context.Context, o *Property, visit func(nodes []uint32, 
 	c.rank, c.stack, c.resume = numbers[:nodes], numbers[nodes:], c.words[nodes:]
 	c.open, c.top = c.stack[:0], nodes
 	cores := make([]struct{}, min(runtime.GOMAXPROCS(0), nodes>>16+1))
-	supervise.Each(cores, nodes/askEvery+1, func(_ struct{}, block int) {
+	supervise.Each(cores, nodes/checkContextEvery+1, func(_ struct{}, block int) {
 		if ctx.Err() != nil {
 			return
 		}
-		for n := block * askEvery; n < min(nodes, (block+1)*askEvery); n++ {
+		for n := block * checkContextEvery; n < min(nodes, (block+1)*checkContextEvery); n++ {
 			if !o.g.set.Exists(seen.Ref(o.state(uint32(n)))) || !o.exists(uint32(n)) {
 				c.rank[n] = outside
 			}

@@ -60,8 +60,8 @@ type Query struct {
 	plan   uint64 // of the packing, or 0 if not all states fit
 }
 
-// Left reports whether there are states to insert.
-func (q *Query) Left() bool { return q.next < len(q.at) }
+// Pending reports whether there are states to insert.
+func (q *Query) Pending() bool { return q.next < len(q.at) }
 
 // Prepare starts a query for consecutive states. The caller must not change them before
 // they are inserted. Prepare must not be called concurrently with Set.Grow.
@@ -119,7 +119,7 @@ func (w *Writer) Insert(q *Query, fresh []int) []int {
 		w.packAgain(q, p)
 	}
 	end := min(q.next+MaxBatch, len(q.at))
-	fresh = w.look(q, q.next, end, true, fresh)
+	fresh = w.lookUp(q, q.next, end, true, fresh)
 	q.next = end
 	if more := w.states - w.reported; more > int(w.set.homes>>10)/len(w.set.writers) {
 		w.set.states.Add(int64(more))
@@ -145,7 +145,7 @@ func (w *Writer) Find(q *Query, states []uint64) {
 	p := w.set.packing.Load()
 	fit := w.start(q, p, states)
 	w.address(q)
-	w.look(q, 0, len(q.at), false, nil)
+	w.lookUp(q, 0, len(q.at), false, nil)
 	if !fit {
 		for i := range q.Refs {
 			if !p.fits(states[i*len(p.base):][:len(p.base)]) {
@@ -155,9 +155,9 @@ func (w *Writer) Find(q *Query, states []uint64) {
 	}
 }
 
-// look looks up states. If insert is true, it adds the missing ones. It is the
+// lookUp looks up states. If insert is true, it adds the missing ones. It is the
 // innermost loop of a search.
-func (w *Writer) look(q *Query, from, to int, insert bool, fresh []int) []int {
+func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int {
 	s := w.set
 	stride, slots, homes, bases := s.stride, s.slots, s.homes, *s.bases.Load()
 	for i := from; i < to; i++ {

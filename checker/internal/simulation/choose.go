@@ -46,7 +46,7 @@ func (w *walker) choose() int {
 // weigh computes the weight of each move. Labels are ordered by action.
 func (w *walker) weigh() {
 	w.weights = w.weights[:0]
-	actions, a := w.run.m.Actions, 0
+	actions, a := w.sim.m.Actions, 0
 	for _, i := range w.moves {
 		l := w.Batch.Labels[i]
 		for int(l-actions[a].First) >= actions[a].Instances {

@@ -18,36 +18,36 @@ const candidates = 4
 
 // collect adds the results of a round to s.done. It orders the finds by length, then by the number of the walk. A
 // walk has at most one for each goal. So the finds that are kept do not depend on the number of workers.
-func (s *walks) collect() {
+func (s *simulation) collect() {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()
-	var finds []find
+	var finds []hit
 	for _, w := range s.workers {
-		s.done.Take(&w.Tally)
+		s.done.MoveFrom(&w.Summary)
 		s.done.walks += w.walked
 		s.done.longest = max(s.done.longest, w.longest)
-		finds = append(finds, w.finds...)
-		w.walked, w.finds = 0, nil
+		finds = append(finds, w.hits...)
+		w.walked, w.hits = 0, nil
 	}
-	slices.SortStableFunc(finds, func(a, b find) int { return cmp.Or(a.Steps-b.Steps, a.number-b.number) })
+	slices.SortStableFunc(finds, func(a, b hit) int { return cmp.Or(a.Steps-b.Steps, a.number-b.number) })
 	kept := map[machine.Goal]int{} // later rounds do not look for these goals
 	for _, f := range finds {
 		if kept[f.Goal]++; kept[f.Goal] <= candidates {
-			s.done.finds = append(s.done.finds, f)
-			s.done.Record(f.Finding)
+			s.done.hits = append(s.done.hits, f)
+			s.done.Record(f.Discovery)
 		}
 	}
 }
 
 // report returns the results of the complete rounds. The workers shorten each find, with up to the
 // given number of steps.
-func (s *walks) report(workers []*walker, retries int) *result.Run {
-	finds, tally := s.done.finds, s.done.Tally
+func (s *simulation) report(workers []*walker, retries int) *result.Run {
+	finds, tally := s.done.hits, s.done.Summary
 	shortened := make([]*machine.Behaviour, len(finds))
 	supervise.Each(workers, len(finds), func(w *walker, i int) { shortened[i] = w.shorten(finds[i], retries) })
 	tally.Found = slices.Clone(tally.Found)
 	for i, b := range shortened {
-		if best := tally.Finding(finds[i].Goal); best.Behaviour == nil || shorter(b, best.Behaviour) {
+		if best := tally.Discovery(finds[i].Goal); best.Behaviour == nil || shorter(b, best.Behaviour) {
 			best.Behaviour, best.Steps = b, b.Steps()
 		}
 	}
@@ -67,16 +67,16 @@ func shorter(a, b *machine.Behaviour) bool {
 	return cmp.Or(a.Steps()-b.Steps(), slices.Compare(a.Labels, b.Labels)) < 0
 }
 
-// unreturned returns the results of the complete rounds and the walk to a call that did not return. It takes
+// reportStuck returns the results of the complete rounds and the walk to a call that did not return. It takes
 // no steps that the walks have not taken, since these may not return either.
-func (s *walks) unreturned(fault *machine.Fault) *result.Run {
+func (s *simulation) reportStuck(fault *machine.Fault) *result.Run {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()
 	spare := s.newWalker()
 	r := s.report([]*walker{spare}, 0)
 	r.Simulation.Walks++ // the walk with the fault
 	r.Fault = nil
-	engine.Blame(r, fault)
+	engine.EndWithFault(r, fault)
 	for _, w := range s.workers {
 		if c := w.Evaluator.Calling(); c != nil && fault.Call != nil && bytes.Equal(c.State, fault.Call.State) {
 			if b := spare.retrace(stuckPath(w)); spare.extend(b, fault.Call) {

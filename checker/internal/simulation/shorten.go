@@ -22,8 +22,8 @@ const maxRetries = 1 << 20
 //
 // The result needs each of its steps, unless that takes more tries of steps than retries. It is not
 // always a shortest behaviour.
-func (w *walker) shorten(f find, retries int) *machine.Behaviour {
-	m, whole := w.run.m, w.retrace(f.path)
+func (w *walker) shorten(f hit, retries int) *machine.Behaviour {
+	m, whole := w.sim.m, w.retrace(f.path)
 	if f.Fault != nil {
 		return withFault(m, whole, f.Fault)
 	}
@@ -38,7 +38,7 @@ func (w *walker) shorten(f find, retries int) *machine.Behaviour {
 	}
 	if err := m.Verify(b, f.Goal); err != nil {
 		if b = cmp.Or(w.diagnose(b), w.diagnose(whole)); b == nil {
-			panic(engine.Mismatch(err))
+			panic(engine.ReplayError(err))
 		}
 	}
 	return b
@@ -46,7 +46,7 @@ func (w *walker) shorten(f find, retries int) *machine.Behaviour {
 
 // retrace takes the steps of a path again, as far as it can.
 func (w *walker) retrace(p path) *machine.Behaviour {
-	b := &machine.Behaviour{States: [][]byte{w.run.m.Init[p.initial]}, Loop: -1}
+	b := &machine.Behaviour{States: [][]byte{w.sim.m.Init[p.initial]}, Loop: -1}
 	for i, l := range p.labels {
 		next, blocked, fault := w.Evaluator.Step(b.States[i], l)
 		if blocked != nil || fault != nil {
@@ -126,7 +126,7 @@ func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label
 func (w *walker) diagnose(b *machine.Behaviour) *machine.Behaviour {
 	for i, state := range b.States {
 		if f := w.Evaluator.RecheckOften(state); f != nil {
-			return withFault(w.run.m, &machine.Behaviour{States: b.States[:i+1], Labels: b.Labels[:i], Loop: -1}, f)
+			return withFault(w.sim.m, &machine.Behaviour{States: b.States[:i+1], Labels: b.Labels[:i], Loop: -1}, f)
 		}
 	}
 	return nil
@@ -135,7 +135,7 @@ func (w *walker) diagnose(b *machine.Behaviour) *machine.Behaviour {
 // withFault returns b with the given fault, or only an initial state if b cannot be replayed.
 func withFault(m *machine.Machine, b *machine.Behaviour, f *machine.Fault) *machine.Behaviour {
 	if m.Replay(b) != nil {
-		return engine.Untraced(m, f)
+		return engine.FaultWithoutPath(m, f)
 	}
 	b.Fault = f
 	return b

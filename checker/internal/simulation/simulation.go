@@ -61,7 +61,7 @@ const roundWalks = 256
 // successors. Depth is the number of states in the longest walk. Cut is the number of
 // times that a walk turned back at the spec's bound.
 func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
-	s := newWalks(m, o)
+	s := newSimulation(m, o)
 	var workers []*machine.Worker
 	for _, w := range s.workers {
 		workers = append(workers, w.Evaluator.Worker)
@@ -76,20 +76,20 @@ func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
 	})
 	if fault != nil {
 		s.stop.Store(true)
-		return s.unreturned(fault).AttributeSteps()
+		return s.reportStuck(fault).AttributeSteps()
 	}
 	return r.AttributeSteps()
 }
 
-// walks is the state of one call of Run.
-type walks struct {
-	m             *machine.Machine
-	o             Options
-	plan, untimed engine.Plan // with and without the temporal properties
-	workers       []*walker
-	open          machine.Agenda // undecided properties
-	started       time.Time
-	stop          atomic.Bool
+// simulation is the state of one call of Run.
+type simulation struct {
+	m            *machine.Machine
+	o            Options
+	plan, safety engine.Plan // with and without the temporal properties
+	workers      []*walker
+	undecided    machine.Agenda // undecided properties
+	started      time.Time
+	stop         atomic.Bool
 
 	collecting sync.Mutex // held to change done
 	done       rounds
@@ -97,20 +97,20 @@ type walks struct {
 
 // rounds is the result of the complete rounds.
 type rounds struct {
-	engine.Tally
-	finds   []find // the best ones
+	engine.Summary
+	hits    []hit // the best ones
 	walks   uint64
 	longest int
 }
 
-func newWalks(m *machine.Machine, o Options) *walks {
+func newSimulation(m *machine.Machine, o Options) *simulation {
 	o.Walks = cmp.Or(max(o.Walks, 0), DefaultWalks)
 	o.Depth = cmp.Or(max(o.Depth, 0), DefaultDepth)
 	o.ProgressEvery = cmp.Or(max(o.ProgressEvery, 0), time.Second)
-	s := &walks{
+	s := &simulation{
 		m: m, o: o, started: time.Now(),
-		plan:    engine.Plan{Machine: m, Properties: m.Requested(o.Properties), StopAtFirst: o.StopAtFirst},
-		untimed: engine.Plan{Machine: m, Properties: m.Safety(o.Properties)},
+		plan:   engine.Plan{Machine: m, Properties: m.Requested(o.Properties), StopAtFirst: o.StopAtFirst},
+		safety: engine.Plan{Machine: m, Properties: m.Safety(o.Properties)},
 	}
 	for range cmp.Or(max(o.Workers, 0), runtime.GOMAXPROCS(0)) {
 		s.workers = append(s.workers, s.newWalker())
@@ -119,21 +119,21 @@ func newWalks(m *machine.Machine, o Options) *walks {
 }
 
 // run takes rounds of walks. It returns the reason why they end, or "" if all properties are decided.
-func (s *walks) run(ctx context.Context) (why string) {
+func (s *simulation) run(ctx context.Context) (why string) {
 	defer context.AfterFunc(ctx, func() { s.stop.Store(true) })()
 	reported := s.started
 	for first := 0; ctx.Err() == nil; first += roundWalks {
-		if why, ends := s.plan.Ends(&s.done.Tally, 0); ends {
+		if why, ends := s.plan.Ends(&s.done.Summary, 0); ends {
 			return why
 		}
-		if _, ends := s.untimed.Ends(&s.done.Tally, 0); ends || first >= s.o.Walks {
-			return s.undecided()
+		if _, ends := s.safety.Ends(&s.done.Summary, 0); ends || first >= s.o.Walks {
+			return s.whyIncomplete()
 		}
 		if s.o.Progress != nil && time.Since(reported) >= s.o.ProgressEvery && !s.stop.Load() {
 			reported = time.Now()
 			s.o.Progress(engine.Progress{Generated: s.done.Generated, Depth: s.done.longest, Walks: s.done.walks, Elapsed: time.Since(s.started)})
 		}
-		s.open = s.untimed.Undecided(&s.done.Tally)
+		s.undecided = s.safety.Undecided(&s.done.Summary)
 		supervise.Each(s.workers, min(roundWalks, s.o.Walks-first), func(w *walker, i int) {
 			if !s.stop.Load() {
 				w.walk(first + i)
@@ -144,10 +144,10 @@ func (s *walks) run(ctx context.Context) (why string) {
 	return context.Cause(ctx).Error()
 }
 
-// undecided returns the reason for an incomplete run whose walks have all been taken.
-func (s *walks) undecided() string {
+// whyIncomplete returns the reason for an incomplete run whose walks have all been taken.
+func (s *simulation) whyIncomplete() string {
 	why := fmt.Sprintf("random walks: %s walks of up to %s steps, seed %d", engine.Grouped(s.done.walks), engine.Grouped(s.o.Depth), s.o.Seed)
-	if len(s.untimed.Properties) < len(s.plan.Properties) {
+	if len(s.safety.Properties) < len(s.plan.Properties) {
 		why += "; they judge no temporal property"
 	}
 	return why

@@ -124,7 +124,7 @@ func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Run)
 func needsEachStep(t *testing.T, name string, m *machine.Machine, r result.Result) {
 	t.Helper()
 	b := r.Behaviour
-	w := newWalks(m, Options{Properties: []int{m.Property(r.Property)}, Workers: 1}).workers[0]
+	w := newSimulation(m, Options{Properties: []int{m.Property(r.Property)}, Workers: 1}).workers[0]
 	shows := func(from, to []byte) bool {
 		shown, _ := w.Evaluator.Reaches(machine.Goal{Property: m.Property(r.Property)}, from, to)
 		return shown

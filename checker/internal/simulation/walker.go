@@ -11,12 +11,12 @@ import (
 // walker takes walks on one goroutine.
 type walker struct {
 	engine.Expander
-	run    *walks
+	sim    *simulation
 	pcg    *rand.PCG // source of random
 	random *rand.Rand
 
 	walked  uint64 // in this round
-	finds   []find // in this round
+	hits    []hit  // in this round
 	longest int    // number of states in the longest walk
 
 	// The current walk.
@@ -34,15 +34,15 @@ type path struct {
 	labels  []machine.Label
 }
 
-// find is a finding at the end of a path.
-type find struct {
-	engine.Finding
+// hit is a finding at the end of a path.
+type hit struct {
+	engine.Discovery
 	path
 }
 
-func (s *walks) newWalker() *walker {
+func (s *simulation) newWalker() *walker {
 	pcg := rand.NewPCG(0, 0)
-	return &walker{Expander: *s.untimed.NewExpander(), run: s, pcg: pcg, random: rand.New(pcg)}
+	return &walker{Expander: *s.safety.NewExpander(), sim: s, pcg: pcg, random: rand.New(pcg)}
 }
 
 // walk takes the walk with the given number. It ends after the maximum number of steps,
@@ -50,9 +50,9 @@ func (s *walks) newWalker() *walker {
 // spec.
 func (w *walker) walk(number int) {
 	w.begin(number)
-	for w.keepFinds() && len(w.labels) < w.run.o.Depth && !w.run.stop.Load() {
+	for w.keepHits() && len(w.labels) < w.sim.o.Depth && !w.sim.stop.Load() {
 		w.expandHere()
-		if !w.keepFinds() {
+		if !w.keepHits() {
 			break
 		}
 		i := w.choose()
@@ -67,17 +67,17 @@ func (w *walker) walk(number int) {
 
 // begin chooses and judges the first state of a walk.
 func (w *walker) begin(number int) {
-	s := w.run
+	s := w.sim
 	w.pcg.Seed(s.o.Seed, uint64(number))
 	w.weightSeed = w.random.Uint64()
 	w.path = path{number, w.random.IntN(len(s.m.Init)), w.labels[:0]}
 	w.here = append(w.here[:0], s.m.Init[w.initial]...)
-	for scope, properties := range s.open {
-		w.Open[scope] = append(w.Open[scope][:0], properties...)
+	for scope, properties := range s.undecided {
+		w.Undecided[scope] = append(w.Undecided[scope][:0], properties...)
 	}
 	w.walked++
 	w.Generated++
-	w.JudgeState(0, 0, w.here)
+	w.CheckState(0, 0, w.here)
 }
 
 // expandHere makes the successors of the current state the moves, and judges them and the steps to them.
@@ -85,22 +85,22 @@ func (w *walker) expandHere() {
 	level := len(w.labels)
 	w.Clear()
 	w.Expand(level, 0, w.here)
-	w.Settle(level)
+	w.CheckSteps(level)
 	w.moves = w.moves[:0]
 	for i := range w.Batch.Len() {
 		w.moves = append(w.moves, i)
 	}
-	w.JudgeStates(level+1, w.moves)
+	w.CheckStates(level+1, w.moves)
 }
 
-// keepFinds moves new findings to w.finds, and stops judging their properties in this walk. It
+// keepHits moves new findings to w.finds, and stops judging their properties in this walk. It
 // returns false at a fault.
-func (w *walker) keepFinds() bool {
-	faulty := w.Faulty()
+func (w *walker) keepHits() bool {
+	faulty := w.HasFault()
 	for _, f := range w.Found {
 		labels := append(slices.Clone(w.labels), f.By)[:f.Steps] // the current state may show it
-		w.finds = append(w.finds, find{f, path{w.number, w.initial, labels}})
-		w.Open.Remove(func(p int) bool { return p == f.Property })
+		w.hits = append(w.hits, hit{f, path{w.number, w.initial, labels}})
+		w.Undecided.Remove(func(p int) bool { return p == f.Property })
 	}
 	w.Found = w.Found[:0]
 	return !faulty
