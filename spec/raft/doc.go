@@ -11,8 +11,7 @@
 // send. The state of a leader includes its progress with each server: the next entry to send,
 // whether it waits for the answer to a probe, and the commit index that it has sent.
 //
-// The same code follows traces that the library has recorded: see CheckTrace. The tests of
-// mc/spec/raft/etcd compare the spec with servers of the library.
+// The tests in examples/etcdraft take the steps of the spec on servers of the library, and compare the states.
 //
 // A step of the spec is an input and everything that an application does until
 // RawNode.HasReady is false: it writes to disk, sends messages, and applies committed entries.

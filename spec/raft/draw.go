@@ -21,14 +21,14 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 			d.Send(p, lanes[p.To], p.Message.String())
 		}
 	}
-	was, is := &s.Server[id], &t.Server[id]
+	before, after := &s.Server[id], &t.Server[id]
 	last := Log(t.Log[id][:]).last()
 	switch d.Action {
 	case "Campaign":
-		if is.Role == Leader {
-			d.Describe("elects itself leader of term %d: it is the only voter", is.Term)
+		if after.Role == Leader {
+			d.Describe("elects itself leader of term %d: it is the only voter", after.Term)
 		} else {
-			d.Describe("starts an election for term %d", is.Term)
+			d.Describe("starts an election for term %d", after.Term)
 		}
 	case "Heartbeat":
 		d.Describe("sends heartbeats")
@@ -42,28 +42,29 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 			d.Describe("adds entry %d, which adds %v", last, change.Server)
 		}
 	case "ApplyConfChange":
-		d.Describe("applies entry %d; its configuration is %v", is.Applied, is.Voters)
+		d.Describe("applies entry %d; its configuration is %v", after.Applied, after.Voters)
 	case "Compact":
-		d.Describe("takes a snapshot and removes the entries up to %d from its log", is.Snapshot)
+		d.Describe("takes a snapshot and removes the entries up to %d from its log", after.Snapshot)
 	case "Restart":
 		d.Describe("crashes and starts again")
 	case "Receive":
-		r.drawReceive(d, d.Element.(Packet), was, is)
+		drawReceive(d, d.Element.(Packet), before, after)
 	}
 }
 
-func (r *rules) drawReceive(d *story.Drawing, p Packet, was, is *Server) {
+// drawReceive describes what a message does to its receiver.
+func drawReceive(d *story.Drawing, p Packet, before, after *Server) {
 	var commits string
-	if is.Commit > was.Commit {
-		commits = fmt.Sprintf(" and commits up to entry %d", is.Commit)
+	if after.Commit > before.Commit {
+		commits = fmt.Sprintf(" and commits up to entry %d", after.Commit)
 	}
 	switch {
-	case p.Type == MsgVote && is.Vote == p.From && was.Vote != p.From:
+	case p.Type == MsgVote && after.Vote == p.From && before.Vote != p.From:
 		d.Describe("votes for %v in term %d", p.From, p.Term)
 	case p.Type == MsgVote:
 		d.Describe("does not vote for %v in term %d", p.From, p.Term)
-	case is.Role == Leader && was.Role != Leader:
-		d.Describe("gets the vote of %v and becomes the leader of term %d", p.From, is.Term)
+	case after.Role == Leader && before.Role != Leader:
+		d.Describe("gets the vote of %v and becomes the leader of term %d", p.From, after.Term)
 	case p.Type == MsgVoteResp && p.Reject:
 		d.Describe("learns that %v does not vote for it", p.From)
 	case p.Type == MsgAppResp && p.Reject:

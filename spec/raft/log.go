@@ -43,7 +43,7 @@ func (l Log) truncate(i Index) {
 // replace replaces the entries after i by those of m.
 func (l Log) replace(i Index, m Log) {
 	for t := range l {
-		l[t] = min(l[t], i) + max(m[t], i) - i
+		l[t] = min(l[t], i) + (max(m[t], i) - i) // those kept, and those of m after i
 	}
 }
 

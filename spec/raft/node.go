@@ -109,9 +109,8 @@ type Change struct {
 	Remove bool
 }
 
-// node is a server while it handles one input. Its methods are those of the library's type
-// raft, and have their names. They do not depend on the number of servers and terms, so they
-// serve the model checker, which has few of them, and traces of real clusters.
+// node is a server while it handles one input. Its methods are those of the library's type raft, and have
+// their names.
 type node struct {
 	*Server
 	id       ID
@@ -119,47 +118,18 @@ type node struct {
 	progress []Progress // of each server; used by leaders
 	single   bool       // send one entry in each message
 	compacts bool       // servers take snapshots
-	events   [32]event  // caused by the input; enough for a message to each server
-	happened int        // number of events
+
+	outbox model.Seq[Message, [32]Message] // messages that the application has to send
 }
 
-// eventKind is the kind of an event.
-type eventKind uint8
-
-const (
-	send eventKind = iota
-	receive
-	initState
-	becomeFollower
-	becomeCandidate
-	becomeLeader
-	commit
-	replicate
-	changeConf
-	applyConfChange
-	ready
-)
-
-// event is an event that the library records in state_trace.go, with the state at that time.
-type event struct {
-	kind eventKind
-	Server
-	last    Index
-	message Message
-}
-
-func (r *node) trace(kind eventKind) {
-	r.events[r.happened] = event{kind: kind, Server: *r.Server, last: r.log.last()}
-	r.happened++
-}
-
+// send queues a message of the current term.
 func (r *node) send(m Message) {
 	m.From = r.id
 	m.Term = r.Term
-	r.trace(send)
-	r.events[r.happened-1].message = m
+	r.outbox.Push(m)
 }
 
+// reset enters a term, and forgets the leader, the votes and the progress of others.
 func (r *node) reset(term Term) {
 	if r.Term != term {
 		r.Term, r.Vote = term, None
@@ -173,7 +143,6 @@ func (r *node) reset(term Term) {
 func (r *node) becomeFollower(term Term, lead ID) {
 	r.reset(term)
 	r.Lead, r.Role = lead, Follower
-	r.trace(becomeFollower)
 }
 
 // campaign starts an election when the election timeout has passed. A server does not call it
@@ -181,7 +150,6 @@ func (r *node) becomeFollower(term Term, lead ID) {
 func (r *node) campaign() {
 	r.reset(r.Term + 1)
 	r.Vote, r.Role = r.id, Candidate
-	r.trace(becomeCandidate)
 	for id := range r.Voters.All() {
 		if id == r.id {
 			r.send(Message{Type: MsgVoteResp, To: id})
@@ -194,6 +162,7 @@ func (r *node) campaign() {
 // promotable reports whether the server may become a leader.
 func (r *node) promotable() bool { return r.Role != Leader && r.Voters.Has(r.id) }
 
+// becomeLeader starts to probe all other servers, and appends an empty entry.
 func (r *node) becomeLeader() {
 	r.reset(r.Term)
 	r.Lead, r.Role = r.id, Leader
@@ -203,8 +172,6 @@ func (r *node) becomeLeader() {
 	}
 	r.progress[r.id] = Progress{Match: last, Next: last + 1, Replicate: true, Active: r.compacts}
 	r.Pending = last
-	r.trace(becomeLeader)
-	r.trace(replicate)
 	r.appendEntry()
 }
 
@@ -217,7 +184,6 @@ func (r *node) appendEntry() {
 
 // propose appends an entry with a client's data.
 func (r *node) propose() {
-	r.trace(replicate)
 	r.appendEntry()
 	r.bcastAppend()
 }
@@ -229,7 +195,6 @@ func (r *node) mayChange() bool { return r.Pending <= r.Applied }
 // proposeChange appends an entry that adds or removes a server, and returns it.
 func (r *node) proposeChange(id ID, remove bool) Change {
 	r.Pending = r.log.last() + 1
-	r.trace(changeConf)
 	r.appendEntry()
 	r.bcastAppend()
 	return Change{Index: r.log.last(), Term: r.Term, Server: id, Remove: remove}
@@ -237,7 +202,6 @@ func (r *node) proposeChange(id ID, remove bool) Change {
 
 // applyConfChange changes the configuration.
 func (r *node) applyConfChange(c Change) {
-	r.trace(applyConfChange)
 	switch {
 	case c.Remove:
 		r.Voters.Remove(c.Server)
@@ -264,15 +228,15 @@ func (r *node) applyConfChange(c Change) {
 
 // maybeCommit commits the entries that a majority has, if the last one is of this term.
 func (r *node) maybeCommit() bool {
-	defer r.trace(commit)
-	var match [16]Index
+	var match [maxServers]Index
 	n := 0
 	for id := range r.Voters.All() {
 		match[n] = r.progress[id].Match
 		n++
 	}
 	slices.Sort(match[:n])
-	at := match[n-(n/2+1)]
+	quorum := n/2 + 1
+	at := match[n-quorum] // the highest index that a quorum has
 	if at <= r.Commit || r.log.term(at) != r.Term {
 		return false
 	}
@@ -280,6 +244,7 @@ func (r *node) maybeCommit() bool {
 	return true
 }
 
+// bcastAppend sends entries, or only the commit index, to all other servers.
 func (r *node) bcastAppend() {
 	for id := range r.Voters.All() {
 		if id != r.id {
@@ -385,6 +350,8 @@ func (r *node) step(m Message, entries Log) {
 	}
 }
 
+// handleVote grants the vote if the server is free to vote, and the candidate's log is at least as up to date as
+// its own.
 func (r *node) handleVote(m Message) {
 	free := r.Vote == m.From || r.Vote == None && r.Lead == None
 	last := r.log.last()
@@ -414,6 +381,8 @@ func (r *node) poll(from ID, granted bool) {
 	}
 }
 
+// handleAppendEntries appends the entries of a MsgApp if the log has the one before them. Otherwise it rejects
+// the message with a hint.
 func (r *node) handleAppendEntries(m Message, entries Log) {
 	if m.Index < r.Commit {
 		r.send(Message{Type: MsgAppResp, To: m.From, Index: r.Commit})
@@ -447,6 +416,7 @@ func (r *node) handleSnapshot(m Message, entries Log) {
 	r.send(Message{Type: MsgAppResp, To: m.From, Index: r.Commit})
 }
 
+// commitTo raises the commit index to i.
 func (r *node) commitTo(i Index) {
 	if i > r.log.last() {
 		panic(fmt.Sprintf("commit index %d is after the last entry %d", i, r.log.last()))
@@ -488,11 +458,12 @@ func (r *node) acknowledged(from ID, i Index) {
 		pr.Match = i
 		pr.Next = max(pr.Next, i+1)
 		pr.Paused = false
-	case i < pr.Match || pr.Replicate || pr.Snapshot:
+	case i < pr.Match || pr.Replicate || pr.Snapshot: // nothing new; only a probe continues at i == Match
 		return
 	}
 	if !pr.Replicate && (!pr.Snapshot || pr.Match >= r.Snapshot) {
-		pr.Replicate, pr.Snapshot, pr.Paused, pr.Next = true, false, false, pr.Match+1
+		pr.Replicate, pr.Snapshot, pr.Paused = true, false, false // becomeReplicate
+		pr.Next = pr.Match + 1
 	}
 	if r.maybeCommit() {
 		r.bcastAppend()
@@ -500,12 +471,12 @@ func (r *node) acknowledged(from ID, i Index) {
 		r.maybeSendAppend(from, true)
 	}
 	if from != r.id {
-		for r.maybeSendAppend(from, false) {
+		for r.maybeSendAppend(from, false) { // until all entries are sent
 		}
 	}
 }
 
-// maybeDecrTo handles the rejection of entry rejected. It reports whether that is news.
+// maybeDecrTo handles the rejection of entry rejected. It reports whether it has changed Next: a stale rejection does not.
 func (pr *Progress) maybeDecrTo(rejected, hint Index) bool {
 	if pr.Replicate {
 		if rejected <= pr.Match {

@@ -5,7 +5,7 @@ import (
 )
 
 // picture shows the role, configuration and log of each server. Entries that it does not know to be
-// committed are not there yet.
+// committed are drawn as open boxes.
 func (r *rules) picture(p *story.Picture, s *State) {
 	for id := range ID(r.servers + r.spares) {
 		n, log := &s.Server[id], Log(s.Log[id][:])

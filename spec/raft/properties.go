@@ -26,8 +26,9 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 		}).Doc("a term has at most one leader", story.Violated("a term has two leaders")),
 		model.EveryStep("LeaderAppendOnly", func(s, t *State) bool {
 			for id := range r.servers + r.spares {
-				if s.Server[id].Role == Leader && t.Server[id].Role == Leader && s.Server[id].Term == t.Server[id].Term &&
-					log(s, id).agreed(log(t, id)) < log(s, id).last() {
+				before, after := &s.Server[id], &t.Server[id]
+				keepsLeading := before.Role == Leader && after.Role == Leader && before.Term == after.Term
+				if keepsLeading && log(s, id).agreed(log(t, id)) < log(s, id).last() {
 					return false
 				}
 			}
@@ -37,6 +38,7 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 			l, m := log(s, a), log(s, b)
 			agreed := l.agreed(m)
 			for t := 1; t < len(l); t++ {
+				// The entries of term t are those after l[t-1] up to l[t]. The logs must not share one after agreed.
 				if max(l[t-1], m[t-1], agreed) < min(l[t], m[t]) {
 					return false
 				}
@@ -62,8 +64,8 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	}
 }
 
-// questions returns the properties that only some settings have.
-func (r *rules) questions() []model.Property[State] {
+// optionalProperties returns the properties that only some settings have.
+func (r *rules) optionalProperties() []model.Property[State] {
 	return []model.Property[State]{
 		model.Reachable("SnapshotInstalled", func(s *State) bool {
 			for id := range r.servers {

@@ -8,7 +8,7 @@ import (
 	"mc/model/story"
 )
 
-// Entry is the spec.
+// Entry is the spec raft.
 var Entry = model.Define("raft", "go.etcd.io/raft, the Raft library of etcd", build).
 	With(story.About{Scenarios: scenarios, Claims: claims, Source: source})
 
@@ -29,100 +29,118 @@ type rules struct {
 	snapshots       bool
 }
 
-func build(c *model.Config) *model.Spec[State] {
-	r := rules{
-		servers:    c.Int("servers", 3, 1, mostServers-1, "servers in the cluster at the start"),
+func read(c *model.Config) *rules {
+	return &rules{
+		servers:    c.Int("servers", 3, 1, maxServers-1, "servers in the cluster at the start"),
 		spares:     c.Int("spares", 0, 0, 1, "servers that may join"),
-		terms:      c.Int("terms", 2, 1, mostTerms, "the last term"),
+		terms:      c.Int("terms", 2, 1, maxTerms, "the last term"),
 		entries:    Index(c.Int("entries", 2, 0, 8, "clients add no entries after this one")),
-		messages:   c.Int("messages", 3, 1, mostMessages, "messages on their way at the same time; further ones are lost"),
+		messages:   c.Int("messages", 3, 1, maxMessages, "messages on their way at the same time; further ones are lost"),
 		heartbeats: c.Bool("heartbeats", false, "leaders send heartbeats"),
-		snapshots:  c.Bool("snapshots", false, "servers take snapshots and remove entries from their logs; without membership changes"),
-		single:     c.Bool("single", false, "a message has at most one entry (MaxSizePerMsg is 0)"),
-		crashes:    uint8(c.Int("crashes", 0, 0, 3, "crashes in all")),
-		changes:    c.Int("changes", 0, 0, mostChanges, "membership changes that leaders accept"),
-		late:       c.Bool("late-changes", false, "applications take time to apply committed membership changes"),
-		finish:     c.Fix("finish-changes", "no election while committed membership changes wait to be applied (in v3.5 and later)"),
+		snapshots: c.Bool("snapshots", false,
+			"servers take snapshots and remove entries from their logs; without membership changes"),
+		single:  c.Bool("single", false, "a message has at most one entry (MaxSizePerMsg is 0)"),
+		crashes: uint8(c.Int("crashes", 0, 0, 3, "crashes in all")),
+		changes: c.Int("changes", 0, 0, maxChanges, "membership changes that leaders accept"),
+		late:    c.Bool("late-changes", false, "applications take time to apply committed membership changes"),
+		finish: c.Fix("finish-changes",
+			"no election while committed membership changes wait to be applied (in v3.5 and later)"),
 	}
+}
+
+func build(c *model.Config) *model.Spec[State] {
+	r := read(c)
 	all := r.servers + r.spares
 	servers := model.Below[ID]("server", all)
-	leads := func(s *State, id ID) bool { return s.Server[id].Role == Leader && s.Server[id].Voters.Has(id) }
 
 	return &model.Spec[State]{
-		Init: []State{r.init()},
-		Actions: []model.Action[State]{
-			guard.Act1("Campaign", servers, guard.All(
-				guard.If("not in the last term", func(s *State, id ID) bool { return int(s.Server[id].Term) < r.terms }),
-				guard.If("promotable", func(s *State, id ID) bool { n := r.node(s, id); return n.promotable() }),
-				guard.If("changes applied", func(s *State, id ID) bool { return !r.finish || s.Server[id].Applied == s.Server[id].Commit })),
-				func(s *State, id ID) {
-					n := r.node(s, id)
-					n.campaign()
-					r.settle(s, &n)
-				}).Doc("the election timeout has passed: hup and campaign"),
-			model.Act1("Heartbeat", servers, leads,
-				func(s *State, id ID) {
-					n := r.node(s, id)
-					n.bcastHeartbeat()
-					r.settle(s, &n)
-				}).When(r.heartbeats).Doc("the heartbeat timeout has passed: bcastHeartbeat"),
-			guard.Act1("Propose", servers, guard.All(
-				guard.If("leader", leads),
-				guard.If("room", func(s *State, id ID) bool { return Log(s.Log[id][:]).last() < r.entries })),
-				func(s *State, id ID) {
-					n := r.node(s, id)
-					n.propose()
-					r.settle(s, &n)
-				}).When(r.entries > 0).Doc("a client adds an entry: stepLeader with MsgProp"),
-			guard.Act2("ProposeConfChange", servers, model.Below[ID]("member", all), guard.All(
-				guard.If("leader", func(s *State, id, _ ID) bool { return leads(s, id) }),
-				guard.If("changes left", func(s *State, _, _ ID) bool { return s.Changes.Len() < r.changes }),
-				guard.If("no change pending", func(s *State, id, _ ID) bool { n := r.node(s, id); return n.mayChange() }),
-				guard.If("somebody stays", func(s *State, id, member ID) bool {
-					return !s.Server[id].Voters.Has(member) || s.Server[id].Voters.Len() > 1
-				})),
-				func(s *State, id, member ID) {
-					n := r.node(s, id)
-					change := n.proposeChange(member, n.Voters.Has(member))
-					s.Changes.Push(change)
-					r.settle(s, &n)
-				}).When(r.changes > 0).Doc("an operator adds or removes a server: stepLeader with MsgProp"),
-			model.Act1("ApplyConfChange", servers,
-				func(s *State, id ID) bool { return s.Server[id].Applied < s.Server[id].Commit },
-				func(s *State, id ID) {
-					n := r.node(s, id)
-					if change, ok := s.unapplied(&n, n.Commit); ok {
-						n.Applied = change.Index
-						n.applyConfChange(change)
-					}
-					r.settle(s, &n)
-				}).When(r.late && r.changes > 0).Doc("the application applies a committed change: applyConfChange"),
-			model.ActOn("Receive", func(s *State) *model.Seq[Packet, [mostMessages]Packet] { return &s.Network }, nil,
-				func(s *State, p Packet) {
-					s.Network.Remove(s.Network.Index(p))
-					n := r.node(s, p.To)
-					if !p.Type.response() || n.Voters.Has(p.From) {
-						n.step(p.Message, p.Log[:])
-					}
-					r.settle(s, &n)
-				}).Doc("a message arrives: RawNode.Step"),
-			model.Act1("Compact", servers,
-				func(s *State, id ID) bool { return s.Server[id].Snapshot < s.Server[id].Applied },
-				func(s *State, id ID) { s.Server[id].Snapshot = s.Server[id].Applied }).
-				When(r.snapshots && r.changes == 0).Doc("the application takes a snapshot and removes its entries from the log: MemoryStorage.Compact"),
-			model.Act1("Restart", servers,
-				func(s *State, id ID) bool { return s.Crashes < r.crashes },
-				func(s *State, id ID) {
-					n := r.node(s, id)
-					n.becomeFollower(n.Term, None)
-					r.settle(s, &n)
-					s.Crashes++
-				}).When(r.crashes > 0).Doc("a server crashes and starts again: newRaft"),
-		},
+		Init:       []State{r.init()},
+		Actions:    r.actions(servers),
 		Properties: r.properties(servers),
-		Questions:  r.questions(),
+		Questions:  r.optionalProperties(),
 		Terminal:   func(*State) bool { return true }, // the numbers of terms, messages and crashes are limited
 		Story:      story.Story[State]{Lanes: lanes[:all], Draw: r.draw, Picture: r.picture},
+	}
+}
+
+// actions returns the inputs of a server. Each effect lets the node handle the input, and then calls settle.
+func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
+	leads := func(s *State, id ID) bool { return s.Server[id].Role == Leader && s.Server[id].Voters.Has(id) }
+	return []model.Action[State]{
+		guard.Act1("Campaign", servers, guard.All(
+			guard.If("not in the last term", func(s *State, id ID) bool { return int(s.Server[id].Term) < r.terms }),
+			guard.If("promotable", func(s *State, id ID) bool {
+				n := r.node(s, id)
+				return n.promotable()
+			}),
+			guard.If("changes applied", func(s *State, id ID) bool { return !r.finish || s.Server[id].Applied == s.Server[id].Commit })),
+			func(s *State, id ID) {
+				n := r.node(s, id)
+				n.campaign()
+				r.settle(s, &n)
+			}).Doc("the election timeout has passed: hup and campaign"),
+		model.Act1("Heartbeat", servers, leads,
+			func(s *State, id ID) {
+				n := r.node(s, id)
+				n.bcastHeartbeat()
+				r.settle(s, &n)
+			}).When(r.heartbeats).Doc("the heartbeat timeout has passed: bcastHeartbeat"),
+		guard.Act1("Propose", servers, guard.All(
+			guard.If("leader", leads),
+			guard.If("room", func(s *State, id ID) bool { return Log(s.Log[id][:]).last() < r.entries })),
+			func(s *State, id ID) {
+				n := r.node(s, id)
+				n.propose()
+				r.settle(s, &n)
+			}).When(r.entries > 0).Doc("a client adds an entry: stepLeader with MsgProp"),
+		guard.Act2("ProposeConfChange", servers, model.Below[ID]("member", len(servers.Values)), guard.All(
+			guard.If("leader", func(s *State, id, _ ID) bool { return leads(s, id) }),
+			guard.If("changes left", func(s *State, _, _ ID) bool { return s.Changes.Len() < r.changes }),
+			guard.If("no change pending", func(s *State, id, _ ID) bool {
+				n := r.node(s, id)
+				return n.mayChange()
+			}),
+			guard.If("somebody stays", func(s *State, id, member ID) bool {
+				return !s.Server[id].Voters.Has(member) || s.Server[id].Voters.Len() > 1
+			})),
+			func(s *State, id, member ID) {
+				n := r.node(s, id)
+				change := n.proposeChange(member, n.Voters.Has(member))
+				s.Changes.Push(change)
+				r.settle(s, &n)
+			}).When(r.changes > 0).Doc("an operator adds or removes a server: stepLeader with MsgProp"),
+		model.Act1("ApplyConfChange", servers,
+			func(s *State, id ID) bool { return s.Server[id].Applied < s.Server[id].Commit },
+			func(s *State, id ID) {
+				n := r.node(s, id)
+				if change, ok := s.unapplied(&n, n.Commit); ok {
+					n.Applied = change.Index
+					n.applyConfChange(change)
+				}
+				r.settle(s, &n)
+			}).When(r.late && r.changes > 0).Doc("the application applies a committed change: applyConfChange"),
+		model.ActOn("Receive", func(s *State) *model.Seq[Packet, [maxMessages]Packet] { return &s.Network }, nil,
+			func(s *State, p Packet) {
+				s.Network.Remove(s.Network.Index(p))
+				n := r.node(s, p.To)
+				if !p.Type.response() || n.Voters.Has(p.From) {
+					n.step(p.Message, p.Log[:])
+				}
+				r.settle(s, &n)
+			}).Doc("a message arrives: RawNode.Step"),
+		model.Act1("Compact", servers,
+			func(s *State, id ID) bool { return s.Server[id].Snapshot < s.Server[id].Applied },
+			func(s *State, id ID) { s.Server[id].Snapshot = s.Server[id].Applied }).
+			When(r.snapshots && r.changes == 0).
+			Doc("the application takes a snapshot and removes its entries from the log: MemoryStorage.Compact"),
+		model.Act1("Restart", servers,
+			func(s *State, id ID) bool { return s.Crashes < r.crashes },
+			func(s *State, id ID) {
+				n := r.node(s, id)
+				n.becomeFollower(n.Term, None)
+				r.settle(s, &n)
+				s.Crashes++
+			}).When(r.crashes > 0).Doc("a server crashes and starts again: newRaft"),
 	}
 }
 

@@ -3,43 +3,29 @@ package raft
 import (
 	"testing"
 
-	"mc/internal/machine"
-	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/modeltest"
+	"mc/spec/internal/spectest"
 )
 
 func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }
 
 // TestScenarios searches the state spaces with the fix. All properties hold.
 func TestScenarios(t *testing.T) {
-	for _, row := range []struct {
-		scenario            string
-		distinct, generated uint64
-		depth               int
-	}{
-		{"elections", 346058, 961511, 33},
-		{"replication", 167799, 413278, 32},
-		{"heartbeats", 112159, 382575, 41},
-		{"snapshots", 194363, 874684, 37},
-		{"single", 118469, 265719, 40},
-		{"membership", 79418, 207951, 37},
-		{"joining", 8950, 19167, 31},
+	for _, search := range []spectest.Search{
+		{Scenario: "elections", Fix: "on", Distinct: 346058, Generated: 961511, Depth: 33},
+		{Scenario: "replication", Fix: "on", Distinct: 167799, Generated: 413278, Depth: 32},
+		{Scenario: "heartbeats", Fix: "on", Distinct: 112159, Generated: 382575, Depth: 41},
+		{Scenario: "snapshots", Fix: "on", Distinct: 194363, Generated: 874684, Depth: 37},
+		{Scenario: "single", Fix: "on", Distinct: 118469, Generated: 265719, Depth: 40},
+		{Scenario: "membership", Fix: "on", Distinct: 79418, Generated: 207951, Depth: 37},
+		{Scenario: "joining", Fix: "on", Distinct: 8950, Generated: 19167, Depth: 31},
 	} {
-		t.Run(row.scenario, func(t *testing.T) {
-			if testenv.Short() && row.distinct > 100_000 {
+		t.Run(search.Scenario, func(t *testing.T) {
+			if testenv.Short() && search.Distinct > 100_000 {
 				t.Skip("large")
 			}
-			r := modeltest.Search(t, Entry, machine.Selection{Scenario: row.scenario, Fix: []string{"on"}})
-			for _, res := range r.Results {
-				if res.Verdict != result.Holds && res.Verdict != result.Reachable {
-					t.Errorf("%s: got %s", res.Property, res.Verdict)
-				}
-			}
-			if r.Distinct != row.distinct || r.Generated != row.generated || r.Depth != row.depth || !r.Exhausted {
-				t.Errorf("got %d distinct, %d generated, depth %d, want %d, %d, %d",
-					r.Distinct, r.Generated, r.Depth, row.distinct, row.generated, row.depth)
-			}
+			spectest.CheckSearches(t, Entry, []spectest.Search{search})
 		})
 	}
 }

@@ -10,25 +10,25 @@ import (
 
 // The sizes of the state.
 const (
-	mostServers  = 4
-	mostTerms    = 4
-	mostMessages = 6
-	mostChanges  = 2
+	maxServers  = 4
+	maxTerms    = 4
+	maxMessages = 6
+	maxChanges  = 2
 )
 
 // State holds the servers and the messages between them.
 type State struct {
-	Server   [mostServers]Server                     `index:"server"`
-	Log      [mostServers]Entries                    `index:"server"` // the terms of all entries
-	Progress [mostServers][mostServers]Progress      `index:"server"` // what each leader knows about the logs of others
-	Network  model.Seq[Packet, [mostMessages]Packet] // messages on their way, in the order of compare
-	Changes  model.Seq[Change, [mostChanges]Change]  // the membership changes among all entries
-	Leader   [mostTerms + 1]ID                       // the first leader of each term, for ElectionSafety
-	Crashes  uint8                                   // so far
+	Server   [maxServers]Server                     `index:"server"`
+	Log      [maxServers]Entries                    `index:"server"` // the terms of all entries
+	Progress [maxServers][maxServers]Progress       `index:"server"` // what each leader knows about the logs of others
+	Network  model.Seq[Packet, [maxMessages]Packet] // messages on their way, in the order of compare
+	Changes  model.Seq[Change, [maxChanges]Change]  // the membership changes among all entries
+	Leader   [maxTerms + 1]ID                       // the first leader of each term, for ElectionSafety
+	Crashes  uint8                                  // so far
 }
 
 // Entries is a Log in a state.
-type Entries [mostTerms + 1]Index
+type Entries [maxTerms + 1]Index
 
 func (e Entries) String() string {
 	var terms []string
@@ -56,7 +56,10 @@ func (p *Packet) compare(q *Packet) int {
 
 // node returns a server, which handles one input and then calls settle.
 func (r *rules) node(s *State, id ID) node {
-	return node{Server: &s.Server[id], id: id, log: s.Log[id][:], progress: s.Progress[id][:r.servers+r.spares], single: r.single, compacts: r.snapshots}
+	return node{
+		Server: &s.Server[id], id: id, log: s.Log[id][:], progress: s.Progress[id][:r.servers+r.spares],
+		single: r.single, compacts: r.snapshots,
+	}
 }
 
 // settle does what an application does after each input until RawNode.HasReady is false. It
@@ -64,42 +67,58 @@ func (r *rules) node(s *State, id ID) node {
 // calls Advance, which hands the server its messages to itself. A crash in between has the
 // same outcome as a crash before the input and the loss of some messages.
 func (r *rules) settle(s *State, n *node) {
-	for n.happened > 0 {
-		var own [4]Message
-		mine := 0
-		for i := range n.happened {
-			switch m := &n.events[i].message; {
-			case m.Type == 0:
-			case m.To == n.id:
-				own[mine] = *m
-				mine++
-			default:
-				r.send(s, n, m)
-			}
+	for {
+		own := r.sendAll(s, n)
+		committed := n.Commit // as of this Ready
+		if !r.late {
+			s.applyChanges(n, committed)
 		}
-		n.happened = 0
-		ready := n.Commit
-		for !r.late {
-			change, ok := s.unapplied(n, ready)
-			if !ok {
-				break
-			}
-			n.Applied = change.Index
-			n.applyConfChange(change)
+		for i := range own.Len() {
+			n.step(own.At(i), nil)
 		}
-		for i := range mine {
-			n.step(own[i], nil)
-		}
-		if change, ok := s.unapplied(n, ready); ok {
-			n.Applied = change.Index - 1
-		} else {
-			n.Applied = ready
+		n.Applied = s.appliedUpTo(n, committed)
+		if n.outbox.Empty() && n.Commit == committed {
+			break
 		}
 	}
 	s.Forget()
 	if n.Role == Leader && s.Leader[n.Term] == None {
 		s.Leader[n.Term] = n.id
 	}
+}
+
+// sendAll empties the outbox of a server into the network, and returns its messages to itself.
+func (r *rules) sendAll(s *State, n *node) (own model.Seq[Message, [4]Message]) {
+	for i := range n.outbox.Len() {
+		m := n.outbox.At(i)
+		if m.To == n.id {
+			own.Push(m)
+		} else {
+			r.send(s, n, &m)
+		}
+	}
+	n.outbox.Clear()
+	return own
+}
+
+// applyChanges applies the membership changes up to an entry.
+func (s *State) applyChanges(n *node, upTo Index) {
+	for {
+		change, ok := s.unapplied(n, upTo)
+		if !ok {
+			return
+		}
+		n.Applied = change.Index
+		n.applyConfChange(change)
+	}
+}
+
+// appliedUpTo returns how far a server can apply its log without applying a membership change, at most upTo.
+func (s *State) appliedUpTo(n *node, upTo Index) Index {
+	if change, ok := s.unapplied(n, upTo); ok {
+		return change.Index - 1
+	}
+	return upTo
 }
 
 // unapplied returns the first membership change up to an entry that a server has to apply.
@@ -128,9 +147,11 @@ func (s *State) Send(p Packet, room int) {
 	at := 0
 	for ; at < s.Network.Len(); at++ {
 		q := s.Network.At(at)
-		if c := p.compare(&q); c == 0 {
+		order := p.compare(&q)
+		if order == 0 {
 			return
-		} else if c < 0 {
+		}
+		if order < 0 {
 			break
 		}
 	}
@@ -146,7 +167,7 @@ func (s *State) Forget() {
 		p := s.Network.At(at)
 		to := &s.Server[p.To]
 		switch {
-		case p.Term > to.Term:
+		case p.Term > to.Term: // it will make the receiver a follower
 		case p.Term < to.Term,
 			p.Type == MsgVoteResp && to.Role != Candidate,
 			(p.Type == MsgAppResp || p.Type == MsgHeartbeatResp) && to.Role != Leader,

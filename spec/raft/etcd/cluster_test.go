@@ -12,7 +12,7 @@ import (
 )
 
 // cluster runs servers of the library over a network in memory. Its state has what the library
-// tells about the servers, and the network.
+// reports about the servers, and the network.
 type cluster struct {
 	t       testing.TB
 	servers []*server
@@ -72,9 +72,9 @@ var (
 // packet returns the message that a server sends as the spec has it.
 func (c *cluster) packet(m *pb.Message) raft.Packet {
 	p := raft.Packet{Message: raft.Message{
-		Type: types[m.GetType()], From: id(m.GetFrom()), To: id(m.GetTo()), Term: raft.Term(m.GetTerm()), LogTerm: raft.Term(m.GetLogTerm()),
-		Reject: m.GetReject(), Index: raft.Index(m.GetIndex()), Entries: raft.Index(len(m.GetEntries())), Commit: raft.Index(m.GetCommit()),
-		RejectHint: raft.Index(m.GetRejectHint()),
+		Type: types[m.GetType()], From: id(m.GetFrom()), To: id(m.GetTo()), Term: raft.Term(m.GetTerm()),
+		LogTerm: raft.Term(m.GetLogTerm()), Reject: m.GetReject(), Index: raft.Index(m.GetIndex()), Entries: raft.Index(len(m.GetEntries())),
+		Commit: raft.Index(m.GetCommit()), RejectHint: raft.Index(m.GetRejectHint()),
 	}}
 	if p.Type == 0 {
 		c.t.Fatalf("the spec has no message %v", m)
@@ -115,7 +115,7 @@ func id(of uint64) raft.ID {
 	return raft.ID(of - 1)
 }
 
-// read updates the state with what the library tells about a server.
+// read updates the state with what the library reports about a server.
 func (c *cluster) read(i raft.ID) {
 	s := c.servers[i]
 	status := s.Status()
@@ -141,8 +141,8 @@ func (c *cluster) read(i raft.ID) {
 	clear(c.state.Progress[i][:])
 	for of, p := range status.Progress {
 		c.state.Progress[i][id(of)] = raft.Progress{
-			Match: raft.Index(p.Match), Next: raft.Index(p.Next), Replicate: p.State == tracker.StateReplicate, Paused: p.MsgAppFlowPaused,
-			Snapshot: p.State == tracker.StateSnapshot, Active: p.RecentActive,
+			Match: raft.Index(p.Match), Next: raft.Index(p.Next), Replicate: p.State == tracker.StateReplicate,
+			Paused: p.MsgAppFlowPaused, Snapshot: p.State == tracker.StateSnapshot, Active: p.RecentActive,
 		}
 	}
 }

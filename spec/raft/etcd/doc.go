@@ -1,6 +1,3 @@
-// Package etcd compares mc/spec/raft with go.etcd.io/raft. It has only tests. TestDrive runs
-// servers of the library next to the spec, and TestExample checks a trace that the library's
-// authors have recorded.
-//
-// The package is a module of its own, so users of mc do not depend on the library.
+// Package etcdraft compares the spec raft with go.etcd.io/raft, the Raft library of etcd. TestDrive takes the
+// steps of the spec on servers of the library.
 package etcd

@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"errors"
+	"strconv"
 	"testing"
 
 	lib "go.etcd.io/raft/v3"
@@ -41,13 +42,17 @@ func TestDrive(t *testing.T) {
 			modeltest.Drive(t, raft.Entry, modeltest.Adapter[*cluster, raft.State]{
 				On: on,
 				New: func(t testing.TB, initial raft.State) *cluster {
-					servers := 3 // in all scenarios, with those that may join
-					return newCluster(t, servers, initial, int(settings["messages"][0]-'0'), settings["single"] == "true")
+					servers := 3                                  // in all scenarios, with those that may join
+					room, _ := strconv.Atoi(settings["messages"]) // the value of an integer setting
+					return newCluster(t, servers, initial, room, settings["single"] == "true")
 				},
 				Do: modeltest.Steps{
-					"Campaign":  func(c *cluster, id raft.ID) error { return c.do(id, c.servers[id].Campaign()) },
-					"Heartbeat": func(c *cluster, id raft.ID) error { c.servers[id].Tick(); return c.do(id, nil) },
-					"Propose":   func(c *cluster, id raft.ID) error { return c.do(id, c.servers[id].Propose([]byte("data"))) },
+					"Campaign": func(c *cluster, id raft.ID) error { return c.do(id, c.servers[id].Campaign()) },
+					"Heartbeat": func(c *cluster, id raft.ID) error {
+						c.servers[id].Tick()
+						return c.do(id, nil)
+					},
+					"Propose": func(c *cluster, id raft.ID) error { return c.do(id, c.servers[id].Propose([]byte("data"))) },
 					"ProposeConfChange": func(c *cluster, id, member raft.ID) error {
 						change := pb.ConfChange{Type: pb.ConfChangeAddNode.Enum(), NodeId: new(uint64(member) + 1)}
 						if c.state.Server[id].Voters.Has(member) {
@@ -80,6 +85,7 @@ func TestDrive(t *testing.T) {
 	}
 }
 
+// do settles a server after an input, and returns the error of that input.
 func (c *cluster) do(id raft.ID, err error) error {
 	c.settle(id)
 	return err
