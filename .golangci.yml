@@ -1,7 +1,5 @@
 # The linters of .ci/lint. The standard ones are errcheck, govet, ineffassign, staticcheck and unused.
 version: "2"
-run:
-  build-tags: [with_tla]
 linters:
   enable: [lll]
   settings:

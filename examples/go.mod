@@ -9,8 +9,10 @@ require (
 	github.com/hashicorp/golang-lru/v2 v2.0.7
 	github.com/jackc/puddle v1.1.3
 	github.com/jellydator/ttlcache/v3 v3.4.0
+	go.etcd.io/raft/v3 v3.7.0
 	golang.org/x/sync v0.23.0
 	google.golang.org/grpc v1.47.0
+	google.golang.org/protobuf v1.36.11
 	mc v0.0.0
 )
 
@@ -21,7 +23,6 @@ require (
 	github.com/golang/protobuf v1.5.2 // indirect
 	github.com/rivo/uniseg v0.4.7 // indirect
 	golang.org/x/sys v0.50.0 // indirect
-	google.golang.org/protobuf v1.27.1 // indirect
 )
 
 replace mc => ..
