@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mc/checker/internal/disk"
-	"mc/internal/machine"
+	"mc/model"
 )
 
 // DiskSearch is a search on disk, for programs that distribute it over several processes: see Options.Cluster.
@@ -16,7 +16,7 @@ import (
 // Calls of Step may overlap with each other, but not with other methods that return an error, nor with Close.
 type DiskSearch struct {
 	// Machine and Options are the arguments for [OpenDiskSearch] in other processes. They must not be changed.
-	Machine *machine.Machine
+	Machine *model.Machine
 	Options Options
 
 	search *disk.Search
@@ -25,7 +25,7 @@ type DiskSearch struct {
 // OpenDiskSearch opens the search that [Check] has moved to disk, at its last complete level. Up to o.Workers
 // steps can run at once within o.MaxMemory. The error wraps [io/fs.ErrNotExist] if there is no such search. Other
 // errors mean that its files are damaged, or belong to another search or program.
-func OpenDiskSearch(m *machine.Machine, o Options) (*DiskSearch, error) {
+func OpenDiskSearch(m *model.Machine, o Options) (*DiskSearch, error) {
 	s, err := disk.Open(m, o.forSearch())
 	if err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func (s *DiskSearch) Position() (depth, partitions int) {
 // Done reports whether the search needs no further level: it has expanded all states, decided all properties,
 // found an error in the spec, or reached a limit.
 func (s *DiskSearch) Done() bool {
-	_, done := s.search.Ends()
+	done, _ := s.search.Ends()
 	return done
 }
 

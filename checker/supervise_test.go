@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -33,7 +34,7 @@ func TestWatchdog(t *testing.T) {
 			t.Run(c.name, func(t *testing.T) {
 				m := machines.Spins(t, c.at)
 				r := mustCheck(t.Context(), m, Options{Workers: workers, StepTimeout: 40 * time.Millisecond})
-				if !r.Hangs() || r.Incomplete != StepDoesNotReturn {
+				if !r.Hangs() || !errors.Is(r.Stopped, ErrStepTimeout) {
 					t.Fatalf("got fault %v, incomplete %q", r.Fault, r.Incomplete)
 				}
 				if got := r.Fault.Fault.Error(); !strings.HasPrefix(got, c.want) {
@@ -73,7 +74,7 @@ func TestGoexit(t *testing.T) {
 		want += ": ends its goroutine, like runtime.Goexit and t.FailNow: in the state N=5, M=7"
 		check := func(r *result.Run) {
 			t.Helper()
-			if r.Fault == nil || r.Fault.Fault.Error() != want || r.Incomplete != SpecAtFault || r.SpecReturns() {
+			if r.Fault == nil || r.Fault.Fault.Error() != want || !errors.Is(r.Stopped, ErrSpecFault) || r.SpecReturns() {
 				t.Fatalf("%s: got %v, incomplete %q, want %s", where, r.Fault, r.Incomplete, want)
 			}
 			last := r.Fault.States[r.Fault.Steps()]

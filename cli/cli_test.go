@@ -60,7 +60,7 @@ func TestExitOf(t *testing.T) {
 		"liveness":         {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{witness, lasso}}, 13},
 		"witness":          {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{open, witness}}, 10},
 		"fault":            {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{invariant}, FaultTrace: &result.Trace{}}, 14},
-		"no initial state": {result.Run{Incomplete: "no initial state", Results: []result.Result{open}}, 10},
+		"no initial state": {result.Run{Incomplete: "x", Stopped: checker.ErrNoInitialState, Results: []result.Result{open}}, 10},
 		"incomplete":       {result.Run{Counts: result.Counts{Distinct: 1}, Incomplete: "x"}, 20},
 		"undecided":        {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{open}}, 20},
 	} {

@@ -61,11 +61,11 @@ func endOf(r *result.Run) outcome {
 	switch {
 	case r.Crash != "":
 		return crashed
-	case r.Incomplete == checker.StepDoesNotReturn:
+	case errors.Is(r.Stopped, checker.ErrStepTimeout):
 		return stepHangs
 	case r.FaultTrace != nil:
 		return specError
-	case r.Incomplete == checker.NoInitialState:
+	case errors.Is(r.Stopped, checker.ErrNoInitialState):
 		return noInitialState
 	case r.Incomplete != "":
 		return incomplete

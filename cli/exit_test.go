@@ -15,14 +15,14 @@ func TestOutcomeOf(t *testing.T) {
 	for want, runs := range map[outcome][]result.Run{
 		asExpected:       {{Results: holds}},
 		incomplete:       {{}, {Results: holds, Incomplete: "limit"}, {Results: []result.Result{{Verdict: result.Incomplete}}}},
-		noInitialState:   {{Results: holds, Incomplete: checker.NoInitialState}},
+		noInitialState:   {{Results: holds, Incomplete: "stopped", Stopped: checker.ErrNoInitialState}},
 		unreachable:      {{Results: []result.Result{{Kind: machine.Witness, Verdict: result.Unreachable}}}},
 		temporalViolated: {{Results: []result.Result{failed(machine.LeadsTo), {Kind: machine.Invariant, Verdict: result.Violated, Gap: "known"}}}},
 		deadlock:         {{Results: []result.Result{failed(machine.LeadsTo), failed(machine.NoDeadlock)}, Incomplete: "limit"}},
 		stepViolated:     {{Results: []result.Result{failed(machine.StepInvariant), failed(machine.NoDeadlock)}}},
 		violated:         {{Results: []result.Result{failed(machine.Invariant)}}},
 		specError:        {{Results: holds, FaultTrace: &result.Trace{}}},
-		stepHangs:        {{Results: holds, FaultTrace: &result.Trace{}, Incomplete: checker.StepDoesNotReturn}},
+		stepHangs:        {{Results: holds, FaultTrace: &result.Trace{}, Incomplete: "stopped", Stopped: checker.ErrStepTimeout}},
 		crashed:          {{Results: holds, Crash: "crash"}},
 	} {
 		for _, r := range runs {

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -112,7 +113,7 @@ func (f *fixSearch) search(j *job) *result.Run {
 	if run == nil {
 		run = j.unsearched(context.Cause(f.ctx))
 	}
-	if endOf(run) == asExpected || run.Incomplete == checker.StoppedAtFirst {
+	if endOf(run) == asExpected || errors.Is(run.Stopped, checker.ErrStoppedAtFirst) {
 		return run
 	}
 	f.found(endOf(run))

@@ -23,6 +23,8 @@ type Run struct {
 	// Incomplete is the reason why the search ended early. It is empty if all states
 	// were searched or all properties were decided.
 	Incomplete string `json:"incomplete,omitempty"`
+	// Stopped is the same reason as an error, if package checker has set it. Decisions use this one.
+	Stopped error `json:"-"`
 	// Crash is an internal error that ended the search.
 	Crash string `json:"crash,omitempty"`
 	// NoTraces is the reason why behaviours are missing although the verdicts are known.

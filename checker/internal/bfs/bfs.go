@@ -1,33 +1,90 @@
-// Package bfs is the breadth-first search in memory.
+// Package bfs is the breadth-first search in memory. [Search] is its entrance, and search.check lists its phases.
 package bfs
 
 import (
 	"context"
+	"time"
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
 	"mc/internal/result"
 )
 
-// Search checks the properties that the options allow, and leaves the others to [CheckLeftOut]. It reports whether
-// it has ended because the states exceed o.MaxMemory.
-func Search(ctx context.Context, m *machine.Machine, o engine.Options) (r *result.Run, full bool) {
+// Search checks the properties that the options allow, and leaves the others to [CheckLeftOut].
+func Search(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
 	if o.Symmetry && o.Checkpoint == "" {
-		return checkSymmetric(ctx, m, o).AttributeSteps(), false
+		return checkSymmetric(ctx, m, o).AttributeSteps()
 	}
-	all := m.Requested(o.Properties)
+	requested := m.Requested(o.Properties)
 	if o.Checkpoint != "" {
-		o.Properties = m.Safety(all)
+		o.Properties = m.Safety(requested)
 	}
-	s := newSearch(m, o)
-	r = s.runSupervised(ctx)
-	r.LeaveOut(all, NoSteps(m))
-	return r.AttributeSteps(), s.full.Load() && r.Fault == nil
+	r := newSearch(m, o).checkSupervised(ctx)
+	engine.LeaveOutTemporal(r, requested)
+	return r.AttributeSteps()
 }
 
-// NoSteps returns why a search with a checkpoint does not check a temporal property.
-func NoSteps(m *machine.Machine) func(property int) result.LeftOut {
-	return func(p int) result.LeftOut {
-		return result.LeftOut{Property: m.Properties[p].Name, Reason: "it is temporal, and the checkpoint has no steps"}
+// CheckLeftOut checks the properties that the first search r has left out because of symmetry or a
+// checkpoint. It searches again in memory, without these options and with the other ones of o, and
+// adds the verdicts to r.
+//
+// If r has failed or is incomplete, they stay incomplete: the second search is at least as large as
+// the first, and would only delay its answer.
+func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
+	m := r.Machine
+	o.Properties = nil
+	for _, l := range r.LeftOut {
+		if l.Property != "" {
+			o.Properties = append(o.Properties, m.Property(l.Property))
+		}
 	}
+	if o.Properties == nil || r.Incomplete != "" || r.Fault != nil || r.Has(result.Failed) {
+		return
+	}
+	o.Symmetry, o.Checkpoint = false, ""
+	o.Coverage, o.NoCoverage = false, true
+	second := newSearch(m, o).checkSupervised(ctx).AttributeSteps()
+	r.Decide(second.Results)
+	r.Second = &second.Counts
+	r.Fault, r.NoTraces = second.Fault, second.NoTraces
+	engine.SetIncomplete(r, second.Stopped)
+	r.Seconds += second.Seconds
+	r.MemoryBytes = max(r.MemoryBytes, second.MemoryBytes)
+}
+
+// check runs all phases of a search, and releases its memory.
+func (s *search) check(ctx context.Context) *result.Run {
+	defer s.close()
+	s.explore(ctx)
+	s.checkLiveness()
+	s.rebuildBehaviours()
+	return s.report()
+}
+
+// report returns the results of the search. It adds coverage and growth, for which it reads the states again.
+func (s *search) report() *result.Run {
+	var sizes []uint64
+	for level := range s.lastLevel() + 1 {
+		sizes = append(sizes, uint64(s.levelSize(level)))
+	}
+	r := s.plan.Report(&s.summary, sizes)
+	engine.SetIncomplete(r, s.incomplete)
+	r.NoTraces, r.Unsaved = s.noTraces, s.unsaved
+	r.MemoryBytes = s.set.Peak() + s.graphBytes() + s.extraBytes
+	if s.exhausted {
+		s.plan.Conclude(r, &s.summary, s.exists)
+	}
+	if s.graph != nil {
+		s.reportLiveness(r)
+	}
+	canExpand := r.Fault == nil && !s.summary.HasFault() && r.Distinct > 0
+	wantsCoverage := s.o.Coverage || !s.o.NoCoverage && r.Distinct <= coverageStates
+	if canExpand && wantsCoverage {
+		s.addCoverage(r)
+	}
+	if canExpand && !r.Exhausted && s.incomplete != nil {
+		r.Growth = s.describeGrowth(r.Depth - 1)
+	}
+	r.Seconds = time.Since(s.started).Seconds()
+	return r
 }

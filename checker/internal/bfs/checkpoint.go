@@ -2,6 +2,7 @@ package bfs
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -17,104 +18,121 @@ import (
 // already, the search reads them and continues with the next one. All else is as without the
 // file: the states are in memory.
 
-// note is what a search knows after a level, except for its states.
+// levelSummary is what a search knows after a level, except for its states.
 type levelSummary struct {
 	engine.Summary
-	Wraps bool // search.checksWraps
+	ChecksOverflow bool
 }
 
-// restore opens the file and restores the search. It returns false if there is no complete
-// level.
-func (s *search) restore() bool {
-	var err error
-	if s.checkpoint, err = checkpoint.Open(s.o.Checkpoint, checkpoint.Identify(s.m, s.o.Properties, s.o.Symmetry)); err != nil {
-		s.stop(err.Error())
-		return false
-	}
-	w, n, whole := s.workers[0], levelSummary{}, true
-	err = s.checkpoint.Read(&n, func(states []uint64) {
-		for w.out.Prepare(&w.query, states); whole && w.query.Pending(); {
-			whole = w.insertPart()
-		}
-	}, s.addLevel)
+// restore opens the checkpoint and adds its levels, if it has any. If that fails, it stops the search.
+func (s *search) restore() {
+	file, err := checkpoint.Open(s.o.Checkpoint, checkpoint.Identify(s.m, s.o.Properties, s.o.Symmetry))
 	if err != nil {
-		s.stop(err.Error())
+		s.stop(err)
+		return
+	}
+	s.checkpoint = file
+	w, allFit := s.workers[0], true
+	insert := func(states []uint64) {
+		w.writer.Prepare(&w.query, states)
+		for allFit && w.query.Pending() {
+			allFit = w.insertPart()
+		}
+	}
+	var saved levelSummary
+	err = file.Read(&saved, insert, s.addLevel)
+	if err != nil {
+		s.stop(err)
 	}
 	if s.lastLevel() < 0 {
-		return false
+		return
 	}
-	if whole && err == nil { // otherwise the states of its findings may be missing
-		s.summary = n.Summary
-	}
-	if n.Wraps {
+	if saved.ChecksOverflow {
 		s.checkOverflow()
 	}
-	if whole && err == nil && !s.agrees() {
-		s.summary = engine.Summary{}
-		s.stop(s.o.Checkpoint + " is the checkpoint of a spec with other steps or properties")
+	// If states are missing, the search is stopped. The saved discoveries are not used then, since the states on the
+	// way to them may be among the missing ones.
+	if allFit && err == nil {
+		s.summary = saved.Summary
+		if !s.agrees() {
+			s.summary = engine.Summary{}
+			s.stop(errors.New(s.o.Checkpoint + " is the checkpoint of a spec with other steps or properties"))
+		}
 	}
 	s.collect()
-	return true
 }
 
 // recheckedStates is the number of restored states that are evaluated again.
 const recheckedStates = 1 << 16
 
-// agrees reports whether the first restored levels have the same steps and findings now. The description of a search
+// agrees reports whether the first restored levels have the same steps and discoveries now. The identity of a search
 // does not cover what the functions of a spec have captured, such as a limit from a file.
+//
+// If the search is stopped meanwhile, states are skipped, so a difference means nothing. No property holds then anyway.
 func (s *search) agrees() bool {
 	states := 0
-	for index := range s.lastLevel() + 1 {
-		states += s.levelSize(index)
+	for level := range s.lastLevel() + 1 {
+		states += s.levelSize(level)
 		if states > recheckedStates {
 			return true
 		}
-		if !s.levelAgrees(index) && !s.stopped() {
+		if !s.levelAgrees(level) && !s.stopped() {
 			return false
 		}
 	}
 	return s.compareSteps() == nil || s.stopped()
 }
 
-// levelAgrees reports whether all successors of a level are known, and it shows exactly the recorded findings.
-func (s *search) levelAgrees(index int) bool {
-	expanded := index < s.lastLevel()
-	var open []engine.Discovery
-	for _, p := range s.o.Properties {
-		f, scope := engine.Discovery{Goal: machine.Goal{Property: p}, Level: index, Steps: index}, s.m.Properties[p].Kind.Scope()
-		if scope == machine.OnSteps {
-			f.Steps++
-		}
-		found := s.summary.Discovery(f.Goal)
-		if (found == nil || found.Level >= index) && (scope == machine.OnStates || expanded && scope != machine.OnBehaviours) {
-			open = append(open, f)
-		}
-	}
-	var stray atomic.Bool
-	shown := make([]atomic.Bool, len(open))
-	s.visitLevel(index, func(w *worker, _ seen.Ref, state []byte) {
+// levelAgrees reports whether all successors of a level are known, and the level has exactly the saved discoveries.
+func (s *search) levelAgrees(level int) bool {
+	expanded := level < s.lastLevel()
+	possible := s.possibleDiscoveries(level, expanded)
+	found := make([]atomic.Bool, len(possible))
+	var unknownSuccessor atomic.Bool
+	s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
 		defer w.Clear()
 		if expanded && slices.Contains(w.lookUp(state, nil), seen.Missing) {
-			stray.Store(true)
+			unknownSuccessor.Store(true)
 		}
-		for i := range open {
-			if w.Exhibits(&open[i], state) {
-				shown[i].Store(true)
+		for i := range possible {
+			if w.Exhibits(&possible[i], state) {
+				found[i].Store(true)
 			}
 		}
 	})
-	for i, f := range open {
-		found := s.summary.Discovery(f.Goal)
-		if shown[i].Load() != (found != nil && found.Level == index) {
+	for i, d := range possible {
+		saved := s.summary.Discovery(d.Goal)
+		savedHere := saved != nil && saved.Level == level
+		if found[i].Load() != savedHere {
 			return false
 		}
 	}
-	return !stray.Load()
+	return !unknownSuccessor.Load()
+}
+
+// possibleDiscoveries returns a discovery in a level for each property that the saved search has checked there.
+func (s *search) possibleDiscoveries(level int, expanded bool) (all []engine.Discovery) {
+	for _, p := range s.o.Properties {
+		d := engine.Discovery{Goal: machine.Goal{Property: p}, Level: level, Steps: level}
+		if saved := s.summary.Discovery(d.Goal); saved != nil && saved.Level < level {
+			continue // it was already decided
+		}
+		scope := s.m.Properties[p].Kind.Scope()
+		if scope == machine.OnSteps {
+			d.Steps++
+		}
+		// Steps and deadlocks are checked when a level is expanded.
+		if scope == machine.OnStates || expanded && scope != machine.OnBehaviours {
+			all = append(all, d)
+		}
+	}
+	return all
 }
 
 // writeLevel appends the last level to the file. If that fails, the search continues without it, and
-// the results say so.
+// Run.Unsaved has the reason.
 func (s *search) writeLevel() {
+	// After a fault or stop the level may lack states, and a search that continued from it would miss them.
 	if s.checkpoint == nil || s.summary.HasFault() || s.stopped() {
 		return
 	}
@@ -132,7 +150,7 @@ func (s *search) writeLevel() {
 		w.unwritten = append(w.unwritten, memory.Words(state)...)
 	})
 	if s.stopped() {
-		return // each may have skipped states, so the level must not count
+		return // visitLevel may have skipped states, so the level must not count
 	}
 	for _, w := range busy {
 		write(w)
@@ -142,12 +160,13 @@ func (s *search) writeLevel() {
 	}
 }
 
-// closeCheckpoint closes the file, if it is open. If that fails or err is not nil, the results say so.
+// closeCheckpoint closes the file, if it is open. If that fails or err is not nil, Run.Unsaved has the reason.
 func (s *search) closeCheckpoint(err error) {
 	if s.checkpoint == nil {
 		return
 	}
-	if err = cmp.Or(err, s.checkpoint.Close()); err != nil {
+	err = cmp.Or(err, s.checkpoint.Close())
+	if err != nil {
 		s.unsaved = err.Error()
 	}
 	s.checkpoint = nil

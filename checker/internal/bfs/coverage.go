@@ -48,8 +48,8 @@ func (s *search) addCoverage(r *result.Run) {
 			all[i].values = append(all[i].values, map[string]bool{})
 		}
 	}
-	for index := range r.Depth {
-		s.visitLevel(index, func(w *worker, _ seen.Ref, state []byte) {
+	for level := range r.Depth {
+		s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
 			if late.Err() == nil {
 				all[w.index].add(w, state)
 			}
@@ -58,7 +58,12 @@ func (s *search) addCoverage(r *result.Run) {
 			return
 		}
 	}
-	for i, name := range names {
+	s.mergeCoverage(r, all)
+}
+
+// mergeCoverage adds what all workers have seen to r.
+func (s *search) mergeCoverage(r *result.Run, all []coverage) {
+	for i, name := range s.m.FieldNames() {
 		values := all[0].values[i]
 		for _, c := range all[1:] {
 			maps.Copy(values, c.values[i])
@@ -67,11 +72,11 @@ func (s *search) addCoverage(r *result.Run) {
 	}
 	for i := range r.Actions {
 		count := &r.Actions[i]
-		a := s.m.Action(count.Action)
+		action := s.m.Action(count.Action)
 		for _, c := range all {
-			count.Enabled += c.enabled[a]
+			count.Enabled += c.enabled[action]
 		}
-		count.Distinct = reached[a].Count()
+		count.Distinct = all[0].reached[action].Count()
 	}
 }
 
@@ -81,6 +86,7 @@ func (c *coverage) add(w *worker, state []byte) {
 	for i, values := range c.values {
 		value := m.FieldBytes(i, state)
 		changed := c.before == nil || !bytes.Equal(value, m.FieldBytes(i, c.before))
+		// Unlike an assignment, a lookup does not allocate the key.
 		if changed && len(values) <= maxValues && !values[string(value)] {
 			values[string(value)] = true
 		}
@@ -89,7 +95,7 @@ func (c *coverage) add(w *worker, state []byte) {
 	previous := -1 // labels are ordered by action
 	for i, r := range w.lookUp(state, nil) {
 		if bytes.Equal(w.Batch.State(i), state) {
-			continue
+			continue // stuttering
 		}
 		a := m.ActionOf(w.Batch.Labels[i])
 		if a != previous {

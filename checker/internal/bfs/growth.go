@@ -7,56 +7,65 @@ import (
 	"mc/internal/memory"
 )
 
-// growth compares a sample of the last level with samples of the first three quarters
-// of all levels. It names the field with the most new values, and the action that
-// changes it most often. This finds counters without a limit.
-func (s *search) growth(last int) string {
+// describeGrowth names what an incomplete search was growing by, or returns "". This finds counters without a bound.
+//
+// It compares a sample of the last level with samples of the first three quarters of all levels. It names the field
+// with the most new values, and the action that changes this field most often.
+func (s *search) describeGrowth(last int) string {
 	var early [][]byte
-	for index := 0; 4*index <= 3*last; index += index/4 + 1 {
-		early = append(early, s.sample(index)...)
+	for level := 0; 4*level <= 3*last; level += level/4 + 1 { // ever larger gaps, since there may be millions
+		early = append(early, s.sample(level)...)
 	}
-	late, field, most := s.sample(last), 0, 0
+	late := s.sample(last)
+	field, mostNew := 0, 0
 	for i := range s.m.FieldNames() {
-		known, fresh := map[string]bool{}, 0
-		for _, state := range early {
-			known[string(s.m.FieldBytes(i, state))] = true
-		}
-		for _, state := range late {
-			if !known[string(s.m.FieldBytes(i, state))] {
-				fresh++
-			}
-		}
-		if fresh > most {
-			field, most = i, fresh
+		if n := s.countNewValues(i, early, late); n > mostNew {
+			field, mostNew = i, n
 		}
 	}
-	if most == 0 {
+	if mostNew == 0 {
 		return ""
 	}
+	text := "field " + s.m.FieldNames()[field]
 	few := min(len(early), s.set.Len()/64+16) // since steps may be slow
-	text, changes := "field "+s.m.FieldNames()[field], s.changes(early[len(early)-few:], field)
+	changes := s.countChanges(early[len(early)-few:], field)
 	if most := slices.Max(changes); most > 0 {
 		text += " and action " + s.m.Actions[slices.Index(changes, most)].Name
 	}
 	return text
 }
 
+// countNewValues returns the number of late states in which a field has a value that it has in no early state.
+func (s *search) countNewValues(field int, early, late [][]byte) (n int) {
+	known := map[string]bool{}
+	for _, state := range early {
+		known[string(s.m.FieldBytes(field, state))] = true
+	}
+	for _, state := range late {
+		if !known[string(s.m.FieldBytes(field, state))] {
+			n++
+		}
+	}
+	return n
+}
+
 // sample returns evenly spaced states of a level.
-func (s *search) sample(index int) (states [][]byte) {
-	most := max(16, min(1<<10, 1<<15/(len(s.m.FieldNames())+1), 1<<18/s.m.StateBytes))
-	step := s.levelSize(index)/most + 1
-	for owner, first := range s.levels[index] {
-		for seq := first; seq < s.levels[index+1][owner]; seq += step {
+func (s *search) sample(level int) (states [][]byte) {
+	const leastStates, mostStates, mostFields, mostBytes = 16, 1 << 10, 1 << 15, 1 << 18
+	size := max(leastStates, min(mostStates, mostFields/(len(s.m.FieldNames())+1), mostBytes/s.m.StateBytes))
+	step := s.levelSize(level)/size + 1
+	for owner, first := range s.levelStarts[level] {
+		for seq := first; seq < s.levelStarts[level+1][owner]; seq += step {
 			state := memory.Bytes(make([]uint64, s.m.StateBytes/memory.WordBytes))
-			s.set.Read(s.known[owner].Ref(seq), state)
+			s.set.Read(s.sequences[owner].Ref(seq), state)
 			states = append(states, state)
 		}
 	}
 	return states
 }
 
-// changes returns for each action the number of steps from the states that change a field.
-func (s *search) changes(states [][]byte, field int) []int {
+// countChanges returns for each action the number of steps from the states that change a field.
+func (s *search) countChanges(states [][]byte, field int) []int {
 	counts := make([]int, len(s.m.Actions))
 	for _, state := range states {
 		next := s.workers[0].Successors(state)

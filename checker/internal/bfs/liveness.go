@@ -3,6 +3,7 @@ package bfs
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"mc/checker/internal/engine"
 	"mc/checker/internal/liveness"
@@ -13,94 +14,110 @@ import (
 	"mc/internal/supervise"
 )
 
-// checkLiveness checks the temporal properties on the explored graph. If the search was
-// incomplete, it can still find a lasso in the explored part.
+// checkLiveness checks the temporal properties, if any, on the explored graph, and then releases the graph. If the
+// search was incomplete, it can still find a lasso in the explored part.
 //
-// If ctx ends, properties that are still undecided remain incomplete. A property that
-// is already known to be violated remains violated, even without a lasso.
-func (s *search) checkLiveness(ctx context.Context) {
+// If the context ends, properties that are still undecided remain incomplete. A property that is already known to be
+// violated remains violated, even without a lasso.
+func (s *search) checkLiveness() {
+	if s.graph == nil {
+		return
+	}
+	defer s.graph.Close() // to have memory for the behaviours
 	defer func() {
 		if err := memory.Recovered(recover()); err != nil {
-			s.incomplete = err.Error()
+			s.incomplete = err
 		}
 	}()
-	if ctx.Err() != nil {
-		s.incomplete = cmp.Or(s.incomplete, liveness.ErrUnchecked(ctx).Error())
+	if s.summary.HasFault() {
 		return
 	}
-	together, why := s.planLiveness()
-	if why != "" {
-		s.incomplete = why + ", before temporal properties"
+	if s.ctx.Err() != nil {
+		s.incomplete = cmp.Or(s.incomplete, liveness.Unchecked(context.Cause(s.ctx)))
 		return
 	}
-	properties := s.predicates(ctx)
+	together := s.planLiveness()
+	if together == 0 {
+		s.incomplete = liveness.Unchecked(engine.MemoryLimit(s.o.MaxMemory))
+		return
+	}
+	properties := s.evaluatePredicates()
 	for _, p := range properties {
 		defer p.Close()
 	}
-	if s.collect(); s.summary.HasFault() {
-		s.incomplete, s.exhausted = engine.SpecAtFault, false
+	s.collect()
+	if s.summary.HasFault() { // in a predicate
+		s.incomplete, s.exhausted = engine.ErrSpecFault, false
 		return
 	}
 	s.graph.Partial = !s.exhausted || s.summary.Cut > 0
-	if err := s.graph.SplitByElement(ctx); err != nil {
-		s.incomplete = cmp.Or(s.incomplete, err.Error())
+	if err := s.graph.SplitByElement(s.ctx); err != nil {
+		s.incomplete = cmp.Or(s.incomplete, err)
 		return
 	}
 	results, errs := make([]*result.Result, len(properties)), make([]error, len(properties))
 	supervise.Each(s.workers[:together], len(properties), func(_ *worker, i int) {
-		results[i], errs[i] = s.graph.Check(ctx, properties[i], s.exhausted)
+		results[i], errs[i] = s.graph.Check(s.ctx, properties[i], s.exhausted)
 	})
 	for i, p := range s.temporal { // in their order, so that the number of workers changes no result
-		if errs[i] != nil {
-			s.incomplete = cmp.Or(s.incomplete, errs[i].Error())
-		}
-		if r := results[i]; r != nil && r.Behaviour != nil {
-			if err := s.m.Verify(r.Behaviour, machine.Goal{Property: p}); err != nil {
-				panic(engine.ReplayError(err))
-			}
-			if !s.plan.WantsBehaviour(machine.Goal{Property: p}) {
-				r.Behaviour = nil // only its length was requested
-			}
-		}
-		s.temporalResults[p] = results[i]
+		s.incomplete = cmp.Or(s.incomplete, errs[i])
+		s.addTemporalResult(p, results[i])
 	}
 }
 
-// planLiveness returns how many temporal properties fit into memory at the same time, and divides the rest
-// of it among their searches for short loops. If not even one fits, it returns the reason.
-func (s *search) planLiveness() (together int, why string) {
+// addTemporalResult keeps the result for a temporal property, which may be nil. It verifies the counterexample with
+// code that knows nothing of the graph.
+func (s *search) addTemporalResult(property int, r *result.Result) {
+	s.temporalResults[property] = r
+	if r == nil || r.Behaviour == nil {
+		return
+	}
+	goal := machine.Goal{Property: property}
+	if err := s.m.Verify(r.Behaviour, goal); err != nil {
+		panic(engine.ReplayError(err))
+	}
+	if !s.plan.WantsBehaviour(goal) {
+		r.Behaviour = nil // only its length was requested
+	}
+}
+
+// planLiveness returns how many temporal properties fit into memory at the same time, perhaps 0. It divides the rest
+// of the memory among their searches for short loops.
+func (s *search) planLiveness() (together int) {
 	const leastLoopBytes = 1 << 20
 	shared, each := s.graph.BytesFor(s.temporal)
 	used := s.bytes() + s.levelBytes() + shared
 	together = min(len(s.workers), len(s.temporal))
-	for together > 1 && s.noRoom(used+int64(together)*each) != "" {
+	for together > 0 && !s.fits(used+int64(together)*each) {
 		together--
 	}
-	if why := s.noRoom(used + each); why != "" {
-		return 0, why
+	if together == 0 {
+		return 0
 	}
 	s.extraBytes = shared + int64(together)*each
 	if limit := s.o.MaxMemory; limit > 0 {
-		s.graph.LoopBytes = max(leastLoopBytes, (limit-s.o.OtherMemory-used)/int64(together)-each)
+		share := (limit - s.o.OtherMemory - used) / int64(together)
+		s.graph.LoopBytes = max(leastLoopBytes, share-each)
 	}
-	return together, ""
+	return together
 }
 
-// predicates evaluates the predicates of the temporal properties in all states. If ctx
-// ends, the values for the remaining states are missing.
-func (s *search) predicates(ctx context.Context) (all []*liveness.Property) {
+// evaluatePredicates evaluates the predicates of the temporal properties in all states. If the context ends, the
+// values for the remaining states are missing. That is safe because Graph.Check then decides no property to hold, and
+// addTemporalResult verifies each counterexample.
+func (s *search) evaluatePredicates() (all []*liveness.Property) {
 	for _, p := range s.temporal {
 		all = append(all, s.graph.NewProperty(p))
 	}
-	for index := range s.lastLevel() + 1 {
-		s.visitLevel(index, func(w *worker, r seen.Ref, state []byte) {
-			if ctx.Err() != nil {
+	for level := range s.lastLevel() + 1 {
+		s.visitLevel(level, func(w *worker, r seen.Ref, state []byte) {
+			if s.ctx.Err() != nil {
 				return
 			}
 			for i, property := range s.temporal {
 				v, fault := w.Evaluator.Values(property, state)
 				if fault != nil {
-					w.RecordFault(index)
+					w.RecordFault(level)
 				}
 				all[i].Add(r, v)
 			}
@@ -123,23 +140,27 @@ func (s *search) growGraph() {
 		return
 	}
 	if s.set.Refs() > liveness.MaxNodes {
-		s.stop("limit of " + engine.Grouped(liveness.MaxNodes) + " states where temporal properties are asked")
+		s.stop(fmt.Errorf("%w where temporal properties are asked", engine.StateLimit(liveness.MaxNodes)))
 		return
 	}
-	if !s.exceeds(s.graph.RoomBytes()) {
+	if s.requireRoom(s.graph.RoomBytes()) {
 		s.graph.MakeRoom()
 	}
 }
 
-// reportTemporal adds the results of judgeTemporal to r.
-func (s *search) reportTemporal(r *result.Run) {
+// reportLiveness adds the results of checkLiveness to r.
+func (s *search) reportLiveness(r *result.Run) {
 	r.Edges, r.EdgeBytes = s.graph.Edges(), s.graph.Bytes()
 	for i, p := range s.o.Properties {
-		switch res := s.temporalResults[p]; {
-		case res == nil:
-		case res.Verdict == result.Violated:
+		res := s.temporalResults[p]
+		if res == nil {
+			continue
+		}
+		if res.Verdict == result.Violated {
 			r.Results[i] = *res
-		case res.Verdict == result.Holds && r.Fault == nil:
+		}
+		// Rebuilding a behaviour may have shown since that the spec is not deterministic. Then the graph proves nothing.
+		if res.Verdict == result.Holds && r.Fault == nil {
 			r.Results[i] = *res
 			r.Results[i].Bound = r.Cut
 		}

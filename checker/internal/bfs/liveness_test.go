@@ -1,7 +1,6 @@
 package bfs
 
 import (
-	"context"
 	"testing"
 
 	"mc/checker/internal/engine"
@@ -35,12 +34,13 @@ func TestLassosWithLittleEffort(t *testing.T) {
 	longer := map[int]int{}
 	for seed := range uint64(1000) {
 		m := machines.Lively(t, seed)
-		full, _ := Search(t.Context(), m, engine.Options{Workers: 1})
+		full := Search(t.Context(), m, engine.Options{Workers: 1})
 		shortest := full.Results
 		for _, effort := range []int{0, 300, 3000} {
 			s := newSearch(m, engine.Options{Workers: 1})
 			s.graph.Effort = effort
-			s.run(context.Background())
+			s.explore(t.Context())
+			s.checkLiveness()
 			results := s.report().AttributeSteps().Results
 			s.close()
 			for i, r := range results {
@@ -73,7 +73,8 @@ func TestNoLasso(t *testing.T) {
 	m := toggle(t, model.Eventually("E", never))
 	s := newSearch(m, engine.Options{Workers: 1})
 	defer s.close()
-	s.run(context.Background())
+	s.explore(t.Context())
+	s.checkLiveness()
 	s.temporalResults[0] = &result.Result{Verdict: result.Violated}
 	if r := s.report().Results[0]; r.Verdict != result.Violated || r.Behaviour != nil || r.Steps != 0 {
 		t.Errorf("got %s with behaviour %v, want violated without one", r.Verdict, r.Behaviour)
@@ -100,9 +101,9 @@ func TestPlanTemporal(t *testing.T) {
 		{used + 3*each + 3*spare, spare, 3},
 	} {
 		s.o.MaxMemory, s.graph.LoopBytes, s.extraBytes = c.limit, 0, 0
-		together, why := s.planLiveness()
-		if together != c.together || (why != "") != (together == 0) || s.graph.LoopBytes != c.loopBytes {
-			t.Errorf("%+v: got %d at once with %d bytes for loops: %s", c, together, s.graph.LoopBytes, why)
+		together := s.planLiveness()
+		if together != c.together || s.graph.LoopBytes != c.loopBytes {
+			t.Errorf("%+v: got %d at once with %d bytes for loops", c, together, s.graph.LoopBytes)
 		}
 		if want := shared + int64(together)*each; together > 0 && s.extraBytes != want {
 			t.Errorf("%+v: got %d bytes, want %d", c, s.extraBytes, want)

@@ -6,6 +6,9 @@ import (
 )
 
 // grow lets the set grow while no worker uses it. It returns false if the memory limit is reached.
+//
+// The caller must not hold its gate. Then this cannot deadlock: a worker holds its gate only while it waits for no
+// other gate, and s.growing lets only one worker at a time collect them.
 func (s *search) grow() bool {
 	s.growing.Lock()
 	defer s.growing.Unlock()
@@ -13,33 +16,30 @@ func (s *search) grow() bool {
 		w.gate.Lock()
 		defer w.gate.Unlock()
 	}
-	if s.set.Full() { // unless another worker was faster
-		if s.exceeds(s.set.GrowBytes()) {
-			return false
-		}
-		s.set.Grow()
+	if !s.set.Full() {
+		return true // another worker was faster
 	}
+	if !s.requireRoom(s.set.GrowBytes()) {
+		return false
+	}
+	s.set.Grow()
 	return true
 }
 
-// exceeds reports whether the search would exceed the memory limit with this many additional
-// bytes. Then it gives up.
-func (s *search) exceeds(extra int64) bool {
-	extra += s.set.ChunkBytes() * int64(len(s.workers)) // for the next batches
-	why := s.noRoom(s.bytes() + s.levelBytes() + s.trailBytes() + extra)
-	if why != "" {
-		s.full.Store(true)
-		s.stop(why)
+// requireRoom reports whether the search stays within the memory limit with this many additional bytes, and still has
+// room to rebuild a behaviour. If not, it stops the search.
+func (s *search) requireRoom(extra int64) bool {
+	nextChunks := s.set.ChunkBytes() * int64(len(s.workers))
+	if s.fits(s.bytes() + s.levelBytes() + s.trailBytes() + nextChunks + extra) {
+		return true
 	}
-	return why != ""
+	s.stop(engine.MemoryLimit(s.o.MaxMemory))
+	return false
 }
 
-// noRoom returns the reason why the search cannot use this many bytes in total, or "".
-func (s *search) noRoom(bytes int64) string {
-	if limit := s.o.MaxMemory; limit > 0 && bytes+s.o.OtherMemory > limit {
-		return engine.MemoryLimit + " of " + engine.Grouped(limit) + " bytes"
-	}
-	return ""
+// fits reports whether the search may use this many bytes in total.
+func (s *search) fits(bytes int64) bool {
+	return s.o.MaxMemory <= 0 || bytes+s.o.OtherMemory <= s.o.MaxMemory
 }
 
 // bytes returns the number of bytes currently used outside the Go heap.
@@ -52,12 +52,12 @@ func (s *search) levelBytes() int64 {
 		others = 8 // words for the slice of a level, and for its size in the report
 		slack  = 2 // the heap doubles between two collections
 	)
-	return int64(len(s.levels)) * int64(len(s.workers)+others) * memory.WordBytes * slack
+	return int64(len(s.levelStarts)) * int64(len(s.workers)+others) * memory.WordBytes * slack
 }
 
 // recoverMemory stops the search if the system is out of memory. It must be deferred.
 func (s *search) recoverMemory() {
 	if err := memory.Recovered(recover()); err != nil {
-		s.stop(err.Error())
+		s.stop(err)
 	}
 }

@@ -3,7 +3,6 @@
 package bfs
 
 import (
-	"context"
 	"os"
 	"os/exec"
 	"strings"
@@ -36,7 +35,8 @@ func TestNoMemoryForBehaviours(t *testing.T) {
 	}
 	s := newSearch(machines.New(t, machines.GridEntry(41, violatedLast), machine.Selection{}), engine.Options{Workers: 1})
 	defer s.close()
-	s.run(context.Background())
+	s.explore(t.Context())
+	s.checkLiveness()
 	var were syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_AS, &were); err != nil {
 		t.Skip(err)
@@ -46,6 +46,7 @@ func TestNoMemoryForBehaviours(t *testing.T) {
 	if err := syscall.Setrlimit(syscall.RLIMIT_AS, &few); err != nil {
 		t.Skip(err)
 	}
+	s.rebuildBehaviours()
 	r := s.report()
 	if err := syscall.Setrlimit(syscall.RLIMIT_AS, &were); err != nil {
 		t.Fatal(err)

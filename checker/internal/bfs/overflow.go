@@ -9,28 +9,33 @@ import (
 	"mc/internal/machine"
 )
 
-// watchOverflow starts to check steps for integer wraparound when that becomes necessary. The check takes
-// time, and a wrapping step starts or ends in a state with a large
-// integer. Most specs have no such states. If the last level has the first one, only steps from the level
-// before can have led to it, so they are checked again.
+// watchOverflow starts to check steps for integer overflow when that becomes necessary.
+//
+// The check takes time, and most specs never need it: a step that overflows starts or ends in a state with an integer
+// near the end of its range. If the last level has the first such state, no step has started in one yet, and only steps
+// from the level before can have ended in one. So these are checked again.
 func (s *search) watchOverflow() {
-	if s.checksOverflow || !slices.ContainsFunc(s.workers, func(w *worker) bool { return w.hasLarge }) {
+	if s.checksOverflow || !slices.ContainsFunc(s.workers, func(w *worker) bool { return w.mayOverflow }) {
 		return
 	}
 	s.checkOverflow()
 	if s.lastLevel() == 0 {
 		return
 	}
-	var wrapped atomic.Bool
-	s.visitLevel(s.lastLevel()-1, func(w *worker, _ seen.Ref, state []byte) {
+	level := s.lastLevel() - 1
+	var overflowed atomic.Bool
+	s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
 		defer w.Clear()
 		if _, fault := w.Evaluator.Successors(state, w.Batch); fault != nil && fault.Kind == machine.Overflow {
-			w.RecordFault(s.lastLevel() - 1)
-			wrapped.Store(true)
+			w.RecordFault(level)
+			overflowed.Store(true)
 		}
 	})
-	for _, w := range s.workers { // other findings may be a consequence of the wrapped integer
-		w.Found = slices.DeleteFunc(w.Found, func(f engine.Discovery) bool { return wrapped.Load() && !f.SpecFault })
+	if !overflowed.Load() {
+		return
+	}
+	for _, w := range s.workers { // the other discoveries of this level may be a consequence of the overflow
+		w.Found = slices.DeleteFunc(w.Found, func(d engine.Discovery) bool { return !d.SpecFault })
 	}
 }
 
@@ -42,12 +47,12 @@ func (s *search) checkOverflow() {
 	}
 }
 
-// noteLarge notes whether a new state has a large integer: see machine.Worker.HasLarge.
-func (w *worker) noteLarge() {
+// noteMayOverflow sets w.mayOverflow if a new state has an integer near the end of its range.
+func (w *worker) noteMayOverflow() {
 	for _, i := range w.newStates {
-		if w.s.checksOverflow || w.hasLarge {
+		if w.s.checksOverflow || w.mayOverflow {
 			return
 		}
-		w.hasLarge = w.Evaluator.MayOverflow(w.Batch.State(i))
+		w.mayOverflow = w.Evaluator.MayOverflow(w.Batch.State(i))
 	}
 }

@@ -11,59 +11,59 @@ import (
 	"mc/internal/memory"
 )
 
-// trail has the states on the shortest behaviours to a finding: see engine.Expander.Follow.
+// trail has the states on the shortest behaviours to a discovery: see engine.Expander.Follow.
 type trail struct {
 	*engine.Discovery
 	marks memory.Bits // by reference
 }
 
-// rebuildBehaviours adds the requested behaviours to the findings. If the system is out of memory, it returns
-// the reason.
-func (s *search) rebuildBehaviours() (unshown string) {
+// rebuildBehaviours adds the requested behaviours to the discoveries. If the system is out of memory, it sets
+// s.noTraces.
+func (s *search) rebuildBehaviours() {
 	defer func() {
 		if err := memory.Recovered(recover()); err != nil {
-			unshown = err.Error()
+			s.noTraces = err.Error()
 		}
 	}()
-	if s.ctx != nil {
-		defer context.AfterFunc(s.ctx, func() { s.late.Store(true) })()
-	}
-	var all []*engine.Discovery
-	for i, f := range s.summary.Found {
-		if s.plan.WantsBehaviour(f.Goal) {
-			all = append(all, &s.summary.Found[i])
+	release := context.AfterFunc(s.ctx, func() { s.hurry.Store(true) })
+	defer release()
+	var wanted []*engine.Discovery
+	for i, d := range s.summary.Found {
+		if s.plan.WantsBehaviour(d.Goal) {
+			wanted = append(wanted, &s.summary.Found[i])
 		}
 	}
-	// One pass over the states serves as many findings as fit. The search has left room for one.
-	together := max(1, len(all))
-	for together > 1 && s.noRoom(s.set.Bytes()+s.levelBytes()+int64(together)*s.trailBytes()) != "" {
+	// One pass over the states serves as many discoveries as fit. The search has left room for one.
+	together := max(1, len(wanted))
+	for together > 1 && !s.fits(s.set.Bytes()+s.levelBytes()+int64(together)*s.trailBytes()) {
 		together--
 	}
-	for some := range slices.Chunk(all, together) {
-		s.extraBytes = max(s.extraBytes, int64(len(some))*s.trailBytes()-s.graphBytes())
-		s.follow(some)
+	for some := range slices.Chunk(wanted, together) {
+		s.extraBytes = max(s.extraBytes, int64(len(some))*s.trailBytes()-s.graphBytes()) // the graph was released
+		s.rebuild(some)
 	}
-	return ""
 }
 
-// follow adds the behaviours to some findings.
-func (s *search) follow(findings []*engine.Discovery) {
+// rebuild adds the behaviours to some discoveries, with at most one pass over the states.
+func (s *search) rebuild(discoveries []*engine.Discovery) {
 	var trails, unmarked []trail
 	deepest := -1
-	for _, f := range findings {
-		t := trail{f, memory.NewBits(s.set.Refs())}
+	for _, d := range discoveries {
+		t := trail{d, memory.NewBits(s.set.Refs())}
 		defer t.marks.Close()
 		trails = append(trails, t)
-		if !s.dive(t) {
-			unmarked, deepest = append(unmarked, t), max(deepest, f.Level)
+		if !s.markDepthFirst(t) {
+			unmarked = append(unmarked, t)
+			deepest = max(deepest, d.Level)
 		}
 	}
 	var next filter
-	for index := deepest; index >= 0; index-- {
-		next = s.markLevel(unmarked, index, next)
+	for level := deepest; level >= 0; level-- {
+		next = s.markLevel(unmarked, level, next)
 	}
 	for _, t := range trails {
-		b, err := s.workers[0].Follow(t.Discovery, func(index int, state []byte) bool { return s.marked(t, index, s.set.Ref(state)) })
+		marked := func(level int, state []byte) bool { return s.marked(t, level, s.set.Ref(state)) }
+		b, err := s.workers[0].Follow(t.Discovery, marked)
 		if err != nil {
 			b = engine.FaultWithoutPath(s.m, s.diagnose(b, err))
 		}
@@ -71,10 +71,10 @@ func (s *search) follow(findings []*engine.Discovery) {
 	}
 }
 
-// dive marks the first shortest behaviour to a finding by a depth-first search from level to level, in the order
-// of labels. That is quick if many states lead to the finding, which is when markLevel is slow. It gives up after
+// markDepthFirst marks the first shortest behaviour to a discovery by a depth-first search from level to level, in the order
+// of labels. That is quick if many states lead to the discovery, which is when markLevel is slow. It gives up after
 // a small part of the states, and returns false without any marks.
-func (s *search) dive(t trail) bool {
+func (s *search) markDepthFirst(t trail) bool {
 	if s.o.Symmetry {
 		return false // the order of a representative's successors is not that of its renamings
 	}
@@ -84,24 +84,25 @@ func (s *search) dive(t trail) bool {
 	for _, initial := range s.m.Init {
 		path[0] = append(path[0], s.set.Ref(initial))
 	}
-	for budget := min(s.set.Known()/64, maxDive); len(visited) < budget && len(path) > 0; {
-		index := len(path) - 1
-		if len(path[index]) == 0 {
-			path = path[:index]
+	budget := min(s.set.Known()/64, maxDepthFirstStates)
+	for len(visited) < budget && len(path) > 0 {
+		level := len(path) - 1
+		if len(path[level]) == 0 {
+			path = path[:level] // back to the parent, which is visited now and so is dropped next
 			continue
 		}
-		r := path[index][0]
-		if r == seen.Missing || visited[r] || !s.inLevel(index, r) {
-			path[index] = path[index][1:]
+		r := path[level][0]
+		if r == seen.Missing || visited[r] || !s.inLevel(level, r) {
+			path[level] = path[level][1:]
 			continue
 		}
 		visited[r] = true
 		s.set.Read(r, state)
-		if index < t.Level {
+		if level < t.Level {
 			path = append(path, slices.Clone(w.lookUp(state, nil)))
 		} else if w.Exhibits(t.Discovery, state) {
-			for _, level := range path {
-				t.marks.Add(uint64(level[0]))
+			for _, untried := range path {
+				t.marks.Add(uint64(untried[0]))
 			}
 			return true
 		}
@@ -109,12 +110,12 @@ func (s *search) dive(t trail) bool {
 	return false
 }
 
-// maxDive is the most states that dive visits. They take about a megabyte.
-const maxDive = 1 << 15
+// maxDepthFirstStates is the most states that markDepthFirst visits. They take about a megabyte.
+const maxDepthFirstStates = 1 << 15
 
 // trailBytes returns the most memory that creating one behaviour needs.
 func (s *search) trailBytes() int64 {
-	return int64(len(s.levels))*int64(s.m.StateBytes) + int64(s.set.Refs())/8
+	return int64(len(s.levelStarts))*int64(s.m.StateBytes) + int64(s.set.Refs())/8
 }
 
 // filter has a bit for the hash of each marked state of a level. It fits into the cache, and rejects
@@ -124,22 +125,23 @@ type filter = memory.Bits
 // maxFilterWords is the maximum size of a filter: 256 KiB.
 const maxFilterWords = 1 << 15
 
-// markLevel marks the states of a level that show a finding or have a marked successor in the
+// markLevel marks the states of a level that exhibit a discovery or have a marked successor in the
 // next level. It takes the filter of that level, if any, and returns the one of this level.
 //
-// Once the context has ended, it stops as soon as each trail has a mark. Every marked state leads to the finding,
+// Once the context has ended, it stops as soon as each trail has a mark. Every marked state leads to the discovery,
 // so the behaviour is still a shortest one, but perhaps not the first.
-func (s *search) markLevel(trails []trail, index int, next filter) filter {
-	this := make(filter, min(maxFilterWords, s.levelSize(index)+1))
+func (s *search) markLevel(trails []trail, level int, next filter) filter {
+	current := make(filter, min(maxFilterWords, s.levelSize(level)+1))
 	bit := func(f filter, state []byte) uint64 { return s.set.Hash(memory.Words(state)) % uint64(len(f)*64) }
-	reached, missing := make([]atomic.Bool, len(trails)), atomic.Int64{}
+	hasMark := make([]atomic.Bool, len(trails)) // in this level
+	var withoutMark atomic.Int64                // number of trails that pass through this level
 	for _, t := range trails {
-		if t.Level >= index {
-			missing.Add(1)
+		if t.Level >= level {
+			withoutMark.Add(1)
 		}
 	}
-	s.visitLevel(index, func(w *worker, r seen.Ref, state []byte) {
-		if missing.Load() == 0 && s.late.Load() {
+	s.visitLevel(level, func(w *worker, r seen.Ref, state []byte) {
+		if withoutMark.Load() == 0 && s.hurry.Load() {
 			return
 		}
 		var successors []seen.Ref
@@ -147,28 +149,28 @@ func (s *search) markLevel(trails []trail, index int, next filter) filter {
 			successors = w.lookUp(state, func(successor []byte) bool { return next.Has(bit(next, successor)) })
 		}
 		for i, t := range trails {
-			leads := slices.ContainsFunc(successors, func(r seen.Ref) bool { return s.marked(t, index+1, r) })
-			if leads || t.Level == index && w.Exhibits(t.Discovery, state) {
+			leads := slices.ContainsFunc(successors, func(r seen.Ref) bool { return s.marked(t, level+1, r) })
+			if leads || t.Level == level && w.Exhibits(t.Discovery, state) {
 				t.marks.Add(uint64(r))
-				this.Add(bit(this, state))
-				if !reached[i].Load() && !reached[i].Swap(true) {
-					missing.Add(-1)
+				current.Add(bit(current, state))
+				if !hasMark[i].Load() && !hasMark[i].Swap(true) {
+					withoutMark.Add(-1)
 				}
 			}
 		}
 	})
-	return this
+	return current
 }
 
 // marked reports whether a state is marked and belongs to a level.
-func (s *search) marked(t trail, index int, r seen.Ref) bool {
-	return r != seen.Missing && t.marks.Has(uint64(r)) && s.inLevel(index, r)
+func (s *search) marked(t trail, level int, r seen.Ref) bool {
+	return r != seen.Missing && t.marks.Has(uint64(r)) && s.inLevel(level, r)
 }
 
 // inLevel reports whether a state belongs to a level.
-func (s *search) inLevel(index int, r seen.Ref) bool {
+func (s *search) inLevel(level int, r seen.Ref) bool {
 	owner, seq := s.set.Owner(r)
-	return s.levels[index][owner] <= seq && seq < s.levels[index+1][owner]
+	return s.levelStarts[level][owner] <= seq && seq < s.levelStarts[level+1][owner]
 }
 
 // lookUp replaces the batch by the successors of a state. It returns the references of the wanted
@@ -185,16 +187,15 @@ func (w *worker) lookUp(state []byte, wanted func(successor []byte) bool) []seen
 	if len(w.sought) == 0 {
 		return nil
 	}
-	w.out.Find(&w.query, w.sought)
+	w.writer.Find(&w.query, w.sought)
 	return w.query.Refs
 }
 
-// diagnose is called if a behaviour of the search cannot be repeated, with its first part. If a state
-// gives different results when evaluated again, it returns that fault. Otherwise the error is in mc,
-// and it panics.
+// diagnose returns the fault of the spec that explains why a behaviour could be rebuilt only up to b: the spec is not
+// symmetric or not deterministic. If there is none, the error is in mc, and diagnose panics.
 func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
-	if f := s.summary.Discovery(engine.SpecFault); f != nil && f.Fault != nil {
-		return f.Fault
+	if d := s.summary.Discovery(engine.SpecFault); d != nil && d.Fault != nil {
+		return d.Fault
 	}
 	for _, state := range b.States {
 		if fault := s.workers[0].CheckSymmetry(state, s.o.Properties); fault != nil {
@@ -222,21 +223,22 @@ func (s *search) compareSteps() *machine.Fault {
 	if s.stopped() {
 		return nil // the last level was not expanded completely
 	}
-	steps, strays := make([]atomic.Uint64, s.m.Instances), make([]atomic.Bool, s.m.Instances)
-	for index := range s.lastLevel() {
-		s.visitLevel(index, func(w *worker, _ seen.Ref, state []byte) {
+	steps, leadsOutside := make([]atomic.Uint64, s.m.Instances), make([]atomic.Bool, s.m.Instances)
+	for level := range s.lastLevel() {
+		s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
 			defer w.Clear()
 			for i, r := range w.lookUp(state, nil) {
 				steps[w.Batch.Labels[i]].Add(1)
 				if r == seen.Missing {
-					strays[w.Batch.Labels[i]].Store(true)
+					leadsOutside[w.Batch.Labels[i]].Store(true)
 				}
 			}
 		})
 	}
 	for l, before := range s.summary.Steps {
-		if steps[l].Load() != before || strays[l].Load() {
-			return s.m.FaultIn(&machine.Call{Label: machine.Label(l)}, machine.Nondeterministic, "expanding the same states again gave different successors")
+		if steps[l].Load() != before || leadsOutside[l].Load() {
+			call := &machine.Call{Label: machine.Label(l)}
+			return s.m.FaultIn(call, machine.Nondeterministic, "expanding the same states again gave different successors")
 		}
 	}
 	return nil

@@ -17,52 +17,52 @@ import (
 	"mc/internal/supervise"
 )
 
-// search is a breadth-first search. It completes each level before it expands the next
-// one. So everything is found at its minimum depth, and the counts after each level do
-// not depend on the number of workers.
+// search is a breadth-first search. It completes each level before it expands the next one. So everything is found
+// at its minimum depth, and the counts after each level do not depend on the number of workers.
 type search struct {
-	ctx     context.Context // argument of run
+	ctx     context.Context // see explore
 	m       *machine.Machine
 	o       engine.Options
 	plan    engine.Plan
-	set     *seen.Set
 	workers []*worker
-	levels  []level
-	known   []seen.Sequence // the states of all complete levels, by writer
-	summary engine.Summary  // of all complete levels
+	started time.Time
 
-	growing    sync.Mutex // held to grow the table, together with the gates of all workers
-	stopReason atomic.Pointer[string]
-	full       atomic.Bool // the states exceed the memory limit
-	done       bool        // the search has ended; later passes visit all states, even if it gave up
-	late       atomic.Bool // ctx has ended while behaviours are created
-	exhausted  bool
-	incomplete string
+	// The seen set is also the queue. Each worker inserts states with a writer of its own, which numbers them. Level L
+	// consists of the states levelStarts[L][w] to levelStarts[L+1][w]-1 of each writer w. The following three fields
+	// change only between levels, while no worker runs.
+	set         *seen.Set
+	levelStarts [][]int
+	sequences   []seen.Sequence // by writer: the states of all complete levels
+	summary     engine.Summary  // of all complete levels
 
-	started        time.Time
+	growing        sync.Mutex                      // held to grow the set, together with the gates of all workers
+	stopReason     atomic.Pointer[error]           // see stop
 	progress       atomic.Pointer[engine.Progress] // after the last level
-	checksOverflow bool                            // see watchWraps
+	checksOverflow bool                            // see watchOverflow
 	checkpoint     *checkpoint.File                // nil without Options.Checkpoint
-	unsaved        string                          // see machine.Run.Unsaved
+
+	explored   bool        // explore has returned; later passes visit all states, even after stop
+	exhausted  bool        // all states within the bound were expanded
+	incomplete error       // why the search has ended early, or nil
+	hurry      atomic.Bool // ctx has ended while behaviours are rebuilt
+	unsaved    string      // see result.Run.Unsaved
+	noTraces   string      // see result.Run.NoTraces
 
 	temporal        []int                  // the temporal properties
 	graph           *liveness.Graph        // nil without them
-	temporalResults map[int]*result.Result // their results
-	extraBytes      int64                  // used after the search, for temporal properties and behaviours
+	temporalResults map[int]*result.Result // by property
+	extraBytes      int64                  // used after explore, for liveness and behaviours
 }
-
-// level has the sequence number of the level's first state for each writer of the set.
-// The level ends where the next one begins.
-type level []int
 
 // worker expands states and inserts their successors into the seen set.
 type worker struct {
 	_ memory.Padding
 	engine.Expander
-	s     *search
-	index int
-	out   *seen.Writer
-	gate  sync.Mutex // held while using the set
+	s      *search
+	index  int
+	writer *seen.Writer
+	// gate is held while the worker uses the set. Only search.grow contends for it, and it is taken once for many states.
+	gate sync.Mutex
 
 	visited   []uint64   // states that visitBlock has read
 	query     seen.Query // for the batch
@@ -73,7 +73,7 @@ type worker struct {
 	heldParents []engine.Parent
 
 	published        atomic.Uint64 // copy of Generated after the last batch
-	hasLarge         bool          // some new state has an integer that may wrap
+	mayOverflow      bool          // some new state has an integer near the end of its range
 	tried, mostTried int           // see stopTrying
 	sought           []uint64      // states for lookUp
 	unwritten        []uint64      // states for the checkpoint
@@ -91,85 +91,90 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 		base = m.Init[0]
 	}
 	s := &search{
-		m: m, o: o, set: seen.New(base, o.Workers), levels: []level{make(level, o.Workers)}, started: time.Now(),
-		plan:     o.Plan(m, o.Properties),
+		m: m, o: o, plan: o.Plan(m, o.Properties), started: time.Now(),
+		set: seen.New(base, o.Workers), levelStarts: [][]int{make([]int, o.Workers)},
 		temporal: m.Agenda(o.Properties)[machine.OnBehaviours], temporalResults: map[int]*result.Result{},
 	}
 	s.progress.Store(&engine.Progress{Depth: 1})
 	if len(s.temporal) > 0 {
 		s.graph = liveness.NewGraph(m, s.set, o.Workers)
 	}
-	for i, out := range s.set.Writers() {
+	for i, writer := range s.set.Writers() {
 		w := &worker{
-			Expander: *s.plan.NewExpander(), s: s, index: i, out: out,
+			Expander: *s.plan.NewExpander(), s: s, index: i, writer: writer,
 			held: m.NewBatch(2 * engine.BatchStates), visited: make([]uint64, visitedStates*m.StateBytes/memory.WordBytes),
 		}
-		w.Evaluator.AllowOverflow(true)
+		w.Evaluator.AllowOverflow(true) // until watchOverflow
 		w.Canonizer.StopWhen(w.stopTrying)
 		s.workers = append(s.workers, w)
 	}
 	return s
 }
 
-// run searches until all properties are decided, the state space is exhausted, or a
-// limit is reached.
-func (s *search) run(ctx context.Context) {
+// explore adds levels until all properties are decided, the state space is exhausted, a limit is reached, or ctx ends.
+// The later phases use ctx too.
+func (s *search) explore(ctx context.Context) {
 	s.ctx = ctx
-	defer context.AfterFunc(ctx, func() { s.stop(context.Cause(ctx).Error()) })()
-	if s.o.Checkpoint == "" || !s.restore() {
+	release := context.AfterFunc(ctx, func() { s.stop(context.Cause(ctx)) })
+	defer release()
+	if s.o.Checkpoint != "" {
+		s.restore()
+	}
+	if s.lastLevel() < 0 {
 		s.insertInit()
 	}
-	if s.graph == nil {
-		s.set.SkipKnown() // the graph needs all references
+	if s.graph == nil { // the graph needs the references of known states too
+		s.set.SkipKnown()
 	}
 	for !s.ends() {
 		s.expandLevel()
 	}
-	s.done = true
-	if s.graph != nil {
-		if !s.summary.HasFault() {
-			s.checkLiveness(ctx)
-		}
-		s.graph.Close() // to have memory for the behaviours
-	}
+	s.explored = true
+	s.closeCheckpoint(nil)
 }
 
-// ends reports whether the search ends with the last level, and notes why.
+// ends reports whether the search ends with the last level, and sets s.incomplete or s.exhausted.
 func (s *search) ends() (ends bool) {
+	// This comes first. After stop, the last level may lack states, so an empty one proves nothing.
 	if why := s.stopReason.Load(); why != nil {
 		s.incomplete = *why
 		return true
 	}
+	// A state in which the spec has failed lacks successors too.
 	if s.lastLevel() > 0 && s.levelSize(s.lastLevel()) == 0 && !s.summary.HasFault() {
 		s.exhausted = true
 		return true
 	}
-	s.incomplete, ends = s.plan.Ends(&s.summary, s.lastLevel()+1)
+	ends, s.incomplete = s.plan.Ends(&s.summary, s.lastLevel()+1)
 	return ends
 }
 
-// stop stops the search after a few more blocks of states.
-func (s *search) stop(why string) { s.stopReason.CompareAndSwap(nil, &why) }
+// stop stops the search after a few more blocks of states. The first reason counts. Code that drops a state or a
+// step must call it, or have seen that the search is stopped. Then no property can be reported to hold.
+func (s *search) stop(why error) { s.stopReason.CompareAndSwap(nil, &why) }
 
-// stopped reports whether giveUp was called.
+// stopped reports whether stop was called.
 func (s *search) stopped() bool { return s.stopReason.Load() != nil }
 
 // insertInit makes the first level from the initial states.
 func (s *search) insertInit() {
 	w := s.workers[0]
 	w.AddInitial()
-	w.out.Prepare(&w.query, w.Batch.Words())
+	w.writer.Prepare(&w.query, w.Batch.Words())
 	w.insert()
 	s.endLevel()
 }
 
-// expandLevel makes the next level from the successors of the last one. All properties that
-// are undecided at the start are judged on the whole level, so that the result does not depend
-// on the order of states.
+// expandLevel makes the next level from the successors of the last one.
+//
+// This is the barrier between levels. visitLevel returns only when all workers have, so the rest runs on one
+// goroutine. Of several workers that generate the same new state, exactly one inserts it. Which one does depends on
+// timing, but the set of new states does not. All properties that are undecided at the start are checked on the whole
+// level, even after a violation, so the results do not depend on the order of states either.
 func (s *search) expandLevel() {
-	last, open := s.lastLevel(), s.plan.Undecided(&s.summary)
+	last, undecided := s.lastLevel(), s.plan.Undecided(&s.summary)
 	for _, w := range s.workers {
-		w.Undecided, w.Verified = open, s.summary.Orbits
+		w.Undecided, w.Verified = undecided, s.summary.Orbits
 	}
 	busy := s.visitLevel(last, func(w *worker, r seen.Ref, state []byte) {
 		if full := w.Expand(last, r, state); full {
@@ -188,7 +193,7 @@ func (s *search) expandLevel() {
 func (w *worker) flush() {
 	w.CheckSteps(w.s.lastLevel())
 	w.gate.Lock()
-	w.out.Prepare(&w.query, w.Batch.Words())
+	w.writer.Prepare(&w.query, w.Batch.Words())
 	w.gate.Unlock()
 	w.Batch, w.held = w.held, w.Batch
 	w.query, w.heldQuery = w.heldQuery, w.query
@@ -196,19 +201,20 @@ func (w *worker) flush() {
 	w.insert()
 	w.published.Store(w.Generated)
 	if limit := w.s.o.MaxStates; limit > 0 && uint64(w.s.set.Known()) > limit {
-		w.s.stop("limit of " + engine.Grouped(limit) + " states")
+		w.s.stop(engine.StateLimit(limit))
 	}
 }
 
-// insert inserts the batch into the seen set and judges the new states.
+// insert inserts the batch into the seen set and checks the new states.
 func (w *worker) insert() {
 	s := w.s
 	defer w.Clear()
 	defer s.recoverMemory()
 	for w.query.Pending() && w.insertPart() {
-		w.noteLarge()
+		w.noteMayOverflow()
 		w.CheckStates(s.lastLevel()+1, w.newStates)
 	}
+	// After stop, some references may be missing. The parents then count as not expanded, which liveness allows for.
 	if s.graph != nil && !s.stopped() {
 		for _, p := range w.Parents {
 			s.graph.Write(w.index, p.Ref, w.query.Refs[p.First:p.End], w.Batch.Labels[p.First:p.End])
@@ -223,10 +229,10 @@ func (w *worker) insertPart() bool {
 	}
 	w.gate.Lock()
 	defer w.gate.Unlock()
-	if w.s.exceeds(0) {
+	if !w.s.requireRoom(0) {
 		return false
 	}
-	w.newStates = w.out.Insert(&w.query, w.newStates[:0])
+	w.newStates = w.writer.Insert(&w.query, w.newStates[:0])
 	return true
 }
 
@@ -241,31 +247,34 @@ func (s *search) endLevel() {
 
 // addLevel makes a level of the states that have been inserted since the last one.
 func (s *search) addLevel() {
-	next := make(level, len(s.workers))
-	s.known = s.known[:0]
+	next := make([]int, len(s.workers))
+	s.sequences = s.sequences[:0]
 	for i, w := range s.workers {
-		next[i] = w.out.Len()
-		s.known = append(s.known, w.out.Sequence())
+		next[i] = w.writer.Len()
+		s.sequences = append(s.sequences, w.writer.Sequence())
 	}
-	s.levels = append(s.levels, next)
+	s.levelStarts = append(s.levelStarts, next)
 }
 
-// collect moves the counts and findings of the workers to s.tally.
+// collect moves the counts and discoveries of the workers to s.summary.
 func (s *search) collect() {
 	for _, w := range s.workers {
 		s.summary.MoveFrom(&w.Summary)
 		w.published.Store(0)
 	}
-	s.progress.Store(&engine.Progress{Generated: s.summary.Generated, Depth: s.lastLevel() + 1, Frontier: uint64(s.levelSize(s.lastLevel())), Found: s.summary.Decided()})
+	last := s.lastLevel()
+	s.progress.Store(&engine.Progress{
+		Generated: s.summary.Generated, Depth: last + 1, Frontier: uint64(s.levelSize(last)), Found: s.summary.Decided(),
+	})
 }
 
-// lastLevel returns the index of the last complete level.
-func (s *search) lastLevel() int { return len(s.levels) - 2 }
+// lastLevel returns the index of the last complete level, or -1.
+func (s *search) lastLevel() int { return len(s.levelStarts) - 2 }
 
 // levelSize returns the number of states in a level.
-func (s *search) levelSize(index int) (n int) {
-	for i, first := range s.levels[index] {
-		n += s.levels[index+1][i] - first
+func (s *search) levelSize(level int) (n int) {
+	for i, first := range s.levelStarts[level] {
+		n += s.levelStarts[level+1][i] - first
 	}
 	return n
 }
@@ -276,17 +285,18 @@ const (
 )
 
 // visitLevel calls visit for every state of a level, and returns the workers that took part. They take
-// blocks of consecutive states of one writer. Small levels are visited by one worker. After giveUp,
-// the remaining blocks are skipped.
-func (s *search) visitLevel(index int, visit func(*worker, seen.Ref, []byte)) (busy []*worker) {
-	if busy = s.workers; s.levelSize(index) <= 2*blockStates {
+// blocks of consecutive states of one writer. Small levels are visited by one worker. If the search is
+// stopped during explore, the remaining blocks are skipped.
+func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (busy []*worker) {
+	busy = s.workers
+	if s.levelSize(level) <= 2*blockStates {
 		busy = busy[:1]
 	}
-	taken := make([]atomic.Int64, len(s.known)) // number of blocks, by writer
+	taken := make([]atomic.Int64, len(s.sequences)) // number of blocks, by writer
 	supervise.Together(busy, func(w *worker) {
-		for owner, states := range s.known {
-			first, end := s.levels[index][owner], s.levels[index+1][owner]
-			for s.done || !s.stopped() {
+		for owner, states := range s.sequences {
+			first, end := s.levelStarts[level][owner], s.levelStarts[level+1][owner]
+			for s.explored || !s.stopped() {
 				from := first + int(taken[owner].Add(1)-1)*blockStates
 				if from >= end {
 					break
@@ -317,8 +327,8 @@ func (w *worker) visitBlock(states seen.Sequence, from, to int, visit func(*work
 // exists reports whether some state passes a test.
 func (s *search) exists(test func(*machine.Evaluator, []byte) bool) bool {
 	var found atomic.Bool
-	for index := 0; index <= s.lastLevel() && !found.Load(); index++ {
-		s.visitLevel(index, func(w *worker, _ seen.Ref, state []byte) {
+	for level := 0; level <= s.lastLevel() && !found.Load(); level++ {
+		s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
 			if !found.Load() && test(w.Evaluator, state) {
 				found.Store(true)
 			}

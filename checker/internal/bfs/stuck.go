@@ -12,30 +12,28 @@ import (
 	"mc/internal/supervise"
 )
 
-// A spec's code may not return: it may loop forever, or call runtime.Goexit (as t.FailNow
-// does). So a search runs on its own goroutines, and package
-// engine detects calls that do not return. Then a second search finds a behaviour to
-// the state of that call, without expanding the state.
-
-// runSupervised runs the search. If a call of the spec's code does not return, it reports
-// that as a fault.
-func (s *search) runSupervised(ctx context.Context) *result.Run {
-	var workers []*machine.Worker
+// checkSupervised is check for specs whose code may not return: it may loop forever, or call runtime.Goexit (as
+// t.FailNow does). Such a call is reported as a fault, if possible with a behaviour that leads to it.
+func (s *search) checkSupervised(ctx context.Context) *result.Run {
+	var callers []*machine.Worker
 	for _, w := range s.workers {
-		workers = append(workers, w.Evaluator.Worker)
+		callers = append(callers, w.Evaluator.Worker)
 	}
-	defer s.watchProgress()()
-	var whole *result.Run
-	fault := supervise.Run(s.m, workers, s.o.StepTimeout, func() {
-		defer s.close()
-		s.run(ctx)
-		s.closeCheckpoint(nil)
-		whole = s.report()
-	})
+	stopProgress := s.watchProgress()
+	defer stopProgress()
+	var r *result.Run
+	fault := supervise.Run(s.m, callers, s.o.StepTimeout, func() { r = s.check(ctx) })
 	if fault == nil {
-		return whole
+		return r
 	}
-	s.stop(engine.SpecAtFault) // stops the other workers
+	s.stop(engine.ErrSpecFault) // stops the other workers
+	return s.reportStuck(fault)
+}
+
+// reportStuck returns the results after a call that did not return. The goroutines of s may still run, so it reads
+// only what is safe for progress reports. A second search finds the way to the call, if it can do so in about the
+// time of the first.
+func (s *search) reportStuck(fault *machine.Fault) *result.Run {
 	found := make(chan *result.Run, 1)
 	go func() {
 		defer close(found)
@@ -80,12 +78,17 @@ func (s *search) searchTo(fault *machine.Fault) *result.Run {
 	if o.Symmetry && t.workers[0].Canonizer.Canonize(target) != nil {
 		return nil
 	}
-	for t.insertInit(); !t.stopped() && !t.summary.HasFault() && t.levelSize(t.lastLevel()) > 0; t.expandLevel() {
+	t.ctx = context.Background()
+	t.insertInit()
+	for !t.stopped() && !t.summary.HasFault() && t.levelSize(t.lastLevel()) > 0 {
+		// The target is found before its level is expanded, so the call is not repeated.
 		if t.set.Ref(target) != seen.Missing {
 			t.summary.Record(engine.Discovery{Goal: engine.SpecFault, Level: t.lastLevel(), Fault: fault, State: target})
 			t.plan.Properties = s.plan.Properties // to report the skipped ones as incomplete
+			t.rebuildBehaviours()
 			return t.report()
 		}
+		t.expandLevel()
 	}
 	return nil
 }

@@ -11,85 +11,101 @@ import (
 	"mc/internal/symmetry"
 )
 
-// checkSymmetric searches with symmetry. If members of a symmetric set turn out not to be
-// interchangeable, it repeats the search without that set. If only a property distinguishes
-// them, it repeats the search without that property. Such a property is incomplete. If the keys
-// that order the members were misleading, it repeats the search with fewer of them.
+// checkSymmetric searches with symmetry. If the spec turns out not to be as symmetric as it declares, it narrows the
+// reduction and searches again. The results of the earlier attempt are discarded, since it may have merged states
+// that differ.
 func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
-	all, part := m.Requested(o.Properties), *m
-	begins := checkInitialRefinements(ctx, m, o, all)
-	var sets, properties []result.LeftOut
+	requested := m.Requested(o.Properties)
+	decided := checkInitialRefinements(ctx, m, o, requested)
+	reduction := reduction{m: *m}
 	for {
 		o.Properties = []int{}
-		for _, p := range all {
-			if begins[p] == nil && whyLeftOut(&part, p, properties) == nil {
+		for _, p := range requested {
+			if decided[p] == nil && reduction.whyLeftOut(p) == nil {
 				o.Properties = append(o.Properties, p)
 			}
 		}
-		r := newSearch(&part, o).runSupervised(ctx)
-		if r.Fault == nil || r.Fault.Fault.Set == "" {
-			r.Machine, r.LeftOut = m, sets
-			for _, res := range begins {
-				r.Results = append(r.Results, *res)
-			}
-			r.LeaveOut(all, func(p int) result.LeftOut { return *whyLeftOut(&part, p, properties) })
-			return r
-		}
-		fault := r.Fault.Fault
-		if fault.Keys != nil { // each retry ignores at least one more field, so this ends
-			part = *symmetry.WithoutKeys(&part, fault.Keys)
+		r := newSearch(&reduction.m, o).checkSupervised(ctx)
+		if r.Fault != nil && r.Fault.Fault.Set != "" {
+			reduction.narrow(r.Fault.Fault)
 			continue
 		}
-		if fault.Kind == machine.NamesMember && fault.Call.Kind == machine.CallProperty {
-			properties = append(properties, result.LeftOut{
-				Property: m.Properties[fault.Call.Property].Name, Set: fault.Set, Reason: "it distinguishes members of " + fault.Set,
-			})
-			continue
+		r.Machine, r.LeftOut = m, reduction.sets
+		for _, res := range decided {
+			r.Results = append(r.Results, *res)
 		}
-		sets = append(sets, result.LeftOut{Set: fault.Set, Reason: fault.Where + ": " + cmp.Or(fault.What, string(fault.Kind))})
-		part.Symmetry = slices.DeleteFunc(slices.Clone(part.Symmetry), func(y machine.Symmetry) bool { return y.Name == fault.Set })
-		properties = slices.DeleteFunc(properties, func(l result.LeftOut) bool { return l.Set == fault.Set })
+		r.LeaveOut(requested, func(p int) result.LeftOut { return *reduction.whyLeftOut(p) })
+		return r
 	}
 }
 
-// checkInitialRefinements returns the results of refinements that an initial state violates. They are judged
-// without symmetry: a renaming of that state need not be initial.
-func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*result.Result {
-	results := map[int]*result.Result{}
-	for _, p := range properties {
-		if m.Properties[p].Refines != nil && m.Properties[p].Kind == machine.Invariant {
-			o := engine.Options{Properties: []int{p}, Behaviours: o.Behaviours, MaxDepth: 1, NoCoverage: true, StepTimeout: o.StepTimeout}
-			results[p] = &newSearch(m, o).runSupervised(ctx).Results[0]
-		}
-	}
-	return results
+// reduction is the part of a spec's symmetry that no search has refuted.
+type reduction struct {
+	m          machine.Machine  // with the remaining sets and keys
+	sets       []result.LeftOut // whose members are not interchangeable
+	properties []result.LeftOut // that distinguish members of a remaining set
 }
 
-// whyLeftOut returns why a property is not judged with the symmetric sets of m, or nil. The list has
-// the properties that distinguish members.
-func whyLeftOut(m *machine.Machine, property int, list []result.LeftOut) *result.LeftOut {
-	p := &m.Properties[property]
-	if i := slices.IndexFunc(list, func(l result.LeftOut) bool { return l.Property == p.Name }); i >= 0 {
-		return &list[i]
+// narrow removes the cause of a fault of symmetry: some sort keys, a property, or a whole set. Keys and sets never come
+// back, and properties only when a set goes, so the searches end.
+func (r *reduction) narrow(fault *machine.Fault) {
+	switch {
+	case fault.Keys != nil:
+		r.m = *symmetry.WithoutKeys(&r.m, fault.Keys)
+	case fault.Kind == machine.NamesMember && fault.Call.Kind == machine.CallProperty:
+		r.properties = append(r.properties, result.LeftOut{
+			Property: r.m.Properties[fault.Call.Property].Name, Set: fault.Set, Reason: "it distinguishes members of " + fault.Set,
+		})
+	default:
+		reason := fault.Where + ": " + cmp.Or(fault.What, string(fault.Kind))
+		r.sets = append(r.sets, result.LeftOut{Set: fault.Set, Reason: reason})
+		r.m.Symmetry = slices.DeleteFunc(slices.Clone(r.m.Symmetry), func(y machine.Symmetry) bool { return y.Name == fault.Set })
+		r.properties = slices.DeleteFunc(r.properties, func(l result.LeftOut) bool { return l.Set == fault.Set })
 	}
-	if p.Kind.Temporal() && len(m.Symmetry) > 0 {
+}
+
+// whyLeftOut returns why a property cannot be checked with the reduction, or nil if it can.
+func (r *reduction) whyLeftOut(property int) *result.LeftOut {
+	p := &r.m.Properties[property]
+	if i := slices.IndexFunc(r.properties, func(l result.LeftOut) bool { return l.Property == p.Name }); i >= 0 {
+		return &r.properties[i]
+	}
+	if p.Kind.Temporal() && len(r.m.Symmetry) > 0 {
 		return &result.LeftOut{Property: p.Name, Reason: "it is temporal, and symmetry merges the states of a loop"}
 	}
 	return nil
 }
 
-// stopTrying reports whether to stop looking for the representative of a state, after trying this many
-// orders of members. After the search, it stops when the state needs more orders than any state of the
-// search: then the search has not seen it.
+// checkInitialRefinements returns the results of the refinements that an initial state violates, by property. Only
+// those are invariants. They are checked without symmetry, since a renaming of that state need not be initial.
+func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*result.Result {
+	results := map[int]*result.Result{}
+	for _, p := range properties {
+		if m.Properties[p].Refines == nil || m.Properties[p].Kind != machine.Invariant {
+			continue
+		}
+		initialOnly := engine.Options{
+			Properties: []int{p}, Behaviours: o.Behaviours, MaxDepth: 1, NoCoverage: true, StepTimeout: o.StepTimeout,
+		}
+		results[p] = &newSearch(m, initialOnly).checkSupervised(ctx).Results[0]
+	}
+	return results
+}
+
+// stopTrying reports whether to give up looking for the representative of a state, after trying this many orders of
+// members. A single state can have so many that it would delay the end of a search.
+//
+// During explore, it gives up once the search is stopped, and records the most orders that a finished state needed.
+// Afterwards, it gives up on a state that needs more than that: such a state is not in the seen set.
 func (w *worker) stopTrying(tried int) bool {
-	if w.s.done {
+	if w.s.explored {
 		return !slices.ContainsFunc(w.s.workers, func(c *worker) bool { return tried <= max(c.tried, c.mostTried) })
 	}
-	if tried <= w.tried { // this is the next state
+	if tried <= w.tried { // the count has restarted, so the previous state is finished
 		w.mostTried = max(w.mostTried, w.tried)
 	}
 	if w.s.stopped() {
-		w.tried = 0
+		w.tried = 0 // this state is dropped, so it does not count
 		return true
 	}
 	w.tried = tried

@@ -369,6 +369,6 @@ func TestCausesOfTheBugs(t *testing.T) {
 
 // search returns the result of an exhaustive search.
 func search(t *testing.T, m *machine.Machine, o engine.Options) *result.Run {
-	r, _ := bfs.Search(t.Context(), m, o)
+	r := bfs.Search(t.Context(), m, o)
 	return r
 }

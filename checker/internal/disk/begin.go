@@ -169,7 +169,7 @@ func (s *Search) Recheck(ctx context.Context) error {
 	if s.Depth() == 0 || s.Summary.HasFault() || s.Pending.HasFault() {
 		return nil
 	}
-	r, _ := bfs.Search(ctx, s.plan.Machine, engine.Options{
+	r := bfs.Search(ctx, s.plan.Machine, engine.Options{
 		Properties: s.plan.Properties, Behaviours: []int{}, Symmetry: s.o.Symmetry, NoCoverage: true,
 		Workers: s.o.Workers, StepTimeout: s.o.StepTimeout,
 		MaxStates: states, MaxDepth: s.Depth(), MaxMemory: max(s.o.MaxMemory, leastMemory),
@@ -183,7 +183,7 @@ func (s *Search) Recheck(ctx context.Context) error {
 	return nil
 }
 
-// agreesWith reports whether s has the levels and the findings of a shorter search.
+// agreesWith reports whether s has the levels and the discoveries of a shorter search.
 func (s *Search) agreesWith(r *result.Run) bool {
 	if r.Fault != nil {
 		return false
@@ -198,7 +198,7 @@ func (s *Search) agreesWith(r *result.Run) bool {
 	if !slices.Equal(sizes[:common], s.Sizes[:common]) {
 		return false
 	}
-	saved := s.allFindings()
+	saved := s.allDiscoveries()
 	for _, res := range r.Results {
 		goal := machine.Goal{Property: s.plan.Machine.Property(res.Property)}
 		if res.Verdict == result.IfFound(res.Kind) && saved.Discovery(goal) == nil {
@@ -208,7 +208,7 @@ func (s *Search) agreesWith(r *result.Run) bool {
 	return true
 }
 
-// allFindings returns the findings of the complete levels, including those from expanding the last one.
-func (s *Search) allFindings() *engine.Summary {
+// allDiscoveries returns the discoveries of the complete levels, including those from expanding the last one.
+func (s *Search) allDiscoveries() *engine.Summary {
 	return &engine.Summary{Found: slices.Concat(s.Summary.Found, s.Pending.Found)}
 }

@@ -174,15 +174,15 @@ func (s *Search) exhausted() bool {
 }
 
 // Ends reports whether the search ends with the last level. If it is incomplete then, why is the reason.
-func (s *Search) Ends() (why string, ends bool) {
+func (s *Search) Ends() (ends bool, why error) {
 	if s.exhausted() {
-		return "", true
+		return true, nil
 	}
-	why, ends = s.plan.Ends(&s.Summary, s.Depth())
+	ends, why = s.plan.Ends(&s.Summary, s.Depth())
 	if limit := s.o.MaxStates; !ends && limit > 0 && s.Distinct > limit {
-		return "limit of " + engine.Grouped(limit) + " states", true
+		return true, engine.StateLimit(limit)
 	}
-	return why, ends
+	return ends, why
 }
 
 // Run searches in this process until the search ends, or returns the error of a step.
@@ -226,7 +226,7 @@ func (s *Search) Run(ctx context.Context) error {
 	results := make([]stepResult, len(partitions))
 	saved, reported := time.Now(), time.Time{}
 	for {
-		if _, ends := s.Ends(); ends {
+		if ends, _ := s.Ends(); ends {
 			return nil
 		}
 		err := forEach(func(w *worker, p *partition) (err error) {

@@ -239,7 +239,7 @@ func TestNoStep(t *testing.T) {
 	want := inMemory(t, m, o)
 	o.MaxDepth = 1
 	got := inFiles(t.Context(), t, m, o)
-	got.Incomplete = want.Incomplete
+	got.Incomplete, got.Stopped = want.Incomplete, want.Stopped
 	got.Settle(new(*got)) // the reasons of the results
 	compare(t, "no step", got, want)
 }

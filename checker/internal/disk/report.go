@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"mc/checker/internal/bfs"
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
 	"mc/internal/result"
@@ -29,11 +28,11 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	why, ends := s.Ends()
-	if !ends && ended != nil {
-		why = ended.Error()
+	ends, why := s.Ends()
+	if !ends {
+		why = ended
 	}
-	r.Incomplete = why
+	engine.SetIncomplete(r, why)
 	if unsaved != nil {
 		r.Unsaved = unsaved.Error()
 	}
@@ -48,11 +47,11 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 	w, m := s.newWorker(), s.plan.Machine
 	defer w.close()
 	for i := range s.Summary.Found {
-		f := &s.Summary.Found[i]
-		if !s.plan.WantsBehaviour(f.Goal) {
+		d := &s.Summary.Found[i]
+		if !s.plan.WantsBehaviour(d.Goal) {
 			continue
 		}
-		f.Behaviour, err = w.rebuild(ctx, f)
+		d.Behaviour, err = w.rebuild(ctx, d)
 		if err != nil {
 			return nil, err
 		}
@@ -70,23 +69,23 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 		})
 	}
 	r.MemoryBytes, r.Seconds = s.o.MaxMemory, time.Since(s.Started).Seconds()
-	r.LeaveOut(m.Requested(s.o.Properties), bfs.NoSteps(m))
+	engine.LeaveOutTemporal(r, m.Requested(s.o.Properties))
 	return r, err
 }
 
-// rebuild returns the first of all shortest behaviours to a finding: see engine.Expander.Follow. If the memory cannot
+// rebuild returns the first of all shortest behaviours to a discovery: see engine.Expander.Follow. If the memory cannot
 // hold all states on them, or ctx ends, it returns another shortest one.
-func (w *worker) rebuild(ctx context.Context, f *engine.Discovery) (*machine.Behaviour, error) {
+func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Behaviour, error) {
 	const (
 		mapEntryBytes = 48 // about the memory for a key in a map, without its text
 		leastMarks    = 64 // for each level
 	)
 	m := w.s.plan.Machine
 	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+mapEntryBytes))
-	marked := make([]map[string]bool, f.Level+1)
-	for level := f.Level; level >= 0; level-- {
-		leads := func(state []byte) bool { return w.expander.Exhibits(f, state) }
-		if level < f.Level {
+	marked := make([]map[string]bool, d.Level+1)
+	for level := d.Level; level >= 0; level-- {
+		leads := func(state []byte) bool { return w.expander.Exhibits(d, state) }
+		if level < d.Level {
 			leads = func(state []byte) bool { return w.hasSuccessorIn(marked[level+1], state) }
 		}
 		states, err := w.leastStates(ctx, level, max(leastMarks, room/(level+1)), leads)
@@ -99,7 +98,7 @@ func (w *worker) rebuild(ctx context.Context, f *engine.Discovery) (*machine.Beh
 		}
 		room -= len(states)
 	}
-	b, err := w.expander.Follow(f, func(level int, state []byte) bool { return marked[level][string(state)] })
+	b, err := w.expander.Follow(d, func(level int, state []byte) bool { return marked[level][string(state)] })
 	if err == nil {
 		return b, nil
 	}

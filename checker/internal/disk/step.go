@@ -102,7 +102,7 @@ func (w *worker) close() {
 func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 	s, e := w.s, w.expander
 	// These depend only on the record. So all steps of a level check the same properties, in whatever order they run.
-	e.Undecided = s.plan.Undecided(s.allFindings())
+	e.Undecided = s.plan.Undecided(s.allDiscoveries())
 	e.Verified = max(e.Verified, s.Summary.Orbits+s.Pending.Orbits)
 	e.Canonizer.StopWhen(func(int) bool { return ctx.Err() != nil })
 	w.result = stepResult{}
@@ -252,6 +252,6 @@ func (w *worker) sendBatch(ctx context.Context) error {
 	if err := w.outbox.add(e.Batch.Words()); err != nil {
 		return err
 	}
-	// If ctx has ended, Settle may have dropped successors. Then the step must fail.
+	// If ctx has ended, CheckSteps may have dropped successors. Then the step must fail.
 	return context.Cause(ctx)
 }

@@ -10,20 +10,20 @@ import (
 	"mc/internal/result"
 )
 
-// Behaviours are created after the search. A search does not store the parent of each
+// Behaviours are rebuilt after the search. A search does not store the parent of each
 // state: that would take memory, and the first parent found depends on timing.
 //
-// Instead, it expands the levels again, from a finding back to the initial states, and marks
-// the states on a shortest behaviour: the states that show the finding, and in each earlier
+// Instead, it expands the levels again, from a discovery back to the initial states, and marks
+// the states on a shortest behaviour: the states that exhibit the discovery, and in each earlier
 // level the states with a marked successor in the next one.
 
-// Follow follows the marks from an initial state to a finding, always by the first label in order
+// Follow follows the marks from an initial state to a discovery, always by the first label in order
 // of declaration. So it returns the first of all shortest behaviours, for any number of workers. With
 // an error, it returns the part that it has found.
 //
 // With symmetry the marked states are representatives, while the behaviour has the successors
 // themselves. So members keep their names.
-func (e *Expander) Follow(f *Discovery, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
+func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
 	b := &machine.Behaviour{Loop: -1}
 	e.Clear()
 	for _, state := range e.plan.Machine.Init {
@@ -41,29 +41,31 @@ func (e *Expander) Follow(f *Discovery, marked func(level int, state []byte) boo
 		if level > 0 {
 			b.Labels = append(b.Labels, e.Batch.Labels[i])
 		}
-		if level == f.Level {
-			return b, e.complete(f, b, stored.State(i))
+		if level == d.Level {
+			return b, e.complete(d, b, stored.State(i))
 		}
 		e.Successors(b.States[level])
 	}
 }
 
-// complete checks that a behaviour leads to a finding, and adds the last step or the fault. The
-// search knows its last state as stored.
-func (e *Expander) complete(f *Discovery, b *machine.Behaviour, stored []byte) error {
-	switch last := b.States[f.Level]; {
-	case bytes.Equal(stored, f.State):
-		b.Fault = f.Fault
-	case !e.Exhibits(f, last):
+// complete checks that a behaviour leads to a discovery, adds the last step or the fault, and replays it. stored is
+// the last state as the search has stored it.
+func (e *Expander) complete(d *Discovery, b *machine.Behaviour, stored []byte) error {
+	last := b.States[d.Level]
+	switch {
+	case bytes.Equal(stored, d.State):
+		b.Fault = d.Fault
+	case !e.Exhibits(d, last):
 		return errors.New("the last state does not show it")
-	case f.SpecFault:
+	case d.SpecFault:
 		b.Fault = e.faultAt(last)
-	case f.Steps > f.Level:
-		i := e.stepTo(f.Goal, last)
+	case d.Steps > d.Level: // a step invariant
+		i := e.stepTo(d.Goal, last)
 		if i < 0 {
 			return errors.New("the last step is missing")
 		}
-		b.Labels, b.States = append(b.Labels, e.Batch.Labels[i]), append(b.States, slices.Clone(e.Batch.State(i)))
+		b.Labels = append(b.Labels, e.Batch.Labels[i])
+		b.States = append(b.States, slices.Clone(e.Batch.State(i)))
 	}
 	return e.plan.Machine.Replay(b)
 }
@@ -88,34 +90,35 @@ func (e *Expander) Representatives() *machine.Batch {
 	return e.renamed
 }
 
-// Exhibits reports whether a state in the level of a finding shows it. It changes the batch.
-func (e *Expander) Exhibits(f *Discovery, state []byte) bool {
+// Exhibits reports whether the search could have made a discovery in a state of its level: the state, or a step from
+// it, reaches the same goal. It changes the batch.
+func (e *Expander) Exhibits(d *Discovery, state []byte) bool {
 	switch {
-	case bytes.Equal(state, f.State):
+	case bytes.Equal(state, d.State):
 		return true
-	case f.Fault != nil && (f.Fault.Kind == machine.Endless || f.Fault.Kind == machine.Exits):
+	case d.Fault != nil && (d.Fault.Kind == machine.Endless || d.Fault.Kind == machine.Exits):
 		return false // the call may not return in this state either
-	case f.SpecFault:
+	case d.SpecFault:
 		return e.faultAt(state) != nil
-	case f.Steps > f.Level:
-		return e.stepTo(f.Goal, state) >= 0
+	case d.Steps > d.Level:
+		return e.stepTo(d.Goal, state) >= 0
 	}
-	shown, _ := e.Evaluator.Reaches(f.Goal, nil, state)
-	return shown
+	reached, _ := e.Evaluator.Reaches(d.Goal, nil, state)
+	return reached
 }
 
 // stepTo replaces the batch by the successors of a state. It returns the position of the first one
-// whose step shows the goal, or -1.
+// whose step reaches the goal, or -1.
 func (e *Expander) stepTo(goal machine.Goal, state []byte) int {
 	for i := range e.Successors(state).Len() {
-		if shown, _ := e.Evaluator.Reaches(goal, state, e.Batch.State(i)); shown {
+		if reached, _ := e.Evaluator.Reaches(goal, state, e.Batch.State(i)); reached {
 			return i
 		}
 	}
 	return -1
 }
 
-// faultAt returns the fault shown by judging or expanding a state.
+// faultAt returns the fault that checking or expanding a state causes, or nil.
 func (e *Expander) faultAt(state []byte) *machine.Fault {
 	if fault := e.Evaluator.Fault(state); fault != nil || !e.plan.Symmetry {
 		return fault
@@ -128,7 +131,7 @@ func (e *Expander) faultAt(state []byte) *machine.Fault {
 	return nil
 }
 
-// FaultWithoutPath returns the behaviour for a fault to which no way is known: only an initial state.
+// FaultWithoutPath returns the behaviour for a fault to which no path is known: only an initial state.
 func FaultWithoutPath(m *machine.Machine, fault *machine.Fault) *machine.Behaviour {
 	return &machine.Behaviour{States: m.Init[:1], Loop: -1, Fault: fault}
 }
@@ -140,10 +143,12 @@ func ReplayError(why error) error {
 
 // EndWithFault marks a run as ended by a call of the spec's code that did not return.
 func EndWithFault(r *result.Run, fault *machine.Fault) {
-	r.Incomplete, r.NeverTaken = SpecAtFault, nil
+	why := ErrSpecFault
 	if fault.Kind == machine.Endless {
-		r.Incomplete = StepDoesNotReturn
+		why = ErrStepTimeout
 	}
+	SetIncomplete(r, why)
+	r.NeverTaken = nil
 	if r.Fault == nil {
 		r.Fault = FaultWithoutPath(r.Machine, fault)
 	}

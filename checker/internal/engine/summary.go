@@ -14,14 +14,15 @@ type Summary struct {
 	Found          []Discovery // at most one for each goal
 }
 
-// Discovery records that some state of a level shows a goal.
+// Discovery records that some state of a level reaches a goal: it violates a property, is a witness, or makes the
+// spec fail.
 type Discovery struct {
 	machine.Goal
 	Level int           // number of steps to the state
 	Steps int           // length of the behaviour: for a step invariant, one more than Level
-	By    machine.Label // the step that revealed it, if any; for walks
+	By    machine.Label // the step that revealed it, if any; for simulation
 
-	// Fault and State are set for a fault that judging the state again would not show.
+	// Fault and State are set for a fault that evaluating the state again may not reproduce.
 	Fault *machine.Fault
 	State []byte
 
@@ -31,53 +32,55 @@ type Discovery struct {
 // SpecFault is the goal of all faults.
 var SpecFault = machine.Goal{SpecFault: true}
 
-// Discovery returns the finding for a goal, or nil.
-func (t *Summary) Discovery(goal machine.Goal) *Discovery {
-	for i := range t.Found {
-		if t.Found[i].Goal == goal {
-			return &t.Found[i]
+// Discovery returns the discovery for a goal, or nil.
+func (s *Summary) Discovery(goal machine.Goal) *Discovery {
+	for i := range s.Found {
+		if s.Found[i].Goal == goal {
+			return &s.Found[i]
 		}
 	}
 	return nil
 }
 
 // HasFault reports whether a fault of the spec was found.
-func (t *Summary) HasFault() bool { return t.Discovery(SpecFault) != nil }
+func (s *Summary) HasFault() bool { return s.Discovery(SpecFault) != nil }
 
-// Decided returns the properties that have a finding, in the order in which they were found.
-func (t *Summary) Decided() (all []Decision) {
-	for _, f := range t.Found {
-		if !f.SpecFault {
-			all = append(all, Decision{Property: f.Property, Steps: f.Steps})
+// Decided returns the properties that have a discovery, in the order in which they were found.
+func (s *Summary) Decided() (all []Decision) {
+	for _, d := range s.Found {
+		if !d.SpecFault {
+			all = append(all, Decision{Property: d.Property, Steps: d.Steps})
 		}
 	}
 	return all
 }
 
-// Record adds a finding. Of two for the same goal, it keeps that of the earlier level.
-func (t *Summary) Record(f Discovery) {
-	switch old := t.Discovery(f.Goal); {
+// Record adds a discovery. Of two for the same goal, it keeps that of the earlier level, and in the same level one that
+// has its fault.
+func (s *Summary) Record(d Discovery) {
+	old := s.Discovery(d.Goal)
+	switch {
 	case old == nil:
-		t.Found = append(t.Found, f)
-	case f.Level < old.Level, f.Level == old.Level && old.Fault == nil && f.Fault != nil:
-		*old = f
+		s.Found = append(s.Found, d)
+	case d.Level < old.Level, d.Level == old.Level && old.Fault == nil && d.Fault != nil:
+		*old = d
 	}
 }
 
-// MoveFrom moves the counts and findings of another tally to t.
-func (t *Summary) MoveFrom(from *Summary) {
-	t.Generated += from.Generated
-	t.Cut += from.Cut
-	t.Orbits += from.Orbits
-	if t.Steps == nil {
-		t.Steps = slices.Clone(from.Steps)
+// MoveFrom moves the counts and discoveries of another summary to s.
+func (s *Summary) MoveFrom(from *Summary) {
+	s.Generated += from.Generated
+	s.Cut += from.Cut
+	s.Orbits += from.Orbits
+	if s.Steps == nil {
+		s.Steps = slices.Clone(from.Steps)
 	} else {
 		for label, n := range from.Steps {
-			t.Steps[label] += n
+			s.Steps[label] += n
 		}
 	}
-	for _, f := range from.Found {
-		t.Record(f)
+	for _, d := range from.Found {
+		s.Record(d)
 	}
 	clear(from.Steps)
 	*from = Summary{Steps: from.Steps}

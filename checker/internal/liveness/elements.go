@@ -81,7 +81,7 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 			return errTooManyElements
 		}
 		if ctx.Err() != nil {
-			return ErrUnchecked(ctx)
+			return Unchecked(context.Cause(ctx))
 		}
 		g.Write(0, seen.Ref(node), targets, labels)
 		g.streams[0].edges -= uint64(len(targets))

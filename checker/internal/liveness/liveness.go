@@ -16,6 +16,7 @@ package liveness
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"mc/internal/memory"
@@ -25,7 +26,7 @@ import (
 
 // ErrLeaves is the reason why a property is incomplete although all states within the bound were
 // searched.
-var ErrLeaves = errors.New("nothing to judge: every fair behaviour that could violate a temporal property leaves the bound")
+var ErrLeaves = errors.New("nothing to check: every fair behaviour that could violate a temporal property leaves the bound")
 
 // Check checks a property. If not all states within the bound were expanded, whole is false, and
 // the property is incomplete unless it is violated. The result is nil if ctx ended or memory
@@ -56,7 +57,7 @@ func (g *Graph) Check(ctx context.Context, o *Property, whole bool) (r *result.R
 		found.close()
 		switch leaves := whole && g.Partial && !g.canDecide(ctx, o, conditions); {
 		case ctx.Err() != nil:
-			return nil, ErrUnchecked(ctx)
+			return nil, Unchecked(context.Cause(ctx))
 		case leaves:
 			return incomplete, ErrLeaves
 		case !whole:
@@ -84,10 +85,9 @@ func (g *Graph) Check(ctx context.Context, o *Property, whole bool) (r *result.R
 	return r, nil
 }
 
-// ErrUnchecked returns the error for properties that were not checked because ctx has ended.
-func ErrUnchecked(ctx context.Context) error {
-	return errors.New(context.Cause(ctx).Error() + ", before temporal properties")
-}
+// Unchecked returns the reason why a search is incomplete if something has ended it before the temporal properties
+// were checked.
+func Unchecked(cause error) error { return fmt.Errorf("%w, before temporal properties", cause) }
 
 // lassoGrace is the time left to create a lasso after the context has ended, if the
 // property is known to be violated.

@@ -17,7 +17,7 @@ import (
 // of both. Groce, Zhang, Eide, Chen and Regehr ("Swarm Testing", 2012) exclude some
 // features from each test. A low weight only delays them, so that no walk gets stuck.
 //
-// The variants were compared for 109 findings in ten configurations of bcsid-map,
+// The variants were compared for 109 discoveries in ten configurations of bcsid-map,
 // two-phase and die-hard, with nine seeds each and 3,000 walks. Of the 981 cases, this
 // one missed none. With weights for actions only, walks missed 1; with weights for
 // instances only, 5. Choosing an instance with equal probabilities missed 32, and

@@ -100,7 +100,7 @@ func stuckPath(w *walker) path {
 }
 
 // extend extends a behaviour to the state of a call. That may be a successor of its
-// last state, since walks also judge successors. It returns false if the behaviour does
+// last state, since walks also check successors. It returns false if the behaviour does
 // not lead there.
 func (w *walker) extend(b *machine.Behaviour, call *machine.Call) bool {
 	last := b.States[b.Steps()]

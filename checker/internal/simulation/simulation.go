@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
 	"mc/internal/result"
@@ -51,7 +53,7 @@ const roundWalks = 256
 // on Seed and the number of the walk. So the results are the same for any number of
 // workers, unless ctx ends early.
 //
-// A walk judges the states that it visits and all their successors, which it generates
+// A walk checks the states that it visits and all their successors, which it generates
 // anyway. If no walk shows a property, its verdict is Incomplete. Temporal properties are
 // always Incomplete. Run ends early when all other properties are decided. Only then is
 // the reason for an incomplete search empty. Behaviours are shortened, but they are not
@@ -69,10 +71,11 @@ func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
 	var r *result.Run
 	fault := supervise.Run(m, workers, o.StepTimeout, func() {
 		why := s.run(ctx)
-		if r = s.report(s.workers, maxRetries); r.Fault != nil {
-			why = engine.SpecAtFault
+		r = s.report(s.workers, maxRetries)
+		if r.Fault != nil {
+			why = engine.ErrSpecFault
 		}
-		r.Incomplete = why
+		engine.SetIncomplete(r, why)
 	})
 	if fault != nil {
 		s.stop.Store(true)
@@ -118,20 +121,24 @@ func newSimulation(m *machine.Machine, o Options) *simulation {
 	return s
 }
 
-// run takes rounds of walks. It returns the reason why they end, or "" if all properties are decided.
-func (s *simulation) run(ctx context.Context) (why string) {
-	defer context.AfterFunc(ctx, func() { s.stop.Store(true) })()
+// run takes rounds of walks. It returns the reason why they end, or nil if all properties are decided.
+func (s *simulation) run(ctx context.Context) (why error) {
+	release := context.AfterFunc(ctx, func() { s.stop.Store(true) })
+	defer release()
 	reported := s.started
 	for first := 0; ctx.Err() == nil; first += roundWalks {
-		if why, ends := s.plan.Ends(&s.done.Summary, 0); ends {
+		if ends, why := s.plan.Ends(&s.done.Summary, 0); ends {
 			return why
 		}
-		if _, ends := s.safety.Ends(&s.done.Summary, 0); ends || first >= s.o.Walks {
+		onlyTemporalLeft, _ := s.safety.Ends(&s.done.Summary, 0)
+		if onlyTemporalLeft || first >= s.o.Walks {
 			return s.whyIncomplete()
 		}
 		if s.o.Progress != nil && time.Since(reported) >= s.o.ProgressEvery && !s.stop.Load() {
 			reported = time.Now()
-			s.o.Progress(engine.Progress{Generated: s.done.Generated, Depth: s.done.longest, Walks: s.done.walks, Elapsed: time.Since(s.started)})
+			s.o.Progress(engine.Progress{
+				Generated: s.done.Generated, Depth: s.done.longest, Walks: s.done.walks, Elapsed: time.Since(s.started),
+			})
 		}
 		s.undecided = s.safety.Undecided(&s.done.Summary)
 		supervise.Each(s.workers, min(roundWalks, s.o.Walks-first), func(w *walker, i int) {
@@ -141,14 +148,15 @@ func (s *simulation) run(ctx context.Context) (why string) {
 		})
 		s.collect()
 	}
-	return context.Cause(ctx).Error()
+	return context.Cause(ctx)
 }
 
 // whyIncomplete returns the reason for an incomplete run whose walks have all been taken.
-func (s *simulation) whyIncomplete() string {
-	why := fmt.Sprintf("random walks: %s walks of up to %s steps, seed %d", engine.Grouped(s.done.walks), engine.Grouped(s.o.Depth), s.o.Seed)
+func (s *simulation) whyIncomplete() error {
+	walks, steps := humanize.Comma(int64(s.done.walks)), humanize.Comma(int64(s.o.Depth))
+	why := fmt.Errorf("simulation: %s walks of up to %s steps, seed %d", walks, steps, s.o.Seed)
 	if len(s.safety.Properties) < len(s.plan.Properties) {
-		why += "; they judge no temporal property"
+		return fmt.Errorf("%w; it checks no temporal property", why)
 	}
 	return why
 }

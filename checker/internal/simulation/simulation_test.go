@@ -120,7 +120,7 @@ func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Run)
 }
 
 // needsEachStep checks that a behaviour visits no state twice, stays within the bound
-// until its last state, and does not show the finding if any single step is removed.
+// until its last state, and does not show the discovery if any single step is removed.
 func needsEachStep(t *testing.T, name string, m *machine.Machine, r result.Result) {
 	t.Helper()
 	b := r.Behaviour
@@ -200,6 +200,6 @@ func TestWalksFindTheBug(t *testing.T) {
 
 // search returns the result of an exhaustive search.
 func search(t *testing.T, m *machine.Machine, o engine.Options) *result.Run {
-	r, _ := bfs.Search(t.Context(), m, o)
+	r := bfs.Search(t.Context(), m, o)
 	return r
 }

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -13,7 +14,7 @@ func TestWatchdogOfWalks(t *testing.T) {
 	m := machines.Spins(t, "guard")
 	for _, workers := range []int{1, 3} {
 		r := Run(t.Context(), m, Options{Workers: workers, Seed: 1, Walks: 20_000, Depth: 40, StepTimeout: 40 * time.Millisecond})
-		if !r.Hangs() || r.Incomplete != engine.StepDoesNotReturn {
+		if !r.Hangs() || !errors.Is(r.Stopped, engine.ErrStepTimeout) {
 			t.Fatalf("got fault %v, incomplete %q", r.Fault, r.Incomplete)
 		}
 		if got, want := r.Fault.Fault.Error(), "Right(by=1): does not return: more than 40ms, in the state N=5, M=7"; got != want {
@@ -34,7 +35,7 @@ func TestGoexit(t *testing.T) {
 		want += ": ends its goroutine, like runtime.Goexit and t.FailNow: in the state N=5, M=7"
 		for _, workers := range []int{1, 3} {
 			r := Run(t.Context(), m, Options{Workers: workers, Seed: 1, Walks: 20_000, Depth: 40})
-			if r.Fault == nil || r.Fault.Fault.Error() != want || r.Incomplete != engine.SpecAtFault || r.SpecReturns() {
+			if r.Fault == nil || r.Fault.Fault.Error() != want || !errors.Is(r.Stopped, engine.ErrSpecFault) || r.SpecReturns() {
 				t.Fatalf("%s: got %v, incomplete %q, want %s", where, r.Fault, r.Incomplete, want)
 			}
 			last := describe.Fields(m.Concrete(), r.Fault.States[r.Fault.Steps()])

@@ -34,7 +34,7 @@ type path struct {
 	labels  []machine.Label
 }
 
-// hit is a finding at the end of a path.
+// hit is a discovery at the end of a path.
 type hit struct {
 	engine.Discovery
 	path
@@ -65,7 +65,7 @@ func (w *walker) walk(number int) {
 	w.longest = max(w.longest, len(w.labels)+1)
 }
 
-// begin chooses and judges the first state of a walk.
+// begin chooses and checks the first state of a walk.
 func (w *walker) begin(number int) {
 	s := w.sim
 	w.pcg.Seed(s.o.Seed, uint64(number))
@@ -80,7 +80,7 @@ func (w *walker) begin(number int) {
 	w.CheckState(0, 0, w.here)
 }
 
-// expandHere makes the successors of the current state the moves, and judges them and the steps to them.
+// expandHere makes the successors of the current state the moves, and checks them and the steps to them.
 func (w *walker) expandHere() {
 	level := len(w.labels)
 	w.Clear()
@@ -93,7 +93,7 @@ func (w *walker) expandHere() {
 	w.CheckStates(level+1, w.moves)
 }
 
-// keepHits moves new findings to w.finds, and stops judging their properties in this walk. It
+// keepHits moves new discoveries to w.finds, and stops checking their properties in this walk. It
 // returns false at a fault.
 func (w *walker) keepHits() bool {
 	faulty := w.HasFault()
