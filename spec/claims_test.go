@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"mc/checker"
 	"mc/internal/catalog"
@@ -20,79 +19,87 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files")
 
-// TestClaims checks all cases of all claims. Verdicts must agree with the claim, and state
-// counts with the golden file, so that no change of a spec goes unnoticed. Small state
-// spaces are searched with 2 workers and again with 1 or 8, large ones with 2.
+// TestClaims checks the cases of all claims: with MC_LONG=1 or -update all of them, and otherwise every 20th.
+// Verdicts must agree with the claim, and state counts with the golden file, so that no change of a spec goes
+// unnoticed.
 func TestClaims(t *testing.T) {
 	for _, e := range All {
 		if len(e.Claims) == 0 {
 			continue
 		}
-		t.Run(e.Name, func(t *testing.T) { runClaims(t, e) })
-	}
-}
-
-func runClaims(t *testing.T, e *model.Entry) {
-	path := filepath.Join(strings.ReplaceAll(e.Name, "-", ""), "testdata", "claims.golden")
-	pinned := readGolden(t, path)
-	var lines []string
-	runs := 0
-	for _, claim := range e.Claims {
-		var before []string // counts of the case before, for each scenario
-		for n := range claim.Cases {
-			c := &claim.Cases[n]
-			var now []string
-			for _, sel := range catalog.Selections(c) {
-				key := strings.Join([]string{claim.ID, sel.Scenario, c.Set.String(), strings.Join(c.Fix, ",")}, " | ")
-				if testenv.Short() && (c.Long || runs%20 != 0) {
-					runs++
-					if old, ok := pinned[key]; ok {
-						lines = append(lines, old)
-					}
-					continue
-				}
-				runs++
-				started := time.Now()
-				line := key + " | " + runCase(t, e, claim.ID, c, sel, 2)
-				now = append(now, line)
-				if time.Since(started) < time.Second/10 {
-					workers := []int{1, 8}[runs%2]
-					if other := key + " | " + runCase(t, e, claim.ID, c, sel, workers); other != line {
-						t.Errorf("%d workers: got %s, want %s", workers, other, line)
-					}
-				}
-				if *update {
-					lines = append(lines, line)
-				} else if pinned[key] != line {
-					t.Errorf("got  %s\nwant %s\nif the change is meant, run go test ./spec -update", line, pinned[key])
-				}
+		t.Run(e.Name, func(t *testing.T) {
+			path := filepath.Join(strings.ReplaceAll(e.Name, "-", ""), "testdata", "claims.golden")
+			c := &claimChecker{t: t, entry: e, pinned: readGolden(t, path)}
+			for _, claim := range e.Claims {
+				c.checkClaim(claim)
 			}
-			if c.SameStates && len(now) == len(before) {
-				for i := range now {
-					if states(now[i]) != states(before[i]) {
-						t.Errorf("claim %s: got %s, want as many states as in %s", claim.ID, now[i], before[i])
-					}
-				}
+			if *update {
+				writeGolden(t, path, c.lines)
 			}
-			before = now
-		}
-	}
-	if *update {
-		text := "# claim | scenario | settings | fixes | distinct states, generated, depth, steps of each property\n" + strings.Join(lines, "\n") + "\n"
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		})
 	}
 }
 
-// states returns the numbers of distinct and generated states in a line.
-func states(line string) string {
-	return strings.Join(strings.SplitN(line[strings.LastIndex(line, " | ")+3:], ", ", 3)[:2], ", ")
+// A claimChecker checks the claims of one spec.
+type claimChecker struct {
+	t      *testing.T
+	entry  *model.Entry
+	pinned map[string]string // the summaries in the golden file, by configuration
+	lines  []string          // of a new golden file
+	runs   int               // configurations so far, including those that were skipped
 }
 
+// An outcome is the result of a case in one scenario.
+type outcome struct {
+	distinct, generated uint64
+	summary             string // the counts and verdicts, for the golden file
+}
+
+func (c *claimChecker) checkClaim(claim story.Claim) {
+	previous := map[string]outcome{} // of the case before, by scenario
+	for i := range claim.Cases {
+		one := &claim.Cases[i]
+		current := map[string]outcome{}
+		for _, sel := range catalog.Selections(one) {
+			sampled := !one.Long && c.runs%20 == 0
+			c.runs++
+			if testenv.Short() && !*update && !sampled {
+				continue
+			}
+			got := c.checkCase(claim.ID, one, sel)
+			current[sel.Scenario] = got
+			want, ok := previous[sel.Scenario]
+			if one.SameStates && ok && (got.distinct != want.distinct || got.generated != want.generated) {
+				c.t.Errorf("claim %s: got %s, want as many states as in %s", claim.ID, got.summary, want.summary)
+			}
+		}
+		previous = current
+	}
+}
+
+// checkCase searches one configuration with 2 workers, and compares the outcome with the golden file. It searches
+// a small one again with 1 or 8 workers.
+func (c *claimChecker) checkCase(id string, one *story.Case, sel machine.Selection) outcome {
+	const small = 50_000 // distinct states
+	key := strings.Join([]string{id, sel.Scenario, one.Set.String(), strings.Join(one.Fix, ",")}, separator)
+	got := runCase(c.t, c.entry, id, one, sel, 2)
+	if got.distinct <= small {
+		workers := []int{1, 8}[c.runs%2]
+		if other := runCase(c.t, c.entry, id, one, sel, workers); other != got {
+			c.t.Errorf("%s, %d workers: got %s, want %s", key, workers, other.summary, got.summary)
+		}
+	}
+	c.lines = append(c.lines, key+separator+got.summary)
+	if !*update && got.summary != c.pinned[key] {
+		c.t.Errorf("%s:\ngot  %s\nwant %s\nif the change is meant, run go test ./spec -update", key, got.summary, c.pinned[key])
+	}
+	return got
+}
+
+// separator separates the columns of a golden file.
+const separator = " | "
+
+// readGolden returns the last column of each line, by the columns before it.
 func readGolden(t *testing.T, path string) map[string]string {
 	t.Helper()
 	text, err := os.ReadFile(path)
@@ -100,16 +107,27 @@ func readGolden(t *testing.T, path string) map[string]string {
 		t.Fatal(err)
 	}
 	pinned := map[string]string{}
-	for _, line := range strings.Split(string(text), "\n") {
-		if i := strings.LastIndex(line, " | "); i >= 0 && !strings.HasPrefix(line, "#") {
-			pinned[line[:i]] = line
+	for line := range strings.SplitSeq(string(text), "\n") {
+		if i := strings.LastIndex(line, separator); i >= 0 && !strings.HasPrefix(line, "#") {
+			pinned[line[:i]] = line[i+len(separator):]
 		}
 	}
 	return pinned
 }
 
-// runCase checks a case in one scenario and returns its counts.
-func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel machine.Selection, workers int) string {
+func writeGolden(t *testing.T, path string, lines []string) {
+	t.Helper()
+	const header = "# claim | scenario | settings | fixes | distinct states, generated, depth, steps of each property\n"
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(header+strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// runCase searches a case in one scenario. It checks the verdicts, and replays the counterexamples.
+func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel machine.Selection, workers int) outcome {
 	t.Helper()
 	m, err := e.Machine(sel)
 	if err != nil {
@@ -142,5 +160,5 @@ func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel machine
 			}
 		}
 	}
-	return strings.Join(figures, ", ")
+	return outcome{r.Distinct, r.Generated, strings.Join(figures, ", ")}
 }

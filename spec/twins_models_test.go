@@ -70,8 +70,14 @@ func paxosCommit(rms, acceptors, last int8) (g graph, more uint64) {
 		}
 		return i / 64, 1 << (i % 64)
 	}
-	sent := func(s *paxosState, m message) bool { word, mask := bit(m); return s.msgs[word]&mask != 0 }
-	send := func(s *paxosState, m message) { word, mask := bit(m); s.msgs[word] |= mask }
+	sent := func(s *paxosState, m message) bool {
+		word, mask := bit(m)
+		return s.msgs[word]&mask != 0
+	}
+	send := func(s *paxosState, m message) {
+		word, mask := bit(m)
+		s.msgs[word] |= mask
+	}
 	each := func(s *paxosState, kind byte, f func(m message)) {
 		for i, m := range known {
 			if m.kind == kind && s.msgs[i/64]>>(i%64)&1 != 0 {
@@ -216,9 +222,10 @@ func petersonTwin(set story.Settings) graph {
 				if others && s.last[s.target[i]] == i {
 					continue
 				}
-				if t.line[i] = "raise"; s.target[i] == n-1 {
+				if s.target[i] == n-1 {
 					t.line[i] = "critical"
 				} else {
+					t.line[i] = "raise"
 					t.target[i]++
 				}
 			case "critical":
@@ -269,9 +276,10 @@ func electionTwin(set story.Settings) graph {
 			m := s.channel[from][:1]
 			t := s
 			t.channel[from] = s.channel[from][1:]
-			switch who := strings.ToLower(m)[0]; {
-			case m != strings.ToLower(m) && who == me: // the announcement came back
-			case m != strings.ToLower(m):
+			who, announcement := strings.ToLower(m)[0], m != strings.ToLower(m)
+			switch {
+			case announcement && who == me: // the announcement came back
+			case announcement:
 				t.leader[p] = who
 				t.channel[p] += m
 			case who > me:

@@ -44,7 +44,7 @@ func TestTwins(t *testing.T) {
 			if c.long && testenv.Short() {
 				t.Skip("large")
 			}
-			if got, want := searched(t, c.spec, c.set), c.twin(c.set); got != want {
+			if got, want := search(t, c.spec, c.set), c.twin(c.set); got != want {
 				t.Errorf("got %+v, the twin has %+v", got, want)
 			}
 		})
@@ -71,16 +71,16 @@ func TestCounts(t *testing.T) {
 			if c.long && testenv.Short() {
 				t.Skip("large")
 			}
-			if got := searched(t, c.spec, c.set); got != c.want {
+			if got := search(t, c.spec, c.set); got != c.want {
 				t.Errorf("got %+v, want %+v", got, c.want)
 			}
 		})
 	}
 }
 
-// TestQuestions checks properties that are not among the specs' guarantees, and guarantees that are
+// TestOptionalProperties checks optional properties, and required ones that are
 // violated with other settings.
-func TestQuestions(t *testing.T) {
+func TestOptionalProperties(t *testing.T) {
 	for _, c := range []struct {
 		spec, property string
 		set            story.Settings
@@ -133,8 +133,8 @@ func machineOf(t *testing.T, name string, set story.Settings) *machine.Machine {
 	return nil
 }
 
-// searched searches a spec with mc. All guarantees must hold.
-func searched(t *testing.T, name string, set story.Settings) graph {
+// search searches a spec with mc. All required properties must hold.
+func search(t *testing.T, name string, set story.Settings) graph {
 	t.Helper()
 	m := machineOf(t, name, set)
 	r := checkertest.Check(t, m, checker.Options{})
@@ -149,7 +149,7 @@ func searched(t *testing.T, name string, set story.Settings) graph {
 	return graph{r.Distinct, r.Generated, r.Depth}
 }
 
-// measure searches breadth-first from the initial states.
+// measure returns the size of a state graph. It searches breadth-first from the initial states.
 func measure[S comparable](init []S, next func(s S, to func(S))) (g graph) {
 	seen := map[S]bool{}
 	var level []S

@@ -73,8 +73,8 @@ var (
 func (c *cluster) packet(m *pb.Message) raft.Packet {
 	p := raft.Packet{Message: raft.Message{
 		Type: types[m.GetType()], From: id(m.GetFrom()), To: id(m.GetTo()), Term: raft.Term(m.GetTerm()),
-		LogTerm: raft.Term(m.GetLogTerm()), Reject: m.GetReject(), Index: raft.Index(m.GetIndex()), Entries: raft.Index(len(m.GetEntries())),
-		Commit: raft.Index(m.GetCommit()), RejectHint: raft.Index(m.GetRejectHint()),
+		LogTerm: raft.Term(m.GetLogTerm()), Reject: m.GetReject(), Index: raft.Index(m.GetIndex()),
+		Entries: raft.Index(len(m.GetEntries())), Commit: raft.Index(m.GetCommit()), RejectHint: raft.Index(m.GetRejectHint()),
 	}}
 	if p.Type == 0 {
 		c.t.Fatalf("the spec has no message %v", m)

@@ -247,4 +247,5 @@ func (r *reader) finishAll() {
 }
 
 // stackTraceLine matches a line of a stack trace, which docker and journald give a time of its own.
-var stackTraceLine = regexp.MustCompile(`^(?: std(?:out|err) F |.{0,80}\]: )?\s*(?:\tat |\.\.\. \d+ more|Caused by: |java\.[\w.]+(?:Exception|Error)\b)`)
+var stackTraceLine = regexp.MustCompile(`^(?: std(?:out|err) F |.{0,80}\]: )?\s*` + // the prefix of CRI or journald
+	`(?:\tat |\.\.\. \d+ more|Caused by: |java\.[\w.]+(?:Exception|Error)\b)`)

@@ -128,5 +128,6 @@ func (r *reloadHistory) diagnose() logs.Diagnosis {
 			r.follower, at, r.closed.Int("index"), logs.Clock(r.timeouts.Last.Time))
 	}
 	d.Missing = "the logs of " + r.follower + " and its leader for a minute in which clients write"
-	return d.Conclude(logs.CannotTell, "%s reloaded at %s, perhaps with writes outstanding, and has appended nothing since.", r.follower, at)
+	return d.Conclude(logs.CannotTell, "%s reloaded at %s, perhaps with writes outstanding, and has appended nothing since.",
+		r.follower, at)
 }

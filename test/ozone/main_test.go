@@ -25,8 +25,8 @@ type reproduction struct {
 
 	// run fails the test unless the release behaves as mc predicts.
 	run func(t *testing.T, p program)
-	// shows is what the table says if run passes. The default is "yes"; a release with the fix has "no, fixed".
-	shows string
+	// verdict is what the table prints if run passes. The default is "yes"; a release with the fix has "no, fixed".
+	verdict string
 	// control differs from run in one step, and fails the test unless the system stays healthy. It may be nil.
 	control func(t *testing.T, p program)
 
@@ -111,6 +111,7 @@ type result struct {
 	runs, reproduced, healthy int
 }
 
+// TestReproductions runs the selected reproductions and their controls, and counts the runs that pass.
 func TestReproductions(t *testing.T) {
 	start := time.Now()
 	for i, r := range selected {
@@ -161,7 +162,7 @@ func printTable(out io.Writer, results []*result) bool {
 		if r.control != nil {
 			control = cell("healthy", r.healthy, r.runs)
 		}
-		reproduced := cell(cmp.Or(r.shows, "yes"), r.reproduced, r.runs)
+		reproduced := cell(cmp.Or(r.verdict, "yes"), r.reproduced, r.runs)
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", r.name, r.bug, r.program.release(), reproduced, control)
 	}
 	w.Flush()

@@ -46,12 +46,17 @@ func build(c *model.Config) *model.Spec[State] {
 	what.Values = what.Values[1:] // without the empty set
 	orders := model.Values("order", model.Permutations[[clients]Client](who.Values...)...)
 
-	// next reports whether no client before c in the schedule needs one of the resources.
-	next := func(s *State, c Client, r Resources) bool {
+	// hasPriority reports whether c is in the schedule, and no client before it needs one of the resources.
+	hasPriority := func(s *State, c Client, r Resources) bool {
 		at := s.Schedule.Index(c)
-		return at >= 0 && s.Schedule.Every(func(o Client) bool { return s.Schedule.Index(o) >= at || s.Needs[o].Intersect(r).Empty() })
+		for i := range at {
+			if !s.Needs[s.Schedule.At(i)].Intersect(r).Empty() {
+				return false
+			}
+		}
+		return at >= 0
 	}
-	waits := func(s *State, c Client) bool { return !s.Needs[c].Empty() && s.Schedule.Index(c) < 0 }
+	unscheduled := func(s *State, c Client) bool { return !s.Needs[c].Empty() && s.Schedule.Index(c) < 0 }
 
 	return &model.Spec[State]{
 		Init: []State{{}},
@@ -61,10 +66,11 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, c Client, r Resources) { s.Needs[c] = r }),
 			model.Act2("Allocate", who, what,
 				func(s *State, c Client, r Resources) bool {
-					return s.mayAllocate(c, r) && (!scheduled || next(s, c, r))
+					return s.mayAllocate(c, r) && (!scheduled || hasPriority(s, c, r))
 				},
 				func(s *State, c Client, r Resources) {
-					if s.allocate(c, r); scheduled && s.Needs[c].Empty() {
+					s.allocate(c, r)
+					if scheduled && s.Needs[c].Empty() {
 						s.Schedule.Remove(s.Schedule.Index(c))
 					}
 				}),
@@ -76,11 +82,11 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, c Client) { s.Has[c].Clear() }).FairEach(model.Weak),
 			model.Act1("Plan", orders,
 				func(s *State, _ [clients]Client) bool {
-					return who.Any(func(c Client) bool { return waits(s, c) })
+					return who.Any(func(c Client) bool { return unscheduled(s, c) })
 				},
 				func(s *State, order [clients]Client) {
 					for _, c := range order {
-						if waits(s, c) {
+						if unscheduled(s, c) {
 							s.Schedule.Push(c)
 						}
 					}
@@ -89,7 +95,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Fairness: []model.Fairness{{Name: "client", Strength: strength, Actions: []string{"Allocate"}, Per: "client"}},
 		Properties: []model.Property[State]{
 			model.Always("Exclusive", func(s *State) bool {
-				return s.Has[0].Intersect(s.Has[1]).Union(s.Has[0].Union(s.Has[1]).Intersect(s.Has[2])).Empty()
+				return s.held().Len() == s.Has[0].Len()+s.Has[1].Len()+s.Has[2].Len()
 			}).Doc("no resource is held by two clients"),
 			model.ForEach(who, func(c Client) model.Property[State] {
 				return model.AlwaysEventually("Served", func(s *State) bool { return s.Needs[c].Empty() })
@@ -103,12 +109,15 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-func (h *Held) free(r Resources) bool {
-	return h.Has[0].Union(h.Has[1]).Union(h.Has[2]).Intersect(r).Empty()
-}
+// held returns the resources that some client has.
+func (h *Held) held() Resources { return h.Has[0].Union(h.Has[1]).Union(h.Has[2]) }
+
+func (h *Held) free(r Resources) bool { return h.held().Intersect(r).Empty() }
+
 func (h *Held) mayRequest(c Client, _ Resources) bool  { return h.Needs[c].Empty() && h.Has[c].Empty() }
 func (h *Held) mayAllocate(c Client, r Resources) bool { return h.Needs[c].Contains(r) && h.free(r) }
 func (h *Held) mayReturn(c Client, r Resources) bool   { return h.Has[c].Contains(r) }
+
 func (h *Held) allocate(c Client, r Resources) {
 	h.Needs[c], h.Has[c] = h.Needs[c].Minus(r), h.Has[c].Union(r)
 }

@@ -23,7 +23,7 @@ type Packet struct {
 	Value Value
 }
 
-const room = 4 // messages in a channel
+const maxMessages = 4 // messages in a channel
 
 // Ends are the variables of the sender and the receiver, and the state of the abstract protocol.
 type Ends struct {
@@ -35,32 +35,35 @@ type Ends struct {
 // State adds the channels.
 type State struct {
 	Ends
-	Data model.Seq[Packet, [room]Packet] `lane:"sender>receiver"`
-	Acks model.Seq[Bit, [room]Bit]       `lane:"receiver>sender"`
+	Data model.Seq[Packet, [maxMessages]Packet] `lane:"sender>receiver"`
+	Acks model.Seq[Bit, [maxMessages]Bit]       `lane:"receiver>sender"`
 }
 
 // Entry is the spec.
 var Entry = model.Define("alternating-bit", "the alternating-bit protocol over channels that lose messages", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	most := c.Int("messages", 2, 1, room-1, "messages in a channel at most")
+	limit := c.Int("messages", 2, 1, maxMessages-1, "messages in a channel at most")
 	strength := model.Choice(c, "fairness", model.Strong, "fairness of receiving messages", model.Weak, model.Strong)
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 4, "different values"))
-	places := model.Below[uint8]("place", room)
-	arrives := func(s *State) bool { return !s.Data.Empty() }
-	returns := func(s *State) bool { return !s.Acks.Empty() }
+	places := model.Below[uint8]("place", maxMessages)
+	hasData := func(s *State) bool { return !s.Data.Empty() }
+	hasAck := func(s *State) bool { return !s.Acks.Empty() }
 
 	spec := &model.Spec[State]{
 		Actions: []model.Action[State]{
 			model.Act1("Send", values,
 				func(s *State, _ Value) bool { return s.ready() },
-				func(s *State, v Value) { s.send(v); s.Data.Push(s.Sending) }),
+				func(s *State, v Value) {
+					s.send(v)
+					s.Data.Push(s.Sending)
+				}),
 			model.Act("Repeat",
 				func(s *State) bool { return !s.ready() },
 				func(s *State) { s.Data.Push(s.Sending) }).Fair(model.Weak),
-			model.Act("Receive", arrives, func(s *State) { s.Received = s.Data.Pop() }).Fair(strength),
+			model.Act("Receive", hasData, func(s *State) { s.Received = s.Data.Pop() }).Fair(strength),
 			model.Do("Ack", func(s *State) { s.Acks.Push(s.Received.Bit) }).Fair(model.Weak),
-			model.Act("ReceiveAck", returns, func(s *State) { s.Acked = s.Acks.Pop() }).Fair(strength),
+			model.Act("ReceiveAck", hasAck, func(s *State) { s.Acked = s.Acks.Pop() }).Fair(strength),
 			model.Act1("LoseData", places,
 				func(s *State, i uint8) bool { return int(i) < s.Data.Len() },
 				func(s *State, i uint8) { s.Data.Remove(int(i)) }),
@@ -80,7 +83,7 @@ func build(c *model.Config) *model.Spec[State] {
 				return !s.ready() && s.Acks.Index(s.Sending.Bit) >= 0 && s.Data.Index(s.Sending) >= 0
 			}).Doc("an acknowledgement can meet a repeated value"),
 		},
-		Within: func(s *State) bool { return s.Data.Len() <= most && s.Acks.Len() <= most },
+		Within: func(s *State) bool { return s.Data.Len() <= limit && s.Acks.Len() <= limit },
 	}
 	for _, e := range transfer(values).Init {
 		spec.Init = append(spec.Init, State{Ends: e})

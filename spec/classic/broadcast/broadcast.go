@@ -10,7 +10,7 @@ package broadcast
 
 import "mc/model"
 
-const most = 5 // processes
+const maxProcs = 5
 
 // Proc is a process, and Procs a set of processes.
 type (
@@ -34,35 +34,35 @@ func (p Phase) String() string { return [...]string{"idle", "told", "echoed", "a
 // State holds the processes. Echoes go to everybody, so the phases tell which ones have been sent.
 type State struct {
 	Faulty Procs
-	Phase  [most]Phase `index:"proc"` // that of a faulty process means nothing
-	Heard  [most]Procs `index:"proc"` // whose echoes the process has received
+	Phase  [maxProcs]Phase `index:"proc"` // that of a faulty process means nothing
+	Heard  [maxProcs]Procs `index:"proc"` // whose echoes the process has received
 }
 
 // Entry is the spec.
 var Entry = model.Define("broadcast", "a broadcast among processes that may lie", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("procs", 4, 1, most, "processes")
-	t := c.Int("tolerated", 1, 0, most, "faulty processes that the algorithm is made for")
-	f := c.Int("faulty", 1, 0, most, "faulty processes that there are")
+	n := c.Int("procs", 4, 1, maxProcs, "processes")
+	t := c.Int("tolerated", 1, 0, maxProcs, "faulty processes that the algorithm is made for")
+	f := c.Int("faulty", 1, 0, maxProcs, "faulty processes that there are")
 	procs := model.Below[Proc]("proc", n)
 	echoes := model.Subsets[Proc, uint8]("echoes", n)
 	lies := model.Values("lies", false, true)
 
-	// from returns the correct processes that have reached a phase.
-	from := func(s *State, phase Phase) (set Procs) {
+	// reached returns the correct processes that have reached a phase.
+	reached := func(s *State, phase Phase) (set Procs) {
 		for _, p := range procs.Values {
 			set.Put(p, s.Phase[p] >= phase && !s.Faulty.Has(p))
 		}
 		return set
 	}
-	all := func(phase Phase) func(*State) bool {
-		return func(s *State) bool { return from(s, phase).Union(s.Faulty).Len() == n }
+	allReached := func(phase Phase) func(*State) bool {
+		return func(s *State) bool { return reached(s, phase).Union(s.Faulty).Len() == n }
 	}
-	some := func(s *State) bool { return !from(s, Accepted).Empty() }
-	// receives reports whether p can receive the echoes, and if lies is true, some of them from faulty processes.
+	anyAccepted := func(s *State) bool { return !reached(s, Accepted).Empty() }
+	// receives reports whether p can receive the echoes e. lies must be true exactly if some are from faulty processes.
 	receives := func(s *State, p Proc, e Procs, lies bool) bool {
-		sent := from(s, Echoed)
+		sent := reached(s, Echoed)
 		return !s.Faulty.Has(p) && sent.Union(s.Faulty).Contains(e) && lies != sent.Contains(e)
 	}
 
@@ -71,7 +71,8 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act3("Echo", procs, echoes, lies,
 				func(s *State, p Proc, e Procs, lies bool) bool {
 					heard := s.Heard[p].Union(e).Len()
-					return (s.Phase[p] == Told || s.Phase[p] == Idle && heard >= n-2*t && heard < n-t) && receives(s, p, e, lies)
+					convinced := s.Phase[p] == Idle && heard >= n-2*t && heard < n-t // with more, it accepts
+					return (s.Phase[p] == Told || convinced) && receives(s, p, e, lies)
 				},
 				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Echoed, s.Heard[p].Union(e) }),
 			model.Act3("Accept", procs, echoes, lies,
@@ -81,21 +82,24 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Accepted, s.Heard[p].Union(e) }).
 				Doc("the process accepts, and sends an echo if it has not done so"),
 		},
-		Fairness: []model.Fairness{{Name: "correct", Strength: model.Weak, Actions: []string{"Echo(lies=false)", "Accept(lies=false)"}}},
+		Fairness: []model.Fairness{
+			{Name: "correct", Strength: model.Weak, Actions: []string{"Echo(lies=false)", "Accept(lies=false)"}},
+		},
 		Terminal: func(*State) bool { return true },
 		Properties: []model.Property[State]{
 			// The first correct process that sends an echo has heard the broadcaster.
 			model.EveryStep("Unforged", func(s, t *State) bool {
-				return !from(s, Echoed).Empty() || from(s, Told).Contains(from(t, Echoed))
+				return !reached(s, Echoed).Empty() || reached(s, Told).Contains(reached(t, Echoed))
 			}).Doc("faulty processes cannot start a broadcast"),
-			model.LeadsTo("Correct", all(Told), all(Accepted)).Doc("if the broadcaster reaches all correct processes, they accept"),
-			model.LeadsTo("Relay", some, all(Accepted)).Doc("if one correct process accepts, all of them do"),
-			model.Reachable("Helped", func(s *State) bool { return some(s) && from(s, Echoed).Len() < n-t }).
+			model.LeadsTo("Correct", allReached(Told), allReached(Accepted)).
+				Doc("if the broadcaster reaches all correct processes, they accept"),
+			model.LeadsTo("Relay", anyAccepted, allReached(Accepted)).Doc("if one correct process accepts, all of them do"),
+			model.Reachable("Helped", func(s *State) bool { return anyAccepted(s) && reached(s, Echoed).Len() < n-t }).
 				Doc("a process can accept because of a faulty one"),
 		},
 	}
 	for _, faulty := range echoes.Values {
-		for _, phases := range model.Functions[[most]Phase](n, Idle, Told) {
+		for _, phases := range model.Functions[[maxProcs]Phase](n, Idle, Told) {
 			if faulty.Len() == f {
 				spec.Init = append(spec.Init, State{Faulty: faulty, Phase: phases})
 			}

@@ -12,7 +12,7 @@ package chandylamport
 
 import "mc/model"
 
-const most = 3 // processes, and also tokens
+const maxProcs = 3 // also the largest number of tokens
 
 // Proc is a process, and Procs a set of processes. Message is a token, or a marker of the snapshot.
 type (
@@ -31,16 +31,16 @@ func (m Message) String() string { return [...]string{"token", "marker"}[m] }
 
 // System is where the tokens are. It is the state of the system without snapshots.
 type System struct {
-	Has    [most]uint8       `index:"proc"`
-	Moving [most][most]uint8 `index:"proc"` // by sender and receiver
+	Has    [maxProcs]uint8           `index:"proc"`
+	Moving [maxProcs][maxProcs]uint8 `index:"proc"` // by sender and receiver
 }
 
 // State holds the processes, the channels and the snapshot. A process that has recorded its tokens has its
 // own marker.
 type State struct {
-	Has      [most]uint8                                       `index:"proc"`
-	Net      [most][most]model.Seq[Message, [most + 1]Message] `index:"proc"` // by sender and receiver
-	Markers  [most]Procs                                       `index:"proc"` // whose markers a process has
+	Has      [maxProcs]uint8                                               `index:"proc"`
+	Net      [maxProcs][maxProcs]model.Seq[Message, [maxProcs + 1]Message] `index:"proc"` // by sender and receiver
+	Markers  [maxProcs]Procs                                               `index:"proc"` // whose markers a process has
 	Snapshot System
 }
 
@@ -48,11 +48,12 @@ type State struct {
 var Entry = model.Define("chandy-lamport", "a snapshot of a running system by Chandy and Lamport", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("procs", 2, 2, most, "processes")
-	tokens := uint8(c.Int("tokens", 2, 1, most, "tokens"))
+	n := c.Int("procs", 2, 2, maxProcs, "processes")
+	tokens := uint8(c.Int("tokens", 2, 1, maxProcs, "tokens"))
 	ordered := c.Bool("ordered", true, "channels keep the order of messages")
 	procs, to, from := model.Below[Proc]("proc", n), model.Below[Proc]("to", n), model.Below[Proc]("from", n)
 
+	// record records the tokens of p, and sends its marker to all others.
 	record := func(s *State, p Proc) {
 		s.Markers[p].Add(p)
 		s.Snapshot.Has[p] = s.Has[p]
@@ -65,11 +66,14 @@ func build(c *model.Config) *model.Spec[State] {
 	ended := func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Markers[p].Len() == n }) }
 
 	return &model.Spec[State]{
-		Init: []State{{Has: [most]uint8{tokens}}},
+		Init: []State{{Has: [maxProcs]uint8{tokens}}},
 		Actions: []model.Action[State]{
 			model.Act2("Send", procs, to,
 				func(s *State, p, to Proc) bool { return s.Has[p] > 0 && p != to },
-				func(s *State, p, to Proc) { s.Has[p]--; s.Net[p][to].Push(Token) }),
+				func(s *State, p, to Proc) {
+					s.Has[p]--
+					s.Net[p][to].Push(Token)
+				}),
 			model.Act1("Start", procs, func(s *State, p Proc) bool { return !s.Markers[p].Has(p) }, record).
 				Doc("the process starts a snapshot, or joins one before a marker arrives"),
 			model.Act3("Receive", procs, from, model.Values("message", Token, Marker),
@@ -84,7 +88,10 @@ func build(c *model.Config) *model.Spec[State] {
 							record(s, p)
 						}
 						s.Markers[p].Add(from)
-					} else if s.Has[p]++; s.Markers[p].Has(p) && !s.Markers[p].Has(from) {
+						return
+					}
+					s.Has[p]++
+					if s.Markers[p].Has(p) && !s.Markers[p].Has(from) { // p is recording this channel
 						s.Snapshot.Moving[from][p]++
 					}
 				}).FairEach(model.Weak),
@@ -94,9 +101,9 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("the system can reach the state in the snapshot"),
 			model.Implies("Complete", ended, func(s *State) bool { return s.Snapshot.sum() == tokens }).
 				Doc("the snapshot has all tokens, and none twice"),
-			model.LeadsTo("Ends", func(s *State) bool { return s.Markers != [most]Procs{} }, ended).
+			model.LeadsTo("Ends", func(s *State) bool { return s.Markers != [maxProcs]Procs{} }, ended).
 				Doc("a snapshot that has been started ends"),
-			model.Reachable("AllMove", func(s *State) bool { return ended(s) && s.Snapshot.Has == [most]uint8{} }).
+			model.Reachable("AllMove", func(s *State) bool { return ended(s) && s.Snapshot.Has == [maxProcs]uint8{} }).
 				Doc("all tokens can be on their way in the snapshot"),
 		},
 		Within: func(s *State) bool { return s.Snapshot.sum() <= tokens }, // false only in wrong snapshots
@@ -106,13 +113,13 @@ func build(c *model.Config) *model.Spec[State] {
 // cut returns the state without what each process has done after its recording.
 func cut(s *State) System {
 	c := s.Snapshot
-	for p := range Proc(most) {
+	for p := range Proc(maxProcs) {
 		if !s.Markers[p].Has(p) {
 			c.Has[p] = s.Has[p]
 		}
 		for q, net := range s.Net[p] {
 			if i := net.Index(Marker); i >= 0 {
-				c.Moving[p][q] += uint8(i)
+				c.Moving[p][q] += uint8(i) // the tokens before the marker
 			} else if !s.Markers[p].Has(p) {
 				c.Moving[p][q] += uint8(net.Len())
 			}
@@ -121,6 +128,7 @@ func cut(s *State) System {
 	return c
 }
 
+// sum returns the number of all tokens.
 func (s *System) sum() (n uint8) {
 	for p, has := range s.Has {
 		n += has + s.Moving[p][0] + s.Moving[p][1] + s.Moving[p][2]
@@ -131,14 +139,20 @@ func (s *System) sum() (n uint8) {
 // system returns the system without snapshots.
 func system(procs, to, from model.Param[Proc], tokens uint8) *model.Spec[System] {
 	return &model.Spec[System]{
-		Init: []System{{Has: [most]uint8{tokens}}},
+		Init: []System{{Has: [maxProcs]uint8{tokens}}},
 		Actions: []model.Action[System]{
 			model.Act2("Send", procs, to,
 				func(s *System, p, _ Proc) bool { return s.Has[p] > 0 },
-				func(s *System, p, to Proc) { s.Has[p]--; s.Moving[p][to]++ }),
+				func(s *System, p, to Proc) {
+					s.Has[p]--
+					s.Moving[p][to]++
+				}),
 			model.Act2("Receive", procs, from,
 				func(s *System, p, from Proc) bool { return s.Moving[from][p] > 0 },
-				func(s *System, p, from Proc) { s.Moving[from][p]--; s.Has[p]++ }),
+				func(s *System, p, from Proc) {
+					s.Moving[from][p]--
+					s.Has[p]++
+				}),
 		},
 	}
 }

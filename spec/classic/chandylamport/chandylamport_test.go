@@ -13,7 +13,7 @@ func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }
 // TestNeverThere finds a snapshot of a state that the system has never been in: process 0 has a token,
 // and the other one is on its way to it. The search continues only from other states.
 func TestNeverThere(t *testing.T) {
-	there := System{Has: [most]uint8{1}}
+	there := System{Has: [maxProcs]uint8{1}}
 	there.Moving[1][0] = 1
 	e := model.Define("chandy-lamport", "", func(c *model.Config) *model.Spec[State] {
 		s := build(c)

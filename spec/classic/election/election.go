@@ -17,7 +17,7 @@ import (
 	"mc/model"
 )
 
-const most = 7 // processes
+const maxProcs = 7
 
 // Proc is the place of a process on the ring. It sends to the next place.
 type Proc uint8
@@ -43,47 +43,47 @@ func (r Role) String() string {
 // Message is the number of a candidate, or the announcement of a leader.
 type Message uint8
 
-const announced Message = 1 << 7
+const announcement Message = 1 << 7
 
 // number returns the number in the message.
-func (m Message) number() Number { return Number(m &^ announced) }
+func (m Message) number() Number { return Number(m &^ announcement) }
 
 func (m Message) String() string {
-	if m&announced != 0 {
+	if m&announcement != 0 {
 		return fmt.Sprintf("leader %d", m.number())
 	}
 	return fmt.Sprint(uint8(m))
 }
 
 // Channel holds the messages on their way between two neighbours.
-type Channel = model.Seq[Message, [most]Message]
+type Channel = model.Seq[Message, [maxProcs]Message]
 
 // State holds the processes and the channel from each one to the next.
 type State struct {
-	Number  [most]Number  `index:"proc"`
-	Role    [most]Role    `index:"proc"`
-	Leader  [most]Number  `index:"proc"` // the leader that the process knows
-	Channel [most]Channel `index:"proc"`
+	Number  [maxProcs]Number  `index:"proc"`
+	Role    [maxProcs]Role    `index:"proc"`
+	Leader  [maxProcs]Number  `index:"proc"` // the leader that the process knows
+	Channel [maxProcs]Channel `index:"proc"`
 }
 
 // Entry is the spec.
 var Entry = model.Define("election", "election of a leader on a ring by Chang and Roberts", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("procs", 4, 2, most, "processes on the ring")
+	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	procs := model.Below[Proc]("proc", n)
 
-	// head returns the message that a process receives next, or 0.
-	head := func(s *State, p Proc) Message {
+	// peek returns the message that a process receives next, or 0.
+	peek := func(s *State, p Proc) Message {
 		if in := &s.Channel[(int(p)+n-1)%n]; !in.Empty() {
 			return in.First()
 		}
 		return 0
 	}
-	take := func(s *State, p Proc) Message { return s.Channel[(int(p)+n-1)%n].Pop() }
+	receive := func(s *State, p Proc) Message { return s.Channel[(int(p)+n-1)%n].Pop() }
 	// offered returns the number of the candidate that a process receives next, or 0.
 	offered := func(s *State, p Proc) Number {
-		if m := head(s, p); m&announced == 0 {
+		if m := peek(s, p); m&announcement == 0 {
 			return m.number()
 		}
 		return 0
@@ -96,7 +96,7 @@ func build(c *model.Config) *model.Spec[State] {
 		}
 		return count
 	}
-	told := func(s *State) bool { return !slices.Contains(s.Leader[:n], 0) }
+	allKnow := func(s *State) bool { return !slices.Contains(s.Leader[:n], 0) }
 	quiet := func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Channel[p].Empty() }) }
 
 	return &model.Spec[State]{
@@ -113,26 +113,26 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, p Proc) bool { return offered(s, p) > s.Number[p] },
 				func(s *State, p Proc) {
 					s.Role[p] = Relay
-					s.Channel[p].Push(take(s, p))
+					s.Channel[p].Push(receive(s, p))
 				}).FairEach(model.Weak).
 				Doc("the process passes on a larger number and can no longer become the leader"),
 			model.Act1("Drop", procs,
 				func(s *State, p Proc) bool {
 					return offered(s, p) > 0 && offered(s, p) < s.Number[p] && s.Role[p] != Asleep
 				},
-				func(s *State, p Proc) { take(s, p) }).FairEach(model.Weak).
+				func(s *State, p Proc) { receive(s, p) }).FairEach(model.Weak).
 				Doc("the process drops a smaller number; if it is asleep, it starts first"),
 			model.Act1("Win", procs,
 				func(s *State, p Proc) bool { return offered(s, p) == s.Number[p] },
 				func(s *State, p Proc) {
 					s.Role[p], s.Leader[p] = Leader, s.Number[p]
-					s.Channel[p].Push(take(s, p) | announced)
+					s.Channel[p].Push(receive(s, p) | announcement)
 				}).FairEach(model.Weak).
 				Doc("the process receives its own number and becomes the leader"),
 			model.Act1("Learn", procs,
-				func(s *State, p Proc) bool { return head(s, p)&announced != 0 },
+				func(s *State, p Proc) bool { return peek(s, p)&announcement != 0 },
 				func(s *State, p Proc) {
-					if m := take(s, p); m.number() != s.Number[p] {
+					if m := receive(s, p); m.number() != s.Number[p] {
 						s.Leader[p] = m.number()
 						s.Channel[p].Push(m)
 					}
@@ -150,21 +150,21 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Reachable("AllStart", func(s *State) bool {
 				return !slices.Contains(s.Role[:n], Asleep) && !slices.Contains(s.Role[:n], Relay)
 			}).Doc("every process can be a candidate"),
-			model.Reachable("AllKnow", told).Doc("all processes can learn the leader"),
+			model.Reachable("AllKnow", allKnow).Doc("all processes can learn the leader"),
 		},
 		Questions: []model.Property[State]{
 			model.Eventually("Elected", func(s *State) bool { return leaders(s) == 1 }).
 				Doc("some process becomes the leader"),
-			model.EventuallyAlways("Settled", func(s *State) bool { return told(s) && quiet(s) }).
+			model.EventuallyAlways("Settled", func(s *State) bool { return allKnow(s) && quiet(s) }).
 				Doc("all processes learn the leader, and no more messages are sent"),
 		},
-		Terminal: func(s *State) bool { return told(s) && quiet(s) },
+		Terminal: func(s *State) bool { return allKnow(s) && quiet(s) },
 	}
 }
 
 // rings returns the initial states: all orders of the numbers that start with 1.
 func rings(n int) (all []State) {
-	for _, order := range model.Permutations[[most - 1]Number](model.Between[Number]("", 2, n).Values...) {
+	for _, order := range model.Permutations[[maxProcs - 1]Number](model.Between[Number]("", 2, n).Values...) {
 		s := State{}
 		s.Number[0] = 1
 		copy(s.Number[1:], order[:])

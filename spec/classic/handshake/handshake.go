@@ -105,13 +105,22 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, m Segment) bool {
 					return m.Kind == Ack && s.Server.Phase == Opening && m.Server == s.Server.Own
 				},
-				func(s *State, m Segment) { s.Net.Remove(m); s.Server.establish() }).When(threeWay),
+				func(s *State, m Segment) {
+					s.Net.Remove(m)
+					s.Server.establish()
+				}).When(threeWay),
 			model.Act("ServerCloses",
 				func(s *State) bool { return s.Server.Phase != Closed }, func(s *State) { s.Server.Phase = Closed }),
 			model.Act("ClientCloses",
 				func(s *State) bool { return s.Client.Phase == Established }, func(s *State) { s.Client.Phase = Closed }),
-			model.ActOn("Lose", net, faulty, func(s *State, m Segment) { s.Faults++; s.Net.Remove(m) }),
-			model.ActOn("Duplicate", net, faulty, func(s *State, m Segment) { s.Faults++; s.Net.Add(m) }),
+			model.ActOn("Lose", net, faulty, func(s *State, m Segment) {
+				s.Faults++
+				s.Net.Remove(m)
+			}),
+			model.ActOn("Duplicate", net, faulty, func(s *State, m Segment) {
+				s.Faults++
+				s.Net.Add(m)
+			}),
 		},
 		Properties: []model.Property[State]{
 			model.Always("NoGhostConnection", func(s *State) bool { return s.Server.Opened <= s.Client.Own }).

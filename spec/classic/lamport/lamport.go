@@ -13,7 +13,10 @@ import (
 	"mc/model"
 )
 
-const most, room = 3, 3 // processes, and messages in a channel
+const (
+	maxProcs    = 3
+	maxMessages = 3 // in a channel
+)
 
 // Proc is a process.
 type Proc uint8
@@ -38,35 +41,36 @@ func (m Message) String() string {
 }
 
 // Channel holds the messages on their way from one process to another.
-type Channel = model.Seq[Message, [room]Message]
+type Channel = model.Seq[Message, [maxMessages]Message]
 
 // State holds the processes and the channels between them.
 type State struct {
-	Clock [most]uint8                  `index:"proc"`
-	Knows [most][most]uint8            `index:"proc"` // times of the requests that a process knows, or 0
-	Acks  [most]model.Set[Proc, uint8] `index:"proc"`
+	Clock [maxProcs]uint8                  `index:"proc"`
+	Knows [maxProcs][maxProcs]uint8        `index:"proc"` // times of the requests that a process knows, or 0
+	Acks  [maxProcs]model.Set[Proc, uint8] `index:"proc"`
 	Holds model.Set[Proc, uint8]
-	Net   [most][most]Channel `index:"proc"` // by sender and receiver
+	Net   [maxProcs][maxProcs]Channel `index:"proc"` // by sender and receiver
 }
 
 // Entry is the spec.
 var Entry = model.Define("lamport", "a lock without a server, by Lamport", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("procs", 2, 1, most, "processes")
-	last := uint8(c.Int("clocks", 6, 1, 100, "largest time looked at"))
+	n := c.Int("procs", 2, 1, maxProcs, "processes")
+	maxClock := uint8(c.Int("clocks", 6, 1, 100, "largest time looked at"))
 	procs := model.Below[Proc]("proc", n)
 	from := model.Below[Proc]("from", n)
 
-	send := func(s *State, p Proc, m Message) {
+	broadcast := func(s *State, p Proc, m Message) {
 		for _, to := range procs.Values {
 			if to != p {
 				s.Net[p][to].Push(m)
 			}
 		}
 	}
-	next := func(is func(Message) bool) func(s *State, p, q Proc) bool {
-		return func(s *State, p, q Proc) bool { return !s.Net[q][p].Empty() && is(s.Net[q][p].First()) }
+	// nextIs returns a guard that reports whether the next message from q to p matches.
+	nextIs := func(matches func(Message) bool) func(s *State, p, q Proc) bool {
+		return func(s *State, p, q Proc) bool { return !s.Net[q][p].Empty() && matches(s.Net[q][p].First()) }
 	}
 	// oldest reports whether p knows no request that is older than its own.
 	oldest := func(s *State, p Proc) bool {
@@ -77,24 +81,27 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 
 	return &model.Spec[State]{
-		Init: []State{{Clock: [most]uint8{1, 1, 1}}},
+		Init: []State{{Clock: [maxProcs]uint8{1, 1, 1}}},
 		Actions: []model.Action[State]{
 			model.Act1("Request", procs,
 				func(s *State, p Proc) bool { return s.Knows[p][p] == 0 },
 				func(s *State, p Proc) {
 					s.Knows[p][p], s.Acks[p] = s.Clock[p], model.SetOf[Proc, uint8](p)
-					send(s, p, Message(s.Clock[p]))
+					broadcast(s, p, Message(s.Clock[p]))
 				}),
 			model.Act2("ReceiveRequest", procs, from,
-				next(func(m Message) bool { return m != Ack && m != Release }),
+				nextIs(func(m Message) bool { return m != Ack && m != Release }),
 				func(s *State, p, q Proc) {
 					s.Knows[p][q] = uint8(s.Net[q][p].Pop())
 					s.Clock[p] = max(s.Clock[p], s.Knows[p][q]) + 1
 					s.Net[p][q].Push(Ack)
 				}),
 			model.Act2("ReceiveAck", procs, from,
-				next(func(m Message) bool { return m == Ack }),
-				func(s *State, p, q Proc) { s.Net[q][p].Pop(); s.Acks[p].Add(q) }),
+				nextIs(func(m Message) bool { return m == Ack }),
+				func(s *State, p, q Proc) {
+					s.Net[q][p].Pop()
+					s.Acks[p].Add(q)
+				}),
 			model.Act1("Enter", procs,
 				func(s *State, p Proc) bool { return s.Acks[p].Len() == n && oldest(s, p) },
 				func(s *State, p Proc) { s.Holds.Add(p) }),
@@ -104,11 +111,14 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Holds.Remove(p)
 					s.Acks[p].Clear()
 					s.Knows[p][p] = 0
-					send(s, p, Release)
+					broadcast(s, p, Release)
 				}),
 			model.Act2("ReceiveRelease", procs, from,
-				next(func(m Message) bool { return m == Release }),
-				func(s *State, p, q Proc) { s.Net[q][p].Pop(); s.Knows[p][q] = 0 }),
+				nextIs(func(m Message) bool { return m == Release }),
+				func(s *State, p, q Proc) {
+					s.Net[q][p].Pop()
+					s.Knows[p][q] = 0
+				}),
 		},
 		Properties: []model.Property[State]{
 			model.Always("Mutex", func(s *State) bool { return s.Holds.Len() <= 1 }).
@@ -116,6 +126,6 @@ func build(c *model.Config) *model.Spec[State] {
 			model.DeadlockFree[State]("NoDeadlock").Doc("some process can always go on"),
 			model.Reachable("Held", func(s *State) bool { return s.Holds.Len() == 1 }).Doc("a process can get the lock"),
 		},
-		Within: func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Clock[p] <= last }) },
+		Within: func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Clock[p] <= maxClock }) },
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"mc/model"
 )
 
-const most = 3 // acceptors
+const maxAcceptors = 3
 
 // Acceptor votes. Value can be chosen. Ballot is the number of a ballot, or 0 for none.
 type (
@@ -47,9 +47,9 @@ type Message struct {
 
 // State holds the acceptors and the messages.
 type State struct {
-	Heard [most]Ballot `index:"acceptor"` // the latest ballot that an acceptor knows
-	Last  [most]Ballot `index:"acceptor"` // in which it has voted
-	Voted [most]Value  `index:"acceptor"` // in its last vote
+	Heard [maxAcceptors]Ballot `index:"acceptor"` // the latest ballot that an acceptor knows
+	Last  [maxAcceptors]Ballot `index:"acceptor"` // in which it has voted
+	Voted [maxAcceptors]Value  `index:"acceptor"` // in its last vote
 	Sent  model.Bag[Message, [24]Message]
 }
 
@@ -60,14 +60,14 @@ type Choice struct{ Chosen model.Set[Value, uint8] }
 var Entry = model.Define("paxos", "consensus by Paxos, with a set of messages", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("acceptors", 3, 1, most, "acceptors")
+	n := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors")
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 2, "values to choose from"))
 	last := c.Int("ballots", 2, 1, 3, "ballots")
-	size := c.Int("quorum", 2, 1, most, "acceptors that choose a value")
+	quorumSize := c.Int("quorum", 2, 1, maxAcceptors, "acceptors that choose a value")
 	acceptors := model.Below[Acceptor]("acceptor", n)
 	ballots := model.Between[Ballot]("ballot", 1, last)
 	quorums := slices.DeleteFunc(model.Subsets[Acceptor, uint8]("", n).Values,
-		func(q model.Set[Acceptor, uint8]) bool { return q.Len() != size })
+		func(q model.Set[Acceptor, uint8]) bool { return q.Len() != quorumSize })
 
 	// safe reports whether a leader may propose v: a quorum has promised to ignore earlier ballots, and
 	// the latest vote of its members was for v, if there is one.
@@ -82,17 +82,19 @@ func build(c *model.Config) *model.Spec[State] {
 					}
 				}
 			}
-			return promises == size && (latest.Last == 0 || latest.Value == v)
+			return promises == quorumSize && (latest.Last == 0 || latest.Value == v)
 		})
 	}
 	proposed := func(s *State, b Ballot) bool {
 		return s.Sent.Any(func(m Message) bool { return m.Kind == Propose && m.Ballot == b })
 	}
+	// choice returns the state of the abstract spec: the values for which a quorum has voted in one ballot.
 	choice := func(s *State) (c Choice) {
 		var votes [4][2]int // by ballot and value
 		for m := range s.Sent.All() {
 			if m.Kind == Vote {
-				if votes[m.Ballot][m.Value]++; votes[m.Ballot][m.Value] == size {
+				votes[m.Ballot][m.Value]++
+				if votes[m.Ballot][m.Value] == quorumSize {
 					c.Chosen.Add(m.Value)
 				}
 			}

@@ -50,39 +50,39 @@ func (p Phase) String() string {
 }
 
 const (
-	mostRMs       = 2
-	mostAcceptors = 5
-	mostBallots   = 3 // with ballot 0
+	maxRMs       = 2
+	maxAcceptors = 5
+	maxBallots   = 3 // with ballot 0
 )
 
 // Instance holds the messages of one instance of Paxos.
 type Instance struct {
 	Begun    model.Set[Ballot, uint8] // ballots whose leader has asked for promises: phase 1a
-	Proposed [mostBallots]Phase       `index:"ballot"` // phase 2a; working if nothing is proposed
-	Promised [mostBallots]Acceptors   `index:"ballot"` // phase 1b
-	Voted    [mostBallots]Acceptors   `index:"ballot"` // phase 2b
+	Proposed [maxBallots]Phase        `index:"ballot"` // phase 2a; working if nothing is proposed
+	Promised [maxBallots]Acceptors    `index:"ballot"` // phase 1b
+	Voted    [maxBallots]Acceptors    `index:"ballot"` // phase 2b
 }
 
 // State holds the resource managers and all messages.
 type State struct {
-	Phase    [mostRMs]Phase    `index:"rm"`
-	Instance [mostRMs]Instance `index:"rm"`
-	Commit   bool              // "commit" was sent to all
-	Abort    bool              // "abort" was sent to all
+	Phase    [maxRMs]Phase    `index:"rm"`
+	Instance [maxRMs]Instance `index:"rm"`
+	Commit   bool             // "commit" was sent to all
+	Abort    bool             // "abort" was sent to all
 }
 
 // Entry is the spec.
 var Entry = model.Define("paxos-commit", "Paxos commit of Gray and Lamport", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("rms", 1, 1, mostRMs, "resource managers")
-	acceptors := c.Int("acceptors", 3, 1, mostAcceptors, "acceptors; more than half are a quorum")
-	beyond := c.Int("ballots", 1, 0, mostBallots-1, "ballots beyond 0")
+	n := c.Int("rms", 1, 1, maxRMs, "resource managers")
+	acceptors := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors; more than half are a quorum")
+	lastBallot := c.Int("ballots", 1, 0, maxBallots-1, "ballots beyond 0")
 	majority := acceptors/2 + 1
 
 	rm := model.Below[RM]("rm", n)
-	ballot := model.Below[Ballot]("ballot", beyond+1)
-	later := model.Between[Ballot]("ballot", 1, beyond)
+	ballot := model.Below[Ballot]("ballot", lastBallot+1)
+	later := model.Between[Ballot]("ballot", 1, lastBallot)
 	acceptor := model.Below[Acceptor]("acceptor", acceptors)
 	quorum := model.Subsets[Acceptor, uint8]("quorum", acceptors)
 	quorum.Values = slices.DeleteFunc(quorum.Values, func(q Acceptors) bool { return q.Len() != majority })
@@ -90,9 +90,9 @@ func build(c *model.Config) *model.Spec[State] {
 	decided := func(i *Instance, v Phase) bool {
 		return ballot.Any(func(b Ballot) bool { return i.Proposed[b] == v && i.Voted[b].Len() >= majority })
 	}
-	// free reports whether the ballot of an acceptor is below b.
-	free := func(i *Instance, a Acceptor, b Ballot) bool {
-		for ; int(b) <= beyond; b++ {
+	// below reports whether the ballot of an acceptor is below b.
+	below := func(i *Instance, a Acceptor, b Ballot) bool {
+		for ; int(b) <= lastBallot; b++ {
 			if i.Promised[b].Has(a) || i.Voted[b].Has(a) {
 				return false
 			}
@@ -110,8 +110,8 @@ func build(c *model.Config) *model.Spec[State] {
 		return Aborted
 	}
 	working := func(s *State, r RM) bool { return s.Phase[r] == Working }
-	some := func(s *State, p Phase) bool { return slices.Contains(s.Phase[:n], p) }
-	ended := func(s *State) bool { return !some(s, Working) && !some(s, Prepared) }
+	anyIn := func(s *State, p Phase) bool { return slices.Contains(s.Phase[:n], p) }
+	ended := func(s *State) bool { return !anyIn(s, Working) && !anyIn(s, Prepared) }
 
 	return &model.Spec[State]{
 		Init: []State{{}},
@@ -128,7 +128,7 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, r RM) { s.Phase[r] = Aborted }).FairEach(model.Weak),
 			model.Act2("Phase1a", rm, later, nil,
 				func(s *State, r RM, b Ballot) { s.Instance[r].Begun.Add(b) }).FairEach(model.Weak).
-				When(beyond > 0).Doc("the ballot's leader asks the acceptors for promises"),
+				When(lastBallot > 0).Doc("the ballot's leader asks the acceptors for promises"),
 			model.Act3("Phase2a", rm, later, quorum,
 				func(s *State, r RM, b Ballot, q Acceptors) bool {
 					i := &s.Instance[r]
@@ -138,7 +138,7 @@ func build(c *model.Config) *model.Spec[State] {
 					i := &s.Instance[r]
 					i.Proposed[b] = latest(i, b, q)
 				}).FairEach(model.Weak).
-				When(beyond > 0).Doc("the ballot's leader has a quorum of promises and proposes"),
+				When(lastBallot > 0).Doc("the ballot's leader has a quorum of promises and proposes"),
 			model.Act("DecideCommit",
 				func(s *State) bool { return rm.Every(func(r RM) bool { return decided(&s.Instance[r], Prepared) }) },
 				func(s *State) { s.Commit = true }).Fair(model.Weak),
@@ -148,21 +148,21 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act3("Phase1b", acceptor, rm, later,
 				func(s *State, a Acceptor, r RM, b Ballot) bool {
 					i := &s.Instance[r]
-					return i.Begun.Has(b) && free(i, a, b)
+					return i.Begun.Has(b) && below(i, a, b)
 				},
 				func(s *State, a Acceptor, r RM, b Ballot) { s.Instance[r].Promised[b].Add(a) }).FairEach(model.Weak).
-				When(beyond > 0).Doc("the acceptor promises to vote in no earlier ballot"),
+				When(lastBallot > 0).Doc("the acceptor promises to vote in no earlier ballot"),
 			model.Act3("Phase2b", acceptor, rm, ballot,
 				func(s *State, a Acceptor, r RM, b Ballot) bool {
 					i := &s.Instance[r]
-					return i.Proposed[b] != Working && free(i, a, b+1)
+					return i.Proposed[b] != Working && below(i, a, b+1)
 				},
 				func(s *State, a Acceptor, r RM, b Ballot) { s.Instance[r].Voted[b].Add(a) }).FairEach(model.Weak).
 				Doc("the acceptor votes"),
 		},
 		Properties: []model.Property[State]{
 			model.Always("TCConsistent", func(s *State) bool {
-				return !(some(s, Committed) && some(s, Aborted))
+				return !(anyIn(s, Committed) && anyIn(s, Aborted))
 			}).Doc("no resource manager commits while another aborts"),
 			model.Always("OneValue", func(s *State) bool {
 				return !rm.Any(func(r RM) bool {
@@ -188,7 +188,7 @@ func build(c *model.Config) *model.Spec[State] {
 			}),
 			model.Interchangeable("acceptor", acceptors, func(s *State, r *model.Renaming[Acceptor]) {
 				for i := range s.Instance {
-					for b := range mostBallots {
+					for b := range maxBallots {
 						p, v := &s.Instance[i].Promised[b], &s.Instance[i].Voted[b]
 						*p, *v = p.Renamed(r), v.Renamed(r)
 					}

@@ -14,7 +14,7 @@ import (
 	"mc/model"
 )
 
-const most = 6 // processes
+const maxProcs = 6
 
 // Proc is a process.
 type Proc uint8
@@ -27,8 +27,11 @@ type Line uint8
 // The lines outside the levels.
 const (
 	Noncritical Line = 0
-	Critical    Line = 3*(most-1) + 1
+	Critical    Line = 3*(maxProcs-1) + 1
 )
+
+// The three lines of a level, modulo 3.
+const rise, yield, wait Line = 1, 2, 0
 
 // level returns the shared variable level of a process at this line. In the critical
 // section it is larger than all levels, which has the same effect as n-1.
@@ -41,7 +44,7 @@ func (l Line) String() string {
 	case l == Critical:
 		return "critical"
 	}
-	return [...]string{"waits on", "goes to", "names itself on"}[l%3] + fmt.Sprintf(" level %d", (l+2)/3)
+	return fmt.Sprintf("%s level %d", [...]string{rise: "goes to", yield: "names itself on", wait: "waits on"}[l%3], (l+2)/3)
 }
 
 // Name is the number of a process plus one, or 0 for nobody.
@@ -56,19 +59,20 @@ func (n Name) String() string {
 
 // State holds the program counters and the last process at each level.
 type State struct {
-	At   [most]Line     `index:"proc"`
-	Last [most - 1]Name // the process that came last to level l, at index l-1
+	At   [maxProcs]Line     `index:"proc"`
+	Last [maxProcs - 1]Name // the process that came last to level l, at index l-1
 }
 
 // Entry is the spec.
 var Entry = model.Define("peterson", "Peterson's lock for n processes", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("procs", 3, 2, most, "processes that share the lock")
+	n := c.Int("procs", 3, 2, maxProcs, "processes that share the lock")
 	procs := model.Below[Proc]("proc", n)
-	before := func(s *State, p Proc, line Line) bool {
+	// about reports whether p is about to take this one of the three steps of a level.
+	about := func(s *State, p Proc, step Line) bool {
 		at := s.At[p]
-		return at%3 == line && at != Noncritical && at != Critical
+		return at%3 == step && at != Noncritical && at != Critical
 	}
 	critical := func(s *State) (count int) {
 		for _, at := range s.At[:n] {
@@ -86,11 +90,11 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, p Proc) bool { return s.At[p] == Noncritical },
 				func(s *State, p Proc) { s.At[p]++ }),
 			model.Act1("Rise", procs,
-				func(s *State, p Proc) bool { return before(s, p, 1) },
+				func(s *State, p Proc) bool { return about(s, p, rise) },
 				func(s *State, p Proc) { s.At[p]++ }).FairEach(model.Weak).
 				Doc("level[p] := l"),
 			model.Act1("Yield", procs,
-				func(s *State, p Proc) bool { return before(s, p, 2) },
+				func(s *State, p Proc) bool { return about(s, p, yield) },
 				func(s *State, p Proc) {
 					s.Last[s.At[p].level()-1] = Name(p + 1)
 					s.At[p]++
@@ -98,11 +102,14 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("last[l] := p"),
 			model.Act1("Pass", procs,
 				func(s *State, p Proc) bool {
-					if !before(s, p, 0) {
+					if !about(s, p, wait) {
 						return false
 					}
 					level := s.At[p].level()
-					return s.Last[level-1] != Name(p+1) || procs.Every(func(q Proc) bool { return s.At[q].level() < level || q == p })
+					if s.Last[level-1] != Name(p+1) {
+						return true // another process has come later
+					}
+					return procs.Every(func(q Proc) bool { return s.At[q].level() < level || q == p })
 				},
 				func(s *State, p Proc) {
 					if s.At[p].level() == n-1 {

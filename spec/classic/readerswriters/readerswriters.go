@@ -8,7 +8,7 @@ package readerswriters
 
 import "mc/model"
 
-const most = 4 // actors
+const maxActors = 4
 
 // Actor reads and writes, again and again.
 type Actor uint8
@@ -33,20 +33,20 @@ type Request struct {
 // State holds the actors by what they do, and the requests. An actor can ask again before it has finished.
 type State struct {
 	Reading, Writing model.Set[Actor, uint8]
-	Queue            model.Seq[Request, [2 * most]Request]
+	Queue            model.Seq[Request, [2 * maxActors]Request]
 }
 
 // Entry is the spec.
 var Entry = model.Define("readers-writers", "readers and writers that wait in a queue", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("actors", 2, 1, most, "actors that read and write")
+	n := c.Int("actors", 2, 1, maxActors, "actors that read and write")
 	overtake := c.Bool("overtake", false, "requests can overtake others in the queue")
 	actors := model.Below[Actor]("actor", n)
 	kinds := model.Values("kind", Read, Write)
-	turns := model.Weak
+	strength := model.Weak
 	if overtake {
-		turns = model.Strong
+		strength = model.Strong
 	}
 
 	return &model.Spec[State]{
@@ -55,7 +55,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act2("Ask", actors, kinds,
 				func(s *State, a Actor, k Kind) bool { return s.Queue.Index(Request{a, k}) < 0 },
 				func(s *State, a Actor, k Kind) { s.Queue.Push(Request{a, k}) }).FairEach(model.Weak),
-			model.ActOn("Begin", func(s *State) *model.Seq[Request, [2 * most]Request] { return &s.Queue },
+			model.ActOn("Begin", func(s *State) *model.Seq[Request, [2 * maxActors]Request] { return &s.Queue },
 				func(s *State, r Request) bool {
 					return (overtake || r == s.Queue.First()) && s.Writing.Empty() && (r.Kind == Read || s.Reading.Empty())
 				},
@@ -63,10 +63,13 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Queue.Remove(s.Queue.Index(r))
 					s.Reading.Put(r.Who, r.Kind == Read)
 					s.Writing.Put(r.Who, r.Kind == Write)
-				}).FairEach(turns),
+				}).FairEach(strength),
 			model.Act1("End", actors,
 				func(s *State, a Actor) bool { return s.Reading.Has(a) || s.Writing.Has(a) },
-				func(s *State, a Actor) { s.Reading.Remove(a); s.Writing.Remove(a) }).FairEach(model.Weak),
+				func(s *State, a Actor) {
+					s.Reading.Remove(a)
+					s.Writing.Remove(a)
+				}).FairEach(model.Weak),
 		},
 		Properties: []model.Property[State]{
 			model.Always("Exclusive", func(s *State) bool {

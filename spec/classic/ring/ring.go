@@ -13,7 +13,7 @@ import (
 	"mc/model/story"
 )
 
-const most = 6 // processes
+const maxProcs = 6
 
 // Proc is the place of a process on the ring. It sends to the next place.
 type Proc uint8
@@ -40,6 +40,7 @@ type Message struct {
 // Step is what a process does next.
 type Step uint8
 
+// The steps. Without small-steps, a process is never at Decide or Send.
 const (
 	Start Step = iota
 	Receive
@@ -60,8 +61,8 @@ type Process struct {
 
 // State holds the processes and the channel from each one to the next.
 type State struct {
-	Process [most]Process                               `index:"proc"`
-	Channel [most]model.Seq[Message, [2 * most]Message] `index:"proc"`
+	Process [maxProcs]Process                                   `index:"proc"`
+	Channel [maxProcs]model.Seq[Message, [2 * maxProcs]Message] `index:"proc"`
 }
 
 // decide replaces the message in the hand of a process by the one to send.
@@ -95,18 +96,21 @@ var Entry = model.Define("ring", "election of a leader on a ring by Dolev, Klawe
 	}})
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("procs", 4, 2, most, "processes on the ring")
+	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	small := c.Bool("small-steps", false, "a process receives, decides and sends in three steps")
 	procs := model.Below[Proc]("proc", n)
-	next := func(step Step) func(*State, Proc) bool {
+	nextIs := func(step Step) func(*State, Proc) bool {
 		return func(s *State, p Proc) bool { return s.Process[p].Next == step }
 	}
-	before := func(s *State, p Proc) *model.Seq[Message, [2 * most]Message] { return &s.Channel[(int(p)+n-1)%n] }
+	incoming := func(s *State, p Proc) *model.Seq[Message, [2 * maxProcs]Message] { return &s.Channel[(int(p)+n-1)%n] }
 	receives := func(s *State, p Proc) bool {
-		return s.Process[p].Next == Receive && !s.Process[p].Ended && !before(s, p).Empty()
+		return s.Process[p].Next == Receive && !s.Process[p].Ended && !incoming(s, p).Empty()
 	}
-	receive := func(s *State, p Proc) { s.Process[p].Hand, s.Process[p].Next = before(s, p).Pop(), Decide }
-	decide := func(s *State, p Proc) { s.Process[p].decide(); s.Process[p].Next = Send }
+	receive := func(s *State, p Proc) { s.Process[p].Hand, s.Process[p].Next = incoming(s, p).Pop(), Decide }
+	decide := func(s *State, p Proc) {
+		s.Process[p].decide()
+		s.Process[p].Next = Send
+	}
 	send := func(s *State, p Proc) {
 		if m := s.Process[p].Hand; m.Kind != None {
 			s.Channel[p].Push(m)
@@ -116,13 +120,20 @@ func build(c *model.Config) *model.Spec[State] {
 	ended := func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Process[p].Ended }) }
 	spec := &model.Spec[State]{
 		Actions: []model.Action[State]{
-			model.Act1("Start", procs, next(Start),
-				func(s *State, p Proc) { s.Process[p].Hand = Message{First, s.Process[p].Number}; send(s, p) }),
+			model.Act1("Start", procs, nextIs(Start),
+				func(s *State, p Proc) {
+					s.Process[p].Hand = Message{First, s.Process[p].Number}
+					send(s, p)
+				}),
 			model.Act1("Handle", procs, receives,
-				func(s *State, p Proc) { receive(s, p); decide(s, p); send(s, p) }).When(!small),
+				func(s *State, p Proc) {
+					receive(s, p)
+					decide(s, p)
+					send(s, p)
+				}).When(!small),
 			model.Act1("Receive", procs, receives, receive).When(small),
-			model.Act1("Decide", procs, next(Decide), decide).When(small),
-			model.Act1("Send", procs, next(Send), send).When(small),
+			model.Act1("Decide", procs, nextIs(Decide), decide).When(small),
+			model.Act1("Send", procs, nextIs(Send), send).When(small),
 		},
 		Properties: []model.Property[State]{
 			model.Always("LargestLeads", func(s *State) bool {
@@ -135,7 +146,7 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Terminal: ended,
 	}
-	for _, order := range model.Permutations[[most]uint8](model.Between[uint8]("", 1, n).Values...) {
+	for _, order := range model.Permutations[[maxProcs]uint8](model.Between[uint8]("", 1, n).Values...) {
 		s := State{}
 		for p := range n {
 			s.Process[p].Number = order[p]

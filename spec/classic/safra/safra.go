@@ -10,7 +10,7 @@ package safra
 
 import "mc/model"
 
-const most = 4 // nodes
+const maxNodes = 4
 
 // Node is the place of a node on the ring.
 type Node uint8
@@ -18,19 +18,20 @@ type Node uint8
 // Work is the state of the abstract spec: what there is to do, and whether node 0 knows that there is
 // nothing left.
 type Work struct {
-	Active   [most]bool  `index:"node"`
-	Pending  [most]uint8 `index:"node"` // messages on their way to each node
+	Active   [maxNodes]bool  `index:"node"`
+	Pending  [maxNodes]uint8 `index:"node"` // messages on their way to each node
 	Detected bool
 }
 
-func (w *Work) done() bool { return w.Active == [most]bool{} && w.Pending == [most]uint8{} }
+// done reports whether all nodes are idle and no message is on its way.
+func (w *Work) done() bool { return w.Active == [maxNodes]bool{} && w.Pending == [maxNodes]uint8{} }
 
 // State is that of the algorithm.
 type State struct {
-	Active  [most]bool  `index:"node"`
-	Pending [most]uint8 `index:"node"`
-	Count   [most]int8  `index:"node"` // messages sent, minus those received
-	Black   [most]bool  `index:"node"`
+	Active  [maxNodes]bool  `index:"node"`
+	Pending [maxNodes]uint8 `index:"node"`
+	Count   [maxNodes]int8  `index:"node"` // messages sent, minus those received
+	Black   [maxNodes]bool  `index:"node"`
 	Token   struct {
 		At    Node
 		Sum   int8 // of the counts since node 0
@@ -41,14 +42,14 @@ type State struct {
 // work returns the state of the abstract spec.
 func (s *State) work() Work {
 	quiet := s.Token.At == 0 && !s.Token.Black && !s.Black[0] && !s.Active[0]
-	return Work{s.Active, s.Pending, quiet && s.Token.Sum+s.Count[0] == 0}
+	return Work{Active: s.Active, Pending: s.Pending, Detected: quiet && s.Token.Sum+s.Count[0] == 0}
 }
 
 // Entry is the spec.
 var Entry = model.Define("safra", "termination detection on a ring by Safra (EWD 998)", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("nodes", 2, 1, most, "nodes on the ring")
+	n := c.Int("nodes", 2, 1, maxNodes, "nodes on the ring")
 	limit := int8(c.Int("messages", 1, 1, 9, "messages counted or on their way, by node"))
 	colours := c.Bool("colours", true, "a node that receives a message becomes black")
 	nodes := model.Below[Node]("node", n)
@@ -74,10 +75,17 @@ func build(c *model.Config) *model.Spec[State] {
 				}).Doc("a node that has no work passes the token on"),
 			model.Act2("Send", nodes, to,
 				func(s *State, i, to Node) bool { return s.Active[i] && i != to },
-				func(s *State, i, to Node) { s.Count[i]++; s.Pending[to]++ }),
+				func(s *State, i, to Node) {
+					s.Count[i]++
+					s.Pending[to]++
+				}),
 			model.Act1("Receive", nodes,
 				func(s *State, i Node) bool { return s.Pending[i] > 0 },
-				func(s *State, i Node) { s.Pending[i]--; s.Count[i]--; s.Black[i], s.Active[i] = colours, true }),
+				func(s *State, i Node) {
+					s.Pending[i]--
+					s.Count[i]--
+					s.Black[i], s.Active[i] = colours, true
+				}),
 			model.Act1("Finish", nodes,
 				func(s *State, i Node) bool { return s.Active[i] },
 				func(s *State, i Node) { s.Active[i] = false }),
@@ -90,11 +98,12 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Terminal: func(s *State) bool { return s.work().Detected },
 		Within: func(s *State) bool {
-			return nodes.Every(func(i Node) bool { return s.Count[i] <= limit && s.Pending[i] <= uint8(limit) }) && s.Token.Sum <= 3*limit
+			bounded := func(i Node) bool { return s.Count[i] <= limit && s.Pending[i] <= uint8(limit) }
+			return nodes.Every(bounded) && s.Token.Sum <= 3*limit
 		},
 	}
-	for _, active := range model.Functions[[most]bool](n, false, true) {
-		for _, black := range model.Functions[[most]bool](n, false, true) {
+	for _, active := range model.Functions[[maxNodes]bool](n, false, true) {
+		for _, black := range model.Functions[[maxNodes]bool](n, false, true) {
 			for _, at := range nodes.Values {
 				s := State{Active: active, Black: black}
 				s.Token.At, s.Token.Black = at, true
@@ -113,13 +122,19 @@ func detection(nodes, to model.Param[Node]) *model.Spec[Work] {
 			func(w *Work, _, to Node) { w.Pending[to]++ }),
 		model.Act1("Receive", nodes,
 			func(w *Work, i Node) bool { return w.Pending[i] > 0 },
-			func(w *Work, i Node) { w.Pending[i]--; w.Active[i] = true }),
+			func(w *Work, i Node) {
+				w.Pending[i]--
+				w.Active[i] = true
+			}),
 		model.Act2("Finish", nodes, model.Values("detect", false, true),
 			func(w *Work, i Node, _ bool) bool { return w.Active[i] },
-			func(w *Work, i Node, detect bool) { w.Active[i] = false; w.Detected = w.Detected || detect && w.done() }),
+			func(w *Work, i Node, detect bool) {
+				w.Active[i] = false
+				w.Detected = w.Detected || detect && w.done()
+			}),
 		model.Act("Detect", (*Work).done, func(w *Work) { w.Detected = true }).Fair(model.Weak),
 	}}
-	for _, active := range model.Functions[[most]bool](len(nodes.Values), false, true) {
+	for _, active := range model.Functions[[maxNodes]bool](len(nodes.Values), false, true) {
 		w := Work{Active: active}
 		spec.Init = append(spec.Init, w, Work{Active: active, Detected: w.done()})
 	}

@@ -30,11 +30,11 @@ func (p Phase) String() string {
 	return [...]string{"working", "prepared", "committed", "aborted"}[p]
 }
 
-const most = 8 // resource managers
+const maxRMs = 8
 
 // State holds the phases of all managers and the messages sent.
 type State struct {
-	Phase     [most]Phase          `index:"rm"`
+	Phase     [maxRMs]Phase        `index:"rm"`
 	Heard     model.Set[RM, uint8] // those whose "prepared" the manager has received
 	Decision  Phase                // of the transaction manager: working, committed or aborted
 	Prepared  model.Set[RM, uint8] // those that have sent "prepared"
@@ -46,13 +46,13 @@ type State struct {
 var Entry = model.Define("two-phase", "two-phase commit of Gray and Lamport", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	n := c.Int("rms", 3, 1, most, "resource managers")
+	n := c.Int("rms", 3, 1, maxRMs, "resource managers")
 	rms := model.Below[RM]("rm", n)
 	all := model.SetOf[RM, uint8](rms.Values...)
 	deciding := func(s *State) bool { return s.Decision == Working }
 	working := func(s *State, r RM) bool { return s.Phase[r] == Working }
-	some := func(s *State, p Phase) bool { return slices.Contains(s.Phase[:n], p) }
-	ended := func(s *State) bool { return !some(s, Working) && !some(s, Prepared) }
+	anyIn := func(s *State, p Phase) bool { return slices.Contains(s.Phase[:n], p) }
+	ended := func(s *State) bool { return !anyIn(s, Working) && !anyIn(s, Prepared) }
 
 	return &model.Spec[State]{
 		Init: []State{{}},
@@ -66,7 +66,10 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act("TMAbort", deciding,
 				func(s *State) { s.Decision, s.MsgAbort = Aborted, true }),
 			model.Act1("RMPrepare", rms, working,
-				func(s *State, r RM) { s.Phase[r] = Prepared; s.Prepared.Add(r) }),
+				func(s *State, r RM) {
+					s.Phase[r] = Prepared
+					s.Prepared.Add(r)
+				}),
 			model.Act1("RMChooseToAbort", rms, working,
 				func(s *State, r RM) { s.Phase[r] = Aborted }),
 			model.Act1("RMRcvCommitMsg", rms,
@@ -78,12 +81,12 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Properties: []model.Property[State]{
 			model.Always("TCConsistent", func(s *State) bool {
-				return !(some(s, Committed) && some(s, Aborted))
+				return !(anyIn(s, Committed) && anyIn(s, Aborted))
 			}).Doc("no resource manager commits while another aborts"),
 			model.DeadlockFree[State]("NoDeadlock").
 				Doc("the system stops only when all resource managers know the decision"),
 			model.Reachable("AllCommit", func(s *State) bool {
-				return ended(s) && !some(s, Aborted)
+				return ended(s) && !anyIn(s, Aborted)
 			}).Doc("the transaction can commit"),
 		},
 		Questions: []model.Property[State]{

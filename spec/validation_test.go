@@ -12,9 +12,9 @@ import (
 	"mc/modeltest/record"
 )
 
-// TestRecordings records a random walk of each spec within its bound, with all arguments and some
+// TestTraceValidation records a random walk of each spec within its bound, with all arguments and some
 // fields. The spec must accept it.
-func TestRecordings(t *testing.T) {
+func TestTraceValidation(t *testing.T) {
 	for _, e := range All {
 		t.Run(e.Name, func(t *testing.T) {
 			m, err := e.Machine(machine.Selection{})
@@ -24,12 +24,12 @@ func TestRecordings(t *testing.T) {
 			var file bytes.Buffer
 			events := record.NewWriter(&file)
 			r := rand.New(rand.NewPCG(1, 1))
-			j, state := m.NewEvaluator(nil), m.Init[0]
+			evaluator, state := m.NewEvaluator(nil), m.Init[0]
 			for range 300 {
-				if within, fault := j.Within(state); !within || fault != nil {
+				if within, fault := evaluator.Within(state); !within || fault != nil {
 					break
 				}
-				steps, fault := j.Steps(state)
+				steps, fault := evaluator.Steps(state)
 				if fault != nil {
 					t.Fatal(fault)
 				}

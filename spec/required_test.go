@@ -15,10 +15,10 @@ import (
 	"mc/model/story"
 )
 
-// TestSameGuarantees checks that a bug has the same guarantees in all configurations. Otherwise one
+// TestSameRequiredProperties checks that a bug has the same required properties in all configurations. Otherwise one
 // could disappear where the fix fails.
-func TestSameGuarantees(t *testing.T) {
-	guarantees := func(e *model.Entry, sel machine.Selection) (names []string) {
+func TestSameRequiredProperties(t *testing.T) {
+	required := func(e *model.Entry, sel machine.Selection) (names []string) {
 		m, err := e.Machine(sel)
 		if err != nil {
 			t.Fatal(err)
@@ -32,7 +32,7 @@ func TestSameGuarantees(t *testing.T) {
 		if e.Bug == "" {
 			continue
 		}
-		want := guarantees(e, machine.Selection{})
+		want := required(e, machine.Selection{})
 		m, _ := e.Machine(machine.Selection{})
 		all := catalog.Cases(e)
 		for i := range m.Config.Settings {
@@ -42,17 +42,18 @@ func TestSameGuarantees(t *testing.T) {
 		}
 		for _, sel := range all {
 			want := want
-			if sel.Scenario == "stuck-worker" || fmt.Sprint(sel.Set["stuck-worker"]) == "true" { // Ratis does not promise it then
+			stuckWorker := sel.Scenario == "stuck-worker" || fmt.Sprint(sel.Set["stuck-worker"]) == "true"
+			if stuckWorker { // Ratis does not promise LeaderLearns then
 				want = slices.DeleteFunc(slices.Clone(want), func(name string) bool { return name == "LeaderLearns" })
 			}
-			if got := guarantees(e, sel.Selection); !slices.Equal(got, want) {
+			if got := required(e, sel.Selection); !slices.Equal(got, want) {
 				t.Errorf("%s %+v: got %q, want %q", e.Name, sel, got, want)
 			}
 		}
 	}
 }
 
-// TestGaps checks that with the fix exactly the guarantees in About.Gaps are violated.
+// TestGaps checks that with the fix exactly the required properties in About.Gaps are violated.
 func TestGaps(t *testing.T) {
 	for _, e := range All {
 		for _, s := range e.Scenarios {

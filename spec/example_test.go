@@ -1,0 +1,32 @@
+package spec_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"slices"
+
+	"mc/checker"
+	"mc/model"
+	"mc/spec"
+)
+
+// This example checks the property of RATIS-2145 in one scenario, without and with the fix.
+func Example() {
+	i := slices.IndexFunc(spec.All, func(e *model.Entry) bool { return e.Bug == "RATIS-2145" })
+	for _, fix := range []string{"off", "on"} {
+		m, err := spec.All[i].Machine(model.Selection{Scenario: "stall-1", Fix: []string{fix}})
+		if err != nil {
+			log.Fatal(err)
+		}
+		run, err := checker.Check(context.Background(), m, checker.Options{})
+		if err != nil {
+			log.Fatal(err)
+		}
+		first := run.Results[0]
+		fmt.Printf("fix %s: %s: %s, %d states\n", fix, first.Property, first.Verdict, run.Distinct)
+	}
+	// Output:
+	// fix off: NoPermanentHang: violated, 1302 states
+	// fix on: NoPermanentHang: holds, 7036 states
+}
