@@ -12,52 +12,79 @@ import (
 
 	"mc/internal/catalog"
 	"mc/internal/machine"
+	"mc/internal/plain"
 	"mc/internal/result"
 	"mc/model"
 	"mc/model/story"
 	"mc/traces"
 )
 
-// claims is one run of mc claims.
-type claims struct {
+// claimsCmd is one run of mc claims.
+type claimsCmd struct {
 	*searcher
 	sel        selection
 	ids        []string
 	long, full bool
 
-	planned         []*claim
-	jobs            []*job
-	byConfig        map[string]*job // cases with the same configuration share a search
-	marks, verdicts map[string]int  // how many claims and verdicts have each result
+	claims      []*claim
+	jobs        []*job
+	jobByConfig map[string]*job // cases with the same configuration share a search
+
+	claimCounts   map[claimStatus]int
+	verdictCounts map[comparison]int
 }
 
 // claim is a claim with its searches.
 type claim struct {
 	story.Claim
-	entry  *model.Entry
-	trials []*trial
+	entry *model.Entry
+	cases []*scenarioCase
 }
 
-// trial is a case of a claim in one scenario.
-type trial struct {
+// isOurs reports whether the claim is made by the spec's authors, not by the bug report.
+func (c *claim) isOurs() bool { return c.Source == "ours" }
+
+// scenarioCase is a case of a claim in one of its scenarios.
+type scenarioCase struct {
 	*story.Case
-	scenario string
-	job      *job   // nil if the case is skipped
-	sameAs   *trial // if not nil, the number of states must be the same
+	scenario   string
+	job        *job          // nil if the case is skipped
+	sameSizeAs *scenarioCase // if not nil, both must have the same number of states
 }
 
-// Results of comparing a verdict with the expected one, as they are counted.
-const agree, differ, undecided, skipped = "agree", "differ", "incomplete", "skipped (long)"
+// comparison is the result of comparing a verdict with the expected one. Its text follows their number.
+type comparison string
+
+const (
+	verdictAgrees     comparison = "agree"
+	verdictDiffers    comparison = "differ"
+	verdictIncomplete comparison = "incomplete"
+	verdictSkipped    comparison = "skipped (long)"
+)
+
+// claimStatus is the result for a whole claim. Its text follows their number.
+type claimStatus string
+
+const (
+	confirmed     claimStatus = "confirmed"
+	refined       claimStatus = "refined"
+	refuted       claimStatus = "refuted"
+	undecided     claimStatus = "undecided"
+	notModelled   claimStatus = "not modelled"
+	notAsExpected claimStatus = "not as expected"
+)
+
+var claimMarks = map[claimStatus]string{confirmed: "✓", refined: "≈", refuted: "✗", undecided: "?", notModelled: "–", notAsExpected: "!"}
 
 func claimsCommand(a *app) *cobra.Command {
-	r := &claims{byConfig: map[string]*job{}, marks: map[string]int{}, verdicts: map[string]int{}}
+	c := &claimsCmd{jobByConfig: map[string]*job{}, claimCounts: map[claimStatus]int{}, verdictCounts: map[comparison]int{}}
 	cmd := &cobra.Command{
 		Use:   "claims [SPEC...]",
 		Short: "compare the verdicts of a spec with its claims",
 		Long: `A claim states which verdicts a spec should have in which configurations, and
 names its source. Claims searches these configurations and prints each claim
-with its outcome. Claims of a bug report are confirmed, refined (true in part)
-or refuted. Findings beyond the report follow.
+with its result. Claims of a bug report are confirmed, refined (true in part)
+or refuted. The claims of the spec's authors follow.
 
 The last part lists the verdicts that are not as expected. Then the exit code
 is 12. With --full, each claim is followed by its verdicts.
@@ -65,293 +92,337 @@ is 12. With --full, each claim is followed by its verdicts.
 Without a SPEC, it checks the claims of all specs.`,
 		Example: `  {mc} claims {spec}
   {mc} claims {spec} --id 3 --full`,
+		ValidArgsFunction: a.completeSpecs(),
 		RunE: func(_ *cobra.Command, args []string) error {
-			r.sel.addSpecs(a, args)
-			if err := r.plan(); err != nil {
+			c.sel.addSpecs(a, args)
+			if err := c.plan(); err != nil {
 				return err
 			}
-			return r.run()
+			return c.run()
 		},
 	}
 	fs := cmd.Flags()
-	r.sel.flags(a, fs, "spec")
-	a.flag(fs, "id", "check only the claims `IDS`", parseList(&r.ids, "names"))
-	fs.BoolVar(&r.long, "long", false, "include cases that take more than about 10 seconds")
-	fs.BoolVar(&r.full, "full", false, "print the verdicts of each claim, and counterexamples if they differ")
-	r.searcher = newSearcher(a, fs)
+	c.sel.addFlags(a, fs, "spec")
+	a.addFlag(fs, "id", "check only the claims `IDS`", listParser(&c.ids, "names"))
+	fs.BoolVar(&c.long, "long", false, "include cases that take more than about 10 seconds")
+	fs.BoolVar(&c.full, "full", false, "print the verdicts of each claim, and counterexamples if they differ")
+	c.searcher = newSearcher(a, fs)
 	return cmd
 }
 
 // plan finds the searches for the selected claims. It returns the errors in the command line and
 // in the claims.
-func (r *claims) plan() error {
-	var have []string
-	for _, e := range r.entries(r.sel.specs, anySpec) {
-		if len(r.sel.specs) > 0 && len(e.Claims) == 0 {
-			r.errorf("%s: the spec has no claims", e.Name)
+func (c *claimsCmd) plan() error {
+	var knownIDs []string
+	for _, e := range c.entries(c.sel.specs, c.specs) {
+		if len(c.sel.specs) > 0 && len(e.Claims) == 0 {
+			c.errorf("%s: the spec has no claims", e.Name)
 		}
-		var own []*claim // follow those of the report
+		var ofReport, ours []*claim
 		for _, stated := range e.Claims {
-			c := &claim{Claim: stated, entry: e}
-			if have = append(have, c.ID); len(r.ids) > 0 && !slices.Contains(r.ids, c.ID) {
+			knownIDs = append(knownIDs, stated.ID)
+			if len(c.ids) > 0 && !slices.Contains(c.ids, stated.ID) {
 				continue
 			}
-			if r.planClaim(c); c.ours() {
-				own = append(own, c)
+			planned := c.planClaim(e, stated)
+			if planned.isOurs() {
+				ours = append(ours, planned)
 			} else {
-				r.planned = append(r.planned, c)
+				ofReport = append(ofReport, planned)
 			}
 		}
-		r.planned = append(r.planned, own...)
+		c.claims = slices.Concat(c.claims, ofReport, ours)
 	}
-	if len(have) == 0 {
-		return cmp.Or(r.usageError(), errors.New("claims: no spec has claims"))
+	if len(knownIDs) == 0 {
+		return cmp.Or(c.usageError(), errors.New("claims: no spec has claims"))
 	}
-	for _, id := range r.ids {
-		if !slices.Contains(have, id) {
-			r.addError(unknown("--id", "claim", id, have))
-		}
+	for _, id := range without(c.ids, knownIDs) {
+		c.addError(unknownName("--id", "claim", id, knownIDs))
 	}
-	return r.usageError()
+	return c.usageError()
 }
 
-// ours reports whether the claim is a finding of the spec's authors.
-func (c *claim) ours() bool { return c.Source == "ours" }
-
-// planClaim adds the trials of a claim, and reports its errors as those of the spec.
-func (r *claims) planClaim(c *claim) {
+// planClaim returns a claim with the searches of its cases. It records the errors in it as those of the spec.
+func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 	errorf := func(format string, args ...any) {
-		r.addError(&machine.SpecError{Spec: c.entry.Name, Err: fmt.Errorf("claim %s: %s", c.ID, fmt.Sprintf(format, args...))})
+		c.addError(&machine.SpecError{Spec: e.Name, Err: fmt.Errorf("claim %s: %s", stated.ID, fmt.Sprintf(format, args...))})
 	}
-	if (len(c.Cases) == 0) != (c.NotModelled != "") {
+	if hasCases, hasReason := len(stated.Cases) > 0, stated.NotModelled != ""; hasCases == hasReason {
 		errorf("want either cases or a reason why it is not modelled")
 	}
-	for i := range c.Cases {
-		k := &c.Cases[i]
-		all := catalog.Selections(k)
-		for _, sel := range all {
-			t := &trial{Case: k, scenario: sel.Scenario}
-			for _, err := range r.planTrial(c.entry, sel, t) {
+	planned := &claim{Claim: stated, entry: e}
+	var previous []*scenarioCase // those of the previous case
+	for i := range stated.Cases {
+		statedCase := &stated.Cases[i]
+		var current []*scenarioCase
+		for _, sel := range catalog.Selections(statedCase) {
+			sc := &scenarioCase{Case: statedCase, scenario: sel.Scenario}
+			for _, err := range c.planCase(e, sel, sc) {
 				errorf("case %d: %v", i+1, err)
 			}
-			if k.SameStates && (i == 0 || len(catalog.Selections(&c.Cases[i-1])) != len(all)) {
-				errorf("case %d: want as many scenarios as in the previous case, to compare their states", i+1)
-			} else if k.SameStates {
-				t.sameAs = c.trials[len(c.trials)-len(all)]
-			}
-			c.trials = append(c.trials, t)
+			current = append(current, sc)
 		}
+		if statedCase.SameStates && len(previous) != len(current) {
+			errorf("case %d: want as many scenarios as in the previous case, to compare their states", i+1)
+		} else if statedCase.SameStates {
+			for j, sc := range current {
+				sc.sameSizeAs = previous[j]
+			}
+		}
+		planned.cases, previous = append(planned.cases, current...), current
 	}
+	return planned
 }
 
-// planTrial sets the job of a trial, and returns the errors in its case.
-func (r *claims) planTrial(e *model.Entry, sel machine.Selection, t *trial) (errs []error) {
-	names, want := t.Properties(), catalog.Expected(t.Case)
-	target, err := newTarget(e, sel, names)
+// planCase sets the job of a case, unless it is skipped, and returns the errors in the case.
+func (c *claimsCmd) planCase(e *model.Entry, sel machine.Selection, sc *scenarioCase) []error {
+	var errs []error
+	t, err := newTarget(e, sel, sc.Properties())
 	for _, one := range splitErrors(err) {
 		if n, ok := errors.AsType[*machine.NameError](one); ok {
-			errs = append(errs, unknown("", n.Kind, n.Name, n.Have))
+			errs = append(errs, unknownName("", n.Kind, n.Name, n.Have))
 		} else {
 			errs = append(errs, errors.Unwrap(one)) // without the name of the spec
 		}
 	}
-	if target.machine == nil {
+	if t.machine == nil {
 		return errs
 	}
-	for _, p := range target.machine.Properties {
-		if v, ok := want[p.Name]; ok && v != result.IfFound(p.Kind) && v != result.IfNotFound(p.Kind) {
-			errs = append(errs, fmt.Errorf("%s: want the verdict %s or %s", p.Name, result.IfFound(p.Kind), result.IfNotFound(p.Kind)))
+	if !sc.Long || c.long {
+		sc.job = c.sharedJob(t)
+	}
+	return append(errs, sc.validate(t.machine)...)
+}
+
+// validate returns the errors in the expected verdicts of a case.
+func (sc *scenarioCase) validate(m *machine.Machine) []error {
+	var errs []error
+	for _, p := range m.Properties {
+		found, notFound := result.IfFound(p.Kind), result.IfNotFound(p.Kind)
+		if v, ok := catalog.Expected(sc.Case)[p.Name]; ok && v != found && v != notFound {
+			errs = append(errs, fmt.Errorf("%s: want the verdict %s or %s", p.Name, found, notFound))
 		}
 	}
+	names := sc.Properties()
 	for i, name := range names {
 		if slices.Contains(names[:i], name) {
 			errs = append(errs, fmt.Errorf("%s is named twice", name))
 		}
-	}
-	for _, name := range names {
-		if target.machine.Property(name) < 0 && target.machine.Named(name) != nil {
+		if m.Property(name) < 0 && m.Named(name) != nil {
 			errs = append(errs, fmt.Errorf("%s is a family of properties; want its members", name))
 		}
 	}
 	if len(names) == 0 {
 		errs = append(errs, errors.New("want an expected verdict"))
 	}
-	if t.Long && !r.long {
-		return errs
-	}
-	key := fmt.Sprint(e.Name, target.machine.Config.Selection())
-	if t.job = r.byConfig[key]; t.job == nil {
-		if t.job = r.verdictsOnly(target); r.full {
-			t.job.options.Behaviours = nil // all
-		}
-		r.byConfig[key], r.jobs = t.job, append(r.jobs, t.job)
-	}
-	t.job.properties = appendNew(t.job.properties, names...)
 	return errs
 }
 
-// run runs the searches and prints each claim with its outcome.
-func (r *claims) run() error {
-	r.start(r.jobs)
+// sharedJob returns the one job for the configuration of a target, and adds the target's properties to it.
+func (c *claimsCmd) sharedJob(t target) *job {
+	key := fmt.Sprint(t.entry.Name, t.machine.Config.Selection())
+	j := c.jobByConfig[key]
+	if j == nil {
+		j = c.verdictJob(t)
+		if c.full {
+			j.options.Behaviours = nil // all
+		}
+		c.jobByConfig[key], c.jobs = j, append(c.jobs, j)
+	}
+	j.properties = appendNew(j.properties, t.properties...)
+	return j
+}
+
+// run runs the searches and prints each claim with its status, then the verdicts that differ, then the counts.
+func (c *claimsCmd) run() error {
+	c.start(c.jobs)
+	out := textWriter{c.stdout}
 	var differences strings.Builder
-	for i, c := range r.planned {
-		if r.ctx.Err() != nil {
-			r.leftOut("not run", each(r.planned[i:], func(c *claim) string { return c.ID }))
+	for i, cl := range c.claims {
+		if c.ctx.Err() != nil {
+			c.recordSkipped("not run", mapSlice(c.claims[i:], func(cl *claim) string { return cl.ID }))
 			break
 		}
-		r.printHeading(i)
-		table, results := r.compare(c)
-		mark, what, why := c.judge(results)
-		r.marks[what]++
-		page{r.out}.item(2, 9, mark+" "+c.ID, c.Text, why)
-		if r.full {
-			fmt.Fprint(r.out, table)
-		} else if slices.Contains(results, differ) {
-			page{&differences}.item(0, 0, "", c.ID+" "+c.Text)
+		c.printHeadings(i)
+		table, comparisons := c.compareClaim(cl)
+		status, explanation := cl.evaluate(comparisons)
+		c.count(status, comparisons)
+		out.definition(2, 9, claimMarks[status]+" "+cl.ID, cl.Text, explanation)
+		if c.full {
+			fmt.Fprint(c.stdout, table)
+		} else if status == notAsExpected {
+			textWriter{&differences}.blank()
+			textWriter{&differences}.text(0, cl.ID+" "+cl.Text)
 			differences.WriteString(table)
 		}
-		_ = r.out.Flush() // conclude returns the error
+		_ = c.stdout.Flush() // printLastLine returns the error
 	}
 	if differences.Len() > 0 {
-		fmt.Fprint(r.out, "\nNot as expected:\n", &differences)
+		fmt.Fprint(c.stdout, "\nNot as expected:\n", &differences)
 	}
-	fmt.Fprintln(r.out)
-	page{r.out}.text(0, counted(r.marks, "claim", "confirmed", "refined", "refuted", "undecided", "not modelled", "not as expected"))
-	return r.conclude(counted(r.verdicts, "verdict", agree, differ, undecided, skipped) + "; " + r.finish())
+	out.blank()
+	out.text(0, countsText(c.claimCounts, "claim", confirmed, refined, refuted, undecided, notModelled, notAsExpected))
+	verdicts := countsText(c.verdictCounts, "verdict", verdictAgrees, verdictDiffers, verdictIncomplete, verdictSkipped)
+	return c.printLastLine(verdicts + "; " + c.setExitCode())
 }
 
-// counted returns the sum of counts and those that are not 0, such as "3 claims: 2 confirmed, 1 refuted".
-func counted(counts map[string]int, noun string, order ...string) string {
-	sum, parts := 0, []string(nil)
-	for _, what := range order {
-		if n := counts[what]; n > 0 {
-			sum, parts = sum+n, append(parts, fmt.Sprint(n, " ", what))
+// count adds a claim and its verdicts to the counts, and records what they mean for the exit code.
+func (c *claimsCmd) count(status claimStatus, comparisons []comparison) {
+	c.claimCounts[status]++
+	for _, comp := range comparisons {
+		c.verdictCounts[comp]++
+		switch comp {
+		case verdictDiffers:
+			c.record(claimDiffers)
+		case verdictIncomplete:
+			c.record(incomplete)
 		}
 	}
-	return strings.TrimSuffix(plural(sum, noun)+": "+strings.Join(parts, ", "), ": ")
 }
 
-// printHeading prints the spec before its first claim, and the title before each group of claims.
-func (r *claims) printHeading(i int) {
-	c := r.planned[i]
-	first := i == 0 || r.planned[i-1].entry != c.entry
-	if first {
+// countsText returns the sum of counts and those that are not 0, such as "3 claims: 2 confirmed, 1 refuted".
+func countsText[K ~string](counts map[K]int, noun string, order ...K) string {
+	var parts []string
+	sum := 0
+	for _, key := range order {
+		if n := counts[key]; n > 0 {
+			sum += n
+			parts = append(parts, fmt.Sprintf("%d %s", n, key))
+		}
+	}
+	return plain.Join(": ", plain.Count(sum, noun), strings.Join(parts, ", "))
+}
+
+// printHeadings prints what precedes c.claims[i]: the spec before its first claim, and a title before the
+// claims of its bug report and before the others.
+func (c *claimsCmd) printHeadings(i int) {
+	cl, out := c.claims[i], textWriter{c.stdout}
+	firstOfSpec := i == 0 || c.claims[i-1].entry != cl.entry
+	firstOfGroup := firstOfSpec || c.claims[i-1].isOurs() != cl.isOurs()
+	if firstOfSpec {
 		if i > 0 {
-			fmt.Fprintln(r.out)
+			out.blank()
 		}
-		fmt.Fprintln(r.out, titleOf(c.entry))
+		fmt.Fprintln(c.stdout, specTitle(cl.entry))
 	}
-	if first && !c.ours() {
-		page{r.out}.heading("The report:")
-	} else if c.ours() && hasBug(c.entry) && (first || !r.planned[i-1].ours()) {
-		page{r.out}.heading("Beyond the report:")
-	}
-}
-
-// judge returns the mark of a claim whose verdicts have these results, what it means, and an
-// explanation unless the claim is confirmed.
-func (c *claim) judge(results []string) (mark, what, why string) {
 	switch {
-	case slices.Contains(results, differ):
-		return "!", "not as expected", "some verdicts are not as expected"
+	case firstOfGroup && !cl.isOurs():
+		out.heading("The report:")
+	case firstOfGroup && hasBug(cl.entry):
+		out.heading("Beyond the report:")
+	}
+}
+
+// evaluate returns the status of a claim whose verdicts compare as given, and an explanation unless it is confirmed.
+func (c *claim) evaluate(comparisons []comparison) (status claimStatus, explanation string) {
+	switch {
+	case slices.Contains(comparisons, verdictDiffers):
+		return notAsExpected, "some verdicts are not as expected"
 	case c.NotModelled != "":
-		return "–", "not modelled", "not modelled: " + c.NotModelled
-	case slices.Contains(results, undecided):
-		return "?", "undecided", "incomplete"
+		return notModelled, "not modelled: " + c.NotModelled
+	case slices.Contains(comparisons, verdictIncomplete):
+		return undecided, "incomplete"
 	case c.Refuted != "":
-		return "✗", "refuted", "refuted: " + c.Refuted
+		return refuted, "refuted: " + c.Refuted
 	case c.Refined != "":
-		return "≈", "refined", "refined: " + c.Refined
-	case !slices.Contains(results, agree):
-		return "?", "undecided", "skipped, because it takes long"
+		return refined, "refined: " + c.Refined
+	case !slices.Contains(comparisons, verdictAgrees):
+		return undecided, "skipped, because it takes long"
 	}
-	return "✓", "confirmed", ""
+	return confirmed, ""
 }
 
-// compare compares the verdicts of a claim with the expected ones. It returns a table of them, and
-// the result for each one.
-func (r *claims) compare(c *claim) (table string, results []string) {
+// compareClaim compares the verdicts of a claim with the expected ones. It returns a table of them, and
+// the result of each comparison.
+func (c *claimsCmd) compareClaim(cl *claim) (table string, comparisons []comparison) {
 	var b strings.Builder
-	if len(c.trials) > 0 {
-		printRow(&b, " ", "", "expected", "found", "states", "steps")
+	if len(cl.cases) > 0 {
+		verdictRow{want: "expected", got: "found", states: "states", steps: "steps"}.print(&b)
 	}
-	for _, t := range c.trials {
-		run := r.runOf(t)
-		page{&b}.text(2, t.heading(run))
-		if run != nil && endOf(run) >= specError {
-			r.found(endOf(run))
-			_ = traces.Report(&b, []result.Run{*run}, &traces.Choice{}) // b returns no errors
+	for _, sc := range cl.cases {
+		run := c.runOf(sc)
+		textWriter{&b}.text(2, sc.heading(run))
+		if run != nil && reasonOfEnding(run) >= specError {
+			c.record(reasonOfEnding(run))
+			_ = traces.Report(&b, []result.Run{*run}, traces.Options{}) // b returns no errors
 		}
-		for _, name := range t.Properties() {
-			results = append(results, r.compareVerdict(&b, t, run, name))
+		for _, property := range sc.Properties() {
+			comparisons = append(comparisons, c.compareVerdict(&b, sc, run, property))
 		}
-		if was := r.runOf(t.sameAs); was != nil && run != nil && was.Incomplete+run.Incomplete == "" {
-			results = append(results, compareStates(&b, was, run))
+		previous := c.runOf(sc.sameSizeAs)
+		if previous != nil && run != nil && previous.Incomplete == "" && run.Incomplete == "" {
+			comparisons = append(comparisons, compareSizes(&b, previous, run))
 		}
 	}
-	for _, result := range results {
-		r.verdicts[result]++
-		r.found(map[string]outcome{differ: claimDiffers, undecided: incomplete}[result])
-	}
-	return b.String(), results
+	return b.String(), comparisons
 }
 
-// runOf returns the search of a trial, or nil if there is none.
-func (r *claims) runOf(t *trial) *result.Run {
-	if t == nil || t.job == nil {
+// runOf returns the run of a case. It returns nil if the case is nil or skipped, or if c.ctx has ended.
+func (c *claimsCmd) runOf(sc *scenarioCase) *result.Run {
+	if sc == nil || sc.job == nil {
 		return nil
 	}
-	return r.result(t.job)
+	return c.await(sc.job)
 }
 
-// heading returns the configuration of a trial. Run may be nil.
-func (t *trial) heading(run *result.Run) string {
-	parts := []string{t.scenario, "fix " + cmp.Or(strings.Join(t.Fix, ","), "off"), t.Set.String()}
+// heading returns the configuration of a case. The run may be nil.
+func (sc *scenarioCase) heading(run *result.Run) string {
+	var bounded string
 	if run != nil && run.Cut > 0 {
-		parts = append(parts, "bounded: "+traces.Plural(run.Cut, "state")+" cut")
+		bounded = "bounded: " + plain.Count(run.Cut, "state") + " cut"
 	}
-	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), "; ")
+	return plain.Join("; ", sc.scenario, "fix "+cmp.Or(strings.Join(sc.Fix, ","), "off"), sc.Set.String(), bounded)
 }
 
-// compareVerdict prints the expected and the actual verdict on a property, and returns the result.
-func (r *claims) compareVerdict(w io.Writer, t *trial, run *result.Run, name string) string {
-	want := catalog.Expected(t.Case)[name]
-	if t.job == nil {
-		printRow(w, " ", name, want, skipped, "", "")
-		return skipped
+// compareVerdict prints the expected and the actual verdict on a property, and returns how they compare.
+// The run may be nil.
+func (c *claimsCmd) compareVerdict(w io.Writer, sc *scenarioCase, run *result.Run, property string) comparison {
+	want := catalog.Expected(sc.Case)[property]
+	row := verdictRow{property: property, want: string(want)}
+	if run == nil || run.Result(property).Verdict == result.Incomplete {
+		comp := verdictIncomplete
+		if sc.job == nil {
+			comp = verdictSkipped
+		}
+		row.got = string(comp)
+		row.print(w)
+		return comp
 	}
-	if run == nil || run.Result(name).Verdict == result.Incomplete {
-		printRow(w, " ", name, want, undecided, "", "")
-		return undecided
+	r := run.Result(property)
+	row.got, row.states = string(r.Verdict), plain.Number(run.Distinct)
+	if r.Verdict == result.IfFound(r.Kind) {
+		row.steps = fmt.Sprint(r.Steps)
 	}
-	found, steps := run.Result(name), ""
-	if found.Verdict == result.IfFound(found.Kind) {
-		steps = fmt.Sprint(found.Steps)
+	if r.Verdict == want {
+		row.print(w)
+		return verdictAgrees
 	}
-	if found.Verdict == want {
-		printRow(w, " ", name, want, found.Verdict, number(run.Distinct), steps)
-		return agree
+	row.mark = "!"
+	row.print(w)
+	if r.Trace != nil {
+		fmt.Fprintf(w, "\n%s\n", traces.Text(r, traces.TextOptions{Full: true, Color: c.color}))
 	}
-	printRow(w, "!", name, want, found.Verdict, number(run.Distinct), steps)
-	if found.Trace != nil {
-		b := traces.Behaviour{Trace: found.Trace, Result: found}
-		fmt.Fprintf(w, "\n%s\n", b.Text(traces.TextOptions{Full: true, Color: r.color}))
-	}
-	return differ
+	return verdictDiffers
 }
 
-func printRow(w io.Writer, mark, property string, want, found result.Verdict, states, steps string) {
-	row := fmt.Sprintf("  %s %-31s %-11s  %-14s %10s  %5s", mark, traces.Plain(property), want, found, states, steps)
-	fmt.Fprintln(w, strings.TrimRight(row, " "))
+// verdictRow is a line in the table of a claim's verdicts.
+type verdictRow struct{ mark, property, want, got, states, steps string }
+
+func (r verdictRow) print(w io.Writer) {
+	line := fmt.Sprintf("  %1s %-31s %-11s  %-14s %10s  %5s", r.mark, plain.Escape(r.property), r.want, r.got, r.states, r.steps)
+	fmt.Fprintln(w, strings.TrimRight(line, " "))
 }
 
-// compareStates prints whether two searches have the same number of states, and returns the result.
-func compareStates(w io.Writer, was, is *result.Run) string {
-	size := func(r *result.Run) string { return number(r.Distinct) + ", " + number(r.Generated) + " generated" }
-	if size(was) != size(is) {
-		fmt.Fprintf(w, "  ! want as many states as the previous case: %s;\n    got %s\n", size(was), size(is))
-		return differ
+// compareSizes prints whether two searches have the same numbers of distinct and generated states, and
+// returns how they compare.
+func compareSizes(w io.Writer, previous, run *result.Run) comparison {
+	size := func(r *result.Run) string {
+		return plain.Number(r.Distinct) + ", " + plain.Number(r.Generated) + " generated"
 	}
-	fmt.Fprintf(w, "    same number of states as the previous case: %s\n", size(is))
-	return agree
+	if previous.Distinct != run.Distinct || previous.Generated != run.Generated {
+		fmt.Fprintf(w, "  ! want as many states as the previous case: %s;\n    got %s\n", size(previous), size(run))
+		return verdictDiffers
+	}
+	fmt.Fprintf(w, "    same number of states as the previous case: %s\n", size(run))
+	return verdictAgrees
 }

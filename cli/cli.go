@@ -1,7 +1,9 @@
-// Package cli implements the command line of mc. To check your own specs, call Main from
-// your own program:
+// Package cli is the command line of mc. To check your own specs, call [Main] from your own program:
 //
 //	func main() { os.Exit(cli.Main([]*model.Entry{lock.Entry})) }
+//
+// The program then has all commands of mc, such as check, explore and vet; run it with "help" for the list.
+// An [Extension] adds further commands and flags.
 //
 // Each command validates all of its arguments before it starts, and reports all errors at
 // once. Results go to standard output, everything else to standard error.
@@ -12,26 +14,26 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
-	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"mc/checker"
+	"mc/internal/explore"
+	"mc/internal/plain"
 	"mc/model"
-	"mc/traces"
 )
 
 // program is the name of the running program. Printed commands and errors begin with it.
-var program = strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe")
+var program = explore.ProgramName()
 
 // Extension adds to the command line, for programs that search in another way, such as on a cluster.
+// The zero value adds nothing.
 type Extension struct {
-	// Commands are added to the others. An error that one of them returns is printed in one line, and the exit
-	// code is 74, or 2 for errors in its flags.
+	// Commands are added to the others. Each must have RunE. Its error is printed in one line, and the
+	// exit code is 74, or 2 for an error in its flags. In Long and Example, {mc} stands for the name of
+	// the program.
 	Commands []*cobra.Command
 	// CheckFlags adds flags to the command check. It may be nil.
 	CheckFlags func(*pflag.FlagSet)
@@ -45,36 +47,38 @@ type app struct {
 	args      []string
 	extension Extension
 
-	out   *bufio.Writer // keeps its first error, which flush returns
-	err   io.Writer
-	color bool
+	stdout *bufio.Writer // keeps its first error, which flush returns
+	stderr io.Writer
+	color  bool
 
-	errs         []error // errors in the command line, in the order found
-	flagsUnknown bool    // whether one of them is an unknown flag
-	code         int     // exit code of a command that returned no error
+	usageErrors    []error // errors in the command line, in the order found
+	hasUnknownFlag bool    // whether one of them is an unknown flag
+	exitCode       int     // of a command that returns no error
 }
 
 // run executes the command line, prints its errors, and returns the exit code.
 func (a *app) run() int {
 	err := catchPanic(func() error {
-		root := a.root()
+		root := a.rootCommand()
 		root.SetArgs(a.args)
-		root.SetOut(a.out) // also the help
+		root.SetOut(a.stdout) // for the help
 		return root.Execute()
 	})
-	if failed := a.out.Flush(); err == nil || errors.Is(err, failed) {
-		err = flush(a.out)
+	// If the command has failed because of standard output, flush names the stream or excuses a closed pipe.
+	if writeErr := a.stdout.Flush(); err == nil || errors.Is(err, writeErr) {
+		err = flush(a.stdout)
 	}
 	if err == nil {
-		return a.code
+		return a.exitCode
 	}
 	for _, line := range errorLines(err) {
-		a.note("%s", line)
+		a.logf("%s", line)
 	}
-	return exitOfError(err)
+	return exitCodeOfError(err)
 }
 
-func (a *app) root() *cobra.Command {
+// rootCommand returns the command with all subcommands.
+func (a *app) rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use: program,
 		Long: `mc is a model checker. It searches all states that a system can reach, and
@@ -84,7 +88,7 @@ The documentation is in the source of mc:
   docs/             a tutorial, how to write specs, how far to trust an answer
   go doc mc/model   the reference for specs
   AGENTS.md         the rules for specs on one page, also for AI assistants`,
-		Example: a.fill(`  {mc} show          list the specs
+		Example: a.expandHelp(`  {mc} show          list the specs
   {mc} check         search all of them, or those that model a bug
   {mc} check SPEC    search one, and print its counterexample
   {mc} show SPEC     describe it`),
@@ -92,69 +96,82 @@ The documentation is in the source of mc:
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          cobra.ArbitraryArgs,
-		RunE: func(root *cobra.Command, args []string) error {
-			if len(args) > 0 { // its flags are unknown too, so they are not reported
-				return unknown("", "command", args[0], commandNames(root))
-			}
-			if err := a.usageError(); err != nil {
-				return err
-			}
-			return root.Help()
-		},
+		RunE:          a.runRoot,
 	}
-	group := func(title string, commands ...*cobra.Command) {
-		root.AddGroup(&cobra.Group{ID: title, Title: title})
-		for _, c := range commands {
-			c.GroupID, c.Long, c.Example = title, a.fill(c.Long), a.fill(c.Example)
-			c.Flags().SortFlags = false
-			if strings.Contains(c.Use, "SPEC") {
-				c.ValidArgsFunction = cobra.FixedCompletions(specNames(a.specs), cobra.ShellCompDirectiveNoFileComp)
-			}
-		}
-		root.AddCommand(commands...)
+	a.addGroup(root, "Is the system correct?", checkCommand(a), fixesCommand(a), claimsCommand(a))
+	a.addGroup(root, "What happens in it?", exploreCommand(a), showCommand(a))
+	a.addGroup(root, "Does my own system have the bug, or my spec an error?", logsCommand(a), vetCommand(a))
+	if commands := a.extension.Commands; commands != nil {
+		a.addGroup(root, "For large state spaces:", mapSlice(commands, a.adoptCommand)...)
 	}
-	group("Is the system correct?", checkCommand(a), fixesCommand(a), claimsCommand(a))
-	group("What happens in it?", exploreCommand(a), showCommand(a))
-	group("Does my own system have the bug, or my spec an error?", logsCommand(a), vetCommand(a))
-	for _, c := range a.extension.Commands {
-		run := c.RunE
-		c.RunE = func(c *cobra.Command, args []string) error {
-			if err := a.usageError(); err != nil {
-				return err
-			}
-			if err := run(c, args); err != nil {
-				return ioError{err}
-			}
-			return nil
-		}
-	}
-	if a.extension.Commands != nil {
-		group("For large state spaces:", a.extension.Commands...)
-	}
-	a.flag(root.PersistentFlags(), "color", "`WHEN` to use colours: auto (default), always or never", a.setColor)
-	root.SetFlagErrorFunc(a.badFlag)
+	a.addFlag(root.PersistentFlags(), "color", "`WHEN` to use colours: auto (default), always or never", a.parseColor)
+	root.SetFlagErrorFunc(a.handleFlagError)
 	addHelp(root)
 	return root
 }
 
-func (a *app) setColor(when string) error {
-	if when == "always" || when == "never" {
-		a.color = when == "always"
-	} else if when != "auto" {
+// runRoot prints the help, or reports an unknown command.
+func (a *app) runRoot(root *cobra.Command, args []string) error {
+	if len(args) > 0 { // its flags are unknown too, so they are not reported
+		return unknownName("", "command", args[0], commandNames(root))
+	}
+	if err := a.usageError(); err != nil {
+		return err
+	}
+	return root.Help()
+}
+
+// addGroup adds commands to root that the help lists under a title.
+func (a *app) addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, c := range commands {
+		c.GroupID, c.Long, c.Example = title, a.expandHelp(c.Long), a.expandHelp(c.Example)
+		c.Flags().SortFlags = false
+	}
+	root.AddCommand(commands...)
+}
+
+// completeSpecs returns the shell completion for arguments that name specs.
+func (a *app) completeSpecs() cobra.CompletionFunc {
+	return cobra.FixedCompletions(specNames(a.specs), cobra.ShellCompDirectiveNoFileComp)
+}
+
+// adoptCommand makes a command of an Extension report errors as the others do, and returns it.
+func (a *app) adoptCommand(c *cobra.Command) *cobra.Command {
+	run := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if err := a.usageError(); err != nil {
+			return err
+		}
+		if err := run(c, args); err != nil {
+			return ioError{err}
+		}
+		return nil
+	}
+	return c
+}
+
+func (a *app) parseColor(when string) error {
+	switch when {
+	case "always":
+		a.color = true
+	case "never":
+		a.color = false
+	case "auto": // Main has chosen
+	default:
 		return errors.New("want auto, always or never")
 	}
 	return nil
 }
 
-// note prints one line to standard error. It escapes control characters.
-func (a *app) note(format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
-	fmt.Fprintf(a.err, "%s: %s\n", program, traces.Plain(text))
+// logf prints one line to standard error, after the name of the program. It escapes control characters.
+func (a *app) logf(format string, args ...any) {
+	fmt.Fprintf(a.stderr, "%s: %s\n", program, plain.Escape(fmt.Sprintf(format, args...)))
 }
 
 // flush flushes standard output. It is no error if its reader has exited.
-func flush(out *bufio.Writer) error {
-	if err := out.Flush(); err != nil && !errors.Is(err, syscall.EPIPE) {
+func flush(stdout *bufio.Writer) error {
+	if err := stdout.Flush(); err != nil && !errors.Is(err, syscall.EPIPE) {
 		return fileError("standard output", err)
 	}
 	return nil

@@ -36,7 +36,7 @@ func TestHelpFitsThePage(t *testing.T) {
 			check(sub)
 		}
 	}
-	check((&app{}).root())
+	check((&app{}).rootCommand())
 }
 
 func TestExitOf(t *testing.T) {
@@ -54,7 +54,8 @@ func TestExitOf(t *testing.T) {
 		"as expected": {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{
 			resultOf(machine.Invariant, result.Holds), resultOf(machine.Witness, result.Reachable), resultOf(machine.LeadsTo, result.Holds),
 		}}, 0},
-		"invariant":        {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{witness, deadlock, step, invariant}, Incomplete: "x"}, 12},
+		"invariant": {result.Run{Counts: result.Counts{Distinct: 1},
+			Results: []result.Result{witness, deadlock, step, invariant}, Incomplete: "x"}, 12},
 		"step invariant":   {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{deadlock, lasso, step}}, 12},
 		"deadlock":         {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{lasso, deadlock}}, 11},
 		"liveness":         {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{witness, lasso}}, 13},
@@ -64,7 +65,7 @@ func TestExitOf(t *testing.T) {
 		"incomplete":       {result.Run{Counts: result.Counts{Distinct: 1}, Incomplete: "x"}, 20},
 		"undecided":        {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{open}}, 20},
 	} {
-		if got := outcomeOf(&c.run).code(); got != c.want {
+		if got := reasonOfRun(&c.run).code(); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
 		}
 	}
@@ -76,7 +77,7 @@ func TestNearest(t *testing.T) {
 		"bcsidmap": "bcsid-map", "BCSID": "bcsid-map", "diehard": "die-hard", "phase": "two-phase", "of": "on off",
 		"zz": "", "raft": "", "": "",
 	} {
-		if got := strings.Join(nearest(name, have), " "); got != want {
+		if got := strings.Join(nearestNames(name, have), " "); got != want {
 			t.Errorf("%q: got %q, want %q", name, got, want)
 		}
 	}
@@ -88,10 +89,11 @@ func TestProgress(t *testing.T) {
 	second.Distinct, second.Elapsed = 4_000_000, 20*time.Second
 
 	var out bytes.Buffer
-	p := &progress{target: target{entry: parsed, machine: &machine.Machine{Config: machine.Configuration{Scenario: "usual"}}}, w: &out}
-	p.show(first)
-	p.show(second)
-	p.wipe()
+	p := &progress{target: target{entry: parsed, machine: &machine.Machine{Config: machine.Configuration{Scenario: "usual"}}},
+		w: &out, memory: func() int64 { return 0 }}
+	p.update(first)
+	p.update(second)
+	p.erase()
 	want := "mc: parsed usual: 1,000,000 states, depth 7, 100,000/s, frontier 2,500, 3.0 MiB\n" +
 		"mc: parsed usual: 4,000,000 states, depth 7, 300,000/s, frontier 2,500, 3.0 MiB\n"
 	if out.String() != want {
@@ -99,11 +101,11 @@ func TestProgress(t *testing.T) {
 	}
 
 	out.Reset()
-	p.width, p.last = 22, checker.Progress{}
-	p.show(first)
-	p.show(second)
-	p.wipe()
-	if want := wipe + "parsed usual: 1,000,0" + wipe + "parsed usual: 4,000,0" + wipe; out.String() != want {
+	p.terminalWidth, p.printed = 22, checker.Progress{}
+	p.update(first)
+	p.update(second)
+	p.erase()
+	if want := eraseLine + "parsed usual: 1,000,0" + eraseLine + "parsed usual: 4,000,0" + eraseLine; out.String() != want {
 		t.Errorf("on a terminal: got %q, want %q", out.String(), want)
 	}
 }
@@ -112,11 +114,11 @@ func TestProgress(t *testing.T) {
 func TestPanicInFormat(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("GITHUB_ACTIONS", "")
-	c := &check{searcher: &searcher{app: &app{err: io.Discard}}, outs: []string{"json=" + dir + "/a", "json=" + dir + "/b"}}
+	c := &checkCmd{searcher: &searcher{app: &app{stderr: io.Discard}}, outFlags: []string{"json=" + dir + "/a", "json=" + dir + "/b"}}
 	c.planOutputs(nil)
-	c.outputs[0].Format = traces.Format{Name: "bad", Document: func(io.Writer, *traces.Document, *traces.Choice) error { panic("spilled") }}
+	c.outputs[0].Format = traces.Format{Name: "bad", Write: func(io.Writer, *traces.Document, traces.Options) error { panic("spilled") }}
 	err := c.writeOutputs()
-	if err == nil || !strings.HasPrefix(err.Error(), "--out bad="+dir+"/a: internal error: spilled (") || exitOfError(err) != 70 {
+	if err == nil || !strings.HasPrefix(err.Error(), "--out bad="+dir+"/a: internal error: spilled (") || exitCodeOfError(err) != 70 {
 		t.Errorf("got %v", err)
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, "b")); err != nil || len(text) == 0 {

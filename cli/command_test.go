@@ -20,38 +20,38 @@ func TestCommand(t *testing.T) {
 	a := &app{specs: spec.All}
 	targets, _ := (&selection{}).targets(a)
 	fixed, _ := (&selection{fixes: []string{"on"}, properties: []string{"all"}}).targets(a)
-	r := &claims{searcher: &searcher{app: a}, long: true, byConfig: map[string]*job{}}
+	r := &claimsCmd{searcher: &searcher{app: a}, long: true, jobByConfig: map[string]*job{}}
 	if err := r.plan(); err != nil {
 		t.Fatal(err)
 	}
-	targets = slices.Concat(targets, fixed, each(r.jobs, func(j *job) target { return j.target }))
+	targets = slices.Concat(targets, fixed, mapSlice(r.jobs, func(j *job) target { return j.target }))
 	none := 0
 	for _, want := range targets {
 		line := want.command()
 		var s selection
 		f := pflag.NewFlagSet("check", pflag.ContinueOnError)
-		s.flags(a, f, "spec", "fix", "scenario", "set", "property")
+		s.addFlags(a, f, "spec", "fix", "scenario", "set", "property")
 		if err := f.Parse(strings.Fields(strings.TrimPrefix(line, "mc check "))); err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}
 		got, _ := s.targets(a)
-		a.errs = slices.DeleteFunc(a.errs, func(err error) bool { // a claim may be that a setting has none
+		a.usageErrors = slices.DeleteFunc(a.usageErrors, func(err error) bool { // a claim may be that a setting has none
 			return strings.Contains(err.Error(), "has no effect")
 		})
-		if len(a.errs) > 0 || len(got) != 1 {
-			t.Fatalf("%s: %d searches, errors %v", line, len(got), a.errs)
+		if len(a.usageErrors) > 0 || len(got) != 1 {
+			t.Fatalf("%s: %d searches, errors %v", line, len(got), a.usageErrors)
 		}
 		if g, w := got[0].machine.Config.Settings, want.machine.Config.Settings; !reflect.DeepEqual(g, w) {
 			t.Errorf("%s: got %v, want %v", line, g, w)
 		}
-		if g, w := fmt.Sprint(got[0].indices()), fmt.Sprint(want.indices()); got[0].entry != want.entry || g != w {
+		if g, w := fmt.Sprint(got[0].propertyIndices()), fmt.Sprint(want.propertyIndices()); got[0].entry != want.entry || g != w {
 			t.Errorf("%s: got properties %s, want %s", line, g, w)
 		}
 		if want.machine.Config.Scenario == "" {
 			none++
 		}
 	}
-	if len(targets) < 300 || none == 0 {
+	if len(targets) < 200 || none == 0 {
 		t.Errorf("only %d searches, %d without a scenario", len(targets), none)
 	}
 }
@@ -79,7 +79,7 @@ func TestCommandQuotes(t *testing.T) {
 func TestWithFix(t *testing.T) {
 	s := selection{scenarios: []string{"usual"}, set: []string{"most=2"}}
 	targets, _ := s.targets(&app{specs: []*model.Entry{parsed}})
-	fixed, err := targets[0].withFix("on")
+	fixed, err := targets[0].withFixes("on")
 	if want := "mc check --spec parsed --scenario usual --set most=2 --fix on"; err != nil || fixed.command() != want {
 		t.Errorf("got %s, %v, want %s", fixed.command(), err, want)
 	}

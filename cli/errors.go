@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,133 +10,148 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/plain"
 	"mc/internal/supervise"
 )
 
-// addError records errors in the command line.
-func (a *app) addError(err error) { a.errs = append(a.errs, splitErrors(err)...) }
+// addError records the errors that are joined in err, which may be nil, as errors in the command line.
+func (a *app) addError(err error) { a.usageErrors = append(a.usageErrors, splitErrors(err)...) }
 
+// errorf records an error in the command line.
 func (a *app) errorf(format string, args ...any) { a.addError(fmt.Errorf(format, args...)) }
 
-// badArg reports an argError.
-func (a *app) badArg(arg, value, format string, args ...any) {
+// argErrorf records an argError.
+func (a *app) argErrorf(arg, value, format string, args ...any) {
 	a.addError(&argError{arg, value, fmt.Errorf(format, args...)})
 }
 
 // usageError returns the recorded errors, or nil.
-func (a *app) usageError() error { return errors.Join(a.errs...) }
+func (a *app) usageError() error { return errors.Join(a.usageErrors...) }
 
 // splitErrors returns the errors that were joined in err.
 func splitErrors(err error) []error {
 	if err == nil {
 		return nil
 	}
-	many, ok := err.(interface{ Unwrap() []error })
+	joined, ok := err.(interface{ Unwrap() []error })
 	if !ok {
 		return []error{err}
 	}
 	var all []error
-	for _, one := range many.Unwrap() {
+	for _, one := range joined.Unwrap() {
 		all = append(all, splitErrors(one)...)
 	}
 	return all
 }
 
+// isError reports whether err is or wraps an error of type E.
+func isError[E error](err error) bool {
+	_, ok := errors.AsType[E](err)
+	return ok
+}
+
 // errorLines returns the lines to print for an error, each once: the scenarios of a spec report the
 // same errors.
-func errorLines(err error) (lines []string) {
-	const most = 40
+func errorLines(err error) []string {
+	var lines []string
 	for _, one := range splitErrors(err) {
-		if errors.As(one, new(*machine.SpecError)) { // may contain several errors
+		if isError[*machine.SpecError](one) { // it has a line for each error in the spec
 			lines = appendNew(lines, strings.Split(one.Error(), "\n")...)
 		} else {
 			lines = appendNew(lines, one.Error())
 		}
 	}
-	if len(lines) > most {
-		return append(lines[:most], fmt.Sprintf("and %d more", len(lines)-most))
+	return abbreviate(lines, 40)
+}
+
+// abbreviate returns the first n items, followed by the number of the others if there are any.
+func abbreviate(items []string, n int) []string {
+	if len(items) <= n {
+		return items
 	}
-	return lines
+	return append(items[:n:n], fmt.Sprintf("and %d more", len(items)-n))
 }
 
 // argError is an error in an argument.
 type argError struct {
-	arg   string // the flag, such as --fix, or another name of the argument
+	arg   string // the flag, such as --fix; may be empty for other arguments
 	value string // as given; empty if the error is not about the value
 	err   error
 }
 
-func (e *argError) Error() string { return strings.TrimSpace(e.arg+" "+e.value) + ": " + e.err.Error() }
+func (e *argError) Error() string { return plain.Join(" ", e.arg, e.value) + ": " + e.err.Error() }
 
 func (e *argError) Unwrap() error { return e.err }
 
-// unknown returns an argError for a name that is not in have.
-func unknown(arg, kind, name string, have []string) error {
-	return &argError{arg, name, &unknownName{NameError: &machine.NameError{Kind: kind, Name: name, Have: have}}}
+// unknownName returns an argError for a name of some kind, such as "spec", that is not among the known ones.
+func unknownName(arg, kind, name string, known []string) error {
+	return &argError{arg, name, fmt.Errorf("no such %s; %s", kind, nameHint(kind, name, known))}
 }
 
-// unknownName formats a NameError without the name, which the surrounding argError
-// contains.
-type unknownName struct {
-	*machine.NameError
-	help string // how to list the names; empty to list them here
-}
-
-// listedBy maps kinds of names to the commands that list them.
-var listedBy = map[string]string{
+// listingCommand maps kinds of names to the commands that list them.
+var listingCommand = map[string]string{
 	"setting": "show SPEC", "fix": "show SPEC", "scenario": "show SPEC", "property": "show SPEC",
 	"spec": "show", "command": "help",
 }
 
-func (e *unknownName) Unwrap() error { return e.NameError }
-
-func (e *unknownName) Error() string {
-	hint := e.help
-	if near := nearest(e.Name, e.Have); len(near) > 0 {
-		hint = "did you mean " + strings.Join(near, " or ") + "?"
-	} else if hint == "" && len(e.Have) == 0 {
-		hint = "there are none"
-	} else if hint == "" {
-		hint = "want " + strings.Join(e.Have, ", ")
-		if lists := listedBy[e.Kind]; lists != "" && len(hint) > 2*columns {
-			hint = "see " + program + " " + lists
-		}
+// nameHint helps with an unknown name: it suggests similar ones, lists all, or names the command that does.
+func nameHint(kind, name string, known []string) string {
+	if hint := didYouMean(name, known); hint != "" {
+		return hint
 	}
-	return fmt.Sprintf("no such %s; %s", e.Kind, hint)
+	if len(known) == 0 {
+		return "there are none"
+	}
+	list := "want " + strings.Join(known, ", ")
+	if command := listingCommand[kind]; command != "" && len(list) > 2*columns {
+		return "see " + program + " " + command
+	}
+	return list
 }
 
-// nearest returns the names in have that are most similar to name, at most three. A name
-// is similar if it contains name, or if at most two letters or a third of them differ.
-func nearest(name string, have []string) []string {
-	lower := strings.ToLower(name)
-	distance := func(h string) int { return levenshtein.ComputeDistance(lower, strings.ToLower(h)) }
-	near := slices.DeleteFunc(slices.Clone(have), func(h string) bool {
-		part := len(lower) >= 3 && strings.Contains(strings.ToLower(h), lower)
-		d := distance(h)
-		return !part && (d > max(2, len(h)/3) || d >= min(len(h), len(lower)))
+// didYouMean suggests the known names that are most similar to name, or returns "" if none is similar.
+func didYouMean(name string, known []string) string {
+	nearest := nearestNames(name, known)
+	if nearest == nil {
+		return ""
+	}
+	return "did you mean " + strings.Join(nearest, " or ") + "?"
+}
+
+// nearestNames returns up to three similar names that have the smallest edit distance to name, ignoring
+// case. A name is similar if it contains name, or if at most two letters or a third of them differ.
+func nearestNames(name string, known []string) []string {
+	const maxNames, minSubstring = 3, 3
+	name = strings.ToLower(name)
+	distance := func(k string) int { return levenshtein.ComputeDistance(name, strings.ToLower(k)) }
+	similar := filter(known, func(k string) bool {
+		contains := len(name) >= minSubstring && strings.Contains(strings.ToLower(k), name)
+		fewTypos := distance(k) <= max(2, len(k)/3)
+		sharesLetters := distance(k) < min(len(k), len(name)) // any two short names have few typos
+		return contains || fewTypos && sharesLetters
 	})
-	slices.SortStableFunc(near, func(a, b string) int { return cmp.Compare(distance(a), distance(b)) })
-	for i, n := range near {
-		if i == 3 || distance(n) > distance(near[0]) {
-			return near[:i]
-		}
+	if similar == nil {
+		return nil
 	}
-	return near
+	smallest := slices.Min(mapSlice(similar, distance))
+	nearest := filter(similar, func(k string) bool { return distance(k) == smallest })
+	return nearest[:min(len(nearest), maxNames)]
 }
 
-// flagOf maps the kinds of names in a machine.Selection to the flags that set them.
-var flagOf = map[string]string{"setting": "--set", "fix": "--fix", "scenario": "--scenario", "property": "--property"}
+// flagOfKind maps the kinds of names in a selection to the flags that set them.
+var flagOfKind = map[string]string{"setting": "--set", "fix": "--fix", "scenario": "--scenario", "property": "--property"}
 
-// explained converts an error of package model or checker to an argError.
-func explained(err error) error {
+// withFlagName rewords an error of package model or checker so that it names the flag that caused it.
+// It returns other errors, and nil, unchanged.
+func withFlagName(err error) error {
 	switch e := err.(type) {
 	case *machine.SelectionError:
-		return fmt.Errorf("%s: %w", e.Spec, explained(e.Err))
+		return fmt.Errorf("%s: %w", e.Spec, withFlagName(e.Err))
 	case *machine.NameError:
-		return unknown(flagOf[e.Kind], e.Kind, e.Name, e.Have)
+		return unknownName(flagOfKind[e.Kind], e.Kind, e.Name, e.Have)
 	case *machine.ValueError:
-		return &argError{flagOf[e.Kind], e.Value, errors.New(e.Problem)}
-	case *checker.OptionError:
+		return &argError{flagOfKind[e.Kind], e.Value, errors.New(e.Problem)}
+	case *checker.OptionError: // these flags are named as the options are
 		return fmt.Errorf("%s: --%s: %s", e.Spec, strings.ToLower(e.Option), e.Reason)
 	}
 	return err
@@ -161,8 +175,8 @@ var errInternal = errors.New("internal error")
 // not lose the other output.
 func catchPanic(f func() error) (err error) {
 	defer func() {
-		if r := recover(); r != nil {
-			err = fmt.Errorf("%w: %v", errInternal, supervise.Recovered(r))
+		if p := recover(); p != nil {
+			err = fmt.Errorf("%w: %v", errInternal, supervise.Recovered(p))
 		}
 	}()
 	return f()

@@ -10,104 +10,108 @@ import (
 	"mc/internal/result"
 )
 
-// outcome is what a command has found. If several apply, the greatest one counts.
-type outcome int
+// exitReason is the reason for the exit code of a command. If several apply, the greatest one counts.
+type exitReason int
 
 const (
-	asExpected outcome = iota
+	asExpected exitReason = iota
 	incomplete
-	unreachable
+	witnessUnreachable
 	noInitialState
 	temporalViolated
 	deadlock
 	claimDiffers
-	stepViolated
-	violated
+	stepInvariantViolated
+	invariantViolated
 	specError
 	stepHangs
 	crashed
 )
 
-// outcomes has the exit code of each outcome. The codes 10 to 14 follow those of TLC.
-var outcomes = [...]struct {
+// exitReasons has the exit code and the description of each reason. The codes 10 to 14 follow those of TLC.
+var exitReasons = [...]struct {
 	code int
 	text string
 }{
-	asExpected:       {0, "all results are as expected"},
-	incomplete:       {20, "incomplete"},
-	unreachable:      {10, "a state that should be reachable is not"},
-	noInitialState:   {10, "a spec has no initial state"},
-	temporalViolated: {13, "a temporal property is violated"},
-	deadlock:         {11, "a deadlock is reachable"},
-	claimDiffers:     {12, "a verdict differs from a claim"},
-	stepViolated:     {12, "a step invariant is violated"},
-	violated:         {12, "an invariant is violated"},
-	specError:        {14, "the spec has an error"},
-	stepHangs:        {14, "a step of the spec does not return"},
-	crashed:          {70, "internal error"},
+	asExpected:            {0, "all results are as expected"},
+	incomplete:            {20, "incomplete"},
+	witnessUnreachable:    {10, "a state that should be reachable is not"},
+	noInitialState:        {10, "a spec has no initial state"},
+	temporalViolated:      {13, "a temporal property is violated"},
+	deadlock:              {11, "a deadlock is reachable"},
+	claimDiffers:          {12, "a verdict differs from a claim"},
+	stepInvariantViolated: {12, "a step invariant is violated"},
+	invariantViolated:     {12, "an invariant is violated"},
+	specError:             {14, "the spec has an error"},
+	stepHangs:             {14, "a step of the spec does not return"},
+	crashed:               {70, "internal error"},
 }
 
-func (o outcome) code() int { return outcomes[o].code }
+func (r exitReason) code() int { return exitReasons[r].code }
 
-// Exit codes that are no outcomes.
+func (r exitReason) String() string { return exitReasons[r].text }
+
+// Exit codes that do not depend on a search.
 const (
 	exitUsage  = 2
 	exitIO     = 74
 	exitSignal = 128 // plus the number of the signal
 )
 
-// endOf returns the outcome of a search apart from its verdicts.
-func endOf(r *result.Run) outcome {
+// reasonOfEnding returns the exit reason for how a search has ended, whatever its verdicts are.
+func reasonOfEnding(run *result.Run) exitReason {
 	switch {
-	case r.Crash != "":
+	case run.Crash != "":
 		return crashed
-	case errors.Is(r.Stopped, checker.ErrStepTimeout):
+	case errors.Is(run.Stopped, checker.ErrStepTimeout):
 		return stepHangs
-	case r.FaultTrace != nil:
+	case run.FaultTrace != nil:
 		return specError
-	case errors.Is(r.Stopped, checker.ErrNoInitialState):
+	case errors.Is(run.Stopped, checker.ErrNoInitialState):
 		return noInitialState
-	case r.Incomplete != "":
+	case run.Incomplete != "":
 		return incomplete
 	}
 	return asExpected
 }
 
-// violations maps the scope of a violated property to the outcome.
-var violations = map[machine.Scope]outcome{
-	machine.OnStates: violated, machine.OnSteps: stepViolated, machine.OnEnds: deadlock, machine.OnBehaviours: temporalViolated,
+// reasonOfViolation maps the scope of a violated property to the exit reason.
+var reasonOfViolation = map[machine.Scope]exitReason{
+	machine.OnStates:     invariantViolated,
+	machine.OnSteps:      stepInvariantViolated,
+	machine.OnEnds:       deadlock,
+	machine.OnBehaviours: temporalViolated,
 }
 
-// outcomeOf returns the outcome of a search and its obligations. It is asExpected only if the run has
+// reasonOfRun returns the exit reason for a search and its verdicts. It is asExpected only if the run has
 // passed; all else merely chooses among the other exit codes.
-func outcomeOf(r *result.Run) outcome {
-	if r.Passed() {
+func reasonOfRun(run *result.Run) exitReason {
+	if run.Passed() {
 		return asExpected
 	}
-	worst := max(incomplete, endOf(r))
-	for _, res := range r.Results {
+	worst := max(incomplete, reasonOfEnding(run))
+	for _, r := range run.Results {
 		switch {
-		case res.Status() != result.Failed:
-		case res.Verdict == result.Unreachable:
-			worst = max(worst, unreachable)
-		default:
-			worst = max(worst, violations[res.Kind.Scope()])
+		case r.Verdict == result.Unreachable:
+			worst = max(worst, witnessUnreachable)
+		case r.Status() == result.Failed:
+			worst = max(worst, reasonOfViolation[r.Kind.Scope()])
 		}
 	}
 	return worst
 }
 
-// exitOfError returns the exit code of a command that failed. Errors in the command line
+// exitCodeOfError returns the exit code of a command that failed. Errors in the command line
 // take precedence over those of files, and these over errors in a spec.
-func exitOfError(err error) int {
+func exitCodeOfError(err error) int {
 	if errors.Is(err, errInternal) {
 		return crashed.code()
 	}
 	code := specError.code()
 	for _, one := range splitErrors(err) {
-		if errors.As(one, new(ioError)) {
+		if isError[ioError](one) {
 			code = exitIO
-		} else if !errors.As(one, new(*machine.SpecError)) {
+		} else if !isError[*machine.SpecError](one) {
 			return exitUsage
 		}
 	}
@@ -116,10 +120,11 @@ func exitOfError(err error) int {
 
 func exitCodesHelp() string {
 	text := "The exit codes of mc. If several apply, the first one counts:\n\n"
-	for _, o := range slices.Backward(outcomes[:]) {
-		text += fmt.Sprintf("  %3d    %s\n", o.code, o.text)
+	for _, r := range slices.Backward(exitReasons[:]) {
+		text += fmt.Sprintf("  %3d    %s\n", r.code, r.text)
 	}
 	return text + `
+As in TLC, 12 is for safety properties and 13 for liveness properties.
 The help of logs and vet explains their codes. Other exit codes:
 
     2    error in the command line or in a file that it names

@@ -9,34 +9,36 @@ import (
 	"mc/internal/result"
 )
 
-func TestOutcomeOf(t *testing.T) {
+func TestReasonOfRun(t *testing.T) {
 	holds := []result.Result{{Verdict: result.Holds}}
 	failed := func(kind machine.Kind) result.Result { return result.Result{Kind: kind, Verdict: result.Violated} }
-	for want, runs := range map[outcome][]result.Run{
-		asExpected:       {{Results: holds}},
-		incomplete:       {{}, {Results: holds, Incomplete: "limit"}, {Results: []result.Result{{Verdict: result.Incomplete}}}},
-		noInitialState:   {{Results: holds, Incomplete: "stopped", Stopped: checker.ErrNoInitialState}},
-		unreachable:      {{Results: []result.Result{{Kind: machine.Witness, Verdict: result.Unreachable}}}},
-		temporalViolated: {{Results: []result.Result{failed(machine.LeadsTo), {Kind: machine.Invariant, Verdict: result.Violated, Gap: "known"}}}},
-		deadlock:         {{Results: []result.Result{failed(machine.LeadsTo), failed(machine.NoDeadlock)}, Incomplete: "limit"}},
-		stepViolated:     {{Results: []result.Result{failed(machine.StepInvariant), failed(machine.NoDeadlock)}}},
-		violated:         {{Results: []result.Result{failed(machine.Invariant)}}},
-		specError:        {{Results: holds, FaultTrace: &result.Trace{}}},
-		stepHangs:        {{Results: holds, FaultTrace: &result.Trace{}, Incomplete: "stopped", Stopped: checker.ErrStepTimeout}},
-		crashed:          {{Results: holds, Crash: "crash"}},
+	for want, runs := range map[exitReason][]result.Run{
+		asExpected:         {{Results: holds}},
+		incomplete:         {{}, {Results: holds, Incomplete: "limit"}, {Results: []result.Result{{Verdict: result.Incomplete}}}},
+		noInitialState:     {{Results: holds, Incomplete: "x", Stopped: checker.ErrNoInitialState}},
+		witnessUnreachable: {{Results: []result.Result{{Kind: machine.Witness, Verdict: result.Unreachable}}}},
+		temporalViolated: {
+			{Results: []result.Result{failed(machine.LeadsTo), {Kind: machine.Invariant, Verdict: result.Violated, Gap: "known"}}},
+		},
+		deadlock:              {{Results: []result.Result{failed(machine.LeadsTo), failed(machine.NoDeadlock)}, Incomplete: "limit"}},
+		stepInvariantViolated: {{Results: []result.Result{failed(machine.StepInvariant), failed(machine.NoDeadlock)}}},
+		invariantViolated:     {{Results: []result.Result{failed(machine.Invariant)}}},
+		specError:             {{Results: holds, FaultTrace: &result.Trace{}}},
+		stepHangs:             {{Results: holds, FaultTrace: &result.Trace{}, Incomplete: "x", Stopped: checker.ErrStepTimeout}},
+		crashed:               {{Results: holds, Crash: "crash"}},
 	} {
 		for _, r := range runs {
-			if got := outcomeOf(&r); got != want {
-				t.Errorf("%+v: got %q, want %q", r, outcomes[got].text, outcomes[want].text)
+			if got := reasonOfRun(&r); got != want {
+				t.Errorf("%+v: got %q, want %q", r, got, want)
 			}
 		}
 	}
-	if got := endOf(&result.Run{Incomplete: "limit"}); got != incomplete {
-		t.Errorf("a search that has ended early: got %q", outcomes[got].text)
+	if got := reasonOfEnding(&result.Run{Incomplete: "limit"}); got != incomplete {
+		t.Errorf("a search that has ended early: got %q", got)
 	}
 	spec, file := &machine.SpecError{Err: errors.New("spec")}, ioError{errors.New("file")}
 	for want, err := range map[int]error{14: spec, 74: errors.Join(spec, file), 2: errors.Join(file, errors.New("flag")), 70: errInternal} {
-		if got := exitOfError(err); got != want {
+		if got := exitCodeOfError(err); got != want {
 			t.Errorf("%v: got exit code %d, want %d", err, got, want)
 		}
 	}

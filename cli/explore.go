@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"mc/internal/explore"
@@ -30,94 +31,94 @@ that contains the program.`,
   {mc} explore {spec}
   {mc} explore {spec} --fix on --port 8080
   {mc} explore --out bugs.html`,
+		ValidArgsFunction: a.completeSpecs(),
 	}
 	var sel selection
-	port := 0
-	sel.flags(a, cmd.Flags(), "spec", "fix", "scenario", "set", "property")
-	a.flag(cmd.Flags(), "port", "listen on `PORT` of 127.0.0.1 (default any free one)", parseNumber(&port, 1, 65535))
-	out := cmd.Flags().StringP("out", "o", "", "write the page to `FILE`")
+	var port int
+	fs := cmd.Flags()
+	sel.addFlags(a, fs, "spec", "fix", "scenario", "set", "property")
+	a.addFlag(fs, "port", "listen on `PORT` of 127.0.0.1 (default any free one)", numberParser(&port, 1, 65535))
+	out := fs.StringP("out", "o", "", "write the page to `FILE`")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		sel.addSpecs(a, args)
-		start := sel.link(a)
-		if cmd.Flags().Changed("out") && (port != 0 || sel.String() != "") {
-			a.badArg("--out", *out, "cannot be combined with --port, --fix, --scenario, --set or --property")
-		}
-		var f *file
-		if *out == "-" {
-			a.badArg("--out", *out, "want the name of a file")
-		} else if cmd.Flags().Changed("out") {
-			f = a.file("--out", *out)
+		start := sel.pageParameters(a)
+		var file *outputFile
+		if fs.Changed("out") {
+			if port != 0 || sel.flagsText() != "" {
+				a.argErrorf("--out", *out, "cannot be combined with --port, --fix, --scenario, --set or --property")
+			}
+			if *out == "-" {
+				a.argErrorf("--out", *out, "want the name of a file")
+			} else {
+				file = a.newOutputFile("--out", *out)
+			}
 		}
 		if err := a.usageError(); err != nil {
 			return err
 		}
-		if f == nil {
+		if file == nil {
 			return a.serveExplorer(start, port)
 		}
-		return a.writeExplorer(start.Get("spec"), f)
+		return a.writeExplorer(start.Get("spec"), file)
 	}
 	return cmd
 }
 
-// link returns the part of the page's address that opens a selection, and reports its errors. If several
-// scenarios are selected, the page opens the first one.
-func (s *selection) link(a *app) url.Values {
-	link := url.Values{}
-	if len(s.specs) == 0 && s.String() == "" {
-		return link
+// pageParameters returns the part of the page's address that opens a selection, and records the errors in
+// that. If several scenarios are selected, the page opens the first one.
+func (s *selection) pageParameters(a *app) url.Values {
+	params := url.Values{}
+	if len(s.specs) == 0 && s.flagsText() == "" {
+		return params
 	}
-	e := a.entry(s.specs)
+	e := a.requiredEntry(s.specs)
 	if e == nil {
-		if len(s.specs) == 0 {
-			a.errorf("want one spec name; see %s show", program)
-		}
-		return link
+		return params
 	}
-	link.Set("spec", e.Name)
-	if s.String() == "" {
-		return link
+	params.Set("spec", e.Name)
+	if s.flagsText() == "" {
+		return params
 	}
 	targets, _ := s.targets(a)
 	if len(targets) == 0 {
-		return link
+		return params
 	}
 	t := targets[0]
-	if t.sel.Scenario != "" {
-		link.Set("scenario", t.sel.Scenario)
+	if t.selection.Scenario != "" {
+		params.Set("scenario", t.selection.Scenario)
 	}
-	for name, value := range t.sel.Set {
-		link.Set("set."+name, fmt.Sprint(value))
+	for name, value := range t.selection.Set {
+		params.Set("set."+name, fmt.Sprint(value))
 	}
-	if t.sel.Fixes() {
-		link["fix"] = t.sel.Fix
+	if t.selection.Fixes() {
+		params["fix"] = t.selection.Fix
 	}
-	if named := t.indices(); len(named) == 1 {
-		link.Set("property", t.machine.Properties[named[0]].Name)
+	if properties := t.propertyIndices(); len(properties) == 1 {
+		params.Set("property", t.machine.Properties[properties[0]].Name)
 	}
-	return link
+	return params
 }
 
-// knownTime is the time limit for the searches whose results are stored in a page. Its
-// readers search the rest.
-const knownTime = 20 * time.Second
+// precomputeTimeout limits the searches whose results are stored in a page. Its readers search the rest.
+const precomputeTimeout = 20 * time.Second
 
-// writeExplorer writes the page to a file.
-func (a *app) writeExplorer(start string, f *file) error {
+// writeExplorer writes the page to a file. It starts with the named spec, or with all if the name is empty.
+func (a *app) writeExplorer(spec string, file *outputFile) error {
 	compiled, err := explore.Build("")
 	if err != nil {
 		return fmt.Errorf("explore: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), knownTime)
+	ctx, cancel := context.WithTimeout(context.Background(), precomputeTimeout)
 	defer cancel()
-	contents := explore.NewPage(ctx, a.specs, start)
-	contents.Program = compiled
-	var b bytes.Buffer
-	if err := contents.Write(&b); err != nil {
+	page := explore.NewPage(ctx, a.specs, spec)
+	page.Program = compiled
+	var html bytes.Buffer
+	if err := page.Write(&html); err != nil {
 		return err
 	}
-	if err := f.write(b.Bytes()); err != nil {
+	if err := file.write(html.Bytes()); err != nil {
 		return err
 	}
-	a.note("%s: %.1f MB", f.path, float64(b.Len())/1e6)
+	a.logf("%s: %s", file.path, humanize.Bytes(uint64(html.Len())))
 	return nil
 }

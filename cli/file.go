@@ -9,20 +9,21 @@ import (
 	"path/filepath"
 )
 
-// file is a file that is written at the end, completely or not at all.
-type file struct {
-	flag, path string
-	direct     *os.File // an open device, pipe or standard stream, which cannot be replaced
+// outputFile is a file that is written at the end, completely or not at all.
+type outputFile struct {
+	flag   string // that names it, for errors
+	path   string
+	stream *os.File // open if the file is a device, pipe or standard stream, which cannot be replaced
 }
 
-// file checks before a search that the file of a flag can be written. It returns nil after
-// reporting an error.
-func (a *app) file(flag, path string) *file {
+// newOutputFile checks before a search that the file of a flag can be written. It returns nil after
+// recording an error.
+func (a *app) newOutputFile(flag, path string) *outputFile {
 	if path == "" {
-		a.badArg(flag, "", "want a file name")
+		a.argErrorf(flag, "", "want a file name")
 		return nil
 	}
-	f := &file{flag: flag, path: resolved(path)}
+	f := &outputFile{flag: flag, path: resolveLinks(path)}
 	if err := f.probe(); err != nil {
 		a.addError(fileError(flag+" "+path, err))
 		return nil
@@ -30,76 +31,92 @@ func (a *app) file(flag, path string) *file {
 	return f
 }
 
-// resolved returns a path without symbolic links, if it exists.
-func resolved(path string) string {
+// resolveLinks returns a path without symbolic links, or path itself if it does not exist.
+func resolveLinks(path string) string {
 	target, _ := filepath.EvalSymlinks(path)
 	return cmp.Or(target, path)
 }
 
-// replaces reports whether writing f would replace g, which may be nil.
-func (f *file) replaces(g *file) bool {
-	absolute := func(path string) string {
-		dir, _ := filepath.Abs(filepath.Dir(path)) // probe has found it
-		return filepath.Join(resolved(dir), filepath.Base(path))
-	}
-	return g != nil && f.direct == nil && absolute(f.path) == absolute(g.path)
+// replaces reports whether writing f would replace other, which may be nil.
+func (f *outputFile) replaces(other *outputFile) bool {
+	return other != nil && f.stream == nil && f.absolutePath() == other.absolutePath()
 }
 
-// probe returns the error that writing the file would have.
-func (f *file) probe() error {
-	if old, err := os.OpenFile(f.path, os.O_WRONLY|os.O_APPEND, 0); err == nil {
-		if info, err := old.Stat(); err == nil && (!info.Mode().IsRegular() || isStandard(info)) {
-			f.direct = old // the reader of a pipe would exit if we closed it
-			return nil
-		}
-		old.Close()
-	} else if !errors.Is(err, os.ErrNotExist) {
+// absolutePath returns the path without symbolic links, also if only its directory exists.
+func (f *outputFile) absolutePath() string {
+	dir, _ := filepath.Abs(filepath.Dir(f.path)) // probe has found it
+	return filepath.Join(resolveLinks(dir), filepath.Base(f.path))
+}
+
+// probe returns the error that writing the file would have, without changing it. It sets f.stream if needed.
+func (f *outputFile) probe() error {
+	existing, err := os.OpenFile(f.path, os.O_WRONLY|os.O_APPEND, 0)
+	switch {
+	case err == nil && isStream(existing):
+		f.stream = existing // the reader of a pipe would exit if we closed it
+		return nil
+	case err == nil:
+		existing.Close()
+	case !errors.Is(err, os.ErrNotExist):
 		return err
 	}
-	temporary, err := f.temporary()
+	temporary, err := f.createTemporary()
 	if err != nil {
 		return err
 	}
 	return cmp.Or(temporary.Close(), os.Remove(temporary.Name()))
 }
 
-// isStandard reports whether standard output or standard error is redirected to a file.
-func isStandard(info os.FileInfo) bool {
-	out, _ := os.Stdout.Stat()
-	errs, _ := os.Stderr.Stat()
-	return os.SameFile(info, out) || os.SameFile(info, errs)
+// isStream reports whether f is no regular file, or one to which standard output or standard error is redirected.
+func isStream(f *os.File) bool {
+	info, err := f.Stat()
+	if err != nil {
+		return false
+	}
+	stdout, _ := os.Stdout.Stat()
+	stderr, _ := os.Stderr.Stat()
+	return !info.Mode().IsRegular() || os.SameFile(info, stdout) || os.SameFile(info, stderr)
 }
 
-// temporary creates a file in the same directory. Unlike os.CreateTemp, it uses the default
+// createTemporary creates a file in the same directory. Unlike os.CreateTemp, it uses the default
 // permissions.
-func (f *file) temporary() (*os.File, error) {
+func (f *outputFile) createTemporary() (*os.File, error) {
 	dir, base := filepath.Split(f.path)
 	path := fmt.Sprintf("%s.%.50s.%08x", dir, base, rand.Uint32()) // names have at most 255 bytes
 	return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 }
 
-// write writes the file. An existing one keeps its permissions.
-func (f *file) write(content []byte) (err error) {
-	defer func() {
-		if err != nil {
-			err = fileError(f.flag+" "+f.path, err)
-		}
-	}()
-	if f.direct != nil {
-		_, err := f.direct.Write(content)
-		return cmp.Or(err, f.direct.Close())
+// write writes the file. Its error is an ioError that names the flag.
+func (f *outputFile) write(contents []byte) error {
+	var err error
+	if f.stream != nil {
+		err = writeAndClose(f.stream, contents)
+	} else {
+		err = f.replace(contents)
 	}
-	temporary, err := f.temporary()
+	if err != nil {
+		return fileError(f.flag+" "+f.path, err)
+	}
+	return nil
+}
+
+// replace writes a temporary file and renames it. An existing file keeps its permissions.
+func (f *outputFile) replace(contents []byte) error {
+	temporary, err := f.createTemporary()
 	if err != nil {
 		return err
 	}
 	defer os.Remove(temporary.Name())
-	if old, err := os.Stat(f.path); err == nil {
-		_ = temporary.Chmod(old.Mode().Perm())
+	if existing, err := os.Stat(f.path); err == nil {
+		_ = temporary.Chmod(existing.Mode().Perm())
 	}
-	_, err = temporary.Write(content)
-	if err := cmp.Or(err, temporary.Close()); err != nil {
+	if err := writeAndClose(temporary, contents); err != nil {
 		return err
 	}
 	return os.Rename(temporary.Name(), f.path)
+}
+
+func writeAndClose(f *os.File, contents []byte) error {
+	_, err := f.Write(contents)
+	return cmp.Or(err, f.Close())
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,9 +12,38 @@ import (
 	"mc/checker"
 	"mc/internal/explore"
 	"mc/internal/machine"
+	"mc/internal/plain"
 	"mc/internal/result"
 	"mc/traces"
 )
+
+// fixesCmd is one run of mc fixes.
+type fixesCmd struct {
+	*searcher
+	scenarios []target          // without fixes
+	fixes     []machine.Setting // in the order of the spec
+
+	minimal []fixSet // the minimal sets that repair everything, smallest first
+	// decidedSizes is how many sizes of sets, from 0 on, are decided. It is len(fixes)+1 if all sets are.
+	decidedSizes int
+	// counterexamples[i] were found in scenarios[i] with some sets of fixes. Most other sets allow
+	// them too, and need no search.
+	counterexamples [][]counterexample
+}
+
+// fixSet is a set of fixes with which every property holds.
+type fixSet struct {
+	names   []string
+	bounded bool // whether Within has cut off some states
+}
+
+// counterexample is a violation in a form that can be replayed with other fixes.
+type counterexample struct {
+	property string
+	initial  []byte
+	steps    []machine.Instance
+	loop     int
+}
 
 func fixesCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
@@ -25,282 +53,313 @@ func fixesCommand(a *app) *cobra.Command {
 on leaves out. It prints the minimal sets with which every property holds: no
 fix can be left out of them. Then it describes each fix: what it changes in the
 code, and which properties it repairs by itself.`,
-		Example: `  {mc} fixes {spec}`,
+		Example:           `  {mc} fixes {spec}`,
+		ValidArgsFunction: a.completeSpecs(),
 	}
 	var sel selection
-	sel.flags(a, cmd.Flags(), "spec", "scenario", "set", "property")
-	s := newSearcher(a, cmd.Flags())
+	sel.addFlags(a, cmd.Flags(), "spec", "scenario", "set", "property")
+	f := &fixesCmd{searcher: newSearcher(a, cmd.Flags())}
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		sel.addSpecs(a, args)
-		if a.entry(sel.specs) == nil && len(sel.specs) == 0 {
-			a.errorf("want one spec name; see %s show", program)
-		}
-		targets, _ := sel.targets(a)
+		e := a.requiredEntry(sel.specs)
+		f.scenarios, _ = sel.targets(a)
 		if err := a.usageError(); err != nil {
 			return err
 		}
-		return compareFixes(s, targets)
+		f.fixes = filter(f.scenarios[0].machine.Config.Settings, func(s machine.Setting) bool { return s.Fix })
+		if f.fixes == nil {
+			return fmt.Errorf("%s: the spec has no fixes", e.Name)
+		}
+		f.counterexamples = make([][]counterexample, len(f.scenarios))
+		return f.run()
 	}
 	return cmd
 }
 
-// fixSearch is one run of mc fixes.
-type fixSearch struct {
-	*searcher
-	scenarios []target          // without fixes
-	fixes     []machine.Setting // in the order of the spec
-	minimal   [][]string        // the minimal sets that repair everything, smallest first
-	bounded   map[string]bool   // by set of fixes, joined by commas: Within has cut off some states
-	tried     int               // all sets of up to this many fixes were decided
-	// refutations are counterexamples for sets of fixes. Most other sets allow them too, and need no search.
-	refutations []refutation
+// run prints the minimal sets of fixes, and what each fix does by itself.
+func (f *fixesCmd) run() error {
+	unfixed := mapSlice(f.scenarios, f.verdictJob)
+	all := slices.Clone(unfixed)
+	alone := map[string][]*job{} // by fix, a job for each scenario
+	for _, fix := range f.fixes {
+		targets, err := f.scenariosWith(fix.Name)
+		if err != nil {
+			return err
+		}
+		alone[fix.Name] = mapSlice(targets, f.verdictJob)
+		all = append(all, alone[fix.Name]...)
+	}
+	f.start(all)
+	for _, j := range all {
+		if f.completeRun(j) == nil {
+			return f.printLastLine(f.setExitCode())
+		}
+	}
+
+	err := f.findMinimalSets()
+	f.printMinimalSets()
+	f.printScope(unfixed)
+	out := textWriter{f.stdout}
+	out.heading("Each fix by itself")
+	for _, fix := range f.fixes {
+		name := fix.Name
+		if fix.Part {
+			name += " (part of --fix on)"
+		}
+		out.definition(2, 6, name, append([]string{fix.Doc}, effectLines(unfixed, alone[fix.Name])...)...)
+	}
+	if err == nil && f.worst != asExpected {
+		return f.printLastLine(f.setExitCode())
+	}
+	return err
 }
 
-// refutation is a counterexample in one of the scenarios.
-type refutation struct {
-	scenario int
-	property string
-	initial  []byte
-	steps    []machine.Instance
-	loop     int
+// scenariosWith returns the target of each scenario with the given fixes.
+func (f *fixesCmd) scenariosWith(fixes ...string) ([]target, error) {
+	var targets []target
+	for _, scenario := range f.scenarios {
+		t, err := scenario.withFixes(fixes...)
+		if err != nil {
+			return nil, err
+		}
+		targets = append(targets, t)
+	}
+	return targets, nil
+}
+
+// completeRun returns the run of a job. If that has not ended normally or at a violation, it records why
+// and returns nil.
+func (f *fixesCmd) completeRun(j *job) *result.Run {
+	run := f.awaitOrSkip(j)
+	if reasonOfEnding(run) == asExpected || errors.Is(run.Stopped, checker.ErrStoppedAtFirst) {
+		return run
+	}
+	f.record(reasonOfEnding(run))
+	f.logf("%s --fix %s: %s", j, cmp.Or(strings.Join(j.selection.Fix, ","), "off"), cmp.Or(run.Crash, run.Incomplete))
+	return nil
 }
 
 // maxFixSets limits the number of sets of fixes that are tried.
 const maxFixSets = 1 << 14
 
-// compareFixes prints the minimal sets of fixes, and what each fix does alone.
-func compareFixes(s *searcher, scenarios []target) error {
-	f := &fixSearch{searcher: s, scenarios: scenarios, bounded: map[string]bool{}}
-	f.fixes = slices.DeleteFunc(slices.Clone(scenarios[0].machine.Config.Settings), func(x machine.Setting) bool { return !x.Fix })
-	if len(f.fixes) == 0 {
-		return fmt.Errorf("%s: the spec has no fixes", scenarios[0].entry.Name)
-	}
-	alone := make([][]*job, 1+len(f.fixes)) // first without a fix
-	for i, fix := range append([]machine.Setting{{Name: "off"}}, f.fixes...) {
-		for _, t := range scenarios {
-			with, err := t.withFix(fix.Name)
-			if err != nil {
-				return err
-			}
-			alone[i] = append(alone[i], s.verdictsOnly(with))
-		}
-	}
-	s.start(slices.Concat(alone...))
-	for _, j := range slices.Concat(alone...) {
-		if f.search(j) == nil {
-			return s.conclude(s.finish())
-		}
-	}
-	err := f.findMinimal()
-	f.printMinimal()
-	page{s.out}.heading("Each fix by itself")
-	for i, fix := range f.fixes {
-		name := fix.Name
-		if fix.Part {
-			name += " (part of --fix on)"
-		}
-		page{s.out}.item(2, 6, name, append([]string{fix.Doc}, effects(alone[0], alone[i+1])...)...)
-	}
-	if err == nil && s.outcome != asExpected {
-		return s.conclude(s.finish())
-	}
-	return err
-}
-
-// search returns the run of a job. If that has not ended normally, it reports why and returns nil.
-func (f *fixSearch) search(j *job) *result.Run {
-	run := f.result(j)
-	if run == nil {
-		run = j.unsearched(context.Cause(f.ctx))
-	}
-	if endOf(run) == asExpected || errors.Is(run.Stopped, checker.ErrStoppedAtFirst) {
-		return run
-	}
-	f.found(endOf(run))
-	f.note("%s --fix %s: %s", j, strings.Join(j.sel.Fix, ","), cmp.Or(run.Crash, run.Incomplete))
-	return nil
-}
-
-// findMinimal tries the sets of fixes by increasing size, except for those that contain a minimal one. A
-// fix may break a property, so that a set can fail although a subset of it does not: nothing else can be
-// skipped. It ends at the first search that is incomplete.
-func (f *fixSearch) findMinimal() error {
-	sets, count := [][]int{{}}, 0 // indices of f.fixes, ascending
-	for f.tried = -1; len(sets) > 0; f.tried++ {
-		count += len(sets)
-		if count > maxFixSets {
-			f.found(incomplete)
+// findMinimalSets tries the sets of fixes by increasing size, except for those that contain a minimal
+// one. Nothing else can be skipped: a fix may break a property, so a set can repair everything although a
+// larger one does not. It ends at the first search that is incomplete.
+func (f *fixesCmd) findMinimalSets() error {
+	sets, total := [][]string{nil}, 0 // of the current size, and of all sizes
+	for len(sets) > 0 {
+		total += len(sets)
+		if total > maxFixSets {
+			f.record(incomplete)
 			return nil
 		}
-		var larger [][]int
+		var larger [][]string
 		for _, set := range sets {
-			names := each(set, func(i int) string { return f.fixes[i].Name })
-			if slices.ContainsFunc(f.minimal, func(m []string) bool { return containsAll(names, m) }) {
+			if f.containsMinimalSet(set) {
 				continue
 			}
-			repairs, err := f.repairs(names)
-			if err != nil || f.outcome != asExpected {
+			repairs, bounded, err := f.repairsEverything(set)
+			if err != nil || f.worst != asExpected {
 				return err
 			}
 			if repairs {
-				f.minimal = append(f.minimal, names)
-				continue
-			}
-			for next := slices.Max(append([]int{-1}, set...)) + 1; next < len(f.fixes); next++ {
-				larger = append(larger, append(slices.Clip(set), next))
+				f.minimal = append(f.minimal, fixSet{set, bounded})
+			} else {
+				larger = append(larger, f.extensions(set)...)
 			}
 		}
 		sets = larger
+		f.decidedSizes++
 	}
-	f.tried = len(f.fixes)
+	f.decidedSizes = len(f.fixes) + 1 // all larger sets contain a minimal one
 	return nil
 }
 
-func containsAll(list, elements []string) bool {
-	return !slices.ContainsFunc(elements, func(e string) bool { return !slices.Contains(list, e) })
+// extensions returns the set with each fix that comes after its last one. So each set is generated once.
+func (f *fixesCmd) extensions(set []string) [][]string {
+	next := 0
+	if len(set) > 0 {
+		next = 1 + slices.IndexFunc(f.fixes, func(s machine.Setting) bool { return s.Name == set[len(set)-1] })
+	}
+	return mapSlice(f.fixes[next:], func(s machine.Setting) []string { return append(slices.Clone(set), s.Name) })
 }
 
-// repairs reports whether every property holds in every scenario with a set of fixes.
-func (f *fixSearch) repairs(fixes []string) (bool, error) {
-	targets := make([]target, len(f.scenarios))
-	for i, t := range f.scenarios {
-		var err error
-		if targets[i], err = t.withFix(fixes...); err != nil {
-			return false, err
-		}
-		if slices.ContainsFunc(f.refutations, func(r refutation) bool { return r.scenario == i && r.refutes(targets[i].machine) }) {
-			return false, nil
+func (f *fixesCmd) containsMinimalSet(set []string) bool {
+	return slices.ContainsFunc(f.minimal, func(m fixSet) bool { return len(without(m.names, set)) == 0 })
+}
+
+// repairsEverything reports whether every property holds in every scenario with a set of fixes, and
+// whether that is only known up to a bound.
+func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err error) {
+	targets, err := f.scenariosWith(fixes...)
+	if err != nil {
+		return false, false, err
+	}
+	for i, t := range targets {
+		if slices.ContainsFunc(f.counterexamples[i], func(c counterexample) bool { return c.appliesTo(t.machine) }) {
+			return false, false, nil
 		}
 	}
 	for i, t := range targets {
-		j := f.verdictsOnly(t)
+		j := f.verdictJob(t)
 		j.options.Behaviours, j.options.StopAtFirst = exceptWitnesses(t.machine), true
-		run := f.search(j)
+		run := f.completeRun(j)
 		if run == nil {
-			return false, nil
+			return false, false, nil
 		}
-		f.remember(i, run)
-		removed := slices.ContainsFunc(result.NewRun(f.scenarios[i].machine, f.scenarios[i].indices()).Results, func(r result.Result) bool {
-			return run.Result(r.Property) == nil && r.Kind != machine.NoDeadlock
-		})
-		if !run.Passed() || run.Has(result.KnownGap) || removed {
-			return false, nil
+		f.counterexamples[i] = append(f.counterexamples[i], counterexamplesOf(run)...)
+		if !allHold(run) || lacksProperty(run, f.scenarios[i]) {
+			return false, false, nil
 		}
-		if run.Cut > 0 {
-			f.bounded[strings.Join(fixes, ",")] = true
-		}
+		bounded = bounded || run.Cut > 0
 	}
-	return true, nil
+	return true, bounded, nil
 }
 
-// remember keeps the counterexamples of a search in a scenario.
-func (f *fixSearch) remember(scenario int, run *result.Run) {
-	for _, res := range run.Results {
-		if res.Verdict == result.Violated && res.Trace != nil {
-			steps := each(res.Trace.Steps[1:], func(s result.TraceStep) machine.Instance { return s.Instance })
-			f.refutations = append(f.refutations, refutation{scenario, res.Property, res.Behaviour.States[0], steps, res.Behaviour.Loop})
-		}
-	}
+// lacksProperty reports whether a run has no result for a property of the unfixed target. A fix that removes
+// a property has not repaired it.
+func lacksProperty(run *result.Run, unfixed target) bool {
+	return slices.ContainsFunc(unfixed.machine.Requested(unfixed.propertyIndices()), func(i int) bool {
+		p := &unfixed.machine.Properties[i]
+		return run.Result(p.Name) == nil && p.Kind != machine.NoDeadlock
+	})
 }
 
-// refutes reports whether the steps of r are a counterexample on m too.
-func (r *refutation) refutes(m *machine.Machine) bool {
-	property := m.Property(r.property)
-	if property < 0 || m.Properties[property].Question || len(m.Init) == 0 || len(r.initial) != m.StateBytes {
+func counterexamplesOf(run *result.Run) []counterexample {
+	var all []counterexample
+	for _, r := range run.Results {
+		if r.Verdict == result.Violated && r.Trace != nil {
+			all = append(all, counterexample{r.Property, r.Behaviour.States[0], r.Trace.Instances(), r.Behaviour.Loop})
+		}
+	}
+	return all
+}
+
+// appliesTo reports whether the steps of c are a counterexample on m too. If in doubt it returns false,
+// which only costs a search.
+func (c *counterexample) appliesTo(m *machine.Machine) bool {
+	property := m.Property(c.property)
+	if property < 0 || m.Properties[property].Question || len(m.Init) == 0 || len(c.initial) != m.StateBytes {
 		return false
 	}
-	b, misfit := m.Follow(r.initial, r.steps)
-	if misfit != nil {
+	b, stopped := m.Follow(c.initial, c.steps)
+	if stopped != nil {
 		return false
 	}
-	judge := m.NewEvaluator(nil)
+	evaluator := m.NewEvaluator(nil)
 	for _, state := range b.States[:b.Steps()] { // a search does not go beyond the bound
-		if within, _ := judge.Within(state); !within {
+		if within, _ := evaluator.Within(state); !within {
 			return false
 		}
 	}
-	b.Loop = r.loop
+	b.Loop = c.loop
 	return m.Verify(b, machine.Goal{Property: property}) == nil
 }
 
-// printMinimal prints the minimal sets, each as a value of --fix, and where they were checked.
-func (f *fixSearch) printMinimal() {
-	p, e := page{f.out}, f.scenarios[0].entry
+// printMinimalSets prints the minimal sets, each as a value of --fix.
+func (f *fixesCmd) printMinimalSets() {
+	out, title := textWriter{f.stdout}, specTitle(f.scenarios[0].entry)
 	switch {
-	case len(f.minimal) > 0 && f.minimal[0] == nil:
-		p.text(0, titleOf(e)+": every property holds without a fix")
-		if f.bounded[""] {
-			p.text(2, "bounded: some states were cut")
+	case len(f.minimal) == 0 && f.decidedSizes > len(f.fixes):
+		out.text(0, title+": no set of fixes repairs everything")
+	case len(f.minimal) == 0:
+		out.text(0, title+": no set of fixes that repairs everything was found so far")
+	case len(f.minimal[0].names) == 0:
+		out.text(0, title+": every property holds without a fix")
+		if f.minimal[0].bounded {
+			out.text(2, "bounded: some states were cut")
 		}
-		f.minimal = nil
-	case len(f.minimal) > 0:
-		p.text(0, titleOf(e)+": minimal sets of fixes that repair everything")
-		fmt.Fprintln(f.out)
-	case f.tried == len(f.fixes):
-		p.text(0, titleOf(e)+": no set of fixes repairs everything")
 	default:
-		p.text(0, titleOf(e)+": no set of fixes that repairs everything was found so far")
-	}
-	for _, set := range f.minimal {
-		t, _ := f.scenarios[0].withFix(set...) // it was searched
-		text := strings.Join(explore.ShortestFixes(e, t.sel, set, "on"), ", ")
-		if complete, err := t.withFix("complete"); err == nil && e.Complete != nil && slices.Equal(complete.machine.Config.Fixes(), set) {
-			text += " (--fix complete)"
+		out.text(0, title+": minimal sets of fixes that repair everything")
+		out.blank()
+		for _, set := range f.minimal {
+			out.text(2, "✓ "+f.setText(set))
 		}
-		if f.bounded[strings.Join(set, ",")] {
-			text += " (bounded: some states were cut)"
-		}
-		p.text(2, "✓ "+text)
+		out.blank()
 	}
-	if len(f.minimal) > 0 {
-		fmt.Fprintln(f.out)
-	}
-	if f.tried < len(f.fixes) {
-		p.text(2, fmt.Sprintf("incomplete: not all sets of %s or more were tried", plural(f.tried+1, "fix")))
-	}
-	if names := each(f.scenarios, func(t target) string { return t.sel.Scenario }); names[0] != "" {
-		p.text(2, "scenarios: "+strings.Join(names, ", "))
-	}
-	p.text(2, traces.Bounds(each(f.scenarios, func(t target) machine.Configuration { return t.machine.Config })...))
 }
 
-// effects describes how a fix changes the verdicts. The jobs are those of all scenarios.
-func effects(without, with []*job) (lines []string) {
-	const repairs, partly, breaks = "✓ repairs ", "! repairs only in some scenarios ", "✗ violates "
-	changed, listed := map[string][]string{}, []string(nil)
-	for _, j := range without {
-		listed = appendNew(listed, each(j.run.Results, func(r result.Result) string { return r.Property })...)
+// setText returns a set as the values of --fix, with notes if it is that of --fix complete or bounded.
+func (f *fixesCmd) setText(set fixSet) string {
+	t := f.scenarios[0]
+	text := strings.Join(explore.ShortestFixes(t.entry, t.selection, set.names, "on"), ", ")
+	complete, err := t.withFixes("complete")
+	if err == nil && t.entry.Complete != nil && slices.Equal(complete.enabledFixes(), set.names) {
+		text += " (--fix complete)"
 	}
-	for _, property := range listed {
-		repaired, open, broken, name := false, false, false, property
-		for i := range with {
-			was, is := without[i].run.Result(property), with[i].run.Result(property)
-			if was == nil || is == nil {
-				continue
-			}
-			if is.Bound > 0 {
-				name = property + " (bounded)"
-			}
-			repaired = repaired || was.Fails() && is.Holds()
-			broken = broken || !was.Fails() && is.Fails()
-			open = open || was.Fails() && !is.Holds()
+	if set.bounded {
+		text += " (bounded: some states were cut)"
+	}
+	return text
+}
+
+// printScope prints what limits the result: the sets that were not tried, the scenarios, and the bounds
+// of their jobs.
+func (f *fixesCmd) printScope(jobs []*job) {
+	out := textWriter{f.stdout}
+	if f.decidedSizes <= len(f.fixes) {
+		out.text(2, "incomplete: not all sets of "+plain.Count(f.decidedSizes, "fix")+" or more were tried")
+	}
+	if names := mapSlice(jobs, func(j *job) string { return j.selection.Scenario }); names[0] != "" {
+		out.text(2, "scenarios: "+strings.Join(names, ", "))
+	}
+	out.text(2, traces.Bounds(mapSlice(jobs, func(j *job) result.Run { return *j.run })...))
+}
+
+// effectLines describes how a fix changes the verdicts. Both lists have a finished job for each scenario.
+func effectLines(unfixed, fixed []*job) []string {
+	var properties, repaired, partlyRepaired, broken []string
+	for _, j := range unfixed {
+		properties = appendNew(properties, mapSlice(j.run.Results, func(r result.Result) string { return r.Property })...)
+	}
+	for _, property := range properties {
+		e, name := effectOn(property, unfixed, fixed), property
+		if e.bounded {
+			name += " (bounded)"
 		}
 		switch {
-		case broken:
-			changed[breaks] = append(changed[breaks], property)
-		case repaired && open:
-			changed[partly] = append(changed[partly], name)
-		case repaired:
-			changed[repairs] = append(changed[repairs], name)
+		case e.breaks:
+			broken = append(broken, property)
+		case e.repairs && e.leavesOpen:
+			partlyRepaired = append(partlyRepaired, name)
+		case e.repairs:
+			repaired = append(repaired, name)
 		}
 	}
-	for _, effect := range []string{repairs, partly, breaks} {
-		if names := changed[effect]; names != nil {
-			lines = append(lines, effect+strings.Join(names, ", "))
+	var lines []string
+	add := func(verb string, names []string) {
+		if names != nil {
+			lines = append(lines, verb+" "+strings.Join(names, ", "))
 		}
 	}
+	add("✓ repairs", repaired)
+	add("! repairs only in some scenarios", partlyRepaired)
+	add("✗ violates", broken)
 	if lines == nil {
 		return []string{"changes no verdict by itself"}
 	}
 	return lines
+}
+
+// fixEffect is what a fix does to a property. Each field is true if it is so in some scenario.
+type fixEffect struct{ repairs, leavesOpen, breaks, bounded bool }
+
+func effectOn(property string, unfixed, fixed []*job) fixEffect {
+	var e fixEffect
+	for i := range fixed {
+		before, after := unfixed[i].run.Result(property), fixed[i].run.Result(property)
+		if before == nil || after == nil {
+			continue
+		}
+		e.bounded = e.bounded || after.Bound > 0
+		switch {
+		case before.Fails() && after.Holds():
+			e.repairs = true
+		case before.Fails():
+			e.leavesOpen = true
+		case after.Fails():
+			e.breaks = true
+		}
+	}
+	return e
 }

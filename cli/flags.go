@@ -14,34 +14,34 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"mc/internal/machine"
+	"mc/internal/plain"
 )
 
-// flag adds a flag. An error of parse is recorded and does not end the parsing, so that all errors
-// are reported at once.
-func (a *app) flag(fs *pflag.FlagSet, name, usage string, parse func(string) error) {
+// addFlag adds a flag whose value is passed to parse. An error of parse is recorded and does not end the
+// parsing, so that all errors are reported at once.
+func (a *app) addFlag(fs *pflag.FlagSet, name, usage string, parse func(string) error) {
 	fs.Func(name, usage, func(text string) error {
 		if err := parse(text); err != nil {
-			a.badArg("--"+name, cmp.Or(text, `""`), "%w", err)
+			a.argErrorf("--"+name, plain.NonEmpty(text), "%w", err)
 		}
 		return nil
 	})
 }
 
-// parseNumber returns a parser for numbers from least to most.
-func parseNumber[T int | uint64](to *T, least, most uint64) func(string) error {
+// numberParser returns a parser that stores a number from lowest to highest.
+func numberParser[T int | uint64](to *T, lowest, highest uint64) func(string) error {
 	return func(text string) error {
 		n, err := strconv.ParseUint(text, 10, 64)
-		if err != nil || n < least || n > most {
-			return fmt.Errorf("want %d to %d", least, most)
+		if err != nil || n < lowest || n > highest {
+			return fmt.Errorf("want %d to %d", lowest, highest)
 		}
 		*to = T(n)
 		return nil
 	}
 }
 
-// parseSize returns a parser for a positive number of bytes.
-func parseSize(to *int64) func(string) error {
+// sizeParser returns a parser that stores a positive number of bytes.
+func sizeParser(to *int64) func(string) error {
 	return func(text string) error {
 		n, err := humanize.ParseBytes(text)
 		if err != nil || n == 0 || n > math.MaxInt64 {
@@ -52,101 +52,93 @@ func parseSize(to *int64) func(string) error {
 	}
 }
 
-// parseDuration returns a parser for durations from least on. Want describes them.
-func parseDuration(to *time.Duration, least time.Duration, want string) func(string) error {
-	return func(text string) (err error) {
-		if *to, err = time.ParseDuration(text); err != nil || *to < least {
+// durationParser returns a parser that stores a duration from shortest on. Want describes these in its error.
+func durationParser(to *time.Duration, shortest time.Duration, want string) func(string) error {
+	return func(text string) error {
+		d, err := time.ParseDuration(text)
+		if err != nil || d < shortest {
 			return errors.New("want " + want)
+		}
+		*to = d
+		return nil
+	}
+}
+
+// listParser returns a parser that appends comma-separated elements, without duplicates. Want
+// describes them in its error.
+func listParser(to *[]string, want string) func(string) error {
+	return func(text string) error {
+		elements := mapSlice(strings.Split(text, ","), strings.TrimSpace)
+		*to = appendNew(*to, without(elements, []string{""})...)
+		if slices.Contains(elements, "") {
+			return fmt.Errorf("want %s separated by commas", want)
 		}
 		return nil
 	}
 }
 
-// parseList returns a parser that appends comma-separated elements, without duplicates. Want
-// describes them.
-func parseList(to *[]string, want string) func(string) error {
-	return func(text string) (err error) {
-		for one := range strings.SplitSeq(text, ",") {
-			if one = strings.TrimSpace(one); one == "" {
-				err = fmt.Errorf("want %s separated by commas", want)
-			} else {
-				*to = appendNew(*to, one)
-			}
-		}
-		return err
-	}
-}
-
-// badFlag handles an error of the flag parser. It records the error, removes the argument
-// and parses the rest, and then runs the command to collect its other errors.
-func (a *app) badFlag(c *cobra.Command, err error) error {
+// handleFlagError is called when pflag stops at an error. To report all errors at once, it records that
+// one, parses the arguments again without the rejected one, and runs the command, which finds the rest.
+func (a *app) handleFlagError(c *cobra.Command, err error) error {
 	_, args, _ := c.Root().Find(a.args)
 	for err != nil {
-		bad, wrong := a.flagError(c, err)
-		a.addError(wrong)
-		i := len(args) - 1
-		for i >= 0 && args[i] != bad && !strings.HasPrefix(args[i], bad+"=") {
-			i--
-		}
+		rejected := a.recordFlagError(c, err)
+		i := lastIndexOfFlag(args, rejected)
 		if i < 0 {
 			break
 		}
 		args = slices.Concat(args[:i], args[i+1:])
 		err = c.ParseFlags(args)
 	}
-	if c.HasParent() && c.GroupID == "" { // a help topic, or a command of cobra
+	if c.HasParent() && c.GroupID == "" { // a help topic or a command of cobra, which would ignore our errors
 		return a.usageError()
 	}
 	return c.RunE(c, c.Flags().Args())
 }
 
-// flagError returns the argument that pflag rejected and an error that describes it.
-func (a *app) flagError(c *cobra.Command, err error) (arg string, wrong error) {
-	var unknown *pflag.NotExistError
-	var value *pflag.InvalidValueError
-	var none *pflag.ValueRequiredError
-	var syntax *pflag.InvalidSyntaxError
-	switch {
-	case errors.As(err, &unknown):
-		arg = "--" + unknown.GetSpecifiedName()
-		if short := unknown.GetSpecifiedShortnames(); short != "" {
-			arg = "-" + short
+// lastIndexOfFlag returns the index of the last argument that is flag or flag=value, or -1.
+func lastIndexOfFlag(args []string, flag string) int {
+	for i, arg := range slices.Backward(args) {
+		if arg == flag || strings.HasPrefix(arg, flag+"=") {
+			return i
 		}
-		var have []string
-		c.Flags().VisitAll(func(f *pflag.Flag) { have = append(have, "--"+f.Name) })
-		a.flagsUnknown = true
-		in, help := strings.TrimSpace(strings.TrimPrefix(c.CommandPath(), program)), c.CommandPath()+" --help"
-		return arg, &argError{in, arg, &unknownName{&machine.NameError{Kind: "flag", Name: arg, Have: have}, "see " + help}}
-	case errors.As(err, &value):
-		arg = "--" + value.GetFlag().Name
-		if value.GetFlag().Value.Type() != "bool" { // a flag of an Extension
-			return arg, fmt.Errorf("%s=%s: %w", arg, value.GetValue(), value.Unwrap())
-		}
-		return arg, fmt.Errorf("%s=%s: want true or false", arg, value.GetValue())
-	case errors.As(err, &none):
-		arg = "--" + none.GetSpecifiedName()
-		return arg, fmt.Errorf("%s: want a value", arg)
-	case errors.As(err, &syntax):
-		arg = syntax.GetSpecifiedFlag()
-		return arg, fmt.Errorf("%s: want --name or --name=value", arg)
 	}
-	return "", err
+	return -1
 }
 
-// appendNew appends the elements that the list does not contain.
-func appendNew[T comparable](list []T, elements ...T) []T {
-	for _, e := range elements {
-		if !slices.Contains(list, e) {
-			list = append(list, e)
+// recordFlagError records an error of pflag in our words, and returns the flag that it is about.
+func (a *app) recordFlagError(c *cobra.Command, err error) (flag string) {
+	switch e := err.(type) {
+	case *pflag.NotExistError:
+		flag = "--" + e.GetSpecifiedName()
+		if short := e.GetSpecifiedShortnames(); short != "" {
+			flag = "-" + short
 		}
+		a.recordUnknownFlag(c, flag)
+	case *pflag.InvalidValueError:
+		flag = "--" + e.GetFlag().Name
+		if e.GetFlag().Value.Type() == "bool" {
+			a.errorf("%s=%s: want true or false", flag, e.GetValue())
+		} else { // a flag of an Extension
+			a.errorf("%s=%s: %w", flag, e.GetValue(), e.Unwrap())
+		}
+	case *pflag.ValueRequiredError:
+		flag = "--" + e.GetSpecifiedName()
+		a.errorf("%s: want a value", flag)
+	case *pflag.InvalidSyntaxError:
+		flag = e.GetSpecifiedFlag()
+		a.errorf("%s: want --name or --name=value", flag)
+	default:
+		a.addError(err)
 	}
-	return list
+	return flag
 }
 
-// each returns the result of f for each element.
-func each[T, R any](list []T, f func(T) R) (results []R) {
-	for _, e := range list {
-		results = append(results, f(e))
-	}
-	return results
+// recordUnknownFlag records an error for a flag that a command does not have.
+func (a *app) recordUnknownFlag(c *cobra.Command, flag string) {
+	var known []string
+	c.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })
+	subcommand := strings.TrimSpace(strings.TrimPrefix(c.CommandPath(), program))
+	a.argErrorf(subcommand, flag, "no such flag; %s", cmp.Or(didYouMean(flag, known), "see "+c.CommandPath()+" --help"))
+	a.hasUnknownFlag = true
 }

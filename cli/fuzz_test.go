@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mc/internal/plain"
 	"mc/model"
 	"mc/model/story"
-	"mc/traces"
 )
 
 // parsed is a spec with something to select for each flag.
@@ -40,7 +40,7 @@ func inLines(t *testing.T, stderr string) {
 	t.Helper()
 	for line := range strings.Lines(stderr) {
 		one, ok := strings.CutSuffix(line, "\n")
-		if !ok || !strings.HasPrefix(one, "mc: ") || traces.Plain(one) != one {
+		if !ok || !strings.HasPrefix(one, "mc: ") || plain.Escape(one) != one {
 			t.Errorf("got %q", line)
 		}
 	}
@@ -49,20 +49,21 @@ func inLines(t *testing.T, stderr string) {
 // FuzzFlags checks that parsed values are in their range, and that printing and parsing
 // them again returns the same value.
 func FuzzFlags(f *testing.F) {
-	for _, text := range []string{"1", "2GiB", "1e9", "8EiB", "-1", "NaN", "18446744073709551615", "9007199254740993", "5m", "1h30m", "2562047h", "-5s", "1ns", "0",
+	for _, text := range []string{"1", "2GiB", "1e9", "8EiB", "-1", "NaN",
+		"18446744073709551615", "9007199254740993", "5m", "1h30m", "2562047h", "-5s", "1ns", "0",
 		"most=2,how=so", "on,off", "json=x", "svg=-", "html", "", "usual", ",", "most=1,most=2", "=", "\xff", "a\nb", "0x10", "+3", "Bounded"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		accepted := func(read func(*app)) bool {
 			var stderr bytes.Buffer
-			a := &app{specs: []*model.Entry{parsed}, out: bufio.NewWriter(io.Discard), err: &stderr}
+			a := &app{specs: []*model.Entry{parsed}, stdout: bufio.NewWriter(io.Discard), stderr: &stderr}
 			read(a)
-			for _, m := range a.errs {
-				a.note("%s", m.Error())
+			for _, m := range a.usageErrors {
+				a.logf("%s", m.Error())
 			}
 			inLines(t, stderr.String())
-			return len(a.errs) == 0
+			return len(a.usageErrors) == 0
 		}
 		for _, name := range []string{"workers", "max-states", "max-depth", "max-memory", "timeout", "step-timeout"} {
 			var s *searcher
@@ -78,8 +79,9 @@ func FuzzFlags(f *testing.F) {
 		parseTwice(t, text)
 
 		var list, again []string
-		_ = parseList(&list, "names")(text)
-		if _ = parseList(&again, "names")(strings.Join(list, ",")); !slices.Equal(list, again) {
+		_ = listParser(&list, "names")(text)
+		_ = listParser(&again, "names")(strings.Join(list, ","))
+		if !slices.Equal(list, again) {
 			t.Errorf("names: got %q, then %q", list, again)
 		}
 		for _, sel := range []selection{{specs: list}, {fixes: list}, {scenarios: list}, {set: list}, {properties: list}} {
@@ -112,7 +114,7 @@ func FuzzFlags(f *testing.F) {
 // parseTwice checks that sizes and outputs stay the same when they are printed and parsed again.
 func parseTwice(t *testing.T, text string) {
 	var size, same int64
-	if parseSize(&size)(text) == nil && (size <= 0 || parseSize(&same)(strconv.FormatInt(size, 10)) != nil || same != size) {
+	if sizeParser(&size)(text) == nil && (size <= 0 || sizeParser(&same)(strconv.FormatInt(size, 10)) != nil || same != size) {
 		t.Errorf("memory: got %d, then %d", size, same)
 	}
 	if o, err := parseOutput(text); err == nil {

@@ -28,7 +28,7 @@ var onlySeed = flag.Int("seed", -1, "run TestGreenMeansChecked with this seed on
 // runCommand runs a command line as Main does, and returns its exit code and all that it prints.
 func runCommand(specs []*model.Entry, args ...string) (code int, printed string) {
 	var out, messages strings.Builder
-	a := &app{specs: specs, args: args, out: bufio.NewWriter(&out), err: &messages}
+	a := &app{specs: specs, args: args, stdout: bufio.NewWriter(&out), stderr: &messages}
 	return a.run(), out.String() + messages.String()
 }
 
@@ -97,7 +97,7 @@ func newGreenTrial(t *testing.T, r *rand.Rand) *greenTrial {
 		x.named, x.excused = []string{properties[r.IntN(len(properties))].name}, false
 		x.args = append(x.args, "--property", x.named[0])
 	}
-	if sometimes(20, "--walks", "20") {
+	if sometimes(20, "--simulate", "20") {
 		x.limited = true
 		return x
 	}
@@ -225,7 +225,8 @@ func (x *greenTrial) compareFormats(code int, printed string, results []result.R
 			x.Errorf("verdicts: %s is not %s in\n%s", res.Property, res.Verdict, verdicts)
 		}
 	}
-	texts := map[string]string{"text": printed, "verdicts": verdicts, "markdown": x.read("markdown"), "jira": x.read("jira"), "github": x.read("github")}
+	texts := map[string]string{"text": printed, "verdicts": verdicts,
+		"markdown": x.read("markdown"), "jira": x.read("jira"), "github": x.read("github")}
 	for format, text := range texts {
 		text = strings.Join(strings.Fields(text), " ")
 		if strings.Contains(text, "vacuous") != has[result.Vacuous] {
@@ -254,13 +255,13 @@ func (x *greenTrial) compareOtherDoors(code int) {
 	if len(x.specs) > 1 || x.named != nil {
 		return
 	}
-	q := explore.Question{Ask: "check", Spec: "spec0"}
+	q := explore.Request{Op: explore.OpCheck, Spec: "spec0"}
 	if x.excused {
-		q.On.Fix = []string{"on"}
+		q.Selection.Fix = []string{"on"}
 	}
-	question, _ := json.Marshal(q)
-	var page explore.Checked
-	if err := json.Unmarshal(explore.Answer(x.Context(), x.specs, question, func(uint64) {}), &page); err != nil || page.Passed != (code == 0) {
+	request, _ := json.Marshal(q)
+	var page explore.CheckResult
+	if err := json.Unmarshal(explore.Respond(x.Context(), x.specs, request, func(uint64) {}), &page); err != nil || page.Passed != (code == 0) {
 		x.Errorf("the page: got passed=%v, %v, with exit code %d", page.Passed, err, code)
 	}
 	if !x.excused {

@@ -18,15 +18,15 @@ func addHelp(root *cobra.Command) {
 	help, _, _ := root.Find([]string{"help"})
 	help.Args = func(_ *cobra.Command, args []string) error {
 		if c, rest, _ := root.Find(args); len(rest) > 0 {
-			return unknown("help", "topic", rest[0], commandNames(c))
+			return unknownName("help", "topic", rest[0], commandNames(c))
 		}
 		return nil
 	}
 }
 
-func commandNames(c *cobra.Command) []string { return each(c.Commands(), (*cobra.Command).Name) }
+func commandNames(c *cobra.Command) []string { return mapSlice(c.Commands(), (*cobra.Command).Name) }
 
-// version returns the version that the go command has given to this program.
+// version returns the version that the go command has given to this program, such as its tag, and that of Go.
 func version() string {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		return info.Main.Version + " " + info.GoVersion
@@ -34,30 +34,40 @@ func version() string {
 	return "unknown"
 }
 
-// fill replaces {mc} in a help text by the name of the program, and {spec} by one of its specs.
-func (a *app) fill(text string) string {
-	spec := append(specNames(a.entries(nil, hasBug)), "SPEC")[0]
+// expandHelp replaces {mc} in a help text by the name of the program, and {spec} by one of its specs.
+func (a *app) expandHelp(text string) string {
+	spec := "SPEC"
+	if entries := a.defaultEntries(); len(entries) > 0 {
+		spec = entries[0].Name
+	}
 	return strings.NewReplacer("{mc}", program, "{spec}", spec).Replace(text)
 }
 
-// firstForExperts is the flag that begins the second part of the help of mc check.
-const firstForExperts = "causes"
+// firstAdvancedFlag is the flag that begins the second part of the help of mc check.
+const firstAdvancedFlag = "causes"
 
-// usageTemplate changes cobra's template: it wraps the descriptions of flags, and prints those for
-// experts last.
-func usageTemplate(text string) string {
-	cobra.AddTemplateFunc("flags", func(all *pflag.FlagSet, experts bool) string {
-		part, later := &pflag.FlagSet{}, false
-		all.VisitAll(func(f *pflag.Flag) {
-			later = later || f.Name == firstForExperts
-			if (later && f.Name != "help") == experts {
-				part.AddFlag(f)
-			}
-		})
-		return strings.TrimRight(part.FlagUsagesWrapped(columns), "\n")
+// flagsHelp returns the wrapped descriptions of the basic or of the advanced flags in a set.
+func flagsHelp(all *pflag.FlagSet, advanced bool) string {
+	var part pflag.FlagSet
+	inSecondPart := false
+	all.VisitAll(func(f *pflag.Flag) {
+		inSecondPart = inSecondPart || f.Name == firstAdvancedFlag
+		if isAdvanced := inSecondPart && f.Name != "help"; isAdvanced == advanced {
+			part.AddFlag(f)
+		}
 	})
+	return strings.TrimRight(part.FlagUsagesWrapped(columns), "\n")
+}
+
+// usageTemplate changes cobra's template so that it prints flags with flagsHelp.
+func usageTemplate(original string) string {
+	const flags = `{{flagsHelp .LocalFlags false}}{{with flagsHelp .LocalFlags true}}
+
+Flags for details, limits and large state spaces:
+{{.}}{{end}}`
+	cobra.AddTemplateFunc("flagsHelp", flagsHelp)
 	return strings.NewReplacer(
-		"{{.LocalFlags.FlagUsages | trimTrailingWhitespaces}}", "{{flags .LocalFlags false}}{{with flags .LocalFlags true}}\n\nFlags for details, limits and large state spaces:\n{{.}}{{end}}",
+		"{{.LocalFlags.FlagUsages | trimTrailingWhitespaces}}", flags,
 		"Additional Commands:", "Others:",
-	).Replace(text)
+	).Replace(original)
 }

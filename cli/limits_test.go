@@ -20,7 +20,8 @@ func TestLongTrace(t *testing.T) {
 		}
 	})}
 	for args, want := range map[string]string{
-		"check --max-memory 8MiB":        `3,000 steps; \S+ 2000 state after 2,000 steps that are not shown N 2000 2001 Count: N 2000 → 2001 .* 3000 Count: .* State after step 3000`,
+		"check --max-memory 8MiB": `3,000 steps; \S+ 2000 state after 2,000 steps that are not shown ` +
+			`N 2000 2001 Count: N 2000 → 2001 .* 3000 Count: .* State after step 3000`,
 		"check --max-memory 8MiB --full": `3,000 steps; \S+ 0 initial state .* 3000 Count`,
 	} {
 		code, text := runCommand(specs, strings.Fields(args)...)
@@ -36,7 +37,8 @@ func TestFamily(t *testing.T) {
 		s.Properties = append(s.Properties, never("Not-one", 1), never("Not", 7),
 			model.ForEach(model.Between[uint8]("n", 8, 9), func(n uint8) model.Property[counter] { return never("Not", n) }))
 	})}
-	if code, text := runCommand(specs, "check", "--property", "Not"); code != 0 || !strings.Contains(text, "Not-8") || !strings.Contains(text, "Not-9") {
+	if code, text := runCommand(specs, "check", "--property", "Not"); code != 0 ||
+		!strings.Contains(text, "Not-8") || !strings.Contains(text, "Not-9") {
 		t.Errorf("got exit code %d, want 0 and both members in:\n%s", code, text)
 	}
 }

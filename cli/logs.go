@@ -15,184 +15,199 @@ import (
 	"mc/internal/conformance"
 	"mc/internal/logs"
 	"mc/internal/machine"
-	"mc/traces"
+	"mc/internal/plain"
 )
 
 func logsCommand(a *app) *cobra.Command {
-	var sel selection
-	var internal []string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "logs FILE...",
-		Short: "find out from log files whether a system has had one of the bugs",
+		Short: "look for the bugs in log files, or validate a trace",
 		Long: `Logs looks for all known bugs in the log files of a system. For each bug, it
-says what happened and when, and shows the lines that prove it. If the logs do
-not suffice, it names those that are missing.
+reports what happened and when, and prints the lines that prove it. If the logs
+do not suffice, it names those that are missing.
 
 Give the logs of all servers for the same time, in any order. They may be
 compressed, rotated, or written by docker, kubectl or journald; - is standard
 input.
 
-With --spec, FILE is a recording that a Go program has written with package
-modeltest/record, and {mc} checks whether the spec allows its events.
+With --spec, logs does trace validation: FILE is a trace that a Go program has
+written with package modeltest/record, and {mc} checks whether the spec allows
+its events.
 
-The exit code is 12 if the logs show a bug or the spec does not allow a
-recording, 20 if they cannot tell, and otherwise 0.`,
+The exit code is 12 if the logs show a bug or the spec does not allow the trace,
+20 if the logs do not suffice, and otherwise 0.`,
 		Example: `  {mc} logs om1.log om2.log.gz om3.log
-  {mc} logs --spec {spec} recording.jsonl`,
+  {mc} logs --spec {spec} trace.jsonl`,
 	}
-	f := c.Flags()
-	sel.flags(a, f, "spec", "fix", "scenario", "set")
-	f.Lookup("spec").Usage = "the spec `NAME` of a recording"
-	f.Lookup("scenario").Usage = "use the scenario `NAME` (default the first one)"
-	a.flag(f, "internal", "the actions `NAMES` write no events", parseList(&internal, "names"))
-	c.RunE = func(_ *cobra.Command, files []string) error {
+	var sel selection
+	var internalActions []string
+	fs := cmd.Flags()
+	sel.addFlags(a, fs, "spec", "fix", "scenario", "set")
+	fs.Lookup("spec").Usage = "validate a trace against the spec `NAME`"
+	fs.Lookup("scenario").Usage = "use the scenario `NAME` (default the first one)"
+	a.addFlag(fs, "internal", "the actions `NAMES` write no events", listParser(&internalActions, "names"))
+	cmd.RunE = func(_ *cobra.Command, files []string) error {
 		if len(sel.specs) > 0 {
-			return a.checkRecording(&sel, internal, files)
+			return a.validateTrace(&sel, internalActions, files)
 		}
-		f.Visit(func(flag *pflag.Flag) {
-			if c.InheritedFlags().Lookup(flag.Name) == nil {
-				a.errorf("--%s needs --spec", flag.Name)
+		fs.Visit(func(f *pflag.Flag) {
+			if cmd.InheritedFlags().Lookup(f.Name) == nil {
+				a.errorf("--%s needs --spec", f.Name)
 			}
 		})
-		switch {
-		case len(logs.Of(a.specs)) == 0:
-			a.errorf("missing --spec")
-		case len(files) == 0:
-			a.errorf("want log files")
-		}
-		for _, name := range files {
-			if info, err := os.Stat(name); name != "-" && err != nil {
-				a.addError(fileError(name, err))
-			} else if name != "-" && info.IsDir() {
-				a.errorf("%s: is a directory; want log files", name)
-			}
-		}
-		if err := a.usageError(); err != nil {
-			return err
-		}
-		worst := asExpected
-		for _, b := range logs.Of(a.specs) {
-			in, err := b.Read(files...)
-			if err != nil {
-				return ioError{err}
-			}
-			worst = max(worst, page{a.out}.bugs(b, in))
-		}
-		a.code = worst.code()
-		return nil
+		return a.diagnoseLogs(files)
 	}
-	return c
+	return cmd
 }
 
-// bugs prints what the logs say about each bug, the worst first.
-func (p page) bugs(b *logs.Bugs, in *logs.Logs) outcome {
-	type result struct {
-		*logs.Signature
-		found []logs.Diagnosis
+// diagnoseLogs looks for the bugs of all specs in log files, and sets the exit code.
+func (a *app) diagnoseLogs(files []string) error {
+	systems := logs.Of(a.specs)
+	switch {
+	case len(systems) == 0:
+		a.errorf("missing --spec")
+	case len(files) == 0:
+		a.errorf("want log files")
 	}
-	var results []result
-	var without []string
-	for _, s := range b.Signatures {
-		if found := s.Diagnose(in); len(found) > 0 {
-			results = append(results, result{s, found})
-		} else if s.Needs != "" {
-			without = append(without, fmt.Sprintf("%s needs %s", s.Bug, s.Needs))
-		}
-	}
-	if len(results) == 0 {
-		p.text(0, fmt.Sprintf("Cannot tell: no log of %s.", b.System.Name))
-		return incomplete
-	}
-	slices.SortStableFunc(results, func(x, y result) int { return cmp.Compare(y.found[0].Answer, x.found[0].Answer) })
-	for _, r := range results {
-		p.findings(r.Signature, r.found)
-	}
-	if len(without) > 0 {
-		p.text(0, "Not searched for: "+strings.Join(without, "; ")+".")
-	}
-	if len(in.Skipped) > 0 {
-		p.text(0, fmt.Sprintf("Skipped, because they are no logs of %s: %s.", b.System.Name, strings.Join(in.Skipped, ", ")))
-	}
-	return map[logs.Answer]outcome{logs.Hit: violated, logs.CannotTell: incomplete}[results[0].found[0].Answer]
-}
-
-// findings prints the findings about a bug.
-func (p page) findings(s *logs.Signature, found []logs.Diagnosis) {
-	for _, f := range found {
-		answer := map[logs.Answer]string{logs.Hit: "Hit by", logs.CannotTell: "Cannot tell about", logs.NotHit: "Not hit by"}[f.Answer]
-		p.text(0, fmt.Sprintf("%s %s: %s", answer, s.Bug, f.Text))
-		if f.Answer == logs.NotHit {
-			continue
-		}
-		for _, e := range f.Evidence {
-			p.item(2, 4, e.Time.Format(time.DateTime)+" "+e.Place(), shortened(e.String()))
-		}
-		if f.Missing != "" {
-			p.text(2, fmt.Sprintf("To decide it, see %s.", f.Missing))
-		}
-	}
-	if found[0].Answer == logs.Hit {
-		fixed := "No release has a fix yet"
-		if s.Fixed != "" {
-			fixed = "Fixed in " + s.Fixed
-		}
-		p.text(2, fmt.Sprintf("%s. Until then: %s", fixed, s.Remedy))
-	}
-	fmt.Fprintln(p.w)
-}
-
-// shortened returns the first two lines of a long message.
-func shortened(text string) string {
-	const most = 2 * (columns - 8)
-	if r := []rune(text); len(r) > most {
-		return string(r[:most]) + "…"
-	}
-	return text
-}
-
-// checkRecording checks whether a spec allows the events that a program has recorded.
-func (a *app) checkRecording(sel *selection, internal, files []string) error {
-	if len(sel.specs) > 1 || len(sel.scenarios) > 1 {
-		a.errorf("want one spec and scenario")
-	}
-	if len(files) != 1 {
-		a.errorf("want one recording")
-	}
-	targets, _ := sel.targets(a)
-	if len(targets) > 0 {
-		m := targets[0].machine
-		have := each(m.Actions, func(action machine.Action) string { return action.Name })
-		for _, name := range internal {
-			if m.Action(name) < 0 {
-				a.addError(unknown("--internal", "action", name, have))
-			}
+	for _, name := range without(files, []string{"-"}) {
+		if info, err := os.Stat(name); err != nil {
+			a.addError(fileError(name, err))
+		} else if info.IsDir() {
+			a.errorf("%s: is a directory; want log files", name)
 		}
 	}
 	if err := a.usageError(); err != nil {
 		return err
 	}
-	in := os.Stdin
-	if files[0] != "-" {
-		var err error
-		if in, err = os.Open(files[0]); err != nil {
-			return fileError(files[0], err)
+	worst := asExpected
+	for _, bugs := range systems {
+		in, err := bugs.Read(files...)
+		if err != nil {
+			return ioError{err}
 		}
-		defer in.Close()
+		worst = max(worst, printBugs(textWriter{a.stdout}, bugs, in))
+	}
+	a.exitCode = worst.code()
+	return nil
+}
+
+// answers has the words and the exit reason for each answer about a bug.
+var answers = map[logs.Answer]struct {
+	text   string
+	reason exitReason
+}{
+	logs.Hit:        {"Hit by", invariantViolated},
+	logs.CannotTell: {"Cannot tell about", incomplete},
+	logs.NotHit:     {"Not hit by", asExpected},
+}
+
+// printBugs prints the diagnoses of each bug of a system, the worst first. It returns the exit reason for that one.
+func printBugs(out textWriter, bugs *logs.Bugs, in *logs.Logs) exitReason {
+	type diagnosedBug struct {
+		signature *logs.Signature
+		diagnoses []logs.Diagnosis // the worst first
+	}
+	var diagnosed []diagnosedBug
+	var unmetNeeds []string
+	for _, s := range bugs.Signatures {
+		if diagnoses := s.Diagnose(in); len(diagnoses) > 0 {
+			diagnosed = append(diagnosed, diagnosedBug{s, diagnoses})
+		} else if s.Needs != "" {
+			unmetNeeds = append(unmetNeeds, s.Bug+" needs "+s.Needs)
+		}
+	}
+	if len(diagnosed) == 0 {
+		out.text(0, fmt.Sprintf("Cannot tell: no log of %s.", bugs.System.Name))
+		return incomplete
+	}
+	slices.SortStableFunc(diagnosed, func(x, y diagnosedBug) int { return cmp.Compare(y.diagnoses[0].Answer, x.diagnoses[0].Answer) })
+	for _, d := range diagnosed {
+		printDiagnoses(out, d.signature, d.diagnoses)
+	}
+	if len(unmetNeeds) > 0 {
+		out.text(0, "Not searched for: "+strings.Join(unmetNeeds, "; ")+".")
+	}
+	if len(in.Skipped) > 0 {
+		out.text(0, fmt.Sprintf("Skipped, because they are no logs of %s: %s.", bugs.System.Name, strings.Join(in.Skipped, ", ")))
+	}
+	return answers[diagnosed[0].diagnoses[0].Answer].reason
+}
+
+// printDiagnoses prints the diagnoses of one bug with their evidence, and the remedy if the first one is a hit.
+func printDiagnoses(out textWriter, s *logs.Signature, diagnoses []logs.Diagnosis) {
+	const maxEvidence = 2*(columns-8) + 1 // characters; about two lines
+	for _, d := range diagnoses {
+		out.text(0, fmt.Sprintf("%s %s: %s", answers[d.Answer].text, s.Bug, d.Text))
+		if d.Answer == logs.NotHit {
+			continue
+		}
+		for _, line := range d.Evidence {
+			out.definition(2, 4, line.Time.Format(time.DateTime)+" "+line.Place(), plain.Shorten(line.String(), maxEvidence))
+		}
+		if d.Missing != "" {
+			out.text(2, fmt.Sprintf("To decide it, see %s.", d.Missing))
+		}
+	}
+	if diagnoses[0].Answer == logs.Hit {
+		release := "No release has a fix yet"
+		if s.Fixed != "" {
+			release = "Fixed in " + s.Fixed
+		}
+		out.text(2, fmt.Sprintf("%s. Until then: %s", release, s.Remedy))
+	}
+	out.blank()
+}
+
+// validateTrace checks whether a spec allows the events that a program has recorded, and sets the exit code.
+func (a *app) validateTrace(sel *selection, internalActions, files []string) error {
+	if len(files) != 1 {
+		a.errorf("want one trace")
+	}
+	m := a.machineForTrace(sel, internalActions)
+	if err := a.usageError(); err != nil {
+		return err
+	}
+	name, in := files[0], os.Stdin
+	if name != "-" {
+		f, err := os.Open(name)
+		if err != nil {
+			return fileError(name, err)
+		}
+		defer f.Close()
+		in = f
+	}
+	events, err := conformance.ValidateTrace(m, internalActions, in)
+	if rejection, ok := errors.AsType[*conformance.Rejection](err); ok {
+		a.exitCode = invariantViolated.code()
+		lines := mapSlice(strings.Split(rejection.Error(), "\n"), plain.Escape) // they contain texts of the file
+		fmt.Fprintf(a.stdout, "No match: %s\n\n", strings.Join(lines, "\n"))
+		fmt.Fprintf(a.stdout, "%s explained (exit code %d)\n", plain.Count(events, "event"), a.exitCode)
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	if events == 0 {
+		return fmt.Errorf("%s: no events", name)
+	}
+	fmt.Fprintf(a.stdout, "Match: %s explained by %s (exit code 0)\n", plain.Count(events, "event"), m.Name)
+	return nil
+}
+
+// machineForTrace returns the machine against which a trace is validated. It records the errors in the
+// selection and in the names of the internal actions; then it may return nil.
+func (a *app) machineForTrace(sel *selection, internalActions []string) *machine.Machine {
+	if len(sel.specs) > 1 || len(sel.scenarios) > 1 {
+		a.errorf("want one spec and scenario")
+	}
+	targets, _ := sel.targets(a)
+	if len(targets) == 0 {
+		return nil
 	}
 	m := targets[0].machine
-	n, err := conformance.ValidateTrace(m, internal, in)
-	no := new(conformance.Rejection)
-	switch {
-	case errors.As(err, &no):
-		a.code = violated.code()
-		lines := each(strings.Split(no.Error(), "\n"), traces.Plain) // with texts of the recording
-		fmt.Fprintf(a.out, "No match: %s\n\n%s explained (exit code %d)\n", strings.Join(lines, "\n"), plural(n, "event"), a.code)
-	case err != nil:
-		return fmt.Errorf("%s: %w", files[0], err)
-	case n == 0:
-		return fmt.Errorf("%s: no events", files[0])
-	default:
-		fmt.Fprintf(a.out, "Match: %s explained by %s (exit code 0)\n", plural(n, "event"), m.Name)
+	known := mapSlice(m.Actions, func(action machine.Action) string { return action.Name })
+	for _, name := range without(internalActions, known) {
+		a.addError(unknownName("--internal", "action", name, known))
 	}
-	return nil
+	return m
 }

@@ -10,17 +10,21 @@ import (
 	"mc/model"
 )
 
-// Main runs the command line of this process with the given specs.
-// It returns the exit code.
+// Main runs the command in [os.Args] on the given specs, and returns the exit code for [os.Exit]. It
+// writes to standard output and standard error, and handles SIGINT and SIGTERM during a search.
+//
+// The exit code is 0 only if everything that was requested has been checked and is as expected. It is 10
+// to 13 for a violation, 14 for an error in a spec, 20 for an incomplete search, and 2 for an error in the
+// command line; "mc help exit-codes" lists all of them.
 func Main(specs []*model.Entry) int {
 	return Extension{}.Main(specs)
 }
 
 // Main is like the function [Main], with the additions of x.
 func (x Extension) Main(specs []*model.Entry) int {
-	a := &app{extension: x, specs: specs, args: os.Args[1:], out: bufio.NewWriter(os.Stdout), err: os.Stderr}
+	a := &app{extension: x, specs: specs, args: os.Args[1:], stdout: bufio.NewWriter(os.Stdout), stderr: os.Stderr}
 	// See https://no-color.org: any non-empty value disables colours.
-	a.color = plainTerminal(os.Stdout) && os.Getenv("NO_COLOR") == ""
+	a.color = isTerminal(os.Stdout) && os.Getenv("NO_COLOR") == ""
 	setPanicOnExit0(true)
 	defer setPanicOnExit0(false)
 	return a.run()

@@ -7,7 +7,7 @@ import (
 	"mc/model"
 )
 
-// Main answers the questions of the page that explores the given specs. It does not return.
+// Main responds to the requests of the page that explores the given specs. It does not return.
 func Main(specs []*model.Entry) int {
 	explore.Serve(specs)
 	return 0

@@ -75,13 +75,15 @@ var edgeSpecs = []*model.Entry{
 		Bug:      "TEST-1",
 		Complete: []string{"on", "skip-3", "unneeded"},
 		Gaps:     []story.Gap{{Property: "NotThree", Reason: "3 is not skipped"}},
-		Outcomes: []story.Outcome{{Text: "it is 1", Properties: []string{"NotOne"}}, {Text: "it is 2 or 3", Properties: []string{"NotTwo", "NotThree"}}},
+		Outcomes: []story.Outcome{{Text: "it is 1", Properties: []string{"NotOne"}},
+			{Text: "it is 2 or 3", Properties: []string{"NotTwo", "NotThree"}}},
 	}, func(c *model.Config, s *model.Spec[counter]) {
 		skips := []bool{1: c.Fix("skip-1", ""), 2: c.Fix("skip-2", ""), 3: c.Alternative("skip-3", ""), 5: false}
 		c.Alternative("unneeded", "")
 		c.Bound("counters").Int("counters", 1, 1, 1, "")
 		s.Actions[0] = model.Act("Count", func(s *counter) bool { return s.N < 5 }, func(s *counter) {
-			for s.N++; skips[s.N]; {
+			s.N++
+			for skips[s.N] {
 				s.N++
 			}
 		})

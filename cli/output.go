@@ -15,28 +15,63 @@ import (
 	"strings"
 	"unicode"
 
+	"mc/internal/plain"
 	"mc/internal/result"
 	"mc/traces"
 )
 
-// output is a value of --out. It has a file, stdout, or neither: then path is a directory for pictures.
+// output is a value of --out. It has a file, or stdout, or neither: then path is a directory for pictures.
 type output struct {
 	traces.Format
 	path   string
-	file   *file
+	file   *outputFile
 	stdout *bufio.Writer
 }
 
-// picture returns the kind of picture that Graphviz must render for the output, or "".
-func (o *output) picture() string {
-	kind := strings.ToLower(strings.TrimPrefix(filepath.Ext(o.path), "."))
-	if o.Graphviz && slices.Contains([]string{"svg", "png", "pdf"}, kind) {
-		return kind
+// imageFormat returns the format into which Graphviz must render the output, such as "png", or "".
+func (o *output) imageFormat() string {
+	format := strings.ToLower(strings.TrimPrefix(filepath.Ext(o.path), "."))
+	if o.Graphviz && slices.Contains([]string{"svg", "png", "pdf"}, format) {
+		return format
 	}
 	return ""
 }
 
-// isDirectory reports whether a value of --out names a directory.
+// formats are the formats of --out.
+var formats = append(slices.Clone(traces.Formats), graphFormat)
+
+// formatOfFile returns the format that the extension of a file stands for.
+func formatOfFile(path string) (traces.Format, bool) {
+	for _, f := range formats {
+		for _, extension := range f.Extensions {
+			if strings.HasSuffix(strings.ToLower(path), extension) {
+				return f, true
+			}
+		}
+	}
+	return traces.Format{}, false
+}
+
+// parseOutput parses a value of --out that is FORMAT=FILE, or a FILE with a known extension.
+func parseOutput(text string) (output, error) {
+	names := mapSlice(formats, func(f traces.Format) string { return f.Name })
+	name, path, hasFormat := strings.Cut(text, "=")
+	i := slices.Index(names, name)
+	switch {
+	case hasFormat && i >= 0:
+		return output{Format: formats[i], path: path}, nil
+	case hasFormat:
+		return output{}, unknownName("--out", "format", name, names)
+	case i >= 0:
+		return output{}, fmt.Errorf("--out %s: want %s=FILE", text, text)
+	}
+	if f, ok := formatOfFile(text); ok {
+		return output{Format: f, path: text}, nil
+	}
+	return output{}, fmt.Errorf("--out %s: want DIR/ or FORMAT=FILE; formats are %s", text, strings.Join(names, ", "))
+}
+
+// isDirectory reports whether a value of --out names a directory: one that exists, or a new one with a slash.
 func isDirectory(text string) bool {
 	if info, err := os.Stat(text); err == nil {
 		return info.IsDir()
@@ -44,161 +79,164 @@ func isDirectory(text string) bool {
 	return text != "" && os.IsPathSeparator(text[len(text)-1]) && !strings.Contains(text, "=")
 }
 
-// formats returns the formats of --out.
-func formats() []traces.Format { return append(slices.Clone(traces.Formats), graphFormat) }
-
-// parseOutput splits FORMAT=FILE. If the format is missing, it follows from the file name.
-func parseOutput(text string) (output, error) {
-	name, path, named := strings.Cut(text, "=")
-	var names []string
-	for _, f := range formats() {
-		switch names = append(names, f.Name); {
-		case f.Name == name && named:
-			return output{Format: f, path: path}, nil
-		case f.Name == name:
-			return output{}, fmt.Errorf("--out %s: want %[1]s=FILE", text)
-		case !named && slices.ContainsFunc(f.Exts, func(ext string) bool { return strings.HasSuffix(strings.ToLower(text), ext) }):
-			return output{Format: f, path: text}, nil
-		}
-	}
-	if named {
-		return output{}, unknown("--out", "format", name, names)
-	}
-	return output{}, fmt.Errorf("--out %s: want DIR/ or FORMAT=FILE; formats are %s", text, strings.Join(names, ", "))
-}
-
-// planOutputs parses --out and reports its errors. If one output is standard output, nothing
-// else is printed there. Log may be nil.
-func (c *check) planOutputs(log *file) {
-	used, stdout := []*file{log}, c.out
-	for _, text := range appendNew(nil, c.outs...) { // badFlag parses flags several times
+// planOutputs parses the values of --out and records their errors. None may replace the checkpoint, which
+// may be nil.
+func (c *checkCmd) planOutputs(checkpoint *outputFile) {
+	for _, text := range appendNew(nil, c.outFlags...) { // handleFlagError parses flags several times
 		if isDirectory(text) {
 			c.planDirectory(text)
-			continue
+		} else {
+			c.planFile(text, checkpoint)
 		}
-		o, err := parseOutput(text)
-		switch {
-		case err != nil:
-			c.addError(err)
-		case o.path != "-":
-			if o.file = c.file("--out", o.path); o.file != nil && slices.ContainsFunc(used, o.file.replaces) {
-				c.badArg("--out", text, "file is already used; want another one")
-			}
-		case c.out != stdout:
-			c.badArg("--out", text, "standard output is already used; want a file")
-		default:
-			o.stdout, c.out = stdout, bufio.NewWriter(io.Discard)
-		}
-		if _, err := exec.LookPath("dot"); err != nil && o.picture() != "" {
-			c.badArg("--out", text, "needs the program dot: install Graphviz (apt install graphviz, brew install graphviz), or write a .dot file")
-		}
-		used, c.outputs = append(used, o.file), append(c.outputs, o)
 	}
-	if c.writes() {
-		signal.Ignore(brokenPipe) // so that files are also written in "mc check | head"
+	if c.writesFiles() {
+		signal.Ignore(sigpipe) // so that files are also written in "mc check | head"
 	}
+}
+
+// planFile adds the output for a value of --out that is no directory. If that is standard output, nothing
+// else is printed there.
+func (c *checkCmd) planFile(text string, checkpoint *outputFile) {
+	o, err := parseOutput(text)
+	if err != nil {
+		c.addError(err)
+		return
+	}
+	if o.path == "-" {
+		if slices.ContainsFunc(c.outputs, func(other output) bool { return other.stdout != nil }) {
+			c.argErrorf("--out", text, "standard output is already used; want a file")
+		}
+		o.stdout, c.stdout = c.stdout, bufio.NewWriter(io.Discard)
+	} else {
+		o.file = c.newOutputFile("--out", o.path)
+		used := append(mapSlice(c.outputs, func(other output) *outputFile { return other.file }), checkpoint)
+		if o.file != nil && slices.ContainsFunc(used, o.file.replaces) {
+			c.argErrorf("--out", text, "file is already used; want another one")
+		}
+	}
+	if _, err := exec.LookPath("dot"); err != nil && o.imageFormat() != "" {
+		c.argErrorf("--out", text,
+			"needs the program dot: install Graphviz (apt install graphviz, brew install graphviz), or write a .dot file")
+	}
+	c.outputs = append(c.outputs, o)
 }
 
 // planDirectory creates a directory for pictures, and checks that it can be written.
-func (c *check) planDirectory(path string) {
+func (c *checkCmd) planDirectory(path string) {
 	if err := os.MkdirAll(path, 0o777); err != nil {
 		c.addError(fileError("--out "+path, err))
-	} else if c.file("--out", filepath.Join(path, "graph.dot")) != nil {
+	} else if c.newOutputFile("--out", filepath.Join(path, "graph.dot")) != nil {
 		c.outputs = append(c.outputs, output{path: path})
 	}
 }
 
-// writeOutputs writes the document to all outputs.
-func (c *check) writeOutputs() error {
-	if inGitHub() {
-		defer c.writeToGitHub()
+// writeOutputs writes the document to all outputs, and returns all their errors.
+func (c *checkCmd) writeOutputs() error {
+	err := errors.Join(mapSlice(c.outputs, c.writeOutput)...)
+	if inGitHubActions() {
+		c.writeToGitHub()
 	}
-	return errors.Join(each(c.outputs, c.write)...)
+	return err
 }
 
 // noCounterexample explains why a picture is not written.
 const noCounterexample = "not written, because there is no counterexample; to draw a witness, name it with --property"
 
-// write writes one output.
-func (c *check) write(o output) error {
-	show := c.show
-	show.Text.Color = c.color && o.stdout != nil
-	show.Gaps = o.Name != "text"
+func (c *checkCmd) writeOutput(o output) error {
+	options := c.report
+	options.Text.Color = c.color && o.stdout != nil
+	options.KnownGaps = o.Name != "text" // which is the same as standard output
 	if o.file == nil && o.stdout == nil {
-		return c.writePictures(o.path, show.Each(&c.doc))
+		return c.writePictures(o.path, c.doc.ProblemTraces(options))
 	}
-	if o.Behaviour == nil {
-		return c.emit(o, func(b *bytes.Buffer) error { return o.Document(b, &c.doc, &show) })
+	if o.Write != nil {
+		return o.emit(func(w io.Writer) error { return o.Write(w, &c.doc, options) })
 	}
-	shown := show.Firsts(&c.doc)
-	if shown == nil {
-		c.note("--out %s: %s", o.path, noCounterexample)
+	chosen := c.doc.FirstTraces(options)
+	if chosen == nil {
+		c.logf("--out %s: %s", o.path, noCounterexample)
 		return nil
 	}
 	if o.Single {
-		shown = shown[:1]
+		chosen = chosen[:1]
 	}
-	err := c.draw(o, shown...)
-	if err == nil && o.file != nil {
-		c.note("%s shows %s", o.path, strings.Join(each(shown, func(b traces.Behaviour) string { return b.Title() }), "; "))
+	if err := o.emitTraces(chosen...); err != nil {
+		return err
 	}
-	return err
+	if o.file != nil {
+		c.logf("%s shows %s", o.path, strings.Join(mapSlice(chosen, traceTitle), "; "))
+	}
+	return nil
 }
 
-// writePictures writes a graph and a sequence chart of each behaviour into a directory.
-func (c *check) writePictures(dir string, all []traces.Behaviour) (errs error) {
+// traceTitle returns the spec, the scenario and the property of a trace.
+func traceTitle(t *result.Trace) string {
+	subject := t.Property
+	if t.Fault != "" {
+		subject = "spec error"
+	}
+	return plain.Join(" ", t.Spec, t.Config.Scenario) + ": " + subject
+}
+
+// writePictures writes a graph and a sequence chart of each trace into a directory.
+func (c *checkCmd) writePictures(dir string, all []*result.Trace) error {
 	if all == nil {
-		c.note("--out %s: %s", dir, noCounterexample)
+		c.logf("--out %s: %s", dir, noCounterexample)
 	}
-	var names []string
-	for _, b := range all {
-		name := fileName(cmp.Or(b.Bug, b.Spec), cmp.Or(b.Property, "error"))
-		if slices.Contains(names, name) {
-			name = fileName(name, b.Spec, b.Config.Scenario)
+	var errs []error
+	used := map[string]bool{}
+	for _, t := range all {
+		name := fileName(cmp.Or(t.Bug, t.Spec), cmp.Or(t.Property, "error"))
+		if used[name] {
+			name = fileName(name, t.Spec, t.Config.Scenario)
 		}
-		names = append(names, name)
-		var err error
-		for _, ext := range []string{".dot", ".svg"} {
-			o, _ := parseOutput(ext)
-			o.path = filepath.Join(dir, name+ext)
-			o.file = &file{flag: "--out", path: resolved(o.path)}
-			err = errors.Join(err, c.draw(o, b))
+		used[name] = true
+		base := filepath.Join(dir, name)
+		if err := errors.Join(writePicture(base+".dot", t), writePicture(base+".svg", t)); err != nil {
+			errs = append(errs, err)
+		} else {
+			c.logf("wrote %s.dot and .svg", base)
 		}
-		if err == nil {
-			c.note("wrote %s.dot and .svg", filepath.Join(dir, name))
-		}
-		errs = errors.Join(errs, err)
 	}
-	return errs
+	return errors.Join(errs...)
+}
+
+// writePicture writes a trace in the format that the extension of path stands for.
+func writePicture(path string, t *result.Trace) error {
+	format, _ := formatOfFile(path)
+	o := output{Format: format, path: path, file: &outputFile{flag: "--out", path: resolveLinks(path)}}
+	return o.emitTraces(t)
 }
 
 // fileName joins names from a spec, which may contain anything, to a part of a file name.
 func fileName(parts ...string) string {
+	name := strings.TrimLeft(strings.Join(parts, "-"), ".-") // neither hidden nor like a flag
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) || r == '-' || r == '.' {
 			return r
 		}
 		return '_'
-	}, strings.TrimLeft(strings.Join(parts, "-"), ".-"))
+	}, name)
 }
 
-// draw writes behaviours to an output whose format draws them.
-func (c *check) draw(o output, shown ...traces.Behaviour) error {
-	return c.emit(o, func(b *bytes.Buffer) error {
-		b.WriteString(o.Behaviour(each(shown, func(b traces.Behaviour) *result.Trace { return b.Trace })...))
-		return nil
+// emitTraces writes traces to an output whose format draws them.
+func (o *output) emitTraces(all ...*result.Trace) error {
+	return o.emit(func(w io.Writer) error {
+		_, err := io.WriteString(w, o.Draw(all...))
+		return err
 	})
 }
 
-// emit calls format for the contents of an output, renders them if they are a picture, and writes them.
-func (c *check) emit(o output, format func(*bytes.Buffer) error) error {
+// emit writes what generate produces to the output, rendered if that is an image. If generate fails or
+// panics, nothing is written.
+func (o *output) emit(generate func(io.Writer) error) error {
 	var contents []byte
-	err := catchPanic(func() (err error) {
+	err := catchPanic(func() error {
 		var b bytes.Buffer
-		err = format(&b)
+		err := generate(&b)
 		contents = b.Bytes()
-		if err == nil && o.picture() != "" {
-			contents, err = traces.Render(contents, o.picture())
+		if err == nil && o.imageFormat() != "" {
+			contents, err = traces.Render(contents, o.imageFormat())
 		}
 		if err != nil {
 			return ioError{err}
@@ -215,14 +253,14 @@ func (c *check) emit(o output, format func(*bytes.Buffer) error) error {
 	return o.file.write(contents)
 }
 
-// inGitHub reports whether mc runs in a workflow of GitHub Actions.
-func inGitHub() bool { return os.Getenv("GITHUB_ACTIONS") == "true" }
+// inGitHubActions reports whether mc runs in a workflow of GitHub Actions.
+func inGitHubActions() bool { return os.Getenv("GITHUB_ACTIONS") == "true" }
 
 // writeToGitHub writes annotations and adds to the summary of the step. The annotations go to
 // standard error, since standard output may be a document. Errors do not change the exit code.
-func (c *check) writeToGitHub() {
-	if !slices.Contains(c.outs, "github=-") {
-		_ = traces.GitHub(c.err, &c.doc, &c.show)
+func (c *checkCmd) writeToGitHub() {
+	if !slices.Contains(c.outFlags, "github=-") {
+		_ = traces.WriteGitHub(c.stderr, &c.doc, c.report)
 	}
 	path := os.Getenv("GITHUB_STEP_SUMMARY")
 	if path == "" {
@@ -230,20 +268,21 @@ func (c *check) writeToGitHub() {
 	}
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666)
 	if err == nil {
-		err = cmp.Or(traces.Markdown(f, &c.doc, &c.show), f.Close())
+		err = cmp.Or(traces.WriteMarkdown(f, &c.doc, c.report), f.Close())
 	}
 	if err != nil {
-		c.note("GITHUB_STEP_SUMMARY %v", fileError(path, err))
+		c.logf("GITHUB_STEP_SUMMARY %v", fileError(path, err))
 	}
 }
 
 func formatsHelp() string {
 	var list strings.Builder
-	for _, f := range formats() {
-		if len(f.Exts) > 0 {
-			f.About += " (" + strings.Join(f.Exts, ", ") + ")"
+	for _, f := range formats {
+		doc := f.Doc
+		if len(f.Extensions) > 0 {
+			doc += " (" + strings.Join(f.Extensions, ", ") + ")"
 		}
-		page{&list}.item(2, 13, f.Name, f.About)
+		textWriter{&list}.definition(2, 13, f.Name, doc)
 	}
 	return `The flag --out FORMAT=FILE of check writes the results to a file. It may be
 repeated. FORMAT= may be omitted if FILE has one of the extensions below. The

@@ -23,7 +23,7 @@ func peakMemory() int64 {
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &usage) != nil {
 		return 0
 	}
-	if runtime.GOOS == "darwin" {
+	if runtime.GOOS == "darwin" { // it counts bytes, and all others KiB
 		return int64(usage.Maxrss)
 	}
 	return int64(usage.Maxrss) << 10

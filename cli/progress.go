@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -11,68 +12,74 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/internal/plain"
 )
+
+// eraseLine is the escape sequence that erases the current line of a terminal.
+const eraseLine = "\r\x1b[K"
 
 // progress prints the progress of a search: on a terminal as a line that is updated, otherwise as
 // a line every ten seconds.
 type progress struct {
 	target
-	w        io.Writer
-	width    int           // of the terminal, or 0 if there is none
-	every    time.Duration // time between lines
-	last     checker.Progress
-	elapsed  time.Duration // at the last call of show
-	reported int           // number of properties that were reported
+	w             io.Writer
+	terminalWidth int           // 0 if w is no terminal
+	interval      time.Duration // between lines
+	memory        func() int64  // returns the bytes of the process, or 0 if they are unknown
+
+	printed  checker.Progress // in the last line
+	elapsed  time.Duration    // at the last update
+	reported int              // number of elements of Found that were reported
 }
 
 func newProgress(t target, w io.Writer) *progress {
-	p := &progress{target: t, w: w, every: 10 * time.Second}
-	if f, ok := w.(*os.File); ok && plainTerminal(f) {
-		p.every = time.Second / 4
-		if p.width, _, _ = term.GetSize(int(f.Fd())); p.width <= 0 {
-			p.width = columns
+	p := &progress{target: t, w: w, interval: 10 * time.Second, memory: peakMemory}
+	if f, ok := w.(*os.File); ok && isTerminal(f) {
+		p.interval, p.terminalWidth = time.Second/4, columns
+		if width, _, err := term.GetSize(int(f.Fd())); err == nil && width > 0 {
+			p.terminalWidth = width
 		}
 	}
 	return p
 }
 
-// wipe erases the line on a terminal.
-func (p *progress) wipe() {
-	if p.width > 0 && p.last.Elapsed > 0 {
-		fmt.Fprint(p.w, wipe)
+// erase erases the line on a terminal, if one was printed.
+func (p *progress) erase() {
+	if p.terminalWidth > 0 && p.printed.Elapsed > 0 {
+		fmt.Fprint(p.w, eraseLine)
 	}
 }
 
-const wipe = "\r\x1b[K" // erases the line
-
-func (p *progress) show(now checker.Progress) {
-	if now.Elapsed < p.elapsed || len(now.Found) < p.reported { // a second search has begun
-		p.wipe()
-		p.last, p.reported = checker.Progress{}, 0
+// update prints new violations, and a line if one is due.
+func (p *progress) update(now checker.Progress) {
+	if secondSearch := now.Elapsed < p.elapsed || len(now.Found) < p.reported; secondSearch {
+		p.erase()
+		p.printed, p.reported = checker.Progress{}, 0
 	}
 	p.elapsed = now.Elapsed
-	p.found(now)
-	if now.Elapsed-p.last.Elapsed < p.every {
+	p.reportViolations(now)
+	if now.Elapsed-p.printed.Elapsed < p.interval {
 		return
 	}
-	if line := p.line(now); p.width == 0 {
-		fmt.Fprintf(p.w, "%s: %s\n", program, line)
+	line := p.line(now)
+	if p.terminalWidth > 0 {
+		fmt.Fprint(p.w, eraseLine, line[:min(len(line), p.terminalWidth-1)])
 	} else {
-		fmt.Fprint(p.w, wipe, line[:min(len(line), p.width-1)])
+		fmt.Fprintf(p.w, "%s: %s\n", program, line)
 	}
-	p.last = now
+	p.printed = now
 }
 
-// found reports the properties that have been violated since the last call, if the search takes
+// reportViolations prints the properties that have been violated since the last call, if the search takes
 // more than a second. Their counterexamples are printed when it ends.
-func (p *progress) found(now checker.Progress) {
+func (p *progress) reportViolations(now checker.Progress) {
 	if now.Elapsed < time.Second {
 		return
 	}
-	for _, f := range now.Found[p.reported:] {
-		if info := &p.machine.Properties[f.Property]; info.Kind != machine.Witness {
-			p.wipe()
-			fmt.Fprintf(p.w, "%s: %s: %s: violated, %s; still searching\n", program, p.target, info.Name, plural(f.Steps, "step"))
+	for _, found := range now.Found[p.reported:] {
+		if property := &p.machine.Properties[found.Property]; property.Kind != machine.Witness {
+			p.erase()
+			fmt.Fprintf(p.w, "%s: %s: %s: violated, %s; still searching\n", program, p.target, property.Name, plain.Count(found.Steps, "step"))
 		}
 	}
 	p.reported = len(now.Found)
@@ -81,9 +88,11 @@ func (p *progress) found(now checker.Progress) {
 // line returns the progress line. The rate is that since the last line.
 func (p *progress) line(now checker.Progress) string {
 	if now.Walks > 0 {
-		return fmt.Sprintf("%s: %s walks, %s steps", p.target, number(now.Walks), number(now.Generated))
+		return fmt.Sprintf("%s: %s simulated, %s", p.target, plain.Count(now.Walks, "behaviour"), plain.Count(now.Generated, "step"))
 	}
-	rate := float64(now.Distinct-p.last.Distinct) / max(1e-9, (now.Elapsed-p.last.Elapsed).Seconds())
-	return fmt.Sprintf("%s: %s states, depth %d, %s/s, frontier %s, %s", p.target, number(now.Distinct), now.Depth,
-		number(uint64(rate)), number(now.Frontier), humanize.IBytes(uint64(now.Memory)))
+	interval := max(now.Elapsed-p.printed.Elapsed, time.Nanosecond)
+	rate := uint64(float64(now.Distinct-p.printed.Distinct) / interval.Seconds())
+	memory := humanize.IBytes(uint64(cmp.Or(p.memory(), now.Memory)))
+	return fmt.Sprintf("%s: %s states, depth %d, %s/s, frontier %s, %s",
+		p.target, plain.Number(now.Distinct), now.Depth, plain.Number(rate), plain.Number(now.Frontier), memory)
 }

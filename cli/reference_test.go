@@ -55,7 +55,8 @@ func newRandomSpec(r *rand.Rand) *randomSpec {
 	for i := range 2 + r.IntN(3) {
 		x.rules = append(x.rules, x.newRule(r, fmt.Sprint("A", i)))
 	}
-	kinds := []machine.Kind{machine.Invariant, machine.StepInvariant, machine.Witness, machine.LeadsTo, machine.AlwaysEventually, machine.EventuallyAlways}
+	kinds := []machine.Kind{machine.Invariant, machine.StepInvariant, machine.Witness,
+		machine.LeadsTo, machine.AlwaysEventually, machine.EventuallyAlways}
 	for i := range r.IntN(4) {
 		c := claimed{name: fmt.Sprint("P", i), kind: kinds[r.IntN(len(kinds))], p: x.newPredicate(r, 0.93)}
 		if c.kind == machine.LeadsTo || c.kind == machine.StepInvariant || c.kind == machine.Invariant && r.IntN(2) == 0 {
@@ -130,7 +131,7 @@ func (x *randomSpec) entry(name string) *model.Entry {
 	return model.Define(name, "a random spec", func(c *model.Config) *model.Spec[club] {
 		c.Fix("fix", "changes nothing")
 		s := &model.Spec[club]{Init: []club{{}}, Within: x.within, Terminal: x.terminal}
-		s.Actions, s.Properties = each(x.rules, x.action), each(x.properties, claimed.property)
+		s.Actions, s.Properties = mapSlice(x.rules, x.action), mapSlice(x.properties, claimed.property)
 		s.Symmetry = append(s.Symmetry, model.Interchangeable("member", x.members, func(s *club, r *model.Renaming[member]) {
 			model.Move(r, s.Phase[:])
 		}))

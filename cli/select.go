@@ -14,132 +14,137 @@ import (
 	"mc/internal/catalog"
 	"mc/internal/explore"
 	"mc/internal/machine"
+	"mc/internal/plain"
 	"mc/internal/vet"
 	"mc/model"
 	"mc/model/story"
-	"mc/traces"
 )
 
-// selection contains the flags that select what to search.
+// selection contains the values of the flags that select what to search.
 type selection struct {
 	specs, fixes, scenarios, set, properties []string
 }
 
-// flags adds the named flags to a command.
-func (s *selection) flags(a *app, fs *pflag.FlagSet, names ...string) {
+// addFlags adds the named flags to a command.
+func (s *selection) addFlags(a *app, fs *pflag.FlagSet, names ...string) {
 	add := func(name, usage string, parse func(string) error) {
 		if slices.Contains(names, name) {
-			a.flag(fs, name, usage, parse)
+			a.addFlag(fs, name, usage, parse)
 		}
 	}
-	add("spec", "use only the specs `NAMES`", parseList(&s.specs, "names"))
+	add("spec", "use only the specs `NAMES`", listParser(&s.specs, "names"))
 	add("fix", "enable fixes: on, off (default), complete or `NAMES`", s.parseFixes)
-	add("scenario", "use the scenarios `NAMES`, or all; ozone-2.2 stands for every ozone-2.2.x", parseList(&s.scenarios, "names"))
-	add("set", "change settings: `k=v,...`", parseList(&s.set, "name=value"))
-	add("property", "check the properties `NAMES`, or all (default those that must hold)", parseList(&s.properties, "names"))
+	add("scenario", "use the scenarios `NAMES`, or all; ozone-2.2 stands for every ozone-2.2.x", listParser(&s.scenarios, "names"))
+	add("set", "change settings: `k=v,...`", listParser(&s.set, "name=value"))
+	add("property", "check the properties `NAMES`, or all (default those that must hold)", listParser(&s.properties, "names"))
 }
 
 // parseFixes parses a value of --fix. It accepts true and false for on and off.
 func (s *selection) parseFixes(text string) error {
-	if value, err := strconv.ParseBool(text); err == nil && len(text) > 1 {
-		text = map[bool]string{true: "on", false: "off"}[value]
-	}
-	return parseList(&s.fixes, "names")(text)
-}
-
-// String returns the flags that were given, except for the specs, each after a space.
-func (s *selection) String() (flags string) {
-	add := func(name string, values []string) {
-		if len(values) > 0 {
-			flags += " --" + name + " " + traces.Quoted(strings.Join(values, ","))
+	if on, err := strconv.ParseBool(text); err == nil && len(text) > 1 { // a fix may be named t or 1
+		text = "off"
+		if on {
+			text = "on"
 		}
 	}
-	add("scenario", s.scenarios)
-	add("set", s.set)
-	add("fix", s.fixes)
-	add("property", s.properties)
-	return flags
+	return listParser(&s.fixes, "names")(text)
+}
+
+// flagsText returns the flags that were given, except for the specs, each after a space.
+func (s *selection) flagsText() string {
+	return explore.Flag("scenario", s.scenarios...) + explore.Flag("set", s.set...) +
+		explore.Flag("fix", s.fixes...) + explore.Flag("property", s.properties...)
 }
 
 // addSpecs adds the specs that are named without --spec. After an unknown flag, an argument that is
-// no spec may be the value of that flag.
+// no spec may be the value of that flag, so it is no further error.
 func (s *selection) addSpecs(a *app, args []string) {
 	for _, arg := range args {
-		if !a.flagsUnknown || slices.Contains(specNames(a.specs), arg) {
+		if !a.hasUnknownFlag || slices.Contains(specNames(a.specs), arg) {
 			s.specs = appendNew(s.specs, arg)
 		}
 	}
 }
 
-// targets returns the selected searches, one for each scenario of each spec. If no spec is named,
-// it skips those that lack a selected name.
-func (s *selection) targets(a *app) (found []target, skipped []string) {
-	var lacks []*machine.NameError // of the skipped specs
-	set, entries := s.settings(a), a.entries(s.specs, hasBug)
+// targets returns the selected searches, one for each scenario of each spec, and records the errors in the
+// selection. If no spec is named, it skips the specs that lack a selected name, and returns their names.
+func (s *selection) targets(a *app) (targets []target, skipped []string) {
+	settings := s.settings(a)
+	entries := a.entries(s.specs, a.defaultEntries())
+	var missing []*machine.NameError // in the skipped specs
 	for _, e := range entries {
-		ts, err := s.targetsOf(e, set)
-		if names := unknownNames(err); len(s.specs) == 0 && names != nil {
-			skipped, lacks = append(skipped, e.Name), append(lacks, names...)
+		found, err := s.targetsOf(e, settings)
+		if names := nameErrors(err); len(s.specs) == 0 && names != nil {
+			skipped, missing = append(skipped, e.Name), append(missing, names...)
 			continue
 		}
-		found = append(found, ts...)
-		a.errs = append(a.errs, each(splitErrors(err), explained)...)
+		targets = append(targets, found...)
+		for _, one := range splitErrors(err) {
+			a.addError(withFlagName(one))
+		}
 	}
 	if len(skipped) > 0 && len(skipped) == len(entries) {
-		a.addError(unknownToAll(lacks, len(entries)))
+		a.addError(unknownToAll(missing, len(entries)))
 	}
-	return found, skipped
+	return targets, skipped
 }
 
-// settings parses the values of --set and reports their errors.
+// settings parses the values of --set and records their errors.
 func (s *selection) settings(a *app) story.Settings {
-	set := story.Settings{}
-	for _, part := range s.set {
-		switch name, value, ok := strings.Cut(part, "="); {
+	settings := story.Settings{}
+	for _, assignment := range s.set {
+		name, value, ok := strings.Cut(assignment, "=")
+		switch {
 		case !ok || name == "":
-			a.badArg("--set", part, "want name=value")
-		case set[name] != nil:
-			a.badArg("--set", part, "%s is set twice", name)
+			a.argErrorf("--set", assignment, "want name=value")
+		case settings[name] != nil:
+			a.argErrorf("--set", assignment, "%s is set twice", name)
 		default:
-			set[name] = value
+			settings[name] = value
 		}
 	}
-	return set
+	return settings
 }
 
-// targetsOf returns the searches of one spec and all errors.
-func (s *selection) targetsOf(e *model.Entry, set story.Settings) (found []target, errs error) {
+// targetsOf returns the valid searches of one spec, and the errors of the others. A setting without
+// effect is an error too.
+func (s *selection) targetsOf(e *model.Entry, settings story.Settings) ([]target, error) {
+	var targets []target
+	var errs []error
 	scenarios := s.scenariosOf(e)
-	for _, name := range scenarios {
-		t, err := newTarget(e, machine.Selection{Scenario: name, Set: set, Fix: s.fixes}, s.properties)
-		if errs = errors.Join(errs, err); err == nil {
-			found = append(found, t)
+	for _, scenario := range scenarios {
+		t, err := newTarget(e, machine.Selection{Scenario: scenario, Set: settings, Fix: s.fixes}, s.properties)
+		if err != nil {
+			errs = append(errs, err)
+		} else {
+			targets = append(targets, t)
 		}
 	}
-	if len(set) == 0 || errs != nil {
-		return found, errs
+	if len(settings) == 0 || errs != nil {
+		return targets, errors.Join(errs...)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second) // the spec's code may not return
 	defer cancel()
-	return found, vet.CheckSettings(ctx, e, scenarios, set, s.fixes)
+	return targets, vet.CheckSettings(ctx, e, scenarios, settings, s.fixes)
 }
 
 // scenariosOf returns the scenarios to search. A name that the spec lacks may stand for several: all, or
 // a version without its last numbers. Other unknown names are kept, so that they are reported.
-func (s *selection) scenariosOf(e *model.Entry) (names []string) {
+func (s *selection) scenariosOf(e *model.Entry) []string {
 	if len(s.scenarios) == 0 {
 		return catalog.DefaultScenarios(e)
 	}
-	have := each(e.Scenarios, func(x story.Scenario) string { return x.Name })
+	known := mapSlice(e.Scenarios, func(sc story.Scenario) string { return sc.Name })
+	var names []string
 	for _, name := range s.scenarios {
-		series := slices.DeleteFunc(slices.Clone(have), func(h string) bool { return !strings.HasPrefix(h, name+".") })
+		versions := filter(known, func(k string) bool { return strings.HasPrefix(k, name+".") })
 		switch {
-		case slices.Contains(have, name):
+		case slices.Contains(known, name):
 			names = appendNew(names, name)
 		case name == "all":
-			names = appendNew(appendNew(names, catalog.DefaultScenarios(e)...), have...)
-		case len(series) > 0:
-			names = appendNew(names, series...)
+			names = appendNew(names, slices.Concat(catalog.DefaultScenarios(e), known)...)
+		case versions != nil:
+			names = appendNew(names, versions...)
 		default:
 			names = appendNew(names, name)
 		}
@@ -147,73 +152,100 @@ func (s *selection) scenariosOf(e *model.Entry) (names []string) {
 	return names
 }
 
-// unknownNames returns the unknown names in the errors of one spec, each once.
-func unknownNames(err error) (all []*machine.NameError) {
-	seen := map[[2]string]bool{}
+// nameKey identifies a name of some kind, such as a setting.
+type nameKey struct{ kind, name string }
+
+// nameErrors returns the errors about unknown names among the errors of one spec, each name once.
+func nameErrors(err error) []*machine.NameError {
+	var all []*machine.NameError
+	seen := map[nameKey]bool{}
 	for _, one := range splitErrors(err) {
-		if n, ok := errors.AsType[*machine.NameError](one); ok && !seen[[2]string{n.Kind, n.Name}] {
-			seen[[2]string{n.Kind, n.Name}] = true
-			all = append(all, n)
+		if e, ok := errors.AsType[*machine.NameError](one); ok && !seen[nameKey{e.Kind, e.Name}] {
+			seen[nameKey{e.Kind, e.Name}] = true
+			all = append(all, e)
 		}
 	}
 	return all
 }
 
-// unknownToAll returns an error for each name that all specs lack, with the names that they have.
-func unknownToAll(lacks []*machine.NameError, specs int) (errs error) {
-	count, have := map[[2]string]int{}, map[string][]string{}
-	for _, n := range lacks {
-		key := [2]string{n.Kind, n.Name}
-		have[n.Kind] = appendNew(have[n.Kind], n.Have...)
-		if count[key]++; count[key] == specs {
-			errs = errors.Join(errs, unknown(flagOf[n.Kind], n.Kind, n.Name, have[n.Kind]))
+// unknownToAll returns the error for a selection that none of n specs supports. Missing has the nameErrors
+// of each spec. The error reports each name that all of them lack, with the names that any of them has.
+func unknownToAll(missing []*machine.NameError, n int) error {
+	var err error
+	lackedBy := map[nameKey]int{}
+	known := map[string][]string{} // by kind
+	for _, e := range missing {
+		known[e.Kind] = appendNew(known[e.Kind], e.Have...)
+		key := nameKey{e.Kind, e.Name}
+		lackedBy[key]++
+		if lackedBy[key] == n {
+			err = errors.Join(err, unknownName(flagOfKind[e.Kind], e.Kind, e.Name, known[e.Kind]))
 		}
 	}
-	return cmp.Or(errs, errors.New("no spec has all of these names; choose one with --spec"))
+	return cmp.Or(err, errors.New("no spec has all of these names; choose one with --spec"))
 }
 
-// entries returns the specs with these names or bugs, and reports unknown ones. Without names, it
-// returns those that fit, or all if none does.
-func (a *app) entries(names []string, fits func(*model.Entry) bool) (chosen []*model.Entry) {
+// defaultEntries returns the specs that mc check searches if none is named: those that model a bug, or else all.
+func (a *app) defaultEntries() []*model.Entry {
+	if bugs := filter(a.specs, hasBug); bugs != nil {
+		return bugs
+	}
+	return a.specs
+}
+
+// entries returns the specs with these names or bugs, or the defaults if there are no names. It records an
+// error for each unknown name.
+func (a *app) entries(names []string, defaults []*model.Entry) []*model.Entry {
 	if len(names) == 0 {
-		some := slices.ContainsFunc(a.specs, fits)
-		return slices.DeleteFunc(slices.Clone(a.specs), func(e *model.Entry) bool { return some && !fits(e) })
+		return defaults
 	}
+	var found []*model.Entry
 	for _, name := range names {
-		i := slices.IndexFunc(a.specs, func(e *model.Entry) bool { return e.Name == name || hasBug(e) && strings.EqualFold(e.Bug, name) })
+		i := slices.IndexFunc(a.specs, func(e *model.Entry) bool {
+			return e.Name == name || hasBug(e) && strings.EqualFold(e.Bug, name)
+		})
 		if i < 0 {
-			a.addError(unknown("", "spec", cmp.Or(name, `""`), specNames(a.specs)))
+			a.addError(unknownName("", "spec", plain.NonEmpty(name), specNames(a.specs)))
 		} else {
-			chosen = appendNew(chosen, a.specs[i])
+			found = appendNew(found, a.specs[i])
 		}
 	}
-	return chosen
+	return found
 }
 
-// entry returns the one spec that is named, or the only one of the program, or nil.
-func (a *app) entry(names []string) *model.Entry {
+// optionalEntry returns the one spec that is named, or else the only one of the program, or nil. It records
+// an error for several or unknown names.
+func (a *app) optionalEntry(names []string) *model.Entry {
 	if len(names) > 1 {
 		a.errorf("want one spec name; see %s show", program)
 	}
-	if found := a.entries(names, anySpec); len(found) == 1 {
+	if found := a.entries(names, a.specs); len(found) == 1 {
 		return found[0]
 	}
 	return nil
 }
 
-func hasBug(e *model.Entry) bool { return e.Bug != "" }
-func anySpec(*model.Entry) bool  { return true }
-
-func specNames(specs []*model.Entry) []string {
-	return each(specs, func(e *model.Entry) string { return e.Name })
+// requiredEntry is like optionalEntry, but also records an error if the name is missing.
+func (a *app) requiredEntry(names []string) *model.Entry {
+	e := a.optionalEntry(names)
+	if e == nil && len(names) == 0 {
+		a.errorf("want one spec name; see %s show", program)
+	}
+	return e
 }
 
-// target is a configuration of a spec and the properties to judge in it.
+func hasBug(e *model.Entry) bool { return e.Bug != "" }
+
+func specNames(specs []*model.Entry) []string {
+	return mapSlice(specs, func(e *model.Entry) string { return e.Name })
+}
+
+// target is a configuration of a spec and the properties to check in it.
 type target struct {
 	entry      *model.Entry
-	sel        machine.Selection
+	selection  machine.Selection
 	machine    *machine.Machine
-	properties []string // none for those that must hold; "all" stands for all
+	properties []string // names of properties or families, or "all"; none for those that must hold
 }
 
 // newTarget builds the machine of a target. If only properties are unknown, it returns the target
@@ -223,34 +255,42 @@ func newTarget(e *model.Entry, sel machine.Selection, properties []string) (targ
 	if err != nil {
 		return target{}, err
 	}
-	have := each(m.Properties, func(p machine.Property) string { return p.Name })
+	known := mapSlice(m.Properties, func(p machine.Property) string { return p.Name })
 	for _, name := range properties {
 		if name != "all" && m.Named(name) == nil {
-			err = errors.Join(err, &machine.SelectionError{Spec: e.Name, Err: &machine.NameError{Kind: "property", Name: name, Have: have}})
+			unknown := &machine.NameError{Kind: "property", Name: name, Have: known}
+			err = errors.Join(err, &machine.SelectionError{Spec: e.Name, Err: unknown})
 		}
 	}
 	return target{e, sel, m, properties}, err
 }
 
-func (t target) String() string {
-	return strings.TrimSpace(t.entry.Name + " " + t.machine.Config.Scenario)
-}
+// String returns the spec and the scenario.
+func (t target) String() string { return plain.Join(" ", t.entry.Name, t.machine.Config.Scenario) }
 
-// indices returns the properties as checker.Options wants them.
-func (t target) indices() (all []int) {
+// propertyIndices returns the properties as checker.Options has them: nil stands for those that must hold.
+func (t target) propertyIndices() []int {
+	var named []string // with the members of families
+	for _, name := range t.properties {
+		named = append(named, t.machine.Named(name)...)
+	}
+	var indices []int
 	for i, p := range t.machine.Properties {
-		if slices.ContainsFunc(t.properties, func(name string) bool { return name == "all" || slices.Contains(t.machine.Named(name), p.Name) }) {
-			all = append(all, i)
+		if slices.Contains(t.properties, "all") || slices.Contains(named, p.Name) {
+			indices = append(indices, i)
 		}
 	}
-	return all
+	return indices
 }
 
-// withFix returns the same search with other fixes.
-func (t target) withFix(fixes ...string) (target, error) {
-	t.sel.Fix = fixes
-	return newTarget(t.entry, t.sel, t.properties)
+// withFixes returns the same search with other fixes.
+func (t target) withFixes(fixes ...string) (target, error) {
+	t.selection.Fix = fixes
+	return newTarget(t.entry, t.selection, t.properties)
 }
+
+// enabledFixes returns the name of each fix that is on, without groups such as "on".
+func (t target) enabledFixes() []string { return t.machine.Config.Fixes() }
 
 // command returns the command line that repeats the search.
 func (t target) command() string {

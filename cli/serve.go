@@ -17,7 +17,8 @@ import (
 
 // This is the only file of the package that uses the network. TestNoNetwork builds mc without it.
 
-// serveExplorer serves the page until the process is interrupted.
+// serveExplorer serves the page until the process is interrupted, and prints its address. Start is the
+// part of the address that selects what the page shows. Port 0 stands for any free one.
 func (a *app) serveExplorer(start url.Values, port int) error {
 	listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
 	if err != nil {
@@ -32,13 +33,14 @@ func (a *app) serveExplorer(start url.Values, port int) error {
 	if len(start) > 0 {
 		address += "#" + start.Encode()
 	}
-	fmt.Fprintln(a.out, address)
-	if err := flush(a.out); err != nil {
+	fmt.Fprintln(a.stdout, address)
+	if err := flush(a.stdout); err != nil {
 		return err
 	}
 	ctx, _ := a.untilSignal()
 	server := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second}
-	defer context.AfterFunc(ctx, func() { server.Close() })()
+	stop := context.AfterFunc(ctx, func() { server.Close() })
+	defer stop()
 	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return err
 	}

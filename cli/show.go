@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,11 +11,10 @@ import (
 	"mc/internal/catalog"
 	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/plain"
 	"mc/model"
 	"mc/model/story"
 )
-
-const hang = 24 // column of the descriptions
 
 func showCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
@@ -26,18 +26,20 @@ what is modelled, its bounds, and the names for the flags of other commands.
 
 With --full, it describes each setting, scenario, state field, action, fairness
 condition, property and claim, and explains the terms.`,
-		Example: "  {mc} show {spec}\n  {mc} show {spec} --full",
+		Example:           "  {mc} show {spec}\n  {mc} show {spec} --full",
+		ValidArgsFunction: a.completeSpecs(),
 	}
 	var sel selection
-	sel.flags(a, cmd.Flags(), "spec")
+	sel.addFlags(a, cmd.Flags(), "spec")
 	full := cmd.Flags().Bool("full", false, "describe every part of the spec")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		e := a.entry(appendNew(sel.specs, args...))
+		e := a.optionalEntry(appendNew(sel.specs, args...))
 		if err := a.usageError(); err != nil {
 			return err
 		}
+		out := textWriter{a.stdout}
 		if e == nil || cmd.CalledAs() == "list" && len(args) == 0 {
-			a.list()
+			printSpecList(out, a.specs)
 			return nil
 		}
 		m, err := e.Machine(catalog.Cases(e)[0].Selection)
@@ -45,244 +47,280 @@ condition, property and claim, and explains the terms.`,
 			return err
 		}
 		if *full {
-			page{a.out}.spec(e, m)
+			printFullSpec(out, e, m)
 		} else {
-			page{a.out}.overview(e, m)
+			printOverview(out, e, m)
 		}
 		return nil
 	}
 	return cmd
 }
 
-// overview describes a spec in its first configuration on one screen. It lists names, and explains them
-// only if they are few.
-func (p page) overview(e *model.Entry, m *machine.Machine) {
-	p.text(0, titleOf(e)+": "+e.Doc)
-	if lead, _, _ := strings.Cut(describe.CommentsIn(e.Source).Story, "\n\n"); lead != "" {
-		fmt.Fprintln(p.w)
-		p.text(0, lead)
-	}
-	var bounds, settings, parts, others, defaults, scenarios, properties section
-	optional := 0
-	for _, s := range m.Config.Settings {
-		switch {
-		case s.Part:
-			parts.add(s.Name, s.Doc)
-		case s.Fix:
-			others.add(s.Name, s.Doc)
-		case s.Bound != "":
-			bounds.add(s.Name+"="+s.Value, s.Bound)
-		default:
-			settings.add(s.Name+"="+s.Value, s.Doc)
-		}
-	}
-	for _, s := range e.Scenarios {
-		if s.Default {
-			defaults.add(s.Name, s.Doc)
-		} else {
-			scenarios.add(s.Name, s.Doc)
-		}
-	}
-	for _, prop := range m.Properties {
-		if prop.Question {
-			optional++
-		} else {
-			properties.add(prop.Name, strings.TrimSuffix(string(prop.Kind)+": "+prop.Doc, ": "))
-		}
-	}
-	rest := "actions, state fields"
-	if len(bounds) > 0 && len(settings) > 0 {
-		rest, settings = rest+", "+plural(len(settings), "other setting"), nil
-	}
-	if optional > 0 {
-		rest += ", " + plural(optional, "optional property")
-	}
-	lists := []struct {
-		title string
-		items section
-	}{
-		{"Bounds", bounds}, {"Settings", settings}, {"Scenarios", defaults}, {"Not by default", scenarios},
-		{"--fix on", parts}, {"Other fixes", others}, {"Properties", properties},
-	}
-	const explained, column = 14, 16 // the most names that get a line each, and the column of a list of names
-	names := 0
-	for _, l := range lists {
-		names += len(l.items)
-	}
-	if names > explained {
-		fmt.Fprintln(p.w)
-	}
-	for _, l := range lists {
-		if names <= explained {
-			p.section(l.title, l.items)
-		} else if len(l.items) > 0 {
-			p.item(0, column, l.title, strings.Join(each(l.items, func(item []string) string { return item[0] }), ", "))
-		}
-	}
-	fmt.Fprintln(p.w)
-	p.text(0, fmt.Sprintf("%s show %s --full describes these, and the %s.", program, e.Name, rest))
-}
-
-// list prints a line for each spec, first those that model a bug.
-func (a *app) list() {
-	longest := 0
-	for _, e := range a.specs {
-		longest = max(longest, len(e.Name))
-	}
-	for _, bugs := range []bool{true, false} {
-		for _, e := range a.specs {
-			if (e.Bug != "") == bugs {
-				page{a.out}.item(0, longest+2, e.Name, bug(e)+e.Doc)
-			}
-		}
+// printSpecList prints a line for each spec, first those that model a bug.
+func printSpecList(out textWriter, specs []*model.Entry) {
+	column := plain.MaxWidth(specNames(specs)) + 2
+	bugs := filter(specs, hasBug)
+	for _, e := range slices.Concat(bugs, without(specs, bugs)) {
+		out.definition(0, column, e.Name, plain.Join(": ", e.Bug, e.Doc))
 	}
 }
 
-// titleOf returns the name of a spec and its bug.
-func titleOf(e *model.Entry) string {
+// specTitle returns the name of a spec and its bug.
+func specTitle(e *model.Entry) string {
 	if e.Bug == "" {
 		return e.Name
 	}
 	return e.Name + " (" + e.Bug + ")"
 }
 
-func bug(e *model.Entry) string {
-	if e.Bug == "" {
-		return ""
-	}
-	return e.Bug + ": "
+// section is a list of definitions under a title.
+type section struct {
+	title string
+	items []definition
 }
 
-// spec describes a spec in its first configuration. It leaves out empty sections.
-func (p page) spec(e *model.Entry, m *machine.Machine) {
-	p.item(0, len(e.Name)+2, e.Name, bug(e)+e.Doc)
-	about := describe.CommentsIn(e.Source)
-	if about.Story != "" {
-		fmt.Fprintln(p.w)
-		p.text(0, about.Story)
+// definition is a term and the parts of its description. Empty parts are not printed.
+type definition struct {
+	term  string
+	parts []string
+}
+
+func (s *section) add(term string, parts ...string) {
+	s.items = append(s.items, definition{term, parts})
+}
+
+// print prints the title and the definitions, unless there are none.
+func (s section) print(out textWriter) {
+	const column = 24
+	if len(s.items) > 0 {
+		out.heading(s.title)
 	}
-	var settings, fixes, scenarios, sets, properties, optional, claims section
-	for i, s := range m.Config.Settings {
-		list := &settings
-		if s.Fix {
-			list = &fixes
+	for _, item := range s.items {
+		out.definition(2, column, item.term, item.parts...)
+	}
+}
+
+// printTerms prints the title and only the terms, unless there are none.
+func (s section) printTerms(out textWriter) {
+	const column = 16
+	if len(s.items) > 0 {
+		terms := mapSlice(s.items, func(item definition) string { return item.term })
+		out.definition(0, column, s.title, strings.Join(terms, ", "))
+	}
+}
+
+// printOverview describes a spec in its first configuration on one screen. It lists names, and explains
+// them only if they are few.
+func printOverview(out textWriter, e *model.Entry, m *machine.Machine) {
+	const maxExplained = 14
+	out.text(0, specTitle(e)+": "+e.Doc)
+	if lead, _, _ := strings.Cut(describe.CommentsIn(e.Source).Story, "\n\n"); lead != "" {
+		out.blank()
+		out.text(0, lead)
+	}
+	sections, omitted := overviewSections(e, m)
+	names := 0
+	for _, s := range sections {
+		names += len(s.items)
+	}
+	printSection := section.print
+	if names > maxExplained {
+		printSection = section.printTerms
+		out.blank()
+	}
+	for _, s := range sections {
+		printSection(s, out)
+	}
+	out.blank()
+	out.text(0, fmt.Sprintf("%s show %s --full describes these, and the %s.", program, e.Name, strings.Join(omitted, ", ")))
+}
+
+// overviewSections returns the sections of the overview, and phrases for what they omit.
+func overviewSections(e *model.Entry, m *machine.Machine) (sections []section, omitted []string) {
+	omitted = []string{"actions", "state fields"}
+
+	bounds, settings := section{title: "Bounds"}, section{title: "Settings"}
+	fixParts, otherFixes := section{title: "--fix on"}, section{title: "Other fixes"}
+	for _, s := range m.Config.Settings {
+		switch {
+		case s.Part:
+			fixParts.add(s.Name, s.Doc)
+		case s.Fix:
+			otherFixes.add(s.Name, s.Doc)
+		case s.Bound != "":
+			bounds.add(s.Name+"="+s.Value, s.Bound)
+		default:
+			settings.add(s.Name+"="+s.Value, s.Doc)
 		}
-		list.add(s.Name, s.Doc+" ("+choices(s, m.Ranges[i])+")", s.Key)
 	}
+	if len(bounds.items) > 0 && len(settings.items) > 0 { // the spec has marked those that matter
+		omitted = append(omitted, plain.Count(len(settings.items), "other setting"))
+		settings.items = nil
+	}
+
+	defaultScenarios, otherScenarios := section{title: "Scenarios"}, section{title: "Not by default"}
 	for _, s := range e.Scenarios {
-		note := s.Set.String()
 		if s.Default {
-			note = strings.TrimPrefix(note+"; default", "; ")
+			defaultScenarios.add(s.Name, s.Doc)
+		} else {
+			otherScenarios.add(s.Name, s.Doc)
 		}
-		scenarios.add(s.Name, s.Doc, note)
 	}
-	for _, y := range m.Symmetry {
-		sets.add(y.Name, plural(y.Members, "interchangeable member"))
+
+	properties, optional := propertySections(m)
+	properties.title = "Properties"
+	if len(optional.items) > 0 {
+		omitted = append(omitted, plain.Count(len(optional.items), "optional property"))
 	}
-	for _, prop := range m.Properties {
-		list, kind := &properties, string(prop.Kind)
-		if prop.Question {
-			list = &optional
-		}
-		list.add(prop.Name, strings.TrimSuffix(kind+": "+prop.Doc, ": "))
+	return []section{bounds, settings, defaultScenarios, otherScenarios, fixParts, otherFixes, properties}, omitted
+}
+
+// printFullSpec describes every part of a spec in its first configuration.
+func printFullSpec(out textWriter, e *model.Entry, m *machine.Machine) {
+	out.definition(0, len(e.Name)+2, e.Name, plain.Join(": ", e.Bug, e.Doc))
+	comments := describe.CommentsIn(e.Source)
+	if comments.Story != "" {
+		out.blank()
+		out.text(0, comments.Story)
 	}
+	settings, fixes := settingSections(m)
+	properties, optional := propertySections(m)
+	symmetry := section{title: "Symmetric sets (--symmetry)"}
+	for _, set := range m.Symmetry {
+		symmetry.add(set.Name, plain.Count(set.Members, "interchangeable member"))
+	}
+	claims := section{title: "Claims (" + program + " claims " + e.Name + ")"}
 	for _, c := range e.Claims {
-		claims.add(c.ID, c.Text, sourceOf(c))
+		claims.add(c.ID, c.Text, claimSourceText(c))
 	}
-	p.section("Settings (--set name=value)", settings)
-	p.section("Fixes (--fix name)", fixes)
-	p.section("Scenarios (--scenario name)", scenarios)
-	p.section("State", fieldsOf(m, about))
-	p.section("Actions", actionsOf(m))
-	p.section("Fairness conditions", fairnessOf(m))
-	p.section("Symmetric sets (--symmetry)", sets)
-	p.section("Properties (checked by default)", properties)
-	p.section("Optional properties (checked if named with --property)", optional)
-	p.section("Claims ("+program+" claims "+e.Name+")", claims)
-	p.section("Terms", each(e.Terms, func(t story.Term) []string { return []string{t.Name, t.Doc} }))
-}
-
-// section is a list of items. Each is a term followed by the parts of its description.
-type section [][]string
-
-func (s *section) add(item ...string) { *s = append(*s, item) }
-
-func (p page) section(title string, items section) {
-	if len(items) > 0 {
-		p.heading("%s", title)
+	terms := section{title: "Terms"}
+	for _, t := range e.Terms {
+		terms.add(t.Name, t.Doc)
 	}
-	for _, item := range items {
-		p.item(2, hang, item[0], item[1:]...)
+	for _, s := range []section{
+		settings, fixes, scenarioSection(e), stateSection(m, comments), actionSection(m), fairnessSection(m),
+		symmetry, properties, optional, claims, terms,
+	} {
+		s.print(out)
 	}
 }
 
-// fieldsOf lists the commented fields of the state.
-func fieldsOf(m *machine.Machine, about *describe.Comments) (list section) {
-	index := regexp.MustCompile(`\[[^\]]*\]`) // of an array element
+func settingSections(m *machine.Machine) (settings, fixes section) {
+	settings.title, fixes.title = "Settings (--set name=value)", "Fixes (--fix name)"
+	for i, s := range m.Config.Settings {
+		switch {
+		case s.Part:
+			fixes.add(s.Name, s.Doc+" (part of --fix on)", s.Key)
+		case s.Fix:
+			fixes.add(s.Name, s.Doc+" (not part of --fix on)", s.Key)
+		default:
+			allowed := m.Ranges[i].String()
+			if values := m.Ranges[i].Values; values != nil {
+				allowed = strings.Join(values, ", ")
+			}
+			settings.add(s.Name, fmt.Sprintf("%s (%s; default %s)", s.Doc, allowed, s.Default), s.Key)
+		}
+	}
+	return settings, fixes
+}
+
+func propertySections(m *machine.Machine) (required, optional section) {
+	required.title, optional.title = "Properties (checked by default)", "Optional properties (checked if named with --property)"
+	for _, p := range m.Properties {
+		doc := plain.Join(": ", string(p.Kind), p.Doc)
+		if p.Question {
+			optional.add(p.Name, doc)
+		} else {
+			required.add(p.Name, doc)
+		}
+	}
+	return required, optional
+}
+
+func scenarioSection(e *model.Entry) section {
+	s := section{title: "Scenarios (--scenario name)"}
+	for _, scenario := range e.Scenarios {
+		settings := scenario.Set.String()
+		if scenario.Default {
+			settings = plain.Join("; ", settings, "default")
+		}
+		s.add(scenario.Name, scenario.Doc, settings)
+	}
+	return s
+}
+
+// arrayIndex matches the index in the name of an array element.
+var arrayIndex = regexp.MustCompile(`\[[^\]]*\]`)
+
+// stateSection lists the fields of the state that have a comment. The elements of an array share an entry.
+func stateSection(m *machine.Machine, comments *describe.Comments) section {
+	s := section{title: "State"}
 	origins, listed := m.FieldOrigins(), map[string]bool{}
 	for _, name := range m.FieldNames() {
-		if text := about.Fields[origins[name]]; text != "" && !listed[origins[name]] {
-			listed[origins[name]] = true
-			list.add(index.ReplaceAllString(name, ""), text)
+		declaration := origins[name]
+		if comment := comments.Fields[declaration]; comment != "" && !listed[declaration] {
+			listed[declaration] = true
+			s.add(arrayIndex.ReplaceAllString(name, ""), comment)
 		}
 	}
-	return list
+	return s
 }
 
-func actionsOf(m *machine.Machine) (list section) {
-	for _, act := range m.Actions {
-		var params, excluded, guard string
-		for i, d := range act.Params {
-			if act.IsElement(i) {
-				d.Values = []string{"each one in a collection of the state"}
+func actionSection(m *machine.Machine) section {
+	s := section{title: "Actions"}
+	for _, action := range m.Actions {
+		var parameters []string
+		for i, p := range action.Params {
+			values := strings.Join(p.Values, ", ")
+			if action.IsElement(i) {
+				values = "each one in a collection of the state"
 			}
-			params += fmt.Sprintf(" %s: %s;", d.Name, strings.Join(d.Values, ", "))
+			parameters = append(parameters, p.Name+": "+values)
 		}
-		if act.Excluded {
-			excluded = strings.TrimSuffix("excluded by the settings of scenario "+m.Config.Scenario, " of scenario ")
+		var guard, excluded string
+		if len(action.Conjuncts) > 0 {
+			guard = "when " + strings.Join(action.Conjuncts, "; ")
 		}
-		if len(act.Conjuncts) > 0 {
-			guard = "when " + strings.Join(act.Conjuncts, "; ")
+		if action.Excluded {
+			excluded = plain.Join(" of scenario ", "excluded by the settings", m.Config.Scenario)
 		}
-		list.add(act.Name, act.Doc, strings.TrimSuffix(params, ";"), guard, excluded)
+		s.add(action.Name, action.Doc, strings.Join(parameters, "; "), guard, excluded)
 	}
-	return list
+	return s
 }
 
-func fairnessOf(m *machine.Machine) (list section) {
+func fairnessSection(m *machine.Machine) section {
+	s := section{title: "Fairness conditions"}
 	for _, f := range m.Fairness {
-		term, of := "WF("+f.Name+")", " of "
+		term := "WF(" + f.Name + ")"
 		if f.Strength == model.Strong {
 			term = "SF(" + f.Name + ")"
 		}
-		if f.Per == "*" {
-			of = " of each instance of "
-		} else if f.Per != "" {
-			of = ", for each " + f.Per + ", of "
+		var scope string
+		switch f.Per {
+		case "":
+			scope = " of "
+		case "*":
+			scope = " of each instance of "
+		default:
+			scope = ", for each " + f.Per + ", of "
 		}
-		list.add(term, f.Strength.String()+" fairness"+of+strings.Join(f.Actions, ", "))
+		s.add(term, f.Strength.String()+" fairness"+scope+strings.Join(f.Actions, ", "))
 	}
-	return list
+	return s
 }
 
-func choices(s machine.Setting, r machine.Range) string {
-	switch {
-	case !s.Fix && r.Values != nil:
-		return strings.Join(r.Values, ", ") + "; default " + s.Default
-	case !s.Fix:
-		return r.String() + "; default " + s.Default
-	case s.Part:
-		return "part of --fix on"
-	}
-	return "not part of --fix on"
-}
-
-func sourceOf(c story.Claim) string {
+// claimSourceText returns who makes a claim, and how the spec's authors qualify it.
+func claimSourceText(c story.Claim) string {
 	text := "source: " + c.Source
-	for _, more := range [][2]string{{"refined", c.Refined}, {"refuted", c.Refuted}, {"not modelled", c.NotModelled}} {
-		if more[1] != "" {
-			text += "; " + more[0] + ": " + more[1]
-		}
+	if c.Refined != "" {
+		text += "; refined: " + c.Refined
+	}
+	if c.Refuted != "" {
+		text += "; refuted: " + c.Refuted
+	}
+	if c.NotModelled != "" {
+		text += "; not modelled: " + c.NotModelled
 	}
 	return text
 }

@@ -9,14 +9,14 @@ import (
 )
 
 // SIGHUP and SIGPIPE, for which package syscall has no names in a browser.
-const hangUp, brokenPipe = syscall.Signal(1), syscall.Signal(13)
+const sighup, sigpipe = syscall.Signal(1), syscall.Signal(13)
 
-// interrupted is the reason for a search to end after a signal.
-type interrupted syscall.Signal
+// signalError is the cause of a context that a signal has ended.
+type signalError syscall.Signal
 
-func (i interrupted) Error() string {
-	names := map[syscall.Signal]string{syscall.SIGINT: "SIGINT", syscall.SIGTERM: "SIGTERM", hangUp: "SIGHUP"}
-	return "interrupted by " + names[syscall.Signal(i)]
+func (e signalError) Error() string {
+	names := map[syscall.Signal]string{syscall.SIGINT: "SIGINT", syscall.SIGTERM: "SIGTERM", sighup: "SIGHUP"}
+	return "interrupted by " + names[syscall.Signal(e)]
 }
 
 // untilSignal returns a context that ends with the first SIGINT, SIGTERM or SIGHUP. A second signal
@@ -25,11 +25,12 @@ func (a *app) untilSignal() (context.Context, context.CancelCauseFunc) {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM)
-	if !signal.Ignored(hangUp) { // ignored under nohup
-		signal.Notify(signals, hangUp)
+	if !signal.Ignored(sighup) { // ignored under nohup
+		signal.Notify(signals, sighup)
 	}
 	go func() {
-		cancel(interrupted((<-signals).(syscall.Signal)))
+		first := <-signals
+		cancel(signalError(first.(syscall.Signal)))
 		// Programs such as timeout(1) send a signal to the process and to its group.
 		// Count both as one.
 		time.Sleep(100 * time.Millisecond)
@@ -37,7 +38,7 @@ func (a *app) untilSignal() (context.Context, context.CancelCauseFunc) {
 			<-signals
 		}
 		second := <-signals
-		a.note("stopped by a second signal; results were not written")
+		a.logf("stopped by a second signal; results were not written")
 		os.Exit(exitSignal + int(second.(syscall.Signal)))
 	}()
 	return ctx, cancel

@@ -2,15 +2,16 @@ package cli
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mc/internal/machine"
+	"mc/internal/plain"
 	"mc/internal/vet"
 	"mc/model"
-	"mc/traces"
 )
 
 func vetCommand(a *app) *cobra.Command {
@@ -25,7 +26,7 @@ spec. It prints each error with its file and line:
 - code that panics, including String, Draw and Picture
 - symmetric sets whose members are not interchangeable
 - actions that are never enabled, and Reachable properties that are never true
-- implications and temporal properties whose premise is never true
+- implications and liveness properties that hold vacuously
 - fixes without a claim
 - settings, fixes and parameters that have no effect
 
@@ -33,16 +34,17 @@ Without SPEC, it checks all specs. The exit code is 14 if there are errors, and
 20 if a search was incomplete.`,
 		Example: `  {mc} vet
   {mc} vet {spec}`,
+		ValidArgsFunction: a.completeSpecs(),
 	}
 	s := newSearcher(a, cmd.Flags())
 	cmd.Flag("max-depth").Hidden = true
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		if s.options.MaxDepth > 0 {
-			a.badArg("--max-depth", "", "cannot be used with vet, which needs complete searches")
+			a.argErrorf("--max-depth", "", "cannot be used with vet, which needs complete searches")
 		}
 		var sel selection
 		sel.addSpecs(a, args)
-		entries := a.entries(sel.specs, anySpec)
+		entries := a.entries(sel.specs, a.specs)
 		if err := a.usageError(); err != nil {
 			return err
 		}
@@ -51,57 +53,60 @@ Without SPEC, it checks all specs. The exit code is 14 if there are errors, and
 	return cmd
 }
 
-// vetAll prints the errors of specs in the format of compilers.
+// vetAll prints the errors and hints of specs in the format of compilers, and sets the exit code.
 func vetAll(s *searcher, entries []*model.Entry) error {
 	s.start(nil)
-	specs, errs, hints := 0, 0, 0
+	vetted, errs, hints := 0, 0, 0
 	for _, e := range entries {
 		if s.ctx.Err() != nil {
-			s.leftOut("not vetted", specNames(entries[specs:]))
+			s.recordSkipped("not vetted", specNames(entries[vetted:]))
 			break
 		}
-		specs++
 		r := vetSpec(s, e)
+		vetted++
 		for _, f := range r.Findings {
 			if f.Hint {
 				hints++
-				f.Text = "hint: " + f.Text
+				printDiagnostic(s.stdout, f.Location, e.Name+": hint: "+f.Text)
 			} else {
 				errs++
-				s.found(specError)
+				s.record(specError)
+				printDiagnostic(s.stdout, f.Location, e.Name+": "+f.Text)
 			}
-			lines := traces.Wrap(fmt.Sprintf("%s: %s: %s", where(f.Location), e.Name, f.Text), columns-4)
-			fmt.Fprintln(s.out, strings.Join(lines, "\n    "))
 		}
-		for _, what := range r.Incomplete {
-			s.note("%s: incomplete: %s", e.Name, what)
-			s.found(incomplete)
+		for _, reason := range r.Incomplete {
+			s.logf("%s: incomplete: %s", e.Name, reason)
+			s.record(incomplete)
 		}
 		if r.Hangs {
-			s.found(stepHangs)
-			s.hangs(e)
+			s.record(stepHangs)
+			s.cancelAfterHang(e)
 		}
-		_ = s.out.Flush() // conclude returns the error
+		_ = s.stdout.Flush() // printLastLine returns the error
 	}
-	s.finish()
-	return s.conclude(fmt.Sprintf("%s: %s, %s", plural(specs, "spec"), plural(errs, "error"), plural(hints, "hint")))
+	s.setExitCode()
+	return s.printLastLine(fmt.Sprintf("%s: %s, %s", plain.Count(vetted, "spec"), plain.Count(errs, "error"), plain.Count(hints, "hint")))
 }
 
 // vetSpec vets one spec, and prints its progress on a terminal.
 func vetSpec(s *searcher, e *model.Entry) *vet.Result {
 	limits := s.options
-	o := vet.Options{Settings: true, Workers: limits.Workers, MaxStates: limits.MaxStates, MaxMemory: limits.MaxMemory, StepTimeout: limits.StepTimeout}
-	if f, ok := s.err.(*os.File); ok && !s.quiet && plainTerminal(f) {
-		o.Progress = func(what string) { fmt.Fprintf(f, "%s%s: %s", wipe, e.Name, what) }
-		defer fmt.Fprint(f, wipe)
+	o := vet.Options{
+		Settings: true, Workers: limits.Workers, MaxStates: limits.MaxStates, MaxMemory: limits.MaxMemory, StepTimeout: limits.StepTimeout,
+	}
+	if f, ok := s.stderr.(*os.File); ok && !s.quiet && isTerminal(f) {
+		o.Progress = func(activity string) { fmt.Fprintf(f, "%s%s: %s", eraseLine, e.Name, activity) }
+		defer fmt.Fprint(f, eraseLine)
 	}
 	return vet.Spec(s.ctx, e, o)
 }
 
-// where returns the line of a finding as compilers print it.
-func where(l machine.Location) string {
-	if l.File == "" {
-		return "unknown place"
+// printDiagnostic prints a message after its file and line. Further lines are indented.
+func printDiagnostic(w io.Writer, at machine.Location, message string) {
+	const indent = "    "
+	place := "unknown place"
+	if at.File != "" {
+		place = fmt.Sprint(at.File, ":", at.Line)
 	}
-	return fmt.Sprint(l.File, ":", l.Line)
+	fmt.Fprintln(w, strings.Join(plain.Reflow(place+": "+message, columns-len(indent)), "\n"+indent))
 }

@@ -16,10 +16,7 @@ import (
 func (r *trial) report(f *violation) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s\n\n", f.what)
-	b := r.allowed.Behaviour()
-	if err := traces.Noted(&text, describe.Trace(r.m, b), make([][]string, b.Steps()), traces.TextOptions{}); err != nil {
-		return err.Error()
-	}
+	text.WriteString(traces.Steps(describe.Trace(r.m, r.allowed.Behaviour()), nil, traces.TextOptions{}))
 	if len(f.operations) > 0 {
 		fmt.Fprintf(&text, "\n  and then at once:\n\n%s", history(f.operations))
 	}

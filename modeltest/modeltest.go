@@ -113,7 +113,7 @@ func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...stri
 // report returns the output of mc check.
 func report(r *result.Run) string {
 	var text strings.Builder
-	if err := traces.Report(&text, []result.Run{*r}, &traces.Choice{}); err != nil {
+	if err := traces.Report(&text, []result.Run{*r}, traces.Options{}); err != nil {
 		return err.Error()
 	}
 	return text.String()

@@ -9,6 +9,8 @@ import (
 	"mc/internal/conformance"
 	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/picture"
+	"mc/internal/plain"
 	"mc/internal/vet"
 	"mc/traces"
 )
@@ -43,9 +45,7 @@ func (d *driver) explanation(x counterexample) string {
 		}
 		reason = nil
 	}
-	if err := traces.Noted(&text, describe.Trace(d.m, known), notes, traces.TextOptions{}); err != nil {
-		return err.Error()
-	}
+	text.WriteString(traces.Steps(describe.Trace(d.m, known), notes, traces.TextOptions{}))
 	section := func(lines ...string) {
 		if all := strings.Join(lines, "\n"); all != "" {
 			fmt.Fprintf(&text, "\n  %s\n", strings.ReplaceAll(all, "\n", "\n  "))
@@ -56,7 +56,7 @@ func (d *driver) explanation(x counterexample) string {
 	section(x.failure.detail)
 	const width = 78
 	for i, hint := range hints {
-		hints[i] = strings.Join(traces.Wrap(hint, width), "\n")
+		hints[i] = strings.Join(plain.Reflow(hint, width), "\n")
 	}
 	section(hints...)
 	switch {
@@ -81,7 +81,7 @@ func (x *counterexample) pictures(known *machine.Behaviour) []string {
 		return nil
 	}
 	system, spec := describe.Picture(x.m, r.state), describe.Picture(x.m, x.viewed(known.States[known.Steps()]))
-	return traces.Compared(system, spec, x.view == nil)
+	return picture.Compare(system, spec, x.view == nil)
 }
 
 // explain returns the behaviour of the spec that is closest to that of the system, with the step that failed,

@@ -6,37 +6,39 @@ import (
 	"slices"
 	"strings"
 
-	"mc/internal/machine"
+	"github.com/dustin/go-humanize/english"
+
+	"mc/internal/plain"
 	"mc/internal/result"
 	"mc/model/story"
 )
 
-// Assessment is what some searches of a spec show about its bug report. Text, Markdown, Jira, JSON
+// Assessment is what some searches of a spec prove about its bug report. Text, Markdown, Jira, JSON
 // and the page all print it, so that they cannot disagree about what a fix closes.
 type Assessment struct {
 	Spec     string    `json:"spec"`
-	Fixed    bool      `json:"fixed"`    // whether fixes were asked for
+	Fixed    bool      `json:"fixed"`    // whether the searches had fixes
 	Outcomes []Outcome `json:"outcomes"` // of the report, without those that the searches do not cover
 	Others   []Problem `json:"others"`   // failures that belong to no outcome, one for each consequence
-	// Undecided reports whether a search or a property is incomplete, so that there may be more.
+	// Undecided reports whether a search or a property is incomplete, so that there may be more problems.
 	Undecided bool `json:"undecided,omitempty"`
-	Bounded   bool `json:"bounded,omitempty"` // whether Within has cut off some states
+	Bounded   bool `json:"bounded,omitempty"` // whether the constraint Within has cut off some states
 
-	// WithFix assesses the same searches with the fix of the report, if they had none.
+	// WithFix assesses the same searches with the fix of the report, if they had none. [Assess] leaves it nil.
 	WithFix *Assessment `json:"withFix,omitempty"`
-	// Needed names the further fixes with which every property was checked to hold.
+	// Needed names further fixes with which every property was checked to hold. [Assess] leaves it nil.
 	Needed []string `json:"needed,omitempty"`
 }
 
-// Outcome is the verdict on one outcome of a bug report.
+// Outcome is the verdict on one [story.Outcome] of a bug report.
 type Outcome struct {
 	Text       string         `json:"text"`
 	Verdict    OutcomeVerdict `json:"verdict"`
-	Properties []string       `json:"properties"`
+	Properties []string       `json:"properties"`        // that exclude the outcome
 	Problem    *Problem       `json:"problem,omitempty"` // how it is reached; nil unless it is
 }
 
-// OutcomeVerdict says whether an outcome can happen.
+// OutcomeVerdict is whether an [Outcome] can happen.
 type OutcomeVerdict string
 
 // The verdicts on outcomes.
@@ -52,273 +54,280 @@ const (
 type Problem struct {
 	Property    string `json:"property"`
 	Scenario    string `json:"scenario"`
-	Consequence string `json:"consequence"`
-	Window      string `json:"window,omitempty"` // why the fix does not prevent it, if the spec says so
-	Command     string `json:"command,omitempty"`
+	Consequence string `json:"consequence"`       // what the failure means for the system
+	Window      string `json:"window,omitempty"`  // why the fix does not prevent it, if that is a known gap
+	Command     string `json:"command,omitempty"` // prints its counterexample; [Assess] leaves it empty
 
-	Run    *result.Run    `json:"-"`
-	Result *result.Result `json:"-"`
+	Run    *Run    `json:"-"` // an element of the runs that were assessed
+	Result *Result `json:"-"` // an element of Run.Results
 }
 
-// Assess returns what the searches of a spec show about the outcomes of its report. Fixed reports
-// whether fixes were asked for. To tell "closed" from "not reachable" and "narrowed" from "reachable",
-// their results must have been compared with searches without fixes: see [machine.Run.Compare].
+// Assess returns the verdicts on the outcomes of a bug report. There must be at least one run, and all
+// must be of the same spec. Fixed reports whether they had fixes. A verdict can be [Closed] or [Narrowed]
+// only if the method Compare of each run was called with the same search without fixes.
 //
-// An outcome is left out unless there is a search of one of its scenarios, or of one that no outcome
-// names. If these searches have none of its properties, it is [Unknown].
-func Assess(outcomes []story.Outcome, runs []result.Run, fixed bool) *Assessment {
+// An outcome is left out unless there is a run of one of its scenarios, or of a scenario that no outcome
+// names. If these runs have none of its properties, it is [Unknown].
+func Assess(outcomes []story.Outcome, runs []Run, fixed bool) *Assessment {
 	a := &Assessment{Spec: runs[0].Spec, Fixed: fixed}
-	covered := map[*result.Result]bool{}
+	inOutcome := map[*Result]bool{}
 	for _, o := range outcomes {
-		found, searched := findingsOf(o, outcomes, runs)
-		for _, p := range found {
-			covered[p.Result] = true
+		relevant := relevantRuns(o, outcomes, runs)
+		if relevant == nil {
+			continue
 		}
-		if searched {
-			a.Outcomes = append(a.Outcomes, assessOutcome(o, found, fixed))
+		evidence := evidenceFor(o, relevant)
+		for _, p := range evidence {
+			inOutcome[p.Result] = true
 		}
+		a.Outcomes = append(a.Outcomes, assessOutcome(o, evidence, fixed))
 	}
 	for i := range runs {
-		r := &runs[i]
-		a.Undecided = a.Undecided || r.Incomplete != "" || r.Crash != ""
-		a.Bounded = a.Bounded || r.Cut > 0
-		for j := range r.Results {
-			p := problemOf(r, &r.Results[j])
-			a.Undecided = a.Undecided || p.Result.Status() == result.Undecided
-			listed := slices.ContainsFunc(a.Others, func(o Problem) bool { return o.Consequence == p.Consequence })
-			if p.Result.Fails() && !covered[p.Result] && !listed {
-				a.Others = append(a.Others, p)
+		run := &runs[i]
+		a.Undecided = a.Undecided || endReason(run) != "" || run.Has(result.Undecided)
+		a.Bounded = a.Bounded || run.Cut > 0
+		for j := range run.Results {
+			if r := &run.Results[j]; r.Fails() && !inOutcome[r] {
+				a.addOther(newProblem(run, r))
 			}
 		}
 	}
 	return a
 }
 
-func problemOf(r *result.Run, res *result.Result) Problem {
-	consequence := res.Property + " is " + string(res.Verdict)
-	if res.Meaning != "" && !res.Expected {
-		consequence = res.Meaning
+// addOther adds a problem to a.Others, unless one with the same consequence is there.
+func (a *Assessment) addOther(p Problem) {
+	if !slices.ContainsFunc(a.Others, func(other Problem) bool { return other.Consequence == p.Consequence }) {
+		a.Others = append(a.Others, p)
 	}
-	return Problem{Property: res.Property, Scenario: r.Config.Scenario, Consequence: consequence, Window: res.Gap, Run: r, Result: res}
 }
 
-// findingsOf returns the results that decide an outcome, in the order of its properties and then of
-// its scenarios. It also reports whether there is a search for it.
-func findingsOf(o story.Outcome, all []story.Outcome, runs []result.Run) (found []Problem, searched bool) {
-	var relevant []*result.Run
+func newProblem(run *Run, r *Result) Problem {
+	p := Problem{Property: r.Property, Scenario: run.Config.Scenario, Window: r.Gap, Run: run, Result: r}
+	if r.Meaning != "" && !r.Expected {
+		p.Consequence = r.Meaning
+	} else {
+		p.Consequence = r.Property + " is " + string(r.Verdict)
+	}
+	return p
+}
+
+// relevantRuns returns the runs that decide the outcome o: first those of its scenarios, in their order,
+// and then those of scenarios that none of all outcomes names. If o names no scenario, these are all runs.
+func relevantRuns(o story.Outcome, all []story.Outcome, runs []Run) []*Run {
+	var relevant []*Run
 	for _, scenario := range o.Scenarios {
-		if i := slices.IndexFunc(runs, func(r result.Run) bool { return r.Config.Scenario == scenario }); i >= 0 {
+		if i := slices.IndexFunc(runs, func(r Run) bool { return r.Config.Scenario == scenario }); i >= 0 {
 			relevant = append(relevant, &runs[i])
 		}
+	}
+	var named []string
+	for _, other := range all {
+		named = append(named, other.Scenarios...)
 	}
 	for i := range runs {
-		named := slices.ContainsFunc(all, func(other story.Outcome) bool { return slices.Contains(other.Scenarios, runs[i].Config.Scenario) })
-		if !named || o.Scenarios == nil {
+		if o.Scenarios == nil || !slices.Contains(named, runs[i].Config.Scenario) {
 			relevant = append(relevant, &runs[i])
 		}
 	}
+	return relevant
+}
+
+// evidenceFor returns the results of an outcome's properties, whether they fail or not, ordered by
+// property and then by run.
+func evidenceFor(o story.Outcome, runs []*Run) []Problem {
+	var evidence []Problem
 	for _, property := range o.Properties {
-		for _, r := range relevant {
-			if res := r.Result(property); res != nil {
-				found = append(found, problemOf(r, res))
+		for _, run := range runs {
+			if r := run.Result(property); r != nil {
+				evidence = append(evidence, newProblem(run, r))
 			}
 		}
 	}
-	return found, relevant != nil
+	return evidence
 }
 
-func assessOutcome(o story.Outcome, found []Problem, fixed bool) Outcome {
-	x := Outcome{Text: o.Text, Properties: o.Properties}
-	undecided, repaired := found == nil, false
-	for i, p := range found {
-		switch was := p.Result.Compared; {
+// assessOutcome returns the verdict that follows from the results of an outcome's properties.
+func assessOutcome(o story.Outcome, evidence []Problem, fixed bool) Outcome {
+	outcome := Outcome{Text: o.Text, Properties: o.Properties}
+	undecided := len(evidence) == 0 // nothing was checked, so nothing is known to hold
+	repaired := false
+	for i, p := range evidence {
+		withoutFix := p.Result.Compared
+		switch {
 		case p.Result.Fails():
-			x.Problem = cmp.Or(x.Problem, &found[i])
+			outcome.Problem = cmp.Or(outcome.Problem, &evidence[i])
 		case p.Result.Status() == result.Undecided:
 			undecided = true
-		case fixed && was != nil && was.Verdict == result.Violated:
+		case fixed && withoutFix != nil && withoutFix.Verdict == result.Violated:
 			repaired = true
 		}
 	}
+	// One counterexample proves that the outcome is reachable, whatever else is undecided.
 	switch {
-	case x.Problem != nil && repaired:
-		x.Verdict = Narrowed
-	case x.Problem != nil:
-		x.Verdict = Reachable
+	case outcome.Problem != nil && repaired:
+		outcome.Verdict = Narrowed
+	case outcome.Problem != nil:
+		outcome.Verdict = Reachable
 	case undecided:
-		x.Verdict = Unknown
+		outcome.Verdict = Unknown
 	case repaired:
-		x.Verdict = Closed
+		outcome.Verdict = Closed
 	default:
-		x.Verdict = NotReached
+		outcome.Verdict = NotReached
 	}
-	return x
+	return outcome
 }
 
-// Problems returns the problems of the outcomes that are reachable, and then the others.
-func (a *Assessment) Problems() (all []*Problem) {
+// Problems returns the problems of the reachable outcomes, followed by a.Others. They point into a.
+func (a *Assessment) Problems() []*Problem {
+	problems := a.outcomeProblems()
+	for i := range a.Others {
+		problems = append(problems, &a.Others[i])
+	}
+	return problems
+}
+
+// outcomeProblems returns the problems of the reachable outcomes.
+func (a *Assessment) outcomeProblems() []*Problem {
+	var problems []*Problem
 	for _, o := range a.Outcomes {
 		if o.Problem != nil {
-			all = append(all, o.Problem)
+			problems = append(problems, o.Problem)
 		}
 	}
-	for i := range a.Others {
-		all = append(all, &a.Others[i])
-	}
-	return all
+	return problems
 }
 
-func (a *Assessment) count(v OutcomeVerdict) (n int) {
-	for _, o := range a.Outcomes {
-		if o.Verdict == v {
-			n++
-		}
-	}
-	return n
+// listsOthers reports whether a.Others are worth printing. They are not while the bug itself is
+// reachable without fixes: most of them are its consequences.
+func (a *Assessment) listsOthers() bool { return a.Fixed || a.outcomeProblems() == nil }
+
+// has reports whether some outcome has the verdict.
+func (a *Assessment) has(v OutcomeVerdict) bool {
+	return slices.ContainsFunc(a.Outcomes, func(o Outcome) bool { return o.Verdict == v })
 }
 
-// Summary returns the verdict on the whole bug in a few words, with its mark. The mark is ✓ only if
-// everything was decided and nothing fails.
+// Summary returns the verdict on the whole bug in a few words, such as "closed, but 1 other problem
+// remains". The mark is ✗ if an outcome is reachable, ! if only other problems are, ? if something
+// is undecided, and otherwise ✓.
 func (a *Assessment) Summary() (mark, text string) {
-	open := a.count(Reachable) + a.count(Narrowed)
-	others := counted(len(a.Others), "other problem", "remain")
-	switch {
-	case open > 0 && a.count(Narrowed)+a.count(Closed) > 0:
-		mark, text = "✗", string(Narrowed)
-	case open > 1:
-		return "✗", fmt.Sprint(open, " outcomes are reachable")
-	case open > 0:
-		return "✗", string(Reachable)
-	case a.count(Unknown) > 0:
-		return "?", string(Unknown)
-	case a.count(Closed) > 0:
-		mark, text = "✓", string(Closed)
-	default:
-		mark, text = "✓", string(NotReached)
+	if a.outcomeProblems() != nil {
+		return markBad, a.reachableText()
 	}
-	if a.Bounded && open == 0 {
+	if a.has(Unknown) {
+		return markUnknown, string(Unknown)
+	}
+	text = string(NotReached)
+	if a.has(Closed) {
+		text = string(Closed)
+	}
+	if a.Bounded {
 		text += " (bounded)"
 	}
 	switch {
-	case len(a.Others) > 0 && open > 0:
-		return mark, text + "; " + Plural(uint64(len(a.Others)), "other problem")
 	case len(a.Others) > 0:
-		return "!", text + ", but " + others
-	case a.Undecided && open == 0:
-		return "?", text + ", but other results are incomplete"
+		return markWarning, text + ", but " + english.Plural(len(a.Others), "other problem remains", "other problems remain")
+	case a.Undecided:
+		return markUnknown, text + ", but other results are incomplete"
 	}
-	return mark, text
+	return markGood, text
 }
 
-// mark returns the mark of the verdict.
+// reachableText returns the text of the Summary if some outcome is reachable.
+func (a *Assessment) reachableText() string {
+	reachable, improved := len(a.outcomeProblems()), a.has(Narrowed) || a.has(Closed)
+	switch {
+	case improved && len(a.Others) > 0:
+		return string(Narrowed) + "; " + plain.Count(len(a.Others), "other problem")
+	case improved:
+		return string(Narrowed)
+	case reachable > 1:
+		return fmt.Sprint(reachable, " outcomes are reachable")
+	}
+	return string(Reachable)
+}
+
 func (v OutcomeVerdict) mark() string {
 	switch v {
 	case Reachable, Narrowed:
-		return "✗"
+		return markBad
 	case Unknown:
-		return "?"
+		return markUnknown
 	}
-	return "✓"
+	return markGood
 }
 
-func styled(mark string) span {
-	return span{map[string]style{"✓": good, "✗": bad, "!": bad, "?": strong}[mark], mark}
-}
-
-// item is a line of an assessment, with details and a command that may be empty.
+// item is an entry in a list of conclusions. Its detail and command may be empty.
 type item struct{ mark, text, detail, command string }
 
-// items returns a line for each outcome and, with fixes, for each other problem. Without fixes, the
-// table of verdicts lists these, and the last line says what the fix would change.
-func (a *Assessment) items() (all []item) {
-	reached := false
+// items returns an item for each outcome and each other problem that is listed, and one for what
+// the fix would change.
+func (a *Assessment) items() []item {
+	var items []item
 	for _, o := range a.Outcomes {
-		x := item{mark: o.Verdict.mark(), text: string(o.Verdict) + ": " + o.Text}
+		it := item{mark: o.Verdict.mark(), text: string(o.Verdict) + ": " + o.Text}
 		if o.Problem != nil {
-			x.detail, x.command, reached = o.Problem.Window, o.Problem.Command, true
+			it.detail, it.command = o.Problem.Window, o.Problem.Command
 		}
-		all = append(all, x)
+		items = append(items, it)
 	}
-	if a.Fixed || !reached {
+	if a.listsOthers() {
 		for _, p := range a.Others {
-			all = append(all, item{"✗", "remains: " + p.Consequence, p.Window, p.Command})
+			items = append(items, item{markBad, "remains: " + p.Consequence, p.Window, p.Command})
 		}
 	}
-	if a.WithFix != nil && reached {
+	if a.WithFix != nil && a.outcomeProblems() != nil {
 		mark, text := a.WithFix.Summary()
-		all = append(all, item{mark: mark, text: "with --fix on: " + text})
+		items = append(items, item{mark: mark, text: "with --fix on: " + text})
 	}
-	return all
+	return items
 }
 
-// assessment prints the outcomes of a bug, and what else remains.
-func (p *printer) assessment(a *Assessment) {
-	for _, x := range a.items() {
-		p.para(2, 6, styled(x.mark), span{normal, " " + x.text})
-		if x.detail != "" {
-			p.para(6, 6, span{faint, x.detail})
-		}
-		if x.command != "" {
-			p.command(6, x.command)
-		}
-	}
-	p.blank()
-}
-
-// briefAssessment prints the verdict on a bug after a lead, and a line for each thing that goes wrong.
-func (p *printer) briefAssessment(a *Assessment, lead func(mark span, text string)) {
-	mark, text := a.Summary()
-	lead(styled(mark), text)
+// briefLines returns a line for each thing that goes wrong.
+func (a *Assessment) briefLines() []string {
+	var lines []string
 	for _, o := range a.Outcomes {
-		switch {
-		case o.Verdict == Narrowed:
-			p.para(4, 6, span{normal, o.Problem.Consequence})
-		case o.Verdict == Reachable:
-			p.para(4, 6, span{normal, o.Text})
+		switch o.Verdict {
+		case Narrowed:
+			lines = append(lines, o.Problem.Consequence)
+		case Reachable:
+			lines = append(lines, o.Text)
 		}
 	}
-	if a.Fixed || a.count(Reachable) == 0 {
-		for _, other := range a.Others {
-			p.para(4, 6, span{normal, other.Consequence})
+	if a.listsOthers() {
+		for _, p := range a.Others {
+			lines = append(lines, p.Consequence)
 		}
 	}
+	return lines
 }
 
-// boundsOf returns the bounds of some searches, such as "bounds: log entries 5, crashes 1 to 2", or "" if
-// the spec marks none.
-func boundsOf(runs []result.Run) string {
-	var names []string
-	values := map[string][]string{}
-	for _, r := range runs {
-		for _, s := range r.Config.Settings {
-			if s.Bound == "" {
-				continue
+// Bounds returns a line with the range of each bound in some runs of a spec, such as "bounds: log
+// entries 5, crashes 1 to 2". It returns "" if the spec marks no setting as a bound.
+func Bounds(runs ...Run) string {
+	var values groups // by bound
+	for _, run := range runs {
+		for _, s := range run.Config.Settings {
+			if s.Bound != "" {
+				values.add(s.Bound, s.Value)
 			}
-			if values[s.Bound] == nil {
-				names = append(names, s.Bound)
-			}
-			values[s.Bound] = append(values[s.Bound], s.Value)
 		}
 	}
-	if names == nil {
+	if values == nil {
 		return ""
 	}
-	byNumber := func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
-	for i, name := range names {
-		least, most := slices.MinFunc(values[name], byNumber), slices.MaxFunc(values[name], byNumber)
-		names[i] += " " + least
-		if most != least {
-			names[i] += " to " + most
+	var ranges []string
+	for _, g := range values {
+		smallest, largest := slices.MinFunc(g.members, compareNumerals), slices.MaxFunc(g.members, compareNumerals)
+		if smallest == largest {
+			ranges = append(ranges, g.key+" "+smallest)
+		} else {
+			ranges = append(ranges, g.key+" "+smallest+" to "+largest)
 		}
 	}
-	return "bounds: " + strings.Join(names, ", ")
+	return "bounds: " + strings.Join(ranges, ", ")
 }
 
-// Bounds returns the line that lists the bounds of some configurations, or "" if the spec marks none.
-func Bounds(configs ...machine.Configuration) string {
-	runs := make([]result.Run, len(configs))
-	for i, c := range configs {
-		runs[i].Config = c
-	}
-	return boundsOf(runs)
-}
+// compareNumerals orders strings that differ only in a decimal number by that number: 9 comes before 10.
+func compareNumerals(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }

@@ -13,13 +13,14 @@ import (
 
 // runsOf returns searches written as "scenario: A=xv B=v; ...". The letters are the verdicts without and with the
 // fix: v holds, x is violated, ? is incomplete. A single letter was not compared.
-func runsOf(text string) (runs []result.Run) {
+func runsOf(text string) (runs []Run) {
 	verdicts := map[byte]result.Verdict{'v': result.Holds, 'x': result.Violated, '?': result.Incomplete}
 	for part := range strings.SplitSeq(text, "; ") {
 		scenario, results, _ := strings.Cut(part, ":")
-		r := result.Run{Spec: "s", Config: machine.Configuration{Scenario: scenario}}
-		for _, item := range strings.Fields(results) {
-			switch name, letters, _ := strings.Cut(item, "="); name {
+		r := Run{Spec: "s", Config: machine.Configuration{Scenario: scenario}}
+		for _, word := range strings.Fields(results) {
+			name, letters, _ := strings.Cut(word, "=")
+			switch name {
 			case "cut":
 				r.Cut = 1
 			case "limit":
@@ -27,7 +28,7 @@ func runsOf(text string) (runs []result.Run) {
 			case "crash":
 				r.Crash = "crash"
 			default:
-				res := result.Result{Property: name, Verdict: verdicts[letters[len(letters)-1]], Meaning: "bad " + name, Expected: name == "Y"}
+				res := Result{Property: name, Verdict: verdicts[letters[len(letters)-1]], Meaning: "bad " + name, Expected: name == "Y"}
 				if len(letters) == 2 {
 					res.Compared = &result.Compared{Verdict: verdicts[letters[0]]}
 				}
@@ -95,8 +96,10 @@ func TestAssessmentText(t *testing.T) {
 		runs, long, brief string
 	}{
 		{false, "p: A=x B=v X=x", "✗ reachable: first why mc show ✓ with --fix on: closed", "✗ reachable first"},
-		{false, "p: A=v B=v Y=x", "✓ not reachable: first ✗ remains: Y is violated why mc show", "! not reachable, but 1 other problem remains Y is violated"},
-		{true, "p: A=xv B=xx X=x", "✗ narrowed, not closed: first why mc show ✗ remains: bad X why mc show", "✗ narrowed, not closed; 1 other problem bad B bad X"},
+		{false, "p: A=v B=v Y=x", "✓ not reachable: first ✗ remains: Y is violated why mc show",
+			"! not reachable, but 1 other problem remains Y is violated"},
+		{true, "p: A=xv B=xx X=x", "✗ narrowed, not closed: first why mc show ✗ remains: bad X why mc show",
+			"✗ narrowed, not closed; 1 other problem bad B bad X"},
 		{true, "p: A=xx B=v X=x", "✗ reachable: first why mc show ✗ remains: bad X why mc show", "✗ reachable first bad X"},
 		{true, "p: A=? B=v", "? incomplete: first", "? incomplete"},
 	} {
@@ -107,11 +110,12 @@ func TestAssessmentText(t *testing.T) {
 		if !c.fixed {
 			a.WithFix = Assess(outcomes, runsOf("p: A=xv B=v"), true)
 		}
-		long, brief := newPrinter(TextOptions{}), newPrinter(TextOptions{})
-		long.assessment(a)
-		brief.briefAssessment(a, func(mark span, text string) { brief.para(0, 0, mark, span{normal, " " + text}) })
-		for got, want := range map[string]string{long.buf.String(): c.long, brief.buf.String(): c.brief} {
-			if got = strings.Join(strings.Fields(got), " "); got != want {
+		long := newPrinter(TextOptions{})
+		long.items(a.items(), 6)
+		mark, summary := a.Summary()
+		brief := strings.Join(append([]string{mark, summary}, a.briefLines()...), " ")
+		for got, want := range map[string]string{long.buf.String(): c.long, brief: c.brief} {
+			if got := strings.Join(strings.Fields(got), " "); got != want {
 				t.Errorf("%s: got %q, want %q", c.runs, got, want)
 			}
 		}
@@ -119,13 +123,14 @@ func TestAssessmentText(t *testing.T) {
 }
 
 func TestBounds(t *testing.T) {
-	config := func(crashes string) machine.Configuration {
-		return machine.Configuration{Settings: []machine.Setting{{Value: "x"}, {Value: crashes, Bound: "crashes"}, {Value: "3", Bound: "entries"}}}
+	config := func(crashes string) Run {
+		settings := []machine.Setting{{Value: "x"}, {Value: crashes, Bound: "crashes"}, {Value: "3", Bound: "entries"}}
+		return Run{Config: machine.Configuration{Settings: settings}}
 	}
 	if got, want := Bounds(config("10"), config("9")), "bounds: crashes 9 to 10, entries 3"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if got := Bounds(machine.Configuration{}); got != "" {
+	if got := Bounds(Run{}); got != "" {
 		t.Errorf("got %q without bounds", got)
 	}
 }

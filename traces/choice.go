@@ -9,189 +9,177 @@ import (
 	"mc/internal/result"
 )
 
-// Behaviour is a trace in a document, with the results that it shows.
-type Behaviour struct {
-	*result.Trace
-	Result *result.Result   // nil for a spec error
-	Also   []*result.Result // results of other properties with the same trace
+// This file chooses which traces of a document are written.
+
+// behaviour is a trace with the results that it proves.
+type behaviour struct {
+	*Trace
+	result *Result   // nil for a spec error
+	also   []*Result // results of other properties with the same trace
 }
 
-// Title returns a one-line description.
-func (b *Behaviour) Title() string {
-	what := b.Property
-	if b.Trace.Fault != "" {
-		what = "spec error"
-	}
-	return Plain(strings.TrimSpace(b.Spec+" "+b.Config.Scenario) + ": " + what)
-}
-
-// otherResults names the other properties that the trace violates or reaches, or returns "".
-func (b *Behaviour) otherResults() string {
-	var also groups
-	for _, r := range b.Also {
-		also.add(map[result.Verdict]string{result.Violated: "violates", result.Reachable: "reaches"}[r.Verdict], r.Property)
-	}
-	return strings.Join(also.format("this also %[2]s %[1]s"), "; ")
-}
-
-// Choice selects which behaviours of a document are printed, and how.
-type Choice struct {
-	Scenarios, Properties []string // each named one gets a behaviour of its own
-	All                   bool     // print all counterexamples, not only the first
-	Brief                 int      // if not 0, print one line for each spec, with this width of the names
-	More                  string   // how to see the others, printed after their number
-	Gaps                  bool     // known gaps are shown if there is no other counterexample
-	Text                  TextOptions
-	// Explore returns the command that opens a trace in a browser. If it is not nil, a line after the
-	// counterexamples says how to get their graphs.
-	Explore func(*result.Trace) string
-}
-
-// bySpec splits runs where the spec changes.
-func bySpec(runs []result.Run) (specs [][]result.Run) {
-	for len(runs) > 0 {
-		n := 1
-		for n < len(runs) && runs[n].Spec == runs[0].Spec {
-			n++
+// alsoText names the other properties that the trace violates or reaches, or returns "".
+func (b *behaviour) alsoText() string {
+	var byVerb groups
+	for _, r := range b.also {
+		if r.Verdict == result.Reachable {
+			byVerb.add("reaches", r.Property)
+		} else {
+			byVerb.add("violates", r.Property)
 		}
-		specs, runs = append(specs, runs[:n:n]), runs[n:]
 	}
-	return specs
+	var texts []string
+	for _, g := range byVerb {
+		texts = append(texts, "this also "+g.key+" "+g.list())
+	}
+	return strings.Join(texts, "; ")
 }
 
-// Firsts returns the first behaviour that Report would print for each spec that has one.
-func (c *Choice) Firsts(d *Document) (all []Behaviour) {
-	for _, runs := range bySpec(d.Runs) {
-		if shown, _ := c.Of(runs, d.Assessment(runs[0].Spec)); len(shown) > 0 {
-			all = append(all, shown[0])
+// FirstTraces returns the first trace that [WriteText] prints for each spec that has one.
+func (d *Document) FirstTraces(o Options) []*Trace {
+	var all []*Trace
+	for _, s := range d.specs() {
+		if chosen, _ := s.choose(o); len(chosen) > 0 {
+			all = append(all, chosen[0].Trace)
 		}
 	}
 	return all
 }
 
-// Each returns the behaviours that deserve a picture each: those that Report would print, and one for
-// each outcome of a report that is reachable. With fixes, it adds one for each problem that remains.
-func (c *Choice) Each(d *Document) (all []Behaviour) {
-	add := func(b Behaviour) {
-		if b.Trace != nil && !slices.ContainsFunc(all, func(o Behaviour) bool { return o.Trace == b.Trace }) {
-			all = append(all, b)
+// ProblemTraces returns the traces that deserve a picture each, without duplicates: those that
+// [WriteText] prints, and one for each reachable outcome of a bug report. If the runs have fixes, or no
+// outcome is reachable, it adds one for each other [Problem].
+func (d *Document) ProblemTraces(o Options) []*Trace {
+	var all []*Trace
+	add := func(t *Trace) {
+		if t != nil && !slices.Contains(all, t) {
+			all = append(all, t)
 		}
 	}
-	for _, runs := range bySpec(d.Runs) {
-		a := d.Assessment(runs[0].Spec)
-		shown, _ := c.Of(runs, a)
-		for _, b := range shown {
-			add(b)
+	for _, s := range d.specs() {
+		chosen, _ := s.choose(o)
+		for _, b := range chosen {
+			add(b.Trace)
 		}
+		a := s.assessment
 		if a == nil {
-			a = Assess(nil, runs, true)
+			a = Assess(nil, s.runs, true)
 		}
 		problems := a.Problems()
-		if reached := len(problems) - len(a.Others); reached > 0 && !a.Fixed {
-			problems = problems[:reached]
+		if !a.listsOthers() {
+			problems = a.outcomeProblems()
 		}
 		for _, p := range problems {
-			add(Behaviour{Trace: p.Result.Trace, Result: p.Result})
+			add(p.Result.Trace)
 		}
 	}
 	return all
 }
 
-// wanted reports whether the trace of a result is a candidate for printing.
-func (c *Choice) wanted(r *result.Result) bool {
-	everything := c.All && slices.Contains(c.Properties, "all")
-	return everything || r.Status() == result.Failed || slices.Contains(c.Properties, r.Property) || c.All && r.Fails()
+// selects reports whether the trace of a result is a candidate for printing.
+func (o Options) selects(r *Result) bool {
+	if r.Status() == result.Failed || slices.Contains(o.Properties, r.Property) {
+		return true
+	}
+	return o.All && (r.Fails() || slices.Contains(o.Properties, "all"))
 }
 
-// Of returns the behaviours to print for the runs of one spec, and the number of omitted
-// ones. The assessment may be nil. If the spec models a bug, Of selects the counterexample of the first
-// outcome, or else the first one: authors list the scenario and
-// the property first that show the bug. Otherwise it selects a shortest one. It selects a spec error
-// only if there is no counterexample. Each scenario and property that c names gets its own
-// behaviour.
-func (c *Choice) Of(runs []result.Run, a *Assessment) (shown []Behaviour, others int) {
-	all := behaviours(runs, c.wanted)
-	if all == nil && c.Gaps {
-		all = behaviours(runs, (*result.Result).Fails)
+// choose returns the behaviours to print, and the number of the other candidates. It chooses the best
+// one (see preferable) for each scenario and property that o names, and one for all the rest.
+func (s specResults) choose(o Options) (chosen []behaviour, others int) {
+	candidates := behaviours(s.runs, o.selects)
+	if candidates == nil && o.KnownGaps {
+		candidates = behaviours(s.runs, (*Result).Fails)
 	}
-	if a != nil && len(a.Problems()) > 0 {
-		all = moveToFront(all, a.Problems()[0].Result)
+	if s.assessment != nil && len(s.assessment.Problems()) > 0 {
+		candidates = moveToFront(candidates, s.assessment.Problems()[0].Result)
 	}
-	if c.All {
-		return all, 0
+	if o.All {
+		return candidates, 0
 	}
-	best := map[[2]string]int{}
-	for i, b := range all {
-		keys := [][2]string{c.key(b.Trace)}
-		for _, r := range b.Also {
-			keys = append(keys, c.key(r.Trace))
+	best := map[slot]int{} // indices of candidates
+	for i, b := range candidates {
+		slots := []slot{o.slotOf(b.Trace)}
+		for _, r := range b.also {
+			slots = append(slots, o.slotOf(r.Trace))
 		}
-		for _, key := range keys {
-			if j, ok := best[key]; !ok || better(&b, &all[j], runs[0].Bug != "") {
-				best[key] = i
+		for _, slot := range slots {
+			earlier, filled := best[slot]
+			if !filled || s.preferable(b, candidates[earlier]) {
+				best[slot] = i
 			}
 		}
 	}
 	for _, i := range slices.Compact(slices.Sorted(maps.Values(best))) {
-		shown = append(shown, all[i])
+		chosen = append(chosen, candidates[i])
 	}
-	return shown, len(all) - len(shown)
+	return chosen, len(candidates) - len(chosen)
 }
 
-// moveToFront makes the behaviour that shows a result the first one, under the name of that result.
-func moveToFront(all []Behaviour, r *result.Result) []Behaviour {
+// slot identifies the traces that compete for one place in the output.
+type slot struct {
+	scenario, property string // each is "" unless the options name it
+}
+
+func (o Options) slotOf(t *Trace) slot {
+	var s slot
+	if slices.Contains(o.Scenarios, t.Config.Scenario) {
+		s.scenario = t.Config.Scenario
+	}
+	if slices.Contains(o.Properties, t.Property) {
+		s.property = t.Property
+	}
+	return s
+}
+
+// preferable reports whether to print b instead of an earlier candidate. A counterexample beats a spec
+// error. Otherwise the shorter one wins, unless the spec models a bug: its author lists the scenario
+// and the property of the bug first.
+func (s specResults) preferable(b, earlier behaviour) bool {
+	if (b.Fault == "") != (earlier.Fault == "") {
+		return b.Fault == ""
+	}
+	return s.runs[0].Bug == "" && b.Length() < earlier.Length()
+}
+
+// moveToFront makes the behaviour that proves a result the first one, under the name of that result.
+func moveToFront(all []behaviour, r *Result) []behaviour {
 	for i, b := range all {
-		if at := slices.Index(b.Also, r); at >= 0 {
-			b.Also[at], b.Result, b.Trace = b.Result, r, r.Trace
+		if j := slices.Index(b.also, r); j >= 0 {
+			b.also[j] = b.result
+			b.result, b.Trace = r, r.Trace
 		}
-		if b.Result == r {
+		if b.result == r {
 			return slices.Insert(slices.Delete(all, i, i+1), 0, b)
 		}
 	}
 	return all
 }
 
-// better reports whether to print b and not a, which comes before it.
-func better(b, a *Behaviour, first bool) bool {
-	if (b.Fault == "") != (a.Fault == "") {
-		return b.Fault == ""
-	}
-	return !first && b.Length() < a.Length()
-}
-
-// key returns the scenario and property of a trace, if c names them.
-func (c *Choice) key(t *result.Trace) (key [2]string) {
-	if slices.Contains(c.Scenarios, t.Config.Scenario) {
-		key[0] = t.Config.Scenario
-	}
-	if slices.Contains(c.Properties, t.Property) {
-		key[1] = t.Property
-	}
-	return key
-}
-
-// behaviours returns the spec errors, and the traces of the wanted results.
-// Properties that share a trace are merged.
-func behaviours(runs []result.Run, wanted func(*result.Result) bool) (all []Behaviour) {
-	for i := range runs {
-		first := len(all)
-		if f := runs[i].FaultTrace; f != nil {
-			all = append(all, Behaviour{Trace: f})
+// behaviours returns the spec errors of some runs, and the traces of their selected results. Results of
+// one run share a behaviour if their steps are the same.
+func behaviours(runs []Run, selected func(*Result) bool) []behaviour {
+	var all []behaviour
+	for _, run := range runs {
+		if run.FaultTrace != nil {
+			all = append(all, behaviour{Trace: run.FaultTrace})
 		}
-		for j := range runs[i].Results {
-			r := &runs[i].Results[j]
-			if r.Trace == nil || !wanted(r) {
+		var ofRun []behaviour
+		for i := range run.Results {
+			r := &run.Results[i]
+			if r.Trace == nil || !selected(r) {
 				continue
 			}
-			same := slices.IndexFunc(all[first:], func(b Behaviour) bool {
-				return b.Fault == "" && b.Loop == r.Trace.Loop && reflect.DeepEqual(b.Steps, r.Trace.Steps)
-			})
+			same := slices.IndexFunc(ofRun, func(b behaviour) bool { return sameSteps(b.Trace, r.Trace) })
 			if same >= 0 {
-				all[first+same].Also = append(all[first+same].Also, r)
+				ofRun[same].also = append(ofRun[same].also, r)
 			} else {
-				all = append(all, Behaviour{Trace: r.Trace, Result: r})
+				ofRun = append(ofRun, behaviour{Trace: r.Trace, result: r})
 			}
 		}
+		all = append(all, ofRun...)
 	}
 	return all
 }
+
+func sameSteps(a, b *Trace) bool { return a.Loop == b.Loop && reflect.DeepEqual(a.Steps, b.Steps) }

@@ -36,11 +36,13 @@ func located() *Document {
 		}
 	}
 	d.Runs[0].Results[0].Trace.Steps[6].Idle = true
-	early := result.Run{Spec: "clock", Incomplete: "time limit of 1m", Counts: result.Counts{Distinct: 7}, Results: []result.Result{
-		{Property: "Ticks", Kind: machine.AlwaysEventually, Verdict: result.Incomplete, Location: machine.Location{File: "spec/clock, new/a:b.go", Line: 3}},
+	early := Run{Spec: "clock", Incomplete: "time limit of 1m", Counts: result.Counts{Distinct: 7}, Results: []Result{
+		{Property: "Ticks", Kind: machine.AlwaysEventually, Verdict: result.Incomplete,
+			Location: machine.Location{File: "spec/clock, new/a:b.go", Line: 3}},
 	}}
-	gap := result.Run{Spec: "lock", Counts: result.Counts{Distinct: 12, Exhausted: true}, Results: []result.Result{
-		{Property: "FirstIsServed", Kind: machine.LeadsTo, Verdict: result.Violated, Gap: "clients may starve", Trace: d.Runs[1].Results[0].Trace, Steps: 5},
+	gap := Run{Spec: "lock", Counts: result.Counts{Distinct: 12, Exhausted: true}, Results: []Result{
+		{Property: "FirstIsServed", Kind: machine.LeadsTo, Verdict: result.Violated,
+			Gap: "clients may starve", Trace: d.Runs[1].Results[0].Trace, Steps: 5},
 		{Property: "Exclusion", Kind: machine.Invariant, Verdict: result.Holds},
 	}}
 	d.Runs = append(d.Runs, early, gap)
@@ -49,7 +51,7 @@ func located() *Document {
 
 func inFormat(t testing.TB, format string, d *Document) string {
 	t.Helper()
-	return written(t, func(w io.Writer) error { return formatNamed(format).Document(w, d, &Choice{}) })
+	return written(t, func(w io.Writer) error { return formatNamed(format).Write(w, d, Options{}) })
 }
 
 func TestCIGolden(t *testing.T) {
@@ -158,7 +160,8 @@ func TestGitHubCommands(t *testing.T) {
 		got = append(got, fmt.Sprintf("%s %s:%s %s | %s", a[0], a[1], a[2], a[3], first))
 	}
 	want := []string{
-		"error spec/store/store.go:50 store: ReplicasAgree is violated | ReplicasAgree: violated, 10 steps: whatever the leader has acknowledged is on every replica that is up",
+		"error spec/store/store.go:50 store: ReplicasAgree is violated | ReplicasAgree: violated, 10 steps: " +
+			"whatever the leader has acknowledged is on every replica that is up",
 		"error spec/store/store.go:53 store: Impossible | Impossible: unreachable",
 		"error spec/store/store.go:60 lock: FirstIsServed is violated | FirstIsServed: violated, 5 steps: a client that waits is served",
 		"warning : store: ReplicasAgree | ReplicasAgree: incomplete, since the memory of 1 GB is full",
@@ -168,7 +171,8 @@ func TestGitHubCommands(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
-	if !strings.Contains(all[0][4], "\n     3  leader   Append(key=a): log [CONF] → [CONF a=1]\n") || !strings.HasSuffix(all[0][4], "\nrepeat: mc check --spec store") {
+	if !strings.Contains(all[0][4], "\n     3  leader   Append(key=a): log [CONF] → [CONF a=1]\n") ||
+		!strings.HasSuffix(all[0][4], "\nrepeat: mc check --spec store") {
 		t.Errorf("got %s", all[0][4])
 	}
 }
@@ -185,7 +189,7 @@ func TestClip(t *testing.T) {
 	}
 }
 
-func checkJUnit(t *testing.T, _ *result.Trace, got, harmless string) {
+func checkJUnit(t *testing.T, _ *Trace, got, harmless string) {
 	status := func(text string) (all []string) {
 		for _, line := range junitTests(t, text) {
 			fields := strings.Split(line, " | ")
@@ -201,13 +205,13 @@ func checkJUnit(t *testing.T, _ *result.Trace, got, harmless string) {
 	}
 }
 
-func checkGitHub(t *testing.T, _ *result.Trace, got, harmless string) {
+func checkGitHub(t *testing.T, _ *Trace, got, harmless string) {
 	all := annotations(t, got)
 	if want := annotations(t, harmless); len(all) != len(want) {
 		t.Errorf("got %d annotations, want %d", len(all), len(want))
 	}
 	for _, a := range all {
-		if len(a[3]) > githubTitle || len(a[4]) > githubMessage {
+		if len(a[3]) > maxGitHubTitle || len(a[4]) > maxGitHubMessage {
 			t.Errorf("got a title of %d bytes and a message of %d", len(a[3]), len(a[4]))
 		}
 	}

@@ -4,92 +4,110 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
+	"mc/internal/diff"
+	"mc/internal/plain"
 	"mc/internal/result"
 )
 
-// explanationLines explains why the lasso of a temporal property is possible, and which fairness
-// conditions would exclude it, if known.
-func explanationLines(r *result.Result) (lines []string) {
+// explanationLines explains why the lasso that violates a liveness property is fair, and which fairness
+// conditions would exclude it, if that is known. The result may be nil.
+func explanationLines(r *Result) []string {
 	if r == nil || r.Explanation == nil {
 		return nil
 	}
-	e := r.Explanation
-	switch stays := endingOf(r.Trace) == stuttering; {
-	case stays && len(e.Neglected) == 0:
-		lines = append(lines, "may stop here, because no step is possible")
-	case stays:
-		lines = append(lines, mayStop(e.Neglected))
-	case len(e.Neglected) == 0:
-		lines = append(lines, "all actions that are enabled in the loop are taken")
-	default:
-		lines = neglectLines(e.Neglected)
+	var lines []string
+	if endingOf(r.Trace) == stuttering {
+		lines = []string{stutteringText(r.Explanation.Neglected)}
+	} else {
+		lines = neglectLines(r.Explanation.Neglected)
 	}
-	would := "would hold"
-	if e.Part {
-		would += " in the searched part"
-	}
-	switch {
-	case len(e.Remedy) > 0:
-		lines = append(lines, would+" with these additional fairness conditions: "+strings.Join(e.Remedy, ", "))
-	case e.CutShort:
-		lines = append(lines, "it is unknown whether more fairness would help, because the search for conditions was cut short")
-	case e.Leaves:
-		lines = append(lines, "whether more fairness would help is unknown: with it, all behaviours leave the searched part")
-	case e.Tried > 0:
-		lines = append(lines, "fairness of whole actions would not help: tried "+Plural(uint64(e.Tried), "set")+" of conditions")
+	if text := moreFairnessText(r.Explanation); text != "" {
+		lines = append(lines, text)
 	}
 	return lines
 }
 
-// neglectLines describes the actions that a loop neglects. Actions with the same
-// description share a line.
-func neglectLines(all []result.Neglect) (lines []string) {
-	var alike groups
-	for _, n := range all {
-		why := "not fair"
-		if len(n.Conditions) == 1 {
-			why = n.Conditions[0] + " allows this"
-		} else if len(n.Conditions) > 1 {
-			why = strings.Join(n.Conditions, ", ") + " allow this"
-		}
-		alike.add(fmt.Sprintf("enabled in %d of %s of the loop, %s", n.Enabled, Plural(uint64(n.States), "state"), why), n.Action)
-	}
-	return alike.format("never takes %s (%s)")
-}
-
-// mayStop explains why a behaviour may stop although actions are enabled.
-func mayStop(enabled []result.Neglect) string {
-	var names []string
+// stutteringText explains why a behaviour may stop in a state in which the given actions are enabled.
+func stutteringText(enabled []result.Neglect) string {
+	var actions []string
 	for _, n := range enabled {
-		names = append(names, n.Action)
+		actions = append(actions, n.Action)
 	}
-	why := [...]string{" is enabled, and it is not fair", " are enabled, and neither is fair", " are enabled, and none of them is fair"}
-	return "may stop here: only " + enumerated(names) + why[min(len(names), len(why))-1]
+	only := "may stop here: only " + english.WordSeries(actions, "and")
+	switch len(actions) {
+	case 0:
+		return "may stop here, because no step is possible"
+	case 1:
+		return only + " is enabled, and it is not fair"
+	case 2:
+		return only + " are enabled, and neither is fair"
+	}
+	return only + " are enabled, and none of them is fair"
 }
 
-// writeCauses prints the causes of a step, if enabled.
-func (p *printer) writeCauses(indent int, causes []result.Cause) {
+// neglectLines describes the actions that are enabled in a loop but never taken. Actions with the same
+// description share a line.
+func neglectLines(neglected []result.Neglect) []string {
+	if len(neglected) == 0 {
+		return []string{"all actions that are enabled in the loop are taken"}
+	}
+	var byDescription groups
+	for _, n := range neglected {
+		why := "not fair"
+		if len(n.Conditions) > 0 {
+			why = strings.Join(n.Conditions, ", ") + english.PluralWord(len(n.Conditions), " allows this", " allow this")
+		}
+		byDescription.add(fmt.Sprintf("enabled in %d of %s of the loop, %s", n.Enabled, plain.Count(n.States, "state"), why), n.Action)
+	}
+	var lines []string
+	for _, g := range byDescription {
+		lines = append(lines, fmt.Sprintf("never takes %s (%s)", g.list(), g.key))
+	}
+	return lines
+}
+
+// moreFairnessText returns whether additional fairness conditions would make the property hold, or "" if
+// none were tried.
+func moreFairnessText(e *result.Explanation) string {
+	switch {
+	case len(e.Remedy) > 0 && e.Part:
+		return "would hold in the searched part with these additional fairness conditions: " + strings.Join(e.Remedy, ", ")
+	case len(e.Remedy) > 0:
+		return "would hold with these additional fairness conditions: " + strings.Join(e.Remedy, ", ")
+	case e.CutShort:
+		return "it is unknown whether more fairness would help, because the search for conditions was cut short"
+	case e.Leaves:
+		return "whether more fairness would help is unknown: with it, all behaviours leave the searched part"
+	case e.Tried > 0:
+		return "fairness of whole actions would not help: tried " + plain.Count(e.Tried, "set") + " of conditions"
+	}
+	return ""
+}
+
+// causes prints the earlier steps that a step depends on, with the fields that they wrote, if p.Causes is set.
+func (p *printer) causes(indent int, causes []result.Cause) {
 	if !p.Causes || len(causes) == 0 {
 		return
 	}
-	lead, parts := "because of step ", []string(nil)
+	var steps []string
 	for _, c := range causes {
-		parts = append(parts, fmt.Sprintf("%d (%s)", c.Step, strings.Join(joinNames(c.Fields), ", ")))
+		steps = append(steps, fmt.Sprintf("%d (%s)", c.Step, fieldList(c.Fields)))
 	}
-	if len(parts) > 1 {
-		lead = "because of steps "
-	}
-	p.para(indent, indent+2, span{faint, lead + enumerated(parts)})
+	text := "because of " + english.PluralWord(len(steps), "step", "") + " " + english.WordSeries(steps, "and")
+	p.para(indent, indent+2, span{faint, text})
 }
 
-// joinNames joins elements of an array: Status[w1], Status[w2] become Status[w1, w2].
-func joinNames(fields []string) (names []string) {
-	cs := make([]change, len(fields))
-	for i, f := range fields {
-		cs[i] = change{name: f}
+// fieldList lists names of fields, with the elements of an array joined: "Status[w1, w2], Owner".
+func fieldList(names []string) string {
+	var fields []diff.Change
+	for _, name := range names {
+		fields = append(fields, diff.Change{Name: name})
 	}
-	for _, c := range joinElements(cs) {
-		names = append(names, c.name)
+	var joined []string
+	for _, f := range diff.JoinElements(fields) {
+		joined = append(joined, f.Name)
 	}
-	return names
+	return strings.Join(joined, ", ")
 }

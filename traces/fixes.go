@@ -7,85 +7,99 @@ import (
 	"mc/internal/result"
 )
 
-// fixLine describes what a fix does to some properties.
-type fixLine struct {
-	mark span
-	text string
+// conclusions returns what the fixes change: by outcome if there is an assessment, otherwise by property.
+func (s specResults) conclusions() []item {
+	if s.assessment != nil {
+		return s.assessment.items()
+	}
+	return fixItems(s.runs, false)
 }
 
-// fixLines returns a line for the properties that the fix repairs, and lines for the others, if the
-// runs were compared. If short, it gives only the number of many repaired ones.
-func fixLines(runs []result.Run, short bool) (lines []fixLine) {
-	var repaired, open, worse groups
-	subject, repairs := "the fix", 0
-	for _, name := range properties(runs) {
-		x, where := effectOn(runs, name), ""
-		if len(x.fix) == 1 {
-			subject = "the fix " + x.fix[0]
-		}
-		if len(x.with) < x.compared {
-			where = " in " + strings.Join(x.with, ", ")
+// fixItems returns up to three items, if the runs were compared with other fixes: the properties that the
+// fix repairs, those that it does not, and those that it violates. If short is set, more than two repaired
+// properties are only counted.
+func fixItems(runs []Run, short bool) []item {
+	var repaired []string
+	var unrepaired, broken groups // by the scenarios in which they are violated
+	subject := "the fix"
+	for _, property := range propertyNames(runs) {
+		e := fixEffectOn(runs, property)
+		if len(e.fixes) == 1 {
+			subject = "the fix " + e.fixes[0]
 		}
 		switch {
-		case x.without && x.with == nil:
-			repaired.add("", name)
-			repairs++
-		case x.without:
-			open.add(where, name)
-		case x.with != nil:
-			worse.add(where, name)
+		case e.violatedWithout && e.violatedIn == nil:
+			repaired = append(repaired, property)
+		case e.violatedWithout:
+			unrepaired.add(e.scenarioSuffix(), property)
+		case e.violatedIn != nil:
+			broken.add(e.scenarioSuffix(), property)
 		}
 	}
-	if repairs > 2 && short {
-		repaired[0].names = fmt.Sprint(repairs, " properties")
+	if short && len(repaired) > 2 {
+		repaired = []string{fmt.Sprint(len(repaired), " properties")}
 	}
-	add := func(mark span, verb string, which groups) {
-		if which != nil {
-			lines = append(lines, fixLine{mark, subject + " " + verb + " " + strings.Join(which.format("%s%s"), "; ")})
+
+	var items []item
+	add := func(mark, verb, object string) {
+		if object != "" {
+			items = append(items, item{mark: mark, text: subject + " " + verb + " " + object})
 			subject = "it"
 		}
 	}
-	add(span{good, "✓"}, "repairs", repaired)
-	add(span{bad, "✗"}, "does not repair", open)
-	add(span{bad, "✗"}, "violates", worse)
-	return lines
+	add(markGood, "repairs", strings.Join(repaired, ", "))
+	add(markBad, "does not repair", withSuffixes(unrepaired))
+	add(markBad, "violates", withSuffixes(broken))
+	return items
 }
 
-// fixItems returns what the fixes change: by outcome if there is an assessment, otherwise by property.
-func fixItems(runs []result.Run, a *Assessment) (all []item) {
-	if a != nil {
-		return a.items()
+// withSuffixes lists the members of each group, followed by its key.
+func withSuffixes(gs groups) string {
+	var texts []string
+	for _, g := range gs {
+		texts = append(texts, g.list()+g.key)
 	}
-	for _, l := range fixLines(runs, false) {
-		all = append(all, item{mark: l.mark.text, text: l.text})
+	return strings.Join(texts, "; ")
+}
+
+// fixEffect is what a fix changes for one property.
+type fixEffect struct {
+	fixes           []string // the parts of the fix
+	violatedWithout bool     // whether the property is violated in some scenario without the fix
+	violatedIn      []string // scenarios in which it is violated with the fix
+	scenarios       int      // number of scenarios that were compared
+}
+
+// scenarioSuffix returns " in a, b" if the property is violated with the fix in only some scenarios, or else "".
+func (e fixEffect) scenarioSuffix() string {
+	if len(e.violatedIn) == e.scenarios {
+		return ""
 	}
-	return all
+	return " in " + strings.Join(e.violatedIn, ", ")
 }
 
-// effect is what a fix changes for one property.
-type effect struct {
-	fix      []string // its parts
-	without  bool     // whether the property is violated without the fix
-	with     []string // scenarios in which it is violated with the fix
-	compared int      // number of scenarios
-}
-
-func effectOn(runs []result.Run, property string) (x effect) {
+// fixEffectOn compares the verdicts on a property with and without the fix.
+func fixEffectOn(runs []Run, property string) fixEffect {
+	var e fixEffect
 	for _, run := range runs {
 		r := run.Result(property)
 		if r == nil || r.Compared == nil || r.Verdict == result.Incomplete {
 			continue
 		}
-		without, with := r.Verdict, r.Compared.Verdict
-		x.fix = r.Compared.Fixes
-		if len(x.fix) < len(run.Config.Fixes()) {
-			x.fix, without, with = run.Config.Fixes(), with, without
+		// Either the run or the search that it was compared with has the fix.
+		with, without := r.Compared.Verdict, r.Verdict
+		e.fixes = r.Compared.Fixes
+		if own := run.Config.Fixes(); len(own) > len(e.fixes) {
+			with, without = without, with
+			e.fixes = own
 		}
-		x.compared++
-		x.without = x.without || without == result.Violated
+		e.scenarios++
+		if without == result.Violated {
+			e.violatedWithout = true
+		}
 		if with == result.Violated {
-			x.with = append(x.with, run.Config.Scenario)
+			e.violatedIn = append(e.violatedIn, run.Config.Scenario)
 		}
 	}
-	return x
+	return e
 }

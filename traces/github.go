@@ -5,62 +5,64 @@ import (
 	"io"
 	"strings"
 
-	"mc/internal/result"
+	"mc/internal/plain"
 )
 
-// githubMessage is the maximum length of a message in bytes. GitHub cuts longer ones.
-// githubTitle keeps titles on one line.
-const githubMessage, githubTitle = 4096, 200
+// Limits of an annotation in bytes.
+const (
+	maxGitHubMessage = 4096 // GitHub cuts longer ones
+	maxGitHubTitle   = 200  // keeps it on one line
+)
 
-// GitHub writes an annotation for each problem as a workflow command. GitHub Actions
-// shows it next to the line of the spec.
-func GitHub(w io.Writer, d *Document, _ *Choice) error {
+// WriteGitHub writes a workflow command for each violation, error, and verdict that is vacuous or assumes
+// symmetry; it ignores the options. GitHub Actions shows them as annotations next to the lines of the spec.
+// It returns the error of w.
+func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 	var b strings.Builder
-	for _, r := range d.Runs {
-		for _, t := range testsOf(&r) {
-			if t.status == failed || t.status == broken || t.vacuous() || t.assumesSymmetry() {
-				b.WriteString(t.annotation(&r))
+	for _, run := range d.Runs {
+		for _, t := range testCases(&run) {
+			doubtful := t.result != nil && (t.result.Vacuous || t.result.AssumesSymmetry)
+			if t.status == failed || t.status == errored || doubtful {
+				b.WriteString(t.annotation(&run))
 			}
 		}
 	}
 	return write(w, b.String())
 }
 
-func (t *test) vacuous() bool { return t.shown.Result != nil && t.shown.Result.Vacuous }
-
-func (t *test) assumesSymmetry() bool { return t.shown.Result != nil && t.shown.Result.AssumesSymmetry }
-
 // annotation returns the workflow command for a test of a search.
-func (t *test) annotation(r *result.Run) string {
-	command, place, title := "error", "", t.name
-	if trace := t.shown.Trace; trace == nil && t.status != failed { // no violation was found
-		command = "warning"
-	} else if trace != nil && trace.Fault == "" {
-		title = headline(trace)
+func (t *testCase) annotation(run *Run) string {
+	severity := "warning"
+	if t.status == failed || t.trace != nil {
+		severity = "error"
 	}
-	if t.at.File != "" {
-		place = fmt.Sprintf("file=%s,line=%d,", githubValues.Replace(t.at.File), t.at.Line)
+	title := t.name
+	if t.trace != nil && t.trace.Fault == "" {
+		title = headline(t.trace)
 	}
-	title = clip(Plain(r.Spec+": "+title), githubTitle)
-	text := clip(strings.TrimSpace(Plain(t.message)+"\n"+t.details(r)), githubMessage)
-	return fmt.Sprintf("::%s %stitle=%s::%s\n", command, place, githubValues.Replace(title), githubEscapes.Replace(text))
+	properties := "title=" + githubPropertyEscapes.Replace(clip(plain.Escape(run.Spec+": "+title), maxGitHubTitle))
+	if at := t.location; at.File != "" {
+		properties = fmt.Sprintf("file=%s,line=%d,%s", githubPropertyEscapes.Replace(at.File), at.Line, properties)
+	}
+	message := clip(strings.TrimSpace(plain.Escape(t.message)+"\n"+t.details(run)), maxGitHubMessage)
+	return fmt.Sprintf("::%s %s::%s\n", severity, properties, githubMessageEscapes.Replace(message))
 }
 
-// clip shortens text to at most most bytes, if possible at a line break.
-func clip(s string, most int) string {
-	const dots = "…"
-	if len(s) <= most {
+// clip shortens s to at most maxBytes, if possible at a line break, and marks that with an ellipsis.
+func clip(s string, maxBytes int) string {
+	const ellipsis = "…"
+	if len(s) <= maxBytes {
 		return s
 	}
-	s = strings.ToValidUTF8(s[:most-len(dots)], "")
+	s = strings.ToValidUTF8(s[:maxBytes-len(ellipsis)], "")
 	if i := strings.LastIndexByte(s, '\n'); i > 0 {
 		s = s[:i+1]
 	}
-	return s + dots
+	return s + ellipsis
 }
 
-// GitHub decodes these characters in messages and in properties.
+// GitHub decodes these characters in the message and in the properties of a workflow command.
 var (
-	githubEscapes = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
-	githubValues  = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
+	githubMessageEscapes  = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
+	githubPropertyEscapes = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
 )

@@ -10,8 +10,8 @@ import (
 
 // handmade returns a trace of a small replicated store with all kinds of messages:
 // received soon, late or twice, by the same or another lane, in flight, and calls.
-func handmade() *result.Trace {
-	t := &result.Trace{
+func handmade() *Trace {
+	t := &Trace{
 		Spec: "store", Property: "ReplicasAgree", Kind: machine.Invariant, Shortest: true, Verdict: result.Violated, Loop: -1,
 		Meaning: "whatever the leader has acknowledged is on every replica that is up",
 		Lanes:   []string{"client", "unused", "leader", "log", "replica"},
@@ -23,7 +23,8 @@ func handmade() *result.Trace {
 	}
 	put := func(state [4]string, s result.TraceStep) {
 		for i, n := range []string{"log", "acked", "value[a]", "value[b]"} {
-			s.Fields = append(s.Fields, result.Field{Name: n, Value: state[i], Zero: slices.Contains([]string{"", "0", "false", "[]", "{}"}, state[i])})
+			s.Fields = append(s.Fields, result.Field{Name: n, Value: state[i],
+				Zero: slices.Contains([]string{"", "0", "false", "[]", "{}"}, state[i])})
 		}
 		t.Steps = append(t.Steps, s)
 	}
@@ -78,13 +79,15 @@ func handmade() *result.Trace {
 
 // lasso returns a behaviour in which one client is served repeatedly and the other one
 // never.
-func lasso() *result.Trace {
-	t := &result.Trace{
+func lasso() *Trace {
+	t := &Trace{
 		Spec: "lock", Property: "FirstIsServed", Meaning: "a client that waits is served", Verdict: result.Violated,
 		Lanes: []string{"client 0", "client 1", "server"}, Loop: 2,
 	}
 	add := func(lane, action, client string, waiting, holding string, ms ...machine.Message) {
-		s := result.TraceStep{Lane: lane, Messages: ms, Fields: []result.Field{{Name: "waiting", Value: waiting, Zero: waiting == "{}"}, {Name: "holding", Value: holding, Zero: holding == "{}"}}}
+		s := result.TraceStep{Lane: lane, Messages: ms, Fields: []result.Field{
+			{Name: "waiting", Value: waiting, Zero: waiting == "{}"}, {Name: "holding", Value: holding, Zero: holding == "{}"},
+		}}
 		s.Action = action
 		if client != "" {
 			s.Args = []machine.Arg{{Name: "client", Value: client}}
@@ -101,14 +104,14 @@ func lasso() *result.Trace {
 }
 
 // stutter returns a behaviour that stops.
-func stutter() *result.Trace {
+func stutter() *Trace {
 	t := lasso()
 	t.Steps = t.Steps[:3]
 	return t
 }
 
 // faulty returns a trace that ends in a spec error.
-func faulty() *result.Trace {
+func faulty() *Trace {
 	t := handmade()
 	t.Property, t.Meaning, t.Verdict = "", "", ""
 	t.Steps = t.Steps[:3]
@@ -117,7 +120,7 @@ func faulty() *result.Trace {
 }
 
 // hostile returns a trace with labels that could affect terminals, graphs or layouts.
-func hostile() *result.Trace {
+func hostile() *Trace {
 	t := handmade()
 	evil := []string{
 		"\x1b[31mred\x1b[0m", "a\nb\tc\r", "\u202egnp.exe\u2066", "\"><b>&amp;</b>\\N\\\"", "]]>{}|<x>", "\xff\xfe", "\u009b31m",
@@ -145,7 +148,7 @@ func hostile() *result.Trace {
 		for j := range s.Messages {
 			m := &s.Messages[j]
 			m.To = names[m.To]
-			if sends(*m) {
+			if isSent(*m) {
 				m.Text = next(m.Text)
 			}
 		}
@@ -157,17 +160,18 @@ func hostile() *result.Trace {
 }
 
 // causal returns a trace with causes and an unnecessary step.
-func causal() *result.Trace {
+func causal() *Trace {
 	t := handmade()
 	t.Steps[3].Because = []result.Cause{{Step: 1, Fields: []string{"log"}}}
 	t.Steps[4].Because = []result.Cause{{Step: 2, Fields: []string{"log"}}, {Step: 3, Fields: []string{"value[a]", "value[b]", "log"}}}
 	t.Steps[6].Idle = true
-	t.Because = []result.Cause{{Step: 4, Fields: []string{"acked"}}, {Step: 8, Fields: []string{"value[a]"}}, {Step: 10, Fields: []string{"value[b]"}}}
+	t.Because = []result.Cause{{Step: 4, Fields: []string{"acked"}},
+		{Step: 8, Fields: []string{"value[a]"}}, {Step: 10, Fields: []string{"value[b]"}}}
 	return t
 }
 
 // initialOnly returns a counterexample without steps.
-func initialOnly() *result.Trace {
+func initialOnly() *Trace {
 	t := handmade()
 	t.Steps = t.Steps[:1]
 	return t
@@ -175,8 +179,8 @@ func initialOnly() *result.Trace {
 
 // document returns a document with a run for each way in which a search can end.
 func document() *Document {
-	resultOf := func(property string, kind machine.Kind, v result.Verdict, t *result.Trace) result.Result {
-		r := result.Result{Property: property, Kind: kind, Verdict: v, Trace: t}
+	newResult := func(property string, kind machine.Kind, v result.Verdict, t *Trace) Result {
+		r := Result{Property: property, Kind: kind, Verdict: v, Trace: t}
 		if t != nil {
 			t.Property, t.Kind, t.Verdict = property, kind, v
 			r.Meaning, r.Steps = t.Meaning, len(t.Steps)-1
@@ -188,36 +192,37 @@ func document() *Document {
 	counts := []result.Count{
 		{Action: "Write", Steps: 1204, Enabled: 200, Distinct: 150}, {Action: "Append", Steps: 1, Enabled: 1, Distinct: 1}, {Action: "Crash"},
 	}
-	bounded := resultOf("NothingLost", machine.Invariant, result.Holds, nil)
+	bounded := newResult("NothingLost", machine.Invariant, result.Holds, nil)
 	bounded.Bound, bounded.Meaning = 1204, "no write disappears"
-	return &Document{Version: Version, Exit: 12, Runs: []result.Run{
+	return &Document{Version: jsonVersion, Exit: 12, Runs: []Run{
 		{
 			Spec: "store", Bug: "STORE-17", Config: handmade().Config,
-			Results: []result.Result{
-				resultOf("ReplicasAgree", machine.Invariant, result.Violated, handmade()), bounded,
-				resultOf("Answered", machine.Witness, result.Reachable, reached),
-				resultOf("Impossible", machine.Witness, result.Unreachable, nil),
+			Results: []Result{
+				newResult("ReplicasAgree", machine.Invariant, result.Violated, handmade()), bounded,
+				newResult("Answered", machine.Witness, result.Reachable, reached),
+				newResult("Impossible", machine.Witness, result.Unreachable, nil),
 			},
-			Counts:  result.Counts{Distinct: 288, Generated: 1146, Depth: 11, Cut: 1204, Exhausted: true, StateBytes: 24, Levels: []uint64{1, 12, 275}},
+			Counts: result.Counts{Distinct: 288, Generated: 1146, Depth: 11, Cut: 1204,
+				Exhausted: true, StateBytes: 24, Levels: []uint64{1, 12, 275}},
 			Seconds: 0.25, MemoryBytes: 1 << 20,
 			Actions: counts, NeverTaken: []string{"Crash"},
 			Fields: []result.Values{{Field: "log", Values: 40}, {Field: "acked", Values: 4096, More: true}},
 			Growth: "field acked (7 new values in the last level) and action Write (9 of its states)",
 		},
 		{
-			Spec: "lock", Results: []result.Result{explained(resultOf("FirstIsServed", machine.LeadsTo, result.Violated, lasso()))},
+			Spec: "lock", Results: []Result{explained(newResult("FirstIsServed", machine.LeadsTo, result.Violated, lasso()))},
 			Counts: result.Counts{Distinct: 12, Generated: 40, Depth: 5}, Seconds: 61.5,
 		},
 		{
 			Spec: "store", Config: handmade().Config, FaultTrace: faulty(), Incomplete: "the memory of 1 GB is full",
-			Results: []result.Result{resultOf("ReplicasAgree", machine.Invariant, result.Incomplete, nil)},
+			Results: []Result{newResult("ReplicasAgree", machine.Invariant, result.Incomplete, nil)},
 			Counts:  result.Counts{Distinct: 1, Generated: 1, Depth: 1},
 		},
 	}}
 }
 
 // explained adds an explanation to a lasso.
-func explained(r result.Result) result.Result {
+func explained(r Result) Result {
 	r.Explanation = &result.Explanation{
 		Neglected: []result.Neglect{
 			{Action: "Grant", Enabled: 2, States: 4, Conditions: []string{"WF(Grant)"}},

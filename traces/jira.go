@@ -6,92 +6,104 @@ import (
 	"regexp"
 	"strings"
 
-	"mc/internal/result"
+	"mc/internal/picture"
+	"mc/internal/plain"
 )
 
-// jira writes the markup of Jira, which shows Markdown as plain text.
-type jira struct{ markup }
+// jiraWriter collects text in the markup of Jira, which shows Markdown as plain text.
+type jiraWriter struct{ markup }
 
-// writeJira writes the selected behaviours as text for a bug report: the steps with the code that
-// each of them stands for, the last state, why nothing ends it, what the fix changes, and the command
-// that finds it.
-func writeJira(w io.Writer, d *Document, c *Choice) error {
-	var j jira
-	for _, runs := range bySpec(d.Runs) {
-		a := d.Assessment(runs[0].Spec)
-		shown, _ := c.Of(runs, a)
-		for i := range shown {
-			j.behaviour(shown[i].Trace)
-			if command := shown[i].Command; command != "" {
-				j.block("$ " + command)
-			}
+// writeJira writes the selected traces as text for a bug report: the steps with the code that each of
+// them stands for, the last state, why nothing ends it, what the fix changes, and the command that finds it.
+func writeJira(w io.Writer, d *Document, o Options) error {
+	var j jiraWriter
+	for _, s := range d.specs() {
+		chosen, _ := s.choose(o)
+		for _, b := range chosen {
+			j.trace(b.Trace)
 		}
-		if shown == nil {
-			mark, text, _ := overall(runs)
-			j.line("h3. %s\n\n%s %s\n", jiraText(titleOf(runs)), mark, jiraText(text))
+		if chosen == nil {
+			mark, text, _ := overallVerdict(s.runs)
+			j.heading(commonConfigText(s.runs))
+			j.marked(mark, text)
 		}
-		for _, x := range fixItems(runs, a) {
-			j.line("%s %s\n", x.mark, jiraText(x.text))
+		for _, it := range s.conclusions() {
+			j.marked(it.mark, it.text)
 		}
-		for _, line := range append(caveats(runs), boundsOf(runs)) {
-			if line != "" {
-				j.line("%s\n", jiraText(line))
-			}
+		for _, line := range caveats(s.runs) {
+			j.paragraph(line)
+		}
+		if bounds := Bounds(s.runs...); bounds != "" {
+			j.paragraph(bounds)
 		}
 	}
 	return write(w, j.String())
 }
 
-// row writes a row of a table. Heads are separated by ||, other cells by |.
-func (j *jira) row(separator string, cells ...string) {
-	for _, c := range cells {
-		j.WriteString(separator + " " + jiraText(c) + " ")
+func (j *jiraWriter) trace(t *Trace) {
+	j.heading(cmp.Or(strings.TrimSpace(meaningText(t.Meaning, t.Expected)), headline(t)))
+	j.paragraph(headline(t) + " in " + configText(t.Spec, t.Bug, t.Config) + "; " + lengthText(t))
+	j.stepTable(t)
+	if rows := lastStep(t).Picture; rows != nil {
+		j.verbatim(picture.Lines(rows)...)
 	}
-	j.line(separator)
+	for _, line := range whyLines(t) {
+		j.paragraph(line)
+	}
+	if t.Command != "" {
+		j.verbatim("$ " + t.Command)
+	}
 }
 
-// block writes lines without markup.
-func (j *jira) block(lines ...string) {
-	j.line("{noformat}")
-	for _, l := range lines {
-		j.line("%s", strings.ReplaceAll(Plain(l), "{noformat", "{ noformat"))
-	}
-	j.line("{noformat}\n")
-}
-
-func (j *jira) behaviour(t *result.Trace) {
-	c := chartOf(t)
-	end := endingOf(t)
-	j.line("h3. %s\n", jiraText(cmp.Or(strings.TrimSpace(meaningText(t.Meaning, t.Expected)), headline(t))))
-	j.line("%s in %s; %s\n", jiraText(headline(t)), jiraText(selection(t.Spec, t.Bug, t.Config)), jiraText(extent(t)))
+func (j *jiraWriter) stepTable(t *Trace) {
+	c := newChart(t)
 	j.row("||", "", "component", "step", "code")
-	for i := range t.Steps {
-		if i > 0 && !folded(t, i) {
-			text, _ := c.tell(t, i)
-			j.row("|", stepNumber(t, i), c.lanes[c.at[i]], text, t.Steps[i].Doc)
+	for i, step := range t.Steps {
+		if i > 0 && !isFolded(t, i) {
+			text, _ := c.describe(i)
+			j.row("|", stepNumber(t, i), c.stepLane(i), text, step.Doc)
 		}
-		if end != finite && i == t.Loop {
+		if i == t.Loop {
 			j.row("|", "", "", "forever:", "")
 		}
 	}
-	if end == stuttering {
+	if endingOf(t) == stuttering {
 		j.row("|", "", "", "no further steps", "")
 	}
-	j.line("")
-	if rows := t.Steps[len(t.Steps)-1].Picture; rows != nil {
-		j.block(pictureLines(rows)...)
+	j.linef("")
+}
+
+func (j *jiraWriter) heading(text string) { j.linef("h3. %s\n", escapeJira(text)) }
+
+func (j *jiraWriter) paragraph(text string) { j.linef("%s\n", escapeJira(text)) }
+
+// marked writes a paragraph that begins with the mark of a verdict.
+func (j *jiraWriter) marked(mark, text string) { j.linef("%s %s\n", mark, escapeJira(text)) }
+
+// row writes a row of a table. Heads are separated by ||, other cells by |.
+func (j *jiraWriter) row(separator string, cells ...string) {
+	for _, cell := range cells {
+		j.printf("%s %s ", separator, escapeJira(cell))
 	}
-	for _, l := range lastsLines(t) {
-		j.line("%s\n", jiraText(l))
+	j.linef("%s", separator)
+}
+
+// verbatim writes a block of lines without markup.
+func (j *jiraWriter) verbatim(lines ...string) {
+	j.linef("{noformat}")
+	for _, line := range lines {
+		j.linef("%s", strings.ReplaceAll(plain.Escape(line), "{noformat", "{ noformat"))
 	}
+	j.linef("{noformat}\n")
 }
 
 var (
-	jiraEscapes = strings.NewReplacer(`\`, `\\`, "{", `\{`, "}", `\}`, "[", `\[`, "]", `\]`, "|", `\|`, "*", `\*`, "!", `\!`, "^", `\^`, "~", `\~`)
+	jiraEscapes = strings.NewReplacer(
+		`\`, `\\`, "{", `\{`, "}", `\}`, "[", `\[`, "]", `\]`, "|", `\|`, "*", `\*`, "!", `\!`, "^", `\^`, "~", `\~`)
 	// jiraOpening matches characters that are markup only before a word.
 	jiraOpening = regexp.MustCompile(`(^|[^\pL\pN\\])([-+_?])`)
 )
 
-func jiraText(s string) string {
-	return jiraOpening.ReplaceAllString(jiraEscapes.Replace(Plain(s)), `$1\$2`)
+func escapeJira(s string) string {
+	return jiraOpening.ReplaceAllString(jiraEscapes.Replace(plain.Escape(s)), `$1\$2`)
 }

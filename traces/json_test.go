@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/result"
+	"mc/internal/plain"
 )
 
 func encoded(t *testing.T, d *Document) string {
 	t.Helper()
 	var b strings.Builder
-	if err := writeJSON(&b, d, nil); err != nil {
+	if err := WriteJSON(&b, d, Options{}); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -26,11 +26,11 @@ func TestEncodeGolden(t *testing.T) {
 func TestEncodeComplete(t *testing.T) {
 	tr := handmade()
 	tr.Meaning = "\x1b[31m \u202e \u009b \U000e0001 日本 \\u0041 <&>"
-	strange := &Document{Runs: []result.Run{{Spec: "\x00", FaultTrace: tr}}}
+	strange := &Document{Runs: []Run{{Spec: "\x00", FaultTrace: tr}}}
 	for _, want := range []*Document{document(), strange} {
 		text := encoded(t, want)
 		for i, line := range strings.Split(text, "\n") {
-			if Plain(line) != line {
+			if plain.Escape(line) != line {
 				t.Errorf("line %d is not plain: %q", i+1, line)
 			}
 		}

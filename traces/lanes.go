@@ -6,283 +6,231 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/diff"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/internal/plain"
 )
 
-// chart is a trace as a sequence of events on lanes. Text and pictures are based on it.
+// chart is a trace as a message sequence chart: each step is on the lane of a component, and arrows
+// connect the steps that send and receive a message. All formats are based on it. Steps are indices
+// of trace.Steps, and lanes are indices of lanes.
 type chart struct {
-	lanes  []string // lanes with at least one step or message
-	at     []int    // index of the lane of each step; -1 for none
-	arrows []arrow
-	// messages[i][j] is the arrow for Steps[i].Messages[j].
-	messages [][]int
+	trace   *Trace
+	lanes   []string // those with at least one step or message
+	laneOf  []int    // the lane of each step; -1 for Steps[0]
+	arrows  []*arrow
+	arrowOf [][]*arrow // arrowOf[i][j] is the arrow of Steps[i].Messages[j]
 }
 
 // arrow is a message, from its sender to its receivers. A message may be received several
 // times, for example when a log is replayed.
 type arrow struct {
-	text   string
-	from   int    // step that sends it; -1 if it was sent before the trace starts
-	to     int    // lane that it is sent to
-	takers []int  // steps that receive it, ascending
-	call   bool   // received in the same step
-	reply  string // the answer to a call, if any
-	lostBy int    // the step that loses it; 0 if none does
-	isCopy bool   // it is the duplicate of another message
-	again  []int  // the takers that receive it once more
-	next   int    // in a loop, the step that receives it in the next iteration; -1 if none does
+	text        string
+	sender      int    // the step that sends it; -1 if it was sent before the trace starts
+	toLane      int    // the lane that it is sent to
+	receivers   []int  // the steps that receive it, ascending
+	redelivered []int  // the receivers that get it once more
+	lostBy      int    // the receiver that loses it; 0 if none does
+	nextLoop    int    // the step that receives it in the next iteration of the loop; 0 if none does
+	duplicate   bool   // it is a copy of another message
+	call        bool   // it is received in the step that sends it
+	reply       string // to a call, if there is one
 }
 
 // inFlight reports whether the message is not received in the trace.
-func (a *arrow) inFlight() bool { return len(a.takers) == 0 && !a.call }
+func (a *arrow) inFlight() bool { return len(a.receivers) == 0 && !a.call }
 
-// later returns what happens to a message that is not received in the trace.
-func (a *arrow) later() string {
-	switch {
-	case !a.inFlight():
-		return ""
-	case a.next >= 0:
-		return fmt.Sprintf("received by step %d in the next iteration", a.next)
+// inFlightText describes a message that is not received in the trace.
+func (a *arrow) inFlightText() string {
+	if a.nextLoop > 0 {
+		return fmt.Sprintf("received by step %d in the next iteration", a.nextLoop)
 	}
 	return "in flight"
 }
 
-// sends reports whether a step sends m. Otherwise it receives m.
-func sends(m machine.Message) bool { return m.To != "" || m.Call }
+// isSent reports whether the step that has m sends it. Otherwise the step receives it.
+func isSent(m machine.Message) bool { return m.To != "" || m.Call }
 
-func chartOf(t *result.Trace) *chart {
-	c := &chart{at: make([]int, len(t.Steps)), messages: make([][]int, len(t.Steps))}
-	c.useLanes(t)
-	last := map[string]int{} // last arrow for each message ID
-	for i, s := range t.Steps {
-		if i == 0 {
-			c.at[i] = -1
-			continue
-		}
-		c.at[i] = c.lane(s.Lane)
-		c.messages[i] = make([]int, len(s.Messages))
-		// Process received messages first. They were sent by earlier steps, even if the
-		// spec lists them after new ones.
-		for j, m := range s.Messages {
-			if sends(m) {
-				continue
-			}
-			a, ok := last[m.ID]
-			if !ok {
-				a = len(c.arrows)
-				c.arrows = append(c.arrows, arrow{text: m.ID, from: -1, next: -1})
-				last[m.ID] = a
-			}
-			c.messages[i][j] = a
-			c.arrows[a].takers = append(c.arrows[a].takers, i)
-			if m.Lost {
-				c.arrows[a].lostBy = i
-			} else if m.Copy {
-				c.arrows[a].again = append(c.arrows[a].again, i)
+// newChart matches the messages that the steps of a trace send and receive.
+func newChart(t *Trace) *chart {
+	c := &chart{trace: t, lanes: usedLanes(t), laneOf: make([]int, len(t.Steps)), arrowOf: make([][]*arrow, len(t.Steps))}
+	c.laneOf[0] = -1
+	latest := map[string]*arrow{} // by the ID of the message
+	for i := 1; i < len(t.Steps); i++ {
+		messages := t.Steps[i].Messages
+		c.laneOf[i] = c.laneIndex(t.Steps[i].Lane)
+		c.arrowOf[i] = make([]*arrow, len(messages))
+		// Received messages come first, even if the spec lists them later: a step that receives and
+		// sends the same ID receives the message of an earlier step.
+		for j, m := range messages {
+			if !isSent(m) {
+				c.arrowOf[i][j] = c.receive(i, m, latest)
 			}
 		}
-		for j, m := range s.Messages {
-			if !sends(m) {
-				continue
+		for j, m := range messages {
+			if isSent(m) {
+				c.arrowOf[i][j] = c.send(i, m, latest)
 			}
-			c.messages[i][j] = len(c.arrows)
-			if !m.Call {
-				last[m.ID] = len(c.arrows)
-			}
-			c.arrows = append(c.arrows, arrow{
-				text: cmp.Or(m.Text, m.ID), from: i, to: c.lane(m.To), call: m.Call, reply: m.Reply, isCopy: m.Copy, next: -1,
-			})
 		}
 	}
 	if endingOf(t) == looping {
-		c.nextRound(t, last)
+		c.matchAcrossLoop(latest)
 	}
 	return c
 }
 
-// nextRound finds messages that a loop sends in one iteration and receives in the next
-// one.
-func (c *chart) nextRound(t *result.Trace, last map[string]int) {
-	for i := t.Loop + 1; i < len(t.Steps); i++ {
-		for _, m := range t.Steps[i].Messages {
-			if a, ok := last[m.ID]; ok && !sends(m) && c.arrows[a].from >= i && c.arrows[a].next < 0 {
-				c.arrows[a].next = i
+// send adds and returns the arrow of a message that a step sends.
+func (c *chart) send(step int, m machine.Message, latest map[string]*arrow) *arrow {
+	a := &arrow{text: cmp.Or(m.Text, m.ID), sender: step, toLane: c.laneIndex(m.To), call: m.Call, reply: m.Reply, duplicate: m.Copy}
+	c.arrows = append(c.arrows, a)
+	if !m.Call {
+		latest[m.ID] = a
+	}
+	return a
+}
+
+// receive adds a step to the receivers of the latest arrow with the ID of m, and returns that arrow.
+func (c *chart) receive(step int, m machine.Message, latest map[string]*arrow) *arrow {
+	a := latest[m.ID]
+	if a == nil {
+		a = &arrow{text: m.ID, sender: -1}
+		c.arrows = append(c.arrows, a)
+		latest[m.ID] = a
+	}
+	a.receivers = append(a.receivers, step)
+	if m.Lost {
+		a.lostBy = step
+	} else if m.Copy {
+		a.redelivered = append(a.redelivered, step)
+	}
+	return a
+}
+
+// matchAcrossLoop finds the messages that the loop sends in one iteration and receives in the next: their
+// last sender does not come before a step of the loop that receives the same ID.
+func (c *chart) matchAcrossLoop(latest map[string]*arrow) {
+	for i := c.trace.Loop + 1; i < len(c.trace.Steps); i++ {
+		for _, m := range c.trace.Steps[i].Messages {
+			if a := latest[m.ID]; !isSent(m) && a.sender >= i && a.nextLoop == 0 {
+				a.nextLoop = i
 			}
 		}
 	}
 }
 
-// withLanes returns the trace for sequence charts. If the spec draws no steps, the lanes and messages are
-// those that were derived from it. Its actors come first, sorted.
-func withLanes(t *result.Trace) *result.Trace {
-	const mostLanes = 12
-	drawn := *t
-	drawn.Steps, drawn.Lanes = slices.Clone(t.Steps), nil
+// withDerivedLanes returns a copy of a trace whose lanes and messages are those that were derived from the
+// parameters and collections of its spec. It returns t itself if the spec draws its own steps, or if
+// there would be too many lanes.
+func withDerivedLanes(t *Trace) *Trace {
+	const maxLanes = 12
+	derived := *t
+	derived.Steps, derived.Lanes = slices.Clone(t.Steps), nil
 	for i := 1; i < len(t.Steps); i++ {
 		flow := t.Steps[i].Flow
 		if flow == nil {
 			return t
 		}
-		drawn.Steps[i].Lane, drawn.Steps[i].Messages = flow.Actor, flow.Messages
-		drawn.Lanes = append(drawn.Lanes, flow.Actor)
+		derived.Steps[i].Lane, derived.Steps[i].Messages = flow.Actor, flow.Messages
+		derived.Lanes = append(derived.Lanes, flow.Actor)
 		for _, m := range flow.Messages {
-			if sends(m) {
-				drawn.Lanes = append(drawn.Lanes, m.To)
+			if isSent(m) {
+				derived.Lanes = append(derived.Lanes, m.To)
 			}
 		}
 	}
-	sortLanes(drawn.Lanes)
-	drawn.Lanes = slices.Compact(drawn.Lanes)
-	if len(drawn.Lanes) == 0 || len(drawn.Lanes) > mostLanes {
+	sortLanes(derived.Lanes)
+	derived.Lanes = slices.Compact(derived.Lanes)
+	if len(derived.Lanes) == 0 || len(derived.Lanes) > maxLanes {
 		return t
 	}
-	return &drawn
+	return &derived
 }
 
-// sortLanes sorts lanes by the first appearance of their kind, and those of a kind by their numbers.
+// sortLanes sorts names such as "acceptor 1": by the first appearance of their kind, and then by their number.
 func sortLanes(lanes []string) {
 	kind := func(lane string) string { return strings.TrimRight(lane, "0123456789") }
-	first := map[string]int{}
+	firstIndex := map[string]int{} // by kind
 	for i, lane := range slices.Backward(lanes) {
-		first[kind(lane)] = i
+		firstIndex[kind(lane)] = i
 	}
 	slices.SortFunc(lanes, func(a, b string) int {
-		return cmp.Or(first[kind(a)]-first[kind(b)], len(a)-len(b), strings.Compare(a, b))
+		return cmp.Or(firstIndex[kind(a)]-firstIndex[kind(b)], compareNumerals(a, b))
 	})
 }
 
-// useLanes finds the lanes with steps or messages, in the order of the spec. Undeclared
-// lanes come last.
-func (c *chart) useLanes(t *result.Trace) {
-	var used []string
+// usedLanes returns the lanes with steps or messages, in the order of the spec. Undeclared lanes come last.
+func usedLanes(t *Trace) []string {
+	var used, ordered []string
 	for _, s := range t.Steps[1:] {
 		used = append(used, laneName(s.Lane))
 		for _, m := range s.Messages {
-			if sends(m) {
+			if isSent(m) {
 				used = append(used, laneName(m.To))
 			}
 		}
 	}
-	for _, l := range slices.Concat(t.Lanes, used) {
-		if !slices.Contains(c.lanes, l) && slices.Contains(used, l) {
-			c.lanes = append(c.lanes, l)
+	for _, lane := range slices.Concat(t.Lanes, used) {
+		if slices.Contains(used, lane) && !slices.Contains(ordered, lane) {
+			ordered = append(ordered, lane)
 		}
 	}
+	return ordered
 }
 
-// noLane is the name printed for steps without a lane.
-const noLane = "(no lane)"
+// laneName returns the printed name of a lane, which the spec may have left empty.
+func laneName(lane string) string { return cmp.Or(lane, "(no lane)") }
 
-func laneName(lane string) string { return cmp.Or(lane, noLane) }
+func (c *chart) laneIndex(lane string) int { return slices.Index(c.lanes, laneName(lane)) }
 
-func (c *chart) lane(name string) int { return slices.Index(c.lanes, laneName(name)) }
+// stepLane returns the name of the lane of Steps[i].
+func (c *chart) stepLane(i int) string { return c.lanes[c.laneOf[i]] }
 
-// ending describes how a trace continues after its last step.
-type ending int
-
-const (
-	finite     ending = iota
-	stuttering        // stays in the last state forever
-	looping           // continues after Steps[Loop] forever
-)
-
-func endingOf(t *result.Trace) ending {
-	switch last := len(t.Steps) - 1; {
-	case t.Loop < 0 || t.Loop > last:
-		return finite
-	case t.Loop == last:
-		return stuttering
-	}
-	return looping
-}
-
-// folded reports whether Steps[i] is shown together with the next step, because only time passes in
-// both. A loop never begins between them.
-func folded(t *result.Trace, i int) bool {
-	return i+1 < len(t.Steps) && t.Steps[i].OnlyTime && t.Steps[i+1].OnlyTime && i != t.Loop
-}
-
-// firstFolded returns the first of the steps that are shown together with Steps[i], which is their last.
-func firstFolded(t *result.Trace, i int) int {
-	for i > 0 && folded(t, i-1) {
-		i--
-	}
-	return i
-}
-
-// stepNumber returns the number of Steps[i], or a range such as 3-5 if earlier steps are folded into it.
-func stepNumber(t *result.Trace, i int) string {
-	if first := firstFolded(t, i); first < i {
-		return fmt.Sprint(t.Skipped+first, "-", t.Skipped+i)
-	}
-	return fmt.Sprint(t.Skipped + i)
-}
-
-// lead returns the start of the text about Steps[i]: its lane, if there are several.
-func (c *chart) lead(t *result.Trace, i int) string {
-	switch {
-	case len(c.lanes) < 2:
+// lanePrefix returns what precedes the text of Steps[i] in a picture: its lane and a colon. It returns ""
+// if there is only one lane, or if the lane was derived from an argument that the text contains.
+func (c *chart) lanePrefix(i int) string {
+	if len(c.lanes) < 2 || c.trace.Steps[i].Flow != nil {
 		return ""
-	case t.Steps[i].Flow != nil:
-		return "" // the action has its actor as an argument
 	}
-	return c.lanes[c.at[i]] + ": "
+	return c.stepLane(i) + ": "
 }
 
-// tell returns what Steps[i] does: its sentence or, if it has none, its action. More contains the
-// rest: the changed fields, and the action or the messages.
-func (c *chart) tell(t *result.Trace, i int) (text, more string) {
+// describe returns the sentence of Steps[i] or, if it has none, its action. The details are the changed
+// fields, with the action or the messages. For Steps[0], it returns the name and the fields of the state.
+func (c *chart) describe(i int) (text, details string) {
+	t := c.trace
 	if i == 0 {
-		return firstState(t), initialText(t)
+		return firstStateName(t), firstStateText(t)
 	}
-	s := &t.Steps[i]
-	if s.Text != "" {
-		return s.Text, actionText(t, i)
+	step := &t.Steps[i]
+	if step.Text != "" {
+		return step.Text, actionText(t, i)
 	}
-	did := assigned(changes(t.Steps[firstFolded(t, i)-1].Fields, s.Fields))
-	for j := range s.Messages {
-		if s.Flow == nil { // otherwise the changes say it
-			did = append(did, c.message(i, j))
+	parts := diff.Texts(diff.Changed(t.Steps[firstFolded(t, i)-1].Fields, step.Fields))
+	if step.Flow == nil { // derived messages would repeat the changed fields
+		for j := range step.Messages {
+			parts = append(parts, c.messageText(i, j))
 		}
 	}
-	return s.String(), strings.Join(did, "; ")
+	return step.String(), strings.Join(parts, "; ")
 }
 
-// message describes the j-th message of Steps[i].
-func (c *chart) message(i, j int) string {
-	a := &c.arrows[c.messages[i][j]]
+// messageText describes Steps[i].Messages[j].
+func (c *chart) messageText(i, j int) string {
+	a := c.arrowOf[i][j]
+	to := c.lanes[a.toLane]
 	switch {
 	case a.reply != "":
-		return "calls " + c.lanes[a.to] + ": " + a.text + "; it replies " + a.reply
+		return "calls " + to + ": " + a.text + "; it replies " + a.reply
 	case a.call:
-		return strings.TrimSuffix("calls "+c.lanes[a.to]+": "+a.text, ": ")
-	case a.from == i && a.inFlight():
-		return "sends " + a.text + " to " + c.lanes[a.to] + " (" + a.later() + ")"
-	case a.from == i:
-		return "sends " + a.text + " to " + c.lanes[a.to]
+		return plain.Join(": ", "calls "+to, a.text)
+	case a.sender == i && a.inFlight():
+		return "sends " + a.text + " to " + to + " (" + a.inFlightText() + ")"
+	case a.sender == i:
+		return "sends " + a.text + " to " + to
 	case a.lostBy == i:
 		return "loses " + a.text
-	case a.from < 0:
+	case a.sender < 0:
 		return "receives " + a.text + ", in flight from the start"
 	}
-	return fmt.Sprintf("receives %s from %s, step %d", a.text, c.lanes[c.at[a.from]], a.from)
-}
-
-// firstState returns the name of the state in Steps[0].
-func firstState(t *result.Trace) string {
-	if t.Skipped > 0 {
-		return "state after " + Plural(uint64(t.Skipped), "step") + " that are not shown"
-	}
-	return "initial state"
-}
-
-// initialText returns the fields of the initial state that are not zero.
-func initialText(t *result.Trace) string {
-	shown, others := nonZero(t.Steps[0].Fields)
-	items := assigned(shown)
-	if others > 0 {
-		items = append(items, othersText(len(shown), others))
-	}
-	return strings.Join(items, "; ")
+	return fmt.Sprintf("receives %s from %s, step %d", a.text, c.stepLane(a.sender), a.sender)
 }

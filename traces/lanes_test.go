@@ -12,8 +12,8 @@ import (
 
 // events returns a trace with steps written as "lane: message, …". A message is "id>lane"
 // if sent, "id" if received, and "!lane" for a call.
-func events(loop int, steps ...string) *result.Trace {
-	t := &result.Trace{Lanes: []string{"a", "b", "c", "d"}, Loop: loop, Steps: []result.TraceStep{{}}}
+func events(loop int, steps ...string) *Trace {
+	t := &Trace{Lanes: []string{"a", "b", "c", "d"}, Loop: loop, Steps: []result.TraceStep{{}}}
 	for i, s := range steps {
 		lane, rest, _ := strings.Cut(s, ":")
 		step := result.TraceStep{Lane: lane, Instance: machine.Instance{Action: fmt.Sprint("Step", i+1)}}
@@ -39,16 +39,16 @@ func events(loop int, steps ...string) *result.Trace {
 // steps 2 and 5.
 func (c *chart) arrowStrings() (ss []string) {
 	for _, a := range c.arrows {
-		s := fmt.Sprintf("%d %s", a.from, a.text)
-		if a.from >= 0 {
-			s += ">" + c.lanes[a.to]
+		s := fmt.Sprintf("%d %s", a.sender, a.text)
+		if a.sender >= 0 {
+			s += ">" + c.lanes[a.toLane]
 		}
 		s += ":"
-		for _, n := range a.takers {
+		for _, n := range a.receivers {
 			s += fmt.Sprint(" ", n)
 		}
-		if l := a.later(); l != "" {
-			s += " " + l
+		if a.inFlight() {
+			s += " " + a.inFlightText()
 		}
 		ss = append(ss, s)
 	}
@@ -58,7 +58,7 @@ func (c *chart) arrowStrings() (ss []string) {
 func TestChart(t *testing.T) {
 	for _, test := range []struct {
 		name  string
-		trace *result.Trace
+		trace *Trace
 		lanes string
 		want  []string
 	}{
@@ -76,7 +76,7 @@ func TestChart(t *testing.T) {
 		{"unknown lanes", events(-1, ": m>z", "a:"), "a (no lane) z", []string{"1 m>z: in flight"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			c := chartOf(test.trace)
+			c := newChart(test.trace)
 			if got := strings.Join(c.lanes, " "); got != test.lanes {
 				t.Errorf("lanes: got %s, want %s", got, test.lanes)
 			}
@@ -87,82 +87,17 @@ func TestChart(t *testing.T) {
 	}
 }
 
-func TestChanges(t *testing.T) {
-	state := func(s string) (fields []result.Field) {
-		for f := range strings.FieldsSeq(s) {
-			name, v, _ := strings.Cut(f, "=")
-			fields = append(fields, result.Field{Name: name, Value: v})
-		}
-		return fields
-	}
-	for _, test := range []struct{ name, before, after, want string }{
-		{"none", "a=1", "a=1", ""},
-		{"one", "a=1 b=1", "a=1 b=2", "b:1→2"},
-		{"elements with equal changes", "x[a]=1 x[b]=1 y=0", "x[a]=2 x[b]=2 y=0", "x[a, b]:1→2"},
-		{"elements with different changes", "x[a]=1 x[b]=1", "x[a]=2 x[b]=3", "x[a]:1→2 x[b]:1→3"},
-		{"parts of elements", "x[a].p=1 x[a].q=1 x[b].p=1 x[b].q=1", "x[a].p=2 x[a].q=3 x[b].p=2 x[b].q=3", "x[a, b].p:1→2 x[a, b].q:1→3"},
-		{"other arrays", "x[a]=1 y[a]=1", "x[a]=2 y[a]=2", "x[a]:1→2 y[a]:1→2"},
-		{"emptied", "a=1 b=", "a= b=1", "a:1→ b:→1"},
-		{"no index", "x[=1 ]=1", "x[=2 ]=2", "x[:1→2 ]:1→2"},
-		{"different fields", "a=1", "a=2 b=2", "a:1→2"},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			var got []string
-			for _, c := range changes(state(test.before), state(test.after)) {
-				got = append(got, c.name+":"+c.from+"→"+c.to)
-			}
-			if s := strings.Join(got, " "); s != test.want {
-				t.Errorf("got %s, want %s", s, test.want)
-			}
-		})
-	}
-}
-
-// TestAbstractFields checks that fields of an abstract state are only shown if they do not repeat a
-// field with the same name.
-func TestAbstractFields(t *testing.T) {
-	state := func(own, same, other, unnamed string) []result.Field {
-		return []result.Field{{Name: "A", Value: own}, {Name: "P.A", Value: same, Of: "P"}, {Name: "Q.A", Value: other, Of: "Q"}, {Name: "P.B", Value: unnamed, Of: "P"}}
-	}
-	var got []string
-	for _, c := range compare(state("1", "1", "1", "1"), state("2", "2", "3", "2")) {
-		got = append(got, c.name+":"+c.from+"→"+c.to)
-	}
-	if want := []string{"A:1→2", "Q.A:1→3", "P.B:1→2"}; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
-	}
-}
-
-// TestElements checks that changes of a bag are printed without the elements that stay.
-func TestElements(t *testing.T) {
-	bag := func(text string) result.Field {
-		return result.Field{Name: "Net", Value: "{" + text + "}", Elements: strings.Fields(text)}
-	}
-	for _, c := range [][3]string{
-		{"", "a", "+{a}"},
-		{"{a}", "{b} {c}", "-{a} +{b} +{c}"},
-		{"a b", "a b c", "+{c}"},
-		{"a b b c", "a b c", "-{b}"},
-		{"a b c", "b c d", "-{a} +{d}"},
-		{"a b", "", "-{a, b}"},
-	} {
-		got := changes([]result.Field{bag(c[0])}, []result.Field{bag(c[1])})[0]
-		if text := got.from + got.to; text != c[2] {
-			t.Errorf("from %q to %q: got %s, want %s", c[0], c[1], text, c[2])
-		}
-	}
-}
-
 // TestWithLanes checks the lanes of specs without drawings.
 func TestWithLanes(t *testing.T) {
 	tr := samples(t)["two-phase"]
-	if got, want := chartOf(withLanes(tr)).lanes, []string{"rm 0", "rm 1", "two-phase"}; !slices.Equal(got, want) {
+	if got, want := newChart(withDerivedLanes(tr)).lanes, []string{"rm 0", "rm 1", "two-phase"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 // TestDerivedArrows checks the arrows of specs without drawings: from a step to a step, and how they are drawn.
 func TestDerivedArrows(t *testing.T) {
+	suffixes := map[arrowKind]string{lostArrow: "lost", doubleArrow: "copy"}
 	for _, c := range []struct{ spec, property, lanes, arrows string }{
 		{"paxos", "Chosen", "ballot 1, acceptor 0, acceptor 1", "1-2 1-3 2-4 3-4 4-5 4-6"},
 		{"handshake", "NoGhostConnection", "client, network, server", "1-2 1-3 2-5copy"},
@@ -170,11 +105,11 @@ func TestDerivedArrows(t *testing.T) {
 		{"lamport", "Held", "proc 0, proc 1", "1-2 2-3"},
 		{"die-hard", "Solved", "die-hard", ""},
 	} {
-		chart := chartOf(withLanes(search(t, machineOf(t, c.spec, machine.Selection{}), c.property)))
+		chart := newChart(withDerivedLanes(search(t, machineOf(t, c.spec, machine.Selection{}), c.property)))
 		var arrows []string
 		for _, a := range chart.arrows {
-			for _, taker := range a.takers {
-				arrows = append(arrows, fmt.Sprint(a.from, "-", taker, strings.TrimPrefix(a.classTo(taker), "arrow")))
+			for _, receiver := range a.receivers {
+				arrows = append(arrows, fmt.Sprint(a.sender, "-", receiver, suffixes[a.kindTo(receiver)]))
 			}
 		}
 		if lanes, got := strings.Join(chart.lanes, ", "), strings.Join(arrows, " "); lanes != c.lanes || got != c.arrows {

@@ -5,120 +5,128 @@ import (
 	"fmt"
 	"strings"
 
-	"mc/internal/result"
+	"mc/internal/diff"
+	"mc/internal/plain"
 )
 
-// mermaidSource returns a trace as a sequence diagram in the Mermaid language. Messages are
-// drawn when they are received, or when they are sent if nobody receives them.
-func mermaidSource(t *result.Trace) string {
-	t = withLanes(t)
-	m := &mermaid{trace: t, chart: chartOf(t)}
-	m.line("sequenceDiagram")
-	m.line("  title %s", mermaidText(headline(t)))
-	for i, name := range m.chart.lanes {
-		m.line("  participant p%d as %s", i, mermaidText(shorten(name, 48)))
-	}
-	if len(m.chart.lanes) == 0 {
-		m.line("  participant p0 as %s", mermaidText(t.Spec))
-	}
-	m.steps()
-	return m.String()
-}
+// Sizes of a Mermaid diagram, in characters and lines. Mermaid scales wide diagrams down until they are unreadable.
+const (
+	mermaidWidth        = 96  // of a note across all lanes
+	mermaidLabelWidth   = 24  // of the label of an arrow; also the least width of a note
+	mermaidLaneWidth    = 48  // of the name of a lane
+	mermaidMaxText      = 300 // of any text that is not wrapped
+	mermaidLinesPerNote = 12
+	mermaidLinesOnArrow = 4
+)
 
-type mermaid struct {
+// mermaidWriter collects a sequence diagram in the Mermaid language. Lane i is the participant pi.
+type mermaidWriter struct {
 	markup
-	trace *result.Trace
-	chart *chart
+	*chart
 }
 
-func (m *mermaid) steps() {
-	t := m.trace
-	m.note(m.everywhere(), []string{selection(t.Spec, "", t.Config)}) // a long title would be cut off
-	end := endingOf(t)
+// mermaid returns a trace as a sequence diagram. A message is drawn when it is received, or when it
+// is sent if no step receives it.
+func mermaid(t *Trace) string {
+	t = withDerivedLanes(t)
+	m := &mermaidWriter{chart: newChart(t)}
+	m.linef("sequenceDiagram")
+	m.linef("  title %s", escapeMermaid(headline(t)))
+	for i, name := range m.lanes {
+		m.linef("  participant p%d as %s", i, escapeMermaid(plain.Shorten(name, mermaidLaneWidth)))
+	}
+	if len(m.lanes) == 0 {
+		m.linef("  participant p0 as %s", escapeMermaid(t.Spec))
+	}
+	m.wideNote(configText(t.Spec, "", t.Config)) // a long title would be cut off
 	for i := range t.Steps {
 		if i > 0 {
 			m.step(i)
 		}
-		if end != finite && i == t.Loop {
-			m.line("  loop forever")
+		if i == t.Loop {
+			m.linef("  loop forever")
 		}
 	}
-	if end == stuttering {
-		m.note(m.everywhere(), []string{"no further steps"})
+	if endingOf(t) == stuttering {
+		m.wideNote("no further steps")
 	}
-	if end != finite {
-		m.line("  end")
+	if endingOf(t) != finite {
+		m.linef("  end")
 	}
-	if text, _ := verdictMark(t); text != "" {
-		m.note(m.everywhere(), []string{text})
+	if text := conclusion(t).text; text != "" {
+		m.wideNote(text)
 	}
+	return m.String()
 }
 
-// everywhere returns the position of a note across all lanes.
-func (m *mermaid) everywhere() string {
-	if n := len(m.chart.lanes); n > 1 {
-		return fmt.Sprintf("p0,p%d", n-1)
+// step writes the messages that Steps[i] receives, a note with its sentence, and the messages that it
+// sends. If it has no sentence, the note contains its action and the changed fields.
+func (m *mermaidWriter) step(i int) {
+	t, lane := m.trace, m.laneOf[i]
+	step := &t.Steps[i]
+	note := []string{fmt.Sprint(t.Skipped+i, " ", cmp.Or(step.Text, step.String()))}
+	if step.Text == "" {
+		note = append(note, diff.Texts(diff.Changed(t.Steps[i-1].Fields, step.Fields))...)
 	}
-	return "p0"
-}
-
-// step writes the messages that Steps[i] receives, a note with its sentence, and its calls and
-// undelivered messages. If it has no sentence, the note contains its action and the changed fields.
-func (m *mermaid) step(i int) {
-	s, at := &m.trace.Steps[i], m.chart.at[i]
-	lines := []string{fmt.Sprintf("%d %s", m.trace.Skipped+i, cmp.Or(s.Text, s.String()))}
-	if s.Text == "" {
-		lines = append(lines, assigned(changes(m.trace.Steps[i-1].Fields, s.Fields))...)
-	}
-	var after []string
-	for j, msg := range s.Messages {
-		a := &m.chart.arrows[m.chart.messages[i][j]]
-		text := mermaidLines([]string{a.text}, 4, 24)
-		switch {
-		case a.call:
-			after = append(after, fmt.Sprintf("  p%d->>p%d: %s", at, a.to, text))
-			if a.reply != "" {
-				after = append(after, fmt.Sprintf("  p%d-->>p%d: %s", a.to, at, mermaidLines([]string{a.reply}, 4, 24)))
-			}
-		case sends(msg) && a.inFlight():
-			after = append(after, fmt.Sprintf("  p%d--)p%d: %s (%s)", at, a.to, text, a.later()))
-		case !sends(msg) && a.from < 0:
-			lines = append(lines, m.chart.message(i, j))
-		case !sends(msg):
-			m.line("  p%d-)p%d: %s (sent in step %d)", m.chart.at[a.from], at, text, a.from)
+	for j, a := range m.arrowOf[i] {
+		if a.sender < 0 {
+			note = append(note, m.messageText(i, j))
+		} else if a.sender < i {
+			m.linef("  p%d-)p%d: %s (sent in step %d)", m.laneOf[a.sender], lane, mermaidLabel(a.text), a.sender)
 		}
 	}
-	m.note(fmt.Sprintf("p%d", at), lines)
-	for _, line := range after {
-		m.line("%s", line)
-	}
-}
-
-// note writes lines in a box.
-func (m *mermaid) note(over string, lines []string) {
-	wide := max(24, 96/max(1, len(m.chart.lanes)))
-	if strings.Contains(over, ",") {
-		wide = 96
-	}
-	m.line("  Note over %s: %s", over, mermaidLines(lines, 12, wide))
-}
-
-// mermaidLines wraps and escapes text. Mermaid scales wide diagrams down until they are unreadable.
-func mermaidLines(lines []string, most, width int) string {
-	var texts []string
-	for _, line := range lines {
-		for _, part := range truncate(wrap(Plain(line), width), maxLines) {
-			texts = append(texts, mermaidText(part))
+	noteWidth := max(mermaidLabelWidth, mermaidWidth/len(m.lanes))
+	m.linef("  Note over p%d: %s", lane, mermaidLines(note, mermaidLinesPerNote, noteWidth))
+	for _, a := range m.arrowOf[i] {
+		if a.sender == i {
+			m.sent(lane, a)
 		}
 	}
-	return strings.Join(truncate(texts, most), "<br/>")
 }
 
-// mermaidText escapes text for Mermaid. In Mermaid, # starts an entity or comment, ; ends
+// sent writes a call with its reply, or a message that stays in flight. It skips other messages.
+func (m *mermaidWriter) sent(lane int, a *arrow) {
+	switch {
+	case a.call:
+		m.linef("  p%d->>p%d: %s", lane, a.toLane, mermaidLabel(a.text))
+		if a.reply != "" {
+			m.linef("  p%d-->>p%d: %s", a.toLane, lane, mermaidLabel(a.reply))
+		}
+	case a.inFlight():
+		m.linef("  p%d--)p%d: %s (%s)", lane, a.toLane, mermaidLabel(a.text), a.inFlightText())
+	}
+}
+
+// wideNote writes a note across all lanes.
+func (m *mermaidWriter) wideNote(text string) {
+	over := "p0"
+	if len(m.lanes) > 1 {
+		over = fmt.Sprint("p0,p", len(m.lanes)-1)
+	}
+	m.linef("  Note over %s: %s", over, mermaidLines([]string{text}, mermaidLinesPerNote, mermaidWidth))
+}
+
+func mermaidLabel(text string) string {
+	return mermaidLines([]string{text}, mermaidLinesOnArrow, mermaidLabelWidth)
+}
+
+// mermaidLines wraps and escapes paragraphs, and returns at most n lines of them.
+func mermaidLines(paragraphs []string, n, width int) string {
+	var lines []string
+	for _, paragraph := range paragraphs {
+		for _, line := range wrapLabel(paragraph, width) {
+			lines = append(lines, escapeMermaid(line))
+		}
+	}
+	return strings.Join(plain.FirstLines(lines, n), "<br/>")
+}
+
+// escapeMermaid escapes text for Mermaid. In Mermaid, # starts an entity or comment, ; ends
 // a statement, %% starts a directive, and $$ a formula. Mermaid also interprets "wrap:"
 // and "style". Other characters could start HTML or end the Markdown block.
-func mermaidText(s string) string {
-	return mermaidEscapes.Replace(value(strings.TrimSpace(shorten(Plain(s), 300))))
+func escapeMermaid(s string) string {
+	s = strings.TrimSpace(plain.Shorten(plain.Escape(s), mermaidMaxText))
+	return mermaidEscapes.Replace(plain.NonEmpty(s))
 }
 
 var mermaidEscapes = strings.NewReplacer("#", "#35;", ";", "#59;", "%", "#37;", "$", "#36;", "`", "#96;", "&", "#amp;",

@@ -3,170 +3,131 @@ package traces
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/emicklei/dot"
 
+	"mc/internal/diff"
+	"mc/internal/plain"
 	"mc/internal/result"
 )
 
-// This file shows the states of specs that draw no pictures: as tables of their fields.
+// This file draws the dot graphs of specs that have no pictures: each state is a table of its fields.
 
-// Sizes in characters. They keep a graph below 1,000 points.
+// Sizes in characters and lines. They keep a graph below 1,000 points.
 const (
-	nameColumns  = 36
-	valueColumns = 72
-	edgeColumns  = 48
-	mostRows     = 16 // of a table in the middle of a trace; larger ones show only what has changed
-	mostLines    = 24 // of one value, or of the fields that a property does not read
+	nameColumns   = 36
+	valueColumns  = 72
+	edgeColumns   = 48
+	maxMiddleRows = 16 // of a table in the middle of a trace; larger ones have only the changed fields
+	maxValueLines = 24
 )
 
-// drawStates adds the states of a trace from top to bottom, with the steps on the edges. It returns the node of
-// each state. The first table has all fields, and the others those that change or that the property reads.
-func drawStates(g *dot.Graph, t *result.Trace, id string) []dot.Node {
-	c, nodes, last := chartOf(t), make([]dot.Node, len(t.Steps)), len(t.Steps)-1
-	relevant := map[string]bool{}
-	for i := range t.Steps {
-		for _, f := range FieldsAfter(t, i) {
-			relevant[f.Name] = relevant[f.Name] || f.Change != "" || slices.Contains(t.Reads, f.Name)
+// addTableNodes adds the states of a trace from top to bottom, with the steps on the edges. It returns
+// the node of each state.
+func addTableNodes(g *dot.Graph, t *Trace, prefix string) []dot.Node {
+	c, relevant := newChart(t), relevantFields(t)
+	nodes := make([]dot.Node, len(t.Steps))
+	for i, step := range t.Steps {
+		nodes[i] = addStateNode(g, prefix, i, stateTable(t, i, relevant))
+		nodes[i].Attrs("margin", "0.04", "group", prefix+"states") // a group is drawn in a straight line
+		if i == 0 {
+			continue
 		}
-	}
-	for i, s := range t.Steps {
-		var rows []int // indices of fields
-		fields := FieldsAfter(t, i)
-		for j, f := range fields {
-			if relevant[f.Name] || i == 0 && (!s.Fields[j].Zero || last == 0) {
-				rows = append(rows, j)
-			}
+		text := step.String()
+		if step.Text != "" {
+			text = c.lanePrefix(i) + step.Text
 		}
-		if len(rows) > mostRows && 0 < i && i < last {
-			rows = slices.DeleteFunc(rows, func(j int) bool { return fields[j].Change == "" })
-		}
-		nodes[i] = g.Node(fmt.Sprintf("%ss%06d", id, i))
-		nodes[i].Attrs("shape", "box", "fontname", font, "fontsize", fontSize, "color", grey, "margin", "0.04", "group", id+"states")
-		nodes[i].Attrs("label", stateTable(t, i, fields, rows))
-		if i > 0 {
-			label := fmt.Sprint(t.Skipped+i, " ", s.Instance)
-			if s.Text != "" {
-				label = fmt.Sprint(t.Skipped+i, " ", c.lead(t, i), s.Text)
-			}
-			lines := truncate(wrap(Plain(label), edgeColumns), maxLines)
-			for n := range lines {
-				lines[n] = "  " + lines[n] // a distance from the arrow
-			}
-			g.Edge(nodes[i-1], nodes[i]).Attrs("color", grey, "fontname", font, "fontsize", fontSize, "label", dot.HTML(leftLines(lines, blue)))
-		}
+		label := edgeLabel(wrapLabel(fmt.Sprint(t.Skipped+i, " ", text), edgeColumns), "  ", blue)
+		g.Edge(nodes[i-1], nodes[i]).Attrs("color", grey, "fontname", dotFont, "fontsize", fontSize, "label", label)
 	}
 	return nodes
 }
 
-// stateTable returns the label of the state after Steps[i], with the given rows of its fields.
-func stateTable(t *result.Trace, i int, fields []FieldChange, rows []int) dot.HTML {
-	var b strings.Builder
-	heading, colour := fmt.Sprint("state ", t.Skipped+i), grey
-	if mark, s := verdictMark(t); i == len(t.Steps)-1 && mark != "" {
-		heading, colour = heading+": "+mark, map[style]string{bad: red, good: blue}[s]
+// relevantFields returns the names of the fields that change in a trace, or that its property reads.
+func relevantFields(t *Trace) map[string]bool {
+	relevant := map[string]bool{}
+	for _, name := range t.Reads {
+		relevant[name] = true
 	}
-	b.WriteString(`<TABLE BORDER="0" CELLSPACING="0" CELLPADDING="2">`)
-	fmt.Fprintf(&b, `<TR><TD ALIGN="LEFT" COLSPAN="2">%s</TD></TR>`, leftLines(truncate(wrap(Plain(heading), valueColumns), maxLines), colour))
-	for _, j := range rows {
-		cell := `<TD ALIGN="LEFT" BALIGN="LEFT" VALIGN="TOP"`
-		if fields[j].Change != "" {
-			cell += ` BGCOLOR="#fff3c4"`
+	for i := range t.Steps {
+		for _, f := range diff.Step(t, i) {
+			if f.Kind != diff.Unchanged {
+				relevant[f.Name] = true
+			}
 		}
-		name := leftLines(truncate(wrap(Plain(fields[j].Name), nameColumns), 2), grey)
-		fmt.Fprintf(&b, `<TR>%s>%s</TD>%[1]s>%[3]s</TD></TR>`, cell, name, valueLines(t.Steps[max(0, i-1)].Fields[j], t.Steps[i].Fields[j]))
 	}
-	b.WriteString("</TABLE>")
-	return dot.HTML(b.String())
+	return relevant
 }
 
-// valueLines returns the value of a field as lines of an HTML label. What has changed is bold. A collection that
-// does not fit on a line gets one for each element.
-func valueLines(before, after result.Field) string {
-	var b strings.Builder
-	write := func(format, s string) {
-		for _, line := range truncate(wrap(Plain(s), valueColumns), mostLines) {
-			fmt.Fprintf(&b, format+`<BR ALIGN="LEFT"/>`, text(value(line)))
+// tableRows returns the indices of the fields in the table of Steps[i]: the relevant ones, and in the
+// first state also those that are not zero. A trace without steps has all fields.
+func tableRows(t *Trace, i int, relevant map[string]bool) []int {
+	fields, last := diff.Step(t, i), len(t.Steps)-1
+	var rows []int
+	for j, f := range fields {
+		if relevant[f.Name] || i == 0 && !f.Zero || last == 0 {
+			rows = append(rows, j)
 		}
 	}
-	const usual, changed, gone = "%s", "<B>%s</B>", `<FONT COLOR="` + grey + `"><S>%s</S></FONT>`
-	removed, added := before.Compare(after)
-	records := slices.ContainsFunc(slices.Concat(removed, after.Elements), func(e string) bool { return strings.HasPrefix(e, "{") })
-	switch {
-	case records && len(after.Elements) <= mostLines:
-		for _, e := range removed {
-			write(gone, "- "+e)
+	if len(rows) > maxMiddleRows && 0 < i && i < last {
+		rows = slices.DeleteFunc(rows, func(j int) bool { return fields[j].Kind == diff.Unchanged })
+	}
+	return rows
+}
+
+// stateTable returns the label of the state after Steps[i]. Changed fields are highlighted.
+func stateTable(t *Trace, i int, relevant map[string]bool) dot.HTML {
+	heading, colour := fmt.Sprint("state ", t.Skipped+i), grey
+	if c := conclusion(t); i == len(t.Steps)-1 && c.text != "" {
+		heading, colour = heading+": "+c.text, dotColour(c.style)
+	}
+	var m markup
+	m.printf(`<TABLE BORDER="0" CELLSPACING="0" CELLPADDING="2">`)
+	m.printf(`<TR><TD ALIGN="LEFT" COLSPAN="2">%s</TD></TR>`, dotLines(wrapLabel(heading, valueColumns), colour))
+	for _, j := range tableRows(t, i, relevant) {
+		before, after := t.Steps[max(0, i-1)].Fields[j], t.Steps[i].Fields[j]
+		attributes := `ALIGN="LEFT" BALIGN="LEFT" VALIGN="TOP"`
+		if before.Value != after.Value {
+			attributes += ` BGCOLOR="#fff3c4"`
 		}
-		for _, e := range after.Elements {
-			if i := slices.Index(added, e); i >= 0 {
-				added = slices.Delete(added, i, i+1)
-				write(changed, "+ "+e)
+		name := dotLines(plain.FirstLines(plain.Wrap(after.Name, nameColumns), 2), grey)
+		m.printf(`<TR><TD %s>%s</TD><TD %s>%s</TD></TR>`, attributes, name, attributes, valueLines(before, after))
+	}
+	m.printf("</TABLE>")
+	return dot.HTML(m.String())
+}
+
+// valueLines returns the value of a field as lines of an HTML label. What is new is bold, and what is
+// removed is struck out. A collection of records gets a line for each one.
+func valueLines(before, after result.Field) string {
+	const unchanged, changed, struckOut = "%s", "<B>%s</B>", `<FONT COLOR="` + grey + `"><S>%s</S></FONT>`
+	var m markup
+	add := func(format, text string) {
+		for _, line := range plain.FirstLines(plain.Wrap(text, valueColumns), maxValueLines) {
+			m.printf(format+`<BR ALIGN="LEFT"/>`, escapeDot(plain.NonEmpty(line)))
+		}
+	}
+	removed, added := before.Compare(after)
+	hasRecords := slices.ContainsFunc(slices.Concat(removed, after.Elements), diff.IsRecord)
+	switch {
+	case hasRecords && len(after.Elements) <= maxValueLines:
+		for _, record := range removed {
+			add(struckOut, "- "+record)
+		}
+		for _, record := range after.Elements {
+			if i := slices.Index(added, record); i >= 0 {
+				added = slices.Delete(added, i, i+1) // a bag may have further copies, which are old
+				add(changed, "+ "+record)
 			} else {
-				write(usual, "  "+e)
+				add(unchanged, "  "+record)
 			}
 		}
 	case before.Value == after.Value:
-		write(usual, after.Value)
-	case columns(before.Value)+columns(after.Value) < valueColumns/2:
-		write(changed, value(before.Value)+" → "+value(after.Value))
+		add(unchanged, after.Value)
+	case plain.Width(before.Value)+plain.Width(after.Value) < valueColumns/2:
+		add(changed, plain.NonEmpty(before.Value)+" → "+plain.NonEmpty(after.Value))
 	default:
-		write(changed, after.Value)
+		add(changed, after.Value)
 	}
-	return b.String()
+	return m.String()
 }
-
-// readFields returns the fields of the last state that the property of a trace reads.
-func readFields(t *result.Trace) []change {
-	all := compare(nil, t.Steps[len(t.Steps)-1].Fields)
-	return joinElements(slices.DeleteFunc(all, func(c change) bool { return !slices.Contains(t.Reads, c.name) }))
-}
-
-// lastState prints the state in which a trace ends, first the fields that its property reads.
-func (x *textTrace) lastState() {
-	t := x.trace
-	last := len(t.Steps) - 1
-	read := readFields(t)
-	others := joinElements(slices.DeleteFunc(compare(nil, t.Steps[last].Fields), func(c change) bool { return slices.Contains(t.Reads, c.name) }))
-	omitted := 0
-	if !x.Full && len(others) > mostLines {
-		others, omitted = others[:mostLines], len(others)-mostLines
-	}
-	x.blank()
-	title := fmt.Sprint("State after step ", t.Length())
-	if read != nil {
-		title += "; " + t.Property + " reads the fields with *"
-	}
-	x.para(2, 4, span{strong, title + ":"})
-	names := 0
-	for _, c := range slices.Concat(read, others) {
-		names = max(names, min(columns(Plain(c.name)), widestName))
-	}
-	for i, c := range slices.Concat(read, others) {
-		mark := "  "
-		if i < len(read) {
-			mark = "* "
-		}
-		x.fieldLines(mark+padRight(c.name, names)+"  ", 4+2+names+2, value(c.to))
-	}
-	if omitted > 0 {
-		x.para(6, 6, span{faint, Plural(uint64(omitted), "other field") + " with --full"})
-	}
-}
-
-// fieldLines prints a field after its lead. A collection of records that does not fit gets a line for each one.
-func (x *textTrace) fieldLines(lead string, hang int, value string) {
-	parts := recordsOf(value)
-	switch {
-	case hang+columns(value) <= x.Width || len(parts) == 1:
-		x.para(4, hang+2, span{normal, lead + value})
-	default:
-		x.para(4, hang+2, span{normal, lead})
-		for _, part := range parts {
-			x.para(8, 10, span{normal, part})
-		}
-	}
-}
-
-// recordsOf splits the text of a collection after each of its records.
-func recordsOf(value string) []string { return strings.SplitAfter(value, "}, ") }

@@ -5,36 +5,59 @@ import (
 	"slices"
 
 	"mc/internal/machine"
+	"mc/internal/plain"
 	"mc/internal/result"
 )
 
-// test is a result for a CI system.
-type test struct {
-	name    string
-	status  status
-	message string    // one line; describes the problem, if any
-	kind    string    // kind of problem or property
-	shown   Behaviour // may have no trace
-	at      machine.Location
+// testCase is a result as a CI system sees it. JUnit and GitHub annotations are made of these.
+type testCase struct {
+	name     string
+	status   testStatus
+	message  string // one line; describes the problem, if any
+	kind     string // kind of problem or property
+	location machine.Location
+	result   *Result // nil if the test is about the search as a whole
+	trace    *Trace  // may be nil
 }
 
-// status is the status of a test. A broken test could not be checked completely. A skipped one has
-// shown nothing, or only what is known, and does not affect the exit code.
-type status uint8
+type testStatus uint8
 
 const (
-	passed status = iota
-	failed
-	broken
-	skipped
+	passed  testStatus = iota
+	failed             // the property is violated, or the witness unreachable
+	errored            // it could not be checked completely
+	skipped            // it has proved nothing or only what is known, and does not affect the exit code
 )
 
-// testOf returns the test for a result. Ended is why its search ended early, or "".
-func testOf(r *result.Result, ended string) test {
-	t := test{name: r.Property, kind: string(r.Kind), shown: Behaviour{Trace: r.Trace, Result: r}, at: r.Location}
-	t.message = r.Property + ": " + outcome(r)
-	if why := cmp.Or(r.Reason, ended); why != "" && r.Status() == result.Undecided {
-		t.message += ", since " + why
+// testCases returns a test for each property of a search. It adds one for the search itself if that has
+// ended abnormally and no other test has an error, so that CI never takes such a search for a success.
+func testCases(run *Run) []testCase {
+	var tests []testCase
+	for i := range run.Results {
+		tests = append(tests, propertyTest(run, &run.Results[i]))
+	}
+	hasError := slices.ContainsFunc(tests, func(t testCase) bool { return t.status == errored })
+	search := testCase{name: "search", status: errored, kind: "incomplete", location: run.Location}
+	switch {
+	case run.FaultTrace != nil:
+		search.name, search.kind, search.trace = "spec error", "fault", run.FaultTrace
+		search.message = run.Spec + " has an error: " + run.FaultTrace.Fault
+	case endReason(run) != "" && !hasError:
+		search.message = "incomplete: " + endReason(run)
+	case len(tests) == 0:
+		search.message = "incomplete: no property was checked"
+	default:
+		return tests
+	}
+	return append(tests, search)
+}
+
+// propertyTest returns the test for a result of a run.
+func propertyTest(run *Run, r *Result) testCase {
+	t := testCase{name: r.Property, kind: string(r.Kind), location: r.Location, result: r, trace: r.Trace}
+	t.message = r.Property + ": " + resultText(r)
+	if reason := cmp.Or(r.Reason, endReason(run)); reason != "" && r.Status() == result.Undecided {
+		t.message += ", since " + reason
 	}
 	if r.Meaning != "" {
 		t.message += ": " + meaningText(r.Meaning, r.Expected)
@@ -47,45 +70,22 @@ func testOf(r *result.Result, ended string) test {
 	case result.Vacuous:
 		t.status, t.message = skipped, vacuousText(r)
 	case result.Undecided:
-		t.status = broken
-		if abandoned(r) { // another test of the search fails
+		t.status = errored
+		if deadlockSkipped(r) { // another test of the search fails
 			t.status = skipped
 		}
 	}
 	return t
 }
 
-// testsOf returns a test for each property of a search, and one for the search if these do not show
-// how it ended.
-func testsOf(r *result.Run) (all []test) {
-	why := cmp.Or(r.Crash, r.Incomplete)
-	for i := range r.Results {
-		all = append(all, testOf(&r.Results[i], why))
-	}
-	switch f := r.FaultTrace; {
-	case f != nil:
-		return append(all, test{"spec error", broken, r.Spec + " has an error: " + f.Fault, "fault", Behaviour{Trace: f}, r.Location})
-	case why != "" && !slices.ContainsFunc(all, func(t test) bool { return t.status == broken }):
-		return append(all, test{name: "search", status: broken, kind: "incomplete", message: "incomplete: " + why, at: r.Location})
-	case all == nil:
-		return []test{{name: "search", status: broken, kind: "incomplete", message: "incomplete: no property was checked", at: r.Location}}
-	}
-	return all
-}
-
-// qualified reports whether a test passes, but its verdict says less than "holds".
-func (t *test) qualified() bool {
-	r := t.shown.Result
-	return t.status == passed && verdictText(r) != string(r.Verdict)
-}
-
 // details returns the trace of a test and the command that repeats its search.
-func (t *test) details(r *result.Run) (text string) {
-	if t.shown.Trace != nil {
-		text = "\n" + t.shown.Text(TextOptions{})
+func (t *testCase) details(run *Run) string {
+	var text string
+	if t.trace != nil {
+		text = "\n" + behaviour{Trace: t.trace, result: t.result}.text(TextOptions{})
 	}
-	if r.Command != "" {
-		text += "\nrepeat: " + Plain(r.Command) + "\n"
+	if run.Command != "" {
+		text += "\nrepeat: " + plain.Escape(run.Command) + "\n"
 	}
 	return text
 }

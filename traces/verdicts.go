@@ -2,35 +2,36 @@ package traces
 
 import (
 	"cmp"
-	"fmt"
 	"io"
-	"strings"
 
-	"github.com/dustin/go-humanize"
-
+	"mc/internal/plain"
 	"mc/internal/result"
 )
 
 // writeVerdicts writes the command of each search, and below it a line for its size and one for each
 // verdict. The text does not depend on the machine, so a file in a repository can be compared with git
 // diff.
-func writeVerdicts(w io.Writer, d *Document, _ *Choice) error {
-	var b strings.Builder
-	for i := range d.Runs {
-		r := &d.Runs[i]
-		fmt.Fprintf(&b, "%s\n  %d states, %d generated, depth %d\n", Plain(cmp.Or(r.Command, r.Spec)), r.Distinct, r.Generated, r.Depth)
-		if why := cmp.Or(r.Crash, r.Incomplete); why != "" {
-			fmt.Fprintf(&b, "  incomplete: %s\n", Plain(why))
+func writeVerdicts(w io.Writer, d *Document, _ Options) error {
+	var m markup
+	for _, run := range d.Runs {
+		m.linef("%s", plain.Escape(cmp.Or(run.Command, run.Spec)))
+		m.linef("  %d states, %d generated, depth %d", run.Distinct, run.Generated, run.Depth)
+		if reason := endReason(&run); reason != "" {
+			m.linef("  incomplete: %s", plain.Escape(reason))
 		}
-		for j := range r.Results {
-			fmt.Fprintf(&b, "  %s %s\n", Plain(r.Results[j].Property), outcome(&r.Results[j]))
+		for _, r := range run.Results {
+			m.linef("  %s %s", plain.Escape(r.Property), resultText(&r))
 		}
 	}
-	return write(w, b.String())
+	return write(w, m.String())
 }
 
+// isQualified reports whether a verdict means less than its word: it is vacuous, assumes symmetry, or
+// applies only up to a bound.
+func isQualified(r *Result) bool { return r.Vacuous || r.AssumesSymmetry || r.Bound > 0 }
+
 // verdictText returns a verdict with its qualifications.
-func verdictText(r *result.Result) string {
+func verdictText(r *Result) string {
 	text := string(r.Verdict)
 	if r.Vacuous {
 		text += " vacuously"
@@ -39,57 +40,62 @@ func verdictText(r *result.Result) string {
 		text += ", assuming symmetry"
 	}
 	if r.Bound > 0 {
-		text += fmt.Sprintf(" (bounded: %s cut)", Plural(r.Bound, "state"))
+		text += " (bounded: " + plain.Count(r.Bound, "state") + " cut)"
 	}
 	return text
 }
 
-// outcome returns the verdict and the length of its trace.
-func outcome(r *result.Result) string {
-	s := verdictText(r)
-	if showsSteps(r) {
-		s += ", " + Plural(uint64(max(r.Steps, 0)), "step")
+// resultText returns the verdictText with the length of the trace, such as "violated, 5 steps".
+func resultText(r *Result) string {
+	text := verdictText(r)
+	if hasLength(r) {
+		text += ", " + plain.Count(max(r.Steps, 0), "step")
 	}
 	if r.Gap != "" {
-		s += ", a known gap"
+		text += ", a known gap"
 	}
-	return s
+	return text
 }
 
-func verdictStyle(v result.Verdict) (mark string, s style) {
+func vacuousText(r *Result) string {
+	return r.Property + " holds vacuously: its antecedent is never true"
+}
+
+// verdictMark returns the mark of a verdict in its style.
+func verdictMark(v result.Verdict) span {
 	switch v {
 	case result.Holds, result.Reachable:
-		return "✓", good
+		return markSpan(markGood)
 	case result.Violated, result.Unreachable:
-		return "✗", bad
+		return markSpan(markBad)
 	}
-	return "?", strong
+	return markSpan(markUnknown)
 }
 
-// verdictCell returns a short form of a verdict, which legend explains.
-func verdictCell(r *result.Result) span {
-	mark, s := verdictStyle(r.Verdict)
-	if showsSteps(r) {
-		mark += " " + humanize.Comma(int64(r.Steps))
+// verdictCell returns the short form of a result for tables. See table.legend.
+func verdictCell(r *Result) span {
+	cell := verdictMark(r.Verdict)
+	if hasLength(r) {
+		cell.text += " " + plain.Number(r.Steps)
 	}
 	if r.Vacuous {
-		mark += " vacuous"
+		cell.text += " vacuous"
 	}
 	if r.AssumesSymmetry {
-		mark += " assuming symmetry"
+		cell.text += " assuming symmetry"
 	}
 	if r.Bound > 0 {
-		mark += " bounded"
+		cell.text += " bounded"
 	}
 	if r.Status() == result.KnownGap {
-		mark = "(" + mark + ")"
+		cell.text = "(" + cell.text + ")"
 	}
-	return span{s, mark}
+	return cell
 }
 
-// showsSteps reports whether a behaviour of known length proves the verdict. The length of a lasso
+// hasLength reports whether a behaviour of known length proves the verdict. The length of a lasso
 // is not known if the search stopped before building it.
-func showsSteps(r *result.Result) bool {
+func hasLength(r *Result) bool {
 	proven := r.Verdict == result.Violated || r.Verdict == result.Reachable
 	return proven && (r.Trace != nil || r.Steps > 0 || !r.Kind.Temporal())
 }

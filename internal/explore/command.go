@@ -6,75 +6,95 @@ import (
 
 	"mc/internal/catalog"
 	"mc/internal/machine"
+	"mc/internal/plain"
 	"mc/model"
-	"mc/traces"
 )
 
-// shortest returns the selection with the fewest settings that leads to a configuration. It
-// names the first default scenario if the configuration has none, since mc check would
-// search the default scenarios otherwise.
-func shortest(e *model.Entry, c machine.Configuration) machine.Selection {
+// Command returns the shortest command line that checks the named properties in a configuration of a
+// spec. Without names, it checks those that mc check checks by default.
+func Command(program string, e *model.Entry, c machine.Configuration, properties []string) string {
+	sel := shortestSelection(e, c)
+	var set []string
+	for _, s := range c.Settings {
+		if _, ok := sel.Set[s.Name]; ok {
+			set = append(set, s.Name+"="+s.Value)
+		}
+	}
+	return program + " check" + Flag("spec", e.Name) + Flag("scenario", sel.Scenario) +
+		Flag("set", set...) + Flag("fix", sel.Fix...) + Flag("property", properties...)
+}
+
+// Flag returns " --name a,b", quoted for a shell, or "" if there is no value.
+func Flag(name string, values ...string) string {
+	text := strings.Join(values, ",")
+	if text == "" {
+		return ""
+	}
+	return " --" + name + " " + plain.ShellQuote(text)
+}
+
+// shortestSelection returns the selection with the fewest settings that leads to a configuration. If that has
+// no scenario, it names the first one of the spec, since mc check would search all default scenarios otherwise.
+func shortestSelection(e *model.Entry, c machine.Configuration) machine.Selection {
 	sel := machine.Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
 	if sel.Scenario == "" {
 		sel.Scenario = catalog.Cases(e)[0].Scenario
 	}
-	// The default of a setting may depend on other settings. So set one after the other
-	// until all values match.
-	for more := true; more; {
-		more = false
-		m, err := e.Machine(sel)
-		for i, s := range c.Settings {
-			same := err == nil && i < len(m.Config.Settings) && m.Config.Settings[i].Value == s.Value
-			if _, has := sel.Set[s.Name]; !same && !has && !s.Fix {
-				sel.Set[s.Name], more = s.Value, true
-			}
+	// The default of a setting may depend on other settings, so setting one can make another one differ.
+	for {
+		differing := differingSettings(e, sel, c)
+		if differing == nil {
+			break
+		}
+		for _, s := range differing {
+			sel.Set[s.Name] = s.Value
 		}
 	}
 	sel.Fix = ShortestFixes(e, sel, c.Fixes(), "on", "complete")
 	return sel
 }
 
+// differingSettings returns the settings of want that sel does not set, and that have another value with
+// sel. If sel is invalid, these are all that it does not set.
+func differingSettings(e *model.Entry, sel machine.Selection, want machine.Configuration) []machine.Setting {
+	var got, differing []machine.Setting
+	if m, err := e.Machine(sel); err == nil {
+		got = m.Config.Settings
+	}
+	for i, s := range want.Settings {
+		_, isSet := sel.Set[s.Name]
+		same := i < len(got) && got[i].Value == s.Value
+		if !s.Fix && !isSet && !same {
+			differing = append(differing, s)
+		}
+	}
+	return differing
+}
+
 // ShortestFixes returns a short value of --fix that switches on exactly the given fixes in a selection.
-// It may begin with one of the groups, which are "on" or "complete".
+// It may begin with one of the groups, which are "on" or "complete", and leaves out fixes that are on anyway.
 func ShortestFixes(e *model.Entry, sel machine.Selection, fixes []string, groups ...string) []string {
-	best := fixes
-	for _, name := range append([]string{""}, groups...) {
-		group := strings.Fields(name)
-		sel.Fix = group
+	prefixes := [][]string{nil}
+	for _, group := range groups {
+		prefixes = append(prefixes, []string{group})
+	}
+	best, abbreviated := fixes, false
+	for _, prefix := range prefixes {
+		sel.Fix = prefix
 		m, err := e.Machine(sel)
 		if err != nil {
 			continue
 		}
-		has := m.Config.Fixes()
-		rest := slices.DeleteFunc(slices.Clone(fixes), func(f string) bool { return slices.Contains(has, f) })
-		exact := len(has)+len(rest) == len(fixes)
-		candidate := slices.Concat(group, rest)
-		if exact && (len(candidate) < len(best) || len(has) > 0 && len(candidate) == len(best) && slices.Equal(best, fixes)) {
-			best = candidate
+		implied := m.Config.Fixes()
+		rest := slices.DeleteFunc(slices.Clone(fixes), func(f string) bool { return slices.Contains(implied, f) })
+		if len(implied) == 0 || len(implied)+len(rest) != len(fixes) { // it implies none, or too many
+			continue
+		}
+		// In a tie, a group is preferred to the name of its only fix, and the first group to later ones.
+		candidate := slices.Concat(prefix, rest)
+		if !abbreviated || len(candidate) < len(best) {
+			best, abbreviated = candidate, true
 		}
 	}
 	return best
-}
-
-// Command returns the command line that searches a configuration of a spec for violations of
-// the named properties. Without names, it checks those that mc check checks.
-func Command(program string, e *model.Entry, c machine.Configuration, properties []string) string {
-	line, sel := program+" check", shortest(e, c)
-	add := func(flag string, values ...string) {
-		if text := strings.Join(values, ","); text != "" {
-			line += " " + flag + " " + traces.Quoted(text)
-		}
-	}
-	var set []string
-	for _, s := range c.Settings {
-		if _, has := sel.Set[s.Name]; has {
-			set = append(set, s.Name+"="+s.Value)
-		}
-	}
-	add("--spec", e.Name)
-	add("--scenario", sel.Scenario)
-	add("--set", set...)
-	add("--fix", sel.Fix...)
-	add("--property", properties...)
-	return line
 }

@@ -1,8 +1,8 @@
-// Package explore answers questions about specs in JSON. It is the part of mc behind the
-// page that explores specs: in a browser, it runs as WebAssembly.
+// Package explore is the web page of mc explore, and the model checker behind it.
 //
-// A question names a configuration and a path: an initial state and steps. Answers depend
-// on nothing else, so a link that contains a question always shows the same.
+// The page (see the folder web) sends a [Request] as JSON, and [Respond] returns the response. Respond runs
+// either in a server ([Handler]) or, compiled to WebAssembly, in the browser ([Build], Serve). A
+// response depends on nothing but its request, so a link always shows the same, and responses can be cached.
 package explore
 
 import (
@@ -21,34 +21,43 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/plain"
 	"mc/internal/supervise"
 	"mc/model"
 	"mc/model/story"
-	"mc/traces"
 )
 
-// Question is a question about a spec.
-type Question struct {
-	// Ask is what to do: "specs" lists the specs, "describe" returns a Description, and
-	// "check" searches a configuration. The others are about Path: "walk" takes its steps,
-	// "look" returns the Place after them, "draw" returns their Drawings, and "find" adds the fewest steps that violate a
-	// property.
-	Ask  string            `json:"ask"`
-	Spec string            `json:"spec"`
-	On   machine.Selection `json:"on"`
-	Path Path              `json:"path"`
-	// Found is set if the path was found in this configuration and On is a changed one.
-	// The answer then says what is different.
-	Found *machine.Selection `json:"found"`
+// Op is the operation of a [Request].
+type Op string
+
+// The operations, with their responses.
+const (
+	OpSpecs      Op = "specs"      // []Spec: all specs
+	OpDescribe   Op = "describe"   // Description of a configuration
+	OpCheck      Op = "check"      // CheckResult of a search; of Path.Property alone, if that is set
+	OpReplay     Op = "replay"     // Replay of the path
+	OpSuccessors Op = "successors" // []Step: the steps that are possible after the path
+	OpDraw       Op = "draw"       // Drawings of the path
+	OpExtend     Op = "extend"     // Path with the fewest further steps that violate a safety property, or null
+)
+
+// Request is a request about a configuration of a spec.
+type Request struct {
+	Op        Op                `json:"op"`
+	Spec      string            `json:"spec"`
+	Selection machine.Selection `json:"selection"`
+	Path      Path              `json:"path"`
+	// Original, if not nil, is the selection in which the path was found. A [Replay] then compares the two.
+	Original *machine.Selection `json:"original"`
 }
 
-// Spec is a spec in the answer to "specs".
+// Spec is an element of the response to [OpSpecs].
 type Spec struct {
 	Name      string       `json:"name"`
 	Bug       string       `json:"bug"`
 	URL       string       `json:"url"`
 	Doc       string       `json:"doc"`
-	Scenarios []Scenario   `json:"scenarios"` // those to check by default come first
+	Scenarios []Scenario   `json:"scenarios"` // at least one; those to check by default come first
 	Terms     []story.Term `json:"terms"`
 }
 
@@ -58,7 +67,7 @@ type Scenario struct {
 	Doc  string `json:"doc"`
 }
 
-// Description describes a spec in one configuration.
+// Description is the response to [OpDescribe].
 type Description struct {
 	Story    string            `json:"story"`
 	Command  string            `json:"command"` // searches the configuration in a terminal
@@ -66,122 +75,142 @@ type Description struct {
 	Values   [][]string        `json:"values"` // allowed values of each setting
 }
 
-// Answer answers a question. Both are JSON. An answer with the field "error" reports that
-// there is none. During a search, Answer calls progress with the number of states.
-func Answer(ctx context.Context, specs []*model.Entry, question []byte, progress func(states uint64)) []byte {
-	var q Question
-	answer, err := any(nil), json.Unmarshal(question, &q)
+// Respond returns the response to a request. Both are JSON. If the request fails, the response is an
+// object with the key "error". During a search, Respond calls progress with the number of states.
+func Respond(ctx context.Context, specs []*model.Entry, request []byte, progress func(states uint64)) []byte {
+	var r Request
+	var response any
+	err := json.Unmarshal(request, &r)
 	if err == nil {
-		answer, err = q.answer(ctx, specs, progress)
+		response, err = r.respond(ctx, specs, progress)
 	}
 	if err != nil {
-		answer = map[string]string{"error": err.Error()}
+		response = map[string]string{"error": err.Error()}
 	}
-	text, err := traces.JSON(answer)
+	text, err := plain.JSON(response)
 	if err != nil {
-		panic(err) // the answers contain only text and numbers
+		panic(err) // responses contain only text and numbers
 	}
 	return text
 }
 
-func (q *Question) answer(ctx context.Context, specs []*model.Entry, progress func(uint64)) (_ any, err error) {
+// respond returns the response to r. A panic becomes an error.
+func (r *Request) respond(ctx context.Context, specs []*model.Entry, progress func(uint64)) (_ any, err error) {
 	defer func() {
-		if r := recover(); r != nil {
-			err = supervise.Recovered(r)
+		if p := recover(); p != nil {
+			err = supervise.Recovered(p)
 		}
 	}()
-	if q.Ask == "specs" {
-		return list(specs), nil
+	if r.Op == OpSpecs {
+		return listSpecs(specs), nil
 	}
-	i := slices.IndexFunc(specs, func(e *model.Entry) bool { return e.Name == q.Spec })
+	i := slices.IndexFunc(specs, func(e *model.Entry) bool { return e.Name == r.Spec })
 	if i < 0 {
-		return nil, &machine.NameError{Kind: "spec", Name: q.Spec}
+		return nil, &machine.NameError{Kind: "spec", Name: r.Spec}
 	}
-	m, err := specs[i].Machine(q.On)
+	e := specs[i]
+	m, err := e.Machine(r.Selection)
 	if err != nil {
 		return nil, err
 	}
-	switch q.Ask {
-	case "describe":
-		return descriptionOf(specs[i], m), nil
-	case "check":
-		return q.check(ctx, specs[i], m, progress)
-	case "walk":
-		return inTime(func() (any, error) { return q.walk(specs[i], m) })
-	case "look":
-		return inTime(func() (any, error) { return q.Path.look(m) })
-	case "draw":
-		return inTime(func() (any, error) { return q.Path.draw(ctx, specs[i], m) })
-	case "find":
-		return q.find(ctx, m, progress)
+	switch r.Op {
+	case OpDescribe:
+		return newDescription(e, m), nil
+	case OpCheck:
+		return r.check(ctx, e, m, progress)
+	case OpReplay:
+		return withStepTimeout(func() (any, error) { return r.replay(e, m) })
+	case OpSuccessors:
+		return withStepTimeout(func() (any, error) { return r.Path.successors(m) })
+	case OpDraw:
+		return withStepTimeout(func() (any, error) { return r.Path.draw(ctx, e, m) })
+	case OpExtend:
+		return r.Path.extend(ctx, m, progress)
 	}
-	return nil, fmt.Errorf("%q: want specs, describe, check, walk, look, draw or find", q.Ask)
+	return nil, fmt.Errorf("op %q: want specs, describe, check, replay, successors, draw or extend", r.Op)
 }
 
-// inTime returns the result of f, which takes some steps of a spec outside a search. It returns an error
-// if f panics, ends its goroutine, or takes longer than stepTimeout.
-func inTime(f func() (any, error)) (any, error) {
-	type result struct {
-		answer any
-		err    error
-	}
-	done := make(chan result, 1)
+// withStepTimeout returns the result of f, which takes some steps of a spec outside a search. It returns
+// an error if f panics, ends its goroutine, or takes longer than stepTimeout.
+func withStepTimeout(f func() (any, error)) (any, error) {
+	var response any
+	err := errors.New("the spec has ended its goroutine") // unless f returns or panics
+	done := make(chan struct{})
 	go func() {
-		r := result{err: errors.New("the spec has ended its goroutine")}
+		defer close(done)
 		defer func() {
 			if p := recover(); p != nil {
-				r.err = supervise.Recovered(p)
+				err = supervise.Recovered(p)
 			}
-			done <- r
 		}()
-		r.answer, r.err = f()
+		response, err = f()
 	}()
 	select {
-	case r := <-done:
-		return r.answer, r.err
+	case <-done:
+		return response, err
 	case <-time.After(stepTimeout):
 		return nil, fmt.Errorf("a step of the spec does not return within %v", stepTimeout)
 	}
 }
 
-// list returns the specs, first those that model a bug.
-func list(specs []*model.Entry) (all []Spec) {
-	for _, e := range specs {
-		s := Spec{Name: e.Name, Bug: e.Bug, URL: e.URL, Doc: e.Doc, Terms: e.Terms}
-		scenarios := preferring(e.Scenarios, func(s story.Scenario) bool { return s.Default })
-		for _, sc := range scenarios {
-			s.Scenarios = append(s.Scenarios, Scenario{sc.Name, sc.Doc})
+// listSpecs returns the specs, first those that model a bug.
+func listSpecs(entries []*model.Entry) []Spec {
+	var bugs, others []Spec
+	for _, e := range entries {
+		s := Spec{Name: e.Name, Bug: e.Bug, URL: e.URL, Doc: e.Doc, Scenarios: listScenarios(e), Terms: e.Terms}
+		if e.Bug != "" {
+			bugs = append(bugs, s)
+		} else {
+			others = append(others, s)
 		}
-		if len(scenarios) == 0 || !scenarios[0].Default {
-			s.Scenarios = slices.Insert(s.Scenarios, 0, Scenario{Doc: "default settings"})
-		}
-		all = append(all, s)
 	}
-	return preferring(all, func(s Spec) bool { return s.Bug != "" })
+	return append(bugs, others...)
 }
 
-// preferring returns the elements for which f is true, followed by the others.
-func preferring[T any](all []T, f func(T) bool) []T {
-	first := slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !f(x) })
-	return append(first, slices.DeleteFunc(slices.Clone(all), f)...)
-}
-
-func descriptionOf(e *model.Entry, m *machine.Machine) Description {
-	d := Description{Settings: m.Config.Settings, Command: Command(programName(), e, m.Config, nil)}
-	d.Story = describe.CommentsIn(e.Source).Story
-	const most = 64 // values in a list to choose from
-	for _, r := range m.Ranges {
-		values := r.Values
-		for n := r.Min; r.Values == nil && n <= r.Max && len(values) < most; n++ {
-			values = append(values, fmt.Sprint(n))
+// listScenarios returns the scenarios of a spec, first its default ones or else the default settings.
+func listScenarios(e *model.Entry) []Scenario {
+	var defaults, others []Scenario
+	for _, s := range e.Scenarios {
+		if s.Default {
+			defaults = append(defaults, Scenario{s.Name, s.Doc})
+		} else {
+			others = append(others, Scenario{s.Name, s.Doc})
 		}
-		d.Values = append(d.Values, values)
+	}
+	if defaults == nil {
+		defaults = []Scenario{{Doc: "default settings"}}
+	}
+	return append(defaults, others...)
+}
+
+func newDescription(e *model.Entry, m *machine.Machine) Description {
+	d := Description{
+		Story:    describe.CommentsIn(e.Source).Story,
+		Command:  Command(ProgramName(), e, m.Config, nil),
+		Settings: m.Config.Settings,
+	}
+	for _, r := range m.Ranges {
+		d.Values = append(d.Values, menuValues(r))
 	}
 	return d
 }
 
-// programName returns the name of the running program. A browser gives it none.
-func programName() string {
+// menuValues returns the values of a setting to choose from. Of a long range, these are the first ones.
+func menuValues(r machine.Range) []string {
+	const maxNumbers = 64
+	if r.Values != nil {
+		return r.Values
+	}
+	var values []string
+	for n := r.Min; n <= r.Max && len(values) < maxNumbers; n++ {
+		values = append(values, fmt.Sprint(n))
+	}
+	return values
+}
+
+// ProgramName returns the name of the running program. A browser gives it none, so there it is the name
+// of its package.
+func ProgramName() string {
 	if info, ok := debug.ReadBuildInfo(); ok && runtime.GOOS == "js" {
 		return path.Base(info.Path)
 	}

@@ -35,59 +35,59 @@ var lock = model.Define("lock", "a lock server", func(c *model.Config) *model.Sp
 	}
 })
 
-func ask[T any](t *testing.T, question string) (answer T) {
+func send[T any](t *testing.T, request string) (response T) {
 	t.Helper()
-	text := Answer(t.Context(), []*model.Entry{lock}, []byte(question), func(uint64) {})
-	if err := json.Unmarshal(text, &answer); err != nil {
-		t.Fatalf("%s: %v in %s", question, err, text)
+	text := Respond(t.Context(), []*model.Entry{lock}, []byte(request), func(uint64) {})
+	if err := json.Unmarshal(text, &response); err != nil {
+		t.Fatalf("%s: %v in %s", request, err, text)
 	}
-	return answer
+	return response
 }
 
 // TestFix finds a counterexample and replays it with the fix.
 func TestFix(t *testing.T) {
-	found := ask[Checked](t, `{"ask": "check", "spec": "lock"}`)
+	found := send[CheckResult](t, `{"op": "check", "spec": "lock"}`)
 	if found.Passed || found.Results[0].Verdict != result.Violated {
 		t.Fatalf("got %+v, want a violated property", found.Results)
 	}
 	path, _ := json.Marshal(found.Results[0].Path)
-	if w := ask[Walked](t, `{"ask": "walk", "spec": "lock", "path": `+string(path)+`}`); !w.Shown || w.Stopped != nil || len(w.Steps) != 4 {
+	if w := send[Replay](t, `{"op": "replay", "spec": "lock", "path": `+string(path)+`}`); !w.Confirmed || w.Stopped != nil || len(w.Steps) != 4 {
 		t.Errorf("got %+v, want a counterexample with 3 steps", w)
 	}
-	w := ask[Walked](t, `{"ask": "walk", "spec": "lock", "on": {"fix": ["on"]}, "found": {}, "path": `+string(path)+`}`)
-	if w.Shown || w.Differs != 2 || w.Stopped == nil || w.Stopped.Step != 3 {
+	w := send[Replay](t, `{"op": "replay", "spec": "lock", "selection": {"fix": ["on"]}, "original": {}, "path": `+string(path)+`}`)
+	if w.Confirmed || w.FirstDifference != 2 || w.Stopped == nil || w.Stopped.Step != 3 {
 		t.Fatalf("got %+v, want it to differ at step 2 and stop at step 3", w)
 	}
-	if want := (Change{"Granted", "false", "true"}); len(w.Changed) != 1 || w.Changed[0] != want {
-		t.Errorf("got %+v, want %+v", w.Changed, want)
+	if want := (Difference{"Granted", "false", "true"}); len(w.Differences) != 1 || w.Differences[0] != want {
+		t.Errorf("got %+v, want %+v", w.Differences, want)
 	}
 }
 
-func TestLook(t *testing.T) {
-	got := ask[Place](t, `{"ask": "look", "spec": "lock", "path": {"steps": ["Grant(client=1)"], "loop": -1}}`).Steps
+func TestSuccessors(t *testing.T) {
+	got := send[[]Step](t, `{"op": "successors", "spec": "lock", "path": {"steps": ["Grant(client=1)"], "loop": -1}}`)
 	if len(got) != 1 || got[0].Name != "Restart" {
 		t.Errorf("got %+v, want Restart to be possible", got)
 	}
 }
 
-func TestFind(t *testing.T) {
-	got := ask[Path](t, `{"ask": "find", "spec": "lock", "path": {"steps": ["Grant(client=1)", "Restart"], "loop": -1}}`)
+func TestExtend(t *testing.T) {
+	got := send[Path](t, `{"op": "extend", "spec": "lock", "path": {"steps": ["Grant(client=1)", "Restart"], "loop": -1}}`)
 	if want := []string{"Grant(client=1)", "Restart", "Grant(client=0)"}; !slices.Equal(got.Steps, want) || got.Property != "Mutex" {
 		t.Errorf("got %+v, want the steps %v", got, want)
 	}
-	if got := ask[*Path](t, `{"ask": "find", "spec": "lock", "on": {"fix": ["on"]}}`); got != nil {
+	if got := send[*Path](t, `{"op": "extend", "spec": "lock", "selection": {"fix": ["on"]}}`); got != nil {
 		t.Errorf("got %+v, want no path with the fix", got)
 	}
 }
 
 func TestErrors(t *testing.T) {
 	for _, q := range []string{
-		``, `{}`, `{"ask": "check", "spec": "none"}`, `{"ask": "dance", "spec": "lock"}`,
-		`{"ask": "check", "spec": "lock", "on": {"fix": ["none"]}}`,
-		`{"ask": "look", "spec": "lock", "path": {"steps": ["Grant(client=7)"]}}`,
-		`{"ask": "walk", "spec": "lock", "path": {"initial": 1}}`,
+		``, `{}`, `{"op": "check", "spec": "none"}`, `{"op": "dance", "spec": "lock"}`,
+		`{"op": "check", "spec": "lock", "selection": {"fix": ["none"]}}`,
+		`{"op": "successors", "spec": "lock", "path": {"steps": ["Grant(client=7)"]}}`,
+		`{"op": "replay", "spec": "lock", "path": {"initial": 1}}`,
 	} {
-		if got := ask[struct{ Error string }](t, q); got.Error == "" {
+		if got := send[struct{ Error string }](t, q); got.Error == "" {
 			t.Errorf("%s: got no error", q)
 		}
 	}

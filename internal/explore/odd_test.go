@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"mc/internal/plain"
 	"mc/model"
 	"mc/model/story"
-	"mc/traces"
 )
 
 type counter struct {
@@ -46,7 +46,9 @@ var odd = []*model.Entry{
 		s.Actions = append(s.Actions, model.Act("Boom", func(s *counter) bool { return s.N == 2 }, func(*counter) { panic("boom") }))
 	}),
 	counting("refines", func(s *model.Spec[counter]) {
-		s.Properties = []model.Property[counter]{model.Refines("Implements", &model.Spec[counter]{Init: []counter{{}}}, func(s *counter) counter { return counter{N: s.N / 3} })}
+		s.Properties = []model.Property[counter]{
+			model.Refines("Implements", &model.Spec[counter]{Init: []counter{{}}}, func(s *counter) counter { return counter{N: s.N / 3} }),
+		}
 	}),
 	counting("empty-picture", func(s *model.Spec[counter]) { s.Story.Picture = func(*story.Picture, *counter) {} }),
 	counting("empty-rows", func(s *model.Spec[counter]) {
@@ -54,29 +56,30 @@ var odd = []*model.Entry{
 	}),
 }
 
-// TestLists checks that no answer about an unusual spec has null where a list belongs. The page loops
+// TestLists checks that no response about an unusual spec has null where a list belongs. The page loops
 // over lists.
 func TestLists(t *testing.T) {
 	for _, e := range odd {
-		for _, question := range []string{
-			`{"ask": "specs"}`, `{"ask": "describe", "spec": %q}`, `{"ask": "check", "spec": %q}`, `{"ask": "look", "spec": %q}`,
-			`{"ask": "walk", "spec": %q, "path": {"loop": -1}}`, `{"ask": "walk", "spec": %q, "path": {"steps": ["Next", "None"], "loop": -1}, "found": {}}`,
+		for _, request := range []string{
+			`{"op": "specs"}`, `{"op": "describe", "spec": %q}`, `{"op": "check", "spec": %q}`, `{"op": "successors", "spec": %q}`,
+			`{"op": "replay", "spec": %q, "path": {"loop": -1}}`,
+			`{"op": "replay", "spec": %q, "path": {"steps": ["Next", "None"], "loop": -1}, "original": {}}`,
 		} {
-			question = strings.ReplaceAll(question, "%q", fmt.Sprintf("%q", e.Name))
-			var answer any
-			if err := json.Unmarshal(Answer(t.Context(), odd, []byte(question), func(uint64) {}), &answer); err != nil {
+			request = strings.ReplaceAll(request, "%q", fmt.Sprintf("%q", e.Name))
+			var response any
+			if err := json.Unmarshal(Respond(t.Context(), odd, []byte(request), func(uint64) {}), &response); err != nil {
 				t.Fatal(err)
 			}
-			if at := null(answer); at != "" {
-				t.Errorf("%s: got %s", question, at)
+			if at := null(response); at != "" {
+				t.Errorf("%s: got %s", request, at)
 			}
 		}
 	}
 }
 
-// TestPage checks the same for the answers that a page contains, with their questions.
+// TestPage checks the same for the responses that a page contains, with their requests.
 func TestPage(t *testing.T) {
-	text, err := traces.JSON(*NewPage(t.Context(), odd, "plain"))
+	text, err := plain.JSON(*NewPage(t.Context(), odd, "plain"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,9 +92,9 @@ func TestPage(t *testing.T) {
 	}
 }
 
-// null returns the path to a null in an answer, apart from those that stand for a missing object.
-func null(answer any) string {
-	switch v := answer.(type) {
+// null returns the path to a null in an response, apart from those that stand for a missing object.
+func null(response any) string {
+	switch v := response.(type) {
 	case nil:
 		return "null"
 	case []any:
@@ -102,7 +105,7 @@ func null(answer any) string {
 		}
 	case map[string]any:
 		for key, x := range v {
-			optional := x == nil && (key == "first" || key == "path" || key == "stopped" || key == "found")
+			optional := x == nil && (key == "first" || key == "path" || key == "stopped" || key == "original")
 			if at := null(x); at != "" && !optional {
 				return key + ": " + at
 			}
@@ -118,12 +121,15 @@ func TestMemory(t *testing.T) {
 	grows := counting("grows", func(s *model.Spec[counter]) {
 		s.Actions = []model.Action[counter]{
 			model.Act("Next", func(*counter) bool { return true }, func(s *counter) { s.N++ }).Doc("wraps around"),
-			model.Act1("Inc", model.Below[uint8]("i", 3), func(s *counter, i uint8) bool { return s.M[i] < 255 }, func(s *counter, i uint8) { s.M[i]++ }),
+			model.Act1("Inc", model.Below[uint8]("i", 3), func(s *counter, i uint8) bool {
+				return s.M[i] < 255
+			}, func(s *counter, i uint8) { s.M[i]++ }),
 		}
 		s.Properties = nil
 	})
-	var c Checked
-	if err := json.Unmarshal(Answer(t.Context(), []*model.Entry{grows}, []byte(`{"ask": "check", "spec": "grows"}`), func(uint64) {}), &c); err != nil {
+	var c CheckResult
+	if err := json.Unmarshal(Respond(t.Context(), []*model.Entry{grows},
+		[]byte(`{"op": "check", "spec": "grows"}`), func(uint64) {}), &c); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(c.Incomplete, "memory") {
@@ -131,7 +137,7 @@ func TestMemory(t *testing.T) {
 	}
 }
 
-// TestHangs checks that a step that does not return is reported by a search, and by a look at its state.
+// TestHangs checks that a step that does not return is reported by a search, and by the successors of its state.
 func TestHangs(t *testing.T) {
 	defer func(d time.Duration) { stepTimeout = d }(stepTimeout)
 	stepTimeout = 200 * time.Millisecond
@@ -139,10 +145,10 @@ func TestHangs(t *testing.T) {
 	specs := []*model.Entry{model.Define("hang", "", func(*model.Config) *model.Spec[state] {
 		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{model.Do("Block", func(*state) { <-t.Context().Done() })}}
 	})}
-	for _, ask := range []string{"check", "look"} {
-		question := `{"ask": "` + ask + `", "spec": "hang"}`
-		if got := Answer(t.Context(), specs, []byte(question), func(uint64) {}); !strings.Contains(string(got), "does not return") {
-			t.Errorf("%s: got %s", ask, got)
+	for _, op := range []string{"check", "successors"} {
+		request := `{"op": "` + op + `", "spec": "hang"}`
+		if got := Respond(t.Context(), specs, []byte(request), func(uint64) {}); !strings.Contains(string(got), "does not return") {
+			t.Errorf("%s: got %s", op, got)
 		}
 	}
 }

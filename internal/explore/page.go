@@ -12,133 +12,146 @@ import (
 	"text/template"
 
 	"mc/internal/machine"
+	"mc/internal/plain"
 	"mc/model"
-	"mc/traces"
 )
 
 //go:embed web
-var files embed.FS
+var web embed.FS
+
+// scripts are the files that are joined to the script of the page, in this order.
+var scripts = []string{"backend.js", "dom.js", "view.js", "results.js", "steps.js", "page.js"}
 
 // Page is a page that explores the specs of a program. It needs no other files.
 type Page struct {
-	// Program is the program for the browser. Without it, the page asks its server: see
-	// Handler.
+	// Program responds to the requests of the page. If it is nil, the page sends them to its server: see [Handler].
 	Program *Program `json:"-"`
-	// Known holds what readers see first, so that they need not wait for the program.
-	Known []Known `json:"known"`
-	// Start is the spec to open, in the configuration of its first known answer. If it is empty, the page
-	// starts with a list of the specs.
+	// Precomputed holds what readers see first, so that they need not wait for the program.
+	Precomputed []Exchange `json:"precomputed"`
+	// Start is the spec to open, in the configuration of its first precomputed request. If it is empty, the
+	// page starts with a list of the specs.
 	Start string `json:"start"`
 }
 
-// Known is a question and its answer.
-type Known struct {
-	Question Question `json:"question"`
-	Answer   any      `json:"answer"`
+// Exchange is a request and its response.
+type Exchange struct {
+	Request  Request `json:"request"`
+	Response any     `json:"response"`
 }
 
-// NewPage returns a page that knows each bug in its first scenario, without its fix and after
-// switching it on. It starts with the spec named start, unless that is empty. Answers that are
-// not found before ctx ends are left to the page.
+// NewPage returns a page that starts with the named spec, unless the name is empty. It precomputes the
+// first screen of that spec and of each bug, before and after switching on the fix. Responses that are
+// not ready before ctx ends are left to the page.
 func NewPage(ctx context.Context, specs []*model.Entry, start string) *Page {
 	p := &Page{Start: start}
-	for _, s := range list(specs) {
+	// precompute adds an exchange, and returns its response. It returns nil if the request fails or its
+	// search is incomplete: the page then repeats it, and shows the error.
+	precompute := func(r Request) any {
+		response, err := r.respond(ctx, specs, func(uint64) {})
+		if c, ok := response.(*CheckResult); err != nil || ok && c.Incomplete != "" {
+			return nil
+		}
+		p.Precomputed = append(p.Precomputed, Exchange{r, response})
+		return response
+	}
+	for _, s := range listSpecs(specs) {
 		if s.Bug == "" && s.Name != start {
 			continue
 		}
-		off := machine.Selection{Scenario: s.Scenarios[0].Name}
-		on := machine.Selection{Scenario: off.Scenario, Fix: []string{"on"}}
-		if path := p.open(ctx, specs, s.Name, off); path != nil {
-			p.know(ctx, specs, Question{Ask: "check", Spec: s.Name, On: on})
-			p.know(ctx, specs, Question{Ask: "describe", Spec: s.Name, On: on})
-			p.know(ctx, specs, Question{Ask: "walk", Spec: s.Name, On: on, Path: *path, Found: &off})
+		unfixed := machine.Selection{Scenario: s.Scenarios[0].Name}
+		fixed := machine.Selection{Scenario: unfixed.Scenario, Fix: []string{"on"}}
+		c, ok := precompute(Request{Op: OpCheck, Spec: s.Name, Selection: unfixed}).(*CheckResult)
+		if !ok {
+			continue
 		}
+		path := Path{Loop: -1}
+		if c.First != nil {
+			path = *c.First
+		}
+		precompute(Request{Op: OpDescribe, Spec: s.Name, Selection: unfixed})
+		precompute(Request{Op: OpReplay, Spec: s.Name, Selection: unfixed, Path: path})
+		precompute(Request{Op: OpCheck, Spec: s.Name, Selection: fixed})
+		precompute(Request{Op: OpDescribe, Spec: s.Name, Selection: fixed})
+		precompute(Request{Op: OpReplay, Spec: s.Name, Selection: fixed, Path: path, Original: &unfixed})
 	}
-	p.know(ctx, specs, Question{Ask: "specs"})
+	precompute(Request{Op: OpSpecs})
 	return p
 }
 
-// open adds the answers that the page needs to open a configuration. It returns the path that the page
-// shows, or nil if the search does not end.
-func (p *Page) open(ctx context.Context, specs []*model.Entry, spec string, on machine.Selection) *Path {
-	found, ok := p.know(ctx, specs, Question{Ask: "check", Spec: spec, On: on}).(*Checked)
-	if !ok {
-		return nil
-	}
-	path := found.First
-	if path == nil {
-		path = &Path{Loop: -1}
-	}
-	p.know(ctx, specs, Question{Ask: "describe", Spec: spec, On: on})
-	p.know(ctx, specs, Question{Ask: "walk", Spec: spec, On: on, Path: *path})
-	return path
-}
-
-// know adds an answer. It returns nil if there is none: then the page asks
-// again, and shows the error.
-func (p *Page) know(ctx context.Context, specs []*model.Entry, q Question) any {
-	answer, err := q.answer(ctx, specs, func(uint64) {})
-	if found, ok := answer.(*Checked); err != nil || ok && found.Incomplete != "" {
-		return nil
-	}
-	p.Known = append(p.Known, Known{q, answer})
-	return answer
-}
-
-// Write writes the page.
+// Write writes the page as one HTML file. It returns the error of w.
 func (p *Page) Write(w io.Writer) error {
-	program, connect := p.Program, "'none'"
+	program, connectTo := p.Program, "'none'"
 	if program == nil {
-		program, connect = &Program{}, "'self'"
+		program, connectTo = &Program{}, "'self'"
 	}
-	read := func(name string) string {
-		text, err := files.ReadFile("web/" + name)
-		if err != nil {
-			panic(err) // the file is embedded
-		}
-		return string(text)
-	}
-	known, err := traces.JSON(*p)
+	precomputed, err := plain.JSON(*p)
 	if err != nil {
 		return err
 	}
-	style, script := read("page.css"), read("page.js")
-	t := template.Must(template.New("page").Parse(read("page.html")))
-	return t.Execute(w, map[string]any{
-		"Policy": "default-src 'none'; style-src " + hashOf(style) + "; script-src " + hashOf(script) +
-			" 'wasm-unsafe-eval'; worker-src blob:; img-src data:; connect-src " + connect + "; base-uri 'none'; form-action 'none'",
-		"Style": style, "Script": script, "Worker": program.support + read("worker.js"),
-		"Known":  strings.ReplaceAll(string(known), "<", `\u003c`), // so that it cannot end the element
-		"Module": encode(program.module), "Size": len(program.module),
+	style, script := readWeb("page.css"), readWeb(scripts...)
+	policy := []string{
+		"default-src 'none'",
+		"style-src " + policyHash(style),
+		"script-src " + policyHash(script) + " 'wasm-unsafe-eval'",
+		"worker-src blob:",
+		"img-src data:",
+		"connect-src " + connectTo,
+		"base-uri 'none'",
+		"form-action 'none'",
+	}
+	return template.Must(template.New("page").Parse(readWeb("page.html"))).Execute(w, map[string]any{
+		"Policy":      strings.Join(policy, "; "),
+		"Style":       style,
+		"Script":      script,
+		"Worker":      program.wasmExec + readWeb("worker.js"),
+		"Precomputed": strings.ReplaceAll(string(precomputed), "<", `\u003c`), // so that it cannot end its element
+		"Module":      encode7Bit(program.gzippedWasm),
+		"Size":        len(program.gzippedWasm),
 	})
 }
 
-// encode returns data as text with 7 bits in each character. It adds 128 to characters that a
-// browser would change, or that could end an element.
-func encode(data []byte) string {
+// readWeb returns the joined contents of files in the folder web.
+func readWeb(names ...string) string {
+	var b strings.Builder
+	for _, name := range names {
+		text, err := web.ReadFile("web/" + name)
+		if err != nil {
+			panic(err) // the file is embedded
+		}
+		b.Write(text)
+	}
+	return b.String()
+}
+
+// encode7Bit returns data as text with 7 bits in each character, which is a tenth shorter than Base64. It
+// adds 128 to the characters that a browser would change, or that could end an element.
+func encode7Bit(data []byte) string {
 	var text strings.Builder
-	put := func(c uint) {
-		if c &= 127; c == 0 || c == '\r' || c == '<' {
+	put := func(bits uint) {
+		c := rune(bits & 127)
+		if c == 0 || c == '\r' || c == '<' {
 			c += 128
 		}
-		text.WriteRune(rune(c))
+		text.WriteRune(c)
 	}
-	rest, bits := uint(0), 0
+	var buffer uint
+	pending := 0 // the lowest bits of buffer that are not written yet
 	for _, b := range data {
-		rest = rest<<8 | uint(b)
-		for bits += 8; bits >= 7; {
-			bits -= 7
-			put(rest >> bits)
+		buffer = buffer<<8 | uint(b)
+		pending += 8
+		for pending >= 7 {
+			pending -= 7
+			put(buffer >> pending)
 		}
 	}
-	if bits > 0 {
-		put(rest << (7 - bits))
+	if pending > 0 {
+		put(buffer << (7 - pending))
 	}
 	return text.String()
 }
 
-// hashOf returns the hash that allows a browser to use an inline style or script.
-func hashOf(text string) string {
+// policyHash returns the source expression with which a content security policy allows an inline style or script.
+func policyHash(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
 }

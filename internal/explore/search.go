@@ -15,25 +15,25 @@ import (
 	"mc/traces"
 )
 
-// Checked is the result of a search.
-type Checked struct {
-	States     uint64   `json:"states"`
-	Cut        uint64   `json:"cut"`       // states outside the spec's bound, which were not followed further
-	Exhausted  bool     `json:"exhausted"` // all others were searched, not only until each property was decided
-	Incomplete string   `json:"incomplete"`
-	Fault      string   `json:"fault"`  // an error in the spec
-	Passed     bool     `json:"passed"` // see machine.Run.Passed
-	Bounds     string   `json:"bounds"`
-	Results    []Result `json:"results"`
+// CheckResult is the response to [OpCheck].
+type CheckResult struct {
+	States     uint64           `json:"states"`
+	Cut        uint64           `json:"cut"`        // states outside the spec's bound, which were not expanded
+	Exhausted  bool             `json:"exhausted"`  // all others were searched, not only until each property was decided
+	Incomplete string           `json:"incomplete"` // why the search ended early
+	Fault      string           `json:"fault"`      // an error in the spec
+	Passed     bool             `json:"passed"`     // see [result.Run.Passed]
+	Bounds     string           `json:"bounds"`     // see [traces.Bounds]
+	Results    []PropertyResult `json:"results"`
+	First      *Path            `json:"first"` // the path to show first; see firstPath
 	// Assessment is the verdict on the outcomes of a bug report, as mc check prints it, and Summary is its
 	// first line. They are only set for a spec with outcomes, and with a fix.
 	Assessment *traces.Assessment `json:"assessment,omitempty"`
 	Summary    string             `json:"summary"`
-	First      *Path              `json:"first"` // what to show first: if possible, a counterexample that the fix prevents
 }
 
-// Result is the verdict on a property, with a counterexample or witness.
-type Result struct {
+// PropertyResult is the verdict on a property, with its counterexample or witness.
+type PropertyResult struct {
 	Property string         `json:"property"`
 	Meaning  string         `json:"meaning"`
 	Verdict  result.Verdict `json:"verdict"`
@@ -44,38 +44,113 @@ type Result struct {
 
 // meaning explains a verdict on a property, if necessary with the name of the property.
 func meaning(p *machine.Property, v result.Verdict) string {
-	if v == result.Holds {
-		return cmp.Or(result.Meaning(p, v), p.Name+" holds")
+	r := result.New(p, v)
+	switch {
+	case v == result.Holds:
+		return cmp.Or(r.Meaning, p.Name+" holds")
+	case r.Expected:
+		return p.Name + " is " + string(v) + "; expected: " + r.Meaning
 	}
-	if result.New(p, v).Expected {
-		return p.Name + " is " + string(v) + "; expected: " + p.Doc
-	}
-	return cmp.Or(result.Meaning(p, v), p.Name+" is "+string(v))
+	return cmp.Or(r.Meaning, p.Name+" is "+string(v))
 }
 
-// maxMemory is the maximum size of a search in bytes. Nobody can set it in a page, and a browser has
-// little memory.
-var maxMemory int64 = 512 << 20
+// The limits of a search. Readers of the page cannot change them; tests do.
+var (
+	maxMemory   int64 = 512 << 20        // bytes; a browser has little
+	stepTimeout       = 10 * time.Second // for a call of the spec's code, as in mc check
+)
 
-// stepTimeout is the time after which a call of the spec's code is reported as a fault, as by mc check.
-var stepTimeout = 10 * time.Second
-
-func options(progress func(uint64)) checker.Options {
+func searchOptions(progress func(uint64)) checker.Options {
 	return checker.Options{
 		NoCoverage: true, MaxMemory: maxMemory, StepTimeout: stepTimeout,
 		Progress: func(p checker.Progress) { progress(p.Distinct) },
 	}
 }
 
-// search returns the obligations of m with their verdicts.
+// search returns a run with a result for each requested property, also if the search has skipped it.
 func search(ctx context.Context, m *machine.Machine, o checker.Options) (*result.Run, error) {
-	run := result.NewRun(m, o.Properties)
 	found, err := checker.Check(ctx, m, o)
 	if err != nil {
 		return nil, err
 	}
+	run := result.NewRun(m, o.Properties)
 	run.Settle(found)
 	return run, nil
+}
+
+// check returns the response to [OpCheck].
+func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine, progress func(uint64)) (*CheckResult, error) {
+	o := searchOptions(progress)
+	property, err := r.Path.propertyIndex(m)
+	if err != nil {
+		return nil, err
+	}
+	if property >= 0 {
+		o.Properties = []int{property}
+	}
+	run, err := search(ctx, m, o)
+	if err != nil {
+		return nil, err
+	}
+	c := newCheckResult(run)
+	c.First = firstPath(e, run)
+	if e.Outcomes == nil || !r.Selection.Fixes() || property >= 0 || run.Incomplete != "" {
+		return c, nil
+	}
+	a, err := assess(ctx, e, r.Selection, o)
+	if err != nil {
+		return nil, err
+	}
+	if a.Outcomes != nil {
+		mark, text := a.Summary()
+		c.Assessment, c.Summary = a, mark+" "+text
+	}
+	return c, nil
+}
+
+func newCheckResult(run *result.Run) *CheckResult {
+	m := run.Machine
+	c := &CheckResult{
+		States: run.Distinct, Cut: run.Cut, Exhausted: run.Exhausted, Incomplete: run.Incomplete,
+		Passed: run.Passed(), Bounds: traces.Bounds(*run),
+	}
+	if run.Fault != nil {
+		c.Fault = run.Fault.Fault.Error()
+	}
+	for _, r := range run.Results {
+		res := PropertyResult{Property: r.Property, Verdict: r.Verdict, Status: r.Status(), Gap: r.Gap}
+		res.Meaning = meaning(&m.Properties[m.Property(r.Property)], r.Verdict)
+		if r.Behaviour != nil {
+			res.Path = newPath(m, r.Behaviour, r.Property)
+		}
+		c.Results = append(c.Results, res)
+	}
+	return c
+}
+
+// firstPath returns the most interesting path of a run, or nil if it has none. In this order, it looks for
+// a problem of the bug report, a violation that is no known gap, a spec error, a known gap, and a witness.
+func firstPath(e *model.Entry, run *result.Run) *Path {
+	if e.Outcomes != nil {
+		for _, p := range traces.Assess(e.Outcomes, []result.Run{*run}, false).Problems() {
+			if p.Result.Behaviour != nil {
+				return newPath(run.Machine, p.Result.Behaviour, p.Property)
+			}
+		}
+	}
+	first := func(status result.Status) *Path {
+		for _, r := range run.Results {
+			if r.Behaviour != nil && r.Status() == status {
+				return newPath(run.Machine, r.Behaviour, r.Property)
+			}
+		}
+		return nil
+	}
+	var fault *Path
+	if run.Fault != nil {
+		fault = newPath(run.Machine, run.Fault, "")
+	}
+	return cmp.Or(first(result.Failed), fault, first(result.KnownGap), first(result.Passed))
 }
 
 // assess returns the assessment that mc check prints for a selection with fixes. A default scenario
@@ -85,124 +160,57 @@ func assess(ctx context.Context, e *model.Entry, sel machine.Selection, o checke
 	if !slices.Contains(scenarios, sel.Scenario) {
 		scenarios = []string{sel.Scenario}
 	}
-	o.Behaviours = []int{}
+	o.Behaviours = []int{} // verdicts suffice
+	searchWith := func(scenario string, fix []string) (*result.Run, error) {
+		m, err := e.Machine(machine.Selection{Scenario: scenario, Set: sel.Set, Fix: fix})
+		if err != nil {
+			return nil, err
+		}
+		return search(ctx, m, o)
+	}
 	var runs []result.Run
 	for _, scenario := range scenarios {
-		var both []*result.Run
-		for _, fix := range [][]string{sel.Fix, nil} {
-			m, err := e.Machine(machine.Selection{Scenario: scenario, Set: sel.Set, Fix: fix})
-			if err != nil {
-				return nil, err
-			}
-			run, err := search(ctx, m, o)
-			if err != nil {
-				return nil, err
-			}
-			both = append(both, run)
+		fixed, err := searchWith(scenario, sel.Fix)
+		if err != nil {
+			return nil, err
 		}
-		both[0].Compare(both[1])
-		runs = append(runs, *both[0])
+		unfixed, err := searchWith(scenario, nil)
+		if err != nil {
+			return nil, err
+		}
+		fixed.Compare(unfixed)
+		runs = append(runs, *fixed)
 	}
 	return traces.Assess(e.Outcomes, runs, true), nil
 }
 
-// check searches a configuration. If q.Path names a property, it checks only that one.
-func (q *Question) check(ctx context.Context, e *model.Entry, m *machine.Machine, progress func(uint64)) (*Checked, error) {
-	o := options(progress)
-	if name := q.Path.Property; name != "" {
-		if m.Property(name) < 0 {
-			return nil, &machine.NameError{Kind: "property", Name: name, Have: propertyNames(m)}
-		}
-		o.Properties = []int{m.Property(name)}
-	}
-	run, err := search(ctx, m, o)
+// extend returns the response to [OpExtend]. It is nil if no violation is reachable, and an error if
+// the search was incomplete.
+func (p *Path) extend(ctx context.Context, m *machine.Machine, progress func(uint64)) (*Path, error) {
+	b, err := p.followAll(m)
 	if err != nil {
 		return nil, err
 	}
-	c := checked(run)
-	for _, p := range traces.Assess(e.Outcomes, []result.Run{*run}, false).Problems() {
-		if e.Outcomes != nil && p.Result.Behaviour != nil {
-			c.First = pathOf(m, p.Result.Behaviour, p.Property)
-			break
-		}
-	}
-	if e.Outcomes == nil || !q.On.Fixes() || o.Properties != nil || run.Incomplete != "" {
-		return c, nil
-	}
-	a, err := assess(ctx, e, q.On, o)
-	if err == nil && a.Outcomes != nil {
-		mark, text := a.Summary()
-		c.Assessment, c.Summary = a, mark+" "+text
-	}
-	return c, err
-}
-
-func propertyNames(m *machine.Machine) (names []string) {
-	for _, p := range m.Properties {
-		names = append(names, p.Name)
-	}
-	return names
-}
-
-// checked returns a run as the page reads it.
-func checked(run *result.Run) *Checked {
-	m := run.Machine
-	c := &Checked{
-		States: run.Distinct, Cut: run.Cut, Exhausted: run.Exhausted, Incomplete: run.Incomplete,
-		Passed: run.Passed(), Bounds: traces.Bounds(run.Config),
-	}
-	best := 0
-	if run.Fault != nil {
-		c.Fault, c.First, best = run.Fault.Fault.Error(), pathOf(m, run.Fault, ""), 2
-	}
-	for _, r := range run.Results {
-		p := m.Property(r.Property)
-		res := Result{Property: r.Property, Meaning: meaning(&m.Properties[p], r.Verdict), Verdict: r.Verdict, Status: r.Status(), Gap: r.Gap}
-		if r.Behaviour != nil {
-			res.Path = pathOf(m, r.Behaviour, r.Property)
-			worth := 1
-			switch {
-			case r.Verdict == result.Violated && r.Gap == "":
-				worth = 3
-			case r.Verdict == result.Violated:
-				worth = 2
-			}
-			if worth > best {
-				best, c.First = worth, res.Path
-			}
-		}
-		c.Results = append(c.Results, res)
-	}
-	return c
-}
-
-// find returns the path with the fewest additional steps that violate a property, or nil. It does
-// not judge temporal properties.
-func (q *Question) find(ctx context.Context, m *machine.Machine, progress func(uint64)) (*Path, error) {
-	b, err := q.Path.takeAll(m)
-	if err != nil {
-		return nil, err
-	}
-	from, o := *m, options(progress)
-	from.Init = [][]byte{b.States[b.Steps()]}
+	fromEnd := *m
+	fromEnd.Init = [][]byte{lastState(b)}
+	o := searchOptions(progress)
 	o.StopAtFirst = true
 	o.Properties = slices.DeleteFunc(m.Requested(nil), func(i int) bool {
-		k := m.Properties[i].Kind
-		return k.Temporal() || k == machine.Witness
+		kind := m.Properties[i].Kind
+		return kind.Temporal() || kind == machine.Witness
 	})
-	run, err := checker.Check(ctx, &from, o)
+	run, err := checker.Check(ctx, &fromEnd, o)
 	if err != nil {
 		return nil, err
 	}
 	for _, r := range run.Results {
 		if r.Behaviour != nil {
-			more := pathOf(m, r.Behaviour, r.Property)
-			more.Initial, more.Steps, more.Loop = q.Path.Initial, slices.Concat(q.Path.Steps, more.Steps), -1
-			return more, nil
+			steps := slices.Concat(p.Steps, newPath(m, r.Behaviour, r.Property).Steps)
+			return &Path{Initial: p.Initial, Steps: steps, Loop: -1, Property: r.Property}, nil
 		}
 	}
 	if run.Incomplete != "" {
-		err = errors.New(run.Incomplete)
+		return nil, errors.New(run.Incomplete)
 	}
-	return nil, err
+	return nil, nil
 }

@@ -13,22 +13,28 @@ import (
 	"mc/model"
 )
 
-// maxQuestion is the maximum size of a question in bytes.
-const maxQuestion = 1 << 20
+const (
+	maxRequestBytes = 1 << 20
+	// cacheBytes is the size of the responses that a server keeps, so that a reader who opens a link
+	// again does not wait for the same search.
+	cacheBytes = 64 << 20
+)
 
-// maxAnswers is the size of the answers that a server keeps, so that a reader who opens a link
-// again does not wait for the same search. An answer depends only on its question.
-const maxAnswers = 64 << 20
+// server responds to the requests of the page.
+type server struct {
+	specs []*model.Entry
+	cache *ristretto.Cache[string, []byte] // responses by request
+}
 
-// Handler serves the page at /TOKEN/ and answers its questions. The host is the address of
-// the server, such as 127.0.0.1:8080. Requests with another Host header are refused, so that
-// no other site can use its own name for this address to read the answers.
+// Handler serves the page at /TOKEN/, and responds to its requests at /TOKEN/api. The host is the address
+// of the server, such as 127.0.0.1:8080. Requests with another Host header are refused, so that no other
+// site can point its own name at this address to read the responses (DNS rebinding).
 func Handler(specs []*model.Entry, host, token string) (http.Handler, error) {
 	var page bytes.Buffer
 	if err := (&Page{}).Write(&page); err != nil {
 		return nil, err
 	}
-	answers, err := ristretto.NewCache(&ristretto.Config[string, []byte]{NumCounters: 100_000, MaxCost: maxAnswers, BufferItems: 64})
+	cache, err := ristretto.NewCache(&ristretto.Config[string, []byte]{NumCounters: 100_000, MaxCost: cacheBytes, BufferItems: 64})
 	if err != nil {
 		return nil, err
 	}
@@ -37,27 +43,7 @@ func Handler(specs []*model.Entry, host, token string) (http.Handler, error) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		_, _ = w.Write(page.Bytes())
 	})
-	mux.HandleFunc("POST /"+token+"/ask", func(w http.ResponseWriter, r *http.Request) {
-		question, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxQuestion))
-		if err != nil {
-			http.Error(w, "the question is too long", http.StatusRequestEntityTooLarge)
-			return
-		}
-		w.Header().Set("Content-Type", "application/x-ndjson")
-		answer, known := answers.Get(string(question))
-		if known {
-			_, _ = w.Write(answer)
-			return
-		}
-		answer = Answer(r.Context(), specs, question, func(states uint64) {
-			fmt.Fprintln(w, states)
-			_ = http.NewResponseController(w).Flush()
-		})
-		if r.Context().Err() == nil {
-			answers.Set(string(question), answer, int64(len(question)+len(answer)))
-		}
-		_, _ = w.Write(answer)
-	})
+	mux.Handle("POST /"+token+"/api", &server{specs, cache})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("Referrer-Policy", "no-referrer") // the address contains the token
@@ -69,4 +55,25 @@ func Handler(specs []*model.Entry, host, token string) (http.Handler, error) {
 		}
 		mux.ServeHTTP(w, r)
 	}), nil
+}
+
+// ServeHTTP writes the progress of a search as lines with the number of states, followed by the response.
+func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	request, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
+	if err != nil {
+		http.Error(w, "the request is too long", http.StatusRequestEntityTooLarge)
+		return
+	}
+	w.Header().Set("Content-Type", "application/x-ndjson")
+	response, cached := s.cache.Get(string(request))
+	if !cached {
+		response = Respond(r.Context(), s.specs, request, func(states uint64) {
+			fmt.Fprintln(w, states)
+			_ = http.NewResponseController(w).Flush()
+		})
+		if r.Context().Err() == nil { // the response to a cancelled request is incomplete
+			s.cache.Set(string(request), response, int64(len(request)+len(response)))
+		}
+	}
+	_, _ = w.Write(response)
 }

@@ -59,10 +59,11 @@ func TestSettle(t *testing.T) {
 	holds := Result{Property: "A", Verdict: Holds}
 	for reason, search := range map[string]*Run{
 		"the search did not check it": {Results: []Result{holds, {Property: "C", Verdict: Violated}, {Property: "D", Verdict: Holds}}},
-		"temporal":                    {Results: []Result{holds}, LeftOut: []LeftOut{{Property: "D", Reason: "other"}, {Property: "B", Reason: "temporal"}}},
-		"limit":                       {Results: []Result{holds, {Property: "C", Verdict: Incomplete}}, Incomplete: "limit"},
-		"crash":                       {Results: []Result{holds}, Incomplete: "limit", Crash: "crash"},
-		EndedAtViolation:              {Results: []Result{{Property: "A", Verdict: Violated, Gap: "known"}}},
+		"temporal": {Results: []Result{holds},
+			LeftOut: []LeftOut{{Property: "D", Reason: "other"}, {Property: "B", Reason: "temporal"}}},
+		"limit":          {Results: []Result{holds, {Property: "C", Verdict: Incomplete}}, Incomplete: "limit"},
+		"crash":          {Results: []Result{holds}, Incomplete: "limit", Crash: "crash"},
+		EndedAtViolation: {Results: []Result{{Property: "A", Verdict: Violated, Gap: "known"}}},
 	} {
 		r := obligations()
 		r.Settle(search)

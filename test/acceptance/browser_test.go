@@ -344,7 +344,8 @@ func serve(t *testing.T, specs []*model.Entry) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { handler.ServeHTTP(w, r) }))
 	t.Cleanup(server.Close)
 	var err error
-	if handler, err = explore.Handler(specs, server.Listener.Addr().String(), "token"); err != nil {
+	handler, err = explore.Handler(specs, server.Listener.Addr().String(), "token")
+	if err != nil {
 		t.Fatal(err)
 	}
 	return server.URL + "/token/"
@@ -360,7 +361,9 @@ func TestOddSpecs(t *testing.T) {
 			s.Properties = []model.Property[Small]{model.Eventually("Ends", func(s *Small) bool { return s.N == 4 })}
 		}),
 		counting("refines", "", func(_ *model.Config, s *model.Spec[Small]) {
-			s.Properties = []model.Property[Small]{model.Refines("Implements", &model.Spec[Small]{Init: []Small{{}}}, func(s *Small) Small { return Small{s.N / 3} })}
+			s.Properties = []model.Property[Small]{
+				model.Refines("Implements", &model.Spec[Small]{Init: []Small{{}}}, func(s *Small) Small { return Small{s.N / 3} }),
+			}
 		}),
 		counting("empty-picture", "", func(_ *model.Config, s *model.Spec[Small]) { s.Story.Picture = func(*story.Picture, *Small) {} }),
 	}

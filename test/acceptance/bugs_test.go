@@ -23,7 +23,8 @@ func TestMaintainer(t *testing.T) {
 		code int
 		want []string
 	}{
-		{"check --spec install-snapshot", 12, []string{"snapshot", "purges", "nextIndex", "checkpoint", "reload", "Do not restart F", "-o graphs/", "mc explore"}},
+		{"check --spec install-snapshot", 12, []string{"snapshot", "purges", "nextIndex",
+			"checkpoint", "reload", "Do not restart F", "-o graphs/", "mc explore"}},
 		{"check node-health", 12, []string{"DeadNodeHandler", ` 2-4 dn1 `, "(✗ reachable: .* mc check node-health --property .*){3}"}},
 		{"check bcsid-map", 12, []string{"BCSID", "(✗ reachable: .* mc check bcsid-map --property .*){2}"}},
 		{"check --fix=true", 0, []string{

@@ -36,7 +36,8 @@ func TestMarkdown(t *testing.T) {
 		for i := range d.Runs {
 			for j := range d.Runs[i].Results {
 				r := &d.Runs[i].Results[j]
-				if put(&r.Property, &r.Meaning); r.Trace == nil {
+				put(&r.Property, &r.Meaning)
+				if r.Trace == nil {
 					continue
 				}
 				put(&r.Trace.Spec, &r.Trace.Property, &r.Trace.Meaning, &r.Trace.Config.Scenario)
@@ -50,7 +51,7 @@ func TestMarkdown(t *testing.T) {
 			}
 		}
 		var text, page strings.Builder
-		if err := traces.Markdown(&text, &d, &traces.Choice{All: true}); err != nil {
+		if err := traces.WriteMarkdown(&text, &d, traces.Options{All: true}); err != nil {
 			t.Fatal(err)
 		}
 		md := goldmark.New(goldmark.WithExtensions(extension.Table, extension.Strikethrough), goldmark.WithRendererOptions(html.WithUnsafe()))
@@ -66,8 +67,10 @@ func TestMarkdown(t *testing.T) {
 		t.Fatalf("got %v, want a list and a table", want)
 	}
 	for _, label := range []string{
-		"</script><script>alert(1)</script>", `"><b onmouseover='x'>`, "&lt;&amp;&#60;", "<!-- -->", "a\nb", "\r\n\r\nend\n", "| a | b |", "a\\|b", "`", "```", "``x`",
-		"**b** _i_ ~~s~~", "[l](javascript:alert(1))", "![i](x)", "# h", "- item", "1. one", "> quote", "===", "---", "+++", "    code", "@team", "<https://x.example>", "\\", "$x$",
+		"</script><script>alert(1)</script>", `"><b onmouseover='x'>`, "&lt;&amp;&#60;",
+		"<!-- -->", "a\nb", "\r\n\r\nend\n", "| a | b |", "a\\|b", "`", "```", "``x`",
+		"**b** _i_ ~~s~~", "[l](javascript:alert(1))", "![i](x)", "# h", "- item", "1. one",
+		"> quote", "===", "---", "+++", "    code", "@team", "<https://x.example>", "\\", "$x$",
 	} {
 		if got := tags(label); !slices.Equal(got, want) {
 			t.Errorf("%q: got %v\nwant %v", label, got, want)

@@ -82,7 +82,8 @@ func newPage(t *testing.T) *page {
 	if err := errors.Join(os.Mkdir(p.dir, 0o755), os.Mkdir(filepath.Join(p.dir, "..", "bin"), 0o755)); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(os.Symlink(repository, filepath.Join(p.dir, "..", "mc")), os.Symlink(filepath.Join(repository, "spec"), filepath.Join(p.dir, "spec"))); err != nil {
+	if err := errors.Join(os.Symlink(repository, filepath.Join(p.dir, "..", "mc")),
+		os.Symlink(filepath.Join(repository, "spec"), filepath.Join(p.dir, "spec"))); err != nil {
 		t.Fatal(err)
 	}
 	return p
@@ -202,7 +203,8 @@ func (p *page) build() {
 	if !p.stale {
 		return
 	}
-	if p.stale = false; len(p.sources()) > 0 {
+	p.stale = false
+	if len(p.sources()) > 0 {
 		if _, err := os.Stat(filepath.Join(p.dir, "go.mod")); err != nil {
 			p.module()
 		}
@@ -244,7 +246,8 @@ func (p *page) console(text string) string {
 			want += "\n"
 		}
 		got, err := p.run(command)
-		if fails := strings.HasSuffix(want, "\nFAIL\n"); err != nil && !fails && (strings.HasPrefix(command, "go test") || strings.HasPrefix(command, "go mod")) {
+		if fails := strings.HasSuffix(want, "\nFAIL\n"); err != nil && !fails &&
+			(strings.HasPrefix(command, "go test") || strings.HasPrefix(command, "go mod")) {
 			p.Errorf("$ %s: %v\n%s", command, err, got)
 		}
 		switch elided := strings.Contains("\n"+want, "\n...\n"); {
@@ -319,7 +322,8 @@ func TestLinks(t *testing.T) {
 		}
 		return code.ReplaceAllString(block.ReplaceAllString(string(text), ""), "")
 	}
-	for _, file := range append(files, filepath.Join(repository, "AGENTS.md"), filepath.Join(repository, "README.md"), filepath.Join(repository, "CONTRIBUTING.md")) {
+	for _, file := range append(files, filepath.Join(repository, "AGENTS.md"),
+		filepath.Join(repository, "README.md"), filepath.Join(repository, "CONTRIBUTING.md")) {
 		for _, m := range link.FindAllStringSubmatch(prose(file), -1) {
 			to := file
 			if m[1] != "" {

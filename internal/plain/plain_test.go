@@ -1,4 +1,4 @@
-package traces
+package plain
 
 import (
 	"slices"
@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestPlain(t *testing.T) {
+func TestEscape(t *testing.T) {
 	for _, test := range []struct{ name, text, want string }{
 		{"words", "a b", "a b"},
 		{"empty", "", ""},
@@ -25,7 +25,7 @@ func TestPlain(t *testing.T) {
 		{"replacement character", "\ufffd", "\ufffd"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if got := Plain(test.text); got != test.want {
+			if got := Escape(test.text); got != test.want {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
@@ -54,7 +54,7 @@ func TestWrap(t *testing.T) {
 		{"spaces at a break", "abc   def", 5, []string{"abc", "def"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if got := wrap(test.text, test.width); !slices.Equal(got, test.want) {
+			if got := Wrap(test.text, test.width); !slices.Equal(got, test.want) {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
@@ -64,7 +64,14 @@ func TestWrap(t *testing.T) {
 // TestWrapLong checks that wrapping takes linear time.
 func TestWrapLong(t *testing.T) {
 	text := strings.Repeat("x", 1<<20)
-	if got := len(wrap(text, 64)); got != len(text)/64 {
+	if got := len(Wrap(text, 64)); got != len(text)/64 {
 		t.Errorf("got %d lines, want %d", got, len(text)/64)
+	}
+}
+
+func TestWrapCommand(t *testing.T) {
+	got := WrapCommand("mc check --set "+ShellQuote("a=x --y")+" --fix on", 18)
+	if want := []string{`mc check \`, `  --set 'a=x --y' \`, "  --fix on"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -1,0 +1,138 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"runtime"
+	"time"
+
+	"mc/checker"
+	"mc/internal/catalog"
+	"mc/internal/result"
+	"mc/internal/supervise"
+)
+
+// job is a search that runs at most once to its end, and keeps its result.
+type job struct {
+	target
+	options  checker.Options
+	progress func(checker.Progress) // may be nil
+
+	triedAhead chan struct{} // closed when runAhead is done with the job; nil if it does not try it
+	run        *result.Run   // nil until the search has ended
+}
+
+// await returns the run of the job, and searches if there is none yet. It returns nil if ctx has
+// ended before.
+func (j *job) await(ctx context.Context) *result.Run {
+	if j.triedAhead != nil {
+		<-j.triedAhead
+	}
+	if j.run == nil && ctx.Err() == nil {
+		o := j.options
+		o.Progress, o.ProgressEvery = j.progress, time.Second/4
+		j.run = j.search(ctx, o)
+	}
+	return j.run
+}
+
+// newRun returns a run of the job in which every property is incomplete.
+func (j *job) newRun() *result.Run {
+	run := result.NewRun(j.machine, j.propertyIndices())
+	run.Bug, run.Location = j.entry.Bug, catalog.Location(j.entry)
+	return run
+}
+
+// processBytes is about the memory of mc without any state. It counts for at most a third of a limit.
+const processBytes = 13 << 20
+
+// search searches with the given options. The run has a result for every property of the job, also if
+// the search fails. It uses a goroutine of its own, so that neither a panic of mc nor a call of
+// runtime.Goexit by a String method of the spec affects other searches.
+func (j *job) search(ctx context.Context, o checker.Options) *result.Run {
+	o.Properties, o.OtherMemory = j.propertyIndices(), min(processBytes, o.MaxMemory/3)
+	found := j.newRun()
+	found.Crash = "the spec ended its goroutine while its trace was written" // unless check returns or panics
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer func() {
+			if p := recover(); p != nil {
+				found.Crash = supervise.Recovered(p).Error()
+			}
+		}()
+		found = j.check(ctx, o)
+	}()
+	<-done
+	run := j.newRun()
+	found.Bug, found.Location = run.Bug, run.Location
+	run.Settle(found)
+	return run
+}
+
+// check calls checker.Check. Its error becomes the reason why the run is incomplete.
+func (j *job) check(ctx context.Context, o checker.Options) *result.Run {
+	run, err := checker.Check(ctx, j.machine, o)
+	if err != nil {
+		run = j.newRun()
+		run.Incomplete = err.Error()
+	}
+	// A symmetric set that turns out not to be symmetric is no error of the spec. The search would begin
+	// again without it, but cannot, because the checkpoint contains representatives of its orbits.
+	if brokenSymmetry := run.Fault != nil && run.Fault.Fault.Set != ""; brokenSymmetry && o.Checkpoint != "" {
+		run.Incomplete = fmt.Sprintf("%v; search without --symmetry or without --checkpoint", run.Fault.Fault)
+		run.Fault, run.FaultTrace = nil, nil
+	}
+	run.MemoryBytes = cmp.Or(peakMemory(), run.MemoryBytes)
+	return run
+}
+
+// smallSearch is the maximum number of states of a search that runs ahead, or only for a comparison.
+const smallSearch = 1 << 18
+
+// limitToSmall returns options that end a search when it is no longer small.
+func limitToSmall(o checker.Options) checker.Options {
+	o.MaxStates = min(cmp.Or(o.MaxStates, smallSearch), smallSearch)
+	return o
+}
+
+// runAhead tries the jobs in the background, each on one core: small searches are faster this way. It
+// does nothing for simulations, or if the number of workers was chosen.
+func runAhead(ctx context.Context, jobs []*job) {
+	cores := min(runtime.GOMAXPROCS(0), len(jobs))
+	if cores < 2 || jobs[0].options.Simulate > 0 || jobs[0].options.Workers > 0 {
+		return
+	}
+	queue := make(chan *job, len(jobs))
+	for _, j := range jobs {
+		j.triedAhead = make(chan struct{})
+		queue <- j
+	}
+	close(queue)
+	for range cores {
+		go func() {
+			for j := range queue {
+				j.tryAhead(ctx, int64(cores))
+			}
+		}()
+	}
+}
+
+// tryAhead makes a small search on one of several cores, with its share of the memory. It keeps the run
+// only if it has ended normally: then it equals that on all cores, since no result depends on the number
+// of workers. Otherwise await searches again, without these limits.
+func (j *job) tryAhead(ctx context.Context, cores int64) {
+	defer close(j.triedAhead)
+	if ctx.Err() != nil {
+		return
+	}
+	o := limitToSmall(j.options)
+	o.Workers = 1
+	if o.MaxMemory > 0 {
+		o.MaxMemory = max(1, o.MaxMemory/cores) // 0 would mean no limit
+	}
+	if run := j.search(ctx, o); reasonOfEnding(run) == asExpected {
+		j.run = run
+	}
+}

@@ -1,0 +1,101 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dustin/go-humanize/english"
+
+	"mc/internal/plain"
+	"mc/internal/result"
+	"mc/traces"
+)
+
+// printSummary sets the exit code of mc check, and prints what to do next and the last line.
+func (c *checkCmd) printSummary() error {
+	for _, run := range c.doc.Runs {
+		c.record(reasonOfRun(&run))
+	}
+	text := c.setExitCode()
+	c.doc.Exit = c.exitCode
+	if counts := statusCounts(c.doc.Runs); c.exitCode == 0 && counts != "" {
+		text = counts
+	}
+	text = english.Plural(len(c.jobs), "search", "searches") + ": " + text
+
+	if c.report.BriefWidth > 0 {
+		c.printNextCommands()
+	}
+	c.printNeededFixes()
+	if slices.ContainsFunc(c.outputs, func(o output) bool { return o.stdout != nil }) { // then the last line is discarded
+		c.logf("%s (exit code %d)", text, c.exitCode)
+	}
+	return c.printLastLine(text)
+}
+
+// statusCounts returns how many verdicts are as expected, vacuous and known gaps. It returns "" if
+// none is vacuous or a known gap.
+func statusCounts(runs []result.Run) string {
+	counts := map[result.Status]int{}
+	for _, run := range runs {
+		for _, r := range run.Results {
+			counts[r.Status()]++
+		}
+	}
+	var exceptions string
+	if n := counts[result.Vacuous]; n > 0 {
+		exceptions += fmt.Sprintf(", %d vacuous", n)
+	}
+	if n := counts[result.KnownGap]; n > 0 {
+		exceptions += ", " + plain.Count(n, "known gap")
+	}
+	if exceptions == "" {
+		return ""
+	}
+	return plain.Count(counts[result.Passed], "verdict") + " as expected" + exceptions
+}
+
+// printNextCommands prints the commands that show more than the brief results do.
+func (c *checkCmd) printNextCommands() {
+	flags := c.sel.flagsText()
+	if c.strict {
+		flags += " --strict"
+	}
+	fmt.Fprintln(c.stdout)
+	if spec, ok := c.firstSpecWith(result.Failed); ok {
+		fmt.Fprintf(c.stdout, "To see a counterexample: %s check %s%s\n", program, spec, flags)
+		checkAll := strings.Join(append([]string{program, "check"}, c.sel.specs...), " ")
+		if len(c.outFlags) == 0 {
+			fmt.Fprintf(c.stdout, "To get the graphs: %s%s -o graphs/\n", checkAll, flags)
+		}
+		if flags == "" && len(c.doc.Assessments) > 0 {
+			fmt.Fprintf(c.stdout, "To see what the fixes change: %s --fix on\n", checkAll)
+		}
+	} else if spec, ok := c.firstSpecWith(result.KnownGap); ok {
+		fmt.Fprintf(c.stdout, "To see why these remain: %s check %s%s\n", program, spec, flags)
+	}
+}
+
+// firstSpecWith returns the first spec that has a result with the status.
+func (c *checkCmd) firstSpecWith(status result.Status) (name string, ok bool) {
+	for _, run := range c.doc.Runs {
+		if run.Has(status) {
+			return run.Spec, true
+		}
+	}
+	return "", false
+}
+
+// printNeededFixes prints the further fixes with which everything was checked to hold, for each spec that has some.
+func (c *checkCmd) printNeededFixes() {
+	assessments := filter(c.doc.Assessments, func(a *traces.Assessment) bool { return a.Needed != nil })
+	if assessments == nil {
+		return
+	}
+	nameWidth := plain.MaxWidth(mapSlice(assessments, func(a *traces.Assessment) string { return a.Spec }))
+	fmt.Fprintln(c.stdout, "With more fixes every property holds; --fix complete includes them:")
+	for _, a := range assessments {
+		textWriter{c.stdout}.definition(2, 2+nameWidth+2, a.Spec, "--fix "+strings.Join(slices.Concat(c.sel.fixes, a.Needed), ","))
+	}
+}

@@ -1,0 +1,205 @@
+// Package diff describes how the fields of a state change in a step.
+package diff
+
+import (
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+	"mc/internal/plain"
+	"mc/internal/result"
+)
+
+// Kind is how a field changes.
+type Kind int
+
+// The kinds of change.
+const (
+	Unchanged   Kind = iota // New is the value
+	Replaced                // the value changes from Old to New
+	Elementwise             // New lists the elements that a collection loses and gains, such as -{0} +{1, 2}
+)
+
+// Change is a field before and after a step.
+type Change struct {
+	Name     string // may stand for several elements of an array, such as exists[c1, c2]
+	Kind     Kind
+	Old, New string
+	Zero     bool // whether it is Unchanged and zero, false or empty
+}
+
+// Text returns the value, such as "2", or how it changes, such as "1 → 2".
+func (c Change) Text() string {
+	if c.Kind == Replaced {
+		return plain.NonEmpty(c.Old) + " → " + plain.NonEmpty(c.New)
+	}
+	return plain.NonEmpty(c.New)
+}
+
+// Texts returns the name and the text of each change.
+func Texts(changes []Change) []string {
+	var texts []string
+	for _, c := range changes {
+		texts = append(texts, c.Name+" "+c.Text())
+	}
+	return texts
+}
+
+// Fields returns a Change for each field of after. Before may be nil: then all are Unchanged.
+func Fields(before, after []result.Field) []Change {
+	changes := make([]Change, len(after))
+	for i, f := range after {
+		if i < len(before) && before[i].Value != f.Value {
+			changes[i] = changeOf(before[i], f)
+		} else {
+			changes[i] = Change{New: f.Value, Zero: f.Zero}
+		}
+		changes[i].Name = f.Name
+	}
+	return changes
+}
+
+// Step returns a Change for each field of the state after Steps[i]. For the first state, all are Unchanged.
+func Step(t *result.Trace, i int) []Change {
+	return Fields(t.Steps[max(0, i-1)].Fields, t.Steps[i].Fields)
+}
+
+// Distinct is like [Fields], but leaves out each field of an abstract state that only repeats the
+// concrete field with the same name. Abstract states belong to refinements, and follow the concrete one.
+func Distinct(before, after []result.Field) []Change {
+	var changes []Change
+	concrete := map[Change]bool{}
+	for i, c := range Fields(before, after) {
+		property := after[i].Of
+		if property == "" {
+			concrete[c] = true
+		} else {
+			unprefixed := c
+			unprefixed.Name = strings.TrimPrefix(c.Name, property+".")
+			if concrete[unprefixed] {
+				continue
+			}
+		}
+		changes = append(changes, c)
+	}
+	return changes
+}
+
+// Changed returns the fields that differ between two states, with array elements joined.
+func Changed(before, after []result.Field) []Change {
+	return JoinElements(slices.DeleteFunc(Distinct(before, after), func(c Change) bool { return c.Kind == Unchanged }))
+}
+
+// NonZero returns the fields of a state that are not zero, false or empty, with array elements
+// joined, and the number of fields that it leaves out.
+func NonZero(fields []result.Field) (changes []Change, omitted int) {
+	changes = slices.DeleteFunc(Distinct(nil, fields), func(c Change) bool { return c.Zero })
+	return JoinElements(changes), len(fields) - len(changes)
+}
+
+// changeOf returns the change of a field whose value differs, without its name.
+func changeOf(before, after result.Field) Change {
+	var elements string
+	if after.Ordered {
+		elements = sequenceChange(before.Elements, after.Elements)
+	} else {
+		removed, added := before.Compare(after)
+		elements = plain.Join(" ", signedSet("-", removed), signedSet("+", added))
+	}
+	if elements == "" {
+		return Change{Kind: Replaced, Old: before.Value, New: after.Value}
+	}
+	return Change{Kind: Elementwise, New: elements}
+}
+
+// IsRecord reports whether an element of a collection is printed in braces.
+func IsRecord(element string) bool { return strings.HasPrefix(element, "{") }
+
+// signedSet returns elements in braces after a sign, or "" if there are none. Records have their own braces.
+func signedSet(sign string, elements []string) string {
+	switch {
+	case len(elements) == 0:
+		return ""
+	case IsRecord(elements[0]):
+		return sign + strings.Join(elements, " "+sign)
+	}
+	return sign + "{" + strings.Join(elements, ", ") + "}"
+}
+
+// sequenceChange returns what was taken from a sequence and added to it, with an ellipsis for the
+// elements that stay: -[1, …] +[…, 4]. It returns "" if none stays, or if none seems to change.
+func sequenceChange(before, after []string) string {
+	if slices.Equal(before, after) {
+		return ""
+	}
+	shorter := min(len(before), len(after))
+
+	// Either the sequence has changed in the middle, between a common prefix and suffix,
+	prefix, suffix := 0, 0
+	for prefix < shorter && before[prefix] == after[prefix] {
+		prefix++
+	}
+	for prefix+suffix < shorter && before[len(before)-1-suffix] == after[len(after)-1-suffix] {
+		suffix++
+	}
+	// or it is a queue, whose old tail is its new head.
+	overlap := shorter
+	for !slices.Equal(before[len(before)-overlap:], after[:overlap]) {
+		overlap--
+	}
+
+	// The explanation that keeps more elements wins. In a tie, queues are more common.
+	switch {
+	case overlap > 0 && overlap >= prefix+suffix:
+		return plain.Join(" ", signedRange("-", before, 0, len(before)-overlap), signedRange("+", after, overlap, len(after)))
+	case prefix+suffix > 0:
+		return plain.Join(" ", signedRange("-", before, prefix, len(before)-suffix), signedRange("+", after, prefix, len(after)-suffix))
+	}
+	return ""
+}
+
+// signedRange returns sequence[from:to] after a sign, with ellipses for the rest, or "" if it is empty.
+func signedRange(sign string, sequence []string, from, to int) string {
+	if from == to {
+		return ""
+	}
+	texts := slices.Clone(sequence[from:to])
+	if from > 0 {
+		texts = slices.Insert(texts, 0, "…")
+	}
+	if to < len(sequence) {
+		texts = append(texts, "…")
+	}
+	return sign + "[" + strings.Join(texts, ", ") + "]"
+}
+
+// JoinElements merges the elements of an array that change in the same way: x[a] and x[b] become
+// x[a, b], at the position of the first one.
+func JoinElements(changes []Change) []Change {
+	type groupKey struct {
+		array, suffix, old, new string
+		kind                    Kind
+	}
+	type group struct {
+		position int // in joined
+		indices  []string
+	}
+	var joined []Change
+	groups := map[groupKey]*group{}
+	for _, c := range changes {
+		array, index, suffix, isElement := machine.SplitElement(c.Name)
+		key := groupKey{array, suffix, c.Old, c.New, c.Kind}
+		if g := groups[key]; isElement && g != nil {
+			g.indices = append(g.indices, index)
+			continue
+		}
+		if isElement {
+			groups[key] = &group{len(joined), []string{index}}
+		}
+		joined = append(joined, c)
+	}
+	for key, g := range groups {
+		joined[g.position].Name = machine.JoinElement(key.array, strings.Join(g.indices, ", "), key.suffix)
+	}
+	return joined
+}

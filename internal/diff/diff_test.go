@@ -1,0 +1,95 @@
+package diff
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"mc/internal/result"
+)
+
+func TestSequenceChange(t *testing.T) {
+	for _, c := range [][3]string{
+		{"1 2", "1 2 3", "+[…, 3]"},
+		{"1 2 3", "2 3", "-[1, …]"},
+		{"1 2 3", "2 3 4", "-[1, …] +[…, 4]"},
+		{"1 2 3", "1 2", "-[…, 3]"},
+		{"1 2", "0 1 2", "+[0, …]"},
+		{"1 2 3", "1 3", "-[…, 2, …]"},
+		{"1 2 3", "1 5 3", "-[…, 2, …] +[…, 5, …]"},
+		{"1 1", "1", "-[1, …]"},
+		{"", "1", ""},
+		{"1", "2", ""},
+	} {
+		if got := sequenceChange(strings.Fields(c[0]), strings.Fields(c[1])); got != c[2] {
+			t.Errorf("[%s] to [%s]: got %q, want %q", c[0], c[1], got, c[2])
+		}
+	}
+}
+
+func TestChanges(t *testing.T) {
+	state := func(s string) (fields []result.Field) {
+		for f := range strings.FieldsSeq(s) {
+			name, v, _ := strings.Cut(f, "=")
+			fields = append(fields, result.Field{Name: name, Value: v})
+		}
+		return fields
+	}
+	for _, test := range []struct{ name, before, after, want string }{
+		{"none", "a=1", "a=1", ""},
+		{"one", "a=1 b=1", "a=1 b=2", "b:1→2"},
+		{"elements with equal changes", "x[a]=1 x[b]=1 y=0", "x[a]=2 x[b]=2 y=0", "x[a, b]:1→2"},
+		{"elements with different changes", "x[a]=1 x[b]=1", "x[a]=2 x[b]=3", "x[a]:1→2 x[b]:1→3"},
+		{"parts of elements", "x[a].p=1 x[a].q=1 x[b].p=1 x[b].q=1", "x[a].p=2 x[a].q=3 x[b].p=2 x[b].q=3", "x[a, b].p:1→2 x[a, b].q:1→3"},
+		{"other arrays", "x[a]=1 y[a]=1", "x[a]=2 y[a]=2", "x[a]:1→2 y[a]:1→2"},
+		{"emptied", "a=1 b=", "a= b=1", "a:1→ b:→1"},
+		{"no index", "x[=1 ]=1", "x[=2 ]=2", "x[:1→2 ]:1→2"},
+		{"different fields", "a=1", "a=2 b=2", "a:1→2"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			var got []string
+			for _, c := range Changed(state(test.before), state(test.after)) {
+				got = append(got, c.Name+":"+c.Old+"→"+c.New)
+			}
+			if s := strings.Join(got, " "); s != test.want {
+				t.Errorf("got %s, want %s", s, test.want)
+			}
+		})
+	}
+}
+
+// TestAbstractFields checks that fields of an abstract state are only shown if they do not repeat a
+// field with the same name.
+func TestAbstractFields(t *testing.T) {
+	state := func(own, same, other, unnamed string) []result.Field {
+		return []result.Field{{Name: "A", Value: own}, {Name: "P.A", Value: same, Of: "P"}, {Name: "Q.A", Value: other, Of: "Q"},
+			{Name: "P.B", Value: unnamed, Of: "P"}}
+	}
+	var got []string
+	for _, c := range Distinct(state("1", "1", "1", "1"), state("2", "2", "3", "2")) {
+		got = append(got, c.Name+":"+c.Old+"→"+c.New)
+	}
+	if want := []string{"A:1→2", "Q.A:1→3", "P.B:1→2"}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// TestElements checks that changes of a bag are printed without the elements that stay.
+func TestElements(t *testing.T) {
+	bag := func(text string) result.Field {
+		return result.Field{Name: "Net", Value: "{" + text + "}", Elements: strings.Fields(text)}
+	}
+	for _, c := range [][3]string{
+		{"", "a", "+{a}"},
+		{"{a}", "{b} {c}", "-{a} +{b} +{c}"},
+		{"a b", "a b c", "+{c}"},
+		{"a b b c", "a b c", "-{b}"},
+		{"a b c", "b c d", "-{a} +{d}"},
+		{"a b", "", "-{a, b}"},
+	} {
+		got := Changed([]result.Field{bag(c[0])}, []result.Field{bag(c[1])})[0]
+		if text := got.Old + got.New; text != c[2] {
+			t.Errorf("from %q to %q: got %s, want %s", c[0], c[1], text, c[2])
+		}
+	}
+}

@@ -1,0 +1,149 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"mc/checker"
+	"mc/internal/describe"
+	"mc/internal/machine"
+	"mc/model"
+	"mc/traces"
+)
+
+// Path is a behaviour as a link contains it: steps by name, so that it can be followed in any configuration.
+type Path struct {
+	Initial  int      `json:"initial"`  // index of the initial state
+	Steps    []string `json:"steps"`    // instances as text, such as "Grant(client=1)"
+	Loop     int      `json:"loop"`     // see [machine.Behaviour]
+	Property string   `json:"property"` // of which it is a counterexample or witness, or ""
+}
+
+func newPath(m *machine.Machine, b *machine.Behaviour, property string) *Path {
+	p := &Path{Loop: b.Loop, Property: property}
+	p.Initial = slices.IndexFunc(m.Init, func(s []byte) bool { return slices.Equal(s, b.States[0]) })
+	for i, label := range b.Labels {
+		p.Steps = append(p.Steps, m.Instance(b.States[i], label).String())
+	}
+	return p
+}
+
+func lastState(b *machine.Behaviour) []byte { return b.States[b.Steps()] }
+
+// propertyIndex returns the index of the path's property in m, or -1 if it has none. The error reports an unknown one.
+func (p *Path) propertyIndex(m *machine.Machine) (int, error) {
+	i := m.Property(p.Property)
+	if i >= 0 || p.Property == "" {
+		return i, nil
+	}
+	err := &machine.NameError{Kind: "property", Name: p.Property}
+	for _, property := range m.Properties {
+		err.Have = append(err.Have, property.Name)
+	}
+	return -1, err
+}
+
+// follow takes the steps of the path on m, up to the first one that is not possible: stopped describes
+// that step, or is nil. The error reports an initial state that does not exist.
+func (p *Path) follow(m *machine.Machine) (b *machine.Behaviour, stopped *machine.StepError, err error) {
+	if len(m.Init) == 0 {
+		return nil, nil, errors.New("the spec has no initial state")
+	}
+	if p.Initial < 0 || p.Initial >= len(m.Init) {
+		return nil, nil, errors.New("there is no such initial state")
+	}
+	var steps []machine.Instance
+	for _, text := range p.Steps {
+		steps = append(steps, parseInstance(m, text))
+	}
+	b, stopped = m.Follow(m.Init[p.Initial], steps)
+	if stopped == nil && p.Loop >= 0 && p.Loop < len(b.States) {
+		b.Loop = p.Loop
+	}
+	return b, stopped, nil
+}
+
+// followAll is like follow, but returns an error if a step is not possible.
+func (p *Path) followAll(m *machine.Machine) (*machine.Behaviour, error) {
+	b, stopped, err := p.follow(m)
+	if stopped != nil {
+		return nil, stopped
+	}
+	return b, err
+}
+
+// parseInstance returns the instance that a step of a link names. Values may contain any characters, so it
+// compares the text with that of each instance. If none matches, the text becomes the name of an unknown action.
+func parseInstance(m *machine.Machine, text string) machine.Instance {
+	for _, a := range m.Actions {
+		if !strings.HasPrefix(text, a.Name) {
+			continue
+		}
+		for n := range a.Instances {
+			instance := m.InstanceOf(machine.Move{Label: a.First + machine.Label(n)})
+			if a.Element != nil { // the last argument is an element of a collection, which may be any text
+				element := &instance.Args[len(instance.Args)-1]
+				beforeElement := strings.TrimSuffix(instance.String(), element.Value+")")
+				element.Value = strings.TrimSuffix(strings.TrimPrefix(text, beforeElement), ")")
+			}
+			if instance.String() == text {
+				return instance
+			}
+		}
+	}
+	return machine.Instance{Action: text}
+}
+
+// successors returns the response to [OpSuccessors].
+func (p *Path) successors(m *machine.Machine) ([]Step, error) {
+	b, err := p.followAll(m)
+	if err != nil {
+		return nil, err
+	}
+	state := lastState(b)
+	var steps []Step
+	for _, next := range nextSteps(m, state) {
+		if next.Fault != nil {
+			steps = append(steps, Step{Name: m.Instance(state, next.Labels[0]).String(), Fault: next.Fault.Error()})
+		} else {
+			steps = append(steps, stepsOf(describe.Trace(m, next))[1])
+		}
+	}
+	return steps, nil
+}
+
+// nextSteps returns a behaviour of one step for each instance that changes a state or fails in it.
+func nextSteps(m *machine.Machine, state []byte) []*machine.Behaviour {
+	var steps []*machine.Behaviour
+	w := m.NewWorker()
+	for label := range machine.Label(m.Instances) {
+		next, blocked, fault := w.Step(state, label)
+		stutters := fault == nil && slices.Equal(next, state)
+		if blocked == nil && !stutters {
+			states := [][]byte{state, slices.Clone(next)}
+			steps = append(steps, &machine.Behaviour{States: states, Labels: []machine.Label{label}, Loop: -1, Fault: fault})
+		}
+	}
+	return steps
+}
+
+// Drawings is the response to [OpDraw]: the files that mc check --out writes for a path.
+type Drawings struct {
+	Chart string `json:"chart"` // a sequence chart as SVG
+	Dot   string `json:"dot"`
+}
+
+func (p *Path) draw(ctx context.Context, e *model.Entry, m *machine.Machine) (*Drawings, error) {
+	b, err := p.followAll(m)
+	if err != nil {
+		return nil, err
+	}
+	t := checker.Explain(ctx, m, b, m.Property(p.Property))
+	if t.Property != "" {
+		t.Command = Command(ProgramName(), e, m.Config, []string{p.Property})
+	}
+	t.Bug = e.Bug
+	return &Drawings{Chart: traces.SVG(t), Dot: traces.Dot(t)}, nil
+}

@@ -1,0 +1,226 @@
+package explore
+
+import (
+	"math"
+	"slices"
+
+	"mc/internal/describe"
+	"mc/internal/diff"
+	"mc/internal/machine"
+	"mc/internal/plain"
+	"mc/internal/result"
+	"mc/model"
+)
+
+// Replay is the response to [OpReplay]. Step 0 stands for the initial state.
+type Replay struct {
+	Path     *Path           `json:"path"` // the steps that were taken
+	Lanes    []string        `json:"lanes"`
+	Steps    []Step          `json:"steps"`
+	Pictures [][]machine.Row `json:"pictures"` // of the state after each step
+	Stopped  *Stop           `json:"stopped"`  // the first step that is not possible, if any
+
+	// These compare the path with that in [Request.Original]. FirstDifference is the first step that
+	// leads to another state, or -1, and Differences are the fields that differ there.
+	OriginalSteps   []Step       `json:"originalSteps"`
+	FirstDifference int          `json:"firstDifference"`
+	Differences     []Difference `json:"differences"`
+
+	// These are about the property of the path, if it has one.
+	Confirmed bool   `json:"confirmed"` // whether the path violates it or, if it is a witness, reaches it
+	Witness   bool   `json:"witness"`
+	Meaning   string `json:"meaning"` // of the violation or witness
+	Lasts     string `json:"lasts"`   // why nothing ends the violation
+}
+
+// Step is a step that was taken or is possible.
+type Step struct {
+	Name  string `json:"name"`
+	Lane  string `json:"lane"`
+	Text  string `json:"text"`  // a sentence about it, if the spec has one
+	Fault string `json:"fault"` // an error in the spec
+	// Fields are those that the step changes, or all in the initial state. They are only set in [Replay.Steps].
+	Fields []Field `json:"fields,omitempty"`
+}
+
+// Field is the value of a field after a step.
+type Field struct {
+	Name   string `json:"name"`
+	Value  string `json:"value"`
+	Change string `json:"change,omitempty"` // the old and the new value, if the step has changed it
+	// Elementwise reports whether Change instead lists the elements that a collection has lost and gained.
+	Elementwise bool `json:"elementwise,omitempty"`
+}
+
+// Stop explains why a step is not possible.
+type Stop struct {
+	Step int    `json:"step"`
+	Name string `json:"name"`
+	Why  string `json:"why"`
+}
+
+// Difference is a field with its value in the original configuration and in the current one.
+type Difference struct {
+	Name string `json:"name"`
+	From string `json:"from"`
+	To   string `json:"to"`
+}
+
+// replay returns the response to [OpReplay].
+func (r *Request) replay(e *model.Entry, m *machine.Machine) (*Replay, error) {
+	property, err := r.Path.propertyIndex(m)
+	if err != nil {
+		return nil, err
+	}
+	path, original, err := r.adaptPath(e, m)
+	if err != nil {
+		return nil, err
+	}
+	b, stopped, err := path.follow(m)
+	if err != nil {
+		return nil, err
+	}
+
+	rep := &Replay{Lanes: m.Lanes, FirstDifference: -1}
+	if original != nil {
+		rep.compare(m, b, original)
+	}
+	if property >= 0 {
+		rep.Confirmed = confirms(m, b, property, original != nil)
+	}
+	if stopped != nil {
+		rep.stop(m, b, stopped)
+	}
+
+	t := describe.Trace(m, b)
+	rep.Path, rep.Steps, rep.Pictures = newPath(m, b, r.Path.Property), stepsOf(t), describe.Pictures(t)
+	for i := range rep.Steps {
+		rep.Steps[i].Fields = fieldsOf(t, i)
+	}
+	if property >= 0 {
+		p := &m.Properties[property]
+		rep.Meaning, rep.Witness = meaning(p, result.IfFound(p.Kind)), p.Kind == machine.Witness
+		if rep.Confirmed && !rep.Witness {
+			rep.Lasts = describe.Lasts(m, property, lastState(b))
+		}
+	}
+	return rep, nil
+}
+
+// confirms reports whether b violates a property or reaches a witness. If anyPrefix is set, it may do so
+// before its end, as a counterexample of another configuration may.
+func confirms(m *machine.Machine, b *machine.Behaviour, property int, anyPrefix bool) bool {
+	goal := machine.Goal{Property: property}
+	if anyPrefix {
+		_, err := m.StepsToGoal(b, goal)
+		return err == nil
+	}
+	return m.Verify(b, goal) == nil
+}
+
+// adaptPath returns the path to follow on m. If it was found in another configuration, adaptPath also
+// returns its trace there, and the path begins in the most similar initial state of m.
+func (r *Request) adaptPath(e *model.Entry, m *machine.Machine) (*Path, *result.Trace, error) {
+	if r.Original == nil {
+		return &r.Path, nil, nil
+	}
+	other, err := e.Machine(*r.Original)
+	if err != nil {
+		return nil, nil, err
+	}
+	b, _, err := r.Path.follow(other)
+	if err != nil {
+		return nil, nil, err
+	}
+	original := describe.Trace(other, b)
+	path := &Path{Initial: r.Path.Initial, Steps: r.Path.Steps[:b.Steps()], Loop: b.Loop, Property: r.Path.Property}
+	fewest := math.MaxInt
+	for i, state := range m.Init {
+		n := len(differencesAt(original, 0, m, state))
+		if n < fewest || slices.Equal(state, b.States[0]) { // equal bytes win a tie: hidden fields count too
+			path.Initial, fewest = i, n
+		}
+	}
+	return path, original, nil
+}
+
+// differencesAt compares the state after a step of the original trace with a state of m.
+func differencesAt(original *result.Trace, step int, m *machine.Machine, state []byte) []Difference {
+	var all []Difference
+	for _, d := range describe.Differences(original.Steps[step].Fields, original.Visible(describe.Fields(m, state))) {
+		all = append(all, Difference{Name: d.Name, From: d.Want, To: d.Got})
+	}
+	return all
+}
+
+// compare records the first difference between b and its trace in the original configuration.
+func (rep *Replay) compare(m *machine.Machine, b *machine.Behaviour, original *result.Trace) {
+	rep.OriginalSteps = stepsOf(original)
+	for i, state := range b.States {
+		if differences := differencesAt(original, i, m, state); differences != nil {
+			rep.FirstDifference, rep.Differences = i, differences
+			return
+		}
+	}
+}
+
+// stop records a step that is not possible. If a fix has disabled it, stop appends to b what its
+// component does instead.
+func (rep *Replay) stop(m *machine.Machine, b *machine.Behaviour, stopped *machine.StepError) {
+	rep.Stopped = &Stop{Step: stopped.Step, Name: stopped.Instance.String(), Why: stopped.Unknown}
+	if stopped.Fault != nil {
+		rep.Stopped.Why = stopped.Fault.Error()
+	}
+	if stopped.Blocked == nil {
+		return
+	}
+	rep.Stopped.Why = stopped.Blocked.Reason
+	if stopped.Step >= len(rep.OriginalSteps) {
+		return
+	}
+	for range rep.OriginalSteps { // a limit, since the component may go on forever
+		next := onlyStepOnLane(m, lastState(b), rep.OriginalSteps[stopped.Step].Lane)
+		if next == nil {
+			break
+		}
+		b.States, b.Labels = append(b.States, lastState(next)), append(b.Labels, next.Labels[0])
+	}
+	if replaced := b.Steps() >= stopped.Step; replaced && rep.FirstDifference < 0 {
+		rep.FirstDifference = stopped.Step
+	}
+}
+
+// onlyStepOnLane returns the step that a lane can take in a state, or nil if it has none or several.
+func onlyStepOnLane(m *machine.Machine, state []byte, lane string) *machine.Behaviour {
+	steps := slices.DeleteFunc(nextSteps(m, state), func(next *machine.Behaviour) bool {
+		return next.Fault != nil || describe.Trace(m, next).Steps[1].Lane != lane
+	})
+	if len(steps) != 1 {
+		return nil
+	}
+	return steps[0]
+}
+
+// stepsOf returns the steps of a trace without their fields.
+func stepsOf(t *result.Trace) []Step {
+	var steps []Step
+	for _, s := range t.Steps {
+		steps = append(steps, Step{Name: s.String(), Lane: s.Lane, Text: s.Text})
+	}
+	return steps
+}
+
+// fieldsOf returns the fields that Steps[i] of a trace changes, or all fields if i is 0.
+func fieldsOf(t *result.Trace, i int) []Field {
+	var fields []Field
+	for j, change := range diff.Step(t, i) {
+		f := Field{Name: change.Name, Value: plain.NonEmpty(t.Steps[i].Fields[j].Value)}
+		if change.Kind != diff.Unchanged {
+			f.Change, f.Elementwise = change.Text(), change.Kind == diff.Elementwise
+		}
+		if i == 0 || f.Change != "" {
+			fields = append(fields, f)
+		}
+	}
+	return fields
+}

@@ -1,0 +1,293 @@
+
+// This script runs searches, and shows their results: the verdict above the steps, and the table below them.
+
+// searchedConfiguration identifies the spec, scenario and settings of the running search, or is "".
+let searchedConfiguration = "";
+const configurationKey = () => requestKey(checkRequest([]));
+const checkRequest = (fix) => request("check", {selection: {...view.selection, fix}});
+
+// check returns the CheckResult of the current view with the given fixes. If the search fails or is
+// stopped, the result has no verdicts, and its field failedKey is its key in responses.
+async function check(fix) {
+	const key = requestKey(checkRequest(fix));
+	if (responses.has(key)) return responses.get(key);
+
+	const stale = watchView();
+	const showProgress = (states) => {
+		for (const element of document.querySelectorAll(".searching span")) element.textContent = progressText(states);
+	};
+	const failure = (error) => {
+		if (stale()) responses.delete(key); // the reader has not stopped it, so the next view may try again
+		return {states: 0, results: [], incomplete: error.message, failedKey: key};
+	};
+	searchedConfiguration = configurationKey();
+	const search = searchBackend.send(checkRequest(fix), showProgress).catch(failure).finally(() => {
+		searchedConfiguration = "";
+	});
+	responses.set(key, search);
+	return search;
+}
+
+const progressText = (states) => `Searching: ${plural(states, "state")} so far…`;
+
+// progressLine returns the line that stands for a result while it is searched.
+function progressLine() {
+	const stop = make("button", {class: "plain stop", onclick: () => searchBackend.stop()}, "Stop");
+	return make("p", {class: "searching quiet", role: "status"}, make("span", null, "Searching…"), " ", stop);
+}
+
+// fails reports whether a result, which may be missing, is a violation or an unreachable witness.
+const fails = (result) => result?.status === "failed" || result?.status === "known gap";
+
+// outcomeOf returns the outcome of the bug report that a property belongs to, if it was assessed.
+const outcomeOf = (search, property) => search.assessment?.outcomes.find((o) => o.properties.includes(property));
+
+// fixParts returns the settings that make up the fix of the bug report.
+const fixParts = () => description.settings.filter((s) => s.part);
+const enabledFixes = () => description.settings.filter((s) => s.fix && s.value === "on");
+
+// fixLabel describes a list of fixes, such as "without the fix".
+function fixLabel(fix) {
+	if (fix.length === 0) return "without the fix";
+	return equal(fix, ["on"]) ? "with the fix" : `with ${fix.join(", ")}`;
+}
+
+// extentText describes how much of the state space a search has covered.
+function extentText(search) {
+	if (search.fault) return `The model has an error: ${search.fault}.`;
+	if (search.incomplete) return `The search ended early: ${search.incomplete}.`;
+	const bounds = search.bounds ? ` (${search.bounds})` : "";
+	if (search.cut > 0) return `${plural(search.states, "state")} were searched, up to the bounds of the model${bounds}.`;
+	if (!search.exhausted) return `The search ended early, after ${plural(search.states, "state")}.`;
+	if (search.states === 1) return "There is only one possible state.";
+	return `All ${plural(search.states, "possible state")} were searched${bounds}.`;
+}
+
+// vacuityWarnings returns a sentence for each property that holds vacuously.
+function vacuityWarnings(search) {
+	const vacuous = search.results.filter((r) => r.status === "vacuous");
+	return vacuous.map((r) => `${r.property} holds vacuously: its antecedent is never true.`);
+}
+
+// problemLink returns a link to the counterexample of a problem in an assessment.
+function problemLink(problem, text, fix = view.selection.fix) {
+	const start = startView(view.spec, {...view.selection, fix, scenario: problem.scenario});
+	return linkTo({...start, property: problem.property}, text);
+}
+
+const backLink = () => linkTo({...view, path: null, property: ""}, "Back to the shortest counterexample");
+
+// renderVerdict shows whether the current path is a counterexample. If it is not, it searches for others.
+async function renderVerdict() {
+	const stale = watchView();
+	const property = view.path.property, fixChanged = view.originalFix !== null;
+	if (property && replay.confirmed) {
+		const unhelpful = fixChanged && view.selection.fix.length > 0 && "The fix does not change this. ";
+		const [look, mark] = replay.witness ? ["good", "✓"] : ["bad", "✗"];
+		setVerdict(look, `${mark} ${capitalize(replay.meaning)}.`, unhelpful, replay.lasts && `Nothing ends this: ${replay.lasts}`);
+		return;
+	}
+	if (property && !fixChanged) {
+		setVerdict("bad", "These steps do not lead to what the link promises.", "The link may be from another version of the model.", backLink());
+		return;
+	}
+	setVerdict("", property ? noLongerText() : "Your own path.", differenceText(), progressLine());
+	const search = await check(view.selection.fix);
+	if (stale()) return;
+	if (property) setVerdictAfterFix(search, property);
+	else setVerdictOfOwnPath(search);
+}
+
+const noLongerText = () => `These steps no longer lead there ${fixLabel(view.selection.fix)}.`;
+
+// differenceText describes where the path departs from the original one, or returns "".
+function differenceText() {
+	if (replay.firstDifference > 0) return `Step ${replay.firstDifference} now has another result. `;
+	if (replay.stopped) return `Step ${replay.stopped.step} is impossible now: ${replay.stopped.why}. `;
+	return "";
+}
+
+// setVerdictAfterFix shows the verdict on a property whose counterexample no longer works with the current fixes.
+function setVerdictAfterFix(search, property) {
+	const result = search.results.find((r) => r.property === property);
+	const outcome = outcomeOf(search, property);
+	const withFix = capitalize(fixLabel(view.selection.fix)), meaning = `${capitalize(replay.meaning)}.`;
+	if (fails(result)) {
+		const others = result.path && paragraph(`${withFix}, these steps no longer lead there, but others do: `,
+			linkTo(viewOfPath(result.path), plural(result.path.steps.length, "step")));
+		setVerdict("bad", `✗ ${meaning}`, others);
+	} else if (outcome?.problem) { // the property holds, but another one of the same outcome does not
+		const why = capitalize(outcome.problem.window || outcome.problem.consequence);
+		setVerdict("bad", `✗ ${withFix}, this is ${outcome.verdict}.`, paragraph(`${why}. `, problemLink(outcome.problem, "See how")));
+	} else if (result?.verdict === "holds" && outcome?.verdict !== "incomplete") {
+		let how = "can no longer happen";
+		if (result.status === "vacuous") how = "holds only vacuously";
+		else if (search.cut > 0) how = "does not happen within the bounds of the model";
+		const details = paragraph(make("s", null, meaning), " ", differenceText(), extentText(search));
+		setVerdict("good", `✓ ${withFix}, this ${how}.`, details, remainingProblems(search.assessment));
+	} else {
+		setVerdict("", noLongerText(), differenceText() + extentText(search));
+	}
+}
+
+// remainingProblems returns a paragraph with links to the problems of an assessment, or null if there are none.
+function remainingProblems(assessment) {
+	if (!assessment) return null;
+	const problems = present([assessment.outcomes.map((o) => o.problem), assessment.others]);
+	if (problems.length === 0) return null;
+	const links = problems.flatMap((problem, i) => [i > 0 && "; ", problemLink(problem, problem.consequence)]);
+	return make("p", {id: "remains"}, make("b", {class: "bad"}, "What remains: "), links);
+}
+
+// setVerdictOfOwnPath shows the verdict on the whole model, since the path is about no property.
+function setVerdictOfOwnPath(search) {
+	const failures = search.results.filter(fails), extent = extentText(search);
+	if (failures.some((r) => r.path)) {
+		const button = make("button", {class: "plain", id: "violate", onclick: extendToViolation}, "Can it still go wrong from here?");
+		setVerdict("", "Your own path.", paragraph(backLink(), " ", button));
+	} else if (failures.length > 0) { // an unreachable witness has no path
+		setVerdict("bad", `✗ ${capitalize(failures[0].meaning)}.`, extent);
+	} else if (search.fault) {
+		setVerdict("bad", "✗ The next step fails.", extent);
+	} else if (!search.passed) {
+		setVerdict("", "No problem was found yet.", extent);
+	} else {
+		const bounded = search.cut > 0 ? " within the bounds of the model" : "";
+		setVerdict("good", `✓ Nothing goes wrong${bounded}.`, extent, vacuityWarnings(search));
+	}
+}
+
+// setVerdict fills the box with the verdict. Look is "good", "bad" or "". Details are strings or elements.
+function setVerdict(look, title, ...details) {
+	const switchHadFocus = document.activeElement?.id === "fix";
+	const paragraphs = present(details).map((d) => typeof d === "string" ? paragraph(d) : d);
+	$("verdict").className = `answer ${look}`;
+	fill("verdict", make("div", {id: "answer", role: "status"}, paragraph(make("strong", null, title)), paragraphs), fixSwitch());
+	if (switchHadFocus) $("fix")?.focus({preventScroll: true});
+}
+
+// fixSwitch returns the switch for the fix of the bug report, or null if there is no fix.
+function fixSwitch() {
+	const parts = fixParts();
+	if (parts.length === 0) return null;
+	const on = equal(parts, enabledFixes());
+	const title = make("b", null, on ? "The fix is on" : "Switch on the fix");
+	const doc = make("small", null, parts[0].doc, parts.length > 1 && `; and ${plural(parts.length - 1, "other change")}`);
+	const attributes = {id: "fix", class: "switch", role: "switch", "aria-checked": String(on), onclick: () => switchFix(on ? [] : ["on"])};
+	return make("button", attributes, make("i", {"aria-hidden": "true"}), make("span", null, title, doc));
+}
+
+// switchFix changes the fixes and keeps the path, to show what is different.
+function switchFix(fix) {
+	const original = view.originalFix ?? view.selection.fix;
+	navigate({...viewOfPath(view.path, fix), originalFix: equal(fix, original) ? null : original});
+}
+
+// extendToViolation continues the path from the selected step, with the fewest steps that violate a safety property.
+async function extendToViolation() {
+	const stale = watchView(), button = $("violate");
+	const showProgress = (states) => {
+		button.textContent = progressText(states);
+	};
+	button.disabled = true;
+	let path = null, message = "No, not in this model.";
+	try {
+		path = await searchBackend.send(request("extend", {path: pathToSelected()}), showProgress);
+	} catch (error) {
+		message = `${capitalize(error.message)}.`;
+	}
+	if (stale()) return;
+	if (path) navigate(viewOfPath(path));
+	else button.replaceWith(make("span", {role: "status"}, message));
+}
+
+// renderResults compares the results of all properties without the fix, with it, and with the current fixes.
+async function renderResults() {
+	const stale = watchView(), parts = fixParts();
+	const fixes = parts.length > 0 ? [[], ["on"]] : [[]];
+	if (!fixes.some((fix) => equal(fix, view.selection.fix))) fixes.push(view.selection.fix);
+	const heading = () => make("h2", null, "What can go wrong");
+	fill("table", heading(), progressLine());
+
+	const columns = []; // a search for each list of fixes
+	for (const fix of fixes) {
+		columns.push({fix, label: capitalize(fixLabel(fix)), search: await check(fix)});
+		if (stale()) return;
+	}
+	const {failing, holding, undecided} = groupResults(columns);
+	const unrepaired = failing.filter((row) => fails(row[1])).length;
+	const others = failing.length > 0 ? "other " : "";
+	const holdingTitle = plural(holding.length, `${others}property holds`, `${others}properties hold`);
+	fill("table",
+		heading(),
+		columns.flatMap(outcomeList),
+		failing.length > 0 && failureTable(columns, failing),
+		unrepaired > 0 && paragraph(`The fix does not help against the last ${unrepaired === 1 ? "one" : unrepaired}.`),
+		parts.length > 1 && foldedList(`The fix has ${parts.length} parts`, parts.map((s) => capitalize(s.doc))),
+		holding.length > 0 && foldedList(holdingTitle, holding.map((row) => capitalize(row[0].meaning))),
+		undecided.length > 0 && paragraph(`Incomplete: ${undecided.map((row) => row.find(Boolean).property).join(", ")}.`),
+		searchNotes(columns));
+}
+
+// groupResults returns a row for each property, with its result in each column, if it has one there.
+// The failing rows are sorted by the number of their failures.
+function groupResults(columns) {
+	const properties = new Set(columns.flatMap((c) => c.search.results.map((r) => r.property)));
+	const rows = [...properties].map((name) => columns.map((c) => c.search.results.find((r) => r.property === name)));
+	const failures = (row) => row.filter(fails).length;
+	return {
+		failing: rows.filter((row) => failures(row) > 0).sort((a, b) => failures(a) - failures(b)),
+		holding: rows.filter((row) => row.every((r) => r?.verdict === "holds")),
+		undecided: rows.filter((row) => failures(row) === 0 && row.some((r) => r?.status === "incomplete")),
+	};
+}
+
+// outcomeList returns the elements that list the verdicts on the outcomes of the bug report in a column.
+function outcomeList({fix, label, search}) {
+	if (!search.assessment) return [];
+	const items = search.assessment.outcomes.map((o) => {
+		const verdict = o.problem ? problemLink(o.problem, o.verdict, fix) : make("b", null, o.verdict);
+		return make("li", null, `${capitalize(o.text)}: `, verdict, make("small", null, o.problem?.window));
+	});
+	return [paragraph(make("b", null, `${label}: `), search.summary), make("ul", {class: "outcomes"}, items)];
+}
+
+// failureTable returns the table of the properties that fail in some column.
+function failureTable(columns, rows) {
+	const head = columns.length > 1 && make("tr", null, make("td"), columns.map((c) => make("th", {scope: "col"}, c.label)));
+	return make("table", {class: "results"}, head, rows.map((row) => {
+		const gap = row.find((r) => r?.gap)?.gap;
+		const title = make("th", {scope: "row"}, capitalize(row.find(fails).meaning), make("small", null, gap));
+		return make("tr", null, title, row.map((result, i) => make("td", null, resultCell(result, columns[i]))));
+	}));
+}
+
+// resultCell returns the content of the cell for a result, which may be missing.
+function resultCell(result, {fix, search}) {
+	if (!result) return null;
+	if (fails(result) && !result.path) return make("span", {class: "bad"}, `✗ ${result.verdict}`);
+	if (fails(result)) {
+		return make("a", {class: "bad", href: urlOf(viewOfPath(result.path, fix))}, `✗ ${plural(result.path.steps.length, "step")}`);
+	}
+	if (result.verdict !== "holds") return result.verdict;
+	if (outcomeOf(search, result.property)?.problem) return "not this way, but see above";
+	if (result.status === "vacuous") return make("span", {class: "good"}, "✓ vacuously");
+	return make("span", {class: "good"}, search.cut > 0 ? "✓ not within the bounds" : "✓ never");
+}
+
+// searchNotes returns the elements that describe the limits of the searches.
+function searchNotes(columns) {
+	const warnings = new Set(columns.flatMap((c) => vacuityWarnings(c.search)));
+	const failedKeys = present(columns.map((c) => c.search.failedKey));
+	const searchAgain = () => {
+		for (const key of failedKeys) responses.delete(key);
+		render();
+	};
+	return [
+		...[...warnings].map((text) => paragraph(text)),
+		failedKeys.length > 0 && make("button", {class: "plain", id: "again", onclick: searchAgain}, "Search again"),
+		...columns.map((c) => quietParagraph(columns.length > 1 && `${c.label}: `, extentText(c.search))),
+		quietParagraph("A model is smaller than the real system. What holds here can still fail with more servers, crashes or data."),
+		quietParagraph("In a terminal: ", make("code", null, description.command)),
+	];
+}

@@ -1,0 +1,253 @@
+
+// This script shows the steps of the current path and the states that they lead to. Step 0 is the initial state.
+
+let selected = 0; // the selected step
+const lastStep = () => replay.steps.length - 1;
+const pathToSelected = () => ({...emptyPath(), initial: replay.path.initial, steps: replay.path.steps.slice(0, selected)});
+
+// stepText returns the sentence of steps[i], or else its action.
+const stepText = (steps, i) => i === 0 ? "the system starts" : steps[i].text || steps[i].name;
+
+// laneLabel returns the component that takes a step, in its colour.
+function laneLabel(step) {
+	const firstHue = 210, goldenAngle = 137; // degrees; neighbours get very different colours
+	const label = make("b", {class: "lane"}, replay.lanes.length > 1 && step.lane);
+	label.style.setProperty("--hue", (firstHue + replay.lanes.indexOf(step.lane) * goldenAngle) % 360);
+	return label;
+}
+
+// renderSteps lists the steps of the path, followed by those of the original path that no longer happen.
+function renderSteps() {
+	const last = lastStep(), loop = replay.path.loop, items = [];
+	for (let i = 0; i <= last || i < replay.originalSteps.length; i++) {
+		const steps = i <= last ? replay.steps : replay.originalSteps;
+		const button = make("button", {class: "step", "data-step": i, disabled: i > last, onclick: () => moveTo(i)},
+			make("span", null, String(i)), laneLabel(steps[i]), make("span", null, stepText(steps, i)));
+		if (i === replay.firstDifference) button.classList.add("differs", view.selection.fix.length > 0 ? "good" : "bad");
+		items.push(button);
+	}
+	if (loop >= 0 && replay.confirmed) {
+		items.push(quietParagraph(loop === last ? "From here on, nothing more happens." : `Steps ${loop + 1} to ${last} repeat forever.`));
+	}
+	fill("steps", items.map((item) => make("li", null, item)));
+}
+
+// selectStep shows the state after a step. Null stands for the last step.
+function selectStep(step) {
+	selected = Math.max(0, Math.min(step ?? Infinity, lastStep()));
+	view.step = step === null ? null : selected;
+	history.replaceState(null, "", urlOf(view));
+	for (const button of document.querySelectorAll(".step")) {
+		const current = Number(button.dataset.step) === selected;
+		if (current) button.setAttribute("aria-current", "step");
+		else button.removeAttribute("aria-current");
+		button.tabIndex = current ? 0 : -1; // the arrow keys lead to the others
+	}
+	const focused = document.activeElement?.id;
+	renderStage();
+	if (focused && !$("main").contains(document.activeElement)) { // the element was replaced
+		const replacement = $(focused)?.disabled ? $("play") : $(focused);
+		replacement?.focus({preventScroll: true});
+	}
+}
+
+// moveTo selects a step that the reader has chosen.
+function moveTo(step) {
+	pause();
+	selectStep(step);
+	const twoColumns = matchMedia("(min-width: 56rem)").matches; // as in page.css
+	if (twoColumns) document.querySelector(".step[aria-current]").scrollIntoView({block: "nearest"});
+}
+
+// renderStage shows the selected step with its state. Parts that the reader has opened stay open.
+function renderStage() {
+	const successorsTitle = selected === lastStep() ? "What can happen next?" : "What else can happen here?";
+	const successorsOpen = $("more")?.open ?? lastStep() === 0;
+	fill("stage",
+		lastStep() > 0 && controls(),
+		make("p", {class: "say"}, laneLabel(replay.steps[selected]), " ", stepText(replay.steps, selected)),
+		originalStep(),
+		picture(replay.pictures, selected),
+		make("details", {id: "fields", open: $("fields")?.open},
+			make("summary", null, "All fields of this state"), fieldTable(fieldsAfter(selected))),
+		make("details", {id: "more", open: successorsOpen, ontoggle: listSuccessors}, make("summary", null, successorsTitle)));
+}
+
+// controls returns the buttons that select other steps.
+function controls() {
+	const button = (id, label, step) => {
+		return make("button", {class: "plain", id, disabled: step < 0 || step > lastStep(), onclick: () => moveTo(step)}, label);
+	};
+	return make("div", {class: "bar"},
+		make("button", {class: "plain main", id: "play", onclick: togglePlay}, playTimer ? "❚❚ Pause" : "▶ Play"),
+		button("back", "← Back", selected - 1),
+		make("span", null, `${selected} of ${lastStep()}`),
+		button("next", "Next →", selected + 1));
+}
+
+// originalStep returns a paragraph about what the selected step did with the original fixes, or null
+// unless it is the first step that differs.
+function originalStep() {
+	if (selected !== replay.firstDifference || selected >= replay.originalSteps.length) return null;
+	const original = replay.originalSteps[selected], current = replay.steps[selected];
+	let text = stepText(replay.originalSteps, selected);
+	if (selected === 0 || (original.text || original.name) === (current.text || current.name)) { // only the fields differ
+		text = replay.differences.map((f) => `${f.name} was ${f.from || "empty"}, not ${f.to || "empty"}`).join("; ");
+	}
+	return make("p", {class: "was"}, make("b", null, `${capitalize(fixLabel(view.originalFix))}: `), text);
+}
+
+// picture draws the state after a step, and marks the boxes that the step has changed. The columns are
+// those of all pictures, so that boxes keep their place.
+function picture(pictures, step) {
+	const inColumns = pictures.flat().flatMap((row) => row.boxes.filter((box) => box.column));
+	const firstColumn = Math.min(...inColumns.map((box) => box.column));
+	const lastColumn = Math.max(...inColumns.map((box) => box.column));
+	const boxesOf = (rows, label) => rows.find((row) => row.label === label)?.boxes ?? [];
+
+	const table = make("table", {class: "picture"}, pictures[step].map(({label, boxes}) => {
+		const before = step > 0 ? boxesOf(pictures[step - 1], label) : boxes;
+		const hasColumns = pictures.some((rows) => boxesOf(rows, label).some((box) => box.column));
+		const cells = [];
+		for (let column = firstColumn; hasColumns && column <= lastColumn; column++) {
+			const box = boxes.find((b) => b.column === column);
+			cells.push(box ? drawBox(box, before) : drawEmptyColumn(before.find((b) => b.column === column)));
+		}
+		const others = boxes.filter((box) => !box.column).map((box) => drawBox(box, before));
+		return make("tr", null, make("th", {scope: "row"}, label), make("td", null, cells, others));
+	}));
+	table.style.setProperty("--width", `${Math.max(...inColumns.map((box) => box.text.length))}ch`);
+	return table;
+}
+
+// drawBox draws a box. It is marked as new unless it is among the boxes before the step.
+function drawBox(box, before) {
+	const isNew = !before.some((old) => equal(old, box));
+	const classes = present(["box", box.look, box.column > 0 && "placed", isNew && "new"]);
+	return make("span", {class: classes.join(" ")}, box.text,
+		box.look === "open" && box.column > 0 && forScreenReaders(" (not yet)"),
+		box.look === "bad" && forScreenReaders(" (wrong)"),
+		isNew && forScreenReaders(" (new)"),
+		forScreenReaders(", "));
+}
+
+// drawEmptyColumn draws a column without a box. Removed is the box that was there before the step, if any.
+function drawEmptyColumn(removed) {
+	if (!removed) return make("span", {class: "box placed none", "aria-hidden": "true"}, "·");
+	return make("span", {class: "box placed gone"}, make("s", null, removed.text), forScreenReaders(" (removed), "));
+}
+
+// fieldsAfter returns all fields after a step, since each step lists only those that it changes.
+function fieldsAfter(step) {
+	const fields = new Map();
+	for (let i = 0; i <= step; i++) {
+		for (const field of replay.steps[i].fields ?? []) {
+			fields.set(field.name, i === step ? field : {name: field.name, value: field.value});
+		}
+	}
+	return [...fields.values()];
+}
+
+// fieldTable draws the fields of a state. Those that the step has changed are marked, with their change.
+function fieldTable(fields) {
+	return make("table", {class: "fields"}, fields.map((field) => {
+		// The change of a collection lists only its elements that differ. Other changes include the value.
+		const value = field.change && !field.elementwise ? field.change : field.value;
+		const elements = field.elementwise && make("code", {class: "change"}, field.change);
+		return make("tr", {class: field.change ? "changed" : null},
+			make("th", {scope: "row"}, make("code", null, field.name)),
+			make("td", null, make("code", null, value), elements));
+	}));
+}
+
+// isUnfilled reports whether a details element has nothing but its summary.
+const isUnfilled = (details) => details.childElementCount === 1;
+
+// listSuccessors fills a details element with the other steps that are possible after the selected one.
+async function listSuccessors({target}) {
+	if (!target.open || !isUnfilled(target)) return;
+	const stale = watchView(), step = selected, path = pathToSelected();
+	const successors = await stepBackend.send(request("successors", {path}));
+	if (stale() || step !== selected || !isUnfilled(target)) return;
+	const buttons = successors.filter((s) => s.name !== replay.path.steps[step]).map((s) => {
+		const take = () => navigate(viewOfPath({...path, steps: [...path.steps, s.name]}));
+		return make("button", {class: "take", onclick: take}, s.text ? `${s.lane} ${s.text}` : s.name, s.fault && make("small", null, s.fault));
+	});
+	if (buttons.length === 0) target.append(paragraph("Nothing."));
+	target.append(make("ul", {class: "list", id: "possible"}, buttons.map((button) => make("li", null, button))));
+}
+
+const playMilliseconds = 1600; // for each step
+let playTimer = 0; // 0 unless the steps are playing
+
+function pause() {
+	clearInterval(playTimer);
+	playTimer = 0;
+}
+
+// togglePlay starts or stops showing one step after the other.
+function togglePlay() {
+	if (playTimer) {
+		pause();
+		selectStep(selected);
+		return;
+	}
+	playTimer = setInterval(() => {
+		if (selected + 1 >= lastStep()) pause();
+		selectStep(selected + 1);
+	}, playMilliseconds);
+	selectStep(selected === lastStep() ? 0 : selected);
+}
+
+// handleArrowKey selects the previous or next step. Up and down work only in the list of steps, since they scroll elsewhere.
+function handleArrowKey(event) {
+	const focusedStep = document.activeElement?.closest(".step");
+	const offsets = {ArrowLeft: -1, ArrowRight: 1, ...(focusedStep && {ArrowUp: -1, ArrowDown: 1})};
+	const offset = offsets[event.key], modified = event.altKey || event.ctrlKey || event.metaKey;
+	if (!offset || modified || !replay || !$("stage") || document.activeElement?.matches("select")) return;
+	event.preventDefault();
+	moveTo((focusedStep ? Number(focusedStep.dataset.step) : selected) + offset);
+	if (focusedStep) document.querySelector(".step[aria-current]").focus();
+}
+
+// renderDrawings offers the sequence chart and the graph of the path. They are drawn when they are opened.
+function renderDrawings(spec) {
+	const stale = watchView(), path = replay.path;
+	const fileName = `${spec.bug || spec.name}-${replay.confirmed && path.property || "trace"}`;
+	const dataURL = (type, text) => `data:${type};charset=utf-8,${encodeURIComponent(text)}`;
+	const downloadLink = (url, file) => paragraph(make("a", {href: url, download: file}, `Download ${file}`));
+
+	let drawings; // a promise of the response, which both parts share
+	const part = (id, title, openAtFirst, contentOf) => {
+		const ontoggle = async ({target}) => {
+			if (!target.open || !isUnfilled(target)) return;
+			drawings ??= stepBackend.send(request("draw", {path}));
+			const content = await drawings.then(contentOf, (error) => [make("p", {class: "bad"}, capitalize(error.message))]);
+			if (!stale() && isUnfilled(target)) target.append(...content);
+		};
+		return make("details", {id, open: $(id)?.open ?? openAtFirst, ontoggle}, make("summary", null, title));
+	};
+	fill("drawings",
+		part("chart", "Sequence chart of these steps", !spec.bug, ({chart}) => {
+			const url = dataURL("image/svg+xml", chart);
+			return [downloadLink(url, `${fileName}.svg`), make("img", {src: url, alt: "Sequence chart"})];
+		}),
+		part("graph", "Graph of these steps", false, ({dot}) => [downloadLink(dataURL("text/vnd.graphviz", dot), `${fileName}.dot`), graph()]));
+}
+
+// graph draws the states of the path from top to bottom, with the fields that change and the steps between them.
+function graph() {
+	const last = lastStep();
+	const changing = replay.steps.flatMap((step) => step.fields ?? []).filter((field) => field.change || last === 0);
+	const names = new Set(changing.map((field) => field.name));
+	const parts = replay.steps.map((step, i) => {
+		const look = i === last && replay.confirmed && (replay.witness ? "good" : "bad");
+		const edge = i > 0 && make("p", {class: "edge"}, `↓ ${i} `, make("code", null, step.name));
+		const fields = fieldsAfter(i).filter((field) => names.has(field.name));
+		return [edge, make("div", {class: look ? `node ${look}` : "node"}, fieldTable(fields))];
+	});
+	const loop = replay.confirmed ? replay.path.loop : -1;
+	if (loop < 0) return make("div", {class: "graph"}, parts.flat());
+	const backEdge = make("p", {class: "edge"}, `↺ back to the state after step ${loop}, forever`);
+	return make("div", {class: "graph"}, parts.slice(0, loop + 1).flat(), make("div", {class: "loop"}, parts.slice(loop + 1).flat(), backEdge));
+}

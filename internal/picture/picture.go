@@ -1,0 +1,106 @@
+// Package picture lays out the pictures that specs draw of their states, and prints them as text.
+//
+// A picture is a list of rows. A row has a label, boxes in numbered columns, and further boxes after these.
+package picture
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+	"mc/internal/plain"
+)
+
+// Layout is what pictures of the same system share, so that their boxes align. Widths are in characters.
+type Layout struct {
+	LabelWidth  int // of the longest label
+	CellWidth   int // of the widest box in a column
+	First, Last int // columns; both are 0 if there are none
+}
+
+// NewLayout returns the layout that fits all the pictures.
+func NewLayout(pictures ...[]machine.Row) Layout {
+	var l Layout
+	for _, row := range slices.Concat(pictures...) {
+		l.LabelWidth = max(l.LabelWidth, plain.Width(row.Label))
+		for _, box := range row.Boxes {
+			if box.Column > 0 {
+				l.First = min(cmp.Or(l.First, box.Column), box.Column)
+				l.Last = max(l.Last, box.Column)
+				l.CellWidth = max(l.CellWidth, plain.Width(box.Text))
+			}
+		}
+	}
+	return l
+}
+
+// Columns returns the number of columns from First to Last.
+func (l Layout) Columns() int { return l.Last - l.First + 1 }
+
+// HasColumns reports whether a row has boxes in columns.
+func HasColumns(row machine.Row) bool {
+	return slices.ContainsFunc(row.Boxes, func(box machine.Box) bool { return box.Column > 0 })
+}
+
+// Boxes returns the boxes of the row with a label, or nil if there is none.
+func Boxes(rows []machine.Row, label string) []machine.Box {
+	for _, row := range rows {
+		if row.Label == label {
+			return row.Boxes
+		}
+	}
+	return nil
+}
+
+// line returns a row as text. An open box in a column is in parentheses.
+func (l Layout) line(row machine.Row) string {
+	cells := make([]string, l.Last+1) // by column
+	var others []string
+	for _, box := range row.Boxes {
+		text := plain.Escape(box.Text)
+		switch {
+		case box.Column > 0 && box.Look == machine.Open:
+			cells[box.Column] = "(" + text + ")"
+		case box.Column > 0:
+			cells[box.Column] = " " + text
+		default:
+			others = append(others, text)
+		}
+	}
+	line := plain.PadRight(plain.Escape(row.Label), l.LabelWidth+1)
+	if HasColumns(row) {
+		for _, cell := range cells[l.First:] {
+			line += plain.PadRight(cell, l.CellWidth+len("()"))
+		}
+	}
+	return strings.TrimRight(line+" "+strings.Join(others, ", "), " ")
+}
+
+// Lines returns a picture as text, with a line for each row.
+func Lines(rows []machine.Row) []string {
+	layout := NewLayout(rows)
+	var lines []string
+	for _, row := range rows {
+		lines = append(lines, layout.line(row))
+	}
+	return lines
+}
+
+// Compare returns the pictures of a state of a system and of its spec as text. A row that differs has a
+// line for each of them. The other rows have one line if all is set, and otherwise none.
+func Compare(system, spec []machine.Row, all bool) []string {
+	layout := NewLayout(system, spec)
+	var lines []string
+	for _, row := range spec {
+		got := layout.line(machine.Row{Label: row.Label, Boxes: Boxes(system, row.Label)})
+		want := layout.line(row)
+		switch {
+		case got != want:
+			lines = append(lines, "the system  "+got, "the spec    "+want)
+		case all:
+			lines = append(lines, "            "+want)
+		}
+	}
+	return lines
+}

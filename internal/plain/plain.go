@@ -1,0 +1,114 @@
+// Package plain formats text for terminals and log files: it escapes, measures, wraps and counts.
+//
+// Specs and input files may contain any text. Everything that mc prints from them passes through [Escape].
+package plain
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+	"github.com/rivo/uniseg"
+)
+
+// Escape returns s as one printable line. It escapes control characters, invalid UTF-8, marks that
+// change the writing direction, and workflow commands, which GitHub Actions would execute.
+func Escape(s string) string { return EscapeUnprintable(escapeWorkflowCommands(s)) }
+
+// EscapeUnprintable replaces invalid UTF-8 and unprintable characters by Go's escape sequences.
+func EscapeUnprintable(s string) string {
+	var b strings.Builder
+	for len(s) > 0 {
+		r, size := utf8.DecodeRuneInString(s)
+		invalid := r == utf8.RuneError && size == 1
+		if invalid || !unicode.IsPrint(r) {
+			b.WriteString(strings.Trim(strconv.Quote(s[:size]), `"`))
+		} else {
+			b.WriteRune(r)
+		}
+		s = s[size:]
+	}
+	return b.String()
+}
+
+// escapeWorkflowCommands escapes ##[command], and ::command at the start of any word: after
+// wrapping, it could be at the start of a line.
+func escapeWorkflowCommands(s string) string {
+	s = strings.ReplaceAll(s, "##[", `\x23#[`)
+	if strings.HasPrefix(s, "::") {
+		s = `\x3a` + s[1:]
+	}
+	return strings.ReplaceAll(s, " ::", ` \x3a:`)
+}
+
+// Width returns the number of columns that s takes on a terminal after [Escape].
+func Width(s string) int { return uniseg.StringWidth(Escape(s)) }
+
+// MaxWidth returns the [Width] of the widest line, or 0 if there is none.
+func MaxWidth(lines []string) int {
+	widest := 0
+	for _, line := range lines {
+		widest = max(widest, Width(line))
+	}
+	return widest
+}
+
+// PadRight appends spaces to s up to the given [Width].
+func PadRight(s string, width int) string {
+	return s + strings.Repeat(" ", max(0, width-Width(s)))
+}
+
+// Shorten cuts s to at most n characters. If it does, the last one is an ellipsis.
+func Shorten(s string, n int) string {
+	if runes := []rune(s); len(runes) > n {
+		return string(runes[:n-1]) + "…"
+	}
+	return s
+}
+
+// FirstLines returns at most n lines. If some are missing, the last one ends with an ellipsis.
+func FirstLines(lines []string, n int) []string {
+	if len(lines) <= n {
+		return lines
+	}
+	return append(lines[:n-1:n-1], lines[n-1]+"…")
+}
+
+// NonEmpty returns s, or two quotes if it is empty.
+func NonEmpty(s string) string {
+	if s == "" {
+		return `""`
+	}
+	return s
+}
+
+// Join joins the parts that are not empty.
+func Join(separator string, parts ...string) string {
+	var kept []string
+	for _, part := range parts {
+		if part != "" {
+			kept = append(kept, part)
+		}
+	}
+	return strings.Join(kept, separator)
+}
+
+// Number returns n with thousands separators.
+func Number[N int | uint64](n N) string { return humanize.Comma(int64(n)) }
+
+// Count returns a number and a regular noun, such as "1 step" or "1,024 steps".
+func Count[N int | uint64](n N, noun string) string { return english.Plural(int(n), noun, "") }
+
+var shellWord = regexp.MustCompile(`^[-\w=,.:/@+%]+$`)
+
+// ShellQuote returns s as one word of a POSIX shell, in quotes only if necessary.
+func ShellQuote(s string) string {
+	if shellWord.MatchString(s) {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}

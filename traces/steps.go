@@ -1,0 +1,88 @@
+package traces
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mc/internal/diff"
+	"mc/internal/plain"
+	"mc/internal/result"
+)
+
+// This file has what all formats need to know about the steps and states of a trace.
+
+// ending is how a behaviour continues after the last step of its trace.
+type ending int
+
+const (
+	finite     ending = iota // it does not matter
+	stuttering               // it stays in the last state forever
+	looping                  // it repeats the steps after Steps[Loop] forever
+)
+
+func endingOf(t *Trace) ending {
+	last := len(t.Steps) - 1
+	switch {
+	case t.Loop < 0 || t.Loop > last:
+		return finite
+	case t.Loop == last:
+		return stuttering
+	}
+	return looping
+}
+
+func lastStep(t *Trace) *result.TraceStep { return &t.Steps[len(t.Steps)-1] }
+
+// isFolded reports whether Steps[i] is printed together with the next step, because only time passes in
+// both. A loop never begins between them.
+func isFolded(t *Trace, i int) bool {
+	return i+1 < len(t.Steps) && t.Steps[i].OnlyTime && t.Steps[i+1].OnlyTime && i != t.Loop
+}
+
+// firstFolded returns the first of the steps that are printed together with Steps[i], which is their last.
+func firstFolded(t *Trace, i int) int {
+	for i > 0 && isFolded(t, i-1) {
+		i--
+	}
+	return i
+}
+
+// stepNumber returns the number of Steps[i], or a range such as 3-5 if earlier steps are folded into it.
+func stepNumber(t *Trace, i int) string {
+	if first := firstFolded(t, i); first < i {
+		return fmt.Sprint(t.Skipped+first, "-", t.Skipped+i)
+	}
+	return fmt.Sprint(t.Skipped + i)
+}
+
+// actionText returns the action of Steps[i] with the fields that it changes.
+func actionText(t *Trace, i int) string {
+	changes := diff.Texts(diff.Changed(t.Steps[i-1].Fields, t.Steps[i].Fields))
+	return plain.Join(": ", t.Steps[i].String(), strings.Join(changes, "; "))
+}
+
+// firstStateText returns the fields of the first state that are not zero, and the number of the others.
+func firstStateText(t *Trace) string {
+	fields, omitted := diff.NonZero(t.Steps[0].Fields)
+	parts := diff.Texts(fields)
+	if omitted > 0 {
+		parts = append(parts, zeroFieldsText(len(fields), omitted))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// lastFields returns the fields of the last state: those that the property of the trace reads, and the others.
+func lastFields(t *Trace) (read, others []diff.Change) {
+	for _, f := range diff.Distinct(nil, lastStep(t).Fields) {
+		if slices.Contains(t.Reads, f.Name) {
+			read = append(read, f)
+		} else {
+			others = append(others, f)
+		}
+	}
+	return diff.JoinElements(read), diff.JoinElements(others)
+}
+
+// breakAfterRecords splits a long value into lines, one for each record in it.
+func breakAfterRecords(value string) []string { return strings.SplitAfter(value, "}, ") }
