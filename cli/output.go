@@ -37,12 +37,12 @@ func (o *output) imageFormat() string {
 	return ""
 }
 
-// formats are the formats of --out.
-var formats = append(slices.Clone(traces.Formats), graphFormat)
+// formats returns the formats of --out. As a variable, it would link them all into the page of mc explore.
+func formats() []traces.Format { return append(slices.Clone(traces.Formats), graphFormat) }
 
 // formatOfFile returns the format that the extension of a file stands for.
 func formatOfFile(path string) (traces.Format, bool) {
-	for _, f := range formats {
+	for _, f := range formats() {
 		for _, extension := range f.Extensions {
 			if strings.HasSuffix(strings.ToLower(path), extension) {
 				return f, true
@@ -54,12 +54,12 @@ func formatOfFile(path string) (traces.Format, bool) {
 
 // parseOutput parses a value of --out that is FORMAT=FILE, or a FILE with a known extension.
 func parseOutput(text string) (output, error) {
-	names := mapSlice(formats, func(f traces.Format) string { return f.Name })
+	names := mapSlice(formats(), func(f traces.Format) string { return f.Name })
 	name, path, hasFormat := strings.Cut(text, "=")
 	i := slices.Index(names, name)
 	switch {
 	case hasFormat && i >= 0:
-		return output{Format: formats[i], path: path}, nil
+		return output{Format: formats()[i], path: path}, nil
 	case hasFormat:
 		return output{}, unknownName("--out", "format", name, names)
 	case i >= 0:
@@ -277,7 +277,7 @@ func (c *checkCmd) writeToGitHub() {
 
 func formatsHelp() string {
 	var list strings.Builder
-	for _, f := range formats {
+	for _, f := range formats() {
 		doc := f.Doc
 		if len(f.Extensions) > 0 {
 			doc += " (" + strings.Join(f.Extensions, ", ") + ")"
