@@ -16,8 +16,8 @@ type outputFile struct {
 	stream *os.File // open if the file is a device, pipe or standard stream, which cannot be replaced
 }
 
-// newOutputFile checks before a search that the file of a flag can be written. It returns nil after
-// recording an error.
+// newOutputFile checks before a search that the file of a flag can be written. If not, it records an
+// error and returns nil.
 func (a *app) newOutputFile(flag, path string) *outputFile {
 	if path == "" {
 		a.argErrorf(flag, "", "want a file name")

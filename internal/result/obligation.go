@@ -85,27 +85,26 @@ func (r *Run) Settle(search *Run) {
 	r.Decide(search.Results)
 	for i := range r.Results {
 		if res := &r.Results[i]; res.Verdict == Incomplete {
-			res.Reason = r.whyUndecided(res.Property)
+			r.explainUndecided(res)
 		}
 	}
 }
 
-// EndedAtViolation is the Reason of an obligation that a search gave up because another one had failed.
-const EndedAtViolation = "the search ended at a violation"
-
-func (r *Run) whyUndecided(property string) string {
-	if why := cmp.Or(r.Crash, r.Incomplete); why != "" {
-		return why
+// explainUndecided sets the Reason of an incomplete result of r, and whether it is Abandoned.
+func (r *Run) explainUndecided(res *Result) {
+	endedEarly := cmp.Or(r.Crash, r.Incomplete)
+	leftOut := slices.IndexFunc(r.LeftOut, func(l LeftOut) bool { return l.Property == res.Property })
+	res.Abandoned = endedEarly == "" && r.Has(Failed)
+	switch {
+	case endedEarly != "":
+		res.Reason = endedEarly
+	case res.Abandoned:
+		res.Reason = "the search ended at a violation"
+	case leftOut >= 0:
+		res.Reason = r.LeftOut[leftOut].Reason
+	default:
+		res.Reason = "the search did not check it"
 	}
-	if r.Has(Failed) {
-		return EndedAtViolation
-	}
-	for _, l := range r.LeftOut {
-		if l.Property == property {
-			return l.Reason
-		}
-	}
-	return "the search did not check it"
 }
 
 // LeaveOut gives r a result for each requested property, in their order. Those that the search did

@@ -61,9 +61,9 @@ func TestSettle(t *testing.T) {
 		"the search did not check it": {Results: []Result{holds, {Property: "C", Verdict: Violated}, {Property: "D", Verdict: Holds}}},
 		"temporal": {Results: []Result{holds},
 			LeftOut: []LeftOut{{Property: "D", Reason: "other"}, {Property: "B", Reason: "temporal"}}},
-		"limit":          {Results: []Result{holds, {Property: "C", Verdict: Incomplete}}, Incomplete: "limit"},
-		"crash":          {Results: []Result{holds}, Incomplete: "limit", Crash: "crash"},
-		EndedAtViolation: {Results: []Result{{Property: "A", Verdict: Violated, Gap: "known"}}},
+		"limit":                           {Results: []Result{holds, {Property: "C", Verdict: Incomplete}}, Incomplete: "limit"},
+		"crash":                           {Results: []Result{holds}, Incomplete: "limit", Crash: "crash"},
+		"the search ended at a violation": {Results: []Result{{Property: "A", Verdict: Violated, Gap: "known"}}},
 	} {
 		r := obligations()
 		r.Settle(search)

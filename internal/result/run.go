@@ -28,7 +28,7 @@ type Run struct {
 	// Crash is an internal error that ended the search.
 	Crash string `json:"crash,omitempty"`
 	// NoTraces is the reason why behaviours are missing although the verdicts are known.
-	NoTraces string `json:"unshown,omitempty"`
+	NoTraces string `json:"noTraces,omitempty"`
 	// Unsaved is the reason why the checkpoint of the search ends early, so that it would continue there.
 	Unsaved  string           `json:"unsaved,omitempty"`
 	Location machine.Location `json:"location,omitzero"`  // definition of the spec
@@ -40,8 +40,8 @@ type Run struct {
 	Second  *Counts   `json:"second,omitempty"`
 
 	// Simulation is set if the search was a simulation. Distinct is then 0, Depth is the number of
-	// states of the longest walk, and Cut is the number of walks that reached the bound.
-	Simulation *Simulation `json:"walk,omitempty"`
+	// states of the longest behaviour, and Cut is the number of behaviours that reached the bound.
+	Simulation *Simulation `json:"simulation,omitempty"`
 
 	Counts
 	Seconds     float64  `json:"seconds"`
@@ -74,7 +74,8 @@ func NewRun(m *machine.Machine, properties []int) *Run {
 	return r
 }
 
-// AddSteps adds the number of steps by each instance to Actions, and updates NeverTaken.
+// AddSteps adds steps to the counts in Actions, and updates NeverTaken. steps[l] is the number of steps
+// by the instance with the label l.
 func (r *Run) AddSteps(steps []uint64) {
 	r.NeverTaken = nil
 	for i := range r.Actions {
@@ -106,7 +107,8 @@ func (r *Run) Hangs() bool { return r.Fault != nil && r.Fault.Fault.Kind == mach
 // SpecReturns reports whether the spec's code can safely be called again for the states in
 // the behaviours. It is false if a call in one of them did not return.
 func (r *Run) SpecReturns() bool {
-	return r.Fault == nil || r.Fault.Fault.Kind != machine.Endless && r.Fault.Fault.Kind != machine.Exits
+	exits := r.Fault != nil && r.Fault.Fault.Kind == machine.Exits
+	return !exits && !r.Hangs()
 }
 
 // LeftOut is a symmetric set that a search did not use, or a property that it did not check.
@@ -116,11 +118,11 @@ type LeftOut struct {
 	Reason   string `json:"reason"`
 }
 
-// Simulation contains the parameters of a simulation, which takes random walks.
+// Simulation contains the parameters of a simulation, which follows random behaviours.
 type Simulation struct {
 	Seed  uint64 `json:"seed"`
-	Walks uint64 `json:"walks"`
-	Steps int    `json:"steps,omitempty"` // maximum for each walk
+	Walks uint64 `json:"behaviours"`      // number of random behaviours
+	Steps int    `json:"steps,omitempty"` // maximum for each of them
 }
 
 // Count contains the number of steps of an action, of states in which it leads to a
@@ -154,6 +156,8 @@ type Result struct {
 	Required bool   `json:"required,omitempty"`
 	// Reason is why the verdict is incomplete. [Run.Settle] sets it.
 	Reason string `json:"reason,omitempty"`
+	// Abandoned reports whether the reason is that the search ended normally at the violation of another property.
+	Abandoned bool `json:"abandoned,omitempty"`
 	// Compared is the result with the opposite fixes, if known.
 	Compared *Compared `json:"compared,omitempty"`
 	// Location is where the spec defines the property.
@@ -176,7 +180,7 @@ type Result struct {
 	Explanation *Explanation `json:"explanation,omitempty"`
 	// AssumesSymmetry reports whether the verdict rests on symmetric sets that were only checked with samples.
 	AssumesSymmetry bool `json:"assumesSymmetry,omitempty"`
-	// Vacuous reports whether the condition of the property never occurs.
+	// Vacuous reports whether the property holds only because its antecedent is never true.
 	// NeedsNoFairness reports whether the property also holds without the declared
 	// fairness.
 	Vacuous         bool `json:"vacuous,omitempty"`

@@ -18,7 +18,7 @@ type Trace struct {
 	Expected bool                  `json:"expected,omitempty"` // see Result
 	Kind     machine.Kind          `json:"kind,omitempty"`
 	Verdict  Verdict               `json:"verdict"`
-	// Shortest reports whether no shorter behaviour shows the same.
+	// Shortest reports whether no shorter behaviour proves the same verdict.
 	Shortest bool        `json:"shortest,omitempty"`
 	Lanes    []string    `json:"lanes"`
 	Steps    []TraceStep `json:"steps"` // Steps[0] is the initial state

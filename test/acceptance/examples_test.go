@@ -20,7 +20,7 @@ var (
 // TestExamples runs the examples in the help texts. It stops those that take long.
 func TestExamples(t *testing.T) {
 	program, dir := mc(t), t.TempDir()
-	for _, name := range []string{"om1.log", "om2.log.gz", "om3.log", "recording.jsonl"} {
+	for _, name := range []string{"om1.log", "om2.log.gz", "om3.log", "trace.jsonl"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(`{"action": "ClientAppend"}`+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}

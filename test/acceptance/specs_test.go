@@ -265,7 +265,7 @@ type store struct {
 	Stale      bool // a read has returned an old value
 }
 
-// logging are specs for recordings.
+// logging are specs for trace validation.
 var logging = []*model.Entry{
 	model.Define("store", "a server forgets a write in a crash", func(*model.Config) *model.Spec[store] {
 		return &model.Spec[store]{

@@ -30,7 +30,7 @@ func TestWalksProveNothing(t *testing.T) {
 			t.Errorf("%s: got %s, want incomplete", x.Property, x.Verdict)
 		}
 	}
-	if want := "simulation: 1,000 walks of up to 100 steps, seed 7; it checks no temporal property"; r.Incomplete != want {
+	if want := "simulation: 1,000 behaviours of up to 100 steps, seed 7; it checks no temporal property"; r.Incomplete != want {
 		t.Errorf("got %q, want %q", r.Incomplete, want)
 	}
 	if r.Depth != 9 || r.Simulation.Walks != 1000 || r.Exhausted {
@@ -60,15 +60,15 @@ func TestWalksEnd(t *testing.T) {
 	}{
 		{"interrupt", canceled, low, Options{}, "interrupt", 0, 0},
 		{"no initial state", context.Background(), func(s *model.Spec[machines.Grid]) { s.Init = nil }, Options{}, "no initial state", 0, 0},
-		{"walks", context.Background(), low, Options{Walks: 1001, Depth: 50}, "simulation: 1,001 walks of up to 50 steps, seed 0", 1001, 51},
+		{"walks", context.Background(), low, Options{Walks: 1001, Depth: 50}, "simulation: 1,001 behaviours of up to 50 steps, seed 0", 1001, 51},
 		{"first violation", context.Background(), low, Options{StopAtFirst: true}, "stopped at the first violation", roundWalks, 101},
 		{"witness", context.Background(), func(s *model.Spec[machines.Grid]) {
 			s.Properties = append(s.Properties, model.Reachable("One", func(s *machines.Grid) bool { return s.N[0] == 1 }))
-		}, Options{StopAtFirst: true, Walks: 1001, Depth: 50}, "simulation: 1,001 walks of up to 50 steps, seed 0", 1001, 51},
+		}, Options{StopAtFirst: true, Walks: 1001, Depth: 50}, "simulation: 1,001 behaviours of up to 50 steps, seed 0", 1001, 51},
 		{"all decided", context.Background(), low, Options{Properties: []int{1}}, "", roundWalks, 101},
 		{"bound", context.Background(), func(s *model.Spec[machines.Grid]) {
 			s.Within = func(s *machines.Grid) bool { return s.N[0]+s.N[1]+s.N[2]+s.N[3] < 5 }
-		}, Options{Walks: 10}, "simulation: 10 walks of up to 100 steps, seed 0", 10, 5},
+		}, Options{Walks: 10}, "simulation: 10 behaviours of up to 100 steps, seed 0", 10, 5},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := Run(c.ctx, machines.New(t, machines.GridEntry(40, c.change), machine.Selection{}), c.o)

@@ -154,7 +154,7 @@ func (s *simulation) run(ctx context.Context) (why error) {
 // whyIncomplete returns the reason for an incomplete run whose walks have all been taken.
 func (s *simulation) whyIncomplete() error {
 	walks, steps := humanize.Comma(int64(s.done.walks)), humanize.Comma(int64(s.o.Depth))
-	why := fmt.Errorf("simulation: %s walks of up to %s steps, seed %d", walks, steps, s.o.Seed)
+	why := fmt.Errorf("simulation: %s behaviours of up to %s steps, seed %d", walks, steps, s.o.Seed)
 	if len(s.safety.Properties) < len(s.plan.Properties) {
 		return fmt.Errorf("%w; it checks no temporal property", why)
 	}

@@ -1,0 +1,34 @@
+package cli_test
+
+import (
+	"fmt"
+	"os"
+
+	"mc/cli"
+	"mc/model"
+)
+
+// A program passes its specs to Main, and the result to os.Exit.
+func ExampleMain() {
+	type lamp struct{ On bool }
+	entry := model.Define("lamp", "a lamp with a switch", func(*model.Config) *model.Spec[lamp] {
+		return &model.Spec[lamp]{
+			Init:       []lamp{{}},
+			Actions:    []model.Action[lamp]{model.Do("Toggle", func(s *lamp) { s.On = !s.On })},
+			Properties: []model.Property[lamp]{model.Reachable("Lit", func(s *lamp) bool { return s.On })},
+		}
+	})
+	os.Args = []string{"lamp", "check", "--color=never"} // as if typed in a shell
+	code := cli.Main([]*model.Entry{entry})
+	fmt.Println(code)
+	// Output:
+	// lamp
+	//
+	//   ✓ Lit         reachable, 1 step
+	//   ✓ NoDeadlock  holds
+	//
+	//   2 distinct states, 3 generated, depth 2; complete
+	//
+	// 1 search: all results are as expected (exit code 0)
+	// 0
+}

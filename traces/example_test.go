@@ -1,0 +1,69 @@
+package traces_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"strings"
+
+	"mc/checker"
+	"mc/model"
+	"mc/traces"
+)
+
+type counter struct{ N uint8 }
+
+// check searches a counter that must stay below 2, but does not.
+func check() *traces.Run {
+	entry := model.Define("counter", "counts", func(*model.Config) *model.Spec[counter] {
+		return &model.Spec[counter]{
+			Init:       []counter{{}},
+			Actions:    []model.Action[counter]{model.Do("Count", func(s *counter) { s.N = (s.N + 1) % 3 })},
+			Properties: []model.Property[counter]{model.Always("Small", func(s *counter) bool { return s.N < 2 })},
+		}
+	})
+	m, err := entry.Machine(model.Selection{})
+	if err != nil {
+		log.Fatal(err)
+	}
+	run, err := checker.Check(context.Background(), m, checker.Options{Traces: true})
+	if err != nil {
+		log.Fatal(err)
+	}
+	return run
+}
+
+// This example prints the steps of a counterexample.
+func Example() {
+	trace := check().Result("Small").Trace
+	fmt.Print(traces.Steps(trace, nil, traces.TextOptions{}))
+	// Output:
+	//      0  initial state
+	//             1 field is 0, false or empty
+	//      1  Count: N 0 → 1
+	//      2  Count: N 1 → 2
+}
+
+func ExampleDot() {
+	graph := traces.Dot(check().Result("Small").Trace) // for Graphviz, or for traces.Render
+	fmt.Println(strings.Fields(graph)[0], "with", strings.Count(graph, "->"), "edges")
+	// Output: digraph with 2 edges
+}
+
+func ExampleFormat() {
+	doc := &traces.Document{Runs: []traces.Run{*check()}}
+	for _, format := range traces.Formats {
+		if format.Name != "verdicts" {
+			continue
+		}
+		if err := format.Write(os.Stdout, doc, traces.Options{}); err != nil {
+			log.Fatal(err)
+		}
+	}
+	// Output:
+	// counter
+	//   3 states, 3 generated, depth 3
+	//   Small violated, 2 steps
+	//   NoDeadlock incomplete
+}
