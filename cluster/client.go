@@ -29,7 +29,7 @@ func newTask(m *machine.Machine, o checker.Options) task {
 	if path, err := filepath.Abs(o.Checkpoint); err == nil {
 		o.Checkpoint = path
 	}
-	return task{m.Name, m.Config.Selection(), o, program.Hash()}
+	return task{Spec: m.Name, Selection: m.Config.Selection(), Options: o, Program: program.Hash()}
 }
 
 // distribute lets the workers of a server continue a search until it ends, a worker fails, the server is lost, or
@@ -46,36 +46,45 @@ func distribute(ctx context.Context, server string, s *checker.DiskSearch, t tas
 	// A workflow with the same name is left from a check that was killed, since the caller has locked the
 	// checkpoint. It may have other limits. Its steps that are still running do no harm.
 	run, err := c.ExecuteWorkflow(ctx, client.StartWorkflowOptions{
-		ID: "mc " + t.Options.Checkpoint, TaskQueue: queue, WorkflowTaskTimeout: patience,
+		ID: "mc " + t.Options.Checkpoint, TaskQueue: queue, WorkflowTaskTimeout: workerTimeout,
 		WorkflowIDConflictPolicy: enums.WORKFLOW_ID_CONFLICT_POLICY_TERMINATE_EXISTING,
 	}, searchLevels, t)
 	if err != nil {
 		return fmt.Errorf("the Temporal server at %s: %w", server, err)
 	}
-	ended := follow(ctx, c, run, s)
+	ended := await(ctx, c, run, s)
 	if ended != nil {
 		stopping, cancel := context.WithTimeout(context.Background(), time.Second/2)
 		defer cancel()
 		_ = c.TerminateWorkflow(stopping, run.GetID(), "", ended.Error()) // it may have ended, or the server may be gone
 	}
-	// A worker may be replacing the record just now.
+	if err := reload(s); err != nil {
+		return err
+	}
+	return ended
+}
+
+// reload moves s to its last complete level. It tries several times, since a worker may be replacing the record.
+func reload(s *checker.DiskSearch) (err error) {
 	for range 10 {
-		if err = s.Reload(); err == nil {
-			return ended
+		err = s.Reload()
+		if err == nil {
+			return nil
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
 	return err
 }
 
-// follow reports the progress of a workflow until it ends, and returns its error.
-func follow(ctx context.Context, c client.Client, run client.WorkflowRun, s *checker.DiskSearch) error {
+// await reports the progress of a workflow until it ends, and returns its error.
+func await(ctx context.Context, c client.Client, run client.WorkflowRun, s *checker.DiskSearch) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	done := make(chan error, 1)
 	go func() { done <- run.Get(ctx, nil) }()
 	go watchServer(ctx, c, cancel)
-	for tick := time.Tick(time.Second / 2); ; {
+	tick := time.Tick(time.Second / 2)
+	for {
 		select {
 		case <-tick:
 			_ = s.Reload() // to report progress; a worker may be replacing the record just now
@@ -83,7 +92,7 @@ func follow(ctx context.Context, c client.Client, run client.WorkflowRun, s *che
 			if err != nil && ctx.Err() != nil {
 				return context.Cause(ctx)
 			}
-			return reason(err)
+			return unwrapActivityError(err)
 		}
 	}
 }
@@ -91,14 +100,15 @@ func follow(ctx context.Context, c client.Client, run client.WorkflowRun, s *che
 // watchServer ends a search if its server stays silent, and prints a line if it has no workers.
 func watchServer(ctx context.Context, c client.Client, cancel context.CancelCauseFunc) {
 	answered, warned := time.Now(), false
-	for tick := time.Tick(patience / 4); ; {
+	tick := time.Tick(workerTimeout / 4)
+	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick:
 		}
-		asking, stop := context.WithTimeout(ctx, patience)
-		q, err := c.DescribeTaskQueue(asking, queue, enums.TASK_QUEUE_TYPE_ACTIVITY)
+		request, stop := context.WithTimeout(ctx, workerTimeout)
+		q, err := c.DescribeTaskQueue(request, queue, enums.TASK_QUEUE_TYPE_ACTIVITY)
 		stop()
 		switch {
 		case err == nil:
@@ -107,14 +117,14 @@ func watchServer(ctx context.Context, c client.Client, cancel context.CancelCaus
 				warned = true
 				fmt.Fprintf(os.Stderr, "%s: waiting for workers; start them with: %[1]s worker\n", filepath.Base(os.Args[0]))
 			}
-		case time.Since(answered) > 3*patience:
+		case time.Since(answered) > 3*workerTimeout:
 			cancel(errors.New("the Temporal server no longer answers"))
 		}
 	}
 }
 
-// reason returns the error of an activity without the layers that Temporal has added.
-func reason(err error) error {
+// unwrapActivityError returns the error of an activity without the layers that Temporal has added.
+func unwrapActivityError(err error) error {
 	failed, ok := errors.AsType[*temporal.ApplicationError](err)
 	if !ok {
 		return err

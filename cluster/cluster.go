@@ -4,9 +4,9 @@
 //
 //	func main() { os.Exit(cluster.Main([]*model.Entry{lock.Entry})) }
 //
-// The machines share the directory of the checkpoint, and a Temporal server, which distributes the steps of package
-// scale: see https://temporal.io. If a worker stops, its steps are repeated elsewhere. No state passes through the
-// server. All machines must run the same build of the program. docs/cluster.md shows the commands.
+// The machines share the directory of the checkpoint, and a Temporal server (https://temporal.io), which distributes
+// the steps of a [checker.DiskSearch]. If a worker stops, its steps are repeated elsewhere. No state passes through
+// the server. All machines must run the same program file. docs/cluster.md shows the commands.
 //
 // This is a module of its own, so that mc does not depend on Temporal.
 package cluster
@@ -36,15 +36,18 @@ import (
 // maxPartitions is the most activities that a workflow of Temporal may have pending by default.
 const maxPartitions = 2000
 
-// Main is like [cli.Main], with the command worker, and with the flags --server and --partitions of check.
+// Main is like [cli.Main], with the command worker, and with the flags --server and --partitions of check. It reads
+// os.Args and returns the exit code. If the server or a worker fails, check prints the reason and returns 20, as for
+// any incomplete search. The command worker returns 74 if it finds no server.
 func Main(specs []*model.Entry) int {
 	var server string
-	partitions := count{most: maxPartitions}
+	partitions := countFlag{most: maxPartitions}
 	return cli.Extension{
 		Commands: []*cobra.Command{workerCommand(specs)},
 		CheckFlags: func(fs *pflag.FlagSet) {
 			serverFlag(fs, &server)
-			fs.Var(&partitions, "partitions", "divide the states into `N` parts when the workers take over; that many cores can work (default 16)")
+			fs.Var(&partitions, "partitions",
+				"divide the states into `N` partitions when the workers take over; that many cores can work (default 16)")
 		},
 		Configure: func(o *checker.Options) {
 			o.Partitions = partitions.n
@@ -56,16 +59,17 @@ func Main(specs []*model.Entry) int {
 }
 
 func serverFlag(fs *pflag.FlagSet, to *string) {
-	fs.StringVar(to, "server", cmp.Or(os.Getenv("TEMPORAL_ADDRESS"), "127.0.0.1:7233"), "the Temporal server at `HOST:PORT`, or in TEMPORAL_ADDRESS")
+	address := cmp.Or(os.Getenv("TEMPORAL_ADDRESS"), "127.0.0.1:7233")
+	fs.StringVar(to, "server", address, "the Temporal server at `HOST:PORT`, or in TEMPORAL_ADDRESS")
 }
 
 func workerCommand(specs []*model.Entry) *cobra.Command {
 	var server string
-	cores, memory := count{most: 1024}, size(0)
+	cores, memory := countFlag{most: 1024}, sizeFlag(0)
 	cmd := &cobra.Command{
 		Use:   "worker",
 		Short: "work for the searches of check --checkpoint",
-		Long: `Worker takes parts of the searches that check hands over when its memory is
+		Long: `Worker takes part in the searches that check hands over when its memory is
 full. It runs until it is interrupted. It must be the same program file as that
 of check, and see the checkpoint under the same absolute path.`,
 		Example: "  {mc} worker --server temporal.example.org:7233",
@@ -76,20 +80,25 @@ of check, and see the checkpoint under the same absolute path.`,
 				return err
 			}
 			defer c.Close()
-			a := &activities{specs: specs, cores: cmp.Or(cores.n, runtime.GOMAXPROCS(0)), memory: cmp.Or(int64(memory), cli.DefaultMemory())}
+			a := &activities{
+				specs:  specs,
+				cores:  cmp.Or(cores.n, runtime.GOMAXPROCS(0)),
+				memory: cmp.Or(int64(memory), cli.DefaultMemory()),
+			}
 			fmt.Fprintf(os.Stderr, "%s: working for %s with %d cores\n", workerName(), server, a.cores)
 			return work(c, a)
 		},
 	}
 	serverFlag(cmd.Flags(), &server)
-	cmd.Flags().Var(&cores, "workers", "work on `N` parts at a time (default one per core)")
+	cmd.Flags().Var(&cores, "workers", "work on `N` partitions at a time (default one per core)")
 	cmd.Flags().Var(&memory, "max-memory", "use at most `SIZE` for states, such as 2GiB (default 80 % of the memory)")
 	return cmd
 }
 
 // dial connects to a server. The errors that matter are returned, so the log of the client is discarded.
 func dial(ctx context.Context, server string) (client.Client, error) {
-	c, err := client.DialContext(ctx, client.Options{HostPort: server, Logger: log.NewStructuredLogger(slog.New(slog.DiscardHandler))})
+	discard := log.NewStructuredLogger(slog.New(slog.DiscardHandler))
+	c, err := client.DialContext(ctx, client.Options{HostPort: server, Logger: discard})
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), fmt.Errorf("no Temporal server answers at %s; start one, or name it with --server", server))
 	}
@@ -102,13 +111,13 @@ func workerName() string {
 	return fmt.Sprintf("worker %d on %s", os.Getpid(), host)
 }
 
-// count is the value of a flag from 1 to most, or 0 if it is not given.
-type count struct{ n, most int }
+// countFlag is the value of a flag from 1 to most, or 0 if it is not given.
+type countFlag struct{ n, most int }
 
-func (c *count) String() string { return strconv.Itoa(c.n) }
-func (c *count) Type() string   { return "int" }
+func (c *countFlag) String() string { return strconv.Itoa(c.n) }
+func (c *countFlag) Type() string   { return "int" }
 
-func (c *count) Set(text string) error {
+func (c *countFlag) Set(text string) error {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 || n > c.most {
 		return fmt.Errorf("want 1 to %d", c.most)
@@ -117,17 +126,17 @@ func (c *count) Set(text string) error {
 	return nil
 }
 
-// size is the value of a flag in bytes, or 0 if it is not given.
-type size int64
+// sizeFlag is the value of a flag in bytes, or 0 if it is not given.
+type sizeFlag int64
 
-func (s *size) String() string { return strconv.FormatInt(int64(*s), 10) }
-func (s *size) Type() string   { return "size" }
+func (s *sizeFlag) String() string { return strconv.FormatInt(int64(*s), 10) }
+func (s *sizeFlag) Type() string   { return "size" }
 
-func (s *size) Set(text string) error {
+func (s *sizeFlag) Set(text string) error {
 	n, err := humanize.ParseBytes(text)
 	if err != nil || n == 0 || n > math.MaxInt64 {
 		return errors.New("want a size such as 2GiB")
 	}
-	*s = size(n)
+	*s = sizeFlag(n)
 	return nil
 }

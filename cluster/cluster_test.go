@@ -24,12 +24,12 @@ type flaky struct {
 	lost atomic.Int64
 }
 
-func (f *flaky) Step(ctx context.Context, t task, level, part int) error {
-	return f.lose(ctx, f.activities.Step(ctx, t, level, part))
+func (f *flaky) Step(ctx context.Context, t task, level, partition int) error {
+	return f.lose(ctx, f.activities.Step(ctx, t, level, partition))
 }
 
-func (f *flaky) Join(ctx context.Context, t task, level int) (position, error) {
-	at, err := f.activities.Join(ctx, t, level)
+func (f *flaky) CompleteLevel(ctx context.Context, t task, level int) (position, error) {
+	at, err := f.activities.CompleteLevel(ctx, t, level)
 	return at, f.lose(ctx, err)
 }
 

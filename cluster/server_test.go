@@ -2,11 +2,13 @@ package cluster
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -20,7 +22,7 @@ import (
 
 // TestMain turns the test program into mc-cluster if MC_CLUSTER is set.
 func TestMain(m *testing.M) {
-	patience = 2 * time.Second
+	workerTimeout = 2 * time.Second
 	if os.Getenv("MC_CLUSTER") != "" {
 		os.Exit(Main(spec.All))
 	}
@@ -34,7 +36,7 @@ func command(ctx context.Context, program, server, args string) *exec.Cmd {
 	return cmd
 }
 
-// costs matches the parts of the output that differ from run to run, in text with single spaces.
+// costs matches the partitions of the output that differ from run to run, in text with single spaces.
 var costs = regexp.MustCompile(`, \d+ s;|;| [\d.]+ s, .*? of memory(, .*? per state of \d+ bytes)?`)
 
 // check runs mc-cluster check, and compares the exit code. It returns the output with single spaces.
@@ -70,9 +72,8 @@ func TestWithoutServer(t *testing.T) {
 	}
 }
 
-// TestDyingWorkers searches with a real server: first with a worker that is another program, and then while it
-// kills and restarts the workers.
-func TestDyingWorkers(t *testing.T) {
+// startServer starts a Temporal server, or skips the test.
+func startServer(t *testing.T) (address string, stop func()) {
 	program, err := exec.LookPath("temporal")
 	if err != nil {
 		t.Skip("needs the program temporal, which .ci/run installs if it can: ", err)
@@ -83,28 +84,77 @@ func TestDyingWorkers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer dev.Stop()
-	server, dir := dev.FrontendHostPort(), t.TempDir()
-	inFiles := func(name string) string {
-		return " --max-memory 1KiB --partitions 3 --checkpoint " + filepath.Join(dir, name)
-	}
+	stop = sync.OnceFunc(func() { _ = dev.Stop() })
+	t.Cleanup(stop)
+	return dev.FrontendHostPort(), stop
+}
 
-	stop := startWorkers(t, otherBuild(t), server, 1, 0)
-	wantIn(t, check(t, server, "two-phase"+inFiles("holds"), 20), "another build of the program")
-	stop()
+// onDisk returns the flags that make check hand a search to the workers at once.
+func onDisk(t *testing.T) string {
+	return " --max-memory 1KiB --partitions 3 --checkpoint " + filepath.Join(t.TempDir(), "states")
+}
 
+// TestDyingWorkers compares the output with that of a search in memory, while it kills and restarts the workers.
+func TestDyingWorkers(t *testing.T) {
+	server, _ := startServer(t)
 	defer startWorkers(t, os.Args[0], server, 2, 2)()
-	for _, c := range []struct {
-		name, args string
-		code       int
-	}{{"holds", "two-phase", 0}, {"violated", "handshake --set attempts=1", 12}} {
-		got, want := check(t, server, c.args+inFiles(c.name), c.code), check(t, nowhere, c.args, c.code)
+	for args, code := range map[string]int{"two-phase": 0, "handshake --set attempts=1": 12} {
+		got, want := check(t, server, args+onDisk(t), code), check(t, nowhere, args, code)
 		// With so little memory, there is no search that compares the fixes.
 		want = strings.Replace(want, " ✓ the fix three-way repairs NoGhostConnection", "", 1)
 		if got != want {
-			t.Errorf("%s:\ngot  %s\nwant %s", c.args, got, want)
+			t.Errorf("%s:\ngot  %s\nwant %s", args, got, want)
 		}
 	}
+}
+
+// TestFailuresKeepLevels lets a search complete some levels, and then meet one failure after the other. Each must
+// end it with its reason and all these levels. Afterwards the search must get the counts of one in memory.
+func TestFailuresKeepLevels(t *testing.T) {
+	const spec, levels = "two-phase --set rms=4", " --max-depth 5"
+	server, _ := startServer(t)
+	search := spec + onDisk(t)
+	counts := regexp.MustCompile(`[\d,]+ distinct states, [\d,]+ generated, depth \d+`)
+	finished := counts.FindString(check(t, nowhere, spec+levels, 20))
+	if finished == "" {
+		t.Fatal("the output has no counts")
+	}
+	withWorker := func(program, args string, code int) string {
+		t.Helper()
+		defer startWorkers(t, program, server, 1, 0)()
+		return check(t, server, args, code)
+	}
+	wantIn(t, withWorker(os.Args[0], search+levels, 20), finished)
+
+	doomed, stopDoomed := startServer(t)
+	// Without workers, check waits until the server is gone. If that is before it connects, it finds none.
+	time.AfterFunc(time.Second, stopDoomed)
+	outputs := map[string]string{
+		"Temporal server":              check(t, doomed, search, 20),
+		"no Temporal server answers":   check(t, nowhere, search, 20),
+		"another build of the program": withWorker(otherBuild(t), search, 20),
+	}
+	if runtime.GOOS != "windows" {
+		outputs["file too large"] = withWorker(withoutDiskSpace(t), search, 20)
+	}
+	for reason, output := range outputs {
+		wantIn(t, output, reason)
+		wantIn(t, output, finished)
+	}
+
+	if got, want := withWorker(os.Args[0], search, 0), check(t, nowhere, spec, 0); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+// withoutDiskSpace returns a script that runs the test program so that every write to a file fails, as on a full disk.
+func withoutDiskSpace(t *testing.T) string {
+	script := filepath.Join(t.TempDir(), "full")
+	text := fmt.Sprintf("#!/bin/sh\nulimit -f 0\nexec '%s' \"$@\"\n", os.Args[0])
+	if err := os.WriteFile(script, []byte(text), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	return script
 }
 
 // otherBuild returns a copy of the test program with one more byte.

@@ -30,15 +30,15 @@ const faultType = "spec error"
 // maxEvents limits the history of a workflow. When its worker dies, another one must replay all of it.
 const maxEvents = 1000
 
-// patience is the time after which the tasks of a silent worker go to another one. Tests shorten it.
-var patience = 10 * time.Second
+// workerTimeout is the time after which the tasks of a silent worker go to another one. Tests shorten it.
+var workerTimeout = 10 * time.Second
 
 // work works for all searches until the process is interrupted.
 func work(c client.Client, a *activities) error {
 	w := worker.New(c, queue, worker.Options{
 		MaxConcurrentActivityExecutionSize: a.cores, // more would exceed the memory, and leave other workers idle
-		MaxHeartbeatThrottleInterval:       patience / 4,
-		StickyScheduleToStartTimeout:       patience / 2,
+		MaxHeartbeatThrottleInterval:       workerTimeout / 4,
+		StickyScheduleToStartTimeout:       workerTimeout / 2,
 	})
 	w.RegisterWorkflow(searchLevels)
 	w.RegisterActivity(a)
@@ -47,40 +47,40 @@ func work(c client.Client, a *activities) error {
 
 // position is how far a search has come.
 type position struct {
-	Depth, Parts int
-	Ended        bool
+	Depth, Partitions int
+	Done              bool
 }
 
 func positionOf(s *checker.DiskSearch) position {
-	depth, parts := s.Position()
-	return position{depth, parts, s.Done()}
+	depth, partitions := s.Position()
+	return position{depth, partitions, s.Done()}
 }
 
 // searchLevels is the workflow that continues a search until it ends. It finds one level after the other, all
-// parts at once.
+// partitions at once.
 func searchLevels(ctx workflow.Context, t task) error {
 	ctx = workflow.WithActivityOptions(ctx, workflow.ActivityOptions{
-		StartToCloseTimeout: 24 * time.Hour, HeartbeatTimeout: patience,
+		StartToCloseTimeout: 24 * time.Hour, HeartbeatTimeout: workerTimeout,
 		// The limit is for a step that kills each worker that takes it.
-		RetryPolicy: &temporal.RetryPolicy{InitialInterval: patience / 10, BackoffCoefficient: 1, MaximumAttempts: 100},
+		RetryPolicy: &temporal.RetryPolicy{InitialInterval: workerTimeout / 10, BackoffCoefficient: 1, MaximumAttempts: 100},
 	})
 	var a *activities
 	var at position
-	err := workflow.ExecuteActivity(ctx, a.Look, t).Get(ctx, &at)
-	for err == nil && !at.Ended {
+	err := workflow.ExecuteActivity(ctx, a.Position, t).Get(ctx, &at)
+	for err == nil && !at.Done {
 		if workflow.GetInfo(ctx).GetCurrentHistoryLength() > maxEvents {
 			return workflow.NewContinueAsNewError(ctx, searchLevels, t)
 		}
 		var steps []workflow.Future
-		for part := range at.Parts {
-			steps = append(steps, workflow.ExecuteActivity(ctx, a.Step, t, at.Depth, part))
+		for partition := range at.Partitions {
+			steps = append(steps, workflow.ExecuteActivity(ctx, a.Step, t, at.Depth, partition))
 		}
 		for _, step := range steps {
 			if err := step.Get(ctx, nil); err != nil {
 				return err
 			}
 		}
-		err = workflow.ExecuteActivity(ctx, a.Join, t, at.Depth).Get(ctx, &at)
+		err = workflow.ExecuteActivity(ctx, a.CompleteLevel, t, at.Depth).Get(ctx, &at)
 	}
 	return err
 }
@@ -124,15 +124,15 @@ func (a *activities) open(t task, depth int) (*checker.DiskSearch, error) {
 	return s, err
 }
 
-// own is like open for an activity that shares nothing.
-func (a *activities) own(t task, depth int) (*checker.DiskSearch, error) {
+// openUnshared is like open for an activity that shares nothing.
+func (a *activities) openUnshared(t task, depth int) (*checker.DiskSearch, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.open(t, depth)
 }
 
-// share is like open for the steps of a level. The caller must release the result.
-func (a *activities) share(t task, workflow string, depth int) (*level, error) {
+// openShared is like open for the steps of a level. The caller must release the result.
+func (a *activities) openShared(t task, workflow string, depth int) (*level, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if l := a.current; l == nil || l.workflow != workflow || l.depth != depth {
@@ -158,7 +158,7 @@ func (a *activities) release(l *level) {
 	if l.users == 0 && l != a.current {
 		l.Close()
 	}
-	time.AfterFunc(patience, func() {
+	time.AfterFunc(workerTimeout, func() {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		if l.users == 0 {
@@ -167,10 +167,10 @@ func (a *activities) release(l *level) {
 	})
 }
 
-// Look returns the position of a search.
-func (a *activities) Look(ctx context.Context, t task) (at position, err error) {
-	err = do(ctx, func() error {
-		s, err := a.own(t, 0)
+// Position returns the position of a search.
+func (a *activities) Position(ctx context.Context, t task) (at position, err error) {
+	err = withHeartbeats(ctx, func() error {
+		s, err := a.openUnshared(t, 0)
 		if err == nil {
 			at = positionOf(s)
 		}
@@ -179,26 +179,26 @@ func (a *activities) Look(ctx context.Context, t task) (at position, err error) 
 	return at, err
 }
 
-// Step finds the states of one part in a level.
-func (a *activities) Step(ctx context.Context, t task, depth, part int) error {
-	return do(ctx, func() error {
-		l, err := a.share(t, activity.GetInfo(ctx).WorkflowExecution.RunID, depth)
+// Step finds the states of one partition in a level.
+func (a *activities) Step(ctx context.Context, t task, depth, partition int) error {
+	return withHeartbeats(ctx, func() error {
+		l, err := a.openShared(t, activity.GetInfo(ctx).WorkflowExecution.RunID, depth)
 		if err != nil {
 			return err
 		}
 		defer a.release(l)
 		if l.depth > depth {
-			return nil
+			return nil // a late attempt: the level is complete already
 		}
-		return l.Step(ctx, part)
+		return l.Step(ctx, partition)
 	})
 }
 
-// Join completes a level.
-func (a *activities) Join(ctx context.Context, t task, depth int) (at position, err error) {
-	err = do(ctx, func() error {
-		s, err := a.own(t, depth)
-		if err == nil && positionOf(s).Depth == depth {
+// CompleteLevel completes a level.
+func (a *activities) CompleteLevel(ctx context.Context, t task, depth int) (at position, err error) {
+	err = withHeartbeats(ctx, func() error {
+		s, err := a.openUnshared(t, depth)
+		if err == nil && positionOf(s).Depth == depth { // otherwise an earlier attempt has completed it
 			err = s.CompleteLevel()
 		}
 		if err != nil {
@@ -210,10 +210,10 @@ func (a *activities) Join(ctx context.Context, t task, depth int) (at position, 
 	return at, err
 }
 
-// do calls work, and meanwhile tells the server that this worker is alive. An error ends the search, unless the
+// withHeartbeats calls work, and meanwhile reports to the server that this worker is alive. An error ends the search, unless the
 // worker is stopping or has been replaced.
-func do(ctx context.Context, work func() error) error {
-	done, tick := make(chan bool), time.Tick(patience/4)
+func withHeartbeats(ctx context.Context, work func() error) error {
+	done, tick := make(chan bool), time.Tick(workerTimeout/4)
 	defer close(done)
 	go func() {
 		for {
