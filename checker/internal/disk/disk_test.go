@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -26,7 +27,8 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	disk.MakeSmall()
+	disk.SkipSyncs()
+	disk.UseSmallBlocks()
 	m.Run()
 }
 
@@ -91,7 +93,8 @@ func TestRandomMachines(t *testing.T) {
 		want := inMemory(t, m, o)
 		for _, depth := range []int{0, 1, 1 + r.IntN(9)} {
 			o := o
-			if o.Checkpoint, o.MaxDepth = filepath.Join(t.TempDir(), "log"), depth; depth > 0 {
+			o.Checkpoint, o.MaxDepth = filepath.Join(t.TempDir(), "log"), depth
+			if depth > 0 {
 				inMemory(t, m, o)
 			}
 			var got *result.Run
@@ -280,7 +283,8 @@ func TestEveryFileIsChecked(t *testing.T) {
 			t.Errorf("%s, %s: not noticed", name, how)
 		}
 	}
-	for name, neighbour := range map[string]string{"states-0": "states-1", "level-3/candidates-0": "level-3/candidates-1", "level-3/record": "level-3/candidates-0"} {
+	for name, neighbour := range map[string]string{"states-0": "states-1",
+		"level-3/candidates-0": "level-3/candidates-1", "level-3/record": "level-3/candidates-0"} {
 		content, err := os.ReadFile(filepath.Join(intact, name))
 		if err != nil {
 			t.Fatal(err)
@@ -310,4 +314,137 @@ func TestCapturedValue(t *testing.T) {
 			t.Errorf("changed is %v, but the error is %v", changed, err)
 		}
 	}
+}
+
+// dials is a state of several words in which few bits vary.
+type dials struct {
+	Dial [3]struct {
+		Unused [2]uint64
+		At     uint16
+	}
+}
+
+// torus returns a machine with n³ states. Its dials wrap around, so steps lead back to much earlier levels.
+func torus(t *testing.T, n uint16) *machine.Machine {
+	spec := &model.Spec[dials]{
+		Init: []dials{{}},
+		Actions: []model.Action[dials]{
+			model.Act1("Turn", model.Below[uint8]("dial", 3), nil, func(s *dials, i uint8) { s.Dial[i].At = (s.Dial[i].At + 1) % n }),
+		},
+	}
+	return machines.New(t, model.Define("torus", "", func(*model.Config) *model.Spec[dials] { return spec }), machine.Selection{})
+}
+
+// TestStepsBack uses blocks of the real size. With little memory the filter is useless, and with more it is not.
+func TestStepsBack(t *testing.T) {
+	disk.UseRealBlocks(t)
+	m := torus(t, 40)
+	want := inMemory(t, m, checker.Options{})
+	for _, bytes := range []int64{20 << 10, 4 << 20} {
+		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), MaxMemory: bytes, Workers: 2}
+		compare(t, bytes, inFiles(t.Context(), t, m, o), want)
+		if runs, _ := filepath.Glob(o.Checkpoint + ".parts/index/0/*"); len(runs) == 0 || len(runs) > 8 {
+			t.Errorf("%d bytes: got the runs %v, want a few", bytes, runs)
+		}
+	}
+}
+
+// open opens a search as a process of a cluster does.
+func open(t *testing.T, m *machine.Machine, o checker.Options) *checker.DiskSearch {
+	t.Helper()
+	s, err := checker.OpenDiskSearch(m, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(s.Close)
+	return s
+}
+
+// TestRepeatedSteps takes each step twice, with different memory. The second must write the same bytes as the first,
+// and must not count the states of the first as known.
+func TestRepeatedSteps(t *testing.T) {
+	m, o := torus(t, 9), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), Partitions: 2, Workers: 1}
+	begin(t, m, o)
+	r := rand.New(rand.NewPCG(1, 1))
+	for s := open(t, m, o); !s.Done(); {
+		for partition := range o.Partitions {
+			var contents [2][]byte
+			for i := range contents {
+				o.MaxMemory = 1 + r.Int64N(5000)
+				err := open(t, m, o).Step(t.Context(), partition)
+				content, unread := os.ReadFile(fmt.Sprint(o.Checkpoint, ".parts/states-", partition))
+				if err != nil || unread != nil {
+					t.Fatal(err, unread)
+				}
+				contents[i] = content
+			}
+			if !slices.Equal(contents[0], contents[1]) {
+				t.Fatalf("partition %d: the second step has changed the states", partition)
+			}
+		}
+		if err := s.CompleteLevel(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	compare(t, "all states", inFiles(t.Context(), t, m, o), inMemory(t, m, checker.Options{}))
+}
+
+// TestUnsavedLevels abandons a search some levels after its last record, as a killed process does. The files then have
+// states and an index that are ahead of the record.
+func TestUnsavedLevels(t *testing.T) {
+	m, o := torus(t, 9), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), MaxMemory: 3000}
+	for depth := 2; depth < 20; depth += 4 {
+		o.MaxDepth = depth
+		inFiles(t.Context(), t, m, o)
+		s, unlock, err := disk.Begin(m, engine.Options{Checkpoint: o.Checkpoint, MaxMemory: 1000, MaxDepth: depth + 3})
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = s.Run(t.Context())
+		s.Close()
+		if err := errors.Join(err, unlock()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	o.MaxDepth = 0
+	compare(t, "all states", inFiles(t.Context(), t, m, o), inMemory(t, m, checker.Options{}))
+}
+
+// TestDamagedIndex checks that a step notices a damaged index, and that the next search builds a new one.
+func TestDamagedIndex(t *testing.T) {
+	m, o := torus(t, 9), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), MaxMemory: 1000, MaxDepth: 12}
+	inFiles(t.Context(), t, m, o)
+	runs, _ := filepath.Glob(o.Checkpoint + ".parts/index/0/*")
+	for _, path := range runs {
+		content, err := os.ReadFile(path)
+		if err != nil || os.WriteFile(path, make([]byte, len(content)), 0o666) != nil {
+			t.Fatal(err)
+		}
+	}
+	o.MaxDepth = 0
+	if err := open(t, m, o).Step(t.Context(), 0); err == nil || !strings.Contains(err.Error(), "is damaged") {
+		t.Errorf("got %v, want a damaged file", err)
+	}
+	compare(t, "all states", inFiles(t.Context(), t, m, o), inMemory(t, m, checker.Options{}))
+}
+
+// TestCandidatesAreOpenedOnce removes the candidates after the first step of a level. The other steps of the same
+// process must not open them again, since that would take time in the square of the partitions.
+func TestCandidatesAreOpenedOnce(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("open files cannot be removed")
+	}
+	m, o := torus(t, 9), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), Partitions: 8, MaxDepth: 5}
+	inFiles(t.Context(), t, m, o)
+	o.MaxDepth = 6
+	s := open(t, m, o)
+	for partition := range o.Partitions {
+		if err := errors.Join(s.Step(t.Context(), partition), os.RemoveAll(o.Checkpoint+".parts/level-5")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := s.CompleteLevel(); err != nil {
+		t.Fatal(err)
+	}
+	compare(t, "six levels", inFiles(t.Context(), t, m, o), inMemory(t, m, checker.Options{MaxDepth: 6}))
 }

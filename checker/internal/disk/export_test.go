@@ -1,10 +1,17 @@
 package disk
 
-// MakeSmall makes searches use two partitions, tiny blocks and an index from the first states on, and not wait for
-// the disk. It returns a function that restores the defaults of blocks and of the index.
-func MakeSmall() (restore func()) {
-	minPartitions, syncFile = 2, func(string) error { return nil }
-	block, unindexed := blockStateWords, unindexedWords
-	blockStateWords, unindexedWords = 4, 3*blockAlignment
-	return func() { blockStateWords, unindexedWords = block, unindexed }
+import "testing"
+
+// SkipSyncs makes searches use two partitions, and not wait for the disk.
+func SkipSyncs() { minPartitions, syncFile = 2, func(string) error { return nil } }
+
+var realBlockStateWords, realUnindexedWords = blockStateWords, unindexedWords
+
+// UseSmallBlocks makes even tiny searches have many blocks and an index.
+func UseSmallBlocks() { blockStateWords, unindexedWords = 4, 3*blockAlignment }
+
+// UseRealBlocks undoes UseSmallBlocks for one test.
+func UseRealBlocks(t *testing.T) {
+	blockStateWords, unindexedWords = realBlockStateWords, realUnindexedWords
+	t.Cleanup(UseSmallBlocks)
 }

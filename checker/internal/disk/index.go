@@ -28,7 +28,10 @@ import (
 // An entry is in the page that is proportional to its fingerprint or, if that is full, in the next one with room.
 // So a lookup usually reads one page, and needs nothing in memory.
 //
-// PEBBLE
+// Pebble 2.1.7 was measured in its place, with states as keys, sorted lookups, Bloom filters, 16 MiB for cache and
+// memtable, and neither log nor compression. For the specs deep and jobs of test/bench/cliffs it took 20 s and 6.6 s
+// of CPU without any of mc, where the whole search takes 2.7 s and 1.7 s with this index. It also cannot be shared by
+// processes that repeat each other's steps.
 const (
 	runName     = indexName + "/%d/" + runBaseName // in the directory of the partition
 	runBaseName = "%d-%d-%d"                       // begin, end, entries
