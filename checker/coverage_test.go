@@ -93,7 +93,8 @@ func TestCoverageAgreesWithNaiveCoverage(t *testing.T) {
 			r := mustCheck(context.Background(), m, Options{Workers: workers, Properties: []int{}})
 			for _, a := range r.Actions {
 				want := actions[m.Action(a.Action)]
-				if want.Steps = a.Steps; a != want {
+				want.Steps = a.Steps
+				if a != want {
 					t.Fatalf("seed %d, %d workers: got %+v, want %+v", seed, workers, a, want)
 				}
 			}

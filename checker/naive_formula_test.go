@@ -209,7 +209,8 @@ func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
 	for seed := range uint64(seeds) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		f := randomNaiveFormula(r, 2+r.IntN(4))
-		if f.number(&f.all); len(f.all) > 4 {
+		f.number(&f.all)
+		if len(f.all) > 4 {
 			continue
 		}
 		m := machines.Lively(t, seed, model.Temporal("F", f.formula()))
@@ -231,7 +232,8 @@ func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
 				if res.Behaviour.Loop < 0 {
 					lost++
 				}
-				if b := res.Behaviour; b.Loop > 0 && b.Steps() > b.Loop && slices.Equal(b.States[b.Loop-1], b.States[b.Steps()-1]) && m.Properties[0].Monitor.States() > 1 {
+				if b := res.Behaviour; b.Loop > 0 && b.Steps() > b.Loop && slices.Equal(b.States[b.Loop-1], b.States[b.Steps()-1]) &&
+					m.Properties[0].Monitor.States() > 1 {
 					t.Fatalf("seed %d: the loop begins later than necessary", seed)
 				}
 				if err := m.Verify(res.Behaviour, machine.Goal{}); err != nil {

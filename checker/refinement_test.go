@@ -65,7 +65,7 @@ func refinementEntry(r *rand.Rand) *model.Entry {
 }
 
 // TestRefinement compares Refines with the same statement as a step invariant and an invariant, which
-// the naive checker judges.
+// the naive checker checks.
 func TestRefinement(t *testing.T) {
 	machines := 5000
 	if testenv.Short() {
@@ -149,7 +149,8 @@ func TestRefinementWithFairness(t *testing.T) {
 		g := newNaiveGraph(m, p, nil)
 		of := func(node int) int { return int(image[*(*uint16)(unsafe.Pointer(&aligned(g.nodes[node].state)[0]))]) }
 		for i := range g.nodes {
-			if g.p[i] = !enabled[of(i)]; !g.p[i] {
+			g.p[i] = !enabled[of(i)]
+			if !g.p[i] {
 				g.edges[i] = slices.DeleteFunc(g.edges[i], func(e naiveEdge) bool { return goes[of(i)*k+of(e.to)] })
 			}
 		}

@@ -15,7 +15,7 @@ import (
 )
 
 // TestWatchdog checks that a search ends if a function hangs. It must report the
-// function, the state and the earlier findings.
+// function, the state and the earlier discoveries.
 func TestWatchdog(t *testing.T) {
 	for _, c := range []struct {
 		name  string

@@ -20,11 +20,11 @@ import (
 // states. If the conjunct is not true in any of them, there are no fields in the
 // result.
 type Finder struct {
-	m     *machine.Machine
-	eval  *machine.Worker
-	state []byte
-	parts []machine.Part
-	like  [][]byte // states to compare with
+	m      *machine.Machine
+	eval   *machine.Worker
+	state  []byte
+	parts  []machine.Part
+	others [][]byte // states to compare with
 }
 
 // Obstacle describes why an instance is not enabled.
@@ -49,17 +49,17 @@ func (o *Obstacle) Values(m *machine.Machine, state []byte) (values []describe.N
 }
 
 const (
-	likeStates = 2000 // maximum number of states near each start
-	likeTried  = 8    // maximum number of states to compare with
+	nearbyStates = 2000 // maximum number of states near each start
+	mostCompared = 8    // maximum number of states to compare with
 )
 
-// NewFinder returns an Finder for a state. It compares the state with the others
+// NewFinder returns a Finder for a state. It compares the state with the others
 // first.
 func NewFinder(m *machine.Machine, state []byte, others [][]byte) *Finder {
-	o := &Finder{m: m, eval: m.NewWorker(), state: state, parts: m.Parts(), like: others}
-	var like [][]byte
-	if o.run(func(o Finder) { like = o.nearby() }) {
-		o.like = like
+	o := &Finder{m: m, eval: m.NewWorker(), state: state, parts: m.Parts(), others: others}
+	var nearby [][]byte
+	if o.run(func(o Finder) { nearby = o.nearby() }) {
+		o.others = nearby
 	}
 	return o
 }
@@ -75,13 +75,13 @@ func (o *Finder) run(search func(Finder)) bool {
 	return false
 }
 
-// nearby returns o.like, some states near o.state and some near the initial states.
+// nearby returns o.others, some states near o.state and some near the initial states.
 func (o *Finder) nearby() (all [][]byte) {
-	known := o.m.NewTree(o.like...)
+	known := o.m.NewTree(o.others...)
 	for _, from := range [][][]byte{{o.state}, o.m.Init} {
 		near := o.m.NewTree(from...)
 		for range o.eval.Search(near) {
-			if near.Len() >= likeStates {
+			if near.Len() >= nearbyStates {
 				break
 			}
 		}
@@ -114,15 +114,16 @@ func (o *Finder) Of(l machine.Label) (*Obstacle, *machine.Fault) {
 func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
 	found := &Obstacle{Reason: blocked.Reason}
 	tried := 0
-	for _, s := range o.like {
-		if tried == likeTried {
+	for _, s := range o.others {
+		if tried == mostCompared {
 			break
 		}
 		if !o.passes(s, l, blocked.Conjunct) {
 			continue
 		}
 		tried++
-		if fields, enough := o.least(s, l, blocked.Conjunct); enough != nil && (found.Enough == nil || len(fields) < len(found.Fields)) {
+		fields, enough := o.minimize(s, l, blocked.Conjunct)
+		if enough != nil && (found.Enough == nil || len(fields) < len(found.Fields)) {
 			found.Fields, found.Enough = fields, enough
 		}
 	}
@@ -131,17 +132,17 @@ func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
 
 // passes reports whether conjunct at of the guard and all previous ones are true in s.
 func (o *Finder) passes(s []byte, l machine.Label, at int) bool {
-	l, there := o.m.Label(s, o.m.Move(o.state, l))
+	l, exists := o.m.Label(s, o.m.Move(o.state, l))
 	_, blocked, fault := o.eval.Step(s, l)
 	// A fault in the effect comes after the guard, but it cannot be distinguished from
 	// a fault in the guard.
-	return there && fault == nil && (blocked == nil || at >= 0 && blocked.Conjunct > at)
+	return exists && fault == nil && (blocked == nil || at >= 0 && blocked.Conjunct > at)
 }
 
-// least sets as many parts of s as possible to their values in o.state, while the state
+// minimize sets as many parts of s as possible to their values in o.state, while the state
 // still passes. It returns the remaining fields. The result is nil if hidden parts
 // remain.
-func (o *Finder) least(s []byte, l machine.Label, at int) (fields []int, enough []byte) {
+func (o *Finder) minimize(s []byte, l machine.Label, at int) (fields []int, enough []byte) {
 	trial := slices.Clone(s)
 	for i := range o.parts {
 		p := &o.parts[i]

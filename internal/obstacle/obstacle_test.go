@@ -25,7 +25,8 @@ func TestObstacles(t *testing.T) {
 		return model.Act(name, func(s *desk) bool { return *p(s) < 2 }, func(s *desk) { *p(s)++ })
 	}
 	incs := []model.Action[desk]{
-		inc("A", func(s *desk) *uint8 { return &s.A }), inc("B", func(s *desk) *uint8 { return &s.B }), inc("Secret", func(s *desk) *uint8 { return &s.Secret }),
+		inc("A", func(s *desk) *uint8 { return &s.A }), inc("B", func(s *desk) *uint8 { return &s.B }),
+		inc("Secret", func(s *desk) *uint8 { return &s.Secret }),
 	}
 	for _, c := range []struct {
 		name   string
@@ -42,9 +43,11 @@ func TestObstacles(t *testing.T) {
 			`"sum" is false`, []string{"A"}},
 		{"the fewest fields", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B == 2 }))),
 			`"sum" is false`, []string{"A"}},
-		{"the first that is false", act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("a", func(s *desk) bool { return s.A == 1 }))),
+		{"the first that is false",
+			act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("a", func(s *desk) bool { return s.A == 1 }))),
 			`"b" is false`, []string{"B"}},
-		{"later ones do not count", act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("no", func(*desk) bool { return false }))),
+		{"later ones do not count",
+			act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("no", func(*desk) bool { return false }))),
 			`"b" is false`, []string{"B"}},
 		{"a plain guard", model.Act("Try", func(s *desk) bool { return s.A > 0 }, func(s *desk) { s.D = 1 }),
 			"its guard is false", []string{"A"}},

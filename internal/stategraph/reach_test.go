@@ -34,14 +34,17 @@ func TestReach(t *testing.T) {
 				}
 				labels, to = append(labels, l), append(to, i)
 			}
-			if v.At != visits || !slices.Equal(v.State, states[visits]) || v.Within != within || !slices.Equal(v.Steps.Labels, labels) || !slices.Equal(v.To, to) {
+			if v.At != visits || !slices.Equal(v.State, states[visits]) || v.Within != within ||
+				!slices.Equal(v.Steps.Labels, labels) || !slices.Equal(v.To, to) {
 				t.Fatalf("machine %d, state %d: got %+v, want the steps %v to %v", n, visits, v, labels, to)
 			}
-			if visits++; !within {
+			visits++
+			if !within {
 				cut++
 			}
 		}
-		if all += visits; visits != len(states) || tree.Len() != len(states) {
+		all += visits
+		if visits != len(states) || tree.Len() != len(states) {
 			t.Fatalf("machine %d: got %d visits and %d states, want %d", n, visits, tree.Len(), len(states))
 		}
 	}

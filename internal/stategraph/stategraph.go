@@ -57,8 +57,11 @@ func (e *TooLarge) Error() string { return fmt.Sprintf("more than %d %s", e.Limi
 // too large, or a machine.Fault if the spec fails.
 func Build(ctx context.Context, m *machine.Machine, o Options) (*Graph, error) {
 	asked, tree := m.Requested(o.Properties), m.NewTree(m.Init...)
-	b := &builder{m: m, o: o, judge: m.NewEvaluator(asked), agenda: m.Agenda(asked), groups: map[string]int{}, arcs: map[[2]int]*Arc{}}
-	for v := range b.judge.Search(tree) {
+	b := &builder{
+		m: m, o: o, evaluator: m.NewEvaluator(asked), agenda: m.Agenda(asked),
+		groups: map[string]int{}, arcs: map[[2]int]*Arc{},
+	}
+	for v := range b.evaluator.Search(tree) {
 		for b.States < tree.Len() {
 			if err := b.addState(tree.State(b.States)); err != nil {
 				return nil, err
@@ -81,24 +84,24 @@ func Build(ctx context.Context, m *machine.Machine, o Options) (*Graph, error) {
 
 type builder struct {
 	Graph
-	m      *machine.Machine
-	o      Options
-	judge  *machine.Evaluator
-	agenda machine.Agenda
-	nodeOf []int          // by state
-	groups map[string]int // the node of each group
-	arcs   map[[2]int]*Arc
+	m         *machine.Machine
+	o         Options
+	evaluator *machine.Evaluator
+	agenda    machine.Agenda
+	nodeOf    []int          // by state
+	groups    map[string]int // the node of each group
+	arcs      map[[2]int]*Arc
 }
 
-// addState judges the next state and adds it to its node.
+// addState checks the next state and adds it to its node.
 func (b *builder) addState(state []byte) error {
-	shown, fault := b.judge.AppendReached(nil, state, b.agenda[machine.OnStates], nil)
+	reached, fault := b.evaluator.AppendReached(nil, state, b.agenda[machine.OnStates], nil)
 	if fault != nil {
 		return fault
 	}
 	key := string(state)
 	if b.o.Group != nil {
-		violates := slices.ContainsFunc(shown, func(p int) bool { return b.m.Properties[p].Kind != machine.Witness })
+		violates := slices.ContainsFunc(reached, func(p int) bool { return b.m.Properties[p].Kind != machine.Witness })
 		key = fmt.Sprint(violates, b.o.Group(state))
 	}
 	if _, ok := b.groups[key]; !ok {
@@ -107,7 +110,7 @@ func (b *builder) addState(state []byte) error {
 	}
 	b.nodeOf = append(b.nodeOf, b.groups[key])
 	node := &b.Nodes[b.groups[key]]
-	node.Shows = union(node.Shows, shown...)
+	node.Shows = union(node.Shows, reached...)
 	node.States++
 	b.States++
 	switch {
@@ -119,13 +122,13 @@ func (b *builder) addState(state []byte) error {
 	return nil
 }
 
-// addSteps judges the steps from a state and adds them to their arcs.
+// addSteps checks the steps from a state and adds them to their arcs.
 func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 	from := b.nodeOf[v.At]
 	node := &b.Nodes[from]
 	node.Cut = node.Cut || !v.Within
 	if v.Within && !slices.ContainsFunc(v.To, func(to int) bool { return to != v.At }) {
-		terminal, fault := b.judge.Terminal(v.State)
+		terminal, fault := b.evaluator.Terminal(v.State)
 		node.Deadlock = node.Deadlock || !terminal
 		return fault
 	}
@@ -134,12 +137,12 @@ func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 		if to == from {
 			continue
 		}
-		shown, fault := b.judge.AppendReached(v.State, v.Steps.State(i), b.agenda[machine.OnSteps], nil)
+		reached, fault := b.evaluator.AppendReached(v.State, v.Steps.State(i), b.agenda[machine.OnSteps], nil)
 		if fault != nil {
 			return fault
 		}
 		a := cmp.Or(b.arcs[[2]int{from, to}], &Arc{From: from, To: to})
-		a.Labels, a.Shows = union(a.Labels, l), union(a.Shows, shown...)
+		a.Labels, a.Shows = union(a.Labels, l), union(a.Shows, reached...)
 		b.arcs[[2]int{from, to}] = a
 	}
 	return nil

@@ -122,7 +122,8 @@ func TestBuildMarks(t *testing.T) {
 	}{
 		{"deadlock", model.Spec[desk]{}, func(s *Graph) bool { return s.Nodes[3].Deadlock && !s.Nodes[2].Deadlock }},
 		{"terminal", model.Spec[desk]{Terminal: func(s *desk) bool { return s.A == 3 }}, func(s *Graph) bool { return !s.Nodes[3].Deadlock }},
-		{"cut", model.Spec[desk]{Within: func(s *desk) bool { return s.A < 2 }}, func(s *Graph) bool { return len(s.Nodes) == 3 && s.Nodes[2].Cut && !s.Nodes[2].Deadlock }},
+		{"cut", model.Spec[desk]{Within: func(s *desk) bool { return s.A < 2 }},
+			func(s *Graph) bool { return len(s.Nodes) == 3 && s.Nodes[2].Cut && !s.Nodes[2].Deadlock }},
 		{"step", model.Spec[desk]{Properties: []model.Property[desk]{model.EveryStep("P", func(s, _ *desk) bool { return s.A != 1 })}},
 			func(s *Graph) bool { return len(s.Arcs[1].Shows) == 1 && len(s.Arcs[0].Shows) == 0 }},
 		{"witness", model.Spec[desk]{Properties: []model.Property[desk]{model.Reachable("P", func(s *desk) bool { return s.A == 1 })}},
@@ -165,7 +166,8 @@ func TestBuildEnds(t *testing.T) {
 	}{{16, 16, 0}, {15, 99, 15}, {99, 15, 15}} {
 		_, err := Build(context.Background(), m, Options{MaxNodes: c.nodes, MaxStates: c.states})
 		var large *TooLarge
-		if errors.As(err, &large); (err == nil) != (c.limit == 0) || large != nil && (large.Limit != c.limit) {
+		errors.As(err, &large)
+		if (err == nil) != (c.limit == 0) || large != nil && (large.Limit != c.limit) {
 			t.Errorf("%+v: got %v", c, err)
 		}
 	}

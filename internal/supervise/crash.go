@@ -31,7 +31,8 @@ func Recovered(r any) Crash {
 	where, panicked := "an unknown place", false
 	for {
 		f, more := frames.Next()
-		switch inRuntime := strings.HasPrefix(f.Function, "runtime."); {
+		inRuntime := strings.HasPrefix(f.Function, "runtime.")
+		switch {
 		case f.Function == "runtime.gopanic":
 			panicked = true
 		case panicked && !inRuntime:
@@ -85,7 +86,11 @@ func Together[W any](workers []W, work func(W)) {
 func Each[W any](workers []W, n int, visit func(w W, i int)) {
 	var next atomic.Int64
 	Together(workers, func(w W) {
-		for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
+		for {
+			i := int(next.Add(1)) - 1
+			if i >= n {
+				return
+			}
 			visit(w, i)
 		}
 	})

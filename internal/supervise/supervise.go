@@ -36,7 +36,7 @@ func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, s
 		returned = true
 	}()
 	if call := endless(workers, timeout, done); call != nil {
-		return faultOf(m, call, machine.Endless, fmt.Sprintf("more than %v", timeout))
+		return faultOf(m, call, machine.Endless, fmt.Sprintf("more than %v, ", timeout))
 	}
 	switch {
 	case panicked != nil:
@@ -44,6 +44,7 @@ func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, s
 	case returned:
 		return nil
 	}
+	// It has neither returned nor panicked, so the spec has called runtime.Goexit.
 	for _, w := range workers {
 		if c := w.Calling(); c != nil {
 			return faultOf(m, c, machine.Exits, "")
@@ -64,7 +65,8 @@ func endless(workers []*machine.Worker, timeout time.Duration, done <-chan struc
 		case <-tick:
 		}
 		for i, w := range workers {
-			switch number, calling := w.Progress(); {
+			number, calling := w.Progress()
+			switch {
 			case !calling || number != last[i] || since[i].IsZero():
 				last[i], since[i] = number, time.Now()
 			case time.Since(since[i]) > timeout:
@@ -76,11 +78,12 @@ func endless(workers []*machine.Worker, timeout time.Duration, done <-chan struc
 	}
 }
 
-// faultOf returns the fault for a call that did not return.
-func faultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, what string) *machine.Fault {
-	f := &machine.Fault{Kind: kind, Where: m.Where(call), Label: call.Label, InStep: call.Kind == machine.CallStep, Call: call}
-	f.What = strings.TrimPrefix(what+", in the state "+fieldsText(m, call.State), ", ")
-	return f
+// faultOf returns the fault for a call that did not return. Its description begins with prefix.
+func faultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, prefix string) *machine.Fault {
+	return &machine.Fault{
+		Kind: kind, Where: m.Where(call), What: prefix + "in the state " + fieldsText(m, call.State),
+		Call: call, Label: call.Label, InStep: call.Kind == machine.CallStep,
+	}
 }
 
 // fieldsText returns the fields of a state that are not zero.

@@ -54,7 +54,8 @@ func NewCanonizer(w *machine.Worker) *Canonizer {
 	words, sets := m.StateBytes/8, len(m.Symmetry)
 	c := &Canonizer{
 		w: w, m: m, sets: m.Symmetry, best: make([]uint64, words), work: make([]uint64, words),
-		keys: make([][machine.MaxMembers]uint64, sets), groupOf: make([][machine.MaxMembers]uint8, sets), to: make([][machine.MaxMembers]uint8, sets),
+		keys:    make([][machine.MaxMembers]uint64, sets),
+		groupOf: make([][machine.MaxMembers]uint8, sets), to: make([][machine.MaxMembers]uint8, sets),
 	}
 	for _, y := range m.Symmetry {
 		c.renamers = append(c.renamers, y.Renamer())
@@ -110,8 +111,8 @@ func (c *Canonizer) canonize(words []uint64) bool {
 // sort sorts the members of a set by key.
 func (c *Canonizer) sort(set int, words []uint64) {
 	keys := c.keys[set]
-	order := identity // order[i] is the member that moves to place i
-	for i := 1; i < c.sets[set].Members; i++ {
+	order := identity                          // order[i] is the member that moves to place i
+	for i := 1; i < c.sets[set].Members; i++ { // insertion sort, since there are few
 		for j := i; j > 0 && keys[order[j]] < keys[order[j-1]]; j-- {
 			order[j], order[j-1] = order[j-1], order[j]
 		}
@@ -149,7 +150,7 @@ func (c *Canonizer) findRuns(words []uint64) {
 // and b, then b and c, then a and b.
 func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 	var first [machine.MaxMembers]int // the first member of each group
-	alike := &c.groupOf[set]
+	groupOf := &c.groupOf[set]
 	for i := from; i < to; i++ {
 		g := 0
 		for ; g < groups; g++ {
@@ -163,7 +164,7 @@ func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 			first[g] = i
 			groups++
 		}
-		alike[i] = uint8(g)
+		groupOf[i] = uint8(g)
 	}
 	return groups
 }
@@ -191,28 +192,30 @@ func (c *Canonizer) permute(index, from int) bool {
 	if from >= r.to-1 {
 		return c.tryOrders(index + 1)
 	}
-	alike := &c.groupOf[r.set]
+	groupOf := &c.groupOf[r.set]
 	triedGroups := 0 // a bit for each
 	for i := from; i < r.to; i++ {
-		if triedGroups>>alike[i]&1 != 0 {
+		if triedGroups>>groupOf[i]&1 != 0 {
 			// An equivalent member has been at this position. Exchanging the two does not change
 			// the state, so this one would give the same renamings.
 			continue
 		}
-		triedGroups |= 1 << alike[i]
-		if i > from {
-			c.exchange(r.set, from, i, c.work)
-			alike[from], alike[i] = alike[i], alike[from]
-		}
+		triedGroups |= 1 << groupOf[i]
+		c.swap(r.set, from, i)
 		if !c.permute(index, from+1) {
 			return false
 		}
-		if i > from {
-			c.exchange(r.set, from, i, c.work)
-			alike[from], alike[i] = alike[i], alike[from]
-		}
+		c.swap(r.set, from, i)
 	}
 	return true
+}
+
+// swap exchanges the members at two places in the renaming that is being tried.
+func (c *Canonizer) swap(set, i, j int) {
+	if i != j {
+		c.exchange(set, i, j, c.work)
+		c.groupOf[set][i], c.groupOf[set][j] = c.groupOf[set][j], c.groupOf[set][i]
+	}
 }
 
 // Stopped is returned by a [Canonizer] that was stopped. It is not a fault of the spec.

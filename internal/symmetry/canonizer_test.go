@@ -162,7 +162,8 @@ func TestRepresentatives(t *testing.T) {
 			}
 			if got := canonize(s); got != want {
 				t.Fatalf("seed %d, %d members: renaming %d has another representative:\n%v\n%v\n%v\n%v", seed, n, by,
-					describe.Fields(m, []byte(rename(0))), describe.Fields(m, []byte(s)), describe.Fields(m, []byte(want)), describe.Fields(m, []byte(got)))
+					describe.Fields(m, []byte(rename(0))), describe.Fields(m, []byte(s)),
+					describe.Fields(m, []byte(want)), describe.Fields(m, []byte(got)))
 			}
 		}
 		if !known {

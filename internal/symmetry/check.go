@@ -32,7 +32,7 @@ func renamingsOf(sets ...machine.Symmetry) uint64 {
 	return n
 }
 
-// Check compares a state with all its renamings, or with most random ones if
+// Check compares a state with all its renamings, or with a sample of most random ones if
 // there are more. It returns a fault if a renaming has a different representative or
 // different successors, or if Within, a property or Terminal has a different value.
 // Terminal is only compared if a property uses it. Fault.Set is the symmetric set whose
@@ -46,17 +46,17 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 		return fault
 	}
 	if all := Renamings(c.m); all-1 <= most {
-		for by := uint64(1); by < all; by++ {
-			if fault := x.compare(x.numbered(by)); fault != nil {
-				return x.attribute(by, fault)
+		for number := uint64(1); number < all; number++ {
+			if fault := x.compare(x.numbered(number)); fault != nil {
+				return x.attribute(number, fault)
 			}
 		}
 		return nil
 	}
 	for range most {
-		by := r.Uint64()
-		if fault := x.compare(x.numbered(by)); fault != nil {
-			return x.attribute(by, fault)
+		number := r.Uint64()
+		if fault := x.compare(x.numbered(number)); fault != nil {
+			return x.attribute(number, fault)
 		}
 	}
 	return nil
@@ -64,6 +64,9 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 
 // Verify compares all states in the orbit of a state with each other, as Check does. It stops after
 // about most states, and returns the number of those that it has visited. Like Canonize, it can return Stopped.
+//
+// This is what makes the reduction sound: if all states of an orbit have the same successors up to renaming, and the
+// same values of the properties, then any of them can stand for the others.
 //
 // An orbit is often much smaller than the group of all renamings. It is enumerated with two generators for each
 // set: the exchange of the first two members, and the rotation of all. Each state of the orbit is compared with its
@@ -85,30 +88,41 @@ func (c *Canonizer) Verify(state []byte, properties []int, most uint64) (states 
 		if fault := x.expand(); fault != nil {
 			return uint64(at + 1), fault
 		}
-		for set, y := range c.sets {
-			for _, length := range slices.Compact([]int{min(2, y.Members), y.Members}) {
-				fault := x.compare(func(state []byte) *machine.Fault { return c.rotate(state, set, length) })
-				if fault != nil {
-					if fault != Stopped { // which all canonizers share
-						fault.Set = y.Name
-					}
-					return uint64(at + 1), fault
-				}
-				orbit.Add(x.states.State(1), 0, at)
-			}
+		if fault := x.compareWithImages(orbit, at); fault != nil {
+			return uint64(at + 1), fault
 		}
 	}
 	return uint64(orbit.Len()), nil
 }
 
+// compareWithImages compares the state, which has the position at in an orbit, with its images under the generators
+// of all sets. It adds the images to the orbit.
+func (x *comparison) compareWithImages(orbit *machine.Tree, at int) *machine.Fault {
+	for set, y := range x.sets {
+		// Rotating the first two members exchanges them.
+		for _, length := range slices.Compact([]int{min(2, y.Members), y.Members}) {
+			fault := x.compare(func(state []byte) *machine.Fault { return x.rotate(state, set, length) })
+			if fault == Stopped { // all canonizers share this one, so it must not be changed
+				return fault
+			}
+			if fault != nil {
+				fault.Set = y.Name
+				return fault
+			}
+			orbit.Add(x.states.State(renaming), 0, at)
+		}
+	}
+	return nil
+}
+
 // numbered returns the renaming with the given number: see [Canonizer.Rename].
-func (x *comparison) numbered(by uint64) func(state []byte) *machine.Fault {
-	return func(state []byte) *machine.Fault { return x.Rename(state, by) }
+func (x *comparison) numbered(number uint64) func(state []byte) *machine.Fault {
+	return func(state []byte) *machine.Fault { return x.Rename(state, number) }
 }
 
 // attribute finds the symmetric set that causes a fault in the renaming with the given number. It applies
 // the renaming to one set after the other, until that causes a fault too, and returns that one.
-func (x *comparison) attribute(by uint64, fault *machine.Fault) *machine.Fault {
+func (x *comparison) attribute(number uint64, fault *machine.Fault) *machine.Fault {
 	if fault == Stopped {
 		return fault
 	}
@@ -119,15 +133,15 @@ func (x *comparison) attribute(by uint64, fault *machine.Fault) *machine.Fault {
 		one := comparison{Canonizer: x.Canonizer, properties: x.properties, state: state}
 		found := one.expand()
 		if found == nil {
-			found = one.compare(x.numbered(by % all * unit))
+			found = one.compare(x.numbered(number % all * unit))
 		}
 		fault.Set = y.Name
 		if found != nil && found != Stopped {
 			found.Set = y.Name
 			return found
 		}
-		by, unit = by/all, unit*all
-		state = slices.Clone(one.states.State(1))
+		number, unit = number/all, unit*all
+		state = slices.Clone(one.states.State(renaming))
 	}
 	return fault
 }
@@ -143,15 +157,24 @@ type comparison struct {
 
 	anyRepresentative bool // whether to skip the comparison of representatives
 
-	states  *machine.Batch // the representative of state, a renaming, and its representative
+	states  *machine.Batch // see the following constants
 	renamed *machine.Batch // steps, with their states renamed
 	others  *machine.Batch // steps from the renaming
 }
 
+// The positions in comparison.states.
+const (
+	ownRepresentative = iota
+	renaming          // the one that was compared last
+	otherRepresentative
+)
+
 // expand sets within, steps and the representative for x.state.
 func (x *comparison) expand() (fault *machine.Fault) {
 	if x.steps == nil {
-		x.steps, x.states, x.renamed, x.others = x.m.NewBatch(16), x.m.NewBatch(3), x.m.NewBatch(16), x.m.NewBatch(16)
+		const steps = 16 // batches grow if there are more
+		x.steps, x.renamed, x.others = x.m.NewBatch(steps), x.m.NewBatch(steps), x.m.NewBatch(steps)
+		x.states = x.m.NewBatch(3)
 		x.seed = maphash.MakeSeed()
 	}
 	x.steps.Truncate(0)
@@ -166,12 +189,12 @@ func (x *comparison) expand() (fault *machine.Fault) {
 	if fault != nil || x.anyRepresentative {
 		return fault
 	}
-	return x.Canonize(x.states.State(0))
+	return x.Canonize(x.states.State(ownRepresentative))
 }
 
 // compare compares the state with one of its renamings.
 func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.Fault {
-	other := x.states.State(1)
+	other := x.states.State(renaming)
 	copy(other, x.state)
 	if fault := rename(other); fault != nil {
 		return fault
@@ -191,15 +214,23 @@ func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.
 	if within != x.within {
 		return x.namesMember(&machine.Call{Kind: machine.CallWithin})
 	}
+	return x.compareProperties(other)
+}
+
+// compareProperties compares the values of the properties in the state and in its renaming. A function that fails in
+// only one of them differs too.
+func (x *comparison) compareProperties(other []byte) *machine.Fault {
 	for _, p := range x.properties {
 		if x.m.Properties[p].Kind.Scope() == machine.OnEnds {
-			ends1, f1 := x.w.Terminal(x.state)
-			if ends2, f2 := x.w.Terminal(other); ends1 != ends2 || (f1 == nil) != (f2 == nil) {
+			terminal, fault := x.w.Terminal(x.state)
+			otherTerminal, otherFault := x.w.Terminal(other)
+			if terminal != otherTerminal || (fault == nil) != (otherFault == nil) {
 				return x.namesMember(&machine.Call{Kind: machine.CallTerminal})
 			}
 		}
-		v1, f1 := x.w.Values(p, x.state)
-		if v2, f2 := x.w.Values(p, other); v1 != v2 || (f1 == nil) != (f2 == nil) {
+		values, fault := x.w.Values(p, x.state)
+		otherValues, otherFault := x.w.Values(p, other)
+		if values != otherValues || (fault == nil) != (otherFault == nil) {
 			return x.namesMember(&machine.Call{Kind: machine.CallProperty, Property: p})
 		}
 	}
@@ -211,12 +242,12 @@ func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
 	if x.anyRepresentative {
 		return nil
 	}
-	representative := x.states.State(2)
+	representative := x.states.State(otherRepresentative)
 	copy(representative, other)
 	if fault := x.Canonize(representative); fault != nil {
 		return fault
 	}
-	if string(representative) == string(x.states.State(0)) {
+	if string(representative) == string(x.states.State(ownRepresentative)) {
 		return nil
 	}
 	return &machine.Fault{
@@ -244,8 +275,9 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 			if x.m.Properties[p].Kind.Scope() != machine.OnSteps {
 				continue
 			}
-			at1, f1 := x.w.CheckStep(x.state, x.steps.State(i), []int{p})
-			if at2, f2 := x.w.CheckStep(other, t, []int{p}); at1 != at2 || (f1 == nil) != (f2 == nil) {
+			violated, fault := x.w.CheckStep(x.state, x.steps.State(i), []int{p})
+			otherViolated, otherFault := x.w.CheckStep(other, t, []int{p})
+			if violated != otherViolated || (fault == nil) != (otherFault == nil) {
 				return x.namesMember(&machine.Call{Kind: machine.CallProperty, Property: p})
 			}
 		}
@@ -258,7 +290,9 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 	for action := range x.m.Actions {
 		if !x.sameSuccessors(action, "") {
 			a := &x.m.Actions[action]
-			return &machine.Fault{Kind: machine.Asymmetric, Where: "action " + a.Name, Call: &machine.Call{Label: a.First}, What: x.diagnose(action)}
+			return &machine.Fault{
+				Kind: machine.Asymmetric, Where: "action " + a.Name, Call: &machine.Call{Label: a.First}, What: x.diagnose(action),
+			}
 		}
 	}
 	return nil

@@ -20,25 +20,25 @@ import (
 // renamed only under a condition that the test states do not meet. The checks of symmetry notice it and name the
 // field in [machine.Fault.Keys], and the search begins again without it: see [WithoutKeys].
 type sortKeys struct {
-	c      *Canonizer
-	boxes  []box
-	fields []string        // by byte: the field that it belongs to, without indices, if it has keys
-	ones   []uint64        // 1 in each byte of the fields outside boxes
-	plain  []uint64        // the bits that renamings move, by word
-	ofBit  [][]weight      // by bit
-	orbits map[role]uint64 // results of orbitHash
+	c          *Canonizer
+	containers []container
+	fields     []string        // by byte: the field that it belongs to, without indices, if it has keys
+	ones       []uint64        // 1 in each byte of the fields outside containers
+	plain      []uint64        // the bits that renamings move, by word
+	ofBit      [][]weight      // by bit
+	orbits     map[role]uint64 // results of orbitHash
 }
 
-// box is an Optional, Seq or Bag. Its first byte is the number of its elements.
-type box struct {
+// container is an Optional, Seq or Bag. Its first byte is the number of its elements.
+type container struct {
 	field                  string
 	at, data, elementBytes int
 	of                     map[string][]weight // by element
 }
 
-// atom is a bit, or an element of a box.
+// atom is a bit, or an element of a container.
 type atom struct {
-	index   int    // of the bit or box
+	index   int    // of the bit or container
 	element string // empty for a bit
 }
 
@@ -51,10 +51,10 @@ type weight struct {
 const (
 	fills       = 4       // values of the other bytes with which a bit is tried
 	maxOrbit    = 1 << 12 // atoms with larger orbits are ignored
-	maxElements = 1 << 14 // remembered for each box
+	maxElements = 1 << 14 // remembered for each container
 )
 
-// newSortKeys finds the boxes of the state, and the weights of all other bits.
+// newSortKeys finds the containers of the state, and the weights of all other bits.
 func newSortKeys(c *Canonizer) *sortKeys {
 	k := &sortKeys{c: c, plain: make([]uint64, len(c.work)), ofBit: make([][]weight, 64*len(c.work))}
 	k.orbits, k.ones = map[role]uint64{}, make([]uint64, len(c.work))
@@ -71,7 +71,7 @@ func newSortKeys(c *Canonizer) *sortKeys {
 	return k
 }
 
-// add finds the boxes in a part of the state, and its other fields.
+// add finds the containers in a part of the state, and its other fields.
 func (k *sortKeys) add(t reflect.Type, field string, at int) {
 	ignored := slices.Contains(k.c.m.IgnoredKeys, field)
 	isSeq := machine.CollectionOf(t) == machine.Seq // also the inside of a Bag
@@ -82,7 +82,7 @@ func (k *sortKeys) add(t reflect.Type, field string, at int) {
 			data.Type = data.Type.Elem()
 		}
 		if size := int(data.Type.Size()); size > 0 && !ignored {
-			k.boxes = append(k.boxes, box{field, at, at + int(data.Offset), size, map[string][]weight{}})
+			k.containers = append(k.containers, container{field, at, at + int(data.Offset), size, map[string][]weight{}})
 		}
 	case t.Kind() == reflect.Struct:
 		for f := range t.Fields() {
@@ -112,7 +112,7 @@ func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 			all = append(all, k.fields[bit/8])
 		}
 	}
-	for _, b := range k.boxes {
+	for _, b := range k.containers {
 		all = append(all, b.field)
 	}
 	slices.Sort(all)
@@ -136,7 +136,7 @@ func (k *sortKeys) keysIn(field string, words []uint64) [][machine.MaxMembers]ui
 			machine.Bytes(only)[i] = 0
 		}
 	}
-	for _, b := range k.boxes {
+	for _, b := range k.containers {
 		if b.field != field {
 			machine.Bytes(only)[b.at] = 0
 		}
@@ -170,7 +170,7 @@ func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 		}
 	}
 	state := machine.Bytes(words)
-	for i, b := range k.boxes {
+	for i, b := range k.containers {
 		for n := range int(state[b.at]) {
 			element := state[b.data+n*b.elementBytes:][:b.elementBytes]
 			all, known := b.of[string(element)]
@@ -288,15 +288,15 @@ func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b at
 	return k.renamedBit(a, set)
 }
 
-// renamedElement applies the current renaming of a set to a state with only one element in one box.
+// renamedElement applies the current renaming of a set to a state with only one element in one container.
 func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 	state := machine.Bytes(k.c.work)
 	clear(state)
-	state[k.boxes[a.index].at] = 1
-	copy(state[k.boxes[a.index].data:], a.element)
+	state[k.containers[a.index].at] = 1
+	copy(state[k.containers[a.index].data:], a.element)
 	k.c.rename(set, k.c.work)
 	elements := 0
-	for i, x := range k.boxes {
+	for i, x := range k.containers {
 		elements += int(state[x.at])
 		if state[x.at] > 0 {
 			b = atom{i, string(state[x.data:][:x.elementBytes])}

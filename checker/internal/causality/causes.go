@@ -11,7 +11,7 @@ import (
 	"mc/internal/supervise"
 )
 
-// Causality lists, for each step of a behaviour and for its finding, the earlier steps
+// Causality lists, for each step of a behaviour and for its outcome, the earlier steps
 // that they depend on: those that wrote the fields they read.
 //
 // The reads of a Go function cannot be observed. Instead, fields are reset to older
@@ -23,13 +23,13 @@ import (
 // tried.
 //
 // The causes of one step are the sufficient causes of Halpern and Pearl, "Causes and
-// Explanations", 2005, with older values as contingencies. The steps that the finding
+// Explanations", 2005, with older values as contingencies. The steps that the outcome
 // depends on are the dynamic slice of Korel and Laski, "Dynamic Program Slicing", 1988.
 type Causality struct {
 	Steps [][]Cause // Steps[i] has the causes of the step to States[i+1]
-	End   []Cause   // causes of the finding
-	// Idle marks the steps that do not contribute to the finding. The behaviour shows
-	// the same without all of them, which has been verified.
+	End   []Cause   // causes of the outcome
+	// Idle marks the steps that do not contribute to the outcome. The behaviour reaches
+	// its goal without all of them, which has been verified.
 	Idle []bool
 }
 
@@ -46,17 +46,21 @@ const (
 	fewParts       = 64
 )
 
-// Causes returns the causes in a behaviour that shows a goal, or nil if it cannot tell, or ctx ends first. It
+// Causes returns the causes in a behaviour that reaches a goal, or nil if it cannot find them, or ctx ends first. It
 // evaluates the spec in mixtures of the behaviour's states, and gives up if a function of the spec does not
 // return for one of them. If the function loops forever, its goroutine keeps running.
 func Causes(ctx context.Context, m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *Causality {
-	if b.Fault != nil && (b.Fault.Kind == machine.Nondeterministic || b.Fault.Kind == machine.Asymmetric) || m.Verify(b, goal) != nil {
+	if b.Fault != nil && (b.Fault.Kind == machine.Nondeterministic || b.Fault.Kind == machine.Asymmetric) {
+		return nil // evaluating the state again need not reproduce these
+	}
+	if m.Verify(b, goal) != nil {
 		return nil
 	}
 	c := newAnalysis(m, goal, b)
 	c.ctx = ctx
 	var found *Causality
-	if supervise.Run(m, []*machine.Worker{c.judge.Worker}, supervise.ExplainTimeout, func() { found = c.find() }) != nil {
+	fault := supervise.Run(m, []*machine.Worker{c.evaluator.Worker}, supervise.ExplainTimeout, func() { found = c.find() })
+	if fault != nil {
 		return nil
 	}
 	return found
@@ -64,13 +68,13 @@ func Causes(ctx context.Context, m *machine.Machine, goal machine.Goal, b *machi
 
 // analysis looks for the causes in one behaviour.
 type analysis struct {
-	ctx   context.Context
-	m     *machine.Machine
-	goal  machine.Goal
-	b     *machine.Behaviour
-	judge *machine.Evaluator
-	parts []part
-	tries int // see maxEvaluations
+	ctx       context.Context
+	m         *machine.Machine
+	goal      machine.Goal
+	b         *machine.Behaviour
+	evaluator *machine.Evaluator
+	parts     []part
+	tries     int // see maxEvaluations
 }
 
 // part is a part of the state, with its history in the behaviour.
@@ -80,7 +84,7 @@ type part struct {
 }
 
 func newAnalysis(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *analysis {
-	c := &analysis{m: m, goal: goal, b: b, judge: m.NewEvaluator(nil)}
+	c := &analysis{m: m, goal: goal, b: b, evaluator: m.NewEvaluator(nil)}
 	for _, p := range m.Parts() {
 		c.parts = append(c.parts, part{Part: p})
 	}
@@ -101,12 +105,14 @@ type probe struct {
 	same  func(trial []byte) bool
 }
 
+// find returns the causes of all steps and of the outcome, or nil if that takes too many evaluations or the context ends.
 func (c *analysis) find() *Causality {
 	found := &Causality{Idle: make([]bool, c.b.Steps())}
 	for i := range c.b.Steps() {
-		found.Steps = append(found.Steps, c.causesOf(probe{i, func(trial []byte) bool { return c.sameStep(i, trial) }}))
+		step := probe{state: i, same: func(trial []byte) bool { return c.sameStep(i, trial) }}
+		found.Steps = append(found.Steps, c.causesOf(step))
 	}
-	needed := make([]bool, c.b.Steps()+1)
+	needed := make([]bool, c.b.Steps()+1) // by step, counted from 1
 	for _, q := range c.endProbes(needed) {
 		found.End = append(found.End, c.causesOf(q)...)
 	}
@@ -155,7 +161,8 @@ func (c *analysis) causesOf(q probe) (causes []Cause) {
 		for n := written(p) - 1; n >= 0; n-- {
 			writer := p.writers[n]
 			p.Copy(trial, c.b.States[writer-1])
-			if c.tries += 1 + len(c.parts)/fewParts; c.tries > maxEvaluations || c.ctx.Err() != nil {
+			c.tries += 1 + len(c.parts)/fewParts
+			if c.tries > maxEvaluations || c.ctx.Err() != nil {
 				return nil
 			}
 			if !q.same(trial) {
@@ -188,15 +195,18 @@ func merge(causes []Cause) (all []Cause) {
 // sameStep reports whether step i, counted from 0, has the same effect in the state
 // trial as in the behaviour.
 func (c *analysis) sameStep(i int, trial []byte) bool {
-	next, blocked, fault := c.judge.StepByMove(trial, c.m.Move(c.b.States[i], c.b.Labels[i]))
+	next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.b.States[i], c.b.Labels[i]))
 	if blocked != nil || fault != nil {
 		return false
 	}
+	before, after := c.b.States[i], c.b.States[i+1]
 	for j := range c.parts {
-		switch p, s, t := &c.parts[j], c.b.States[i], c.b.States[i+1]; {
-		case p.Equal(next, t):
-		case p.Equal(s, t) && p.Equal(trial, next): // neither step changes it
-		case p.Field != machine.Hidden && c.m.SameChange(p.Field, s, t, trial, next): // other messages do not matter
+		p := &c.parts[j]
+		switch {
+		case p.Equal(next, after): // both steps give it the same value
+		case p.Equal(before, after) && p.Equal(trial, next): // neither step changes it
+		case p.Field != machine.Hidden && c.m.SameChange(p.Field, before, after, trial, next):
+			// Both add and remove the same elements of a collection. The others do not matter.
 		default:
 			return false
 		}
@@ -204,14 +214,14 @@ func (c *analysis) sameStep(i int, trial []byte) bool {
 	return true
 }
 
-// endProbes returns the questions for the finding. It sets needed for the steps that
-// belong to the finding itself.
+// endProbes returns the probes for the outcome. It sets needed for the steps that
+// belong to the outcome itself.
 func (c *analysis) endProbes(needed []bool) []probe {
 	last := c.b.Steps()
 	if c.goal.SpecFault {
-		was := c.judge.Fault(c.b.States[last])
+		was := c.evaluator.Fault(c.b.States[last])
 		return []probe{{last, func(trial []byte) bool {
-			is := c.judge.Fault(trial)
+			is := c.evaluator.Fault(trial)
 			return is != nil && is.Kind == was.Kind && is.Where == was.Where && is.What == was.What
 		}}}
 	}
@@ -221,26 +231,26 @@ func (c *analysis) endProbes(needed []bool) []probe {
 	case machine.OnSteps:
 		needed[last] = true
 		return []probe{{last - 1, func(trial []byte) bool {
-			next, blocked, fault := c.judge.StepByMove(trial, c.m.Move(c.b.States[last-1], c.b.Labels[last-1]))
+			next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.b.States[last-1], c.b.Labels[last-1]))
 			if blocked != nil || fault != nil {
 				return false
 			}
-			shown, _ := c.judge.Reaches(c.goal, trial, slices.Clone(next))
-			return shown
+			reached, _ := c.evaluator.Reaches(c.goal, trial, slices.Clone(next))
+			return reached
 		}}}
 	}
 	return []probe{{last, func(trial []byte) bool {
-		shown, _ := c.judge.Reaches(c.goal, nil, trial)
-		return shown
+		reached, _ := c.evaluator.Reaches(c.goal, nil, trial)
+		return reached
 	}}}
 }
 
-// lassoProbes returns the questions for the violation of a temporal property. All steps of
+// lassoProbes returns the probes for the violation of a temporal property. All steps of
 // the loop are needed. The predicates on which the violation depends must keep their values.
 // No fairness condition that the loop does not take may become enabled.
 func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 	b, last := c.b, c.b.Steps()
-	lasso, fault := c.judge.Lasso(b, c.goal.Property)
+	lasso, fault := c.evaluator.Lasso(b, c.goal.Property)
 	if fault != nil {
 		return nil
 	}
@@ -248,13 +258,13 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 		needed[i] = true
 	}
 	m := c.m.Properties[c.goal.Property].Monitor
-	for i, of := range m.Needed(lasso, m.Violation(lasso)) {
-		if of == 0 {
+	for i, predicates := range m.Needed(lasso, m.Violation(lasso)) {
+		if predicates == 0 {
 			continue
 		}
 		all = append(all, probe{i, func(trial []byte) bool {
-			v, fault := c.judge.Values(c.goal.Property, trial)
-			return fault == nil && (v^lasso.States[i])&of == 0
+			v, fault := c.evaluator.Values(c.goal.Property, trial)
+			return fault == nil && (v^lasso.States[i])&predicates == 0
 		}})
 	}
 	if b.Loop < 0 {
@@ -263,16 +273,16 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 	return append(all, c.fairnessProbes(len(lasso.States))...)
 }
 
-// fairnessProbes returns a question for each state of the loop: whether no additional fairness
+// fairnessProbes returns a probe for each state of the loop: whether no additional fairness
 // condition is enabled that the loop does not take.
 func (c *analysis) fairnessProbes(end int) (all []probe) {
-	loop, _ := c.judge.Loop(c.b)
+	loop, _ := c.evaluator.Loop(c.b)
 	untaken := slices.DeleteFunc(c.m.ConditionsOn(loop), func(x machine.Condition) bool {
 		return slices.ContainsFunc(loop, func(s machine.LoopState) bool { return x.Counts(s.Taken) })
 	})
 	for i := c.b.Loop; i < end && len(untaken) > 0; i++ {
 		all = append(all, probe{i, func(trial []byte) bool {
-			steps, fault := c.judge.Steps(trial)
+			steps, fault := c.evaluator.Steps(trial)
 			enabled := c.m.Moves(trial, steps.Labels)
 			return fault == nil && !slices.ContainsFunc(untaken, func(x machine.Condition) bool {
 				return x.Counts(enabled) && !x.Counts(loop[i-c.b.Loop].Enabled)
@@ -282,7 +292,7 @@ func (c *analysis) fairnessProbes(end int) (all []probe) {
 	return all
 }
 
-// reproducesWith reports whether the behaviour shows the same with only the needed steps.
+// reproducesWith reports whether the behaviour reaches its goal with only the needed steps.
 // All steps of a loop are needed.
 func (c *analysis) reproducesWith(needed []bool) bool {
 	d := &machine.Behaviour{States: slices.Clone(c.b.States[:1]), Loop: c.b.Loop, Fault: c.b.Fault}
@@ -293,12 +303,12 @@ func (c *analysis) reproducesWith(needed []bool) bool {
 			}
 			continue
 		}
-		l, there := c.m.Label(d.States[d.Steps()], c.m.Move(c.b.States[i], l))
-		next, blocked, fault := c.judge.Step(d.States[d.Steps()], l)
-		if !there || blocked != nil || fault != nil {
+		l, exists := c.m.Label(d.States[d.Steps()], c.m.Move(c.b.States[i], l))
+		next, blocked, fault := c.evaluator.Step(d.States[d.Steps()], l)
+		if !exists || blocked != nil || fault != nil {
 			return false
 		}
 		d.States, d.Labels = append(d.States, slices.Clone(next)), append(d.Labels, l)
 	}
-	return c.judge.VerifyPrefix(d, d.Steps(), c.goal) == nil
+	return c.evaluator.VerifyPrefix(d, d.Steps(), c.goal) == nil
 }

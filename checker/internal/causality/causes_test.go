@@ -150,7 +150,8 @@ func checkIdle(t *testing.T, seed uint64, b *machine.Behaviour, c *Causality, ac
 		for i, l := range b.Labels {
 			if steps>>i&1 == 1 {
 				var ok bool
-				if d, ok = actions[l].Take(d); !ok {
+				d, ok = actions[l].Take(d)
+				if !ok {
 					return false
 				}
 			}
@@ -257,7 +258,8 @@ func TestCauses(t *testing.T) {
 		return model.Act(name, guard, effect)
 	}
 	yes := func(*desk) bool { return true }
-	setA, setB, setC := act("SetA", yes, func(s *desk) { s.A = 1 }), act("SetB", yes, func(s *desk) { s.B = 1 }), act("SetC", yes, func(s *desk) { s.C = 1 })
+	setA, setB, setC := act("SetA", yes, func(s *desk) { s.A = 1 }), act("SetB",
+		yes, func(s *desk) { s.B = 1 }), act("SetC", yes, func(s *desk) { s.C = 1 })
 	incA, clearA := act("IncA", yes, func(s *desk) { s.A++ }), act("ClearA", func(s *desk) bool { return s.A > 0 }, func(s *desk) { s.A = 0 })
 	hide := act("Hide", yes, func(s *desk) { s.Secret = 1 })
 	spec := func(p model.Property[desk], actions ...model.Action[desk]) *model.Spec[desk] {
@@ -284,15 +286,18 @@ func TestCauses(t *testing.T) {
 			act("SetC", yes, func(s *desk) { s.A, s.C = 1, 1 })), "end: 3[C]; idle 1; idle 2"},
 		{"hidden", "Hide SetA", -1, spec(never(func(s *desk) bool { return s.A == 1 }), hide,
 			act("SetA", func(s *desk) bool { return s.Secret == 1 }, func(s *desk) { s.A = 1 })), "2: 1[hidden]; end: 2[A]"},
-		{"a step invariant", "SetA SetB SetC", -1, spec(model.EveryStep("P", func(s, t *desk) bool { return s.A == 0 || s.C == t.C }), setA, setB, setC),
+		{"a step invariant", "SetA SetB SetC", -1,
+			spec(model.EveryStep("P", func(s, t *desk) bool { return s.A == 0 || s.C == t.C }), setA, setB, setC),
 			"end: 1[A]; idle 2"},
-		{"a deadlock", "SetA SetB", -1, spec(model.DeadlockFree[desk]("P"), act("SetA", func(s *desk) bool { return s.A == 0 && s.B == 0 }, func(s *desk) { s.A = 1 }),
+		{"a deadlock", "SetA SetB", -1, spec(model.DeadlockFree[desk]("P"),
+			act("SetA", func(s *desk) bool { return s.A == 0 && s.B == 0 }, func(s *desk) { s.A = 1 }),
 			act("SetB", func(s *desk) bool { return s.B == 0 }, func(s *desk) { s.B = 1 }), act("Wait", yes, func(*desk) {})), "end: 2[B]; idle 1"},
 		{"a fault", "SetB SetA", -1, &model.Spec[desk]{Init: []desk{{}}, Actions: []model.Action[desk]{setA, setB,
 			act("Break", func(s *desk) bool { return s.A == 1 }, func(*desk) { panic("broken") })}}, "end: 2[A]; idle 1"},
-		{"a lasso that stays", "SetC SetA SetB", 3, spec(model.LeadsTo("P", func(s *desk) bool { return s.A == 1 }, func(s *desk) bool { return s.D == 1 }), setA, setB, setC,
-			act("Wait", func(s *desk) bool { return s.C == 0 }, func(*desk) {}).Fair(model.Weak),
-			act("SetD", func(s *desk) bool { return s.B == 0 }, func(s *desk) { s.D = 1 }).Fair(model.Weak)), "end: 2[A] 3[B]; idle 1"},
+		{"a lasso that stays", "SetC SetA SetB", 3,
+			spec(model.LeadsTo("P", func(s *desk) bool { return s.A == 1 }, func(s *desk) bool { return s.D == 1 }), setA, setB, setC,
+				act("Wait", func(s *desk) bool { return s.C == 0 }, func(*desk) {}).Fair(model.Weak),
+				act("SetD", func(s *desk) bool { return s.B == 0 }, func(s *desk) { s.D = 1 }).Fair(model.Weak)), "end: 2[A] 3[B]; idle 1"},
 		{"a loop", "SetC SetA SetB UnsetB", 2, spec(model.Eventually("P", func(s *desk) bool { return s.D == 1 }), setA, setC,
 			act("SetB", func(s *desk) bool { return s.A == 1 && s.B == 0 }, func(s *desk) { s.B = 1 }),
 			act("UnsetB", func(s *desk) bool { return s.B == 1 }, func(s *desk) { s.B = 0 })),
@@ -333,7 +338,7 @@ func TestCausesOfNothing(t *testing.T) {
 	}
 }
 
-// TestCausesOfTheBugs checks that every finding in the specs has causes, that every step
+// TestCausesOfTheBugs checks that every discovery in the specs has causes, that every step
 // of a shortest behaviour is needed, and that a machine can follow the printed trace.
 func TestCausesOfTheBugs(t *testing.T) {
 	if testenv.Short() {

@@ -13,8 +13,8 @@ import (
 // grace is the time that explanations get after the context has ended.
 const grace = 100 * time.Millisecond
 
-// LateSteps is the most steps of a trace that is made after the context has ended.
-const LateSteps = 2000
+// lateSteps is the most steps of a trace that is made after the context has ended.
+const lateSteps = 2000
 
 // AddTraces turns the behaviours of a run into text, so that package traces can print them. Of a behaviour with
 // more than mostSteps steps it renders only the last ones, unless that is 0. A step takes about 2 KB.
@@ -22,41 +22,45 @@ const LateSteps = 2000
 // It adds the causes of each step and other explanations, for which it calls the spec's code, also in states that
 // may be unreachable. Those that are not ready shortly after ctx has ended are left out, but no trace is.
 func AddTraces(ctx context.Context, r *result.Run, mostSteps int) {
-	if ctx.Err() != nil && (mostSteps == 0 || mostSteps > LateSteps) {
-		mostSteps = LateSteps
+	if ctx.Err() != nil && (mostSteps == 0 || mostSteps > lateSteps) {
+		mostSteps = lateSteps
 	}
 	ctx, release := supervise.Prolong(ctx, grace)
 	defer release()
-	m := r.Machine
 	if r.Fault != nil {
-		r.FaultTrace = trace(ctx, r, machine.Goal{SpecFault: true}, r.Fault, mostSteps)
+		r.FaultTrace = newTrace(ctx, r, machine.Goal{SpecFault: true}, r.Fault, mostSteps)
 	}
 	for i := range r.Results {
-		res := &r.Results[i]
-		if res.Behaviour == nil {
-			continue
-		}
-		at, b := m.Property(res.Property), res.Behaviour
-		t := trace(ctx, r, machine.Goal{Property: at}, b, mostSteps)
-		t.Property, t.Meaning, t.Kind, t.Verdict = res.Property, res.Meaning, res.Kind, res.Verdict
-		t.Expected = res.Expected
-		res.Trace = t
-		if !r.SpecReturns() {
-			continue
-		}
-		if res.Verdict == result.Violated {
-			t.Lasts = describe.Lasts(m, at, b.States[b.Steps()])
-			if p := &m.Properties[at]; p.Violated == "" || p.Refines != nil { // unless the spec has its own words
-				t.Why = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Why(w, at, b) })
-			}
-		}
-		if t.Steps[0].Picture == nil {
-			t.Reads = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Reads(w, at, b) })
+		if res := &r.Results[i]; res.Behaviour != nil {
+			addTrace(ctx, r, res, mostSteps)
 		}
 	}
 }
 
-func trace(ctx context.Context, r *result.Run, goal machine.Goal, b *machine.Behaviour, mostSteps int) *result.Trace {
+// addTrace adds the trace to a result of r that has a behaviour.
+func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps int) {
+	m, b := r.Machine, res.Behaviour
+	property := m.Property(res.Property)
+	t := newTrace(ctx, r, machine.Goal{Property: property}, b, mostSteps)
+	t.Property, t.Meaning, t.Kind = res.Property, res.Meaning, res.Kind
+	t.Verdict, t.Expected = res.Verdict, res.Expected
+	res.Trace = t
+	if !r.SpecReturns() {
+		return
+	}
+	if res.Verdict == result.Violated {
+		t.Lasts = describe.Lasts(m, property, b.States[b.Steps()])
+		if p := &m.Properties[property]; p.Violated == "" || p.Refines != nil { // unless the spec has its own words
+			t.Why = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Why(w, property, b) })
+		}
+	}
+	if t.Steps[0].Picture == nil {
+		t.Reads = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Reads(w, property, b) })
+	}
+}
+
+// newTrace returns the steps of a behaviour of r as text, with their messages and causes.
+func newTrace(ctx context.Context, r *result.Run, goal machine.Goal, b *machine.Behaviour, mostSteps int) *result.Trace {
 	m := r.Machine
 	if !r.SpecReturns() {
 		m = m.Concrete()
@@ -64,20 +68,20 @@ func trace(ctx context.Context, r *result.Run, goal machine.Goal, b *machine.Beh
 	t := describe.TraceOfEnd(m, b, mostSteps)
 	t.Shortest = b.Loop < 0 && r.Simulation == nil
 	if !r.SpecReturns() || t.Skipped > 0 {
-		return t // the rest would repeat the call that does not return, or name steps that are not shown
+		return t // the rest would repeat the call that does not return, or name steps that are not reached
 	}
 	addFlows(ctx, t)
 	if c := Causes(ctx, m, goal, b); c != nil {
 		for i, causes := range c.Steps {
-			t.Steps[i+1].Because, t.Steps[i+1].Idle = named(m, causes), c.Idle[i]
+			t.Steps[i+1].Because, t.Steps[i+1].Idle = withFieldNames(m, causes), c.Idle[i]
 		}
-		t.Because = named(m, c.End)
+		t.Because = withFieldNames(m, c.End)
 	}
 	return t
 }
 
-// named replaces the indices of fields by their names.
-func named(m *machine.Machine, causes []Cause) (all []result.Cause) {
+// withFieldNames replaces the indices of fields by their names.
+func withFieldNames(m *machine.Machine, causes []Cause) (all []result.Cause) {
 	names := m.FieldNames()
 	for _, c := range causes {
 		n := result.Cause{Step: c.Step}
@@ -93,8 +97,8 @@ func named(m *machine.Machine, causes []Cause) (all []result.Cause) {
 	return all
 }
 
-// addFlows adds to a trace from [machine.Machine.Trace] what a sequence chart needs, unless ctx ends first: see
-// [machine.Worker.Flows].
+// addFlows adds to a trace from [describe.Trace] what a sequence chart needs, unless ctx ends first: see
+// [describe.Flows].
 func addFlows(ctx context.Context, t *result.Trace) {
 	flows := supervised(ctx, t.Machine, func(w *machine.Worker) []result.Flow { return describe.Flows(w, t.Behaviour) })
 	for i := 1; i < len(flows); i++ {

@@ -14,82 +14,108 @@ import (
 
 var errTooManyElements = fmt.Errorf("fairness for each element needs more than %d conditions", machine.MaxConditions)
 
-// place remembers the labels of the elements that were last seen at a place of a collection.
+// place is a position in a collection from which an action that is fair for each element takes its argument.
 type place struct {
 	action *machine.Action
-	at     [3]int
-	recent *[64]recentElement
+	at     [3]int                          // see machine.Machine.Locate
+	recent *[1 << recentBits]recentElement // a cache of the elements that were there, by their hashes
 }
 
+const recentBits = 6
+
+// recentElement is the label that the edges for an element get.
 type recentElement struct {
 	element string
 	label   machine.Label // 0 in an empty slot
 }
 
+// slot returns the only slot of the cache that can have an element.
 func (p *place) slot(element []byte) *recentElement {
 	var h uint32
 	for _, b := range element {
 		h = (h + uint32(b)) * 0x9e3779b1
 	}
-	return &p.recent[h>>26]
+	return &p.recent[h>>(32-recentBits)]
 }
 
-// SplitByElement prepares the graph for checking properties. It adds the conditions of actions that are fair for each element, once the search has ended and
-// the elements are known. The edges of such actions get a class for each element instead of each place.
+// SplitByElement must be called after the search and before [Graph.Check]. It adds a fairness condition for each
+// element that an action with FairEach takes from a collection.
+//
+// The label of such a step names a place in the collection, and the same element can be at other places in other
+// states. Fairness is about the element, and the elements are known only now. So the edges are written again, with a
+// class for each element instead of each place.
 func (g *Graph) SplitByElement(ctx context.Context) error {
 	if !g.byPlace || len(g.m.Init) == 0 {
 		return nil
 	}
-	classOf := map[machine.Move]uint32{}
-	state := slices.Clone(g.m.Init[0])
-	places := make([]place, len(g.classes))
+	s := splitter{g: g, places: make([]place, len(g.classes)), labels: map[machine.Move]machine.Label{}}
 	for i, c := range g.classes {
 		if c.byPlace {
 			action, at := g.m.Locate(c.label)
-			places[i] = place{&g.m.Actions[action], at, new([64]recentElement)}
+			s.places[i] = place{&g.m.Actions[action], at, new([1 << recentBits]recentElement)}
 		}
 	}
+	state := slices.Clone(g.m.Init[0])
 	var targets []seen.Ref
 	var labels []machine.Label
 	for node := range uint32(len(g.at)) {
 		if !g.expanded(node) {
 			continue
 		}
-		targets, labels = targets[:0], labels[:0]
 		g.set.Read(seen.Ref(node), state)
-		for target, c := range g.edges(node) {
-			if place := &g.classes[c]; place.byPlace {
-				element := places[c].action.ElementBytes(unsafe.Pointer(&state[0]), places[c].at)
-				recent := places[c].slot(element)
-				if recent.label != 0 && recent.element == string(element) {
-					targets, labels = append(targets, seen.Ref(target)), append(labels, recent.label)
-					continue
-				}
-				move := g.m.Move(state, place.label)
-				var ok bool
-				if c, ok = classOf[move]; !ok {
-					c = uint32(len(g.classes))
-					classOf[move] = c
-					g.classes = append(g.classes, class{move: move, label: machine.Label(len(g.classOf))})
-					g.classOf = append(g.classOf, c) // for a label that the machine does not use
-				}
-				*recent = recentElement{string(element), g.classes[c].label}
-			}
-			targets, labels = append(targets, seen.Ref(target)), append(labels, g.classes[c].label)
+		targets, labels = targets[:0], labels[:0]
+		for target, class := range g.edges(node) {
+			targets = append(targets, seen.Ref(target))
+			labels = append(labels, s.newLabel(state, class))
 		}
-		if len(classOf) > machine.MaxConditions {
+		if len(s.labels) > machine.MaxConditions {
 			return errTooManyElements
 		}
 		if ctx.Err() != nil {
 			return Unchecked(context.Cause(ctx))
 		}
 		g.Write(0, seen.Ref(node), targets, labels)
-		g.streams[0].edges -= uint64(len(targets))
+		g.streams[0].edges -= uint64(len(targets)) // they were counted before
 	}
 	// The order of nodes depends on the workers, but that of conditions must not.
-	moves := slices.SortedFunc(maps.Keys(classOf), func(a, b machine.Move) int {
+	moves := slices.SortedFunc(maps.Keys(s.labels), func(a, b machine.Move) int {
 		return strings.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
 	})
 	g.byPlace, g.declared = false, g.m.Conditions(moves...)
 	return nil
+}
+
+// splitter gives each element a class, and a label that the machine does not use.
+type splitter struct {
+	g      *Graph
+	places []place // by class
+	labels map[machine.Move]machine.Label
+}
+
+// newLabel returns the label with which an edge of a class from a state is written again.
+func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
+	old := &s.g.classes[class]
+	if !old.byPlace {
+		return old.label
+	}
+	place := &s.places[class]
+	element := place.action.ElementBytes(unsafe.Pointer(&state[0]), place.at)
+	cached := place.slot(element)
+	if cached.label == 0 || cached.element != string(element) {
+		*cached = recentElement{string(element), s.labelOf(s.g.m.Move(state, old.label))}
+	}
+	return cached.label
+}
+
+// labelOf returns the label of a move. If the move is new, it adds a class for it.
+func (s *splitter) labelOf(move machine.Move) machine.Label {
+	label, known := s.labels[move]
+	if !known {
+		g := s.g
+		label = machine.Label(len(g.classOf))
+		s.labels[move] = label
+		g.classOf = append(g.classOf, uint32(len(g.classes)))
+		g.classes = append(g.classes, class{move: move, label: label})
+	}
+	return label
 }

@@ -22,122 +22,131 @@ type neglect struct {
 	rank   int // in a remedy: declared conditions come first, then actions
 }
 
-// explain explains a lasso. It searches for a smallest remedy. First it tries single
-// conditions on what the lasso neglects. Then it adds a condition on something that the next
-// lasso neglects, and so on.
-func (g *Graph) explain(ctx context.Context, o *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int) *result.Explanation {
+// explain explains a lasso: what it neglects, and a smallest remedy.
+//
+// It searches for the remedy breadth-first. First it tries single conditions on what the lasso neglects. If the
+// property is still violated, it adds a condition on something that the new lasso neglects, and so on.
+func (g *Graph) explain(ctx context.Context, p *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int) *result.Explanation {
 	e := &result.Explanation{Part: g.Partial}
-	type try struct{ assumed, neglected []neglect }
-	queue := []try{{nil, g.neglected(declared, lasso)}}
-	for _, n := range queue[0].neglected {
+	neglected := g.neglected(declared, lasso)
+	for _, n := range neglected {
 		e.Neglected = append(e.Neglected, n.Neglect)
 	}
 	if e.Neglected == nil {
 		e.Neglected = g.starved(declared, lasso)
 	}
-	judged := map[string]bool{}
-	for ; len(queue) > 0; queue = queue[1:] {
-		for _, n := range queue[0].neglected {
-			assumed := append(slices.Clone(queue[0].assumed), n)
-			slices.SortFunc(assumed, func(a, b neglect) int { return a.rank - b.rank })
-			all, names := slices.Clone(declared), []string{}
-			for _, a := range assumed {
-				all, names = append(all, a.remedy), append(names, a.remedy.Name)
-			}
-			key := strings.Join(names, " ")
-			if judged[key] || e.Tried == maxTries {
-				continue
-			}
-			judged[key] = true
-			conditions := o.prepare(all)
-			found := g.fairComponents(ctx, o, conditions)
-			holds, last := found.empty(), len(assumed) == maxRemedy || e.Tried+1 == maxTries
-			var next *machine.Behaviour
-			if holds || last {
-				found.close()
-			} else {
-				next = g.lasso(ctx, ctx, o, conditions, found, effort)
-			}
-			leaves := holds && g.Partial && !g.canDecide(ctx, o, conditions)
-			if ctx.Err() != nil {
-				e.CutShort = true
-				return e
-			}
-			e.Tried++
-			if leaves { // nothing is left that could violate or satisfy the property
-				e.Leaves = true
-				continue
-			}
-			if holds {
-				e.Remedy = names
-				return e
-			}
-			if last {
-				continue
-			}
-			if next == nil {
-				e.CutShort = true
-				return e
-			}
-			queue = append(queue, try{assumed, g.neglected(declared, next)})
+	tried := map[string]bool{}
+	for queue := extendRemedy(nil, neglected); len(queue) > 0 && e.Tried < maxTries; queue = queue[1:] {
+		remedy := queue[0]
+		all, names := slices.Clone(declared), []string{}
+		for _, n := range remedy {
+			all, names = append(all, n.remedy), append(names, n.remedy.Name)
+		}
+		key := strings.Join(names, " ")
+		if tried[key] {
+			continue
+		}
+		tried[key] = true
+
+		conditions := p.prepare(all)
+		found := g.fairComponents(ctx, p, conditions)
+		holds := found.empty()
+		extend := !holds && len(remedy) < maxRemedy && e.Tried+1 < maxTries
+		var next *machine.Behaviour
+		if extend {
+			next = g.lasso(ctx, ctx, p, conditions, found, effort)
+		} else {
+			found.close()
+		}
+		leaves := holds && g.Partial && !g.canDecide(ctx, p, conditions)
+		if ctx.Err() != nil { // then components may be missing
+			e.CutShort = true
+			return e
+		}
+		e.Tried++
+		switch {
+		case leaves: // nothing is left that could violate or satisfy the property
+			e.Leaves = true
+		case holds:
+			e.Remedy = names
+			return e
+		case extend && next == nil:
+			e.CutShort = true
+			return e
+		case extend:
+			queue = append(queue, extendRemedy(remedy, g.neglected(declared, next))...)
 		}
 	}
 	return e
 }
 
-// neglected returns the actions that lead to a different state somewhere on the loop of a lasso
-// but are not taken in it. Of an action that is taken, it returns the instances that have a
-// fairness condition of their own and are not taken.
+// extendRemedy returns the remedies that have one more of the neglected things, each sorted by rank.
+func extendRemedy(remedy, neglected []neglect) (longer [][]neglect) {
+	for _, n := range neglected {
+		extended := append(slices.Clone(remedy), n)
+		slices.SortFunc(extended, func(a, b neglect) int { return a.rank - b.rank })
+		longer = append(longer, extended)
+	}
+	return longer
+}
+
+// neglected returns the actions that lead to a different state somewhere on the loop of a lasso but are not taken in
+// it. Of an action that is taken, it returns the instances that have a fairness condition of their own and are not
+// taken.
 func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (all []neglect) {
 	loop, _ := g.m.NewEvaluator(nil).Loop(b)
-	// look counts the states of the loop in which one of the instances is enabled. It returns nil if
-	// there is none, or if one is taken.
-	look := func(is func(machine.Move) bool) (enabled []machine.Move, states int) {
-		for _, s := range loop {
-			if slices.ContainsFunc(s.Taken, is) {
-				return nil, 0
-			}
-			if slices.ContainsFunc(s.Enabled, is) {
-				states++
-				enabled = append(enabled, s.Enabled...)
-			}
-		}
-		return enabled, states
-	}
 	whole := map[int]bool{} // actions that are neglected as a whole
 	for i, a := range g.m.Actions {
-		is := func(move machine.Move) bool { return g.m.ActionOf(move.Label) == i }
-		enabled, states := look(is)
+		enabled, states := neverTaken(loop, func(move machine.Move) bool { return g.m.ActionOf(move.Label) == i })
 		if states == 0 {
 			continue
 		}
 		whole[i] = true
-		var conditions []string
+		n := result.Neglect{Action: a.Name, Enabled: states, States: len(loop)}
 		for _, c := range declared {
-			if slices.ContainsFunc(enabled, func(move machine.Move) bool { return is(move) && c.Has(move) }) {
-				conditions = append(conditions, c.Name)
+			if slices.ContainsFunc(enabled, c.Has) {
+				n.Conditions = append(n.Conditions, c.Name)
 			}
 		}
 		strength := machine.Strong
-		if states == len(loop) {
+		if states == len(loop) { // weak fairness only forces what stays enabled
 			strength = machine.Weak
 		}
-		n := result.Neglect{Action: a.Name, Enabled: states, States: len(loop), Conditions: conditions}
 		all = append(all, neglect{n, g.m.ConditionFor(i, strength), len(declared) + i})
 	}
+	labelOfWhole := func(l machine.Label) bool { return whole[g.m.ActionOf(l)] }
+	moveOfWhole := func(move machine.Move) bool { return labelOfWhole(move.Label) }
 	for i, c := range declared {
-		if slices.ContainsFunc(c.Labels, func(l machine.Label) bool { return whole[g.m.ActionOf(l)] }) ||
-			slices.ContainsFunc(c.Moves, func(move machine.Move) bool { return whole[g.m.ActionOf(move.Label)] }) {
+		if slices.ContainsFunc(c.Labels, labelOfWhole) || slices.ContainsFunc(c.Moves, moveOfWhole) {
 			continue
 		}
-		if _, states := look(c.Has); states > 0 {
-			_, name, _ := strings.Cut(strings.TrimSuffix(c.Name, ")"), "(")
-			n := result.Neglect{Action: name, Enabled: states, States: len(loop), Conditions: []string{c.Name}}
-			c.Name, c.Strength = "SF("+name+")", machine.Strong // the lasso is fair, so c was weak
+		if _, states := neverTaken(loop, c.Has); states > 0 {
+			n := result.Neglect{Action: c.Subject, Enabled: states, States: len(loop), Conditions: []string{c.Name}}
+			c.Name, c.Strength = "SF("+c.Subject+")", machine.Strong // the lasso is fair, so c was weak
 			all = append(all, neglect{n, c, i})
 		}
 	}
 	return all
+}
+
+// neverTaken returns the selected moves that are enabled in a loop, and the number of states in which one is. It
+// returns nothing if the loop takes one of them.
+func neverTaken(loop []machine.LoopState, selected func(machine.Move) bool) (enabled []machine.Move, states int) {
+	for _, s := range loop {
+		if slices.ContainsFunc(s.Taken, selected) {
+			return nil, 0
+		}
+		before := len(enabled)
+		for _, move := range s.Enabled {
+			if selected(move) {
+				enabled = append(enabled, move)
+			}
+		}
+		if len(enabled) > before {
+			states++
+		}
+	}
+	return enabled, states
 }
 
 // starved returns some instances that are enabled in the loop of a lasso, but never taken: those that are enabled

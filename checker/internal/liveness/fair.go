@@ -13,13 +13,16 @@ import (
 // fairSearch looks for fair components that violate a property.
 type fairSearch struct {
 	ctx        context.Context
-	o          *Property
+	p          *Property
 	conditions *conditionSet
 
-	taken, enabledSomewhere, enabledEverywhere, enabledHere []uint64 // scratch for judge: sets of conditions
-	found                                                   groups
-	again                                                   groups // parts of components that remain after removing nodes
-	scc                                                     *components
+	// Sets of conditions for the current component: see collect.
+	taken, enabledSomewhere, enabledEverywhere, enabledHere []uint64
+	starved                                                 []uint64 // strong conditions that are enabled somewhere but never taken
+
+	found groups // fair components
+	again groups // parts of components that remain after removing nodes
+	scc   *components
 }
 
 // groups is a list of node lists, none of them empty, in memory outside the Go heap. The last node of each list has
@@ -56,31 +59,35 @@ func (g *groups) lastStart() int {
 	return i
 }
 
-// closeAndReport closes g, and reports whether it had a list.
-func (g groups) closeAndReport() bool {
-	defer g.close()
-	return !g.empty()
-}
-
 // fairComponents returns all maximal fair components that violate the property and can
 // be entered. If ctx ends, it returns those found so far. The caller must close them.
-func (g *Graph) fairComponents(ctx context.Context, o *Property, conditions *conditionSet) groups {
-	return o.fairFrom(ctx, conditions, o.roots(ctx))
+func (g *Graph) fairComponents(ctx context.Context, p *Property, conditions *conditionSet) groups {
+	return p.fairFrom(ctx, conditions, p.roots(ctx))
 }
 
-// canDecide reports whether the graph can decide about the property: a violation cannot begin in any
-// state, or some fair behaviour stays in expanded states after a state in which it can.
-func (g *Graph) canDecide(ctx context.Context, o *Property, conditions *conditionSet) bool {
-	all := &Property{g: g, monitor: anything, states: o.states, anywhere: true}
-	begins := false
-	found := all.fairFrom(ctx, conditions, func(yield func(uint32) bool) {
-		for n := range o.roots(ctx) {
-			if begins = true; !yield(o.state(n)) {
+// hasFairComponent reports whether fairFrom finds a component.
+func (p *Property) hasFairComponent(ctx context.Context, conditions *conditionSet, roots iter.Seq[uint32]) bool {
+	found := p.fairFrom(ctx, conditions, roots)
+	defer found.close()
+	return !found.empty()
+}
+
+// canDecide reports whether a partial graph says anything about the property: a violation cannot begin in any state,
+// or some fair behaviour stays in expanded states after a state in which it can. Otherwise the property would hold only
+// because the bound cuts off every behaviour that matters.
+func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditionSet) bool {
+	canBegin := false
+	rootStates := func(yield func(uint32) bool) {
+		for n := range p.roots(ctx) {
+			canBegin = true
+			if !yield(p.state(n)) {
 				return
 			}
 		}
-	})
-	return found.closeAndReport() || !begins
+	}
+	anyBehaviour := &Property{g: g, monitor: anything, states: p.states, anywhere: true}
+	stays := anyBehaviour.hasFairComponent(ctx, conditions, rootStates)
+	return stays || !canBegin
 }
 
 // anything is a monitor that recognizes every behaviour as a violation.
@@ -88,40 +95,43 @@ var anything, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { r
 
 // needsFairness reports whether the property is violated without fairness. Then a
 // behaviour may stop in any state. If ctx ends, it returns true.
-func (g *Graph) needsFairness(ctx context.Context, o *Property) bool {
-	for n := range o.roots(ctx) {
-		if o.brokenPromises(n) == 0 {
+func (g *Graph) needsFairness(ctx context.Context, p *Property) bool {
+	for n := range p.roots(ctx) {
+		if p.brokenPromises(n) == 0 {
 			return true
 		}
 	}
-	if !o.anywhere && (o.monitor.States() > 1 || o.monitor.Promises > 0) {
+	if !p.anywhere && (p.monitor.States() > 1 || p.monitor.Promises > 0) {
 		// There can still be a violation that ends elsewhere.
-		return g.fairComponents(ctx, o, o.prepare(nil)).closeAndReport() || ctx.Err() != nil
+		return p.hasFairComponent(ctx, p.prepare(nil), p.roots(ctx)) || ctx.Err() != nil
 	}
 	return ctx.Err() != nil
 }
 
 // roots yields the nodes in which a violation begins. It ends with ctx.
-func (o *Property) roots(ctx context.Context) iter.Seq[uint32] {
+func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
-		in := func(state uint32) bool {
-			for rest := o.begins(state); rest != 0; rest &= rest - 1 {
-				if !yield(o.firstNode(state, rest)) {
+		yieldNodes := func(state uint32) bool {
+			for rest := p.begins(state); rest != 0; rest &= rest - 1 {
+				if !yield(p.firstNode(state, rest)) {
 					return false
 				}
 			}
 			return true
 		}
-		if o.monitor.Initially {
-			for _, state := range o.g.initial() {
-				if !in(state) {
+		if p.monitor.Initially {
+			for _, state := range p.g.initial() {
+				if !yieldNodes(state) {
 					return
 				}
 			}
 			return
 		}
-		for state := range o.states {
-			if state%checkContextEvery == 0 && ctx.Err() != nil || o.g.set.Exists(seen.Ref(state)) && !in(state) {
+		for state := range p.states {
+			if state%checkContextEvery == 0 && ctx.Err() != nil {
+				return
+			}
+			if p.g.set.Exists(seen.Ref(state)) && !yieldNodes(state) {
 				return
 			}
 		}
@@ -129,19 +139,23 @@ func (o *Property) roots(ctx context.Context) iter.Seq[uint32] {
 }
 
 // fairFrom returns the fair components that violate the property and can be reached from the roots.
-func (o *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq[uint32]) groups {
-	f := &fairSearch{ctx: ctx, o: o, conditions: c, taken: c.none(), enabledSomewhere: c.none(), enabledEverywhere: c.none(), enabledHere: c.none()}
-	f.scc = newComponents(ctx, o, f.checkComponent)
+func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq[uint32]) groups {
+	f := &fairSearch{
+		ctx: ctx, p: p, conditions: c,
+		taken: c.none(), enabledSomewhere: c.none(), enabledEverywhere: c.none(), enabledHere: c.none(), starved: c.none(),
+	}
+	f.scc = newComponents(ctx, p, f.checkComponent)
 	defer f.scc.close()
 	// The lists that wait in f.again are disjoint. So are those that are added while the last one is searched,
 	// and they are parts of it. That makes at most twice as many nodes as there are.
-	f.again = newGroups(2 * int(o.nodes()))
+	f.again = newGroups(2 * int(p.nodes()))
 	defer f.again.close()
-	f.found = newGroups(int(o.nodes())) // maximal fair components are disjoint
+	f.found = newGroups(int(p.nodes())) // maximal fair components are disjoint
 	for n := range roots {
 		f.scc.from(n)
 	}
-	// Search what is left of components after removing nodes for strong fairness.
+	// Search what is left of components after removing nodes for strong fairness. Only the nodes of one list become
+	// unvisited again. All others that they can reach count as visited, so the search stays inside the list.
 	for !f.again.empty() && ctx.Err() == nil {
 		from, to := f.again.lastStart(), len(f.again.nodes)
 		for _, n := range f.again.nodes[from:to] {
@@ -155,41 +169,45 @@ func (o *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq
 	return f.found
 }
 
-// checkComponent adds a component to f.found if it is fair and violates the property.
+// checkComponent adds a component to f.found if it is fair and violates the property. If only a part of it can be
+// fair, it adds that part to f.again.
+//
+// A behaviour can visit all nodes and edges of a strongly connected component again and again. So the component is
+// fair if that behaviour is: each weak condition is taken or disabled somewhere, and each strong one is taken or
+// disabled everywhere.
 func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
-	// Most components are single nodes, and fairness forbids staying in most of them.
-	if len(nodes) == 1 && f.conditions.mustLeave(f.o.g, f.o.state(nodes[0])) {
+	// Most components are single nodes, where a behaviour can only stutter. That takes no condition, so it is fair only
+	// if none is enabled.
+	if len(nodes) == 1 && f.conditions.mustLeave(f.p.g, f.p.state(nodes[0])) {
 		return
 	}
-	broken := ^uint32(0)
+	neverKept := ^uint32(0) // promises of the monitor
 	for _, n := range nodes {
-		if !f.o.g.expanded(f.o.state(n)) && f.conditions.some {
-			return // not expanded, so the enabled conditions are unknown
+		if !f.p.g.expanded(f.p.state(n)) && f.conditions.some {
+			return // its edges are missing, so stopping there would look fair although conditions may be enabled
 		}
-		broken &= f.o.brokenPromises(n)
+		neverKept &= f.p.brokenPromises(n)
 	}
-	if broken != 0 {
-		return
+	if neverKept != 0 {
+		return // no behaviour that stays here violates the property
 	}
 	if !f.collect(nodes, number) {
 		return // stopped
 	}
-	unfair := false
+	starves := false
 	for i, taken := range f.taken {
 		if f.conditions.weak[i]&f.enabledEverywhere[i]&^taken != 0 {
-			return // no part of the component is fair either
+			return // it is also enabled everywhere and never taken in each part of the component
 		}
-		// Now f.any contains the conditions that must stay disabled in every fair run
-		// inside the component.
-		f.enabledSomewhere[i] &= f.conditions.strong[i] &^ taken
-		unfair = unfair || f.enabledSomewhere[i] != 0
+		f.starved[i] = f.conditions.strong[i] & f.enabledSomewhere[i] &^ taken
+		starves = starves || f.starved[i] != 0
 	}
-	if !unfair {
-		f.found.nodes = append(f.found.nodes, nodes...)
-		f.found.end(0)
+	if starves {
+		f.reduce(nodes)
 		return
 	}
-	f.reduce(nodes)
+	f.found.nodes = append(f.found.nodes, nodes...)
+	f.found.end(0)
 }
 
 // collect notes for each condition whether it is taken inside a component, and whether it is enabled in
@@ -205,11 +223,11 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 			return false
 		}
 		clear(f.enabledHere)
-		state, monitor := f.o.split(n)
-		for to, class := range f.o.g.edges(state) {
-			f.conditions.add(class, f.enabledHere)
-			for rest := f.o.after(monitor, to); rest != 0; rest &= rest - 1 {
-				if f.scc.rank[f.o.firstNode(to, rest)] == number {
+		state, monitor := f.p.split(n)
+		for to, class := range f.p.g.edges(state) {
+			f.conditions.add(class, f.enabledHere) // also if the edge leaves the component
+			for rest := f.p.after(monitor, to); rest != 0; rest &= rest - 1 {
+				if f.scc.rank[f.p.firstNode(to, rest)] == number { // the edge stays inside
 					f.conditions.add(class, f.taken)
 				}
 			}
@@ -222,19 +240,17 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 	return true
 }
 
-// reduce queues the part of a component in which the conditions in f.any stay disabled.
+// reduce queues the nodes of a component in which no starved condition is enabled. A behaviour that stays in the
+// component cannot take such a condition. So if it is fair, it visits the other nodes only finitely often.
 func (f *fairSearch) reduce(nodes []uint32) {
-	defer f.again.end(len(f.again.nodes))
+	start := len(f.again.nodes)
+	defer f.again.end(start)
 	for _, n := range nodes {
 		if f.ctx.Err() != nil {
 			return
 		}
-		f.conditions.enabled(f.o.g, f.o.state(n), f.enabledHere)
-		keep := true
-		for i, b := range f.enabledHere {
-			keep = keep && b&f.enabledSomewhere[i] == 0
-		}
-		if keep {
+		f.conditions.enabled(f.p.g, f.p.state(n), f.enabledHere)
+		if !overlap(f.enabledHere, f.starved) {
 			f.again.nodes = append(f.again.nodes, n)
 		}
 	}

@@ -19,8 +19,11 @@ type conditionSet struct {
 
 // prepare returns the set of the given conditions. Each must have the moves of a whole action or of a
 // declared condition, so that it splits no class.
-func (o *Property) prepare(all []machine.Condition) *conditionSet {
-	s := &conditionSet{all: all, some: len(all) > 0, words: (len(all)+o.monitor.Promises)/64 + 1, of: make([][]int, len(o.g.classes))}
+func (p *Property) prepare(all []machine.Condition) *conditionSet {
+	s := &conditionSet{
+		all: all, some: len(all) > 0,
+		words: (len(all)+p.monitor.Promises)/64 + 1, of: make([][]int, len(p.g.classes)),
+	}
 	s.weak, s.strong = s.none(), s.none()
 	byLabel, byMove := map[machine.Label][]int{}, map[machine.Move][]int{}
 	for i, c := range all {
@@ -36,10 +39,10 @@ func (o *Property) prepare(all []machine.Condition) *conditionSet {
 			byMove[move] = append(byMove[move], i)
 		}
 	}
-	for i, c := range o.g.classes {
+	for i, c := range p.g.classes {
 		s.of[i] = slices.Concat(byLabel[c.move.Label], byMove[c.move])
 	}
-	for i := range o.monitor.Promises {
+	for i := range p.monitor.Promises {
 		setBit(s.weak, len(all)+i)
 	}
 	return s
@@ -49,6 +52,18 @@ func (o *Property) prepare(all []machine.Condition) *conditionSet {
 func (s *conditionSet) none() []uint64 { return make([]uint64, s.words) }
 
 func setBit(bits []uint64, i int) { bits[i/64] |= 1 << (i % 64) }
+
+func hasBit(bits []uint64, i int) bool { return bits[i/64]>>(i%64)&1 != 0 }
+
+// overlap reports whether two sets of conditions have one in common.
+func overlap(a, b []uint64) bool {
+	for i := range a {
+		if a[i]&b[i] != 0 {
+			return true
+		}
+	}
+	return false
+}
 
 // add adds the conditions of a class to bits.
 func (s *conditionSet) add(class uint32, bits []uint64) {

@@ -24,7 +24,7 @@ import (
 // class.
 type Graph struct {
 	// Effort limits the search for short lassos of one property. It is the number of
-	// compared words in tallies. With defaultEffort, the result is a shortest lasso for
+	// compared words in the progress of loops. With defaultEffort, the result is a shortest lasso for
 	// most specs.
 	Effort int
 	// LoopBytes limits the memory on the Go heap for the same search, in bytes; 0 for no limit.
@@ -82,7 +82,15 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 	for range workers {
 		g.streams = append(g.streams, &stream{})
 	}
-	conditionsOf := make([][]int, m.Instances)
+	g.addClasses()
+	g.byElement = g.byPlace
+	return g
+}
+
+// addClasses gives labels with the same action and the same declared conditions the same class. A label of an action
+// that is fair for each element gets a class of its own.
+func (g *Graph) addClasses() {
+	conditionsOf := make([][]int, g.m.Instances)
 	for i, c := range g.declared {
 		for _, l := range c.Labels {
 			conditionsOf[l] = append(conditionsOf[l], i)
@@ -91,17 +99,16 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 	known := map[string]uint32{}
 	for l, conditions := range conditionsOf {
 		label := machine.Label(l)
-		c := class{machine.Move{Label: label}, label, m.FairByElement(m.ActionOf(label))}
+		action := g.m.ActionOf(label)
+		c := class{move: machine.Move{Label: label}, label: label, byPlace: g.m.FairByElement(action)}
 		g.byPlace = g.byPlace || c.byPlace
-		key := fmt.Sprint(m.ActionOf(label), conditions)
+		key := fmt.Sprint(action, conditions)
 		if _, ok := known[key]; !ok || c.byPlace {
 			known[key] = uint32(len(g.classes))
 			g.classes = append(g.classes, c)
 		}
 		g.classOf[l] = known[key]
 	}
-	g.byElement = g.byPlace
-	return g
 }
 
 // RoomBytes returns the additional memory that the graph takes after MakeRoom.
@@ -166,7 +173,8 @@ const maxEdgeBytes = 6 + 5
 func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []machine.Label) {
 	s := g.streams[worker]
 	need := binary.MaxVarintLen64 + len(targets)*maxEdgeBytes
-	if len(s.chunks) == 0 || s.used >= 1<<chunkShift || len(s.chunks[len(s.chunks)-1])-s.used < need {
+	hasRoom := len(s.chunks) > 0 && s.used < 1<<chunkShift && s.used+need <= len(s.chunks[len(s.chunks)-1])
+	if !hasRoom {
 		n := max(chunkBytes, (need+memory.WordBytes-1)/memory.WordBytes*memory.WordBytes)
 		s.chunks = append(s.chunks, memory.Bytes(memory.Allocate(n/memory.WordBytes)))
 		s.used = 0
@@ -189,8 +197,10 @@ func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []ma
 // edges yields the target and the class of each edge of a node.
 func (g *Graph) edges(node uint32) iter.Seq2[uint32, uint32] {
 	return func(yield func(target, class uint32) bool) {
-		for e := g.read(node); ; {
-			if target, class, ok := e.next(); !ok || !yield(target, class) {
+		e := g.read(node)
+		for {
+			target, class, ok := e.next()
+			if !ok || !yield(target, class) {
 				return
 			}
 		}
@@ -213,8 +223,10 @@ func (g *Graph) read(node uint32) edgeReader {
 	if !g.expanded(node) {
 		return edgeReader{}
 	}
-	p := g.at[node] - 1
-	buf := g.streams[p>>streamShift].chunks[p>>chunkShift&(1<<(streamShift-chunkShift)-1)][p&(1<<chunkShift-1):]
+	position := g.at[node] - 1
+	stream := g.streams[position>>streamShift]
+	chunk := stream.chunks[position%(1<<streamShift)>>chunkShift]
+	buf := chunk[position%(1<<chunkShift):]
 	n, size := binary.Uvarint(buf)
 	return edgeReader{rest: buf[size:], left: uint32(n), last: node}
 }
@@ -235,7 +247,8 @@ func (e *edgeReader) next() (target, class uint32, ok bool) {
 // binary.Uvarint, because it checks nothing.
 func uvarint(b []byte, i int) (n uint64, end int) {
 	for shift := 0; ; i, shift = i+1, shift+7 {
-		if n |= uint64(b[i]&0x7f) << (shift & 63); b[i] < 0x80 {
+		n |= uint64(b[i]&0x7f) << (shift & 63)
+		if b[i] < 0x80 {
 			return n, i + 1
 		}
 	}

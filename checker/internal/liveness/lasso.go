@@ -24,7 +24,7 @@ import (
 // lassoSearch looks for a short lasso into one of the given fair components.
 type lassoSearch struct {
 	g *Graph
-	o *Property
+	p *Property
 	*conditionSet
 
 	component []uint32 // by node: the number of its fair component, from 1, or 0
@@ -32,7 +32,7 @@ type lassoSearch struct {
 	maxSteps  int      // maximum length of a lasso
 
 	// A breadth-first search finds the nodes where a loop can begin. A key is a node after the violation
-	// has begun. Before, it is o.nodes() plus the state, as if the monitor had one more state.
+	// has begun. Before, it is p.nodes() plus the state, as if the monitor had one more state.
 	parent   []uint32 // by key: the previous key plus 1; for initial states, the key itself plus 1
 	queue    []uint32 // keys
 	levels   []int    // by number of steps: index in queue of the first key that takes more
@@ -53,9 +53,9 @@ func (l *lasso) steps() int { return l.prefix + len(l.path) + len(l.loop) }
 // lasso returns a short counterexample that ends in one of the components. If ctx ends, it
 // returns the shortest one so far. If late ends before there is one, it returns nil.
 // It subtracts the effort spent from *effort, and closes found.
-func (g *Graph) lasso(ctx, late context.Context, o *Property, conditions *conditionSet, found groups, effort *int) *machine.Behaviour {
+func (g *Graph) lasso(ctx, late context.Context, p *Property, conditions *conditionSet, found groups, effort *int) *machine.Behaviour {
 	defer found.close()
-	l, words := g.newLassoSearch(o, conditions)
+	l, words := g.newLassoSearch(p, conditions)
 	defer memory.Release(words)
 	number := uint32(1)
 	for _, n := range found.nodes {
@@ -76,14 +76,14 @@ func (g *Graph) lasso(ctx, late context.Context, o *Property, conditions *condit
 // refutation returns a shortest behaviour after which the property is violated whatever follows, or
 // nil if there is none or ctx ends. It needs no loop, since each behaviour can continue so that it
 // is fair.
-func (g *Graph) refutation(ctx context.Context, o *Property, conditions *conditionSet) *machine.Behaviour {
-	if o.monitor.Lost < 0 {
+func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditionSet) *machine.Behaviour {
+	if p.monitor.Lost < 0 {
 		return nil
 	}
-	l, words := g.newLassoSearch(o, conditions)
+	l, words := g.newLassoSearch(p, conditions)
 	defer memory.Release(words)
 	for key := range l.keys(ctx) {
-		if _, monitor := o.split(key); monitor == o.monitor.Lost {
+		if _, monitor := p.split(key); monitor == p.monitor.Lost {
 			b := l.behaviour(&lasso{key: key})
 			b.Loop = -1
 			return b
@@ -94,15 +94,19 @@ func (g *Graph) refutation(ctx context.Context, o *Property, conditions *conditi
 
 // newLassoSearch returns a search without components. The caller releases the words, which are
 // its memory.
-func (g *Graph) newLassoSearch(o *Property, conditions *conditionSet) (_ *lassoSearch, words []uint64) {
-	nodes := int(o.nodes())
-	keys := nodes + int(o.states)
+func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoSearch, words []uint64) {
+	nodes := int(p.nodes())
+	keys := nodes + int(p.states)
 	words = memory.Allocate(nodes + keys)
-	numbers := memory.Halves(words)
+	free := memory.Halves(words)
+	take := func(n int) []uint32 {
+		taken := free[:n:n]
+		free = free[n:]
+		return taken
+	}
 	l := &lassoSearch{
-		g: g, o: o, conditionSet: conditions,
-		component: numbers[:nodes], near: numbers[nodes:][:0:nodes], maxSteps: math.MaxInt,
-		parent: numbers[2*nodes:][:keys], queue: numbers[2*nodes+keys:][:0],
+		g: g, p: p, conditionSet: conditions, maxSteps: math.MaxInt,
+		component: take(nodes), near: take(nodes)[:0], parent: take(keys), queue: take(keys)[:0],
 	}
 	for _, state := range g.initial() {
 		l.arrive(state, noParent)
@@ -114,15 +118,16 @@ func (g *Graph) newLassoSearch(o *Property, conditions *conditionSet) (_ *lassoS
 // noParent is the previous key of an initial state.
 const noParent = outside
 
-// arrive adds a state in which the violation has not begun before.
+// arrive enqueues the keys of a state that is reached before a violation has begun: those in which one begins there,
+// and the one that keeps waiting.
 func (l *lassoSearch) arrive(state, from uint32) {
-	if !l.o.anywhere {
-		for rest := l.o.begins(state); rest != 0; rest &= rest - 1 {
-			l.enqueue(l.o.firstNode(state, rest), from)
+	if !l.p.anywhere {
+		for rest := l.p.begins(state); rest != 0; rest &= rest - 1 {
+			l.enqueue(l.p.firstNode(state, rest), from)
 		}
 	}
-	if !l.o.monitor.Initially {
-		l.enqueue(l.o.nodes()+state, from)
+	if !l.p.monitor.Initially {
+		l.enqueue(l.p.nodes()+state, from)
 	}
 }
 
@@ -140,7 +145,7 @@ func (l *lassoSearch) enqueue(key, from uint32) {
 
 // waits reports whether the violation has not begun yet. If so, it returns the state.
 func (l *lassoSearch) waits(key uint32) (state uint32, waits bool) {
-	return key - l.o.nodes(), key >= l.o.nodes()
+	return key - l.p.nodes(), key >= l.p.nodes()
 }
 
 // keys yields the keys in breadth-first order, with the number of steps. It ends with ctx.
@@ -148,14 +153,15 @@ func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 	return func(yield func(uint32, int) bool) {
 		for i, steps := 0, 0; i < len(l.queue) && ctx.Err() == nil; i++ {
 			if i == l.levels[steps] {
-				if steps++; steps == len(l.levels) {
+				steps++
+				if steps == len(l.levels) { // the first pass to get here; this level ends where the queue does
 					l.levels = append(l.levels, len(l.queue))
 				}
 			}
 			if !yield(l.queue[i], steps) {
 				return
 			}
-			if i == l.expanded {
+			if i == l.expanded { // earlier passes have expanded the keys before
 				l.expanded++
 				l.follow(l.queue[i])
 			}
@@ -164,7 +170,7 @@ func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 }
 
 // entrances yields the nodes where a loop can begin, in breadth-first order, as lassos
-// without a loop. It ends with ctx, or when the prefix exceeds l.most steps.
+// without a loop. It ends with ctx, or when the prefix exceeds l.maxSteps steps.
 func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 	return func(yield func(uint32, lasso) bool) {
 		for key, steps := range l.keys(ctx) {
@@ -173,7 +179,7 @@ func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 			}
 			n := key
 			state, waits := l.waits(key)
-			if l.o.anywhere {
+			if l.p.anywhere {
 				n, waits = state, false
 			}
 			if !waits && l.component[n] != 0 && !yield(n, lasso{key: key, prefix: steps}) {
@@ -191,8 +197,8 @@ func (l *lassoSearch) follow(key uint32) {
 		}
 		return
 	}
-	for n := range l.o.steps(key) {
-		if l.o.exists(n) {
+	for n := range l.p.steps(key) {
+		if l.p.exists(n) {
 			l.enqueue(n, key)
 		}
 	}
@@ -201,35 +207,42 @@ func (l *lassoSearch) follow(key uint32) {
 // simpleLoop returns a fair loop. It always goes to the nearest step that satisfies
 // another condition, and finally back to start. ok is false if ctx ends.
 func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint32, ok bool) {
-	tally, missing, taken, enabled := l.newProgress(start), l.none(), l.none(), l.none()
-	for at := start; ; {
-		fair := l.fair(tally)
+	progress, missing, taken, enabled := l.newProgress(start), l.none(), l.none(), l.none()
+	fair := false
+	takesMissing := func(class uint32) bool {
+		return slices.ContainsFunc(l.of[class], func(c int) bool { return hasBit(missing, c) })
+	}
+	// A node helps if a missing weak condition is disabled there. Once the loop is fair, only start helps.
+	helps := func(n uint32) bool {
+		if fair {
+			return n == start
+		}
+		l.enabledAt(n, enabled)
+		for i := range missing {
+			if missing[i]&l.weak[i]&^enabled[i] != 0 {
+				return true
+			}
+		}
+		return false
+	}
+	// The way back to start may enable another strong condition. This ends, because a condition that has been
+	// satisfied once stays so, and the component is fair.
+	at := start
+	for {
+		fair = l.fair(progress)
 		if fair && at == start {
 			return loop, true
 		}
 		for i := range missing {
-			missing[i] = l.missing(tally, i)
+			missing[i] = l.missing(progress, i)
 		}
-		path := l.nearest(ctx, at, func(class uint32) bool {
-			return slices.ContainsFunc(l.of[class], func(c int) bool { return missing[c/64]>>(c%64)&1 != 0 })
-		}, func(n uint32) bool {
-			if fair {
-				return n == start
-			}
-			l.enabledAt(n, enabled)
-			for i, b := range missing {
-				if b&l.weak[i]&^enabled[i] != 0 {
-					return true
-				}
-			}
-			return false
-		})
+		path := l.nearest(ctx, at, takesMissing, helps)
 		if path == nil {
 			return nil, false
 		}
 		for _, n := range path {
 			l.takenBy(at, n, taken)
-			l.enter(tally, tally, taken, l.enabledAt(n, enabled))
+			l.enter(progress, progress, taken, l.enabledAt(n, enabled))
 			at = n
 		}
 		loop = append(loop, path...)
@@ -251,7 +264,7 @@ func (l *lassoSearch) nearest(ctx context.Context, from uint32, edge func(class 
 		}
 	}()
 	for i := 0; i < len(queue) && ctx.Err() == nil; i++ {
-		for n, class := range l.o.steps(queue[i]) {
+		for n, class := range l.p.steps(queue[i]) {
 			isNew := l.component[n] == inside
 			if !isNew && l.component[n] < visited {
 				continue // outside
@@ -280,7 +293,7 @@ func (l *lassoSearch) nearest(ctx context.Context, from uint32, edge func(class 
 // of the step count.
 func (l *lassoSearch) takenBy(from, to uint32, bits []uint64) {
 	clear(bits)
-	for t, class := range l.o.steps(from) {
+	for t, class := range l.p.steps(from) {
 		if t == to {
 			l.add(class, bits)
 		}
@@ -293,18 +306,21 @@ func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *la
 	loops := newLoopSearch(l, effort)
 	defer loops.end()
 	best = l.nearby(ctx, best, loops)
-	for width, all := narrow, false; width <= 1<<16 && !all; width *= 64 {
+	for width := narrow; width <= widest; width *= widening {
 		l.maxSteps = best.steps()
-		var better *lasso
-		if better, all = l.firstShortest(ctx, loops, width); better != nil {
+		better, exact := l.firstShortest(ctx, loops, width)
+		if better != nil {
 			best = better
+		}
+		if exact {
+			break
 		}
 	}
 	return best
 }
 
-// narrow is the width of a fast search for loops.
-const narrow = 16
+// The search for loops is repeated with growing widths: see loopSearch.
+const narrow, widening, widest = 16, 64, 1 << 16
 
 // nearby looks for a shorter lasso that starts like the given one but has a different
 // loop.
@@ -321,7 +337,7 @@ func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch
 	return best
 }
 
-// firstShortest returns the first shortest lasso of up to l.most steps, or nil if it finds
+// firstShortest returns the first shortest lasso of up to l.maxSteps steps, or nil if it finds
 // none. all reports whether it considered all lassos.
 func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, width int) (best *lasso, all bool) {
 	loops.begin()
@@ -347,27 +363,20 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 // behaviour converts a lasso to states and labels. Each step has the first label, in
 // order of declaration, that leads to the next state.
 func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
-	var path []uint32
-	for key := found.key; ; key = l.parent[key] - 1 {
-		path = append(path, key)
-		if l.parent[key] == key+1 {
-			break
-		}
-	}
-	slices.Reverse(path)
-	states := slices.Concat(path, found.path, found.loop)
+	states := slices.Concat(l.pathTo(found.key), found.path, found.loop)
 	for i, n := range states {
-		states[i] = l.o.state(n) // also if n is a key that waits
+		states[i] = l.p.state(n) // also if n is a key that waits
 	}
 	b := &machine.Behaviour{Loop: found.prefix + len(found.path)}
-	if l.o.monitor.States() > 1 && len(found.loop) > 0 {
+	if l.p.monitor.States() > 1 && len(found.loop) > 0 {
 		states, b.Loop = fold(states, b.Loop)
 	}
-	judge, state := l.g.m.NewEvaluator(nil), memory.Bytes(make([]uint64, l.g.m.StateBytes/8))
+	evaluator := l.g.m.NewEvaluator(nil)
+	state := memory.Bytes(make([]uint64, l.g.m.StateBytes/memory.WordBytes))
 	for i, n := range states {
 		l.g.set.Read(seen.Ref(n), state)
 		if i > 0 {
-			steps, _ := judge.Steps(b.States[i-1])
+			steps, _ := evaluator.Steps(b.States[i-1])
 			at := 0
 			for !bytes.Equal(steps.State(at), state) {
 				at++
@@ -379,16 +388,28 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 	return b
 }
 
+// pathTo returns the keys from an initial state to the given one.
+func (l *lassoSearch) pathTo(key uint32) []uint32 {
+	path := []uint32{key}
+	for l.parent[key]-1 != key {
+		key = l.parent[key] - 1
+		path = append(path, key)
+	}
+	slices.Reverse(path)
+	return path
+}
+
 // fold returns the same infinite behaviour with fewer steps. A monitor can go around a loop of states
 // more than once before it is in the same state again, and its loop can begin later.
 func fold(states []uint32, loop int) ([]uint32, int) {
 	around := states[loop+1:]
-	for n := 1; n < len(around); n++ {
+	for n := 1; n < len(around); n++ { // find the shortest period
 		if len(around)%n == 0 && slices.Equal(around[n:], around[:len(around)-n]) {
 			states = states[:loop+1+n]
 			break
 		}
 	}
+	// While the loop ends with the same step as the prefix, it can begin one step earlier.
 	for loop > 0 && len(states) > loop+1 && states[loop-1] == states[len(states)-2] {
 		loop, states = loop-1, states[:len(states)-1]
 	}

@@ -28,61 +28,68 @@ import (
 // searched.
 var ErrLeaves = errors.New("nothing to check: every fair behaviour that could violate a temporal property leaves the bound")
 
-// Check checks a property. If not all states within the bound were expanded, whole is false, and
+// Check checks a property. If not all states within the bound were expanded, exhausted is false, and
 // the property is incomplete unless it is violated. The result is nil if ctx ended or memory
 // ran out first. The error is the reason why the result or a part of it is missing, such
 // as the behaviour of a violated property.
 //
-// [Graph.Complete] must have succeeded. Several goroutines may check different properties at once.
-func (g *Graph) Check(ctx context.Context, o *Property, whole bool) (r *result.Result, err error) {
+// [Graph.SplitByElement] must have succeeded. Several goroutines may check different properties at once.
+func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *result.Result, err error) {
 	defer func() {
 		if out := memory.Recovered(recover()); out != nil {
 			err = out
 		}
 	}()
-	property := &g.m.Properties[o.index]
+	property := &g.m.Properties[p.index]
 	incomplete := new(result.New(property, result.Incomplete))
-	if uint64(o.monitor.States()+1)*uint64(o.states) > MaxNodes { // see the keys of lassoSearch
+	if uint64(p.monitor.States()+1)*uint64(p.states) > MaxNodes { // see the keys of lassoSearch
 		return incomplete, errors.New("too many states for " + property.Name)
 	}
-	conditions := o.prepare(g.declared)
+	conditions := p.prepare(g.declared)
 	conditions.some = conditions.some || g.byElement
-	if b := g.refutation(ctx, o, conditions); b != nil {
+	if b := g.refutation(ctx, p, conditions); b != nil {
 		r = new(result.New(property, result.Violated))
 		r.Behaviour, r.Steps = b, b.Steps()
 		return r, nil
 	}
-	found := g.fairComponents(ctx, o, conditions)
+	found := g.fairComponents(ctx, p, conditions)
 	if found.empty() {
 		found.close()
-		switch leaves := whole && g.Partial && !g.canDecide(ctx, o, conditions); {
-		case ctx.Err() != nil:
-			return nil, Unchecked(context.Cause(ctx))
-		case leaves:
-			return incomplete, ErrLeaves
-		case !whole:
-			return incomplete, nil
-		}
-		r = new(result.New(property, result.Holds))
-		r.Vacuous = !o.premiseOccurs()
-		r.NeedsNoFairness = len(conditions.all) > 0 && !r.Vacuous && !g.needsFairness(ctx, o)
-		return r, nil
+		return g.withoutViolation(ctx, p, conditions, exhausted)
 	}
 	r = new(result.New(property, result.Violated))
 	late, release := supervise.Prolong(ctx, lassoGrace)
 	defer release()
 	effort := g.Effort
-	r.Behaviour = g.lasso(ctx, late, o, conditions, found, &effort)
+	r.Behaviour = g.lasso(ctx, late, p, conditions, found, &effort)
 	if r.Behaviour == nil && late.Err() == nil {
 		// The search ended early. It has found the states, but not stored the steps to them.
 		return incomplete, nil
 	}
 	if r.Behaviour == nil {
-		return r, errors.New(context.Cause(ctx).Error() + ", before a counterexample was built")
+		return r, fmt.Errorf("%w, before a counterexample was built", context.Cause(ctx))
 	}
 	r.Steps = r.Behaviour.Steps()
-	r.Explanation = g.explain(ctx, o, conditions.all, r.Behaviour, &effort)
+	r.Explanation = g.explain(ctx, p, conditions.all, r.Behaviour, &effort)
 	return r, nil
+}
+
+// withoutViolation returns the result for a property for which no fair component was found.
+func (g *Graph) withoutViolation(ctx context.Context, p *Property, conditions *conditionSet, exhausted bool) (*result.Result, error) {
+	property := &g.m.Properties[p.index]
+	leaves := exhausted && g.Partial && !g.canDecide(ctx, p, conditions)
+	switch {
+	case ctx.Err() != nil: // the search for components may have ended early
+		return nil, Unchecked(context.Cause(ctx))
+	case leaves:
+		return new(result.New(property, result.Incomplete)), ErrLeaves
+	case !exhausted:
+		return new(result.New(property, result.Incomplete)), nil
+	}
+	r := result.New(property, result.Holds)
+	r.Vacuous = !p.premiseOccurs()
+	r.NeedsNoFairness = len(conditions.all) > 0 && !r.Vacuous && !g.needsFairness(ctx, p)
+	return &r, nil
 }
 
 // Unchecked returns the reason why a search is incomplete if something has ended it before the temporal properties

@@ -4,43 +4,45 @@ import (
 	"cmp"
 	mathbits "math/bits"
 	"slices"
+
+	"mc/internal/memory"
 )
 
-// A tally records the progress of an unfinished loop. It has two halves with one bit
-// for each condition. In the first half, the bit is set if the loop has taken the
-// condition or, for weak fairness, visited a node where it is disabled. In the second
-// half, the bit is cleared if the loop has visited a node where a strong condition is
-// enabled, but has not taken it.
+// The progress of an unfinished loop is two sets of conditions, one after the other in a []uint64:
 //
-// If two unfinished loops have reached the same node, and the tally of one has all bits
-// of the other, then the other one can be dropped.
+//   - satisfied: the loop has taken the condition or, for weak fairness, visited a node where it is disabled.
+//   - not owed: all conditions except the strong ones that were enabled in a visited node and are not taken yet.
+//
+// More bits are better. If two unfinished loops have reached the same node, and the progress of one has all bits of
+// the other, then the other one can be dropped.
 
-// newTally returns the tally of a loop that has only visited n.
+// newProgress returns the progress of a loop that has only visited n.
 func (l *lassoSearch) newProgress(n uint32) []uint64 {
 	t := append(l.none(), slices.Repeat([]uint64{^uint64(0)}, l.words)...)
 	l.enter(t, t, l.none(), l.enabledAt(n, l.none()))
 	return t
 }
 
-// enter sets to to the tally after a step, given the previous tally, the conditions
+// enter sets to to the progress after a step, given the previous progress, the conditions
 // taken by the step and the conditions enabled in the new node.
 func (s *conditionSet) enter(to, from, taken, enabled []uint64) {
 	for i, weak := range s.weak {
-		to[i] = from[i] | taken[i] | weak&^enabled[i]
-		to[s.words+i] = from[s.words+i]&^(enabled[i]&s.strong[i]) | to[i]
+		satisfied := from[i] | taken[i] | weak&^enabled[i]
+		notOwed := from[s.words+i]&^(enabled[i]&s.strong[i]) | satisfied
+		to[i], to[s.words+i] = satisfied, notOwed
 	}
 }
 
-// missing returns word i of the set of conditions that a loop with the given tally
+// missing returns word i of the set of conditions that a loop with the given progress
 // violates.
-func (s *conditionSet) missing(tally []uint64, i int) uint64 {
-	return s.weak[i]&^tally[i] | ^tally[s.words+i]
+func (s *conditionSet) missing(progress []uint64, i int) uint64 {
+	return s.weak[i]&^progress[i] | ^progress[s.words+i]
 }
 
-// fair reports whether a loop with the given tally satisfies all conditions.
-func (s *conditionSet) fair(tally []uint64) bool {
+// fair reports whether a loop with the given progress satisfies all conditions.
+func (s *conditionSet) fair(progress []uint64) bool {
 	for i := range s.words {
-		if s.missing(tally, i) != 0 {
+		if s.missing(progress, i) != 0 {
 			return false
 		}
 	}
@@ -51,15 +53,15 @@ func (s *conditionSet) fair(tally []uint64) bool {
 // conditions stand for the promises of the monitor. They are enabled at the nodes where the
 // promise is not kept, and no step takes them.
 func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
-	l.enabled(l.g, l.o.state(n), bits)
-	for rest := l.o.brokenPromises(n); rest != 0; rest &= rest - 1 {
+	l.enabled(l.g, l.p.state(n), bits)
+	for rest := l.p.brokenPromises(n); rest != 0; rest &= rest - 1 {
 		setBit(bits, len(l.all)+mathbits.TrailingZeros32(rest))
 	}
 	return bits
 }
 
 // loopSearch finds short fair loops. It searches breadth-first over pairs of a node and
-// a tally. It skips a pair if the node was already reached with a tally that has all
+// its progress. It skips a pair if the node was already reached with progress that has all
 // its bits. If a level has more pairs than the given width, it keeps only those with
 // the most bits. Otherwise the result is exact: every continuation of a skipped pair is
 // also possible from the known pair.
@@ -68,7 +70,7 @@ func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
 // component from the graph.
 type loopSearch struct {
 	*lassoSearch
-	effort int  // number of words of tallies that may still be compared
+	effort int  // number of words of progress that may still be compared
 	rest   *int // effort left for later searches
 
 	nodes   []loopNode
@@ -78,7 +80,7 @@ type loopSearch struct {
 	enables []uint64          // by index in nodes: set of conditions enabled there
 
 	pairs    []pair
-	touched  []uint32 // indices of nodes that have tallies
+	touched  []uint32 // indices of nodes that have progresses
 	progress []uint64
 	edgeTo   map[uint32]int // by target, while a node is read
 }
@@ -91,26 +93,32 @@ type loopNode struct {
 	closed      bool // ignore loops through the node
 }
 
-// pair is a node and a tally, reached from another pair.
+// pair is a node and its progress, reached from another pair.
 type pair struct {
-	node, progress uint32 // index in nodes, and in its tallies
+	node, progress uint32 // index in nodes, and in its progresses
 	from           int32
-	ones           int32 // number of bits set in the tally
+	ones           int32 // number of bits set in the progress
 }
 
 // edgeEffort is the effort for reading or following an edge.
 const edgeEffort = 16
 
 func newLoopSearch(l *lassoSearch, effort *int) *loopSearch {
-	return &loopSearch{lassoSearch: l, rest: effort, at: map[uint32]uint32{}, edgeTo: map[uint32]int{}, progress: make([]uint64, 2*l.words)}
+	return &loopSearch{
+		lassoSearch: l, rest: effort,
+		at: map[uint32]uint32{}, edgeTo: map[uint32]int{}, progress: make([]uint64, 2*l.words),
+	}
 }
 
 // bytes estimates the memory of l. Slices and maps double as they grow, and so does the heap between two
 // collections.
 func (l *loopSearch) bytes() int64 {
 	const nodeBytes, edgeBytes, pairBytes, slack = 80, 4, 16, 4
-	set := 8 * l.words
-	return slack * int64(len(l.nodes)*(nodeBytes+3*set)+len(l.targets)*(edgeBytes+set)+cap(l.pairs)*(pairBytes+2*set))
+	setBytes := memory.WordBytes * l.words
+	nodes := len(l.nodes) * (nodeBytes + 3*setBytes)
+	edges := len(l.targets) * (edgeBytes + setBytes)
+	pairs := cap(l.pairs) * (pairBytes + 2*setBytes)
+	return slack * int64(nodes+edges+pairs)
 }
 
 // begin starts a series of searches, which may use half of the remaining effort. It
@@ -130,11 +138,11 @@ func (l *loopSearch) end() {
 	l.effort = 0
 }
 
-// shortest returns the first shortest fair loop of up to most steps from a node, as the
+// shortest returns the first shortest fair loop of up to maxSteps steps from a node, as the
 // list of following nodes. It returns nil if it finds none, and an empty loop if a
 // behaviour may stay at the node. exact reports whether no pair was dropped.
-func (l *loopSearch) shortest(from uint32, most, width int) (loop []uint32, exact bool) {
-	if most >= 0 && l.o.brokenPromises(from) == 0 && !l.mustLeave(l.g, l.o.state(from)) {
+func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, exact bool) {
+	if maxSteps >= 0 && l.p.brokenPromises(from) == 0 && !l.mustLeave(l.g, l.p.state(from)) {
 		return []uint32{}, true
 	}
 	if l.effort <= 0 {
@@ -144,21 +152,17 @@ func (l *loopSearch) shortest(from uint32, most, width int) (loop []uint32, exac
 	l.pairs = l.pairs[:0]
 	copy(l.progress, l.newProgress(from))
 	l.reach(start, -1)
-	defer func() {
-		for _, i := range l.touched {
-			l.nodes[i].progresses = l.nodes[i].progresses[:0]
-		}
-		l.touched = l.touched[:0]
-	}()
+	defer l.forgetProgress()
 	exact = true
-	for level, steps := 0, 1; steps <= most && level < len(l.pairs); steps++ {
+	begin := 0 // of the last level in l.pairs
+	for steps := 1; steps <= maxSteps && begin < len(l.pairs); steps++ {
 		end := len(l.pairs)
-		for i := level; i < end; i++ {
+		for i := begin; i < end; i++ {
 			if limit := l.g.LoopBytes; limit > 0 && l.bytes() > limit {
 				l.effort, *l.rest = 0, 0
 				return nil, false
 			}
-			if l.expand(i, start, steps < most) {
+			if l.expand(i, start, steps < maxSteps) {
 				return l.path(i, from), exact
 			}
 			if l.effort <= 0 {
@@ -170,9 +174,17 @@ func (l *loopSearch) shortest(from uint32, most, width int) (loop []uint32, exac
 			slices.SortStableFunc(next, func(a, b pair) int { return cmp.Compare(b.ones, a.ones) })
 			l.pairs = l.pairs[:end+width]
 		}
-		level = end
+		begin = end
 	}
 	return nil, exact
+}
+
+// forgetProgress removes all progress from the nodes, for the next search.
+func (l *loopSearch) forgetProgress() {
+	for _, i := range l.touched {
+		l.nodes[i].progresses = l.nodes[i].progresses[:0]
+	}
+	l.touched = l.touched[:0]
 }
 
 // expand adds the successors of pair i. It returns true if one of them completes a fair
@@ -181,14 +193,14 @@ func (l *loopSearch) expand(i int, start uint32, more bool) bool {
 	p := l.pairs[i]
 	l.read(p.node)
 	n, w := &l.nodes[p.node], l.words
-	tally := n.progresses[int(p.progress)*2*w:][:2*w]
+	progress := n.progresses[int(p.progress)*2*w:][:2*w]
 	for e := n.first; e < n.last && l.effort > 0; e++ {
 		to := l.targets[e]
 		l.effort -= edgeEffort
 		if l.nodes[to].closed || !more && to != start {
 			continue
 		}
-		l.enter(l.progress, tally, l.takes[e*w:][:w], l.enables[int(to)*w:][:w])
+		l.enter(l.progress, progress, l.takes[e*w:][:w], l.enables[int(to)*w:][:w])
 		if to == start && l.fair(l.progress) {
 			return true
 		}
@@ -199,7 +211,7 @@ func (l *loopSearch) expand(i int, start uint32, more bool) bool {
 	return false
 }
 
-// reach adds the pair of a node and l.tally, unless there is already one that is at
+// reach adds the pair of a node and l.progress, unless there is already one that is at
 // least as good.
 func (l *loopSearch) reach(node uint32, from int) {
 	n := &l.nodes[node]
@@ -216,7 +228,9 @@ func (l *loopSearch) reach(node uint32, from int) {
 	for _, b := range l.progress {
 		ones += mathbits.OnesCount64(b)
 	}
-	l.pairs = append(l.pairs, pair{node, uint32(len(n.progresses) / len(l.progress)), int32(from), int32(ones)})
+	l.pairs = append(l.pairs, pair{
+		node: node, progress: uint32(len(n.progresses) / len(l.progress)), from: int32(from), ones: int32(ones),
+	})
 	n.progresses = append(n.progresses, l.progress...)
 }
 
@@ -260,7 +274,7 @@ func (l *loopSearch) read(node uint32) {
 	}
 	n, first := l.nodes[node].node, len(l.targets)
 	clear(l.edgeTo)
-	for t, class := range l.o.steps(n) {
+	for t, class := range l.p.steps(n) {
 		l.effort -= edgeEffort
 		if l.component[t] != l.component[n] {
 			continue

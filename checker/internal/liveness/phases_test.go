@@ -34,11 +34,11 @@ func explored(t *testing.T, m *machine.Machine) (*Graph, *Property) {
 	for _, state := range m.Init {
 		add(state)
 	}
-	judge := m.NewEvaluator(nil)
+	evaluator := m.NewEvaluator(nil)
 	var targets [][]seen.Ref
 	var labels [][]machine.Label
 	for i := 0; i < len(states); i++ {
-		steps, _ := judge.Steps(states[i])
+		steps, _ := evaluator.Steps(states[i])
 		targets, labels = append(targets, nil), append(labels, slices.Clone(steps.Labels))
 		for n := range steps.Len() {
 			targets[i] = append(targets[i], add(steps.State(n)))
@@ -46,14 +46,14 @@ func explored(t *testing.T, m *machine.Machine) (*Graph, *Property) {
 	}
 	g := NewGraph(m, set, 1)
 	g.MakeRoom()
-	o := g.NewProperty(0)
+	p := g.NewProperty(0)
 	for i, r := range refs {
 		g.Write(0, r, targets[i], labels[i])
-		v, _ := judge.Values(0, states[i])
-		o.Add(r, v)
+		v, _ := evaluator.Values(0, states[i])
+		p.Add(r, v)
 	}
-	t.Cleanup(func() { o.Close(); g.Close(); set.Close() })
-	return g, o
+	t.Cleanup(func() { p.Close(); g.Close(); set.Close() })
+	return g, p
 }
 
 // ring is the state of a machine whose states form a cycle.
@@ -62,8 +62,10 @@ type ring struct{ At uint16 }
 func ringOf(t *testing.T, n uint16, property model.Property[ring]) *machine.Machine {
 	return machines.New(t, model.Define("ring", "", func(*model.Config) *model.Spec[ring] {
 		return &model.Spec[ring]{
-			Init:       []ring{{}},
-			Actions:    []model.Action[ring]{model.Act("Next", func(*ring) bool { return true }, func(s *ring) { s.At = (s.At + 1) % n }).Fair(model.Weak)},
+			Init: []ring{{}},
+			Actions: []model.Action[ring]{
+				model.Act("Next", func(*ring) bool { return true }, func(s *ring) { s.At = (s.At + 1) % n }).Fair(model.Weak),
+			},
 			Properties: []model.Property[ring]{property},
 		}
 	}), machine.Selection{})
@@ -81,17 +83,17 @@ func (c *countdown) Err() error { c.asked.Add(1); return nil }
 // ctx.Err often enough. It counts the calls for a cycle of states.
 func TestEachPhaseLooksAtItsContext(t *testing.T) {
 	const n = 10000
-	g, o := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
-	conditions, effort := o.prepare(g.m.Conditions()), g.Effort
+	g, p := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
+	conditions, effort := p.prepare(g.m.Conditions()), g.Effort
 	var found groups
 	for _, phase := range []struct {
 		name   string
 		do     func(ctx context.Context)
 		visits int64 // number of visits per state
 	}{
-		{"components", func(ctx context.Context) { found = g.fairComponents(ctx, o, conditions) }, 2},
-		{"plain lasso", func(ctx context.Context) { g.lasso(context.Background(), ctx, o, conditions, found, &effort) }, 1},
-		{"shorter lasso", func(ctx context.Context) { g.lasso(ctx, context.Background(), o, conditions, found, &effort) }, 1},
+		{"components", func(ctx context.Context) { found = g.fairComponents(ctx, p, conditions) }, 2},
+		{"plain lasso", func(ctx context.Context) { g.lasso(context.Background(), ctx, p, conditions, found, &effort) }, 1},
+		{"shorter lasso", func(ctx context.Context) { g.lasso(ctx, context.Background(), p, conditions, found, &effort) }, 1},
 	} {
 		ctx := &countdown{Context: context.Background()}
 		phase.do(ctx)
@@ -104,18 +106,18 @@ func TestEachPhaseLooksAtItsContext(t *testing.T) {
 // TestNoTimeForALasso checks a violated property when there is no time to create a
 // lasso.
 func TestNoTimeForALasso(t *testing.T) {
-	g, o := explored(t, ringOf(t, 2, model.Eventually("E", func(s *ring) bool { return s.At == 2 })))
+	g, p := explored(t, ringOf(t, 2, model.Eventually("E", func(s *ring) bool { return s.At == 2 })))
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
-	conditions, effort := o.prepare(g.m.Conditions()), g.Effort
-	found := g.fairComponents(context.Background(), o, conditions)
+	conditions, effort := p.prepare(g.m.Conditions()), g.Effort
+	found := g.fairComponents(context.Background(), p, conditions)
 	if found.empty() || found.lastStart() != 0 {
 		t.Fatal("got no or several fair components, want 1")
 	}
-	if b := g.lasso(ended, context.Background(), o, conditions, found, &effort); b == nil || b.Steps() != 2 {
+	if b := g.lasso(ended, context.Background(), p, conditions, found, &effort); b == nil || b.Steps() != 2 {
 		t.Errorf("with time for a plain lasso: got %v, want one of 2 steps", b)
 	}
-	if b := g.lasso(ended, ended, o, conditions, found, &effort); b != nil {
+	if b := g.lasso(ended, ended, p, conditions, found, &effort); b != nil {
 		t.Errorf("without time: got %v, want none", b)
 	}
 }
@@ -174,9 +176,9 @@ func BenchmarkEdges(b *testing.B) {
 
 func TestComponentsAllocateNothingPerState(t *testing.T) {
 	const n = 10000
-	g, o := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
-	conditions := o.prepare(g.declared)
-	if got := testing.AllocsPerRun(1, func() { g.fairComponents(t.Context(), o, conditions) }); got > n/20 {
+	g, p := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
+	conditions := p.prepare(g.declared)
+	if got := testing.AllocsPerRun(1, func() { g.fairComponents(t.Context(), p, conditions) }); got > n/20 {
 		t.Errorf("got %v allocations for %d states", got, n)
 	}
 }

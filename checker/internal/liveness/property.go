@@ -32,14 +32,14 @@ type Property struct {
 // NewProperty returns a Property without any values.
 func (g *Graph) NewProperty(index int) *Property {
 	m := g.m.Properties[index].Monitor
-	o := &Property{g: g, index: index, monitor: m, states: uint32(g.set.Refs()), anywhere: !m.Initially && m.States() == 1}
+	p := &Property{g: g, index: index, monitor: m, states: uint32(g.set.Refs()), anywhere: !m.Initially && m.States() == 1}
 	for range m.Predicates {
-		o.values = append(o.values, memory.NewBits(int(o.states)))
+		p.values = append(p.values, memory.NewBits(int(p.states)))
 	}
-	for v := range 1 << len(m.Predicates) {
-		o.anywhere = o.anywhere && m.Begin(temporal.Values(v)) == m.Next(0, temporal.Values(v))
+	for v := range 1 << len(m.Predicates) { // beginning must be possible wherever continuing is
+		p.anywhere = p.anywhere && m.Begin(temporal.Values(v)) == m.Next(0, temporal.Values(v))
 	}
-	return o
+	return p
 }
 
 // BytesFor returns the memory in bytes that checking properties needs besides the graph: shared for all of them,
@@ -47,7 +47,7 @@ func (g *Graph) NewProperty(index int) *Property {
 // Graph.LoopBytes.
 func (g *Graph) BytesFor(properties []int) (shared, each int64) {
 	if g.byPlace {
-		shared = g.Bytes() // Complete writes the edges again
+		shared = g.Bytes() // SplitByElement writes the edges again
 	}
 	states, most := int64(g.set.Refs()), 0
 	for _, p := range properties {
@@ -61,58 +61,58 @@ func (g *Graph) BytesFor(properties []int) (shared, each int64) {
 }
 
 // Add records the values of the property's predicates in a state.
-func (o *Property) Add(state seen.Ref, v temporal.Values) {
-	if !o.premise.Load() && !o.monitor.Initially && o.monitor.Premise(v) {
-		o.premise.Store(true)
+func (p *Property) Add(state seen.Ref, v temporal.Values) {
+	if !p.premise.Load() && !p.monitor.Initially && p.monitor.Premise(v) {
+		p.premise.Store(true)
 	}
-	for i, is := range o.values {
+	for i, states := range p.values {
 		if v.Has(i) {
-			is.Add(uint64(state))
+			states.Add(uint64(state))
 		}
 	}
 }
 
-// Close releases the memory of o.
-func (o *Property) Close() {
-	for _, is := range o.values {
-		is.Close()
+// Close releases the memory of p.
+func (p *Property) Close() {
+	for _, states := range p.values {
+		states.Close()
 	}
 }
 
 // nodes returns an upper bound for the node numbers.
-func (o *Property) nodes() uint32 { return uint32(o.monitor.States()) * o.states }
+func (p *Property) nodes() uint32 { return uint32(p.monitor.States()) * p.states }
 
 // split returns the state and the state of the monitor of a node.
-func (o *Property) split(node uint32) (state uint32, monitor int) {
-	if node < o.states {
+func (p *Property) split(node uint32) (state uint32, monitor int) {
+	if node < p.states {
 		return node, 0
 	}
-	return node % o.states, int(node / o.states)
+	return node % p.states, int(node / p.states)
 }
 
-func (o *Property) state(node uint32) uint32 {
-	state, _ := o.split(node)
+func (p *Property) state(node uint32) uint32 {
+	state, _ := p.split(node)
 	return state
 }
 
 // firstNode returns the first node of a state and a set of monitor states that is not empty.
-func (o *Property) firstNode(state uint32, monitors uint32) uint32 {
-	return uint32(bits.TrailingZeros32(monitors))*o.states + state
+func (p *Property) firstNode(state uint32, monitors uint32) uint32 {
+	return uint32(bits.TrailingZeros32(monitors))*p.states + state
 }
 
 // premiseOccurs reports whether a violation could begin in some state if the rest of the behaviour was
 // suitable.
-func (o *Property) premiseOccurs() bool {
-	if o.monitor.Initially {
-		return slices.ContainsFunc(o.g.initial(), func(state uint32) bool { return o.monitor.Premise(o.valuesAt(state)) })
+func (p *Property) premiseOccurs() bool {
+	if p.monitor.Initially {
+		return slices.ContainsFunc(p.g.initial(), func(state uint32) bool { return p.monitor.Premise(p.valuesAt(state)) })
 	}
-	return o.premise.Load()
+	return p.premise.Load()
 }
 
 // valuesAt returns the values of the predicates in a state.
-func (o *Property) valuesAt(state uint32) (v temporal.Values) {
-	for i, is := range o.values {
-		if is.Has(uint64(state)) {
+func (p *Property) valuesAt(state uint32) (v temporal.Values) {
+	for i, states := range p.values {
+		if states.Has(uint64(state)) {
 			v |= 1 << i
 		}
 	}
@@ -120,37 +120,39 @@ func (o *Property) valuesAt(state uint32) (v temporal.Values) {
 }
 
 // begins returns the monitor states with which a violation can begin in a state.
-func (o *Property) begins(state uint32) uint32 { return o.monitor.Begin(o.valuesAt(state)) }
+func (p *Property) begins(state uint32) uint32 { return p.monitor.Begin(p.valuesAt(state)) }
 
 // exists reports whether the monitor can be in its state of the node.
-func (o *Property) exists(node uint32) bool {
-	state, monitor := o.split(node)
-	return o.monitor.Next(monitor, o.valuesAt(state))>>monitor&1 != 0
+func (p *Property) exists(node uint32) bool {
+	state, monitor := p.split(node)
+	return p.monitor.Next(monitor, p.valuesAt(state))>>monitor&1 != 0
 }
 
 // brokenPromises returns the promises that are not kept in a node.
-func (o *Property) brokenPromises(node uint32) uint32 {
-	if o.monitor.Promises == 0 {
+func (p *Property) brokenPromises(node uint32) uint32 {
+	if p.monitor.Promises == 0 {
 		return 0
 	}
-	state, monitor := o.split(node)
-	return o.monitor.Broken(monitor, o.valuesAt(state))
+	state, monitor := p.split(node)
+	return p.monitor.Broken(monitor, p.valuesAt(state))
 }
 
 // after returns the monitor states that can follow one if the next state is the given one. If the monitor
 // has only one state, the result may include nodes that do not exist.
-func (o *Property) after(monitor int, state uint32) uint32 {
-	if o.monitor.States() == 1 {
+func (p *Property) after(monitor int, state uint32) uint32 {
+	if p.monitor.States() == 1 {
 		return 1
 	}
-	return o.monitor.Next(monitor, o.valuesAt(state))
+	return p.monitor.Next(monitor, p.valuesAt(state))
 }
 
 // steps yields the target and the class of each step from a node.
-func (o *Property) steps(node uint32) iter.Seq2[uint32, uint32] {
+func (p *Property) steps(node uint32) iter.Seq2[uint32, uint32] {
 	return func(yield func(target, class uint32) bool) {
-		for r := o.read(node); ; {
-			if target, class, ok := o.next(&r); !ok || !yield(target, class) {
+		r := p.read(node)
+		for {
+			target, class, ok := p.next(&r)
+			if !ok || !yield(target, class) {
 				return
 			}
 		}
@@ -165,23 +167,24 @@ type stepReader struct {
 	rest    uint32 // further monitor states after the last edge
 }
 
-func (o *Property) read(node uint32) stepReader {
-	state, monitor := o.split(node)
-	return stepReader{edges: o.g.read(state), monitor: uint32(monitor)}
+func (p *Property) read(node uint32) stepReader {
+	state, monitor := p.split(node)
+	return stepReader{edges: p.g.read(state), monitor: uint32(monitor)}
 }
 
 // next returns the next step. ok is false after the last one.
-func (o *Property) next(r *stepReader) (target, class uint32, ok bool) {
-	if o.monitor.States() == 1 {
+func (p *Property) next(r *stepReader) (target, class uint32, ok bool) {
+	if p.monitor.States() == 1 {
 		return r.edges.next()
 	}
 	for r.rest == 0 {
-		var to uint32
-		if to, r.class, ok = r.edges.next(); !ok {
+		to, class, ok := r.edges.next()
+		if !ok {
 			return 0, 0, false
 		}
-		r.rest = o.after(int(r.monitor), to)
+		r.class, r.rest = class, p.after(int(r.monitor), to)
 	}
-	target, r.rest = o.firstNode(r.edges.last, r.rest), r.rest&(r.rest-1)
+	target = p.firstNode(r.edges.last, r.rest)
+	r.rest &= r.rest - 1 // without its lowest bit
 	return target, r.class, true
 }

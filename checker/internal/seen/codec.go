@@ -60,7 +60,8 @@ func (p *packing) unpackBlock(packed, states []uint64) {
 		copy(states[filled:], states[:filled])
 	}
 	for _, m := range p.moves {
-		restoreBits(unsafe.Pointer(&states[m.word]), unsafe.Pointer(&packed[m.to]), len(states)/words, words*wordBytes, stride*wordBytes, m)
+		to, from := unsafe.Pointer(&states[m.word]), unsafe.Pointer(&packed[m.to])
+		restoreBits(to, from, len(states)/words, words*wordBytes, stride*wordBytes, m)
 	}
 }
 

@@ -37,6 +37,7 @@ type move struct {
 	word, to, turn int
 }
 
+// plans counts the packings that were made from scratch.
 var plans atomic.Uint64
 
 // newPacking returns a packing for states that differ from base in the given bits. Each
@@ -49,6 +50,7 @@ func newPacking(base, varies []uint64) *packing {
 	return whole
 }
 
+// cost estimates the time that a packing takes for each state, in moves.
 func (p *packing) cost() int { return len(p.moves) + 4*len(p.used) }
 
 // packWords returns a packing with at most the given number of moves for each word.
@@ -76,37 +78,42 @@ func packWords(base, varies []uint64, pieces int) *packing {
 // if there is no room for some of them.
 func (p *packing) add(word int, more uint64, pieces int) bool {
 	for ; more != 0; pieces-- {
-		best := move{}
-		try := func(to, turn int) {
-			fit := more &^ bits.RotateLeft64(p.used[to], -turn)
-			if bits.OnesCount64(fit) > bits.OnesCount64(best.mask) {
-				best = move{fit, word, to, turn}
-			}
-		}
-		for _, m := range p.moves {
-			if m.word == word { // preferred, since it takes no additional time
-				try(m.to, m.turn)
-			}
-		}
-		for to := max(0, len(p.used)-openWords); to < len(p.used); to++ {
-			for turn := range 64 {
-				try(to, turn)
-			}
-		}
+		best := p.bestMove(word, more)
 		if best.mask == 0 || best.mask != more && pieces == 1 {
 			return false
 		}
-		at := slices.IndexFunc(p.moves, func(m move) bool { return m.word == word && m.to == best.to && m.turn == best.turn })
-		if at < 0 {
-			p.moves = append(p.moves, best)
+		same := func(m move) bool { return m.word == word && m.to == best.to && m.turn == best.turn }
+		if i := slices.IndexFunc(p.moves, same); i >= 0 {
+			p.moves[i].mask |= best.mask
 		} else {
-			p.moves[at].mask |= best.mask
+			p.moves = append(p.moves, best)
 		}
 		p.used[best.to] |= bits.RotateLeft64(best.mask, best.turn)
 		p.varies[word] |= best.mask
 		more &^= best.mask
 	}
 	return true
+}
+
+// bestMove returns the move that places the most of some bits of a word in unused bits of a packed word.
+func (p *packing) bestMove(word int, wanted uint64) (best move) {
+	try := func(to, turn int) {
+		fit := wanted &^ bits.RotateLeft64(p.used[to], -turn)
+		if bits.OnesCount64(fit) > bits.OnesCount64(best.mask) {
+			best = move{mask: fit, word: word, to: to, turn: turn}
+		}
+	}
+	for _, m := range p.moves {
+		if m.word == word { // preferred, since it takes no additional time
+			try(m.to, m.turn)
+		}
+	}
+	for to := max(0, len(p.used)-openWords); to < len(p.used); to++ {
+		for turn := range 64 {
+			try(to, turn)
+		}
+	}
+	return best
 }
 
 const (
@@ -177,7 +184,8 @@ func (p *packing) packBlock(states, out []uint64) (more uint64) {
 	}
 	for i := range p.moves {
 		m := &p.moves[i]
-		moveBits(unsafe.Pointer(&out[m.to]), unsafe.Pointer(&states[m.word]), n, stride*wordBytes, words*wordBytes, p.base[m.word], m.mask, m.turn)
+		to, from := unsafe.Pointer(&out[m.to]), unsafe.Pointer(&states[m.word])
+		moveBits(to, from, n, stride*wordBytes, words*wordBytes, p.base[m.word], m.mask, m.turn)
 	}
 	return more
 }
@@ -214,7 +222,7 @@ func (p *packing) unpack(packed, state []uint64) {
 	}
 }
 
-// translate packs the first n states of a chunk again.
+// translate unpacks the first n states of a chunk with one packing, and packs them into out with another.
 func translate(from, to *packing, packed, out []uint64, n int) {
 	words := len(from.base)
 	states := make([]uint64, max(1, packedAtOnce/words)*words)

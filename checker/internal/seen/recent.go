@@ -18,7 +18,7 @@ type recent struct {
 const recentWords = 1 << 11
 
 // reset empties the cache for another plan. Then it contains only the base of the packing,
-// which must be in the set: all its bits are 0.
+// which must be in the set: all its packed bits are 0.
 func (r *recent) reset(p *packing) {
 	r.stride, r.plan = len(p.used), p.plan
 	places := max(1, bits.Len(uint(recentWords/r.stride))-1) // drop needs a shift below 64
@@ -31,7 +31,7 @@ const factor = 0x9e3779b97f4a7c15
 
 // drop removes the states that are in the cache from a list of states, and adds the others
 // to the cache. It writes the positions of those that are left to at, and returns their
-// number. The caller must look them up.
+// number. The caller must insert them, or stop the search. So each state in the cache is in the set or about to be.
 func (r *recent) drop(states []uint64, at []int32) (left int) {
 	// Both loops are branch-free: the processor cannot predict which states are known.
 	if r.stride == 1 {
@@ -40,7 +40,7 @@ func (r *recent) drop(states []uint64, at []int32) (left int) {
 			differ := *place ^ x
 			*place = x
 			states[left], at[left] = x, int32(i)
-			left += int((differ | -differ) >> 63)
+			left += oneUnlessZero(differ)
 		}
 		return left
 	}
@@ -57,7 +57,10 @@ func (r *recent) drop(states []uint64, at []int32) (left int) {
 			place[j], kept[j] = word, word
 		}
 		at[left] = int32(i / stride)
-		left += int((differ | -differ) >> 63)
+		left += oneUnlessZero(differ)
 	}
 	return left
 }
+
+// oneUnlessZero returns 0 for 0, and otherwise 1, without a branch.
+func oneUnlessZero(x uint64) int { return int((x | -x) >> 63) }

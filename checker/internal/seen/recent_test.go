@@ -29,7 +29,9 @@ func TestRecentDropsOnlyKnownStates(t *testing.T) {
 						t.Fatalf("stride %d: got %v, want %v", stride, rest[:stride], state)
 					}
 					rest, at = rest[stride:], at[1:]
-				} else if dropped++; !known[key] {
+				} else if known[key] {
+					dropped++
+				} else {
 					t.Fatalf("stride %d: dropped %v, which is new", stride, state)
 				}
 				known[key] = true

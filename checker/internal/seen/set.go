@@ -199,7 +199,7 @@ func (s *Set) Grow() {
 	s.peak = max(s.peak, s.Bytes()+s.GrowBytes())
 	next, p := s.next.Load(), s.packing.Load()
 	switch {
-	case next != nil:
+	case next != nil: // some states wait for a wider packing
 		s.rebuild(int(s.homes), next)
 		s.next.Store(nil)
 	case s.inPlace():
@@ -241,7 +241,7 @@ func (s *Set) repack(from, to *packing, slots []uint64) {
 	}
 	reserved = true
 	first := 0
-	for _, piece := range old.pieces {
+	for _, piece := range old.pieces { // one at a time, so that the states are never in memory twice
 		end := min(first+len(piece)/(chunkStates*old.stride), len(old.owners))
 		parallel(len(s.writers), first, end, 1, func(c, _ int) {
 			o := old.owners[c]
@@ -257,8 +257,8 @@ func (s *Set) repack(from, to *packing, slots []uint64) {
 	}
 }
 
-// extend adds the varying bits of states to the packing. If there is no room for them, it
-// makes the next packing.
+// extend adds the varying bits of states to the packing. Other writers can go on with the old packing meanwhile: it
+// gives the same words for all states that fit it. If there is no room for the bits, extend prepares s.next for Grow.
 func (s *Set) extend(states []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -82,7 +82,7 @@ func (t *table) claim(slot int, h uint64, r Ref) bool {
 
 // noteDistance updates t.maxDistance for an entry with the given distance from its home.
 func (t *table) noteDistance(distance int) {
-	if distance < 0 {
+	if distance < 0 { // it has wrapped around, so the table must not grow in place
 		distance = len(t.slots)
 	}
 	for {
@@ -95,8 +95,10 @@ func (t *table) noteDistance(distance int) {
 
 // put stores a new entry in the first empty slot at or after its home.
 func (t *table) put(h uint64, r Ref) {
-	for slot := t.home(h); atomic.LoadUint64(&t.slots[slot]) != 0 || !t.claim(slot, h, r); {
-		if slot++; slot == len(t.slots) {
+	slot := t.home(h)
+	for atomic.LoadUint64(&t.slots[slot]) != 0 || !t.claim(slot, h, r) {
+		slot++
+		if slot == len(t.slots) {
 			slot = 0 // not expected to happen, but allowed
 		}
 	}
@@ -121,16 +123,20 @@ func (t *table) nextHomes() int {
 // inPlace reports whether the table can grow without reading the states. The position
 // of every entry must imply the highest bits of its hash.
 func (t *table) inPlace() bool {
+	// The homes for one value of the highest bits are a range of this size. Entries must be displaced by less, so that
+	// the remaining bits of the hash decide between the range of the slot and the one before.
+	rangeSize := t.homes >> topBits
 	reach := t.maxDistance.Load()
-	return t.homes >= movedHomes-tailSlots && reach < tailSlots && uint64(reach)+1 < t.homes>>topBits
+	large := t.homes >= movedHomes-tailSlots
+	return large && reach < tailSlots && uint64(reach)+1 < rangeSize
 }
 
 // hashAt returns the hash of the entry in a slot, without the lowest lostBits. The
 // table must be able to grow in place. Then the highest bits are those for which the
 // home is closest to the slot, but not after it.
 func (t *table) hashAt(slot int, v uint64) uint64 {
-	rest := v &^ refMask >> topBits
-	top := min(uint64(slot)<<topBits/t.homes+1, 1<<topBits-1)
+	rest := v &^ refMask >> topBits                           // the tag, at its place in the hash
+	top := min(uint64(slot)<<topBits/t.homes+1, 1<<topBits-1) // an upper bound
 	for {
 		if h := top<<(64-topBits) | rest; t.home(h) <= slot {
 			return h
@@ -157,7 +163,7 @@ func (t *table) enlarge(homes, workers int) {
 	for {
 		// Entries from begin on have their new home at or after end.
 		begin := int(float64(end)*float64(old.homes)/float64(homes)) + reach + 2
-		if end-begin < end/16 || end < 1<<16 {
+		if end-begin < end/16 || end < 1<<16 { // further rounds would move too few
 			break
 		}
 		parallel(workers, begin, end, 1<<14, func(from, to int) { t.move(&old, from, to) })
@@ -189,7 +195,11 @@ func parallel(workers, begin, end, piece int, do func(from, to int)) {
 	var wg sync.WaitGroup
 	for range workers {
 		wg.Go(func() {
-			for from := int(next.Add(int64(piece))) - piece; from < end; from = int(next.Add(int64(piece))) - piece {
+			for {
+				from := int(next.Add(int64(piece))) - piece
+				if from >= end {
+					return
+				}
 				do(from, min(from+piece, end))
 			}
 		})

@@ -68,6 +68,8 @@ func (q *Query) Pending() bool { return q.next < len(q.at) }
 func (w *Writer) Prepare(q *Query, states []uint64) {
 	p := w.set.packing.Load()
 	if fit := w.start(q, p, states); !fit {
+		// If the packing has no room for the new bits, the states still do not fit. Then the set is Full, and Insert
+		// packs them again after Grow.
 		w.set.extend(states)
 		p = w.set.packing.Load()
 		w.start(q, p, states)
@@ -87,11 +89,13 @@ func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
 	n := len(states) / len(p.base)
 	q.all, q.next, q.plan = states, 0, 0
 	q.states = slices.Grow(q.states[:0], n*len(p.used))[:n*len(p.used)]
-	if fit = p.pack(states, q.states); fit {
+	fit = p.pack(states, q.states)
+	if fit {
 		q.plan = p.plan
 	}
 	if n > cap(q.at) {
-		q.at, q.hashes, q.homes, q.Refs = make([]int32, 2*n), make([]uint64, 2*n), make([]int, 2*n), make([]Ref, 2*n)
+		q.at, q.hashes = make([]int32, 2*n), make([]uint64, 2*n)
+		q.homes, q.Refs = make([]int, 2*n), make([]Ref, 2*n)
 	}
 	q.at, q.Refs = q.at[:n], q.Refs[:n]
 	for i := range q.at {
@@ -121,6 +125,7 @@ func (w *Writer) Insert(q *Query, fresh []int) []int {
 	end := min(q.next+MaxBatch, len(q.at))
 	fresh = w.lookUp(q, q.next, end, true, fresh)
 	q.next = end
+	// Together, the writers keep at most a thousandth of the table unreported. The load limit leaves room for that.
 	if more := w.states - w.reported; more > int(w.set.homes>>10)/len(w.set.writers) {
 		w.set.states.Add(int64(more))
 		w.reported = w.states
@@ -146,6 +151,7 @@ func (w *Writer) Find(q *Query, states []uint64) {
 	fit := w.start(q, p, states)
 	w.address(q)
 	w.lookUp(q, 0, len(q.at), false, nil)
+	// A state with a bit that varies in no known state is new. Packing has dropped that bit, so it may have matched.
 	if !fit {
 		for i := range q.Refs {
 			if !p.fits(states[i*len(p.base):][:len(p.base)]) {
@@ -155,8 +161,11 @@ func (w *Writer) Find(q *Query, states []uint64) {
 	}
 }
 
-// lookUp looks up states. If insert is true, it adds the missing ones. It is the
-// innermost loop of a search.
+// lookUp sets the references of the states from to to-1 of a query. If insert is true, it adds the missing ones, and
+// appends their positions to fresh. It is the innermost loop of a search.
+//
+// No state is added twice: slots are only ever filled, and all writers probe the same slots in the same order for the
+// same state. So they compete for the same empty slot, and the loser then finds the state there.
 func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int {
 	s := w.set
 	stride, slots, homes, bases := s.stride, s.slots, s.homes, *s.bases.Load()
@@ -171,8 +180,9 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 				break
 			}
 			if v == 0 {
-				if r = w.add(slot, h, (*uint64)(state)); r == Missing {
-					continue // the slot may now have this state
+				r = w.add(slot, h, (*uint64)(state))
+				if r == Missing {
+					continue // read the same slot again: it may now have this state
 				}
 				fresh = append(fresh, int(q.at[i]))
 				break
@@ -180,15 +190,17 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 			if v&^refMask == tag {
 				at := Ref(v&refMask - 1)
 				chunk := int(at >> chunkBits)
-				if chunk >= len(bases) {
+				if chunk >= len(bases) { // another writer has added it meanwhile, before it claimed the slot
 					bases = *s.bases.Load()
 				}
-				if same(unsafe.Add(bases[chunk], int(at&(chunkStates-1))*stride*wordBytes), state, stride) {
+				stored := unsafe.Add(bases[chunk], int(at&(chunkStates-1))*stride*wordBytes)
+				if same(stored, state, stride) {
 					r = at
 					break
 				}
 			}
-			if slot++; slot == len(slots) {
+			slot++
+			if slot == len(slots) {
 				slot = 0
 			}
 		}
@@ -206,6 +218,7 @@ func (w *Writer) add(slot int, h uint64, state *uint64) Ref {
 		index, base := s.newChunk(w.index, w.states)
 		w.chunks, w.room = append(w.chunks, index), base
 	}
+	// The state is complete before the slot refers to it. If the claim fails, the next state overwrites it.
 	copy(w.room[offset*s.stride:], unsafe.Slice(state, s.stride))
 	mine := w.Ref(w.states)
 	if !s.claim(slot, h, mine) {

@@ -4,10 +4,10 @@ import (
 	"slices"
 )
 
-// choose returns the position of a random move in the batch, or -1 if all moves leave
+// choose returns the position of a random successor in the batch, or -1 if all of them leave
 // the bound.
 //
-// Choosing all moves with the same probability finds few bugs. Many bugs occur only if
+// Choosing all steps with the same probability finds few bugs. Many bugs occur only if
 // one action is delayed while another one is taken repeatedly. The probability of that
 // falls with every step. For example, such walks hardly ever commit in two-phase commit
 // with seven managers, since any of them may abort first.
@@ -24,36 +24,45 @@ import (
 // choosing first an action and then an instance missed 39.
 func (w *walker) choose() int {
 	w.weigh()
-	for len(w.moves) > 0 {
-		total := uint64(0)
-		for _, n := range w.weights {
-			total += n
-		}
-		k, n := 0, w.random.Uint64N(total)
-		for ; n >= w.weights[k]; k++ {
-			n -= w.weights[k]
-		}
-		i := w.moves[k]
+	for len(w.choices) > 0 {
+		k := w.pickWeighted()
+		i := w.choices[k]
 		if within, fault := w.Evaluator.Within(w.Batch.State(i)); within || fault != nil {
 			return i // expanding the state records the fault
 		}
 		w.Cut++
-		w.moves, w.weights = slices.Delete(w.moves, k, k+1), slices.Delete(w.weights, k, k+1)
+		w.choices, w.weights = slices.Delete(w.choices, k, k+1), slices.Delete(w.weights, k, k+1)
 	}
 	return -1
 }
 
-// weigh computes the weight of each move. Labels are ordered by action.
+// pickWeighted returns a random index into w.weights, with a probability that is proportional to the weight.
+func (w *walker) pickWeighted() int {
+	var total uint64
+	for _, weight := range w.weights {
+		total += weight
+	}
+	k, n := 0, w.random.Uint64N(total)
+	for n >= w.weights[k] {
+		n -= w.weights[k]
+		k++
+	}
+	return k
+}
+
+// weigh computes the weight of each choice. Labels are ordered by action.
 func (w *walker) weigh() {
 	w.weights = w.weights[:0]
 	actions, a := w.sim.m.Actions, 0
-	for _, i := range w.moves {
+	for _, i := range w.choices {
 		l := w.Batch.Labels[i]
 		for int(l-actions[a].First) >= actions[a].Instances {
 			a++
 		}
-		put := spread(w.weightSeed+uint64(a))%8 + spread(^w.weightSeed+uint64(l))%8
-		w.weights = append(w.weights, 1<<14>>put)
+		const exponents = 8 // of each of the two factors
+		ofAction := spread(w.weightSeed+uint64(a)) % exponents
+		ofInstance := spread(^w.weightSeed+uint64(l)) % exponents
+		w.weights = append(w.weights, 1<<(2*(exponents-1))>>(ofAction+ofInstance))
 	}
 }
 

@@ -12,46 +12,47 @@ import (
 	"mc/internal/supervise"
 )
 
-// candidates is the number of finds per goal that are kept and shortened. The
+// candidates is the number of hits per goal that are kept and shortened. The
 // results contain the shortest behaviour, which often comes from a longer walk.
 const candidates = 4
 
-// collect adds the results of a round to s.done. It orders the finds by length, then by the number of the walk. A
-// walk has at most one for each goal. So the finds that are kept do not depend on the number of workers.
+// collect adds the results of a round to s.done. It orders the hits by length, then by the number of the walk. A
+// walk has at most one for each goal. So the hits that are kept do not depend on the number of workers.
 func (s *simulation) collect() {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()
-	var finds []hit
+	var hits []hit
 	for _, w := range s.workers {
 		s.done.MoveFrom(&w.Summary)
 		s.done.walks += w.walked
 		s.done.longest = max(s.done.longest, w.longest)
-		finds = append(finds, w.hits...)
+		hits = append(hits, w.hits...)
 		w.walked, w.hits = 0, nil
 	}
-	slices.SortStableFunc(finds, func(a, b hit) int { return cmp.Or(a.Steps-b.Steps, a.number-b.number) })
+	slices.SortStableFunc(hits, func(a, b hit) int { return cmp.Or(a.Steps-b.Steps, a.number-b.number) })
 	kept := map[machine.Goal]int{} // later rounds do not look for these goals
-	for _, f := range finds {
-		if kept[f.Goal]++; kept[f.Goal] <= candidates {
-			s.done.hits = append(s.done.hits, f)
-			s.done.Record(f.Discovery)
+	for _, h := range hits {
+		kept[h.Goal]++
+		if kept[h.Goal] <= candidates {
+			s.done.hits = append(s.done.hits, h)
+			s.done.Record(h.Discovery)
 		}
 	}
 }
 
-// report returns the results of the complete rounds. The workers shorten each find, with up to the
+// report returns the results of the complete rounds. The workers shorten each hit, with up to the
 // given number of steps.
 func (s *simulation) report(workers []*walker, retries int) *result.Run {
-	finds, tally := s.done.hits, s.done.Summary
-	shortened := make([]*machine.Behaviour, len(finds))
-	supervise.Each(workers, len(finds), func(w *walker, i int) { shortened[i] = w.shorten(finds[i], retries) })
-	tally.Found = slices.Clone(tally.Found)
+	hits, summary := s.done.hits, s.done.Summary
+	shortened := make([]*machine.Behaviour, len(hits))
+	supervise.Each(workers, len(hits), func(w *walker, i int) { shortened[i] = w.shorten(hits[i], retries) })
+	summary.Found = slices.Clone(summary.Found)
 	for i, b := range shortened {
-		if best := tally.Discovery(finds[i].Goal); best.Behaviour == nil || shorter(b, best.Behaviour) {
+		if best := summary.Discovery(hits[i].Goal); best.Behaviour == nil || shorter(b, best.Behaviour) {
 			best.Behaviour, best.Steps = b, b.Steps()
 		}
 	}
-	r := s.plan.Report(&tally, nil)
+	r := s.plan.Report(&summary, nil)
 	r.Simulation = &result.Simulation{Seed: s.o.Seed, Walks: s.done.walks, Steps: s.o.Depth}
 	r.Depth, r.Seconds = s.done.longest, time.Since(s.started).Seconds()
 	return r
@@ -78,10 +79,14 @@ func (s *simulation) reportStuck(fault *machine.Fault) *result.Run {
 	r.Fault = nil
 	engine.EndWithFault(r, fault)
 	for _, w := range s.workers {
-		if c := w.Evaluator.Calling(); c != nil && fault.Call != nil && bytes.Equal(c.State, fault.Call.State) {
-			if b := spare.retrace(stuckPath(w)); spare.extend(b, fault.Call) {
-				b.Fault, r.Fault = fault, b
-			}
+		call := w.Evaluator.Calling()
+		if call == nil || fault.Call == nil || !bytes.Equal(call.State, fault.Call.State) {
+			continue // not the worker that is stuck
+		}
+		b := spare.retrace(stuckPath(w))
+		if spare.extend(b, fault.Call) {
+			b.Fault = fault
+			r.Fault = b
 		}
 	}
 	return r
@@ -104,8 +109,11 @@ func stuckPath(w *walker) path {
 // not lead there.
 func (w *walker) extend(b *machine.Behaviour, call *machine.Call) bool {
 	last := b.States[b.Steps()]
-	if there := bytes.Equal(last, call.State); there || call.Kind == machine.CallStep {
-		return there
+	if bytes.Equal(last, call.State) {
+		return true
+	}
+	if call.Kind == machine.CallStep {
+		return false // expanding last may be the call that does not return
 	}
 	for i, l := range w.Successors(last).Labels {
 		if bytes.Equal(w.Batch.State(i), call.State) {

@@ -9,35 +9,36 @@ import (
 	"mc/internal/machine"
 )
 
-// maxRetries limits the time for one find to about a quarter of a second.
+// maxRetries limits the time for one hit to about a quarter of a second.
 const maxRetries = 1 << 20
 
-// shorten returns the behaviour of a find without unnecessary steps:
+// shorten returns the behaviour of a hit without unnecessary steps:
 //
 //   - It removes loops between two visits of the same state.
 //   - It removes steps, first half of them, finally single ones, if the remaining
-//     ones still show the goal (Zeller and Hildebrandt, "Simplifying and Isolating
+//     ones still reach the goal (Zeller and Hildebrandt, "Simplifying and Isolating
 //     Failure-Inducing Input", 2002). Steps that are no longer enabled then are
 //     removed too.
 //
 // The result needs each of its steps, unless that takes more tries of steps than retries. It is not
 // always a shortest behaviour.
-func (w *walker) shorten(f hit, retries int) *machine.Behaviour {
-	m, whole := w.sim.m, w.retrace(f.path)
-	if f.Fault != nil {
-		return withFault(m, whole, f.Fault)
+func (w *walker) shorten(h hit, retries int) *machine.Behaviour {
+	m, whole := w.sim.m, w.retrace(h.path)
+	if h.Fault != nil {
+		return withFault(m, whole, h.Fault)
 	}
-	if whole.Steps() < len(f.labels) {
-		call := &machine.Call{Label: f.labels[whole.Steps()]}
+	if whole.Steps() < len(h.labels) {
+		call := &machine.Call{Label: h.labels[whole.Steps()]}
 		fault := m.FaultIn(call, machine.Nondeterministic, "a walk took it in a state where it is not enabled any more")
 		return cmp.Or(w.diagnose(whole), withFault(m, whole, fault))
 	}
-	b := w.drop(withoutLoops(whole, f.Level), f.Goal, retries)
-	if f.SpecFault {
+	b := w.drop(withoutLoops(whole, h.Level), h.Goal, retries)
+	if h.SpecFault {
 		b.Fault = w.Evaluator.Fault(b.States[b.Steps()])
 	}
-	if err := m.Verify(b, f.Goal); err != nil {
-		if b = cmp.Or(w.diagnose(b), w.diagnose(whole)); b == nil {
+	if err := m.Verify(b, h.Goal); err != nil {
+		b = cmp.Or(w.diagnose(b), w.diagnose(whole))
+		if b == nil {
 			panic(engine.ReplayError(err))
 		}
 	}
@@ -85,6 +86,7 @@ func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, retries int) *mac
 				at += size
 				continue
 			}
+			// The goal is reached without this group. The batch has the steps that remain after it.
 			b.States, b.Labels = b.States[:at+1], append(b.Labels[:at], w.Batch.Labels...)
 			for i := range w.Batch.Len() {
 				b.States = append(b.States, slices.Clone(w.Batch.State(i)))
@@ -96,7 +98,7 @@ func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, retries int) *mac
 	}
 }
 
-// leadsTo takes steps from a state until the goal is shown, and reports whether that happens. It skips
+// leadsTo takes steps from a state until the goal is reached, and reports whether that happens. It skips
 // steps that are not enabled, and writes the others to the batch.
 func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label, retries *int) bool {
 	w.Clear()
@@ -110,7 +112,7 @@ func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label
 			continue
 		}
 		next = w.Batch.Next(next, l)
-		if shown, _ := w.Evaluator.Reaches(goal, state, next); shown {
+		if reached, _ := w.Evaluator.Reaches(goal, state, next); reached {
 			return true
 		}
 		if within, fault := w.Evaluator.Within(next); !within || fault != nil {

@@ -54,7 +54,7 @@ const roundWalks = 256
 // workers, unless ctx ends early.
 //
 // A walk checks the states that it visits and all their successors, which it generates
-// anyway. If no walk shows a property, its verdict is Incomplete. Temporal properties are
+// anyway. If no walk violates or witnesses a property, its verdict is Incomplete. Temporal properties are
 // always Incomplete. Run ends early when all other properties are decided. Only then is
 // the reason for an incomplete search empty. Behaviours are shortened, but they are not
 // always as short as possible: see walker.shorten.

@@ -56,7 +56,8 @@ func TestWalksFindWhatTheSearchFinds(t *testing.T) {
 		spec, scenario string
 		longer         int // total number of steps beyond the shortest behaviours
 	}{
-		{"die-hard", "", 0}, {"two-phase", "", 0}, {"bcsid-map", "putblock-with-raft", 0}, {"bcsid-map", "putblock-without-raft", 0}, {"bcsid-map", "both-modes", 1},
+		{"die-hard", "", 0}, {"two-phase", "", 0}, {"bcsid-map", "putblock-with-raft", 0},
+		{"bcsid-map", "putblock-without-raft", 0}, {"bcsid-map", "both-modes", 1},
 	} {
 		m := machines.New(t, machines.Find(t, spec.All, c.spec), machine.Selection{Scenario: c.scenario})
 		o := Options{Properties: machines.Untimed(m), Seed: 7, Walks: 3000}
@@ -88,7 +89,8 @@ func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Run)
 	for i, x := range r.Results {
 		p := x.Property
 		if x.Kind == machine.NoDeadlock {
-			if stuck[x.Verdict] = true; len(stuck) > 1 {
+			stuck[x.Verdict] = true
+			if len(stuck) > 1 {
 				t.Fatalf("%s: %s: got %s, unlike another deadlock property", name, p, x.Verdict)
 			}
 		}
@@ -100,7 +102,8 @@ func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Run)
 		}
 		shortest := want.Results[i]
 		if x.Verdict != shortest.Verdict || x.Behaviour.Steps() < shortest.Behaviour.Steps() {
-			t.Fatalf("%s: %s: got %s in %d steps, want %s in %d", name, p, x.Verdict, x.Behaviour.Steps(), shortest.Verdict, shortest.Behaviour.Steps())
+			t.Fatalf("%s: %s: got %s in %d steps, want %s in %d", name, p, x.Verdict,
+				x.Behaviour.Steps(), shortest.Verdict, shortest.Behaviour.Steps())
 		}
 		longer += x.Behaviour.Steps() - shortest.Behaviour.Steps()
 		if err := m.Verify(x.Behaviour, machine.Goal{Property: m.Property(x.Property)}); err != nil {
@@ -113,7 +116,8 @@ func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Run)
 	open := slices.ContainsFunc(r.Results, func(x result.Result) bool {
 		return x.Verdict == result.Incomplete && (!violated || x.Property != "NoDeadlock")
 	})
-	if open = open || len(r.Results) == 0; open && r.Incomplete == "" || !open && violated && r.Incomplete != "" || r.Exhausted {
+	open = open || len(r.Results) == 0
+	if open && r.Incomplete == "" || !open && violated && r.Incomplete != "" || r.Exhausted {
 		t.Fatalf("%s: got incomplete %q, exhausted %v", name, r.Incomplete, r.Exhausted)
 	}
 	return longer
@@ -182,7 +186,7 @@ func TestWalksAgreeOnRandomMachines(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d findings, %d steps longer than the shortest ones", found, longer)
+	t.Logf("%d discoveries, %d steps longer than the shortest ones", found, longer)
 }
 
 // TestWalksFindTheBug checks that one round of walks finds the bug in bcsid-map.

@@ -23,8 +23,8 @@ type walker struct {
 	path
 	here       []byte
 	weightSeed uint64   // seed of the weights
-	moves      []int    // positions in the batch to choose from
-	weights    []uint64 // of the moves
+	choices    []int    // positions in the batch to choose from
+	weights    []uint64 // of the choices
 }
 
 // path is the beginning of a walk.
@@ -80,25 +80,26 @@ func (w *walker) begin(number int) {
 	w.CheckState(0, 0, w.here)
 }
 
-// expandHere makes the successors of the current state the moves, and checks them and the steps to them.
+// expandHere makes the successors of the current state the choices, and checks them and the steps to them.
 func (w *walker) expandHere() {
 	level := len(w.labels)
 	w.Clear()
 	w.Expand(level, 0, w.here)
 	w.CheckSteps(level)
-	w.moves = w.moves[:0]
+	w.choices = w.choices[:0]
 	for i := range w.Batch.Len() {
-		w.moves = append(w.moves, i)
+		w.choices = append(w.choices, i)
 	}
-	w.CheckStates(level+1, w.moves)
+	w.CheckStates(level+1, w.choices)
 }
 
-// keepHits moves new discoveries to w.finds, and stops checking their properties in this walk. It
+// keepHits choices new discoveries to w.hits, and stops checking their properties in this walk. It
 // returns false at a fault.
 func (w *walker) keepHits() bool {
 	faulty := w.HasFault()
 	for _, f := range w.Found {
-		labels := append(slices.Clone(w.labels), f.By)[:f.Steps] // the current state may show it
+		// The step f.By belongs to the path, unless the discovery is in the current state.
+		labels := append(slices.Clone(w.labels), f.By)[:f.Steps]
 		w.hits = append(w.hits, hit{f, path{w.number, w.initial, labels}})
 		w.Undecided.Remove(func(p int) bool { return p == f.Property })
 	}

@@ -120,7 +120,8 @@ func (b *bench) model(m benchModel, present []peer) []row {
 		rows = append(rows, r)
 	}
 	if len(own) == 0 { // no peer has it
-		if own, err = b.alone(m, command); err != nil {
+		own, err = b.alone(m, command)
+		if err != nil {
 			b.fail("%v: %v", m, err)
 			return nil
 		}
@@ -176,8 +177,8 @@ func (b *bench) alone(m benchModel, command []string) (own []sample, err error) 
 func (b *bench) run(p peer, command []string) (sample, error) {
 	c := exec.CommandContext(b.ctx, command[0], command[1:]...)
 	c.Dir = b.folder // the checker may create files
-	var out, complaints bytes.Buffer
-	c.Stdout, c.Stderr = &out, &complaints
+	var out, stderr bytes.Buffer
+	c.Stdout, c.Stderr = &out, &stderr
 	started := time.Now()
 	err := c.Run()
 	s := sample{wall: time.Since(started)}
@@ -185,17 +186,23 @@ func (b *bench) run(p peer, command []string) (sample, error) {
 		return s, errNoModel
 	}
 	if err != nil {
-		return s, fmt.Errorf("%s: %w: %s", p.name, err, lastLine(cmp.Or(strings.TrimSpace(complaints.String()), out.String())))
+		return s, fmt.Errorf("%s: %w: %s", p.name, err, lastLine(cmp.Or(strings.TrimSpace(stderr.String()), out.String())))
 	}
 	s.cpu, s.peak = c.ProcessState.UserTime()+c.ProcessState.SystemTime(), peak(c.ProcessState)
-	if s.counts, err = p.read(out.String()); err != nil {
+	s.counts, err = p.read(out.String())
+	if err != nil {
 		return s, fmt.Errorf("%s: %w", p.name, err)
 	}
 	return s, nil
 }
 
 func (b *bench) note(format string, a ...any) { fmt.Fprintf(b.log, format+"\n", a...) }
-func (b *bench) fail(format string, a ...any) { b.failed = true; b.note(format, a...) }
+
+// fail prints an error and makes the exit code 1.
+func (b *bench) fail(format string, a ...any) {
+	b.failed = true
+	b.note(format, a...)
+}
 
 // middle returns the median.
 func middle(numbers []float64) float64 {
@@ -233,7 +240,8 @@ func ratio(mine, others []sample, figure func(sample) float64) float64 {
 // table returns the rows as a Markdown table.
 func table(rows []row) string {
 	var t strings.Builder
-	t.WriteString("| model | checker | distinct | generated | CPU s | CPU ns/generated | wall s | peak MiB | bytes/distinct | CPU/generated vs mc | wall vs mc |\n")
+	t.WriteString("| model | checker | distinct | generated | CPU s | CPU ns/generated | wall s |" +
+		" peak MiB | bytes/distinct | CPU/generated vs mc | wall vs mc |\n")
 	t.WriteString("| --- | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |\n")
 	for _, r := range rows {
 		memory, perState := "?", "?"

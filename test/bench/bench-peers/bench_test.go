@@ -16,7 +16,8 @@ func TestReading(t *testing.T) {
 		read         func(string) (counts, error)
 		want         counts // zero for an error
 	}{
-		{"mc", "  ✓ TCConsistent  holds\n\n  1,745,408 distinct states, 18,507,778 generated, depth 26; searched to its end\n", readMC, counts{1745408, 18507778}},
+		{"mc", "  ✓ TCConsistent  holds\n\n  1,745,408 distinct states, 18,507,778 generated, depth 26; searched to its end\n",
+			readMC, counts{1745408, 18507778}},
 		{"mc broken over two lines", "  1,745,408 distinct states, 18,507,778\n    generated, depth 26\n", readMC, counts{1745408, 18507778}},
 		{"mc fails", "mc: no such spec\n", readMC, counts{}},
 		{"spin", "State-vector 20 byte, depth reached 10, errors: 0\n      288 states, stored\n\t     288 nominal states (stored-atomic)\n" +
@@ -25,11 +26,13 @@ func TestReading(t *testing.T) {
 			"     1146 transitions (= stored+matched)\n", readSPIN, counts{}},
 		{"rumur", "\t 200 states explored in 0s, with 800 rules fired and 3 states in the queue.\n\nStatus:\n\n\tNo error found.\n\n" +
 			"State Space Explored:\n\n\t288 states, 1145 rules fired in 0s.\n", readRumur, counts{288, 1146}},
-		{"rumur finds an error", "Status:\n\n\t1 error(s) found.\n\nState Space Explored:\n\n\t288 states, 1145 rules fired in 0s.\n", readRumur, counts{}},
+		{"rumur finds an error",
+			"Status:\n\n\t1 error(s) found.\n\nState Space Explored:\n\n\t288 states, 1145 rules fired in 0s.\n", readRumur, counts{}},
 		{"tlc", "Progress(5): 1,000 states generated (9 s/min), 200 distinct states found (9 ds/min), 14 states left on queue.\n" +
 			"1146 states generated, 288 distinct states found, 0 states left on queue.\n", readTLC, counts{288, 1146}},
 		{"tlc stops early", "1146 states generated, 288 distinct states found, 12 states left on queue.\n", readTLC, counts{}},
-		{"stateright", "Checking. states=100, unique=50, depth=3\nDone. states=1146, unique=288, depth=11, sec=1\n", readStateright, counts{288, 1146}},
+		{"stateright", "Checking. states=100, unique=50, depth=3\nDone. states=1146, unique=288, depth=11, sec=1\n",
+			readStateright, counts{288, 1146}},
 		{"stateright stops early", "Checking. states=100, unique=50, depth=3\n", readStateright, counts{}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -16,7 +16,8 @@ func FuzzReading(f *testing.F) {
 	f.Add("Done. states=99999999999999999999, unique=1, depth=1\n")
 	f.Fuzz(func(t *testing.T, output string) {
 		digits := strings.ReplaceAll(output, ",", "")
-		for name, read := range map[string]func(string) (counts, error){"mc": readMC, "spin": readSPIN, "rumur": readRumur, "tlc": readTLC, "stateright": readStateright} {
+		for name, read := range map[string]func(string) (counts, error){"mc": readMC,
+			"spin": readSPIN, "rumur": readRumur, "tlc": readTLC, "stateright": readStateright} {
 			c, err := read(output)
 			if err != nil {
 				continue

@@ -1,0 +1,80 @@
+package checker_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+
+	"mc/checker"
+	"mc/model"
+)
+
+type account struct{ Balance int8 }
+
+// newAccount returns the machine of an account whose withdrawals check too little.
+func newAccount() *model.Machine {
+	entry := model.Define("account", "a balance", func(*model.Config) *model.Spec[account] {
+		return &model.Spec[account]{
+			Init: []account{{Balance: 3}},
+			Actions: []model.Action[account]{
+				model.Act("Deposit", func(s *account) bool { return s.Balance < 5 }, func(s *account) { s.Balance++ }),
+				model.Act("Withdraw", func(s *account) bool { return s.Balance > 0 }, func(s *account) { s.Balance -= 2 }),
+			},
+			Properties: []model.Property[account]{
+				model.Always("Covered", func(s *account) bool { return s.Balance >= 0 }),
+				model.Always("Limited", func(s *account) bool { return s.Balance <= 5 }),
+			},
+		}
+	})
+	m, err := entry.Machine(model.Selection{})
+	if err != nil {
+		log.Fatal(err)
+	}
+	return m
+}
+
+func ExampleCheck() {
+	run, err := checker.Check(context.Background(), newAccount(), checker.Options{Traces: true})
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(run.Distinct, "states")
+	for _, r := range run.Results {
+		fmt.Println(r.Property, r.Verdict)
+		if r.Status() == checker.Failed {
+			for _, step := range r.Trace.Steps[1:] {
+				fmt.Println("  ", step.Action)
+			}
+		}
+	}
+	// Output:
+	// 7 states
+	// Covered violated
+	//    Withdraw
+	//    Withdraw
+	// Limited holds
+	// NoDeadlock holds
+}
+
+// A simulation finds violations, but no property holds.
+func ExampleCheck_simulation() {
+	run, err := checker.Check(context.Background(), newAccount(), checker.Options{Simulate: 100, Seed: 1})
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(run.Result("Covered").Verdict, run.Result("Limited").Verdict)
+	// Output: violated incomplete
+}
+
+// A limit is no error. It leaves the run incomplete.
+func ExampleCheck_limit() {
+	run, err := checker.Check(context.Background(), newAccount(), checker.Options{MaxMemory: 1})
+	fmt.Println(err, run.Passed(), errors.Is(run.Stopped, checker.ErrMemoryLimit))
+	// Output: <nil> false true
+}
+
+func ExampleValidate() {
+	fmt.Println(checker.Validate(newAccount(), checker.Options{Simulate: 100, Symmetry: true}))
+	// Output: account: Simulate: cannot be combined with Symmetry, Checkpoint, Coverage or MaxStates
+}
