@@ -6,21 +6,21 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/result"
 	"mc/internal/testenv"
 )
 
 type (
-	grid     = machines.Grid
-	random   = machines.Random
-	spinning = machines.Spinning
+	grid     = machinetest.Grid
+	random   = machinetest.Random
+	spinning = machinetest.Spinning
 )
 
 var (
-	machineOf   = machines.New
-	gridEntry   = machines.GridEntry
-	randomEntry = machines.RandomEntry
+	machineOf   = machinetest.New
+	gridEntry   = machinetest.GridEntry
+	randomEntry = machinetest.RandomEntry
 )
 
 func allProperties(m *machine.Machine) []int {

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
@@ -213,7 +213,7 @@ func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
 		if len(f.all) > 4 {
 			continue
 		}
-		m := machines.Lively(t, seed, model.Temporal("F", f.formula()))
+		m := machinetest.Lively(t, seed, model.Temporal("F", f.formula()))
 		if len(m.Init) == 0 {
 			continue
 		}

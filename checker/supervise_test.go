@@ -8,7 +8,7 @@ import (
 	"unsafe"
 
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
@@ -32,7 +32,7 @@ func TestWatchdog(t *testing.T) {
 	} {
 		for _, workers := range []int{1, 3} {
 			t.Run(c.name, func(t *testing.T) {
-				m := machines.Spins(t, c.at)
+				m := machinetest.Spins(t, c.at)
 				r := mustCheck(t.Context(), m, Options{Workers: workers, StepTimeout: 40 * time.Millisecond})
 				if !r.Hangs() || !errors.Is(r.Stopped, ErrStepTimeout) {
 					t.Fatalf("got fault %v, incomplete %q", r.Fault, r.Incomplete)
@@ -70,7 +70,7 @@ func TestGoexit(t *testing.T) {
 	for where, want := range map[string]string{
 		"guard": "Right(by=1)", "effect": "Up", "property": "property Inside", "step": "property Grows", "bound": "bound Within",
 	} {
-		m := machines.Exits(t, where)
+		m := machinetest.Exits(t, where)
 		want += ": ends its goroutine, like runtime.Goexit and t.FailNow: in the state N=5, M=7"
 		check := func(r *result.Run) {
 			t.Helper()

@@ -14,7 +14,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/model"
 )
 
@@ -47,12 +47,12 @@ func TestWorkflow(t *testing.T) {
 	lost, behaviours := 0, 0
 	for seed := range uint64(40) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		e := machines.RandomEntry(r)
-		m := machines.New(t, e, machine.Selection{})
+		e := machinetest.RandomEntry(r)
+		m := machinetest.New(t, e, machine.Selection{})
 		if len(m.Init) == 0 {
 			continue
 		}
-		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), Properties: machines.Untimed(m), MaxMemory: 1}
+		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), Properties: machinetest.Safety(m), MaxMemory: 1}
 		var suite testsuite.WorkflowTestSuite
 		suite.SetLogger(quiet{})
 		env := suite.NewTestWorkflowEnvironment()

@@ -9,7 +9,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/result"
 	"mc/model"
 )
@@ -56,7 +56,7 @@ func TestDue(t *testing.T) {
 			}
 		}
 		build := func(alone bool) *machine.Machine {
-			return machines.New(t, model.Define("table", "", func(*model.Config) *model.Spec[place] {
+			return machinetest.New(t, model.Define("table", "", func(*model.Config) *model.Spec[place] {
 				s := &model.Spec[place]{Init: init, Properties: []model.Property[place]{
 					model.Eventually("Leaves", func(s *place) bool { return !fits(s) }),
 					model.EventuallyAlways("Gone", func(s *place) bool { return !fits(s) }),
@@ -108,7 +108,7 @@ func TestDue(t *testing.T) {
 // TestDueTogether has a fairness condition for steps of the system and of the test. While the test can
 // satisfy it, the system need not.
 func TestDueTogether(t *testing.T) {
-	m := machines.New(t, model.Define("pair", "", func(*model.Config) *model.Spec[door] {
+	m := machinetest.New(t, model.Define("pair", "", func(*model.Config) *model.Spec[door] {
 		return &model.Spec[door]{
 			Init: []door{{}, {Locked: true}},
 			Actions: []model.Action[door]{

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/model"
 	"mc/model/guard"
 )
@@ -92,11 +92,11 @@ func TestObstaclesOnRandomMachines(t *testing.T) {
 	told := 0
 	for seed := uint64(0); told < 300; seed++ {
 		r := rand.New(rand.NewPCG(seed, 4))
-		m, actions, _ := machines.NewDice(t, r)
+		m, actions, _ := machinetest.NewDice(t, r)
 		o := NewFinder(m, m.Init[0], nil)
 		for l, a := range actions {
 			got, _ := o.Of(machine.Label(l))
-			is := machines.DiceOf(m.Init[0])
+			is := machinetest.DiceOf(m.Init[0])
 			if enabled := a.Guard.Of(&is) != 0; enabled != (got == nil) {
 				t.Fatalf("seed %d: got %v, enabled %v", seed, got, enabled)
 			}
@@ -108,7 +108,7 @@ func TestObstaclesOnRandomMachines(t *testing.T) {
 				d := is
 				for _, f := range got.Fields {
 					if f != leave {
-						d.F[f] = machines.DiceOf(got.Enough).F[f]
+						d.F[f] = machinetest.DiceOf(got.Enough).F[f]
 					}
 				}
 				return a.Guard.Of(&d) != 0

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/model"
 	"mc/spec"
 )
@@ -31,11 +31,11 @@ func explore(t *testing.T, m *machine.Machine, o Options) *Graph {
 // TestBuildAgrees compares the graph with the search and with a naive exploration.
 func TestBuildAgrees(t *testing.T) {
 	for seed := range uint64(60) {
-		m, actions, bad := machines.NewDice(t, rand.New(rand.NewPCG(seed, 5)))
+		m, actions, bad := machinetest.NewDice(t, rand.New(rand.NewPCG(seed, 5)))
 		s := explore(t, m, Options{})
 		// The naive exploration: states by name, and all labels between two states.
-		known := map[machines.Dice]int{machines.DiceOf(m.Init[0]): 0}
-		queue := []machines.Dice{machines.DiceOf(m.Init[0])}
+		known := map[machinetest.Dice]int{machinetest.DiceOf(m.Init[0]): 0}
+		queue := []machinetest.Dice{machinetest.DiceOf(m.Init[0])}
 		type edge struct {
 			from, to int
 			label    machine.Label
@@ -72,7 +72,7 @@ func TestBuildAgrees(t *testing.T) {
 			t.Errorf("seed %d: got %d labels on arcs, want %d", seed, got, len(edges))
 		}
 		for i, n := range s.Nodes {
-			if machines.DiceOf(n.State) != queue[i] || n.Initial != (i == 0) || n.Deadlock != !out[i] || n.Cut ||
+			if machinetest.DiceOf(n.State) != queue[i] || n.Initial != (i == 0) || n.Deadlock != !out[i] || n.Cut ||
 				slices.Contains(n.Shows, 0) != (bad.Of(&queue[i]) == 2) {
 				t.Errorf("seed %d: node %d: got %+v", seed, i, n)
 			}
@@ -83,7 +83,7 @@ func TestBuildAgrees(t *testing.T) {
 // TestBuildMerges checks that merged nodes represent all states, and arcs all steps
 // that leave a node.
 func TestBuildMerges(t *testing.T) {
-	m := machines.New(t, machines.Find(t, spec.All, "bcsid-map"), machine.Selection{Scenario: "putblock-with-raft", Fix: []string{"on"}})
+	m := machinetest.New(t, machinetest.Find(t, spec.All, "bcsid-map"), machine.Selection{Scenario: "putblock-with-raft", Fix: []string{"on"}})
 	whole := explore(t, m, Options{})
 	up := slices.Index(m.FieldNames(), "Up")
 	merged := explore(t, m, Options{Group: func(s []byte) string { return string(m.FieldBytes(up, s)) }})
@@ -160,7 +160,7 @@ func TestBuildMergesMarks(t *testing.T) {
 }
 
 func TestBuildEnds(t *testing.T) {
-	m := machines.New(t, machines.Find(t, spec.All, "die-hard"), machine.Selection{})
+	m := machinetest.New(t, machinetest.Find(t, spec.All, "die-hard"), machine.Selection{})
 	for _, c := range []struct {
 		nodes, states, limit int
 	}{{16, 16, 0}, {15, 99, 15}, {99, 15, 15}} {

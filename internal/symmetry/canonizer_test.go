@@ -7,7 +7,7 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/symmetry"
 	"mc/internal/testenv"
 	"mc/model"
@@ -134,7 +134,7 @@ func TestRepresentatives(t *testing.T) {
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 5))
 		n := 2 + r.IntN(5)
-		m := machines.New(t, model.Define("crowd", "", func(*model.Config) *model.Spec[crowd] {
+		m := machinetest.New(t, model.Define("crowd", "", func(*model.Config) *model.Spec[crowd] {
 			return &model.Spec[crowd]{Init: []crowd{randomCrowd(r, n)}, Symmetry: []model.Symmetry[crowd]{model.Interchangeable("m", n, renameCrowd)}}
 		}), machine.Selection{})
 		w := symmetry.NewCanonizer(m.NewWorker())
@@ -194,7 +194,7 @@ func circleOf(t *testing.T, counts bool) (m *machine.Machine, renamings *int) {
 			s.Next[i] = r.To(m)
 		}
 	}
-	return machines.New(t, model.Define("circle", "", func(*model.Config) *model.Spec[circle] {
+	return machinetest.New(t, model.Define("circle", "", func(*model.Config) *model.Spec[circle] {
 		return &model.Spec[circle]{Init: []circle{s}, Symmetry: []model.Symmetry[circle]{model.Interchangeable("m", machine.MaxMembers, rename)}}
 	}), machine.Selection{}), renamings
 }
@@ -243,7 +243,7 @@ func TestCanonizeStops(t *testing.T) {
 // TestRenamings checks the renamings of three members and of two sets.
 func TestRenamings(t *testing.T) {
 	type pair struct{ A, B [3]uint8 }
-	m := machines.New(t, model.Define("pair", "", func(*model.Config) *model.Spec[pair] {
+	m := machinetest.New(t, model.Define("pair", "", func(*model.Config) *model.Spec[pair] {
 		return &model.Spec[pair]{Init: []pair{{[3]uint8{1, 2, 3}, [3]uint8{1, 2, 3}}}, Symmetry: []model.Symmetry[pair]{
 			model.Interchangeable("a", 3, func(s *pair, r *model.Renaming[uint8]) { model.Move(r, s.A[:]) }),
 			model.Interchangeable("b", 2, func(s *pair, r *model.Renaming[uint8]) { model.Move(r, s.B[:]) }),

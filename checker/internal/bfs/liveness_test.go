@@ -5,7 +5,7 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
@@ -22,7 +22,7 @@ func toggle(t *testing.T, properties ...model.Property[bit]) *machine.Machine {
 		Init: []bit{{}}, Properties: properties,
 		Actions: []model.Action[bit]{model.Do("Toggle", func(s *bit) { s.On = !s.On }).Fair(model.Weak)},
 	}
-	return machines.New(t, model.Define("toggle", "", func(*model.Config) *model.Spec[bit] { return spec }), machine.Selection{})
+	return machinetest.New(t, model.Define("toggle", "", func(*model.Config) *model.Spec[bit] { return spec }), machine.Selection{})
 }
 
 // TestLassosWithLittleEffort limits the search for short lassos, so that it ends early
@@ -33,7 +33,7 @@ func TestLassosWithLittleEffort(t *testing.T) {
 	}
 	longer := map[int]int{}
 	for seed := range uint64(1000) {
-		m := machines.Lively(t, seed)
+		m := machinetest.Lively(t, seed)
 		full := Search(t.Context(), m, engine.Options{Workers: 1})
 		shortest := full.Results
 		for _, effort := range []int{0, 300, 3000} {

@@ -11,7 +11,7 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
@@ -30,10 +30,10 @@ func TestNoMemoryForBehaviours(t *testing.T) {
 		}
 		return
 	}
-	violatedLast := func(s *model.Spec[machines.Grid]) {
-		s.Properties[0] = model.Always("InRange", func(s *machines.Grid) bool { return s.N != [4]uint8{41, 41, 41, 41} })
+	violatedLast := func(s *model.Spec[machinetest.Grid]) {
+		s.Properties[0] = model.Always("InRange", func(s *machinetest.Grid) bool { return s.N != [4]uint8{41, 41, 41, 41} })
 	}
-	s := newSearch(machines.New(t, machines.GridEntry(41, violatedLast), machine.Selection{}), engine.Options{Workers: 1})
+	s := newSearch(machinetest.New(t, machinetest.GridEntry(41, violatedLast), machine.Selection{}), engine.Options{Workers: 1})
 	defer s.close()
 	s.explore(t.Context())
 	s.checkLiveness()

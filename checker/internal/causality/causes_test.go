@@ -11,7 +11,7 @@ import (
 	"mc/checker/internal/engine"
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
@@ -51,7 +51,7 @@ func TestCausesOnRandomMachines(t *testing.T) {
 	behaviours, causes, idle := 0, 0, 0
 	for seed := uint64(0); behaviours < 700; seed++ {
 		r := rand.New(rand.NewPCG(seed, 1))
-		m, actions, bad := machines.NewDice(t, r)
+		m, actions, bad := machinetest.NewDice(t, r)
 		b := stroll(m, r, 10)
 		if b == nil || b.Steps() < 2 {
 			continue
@@ -63,9 +63,9 @@ func TestCausesOnRandomMachines(t *testing.T) {
 		}
 		for i, l := range b.Labels {
 			a := actions[l]
-			was := machines.DiceOf(b.States[i])
+			was := machinetest.DiceOf(b.States[i])
 			became, _ := a.Take(was)
-			same := func(d machines.Dice) bool {
+			same := func(d machinetest.Dice) bool {
 				next, ok := a.Take(d)
 				if !ok {
 					return false
@@ -83,7 +83,7 @@ func TestCausesOnRandomMachines(t *testing.T) {
 			causes += len(c.Steps[i])
 		}
 		last := b.Steps()
-		checkCauses(t, fmt.Sprintf("seed %d, end", seed), b, last, c.End, bad.Reads[:], func(d machines.Dice) bool { return bad.Of(&d) == 2 })
+		checkCauses(t, fmt.Sprintf("seed %d, end", seed), b, last, c.End, bad.Reads[:], func(d machinetest.Dice) bool { return bad.Of(&d) == 2 })
 		idle += checkIdle(t, seed, b, c, actions, bad)
 	}
 	if causes < 1000 || idle < 100 {
@@ -94,7 +94,7 @@ func TestCausesOnRandomMachines(t *testing.T) {
 // checkCauses checks that the causes are sufficient and necessary. With only the fields
 // of the causes, and initial values for the others, the result is the same. Without one
 // of the fields, it is different at the point where that was tried.
-func checkCauses(t *testing.T, where string, b *machine.Behaviour, at int, causes []Cause, reads []int, same func(machines.Dice) bool) {
+func checkCauses(t *testing.T, where string, b *machine.Behaviour, at int, causes []Cause, reads []int, same func(machinetest.Dice) bool) {
 	t.Helper()
 	writer := map[int]int{}
 	for _, c := range causes {
@@ -102,7 +102,7 @@ func checkCauses(t *testing.T, where string, b *machine.Behaviour, at int, cause
 			t.Fatalf("%s: caused by step %d", where, c.Step)
 		}
 		for _, f := range c.Fields {
-			if machines.DiceOf(b.States[c.Step-1]).F[f] == machines.DiceOf(b.States[c.Step]).F[f] {
+			if machinetest.DiceOf(b.States[c.Step-1]).F[f] == machinetest.DiceOf(b.States[c.Step]).F[f] {
 				t.Errorf("%s: caused by field %d of step %d, which does not write it", where, f, c.Step)
 			}
 			if !slices.Contains(reads, f) {
@@ -111,9 +111,9 @@ func checkCauses(t *testing.T, where string, b *machine.Behaviour, at int, cause
 			writer[f] = c.Step
 		}
 	}
-	back := machines.DiceOf(b.States[0])
+	back := machinetest.DiceOf(b.States[0])
 	for f, w := range writer {
-		back.F[f] = machines.DiceOf(b.States[w]).F[f]
+		back.F[f] = machinetest.DiceOf(b.States[w]).F[f]
 	}
 	if !same(back) {
 		t.Errorf("%s: the causes %v are not enough", where, causes)
@@ -121,20 +121,20 @@ func checkCauses(t *testing.T, where string, b *machine.Behaviour, at int, cause
 	// The fields that were written last are tried first.
 	lastWritten := func(f int) int {
 		for i := at; i > 0; i-- {
-			if machines.DiceOf(b.States[i]).F[f] != machines.DiceOf(b.States[i-1]).F[f] {
+			if machinetest.DiceOf(b.States[i]).F[f] != machinetest.DiceOf(b.States[i-1]).F[f] {
 				return i
 			}
 		}
 		return 0
 	}
 	for f, w := range writer {
-		tried := machines.DiceOf(b.States[at])
+		tried := machinetest.DiceOf(b.States[at])
 		for g := range tried.F {
 			if lastWritten(g) > lastWritten(f) || lastWritten(g) == lastWritten(f) && g < f {
 				tried.F[g] = back.F[g]
 			}
 		}
-		tried.F[f] = machines.DiceOf(b.States[w-1]).F[f]
+		tried.F[f] = machinetest.DiceOf(b.States[w-1]).F[f]
 		if same(tried) {
 			t.Errorf("%s: field %d of step %d makes no difference", where, f, w)
 		}
@@ -143,10 +143,10 @@ func checkCauses(t *testing.T, where string, b *machine.Behaviour, at int, cause
 
 // checkIdle checks that the behaviour shows the same without the idle steps. A step
 // that is needed in every subset must not be idle.
-func checkIdle(t *testing.T, seed uint64, b *machine.Behaviour, c *Causality, actions []*machines.DiceAction, bad *machines.Table) (idle int) {
+func checkIdle(t *testing.T, seed uint64, b *machine.Behaviour, c *Causality, actions []*machinetest.DiceAction, bad *machinetest.Table) (idle int) {
 	t.Helper()
 	enough := func(steps uint) bool {
-		d := machines.DiceOf(b.States[0])
+		d := machinetest.DiceOf(b.States[0])
 		for i, l := range b.Labels {
 			if steps>>i&1 == 1 {
 				var ok bool
@@ -185,7 +185,7 @@ func checkIdle(t *testing.T, seed uint64, b *machine.Behaviour, c *Causality, ac
 // idle step would mean that a dependency was missed.
 func TestShortestHasNoIdleSteps(t *testing.T) {
 	for seed := range uint64(300) {
-		m, _, _ := machines.NewDice(t, rand.New(rand.NewPCG(seed, 2)))
+		m, _, _ := machinetest.NewDice(t, rand.New(rand.NewPCG(seed, 2)))
 		b := search(t, m, engine.Options{Workers: 1}).Results[0].Behaviour
 		if b == nil || b.Steps() == 0 {
 			continue
@@ -345,12 +345,12 @@ func TestCausesOfTheBugs(t *testing.T) {
 		t.Skip("long")
 	}
 	for _, name := range []string{"append-window", "bcsid-map", "install-snapshot", "node-health"} {
-		e := machines.Find(t, spec.All, name)
+		e := machinetest.Find(t, spec.All, name)
 		for _, sc := range e.Scenarios {
 			if !sc.Default {
 				continue
 			}
-			m := machines.New(t, e, machine.Selection{Scenario: sc.Name})
+			m := machinetest.New(t, e, machine.Selection{Scenario: sc.Name})
 			for _, res := range search(t, m, engine.Options{}).Results {
 				b := res.Behaviour
 				if b == nil {

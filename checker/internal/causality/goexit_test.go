@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/obstacle"
 	"mc/model"
 )
@@ -22,7 +22,7 @@ func newExiting(t *testing.T) (*machine.Machine, *machine.Behaviour) {
 		}
 		return true
 	}
-	m := machines.New(t, model.Define("exiting", "", func(*model.Config) *model.Spec[exitState] {
+	m := machinetest.New(t, model.Define("exiting", "", func(*model.Config) *model.Spec[exitState] {
 		return &model.Spec[exitState]{
 			Init: []exitState{{}},
 			Actions: []model.Action[exitState]{

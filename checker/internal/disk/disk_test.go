@@ -19,7 +19,7 @@ import (
 	"mc/checker/internal/disk"
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/model"
@@ -85,11 +85,11 @@ func TestRandomMachines(t *testing.T) {
 	}
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 0))
-		m := machines.New(t, machines.RandomEntry(r), machine.Selection{})
+		m := machinetest.New(t, machinetest.RandomEntry(r), machine.Selection{})
 		if len(m.Init) == 0 {
 			continue
 		}
-		o := checker.Options{Properties: machines.Untimed(m), StopAtFirst: r.IntN(4) == 0}
+		o := checker.Options{Properties: machinetest.Safety(m), StopAtFirst: r.IntN(4) == 0}
 		want := inMemory(t, m, o)
 		for _, depth := range []int{0, 1, 1 + r.IntN(9)} {
 			o := o
@@ -111,9 +111,9 @@ func TestRandomMachines(t *testing.T) {
 func TestInterruptions(t *testing.T) {
 	var left atomic.Int64
 	var cancel context.CancelFunc
-	m := machines.New(t, machines.GridEntry(9, func(s *model.Spec[machines.Grid]) {
-		s.Terminal = func(*machines.Grid) bool { return true }
-		s.Within = func(*machines.Grid) bool {
+	m := machinetest.New(t, machinetest.GridEntry(9, func(s *model.Spec[machinetest.Grid]) {
+		s.Terminal = func(*machinetest.Grid) bool { return true }
+		s.Within = func(*machinetest.Grid) bool {
 			if left.Add(-1) == 0 {
 				cancel()
 			}
@@ -146,7 +146,7 @@ func TestInterruptions(t *testing.T) {
 }
 
 func TestBeyondMemory(t *testing.T) {
-	m := machines.New(t, machines.Find(t, spec.All, "two-phase"), machine.Selection{Set: map[string]any{"rms": 6}})
+	m := machinetest.New(t, machinetest.Find(t, spec.All, "two-phase"), machine.Selection{Set: map[string]any{"rms": 6}})
 	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: 500_000, Workers: 2, Behaviours: []int{}}
 	got, err := checker.Check(t.Context(), m, o)
 	if _, missing := checker.OpenDiskSearch(m, o); err != nil || missing != nil {
@@ -163,9 +163,9 @@ func TestBeyondMemory(t *testing.T) {
 }
 
 func TestFaults(t *testing.T) {
-	type grid = machines.Grid
+	type grid = machinetest.Grid
 	odd := func(effect func(*grid)) *machine.Machine {
-		return machines.New(t, machines.GridEntry(3, func(s *model.Spec[grid]) {
+		return machinetest.New(t, machinetest.GridEntry(3, func(s *model.Spec[grid]) {
 			s.Actions = append(s.Actions, model.Act("Odd", func(s *grid) bool { return s.N[0] == 2 }, effect))
 			s.Symmetry = []model.Symmetry[grid]{model.Interchangeable("counter", 4, func(s *grid, r *model.Renaming[uint8]) {
 				for i, n := range s.N {
@@ -180,8 +180,8 @@ func TestFaults(t *testing.T) {
 		machine.Overflow:         odd(func(s *grid) { s.N[1]-- }),
 		machine.Nondeterministic: odd(func(s *grid) { s.N[1] = uint8(calls.Add(1) % 3) }),
 		machine.Asymmetric:       odd(func(s *grid) { s.N[0] = 0 }),
-		machine.Endless:          machines.Spins(t, "once"),
-		machine.Exits:            machines.Exits(t, "guard"),
+		machine.Endless:          machinetest.Spins(t, "once"),
+		machine.Exits:            machinetest.Exits(t, "guard"),
 	} {
 		o := checker.Options{Workers: 2, Properties: []int{}, Symmetry: kind == machine.Asymmetric, StepTimeout: time.Second / 2}
 		if r := inFiles(t.Context(), t, m, o); r.Fault == nil || r.Fault.Fault.Kind != kind || r.Incomplete == "" {
@@ -192,10 +192,10 @@ func TestFaults(t *testing.T) {
 
 // corner returns a grid with an early violation, and a late one to which many ways lead.
 func corner(t *testing.T) *machine.Machine {
-	return machines.New(t, machines.GridEntry(6, func(s *model.Spec[machines.Grid]) {
+	return machinetest.New(t, machinetest.GridEntry(6, func(s *model.Spec[machinetest.Grid]) {
 		s.Properties = append(s.Properties,
-			model.Always("Early", func(s *machines.Grid) bool { return s.N[0] < 2 }),
-			model.Always("Late", func(s *machines.Grid) bool { return s.N != [4]uint8{6, 6, 6, 6} }))
+			model.Always("Early", func(s *machinetest.Grid) bool { return s.N[0] < 2 }),
+			model.Always("Late", func(s *machinetest.Grid) bool { return s.N != [4]uint8{6, 6, 6, 6} }))
 	}), machine.Selection{})
 }
 
@@ -303,9 +303,9 @@ func TestEveryFileIsChecked(t *testing.T) {
 func TestCapturedValue(t *testing.T) {
 	for _, changed := range []bool{false, true} {
 		narrow := false
-		m := machines.New(t, machines.GridEntry(9, func(s *model.Spec[machines.Grid]) {
-			s.Terminal = func(*machines.Grid) bool { return true }
-			s.Within = func(g *machines.Grid) bool { return !narrow || *g == machines.Grid{} }
+		m := machinetest.New(t, machinetest.GridEntry(9, func(s *model.Spec[machinetest.Grid]) {
+			s.Terminal = func(*machinetest.Grid) bool { return true }
+			s.Within = func(g *machinetest.Grid) bool { return !narrow || *g == machinetest.Grid{} }
 		}), machine.Selection{})
 		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxDepth: 4}
 		inFiles(t.Context(), t, m, o)
@@ -332,7 +332,7 @@ func torus(t *testing.T, n uint16) *machine.Machine {
 			model.Act1("Turn", model.Below[uint8]("dial", 3), nil, func(s *dials, i uint8) { s.Dial[i].At = (s.Dial[i].At + 1) % n }),
 		},
 	}
-	return machines.New(t, model.Define("torus", "", func(*model.Config) *model.Spec[dials] { return spec }), machine.Selection{})
+	return machinetest.New(t, model.Define("torus", "", func(*model.Config) *model.Spec[dials] { return spec }), machine.Selection{})
 }
 
 // TestStepsBack uses blocks of the real size. With little memory the filter is useless, and with more it is not.

@@ -8,7 +8,7 @@ import (
 
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/memory"
 	"mc/model"
 	"mc/spec"
@@ -60,7 +60,7 @@ func explored(t *testing.T, m *machine.Machine) (*Graph, *Property) {
 type ring struct{ At uint16 }
 
 func ringOf(t *testing.T, n uint16, property model.Property[ring]) *machine.Machine {
-	return machines.New(t, model.Define("ring", "", func(*model.Config) *model.Spec[ring] {
+	return machinetest.New(t, model.Define("ring", "", func(*model.Config) *model.Spec[ring] {
 		return &model.Spec[ring]{
 			Init: []ring{{}},
 			Actions: []model.Action[ring]{
@@ -125,7 +125,7 @@ func TestNoTimeForALasso(t *testing.T) {
 // BenchmarkEdges writes and reads the edges of a graph.
 func BenchmarkEdges(b *testing.B) {
 	const nodes, fan = 1 << 16, 8
-	m := machines.New(b, machines.Find(b, spec.All, "two-phase"), machine.Selection{})
+	m := machinetest.New(b, machinetest.Find(b, spec.All, "two-phase"), machine.Selection{})
 	set := seen.New(make([]byte, 8), 1)
 	defer set.Close()
 	for i := range uint64(nodes) {

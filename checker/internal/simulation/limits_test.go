@@ -11,18 +11,18 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/result"
 	"mc/model"
 )
 
 func TestWalksProveNothing(t *testing.T) {
-	m := machines.New(t, machines.GridEntry(2, func(s *model.Spec[machines.Grid]) {
+	m := machinetest.New(t, machinetest.GridEntry(2, func(s *model.Spec[machinetest.Grid]) {
 		s.Properties = append(s.Properties,
-			model.Reachable("Never", func(s *machines.Grid) bool { return s.N[0] > 2 }),
-			model.DeadlockFree[machines.Grid]("D"),
-			model.Eventually("Ends", func(s *machines.Grid) bool { return s.N[0] == 2 }))
-		s.Terminal = func(*machines.Grid) bool { return true }
+			model.Reachable("Never", func(s *machinetest.Grid) bool { return s.N[0] > 2 }),
+			model.DeadlockFree[machinetest.Grid]("D"),
+			model.Eventually("Ends", func(s *machinetest.Grid) bool { return s.N[0] == 2 }))
+		s.Terminal = func(*machinetest.Grid) bool { return true }
 	}), machine.Selection{})
 	r := Run(context.Background(), m, Options{Seed: 7, Walks: 1000})
 	for _, x := range r.Results {
@@ -46,32 +46,32 @@ func TestWalksProveNothing(t *testing.T) {
 func TestWalksEnd(t *testing.T) {
 	canceled, cancel := context.WithCancelCause(context.Background())
 	cancel(errors.New("interrupt"))
-	low := func(s *model.Spec[machines.Grid]) {
-		s.Properties = append(s.Properties, model.Always("Low", func(s *machines.Grid) bool { return s.N[1] < 2 }))
+	low := func(s *model.Spec[machinetest.Grid]) {
+		s.Properties = append(s.Properties, model.Always("Low", func(s *machinetest.Grid) bool { return s.N[1] < 2 }))
 	}
 	for _, c := range []struct {
 		name   string
 		ctx    context.Context
-		change func(*model.Spec[machines.Grid])
+		change func(*model.Spec[machinetest.Grid])
 		o      Options
 		want   string
 		walks  uint64
 		depth  int
 	}{
 		{"interrupt", canceled, low, Options{}, "interrupt", 0, 0},
-		{"no initial state", context.Background(), func(s *model.Spec[machines.Grid]) { s.Init = nil }, Options{}, "no initial state", 0, 0},
+		{"no initial state", context.Background(), func(s *model.Spec[machinetest.Grid]) { s.Init = nil }, Options{}, "no initial state", 0, 0},
 		{"walks", context.Background(), low, Options{Walks: 1001, Depth: 50}, "simulation: 1,001 behaviours of up to 50 steps, seed 0", 1001, 51},
 		{"first violation", context.Background(), low, Options{StopAtFirst: true}, "stopped at the first violation", roundWalks, 101},
-		{"witness", context.Background(), func(s *model.Spec[machines.Grid]) {
-			s.Properties = append(s.Properties, model.Reachable("One", func(s *machines.Grid) bool { return s.N[0] == 1 }))
+		{"witness", context.Background(), func(s *model.Spec[machinetest.Grid]) {
+			s.Properties = append(s.Properties, model.Reachable("One", func(s *machinetest.Grid) bool { return s.N[0] == 1 }))
 		}, Options{StopAtFirst: true, Walks: 1001, Depth: 50}, "simulation: 1,001 behaviours of up to 50 steps, seed 0", 1001, 51},
 		{"all decided", context.Background(), low, Options{Properties: []int{1}}, "", roundWalks, 101},
-		{"bound", context.Background(), func(s *model.Spec[machines.Grid]) {
-			s.Within = func(s *machines.Grid) bool { return s.N[0]+s.N[1]+s.N[2]+s.N[3] < 5 }
+		{"bound", context.Background(), func(s *model.Spec[machinetest.Grid]) {
+			s.Within = func(s *machinetest.Grid) bool { return s.N[0]+s.N[1]+s.N[2]+s.N[3] < 5 }
 		}, Options{Walks: 10}, "simulation: 10 behaviours of up to 100 steps, seed 0", 10, 5},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := Run(c.ctx, machines.New(t, machines.GridEntry(40, c.change), machine.Selection{}), c.o)
+			r := Run(c.ctx, machinetest.New(t, machinetest.GridEntry(40, c.change), machine.Selection{}), c.o)
 			if r.Incomplete != c.want || r.Simulation.Walks != c.walks || r.Depth != c.depth {
 				t.Errorf("got %q, %d walks, depth %d, want %q, %d, %d", r.Incomplete, r.Simulation.Walks, r.Depth, c.want, c.walks, c.depth)
 			}
@@ -83,50 +83,50 @@ func TestWalksEnd(t *testing.T) {
 }
 
 func TestWalksFindFaults(t *testing.T) {
-	at := func(s *machines.Grid) bool { return s.N == [4]uint8{1, 0, 1, 0} }
-	boom := func(s *machines.Grid) bool {
+	at := func(s *machinetest.Grid) bool { return s.N == [4]uint8{1, 0, 1, 0} }
+	boom := func(s *machinetest.Grid) bool {
 		if at(s) {
 			panic("boom")
 		}
 		return true
 	}
-	property := func(p model.Property[machines.Grid]) func(*model.Spec[machines.Grid]) {
-		return func(s *model.Spec[machines.Grid]) { s.Properties = append(s.Properties, p) }
+	property := func(p model.Property[machinetest.Grid]) func(*model.Spec[machinetest.Grid]) {
+		return func(s *model.Spec[machinetest.Grid]) { s.Properties = append(s.Properties, p) }
 	}
 	for _, c := range []struct {
 		name   string
-		change func(*model.Spec[machines.Grid])
+		change func(*model.Spec[machinetest.Grid])
 		want   string
 		steps  int
 	}{
-		{"effect", func(s *model.Spec[machines.Grid]) {
-			s.Actions = append(s.Actions, model.Act("Odd", at, func(*machines.Grid) { panic("boom") }))
+		{"effect", func(s *model.Spec[machinetest.Grid]) {
+			s.Actions = append(s.Actions, model.Act("Odd", at, func(*machinetest.Grid) { panic("boom") }))
 		}, "Odd: panic: boom at limits_test.go:", 2},
-		{"full sequence", func(s *model.Spec[machines.Grid]) {
-			s.Actions = append(s.Actions, model.Act("Odd", at, func(*machines.Grid) {
+		{"full sequence", func(s *model.Spec[machinetest.Grid]) {
+			s.Actions = append(s.Actions, model.Act("Odd", at, func(*machinetest.Grid) {
 				var q model.Seq[uint8, [1]uint8]
 				q.Push(1)
 				q.Push(1)
 			}))
 		}, "Odd: Seq or Bag is full", 2},
-		{"writing guard", func(s *model.Spec[machines.Grid]) {
-			s.Actions = append(s.Actions, model.Act("Odd", func(s *machines.Grid) bool {
+		{"writing guard", func(s *model.Spec[machinetest.Grid]) {
+			s.Actions = append(s.Actions, model.Act("Odd", func(s *machinetest.Grid) bool {
 				if at(s) {
 					s.N[3] = 1
 				}
 				return false
-			}, func(*machines.Grid) {}))
+			}, func(*machinetest.Grid) {}))
 		}, "guard of Odd", 2},
 		{"property", property(model.Always("Odd", boom)), "property Odd: panic: boom", 2},
-		{"step property", property(model.EveryStep("Odd", func(_, t *machines.Grid) bool { return boom(t) })), "property Odd: panic: boom", 1},
-		{"bound", func(s *model.Spec[machines.Grid]) { s.Within = boom }, "bound Within: panic: boom", 2},
-		{"terminal", func(s *model.Spec[machines.Grid]) {
-			property(model.DeadlockFree[machines.Grid]("D"))(s)
-			s.Terminal = func(*machines.Grid) bool { panic("boom") }
+		{"step property", property(model.EveryStep("Odd", func(_, t *machinetest.Grid) bool { return boom(t) })), "property Odd: panic: boom", 1},
+		{"bound", func(s *model.Spec[machinetest.Grid]) { s.Within = boom }, "bound Within: panic: boom", 2},
+		{"terminal", func(s *model.Spec[machinetest.Grid]) {
+			property(model.DeadlockFree[machinetest.Grid]("D"))(s)
+			s.Terminal = func(*machinetest.Grid) bool { panic("boom") }
 		}, "Terminal: panic: boom", 12},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m := machines.New(t, machines.GridEntry(3, c.change), machine.Selection{})
+			m := machinetest.New(t, machinetest.GridEntry(3, c.change), machine.Selection{})
 			r := sameForAll(t, c.name, m, Options{Walks: 5000})
 			if r.Fault == nil || !strings.HasPrefix(r.Fault.Fault.Error(), c.want) || r.Fault.Steps() != c.steps {
 				t.Fatalf("got fault %+v, want %q after %d steps", r.Fault, c.want, c.steps)
@@ -141,11 +141,11 @@ func TestWalksFindFaults(t *testing.T) {
 // TestWalksBlameLots runs a spec with random effects.
 func TestWalksBlameLots(t *testing.T) {
 	for range 20 {
-		m := machines.New(t, machines.GridEntry(8, func(s *model.Spec[machines.Grid]) {
+		m := machinetest.New(t, machinetest.GridEntry(8, func(s *model.Spec[machinetest.Grid]) {
 			s.Actions = append(s.Actions, model.Act("Lots",
-				func(s *machines.Grid) bool { return s.N[0] < 8 },
-				func(s *machines.Grid) { s.N[0] += uint8(rand.IntN(2)) }))
-			s.Properties[0] = model.Always("InRange", func(s *machines.Grid) bool { return s.N[0] < 7 || s.N[3] < 7 })
+				func(s *machinetest.Grid) bool { return s.N[0] < 8 },
+				func(s *machinetest.Grid) { s.N[0] += uint8(rand.IntN(2)) }))
+			s.Properties[0] = model.Always("InRange", func(s *machinetest.Grid) bool { return s.N[0] < 7 || s.N[3] < 7 })
 		}), machine.Selection{})
 		r := Run(context.Background(), m, Options{Workers: 2, Walks: 100})
 		if r.Fault == nil || r.Fault.Fault.Kind != machine.Nondeterministic || r.Fault.Fault.Where != "Lots" {
@@ -156,7 +156,7 @@ func TestWalksBlameLots(t *testing.T) {
 
 func TestWalksTellProgress(t *testing.T) {
 	var told []engine.Progress
-	Run(context.Background(), machines.New(t, machines.GridEntry(20, nil), machine.Selection{}), Options{
+	Run(context.Background(), machinetest.New(t, machinetest.GridEntry(20, nil), machine.Selection{}), Options{
 		ProgressEvery: time.Microsecond, Walks: 4 * roundWalks,
 		Progress: func(p engine.Progress) { told = append(told, p) },
 	})
@@ -173,7 +173,7 @@ func TestWalksTellProgress(t *testing.T) {
 // TestWalksAllocateNothingPerStep compares the allocations of walks with those of walks
 // that are 50 times as long.
 func TestWalksAllocateNothingPerStep(t *testing.T) {
-	m := machines.New(t, machines.GridEntry(200, nil), machine.Selection{})
+	m := machinetest.New(t, machinetest.GridEntry(200, nil), machine.Selection{})
 	allocs := func(depth int) float64 {
 		return testing.AllocsPerRun(1, func() {
 			Run(context.Background(), m, Options{Workers: 1, Walks: 100, Depth: depth})
@@ -192,12 +192,12 @@ func TestGuardsMustBeFunctions(t *testing.T) {
 		for _, first := range []bool{false, true} {
 			for others := range 3 { // none, before, behind
 				var calls atomic.Int64
-				m := machines.New(t, machines.GridEntry(1, func(s *model.Spec[machines.Grid]) {
-					s.Terminal = func(*machines.Grid) bool { return true }
+				m := machinetest.New(t, machinetest.GridEntry(1, func(s *model.Spec[machinetest.Grid]) {
+					s.Terminal = func(*machinetest.Grid) bool { return true }
 					fickle := model.Act("Fickle",
-						func(s *machines.Grid) bool { return (calls.Add(1) <= after) == first },
-						func(s *machines.Grid) { s.N[0] = 2 })
-					s.Actions = [][]model.Action[machines.Grid]{{fickle}, {s.Actions[0], fickle}, {fickle, s.Actions[0]}}[others]
+						func(s *machinetest.Grid) bool { return (calls.Add(1) <= after) == first },
+						func(s *machinetest.Grid) { s.N[0] = 2 })
+					s.Actions = [][]model.Action[machinetest.Grid]{{fickle}, {s.Actions[0], fickle}, {fickle, s.Actions[0]}}[others]
 				}), machine.Selection{})
 				r := Run(context.Background(), m, Options{Workers: 1, Walks: 10})
 				if r.Fault == nil {

@@ -11,7 +11,7 @@ import (
 	"mc/checker/internal/bfs"
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 	"mc/internal/result"
 	"mc/internal/testenv"
 	"mc/spec"
@@ -59,8 +59,8 @@ func TestWalksFindWhatTheSearchFinds(t *testing.T) {
 		{"die-hard", "", 0}, {"two-phase", "", 0}, {"bcsid-map", "putblock-with-raft", 0},
 		{"bcsid-map", "putblock-without-raft", 0}, {"bcsid-map", "both-modes", 1},
 	} {
-		m := machines.New(t, machines.Find(t, spec.All, c.spec), machine.Selection{Scenario: c.scenario})
-		o := Options{Properties: machines.Untimed(m), Seed: 7, Walks: 3000}
+		m := machinetest.New(t, machinetest.Find(t, spec.All, c.spec), machine.Selection{Scenario: c.scenario})
+		o := Options{Properties: machinetest.Safety(m), Seed: 7, Walks: 3000}
 		r := sameForAll(t, c.spec+c.scenario, m, o)
 		longer := againstSearch(t, c.spec+c.scenario, m, r)
 		if longer != c.longer {
@@ -84,7 +84,7 @@ func TestWalksFindWhatTheSearchFinds(t *testing.T) {
 // behaviour. It returns the total number of steps beyond the shortest behaviours.
 func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Run) (longer int) {
 	t.Helper()
-	want := search(t, m, engine.Options{Properties: machines.Untimed(m)})
+	want := search(t, m, engine.Options{Properties: machinetest.Safety(m)})
 	stuck := map[result.Verdict]bool{} // verdicts of deadlock properties, which must be the same
 	for i, x := range r.Results {
 		p := x.Property
@@ -177,8 +177,8 @@ func TestWalksAgreeOnRandomMachines(t *testing.T) {
 	longer, found := 0, 0
 	for seed := range uint64(seeds) {
 		name := fmt.Sprint("seed ", seed)
-		m := machines.New(t, machines.RandomEntry(rand.New(rand.NewPCG(seed, 3))), machine.Selection{})
-		r := sameForAll(t, name, m, Options{Properties: machines.Untimed(m), Seed: seed, Walks: 300, Depth: 20})
+		m := machinetest.New(t, machinetest.RandomEntry(rand.New(rand.NewPCG(seed, 3))), machine.Selection{})
+		r := sameForAll(t, name, m, Options{Properties: machinetest.Safety(m), Seed: seed, Walks: 300, Depth: 20})
 		longer += againstSearch(t, name, m, r)
 		for _, x := range r.Results {
 			if x.Behaviour != nil {
@@ -191,7 +191,7 @@ func TestWalksAgreeOnRandomMachines(t *testing.T) {
 
 // TestWalksFindTheBug checks that one round of walks finds the bug in bcsid-map.
 func TestWalksFindTheBug(t *testing.T) {
-	m := machines.New(t, machines.Find(t, spec.All, "bcsid-map"), machine.Selection{Scenario: "putblock-with-raft"})
+	m := machinetest.New(t, machinetest.Find(t, spec.All, "bcsid-map"), machine.Selection{Scenario: "putblock-with-raft"})
 	p := m.Property("NoUpdateBcsidFailure")
 	for seed := range uint64(20) {
 		r := Run(context.Background(), m, Options{Properties: []int{p}, Seed: seed})

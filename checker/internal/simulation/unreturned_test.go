@@ -7,11 +7,11 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/describe"
-	"mc/internal/machines"
+	"mc/internal/machinetest"
 )
 
 func TestWatchdogOfWalks(t *testing.T) {
-	m := machines.Spins(t, "guard")
+	m := machinetest.Spins(t, "guard")
 	for _, workers := range []int{1, 3} {
 		r := Run(t.Context(), m, Options{Workers: workers, Seed: 1, Walks: 20_000, Depth: 40, StepTimeout: 40 * time.Millisecond})
 		if !r.Hangs() || !errors.Is(r.Stopped, engine.ErrStepTimeout) {
@@ -31,7 +31,7 @@ func TestGoexit(t *testing.T) {
 	for where, want := range map[string]string{
 		"guard": "Right(by=1)", "effect": "Up", "property": "property Inside", "step": "property Grows", "bound": "bound Within",
 	} {
-		m := machines.Exits(t, where)
+		m := machinetest.Exits(t, where)
 		want += ": ends its goroutine, like runtime.Goexit and t.FailNow: in the state N=5, M=7"
 		for _, workers := range []int{1, 3} {
 			r := Run(t.Context(), m, Options{Workers: workers, Seed: 1, Walks: 20_000, Depth: 40})

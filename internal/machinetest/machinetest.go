@@ -1,5 +1,5 @@
-// Package machines provides specs for the tests of several engines.
-package machines
+// Package machinetest provides specs for the tests of several engines.
+package machinetest
 
 import (
 	"fmt"
@@ -32,8 +32,8 @@ func Find(t testing.TB, all []*model.Entry, name string) *model.Entry {
 	return all[i]
 }
 
-// Untimed returns the properties that are not temporal.
-func Untimed(m *machine.Machine) []int {
+// Safety returns the properties that are not temporal.
+func Safety(m *machine.Machine) []int {
 	all := []int{}
 	for i, p := range m.Properties {
 		if !p.Kind.Temporal() {

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"go/ast"
+	"go/doc"
+	"go/parser"
+	"go/token"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// public lists the packages that users import, apart from the specs.
+var public = []string{"checker", "cli", "cluster", "model", "model/guard", "model/story", "modeltest", "modeltest/record", "traces"}
+
+// TestPublicAPI checks that the API is small, that its signatures have no types of internal packages, that
+// each function which returns an error says when, and that each package has an example that go test runs.
+func TestPublicAPI(t *testing.T) {
+	const mostNames = 400
+	names := 0
+	for _, dir := range public {
+		files, _ := filepath.Glob(filepath.Join("../..", dir, "*.go"))
+		hasExample := false
+		for _, name := range files {
+			f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if strings.HasSuffix(name, "_test.go") {
+				hasExample = hasExample || slices.ContainsFunc(doc.Examples(f), func(e *doc.Example) bool { return e.Output != "" })
+				continue
+			}
+			names += checkExports(t, name, f)
+		}
+		if !hasExample {
+			t.Errorf("package %s has no example with output", dir)
+		}
+	}
+	if names > mostNames {
+		t.Errorf("got %d exported names, want at most %d", names, mostNames)
+	}
+}
+
+var mentionsError = regexp.MustCompile(`(?i)error|fails`)
+
+// checkExports checks the exported declarations of a file, and returns their number.
+func checkExports(t *testing.T, file string, f *ast.File) (names int) {
+	var internal []string
+	for _, i := range f.Imports {
+		if strings.Contains(i.Path.Value, "/internal/") {
+			internal = append(internal, path.Base(strings.Trim(i.Path.Value, `"`)))
+		}
+	}
+	checkType := func(name string, typ ast.Expr) {
+		for n := range ast.Preorder(typ) {
+			if s, ok := n.(*ast.SelectorExpr); ok && slices.Contains(internal, s.X.(*ast.Ident).Name) {
+				t.Errorf("%s: %s has the type %s.%s, which users cannot name", file, name, s.X, s.Sel)
+			}
+		}
+	}
+	ast.FileExports(f)
+	ast.Inspect(f, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			if !isExported(n) {
+				return false
+			}
+			names++
+			checkType(n.Name.Name, n.Type)
+			if returnsError(n) && !mentionsError.MatchString(n.Doc.Text()) {
+				t.Errorf("%s: the comment of %s does not say when it returns an error", file, n.Name)
+			}
+			return false
+		case *ast.TypeSpec:
+			names++
+			if !n.Assign.IsValid() { // an alias is how an internal type gets a name
+				checkType(n.Name.Name, n.Type)
+			}
+		case *ast.ValueSpec:
+			names += len(n.Names)
+		}
+		return true
+	})
+	return names
+}
+
+// isExported reports whether an exported function is no method, or one of an exported type.
+func isExported(f *ast.FuncDecl) bool {
+	if f.Recv == nil {
+		return true
+	}
+	for n := range ast.Preorder(f.Recv.List[0].Type) {
+		if name, ok := n.(*ast.Ident); ok {
+			return name.IsExported()
+		}
+	}
+	return false
+}
+
+// returnsError reports whether the last result of a function is an error.
+func returnsError(f *ast.FuncDecl) bool {
+	if f.Type.Results == nil {
+		return false
+	}
+	results := f.Type.Results.List
+	last, ok := results[len(results)-1].Type.(*ast.Ident)
+	return ok && last.Name == "error"
+}
