@@ -8,6 +8,13 @@ linters:
       tab-width: 4
   exclusions:
     presets: [std-error-handling] # errors of Close, Flush and printing
+    rules:
+    - linters: [errcheck]
+      path: _test\.go$
+    - linters: [staticcheck] # suggestions for editors, which staticcheck itself does not report
+      text: ^QF
+    - linters: [unused] # it misses methods that only generic code calls
+      path: ^(model/|internal/machine/opaque\.go)
 formatters:
   enable: [gofmt]
 issues:

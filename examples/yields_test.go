@@ -83,7 +83,14 @@ func TestRates(t *testing.T) {
 		}
 		all.Go(func() {
 			if !*full {
-				if !attempt() && (c.finds == "" || !attempt() && !attempt()) {
+				attempts, ok := 1, false
+				if c.finds != "" {
+					attempts = 3
+				}
+				for ; attempts > 0 && !ok; attempts-- {
+					ok = attempt()
+				}
+				if !ok {
 					t.Errorf("%s/%s: want %q", c.dir, c.test, c.finds)
 				}
 				return

@@ -498,8 +498,9 @@ func TestReports(t *testing.T) {
 				c.spoil(&a)
 				got := driven(t, switchEntry, a)
 				time.Sleep(100 * time.Hour) // until the call that hangs returns
-				rest, ok := got.text.String(), true
+				rest := got.text.String()
 				for _, part := range c.want {
+					var ok bool
 					_, rest, ok = strings.Cut(rest, part)
 					if !ok {
 						t.Fatalf("%q is missing in\n%s", part, got.text.String())

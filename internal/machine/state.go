@@ -65,8 +65,7 @@ func copyWords(to, from []uint64) {
 		return
 	}
 	to = to[:len(from)]
-	//lint:ignore S1001 see fewWords
-	for i, word := range from {
+	for i, word := range from { //nolint:staticcheck // faster than copy: see fewWords
 		to[i] = word
 	}
 }
