@@ -196,7 +196,7 @@ func (s *Search) Run(ctx context.Context) error {
 	workers := make([]*worker, s.o.Workers)
 	for i := range workers {
 		workers[i] = s.newWorker()
-		workers[i].outbox.keepWords = s.budget(keptCandidatesShare) / s.Partitions()
+		workers[i].outbox.keepWords = min(maxKeptWords, s.budget(keptCandidatesShare)/2/s.Partitions())
 		defer workers[i].close()
 	}
 	partitions := make([]*partition, s.Partitions())

@@ -11,13 +11,13 @@ import (
 	"mc/internal/supervise"
 )
 
-// The shares of the memory, in sixteenths.
+// The shares of the memory, in sixteenths. The rest is left for buffers on the Go heap.
 const (
-	tableShare          = 6
-	filterShare         = 6
+	tableShare          = 5
+	filterShare         = 5
 	outboxShare         = 2
 	indexShare          = 1 // for sorting new entries
-	keptCandidatesShare = 1
+	keptCandidatesShare = 1 // for two levels
 )
 
 // budget returns a share of the memory in words, for all workers together.
@@ -27,6 +27,7 @@ func (s *Search) budget(share int) int {
 
 const (
 	maxSectionWords = 1 << 15 // of the unpacked states in a section of candidates
+	maxKeptWords    = 1 << 15 // of a file of candidates that stays in memory
 	maxCandidates   = 1 << 30 // in a table
 )
 
