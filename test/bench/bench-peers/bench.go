@@ -13,11 +13,13 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // bench compares mc with its peers.
 type bench struct {
-	*workshop
+	*workspace
 	rounds int
 	log    io.Writer // progress and errors
 	failed bool
@@ -44,7 +46,7 @@ type row struct {
 func (b *bench) measure(list []benchModel, chosen []peer) string {
 	var present []peer
 	for _, p := range chosen {
-		if err := p.absent(b.workshop); err != nil {
+		if err := p.absent(b.workspace); err != nil {
 			b.note("%s: skipped: %v", p.name, err)
 		} else {
 			present = append(present, p)
@@ -62,7 +64,7 @@ func (b *bench) measure(list []benchModel, chosen []peer) string {
 
 // conditions returns a description of the machine and the versions of the checkers.
 func (b *bench) conditions(present []peer) string {
-	parts := []string{fmt.Sprintf("Medians of %s", count(b.rounds, "round"))}
+	parts := []string{"Medians of " + english.Plural(b.rounds, "round", "")}
 	if info, err := os.ReadFile("/proc/cpuinfo"); err == nil {
 		if m := cpuName.FindSubmatch(info); m != nil {
 			parts = append(parts, string(m[1]))
@@ -72,7 +74,7 @@ func (b *bench) conditions(present []peer) string {
 		if len(p.version) == 0 {
 			continue
 		}
-		if out, err := b.do(filepath.Join(b.bench, "bench-peers"), p.version[0], p.version[1:]...); err == nil {
+		if out, err := b.runTool(filepath.Join(b.bench, "bench-peers"), p.version[0], p.version[1:]...); err == nil {
 			parts = append(parts, lastLine(out))
 		}
 	}
@@ -81,16 +83,9 @@ func (b *bench) conditions(present []peer) string {
 
 var cpuName = regexp.MustCompile(`model name\s*: (.*)`)
 
-func count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
-
 // model returns the rows of one model: first mc, then each peer that has the model.
 func (b *bench) model(m benchModel, present []peer) []row {
-	command, err := mc.build(b.workshop, m)
+	command, err := mc.build(b.workspace, m)
 	if err != nil {
 		b.fail("%v: mc: %v", m, err)
 		return nil
@@ -98,7 +93,7 @@ func (b *bench) model(m benchModel, present []peer) []row {
 	var own []sample
 	var rows []row
 	for _, p := range present {
-		theirs, err := p.build(b.workshop, m)
+		theirs, err := p.build(b.workspace, m)
 		if errors.Is(err, errNoModel) {
 			continue
 		} else if err != nil {

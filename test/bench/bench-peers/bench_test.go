@@ -66,7 +66,7 @@ func TestMedians(t *testing.T) {
 
 // fake returns a peer that runs a shell script.
 func fake(name, script string) peer {
-	return peer{name: name, absent: always, read: readMC, build: func(*workshop, benchModel) ([]string, error) {
+	return peer{name: name, absent: always, read: readMC, build: func(*workspace, benchModel) ([]string, error) {
 		return []string{"sh", "-c", script}, nil
 	}}
 }
@@ -78,9 +78,9 @@ func TestPairs(t *testing.T) {
 	mc = fake("mc", "echo 12 distinct states, 30 generated")
 
 	absent := fake("absent", "")
-	absent.absent = func(*workshop) error { return errors.New("it is not installed") }
+	absent.absent = func(*workspace) error { return errors.New("it is not installed") }
 	other := fake("other", "")
-	other.build = func(*workshop, benchModel) ([]string, error) { return nil, errNoModel }
+	other.build = func(*workspace, benchModel) ([]string, error) { return nil, errNoModel }
 
 	for _, c := range []struct {
 		name   string
@@ -100,7 +100,7 @@ func TestPairs(t *testing.T) {
 		{"says nothing", []peer{fake("twin", "echo hello")},
 			[]string{"| two-phase 4 | mc | 12 | 30"}, "no counts in its output, which ends: hello", true},
 		{"says that it lacks the model", []peer{fake("twin", "exit 77")},
-			[]string{"| two-phase 4 | mc | 12 | 30"}, "two-phase 4: twin: skipped: it has no twin of the model", false},
+			[]string{"| two-phase 4 | mc | 12 | 30"}, "two-phase 4: twin: skipped: it does not have the model", false},
 		{"absent", []peer{absent, fake("twin", "echo 12 distinct states, 30 generated")},
 			[]string{"| two-phase 4 | mc | 12 | 30", "| two-phase 4 | twin | 12 | 30"}, "absent: skipped: it is not installed", false},
 		{"no twin of the model", []peer{other},
@@ -108,7 +108,7 @@ func TestPairs(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var log strings.Builder
-			b := bench{workshop: &workshop{ctx: context.Background(), folder: t.TempDir()}, rounds: 2, log: &log}
+			b := bench{workspace: &workspace{ctx: context.Background(), folder: t.TempDir()}, rounds: 2, log: &log}
 			text := b.measure([]benchModel{twoPhase(4)}, c.peers)
 			var rows []string
 			for line := range strings.Lines(text) {
@@ -131,12 +131,12 @@ func TestTwins(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles: run without -short")
 	}
-	w, err := newWorkshop(t.Context())
+	w, err := newWorkspace(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer w.close()
-	b := bench{workshop: w}
+	b := bench{workspace: w}
 	for _, m := range []benchModel{twoPhase(3), paxosCommit(1), peterson(3)} {
 		command, err := mc.build(w, m)
 		if err != nil {

@@ -9,6 +9,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -31,35 +32,19 @@ func run() int {
 	quick := flag.Bool("quick", false, "small spaces and one round: does everything work?")
 	flag.Parse()
 
-	wanted, err := regexp.Compile(*which)
-	if err != nil {
-		err = fmt.Errorf("-models: %w", err)
-	}
-	chosen := peers
-	if *names != "" {
-		chosen = nil
-		for name := range strings.SplitSeq(*names, ",") {
-			i := slices.IndexFunc(peers, func(p peer) bool { return p.name == name })
-			if i < 0 {
-				err = fmt.Errorf("-peers %s: no such peer; have %s", name, strings.Join(peerNames(), ", "))
-				break
-			}
-			chosen = append(chosen, peers[i])
-		}
-	}
 	list := models
 	if *quick {
 		list, *rounds = quickModels, 1
 	}
-	list = slices.DeleteFunc(slices.Clone(list), func(m benchModel) bool { return wanted != nil && !wanted.MatchString(m.String()) })
+	list, modelsErr := chooseModels(list, *which)
+	chosen, peersErr := choosePeers(*names)
+	err := cmp.Or(modelsErr, peersErr)
 	switch {
 	case err != nil:
 	case *rounds < 1:
 		err = fmt.Errorf("-rounds %d: want 1 or more", *rounds)
 	case flag.NArg() > 0:
 		err = fmt.Errorf("unexpected argument %s", flag.Arg(0))
-	case len(list) == 0:
-		err = fmt.Errorf("-models %s: no model matches", *which)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "bench-peers:", err)
@@ -68,14 +53,14 @@ func run() int {
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	w, err := newWorkshop(ctx)
+	w, err := newWorkspace(ctx)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "bench-peers:", err)
 		return 1
 	}
 	defer w.close()
 
-	b := bench{workshop: w, rounds: *rounds, log: os.Stderr}
+	b := bench{workspace: w, rounds: *rounds, log: os.Stderr}
 	fmt.Print(b.measure(list, chosen))
 	if b.failed || ctx.Err() != nil {
 		return 1
@@ -83,15 +68,47 @@ func run() int {
 	return 0
 }
 
-// workshop is a temporary directory for building checkers.
-type workshop struct {
+// chooseModels returns the models that match a regular expression, or an error if there is none.
+func chooseModels(all []benchModel, pattern string) (chosen []benchModel, err error) {
+	wanted, err := regexp.Compile(pattern)
+	if err != nil {
+		return nil, fmt.Errorf("-models: %w", err)
+	}
+	for _, m := range all {
+		if wanted.MatchString(m.String()) {
+			chosen = append(chosen, m)
+		}
+	}
+	if chosen == nil {
+		return nil, fmt.Errorf("-models %s: no model matches", pattern)
+	}
+	return chosen, nil
+}
+
+// choosePeers returns the peers in a list with commas, or all if it is empty.
+func choosePeers(names string) (chosen []peer, err error) {
+	if names == "" {
+		return peers, nil
+	}
+	for name := range strings.SplitSeq(names, ",") {
+		i := slices.IndexFunc(peers, func(p peer) bool { return p.name == name })
+		if i < 0 {
+			return nil, fmt.Errorf("-peers %s: no such peer; have %s", name, strings.Join(peerNames(), ", "))
+		}
+		chosen = append(chosen, peers[i])
+	}
+	return chosen, nil
+}
+
+// workspace is a temporary directory for building checkers.
+type workspace struct {
 	ctx    context.Context
 	bench  string // directory of the models for other checkers
 	folder string // temporary directory
 	mc     string // path of mc, built from this tree
 }
 
-func newWorkshop(ctx context.Context) (*workshop, error) {
+func newWorkspace(ctx context.Context) (*workspace, error) {
 	gomod, err := exec.CommandContext(ctx, "go", "env", "GOMOD").Output()
 	if err != nil {
 		return nil, fmt.Errorf("go env GOMOD: %w", err)
@@ -101,18 +118,18 @@ func newWorkshop(ctx context.Context) (*workshop, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &workshop{ctx: ctx, bench: bench, folder: folder, mc: filepath.Join(folder, "mc")}
-	if _, err := w.do(filepath.Join(bench, "..", ".."), "go", "build", "-o", w.mc, "./cmd/mc"); err != nil {
+	w := &workspace{ctx: ctx, bench: bench, folder: folder, mc: filepath.Join(folder, "mc")}
+	if _, err := w.runTool(filepath.Join(bench, "..", ".."), "go", "build", "-o", w.mc, "./cmd/mc"); err != nil {
 		w.close()
 		return nil, err
 	}
 	return w, nil
 }
 
-func (w *workshop) close() { os.RemoveAll(w.folder) }
+func (w *workspace) close() { os.RemoveAll(w.folder) }
 
-// do runs a tool in a directory and returns its output.
-func (w *workshop) do(folder, tool string, args ...string) (string, error) {
+// runTool runs a tool in a directory and returns its output.
+func (w *workspace) runTool(folder, tool string, args ...string) (string, error) {
 	c := exec.CommandContext(w.ctx, tool, args...)
 	c.Dir = folder
 	out, err := c.CombinedOutput()

@@ -7,7 +7,7 @@ type benchModel struct {
 	spec    string
 	size    int
 	setting string // the setting of the spec that determines the size
-	twin    string // file name of the other models, without extension
+	file    string // file name of the other models, without extension
 }
 
 func (m benchModel) String() string { return fmt.Sprint(m.spec, " ", m.size) }

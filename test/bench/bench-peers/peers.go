@@ -15,13 +15,13 @@ import (
 type peer struct {
 	name string
 	// absent returns an error if the checker is not installed.
-	absent func(w *workshop) error
+	absent func(w *workspace) error
 	// version is a command that prints the version on its last line. It may be nil.
 	version []string
 	// build compiles the model and returns the command that searches it. Only that
 	// command is measured. If the checker does not have the model, build returns
 	// errNoModel.
-	build func(w *workshop, m benchModel) (command []string, err error)
+	build func(w *workspace, m benchModel) (command []string, err error)
 	// read parses the output of the command.
 	read func(output string) (counts, error)
 }
@@ -30,7 +30,7 @@ type peer struct {
 // state.
 type counts struct{ distinct, generated uint64 }
 
-var errNoModel = errors.New("it has no twin of the model")
+var errNoModel = errors.New("it does not have the model")
 
 // noModelStatus is the exit status of an external command that does not have the model.
 const noModelStatus = 77
@@ -46,7 +46,7 @@ var peers = []peer{
 	{"stateright", inEnvironment("BENCH_STATERIGHT"), nil, external("BENCH_STATERIGHT"), readStateright},
 }
 
-func always(*workshop) error { return nil }
+func always(*workspace) error { return nil }
 
 func peerNames() (names []string) {
 	for _, p := range peers {
@@ -56,8 +56,8 @@ func peerNames() (names []string) {
 }
 
 // installed returns a function that returns an error if a tool is missing.
-func installed(tools ...string) func(*workshop) error {
-	return func(*workshop) error {
+func installed(tools ...string) func(*workspace) error {
+	return func(*workspace) error {
 		for _, tool := range tools {
 			if _, err := exec.LookPath(tool); err != nil {
 				return fmt.Errorf("%s is not installed", tool)
@@ -67,8 +67,8 @@ func installed(tools ...string) func(*workshop) error {
 	}
 }
 
-func inEnvironment(name string) func(*workshop) error {
-	return func(*workshop) error {
+func inEnvironment(name string) func(*workspace) error {
+	return func(*workspace) error {
 		if os.Getenv(name) == "" {
 			return fmt.Errorf("%s is not set", name)
 		}
@@ -76,8 +76,8 @@ func inEnvironment(name string) func(*workshop) error {
 	}
 }
 
-func mcCommand(flags ...string) func(*workshop, benchModel) ([]string, error) {
-	return func(w *workshop, m benchModel) ([]string, error) {
+func mcCommand(flags ...string) func(*workspace, benchModel) ([]string, error) {
+	return func(w *workspace, m benchModel) ([]string, error) {
 		set := fmt.Sprintf("%s=%d", m.setting, m.size)
 		return append([]string{w.mc, "check", "--quiet", "--spec", m.spec, "--set", set}, flags...), nil
 	}
@@ -85,19 +85,19 @@ func mcCommand(flags ...string) func(*workshop, benchModel) ([]string, error) {
 
 var mcCounts = regexp.MustCompile(`([\d,]+) distinct states, ([\d,]+)\s+generated`)
 
-func readMC(output string) (counts, error) { return find(mcCounts, output, 2, 1) }
+func readMC(output string) (counts, error) { return parseCounts(mcCounts, output, 2, 1) }
 
 // buildSPIN compiles a breadth-first search that stores complete states, without
 // partial-order reduction.
-func buildSPIN(w *workshop, m benchModel) ([]string, error) {
+func buildSPIN(w *workspace, m benchModel) ([]string, error) {
 	folder, err := os.MkdirTemp(w.folder, "spin-")
 	if err != nil {
 		return nil, err
 	}
-	if _, err := w.do(folder, "spin", fmt.Sprint("-DN=", m.size), "-a", filepath.Join(w.bench, m.twin+".pml")); err != nil {
+	if _, err := w.runTool(folder, "spin", fmt.Sprint("-DN=", m.size), "-a", filepath.Join(w.bench, m.file+".pml")); err != nil {
 		return nil, err
 	}
-	_, err = w.do(folder, "gcc", "-O3", "-march=native", "-DBFS", "-DNOREDUCE", "-DSAFETY", "-DMEMLIM=16384", "-o", "pan", "pan.c")
+	_, err = w.runTool(folder, "gcc", "-O3", "-march=native", "-DBFS", "-DNOREDUCE", "-DSAFETY", "-DMEMLIM=16384", "-o", "pan", "pan.c")
 	return []string{filepath.Join(folder, "pan")}, err
 }
 
@@ -105,46 +105,46 @@ func buildSPIN(w *workshop, m benchModel) ([]string, error) {
 // transition.
 var spinCounts = regexp.MustCompile(`(?s)errors: 0\s+(\d+) states, stored.*?(\d+) transitions \(= stored\+matched\)`)
 
-func readSPIN(output string) (counts, error) { return find(spinCounts, output, 2, 1) }
+func readSPIN(output string) (counts, error) { return parseCounts(spinCounts, output, 2, 1) }
 
-var sizeOfTwin = regexp.MustCompile(`(?m)^  N: \d+;`)
+var murphiSize = regexp.MustCompile(`(?m)^  N: \d+;`)
 
 // buildRumur compiles with the fastest options: states are not packed, and the first
 // table is large. Deadlock detection is off, since rumur reports a completed protocol
 // as a deadlock.
-func buildRumur(w *workshop, m benchModel) ([]string, error) {
+func buildRumur(w *workspace, m benchModel) ([]string, error) {
 	folder, err := os.MkdirTemp(w.folder, "rumur-")
 	if err != nil {
 		return nil, err
 	}
-	text, err := os.ReadFile(filepath.Join(w.bench, m.twin+".m"))
+	text, err := os.ReadFile(filepath.Join(w.bench, m.file+".m"))
 	if err != nil {
 		return nil, err
 	}
-	text = sizeOfTwin.ReplaceAll(text, fmt.Appendf(nil, "  N: %d;", m.size))
+	text = murphiSize.ReplaceAll(text, fmt.Appendf(nil, "  N: %d;", m.size))
 	if err := os.WriteFile(filepath.Join(folder, "twin.m"), text, 0o644); err != nil {
 		return nil, err
 	}
-	if _, err := w.do(folder, "rumur", "--output", "twin.c", "--threads", "1", "--symmetry-reduction", "off",
+	if _, err := w.runTool(folder, "rumur", "--output", "twin.c", "--threads", "1", "--symmetry-reduction", "off",
 		"--deadlock-detection", "off", "--pack-state", "off", "--set-capacity", fmt.Sprint(256<<20), "twin.m"); err != nil {
 		return nil, err
 	}
-	_, err = w.do(folder, "gcc", "-std=c11", "-O3", "-march=native", "-o", "twin", "twin.c", "-lpthread", "-latomic")
+	_, err = w.runTool(folder, "gcc", "-std=c11", "-O3", "-march=native", "-o", "twin", "twin.c", "-lpthread", "-latomic")
 	return []string{filepath.Join(folder, "twin")}, err
 }
 
 var rumurCounts = regexp.MustCompile(`(?s)No error found\..*?(\d+) states, (\d+) rules fired in`)
 
 func readRumur(output string) (counts, error) {
-	c, err := find(rumurCounts, output, 2, 1)
+	c, err := parseCounts(rumurCounts, output, 2, 1)
 	c.generated++ // the start state
 	return c, err
 }
 
 // external returns a function that runs a command from the environment. The arguments
 // are the name and size of the model.
-func external(variable string) func(*workshop, benchModel) ([]string, error) {
-	return func(_ *workshop, m benchModel) ([]string, error) {
+func external(variable string) func(*workspace, benchModel) ([]string, error) {
+	return func(_ *workspace, m benchModel) ([]string, error) {
 		return []string{"sh", "-c", os.Getenv(variable) + ` "$@"`, variable, m.spec, fmt.Sprint(m.size)}, nil
 	}
 }
@@ -154,11 +154,13 @@ var (
 	staterightCounts = regexp.MustCompile(`Done\. states=(\d+), unique=(\d+)`)
 )
 
-func readTLC(output string) (counts, error)        { return find(tlcCounts, output, 1, 2) }
-func readStateright(output string) (counts, error) { return find(staterightCounts, output, 1, 2) }
+func readTLC(output string) (counts, error) { return parseCounts(tlcCounts, output, 1, 2) }
+func readStateright(output string) (counts, error) {
+	return parseCounts(staterightCounts, output, 1, 2)
+}
 
-// find parses the two numbers of the last match.
-func find(pattern *regexp.Regexp, output string, generated, distinct int) (counts, error) {
+// parseCounts parses the last match of a pattern. generated and distinct are the numbers of its groups.
+func parseCounts(pattern *regexp.Regexp, output string, generated, distinct int) (counts, error) {
 	all := pattern.FindAllStringSubmatch(output, -1)
 	if len(all) == 0 {
 		return counts{}, fmt.Errorf("no counts in its output, which ends: %s", lastLine(output))

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/dustin/go-humanize"
 )
 
 // TestMain turns the test program into the command if MC_CLIFFS is set.
@@ -24,39 +26,68 @@ func TestMain(m *testing.M) {
 // usage is what a command has used, in seconds and bytes.
 type usage struct{ cpu, wall, memory, disk float64 }
 
-const (
-	mib     = 1 << 20
-	inFiles = " --checkpoint states --max-memory 16MiB"
-)
+const mib = 1 << 20
 
 func cpu(u usage) float64    { return u.cpu }
 func wall(u usage) float64   { return u.wall }
 func memory(u usage) float64 { return u.memory }
 func disk(u usage) float64   { return u.disk }
 
-// cliffs compare a command with another one, or with a limit. Each has once been far beyond its target.
+// command is a command line of check, with the exit code and the number of distinct states that it must have.
+type command struct {
+	args      string
+	code      int
+	states    int64
+	interrupt bool // send SIGINT after a second
+}
+
+// onDisk returns the same search with too little memory for its states.
+func (c command) onDisk() command {
+	c.args += " --checkpoint states --max-memory 16MiB"
+	return c
+}
+
+var (
+	jobsSearch = command{args: "jobs", states: 2_097_152}
+	wideSearch = command{args: "wide", states: 1_000_000}
+	deepSearch = command{args: "deep", states: 2_401_600}
+	sixClients = command{args: "clients", states: 531_441}
+	oneClient  = command{args: "clients --property Served-0", states: 531_441}
+)
+
+// cliffs compare a command with another one, or with a limit. Most have once been far beyond their targets.
 var cliffs = []struct {
-	name   string
-	target float64
-	what   func(usage) float64
-	args   string
-	code   int
-	base   string  // the command to compare with, by its memory if what is the disk
-	limit  float64 // if there is no base
+	name    string
+	target  float64
+	measure func(usage) float64
+	command command
+	base    command // to compare with; by its memory, if the measure is the disk
+	limit   float64 // if there is no base
 }{
-	{name: "liveness-memory", target: 1.15, what: memory, args: "dials --max-memory 160MiB", limit: 160 * mib},
-	{name: "timeout", target: 1.5, what: wall, args: "miner --timeout 1s", code: 12, limit: 1},
-	{name: "interrupt", target: 1.5, what: wall, args: "miner SIGINT", code: 12, limit: 1},
-	{name: "long-trace", target: 14, what: cpu, args: "counter", code: 12, base: "counter --set limit=3000"},
-	{name: "symmetry", target: 0.2, what: cpu, args: "voters --symmetry", base: "voters"},
-	{name: "rebuild", target: 1.6, what: cpu, args: "jobs --property NeverAllDone", code: 12, base: "jobs"},
-	{name: "fair-bag", target: 1.5, what: cpu, args: "mail", base: "mail --set array=true"},
-	{name: "six-properties", target: 9, what: cpu, args: "clients", base: "clients --property Served-0"},
-	{name: "six-memory", target: 1.4, what: memory, args: "clients --property Served", base: "clients --property Served-0"},
-	{name: "files-small", target: 3, what: cpu, args: "jobs" + inFiles, base: "jobs"},
-	{name: "files-wide", target: 3, what: cpu, args: "wide" + inFiles, base: "wide"},
-	{name: "files-bytes", target: 3, what: disk, args: "wide" + inFiles, base: "wide"},
-	{name: "files-deep", target: 6, what: cpu, args: "deep" + inFiles, base: "deep"},
+	{"liveness-memory", 1.15, memory, command{args: "dials --max-memory 160MiB", states: 1_953_126}, command{}, 160 * mib},
+	{"timeout", 1.5, wall, command{args: "miner --timeout 1s", code: 12, states: 1401}, command{}, 1},
+	{"interrupt", 1.5, wall, command{args: "miner", code: 12, states: 1401, interrupt: true}, command{}, 1},
+	{
+		"long-trace", 14, cpu, command{args: "counter", code: 12, states: 24_001},
+		command{args: "counter --set limit=3000", code: 12, states: 3001}, 0,
+	},
+	{"symmetry", 0.2, cpu, command{args: "voters --symmetry", states: 1287}, command{args: "voters", states: 1_679_616}, 0},
+	{"rebuild", 1.6, cpu, command{args: "jobs --property NeverAllDone", code: 12, states: 2_097_152}, jobsSearch, 0},
+	{"fair-bag", 1.5, cpu, command{args: "mail", states: 390_625}, command{args: "mail --set array=true", states: 390_625}, 0},
+	{"six-properties", 9, cpu, sixClients, oneClient, 0},
+	{"six-memory", 1.4, memory, sixClients, oneClient, 0},
+	{
+		"family", 1.4, memory, command{args: "clients --set stages=4 --property Served", states: 4096},
+		command{args: "clients --set stages=4", states: 4096}, 0,
+	},
+	{"files-small", 3, cpu, jobsSearch.onDisk(), jobsSearch, 0},
+	{"files-wide", 3, cpu, wideSearch.onDisk(), wideSearch, 0},
+	{"files-bytes", 3, disk, wideSearch.onDisk(), wideSearch, 0},
+	{"files-deep", 6, cpu, deepSearch.onDisk(), deepSearch, 0},
+	{
+		"files-memory", 1.15, memory,
+		command{args: "deep --set ticks=3000 --checkpoint states --max-memory 64MiB", states: 4_801_600}, command{}, 64 * mib,
+	},
 }
 
 // BenchmarkCliffs reports the ratio of each case, and its target. Both sides of a ratio run alternately.
@@ -65,16 +96,14 @@ func BenchmarkCliffs(b *testing.B) {
 		b.Run(c.name, func(b *testing.B) {
 			var used, base float64
 			for b.Loop() {
-				u, code := check(b, c.args)
-				if code != c.code {
-					b.Fatalf("%s: got exit code %d, want %d", c.args, code, c.code)
+				used += c.measure(c.command.run(b))
+				if c.limit > 0 {
+					base += c.limit
+					continue
 				}
-				used, base = used+c.what(u), base+c.limit
-				if c.base != "" {
-					u, _ = check(b, c.base)
-					u.disk = u.memory
-					base += c.what(u)
-				}
+				u := c.base.run(b)
+				u.disk = u.memory
+				base += c.measure(u)
 			}
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(used/base, "ratio")
@@ -83,33 +112,48 @@ func BenchmarkCliffs(b *testing.B) {
 	}
 }
 
-// check runs the command check on one core. If args end with SIGINT, it sends that signal after a second.
-func check(b *testing.B, args string) (u usage, code int) {
-	args, interrupt := strings.CutSuffix(args, " SIGINT")
+// run runs the command on one core, in a directory of its own, and verifies its result.
+func (c command) run(b *testing.B) usage {
 	program, err := os.Executable()
 	if err != nil {
 		b.Fatal(err)
 	}
-	cmd := exec.Command(program, strings.Fields("check -q --workers 1 "+args)...)
+	var out strings.Builder
+	cmd := exec.Command(program, strings.Fields("check -q --workers 1 "+c.args)...)
 	cmd.Dir, cmd.Env = b.TempDir(), append(os.Environ(), "MC_CLIFFS=1", "GOMAXPROCS=1")
+	cmd.Stdout, cmd.Stderr = &out, &out
 	defer os.RemoveAll(cmd.Dir)
-	started, done := time.Now(), make(chan error)
 	if err := cmd.Start(); err != nil {
 		b.Fatal(err)
 	}
-	if interrupt {
-		defer time.AfterFunc(time.Second, func() { _ = cmd.Process.Signal(os.Interrupt) }).Stop()
+	if c.interrupt {
+		timer := time.AfterFunc(time.Second, func() { _ = cmd.Process.Signal(os.Interrupt) })
+		defer timer.Stop()
 	}
+	u := wait(cmd)
+	states := " " + humanize.Comma(c.states) + " distinct"
+	if code := cmd.ProcessState.ExitCode(); code != c.code || !strings.Contains(out.String(), states) {
+		b.Fatalf("%s: got exit code %d, want %d and%s states:\n%s", c.args, code, c.code, states, &out)
+	}
+	return u
+}
+
+// wait waits for a command that has just started, and returns what it has used.
+func wait(cmd *exec.Cmd) (u usage) {
+	started, done := time.Now(), make(chan error)
 	go func() { done <- cmd.Wait() }()
-	for tick := time.Tick(100 * time.Millisecond); ; {
+	tick := time.Tick(100 * time.Millisecond)
+	for {
 		select {
 		case <-tick:
 			u.disk = max(u.disk, bytesIn(cmd.Dir))
 		case <-done:
 			state := cmd.ProcessState
-			u.cpu, u.wall = (state.UserTime() + state.SystemTime()).Seconds(), time.Since(started).Seconds()
-			u.memory, u.disk = float64(state.SysUsage().(*syscall.Rusage).Maxrss<<10), max(u.disk, bytesIn(cmd.Dir))
-			return u, state.ExitCode()
+			u.wall = time.Since(started).Seconds()
+			u.cpu = (state.UserTime() + state.SystemTime()).Seconds()
+			u.memory = float64(state.SysUsage().(*syscall.Rusage).Maxrss << 10)
+			u.disk = max(u.disk, bytesIn(cmd.Dir))
+			return u
 		}
 	}
 }
