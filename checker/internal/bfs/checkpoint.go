@@ -40,7 +40,7 @@ func (s *search) restore() {
 		}
 	}
 	var saved levelSummary
-	err = file.Read(&saved, insert, s.addLevel)
+	err = file.Read(s.ctx, &saved, insert, s.addLevel)
 	if err != nil {
 		s.stop(err)
 	}

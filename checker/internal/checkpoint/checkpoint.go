@@ -16,6 +16,7 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -134,9 +135,10 @@ func (f *File) claim(description string) error {
 }
 
 // Read calls add for the states of all committed levels, and endLevel after each level. It decodes the summary of
-// the last commit, if there is one. The states are only valid during the call of add.
-func (f *File) Read(summary any, add func(states []uint64), endLevel func()) error {
-	if err := f.rollBack(summary); err != nil {
+// the last commit, if there is one. The states are only valid during the call of add. If ctx ends, Read
+// returns its cause, and the caller must not add levels.
+func (f *File) Read(ctx context.Context, summary any, add func(states []uint64), endLevel func()) error {
+	if err := f.rollBack(ctx, summary); err != nil {
 		return err
 	}
 	var codec *seen.Codec
@@ -149,6 +151,8 @@ func (f *File) Read(summary any, add func(states []uint64), endLevel func()) err
 			return nil
 		case err != nil:
 			return err
+		case ctx.Err() != nil:
+			return context.Cause(ctx)
 		case kind == maskFrame:
 			codec = seen.NewCodec(f.base, memory.Words(content))
 		case kind == statesFrame:
@@ -164,7 +168,7 @@ func (f *File) Read(summary any, add func(states []uint64), endLevel func()) err
 //
 // A commit is only written directly after the end of a level, and its checksum covers all frames before it. So the
 // remaining levels are complete, and are exactly those that the summary describes.
-func (f *File) rollBack(summary any) error {
+func (f *File) rollBack(ctx context.Context, summary any) error {
 	var keptBytes int64
 	last := []byte("null")
 	frames := f.newReader()
@@ -173,7 +177,7 @@ func (f *File) rollBack(summary any) error {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, errChecksum) {
 			break // the process was killed here, or the file is damaged
 		}
-		if err != nil {
+		if err := cmp.Or(err, context.Cause(ctx)); err != nil {
 			return err // it may be readable later, so nothing is cut
 		}
 		if kind == descriptionFrame || kind == commitFrame {

@@ -22,16 +22,16 @@ var minPartitions = 16
 
 // Begin is like Open, but moves the levels of the checkpoint to disk if that has not happened yet. Otherwise it
 // verifies the states that are there. It locks the checkpoint until unlock is called.
-func Begin(m *machine.Machine, o engine.Options) (s *Search, unlock func() error, err error) {
+func Begin(ctx context.Context, m *machine.Machine, o engine.Options) (s *Search, unlock func() error, err error) {
 	s = newSearch(m, o)
 	file, err := checkpoint.Open(o.Checkpoint, s.identity)
 	if err != nil {
 		return nil, nil, err
 	}
 	if Begun(o.Checkpoint) {
-		err = s.resume()
+		err = s.resume(ctx)
 	} else {
-		err = s.create(file)
+		err = s.create(ctx, file)
 	}
 	if err != nil {
 		return nil, nil, errors.Join(err, file.Close())
@@ -40,14 +40,18 @@ func Begin(m *machine.Machine, o engine.Options) (s *Search, unlock func() error
 }
 
 // resume loads the last record, and verifies the checksums of all states.
-func (s *Search) resume() error {
+func (s *Search) resume(ctx context.Context) error {
 	if err := s.Reload(); err != nil {
 		return err
 	}
 	w := s.newWorker()
 	defer w.close()
 	for i, end := range s.Offsets[s.Depth()] {
-		if err := w.readPartition(i, 0, end, func([]uint64) error { return nil }); err != nil {
+		err := w.readPartition(i, 0, end, func([]uint64) error { return ctx.Err() })
+		if ctx.Err() != nil {
+			break // no step will succeed, and the report verifies what it reads
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -56,16 +60,16 @@ func (s *Search) resume() error {
 }
 
 // create writes the first files of the search, and its first record.
-func (s *Search) create(file *checkpoint.File) error {
+func (s *Search) create(ctx context.Context, file *checkpoint.File) error {
 	if err := s.claimDirectory(); err != nil {
 		return err
 	}
 	s.ID = rand.Uint64()
 	s.Offsets = [][]int64{make([]int64, cmp.Or(s.o.Partitions, max(minPartitions, s.o.Workers)))}
-	if err := s.findMask(file); err != nil {
+	if err := s.findMask(ctx, file); err != nil {
 		return err
 	}
-	if err := s.divide(file); err != nil {
+	if err := s.divide(ctx, file); err != nil {
 		return err
 	}
 	if err := s.writeFirstCandidates(); err != nil {
@@ -74,21 +78,24 @@ func (s *Search) create(file *checkpoint.File) error {
 	return s.save()
 }
 
-// claimDirectory creates an empty directory for the search. It returns an error if there are files of somebody else.
+// claimDirectory creates the directory for the search. It returns an error if there are files of somebody else.
 func (s *Search) claimDirectory() error {
 	entries, _ := os.ReadDir(s.dir) // usually it does not exist
 	if _, err := os.Stat(s.path(markerName)); errors.Is(err, fs.ErrNotExist) && len(entries) > 0 {
 		return fmt.Errorf("%s has files that are not those of a search", s.dir)
 	}
-	// A process that was killed before its first record may have left an index.
-	return cmp.Or(s.writeFile(markerName, nil, false), os.RemoveAll(s.path(indexName)))
+	return cmp.Or(
+		os.MkdirAll(s.dir, 0o777),
+		os.WriteFile(s.path(markerName), nil, 0o666),
+		os.RemoveAll(s.path(indexName)), // left from a search whose records are gone
+	)
 }
 
 // findMask sets the first mask, which fits all states of the checkpoint.
-func (s *Search) findMask(file *checkpoint.File) error {
+func (s *Search) findMask(ctx context.Context, file *checkpoint.File) error {
 	mask := make([]uint64, s.stateWords)
 	narrowest := s.codec(mask)
-	err := file.Read(new(engine.Summary), func(states []uint64) {
+	err := file.Read(ctx, new(engine.Summary), func(states []uint64) {
 		for word, bits := range narrowest.MaskFor(states) {
 			mask[word] |= bits
 		}
@@ -98,7 +105,7 @@ func (s *Search) findMask(file *checkpoint.File) error {
 }
 
 // divide writes the levels of the checkpoint to the partitions.
-func (s *Search) divide(file *checkpoint.File) error {
+func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 	writers := make([]*stateWriter, s.Partitions())
 	for i := range writers {
 		f, err := os.OpenFile(s.path(fmt.Sprintf(statesName, i)), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666)
@@ -126,7 +133,7 @@ func (s *Search) divide(file *checkpoint.File) error {
 		s.addLevel(ends, size)
 		size = 0
 	}
-	err := file.Read(&s.Pending, add, endLevel)
+	err := file.Read(ctx, &s.Pending, add, endLevel)
 	return cmp.Or(err, failed)
 }
 

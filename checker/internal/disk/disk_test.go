@@ -45,7 +45,7 @@ func inMemory(t *testing.T, m *machine.Machine, o checker.Options) *result.Run {
 // begin moves the search of a checkpoint to disk.
 func begin(t *testing.T, m *machine.Machine, o checker.Options) {
 	t.Helper()
-	_, unlock, err := disk.Begin(m, engine.Options{
+	_, unlock, err := disk.Begin(t.Context(), m, engine.Options{
 		Properties: o.Properties, Symmetry: o.Symmetry, Checkpoint: o.Checkpoint, Partitions: o.Partitions,
 		Workers: o.Workers, MaxMemory: o.MaxMemory,
 	})
@@ -124,7 +124,7 @@ func TestInterruptions(t *testing.T) {
 	for round := range int64(100) {
 		var ctx context.Context
 		ctx, cancel = context.WithCancel(t.Context())
-		s, unlock, err := disk.Begin(m, engine.Options{Checkpoint: log, MaxMemory: 4000 << (round % 5)})
+		s, unlock, err := disk.Begin(t.Context(), m, engine.Options{Checkpoint: log, MaxMemory: 4000 << (round % 5)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -396,7 +396,7 @@ func TestUnsavedLevels(t *testing.T) {
 	for depth := 2; depth < 20; depth += 4 {
 		o.MaxDepth = depth
 		inFiles(t.Context(), t, m, o)
-		s, unlock, err := disk.Begin(m, engine.Options{Checkpoint: o.Checkpoint, MaxMemory: 1000, MaxDepth: depth + 3})
+		s, unlock, err := disk.Begin(t.Context(), m, engine.Options{Checkpoint: o.Checkpoint, MaxMemory: 1000, MaxDepth: depth + 3})
 		if err != nil {
 			t.Fatal(err)
 		}
