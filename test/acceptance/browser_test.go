@@ -393,7 +393,7 @@ func TestOddSpecs(t *testing.T) {
 type lamp struct{ On, Used bool }
 
 // TestHostile checks that strings of a spec are shown as text and do not widen the page. It
-// uses the server, so it also tests the other way to ask questions.
+// uses the server, so it also tests the other way to send requests.
 func TestHostile(t *testing.T) {
 	b := browser(t)
 	for _, label := range []string{

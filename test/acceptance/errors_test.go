@@ -48,7 +48,7 @@ func TestErrors(t *testing.T) {
 	for line := range strings.Lines(string(archive.Comment)) {
 		line = strings.TrimSpace(line)
 		if condition, ok := strings.CutPrefix(line, "["); ok {
-			skipped = h.lacks(strings.TrimSuffix(condition, "]"))
+			skipped = h.skipReason(strings.TrimSuffix(condition, "]"))
 			continue
 		}
 		if line == "" || strings.HasPrefix(line, "#") {
@@ -64,7 +64,7 @@ func TestErrors(t *testing.T) {
 				t.Skip(skipped)
 			}
 			code, out, stderr := h.run(row[0])
-			got := fmt.Sprintf("%s | %d | %s", row[0], code, line1(stderr))
+			got := fmt.Sprintf("%s | %d | %s", row[0], code, tableForm(stderr))
 			if want := strings.Join(row[:3], " | "); got != want && *update {
 				archive.Comment = bytes.Replace(archive.Comment, []byte(want), []byte(got), 1)
 			} else if got != want {
@@ -105,8 +105,8 @@ func (h workFolder) run(command string) (code int, out, messages string) {
 	return c.ProcessState.ExitCode(), stdout.String(), stderr.String()
 }
 
-// lacks returns the reason to skip rows with a condition, or "".
-func (h workFolder) lacks(condition string) string {
+// skipReason returns the reason to skip rows with a condition, or "".
+func (h workFolder) skipReason(condition string) string {
 	met := false
 	switch condition {
 	case "all":
@@ -126,8 +126,8 @@ func (h workFolder) lacks(condition string) string {
 	return "not " + condition
 }
 
-// line1 converts standard error to the form used in the table.
-func line1(stderr string) string {
+// tableForm converts standard error to the form used in the table.
+func tableForm(stderr string) string {
 	if stderr == "" {
 		return "-"
 	}

@@ -30,7 +30,7 @@ func TestPages(t *testing.T) {
 			p := newPage(t)
 			for _, m := range block.FindAllStringSubmatch(string(text), -1) {
 				if m[1] == "go" && !testFile.MatchString(m[2]) {
-					p.golang(m[2])
+					p.writeGo(m[2])
 				}
 			}
 			out := block.ReplaceAllStringFunc(string(text), func(b string) string {
@@ -95,7 +95,7 @@ func (p *page) block(language, text string) string {
 	case "tla", "python": // a test of package modeltest runs the Python program
 	case "go":
 		if testFile.MatchString(text) {
-			p.golang(text)
+			p.writeGo(text)
 		}
 	case "diff":
 		p.diff(text)
@@ -113,7 +113,8 @@ func (p *page) block(language, text string) string {
 	return text
 }
 
-func (p *page) golang(text string) {
+// writeGo writes a block of Go code to its file, with a package clause and imports if it has none.
+func (p *page) writeGo(text string) {
 	name := "main.go"
 	if m := fileName.FindStringSubmatch(text); m != nil {
 		name, text = m[1], strings.TrimPrefix(text, m[0])
@@ -138,8 +139,8 @@ func (p *page) golang(text string) {
 	p.write(name, text)
 }
 
-// module writes a go.mod that requires this module.
-func (p *page) module() {
+// writeGoMod writes a go.mod that requires this module.
+func (p *page) writeGoMod() {
 	mod, err := os.ReadFile(filepath.Join(repository, "go.mod"))
 	if err != nil {
 		p.Fatal(err)
@@ -150,7 +151,6 @@ func (p *page) module() {
 	}
 	// Copy the requirements, so that go does not have to resolve them.
 	own := strings.Replace(string(mod), "module "+module+"\n", "module lock\n", 1)
-	own = regexp.MustCompile(`(?ms)^tool (\(.*?^\)|.*?$)`).ReplaceAllString(own, "")
 	p.write("go.mod", own+fmt.Sprintf("\nrequire %s v0.0.0\nreplace %[1]s => ../mc\n", module))
 	p.write("go.sum", string(sum))
 }
@@ -206,7 +206,7 @@ func (p *page) build() {
 	p.stale = false
 	if len(p.sources()) > 0 {
 		if _, err := os.Stat(filepath.Join(p.dir, "go.mod")); err != nil {
-			p.module()
+			p.writeGoMod()
 		}
 		if err := build(p.dir, filepath.Join(p.dir, "..", "bin", "lock"), "."); err != nil {
 			p.Fatal(err)
@@ -250,15 +250,15 @@ func (p *page) console(text string) string {
 			(strings.HasPrefix(command, "go test") || strings.HasPrefix(command, "go mod")) {
 			p.Errorf("$ %s: %v\n%s", command, err, got)
 		}
-		switch elided := strings.Contains("\n"+want, "\n...\n"); {
-		case elided && !matches(got, want), !elided && got != want && !*update:
-			p.Errorf("$ %s\nprints\n%s\nwant\n%s", command, got, want)
-			fallthrough
-		case elided:
-			now.WriteString("$ " + command + "\n" + want)
+		elided := strings.Contains("\n"+want, "\n...\n")
+		switch {
+		case elided && matches(got, want), got == want:
+		case *update && !elided:
+			want = got
 		default:
-			now.WriteString("$ " + command + "\n" + got)
+			p.Errorf("$ %s\nprints\n%s\nwant\n%s", command, got, want)
 		}
+		now.WriteString("$ " + command + "\n" + want)
 	}
 	return now.String()
 }
