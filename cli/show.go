@@ -300,7 +300,7 @@ func fairnessSection(m *machine.Machine) section {
 		switch f.Per {
 		case "":
 			scope = " of "
-		case "*":
+		case machine.PerInstance:
 			scope = " of each instance of "
 		default:
 			scope = ", for each " + f.Per + ", of "

@@ -34,8 +34,8 @@ type Fairness struct {
 	Per      string
 }
 
-// perInstance is the Fairness.Per of an action each of whose instances has a condition of its own.
-const perInstance = "*"
+// PerInstance is the Fairness.Per of an action each of whose instances has a condition of its own.
+const PerInstance = "*"
 
 // MaxConditions is the maximum number of fairness conditions. Liveness checking keeps a
 // bit for each condition and kind of step.
@@ -92,14 +92,14 @@ func namesAction(list []string, action string) bool {
 
 // byElement reports whether f distinguishes the elements of one of its actions.
 func (f *Fairness) byElement(a *Action) bool {
-	return a.Element != nil && (f.Per == perInstance || f.Per == a.Params[len(a.Params)-1].Name)
+	return a.Element != nil && (f.Per == PerInstance || f.Per == a.Params[len(a.Params)-1].Name)
 }
 
 // countConditions returns the number of conditions, or any number above MaxConditions.
 // It avoids building millions of conditions just to count them.
 func (m *Machine) countConditions() (n int) {
 	for _, f := range m.Fairness {
-		if f.Per == perInstance {
+		if f.Per == PerInstance {
 			n += m.Actions[m.Action(f.Actions[0])].Instances
 		}
 	}
@@ -159,7 +159,7 @@ func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, name str
 	switch {
 	case f.Per == "":
 		return nil, f.Name
-	case f.Per == perInstance:
+	case f.Per == PerInstance:
 		return move, in.String()
 	}
 	name = fmt.Sprintf("%s, %s=%s", f.Name, f.Per, in.Args[i].Value)

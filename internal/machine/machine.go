@@ -310,7 +310,7 @@ func (m *Machine) addActions(actions []Action) (errs []error) {
 		if a.Fair != Unfair {
 			f := Fairness{Name: a.Name, Strength: a.Fair, Actions: []string{a.Name}}
 			if a.FairEach {
-				f.Per = perInstance
+				f.Per = PerInstance
 			}
 			m.Fairness = append(m.Fairness, f)
 		}
