@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"os"
 	"slices"
 
@@ -254,14 +255,14 @@ func takeLeast(sources []*cursor) (uint64, error) {
 	return entry, nil
 }
 
-// findBlocks returns the blocks that have a state with one of the fingerprints, as offsets divided by blockAlignment,
+// findBlocks returns the blocks that have a state with one of n fingerprints, as offsets divided by blockAlignment,
 // sorted and without duplicates. It is fast if the fingerprints are nearly sorted.
-func (w *worker) findBlocks(r *run, fingerprints []uint32) ([]uint32, error) {
-	w.pages.reset(w.s, r.name, r.seed, r.file, aheadWords(len(fingerprints), int64(r.homePages())*pageWords, pageWords))
+func (w *worker) findBlocks(r *run, fingerprints iter.Seq[uint32], n int) ([]uint32, error) {
+	w.pages.reset(w.s, r.name, r.seed, r.file, aheadWords(n, int64(r.homePages())*pageWords, pageWords))
 	blocks := w.blocks[:0]
 	var entries []uint64
 	loaded := -1 // the page of entries
-	for _, fingerprint := range fingerprints {
+	for fingerprint := range fingerprints {
 		for page := r.home(fingerprint); ; page++ {
 			if page != loaded {
 				var err error

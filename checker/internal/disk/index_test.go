@@ -37,7 +37,7 @@ func TestIndex(t *testing.T) {
 		for _, f := range append(slices.Collect(maps.Keys(want)), 0, 1<<31+1, math.MaxUint32) {
 			var got []uint32
 			for _, run := range p.runs {
-				blocks, err := w.findBlocks(run, []uint32{f})
+				blocks, err := w.findBlocks(run, slices.Values([]uint32{f}), 1)
 				if err != nil {
 					t.Fatal(err)
 				}

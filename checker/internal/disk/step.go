@@ -175,7 +175,8 @@ func (w *worker) admit(ctx context.Context, p *partition) error {
 // part, or in the range of a run. They are searched from the newest to the oldest, since most duplicates are recent.
 func (w *worker) markKnown(ctx context.Context, p *partition) error {
 	w.table.markKnown(w.writer.partial)
-	if len(w.table.suspects(p.filter)) == 0 {
+	w.table.findSuspects(p.filter)
+	if len(w.table.suspects) == 0 {
 		return nil
 	}
 	if err := w.writer.flush(); err != nil {
@@ -192,21 +193,21 @@ func (w *worker) markKnown(ctx context.Context, p *partition) error {
 		return err
 	}
 	for _, r := range slices.Backward(p.runs) {
-		suspects := w.table.suspects(p.filter)
-		if len(suspects) == 0 {
+		w.table.pruneSuspects()
+		if len(w.table.suspects) == 0 {
 			break
 		}
-		if err := w.markKnownInRun(ctx, p, r, suspects); err != nil {
+		if err := w.markKnownInRun(ctx, p, r); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// markKnownInRun reads the blocks in the range of a run that have a state with one of the fingerprints, and marks
-// the candidates that are in them.
-func (w *worker) markKnownInRun(ctx context.Context, p *partition, r *run, fingerprints []uint32) error {
-	blocks, err := w.findBlocks(r, fingerprints)
+// markKnownInRun reads the blocks in the range of a run that have a state with the fingerprint of a suspect, and
+// marks the candidates that are in them.
+func (w *worker) markKnownInRun(ctx context.Context, p *partition, r *run) error {
+	blocks, err := w.findBlocks(r, w.table.suspectFingerprints, len(w.table.suspects))
 	if err != nil || len(blocks) == 0 {
 		return err
 	}

@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"bytes"
 	"slices"
 
 	"mc/checker/internal/seen"
@@ -35,10 +36,10 @@ type table struct {
 	fingerprints []uint32
 	known        []uint32 // 1 or 0
 
-	slots  []uint32 // open addressing with linear probing: the number of a candidate plus 1, or 0
-	filter filter   // of the fingerprints; saves probing for nearly all other states
-	sought []uint32 // memory for the result of suspects
-	hashes []uint64 // buffer
+	slots    []uint32 // open addressing with linear probing: the number of a candidate plus 1, or 0
+	filter   filter   // of the fingerprints; saves probing for nearly all other states
+	suspects []uint32 // the numbers of the candidates that may be known: see findSuspects
+	hashes   []uint64 // buffer
 }
 
 // tableWords is the number of words that a table needs for each candidate, in addition to the state.
@@ -56,10 +57,18 @@ func (t *table) reset(words []uint64) {
 	clear(words)
 	t.slots, t.filter = memory.Halves(take(room)), take(room/2)
 	rest := memory.Halves(words)
-	t.fingerprints, t.known, t.sought = rest[:room], rest[room:2*room], rest[2*room:3*room]
+	t.fingerprints, t.known, t.suspects = rest[:room], rest[room:2*room], rest[2*room:][:0:room]
 }
 
 func (t *table) state(i int) []uint64 { return t.states[i*t.stateWords:][:t.stateWords] }
+
+// is reports whether a candidate is equal to a state with the given fingerprint.
+func (t *table) is(i int, fingerprint uint32, state []uint64) bool {
+	if t.stateWords == 1 {
+		return t.states[i] == state[0]
+	}
+	return t.fingerprints[i] == fingerprint && bytes.Equal(memory.Bytes(t.state(i)), memory.Bytes(state))
+}
 
 // slot returns the slot of a state, or the empty one where it belongs. At most half of the slots are used.
 func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
@@ -67,7 +76,7 @@ func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
 		if i == len(t.slots) {
 			i = 0
 		}
-		if n := t.slots[i]; n == 0 || slices.Equal(t.state(int(n-1)), state) {
+		if n := t.slots[i]; n == 0 || t.is(int(n-1), fingerprint, state) {
 			return &t.slots[i]
 		}
 	}
@@ -107,16 +116,29 @@ func (t *table) markKnown(states []uint64) {
 	}
 }
 
-// suspects returns the fingerprints of the unmarked candidates that the filter of a partition may have. They are in
-// the order of the slots, which is nearly sorted. The result is valid until the next call.
-func (t *table) suspects(partition filter) []uint32 {
-	sought := t.sought[:0]
+// findSuspects lists the unmarked candidates that the filter of a partition may have. They are in the order of the
+// slots, and so nearly sorted by fingerprint.
+func (t *table) findSuspects(partition filter) {
+	t.suspects = t.suspects[:0]
 	for _, n := range t.slots {
 		if n != 0 && t.known[n-1] == 0 && partition.mayHave(t.fingerprints[n-1]) {
-			sought = append(sought, t.fingerprints[n-1])
+			t.suspects = append(t.suspects, n-1)
 		}
 	}
-	return sought
+}
+
+// pruneSuspects removes the suspects that have been marked.
+func (t *table) pruneSuspects() {
+	t.suspects = slices.DeleteFunc(t.suspects, func(i uint32) bool { return t.known[i] != 0 })
+}
+
+// suspectFingerprints yields the fingerprints of the suspects.
+func (t *table) suspectFingerprints(yield func(uint32) bool) {
+	for _, i := range t.suspects {
+		if !yield(t.fingerprints[i]) {
+			return
+		}
+	}
 }
 
 // takeNew returns the unmarked candidates in the order of insertion, and adds them to the filter of a partition.
