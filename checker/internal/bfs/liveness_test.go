@@ -41,6 +41,7 @@ func TestLassosWithLittleEffort(t *testing.T) {
 			s.graph.Effort = effort
 			s.explore(t.Context())
 			s.checkLiveness()
+			s.rebuildBehaviours()
 			results := s.report().AttributeSteps().Results
 			s.close()
 			for i, r := range results {
@@ -75,6 +76,7 @@ func TestNoLasso(t *testing.T) {
 	defer s.close()
 	s.explore(t.Context())
 	s.checkLiveness()
+	s.rebuildBehaviours()
 	s.temporalResults[0] = &result.Result{Verdict: result.Violated}
 	if r := s.report().Results[0]; r.Verdict != result.Violated || r.Behaviour != nil || r.Steps != 0 {
 		t.Errorf("got %s with behaviour %v, want violated without one", r.Verdict, r.Behaviour)
