@@ -43,7 +43,7 @@ const (
 
 // Request is a request about a configuration of a spec.
 type Request struct {
-	Op        Op                `json:"op"`
+	Op        Op                `json:"ask"`
 	Spec      string            `json:"spec"`
 	Selection machine.Selection `json:"selection"`
 	Path      Path              `json:"path"`
@@ -106,7 +106,7 @@ func (r *Request) respond(ctx context.Context, specs []*model.Entry, progress fu
 	}
 	i := slices.IndexFunc(specs, func(e *model.Entry) bool { return e.Name == r.Spec })
 	if i < 0 {
-		return nil, &machine.NameError{Kind: "spec", Name: r.Spec}
+		return nil, &machine.NameError{Kind: machine.SpecName, Name: r.Spec}
 	}
 	e := specs[i]
 	m, err := e.Machine(r.Selection)

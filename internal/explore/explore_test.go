@@ -46,15 +46,15 @@ func send[T any](t *testing.T, request string) (response T) {
 
 // TestFix finds a counterexample and replays it with the fix.
 func TestFix(t *testing.T) {
-	found := send[CheckResult](t, `{"op": "check", "spec": "lock"}`)
+	found := send[CheckResult](t, `{"ask": "check", "spec": "lock"}`)
 	if found.Passed || found.Results[0].Verdict != result.Violated {
 		t.Fatalf("got %+v, want a violated property", found.Results)
 	}
 	path, _ := json.Marshal(found.Results[0].Path)
-	if w := send[Replay](t, `{"op": "replay", "spec": "lock", "path": `+string(path)+`}`); !w.Confirmed || w.Stopped != nil || len(w.Steps) != 4 {
+	if w := send[Replay](t, `{"ask": "replay", "spec": "lock", "path": `+string(path)+`}`); !w.Confirmed || w.Stopped != nil || len(w.Steps) != 4 {
 		t.Errorf("got %+v, want a counterexample with 3 steps", w)
 	}
-	w := send[Replay](t, `{"op": "replay", "spec": "lock", "selection": {"fix": ["on"]}, "original": {}, "path": `+string(path)+`}`)
+	w := send[Replay](t, `{"ask": "replay", "spec": "lock", "selection": {"fix": ["on"]}, "original": {}, "path": `+string(path)+`}`)
 	if w.Confirmed || w.FirstDifference != 2 || w.Stopped == nil || w.Stopped.Step != 3 {
 		t.Fatalf("got %+v, want it to differ at step 2 and stop at step 3", w)
 	}
@@ -64,28 +64,28 @@ func TestFix(t *testing.T) {
 }
 
 func TestSuccessors(t *testing.T) {
-	got := send[[]Step](t, `{"op": "successors", "spec": "lock", "path": {"steps": ["Grant(client=1)"], "loop": -1}}`)
+	got := send[[]Step](t, `{"ask": "successors", "spec": "lock", "path": {"steps": ["Grant(client=1)"], "loop": -1}}`)
 	if len(got) != 1 || got[0].Name != "Restart" {
 		t.Errorf("got %+v, want Restart to be possible", got)
 	}
 }
 
 func TestExtend(t *testing.T) {
-	got := send[Path](t, `{"op": "extend", "spec": "lock", "path": {"steps": ["Grant(client=1)", "Restart"], "loop": -1}}`)
+	got := send[Path](t, `{"ask": "extend", "spec": "lock", "path": {"steps": ["Grant(client=1)", "Restart"], "loop": -1}}`)
 	if want := []string{"Grant(client=1)", "Restart", "Grant(client=0)"}; !slices.Equal(got.Steps, want) || got.Property != "Mutex" {
 		t.Errorf("got %+v, want the steps %v", got, want)
 	}
-	if got := send[*Path](t, `{"op": "extend", "spec": "lock", "selection": {"fix": ["on"]}}`); got != nil {
+	if got := send[*Path](t, `{"ask": "extend", "spec": "lock", "selection": {"fix": ["on"]}}`); got != nil {
 		t.Errorf("got %+v, want no path with the fix", got)
 	}
 }
 
 func TestErrors(t *testing.T) {
 	for _, q := range []string{
-		``, `{}`, `{"op": "check", "spec": "none"}`, `{"op": "dance", "spec": "lock"}`,
-		`{"op": "check", "spec": "lock", "selection": {"fix": ["none"]}}`,
-		`{"op": "successors", "spec": "lock", "path": {"steps": ["Grant(client=7)"]}}`,
-		`{"op": "replay", "spec": "lock", "path": {"initial": 1}}`,
+		``, `{}`, `{"ask": "check", "spec": "none"}`, `{"ask": "dance", "spec": "lock"}`,
+		`{"ask": "check", "spec": "lock", "selection": {"fix": ["none"]}}`,
+		`{"ask": "successors", "spec": "lock", "path": {"steps": ["Grant(client=7)"]}}`,
+		`{"ask": "replay", "spec": "lock", "path": {"initial": 1}}`,
 	} {
 		if got := send[struct{ Error string }](t, q); got.Error == "" {
 			t.Errorf("%s: got no error", q)

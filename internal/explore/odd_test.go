@@ -61,9 +61,9 @@ var odd = []*model.Entry{
 func TestLists(t *testing.T) {
 	for _, e := range odd {
 		for _, request := range []string{
-			`{"op": "specs"}`, `{"op": "describe", "spec": %q}`, `{"op": "check", "spec": %q}`, `{"op": "successors", "spec": %q}`,
-			`{"op": "replay", "spec": %q, "path": {"loop": -1}}`,
-			`{"op": "replay", "spec": %q, "path": {"steps": ["Next", "None"], "loop": -1}, "original": {}}`,
+			`{"ask": "specs"}`, `{"ask": "describe", "spec": %q}`, `{"ask": "check", "spec": %q}`, `{"ask": "successors", "spec": %q}`,
+			`{"ask": "replay", "spec": %q, "path": {"loop": -1}}`,
+			`{"ask": "replay", "spec": %q, "path": {"steps": ["Next", "None"], "loop": -1}, "original": {}}`,
 		} {
 			request = strings.ReplaceAll(request, "%q", fmt.Sprintf("%q", e.Name))
 			var response any
@@ -129,7 +129,7 @@ func TestMemory(t *testing.T) {
 	})
 	var c CheckResult
 	if err := json.Unmarshal(Respond(t.Context(), []*model.Entry{grows},
-		[]byte(`{"op": "check", "spec": "grows"}`), func(uint64) {}), &c); err != nil {
+		[]byte(`{"ask": "check", "spec": "grows"}`), func(uint64) {}), &c); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(c.Incomplete, "memory") {
@@ -146,7 +146,7 @@ func TestHangs(t *testing.T) {
 		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{model.Do("Block", func(*state) { <-t.Context().Done() })}}
 	})}
 	for _, op := range []string{"check", "successors"} {
-		request := `{"op": "` + op + `", "spec": "hang"}`
+		request := `{"ask": "` + op + `", "spec": "hang"}`
 		if got := Respond(t.Context(), specs, []byte(request), func(uint64) {}); !strings.Contains(string(got), "does not return") {
 			t.Errorf("%s: got %s", op, got)
 		}

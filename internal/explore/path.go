@@ -38,7 +38,7 @@ func (p *Path) propertyIndex(m *machine.Machine) (int, error) {
 	if i >= 0 || p.Property == "" {
 		return i, nil
 	}
-	err := &machine.NameError{Kind: "property", Name: p.Property}
+	err := &machine.NameError{Kind: machine.PropertyName, Name: p.Property}
 	for _, property := range m.Properties {
 		err.Have = append(err.Have, property.Name)
 	}

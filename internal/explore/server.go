@@ -26,7 +26,7 @@ type server struct {
 	cache *ristretto.Cache[string, []byte] // responses by request
 }
 
-// Handler serves the page at /TOKEN/, and responds to its requests at /TOKEN/api. The host is the address
+// Handler serves the page at /TOKEN/, and responds to its requests at /TOKEN/ask. The host is the address
 // of the server, such as 127.0.0.1:8080. Requests with another Host header are refused, so that no other
 // site can point its own name at this address to read the responses (DNS rebinding).
 func Handler(specs []*model.Entry, host, token string) (http.Handler, error) {
@@ -43,7 +43,7 @@ func Handler(specs []*model.Entry, host, token string) (http.Handler, error) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		_, _ = w.Write(page.Bytes())
 	})
-	mux.Handle("POST /"+token+"/api", &server{specs, cache})
+	mux.Handle("POST /"+token+"/ask", &server{specs, cache})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("Referrer-Policy", "no-referrer") // the address contains the token

@@ -15,19 +15,19 @@ func TestHandler(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const request = `{"op": "specs"}`
+	const request = `{"ask": "specs"}`
 	for _, c := range []struct {
 		method, host, path, body string
 		status                   int
 		want                     string
 	}{
 		{"GET", "127.0.0.1:80", "/secret/", "", http.StatusOK, "<!doctype html>"},
-		{"POST", "127.0.0.1:80", "/secret/api", request, http.StatusOK, `"name":"lock"`},
+		{"POST", "127.0.0.1:80", "/secret/ask", request, http.StatusOK, `"name":"lock"`},
 		{"GET", "127.0.0.1:80", "/", "", http.StatusNotFound, ""},
-		{"GET", "127.0.0.1:80", "/secret/api", "", http.StatusMethodNotAllowed, ""},
-		{"POST", "127.0.0.1:80", "/other/api", request, http.StatusNotFound, ""},
-		{"POST", "example.com", "/secret/api", request, http.StatusForbidden, ""},
-		{"POST", "127.0.0.1:80", "/secret/api", strings.Repeat(" ", maxRequestBytes+1), http.StatusRequestEntityTooLarge, ""},
+		{"GET", "127.0.0.1:80", "/secret/ask", "", http.StatusMethodNotAllowed, ""},
+		{"POST", "127.0.0.1:80", "/other/ask", request, http.StatusNotFound, ""},
+		{"POST", "example.com", "/secret/ask", request, http.StatusForbidden, ""},
+		{"POST", "127.0.0.1:80", "/secret/ask", strings.Repeat(" ", maxRequestBytes+1), http.StatusRequestEntityTooLarge, ""},
 	} {
 		r := httptest.NewRequest(c.method, c.path, strings.NewReader(c.body))
 		r.Host = c.host

@@ -101,7 +101,7 @@ class ServerBackend {
 
 	async send(request, progress = () => {}) {
 		const options = {method: "POST", body: JSON.stringify(request), signal: this.#controller.signal};
-		const response = await fetch("api", options).catch((error) => {
+		const response = await fetch("ask", options).catch((error) => {
 			throw error instanceof TypeError ? new ServerGoneError() : error;
 		});
 		if (!response.ok) throw new Error(await response.text());
@@ -136,9 +136,9 @@ function selectionKey(selection) {
 }
 
 // requestKey returns the same text for equal requests.
-function requestKey({op, spec, selection, path, original}) {
-	const key = [op, spec, selectionKey(selection)];
-	if (op === "replay") key.push(path.initial, path.steps, path.loop, path.property, selectionKey(original));
+function requestKey({ask, spec, selection, path, original}) {
+	const key = [ask, spec, selectionKey(selection)];
+	if (ask === "replay") key.push(path.initial, path.steps, path.loop, path.property, selectionKey(original));
 	return JSON.stringify(key);
 }
 

@@ -13,7 +13,7 @@ function watchView() {
 }
 
 // request returns a request about the current view, with more fields.
-const request = (op, more) => ({op, spec: view.spec, selection: view.selection, ...more});
+const request = (ask, more) => ({ask, spec: view.spec, selection: view.selection, ...more});
 
 // render shows the view in the URL, or an error.
 async function render() {
@@ -21,7 +21,7 @@ async function render() {
 	const stale = watchView();
 	pause();
 	try {
-		specs ??= await send({op: "specs", spec: "", selection: {scenario: "", set: {}, fix: []}});
+		specs ??= await send({ask: "specs", spec: "", selection: {scenario: "", set: {}, fix: []}});
 		if (stale()) return;
 		view = parseURL();
 		const spec = resolveSpec();
