@@ -42,7 +42,7 @@ type claim struct {
 }
 
 // isOurs reports whether the claim is made by the spec's authors, not by the bug report.
-func (c *claim) isOurs() bool { return c.Source == "ours" }
+func (c *claim) isOurs() bool { return c.Source == story.Ours }
 
 // scenarioCase is a case of a claim in one of its scenarios.
 type scenarioCase struct {
@@ -180,7 +180,7 @@ func (c *claimsCmd) planCase(e *model.Entry, sel machine.Selection, sc *scenario
 	t, err := newTarget(e, sel, sc.Properties())
 	for _, one := range splitErrors(err) {
 		if n, ok := errors.AsType[*machine.NameError](one); ok {
-			errs = append(errs, unknownName("", n.Kind, n.Name, n.Have))
+			errs = append(errs, unknownName("", string(n.Kind), n.Name, n.Have))
 		} else {
 			errs = append(errs, errors.Unwrap(one)) // without the name of the spec
 		}

@@ -139,7 +139,12 @@ func nearestNames(name string, known []string) []string {
 }
 
 // flagOfKind maps the kinds of names in a selection to the flags that set them.
-var flagOfKind = map[string]string{"setting": "--set", "fix": "--fix", "scenario": "--scenario", "property": "--property"}
+var flagOfKind = map[machine.NameKind]string{
+	machine.SettingName:  "--set",
+	machine.FixName:      "--fix",
+	machine.ScenarioName: "--scenario",
+	machine.PropertyName: "--property",
+}
 
 // withFlagName rewords an error of package model or checker so that it names the flag that caused it.
 // It returns other errors, and nil, unchanged.
@@ -148,7 +153,7 @@ func withFlagName(err error) error {
 	case *machine.SelectionError:
 		return fmt.Errorf("%s: %w", e.Spec, withFlagName(e.Err))
 	case *machine.NameError:
-		return unknownName(flagOfKind[e.Kind], e.Kind, e.Name, e.Have)
+		return unknownName(flagOfKind[e.Kind], string(e.Kind), e.Name, e.Have)
 	case *machine.ValueError:
 		return &argError{flagOfKind[e.Kind], e.Value, errors.New(e.Problem)}
 	case *checker.OptionError: // these flags are named as the options are

@@ -153,7 +153,10 @@ func (s *selection) scenariosOf(e *model.Entry) []string {
 }
 
 // nameKey identifies a name of some kind, such as a setting.
-type nameKey struct{ kind, name string }
+type nameKey struct {
+	kind machine.NameKind
+	name string
+}
 
 // nameErrors returns the errors about unknown names among the errors of one spec, each name once.
 func nameErrors(err error) []*machine.NameError {
@@ -173,13 +176,13 @@ func nameErrors(err error) []*machine.NameError {
 func unknownToAll(missing []*machine.NameError, n int) error {
 	var err error
 	lackedBy := map[nameKey]int{}
-	known := map[string][]string{} // by kind
+	known := map[machine.NameKind][]string{} // by kind
 	for _, e := range missing {
 		known[e.Kind] = appendNew(known[e.Kind], e.Have...)
 		key := nameKey{e.Kind, e.Name}
 		lackedBy[key]++
 		if lackedBy[key] == n {
-			err = errors.Join(err, unknownName(flagOfKind[e.Kind], e.Kind, e.Name, known[e.Kind]))
+			err = errors.Join(err, unknownName(flagOfKind[e.Kind], string(e.Kind), e.Name, known[e.Kind]))
 		}
 	}
 	return cmp.Or(err, errors.New("no spec has all of these names; choose one with --spec"))
@@ -258,7 +261,7 @@ func newTarget(e *model.Entry, sel machine.Selection, properties []string) (targ
 	known := mapSlice(m.Properties, func(p machine.Property) string { return p.Name })
 	for _, name := range properties {
 		if name != "all" && m.Named(name) == nil {
-			unknown := &machine.NameError{Kind: "property", Name: name, Have: known}
+			unknown := &machine.NameError{Kind: machine.PropertyName, Name: name, Have: known}
 			err = errors.Join(err, &machine.SelectionError{Spec: e.Name, Err: unknown})
 		}
 	}

@@ -37,9 +37,21 @@ func (e *SpecError) Error() string {
 }
 func (e *SpecError) Unwrap() error { return e.Err }
 
+// NameKind is what a name stands for. Its text is the word in messages.
+type NameKind string
+
+// The kinds of names.
+const (
+	SpecName     NameKind = "spec"
+	ScenarioName NameKind = "scenario"
+	SettingName  NameKind = "setting"
+	FixName      NameKind = "fix"
+	PropertyName NameKind = "property"
+)
+
 // NameError reports an unknown name.
 type NameError struct {
-	Kind string // what the name stands for; in a Selection "setting", "fix" or "scenario"
+	Kind NameKind
 	Name string
 	Have []string // the names that exist
 }
@@ -53,9 +65,9 @@ func (e *NameError) Error() string {
 
 // ValueError reports a setting or fix with an invalid value.
 type ValueError struct {
-	Kind    string // "setting" or "fix"
-	Value   string // as given: "crashes=9"
-	Problem string // "want 0 to 5"
+	Kind    NameKind // SettingName or FixName
+	Value   string   // as given: "crashes=9"
+	Problem string   // "want 0 to 5"
 }
 
 func (e *ValueError) Error() string { return e.Value + ": " + e.Problem }

@@ -69,7 +69,7 @@ func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set 
 			problem += " in scenario " + scenarios[0]
 		}
 		errs = append(errs, &machine.SelectionError{Spec: e.Name, Err: &machine.ValueError{
-			Kind: "setting", Value: fmt.Sprint(name, "=", set[name]), Problem: problem,
+			Kind: machine.SettingName, Value: fmt.Sprint(name, "=", set[name]), Problem: problem,
 		}})
 	}
 	return errors.Join(errs...)

@@ -28,11 +28,14 @@ func (s Settings) String() string {
 	return strings.Join(all, ", ")
 }
 
+// Ours is the Source of a claim that no bug report makes.
+const Ours = "ours"
+
 // Claim is a statement about the system that can be checked in each of its cases.
 type Claim struct {
 	ID     string
 	Text   string
-	Source string // the bug report that makes the claim, or "ours"
+	Source string // the bug report that makes the claim, or Ours
 	Cases  []Case
 	// Refined explains what is true if a claim of a report is true only in part, and
 	// Refuted what is true instead if it is false. A claim without either is confirmed.

@@ -12,7 +12,7 @@ type (
 
 const (
 	report = "RATIS-2145"
-	ours   = "ours"
+	ours   = story.Ours
 
 	flushFix = "flush-before-non-write"
 )

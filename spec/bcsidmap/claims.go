@@ -12,7 +12,7 @@ type (
 
 const (
 	report = "HDDS-17430"
-	ours   = "ours"
+	ours   = story.Ours
 )
 
 // claims lists the statements of the report and our own that support docs/bugs.md. The IDs are stable, so they have gaps.

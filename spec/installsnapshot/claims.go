@@ -12,7 +12,7 @@ type (
 
 const (
 	report = "HDDS-17573"
-	ours   = "ours"
+	ours   = story.Ours
 )
 
 // atomic leaves no time between the check of an append and its entry into the log.

@@ -22,7 +22,7 @@ const (
 	missing  = "NoMissingReplicaOnRegisteredNode"
 
 	report = "HDDS-17067"
-	ours   = "ours"
+	ours   = story.Ours
 )
 
 var (
