@@ -16,9 +16,12 @@ import (
 //	LeftOut    []LeftOut  // symmetric sets that were not used, and properties that needed a second search
 //	Seconds    float64
 //
-// Run.Passed reports whether the search has ended normally and every result has a [Status] that passes.
-// Run.Result(name) returns the result for a property, or nil. Run.Hangs reports whether a call of the spec's code is
-// still running, so that the process should exit soon.
+// Its main methods are:
+//
+//	Passed() bool               // the search has ended normally, and the Status of every result passes
+//	Result(name string) *Result // the result for a property, or nil
+//	Compare(other *Run)         // notes the verdicts of the same search with other fixes, for traces.Assess
+//	Hangs() bool                // a call of the spec's code is still running, so the process should exit soon
 type Run = result.Run
 
 // Counts are the numbers that describe a search. They do not depend on the number of workers, unless a limit or the
@@ -35,6 +38,7 @@ type Counts = result.Counts
 // Result is the outcome for one property. The main fields are:
 //
 //	Property    string       // its name
+//	Kind        Kind
 //	Verdict     Verdict
 //	Reason      string       // why the verdict is Incomplete
 //	Steps       int          // length of the counterexample, or of the path to the witness
@@ -44,8 +48,13 @@ type Counts = result.Counts
 //	Vacuous     bool         // it holds because its antecedent is never true
 //	Bound       uint64       // it holds, but this many states were outside the spec's bound
 //
-// Result.Status returns its [Status].
+// AssumesSymmetry is set if it holds only if the symmetric sets are correct: see Options.Symmetry.
+// The method Status returns its [Status].
 type Result = result.Result
+
+// Kind is the kind of a property. Its value is the term that mc prints, such as "invariant", "witness" or "leads-to".
+// The method Temporal reports whether it is checked on infinite behaviours.
+type Kind = machine.Kind
 
 // Verdict is what a search has found out about a property. Its value is the word that mc prints.
 type Verdict = result.Verdict
@@ -83,18 +92,33 @@ var (
 // Behaviour is a finite sequence of states and steps, or a lasso, in the bytes of the machine:
 //
 //	States [][]byte // the first one is initial
-//	Labels []Label  // Labels[i] identifies the instance of an action from States[i] to States[i+1]
+//	Labels []Label  // an integer type: Labels[i] identifies the instance of an action from States[i] to States[i+1]
 //	Loop   int      // for a lasso, the index of the state to which it returns; otherwise -1
 //	Fault  *Fault   // the error of the spec in the last state, or nil
 type Behaviour = machine.Behaviour
 
-// Trace is a [Behaviour] as text, which package traces prints and draws. Trace.Steps has the initial state and then
-// one [TraceStep] for each step.
+// Trace is a [Behaviour] as text, which package traces prints and draws. The main fields are:
+//
+//	Property string      // the violated property or reached witness
+//	Steps    []TraceStep // the initial state, and then one for each step
+//	Loop     int         // for a lasso, the index in Steps of the state to which it returns; otherwise -1
+//	Why      []string    // which values make the property false
 type Trace = result.Trace
 
-// TraceStep is one step of a [Trace]: its action and arguments, the fields of the state after it, and the earlier
-// steps that it depends on.
+// TraceStep is one step of a [Trace] and the state after it. Its method String returns text such as
+// Grant(client=1). The main fields are:
+//
+//	Action     string  // empty for the initial state
+//	Args       []Arg   // in the order of the parameters
+//	Lane, Text string  // who takes the step and what it does, if the spec has a story
+//	Fields     []Field // of the state after the step
 type TraceStep = result.TraceStep
+
+// Arg is an argument of a step. Its fields Name and Value are strings, such as "client" and "1".
+type Arg = machine.Arg
+
+// Field is a part of a state. Its fields Name and Value are strings, such as "Jobs[3].Done" and "true".
+type Field = result.Field
 
 // Explanation describes why the lasso of a violated temporal property is fair. Neglected lists the actions that are
 // enabled in the loop but not taken. Remedy names a smallest set of further fairness conditions with which the
