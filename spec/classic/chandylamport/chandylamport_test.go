@@ -3,7 +3,6 @@ package chandylamport
 import (
 	"testing"
 
-	"mc/internal/machine"
 	"mc/model"
 	"mc/modeltest"
 )
@@ -26,5 +25,5 @@ func TestNeverThere(t *testing.T) {
 		}
 		return s
 	})
-	modeltest.Holds(t, e, machine.Selection{})
+	modeltest.Holds(t, e, model.Selection{})
 }

@@ -3,16 +3,16 @@ package dekker
 import (
 	"testing"
 
-	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/checker"
+	"mc/model"
 	"mc/modeltest"
 )
 
 func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }
 
 func TestFix(t *testing.T) {
-	if r := modeltest.Search(t, Entry, machine.Selection{}); !r.Has(result.Failed) {
+	if r := modeltest.Search(t, Entry, model.Selection{}); !r.Has(checker.Failed) {
 		t.Error("got no violation without the fix")
 	}
-	modeltest.Holds(t, Entry, machine.Selection{Fix: []string{"on"}})
+	modeltest.Holds(t, Entry, model.Selection{Fix: []string{"on"}})
 }

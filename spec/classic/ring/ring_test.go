@@ -3,7 +3,7 @@ package ring
 import (
 	"testing"
 
-	"mc/internal/machine"
+	"mc/model"
 	"mc/modeltest"
 )
 
@@ -21,7 +21,7 @@ func TestCounts(t *testing.T) {
 		{"large-steps", 3, 211}, {"large-steps", 4, 2_473}, {"large-steps", 5, 36_481},
 		{"small-steps", 3, 1_183}, {"small-steps", 4, 25_129},
 	} {
-		r := modeltest.Search(t, Entry, machine.Selection{Scenario: c.scenario, Set: map[string]any{"procs": c.procs}})
+		r := modeltest.Search(t, Entry, model.Selection{Scenario: c.scenario, Set: map[string]any{"procs": c.procs}})
 		if r.Distinct != c.spin-1 || !r.Exhausted {
 			t.Errorf("%s, %d processes: got %d states, want %d", c.scenario, c.procs, r.Distinct, c.spin-1)
 		}

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"mc/internal/machine"
 	"mc/model"
 	"mc/modeltest"
 )
@@ -20,7 +19,7 @@ func TestAbstractSpec(t *testing.T) {
 		s.Terminal = func(*Work) bool { return true }
 		return s
 	})
-	r := modeltest.Search(t, e, machine.Selection{})
+	r := modeltest.Search(t, e, model.Selection{})
 	if got := r.Distinct - r.Cut; got != 4097 || !r.Exhausted {
 		t.Errorf("got %d states, want 4097", got)
 	}
