@@ -24,11 +24,17 @@ func BagOf[A array[T], T comparable](elements ...T) (b Bag[T, A]) {
 }
 
 // Add adds v, even if the bag contains it. It panics if the bag is full.
-func (b *Bag[T, A]) Add(v T) { b.insert(v, true) }
+func (b *Bag[T, A]) Add(v T) { b.insert(v, evenIfPresent) }
 
 // Include adds v unless the bag contains it. This makes the bag a set. It panics if v is new
 // and the bag is full.
-func (b *Bag[T, A]) Include(v T) { b.insert(v, false) }
+func (b *Bag[T, A]) Include(v T) { b.insert(v, onlyIfAbsent) }
+
+// The values of the argument again of insert.
+const (
+	evenIfPresent = true
+	onlyIfAbsent  = false
+)
 
 // insert adds v at its place in the order. If the bag contains it, it does so only if again is true.
 func (b *Bag[T, A]) insert(v T, again bool) {
@@ -52,7 +58,7 @@ func (b *Bag[T, A]) Remove(v T) {
 	if at := slices.Index(all, v); at >= 0 {
 		copy(all[at:], all[at+1:])
 		var zero T
-		all[len(all)-1] = zero
+		all[len(all)-1] = zero // unused places must be zero, so that == compares bags
 		b.sorted.n--
 	}
 }

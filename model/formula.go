@@ -36,7 +36,8 @@ func Temporal[S any](name string, f Formula[S]) Property[S] {
 	return temporalOf(name, machine.Formula, f)
 }
 
-// temporalOf returns a temporal property.
+// temporalOf returns a temporal property. Exported functions must call it directly, since it records their caller
+// as the line of the spec.
 func temporalOf[S any](name string, kind machine.Kind, f Formula[S]) Property[S] {
 	return Property[S]{&property{erased: machine.Property{Name: name, Kind: kind, Formula: f.untyped, Site: machine.Caller(2)}}}
 }

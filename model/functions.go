@@ -5,12 +5,14 @@ package model
 // so name their type too: Functions[[3]uint8, uint8](3, 0, 1). It panics if n exceeds
 // the length of the array.
 func Functions[A array[T], T any](n int, values ...T) []A {
-	return arrays[A](n, values, false)
+	const once = false // values may repeat
+	return arrays[A](n, values, once)
 }
 
 // Permutations returns all orders of the values, as arrays. See [Functions].
 func Permutations[A array[T], T any](values ...T) []A {
-	return arrays[A](len(values), values, true)
+	const once = true // no value repeats
+	return arrays[A](len(values), values, once)
 }
 
 // arrays returns all arrays whose first n elements are given values, each of them at most

@@ -9,10 +9,10 @@ import (
 	"mc/internal/machine"
 )
 
-// outsideCaller returns the place outside this package of the innermost call into it.
+// outsideCaller returns the site of the nearest caller outside this package, or 0 if there is none.
 func outsideCaller() machine.Site {
-	var pcs [8]uintptr // few functions of this package call each other
-	for _, pc := range pcs[:runtime.Callers(2, pcs[:])] {
+	var pcs [8]uintptr                                    // few functions of this package call each other
+	for _, pc := range pcs[:runtime.Callers(2, pcs[:])] { // 2 skips runtime.Callers and this function
 		if isOutside(pc) {
 			return machine.Site(pc)
 		}

@@ -38,7 +38,8 @@ func orderOf[T any]() *order {
 	return o
 }
 
-// add appends the digits of a part of a value.
+// add appends the digits of the part of a value that has the type t and the given offset. The bytes of an integer
+// become digits from the most significant one down.
 func (o *order) add(t reflect.Type, offset uintptr) {
 	switch t.Kind() {
 	case reflect.Struct:
@@ -59,7 +60,7 @@ func (o *order) add(t reflect.Type, offset uintptr) {
 				d.offset = offset + t.Size() - 1 - i
 			}
 			if i == 0 && reflect.Zero(t).CanInt() {
-				d.sign = 0x80
+				d.sign = 0x80 // search flips this bit, so that negative numbers come first
 			}
 			o.digits = append(o.digits, d)
 		}
@@ -73,7 +74,9 @@ values:
 	for ; at < n; at++ {
 		e := unsafe.Add(sorted, uintptr(at)*o.size)
 		for _, d := range o.digits {
-			x, y := *(*uint8)(unsafe.Add(e, d.offset))^d.sign, *(*uint8)(unsafe.Add(v, d.offset))^d.sign
+			// With the sign bit flipped, signed integers compare like unsigned ones.
+			x := *(*uint8)(unsafe.Add(e, d.offset)) ^ d.sign
+			y := *(*uint8)(unsafe.Add(v, d.offset)) ^ d.sign
 			if x < y {
 				continue values
 			}

@@ -23,7 +23,7 @@ func Between[A integer](name string, lo, hi int) Param[A] {
 	p := Param[A]{Name: name}
 	for i := lo; i <= hi; i++ {
 		a := A(i)
-		if int(a) != i || (a < 0) != (i < 0) {
+		if int(a) != i || (a < 0) != (i < 0) { // the conversion has lost bits or changed the sign
 			panic(fmt.Sprintf("parameter %s: the values %d to %d do not fit %s", name, lo, hi, width[A]()))
 		}
 		p.add(a)
@@ -51,7 +51,7 @@ func Values[A any](name string, values ...A) Param[A] { return Param[A]{Name: na
 // Subsets returns a parameter with all sets of the identifiers below n. It panics if they do not fit W.
 func Subsets[E integer, W unsigned](name string, n int) Param[Set[E, W]] {
 	p := Param[Set[E, W]]{Name: name}
-	for b := uint64(0); b>>n == 0; b++ {
+	for b := uint64(0); b>>n == 0; b++ { // each number of n bits is a set
 		if uint64(W(b)) != b {
 			panic(fmt.Sprintf("parameter %s: sets of %d members do not fit %s", name, n, width[W]()))
 		}

@@ -40,7 +40,7 @@ func (q *Seq[T, A]) slice() []T { return unsafe.Slice(&q.data[0], len(q.data))[:
 
 // check panics unless i is the index of an element.
 func (q *Seq[T, A]) check(i int) {
-	if uint(i) >= uint(q.n) {
+	if uint(i) >= uint(q.n) { // also if i is negative
 		panic(fmt.Sprintf("sequence index %d: want 0 to %d", i, int(q.n)-1))
 	}
 }
@@ -100,7 +100,7 @@ func (q *Seq[T, A]) Truncate(n int) {
 	}
 	var zero T
 	for i := n; i < int(q.n); i++ {
-		q.data[i] = zero
+		q.data[i] = zero // unused places must be zero, so that == compares sequences
 	}
 	q.n = uint8(n)
 }
@@ -134,9 +134,14 @@ func (q Seq[T, A]) String() string { return "[" + joined(q.All()) + "]" }
 
 // These methods implement collection, for ActOn.
 
-func (q *Seq[T, A]) domain() []T              { return make([]T, len(q.data)) }
+// domain returns a zero value for each place; only their number matters.
+func (q *Seq[T, A]) domain() []T { return make([]T, len(q.data)) }
+
+// places returns the elements, and a word whose lowest Len bits are set: the places in use.
 func (q *Seq[T, A]) places([]T) ([]T, uint64) { return q.slice(), 1<<q.n - 1 }
-func (q *Seq[T, A]) repeats(i int) bool       { return slices.Contains(q.slice()[:i], q.data[i]) }
+
+// repeats reports whether the element at index i also occurs before it.
+func (q *Seq[T, A]) repeats(i int) bool { return slices.Contains(q.slice()[:i], q.data[i]) }
 
 // every reports whether p is true for all values.
 func every[T any](values []T, p func(T) bool) bool {

@@ -56,9 +56,10 @@ func (d *driver) observation(state snapshot, step ...machine.Instance) observati
 	return observation{conformance.Event{Steps: step, Reading: state}, state}
 }
 
+// last returns the latest observation.
 func (b *behaviour) last() observation { return b.taken[len(b.taken)-1] }
 
-// took reports whether an observation has a certain step from a state.
+// took reports whether the step of an observation can be the instance l, taken in the given state.
 func (d *driver) took(o observation, state []byte, l machine.Label) bool {
 	return o.Steps != nil && slices.Contains(d.spec.Labels(state, o.Steps[0]), l)
 }
@@ -83,6 +84,8 @@ func (r *reading) equal(other snapshot) bool {
 	return string(r.state) == string(other.(*reading).state)
 }
 
+// Differences returns the compared fields in which the system differs from a state of the spec. If only hidden
+// fields differ, it returns a placeholder for them.
 func (r *reading) Differences(state []byte) []describe.Difference {
 	all := describe.Differences(describe.Fields(r.m, r.viewed(state)), describe.Fields(r.m, r.state))
 	if len(all) == 0 && !r.Fits(state) {
@@ -165,6 +168,7 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 		sys, err = b.start(t, b.m.Init[b.initial])
 		return err
 	})
+	// The first observation is the initial state.
 	b.observe(b.readSettled(t, sys))
 	for b.failure == nil {
 		l, ok := next(b)
@@ -178,37 +182,40 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 		}
 		b.unchanged = false
 		r := b.request(b.allowed.State(0), l)
-		by := r.Instance
+		by := r.Instance // the step that the system took; perform adds what it returned
 		b.attempt(t, r.String(), func() (err error) {
 			by, err = r.perform(sys)
 			return err
 		})
 		b.observe(b.readSettled(t, sys, by), by)
 	}
-	// The behaviour must not end while fairness demands that the system leave its state.
+	// The behaviour must not end while fairness demands that the system leave its state for good. The test can
+	// only see that if it reads states.
 	for b.read != nil && !b.scripted && b.failure == nil {
-		if _, gone := b.allowed.Due(); !gone {
+		if _, mustLeave := b.allowed.Due(); !mustLeave {
 			return
 		}
 		b.wait(t, sys)
 	}
 }
 
-// wait lets time pass until the system changes. The system may also stay as it is, unless a step is due.
+// wait lets time pass until the system changes, and compares its state with the spec. If nothing changes, that is a
+// failure only if fairness demands that the system leave its state for good.
 func (b *behaviour) wait(t *systemT, sys reflect.Value) {
-	due, gone := b.allowed.Due()
+	due, mustLeave := b.allowed.Due()
 	limit := b.waitLimit(len(due) > 0)
 	state, passed := b.pollUntilChange(t, sys, limit)
 	b.unchanged = state == nil || state.equal(b.last().state)
+	// In a bubble the clock is simulated, so only a pause in which nothing happens is charged.
 	if b.bubble == "" {
 		b.pauseBudget -= passed
-	} else if b.unchanged { // other pauses take almost no real time
+	} else if b.unchanged {
 		b.pauseBudget -= b.shortWait
 	}
 	b.observe(state)
 	switch {
-	case b.failure != nil || !b.unchanged || b.scripted:
-	case b.read != nil && gone:
+	case b.failure != nil || !b.unchanged || b.scripted: // nothing more to conclude; Replay judges its own pauses
+	case b.read != nil && mustLeave:
 		detail := fmt.Sprintf("Nothing changed for %v. If the system is only slow, set Adapter.Timeout.", limit)
 		b.failure = &failure{kind: waits, detail: detail}
 	case b.read == nil && len(due) > 0:
@@ -224,7 +231,7 @@ func (b *behaviour) waitLimit(due bool) time.Duration {
 		return b.timeout
 	case !due:
 		return b.shortWait
-	case b.read != nil:
+	case b.read != nil: // the test notices when the system leaves the states that fit the last reading
 		return b.timeout * time.Duration(b.allowed.Fitting())
 	}
 	return b.timeout * time.Duration(b.allowed.Possible())
@@ -234,7 +241,7 @@ func (b *behaviour) waitLimit(due bool) time.Duration {
 // fails or the limit has passed. It returns the last state, which is nil if states are not compared.
 func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Duration) (state snapshot, passed time.Duration) {
 	const shortest = 100 * time.Microsecond
-	longest := max(shortest, min(limit, b.timeout)/16) // or call would take the sleep for a hang
+	longest := max(shortest, min(limit, b.timeout)/16) // well below the timeout, or b.call would take the sleep for a hang
 	if b.remote != nil {
 		longest = min(longest, pollInterval)
 	}
@@ -254,10 +261,13 @@ func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Du
 	return state, passed
 }
 
-// mayPause reports whether it makes sense to wait for the system: an internal step is possible, the last
-// pause was not in vain, there is time left, and the test can notice the step or waiting costs nothing.
+// mayPause reports whether it makes sense to wait for an internal step of the system.
 func (b *behaviour) mayPause() bool {
-	return b.allowed.Possible() > b.allowed.Fitting() && !b.unchanged && b.pauseBudget > 0 && (b.read != nil || b.bubble != "")
+	internalStepPossible := b.allowed.Possible() > b.allowed.Fitting()
+	lastPauseInVain := b.unchanged
+	noticeable := b.read != nil
+	free := b.bubble != "" // the clock is simulated
+	return internalStepPossible && !lastPauseInVain && b.pauseBudget > 0 && (noticeable || free)
 }
 
 // possible reports whether the test can take a step now, whichever state the system is in.
@@ -267,7 +277,7 @@ func (b *behaviour) possible(l machine.Label) bool {
 
 // enabled returns the steps that the test can take in a state of the spec.
 func (d *driver) enabled(state []byte) []machine.Label {
-	_, _ = d.eval.Successors(state, d.batch)
+	_, _ = d.eval.Successors(state, d.batch) // there are none outside the bound, or after a fault
 	return slices.DeleteFunc(slices.Clone(d.batch.Labels), func(l machine.Label) bool { return !d.performs(l) })
 }
 
@@ -301,7 +311,7 @@ func (b *behaviour) readSettled(t *systemT, sys reflect.Value, step ...machine.I
 	return state
 }
 
-// attempt is call for a function whose error is a failure.
+// attempt calls the system like b.call. If f returns an error, that becomes b.failure too.
 func (b *behaviour) attempt(t *systemT, what string, f func() error) {
 	var err error
 	b.call(t, what, func() { err = f() })
@@ -333,12 +343,12 @@ func (b *behaviour) observe(state snapshot, step ...machine.Instance) {
 func (b *behaviour) call(t *systemT, what string, f func()) {
 	b.calling.Store(what)
 	timeout := time.AfterFunc(b.limit, func() {
-		b.ended <- &failure{kind: hangs, where: what, detail: fmt.Sprintf("after %v", b.limit)}
+		b.ended <- &failure{kind: hangs, where: what, detail: fmt.Sprintf("after %v", b.limit)} // makes play return
 	})
 	returned := false
 	defer func() {
 		r := recover()
-		if !timeout.Stop() {
+		if !timeout.Stop() { // it has already fired
 			b.abandoned = true
 		}
 		if b.abandoned {
@@ -346,12 +356,12 @@ func (b *behaviour) call(t *systemT, what string, f func()) {
 		}
 		b.progress.Add(1)
 		switch {
-		case b.failure != nil:
+		case b.failure != nil: // the first failure counts
 		case r != nil:
 			b.failure = &failure{kind: panics, where: what, detail: fmt.Sprintf("%v\n%s", r, frames(string(debug.Stack())))}
 		case t.Failed():
 			b.failure = &failure{kind: stops, where: what, detail: t.text()}
-		case !returned:
+		case !returned: // f has called runtime.Goexit
 			b.failure = &failure{kind: exits, where: what}
 		}
 	}()

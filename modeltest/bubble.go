@@ -23,7 +23,8 @@ var bubbleName = regexp.MustCompile(`synctest bubble \d+`)
 
 // outside starts f on a goroutine that belongs to no bubble.
 func outside(f func()) {
-	// Only cleanup functions are certain to run outside of all bubbles.
+	// Only cleanup functions are certain to run outside of all bubbles. So attach one to an object that is
+	// garbage at once, and is too large to share its memory block with others.
 	runtime.AddCleanup(new([64]byte), func(int) { go f() }, 0)
 	runtime.GC()
 }
@@ -53,6 +54,7 @@ func (d *driver) watch() (stop func()) {
 			}
 			late := idleLooks >= hopeless
 			stacks := d.frozen(late)
+			// The same stacks in two looks in a row show that the goroutines are stuck.
 			if stacks != "" && (stacks == lastStacks || late) {
 				d.abort(stacks)
 			}
@@ -62,15 +64,17 @@ func (d *driver) watch() (stop func()) {
 	return func() { stopped.Store(true) }
 }
 
-// frozen returns the stacks of the goroutines that stop the clock of the bubble. Unless it is late, it returns
-// "" if one of them may still go on, because it does not wait for a lock.
+// frozen returns the stacks of the goroutines that stop the clock of the bubble: those that are not durably
+// blocked, as testing/synctest calls it. Unless late is true, it returns "" if one of them waits for no lock,
+// since that one may still go on.
 func (d *driver) frozen(late bool) string {
-	name := regexp.MustCompile(d.bubble + `\b`)
-	frozen := goroutines(func(head string) bool { return name.MatchString(head) && !strings.Contains(head, "durable") })
-	if !late && slices.ContainsFunc(frozen, func(stack string) bool { return !strings.Contains(stack, " [sync.") }) {
+	inBubble := regexp.MustCompile(d.bubble + `\b`)
+	stacks := goroutines(func(head string) bool { return inBubble.MatchString(head) && !strings.Contains(head, "durable") })
+	mayGoOn := func(stack string) bool { return !strings.Contains(stack, " [sync.") } // such as [sync.Mutex.Lock]
+	if !late && slices.ContainsFunc(stacks, mayGoOn) {
 		return ""
 	}
-	return strings.Join(frozen, "\n\n")
+	return strings.Join(stacks, "\n\n")
 }
 
 // abort reports the current behaviour and ends the process.

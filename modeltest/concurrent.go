@@ -94,16 +94,17 @@ type group struct {
 	before, atOnce []request
 	state          []byte // between them
 
-	checked, misses int
-	possible        map[string]bool // by state: whether the calls can begin there
-	linearizable    map[string]bool // outcomes that the spec is known to allow
+	checked      int             // runs in which the calls were made and passed
+	misses       int             // runs in which the system did not reach the state for the calls
+	possible     map[string]bool // by state: whether the calls can begin there
+	linearizable map[string]bool // outcomes that the spec is known to allow
 }
 
 // groups returns the smallest groups of calls, or only the one in a value of repeatVariable.
 func (c *concurrent) groups(repeat string) (all []*group) {
 	c.t.Helper()
 	if repeat != "" {
-		return []*group{c.group(c.parse(repeat, true))}
+		return []*group{c.group(c.parse(repeat, forConcurrent))}
 	}
 	for s := range c.choose(c.explore()) {
 		all = append(all, c.group(s))
@@ -119,10 +120,10 @@ func (c *concurrent) group(s script) *group {
 	c.t.Helper()
 	g := &group{script: s, state: c.m.Init[s.initial], possible: map[string]bool{}, linearizable: map[string]bool{}}
 	for i, l := range s.steps {
-		if c.performs(l) {
+		if c.performs(l) { // the system takes the other steps on its own
 			g.before = append(g.before, c.request(g.state, l))
 		}
-		next, _, _ := c.eval.Step(g.state, l)
+		next, _, _ := c.eval.Step(g.state, l) // nil if the step is not enabled, or has a fault
 		if next == nil {
 			c.t.Fatalf("%s: the spec does not allow step %d", repeatVariable, i+1)
 		}
@@ -140,70 +141,75 @@ func (c *concurrent) requests(state []byte, labels []machine.Label) (all []reque
 	return all
 }
 
-// stress runs the groups in turn until one fails, and gives calls the limit to return. It begins on one
-// processor, where runs are cheap and do not depend on the load of the machine. Without yields, goroutines only
-// switch there when they block, so most runs are on several.
+// stress runs the groups in turn, and returns the first trial that fails with its violation, or nil. It ends after
+// the given number of runs, or when patience has passed, unless that is 0. Calls must return within limit.
+//
+// It begins on one processor, where runs are cheap and do not depend on the load of the machine, and later uses
+// several. Without yields, goroutines on one processor only switch when they block, so it gets fewer runs then.
 func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Duration) (*trial, *violation) {
 	procs := runtime.GOMAXPROCS(1)
 	defer runtime.GOMAXPROCS(procs)
-	share := 0.25 // of the runs and the time that is for one processor
+	serialShare := 0.25 // of the runs and the time that is for one processor
 	if yieldsLinked {
-		share = 0.75
+		serialShare = 0.75
 	}
-	start, napped := time.Now(), c.slept
-	others := runtime.NumGoroutine() // not of these runs
+	start, sleptBefore := time.Now(), c.slept
+	goroutinesBefore := runtime.NumGoroutine()
 	parallel := false
 	groups = slices.Clone(groups)
 	for i := 0; i < runs && len(groups) > 0; i++ {
 		progress := float64(i) / float64(runs)
 		if patience > 0 {
 			// Waiting for the system counts more than other time, which a busy machine stretches.
-			spent := max(6*(c.slept-napped), time.Since(start))
+			const sleepWeight = 6
+			spent := max(sleepWeight*(c.slept-sleptBefore), time.Since(start))
 			progress = max(progress, float64(spent)/float64(patience))
 		}
 		switch {
 		case progress >= 1:
 			c.stoppedWhy = "There was no time for more; see Adapter.Runs."
 			return nil, nil
-		case runtime.NumGoroutine()-others > maxGoroutines:
+		case runtime.NumGoroutine()-goroutinesBefore > maxGoroutines:
 			c.stoppedWhy = fmt.Sprintf("The runs ended because they left %d goroutines behind.", maxGoroutines)
 			return nil, nil
-		case progress >= share && !parallel && runtime.NumCPU() > 1:
+		case progress >= serialShare && !parallel && runtime.NumCPU() > 1:
 			runtime.GOMAXPROCS(max(procs, 2))
 			parallel = true
 		}
 		at := i % len(groups)
-		r := &trial{concurrent: c, group: groups[at]}
-		if f := r.run(parallel, limit); f != nil {
-			return r, f
+		run := &trial{concurrent: c, group: groups[at]}
+		if failure := run.run(parallel, limit); failure != nil {
+			return run, failure
 		}
-		if r.checked == 0 && r.misses >= maxMisses {
+		if run.checked == 0 && run.misses >= maxMisses { // the system never reaches the state of this group
 			groups = slices.Delete(groups, at, at+1)
 		}
 	}
 	return nil, nil
 }
 
-// shrink returns a failure of the smallest group that fails within a fraction of the runs.
-func (c *concurrent) shrink(groups []*group, r *trial, f *violation) (*trial, *violation) {
+// shrink looks for a failure in a group with fewer steps and calls than the trial first, which has the violation
+// found. It returns the smallest trial that fails, and its violation.
+func (c *concurrent) shrink(groups []*group, first *trial, found *violation) (*trial, *violation) {
 	size := func(g *group) int { return len(g.steps) + len(g.calls) }
 	smaller := func(than *group) []*group {
 		return slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return size(g) >= size(than) })
 	}
-	// To save time, calls get only a part of the timeout. The last candidate gets all of it.
-	best, candidate := r, f
+	// To save time, each round gets only a part of the runs, of the patience and of the timeout for calls.
+	runs, patience, limit := c.wanted/4, defaultPatience/6, c.timeout/20
+	best, candidate := first, found
 	for {
-		next, fault := c.stress(smaller(best.group), c.wanted/4, defaultPatience/6, c.timeout/20)
-		if fault == nil {
+		next, failure := c.stress(smaller(best.group), runs, patience, limit)
+		if failure == nil {
 			break
 		}
-		best, candidate = next, fault
+		best, candidate = next, failure
 	}
-	if best != r && !candidate.final {
+	if best != first && !candidate.final { // waiting longer may help, so give it the whole timeout
 		candidate = best.await(c.timeout)
 	}
 	if candidate == nil {
-		return r, f // it was only slow
+		return first, found // the smaller group was only slow
 	}
 	return best, candidate
 }
@@ -231,26 +237,27 @@ func (c *concurrent) summary(groups []*group) string {
 // indented indents all lines but the first for a report.
 func indented(text string) string { return strings.ReplaceAll(text, "\n", "\n  ") }
 
-// choose yields groups of calls: first those with few steps and calls in total.
+// choose yields scripts that lead to a state of s and then make two or more calls that are possible at once. Those
+// with the fewest steps and calls in total come first.
 func (c *concurrent) choose(s *space) iter.Seq[script] {
 	paths := make([]script, s.states.Len()) // a shortest one to each state; the last is the longest
 	for i := range paths {
-		paths[i].initial = i
+		paths[i].initial = i // the initial states come first; the others get a path below
 		if by, from := s.states.Step(i); from >= 0 {
 			paths[i] = script{initial: paths[from].initial, steps: append(slices.Clip(paths[from].steps), by)}
 		}
 	}
 	return func(yield func(script) bool) {
 		for total := 2; total <= len(paths[len(paths)-1].steps)+c.atOnce; total++ {
-			for i, g := range paths {
-				size, state := total-len(g.steps), s.states.State(i)
-				if size < 2 || size > c.atOnce {
+			for i, candidate := range paths {
+				callCount, state := total-len(candidate.steps), s.states.State(i)
+				if callCount < 2 || callCount > c.atOnce {
 					continue
 				}
-				for calls := range multisets(c.callable(state), size) {
-					g.calls = calls
+				for calls := range multisets(c.callable(state), callCount) {
+					candidate.calls = calls
 					usable := !c.sameCaller(state, calls) && c.possibleAtOnce(state, c.requests(state, calls))
-					if usable && !yield(g) {
+					if usable && !yield(candidate) {
 						return
 					}
 				}
@@ -259,7 +266,7 @@ func (c *concurrent) choose(s *space) iter.Seq[script] {
 	}
 }
 
-// multisets yields each choice of n elements, which may be equal, once.
+// multisets yields each way to choose n labels from a list, with repetition and without regard to order.
 func multisets(from []machine.Label, n int) iter.Seq[[]machine.Label] {
 	return func(yield func([]machine.Label) bool) {
 		if n == 0 {
@@ -276,7 +283,9 @@ func multisets(from []machine.Label, n int) iter.Seq[[]machine.Label] {
 	}
 }
 
-// callable returns the calls that can begin in a state. Each is the first instance with its arguments.
+// callable returns the calls that can begin in a state: the enabled steps of the test, and all instances of actions
+// that wait until they are enabled. Instances that differ only in what the system returns are the same call, and
+// the first of them stands for it.
 func (c *concurrent) callable(state []byte) (all []machine.Label) {
 	steps := c.enabled(state)
 	for i, a := range c.m.Actions {
@@ -309,10 +318,11 @@ func (c *concurrent) sameCaller(state []byte, labels []machine.Label) bool {
 	return false
 }
 
-// possibleAtOnce reports whether the spec allows the calls in any order, except for those that may have to wait,
-// and whether all of them return in some order.
+// possibleAtOnce reports whether the calls can be made at once in a state. In every order, the spec must allow each
+// call when its turn comes, unless it is one that waits. And in some order, all calls must return.
 func (c *concurrent) possibleAtOnce(state []byte, calls []request) bool {
-	// after[set] has the states after the calls in a set of bits. Smaller sets are complete first.
+	// A set of calls is a number with a bit for each call. after[set] has the states after these calls and any
+	// internal steps. Adding a call gives a larger number, so each entry is filled before the loop gets to it.
 	after := []*machine.Tree{c.m.NewTree(state)}
 	for len(after) < 1<<len(calls) {
 		after = append(after, c.m.NewTree())
@@ -345,5 +355,6 @@ func (c *concurrent) possibleAtOnce(state []byte, calls []request) bool {
 			}
 		}
 	}
-	return after[len(after)-1].Len() > 0
+	afterAllCalls := after[len(after)-1]
+	return afterAllCalls.Len() > 0
 }

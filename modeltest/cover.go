@@ -24,14 +24,16 @@ func (d *driver) cover() Coverage {
 		behaviours++
 		s.count(b)
 	}
-	for limit := int64(coverCalls * d.budget.States); d.progress.Load() < limit; {
-		initial, before := s.start(), s.tries
-		if initial < 0 {
-			break
+	maxCalls := int64(coverCalls * d.budget.States)
+	for d.progress.Load() < maxCalls {
+		triesBefore := s.tries
+		initial, found := s.start()
+		if !found {
+			break // no step is left to try
 		}
 		try(initial, s.next)
-		if s.tries == before {
-			s.done[initial] = true // the system chooses not to go on from there
+		if s.tries == triesBefore {
+			s.done[initial] = true // no step could even be tried: the system does not go on from there
 		}
 	}
 	for range d.budget.Walks {
@@ -54,10 +56,11 @@ func (d *driver) cover() Coverage {
 func (s *space) handleFailure(b *behaviour) {
 	s.t.Helper()
 	switch kind := b.failure.kind; {
-	case s.remote == nil:
+	case s.remote == nil: // a system in Go
 		s.t.Fatal(s.failureMessage(s.shrink(b, s)))
 	case kind == breaks || kind == hangs || kind == specFails:
-		s.reportDifferences(false)
+		const complete = false // accepted differences may not have had their turn
+		s.reportDifferences(complete)
 		s.t.Fatal(s.failureMessage(counterexample{behaviour: b}))
 	default:
 		s.record(b)
@@ -95,7 +98,7 @@ type edge struct {
 	by       machine.Label
 	from, to int
 	internal bool
-	failed   int // attempts
+	failed   int // number of attempts to take it that have failed
 	taken    bool
 	differs  bool       // whether the system differed after it, on any path
 	declined *behaviour // in which the system chose otherwise, or nil
@@ -115,11 +118,12 @@ func (d *driver) explore() *space {
 		if v.Fault != nil {
 			d.t.Fatal(v.Fault)
 		}
+		// Add an empty list for each state that the search has just found.
 		s.steps = append(s.steps, make([][]edge, s.states.Len()-len(s.steps))...)
 		for i, l := range v.Steps.Labels {
 			s.steps[v.At] = append(s.steps[v.At], edge{by: l, from: v.At, to: v.To[i], internal: !d.performs(l)})
 		}
-		if v.At+1 == d.budget.States {
+		if v.At+1 == d.budget.States { // so many states have been expanded
 			break
 		}
 	}
@@ -136,22 +140,24 @@ func (s *space) initials() (all []int) {
 	return all
 }
 
-// start returns an initial state from which an open edge can be reached, or -1.
-func (s *space) start() int {
+// start plans a new behaviour. It returns the first initial state from which an open edge can be reached, and sets
+// s.plan to the path there. It returns false if there is none.
+func (s *space) start() (initial int, found bool) {
 	s.tried = nil
 	for i := range s.m.Init {
 		s.plan = s.pathToOpen(i)
 		if s.plan != nil {
-			return i
+			return i, true
 		}
 	}
-	return -1
+	return 0, false
 }
 
 // open reports whether the test should try to take an edge.
 func (s *space) open(e *edge) bool { return !e.internal && !e.taken && e.failed < s.maxAttempts }
 
-// pathToOpen returns the shortest path from a state that ends with an open edge, or nil.
+// pathToOpen returns the shortest path from a state that ends with an open edge: one that the test should still try
+// to take. It returns nil if there is none.
 func (s *space) pathToOpen(from int) []*edge {
 	if s.done[from] {
 		return nil
@@ -175,10 +181,11 @@ func (s *space) path(found func(*edge) bool, from ...int) []*edge {
 // path that ends with it. It skips edges that have failed too often, and the states to avoid, which may be
 // nil. It leaves the states that it reached in s.queue.
 func (s *space) search(found func(*edge) bool, avoid []bool, from ...int) (path []*edge) {
+	// Clear the marks of the last search.
 	for _, state := range s.queue {
 		s.reachedBy[state] = nil
 	}
-	root := new(edge)
+	root := new(edge) // marks the states at which the search begins
 	s.queue = append(s.queue[:0], from...)
 	for _, state := range from {
 		s.reachedBy[state] = root
@@ -203,16 +210,17 @@ func (s *space) search(found func(*edge) bool, avoid []bool, from ...int) (path 
 	return nil
 }
 
-// mustWait reports whether a step of the system is due after a step of the test that has not led to this
-// state before. The system may hang only after certain steps.
+// mustWait reports whether the test should wait now for an internal step that fairness demands. It waits only once
+// for each pair of last step and state, and records that it did. The last step matters, since a system may hang
+// only after certain steps.
 func (s *space) mustWait(b *behaviour) bool {
 	if due, _ := b.allowed.Due(); len(due) == 0 || !b.mayPause() {
 		return false
 	}
-	last := fmt.Sprint(b.last().Steps, b.allowed.State(0))
-	before := s.waited[last]
-	s.waited[last] = true
-	return !before
+	key := fmt.Sprint(b.last().Steps, b.allowed.State(0))
+	waitedBefore := s.waited[key]
+	s.waited[key] = true
+	return !waitedBefore
 }
 
 // confirmTried marks the edge that the test has just tried as taken, if the system has followed it to the state at.
@@ -222,7 +230,7 @@ func (s *space) confirmTried(b *behaviour, at int) {
 		return
 	}
 	if e.internal || s.took(b.last(), s.states.State(e.from), e.by) {
-		e.failed--
+		e.failed-- // next has counted the attempt as failed in advance
 		e.taken = true
 	}
 }
@@ -230,6 +238,7 @@ func (s *space) confirmTried(b *behaviour, at int) {
 // next returns the next step of a behaviour that covers new edges, or false at its end. It follows a plan
 // to the nearest open edge, and makes a new one whenever the system leaves it.
 func (s *space) next(b *behaviour) (machine.Label, bool) {
+	// The state of the system is unknown if it lies beyond the explored part of the spec.
 	at, known := s.states.Index(b.allowed.State(0))
 	if len(s.plan) > 0 && s.plan[0].from != at {
 		s.plan = nil // the system chose another way
@@ -248,7 +257,7 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 				break
 			}
 		}
-		if s.remote != nil && s.remote.ahead && len(s.remote.sent) == 0 {
+		if s.remote != nil && s.remote.ahead && len(s.remote.sent) == 0 { // no earlier request is still unanswered
 			s.sendAhead()
 		}
 		e := s.plan[0]
@@ -261,12 +270,13 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 		case b.mayPause(): // the system must take a step, or the step may be possible after one
 			return pause, true
 		}
-		s.plan, s.tried = nil, nil
+		s.plan, s.tried = nil, nil // the edge cannot be taken now, so plan again
 	}
 	return 0, false
 }
 
-// sendAhead extends the plan to the end of the behaviour, as if the system agreed, and sends its steps at once.
+// sendAhead extends the plan from one open edge to the next, assuming that the system will follow it. Then it sends
+// the steps of the plan to the process, without waiting for answers.
 func (s *space) sendAhead() {
 	const maxSteps = 64 // their requests fit into a pipe
 	planned := map[*edge]bool{}
@@ -283,7 +293,8 @@ func (s *space) sendAhead() {
 	s.remote.sendAhead(requests)
 }
 
-// walk returns the next step of a random walk.
+// walk returns the next step of a random walk, or false at its end. If waiting makes sense, half of the steps are
+// pauses.
 func (s *space) walk(b *behaviour) (machine.Label, bool) {
 	if len(b.steps) == b.budget.Steps {
 		return 0, false
@@ -297,10 +308,11 @@ func (s *space) walk(b *behaviour) (machine.Label, bool) {
 			return steps[i], true
 		}
 	}
-	return pause, b.mayPause()
+	return pause, b.mayPause() // no step is certain to be possible: wait, or end the walk
 }
 
-// count records what a behaviour has covered.
+// count marks the actions and edges of a finished behaviour as covered, including the internal steps that explain
+// it.
 func (s *space) count(b *behaviour) {
 	known := b.allowed.Behaviour()
 	for i, l := range known.Labels {
@@ -323,7 +335,7 @@ func (s *space) neverTaken() (never []string) {
 			never = append(never, a.Name)
 		}
 	}
-	taken := map[string]bool{} // by pair
+	taken := map[string]bool{} // by "A before B": whether A was taken in a state that also has a step of B
 	for _, e := range slices.Concat(s.steps...) {
 		for _, other := range s.steps[e.from] {
 			a, b := s.m.ActionOf(e.by), s.m.ActionOf(other.by)

@@ -26,7 +26,7 @@ func (b *behaviour) difference() difference {
 	if b.remote == nil {
 		return difference{}
 	}
-	k := difference{action: resetAction}
+	k := difference{action: resetAction} // becomes the action of the last step, if there is one
 	for _, l := range b.steps {
 		if l != pause {
 			k.action = b.m.Actions[b.m.ActionOf(l)].Name
@@ -53,7 +53,7 @@ func (b *behaviour) difference() difference {
 	return k
 }
 
-// covers reports whether a difference is the accepted one.
+// covers reports whether a difference is accepted: it has the same action, and no fields other than those of a.
 func (a Accepted) covers(k difference) bool {
 	other := func(field string) bool { return !slices.Contains(a.Fields, field) }
 	return a.Action == k.action && !slices.ContainsFunc(strings.Split(k.fields, ", "), other)
@@ -63,6 +63,8 @@ func (a Accepted) covers(k difference) bool {
 func (s *space) record(b *behaviour) {
 	e := s.lastEdge(b)
 	k := b.difference()
+	// Declining one of ProcessAdapter.Choices is no difference. In both cases, the edge gets the maximum number
+	// of failed attempts, so that it is not tried again.
 	if b.failure.kind == declines && slices.Contains(s.remote.choices, k.action) {
 		if e != nil {
 			e.declined, e.failed = b, s.maxAttempts
@@ -73,14 +75,14 @@ func (s *space) record(b *behaviour) {
 		e.differs, e.failed = true, s.maxAttempts
 	}
 	s.found[k] = append(s.found[k], e)
-	if len(s.found[k]) == 1 || len(b.steps) < len(s.example[k].steps) {
+	if len(s.found[k]) == 1 || len(b.steps) < len(s.example[k].steps) { // the first example, or a shorter one
 		s.example[k] = b
 	}
 }
 
 // lastEdge returns the transition at which a behaviour failed, or nil if it is not known.
 func (s *space) lastEdge(b *behaviour) *edge {
-	at, known := s.states.Index(b.allowed.State(0))
+	at, known := s.states.Index(b.allowed.State(0)) // the state before the step that failed
 	if !known || len(b.steps) == 0 {
 		return nil
 	}
@@ -129,7 +131,7 @@ func (s *space) reportDifferences(complete bool) {
 			continue
 		}
 		x := counterexample{behaviour: s.example[k]}
-		if s.remote.broken == nil {
+		if s.remote.broken == nil { // the process is still alive, so it can play shorter behaviours
 			x = s.shrink(s.nearest(k), s)
 		}
 		s.t.Errorf("difference %s\n%s", k, s.failureMessage(x))
@@ -141,8 +143,8 @@ func (s *space) reportDifferences(complete bool) {
 	}
 }
 
-// nearest returns a behaviour with a kind of difference. It takes the shortest path to the transition
-// with this difference that is nearest to an initial state.
+// nearest returns a short behaviour with the difference k. It replays shortest paths to the transitions at which k
+// occurred, the nearest first. If none shows k in fewer steps, it returns the known example.
 func (s *space) nearest(k difference) *behaviour {
 	best, edges := s.example[k], map[*edge]bool{}
 	for _, e := range s.found[k] {
@@ -193,6 +195,7 @@ func (s *space) coverage() Coverage {
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
 		for _, e := range s.steps[queue[0]] {
+			// An edge that was declined once, but taken another time, can be passed.
 			if !reached[e.to] && !e.differs && (e.taken || e.declined == nil) {
 				reached[e.to] = true
 				queue = append(queue, e.to)

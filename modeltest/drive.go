@@ -104,7 +104,7 @@ func Drive(t testing.TB, e *model.Entry, system System) Coverage {
 	leave := d.enter()
 	defer leave()
 	if text := os.Getenv(repeatVariable); text != "" {
-		d.repeat(d.parse(text, false))
+		d.repeat(d.parse(text, forDrive))
 		return Coverage{}
 	}
 	return d.cover()
@@ -122,7 +122,7 @@ func (a Adapter[Sys, S]) newDriver(t testing.TB, e *model.Entry) *driver {
 	d.atOnce, d.callerParam = cmp.Or(a.AtOnce, 3), a.Caller
 	d.timeout = cmp.Or(max(a.Timeout, 0), 10*time.Second)
 	d.bubble = bubbleOf()
-	if d.bubble != "" {
+	if d.bubble != "" { // the clock is simulated, so long waits cost nothing
 		d.timeout, d.shortWait = cmp.Or(max(a.Timeout, 0), 25*time.Hour), time.Minute
 	}
 	if err := a.bind(d); err != nil {
@@ -136,7 +136,8 @@ func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip 
 	t.Helper()
 	m := machineOf(t, e, on)
 	var caller [1]uintptr // of Drive, Replay or Concurrent
-	runtime.Callers(4, caller[:])
+	const skipped = 4     // Callers, this function, the method newDriver, and Drive or the like
+	runtime.Callers(skipped, caller[:])
 	// The adapter reports unknown actions together with its other errors.
 	known := slices.DeleteFunc(slices.Clone(internal), func(name string) bool { return m.Action(name) < 0 })
 	spec, err := conformance.New(m, known)
@@ -150,7 +151,8 @@ func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip 
 	}
 }
 
-// enter prepares d for playing behaviours. The caller must call leave afterwards.
+// enter prepares d for playing behaviours: it sets the time that pauses may take in total, and in a synctest bubble
+// starts to watch its clock. The caller must call leave afterwards.
 func (d *driver) enter() (leave func()) {
 	const maxPauses = 400 // in which nothing happens
 	d.pauseBudget = maxPauses * d.shortWait
@@ -311,7 +313,7 @@ func performerOf(f any, sys reflect.Type, a *machine.Action) (p performer) {
 	t := v.Type()
 	in, out := slices.Collect(t.Ins()), slices.Collect(t.Outs())
 	if n := len(out); n > 0 && out[n-1] == reflect.TypeFor[error]() {
-		out = out[:n-1]
+		out = out[:n-1] // a final error is no parameter
 	}
 	if t.IsVariadic() || len(in) == 0 || !sys.AssignableTo(in[0]) {
 		return p
@@ -335,28 +337,33 @@ type request struct {
 	results []machine.Domain // the other parameters
 }
 
-// request returns the call for a step from a state.
+// request returns the call for a step from a state. The first r.chosen parameters of the action become its
+// arguments. The system returns the others.
 func (d *driver) request(state []byte, l machine.Label) request {
 	action, move := d.m.ActionOf(l), d.m.Move(state, l)
 	r := request{Instance: d.m.InstanceOf(move), performer: &d.actions[action]}
 	r.Args, r.results = r.Args[:r.chosen:r.chosen], d.m.Actions[action].Params[r.chosen:]
 	if r.remote != nil {
-		return r
+		return r // a process gets the arguments as text
 	}
 	for i := range r.chosen {
-		// The zero value stands in for nil, which has no type.
-		r.values = append(r.values, cmp.Or(reflect.ValueOf(d.m.Argument(move, i)), reflect.Zero(r.call.Type().In(i+1))))
+		argument := reflect.ValueOf(d.m.Argument(move, i))
+		if !argument.IsValid() { // nil has no type
+			argument = reflect.Zero(r.call.Type().In(i + 1)) // the first parameter of the function is the system
+		}
+		r.values = append(r.values, argument)
 	}
 	return r
 }
 
-// perform calls the system. It returns the instance that the system has taken.
+// perform calls the system. It returns the instance that the system has taken: the request, with the returned
+// values as further arguments. It is an error if the spec does not have such a value.
 func (r request) perform(sys reflect.Value) (machine.Instance, error) {
 	if r.remote != nil {
 		return r.Instance, r.remote.send(stepRequest(r.Instance))
 	}
 	results := r.call.Call(append([]reflect.Value{sys}, r.values...))
-	if n := len(r.results); len(results) > n && !results[n].IsNil() {
+	if n := len(r.results); len(results) > n && !results[n].IsNil() { // an error follows the values
 		return r.Instance, results[n].Interface().(error)
 	}
 	for i, p := range r.results {

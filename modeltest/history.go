@@ -43,7 +43,7 @@ func (k *task) blockedAt(suffix string) string {
 	if k == nil || k.ended() {
 		return ""
 	}
-	id, _ := k.goroutine.Load().(string)
+	id, _ := k.goroutine.Load().(string) // such as "goroutine 21 ", with which its stack begins
 	stacks := goroutines(func(head string) bool { return strings.HasPrefix(head, id+"[") })
 	if stacks == nil {
 		return ""
@@ -65,7 +65,10 @@ func history(operations []operation) string {
 		last = max(last, a.begin, a.end)
 	}
 	var text strings.Builder
-	w := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
+	const padding = 3 // spaces between columns
+	w := tabwriter.NewWriter(&text, 0, 0, padding, ' ', 0)
+	// The clock counts from 1 to last. Row 0 has the headings, and the row after last shows calls that did not
+	// return.
 	for now := 0; now <= last+1; now++ {
 		for i, a := range operations {
 			cell := a.cell(now, now > last)
@@ -87,22 +90,22 @@ func history(operations []operation) string {
 	return lines
 }
 
-// cell returns what the history shows of a call at some time, or after the last one.
-func (a operation) cell(now int, end bool) string {
+// cell returns what the history shows of a call at the time now. With afterAll, it is the row after the last event.
+func (a operation) cell(now int, afterAll bool) string {
 	switch {
 	case now == a.begin:
 		return a.call.String()
-	case a.begin == 0 || now < a.begin || a.end > 0 && now > a.end:
+	case a.begin == 0 || now < a.begin || a.end > 0 && now > a.end: // it is not running; a time of 0 means "not yet"
 		return ""
 	case now == a.end && a.err != nil:
 		return "fails"
 	case now == a.end:
 		var results []string
-		for _, arg := range a.by.Args[len(a.call.Args):] {
+		for _, arg := range a.by.Args[len(a.call.Args):] { // the results follow the arguments
 			results = append(results, " "+arg.Name+"="+arg.Value)
 		}
 		return "returns" + strings.Join(results, ",")
-	case !end:
+	case !afterAll:
 		return "│"
 	case a.task.ended() && a.task.failure != "":
 		return "ends abnormally"

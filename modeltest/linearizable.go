@@ -8,13 +8,14 @@ import (
 	"mc/internal/machine"
 )
 
-// checkLinearizable returns why the spec does not allow the operations and the state after the calls, or nil. The follower is in
-// the states before them.
+// checkLinearizable returns nil if some order of the operations that have returned is allowed by the spec, leads to
+// the state in after, and leaves no step overdue. Otherwise it returns why not. The follower f is in the states
+// before the calls.
 func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []operation, after observation) *violation {
 	var calls []conformance.Call
 	var returned, waiting []machine.Instance
 	for _, a := range operations {
-		if a.end == 0 {
+		if a.end == 0 { // it has not returned
 			waiting = append(waiting, a.call)
 			continue
 		}
@@ -22,7 +23,7 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 		returned = append(returned, a.call)
 	}
 	var last []byte       // a state after an order that explains the operations
-	var missed *violation // what should have happened in such a state that fits
+	var missed *violation // set if such a state fits the system, but a step is overdue there
 	ok := f.Linearizable(calls, func(state []byte) bool {
 		last = slices.Clone(state)
 		if !after.Fits(state) {
@@ -45,8 +46,10 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 	return &violation{what: "the calls are not linearizable", why: c.impossibleResults(f, calls, returned)}
 }
 
-// overdueSteps returns steps that should happen in a state although nothing happens any more, and who should take them.
-// Internal steps count if the state of the system is known, or if they may be what a call waits for.
+// overdueSteps returns the steps that the spec demands in a state in which the system has come to rest, and who
+// should take them. These are the enabled steps of a call that is still waiting, or else internal steps that
+// fairness demands. Internal steps count only if the state of the system is known, or a call may be waiting for
+// them.
 func (c *concurrent) overdueSteps(state []byte, waiting []machine.Instance, known bool) (who string, steps []machine.Label) {
 	for _, call := range waiting {
 		for _, l := range c.spec.Labels(state, call) {
@@ -64,8 +67,8 @@ func (c *concurrent) overdueSteps(state []byte, waiting []machine.Instance, know
 	return "the system", steps
 }
 
-// impossibleResults names the operations without which an order explains the others, and what they could be. Each call has
-// an instance without its results.
+// impossibleResults returns a line for each call for which another result would make the calls linearizable. The
+// line lists those results. asked[i] is the instance of calls[i] without its results.
 func (c *concurrent) impossibleResults(f *conformance.Follower, calls []conformance.Call, asked []machine.Instance) (lines []string) {
 	state := f.State(0)
 	for i, call := range calls {

@@ -78,7 +78,7 @@ func Holds(t testing.TB, e *model.Entry, on model.Selection, properties ...strin
 		t.Errorf("%s has no property", e.Name)
 	case !r.Passed():
 		t.Error(report(r))
-	case r.Has(result.Vacuous) || r.Cut > 0:
+	case r.Has(result.Vacuous) || r.Cut > 0: // Cut counts the states beyond the spec's bound
 		t.Log(report(r))
 	}
 }
@@ -102,7 +102,7 @@ func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...stri
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Settle(found)
+	r.Settle(found) // copies the counts and verdicts of the search
 	r.Bug, r.Location = e.Bug, catalog.Location(e)
 	if r.Fault != nil {
 		t.Fatal(report(r))

@@ -158,13 +158,15 @@ func (p *Process) Reset(t testing.TB, timeout time.Duration, spec string, settin
 
 const readRequest = `{"op":"read"}`
 
+// resetRequest returns the JSON line that starts a new system. See [Process].
 func resetRequest(spec string, settings, initial map[string]string) string {
 	if settings == nil {
-		settings = map[string]string{}
+		settings = map[string]string{} // {} instead of null
 	}
 	return fmt.Sprintf(`{"op":"reset","spec":%s,"settings":%s,"initial":%s}`, toJSON(spec), toJSON(settings), toJSON(initial))
 }
 
+// stepRequest returns the JSON line that performs a step. See [Process].
 func stepRequest(step machine.Instance) string {
 	var args []string // a map would lose the order
 	for _, a := range step.Args {
@@ -237,8 +239,9 @@ func (p *Process) ask(request string, timeout time.Duration) (map[string]string,
 	default:
 		return Fields(answer.Fields).texts(), nil
 	}
+	// The program has broken the protocol. Kill it at once, and fail all later requests.
 	p.awaitExit(0)
-	p.broken = &protocolError{p.name + " " + problem, request, p.stderr.String()}
+	p.broken = &protocolError{problem: p.name + " " + problem, request: request, stderr: p.stderr.String()}
 	return nil, p.broken
 }
 
@@ -249,7 +252,7 @@ func (p *Process) transmit(request string) {
 		p.sent = p.sent[1:]
 		return
 	}
-	for range p.sent { // the behaviour has ended before these steps
+	for range p.sent { // skip the answers to requests that were sent ahead in vain
 		p.out.Scan()
 	}
 	p.sent = nil

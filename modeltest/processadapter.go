@@ -92,6 +92,7 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 	a.validate(d.m, &bad)
 	compared := comparedFields(d.m, a.Compare, &bad)
 	r := d.remote
+	// The fields that the program must report for a state of the spec.
 	r.expected = func(state []byte) map[string]string {
 		var view Fields
 		if a.View != nil {
@@ -113,7 +114,7 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 	}
 	d.read = r.read
 	for _, action := range d.m.Actions {
-		p := performer{chosen: len(action.Params)}
+		p := performer{chosen: len(action.Params)} // a program returns no arguments; the test chooses all
 		if !slices.Contains(a.Internal, action.Name) && !slices.Contains(a.Skip, action.Name) {
 			p.remote = r
 		}

@@ -15,6 +15,12 @@ import (
 // SPEC:INITIAL:STEPS for Drive, and SPEC:INITIAL:STEPS/CALLS for Concurrent.
 const repeatVariable = "MODELTEST"
 
+// The values of the argument concurrent of parse.
+const (
+	forDrive      = false
+	forConcurrent = true
+)
+
 // script is what a test does with one system.
 type script struct {
 	initial int
@@ -48,29 +54,32 @@ func (d *driver) testArguments() string {
 			}
 		}
 	}
+	// The flag -run has a pattern for each level of subtests.
 	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(d.t.Name()), "/", "$/^") + "$"
 	return fmt.Sprintf("%s-run '%s' %s", flags, pattern, strings.TrimSuffix(d.caller.Package(), "_test"))
 }
 
-// parse returns the script in a value of repeatVariable. It skips the test if the script is for another one.
+// parse returns the script in a value of repeatVariable, for Concurrent or else for Drive. It skips the test if the
+// script is for another spec or the other function, and ends it if the script is invalid.
 func (d *driver) parse(text string, concurrent bool) (s script) {
 	d.t.Helper()
 	parts := strings.SplitN(text, ":", 3)
 	if len(parts) != 3 {
 		d.t.Fatalf("%s=%s: want SPEC:INITIAL:STEPS", repeatVariable, text)
 	}
-	steps, calls, atOnce := strings.Cut(parts[2], "/")
-	if parts[0] != d.entry.Name || atOnce != concurrent {
+	spec, initialText := parts[0], parts[1]
+	steps, calls, hasCalls := strings.Cut(parts[2], "/")
+	if spec != d.entry.Name || hasCalls != concurrent {
 		d.t.Skipf("%s=%s is for another spec or test", repeatVariable, text)
 	}
 	var initialErr error
-	initial, err := strconv.Atoi(parts[1])
+	initial, err := strconv.Atoi(initialText)
 	if err != nil || initial < 0 || initial >= len(d.m.Init) {
-		initialErr = errors.New("there is no initial state " + parts[1])
+		initialErr = errors.New("there is no initial state " + initialText)
 	}
 	// Before the calls of Concurrent there are internal steps, where Drive has pauses.
-	stepLabels, stepsErr := d.parseSteps(steps, concurrent, !concurrent)
-	callLabels, callsErr := d.parseSteps(calls, false, false)
+	stepLabels, stepsErr := d.parseSteps(steps, stepKinds{internal: concurrent, pauses: !concurrent})
+	callLabels, callsErr := d.parseSteps(calls, stepKinds{})
 	s = script{initial, stepLabels, callLabels}
 	errs := []error{initialErr, stepsErr, callsErr}
 	if concurrent && len(s.calls) < 2 {
@@ -82,18 +91,21 @@ func (d *driver) parse(text string, concurrent bool) (s script) {
 	return s
 }
 
+// stepKinds says what a list may have besides the steps that the test performs.
+type stepKinds struct{ internal, pauses bool }
+
 // parseSteps parses labels that are separated by commas. Internal steps and pauses, written as -, are
 // errors unless they are allowed.
-func (d *driver) parseSteps(list string, allowInternal, allowPause bool) ([]machine.Label, error) {
+func (d *driver) parseSteps(list string, allowed stepKinds) ([]machine.Label, error) {
 	var labels []machine.Label
 	var errs []error
 	for _, step := range strings.Fields(strings.ReplaceAll(list, ",", " ")) {
 		n, err := strconv.Atoi(step)
 		exists := err == nil && n >= 0 && n < d.m.Instances
 		switch {
-		case exists && (allowInternal || d.performs(machine.Label(n))):
+		case exists && (allowed.internal || d.performs(machine.Label(n))):
 			labels = append(labels, machine.Label(n))
-		case step == "-" && allowPause:
+		case step == "-" && allowed.pauses:
 			labels = append(labels, pause)
 		default:
 			errs = append(errs, errors.New("there is no step "+step))

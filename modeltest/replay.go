@@ -25,19 +25,20 @@ func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 	if err != nil {
 		t.Fatalf("%s: %v", e.Name, err)
 	}
-	at := 0
+	at := 0 // the next step of want
 	b := d.play(initial, func(b *behaviour) (machine.Label, bool) {
 		b.scripted = true
-		first := at // skip the internal steps, and wait until the system has taken them
+		// Skip the internal steps, and pause until the system looks like the state after them.
+		first := at
 		for at < len(steps) && !d.performs(want.Labels[at]) {
 			at++
 		}
 		if at > first && !b.last().Fits(want.States[at]) {
-			if b.unchanged {
+			if b.unchanged { // the last pause was in vain
 				b.failure = &failure{kind: waits, detail: fmt.Sprintf("The system did not take step %d, %s.", at, steps[at-1])}
 				return 0, false
 			}
-			at = first
+			at = first // look again after the pause
 			return pause, true
 		}
 		if at == len(steps) {
@@ -53,7 +54,8 @@ func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 	}
 }
 
-// find returns a behaviour with the given steps, and the index of its initial state.
+// find returns a behaviour with the given steps, and the index of its initial state. If there is none, the error is
+// that for the initial state from which the most steps are possible.
 func (d *driver) find(steps []string) (initial int, b *machine.Behaviour, err error) {
 	longest := -1
 	for initial, state := range d.m.Init {
@@ -70,7 +72,7 @@ func (d *driver) find(steps []string) (initial int, b *machine.Behaviour, err er
 
 // follow takes steps from a state. With an error, it returns those that are possible.
 func (d *driver) follow(state []byte, steps []string) (*machine.Behaviour, error) {
-	b := &machine.Behaviour{States: [][]byte{state}, Loop: -1}
+	b := &machine.Behaviour{States: [][]byte{state}, Loop: machine.NoLoop}
 	for i, step := range steps {
 		if fault := d.expand(state); fault != nil {
 			return b, fault

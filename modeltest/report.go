@@ -38,6 +38,7 @@ func (d *driver) explanation(x counterexample) string {
 	var text strings.Builder
 	known, reason, hints := x.explain()
 	fmt.Fprintf(&text, "%s: %s %s\n\n", d.entry.Name, cmp.Or(x.failure.where, "the system"), x.failure.kind)
+	// The reason is printed at the last step. If there are no steps, it gets a section of its own.
 	notes := make([][]string, known.Steps())
 	if len(notes) > 0 {
 		for _, r := range reason {
@@ -81,7 +82,8 @@ func (x *counterexample) pictures(known *machine.Behaviour) []string {
 		return nil
 	}
 	system, spec := describe.Picture(x.m, r.state), describe.Picture(x.m, x.viewed(known.States[known.Steps()]))
-	return picture.Compare(system, spec, x.view == nil)
+	wholeState := x.view == nil // otherwise only a part of it is compared
+	return picture.Compare(system, spec, wholeState)
 }
 
 // explain returns the behaviour of the spec that is closest to that of the system, with the step that failed,
@@ -98,14 +100,16 @@ func (x *counterexample) explain() (known *machine.Behaviour, reason, hints []st
 	known = x.allowed.Behaviour()
 	if x.failure.kind == waits {
 		due, _ := x.allowed.Due()
-		if x.scripted {
+		if x.scripted { // Replay has put the missing step into the detail of the failure
 			return known, nil, nil
 		}
 		return known, []string{"the system should take " + x.joinSteps(x.allowed.State(0), due)}, x.fixHints()
 	}
+	// A call has failed. If it was a step, add that step of the spec to the behaviour.
 	n := len(x.steps)
-	if n == 0 || len(x.taken) > n || x.steps[n-1] == pause {
-		return known, nil, nil // the last step was completed
+	observedLast := len(x.taken) > n // taken has the start, and an observation for each completed step
+	if n == 0 || observedLast || x.steps[n-1] == pause {
+		return known, nil, nil
 	}
 	next, blocked, fault := x.m.NewWorker().Step(known.States[known.Steps()], x.steps[n-1])
 	if blocked == nil && fault == nil {
@@ -126,6 +130,8 @@ func (d *driver) joinSteps(state []byte, steps []machine.Label) string {
 
 // postponeInternal returns a behaviour with the same steps, in which each internal step comes as late as possible.
 func (x *counterexample) postponeInternal(b *machine.Behaviour) *machine.Behaviour {
+	// From the end of b backwards, swap each internal step with the steps after it, as long as that still explains
+	// what was observed.
 	for n := b.Steps() - 1; n > 0; n-- {
 		for i := n - 1; i < b.Steps()-1 && !x.performs(b.Labels[i]); i++ {
 			swapped := swapSteps(x.m, b, i)
@@ -145,7 +151,7 @@ func swapSteps(m *machine.Machine, b *machine.Behaviour, i int) *machine.Behavio
 	if err != nil || !slices.Equal(pair.States[2], b.States[i+2]) {
 		return nil
 	}
-	swapped := &machine.Behaviour{States: slices.Clone(b.States), Labels: slices.Clone(b.Labels), Loop: -1}
+	swapped := &machine.Behaviour{States: slices.Clone(b.States), Labels: slices.Clone(b.Labels), Loop: machine.NoLoop}
 	copy(swapped.States[i:], pair.States)
 	copy(swapped.Labels[i:], pair.Labels)
 	return swapped
@@ -153,7 +159,7 @@ func swapSteps(m *machine.Machine, b *machine.Behaviour, i int) *machine.Behavio
 
 // explains reports whether a behaviour fits everything that was observed before the last step.
 func (x *counterexample) explains(b *machine.Behaviour) bool {
-	at := 0
+	at := 0 // the state of b that has been reached
 	for _, o := range x.taken[:len(x.taken)-1] {
 		if o.Steps != nil { // go to the state after the next step of the test
 			for at < b.Steps() && !x.performs(b.Labels[at]) {
@@ -182,7 +188,9 @@ func (x *counterexample) invariantHints(state snapshot) (hints []string) {
 		if p.Kind != machine.Invariant || p.Question {
 			continue
 		}
-		if v, fault := w.Values(i, r.state); !v.Has(0) && fault == nil {
+		values, fault := w.Values(i, r.state)
+		holds := values.Has(0) // the invariant is the first predicate
+		if !holds && fault == nil {
 			hints = append(hints, fmt.Sprintf("the state of the system violates %s", p.Name))
 		}
 	}
@@ -218,6 +226,7 @@ func (x *counterexample) fits(m *machine.Machine) bool {
 			return false
 		}
 	}
-	_, gone := f.Due()
-	return x.failure.kind != waits || !gone
+	// If the system waited forever, this configuration must also allow it to stay where it is.
+	_, mustLeave := f.Due()
+	return x.failure.kind != waits || !mustLeave
 }

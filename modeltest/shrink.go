@@ -14,7 +14,8 @@ type counterexample struct {
 	flaky    bool // whether the failure did not occur again
 }
 
-// replay takes steps on a new system. It ends before a step that may be impossible.
+// replay takes steps on a new system. It ends before a step that may be impossible. If it takes all steps, it
+// leaves those that could follow in the options of the result.
 func (d *driver) replay(initial int, steps []machine.Label) *behaviour {
 	return d.play(initial, func(b *behaviour) (machine.Label, bool) {
 		if at := len(b.steps); at < len(steps) {
@@ -33,7 +34,7 @@ type shrinker struct {
 	*driver
 	best  *behaviour
 	until time.Time // in real time
-	calls int64     // of all systems, when to stop
+	calls int64     // the value of driver.progress, the number of calls so far, at which to stop
 }
 
 // Limits for the number of calls of the system. The second one is for each step of the behaviour.
@@ -42,7 +43,8 @@ const (
 	dropCalls = 200   // for leaving out steps
 )
 
-// shrink looks for a shorter behaviour that fails. To save time, systems that hang first get less of it.
+// shrink looks for a shorter behaviour that fails like b. If b failed by a timeout, the search uses a shorter
+// timeout to save time, and the result is confirmed with the full one.
 func (d *driver) shrink(b *behaviour, s *space) counterexample {
 	timeout := d.timeout
 	if b.failure.kind.slow() {
@@ -60,14 +62,16 @@ func (d *driver) shrink(b *behaviour, s *space) counterexample {
 	return x
 }
 
-// shortened repeats a failure, and then tries a shortest path of the spec, all shorter behaviours as far as
-// time allows, and the behaviour without some steps.
+// shortened returns the shortest behaviour that it finds with the failure of b. It first checks that the failure
+// occurs again. Then it tries a shortest path of the spec to the same step, and all shorter behaviours. If there
+// are too many of these, it leaves out steps instead.
 func (d *driver) shortened(b *behaviour, s *space) counterexample {
 	if b.failure.kind == specFails {
 		return counterexample{behaviour: b}
 	}
+	const maxAttempts = 3
 	x := &shrinker{driver: d, best: d.replay(b.initial, b.steps)}
-	for attempts := 1; attempts < 3 && x.best.failure == nil; attempts++ {
+	for attempts := 1; attempts < maxAttempts && x.best.failure == nil; attempts++ {
 		x.best = d.replay(b.initial, b.steps)
 	}
 	if x.best.failure == nil {
@@ -80,10 +84,12 @@ func (d *driver) shortened(b *behaviour, s *space) counterexample {
 	if !shortest {
 		x.dropSteps()
 	}
+	// If the system makes choices too, a shorter behaviour may have passed by chance.
 	return counterexample{behaviour: x.best, shortest: shortest && d.predictable()}
 }
 
-// try takes some steps. A failure counts only if it is as slow as the first one, and of the same kind.
+// try plays some steps and returns the behaviour. It becomes x.best if it is shorter and fails in the same way:
+// with the same kind of difference, and by a timeout exactly if x.best does.
 func (x *shrinker) try(initial int, steps []machine.Label) *behaviour {
 	b := x.replay(initial, steps)
 	if b.failure == nil || len(b.steps) >= len(x.best.steps) {
@@ -95,12 +101,13 @@ func (x *shrinker) try(initial int, steps []machine.Label) *behaviour {
 	return b
 }
 
-// setLimits sets the limits for some attempts.
+// setLimits allows so many more calls of the system, and 10 more seconds.
 func (x *shrinker) setLimits(calls int) {
 	x.calls, x.until = x.progress.Load()+int64(calls), time.Now().Add(10*time.Second)
 }
 
-// exhausted reports whether the limits of setLimits are exceeded.
+// exhausted reports whether the limits of setLimits are exceeded. In a synctest bubble, time does not count, since
+// its clock is simulated.
 func (x *shrinker) exhausted() bool {
 	return x.progress.Load() > x.calls || x.bubble == "" && time.Now().After(x.until)
 }
@@ -129,7 +136,8 @@ func (x *shrinker) tryAll() bool {
 	return true
 }
 
-// dropSteps leaves out steps: first many at a time, then few. A loop of the spec can have any length.
+// dropSteps shortens x.best by leaving out runs of consecutive steps, first long ones and then short ones. It
+// halves their size down to 16, and then tries every size, since a loop of the spec can have any length.
 func (x *shrinker) dropSteps() {
 	x.setLimits(dropCalls * len(x.best.steps))
 	for size := len(x.best.steps) / 2; size > 0; {
@@ -140,7 +148,7 @@ func (x *shrinker) dropSteps() {
 			if len(x.best.steps) < len(steps) {
 				removed = true
 			} else {
-				at += max(1, size/16)
+				at += max(1, size/16) // long runs are not tried at every position
 			}
 		}
 		switch {
@@ -158,14 +166,15 @@ func (d *driver) predictable() bool {
 		if a.Excluded || slices.Contains(d.skip, a.Name) {
 			continue
 		}
-		if p := d.actions[i]; !p.performed() || p.chosen < len(a.Params) {
+		if p := d.actions[i]; !p.performed() || p.chosen < len(a.Params) { // the system takes it, or returns some arguments
 			return false
 		}
 	}
 	return true
 }
 
-// shortcut returns the shortest path of the spec to the state before the failure, and the last step.
+// shortcut returns the steps of the test on a shortest path of the spec that ends with the step at which b failed.
+// It returns nil unless the state before that step is known for certain.
 func (s *space) shortcut(b *behaviour) (steps []machine.Label) {
 	before, known := s.states.Index(b.allowed.State(0))
 	if !known || len(b.steps) == 0 || b.allowed.Possible() > 1 {

@@ -9,7 +9,7 @@ import (
 // goroutines returns the stacks of the goroutines whose first line is wanted, each with that line and its frames.
 func goroutines(wanted func(head string) bool) (stacks []string) {
 	var all []byte
-	for size := 1 << 20; len(all) == cap(all); size *= 4 {
+	for size := 1 << 20; len(all) == cap(all); size *= 4 { // a full buffer means that the stacks were cut off
 		all = make([]byte, size)
 		all = all[:runtime.Stack(all, true)]
 	}
@@ -26,6 +26,7 @@ func goroutines(wanted func(head string) bool) (stacks []string) {
 func frames(stack string) string {
 	var lines []string
 	all := strings.Split(stack, "\n")
+	// After the heading, each frame has two lines: the function, and its file.
 	for i := 1; i+1 < len(all); i += 2 {
 		if !harness.MatchString(all[i]) {
 			function, file := all[i], strings.TrimSpace(all[i+1])

@@ -21,7 +21,7 @@ import (
 type trial struct {
 	*concurrent
 	*group
-	st       *systemT
+	systemT  *systemT // the testing.TB that the system gets
 	sys      reflect.Value
 	allowed  *conformance.Follower // after the calls that come one by one
 	results  []byte                // of these calls
@@ -121,8 +121,8 @@ func (r *trial) callAlone(name string, f func()) *violation {
 // violationOf returns the violation if a task that has ended did not return, or if the system has failed the test.
 func (r *trial) violationOf(k *task) *violation {
 	what, why := k.failure, ""
-	if r.st.Failed() {
-		what, why = "the system fails the test", r.st.text()
+	if r.systemT.Failed() {
+		what, why = "the system fails the test", r.systemT.text()
 	} else if k.stack != "" {
 		why = "the stack was\n" + k.stack
 	}
@@ -136,7 +136,8 @@ func (r *trial) violationOf(k *task) *violation {
 	return f
 }
 
-// run plays the group and returns the violation, if any. Then the system is left as it is, since it may never stop.
+// run plays the group once, and returns the violation, if any. After one, the system is left as it is, since it may
+// never stop. The argument parallel tells whether several processors are in use. Calls must return within limit.
 func (r *trial) run(parallel bool, limit time.Duration) *violation {
 	r.runs++
 	reached, f := r.prepare()
@@ -144,8 +145,8 @@ func (r *trial) run(parallel bool, limit time.Duration) *violation {
 		return f
 	}
 	if !reached {
-		r.missed++
-		r.misses++
+		r.missed++ // of all groups
+		r.misses++ // of this group
 		return r.finish()
 	}
 	yieldHook = newYieldHook()
@@ -164,10 +165,10 @@ func (r *trial) run(parallel bool, limit time.Duration) *violation {
 // prepare starts the system and makes the calls that come one by one. It returns false if there is a violation, or if
 // the system chooses a way that does not lead to the state for the other calls.
 func (r *trial) prepare() (bool, *violation) {
-	r.st = &systemT{TB: r.t}
-	r.st.ctx, r.st.cancel = context.WithCancel(r.t.Context())
+	r.systemT = &systemT{TB: r.t}
+	r.systemT.ctx, r.systemT.cancel = context.WithCancel(r.t.Context())
 	r.allowed = r.spec.Restart(r.m.Init[r.initial])
-	if f := r.callAlone("New", func() { r.sys, _ = r.start(r.st, r.m.Init[r.initial]) }); f != nil {
+	if f := r.callAlone("New", func() { r.sys, _ = r.start(r.systemT, r.m.Init[r.initial]) }); f != nil {
 		return false, f
 	}
 	for _, step := range r.before {
@@ -222,11 +223,13 @@ func (r *trial) ready() bool {
 	return true
 }
 
-// waitUntil waits a short time for internal steps after which a condition on the possible states is true.
+// waitUntil waits a short time for internal steps after which a condition on the possible states is true, and
+// reports whether it is. It reads the state of the system after each nap, and returns a violation if the spec does
+// not allow that state.
 func (r *trial) waitUntil(condition func() bool) (bool, *violation) {
 	for nap := time.Microsecond; !condition(); nap *= 4 {
 		if r.read == nil || r.allowed.Possible() == 1 || nap > r.shortWait {
-			return false, nil
+			return false, nil // the test cannot see a change, none is possible, or the time is up
 		}
 		time.Sleep(nap)
 		var state snapshot
@@ -244,19 +247,20 @@ func (r *trial) waitUntil(condition func() bool) (bool, *violation) {
 func (r *trial) launch(parallel bool) {
 	n := int32(len(r.atOnce))
 	r.calls = make([]*call, n)
-	spread := 64 << rand.IntN(7) // the longest delay of a call, in iterations of an empty loop
+	// The delays vary widely between runs, so that both narrow and wide races occur.
+	spread := 64 << rand.IntN(7) // the longest delay of a call: 64 to 4,096 iterations of an empty loop
 	for _, i := range rand.Perm(int(n)) {
 		c := &call{request: r.atOnce[i]}
 		r.calls[i] = c
 		c.task = spawn(c.request.String(), func() {
 			r.launched.Add(1)
-			for r.launched.Load() < n {
+			for r.launched.Load() < n { // wait until all goroutines have started
 				runtime.Gosched() // moves to the global queue, where every processor looks
 			}
 			if parallel {
 				r.meet(rand.IntN(spread))
 			} else {
-				yield(rand.IntN(1 << rand.IntN(6)))
+				yield(rand.IntN(1 << rand.IntN(6))) // up to 31 times, but mostly a few
 			}
 			c.begin.Store(r.clock.Add(1))
 			c.by, c.err = c.perform(r.sys)
@@ -264,9 +268,10 @@ func (r *trial) launch(parallel bool) {
 		})
 	}
 	running := func(c *call) bool { return !c.task.ended() }
-	for turns := 0; turns < 6*longestYield && slices.ContainsFunc(r.calls, running); {
+	const maxTurns = 6 * longestYield // lets each call pass several of the longest yields
+	for turns := 0; turns < maxTurns && slices.ContainsFunc(r.calls, running); {
 		runtime.Gosched()
-		if r.launched.Load() == n {
+		if r.launched.Load() == n { // turns count only after all have started
 			turns++
 		}
 	}
@@ -290,7 +295,7 @@ func (r *trial) await(limit time.Duration) *violation {
 	slept := time.Duration(0)
 	for nap := 10 * time.Microsecond; ; nap = min(2*nap, limit/16) {
 		f := r.check(limit)
-		if f == nil || f.final || r.reader != nil || slept > limit {
+		if f == nil || f.final || r.reader != nil || slept > limit { // r.reader is set if Read has used up the limit
 			return f
 		}
 		time.Sleep(nap)
@@ -311,12 +316,16 @@ func (r *trial) check(limit time.Duration) *violation {
 	}
 	operations := r.operations()
 	if r.reader != nil && r.reader.wait(limit) {
-		r.reader = nil // it may be older than the operations
+		r.reader = nil // discard the Read of an earlier check: its result may be older than the operations
 	}
+	// The key of the cache has all results so far, and the times at which the calls began and ended.
 	key := slices.Clone(r.results)
 	for _, a := range operations {
 		if a.err != nil {
-			return &violation{a.call.String() + " " + string(refuses), []string{a.err.Error()}, operations, true}
+			return &violation{
+				what: a.call.String() + " " + string(refuses), why: []string{a.err.Error()},
+				operations: operations, final: true,
+			}
 		}
 		key = appendArgs(append(key, byte(a.begin), byte(a.end)), a.by)
 	}
@@ -342,24 +351,26 @@ func (r *trial) checkState(key []byte, operations []operation, limit time.Durati
 	if f := r.violationOf(reader); f != nil {
 		return f
 	}
-	key = slices.Concat(key, []byte{0}, r.snapshot.(*reading).state)
+	key = slices.Concat(key, []byte{0}, r.snapshot.(*reading).state) // the 0 separates the operations from the state
 	return r.checkCached(key, operations, r.snapshot)
 }
 
 // checkCached is checkLinearizable with a cache. The key identifies the operations and the state.
 func (r *trial) checkCached(key []byte, operations []operation, state snapshot) *violation {
-	// With internal actions, the possible states before the calls also depend on what was read.
-	if r.linearizable[string(key)] && r.allowed.Possible() == 1 {
+	// If several states are possible before the calls, they depend on what was read, which the key lacks.
+	cacheable := r.allowed.Possible() == 1
+	if cacheable && r.linearizable[string(key)] {
 		return nil
 	}
 	f := r.checkLinearizable(r.allowed, operations, r.observation(state))
 	if f == nil {
-		r.linearizable[string(key)] = r.allowed.Possible() == 1
+		r.linearizable[string(key)] = cacheable
 		return nil
 	}
 	f.operations = operations
 	// Only an internal step or a call that is still running could repair it.
-	f.final = len(r.internal) == 0 && !slices.ContainsFunc(operations, func(a operation) bool { return a.end == 0 })
+	running := func(a operation) bool { return a.end == 0 }
+	f.final = len(r.internal) == 0 && !slices.ContainsFunc(operations, running)
 	return f
 }
 
@@ -376,7 +387,7 @@ func (r *trial) operations() []operation {
 	all := make([]operation, len(r.calls))
 	for i, c := range r.calls {
 		all[i] = operation{call: c.Instance, end: int(c.end.Load()), begin: int(c.begin.Load()), task: c.task}
-		if all[i].end > 0 {
+		if all[i].end > 0 { // only then has its goroutine written the results
 			all[i].by, all[i].err = c.by, c.err
 		}
 	}
@@ -397,12 +408,12 @@ func (r *trial) overlapped() bool {
 
 // finish calls the functions that were passed to Cleanup.
 func (r *trial) finish() *violation {
-	r.st.cancel()
-	if len(r.st.cleanups) == 0 && !r.st.Failed() {
+	r.systemT.cancel()
+	if len(r.systemT.cleanups) == 0 && !r.systemT.Failed() {
 		return nil
 	}
 	f := r.callAlone("Cleanup", func() {
-		for _, cleanup := range slices.Backward(r.st.cleanups) {
+		for _, cleanup := range slices.Backward(r.systemT.cleanups) {
 			cleanup()
 		}
 	})

@@ -27,13 +27,15 @@ const longestYield = 1 << 6
 // many bugs need several goroutines in the same narrow window.
 func newYieldHook() func(site uint32) {
 	if rand.IntN(2) == 0 {
-		n := uint64(2) << rand.IntN(5) // one statement in n yields; short calls need many yields, and long ones few
+		// One statement in n yields, with n from 2 to 32. Short calls need many yields, and long ones few.
+		n := uint64(2) << rand.IntN(5)
 		return func(uint32) {
 			if rand.Uint64N(n) == 0 {
-				yield(1 << rand.IntN(6))
+				yield(1 << rand.IntN(6)) // 1 to 32 times
 			}
 		}
 	}
+	// The hash selects one statement in 4 to 32, the same ones for all goroutines. Others yield rarely and briefly.
 	seed, sparse := maphash.MakeSeed(), uint64(4)<<rand.IntN(4)
 	return func(site uint32) {
 		if maphash.Comparable(seed, site)%sparse == 0 {

@@ -33,6 +33,7 @@ func Cases(e *model.Entry) (all []Case) {
 	defaults := slices.DeleteFunc(slices.Clone(e.Scenarios), func(s story.Scenario) bool { return !s.Default })
 	unnamed := []story.Scenario{{Default: len(defaults) == 0}} // the defaults of all settings
 	for _, fix := range []string{"off", "on"} {
+		// The default scenarios come first. They occur again in e.Scenarios, where add ignores them.
 		for _, s := range slices.Concat(defaults, unnamed, e.Scenarios) {
 			add(Case{model.Selection{Scenario: s.Name, Fix: []string{fix}}, s.Default})
 		}

@@ -18,7 +18,7 @@ type fairness struct {
 func newFairness(conditions []machine.Condition) *fairness {
 	d := &fairness{of: map[machine.Move][]int{}}
 	for i, c := range conditions {
-		for _, l := range c.Labels {
+		for _, l := range c.Labels { // a move without an element stands for the label with any element
 			c.Moves = append(c.Moves, machine.Move{Label: l})
 		}
 		for _, move := range c.Moves {
@@ -29,24 +29,26 @@ func newFairness(conditions []machine.Condition) *fairness {
 	return d
 }
 
-// Due returns the steps of which fairness demands one if the test does nothing more, so that the next
-// reading differs. There are none if the system may stay in the states that fit the last reading.
-// Otherwise, they are the steps in the first of these states. If gone is true, the system must leave
+// Due returns the internal steps of which fairness demands one if the test does nothing more, so that the next
+// reading differs. There are none if the system may stay forever in the states that fit the last reading.
+// Otherwise, they are steps from the first of these states. If gone is true, the system must leave
 // these states for good; otherwise, it may be back whenever it is read.
 func (f *Follower) Due() (steps []machine.Label, gone bool) {
 	if f.Possible() == 1 || len(f.internalActions) == 0 || f.now.err != nil {
+		return nil, false // no internal step leads anywhere, or the possible states are not all known
+	}
+	g, fitting := f.graph(), f.Fitting() // the states that fit come first
+	if mayStay := slices.Contains(g.recurrent(fitting), true); mayStay {
 		return nil, false
 	}
-	g, fitting := f.graph(), f.Fitting()
-	if slices.Contains(g.recurrent(fitting), true) {
-		return nil, false
-	}
+	owed := func(condition int) bool { return slices.Contains(g.owes[0], condition) }
 	for _, s := range g.steps[0] {
-		if slices.ContainsFunc(s.satisfies, func(c int) bool { return slices.Contains(g.owes[0], c) }) {
+		if slices.ContainsFunc(s.satisfies, owed) {
 			steps = append(steps, s.by)
 		}
 	}
-	return steps, !slices.Contains(g.recurrent(f.now.Len())[:fitting], true)
+	mayReturn := slices.Contains(g.recurrent(f.now.Len())[:fitting], true)
+	return steps, !mayReturn
 }
 
 // Rest follows a system that has had the time for all steps that fairness demands. Only those states
@@ -70,21 +72,22 @@ type step struct {
 	satisfies []int
 }
 
-// graph returns the graph of the current layer. Nothing is due in a state where the spec has a fault.
+// graph returns the possible states with the internal steps between them, and the fairness conditions that the
+// system owes in each.
 func (f *Follower) graph() *graph {
 	n := f.now.Len()
-	g := &graph{f.fairness, make([][]step, n), make([][]int, n)}
+	g := &graph{fairness: f.fairness, steps: make([][]step, n), owes: make([][]int, n)}
 	steps, elements := make([]*machine.Batch, n), map[machine.Move]bool{}
 	for i := range n {
 		steps[i] = f.m.NewBatch(4)
-		_, _ = f.eval.Successors(f.State(i), steps[i])
+		_, _ = f.eval.Successors(f.State(i), steps[i]) // after a fault there are none, so nothing is due
 		for _, move := range f.m.Moves(f.State(i), steps[i].Labels) {
 			if move.Element != nil {
 				elements[move] = true
 			}
 		}
 	}
-	if len(elements) > 0 { // each may have a condition of its own
+	if len(elements) > 0 { // each element of a collection may have a fairness condition of its own
 		g.fairness = newFairness(f.m.Conditions(slices.Collect(maps.Keys(elements))...))
 	}
 	for i := range n {
@@ -102,6 +105,7 @@ func (f *Follower) addSteps(g *graph, i int, successors *machine.Batch) {
 		if known && to == i {
 			continue // stuttering
 		}
+		// The conditions for this instance with any element, and those for its element in this state.
 		satisfies := slices.Concat(g.of[machine.Move{Label: by}], g.of[f.m.Move(f.State(i), by)])
 		if f.Internal(by) {
 			owed = append(owed, satisfies...)
@@ -128,7 +132,7 @@ func (g *graph) recurrent(n int) []bool {
 		for _, part := range g.components(states) {
 			fair := g.fair(part)
 			if len(fair) < len(part) {
-				search(fair)
+				search(fair) // without the other states, the component may fall apart
 				continue
 			}
 			for _, s := range part {
@@ -140,9 +144,12 @@ func (g *graph) recurrent(n int) []bool {
 	return found
 }
 
-// fair returns the states of a component without those that a fair behaviour must leave for good.
+// fair returns those states of a strongly connected component that a fair behaviour within it may visit again and
+// again.
 func (g *graph) fair(part []int) (rest []int) {
-	in, taken, owed := map[int]bool{}, map[int]bool{}, map[int]int{}
+	in := map[int]bool{}    // by state: whether it is in the component
+	taken := map[int]bool{} // by condition: whether a step within the component satisfies it
+	owed := map[int]int{}   // by condition: the number of states that owe it
 	for _, s := range part {
 		in[s] = true
 	}
@@ -156,8 +163,8 @@ func (g *graph) fair(part []int) (rest []int) {
 			}
 		}
 	}
-	// A condition that no step within the component satisfies is violated by visiting a state that owes it
-	// again and again if it is strong, and only if all states owe it if it is weak.
+	// Only a condition that is never taken can be violated: a strong one by any state that owes it, and a weak
+	// one only if all states owe it.
 	violated := func(c int) bool { return !taken[c] && (g.strong[c] || owed[c] == len(part)) }
 	for _, s := range part {
 		if !slices.ContainsFunc(g.owes[s], violated) {
@@ -176,28 +183,28 @@ func (g *graph) components(states []int) (all [][]int) {
 		low[s] = 0
 	}
 	visited := 0
-	var open []int
+	var stack []int // visited states whose component is not yet known
 	var visit func(int) int
 	visit = func(s int) int {
 		visited++
-		number, at := visited, len(open)
-		open = append(open, s)
+		number, base := visited, len(stack)
+		stack = append(stack, s)
 		low[s] = number
 		for _, t := range g.steps[s] {
-			n, in := low[t.to]
-			if in && n == 0 {
-				n = visit(t.to)
+			link, included := low[t.to]
+			if included && link == 0 {
+				link = visit(t.to)
 			}
-			if in {
-				low[s] = min(low[s], n)
+			if included {
+				low[s] = min(low[s], link)
 			}
 		}
-		if low[s] == number {
-			all = append(all, slices.Clone(open[at:]))
-			for _, t := range open[at:] {
+		if low[s] == number { // s is the root of a component
+			all = append(all, slices.Clone(stack[base:]))
+			for _, t := range stack[base:] {
 				low[t] = complete
 			}
-			open = open[:at]
+			stack = stack[:base]
 		}
 		return low[s]
 	}

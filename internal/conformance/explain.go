@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/obstacle"
 )
@@ -16,12 +17,14 @@ const (
 	maxReasons   = 3  // instances that it names in each list
 )
 
-// Explain returns why Step has returned false for an event, and hints that help to decide whether the system or
-// the spec is wrong. These call the event by the given name. The behaviour leads up to the event. If its step is
-// possible, the behaviour goes on to the state that differs least from the reading.
+// Explain returns the reasons why Step has returned false for an event, and hints that help to decide whether the
+// system or the spec is wrong. The hints refer to the event by the given name.
+//
+// The behaviour closest leads up to the event. If the step of the event is possible, it goes on to the state that
+// differs least from the reading.
 func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, reasons, hints []string) {
 	closest, next := f.Behaviour(), f.after(e.Steps)
-	if next.Len() == 0 {
+	if next.Len() == 0 { // the step is not possible in any state
 		reasons = f.blocked(f.State(0), e)
 	}
 	if e.Reading != nil {
@@ -67,36 +70,51 @@ func (e Event) Differences(state []byte) (lines []string) {
 	return lines
 }
 
-// blocked returns why the step of an event is not possible in a state, for the instances that need the fewest changes.
+// blocked returns why the step of an event is not possible in a state. The event may stand for several instances.
+// There is a line for each of the few that the fewest changes of the state would enable.
 func (f *Follower) blocked(state []byte, e Event) (lines []string) {
-	obstacles, changes := obstacle.NewFinder(f.m, state, nil), map[string]int{}
-	for _, s := range e.Steps {
-		labels := slices.DeleteFunc(f.Labels(state, s), func(l machine.Label) bool {
-			return f.m.Actions[f.m.ActionOf(l)].Element != nil && f.m.Move(state, l).Element == nil
-		})
-		for _, l := range labels[:min(len(labels), maxExplained-len(lines))] {
+	obstacles := obstacle.NewFinder(f.m, state, nil)
+	changesNeeded := map[string]int{} // by line
+	for _, step := range e.Steps {
+		labels := slices.DeleteFunc(f.Labels(state, step), func(l machine.Label) bool { return f.lacksElement(state, l) })
+		room := maxExplained - len(lines)
+		for _, l := range labels[:min(len(labels), room)] {
 			o, _ := obstacles.Of(l)
 			if o == nil {
-				continue
+				continue // the instance is enabled, or it has a fault
 			}
-			line := fmt.Sprintf("%s is not possible: %s", f.m.Instance(state, l), o.Reason)
-			values, separator := o.Values(f.m, state), ":"
-			for _, v := range values {
-				line += fmt.Sprintf("%s %s is %s, and %s would do", separator, v.Name, v.Is, v.Would)
-				separator = ";"
-			}
+			changes := o.Values(f.m, state)
+			line := fmt.Sprintf("%s is not possible: %s%s", f.m.Instance(state, l), o.Reason, changesText(changes))
 			lines = append(lines, line)
-			changes[line] = cmp.Or(len(values), math.MaxInt) // last if no change is known to help
+			changesNeeded[line] = cmp.Or(len(changes), math.MaxInt) // last if no change is known to help
 		}
 	}
 	if lines == nil {
 		return []string{e.Steps[0].String() + " is not possible: there is no such element"}
 	}
-	slices.SortStableFunc(lines, func(a, b string) int { return cmp.Compare(changes[a], changes[b]) })
+	slices.SortStableFunc(lines, func(a, b string) int { return cmp.Compare(changesNeeded[a], changesNeeded[b]) })
 	return lines[:min(len(lines), maxReasons)]
 }
 
-// alternatives describes the other ways to the state of the system.
+// lacksElement reports whether l acts on a place of a collection that has no element in state.
+func (f *Follower) lacksElement(state []byte, l machine.Label) bool {
+	actsOnElements := f.m.Actions[f.m.ActionOf(l)].Element != nil
+	return actsOnElements && f.m.Move(state, l).Element == nil
+}
+
+// changesText returns the end of a sentence about the changes that would enable an instance:
+// ": A is 1, and 0 would do; B is …". It returns "" if there are none.
+func changesText(changes []describe.Needed) (text string) {
+	separator := ":"
+	for _, c := range changes {
+		text += fmt.Sprintf("%s %s is %s, and %s would do", separator, c.Name, c.Is, c.Would)
+		separator = ";"
+	}
+	return text
+}
+
+// alternatives returns hints about what else would explain the reading of an event: no step at all, or another step
+// of the spec. The hints refer to the event by the given name.
 func (f *Follower) alternatives(e Event, name string) []string {
 	var unmoved, others []string
 	for i := range min(f.Possible(), maxExplained) {
@@ -104,7 +122,7 @@ func (f *Follower) alternatives(e Event, name string) []string {
 		if e.Fits(state) {
 			unmoved = []string{"the system looks as if " + name + " had not happened"}
 		}
-		_, _ = f.eval.Successors(state, f.scratch)
+		_, _ = f.eval.Successors(state, f.scratch) // after a fault there are none
 		for n, l := range f.scratch.Labels {
 			in, next := f.m.Instance(state, l), f.scratch.State(n)
 			hint := fmt.Sprintf("in the spec, %s leads to the state of the system", in)

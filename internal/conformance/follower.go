@@ -136,7 +136,8 @@ func (f *Follower) Certain(step machine.Instance) bool {
 	return f.now.err == nil
 }
 
-// after returns the layer after one of some steps.
+// after returns the states that are possible after the system has taken one of the given steps, and any internal
+// steps after it. With nil, they are the current states.
 func (f *Follower) after(steps []machine.Instance) *layer {
 	if steps == nil || f.now.err != nil {
 		return f.now
@@ -144,7 +145,7 @@ func (f *Follower) after(steps []machine.Instance) *layer {
 	states := f.m.NewTree()
 	for i := range f.now.Len() {
 		if err := layerError(states, f.take(f.State(i), steps, f.scratch)); err != nil {
-			return &layer{states, f.now, states.Len(), err}
+			return &layer{Tree: states, before: f.now, entered: states.Len(), err: err}
 		}
 		for n, by := range f.scratch.Labels {
 			states.Add(f.scratch.State(n), by, i)
@@ -153,7 +154,8 @@ func (f *Follower) after(steps []machine.Instance) *layer {
 	return f.enter(f.now, states)
 }
 
-// filter returns the layer that begins with some states of another one.
+// filter returns a new layer after l. It has the states of l that keep accepts by their index, and those that
+// internal steps lead to from there.
 func (f *Follower) filter(l *layer, keep func(i int) bool) *layer {
 	states := f.m.NewTree()
 	for i := range l.Len() {
@@ -164,13 +166,14 @@ func (f *Follower) filter(l *layer, keep func(i int) bool) *layer {
 	return f.enter(l, states)
 }
 
-// enter returns a layer with some states and those that internal steps lead to.
+// enter returns the layer that follows before and begins with the given states. It adds the states that internal
+// steps lead to.
 func (f *Follower) enter(before *layer, states *machine.Tree) *layer {
 	l := &layer{Tree: states, before: before, entered: states.Len()}
 	if len(f.internalActions) == 0 {
 		return l
 	}
-	for v := range f.internal.Search(states) {
+	for v := range f.internal.Search(states) { // the search adds to states
 		l.err = layerError(states, v.Fault)
 		if l.err != nil {
 			break
@@ -214,7 +217,8 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 		return nil
 	}
 	a := &f.m.Actions[action]
-	matches := func(i int, at [3]int, text string) bool {
+	// matches reports whether the i-th argument of the instance at is the one that the event gives as text.
+	matches := func(i int, at machine.ArgIndices, text string) bool {
 		if !a.IsElement(i) {
 			return a.Params[i].Values[at[i]] == text
 		}
@@ -224,9 +228,10 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 		}
 		return prints(element, text)
 	}
-	// add tries the values of the i-th parameter. The arguments are in the order of the parameters.
-	var add func(i int, at [3]int, args []machine.Arg)
-	add = func(i int, at [3]int, args []machine.Arg) {
+	// add tries the values of the i-th parameter and of those after it. The list args has the arguments of the
+	// event that are left, in the order of the parameters. A parameter without one can have any value.
+	var add func(i int, at machine.ArgIndices, args []machine.Arg)
+	add = func(i int, at machine.ArgIndices, args []machine.Arg) {
 		if i == len(a.Params) {
 			all = append(all, a.Label(at))
 			return
@@ -241,7 +246,7 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 			}
 		}
 	}
-	add(0, [3]int{}, step.Args)
+	add(0, machine.ArgIndices{}, step.Args)
 	return all
 }
 
@@ -253,14 +258,14 @@ func prints(value any, text string) bool {
 // Behaviour returns a behaviour that explains all events so far.
 func (f *Follower) Behaviour() *machine.Behaviour { return f.now.behaviour(0) }
 
-// behaviour returns the behaviour that leads to a state of l.
+// behaviour returns the behaviour that leads to the state of l with the index at.
 func (l *layer) behaviour(at int) *machine.Behaviour {
-	b := &machine.Behaviour{Loop: -1}
-	// Go back until a state with which the first layer began. The predecessor of a state with which a
-	// layer began is in the layer before, and that of any other state in the same one.
+	b := &machine.Behaviour{Loop: machine.NoLoop}
+	// Go backwards. The first l.entered states of a layer have their predecessor in the layer before, and the
+	// others in the same layer. In the first layer, they have none: the behaviour begins there.
 	for l.before != nil || at >= l.entered {
 		by, from := l.Step(at)
-		if by != stay {
+		if by != stay { // a state that was only copied is no step
 			b.States, b.Labels = append(b.States, l.State(at)), append(b.Labels, by)
 		}
 		if at < l.entered {

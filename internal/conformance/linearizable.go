@@ -26,26 +26,27 @@ const maxOrders = 1 << 20
 
 var errTooLong = errors.New("too many orders of the calls are possible; the events must say more about the state")
 
-// Linearizable reports whether the calls can take their steps in some order, beginning in a state of f. In the end, the
-// system is in a state that fits, unless this is nil.
+// Linearizable reports whether the calls can take their steps in some order, beginning in a state of f. Unless fits
+// is nil, it must accept the state at the end.
 //
 // It is a depth-first search that remembers which steps were taken and the state after them (Wing and Gong,
 // "Testing and Verifying Concurrent Objects", 1993; Lowe, "Testing for Linearizability", 2017). Internal steps are
 // taken only if there is no other way.
 func (f *Follower) Linearizable(calls []Call, fits func(state []byte) bool) bool {
-	return f.order(calls, fits).found
+	return f.searchOrder(calls, fits).found
 }
 
-// order runs the search of Linearizable and returns its final state.
-func (f *Follower) order(calls []Call, fits func(state []byte) bool) *order {
+// searchOrder searches for an order of the calls, as described at Linearizable, and returns the finished search.
+func (f *Follower) searchOrder(calls []Call, fits func(state []byte) bool) *order {
 	o := &order{Follower: f, calls: calls, fits: fits, seen: map[string]bool{}}
+	// Group the calls by log.
 	for i, c := range calls {
 		for len(o.logs) <= c.Log {
 			o.logs = append(o.logs, nil)
 		}
 		o.logs[c.Log] = append(o.logs[c.Log], i)
 	}
-	start := moment{begun: make([]int, len(o.logs)), unread: -1}
+	start := moment{begun: make([]int, len(o.logs)), unread: noCall}
 	for log := range o.logs {
 		slices.SortStableFunc(o.logs[log], func(i, j int) int { return cmp.Compare(calls[i].Begin, calls[j].Begin) })
 		o.begin(&start, log)
@@ -76,10 +77,13 @@ type moment struct {
 	begun   []int // for each log, the number of calls that have begun
 	pending []int // those of them that have not taken their step, by end
 	taken   int   // the number of the others
-	unread  int   // the call whose reading must fit before the next one takes its step, or -1
+	unread  int   // the call whose reading must fit before the next one takes its step, or noCall
 }
 
-// begin adds the calls of a log that begin before one of its pending calls ends.
+const noCall = -1
+
+// begin makes further calls of a log pending in m: those that begin before any pending call of that log ends, so
+// that they may take the next step. It keeps m.pending sorted by end.
 func (o *order) begin(m *moment, log int) {
 	for _, next := range o.logs[log][m.begun[log]:] {
 		precedes := func(i int) bool { return o.calls[i].Log == log && o.calls[i].End < o.calls[next].Begin }
@@ -94,14 +98,15 @@ func (o *order) begin(m *moment, log int) {
 
 // search looks for an order of the remaining steps: it tries each pending call next, and then internal steps.
 func (o *order) search(m moment) {
-	if m.unread >= 0 && o.calls[m.unread].Fits(m.state) {
-		m.unread = -1
+	// No call may take its step until the state fits the reading of the last one. Internal steps may get it there.
+	if m.unread != noCall && o.calls[m.unread].Fits(m.state) {
+		m.unread = noCall
 	}
 	if !o.visit(m) {
 		return
 	}
 	next := o.m.NewBatch(1)
-	if m.unread < 0 {
+	if m.unread == noCall {
 		// Calls that never return come last in pending, and need not take their step.
 		ended := len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
 		o.found = ended && (o.fits == nil || o.fits(m.state))
@@ -112,20 +117,24 @@ func (o *order) search(m moment) {
 			o.furthest = m
 			o.furthest.state = slices.Clone(m.state)
 		}
-		for n, i := range m.pending {
-			fault := o.take(m.state, o.calls[i].Steps, next)
-			if fault != nil || next.Len() > 0 {
-				after := moment{
-					begun: slices.Clone(m.begun), pending: slices.Concat(m.pending[:n], m.pending[n+1:]),
-					taken: m.taken + 1, unread: i,
-				}
-				o.begin(&after, o.calls[i].Log)
-				o.searchAll(after, next, fault)
-			}
-		}
+		o.tryPending(m, next)
 	}
 	_, fault := o.internal.Successors(m.state, next)
 	o.searchAll(m, next, fault)
+}
+
+// tryPending lets each pending call of m take the next step, and searches on from there. It overwrites next.
+func (o *order) tryPending(m moment, next *machine.Batch) {
+	for i, call := range m.pending {
+		fault := o.take(m.state, o.calls[call].Steps, next)
+		if fault == nil && next.Len() == 0 {
+			continue // its step is not enabled
+		}
+		others := slices.Concat(m.pending[:i], m.pending[i+1:])
+		after := moment{begun: slices.Clone(m.begun), pending: others, taken: m.taken + 1, unread: call}
+		o.begin(&after, o.calls[call].Log)
+		o.searchAll(after, next, fault)
+	}
 }
 
 // searchAll searches from m with each of some states, or ends the search if there is a fault.

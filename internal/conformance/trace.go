@@ -31,7 +31,7 @@ func (r *Rejection) Error() string {
 }
 
 // ValidateTrace reads the traces of some processes and checks whether a behaviour of m explains them. Only the
-// events of the same trace have an order. The internal actions leave no events. Check returns the number
+// events of the same trace have an order. The internal actions leave no events. It returns the number
 // of events read. The error is a *Rejection if there is no such behaviour.
 func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (events int, err error) {
 	f, err := New(m, internal)
@@ -39,28 +39,37 @@ func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (
 		return 0, err
 	}
 	r := &reader{m: m, fields: m.FieldNames(), known: map[string]*line{}}
-	for i := 0; i < len(traces) && err == nil; i++ {
-		err = r.read(i, traces[i])
+	var readErr error // the entries before the invalid line are still there
+	for i := 0; i < len(traces) && readErr == nil; i++ {
+		readErr = r.read(i, traces[i])
 	}
-	if len(traces) == 1 && !r.overlap {
-		// The order is known. If too many states are possible, the depth-first search below may still succeed.
-		events, rejection := r.follow(*f)
-		if !errors.Is(rejection, errTooMany) {
-			return events, cmp.Or(rejection, err) // the error in the earlier line
+	if totallyOrdered := len(traces) == 1 && !r.hasCalls; totallyOrdered {
+		events, err := r.follow(*f)
+		// If too many states are possible at once, the depth-first search below may still succeed.
+		if !errors.Is(err, errTooMany) {
+			return events, cmp.Or(err, readErr) // err is about an earlier line
 		}
 	}
-	if err != nil {
-		return 0, err
+	if readErr != nil {
+		return 0, readErr
 	}
-	calls := make([]Call, len(r.entries))
-	for i, e := range r.entries {
-		calls[i] = Call{e.Event, e.log, e.begin, e.end}
+	return len(r.entries), f.linearize(r.entries)
+}
+
+// linearize returns nil if the spec allows the entries in some order. If it allows none, the error rejects an
+// entry that could not follow the longest order that was found.
+func (f *Follower) linearize(entries []entry) error {
+	calls := make([]Call, len(entries))
+	for i, e := range entries {
+		calls[i] = Call{Event: e.Event, Log: e.log, Begin: e.begin, End: e.end}
 	}
-	o := f.order(calls, nil)
-	if o.found || o.err != nil {
-		return len(calls), o.err
+	search := f.searchOrder(calls, nil)
+	if search.found || search.err != nil {
+		return search.err
 	}
-	return len(calls), f.Restart(o.furthest.state).reject(r.entries[o.furthest.pending[0]])
+	stuck := search.furthest
+	endsFirst := entries[stuck.pending[0]] // the calls that have not taken their step are sorted by end
+	return f.Restart(stuck.state).reject(endsFirst)
 }
 
 // follow takes the steps of the entries in order, and returns how many the spec allows.
@@ -88,22 +97,23 @@ func (f *Follower) reject(e entry) *Rejection {
 	}
 	_, reasons, hints := f.Explain(e.Event, "the event")
 	hints = append(hints, "possible before: "+cmp.Or(abbreviated(fields, "; "), "all fields are 0, false or empty"))
-	return &Rejection{e.begin, f.m.Name, e.text, append(reasons, hints...)}
+	return &Rejection{Line: e.begin, Spec: f.m.Name, Event: e.text, Reasons: append(reasons, hints...)}
 }
 
 // reader collects the entries of traces.
 type reader struct {
-	m       *machine.Machine
-	fields  []string
-	known   map[string]*line // programs write the same lines again and again
-	entries []entry
-	overlap bool // whether some lines are beginnings of calls
+	m        *machine.Machine
+	fields   []string
+	known    map[string]*line // programs write the same lines again and again
+	entries  []entry
+	hasCalls bool // whether some lines begin calls, which may overlap
 }
 
 // entry is a step, or a call that begins and ends in different lines.
 type entry struct {
 	*line
-	log, begin, end int
+	log        int // the number of its trace
+	begin, end int // line numbers
 }
 
 // line is a line of a trace and what it means.
@@ -112,10 +122,11 @@ type line struct {
 	text string
 }
 
-// read adds the entries of a trace. If the program was stopped, the last line may be incomplete.
+// read adds the entries of the trace with the number log. It ignores an incomplete last line, which a program
+// leaves if it is stopped.
 func (r *reader) read(log int, trace io.Reader) error {
-	open := map[uint64]int{} // the entries of calls that have not ended
-	incomplete := false
+	open := map[uint64]int{} // by Event.Call: the index in r.entries of each call that has not ended
+	incomplete := false      // whether the current line is the last one and lacks its newline
 	lines := bufio.NewScanner(trace)
 	lines.Buffer(make([]byte, 1<<16), math.MaxInt)
 	lines.Split(func(data []byte, atEOF bool) (int, []byte, error) {
@@ -125,7 +136,7 @@ func (r *reader) read(log int, trace io.Reader) error {
 	for number := 1; lines.Scan(); number++ {
 		text := bytes.TrimSpace(lines.Bytes())
 		if l := r.known[string(text)]; l != nil {
-			r.entries = append(r.entries, entry{l, log, number, number})
+			r.entries = append(r.entries, entry{line: l, log: log, begin: number, end: number})
 			continue
 		}
 		e, err := decode(text)
@@ -143,16 +154,16 @@ func (r *reader) read(log int, trace io.Reader) error {
 		l.Event, err = r.translate(e)
 		switch {
 		case err != nil:
-			return &Rejection{number, r.m.Name, l.text, []string{err.Error()}}
+			return &Rejection{Line: number, Spec: r.m.Name, Event: l.text, Reasons: []string{err.Error()}}
 		case ends:
 			r.entries[i].line, r.entries[i].end = l, number
 			delete(open, e.Call)
-		case e.Call > 0:
-			open[e.Call], r.overlap = len(r.entries), true
-			r.entries = append(r.entries, entry{l, log, number, Never})
-		default:
+		case e.Call > 0: // the line begins a call
+			open[e.Call], r.hasCalls = len(r.entries), true
+			r.entries = append(r.entries, entry{line: l, log: log, begin: number, end: Never})
+		default: // a step in a single line
 			r.known[l.text] = l
-			r.entries = append(r.entries, entry{l, log, number, number})
+			r.entries = append(r.entries, entry{line: l, log: log, begin: number, end: number})
 		}
 	}
 	return lines.Err()
@@ -185,6 +196,7 @@ func (r *reader) translate(recorded record.Event) (e Event, _ error) {
 	if recorded.Action != "" && r.m.Action(recorded.Action) < 0 {
 		return e, errors.New("the spec has no action " + recorded.Action)
 	}
+	// An event without an action can be a step of any action that has its arguments.
 	for i, a := range r.m.Actions {
 		if recorded.Action != "" && recorded.Action != a.Name {
 			continue
@@ -205,7 +217,7 @@ func (r *reader) translate(recorded record.Event) (e Event, _ error) {
 			return e, fmt.Errorf("the spec has no field %s; it has %s", name, abbreviated(r.fields, ", "))
 		}
 		state.values = append(state.values, fieldValue{at, fmt.Sprint(value)})
-		e.Reading = state
+		e.Reading = state // stays nil if no field was recorded
 	}
 	slices.SortFunc(state.values, func(f, g fieldValue) int { return f.at - g.at })
 	return e, nil
@@ -227,14 +239,14 @@ func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
 		}
 		in.Args = append(in.Args, machine.Arg{Name: p.Name, Value: text})
 	}
-	if len(in.Args) < len(args) {
+	if len(in.Args) < len(args) { // some argument belongs to no parameter
 		return in, fmt.Errorf("%s has the parameters (%s)", a.Name, strings.Join(names, ", "))
 	}
 	return in, nil
 }
 
-// spelling returns how traces print the value of a parameter that a program has written as text. That differs
-// for records. If the parameter has no such value, it returns text.
+// spelling converts a value of a parameter from the text that a program has recorded to the text in traces. The two
+// differ for structs. If the parameter has no such value, it returns text.
 func spelling(p machine.Domain, text string) string {
 	if slices.Contains(p.Values, text) {
 		return text
@@ -260,6 +272,7 @@ type fieldValue struct {
 
 func (r *fieldValues) Fits(state []byte) bool { return r.Differences(state) == nil }
 
+// Differences returns the recorded fields that have another value in state. A Seq may be recorded as a Go slice.
 func (r *fieldValues) Differences(state []byte) (all []describe.Difference) {
 	for _, f := range r.values {
 		if is := r.m.FieldText(f.at, state); is != f.text && !r.m.FieldLists(f.at, state, f.text) {

@@ -24,7 +24,7 @@ type actors struct {
 
 // newActors finds the parameters of m's actions whose values are actors.
 func newActors(m *machine.Machine) *actors {
-	x := &actors{m, map[string]string{}, map[reflect.Type]string{}}
+	x := &actors{m: m, byName: map[string]string{}, byType: map[reflect.Type]string{}}
 	firstIn := map[reflect.Type]int{} // the number of actions whose first parameter has a type
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
@@ -47,20 +47,21 @@ func newActors(m *machine.Machine) *actors {
 	return x
 }
 
-// add notes that the values of a parameter are actors. Names such as "from" and "to" do not say of which kind.
+// add notes that the values of the parameter with a name and type are actors, and chooses a word for their kind.
+// That is usually the name. But isEnd marks a name such as "from" or "to", which says nothing about the kind.
 func (x *actors) add(name string, typ reflect.Type, isEnd bool) {
 	kind := name
-	own := typ.PkgPath() != ""
+	hasOwnType := typ.PkgPath() != "" // such as Client, unlike uint8
 	switch {
-	case own && x.byType[typ] != "":
+	case hasOwnType && x.byType[typ] != "":
 		kind = x.byType[typ]
-	case own && isEnd:
+	case hasOwnType && isEnd:
 		kind = strings.ToLower(typ.Name())
 	case isEnd:
 		kind = "node"
 	}
 	x.byName[name] = kind
-	if own {
+	if hasOwnType {
 		x.byType[typ] = kind
 	}
 }
@@ -72,7 +73,7 @@ func hasSetOf(m *machine.Machine, t reflect.Type) bool {
 			return false
 		}
 		has, _ := reflect.PointerTo(f.Type).MethodByName("Has")
-		return has.Type.In(1) == t
+		return has.Type.In(1) == t // the type of the members; parameter 0 is the receiver
 	})
 }
 
@@ -90,9 +91,9 @@ func actorName(kind, value string) string {
 	return kind + " " + value
 }
 
-// ofStep returns the actor of a step from s to t, or "". It is the argument "to" of a step that takes a message,
-// or else the first argument, or else the receiver of
-// the message that the step acts on, or else the owner of the fields that it changes.
+// ofStep returns the actor of the step l from s to t, or "". It is the first of these that exists: the argument
+// "to" of a step that takes a message, the first argument, the receiver of the message that the step acts on, and
+// the owner of the fields that it changes.
 func (x *actors) ofStep(s, t []byte, l machine.Label) string {
 	move := x.m.Move(s, l)
 	for i, p := range x.m.Actions[x.m.ActionOf(l)].Params {
@@ -145,10 +146,10 @@ func (x *actors) receiver(message any) string {
 	return ""
 }
 
-// owner returns the actor that owns the fields that differ between two states, or "" if there is not exactly
-// one. Others may write to a collection, so that counts only if nothing else has an owner.
+// owner returns the actor that owns the fields that differ between two states, or "" if there is not exactly one.
+// Other actors may add to a collection, so the owners of collections count only if no plain field has one.
 func (x *actors) owner(s, t []byte) string {
-	var plain, collections []string
+	var plain, collections []string // the owners of the changed fields of each kind
 	for i := range x.m.Fields {
 		f := &x.m.Fields[i]
 		if !x.m.FieldDiffers(i, s, t) {
@@ -160,7 +161,7 @@ func (x *actors) owner(s, t []byte) string {
 			collections = append(collections, sender)
 		case isChannel:
 			collections = append(collections, receiver)
-		case x.ofField(f) == "":
+		case x.ofField(f) == "": // it has no owner
 		case f.Collection() != machine.NoCollection:
 			collections = append(collections, x.ofField(f))
 		default:
@@ -179,7 +180,7 @@ func (x *actors) owner(s, t []byte) string {
 // ofField returns the actor that a field belongs to, or "". For a channel, that is its receiver.
 func (x *actors) ofField(f *machine.StateField) string {
 	if f.Lane != "" {
-		return f.Lane[strings.LastIndex(f.Lane, ">")+1:]
+		return f.Lane[strings.LastIndex(f.Lane, ">")+1:] // "server" for both "server" and "client>server"
 	}
 	if kind := x.byName[f.Owner.Name]; kind != "" {
 		return actorName(kind, f.Owner.Value)

@@ -12,7 +12,8 @@ import (
 // abstract states of refinements follow.
 func Fields(m *machine.Machine, state []byte) []result.Field { return fieldsOf(m, m.Fields, state) }
 
-// fieldsOf is like Fields, but has only some of the state's own fields.
+// fieldsOf returns the given fields of a state as text, followed by all fields of the abstract states of
+// refinements.
 func fieldsOf(m *machine.Machine, own []machine.StateField, state []byte) []result.Field {
 	aligned := m.Clone(state)
 	fields := make([]result.Field, len(own))
@@ -24,7 +25,7 @@ func fieldsOf(m *machine.Machine, own []machine.StateField, state []byte) []resu
 			continue
 		}
 		for _, f := range abstractFields(m, p.Refines, state) {
-			f.Name, f.Of = p.Name+"."+f.Name, p.Name
+			f.Name, f.Of = p.Name+"."+f.Name, p.Name // Of is the refinement that the field belongs to
 			fields = append(fields, f)
 		}
 	}
@@ -34,7 +35,8 @@ func fieldsOf(m *machine.Machine, own []machine.StateField, state []byte) []resu
 // fieldOf returns one field of an aligned state as text.
 func fieldOf(f *machine.StateField, state []byte) result.Field {
 	v := f.Value(state)
-	// The zero value of a named integer type is an identifier or a constant like any other.
+	// Zero lets readers omit a field. But the 0 of a named integer type is an identifier or a constant like any
+	// other, so it does not count.
 	named := machine.IsInteger(f.Type) && f.Type.PkgPath() != ""
 	field := result.Field{Name: f.Name, Value: machine.TextOf(v), Zero: v.IsZero() && !named, Ordered: f.Collection() == machine.Seq}
 	for _, e := range f.Elements(state) {
@@ -74,7 +76,7 @@ func Differences(want, got []result.Field) (all []Difference) {
 	}
 	for _, f := range want {
 		v, has := values[f.Name]
-		delete(values, f.Name)
+		delete(values, f.Name) // what remains is only in got
 		if !has || v != f.Value {
 			all = append(all, Difference{Name: f.Name, Want: f.Value, Got: v, NoGot: !has})
 		}

@@ -33,19 +33,22 @@ type transit struct {
 	id      string
 	field   int
 	element any
-	added   int      // the step; 0 if it is in the initial state
+	added   int      // the number of the step, from 1, or initialState
 	takers  []string // the actors that have had it as an argument
 }
+
+// initialState is transit.added for an element that no step has added.
+const initialState = 0
 
 // flows is the state of a call of Flows.
 type flows struct {
 	*actors
 	w        *machine.Worker
-	all      []result.Flow
-	live     []*transit // oldest first
-	chosen   any        // the element that is the argument of the current step, or nil
-	elements int        // made so far
-	guards   int        // evaluated so far
+	all      []result.Flow // by state: all[i+1] is for the step Labels[i], and all[0] is empty
+	live     []*transit    // the elements that the collections hold now, oldest first
+	chosen   any           // the element that is the argument of the current step, or nil
+	elements int           // made so far
+	guards   int           // evaluated so far
 }
 
 // Flows derives a sequence chart from a behaviour: one Flow for each state, the first of them empty. It
@@ -65,12 +68,12 @@ func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
 		states[i] = m.Clone(s)
 	}
 	for i, l := range b.Labels {
-		x.all[i+1].Actor = x.ofStep(states[i], states[i+1], l)
+		x.all[i+1].Actor = x.ofStep(states[i], states[i+1], l) // a step belongs to the state after it
 	}
 	x.nameOthers(b)
 	for f := range m.Fields {
 		for _, e := range m.Fields[f].Elements(states[0]) {
-			x.add(f, e, 0)
+			x.add(f, e, initialState)
 		}
 	}
 	for i, l := range b.Labels {
@@ -89,12 +92,13 @@ func (x *flows) nameOthers(b *machine.Behaviour) {
 			actions = append(actions, name)
 		}
 	}
-	nobody := !slices.ContainsFunc(x.all, func(f result.Flow) bool { return f.Actor != "" })
-	sends := slices.ContainsFunc(x.m.Fields, func(f machine.StateField) bool { return f.Collection() != machine.NoCollection })
+	noActors := !slices.ContainsFunc(x.all, func(f result.Flow) bool { return f.Actor != "" })
+	isCollection := func(f machine.StateField) bool { return f.Collection() != machine.NoCollection }
+	hasCollections := slices.ContainsFunc(x.m.Fields, isCollection)
 	for i, l := range b.Labels {
 		switch f := &x.all[i+1]; {
-		case f.Actor != "":
-		case nobody && sends && len(actions) <= mostLanes:
+		case f.Actor != "": // it has a lane
+		case noActors && hasCollections && len(actions) <= mostLanes:
 			f.Actor = x.m.Actions[x.m.ActionOf(l)].Name
 		default:
 			f.Actor = x.m.Name
@@ -133,10 +137,14 @@ func (x *flows) step(step int, s, t []byte, l machine.Label) {
 		read = appendNew(read, x.find(anyField, x.chosen))
 	}
 
+	// A step that only removes messages has lost them if its name says so, or if it changes nothing else and its
+	// name does not suggest receiving.
 	lost := false
 	if len(removed) > 0 && added == nil {
 		lost = losing.MatchString(name) || x.onlyRemoves(removed, s, t) && !receiving.MatchString(name)
 	}
+	// A step that only adds a message that is already there duplicates it if it acts on that message, or if its
+	// name says so.
 	duplicates := false
 	if removed == nil && len(added) == 1 {
 		original := x.find(added[0].field, added[0].element)
@@ -146,7 +154,7 @@ func (x *flows) step(step int, s, t []byte, l machine.Label) {
 			x.chosen = nil // making a copy is not receiving
 		}
 	}
-	if (lost || duplicates) && x.kindOf(l) == "" {
+	if (lost || duplicates) && x.kindOf(l) == "" { // no argument names an actor
 		x.all[step].Actor = networkLane
 	}
 
@@ -205,7 +213,8 @@ func without(a, b []any) []any {
 	return a
 }
 
-// send begins the arrow of a transit. Unless a step acts on it, it points to its destination, if that is known.
+// send begins the arrow of a transit at a step. The arrow points to the receiver of a message, or to the owner of
+// its Bag or Seq. If neither is known, or the element is in a Set, it points to the lane of the step.
 func (x *flows) send(step int, t *transit, isCopy bool) {
 	f, flow := &x.m.Fields[t.field], &x.all[step]
 	to := flow.Actor
@@ -215,13 +224,15 @@ func (x *flows) send(step int, t *transit, isCopy bool) {
 	flow.Messages = append(flow.Messages, machine.Message{ID: t.id, To: to, Text: machine.Text(t.element), Copy: isCopy})
 }
 
-// receive ends an arrow of a transit. An actor that adds something to a set and later uses it sends no message.
+// receive ends an arrow of a transit at a step. There is no arrow for an element of the initial state, or for one
+// that the same actor has added to a set.
 func (x *flows) receive(step int, t *transit, lost bool) {
 	flow := &x.all[step]
 	inSet := x.m.Fields[t.field].Collection() == machine.Set
-	if t.added == 0 || inSet && x.all[t.added].Actor == flow.Actor {
+	if t.added == initialState || inSet && x.all[t.added].Actor == flow.Actor {
 		return
 	}
+	// An actor that acts on the same message a second time receives a duplicate.
 	again := !inSet && t.element == x.chosen && slices.Contains(t.takers, flow.Actor) && flow.Actor != networkLane
 	flow.Messages = append(flow.Messages, machine.Message{ID: t.id, Lost: lost, Copy: again && !lost})
 	if t.element == x.chosen {
@@ -229,13 +240,16 @@ func (x *flows) receive(step int, t *transit, lost bool) {
 	}
 }
 
-// needed returns elements in sets and bags that enable a step, and none of which can be left out. It removes
-// one after the other from a copy of the state, so it also finds a quorum among more messages.
+// needed returns elements of sets and bags without which the step l would be disabled. It removes one element after
+// the other from a copy of the state, and keeps those that the guard needs. So it also finds a quorum among more
+// messages.
 func (x *flows) needed(state []byte, l machine.Label) (needed []*transit) {
 	move, rest := x.m.Move(state, l), slices.Clone(state)
 	for _, t := range slices.Backward(x.live) {
 		f := &x.m.Fields[t.field]
-		if t.added == 0 || t.element == move.Element || f.Collection() == machine.Seq || x.guards >= maxFlowGuards {
+		// Skip elements that have no arrow, the argument of the step, and sequences. Also skip all after too many
+		// trials.
+		if t.added == initialState || t.element == move.Element || f.Collection() == machine.Seq || x.guards >= maxFlowGuards {
 			continue
 		}
 		trial := x.m.Clone(rest)

@@ -22,7 +22,7 @@ func ITF(m *machine.Machine, b *machine.Behaviour, description string) map[strin
 	var variables []string
 	for i, s := range b.States {
 		state := map[string]any{}
-		variables = addRecord(m, state, reflect.ValueOf(m.Decode(s)).Elem())
+		variables = addRecord(m, state, reflect.ValueOf(m.Decode(s)).Elem()) // the same for all states
 		state["#meta"] = map[string]any{"index": i}
 		state[action], state[picks] = "init", nondetPicks(m, nil)
 		if i > 0 {
@@ -36,7 +36,7 @@ func ITF(m *machine.Machine, b *machine.Behaviour, description string) map[strin
 		"vars":   append(variables, action, picks),
 		"states": states,
 	}
-	if b.Loop >= 0 {
+	if b.Loop != machine.NoLoop {
 		trace["loop"] = b.Loop
 	}
 	return trace
@@ -69,14 +69,14 @@ func itfOption(value any) map[string]any {
 // addRecord adds the fields of a struct to a record, and returns their names. The fields of an embedded struct
 // count as its own. A state that is no struct becomes the variable "state".
 func addRecord(m *machine.Machine, record map[string]any, v reflect.Value) (names []string) {
-	if v.Kind() != reflect.Struct || isOwnType(v.Type()) {
+	if v.Kind() != reflect.Struct || isModelType(v.Type()) {
 		record["state"] = itfValue(m, v, "")
 		return []string{"state"}
 	}
 	for f, field := range v.Fields() {
 		switch {
 		case f.Name == "_":
-		case f.Anonymous && f.Type.Kind() == reflect.Struct && !isOwnType(f.Type) && !shadows(v.Type(), f):
+		case f.Anonymous && f.Type.Kind() == reflect.Struct && !isModelType(f.Type) && !shadows(v.Type(), f):
 			names = append(names, addRecord(m, record, field)...)
 		default:
 			record[f.Name] = itfValue(m, field, f.Tag.Get("index"))
@@ -86,7 +86,8 @@ func addRecord(m *machine.Machine, record map[string]any, v reflect.Value) (name
 	return names
 }
 
-// shadows reports whether a field of an embedded struct cannot be reached from the outer one by its name alone.
+// shadows reports whether some field of an embedded struct cannot be reached from the outer struct by its name
+// alone, because another field has that name.
 func shadows(outer reflect.Type, embedded reflect.StructField) bool {
 	return slices.ContainsFunc(reflect.VisibleFields(embedded.Type), func(f reflect.StructField) bool {
 		found, ok := outer.FieldByName(f.Name)
@@ -94,8 +95,8 @@ func shadows(outer reflect.Type, embedded reflect.StructField) bool {
 	})
 }
 
-// isOwnType reports whether a type is a collection or an Optional of package model.
-func isOwnType(t reflect.Type) bool {
+// isModelType reports whether a type is a collection or an Optional of package model.
+func isModelType(t reflect.Type) bool {
 	return machine.CollectionOf(t) != machine.NoCollection || machine.IsOptional(t)
 }
 
@@ -114,7 +115,7 @@ func itfValue(m *machine.Machine, v reflect.Value, index string) any {
 	case machine.CollectionOf(t) != machine.NoCollection:
 		return itfCollection(m, machine.CollectionOf(t), machine.Elements(v))
 	case machine.IsOptional(t):
-		got := v.Addr().MethodByName("Get").Call(nil)
+		got := v.Addr().MethodByName("Get").Call(nil) // the identifier, and whether there is one
 		if !got[1].Bool() {
 			return itfOption(nil)
 		}
@@ -161,7 +162,8 @@ func itfCollection(m *machine.Machine, kind machine.Collection, elements []any) 
 	return list
 }
 
-// itfMap converts an array whose indices are the values of a parameter.
+// itfMap converts an array whose indices are the values of a parameter into a #map with these values as keys. It
+// leaves out the elements that belong to no value.
 func itfMap(m *machine.Machine, array reflect.Value, parameter string) any {
 	keys := make([]any, array.Len())
 	for _, a := range m.Actions {
@@ -169,7 +171,7 @@ func itfMap(m *machine.Machine, array reflect.Value, parameter string) any {
 			if p.Name != parameter || a.IsElement(i) {
 				continue
 			}
-			for n, at := range p.Elements {
+			for n, at := range p.Elements { // the n-th value belongs to the array element at
 				if at < uint64(len(keys)) {
 					keys[at] = itfOf(m, p.Typed.Index(n).Interface())
 				}

@@ -62,13 +62,15 @@ func Pictures(t *result.Trace) (all [][]machine.Row) {
 			all = append(all, rowsOf(s.Fields))
 		}
 	}
+	// Nothing can change in a single state, and the spec's own pictures stay whole.
 	if len(all) == 1 || t.Steps[0].Picture != nil {
 		return all
 	}
 	return changingRows(all)
 }
 
-// changingRows returns pictures that have the same rows, without those rows that are equal in all of them.
+// changingRows takes pictures that all have the same rows. It returns them without the rows that are equal in all
+// of them.
 func changingRows(pictures [][]machine.Row) [][]machine.Row {
 	kept := make([][]machine.Row, len(pictures))
 	for row, first := range pictures[0] {
@@ -105,7 +107,7 @@ func rowsOf(fields []result.Field) (rows []machine.Row) {
 		b := machine.Box{Text: f.Value}
 		switch {
 		case part != "" && (f.Value == "true" || f.Value == "false"):
-			b.Text = part
+			b.Text = part // the look shows the value
 		case part != "":
 			b.Text = part + ": " + f.Value
 		}
@@ -134,7 +136,7 @@ func splitList(text string) (all []string, ok bool) {
 		return nil, false
 	}
 	text = text[1 : len(text)-1]
-	depth, from := 0, 0
+	depth, from := 0, 0 // of brackets, and where the current element begins
 	for i, c := range text {
 		switch c {
 		case '[', '{', '(':

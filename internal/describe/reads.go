@@ -27,6 +27,8 @@ func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []strin
 		return nil
 	}
 	sample := sampleSteps(w, b)
+	// The fields share maxReadTrials. Each gets at least 64, so a state with very many fields is not covered
+	// completely.
 	trials := max(64, maxReadTrials/max(1, len(m.Fields))) // for each field
 	started := time.Now()
 	for i, f := range m.Fields[:min(len(m.Fields), maxReadTrials/trials)] {
@@ -34,6 +36,7 @@ func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []strin
 			names = append(names, f.Name)
 		}
 	}
+	// A refinement also depends on all fields of its abstract state.
 	if p := &m.Properties[property]; p.Refines != nil {
 		for _, f := range fieldsOf(m, nil, b.States[b.Steps()]) {
 			if f.Of == p.Name {
@@ -53,7 +56,7 @@ func sampleSteps(w *machine.Worker, b *machine.Behaviour) (steps []transition) {
 	var roots [][]byte
 	for at := b.Steps(); at >= 0 && len(roots) < lastStates; at-- {
 		roots = append(roots, b.States[at])
-		steps = append(steps, transition{b.States[max(0, at-1)], b.States[at]})
+		steps = append(steps, transition{b.States[max(0, at-1)], b.States[at]}) // the initial state is paired with itself
 	}
 	tree, started := w.Machine.NewTree(roots...), time.Now()
 	for range w.Search(tree) {
@@ -62,7 +65,7 @@ func sampleSteps(w *machine.Worker, b *machine.Behaviour) (steps []transition) {
 		}
 	}
 	for i := range min(tree.Len(), sampledStates) {
-		if _, from := tree.Step(i); from >= 0 {
+		if _, from := tree.Step(i); from >= 0 { // not a root
 			steps = append(steps, transition{tree.State(from), tree.State(i)})
 		}
 	}
@@ -73,7 +76,7 @@ func sampleSteps(w *machine.Worker, b *machine.Behaviour) (steps []transition) {
 // It gives up after the given number of trials, or readsTime after started.
 func dependsOn(w *machine.Worker, property, field int, sample []transition, trials int, started time.Time) bool {
 	const mostValues = 8
-	var values []string
+	var values []string // the bytes of different values that the field has in the sample
 	for _, step := range sample {
 		if v := string(w.Machine.FieldBytes(field, step.to)); len(values) < mostValues && !slices.Contains(values, v) {
 			values = append(values, v)
@@ -81,7 +84,8 @@ func dependsOn(w *machine.Worker, property, field int, sample []transition, tria
 	}
 	for _, step := range sample {
 		want, trial := truth(w, property, step.from, step.to), slices.Clone(step.to)
-		for _, v := range slices.Concat(values, neighbours(w.Machine.Fields[field].Type, w.Machine.FieldBytes(field, step.to))) {
+		near := neighbours(w.Machine.Fields[field].Type, w.Machine.FieldBytes(field, step.to))
+		for _, v := range slices.Concat(values, near) {
 			copy(w.Machine.FieldBytes(field, trial), v)
 			if truth(w, property, step.from, trial) != want {
 				return true
@@ -95,14 +99,15 @@ func dependsOn(w *machine.Worker, property, field int, sample []transition, tria
 	return false
 }
 
-// neighbours returns the values next to that of a boolean or of an integer of one byte.
+// neighbours returns the bytes of the values next to that of a boolean or of an integer of one byte. It returns nil
+// for other types.
 func neighbours(t reflect.Type, value []byte) []string {
 	switch {
 	case t.Kind() == reflect.Bool:
 		return []string{string([]byte{1 - value[0]})}
 	case !machine.IsInteger(t) || len(value) != 1:
 		return nil
-	case value[0] == 0:
+	case value[0] == 0: // do not wrap around to 255
 		return []string{"\x01"}
 	}
 	return []string{string([]byte{value[0] - 1}), string([]byte{value[0] + 1})}
@@ -111,16 +116,17 @@ func neighbours(t reflect.Type, value []byte) []string {
 // truth returns the values of a property's predicates in a state as bits, or -1 if one of them panics. Only a
 // step invariant looks at the state before.
 func truth(w *machine.Worker, property int, before, state []byte) (bits int) {
+	const panics = -1
 	m, p := w.Machine, &w.Machine.Properties[property]
 	if p.Kind != machine.StepInvariant {
 		values, fault := w.Values(property, m.Clone(state))
 		if fault != nil {
-			return -1
+			return panics
 		}
 		return int(values)
 	}
-	holds := p.AnyStep
-	if p.Refines != nil {
+	holds := p.AnyStep    // ignores Property.Of, since no action may lead to a changed state
+	if p.Refines != nil { // it has no AnyStep
 		holds = p.Step
 	}
 	fault := w.Protect(machine.CallProperty, property, state, func() {
@@ -129,7 +135,7 @@ func truth(w *machine.Worker, property int, before, state []byte) (bits int) {
 		}
 	})
 	if fault != nil {
-		return -1
+		return panics
 	}
 	return bits
 }

@@ -42,13 +42,16 @@ func Trace(m *machine.Machine, b *machine.Behaviour) *result.Trace {
 // a loop whole.
 func TraceOfEnd(m *machine.Machine, b *machine.Behaviour, mostSteps int) *result.Trace {
 	skipped := b.Steps() - mostSteps
-	if b.Loop >= 0 {
+	if b.Loop != machine.NoLoop {
 		skipped = min(skipped, b.Loop)
 	}
 	if mostSteps == 0 || skipped <= 0 {
 		return Trace(m, b)
 	}
-	end := &machine.Behaviour{States: b.States[skipped:], Labels: b.Labels[skipped:], Loop: max(-1, b.Loop-skipped), Fault: b.Fault}
+	end := &machine.Behaviour{States: b.States[skipped:], Labels: b.Labels[skipped:], Loop: b.Loop, Fault: b.Fault}
+	if b.Loop != machine.NoLoop {
+		end.Loop -= skipped
+	}
 	t := Trace(m, end)
 	t.Skipped, t.Behaviour = skipped, b
 	return t

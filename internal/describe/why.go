@@ -36,7 +36,7 @@ func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []strin
 		})
 		return reasons
 	case p.Refines != nil, p.Kind != machine.Invariant && p.Kind != machine.StepInvariant:
-		return nil
+		return nil // a refinement that an initial state violates, or no invariant
 	}
 	trials := 0
 	holds := func(state []byte) bool {
@@ -45,7 +45,8 @@ func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []strin
 	}
 	for field := 0; field < len(m.Fields) && len(reasons) < maxReasons && trials < maxTrials; field++ {
 		trial := slices.Clone(last)
-		for _, value := range recentValues(m, field, b)[1:] {
+		earlier := recentValues(m, field, b)[1:] // the first one is its value in the last state
+		for _, value := range earlier {
 			copy(m.FieldBytes(field, trial), value)
 			if holds(trial) {
 				reasons = append(reasons, wouldDo(&m.Fields[field], last, trial))
@@ -111,6 +112,7 @@ func recentValues(m *machine.Machine, field int, b *machine.Behaviour) (values [
 func wouldDo(f *machine.StateField, state, other []byte) string {
 	is, would := fieldOf(f, state), fieldOf(f, other)
 	removed, added := is.Compare(would)
+	// A long collection is easier to read as the elements to remove or to add.
 	switch {
 	case len(is.Value) > shortValue && added == nil && removed != nil:
 		return fmt.Sprintf("%s has %s; removing that would do", is.Name, strings.Join(removed, ", "))
@@ -157,7 +159,7 @@ func compareEffects(before, after, other []result.Field) (clauses []string, dist
 	for i, f := range other {
 		was, is := before[i].Value, after[i].Value
 		switch {
-		case f.Value == is:
+		case f.Value == is: // both steps agree
 		case f.Value == was:
 			clauses = append(clauses, fmt.Sprintf("leave %s at %s, not set it to %s", f.Name, was, is))
 			distance += 2

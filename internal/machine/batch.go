@@ -53,29 +53,32 @@ func (b *Batch) Append(state []byte) {
 
 // grow at least doubles the capacity.
 func (b *Batch) grow() {
+	// Grow counts from the length. The 1 makes a batch without any room grow too.
 	b.Labels = slices.Grow(b.Labels, 2*cap(b.Labels)-len(b.Labels)+1)
 	b.words = append(b.words, make([]uint64, cap(b.Labels)*b.stride-len(b.words))...)
 }
 
-// DropStuttering takes the successors of state at the positions first to end-1. It moves those
-// that differ from state to the position to, in order, and returns the position after them.
+// DropStuttering removes the successors that equal state from the positions first to end-1. It moves the others, in
+// order, to the positions that begin at to, and returns the position after the last one.
 func (b *Batch) DropStuttering(to, first, end int, state []byte) int {
-	one := Words(state)
-	if len(one) == 2 {
-		// Branch-free: the processor cannot predict which steps stutter.
+	source := Words(state)
+	if len(source) == 2 {
+		// The fast path for states of two words has no branch, since the processor cannot predict which steps
+		// stutter. It copies every successor, but advances only past those that differ.
 		w := b.words
 		for i := first; i < end; i++ {
 			x, y := w[2*i], w[2*i+1]
 			w[2*to], w[2*to+1] = x, y
 			b.Labels[to] = b.Labels[i]
-			d := (x ^ one[0]) | (y ^ one[1])
-			to += int((d | -d) >> 63) // 1 unless d is 0
+			diff := (x ^ source[0]) | (y ^ source[1])
+			to += int((diff | -diff) >> 63) // adds 1 unless diff is 0
 		}
 		return to
 	}
 	for i := first; i < end; i++ {
 		s := b.words[i*b.stride : (i+1)*b.stride]
-		if s[0] == one[0] && slices.Equal(s[1:], one[1:]) {
+		// The first word alone often shows a difference.
+		if s[0] == source[0] && slices.Equal(s[1:], source[1:]) {
 			continue
 		}
 		if to != i {
@@ -87,6 +90,9 @@ func (b *Batch) DropStuttering(to, first, end int, state []byte) int {
 	return to
 }
 
+// DropAllStuttering removes all states that equal state.
+func (b *Batch) DropAllStuttering(state []byte) { b.Truncate(b.DropStuttering(0, 0, b.Len(), state)) }
+
 // Truncate keeps only the first n states.
 func (b *Batch) Truncate(n int) { b.Labels = b.Labels[:n] }
 
@@ -97,11 +103,11 @@ func FirstDifference(a *Batch, first int, b *Batch) (by Label, differ bool) {
 	n := a.Len() - first
 	for i := range max(n, b.Len()) {
 		switch {
-		case i == n:
+		case i == n: // only b has more successors
 			return b.Labels[i], true
-		case i == b.Len():
+		case i == b.Len(): // only a has more
 			return a.Labels[first+i], true
-		case a.Labels[first+i] != b.Labels[i]:
+		case a.Labels[first+i] != b.Labels[i]: // labels are sorted, so the other expansion lacks the smaller one
 			return min(a.Labels[first+i], b.Labels[i]), true
 		case !slices.Equal(a.State(first+i), b.State(i)):
 			return b.Labels[i], true

@@ -10,13 +10,16 @@ import (
 type Behaviour struct {
 	States [][]byte // States[0] is initial
 	Labels []Label  // Labels[i] leads from States[i] to States[i+1]
-	// Loop is -1 for a prefix. In a lasso the last state equals States[Loop], and the
+	// Loop is NoLoop for a prefix. In a lasso the last state equals States[Loop], and the
 	// steps between them repeat forever. If Loop is the last index, the behaviour stays
 	// in that state.
 	Loop int
 	// Fault is set if the behaviour ends with a fault of the spec.
 	Fault *Fault
 }
+
+// NoLoop is the Loop of a [Behaviour] that is a finite prefix.
+const NoLoop = -1
 
 // Steps returns the number of steps.
 func (b *Behaviour) Steps() int { return len(b.Labels) }

@@ -29,6 +29,7 @@ const (
 func (m *Machine) Where(c *Call) string {
 	switch c.Kind {
 	case CallStep:
+		// Without a state, Instance prints an element of a collection as its place, and does not call the spec.
 		if m.Actions[m.ActionOf(c.Label)].Element == nil {
 			return m.Instance(nil, c.Label).String()
 		}
@@ -75,13 +76,15 @@ func (c *callRecord) begin(kind CallKind, index int) {
 	c.kind, c.index = kind, uint32(index)
 }
 
+// end records that the call has returned.
 func (c *callRecord) end() { c.turn++ }
 
-// recordSize returns the size of a worker's record in words. It is a multiple of two
-// cache lines, because some processors fetch pairs of them.
+// recordSize returns the size in words of a worker's record: a callRecord and two states. It is rounded up to pairs
+// of cache lines, because some processors fetch both lines of a pair.
 func (m *Machine) recordSize() int {
-	const pair = 16
-	return (recordWords + 2*m.StateBytes/wordBytes + pair - 1) / pair * pair
+	const pairWords = 16
+	words := recordWords + 2*m.StateBytes/wordBytes
+	return (words + pairWords - 1) / pairWords * pairWords
 }
 
 // callIn returns the call in a record, or nil. It is marked norace because the worker
@@ -92,17 +95,17 @@ func (m *Machine) callIn(record []uint64) *Call {
 	r := (*callRecord)(unsafe.Pointer(&record[0]))
 	c := &Call{Kind: r.kind}
 	switch {
-	case r.turn%2 == 0:
+	case r.turn%2 == 0: // no function of the spec runs
 		return nil
 	case r.kind == CallStep && int(r.index) < m.Instances:
 		c.Label = Label(r.index)
 	case r.kind == CallProperty && int(r.index) < len(m.Properties):
 		c.Property = int(r.index)
 	case r.kind == CallStep, r.kind == CallProperty, r.kind > CallRename:
-		return nil // partly written
+		return nil // the index or kind is out of range: the worker is just writing the record
 	}
 	state := make([]uint64, m.StateBytes/wordBytes)
-	for i := range state {
+	for i := range state { // unlike copy, a loop is hidden from the race detector
 		state[i] = record[recordWords+i]
 	}
 	c.State = m.stateAt(unsafe.Pointer(&state[0]))
@@ -115,5 +118,6 @@ func (m *Machine) callIn(record []uint64) *Call {
 //go:norace
 func progress(record []uint64) (number uint64, calling bool) {
 	r := (*callRecord)(unsafe.Pointer(&record[0]))
+	// During one expansion only the index changes, so the number combines both.
 	return r.turn<<32 | uint64(r.index), r.turn%2 == 1
 }

@@ -22,7 +22,8 @@ func (c Configuration) Fixes() []string {
 	return on
 }
 
-// Fixed reports whether exactly the parts of the real fix are on.
+// Fixed reports whether the real fix is on and no other: it has at least one part, all its parts are on, and all
+// alternative fixes are off.
 func (c Configuration) Fixed() bool {
 	parts := 0
 	for _, s := range c.Settings {

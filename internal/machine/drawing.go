@@ -2,9 +2,9 @@ package machine
 
 // Drawing is how a spec describes a step to people.
 type Drawing struct {
-	At       [3]int // the index of each argument of the step in the values of its parameter
-	Lane     string // the component that takes the step
-	Text     string // a sentence whose subject is the lane
+	At       ArgIndices // the index of each argument of the step in the values of its parameter
+	Lane     string     // the component that takes the step
+	Text     string     // a sentence whose subject is the lane
 	Messages []Message
 	OnlyTime bool // nothing happens except that time passes
 }

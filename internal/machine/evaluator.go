@@ -46,12 +46,12 @@ func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *Fault) {
 	}
 	switch e.Machine.Properties[goal.Property].Kind.Scope() {
 	case OnStates:
-		from = nil
+		from = nil // makes AppendReached check the state instead of the step
 	case OnSteps:
 		if from == nil || bytes.Equal(from, to) {
-			return false, nil
+			return false, nil // there is no step, or it stutters
 		}
-	default:
+	default: // OnEnds
 		return e.deadlock(to)
 	}
 	reached, fault := e.AppendReached(from, to, []int{goal.Property}, nil)
@@ -70,7 +70,7 @@ func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([
 		} else {
 			at, fault = e.CheckStep(from, to, properties)
 		}
-		if at < 0 {
+		if at < 0 { // none of the remaining properties is reached
 			return reached, fault
 		}
 		reached, properties = append(reached, properties[at]), properties[at+1:]
@@ -93,7 +93,7 @@ func (e *Evaluator) AppendDeadlocks(state []byte, properties, reached []int) ([]
 func (e *Evaluator) Steps(state []byte) (*Batch, *Fault) {
 	e.steps.Truncate(0)
 	fault := e.Expand(state, e.steps)
-	e.steps.Truncate(e.steps.DropStuttering(0, 0, e.steps.Len(), state))
+	e.steps.DropAllStuttering(state)
 	return e.steps, fault
 }
 
@@ -163,7 +163,8 @@ func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *Fault {
 	return nil
 }
 
-// RecheckOften calls Recheck up to 16 times, for a spec that is only sometimes not deterministic.
+// RecheckOften calls Recheck up to 16 times, for a spec that is only sometimes not deterministic. It returns nil if
+// the first expansion has a fault, since there is nothing to compare with then.
 func (e *Evaluator) RecheckOften(state []byte) (fault *Fault) {
 	e.steps.Truncate(0)
 	if e.Expand(state, e.steps) == nil {
@@ -174,8 +175,8 @@ func (e *Evaluator) RecheckOften(state []byte) (fault *Fault) {
 	return fault
 }
 
-// Requested returns the given properties, sorted and without duplicates. If properties is
-// nil, it returns the guarantees of the machine.
+// Requested returns the given properties, sorted and without duplicates. If properties is nil, it returns those
+// that are checked by default: all but the questions.
 func (m *Machine) Requested(properties []int) []int {
 	asked := slices.Clone(properties)
 	if properties == nil {
@@ -214,8 +215,8 @@ func (a *Agenda) Remove(decided func(property int) bool) {
 	}
 }
 
-// Open reports whether a property is left that must be decided. If the search has already found a
-// violation, that excludes the implicit check for deadlocks: see Property.Default.
+// Open reports whether a property is left that the search must decide. The argument violated tells whether the
+// search has found a violation. After one, the implicit check for deadlocks (Property.Default) no longer counts.
 func (a *Agenda) Open(m *Machine, violated bool) bool {
 	for _, properties := range a {
 		if slices.ContainsFunc(properties, func(p int) bool { return !violated || !m.Properties[p].Default }) {

@@ -69,7 +69,8 @@ func (m *Machine) Conditions(moves ...Move) (all []Condition) {
 	return all
 }
 
-// FairByElement reports whether an action has a fairness condition for each element.
+// FairByElement reports whether an action on the elements of a collection has a separate fairness condition for
+// each element.
 func (m *Machine) FairByElement(action int) bool {
 	a := &m.Actions[action]
 	return slices.ContainsFunc(m.Fairness, func(f Fairness) bool { return f.byElement(a) && slices.Contains(m.actionsOf(&f), a) })
@@ -87,19 +88,21 @@ func (m *Machine) actionsOf(f *Fairness) (all []*Action) {
 
 // namesAction reports whether a list like Fairness.Actions names an action, with or without arguments.
 func namesAction(list []string, action string) bool {
+	// With the parentheses, Send matches Send and Send(to=1), but not SendAll.
 	return slices.ContainsFunc(list, func(name string) bool { return strings.HasPrefix(name+"(", action+"(") })
 }
 
-// byElement reports whether f distinguishes the elements of one of its actions.
+// byElement reports whether f has a separate condition for each element on which the action a acts. The element is
+// always the last parameter.
 func (f *Fairness) byElement(a *Action) bool {
 	return a.Element != nil && (f.Per == PerInstance || f.Per == a.Params[len(a.Params)-1].Name)
 }
 
-// countConditions returns the number of conditions, or any number above MaxConditions.
-// It avoids building millions of conditions just to count them.
+// countConditions returns the number of fairness conditions. If that exceeds MaxConditions, the result may be any
+// number above it: the function avoids building millions of conditions just to count them.
 func (m *Machine) countConditions() (n int) {
 	for _, f := range m.Fairness {
-		if f.Per == PerInstance {
+		if f.Per == PerInstance { // from Action.FairEach, so it names a single action
 			n += m.Actions[m.Action(f.Actions[0])].Instances
 		}
 	}
@@ -113,10 +116,12 @@ func (m *Machine) countConditions() (n int) {
 // spec need not declare it.
 func (m *Machine) ConditionFor(action int, s Strength) Condition {
 	name := m.Actions[action].Name
+	// A declaration without Per has a single condition.
 	return m.conditionsOf(Fairness{Name: name, Strength: s, Actions: []string{name}}, nil)[0]
 }
 
-// conditionsOf returns the conditions of one declaration. See Conditions.
+// conditionsOf returns the conditions of one declaration: one in all, or one for each value of f.Per. Conditions
+// for elements of collections are only made for the given moves.
 func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 	byValue := slices.ContainsFunc(m.actionsOf(&f), f.byElement)
 	operator := "WF"
@@ -124,6 +129,7 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 		operator = "SF"
 	}
 	index := map[any]int{} // into all, by the result of keyOf
+	// conditionOf returns the condition that a move counts for, and adds it on first use.
 	conditionOf := func(move Move) *Condition {
 		key, name := m.keyOf(&f, move, byValue)
 		if _, known := index[key]; !known {
@@ -135,7 +141,7 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 	for _, name := range f.Actions {
 		a, labels, _ := m.instancesNamed(name) // New has validated the name
 		for _, l := range labels {
-			if !f.byElement(a) {
+			if !f.byElement(a) { // the instance counts with any element
 				c := conditionOf(Move{Label: l})
 				c.Labels = append(c.Labels, l)
 				continue
@@ -151,29 +157,29 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 	return all
 }
 
-// keyOf returns a key that is equal for the moves of the same condition, and the subject of the
-// condition. With byValue, the key is the argument itself instead of its text.
-func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, name string) {
+// keyOf returns a key that is equal for the moves of the same condition of f, and the subject of that
+// condition. If f.Per is a parameter, the key is the text of its argument, or with byValue the argument itself.
+func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, subject string) {
 	in := m.InstanceOf(move)
-	i := slices.IndexFunc(in.Args, func(a Arg) bool { return a.Name == f.Per })
-	switch {
-	case f.Per == "":
+	switch f.Per {
+	case "": // all moves share one condition
 		return nil, f.Name
-	case f.Per == PerInstance:
+	case PerInstance:
 		return move, in.String()
 	}
-	name = fmt.Sprintf("%s, %s=%s", f.Name, f.Per, in.Args[i].Value)
+	per := slices.IndexFunc(in.Args, func(a Arg) bool { return a.Name == f.Per })
+	subject = fmt.Sprintf("%s, %s=%s", f.Name, f.Per, in.Args[per].Value)
 	if byValue {
-		return m.Argument(move, i), name // unlike the values of a parameter, elements may have the same text
+		return m.Argument(move, per), subject // unlike the values of a parameter, elements may have the same text
 	}
-	return name, name
+	return subject, subject
 }
 
-// instancesNamed returns the action that an element of Fairness.Actions names, and the instances that have
-// its arguments.
+// instancesNamed parses a name such as "Receive" or "Receive(fate=taken)". It returns the action, and those of its
+// instances that have the given arguments.
 func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err error) {
 	action, args, closed := name, "", true
-	if m.Action(name) < 0 {
+	if m.Action(name) < 0 { // the name may have arguments
 		action, args, _ = strings.Cut(name, "(")
 		args, closed = strings.CutSuffix(args, ")")
 	}
@@ -181,8 +187,8 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 		return nil, nil, fmt.Errorf("no action %s", name)
 	}
 	a = &m.Actions[m.Action(action)]
-	// fixed returns an instance without the argument that depends on the state.
-	fixed := func(l Label) Instance {
+	// withoutElement returns an instance without the argument that depends on the state.
+	withoutElement := func(l Label) Instance {
 		in := m.InstanceOf(Move{Label: l})
 		if a.Element != nil {
 			in.Args = in.Args[:len(in.Args)-1]
@@ -192,7 +198,7 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 	for n := range a.Instances {
 		// An instance matches if nothing is left of args after removing its arguments, in order.
 		l, rest := a.First+Label(n), args
-		for _, arg := range fixed(l).Args {
+		for _, arg := range withoutElement(l).Args {
 			if after, ok := strings.CutPrefix(rest+", ", arg.Name+"="+arg.Value+", "); ok {
 				rest = strings.TrimSuffix(after, ", ")
 			}
@@ -202,7 +208,7 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 		}
 	}
 	if labels == nil && a.Instances > 0 {
-		err = fmt.Errorf("no instance %s; want the form %s", name, fixed(a.First))
+		err = fmt.Errorf("no instance %s; want the form %s", name, withoutElement(a.First))
 	}
 	return a, labels, err
 }
@@ -210,7 +216,7 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 // validateFairness returns an error for each problem of a declaration.
 func (m *Machine) validateFairness(f Fairness) error {
 	var errs []error
-	types := map[reflect.Type]bool{}
+	types := map[reflect.Type]bool{} // of the parameter f.Per in the actions
 	if f.Strength != Weak && f.Strength != Strong {
 		errs = append(errs, fmt.Errorf("fairness %s has no strength; want Weak or Strong", f.Name))
 	}
@@ -230,6 +236,7 @@ func (m *Machine) validateFairness(f Fairness) error {
 			types[per[0].Typed.Type()] = true
 		}
 	}
+	// Elements are compared by value and not as text, so values of different types would never be equal.
 	if len(types) > 1 && slices.ContainsFunc(m.actionsOf(&f), f.byElement) {
 		errs = append(errs, fmt.Errorf("fairness %s: the parameters %s have different types; want that of the elements", f.Name, f.Per))
 	}

@@ -71,8 +71,9 @@ func FaultOf(r any, where string) *Fault {
 		return &Fault{Kind: f.Kind, Where: where + ": " + f.Where, What: f.What}
 	}
 	what := strings.TrimPrefix(fmt.Sprint(r), "runtime error: ")
-	what = strings.Replace(what, "os.Exit(0) during test", "os.Exit(0)", 1) // cli.Main forbids it too
-	what = strings.ReplaceAll(Escape(what), "\n", `\n`)                     // one line, as errors are
+	// Package os makes Exit(0) panic in tests. cli.Main uses the same mechanism, where "during test" is wrong.
+	what = strings.Replace(what, "os.Exit(0) during test", "os.Exit(0)", 1)
+	what = strings.ReplaceAll(Escape(what), "\n", `\n`) // one line, as errors are
 	f := &Fault{Kind: Panicked, Where: where, What: what}
 	if _, ok := r.(Full); ok {
 		f.Kind = SequenceFull

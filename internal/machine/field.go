@@ -59,7 +59,8 @@ func (m *Machine) FieldDiffers(i int, s, t []byte) bool {
 // FieldText returns the value of the i-th field of a state as text. The state must be aligned to 8 bytes.
 func (m *Machine) FieldText(i int, state []byte) string { return TextOf(m.Fields[i].Value(state)) }
 
-// FieldLists reports whether the i-th field is a Seq, and text is how package fmt prints a slice of its elements.
+// FieldLists reports whether the i-th field is a Seq whose elements, printed as a slice by package fmt, are text:
+// "[a b]". Programs record their slices in this form.
 func (m *Machine) FieldLists(i int, state []byte, text string) bool {
 	f := &m.Fields[i]
 	return f.Collection() == Seq && fmt.Sprint(f.Elements(state)) == text
@@ -82,8 +83,8 @@ func (m *Machine) SameChange(i int, s, t, u, v []byte) bool {
 	return maps.Equal(sum(t, u), sum(v, s)) // t - s = v - u, without negative counts
 }
 
-// Concrete returns m without abstract states. Use it for states in which a
-// function of the spec did not return, since computing them may not return either.
+// Concrete returns a copy of m whose properties have no refinement mappings, so that traces show no abstract
+// states. Use it for states in which a function of the spec did not return, since a mapping may not return either.
 func (m *Machine) Concrete() *Machine {
 	n := *m
 	n.Properties = slices.Clone(m.Properties)
@@ -122,12 +123,12 @@ func SplitElement(name string) (array, element, rest string, ok bool) {
 	return array, element, rest, ok && closed
 }
 
-// addFields adds a part of the state to m.Fields, or else its own parts. The index is the value of
-// its index tag. It returns an error for each index tag that names no parameter.
+// addFields adds f to m.Fields. An array or a struct without a String method is split, and its parts are added
+// instead. The argument index is the index tag of f, or "". The error lists the index tags that name no parameter.
 func (m *Machine) addFields(f StateField, index string) error {
 	isState := f.Name == ""
 	switch {
-	case !isState && f.Type.Implements(stringer):
+	case !isState && f.Type.Implements(stringer): // it prints itself, so it stays whole
 	case f.Type.Kind() == reflect.Array:
 		return m.addArrayFields(f, index)
 	case f.Type.Kind() == reflect.Struct:
@@ -137,7 +138,8 @@ func (m *Machine) addFields(f StateField, index string) error {
 	return nil
 }
 
-// addArrayFields calls addFields for each element of an array that has a name.
+// addArrayFields calls addFields for the elements of an array. Without an index tag, they are named 0, 1, and so
+// on. With one, they are named by the values of that parameter, and elements without a value are hidden.
 func (m *Machine) addArrayFields(array StateField, index string) error {
 	names := make([]string, array.Type.Len())
 	if index == "" {
@@ -157,7 +159,7 @@ func (m *Machine) addArrayFields(array StateField, index string) error {
 		element.Name = JoinElement(array.Name, name, "")
 		element.Type = array.Type.Elem()
 		element.Offset += uintptr(i) * element.Type.Size()
-		if index != "" && array.Owner.Name == "" {
+		if index != "" && array.Owner.Name == "" { // the outermost index tag determines the owner
 			element.Owner = Arg{index, name}
 		}
 		errs = append(errs, m.addFields(element, ""))
@@ -186,7 +188,8 @@ func (m *Machine) addStructFields(outer StateField) error {
 	return errors.Join(errs...)
 }
 
-// parameters returns the names of the parameters of all actions.
+// parameters returns the names of the parameters of all actions, each once. It leaves out those that stand for
+// elements of collections.
 func (m *Machine) parameters() (names []string) {
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
@@ -208,9 +211,10 @@ func (m *Machine) nameElements(parameter string, names []string) (found bool) {
 				continue
 			}
 			found = true
-			for i, v := range p.Values {
-				if at := p.Elements[i]; at < uint64(len(names)) && names[at] == "" {
-					names[at] = v
+			for n, value := range p.Values {
+				index := p.Elements[n] // of the array element that belongs to the value
+				if index < uint64(len(names)) && names[index] == "" {
+					names[index] = value
 				}
 			}
 		}

@@ -30,7 +30,7 @@ func (f *StepError) Error() string {
 // Follow takes the given steps, starting in the state from. If a step cannot be taken, the
 // behaviour ends before it, and the error is not nil.
 func (m *Machine) Follow(from []byte, steps []Instance) (*Behaviour, *StepError) {
-	b := &Behaviour{States: [][]byte{from}, Loop: -1}
+	b := &Behaviour{States: [][]byte{from}, Loop: NoLoop}
 	w := m.NewWorker()
 	for i, in := range steps {
 		l, unknown := m.Find(b.States[i], in)

@@ -15,6 +15,10 @@ import (
 // its labels stand for different elements in different states.
 type Label uint32
 
+// ArgIndices selects the arguments of an instance. For each parameter of the action, in order, it has the index
+// of the argument in the values of that parameter. An action has at most three parameters; unused entries are 0.
+type ArgIndices = [3]int
+
 // Move is an action and its arguments. Unlike a Label, it means the same in all states, and == compares
 // moves.
 type Move struct {
@@ -49,17 +53,19 @@ func (i Instance) String() string {
 
 // ActionOf returns the index of the action that l belongs to.
 func (m *Machine) ActionOf(l Label) int {
+	// It is the one before the first action that begins after l.
 	return sort.Search(len(m.Actions), func(i int) bool { return m.Actions[i].First > l }) - 1
 }
 
 // Locate returns the index of the action of l and the index of each parameter's value.
-func (m *Machine) Locate(l Label) (action int, at [3]int) {
+func (m *Machine) Locate(l Label) (action int, at ArgIndices) {
 	action = m.ActionOf(l)
-	return action, m.Actions[action].at(int(l - m.Actions[action].First))
+	return action, m.Actions[action].argIndices(int(l - m.Actions[action].First))
 }
 
-// at converts the number of an instance into the indices of its parameters' values.
-func (a *Action) at(n int) (at [3]int) {
+// argIndices returns the arguments of the n-th instance of the action. They are the digits of n, where the base of
+// a digit is the number of values of its parameter.
+func (a *Action) argIndices(n int) (at ArgIndices) {
 	for i := len(a.Params) - 1; i >= 0; i-- {
 		at[i] = n % len(a.Params[i].Values)
 		n /= len(a.Params[i].Values)
@@ -68,7 +74,7 @@ func (a *Action) at(n int) (at [3]int) {
 }
 
 // Label returns the instance whose parameters have the values with the indices at.
-func (a *Action) Label(at [3]int) Label {
+func (a *Action) Label(at ArgIndices) Label {
 	n := 0
 	for i, p := range a.Params {
 		n = n*len(p.Values) + at[i]
@@ -79,7 +85,8 @@ func (a *Action) Label(at [3]int) Label {
 // IsElement reports whether the i-th parameter is an element of a collection in the state.
 func (a *Action) IsElement(i int) bool { return a.Element != nil && i == len(a.Params)-1 }
 
-// Move returns what l means in a state. If l is an empty place, the move has no element.
+// Move returns what l means in a state. For an action on the elements of a collection, it looks up the element at
+// the place that l stands for. The move has no element if that place is empty or state is nil.
 func (m *Machine) Move(state []byte, l Label) (move Move) {
 	move.Label = l
 	action, at := m.Locate(l)
@@ -91,7 +98,7 @@ func (m *Machine) Move(state []byte, l Label) (move Move) {
 	move.Element = a.Element(m.Scratch(state), at)
 	if move.Element != nil {
 		place := at[len(a.Params)-1]
-		move.Label -= Label(place)
+		move.Label -= Label(place) // that of the first place, so that the move does not depend on the place
 	}
 	return move
 }
@@ -110,7 +117,8 @@ func (m *Machine) Label(state []byte, move Move) (Label, bool) {
 		return move.Label, true
 	}
 	params := m.Actions[m.ActionOf(move.Label)].Params
-	for place := range params[len(params)-1].Values {
+	places := params[len(params)-1].Values // the last parameter is the place in the collection
+	for place := range places {
 		if l := move.Label + Label(place); m.Move(state, l) == move {
 			return l, true
 		}
@@ -136,6 +144,7 @@ func (m *Machine) InstanceOf(move Move) Instance {
 		in.Args = append(in.Args, Arg{p.Name, p.Values[at[i]]})
 	}
 	if move.Element != nil {
+		// The last argument is a place in a collection. Show the element instead.
 		in.Args[len(in.Args)-1].Value = Text(move.Element)
 	}
 	return in
@@ -146,6 +155,7 @@ func (m *Machine) InstanceOf(move Move) Instance {
 func (m *Machine) Instance(state []byte, l Label) Instance {
 	move := m.Move(state, l)
 	in := m.InstanceOf(move)
+	// The labels from move.Label up to l are the earlier places of the collection. Each equal text adds a prime.
 	for other := move.Label; other < l; other++ {
 		if e := m.Move(state, other).Element; e != nil && Text(e) == Text(move.Element) {
 			in.Args[len(in.Args)-1].Value += "'"
@@ -157,17 +167,17 @@ func (m *Machine) Instance(state []byte, l Label) Instance {
 // Find is the inverse of Instance. If m has no such instance, unknown describes the missing
 // action, parameter or value.
 func (m *Machine) Find(state []byte, in Instance) (l Label, unknown string) {
-	at := m.Action(in.Action)
-	if at < 0 {
+	action := m.Action(in.Action)
+	if action < 0 {
 		return 0, "there is no action " + in.Action
 	}
-	a := &m.Actions[at]
-	var have []string
+	a := &m.Actions[action]
+	var params []string
 	for _, p := range a.Params {
-		have = append(have, p.Name)
+		params = append(params, p.Name)
 	}
-	if !slices.EqualFunc(have, in.Args, func(name string, given Arg) bool { return name == given.Name }) {
-		return 0, fmt.Sprintf("%s has the parameters (%s)", a.Name, strings.Join(have, ", "))
+	if !slices.EqualFunc(params, in.Args, func(name string, given Arg) bool { return name == given.Name }) {
+		return 0, fmt.Sprintf("%s has the parameters (%s)", a.Name, strings.Join(params, ", "))
 	}
 	n := 0 // the number of the instance, whose digits are the indices of its arguments
 	for i, p := range a.Params {

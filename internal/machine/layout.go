@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"unsafe"
 )
 
 const wordBytes = 8
@@ -51,18 +50,17 @@ func layoutOf(t reflect.Type) (layout, error) {
 	if t.Size() > maxStateBytes {
 		return layout{}, fmt.Errorf("state %s has %d bytes; want at most %d", t.Name(), t.Size(), maxStateBytes)
 	}
-	l := layout{size: int(t.Size()), stride: wordBytes}
-	if l.size > wordBytes {
-		l.stride = (l.size + wordBytes - 1) / wordBytes * wordBytes
-	}
-	used := Bytes(make([]uint64, l.stride/wordBytes))
+	words := max(1, (int(t.Size())+wordBytes-1)/wordBytes)
+	l := layout{size: int(t.Size()), stride: words * wordBytes}
+	masks := make([]uint64, words) // the bits of padding stay 0
+	used := Bytes(masks)
 	markUsed(t, used)
 	for i := l.size; i < l.stride; i++ {
-		used[i] = 0xff // past the end: always zero
+		used[i] = 0xff // bytes past the end of the type are always zero, so they need no clearing
 	}
-	for w := 0; w < l.stride/wordBytes; w++ {
-		if mask := *(*uint64)(unsafe.Pointer(&used[w*wordBytes])); mask != ^uint64(0) {
-			l.pads = append(l.pads, pad{w, mask})
+	for word, mask := range masks {
+		if hasPadding := mask != ^uint64(0); hasPadding {
+			l.pads = append(l.pads, pad{word, mask})
 		}
 	}
 	l.findIntegers(t)
@@ -99,6 +97,7 @@ var instead = map[reflect.Kind]string{
 	reflect.Pointer: "the value itself, or a model.Optional",
 }
 
+// describeKind names the kind of t, followed by t if that says more: "string", "slice ([]int)".
 func describeKind(t reflect.Type) string {
 	if k := t.Kind().String(); k != t.String() {
 		return k + " (" + t.String() + ")"

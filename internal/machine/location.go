@@ -23,7 +23,7 @@ type Site uintptr
 // Caller returns the site of a call on the stack, like runtime.Caller.
 func Caller(skip int) Site {
 	var pc [1]uintptr
-	runtime.Callers(2+skip, pc[:])
+	runtime.Callers(2+skip, pc[:]) // 2 skips runtime.Callers and this function
 	return Site(pc[0])
 }
 
@@ -42,8 +42,8 @@ func (s Site) Package() string {
 	return packageOf(f.Function)
 }
 
-// packageOf returns the import path in the full name of a function. Only the last
-// element of the path is followed by a dot.
+// packageOf returns the import path in the full name of a function: mc/model for mc/model.(*Entry).Machine. The
+// path ends at the first dot after the last slash.
 func packageOf(function string) string {
 	last := strings.LastIndexByte(function, '/') + 1
 	name, _, _ := strings.Cut(function[last:], ".")
@@ -72,15 +72,18 @@ func fileOf(function, file string) string {
 	name := path.Base(strings.ReplaceAll(file, `\`, "/"))
 	pkg := packageOf(function)
 	if strings.HasSuffix(name, "_test.go") {
-		pkg = strings.TrimSuffix(pkg, "_test")
+		pkg = strings.TrimSuffix(pkg, "_test") // an external test is in the directory of its package
 	}
+	// The functions of a command are named main.F. The build info has its import path, unless the command was built
+	// from a list of files.
 	if pkg == "main" && build.Path != "command-line-arguments" {
 		pkg = build.Path
 	}
 	return path.Join(folderOf(pkg, build.Main.Path), name)
 }
 
-// folderOf returns the directory of a package in the main module.
+// folderOf returns the directory of a package relative to the main module, or "" for its root. For a package of
+// another module, it returns the import path.
 func folderOf(pkg, module string) string {
 	switch {
 	case pkg == module || pkg == "main":

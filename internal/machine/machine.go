@@ -38,7 +38,7 @@ type Spec struct {
 	Terminal   func(s unsafe.Pointer) bool // nil if no behaviour may end
 	Lanes      []string
 	// Draw describes the step from s to t. It may be nil.
-	Draw func(action string, at [3]int, element any, s, t unsafe.Pointer) Drawing
+	Draw func(action string, at ArgIndices, element any, s, t unsafe.Pointer) Drawing
 	// Picture returns a picture of a state. It may be nil.
 	Picture func(s unsafe.Pointer) []Row
 }
@@ -83,21 +83,21 @@ type Action struct {
 	Expand func(x *Expansion, base Label)
 	// Holds evaluates a conjunct of the guard. A guard without names is one conjunct. The values
 	// of the parameters have the indices at.
-	Holds func(conjunct int, s unsafe.Pointer, at [3]int) bool
+	Holds func(conjunct int, s unsafe.Pointer, at ArgIndices) bool
 	// Apply turns t, a copy of a state, into its successor.
-	Apply func(t unsafe.Pointer, at [3]int)
+	Apply func(t unsafe.Pointer, at ArgIndices)
 	// Element is nil unless the last parameter is a place in a collection of the state. It returns
 	// the element there, or nil if there is none or an earlier place has the same.
-	Element func(s unsafe.Pointer, at [3]int) any
+	Element func(s unsafe.Pointer, at ArgIndices) any
 	// ElementBytes returns the bytes of the element at a place that is in use, without copying them.
-	ElementBytes func(s unsafe.Pointer, at [3]int) []byte
+	ElementBytes func(s unsafe.Pointer, at ArgIndices) []byte
 
 	blockers []Blocker // for each conjunct of the guard
 }
 
 // falseConjunct returns the index of the guard's first false conjunct, or -1.
-func (a *Action) falseConjunct(s unsafe.Pointer, at [3]int) int {
-	for c := range max(1, len(a.Conjuncts)) {
+func (a *Action) falseConjunct(s unsafe.Pointer, at ArgIndices) int {
+	for c := range max(1, len(a.Conjuncts)) { // a guard without names is one conjunct
 		if !a.Holds(c, s, at) {
 			return c
 		}
@@ -137,8 +137,7 @@ type Property struct {
 	Monitor *temporal.Monitor
 }
 
-// Implication reports whether the invariant was made by Implies. Its left side is the
-// second predicate.
+// Implication reports whether the property is an invariant made by model.Implies. Then Q is its antecedent.
 func (p *Property) Implication() bool { return p.Kind == Invariant && p.Q != nil }
 
 // MaxMembers is the maximum size of a symmetric set.
@@ -233,7 +232,7 @@ func New(spec *Spec, config Configuration) (*Machine, error) {
 func (m *Machine) validatePropertyNames() error {
 	var errs []error
 	for i, p := range m.Properties {
-		if m.Property(p.Name) < i {
+		if m.Property(p.Name) < i { // an earlier property has the name
 			errs = append(errs, fmt.Errorf("property %s is declared twice", p.Name))
 		}
 		errs = append(errs, validateName("property", p.Name))
@@ -272,8 +271,8 @@ func (m *Machine) addInitialStates(states []unsafe.Pointer) {
 // compile sets the parts of a property that depend on the machine's actions and initial states.
 func (m *Machine) compile(p *Property) error {
 	var errs []error
-	p.AnyStep = p.Step
-	if p.Of != nil {
+	p.AnyStep = p.Step // before limitToActions replaces Step
+	if p.Of != nil {   // it is only about the steps of some actions
 		errs = append(errs, m.limitToActions(p))
 	}
 	if p.Refines != nil {
@@ -295,7 +294,7 @@ func (m *Machine) addActions(actions []Action) (errs []error) {
 		a.First, a.Instances = Label(m.Instances), 1
 		for i := range a.Params {
 			p := &a.Params[i]
-			a.Instances = min(a.Instances*len(p.Values), MaxInstances+1)
+			a.Instances = min(a.Instances*len(p.Values), MaxInstances+1) // cannot overflow, but still exceeds the limit
 			if d := firstDuplicate(p.Values); d != "" {
 				errs = append(errs, fmt.Errorf("action %s: parameter %s has the value %s twice", a.Name, p.Name, d))
 			}

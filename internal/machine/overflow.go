@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/bits"
 	"reflect"
+	"strings"
 	"unsafe"
 )
 
@@ -33,12 +34,13 @@ type integer struct {
 	offset uintptr // in the state
 }
 
-// large returns a word with some bit of each large integer set.
+// large returns a word in which some bit of each large integer is set. An unsigned integer is large if one of
+// its two highest bits is set, and a signed one if one of them differs from the bit below it.
 func (w *integerWord) large(word uint64) uint64 { return word&w.unsigned | (word^word<<1)&w.signed }
 
 // AllowOverflow sets whether Expand accepts steps that wrap an integer. Such a step is only noticed if it starts or
 // ends in a state for which MayOverflow returns true.
-func (w *Worker) AllowOverflow(relaxed bool) { w.allowOverflow = relaxed }
+func (w *Worker) AllowOverflow(allow bool) { w.allowOverflow = allow }
 
 // MayOverflow reports whether an integer that must not wrap is so large that a step may wrap it.
 func (w *Worker) MayOverflow(state []byte) bool {
@@ -52,14 +54,16 @@ func (w *Worker) MayOverflow(state []byte) bool {
 	return false
 }
 
-// most returns the highest rank of the integer.
+// most returns the highest rank of the integer, in which all its bits are set: 255 for a byte. See rank.
 func (n *integer) most() uint64 { return n.mask >> bits.TrailingZeros64(n.mask) }
 
-// rank returns the value of the integer in a word, minus the smallest value of its type.
+// rank returns the value of the integer in a word, minus the smallest value of its type. So ranks begin at 0, also
+// for signed integers. Flipping the sign bit does this subtraction.
 func (n *integer) rank(word uint64) uint64 { return word&n.mask>>bits.TrailingZeros64(n.mask) ^ n.sign }
 
-// integersOf calls yield for each integer of type t that must not wrap. The path is
-// that of the innermost field.
+// integersOf calls yield for each integer within the type t, except those with the tag wrap:"ok". A value of t has
+// the given path, such as ".Log.Term", and offset in the state. Yield gets those of the integer; paths have no
+// array indices.
 func integersOf(t reflect.Type, path string, offset uintptr, yield func(t reflect.Type, path string, offset uintptr)) {
 	switch t.Kind() {
 	case reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
@@ -77,87 +81,90 @@ func integersOf(t reflect.Type, path string, offset uintptr, yield func(t reflec
 	}
 }
 
-// findIntegers sets l.integers for the state type t.
+// findIntegers sets l.integers: it lists the integers of the state type t that must not wrap, by word.
 func (l *layout) findIntegers(t reflect.Type) {
-	state := make([]uint64, l.stride/wordBytes)
 	integersOf(t, "", 0, func(t reflect.Type, _ string, offset uintptr) {
-		w, bits := int(offset/wordBytes), t.Bits()
-		v := reflect.NewAt(t, unsafe.Pointer(&Bytes(state)[offset])).Elem()
-		// set returns the word in which the integer has the given bits.
-		set := func(value uint64) uint64 {
-			if v.CanInt() {
-				v.SetInt(int64(value) << (64 - bits) >> (64 - bits))
-			} else {
-				v.SetUint(value)
-			}
-			return state[w]
+		index := int(offset / wordBytes)
+		if len(l.integers) == 0 || l.integers[len(l.integers)-1].word != index { // the first integer in this word
+			l.integers = append(l.integers, integerWord{word: index})
 		}
-		if len(l.integers) == 0 || l.integers[len(l.integers)-1].word != w {
-			l.integers = append(l.integers, integerWord{word: w})
-		}
-		all := ^uint64(0) >> (64 - bits)
-		n := integer{mask: set(all), offset: offset}
 		word := &l.integers[len(l.integers)-1]
-		if v.CanInt() {
-			n.sign = 1 << (bits - 1)
-			word.signed |= set(3 << (bits - 2))
+		width := t.Bits()
+		n := integer{mask: wordWith(t, offset, math.MaxUint64), offset: offset}
+		twoHighestBits := wordWith(t, offset, 0b11<<(width-2))
+		if signed := reflect.Zero(t).CanInt(); signed {
+			n.sign = 1 << (width - 1)
+			word.signed |= twoHighestBits
 		} else {
-			word.unsigned |= set(3 << (bits - 2))
+			word.unsigned |= twoHighestBits
 		}
 		word.integers = append(word.integers, n)
-		set(0)
 	})
+}
+
+// wordWith returns the word of a state that contains the integer of type t at offset. That integer has the low
+// bits of value, and the rest of the word is 0. It writes to memory, so it works for any byte order.
+func wordWith(t reflect.Type, offset uintptr, value uint64) uint64 {
+	word := make([]uint64, 1)
+	v := reflect.NewAt(t, unsafe.Pointer(&Bytes(word)[offset%wordBytes])).Elem()
+	v.Set(reflect.ValueOf(value).Convert(t))
+	return word[0]
 }
 
 // experiment is a step that changes an integer. It can be taken again with other values of the integer.
 type experiment struct {
-	*integer
-	w    *Worker
-	word int
-	from []uint64
-	by   Label
+	*integer // its methods work with ranks: values minus the smallest value of the type
+	w        *Worker
+	word     int      // the index of the word that contains the integer
+	from     []uint64 // the state before the step
+	by       Label
 }
 
-// load puts the state into w.probe, with the given rank for the integer.
+// load copies the state before the step to w.probe, and gives the integer the given rank there.
 func (e *experiment) load(rank uint64) {
 	copy(e.w.probe, e.from)
-	e.w.probe[e.word] = e.from[e.word]&^e.mask | (rank^e.sign)<<bits.TrailingZeros64(e.mask)&e.mask
+	value := rank ^ e.sign
+	others := e.from[e.word] &^ e.mask
+	e.w.probe[e.word] = others | value<<bits.TrailingZeros64(e.mask)&e.mask
 }
 
 // result returns the rank of the integer after the effect, if it has the given rank before.
 func (e *experiment) result(rank uint64) uint64 {
 	e.load(rank)
-	i, at := e.w.Machine.Locate(e.by)
-	e.w.Machine.Actions[i].Apply(Pointer(e.w.probe), at)
+	action, at := e.w.Machine.Locate(e.by)
+	e.w.Machine.Actions[action].Apply(Pointer(e.w.probe), at)
 	return e.rank(e.w.probe[e.word])
 }
 
 // enabled reports whether the guard is true if the integer has the given rank.
 func (e *experiment) enabled(rank uint64) bool {
 	e.load(rank)
-	i, at := e.w.Machine.Locate(e.by)
-	return e.w.Machine.Actions[i].falseConjunct(Pointer(e.w.probe), at) < 0
+	action, at := e.w.Machine.Locate(e.by)
+	return e.w.Machine.Actions[action].falseConjunct(Pointer(e.w.probe), at) < 0
 }
 
-// wraps reports whether the step, which changes the rank of the integer from a to b, wraps it.
+// wraps reports whether the step, which changes the rank of the integer from a to b, wraps it. It applies the
+// effect to a neighbour of a, to see whether the effect assigns to the integer, adds to it or multiplies it.
 func (e *experiment) wraps(a, b uint64) (wraps bool) {
-	most := e.most()
+	most := e.most() // also a mask: x&most is x modulo the size of the type
 	if b == a+1 && a < most || b == a-1 && a > 0 {
-		return false
+		return false // it counts up or down within the type
 	}
-	// The states of the experiment may be unreachable, so a panic there says nothing. Only a step from one
-	// end of the type to the other is suspect enough to need evidence that it is an assignment.
+	// The states of the experiment may be unreachable, so a panic there proves nothing. After one, the step
+	// counts as wrapping only if it leads from one end of the type to the other.
+	endToEnd := a == 0 && b == most || a == most && b == 0
+	wraps = endToEnd
 	defer func() { _ = recover() }()
-	wraps = a == 0 && b == most || a == most && b == 0
-	// The factor is the change of the result if the integer grows by 1. Its neighbour a^1 always exists.
-	factor := (e.result(a^1) - b) & most
-	if a&1 == 1 { // the neighbour is smaller
+	neighbour := a ^ 1 // a+1 or a-1, and always within the type
+	// The factor is the change of the result if the integer grows by 1.
+	factor := (e.result(neighbour) - b) & most
+	if neighbour < a {
 		factor = -factor & most
 	}
 	switch {
 	case factor == 0:
-		return false // an assignment; 255 is a common word for "none"
-	case wraps:
+		return false // an assignment; 255 is a common value for "none"
+	case endToEnd:
 		return true
 	case factor == 1:
 		return e.sumWraps(a, b)
@@ -165,45 +172,49 @@ func (e *experiment) wraps(a, b uint64) (wraps bool) {
 	return e.productWraps(a, b, factor)
 }
 
-// sumWraps is wraps for an effect that seems to add to the integer. Adding 200 to a byte cannot be told from
-// subtracting 56, so it takes the smaller operand.
+// sumWraps reports whether an effect that seems to add to the integer wraps it, when it changes the rank from a to
+// b. Adding 200 to a byte has the same result as subtracting 56, so it assumes the smaller operand.
 func (e *experiment) sumWraps(a, b uint64) bool {
 	most := e.most()
-	up, down := (b-a)&most, (a-b)&most
+	up, down := (b-a)&most, (a-b)&most // the operand of an addition, and that of a subtraction
 	// last is the last rank from which the step stays within the type, and end is where it leads.
 	operand, last, end := up, most-up, most
 	if down < up {
 		operand, last, end = down, down, 0
 	}
 	if up == down || (up < down) == (a < b) {
-		return false // the integer has moved in the direction of the smaller operand
+		return false // neither operand is smaller, or the integer has moved in its direction
 	}
 	if e.result(last) != end {
 		return false // such as a remainder, which starts again before the end of the type
 	}
-	// A guard that forbids the step there suggests that a large operand has the other sign.
-	return operand <= most/8 || e.enabled(last)
+	// A small operand is taken as it is. A large one probably has the other sign if the guard forbids the step
+	// from last.
+	small := operand <= most/8
+	return small || e.enabled(last)
 }
 
-// productWraps is wraps for an effect that seems to multiply the integer, and perhaps adds to it.
+// productWraps reports whether an effect that seems to be x → factor·x + offset wraps the integer, when it changes
+// the rank from a to b.
 func (e *experiment) productWraps(a, b, factor uint64) bool {
-	most, zero := e.most(), e.sign // ranks
+	most, zero := e.most(), e.sign // the ranks of the largest value and of 0
 	offset := (e.result(zero) - zero) & most
+	// Test the formula at some arbitrary ranks. If one does not fit, the effect is something else.
 	for _, rank := range [...]uint64{a, a ^ 2, a / 2, most} {
 		if e.result(rank) != (factor*(rank-zero)+offset+zero)&most {
 			return false
 		}
 	}
-	// The effect is x → factor·x + offset. It wraps if b differs from the result without a modulus.
+	// The effect wraps if b differs from the result of the formula without a modulus.
 	// A product that wraps is wrong by at least the size of the type, so floats are exact enough.
 	size := float64(most) + 1
-	k := float64(factor)
-	if factor > most/2 {
-		k = -float64(-factor & most)
+	signedFactor := float64(factor)
+	if factor > most/2 { // it stands for a negative number
+		signedFactor = -float64(-factor & most)
 	}
-	miss := k*(float64(a)-float64(zero)) + float64(offset) - (float64(b) - float64(zero))
+	miss := signedFactor*(float64(a)-float64(zero)) + float64(offset) - (float64(b) - float64(zero))
 	if offset > most/2 && math.Abs(miss-size) < size/2 {
-		return false // the offset is negative
+		return false // the offset stands for a negative number, which explains a miss by exactly the size
 	}
 	return math.Abs(miss) > size/2
 }
@@ -214,10 +225,10 @@ func (w *Worker) wrapped(word *integerWord, from, to []uint64, by Label) *intege
 	large := word.large(a) | word.large(b)
 	for i := range word.integers {
 		n := &word.integers[i]
-		if large&n.mask == 0 || (a^b)&n.mask == 0 {
+		if large&n.mask == 0 || (a^b)&n.mask == 0 { // it is small or unchanged
 			continue
 		}
-		e := experiment{n, w, word.word, from, by}
+		e := experiment{integer: n, w: w, word: word.word, from: from, by: by}
 		if e.wraps(n.rank(a), n.rank(b)) {
 			return n
 		}
@@ -233,13 +244,14 @@ func (w *Worker) wrapFault(from, to []uint64, by Label) *Fault {
 			continue
 		}
 		f := &Fault{Kind: Overflow, Where: w.Machine.Instance(Bytes(from), by).String(), Label: by, InStep: true, Call: &Call{Label: by}}
+		// Find the type and name of the integer, for the message.
 		integersOf(w.Machine.Spec.State, "", 0, func(t reflect.Type, path string, offset uintptr) {
 			if offset == n.offset {
 				value := func(state []uint64) any {
 					return reflect.NewAt(t, unsafe.Pointer(&Bytes(state)[offset])).Elem()
 				}
 				f.What = fmt.Sprintf(`%s goes from %d to %d: use a wider type than %s, a bound, or the tag wrap:"ok"`,
-					path[1:], value(from), value(to), t.Kind())
+					strings.TrimPrefix(path, "."), value(from), value(to), t.Kind())
 			}
 		})
 		return f

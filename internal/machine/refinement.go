@@ -18,7 +18,8 @@ type Refinement struct {
 	views   *sync.Pool
 }
 
-// NewRefinement returns a refinement of the given spec.
+// NewRefinement returns a refinement of the abstract spec. The mapping writes the abstract state for s to a. It
+// returns an error if that spec is invalid, or has fairness conditions that mc cannot check.
 func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refinement, error) {
 	m, err := New(abstract, Configuration{})
 	if err != nil {
@@ -57,21 +58,23 @@ func (r *Refinement) Fairness() (all []Property) {
 	return all
 }
 
-// disabled reports whether no instance of c leads from the abstract state for s to a different one.
+// disabled reports whether no instance of c leads from the abstract state for s to a different one. It panics
+// with a *Fault if c is still enabled after one of its steps: see [Refinement.Fairness].
 func (r *Refinement) disabled(c *Condition, s unsafe.Pointer) bool {
 	v := r.views.Get().(*view)
 	r.mapTo(s, v.from)
-	taken, next := v.stepsOf(c)
-	for i, a := range next {
-		copy(v.from, a)
+	labels, successors := v.stepsOf(c)
+	for i, next := range successors {
+		copy(v.from, next)
 		if again, _ := v.stepsOf(c); again != nil {
-			r.mapTo(s, v.to)
-			first, second := r.Abstract.Instance(v.to, taken[i]), r.Abstract.Instance(a, again[0])
+			start := v.to // v.from no longer has the abstract state for s
+			r.mapTo(s, start)
+			first, second := r.Abstract.Instance(start, labels[i]), r.Abstract.Instance(next, again[0])
 			panic(&Fault{Kind: StaysEnabled, Where: c.Name, What: fmt.Sprintf("%s is enabled after %s", second, first)})
 		}
 	}
 	r.views.Put(v)
-	return next == nil
+	return successors == nil
 }
 
 // mapTo writes the abstract state for s to a.
@@ -87,9 +90,10 @@ func (r *Refinement) allowsStep(s, t unsafe.Pointer) bool {
 	v := r.views.Get().(*view)
 	r.mapTo(s, v.from)
 	r.mapTo(t, v.to)
-	kept := string(v.from) == string(v.to) || v.step(nil) >= 0
+	stutters := string(v.from) == string(v.to)
+	allowed := stutters || v.step(nil) != noLabel
 	r.views.Put(v)
-	return kept
+	return allowed
 }
 
 // allowsInitial reports whether the abstract state for s is initial.
@@ -100,8 +104,9 @@ func (r *Refinement) allowsInitial(s []byte) bool {
 	return slices.ContainsFunc(r.Abstract.Init, func(a []byte) bool { return string(a) == string(v.from) })
 }
 
-// setRefinementPredicate sets the predicate of a property with a refinement. If an initial state violates
-// it, the shortest counterexample consists of that state. So the property is an invariant then.
+// setRefinementPredicate sets the kind and predicate of a property with a refinement. Usually it becomes a step
+// invariant. But if an initial state maps to no abstract initial state, that state alone is the shortest
+// counterexample. Then the property becomes an invariant that is false only in such states.
 func (m *Machine) setRefinementPredicate(p *Property) {
 	r := p.Refines
 	p.Kind, p.Step = StepInvariant, r.allowsStep

@@ -13,7 +13,7 @@ type Selection struct {
 	Fix      []string       `json:"fix"`      // names of fixes; "on" for all parts of the real fix, "complete", or "off"
 }
 
-// Fixes reports whether the selection switches on some fix.
+// Fixes reports whether the selection switches on some fix. In a valid selection, "off" stands alone.
 func (s Selection) Fixes() bool { return len(s.Fix) > 0 && s.Fix[0] != "off" }
 
 // SelectionError reports a Selection that does not fit a spec. Err is often a

@@ -64,7 +64,7 @@ func copyWords(to, from []uint64) {
 		copy(to, from)
 		return
 	}
-	to = to[:len(from)]
+	to = to[:len(from)]         // avoids bounds checks in the loop
 	for i, word := range from { //nolint:staticcheck // faster than copy: see fewWords
 		to[i] = word
 	}
@@ -75,7 +75,7 @@ func equalWords(a, b []uint64) bool {
 	if len(a) > fewWords {
 		return string(Bytes(a)) == string(Bytes(b))
 	}
-	b = b[:len(a)]
+	b = b[:len(a)] // avoids bounds checks in the loop
 	for i, word := range a {
 		if word != b[i] {
 			return false

@@ -30,7 +30,7 @@ func TextOf(v reflect.Value) string {
 	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem() // it may be an unexported field
 	var parts []string
 	switch {
-	case v.Type().Implements(stringer):
+	case v.Type().Implements(stringer): // it prints itself, below
 	case v.Kind() == reflect.Array:
 		for i := range v.Len() {
 			parts = append(parts, TextOf(v.Index(i)))
@@ -100,6 +100,7 @@ func Elements(v reflect.Value) (elements []any) {
 	if CollectionOf(v.Type()) == NoCollection {
 		return nil
 	}
+	// The method All of each collection returns an iter.Seq.
 	all := v.Addr().MethodByName("All").Call(nil)[0]
 	for e := range all.Seq() {
 		elements = append(elements, e.Interface())

@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// Search yields the states of t in order, and adds the successors of each one to t before it yields it. So it is
-// a breadth-first search from the states that t has at first. It goes on after a fault of the spec.
+// Search is a breadth-first search from the states that t has at first. It adds the successors of each state to t,
+// and then yields the state. It goes on after a fault of the spec.
 //
-// Search is for small searches. It has no limits, and a call of the spec may not return. Package checker is
-// for the others.
+// Search is for small searches. It has no limits, and a call of the spec may not return. Package checker is for the
+// others.
 func (w *Worker) Search(t *Tree) iter.Seq[*Visit] {
 	return func(yield func(*Visit) bool) {
 		v := &Visit{Steps: w.Machine.NewBatch(4)}
@@ -47,8 +47,8 @@ func (w *Worker) Successors(state []byte, out *Batch) (within bool, fault *Fault
 	return true, w.Expand(state, out)
 }
 
-// Only returns m with the other actions excluded, and without symmetry, which the
-// remaining actions may lack. The labels stay the same.
+// Only returns a copy of m in which the actions that keep rejects are excluded. The labels stay the same. The copy
+// has no symmetry, since the remaining actions may lack it.
 func (m *Machine) Only(keep func(action string) bool) *Machine {
 	n := *m
 	n.Symmetry, n.Actions = nil, slices.Clone(m.Actions)
@@ -65,11 +65,14 @@ type Tree struct {
 	index  map[string]int // all states but the first, since many trees have only one
 }
 
+// noParent is the state from which a root of a Tree was reached.
+const noParent = -1
+
 // NewTree returns a tree with the given states as its roots.
 func (m *Machine) NewTree(roots ...[]byte) *Tree {
 	t := &Tree{states: *m.NewBatch(1)}
 	for _, s := range roots {
-		t.Add(s, 0, -1)
+		t.Add(s, 0, noParent) // the label of a root is not used
 	}
 	return t
 }
@@ -89,6 +92,7 @@ func (t *Tree) Index(state []byte) (int, bool) {
 	if has {
 		return i, true
 	}
+	// The first state is not in the map.
 	return 0, t.Len() > 0 && string(t.State(0)) == string(state)
 }
 
@@ -98,7 +102,7 @@ func (t *Tree) Add(state []byte, by Label, from int) int {
 		return i
 	}
 	i := t.Len()
-	if i == 1 {
+	if i == 1 { // the map is only needed from the second state on
 		t.index = map[string]int{}
 	}
 	if i > 0 {

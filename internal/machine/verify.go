@@ -27,7 +27,8 @@ func (m *Machine) StepsToGoal(b *Behaviour, goal Goal) (steps int, err error) {
 		return b.Steps(), err
 	}
 	e := m.NewEvaluator(nil)
-	if goal.SpecFault || b.Loop < 0 || !m.Properties[goal.Property].Kind.Temporal() {
+	needsLasso := !goal.SpecFault && b.Loop != NoLoop && m.Properties[goal.Property].Kind.Temporal()
+	if !needsLasso {
 		for n := range b.Labels {
 			if e.VerifyPrefix(b, n, goal) == nil {
 				return n, nil
@@ -51,10 +52,10 @@ func (e *Evaluator) VerifyPrefix(b *Behaviour, n int, goal Goal) error {
 	}
 	p := &e.Machine.Properties[goal.Property]
 	if p.Kind.Temporal() {
-		if b.Loop >= 0 {
+		if b.Loop != NoLoop {
 			return e.verifyLasso(b, goal.Property)
 		}
-		return e.verifyRefuted(&Behaviour{States: b.States[:n+1], Labels: b.Labels[:n], Loop: -1}, goal.Property)
+		return e.verifyRefuted(&Behaviour{States: b.States[:n+1], Labels: b.Labels[:n], Loop: NoLoop}, goal.Property)
 	}
 	reached, fault := e.Reaches(goal, from, b.States[n])
 	switch {
@@ -76,7 +77,7 @@ func (e *Evaluator) verifyRefuted(b *Behaviour, property int) error {
 	if fault != nil {
 		return fault
 	}
-	if e.Machine.Properties[property].Monitor.Refuted(prefix.States) < 0 {
+	if e.Machine.Properties[property].Monitor.Refuted(prefix.States) < 0 { // no prefix refutes it, so only a lasso could
 		return errors.New("it has no loop")
 	}
 	return nil
@@ -101,7 +102,7 @@ func (e *Evaluator) verifyLasso(b *Behaviour, property int) error {
 	if fault != nil {
 		return fault
 	}
-	if p := &e.Machine.Properties[property]; p.Monitor.Violation(lasso) < 0 {
+	if p := &e.Machine.Properties[property]; p.Monitor.Violation(lasso) < 0 { // no violation begins in any state
 		return fmt.Errorf("the lasso satisfies %s", p.Name)
 	}
 	return nil
@@ -144,7 +145,9 @@ func (m *Machine) ConditionsOn(loop []LoopState) []Condition {
 // Loop returns the states that the lasso visits forever. If it stays in one state, no
 // instance is taken there.
 func (e *Evaluator) Loop(b *Behaviour) (loop []LoopState, _ *Fault) {
-	for i := b.Loop; i < max(b.Loop+1, b.Steps()); i++ {
+	// The last state repeats the one at b.Loop, so it is left out unless it is the whole loop.
+	end := max(b.Loop+1, b.Steps())
+	for i := b.Loop; i < end; i++ {
 		steps, fault := e.Steps(b.States[i])
 		if fault != nil {
 			return nil, fault
@@ -164,9 +167,10 @@ func (e *Evaluator) Loop(b *Behaviour) (loop []LoopState, _ *Fault) {
 // stays in its last state.
 func (e *Evaluator) Lasso(b *Behaviour, property int) (l temporal.Lasso, _ *Fault) {
 	l.Loop = b.Loop
-	if b.Loop < 0 {
+	if b.Loop == NoLoop {
 		l.Loop = b.Steps()
 	}
+	// The last state repeats the one at l.Loop, so it is left out unless it is the whole loop.
 	for _, state := range b.States[:max(l.Loop+1, b.Steps())] {
 		v, fault := e.Values(property, state)
 		if fault != nil {

@@ -35,8 +35,11 @@ func (v *view) expand() {
 	v.expanded = append(v.expanded, v.from...)
 }
 
-// step returns the first label that leads from v.from to v.to, or -1. If only is not nil, it must be true
-// for the label.
+// noLabel is the result of view.step if there is no such step.
+const noLabel = -1
+
+// step returns the first label that leads from v.from to v.to, or noLabel. If only is not nil, it considers only
+// the labels l for which only[l] is true.
 func (v *view) step(only []bool) int {
 	v.expand()
 	for i, l := range v.steps.Labels {
@@ -44,7 +47,7 @@ func (v *view) step(only []bool) int {
 			return int(l)
 		}
 	}
-	return -1
+	return noLabel
 }
 
 // stepsOf returns the steps of a fairness condition that lead from v.from to a different state.
@@ -77,6 +80,7 @@ func (m *Machine) limitToActions(p *Property) error {
 		}
 	}
 	views := viewsOf(m.Only(func(action string) bool { return actions[action] }))
+	// labelOf returns the label with which one of these actions leads from s to t, or noLabel.
 	labelOf := func(s, t unsafe.Pointer) int {
 		v := views.Get().(*view)
 		copy(v.from, unsafe.Slice((*byte)(s), m.StateBytes))
@@ -87,11 +91,11 @@ func (m *Machine) limitToActions(p *Property) error {
 	}
 	holds := p.Step
 	p.labelOf = labelOf
-	p.Step = func(s, t unsafe.Pointer) bool { return labelOf(s, t) < 0 || holds(s, t) }
+	p.Step = func(s, t unsafe.Pointer) bool { return labelOf(s, t) == noLabel || holds(s, t) }
 	return nil
 }
 
-// AppliesTo reports whether p.Of names an action.
+// AppliesTo reports whether the step invariant is limited to some actions (p.Of), and the given one is among them.
 func (p *Property) AppliesTo(action string) bool { return namesAction(p.Of, action) }
 
 // RelabelLastStep gives the last step of b the label of an action in p.Of that leads to the same
@@ -99,7 +103,7 @@ func (p *Property) AppliesTo(action string) bool { return namesAction(p.Of, acti
 func (p *Property) RelabelLastStep(b *Behaviour) {
 	defer func() { _ = recover() }() // only a spec that is not deterministic fails here
 	n := b.Steps()
-	if l := p.labelOf(Pointer(Words(b.States[n-1])), Pointer(Words(b.States[n]))); l >= 0 {
+	if l := p.labelOf(Pointer(Words(b.States[n-1])), Pointer(Words(b.States[n]))); l != noLabel {
 		b.Labels[n-1] = Label(l)
 	}
 }

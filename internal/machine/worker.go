@@ -22,8 +22,8 @@ type Worker struct {
 	probe         []uint64 // scratch for the detection of overflow
 	allowOverflow bool     // see AllowOverflow
 	call          *callRecord
-	x             Expansion
-	actions       []expansion
+	expansion     Expansion // passed to the actions
+	actions       []activeAction
 	_             [64]byte
 }
 
@@ -42,8 +42,8 @@ type Expansion struct {
 	stateBytes int
 }
 
-// expansion is an action that the settings do not exclude.
-type expansion struct {
+// activeAction is an action that the settings do not exclude.
+type activeAction struct {
 	expand func(x *Expansion, base Label)
 	first  Label
 }
@@ -52,13 +52,15 @@ type expansion struct {
 func (m *Machine) NewWorker() *Worker {
 	words := m.StateBytes / wordBytes
 	w := &Worker{Machine: m, step: make([]uint64, words), probe: make([]uint64, words), record: make([]uint64, m.recordSize())}
+	// The record is laid out as a callRecord, the state from, and the state next.
 	w.from = w.record[recordWords:][:words:words]
 	w.next = w.record[recordWords+words:][:words:words]
 	w.call = (*callRecord)(Pointer(w.record))
-	w.x = Expansion{From: Pointer(w.from), Instance: (*Label)(&w.call.index), stateBytes: m.StateBytes}
+	// The actions store their current label directly in the callRecord.
+	w.expansion = Expansion{From: Pointer(w.from), Instance: (*Label)(&w.call.index), stateBytes: m.StateBytes}
 	for i := range m.Actions {
 		if a := &m.Actions[i]; !a.Excluded {
-			w.actions = append(w.actions, expansion{a.Expand, a.First})
+			w.actions = append(w.actions, activeAction{a.Expand, a.First})
 		}
 	}
 	return w
@@ -87,20 +89,22 @@ func (w *Worker) Expand(state []byte, out *Batch) *Fault {
 			return nil
 		}
 		out.Truncate(first)
-		if w.x.made < len(w.x.labels) {
+		if hadRoom := w.expansion.made < len(w.expansion.labels); hadRoom {
 			return fault
 		}
-		// Probably the batch was full. Testing this for each successor would take longer.
+		// Probably Expansion.Next panicked because the batch was full, so try again with more room. Testing
+		// for room before each successor would take longer.
 		out.grow()
 	}
 }
 
-// expand is Expand for a batch with enough room. Otherwise it returns a fault.
+// expand is Expand for a batch with enough room; if the room runs out, it returns a fault. It runs the actions,
+// checks that they did not write to state, clears the padding of the successors, and looks for overflow.
 func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	defer w.recoverFault(&fault)
 	first := out.Len()
-	x := &w.x
-	w.call.begin(CallStep, 0)
+	x := &w.expansion
+	w.call.begin(CallStep, 0) // the actions set the label
 	w.load(state)
 	x.labels, x.states, x.made = out.Labels[:cap(out.Labels)], Pointer(out.words), first
 	for i := range w.actions {
@@ -137,7 +141,8 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	return nil
 }
 
-// findWriter returns a fault for the first guard that changes the state.
+// findWriter returns the fault for an expansion that has changed its state. It evaluates the guards one by one, to
+// name the first one that writes.
 func (w *Worker) findWriter(state []byte) *Fault {
 	for _, a := range w.Machine.Actions {
 		if a.Excluded {
@@ -146,7 +151,7 @@ func (w *Worker) findWriter(state []byte) *Fault {
 		for n := range a.Instances {
 			w.call.begin(CallStep, int(a.First)+n)
 			w.load(state)
-			a.falseConjunct(w.x.From, a.at(n))
+			a.falseConjunct(w.expansion.From, a.argIndices(n)) // only its writes matter
 			w.call.end()
 			if !equalWords(w.from, Words(state)) {
 				l := a.First + Label(n)
@@ -193,7 +198,7 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 	}
 	w.call.begin(CallStep, int(by))
 	w.load(state)
-	if c := a.falseConjunct(w.x.From, at); c >= 0 {
+	if c := a.falseConjunct(w.expansion.From, at); c >= 0 {
 		w.call.end()
 		return nil, &a.blockers[c], nil
 	}
@@ -216,12 +221,14 @@ func (w *Worker) StepByMove(state []byte, move Move) (next []byte, blocked *Bloc
 // Within reports whether state is within the spec's bound. Only such states have
 // successors.
 func (w *Worker) Within(state []byte) (bool, *Fault) {
-	return w.evaluate(CallWithin, w.Machine.Spec.Within, true, state)
+	const withoutBound = true // the result if the spec has no Within
+	return w.evaluate(CallWithin, w.Machine.Spec.Within, withoutBound, state)
 }
 
 // Terminal reports whether a behaviour may end in state.
 func (w *Worker) Terminal(state []byte) (bool, *Fault) {
-	return w.evaluate(CallTerminal, w.Machine.Spec.Terminal, false, state)
+	const withoutTerminal = false // the result if the spec has no Terminal
+	return w.evaluate(CallTerminal, w.Machine.Spec.Terminal, withoutTerminal, state)
 }
 
 // evaluate evaluates a predicate of the spec, or returns missing if f is nil.
@@ -230,9 +237,9 @@ func (w *Worker) evaluate(kind CallKind, f func(unsafe.Pointer) bool, missing bo
 		return missing, nil
 	}
 	defer w.recoverFault(&fault)
-	w.call.begin(kind, 0)
+	w.call.begin(kind, 0) // these calls have no label or property
 	w.load(state)
-	yes = f(w.x.From)
+	yes = f(w.expansion.From)
 	w.call.end()
 	return yes, w.writeFault(kind, 0, state)
 }
@@ -245,17 +252,17 @@ func (w *Worker) writeFault(kind CallKind, property int, state []byte) *Fault {
 	return w.Machine.FaultIn(&Call{Kind: kind, Property: property}, Writes, "")
 }
 
-// CheckState evaluates the first predicate of each property for state. It returns the index
-// in properties of the first violated invariant or reached witness, or -1.
+// CheckState evaluates invariants and witnesses in state. It returns the position in properties of the first one
+// that is a violated invariant or a reached witness, or -1.
 func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *Fault) {
 	found = -1 // also when a property panics
 	defer w.recoverFault(&fault)
-	w.call.begin(CallProperty, 0)
+	w.call.begin(CallProperty, 0) // the loop sets the index
 	w.load(state)
 	for i, n := range properties {
 		w.call.index = uint32(n)
 		p := &w.Machine.Properties[n]
-		matches := p.P(w.x.From) == (p.Kind == Witness)
+		matches := p.P(w.expansion.From) == (p.Kind == Witness) // a witness is true, or an invariant is false
 		if !equalWords(w.from, Words(state)) {
 			w.call.end()
 			return -1, w.writeFault(CallProperty, n, state)
@@ -269,24 +276,24 @@ func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *F
 	return found, nil
 }
 
-// SkipPassingStates is the fast path of [Worker.CheckState]. It takes indices of states in b, and
-// returns them from the first one on that may violate a property, reach a witness or cause a fault.
-// The caller passes that state to CheckState.
+// SkipPassingStates is the fast path of [Worker.CheckState]. The list states has indices into b. The result is what
+// remains of it, beginning with the first state that may violate a property, reach a witness or cause a fault. The
+// caller passes that state to CheckState.
 func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []int) {
-	var fault *Fault // ignored
+	var fault *Fault // ignored: after a panic, rest begins with the state that caused it
 	defer w.recoverFault(&fault)
-	w.call.begin(CallProperty, 0)
+	w.call.begin(CallProperty, 0) // the loop sets the index
 	for rest = states; len(rest) > 0; rest = rest[1:] {
 		state := Words(b.State(rest[0]))
 		copyWords(w.from, state)
 		for _, n := range properties {
 			w.call.index = uint32(n)
-			if p := &w.Machine.Properties[n]; p.P(w.x.From) == (p.Kind == Witness) {
+			if p := &w.Machine.Properties[n]; p.P(w.expansion.From) == (p.Kind == Witness) {
 				w.call.end()
-				return rest
+				return rest // a witness is true, or an invariant is false
 			}
 		}
-		if !equalWords(w.from, state) {
+		if !equalWords(w.from, state) { // a property wrote to the state
 			break
 		}
 	}
@@ -298,12 +305,12 @@ func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []i
 func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, fault *Fault) {
 	found = -1 // also when a property panics
 	defer w.recoverFault(&fault)
-	w.call.begin(CallProperty, 0)
+	w.call.begin(CallProperty, 0) // the loop sets the index
 	w.load(from)
 	copyWords(w.next, Words(to))
 	for i, n := range properties {
 		w.call.index = uint32(n)
-		holds := w.Machine.Properties[n].Step(w.x.From, Pointer(w.next))
+		holds := w.Machine.Properties[n].Step(w.expansion.From, Pointer(w.next))
 		if !equalWords(w.from, Words(from)) || !equalWords(w.next, Words(to)) {
 			w.call.end()
 			return -1, w.Machine.FaultIn(&Call{Kind: CallProperty, Property: n}, Writes, "")
@@ -321,10 +328,10 @@ func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, fault 
 // first to end-1 in b. It returns the position of the first one whose step may violate a property
 // or cause a fault, or end if there is none.
 func (w *Worker) SkipPassingSteps(from []byte, b *Batch, first, end int, properties []int) (passed int) {
-	passed = first // also when a property panics or writes
-	var fault *Fault
+	passed = first   // also when a property panics or writes
+	var fault *Fault // ignored: CheckStep finds it again
 	defer w.recoverFault(&fault)
-	w.call.begin(CallProperty, 0)
+	w.call.begin(CallProperty, 0) // the loop sets the index
 	w.load(from)
 	i := first
 steps:
@@ -333,37 +340,37 @@ steps:
 		copyWords(w.next, to)
 		for _, n := range properties {
 			w.call.index = uint32(n)
-			if !w.Machine.Properties[n].Step(w.x.From, Pointer(w.next)) {
+			if !w.Machine.Properties[n].Step(w.expansion.From, Pointer(w.next)) {
 				break steps
 			}
 		}
-		if !equalWords(w.next, to) {
+		if !equalWords(w.next, to) { // a property wrote to the successor
 			break
 		}
 	}
 	w.call.end()
-	if equalWords(w.from, Words(from)) {
+	if equalWords(w.from, Words(from)) { // otherwise a property wrote to from, and no result counts
 		passed = i
 	}
 	return passed
 }
 
-// Values evaluates the predicates of a property and returns a bit for each: P and Q, or those of a
-// temporal formula.
+// Values evaluates the predicates of a property in a state and returns a bit for each. Bit 0 is P and bit 1 is Q,
+// the antecedent of an implication. For a temporal property, bit i is the i-th predicate of its formula.
 func (w *Worker) Values(property int, state []byte) (v temporal.Values, fault *Fault) {
 	p := &w.Machine.Properties[property]
 	defer w.recoverFault(&fault)
 	w.call.begin(CallProperty, property)
 	w.load(state)
-	if p.P != nil && p.P(w.x.From) {
-		v |= 1
+	if p.P != nil && p.P(w.expansion.From) {
+		v |= 1 << 0
 	}
-	if p.Q != nil && p.Q(w.x.From) {
-		v |= 2
+	if p.Q != nil && p.Q(w.expansion.From) {
+		v |= 1 << 1
 	}
 	if p.Monitor != nil {
 		for i, is := range p.Monitor.Predicates {
-			if is(w.x.From) {
+			if is(w.expansion.From) {
 				v |= 1 << i
 			}
 		}
@@ -410,7 +417,9 @@ func (w *Worker) Protect(kind CallKind, index int, state []byte, f func()) (faul
 
 // ReportProgress changes the result of [Worker.Progress] from within [Worker.Protect], so that many
 // short calls of the spec's code are not taken for one that hangs.
-func (w *Worker) ReportProgress() { w.call.turn += 2 }
+func (w *Worker) ReportProgress() {
+	w.call.turn += 2 // stays odd, which means that a call is running
+}
 
 // ApplyEffect returns the state after the effect of an instance, even if its guard is false. It
 // returns nil if the effect panics.

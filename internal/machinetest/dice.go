@@ -29,6 +29,7 @@ func (t *Table) Of(d *Dice) uint8 {
 	return t.out[int(d.F[t.Reads[0]])*DiceSides+int(d.F[t.Reads[1]])]
 }
 
+// newTable returns a random function of two random fields, with results below values.
 func newTable(r *rand.Rand, values int) *Table {
 	t := &Table{Reads: [2]int{r.IntN(DiceFields), r.IntN(DiceFields)}}
 	for i := range t.out {
@@ -53,8 +54,8 @@ func (a *DiceAction) Take(d Dice) (Dice, bool) {
 	return d, true
 }
 
-// NewDice returns a random machine and its parts: its actions and an invariant that is
-// rarely false.
+// NewDice returns a random machine and its parts: 3 to 6 actions, and the table of its invariant. The invariant is
+// false where that table has the value 2.
 func NewDice(t testing.TB, r *rand.Rand) (m *machine.Machine, actions []*DiceAction, bad *Table) {
 	t.Helper()
 	bad = newTable(r, 3)
@@ -63,7 +64,7 @@ func NewDice(t testing.TB, r *rand.Rand) (m *machine.Machine, actions []*DiceAct
 		Properties: []model.Property[Dice]{model.Always("Good", func(d *Dice) bool { return bad.Of(d) != 2 })},
 	}
 	for i := range 3 + r.IntN(4) {
-		a := &DiceAction{newTable(r, 3), newTable(r, DiceSides), r.IntN(DiceFields)}
+		a := &DiceAction{Guard: newTable(r, 3), Effect: newTable(r, DiceSides), Writes: r.IntN(DiceFields)}
 		actions = append(actions, a)
 		spec.Actions = append(spec.Actions, model.Act(fmt.Sprintf("A%d", i), func(d *Dice) bool { return a.Guard.Of(d) != 0 },
 			func(d *Dice) { d.F[a.Writes] = a.Effect.Of(d) }))

@@ -14,31 +14,34 @@ import (
 // randomLively returns a small machine from random tables. It has fairness conditions
 // of every form and temporal properties of every kind.
 func randomLively(r *rand.Rand) *model.Spec[Random] {
-	n := 1 + r.IntN(1+r.IntN(12))
-	dense := 0.2 + 0.8*r.Float64()
-	chance := func(p float64) []bool {
-		b := make([]bool, n)
+	states := 1 + r.IntN(1+r.IntN(12)) // 1 to 12, mostly few
+	density := 0.2 + 0.8*r.Float64()
+	// randomSet returns a table by state, in which each entry is true with the probability p.
+	randomSet := func(p float64) []bool {
+		b := make([]bool, states)
 		for i := range b {
 			b[i] = r.Float64() < p
 		}
 		return b
 	}
 	spec := &model.Spec[Random]{}
-	for range []int{0, 1, 1, 1, 1, 2, 3, 4}[r.IntN(8)] {
-		spec.Init = append(spec.Init, Random{N: uint16(r.IntN(n))})
+	for range []int{0, 1, 1, 1, 1, 2, 3, 4}[r.IntN(8)] { // mostly one initial state
+		spec.Init = append(spec.Init, Random{N: uint16(r.IntN(states))})
 	}
 	names := []string{}
 	k := model.Between[uint16]("k", 0, r.IntN(3))
 	strengths := []model.Strength{model.Unfair, model.Weak, model.Strong}
 	for i := range 1 + r.IntN(3) {
-		on, to := chance(dense*r.Float64()), make([]uint16, n*3)
+		// The guard and the effect are tables. The effect has an entry for each state and each of up to 3 values of
+		// k.
+		enabled, to := randomSet(density*r.Float64()), make([]uint16, states*3)
 		for j := range to {
-			to[j] = uint16(r.IntN(n))
+			to[j] = uint16(r.IntN(states))
 		}
 		name := fmt.Sprint("A", i)
 		names = append(names, name)
 		a := model.Act1(name, k,
-			func(s *Random, k uint16) bool { return on[(s.N+k)%uint16(n)] },
+			func(s *Random, k uint16) bool { return enabled[(s.N+k)%uint16(states)] },
 			func(s *Random, k uint16) { s.N = to[int(s.N)*3+int(k)] })
 		switch fair := strengths[r.IntN(3)]; r.IntN(3) {
 		case 0:
@@ -48,6 +51,7 @@ func randomLively(r *rand.Rand) *model.Spec[Random] {
 		}
 		spec.Actions = append(spec.Actions, a)
 	}
+	// Add up to two conditions for groups of actions. Some name an action with an argument.
 	for i := range max(0, r.IntN(5)-2) {
 		r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 		if r.IntN(3) == 0 {
@@ -58,16 +62,17 @@ func randomLively(r *rand.Rand) *model.Spec[Random] {
 			Actions: slices.Clone(names[:1+r.IntN(len(names))]), Per: []string{"", "k"}[r.IntN(2)],
 		})
 	}
-	pred := func() func(*Random) bool {
-		b := chance(r.Float64())
+	randomPredicate := func() func(*Random) bool {
+		b := randomSet(r.Float64())
 		return func(s *Random) bool { return b[s.N] }
 	}
 	for _, i := range []string{"1", "2"} {
-		spec.Properties = append(spec.Properties, model.LeadsTo("L"+i, pred(), pred()), model.Eventually("E"+i, pred()),
-			model.EventuallyAlways("S"+i, pred()), model.AlwaysEventually("R"+i, pred()))
+		spec.Properties = append(spec.Properties,
+			model.LeadsTo("L"+i, randomPredicate(), randomPredicate()), model.Eventually("E"+i, randomPredicate()),
+			model.EventuallyAlways("S"+i, randomPredicate()), model.AlwaysEventually("R"+i, randomPredicate()))
 	}
 	if r.IntN(4) == 0 {
-		in := chance(0.8)
+		in := randomSet(0.8)
 		spec.Within = func(s *Random) bool { return in[s.N] }
 	}
 	return spec
@@ -88,7 +93,8 @@ func Lively(t *testing.T, seed uint64, properties ...model.Property[Random]) *ma
 				strong++
 			}
 		}
-		if strong < 7 {
+		const maxStrong = 6
+		if strong <= maxStrong {
 			return m
 		}
 	}

@@ -84,61 +84,65 @@ func RandomEntry(r *rand.Rand) *model.Entry {
 // states, actions with up to two parameters, up to three properties of each kind,
 // sometimes a bound, and sometimes terminal states.
 func RandomSpec(r *rand.Rand) *model.Spec[Random] {
-	n := 1 + r.IntN(1+r.IntN(60))
-	dense := r.Float64() * r.Float64()
-	chance := func(p float64) []bool {
-		b := make([]bool, n)
+	states := 1 + r.IntN(1+r.IntN(60)) // 1 to 60, mostly few
+	density := r.Float64() * r.Float64()
+	// randomSet returns a table by state, in which each entry is true with the probability p.
+	randomSet := func(p float64) []bool {
+		b := make([]bool, states)
 		for i := range b {
 			b[i] = r.Float64() < p
 		}
 		return b
 	}
-	move := func() ([]bool, []uint16) {
-		to := make([]uint16, n)
+	// randomTables returns a guard and an effect, by state.
+	randomTables := func() ([]bool, []uint16) {
+		to := make([]uint16, states)
 		for i := range to {
-			to[i] = uint16(r.IntN(n))
+			to[i] = uint16(r.IntN(states))
 		}
-		return chance(dense), to
+		return randomSet(density), to
 	}
+	// The other fields follow from N, so they add bytes but no states.
 	set := func(s *Random, to uint16) { s.N, s.B, s.L = to, uint8(to*7), -int32(to) }
 	var actions []model.Action[Random]
 	for i := range 1 + r.IntN(3) {
-		on, to := move()
-		on2, to2 := move()
+		on, to := randomTables()
+		on2, to2 := randomTables()
 		k := r.IntN(4)
 		param := model.Between[uint16]("k", 1, k)
 		actions = append(actions,
 			model.Act(fmt.Sprint("A", i), func(s *Random) bool { return on[s.N] }, func(s *Random) { set(s, to[s.N]) }),
 			model.Act1(fmt.Sprint("B", i), param,
-				func(s *Random, k uint16) bool { return on2[(s.N*k)%uint16(n)] },
-				func(s *Random, k uint16) { set(s, (to2[s.N]+k)%uint16(n)) }),
+				func(s *Random, k uint16) bool { return on2[(s.N*k)%uint16(states)] },
+				func(s *Random, k uint16) { set(s, (to2[s.N]+k)%uint16(states)) }),
 			guard.Act2(fmt.Sprint("C", i), param, model.Values("v", true, false),
 				guard.All(
-					guard.If("a", func(s *Random, k uint16, v bool) bool { return on[(s.N+k)%uint16(n)] }),
+					guard.If("a", func(s *Random, k uint16, v bool) bool { return on[(s.N+k)%uint16(states)] }),
 					guard.If("b", func(s *Random, k uint16, v bool) bool { return on2[s.N] == v })),
-				func(s *Random, k uint16, v bool) { set(s, to[(s.N+k)%uint16(n)]) }))
+				func(s *Random, k uint16, v bool) { set(s, to[(s.N+k)%uint16(states)]) }))
 	}
 	spec := &model.Spec[Random]{Actions: actions}
 	for range r.IntN(4) {
 		s := Random{}
-		set(&s, uint16(r.IntN(n)))
+		set(&s, uint16(r.IntN(states)))
 		spec.Init = append(spec.Init, s)
 	}
+	// add adds up to three properties of one kind.
 	add := func(name string, make func(name string) model.Property[Random]) {
 		for i := range r.IntN(4) {
 			spec.Properties = append(spec.Properties, make(fmt.Sprint(name, i)))
 		}
 	}
 	add("I", func(name string) model.Property[Random] {
-		p := chance(1 - r.Float64()*0.2)
+		p := randomSet(1 - r.Float64()*0.2)
 		return model.Always(name, func(s *Random) bool { return p[s.N] })
 	})
 	add("W", func(name string) model.Property[Random] {
-		p := chance(r.Float64() * 0.2)
+		p := randomSet(r.Float64() * 0.2)
 		return model.Reachable(name, func(s *Random) bool { return p[s.N] })
 	})
 	add("S", func(name string) model.Property[Random] {
-		p, q := chance(1-r.Float64()*0.3), chance(1-r.Float64()*0.3)
+		p, q := randomSet(1-r.Float64()*0.3), randomSet(1-r.Float64()*0.3)
 		return model.EveryStep(name, func(s, t *Random) bool { return p[s.N] || q[t.N] })
 	})
 	add("D", model.DeadlockFree[Random])
@@ -146,11 +150,11 @@ func RandomSpec(r *rand.Rand) *model.Spec[Random] {
 		spec.Properties[i], spec.Properties[j] = spec.Properties[j], spec.Properties[i]
 	})
 	if r.IntN(3) == 0 {
-		in := chance(0.9)
+		in := randomSet(0.9)
 		spec.Within = func(s *Random) bool { return in[s.N] }
 	}
 	if r.IntN(2) == 0 {
-		end := chance(0.3)
+		end := randomSet(0.3)
 		spec.Terminal = func(s *Random) bool { return end[s.N] }
 	}
 	return spec

@@ -25,8 +25,14 @@ func Exits(t testing.TB, where string) *machine.Machine { return unreturning(t, 
 // calls it in the initial state.
 func unreturning(t testing.TB, where string, leave func()) *machine.Machine {
 	var left atomic.Bool
+	// at is called at each place, and always returns true. It calls leave if this is the chosen place and state.
 	at := func(here string, s *Spinning) bool {
-		if here == where && (s.N == 5 && s.M == 7 || here == "initial") && (!left.Swap(true) || here != "once") {
+		inChosenState := s.N == 5 && s.M == 7 || here == "initial"
+		if here != where || !inChosenState {
+			return true
+		}
+		leftBefore := left.Swap(true)
+		if !leftBefore || here != "once" {
 			leave()
 		}
 		return true

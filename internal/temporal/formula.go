@@ -60,18 +60,19 @@ func (f *Formula) temporal() bool {
 			return true
 		}
 	}
-	return f.op >= always
+	return f.op == always || f.op == eventually
 }
 
-// tail reports whether f depends only on what happens after any number of states.
-func (f *Formula) tail() bool {
+// ignoresPrefix reports whether the truth of f stays the same if any finite prefix of the behaviour is cut off.
+// That is so for []<>g and <>[]g, and for formulas that are built from these.
+func (f *Formula) ignoresPrefix() bool {
 	switch f.op {
 	case now, notNow:
 		return false
 	case always, eventually:
-		return f.parts[0].op == dual[f.op] || f.parts[0].tail()
+		return f.parts[0].op == dual[f.op] || f.parts[0].ignoresPrefix()
 	}
-	return f.parts[0].tail() && f.parts[1].tail()
+	return f.parts[0].ignoresPrefix() && f.parts[1].ignoresPrefix()
 }
 
 // recurs returns g if f is []<>g and g only depends on the first state. Otherwise it returns nil.

@@ -15,12 +15,12 @@ type Lasso struct {
 // Violation returns the index of the last state in which a violation of the formula begins, or -1 if the
 // behaviour satisfies the formula. It does not use the states of the monitor.
 func (m *Monitor) Violation(b Lasso) int {
-	from := m.evaluate(m.violation, b)
+	beginsAt := m.evaluate(m.violation, b)
 	if m.Initially {
-		from = from[:1]
+		beginsAt = beginsAt[:1] // only the initial state counts
 	}
-	for i := len(from) - 1; i >= 0; i-- {
-		if from[i] {
+	for i := len(beginsAt) - 1; i >= 0; i-- {
+		if beginsAt[i] {
 			return i
 		}
 	}
@@ -30,17 +30,17 @@ func (m *Monitor) Violation(b Lasso) int {
 // Refuted returns the number of states after which the formula is violated whatever follows, or -1 if that
 // is never known.
 func (m *Monitor) Refuted(states []Values) int {
-	at := uint32(0) // the set of states that the monitor may be in
+	current := uint32(0) // a bit for each state that the monitor may be in
 	for i, v := range states {
 		next := uint32(0)
-		if i == 0 || !m.Initially {
+		if i == 0 || !m.Initially { // a violation can begin here
 			next = m.begin[v]
 		}
-		for rest := at; rest != 0; rest &= rest - 1 {
+		for rest := current; rest != 0; rest &= rest - 1 { // for each bit
 			next |= m.next[bits.TrailingZeros32(rest)][v]
 		}
-		at = next
-		if m.Lost >= 0 && at>>m.Lost&1 != 0 {
+		current = next
+		if m.Lost >= 0 && current>>m.Lost&1 != 0 { // the monitor may be in the state without duties
 			return i + 1
 		}
 	}
@@ -75,7 +75,7 @@ func (m *Monitor) evaluate(f *Formula, b Lasso) []bool {
 			all = all && part[i]
 			is[i] = all
 		}
-	case eventually:
+	case eventually: // the same, for some instead of all
 		part := m.evaluate(f.parts[0], b)
 		some := slices.Contains(part[b.Loop:], true)
 		for i := range slices.Backward(is) {
@@ -98,8 +98,8 @@ func (m *Monitor) Needed(b Lasso, begin int) []Values {
 type needs struct {
 	m    *Monitor
 	b    Lasso
-	of   []Values
-	done map[need]bool
+	of   []Values            // the result: the needed predicates, by state
+	done map[need]bool       // what add has handled
 	is   map[*Formula][]bool // results of evaluate
 }
 
@@ -123,9 +123,9 @@ func (n *needs) add(f *Formula, state int) {
 		return
 	}
 	n.done[need{f, state}] = true
-	first := min(state, n.b.Loop) // the states from here on follow
+	first := min(state, n.b.Loop) // the states from this one on occur now or later, since the loop repeats
 	if g := f.recurs(); g != nil {
-		f, first = f.parts[0], n.b.Loop // one state of the loop is enough
+		f, first = f.parts[0], n.b.Loop // for []<>g, treat <>g: one state of the loop with g is enough
 	}
 	switch f.op {
 	case now, notNow:
@@ -133,7 +133,7 @@ func (n *needs) add(f *Formula, state int) {
 	case and:
 		n.add(f.parts[0], state)
 		n.add(f.parts[1], state)
-	case or:
+	case or: // one true part is enough
 		if n.evaluate(f.parts[0])[state] {
 			n.add(f.parts[0], state)
 		} else {

@@ -61,10 +61,10 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 	if m.violation.op == eventually {
 		m.violation = m.violation.parts[0]
 	} else {
-		m.Initially = !m.violation.tail()
+		m.Initially = !m.violation.ignoresPrefix()
 	}
 	c := &compiler{m: m, duty: map[string]int{}, index: map[*Formula]int{}}
-	c.name(m.violation)
+	c.name(m.violation) // collects the predicates and the duties
 	if n := len(m.Predicates); n > maxPredicates {
 		return nil, fmt.Errorf("the formula has %d predicates, more than %d; "+
 			"split it into several properties, or use the result of Now again", n, maxPredicates)
@@ -76,10 +76,11 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 		m.premise = append(m.premise, c.premise(m.violation, v))
 		m.begin = append(m.begin, c.states(c.satisfy(m.violation, v)))
 	}
+	// Expanding a state of the monitor may add more to c.known.
 	for i := 0; i < len(c.known) && len(c.known) <= maxStates; i++ {
 		c.expand(c.known[i])
 	}
-	m.Lost = slices.Index(c.known, 0)
+	m.Lost = slices.Index(c.known, 0) // the empty set of duties
 	if len(c.known) > maxStates {
 		return nil, errTooComplicated
 	}
@@ -116,19 +117,23 @@ func (m *Monitor) Broken(state int, at Values) uint32 { return m.broken[state][a
 // compiler creates the states of a monitor.
 type compiler struct {
 	m       *Monitor
-	duties  []*Formula
+	duties  []*Formula       // the parts of the form []g or <>g, which may remain to be satisfied later
 	index   map[*Formula]int // in duties
 	duty    map[string]int   // index in duties by name
-	promise []int            // by duty: the index of its promise, or -1
-	known   []duties
+	promise []int            // by duty: the index of its promise, or noPromise
+	known   []duties         // the states of the monitor
 }
+
+// noPromise is the promise of a duty []g, which demands nothing again and again.
+const noPromise = -1
 
 // duties is a set of formulas, by their indices in compiler.duties.
 type duties uint32
 
-// name returns a text that is the same for equal formulas. It numbers the predicates and the duties.
+// name returns a text that is the same for equal formulas. On the way, it adds the predicates of f to the monitor
+// and its parts of the form []g and <>g to c.duties, each once.
 func (c *compiler) name(f *Formula) string {
-	if f.is != nil {
+	if f.is != nil { // a predicate or its negation
 		i, ok := c.m.predicate[f.is]
 		if !ok {
 			i = len(c.m.Predicates)
@@ -145,15 +150,15 @@ func (c *compiler) name(f *Formula) string {
 		text += c.name(part) + ","
 	}
 	text += ")"
-	if f.op < always {
-		return text
+	if f.op == and || f.op == or {
+		return text // no duty
 	}
 	i, ok := c.duty[text]
 	if !ok {
 		i = len(c.duties)
 		c.duty[text] = i
 		c.duties = append(c.duties, f)
-		p := -1
+		p := noPromise
 		if f.op == eventually || f.recurs() != nil {
 			p = c.m.Promises
 			c.m.Promises++
@@ -170,7 +175,7 @@ func (c *compiler) satisfy(f *Formula, at Values) []duties {
 	switch f.op {
 	case now, notNow:
 		if c.holds(f, at) {
-			return []duties{0}
+			return []duties{0} // the empty set: nothing is left to do
 		}
 		return nil
 	case and:
@@ -200,8 +205,9 @@ func (c *compiler) holds(f *Formula, at Values) bool {
 	return at.Has(c.m.predicate[f.is]) == (f.op == now)
 }
 
-// premise is Monitor.Premise for a part of the violation. A part that only depends on the first state is a
-// condition only if it stands beside one that does not.
+// premise computes Monitor.Premise for a part f of the violation. A premise is an operand of "and" that depends
+// only on the first state, while the other operand is temporal: p in p /\ []~q. It returns false if f needs a
+// premise that is false for the given values.
 func (c *compiler) premise(f *Formula, at Values) bool {
 	switch f.op {
 	case and:
@@ -232,14 +238,15 @@ func smallest(all []duties) (kept []duties) {
 	slices.Sort(all)
 	all = slices.Compact(all)
 	for _, x := range all {
-		if !slices.ContainsFunc(all, func(y duties) bool { return y != x && y&^x == 0 }) {
+		if !slices.ContainsFunc(all, func(y duties) bool { return y != x && y&^x == 0 }) { // y is a proper subset of x
 			kept = append(kept, x)
 		}
 	}
 	return kept
 }
 
-// states returns the states of the monitor with the given duties. It adds new ones to c.known.
+// states returns a bit for each state of the monitor that has one of the given sets of duties. It adds new states
+// to c.known.
 func (c *compiler) states(sets []duties) (states uint32) {
 	for _, s := range sets {
 		i := slices.Index(c.known, s)
@@ -252,22 +259,23 @@ func (c *compiler) states(sets []duties) (states uint32) {
 	return states
 }
 
-// expand adds the next states of the monitor and its broken promises.
+// expand appends the rows of one state of the monitor to its tables. For all values of the predicates, they have
+// the next states and the promises that are not kept.
 func (c *compiler) expand(state duties) {
 	var next, broken []uint32
 	for v := range c.m.allValues() {
-		sets, b := []duties{0}, uint32(0)
-		for rest := state; rest != 0; rest &= rest - 1 {
+		sets, unkept := []duties{0}, uint32(0)
+		for rest := state; rest != 0; rest &= rest - 1 { // for each duty
 			i := bits.TrailingZeros32(uint32(rest))
 			f := c.duties[i]
 			sets = both(sets, c.satisfy(f, v))
-			// The duty <>g is still open. The duty []<>g is kept in the states that satisfy g.
+			// The promise of <>g is not kept while that duty is open. That of []<>g is not kept where g is false.
 			g := f.recurs()
-			if c.promise[i] >= 0 && (g == nil || len(c.satisfy(g, v)) == 0) {
-				b |= 1 << c.promise[i]
+			if c.promise[i] != noPromise && (g == nil || len(c.satisfy(g, v)) == 0) {
+				unkept |= 1 << c.promise[i]
 			}
 		}
-		next, broken = append(next, c.states(sets)), append(broken, b)
+		next, broken = append(next, c.states(sets)), append(broken, unkept)
 	}
 	c.m.next, c.m.broken = append(c.m.next, next), append(c.m.broken, broken)
 }

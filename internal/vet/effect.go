@@ -45,9 +45,9 @@ func EffectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 	}
 }
 
-// CheckSettings returns a machine.SelectionError for each setting in set that has no effect in any of
-// the scenarios, neither with the fixes nor without. A value that the setting has anyway is no
-// error. An empty name stands for the defaults.
+// CheckSettings returns a machine.SelectionError for each setting in set that has no effect in any of the
+// scenarios, neither with the fixes nor without. It is no error to give a setting the value that it has anyway. The
+// scenario "" stands for the defaults.
 func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set story.Settings, fixes []string) error {
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(set)) {
@@ -102,7 +102,7 @@ func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 	if i < 0 {
 		return Unknown
 	}
-	var others []*evaluation
+	var others []*evaluation // of the machines with the other values of the setting
 	for _, value := range Values(m, i) {
 		if value == m.Config.Settings[i].Value {
 			continue
@@ -113,11 +113,12 @@ func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 		}
 		others = append(others, newEvaluation(other, other.NewWorker()))
 	}
+	// Compare the machines in each reachable state of m.
 	own, states := newEvaluation(m, m.NewWorker()), m.NewTree(m.Init...)
 	for v := range own.w.Search(states) {
-		own.of(v.State)
+		own.evaluate(v.State)
 		for _, other := range others {
-			if !own.equal(other.of(v.State)) {
+			if !own.equal(other.evaluate(v.State)) {
 				return HasEffect
 			}
 		}
@@ -140,7 +141,8 @@ func outline(m *machine.Machine) string {
 	return text
 }
 
-// equal reports whether two machines do the same. It compares actions, because labels depend on the settings.
+// equal reports whether two machines had the same results in a state. It compares the actions of the steps, because
+// their labels depend on the settings.
 func (e *evaluation) equal(o *evaluation) bool {
 	sameAction := func(a, b machine.Label) bool { return e.m.ActionOf(a) == o.m.ActionOf(b) }
 	sameFault := func(f, g *machine.Fault) bool { return f.Kind == g.Kind && f.Where == g.Where && f.What == g.What }
@@ -181,7 +183,7 @@ func Changed(m *machine.Machine, sel machine.Selection, i int, value string) mac
 		if sel.Set == nil {
 			sel.Set = map[string]any{}
 		}
-		delete(sel.Set, s.Key)
+		delete(sel.Set, s.Key) // its other name
 		sel.Set[s.Name] = value
 		return sel
 	}

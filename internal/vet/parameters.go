@@ -12,18 +12,22 @@ type parameter struct {
 	at     int
 }
 
-// compareArguments records which parameters make a difference in the steps from one state.
+// compareArguments takes the steps from one state, and records in v.matters which parameters make a difference:
+// another value disables a step, or leads to another state.
 func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
 	for i, l := range steps.Labels {
-		action, at := m.Locate(l)
+		action, args := m.Locate(l)
 		a := &m.Actions[action]
-		for n, d := range a.Params {
-			if p := (parameter{a.Name, n}); len(d.Values) > 1 && !a.IsElement(n) && !v.matters[p] {
-				next := at // if each value does the same as the next one, all do
-				next[n] = (at[n] + 1) % len(d.Values)
-				j, enabled := slices.BinarySearch(steps.Labels, a.Label(next))
-				v.matters[p] = !enabled || !slices.Equal(steps.State(i), steps.State(j))
+		for n, domain := range a.Params {
+			p := parameter{a.Name, n}
+			if len(domain.Values) <= 1 || a.IsElement(n) || v.matters[p] {
+				continue // there is no other fixed value, or the answer is known
 			}
+			// If each value does the same as the next one, all do.
+			nextArgs := args
+			nextArgs[n] = (args[n] + 1) % len(domain.Values)
+			j, enabled := slices.BinarySearch(steps.Labels, a.Label(nextArgs))
+			v.matters[p] = !enabled || !slices.Equal(steps.State(i), steps.State(j))
 		}
 	}
 }
@@ -33,7 +37,7 @@ func (v *vetting) unusedParameters() {
 	for p := range v.matters {
 		a := v.searchForEffect(p)
 		switch {
-		case v.matters[p] || v.ctx.Err() != nil:
+		case v.matters[p] || v.ctx.Err() != nil: // nothing to report
 		case a == nil:
 			v.incomplete("parameters of action %s were not checked: all scenarios have more than %d states; add a smaller one",
 				p.action, trialStates)
@@ -42,11 +46,11 @@ func (v *vetting) unusedParameters() {
 				a.Name, a.Params[p.at].Name)
 		}
 	}
-	slices.Sort(v.res.Incomplete)
+	slices.Sort(v.res.Incomplete) // the order of the map is random
 }
 
-// searchForEffect searches the small trials until a parameter makes a difference. It returns its action in a
-// machine that was searched completely, or nil if there is none.
+// searchForEffect searches each configuration, up to trialStates states, until the parameter makes a difference. If
+// it has searched one completely, it returns the action of the parameter there, and otherwise nil.
 func (v *vetting) searchForEffect(p parameter) (complete *machine.Action) {
 	for _, t := range v.trials {
 		i := t.m.Action(p.action)
@@ -59,7 +63,7 @@ func (v *vetting) searchForEffect(p parameter) (complete *machine.Action) {
 				break
 			}
 			v.compareArguments(t.m, s.Steps)
-			if s.At == states.Len()-1 {
+			if s.At == states.Len()-1 { // it was the last state
 				complete = &t.m.Actions[i]
 			}
 		}

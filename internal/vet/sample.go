@@ -39,7 +39,7 @@ func (v *vetting) samples() {
 		x.random = rand.New(rand.NewPCG(v.o.Budget.Seed, 1))
 		x.canonizer = symmetry.NewCanonizer(x.w)
 		x.canonizer.StopWhen(func(tried int) bool { return tried > maxOrders })
-		x.safety = x.m.Safety(nil)
+		x.safety = x.m.Safety(nil) // nil selects those that are checked by default
 		x.first, x.second = newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
 		x.values()
 		x.sample(v.o.Budget)
@@ -82,28 +82,32 @@ func (x *sampler) sample(b Budget) {
 	}
 }
 
-// check checks a state and the steps from it, and returns these.
+// check looks for errors of the spec in the state s and in the steps from it. It returns these steps.
 func (x *sampler) check(s []byte) *machine.Batch {
-	e := x.first.of(s)
+	e := x.first.evaluate(s)
 	for _, f := range e.faults {
 		x.fault(x.m, *f, "")
 	}
 	if err := describe.PictureError(x.m, s); err != nil {
 		x.fail(catalog.Location(x.e), "%v", err)
 	}
-	if len(e.faults) > 0 || !x.repeat(e) || !e.within {
+	if len(e.faults) > 0 || !x.repeat(e) || !e.within { // the steps are unreliable, or there are none
 		return e.steps
 	}
 	for i, l := range e.steps.Labels {
+		// A step taken alone must have the same result as within the expansion of the state.
 		if alone, _, _ := x.w.Step(s, l); !slices.Equal(alone, e.steps.State(i)) {
 			x.reportNondeterministic(l)
 		}
 		x.drawn[l]++
-		if x.drawn[l] <= drawings {
+		if x.drawn[l] <= drawings { // only the first few steps of each instance
 			x.drawing(s, e.steps.State(i), l)
 		}
 	}
-	if f := x.canonizer.Check(s, x.safety, 1, x.random); f != nil && f != symmetry.Stopped {
+	// Test that renaming the members of symmetric sets changes nothing. Stopped means that there were too many
+	// orders.
+	const renamings = 1 // chosen at random
+	if f := x.canonizer.Check(s, x.safety, renamings, x.random); f != nil && f != symmetry.Stopped {
 		x.fault(x.m, *f, "")
 	}
 	x.compareArguments(x.m, e.steps)
@@ -115,7 +119,7 @@ func (x *sampler) check(s []byte) *machine.Batch {
 
 // repeat evaluates a state again and reports whether the result is the same.
 func (x *sampler) repeat(was *evaluation) bool {
-	is := x.second.of(was.state)
+	is := x.second.evaluate(was.state)
 	if l, differs := machine.FirstDifference(was.steps, 0, is.steps); differs {
 		x.reportNondeterministic(l)
 		return false
@@ -135,7 +139,7 @@ func (x *sampler) reportNondeterministic(l machine.Label) {
 	x.fault(x.m, machine.Fault{Kind: machine.Nondeterministic, Call: &machine.Call{Label: l}, What: what}, "")
 }
 
-// values checks the names of the parameters' values.
+// values reports the values of parameters whose String method panics.
 func (x *sampler) values() {
 	for i := range x.m.Actions {
 		a := &x.m.Actions[i]
@@ -156,8 +160,8 @@ func (x *sampler) drawing(s, t []byte, l machine.Label) {
 		x.fail(a.Location(), "%s: %s", a.Name, f)
 		return
 	}
-	trace := describe.Trace(x.m, &machine.Behaviour{States: [][]byte{s, t}, Labels: []machine.Label{l}, Loop: -1})
-	step := trace.Steps[1]
+	trace := describe.Trace(x.m, &machine.Behaviour{States: [][]byte{s, t}, Labels: []machine.Label{l}, Loop: machine.NoLoop})
+	step := trace.Steps[1] // entry 0 is the state s
 	have := strings.Join(x.m.Lanes, ", ")
 	if !slices.Contains(x.m.Lanes, step.Lane) {
 		x.fail(a.Location(), "%s is drawn on lane %q; have %s", step.Action, step.Lane, have)
@@ -195,8 +199,8 @@ func newEvaluation(m *machine.Machine, w *machine.Worker) *evaluation {
 	return &evaluation{m: m, w: w, steps: m.NewBatch(4), truths: make([]uint64, len(m.Properties))}
 }
 
-// of evaluates a state, in place of the last one, and returns e.
-func (e *evaluation) of(s []byte) *evaluation {
+// evaluate calls all functions of the spec in the state s, stores their results in e, and returns e.
+func (e *evaluation) evaluate(s []byte) *evaluation {
 	m, w := e.m, e.w
 	e.state, e.within, e.ends, e.faults = s, false, false, nil
 	note := func(f *machine.Fault) {
@@ -206,7 +210,7 @@ func (e *evaluation) of(s []byte) *evaluation {
 	}
 	within, fault := w.Successors(s, e.steps)
 	note(fault)
-	e.steps.Truncate(e.steps.DropStuttering(0, 0, e.steps.Len(), s))
+	e.steps.DropAllStuttering(s)
 	if within {
 		terminal, fault := w.Terminal(s)
 		note(fault)
@@ -216,10 +220,17 @@ func (e *evaluation) of(s []byte) *evaluation {
 		values, fault := w.Values(p, s)
 		note(fault)
 		e.truths[p] = uint64(values)
-		for i := 0; i < e.steps.Len() && m.Properties[p].Step != nil; i++ {
-			violated, fault := w.CheckStep(s, e.steps.State(i), []int{p})
+		if m.Properties[p].Step == nil {
+			continue
+		}
+		// For a step invariant, hash which steps violate it.
+		for i := range e.steps.Len() {
+			found, fault := w.CheckStep(s, e.steps.State(i), []int{p})
 			note(fault)
-			e.truths[p] = 31*e.truths[p] + uint64(violated+1)
+			e.truths[p] *= 31
+			if violated := found >= 0; violated {
+				e.truths[p]++
+			}
 		}
 	}
 	return e

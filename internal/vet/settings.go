@@ -22,11 +22,11 @@ func settingsOf(m *machine.Machine) string {
 	return strings.Join(set, " ")
 }
 
-// settingFaults searches with each other value of each setting and reports the first fault, which
-// the defaults do not have.
+// settingFaults looks for faults of the spec that only other settings reveal. It changes one setting of the first
+// configuration at a time, searches briefly, and reports the first fault.
 func (v *vetting) settingFaults() {
 	t, o := v.trials[0], v.options()
-	o.MaxStates, o.Properties = min(trialStates, v.o.MaxStates), []int{}
+	o.MaxStates, o.Properties = min(trialStates, v.o.MaxStates), []int{} // no properties: only faults matter
 	for i, s := range t.m.Config.Settings {
 		v.o.Progress("values of " + s.Name)
 		for _, value := range Values(t.m, i) {
@@ -52,7 +52,7 @@ func (v *vetting) unusedSettings() {
 		if s.Fix {
 			what = "fix"
 		}
-		tried := map[Effect]bool{}
+		tried := map[Effect]bool{} // the results that have occurred
 		for sel := range v.variants(i) {
 			effect := EffectOf(v.ctx, v.e, sel, s.Name)
 			tried[effect] = true
@@ -61,7 +61,7 @@ func (v *vetting) unusedSettings() {
 			}
 		}
 		switch {
-		case tried[HasEffect] || v.ctx.Err() != nil:
+		case tried[HasEffect] || v.ctx.Err() != nil: // nothing to report
 		case tried[NoEffect]:
 			v.report(s.Site.Location(), "%s %s has no effect: the values %s give the same states and verdicts",
 				what, s.Name, strings.Join(Values(m, i), ", "))

@@ -65,6 +65,7 @@ func Spec(ctx context.Context, e *model.Entry, o Options) *Result {
 	}
 	v.run()
 	for f := range v.found {
+		// Where code is not deterministic, other findings are only consequences of that.
 		if cause, has := v.nondeterministic[f.Location]; !has || f == cause {
 			v.res.Findings = append(v.res.Findings, f)
 		}
@@ -107,8 +108,9 @@ func (v *vetting) run() {
 	v.claims()
 	for i, check := range checks {
 		check()
-		// A search stops at its first fault, and the samples find more. So faults skip only later checks.
-		if why := v.whySkip(i > 0); why != "" {
+		// A search stops at its first fault, and the samples find more. So they run even after a fault.
+		skipIfFaulty := i > 0
+		if why := v.whySkip(skipIfFaulty); why != "" {
 			v.incomplete("%s", why)
 			return
 		}
@@ -116,13 +118,13 @@ func (v *vetting) run() {
 }
 
 // whySkip returns why the remaining checks are skipped, or "" if they can run.
-func (v *vetting) whySkip(afterFault bool) string {
+func (v *vetting) whySkip(skipIfFaulty bool) string {
 	switch {
 	case v.res.Hangs:
 		return "other checks were skipped: a step does not return"
 	case v.ctx.Err() != nil:
 		return fmt.Sprintf("%v, so other checks were skipped", context.Cause(v.ctx))
-	case v.faulty && afterFault:
+	case v.faulty && skipIfFaulty:
 		return "other checks were skipped: the spec is at fault"
 	}
 	return ""
@@ -144,7 +146,7 @@ func (v *vetting) fail(at machine.Location, format string, a ...any) {
 func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
 	at := catalog.Location(v.e)
 	switch c := f.Call; {
-	case c == nil:
+	case c == nil: // the function is unknown, so blame the spec as a whole
 	case c.Kind == machine.CallProperty:
 		at = m.Properties[c.Property].Location()
 	case c.Kind == machine.CallStep:
@@ -166,7 +168,9 @@ func (v *vetting) incomplete(format string, a ...any) {
 	v.res.Incomplete = append(v.res.Incomplete, fmt.Sprintf(format, a...))
 }
 
-// build adds a trial for each configuration, unless an earlier one has the same settings and is searched as well.
+// build adds a trial for each configuration that the spec names, and reports those that cannot be built. It leaves
+// one out if an earlier trial has the same settings, unless only the later one is a default scenario: only those
+// are searched.
 func (v *vetting) build() {
 	for _, c := range catalog.Cases(v.e) {
 		m, err := v.e.Machine(c.Selection)
@@ -227,7 +231,8 @@ func (v *vetting) claims() {
 	}
 }
 
-// searches searches the default scenarios and reports what happens in none of them.
+// searches searches the default scenarios. If all searches are complete, it reports what occurs in none of them,
+// such as an action that is never enabled.
 func (v *vetting) searches() {
 	trials := slices.DeleteFunc(slices.Clone(v.trials), func(t trial) bool { return !t.Default })
 	seen := occurrences{}
@@ -253,7 +258,8 @@ func (v *vetting) searches() {
 		}
 	}
 	if !hasWitness && len(trials) > 0 {
-		v.found[Finding{catalog.Location(v.e), "add a Reachable property, to see that the interesting states occur", true}] = true
+		const text = "add a Reachable property, to see that the interesting states occur"
+		v.found[Finding{Location: catalog.Location(v.e), Text: text, Hint: true}] = true
 	}
 	for _, o := range seen {
 		if f := o.finding; complete && !o.occurred {
@@ -279,7 +285,9 @@ func (o occurrences) add(r *result.Run) {
 	for _, c := range r.Actions {
 		at := r.Machine.Actions[r.Machine.Action(c.Action)].Location()
 		note(Finding{Location: at, Text: "action " + c.Action + " is never enabled"}, c.Steps > 0)
-		if c.Steps > 0 { // a read changes no state, so this is only a hint
+		// Steps counts all steps, and Enabled only those that change the state. An action that models a read
+		// changes nothing on purpose, so this is only a hint.
+		if c.Steps > 0 {
 			note(Finding{Location: at, Text: "action " + c.Action + " changes no state", Hint: true}, c.Enabled > 0)
 		}
 	}

@@ -19,9 +19,9 @@ import (
 
 // Conjunct is a named condition, as made by [If]. F is the type of the guard.
 type Conjunct[F any] struct {
-	name  string
-	f     F
-	state any // func(*S) bool if the condition reads only the state, or nil
+	name    string
+	f       F
+	onState any // func(*S) bool if the condition reads only the state, or nil
 }
 
 // Conjuncts is a guard, as made by [All]. Its conditions are evaluated in order, until one is false.
@@ -37,7 +37,8 @@ func All[F any](parts ...Conjunct[F]) Conjuncts[F] { return parts }
 // If a guard starts with them, they are evaluated once for all values of the parameter.
 func For1[A, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S, A) bool]) {
 	for _, p := range parts {
-		all = append(all, Conjunct[func(*S, A) bool]{p.name, func(s *S, _ A) bool { return p.f(s) }, p.f})
+		ignoringArg := func(s *S, _ A) bool { return p.f(s) }
+		all = append(all, Conjunct[func(*S, A) bool]{name: p.name, f: ignoringArg, onState: p.f})
 	}
 	return all
 }
@@ -45,56 +46,74 @@ func For1[A, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S, A)
 // For2 is like [For1] for two parameters.
 func For2[A, B, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S, A, B) bool]) {
 	for _, p := range parts {
-		all = append(all, Conjunct[func(*S, A, B) bool]{p.name, func(s *S, _ A, _ B) bool { return p.f(s) }, p.f})
+		ignoringArgs := func(s *S, _ A, _ B) bool { return p.f(s) }
+		all = append(all, Conjunct[func(*S, A, B) bool]{name: p.name, f: ignoringArgs, onState: p.f})
 	}
 	return all
 }
 
 // Act is [model.Act] with named conditions.
 func Act[S any](name string, guard Conjuncts[func(*S) bool], effect func(*S)) model.Action[S] {
-	_, rest := split[S](guard)
-	x := model.Act(name, orOnly(rest, func(s *S) bool { return hold(rest, s) }), effect)
-	return named(x, guard, func(f func(*S) bool, s *S, _ [3]int) bool { return f(s) })
+	conditions := perInstance[S](guard)
+	all := func(s *S) bool { return hold(conditions, s) }
+	if len(conditions) == 1 {
+		all = conditions[0] // saves a call
+	}
+	evaluate := func(condition func(*S) bool, s *S, _ machine.ArgIndices) bool { return condition(s) }
+	return withConjuncts(model.Act(name, all, effect), guard, evaluate)
 }
 
 // Act1 is [model.Act1] with named conditions.
 func Act1[S, A any](name string, a model.Param[A], guard Conjuncts[func(*S, A) bool], effect func(*S, A)) model.Action[S] {
-	_, rest := split[S](guard)
-	x := model.Act1(name, a, orOnly(rest, func(s *S, a A) bool {
-		return !slices.ContainsFunc(rest, func(f func(*S, A) bool) bool { return !f(s, a) })
-	}), effect)
-	return named(x, guard, func(f func(*S, A) bool, s *S, at [3]int) bool { return f(s, a.Values[at[0]]) })
+	conditions := perInstance[S](guard) // withConjuncts adds those that do not depend on the argument
+	all := func(s *S, a A) bool {
+		return !slices.ContainsFunc(conditions, func(holds func(*S, A) bool) bool { return !holds(s, a) })
+	}
+	if len(conditions) == 1 {
+		all = conditions[0] // saves a call
+	}
+	evaluate := func(condition func(*S, A) bool, s *S, at machine.ArgIndices) bool {
+		return condition(s, a.Values[at[0]])
+	}
+	return withConjuncts(model.Act1(name, a, all, effect), guard, evaluate)
 }
 
 // Act2 is [model.Act2] with named conditions.
 func Act2[S, A, B any](
 	name string, a model.Param[A], b model.Param[B], guard Conjuncts[func(*S, A, B) bool], effect func(*S, A, B),
 ) model.Action[S] {
-	_, rest := split[S](guard)
-	x := model.Act2(name, a, b, orOnly(rest, func(s *S, a A, b B) bool {
-		return !slices.ContainsFunc(rest, func(f func(*S, A, B) bool) bool { return !f(s, a, b) })
-	}), effect)
-	return named(x, guard, func(f func(*S, A, B) bool, s *S, at [3]int) bool { return f(s, a.Values[at[0]], b.Values[at[1]]) })
+	conditions := perInstance[S](guard) // withConjuncts adds those that do not depend on the arguments
+	all := func(s *S, a A, b B) bool {
+		return !slices.ContainsFunc(conditions, func(holds func(*S, A, B) bool) bool { return !holds(s, a, b) })
+	}
+	if len(conditions) == 1 {
+		all = conditions[0] // saves a call
+	}
+	evaluate := func(condition func(*S, A, B) bool, s *S, at machine.ArgIndices) bool {
+		return condition(s, a.Values[at[0]], b.Values[at[1]])
+	}
+	return withConjuncts(model.Act2(name, a, b, all, effect), guard, evaluate)
 }
 
-// split returns the conditions at the start of a guard that read only the state, and the others.
-func split[S, F any](guard Conjuncts[F]) (common []func(*S) bool, rest []F) {
+// perState returns the conditions at the start of a guard that read only the state. A search evaluates them once
+// for all instances.
+func perState[S, F any](guard Conjuncts[F]) (conditions []func(*S) bool) {
 	for _, c := range guard {
-		if f, ok := c.state.(func(*S) bool); ok && rest == nil {
-			common = append(common, f)
-		} else {
-			rest = append(rest, c.f)
+		f, readsOnlyState := c.onState.(func(*S) bool)
+		if !readsOnlyState {
+			break
 		}
+		conditions = append(conditions, f)
 	}
-	return common, rest
+	return conditions
 }
 
-// orOnly returns all, which evaluates the parts. If there is only one part, it saves that call.
-func orOnly[F any](parts []F, all F) F {
-	if len(parts) == 1 {
-		return parts[0]
+// perInstance returns the conditions of a guard after those of perState. A search evaluates them for each instance.
+func perInstance[S, F any](guard Conjuncts[F]) (conditions []F) {
+	for _, c := range guard[len(perState[S](guard)):] {
+		conditions = append(conditions, c.f)
 	}
-	return all
+	return conditions
 }
 
 // hold reports whether all conditions are true.
@@ -107,21 +126,24 @@ func hold[S any](conditions []func(*S) bool, s *S) bool {
 	return true
 }
 
-// named adds the names and the common conditions of a guard to an action. The function call
-// evaluates a condition for the arguments with the given indices.
-func named[S, F any](action model.Action[S], guard Conjuncts[F], call func(F, *S, [3]int) bool) model.Action[S] {
+// withConjuncts completes an action whose guard has only the conditions of perInstance. It adds the names of all
+// conditions, lets tools evaluate them one by one, and makes a search test those of perState first. The function
+// evaluate calls one condition with the arguments of an instance.
+func withConjuncts[S, F any](
+	action model.Action[S], guard Conjuncts[F], evaluate func(F, *S, machine.ArgIndices) bool,
+) model.Action[S] {
 	a := machine.Inside(&action)
-	a.Site = machine.Caller(2)
+	a.Site = machine.Caller(2) // the line of the spec that calls Act, Act1 or Act2
 	for _, c := range guard {
 		a.Conjuncts = append(a.Conjuncts, c.name)
 	}
-	a.Holds = func(conjunct int, s unsafe.Pointer, at [3]int) bool {
-		return len(guard) == 0 || call(guard[conjunct].f, (*S)(s), at)
+	a.Holds = func(conjunct int, s unsafe.Pointer, at machine.ArgIndices) bool {
+		return len(guard) == 0 || evaluate(guard[conjunct].f, (*S)(s), at)
 	}
-	if common, _ := split[S](guard); common != nil {
+	if common := perState[S](guard); common != nil {
 		expand := a.Expand
 		a.Expand = func(x *machine.Expansion, first machine.Label) {
-			*x.Instance = first
+			*x.Instance = first // for the report, if a condition panics
 			if hold(common, (*S)(x.From)) {
 				expand(x, first)
 			}

@@ -57,6 +57,7 @@ func (p *Picture) At(look Look, n int, format string, args ...any) *Picture {
 	if n < 0 {
 		panic(fmt.Sprintf("the box at %d has a negative number", n))
 	}
+	// Columns begin at 1, since 0 means that a box has none.
 	return p.add(machine.Box{Column: n + 1, Text: fmt.Sprintf(format, args...), Look: look})
 }
 

@@ -44,7 +44,9 @@ func rewrite(path, source string) (pkg, text string, ok bool) {
 	if err != nil {
 		return "", "", false
 	}
-	insert := map[token.Pos]string{}
+	insert := map[token.Pos]string{} // the text to insert at each position
+	// A site is a number that identifies a place for the hook. Its complement stands for the place after an
+	// expression.
 	file := crc32.ChecksumIEEE([]byte(source))
 	site := func(n ast.Node) uint32 { return file + uint32(n.Pos()) }
 	ast.Inspect(f, func(n ast.Node) bool {
@@ -113,6 +115,7 @@ func singleValues(n ast.Node) []ast.Expr {
 		if len(n.Args) > 1 || isConversion(n) {
 			return n.Args
 		}
+		// In x.Store(y.Load()), the names suggest atomics, whose Load has one result.
 		if len(n.Args) == 1 && slices.Contains([]string{"Store", "Swap", "Add"}, selected(n)) {
 			if inner, ok := n.Args[0].(*ast.CallExpr); ok && selected(inner) == "Load" && len(inner.Args) == 0 {
 				return n.Args
