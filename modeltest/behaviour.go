@@ -26,7 +26,7 @@ const pause = ^machine.Label(0)
 type behaviour struct {
 	*driver
 	script                  // what the test did
-	taken     []observation // what the system did; the first one is its start
+	observed  []observation // what the system did; the first one is its start
 	allowed   *conformance.Follower
 	failure   *failure        // nil if the spec allows all of it
 	options   []machine.Label // of replay: the steps that the test could have taken next
@@ -57,11 +57,11 @@ func (d *driver) observation(state snapshot, step ...machine.Instance) observati
 }
 
 // last returns the latest observation.
-func (b *behaviour) last() observation { return b.taken[len(b.taken)-1] }
+func (b *behaviour) last() observation { return b.observed[len(b.observed)-1] }
 
 // took reports whether the step of an observation can be the instance l, taken in the given state.
 func (d *driver) took(o observation, state []byte, l machine.Label) bool {
-	return o.Steps != nil && slices.Contains(d.spec.Labels(state, o.Steps[0]), l)
+	return o.Steps != nil && slices.Contains(d.follower.Labels(state, o.Steps[0]), l)
 }
 
 // reading is the state of a system in Go.
@@ -141,7 +141,7 @@ func (k failureKind) slow() bool { return k == hangs || k == waits }
 //
 // The system runs on a goroutine of its own, so that play returns if a call hangs.
 func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)) *behaviour {
-	b := &behaviour{driver: d, script: script{initial: initial}, allowed: d.spec.Restart(d.m.Init[initial]), limit: d.timeout}
+	b := &behaviour{driver: d, script: script{initial: initial}, allowed: d.follower.Restart(d.m.Init[initial]), limit: d.timeout}
 	b.ended = make(chan *failure, 2) // both a timeout and finish may send
 	if d.remote != nil {
 		b.limit += d.remote.timeout + 2*exitTimeout // the process has a timeout of its own, whose error is more precise
@@ -326,7 +326,7 @@ func (b *behaviour) observe(state snapshot, step ...machine.Instance) {
 		return
 	}
 	o := b.observation(state, step...)
-	b.taken = append(b.taken, o)
+	b.observed = append(b.observed, o)
 	ok, err := b.allowed.Step(o.Event)
 	switch {
 	case err != nil:
@@ -354,7 +354,7 @@ func (b *behaviour) call(t *systemT, what string, f func()) {
 		if b.abandoned {
 			runtime.Goexit() // play has returned, and its caller now owns b
 		}
-		b.progress.Add(1)
+		b.callsMade.Add(1)
 		switch {
 		case b.failure != nil: // the first failure counts
 		case r != nil:

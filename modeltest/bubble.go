@@ -44,7 +44,7 @@ func (d *driver) watch() (stop func()) {
 		)
 		progress, idleLooks, lastStacks := int64(0), 0, ""
 		for ; !stopped.Load(); time.Sleep(patience / suspicious) {
-			if now := d.progress.Load(); now != progress {
+			if now := d.callsMade.Load(); now != progress {
 				progress, idleLooks, lastStacks = now, 0, ""
 				continue
 			}

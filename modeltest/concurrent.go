@@ -91,8 +91,8 @@ type concurrent struct {
 // group is a script with its calls prepared.
 type group struct {
 	script
-	before, atOnce []request
-	state          []byte // between them
+	oneByOne, atOnce []request
+	state            []byte // between them
 
 	checked      int             // runs in which the calls were made and passed
 	misses       int             // runs in which the system did not reach the state for the calls
@@ -121,7 +121,7 @@ func (c *concurrent) group(s script) *group {
 	g := &group{script: s, state: c.m.Init[s.initial], possible: map[string]bool{}, linearizable: map[string]bool{}}
 	for i, l := range s.steps {
 		if c.performs(l) { // the system takes the other steps on its own
-			g.before = append(g.before, c.request(g.state, l))
+			g.oneByOne = append(g.oneByOne, c.request(g.state, l))
 		}
 		next, _, _ := c.eval.Step(g.state, l) // nil if the step is not enabled, or has a fault
 		if next == nil {
@@ -290,11 +290,11 @@ func (c *concurrent) callable(state []byte) (all []machine.Label) {
 	steps := c.enabled(state)
 	for i, a := range c.m.Actions {
 		if c.actions[i].waits && !a.Excluded {
-			steps = append(steps, c.spec.Labels(state, machine.Instance{Action: a.Name})...)
+			steps = append(steps, c.follower.Labels(state, machine.Instance{Action: a.Name})...)
 		}
 	}
 	for _, l := range steps {
-		if same := c.spec.Labels(state, c.request(state, l).Instance); len(same) > 0 && !slices.Contains(all, same[0]) {
+		if same := c.follower.Labels(state, c.request(state, l).Instance); len(same) > 0 && !slices.Contains(all, same[0]) {
 			all = append(all, same[0])
 		}
 	}
@@ -342,12 +342,12 @@ func (c *concurrent) possibleAtOnce(state []byte, calls []request) bool {
 				}
 				return enabled
 			}
-			add(states, c.spec.Internal)
+			add(states, c.follower.Internal)
 			for i, call := range calls {
 				if set>>i&1 != 0 {
 					continue // it has taken its step
 				}
-				steps := c.spec.Labels(states.State(at), call.Instance)
+				steps := c.follower.Labels(states.State(at), call.Instance)
 				enabled := add(after[set|1<<i], func(l machine.Label) bool { return slices.Contains(steps, l) })
 				if !enabled && !call.waits {
 					return false

@@ -25,7 +25,7 @@ func (d *driver) cover() Coverage {
 		s.count(b)
 	}
 	maxCalls := int64(coverCalls * d.budget.States)
-	for d.progress.Load() < maxCalls {
+	for d.callsMade.Load() < maxCalls {
 		triesBefore := s.tries
 		initial, found := s.start()
 		if !found {
@@ -33,7 +33,7 @@ func (d *driver) cover() Coverage {
 		}
 		try(initial, s.next)
 		if s.tries == triesBefore {
-			s.done[initial] = true // no step could even be tried: the system does not go on from there
+			s.exhausted[initial] = true // no step could even be tried: the system does not go on from there
 		}
 	}
 	for range d.budget.Walks {
@@ -78,19 +78,19 @@ type space struct {
 	whole  bool     // whether all states were expanded
 	random *rand.Rand
 
-	tries       int             // number of attempts to take an edge
-	maxAttempts int             // maximum number of failed attempts for each edge
-	plan        []*edge         // the next steps to an edge that was not taken
-	tried       *edge           // the last edge of the plan that the test has tried, or nil
-	waited      map[string]bool // steps and states after which the test has waited for a step that was due
-	seen        map[int]bool    // actions of the spec that explained a step
+	tries        int             // number of attempts to take an edge
+	maxAttempts  int             // maximum number of failed attempts for each edge
+	plan         []*edge         // the next steps to an edge that was not taken
+	tried        *edge           // the last edge of the plan that the test has tried, or nil
+	waited       map[string]bool // steps and states after which the test has waited for a step that was due
+	actionsTaken map[int]bool    // actions of the spec that explained a step
 
-	done      []bool  // by state: whether no open edge can be reached from it
+	exhausted []bool  // by state: whether no open edge can be reached from it
 	reachedBy []*edge // by state: how the last search reached it
 	queue     []int   // the states that the last search reached
 
-	found   map[difference][]*edge    // with a process: the edges at which each kind of difference occurred
-	example map[difference]*behaviour // the shortest behaviour so far
+	differences map[difference][]*edge    // with a process: the edges at which each kind of difference occurred
+	example     map[difference]*behaviour // the shortest behaviour so far
 }
 
 // edge is a step that the test can perform, or an internal step.
@@ -108,8 +108,8 @@ type edge struct {
 func (d *driver) explore() *space {
 	d.t.Helper()
 	s := &space{driver: d, states: d.m.NewTree(d.m.Init...),
-		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[string]bool{}, seen: map[int]bool{}, maxAttempts: 1,
-		found: map[difference][]*edge{}, example: map[difference]*behaviour{}}
+		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[string]bool{}, actionsTaken: map[int]bool{}, maxAttempts: 1,
+		differences: map[difference][]*edge{}, example: map[difference]*behaviour{}}
 	if !d.predictable() {
 		s.maxAttempts = 5 // the system may choose another step by chance
 	}
@@ -127,7 +127,7 @@ func (d *driver) explore() *space {
 			break
 		}
 	}
-	s.done, s.reachedBy = make([]bool, len(s.steps)), make([]*edge, len(s.steps))
+	s.exhausted, s.reachedBy = make([]bool, len(s.steps)), make([]*edge, len(s.steps))
 	s.whole = s.states.Len() <= d.budget.States
 	return s
 }
@@ -159,14 +159,14 @@ func (s *space) open(e *edge) bool { return !e.internal && !e.taken && e.failed 
 // pathToOpen returns the shortest path from a state that ends with an open edge: one that the test should still try
 // to take. It returns nil if there is none.
 func (s *space) pathToOpen(from int) []*edge {
-	if s.done[from] {
+	if s.exhausted[from] {
 		return nil
 	}
-	path := s.search(s.open, s.done, from)
+	path := s.search(s.open, s.exhausted, from)
 	if path == nil {
 		// Edges never open again, so later searches can leave these states out.
 		for _, state := range s.queue {
-			s.done[state] = true
+			s.exhausted[state] = true
 		}
 	}
 	return path
@@ -257,7 +257,7 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 				break
 			}
 		}
-		if s.remote != nil && s.remote.ahead && len(s.remote.sent) == 0 { // no earlier request is still unanswered
+		if s.remote != nil && s.remote.ahead && len(s.remote.sentAhead) == 0 { // no earlier request is still unanswered
 			s.sendAhead()
 		}
 		e := s.plan[0]
@@ -283,7 +283,7 @@ func (s *space) sendAhead() {
 	for more := s.plan; more != nil && len(s.plan) < maxSteps; {
 		last := more[len(more)-1]
 		planned[last] = true
-		more = s.search(func(e *edge) bool { return s.open(e) && !planned[e] }, s.done, last.to)
+		more = s.search(func(e *edge) bool { return s.open(e) && !planned[e] }, s.exhausted, last.to)
 		s.plan = append(s.plan, more...)
 	}
 	var requests []string
@@ -316,7 +316,7 @@ func (s *space) walk(b *behaviour) (machine.Label, bool) {
 func (s *space) count(b *behaviour) {
 	known := b.allowed.Behaviour()
 	for i, l := range known.Labels {
-		s.seen[s.m.ActionOf(l)] = true
+		s.actionsTaken[s.m.ActionOf(l)] = true
 		if at, has := s.states.Index(known.States[i]); has {
 			for j := range s.steps[at] {
 				if e := &s.steps[at][j]; e.by == l {
@@ -331,7 +331,7 @@ func (s *space) count(b *behaviour) {
 // managed to take A while the internal action B was enabled.
 func (s *space) neverTaken() (never []string) {
 	for i, a := range s.m.Actions {
-		if !s.seen[i] && !a.Excluded && !slices.Contains(s.skip, a.Name) {
+		if !s.actionsTaken[i] && !a.Excluded && !slices.Contains(s.skip, a.Name) {
 			never = append(never, a.Name)
 		}
 	}
@@ -339,7 +339,7 @@ func (s *space) neverTaken() (never []string) {
 	for _, e := range slices.Concat(s.steps...) {
 		for _, other := range s.steps[e.from] {
 			a, b := s.m.ActionOf(e.by), s.m.ActionOf(other.by)
-			if !e.internal && other.internal && s.seen[a] && s.seen[b] {
+			if !e.internal && other.internal && s.actionsTaken[a] && s.actionsTaken[b] {
 				pair := s.m.Actions[a].Name + " before " + s.m.Actions[b].Name
 				taken[pair] = taken[pair] || e.taken
 			}

@@ -74,8 +74,8 @@ func (s *space) record(b *behaviour) {
 	if e != nil {
 		e.differs, e.failed = true, s.maxAttempts
 	}
-	s.found[k] = append(s.found[k], e)
-	if len(s.found[k]) == 1 || len(b.steps) < len(s.example[k].steps) { // the first example, or a shorter one
+	s.differences[k] = append(s.differences[k], e)
+	if len(s.differences[k]) == 1 || len(b.steps) < len(s.example[k].steps) { // the first example, or a shorter one
 		s.example[k] = b
 	}
 }
@@ -112,7 +112,7 @@ func (s *space) recordNoChoice() {
 		b := declined.declined
 		k := b.difference()
 		declined.differs = true
-		s.found[k] = append(s.found[k], declined)
+		s.differences[k] = append(s.differences[k], declined)
 		s.example[k] = cmp.Or(s.example[k], b)
 	}
 }
@@ -122,7 +122,7 @@ func (s *space) recordNoChoice() {
 func (s *space) reportDifferences(complete bool) {
 	s.t.Helper()
 	used := make([]bool, len(s.remote.accept))
-	kinds := slices.SortedFunc(maps.Keys(s.found), func(a, b difference) int { return cmp.Compare(a.String(), b.String()) })
+	kinds := slices.SortedFunc(maps.Keys(s.differences), func(a, b difference) int { return cmp.Compare(a.String(), b.String()) })
 	for _, k := range kinds {
 		at := slices.IndexFunc(s.remote.accept, func(a Accepted) bool { return a.covers(k) })
 		if at >= 0 {
@@ -147,7 +147,7 @@ func (s *space) reportDifferences(complete bool) {
 // occurred, the nearest first. If none shows k in fewer steps, it returns the known example.
 func (s *space) nearest(k difference) *behaviour {
 	best, edges := s.example[k], map[*edge]bool{}
-	for _, e := range s.found[k] {
+	for _, e := range s.differences[k] {
 		edges[e] = true
 	}
 	// If the difference depends on what the spec does not model, the shortest path may not show it.

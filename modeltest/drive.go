@@ -147,7 +147,7 @@ func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip 
 	return &driver{
 		t: t, entry: e, on: on, m: m, internal: internal, skip: skip,
 		budget: vet.Budget(budget).Filled(), caller: machine.Site(caller[0]), shortWait: 5 * time.Millisecond,
-		spec: spec, eval: m.NewWorker(), batch: m.NewBatch(16),
+		follower: spec, eval: m.NewWorker(), batch: m.NewBatch(16),
 	}
 }
 
@@ -187,11 +187,11 @@ type driver struct {
 	shortWait   time.Duration // for other internal steps
 	pauseBudget time.Duration // left for waiting, except at the end of a behaviour
 
-	spec     *conformance.Follower // in the initial states
-	eval     *machine.Worker
-	batch    *machine.Batch            // scratch
-	playing  atomic.Pointer[behaviour] // the last behaviour
-	progress atomic.Int64              // number of calls of all systems
+	follower  *conformance.Follower // in the initial states
+	eval      *machine.Worker
+	batch     *machine.Batch            // scratch
+	playing   atomic.Pointer[behaviour] // the last behaviour
+	callsMade atomic.Int64              // number of calls of all systems
 }
 
 // performer performs an action on a system.

@@ -101,7 +101,7 @@ func (a operation) cell(now int, afterAll bool) string {
 		return "fails"
 	case now == a.end:
 		var results []string
-		for _, arg := range a.by.Args[len(a.call.Args):] { // the results follow the arguments
+		for _, arg := range a.completed.Args[len(a.call.Args):] { // the results follow the arguments
 			results = append(results, " "+arg.Name+"="+arg.Value)
 		}
 		return "returns" + strings.Join(results, ",")

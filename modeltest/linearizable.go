@@ -19,7 +19,7 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 			waiting = append(waiting, a.call)
 			continue
 		}
-		calls = append(calls, conformance.Call{Event: c.observation(nil, a.by).Event, Begin: a.begin, End: a.end})
+		calls = append(calls, conformance.Call{Event: c.observation(nil, a.completed).Event, Begin: a.begin, End: a.end})
 		returned = append(returned, a.call)
 	}
 	var last []byte       // a state after an order that explains the operations
@@ -52,7 +52,7 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 // them.
 func (c *concurrent) overdueSteps(state []byte, waiting []machine.Instance, known bool) (who string, steps []machine.Label) {
 	for _, call := range waiting {
-		for _, l := range c.spec.Labels(state, call) {
+		for _, l := range c.follower.Labels(state, call) {
 			if next, _, _ := c.eval.Step(state, l); next != nil {
 				steps = append(steps, l)
 			}
@@ -62,7 +62,7 @@ func (c *concurrent) overdueSteps(state []byte, waiting []machine.Instance, know
 		}
 	}
 	if known || len(waiting) > 0 {
-		steps, _ = c.spec.Restart(state).Due()
+		steps, _ = c.follower.Restart(state).Due()
 	}
 	return "the system", steps
 }

@@ -45,15 +45,15 @@ import (
 //
 // Everything else that the program prints belongs on its standard error. It should exit at the end of its input.
 type Process struct {
-	name   string
-	in     *os.File
-	out    *bufio.Scanner
-	stderr *tail
-	kill   func()
-	exited chan struct{}
-	status string   // how it exited; valid when exited is closed
-	broken error    // the first violation of the protocol
-	sent   []string // requests whose answers have not been read
+	name      string
+	in        *os.File
+	out       *bufio.Scanner
+	stderr    *tail
+	kill      func()
+	exited    chan struct{}
+	status    string   // how it exited; valid when exited is closed
+	broken    error    // the first violation of the protocol
+	sentAhead []string // requests whose answers have not been read
 }
 
 const (
@@ -198,7 +198,7 @@ func (e *protocolError) Error() string {
 
 // sendAhead sends requests without waiting for their answers. The next calls of ask read these.
 func (p *Process) sendAhead(requests []string) {
-	p.sent = requests
+	p.sentAhead = requests
 	_, _ = p.in.WriteString(strings.Join(requests, "\n") + "\n") // if this fails, ask reports it
 }
 
@@ -248,14 +248,14 @@ func (p *Process) ask(request string, timeout time.Duration) (map[string]string,
 // transmit sends a request unless it is the next one that was sent ahead. Afterwards, the next line of the
 // output is its answer.
 func (p *Process) transmit(request string) {
-	if len(p.sent) > 0 && p.sent[0] == request {
-		p.sent = p.sent[1:]
+	if len(p.sentAhead) > 0 && p.sentAhead[0] == request {
+		p.sentAhead = p.sentAhead[1:]
 		return
 	}
-	for range p.sent { // skip the answers to requests that were sent ahead in vain
+	for range p.sentAhead { // skip the answers to requests that were sent ahead in vain
 		p.out.Scan()
 	}
-	p.sent = nil
+	p.sentAhead = nil
 	_, _ = p.in.WriteString(request + "\n") // if this fails, the program's output explains more
 }
 

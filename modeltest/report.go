@@ -107,7 +107,7 @@ func (x *counterexample) explain() (known *machine.Behaviour, reason, hints []st
 	}
 	// A call has failed. If it was a step, add that step of the spec to the behaviour.
 	n := len(x.steps)
-	observedLast := len(x.taken) > n // taken has the start, and an observation for each completed step
+	observedLast := len(x.observed) > n // there is an observation for the start, and one for each completed step
 	if n == 0 || observedLast || x.steps[n-1] == pause {
 		return known, nil, nil
 	}
@@ -160,7 +160,7 @@ func swapSteps(m *machine.Machine, b *machine.Behaviour, i int) *machine.Behavio
 // explains reports whether a behaviour fits everything that was observed before the last step.
 func (x *counterexample) explains(b *machine.Behaviour) bool {
 	at := 0 // the state of b that has been reached
-	for _, o := range x.taken[:len(x.taken)-1] {
+	for _, o := range x.observed[:len(x.observed)-1] {
 		if o.Steps != nil { // go to the state after the next step of the test
 			for at < b.Steps() && !x.performs(b.Labels[at]) {
 				at++
@@ -221,7 +221,7 @@ func (x *counterexample) fits(m *machine.Machine) bool {
 		return false
 	}
 	f = f.Restart(m.Init[x.initial])
-	for _, o := range x.taken {
+	for _, o := range x.observed {
 		if ok, _ := f.Step(o.Event); !ok {
 			return false
 		}

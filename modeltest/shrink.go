@@ -34,7 +34,7 @@ type shrinker struct {
 	*driver
 	best  *behaviour
 	until time.Time // in real time
-	calls int64     // the value of driver.progress, the number of calls so far, at which to stop
+	calls int64     // the value of driver.callsMade at which to stop
 }
 
 // Limits for the number of calls of the system. The second one is for each step of the behaviour.
@@ -103,13 +103,13 @@ func (x *shrinker) try(initial int, steps []machine.Label) *behaviour {
 
 // setLimits allows so many more calls of the system, and 10 more seconds.
 func (x *shrinker) setLimits(calls int) {
-	x.calls, x.until = x.progress.Load()+int64(calls), time.Now().Add(10*time.Second)
+	x.calls, x.until = x.callsMade.Load()+int64(calls), time.Now().Add(10*time.Second)
 }
 
 // exhausted reports whether the limits of setLimits are exceeded. In a synctest bubble, time does not count, since
 // its clock is simulated.
 func (x *shrinker) exhausted() bool {
-	return x.progress.Load() > x.calls || x.bubble == "" && time.Now().After(x.until)
+	return x.callsMade.Load() > x.calls || x.bubble == "" && time.Now().After(x.until)
 }
 
 // tryAll tries the behaviours in the order of their length. It returns false if it did not reach the length of

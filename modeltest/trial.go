@@ -50,8 +50,8 @@ type call struct {
 	request
 	begin, end atomic.Int32 // on the clock of the trial; 0 before
 
-	by  machine.Instance // with the results; valid after the end
-	err error
+	completed machine.Instance // with the results; valid after the end
+	err       error
 }
 
 // violation is what the system did and the spec does not allow.
@@ -167,11 +167,11 @@ func (r *trial) run(parallel bool, limit time.Duration) *violation {
 func (r *trial) prepare() (bool, *violation) {
 	r.systemT = &systemT{TB: r.t}
 	r.systemT.ctx, r.systemT.cancel = context.WithCancel(r.t.Context())
-	r.allowed = r.spec.Restart(r.m.Init[r.initial])
+	r.allowed = r.follower.Restart(r.m.Init[r.initial])
 	if f := r.callAlone("New", func() { r.sys, _ = r.start(r.systemT, r.m.Init[r.initial]) }); f != nil {
 		return false, f
 	}
-	for _, step := range r.before {
+	for _, step := range r.oneByOne {
 		if ok, f := r.waitUntil(func() bool { return r.allowed.Certain(step.Instance) }); !ok {
 			return false, f
 		}
@@ -263,7 +263,7 @@ func (r *trial) launch(parallel bool) {
 				yield(rand.IntN(1 << rand.IntN(6))) // up to 31 times, but mostly a few
 			}
 			c.begin.Store(r.clock.Add(1))
-			c.by, c.err = c.perform(r.sys)
+			c.completed, c.err = c.perform(r.sys)
 			c.end.Store(r.clock.Add(1))
 		})
 	}
@@ -327,7 +327,7 @@ func (r *trial) check(limit time.Duration) *violation {
 				operations: operations, final: true,
 			}
 		}
-		key = appendArgs(append(key, byte(a.begin), byte(a.end)), a.by)
+		key = appendArgs(append(key, byte(a.begin), byte(a.end)), a.completed)
 	}
 	// The state is only read if the operations are allowed, so that Read rarely meets a call that is still running.
 	f := r.checkCached(key, operations, nil)
@@ -376,10 +376,10 @@ func (r *trial) checkCached(key []byte, operations []operation, state snapshot) 
 
 // operation is what a call has done so far.
 type operation struct {
-	call, by   machine.Instance // without and with the results
-	err        error
-	begin, end int // 0 if it has not begun, or not returned
-	task       *task
+	call, completed machine.Instance // without and with the results
+	err             error
+	begin, end      int // 0 if it has not begun, or not returned
+	task            *task
 }
 
 // operations returns what each of the calls at once has done so far.
@@ -388,7 +388,7 @@ func (r *trial) operations() []operation {
 	for i, c := range r.calls {
 		all[i] = operation{call: c.Instance, end: int(c.end.Load()), begin: int(c.begin.Load()), task: c.task}
 		if all[i].end > 0 { // only then has its goroutine written the results
-			all[i].by, all[i].err = c.by, c.err
+			all[i].completed, all[i].err = c.completed, c.err
 		}
 	}
 	return all

@@ -10,19 +10,19 @@ import (
 
 // fairness holds the fairness conditions of a spec.
 type fairness struct {
-	strong []bool                 // by condition
-	of     map[machine.Move][]int // the conditions that a step satisfies
+	strong      []bool                 // by condition
+	satisfiedBy map[machine.Move][]int // the conditions that a step satisfies
 }
 
 // newFairness indexes conditions by the steps that satisfy them.
 func newFairness(conditions []machine.Condition) *fairness {
-	d := &fairness{of: map[machine.Move][]int{}}
+	d := &fairness{satisfiedBy: map[machine.Move][]int{}}
 	for i, c := range conditions {
 		for _, l := range c.Labels { // a move without an element stands for the label with any element
 			c.Moves = append(c.Moves, machine.Move{Label: l})
 		}
 		for _, move := range c.Moves {
-			d.of[move] = append(d.of[move], i)
+			d.satisfiedBy[move] = append(d.satisfiedBy[move], i)
 		}
 		d.strong = append(d.strong, c.Strength == machine.Strong)
 	}
@@ -34,7 +34,7 @@ func newFairness(conditions []machine.Condition) *fairness {
 // Otherwise, they are steps from the first of these states. If gone is true, the system must leave
 // these states for good; otherwise, it may be back whenever it is read.
 func (f *Follower) Due() (steps []machine.Label, gone bool) {
-	if f.Possible() == 1 || len(f.internalActions) == 0 || f.now.err != nil {
+	if f.Possible() == 1 || len(f.internalActions) == 0 || f.current.err != nil {
 		return nil, false // no internal step leads anywhere, or the possible states are not all known
 	}
 	g, fitting := f.graph(), f.Fitting() // the states that fit come first
@@ -47,7 +47,7 @@ func (f *Follower) Due() (steps []machine.Label, gone bool) {
 			steps = append(steps, s.by)
 		}
 	}
-	mayReturn := slices.Contains(g.recurrent(f.now.Len())[:fitting], true)
+	mayReturn := slices.Contains(g.recurrent(f.current.Len())[:fitting], true)
 	return steps, !mayReturn
 }
 
@@ -55,7 +55,7 @@ func (f *Follower) Due() (steps []machine.Label, gone bool) {
 // stay possible in which it may stay, or to which it may return again and again.
 func (f *Follower) Rest() {
 	recurrent := f.graph().recurrent(f.Possible())
-	f.now = f.filter(f.now, func(i int) bool { return recurrent[i] })
+	f.current = f.filter(f.current, func(i int) bool { return recurrent[i] })
 }
 
 // graph has the possible states and the internal steps between them.
@@ -75,7 +75,7 @@ type step struct {
 // graph returns the possible states with the internal steps between them, and the fairness conditions that the
 // system owes in each.
 func (f *Follower) graph() *graph {
-	n := f.now.Len()
+	n := f.current.Len()
 	g := &graph{fairness: f.fairness, steps: make([][]step, n), owes: make([][]int, n)}
 	steps, elements := make([]*machine.Batch, n), map[machine.Move]bool{}
 	for i := range n {
@@ -101,12 +101,12 @@ func (f *Follower) graph() *graph {
 func (f *Follower) addSteps(g *graph, i int, successors *machine.Batch) {
 	var owed, ofTest []int
 	for k, by := range successors.Labels {
-		to, known := f.now.Index(successors.State(k))
+		to, known := f.current.Index(successors.State(k))
 		if known && to == i {
 			continue // stuttering
 		}
 		// The conditions for this instance with any element, and those for its element in this state.
-		satisfies := slices.Concat(g.of[machine.Move{Label: by}], g.of[f.m.Move(f.State(i), by)])
+		satisfies := slices.Concat(g.satisfiedBy[machine.Move{Label: by}], g.satisfiedBy[f.m.Move(f.State(i), by)])
 		if f.Internal(by) {
 			owed = append(owed, satisfies...)
 			g.steps[i] = append(g.steps[i], step{by, to, satisfies})

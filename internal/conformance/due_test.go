@@ -83,7 +83,7 @@ func TestDue(t *testing.T) {
 			}
 		}
 		f.Rest()
-		if f.now.Len() == 0 {
+		if f.current.Len() == 0 {
 			t.Fatalf("-seed %d, machine %d: no state to rest in", *seed, n)
 		}
 		switch {

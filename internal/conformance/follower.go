@@ -47,11 +47,11 @@ type Follower struct {
 	m               *machine.Machine
 	internalActions []string // the internal actions
 	eval            *machine.Worker
-	internal        *machine.Worker // evaluates only the internal actions
+	internalWorker  *machine.Worker // evaluates only the internal actions
 	fairness        *fairness
 	scratch         *machine.Batch
 
-	now *layer
+	current *layer
 }
 
 // layer is a set of possible states. The first ones were reached from a state of the layer before, and the others
@@ -78,7 +78,7 @@ func New(m *machine.Machine, internal []string) (*Follower, error) {
 		return nil, fmt.Errorf("%s has no action %s", m.Name, strings.Join(unknown, ", "))
 	}
 	f := &Follower{m: m, internalActions: internal, eval: m.NewWorker(), fairness: newFairness(m.Conditions()), scratch: m.NewBatch(16)}
-	f.internal = m.Only(func(action string) bool { return slices.Contains(internal, action) }).NewWorker()
+	f.internalWorker = m.Only(func(action string) bool { return slices.Contains(internal, action) }).NewWorker()
 	return f.Restart(m.Init...), nil
 }
 
@@ -86,7 +86,7 @@ func New(m *machine.Machine, internal []string) (*Follower, error) {
 // not be used at the same time.
 func (f *Follower) Restart(states ...[]byte) *Follower {
 	n := *f
-	n.now = f.enter(nil, f.m.NewTree(states...))
+	n.current = f.enter(nil, f.m.NewTree(states...))
 	return &n
 }
 
@@ -96,18 +96,18 @@ func (f *Follower) Internal(l machine.Label) bool {
 }
 
 // Possible returns the number of possible states, including those after internal steps.
-func (f *Follower) Possible() int { return f.now.Len() }
+func (f *Follower) Possible() int { return f.current.Len() }
 
 // Fitting returns the number of possible states that fit the last reading. They come first. The system
 // may have left them by internal steps since then.
-func (f *Follower) Fitting() int { return f.now.entered }
+func (f *Follower) Fitting() int { return f.current.entered }
 
 // State returns the i-th possible state.
-func (f *Follower) State(i int) []byte { return f.now.State(i) }
+func (f *Follower) State(i int) []byte { return f.current.State(i) }
 
 // Has reports whether a state is possible.
 func (f *Follower) Has(state []byte) bool {
-	_, has := f.now.Index(state)
+	_, has := f.current.Index(state)
 	return has
 }
 
@@ -122,36 +122,36 @@ func (f *Follower) Step(e Event) (ok bool, err error) {
 	if next.err != nil || next.Len() == 0 {
 		return false, next.err
 	}
-	f.now = next
+	f.current = next
 	return true, nil
 }
 
 // Certain reports whether a step is possible now, whichever of the possible states the system is in.
 func (f *Follower) Certain(step machine.Instance) bool {
-	for i := range f.now.Len() {
+	for i := range f.current.Len() {
 		if f.take(f.State(i), []machine.Instance{step}, f.scratch) != nil || f.scratch.Len() == 0 {
 			return false
 		}
 	}
-	return f.now.err == nil
+	return f.current.err == nil
 }
 
 // after returns the states that are possible after the system has taken one of the given steps, and any internal
 // steps after it. With nil, they are the current states.
 func (f *Follower) after(steps []machine.Instance) *layer {
-	if steps == nil || f.now.err != nil {
-		return f.now
+	if steps == nil || f.current.err != nil {
+		return f.current
 	}
 	states := f.m.NewTree()
-	for i := range f.now.Len() {
+	for i := range f.current.Len() {
 		if err := layerError(states, f.take(f.State(i), steps, f.scratch)); err != nil {
-			return &layer{Tree: states, before: f.now, entered: states.Len(), err: err}
+			return &layer{Tree: states, before: f.current, entered: states.Len(), err: err}
 		}
 		for n, by := range f.scratch.Labels {
 			states.Add(f.scratch.State(n), by, i)
 		}
 	}
-	return f.enter(f.now, states)
+	return f.enter(f.current, states)
 }
 
 // filter returns a new layer after l. It has the states of l that keep accepts by their index, and those that
@@ -173,7 +173,7 @@ func (f *Follower) enter(before *layer, states *machine.Tree) *layer {
 	if len(f.internalActions) == 0 {
 		return l
 	}
-	for v := range f.internal.Search(states) { // the search adds to states
+	for v := range f.internalWorker.Search(states) { // the search adds to states
 		l.err = layerError(states, v.Fault)
 		if l.err != nil {
 			break
@@ -256,7 +256,7 @@ func prints(value any, text string) bool {
 }
 
 // Behaviour returns a behaviour that explains all events so far.
-func (f *Follower) Behaviour() *machine.Behaviour { return f.now.behaviour(0) }
+func (f *Follower) Behaviour() *machine.Behaviour { return f.current.behaviour(0) }
 
 // behaviour returns the behaviour that leads to the state of l with the index at.
 func (l *layer) behaviour(at int) *machine.Behaviour {

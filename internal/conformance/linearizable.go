@@ -119,7 +119,7 @@ func (o *order) search(m moment) {
 		}
 		o.tryPending(m, next)
 	}
-	_, fault := o.internal.Successors(m.state, next)
+	_, fault := o.internalWorker.Successors(m.state, next)
 	o.searchAll(m, next, fault)
 }
 

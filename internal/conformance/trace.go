@@ -82,7 +82,7 @@ func (r *reader) follow(f Follower) (int, error) {
 		if !ok {
 			return i, f.reject(e)
 		}
-		f.now.before = nil // frees the memory of earlier states
+		f.current.before = nil // frees the memory of earlier states
 	}
 	return len(r.entries), nil
 }

@@ -43,12 +43,12 @@ const initialState = 0
 // flows is the state of a call of Flows.
 type flows struct {
 	*actors
-	w        *machine.Worker
-	all      []result.Flow // by state: all[i+1] is for the step Labels[i], and all[0] is empty
-	live     []*transit    // the elements that the collections hold now, oldest first
-	chosen   any           // the element that is the argument of the current step, or nil
-	elements int           // made so far
-	guards   int           // evaluated so far
+	w               *machine.Worker
+	chart           []result.Flow // by state: chart[i+1] is for the step Labels[i], and chart[0] is empty
+	live            []*transit    // the elements that the collections hold now, oldest first
+	chosen          any           // the element that is the argument of the current step, or nil
+	elements        int           // made so far
+	guardsEvaluated int           // limited by maxFlowGuards
 }
 
 // Flows derives a sequence chart from a behaviour: one Flow for each state, the first of them empty. It
@@ -62,13 +62,13 @@ func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
 	if m.Spec.Draw != nil || b.Steps() > maxFlowSteps || b.Steps()*len(m.Fields) > maxTraceFields {
 		return nil
 	}
-	x := &flows{actors: newActors(m), w: w, all: make([]result.Flow, len(b.States))}
+	x := &flows{actors: newActors(m), w: w, chart: make([]result.Flow, len(b.States))}
 	states := make([][]byte, len(b.States))
 	for i, s := range b.States {
 		states[i] = m.Clone(s)
 	}
 	for i, l := range b.Labels {
-		x.all[i+1].Actor = x.ofStep(states[i], states[i+1], l) // a step belongs to the state after it
+		x.chart[i+1].Actor = x.ofStep(states[i], states[i+1], l) // a step belongs to the state after it
 	}
 	x.nameOthers(b)
 	for f := range m.Fields {
@@ -79,7 +79,7 @@ func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
 	for i, l := range b.Labels {
 		x.step(i+1, states[i], states[i+1], l)
 	}
-	return x.all
+	return x.chart
 }
 
 // nameOthers gives lanes to the steps without an actor. They share one, unless no step has an actor: then
@@ -88,15 +88,15 @@ func (x *flows) nameOthers(b *machine.Behaviour) {
 	const mostLanes = 6
 	var actions []string
 	for i, l := range b.Labels {
-		if name := x.m.Actions[x.m.ActionOf(l)].Name; x.all[i+1].Actor == "" && !slices.Contains(actions, name) {
+		if name := x.m.Actions[x.m.ActionOf(l)].Name; x.chart[i+1].Actor == "" && !slices.Contains(actions, name) {
 			actions = append(actions, name)
 		}
 	}
-	noActors := !slices.ContainsFunc(x.all, func(f result.Flow) bool { return f.Actor != "" })
+	noActors := !slices.ContainsFunc(x.chart, func(f result.Flow) bool { return f.Actor != "" })
 	isCollection := func(f machine.StateField) bool { return f.Collection() != machine.NoCollection }
 	hasCollections := slices.ContainsFunc(x.m.Fields, isCollection)
 	for i, l := range b.Labels {
-		switch f := &x.all[i+1]; {
+		switch f := &x.chart[i+1]; {
 		case f.Actor != "": // it has a lane
 		case noActors && hasCollections && len(actions) <= mostLanes:
 			f.Actor = x.m.Actions[x.m.ActionOf(l)].Name
@@ -155,7 +155,7 @@ func (x *flows) step(step int, s, t []byte, l machine.Label) {
 		}
 	}
 	if (lost || duplicates) && x.kindOf(l) == "" { // no argument names an actor
-		x.all[step].Actor = networkLane
+		x.chart[step].Actor = networkLane
 	}
 
 	for _, p := range slices.Concat(removed, read) {
@@ -216,7 +216,7 @@ func without(a, b []any) []any {
 // send begins the arrow of a transit at a step. The arrow points to the receiver of a message, or to the owner of
 // its Bag or Seq. If neither is known, or the element is in a Set, it points to the lane of the step.
 func (x *flows) send(step int, t *transit, isCopy bool) {
-	f, flow := &x.m.Fields[t.field], &x.all[step]
+	f, flow := &x.m.Fields[t.field], &x.chart[step]
 	to := flow.Actor
 	if f.Collection() != machine.Set {
 		to = cmp.Or(x.receiver(t.element), x.ofField(f), to)
@@ -227,9 +227,9 @@ func (x *flows) send(step int, t *transit, isCopy bool) {
 // receive ends an arrow of a transit at a step. There is no arrow for an element of the initial state, or for one
 // that the same actor has added to a set.
 func (x *flows) receive(step int, t *transit, lost bool) {
-	flow := &x.all[step]
+	flow := &x.chart[step]
 	inSet := x.m.Fields[t.field].Collection() == machine.Set
-	if t.added == initialState || inSet && x.all[t.added].Actor == flow.Actor {
+	if t.added == initialState || inSet && x.chart[t.added].Actor == flow.Actor {
 		return
 	}
 	// An actor that acts on the same message a second time receives a duplicate.
@@ -249,7 +249,7 @@ func (x *flows) needed(state []byte, l machine.Label) (needed []*transit) {
 		f := &x.m.Fields[t.field]
 		// Skip elements that have no arrow, the argument of the step, and sequences. Also skip all after too many
 		// trials.
-		if t.added == initialState || t.element == move.Element || f.Collection() == machine.Seq || x.guards >= maxFlowGuards {
+		if t.added == initialState || t.element == move.Element || f.Collection() == machine.Seq || x.guardsEvaluated >= maxFlowGuards {
 			continue
 		}
 		trial := x.m.Clone(rest)
@@ -266,7 +266,7 @@ func (x *flows) needed(state []byte, l machine.Label) (needed []*transit) {
 
 // enabled reports whether the guard of a move is true in a state, and does not panic.
 func (x *flows) enabled(state []byte, move machine.Move) bool {
-	x.guards++
+	x.guardsEvaluated++
 	_, blocked, fault := x.w.StepByMove(state, move)
 	return blocked == nil && fault == nil
 }

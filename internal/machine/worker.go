@@ -34,11 +34,11 @@ type Expansion struct {
 	// next. This is no method, since it would not be inlined in the package of a spec.
 	Instance *Label
 
-	// labels and states are the memory of the batch that receives the successors. made is
+	// labels and states are the memory of the batch that receives the successors. count is
 	// its number of states, including the new ones.
 	labels     []Label
 	states     unsafe.Pointer
-	made       int
+	count      int
 	stateBytes int
 }
 
@@ -72,9 +72,9 @@ func (w *Worker) load(state []byte) { copyWords(w.from, Words(state)) }
 // Next returns memory for the successor by the current instance. The action copies From
 // to it and changes the copy.
 func (x *Expansion) Next() unsafe.Pointer {
-	n := x.made
+	n := x.count
 	x.labels[n] = *x.Instance // panics if the batch is full: see Worker.Expand
-	x.made++
+	x.count++
 	return unsafe.Add(x.states, n*x.stateBytes)
 }
 
@@ -89,7 +89,7 @@ func (w *Worker) Expand(state []byte, out *Batch) *Fault {
 			return nil
 		}
 		out.Truncate(first)
-		if hadRoom := w.expansion.made < len(w.expansion.labels); hadRoom {
+		if hadRoom := w.expansion.count < len(w.expansion.labels); hadRoom {
 			return fault
 		}
 		// Probably Expansion.Next panicked because the batch was full, so try again with more room. Testing
@@ -106,13 +106,13 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	x := &w.expansion
 	w.call.begin(CallStep, 0) // the actions set the label
 	w.load(state)
-	x.labels, x.states, x.made = out.Labels[:cap(out.Labels)], Pointer(out.words), first
+	x.labels, x.states, x.count = out.Labels[:cap(out.Labels)], Pointer(out.words), first
 	for i := range w.actions {
 		a := &w.actions[i]
 		a.expand(x, a.first)
 	}
 	w.call.end()
-	out.Labels = out.Labels[:x.made]
+	out.Labels = out.Labels[:x.count]
 	words := Words(state)
 	if !equalWords(w.from, words) {
 		return w.findWriter(state)

@@ -9,9 +9,9 @@ import "unsafe"
 
 // Formula is a temporal formula in which only predicates are negated.
 type Formula struct {
-	op    operator
-	is    *func(s unsafe.Pointer) bool // the predicate of now and notNow
-	parts []*Formula
+	op        operator
+	predicate *func(s unsafe.Pointer) bool // the predicate of now and notNow
+	parts     []*Formula
 }
 
 type operator uint8
@@ -30,11 +30,11 @@ var dual = [...]operator{now: notNow, notNow: now, and: or, or: and, always: eve
 
 // Now returns the formula that p is true in the first state. Formulas made by different calls of Now
 // have different predicates, even if p is the same.
-func Now(p func(s unsafe.Pointer) bool) *Formula { return &Formula{op: now, is: &p} }
+func Now(p func(s unsafe.Pointer) bool) *Formula { return &Formula{op: now, predicate: &p} }
 
 // Not returns the negation of f.
 func (f *Formula) Not() *Formula {
-	n := &Formula{op: dual[f.op], is: f.is}
+	n := &Formula{op: dual[f.op], predicate: f.predicate}
 	for _, part := range f.parts {
 		n.parts = append(n.parts, part.Not())
 	}

@@ -56,7 +56,7 @@ func (m *Monitor) evaluate(f *Formula, b Lasso) []bool {
 	switch f.op {
 	case now, notNow:
 		for i := range is {
-			is[i] = b.States[i].Has(m.predicate[f.is]) == (f.op == now)
+			is[i] = b.States[i].Has(m.predicateIndex[f.predicate]) == (f.op == now)
 		}
 	case and:
 		x, y := m.evaluate(f.parts[0], b), m.evaluate(f.parts[1], b)
@@ -89,26 +89,26 @@ func (m *Monitor) evaluate(f *Formula, b Lasso) []bool {
 // Needed returns the predicates on which a violation depends, for each state. As long as their values stay
 // the same, there is a violation that begins in the given state.
 func (m *Monitor) Needed(b Lasso, begin int) []Values {
-	n := &needs{m: m, b: b, of: make([]Values, len(b.States)), done: map[need]bool{}, is: map[*Formula][]bool{}}
+	n := &needs{m: m, b: b, needed: make([]Values, len(b.States)), done: map[need]bool{}, truths: map[*Formula][]bool{}}
 	n.add(m.violation, begin)
-	return n.of
+	return n.needed
 }
 
 // needs is the state of a call of Needed.
 type needs struct {
-	m    *Monitor
-	b    Lasso
-	of   []Values            // the result: the needed predicates, by state
-	done map[need]bool       // what add has handled
-	is   map[*Formula][]bool // results of evaluate
+	m      *Monitor
+	b      Lasso
+	needed []Values            // the result: the needed predicates, by state
+	done   map[need]bool       // what add has handled
+	truths map[*Formula][]bool // results of evaluate
 }
 
 // evaluate is Monitor.evaluate with a cache.
 func (n *needs) evaluate(f *Formula) []bool {
-	if n.is[f] == nil {
-		n.is[f] = n.m.evaluate(f, n.b)
+	if n.truths[f] == nil {
+		n.truths[f] = n.m.evaluate(f, n.b)
 	}
-	return n.is[f]
+	return n.truths[f]
 }
 
 // need is a formula that must be true from a state on.
@@ -129,7 +129,7 @@ func (n *needs) add(f *Formula, state int) {
 	}
 	switch f.op {
 	case now, notNow:
-		n.of[state] |= 1 << n.m.predicate[f.is]
+		n.needed[state] |= 1 << n.m.predicateIndex[f.predicate]
 	case and:
 		n.add(f.parts[0], state)
 		n.add(f.parts[1], state)

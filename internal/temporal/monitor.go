@@ -41,13 +41,13 @@ type Monitor struct {
 	// whatever follows.
 	Lost int
 
-	formula   *Formula
-	violation *Formula // true of the behaviour from the state where the violation begins
-	predicate map[*func(s unsafe.Pointer) bool]int
-	premise   []bool     // by values: see Premise
-	begin     []uint32   // by values: the states of the monitor in which it can begin
-	next      [][]uint32 // by state of the monitor and values of the next state: the next states
-	broken    [][]uint32 // by state of the monitor and values: the promises that are not kept here
+	formula        *Formula
+	violation      *Formula // true of the behaviour from the state where the violation begins
+	predicateIndex map[*func(s unsafe.Pointer) bool]int
+	premise        []bool     // by values: see Premise
+	begin          []uint32   // by values: the states of the monitor in which it can begin
+	next           [][]uint32 // by state of the monitor and values of the next state: the next states
+	broken         [][]uint32 // by state of the monitor and values: the promises that are not kept here
 }
 
 var errTooComplicated = errors.New("the formula is too complicated; split it into several properties")
@@ -55,7 +55,7 @@ var errTooComplicated = errors.New("the formula is too complicated; split it int
 // NewMonitor returns a monitor for f. It returns an error if f has more than 8 predicates, or the monitor
 // would have more than 30 states.
 func NewMonitor(f *Formula) (*Monitor, error) {
-	m := &Monitor{formula: f, violation: f.Not(), predicate: map[*func(unsafe.Pointer) bool]int{}}
+	m := &Monitor{formula: f, violation: f.Not(), predicateIndex: map[*func(unsafe.Pointer) bool]int{}}
 	// A violation of []g begins wherever g is false. Other formulas are about the initial state, unless
 	// their truth does not depend on where the behaviour begins.
 	if m.violation.op == eventually {
@@ -133,12 +133,12 @@ type duties uint32
 // name returns a text that is the same for equal formulas. On the way, it adds the predicates of f to the monitor
 // and its parts of the form []g and <>g to c.duties, each once.
 func (c *compiler) name(f *Formula) string {
-	if f.is != nil { // a predicate or its negation
-		i, ok := c.m.predicate[f.is]
+	if f.predicate != nil { // a predicate or its negation
+		i, ok := c.m.predicateIndex[f.predicate]
 		if !ok {
 			i = len(c.m.Predicates)
-			c.m.predicate[f.is] = i
-			c.m.Predicates = append(c.m.Predicates, *f.is)
+			c.m.predicateIndex[f.predicate] = i
+			c.m.Predicates = append(c.m.Predicates, *f.predicate)
 		}
 		return fmt.Sprint(f.op, i)
 	}
@@ -202,7 +202,7 @@ func (c *compiler) holds(f *Formula, at Values) bool {
 	case or:
 		return c.holds(f.parts[0], at) || c.holds(f.parts[1], at)
 	}
-	return at.Has(c.m.predicate[f.is]) == (f.op == now)
+	return at.Has(c.m.predicateIndex[f.predicate]) == (f.op == now)
 }
 
 // premise computes Monitor.Premise for a part f of the violation. A premise is an operand of "and" that depends

@@ -146,8 +146,8 @@ func outline(m *machine.Machine) string {
 func (e *evaluation) equal(o *evaluation) bool {
 	sameAction := func(a, b machine.Label) bool { return e.m.ActionOf(a) == o.m.ActionOf(b) }
 	sameFault := func(f, g *machine.Fault) bool { return f.Kind == g.Kind && f.Where == g.Where && f.What == g.What }
-	return e.within == o.within && e.ends == o.ends &&
-		slices.Equal(e.truths, o.truths) &&
+	return e.within == o.within && e.terminal == o.terminal &&
+		slices.Equal(e.propertyValues, o.propertyValues) &&
 		slices.Equal(e.steps.Words(), o.steps.Words()) &&
 		slices.EqualFunc(e.steps.Labels, o.steps.Labels, sameAction) &&
 		slices.EqualFunc(e.faults, o.faults, sameFault)

@@ -46,7 +46,7 @@ func (v *vetting) unusedParameters() {
 				a.Name, a.Params[p.at].Name)
 		}
 	}
-	slices.Sort(v.res.Incomplete) // the order of the map is random
+	slices.Sort(v.result.Incomplete) // the order of the map is random
 }
 
 // searchForEffect searches each configuration, up to trialStates states, until the parameter makes a difference. If

@@ -33,16 +33,16 @@ const (
 // samples looks for errors that a search may miss: code that is not deterministic, renamings that do not commute
 // with the actions, and drawings that fail.
 func (v *vetting) samples() {
-	v.o.Progress("single states")
+	v.opts.Progress("single states")
 	for _, t := range v.trials {
 		x := &sampler{vetting: v, m: t.m, w: t.m.NewWorker(), drawn: map[machine.Label]int{}}
-		x.random = rand.New(rand.NewPCG(v.o.Budget.Seed, 1))
+		x.random = rand.New(rand.NewPCG(v.opts.Budget.Seed, 1))
 		x.canonizer = symmetry.NewCanonizer(x.w)
 		x.canonizer.StopWhen(func(tried int) bool { return tried > maxOrders })
 		x.safety = x.m.Safety(nil) // nil selects those that are checked by default
 		x.first, x.second = newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
 		x.values()
-		x.sample(v.o.Budget)
+		x.sample(v.opts.Budget)
 	}
 }
 
@@ -89,7 +89,7 @@ func (x *sampler) check(s []byte) *machine.Batch {
 		x.fault(x.m, *f, "")
 	}
 	if err := describe.PictureError(x.m, s); err != nil {
-		x.fail(catalog.Location(x.e), "%v", err)
+		x.fail(catalog.Location(x.entry), "%v", err)
 	}
 	if len(e.faults) > 0 || !x.repeat(e) || !e.within { // the steps are unreliable, or there are none
 		return e.steps
@@ -124,13 +124,13 @@ func (x *sampler) repeat(was *evaluation) bool {
 		x.reportNondeterministic(l)
 		return false
 	}
-	for p := range is.truths {
-		if is.truths[p] != was.truths[p] {
+	for p := range is.propertyValues {
+		if is.propertyValues[p] != was.propertyValues[p] {
 			call := &machine.Call{Kind: machine.CallProperty, Property: p}
 			x.fault(x.m, *x.m.FaultIn(call, machine.Nondeterministic, "it was true and false of one state"), "")
 		}
 	}
-	return slices.Equal(is.truths, was.truths)
+	return slices.Equal(is.propertyValues, was.propertyValues)
 }
 
 // reportNondeterministic reports that an instance is not deterministic.
@@ -173,7 +173,7 @@ func (x *sampler) drawing(s, t []byte, l machine.Label) {
 	}
 	for _, f := range step.Fields {
 		if panicked(f.Value) {
-			x.fail(catalog.Location(x.e), "field %s: its String method panics: %s", f.Name, f.Value)
+			x.fail(catalog.Location(x.entry), "field %s: its String method panics: %s", f.Name, f.Value)
 		}
 	}
 }
@@ -187,22 +187,22 @@ type evaluation struct {
 	m *machine.Machine
 	w *machine.Worker
 
-	state  []byte
-	within bool
-	ends   bool           // whether there is no step, and a behaviour may end here
-	steps  *machine.Batch // to other states
-	truths []uint64       // by property: the values of its predicates, or a hash of the steps that violate it
-	faults []*machine.Fault
+	state          []byte
+	within         bool
+	terminal       bool           // whether there is no step, and a behaviour may end here
+	steps          *machine.Batch // to other states
+	propertyValues []uint64       // by property: the values of its predicates, or a hash of the steps that violate it
+	faults         []*machine.Fault
 }
 
 func newEvaluation(m *machine.Machine, w *machine.Worker) *evaluation {
-	return &evaluation{m: m, w: w, steps: m.NewBatch(4), truths: make([]uint64, len(m.Properties))}
+	return &evaluation{m: m, w: w, steps: m.NewBatch(4), propertyValues: make([]uint64, len(m.Properties))}
 }
 
 // evaluate calls all functions of the spec in the state s, stores their results in e, and returns e.
 func (e *evaluation) evaluate(s []byte) *evaluation {
 	m, w := e.m, e.w
-	e.state, e.within, e.ends, e.faults = s, false, false, nil
+	e.state, e.within, e.terminal, e.faults = s, false, false, nil
 	note := func(f *machine.Fault) {
 		if f != nil {
 			e.faults = append(e.faults, f)
@@ -214,12 +214,12 @@ func (e *evaluation) evaluate(s []byte) *evaluation {
 	if within {
 		terminal, fault := w.Terminal(s)
 		note(fault)
-		e.within, e.ends = true, terminal && e.steps.Len() == 0
+		e.within, e.terminal = true, terminal && e.steps.Len() == 0
 	}
 	for p := range m.Properties {
 		values, fault := w.Values(p, s)
 		note(fault)
-		e.truths[p] = uint64(values)
+		e.propertyValues[p] = uint64(values)
 		if m.Properties[p].Step == nil {
 			continue
 		}
@@ -227,9 +227,9 @@ func (e *evaluation) evaluate(s []byte) *evaluation {
 		for i := range e.steps.Len() {
 			found, fault := w.CheckStep(s, e.steps.State(i), []int{p})
 			note(fault)
-			e.truths[p] *= 31
+			e.propertyValues[p] *= 31
 			if violated := found >= 0; violated {
-				e.truths[p]++
+				e.propertyValues[p]++
 			}
 		}
 	}

@@ -26,17 +26,17 @@ func settingsOf(m *machine.Machine) string {
 // configuration at a time, searches briefly, and reports the first fault.
 func (v *vetting) settingFaults() {
 	t, o := v.trials[0], v.options()
-	o.MaxStates, o.Properties = min(trialStates, v.o.MaxStates), []int{} // no properties: only faults matter
+	o.MaxStates, o.Properties = min(trialStates, v.opts.MaxStates), []int{} // no properties: only faults matter
 	for i, s := range t.m.Config.Settings {
-		v.o.Progress("values of " + s.Name)
+		v.opts.Progress("values of " + s.Name)
 		for _, value := range Values(t.m, i) {
-			m, err := v.e.Machine(Changed(t.m, t.Selection, i, value))
+			m, err := v.entry.Machine(Changed(t.m, t.Selection, i, value))
 			if err != nil || value == s.Value {
 				continue
 			}
 			if r, err := checker.Check(v.ctx, m, o); err == nil && r.Fault != nil {
 				v.fault(m, *r.Fault.Fault, ", with "+settingsOf(m))
-				v.res.Hangs = !r.SpecReturns()
+				v.result.Hangs = !r.SpecReturns()
 				return
 			}
 		}
@@ -47,14 +47,14 @@ func (v *vetting) settingFaults() {
 func (v *vetting) unusedSettings() {
 	m := v.trials[0].m
 	for i, s := range m.Config.Settings {
-		v.o.Progress("setting " + s.Name)
+		v.opts.Progress("setting " + s.Name)
 		what := "setting"
 		if s.Fix {
 			what = "fix"
 		}
 		tried := map[Effect]bool{} // the results that have occurred
 		for sel := range v.variants(i) {
-			effect := EffectOf(v.ctx, v.e, sel, s.Name)
+			effect := EffectOf(v.ctx, v.entry, sel, s.Name)
 			tried[effect] = true
 			if effect == HasEffect || v.ctx.Err() != nil {
 				break

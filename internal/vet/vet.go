@@ -60,30 +60,30 @@ func Spec(ctx context.Context, e *model.Entry, o Options) *Result {
 		o.Progress = func(string) {}
 	}
 	v := &vetting{
-		ctx: ctx, e: e, o: o,
+		ctx: ctx, entry: e, opts: o,
 		found: map[Finding]bool{}, nondeterministic: map[machine.Location]Finding{}, matters: map[parameter]bool{},
 	}
 	v.run()
 	for f := range v.found {
 		// Where code is not deterministic, other findings are only consequences of that.
 		if cause, has := v.nondeterministic[f.Location]; !has || f == cause {
-			v.res.Findings = append(v.res.Findings, f)
+			v.result.Findings = append(v.result.Findings, f)
 		}
 	}
-	slices.SortFunc(v.res.Findings, func(a, b Finding) int {
+	slices.SortFunc(v.result.Findings, func(a, b Finding) int {
 		return cmp.Or(strings.Compare(a.File, b.File), a.Line-b.Line, strings.Compare(a.Text, b.Text))
 	})
-	return &v.res
+	return &v.result
 }
 
 // vetting is the state of one call of Spec.
 type vetting struct {
 	ctx    context.Context
-	e      *model.Entry
-	o      Options
+	entry  *model.Entry
+	opts   Options
 	trials []trial
 
-	res    Result
+	result Result
 	found  map[Finding]bool
 	faulty bool // whether the code of the spec fails
 	// nondeterministic has the findings about code that is not deterministic. Others at the same place are consequences.
@@ -101,7 +101,7 @@ type trial struct {
 func (v *vetting) run() {
 	// The searches come before the samples, because they notice calls that do not return.
 	checks := []func(){v.searches, v.samples}
-	if v.o.Settings {
+	if v.opts.Settings {
 		checks = append(checks, v.settingFaults, v.unusedParameters, v.unusedSettings)
 	}
 	v.build()
@@ -120,7 +120,7 @@ func (v *vetting) run() {
 // whySkip returns why the remaining checks are skipped, or "" if they can run.
 func (v *vetting) whySkip(skipIfFaulty bool) string {
 	switch {
-	case v.res.Hangs:
+	case v.result.Hangs:
 		return "other checks were skipped: a step does not return"
 	case v.ctx.Err() != nil:
 		return fmt.Sprintf("%v, so other checks were skipped", context.Cause(v.ctx))
@@ -144,7 +144,7 @@ func (v *vetting) fail(at machine.Location, format string, a ...any) {
 // fault reports a fault at the action, property or spec that caused it. The text leaves out the arguments
 // of the action, so that it is the same in all states.
 func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
-	at := catalog.Location(v.e)
+	at := catalog.Location(v.entry)
 	switch c := f.Call; {
 	case c == nil: // the function is unknown, so blame the spec as a whole
 	case c.Kind == machine.CallProperty:
@@ -165,21 +165,21 @@ func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
 
 // incomplete notes a check that was not completed, with the reason.
 func (v *vetting) incomplete(format string, a ...any) {
-	v.res.Incomplete = append(v.res.Incomplete, fmt.Sprintf(format, a...))
+	v.result.Incomplete = append(v.result.Incomplete, fmt.Sprintf(format, a...))
 }
 
 // build adds a trial for each configuration that the spec names, and reports those that cannot be built. It leaves
 // one out if an earlier trial has the same settings, unless only the later one is a default scenario: only those
 // are searched.
 func (v *vetting) build() {
-	for _, c := range catalog.Cases(v.e) {
-		m, err := v.e.Machine(c.Selection)
+	for _, c := range catalog.Cases(v.entry) {
+		m, err := v.entry.Machine(c.Selection)
 		covers := func(t trial) bool { return (t.Default || !c.Default) && settingsOf(t.m) == settingsOf(m) }
 		switch {
 		case err != nil:
-			v.fail(catalog.Location(v.e), "%s", unnamed(err))
+			v.fail(catalog.Location(v.entry), "%s", unnamed(err))
 		case len(m.Init) == 0:
-			v.fail(catalog.Location(v.e), "no initial state")
+			v.fail(catalog.Location(v.entry), "no initial state")
 		case !slices.ContainsFunc(v.trials, covers):
 			v.trials = append(v.trials, trial{c, m})
 		}
@@ -207,20 +207,20 @@ func unnamed(err error) string {
 // claims reports claims about properties that do not exist, and fixes that no claim uses.
 func (v *vetting) claims() {
 	var fixes []string
-	for _, claim := range v.e.Claims {
+	for _, claim := range v.entry.Claims {
 		for _, c := range claim.Cases {
 			fixes = append(fixes, c.Fix...)
 			for _, sel := range catalog.Selections(&c) {
-				m, err := v.e.Machine(sel) // build has reported the error
+				m, err := v.entry.Machine(sel) // build has reported the error
 				for _, name := range c.Properties() {
 					if err == nil && m.Property(name) < 0 {
-						v.fail(catalog.Location(v.e), "claim %s: no property %s", claim.ID, name)
+						v.fail(catalog.Location(v.entry), "claim %s: no property %s", claim.ID, name)
 					}
 				}
 			}
 		}
 	}
-	if len(v.e.Claims) == 0 || len(v.trials) == 0 {
+	if len(v.entry.Claims) == 0 || len(v.trials) == 0 {
 		return
 	}
 	for _, s := range v.trials[0].m.Config.Settings {
@@ -241,7 +241,7 @@ func (v *vetting) searches() {
 		if slices.ContainsFunc(t.m.Properties, func(p machine.Property) bool { return p.Kind == machine.Witness }) {
 			hasWitness = true
 		}
-		v.o.Progress(strings.TrimSpace("scenario " + t.Scenario))
+		v.opts.Progress(strings.TrimSpace("scenario " + t.Scenario))
 		// The search for the properties ends when they are decided, so a second one covers the actions.
 		cover := v.options()
 		cover.Properties, cover.NoCoverage, cover.Coverage = []int{}, false, true
@@ -253,13 +253,13 @@ func (v *vetting) searches() {
 			}
 			seen.add(r)
 		}
-		if v.res.Hangs {
+		if v.result.Hangs {
 			return
 		}
 	}
 	if !hasWitness && len(trials) > 0 {
 		const text = "add a Reachable property, to see that the interesting states occur"
-		v.found[Finding{Location: catalog.Location(v.e), Text: text, Hint: true}] = true
+		v.found[Finding{Location: catalog.Location(v.entry), Text: text, Hint: true}] = true
 	}
 	for _, o := range seen {
 		if f := o.finding; complete && !o.occurred {
@@ -285,8 +285,8 @@ func (o occurrences) add(r *result.Run) {
 	for _, c := range r.Actions {
 		at := r.Machine.Actions[r.Machine.Action(c.Action)].Location()
 		note(Finding{Location: at, Text: "action " + c.Action + " is never enabled"}, c.Steps > 0)
-		// Steps counts all steps, and Enabled only those that change the state. An action that models a read
-		// changes nothing on purpose, so this is only a hint.
+		// Enabled counts the states in which the action leads to a different state. An action that models a
+		// read changes nothing on purpose, so this is only a hint.
 		if c.Steps > 0 {
 			note(Finding{Location: at, Text: "action " + c.Action + " changes no state", Hint: true}, c.Enabled > 0)
 		}
@@ -301,7 +301,7 @@ func (o occurrences) add(r *result.Run) {
 // options returns the options of a search without coverage and counterexamples.
 func (v *vetting) options() checker.Options {
 	return checker.Options{
-		Workers: v.o.Workers, MaxStates: v.o.MaxStates, MaxMemory: v.o.MaxMemory, StepTimeout: v.o.StepTimeout,
+		Workers: v.opts.Workers, MaxStates: v.opts.MaxStates, MaxMemory: v.opts.MaxMemory, StepTimeout: v.opts.StepTimeout,
 		NoCoverage: true, Behaviours: []int{},
 	}
 }
@@ -314,7 +314,7 @@ func (v *vetting) search(t trial, o checker.Options) *result.Run {
 		v.incomplete("%v", err)
 	case r.Fault != nil:
 		v.fault(t.m, *r.Fault.Fault, "")
-		v.res.Hangs = !r.SpecReturns()
+		v.result.Hangs = !r.SpecReturns()
 	case r.Incomplete != "":
 		v.incomplete("cannot check what is never enabled, reached or true %s: %s", where(t), r.Incomplete)
 	default:
