@@ -22,8 +22,9 @@ var (
 // maxHeadBytes is the part of a line in which a time stamp counts as the time of the line.
 const maxHeadBytes = 120
 
-// parse returns the time of a line, and the text before and after it. If the line has no time, at is zero
-// and text is the whole line.
+// parse returns the time of a line, and the text before and after it. If the line has no time, at is zero and text is
+// the whole line. It accepts JSON, a date and time, Unix milliseconds, and a time without a year, in this order, and
+// ignores terminal colours.
 func parse(line string) (at time.Time, prefix, text string) {
 	if strings.Contains(line, "\x1b") {
 		line = colour.ReplaceAllString(line, "")
@@ -48,6 +49,7 @@ func parse(line string) (at time.Time, prefix, text string) {
 	if m := shortTime.FindString(line); m != "" {
 		for _, layout := range []string{time.Stamp, time.TimeOnly} {
 			if at, err := time.Parse(layout, m); err == nil {
+				// These layouts have no year, so Parse returns the year 0. Assume the current one.
 				return at.AddDate(time.Now().Year(), 0, 0), "", line[len(m):]
 			}
 		}
@@ -64,17 +66,18 @@ func parseDateTime(m []string) (time.Time, error) {
 		text += strings.Replace(zone, ":", "", 1)
 	}
 	at, err := time.Parse(layout, text)
-	fraction, _ := time.ParseDuration("0." + digits + "s") // the pattern has digits there
+	fraction, _ := time.ParseDuration("0." + digits + "s") // digits has only digits; if it is empty, this is 0
 	return at.Add(fraction).UTC(), err
 }
 
-// parseJSON returns the time and the message in a line of docker, logstash, journald or a log collector.
+// parseJSON returns the time and the message in a line of docker, logstash, journald or a log collector. Each of them
+// names the fields differently. The time is zero if the line has none.
 func parseJSON(line string) (time.Time, string) {
 	var fields map[string]any
 	if json.Unmarshal([]byte(line), &fields) != nil {
 		return time.Time{}, line
 	}
-	first := func(names ...string) string {
+	firstField := func(names ...string) string {
 		for _, name := range names {
 			if v, ok := fields[name]; ok {
 				return strings.TrimRight(fmt.Sprint(v), "\n")
@@ -82,11 +85,12 @@ func parseJSON(line string) (time.Time, string) {
 		}
 		return ""
 	}
-	text := first("log", "message", "msg", "MESSAGE")
-	if stack := first("stack_trace", "exception", "thrown"); stack != "" {
+	text := firstField("log", "message", "msg", "MESSAGE")
+	if stack := firstField("stack_trace", "exception", "thrown"); stack != "" {
 		text += "\n" + stack
 	}
-	when := first("time", "@timestamp", "timestamp", "ts", "timeMillis", "__REALTIME_TIMESTAMP")
+	when := firstField("time", "@timestamp", "timestamp", "ts", "timeMillis", "__REALTIME_TIMESTAMP")
+	// The time is either a text, like that at the start of a line, or a number since 1970.
 	if at, _, _ := parse(when + " "); !at.IsZero() {
 		return at, text
 	}

@@ -34,7 +34,8 @@ type Bugs struct {
 	Signatures []*Signature
 }
 
-// Of returns the signatures of the specs, grouped by system. Those of reported bugs come first.
+// Of returns the signatures of the specs, grouped by system. In each group, those of the bugs that the specs are named
+// after (Entry.Bug) come before the others.
 func Of(specs []*model.Entry) []*Bugs {
 	var reported, others []*Signature
 	for _, e := range specs {
@@ -78,8 +79,8 @@ type Signature struct {
 // BugName returns s.Bug. It implements [story.Signature].
 func (s *Signature) BugName() string { return s.Bug }
 
-// Diagnose returns the diagnoses with the most important answer, at most one for each server and the
-// longest outage first. It returns nil if the needed logs are not there.
+// Diagnose runs Find on the events of this signature. It returns only the diagnoses with the most important answer, at
+// most one for each server and the longest outage first. It returns nil if the needed logs are not there.
 func (s *Signature) Diagnose(in *Logs) []Diagnosis {
 	own := *in
 	own.Events = slices.DeleteFunc(slices.Clone(in.Events), func(e *Event) bool { return !e.Is(s.Patterns...) })
@@ -166,8 +167,11 @@ func (e *Event) Int(name string) int {
 // Place returns the file and line of the event.
 func (e *Event) Place() string { return fmt.Sprintf("%s:%d", filepath.Base(e.File), e.Line) }
 
-// String returns the part of the message that the pattern describes.
-func (e *Event) String() string { return strings.Join(strings.Fields(e.args[0]), " ") }
+// String returns the part of the message that the pattern describes, on one line and with single spaces.
+func (e *Event) String() string {
+	match := e.args[0]
+	return strings.Join(strings.Fields(match), " ")
+}
 
 // Contains reports whether the whole message, with its stack trace, contains a text.
 func (e *Event) Contains(text string) bool { return strings.Contains(e.text, text) }
@@ -175,7 +179,7 @@ func (e *Event) Contains(text string) bool { return strings.Contains(e.text, tex
 // Repeated reports whether the message stands for several that were written earlier.
 func (e *Event) Repeated() bool { return e.Contains("(Repeated ") }
 
-// Sorted returns the events that are not nil, in order of time.
+// Sorted returns the events in order of time, without nil and without adjacent duplicates. It modifies the slice.
 func Sorted(events ...*Event) []*Event {
 	events = slices.DeleteFunc(events, func(e *Event) bool { return e == nil })
 	slices.SortStableFunc(events, func(a, b *Event) int { return a.Time.Compare(b.Time) })
@@ -246,14 +250,14 @@ func (l *Logs) End(server string) time.Time {
 	return end
 }
 
-// SameLog reports whether the part of the log that has an event also covers a time.
+// SameLog reports whether the log that contains e also covers the time at, without a gap between the two.
 func (l *Logs) SameLog(e *Event, at time.Time) bool {
 	return slices.ContainsFunc(l.parts, func(p *part) bool {
 		return p.log == e.Log && p.overlaps(at, at) && p.overlaps(e.Time, e.Time)
 	})
 }
 
-// Lasts reports whether the log of some server covers at least a length of time.
+// Lasts reports whether the log of some known server covers at least the duration d without a gap.
 func (l *Logs) Lasts(d time.Duration) bool {
 	return slices.ContainsFunc(l.parts, func(p *part) bool { return len(p.servers) > 0 && p.to.Sub(p.from) >= d })
 }

@@ -26,18 +26,19 @@ func Message(texts ...string) *Pattern {
 	return p
 }
 
-// compile translates a text with placeholders into a regular expression.
+// compile translates a text with placeholders into a regular expression. It also notes the longest literal part, for a
+// quick test before the expression.
 func compile(text string) form {
 	var f form
-	expr := "(?s)"
-	args := placeholder.FindAllString(text, -1)
+	expr := "(?s)" // a dot also matches the newlines of a stack trace
+	placeholders := placeholder.FindAllString(text, -1)
 	for i, literal := range placeholder.Split(text, -1) {
 		if len(literal) > len(f.literal) {
 			f.literal = literal
 		}
 		expr += regexp.QuoteMeta(literal)
-		if i < len(args) {
-			expr += expand(args[i])
+		if i < len(placeholders) {
+			expr += expand(placeholders[i])
 		}
 	}
 	f.regexp = regexp.MustCompile(expr)
@@ -48,9 +49,9 @@ func compile(text string) form {
 func expand(arg string) string {
 	name := strings.Trim(arg, "<>{}")
 	switch arg[0] {
-	case '<':
+	case '<': // a word, which ends at a space or at the punctuation that follows names in logs
 		return `(?P<` + name + `>[^\s@>:,"(\[]+)`
-	case '{':
+	case '{': // a number
 		return `(?P<` + name + `>\d+)`
 	}
 	return `.*`

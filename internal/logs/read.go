@@ -35,13 +35,13 @@ type message struct {
 // reader reads one file.
 type reader struct {
 	*Logs
-	writer   *regexp.Regexp
-	patterns []*Pattern
+	writer   *regexp.Regexp // its first group is the server that wrote a line
+	patterns []*Pattern     // the messages of interest
 
-	name       string
-	log        string // see rotation
-	age        int
-	part       *part
+	name       string              // of the file
+	log        string              // name without the suffixes of rotation and compression
+	age        int                 // how often the file was rotated, or unknownAge
+	part       *part               // the run of lines that is being read; nil before the first message
 	open       map[string]*message // the last message of each prefix, such as the name of a container
 	last       *message            // the last message of all
 	fromSystem bool                // the system has written some line of the file
@@ -69,6 +69,7 @@ func (b *Bugs) Read(names ...string) (*Logs, error) {
 			all.Skipped = append(all.Skipped, name)
 		}
 	}
+	// Events with the same time keep the order of their log: older files first, then by line.
 	slices.SortFunc(all.Events, func(x, y *Event) int {
 		return cmp.Or(x.Time.Compare(y.Time), cmp.Compare(x.Log, y.Log), cmp.Compare(y.age, x.age),
 			cmp.Compare(x.File, y.File), cmp.Compare(x.Line, y.Line))
@@ -80,21 +81,27 @@ func (b *Bugs) Read(names ...string) (*Logs, error) {
 // rotatedName matches the names that log4j and logrotate give to the files of a log: with a number or a date.
 var rotatedName = regexp.MustCompile(`^(.*\.(?:log|out))(?:\.(\d{1,4})|([.-]\d[\d_.-]{7,}))?(?:\.gz)?$`)
 
-// rotation returns the log to which a file belongs, and how often the file was rotated, or -1 if that is unknown.
+// unknownAge is the age of a rotated file that has a date instead of a number.
+const unknownAge = -1
+
+// rotation returns the log to which a file belongs, and how often the file was rotated: om.log and 2 for
+// om.log.2.gz.
 func rotation(file string) (log string, age int) {
 	m := rotatedName.FindStringSubmatch(file)
-	switch {
-	case m == nil:
+	if m == nil {
 		return file, 0
-	case m[3] != "":
-		return m[1], -1
 	}
-	age, _ = strconv.Atoi(m[2]) // 0 without a number
-	return m[1], age
+	log, number, date := m[1], m[2], m[3]
+	if date != "" {
+		return log, unknownAge
+	}
+	age, _ = strconv.Atoi(number) // 0 without a number
+	return log, age
 }
 
 // joinRotated joins the parts of files with consecutive numbers, between which no line can be missing.
 func (l *Logs) joinRotated() {
+	// By log, and the oldest file of each first.
 	slices.SortStableFunc(l.parts, func(x, y *part) int { return cmp.Or(cmp.Compare(x.log, y.log), cmp.Compare(y.age, x.age)) })
 	var joined []*part
 	for _, p := range l.parts {
@@ -112,7 +119,7 @@ func (l *Logs) joinRotated() {
 // continues reports whether p is in the file that directly follows that of older. Threads log concurrently, so
 // the times of the two files may overlap by a moment.
 func (p *part) continues(older *part) bool {
-	nextFile := older.log == p.log && p.age >= 0 && older.age == p.age+1
+	nextFile := older.log == p.log && p.age != unknownAge && older.age == p.age+1
 	return nextFile && !p.from.Before(older.to.Add(-time.Second))
 }
 
@@ -148,15 +155,15 @@ func (r *reader) readFile() error {
 
 // decode returns the text of a file that may be compressed, or in UTF-16 as PowerShell writes it.
 func decode(in *bufio.Reader) (*bufio.Reader, error) {
-	magic, _ := in.Peek(2)
+	magic, _ := in.Peek(2) // a shorter file is plain text, and a read error recurs later
 	switch {
-	case bytes.Equal(magic, []byte{0x1f, 0x8b}):
+	case bytes.Equal(magic, []byte{0x1f, 0x8b}): // gzip
 		z, err := gzip.NewReader(in)
 		if err != nil {
 			return nil, err
 		}
 		return decode(bufio.NewReaderSize(z, maxLineBytes))
-	case bytes.Equal(magic, []byte{0xff, 0xfe}):
+	case bytes.Equal(magic, []byte{0xff, 0xfe}): // the byte order mark of little-endian UTF-16
 		raw, err := io.ReadAll(in)
 		units := make([]uint16, len(raw)/2)
 		for i := range units {
@@ -171,7 +178,7 @@ func decode(in *bufio.Reader) (*bufio.Reader, error) {
 func readLine(in *bufio.Reader) (string, error) {
 	line, err := in.ReadSlice('\n')
 	text := strings.TrimRight(string(line), "\r\n")
-	for errors.Is(err, bufio.ErrBufferFull) {
+	for errors.Is(err, bufio.ErrBufferFull) { // skip the rest of the line
 		_, err = in.ReadSlice('\n')
 	}
 	return text, err
@@ -186,6 +193,8 @@ func (r *reader) add(n int, line string) {
 		}
 		return
 	}
+	// Lines of several sources may be interleaved; the text before the time tells them apart. A new message completes
+	// the previous one of its source. With too many sources, complete all, to bound the memory.
 	if m := r.open[prefix]; m != nil {
 		r.finish(m)
 	} else if len(r.open) >= maxPrefixes {
@@ -207,15 +216,18 @@ func (r *reader) cover(at time.Time, text string) {
 		r.part.to = at
 	}
 	if m := r.writer.FindStringSubmatch(text); m != nil {
+		server := m[1]
 		r.fromSystem = true
 		// A log that has only warnings does not show what else its server did.
 		if !strings.Contains(text, "WARN") {
-			r.part.servers[m[1]] = true
+			r.part.servers[server] = true
 		}
 	}
 }
 
-// continued returns the message that a line without a time of its own continues.
+// continued returns the message that a line of a stack trace, or one without a time, continues. That is the last
+// message of the same source, which the prefix or the start of the line names, and otherwise the last message of all.
+// It is nil at the start of a file.
 func (r *reader) continued(prefix, line string) *message {
 	if m := r.open[prefix]; m != nil && prefix != "" {
 		return m
@@ -239,6 +251,7 @@ func (r *reader) finish(m *message) {
 	}
 }
 
+// finishAll completes the open messages of all sources.
 func (r *reader) finishAll() {
 	for _, m := range r.open {
 		r.finish(m)

@@ -15,8 +15,7 @@ const (
 
 var lanes = []string{leaderLane, appenderLane, followerLane, workerLane}
 
-// draw describes the step from s to t. It identifies a request by its entries, a reply by its text, and a task
-// of the log worker by its index. A call to the step's own lane is a remark.
+// draw describes the step from s to t on the lane of the thread that takes it.
 func (r *rules) draw(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "ClientAppend", "LeaderPurge", "LeaderDies":
@@ -34,6 +33,7 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 	}
 }
 
+// drawLeader draws a step of the leader that is not one of its appender.
 func drawLeader(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "ClientAppend":
@@ -51,6 +51,7 @@ func drawLeader(d *story.Drawing, s, t *State) {
 	}
 }
 
+// drawAppender draws a step of the leader's appender: what it sends or receives, or a failure of its stream.
 func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "SendLog":
@@ -133,12 +134,12 @@ func (r *rules) drawTimeout(d *story.Drawing, s *State) {
 	which := "the request"
 	switch p := r.places[d.Arg(0)]; p.queue {
 	case inRequests:
-		q := s.Requests.At(int(p.i))
+		q := s.Requests.At(int(p.position))
 		which = "request " + span(q.First, q.Last)
 	case inUnsentReplies:
-		which = r.requestName(s.UnsentReplies.At(int(p.i)).Reply)
+		which = r.requestName(s.UnsentReplies.At(int(p.position)).Reply)
 	case inReplies:
-		which = r.requestName(s.Replies.At(int(p.i)))
+		which = r.requestName(s.Replies.At(int(p.position)))
 	}
 	if r.removeOnTimeout {
 		d.Call(appenderLane, which+" is removed").
@@ -149,14 +150,15 @@ func (r *rules) drawTimeout(d *story.Drawing, s *State) {
 	}
 }
 
-// requestName names the request that p answers by its entries. A reply has only the last or the first one.
+// requestName names the request that p answers. A SUCCESS knows only the last entry of the request, and an
+// INCONSISTENCY only the first. If requests have one entry each, that is the whole request.
 func (r *rules) requestName(p Reply) string {
 	switch {
-	case p.Verdict == Inconsistency && r.batch > 1:
+	case p.Verdict == Inconsistency && r.maxBatch > 1:
 		return fmt.Sprintf("request from %d", p.First)
 	case p.Verdict == Inconsistency:
 		return fmt.Sprintf("request %d", p.First)
-	case r.batch > 1:
+	case r.maxBatch > 1:
 		return fmt.Sprintf("request up to %d", p.At)
 	}
 	return fmt.Sprintf("request %d", p.At)
@@ -176,6 +178,8 @@ func entries(first, last Index) string {
 	return "entries " + span(first, last)
 }
 
+// drawFollower draws a step of the follower's server, and a WriteLog task for each entry that it has accepted in the
+// step.
 func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "RecvLog":
@@ -243,7 +247,7 @@ func drawInstall(d *story.Drawing, s, t *State) {
 		d.Describe("replies ALREADY_INSTALLED at index %d", t.Notification.At)
 	case t.Notification.Phase == SnapshotInstalled:
 		d.Describe("reloads the state machine at index %d", t.Notification.At)
-		if t.dropped() > s.dropped() {
+		if t.countDropped() > s.countDropped() {
 			d.Describe("reloads at index %d, and drops the queued WriteLog", t.Notification.At)
 		}
 	case s.InProgressIndex == 0:
@@ -253,8 +257,8 @@ func drawInstall(d *story.Drawing, s, t *State) {
 	}
 }
 
-// dropped returns the number of replies that wait for a WriteLog that was dropped.
-func (s *State) dropped() (n int) {
+// countDropped returns the number of replies that wait for a WriteLog that was dropped.
+func (s *State) countDropped() (n int) {
 	for o := range s.UnsentReplies.All() {
 		if o.Need == Never {
 			n++
@@ -270,7 +274,7 @@ func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 		d.Describe("stops forever")
 	case t.LastWritten == s.LastWritten: // a purge
 		d.Receive(purgeTask)
-		if t.FlushIndex < t.LastWritten && r.idle(t) {
+		if t.FlushIndex < t.LastWritten && r.workerIdle(t) {
 			d.Call(workerLane, fmt.Sprintf("idle, %s not flushed", span(t.FlushIndex+1, t.LastWritten))).
 				Describe("runs the PurgeLog and goes idle without flushing %s", entries(t.FlushIndex+1, t.LastWritten))
 		} else {
@@ -293,14 +297,15 @@ func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 	}
 }
 
-// purgeTask and writeTask identify the log worker's tasks as messages.
+// purgeTask is the identity of the PurgeLog task, as a message to the log worker.
 const purgeTask = "purge"
 
+// writeTask returns the identity of the WriteLog task of entry i, as a message to the log worker.
 func writeTask(i Index) string { return fmt.Sprintf("write %d", i) }
 
 func (t Track) String() string { return [...]string{"untracked", "armed", "timed-out"}[t] }
 
-// suffix returns text for the state, or nothing for the usual one.
+// suffix returns the text that follows a request with this state. It is empty for Pending, the usual state.
 func (t Track) suffix() string {
 	if t == Pending {
 		return ""
@@ -312,8 +317,8 @@ func (q Request) String() string {
 	return span(q.First, q.Last) + commitSuffix(q.Commit, q.Last) + q.Track.suffix()
 }
 
-// commitSuffix returns text for the commit index of a request up to last, or nothing for the
-// usual one.
+// commitSuffix returns the text for the commit index of a request whose last entry is last. It is empty if the two are
+// equal, as they usually are.
 func commitSuffix(commit, last Index) string {
 	if commit == last {
 		return ""

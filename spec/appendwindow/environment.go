@@ -18,20 +18,20 @@ type Ghost struct {
 // happen a limited number of times and are not fair.
 func (r *rules) environment() []model.Action[State] {
 	canPurge := guard.For1[Index](alive,
-		guard.If("bound", func(s *State) bool { return s.Ghost.LeaderPurges < r.leaderPurges }),
+		guard.If("bound", func(s *State) bool { return s.Ghost.LeaderPurges < r.maxLeaderPurges }),
 		guard.If("new entries committed", func(s *State) bool { return s.LeaderCommit > s.LeaderSnapshot }))
 	return []model.Action[State]{
 		guard.Act("AppenderRestart", append(r.sendable(),
 			guard.If("previous entry purged", func(s *State) bool { return !s.previousKnown() })), (*State).restartAppender).
 			Doc("LogAppenderBase.assertProtos throws, and LeaderStateImpl.restart creates a new appender").
 			Fair(model.Weak).
-			When(r.leaderPurges > 0),
+			When(r.maxLeaderPurges > 0),
 		guard.Act("RecvOldLog", guard.All(
 			guard.If("request in transit", func(s *State) bool { return !s.OldRequests.Empty() })),
 			func(s *State) { r.receive(s, s.OldRequests.Pop()) }).
 			Doc("RaftServerImpl.appendEntriesAsync for a request whose stream is broken: the reply is lost").
 			Fair(model.Weak).
-			When(r.oldRequests > 0 && r.resets > 0),
+			When(r.maxOldRequests > 0 && r.maxResets > 0),
 		guard.Act("ElectionTimeout", guard.All(
 			guard.If("leader dead", func(s *State) bool { return !s.LeaderAlive }),
 			guard.If("follower", func(s *State) bool { return !s.Candidate }),
@@ -42,36 +42,37 @@ func (r *rules) environment() []model.Action[State] {
 			Doc("FollowerState.run: no request for some time, and outstandingOp is 0").
 			Fair(model.Weak).
 			When(r.leaderMayDie),
-		guard.Act1("LeaderPurge", model.Between[Index]("start", 1, int(r.last)),
+		guard.Act1("LeaderPurge", model.Between[Index]("start", 1, int(r.lastEntry)),
 			append(canPurge, guard.If("purgeable", (*State).purgeable)), r.leaderPurge).
 			Doc("StateMachineUpdater.takeSnapshot and SegmentedRaftLog.purgeImpl on the leader: " +
 				"drops closed segments; they may end at any entry but the last").
-			When(r.leaderPurges > 0),
-		guard.Act2("StreamReset", model.Values("kind", r.resetKinds...), model.Between[uint8]("survive", 0, int(r.oldRequests)), guard.All(
+			When(r.maxLeaderPurges > 0),
+		guard.Act2("StreamReset", model.Values("kind", r.resetKinds...), model.Between[uint8]("survive", 0, int(r.maxOldRequests)), guard.All(
 			guard.If("leader alive", func(s *State, _ ResetKind, _ uint8) bool { return s.LeaderAlive }),
-			guard.If("bound", func(s *State, _ ResetKind, _ uint8) bool { return s.Ghost.Resets < r.resets }),
+			guard.If("bound", func(s *State, _ ResetKind, _ uint8) bool { return s.Ghost.Resets < r.maxResets }),
 			guard.If("that many in transit", func(s *State, _ ResetKind, n uint8) bool {
 				return int(n) <= s.Requests.Len() && s.OldRequests.Len()+int(n) <= maxOld
 			})), r.streamReset).
 			Doc("GrpcLogAppender.resetClient, from AppendLogResponseHandler.onError or onCompleted").
-			When(r.resets > 0),
+			When(r.maxResets > 0),
 		guard.Act("LoseReply", guard.All(alive,
-			guard.If("bound", func(s *State) bool { return s.Ghost.LostReplies < r.lostReplies }),
+			guard.If("bound", func(s *State) bool { return s.Ghost.LostReplies < r.maxLostReplies }),
 			guard.If("reply in transit", func(s *State) bool { return !s.Replies.Empty() })), (*State).loseReply).
 			Doc("a reply is lost, but the stream continues").
-			When(r.lostReplies > 0),
+			When(r.maxLostReplies > 0),
 		guard.Act("WorkerSticks", guard.All(
 			guard.If("log worker runs", func(s *State) bool { return !s.WorkerStuck })),
 			func(s *State) { s.WorkerStuck = true }).
 			Doc("SegmentedRaftLogWorker hangs while it accesses the disk").
-			When(r.stuckWorker),
+			When(r.workerMayStick),
 		guard.Act("LeaderDies", guard.All(alive), func(s *State) { s.LeaderAlive = false }).
 			Doc("the leader's process ends; its last messages still arrive").
 			When(r.leaderMayDie),
 	}
 }
 
-// restartAppender replaces the appender and its FollowerInfo.
+// restartAppender replaces the appender and its FollowerInfo. The new one knows nothing about the follower, and starts
+// at the first entry.
 func (s *State) restartAppender() {
 	s.NextIndex, s.MatchIndex, s.FollowerSnapshotIndex, s.FirstReplyReceived = 1, 0, 0, false
 	s.dropStreams()
@@ -81,14 +82,16 @@ func (s *State) restartAppender() {
 // flushed.
 func (s *State) outstandingOps() (n int) {
 	for i := range s.UnsentReplies.Len() {
-		if s.unflushed(s.UnsentReplies.At(i)) {
+		if s.awaitsFlush(s.UnsentReplies.At(i)) {
 			n++
 		}
 	}
 	return n
 }
 
-// streamReset drops all messages in transit except for the first requests, which survive.
+// streamReset breaks the streams. All messages in transit are dropped, except that the oldest requests, as many as
+// survive says, still reach the follower. After onCompleted the leader continues behind matchIndex. After onError it
+// keeps nextIndex, and waits for a first reply before it sends more than one request.
 func (r *rules) streamReset(s *State, kind ResetKind, survive uint8) {
 	s.Ghost.Resets++
 	s.Ghost.ResetWhenStuck = s.Ghost.ResetWhenStuck || r.stuck(s)

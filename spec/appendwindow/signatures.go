@@ -50,7 +50,8 @@ var (
 	msgNewLeader  = logs.Message("<member>@<group>: change Leader from * to <leader> at term")
 )
 
-// lastEntry returns the last entry that a member certainly has when it begins a new segment.
+// lastEntry returns the last entry that a member certainly has when it logs e, which is a msgNewSegment or a msgRoll:
+// the one before the new segment, or the last one of the old segment.
 func lastEntry(e *logs.Event) int {
 	if e.Is(msgNewSegment) {
 		return e.Int("first") - 1
@@ -68,7 +69,8 @@ type appenderHistory struct {
 	purge          *logs.Event // the last purge of the follower's log
 }
 
-// findHang returns a diagnosis for each series of timeouts.
+// findHang returns a diagnosis for each series of timeouts, and for each failure of a log worker. If there is neither,
+// it returns one diagnosis for the logs as a whole.
 func findHang(in *logs.Logs) []logs.Diagnosis {
 	var found []logs.Diagnosis
 	appenders := map[string]*appenderHistory{}
@@ -89,7 +91,7 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 		switch e.Pattern {
 		case msgTimeout:
 			if a.last == nil || e.Time.Sub(a.last.Time) > messages.StuckAfter {
-				endSeries(a, e) // the leader has sent more
+				endSeries(a, e) // after such a pause this is a new request, so the leader was able to send
 			}
 			a.addTimeout(e)
 		case msgPurge:
@@ -149,6 +151,7 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 	endsWith := func(patterns ...*logs.Pattern) bool { return end != nil && end.Is(patterns...) }
 	silence := until.Sub(a.last.Time)
 	stuck := silence >= messages.StuckAfter
+	// A purge that causes the hang lies between this time and the first timeout.
 	shortlyBefore := a.first.Time.Add(-messages.StuckAfter)
 	firstAt, lastAt, endAt := logs.Clock(a.first.Time), logs.Clock(a.last.Time), logs.Clock(until)
 
@@ -195,7 +198,8 @@ func hasFix(in *logs.Logs, leader string, by time.Time) bool {
 	})
 }
 
-// diagnoseWithoutTimeouts decides logs in which no request times out. They may begin after the last timeout.
+// diagnoseWithoutTimeouts returns the diagnosis for logs in which no request times out. That alone proves nothing,
+// because they may begin after the last timeout of a hang.
 func diagnoseWithoutTimeouts(in *logs.Logs) logs.Diagnosis {
 	var leader, elected *logs.Event // the last event that names a leader, and the last election
 	for _, e := range in.Events {
@@ -225,29 +229,30 @@ func diagnoseWithoutTimeouts(in *logs.Logs) logs.Diagnosis {
 	return diagnoseProgress(in, name)
 }
 
-// diagnoseProgress decides logs without timeouts that begin after the election of the leader with this name. No
+// diagnoseProgress returns the diagnosis for logs without timeouts that begin after the election of the leader. No
 // follower hangs if each has reached the leader's first new segment.
-func diagnoseProgress(in *logs.Logs, name string) logs.Diagnosis {
+func diagnoseProgress(in *logs.Logs, leader string) logs.Diagnosis {
 	var d logs.Diagnosis
-	var first *logs.Event // the leader's first new segment
-	behind := slices.DeleteFunc(in.Servers(), func(m string) bool { return m == name })
+	var leaderSegment *logs.Event                                                         // the leader's first new segment
+	behind := slices.DeleteFunc(in.Servers(), func(m string) bool { return m == leader }) // followers that have not reached it
 	for _, e := range in.Events {
 		switch {
 		case e.Is(messages.InstallNotification, messages.FollowerStart, msgStreamError):
-			d.Missing = fmt.Sprintf("older logs of %s and %s", name, e.Get("follower"))
+			d.Missing = fmt.Sprintf("older logs of %s and %s", leader, e.Get("follower"))
 			d.Evidence = []*logs.Event{e}
 			return d.Conclude(logs.CannotTell, "%s was restarted, or needed a snapshot, at %s, "+
 				"and no log shows why.", e.Get("follower"), logs.Clock(e.Time))
-		case !e.Is(msgRoll, msgNewSegment):
-		case e.Get("member") == name && first == nil:
-			first = e
-		case first != nil && lastEntry(e) >= lastEntry(first):
+		case !e.Is(msgRoll, msgNewSegment): // says nothing about progress
+		case e.Get("member") == leader && leaderSegment == nil:
+			leaderSegment = e
+		case leaderSegment != nil && lastEntry(e) >= lastEntry(leaderSegment):
 			behind = slices.DeleteFunc(behind, func(m string) bool { return m == e.Get("member") })
 		}
 	}
-	if first == nil || len(behind) > 0 || len(in.Servers()) == 1 {
-		d.Missing = fmt.Sprintf("older logs of %s, or later ones in which all followers begin new segments", name)
-		return d.Conclude(logs.CannotTell, "no request of the leader %s timed out, but these logs may begin after it happened.", name)
+	onlyLeaderLog := len(in.Servers()) == 1
+	if leaderSegment == nil || len(behind) > 0 || onlyLeaderLog {
+		d.Missing = fmt.Sprintf("older logs of %s, or later ones in which all followers begin new segments", leader)
+		return d.Conclude(logs.CannotTell, "no request of the leader %s timed out, but these logs may begin after it happened.", leader)
 	}
-	return logs.Diagnosis{}.Conclude(logs.NotHit, "no request of the leader %s timed out, and all followers went on.", name)
+	return logs.Diagnosis{}.Conclude(logs.NotHit, "no request of the leader %s timed out, and all followers went on.", leader)
 }

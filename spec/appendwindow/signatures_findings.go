@@ -32,8 +32,9 @@ var (
 // A reloadHistory is what the logs show of a reload, and of the appends after it.
 type reloadHistory struct {
 	follower      string
-	moved, closed *logs.Event // flushIndex is set to the snapshot, and the open segment is closed
-	reloaded      *logs.Event
+	flushIndexSet *logs.Event // flushIndex is moved from "flushed" to the "index" of the snapshot
+	segmentClosed *logs.Event // the open segment is closed; "index" is its last entry
+	reloaded      *logs.Event // the reload has ended
 	purged        *logs.Event // the log worker has run all tasks that are left from before
 	appended      *logs.Event // the first append after the reload, whether it succeeds or not
 	timeouts      logs.Series // of entries after the snapshot
@@ -48,20 +49,20 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 		r := last[key]
 		switch {
 		case e.Is(msgFlushIndex):
-			last[key] = &reloadHistory{follower: e.Get("follower"), moved: e}
+			last[key] = &reloadHistory{follower: e.Get("follower"), flushIndexSet: e}
 			all = append(all, last[key])
-		case r == nil:
+		case r == nil: // no reload of this follower so far
 		case e.Is(messages.FollowerStart):
 			delete(last, key)
 		case e.Is(msgCloseSegment):
-			r.closed = e
+			r.segmentClosed = e
 		case e.Is(messages.Reload):
 			r.reloaded = e
 		case e.Is(msgPurge):
 			r.purged = cmp.Or(r.purged, e)
-		case !e.Is(msgTimeout):
+		case e.Is(messages.AppendFailure, messages.SegmentStart):
 			r.appended = cmp.Or(r.appended, e)
-		case e.Int("index") > r.moved.Int("index"):
+		case e.Int("index") > r.flushIndexSet.Int("index"): // a timeout of an entry after the snapshot
 			r.timeouts.Add(e)
 		}
 	}
@@ -105,15 +106,18 @@ func unexplainedTimeouts(in *logs.Logs) (found []logs.Diagnosis) {
 
 // diagnose decides whether appends wait for a write that the reload has dropped.
 func (r *reloadHistory) diagnose() logs.Diagnosis {
-	d := logs.Diagnosis{Server: r.follower, Evidence: logs.Sorted(r.moved, r.closed, r.reloaded, r.purged, r.timeouts.Last)}
+	d := logs.Diagnosis{Server: r.follower, Evidence: logs.Sorted(r.flushIndexSet, r.segmentClosed, r.reloaded, r.purged, r.timeouts.Last)}
 	at := logs.Clock(r.reloaded.Time)
-	unflushed := r.closed != nil && r.closed.Int("index") > r.moved.Int("flushed")
+	// The segment had entries beyond the old flushIndex, so their writes were outstanding.
+	unflushed := r.segmentClosed != nil && r.segmentClosed.Int("index") > r.flushIndexSet.Int("flushed")
 	// A request times out after 3 s. If the log worker was idle for most of them, the disk is not the reason.
 	overdue := r.timeouts.Count > 0 && r.purged != nil && r.timeouts.Last.Time.Sub(r.purged.Time) >= 2*time.Second
+	// An append has followed the reload, and no request has timed out soon after it.
 	appendsInTime := r.appended != nil &&
 		(r.timeouts.Count == 0 || r.timeouts.First.Time.Sub(r.appended.Time) >= messages.StuckAfter/2)
 	switch {
-	case !unflushed && (r.closed != nil || r.appended != nil || r.timeouts.Count == 0):
+	// Without the line about the segment, believe this only if the follower shows no sign of a hang.
+	case !unflushed && (r.segmentClosed != nil || r.appended != nil || r.timeouts.Count == 0):
 		return d.Conclude(logs.NotHit, "%s had flushed its log when it reloaded at %s.", r.follower, at)
 	case appendsInTime, r.appended != nil && r.appended.Is(messages.AppendFailure):
 		return d.Conclude(logs.NotHit, "no append of %s waited for a dropped write after its reload at %s.", r.follower, at)
@@ -125,7 +129,7 @@ func (r *reloadHistory) diagnose() logs.Diagnosis {
 		d.For = r.timeouts.Last.Time.Sub(r.reloaded.Time)
 		return d.Conclude(logs.Hit, "%s reloaded at %s while entry %d waited for its log worker. It has appended nothing since, "+
 			"although the log worker is idle, and AppendEntries timed out until %s.",
-			r.follower, at, r.closed.Int("index"), logs.Clock(r.timeouts.Last.Time))
+			r.follower, at, r.segmentClosed.Int("index"), logs.Clock(r.timeouts.Last.Time))
 	}
 	d.Missing = "the logs of " + r.follower + " and its leader for a minute in which clients write"
 	return d.Conclude(logs.CannotTell, "%s reloaded at %s, perhaps with writes outstanding, and has appended nothing since.",

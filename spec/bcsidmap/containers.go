@@ -8,6 +8,7 @@ func (r *rules) container(e LogEntry) Container {
 	return r.containerOf[e.Of]
 }
 
+// exists reports whether c is on disk.
 func (s *State) exists(c Container) bool { return s.ContainerState[c] != Absent }
 
 // mapLacks reports whether c exists but is not in the map.
@@ -18,19 +19,21 @@ func (s *State) writable(c Container) bool {
 	return !s.MissingContainers.Has(c) && (s.ContainerState[c] == Open || s.ContainerState[c] == Absent)
 }
 
-// readdContainer adds an existing container to the map again. v is the BCSID that the thread read
-// when it found that the map lacks c.
-func (r *rules) readdContainer(s *State, c Container, v Index) {
-	if r.overwrite {
-		s.BCSIDMap.Put(c, v)
+// readdContainer adds an existing container to the map again. bcsid is the value that the thread read when it found
+// that the map lacks c.
+func (r *rules) readdContainer(s *State, c Container, bcsid Index) {
+	if r.readdOverwrites {
+		s.BCSIDMap.Put(c, bcsid)
 	} else {
-		s.BCSIDMap.PutIfAbsent(c, v)
+		s.BCSIDMap.PutIfAbsent(c, bcsid)
 	}
 	s.MissingContainers.Remove(c)
 }
 
 // nextEntry returns the entry that is being applied or comes next.
-func (s *State) nextEntry() LogEntry { return s.Log.At(int(s.Applied)) }
+func (s *State) nextEntry() LogEntry {
+	return s.Log.At(int(s.Applied)) // At counts from 0, so this entry has the index Applied+1
+}
 
 // logged reports whether the log has an entry of c that matches.
 func (r *rules) logged(s *State, c Container, matches func(LogEntry) bool) bool {
@@ -42,6 +45,7 @@ func (r *rules) logged(s *State, c Container, matches func(LogEntry) bool) bool 
 	return false
 }
 
+// putsBlock reports whether the entry is a PutBlock.
 func (e LogEntry) putsBlock() bool { return e.Op == MidPutBlock || e.Op == LastPutBlock }
 
 // appendEntry appends an entry of w to the log.

@@ -19,6 +19,8 @@ func streamLane(w Writer) string { return "stream " + w.String() }
 // onStream reports whether PutBlocks of the mode run on the stream's thread.
 func (m Mode) onStream() bool { return m == NoRaft || m == Close }
 
+// lanes returns the lanes of the diagram: the clients, the threads of streams that handle PutBlocks, the apply thread
+// and the datanode.
 func (r *rules) lanes() (lanes []string) {
 	for _, w := range r.writers.Values {
 		lanes = append(lanes, clientLane(w))
@@ -31,8 +33,8 @@ func (r *rules) lanes() (lanes []string) {
 	return append(lanes, applyLane, datanodeLane)
 }
 
-// draw draws an append as a message from the lane that causes it to the apply thread. The
-// id of the message is the index of the entry.
+// draw describes the step from s to t on the lane of the thread that takes it. The actions of a writer have it as
+// argument 0.
 func (r *rules) draw(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "ApplyBegin", "ApplyPut", "ApplyBody", "ApplyUpdate":
@@ -54,23 +56,24 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 	}
 }
 
+// drawClient draws a step of writer w, and the log entry that it appends, if any.
 func (r *rules) drawClient(d *story.Drawing, s, t *State, w Writer) {
-	c, entry := r.containerOf[w], t.Log.Len()
+	c, lastIndex := r.containerOf[w], t.Log.Len()
 	switch d.Action {
 	case "StreamInit":
 		r.drawOpenContainer(d, s, t, w, "sends StreamInit")
 	case "WriteData":
 		r.drawOpenContainer(d, s, t, w, "sends WriteChunk data")
 	case "AppendWriteChunk":
-		d.Describe("commits a WriteChunk at index %d", entry)
+		d.Describe("commits a WriteChunk at index %d", lastIndex)
 	case "AppendPutBlock", "AppendMidPutBlock":
-		d.Describe("commits a PutBlock at index %d", entry)
+		d.Describe("commits a PutBlock at index %d", lastIndex)
 	case "AppendLastPutBlock":
-		d.Describe("commits its last PutBlock at index %d", entry)
+		d.Describe("commits its last PutBlock at index %d", lastIndex)
 	case "AppendStreamEntry":
-		d.Describe("closes its stream; the stream entry has index %d", entry)
+		d.Describe("closes its stream; the stream entry has index %d", lastIndex)
 	case "AppendPutSmallFile":
-		d.Describe("commits a PutSmallFile at index %d", entry)
+		d.Describe("commits a PutSmallFile at index %d", lastIndex)
 	case "Retry":
 		d.Describe("retries with a new block of %v", c)
 	}
@@ -110,14 +113,15 @@ func (s *State) whyUnwritable(c Container) string {
 	return s.ContainerState[c].String()
 }
 
-// drawAppend draws the last log entry as a message to the apply thread.
+// drawAppend draws the last log entry as a message to the apply thread. Its index identifies the message.
 func drawAppend(d *story.Drawing, t *State) {
 	d.Send(t.Log.Len(), applyLane, fmt.Sprintf("%v %d", t.Log.Last().Op, t.Log.Len()))
 }
 
-// drawDatanode draws a step of the datanode's process or disk.
+// drawDatanode draws a step of the datanode's process or disk. A later Describe replaces an earlier one, so special
+// cases follow the usual one.
 func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
-	lacking := ""
+	lacking := "" // a clause about a container on disk that the snapshot lacks
 	for _, c := range r.containers.Values {
 		if s.exists(c) && !t.SnapshotMap.Has(c) {
 			lacking = fmt.Sprintf(", which lacks %v", c)
@@ -166,13 +170,14 @@ func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 
 // drawApply draws a step of the apply thread. Its cases follow those of applyBegin and applyBody.
 func (r *rules) drawApply(d *story.Drawing, s, t *State) {
-	e, entry := s.nextEntry(), fmt.Sprintf("%v %d", s.nextEntry().Op, s.Applied+1)
+	e, index := s.nextEntry(), int(s.Applied)+1
+	entry := fmt.Sprintf("%v %d", e.Op, index)
 	if e.Op == Conf {
-		d.Describe("skips index %d, a configuration entry", s.Applied+1)
+		d.Describe("skips index %d, a configuration entry", index)
 		return
 	}
 	if d.Action == "ApplyBegin" {
-		d.Receive(int(s.Applied) + 1)
+		d.Receive(index)
 	}
 	c := r.container(e)
 	failed := t.UnhealthyContainers != s.UnhealthyContainers

@@ -11,10 +11,10 @@ func (r *rules) environment() []model.Action[State] {
 	exists := guard.If("container exists", func(s *State, c Container) bool { return s.exists(c) })
 	caughtUp := guard.If("caught up", func(s *State) bool { return s.caughtUp() })
 	leave := guard.Act("GroupRemove", serving0(caughtUp,
-		guard.If("close asked", func(s *State) bool { return !r.removeOnRequest || s.CloseAsked })), r.leave).
+		guard.If("close asked", func(s *State) bool { return !r.leaveOnRequest || s.CloseAsked })), r.leave).
 		Doc("ClosePipelineCommandHandler, ContainerStateMachine.notifyGroupRemove: quasi-closes the containers in container2BCSIDMap").
-		When(r.remove)
-	if r.removeOnRequest {
+		When(r.mayLeave)
+	if r.leaveOnRequest {
 		leave = leave.Fair(model.Weak)
 	}
 
@@ -23,16 +23,16 @@ func (r *rules) environment() []model.Action[State] {
 			guard.If("first time", func(s *State, c Container) bool {
 				return s.Log.Index(LogEntry{Op: CloseContainer, Of: uint8(c)}) < 0
 			}),
-			guard.If("room in the log", func(s *State, _ Container) bool { return s.Log.Len() < r.log })),
+			guard.If("room in the log", func(s *State, _ Container) bool { return s.Log.Len() < r.maxLogEntries })),
 			func(s *State, c Container) { s.Log.Push(LogEntry{Op: CloseContainer, Of: uint8(c)}) }).
 			Doc("CloseContainerCommandHandler: SCM closes the container through the log").
 			Fair(model.Weak).
-			When(r.close),
+			When(r.mayClose),
 		leave,
 		guard.Act1("Lose", r.containers, guard.All(down, exists,
 			guard.If("first time", func(s *State, _ Container) bool { return s.Ghost.Lost.Empty() })), r.loseContainer).
 			Doc("a container on disk is lost").
-			When(r.lose),
+			When(r.mayLose),
 		guard.Act1("Corrupt", r.containers, guard.All(down, exists,
 			guard.If("first time", func(s *State, _ Container) bool { return s.Ghost.Corrupted.Empty() }),
 			guard.If("in the snapshot", func(s *State, c Container) bool {
@@ -43,7 +43,7 @@ func (r *rules) environment() []model.Action[State] {
 				s.Ghost.Corrupted.Add(c)
 			}).
 			Doc("the BCSID in a container's database becomes 0").
-			When(r.corrupt),
+			When(r.mayCorrupt),
 	}
 }
 
@@ -83,10 +83,11 @@ const (
 	InClose                    // for the last PutBlock of a stream
 )
 
-// stop stops the datanode gracefully.
+// stop stops the datanode gracefully. A healthy state machine first takes a snapshot, if it has applied anything since
+// the last one.
 func (r *rules) stop(s *State) {
 	s.Ghost.Stops++
-	if s.Healthy && (r.alwaysOnStop || s.Applied > s.SnapshotIndex) {
+	if s.Healthy && (r.alwaysSnapshotOnStop || s.Applied > s.SnapshotIndex) {
 		r.snapshot(s)
 	}
 	r.goDown(s)
@@ -123,17 +124,17 @@ func (r *rules) loseContainer(s *State, c Container) {
 	}
 }
 
-// applyWithoutContainer applies an entry whose container is not on disk. raftStream is true if the PutBlocks of its
-// writer go through Raft.
+// applyWithoutContainer applies an entry whose container c is not on disk. HddsDispatcher creates the container for
+// some kinds of entry, and the others fail. raftStream is true if the PutBlocks of the writer go through Raft.
 func (s *State) applyWithoutContainer(e LogEntry, c Container, raftStream bool) {
 	switch {
 	case e.putsBlock():
 		s.create(c)
-		s.BCSIDMap.PutIfAbsent(c, 0)
-		s.ApplyPC = Body
+		s.BCSIDMap.PutIfAbsent(c, noBCSID)
+		s.ApplyPC = Body // the handler writes the block in the next step
 	case e.Op == StreamEntry && raftStream:
 		s.create(c)
-		s.BCSIDMap.PutIfAbsent(c, 0)
+		s.BCSIDMap.PutIfAbsent(c, noBCSID)
 		s.advance()
 	case e.Op == StreamEntry, e.Op == PutSmallFile:
 		s.create(c) // then a precondition fails, before the map is updated

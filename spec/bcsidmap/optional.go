@@ -35,7 +35,7 @@ func (r *rules) optionalProperties() []model.Property[State] {
 				story.Violated("a client tries the same container forever, and never succeeds"),
 				story.Lasts(r.whyNotInMap)))
 	}
-	if r.remove {
+	if r.mayLeave {
 		all = append(all,
 			model.LeadsTo("PipelineClosesOnRequest",
 				func(s *State) bool { return s.CloseAsked },

@@ -46,7 +46,8 @@ var scenarios = append([]story.Scenario{
 		Doc: "a stream with PutBlock without Raft, and a PutSmallFile"},
 }, releases()...)
 
-// releases returns a scenario for each release. Ozone 2.1.0 was the first one with HDDS-11650.
+// releases returns a scenario for each release. The table of witnessed containers (HDDS-11650) exists since Ozone
+// 2.1.0.
 func releases() (all []story.Scenario) {
 	for _, r := range release.All {
 		s := story.Scenario{Name: r.Scenario(), Set: set{"writer-1": Raft, "writer-2": Raft}, Doc: "two streams in Ozone " + r.Ozone}

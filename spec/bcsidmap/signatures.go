@@ -44,24 +44,25 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 		message := place{e.File, e.Line}
 		patterns[message] = append(patterns[message], e.Pattern)
 	}
-	loaded := map[string]*logs.Event{} // by log: the last start of a pipeline
-	explained := map[string]bool{}     // by log: a failure has a stack trace without updateBCSID
-	var last *logs.Event               // the last start in any log
+	lastStart := map[string]*logs.Event{} // by log: the last start of a pipeline
+	explained := map[string]bool{}        // by log: a failure has a stack trace without updateBCSID
+	var lastStartOfAll *logs.Event        // the last start in any log
 	for _, e := range in.Events {
-		has := func(p *logs.Pattern) bool { return slices.Contains(patterns[place{e.File, e.Line}], p) }
-		d := logs.Diagnosis{Evidence: logs.Sorted(loaded[e.Log], e)}
+		messageMatches := func(p *logs.Pattern) bool { return slices.Contains(patterns[place{e.File, e.Line}], p) }
+		d := logs.Diagnosis{Evidence: logs.Sorted(lastStart[e.Log], e)}
 		switch {
 		case e.Is(msgSnapshotLoaded):
-			loaded[e.Log], last = e, e
-		case e.Is(msgUpdateBCSID) && has(msgIllegalArgument):
+			lastStart[e.Log], lastStartOfAll = e, e
+		case e.Is(msgUpdateBCSID) && messageMatches(msgIllegalArgument):
 			return []logs.Diagnosis{d.Conclude(logs.Hit,
 				"a datanode could not commit a block at %s, because container2BCSIDMap lacks its container.", logs.Clock(e.Time))}
-		case e.Is(msgWriteRefused) && !explained[e.Log] && loaded[e.Log] == nil:
+		// A refusal follows an earlier failure. This log shows neither its cause nor the start before it.
+		case e.Is(msgWriteRefused) && !explained[e.Log] && lastStart[e.Log] == nil:
 			d.Missing = "the earlier log of this datanode, with the first error"
 			found = append(found, d.Conclude(logs.CannotTell,
 				"a write was refused at %s, because an earlier one had failed.", logs.Clock(e.Time)))
-		case !e.Is(msgApplyFailure) || has(msgWriteRefused): // not a failure of its own
-		case has(msgStackTrace):
+		case !e.Is(msgApplyFailure) || messageMatches(msgWriteRefused): // not a failure of its own
+		case messageMatches(msgStackTrace):
 			explained[e.Log] = true
 			found = append(found, d.Conclude(logs.NotHit,
 				"a transaction failed at %s, but for another reason: see its stack trace.", logs.Clock(e.Time)))
@@ -70,10 +71,10 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 			found = append(found, d.Conclude(logs.CannotTell, "a transaction failed at %s.", logs.Clock(e.Time)))
 		}
 	}
-	if found == nil && last != nil {
-		d := logs.Diagnosis{Evidence: logs.Sorted(last)}
+	if found == nil && lastStartOfAll != nil {
+		d := logs.Diagnosis{Evidence: logs.Sorted(lastStartOfAll)}
 		found = append(found, d.Conclude(logs.NotHit, "no PutBlock failed in updateBCSID from the start of the pipeline at %s until %s.",
-			logs.Clock(last.Time), logs.Clock(in.End(""))))
+			logs.Clock(lastStartOfAll.Time), logs.Clock(in.End(""))))
 	}
 	return found
 }

@@ -15,11 +15,11 @@ func (r *rules) stream() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act2("StreamBegin", r.writers, kinds, serving2(
 			guard.If("thread free", func(s *State, w Writer, _ Record) bool { return s.StreamPC[w] == Ready }),
-			guard.If("mode", func(_ *State, w Writer, k Record) bool {
-				return r.mode[w] == NoRaft || r.mode[w] == Close && k == Final
+			guard.If("mode", func(_ *State, w Writer, record Record) bool {
+				return r.mode[w] == NoRaft || r.mode[w] == Close && record == Final
 			}),
-			guard.If("status", func(s *State, w Writer, k Record) bool {
-				return s.Status[w] == Streaming || s.Status[w] == MidSent && k == Final
+			guard.If("status", func(s *State, w Writer, record Record) bool {
+				return s.Status[w] == Streaming || s.Status[w] == MidSent && record == Final
 			})), r.streamBegin).
 			Doc("ContainerStateMachine, a PutBlock that arrives on a stream (STREAM_LINK): " +
 				"HddsDispatcher.dispatchRequest checks container2BCSIDMap").
@@ -40,11 +40,11 @@ func (r *rules) stream() []model.Action[State] {
 	}
 }
 
-// streamBegin takes a PutBlock that writes the record k. Unless it has to add the container to the map first,
+// streamBegin takes a PutBlock of w that writes the given record. Unless it has to add the container to the map first,
 // the handler runs in the same step.
-func (r *rules) streamBegin(s *State, w Writer, k Record) {
+func (r *rules) streamBegin(s *State, w Writer, record Record) {
 	c := r.containerOf[w]
-	s.StreamPutBlock[w] = k
+	s.StreamPutBlock[w] = record
 	if r.readdStream && s.mapLacks(c) {
 		s.StreamPC[w], s.StreamBCSID[w] = Put, s.BCSID[c]
 		return
@@ -60,17 +60,18 @@ func (r *rules) streamBody(s *State, w Writer) {
 		s.StreamPC[w], s.StreamPutBlock[w] = Ready, NoRecord
 		return
 	}
-	r.persist(s, w, s.StreamPutBlock[w], 0, false)
+	const stale = false // only a PutBlock in the log can outlive its attempt
+	r.persist(s, w, s.StreamPutBlock[w], noIndex, stale)
 	s.StreamPC[w], s.StreamBCSID[w] = Update, s.BCSID[c]
 }
 
-// streamUpdate fails the request if the map lacks the container. The useless block stays on
-// disk.
+// streamUpdate ends a PutBlock without Raft with updateBCSID, which stores the BCSID in the map. If the map lacks the
+// container, the writer fails, and its useless block stays on disk.
 func (r *rules) streamUpdate(s *State, w Writer) {
-	c, k, v := r.containerOf[w], s.StreamPutBlock[w], s.StreamBCSID[w]
+	c, record, bcsid := r.containerOf[w], s.StreamPutBlock[w], s.StreamBCSID[w]
 	s.StreamPC[w], s.StreamPutBlock[w], s.StreamBCSID[w] = Ready, NoRecord, 0
 	failure, next := InMid, MidSent
-	if k == Final {
+	if record == Final {
 		failure, next = InClose, StreamClosed
 	}
 	if !s.BCSIDMap.Has(c) {
@@ -78,6 +79,6 @@ func (r *rules) streamUpdate(s *State, w Writer) {
 		s.Status[w] = Failed
 		return
 	}
-	s.BCSIDMap.Put(c, v)
+	s.BCSIDMap.Put(c, bcsid)
 	s.Status[w] = next
 }

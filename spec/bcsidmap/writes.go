@@ -13,11 +13,11 @@ func (r *rules) writes() []model.Action[State] {
 			When(r.hasWriter(WriteChunk)),
 		guard.Act1("CreatePut", r.writers, serving1(inStatus(Creating)),
 			func(s *State, w Writer) {
-				s.BCSIDMap.PutIfAbsent(r.containerOf[w], 0)
+				s.BCSIDMap.PutIfAbsent(r.containerOf[w], noBCSID)
 				s.Status[w] = r.statusAfterCreation(w)
 			}).
 			Doc("HddsDispatcher.dispatchRequest: the new container is added to container2BCSIDMap").
-			When(r.fineCreate),
+			When(r.createInTwoSteps),
 		guard.Act1("AppendWriteChunk", r.writers, serving1(inStatus(Written), r.roomInLog()),
 			func(s *State, w Writer) {
 				s.appendEntry(WriteChunkEntry, w)

@@ -1,9 +1,11 @@
 package installsnapshot
 
-// next returns F's next index. Entries count once they are in the log.
+// next returns the index of the entry that F needs next, after its log and its snapshot. Entries that it has accepted,
+// but not yet appended to the log, do not count.
 func (s *State) next() Index { return max(s.LogEnd, s.SnapshotIndex) + 1 }
 
-// flushed returns the last entry of F's log on disk.
+// flushed returns the last entry of F's log on disk: the one before the first append that is written but not flushed,
+// or the end of the log if there is no such append.
 func (s *State) flushed() Index {
 	for a := range s.AcceptedAppends.All() {
 		if a.Stage == Written {
@@ -32,8 +34,8 @@ func (s *State) findAccepted(i Index) int {
 	return -1
 }
 
-// count returns the number of accepted appends in a stage.
-func (s *State) count(stage Stage) (n int) {
+// countAccepted returns the number of accepted appends in a stage.
+func (s *State) countAccepted(stage Stage) (n int) {
 	for a := range s.AcceptedAppends.All() {
 		if a.Stage == stage {
 			n++
@@ -42,16 +44,16 @@ func (s *State) count(stage Stage) (n int) {
 	return n
 }
 
-// canAccept reports whether F can accept another append. Without the chain, the thread that writes
-// the append also reads the next request.
+// canAccept reports whether F can accept another append. The state must have room for it. Without the append chain,
+// none may be waiting for the log either, because the thread that writes an append also reads the next request.
 func (r *rules) canAccept(s *State) bool {
-	return s.AcceptedAppends.Len() < maxQueued && (r.appendChain || s.count(Queued) == 0)
+	return s.AcceptedAppends.Len() < maxQueued && (r.appendChain || s.countAccepted(Queued) == 0)
 }
 
 // successPending reports whether the leader still has to receive a SUCCESS reply, sent or not.
 func (s *State) successPending() bool {
 	for a := range s.AcceptedAppends.All() {
-		if a.Current {
+		if a.Current { // its reply will go to the current leader after the flush
 			return true
 		}
 	}
@@ -77,14 +79,16 @@ const (
 
 func (q requestStatus) String() string { return [...]string{"known", "forgotten"}[q] }
 
+// status returns whether the leader still has the rejected request in pendingRequests.
 func (r Rejection) status() requestStatus {
-	if r.First == 0 {
+	if r.First == 0 { // the leader has cleared pendingRequests since it sent the request
 		return forgotten
 	}
 	return known
 }
 
-// dropReplies drops all current and future replies to a leader.
+// dropReplies drops F's replies in transit. It also marks the accepted appends, so that their replies will not reach
+// the leader.
 func (s *State) dropReplies() {
 	s.EntryReply, s.SuccessReply, s.InstallReply = Rejection{}, 0, 0
 	for i, a := range s.AcceptedAppends.Indexed() {

@@ -7,7 +7,7 @@ import (
 )
 
 // There are lanes for the peers and for F's server, log threads and installation thread. A
-// installMsg is drawn on the lane of the leader that sends it. A step can send messages only
+// request is drawn on the lane of the leader that sends it. A step can send messages only
 // from its own lane, so F's replies are drawn on F's lane when they arrive.
 const (
 	serverLane = "F"
@@ -20,7 +20,7 @@ var lanes = []string{L1.String(), L2.String(), serverLane, logLane, omLane}
 // appendMsg is an accepted append. It is in transit until it is in the log.
 type appendMsg struct{ from Index }
 
-// request is the ID of the message that starts an installation.
+// installMsg is the ID of the message that starts an installation.
 const installMsg = "install"
 
 // draw describes the step from s to t. Steps belong to the lane of the leader, unless a case chooses another
@@ -72,7 +72,8 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 			Call(t.Leader.String(), fmt.Sprintf("snapshot index %d", s.InstallReply))
 
 	case "LandQueued":
-		a := s.AcceptedAppends.At(s.count(Written))
+		// The first queued append follows the written ones.
+		a := s.AcceptedAppends.At(s.countAccepted(Written))
 		d.On(logLane).Receive(appendMsg{a.From}).Describe("%s", describeAppend(a, t))
 	case "Flush":
 		r.drawFlush(d.On(logLane), s, t)
@@ -98,8 +99,9 @@ func span(from, to Index) string {
 
 // drawEntry draws an AppendEntries request with F's answer.
 func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
-	sent := "AppendEntries " + span(s.NextIndex, max(s.NextIndex, t.NextIndex-1))
-	switch r.check(s) {
+	last := max(s.NextIndex, t.NextIndex-1) // sending moves nextIndex past the request
+	sent := "AppendEntries " + span(s.NextIndex, last)
+	switch r.checkAppend(s) {
 	case acceptNew:
 		d.Send(appendMsg{s.NextIndex}, logLane, sent)
 		switch {
@@ -107,7 +109,7 @@ func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
 			d.Describe("sends %s; F appends, but has not flushed", sent)
 		case t.AcceptedAppends.Len() == s.AcceptedAppends.Len():
 			d.Describe("sends %s; F accepts, but RaftLog.append fails", sent)
-		case r.appendChain && s.count(Written) > 0:
+		case r.appendChain && s.countAccepted(Written) > 0:
 			d.Describe("sends %s; F accepts, but its flush is slow", sent)
 		default:
 			d.Describe("sends %s; F accepts, but its log is slow", sent)
@@ -127,19 +129,20 @@ func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
 
 // drawHeartbeat draws a heartbeat, and F's reply if that is a rejection.
 func drawHeartbeat(d *story.Drawing, s, t *State) {
-	missing, next := s.NextIndex-1, t.next()
+	// A heartbeat names the entry before nextIndex. A rejection asks for the entry that F needs next.
+	previous, next := s.NextIndex-1, t.next()
 	switch {
 	case t.InProgressIndex != 0:
 		d.Describe("heartbeat; F rejects: installation in progress, nextIndex %d", next)
-	case s.InProgressIndex != 0:
+	case s.InProgressIndex != 0: // this heartbeat has ended the installation
 		d.Describe("heartbeat; %s", describeDuringInstall(s, t))
 	case t.FollowerCommit > s.FollowerCommit:
 		d.Describe("heartbeat; F raises its commitIndex to %d", t.FollowerCommit).
 			Call(serverLane, fmt.Sprintf("heartbeat, commitIndex %d", t.FollowerCommit))
 		return
-	default:
-		next = min(next, missing)
-		d.Describe("heartbeat; %s: INCONSISTENCY, nextIndex %d", s.describeMissing(missing), next)
+	default: // F does not have the previous entry
+		next = min(next, previous)
+		d.Describe("heartbeat; %s: INCONSISTENCY, nextIndex %d", s.describeMissing(previous), next)
 	}
 	d.Call(serverLane, "heartbeat").Reply(fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
 }
@@ -198,10 +201,10 @@ func drawNotify(d *story.Drawing, s, t *State) {
 	d.Call(serverLane, label)
 }
 
-// describeAppend describes the attempt to write an accepted append to the log.
+// describeAppend describes the attempt to write the accepted append a to the log. t is the state afterwards.
 func describeAppend(a Append, t *State) string {
 	switch {
-	case t.findAccepted(a.From) >= 0:
+	case t.findAccepted(a.From) >= 0: // a failed append would have been dropped
 		return fmt.Sprintf("appends %s; F's nextIndex is now %d", span(a.From, a.To), t.next())
 	case t.ChainFailed:
 		return fmt.Sprintf("cannot append %s; the append chain fails", span(a.From, a.To))
@@ -216,12 +219,14 @@ func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
 	if r.atomicAppend {
 		d.Receive(appendMsg{a.From})
 	}
-	if r.atomicAppend && s.count(Queued) > 0 {
-		d.Describe("flushes %s, then %s", span(a.From, a.To), describeAppend(s.AcceptedAppends.At(1), t))
+	if r.atomicAppend && s.countAccepted(Queued) > 0 {
+		next := s.AcceptedAppends.At(1)
+		d.Describe("flushes %s, then %s", span(a.From, a.To), describeAppend(next, t))
 	}
 }
 
-// drawInstall draws a step of OM's InstallSnapshotThread.
+// drawInstall draws a step of OM's InstallSnapshotThread. The phase after the step tells its outcome; in the last
+// three cases the installation was aborted.
 func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 	if s.Phase == Requested {
 		d.Receive(installMsg)
@@ -253,7 +258,7 @@ func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 		d.Describe("completes the future; the reload waits for a notification")
 	case d.Action == "SwapDb":
 		d.Describe("gives up before it replaces its DB: F's log now has entry %d", s.InProgressIndex)
-	case r.checkLogAfterSwap && s.logReachedFirst():
+	case r.checkLogAfterSwap && s.logReachedNotifiedIndex():
 		d.Describe("fails the future: F's log now has entry %d", s.InProgressIndex)
 	default:
 		d.Describe("fails the future: the leader has changed")
@@ -263,7 +268,7 @@ func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 func (p Peer) String() string { return [...]string{"L1", "L2"}[p] }
 
 func (r Rejection) String() string {
-	if r.First == 0 {
+	if r.First == 0 { // the leader no longer knows the request
 		return fmt.Sprintf("nextIndex %d", r.Next)
 	}
 	return fmt.Sprintf("nextIndex %d for request %d", r.Next, r.First)

@@ -13,69 +13,71 @@ type Used struct {
 	Restarts      uint8 // number of restarts of F so far
 }
 
-// mayPurge reports whether the settings let peer p purge its log below first.
+// mayPurge reports whether the settings let peer p purge its log below first. Without purgeUpToSnapshot, a peer purges
+// only entries that it knows F to have.
 func (r *rules) mayPurge(s *State, p Peer, first Index) bool {
 	switch {
 	case p == s.Leader:
-		return r.mayStart(s, first) && (r.purgeUpToSnapshot || first <= max(s.MatchIndex, 1)+1)
+		knownInF := max(s.MatchIndex, 1) // F has had entry 1 since the start
+		return r.leaderLogMayStart(s, first) && (r.purgeUpToSnapshot || first <= knownInF+1)
 	case s.PeerDown:
 		return false
 	}
-	return r.purgeUpToSnapshot || first <= 2 // this peer has not heard from F since the start
+	return r.purgeUpToSnapshot || first <= 2 // this peer knows only that F had entry 1 at the start
 }
 
 // mayTransfer reports whether the settings let the other peer become the leader.
 func (r *rules) mayTransfer(s *State) bool {
-	if r.stableLeader && s.InProgressIndex != 0 || r.acceptsAll && s.lastAccepted() != s.LastIndex {
+	if r.stableLeader && s.InProgressIndex != 0 || r.transferAfterAllAccepted && s.lastAccepted() != s.LastIndex {
 		return false
 	}
-	return r.mayStart(s, s.FirstIndex[s.Leader.other()])
+	return r.leaderLogMayStart(s, s.FirstIndex[s.Leader.other()])
 }
 
-// mayStart reports whether the log of F's leader may start at first. See the setting leader-purged.
-func (r *rules) mayStart(s *State, first Index) bool {
-	return (!r.purgesInLog || first <= s.next()) && (!r.purgesAccepted || first > s.lastAccepted())
+// leaderLogMayStart reports whether the log of F's leader may start at first. See the setting leader-purged.
+func (r *rules) leaderLogMayStart(s *State, first Index) bool {
+	return (!r.purgesOnlyInLog || first <= s.next()) && (!r.purgesAllAccepted || first > s.lastAccepted())
 }
 
-// stallOver reports whether the settings let OM continue although accepted appends may wait for the
-// disk.
-func (r *rules) stallOver(s *State) bool { return !r.stallEnds || s.AcceptedAppends.Empty() }
+// stallOver reports whether OM may replace its DB as far as F's slow disk is concerned: always, unless the settings
+// make it wait until all accepted appends are flushed.
+func (r *rules) stallOver(s *State) bool { return !r.stallEndsBeforeSwap || s.AcceptedAppends.Empty() }
 
 // environment returns the actions that only some scenarios and claims need: client writes and faults.
 func (r *rules) environment() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act("Write", guard.All(
-			guard.If("bound", func(s *State) bool { return s.LastIndex < r.indices })),
+			guard.If("bound", func(s *State) bool { return s.LastIndex < r.highestIndex })),
 			func(s *State) { s.LastIndex++ }).
 			Doc("RaftServerImpl.appendTransaction: a client's request is added to the leader's log").
 			When(r.writes),
 		guard.Act("PeerDown", guard.All(guard.If("peer up", func(s *State) bool { return !s.PeerDown })),
 			func(s *State) { s.PeerDown = true }).
 			Doc("the peer that does not lead stops").
-			When(r.peerDown),
+			When(r.peerMayBeDown),
 		guard.Act("PeerUp", guard.All(guard.If("peer down", func(s *State) bool { return s.PeerDown })),
 			func(s *State) { s.PeerDown = false }).
 			Doc("the stopped peer starts again").
-			When(r.peerDown),
+			When(r.peerMayBeDown),
 		guard.Act1("StreamReset", model.Values("lost", false, true), guard.All(
-			guard.If("bound", func(s *State, _ bool) bool { return int(s.Used.Resets) < r.resets }),
+			guard.If("bound", func(s *State, _ bool) bool { return int(s.Used.Resets) < r.maxResets }),
 			guard.If("entry to lose", func(s *State, lost bool) bool {
 				return !lost || !r.needsSnapshot(s, s.NextIndex) && s.NextIndex <= s.LastIndex
 			})),
 			r.reset).
 			Doc("GrpcLogAppender.resetClient: the stream breaks, and an append on it may be lost").
-			When(r.resets > 0),
+			When(r.maxResets > 0),
 		guard.Act("RestartFollower", guard.All(
-			guard.If("bound", func(s *State) bool { return int(s.Used.Restarts) < r.restarts })),
+			guard.If("bound", func(s *State) bool { return int(s.Used.Restarts) < r.maxRestarts })),
 			r.restart).
 			Doc("OzoneManagerStateMachine.loadSnapshotInfoFromDB, SegmentedRaftLog.loadLogSegments: " +
 				"the DB and the flushed log remain").
-			When(r.restarts > 0),
+			When(r.maxRestarts > 0),
 		guard.Act("DownloadFails", guard.All(
 			guard.If("requested or downloading", func(s *State) bool { return s.Phase == Requested || s.Phase == Downloading })),
 			func(s *State) { s.Phase, s.CheckpointIndex = Null, 0 }).
 			Doc("OzoneManager.installSnapshotFromLeader returns null").
-			When(r.nullReturn),
+			When(r.downloadMayFail),
 	}
 }
 
@@ -98,11 +100,12 @@ func (s *State) restartLeavesGap() bool {
 
 // restart restarts F. It keeps its DB and the flushed part of its log.
 func (r *rules) restart(s *State) {
-	stuck := r.stuck(s)
+	wasStuck := r.stuck(s)
 	s.Used.Restarts++
 	s.StaleSegment = s.restartLeavesGap() && !r.dropStaleSegment
 	s.LogEnd = s.flushed()
 	s.SnapshotIndex = max(s.SnapshotIndex, s.DBIndex)
+	// The log continues after the snapshot, unless an open segment that ends below it is kept.
 	if !s.StaleSegment {
 		s.LogEnd = max(s.LogEnd, s.SnapshotIndex)
 	}
@@ -111,5 +114,5 @@ func (r *rules) restart(s *State) {
 	s.ChainFailed = false
 	s.endInstall()
 	s.dropReplies()
-	s.recordEscape(Restart, stuck)
+	s.recordEscape(Restart, wasStuck)
 }

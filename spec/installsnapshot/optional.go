@@ -61,7 +61,9 @@ func (r *rules) optionalProperties() []model.Property[State] {
 				story.Violated("F takes no entries, although it is notified again or restarted"),
 				story.Lasts(r.whyBehind)),
 		model.LeadsTo("EscapeAboveInstallWorks",
-			func(s *State) bool { return s.Ghost.Escape > Restart && !s.refusesNotifications() },
+			func(s *State) bool {
+				return (s.Ghost.Escape == Purge || s.Ghost.Escape == NewLeader) && !s.refusesNotifications()
+			},
 			func(s *State) bool { return s.InProgressIndex == 0 || s.Ghost.Escape == NoEscape }).
 			Doc("a purge past F's nextIndex ends the installation if the leader's first index is not below the notified one",
 				story.Violated("F does not reload, although it is notified again"),

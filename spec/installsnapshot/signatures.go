@@ -56,14 +56,15 @@ var (
 )
 
 // An installation begins with the leader's first notification, and ends when the follower reads its result.
+// An event is nil if the logs lack it.
 type installation struct {
 	follower string
 	notified *logs.Event // the last notification, in the leader's log
 	silent   bool        // the leader has sent no notification for a long time
-	begin    *logs.Event
-	result   *logs.Event // installed, or failed
-	refused  logs.Series // since the result, if there is one
-	replied  *logs.Event // the last one
+	begin    *logs.Event // the follower has asked its state machine to install a snapshot
+	result   *logs.Event // the state machine has installed it, or has failed
+	refused  logs.Series // rejected AppendEntries; only those since the result, if there is one
+	replied  *logs.Event // the follower's last INCONSISTENCY reply
 	end      *logs.Event // the result is read, or the follower is restarted
 }
 
@@ -72,43 +73,45 @@ func installations(in *logs.Logs) (all []*installation) {
 	open := map[string]*installation{} // by follower
 	for _, e := range in.Events {
 		if e.Repeated() || e.Is(msgInconsistencyReceived) {
-			continue // a repeated message is about some seconds earlier
+			continue // the first is about some seconds earlier, and the second only matters to unexplainedRejections
 		}
 		if e.Is(msgInstallFailure) { // it names no follower, so it belongs to the installation in the same log
-			for _, i := range open {
-				own := cmp.Or(i.refused.Last, i.begin)
-				if own != nil && own.Log == e.Log && i.result == nil {
-					i.result, i.refused = e, logs.Series{}
+			for _, install := range open {
+				own := cmp.Or(install.refused.Last, install.begin) // an event from the follower's own log
+				if own != nil && own.Log == e.Log && install.result == nil {
+					install.result, install.refused = e, logs.Series{}
 				}
 			}
 			continue
 		}
 		key := messages.Follower(e)
-		i := open[key]
-		if i != nil && e.Is(msgInstallStart) && i.begin != nil { // the line about its end is missing
-			i.end = e
-			i = nil
+		install := open[key]
+		if install != nil && e.Is(msgInstallStart) && install.begin != nil { // the line about its end is missing
+			install.end = e
+			install = nil
 		}
-		if i == nil {
+		if install == nil {
 			if e.Is(msgInconsistencySent, messages.Reload, msgNoSnapshot, msgCaughtUp, messages.FollowerStart) {
 				continue // nothing is being installed
 			}
-			i = &installation{follower: e.Get("follower")}
-			open[key] = i
-			all = append(all, i)
+			install = &installation{follower: e.Get("follower")}
+			open[key] = install
+			all = append(all, install)
 		}
-		i.add(e)
-		if i.end != nil {
+		install.add(e)
+		if install.end != nil {
 			delete(open, key)
 		}
 	}
 	return all
 }
 
-// findUnreadResults returns a diagnosis for each installation.
+// findUnreadResults returns a diagnosis for each installation, and for each follower that rejects requests for an
+// unknown reason. If there is neither, it returns one diagnosis for the logs as a whole, or nil if they name no
+// server.
 func findUnreadResults(in *logs.Logs) (found []logs.Diagnosis) {
-	for _, i := range installations(in) {
-		found = append(found, i.diagnose(in))
+	for _, install := range installations(in) {
+		found = append(found, install.diagnose(in))
 	}
 	found = append(found, unexplainedRejections(in)...)
 	servers := strings.Join(in.Servers(), ", ")
@@ -136,7 +139,7 @@ func (i *installation) add(e *logs.Event) {
 		i.refused.Add(e)
 	case msgInconsistencySent:
 		i.replied = e
-	default:
+	default: // a reload, another result of a notification, or a restart
 		i.end = e
 	}
 }
@@ -148,7 +151,9 @@ func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 		until = i.end.Time
 	}
 	d := logs.Diagnosis{Server: i.follower, Evidence: logs.Sorted(i.notified, i.begin, i.result, i.refused.Last, i.replied, i.end)}
-	endsInTime := i.end != nil && !i.silent && !i.refused.Lasts(2, messages.StuckAfter)
+	const minRejections = 2
+	keptRejecting := i.refused.Lasts(minRejections, messages.StuckAfter)
+	endsInTime := i.end != nil && !i.silent && !keptRejecting
 	switch {
 	case i.result != nil:
 		return i.diagnoseResult(d, until)
@@ -175,19 +180,23 @@ func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 		i.follower, logs.Clock(i.notified.Time))
 }
 
-// diagnoseResult decides whether a notification has read the result in time. A leader that notifies does so before
-// each heartbeat, so only the few requests that are in transit can be rejected after the result.
+// diagnoseResult completes d, the diagnosis of an installation that has a result. until is the end of the
+// installation, or of the follower's log. It is a hit if the follower went on rejecting requests: a leader that
+// notifies does so before each heartbeat, so normally only the few requests in transit are rejected after the result.
 func (i *installation) diagnoseResult(d logs.Diagnosis, until time.Time) logs.Diagnosis {
-	what, next := "installed a snapshot", "reload"
+	what, missedStep := "installed a snapshot", "reload"
 	if i.result.Is(msgInstallFailure) {
-		what, next = "failed to install a snapshot", "end the installation"
+		what, missedStep = "failed to install a snapshot", "end the installation"
 	}
 	at := logs.Clock(i.result.Time)
 	d.For = until.Sub(i.result.Time)
+	// A few rejections over a long time prove the bug. If the log ends first, many in a shorter time do.
+	const fewRejections, manyRejections, shortTime = 3, 20, messages.StuckAfter / 4
+	stuck := i.refused.Lasts(fewRejections, messages.StuckAfter) || i.end == nil && i.refused.Lasts(manyRejections, shortTime)
 	switch {
-	case i.refused.Lasts(3, messages.StuckAfter) || i.end == nil && i.refused.Lasts(20, messages.StuckAfter/4):
+	case stuck:
 		return d.Conclude(logs.Hit, "%s %s at %s, but no notification made it %s. It rejected all AppendEntries until %s (%s).",
-			i.follower, what, at, next, logs.Clock(i.refused.Last.Time), logs.Elapsed(i.refused.Last.Time.Sub(i.result.Time)))
+			i.follower, what, at, missedStep, logs.Clock(i.refused.Last.Time), logs.Elapsed(i.refused.Last.Time.Sub(i.result.Time)))
 	case i.end == nil:
 		d.Missing = "the next minute of the log of " + i.follower
 		return d.Conclude(logs.CannotTell, "%s %s at %s, and its log ends %s later.", i.follower, what, at, logs.Elapsed(d.For))
@@ -201,22 +210,28 @@ func (i *installation) diagnoseResult(d logs.Diagnosis, until time.Time) logs.Di
 
 // unexplainedRejections finds followers that keep rejecting the requests of their leader while their own log is missing.
 func unexplainedRejections(in *logs.Logs) (found []logs.Diagnosis) {
+	const (
+		maxPause      = 2 * messages.StuckAfter // after a longer pause, a rejection begins a new series
+		minRejections = 2                       // a series counts with so many rejections,
+		minDuration   = messages.StuckAfter / 4 // over so much time
+	)
 	byFollower := map[string]*logs.Series{}
 	for _, e := range in.Events {
 		follower := e.Get("follower")
 		s := byFollower[follower]
 		switch {
-		case e.Is(messages.InstallNotification, msgCaughtUp):
+		case e.Is(messages.InstallNotification, msgCaughtUp): // an installation explains the rejections so far
 			delete(byFollower, follower)
 		case !e.Is(msgInconsistencyReceived) || e.Repeated() || in.Covers(follower, e.Time, e.Time):
-		case s == nil || e.Time.Sub(s.Last.Time) > 2*messages.StuckAfter:
+			// Not a new rejection, or the follower's own log is there to explain it.
+		case s == nil || e.Time.Sub(s.Last.Time) > maxPause:
 			byFollower[follower] = &logs.Series{First: e, Last: e, Count: 1}
 		default:
 			s.Add(e)
 		}
 	}
 	for follower, s := range byFollower {
-		if s.Lasts(2, messages.StuckAfter/4) {
+		if s.Lasts(minRejections, minDuration) {
 			d := logs.Diagnosis{Server: follower, Evidence: logs.Sorted(s.First, s.Last), Missing: "the log of " + follower}
 			found = append(found, d.Conclude(logs.CannotTell, "%s replied INCONSISTENCY from %s to %s, and no log shows why.",
 				follower, logs.Clock(s.First.Time), logs.Clock(s.Last.Time)))

@@ -35,9 +35,11 @@ var (
 // findDoubleApply follows each OM through its installations, and returns a diagnosis for each reload and termination.
 func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 	type om struct {
-		name                     string
-		opened, replaced, reload *logs.Event
-		dead                     bool
+		name     string
+		opened   *logs.Event // it has begun to install a checkpoint
+		replaced *logs.Event // it has replaced its DB
+		reload   *logs.Event // Ratis has reloaded since
+		dead     bool        // its termination is diagnosed
 	}
 	oms := map[string]*om{} // by log
 	for _, e := range in.Events {
@@ -47,7 +49,8 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 			oms[e.Log] = o
 		}
 		d := logs.Diagnosis{Server: o.name, Evidence: logs.Sorted(o.opened, o.replaced, e)}
-		// The double buffer flushes a transaction a moment after Ratis has applied it.
+		// The installation counts as running until shortly after the reload, because OM writes a transaction to
+		// its DB a moment after Ratis has applied it.
 		installing := cmp.Or(o.opened, o.replaced) != nil && (o.reload == nil || e.Time.Sub(o.reload.Time) < messages.StuckAfter)
 		switch {
 		case e.Is(msgInstallStart, messages.FollowerStart):
@@ -72,6 +75,7 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 			d.Missing = "the minutes before in the same log, which show whether it had replaced its DB"
 			found = append(found, d.Conclude(logs.CannotTell, "%s applied transaction %d after %d, at %s.",
 				o.name, e.Int("index"), e.Int("old"), logs.Clock(e.Time)))
+			// From here on, e is a termination.
 		case installing && e.Contains("Rocks Database is closed"):
 			o.dead = true
 			found = append(found, d.Conclude(logs.Hit, "%s applied a transaction while its DB was closed for a checkpoint, "+
@@ -115,8 +119,10 @@ type chainHistory struct {
 func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis {
 	d := logs.Diagnosis{Server: follower, Evidence: logs.Sorted(c.reload, c.stale, c.failures.Last, end)}
 	at := logs.Clock(cmp.Or(c.stale, c.failures.First).Time)
+	// Without an append chain, only one request fails. Several failures over some time show a failed chain.
+	const minFailures, minDuration = 3, messages.StuckAfter / 4
 	switch {
-	case c.failures.Lasts(3, messages.StuckAfter/4): // without a chain, only one request fails
+	case c.failures.Lasts(minFailures, minDuration):
 		d.For = c.failures.Last.Time.Sub(c.failures.First.Time)
 		return d.Conclude(logs.Hit, "an append of %s failed at %s, because the log had moved on to a snapshot. "+
 			"All later AppendEntries failed with it, until %s (%s).",
@@ -131,6 +137,7 @@ func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis
 // findFailedChain returns a diagnosis for each reload, and for each append that did not fit into the log.
 func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 	chains := map[string]*chainHistory{} // by the name of the follower; one message does not name the group
+	// end closes the history of a follower, and diagnoses it if anything has failed.
 	end := func(follower string, by *logs.Event) {
 		c := chains[follower]
 		delete(chains, follower)
@@ -143,6 +150,7 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 		c := cmp.Or(chains[follower], &chainHistory{})
 		switch {
 		case e.Is(messages.SegmentStart, messages.FollowerStart):
+			// The log takes entries again, or the follower has restarted. Ignore the other Raft groups of the server.
 			if c.reload == nil || c.reload.Get("group") == e.Get("group") {
 				end(follower, e)
 			}
@@ -154,7 +162,7 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 		case e.Repeated() || !e.Contains(doesNotFit): // a failure for another reason
 		case e.Is(messages.AppendFailure):
 			c.stale, c.failures = e, logs.Series{}
-		default:
+		default: // a request has failed with the exception of that append
 			c.failures.Add(e)
 		}
 		chains[follower] = c
@@ -187,7 +195,8 @@ var (
 
 // findSegmentGap returns a diagnosis for each entry that leaves a gap in a log segment.
 func findSegmentGap(in *logs.Logs) (found []logs.Diagnosis) {
-	behind, names := map[string]*logs.Event{}, map[string]string{} // by log
+	behind := map[string]*logs.Event{} // by log: the server has started with its Raft log behind its snapshot
+	names := map[string]string{}       // by log: the name of the server
 	for _, e := range in.Events {
 		name := cmp.Or(names[e.Log], "a follower")
 		d := logs.Diagnosis{Server: name, Evidence: logs.Sorted(behind[e.Log], e)}
@@ -196,11 +205,11 @@ func findSegmentGap(in *logs.Logs) (found []logs.Diagnosis) {
 			names[e.Log] = e.Get("follower")
 		case e.Is(msgLogBehind):
 			behind[e.Log] = e
-		case behind[e.Log] != nil && e.Int("index") == behind[e.Log].Int("index")+1:
+		case behind[e.Log] != nil && e.Int("index") == behind[e.Log].Int("index")+1: // the first entry after the snapshot
 			found = append(found, d.Conclude(logs.Hit,
 				"%s started with its log at index %d and its snapshot at %d. The next entry left a gap at %s.",
 				name, behind[e.Log].Int("end"), behind[e.Log].Int("index"), logs.Clock(e.Time)))
-		default:
+		default: // a gap that no such start explains
 			d.Missing = "the follower's log from its last start on"
 			found = append(found, d.Conclude(logs.CannotTell, "entry %d left a gap in a log segment at %s.", e.Int("index"), logs.Clock(e.Time)))
 		}

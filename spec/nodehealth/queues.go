@@ -2,19 +2,19 @@ package nodehealth
 
 // enqueue models ContainerReportQueue.add. A full report replaces an older full one.
 // ReconContainerReportQueue also merges an incremental report into one at the end of the queue.
-func (r *rules) enqueue(d *DN, p Report) {
-	if r.merges(d, p) {
-		p.Of = p.Of.Union(d.ReportQueue.Last().Of)
-		d.ReportQueue.Put(d.ReportQueue.Len()-1, p)
+func (r *rules) enqueue(d *DN, report Report) {
+	if r.merges(d, report) {
+		report.Of = report.Of.Union(d.ReportQueue.Last().Of)
+		d.ReportQueue.Put(d.ReportQueue.Len()-1, report)
 		return
 	}
-	for i, q := range d.ReportQueue.Indexed() {
-		if p.full() && q.full() {
+	for i, older := range d.ReportQueue.Indexed() {
+		if report.full() && older.full() {
 			d.ReportQueue.Remove(i)
 			break
 		}
 	}
-	d.ReportQueue.Push(p)
+	d.ReportQueue.Push(report)
 }
 
 // merges reports whether Recon merges a report into the last one in the queue.
@@ -35,9 +35,10 @@ func (d *DN) queuedICRs() (n int) {
 	return n
 }
 
-// deadEvent returns a DEAD_NODE event of n. Only the topology depends on the object in it.
+// deadEvent returns a DEAD_NODE event of n. It names the current DatanodeInfo only if the spec includes the topology,
+// since nothing else reads it.
 func (r *rules) deadEvent(s *State, n Node, cause Cause) Event {
-	if !r.topology {
+	if !r.withTopology {
 		return Event{Node: n, Cause: cause}
 	}
 	return Event{Node: n, Info: s.DN[n].Info, Cause: cause}
@@ -52,8 +53,8 @@ func (h *Handler) removesNext(c Container) bool {
 	return false
 }
 
-// deadPending reports whether a DEAD_NODE event of n waits or DeadNodeHandler may remove replicas of
-// n.
+// deadPending reports whether DeadNodeHandler may still remove replicas of n: a DEAD_NODE event of n waits, or
+// its handling has not got past the removal.
 func (s *State) deadPending(n Node) bool {
 	return s.queued(n) || s.handling(n) && s.Handler.PC <= Remove
 }
@@ -77,9 +78,10 @@ func (s *State) holdsMonitor(n Node) bool {
 	return s.Handler.PC == Remove && s.Handler.Node == n && s.Handler.Monitor == s.DN[n].Info
 }
 
-// drops reports whether a report is ignored, which is a rejected alternative to the fix.
+// drops reports whether the server ignores report p of datanode d. It does so only with ignore-dead-reports, a
+// rejected alternative to the fix.
 func (r *rules) drops(d *DN, p Report) bool {
-	return r.ignoreDead && p.Kind == Registration && d.Health == Dead
+	return r.ignoreDeadReports && p.Kind == Registration && d.Health == Dead
 }
 
 // settled reports whether the datanode has returned, does not have to register, and has no

@@ -36,9 +36,11 @@ var scenarios = append([]story.Scenario{
 func releases() (all []story.Scenario) {
 	for _, r := range release.All {
 		s := story.Scenario{Name: r.Scenario(), Set: set{"variant": Recon}, Doc: "Recon of Ozone " + r.Ozone}
+		// DeadNodeHandler checks the health since HDDS-14834.
 		if r.Ozone < "2.2.0" {
 			s.Set["handler-checks-health"] = false
 		}
+		// A registration also compares the version since HDDS-11196.
 		if r.Ozone < "2.0.0" {
 			s.Set["register-compares"] = Address
 		}

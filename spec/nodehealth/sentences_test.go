@@ -46,7 +46,7 @@ func TestFacts(t *testing.T) {
 		},
 		`still counts (dn\d) as (\w+)`: func(x sentence) bool { return to(x, 1).Health.String() == x.Part(2) },
 		`report of (dn\d): adds (.*)`: func(x sentence) bool {
-			return list(to(x, 1).Replicas.Minus(from(x, 1).Replicas)) == x.Part(2)
+			return listContainers(to(x, 1).Replicas.Minus(from(x, 1).Replicas)) == x.Part(2)
 		},
 		`report of (dn\d): no change`: func(x sentence) bool {
 			d := from(x, 1)

@@ -22,7 +22,7 @@ var signature = &logs.Signature{
 	Patterns: []*logs.Pattern{
 		msgSCMRegister, msgSCMHeartbeat, msgReconRegister, msgReregister,
 		msgNodeTableLoaded, msgPipelineReport, msgReconHandler,
-		msgAdded, msgReplaced, msgStale, msgDead, msgCleared, msgReadOnly, msgMaintenance, msgMonitor,
+		msgNewNode, msgInfoReplaced, msgStale, msgHandlerStart, msgHandlerEnd, msgReadOnly, msgMaintenance, msgMonitor,
 	},
 	Find: findWrongReplicas,
 }
@@ -43,14 +43,14 @@ var (
 		"RATIS/ONE, State:OPEN, leaderId:<datanode>,*verified from SCM")
 
 	// The logs of both.
-	msgAdded       = logs.Message("Registered datanode: <datanode>{ip", "Registered Data node : <datanode>{ip")
-	msgReplaced    = logs.Message("Updated datanode <datanode>(*-HEALTHY", "updating node <datanode> from ")
-	msgStale       = logs.Message("Datanode <datanode>(<host>/*) moved to stale state")
-	msgDead        = logs.Message("A dead datanode is detected. <datanode>(<host>/")
-	msgCleared     = logs.Message("Clearing command queue of size {size} for DN <datanode>(<host>/")
-	msgReadOnly    = logs.Message("Datanode <datanode>(* moved to HEALTHY READONLY state.")
-	msgMaintenance = logs.Message("Starting Maintenance for node <datanode>(", "Datanode <datanode>(* has entered maintenance")
-	msgMonitor     = logs.Message("Replication Monitor Thread took")
+	msgNewNode      = logs.Message("Registered datanode: <datanode>{ip", "Registered Data node : <datanode>{ip")
+	msgInfoReplaced = logs.Message("Updated datanode <datanode>(*-HEALTHY", "updating node <datanode> from ")
+	msgStale        = logs.Message("Datanode <datanode>(<host>/*) moved to stale state")
+	msgHandlerStart = logs.Message("A dead datanode is detected. <datanode>(<host>/")
+	msgHandlerEnd   = logs.Message("Clearing command queue of size {size} for DN <datanode>(<host>/")
+	msgReadOnly     = logs.Message("Datanode <datanode>(* moved to HEALTHY READONLY state.")
+	msgMaintenance  = logs.Message("Starting Maintenance for node <datanode>(", "Datanode <datanode>(* has entered maintenance")
+	msgMonitor      = logs.Message("Replication Monitor Thread took")
 )
 
 const (
@@ -62,24 +62,28 @@ const (
 	sameRequest = 5 * time.Second
 )
 
+// none is the index of an event that the logs do not have. It is less than all other indices.
+const none = -1
+
 // A history is what one kind of server has logged about one datanode.
 type history struct {
-	in     *logs.Logs
-	name   string
-	recon  bool
-	events []*logs.Event
-	scm    *history // for Recon: what SCM has logged about the datanode, or nil
+	in     *logs.Logs    // all logs
+	name   string        // of the datanode
+	recon  bool          // the server is Recon, not SCM
+	events []*logs.Event // in order of time; methods refer to them by index
+	scm    *history      // for Recon: what SCM has logged about the datanode, or nil
 }
 
 // findWrongReplicas returns a diagnosis for each run of DeadNodeHandler, and for each registration of a DEAD datanode.
+// If there is neither, it returns one diagnosis for the logs as a whole, or nil if they have no events.
 func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
 	for _, h := range histories(in) {
 		for i, e := range h.events {
 			switch e.Pattern {
-			case msgCleared:
+			case msgHandlerEnd:
 				found = append(found, h.diagnoseRemoval(i))
-			case msgDead:
-				if h.next(i, msgCleared) < 0 {
+			case msgHandlerStart:
+				if h.next(i, msgHandlerEnd) == none {
 					found = append(found, h.diagnoseUnfinished(e))
 				}
 			case msgSCMRegister, msgReconRegister:
@@ -95,7 +99,8 @@ func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
 		d := logs.Diagnosis{Missing: "the log of SCM, which shows when datanodes are DEAD"}
 		return []logs.Diagnosis{d.Conclude(logs.CannotTell, "there is only the audit log.")}
 	case len(found) == 0:
-		return []logs.Diagnosis{logs.Diagnosis{}.Conclude(logs.NotHit, "no datanode was marked DEAD until %s.", logs.Clock(in.End("")))}
+		var d logs.Diagnosis
+		return []logs.Diagnosis{d.Conclude(logs.NotHit, "no datanode was marked DEAD until %s.", logs.Clock(in.End("")))}
 	}
 	return found
 }
@@ -103,7 +108,7 @@ func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
 // isAudit reports whether an event is from SCM's audit log.
 func isAudit(e *logs.Event) bool { return e.Is(msgSCMRegister, msgSCMHeartbeat) }
 
-// histories sorts the events by server and datanode.
+// histories groups the events into one history for each datanode and kind of server.
 func histories(in *logs.Logs) (all []*history) {
 	ofRecon := map[string]bool{} // by log: whether Recon wrote it
 	ids := map[string]string{}   // the ID of the datanode on each host
@@ -115,7 +120,7 @@ func histories(in *logs.Logs) (all []*history) {
 			ofRecon[e.Log] = true
 		case msgReconRegister, msgReregister, msgPipelineReport, msgReconHandler:
 			ofRecon[e.Log] = true
-		case msgStale, msgDead, msgCleared:
+		case msgStale, msgHandlerStart, msgHandlerEnd:
 			ids[e.Get("host")] = e.Get("datanode")
 		}
 	}
@@ -133,6 +138,7 @@ func histories(in *logs.Logs) (all []*history) {
 		if k.name == "" || reloaded {
 			continue
 		}
+		// Before Ozone 2.1, Recon names a datanode by its host.
 		if id, isHost := ids[k.name]; isHost {
 			k.name = id
 		}
@@ -144,35 +150,35 @@ func histories(in *logs.Logs) (all []*history) {
 	}
 	for _, h := range all {
 		if h.recon {
-			h.scm = byKey[key{name: h.name}]
+			h.scm = byKey[key{name: h.name, recon: false}]
 		}
 	}
 	return all
 }
 
-// previous returns the index of the last event before the i-th that has one of the patterns, or -1.
+// previous returns the index of the last event before the i-th that has one of the patterns, or none.
 func (h *history) previous(i int, patterns ...*logs.Pattern) int {
 	for i--; i >= 0; i-- {
 		if h.events[i].Is(patterns...) {
 			return i
 		}
 	}
-	return -1
+	return none
 }
 
-// next returns the index of the first event after the i-th that has one of the patterns, or -1.
+// next returns the index of the first event after the i-th that has one of the patterns, or none.
 func (h *history) next(i int, patterns ...*logs.Pattern) int {
 	for i++; i < len(h.events); i++ {
 		if h.events[i].Is(patterns...) {
 			return i
 		}
 	}
-	return -1
+	return none
 }
 
-// at returns the i-th event, or nil for -1.
+// at returns the i-th event, or nil for none.
 func (h *history) at(i int) *logs.Event {
-	if i < 0 {
+	if i == none {
 		return nil
 	}
 	return h.events[i]
@@ -181,11 +187,12 @@ func (h *history) at(i int) *logs.Event {
 // between returns the time from the i-th event to the j-th.
 func (h *history) between(i, j int) time.Duration { return h.events[j].Time.Sub(h.events[i].Time) }
 
-// diagnosis returns a diagnosis of the datanode without an answer.
+// diagnosis returns a diagnosis of the datanode with this evidence, and no answer yet. Nil events are left out.
 func (h *history) diagnosis(evidence ...*logs.Event) logs.Diagnosis {
 	return logs.Diagnosis{Server: h.name, Evidence: logs.Sorted(evidence...)}
 }
 
+// server returns the name of the server that has logged the history.
 func (h *history) server() string {
 	if h.recon {
 		return "Recon"
@@ -196,20 +203,23 @@ func (h *history) server() string {
 // maxSilence returns how long a live datanode can be silent around the i-th event. The time from STALE to DEAD is
 // at least three heartbeat intervals, so it reveals intervals that are shorter than the defaults.
 func (h *history) maxSilence(i int) time.Duration {
-	dead := h.previous(i+1, msgDead)
-	if stale := h.previous(dead, msgStale); stale >= 0 {
-		return min(heartbeatDelay, max(h.between(stale, dead), reportDelay))
+	dead := h.previous(i+1, msgHandlerStart) // i+1 includes the i-th event itself
+	if stale := h.previous(dead, msgStale); stale != none {
+		staleToDead := h.between(stale, dead)
+		return min(heartbeatDelay, max(staleToDead, reportDelay)) // between reportDelay and heartbeatDelay
 	}
 	return heartbeatDelay
 }
 
-// asked reports whether the i-th event is a registration that Recon has asked for.
-func (h *history) asked(i int) bool {
+// askedByRecon reports whether Recon has asked for the registration in the i-th event: it has sent a ReregisterCommand
+// since the datanode last registered or became STALE.
+func (h *history) askedByRecon(i int) bool {
 	return h.previous(i, msgReregister) > h.previous(i, msgReconRegister, msgStale)
 }
 
-// audited reports whether the logs would show a registration at a time.
-func (h *history) audited(at time.Time) bool {
+// showsRegistrationsAt reports whether the logs would show a registration at a time. Recon's log always does. For SCM,
+// its audit log must cover the time.
+func (h *history) showsRegistrationsAt(at time.Time) bool {
 	return h.recon || slices.ContainsFunc(h.in.Events, func(e *logs.Event) bool { return isAudit(e) && h.in.SameLog(e, at) })
 }
 
@@ -217,7 +227,7 @@ func (h *history) audited(at time.Time) bool {
 func (h *history) diagnoseUnfinished(start *logs.Event) logs.Diagnosis {
 	d := h.diagnosis(start)
 	d.Missing = "the log until DeadNodeHandler clears the command queue of this datanode"
-	if !h.audited(start.Time) {
+	if !h.showsRegistrationsAt(start.Time) {
 		d.Missing += ", and the audit log of SCM"
 	}
 	return d.Conclude(logs.CannotTell, "DeadNodeHandler took %s at %s.", h.name, logs.Clock(start.Time))
@@ -227,103 +237,122 @@ func (h *history) diagnoseUnfinished(start *logs.Event) logs.Diagnosis {
 // datanode that had returned. These are the second and the third outcome.
 func (h *history) diagnoseRemoval(i int) logs.Diagnosis {
 	end := h.events[i]
-	start, registered := h.previous(i, msgDead), h.previous(i, msgSCMRegister, msgReconRegister)
-	if registered < 0 || !h.returned(registered, start, i) {
+	start, registered := h.previous(i, msgHandlerStart), h.previous(i, msgSCMRegister, msgReconRegister)
+	// The datanode had not returned, or the logs do not show it.
+	if registered == none || !h.returnedBeforeRemoval(registered, start, i) {
 		d := h.diagnosis(h.at(start), end)
-		if h.audited(end.Time) {
+		if h.showsRegistrationsAt(end.Time) {
 			return d.Conclude(logs.NotHit, "%s removed the replicas of %s at %s, when it was gone.", h.server(), h.name, logs.Clock(end.Time))
 		}
 		d.Missing = fmt.Sprintf("the audit log of SCM at %s, which shows when datanodes register", logs.Clock(end.Time))
 		return d.Conclude(logs.CannotTell, "%s was DEAD at %s.", h.name, logs.Clock(end.Time))
 	}
 
-	life := h.next(registered, msgSCMHeartbeat, msgReadOnly) // the first sign of life after the registration
-	again := h.next(i, msgSCMRegister, msgReconRegister)     // the first registration after the removal
-	if again >= 0 && life > again {
-		life = -1 // it belongs to the later registration
+	signOfLife := h.next(registered, msgSCMHeartbeat, msgReadOnly)  // the first sign of life after the registration
+	nextRegistration := h.next(i, msgSCMRegister, msgReconRegister) // the first registration after the removal
+	if nextRegistration != none && signOfLife > nextRegistration {
+		signOfLife = none // it belongs to the later registration
 	}
-	d := h.diagnosis(h.events[registered], h.at(start), end, h.at(life))
+	d := h.diagnosis(h.events[registered], h.at(start), end, h.at(signOfLife))
 	what := fmt.Sprintf("%s registered at %s, and DeadNodeHandler removed its replicas in %s at %s",
 		h.name, logs.Clock(h.events[registered].Time), h.server(), logs.Clock(end.Time))
-	const replicas = "whether its containers lack their replicas on it (ozone admin container info)"
+	const checkReplicas = "whether its containers lack their replicas on it (ozone admin container info)"
 	switch {
-	case again >= 0 && h.between(i, again) < h.maxSilence(i):
-		return d.Conclude(logs.NotHit, "%s. Its next registration restored them at %s.", what, logs.Clock(h.events[again].Time))
-	case h.previous(i, msgMaintenance) >= 0:
-		d.Missing = replicas
+	case nextRegistration != none && h.between(i, nextRegistration) < h.maxSilence(i):
+		return d.Conclude(logs.NotHit, "%s. Its next registration restored them at %s.", what, logs.Clock(h.events[nextRegistration].Time))
+	case h.previous(i, msgMaintenance) != none:
+		d.Missing = checkReplicas
 		return d.Conclude(logs.CannotTell, "%s, unless it was in maintenance.", what)
-	case life < 0 && !h.asked(registered):
+	// Only a running datanode answers a ReregisterCommand, so that would be a sign of life too.
+	case signOfLife == none && !h.askedByRecon(registered):
 		if h.in.SameLog(end, end.Time.Add(h.maxSilence(i))) {
 			return d.Conclude(logs.NotHit, "%s. It sent no heartbeat, so it was gone.", what)
 		}
 		d.Missing = "the logs of the next two minutes, which show whether it sent heartbeats"
 		return d.Conclude(logs.CannotTell, "%s.", what)
+	// The report of the registration may still have been in its queue at the removal.
 	case registered > start && h.between(registered, i) < reportDelay:
-		d.Missing = replicas
+		d.Missing = checkReplicas
 		return d.Conclude(logs.CannotTell, "%s. No line says whether its container report was applied before or after that.", what)
 	}
 	return d.Conclude(logs.Hit, "%s, although it was back.", what)
 }
 
-// returned reports whether a registration belongs to the same absence of the datanode as the DeadNodeHandler
-// between the events start, which may be -1, and end.
-func (h *history) returned(registered, start, end int) bool {
+// returnedBeforeRemoval reports whether a registration ended the very absence of the datanode that a run of
+// DeadNodeHandler dealt with, rather than an earlier one. The arguments are the indices of the registration and of
+// the first and last event of the run; start is none if the logs lack it.
+func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
 	stale := h.previous(end, msgStale)
-	handledBefore := h.previous(end, msgCleared) > registered && h.between(registered, end) > heartbeatDelay
-	switch {
-	case stale > registered || handledBefore: // the registration ended an earlier absence
+	staleAgain := stale > registered
+	// Another run has ended since the registration, which is too old to belong to both.
+	handledBefore := h.previous(end, msgHandlerEnd) > registered && h.between(registered, end) > heartbeatDelay
+	if staleAgain || handledBefore {
 		return false
-	case start >= 0 && registered > start: // it came while DeadNodeHandler ran
-		return true
-	case start < 0:
-		start = end
 	}
-	// Since HDDS-14834 an old event is skipped if the datanode is back. Before, it was handled all the same.
-	if life := h.previous(start, msgSCMHeartbeat, msgReadOnly); life > registered {
-		return stale >= 0 && h.between(life, start) < heartbeatDelay
+	if start == none {
+		start = end // the best estimate
+	} else if registered > start {
+		return true // the datanode registered during the run
 	}
-	// It takes 10 minutes without a heartbeat to be marked DEAD, and 5 from STALE.
-	return h.between(registered, start) < time.Minute || stale >= 0 && h.between(registered, start) < 5*time.Minute
+
+	// The datanode registered before the run. If it also sent a heartbeat just before the run, the DEAD_NODE event
+	// was an old one. Before HDDS-14834, DeadNodeHandler handled such an event although the datanode was back.
+	absenceLogged := stale != none
+	if signOfLife := h.previous(start, msgSCMHeartbeat, msgReadOnly); signOfLife > registered {
+		return absenceLogged && h.between(signOfLife, start) < heartbeatDelay
+	}
+	// Otherwise the run must have begun too soon for a new absence, which takes 10 minutes to end in DEAD.
+	const (
+		staleToDead = 5 * time.Minute // with the default intervals
+		justBefore  = time.Minute     // the stricter limit if the logs do not show the datanode becoming STALE
+	)
+	wait := h.between(registered, start)
+	return wait < justBefore || absenceLogged && wait < staleToDead
 }
 
 // diagnoseRegistration decides whether the registration in the i-th event has left replicas on a datanode that is
 // DEAD and gone. This is the first outcome. It returns nothing if the datanode was not DEAD.
 func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
-	e, maxSilence := h.events[i], h.maxSilence(i)
+	registration, maxSilence := h.events[i], h.maxSilence(i)
 	// The datanode was DEAD if the last event about its health is the end of DeadNodeHandler.
-	state := h.previous(i, msgAdded, msgReplaced, msgStale, msgDead, msgCleared, msgReadOnly, msgSCMHeartbeat)
-	if state >= 0 && h.events[state].Pattern != msgCleared {
+	lastHealth := h.previous(i, msgNewNode, msgInfoReplaced, msgStale, msgHandlerStart, msgHandlerEnd, msgReadOnly, msgSCMHeartbeat)
+	if lastHealth != none && h.events[lastHealth].Pattern != msgHandlerEnd {
 		return nil
 	}
-	next := h.next(i, msgReplaced, msgStale, msgDead, msgReadOnly, msgSCMHeartbeat, msgSCMRegister, msgReconRegister, msgReregister)
-	if next >= 0 && h.between(i, next) < maxSilence {
-		if state < 0 || h.events[next].Pattern == msgReregister {
-			return nil // the registration that follows decides
+	// If the server logs anything of this kind soon afterwards, the datanode has stayed up.
+	next := h.next(i, msgInfoReplaced, msgStale, msgHandlerStart, msgReadOnly, msgSCMHeartbeat, msgSCMRegister, msgReconRegister, msgReregister)
+	if next != none && h.between(i, next) < maxSilence {
+		if lastHealth == none || h.events[next].Pattern == msgReregister {
+			return nil // it was not known to be DEAD, or the registration that follows decides
 		}
-		d := h.diagnosis(h.at(state), e, h.events[next])
+		d := h.diagnosis(h.at(lastHealth), registration, h.events[next])
 		return []logs.Diagnosis{d.Conclude(logs.NotHit, "%s was DEAD, registered at %s, and was back at %s.",
-			h.name, logs.Clock(e.Time), logs.Clock(h.events[next].Time))}
+			h.name, logs.Clock(registration.Time), logs.Clock(h.events[next].Time))}
 	}
 
-	d := h.diagnosis(h.at(state), e)
-	what := fmt.Sprintf("%s registered at %s while it was DEAD in %s", h.name, logs.Clock(e.Time), h.server())
-	// The audit log would have its heartbeat, and the log of SCM its change to HEALTHY_READONLY.
-	deadline := e.Time.Add(maxSilence)
-	silent := h.in.SameLog(e, deadline) && !h.heartbeatsHidden() || state >= 0 && h.in.SameLog(h.events[state], deadline)
+	d := h.diagnosis(h.at(lastHealth), registration)
+	what := fmt.Sprintf("%s registered at %s while it was DEAD in %s", h.name, logs.Clock(registration.Time), h.server())
+	// The datanode was certainly silent if a log that would show a heartbeat goes on until the deadline. The audit log
+	// would have the heartbeat itself, and the log of SCM the change to HEALTHY_READONLY.
+	deadline := registration.Time.Add(maxSilence)
+	auditGoesOn := h.in.SameLog(registration, deadline) && !h.heartbeatsHidden()
+	serverLogGoesOn := lastHealth != none && h.in.SameLog(h.events[lastHealth], deadline)
+	silent := auditGoesOn || serverLogGoesOn
 	// Recon logs the first heartbeat after a silence, but not those that it accepts afterwards.
-	if h.asked(i) || h.recon && state >= 0 && h.previous(i, msgReregister) > state {
-		if life := h.lifeInRecon(i); life != nil {
-			return []logs.Diagnosis{h.diagnosis(h.at(state), e, life).Conclude(logs.NotHit,
-				"%s registered in Recon at %s, and was alive at %s.", h.name, logs.Clock(e.Time), logs.Clock(life.Time))}
+	if h.askedByRecon(i) || h.recon && lastHealth != none && h.previous(i, msgReregister) > lastHealth {
+		if life := h.signOfLifeInRecon(i); life != nil {
+			return []logs.Diagnosis{h.diagnosis(h.at(lastHealth), registration, life).Conclude(logs.NotHit,
+				"%s registered in Recon at %s, and was alive at %s.", h.name, logs.Clock(registration.Time), logs.Clock(life.Time))}
 		}
-		silent = h.asked(i) && h.diedInSCM(i)
+		silent = h.askedByRecon(i) && h.diedInSCM(i)
 	}
+	// Without an earlier event about its health, it is unknown whether the datanode was DEAD.
 	switch {
-	case state < 0 && (h.recon || !silent):
+	case lastHealth == none && (h.recon || !silent):
 		return nil
-	case state < 0:
+	case lastHealth == none:
 		d.Missing = "the earlier log of SCM, which shows whether this datanode was DEAD"
-		d = d.Conclude(logs.CannotTell, "%s registered at %s, and sent no heartbeat.", h.name, logs.Clock(e.Time))
+		d = d.Conclude(logs.CannotTell, "%s registered at %s, and sent no heartbeat.", h.name, logs.Clock(registration.Time))
 	case silent:
 		d = d.Conclude(logs.Hit, "%s, and stopped again before a heartbeat counted. "+
 			"Its replicas still count, and nothing removes them.", what)
@@ -335,26 +364,33 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 	return []logs.Diagnosis{d}
 }
 
-// heartbeatsHidden reports whether the audit log leaves heartbeats out (ozone.audit.log.debug.cmd.list.scmaudit) and
-// SCM's log ends before it: a datanode has returned while the audit log has no heartbeat at all.
+// heartbeatsHidden reports whether the logs could miss a heartbeat to SCM. That is so if the audit log is configured
+// to leave heartbeats out (ozone.audit.log.debug.cmd.list.scmaudit), and SCM's own log ends early.
 func (h *history) heartbeatsHidden() bool {
 	first := func(p *logs.Pattern) int {
 		return slices.IndexFunc(h.in.Events, func(e *logs.Event) bool { return e.Is(p) })
 	}
 	back := first(msgReadOnly)
-	if h.recon || first(msgSCMHeartbeat) >= 0 || back < 0 {
+	if h.recon || first(msgSCMHeartbeat) != none || back == none {
 		return false
 	}
-	return h.audited(h.in.Events[back].Time) && !h.in.SameLog(h.in.Events[back], h.in.End(""))
+	// A datanode has become HEALTHY_READONLY, which takes a heartbeat, but the audit log has no heartbeat at all.
+	readOnly := h.in.Events[back]
+	auditOmitsHeartbeats := h.showsRegistrationsAt(readOnly.Time)
+	scmLogEndsEarly := !h.in.SameLog(readOnly, h.in.End(""))
+	return auditOmitsHeartbeats && scmLogEndsEarly
 }
 
-// lifeInRecon returns an event that shows a heartbeat after the registration in the i-th event, or nil.
-func (h *history) lifeInRecon(i int) *logs.Event {
+// signOfLifeInRecon returns an event that shows a heartbeat after the registration in the i-th event, or nil.
+func (h *history) signOfLifeInRecon(i int) *logs.Event {
 	since := h.events[i].Time
 	for _, e := range h.events[i+1:] {
+		// What follows a ReregisterCommand belongs to the next registration.
 		if e.Is(msgReregister) {
 			break
 		}
+		// Only a datanode that was HEALTHY again can become STALE. A pipeline report counts if it is too late to have
+		// come with the registration.
 		if e.Is(msgStale) || e.Is(msgPipelineReport) && e.Time.Sub(since) > sameRequest {
 			return e
 		}
@@ -362,6 +398,8 @@ func (h *history) lifeInRecon(i int) *logs.Event {
 	if h.scm == nil {
 		return nil
 	}
+	// Otherwise use SCM's audit log: a datanode that still sent heartbeats to SCM one maxSilence later has had time to
+	// send one to Recon.
 	for _, e := range h.scm.events {
 		after := e.Time.Sub(since)
 		if e.Is(msgSCMHeartbeat) && after > h.maxSilence(i) && after < 2*h.maxSilence(i) {
@@ -375,10 +413,10 @@ func (h *history) lifeInRecon(i int) *logs.Event {
 // Recon's log goes on without a change of its health.
 func (h *history) diedInSCM(i int) bool {
 	registered := h.events[i]
-	if h.scm == nil || h.next(i, msgStale, msgReregister) >= 0 {
+	if h.scm == nil || h.next(i, msgStale, msgReregister) != none {
 		return false
 	}
 	return slices.ContainsFunc(h.scm.events, func(e *logs.Event) bool {
-		return e.Is(msgDead) && e.Time.Sub(registered.Time) > h.maxSilence(i) && h.in.SameLog(registered, e.Time)
+		return e.Is(msgHandlerStart) && e.Time.Sub(registered.Time) > h.maxSilence(i) && h.in.SameLog(registered, e.Time)
 	})
 }

@@ -5,19 +5,20 @@ import "mc/model"
 // symmetry makes the datanodes that may stop interchangeable. Containers are not, because
 // DeadNodeHandler removes their replicas in a fixed order.
 func (r *rules) symmetry() []model.Symmetry[State] {
-	if r.faulty < 2 {
+	if r.faultyNodes < 2 {
 		return nil
 	}
-	return []model.Symmetry[State]{model.Interchangeable("datanode", r.faulty, renameNodes)}
+	return []model.Symmetry[State]{model.Interchangeable("datanode", r.faultyNodes, renameNodes)}
 }
 
-func renameNodes(s *State, n *model.Renaming[Node]) {
-	model.Move(n, s.DN[:])
+// renameNodes applies a renaming of the datanodes to all parts of s that refer to one.
+func renameNodes(s *State, renaming *model.Renaming[Node]) {
+	model.Move(renaming, s.DN[:])
 	for i, e := range s.DeadNodeEvents.Indexed() {
-		e.Node = n.To(e.Node)
+		e.Node = renaming.To(e.Node)
 		s.DeadNodeEvents.Put(i, e)
 	}
 	if s.Handler.PC != Idle {
-		s.Handler.Node = n.To(s.Handler.Node)
+		s.Handler.Node = renaming.To(s.Handler.Node)
 	}
 }

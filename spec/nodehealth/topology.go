@@ -15,18 +15,18 @@ func (r *rules) leavesTopology() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act("RereadStatus", guard.All(at(Reread)), r.reread).
 			Doc("DeadNodeHandler.onMessage reads the health again and returns unless it is DEAD (HDDS-14834)").
-			When(r.topology && r.checksHealth),
+			When(r.withTopology && r.handlerChecksHealth),
 		guard.Act("CheckTopology", guard.All(at(Contains)), checkTopology).
 			Doc("DeadNodeHandler.onMessage: NetworkTopology.contains, which tests the parent of the DatanodeInfo in the event").
-			When(r.topology),
+			When(r.withTopology),
 		guard.Act("LeaveTopology", guard.All(at(Leave)), leaveTopology).
 			Doc("DeadNodeHandler.onMessage: NetworkTopology.remove").
-			When(r.topology),
+			When(r.withTopology),
 		guard.Act1("JoinTopology", r.nodes, guard.All(
 			nodeIs("event queued", func(d *DN) bool { return !d.ReadOnlyEvents.Empty() })), r.joinTopology).
 			Doc("HealthyReadOnlyNodeHandler.onMessage, on another thread: NetworkTopology.add. Recon does not register this handler").
 			FairEach(model.Weak).
-			When(r.rejoins),
+			When(r.rejoinsTopology),
 	}
 }
 
@@ -38,7 +38,8 @@ func checkTopology(s *State) {
 	}
 }
 
-// leaveTopology changes nothing if there is no leaf: InnerNodeImpl.remove throws.
+// leaveTopology removes the datanode from the network topology and ends DeadNodeHandler. If the datanode is not in it,
+// InnerNodeImpl.remove throws and the topology stays as it is.
 func leaveTopology(s *State) {
 	if d := &s.DN[s.Handler.Node]; !d.OutsideTopology {
 		d.OutsideTopology = true
@@ -47,31 +48,32 @@ func leaveTopology(s *State) {
 	s.Handler = Handler{}
 }
 
-// joinTopology adds the datanode. Before HDDS-14834 it did so only if contains was false.
+// joinTopology handles the next HEALTHY_READONLY_NODE event of n: it adds the DatanodeInfo in the event to the network
+// topology. Before HDDS-14834 it did so only if that object had no rack.
 func (r *rules) joinTopology(s *State, n Node) {
 	d := &s.DN[n]
 	info := d.ReadOnlyEvents.Pop()
-	if r.checksHealth || d.WithoutRack.Has(info) {
+	if r.handlerChecksHealth || d.WithoutRack.Has(info) {
 		d.OutsideTopology = false
 		d.WithoutRack.Remove(info)
 	}
 }
 
-// hasRack reports whether the current DatanodeInfo has a parent.
+// hasRack reports whether the current DatanodeInfo has a rack, which is its parent in the network topology.
 func (d *DN) hasRack() bool { return !d.WithoutRack.Has(d.Info) }
 
-// updateThrows reports whether NetworkTopology.update fails, because it tries to remove a leaf that
-// does not exist.
+// updateThrows reports whether NetworkTopology.update fails. It takes a DatanodeInfo with a rack to be in the
+// topology, and throws if it then finds no leaf to remove.
 func (d *DN) updateThrows() bool { return d.hasRack() && d.OutsideTopology }
 
-// afterRemoval continues with the topology if the spec includes it, whether replicas were
-// removed or not.
+// afterRemoval moves DeadNodeHandler past the removal of replicas, whether it removed any or not. It continues with
+// the topology if the spec includes it, and otherwise becomes idle.
 func (r *rules) afterRemoval(s *State) {
 	h := Handler{Event: s.Handler.Event}
 	switch {
-	case r.topology && r.checksHealth:
+	case r.withTopology && r.handlerChecksHealth:
 		h.PC = Reread
-	case r.topology:
+	case r.withTopology:
 		h.PC = Contains
 	default:
 		h = Handler{}

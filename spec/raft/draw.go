@@ -8,6 +8,8 @@ import (
 
 var lanes = []string{"A", "B", "C", "D"}
 
+// draw describes the step from s to t on the lane of the server that takes it, with the messages that it receives and
+// sends.
 func (r *rules) draw(d *story.Drawing, s, t *State) {
 	id := ID(d.Arg(0))
 	if d.Action == "Receive" {
@@ -17,7 +19,7 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 	}
 	d.On(lanes[id])
 	for p := range t.Network.All() {
-		if s.Network.Index(p) < 0 {
+		if s.Network.Index(p) < 0 { // new in this step
 			d.Send(p, lanes[p.To], p.Message.String())
 		}
 	}

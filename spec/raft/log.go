@@ -12,6 +12,7 @@ type Term uint8
 // An entry is identified by its index and term. ElectionSafety makes sure of that.
 type Log []Index
 
+// last returns the index of the last entry, or 0 if the log is empty.
 func (l Log) last() Index { return l[len(l)-1] }
 
 // term returns the term of entry i, or 0 if there is none.
@@ -26,7 +27,8 @@ func (l Log) term(i Index) Term {
 	return t
 }
 
-// add appends n entries of term t, the latest one.
+// add appends n entries of term t, which must be the latest term in the log. The ends of all later terms move too,
+// since they include it.
 func (l Log) add(t Term, n Index) {
 	for ; int(t) < len(l); t++ {
 		l[t] += n
@@ -40,15 +42,15 @@ func (l Log) truncate(i Index) {
 	}
 }
 
-// replace replaces the entries after i by those of m.
+// replace replaces the entries after i by the entries of m after i.
 func (l Log) replace(i Index, m Log) {
 	for t := range l {
 		l[t] = min(l[t], i) + (max(m[t], i) - i) // those kept, and those of m after i
 	}
 }
 
-// agreed returns the index of the last entry before which all terms are those of m. The
-// logs have the same entries up to there.
+// agreed returns the last index up to which l and m have the same entries. They part where the first term ends at
+// different indices.
 func (l Log) agreed(m Log) Index {
 	for t := range l {
 		if l[t] != m[t] {

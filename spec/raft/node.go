@@ -140,13 +140,14 @@ func (r *node) reset(term Term) {
 	clear(r.progress)
 }
 
+// becomeFollower makes the server a follower in a term. lead is the leader of this term, or None if it is unknown.
 func (r *node) becomeFollower(term Term, lead ID) {
 	r.reset(term)
 	r.Lead, r.Role = lead, Follower
 }
 
-// campaign starts an election when the election timeout has passed. A server does not call it
-// unless it is promotable, or while it has to apply a membership change.
+// campaign starts an election in the next term. The server sends its own vote to itself, as the library does. The
+// caller checks that it is promotable.
 func (r *node) campaign() {
 	r.reset(r.Term + 1)
 	r.Vote, r.Role = r.id, Candidate
@@ -170,7 +171,9 @@ func (r *node) becomeLeader() {
 	for id := range r.Voters.All() {
 		r.progress[id] = Progress{Next: last + 1}
 	}
+	// Active is recorded only if there are snapshots, which leaves fewer states.
 	r.progress[r.id] = Progress{Match: last, Next: last + 1, Replicate: true, Active: r.compacts}
+	// Any entry of the log may be a membership change, so allow no other one until all are applied.
 	r.Pending = last
 	r.appendEntry()
 }
@@ -188,19 +191,20 @@ func (r *node) propose() {
 	r.bcastAppend()
 }
 
-// mayChange reports whether the leader accepts a membership change. Otherwise it appends an
-// empty entry instead.
+// mayChange reports whether the leader accepts a membership change: it has applied the entry Pending, the last one
+// that may be such a change.
 func (r *node) mayChange() bool { return r.Pending <= r.Applied }
 
 // proposeChange appends an entry that adds or removes a server, and returns it.
 func (r *node) proposeChange(id ID, remove bool) Change {
-	r.Pending = r.log.last() + 1
+	r.Pending = r.log.last() + 1 // the index of the new entry
 	r.appendEntry()
 	r.bcastAppend()
 	return Change{Index: r.log.last(), Term: r.Term, Server: id, Remove: remove}
 }
 
-// applyConfChange changes the configuration.
+// applyConfChange adds or removes a voter. A leader that is still a voter then commits what the new majority has, or
+// else sends the entries that others lack.
 func (r *node) applyConfChange(c Change) {
 	switch {
 	case c.Remove:
@@ -209,6 +213,7 @@ func (r *node) applyConfChange(c Change) {
 	case !r.Voters.Has(c.Server):
 		r.Voters.Add(c.Server)
 		if r.Role == Leader {
+			// As in the library, probing begins at the last entry. Indices start at 1.
 			r.progress[c.Server] = Progress{Next: max(r.log.last(), 1), Active: r.compacts}
 		}
 	}
@@ -221,12 +226,13 @@ func (r *node) applyConfChange(c Change) {
 	}
 	for id := range r.Voters.All() {
 		if id != r.id {
-			r.maybeSendAppend(id, false)
+			r.maybeSendAppend(id, onlyWithEntries)
 		}
 	}
 }
 
-// maybeCommit commits the entries that a majority has, if the last one is of this term.
+// maybeCommit commits the entries that a majority has, if the last one is of this term. It reports whether the commit
+// index has risen.
 func (r *node) maybeCommit() bool {
 	var match [maxServers]Index
 	n := 0
@@ -248,16 +254,16 @@ func (r *node) maybeCommit() bool {
 func (r *node) bcastAppend() {
 	for id := range r.Voters.All() {
 		if id != r.id {
-			r.maybeSendAppend(id, true)
+			r.maybeSendAppend(id, sendIfEmpty)
 		}
 	}
 }
 
-// bcastHeartbeat is called when the heartbeat timeout has passed.
+// bcastHeartbeat sends a heartbeat to all other voters, when the heartbeat timeout has passed.
 func (r *node) bcastHeartbeat() {
 	for id := range r.Voters.All() {
 		if id != r.id {
-			// The log of the receiver may end after the entries known to match.
+			// Send no commit index beyond Match: after it, the receiver's log may end or differ.
 			pr := &r.progress[id]
 			pr.SentCommit = min(pr.Match, r.Commit)
 			r.send(Message{Type: MsgHeartbeat, To: id, Commit: pr.SentCommit})
@@ -265,35 +271,42 @@ func (r *node) bcastHeartbeat() {
 	}
 }
 
-// maybeSendAppend sends the entries from the next one on. It reports whether it has sent a
-// message.
+// Values of the argument evenIfEmpty of maybeSendAppend.
+const (
+	sendIfEmpty     = true // without entries, the message still carries the commit index, or probes the log
+	onlyWithEntries = false
+)
+
+// maybeSendAppend sends a server the entries from its Progress.Next on, or a snapshot if they are no longer in the
+// log. It sends nothing while it waits for an answer of the server. It reports whether it has sent a message.
 func (r *node) maybeSendAppend(to ID, evenIfEmpty bool) bool {
 	pr := &r.progress[to]
-	n := r.log.last() + 1 - pr.Next
+	count := r.log.last() + 1 - pr.Next
 	if pr.Paused || pr.Snapshot {
 		return false
 	}
 	if pr.Next <= r.Snapshot {
 		return r.maybeSendSnapshot(to)
 	}
-	if n == 0 && !evenIfEmpty {
+	if count == 0 && !evenIfEmpty {
 		return false
 	}
 	if r.single {
-		n = min(n, 1)
+		count = min(count, 1)
 	}
 	prev := pr.Next - 1
-	r.send(Message{Type: MsgApp, To: to, Index: prev, LogTerm: r.log.term(prev), Entries: n, Commit: r.Commit})
+	r.send(Message{Type: MsgApp, To: to, Index: prev, LogTerm: r.log.term(prev), Entries: count, Commit: r.Commit})
 	if pr.Replicate {
-		pr.Next += n
-	} else if n > 0 {
-		pr.Paused = true
+		pr.Next += count // without waiting for the answer
+	} else if count > 0 {
+		pr.Paused = true // one probe at a time
 	}
 	pr.SentCommit = r.Commit
 	return true
 }
 
-// maybeSendSnapshot sends a snapshot to a server whose next entry is no longer in the log.
+// maybeSendSnapshot sends a snapshot to a server whose next entry is no longer in the log. It does so only if the
+// server has answered before, and reports whether it has sent one.
 func (r *node) maybeSendSnapshot(to ID) bool {
 	pr := &r.progress[to]
 	if !pr.Active {
@@ -305,7 +318,9 @@ func (r *node) maybeSendSnapshot(to ID) bool {
 	return true
 }
 
-// findConflictByTerm is that of the log, except for entries that it no longer has.
+// findConflictByTerm returns the last entry up to i with a term of at most t, and its term. If the search reaches the
+// entries that a snapshot has replaced, it stops at the last one whose term is no longer known, and returns the term
+// 0.
 func (r *node) findConflictByTerm(i Index, t Term) (Index, Term) {
 	i, t = r.log.findConflictByTerm(i, t)
 	if i < r.Snapshot {
@@ -314,7 +329,8 @@ func (r *node) findConflictByTerm(i Index, t Term) (Index, Term) {
 	return i, t
 }
 
-// step handles a message. The entries of a MsgApp are those of entries after m.Index.
+// step handles a message. A later term makes the server a follower first, and a message of an earlier term is ignored.
+// For a MsgApp or MsgSnap, entries is the sender's log up to the last entry in the message.
 func (r *node) step(m Message, entries Log) {
 	switch {
 	case m.Term > r.Term:
@@ -341,7 +357,7 @@ func (r *node) step(m Message, entries Log) {
 			r.handleAppendEntries(m, entries)
 		case MsgSnap:
 			r.handleSnapshot(m, entries)
-		default:
+		default: // MsgHeartbeat
 			r.commitTo(m.Commit)
 			r.send(Message{Type: MsgHeartbeatResp, To: m.From})
 		}
@@ -362,7 +378,8 @@ func (r *node) handleVote(m Message) {
 	}
 }
 
-// poll counts a vote.
+// poll counts the first answer of a server to this candidate. It becomes the leader with the votes of a majority, and
+// a follower when it can no longer get them.
 func (r *node) poll(from ID, granted bool) {
 	if !r.Granted.Has(from) && !r.Rejected.Has(from) {
 		if granted {
@@ -384,7 +401,7 @@ func (r *node) poll(from ID, granted bool) {
 // handleAppendEntries appends the entries of a MsgApp if the log has the one before them. Otherwise it rejects
 // the message with a hint.
 func (r *node) handleAppendEntries(m Message, entries Log) {
-	if m.Index < r.Commit {
+	if m.Index < r.Commit { // an old message: ask for what follows the committed entries
 		r.send(Message{Type: MsgAppResp, To: m.From, Index: r.Commit})
 		return
 	}
@@ -394,6 +411,8 @@ func (r *node) handleAppendEntries(m Message, entries Log) {
 		return
 	}
 	last := m.Index + m.Entries
+	// Replace the log only from the first entry that it lacks or that differs, so that a repeated message removes
+	// nothing.
 	if agreed := max(r.log.agreed(entries), m.Index); agreed < last {
 		if agreed < r.Commit {
 			panic(fmt.Sprintf("entry %d conflicts with committed entry %d", agreed+1, r.Commit))
@@ -404,7 +423,8 @@ func (r *node) handleAppendEntries(m Message, entries Log) {
 	r.send(Message{Type: MsgAppResp, To: m.From, Index: last})
 }
 
-// handleSnapshot installs a snapshot, unless the server has its entries.
+// handleSnapshot handles a snapshot up to entry m.Index. If the log already has this entry, it is only committed.
+// Otherwise the snapshot replaces the whole log. The answer is the commit index.
 func (r *node) handleSnapshot(m Message, entries Log) {
 	if m.Index > r.Commit {
 		if r.log.term(m.Index) != m.LogTerm {
@@ -430,20 +450,21 @@ func (r *node) stepLeader(m Message) {
 		return
 	}
 	pr := &r.progress[m.From]
-	pr.Active = r.compacts
+	pr.Active = r.compacts // recorded only if there are snapshots
 	switch {
 	case m.Type == MsgHeartbeatResp:
 		pr.Paused = false
 		if pr.Match < r.log.last() || !pr.Replicate {
-			r.maybeSendAppend(m.From, true)
+			r.maybeSendAppend(m.From, sendIfEmpty)
 		}
 	case m.Type == MsgAppResp && m.Reject:
 		hint := m.RejectHint
 		if m.LogTerm > 0 {
-			hint, _ = r.findConflictByTerm(hint, m.LogTerm)
+			// The follower's entry at hint has the term LogTerm, so entries of later terms cannot match.
+			hint, _ = r.findConflictByTerm(hint, m.LogTerm) // the term of the new hint is not needed
 		}
 		if pr.maybeDecrTo(m.Index, hint) {
-			r.maybeSendAppend(m.From, true)
+			r.maybeSendAppend(m.From, sendIfEmpty)
 		}
 	case m.Type == MsgAppResp:
 		r.acknowledged(m.From, m.Index)
@@ -461,6 +482,7 @@ func (r *node) acknowledged(from ID, i Index) {
 	case i < pr.Match || pr.Replicate || pr.Snapshot: // nothing new; only a probe continues at i == Match
 		return
 	}
+	// A probe has succeeded, or the server has caught up with the snapshot: send without waiting from now on.
 	if !pr.Replicate && (!pr.Snapshot || pr.Match >= r.Snapshot) {
 		pr.Replicate, pr.Snapshot, pr.Paused = true, false, false // becomeReplicate
 		pr.Next = pr.Match + 1
@@ -468,23 +490,25 @@ func (r *node) acknowledged(from ID, i Index) {
 	if r.maybeCommit() {
 		r.bcastAppend()
 	} else if from != r.id && r.Commit > pr.SentCommit && pr.SentCommit < pr.Next-1 {
-		r.maybeSendAppend(from, true)
+		// The server can commit more of the entries that were sent to it.
+		r.maybeSendAppend(from, sendIfEmpty)
 	}
 	if from != r.id {
-		for r.maybeSendAppend(from, false) { // until all entries are sent
+		for r.maybeSendAppend(from, onlyWithEntries) { // until all entries are sent
 		}
 	}
 }
 
-// maybeDecrTo handles the rejection of entry rejected. It reports whether it has changed Next: a stale rejection does not.
+// maybeDecrTo lowers Next after a server has rejected the message whose previous entry is rejected. hint is the last
+// entry that may match. It reports whether it has acted: it ignores a stale rejection.
 func (pr *Progress) maybeDecrTo(rejected, hint Index) bool {
 	if pr.Replicate {
-		if rejected <= pr.Match {
+		if rejected <= pr.Match { // acknowledged since
 			return false
 		}
-		pr.Next, pr.Replicate = pr.Match+1, false
+		pr.Next, pr.Replicate = pr.Match+1, false // probe from the last known match
 	} else {
-		if pr.Next-1 != rejected {
+		if pr.Next-1 != rejected { // not the answer to the current probe
 			return false
 		}
 		pr.Next = max(min(rejected, hint+1), pr.Match+1)

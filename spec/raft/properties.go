@@ -5,6 +5,7 @@ import (
 	"mc/model/story"
 )
 
+// properties returns the five safety properties of the Raft paper, and two witnesses.
 func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	log := func(s *State, id int) Log { return s.Log[id][:] }
 	// pairs returns a predicate that holds if f does for all pairs of different servers.
@@ -70,7 +71,8 @@ func (r *rules) optionalProperties() []model.Property[State] {
 		model.Reachable("SnapshotInstalled", func(s *State) bool {
 			for id := range r.servers {
 				n := &s.Server[id]
-				if n.Lead < ID(r.servers) && n.Lead != ID(id) && n.Snapshot > 0 && s.Progress[n.Lead][id].Snapshot {
+				followsOther := n.Lead < ID(r.servers) && n.Lead != ID(id) // None is larger than all servers
+				if followsOther && n.Snapshot > 0 && s.Progress[n.Lead][id].Snapshot {
 					return true
 				}
 			}

@@ -17,18 +17,22 @@ var source embed.FS
 
 // rules are the settings that steps depend on.
 type rules struct {
-	servers, spares int
-	terms           int
-	entries         Index
-	messages        int
-	changes         int
-	crashes         uint8
-	late, finish    bool
-	single          bool
-	heartbeats      bool
-	snapshots       bool
+	servers       int   // voters at the start
+	spares        int   // further servers, which may join
+	terms         int   // the last term
+	entries       Index // clients add no entries after this one
+	messages      int   // the capacity of the network
+	changes       int   // the largest number of membership changes
+	crashes       uint8 // the largest number of crashes
+	lateChanges   bool  // applying a committed membership change is a step of its own
+	finishChanges bool  // the fix: no election while such a change waits
+	singleEntry   bool  // a message has at most one entry
+	heartbeats    bool  // leaders send heartbeats
+	snapshots     bool  // servers take snapshots
 }
 
+// read declares all settings in c and returns their values. The three numbers of each Int are the default, the
+// minimum and the maximum.
 func read(c *model.Config) *rules {
 	return &rules{
 		servers:    c.Int("servers", 3, 1, maxServers-1, "servers in the cluster at the start"),
@@ -39,15 +43,16 @@ func read(c *model.Config) *rules {
 		heartbeats: c.Bool("heartbeats", false, "leaders send heartbeats"),
 		snapshots: c.Bool("snapshots", false,
 			"servers take snapshots and remove entries from their logs; without membership changes"),
-		single:  c.Bool("single", false, "a message has at most one entry (MaxSizePerMsg is 0)"),
-		crashes: uint8(c.Int("crashes", 0, 0, 3, "crashes in all")),
-		changes: c.Int("changes", 0, 0, maxChanges, "membership changes that leaders accept"),
-		late:    c.Bool("late-changes", false, "applications take time to apply committed membership changes"),
-		finish: c.Fix("finish-changes",
+		singleEntry: c.Bool("single", false, "a message has at most one entry (MaxSizePerMsg is 0)"),
+		crashes:     uint8(c.Int("crashes", 0, 0, 3, "crashes in all")),
+		changes:     c.Int("changes", 0, 0, maxChanges, "membership changes that leaders accept"),
+		lateChanges: c.Bool("late-changes", false, "applications take time to apply committed membership changes"),
+		finishChanges: c.Fix("finish-changes",
 			"no election while committed membership changes wait to be applied (in v3.5 and later)"),
 	}
 }
 
+// build returns the spec for the settings in c.
 func build(c *model.Config) *model.Spec[State] {
 	r := read(c)
 	all := r.servers + r.spares
@@ -73,7 +78,7 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 				n := r.node(s, id)
 				return n.promotable()
 			}),
-			guard.If("changes applied", func(s *State, id ID) bool { return !r.finish || s.Server[id].Applied == s.Server[id].Commit })),
+			guard.If("changes applied", func(s *State, id ID) bool { return !r.finishChanges || s.Server[id].Applied == s.Server[id].Commit })),
 			func(s *State, id ID) {
 				n := r.node(s, id)
 				n.campaign()
@@ -118,11 +123,13 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 					n.applyConfChange(change)
 				}
 				r.settle(s, &n)
-			}).When(r.late && r.changes > 0).Doc("the application applies a committed change: applyConfChange"),
+			}).When(r.lateChanges && r.changes > 0).Doc("the application applies a committed change: applyConfChange"),
+		// One instance for each packet in the network, without a guard.
 		model.ActOn("Receive", func(s *State) *model.Seq[Packet, [maxMessages]Packet] { return &s.Network }, nil,
 			func(s *State, p Packet) {
 				s.Network.Remove(s.Network.Index(p))
 				n := r.node(s, p.To)
+				// The library ignores the answers of servers outside the configuration.
 				if !p.Type.response() || n.Voters.Has(p.From) {
 					n.step(p.Message, p.Log[:])
 				}
@@ -144,7 +151,8 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 	}
 }
 
-// init returns the initial state: all servers are followers with empty logs.
+// init returns the initial state: all servers are followers with empty logs. The spares know the initial voters, but
+// are not among them.
 func (r *rules) init() (s State) {
 	for id := range s.Server {
 		s.Server[id].Vote, s.Server[id].Lead = None, None

@@ -30,10 +30,11 @@ type State struct {
 // Entries is a Log in a state.
 type Entries [maxTerms + 1]Index
 
+// String returns the term of each entry, such as "[1 1 2]".
 func (e Entries) String() string {
 	var terms []string
 	for i := range Log(e[:]).last() {
-		terms = append(terms, fmt.Sprint(Log(e[:]).term(i+1)))
+		terms = append(terms, fmt.Sprint(Log(e[:]).term(i+1))) // indices start at 1
 	}
 	return "[" + strings.Join(terms, " ") + "]"
 }
@@ -54,11 +55,12 @@ func (p *Packet) compare(q *Packet) int {
 		cmp.Compare(p.Commit, q.Commit), cmp.Compare(p.RejectHint, q.RejectHint), cmp.Compare(p.LogTerm, q.LogTerm))
 }
 
-// node returns a server, which handles one input and then calls settle.
+// node returns server id of s as a node, whose methods change s. The caller lets it handle one input, and then calls
+// settle.
 func (r *rules) node(s *State, id ID) node {
 	return node{
 		Server: &s.Server[id], id: id, log: s.Log[id][:], progress: s.Progress[id][:r.servers+r.spares],
-		single: r.single, compacts: r.snapshots,
+		single: r.singleEntry, compacts: r.snapshots,
 	}
 }
 
@@ -68,13 +70,13 @@ func (r *rules) node(s *State, id ID) node {
 // same outcome as a crash before the input and the loss of some messages.
 func (r *rules) settle(s *State, n *node) {
 	for {
-		own := r.sendAll(s, n)
+		toItself := r.sendAll(s, n)
 		committed := n.Commit // as of this Ready
-		if !r.late {
+		if !r.lateChanges {
 			s.applyChanges(n, committed)
 		}
-		for i := range own.Len() {
-			n.step(own.At(i), nil)
+		for i := range toItself.Len() {
+			n.step(toItself.At(i), nil)
 		}
 		n.Applied = s.appliedUpTo(n, committed)
 		if n.outbox.Empty() && n.Commit == committed {
@@ -82,6 +84,7 @@ func (r *rules) settle(s *State, n *node) {
 		}
 	}
 	s.Forget()
+	// Record the first leader of each term for ElectionSafety.
 	if n.Role == Leader && s.Leader[n.Term] == None {
 		s.Leader[n.Term] = n.id
 	}
@@ -124,6 +127,7 @@ func (s *State) appliedUpTo(n *node, upTo Index) Index {
 // unapplied returns the first membership change up to an entry that a server has to apply.
 func (s *State) unapplied(n *node, upTo Index) (Change, bool) {
 	for c := range s.Changes.All() {
+		// Changes has the changes in all logs. One is in this log if the terms at its index agree.
 		if n.Applied < c.Index && c.Index <= upTo && n.log.term(c.Index) == c.Term {
 			return c, true
 		}
@@ -131,7 +135,7 @@ func (s *State) unapplied(n *node, upTo Index) (Change, bool) {
 	return Change{}, false
 }
 
-// send puts a message into the network.
+// send puts a message of n into the network. A MsgApp or MsgSnap carries the sender's log up to its last entry.
 func (r *rules) send(s *State, n *node, m *Message) {
 	p := Packet{Message: *m}
 	if m.Type == MsgApp || m.Type == MsgSnap {
@@ -141,8 +145,8 @@ func (r *rules) send(s *State, n *node, m *Message) {
 	s.Send(p, r.messages)
 }
 
-// Send puts a message into the network, unless it is already there. A network that has as many
-// messages as it has room for loses it.
+// Send puts a message into the network, unless it is already there. If the network has room messages already, the new
+// one is lost. The network stays sorted, so that the order of sending makes no different states.
 func (s *State) Send(p Packet, room int) {
 	at := 0
 	for ; at < s.Network.Len(); at++ {
@@ -171,7 +175,7 @@ func (s *State) Forget() {
 		case p.Term < to.Term,
 			p.Type == MsgVoteResp && to.Role != Candidate,
 			(p.Type == MsgAppResp || p.Type == MsgHeartbeatResp) && to.Role != Leader,
-			p.Type == MsgAppResp && !p.Reject && p.Index < s.Progress[p.To][p.From].Match:
+			p.Type == MsgAppResp && !p.Reject && p.Index < s.Progress[p.To][p.From].Match: // acknowledged before
 			s.Network.Remove(at)
 		}
 	}

@@ -34,6 +34,7 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("allocator", "an allocator of resources that serves all clients", build)
 
+// build returns the allocator, with or without a schedule, and checks it against the simple one.
 func build(c *model.Config) *model.Spec[State] {
 	scheduled := c.Bool("schedule", true, "clients are served in an order")
 	resources := c.Int("resources", 2, 1, 4, "resources")
@@ -54,8 +55,9 @@ func build(c *model.Config) *model.Spec[State] {
 				return false
 			}
 		}
-		return at >= 0
+		return at >= 0 // Index is -1 for a client that is not in the schedule
 	}
+	// unscheduled reports whether c needs resources, but is not in the schedule yet.
 	unscheduled := func(s *State, c Client) bool { return !s.Needs[c].Empty() && s.Schedule.Index(c) < 0 }
 
 	return &model.Spec[State]{
@@ -80,6 +82,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act1("ReturnAll", who,
 				func(s *State, c Client) bool { return s.Needs[c].Empty() && !s.Has[c].Empty() },
 				func(s *State, c Client) { s.Has[c].Clear() }).FairEach(model.Weak),
+			// Plan appends the unscheduled clients to the schedule, in any order.
 			model.Act1("Plan", orders,
 				func(s *State, _ [clients]Client) bool {
 					return who.Any(func(c Client) bool { return unscheduled(s, c) })
@@ -112,12 +115,19 @@ func build(c *model.Config) *model.Spec[State] {
 // held returns the resources that some client has.
 func (h *Held) held() Resources { return h.Has[0].Union(h.Has[1]).Union(h.Has[2]) }
 
+// free reports whether no client has any of the resources r.
 func (h *Held) free(r Resources) bool { return h.held().Intersect(r).Empty() }
 
-func (h *Held) mayRequest(c Client, _ Resources) bool  { return h.Needs[c].Empty() && h.Has[c].Empty() }
-func (h *Held) mayAllocate(c Client, r Resources) bool { return h.Needs[c].Contains(r) && h.free(r) }
-func (h *Held) mayReturn(c Client, r Resources) bool   { return h.Has[c].Contains(r) }
+// mayRequest reports whether c may ask for resources: it neither needs nor has any.
+func (h *Held) mayRequest(c Client, _ Resources) bool { return h.Needs[c].Empty() && h.Has[c].Empty() }
 
+// mayAllocate reports whether c needs all of r, and they are free.
+func (h *Held) mayAllocate(c Client, r Resources) bool { return h.Needs[c].Contains(r) && h.free(r) }
+
+// mayReturn reports whether c has all of r.
+func (h *Held) mayReturn(c Client, r Resources) bool { return h.Has[c].Contains(r) }
+
+// allocate gives the resources r to c, which then no longer needs them.
 func (h *Held) allocate(c Client, r Resources) {
 	h.Needs[c], h.Has[c] = h.Needs[c].Minus(r), h.Has[c].Union(r)
 }

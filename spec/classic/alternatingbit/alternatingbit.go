@@ -42,7 +42,10 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("alternating-bit", "the alternating-bit protocol over channels that lose messages", build)
 
+// build returns the protocol with its two lossy channels. It starts in the initial states of the abstract protocol,
+// with empty channels.
 func build(c *model.Config) *model.Spec[State] {
+	// A channel has room for one message more than the limit, so that Within can cut the step that exceeds it.
 	limit := c.Int("messages", 2, 1, maxMessages-1, "messages in a channel at most")
 	strength := model.Choice(c, "fairness", model.Strong, "fairness of receiving messages", model.Weak, model.Strong)
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 4, "different values"))
@@ -94,6 +97,7 @@ func build(c *model.Config) *model.Spec[State] {
 // ready reports whether the last value has arrived, as the sender knows.
 func (e *Ends) ready() bool { return e.Acked == e.Sending.Bit }
 
+// send makes v the value that is being sent, and flips the bit to mark it as new.
 func (e *Ends) send(v Value) { e.Sending = Packet{1 - e.Sending.Bit, v} }
 
 // transfer returns the abstract protocol: the receiver sees the packet of the sender, and the sender
@@ -106,9 +110,10 @@ func transfer(values model.Param[Value]) *model.Spec[Ends] {
 			func(e *Ends) { e.Received = e.Sending }).Fair(model.Weak),
 		model.Do("ReceiveAck", func(e *Ends) { e.Acked = e.Received.Bit }).Fair(model.Weak),
 	}}
+	// At the start all three bits agree, and the sender and the receiver each have any value.
 	for _, bit := range []Bit{0, 1} {
 		for _, v := range model.Functions[[2]Value](2, values.Values...) {
-			spec.Init = append(spec.Init, Ends{Packet{bit, v[0]}, bit, Packet{bit, v[1]}})
+			spec.Init = append(spec.Init, Ends{Sending: Packet{bit, v[0]}, Acked: bit, Received: Packet{bit, v[1]}})
 		}
 	}
 	return spec

@@ -41,6 +41,8 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("broadcast", "a broadcast among processes that may lie", build)
 
+// build returns the broadcast among n processes, of which f are faulty and t may be. Initially any f of them are
+// faulty, and the broadcaster has reached any of the processes.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 1, maxProcs, "processes")
 	t := c.Int("tolerated", 1, 0, maxProcs, "faulty processes that the algorithm is made for")
@@ -71,7 +73,8 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act3("Echo", procs, echoes, lies,
 				func(s *State, p Proc, e Procs, lies bool) bool {
 					heard := s.Heard[p].Union(e).Len()
-					convinced := s.Phase[p] == Idle && heard >= n-2*t && heard < n-t // with more, it accepts
+					// With n > 3t, n-2t echoes include one from a correct process. n-t echoes are enough to accept.
+					convinced := s.Phase[p] == Idle && heard >= n-2*t && heard < n-t
 					return (s.Phase[p] == Told || convinced) && receives(s, p, e, lies)
 				},
 				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Echoed, s.Heard[p].Union(e) }),

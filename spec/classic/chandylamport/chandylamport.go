@@ -47,6 +47,7 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("chandy-lamport", "a snapshot of a running system by Chandy and Lamport", build)
 
+// build returns the snapshot algorithm. Initially process 0 has all tokens.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 2, 2, maxProcs, "processes")
 	tokens := uint8(c.Int("tokens", 2, 1, maxProcs, "tokens"))
@@ -79,6 +80,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act3("Receive", procs, from, model.Values("message", Token, Marker),
 				func(s *State, p, from Proc, m Message) bool {
 					at := s.Net[from][p].Index(m)
+					// The first message of a channel can arrive, and without order any other one too.
 					return at == 0 || at > 0 && !ordered
 				},
 				func(s *State, p, from Proc, m Message) {
@@ -110,7 +112,8 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// cut returns the state without what each process has done after its recording.
+// cut returns the state of the system without what each process has done after it has recorded its tokens. It
+// completes the snapshot so far by the tokens that are not recorded yet.
 func cut(s *State) System {
 	c := s.Snapshot
 	for p := range Proc(maxProcs) {
@@ -121,7 +124,7 @@ func cut(s *State) System {
 			if i := net.Index(Marker); i >= 0 {
 				c.Moving[p][q] += uint8(i) // the tokens before the marker
 			} else if !s.Markers[p].Has(p) {
-				c.Moving[p][q] += uint8(net.Len())
+				c.Moving[p][q] += uint8(net.Len()) // p has sent no marker yet, so all are tokens
 			}
 		}
 	}

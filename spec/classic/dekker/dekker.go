@@ -37,6 +37,7 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("dekker", "two polite processes that may give way to each other forever", build)
 
+// build returns the two processes, with or without the fix. The other process of p is 1-p.
 func build(c *model.Config) *model.Spec[State] {
 	turns := c.Fix("turn", "only the process whose turn it is not gives way, until the other one leaves")
 	procs := model.Below[Proc]("proc", 2)
@@ -49,6 +50,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act1("Request", procs, at(Idle), raise),
 			model.Act1("Look", procs, at(Looking), func(s *State, p Proc) {
+				// If the other flag is up and it is its own turn, the process keeps looking.
 				switch {
 				case !s.Flag[1-p]:
 					s.Line[p] = Critical

@@ -15,6 +15,7 @@ const small, big = 3, 5 // capacity in gallons
 // Entry is the spec.
 var Entry = model.Define("die-hard", "measure 4 gallons with jugs of 3 and 5 gallons", build)
 
+// build returns the puzzle. Both jugs are empty at the start.
 func build(c *model.Config) *model.Spec[State] {
 	want := uint8(c.Int("want", 4, 1, big, "gallons to measure"))
 	return &model.Spec[State]{
@@ -35,7 +36,7 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// pour pours water from one jug into another until one is empty or the other full.
+// pour pours water from one jug into another, which holds size gallons, until the first is empty or the second full.
 func pour(from, to *uint8, size uint8) {
 	n := min(*from, size-*to)
 	*from, *to = *from-n, *to+n

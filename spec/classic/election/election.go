@@ -43,6 +43,7 @@ func (r Role) String() string {
 // Message is the number of a candidate, or the announcement of a leader.
 type Message uint8
 
+// announcement is the bit that is set in the announcement of a leader. The other bits are the number.
 const announcement Message = 1 << 7
 
 // number returns the number in the message.
@@ -69,18 +70,21 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("election", "election of a leader on a ring by Chang and Roberts", build)
 
+// build returns the election on a ring of n processes.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	procs := model.Below[Proc]("proc", n)
 
+	// incoming returns the channel from the previous process on the ring.
+	incoming := func(s *State, p Proc) *Channel { return &s.Channel[(int(p)+n-1)%n] }
 	// peek returns the message that a process receives next, or 0.
 	peek := func(s *State, p Proc) Message {
-		if in := &s.Channel[(int(p)+n-1)%n]; !in.Empty() {
+		if in := incoming(s, p); !in.Empty() {
 			return in.First()
 		}
 		return 0
 	}
-	receive := func(s *State, p Proc) Message { return s.Channel[(int(p)+n-1)%n].Pop() }
+	receive := func(s *State, p Proc) Message { return incoming(s, p).Pop() }
 	// offered returns the number of the candidate that a process receives next, or 0.
 	offered := func(s *State, p Proc) Number {
 		if m := peek(s, p); m&announcement == 0 {
@@ -132,7 +136,8 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act1("Learn", procs,
 				func(s *State, p Proc) bool { return peek(s, p)&announcement != 0 },
 				func(s *State, p Proc) {
-					if m := receive(s, p); m.number() != s.Number[p] {
+					m := receive(s, p)
+					if m.number() != s.Number[p] { // otherwise the announcement has returned to the leader
 						s.Leader[p] = m.number()
 						s.Channel[p].Push(m)
 					}
@@ -162,7 +167,7 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// rings returns the initial states: all orders of the numbers that start with 1.
+// rings returns the initial states: process 0 has the number 1, and the others have the numbers 2 to n in any order.
 func rings(n int) (all []State) {
 	for _, order := range model.Permutations[[maxProcs - 1]Number](model.Between[Number]("", 2, n).Values...) {
 		s := State{}

@@ -61,12 +61,14 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("handshake", "a connection opened with two segments, or with three", build)
 
+// build returns the handshake with two segments, or with the fix three. Each end uses 1, 2, … as its initial sequence
+// numbers, so the client's number also counts its attempts.
 func build(c *model.Config) *model.Spec[State] {
 	threeWay := c.Fix("three-way", "the server waits for an ACK of its own sequence number")
 	attempts := uint8(c.Bound("attempts").Int("attempts", 2, 1, 3, "connections that the client tries to open"))
 	faults := uint8(c.Bound("network faults").Int("faults", 1, 0, 2, "segments that are lost or duplicated"))
 	net := func(s *State) *Net { return &s.Net }
-	faulty := func(s *State, _ Segment) bool { return s.Faults < faults }
+	faultsLeft := func(s *State, _ Segment) bool { return s.Faults < faults }
 
 	return &model.Spec[State]{
 		Init: []State{{}},
@@ -113,11 +115,11 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State) bool { return s.Server.Phase != Closed }, func(s *State) { s.Server.Phase = Closed }),
 			model.Act("ClientCloses",
 				func(s *State) bool { return s.Client.Phase == Established }, func(s *State) { s.Client.Phase = Closed }),
-			model.ActOn("Lose", net, faulty, func(s *State, m Segment) {
+			model.ActOn("Lose", net, faultsLeft, func(s *State, m Segment) {
 				s.Faults++
 				s.Net.Remove(m)
 			}),
-			model.ActOn("Duplicate", net, faulty, func(s *State, m Segment) {
+			model.ActOn("Duplicate", net, faultsLeft, func(s *State, m Segment) {
 				s.Faults++
 				s.Net.Add(m)
 			}),
@@ -137,6 +139,7 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
+// establish marks the connection as established at this end, and counts it.
 func (e *End) establish() {
 	e.Phase = Established
 	e.Opened++

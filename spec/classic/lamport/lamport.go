@@ -55,6 +55,7 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("lamport", "a lock without a server, by Lamport", build)
 
+// build returns the lock for n processes. Clocks start at 1, because the time 0 stands for no request.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 2, 1, maxProcs, "processes")
 	maxClock := uint8(c.Int("clocks", 6, 1, 100, "largest time looked at"))
@@ -76,7 +77,7 @@ func build(c *model.Config) *model.Spec[State] {
 	oldest := func(s *State, p Proc) bool {
 		return procs.Every(func(q Proc) bool {
 			mine, other := s.Knows[p][p], s.Knows[p][q]
-			return other == 0 || mine < other || mine == other && p <= q
+			return other == 0 || mine < other || mine == other && p <= q // the lower process wins a tie
 		})
 	}
 

@@ -59,13 +59,15 @@ type Choice struct{ Chosen model.Set[Value, uint8] }
 // Entry is the spec.
 var Entry = model.Define("paxos", "consensus by Paxos, with a set of messages", build)
 
+// build returns Paxos with a limited number of ballots. Leaders have no state: the messages that were sent determine
+// what they may do.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors")
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 2, "values to choose from"))
-	last := c.Int("ballots", 2, 1, 3, "ballots")
+	lastBallot := c.Int("ballots", 2, 1, 3, "ballots")
 	quorumSize := c.Int("quorum", 2, 1, maxAcceptors, "acceptors that choose a value")
 	acceptors := model.Below[Acceptor]("acceptor", n)
-	ballots := model.Between[Ballot]("ballot", 1, last)
+	ballots := model.Between[Ballot]("ballot", 1, lastBallot)
 	quorums := slices.DeleteFunc(model.Subsets[Acceptor, uint8]("", n).Values,
 		func(q model.Set[Acceptor, uint8]) bool { return q.Len() != quorumSize })
 
@@ -90,7 +92,7 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 	// choice returns the state of the abstract spec: the values for which a quorum has voted in one ballot.
 	choice := func(s *State) (c Choice) {
-		var votes [4][2]int // by ballot and value
+		var votes [4][2]int // by ballot, from 1 to 3, and by value
 		for m := range s.Sent.All() {
 			if m.Kind == Vote {
 				votes[m.Ballot][m.Value]++
@@ -126,8 +128,8 @@ func build(c *model.Config) *model.Spec[State] {
 				}),
 		},
 		Fairness: []model.Fairness{ // of the last ballot and of all acceptors
-			{Name: "prepare", Strength: model.Weak, Actions: []string{fmt.Sprintf("Prepare(ballot=%d)", last)}},
-			{Name: "propose", Strength: model.Weak, Actions: []string{fmt.Sprintf("Propose(ballot=%d)", last)}},
+			{Name: "prepare", Strength: model.Weak, Actions: []string{fmt.Sprintf("Prepare(ballot=%d)", lastBallot)}},
+			{Name: "propose", Strength: model.Weak, Actions: []string{fmt.Sprintf("Propose(ballot=%d)", lastBallot)}},
 			{Name: "acceptor", Strength: model.Weak, Actions: []string{"Promise", "Vote"}, Per: "acceptor"},
 		},
 		Terminal: func(*State) bool { return true }, // the ballots are limited

@@ -74,6 +74,8 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("paxos-commit", "Paxos commit of Gray and Lamport", build)
 
+// build returns Paxos commit, with one instance of Paxos for each resource manager. The actions have the names of the
+// paper.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("rms", 1, 1, maxRMs, "resource managers")
 	acceptors := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors; more than half are a quorum")
@@ -82,15 +84,16 @@ func build(c *model.Config) *model.Spec[State] {
 
 	rm := model.Below[RM]("rm", n)
 	ballot := model.Below[Ballot]("ballot", lastBallot+1)
-	later := model.Between[Ballot]("ballot", 1, lastBallot)
+	laterBallot := model.Between[Ballot]("ballot", 1, lastBallot)
 	acceptor := model.Below[Acceptor]("acceptor", acceptors)
 	quorum := model.Subsets[Acceptor, uint8]("quorum", acceptors)
 	quorum.Values = slices.DeleteFunc(quorum.Values, func(q Acceptors) bool { return q.Len() != majority })
 
+	// decided reports whether a majority has voted for v in some ballot.
 	decided := func(i *Instance, v Phase) bool {
 		return ballot.Any(func(b Ballot) bool { return i.Proposed[b] == v && i.Voted[b].Len() >= majority })
 	}
-	// below reports whether the ballot of an acceptor is below b.
+	// below reports whether an acceptor has neither promised nor voted in ballot b or a later one.
 	below := func(i *Instance, a Acceptor, b Ballot) bool {
 		for ; int(b) <= lastBallot; b++ {
 			if i.Promised[b].Has(a) || i.Voted[b].Has(a) {
@@ -126,10 +129,10 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act1("RMRcvAbortMsg", rm,
 				func(s *State, _ RM) bool { return s.Abort },
 				func(s *State, r RM) { s.Phase[r] = Aborted }).FairEach(model.Weak),
-			model.Act2("Phase1a", rm, later, nil,
+			model.Act2("Phase1a", rm, laterBallot, nil,
 				func(s *State, r RM, b Ballot) { s.Instance[r].Begun.Add(b) }).FairEach(model.Weak).
 				When(lastBallot > 0).Doc("the ballot's leader asks the acceptors for promises"),
-			model.Act3("Phase2a", rm, later, quorum,
+			model.Act3("Phase2a", rm, laterBallot, quorum,
 				func(s *State, r RM, b Ballot, q Acceptors) bool {
 					i := &s.Instance[r]
 					return i.Proposed[b] == Working && i.Promised[b].Contains(q)
@@ -145,7 +148,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act("DecideAbort",
 				func(s *State) bool { return rm.Any(func(r RM) bool { return decided(&s.Instance[r], Aborted) }) },
 				func(s *State) { s.Abort = true }).Fair(model.Weak),
-			model.Act3("Phase1b", acceptor, rm, later,
+			model.Act3("Phase1b", acceptor, rm, laterBallot,
 				func(s *State, a Acceptor, r RM, b Ballot) bool {
 					i := &s.Instance[r]
 					return i.Begun.Has(b) && below(i, a, b)
@@ -155,6 +158,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act3("Phase2b", acceptor, rm, ballot,
 				func(s *State, a Acceptor, r RM, b Ballot) bool {
 					i := &s.Instance[r]
+					// Something is proposed, and the ballot of the acceptor is at most b.
 					return i.Proposed[b] != Working && below(i, a, b+1)
 				},
 				func(s *State, a Acceptor, r RM, b Ballot) { s.Instance[r].Voted[b].Add(a) }).FairEach(model.Weak).

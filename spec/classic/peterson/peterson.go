@@ -33,8 +33,8 @@ const (
 // The three lines of a level, modulo 3.
 const rise, yield, wait Line = 1, 2, 0
 
-// level returns the shared variable level of a process at this line. In the critical
-// section it is larger than all levels, which has the same effect as n-1.
+// level returns the shared variable level of a process at this line. It becomes l after line 3l-2, where the process
+// goes to level l. In the critical section it is larger than all levels, which has the same effect as n-1.
 func (l Line) level() int { return int(l+1) / 3 }
 
 func (l Line) String() string {
@@ -44,17 +44,25 @@ func (l Line) String() string {
 	case l == Critical:
 		return "critical"
 	}
-	return fmt.Sprintf("%s level %d", [...]string{rise: "goes to", yield: "names itself on", wait: "waits on"}[l%3], (l+2)/3)
+	step := [...]string{rise: "goes to", yield: "names itself on", wait: "waits on"}[l%3]
+	level := (l + 2) / 3 // the lines 1 to 3 belong to level 1, and so on
+	return fmt.Sprintf("%s level %d", step, level)
 }
 
 // Name is the number of a process plus one, or 0 for nobody.
 type Name uint8
 
+// nameOf returns the name of process p.
+func nameOf(p Proc) Name { return Name(p + 1) }
+
+// proc returns the process with this name, which must not be 0.
+func (n Name) proc() Proc { return Proc(n - 1) }
+
 func (n Name) String() string {
 	if n == 0 {
 		return "nobody"
 	}
-	return fmt.Sprint(uint8(n - 1))
+	return fmt.Sprint(n.proc())
 }
 
 // State holds the program counters and the last process at each level.
@@ -66,6 +74,8 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("peterson", "Peterson's lock for n processes", build)
 
+// build returns the filter lock for n processes. Each level has three lines, so most steps just increment the line of
+// a process.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 3, 2, maxProcs, "processes that share the lock")
 	procs := model.Below[Proc]("proc", n)
@@ -96,7 +106,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act1("Yield", procs,
 				func(s *State, p Proc) bool { return about(s, p, yield) },
 				func(s *State, p Proc) {
-					s.Last[s.At[p].level()-1] = Name(p + 1)
+					s.Last[s.At[p].level()-1] = nameOf(p) // levels start at 1
 					s.At[p]++
 				}).FairEach(model.Weak).
 				Doc("last[l] := p"),
@@ -106,13 +116,13 @@ func build(c *model.Config) *model.Spec[State] {
 						return false
 					}
 					level := s.At[p].level()
-					if s.Last[level-1] != Name(p+1) {
+					if s.Last[level-1] != nameOf(p) {
 						return true // another process has come later
 					}
 					return procs.Every(func(q Proc) bool { return s.At[q].level() < level || q == p })
 				},
 				func(s *State, p Proc) {
-					if s.At[p].level() == n-1 {
+					if s.At[p].level() == n-1 { // the last level
 						s.At[p] = Critical
 					} else {
 						s.At[p]++
@@ -138,7 +148,7 @@ func build(c *model.Config) *model.Spec[State] {
 				for level := 1; level < n; level++ {
 					past := 0
 					for _, at := range s.At[:n] {
-						if at > Line(3*level) {
+						if at > Line(3*level) { // the last line of this level
 							past++
 						}
 					}
@@ -158,7 +168,7 @@ func build(c *model.Config) *model.Spec[State] {
 				model.Move(r, s.At[:])
 				for i, name := range s.Last {
 					if name != 0 {
-						s.Last[i] = Name(r.To(Proc(name-1)) + 1)
+						s.Last[i] = nameOf(r.To(name.proc()))
 					}
 				}
 			}),

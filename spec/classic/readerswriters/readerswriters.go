@@ -39,11 +39,13 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("readers-writers", "readers and writers that wait in a queue", build)
 
+// build returns the readers and writers. With overtake, a request may begin before earlier ones in the queue.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("actors", 2, 1, maxActors, "actors that read and write")
 	overtake := c.Bool("overtake", false, "requests can overtake others in the queue")
 	actors := model.Below[Actor]("actor", n)
 	kinds := model.Values("kind", Read, Write)
+	// With overtaking, show that even strong fairness does not prevent starvation.
 	strength := model.Weak
 	if overtake {
 		strength = model.Strong

@@ -65,23 +65,23 @@ type State struct {
 	Channel [maxProcs]model.Seq[Message, [2 * maxProcs]Message] `index:"proc"`
 }
 
-// decide replaces the message in the hand of a process by the one to send.
+// decide handles the message that the process has received, and puts the one to send in its place in Hand, or none.
 func (p *Process) decide() {
 	m := p.Hand
 	p.Hand = Message{}
 	switch {
 	case m.Kind == Elected:
 		p.Ended = true
-		if !p.Leads {
+		if !p.Leads { // pass it on, until it returns to the leader
 			p.Hand = m
 		}
-	case p.Passive:
+	case p.Passive: // it only passes messages on
 		p.Hand = m
-	case m.Kind == First && m.Number == p.Number:
+	case m.Kind == First && m.Number == p.Number: // its number has gone round the ring
 		p.Leads, p.Hand = true, Message{Elected, m.Number}
-	case m.Kind == First:
+	case m.Kind == First: // from the nearer active predecessor
 		p.Before, p.Hand = m.Number, Message{Second, m.Number}
-	case p.Before > m.Number && p.Before > p.Number:
+	case p.Before > m.Number && p.Before > p.Number: // m is from the farther one; the nearer has the largest number
 		p.Number, p.Hand = p.Before, Message{First, p.Before}
 	default:
 		p.Passive = true
@@ -95,6 +95,7 @@ var Entry = model.Define("ring", "election of a leader on a ring by Dolev, Klawe
 		{Name: "small-steps", Set: story.Settings{"small-steps": true}},
 	}})
 
+// build returns the election on a ring of n processes. Each order of the numbers 1 to n is an initial state.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	small := c.Bool("small-steps", false, "a process receives, decides and sends in three steps")
@@ -102,6 +103,7 @@ func build(c *model.Config) *model.Spec[State] {
 	nextIs := func(step Step) func(*State, Proc) bool {
 		return func(s *State, p Proc) bool { return s.Process[p].Next == step }
 	}
+	// incoming returns the channel from the previous process on the ring.
 	incoming := func(s *State, p Proc) *model.Seq[Message, [2 * maxProcs]Message] { return &s.Channel[(int(p)+n-1)%n] }
 	receives := func(s *State, p Proc) bool {
 		return s.Process[p].Next == Receive && !s.Process[p].Ended && !incoming(s, p).Empty()

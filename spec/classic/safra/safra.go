@@ -39,7 +39,8 @@ type State struct {
 	}
 }
 
-// work returns the state of the abstract spec.
+// work returns the state of the abstract spec. Node 0 has detected termination if it is white and idle, has the white
+// token, and the counts of all nodes add up to 0, so that no message is on its way.
 func (s *State) work() Work {
 	quiet := s.Token.At == 0 && !s.Token.Black && !s.Black[0] && !s.Active[0]
 	return Work{Active: s.Active, Pending: s.Pending, Detected: quiet && s.Token.Sum+s.Count[0] == 0}
@@ -48,6 +49,8 @@ func (s *State) work() Work {
 // Entry is the spec.
 var Entry = model.Define("safra", "termination detection on a ring by Safra (EWD 998)", build)
 
+// build returns the algorithm on a ring of n nodes. Initially any nodes are active and black, and the token is at any
+// node. It is black, so the first round proves nothing.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("nodes", 2, 1, maxNodes, "nodes on the ring")
 	limit := int8(c.Int("messages", 1, 1, 9, "messages counted or on their way, by node"))
@@ -99,6 +102,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Terminal: func(s *State) bool { return s.work().Detected },
 		Within: func(s *State) bool {
 			bounded := func(i Node) bool { return s.Count[i] <= limit && s.Pending[i] <= uint8(limit) }
+			// The counters can grow forever, so the search is cut here.
 			return nodes.Every(bounded) && s.Token.Sum <= 3*limit
 		},
 	}
@@ -114,7 +118,8 @@ func build(c *model.Config) *model.Spec[State] {
 	return spec
 }
 
-// detection returns the abstract spec.
+// detection returns the abstract spec: nodes work and activate each other. Termination is detected only when all work
+// is done, either in the last Finish or later.
 func detection(nodes, to model.Param[Node]) *model.Spec[Work] {
 	spec := &model.Spec[Work]{Actions: []model.Action[Work]{
 		model.Act2("Send", nodes, to,

@@ -45,6 +45,8 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("two-phase", "two-phase commit of Gray and Lamport", build)
 
+// build returns two-phase commit. The actions have the names of the paper: TM is the transaction manager, and RM a
+// resource manager.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("rms", 3, 1, maxRMs, "resource managers")
 	rms := model.Below[RM]("rm", n)

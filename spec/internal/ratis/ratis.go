@@ -8,7 +8,8 @@ import (
 	"mc/spec/internal/release"
 )
 
-// Before reports whether release a is older than release b. Both have three numbers, such as "3.1.3".
+// Before reports whether release a is older than release b. Both have three numbers, such as "3.1.3". They compare
+// like versions of Go, so it uses go/version.
 func Before(a, b string) bool { return version.Compare("go"+a, "go"+b) < 0 }
 
 // Since returns the scenarios of the releases of Ozone that contain this release of Ratis or a later one.

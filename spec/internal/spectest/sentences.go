@@ -67,18 +67,19 @@ func CheckSentences[S any](t *testing.T, e *model.Entry, facts Facts[S], more ..
 	for expr, isTrue := range facts {
 		c.facts = append(c.facts, &fact[S]{pattern: regexp.MustCompile(expr), isTrue: isTrue})
 	}
-	r := rand.New(rand.NewPCG(1, 1))
-	all := machines(t, e, r, more)
-	for _, m := range all {
+	// A fixed seed makes the test deterministic.
+	random := rand.New(rand.NewPCG(1, 1))
+	configurations := machines(t, e, random, more)
+	for _, m := range configurations {
 		checkHeadlines(t, m)
 	}
 	for _, s := range e.Scenarios {
 		c.followCounterexamples(build(t, e, machine.Selection{Scenario: s.Name}))
 	}
 	for range maxRounds {
-		for _, m := range all {
+		for _, m := range configurations {
 			for range walksPerRound {
-				c.walk(m, r)
+				c.walk(m, random)
 			}
 		}
 		c.facts = slices.DeleteFunc(c.facts, func(f *fact[S]) bool { return f.matched })
@@ -91,6 +92,7 @@ func CheckSentences[S any](t *testing.T, e *model.Entry, facts Facts[S], more ..
 	}
 }
 
+// checkHeadlines checks that each property other than a witness has a headline for its violation that fits on a line.
 func checkHeadlines(t *testing.T, m *machine.Machine) {
 	t.Helper()
 	for _, p := range m.Properties {
@@ -100,6 +102,7 @@ func checkHeadlines(t *testing.T, m *machine.Machine) {
 	}
 }
 
+// fitsOnLine reports whether text has 1 to maxColumns characters.
 func fitsOnLine(text string) bool { return text != "" && utf8.RuneCountInString(text) <= maxColumns }
 
 type fact[S any] struct {
@@ -131,7 +134,7 @@ func (c *factChecker[S]) followCounterexamples(m *machine.Machine) {
 
 // walk checks the steps of a random walk.
 func (c *factChecker[S]) walk(m *machine.Machine, r *rand.Rand) {
-	evaluator := m.NewEvaluator([]int{})
+	evaluator := m.NewEvaluator([]int{}) // no properties: only the steps are needed
 	state := m.Init[r.IntN(len(m.Init))]
 	for range stepsPerWalk {
 		next, fault := evaluator.Steps(state)
@@ -158,6 +161,7 @@ func (c *factChecker[S]) checkStep(m *machine.Machine, from, to []byte, label ma
 		c.report(&x, fmt.Sprintf("want 1 to %d characters", maxColumns))
 	}
 	c.checkFacts(x)
+	// An explanation is about one state, not about a step.
 	x.From, x.Step = x.To, ""
 	for p := range m.Properties {
 		x.Text = describe.Lasts(m, p, to)
@@ -181,24 +185,25 @@ func (c *factChecker[S]) checkFacts(x Sentence[S]) {
 	}
 }
 
-// report reports an error for a sentence, unless it has done so before.
+// report reports an error for a sentence, with the settings that differ from their defaults. Each text is reported
+// only once.
 func (c *factChecker[S]) report(x *Sentence[S], what string) {
 	if c.reported[x.Text] {
 		return
 	}
 	c.reported[x.Text] = true
-	var set []string
+	var changed []string
 	for _, s := range x.Machine.Config.Settings {
 		if s.Value != s.Default {
-			set = append(set, s.Name+"="+s.Value)
+			changed = append(changed, s.Name+"="+s.Value)
 		}
 	}
-	c.t.Errorf("%s: %q\nstep %s, settings %v\nfrom %+v", what, x.Text, x.Step, set, *x.From)
+	c.t.Errorf("%s: %q\nstep %s, settings %v\nfrom %+v", what, x.Text, x.Step, changed, *x.From)
 }
 
-// machines returns the scenarios and claims, and the default scenarios also with another value of each
-// setting, followed by more.
-func machines(t *testing.T, e *model.Entry, r *rand.Rand, more []machine.Selection) (all []*machine.Machine) {
+// machines returns the configurations to check: those of the scenarios and claims; each default scenario once for each
+// setting, with a random value of that setting; and more.
+func machines(t *testing.T, e *model.Entry, random *rand.Rand, more []machine.Selection) (all []*machine.Machine) {
 	t.Helper()
 	for _, c := range catalog.Cases(e) {
 		m := build(t, e, c.Selection)
@@ -208,7 +213,7 @@ func machines(t *testing.T, e *model.Entry, r *rand.Rand, more []machine.Selecti
 		}
 		for i := range m.Config.Settings {
 			values := vet.Values(m, i)
-			all = append(all, build(t, e, vet.Changed(m, c.Selection, i, values[r.IntN(len(values))])))
+			all = append(all, build(t, e, vet.Changed(m, c.Selection, i, values[random.IntN(len(values))])))
 		}
 	}
 	for _, sel := range more {
@@ -217,6 +222,7 @@ func machines(t *testing.T, e *model.Entry, r *rand.Rand, more []machine.Selecti
 	return all
 }
 
+// build returns the machine of a configuration, or ends the test.
 func build(t *testing.T, e *model.Entry, sel machine.Selection) *machine.Machine {
 	t.Helper()
 	m, err := e.Machine(sel)

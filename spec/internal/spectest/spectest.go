@@ -62,13 +62,14 @@ func Counterexample(t *testing.T, e *model.Entry, on machine.Selection, property
 	return steps, b.Loop
 }
 
-// CheckSymmetry searches a configuration with two interchangeable members, with and without symmetry. The verdicts
-// of the safety properties must be the same, and the orbits must be between 50 and maxPercent of the states.
+// CheckSymmetry searches a configuration with two interchangeable members, with and without symmetry. The verdicts of
+// the safety properties must be the same. With symmetry, the search must find between 50 percent and maxPercent of the
+// states.
 func CheckSymmetry(t *testing.T, e *model.Entry, on machine.Selection, maxPercent uint64) {
 	t.Helper()
 	m := build(t, e, on)
 	var o checker.Options
-	for _, p := range m.Requested(nil) {
+	for _, p := range m.Requested(nil) { // the properties that are checked by default
 		if !m.Properties[p].Kind.Temporal() {
 			o.Properties = append(o.Properties, p)
 		}
