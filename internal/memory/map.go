@@ -41,7 +41,8 @@ func reuse(words int) []uint64 {
 	return w
 }
 
-// keep reports whether it has kept the words for reuse.
+// keep adds released words to the spare ones, unless they are too large or there are enough. It reports whether it
+// did.
 func keep(w []uint64) bool {
 	bytes := len(w) * WordBytes
 	spare.Lock()
@@ -62,7 +63,8 @@ func allocate(words int) ([]uint64, error) {
 	if w := reuse(words); w != nil {
 		return w, nil
 	}
-	b, err := unix.Mmap(-1, 0, words*WordBytes, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
+	const noFile, offset = -1, 0
+	b, err := unix.Mmap(noFile, offset, words*WordBytes, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
 	if err != nil {
 		return nil, err
 	}

@@ -34,12 +34,13 @@ func Recovered(r any) error {
 func Limit(bytes int64) int64 {
 	room := addressRoom()
 	if bits.UintSize == 32 {
-		room = min(room, 2<<30)
+		room = min(room, 2<<30) // 2 GiB: the system may keep the rest of the address space
 	}
-	if room == unlimited || bytes > 0 && bytes < room/2 {
+	fits := bytes > 0 && bytes < room/2
+	if room == unlimited || fits {
 		return bytes
 	}
-	return max(1, room/2)
+	return max(1, room/2) // not 0, which would mean no limit
 }
 
 const unlimited = 1<<63 - 1

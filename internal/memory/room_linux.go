@@ -17,6 +17,7 @@ func addressRoom() int64 {
 		return unlimited
 	}
 	var allPages, dataPages, other int64
+	// The first field of statm is the size of all mappings in pages, the sixth that of data and stack.
 	text, _ := os.ReadFile("/proc/self/statm") // without it, nothing counts as used
 	_, _ = fmt.Sscan(string(text), &allPages, &other, &other, &other, &other, &dataPages)
 	room := func(limit uint64, pages int64) int64 {

@@ -58,7 +58,8 @@ const (
 func NewFinder(m *machine.Machine, state []byte, others [][]byte) *Finder {
 	o := &Finder{m: m, eval: m.NewWorker(), state: state, parts: m.Parts(), others: others}
 	var nearby [][]byte
-	if o.run(func(o Finder) { nearby = o.nearby() }) {
+	returned := o.run(func(o Finder) { nearby = o.nearby() })
+	if returned {
 		o.others = nearby
 	}
 	return o
@@ -68,7 +69,8 @@ func NewFinder(m *machine.Machine, state []byte, others [][]byte) *Finder {
 // does not return. Then search may still be running, so o gets a new worker.
 func (o *Finder) run(search func(Finder)) bool {
 	c := *o
-	if supervise.Run(o.m, []*machine.Worker{c.eval}, supervise.ExplainTimeout, func() { search(c) }) == nil {
+	fault := supervise.Run(o.m, []*machine.Worker{c.eval}, supervise.ExplainTimeout, func() { search(c) })
+	if fault == nil {
 		return true
 	}
 	o.eval = o.m.NewWorker()
@@ -80,13 +82,14 @@ func (o *Finder) nearby() (all [][]byte) {
 	known := o.m.NewTree(o.others...)
 	for _, from := range [][][]byte{{o.state}, o.m.Init} {
 		near := o.m.NewTree(from...)
-		for range o.eval.Search(near) {
+		for range o.eval.Search(near) { // it adds the successors to near
 			if near.Len() >= nearbyStates {
 				break
 			}
 		}
 		for i := range near.Len() {
-			known.Add(near.State(i), 0, -1)
+			const noLabel, noParent = 0, -1 // the tree only serves to remove duplicates
+			known.Add(near.State(i), noLabel, noParent)
 		}
 	}
 	for i := range known.Len() {
@@ -99,18 +102,20 @@ func (o *Finder) nearby() (all [][]byte) {
 // instance fails, it returns the fault. The result has no fields if a function of the
 // spec does not return for one of the states that are tried.
 func (o *Finder) Of(l machine.Label) (*Obstacle, *machine.Fault) {
-	_, blocked, fault := o.eval.Step(o.state, l)
+	_, blocked, fault := o.eval.Step(o.state, l) // the successor does not matter
 	if blocked == nil || fault != nil {
 		return nil, fault
 	}
 	var found *Obstacle
-	if o.run(func(o Finder) { found = o.find(l, blocked) }) {
+	returned := o.run(func(o Finder) { found = o.find(l, blocked) })
+	if returned {
 		return found, nil
 	}
 	return &Obstacle{Reason: blocked.Reason}, nil
 }
 
-// find returns the smallest obstacle for an instance with the given false conjunct.
+// find returns the smallest obstacle for an instance with the given false conjunct. It tries the first few other
+// states in which the conjunct is true.
 func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
 	found := &Obstacle{Reason: blocked.Reason}
 	tried := 0
@@ -130,19 +135,20 @@ func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
 	return found
 }
 
-// passes reports whether conjunct at of the guard and all previous ones are true in s.
-func (o *Finder) passes(s []byte, l machine.Label, at int) bool {
-	l, exists := o.m.Label(s, o.m.Move(o.state, l))
+// passes reports whether, in s, the guard of an instance is true up to and including the given conjunct. If that is
+// negative, the whole guard must be true. The label is that of the instance in o.state.
+func (o *Finder) passes(s []byte, l machine.Label, conjunct int) bool {
+	l, exists := o.m.Label(s, o.m.Move(o.state, l)) // the same move can have another label in s
 	_, blocked, fault := o.eval.Step(s, l)
 	// A fault in the effect comes after the guard, but it cannot be distinguished from
 	// a fault in the guard.
-	return exists && fault == nil && (blocked == nil || at >= 0 && blocked.Conjunct > at)
+	return exists && fault == nil && (blocked == nil || conjunct >= 0 && blocked.Conjunct > conjunct)
 }
 
-// minimize sets as many parts of s as possible to their values in o.state, while the state
-// still passes. It returns the remaining fields. The result is nil if hidden parts
-// remain.
-func (o *Finder) minimize(s []byte, l machine.Label, at int) (fields []int, enough []byte) {
+// minimize takes a state s in which the guard of an instance passes the given conjunct. It sets as many parts of s as
+// possible to their values in o.state, while the guard still passes. It returns the fields that still differ, and the
+// resulting state. Both are nil if a hidden part must differ.
+func (o *Finder) minimize(s []byte, l machine.Label, conjunct int) (fields []int, enough []byte) {
 	trial := slices.Clone(s)
 	for i := range o.parts {
 		p := &o.parts[i]
@@ -150,7 +156,7 @@ func (o *Finder) minimize(s []byte, l machine.Label, at int) (fields []int, enou
 			continue
 		}
 		p.Copy(trial, o.state)
-		if o.passes(trial, l, at) {
+		if o.passes(trial, l, conjunct) {
 			continue
 		}
 		p.Copy(trial, s)

@@ -59,15 +59,16 @@ func Build(ctx context.Context, m *machine.Machine, o Options) (*Graph, error) {
 	asked, tree := m.Requested(o.Properties), m.NewTree(m.Init...)
 	b := &builder{
 		m: m, o: o, evaluator: m.NewEvaluator(asked), agenda: m.Agenda(asked),
-		groups: map[string]int{}, arcs: map[[2]int]*Arc{},
+		groups: map[string]int{}, arcs: map[ends]*Arc{},
 	}
-	for v := range b.evaluator.Search(tree) {
-		for b.States < tree.Len() {
+	for visit := range b.evaluator.Search(tree) {
+		for b.States < tree.Len() { // add the states that the search has found since the last visit
 			if err := b.addState(tree.State(b.States)); err != nil {
 				return nil, err
 			}
 		}
-		if fault := cmp.Or(v.Fault, b.addSteps(v)); fault != nil {
+		fault := cmp.Or(visit.Fault, b.addSteps(visit))
+		if fault != nil {
 			return nil, fault
 		}
 		if ctx.Err() != nil {
@@ -82,6 +83,10 @@ func Build(ctx context.Context, m *machine.Machine, o Options) (*Graph, error) {
 	return &b.Graph, nil
 }
 
+// ends identifies an arc by its two nodes.
+type ends struct{ from, to int }
+
+// builder builds a Graph, state by state in breadth-first order.
 type builder struct {
 	Graph
 	m         *machine.Machine
@@ -90,11 +95,12 @@ type builder struct {
 	agenda    machine.Agenda
 	nodeOf    []int          // by state
 	groups    map[string]int // the node of each group
-	arcs      map[[2]int]*Arc
+	arcs      map[ends]*Arc
 }
 
 // addState checks the next state and adds it to its node.
 func (b *builder) addState(state []byte) error {
+	// The properties that the state violates or witnesses. These need no previous state.
 	reached, fault := b.evaluator.AppendReached(nil, state, b.agenda[machine.OnStates], nil)
 	if fault != nil {
 		return fault
@@ -102,11 +108,12 @@ func (b *builder) addState(state []byte) error {
 	key := string(state)
 	if b.o.Group != nil {
 		violates := slices.ContainsFunc(reached, func(p int) bool { return b.m.Properties[p].Kind != machine.Witness })
+		// States that violate a property are not merged with states that do not.
 		key = fmt.Sprint(violates, b.o.Group(state))
 	}
 	if _, ok := b.groups[key]; !ok {
 		b.groups[key] = len(b.Nodes)
-		b.Nodes = append(b.Nodes, Node{State: state, Initial: b.States < len(b.m.Init)})
+		b.Nodes = append(b.Nodes, Node{State: state, Initial: b.States < len(b.m.Init)}) // initial states come first
 	}
 	b.nodeOf = append(b.nodeOf, b.groups[key])
 	node := &b.Nodes[b.groups[key]]
@@ -115,9 +122,9 @@ func (b *builder) addState(state []byte) error {
 	b.States++
 	switch {
 	case len(b.Nodes) > b.o.MaxNodes:
-		return &TooLarge{b.o.MaxNodes, "nodes"}
+		return &TooLarge{Limit: b.o.MaxNodes, Of: "nodes"}
 	case b.States > b.o.MaxStates:
-		return &TooLarge{b.o.MaxStates, "states"}
+		return &TooLarge{Limit: b.o.MaxStates, Of: "states"}
 	}
 	return nil
 }
@@ -127,7 +134,8 @@ func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 	from := b.nodeOf[v.At]
 	node := &b.Nodes[from]
 	node.Cut = node.Cut || !v.Within
-	if v.Within && !slices.ContainsFunc(v.To, func(to int) bool { return to != v.At }) {
+	leadsElsewhere := slices.ContainsFunc(v.To, func(to int) bool { return to != v.At })
+	if v.Within && !leadsElsewhere { // a deadlock, unless the spec may end here
 		terminal, fault := b.evaluator.Terminal(v.State)
 		node.Deadlock = node.Deadlock || !terminal
 		return fault
@@ -135,15 +143,15 @@ func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 	for i, l := range v.Steps.Labels {
 		to := b.nodeOf[v.To[i]]
 		if to == from {
-			continue
+			continue // stuttering, or a step between merged states
 		}
 		reached, fault := b.evaluator.AppendReached(v.State, v.Steps.State(i), b.agenda[machine.OnSteps], nil)
 		if fault != nil {
 			return fault
 		}
-		a := cmp.Or(b.arcs[[2]int{from, to}], &Arc{From: from, To: to})
+		a := cmp.Or(b.arcs[ends{from, to}], &Arc{From: from, To: to})
 		a.Labels, a.Shows = union(a.Labels, l), union(a.Shows, reached...)
-		b.arcs[[2]int{from, to}] = a
+		b.arcs[ends{from, to}] = a
 	}
 	return nil
 }

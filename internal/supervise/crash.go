@@ -18,16 +18,17 @@ type Crash struct {
 
 func (c Crash) Error() string { return fmt.Sprintf("%v (%s)", c.Value, c.Where) }
 
-// Recovered returns the crash of a recovered panic. It reads the location of the panic
-// from the stack, so it must be called while the function that recovered r runs. If that was
-// called by the deferred function of another panic with the same value, as in memory.Recovered, the
-// location is that of the first one.
+// Recovered returns the crash for the value r of a recovered panic. It reads the location of the panic from the stack,
+// so the deferred function that recovered r must still be running. If the value was recovered and raised again, as by
+// memory.Recovered, the location is that of the first panic.
 func Recovered(r any) Crash {
 	if c, ok := r.(Crash); ok {
 		return c
 	}
 	var pcs [100]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
+	const ownFrames = 2 // runtime.Callers and Recovered
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(ownFrames, pcs[:])])
+	// A panic begins in the first frame outside the runtime after a gopanic. Older panics come later, so the last wins.
 	where, panicked := "an unknown place", false
 	for {
 		f, more := frames.Next()
@@ -56,7 +57,7 @@ func Together[W any](workers []W, work func(W)) {
 		return
 	}
 	var wg sync.WaitGroup
-	var broken atomic.Pointer[any]
+	var firstPanic atomic.Pointer[any]
 	for _, w := range workers {
 		wg.Go(func() {
 			returned := false
@@ -65,19 +66,19 @@ func Together[W any](workers []W, work func(W)) {
 				if r == nil && returned {
 					return
 				}
-				if r == nil {
+				if r == nil { // it has neither returned nor panicked
 					r = goexit{}
-				} else if _, lacking := r.(memory.Exhausted); !lacking {
+				} else if _, outOfMemory := r.(memory.Exhausted); !outOfMemory {
 					r = Recovered(r)
 				}
-				broken.CompareAndSwap(nil, &r)
+				firstPanic.CompareAndSwap(nil, &r)
 			}()
 			work(w)
 			returned = true
 		})
 	}
 	wg.Wait()
-	if r := broken.Load(); r != nil {
+	if r := firstPanic.Load(); r != nil {
 		panic(*r)
 	}
 }
@@ -87,7 +88,7 @@ func Each[W any](workers []W, n int, visit func(w W, i int)) {
 	var next atomic.Int64
 	Together(workers, func(w W) {
 		for {
-			i := int(next.Add(1)) - 1
+			i := int(next.Add(1)) - 1 // the count before adding
 			if i >= n {
 				return
 			}

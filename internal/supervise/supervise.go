@@ -15,10 +15,9 @@ import (
 // ExplainTimeout is the time limit for a single call of the spec's code that only serves to explain a result.
 const ExplainTimeout = 2 * time.Second
 
-// Run calls search on a new goroutine and waits until it returns. It also ends if
-// a call of the spec's code takes longer than the timeout, unless that is 0. It returns
-// nil if search returned, and otherwise the fault of the call that did not. If search panics, it
-// panics with a Crash.
+// Run calls search on a new goroutine, waits for it, and returns nil if it returns. If a call of the spec's code takes
+// longer than the timeout or ends its goroutine, Run returns the fault of that call; search may then still be running.
+// A timeout of 0 means none. If search panics, Run panics with a Crash.
 //
 // The workers must include all that search uses.
 func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, search func()) *machine.Fault {
@@ -28,14 +27,16 @@ func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, s
 	go func() {
 		defer close(done)
 		defer func() {
-			if p := recover(); p != nil && p != (goexit{}) {
+			p := recover()
+			if p != nil && p != (goexit{}) { // Together turns runtime.Goexit into that panic
 				panicked = Recovered(p)
 			}
 		}()
 		search()
 		returned = true
 	}()
-	if call := endless(workers, timeout, done); call != nil {
+	call := waitForEndlessCall(workers, timeout, done)
+	if call != nil {
 		return faultOf(m, call, machine.Endless, fmt.Sprintf("more than %v, ", timeout))
 	}
 	switch {
@@ -53,11 +54,12 @@ func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, s
 	return &machine.Fault{Kind: machine.Exits, Where: "a function of the spec"}
 }
 
-// endless returns the first call that takes longer than the timeout, or nil if done is
-// closed first.
-func endless(workers []*machine.Worker, timeout time.Duration, done <-chan struct{}) *machine.Call {
+// waitForEndlessCall polls the workers, and returns the first call of the spec that takes longer than the timeout. It
+// returns nil if done is closed first.
+func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <-chan struct{}) *machine.Call {
 	tick := time.Tick(min(timeout, max(timeout/16, time.Millisecond))) // never, without a timeout
-	last, since := make([]uint64, len(workers)), make([]time.Time, len(workers))
+	// By worker: the number of its call at the last poll, and when that number was first seen.
+	lastNumber, since := make([]uint64, len(workers)), make([]time.Time, len(workers))
 	for {
 		select {
 		case <-done:
@@ -67,8 +69,8 @@ func endless(workers []*machine.Worker, timeout time.Duration, done <-chan struc
 		for i, w := range workers {
 			number, calling := w.Progress()
 			switch {
-			case !calling || number != last[i] || since[i].IsZero():
-				last[i], since[i] = number, time.Now()
+			case !calling || number != lastNumber[i] || since[i].IsZero(): // it has made progress, or this is the first poll
+				lastNumber[i], since[i] = number, time.Now()
 			case time.Since(since[i]) > timeout:
 				if c := w.Calling(); c != nil {
 					return c
@@ -102,7 +104,7 @@ func fieldsText(m *machine.Machine, state []byte) string {
 	return strings.Join(parts, ", ")
 }
 
-// Prolong returns a context that ends some time after ctx.
+// Prolong returns a context that ends the given time after ctx. The caller calls release when it no longer needs it.
 func Prolong(ctx context.Context, by time.Duration) (_ context.Context, release func() bool) {
 	late, cancel := context.WithCancel(context.Background())
 	return late, context.AfterFunc(ctx, func() { time.AfterFunc(by, cancel) })

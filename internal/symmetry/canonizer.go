@@ -50,8 +50,9 @@ const triesPerStop = 1 << 12 // takes about a millisecond
 // NewCanonizer returns a canonizer for the goroutine that uses w. If the machine has no symmetric
 // sets, each state is its own representative.
 func NewCanonizer(w *machine.Worker) *Canonizer {
+	const wordBytes = 8
 	m := w.Machine
-	words, sets := m.StateBytes/8, len(m.Symmetry)
+	words, sets := m.StateBytes/wordBytes, len(m.Symmetry)
 	c := &Canonizer{
 		w: w, m: m, sets: m.Symmetry, best: make([]uint64, words), work: make([]uint64, words),
 		keys:    make([][machine.MaxMembers]uint64, sets),
@@ -71,9 +72,9 @@ var identity = func() (to [machine.MaxMembers]uint8) {
 	return to
 }()
 
-// rename renames the members of a set by c.to.
+// rename applies the renaming c.to[set] to the members of a set in a state.
 func (c *Canonizer) rename(set int, words []uint64) {
-	c.current = set
+	c.current = set // for protect, if the function panics
 	c.renamers[set](machine.Pointer(words), &c.to[set])
 	c.m.ClearPadding(words)
 }
@@ -86,8 +87,8 @@ func (c *Canonizer) exchange(set, i, j int, words []uint64) {
 	c.rename(set, words)
 }
 
-// canonize replaces a state by its representative. If it is stopped, it returns false
-// and leaves an arbitrary renaming.
+// canonize replaces a state by its representative. It sorts the members by key, and then tries all orders of members
+// with equal keys, to find the smallest state. If it is stopped, it returns false and leaves an arbitrary renaming.
 func (c *Canonizer) canonize(words []uint64) bool {
 	if c.derived == nil {
 		c.derived = newSortKeys(c)
@@ -103,14 +104,15 @@ func (c *Canonizer) canonize(words []uint64) bool {
 	copy(c.best, words)
 	copy(c.work, words)
 	c.tried = 0
-	done := c.tryOrders(0)
+	const firstRun = 0
+	done := c.tryOrders(firstRun)
 	copy(words, c.best)
 	return done
 }
 
-// sort sorts the members of a set by key.
+// sort renames the members of a set in a state so that their keys ascend, and sorts c.keys[set] to match.
 func (c *Canonizer) sort(set int, words []uint64) {
-	keys := c.keys[set]
+	keys := c.keys[set]                        // a copy
 	order := identity                          // order[i] is the member that moves to place i
 	for i := 1; i < c.sets[set].Members; i++ { // insertion sort, since there are few
 		for j := i; j > 0 && keys[order[j]] < keys[order[j-1]]; j-- {
@@ -127,7 +129,8 @@ func (c *Canonizer) sort(set int, words []uint64) {
 	c.rename(set, words)
 }
 
-// findRuns finds the runs of members with equal keys whose order matters.
+// findRuns sets c.runs to the ranges of members with equal keys whose order matters: exchanging some of them changes
+// the state.
 func (c *Canonizer) findRuns(words []uint64) {
 	c.runs = c.runs[:0]
 	for set := range c.sets {
@@ -137,17 +140,20 @@ func (c *Canonizer) findRuns(words []uint64) {
 			for to < n && keys[to] == keys[from] {
 				to++
 			}
-			if c.group(set, from, to, words) > 1 {
-				c.runs = append(c.runs, run{set, from, to})
+			groups := c.group(set, from, to, words)
+			if groups > 1 {
+				c.runs = append(c.runs, run{set: set, from: from, to: to})
 			}
 			from = to
 		}
 	}
 }
 
-// group assigns each member of a run to a group of equivalent members, and
-// returns the number of groups. Equivalence is transitive: exchanging a and c equals exchanging a
-// and b, then b and c, then a and b.
+// group divides the members from to to-1 of a set into groups of equivalent members, and returns the number of groups.
+// Two members are equivalent if exchanging them does not change the state.
+//
+// It is enough to compare with the first member of each group, since equivalence is transitive: exchanging a and c
+// equals exchanging a and b, then b and c, then a and b.
 func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 	var first [machine.MaxMembers]int // the first member of each group
 	groupOf := &c.groupOf[set]
@@ -160,7 +166,7 @@ func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 				break
 			}
 		}
-		if g == groups {
+		if g == groups { // it fits no group, so it starts a new one
 			first[g] = i
 			groups++
 		}
@@ -169,11 +175,13 @@ func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 	return groups
 }
 
-// tryOrders tries all orders of the runs from index on. It returns false if it was stopped.
+// tryOrders tries all orders of the members in c.runs[index:], and keeps the smallest resulting state in c.best. It
+// returns false if it was stopped.
 func (c *Canonizer) tryOrders(index int) bool {
 	if index < len(c.runs) {
 		return c.permute(index, c.runs[index].from)
 	}
+	// All runs have an order now, and c.work is the state with these orders.
 	if slices.Compare(c.work, c.best) < 0 {
 		copy(c.best, c.work)
 	}
@@ -185,11 +193,11 @@ func (c *Canonizer) tryOrders(index int) bool {
 	return c.stop == nil || !c.stop(c.tried)
 }
 
-// permute tries each member of a run from the position from on at that position, and continues with the
-// next one. It restores the order afterwards, unless it is stopped and returns false.
+// permute tries all orders of the members of c.runs[index] from the position from on, and for each, all orders of the
+// later runs. It restores the order afterwards, unless it is stopped and returns false.
 func (c *Canonizer) permute(index, from int) bool {
 	r := c.runs[index]
-	if from >= r.to-1 {
+	if from >= r.to-1 { // only one member is left
 		return c.tryOrders(index + 1)
 	}
 	groupOf := &c.groupOf[r.set]
@@ -202,7 +210,8 @@ func (c *Canonizer) permute(index, from int) bool {
 		}
 		triedGroups |= 1 << groupOf[i]
 		c.swap(r.set, from, i)
-		if !c.permute(index, from+1) {
+		done := c.permute(index, from+1)
+		if !done {
 			return false
 		}
 		c.swap(r.set, from, i)
@@ -223,7 +232,8 @@ var Stopped = &machine.Fault{Kind: "stopped", Where: machine.WhereRename}
 
 // protect calls f, which renames the members of a state. If the spec panics, the fault names the symmetric set.
 func (c *Canonizer) protect(state []byte, f func()) *machine.Fault {
-	fault := c.w.Protect(machine.CallRename, 0, state, f)
+	const noIndex = 0 // a renaming belongs to no property
+	fault := c.w.Protect(machine.CallRename, noIndex, state, f)
 	if fault != nil {
 		fault.Set = c.sets[c.current].Name
 	}

@@ -32,11 +32,10 @@ func renamingsOf(sets ...machine.Symmetry) uint64 {
 	return n
 }
 
-// Check compares a state with all its renamings, or with a sample of most random ones if
-// there are more. It returns a fault if a renaming has a different representative or
-// different successors, or if Within, a property or Terminal has a different value.
-// Terminal is only compared if a property uses it. Fault.Set is the symmetric set whose
-// members are treated differently.
+// Check compares a state with all its renamings. If there are more than most, it compares with that many random ones.
+// It returns a fault if a renaming has a different representative or different successors, or if Within, a property or
+// Terminal has a different value. Terminal is only compared if a property uses it. Fault.Set is the symmetric set
+// whose members are treated differently.
 func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.Rand) *machine.Fault {
 	if len(c.sets) == 0 {
 		return nil
@@ -45,7 +44,7 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 	if fault := x.expand(); fault != nil {
 		return fault
 	}
-	if all := Renamings(c.m); all-1 <= most {
+	if all := Renamings(c.m); all-1 <= most { // number 0 is the identity, which needs no comparison
 		for number := uint64(1); number < all; number++ {
 			if fault := x.compare(x.numbered(number)); fault != nil {
 				return x.attribute(number, fault)
@@ -81,15 +80,17 @@ func (c *Canonizer) Verify(state []byte, properties []int, most uint64) (states 
 	x := comparison{Canonizer: c, properties: properties}
 	orbit := c.m.NewTree(state)
 	for at := 0; at < orbit.Len() && uint64(at) <= most; at++ {
-		if c.stop != nil && c.stop(0) {
+		const ordersTried = 0
+		if c.stop != nil && c.stop(ordersTried) {
 			return uint64(at), Stopped
 		}
 		x.state, x.anyRepresentative = orbit.State(at), at >= canonized
+		visited := uint64(at + 1)
 		if fault := x.expand(); fault != nil {
-			return uint64(at + 1), fault
+			return visited, fault
 		}
 		if fault := x.compareWithImages(orbit, at); fault != nil {
-			return uint64(at + 1), fault
+			return visited, fault
 		}
 	}
 	return uint64(orbit.Len()), nil
@@ -98,18 +99,19 @@ func (c *Canonizer) Verify(state []byte, properties []int, most uint64) (states 
 // compareWithImages compares the state, which has the position at in an orbit, with its images under the generators
 // of all sets. It adds the images to the orbit.
 func (x *comparison) compareWithImages(orbit *machine.Tree, at int) *machine.Fault {
-	for set, y := range x.sets {
-		// Rotating the first two members exchanges them.
-		for _, length := range slices.Compact([]int{min(2, y.Members), y.Members}) {
+	for set, symmetric := range x.sets {
+		// The generators are two rotations: of the first two members, which exchanges them, and of all.
+		for _, length := range slices.Compact([]int{min(2, symmetric.Members), symmetric.Members}) {
 			fault := x.compare(func(state []byte) *machine.Fault { return x.rotate(state, set, length) })
 			if fault == Stopped { // all canonizers share this one, so it must not be changed
 				return fault
 			}
 			if fault != nil {
-				fault.Set = y.Name
+				fault.Set = symmetric.Name
 				return fault
 			}
-			orbit.Add(x.states.State(renaming), 0, at)
+			const noLabel = 0 // a renaming is no step
+			orbit.Add(x.states.State(renaming), noLabel, at)
 		}
 	}
 	return nil
@@ -120,28 +122,31 @@ func (x *comparison) numbered(number uint64) func(state []byte) *machine.Fault {
 	return func(state []byte) *machine.Fault { return x.Rename(state, number) }
 }
 
-// attribute finds the symmetric set that causes a fault in the renaming with the given number. It applies
-// the renaming to one set after the other, until that causes a fault too, and returns that one.
+// attribute finds the symmetric set that causes a fault in the renaming with the given number. It renames one set
+// after the other, and returns the first fault that this causes, with Fault.Set.
+//
+// The number has one digit for each set, lowest first. The base of a digit is the number of renamings of that set.
 func (x *comparison) attribute(number uint64, fault *machine.Fault) *machine.Fault {
 	if fault == Stopped {
 		return fault
 	}
 	state := slices.Clone(x.state)
-	unit := uint64(1) // renames no member of the sets before
-	for _, y := range x.m.Symmetry {
-		all := renamingsOf(y)
-		one := comparison{Canonizer: x.Canonizer, properties: x.properties, state: state}
-		found := one.expand()
+	placeValue := uint64(1) // of the current set's digit
+	for _, set := range x.m.Symmetry {
+		base := renamingsOf(set)
+		oneSet := comparison{Canonizer: x.Canonizer, properties: x.properties, state: state}
+		found := oneSet.expand()
 		if found == nil {
-			found = one.compare(x.numbered(number % all * unit))
+			digit := number % base
+			found = oneSet.compare(x.numbered(digit * placeValue))
 		}
-		fault.Set = y.Name
+		fault.Set = set.Name // if no single set causes it, the last one is named
 		if found != nil && found != Stopped {
-			found.Set = y.Name
+			found.Set = set.Name
 			return found
 		}
-		number, unit = number/all, unit*all
-		state = slices.Clone(one.states.State(renaming))
+		number, placeValue = number/base, placeValue*base
+		state = slices.Clone(oneSet.states.State(renaming))
 	}
 	return fault
 }
@@ -167,19 +172,21 @@ const (
 	ownRepresentative = iota
 	renaming          // the one that was compared last
 	otherRepresentative
+	positions // their number
 )
 
-// expand sets within, steps and the representative for x.state.
+// expand prepares the comparisons of x.state: it computes whether the state is within the bound, its steps, and its
+// representative.
 func (x *comparison) expand() (fault *machine.Fault) {
 	if x.steps == nil {
 		const steps = 16 // batches grow if there are more
 		x.steps, x.renamed, x.others = x.m.NewBatch(steps), x.m.NewBatch(steps), x.m.NewBatch(steps)
-		x.states = x.m.NewBatch(3)
+		x.states = x.m.NewBatch(positions)
 		x.seed = maphash.MakeSeed()
 	}
 	x.steps.Truncate(0)
 	x.states.Truncate(0)
-	for range 3 {
+	for range positions {
 		x.states.Append(x.state)
 	}
 	x.within, fault = x.w.Within(x.state)
@@ -192,7 +199,8 @@ func (x *comparison) expand() (fault *machine.Fault) {
 	return x.Canonize(x.states.State(ownRepresentative))
 }
 
-// compare compares the state with one of its renamings.
+// compare compares x.state with the state into which rename turns it: their representatives, whether they are within
+// the bound, their steps, and their properties. It returns a fault if they differ.
 func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.Fault {
 	other := x.states.State(renaming)
 	copy(other, x.state)
@@ -221,7 +229,7 @@ func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.
 // only one of them differs too.
 func (x *comparison) compareProperties(other []byte) *machine.Fault {
 	for _, p := range x.properties {
-		if x.m.Properties[p].Kind.Scope() == machine.OnEnds {
+		if x.m.Properties[p].Kind.Scope() == machine.OnEnds { // a check for deadlocks, which depends on Terminal
 			terminal, fault := x.w.Terminal(x.state)
 			otherTerminal, otherFault := x.w.Terminal(other)
 			if terminal != otherTerminal || (fault == nil) != (otherFault == nil) {
@@ -258,7 +266,8 @@ func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
 	}
 }
 
-// compareSteps compares the steps from the state with those from its renaming.
+// compareSteps compares the steps from x.state with those from other, which is its renaming by rename. The renamed
+// successors of the state must be the successors of other, and step invariants must have the same values.
 func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machine.Fault) *machine.Fault {
 	x.others.Truncate(0)
 	if fault := x.w.Expand(other, x.others); fault != nil {
@@ -267,8 +276,8 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 	}
 	x.renamed.Truncate(0)
 	for i, l := range x.steps.Labels {
-		t := x.renamed.Next(x.steps.State(i), l)
-		if fault := rename(t); fault != nil {
+		renamedSuccessor := x.renamed.Next(x.steps.State(i), l)
+		if fault := rename(renamedSuccessor); fault != nil {
 			return fault
 		}
 		for _, p := range x.properties {
@@ -276,7 +285,7 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 				continue
 			}
 			violated, fault := x.w.CheckStep(x.state, x.steps.State(i), []int{p})
-			otherViolated, otherFault := x.w.CheckStep(other, t, []int{p})
+			otherViolated, otherFault := x.w.CheckStep(other, renamedSuccessor, []int{p})
 			if violated != otherViolated || (fault == nil) != (otherFault == nil) {
 				return x.namesMember(&machine.Call{Kind: machine.CallProperty, Property: p})
 			}
@@ -288,7 +297,8 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 	// Labels differ in a renaming, so steps are compared by action and successor. The sums also differ
 	// if only the number of equal steps does, which is harmless.
 	for action := range x.m.Actions {
-		if !x.sameSuccessors(action, "") {
+		const ignoreNothing = ""
+		if !x.sameSuccessors(action, ignoreNothing) {
 			a := &x.m.Actions[action]
 			return &machine.Fault{
 				Kind: machine.Asymmetric, Where: "action " + a.Name, Call: &machine.Call{Label: a.First}, What: x.diagnose(action),
@@ -322,14 +332,16 @@ func (x *comparison) sameSuccessors(action int, ignored string) bool {
 
 // variableOf returns the name of the array that a field belongs to, or else its own name.
 func (x *comparison) variableOf(field int) string {
-	array, _, _, _ := machine.SplitElement(x.m.Fields[field].Name)
+	array, _, _, _ := machine.SplitElement(x.m.Fields[field].Name) // the rest describes the element
 	return array
 }
 
-// diagnose returns the likely reasons why the successors by an action differ in the renaming.
+// diagnose returns the likely reasons why the successors by an action differ in the renaming. A variable is a suspect
+// if the successors are the same without it. If renaming never changes a suspect, the spec has probably forgotten to
+// rename it.
 func (x *comparison) diagnose(action int) string {
-	var suspects []string // variables apart from which the successors are the same
-	renamed := map[string]bool{}
+	var suspects []string        // variables apart from which the successors are the same
+	renamed := map[string]bool{} // variables that the renaming changes in some successor
 	for j := range x.m.Fields {
 		variable := x.variableOf(j)
 		if !slices.Contains(suspects, variable) && x.sameSuccessors(action, variable) {
@@ -351,7 +363,8 @@ func (x *comparison) diagnose(action int) string {
 // sum returns a hash of the steps in a batch that does not depend on their order.
 func (x *comparison) sum(b *machine.Batch) (sum uint64) {
 	for i, l := range b.Labels {
-		sum += maphash.Bytes(x.seed, b.State(i)) * uint64(2*x.m.ActionOf(l)+1)
+		actionFactor := uint64(2*x.m.ActionOf(l) + 1) // odd, so that multiplying loses no bits
+		sum += maphash.Bytes(x.seed, b.State(i)) * actionFactor
 	}
 	return sum
 }

@@ -23,17 +23,19 @@ type sortKeys struct {
 	c          *Canonizer
 	containers []container
 	fields     []string        // by byte: the field that it belongs to, without indices, if it has keys
-	ones       []uint64        // 1 in each byte of the fields outside containers
-	plain      []uint64        // the bits that renamings move, by word
+	ones       []uint64        // a state with 1 in each byte of the fields outside containers
+	plain      []uint64        // by word: the bits outside containers that have weights
 	ofBit      [][]weight      // by bit
 	orbits     map[role]uint64 // results of orbitHash
 }
 
 // container is an Optional, Seq or Bag. Its first byte is the number of its elements.
 type container struct {
-	field                  string
-	at, data, elementBytes int
-	of                     map[string][]weight // by element
+	field        string
+	at           int // offset in the state of the number of elements
+	data         int // offset in the state of the first element
+	elementBytes int
+	of           map[string][]weight // by element
 }
 
 // atom is a bit, or an element of a container.
@@ -59,9 +61,10 @@ func newSortKeys(c *Canonizer) *sortKeys {
 	k := &sortKeys{c: c, plain: make([]uint64, len(c.work)), ofBit: make([][]weight, 64*len(c.work))}
 	k.orbits, k.ones = map[role]uint64{}, make([]uint64, len(c.work))
 	k.fields = make([]string, c.m.StateBytes)
-	k.add(c.m.Spec.State, "state", 0)
+	const offset = 0
+	k.add(c.m.Spec.State, "state", offset)
 	for bit := range k.ofBit {
-		if k.fields[bit/8] != "" {
+		if k.fields[bit/8] != "" { // its field contributes to keys
 			k.ofBit[bit] = k.weights(atom{index: bit})
 		}
 		if k.ofBit[bit] != nil {
@@ -71,40 +74,44 @@ func newSortKeys(c *Canonizer) *sortKeys {
 	return k
 }
 
-// add finds the containers in a part of the state, and its other fields.
-func (k *sortKeys) add(t reflect.Type, field string, at int) {
+// add records the layout of a part of the state, given its type, its name and its offset in bytes. It adds containers
+// to k.containers, and the bytes of other fields to k.ones and k.fields.
+func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 	ignored := slices.Contains(k.c.m.IgnoredKeys, field)
 	isSeq := machine.CollectionOf(t) == machine.Seq // also the inside of a Bag
 	switch {
 	case isSeq, machine.IsOptional(t):
-		data := t.Field(1)
+		data := t.Field(1) // field 0 is the number of elements
 		if isSeq {
 			data.Type = data.Type.Elem()
 		}
 		if size := int(data.Type.Size()); size > 0 && !ignored {
-			k.containers = append(k.containers, container{field, at, at + int(data.Offset), size, map[string][]weight{}})
+			k.containers = append(k.containers, container{
+				field: field, at: offset, data: offset + int(data.Offset), elementBytes: size, of: map[string][]weight{},
+			})
 		}
 	case t.Kind() == reflect.Struct:
 		for f := range t.Fields() {
-			k.add(f.Type, field+"."+f.Name, at+int(f.Offset))
+			k.add(f.Type, field+"."+f.Name, offset+int(f.Offset))
 		}
 	case t.Kind() == reflect.Array:
 		for i := range t.Len() {
-			k.add(t.Elem(), field, at+i*int(t.Elem().Size()))
+			k.add(t.Elem(), field, offset+i*int(t.Elem().Size()))
 		}
 	default:
-		identifier := t.PkgPath() != "" && slices.ContainsFunc(k.c.sets, func(y machine.Symmetry) bool { return y.Member == t })
+		// An integer of a named member type gives no keys: 0 is both a member and the empty field.
+		identifier := t.PkgPath() != "" && slices.ContainsFunc(k.c.sets, func(set machine.Symmetry) bool { return set.Member == t })
 		for i := range int(t.Size()) {
-			machine.Bytes(k.ones)[at+i] = 1
+			machine.Bytes(k.ones)[offset+i] = 1
 			if !ignored && !identifier {
-				k.fields[at+i] = field
+				k.fields[offset+i] = field
 			}
 		}
 	}
 }
 
-// misleading returns the fields whose keys differ between a state and its renaming by more than their order. If
-// it finds none, it returns all fields with keys.
+// misleading returns the fields that give wrong sort keys. Renaming a state should only permute the keys of its
+// members; these fields give other keys. If it finds none, it returns all fields with keys.
 func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 	var all []string
 	for bit, weights := range k.ofBit {
@@ -112,8 +119,8 @@ func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 			all = append(all, k.fields[bit/8])
 		}
 	}
-	for _, b := range k.containers {
-		all = append(all, b.field)
+	for _, container := range k.containers {
+		all = append(all, container.field)
 	}
 	slices.Sort(all)
 	all = slices.Compact(all)
@@ -128,17 +135,19 @@ func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 	return fields
 }
 
-// keysIn returns the keys that one field contributes, sorted within each set.
+// keysIn returns the sort keys that one field of a state contributes, sorted within each set. It computes them from a
+// copy of the state in which all other fields are 0 or empty.
 func (k *sortKeys) keysIn(field string, words []uint64) [][machine.MaxMembers]uint64 {
 	only := slices.Clone(words)
 	for i, f := range k.fields {
-		if f != field && machine.Bytes(k.ones)[i] == 1 {
+		outsideContainers := machine.Bytes(k.ones)[i] == 1
+		if f != field && outsideContainers {
 			machine.Bytes(only)[i] = 0
 		}
 	}
-	for _, b := range k.containers {
-		if b.field != field {
-			machine.Bytes(only)[b.at] = 0
+	for _, container := range k.containers {
+		if container.field != field {
+			machine.Bytes(only)[container.at] = 0
 		}
 	}
 	keys := make([][machine.MaxMembers]uint64, len(k.c.sets))
@@ -156,50 +165,52 @@ func WithoutKeys(m *machine.Machine, fields []string) *machine.Machine {
 	return &n
 }
 
-// compute sets the keys of all members of all sets.
+// compute sets the sort keys of all members of all sets, for the state in words. A member's key is the sum of its
+// weights in the bits that are 1 and in the elements of containers.
 func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 	clear(keys)
-	add := func(all []weight) {
-		for _, w := range all {
+	add := func(weights []weight) {
+		for _, w := range weights {
 			keys[w.set][w.member] += w.value
 		}
 	}
 	for i, word := range words {
-		for rest := word & k.plain[i]; rest != 0; rest &= rest - 1 {
+		for rest := word & k.plain[i]; rest != 0; rest &= rest - 1 { // each bit that is 1 and has weights
 			add(k.ofBit[64*i+bits.TrailingZeros64(rest)])
 		}
 	}
 	state := machine.Bytes(words)
-	for i, b := range k.containers {
-		for n := range int(state[b.at]) {
-			element := state[b.data+n*b.elementBytes:][:b.elementBytes]
-			all, known := b.of[string(element)]
+	for i, container := range k.containers {
+		for n := range int(state[container.at]) {
+			element := state[container.data+n*container.elementBytes:][:container.elementBytes]
+			weights, known := container.of[string(element)]
 			if !known {
-				if len(b.of) == maxElements {
-					clear(b.of)
+				if len(container.of) == maxElements {
+					clear(container.of)
 				}
-				all = k.weights(atom{i, string(element)})
-				b.of[string(element)] = all
+				weights = k.weights(atom{index: i, element: string(element)})
+				container.of[string(element)] = weights
 			}
-			add(all)
+			add(weights)
 		}
 	}
 }
 
-// weights returns the weights of the members in an atom, or nil if renaming does not map it to atoms.
+// weights returns what an atom (a bit, or an element of a container) adds to the sort key of each member. It omits
+// weights of 0. It returns nil if some renaming does not turn the atom into exactly one atom.
 func (k *sortKeys) weights(a atom) (all []weight) {
-	for set, y := range k.c.sets {
-		values := make([]uint64, y.Members)
+	for set, symmetric := range k.c.sets {
+		values := make([]uint64, symmetric.Members)
 		for member := range values {
 			values[member] = k.orbitHash(a, set, member)
-			if values[member] == 0 {
+			if values[member] == noOrbit {
 				return nil
 			}
 		}
 		common := mostCommon(values) // subtracting it leaves few weights
 		for member, v := range values {
 			if v != common {
-				all = append(all, weight{set, member, v - common})
+				all = append(all, weight{set: set, member: member, value: v - common})
 			}
 		}
 	}
@@ -224,33 +235,35 @@ type role struct {
 	set, member int
 }
 
-// hash must be the same in all processes, since they share representatives through files.
+// hash returns a hash of the atom and the member. It has no random seed: it must be the same in all processes, since
+// they share representatives through files.
 func (r role) hash() uint64 {
-	h := uint64(r.index*machine.MaxMembers + r.member + 1)
-	for _, b := range []byte(r.element + "..") {
+	h := uint64(r.index*machine.MaxMembers + r.member + 1) // not 0, which multiplying would not change
+	for _, b := range []byte(r.element + "..") {           // two more rounds, so that a bit without an element is mixed too
 		h = (h ^ h>>29 ^ uint64(b)<<32) * 0x9e3779b97f4a7c15
 	}
 	return h ^ h>>32
 }
 
-// orbitHash returns a hash of all renamings of an atom and a member, or 0 if one of them is no atom.
+// orbitHash returns a hash of the orbit of a role, that is, of all renamings of an atom together with a member. So it
+// does not depend on names. It returns noOrbit if a renaming gives no atom, or the orbit is too large.
 func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
-	orbit := []role{{a, set, member}}
+	orbit := []role{{atom: a, set: set, member: member}}
 	if known, ok := k.orbits[orbit[0]]; ok {
 		return known
 	}
 	seen := map[role]bool{orbit[0]: true}
 	for i := 0; i < len(orbit); i++ {
 		sum += orbit[i].hash()
-		for by, y := range k.c.sets {
-			for _, to := range generators(y.Members) {
-				renamed, ok := k.renamed(orbit[i].atom, by, &to)
+		for renamedSet, symmetric := range k.c.sets {
+			for _, renaming := range generators(symmetric.Members) {
+				renamed, ok := k.renamed(orbit[i].atom, renamedSet, &renaming)
 				if !ok || len(orbit) > maxOrbit {
-					return 0
+					return noOrbit
 				}
-				next := role{renamed, set, orbit[i].member}
-				if by == set {
-					next.member = int(to[next.member])
+				next := role{atom: renamed, set: set, member: orbit[i].member}
+				if renamedSet == set {
+					next.member = int(renaming[next.member])
 				}
 				if !seen[next] {
 					seen[next] = true
@@ -259,7 +272,7 @@ func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
 			}
 		}
 	}
-	if len(k.orbits) > maxElements {
+	if len(k.orbits) > maxElements { // limit the memory of the cache
 		clear(k.orbits)
 	}
 	for _, r := range orbit {
@@ -268,7 +281,11 @@ func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
 	return sum
 }
 
-// generators returns an exchange and a rotation. Together they give all renamings of n members.
+// noOrbit is the result of orbitHash for an atom that gives no keys.
+const noOrbit = 0
+
+// generators returns two renamings of n members: the exchange of the first and the last, and the rotation of all.
+// Repeating them gives all renamings.
 func generators(n int) [2][machine.MaxMembers]uint8 {
 	exchange, rotation := identity, identity
 	exchange[0], exchange[n-1] = uint8(n-1), 0
@@ -288,44 +305,48 @@ func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b at
 	return k.renamedBit(a, set)
 }
 
-// renamedElement applies the current renaming of a set to a state with only one element in one container.
+// renamedElement returns the atom into which the current renaming of a set turns an element of a container. It renames
+// a state that has only this element. ok is false unless the result has exactly one element.
 func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 	state := machine.Bytes(k.c.work)
 	clear(state)
-	state[k.containers[a.index].at] = 1
+	state[k.containers[a.index].at] = 1 // the number of elements
 	copy(state[k.containers[a.index].data:], a.element)
 	k.c.rename(set, k.c.work)
 	elements := 0
-	for i, x := range k.containers {
-		elements += int(state[x.at])
-		if state[x.at] > 0 {
-			b = atom{i, string(state[x.data:][:x.elementBytes])}
+	for i, container := range k.containers {
+		elements += int(state[container.at])
+		if state[container.at] > 0 {
+			b = atom{index: i, element: string(state[container.data:][:container.elementBytes])}
 		}
 	}
 	return b, elements == 1
 }
 
-// renamedBit applies the current renaming of a set to pairs of states that differ only in one bit.
+// renamedBit returns the atom into which the current renaming of a set turns a bit. It renames pairs of states that
+// differ only in this bit. ok is false unless each pair then differs in the same single bit.
 func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
 	c := k.c
 	with, without := c.work, c.best
 	// The bit must move to the same place, and keep its value, whatever the other fields contain.
 	for fill := range uint64(fills) {
 		for i, ones := range k.ones {
-			with[i], without[i] = fill*ones, fill*ones
+			with[i], without[i] = fill*ones, fill*ones // each byte outside containers gets the value fill
 		}
 		with[a.index/64] |= 1 << (a.index % 64)
 		without[a.index/64] &^= 1 << (a.index % 64)
 		c.rename(set, with)
 		c.rename(set, without)
-		index, moved := -1, 0
+		index := -1 // of a bit that is 1 only in with; none yet
+		differing := 0
 		for i := range with {
-			moved += bits.OnesCount64(with[i] ^ without[i])
+			differing += bits.OnesCount64(with[i] ^ without[i])
 			if gained := with[i] &^ without[i]; gained != 0 {
 				index = 64*i + bits.TrailingZeros64(gained)
 			}
 		}
-		if moved != 1 || index < 0 || fill > 0 && index != b.index {
+		elsewhereBefore := fill > 0 && index != b.index
+		if differing != 1 || index < 0 || elsewhereBefore {
 			return b, false
 		}
 		b.index = index

@@ -10,14 +10,15 @@ import (
 	"mc/internal/result"
 )
 
-// Search checks the properties that the options allow, and leaves the others to [CheckLeftOut].
+// Search runs a breadth-first search. It checks the requested properties, except those that symmetry or a checkpoint
+// rule out, such as temporal ones. It lists these in Run.LeftOut, for [CheckLeftOut].
 func Search(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
 	if o.Symmetry && o.Checkpoint == "" {
 		return checkSymmetric(ctx, m, o).AttributeSteps()
 	}
 	requested := m.Requested(o.Properties)
 	if o.Checkpoint != "" {
-		o.Properties = m.Safety(requested)
+		o.Properties = m.Safety(requested) // temporal properties need the steps, which a checkpoint does not have
 	}
 	r := newSearch(m, o).checkSupervised(ctx)
 	engine.LeaveOutTemporal(r, requested)
@@ -34,7 +35,7 @@ func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
 	m := r.Machine
 	o.Properties = nil
 	for _, l := range r.LeftOut {
-		if l.Property != "" {
+		if l.Property != "" { // the other entries are symmetric sets
 			o.Properties = append(o.Properties, m.Property(l.Property))
 		}
 	}
@@ -42,7 +43,7 @@ func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
 		return
 	}
 	o.Symmetry, o.Checkpoint = false, ""
-	o.Coverage, o.NoCoverage = false, true
+	o.Coverage, o.NoCoverage = false, true // coverage is a matter of the first search
 	second := newSearch(m, o).checkSupervised(ctx).AttributeSteps()
 	r.Decide(second.Results)
 	r.Second = &second.Counts
@@ -64,7 +65,7 @@ func (s *search) check(ctx context.Context) *result.Run {
 // report returns the results of the search. It adds coverage and growth, for which it reads the states again.
 func (s *search) report() *result.Run {
 	var sizes []uint64
-	for level := range s.lastLevel() + 1 {
+	for level := range s.levels() {
 		sizes = append(sizes, uint64(s.levelSize(level)))
 	}
 	r := s.plan.Report(&s.summary, sizes)
@@ -77,13 +78,15 @@ func (s *search) report() *result.Run {
 	if s.graph != nil {
 		s.reportLiveness(r)
 	}
+	// Coverage and growth call the spec's code again, so they are skipped if it has failed.
 	canExpand := r.Fault == nil && !s.summary.HasFault() && r.Distinct > 0
 	wantsCoverage := s.o.Coverage || !s.o.NoCoverage && r.Distinct <= coverageStates
 	if canExpand && wantsCoverage {
 		s.addCoverage(r)
 	}
 	if canExpand && !r.Exhausted && s.incomplete != nil {
-		r.Growth = s.describeGrowth(r.Depth - 1)
+		lastNonEmptyLevel := r.Depth - 1
+		r.Growth = s.describeGrowth(lastNonEmptyLevel)
 	}
 	r.Seconds = time.Since(s.started).Seconds()
 	return r

@@ -44,7 +44,7 @@ func (s *search) restore() {
 	if err != nil {
 		s.stop(err)
 	}
-	if s.lastLevel() < 0 {
+	if s.levels() == 0 { // nothing was saved
 		return
 	}
 	if saved.ChecksOverflow {
@@ -65,13 +65,15 @@ func (s *search) restore() {
 // recheckedStates is the number of restored states that are evaluated again.
 const recheckedStates = 1 << 16
 
-// agrees reports whether the first restored levels have the same steps and discoveries now. The identity of a search
-// does not cover what the functions of a spec have captured, such as a limit from a file.
+// agrees evaluates the first restored levels again, and reports whether they have the same steps and discoveries as
+// when they were saved. That is needed because the identity of a search does not cover what the functions of a spec
+// have captured, such as a limit from a file.
 //
-// If the search is stopped meanwhile, states are skipped, so a difference means nothing. No property holds then anyway.
+// If the search is stopped meanwhile, states are skipped, so a difference means nothing. No property holds then
+// anyway.
 func (s *search) agrees() bool {
 	states := 0
-	for level := range s.lastLevel() + 1 {
+	for level := range s.levels() {
 		states += s.levelSize(level)
 		if states > recheckedStates {
 			return true
@@ -80,18 +82,18 @@ func (s *search) agrees() bool {
 			return false
 		}
 	}
-	return s.compareSteps() == nil || s.stopped()
+	return s.compareSteps() == nil || s.stopped() // all levels were rechecked, so the counts of steps can be compared too
 }
 
 // levelAgrees reports whether all successors of a level are known, and the level has exactly the saved discoveries.
 func (s *search) levelAgrees(level int) bool {
-	expanded := level < s.lastLevel()
+	expanded := level < s.lastLevel() // the successors of the last level are not saved
 	possible := s.possibleDiscoveries(level, expanded)
 	found := make([]atomic.Bool, len(possible))
 	var unknownSuccessor atomic.Bool
 	s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
 		defer w.Clear()
-		if expanded && slices.Contains(w.lookUp(state, nil), seen.Missing) {
+		if expanded && slices.Contains(w.lookUp(state, allSuccessors), seen.Missing) {
 			unknownSuccessor.Store(true)
 		}
 		for i := range possible {
@@ -111,6 +113,7 @@ func (s *search) levelAgrees(level int) bool {
 }
 
 // possibleDiscoveries returns a discovery in a level for each property that the saved search has checked there.
+// expanded reports whether that search has generated the successors of the level.
 func (s *search) possibleDiscoveries(level int, expanded bool) (all []engine.Discovery) {
 	for _, p := range s.o.Properties {
 		d := engine.Discovery{Goal: machine.Goal{Property: p}, Level: level, Steps: level}
@@ -119,7 +122,7 @@ func (s *search) possibleDiscoveries(level int, expanded bool) (all []engine.Dis
 		}
 		scope := s.m.Properties[p].Kind.Scope()
 		if scope == machine.OnSteps {
-			d.Steps++
+			d.Steps++ // the behaviour includes the violating step
 		}
 		// Steps and deadlocks are checked when a level is expanded.
 		if scope == machine.OnStates || expanded && scope != machine.OnBehaviours {
@@ -152,10 +155,11 @@ func (s *search) writeLevel() {
 	if s.stopped() {
 		return // visitLevel may have skipped states, so the level must not count
 	}
-	for _, w := range busy {
+	for _, w := range busy { // write what is left in their buffers
 		write(w)
 	}
-	if err := s.checkpoint.EndLevel(levelSummary{s.summary, s.checksOverflow}); err != nil {
+	err := s.checkpoint.EndLevel(levelSummary{Summary: s.summary, ChecksOverflow: s.checksOverflow})
+	if err != nil {
 		s.closeCheckpoint(err)
 	}
 }

@@ -27,38 +27,39 @@ type coverage struct {
 	reached []memory.Bits     // by action: the states it leads to; shared by all workers
 }
 
-// addCoverage expands all states again and adds the coverage to r. It gives up if it takes too long after the
-// end of the context: a tenth of the time of the search, or as long as the search if coverage was requested.
+// addCoverage expands all states again and adds the coverage to r. After the context has ended, it goes on for a
+// limited time, and then gives up. That time is a tenth of the time of the search, or all of it if coverage was
+// requested.
 func (s *search) addCoverage(r *result.Run) {
 	budget := time.Since(s.started)
 	if !s.o.Coverage {
 		budget /= 10
 	}
-	late, release := supervise.Prolong(s.ctx, budget)
+	graceCtx, release := supervise.Prolong(s.ctx, budget)
 	defer release()
 	names, reached := s.m.FieldNames(), make([]memory.Bits, len(s.m.Actions))
 	for i := range reached {
 		reached[i] = memory.NewBits(s.set.Refs())
 		defer reached[i].Close()
 	}
-	all := make([]coverage, len(s.workers))
-	for i := range all {
-		all[i] = coverage{enabled: make([]uint64, len(reached)), reached: reached}
+	byWorker := make([]coverage, len(s.workers))
+	for i := range byWorker {
+		byWorker[i] = coverage{enabled: make([]uint64, len(reached)), reached: reached}
 		for range names {
-			all[i].values = append(all[i].values, map[string]bool{})
+			byWorker[i].values = append(byWorker[i].values, map[string]bool{})
 		}
 	}
 	for level := range r.Depth {
 		s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
-			if late.Err() == nil {
-				all[w.index].add(w, state)
+			if graceCtx.Err() == nil {
+				byWorker[w.index].add(w, state)
 			}
 		})
-		if late.Err() != nil {
+		if graceCtx.Err() != nil {
 			return
 		}
 	}
-	s.mergeCoverage(r, all)
+	s.mergeCoverage(r, byWorker)
 }
 
 // mergeCoverage adds what all workers have seen to r.
@@ -76,7 +77,7 @@ func (s *search) mergeCoverage(r *result.Run, all []coverage) {
 		for _, c := range all {
 			count.Enabled += c.enabled[action]
 		}
-		count.Distinct = all[0].reached[action].Count()
+		count.Distinct = all[0].reached[action].Count() // all workers share these sets
 	}
 }
 
@@ -86,24 +87,26 @@ func (c *coverage) add(w *worker, state []byte) {
 	for i, values := range c.values {
 		value := m.FieldBytes(i, state)
 		changed := c.before == nil || !bytes.Equal(value, m.FieldBytes(i, c.before))
-		// Unlike an assignment, a lookup does not allocate the key.
+		// One value more than maxValues shows that there are more. Unlike an assignment,
+		// a lookup does not allocate the key.
 		if changed && len(values) <= maxValues && !values[string(value)] {
 			values[string(value)] = true
 		}
 	}
 	c.before = append(c.before[:0], state...)
-	previous := -1 // labels are ordered by action
-	for i, r := range w.lookUp(state, nil) {
+	// An action counts as enabled once per state. Labels are ordered by action, so its steps are consecutive.
+	previousAction := -1 // none yet
+	for i, r := range w.lookUp(state, allSuccessors) {
 		if bytes.Equal(w.Batch.State(i), state) {
 			continue // stuttering
 		}
-		a := m.ActionOf(w.Batch.Labels[i])
-		if a != previous {
-			c.enabled[a]++
-			previous = a
+		action := m.ActionOf(w.Batch.Labels[i])
+		if action != previousAction {
+			c.enabled[action]++
+			previousAction = action
 		}
 		if r != seen.Missing {
-			c.reached[a].Add(uint64(r))
+			c.reached[action].Add(uint64(r))
 		}
 	}
 }

@@ -7,16 +7,17 @@ import (
 	"mc/internal/memory"
 )
 
-// describeGrowth names what an incomplete search was growing by, or returns "". This finds counters without a bound.
+// describeGrowth names the field and action that keep an incomplete search growing, or returns "".
+// This finds counters without a bound.
 //
 // It compares a sample of the last level with samples of the first three quarters of all levels. It names the field
 // with the most new values, and the action that changes this field most often.
-func (s *search) describeGrowth(last int) string {
+func (s *search) describeGrowth(lastLevel int) string {
 	var early [][]byte
-	for level := 0; 4*level <= 3*last; level += level/4 + 1 { // ever larger gaps, since there may be millions
+	for level := 0; 4*level <= 3*lastLevel; level += level/4 + 1 { // ever larger gaps, since there may be millions
 		early = append(early, s.sample(level)...)
 	}
-	late := s.sample(last)
+	late := s.sample(lastLevel)
 	field, mostNew := 0, 0
 	for i := range s.m.FieldNames() {
 		if n := s.countNewValues(i, early, late); n > mostNew {
@@ -27,8 +28,10 @@ func (s *search) describeGrowth(last int) string {
 		return ""
 	}
 	text := "field " + s.m.FieldNames()[field]
-	few := min(len(early), s.set.Len()/64+16) // since steps may be slow
-	changes := s.countChanges(early[len(early)-few:], field)
+	// Steps may be slow, so expand only the last early states: few compared with those of the search.
+	const fraction, atLeast = 64, 16
+	expanded := min(len(early), s.set.Len()/fraction+atLeast)
+	changes := s.countChanges(early[len(early)-expanded:], field)
 	if most := slices.Max(changes); most > 0 {
 		text += " and action " + s.m.Actions[slices.Index(changes, most)].Name
 	}
@@ -49,11 +52,13 @@ func (s *search) countNewValues(field int, early, late [][]byte) (n int) {
 	return n
 }
 
-// sample returns evenly spaced states of a level.
+// sample returns evenly spaced states of a level. If states are large or have many fields, it returns fewer.
 func (s *search) sample(level int) (states [][]byte) {
 	const leastStates, mostStates, mostFields, mostBytes = 16, 1 << 10, 1 << 15, 1 << 18
-	size := max(leastStates, min(mostStates, mostFields/(len(s.m.FieldNames())+1), mostBytes/s.m.StateBytes))
-	step := s.levelSize(level)/size + 1
+	byFields := mostFields / (len(s.m.FieldNames()) + 1) // there may be no fields
+	byBytes := mostBytes / s.m.StateBytes
+	size := max(leastStates, min(mostStates, byFields, byBytes))
+	step := s.levelSize(level)/size + 1 // never 0
 	for owner, first := range s.levelStarts[level] {
 		for seq := first; seq < s.levelStarts[level+1][owner]; seq += step {
 			state := memory.Bytes(make([]uint64, s.m.StateBytes/memory.WordBytes))

@@ -36,8 +36,8 @@ func (s *search) checkLiveness() {
 		s.incomplete = cmp.Or(s.incomplete, liveness.Unchecked(context.Cause(s.ctx)))
 		return
 	}
-	together := s.planLiveness()
-	if together == 0 {
+	concurrent := s.planLiveness()
+	if concurrent == 0 {
 		s.incomplete = liveness.Unchecked(engine.MemoryLimit(s.o.MaxMemory))
 		return
 	}
@@ -45,18 +45,19 @@ func (s *search) checkLiveness() {
 	for _, p := range properties {
 		defer p.Close()
 	}
-	s.collect()
+	s.collect()               // the faults that evaluatePredicates has recorded
 	if s.summary.HasFault() { // in a predicate
 		s.incomplete, s.exhausted = engine.ErrSpecFault, false
 		return
 	}
 	s.graph.Partial = !s.exhausted || s.summary.Cut > 0
-	if err := s.graph.SplitByElement(s.ctx); err != nil {
+	err := s.graph.SplitByElement(s.ctx)
+	if err != nil {
 		s.incomplete = cmp.Or(s.incomplete, err)
 		return
 	}
 	results, errs := make([]*result.Result, len(properties)), make([]error, len(properties))
-	supervise.Each(s.workers[:together], len(properties), func(_ *worker, i int) {
+	supervise.Each(s.workers[:concurrent], len(properties), func(_ *worker, i int) {
 		results[i], errs[i] = s.graph.Check(s.ctx, properties[i], s.exhausted)
 	})
 	for i, p := range s.temporal { // in their order, so that the number of workers changes no result
@@ -83,23 +84,23 @@ func (s *search) addTemporalResult(property int, r *result.Result) {
 
 // planLiveness returns how many temporal properties fit into memory at the same time, perhaps 0. It divides the rest
 // of the memory among their searches for short loops.
-func (s *search) planLiveness() (together int) {
+func (s *search) planLiveness() (concurrent int) {
 	const leastLoopBytes = 1 << 20
-	shared, each := s.graph.BytesFor(s.temporal)
+	shared, perProperty := s.graph.BytesFor(s.temporal)
 	used := s.bytes() + s.levelBytes() + shared
-	together = min(len(s.workers), len(s.temporal))
-	for together > 0 && !s.fits(used+int64(together)*each) {
-		together--
+	concurrent = min(len(s.workers), len(s.temporal))
+	for concurrent > 0 && !s.fits(used+int64(concurrent)*perProperty) {
+		concurrent--
 	}
-	if together == 0 {
+	if concurrent == 0 {
 		return 0
 	}
-	s.extraBytes = shared + int64(together)*each
+	s.extraBytes = shared + int64(concurrent)*perProperty
 	if limit := s.o.MaxMemory; limit > 0 {
-		share := (limit - s.o.OtherMemory - used) / int64(together)
-		s.graph.LoopBytes = max(leastLoopBytes, share-each)
+		share := (limit - s.o.OtherMemory - used) / int64(concurrent)
+		s.graph.LoopBytes = max(leastLoopBytes, share-perProperty)
 	}
-	return together
+	return concurrent
 }
 
 // evaluatePredicates evaluates the predicates of the temporal properties in all states. If the context ends, the
@@ -109,7 +110,7 @@ func (s *search) evaluatePredicates() (all []*liveness.Property) {
 	for _, p := range s.temporal {
 		all = append(all, s.graph.NewProperty(p))
 	}
-	for level := range s.lastLevel() + 1 {
+	for level := range s.levels() {
 		s.visitLevel(level, func(w *worker, r seen.Ref, state []byte) {
 			if s.ctx.Err() != nil {
 				return
@@ -143,7 +144,8 @@ func (s *search) growGraph() {
 		s.stop(fmt.Errorf("%w where temporal properties are asked", engine.StateLimit(liveness.MaxNodes)))
 		return
 	}
-	if s.requireRoom(s.graph.RoomBytes()) {
+	hasRoom := s.requireRoom(s.graph.RoomBytes())
+	if hasRoom {
 		s.graph.MakeRoom()
 	}
 }
@@ -162,7 +164,7 @@ func (s *search) reportLiveness(r *result.Run) {
 		// Rebuilding a behaviour may have shown since that the spec is not deterministic. Then the graph proves nothing.
 		if res.Verdict == result.Holds && r.Fault == nil {
 			r.Results[i] = *res
-			r.Results[i].Bound = r.Cut
+			r.Results[i].Bound = r.Cut // it holds only within the bound if states were cut
 		}
 	}
 }

@@ -19,7 +19,8 @@ func (s *search) grow() bool {
 	if !s.set.Full() {
 		return true // another worker was faster
 	}
-	if !s.requireRoom(s.set.GrowBytes()) {
+	hasRoom := s.requireRoom(s.set.GrowBytes())
+	if !hasRoom {
 		return false
 	}
 	s.set.Grow()
@@ -29,7 +30,7 @@ func (s *search) grow() bool {
 // requireRoom reports whether the search stays within the memory limit with this many additional bytes, and still has
 // room to rebuild a behaviour. If not, it stops the search.
 func (s *search) requireRoom(extra int64) bool {
-	nextChunks := s.set.ChunkBytes() * int64(len(s.workers))
+	nextChunks := s.set.ChunkBytes() * int64(len(s.workers)) // each worker may allocate one before the next check
 	if s.fits(s.bytes() + s.levelBytes() + s.trailBytes() + nextChunks + extra) {
 		return true
 	}
@@ -37,7 +38,8 @@ func (s *search) requireRoom(extra int64) bool {
 	return false
 }
 
-// fits reports whether the search may use this many bytes in total.
+// fits reports whether the search may use this many bytes in total. OtherMemory counts against the limit too; a
+// MaxMemory of 0 means no limit.
 func (s *search) fits(bytes int64) bool {
 	return s.o.MaxMemory <= 0 || bytes+s.o.OtherMemory <= s.o.MaxMemory
 }

@@ -19,14 +19,15 @@ func (s *search) watchOverflow() {
 		return
 	}
 	s.checkOverflow()
-	if s.lastLevel() == 0 {
+	if s.lastLevel() == 0 { // there were no steps yet
 		return
 	}
 	level := s.lastLevel() - 1
 	var overflowed atomic.Bool
 	s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
 		defer w.Clear()
-		if _, fault := w.Evaluator.Successors(state, w.Batch); fault != nil && fault.Kind == machine.Overflow {
+		_, fault := w.Evaluator.Successors(state, w.Batch) // a state outside the bound has no steps
+		if fault != nil && fault.Kind == machine.Overflow {
 			w.RecordFault(level)
 			overflowed.Store(true)
 		}

@@ -34,30 +34,32 @@ func (s *search) rebuildBehaviours() {
 		}
 	}
 	// One pass over the states serves as many discoveries as fit. The search has left room for one.
-	together := max(1, len(wanted))
-	for together > 1 && !s.fits(s.set.Bytes()+s.levelBytes()+int64(together)*s.trailBytes()) {
-		together--
+	perPass := max(1, len(wanted))
+	for perPass > 1 && !s.fits(s.set.Bytes()+s.levelBytes()+int64(perPass)*s.trailBytes()) {
+		perPass--
 	}
-	for some := range slices.Chunk(wanted, together) {
-		s.extraBytes = max(s.extraBytes, int64(len(some))*s.trailBytes()-s.graphBytes()) // the graph was released
-		s.rebuild(some)
+	for group := range slices.Chunk(wanted, perPass) {
+		s.extraBytes = max(s.extraBytes, int64(len(group))*s.trailBytes()-s.graphBytes()) // the graph was released
+		s.rebuild(group)
 	}
 }
 
-// rebuild adds the behaviours to some discoveries, with at most one pass over the states.
+// rebuild adds the behaviours to some discoveries, with at most one pass over the states. For each, it marks the
+// states on shortest behaviours to it, and then follows the marks from an initial state.
 func (s *search) rebuild(discoveries []*engine.Discovery) {
 	var trails, unmarked []trail
-	deepest := -1
+	deepest := -1 // the last level of an unmarked trail; -1 skips the pass if there is none
 	for _, d := range discoveries {
-		t := trail{d, memory.NewBits(s.set.Refs())}
+		t := trail{Discovery: d, marks: memory.NewBits(s.set.Refs())}
 		defer t.marks.Close()
 		trails = append(trails, t)
-		if !s.markDepthFirst(t) {
+		done := s.markDepthFirst(t)
+		if !done {
 			unmarked = append(unmarked, t)
 			deepest = max(deepest, d.Level)
 		}
 	}
-	var next filter
+	var next filter // of the level after the current one
 	for level := deepest; level >= 0; level-- {
 		next = s.markLevel(unmarked, level, next)
 	}
@@ -71,9 +73,9 @@ func (s *search) rebuild(discoveries []*engine.Discovery) {
 	}
 }
 
-// markDepthFirst marks the first shortest behaviour to a discovery by a depth-first search from level to level, in the order
-// of labels. That is quick if many states lead to the discovery, which is when markLevel is slow. It gives up after
-// a small part of the states, and returns false without any marks.
+// markDepthFirst tries to mark the first shortest behaviour to a discovery by a depth-first search. That search goes
+// only from each level to the next, in the order of labels. It is quick if many states lead to the discovery, which is
+// when markLevel is slow. After 1/64 of the states it gives up, and returns false without any marks.
 func (s *search) markDepthFirst(t trail) bool {
 	if s.o.Symmetry {
 		return false // the order of a representative's successors is not that of its renamings
@@ -99,7 +101,7 @@ func (s *search) markDepthFirst(t trail) bool {
 		visited[r] = true
 		s.set.Read(r, state)
 		if level < t.Level {
-			path = append(path, slices.Clone(w.lookUp(state, nil)))
+			path = append(path, slices.Clone(w.lookUp(state, allSuccessors)))
 		} else if w.Exhibits(t.Discovery, state) {
 			for _, untried := range path {
 				t.marks.Add(uint64(untried[0]))
@@ -113,7 +115,8 @@ func (s *search) markDepthFirst(t trail) bool {
 // maxDepthFirstStates is the most states that markDepthFirst visits. They take about a megabyte.
 const maxDepthFirstStates = 1 << 15
 
-// trailBytes returns the most memory that creating one behaviour needs.
+// trailBytes returns the most memory that creating one behaviour needs: a state for each level, and a bit for each
+// reference.
 func (s *search) trailBytes() int64 {
 	return int64(len(s.levelStarts))*int64(s.m.StateBytes) + int64(s.set.Refs())/8
 }
@@ -125,16 +128,17 @@ type filter = memory.Bits
 // maxFilterWords is the maximum size of a filter: 256 KiB.
 const maxFilterWords = 1 << 15
 
-// markLevel marks the states of a level that exhibit a discovery or have a marked successor in the
-// next level. It takes the filter of that level, if any, and returns the one of this level.
+// markLevel marks, for each trail, the states of a level that exhibit its discovery or have a marked successor in the
+// next level. A filter has a bit for the hash of each marked state of a level. markLevel takes the filter of the next
+// level, or nil for the deepest one, and returns the filter of this level.
 //
-// Once the context has ended, it stops as soon as each trail has a mark. Every marked state leads to the discovery,
-// so the behaviour is still a shortest one, but perhaps not the first.
+// Once the context has ended, it stops as soon as each trail has a mark. Every marked state leads to the discovery, so
+// the behaviour is still a shortest one, but perhaps not the first.
 func (s *search) markLevel(trails []trail, level int, next filter) filter {
-	current := make(filter, min(maxFilterWords, s.levelSize(level)+1))
+	current := make(filter, min(maxFilterWords, s.levelSize(level)+1)) // a word for each state, and never empty
 	bit := func(f filter, state []byte) uint64 { return s.set.Hash(memory.Words(state)) % uint64(len(f)*64) }
 	hasMark := make([]atomic.Bool, len(trails)) // in this level
-	var withoutMark atomic.Int64                // number of trails that pass through this level
+	var withoutMark atomic.Int64                // number of trails that pass through this level and have no mark in it yet
 	for _, t := range trails {
 		if t.Level >= level {
 			withoutMark.Add(1)
@@ -149,11 +153,12 @@ func (s *search) markLevel(trails []trail, level int, next filter) filter {
 			successors = w.lookUp(state, func(successor []byte) bool { return next.Has(bit(next, successor)) })
 		}
 		for i, t := range trails {
-			leads := slices.ContainsFunc(successors, func(r seen.Ref) bool { return s.marked(t, level+1, r) })
-			if leads || t.Level == level && w.Exhibits(t.Discovery, state) {
+			leadsToMark := slices.ContainsFunc(successors, func(r seen.Ref) bool { return s.marked(t, level+1, r) })
+			if leadsToMark || t.Level == level && w.Exhibits(t.Discovery, state) {
 				t.marks.Add(uint64(r))
 				current.Add(bit(current, state))
-				if !hasMark[i].Load() && !hasMark[i].Swap(true) {
+				isFirstMark := !hasMark[i].Load() && !hasMark[i].Swap(true) // Load avoids most writes
+				if isFirstMark {
 					withoutMark.Add(-1)
 				}
 			}
@@ -173,8 +178,9 @@ func (s *search) inLevel(level int, r seen.Ref) bool {
 	return s.levelStarts[level][owner] <= seq && seq < s.levelStarts[level+1][owner]
 }
 
-// lookUp replaces the batch by the successors of a state. It returns the references of the wanted
-// ones, or of all if wanted is nil.
+// lookUp replaces the batch by the successors of a state. It returns the references of the wanted ones, or of all if
+// wanted is nil. The reference is seen.Missing for a state that is not in the set. The result is valid until the next
+// query of w.
 func (w *worker) lookUp(state []byte, wanted func(successor []byte) bool) []seen.Ref {
 	w.Successors(state)
 	stored := w.Representatives()
@@ -191,6 +197,9 @@ func (w *worker) lookUp(state []byte, wanted func(successor []byte) bool) []seen
 	return w.query.Refs
 }
 
+// allSuccessors is the argument of lookUp that selects all successors.
+var allSuccessors func(successor []byte) bool
+
 // diagnose returns the fault of the spec that explains why a behaviour could be rebuilt only up to b: the spec is not
 // symmetric or not deterministic. If there is none, the error is in mc, and diagnose panics.
 func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
@@ -205,9 +214,10 @@ func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 	if fault := s.compareSteps(); fault != nil {
 		return fault
 	}
+	// Finally, look for any state that gives different results when it is evaluated several times.
 	var found atomic.Pointer[machine.Fault]
-	varies := s.exists(func(j *machine.Evaluator, state []byte) bool {
-		found.CompareAndSwap(nil, j.RecheckOften(state))
+	varies := s.exists(func(e *machine.Evaluator, state []byte) bool {
+		found.CompareAndSwap(nil, e.RecheckOften(state))
 		return found.Load() != nil
 	})
 	if !varies {
@@ -216,9 +226,8 @@ func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 	return found.Load()
 }
 
-// compareSteps expands all states of the search again. It returns a fault if an instance has
-// more or fewer successors than before, or leads to a state that the search has not
-// seen.
+// compareSteps expands again all states that the search has expanded: those of all levels but the last. It returns a
+// fault if an instance has more or fewer successors than before, or leads to a state that the search has not seen.
 func (s *search) compareSteps() *machine.Fault {
 	if s.stopped() {
 		return nil // the last level was not expanded completely
@@ -227,7 +236,7 @@ func (s *search) compareSteps() *machine.Fault {
 	for level := range s.lastLevel() {
 		s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
 			defer w.Clear()
-			for i, r := range w.lookUp(state, nil) {
+			for i, r := range w.lookUp(state, allSuccessors) {
 				steps[w.Batch.Labels[i]].Add(1)
 				if r == seen.Missing {
 					leadsOutside[w.Batch.Labels[i]].Store(true)

@@ -74,19 +74,20 @@ type worker struct {
 
 	published        atomic.Uint64 // copy of Generated after the last batch
 	mayOverflow      bool          // some new state has an integer near the end of its range
-	tried, mostTried int           // see stopTrying
+	tried, mostTried int           // orders of members tried for the current state, and the maximum for any: see stopTrying
 	sought           []uint64      // states for lookUp
 	unwritten        []uint64      // states for the checkpoint
 	_                memory.Padding
 }
 
+// newSearch returns a search with an empty seen set and its workers. The caller must close it.
 func newSearch(m *machine.Machine, o engine.Options) *search {
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
 	o.Properties = m.Requested(o.Properties)
 	o.MaxMemory = memory.Limit(o.MaxMemory)
-	base := make([]byte, m.StateBytes)
+	base := make([]byte, m.StateBytes) // the set stores only the bits that differ from it
 	if len(m.Init) > 0 {
 		base = m.Init[0]
 	}
@@ -102,7 +103,8 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	for i, writer := range s.set.Writers() {
 		w := &worker{
 			Expander: *s.plan.NewExpander(), s: s, index: i, writer: writer,
-			held: m.NewBatch(2 * engine.BatchStates), visited: make([]uint64, visitedStates*m.StateBytes/memory.WordBytes),
+			held:    m.NewBatch(2 * engine.BatchStates), // as large as Expander.Batch, with which it is swapped
+			visited: make([]uint64, visitedStates*m.StateBytes/memory.WordBytes),
 		}
 		w.Evaluator.AllowOverflow(true) // until watchOverflow
 		w.Canonizer.StopWhen(w.stopTrying)
@@ -120,7 +122,7 @@ func (s *search) explore(ctx context.Context) {
 	if s.o.Checkpoint != "" {
 		s.restore()
 	}
-	if s.lastLevel() < 0 {
+	if s.levels() == 0 { // nothing was restored
 		s.insertInit()
 	}
 	if s.graph == nil { // the graph needs the references of known states too
@@ -140,17 +142,18 @@ func (s *search) ends() (ends bool) {
 		s.incomplete = *why
 		return true
 	}
-	// A state in which the spec has failed lacks successors too.
+	// An empty level means that all states were found, with two exceptions: there is no initial state, or the spec has
+	// failed in a state, which then lacks successors.
 	if s.lastLevel() > 0 && s.levelSize(s.lastLevel()) == 0 && !s.summary.HasFault() {
 		s.exhausted = true
 		return true
 	}
-	ends, s.incomplete = s.plan.Ends(&s.summary, s.lastLevel()+1)
+	ends, s.incomplete = s.plan.Ends(&s.summary, s.levels())
 	return ends
 }
 
-// stop stops the search after a few more blocks of states. The first reason counts. Code that drops a state or a
-// step must call it, or have seen that the search is stopped. Then no property can be reported to hold.
+// stop stops the search after a few more blocks of states. The first reason counts. Code that drops a state or a step
+// must call stop first, unless the search is already stopped. That ensures that no property is reported to hold.
 func (s *search) stop(why error) { s.stopReason.CompareAndSwap(nil, &why) }
 
 // stopped reports whether stop was called.
@@ -177,7 +180,8 @@ func (s *search) expandLevel() {
 		w.Undecided, w.Verified = undecided, s.summary.Orbits
 	}
 	busy := s.visitLevel(last, func(w *worker, r seen.Ref, state []byte) {
-		if full := w.Expand(last, r, state); full {
+		full := w.Expand(last, r, state)
+		if full {
 			w.flush()
 		}
 	})
@@ -195,11 +199,12 @@ func (w *worker) flush() {
 	w.gate.Lock()
 	w.writer.Prepare(&w.query, w.Batch.Words())
 	w.gate.Unlock()
+	// Hold this batch back, and make the previous one current.
 	w.Batch, w.held = w.held, w.Batch
 	w.query, w.heldQuery = w.heldQuery, w.query
 	w.Parents, w.heldParents = w.heldParents, w.Parents
 	w.insert()
-	w.published.Store(w.Generated)
+	w.published.Store(w.Generated) // for progress reports
 	if limit := w.s.o.MaxStates; limit > 0 && uint64(w.s.set.Known()) > limit {
 		w.s.stop(engine.StateLimit(limit))
 	}
@@ -210,9 +215,14 @@ func (w *worker) insert() {
 	s := w.s
 	defer w.Clear()
 	defer s.recoverMemory()
-	for w.query.Pending() && w.insertPart() {
+	newLevel := s.lastLevel() + 1
+	for w.query.Pending() {
+		inserted := w.insertPart()
+		if !inserted { // the search is stopped
+			break
+		}
 		w.noteMayOverflow()
-		w.CheckStates(s.lastLevel()+1, w.newStates)
+		w.CheckStates(newLevel, w.newStates)
 	}
 	// After stop, some references may be missing. The parents then count as not expanded, which liveness allows for.
 	if s.graph != nil && !s.stopped() {
@@ -222,14 +232,20 @@ func (w *worker) insert() {
 	}
 }
 
-// insertPart inserts the next states of the query. It returns false if the memory limit is reached.
+// insertPart inserts the next states of the query, and sets w.newStates to the positions of the new ones. It grows the
+// set first if necessary. If the memory limit is reached, it stops the search and returns false.
 func (w *worker) insertPart() bool {
-	if w.s.set.Full() && !w.s.grow() {
-		return false
+	if w.s.set.Full() {
+		grown := w.s.grow()
+		if !grown {
+			return false
+		}
 	}
 	w.gate.Lock()
 	defer w.gate.Unlock()
-	if !w.s.requireRoom(0) {
+	const extraBytes = 0 // requireRoom already counts the next chunk of each writer
+	hasRoom := w.s.requireRoom(extraBytes)
+	if !hasRoom {
 		return false
 	}
 	w.newStates = w.writer.Insert(&w.query, w.newStates[:0])
@@ -256,20 +272,23 @@ func (s *search) addLevel() {
 	s.levelStarts = append(s.levelStarts, next)
 }
 
-// collect moves the counts and discoveries of the workers to s.summary.
+// collect moves the counts and discoveries of the workers to s.summary, and publishes the progress.
 func (s *search) collect() {
 	for _, w := range s.workers {
 		s.summary.MoveFrom(&w.Summary)
-		w.published.Store(0)
+		w.published.Store(0) // the count is now in s.summary
 	}
 	last := s.lastLevel()
 	s.progress.Store(&engine.Progress{
-		Generated: s.summary.Generated, Depth: last + 1, Frontier: uint64(s.levelSize(last)), Found: s.summary.Decided(),
+		Generated: s.summary.Generated, Depth: s.levels(), Frontier: uint64(s.levelSize(last)), Found: s.summary.Decided(),
 	})
 }
 
-// lastLevel returns the index of the last complete level, or -1.
-func (s *search) lastLevel() int { return len(s.levelStarts) - 2 }
+// levels returns the number of complete levels. s.levelStarts also has the start of the next one.
+func (s *search) levels() int { return len(s.levelStarts) - 1 }
+
+// lastLevel returns the index of the last complete level, or -1 if there is none yet.
+func (s *search) lastLevel() int { return s.levels() - 1 }
 
 // levelSize returns the number of states in a level.
 func (s *search) levelSize(level int) (n int) {
@@ -297,7 +316,8 @@ func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (b
 		for owner, states := range s.sequences {
 			first, end := s.levelStarts[level][owner], s.levelStarts[level+1][owner]
 			for s.explored || !s.stopped() {
-				from := first + int(taken[owner].Add(1)-1)*blockStates
+				block := int(taken[owner].Add(1) - 1) // the count before adding
+				from := first + block*blockStates
 				if from >= end {
 					break
 				}
@@ -308,7 +328,8 @@ func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (b
 	return busy
 }
 
-// visitBlock calls visit for the states from to to-1 of a sequence.
+// visitBlock calls visit for the states from to to-1 of a sequence. It copies a few states at a time, so that it does
+// not hold its gate during visit, which may have to grow the set.
 func (w *worker) visitBlock(states seen.Sequence, from, to int, visit func(*worker, seen.Ref, []byte)) {
 	visited, size := memory.Bytes(w.visited), w.s.m.StateBytes
 	for ; from < to; from += visitedStates {

@@ -45,7 +45,7 @@ func (s *search) reportStuck(fault *machine.Fault) *result.Run {
 	case r = <-found:
 	case <-time.After(2*time.Since(s.started) + time.Second):
 	}
-	if r == nil {
+	if r == nil { // no way to the call is known: report only the counts
 		p := s.currentProgress()
 		r = s.plan.Report(&engine.Summary{Generated: p.Generated}, nil)
 		r.Distinct, r.Depth, r.MemoryBytes = p.Distinct, p.Depth, p.Memory
@@ -58,37 +58,41 @@ func (s *search) reportStuck(fault *machine.Fault) *result.Run {
 // retraceStates is the maximum number of states in a search for the state of a call.
 const retraceStates = 1 << 20
 
-// searchTo searches for the state of a call that did not return, without repeating the
-// call. It returns nil if it does not find the state.
+// searchTo runs a second search up to the state of a call that did not return, without repeating the call. It returns
+// a run whose fault has a behaviour to that state, or nil if it does not find the state.
 func (s *search) searchTo(fault *machine.Fault) *result.Run {
 	o, call := s.o, fault.Call
 	if call == nil {
 		return nil
 	}
 	if fault.Kind == machine.Endless && o.MaxMemory > 0 { // the hanging search keeps its memory
-		o.MaxMemory = max(1, o.MaxMemory-s.bytes())
+		o.MaxMemory = max(1, o.MaxMemory-s.bytes()) // not 0, which would mean no limit
 	}
 	o.MaxStates = retraceStates
+	// Skip temporal properties, and the property that is stuck, if any.
 	o.Properties = slices.DeleteFunc(s.m.Safety(o.Properties), func(p int) bool {
 		return call.Kind == machine.CallProperty && call.Property == p
 	})
-	t := newSearch(s.m, o)
-	defer t.close()
+	second := newSearch(s.m, o)
+	defer second.close()
 	target := slices.Clone(call.State)
-	if o.Symmetry && t.workers[0].Canonizer.Canonize(target) != nil {
-		return nil
-	}
-	t.ctx = context.Background()
-	t.insertInit()
-	for !t.stopped() && !t.summary.HasFault() && t.levelSize(t.lastLevel()) > 0 {
-		// The target is found before its level is expanded, so the call is not repeated.
-		if t.set.Ref(target) != seen.Missing {
-			t.summary.Record(engine.Discovery{Goal: engine.SpecFault, Level: t.lastLevel(), Fault: fault, State: target})
-			t.plan.Properties = s.plan.Properties // to report the skipped ones as incomplete
-			t.rebuildBehaviours()
-			return t.report()
+	if o.Symmetry { // the set has only representatives
+		failed := second.workers[0].Canonizer.Canonize(target)
+		if failed != nil {
+			return nil
 		}
-		t.expandLevel()
+	}
+	second.ctx = context.Background()
+	second.insertInit()
+	for !second.stopped() && !second.summary.HasFault() && second.levelSize(second.lastLevel()) > 0 {
+		// The target is found before its level is expanded, so the call is not repeated.
+		if second.set.Ref(target) != seen.Missing {
+			second.summary.Record(engine.Discovery{Goal: engine.SpecFault, Level: second.lastLevel(), Fault: fault, State: target})
+			second.plan.Properties = s.plan.Properties // to report the skipped ones as incomplete
+			second.rebuildBehaviours()
+			return second.report()
+		}
+		second.expandLevel()
 	}
 	return nil
 }

@@ -19,14 +19,14 @@ func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *
 	decided := checkInitialRefinements(ctx, m, o, requested)
 	reduction := reduction{m: *m}
 	for {
-		o.Properties = []int{}
+		o.Properties = []int{} // not nil, which would select the default ones
 		for _, p := range requested {
 			if decided[p] == nil && reduction.whyLeftOut(p) == nil {
 				o.Properties = append(o.Properties, p)
 			}
 		}
 		r := newSearch(&reduction.m, o).checkSupervised(ctx)
-		if r.Fault != nil && r.Fault.Fault.Set != "" {
+		if r.Fault != nil && r.Fault.Fault.Set != "" { // the fault is that a set is not symmetric
 			reduction.narrow(r.Fault.Fault)
 			continue
 		}
@@ -50,16 +50,17 @@ type reduction struct {
 // back, and properties only when a set goes, so the searches end.
 func (r *reduction) narrow(fault *machine.Fault) {
 	switch {
-	case fault.Keys != nil:
+	case fault.Keys != nil: // only the sort keys from these fields were wrong
 		r.m = *symmetry.WithoutKeys(&r.m, fault.Keys)
-	case fault.Kind == machine.NamesMember && fault.Call.Kind == machine.CallProperty:
+	case fault.Kind == machine.NamesMember && fault.Call.Kind == machine.CallProperty: // a property is not symmetric
 		r.properties = append(r.properties, result.LeftOut{
 			Property: r.m.Properties[fault.Call.Property].Name, Set: fault.Set, Reason: "it distinguishes members of " + fault.Set,
 		})
-	default:
+	default: // the steps are not symmetric
 		reason := fault.Where + ": " + cmp.Or(fault.What, string(fault.Kind))
 		r.sets = append(r.sets, result.LeftOut{Set: fault.Set, Reason: reason})
 		r.m.Symmetry = slices.DeleteFunc(slices.Clone(r.m.Symmetry), func(y machine.Symmetry) bool { return y.Name == fault.Set })
+		// Without the set, the properties that distinguish its members can be checked again.
 		r.properties = slices.DeleteFunc(r.properties, func(l result.LeftOut) bool { return l.Set == fault.Set })
 	}
 }
@@ -76,8 +77,9 @@ func (r *reduction) whyLeftOut(property int) *result.LeftOut {
 	return nil
 }
 
-// checkInitialRefinements returns the results of the refinements that an initial state violates, by property. Only
-// those are invariants. They are checked without symmetry, since a renaming of that state need not be initial.
+// checkInitialRefinements returns the results of the refinements that an initial state violates, by property. It
+// recognizes these by their kind: a refinement has the kind Invariant only in that case. They are checked without
+// symmetry, since a renaming of that state need not be initial.
 func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*result.Result {
 	results := map[int]*result.Result{}
 	for _, p := range properties {
@@ -93,13 +95,14 @@ func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.O
 }
 
 // stopTrying reports whether to give up looking for the representative of a state, after trying this many orders of
-// members. A single state can have so many that it would delay the end of a search.
+// the members of symmetric sets. A single state can have so many that it would delay the end of a search.
 //
 // During explore, it gives up once the search is stopped, and records the most orders that a finished state needed.
 // Afterwards, it gives up on a state that needs more than that: such a state is not in the seen set.
 func (w *worker) stopTrying(tried int) bool {
 	if w.s.explored {
-		return !slices.ContainsFunc(w.s.workers, func(c *worker) bool { return tried <= max(c.tried, c.mostTried) })
+		hasTriedAsMany := func(other *worker) bool { return tried <= max(other.tried, other.mostTried) }
+		return !slices.ContainsFunc(w.s.workers, hasTriedAsMany)
 	}
 	if tried <= w.tried { // the count has restarted, so the previous state is finished
 		w.mostTried = max(w.mostTried, w.tried)

@@ -74,24 +74,25 @@ type analysis struct {
 	b         *machine.Behaviour
 	evaluator *machine.Evaluator
 	parts     []part
-	tries     int // see maxEvaluations
+	tries     int // evaluations so far: see maxEvaluations
 }
 
 // part is a part of the state, with its history in the behaviour.
 type part struct {
 	machine.Part
-	writers []int // steps that change it, ascending
+	writers []int // the steps that change it, counted from 1, ascending
 }
 
+// newAnalysis returns an analysis that knows, for each part of the state, which steps of b change it.
 func newAnalysis(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *analysis {
 	c := &analysis{m: m, goal: goal, b: b, evaluator: m.NewEvaluator(nil)}
 	for _, p := range m.Parts() {
 		c.parts = append(c.parts, part{Part: p})
 	}
-	for n := 1; n < len(b.States); n++ {
+	for step := 1; step < len(b.States); step++ {
 		for i := range c.parts {
-			if p := &c.parts[i]; !p.Equal(b.States[n-1], b.States[n]) {
-				p.writers = append(p.writers, n)
+			if p := &c.parts[i]; !p.Equal(b.States[step-1], b.States[step]) {
+				p.writers = append(p.writers, step)
 			}
 		}
 	}
@@ -101,7 +102,7 @@ func newAnalysis(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *a
 // probe asks whether a state of the behaviour with some parts reset still gives the
 // same result.
 type probe struct {
-	state int
+	state int // index into Behaviour.States
 	same  func(trial []byte) bool
 }
 
@@ -113,8 +114,8 @@ func (c *analysis) find() *Causality {
 		found.Steps = append(found.Steps, c.causesOf(step))
 	}
 	needed := make([]bool, c.b.Steps()+1) // by step, counted from 1
-	for _, q := range c.endProbes(needed) {
-		found.End = append(found.End, c.causesOf(q)...)
+	for _, end := range c.endProbes(needed) {
+		found.End = append(found.End, c.causesOf(end)...)
 	}
 	found.End = merge(found.End)
 	if c.tries > maxEvaluations || c.ctx.Err() != nil {
@@ -123,13 +124,14 @@ func (c *analysis) find() *Causality {
 	for _, cause := range found.End {
 		needed[cause.Step] = true
 	}
-	for i := c.b.Steps(); i > 0; i-- { // causes precede their effects
-		if needed[i] {
-			for _, cause := range found.Steps[i-1] {
+	for step := c.b.Steps(); step > 0; step-- { // backwards, since causes precede their effects
+		if needed[step] {
+			for _, cause := range found.Steps[step-1] { // that list counts from 0
 				needed[cause.Step] = true
 			}
 		}
 	}
+	// The other steps are idle only if the goal is really reached without them.
 	if c.reproducesWith(needed) {
 		for i := range found.Idle {
 			found.Idle[i] = !needed[i+1]
@@ -138,36 +140,42 @@ func (c *analysis) find() *Causality {
 	return found
 }
 
-// causesOf resets the parts of a state one after the other to older values, as long as the
-// result is the same. If a part cannot be reset further, the step that wrote it is a
-// cause. The parts that were written last come first: resetting an old part, such as the
-// leader, could give the same result for another reason, and hide a later cause.
-func (c *analysis) causesOf(q probe) (causes []Cause) {
-	trial := slices.Clone(c.b.States[q.state])
-	written := func(p *part) int { // number of writers up to the state
-		n, _ := slices.BinarySearch(p.writers, q.state+1)
-		return n
+// causesOf returns the steps on which the result of a probe depends. It resets the parts of the probe's state one
+// after the other to older values, as long as the result is the same. If a part cannot be reset further, the step that
+// wrote it is a cause.
+//
+// The parts that were written last come first: resetting an old part, such as the leader, could give the same result
+// for another reason, and hide a later cause.
+func (c *analysis) causesOf(test probe) (causes []Cause) {
+	trial := slices.Clone(c.b.States[test.state])
+	writersSoFar := func(p *part) []int { // the steps up to the state that change the part
+		firstLater, _ := slices.BinarySearch(p.writers, test.state+1)
+		return p.writers[:firstLater]
+	}
+	lastWriter := func(p *part) int {
+		writers := writersSoFar(p)
+		return writers[len(writers)-1]
 	}
 	var changed []*part
 	for i := range c.parts {
-		if written(&c.parts[i]) > 0 {
+		if len(writersSoFar(&c.parts[i])) > 0 {
 			changed = append(changed, &c.parts[i])
 		}
 	}
 	slices.SortStableFunc(changed, func(a, b *part) int {
-		return cmp.Compare(b.writers[written(b)-1], a.writers[written(a)-1])
+		return cmp.Compare(lastWriter(b), lastWriter(a))
 	})
 	for _, p := range changed {
-		for n := written(p) - 1; n >= 0; n-- {
-			writer := p.writers[n]
-			p.Copy(trial, c.b.States[writer-1])
-			c.tries += 1 + len(c.parts)/fewParts
+		for _, writer := range slices.Backward(writersSoFar(p)) {
+			before, after := c.b.States[writer-1], c.b.States[writer]
+			p.Copy(trial, before)
+			c.tries += 1 + len(c.parts)/fewParts // a state with many parts counts several times
 			if c.tries > maxEvaluations || c.ctx.Err() != nil {
 				return nil
 			}
-			if !q.same(trial) {
-				p.Copy(trial, c.b.States[writer])
-				causes = append(causes, Cause{writer, []int{p.Field}})
+			if !test.same(trial) {
+				p.Copy(trial, after)
+				causes = append(causes, Cause{Step: writer, Fields: []int{p.Field}})
 				break
 			}
 		}
@@ -214,13 +222,13 @@ func (c *analysis) sameStep(i int, trial []byte) bool {
 	return true
 }
 
-// endProbes returns the probes for the outcome. It sets needed for the steps that
-// belong to the outcome itself.
+// endProbes returns the probes for the outcome: each tests whether a changed state still reaches the goal. It sets
+// needed for the steps that belong to the outcome itself, counted from 1.
 func (c *analysis) endProbes(needed []bool) []probe {
 	last := c.b.Steps()
 	if c.goal.SpecFault {
 		was := c.evaluator.Fault(c.b.States[last])
-		return []probe{{last, func(trial []byte) bool {
+		return []probe{{state: last, same: func(trial []byte) bool {
 			is := c.evaluator.Fault(trial)
 			return is != nil && is.Kind == was.Kind && is.Where == was.Where && is.What == was.What
 		}}}
@@ -230,17 +238,18 @@ func (c *analysis) endProbes(needed []bool) []probe {
 		return c.lassoProbes(needed)
 	case machine.OnSteps:
 		needed[last] = true
-		return []probe{{last - 1, func(trial []byte) bool {
-			next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.b.States[last-1], c.b.Labels[last-1]))
+		from := last - 1 // the state before the violating step
+		return []probe{{state: from, same: func(trial []byte) bool {
+			next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.b.States[from], c.b.Labels[from]))
 			if blocked != nil || fault != nil {
 				return false
 			}
-			reached, _ := c.evaluator.Reaches(c.goal, trial, slices.Clone(next))
+			reached, _ := c.evaluator.Reaches(c.goal, trial, slices.Clone(next)) // a fault is another outcome
 			return reached
 		}}}
 	}
-	return []probe{{last, func(trial []byte) bool {
-		reached, _ := c.evaluator.Reaches(c.goal, nil, trial)
+	return []probe{{state: last, same: func(trial []byte) bool {
+		reached, _ := c.evaluator.Reaches(c.goal, nil, trial) // no previous state; a fault is another outcome
 		return reached
 	}}}
 }
@@ -254,38 +263,40 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 	if fault != nil {
 		return nil
 	}
-	for i := lasso.Loop + 1; i <= last; i++ {
+	for i := lasso.Loop + 1; i <= last; i++ { // steps are counted from 1
 		needed[i] = true
 	}
-	m := c.m.Properties[c.goal.Property].Monitor
-	for i, predicates := range m.Needed(lasso, m.Violation(lasso)) {
+	monitor := c.m.Properties[c.goal.Property].Monitor
+	// For each state, predicates is the bit set of those on which the violation depends.
+	for i, predicates := range monitor.Needed(lasso, monitor.Violation(lasso)) {
 		if predicates == 0 {
 			continue
 		}
-		all = append(all, probe{i, func(trial []byte) bool {
-			v, fault := c.evaluator.Values(c.goal.Property, trial)
-			return fault == nil && (v^lasso.States[i])&predicates == 0
+		all = append(all, probe{state: i, same: func(trial []byte) bool {
+			values, fault := c.evaluator.Values(c.goal.Property, trial)
+			changed := values ^ lasso.States[i]
+			return fault == nil && changed&predicates == 0
 		}})
 	}
-	if b.Loop < 0 {
+	if b.Loop < 0 { // a finite behaviour, for which fairness does not matter
 		return all
 	}
 	return append(all, c.fairnessProbes(len(lasso.States))...)
 }
 
-// fairnessProbes returns a probe for each state of the loop: whether no additional fairness
-// condition is enabled that the loop does not take.
+// fairnessProbes returns a probe for each state of the loop, which ends before the index end. The probe tests that the
+// loop remains fair: no fairness condition that the loop never takes becomes enabled in that state.
 func (c *analysis) fairnessProbes(end int) (all []probe) {
-	loop, _ := c.evaluator.Loop(c.b)
-	untaken := slices.DeleteFunc(c.m.ConditionsOn(loop), func(x machine.Condition) bool {
-		return slices.ContainsFunc(loop, func(s machine.LoopState) bool { return x.Counts(s.Taken) })
+	loop, _ := c.evaluator.Loop(c.b) // no fault: the behaviour was verified
+	untaken := slices.DeleteFunc(c.m.ConditionsOn(loop), func(condition machine.Condition) bool {
+		return slices.ContainsFunc(loop, func(s machine.LoopState) bool { return condition.Counts(s.Taken) })
 	})
 	for i := c.b.Loop; i < end && len(untaken) > 0; i++ {
-		all = append(all, probe{i, func(trial []byte) bool {
+		all = append(all, probe{state: i, same: func(trial []byte) bool {
 			steps, fault := c.evaluator.Steps(trial)
 			enabled := c.m.Moves(trial, steps.Labels)
-			return fault == nil && !slices.ContainsFunc(untaken, func(x machine.Condition) bool {
-				return x.Counts(enabled) && !x.Counts(loop[i-c.b.Loop].Enabled)
+			return fault == nil && !slices.ContainsFunc(untaken, func(condition machine.Condition) bool {
+				return condition.Counts(enabled) && !condition.Counts(loop[i-c.b.Loop].Enabled)
 			})
 		}})
 	}
@@ -295,20 +306,22 @@ func (c *analysis) fairnessProbes(end int) (all []probe) {
 // reproducesWith reports whether the behaviour reaches its goal with only the needed steps.
 // All steps of a loop are needed.
 func (c *analysis) reproducesWith(needed []bool) bool {
-	d := &machine.Behaviour{States: slices.Clone(c.b.States[:1]), Loop: c.b.Loop, Fault: c.b.Fault}
-	for i, l := range c.b.Labels {
-		if !needed[i+1] {
+	short := &machine.Behaviour{States: slices.Clone(c.b.States[:1]), Loop: c.b.Loop, Fault: c.b.Fault}
+	for i, original := range c.b.Labels {
+		if !needed[i+1] { // it counts steps from 1
 			if i < c.b.Loop {
-				d.Loop--
+				short.Loop-- // the loop begins one step earlier
 			}
 			continue
 		}
-		l, exists := c.m.Label(d.States[d.Steps()], c.m.Move(c.b.States[i], l))
-		next, blocked, fault := c.evaluator.Step(d.States[d.Steps()], l)
+		// The same move can have another label here, if its argument is at another place in a collection.
+		state := short.States[short.Steps()]
+		label, exists := c.m.Label(state, c.m.Move(c.b.States[i], original))
+		next, blocked, fault := c.evaluator.Step(state, label)
 		if !exists || blocked != nil || fault != nil {
 			return false
 		}
-		d.States, d.Labels = append(d.States, slices.Clone(next)), append(d.Labels, l)
+		short.States, short.Labels = append(short.States, slices.Clone(next)), append(short.Labels, label)
 	}
-	return c.evaluator.VerifyPrefix(d, d.Steps(), c.goal) == nil
+	return c.evaluator.VerifyPrefix(short, short.Steps(), c.goal) == nil
 }

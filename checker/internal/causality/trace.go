@@ -16,11 +16,11 @@ const grace = 100 * time.Millisecond
 // lateSteps is the most steps of a trace that is made after the context has ended.
 const lateSteps = 2000
 
-// AddTraces turns the behaviours of a run into text, so that package traces can print them. Of a behaviour with
-// more than mostSteps steps it renders only the last ones, unless that is 0. A step takes about 2 KB.
+// AddTraces turns the behaviours of a run into text, so that package traces can print them. It renders only the last
+// mostSteps steps of each, or all if that is 0. A step takes about 2 KB.
 //
-// It adds the causes of each step and other explanations, for which it calls the spec's code, also in states that
-// may be unreachable. Those that are not ready shortly after ctx has ended are left out, but no trace is.
+// It adds the causes of each step and other explanations. For these it calls the spec's code, also in states that may
+// be unreachable. Explanations that are not ready shortly after ctx has ended are left out; traces never are.
 func AddTraces(ctx context.Context, r *result.Run, mostSteps int) {
 	if ctx.Err() != nil && (mostSteps == 0 || mostSteps > lateSteps) {
 		mostSteps = lateSteps
@@ -46,7 +46,7 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 	t.Verdict, t.Expected = res.Verdict, res.Expected
 	res.Trace = t
 	if !r.SpecReturns() {
-		return
+		return // explanations call the spec, which may hang again
 	}
 	if res.Verdict == result.Violated {
 		t.Lasts = describe.Lasts(m, property, b.States[b.Steps()])
@@ -54,7 +54,7 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 			t.Why = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Why(w, property, b) })
 		}
 	}
-	if t.Steps[0].Picture == nil {
+	if t.Steps[0].Picture == nil { // without a picture of the state, list the fields that the property reads
 		t.Reads = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Reads(w, property, b) })
 	}
 }
@@ -63,17 +63,19 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 func newTrace(ctx context.Context, r *result.Run, goal machine.Goal, b *machine.Behaviour, mostSteps int) *result.Trace {
 	m := r.Machine
 	if !r.SpecReturns() {
-		m = m.Concrete()
+		m = m.Concrete() // it describes states without calling the spec
 	}
 	t := describe.TraceOfEnd(m, b, mostSteps)
-	t.Shortest = b.Loop < 0 && r.Simulation == nil
+	t.Shortest = b.Loop < 0 && r.Simulation == nil // lassos and random walks may not be shortest
 	if !r.SpecReturns() || t.Skipped > 0 {
 		return t // the rest would repeat the call that does not return, or name steps that are not reached
 	}
 	addFlows(ctx, t)
-	if c := Causes(ctx, m, goal, b); c != nil {
+	c := Causes(ctx, m, goal, b)
+	if c != nil {
 		for i, causes := range c.Steps {
-			t.Steps[i+1].Because, t.Steps[i+1].Idle = withFieldNames(m, causes), c.Idle[i]
+			step := &t.Steps[i+1] // the first one is the initial state
+			step.Because, step.Idle = withFieldNames(m, causes), c.Idle[i]
 		}
 		t.Because = withFieldNames(m, c.End)
 	}
@@ -101,7 +103,7 @@ func withFieldNames(m *machine.Machine, causes []Cause) (all []result.Cause) {
 // [describe.Flows].
 func addFlows(ctx context.Context, t *result.Trace) {
 	flows := supervised(ctx, t.Machine, func(w *machine.Worker) []result.Flow { return describe.Flows(w, t.Behaviour) })
-	for i := 1; i < len(flows); i++ {
+	for i := 1; i < len(flows); i++ { // the initial state has no flow
 		t.Steps[i].Flow = &flows[i]
 	}
 }
@@ -118,7 +120,8 @@ func supervised[T any](ctx context.Context, m *machine.Machine, f func(*machine.
 		defer func() { _ = recover() }() // an explanation is not worth the result
 		w := m.NewWorker()
 		var results []T
-		if supervise.Run(m, []*machine.Worker{w}, supervise.ExplainTimeout, func() { results = f(w) }) == nil {
+		fault := supervise.Run(m, []*machine.Worker{w}, supervise.ExplainTimeout, func() { results = f(w) })
+		if fault == nil {
 			done <- results
 		}
 	}()
@@ -131,7 +134,7 @@ func supervised[T any](ctx context.Context, m *machine.Machine, f func(*machine.
 }
 
 // Explain returns the trace of any behaviour of m. If the behaviour violates the property with the given index, or
-// reaches that witness, the trace is explained like one from [AddTraces]. The index may be -1.
+// reaches that witness, the trace is explained like one from [AddTraces]. The index is -1 for no property.
 func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, property int) *result.Trace {
 	if property < 0 || m.Verify(b, machine.Goal{Property: property}) != nil {
 		t := describe.Trace(m, b)
@@ -141,8 +144,9 @@ func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, prop
 	p, run := &m.Properties[property], result.NewRun(m, []int{property})
 	run.Results[0] = result.New(p, result.IfFound(p.Kind))
 	run.Results[0].Behaviour = b
-	AddTraces(ctx, run, 0)
+	const allSteps = 0
+	AddTraces(ctx, run, allSteps)
 	t := run.Results[0].Trace
-	t.Shortest = false
+	t.Shortest = false // b does not come from a search
 	return t
 }

@@ -44,6 +44,9 @@ const (
 	commitFrame
 )
 
+// bufferBytes is the size of the buffer for writing.
+const bufferBytes = 1 << 18
+
 // headBytes is the size of a frame without its content.
 const headBytes = 8
 
@@ -83,7 +86,7 @@ func Open(path string, search Search) (*File, error) {
 	}
 	f := &File{
 		file: file, lock: flock.New(lockPath, flock.SetFlag(os.O_RDWR|os.O_CREATE)),
-		out: bufio.NewWriterSize(file, 1<<18), base: search.Base, committed: time.Now(),
+		out: bufio.NewWriterSize(file, bufferBytes), base: search.Base, committed: time.Now(),
 	}
 	if err := f.claim(search.Description); err != nil {
 		return nil, errors.Join(err, f.Close())
@@ -99,7 +102,7 @@ func Validate(path string, search Search) error {
 		return nil
 	case err != nil || !info.Mode().IsRegular():
 		return errors.New(path + " is not a regular file")
-	case info.Size() == 0:
+	case info.Size() == 0: // Open would write the description
 		return nil
 	}
 	f, err := Open(path, search)
@@ -170,7 +173,7 @@ func (f *File) Read(ctx context.Context, summary any, add func(states []uint64),
 // remaining levels are complete, and are exactly those that the summary describes.
 func (f *File) rollBack(ctx context.Context, summary any) error {
 	var keptBytes int64
-	last := []byte("null")
+	last := []byte("null") // the summary as JSON; without a commit, decoding changes nothing
 	frames := f.newReader()
 	for {
 		kind, content, err := frames.next()
@@ -195,17 +198,18 @@ func (f *File) rollBack(ctx context.Context, summary any) error {
 func (f *File) Add(states []uint64) {
 	f.uncommitted = nil // it does not describe these states
 	if f.codec == nil {
-		f.useMask(make([]uint64, len(f.base)))
+		f.useMask(make([]uint64, len(f.base))) // no bit differs from the base yet
 	}
 	packed, fit := f.codec.Pack(f.packed[:0], states)
-	if !fit {
+	if !fit { // some bits differ from the base for the first time
 		f.useMask(f.codec.MaskFor(states))
-		packed, _ = f.codec.Pack(packed, states)
+		packed, _ = f.codec.Pack(packed, states) // now they fit
 	}
 	f.packed = packed
 	f.write(statesFrame, memory.Bytes(packed))
 }
 
+// useMask makes the following states be packed with a mask of varying bits, and writes it to the file.
 func (f *File) useMask(mask []uint64) {
 	f.codec = seen.NewCodec(f.base, mask)
 	f.write(maskFrame, memory.Bytes(mask))
@@ -235,7 +239,8 @@ func (f *File) commit() error {
 // Close commits the last level, and closes and unlocks the file.
 func (f *File) Close() error { return errors.Join(f.commit(), f.file.Close(), f.lock.Close()) }
 
-// write appends a frame. The next Flush returns the error.
+// write appends a frame: the kind in 1 byte, the size of the content in 3, the checksum in 4, and the content. The
+// next Flush returns the error.
 func (f *File) write(kind byte, content []byte) {
 	var head [headBytes]byte
 	binary.LittleEndian.PutUint32(head[:], uint32(len(content))<<8|uint32(kind))
@@ -245,6 +250,7 @@ func (f *File) write(kind byte, content []byte) {
 	_, _ = f.out.Write(content)
 }
 
+// frameSum returns the checksum of a frame, which continues the checksum of the frame before.
 func frameSum(before uint32, kindAndSize, content []byte) uint32 {
 	return crc32.Update(crc32.Update(before, castagnoli, kindAndSize), castagnoli, content)
 }
@@ -259,8 +265,10 @@ type frameReader struct {
 
 var errChecksum = errors.New("the checkpoint is damaged")
 
+// newReader returns a reader for all frames. It does not move the offset at which f writes.
 func (f *File) newReader() *frameReader {
-	return &frameReader{in: bufio.NewReader(io.NewSectionReader(f.file, 0, 1<<62))}
+	const anySize = 1 << 62
+	return &frameReader{in: bufio.NewReader(io.NewSectionReader(f.file, 0, anySize))}
 }
 
 // next returns the next frame, or io.EOF. The content is valid until the next call.
@@ -269,8 +277,8 @@ func (r *frameReader) next() (kind byte, content []byte, err error) {
 	if _, err := io.ReadFull(r.in, head[:]); err != nil {
 		return 0, nil, err
 	}
-	size := int(binary.LittleEndian.Uint32(head[:]) >> 8)
-	words := size/memory.WordBytes + 1
+	size := int(binary.LittleEndian.Uint32(head[:]) >> 8) // the head has the kind in 1 byte, the size in 3, the checksum in 4
+	words := size/memory.WordBytes + 1                    // enough for a partial word
 	r.buffer = slices.Grow(r.buffer[:0], words)[:words]
 	content = memory.Bytes(r.buffer)[:size]
 	if _, err := io.ReadFull(r.in, content); err != nil {

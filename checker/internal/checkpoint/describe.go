@@ -18,8 +18,8 @@ type Search struct {
 	Base []uint64
 }
 
-// Identify describes a search. That covers all that can be seen of a machine without calling the spec. The code of
-// the spec is covered by a hash of the program.
+// Identify returns the identity of a search. It hashes all that can be seen of a machine without calling the spec. The
+// code of the spec is covered by a hash of the program.
 func Identify(m *machine.Machine, properties []int, symmetry bool) Search {
 	all := []any{m.Config, properties, symmetry, m.StateBytes, m.FieldNames(), m.Init, m.Fairness}
 	for _, a := range m.Actions {
@@ -31,11 +31,12 @@ func Identify(m *machine.Machine, properties []int, symmetry bool) Search {
 	for _, p := range m.Properties {
 		all = append(all, p.Name, p.Kind)
 	}
-	for _, y := range m.Symmetry {
-		all = append(all, y.Name, y.Members)
+	for _, set := range m.Symmetry {
+		all = append(all, set.Name, set.Members)
 	}
 	h := sha256.New()
-	if err := json.NewEncoder(h).Encode(all); err != nil {
+	err := json.NewEncoder(h).Encode(all)
+	if err != nil {
 		panic(err) // texts and numbers cannot fail
 	}
 	base := make([]uint64, m.StateBytes/memory.WordBytes)

@@ -17,14 +17,15 @@ import (
 // the states on a shortest behaviour: the states that exhibit the discovery, and in each earlier
 // level the states with a marked successor in the next one.
 
-// Follow follows the marks from an initial state to a discovery, always by the first label in order
-// of declaration. So it returns the first of all shortest behaviours, for any number of workers. With
-// an error, it returns the part that it has found.
+// Follow returns a behaviour from an initial state to a discovery. The function marked reports whether a state of a
+// level is on a shortest such behaviour. Follow always takes the first label, in order of declaration, that leads to a
+// marked state. So the result is the same for any number of workers. With an error, it returns the part that it has
+// found.
 //
 // With symmetry the marked states are representatives, while the behaviour has the successors
 // themselves. So members keep their names.
 func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
-	b := &machine.Behaviour{Loop: -1}
+	b := &machine.Behaviour{Loop: noLoop}
 	e.Clear()
 	for _, state := range e.plan.Machine.Init {
 		e.Batch.Append(state)
@@ -48,12 +49,15 @@ func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) boo
 	}
 }
 
+// noLoop is the Loop of a finite behaviour.
+const noLoop = -1
+
 // complete checks that a behaviour leads to a discovery, adds the last step or the fault, and replays it. stored is
 // the last state as the search has stored it.
 func (e *Expander) complete(d *Discovery, b *machine.Behaviour, stored []byte) error {
 	last := b.States[d.Level]
 	switch {
-	case bytes.Equal(stored, d.State):
+	case bytes.Equal(stored, d.State): // the search has recorded the fault with this state
 		b.Fault = d.Fault
 	case !e.Exhibits(d, last):
 		return errors.New("the last state does not show it")
@@ -73,7 +77,7 @@ func (e *Expander) complete(d *Discovery, b *machine.Behaviour, stored []byte) e
 // Successors replaces the batch by the successors of a state, and returns it. There are none if the
 // state is outside the bound or the spec fails.
 func (e *Expander) Successors(state []byte) *machine.Batch {
-	_, _ = e.Evaluator.Successors(state, e.Batch)
+	_, _ = e.Evaluator.Successors(state, e.Batch) // in both cases the batch is empty
 	return e.Batch
 }
 
@@ -94,16 +98,16 @@ func (e *Expander) Representatives() *machine.Batch {
 // it, reaches the same goal. It changes the batch.
 func (e *Expander) Exhibits(d *Discovery, state []byte) bool {
 	switch {
-	case bytes.Equal(state, d.State):
+	case bytes.Equal(state, d.State): // the search has recorded the fault with this state
 		return true
 	case d.Fault != nil && (d.Fault.Kind == machine.Endless || d.Fault.Kind == machine.Exits):
 		return false // the call may not return in this state either
 	case d.SpecFault:
 		return e.faultAt(state) != nil
-	case d.Steps > d.Level:
+	case d.Steps > d.Level: // a step invariant
 		return e.stepTo(d.Goal, state) >= 0
 	}
-	reached, _ := e.Evaluator.Reaches(d.Goal, nil, state)
+	reached, _ := e.Evaluator.Reaches(d.Goal, nil, state) // no previous state; a fault is another goal
 	return reached
 }
 
@@ -111,14 +115,16 @@ func (e *Expander) Exhibits(d *Discovery, state []byte) bool {
 // whose step reaches the goal, or -1.
 func (e *Expander) stepTo(goal machine.Goal, state []byte) int {
 	for i := range e.Successors(state).Len() {
-		if reached, _ := e.Evaluator.Reaches(goal, state, e.Batch.State(i)); reached {
+		reached, _ := e.Evaluator.Reaches(goal, state, e.Batch.State(i)) // a fault is another goal
+		if reached {
 			return i
 		}
 	}
 	return -1
 }
 
-// faultAt returns the fault that checking or expanding a state causes, or nil.
+// faultAt returns the fault that checking or expanding a state causes, or nil. With symmetry, that includes finding
+// the representatives of its successors.
 func (e *Expander) faultAt(state []byte) *machine.Fault {
 	if fault := e.Evaluator.Fault(state); fault != nil || !e.plan.Symmetry {
 		return fault
@@ -133,7 +139,7 @@ func (e *Expander) faultAt(state []byte) *machine.Fault {
 
 // FaultWithoutPath returns the behaviour for a fault to which no path is known: only an initial state.
 func FaultWithoutPath(m *machine.Machine, fault *machine.Fault) *machine.Behaviour {
-	return &machine.Behaviour{States: m.Init[:1], Loop: -1, Fault: fault}
+	return &machine.Behaviour{States: m.Init[:1], Loop: noLoop, Fault: fault}
 }
 
 // ReplayError returns the error for a counterexample that cannot be replayed.
@@ -148,7 +154,7 @@ func EndWithFault(r *result.Run, fault *machine.Fault) {
 		why = ErrStepTimeout
 	}
 	SetIncomplete(r, why)
-	r.NeverTaken = nil
+	r.NeverTaken = nil // the search did not get far enough to know
 	if r.Fault == nil {
 		r.Fault = FaultWithoutPath(r.Machine, fault)
 	}

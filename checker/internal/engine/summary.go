@@ -55,8 +55,8 @@ func (s *Summary) Decided() (all []Decision) {
 	return all
 }
 
-// Record adds a discovery. Of two for the same goal, it keeps that of the earlier level, and in the same level one that
-// has its fault.
+// Record adds a discovery. Of two for the same goal, it keeps that of the earlier level. In the same level, it prefers
+// one whose Fault is set, since that may not be reproducible.
 func (s *Summary) Record(d Discovery) {
 	old := s.Discovery(d.Goal)
 	switch {
@@ -83,5 +83,5 @@ func (s *Summary) MoveFrom(from *Summary) {
 		s.Record(d)
 	}
 	clear(from.Steps)
-	*from = Summary{Steps: from.Steps}
+	*from = Summary{Steps: from.Steps} // keep the zeroed slice for reuse
 }

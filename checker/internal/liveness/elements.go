@@ -16,9 +16,9 @@ var errTooManyElements = fmt.Errorf("fairness for each element needs more than %
 
 // place is a position in a collection from which an action that is fair for each element takes its argument.
 type place struct {
-	action *machine.Action
-	at     [3]int                          // see machine.Machine.Locate
-	recent *[1 << recentBits]recentElement // a cache of the elements that were there, by their hashes
+	action    *machine.Action
+	arguments [3]int                          // the index of each parameter's value
+	recent    *[1 << recentBits]recentElement // a cache of the elements that were there, by their hashes
 }
 
 const recentBits = 6
@@ -33,7 +33,7 @@ type recentElement struct {
 func (p *place) slot(element []byte) *recentElement {
 	var h uint32
 	for _, b := range element {
-		h = (h + uint32(b)) * 0x9e3779b1
+		h = (h + uint32(b)) * 0x9e3779b1 // Fibonacci hashing: the highest bits are mixed best
 	}
 	return &p.recent[h>>(32-recentBits)]
 }
@@ -52,13 +52,13 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 	for i, c := range g.classes {
 		if c.byPlace {
 			action, at := g.m.Locate(c.label)
-			s.places[i] = place{&g.m.Actions[action], at, new([1 << recentBits]recentElement)}
+			s.places[i] = place{action: &g.m.Actions[action], arguments: at, recent: new([1 << recentBits]recentElement)}
 		}
 	}
-	state := slices.Clone(g.m.Init[0])
+	state := slices.Clone(g.m.Init[0]) // a buffer of the right size
 	var targets []seen.Ref
 	var labels []machine.Label
-	for node := range uint32(len(g.at)) {
+	for node := range uint32(len(g.edgesAt)) {
 		if !g.expanded(node) {
 			continue
 		}
@@ -74,8 +74,9 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return Unchecked(context.Cause(ctx))
 		}
-		g.Write(0, seen.Ref(node), targets, labels)
-		g.streams[0].edges -= uint64(len(targets)) // they were counted before
+		const worker = 0 // any stream will do
+		g.Write(worker, seen.Ref(node), targets, labels)
+		g.streams[worker].edges -= uint64(len(targets)) // they were counted before
 	}
 	// The order of nodes depends on the workers, but that of conditions must not.
 	moves := slices.SortedFunc(maps.Keys(s.labels), func(a, b machine.Move) int {
@@ -92,16 +93,17 @@ type splitter struct {
 	labels map[machine.Move]machine.Label
 }
 
-// newLabel returns the label with which an edge of a class from a state is written again.
+// newLabel returns the label with which an edge of a class from a state is written again. If the class stands for a
+// place in a collection, that is the label for the element which the state has there.
 func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	old := &s.g.classes[class]
 	if !old.byPlace {
 		return old.label
 	}
 	place := &s.places[class]
-	element := place.action.ElementBytes(unsafe.Pointer(&state[0]), place.at)
+	element := place.action.ElementBytes(unsafe.Pointer(&state[0]), place.arguments)
 	cached := place.slot(element)
-	if cached.label == 0 || cached.element != string(element) {
+	if empty := cached.label == 0; empty || cached.element != string(element) {
 		*cached = recentElement{string(element), s.labelOf(s.g.m.Move(state, old.label))}
 	}
 	return cached.label

@@ -22,7 +22,8 @@ type neglect struct {
 	rank   int // in a remedy: declared conditions come first, then actions
 }
 
-// explain explains a lasso: what it neglects, and a smallest remedy.
+// explain explains a lasso: what it neglects (never does although it could), and a smallest remedy (additional
+// fairness conditions with which the property holds).
 //
 // It searches for the remedy breadth-first. First it tries single conditions on what the lasso neglects. If the
 // property is still violated, it adds a condition on something that the new lasso neglects, and so on.
@@ -48,39 +49,40 @@ func (g *Graph) explain(ctx context.Context, p *Property, declared []machine.Con
 		}
 		tried[key] = true
 
-		conditions := p.prepare(all)
+		conditions := p.newConditionSet(all)
 		found := g.fairComponents(ctx, p, conditions)
 		holds := found.empty()
-		extend := !holds && len(remedy) < maxRemedy && e.Tried+1 < maxTries
-		var next *machine.Behaviour
+		isLastTry := e.Tried+1 >= maxTries
+		extend := !holds && len(remedy) < maxRemedy && !isLastTry
+		var nextLasso *machine.Behaviour
 		if extend {
-			next = g.lasso(ctx, ctx, p, conditions, found, effort)
+			nextLasso = g.lasso(ctx, ctx, p, conditions, found, effort) // without extra time after ctx; it closes found
 		} else {
 			found.close()
 		}
-		leaves := holds && g.Partial && !g.canDecide(ctx, p, conditions)
+		allLeaveBound := holds && g.Partial && !g.canDecide(ctx, p, conditions)
 		if ctx.Err() != nil { // then components may be missing
 			e.CutShort = true
 			return e
 		}
 		e.Tried++
 		switch {
-		case leaves: // nothing is left that could violate or satisfy the property
+		case allLeaveBound: // nothing is left that could violate or satisfy the property
 			e.Leaves = true
 		case holds:
 			e.Remedy = names
 			return e
-		case extend && next == nil:
+		case extend && nextLasso == nil:
 			e.CutShort = true
 			return e
 		case extend:
-			queue = append(queue, extendRemedy(remedy, g.neglected(declared, next))...)
+			queue = append(queue, extendRemedy(remedy, g.neglected(declared, nextLasso))...)
 		}
 	}
 	return e
 }
 
-// extendRemedy returns the remedies that have one more of the neglected things, each sorted by rank.
+// extendRemedy returns one longer remedy for each neglected item: the given remedy plus that item, sorted by rank.
 func extendRemedy(remedy, neglected []neglect) (longer [][]neglect) {
 	for _, n := range neglected {
 		extended := append(slices.Clone(remedy), n)
@@ -94,8 +96,8 @@ func extendRemedy(remedy, neglected []neglect) (longer [][]neglect) {
 // it. Of an action that is taken, it returns the instances that have a fairness condition of their own and are not
 // taken.
 func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (all []neglect) {
-	loop, _ := g.m.NewEvaluator(nil).Loop(b)
-	whole := map[int]bool{} // actions that are neglected as a whole
+	loop, _ := g.m.NewEvaluator(nil).Loop(b) // no fault: the search has expanded these states
+	whole := map[int]bool{}                  // actions that are neglected as a whole
 	for i, a := range g.m.Actions {
 		enabled, states := neverTaken(loop, func(move machine.Move) bool { return g.m.ActionOf(move.Label) == i })
 		if states == 0 {
@@ -112,18 +114,18 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 		if states == len(loop) { // weak fairness only forces what stays enabled
 			strength = machine.Weak
 		}
-		all = append(all, neglect{n, g.m.ConditionFor(i, strength), len(declared) + i})
+		all = append(all, neglect{Neglect: n, remedy: g.m.ConditionFor(i, strength), rank: len(declared) + i})
 	}
 	labelOfWhole := func(l machine.Label) bool { return whole[g.m.ActionOf(l)] }
 	moveOfWhole := func(move machine.Move) bool { return labelOfWhole(move.Label) }
 	for i, c := range declared {
 		if slices.ContainsFunc(c.Labels, labelOfWhole) || slices.ContainsFunc(c.Moves, moveOfWhole) {
-			continue
+			continue // its action is already listed
 		}
 		if _, states := neverTaken(loop, c.Has); states > 0 {
 			n := result.Neglect{Action: c.Subject, Enabled: states, States: len(loop), Conditions: []string{c.Name}}
 			c.Name, c.Strength = "SF("+c.Subject+")", machine.Strong // the lasso is fair, so c was weak
-			all = append(all, neglect{n, c, i})
+			all = append(all, neglect{Neglect: n, remedy: c, rank: i})
 		}
 	}
 	return all

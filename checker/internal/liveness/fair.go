@@ -20,9 +20,9 @@ type fairSearch struct {
 	taken, enabledSomewhere, enabledEverywhere, enabledHere []uint64
 	starved                                                 []uint64 // strong conditions that are enabled somewhere but never taken
 
-	found groups // fair components
-	again groups // parts of components that remain after removing nodes
-	scc   *components
+	found         groups // fair components
+	toSearchAgain groups // parts of components that remain after removing nodes
+	scc           *components
 }
 
 // groups is a list of node lists, none of them empty, in memory outside the Go heap. The last node of each list has
@@ -36,14 +36,14 @@ const endsGroup = 1 << 31
 
 // newGroups returns an empty list with room for n nodes.
 func newGroups(n int) groups {
-	words := memory.Allocate((n + 1) / 2)
+	words := memory.Allocate((n + 1) / 2) // two nodes per word, rounded up
 	return groups{memory.Halves(words)[:0], words}
 }
 
 func (g *groups) close()      { memory.Release(g.words) }
 func (g *groups) empty() bool { return len(g.nodes) == 0 }
 
-// end ends the list that consists of the nodes from an index on, unless there are none.
+// end marks the last node as the end of a list. It does nothing if no node was appended at or after the index from.
 func (g *groups) end(from int) {
 	if last := len(g.nodes) - 1; last >= from {
 		g.nodes[last] |= endsGroup
@@ -72,9 +72,9 @@ func (p *Property) hasFairComponent(ctx context.Context, conditions *conditionSe
 	return !found.empty()
 }
 
-// canDecide reports whether a partial graph says anything about the property: a violation cannot begin in any state,
-// or some fair behaviour stays in expanded states after a state in which it can. Otherwise the property would hold only
-// because the bound cuts off every behaviour that matters.
+// canDecide reports whether a partial graph says anything about the property. That is so if a violation cannot begin
+// in any state, or if some fair behaviour stays in expanded states after a state where one can begin. Otherwise the
+// property would hold only because the bound cuts off every behaviour that matters.
 func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditionSet) bool {
 	canBegin := false
 	rootStates := func(yield func(uint32) bool) {
@@ -85,7 +85,8 @@ func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditio
 			}
 		}
 	}
-	anyBehaviour := &Property{g: g, monitor: anything, states: p.states, anywhere: true}
+	// Every behaviour violates this property, so its fair components are those of the graph itself.
+	anyBehaviour := &Property{g: g, monitor: anything, stateLimit: p.stateLimit, beginsAnywhere: true}
 	stays := anyBehaviour.hasFairComponent(ctx, conditions, rootStates)
 	return stays || !canBegin
 }
@@ -98,12 +99,13 @@ var anything, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { r
 func (g *Graph) needsFairness(ctx context.Context, p *Property) bool {
 	for n := range p.roots(ctx) {
 		if p.brokenPromises(n) == 0 {
-			return true
+			return true // stopping there is a violation
 		}
 	}
-	if !p.anywhere && (p.monitor.States() > 1 || p.monitor.Promises > 0) {
-		// There can still be a violation that ends elsewhere.
-		return p.hasFairComponent(ctx, p.prepare(nil), p.roots(ctx)) || ctx.Err() != nil
+	if !p.beginsAnywhere && (p.monitor.States() > 1 || p.monitor.Promises > 0) {
+		// Not every node is a root, so a violation can still end in another one.
+		noFairness := p.newConditionSet(nil)
+		return p.hasFairComponent(ctx, noFairness, p.roots(ctx)) || ctx.Err() != nil
 	}
 	return ctx.Err() != nil
 }
@@ -112,14 +114,14 @@ func (g *Graph) needsFairness(ctx context.Context, p *Property) bool {
 func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		yieldNodes := func(state uint32) bool {
-			for rest := p.begins(state); rest != 0; rest &= rest - 1 {
+			for rest := p.begins(state); rest != 0; rest &= rest - 1 { // each monitor state in the bit set
 				if !yield(p.firstNode(state, rest)) {
 					return false
 				}
 			}
 			return true
 		}
-		if p.monitor.Initially {
+		if p.monitor.Initially { // the formula is about initial states only
 			for _, state := range p.g.initial() {
 				if !yieldNodes(state) {
 					return
@@ -127,7 +129,7 @@ func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 			}
 			return
 		}
-		for state := range p.states {
+		for state := range p.stateLimit {
 			if state%checkContextEvery == 0 && ctx.Err() != nil {
 				return
 			}
@@ -142,29 +144,30 @@ func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq[uint32]) groups {
 	f := &fairSearch{
 		ctx: ctx, p: p, conditions: c,
-		taken: c.none(), enabledSomewhere: c.none(), enabledEverywhere: c.none(), enabledHere: c.none(), starved: c.none(),
+		taken: c.emptySet(), enabledSomewhere: c.emptySet(), enabledEverywhere: c.emptySet(), enabledHere: c.emptySet(), starved: c.emptySet(),
 	}
 	f.scc = newComponents(ctx, p, f.checkComponent)
 	defer f.scc.close()
 	// The lists that wait in f.again are disjoint. So are those that are added while the last one is searched,
 	// and they are parts of it. That makes at most twice as many nodes as there are.
-	f.again = newGroups(2 * int(p.nodes()))
-	defer f.again.close()
+	f.toSearchAgain = newGroups(2 * int(p.nodes()))
+	defer f.toSearchAgain.close()
 	f.found = newGroups(int(p.nodes())) // maximal fair components are disjoint
 	for n := range roots {
-		f.scc.from(n)
+		f.scc.searchFrom(n)
 	}
 	// Search what is left of components after removing nodes for strong fairness. Only the nodes of one list become
 	// unvisited again. All others that they can reach count as visited, so the search stays inside the list.
-	for !f.again.empty() && ctx.Err() == nil {
-		from, to := f.again.lastStart(), len(f.again.nodes)
-		for _, n := range f.again.nodes[from:to] {
+	for !f.toSearchAgain.empty() && ctx.Err() == nil {
+		from, to := f.toSearchAgain.lastStart(), len(f.toSearchAgain.nodes)
+		// The bit endsGroup only marks the last node of the list. The rank 0 means unvisited.
+		for _, n := range f.toSearchAgain.nodes[from:to] {
 			f.scc.rank[n&^endsGroup] = 0
 		}
-		for _, n := range f.again.nodes[from:to] {
-			f.scc.from(n &^ endsGroup)
+		for _, n := range f.toSearchAgain.nodes[from:to] {
+			f.scc.searchFrom(n &^ endsGroup)
 		}
-		f.again.nodes = append(f.again.nodes[:from], f.again.nodes[to:]...)
+		f.toSearchAgain.nodes = append(f.toSearchAgain.nodes[:from], f.toSearchAgain.nodes[to:]...) // keep the lists that were added meanwhile
 	}
 	return f.found
 }
@@ -181,9 +184,9 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	if len(nodes) == 1 && f.conditions.mustLeave(f.p.g, f.p.state(nodes[0])) {
 		return
 	}
-	neverKept := ^uint32(0) // promises of the monitor
+	neverKept := ^uint32(0) // bit set of the promises of the monitor that no node keeps
 	for _, n := range nodes {
-		if !f.p.g.expanded(f.p.state(n)) && f.conditions.some {
+		if !f.p.g.expanded(f.p.state(n)) && f.conditions.anyFairness {
 			return // its edges are missing, so stopping there would look fair although conditions may be enabled
 		}
 		neverKept &= f.p.brokenPromises(n)
@@ -206,8 +209,9 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 		f.reduce(nodes)
 		return
 	}
+	start := len(f.found.nodes)
 	f.found.nodes = append(f.found.nodes, nodes...)
-	f.found.end(0)
+	f.found.end(start)
 }
 
 // collect notes for each condition whether it is taken inside a component, and whether it is enabled in
@@ -225,8 +229,8 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 		clear(f.enabledHere)
 		state, monitor := f.p.split(n)
 		for to, class := range f.p.g.edges(state) {
-			f.conditions.add(class, f.enabledHere) // also if the edge leaves the component
-			for rest := f.p.after(monitor, to); rest != 0; rest &= rest - 1 {
+			f.conditions.add(class, f.enabledHere)                            // also if the edge leaves the component
+			for rest := f.p.after(monitor, to); rest != 0; rest &= rest - 1 { // each monitor state in the bit set
 				if f.scc.rank[f.p.firstNode(to, rest)] == number { // the edge stays inside
 					f.conditions.add(class, f.taken)
 				}
@@ -240,18 +244,19 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 	return true
 }
 
-// reduce queues the nodes of a component in which no starved condition is enabled. A behaviour that stays in the
-// component cannot take such a condition. So if it is fair, it visits the other nodes only finitely often.
+// reduce queues the nodes of a component in which no starved condition is enabled, to be searched again. A starved
+// condition is a strong one that no edge inside the component takes. So a fair behaviour that stays in the component
+// visits the nodes that enable it only finitely often.
 func (f *fairSearch) reduce(nodes []uint32) {
-	start := len(f.again.nodes)
-	defer f.again.end(start)
+	start := len(f.toSearchAgain.nodes)
+	defer f.toSearchAgain.end(start)
 	for _, n := range nodes {
 		if f.ctx.Err() != nil {
 			return
 		}
 		f.conditions.enabled(f.p.g, f.p.state(n), f.enabledHere)
 		if !overlap(f.enabledHere, f.starved) {
-			f.again.nodes = append(f.again.nodes, n)
+			f.toSearchAgain.nodes = append(f.toSearchAgain.nodes, n)
 		}
 	}
 }

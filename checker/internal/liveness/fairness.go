@@ -11,20 +11,20 @@ import (
 // for each index in all, and then one for each promise of the monitor: see enabledAt.
 type conditionSet struct {
 	all          []machine.Condition
-	some         bool // whether there is any condition, in all or for an element that the search has not met
-	words        int
-	weak, strong []uint64
-	of           [][]int // by class: the conditions that contain its labels
+	anyFairness  bool     // whether there is any condition, in all or for an element that the search has not met
+	words        int      // length of a set of conditions
+	weak, strong []uint64 // the conditions of each strength
+	ofClass      [][]int  // by class: the conditions that contain its labels
 }
 
-// prepare returns the set of the given conditions. Each must have the moves of a whole action or of a
+// newConditionSet returns the set of the given conditions. Each must have the moves of a whole action or of a
 // declared condition, so that it splits no class.
-func (p *Property) prepare(all []machine.Condition) *conditionSet {
+func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
 	s := &conditionSet{
-		all: all, some: len(all) > 0,
-		words: (len(all)+p.monitor.Promises)/64 + 1, of: make([][]int, len(p.g.classes)),
+		all: all, anyFairness: len(all) > 0,
+		words: (len(all)+p.monitor.Promises)/64 + 1, ofClass: make([][]int, len(p.g.classes)),
 	}
-	s.weak, s.strong = s.none(), s.none()
+	s.weak, s.strong = s.emptySet(), s.emptySet()
 	byLabel, byMove := map[machine.Label][]int{}, map[machine.Move][]int{}
 	for i, c := range all {
 		if c.Strength == machine.Weak {
@@ -40,16 +40,17 @@ func (p *Property) prepare(all []machine.Condition) *conditionSet {
 		}
 	}
 	for i, c := range p.g.classes {
-		s.of[i] = slices.Concat(byLabel[c.move.Label], byMove[c.move])
+		s.ofClass[i] = slices.Concat(byLabel[c.move.Label], byMove[c.move])
 	}
+	// A promise of the monitor counts as a weak condition: see enabledAt.
 	for i := range p.monitor.Promises {
 		setBit(s.weak, len(all)+i)
 	}
 	return s
 }
 
-// none returns an empty set of conditions.
-func (s *conditionSet) none() []uint64 { return make([]uint64, s.words) }
+// emptySet returns an empty set of conditions.
+func (s *conditionSet) emptySet() []uint64 { return make([]uint64, s.words) }
 
 func setBit(bits []uint64, i int) { bits[i/64] |= 1 << (i % 64) }
 
@@ -67,7 +68,7 @@ func overlap(a, b []uint64) bool {
 
 // add adds the conditions of a class to bits.
 func (s *conditionSet) add(class uint32, bits []uint64) {
-	for _, i := range s.of[class] {
+	for _, i := range s.ofClass[class] {
 		setBit(bits, i)
 	}
 }
@@ -85,7 +86,7 @@ func (s *conditionSet) enabled(g *Graph, state uint32, bits []uint64) {
 // stays there forever.
 func (s *conditionSet) mustLeave(g *Graph, state uint32) bool {
 	for _, class := range g.edges(state) {
-		if len(s.of[class]) > 0 {
+		if len(s.ofClass[class]) > 0 { // the edge belongs to some condition
 			return true
 		}
 	}

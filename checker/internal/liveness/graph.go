@@ -35,21 +35,21 @@ type Graph struct {
 
 	m         *machine.Machine
 	set       *seen.Set
-	at        []uint64 // by node: position of its edges plus 1, or 0 if it was not expanded
+	edgesAt   []uint64 // by node: position of its edges plus 1, or 0 if it was not expanded
 	streams   []*stream
 	declared  []machine.Condition
 	byElement bool // some action is fair for each element
-	byPlace   bool // some edges have such a class
+	byPlace   bool // some edges still have a class for a place in a collection: see SplitByElement
 	classes   []class
 	classOf   []uint32     // by label
-	taken     atomic.Int64 // bytes of edges and positions
+	usedBytes atomic.Int64 // bytes of edges and positions
 }
 
 // class is a set of labels with the same action and the same fairness conditions.
 type class struct {
 	move    machine.Move  // one of its moves
 	label   machine.Label // one of the labels
-	byPlace bool          // it is the only one: a place of an action that is fair for each element
+	byPlace bool          // label is the only one: it names a place in a collection, and the action is fair for each element
 }
 
 const (
@@ -83,7 +83,7 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 		g.streams = append(g.streams, &stream{})
 	}
 	g.addClasses()
-	g.byElement = g.byPlace
+	g.byElement = g.byPlace // remains set when SplitByElement has replaced the places
 	return g
 }
 
@@ -96,25 +96,25 @@ func (g *Graph) addClasses() {
 			conditionsOf[l] = append(conditionsOf[l], i)
 		}
 	}
-	known := map[string]uint32{}
+	classByKey := map[string]uint32{}
 	for l, conditions := range conditionsOf {
 		label := machine.Label(l)
 		action := g.m.ActionOf(label)
 		c := class{move: machine.Move{Label: label}, label: label, byPlace: g.m.FairByElement(action)}
 		g.byPlace = g.byPlace || c.byPlace
 		key := fmt.Sprint(action, conditions)
-		if _, ok := known[key]; !ok || c.byPlace {
-			known[key] = uint32(len(g.classes))
+		if _, ok := classByKey[key]; !ok || c.byPlace {
+			classByKey[key] = uint32(len(g.classes))
 			g.classes = append(g.classes, c)
 		}
-		g.classOf[l] = known[key]
+		g.classOf[l] = classByKey[key]
 	}
 }
 
 // RoomBytes returns the additional memory that the graph takes after MakeRoom.
 func (g *Graph) RoomBytes() int64 {
-	if n := g.set.Refs(); n > len(g.at) {
-		return int64(max(n-len(g.at), len(g.at))) * memory.WordBytes
+	if n := g.set.Refs(); n > len(g.edgesAt) {
+		return int64(max(n-len(g.edgesAt), len(g.edgesAt))) * memory.WordBytes // at least double the positions
 	}
 	return 0
 }
@@ -123,10 +123,10 @@ func (g *Graph) RoomBytes() int64 {
 // concurrently with Write.
 func (g *Graph) MakeRoom() {
 	if more := g.RoomBytes(); more > 0 {
-		old := g.at
-		g.at = memory.Allocate(len(old) + int(more/memory.WordBytes))
-		g.taken.Add(more)
-		copy(g.at, old)
+		old := g.edgesAt
+		g.edgesAt = memory.Allocate(len(old) + int(more/memory.WordBytes))
+		g.usedBytes.Add(more)
+		copy(g.edgesAt, old)
 		memory.Release(old)
 	}
 }
@@ -143,7 +143,7 @@ func (g *Graph) initial() (all []uint32) {
 }
 
 // Bytes returns the memory used for steps.
-func (g *Graph) Bytes() int64 { return g.taken.Load() }
+func (g *Graph) Bytes() int64 { return g.usedBytes.Load() }
 
 // Edges returns the number of steps.
 func (g *Graph) Edges() (n uint64) {
@@ -161,27 +161,29 @@ func (g *Graph) Close() {
 		}
 		s.chunks = nil
 	}
-	memory.Release(g.at)
-	g.at = nil
+	memory.Release(g.edgesAt)
+	g.edgesAt = nil
 }
 
 // maxEdgeBytes is the maximum size of an encoded edge: two varints of 40 and 32 bits.
 const maxEdgeBytes = 6 + 5
 
-// Write adds the steps from a state to different states. Workers may call it
-// concurrently.
+// Write adds the steps from a state to different states, in the encoding described at [Graph]. The step to targets[i]
+// has labels[i]. Different workers may call it concurrently.
 func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []machine.Label) {
 	s := g.streams[worker]
 	need := binary.MaxVarintLen64 + len(targets)*maxEdgeBytes
-	hasRoom := len(s.chunks) > 0 && s.used < 1<<chunkShift && s.used+need <= len(s.chunks[len(s.chunks)-1])
+	const offsetLimit = 1 << chunkShift // what a position can express
+	hasRoom := len(s.chunks) > 0 && s.used < offsetLimit && s.used+need <= len(s.chunks[len(s.chunks)-1])
 	if !hasRoom {
-		n := max(chunkBytes, (need+memory.WordBytes-1)/memory.WordBytes*memory.WordBytes)
-		s.chunks = append(s.chunks, memory.Bytes(memory.Allocate(n/memory.WordBytes)))
+		words := (max(chunkBytes, need) + memory.WordBytes - 1) / memory.WordBytes
+		s.chunks = append(s.chunks, memory.Bytes(memory.Allocate(words)))
 		s.used = 0
-		g.taken.Add(int64(n))
+		g.usedBytes.Add(int64(words) * memory.WordBytes)
 	}
 	buf := s.chunks[len(s.chunks)-1]
-	g.at[node] = 1 + (uint64(worker)<<streamShift | uint64(len(s.chunks)-1)<<chunkShift | uint64(s.used))
+	position := uint64(worker)<<streamShift | uint64(len(s.chunks)-1)<<chunkShift | uint64(s.used)
+	g.edgesAt[node] = position + 1 // 0 means not expanded
 	i := s.used
 	i += binary.PutUvarint(buf[i:], uint64(len(targets)))
 	last := int64(node)
@@ -209,26 +211,26 @@ func (g *Graph) edges(node uint32) iter.Seq2[uint32, uint32] {
 
 // edgeReader reads the edges of one node.
 type edgeReader struct {
-	rest []byte
-	left uint32
-	last uint32
+	rest       []byte // from the next edge to the end of the chunk
+	left       uint32 // number of edges that are not read yet
+	lastTarget uint32 // target of the previous edge, or at first the node itself
 }
 
 // expanded reports whether the edges of a node were written. There is no room for those of the
 // last nodes if the search was stopped.
-func (g *Graph) expanded(node uint32) bool { return int(node) < len(g.at) && g.at[node] != 0 }
+func (g *Graph) expanded(node uint32) bool { return int(node) < len(g.edgesAt) && g.edgesAt[node] != 0 }
 
 // read returns a reader for the edges of a node. A node that was not expanded has none.
 func (g *Graph) read(node uint32) edgeReader {
 	if !g.expanded(node) {
 		return edgeReader{}
 	}
-	position := g.at[node] - 1
+	position := g.edgesAt[node] - 1 // Write has added 1; the bits are stream, chunk, offset
 	stream := g.streams[position>>streamShift]
 	chunk := stream.chunks[position%(1<<streamShift)>>chunkShift]
 	buf := chunk[position%(1<<chunkShift):]
 	n, size := binary.Uvarint(buf)
-	return edgeReader{rest: buf[size:], left: uint32(n), last: node}
+	return edgeReader{rest: buf[size:], left: uint32(n), lastTarget: node}
 }
 
 // next returns the next edge. ok is false after the last one.
@@ -237,14 +239,14 @@ func (e *edgeReader) next() (target, class uint32, ok bool) {
 		return 0, 0, false
 	}
 	distance, i := uvarint(e.rest, 0)
-	c, i := uvarint(e.rest, i)
-	e.last += uint32(distance>>1) ^ -uint32(distance&1) // the lowest bit is the sign
+	classNumber, i := uvarint(e.rest, i)
+	e.lastTarget += uint32(distance>>1) ^ -uint32(distance&1) // zigzag encoding, as in binary.Varint: the lowest bit is the sign
 	e.rest, e.left = e.rest[i:], e.left-1
-	return e.last, uint32(c), true
+	return e.lastTarget, uint32(classNumber), true
 }
 
-// uvarint returns the number at position i, and the position after it. It is faster than
-// binary.Uvarint, because it checks nothing.
+// uvarint decodes the varint at position i, and returns the position after it. Each byte has 7 bits of the number, and
+// its highest bit is set if another follows. It is faster than binary.Uvarint, because it checks nothing.
 func uvarint(b []byte, i int) (n uint64, end int) {
 	for shift := 0; ; i, shift = i+1, shift+7 {
 		n |= uint64(b[i]&0x7f) << (shift & 63)

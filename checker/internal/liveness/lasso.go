@@ -27,16 +27,16 @@ type lassoSearch struct {
 	p *Property
 	*conditionSet
 
-	component []uint32 // by node: the number of its fair component, from 1, or 0
-	near      []uint32 // memory for the queue of nearest
-	maxSteps  int      // maximum length of a lasso
+	component    []uint32 // by node: the number of its fair component, from 1, or 0
+	nearestQueue []uint32 // memory for the queue of nearest
+	maxSteps     int      // maximum length of a lasso
 
-	// A breadth-first search finds the nodes where a loop can begin. A key is a node after the violation
-	// has begun. Before, it is p.nodes() plus the state, as if the monitor had one more state.
-	parent   []uint32 // by key: the previous key plus 1; for initial states, the key itself plus 1
-	queue    []uint32 // keys
-	levels   []int    // by number of steps: index in queue of the first key that takes more
-	expanded int      // number of keys in queue that have been expanded
+	// A breadth-first search finds the nodes where a loop can begin. It visits keys. Once the violation has begun,
+	// the key is the node. Before, the monitor waits, and the key is p.nodes() plus the state.
+	parent    []uint32 // by key: the previous key plus 1; for initial states, the key itself plus 1
+	queue     []uint32 // keys
+	levelEnds []int    // by number of steps: index in queue of the first key that takes more
+	expanded  int      // number of keys in queue that have been expanded
 }
 
 // lasso is a lasso as a list of nodes. Its loop is empty if the behaviour stays in one
@@ -50,34 +50,42 @@ type lasso struct {
 
 func (l *lasso) steps() int { return l.prefix + len(l.path) + len(l.loop) }
 
-// lasso returns a short counterexample that ends in one of the components. If ctx ends, it
-// returns the shortest one so far. If late ends before there is one, it returns nil.
-// It subtracts the effort spent from *effort, and closes found.
-func (g *Graph) lasso(ctx, late context.Context, p *Property, conditions *conditionSet, found groups, effort *int) *machine.Behaviour {
+// lasso returns a short counterexample that ends in one of the fair components in found, and closes found.
+//
+// It has two phases, each with its own context. First it builds any lasso; if buildCtx ends before, it returns nil.
+// Then it looks for shorter ones until shortenCtx ends or *effort, from which it subtracts its work, is used up.
+func (g *Graph) lasso(shortenCtx, buildCtx context.Context, p *Property, conditions *conditionSet, found groups, effort *int) *machine.Behaviour {
 	defer found.close()
-	l, words := g.newLassoSearch(p, conditions)
+	search, words := g.newLassoSearch(p, conditions)
 	defer memory.Release(words)
-	number := uint32(1)
-	for _, n := range found.nodes {
-		l.component[n&^endsGroup] = number
-		if n&endsGroup != 0 {
-			number++
-		}
-	}
-	for n, first := range l.entrances(late) {
-		if loop, ok := l.simpleLoop(late, n); ok {
+	search.numberComponents(found)
+	for node, first := range search.entrances(buildCtx) {
+		loop, ok := search.simpleLoop(buildCtx, node)
+		if ok {
 			first.loop = loop
-			return l.behaviour(l.shorten(ctx, &first, effort))
+			return search.behaviour(search.shorten(shortenCtx, &first, effort))
 		}
 	}
 	return nil
+}
+
+// numberComponents sets l.component for the nodes of the given components.
+func (l *lassoSearch) numberComponents(components groups) {
+	number := uint32(1) // 0 is for nodes in none of them
+	for _, entry := range components.nodes {
+		node, isLast := entry&^endsGroup, entry&endsGroup != 0
+		l.component[node] = number
+		if isLast {
+			number++
+		}
+	}
 }
 
 // refutation returns a shortest behaviour after which the property is violated whatever follows, or
 // nil if there is none or ctx ends. It needs no loop, since each behaviour can continue so that it
 // is fair.
 func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditionSet) *machine.Behaviour {
-	if p.monitor.Lost < 0 {
+	if p.monitor.Lost < 0 { // the monitor has no state in which the violation is certain
 		return nil
 	}
 	l, words := g.newLassoSearch(p, conditions)
@@ -85,19 +93,19 @@ func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditi
 	for key := range l.keys(ctx) {
 		if _, monitor := p.split(key); monitor == p.monitor.Lost {
 			b := l.behaviour(&lasso{key: key})
-			b.Loop = -1
+			b.Loop = -1 // a finite behaviour
 			return b
 		}
 	}
 	return nil
 }
 
-// newLassoSearch returns a search without components. The caller releases the words, which are
-// its memory.
+// newLassoSearch returns a search that has enqueued the initial states, and has no components yet. The caller releases
+// the words, which are its memory.
 func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoSearch, words []uint64) {
 	nodes := int(p.nodes())
-	keys := nodes + int(p.states)
-	words = memory.Allocate(nodes + keys)
+	keys := nodes + int(p.stateLimit)     // one for each node, and one for each state in which the monitor waits
+	words = memory.Allocate(nodes + keys) // two 32-bit numbers for each node and for each key
 	free := memory.Halves(words)
 	take := func(n int) []uint32 {
 		taken := free[:n:n]
@@ -106,32 +114,32 @@ func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoS
 	}
 	l := &lassoSearch{
 		g: g, p: p, conditionSet: conditions, maxSteps: math.MaxInt,
-		component: take(nodes), near: take(nodes)[:0], parent: take(keys), queue: take(keys)[:0],
+		component: take(nodes), nearestQueue: take(nodes)[:0], parent: take(keys), queue: take(keys)[:0],
 	}
 	for _, state := range g.initial() {
 		l.arrive(state, noParent)
 	}
-	l.levels = []int{len(l.queue)}
+	l.levelEnds = []int{len(l.queue)}
 	return l, words
 }
 
 // noParent is the previous key of an initial state.
 const noParent = outside
 
-// arrive enqueues the keys of a state that is reached before a violation has begun: those in which one begins there,
-// and the one that keeps waiting.
+// arrive enqueues the keys of a state that is reached from the key from, before a violation has begun. These are the
+// nodes in which a violation begins in that state, and the key in which the monitor keeps waiting.
 func (l *lassoSearch) arrive(state, from uint32) {
-	if !l.p.anywhere {
-		for rest := l.p.begins(state); rest != 0; rest &= rest - 1 {
+	if !l.p.beginsAnywhere { // otherwise the waiting key also stands for the node: see entrances
+		for rest := l.p.begins(state); rest != 0; rest &= rest - 1 { // each monitor state in the bit set
 			l.enqueue(l.p.firstNode(state, rest), from)
 		}
 	}
-	if !l.p.monitor.Initially {
+	if !l.p.monitor.Initially { // a violation can also begin later
 		l.enqueue(l.p.nodes()+state, from)
 	}
 }
 
-// enqueue adds a key to the queue if it is new.
+// enqueue adds a key to the queue if it is new, and records from as its parent. An initial key is its own parent.
 func (l *lassoSearch) enqueue(key, from uint32) {
 	if l.parent[key] != 0 {
 		return
@@ -139,23 +147,24 @@ func (l *lassoSearch) enqueue(key, from uint32) {
 	if from == noParent {
 		from = key
 	}
-	l.parent[key] = from + 1
+	l.parent[key] = from + 1 // 0 means not reached
 	l.queue = append(l.queue, key)
 }
 
-// waits reports whether the violation has not begun yet. If so, it returns the state.
+// waits reports whether a key stands for a state before the violation has begun. If so, it returns that state.
 func (l *lassoSearch) waits(key uint32) (state uint32, waits bool) {
 	return key - l.p.nodes(), key >= l.p.nodes()
 }
 
-// keys yields the keys in breadth-first order, with the number of steps. It ends with ctx.
+// keys yields the keys in breadth-first order, each with the number of steps to it. It ends with ctx. It expands keys
+// only as far as the caller iterates; a later call first yields the same keys again from the queue.
 func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 	return func(yield func(uint32, int) bool) {
 		for i, steps := 0, 0; i < len(l.queue) && ctx.Err() == nil; i++ {
-			if i == l.levels[steps] {
+			if i == l.levelEnds[steps] { // the next level begins
 				steps++
-				if steps == len(l.levels) { // the first pass to get here; this level ends where the queue does
-					l.levels = append(l.levels, len(l.queue))
+				if steps == len(l.levelEnds) { // the first pass to get here; this level ends where the queue does
+					l.levelEnds = append(l.levelEnds, len(l.queue))
 				}
 			}
 			if !yield(l.queue[i], steps) {
@@ -177,19 +186,20 @@ func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 			if steps > l.maxSteps {
 				return
 			}
-			n := key
+			node := key
 			state, waits := l.waits(key)
-			if l.p.anywhere {
-				n, waits = state, false
+			if l.p.beginsAnywhere { // nodes are states, and the violation can begin right here
+				node, waits = state, false
 			}
-			if !waits && l.component[n] != 0 && !yield(n, lasso{key: key, prefix: steps}) {
+			inFairComponent := !waits && l.component[node] != 0
+			if inFairComponent && !yield(node, lasso{key: key, prefix: steps}) {
 				return
 			}
 		}
 	}
 }
 
-// follow adds the successors of a key.
+// follow enqueues the successors of a key.
 func (l *lassoSearch) follow(key uint32) {
 	if state, waits := l.waits(key); waits {
 		for to := range l.g.edges(state) {
@@ -204,13 +214,15 @@ func (l *lassoSearch) follow(key uint32) {
 	}
 }
 
-// simpleLoop returns a fair loop. It always goes to the nearest step that satisfies
-// another condition, and finally back to start. ok is false if ctx ends.
+// simpleLoop returns a fair loop from start, as the list of following nodes. It always goes to the nearest step that
+// satisfies another fairness condition, and finally back to start. ok is false if ctx ends.
 func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint32, ok bool) {
-	progress, missing, taken, enabled := l.newProgress(start), l.none(), l.none(), l.none()
+	progress := l.newProgress(start)
+	missing := l.emptySet()                      // the conditions that the loop so far violates
+	taken, enabled := l.emptySet(), l.emptySet() // buffers for one step
 	fair := false
 	takesMissing := func(class uint32) bool {
-		return slices.ContainsFunc(l.of[class], func(c int) bool { return hasBit(missing, c) })
+		return slices.ContainsFunc(l.ofClass[class], func(c int) bool { return hasBit(missing, c) })
 	}
 	// A node helps if a missing weak condition is disabled there. Once the loop is fair, only start helps.
 	helps := func(n uint32) bool {
@@ -249,14 +261,14 @@ func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint
 	}
 }
 
-// nearest returns a shortest path inside a component to an edge or node for which edge
-// or node returns true. The path does not include from. It is nil if ctx ends.
-func (l *lassoSearch) nearest(ctx context.Context, from uint32, edge func(class uint32) bool, node func(uint32) bool) []uint32 {
+// nearest returns a shortest path inside the component of from. It ends with an edge for which wantsEdge is true, or
+// at a node for which wantsNode is true. The path does not include from. It is nil if ctx ends.
+func (l *lassoSearch) nearest(ctx context.Context, from uint32, wantsEdge func(class uint32) bool, wantsNode func(uint32) bool) []uint32 {
 	// During the search, component contains the parents of visited nodes, marked by
 	// this bit.
 	const visited = 1 << 31
 	inside := l.component[from]
-	queue := append(l.near, from)
+	queue := append(l.nearestQueue, from)
 	l.component[from] = visited
 	defer func() {
 		for _, n := range queue {
@@ -266,14 +278,14 @@ func (l *lassoSearch) nearest(ctx context.Context, from uint32, edge func(class 
 	for i := 0; i < len(queue) && ctx.Err() == nil; i++ {
 		for n, class := range l.p.steps(queue[i]) {
 			isNew := l.component[n] == inside
-			if !isNew && l.component[n] < visited {
-				continue // outside
+			if !isNew && l.component[n]&visited == 0 {
+				continue // it is not in the component
 			}
 			if isNew {
 				l.component[n] = visited | queue[i]
 				queue = append(queue, n)
 			}
-			if edge(class) || isNew && node(n) {
+			if wantsEdge(class) || isNew && wantsNode(n) {
 				path := []uint32{n}
 				for at := queue[i]; at != from; at = l.component[at] &^ visited {
 					path = append(path, at)
@@ -300,11 +312,12 @@ func (l *lassoSearch) takenBy(from, to uint32, bits []uint64) {
 	}
 }
 
-// shorten returns the first shortest lasso, or a good one if the effort is not
-// sufficient.
+// shorten returns the first shortest lasso, or a good one if the effort is not sufficient. It starts from best. The
+// search for loops keeps a limited number of candidates per level, its width. That is raised until no candidate was
+// dropped.
 func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *lasso {
 	loops := newLoopSearch(l, effort)
-	defer loops.end()
+	defer loops.endSeries()
 	best = l.nearby(ctx, best, loops)
 	for width := narrow; width <= widest; width *= widening {
 		l.maxSteps = best.steps()
@@ -322,14 +335,16 @@ func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *la
 // The search for loops is repeated with growing widths: see loopSearch.
 const narrow, widening, widest = 16, 64, 1 << 16
 
-// nearby looks for a shorter lasso that starts like the given one but has a different
-// loop.
+// nearby tries to shorten a lasso: it follows the loop up to one of its nodes, and looks for a shorter loop from
+// there. It returns the shortest lasso that it finds, or best.
 func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch) *lasso {
-	loops.begin()
+	loops.beginSeries()
 	nodes := best.loop
 	for i := len(nodes) - 1; i >= 0 && ctx.Err() == nil; i-- {
 		prefix := lasso{key: best.key, prefix: best.prefix, path: nodes[:i+1]}
-		if loop, _ := loops.shortest(nodes[i], best.steps()-1-prefix.steps(), narrow); loop != nil {
+		maxLoopSteps := best.steps() - prefix.steps() - 1         // it must save at least one step
+		loop, _ := loops.shortest(nodes[i], maxLoopSteps, narrow) // it need not be the shortest
+		if loop != nil {
 			prefix.loop = loop
 			best = &prefix
 		}
@@ -340,19 +355,19 @@ func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch
 // firstShortest returns the first shortest lasso of up to l.maxSteps steps, or nil if it finds
 // none. all reports whether it considered all lassos.
 func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, width int) (best *lasso, all bool) {
-	loops.begin()
+	loops.beginSeries()
 	all = true
-	for n, found := range l.entrances(ctx) {
+	for node, found := range l.entrances(ctx) {
 		if loops.effort <= 0 && width > narrow {
 			return best, false // the narrow search continues, because it also looks for states to stay in
 		}
-		loop, exact := loops.shortest(n, l.maxSteps-found.prefix, width)
+		loop, exact := loops.shortest(node, l.maxSteps-found.prefix, width)
 		if loop != nil {
 			found.loop = loop
-			best, l.maxSteps = &found, found.steps()-1
+			best, l.maxSteps = &found, found.steps()-1 // from now on, only shorter ones count
 		}
 		if exact {
-			i := loops.index(n)
+			i := loops.index(node)
 			loops.nodes[i].closed = true // later lassos that enter a loop through n are not shorter
 		}
 		all = all && exact
@@ -368,7 +383,7 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 		states[i] = l.p.state(n) // also if n is a key that waits
 	}
 	b := &machine.Behaviour{Loop: found.prefix + len(found.path)}
-	if l.p.monitor.States() > 1 && len(found.loop) > 0 {
+	if l.p.monitor.States() > 1 && len(found.loop) > 0 { // without the monitor, the loop may be shorter
 		states, b.Loop = fold(states, b.Loop)
 	}
 	evaluator := l.g.m.NewEvaluator(nil)
@@ -376,36 +391,45 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 	for i, n := range states {
 		l.g.set.Read(seen.Ref(n), state)
 		if i > 0 {
-			steps, _ := evaluator.Steps(b.States[i-1])
-			at := 0
-			for !bytes.Equal(steps.State(at), state) {
-				at++
-			}
-			b.Labels = append(b.Labels, steps.Labels[at])
+			b.Labels = append(b.Labels, firstLabel(evaluator, b.States[i-1], state))
 		}
 		b.States = append(b.States, slices.Clone(state))
 	}
 	return b
 }
 
+// firstLabel returns the first label that leads from one state to another. The search must have found such a step.
+func firstLabel(e *machine.Evaluator, from, to []byte) machine.Label {
+	steps, _ := e.Steps(from) // no fault: the search has expanded the state
+	i := 0
+	for !bytes.Equal(steps.State(i), to) {
+		i++
+	}
+	return steps.Labels[i]
+}
+
 // pathTo returns the keys from an initial state to the given one.
 func (l *lassoSearch) pathTo(key uint32) []uint32 {
 	path := []uint32{key}
-	for l.parent[key]-1 != key {
-		key = l.parent[key] - 1
+	parentOf := func(key uint32) uint32 { return l.parent[key] - 1 } // enqueue has added 1
+	for parentOf(key) != key {                                       // an initial key is its own parent
+		key = parentOf(key)
 		path = append(path, key)
 	}
 	slices.Reverse(path)
 	return path
 }
 
-// fold returns the same infinite behaviour with fewer steps. A monitor can go around a loop of states
-// more than once before it is in the same state again, and its loop can begin later.
+// fold returns the same infinite behaviour with fewer steps. In its arguments and results, the loop begins at
+// states[loop], and the last state is that one again.
+//
+// There can be too many steps because a monitor can go around a loop of states more than once before it is in the same
+// state again, and because its loop can begin later.
 func fold(states []uint32, loop int) ([]uint32, int) {
 	around := states[loop+1:]
-	for n := 1; n < len(around); n++ { // find the shortest period
-		if len(around)%n == 0 && slices.Equal(around[n:], around[:len(around)-n]) {
-			states = states[:loop+1+n]
+	for period := 1; period < len(around); period++ { // find the shortest period
+		if len(around)%period == 0 && slices.Equal(around[period:], around[:len(around)-period]) {
+			states = states[:loop+1+period]
 			break
 		}
 	}

@@ -42,12 +42,14 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 	}()
 	property := &g.m.Properties[p.index]
 	incomplete := new(result.New(property, result.Incomplete))
-	if uint64(p.monitor.States()+1)*uint64(p.states) > MaxNodes { // see the keys of lassoSearch
+	// A lassoSearch has a key for each node, and one more for each state.
+	if keys := uint64(p.monitor.States()+1) * uint64(p.stateLimit); keys > MaxNodes {
 		return incomplete, errors.New("too many states for " + property.Name)
 	}
-	conditions := p.prepare(g.declared)
-	conditions.some = conditions.some || g.byElement
-	if b := g.refutation(ctx, p, conditions); b != nil {
+	conditions := p.newConditionSet(g.declared)
+	conditions.anyFairness = conditions.anyFairness || g.byElement
+	b := g.refutation(ctx, p, conditions) // a counterexample that needs no loop
+	if b != nil {
 		r = new(result.New(property, result.Violated))
 		r.Behaviour, r.Steps = b, b.Steps()
 		return r, nil
@@ -58,11 +60,11 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		return g.withoutViolation(ctx, p, conditions, exhausted)
 	}
 	r = new(result.New(property, result.Violated))
-	late, release := supervise.Prolong(ctx, lassoGrace)
+	graceCtx, release := supervise.Prolong(ctx, lassoGrace)
 	defer release()
-	effort := g.Effort
-	r.Behaviour = g.lasso(ctx, late, p, conditions, found, &effort)
-	if r.Behaviour == nil && late.Err() == nil {
+	effort := g.Effort // shared by the lasso and its explanation
+	r.Behaviour = g.lasso(ctx, graceCtx, p, conditions, found, &effort)
+	if r.Behaviour == nil && graceCtx.Err() == nil {
 		// The search ended early. It has found the states, but not stored the steps to them.
 		return incomplete, nil
 	}
@@ -74,14 +76,15 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 	return r, nil
 }
 
-// withoutViolation returns the result for a property for which no fair component was found.
+// withoutViolation returns the result for a property for which no fair component was found. The property holds only if
+// all states within the bound were expanded (exhausted), and the bound does not cut off all behaviours that matter.
 func (g *Graph) withoutViolation(ctx context.Context, p *Property, conditions *conditionSet, exhausted bool) (*result.Result, error) {
 	property := &g.m.Properties[p.index]
-	leaves := exhausted && g.Partial && !g.canDecide(ctx, p, conditions)
+	allLeaveBound := exhausted && g.Partial && !g.canDecide(ctx, p, conditions)
 	switch {
 	case ctx.Err() != nil: // the search for components may have ended early
 		return nil, Unchecked(context.Cause(ctx))
-	case leaves:
+	case allLeaveBound:
 		return new(result.New(property, result.Incomplete)), ErrLeaves
 	case !exhausted:
 		return new(result.New(property, result.Incomplete)), nil

@@ -18,25 +18,29 @@ import (
 
 // newProgress returns the progress of a loop that has only visited n.
 func (l *lassoSearch) newProgress(n uint32) []uint64 {
-	t := append(l.none(), slices.Repeat([]uint64{^uint64(0)}, l.words)...)
-	l.enter(t, t, l.none(), l.enabledAt(n, l.none()))
-	return t
+	satisfied, notOwed := l.emptySet(), slices.Repeat([]uint64{^uint64(0)}, l.words) // nothing, and everything
+	progress := append(satisfied, notOwed...)
+	taken, enabled := l.emptySet(), l.enabledAt(n, l.emptySet())
+	l.enter(progress, progress, taken, enabled)
+	return progress
 }
 
-// enter sets to to the progress after a step, given the previous progress, the conditions
-// taken by the step and the conditions enabled in the new node.
-func (s *conditionSet) enter(to, from, taken, enabled []uint64) {
+// enter computes the progress of a loop after a step, from the progress before, the conditions taken by the step and
+// those enabled in the new node. A progress is two sets: the satisfied conditions, and those that are not owed. A
+// strong condition is owed if it was enabled but is not taken yet.
+func (s *conditionSet) enter(after, before, taken, enabled []uint64) {
 	for i, weak := range s.weak {
-		satisfied := from[i] | taken[i] | weak&^enabled[i]
-		notOwed := from[s.words+i]&^(enabled[i]&s.strong[i]) | satisfied
-		to[i], to[s.words+i] = satisfied, notOwed
+		satisfied := before[i] | taken[i] | weak&^enabled[i]
+		notOwed := before[s.words+i]&^(enabled[i]&s.strong[i]) | satisfied
+		after[i], after[s.words+i] = satisfied, notOwed
 	}
 }
 
-// missing returns word i of the set of conditions that a loop with the given progress
-// violates.
+// missing returns word i of the set of conditions that a loop with the given progress violates: the weak ones that are
+// not satisfied, and the strong ones that are owed.
 func (s *conditionSet) missing(progress []uint64, i int) uint64 {
-	return s.weak[i]&^progress[i] | ^progress[s.words+i]
+	satisfied, notOwed := progress[i], progress[s.words+i]
+	return s.weak[i]&^satisfied | ^notOwed
 }
 
 // fair reports whether a loop with the given progress satisfies all conditions.
@@ -54,7 +58,7 @@ func (s *conditionSet) fair(progress []uint64) bool {
 // promise is not kept, and no step takes them.
 func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
 	l.enabled(l.g, l.p.state(n), bits)
-	for rest := l.p.brokenPromises(n); rest != 0; rest &= rest - 1 {
+	for rest := l.p.brokenPromises(n); rest != 0; rest &= rest - 1 { // each promise in the bit set
 		setBit(bits, len(l.all)+mathbits.TrailingZeros32(rest))
 	}
 	return bits
@@ -70,43 +74,46 @@ func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
 // component from the graph.
 type loopSearch struct {
 	*lassoSearch
-	effort int  // number of words of progress that may still be compared
-	rest   *int // effort left for later searches
+	effort      int  // number of words of progress that may still be compared
+	laterEffort *int // effort left for later searches
 
 	nodes   []loopNode
-	at      map[uint32]uint32 // by node of the graph: its index in nodes
+	indexOf map[uint32]uint32 // by node of the graph: its index in nodes
 	targets []uint32          // by edge: index in nodes
 	takes   []uint64          // by edge: set of conditions taken by it
 	enables []uint64          // by index in nodes: set of conditions enabled there
 
-	pairs    []pair
-	touched  []uint32 // indices of nodes that have progresses
-	progress []uint64
-	edgeTo   map[uint32]int // by target, while a node is read
+	pairs    []pair         // the queue of the search
+	touched  []uint32       // indices of nodes that have progresses
+	progress []uint64       // of the pair that is being added
+	edgeTo   map[uint32]int // by target: the index of the edge to it, while a node is read
 }
 
 // loopNode is a node inside a component.
 type loopNode struct {
-	node        uint32
-	first, last int // edges; 0, 0 before read
-	progresses  []uint64
-	closed      bool // ignore loops through the node
+	node               uint32
+	firstEdge, endEdge int      // its edges are first to last-1; both are 0 until they are read
+	progresses         []uint64 // those with which it was reached, one after the other
+	closed             bool     // ignore loops through the node
 }
 
 // pair is a node and its progress, reached from another pair.
 type pair struct {
 	node, progress uint32 // index in nodes, and in its progresses
-	from           int32
-	ones           int32 // number of bits set in the progress
+	from           int32  // index in pairs, or noPair
+	ones           int32  // number of bits set in the progress
 }
+
+// noPair is the predecessor of the first pair of a search.
+const noPair = -1
 
 // edgeEffort is the effort for reading or following an edge.
 const edgeEffort = 16
 
 func newLoopSearch(l *lassoSearch, effort *int) *loopSearch {
 	return &loopSearch{
-		lassoSearch: l, rest: effort,
-		at: map[uint32]uint32{}, edgeTo: map[uint32]int{}, progress: make([]uint64, 2*l.words),
+		lassoSearch: l, laterEffort: effort,
+		indexOf: map[uint32]uint32{}, edgeTo: map[uint32]int{}, progress: make([]uint64, 2*l.words),
 	}
 }
 
@@ -115,33 +122,38 @@ func newLoopSearch(l *lassoSearch, effort *int) *loopSearch {
 func (l *loopSearch) bytes() int64 {
 	const nodeBytes, edgeBytes, pairBytes, slack = 80, 4, 16, 4
 	setBytes := memory.WordBytes * l.words
+	// A progress is two sets of conditions. A node has a progress and its enabled set, an edge has its taken set, and
+	// a pair has a progress.
 	nodes := len(l.nodes) * (nodeBytes + 3*setBytes)
 	edges := len(l.targets) * (edgeBytes + setBytes)
 	pairs := cap(l.pairs) * (pairBytes + 2*setBytes)
 	return slack * int64(nodes+edges+pairs)
 }
 
-// begin starts a series of searches, which may use half of the remaining effort. It
+// beginSeries starts a series of searches, which may use half of the remaining effort. It
 // reopens all closed nodes.
-func (l *loopSearch) begin() {
-	l.end()
-	l.effort = *l.rest / 2
-	*l.rest -= l.effort
+func (l *loopSearch) beginSeries() {
+	l.endSeries()
+	l.effort = *l.laterEffort / 2
+	*l.laterEffort -= l.effort
 	for i := range l.nodes {
 		l.nodes[i].closed = false
 	}
 }
 
-// end returns the unused effort.
-func (l *loopSearch) end() {
-	*l.rest += max(0, l.effort)
+// endSeries ends a series of searches, and gives its unused effort back for later ones.
+func (l *loopSearch) endSeries() {
+	*l.laterEffort += max(0, l.effort)
 	l.effort = 0
 }
 
-// shortest returns the first shortest fair loop of up to maxSteps steps from a node, as the
-// list of following nodes. It returns nil if it finds none, and an empty loop if a
-// behaviour may stay at the node. exact reports whether no pair was dropped.
+// shortest returns the first shortest fair loop of up to maxSteps steps from a node, as the list of following nodes.
+// It returns nil if it finds none, and an empty loop if a behaviour may stay at the node.
+//
+// The search is breadth-first, and keeps the width pairs with the most progress in each level. exact reports whether
+// it dropped none and had enough effort.
 func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, exact bool) {
+	// Staying forever is a fair violation if all promises are kept and no condition is enabled.
 	if maxSteps >= 0 && l.p.brokenPromises(from) == 0 && !l.mustLeave(l.g, l.p.state(from)) {
 		return []uint32{}, true
 	}
@@ -151,7 +163,7 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 	start := l.index(from)
 	l.pairs = l.pairs[:0]
 	copy(l.progress, l.newProgress(from))
-	l.reach(start, -1)
+	l.reach(start, noPair)
 	defer l.forgetProgress()
 	exact = true
 	begin := 0 // of the last level in l.pairs
@@ -159,10 +171,12 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 		end := len(l.pairs)
 		for i := begin; i < end; i++ {
 			if limit := l.g.LoopBytes; limit > 0 && l.bytes() > limit {
-				l.effort, *l.rest = 0, 0
+				l.effort, *l.laterEffort = 0, 0 // out of memory: give up later searches too
 				return nil, false
 			}
-			if l.expand(i, start, steps < maxSteps) {
+			mayContinue := steps < maxSteps
+			closesLoop := l.expand(i, start, mayContinue)
+			if closesLoop {
 				return l.path(i, from), exact
 			}
 			if l.effort <= 0 {
@@ -187,32 +201,33 @@ func (l *loopSearch) forgetProgress() {
 	l.touched = l.touched[:0]
 }
 
-// expand adds the successors of pair i. It returns true if one of them completes a fair
-// loop. If more is false, it only looks for the end of the loop.
-func (l *loopSearch) expand(i int, start uint32, more bool) bool {
+// expand adds the successors of pair i. It returns true if one of them completes a fair loop at start, an index in
+// l.nodes. If mayContinue is false, it adds nothing, and only looks for the end of the loop.
+func (l *loopSearch) expand(i int, start uint32, mayContinue bool) bool {
 	p := l.pairs[i]
 	l.read(p.node)
-	n, w := &l.nodes[p.node], l.words
-	progress := n.progresses[int(p.progress)*2*w:][:2*w]
-	for e := n.first; e < n.last && l.effort > 0; e++ {
-		to := l.targets[e]
+	node, words := &l.nodes[p.node], l.words
+	progress := node.progresses[int(p.progress)*2*words:][:2*words] // each is two sets of conditions
+	for edge := node.firstEdge; edge < node.endEdge && l.effort > 0; edge++ {
+		to := l.targets[edge]
 		l.effort -= edgeEffort
-		if l.nodes[to].closed || !more && to != start {
+		if l.nodes[to].closed || !mayContinue && to != start {
 			continue
 		}
-		l.enter(l.progress, progress, l.takes[e*w:][:w], l.enables[int(to)*w:][:w])
+		taken, enabled := l.takes[edge*words:][:words], l.enables[int(to)*words:][:words]
+		l.enter(l.progress, progress, taken, enabled)
 		if to == start && l.fair(l.progress) {
 			return true
 		}
-		if more {
+		if mayContinue {
 			l.reach(to, i)
 		}
 	}
 	return false
 }
 
-// reach adds the pair of a node and l.progress, unless there is already one that is at
-// least as good.
+// reach enqueues the pair of a node and l.progress as a successor of the pair from. It does nothing if the node was
+// already reached with progress that is at least as good.
 func (l *loopSearch) reach(node uint32, from int) {
 	n := &l.nodes[node]
 	for known := n.progresses; len(known) > 0; known = known[len(l.progress):] {
@@ -247,46 +262,47 @@ func covers(a, b []uint64) bool {
 // path returns the nodes of the loop that ends with a step from pair i to start.
 func (l *loopSearch) path(i int, start uint32) []uint32 {
 	loop := []uint32{start}
-	for ; i > 0; i = int(l.pairs[i].from) {
+	for ; i > 0; i = int(l.pairs[i].from) { // pair 0 is start itself
 		loop = append(loop, l.nodes[l.pairs[i].node].node)
 	}
 	slices.Reverse(loop)
 	return loop
 }
 
-// index returns the index of a node. It adds the node if it is new.
+// index returns the index in l.nodes of a node of the graph. It adds the node if it is new.
 func (l *loopSearch) index(n uint32) uint32 {
-	i, ok := l.at[n]
+	i, ok := l.indexOf[n]
 	if !ok {
 		i = uint32(len(l.nodes))
-		l.at[n] = i
+		l.indexOf[n] = i
 		l.nodes = append(l.nodes, loopNode{node: n})
-		l.enables = append(l.enables, l.enabledAt(n, l.none())...)
+		l.enables = append(l.enables, l.enabledAt(n, l.emptySet())...)
 	}
 	return i
 }
 
-// read reads the edges of a node. There is one for each target, in the order of their
-// first labels.
-func (l *loopSearch) read(node uint32) {
-	if l.nodes[node].last > 0 {
+// read copies the edges of l.nodes[index] that stay in its component from the graph, unless that was done before.
+// Steps to the same target become one edge that takes the conditions of all. Edges are in the order of their first
+// labels.
+func (l *loopSearch) read(index uint32) {
+	if l.nodes[index].endEdge > 0 {
 		return
 	}
-	n, first := l.nodes[node].node, len(l.targets)
+	node, first := l.nodes[index].node, len(l.targets)
 	clear(l.edgeTo)
-	for t, class := range l.p.steps(n) {
+	for target, class := range l.p.steps(node) {
 		l.effort -= edgeEffort
-		if l.component[t] != l.component[n] {
+		if l.component[target] != l.component[node] {
 			continue
 		}
-		i, ok := l.edgeTo[t]
+		edge, ok := l.edgeTo[target]
 		if !ok {
-			i = len(l.targets)
-			l.edgeTo[t] = i
-			l.targets = append(l.targets, l.index(t))
-			l.takes = append(l.takes, l.none()...)
+			edge = len(l.targets)
+			l.edgeTo[target] = edge
+			l.targets = append(l.targets, l.index(target))
+			l.takes = append(l.takes, l.emptySet()...)
 		}
-		l.add(class, l.takes[i*l.words:])
+		l.add(class, l.takes[edge*l.words:])
 	}
-	l.nodes[node].first, l.nodes[node].last = first, len(l.targets)
+	l.nodes[index].firstEdge, l.nodes[index].endEdge = first, len(l.targets)
 }

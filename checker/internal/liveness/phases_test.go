@@ -84,7 +84,7 @@ func (c *countdown) Err() error { c.asked.Add(1); return nil }
 func TestEachPhaseLooksAtItsContext(t *testing.T) {
 	const n = 10000
 	g, p := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
-	conditions, effort := p.prepare(g.m.Conditions()), g.Effort
+	conditions, effort := p.newConditionSet(g.m.Conditions()), g.Effort
 	var found groups
 	for _, phase := range []struct {
 		name   string
@@ -109,7 +109,7 @@ func TestNoTimeForALasso(t *testing.T) {
 	g, p := explored(t, ringOf(t, 2, model.Eventually("E", func(s *ring) bool { return s.At == 2 })))
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
-	conditions, effort := p.prepare(g.m.Conditions()), g.Effort
+	conditions, effort := p.newConditionSet(g.m.Conditions()), g.Effort
 	found := g.fairComponents(context.Background(), p, conditions)
 	if found.empty() || found.lastStart() != 0 {
 		t.Fatal("got no or several fair components, want 1")
@@ -177,7 +177,7 @@ func BenchmarkEdges(b *testing.B) {
 func TestComponentsAllocateNothingPerState(t *testing.T) {
 	const n = 10000
 	g, p := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
-	conditions := p.prepare(g.declared)
+	conditions := p.newConditionSet(g.declared)
 	if got := testing.AllocsPerRun(1, func() { g.fairComponents(t.Context(), p, conditions) }); got > n/20 {
 		t.Errorf("got %v allocations for %d states", got, n)
 	}

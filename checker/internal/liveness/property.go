@@ -18,50 +18,56 @@ import (
 // monitor. The node monitor*states+state is the pair of these two. Most monitors have only one state. Then
 // a node is a state, and a step is possible if it leads to a node that exists.
 type Property struct {
-	g       *Graph
-	index   int // into Machine.Properties
-	monitor *temporal.Monitor
-	states  uint32        // upper bound for the states of the graph
-	premise atomic.Bool   // whether a violation could begin in some state: see Monitor.Premise
-	values  []memory.Bits // by predicate: the states in which it is true
-	// anywhere is set if a violation can begin in each node. Then it does not matter how a behaviour gets
+	g          *Graph
+	index      int // into Machine.Properties
+	monitor    *temporal.Monitor
+	stateLimit uint32        // upper bound for the states of the graph
+	premise    atomic.Bool   // whether a violation could begin in some state: see Monitor.Premise
+	values     []memory.Bits // by predicate: the states in which it is true
+	// beginsAnywhere is set if a violation can begin in each node. Then it does not matter how a behaviour gets
 	// there.
-	anywhere bool
+	beginsAnywhere bool
 }
 
-// NewProperty returns a Property without any values.
+// NewProperty returns the Property with the given index in Machine.Properties. It has no values of predicates yet.
 func (g *Graph) NewProperty(index int) *Property {
 	m := g.m.Properties[index].Monitor
-	p := &Property{g: g, index: index, monitor: m, states: uint32(g.set.Refs()), anywhere: !m.Initially && m.States() == 1}
+	p := &Property{g: g, index: index, monitor: m, stateLimit: uint32(g.set.Refs())}
 	for range m.Predicates {
-		p.values = append(p.values, memory.NewBits(int(p.states)))
+		p.values = append(p.values, memory.NewBits(int(p.stateLimit)))
 	}
-	for v := range 1 << len(m.Predicates) { // beginning must be possible wherever continuing is
-		p.anywhere = p.anywhere && m.Begin(temporal.Values(v)) == m.Next(0, temporal.Values(v))
+	// A violation can begin in each node if the monitor has only the state 0, and, for all values of the predicates,
+	// can begin exactly where it can continue.
+	p.beginsAnywhere = !m.Initially && m.States() == 1
+	for v := range 1 << len(m.Predicates) {
+		p.beginsAnywhere = p.beginsAnywhere && m.Begin(temporal.Values(v)) == m.Next(0, temporal.Values(v))
 	}
 	return p
 }
 
-// BytesFor returns the memory in bytes that checking properties needs besides the graph: shared for all of them,
-// and each for every one that is checked at the same time. The search for short loops has its own limit: see
-// Graph.LoopBytes.
+// BytesFor returns the memory in bytes that checking the given properties needs besides the graph. The amount shared
+// is needed once, and the amount each for every property that is checked at the same time. The search for short loops
+// has its own limit: see Graph.LoopBytes.
 func (g *Graph) BytesFor(properties []int) (shared, each int64) {
 	if g.byPlace {
 		shared = g.Bytes() // SplitByElement writes the edges again
 	}
-	states, most := int64(g.set.Refs()), 0
+	states, mostMonitorStates := int64(g.set.Refs()), 0
 	for _, p := range properties {
 		m := g.m.Properties[p].Monitor
-		shared += int64(len(m.Predicates)) * states / 8
-		most = max(most, m.States())
+		shared += int64(len(m.Predicates)) * states / 8 // a bit for each predicate and state
+		mostMonitorStates = max(mostMonitorStates, m.States())
 	}
 	// Finding fair components takes 7 numbers for each node: 4 in components, and 3 in groups. After that, a
 	// lasso takes 5 for each node and 2 for each state, which is not more.
-	return shared, 4 * 7 * states * int64(most)
+	const numbersPerNode, numberBytes = 7, 4
+	return shared, numberBytes * numbersPerNode * states * int64(mostMonitorStates)
 }
 
 // Add records the values of the property's predicates in a state.
 func (p *Property) Add(state seen.Ref, v temporal.Values) {
+	// Note whether the premise ever holds, to detect a vacuous property. For a formula about initial states,
+	// premiseOccurs looks only at these.
 	if !p.premise.Load() && !p.monitor.Initially && p.monitor.Premise(v) {
 		p.premise.Store(true)
 	}
@@ -80,14 +86,14 @@ func (p *Property) Close() {
 }
 
 // nodes returns an upper bound for the node numbers.
-func (p *Property) nodes() uint32 { return uint32(p.monitor.States()) * p.states }
+func (p *Property) nodes() uint32 { return uint32(p.monitor.States()) * p.stateLimit }
 
 // split returns the state and the state of the monitor of a node.
 func (p *Property) split(node uint32) (state uint32, monitor int) {
-	if node < p.states {
+	if node < p.stateLimit {
 		return node, 0
 	}
-	return node % p.states, int(node / p.states)
+	return node % p.stateLimit, int(node / p.stateLimit)
 }
 
 func (p *Property) state(node uint32) uint32 {
@@ -95,13 +101,13 @@ func (p *Property) state(node uint32) uint32 {
 	return state
 }
 
-// firstNode returns the first node of a state and a set of monitor states that is not empty.
+// firstNode returns the node of a state and the lowest monitor state in monitors, a bit set that is not empty.
 func (p *Property) firstNode(state uint32, monitors uint32) uint32 {
-	return uint32(bits.TrailingZeros32(monitors))*p.states + state
+	return uint32(bits.TrailingZeros32(monitors))*p.stateLimit + state
 }
 
-// premiseOccurs reports whether a violation could begin in some state if the rest of the behaviour was
-// suitable.
+// premiseOccurs reports whether the premise of the formula, such as p in p ~> q, holds in a state where a violation
+// may begin. If not, the property holds vacuously.
 func (p *Property) premiseOccurs() bool {
 	if p.monitor.Initially {
 		return slices.ContainsFunc(p.g.initial(), func(state uint32) bool { return p.monitor.Premise(p.valuesAt(state)) })
@@ -119,16 +125,19 @@ func (p *Property) valuesAt(state uint32) (v temporal.Values) {
 	return v
 }
 
-// begins returns the monitor states with which a violation can begin in a state.
+// begins returns the bit set of the monitor states with which a violation can begin in a state.
 func (p *Property) begins(state uint32) uint32 { return p.monitor.Begin(p.valuesAt(state)) }
 
-// exists reports whether the monitor can be in its state of the node.
+// exists reports whether the monitor state of a node is possible in its state. A behaviour can always stutter, so that
+// is the case if the monitor can stay in its state there.
 func (p *Property) exists(node uint32) bool {
 	state, monitor := p.split(node)
-	return p.monitor.Next(monitor, p.valuesAt(state))>>monitor&1 != 0
+	successors := p.monitor.Next(monitor, p.valuesAt(state)) // a bit set
+	return successors>>monitor&1 != 0
 }
 
-// brokenPromises returns the promises that are not kept in a node.
+// brokenPromises returns the bit set of the monitor's promises that are not kept in a node. A violating behaviour must
+// keep each promise again and again.
 func (p *Property) brokenPromises(node uint32) uint32 {
 	if p.monitor.Promises == 0 {
 		return 0
@@ -137,11 +146,11 @@ func (p *Property) brokenPromises(node uint32) uint32 {
 	return p.monitor.Broken(monitor, p.valuesAt(state))
 }
 
-// after returns the monitor states that can follow one if the next state is the given one. If the monitor
+// after returns the bit set of the monitor states that can follow monitor in a step to the given state. If the monitor
 // has only one state, the result may include nodes that do not exist.
 func (p *Property) after(monitor int, state uint32) uint32 {
 	if p.monitor.States() == 1 {
-		return 1
+		return 1 << 0 // the only state
 	}
 	return p.monitor.Next(monitor, p.valuesAt(state))
 }
@@ -161,30 +170,32 @@ func (p *Property) steps(node uint32) iter.Seq2[uint32, uint32] {
 
 // stepReader reads the steps from a node.
 type stepReader struct {
-	edges   edgeReader
-	monitor uint32
-	class   uint32 // of the last edge
-	rest    uint32 // further monitor states after the last edge
+	edges        edgeReader
+	monitor      uint32 // the monitor state of the node
+	class        uint32 // of the last edge
+	monitorsLeft uint32 // bit set of the monitor states for the last edge that are not returned yet
 }
 
+// read returns a reader for the steps from a node.
 func (p *Property) read(node uint32) stepReader {
 	state, monitor := p.split(node)
 	return stepReader{edges: p.g.read(state), monitor: uint32(monitor)}
 }
 
-// next returns the next step. ok is false after the last one.
+// next returns the next step. Each edge of the graph gives one step for each monitor state that can follow. ok is
+// false after the last one.
 func (p *Property) next(r *stepReader) (target, class uint32, ok bool) {
-	if p.monitor.States() == 1 {
+	if p.monitor.States() == 1 { // nodes are states
 		return r.edges.next()
 	}
-	for r.rest == 0 {
+	for r.monitorsLeft == 0 {
 		to, class, ok := r.edges.next()
 		if !ok {
 			return 0, 0, false
 		}
-		r.class, r.rest = class, p.after(int(r.monitor), to)
+		r.class, r.monitorsLeft = class, p.after(int(r.monitor), to)
 	}
-	target = p.firstNode(r.edges.last, r.rest)
-	r.rest &= r.rest - 1 // without its lowest bit
+	target = p.firstNode(r.edges.lastTarget, r.monitorsLeft)
+	r.monitorsLeft &= r.monitorsLeft - 1 // without its lowest bit
 	return target, r.class, true
 }

@@ -26,7 +26,8 @@ type components struct {
 	words []uint64 // memory of rank, stack and resume
 	visit func(nodes []uint32, number uint32)
 
-	index, number uint32
+	nextRank      uint32 // the rank of the next node that is visited
+	nextComponent uint32 // the rank of the next component that is complete
 	// The path of the search is stack[top:], and grows downwards. A node is never both there and in
 	// open, so open grows upwards in the same memory.
 	stack, open []uint32
@@ -47,24 +48,27 @@ const notRoot = 1 << 31
 // newComponents returns a search that calls visit with the nodes and the number of each component. The caller must
 // close it.
 func newComponents(ctx context.Context, p *Property, visit func(nodes []uint32, number uint32)) *components {
-	c := &components{ctx: ctx, p: p, visit: visit, index: 1, number: outside - 1}
+	// Ranks count up from 1, since 0 means new. Components count down from just below outside.
+	c := &components{ctx: ctx, p: p, visit: visit, nextRank: 1, nextComponent: outside - 1}
 	nodes := int(p.nodes())
+	// Each node takes two words: one is split between rank and stack, the other is for resume.
 	c.words = memory.Allocate(2 * nodes)
 	numbers := memory.Halves(c.words[:nodes])
 	c.rank, c.stack, c.resume = numbers[:nodes], numbers[nodes:], c.words[nodes:]
-	c.open, c.top = c.stack[:0], nodes
+	c.open, c.top = c.stack[:0], nodes // both are empty, at opposite ends of the same memory
 	c.markOutside()
 	return c
 }
 
-// markOutside ranks the nodes that do not exist, on several cores if there are many.
+// markOutside gives the rank outside to the nodes that do not exist, on several cores if there are many.
 func (c *components) markOutside() {
 	const nodesPerCore = 1 << 16
 	p, nodes := c.p, len(c.rank)
 	cores := make([]struct{}, min(runtime.GOMAXPROCS(0), nodes/nodesPerCore+1))
-	supervise.Each(cores, nodes/checkContextEvery+1, func(_ struct{}, block int) {
+	blocks := nodes/checkContextEvery + 1 // the last one is partial
+	supervise.Each(cores, blocks, func(_ struct{}, block int) {
 		if c.ctx.Err() != nil {
-			return // then from does not look at any edge
+			return // the ranks no longer matter: searchFrom ends at once
 		}
 		for n := block * checkContextEvery; n < min(nodes, (block+1)*checkContextEvery); n++ {
 			if !p.g.set.Exists(seen.Ref(p.state(uint32(n)))) || !p.exists(uint32(n)) {
@@ -76,59 +80,63 @@ func (c *components) markOutside() {
 
 func (c *components) close() { memory.Release(c.words) }
 
-// from searches depth-first from the given root, unless that is visited.
-func (c *components) from(root uint32) {
+// searchFrom searches depth-first from the given root, unless that is visited. It calls c.visit for each component
+// that it completes.
+func (c *components) searchFrom(root uint32) {
 	if c.rank[root] != 0 {
 		return
 	}
-	v, steps := root, c.begin(root)
+	node, steps := root, c.push(root)
 	for c.ctx.Err() == nil {
-		w, _, more := c.p.next(&steps)
-		if more && c.rank[w] == 0 { // descend to w
+		target, _, more := c.p.next(&steps) // the class of the step does not matter
+		if more && c.rank[target] == 0 {    // descend to the new node
+			// Save the position in the edges of node, for stepsAfter.
 			c.resume[c.top] = uint64(len(steps.edges.rest))<<32 | uint64(steps.edges.left)
-			v, steps = w, c.begin(w)
+			node, steps = target, c.push(target)
 			continue
 		}
-		if !more { // return from v to its parent, and finish the parent's step to it
-			c.end()
-			if v == root {
+		if !more { // return from node to its parent, and finish the parent's step to it
+			c.pop()
+			if node == root {
 				return
 			}
-			w, v = v, c.stack[c.top]&^notRoot
-			steps = c.stepsAfter(v, w)
+			target, node = node, c.stack[c.top]&^notRoot
+			steps = c.stepsAfter(node, target)
 		}
 		// Complete components and nodes that do not exist have higher ranks than all open nodes. So this is true only if
-		// w is open and reaches a node before v, which is then in the same component.
-		if c.rank[w] < c.rank[v] {
-			c.rank[v], c.stack[c.top] = c.rank[w], v|notRoot
+		// target is open and reaches an earlier node, which is then in the same component.
+		if c.rank[target] < c.rank[node] {
+			c.rank[node], c.stack[c.top] = c.rank[target], node|notRoot
 		}
 	}
 }
 
-// begin pushes a new node on the stack, and returns its steps.
-func (c *components) begin(v uint32) stepReader {
-	c.rank[v] = c.index
-	c.index++
+// push pushes a new node on the stack, and returns its steps.
+func (c *components) push(v uint32) stepReader {
+	c.rank[v] = c.nextRank
+	c.nextRank++
 	c.top--
 	c.stack[c.top] = v
 	return c.p.read(v)
 }
 
-// stepsAfter returns the steps from the top node v that follow the one to w.
+// stepsAfter resumes reading the steps from v, the top of the stack, after its step to w. The position in the edges is
+// in c.resume.
 func (c *components) stepsAfter(v, w uint32) stepReader {
 	r := c.p.read(v)
 	bytesLeft, edgesLeft := int(c.resume[c.top]>>32), uint32(c.resume[c.top])
 	state, monitor := c.p.split(w)
-	r.edges = edgeReader{rest: r.edges.rest[len(r.edges.rest)-bytesLeft:], left: edgesLeft, last: state}
-	upToMonitor := uint32(2)<<monitor - 1 // the monitor states that were already tried for this edge
-	r.rest = c.p.after(int(r.monitor), state) &^ upToMonitor
+	r.edges = edgeReader{rest: r.edges.rest[len(r.edges.rest)-bytesLeft:], left: edgesLeft, lastTarget: state}
+	upToMonitor := uint32(2)<<monitor - 1 // bits 0 to monitor: the monitor states already tried for this edge
+	r.monitorsLeft = c.p.after(int(r.monitor), state) &^ upToMonitor
 	return r
 }
 
-// end removes the top node from the stack. If the node is the root of a component, the
+// pop removes the top node from the stack. If the node is the root of a component, the
 // component is complete. Otherwise it stays open.
-func (c *components) end() {
-	v, from := c.stack[c.top], len(c.open)
+func (c *components) pop() {
+	v := c.stack[c.top] // may have the bit notRoot
+	from := len(c.open) // where its component begins in c.open
 	c.top++
 	c.open = append(c.open, v&^notRoot)
 	if v&notRoot != 0 {
@@ -140,20 +148,21 @@ func (c *components) end() {
 	}
 	nodes := c.open[from:]
 	for _, w := range nodes {
-		c.rank[w] = c.number
+		c.rank[w] = c.nextComponent
 	}
-	if len(nodes) > len(c.rank)/64 { // list them in the order of memory, in which visit reads them much faster
+	// List a large component in the order of memory, in which visit reads it much faster.
+	if large := len(nodes) > len(c.rank)/64; large {
 		nodes = nodes[:0]
 		for w, rank := range c.rank {
-			if rank == c.number {
+			if rank == c.nextComponent {
 				nodes = append(nodes, uint32(w))
 			}
 		}
 	}
-	c.index -= uint32(len(nodes))
-	c.visit(nodes, c.number)
-	c.number--
-	if c.number <= c.index {
+	c.nextRank -= uint32(len(nodes)) // their ranks are free again
+	c.visit(nodes, c.nextComponent)
+	c.nextComponent--
+	if c.nextComponent <= c.nextRank {
 		panic("checker: more components than numbers")
 	}
 	c.open = c.open[:from]

@@ -60,17 +60,19 @@ func (p *packing) unpackBlock(packed, states []uint64) {
 		copy(states[filled:], states[:filled])
 	}
 	for _, m := range p.moves {
-		to, from := unsafe.Pointer(&states[m.word]), unsafe.Pointer(&packed[m.to])
+		to, from := unsafe.Pointer(&states[m.fromWord]), unsafe.Pointer(&packed[m.toWord])
 		restoreBits(to, from, len(states)/words, words*wordBytes, stride*wordBytes, m)
 	}
 }
 
-// restoreBits undoes a move for n states.
+// restoreBits undoes a move for n states: it rotates a packed word back, and flips those bits of the mask in the state
+// that are set in it. to and from point to the word of the first state and to its packed word; those of the next state
+// are stateBytes and packedBytes further.
 //
 //go:noinline
 func restoreBits(to, from unsafe.Pointer, n, stateBytes, packedBytes int, m move) {
 	for i := range n {
 		packed := *(*uint64)(unsafe.Add(from, i*packedBytes))
-		*(*uint64)(unsafe.Add(to, i*stateBytes)) ^= bits.RotateLeft64(packed, -m.turn) & m.mask
+		*(*uint64)(unsafe.Add(to, i*stateBytes)) ^= bits.RotateLeft64(packed, -m.rotation) & m.mask
 	}
 }

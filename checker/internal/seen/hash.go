@@ -23,10 +23,10 @@ type Hasher struct{ k0, k1, k2 uint64 }
 // NewHasher returns a Hasher with keys derived from seed.
 func NewHasher(seed uint64) Hasher {
 	r := rand.NewPCG(seed, 1)
-	return Hasher{r.Uint64(), r.Uint64(), r.Uint64() | 1}
+	return Hasher{r.Uint64(), r.Uint64(), r.Uint64() | 1} // the factor k2 must not be 0
 }
 
-// Hash returns the hash of a state.
+// Hash returns the hash of a state. It mixes in two words at a time, then the last one if their number is odd.
 func (k Hasher) Hash(state []uint64) uint64 {
 	h := k.k0
 	for len(state) >= 2 {
@@ -76,7 +76,7 @@ func (k Hasher) hashFour(states []uint64, stride int, hashes *[4]uint64) {
 		ha, hb = mix(a[i-1]^ha, a[i]^k.k1), mix(b[i-1]^hb, b[i]^k.k1)
 		hc, hd = mix(c[i-1]^hc, c[i]^k.k1), mix(d[i-1]^hd, d[i]^k.k1)
 	}
-	if last := stride - 1; stride%2 == 1 {
+	if last := stride - 1; stride%2 == 1 { // a word without a partner
 		ha, hb = mix(a[last]^ha, k.k1), mix(b[last]^hb, k.k1)
 		hc, hd = mix(c[last]^hc, k.k1), mix(d[last]^hd, k.k1)
 	}

@@ -24,26 +24,31 @@ import (
 // to the packing, and the packed words of known states remain correct: these bits are 0
 // there. Otherwise the set makes a new packing and packs all states again: see Set.Grow.
 type packing struct {
-	base   []uint64 // a state
-	varies []uint64 // by word: the bits that differ from base in some state
-	moves  []move
-	used   []uint64 // by packed word: the bits in use
-	plan   uint64   // packings with the same plan are compatible
+	base     []uint64 // a state
+	varies   []uint64 // by word: the bits that differ from base in some state
+	moves    []move
+	used     []uint64 // by packed word: the bits in use
+	layoutID uint64   // identifies the layout: packings with the same ID give the same words for states that fit both
 }
 
-// move moves the bits of mask from a word of the state to the packed word to.
+// move takes the bits of mask from a word of the state, rotates them left, and puts them into a packed word.
 type move struct {
-	mask           uint64
-	word, to, turn int
+	mask                       uint64
+	fromWord, toWord, rotation int
 }
 
-// plans counts the packings that were made from scratch.
-var plans atomic.Uint64
+// layouts counts the packings that were made from scratch. It numbers them from 1.
+var layouts atomic.Uint64
+
+// noLayout is not the layoutID of any packing.
+const noLayout = 0
 
 // newPacking returns a packing for states that differ from base in the given bits. Each
 // word and each move takes time for every state, and a word also takes memory.
 func newPacking(base, varies []uint64) *packing {
-	whole, split := packWords(base, varies, 1), packWords(base, varies, mostPieces)
+	// Splitting the bits of a word over several moves may save packed words.
+	const onePiece = 1
+	whole, split := packWords(base, varies, onePiece), packWords(base, varies, mostPieces)
 	if split.cost() < whole.cost() {
 		return split
 	}
@@ -51,12 +56,16 @@ func newPacking(base, varies []uint64) *packing {
 }
 
 // cost estimates the time that a packing takes for each state, in moves.
-func (p *packing) cost() int { return len(p.moves) + 4*len(p.used) }
+func (p *packing) cost() int {
+	const movesPerWord = 4 // a packed word must be hashed, compared and stored
+	return len(p.moves) + movesPerWord*len(p.used)
+}
 
-// packWords returns a packing with at most the given number of moves for each word.
-func packWords(base, varies []uint64, pieces int) *packing {
+// packWords returns a packing for states that differ from base in the bits of varies. It places the bits of each word
+// with at most maxMoves moves, and adds packed words as needed.
+func packWords(base, varies []uint64, maxMoves int) *packing {
 	p := &packing{
-		base: base, varies: make([]uint64, len(base)), used: make([]uint64, 1), plan: plans.Add(1),
+		base: base, varies: make([]uint64, len(base)), used: make([]uint64, 1), layoutID: layouts.Add(1),
 	}
 	words := make([]int, len(base))
 	for i := range words {
@@ -67,50 +76,53 @@ func packWords(base, varies []uint64, pieces int) *packing {
 		return cmp.Compare(bits.OnesCount64(varies[j]), bits.OnesCount64(varies[i]))
 	})
 	for _, i := range words {
-		for !p.add(i, varies[i]&^p.varies[i], pieces) {
+		for !p.add(i, varies[i]&^p.varies[i], maxMoves) { // the bits that are not placed yet
 			p.used = append(p.used, 0)
 		}
 	}
 	return p
 }
 
-// add adds varying bits of a word, with at most the given number of moves. It returns false
-// if there is no room for some of them.
-func (p *packing) add(word int, more uint64, pieces int) bool {
-	for ; more != 0; pieces-- {
+// add places more varying bits of a word of the state in the packed words, with at most movesLeft moves. It returns
+// false if there is no room for some of them. The others remain placed.
+func (p *packing) add(word int, more uint64, movesLeft int) bool {
+	for ; more != 0; movesLeft-- {
 		best := p.bestMove(word, more)
-		if best.mask == 0 || best.mask != more && pieces == 1 {
+		noRoom, needsAnotherMove := best.mask == 0, best.mask != more
+		if noRoom || needsAnotherMove && movesLeft == 1 {
 			return false
 		}
-		same := func(m move) bool { return m.word == word && m.to == best.to && m.turn == best.turn }
-		if i := slices.IndexFunc(p.moves, same); i >= 0 {
+		// Moves that differ only in their masks can be combined.
+		sameRoute := func(m move) bool { return m.fromWord == word && m.toWord == best.toWord && m.rotation == best.rotation }
+		if i := slices.IndexFunc(p.moves, sameRoute); i >= 0 {
 			p.moves[i].mask |= best.mask
 		} else {
 			p.moves = append(p.moves, best)
 		}
-		p.used[best.to] |= bits.RotateLeft64(best.mask, best.turn)
+		p.used[best.toWord] |= bits.RotateLeft64(best.mask, best.rotation)
 		p.varies[word] |= best.mask
 		more &^= best.mask
 	}
 	return true
 }
 
-// bestMove returns the move that places the most of some bits of a word in unused bits of a packed word.
+// bestMove returns the move that places as many wanted bits of a word as possible in unused bits of one packed word.
+// Its mask is 0 if none fits.
 func (p *packing) bestMove(word int, wanted uint64) (best move) {
-	try := func(to, turn int) {
-		fit := wanted &^ bits.RotateLeft64(p.used[to], -turn)
+	try := func(to, rotation int) {
+		fit := wanted &^ bits.RotateLeft64(p.used[to], -rotation) // the wanted bits that would land on unused ones
 		if bits.OnesCount64(fit) > bits.OnesCount64(best.mask) {
-			best = move{mask: fit, word: word, to: to, turn: turn}
+			best = move{mask: fit, fromWord: word, toWord: to, rotation: rotation}
 		}
 	}
 	for _, m := range p.moves {
-		if m.word == word { // preferred, since it takes no additional time
-			try(m.to, m.turn)
+		if m.fromWord == word { // preferred, since it takes no additional time
+			try(m.toWord, m.rotation)
 		}
 	}
 	for to := max(0, len(p.used)-openWords); to < len(p.used); to++ {
-		for turn := range 64 {
-			try(to, turn)
+		for rotation := range 64 {
+			try(to, rotation)
 		}
 	}
 	return best
@@ -156,82 +168,87 @@ func (p *packing) fits(state []uint64) bool {
 	return true
 }
 
-// pack writes the packed words of consecutive states to out. It reports whether all states
-// fit. The packed words of the others are meaningless.
+// pack writes the packed words of consecutive states to out. It reports whether all states fit: whether they differ
+// from the base only in known varying bits. The packed words of the others are meaningless.
 func (p *packing) pack(states, out []uint64) (fit bool) {
 	words, stride := len(p.base), len(p.used)
-	block := max(1, packedAtOnce/words)
-	more := uint64(0)
-	for n := len(states) / words; n > 0; n -= block {
-		now := min(block, n)
-		more |= p.packBlock(states[:now*words], out[:now*stride])
-		states, out = states[now*words:], out[now*stride:]
+	blockStates := max(1, packedAtOnce/words)
+	unknownBits := uint64(0)
+	for left := len(states) / words; left > 0; left -= blockStates {
+		count := min(blockStates, left)
+		unknownBits |= p.packBlock(states[:count*words], out[:count*stride])
+		states, out = states[count*words:], out[count*stride:]
 	}
-	return more == 0
+	return unknownBits == 0
 }
 
 // packedAtOnce is the number of words that fit into the fastest cache.
 const packedAtOnce = 1 << 11
 
-// packBlock packs states word by word, so that each loop needs only registers. It returns 0
-// if they fit.
-func (p *packing) packBlock(states, out []uint64) (more uint64) {
+// packBlock packs consecutive states into out. It handles one word of all states at a time, so that each loop needs
+// only registers. The result is 0 if all states fit; otherwise it has the bits that vary unexpectedly in some word.
+func (p *packing) packBlock(states, out []uint64) (unknownBits uint64) {
 	words, stride := len(p.base), len(p.used)
 	n := len(states) / words
 	clear(out)
 	for i, base := range p.base {
-		more |= differ(unsafe.Pointer(&states[i]), n, words*wordBytes, base, ^p.varies[i])
+		unknownBits |= differ(unsafe.Pointer(&states[i]), n, words*wordBytes, base, ^p.varies[i])
 	}
 	for i := range p.moves {
 		m := &p.moves[i]
-		to, from := unsafe.Pointer(&out[m.to]), unsafe.Pointer(&states[m.word])
-		moveBits(to, from, n, stride*wordBytes, words*wordBytes, p.base[m.word], m.mask, m.turn)
+		to, from := unsafe.Pointer(&out[m.toWord]), unsafe.Pointer(&states[m.fromWord])
+		moveBits(to, from, n, stride*wordBytes, words*wordBytes, p.base[m.fromWord], m.mask, m.rotation)
 	}
-	return more
+	return unknownBits
 }
 
-// differ returns the bits of a mask in which a word of any of n states differs from base.
+// differ reads n words, the first at from and each next one stateBytes further. It returns the bits of mask in which
+// any of them differs from base. It is not inlined, so that its loop has all registers.
 //
 //go:noinline
-func differ(from unsafe.Pointer, n, stateBytes int, base, mask uint64) (more uint64) {
-	for at := (n - 1) * stateBytes; at >= 0; at -= stateBytes {
-		more |= *(*uint64)(unsafe.Add(from, at)) ^ base
+func differ(from unsafe.Pointer, n, stateBytes int, base, mask uint64) (differing uint64) {
+	for offset := (n - 1) * stateBytes; offset >= 0; offset -= stateBytes {
+		differing |= *(*uint64)(unsafe.Add(from, offset)) ^ base
 	}
-	return more & mask
+	return differing & mask
 }
 
-// moveBits makes a move for n states.
+// moveBits applies a move to n states. In each, it takes the bits of mask in which a word differs from base, rotates
+// them left, and adds them to a packed word. from and to point to these two words of the first state; those of the
+// next state are stateBytes and packedBytes further.
 //
 //go:noinline
-func moveBits(to, from unsafe.Pointer, n, packedBytes, stateBytes int, base, mask uint64, turn int) {
-	next := (n - 1) * packedBytes
-	for at := (n - 1) * stateBytes; at >= 0; at -= stateBytes {
-		*(*uint64)(unsafe.Add(to, next)) |= bits.RotateLeft64((*(*uint64)(unsafe.Add(from, at))^base)&mask, turn)
-		next -= packedBytes
+func moveBits(to, from unsafe.Pointer, n, packedBytes, stateBytes int, base, mask uint64, rotation int) {
+	toOffset := (n - 1) * packedBytes
+	for fromOffset := (n - 1) * stateBytes; fromOffset >= 0; fromOffset -= stateBytes {
+		word := *(*uint64)(unsafe.Add(from, fromOffset))
+		*(*uint64)(unsafe.Add(to, toOffset)) |= bits.RotateLeft64((word^base)&mask, rotation)
+		toOffset -= packedBytes
 	}
 }
 
-// unpack writes a state to state.
+// unpack restores a state from its packed words. It starts with the base, and undoes each move: a packed bit that is
+// set flips its bit in the state.
 func (p *packing) unpack(packed, state []uint64) {
 	copy(state, p.base)
 	from, to := unsafe.Pointer(&packed[0]), unsafe.Pointer(&state[0])
 	for i := range p.moves {
 		m := &p.moves[i]
-		word := (*uint64)(unsafe.Add(to, m.word*wordBytes))
-		*word ^= bits.RotateLeft64(*(*uint64)(unsafe.Add(from, m.to*wordBytes)), -m.turn) & m.mask
+		word := (*uint64)(unsafe.Add(to, m.fromWord*wordBytes))
+		*word ^= bits.RotateLeft64(*(*uint64)(unsafe.Add(from, m.toWord*wordBytes)), -m.rotation) & m.mask
 	}
 }
 
 // translate unpacks the first n states of a chunk with one packing, and packs them into out with another.
 func translate(from, to *packing, packed, out []uint64, n int) {
 	words := len(from.base)
-	states := make([]uint64, max(1, packedAtOnce/words)*words)
+	states := make([]uint64, max(1, packedAtOnce/words)*words) // a block that fits into the cache
 	for n > 0 {
-		now := min(n, len(states)/words)
-		for i := range now {
+		count := min(n, len(states)/words)
+		for i := range count {
 			from.unpack(packed[i*len(from.used):], states[i*words:][:words])
 		}
-		to.pack(states[:now*words], out)
-		packed, out, n = packed[now*len(from.used):], out[now*len(to.used):], n-now
+		to.pack(states[:count*words], out)
+		packed, out, n = packed[count*len(from.used):], out[count*len(to.used):], n-count
 	}
 }

@@ -14,5 +14,7 @@ func prefetch(slots *uint64, at []int) {
 	keep(sum)
 }
 
+// keep uses a value, so that the compiler does not remove the reads that computed it.
+//
 //go:noinline
 func keep(uint64) {}

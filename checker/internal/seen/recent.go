@@ -8,38 +8,40 @@ import "math/bits"
 //
 // Each state has one place. New states replace old ones.
 type recent struct {
-	states []uint64
-	stride int
-	shift  int    // the place of a state with hash h is h>>shift
-	plan   uint64 // of the packing
+	states   []uint64
+	stride   int    // words of a packed state
+	shift    int    // the place of a state with hash h is h>>shift
+	layoutID uint64 // of the packing of the states
 }
 
 // recentWords is the size of the cache. It fits into the fastest cache of a processor.
 const recentWords = 1 << 11
 
-// reset empties the cache for another plan. Then it contains only the base of the packing,
-// which must be in the set: all its packed bits are 0.
+// reset empties the cache and adapts it to another packing. All its words are then 0, which is the packed base. So the
+// base must be in the set.
 func (r *recent) reset(p *packing) {
-	r.stride, r.plan = len(p.used), p.plan
-	places := max(1, bits.Len(uint(recentWords/r.stride))-1) // drop needs a shift below 64
-	r.shift = 64 - places
-	r.states = make([]uint64, r.stride<<places)
+	r.stride, r.layoutID = len(p.used), p.layoutID
+	// The number of places is the largest power of two that fits, but at least 2: drop needs a shift below 64.
+	placeBits := max(1, bits.Len(uint(recentWords/r.stride))-1)
+	r.shift = 64 - placeBits
+	r.states = make([]uint64, r.stride<<placeBits)
 }
 
-// factor is odd and has about as many ones as zeros.
-const factor = 0x9e3779b97f4a7c15
+// hashFactor is odd and has about as many ones as zeros.
+const hashFactor = 0x9e3779b97f4a7c15
 
-// drop removes the states that are in the cache from a list of states, and adds the others
-// to the cache. It writes the positions of those that are left to at, and returns their
-// number. The caller must insert them, or stop the search. So each state in the cache is in the set or about to be.
-func (r *recent) drop(states []uint64, at []int32) (left int) {
-	// Both loops are branch-free: the processor cannot predict which states are known.
+// drop removes the cached states from a list of packed states, and adds the others to the cache. It moves the states
+// that are left to the front, writes their former positions to positions, and returns their number. The caller must
+// insert them, or stop the search. So each state in the cache is in the set or about to be.
+func (r *recent) drop(states []uint64, positions []int32) (left int) {
+	// Both loops are branch-free: the processor cannot predict which states are known. So they copy each state to the
+	// front, but count it only if it differs from the cached one. The &63 saves the check of the shift count.
 	if r.stride == 1 {
-		for i, x := range states {
-			place := &r.states[x*factor>>(r.shift&63)]
-			differ := *place ^ x
-			*place = x
-			states[left], at[left] = x, int32(i)
+		for i, state := range states {
+			place := &r.states[state*hashFactor>>(r.shift&63)]
+			differ := *place ^ state
+			*place = state
+			states[left], positions[left] = state, int32(i)
 			left += oneUnlessZero(differ)
 		}
 		return left
@@ -48,7 +50,7 @@ func (r *recent) drop(states []uint64, at []int32) (left int) {
 	for i := 0; i < len(states); i += stride {
 		state, h := states[i:][:stride], uint64(0)
 		for _, word := range state {
-			h = (h ^ word) * factor
+			h = (h ^ word) * hashFactor
 		}
 		place, kept := r.states[int(h>>(r.shift&63))*stride:][:stride], states[left*stride:][:stride]
 		differ := uint64(0)
@@ -56,7 +58,7 @@ func (r *recent) drop(states []uint64, at []int32) (left int) {
 			differ |= place[j] ^ word
 			place[j], kept[j] = word, word
 		}
-		at[left] = int32(i / stride)
+		positions[left] = int32(i / stride)
 		left += oneUnlessZero(differ)
 	}
 	return left

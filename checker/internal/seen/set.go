@@ -69,8 +69,8 @@ type Set struct {
 	peak    int64 // maximum of Bytes while the table was growing
 
 	packing atomic.Pointer[packing]
-	next    atomic.Pointer[packing] // for Grow, if packing has no room for some varying bits
-	mu      sync.Mutex              // held to change them
+	wider   atomic.Pointer[packing] // set if packing has no room for some varying bits: Grow then changes to this one
+	mu      sync.Mutex              // held to change the two packings
 
 	// states is the approximate size of the set. Writers update it rarely, because a
 	// cache line that two cores write moves between them each time.
@@ -82,19 +82,22 @@ type Set struct {
 // New returns an empty set that stores states without the bits in which all of them are equal to
 // base. Each goroutine that inserts states needs one of the writers.
 func New(base []byte, writers int) *Set {
-	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(1)}
-	s.packing.Store(newPacking(slices.Clone(memory.Words(base)), make([]uint64, len(base)/wordBytes)))
+	const packedWords = 1 // the minimum, since no bit varies yet
+	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(packedWords)}
+	noVaryingBits := make([]uint64, len(base)/wordBytes)
+	s.packing.Store(newPacking(slices.Clone(memory.Words(base)), noVaryingBits))
 	// Beyond the load limit, there is always room for one batch of each writer.
-	s.table.use(memory.Allocate(max(1<<13, 8*MaxBatch*writers) + tailSlots))
-	s.limit.Store(s.table.load())
+	const fewestHomes, homesPerWriter = 1 << 13, 8 * MaxBatch
+	s.table.use(memory.Allocate(max(fewestHomes, homesPerWriter*writers) + tailSlots))
+	s.limit.Store(s.table.loadLimit())
 	for i := range writers {
 		s.writers = append(s.writers, &Writer{set: s, index: i})
 	}
 	return s
 }
 
-// SkipKnown lets writers omit most known states from a Query. Then their Refs are undefined.
-// The set must contain its base.
+// SkipKnown gives each writer a cache of recent states, so that Prepare drops most known states from a Query. The Refs
+// of dropped states are undefined. The base state passed to New must be in the set already.
 func (s *Set) SkipKnown() {
 	for _, w := range s.writers {
 		w.recent = &recent{}
@@ -110,7 +113,7 @@ func (s *Set) Close() {
 // Len returns the number of states. It must not be called concurrently with Insert.
 func (s *Set) Len() (n int) {
 	for _, w := range s.writers {
-		n += w.states
+		n += w.inserted
 	}
 	return n
 }
@@ -139,25 +142,27 @@ func (s *Set) Read(r Ref, state []byte) {
 // Owner returns the writer that inserted the state and the state's number in the
 // writer's sequence. It must not be called concurrently with Insert.
 func (s *Set) Owner(r Ref) (writer, seq int) {
-	c := s.owners[r>>chunkBits]
-	return c.writer, c.first + int(r&(chunkStates-1))
+	chunk, offset := r>>chunkBits, int(r&(chunkStates-1))
+	owner := s.owners[chunk]
+	return owner.writer, owner.first + offset
 }
 
 // Exists reports whether r is the reference of a state. Not all numbers below Refs are.
 // It must not be called concurrently with Insert.
 func (s *Set) Exists(r Ref) bool {
 	writer, seq := s.Owner(r)
-	return seq < s.writers[writer].states
+	return seq < s.writers[writer].inserted
 }
 
 // Ref returns the reference of a state, or Missing.
 func (s *Set) Ref(state []byte) Ref {
 	var q Query
-	s.writers[0].Find(&q, memory.Words(state))
+	s.writers[0].Find(&q, memory.Words(state)) // any writer will do: Find does not change it
 	return q.Refs[0]
 }
 
-// same compares two states word by word, since most are short.
+// same reports whether the given number of words at a and b are equal. A loop is faster than a call, since most states
+// are short.
 func same(a, b unsafe.Pointer, words int) bool {
 	for i := range words {
 		if *(*uint64)(unsafe.Add(a, i*wordBytes)) != *(*uint64)(unsafe.Add(b, i*wordBytes)) {
@@ -167,17 +172,20 @@ func same(a, b unsafe.Pointer, words int) bool {
 	return true
 }
 
-// Full reports whether the set must grow before the next batches.
-func (s *Set) Full() bool { return s.next.Load() != nil || s.states.Load() > s.limit.Load() }
+// Full reports whether the set must grow before the next batches: some states need a wider packing, or the table has
+// reached its load limit.
+func (s *Set) Full() bool { return s.wider.Load() != nil || s.states.Load() > s.limit.Load() }
 
 // GrowBytes returns the additional memory that Grow needs.
 func (s *Set) GrowBytes() int64 {
-	if next := s.next.Load(); next != nil {
-		return int64(len(s.slots)+s.Refs()*(len(next.used)-s.stride)) * wordBytes
+	if next := s.wider.Load(); next != nil {
+		// Grow builds a second table of the same size, and each state gets longer.
+		moreWordsPerState := len(next.used) - s.stride
+		return int64(len(s.slots)+s.Refs()*moreWordsPerState) * wordBytes
 	}
 	more := int64(s.nextHomes()) + tailSlots
-	if s.inPlace() && memory.Extends {
-		more -= int64(len(s.slots))
+	if s.canGrowInPlace() && memory.Extends {
+		more -= int64(len(s.slots)) // the old slots become part of the new table
 	}
 	return more * wordBytes
 }
@@ -186,8 +194,8 @@ func (s *Set) GrowBytes() int64 {
 // concurrently with Grow.
 func (s *Set) ChunkBytes() int64 {
 	stride := s.stride
-	if next := s.next.Load(); next != nil {
-		stride = len(next.used)
+	if next := s.wider.Load(); next != nil {
+		stride = len(next.used) // the words of a state after Grow
 	}
 	return int64(chunkStates*stride) * wordBytes
 }
@@ -197,24 +205,25 @@ func (s *Set) ChunkBytes() int64 {
 // not enough memory, it panics and changes nothing.
 func (s *Set) Grow() {
 	s.peak = max(s.peak, s.Bytes()+s.GrowBytes())
-	next, p := s.next.Load(), s.packing.Load()
+	next, p := s.wider.Load(), s.packing.Load()
 	switch {
 	case next != nil: // some states wait for a wider packing
 		s.rebuild(int(s.homes), next)
-		s.next.Store(nil)
-	case s.inPlace():
+		s.wider.Store(nil)
+	case s.canGrowInPlace():
 		s.enlarge(s.nextHomes(), len(s.writers))
-	default:
+	default: // all states are read anyway, so try a packing made from scratch, which may be cheaper
 		s.rebuild(s.nextHomes(), newPacking(p.base, p.varies))
 	}
-	s.limit.Store(s.table.load())
+	s.limit.Store(s.table.loadLimit())
 }
 
 // rebuild replaces the table by one with the given number of homes. If the given packing
 // takes less time than the current one or has more bits, it packs all states again.
 func (s *Set) rebuild(homes int, to *packing) {
 	slots, from := memory.Allocate(homes+tailSlots), s.packing.Load()
-	if s.next.Load() != nil || to.cost() < from.cost() {
+	needsMoreBits := s.wider.Load() != nil
+	if needsMoreBits || to.cost() < from.cost() {
 		s.repack(from, to, slots)
 	}
 	old := s.slots
@@ -223,37 +232,37 @@ func (s *Set) rebuild(homes int, to *packing) {
 	memory.Release(old)
 }
 
-// repack packs all states again. They keep their references. If there is not enough memory, it
-// releases slots and panics.
-func (s *Set) repack(from, to *packing, slots []uint64) {
+// repack moves all states to a new arena, and converts them from one packing to another. They keep their references.
+// If there is not enough memory, it releases newSlots, which the caller has allocated for the next table, and panics.
+func (s *Set) repack(from, to *packing, newSlots []uint64) {
 	old, fresh := s.arena, newArena(len(to.used))
 	// Reserve all memory first, since afterwards there is no way back.
 	reserved := false
 	defer func() {
 		if !reserved {
 			fresh.close()
-			memory.Release(slots)
+			memory.Release(newSlots)
 		}
 	}()
-	rooms := make([][]uint64, len(s.writers))
-	for _, o := range old.owners {
-		_, rooms[o.writer] = fresh.newChunk(o.writer, o.first)
+	lastChunks := make([][]uint64, len(s.writers)) // by writer: the chunk that it is filling
+	for _, o := range old.owners {                 // in the same order, so each chunk gets its old index
+		_, lastChunks[o.writer] = fresh.newChunk(o.writer, o.first)
 	}
 	reserved = true
-	first := 0
+	firstChunk := 0
 	for _, piece := range old.pieces { // one at a time, so that the states are never in memory twice
-		end := min(first+len(piece)/(chunkStates*old.stride), len(old.owners))
-		parallel(len(s.writers), first, end, 1, func(c, _ int) {
-			o := old.owners[c]
-			translate(from, to, old.chunk(c), fresh.chunk(c), min(chunkStates, s.writers[o.writer].states-o.first))
+		chunksInPiece := len(piece) / (chunkStates * old.stride)
+		end := min(firstChunk+chunksInPiece, len(old.owners))
+		s.eachChunk(firstChunk, end, func(c, states int) {
+			translate(from, to, old.chunk(c), fresh.chunk(c), states)
 		})
 		memory.Release(piece)
-		first = end
+		firstChunk = end
 	}
 	s.arena.replace(fresh)
 	s.packing.Store(to)
 	for i, w := range s.writers {
-		w.room = rooms[i]
+		w.lastChunk = lastChunks[i]
 	}
 }
 
@@ -262,34 +271,45 @@ func (s *Set) repack(from, to *packing, slots []uint64) {
 func (s *Set) extend(states []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p, next := s.packing.Load(), s.next.Load()
-	varies := slices.Clone(p.varies)
+	current, next := s.packing.Load(), s.wider.Load()
+	varies := slices.Clone(current.varies)
 	if next != nil {
-		copy(varies, next.varies)
+		copy(varies, next.varies) // keep the bits that other states are waiting for
 	}
-	p.addVarying(varies, states)
+	current.addVarying(varies, states)
 	if next == nil {
-		if e := p.extended(varies); e != nil {
-			s.packing.Store(e)
+		extended := current.extended(varies)
+		if extended != nil {
+			s.packing.Store(extended)
 			return
 		}
 	}
-	s.next.Store(newPacking(p.base, varies))
+	s.wider.Store(newPacking(current.base, varies))
 }
 
 // fill inserts all states into an empty table. It reads the arena once, in order. There
 // are no comparisons, because all states are different.
 func (s *Set) fill() {
-	parallel(len(s.writers), 0, s.chunks(), 1, func(c, _ int) {
+	s.eachChunk(0, s.chunks(), func(c, states int) {
 		var hashes [MaxBatch]uint64
-		n := min(chunkStates, s.writers[s.owners[c].writer].states-s.owners[c].first)
-		words := s.chunk(c)
-		for from := 0; from < n; from += MaxBatch {
-			to := min(from+MaxBatch, n)
+		words, firstRef := s.chunk(c), c*chunkStates
+		for from := 0; from < states; from += MaxBatch {
+			to := min(from+MaxBatch, states)
 			s.HashAll(words[from*s.stride:to*s.stride], s.stride, hashes[:to-from])
-			for j := from; j < to; j++ {
-				s.put(hashes[j-from], Ref(c*chunkStates+j))
+			for i := from; i < to; i++ {
+				s.put(hashes[i-from], Ref(firstRef+i))
 			}
 		}
+	})
+}
+
+// eachChunk calls do for the chunks first to end-1, with the number of states in each. It uses as many goroutines as
+// there are writers.
+func (s *Set) eachChunk(first, end int, do func(chunk, states int)) {
+	const chunksPerCall = 1
+	parallel(len(s.writers), first, end, chunksPerCall, func(chunk, _ int) {
+		owner := s.owners[chunk]
+		// Only the last chunk of a writer is not full.
+		do(chunk, min(chunkStates, s.writers[owner.writer].inserted-owner.first))
 	})
 }

@@ -57,14 +57,18 @@ func (t *table) close() {
 	t.slots = nil
 }
 
-// load returns the number of entries at which the table should grow.
-func (t *table) load() int64 { return int64(t.homes / loadDen * loadNum) }
+// loadLimit returns the number of entries at which the table should grow.
+func (t *table) loadLimit() int64 { return int64(t.homes / loadDen * loadNum) }
 
 // tagOf returns the part of a hash that is stored in a slot, shifted to its place
 // there.
 func tagOf(h uint64) uint64 { return h << topBits &^ refMask }
 
-// home returns the slot where probing for a hash starts.
+// refOf returns the reference in a slot that is not empty. Slots contain it plus 1, since 0 means empty.
+func refOf(entry uint64) Ref { return Ref(entry&refMask - 1) }
+
+// home returns the slot where probing for a hash starts. It ignores the lowest lostBits, which cannot be recovered
+// from a slot when the table grows.
 func (t *table) home(h uint64) int {
 	hi, _ := bits.Mul64(h>>lostBits<<lostBits, t.homes)
 	return int(hi)
@@ -73,7 +77,9 @@ func (t *table) home(h uint64) int {
 // claim stores an entry in an empty slot. It returns false if the slot is no longer
 // empty.
 func (t *table) claim(slot int, h uint64, r Ref) bool {
-	if !atomic.CompareAndSwapUint64(&t.slots[slot], 0, tagOf(h)|uint64(r+1)) {
+	entry := tagOf(h) | uint64(r+1) // plus 1, since 0 means empty
+	claimed := atomic.CompareAndSwapUint64(&t.slots[slot], 0, entry)
+	if !claimed {
 		return false
 	}
 	t.noteDistance(slot - t.home(h))
@@ -107,7 +113,7 @@ func (t *table) put(h uint64, r Ref) {
 // nextHomes returns the number of homes after the next growth. The size of a large table is
 // a multiple of 2 MiB, so that the system can use huge pages.
 func (t *table) nextHomes() int {
-	const unit = 1 << 18
+	const unit = 2 << 20 / wordBytes // slots
 	switch n := int(t.homes); {
 	case n < smallHomes:
 		return n * 8
@@ -116,29 +122,32 @@ func (t *table) nextHomes() int {
 	case n < largeHomes:
 		return n * 2
 	}
-	n := int(t.homes) + tailSlots
-	return (n/growDen*growNum+unit-1)/unit*unit - tailSlots
+	slots := (int(t.homes) + tailSlots) / growDen * growNum
+	roundedUp := (slots + unit - 1) / unit * unit
+	return roundedUp - tailSlots
 }
 
-// inPlace reports whether the table can grow without reading the states. The position
+// canGrowInPlace reports whether the table can grow without reading the states. The position
 // of every entry must imply the highest bits of its hash.
-func (t *table) inPlace() bool {
+func (t *table) canGrowInPlace() bool {
 	// The homes for one value of the highest bits are a range of this size. Entries must be displaced by less, so that
 	// the remaining bits of the hash decide between the range of the slot and the one before.
 	rangeSize := t.homes >> topBits
-	reach := t.maxDistance.Load()
+	displacement := t.maxDistance.Load()
 	large := t.homes >= movedHomes-tailSlots
-	return large && reach < tailSlots && uint64(reach)+1 < rangeSize
+	// The 1 allows for the rounding of homes.
+	return large && displacement < tailSlots && uint64(displacement)+1 < rangeSize
 }
 
-// hashAt returns the hash of the entry in a slot, without the lowest lostBits. The
-// table must be able to grow in place. Then the highest bits are those for which the
-// home is closest to the slot, but not after it.
-func (t *table) hashAt(slot int, v uint64) uint64 {
-	rest := v &^ refMask >> topBits                           // the tag, at its place in the hash
-	top := min(uint64(slot)<<topBits/t.homes+1, 1<<topBits-1) // an upper bound
+// hashAt recovers the hash of an entry from the entry and its slot, without the lowest lostBits. The entry has the
+// middle bits. The highest topBits are those for which the home is closest to the slot, but not after it. That
+// requires t.canGrowInPlace.
+func (t *table) hashAt(slot int, entry uint64) uint64 {
+	middle := entry &^ refMask >> topBits // the tag, at its place in the hash
+	const maxTop = 1<<topBits - 1
+	top := min(uint64(slot)<<topBits/t.homes+1, maxTop) // rounded up, so it is not too small
 	for {
-		if h := top<<(64-topBits) | rest; t.home(h) <= slot {
+		if h := top<<(64-topBits) | middle; t.home(h) <= slot {
 			return h
 		}
 		top--
@@ -148,59 +157,62 @@ func (t *table) hashAt(slot int, v uint64) uint64 {
 // enlarge grows a table in place. It extends the slots and moves the entries to their
 // new homes, using the given number of goroutines.
 //
-// An entry in slot p moves to about p·homes/before. So the entries of the upper part
+// An entry in slot p moves to about p·homes/t.homes. So the entries of the upper part
 // can all move at once, to slots above it. These are empty or already final. Then the
 // entries below can move to the slots that have become free, and so on. At the bottom,
 // entries move less than their displacement, so they are copied first.
 func (t *table) enlarge(homes, workers int) {
-	old := table{homes: t.homes}
-	reach := int(t.maxDistance.Load())
+	const roundingMargin, fewestSlotsForRound, slotsPerCall = 2, 1 << 16, 1 << 14
+	old := table{homes: t.homes} // only to recover hashes
+	displacement := int(t.maxDistance.Load())
 	t.slots = memory.Extend(t.slots, homes+tailSlots)
 	t.bytes.Store(int64(len(t.slots)) * wordBytes)
 	t.homes = uint64(homes)
 	t.maxDistance.Store(0)
-	end := int(old.homes) + tailSlots
+	end := int(old.homes) + tailSlots // the entries before it have not moved yet
 	for {
 		// Entries from begin on have their new home at or after end.
-		begin := int(float64(end)*float64(old.homes)/float64(homes)) + reach + 2
-		if end-begin < end/16 || end < 1<<16 { // further rounds would move too few
+		begin := int(float64(end)*float64(old.homes)/float64(homes)) + displacement + roundingMargin
+		if end-begin < end/16 || end < fewestSlotsForRound { // further rounds would move too few
 			break
 		}
-		parallel(workers, begin, end, 1<<14, func(from, to int) { t.move(&old, from, to) })
+		parallel(workers, begin, end, slotsPerCall, func(from, to int) { t.move(&old, from, to) })
 		end = begin
 	}
 	bottom := slices.Clone(t.slots[:end])
 	clear(t.slots[:end])
-	for slot, v := range bottom {
-		if v != 0 {
-			t.put(old.hashAt(slot, v), Ref(v&refMask-1))
+	for slot, entry := range bottom {
+		if entry != 0 {
+			t.put(old.hashAt(slot, entry), refOf(entry))
 		}
 	}
 }
 
-// move moves the entries in a range of slots to their new homes.
+// move moves the entries in the slots from to to-1 to their new homes. The table old has the size that t had when they
+// were placed.
 func (t *table) move(old *table, from, to int) {
 	for slot := from; slot < to; slot++ {
 		if v := t.slots[slot]; v != 0 {
 			t.slots[slot] = 0
-			t.put(old.hashAt(slot, v), Ref(v&refMask-1))
+			t.put(old.hashAt(slot, v), refOf(v))
 		}
 	}
 }
 
-// parallel splits a range into pieces and calls do for each, on several goroutines.
-func parallel(workers, begin, end, piece int, do func(from, to int)) {
+// parallel splits the range from begin to end into pieces of the given size, and calls do for each, on the given
+// number of goroutines. It returns when all calls have returned.
+func parallel(workers, begin, end, pieceSize int, do func(from, to int)) {
 	var next atomic.Int64
 	next.Store(int64(begin))
 	var wg sync.WaitGroup
 	for range workers {
 		wg.Go(func() {
 			for {
-				from := int(next.Add(int64(piece))) - piece
+				from := int(next.Add(int64(pieceSize))) - pieceSize
 				if from >= end {
 					return
 				}
-				do(from, min(from+piece, end))
+				do(from, min(from+pieceSize, end))
 			}
 		})
 	}

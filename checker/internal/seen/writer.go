@@ -12,19 +12,19 @@ import (
 // Writer inserts states for one goroutine. It numbers the states that it inserts 0, 1,
 // 2, …, so that a search can visit them level by level.
 type Writer struct {
-	_        memory.Padding
-	set      *Set
-	index    int
-	states   int // inserted by this writer
-	reported int // number of states included in Set.states
-	chunks   []int
-	room     []uint64 // the current chunk
-	recent   *recent  // nil if not used
-	_        memory.Padding
+	_         memory.Padding
+	set       *Set
+	index     int
+	inserted  int      // inserted by this writer
+	reported  int      // number of states included in Set.states
+	chunks    []int    // indices in the arena of the chunks with its states
+	lastChunk []uint64 // the words of the last of these chunks
+	recent    *recent  // cache of known states; nil without Set.SkipKnown
+	_         memory.Padding
 }
 
 // Len returns the number of states that the writer has inserted.
-func (w *Writer) Len() int { return w.states }
+func (w *Writer) Len() int { return w.inserted }
 
 // Ref returns the reference of the writer's state with the given number.
 func (w *Writer) Ref(seq int) Ref { return Sequence(w.chunks).Ref(seq) }
@@ -39,7 +39,8 @@ type Sequence []int
 
 // Ref returns the reference of the state with the given number.
 func (c Sequence) Ref(seq int) Ref {
-	return Ref(c[seq>>chunkBits]<<chunkBits | seq&(chunkStates-1))
+	chunk, offset := c[seq>>chunkBits], seq&(chunkStates-1)
+	return Ref(chunk<<chunkBits | offset)
 }
 
 // Query is a batch of states to look up. Most lookups cause cache misses, which take
@@ -51,64 +52,69 @@ type Query struct {
 	// Missing for states that are not in the set.
 	Refs []Ref
 
-	all    []uint64 // the states
-	states []uint64 // those to look up, as the set keeps them
-	at     []int32  // their positions among all states
-	hashes []uint64
-	homes  []int
-	next   int    // the first one to insert
-	plan   uint64 // of the packing, or 0 if not all states fit
+	unpacked  []uint64 // the states as passed to Prepare
+	packed    []uint64 // those that are to be looked up, packed
+	positions []int32  // by packed state: its position in unpacked
+	hashes    []uint64 // by packed state
+	homes     []int    // by packed state: the slot where probing starts
+	next      int      // the first packed state that is not inserted yet
+	layoutID  uint64   // of the packing that was used, or noLayout if not all states fit into it
 }
 
 // Pending reports whether there are states to insert.
-func (q *Query) Pending() bool { return q.next < len(q.at) }
+func (q *Query) Pending() bool { return q.next < len(q.positions) }
 
-// Prepare starts a query for consecutive states. The caller must not change them before
-// they are inserted. Prepare must not be called concurrently with Set.Grow.
+// Prepare starts a query for consecutive states: it packs them, drops those that the writer has seen recently, and
+// prefetches the slots of the others. The caller must not change the states before they are inserted. Prepare must not
+// be called concurrently with Set.Grow.
 func (w *Writer) Prepare(q *Query, states []uint64) {
 	p := w.set.packing.Load()
-	if fit := w.start(q, p, states); !fit {
+	fit := w.start(q, p, states)
+	if !fit {
 		// If the packing has no room for the new bits, the states still do not fit. Then the set is Full, and Insert
 		// packs them again after Grow.
 		w.set.extend(states)
 		p = w.set.packing.Load()
-		w.start(q, p, states)
+		fit = w.start(q, p, states)
 	}
-	if w.recent != nil && q.plan != 0 {
-		if w.recent.plan != q.plan {
+	if w.recent != nil && fit { // the cache compares packed states, which are meaningless if they do not fit
+		if w.recent.layoutID != q.layoutID { // the cached states were packed differently
 			w.recent.reset(p)
 		}
-		n := w.recent.drop(q.states, q.at)
-		q.at, q.states = q.at[:n], q.states[:n*w.set.stride]
+		left := w.recent.drop(q.packed, q.positions)
+		q.positions, q.packed = q.positions[:left], q.packed[:left*w.set.stride]
 	}
-	w.address(q)
+	w.hashAndPrefetch(q)
 }
 
-// start starts a query for all states. It reports whether they fit into the packing.
+// start resets q to a query for all the given states, and packs them with p. It reports whether they fit, that is,
+// whether p keeps all bits in which they differ from its base.
 func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
 	n := len(states) / len(p.base)
-	q.all, q.next, q.plan = states, 0, 0
-	q.states = slices.Grow(q.states[:0], n*len(p.used))[:n*len(p.used)]
-	fit = p.pack(states, q.states)
+	packedWords := n * len(p.used)
+	q.unpacked, q.next, q.layoutID = states, 0, noLayout
+	q.packed = slices.Grow(q.packed[:0], packedWords)[:packedWords]
+	fit = p.pack(states, q.packed)
 	if fit {
-		q.plan = p.plan
+		q.layoutID = p.layoutID
 	}
-	if n > cap(q.at) {
-		q.at, q.hashes = make([]int32, 2*n), make([]uint64, 2*n)
+	if n > cap(q.positions) { // allocate twice as much, so that this is rare
+		q.positions, q.hashes = make([]int32, 2*n), make([]uint64, 2*n)
 		q.homes, q.Refs = make([]int, 2*n), make([]Ref, 2*n)
 	}
-	q.at, q.Refs = q.at[:n], q.Refs[:n]
-	for i := range q.at {
-		q.at[i] = int32(i)
+	q.positions, q.Refs = q.positions[:n], q.Refs[:n]
+	for i := range q.positions {
+		q.positions[i] = int32(i)
 	}
 	return fit
 }
 
-// address computes the hashes of the states, and prefetches their homes.
-func (w *Writer) address(q *Query) {
+// hashAndPrefetch computes the hashes of the packed states, and prefetches their homes: the slots where probing
+// starts.
+func (w *Writer) hashAndPrefetch(q *Query) {
 	s := w.set
-	q.hashes, q.homes = q.hashes[:len(q.at)], q.homes[:len(q.at)]
-	s.HashAll(q.states, s.stride, q.hashes)
+	q.hashes, q.homes = q.hashes[:len(q.positions)], q.homes[:len(q.positions)]
+	s.HashAll(q.packed, s.stride, q.hashes)
 	for i, h := range q.hashes {
 		q.homes[i] = s.home(h)
 	}
@@ -119,16 +125,17 @@ func (w *Writer) address(q *Query) {
 // positions of new states to fresh and returns it. Different writers can insert
 // concurrently.
 func (w *Writer) Insert(q *Query, fresh []int) []int {
-	if p := w.set.packing.Load(); p.plan != q.plan {
+	if p := w.set.packing.Load(); p.layoutID != q.layoutID {
 		w.packAgain(q, p)
 	}
-	end := min(q.next+MaxBatch, len(q.at))
-	fresh = w.lookUp(q, q.next, end, true, fresh)
+	end := min(q.next+MaxBatch, len(q.positions))
+	fresh = w.lookUp(q, q.next, end, addMissing, fresh)
 	q.next = end
 	// Together, the writers keep at most a thousandth of the table unreported. The load limit leaves room for that.
-	if more := w.states - w.reported; more > int(w.set.homes>>10)/len(w.set.writers) {
-		w.set.states.Add(int64(more))
-		w.reported = w.states
+	unreported, allowed := w.inserted-w.reported, int(w.set.homes/1024)/len(w.set.writers)
+	if unreported > allowed {
+		w.set.states.Add(int64(unreported))
+		w.reported = w.inserted
 	}
 	return fresh
 }
@@ -136,21 +143,23 @@ func (w *Writer) Insert(q *Query, fresh []int) []int {
 // packAgain packs the states of a query after Set.Grow has changed the packing.
 func (w *Writer) packAgain(q *Query, p *packing) {
 	words, stride := len(p.base), len(p.used)
-	q.states, q.plan = make([]uint64, len(q.at)*stride), p.plan
-	for i, at := range q.at {
-		if !p.pack(q.all[int(at)*words:][:words], q.states[i*stride:]) {
+	q.packed, q.layoutID = make([]uint64, len(q.positions)*stride), p.layoutID
+	for i, at := range q.positions {
+		state := q.unpacked[int(at)*words:][:words]
+		fit := p.pack(state, q.packed[i*stride:])
+		if !fit {
 			panic("seen: Insert without Grow")
 		}
 	}
-	w.address(q)
+	w.hashAndPrefetch(q)
 }
 
-// Find looks up consecutive states without inserting them.
+// Find looks up consecutive states without inserting them, and sets q.Refs.
 func (w *Writer) Find(q *Query, states []uint64) {
 	p := w.set.packing.Load()
 	fit := w.start(q, p, states)
-	w.address(q)
-	w.lookUp(q, 0, len(q.at), false, nil)
+	w.hashAndPrefetch(q)
+	w.lookUp(q, 0, len(q.positions), onlyFind, nil)
 	// A state with a bit that varies in no known state is new. Packing has dropped that bit, so it may have matched.
 	if !fit {
 		for i := range q.Refs {
@@ -161,6 +170,9 @@ func (w *Writer) Find(q *Query, states []uint64) {
 	}
 }
 
+// Values for the argument insert of lookUp.
+const addMissing, onlyFind = true, false
+
 // lookUp sets the references of the states from to to-1 of a query. If insert is true, it adds the missing ones, and
 // appends their positions to fresh. It is the innermost loop of a search.
 //
@@ -170,32 +182,32 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 	s := w.set
 	stride, slots, homes, bases := s.stride, s.slots, s.homes, *s.bases.Load()
 	for i := from; i < to; i++ {
-		h, state := q.hashes[i], unsafe.Pointer(&q.states[i*stride])
+		hash, state := q.hashes[i], unsafe.Pointer(&q.packed[i*stride])
 		// Compute the home again: the table may have grown since Prepare.
-		home, _ := bits.Mul64(h>>lostBits<<lostBits, homes)
-		slot, tag, r := int(home), tagOf(h), Missing
+		home, _ := bits.Mul64(hash>>lostBits<<lostBits, homes) // table.home, with homes in a register
+		slot, tag, r := int(home), tagOf(hash), Missing
 		for {
-			v := atomic.LoadUint64(&slots[slot])
-			if v == 0 && !insert {
+			entry := atomic.LoadUint64(&slots[slot])
+			if entry == 0 && !insert { // an empty slot ends the probing: the state is missing
 				break
 			}
-			if v == 0 {
-				r = w.add(slot, h, (*uint64)(state))
+			if entry == 0 {
+				r = w.add(slot, hash, (*uint64)(state))
 				if r == Missing {
 					continue // read the same slot again: it may now have this state
 				}
-				fresh = append(fresh, int(q.at[i]))
+				fresh = append(fresh, int(q.positions[i]))
 				break
 			}
-			if v&^refMask == tag {
-				at := Ref(v&refMask - 1)
-				chunk := int(at >> chunkBits)
+			if entry&^refMask == tag { // probably the same state: compare it
+				candidate := refOf(entry)
+				chunk := int(candidate >> chunkBits)
 				if chunk >= len(bases) { // another writer has added it meanwhile, before it claimed the slot
 					bases = *s.bases.Load()
 				}
-				stored := unsafe.Add(bases[chunk], int(at&(chunkStates-1))*stride*wordBytes)
+				stored := unsafe.Add(bases[chunk], int(candidate&(chunkStates-1))*stride*wordBytes)
 				if same(stored, state, stride) {
-					r = at
+					r = candidate
 					break
 				}
 			}
@@ -204,7 +216,7 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 				slot = 0
 			}
 		}
-		q.Refs[q.at[i]] = r
+		q.Refs[q.positions[i]] = r
 	}
 	return fresh
 }
@@ -213,17 +225,17 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 // if another writer has claimed the slot meanwhile.
 func (w *Writer) add(slot int, h uint64, state *uint64) Ref {
 	s := w.set
-	offset := w.states & (chunkStates - 1)
-	if w.states>>chunkBits == len(w.chunks) {
-		index, base := s.newChunk(w.index, w.states)
-		w.chunks, w.room = append(w.chunks, index), base
+	offset := w.inserted & (chunkStates - 1)
+	if w.inserted>>chunkBits == len(w.chunks) { // all its chunks are full
+		index, base := s.newChunk(w.index, w.inserted)
+		w.chunks, w.lastChunk = append(w.chunks, index), base
 	}
 	// The state is complete before the slot refers to it. If the claim fails, the next state overwrites it.
-	copy(w.room[offset*s.stride:], unsafe.Slice(state, s.stride))
-	mine := w.Ref(w.states)
+	copy(w.lastChunk[offset*s.stride:], unsafe.Slice(state, s.stride))
+	mine := w.Ref(w.inserted)
 	if !s.claim(slot, h, mine) {
 		return Missing
 	}
-	w.states++
+	w.inserted++
 	return mine
 }

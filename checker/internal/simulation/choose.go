@@ -25,13 +25,13 @@ import (
 func (w *walker) choose() int {
 	w.weigh()
 	for len(w.choices) > 0 {
-		k := w.pickWeighted()
-		i := w.choices[k]
-		if within, fault := w.Evaluator.Within(w.Batch.State(i)); within || fault != nil {
-			return i // expanding the state records the fault
+		choice := w.pickWeighted()
+		position := w.choices[choice]
+		if within, fault := w.Evaluator.Within(w.Batch.State(position)); within || fault != nil {
+			return position // expanding the state records the fault
 		}
-		w.Cut++
-		w.choices, w.weights = slices.Delete(w.choices, k, k+1), slices.Delete(w.weights, k, k+1)
+		w.Cut++ // outside the bound: choose another
+		w.choices, w.weights = slices.Delete(w.choices, choice, choice+1), slices.Delete(w.weights, choice, choice+1)
 	}
 	return -1
 }
@@ -50,19 +50,21 @@ func (w *walker) pickWeighted() int {
 	return k
 }
 
-// weigh computes the weight of each choice. Labels are ordered by action.
+// weigh computes the weight of each choice: a power of two that is random, but fixed for the walk. Both the choice's
+// action and its instance halve it 0 to 7 times.
 func (w *walker) weigh() {
 	w.weights = w.weights[:0]
-	actions, a := w.sim.m.Actions, 0
+	actions, action := w.sim.m.Actions, 0
 	for _, i := range w.choices {
-		l := w.Batch.Labels[i]
-		for int(l-actions[a].First) >= actions[a].Instances {
-			a++
+		label := w.Batch.Labels[i]
+		for int(label-actions[action].First) >= actions[action].Instances { // advance to its action: labels are ordered by action
+			action++
 		}
 		const exponents = 8 // of each of the two factors
-		ofAction := spread(w.weightSeed+uint64(a)) % exponents
-		ofInstance := spread(^w.weightSeed+uint64(l)) % exponents
-		w.weights = append(w.weights, 1<<(2*(exponents-1))>>(ofAction+ofInstance))
+		ofAction := spread(w.weightSeed+uint64(action)) % exponents
+		ofInstance := spread(^w.weightSeed+uint64(label)) % exponents // another seed, so that the two are independent
+		const maxWeight = 1 << (2 * (exponents - 1))                  // so the least is 1
+		w.weights = append(w.weights, maxWeight>>(ofAction+ofInstance))
 	}
 }
 

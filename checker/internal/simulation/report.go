@@ -40,26 +40,26 @@ func (s *simulation) collect() {
 	}
 }
 
-// report returns the results of the complete rounds. The workers shorten each hit, with up to the
-// given number of steps.
+// report returns the results of the complete rounds, with the shortest behaviour for each goal. The workers shorten
+// each hit, and try at most retries steps for each.
 func (s *simulation) report(workers []*walker, retries int) *result.Run {
 	hits, summary := s.done.hits, s.done.Summary
 	shortened := make([]*machine.Behaviour, len(hits))
 	supervise.Each(workers, len(hits), func(w *walker, i int) { shortened[i] = w.shorten(hits[i], retries) })
-	summary.Found = slices.Clone(summary.Found)
+	summary.Found = slices.Clone(summary.Found) // s.done must not change
 	for i, b := range shortened {
 		if best := summary.Discovery(hits[i].Goal); best.Behaviour == nil || shorter(b, best.Behaviour) {
 			best.Behaviour, best.Steps = b, b.Steps()
 		}
 	}
-	r := s.plan.Report(&summary, nil)
+	r := s.plan.Report(&summary, nil) // walks have no levels
 	r.Simulation = &result.Simulation{Seed: s.o.Seed, Walks: s.done.walks, Steps: s.o.Depth}
 	r.Depth, r.Seconds = s.done.longest, time.Since(s.started).Seconds()
 	return r
 }
 
-// shorter orders behaviours by length, then by labels. Behaviours that show
-// non-determinism come last.
+// shorter reports whether a is a better behaviour to show than b. It orders by length, then by labels. Behaviours that
+// show non-determinism come last.
 func shorter(a, b *machine.Behaviour) bool {
 	varies := func(b *machine.Behaviour) bool { return b.Fault != nil && b.Fault.Kind == machine.Nondeterministic }
 	if varies(a) != varies(b) {
@@ -74,9 +74,10 @@ func (s *simulation) reportStuck(fault *machine.Fault) *result.Run {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()
 	spare := s.newWalker()
-	r := s.report([]*walker{spare}, 0)
+	const noRetries = 0
+	r := s.report([]*walker{spare}, noRetries)
 	r.Simulation.Walks++ // the walk with the fault
-	r.Fault = nil
+	r.Fault = nil        // the stuck call replaces any other fault
 	engine.EndWithFault(r, fault)
 	for _, w := range s.workers {
 		call := w.Evaluator.Calling()
@@ -84,7 +85,8 @@ func (s *simulation) reportStuck(fault *machine.Fault) *result.Run {
 			continue // not the worker that is stuck
 		}
 		b := spare.retrace(stuckPath(w))
-		if spare.extend(b, fault.Call) {
+		leadsToCall := spare.extend(b, fault.Call)
+		if leadsToCall {
 			b.Fault = fault
 			r.Fault = b
 		}

@@ -9,6 +9,9 @@ import (
 	"mc/internal/machine"
 )
 
+// noLoop is the Loop of a finite behaviour.
+const noLoop = -1
+
 // maxRetries limits the time for one hit to about a quarter of a second.
 const maxRetries = 1 << 20
 
@@ -20,14 +23,14 @@ const maxRetries = 1 << 20
 //     Failure-Inducing Input", 2002). Steps that are no longer enabled then are
 //     removed too.
 //
-// The result needs each of its steps, unless that takes more tries of steps than retries. It is not
-// always a shortest behaviour.
+// No single step of the result can be removed, unless the budget runs out: retries is the number of steps that
+// it may try. The result is not always a shortest behaviour.
 func (w *walker) shorten(h hit, retries int) *machine.Behaviour {
 	m, whole := w.sim.m, w.retrace(h.path)
-	if h.Fault != nil {
+	if h.Fault != nil { // evaluating again may not reproduce it, so nothing can be removed
 		return withFault(m, whole, h.Fault)
 	}
-	if whole.Steps() < len(h.labels) {
+	if whole.Steps() < len(h.labels) { // a step of the walk could not be repeated
 		call := &machine.Call{Label: h.labels[whole.Steps()]}
 		fault := m.FaultIn(call, machine.Nondeterministic, "a walk took it in a state where it is not enabled any more")
 		return cmp.Or(w.diagnose(whole), withFault(m, whole, fault))
@@ -47,7 +50,7 @@ func (w *walker) shorten(h hit, retries int) *machine.Behaviour {
 
 // retrace takes the steps of a path again, as far as it can.
 func (w *walker) retrace(p path) *machine.Behaviour {
-	b := &machine.Behaviour{States: [][]byte{w.sim.m.Init[p.initial]}, Loop: -1}
+	b := &machine.Behaviour{States: [][]byte{w.sim.m.Init[p.initial]}, Loop: noLoop}
 	for i, l := range p.labels {
 		next, blocked, fault := w.Evaluator.Step(b.States[i], l)
 		if blocked != nil || fault != nil {
@@ -60,29 +63,31 @@ func (w *walker) retrace(p path) *machine.Behaviour {
 
 // withoutLoops removes the steps between two visits of the same state, among the first n steps.
 func withoutLoops(b *machine.Behaviour, n int) *machine.Behaviour {
-	last := map[string]int{}
+	lastVisit := map[string]int{}
 	for i, state := range b.States[:n+1] {
-		last[string(state)] = i
+		lastVisit[string(state)] = i
 	}
-	c := &machine.Behaviour{Loop: -1}
+	short := &machine.Behaviour{Loop: noLoop}
 	for i := 0; i < len(b.States); i++ {
 		if i <= n {
-			i = last[string(b.States[i])]
+			i = lastVisit[string(b.States[i])] // skip the loop, if any
 		}
-		c.States = append(c.States, b.States[i])
-		if i < len(b.Labels) {
-			c.Labels = append(c.Labels, b.Labels[i])
+		short.States = append(short.States, b.States[i])
+		if i < len(b.Labels) { // the last state has no step
+			short.Labels = append(short.Labels, b.Labels[i])
 		}
 	}
-	return c
+	return short
 }
 
-// drop removes groups of steps of decreasing size until no single step can be removed.
+// drop removes groups of consecutive steps that are not needed to reach the goal. It halves the size of the groups
+// until no single step can be removed, or it has tried as many steps as retries.
 func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, retries int) *machine.Behaviour {
 	for size := max(1, b.Steps()/2); ; size = max(1, size/2) {
 		before := b.Steps()
 		for at := 0; at+size <= b.Steps() && retries > 0; {
-			if !w.leadsTo(goal, b.States[at], b.Labels[at+size:], &retries) {
+			reached := w.leadsTo(goal, b.States[at], b.Labels[at+size:], &retries)
+			if !reached {
 				at += size
 				continue
 			}
@@ -100,6 +105,8 @@ func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, retries int) *mac
 
 // leadsTo takes steps from a state until the goal is reached, and reports whether that happens. It skips
 // steps that are not enabled, and writes the others to the batch.
+//
+// It subtracts the number of steps that it tries from *retries.
 func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label, retries *int) bool {
 	w.Clear()
 	for _, l := range labels {
@@ -111,8 +118,9 @@ func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label
 		if blocked != nil || bytes.Equal(next, state) {
 			continue
 		}
-		next = w.Batch.Next(next, l)
-		if reached, _ := w.Evaluator.Reaches(goal, state, next); reached {
+		next = w.Batch.Next(next, l)                         // appends a copy
+		reached, _ := w.Evaluator.Reaches(goal, state, next) // a fault is another goal
+		if reached {
 			return true
 		}
 		if within, fault := w.Evaluator.Within(next); !within || fault != nil {
@@ -123,12 +131,12 @@ func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label
 	return false
 }
 
-// diagnose is called if a walk cannot be repeated. It returns the part of b up to the first state that
-// gives different results when evaluated again, with that fault, or nil.
+// diagnose explains why a walk cannot be repeated. It looks for the first state of b that gives different results when
+// it is evaluated again. It returns the part of b up to there with that fault, or nil if there is no such state.
 func (w *walker) diagnose(b *machine.Behaviour) *machine.Behaviour {
 	for i, state := range b.States {
 		if f := w.Evaluator.RecheckOften(state); f != nil {
-			return withFault(w.sim.m, &machine.Behaviour{States: b.States[:i+1], Labels: b.Labels[:i], Loop: -1}, f)
+			return withFault(w.sim.m, &machine.Behaviour{States: b.States[:i+1], Labels: b.Labels[:i], Loop: noLoop}, f)
 		}
 	}
 	return nil

@@ -77,7 +77,7 @@ func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
 		}
 		engine.SetIncomplete(r, why)
 	})
-	if fault != nil {
+	if fault != nil { // a call of the spec's code did not return
 		s.stop.Store(true)
 		return s.reportStuck(fault).AttributeSteps()
 	}
@@ -106,6 +106,7 @@ type rounds struct {
 	longest int
 }
 
+// newSimulation returns a simulation with its walkers. Options that are 0 or negative get their defaults.
 func newSimulation(m *machine.Machine, o Options) *simulation {
 	o.Walks = cmp.Or(max(o.Walks, 0), DefaultWalks)
 	o.Depth = cmp.Or(max(o.Depth, 0), DefaultDepth)
@@ -125,25 +126,26 @@ func newSimulation(m *machine.Machine, o Options) *simulation {
 func (s *simulation) run(ctx context.Context) (why error) {
 	release := context.AfterFunc(ctx, func() { s.stop.Store(true) })
 	defer release()
-	reported := s.started
-	for first := 0; ctx.Err() == nil; first += roundWalks {
-		if ends, why := s.plan.Ends(&s.done.Summary, 0); ends {
+	lastProgress := s.started
+	for firstWalk := 0; ctx.Err() == nil; firstWalk += roundWalks {
+		const levels = 0 // walks have none
+		if ends, why := s.plan.Ends(&s.done.Summary, levels); ends {
 			return why
 		}
-		onlyTemporalLeft, _ := s.safety.Ends(&s.done.Summary, 0)
-		if onlyTemporalLeft || first >= s.o.Walks {
+		onlyTemporalLeft, _ := s.safety.Ends(&s.done.Summary, levels) // whyIncomplete gives the reason
+		if onlyTemporalLeft || firstWalk >= s.o.Walks {
 			return s.whyIncomplete()
 		}
-		if s.o.Progress != nil && time.Since(reported) >= s.o.ProgressEvery && !s.stop.Load() {
-			reported = time.Now()
+		if s.o.Progress != nil && time.Since(lastProgress) >= s.o.ProgressEvery && !s.stop.Load() {
+			lastProgress = time.Now()
 			s.o.Progress(engine.Progress{
 				Generated: s.done.Generated, Depth: s.done.longest, Walks: s.done.walks, Elapsed: time.Since(s.started),
 			})
 		}
 		s.undecided = s.safety.Undecided(&s.done.Summary)
-		supervise.Each(s.workers, min(roundWalks, s.o.Walks-first), func(w *walker, i int) {
+		supervise.Each(s.workers, min(roundWalks, s.o.Walks-firstWalk), func(w *walker, i int) {
 			if !s.stop.Load() {
-				w.walk(first + i)
+				w.walk(firstWalk + i)
 			}
 		})
 		s.collect()
@@ -155,7 +157,7 @@ func (s *simulation) run(ctx context.Context) (why error) {
 func (s *simulation) whyIncomplete() error {
 	walks, steps := humanize.Comma(int64(s.done.walks)), humanize.Comma(int64(s.o.Depth))
 	why := fmt.Errorf("simulation: %s behaviours of up to %s steps, seed %d", walks, steps, s.o.Seed)
-	if len(s.safety.Properties) < len(s.plan.Properties) {
+	if len(s.safety.Properties) < len(s.plan.Properties) { // the others are temporal
 		return fmt.Errorf("%w; it checks no temporal property", why)
 	}
 	return why

@@ -41,7 +41,7 @@ type hit struct {
 }
 
 func (s *simulation) newWalker() *walker {
-	pcg := rand.NewPCG(0, 0)
+	pcg := rand.NewPCG(0, 0) // begin seeds it for each walk
 	return &walker{Expander: *s.safety.NewExpander(), sim: s, pcg: pcg, random: rand.New(pcg)}
 }
 
@@ -50,19 +50,21 @@ func (s *simulation) newWalker() *walker {
 // spec.
 func (w *walker) walk(number int) {
 	w.begin(number)
-	for w.keepHits() && len(w.labels) < w.sim.o.Depth && !w.sim.stop.Load() {
+	faultless := w.keepHits()
+	for faultless && len(w.labels) < w.sim.o.Depth && !w.sim.stop.Load() {
 		w.expandHere()
-		if !w.keepHits() {
+		faultless = w.keepHits()
+		if !faultless {
 			break
 		}
 		i := w.choose()
-		if i < 0 {
+		if i < 0 { // no successor within the bound
 			break
 		}
 		w.labels = append(w.labels, w.Batch.Labels[i])
 		copy(w.here, w.Batch.State(i))
 	}
-	w.longest = max(w.longest, len(w.labels)+1)
+	w.longest = max(w.longest, len(w.labels)+1) // in states: one more than steps
 }
 
 // begin chooses and checks the first state of a walk.
@@ -70,37 +72,39 @@ func (w *walker) begin(number int) {
 	s := w.sim
 	w.pcg.Seed(s.o.Seed, uint64(number))
 	w.weightSeed = w.random.Uint64()
-	w.path = path{number, w.random.IntN(len(s.m.Init)), w.labels[:0]}
+	w.path = path{number: number, initial: w.random.IntN(len(s.m.Init)), labels: w.labels[:0]}
 	w.here = append(w.here[:0], s.m.Init[w.initial]...)
-	for scope, properties := range s.undecided {
+	for scope, properties := range s.undecided { // a copy, since keepHits removes properties
 		w.Undecided[scope] = append(w.Undecided[scope][:0], properties...)
 	}
 	w.walked++
 	w.Generated++
-	w.CheckState(0, 0, w.here)
+	const level, noLabel = 0, 0
+	w.CheckState(level, noLabel, w.here)
 }
 
 // expandHere makes the successors of the current state the choices, and checks them and the steps to them.
 func (w *walker) expandHere() {
 	level := len(w.labels)
 	w.Clear()
-	w.Expand(level, 0, w.here)
+	const noRef = 0 // walks have no seen set
+	w.Expand(level, noRef, w.here)
 	w.CheckSteps(level)
 	w.choices = w.choices[:0]
 	for i := range w.Batch.Len() {
 		w.choices = append(w.choices, i)
 	}
-	w.CheckStates(level+1, w.choices)
+	w.CheckStates(level+1, w.choices) // successors are one step further
 }
 
-// keepHits choices new discoveries to w.hits, and stops checking their properties in this walk. It
+// keepHits moves new discoveries to w.hits, and stops checking their properties in this walk. It
 // returns false at a fault.
 func (w *walker) keepHits() bool {
 	faulty := w.HasFault()
 	for _, f := range w.Found {
 		// The step f.By belongs to the path, unless the discovery is in the current state.
 		labels := append(slices.Clone(w.labels), f.By)[:f.Steps]
-		w.hits = append(w.hits, hit{f, path{w.number, w.initial, labels}})
+		w.hits = append(w.hits, hit{Discovery: f, path: path{number: w.number, initial: w.initial, labels: labels}})
 		w.Undecided.Remove(func(p int) bool { return p == f.Property })
 	}
 	w.Found = w.Found[:0]
