@@ -25,6 +25,8 @@ type task struct {
 	Program   string          // the hash of the program that has begun it
 }
 
+// newTask returns the task for a search. It makes the path of the checkpoint absolute, since workers run in other
+// directories.
 func newTask(m *machine.Machine, o checker.Options) task {
 	if path, err := filepath.Abs(o.Checkpoint); err == nil {
 		o.Checkpoint = path
@@ -54,9 +56,10 @@ func distribute(ctx context.Context, server string, s *checker.DiskSearch, t tas
 	}
 	ended := await(ctx, c, run, s)
 	if ended != nil {
-		stopping, cancel := context.WithTimeout(context.Background(), time.Second/2)
+		stopping, cancel := context.WithTimeout(context.Background(), time.Second/2) // ctx may have ended
 		defer cancel()
-		_ = c.TerminateWorkflow(stopping, run.GetID(), "", ended.Error()) // it may have ended, or the server may be gone
+		const latestRun = ""
+		_ = c.TerminateWorkflow(stopping, run.GetID(), latestRun, ended.Error()) // it may have ended, or the server may be gone
 	}
 	if err := reload(s); err != nil {
 		return err
@@ -97,9 +100,10 @@ func await(ctx context.Context, c client.Client, run client.WorkflowRun, s *chec
 	}
 }
 
-// watchServer ends a search if its server stays silent, and prints a line if it has no workers.
+// watchServer polls the server until ctx ends. It calls cancel if the server stays silent, and prints one warning if
+// it has no workers.
 func watchServer(ctx context.Context, c client.Client, cancel context.CancelCauseFunc) {
-	answered, warned := time.Now(), false
+	lastAnswer, warned := time.Now(), false
 	tick := time.Tick(workerTimeout / 4)
 	for {
 		select {
@@ -108,16 +112,16 @@ func watchServer(ctx context.Context, c client.Client, cancel context.CancelCaus
 		case <-tick:
 		}
 		request, stop := context.WithTimeout(ctx, workerTimeout)
-		q, err := c.DescribeTaskQueue(request, queue, enums.TASK_QUEUE_TYPE_ACTIVITY)
+		taskQueue, err := c.DescribeTaskQueue(request, queue, enums.TASK_QUEUE_TYPE_ACTIVITY)
 		stop()
 		switch {
 		case err == nil:
-			answered = time.Now()
-			if len(q.Pollers) == 0 && !warned {
+			lastAnswer = time.Now()
+			if len(taskQueue.Pollers) == 0 && !warned {
 				warned = true
 				fmt.Fprintf(os.Stderr, "%s: waiting for workers; start them with: %[1]s worker\n", filepath.Base(os.Args[0]))
 			}
-		case time.Since(answered) > 3*workerTimeout:
+		case time.Since(lastAnswer) > 3*workerTimeout:
 			cancel(errors.New("the Temporal server no longer answers"))
 		}
 	}
@@ -130,8 +134,11 @@ func unwrapActivityError(err error) error {
 		return err
 	}
 	var fault machine.Fault
-	if failed.Type() == faultType && failed.Details(&fault) == nil {
-		return &fault
+	if failed.Type() == faultType {
+		undecodable := failed.Details(&fault)
+		if undecodable == nil {
+			return &fault
+		}
 	}
 	return errors.New(failed.Message())
 }

@@ -58,11 +58,13 @@ func Main(specs []*model.Entry) int {
 	}.Main(specs)
 }
 
-func serverFlag(fs *pflag.FlagSet, to *string) {
-	address := cmp.Or(os.Getenv("TEMPORAL_ADDRESS"), "127.0.0.1:7233")
-	fs.StringVar(to, "server", address, "the Temporal server at `HOST:PORT`, or in TEMPORAL_ADDRESS")
+// serverFlag adds the flag --server to fs, and stores its value in *address.
+func serverFlag(fs *pflag.FlagSet, address *string) {
+	byDefault := cmp.Or(os.Getenv("TEMPORAL_ADDRESS"), "127.0.0.1:7233")
+	fs.StringVar(address, "server", byDefault, "the Temporal server at `HOST:PORT`, or in TEMPORAL_ADDRESS")
 }
 
+// workerCommand returns the command worker, which works for the searches of the given specs.
 func workerCommand(specs []*model.Entry) *cobra.Command {
 	var server string
 	cores, memory := countFlag{most: 1024}, sizeFlag(0)
@@ -107,7 +109,7 @@ func dial(ctx context.Context, server string) (client.Client, error) {
 
 // workerName identifies this process in errors.
 func workerName() string {
-	host, _ := os.Hostname()
+	host, _ := os.Hostname() // the name is only for messages
 	return fmt.Sprintf("worker %d on %s", os.Getpid(), host)
 }
 

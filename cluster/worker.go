@@ -33,12 +33,14 @@ const maxEvents = 1000
 // workerTimeout is the time after which the tasks of a silent worker go to another one. Tests shorten it.
 var workerTimeout = 10 * time.Second
 
-// work works for all searches until the process is interrupted.
+// work runs a Temporal worker that takes the workflows and activities of all searches, until the process is
+// interrupted.
 func work(c client.Client, a *activities) error {
 	w := worker.New(c, queue, worker.Options{
 		MaxConcurrentActivityExecutionSize: a.cores, // more would exceed the memory, and leave other workers idle
-		MaxHeartbeatThrottleInterval:       workerTimeout / 4,
-		StickyScheduleToStartTimeout:       workerTimeout / 2,
+		// Both are well below the time after which a worker counts as dead.
+		MaxHeartbeatThrottleInterval: workerTimeout / 4,
+		StickyScheduleToStartTimeout: workerTimeout / 2,
 	})
 	w.RegisterWorkflow(searchLevels)
 	w.RegisterActivity(a)
@@ -53,7 +55,7 @@ type position struct {
 
 func positionOf(s *checker.DiskSearch) position {
 	depth, partitions := s.Position()
-	return position{depth, partitions, s.Done()}
+	return position{Depth: depth, Partitions: partitions, Done: s.Done()}
 }
 
 // searchLevels is the workflow that continues a search until it ends. It finds one level after the other, all
@@ -64,11 +66,11 @@ func searchLevels(ctx workflow.Context, t task) error {
 		// The limit is for a step that kills each worker that takes it.
 		RetryPolicy: &temporal.RetryPolicy{InitialInterval: workerTimeout / 10, BackoffCoefficient: 1, MaximumAttempts: 100},
 	})
-	var a *activities
+	var a *activities // nil: Temporal takes only the names of its methods
 	var at position
 	err := workflow.ExecuteActivity(ctx, a.Position, t).Get(ctx, &at)
 	for err == nil && !at.Done {
-		if workflow.GetInfo(ctx).GetCurrentHistoryLength() > maxEvents {
+		if workflow.GetInfo(ctx).GetCurrentHistoryLength() > maxEvents { // start again with an empty history
 			return workflow.NewContinueAsNewError(ctx, searchLevels, t)
 		}
 		var steps []workflow.Future
@@ -103,7 +105,8 @@ type level struct {
 	users    int
 }
 
-// open opens a search, which must have at least the given number of levels. The caller holds a.mu.
+// open opens the search of a task, which must have at least the given number of levels. The caller holds a.mu. In
+// errors, "it" is this worker: withHeartbeats adds its name.
 func (a *activities) open(t task, depth int) (*checker.DiskSearch, error) {
 	if t.Program != program.Hash() {
 		return nil, errors.New("it runs another build of the program; copy the same file to all machines")
@@ -124,14 +127,15 @@ func (a *activities) open(t task, depth int) (*checker.DiskSearch, error) {
 	return s, err
 }
 
-// openUnshared is like open for an activity that shares nothing.
+// openUnshared locks a.mu and opens a search for one activity alone.
 func (a *activities) openUnshared(t task, depth int) (*checker.DiskSearch, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.open(t, depth)
 }
 
-// openShared is like open for the steps of a level. The caller must release the result.
+// openShared returns the search for a step at the given depth. The steps of one level and one run of the workflow
+// share it, so it is only opened for the first of them. The caller must release the result.
 func (a *activities) openShared(t task, workflow string, depth int) (*level, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -140,7 +144,7 @@ func (a *activities) openShared(t task, workflow string, depth int) (*level, err
 		if err != nil {
 			return nil, err
 		}
-		if l != nil && l.users == 0 {
+		if l != nil && l.users == 0 { // otherwise its last user closes it
 			l.Close()
 		}
 		a.current = &level{DiskSearch: s, depth: positionOf(s).Depth, workflow: workflow}
@@ -149,8 +153,9 @@ func (a *activities) openShared(t task, workflow string, depth int) (*level, err
 	return a.current, nil
 }
 
-// release ends the use of a level. The files of the last one stay open for a while, for its other steps. They must
-// be closed in the end, since the system frees the space of a removed file only then.
+// release ends one use of a level. If it has no more users, its files are closed: at once if it is outdated, and
+// otherwise after a while, since more of its steps may come. They must be closed in the end, because the system frees
+// the space of a removed file only then.
 func (a *activities) release(l *level) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -170,7 +175,8 @@ func (a *activities) release(l *level) {
 // Position returns the position of a search.
 func (a *activities) Position(ctx context.Context, t task) (at position, err error) {
 	err = withHeartbeats(ctx, func() error {
-		s, err := a.openUnshared(t, 0)
+		const anyDepth = 0
+		s, err := a.openUnshared(t, anyDepth)
 		if err == nil {
 			at = positionOf(s)
 		}
@@ -194,7 +200,8 @@ func (a *activities) Step(ctx context.Context, t task, depth, partition int) err
 	})
 }
 
-// CompleteLevel completes a level.
+// CompleteLevel completes the level after the first depth ones, once all its steps have succeeded. It returns the new
+// position.
 func (a *activities) CompleteLevel(ctx context.Context, t task, depth int) (at position, err error) {
 	err = withHeartbeats(ctx, func() error {
 		s, err := a.openUnshared(t, depth)
@@ -210,8 +217,9 @@ func (a *activities) CompleteLevel(ctx context.Context, t task, depth int) (at p
 	return at, err
 }
 
-// withHeartbeats calls work, and meanwhile reports to the server that this worker is alive. An error ends the search, unless the
-// worker is stopping or has been replaced.
+// withHeartbeats calls work, and meanwhile reports to the server that this worker is alive. It marks an error of work
+// as not retryable, which ends the search. But if ctx has ended, the worker is stopping or has been replaced, and
+// Temporal may repeat the activity elsewhere.
 func withHeartbeats(ctx context.Context, work func() error) error {
 	done, tick := make(chan bool), time.Tick(workerTimeout/4)
 	defer close(done)
@@ -229,8 +237,10 @@ func withHeartbeats(ctx context.Context, work func() error) error {
 	if err == nil || ctx.Err() != nil {
 		return err
 	}
+	const noType = ""
+	var noCause error
 	if fault, ok := errors.AsType[*machine.Fault](err); ok {
-		return temporal.NewNonRetryableApplicationError(err.Error(), faultType, nil, fault)
+		return temporal.NewNonRetryableApplicationError(err.Error(), faultType, noCause, fault)
 	}
-	return temporal.NewNonRetryableApplicationError(workerName()+": "+err.Error(), "", nil)
+	return temporal.NewNonRetryableApplicationError(workerName()+": "+err.Error(), noType, noCause)
 }

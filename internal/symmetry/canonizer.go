@@ -25,21 +25,21 @@ import (
 //
 // Representatives are not cached: finding one takes less time than a lookup in a cache.
 type Canonizer struct {
-	w        *machine.Worker
-	m        *machine.Machine
-	sets     []machine.Symmetry
-	renamers []func(s unsafe.Pointer, to *[machine.MaxMembers]uint8) // by set: the spec's function
-	best     []uint64                                                // the smallest renaming so far
-	work     []uint64                                                // the renaming that is being tried
-	keys     [][machine.MaxMembers]uint64                            // by set and place, ascending
-	runs     []run                                                   // members with the same key whose order matters
-	groupOf  [][machine.MaxMembers]uint8                             // by set and place: the group of equivalent members
-	to       [][machine.MaxMembers]uint8                             // by set: the renaming to apply
-	tried    int                                                     // orders tried for the current state
-	stop     func(tried int) bool                                    // called after every triesPerStop orders, if not nil
+	worker     *machine.Worker
+	m          *machine.Machine
+	sets       []machine.Symmetry
+	renamers   []func(s unsafe.Pointer, to *[machine.MaxMembers]uint8) // by set: the spec's function
+	best       []uint64                                                // the smallest renaming so far
+	work       []uint64                                                // the renaming that is being tried
+	keys       [][machine.MaxMembers]uint64                            // by set and place, ascending
+	runs       []run                                                   // members with the same key whose order matters
+	groupOf    [][machine.MaxMembers]uint8                             // by set and place: the group of equivalent members
+	renamingOf [][machine.MaxMembers]uint8                             // by set: the renaming to apply
+	tried      int                                                     // orders tried for the current state
+	stop       func(tried int) bool                                    // called after every triesPerStop orders, if not nil
 
-	derived *sortKeys // nil before the first state
-	current int       // the set whose function was called last
+	sortKeys *sortKeys // nil before the first state
+	current  int       // the set whose function was called last
 }
 
 // run is a range of members in one set: from to to-1.
@@ -54,9 +54,9 @@ func NewCanonizer(w *machine.Worker) *Canonizer {
 	m := w.Machine
 	words, sets := m.StateBytes/wordBytes, len(m.Symmetry)
 	c := &Canonizer{
-		w: w, m: m, sets: m.Symmetry, best: make([]uint64, words), work: make([]uint64, words),
+		worker: w, m: m, sets: m.Symmetry, best: make([]uint64, words), work: make([]uint64, words),
 		keys:    make([][machine.MaxMembers]uint64, sets),
-		groupOf: make([][machine.MaxMembers]uint8, sets), to: make([][machine.MaxMembers]uint8, sets),
+		groupOf: make([][machine.MaxMembers]uint8, sets), renamingOf: make([][machine.MaxMembers]uint8, sets),
 	}
 	for _, y := range m.Symmetry {
 		c.renamers = append(c.renamers, y.Renamer())
@@ -75,13 +75,13 @@ var identity = func() (to [machine.MaxMembers]uint8) {
 // rename applies the renaming c.to[set] to the members of a set in a state.
 func (c *Canonizer) rename(set int, words []uint64) {
 	c.current = set // for protect, if the function panics
-	c.renamers[set](machine.Pointer(words), &c.to[set])
+	c.renamers[set](machine.Pointer(words), &c.renamingOf[set])
 	c.m.ClearPadding(words)
 }
 
 // exchange renames the members i and j of a set to each other.
 func (c *Canonizer) exchange(set, i, j int, words []uint64) {
-	to := &c.to[set]
+	to := &c.renamingOf[set]
 	*to = identity
 	to[i], to[j] = to[j], to[i]
 	c.rename(set, words)
@@ -90,10 +90,10 @@ func (c *Canonizer) exchange(set, i, j int, words []uint64) {
 // canonize replaces a state by its representative. It sorts the members by key, and then tries all orders of members
 // with equal keys, to find the smallest state. If it is stopped, it returns false and leaves an arbitrary renaming.
 func (c *Canonizer) canonize(words []uint64) bool {
-	if c.derived == nil {
-		c.derived = newSortKeys(c)
+	if c.sortKeys == nil {
+		c.sortKeys = newSortKeys(c)
 	}
-	c.derived.compute(words, c.keys)
+	c.sortKeys.compute(words, c.keys)
 	for set := range c.sets {
 		c.sort(set, words)
 	}
@@ -123,7 +123,7 @@ func (c *Canonizer) sort(set int, words []uint64) {
 		return
 	}
 	for place, member := range order {
-		c.to[set][member] = uint8(place)
+		c.renamingOf[set][member] = uint8(place)
 		c.keys[set][place] = keys[member]
 	}
 	c.rename(set, words)
@@ -189,7 +189,7 @@ func (c *Canonizer) tryOrders(index int) bool {
 	if c.tried%triesPerStop != 0 {
 		return true
 	}
-	c.w.ReportProgress() // no single call of the spec's code takes long
+	c.worker.ReportProgress() // no single call of the spec's code takes long
 	return c.stop == nil || !c.stop(c.tried)
 }
 
@@ -233,7 +233,7 @@ var Stopped = &machine.Fault{Kind: "stopped", Where: machine.WhereRename}
 // protect calls f, which renames the members of a state. If the spec panics, the fault names the symmetric set.
 func (c *Canonizer) protect(state []byte, f func()) *machine.Fault {
 	const noIndex = 0 // a renaming belongs to no property
-	fault := c.w.Protect(machine.CallRename, noIndex, state, f)
+	fault := c.worker.Protect(machine.CallRename, noIndex, state, f)
 	if fault != nil {
 		fault.Set = c.sets[c.current].Name
 	}
@@ -263,7 +263,7 @@ func (c *Canonizer) Rename(state []byte, number uint64) *machine.Fault {
 	return c.protect(state, func() {
 		for set := range c.sets {
 			// This is the shuffle of Fisher and Yates, with the digits of number as its choices.
-			to := &c.to[set]
+			to := &c.renamingOf[set]
 			*to = identity
 			for i := c.sets[set].Members - 1; i > 0; i-- {
 				j := i - int(number%uint64(i+1))
@@ -279,7 +279,7 @@ func (c *Canonizer) Rename(state []byte, number uint64) *machine.Fault {
 
 // rotate renames each of the first n members of a set to the next one, and the last of them to the first.
 func (c *Canonizer) rotate(state []byte, set, n int) *machine.Fault {
-	to := &c.to[set]
+	to := &c.renamingOf[set]
 	*to = identity
 	for i := range n {
 		to[i] = uint8((i + 1) % n)

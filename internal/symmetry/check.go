@@ -84,7 +84,7 @@ func (c *Canonizer) Verify(state []byte, properties []int, most uint64) (states 
 		if c.stop != nil && c.stop(ordersTried) {
 			return uint64(at), Stopped
 		}
-		x.state, x.anyRepresentative = orbit.State(at), at >= canonized
+		x.state, x.skipRepresentatives = orbit.State(at), at >= canonized
 		visited := uint64(at + 1)
 		if fault := x.expand(); fault != nil {
 			return visited, fault
@@ -160,11 +160,11 @@ type comparison struct {
 	steps      *machine.Batch // from state
 	seed       maphash.Seed
 
-	anyRepresentative bool // whether to skip the comparison of representatives
+	skipRepresentatives bool // whether to skip the comparison of representatives
 
-	states  *machine.Batch // see the following constants
-	renamed *machine.Batch // steps, with their states renamed
-	others  *machine.Batch // steps from the renaming
+	states       *machine.Batch // see the following constants
+	renamedSteps *machine.Batch // steps, with their states renamed
+	otherSteps   *machine.Batch // steps from the renaming
 }
 
 // The positions in comparison.states.
@@ -180,7 +180,7 @@ const (
 func (x *comparison) expand() (fault *machine.Fault) {
 	if x.steps == nil {
 		const steps = 16 // batches grow if there are more
-		x.steps, x.renamed, x.others = x.m.NewBatch(steps), x.m.NewBatch(steps), x.m.NewBatch(steps)
+		x.steps, x.renamedSteps, x.otherSteps = x.m.NewBatch(steps), x.m.NewBatch(steps), x.m.NewBatch(steps)
 		x.states = x.m.NewBatch(positions)
 		x.seed = maphash.MakeSeed()
 	}
@@ -189,11 +189,11 @@ func (x *comparison) expand() (fault *machine.Fault) {
 	for range positions {
 		x.states.Append(x.state)
 	}
-	x.within, fault = x.w.Within(x.state)
+	x.within, fault = x.worker.Within(x.state)
 	if fault == nil && x.within {
-		fault = x.w.Expand(x.state, x.steps)
+		fault = x.worker.Expand(x.state, x.steps)
 	}
-	if fault != nil || x.anyRepresentative {
+	if fault != nil || x.skipRepresentatives {
 		return fault
 	}
 	return x.Canonize(x.states.State(ownRepresentative))
@@ -210,7 +210,7 @@ func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.
 	if fault := x.compareRepresentatives(other); fault != nil {
 		return fault
 	}
-	within, fault := x.w.Within(other)
+	within, fault := x.worker.Within(other)
 	if fault != nil {
 		return fault
 	}
@@ -230,14 +230,14 @@ func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.
 func (x *comparison) compareProperties(other []byte) *machine.Fault {
 	for _, p := range x.properties {
 		if x.m.Properties[p].Kind.Scope() == machine.OnEnds { // a check for deadlocks, which depends on Terminal
-			terminal, fault := x.w.Terminal(x.state)
-			otherTerminal, otherFault := x.w.Terminal(other)
+			terminal, fault := x.worker.Terminal(x.state)
+			otherTerminal, otherFault := x.worker.Terminal(other)
 			if terminal != otherTerminal || (fault == nil) != (otherFault == nil) {
 				return x.namesMember(&machine.Call{Kind: machine.CallTerminal})
 			}
 		}
-		values, fault := x.w.Values(p, x.state)
-		otherValues, otherFault := x.w.Values(p, other)
+		values, fault := x.worker.Values(p, x.state)
+		otherValues, otherFault := x.worker.Values(p, other)
 		if values != otherValues || (fault == nil) != (otherFault == nil) {
 			return x.namesMember(&machine.Call{Kind: machine.CallProperty, Property: p})
 		}
@@ -247,7 +247,7 @@ func (x *comparison) compareProperties(other []byte) *machine.Fault {
 
 // compareRepresentatives compares the representative of the state with that of its renaming.
 func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
-	if x.anyRepresentative {
+	if x.skipRepresentatives {
 		return nil
 	}
 	representative := x.states.State(otherRepresentative)
@@ -262,21 +262,21 @@ func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
 		Kind: machine.Asymmetric, Where: machine.WhereRename,
 		What: "a state and its renaming have different representatives: " +
 			"the renaming function does not compose, or renames an integer that has no identifier type of its own",
-		Keys: x.derived.misleading(machine.Words(x.state), machine.Words(other)),
+		Keys: x.sortKeys.misleading(machine.Words(x.state), machine.Words(other)),
 	}
 }
 
 // compareSteps compares the steps from x.state with those from other, which is its renaming by rename. The renamed
 // successors of the state must be the successors of other, and step invariants must have the same values.
 func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machine.Fault) *machine.Fault {
-	x.others.Truncate(0)
-	if fault := x.w.Expand(other, x.others); fault != nil {
+	x.otherSteps.Truncate(0)
+	if fault := x.worker.Expand(other, x.otherSteps); fault != nil {
 		what := "it fails only in a renaming of the state: " + fault.What
 		return &machine.Fault{Kind: machine.Asymmetric, Where: fault.Where, Call: fault.Call, What: what}
 	}
-	x.renamed.Truncate(0)
+	x.renamedSteps.Truncate(0)
 	for i, l := range x.steps.Labels {
-		renamedSuccessor := x.renamed.Next(x.steps.State(i), l)
+		renamedSuccessor := x.renamedSteps.Next(x.steps.State(i), l)
 		if fault := rename(renamedSuccessor); fault != nil {
 			return fault
 		}
@@ -284,14 +284,14 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 			if x.m.Properties[p].Kind.Scope() != machine.OnSteps {
 				continue
 			}
-			violated, fault := x.w.CheckStep(x.state, x.steps.State(i), []int{p})
-			otherViolated, otherFault := x.w.CheckStep(other, renamedSuccessor, []int{p})
+			violated, fault := x.worker.CheckStep(x.state, x.steps.State(i), []int{p})
+			otherViolated, otherFault := x.worker.CheckStep(other, renamedSuccessor, []int{p})
 			if violated != otherViolated || (fault == nil) != (otherFault == nil) {
 				return x.namesMember(&machine.Call{Kind: machine.CallProperty, Property: p})
 			}
 		}
 	}
-	if x.sum(x.renamed) == x.sum(x.others) {
+	if x.hashOfSteps(x.renamedSteps) == x.hashOfSteps(x.otherSteps) {
 		return nil
 	}
 	// Labels differ in a renaming, so steps are compared by action and successor. The sums also differ
@@ -327,7 +327,7 @@ func (x *comparison) sameSuccessors(action int, ignored string) bool {
 		}
 		return set
 	}
-	return maps.Equal(successors(x.renamed), successors(x.others))
+	return maps.Equal(successors(x.renamedSteps), successors(x.otherSteps))
 }
 
 // variableOf returns the name of the array that a field belongs to, or else its own name.
@@ -348,7 +348,7 @@ func (x *comparison) diagnose(action int) string {
 			suspects = append(suspects, variable)
 		}
 		for i := range x.steps.Labels {
-			if x.m.FieldDiffers(j, x.steps.State(i), x.renamed.State(i)) {
+			if x.m.FieldDiffers(j, x.steps.State(i), x.renamedSteps.State(i)) {
 				renamed[variable] = true
 			}
 		}
@@ -360,8 +360,8 @@ func (x *comparison) diagnose(action int) string {
 	return cmp.Or(strings.Join(forgotten, " or "), "a field") + " is not renamed, or it treats members differently"
 }
 
-// sum returns a hash of the steps in a batch that does not depend on their order.
-func (x *comparison) sum(b *machine.Batch) (sum uint64) {
+// hashOfSteps returns a hash of the steps in a batch that does not depend on their order.
+func (x *comparison) hashOfSteps(b *machine.Batch) (sum uint64) {
 	for i, l := range b.Labels {
 		actionFactor := uint64(2*x.m.ActionOf(l) + 1) // odd, so that multiplying loses no bits
 		sum += maphash.Bytes(x.seed, b.State(i)) * actionFactor

@@ -20,22 +20,22 @@ import (
 // renamed only under a condition that the test states do not meet. The checks of symmetry notice it and name the
 // field in [machine.Fault.Keys], and the search begins again without it: see [WithoutKeys].
 type sortKeys struct {
-	c          *Canonizer
-	containers []container
-	fields     []string        // by byte: the field that it belongs to, without indices, if it has keys
-	ones       []uint64        // a state with 1 in each byte of the fields outside containers
-	plain      []uint64        // by word: the bits outside containers that have weights
-	ofBit      [][]weight      // by bit
-	orbits     map[role]uint64 // results of orbitHash
+	canonizer    *Canonizer
+	containers   []container
+	fields       []string        // by byte: the field that it belongs to, without indices, if it has keys
+	ones         []uint64        // a state with 1 in each byte of the fields outside containers
+	weightedBits []uint64        // by word: the bits outside containers that have weights
+	ofBit        [][]weight      // by bit
+	orbits       map[role]uint64 // results of orbitHash
 }
 
 // container is an Optional, Seq or Bag. Its first byte is the number of its elements.
 type container struct {
 	field        string
-	at           int // offset in the state of the number of elements
-	data         int // offset in the state of the first element
+	countOffset  int // offset in the state of the number of elements
+	dataOffset   int // offset in the state of the first element
 	elementBytes int
-	of           map[string][]weight // by element
+	weightsOf    map[string][]weight // by element
 }
 
 // atom is a bit, or an element of a container.
@@ -58,7 +58,7 @@ const (
 
 // newSortKeys finds the containers of the state, and the weights of all other bits.
 func newSortKeys(c *Canonizer) *sortKeys {
-	k := &sortKeys{c: c, plain: make([]uint64, len(c.work)), ofBit: make([][]weight, 64*len(c.work))}
+	k := &sortKeys{canonizer: c, weightedBits: make([]uint64, len(c.work)), ofBit: make([][]weight, 64*len(c.work))}
 	k.orbits, k.ones = map[role]uint64{}, make([]uint64, len(c.work))
 	k.fields = make([]string, c.m.StateBytes)
 	const offset = 0
@@ -68,7 +68,7 @@ func newSortKeys(c *Canonizer) *sortKeys {
 			k.ofBit[bit] = k.weights(atom{index: bit})
 		}
 		if k.ofBit[bit] != nil {
-			k.plain[bit/64] |= 1 << (bit % 64)
+			k.weightedBits[bit/64] |= 1 << (bit % 64)
 		}
 	}
 	return k
@@ -77,7 +77,7 @@ func newSortKeys(c *Canonizer) *sortKeys {
 // add records the layout of a part of the state, given its type, its name and its offset in bytes. It adds containers
 // to k.containers, and the bytes of other fields to k.ones and k.fields.
 func (k *sortKeys) add(t reflect.Type, field string, offset int) {
-	ignored := slices.Contains(k.c.m.IgnoredKeys, field)
+	ignored := slices.Contains(k.canonizer.m.IgnoredKeys, field)
 	isSeq := machine.CollectionOf(t) == machine.Seq // also the inside of a Bag
 	switch {
 	case isSeq, machine.IsOptional(t):
@@ -87,7 +87,8 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 		}
 		if size := int(data.Type.Size()); size > 0 && !ignored {
 			k.containers = append(k.containers, container{
-				field: field, at: offset, data: offset + int(data.Offset), elementBytes: size, of: map[string][]weight{},
+				field: field, countOffset: offset, dataOffset: offset + int(data.Offset), elementBytes: size,
+				weightsOf: map[string][]weight{},
 			})
 		}
 	case t.Kind() == reflect.Struct:
@@ -100,7 +101,8 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 		}
 	default:
 		// An integer of a named member type gives no keys: 0 is both a member and the empty field.
-		identifier := t.PkgPath() != "" && slices.ContainsFunc(k.c.sets, func(set machine.Symmetry) bool { return set.Member == t })
+		hasThisType := func(set machine.Symmetry) bool { return set.Member == t }
+		identifier := t.PkgPath() != "" && slices.ContainsFunc(k.canonizer.sets, hasThisType)
 		for i := range int(t.Size()) {
 			machine.Bytes(k.ones)[offset+i] = 1
 			if !ignored && !identifier {
@@ -147,10 +149,10 @@ func (k *sortKeys) keysIn(field string, words []uint64) [][machine.MaxMembers]ui
 	}
 	for _, container := range k.containers {
 		if container.field != field {
-			machine.Bytes(only)[container.at] = 0
+			machine.Bytes(only)[container.countOffset] = 0
 		}
 	}
-	keys := make([][machine.MaxMembers]uint64, len(k.c.sets))
+	keys := make([][machine.MaxMembers]uint64, len(k.canonizer.sets))
 	k.compute(only, keys)
 	for set := range keys {
 		slices.Sort(keys[set][:])
@@ -175,21 +177,21 @@ func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 		}
 	}
 	for i, word := range words {
-		for rest := word & k.plain[i]; rest != 0; rest &= rest - 1 { // each bit that is 1 and has weights
+		for rest := word & k.weightedBits[i]; rest != 0; rest &= rest - 1 { // each bit that is 1 and has weights
 			add(k.ofBit[64*i+bits.TrailingZeros64(rest)])
 		}
 	}
 	state := machine.Bytes(words)
 	for i, container := range k.containers {
-		for n := range int(state[container.at]) {
-			element := state[container.data+n*container.elementBytes:][:container.elementBytes]
-			weights, known := container.of[string(element)]
+		for n := range int(state[container.countOffset]) {
+			element := state[container.dataOffset+n*container.elementBytes:][:container.elementBytes]
+			weights, known := container.weightsOf[string(element)]
 			if !known {
-				if len(container.of) == maxElements {
-					clear(container.of)
+				if len(container.weightsOf) == maxElements {
+					clear(container.weightsOf)
 				}
 				weights = k.weights(atom{index: i, element: string(element)})
-				container.of[string(element)] = weights
+				container.weightsOf[string(element)] = weights
 			}
 			add(weights)
 		}
@@ -199,7 +201,7 @@ func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 // weights returns what an atom (a bit, or an element of a container) adds to the sort key of each member. It omits
 // weights of 0. It returns nil if some renaming does not turn the atom into exactly one atom.
 func (k *sortKeys) weights(a atom) (all []weight) {
-	for set, symmetric := range k.c.sets {
+	for set, symmetric := range k.canonizer.sets {
 		values := make([]uint64, symmetric.Members)
 		for member := range values {
 			values[member] = k.orbitHash(a, set, member)
@@ -255,7 +257,7 @@ func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
 	seen := map[role]bool{orbit[0]: true}
 	for i := 0; i < len(orbit); i++ {
 		sum += orbit[i].hash()
-		for renamedSet, symmetric := range k.c.sets {
+		for renamedSet, symmetric := range k.canonizer.sets {
 			for _, renaming := range generators(symmetric.Members) {
 				renamed, ok := k.renamed(orbit[i].atom, renamedSet, &renaming)
 				if !ok || len(orbit) > maxOrbit {
@@ -298,7 +300,7 @@ func generators(n int) [2][machine.MaxMembers]uint8 {
 // renamed returns the atom into which a renaming turns a, or false if there is not exactly one.
 func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b atom, ok bool) {
 	defer func() { _ = recover() }() // the state is unreachable, so the spec may reject it
-	k.c.to[set] = *to
+	k.canonizer.renamingOf[set] = *to
 	if a.element != "" {
 		return k.renamedElement(a, set)
 	}
@@ -308,16 +310,16 @@ func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b at
 // renamedElement returns the atom into which the current renaming of a set turns an element of a container. It renames
 // a state that has only this element. ok is false unless the result has exactly one element.
 func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
-	state := machine.Bytes(k.c.work)
+	state := machine.Bytes(k.canonizer.work)
 	clear(state)
-	state[k.containers[a.index].at] = 1 // the number of elements
-	copy(state[k.containers[a.index].data:], a.element)
-	k.c.rename(set, k.c.work)
+	state[k.containers[a.index].countOffset] = 1 // the number of elements
+	copy(state[k.containers[a.index].dataOffset:], a.element)
+	k.canonizer.rename(set, k.canonizer.work)
 	elements := 0
 	for i, container := range k.containers {
-		elements += int(state[container.at])
-		if state[container.at] > 0 {
-			b = atom{index: i, element: string(state[container.data:][:container.elementBytes])}
+		elements += int(state[container.countOffset])
+		if state[container.countOffset] > 0 {
+			b = atom{index: i, element: string(state[container.dataOffset:][:container.elementBytes])}
 		}
 	}
 	return b, elements == 1
@@ -326,7 +328,7 @@ func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 // renamedBit returns the atom into which the current renaming of a set turns a bit. It renames pairs of states that
 // differ only in this bit. ok is false unless each pair then differs in the same single bit.
 func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
-	c := k.c
+	c := k.canonizer
 	with, without := c.work, c.best
 	// The bit must move to the same place, and keep its value, whatever the other fields contain.
 	for fill := range uint64(fills) {

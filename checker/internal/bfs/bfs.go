@@ -80,7 +80,7 @@ func (s *search) report() *result.Run {
 	}
 	// Coverage and growth call the spec's code again, so they are skipped if it has failed.
 	canExpand := r.Fault == nil && !s.summary.HasFault() && r.Distinct > 0
-	wantsCoverage := s.o.Coverage || !s.o.NoCoverage && r.Distinct <= coverageStates
+	wantsCoverage := s.options.Coverage || !s.options.NoCoverage && r.Distinct <= coverageStates
 	if canExpand && wantsCoverage {
 		s.addCoverage(r)
 	}

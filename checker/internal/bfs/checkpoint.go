@@ -26,7 +26,7 @@ type levelSummary struct {
 
 // restore opens the checkpoint and adds its levels, if it has any. If that fails, it stops the search.
 func (s *search) restore() {
-	file, err := checkpoint.Open(s.o.Checkpoint, checkpoint.Identify(s.m, s.o.Properties, s.o.Symmetry))
+	file, err := checkpoint.Open(s.options.Checkpoint, checkpoint.Identify(s.m, s.options.Properties, s.options.Symmetry))
 	if err != nil {
 		s.stop(err)
 		return
@@ -56,7 +56,7 @@ func (s *search) restore() {
 		s.summary = saved.Summary
 		if !s.agrees() {
 			s.summary = engine.Summary{}
-			s.stop(errors.New(s.o.Checkpoint + " is the checkpoint of a spec with other steps or properties"))
+			s.stop(errors.New(s.options.Checkpoint + " is the checkpoint of a spec with other steps or properties"))
 		}
 	}
 	s.collect()
@@ -115,7 +115,7 @@ func (s *search) levelAgrees(level int) bool {
 // possibleDiscoveries returns a discovery in a level for each property that the saved search has checked there.
 // expanded reports whether that search has generated the successors of the level.
 func (s *search) possibleDiscoveries(level int, expanded bool) (all []engine.Discovery) {
-	for _, p := range s.o.Properties {
+	for _, p := range s.options.Properties {
 		d := engine.Discovery{Goal: machine.Goal{Property: p}, Level: level, Steps: level}
 		if saved := s.summary.Discovery(d.Goal); saved != nil && saved.Level < level {
 			continue // it was already decided

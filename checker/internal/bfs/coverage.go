@@ -32,7 +32,7 @@ type coverage struct {
 // requested.
 func (s *search) addCoverage(r *result.Run) {
 	budget := time.Since(s.started)
-	if !s.o.Coverage {
+	if !s.options.Coverage {
 		budget /= 10
 	}
 	graceCtx, release := supervise.Prolong(s.ctx, budget)
@@ -83,7 +83,7 @@ func (s *search) mergeCoverage(r *result.Run, all []coverage) {
 
 // add adds a state and its successors to the coverage.
 func (c *coverage) add(w *worker, state []byte) {
-	m := w.s.m
+	m := w.search.m
 	for i, values := range c.values {
 		value := m.FieldBytes(i, state)
 		changed := c.before == nil || !bytes.Equal(value, m.FieldBytes(i, c.before))

@@ -38,7 +38,7 @@ func (s *search) checkLiveness() {
 	}
 	concurrent := s.planLiveness()
 	if concurrent == 0 {
-		s.incomplete = liveness.Unchecked(engine.MemoryLimit(s.o.MaxMemory))
+		s.incomplete = liveness.Unchecked(engine.MemoryLimit(s.options.MaxMemory))
 		return
 	}
 	properties := s.evaluatePredicates()
@@ -96,8 +96,8 @@ func (s *search) planLiveness() (concurrent int) {
 		return 0
 	}
 	s.extraBytes = shared + int64(concurrent)*perProperty
-	if limit := s.o.MaxMemory; limit > 0 {
-		share := (limit - s.o.OtherMemory - used) / int64(concurrent)
+	if limit := s.options.MaxMemory; limit > 0 {
+		share := (limit - s.options.OtherMemory - used) / int64(concurrent)
 		s.graph.LoopBytes = max(leastLoopBytes, share-perProperty)
 	}
 	return concurrent
@@ -153,7 +153,7 @@ func (s *search) growGraph() {
 // reportLiveness adds the results of checkLiveness to r.
 func (s *search) reportLiveness(r *result.Run) {
 	r.Edges, r.EdgeBytes = s.graph.Edges(), s.graph.Bytes()
-	for i, p := range s.o.Properties {
+	for i, p := range s.options.Properties {
 		res := s.temporalResults[p]
 		if res == nil {
 			continue

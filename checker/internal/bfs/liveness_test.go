@@ -102,7 +102,7 @@ func TestPlanTemporal(t *testing.T) {
 		{0, 0, 3}, {used + each - 1, 0, 0}, {used + each, 1 << 20, 1}, {used + 2*each - 1, 1 << 20, 1}, {used + 2*each, 1 << 20, 2},
 		{used + 3*each + 3*spare, spare, 3},
 	} {
-		s.o.MaxMemory, s.graph.LoopBytes, s.extraBytes = c.limit, 0, 0
+		s.options.MaxMemory, s.graph.LoopBytes, s.extraBytes = c.limit, 0, 0
 		together := s.planLiveness()
 		if together != c.together || s.graph.LoopBytes != c.loopBytes {
 			t.Errorf("%+v: got %d at once with %d bytes for loops", c, together, s.graph.LoopBytes)

@@ -34,14 +34,14 @@ func (s *search) requireRoom(extra int64) bool {
 	if s.fits(s.bytes() + s.levelBytes() + s.trailBytes() + nextChunks + extra) {
 		return true
 	}
-	s.stop(engine.MemoryLimit(s.o.MaxMemory))
+	s.stop(engine.MemoryLimit(s.options.MaxMemory))
 	return false
 }
 
 // fits reports whether the search may use this many bytes in total. OtherMemory counts against the limit too; a
 // MaxMemory of 0 means no limit.
 func (s *search) fits(bytes int64) bool {
-	return s.o.MaxMemory <= 0 || bytes+s.o.OtherMemory <= s.o.MaxMemory
+	return s.options.MaxMemory <= 0 || bytes+s.options.OtherMemory <= s.options.MaxMemory
 }
 
 // bytes returns the number of bytes currently used outside the Go heap.

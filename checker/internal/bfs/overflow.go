@@ -51,7 +51,7 @@ func (s *search) checkOverflow() {
 // noteMayOverflow sets w.mayOverflow if a new state has an integer near the end of its range.
 func (w *worker) noteMayOverflow() {
 	for _, i := range w.newStates {
-		if w.s.checksOverflow || w.mayOverflow {
+		if w.search.checksOverflow || w.mayOverflow {
 			return
 		}
 		w.mayOverflow = w.Evaluator.MayOverflow(w.Batch.State(i))

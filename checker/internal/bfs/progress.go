@@ -9,17 +9,17 @@ import (
 
 // watchProgress reports progress until stop is called.
 func (s *search) watchProgress() (stop func()) {
-	if s.o.Progress == nil {
+	if s.options.Progress == nil {
 		return func() {}
 	}
-	done, tick := make(chan bool), time.Tick(cmp.Or(s.o.ProgressEvery, time.Second))
+	done, tick := make(chan bool), time.Tick(cmp.Or(s.options.ProgressEvery, time.Second))
 	go func() {
 		for {
 			select {
 			case <-done:
 				return
 			case <-tick:
-				s.o.Progress(s.currentProgress())
+				s.options.Progress(s.currentProgress())
 			}
 		}
 	}()
@@ -31,7 +31,7 @@ func (s *search) currentProgress() engine.Progress {
 	p := *s.progress.Load()
 	p.Distinct, p.Memory, p.Elapsed = uint64(s.set.Known()), s.bytes(), time.Since(s.started)
 	for _, w := range s.workers {
-		p.Generated += w.published.Load() // what it has generated in the current level
+		p.Generated += w.publishedGenerated.Load() // what it has generated in the current level
 	}
 	return p
 }

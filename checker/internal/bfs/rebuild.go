@@ -25,7 +25,7 @@ func (s *search) rebuildBehaviours() {
 			s.noTraces = err.Error()
 		}
 	}()
-	release := context.AfterFunc(s.ctx, func() { s.hurry.Store(true) })
+	release := context.AfterFunc(s.ctx, func() { s.ctxEnded.Store(true) })
 	defer release()
 	var wanted []*engine.Discovery
 	for i, d := range s.summary.Found {
@@ -77,7 +77,7 @@ func (s *search) rebuild(discoveries []*engine.Discovery) {
 // only from each level to the next, in the order of labels. It is quick if many states lead to the discovery, which is
 // when markLevel is slow. After 1/64 of the states it gives up, and returns false without any marks.
 func (s *search) markDepthFirst(t trail) bool {
-	if s.o.Symmetry {
+	if s.options.Symmetry {
 		return false // the order of a representative's successors is not that of its renamings
 	}
 	w, visited := s.workers[0], map[seen.Ref]bool{}
@@ -145,7 +145,7 @@ func (s *search) markLevel(trails []trail, level int, next filter) filter {
 		}
 	}
 	s.visitLevel(level, func(w *worker, r seen.Ref, state []byte) {
-		if withoutMark.Load() == 0 && s.hurry.Load() {
+		if withoutMark.Load() == 0 && s.ctxEnded.Load() {
 			return
 		}
 		var successors []seen.Ref
@@ -207,7 +207,7 @@ func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 		return d.Fault
 	}
 	for _, state := range b.States {
-		if fault := s.workers[0].CheckSymmetry(state, s.o.Properties); fault != nil {
+		if fault := s.workers[0].CheckSymmetry(state, s.options.Properties); fault != nil {
 			return fault
 		}
 	}

@@ -22,7 +22,7 @@ import (
 type search struct {
 	ctx     context.Context // see explore
 	m       *machine.Machine
-	o       engine.Options
+	options engine.Options
 	plan    engine.Plan
 	workers []*worker
 	started time.Time
@@ -44,7 +44,7 @@ type search struct {
 	explored   bool        // explore has returned; later passes visit all states, even after stop
 	exhausted  bool        // all states within the bound were expanded
 	incomplete error       // why the search has ended early, or nil
-	hurry      atomic.Bool // ctx has ended while behaviours are rebuilt
+	ctxEnded   atomic.Bool // ctx has ended while behaviours are rebuilt
 	unsaved    string      // see result.Run.Unsaved
 	noTraces   string      // see result.Run.NoTraces
 
@@ -58,7 +58,7 @@ type search struct {
 type worker struct {
 	_ memory.Padding
 	engine.Expander
-	s      *search
+	search *search
 	index  int
 	writer *seen.Writer
 	// gate is held while the worker uses the set. Only search.grow contends for it, and it is taken once for many states.
@@ -72,12 +72,12 @@ type worker struct {
 	heldQuery   seen.Query
 	heldParents []engine.Parent
 
-	published        atomic.Uint64 // copy of Generated after the last batch
-	mayOverflow      bool          // some new state has an integer near the end of its range
-	tried, mostTried int           // orders of members tried for the current state, and the maximum for any: see stopTrying
-	sought           []uint64      // states for lookUp
-	unwritten        []uint64      // states for the checkpoint
-	_                memory.Padding
+	publishedGenerated atomic.Uint64 // copy of Generated after the last batch
+	mayOverflow        bool          // some new state has an integer near the end of its range
+	tried, mostTried   int           // orders of members tried for the current state, and the maximum for any: see stopTrying
+	sought             []uint64      // states for lookUp
+	unwritten          []uint64      // states for the checkpoint
+	_                  memory.Padding
 }
 
 // newSearch returns a search with an empty seen set and its workers. The caller must close it.
@@ -92,7 +92,7 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 		base = m.Init[0]
 	}
 	s := &search{
-		m: m, o: o, plan: o.Plan(m, o.Properties), started: time.Now(),
+		m: m, options: o, plan: o.Plan(m, o.Properties), started: time.Now(),
 		set: seen.New(base, o.Workers), levelStarts: [][]int{make([]int, o.Workers)},
 		temporal: m.Agenda(o.Properties)[machine.OnBehaviours], temporalResults: map[int]*result.Result{},
 	}
@@ -102,7 +102,7 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	}
 	for i, writer := range s.set.Writers() {
 		w := &worker{
-			Expander: *s.plan.NewExpander(), s: s, index: i, writer: writer,
+			Expander: *s.plan.NewExpander(), search: s, index: i, writer: writer,
 			held:    m.NewBatch(2 * engine.BatchStates), // as large as Expander.Batch, with which it is swapped
 			visited: make([]uint64, visitedStates*m.StateBytes/memory.WordBytes),
 		}
@@ -119,7 +119,7 @@ func (s *search) explore(ctx context.Context) {
 	s.ctx = ctx
 	release := context.AfterFunc(ctx, func() { s.stop(context.Cause(ctx)) })
 	defer release()
-	if s.o.Checkpoint != "" {
+	if s.options.Checkpoint != "" {
 		s.restore()
 	}
 	if s.levels() == 0 { // nothing was restored
@@ -195,7 +195,7 @@ func (s *search) expandLevel() {
 // flush starts the query for the current batch. While the processor prefetches memory for it,
 // flush inserts the previous batch.
 func (w *worker) flush() {
-	w.CheckSteps(w.s.lastLevel())
+	w.CheckSteps(w.search.lastLevel())
 	w.gate.Lock()
 	w.writer.Prepare(&w.query, w.Batch.Words())
 	w.gate.Unlock()
@@ -204,15 +204,15 @@ func (w *worker) flush() {
 	w.query, w.heldQuery = w.heldQuery, w.query
 	w.Parents, w.heldParents = w.heldParents, w.Parents
 	w.insert()
-	w.published.Store(w.Generated) // for progress reports
-	if limit := w.s.o.MaxStates; limit > 0 && uint64(w.s.set.Known()) > limit {
-		w.s.stop(engine.StateLimit(limit))
+	w.publishedGenerated.Store(w.Generated) // for progress reports
+	if limit := w.search.options.MaxStates; limit > 0 && uint64(w.search.set.Known()) > limit {
+		w.search.stop(engine.StateLimit(limit))
 	}
 }
 
 // insert inserts the batch into the seen set and checks the new states.
 func (w *worker) insert() {
-	s := w.s
+	s := w.search
 	defer w.Clear()
 	defer s.recoverMemory()
 	newLevel := s.lastLevel() + 1
@@ -235,8 +235,8 @@ func (w *worker) insert() {
 // insertPart inserts the next states of the query, and sets w.newStates to the positions of the new ones. It grows the
 // set first if necessary. If the memory limit is reached, it stops the search and returns false.
 func (w *worker) insertPart() bool {
-	if w.s.set.Full() {
-		grown := w.s.grow()
+	if w.search.set.Full() {
+		grown := w.search.grow()
 		if !grown {
 			return false
 		}
@@ -244,7 +244,7 @@ func (w *worker) insertPart() bool {
 	w.gate.Lock()
 	defer w.gate.Unlock()
 	const extraBytes = 0 // requireRoom already counts the next chunk of each writer
-	hasRoom := w.s.requireRoom(extraBytes)
+	hasRoom := w.search.requireRoom(extraBytes)
 	if !hasRoom {
 		return false
 	}
@@ -276,7 +276,7 @@ func (s *search) addLevel() {
 func (s *search) collect() {
 	for _, w := range s.workers {
 		s.summary.MoveFrom(&w.Summary)
-		w.published.Store(0) // the count is now in s.summary
+		w.publishedGenerated.Store(0) // the count is now in s.summary
 	}
 	last := s.lastLevel()
 	s.progress.Store(&engine.Progress{
@@ -331,12 +331,12 @@ func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (b
 // visitBlock calls visit for the states from to to-1 of a sequence. It copies a few states at a time, so that it does
 // not hold its gate during visit, which may have to grow the set.
 func (w *worker) visitBlock(states seen.Sequence, from, to int, visit func(*worker, seen.Ref, []byte)) {
-	visited, size := memory.Bytes(w.visited), w.s.m.StateBytes
+	visited, size := memory.Bytes(w.visited), w.search.m.StateBytes
 	for ; from < to; from += visitedStates {
 		n := min(visitedStates, to-from)
 		w.gate.Lock()
 		for i := range n {
-			w.s.set.Read(states.Ref(from+i), visited[i*size:][:size])
+			w.search.set.Read(states.Ref(from+i), visited[i*size:][:size])
 		}
 		w.gate.Unlock()
 		for i := range n {

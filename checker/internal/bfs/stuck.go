@@ -22,7 +22,7 @@ func (s *search) checkSupervised(ctx context.Context) *result.Run {
 	stopProgress := s.watchProgress()
 	defer stopProgress()
 	var r *result.Run
-	fault := supervise.Run(s.m, callers, s.o.StepTimeout, func() { r = s.check(ctx) })
+	fault := supervise.Run(s.m, callers, s.options.StepTimeout, func() { r = s.check(ctx) })
 	if fault == nil {
 		return r
 	}
@@ -61,7 +61,7 @@ const retraceStates = 1 << 20
 // searchTo runs a second search up to the state of a call that did not return, without repeating the call. It returns
 // a run whose fault has a behaviour to that state, or nil if it does not find the state.
 func (s *search) searchTo(fault *machine.Fault) *result.Run {
-	o, call := s.o, fault.Call
+	o, call := s.options, fault.Call
 	if call == nil {
 		return nil
 	}

@@ -100,14 +100,14 @@ func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.O
 // During explore, it gives up once the search is stopped, and records the most orders that a finished state needed.
 // Afterwards, it gives up on a state that needs more than that: such a state is not in the seen set.
 func (w *worker) stopTrying(tried int) bool {
-	if w.s.explored {
+	if w.search.explored {
 		hasTriedAsMany := func(other *worker) bool { return tried <= max(other.tried, other.mostTried) }
-		return !slices.ContainsFunc(w.s.workers, hasTriedAsMany)
+		return !slices.ContainsFunc(w.search.workers, hasTriedAsMany)
 	}
 	if tried <= w.tried { // the count has restarted, so the previous state is finished
 		w.mostTried = max(w.mostTried, w.tried)
 	}
-	if w.s.stopped() {
+	if w.search.stopped() {
 		w.tried = 0 // this state is dropped, so it does not count
 		return true
 	}

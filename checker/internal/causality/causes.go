@@ -68,13 +68,13 @@ func Causes(ctx context.Context, m *machine.Machine, goal machine.Goal, b *machi
 
 // analysis looks for the causes in one behaviour.
 type analysis struct {
-	ctx       context.Context
-	m         *machine.Machine
-	goal      machine.Goal
-	b         *machine.Behaviour
-	evaluator *machine.Evaluator
-	parts     []part
-	tries     int // evaluations so far: see maxEvaluations
+	ctx         context.Context
+	m           *machine.Machine
+	goal        machine.Goal
+	behaviour   *machine.Behaviour
+	evaluator   *machine.Evaluator
+	parts       []part
+	evaluations int // evaluations so far: see maxEvaluations
 }
 
 // part is a part of the state, with its history in the behaviour.
@@ -85,7 +85,7 @@ type part struct {
 
 // newAnalysis returns an analysis that knows, for each part of the state, which steps of b change it.
 func newAnalysis(m *machine.Machine, goal machine.Goal, b *machine.Behaviour) *analysis {
-	c := &analysis{m: m, goal: goal, b: b, evaluator: m.NewEvaluator(nil)}
+	c := &analysis{m: m, goal: goal, behaviour: b, evaluator: m.NewEvaluator(nil)}
 	for _, p := range m.Parts() {
 		c.parts = append(c.parts, part{Part: p})
 	}
@@ -108,23 +108,23 @@ type probe struct {
 
 // find returns the causes of all steps and of the outcome, or nil if that takes too many evaluations or the context ends.
 func (c *analysis) find() *Causality {
-	found := &Causality{Idle: make([]bool, c.b.Steps())}
-	for i := range c.b.Steps() {
+	found := &Causality{Idle: make([]bool, c.behaviour.Steps())}
+	for i := range c.behaviour.Steps() {
 		step := probe{state: i, same: func(trial []byte) bool { return c.sameStep(i, trial) }}
 		found.Steps = append(found.Steps, c.causesOf(step))
 	}
-	needed := make([]bool, c.b.Steps()+1) // by step, counted from 1
+	needed := make([]bool, c.behaviour.Steps()+1) // by step, counted from 1
 	for _, end := range c.endProbes(needed) {
 		found.End = append(found.End, c.causesOf(end)...)
 	}
 	found.End = merge(found.End)
-	if c.tries > maxEvaluations || c.ctx.Err() != nil {
+	if c.evaluations > maxEvaluations || c.ctx.Err() != nil {
 		return nil
 	}
 	for _, cause := range found.End {
 		needed[cause.Step] = true
 	}
-	for step := c.b.Steps(); step > 0; step-- { // backwards, since causes precede their effects
+	for step := c.behaviour.Steps(); step > 0; step-- { // backwards, since causes precede their effects
 		if needed[step] {
 			for _, cause := range found.Steps[step-1] { // that list counts from 0
 				needed[cause.Step] = true
@@ -147,7 +147,7 @@ func (c *analysis) find() *Causality {
 // The parts that were written last come first: resetting an old part, such as the leader, could give the same result
 // for another reason, and hide a later cause.
 func (c *analysis) causesOf(test probe) (causes []Cause) {
-	trial := slices.Clone(c.b.States[test.state])
+	trial := slices.Clone(c.behaviour.States[test.state])
 	writersSoFar := func(p *part) []int { // the steps up to the state that change the part
 		firstLater, _ := slices.BinarySearch(p.writers, test.state+1)
 		return p.writers[:firstLater]
@@ -167,10 +167,10 @@ func (c *analysis) causesOf(test probe) (causes []Cause) {
 	})
 	for _, p := range changed {
 		for _, writer := range slices.Backward(writersSoFar(p)) {
-			before, after := c.b.States[writer-1], c.b.States[writer]
+			before, after := c.behaviour.States[writer-1], c.behaviour.States[writer]
 			p.Copy(trial, before)
-			c.tries += 1 + len(c.parts)/fewParts // a state with many parts counts several times
-			if c.tries > maxEvaluations || c.ctx.Err() != nil {
+			c.evaluations += 1 + len(c.parts)/fewParts // a state with many parts counts several times
+			if c.evaluations > maxEvaluations || c.ctx.Err() != nil {
 				return nil
 			}
 			if !test.same(trial) {
@@ -203,11 +203,11 @@ func merge(causes []Cause) (all []Cause) {
 // sameStep reports whether step i, counted from 0, has the same effect in the state
 // trial as in the behaviour.
 func (c *analysis) sameStep(i int, trial []byte) bool {
-	next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.b.States[i], c.b.Labels[i]))
+	next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.behaviour.States[i], c.behaviour.Labels[i]))
 	if blocked != nil || fault != nil {
 		return false
 	}
-	before, after := c.b.States[i], c.b.States[i+1]
+	before, after := c.behaviour.States[i], c.behaviour.States[i+1]
 	for j := range c.parts {
 		p := &c.parts[j]
 		switch {
@@ -225,9 +225,9 @@ func (c *analysis) sameStep(i int, trial []byte) bool {
 // endProbes returns the probes for the outcome: each tests whether a changed state still reaches the goal. It sets
 // needed for the steps that belong to the outcome itself, counted from 1.
 func (c *analysis) endProbes(needed []bool) []probe {
-	last := c.b.Steps()
+	last := c.behaviour.Steps()
 	if c.goal.SpecFault {
-		was := c.evaluator.Fault(c.b.States[last])
+		was := c.evaluator.Fault(c.behaviour.States[last])
 		return []probe{{state: last, same: func(trial []byte) bool {
 			is := c.evaluator.Fault(trial)
 			return is != nil && is.Kind == was.Kind && is.Where == was.Where && is.What == was.What
@@ -240,7 +240,7 @@ func (c *analysis) endProbes(needed []bool) []probe {
 		needed[last] = true
 		from := last - 1 // the state before the violating step
 		return []probe{{state: from, same: func(trial []byte) bool {
-			next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.b.States[from], c.b.Labels[from]))
+			next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.behaviour.States[from], c.behaviour.Labels[from]))
 			if blocked != nil || fault != nil {
 				return false
 			}
@@ -258,7 +258,7 @@ func (c *analysis) endProbes(needed []bool) []probe {
 // the loop are needed. The predicates on which the violation depends must keep their values.
 // No fairness condition that the loop does not take may become enabled.
 func (c *analysis) lassoProbes(needed []bool) (all []probe) {
-	b, last := c.b, c.b.Steps()
+	b, last := c.behaviour, c.behaviour.Steps()
 	lasso, fault := c.evaluator.Lasso(b, c.goal.Property)
 	if fault != nil {
 		return nil
@@ -287,16 +287,16 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 // fairnessProbes returns a probe for each state of the loop, which ends before the index end. The probe tests that the
 // loop remains fair: no fairness condition that the loop never takes becomes enabled in that state.
 func (c *analysis) fairnessProbes(end int) (all []probe) {
-	loop, _ := c.evaluator.Loop(c.b) // no fault: the behaviour was verified
+	loop, _ := c.evaluator.Loop(c.behaviour) // no fault: the behaviour was verified
 	untaken := slices.DeleteFunc(c.m.ConditionsOn(loop), func(condition machine.Condition) bool {
 		return slices.ContainsFunc(loop, func(s machine.LoopState) bool { return condition.Counts(s.Taken) })
 	})
-	for i := c.b.Loop; i < end && len(untaken) > 0; i++ {
+	for i := c.behaviour.Loop; i < end && len(untaken) > 0; i++ {
 		all = append(all, probe{state: i, same: func(trial []byte) bool {
 			steps, fault := c.evaluator.Steps(trial)
 			enabled := c.m.Moves(trial, steps.Labels)
 			return fault == nil && !slices.ContainsFunc(untaken, func(condition machine.Condition) bool {
-				return condition.Counts(enabled) && !condition.Counts(loop[i-c.b.Loop].Enabled)
+				return condition.Counts(enabled) && !condition.Counts(loop[i-c.behaviour.Loop].Enabled)
 			})
 		}})
 	}
@@ -306,17 +306,17 @@ func (c *analysis) fairnessProbes(end int) (all []probe) {
 // reproducesWith reports whether the behaviour reaches its goal with only the needed steps.
 // All steps of a loop are needed.
 func (c *analysis) reproducesWith(needed []bool) bool {
-	short := &machine.Behaviour{States: slices.Clone(c.b.States[:1]), Loop: c.b.Loop, Fault: c.b.Fault}
-	for i, original := range c.b.Labels {
+	short := &machine.Behaviour{States: slices.Clone(c.behaviour.States[:1]), Loop: c.behaviour.Loop, Fault: c.behaviour.Fault}
+	for i, original := range c.behaviour.Labels {
 		if !needed[i+1] { // it counts steps from 1
-			if i < c.b.Loop {
+			if i < c.behaviour.Loop {
 				short.Loop-- // the loop begins one step earlier
 			}
 			continue
 		}
 		// The same move can have another label here, if its argument is at another place in a collection.
 		state := short.States[short.Steps()]
-		label, exists := c.m.Label(state, c.m.Move(c.b.States[i], original))
+		label, exists := c.m.Label(state, c.m.Move(c.behaviour.States[i], original))
 		next, blocked, fault := c.evaluator.Step(state, label)
 		if !exists || blocked != nil || fault != nil {
 			return false

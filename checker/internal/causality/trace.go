@@ -63,7 +63,7 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 func newTrace(ctx context.Context, r *result.Run, goal machine.Goal, b *machine.Behaviour, mostSteps int) *result.Trace {
 	m := r.Machine
 	if !r.SpecReturns() {
-		m = m.Concrete() // it describes states without calling the spec
+		m = m.Concrete() // computing abstract states may not return either
 	}
 	t := describe.TraceOfEnd(m, b, mostSteps)
 	t.Shortest = b.Loop < 0 && r.Simulation == nil // lassos and random walks may not be shortest

@@ -55,8 +55,8 @@ type outbox struct {
 	hashes    []uint64    // buffer
 }
 
-// collect writes a file with the states that produce passes to add. If the file is small enough to stay in memory,
-// collect returns it instead.
+// collect writes a file of candidates with the given name. It calls produce, which must pass the states to o.add. If
+// the file is small enough to stay in memory, collect returns it instead of writing it.
 func (o *outbox) collect(name string, produce func() error) (kept *candidateFile, err error) {
 	o.name, o.seed, o.codec = name, o.s.seed(name), o.s.lastCodec()
 	o.draft, o.unwritten, o.size = nil, o.unwritten[:0], 0
@@ -71,9 +71,10 @@ func (o *outbox) collect(name string, produce func() error) (kept *candidateFile
 	}
 	if err == nil {
 		o.appendLists()
-		if o.draft == nil && len(o.unwritten) <= o.keepWords {
+		if o.draft == nil && len(o.unwritten) <= o.keepWords { // nothing is on disk yet, and it is small
 			words := slices.Clone(o.unwritten)
-			return &candidateFile{name: name, seed: o.seed, words: words, ReaderAt: bytes.NewReader(memory.Bytes(words)), sizeWords: o.size}, nil
+			reader := bytes.NewReader(memory.Bytes(words))
+			return &candidateFile{name: name, seed: o.seed, words: words, ReaderAt: reader, sizeWords: o.size}, nil
 		}
 		err = o.flush()
 	}
@@ -83,49 +84,54 @@ func (o *outbox) collect(name string, produce func() error) (kept *candidateFile
 	return nil, err
 }
 
-// add adds consecutive states to the current file.
+// add adds consecutive states to the current file. It collects them by partition, and appends a section to the file
+// when it is full.
 func (o *outbox) add(states []uint64) error {
 	words := o.s.stateWords
 	o.hashes = hashAll(states, words, o.hashes)
 	for i, h := range o.hashes {
-		p := partitionOf(h, len(o.sections))
-		o.sections[p] = append(o.sections[p], states[i*words:][:words]...)
-		if len(o.sections[p]) < cap(o.sections[p]) {
+		partition := partitionOf(h, len(o.sections))
+		o.sections[partition] = append(o.sections[partition], states[i*words:][:words]...)
+		if len(o.sections[partition]) < cap(o.sections[partition]) {
 			continue
 		}
-		if err := o.endSection(p); err != nil {
+		if err := o.endSection(partition); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// endSection appends the section of a partition to the file.
+// endSection packs the states that were collected for a partition, and appends them to the file as a section.
 func (o *outbox) endSection(partition int) error {
 	states, start := o.sections[partition], len(o.unwritten)
 	pack := func() (fit bool) {
-		head := append(append(o.unwritten[:start], 0), o.codec.Mask()...)
+		withHeader := append(o.unwritten[:start], 0) // endBlock sets it
+		head := append(withHeader, o.codec.Mask()...)
 		o.unwritten, fit = o.codec.Pack(head, states)
 		return fit
 	}
-	if !pack() {
+	fit := pack()
+	if !fit { // some bits vary for the first time: pack again with a wider mask
 		o.codec = o.s.codec(o.codec.MaskFor(states))
 		pack()
 	}
 	o.spans[partition] = o.endBlock(start, sectionTag, o.spans[partition])
 	o.sections[partition] = states[:0]
-	if len(o.unwritten) <= max(o.keepWords, sequentialWords) {
+	if len(o.unwritten) <= max(o.keepWords, sequentialWords) { // it may stay in memory, or is not worth a write yet
 		return nil
 	}
 	return o.flush()
 }
 
-// appendLists appends all that follows the sections.
+// appendLists appends the end of the file: for each partition a list with the spans (offset and size) of its sections,
+// and then the spans of these lists.
 func (o *outbox) appendLists() {
 	listSpans := make([]uint64, 0, spanWords*len(o.spans))
 	for partition, spans := range o.spans {
 		start := len(o.unwritten)
-		o.unwritten = append(append(o.unwritten, 0), spans...)
+		withHeader := append(o.unwritten, 0) // endBlock sets it
+		o.unwritten = append(withHeader, spans...)
 		listSpans = o.endBlock(start, uint32(partition), listSpans)
 	}
 	o.unwritten = append(o.unwritten, listSpans...)
@@ -189,16 +195,18 @@ func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(sta
 		return err
 	}
 	for span := range slices.Chunk(in.spans, spanWords) {
-		section, err := in.block(int64(span[0]), int(span[1]))
+		offset, size := span[0], span[1]
+		section, err := in.block(int64(offset), int(size))
 		if err != nil {
 			return err
 		}
-		mask, packed := section[1:1+s.stateWords], section[1+s.stateWords:]
+		mask, packed := section[headerWords:][:s.stateWords], section[headerWords+s.stateWords:]
 		if in.codec == nil || !slices.Equal(mask, in.codec.Mask()) {
 			in.codec = s.codec(mask)
 		}
 		// The writer may have had more memory, so its sections are unpacked in pieces.
-		for piece := range slices.Chunk(packed, max(1, sequentialWords/s.stateWords)*in.codec.Words()) {
+		pieceStates := max(1, sequentialWords/s.stateWords)
+		for piece := range slices.Chunk(packed, pieceStates*in.codec.Words()) {
 			in.states = in.codec.Unpack(in.states, piece)
 			if err := visit(in.states); err != nil {
 				return err
@@ -210,18 +218,20 @@ func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(sta
 
 // readList starts reading a file, and sets in.spans to the sections of a partition.
 func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
-	in.reset(s, f.name, f.seed, f, 0)
-	at := f.sizeWords - int64(spanWords*(s.Partitions()-partition))
-	if at < 0 {
+	const noReadAhead = 0 // what follows belongs to other partitions
+	in.reset(s, f.name, f.seed, f, noReadAhead)
+	// The file ends with the span (offset and size) of each partition's list.
+	spanOffset := f.sizeWords - int64(spanWords*(s.Partitions()-partition))
+	if spanOffset < 0 {
 		return s.errDamaged(f.name)
 	}
-	span, err := in.words(at, spanWords)
+	span, err := in.words(spanOffset, spanWords)
 	if err != nil {
 		return err
 	}
 	// This span has no checksum. But if it is wrong, it does not lead to a block with the right checksum and tag.
 	offset, size := span[0], span[1]
-	if offset > uint64(at) || size == 0 || size > uint64(at)-offset {
+	if offset > uint64(spanOffset) || size == 0 || size > uint64(spanOffset)-offset {
 		return s.errDamaged(f.name)
 	}
 	list, err := in.block(int64(offset), int(size))
@@ -231,6 +241,6 @@ func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
 	if tagOf(list) != uint32(partition) {
 		return s.errDamaged(f.name)
 	}
-	in.spans = append(in.spans[:0], list[1:]...)
+	in.spans = append(in.spans[:0], list[headerWords:]...)
 	return nil
 }

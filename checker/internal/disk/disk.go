@@ -88,6 +88,9 @@ func (r *record) addLevel(ends []int64, size uint64) {
 	r.Distinct += size
 }
 
+// frontier returns the number of states in the last complete level. There must be one.
+func (r *record) frontier() uint64 { return r.Sizes[len(r.Sizes)-1] }
+
 // Depth returns the number of complete levels.
 func (r *record) Depth() int { return len(r.Sizes) }
 
@@ -143,17 +146,18 @@ func (s *Search) Reload() error {
 	return nil
 }
 
-// Close closes the files that steps have opened. It must not be called during a step. Later steps open them again.
+// Close closes the files of candidates that steps have opened. It must not be called during a step. Later steps open
+// them again.
 func (s *Search) Close() {
 	for partition, f := range s.candidates {
-		if f.file != nil {
+		if f.file != nil { // candidates that are only in memory must stay
 			_ = f.file.Close() // it was only read
 			delete(s.candidates, partition)
 		}
 	}
 }
 
-// codec returns the codec for a mask.
+// codec returns the codec that packs states to the bits of a mask. Codecs are cached, since making one is slow.
 func (s *Search) codec(mask []uint64) *seen.Codec {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -168,9 +172,10 @@ func (s *Search) codec(mask []uint64) *seen.Codec {
 // lastCodec returns the codec that fits all states up to the next level.
 func (s *Search) lastCodec() *seen.Codec { return s.codec(s.Masks[len(s.Masks)-1]) }
 
-// exhausted reports whether all states have been expanded.
+// exhausted reports whether all states have been expanded: the last level is empty. That proves nothing if there is no
+// initial state, or if a fault of the spec has dropped successors.
 func (s *Search) exhausted() bool {
-	return s.Depth() > 1 && s.Sizes[s.Depth()-1] == 0 && !s.Summary.HasFault()
+	return s.Depth() > 1 && s.frontier() == 0 && !s.Summary.HasFault()
 }
 
 // Ends reports whether the search ends with the last level. If it is incomplete then, why is the reason.
@@ -193,10 +198,13 @@ func (s *Search) Ends() (ends bool, why error) {
 func (s *Search) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+	// Each partition keeps a file of candidates for the level that is read, and one for the level that is written.
+	const keptLevels = 2
+	keepWords := min(maxKeptWords, s.budget(keptCandidatesShare)/keptLevels/s.Partitions())
 	workers := make([]*worker, s.o.Workers)
 	for i := range workers {
 		workers[i] = s.newWorker()
-		workers[i].outbox.keepWords = min(maxKeptWords, s.budget(keptCandidatesShare)/2/s.Partitions())
+		workers[i].outbox.keepWords = keepWords
 		defer workers[i].close()
 	}
 	partitions := make([]*partition, s.Partitions())
@@ -220,16 +228,18 @@ func (s *Search) Run(ctx context.Context) error {
 		})
 		return context.Cause(ctx)
 	}
-	if err := forEach(func(w *worker, p *partition) error { return w.loadFilter(ctx, p) }); err != nil {
+	err := forEach(func(w *worker, p *partition) error { return w.loadFilter(ctx, p) })
+	if err != nil {
 		return err
 	}
 	results := make([]stepResult, len(partitions))
 	saved, reported := time.Now(), time.Time{}
 	for {
-		if ends, _ := s.Ends(); ends {
+		if ends, _ := s.Ends(); ends { // Finish reports the reason
 			return nil
 		}
 		err := forEach(func(w *worker, p *partition) (err error) {
+			// Only one worker reports progress, so reported needs no lock.
 			if w == workers[0] && time.Since(reported) >= cmp.Or(s.o.ProgressEvery, time.Second) {
 				s.ReportProgress()
 				reported = time.Now()
@@ -264,15 +274,21 @@ func (s *Search) Step(ctx context.Context, partition int) error {
 	if err != nil {
 		return err
 	}
-	name := fmt.Sprintf(resultName, s.Depth()+1, partition)
-	return s.writeJSON(name, s.seed(name), outcome, false)
+	name := s.resultFile(partition)
+	return s.writeJSON(name, s.seed(name), outcome, noSync)
+}
+
+// resultFile returns the name of the file with the result of a partition's current step. Like the successors that the
+// step writes, it is in the directory of the level after the one that is being found.
+func (s *Search) resultFile(partition int) string {
+	return fmt.Sprintf(resultName, s.Depth()+1, partition)
 }
 
 // CompleteLevel completes and saves the next level, after [Search.Step] has succeeded for all partitions.
 func (s *Search) CompleteLevel() error {
 	results := make([]stepResult, s.Partitions())
 	for i := range results {
-		name := fmt.Sprintf(resultName, s.Depth()+1, i)
+		name := s.resultFile(i)
 		if err := s.readJSON(name, s.seed(name), &results[i]); err != nil {
 			return err
 		}
@@ -281,7 +297,8 @@ func (s *Search) CompleteLevel() error {
 	return s.save()
 }
 
-// completeLevel is the barrier between two levels: it adds the results of all steps to the record.
+// completeLevel is the barrier between two levels: it discards the candidates that the steps have read, and adds their
+// results, one for each partition, to the record.
 func (s *Search) completeLevel(results []stepResult) {
 	s.Close()
 	clear(s.candidates)
@@ -294,9 +311,9 @@ func (s *Search) completeLevel(results []stepResult) {
 	s.Summary.MoveFrom(&s.Pending)
 	var ends []int64
 	var size uint64
-	mask := slices.Clone(s.lastCodec().Mask())
-	for i := range results {
-		r := &results[i]
+	mask := slices.Clone(s.lastCodec().Mask()) // the bits that vary in some state or candidate
+	for partition := range results {
+		r := &results[partition]
 		ends = append(ends, r.End)
 		size += r.States
 		s.Summary.MoveFrom(&r.Checked)
@@ -304,8 +321,8 @@ func (s *Search) completeLevel(results []stepResult) {
 		for word := range mask {
 			mask[word] |= r.Mask[word]
 		}
-		if r.kept != nil {
-			s.candidates[i] = r.kept
+		if r.kept != nil { // its successors are in memory, not in a file
+			s.candidates[partition] = r.kept
 		}
 	}
 	s.addLevel(ends, size)
@@ -324,17 +341,19 @@ func (s *Search) save() error {
 	depth := s.Depth()
 	for i := range s.Partitions() {
 		candidates := fmt.Sprintf(candidatesName, depth, i)
-		if f := s.candidates[i]; f != nil && f.file == nil {
-			if err := s.writeFile(candidates, memory.Bytes(f.words), false); err != nil {
+		if f := s.candidates[i]; f != nil && f.file == nil { // they are only in memory
+			if err := s.writeFile(candidates, memory.Bytes(f.words), noSync); err != nil {
 				return err
 			}
 		}
-		if err := cmp.Or(syncFile(s.path(fmt.Sprintf(statesName, i))), syncFile(s.path(candidates))); err != nil {
+		states := fmt.Sprintf(statesName, i)
+		err := cmp.Or(syncFile(s.path(states)), syncFile(s.path(candidates)))
+		if err != nil {
 			return err
 		}
 	}
 	name := fmt.Sprintf(recordName, depth)
-	if err := s.writeJSON(name, s.recordSeed(name), s.record, true); err != nil {
+	if err := s.writeJSON(name, s.recordSeed(name), s.record, withSync); err != nil {
 		return err
 	}
 	s.savedDepth = depth
@@ -355,7 +374,7 @@ func (s *Search) ReportProgress() {
 		return
 	}
 	s.o.Progress(engine.Progress{
-		Distinct: s.Distinct, Generated: s.Summary.Generated, Depth: s.Depth(), Frontier: s.Sizes[s.Depth()-1],
+		Distinct: s.Distinct, Generated: s.Summary.Generated, Depth: s.Depth(), Frontier: s.frontier(),
 		Memory: s.o.MaxMemory, Elapsed: time.Since(s.Started), Found: s.Summary.Decided(),
 	})
 }

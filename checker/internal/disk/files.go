@@ -44,7 +44,7 @@ func levelsIn(dir string) (levels []int) {
 	return levels
 }
 
-// lastRecord returns the depth of the last record in dir.
+// lastRecord returns the depth of the last record in dir: the highest level whose directory has one.
 func lastRecord(dir string) (depth int, found bool) {
 	for _, level := range levelsIn(dir) {
 		if _, err := os.Stat(filepath.Join(dir, fmt.Sprintf(recordName, level))); err == nil {
@@ -71,7 +71,7 @@ func (s *Search) newDraft(name string) (*draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &draft{f, path}, nil
+	return &draft{File: f, path: path}, nil
 }
 
 // finish closes the draft and gives it its name. If err, the result of writing it, is not nil, finish removes
@@ -84,6 +84,9 @@ func (d *draft) finish(err error) error {
 	}
 	return os.Rename(d.Name(), d.path)
 }
+
+// Values for the argument sync of writeFile and writeJSON.
+const withSync, noSync = true, false
 
 // writeFile replaces a file atomically. If sync is true, the content is on disk before the file gets its name.
 func (s *Search) writeFile(name string, content []byte, sync bool) error {
@@ -118,7 +121,8 @@ func (s *Search) seed(name string) uint32 {
 	return crc32.Checksum(fmt.Appendf(nil, "%x %s", s.ID, name), castagnoli)
 }
 
-// recordSeed is seed for a record, which is read before the ID is known.
+// recordSeed returns the initial value of the checksum in the file of a record. Unlike seed, it cannot use the
+// search's ID, which is only known from that file.
 func (s *Search) recordSeed(name string) uint32 {
 	return crc32.Checksum([]byte(s.identity.Description+name), castagnoli)
 }
@@ -128,7 +132,7 @@ func (s *Search) errDamaged(name string) error {
 	return fmt.Errorf("%s is damaged or belongs to another search; remove %s to continue from the checkpoint", s.path(name), s.dir)
 }
 
-// open opens a file that the record refers to.
+// open opens a file that the record refers to. So if it is missing, the search is damaged.
 func (s *Search) open(name string, flag int) (*os.File, error) {
 	f, err := os.OpenFile(s.path(name), flag, 0)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -140,6 +144,7 @@ func (s *Search) open(name string, flag int) (*os.File, error) {
 // checksumDigits is the length of the checksum at the beginning of a JSON file.
 const checksumDigits = 8
 
+// checksumText returns the checksum of a text in hexadecimal digits.
 func checksumText(seed uint32, text []byte) []byte {
 	return fmt.Appendf(nil, "%0*x", checksumDigits, crc32.Update(seed, castagnoli, text))
 }
@@ -172,18 +177,27 @@ func (s *Search) readJSON(name string, seed uint32, value any) error {
 // All other files consist of blocks of words. The first word of a block is its header: a checksum of the rest of the
 // block and of its offset in the file, and a tag of 32 bits, whose meaning depends on the file.
 
-// seal sets the header of a block that will be written at the given offset, in words.
+// headerWords is the size of the header of a block.
+const headerWords = 1
+
+// The positions of the two 32-bit halves of a header.
+const checksumHalf, tagHalf = 0, 1
+
+// seal sets the header of a block to the tag and the checksum. The block will be written at the given offset, in
+// words, of a file with the given seed.
 func seal(block []uint64, tag, seed uint32, offset int64) {
-	header := memory.Halves(block[:1])
-	header[1] = tag
-	header[0] = blockSum(block, seed, offset)
+	header := memory.Halves(block[:headerWords])
+	header[tagHalf] = tag // first, since the checksum covers it
+	header[checksumHalf] = blockSum(block, seed, offset)
 }
 
+// blockSum returns the checksum of a block. It covers the offset, and all of the block but the checksum itself.
 func blockSum(block []uint64, seed uint32, offset int64) uint32 {
-	return crc32.Update(seed+uint32(offset), castagnoli, memory.Bytes(block)[4:])
+	return crc32.Update(seed+uint32(offset), castagnoli, memory.Bytes(block)[crc32.Size:])
 }
 
-func tagOf(block []uint64) uint32 { return memory.Halves(block[:1])[1] }
+// tagOf returns the tag in the header of a block.
+func tagOf(block []uint64) uint32 { return memory.Halves(block[:headerWords])[tagHalf] }
 
 // blockReader reads blocks from a file. It keeps the words that it has read last, which may be more than it was
 // asked for.
@@ -206,14 +220,15 @@ func (r *blockReader) reset(s *Search, name string, seed uint32, file io.ReaderA
 	*r = blockReader{s: s, name: name, seed: seed, file: file, aheadWords: aheadWords, buffer: r.buffer[:0]}
 }
 
-// words returns n words of the file. They are valid until the next call.
+// words returns n words of the file from an offset in words. They are valid until the next call.
 func (r *blockReader) words(offset int64, n int) ([]uint64, error) {
-	if offset < r.offset || offset+int64(n) > r.offset+int64(len(r.buffer)) {
+	buffered := r.offset <= offset && offset+int64(n) <= r.offset+int64(len(r.buffer))
+	if !buffered {
 		size := max(n, r.aheadWords)
 		r.buffer = slices.Grow(r.buffer[:0], size)[:size]
 		got, err := r.file.ReadAt(memory.Bytes(r.buffer), offset*memory.WordBytes)
 		r.buffer, r.offset = r.buffer[:got/memory.WordBytes], offset
-		if err != nil && err != io.EOF {
+		if err != nil && err != io.EOF { // reading ahead may go beyond the end
 			return nil, err
 		}
 		if len(r.buffer) < n {
@@ -226,7 +241,7 @@ func (r *blockReader) words(offset int64, n int) ([]uint64, error) {
 // block is like words, and verifies the checksum.
 func (r *blockReader) block(offset int64, n int) ([]uint64, error) {
 	block, err := r.words(offset, n)
-	if err == nil && memory.Halves(block)[0] != blockSum(block, r.seed, offset) {
+	if err == nil && memory.Halves(block)[checksumHalf] != blockSum(block, r.seed, offset) {
 		return nil, r.s.errDamaged(r.name)
 	}
 	return block, err

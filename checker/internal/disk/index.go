@@ -38,7 +38,7 @@ const (
 	runBaseName = "%d-%d-%d"                       // begin, end, entries
 
 	pageWords   = 128
-	pageEntries = pageWords - 1
+	pageEntries = pageWords - headerWords
 	pageLoad    = pageEntries * 7 / 8 // the average number of entries in a page
 
 	// mergeRatio is the least ratio of the sizes of two neighbouring runs. A larger one means fewer runs to look at, and
@@ -50,7 +50,8 @@ const (
 // Tests lower it.
 var unindexedWords int64 = 1 << 12
 
-// An entry has the fingerprint in its upper half, so entries sort by it.
+// newEntry returns the entry of the index for a state in the block at an offset. It has the fingerprint in its upper
+// half, so entries sort by it.
 func newEntry(fingerprint uint32, blockOffset int64) uint64 {
 	return uint64(fingerprint)<<32 | uint64(blockOffset/blockAlignment)
 }
@@ -71,33 +72,38 @@ func (s *Search) newRun(partition int, begin, end int64, entries int) *run {
 	return &run{begin: begin, end: end, entries: entries, name: name, seed: s.seed(name)}
 }
 
-// homePages returns the number of pages without those at the end that only take what has not fitted before.
+// homePages returns the number of pages over which the fingerprints are spread, which is at least 1. More pages may
+// follow, for entries that did not fit.
 func (r *run) homePages() int { return r.entries/pageLoad + 1 }
 
 // home returns the first page that may have a fingerprint.
 func (r *run) home(fingerprint uint32) int { return scaled(fingerprint, r.homePages()) }
 
-// openRuns opens the fewest runs that cover the longest prefix of the states before the offset end.
+// openRuns opens the runs (files of the index) for a partition's states before the offset end. It chooses the fewest
+// that cover the longest prefix of these states without a gap, and removes those that a larger one has replaced.
 func (s *Search) openRuns(partition int, end int64) (runs []*run) {
 	files, _ := os.ReadDir(s.path(fmt.Sprint(indexName, "/", partition))) // none at first
 	var found []*run
 	for _, f := range files {
 		var r run
+		_, err := fmt.Sscanf(f.Name(), runBaseName, &r.begin, &r.end, &r.entries) // fails for drafts
 		// A run beyond end is left from an earlier attempt at this step. Its last states must count as new again.
-		if _, err := fmt.Sscanf(f.Name(), runBaseName, &r.begin, &r.end, &r.entries); err == nil && r.end <= end {
+		if err == nil && r.end <= end {
 			found = append(found, s.newRun(partition, r.begin, r.end, r.entries))
 		}
 	}
+	// Of the runs that begin at the same offset, the longest comes first.
 	slices.SortFunc(found, func(a, b *run) int { return cmp.Or(cmp.Compare(a.begin, b.begin), cmp.Compare(b.end, a.end)) })
-	var covered int64
+	var covered int64 // the offset up to which the opened runs reach
 	for _, r := range found {
 		if r.end <= covered {
-			_ = os.Remove(s.path(r.name)) // a step was killed before it could
+			_ = os.Remove(s.path(r.name)) // it was merged, but the step was killed before removing it
 		}
 		if r.begin != covered {
 			continue
 		}
-		if f, err := os.Open(s.path(r.name)); err == nil { // another attempt may have merged it just now
+		f, err := os.Open(s.path(r.name))
+		if err == nil { // another attempt may have merged it just now
 			r.file, covered = f, r.end
 			runs = append(runs, r)
 		}
@@ -121,7 +127,7 @@ func (w *worker) extendIndex(ctx context.Context, p *partition, end int64) error
 	entries := w.entries[:0]
 	err := w.scan(p, p.indexed(), end, func(offset int64, states []uint64) error {
 		w.hashes = hashAll(states, w.s.stateWords, w.hashes)
-		if len(entries)+len(w.hashes) > cap(entries) {
+		if len(entries)+len(w.hashes) > cap(entries) { // the buffer is full: make a run of the blocks before this one
 			if err := w.addRun(ctx, p, entries, offset); err != nil {
 				return err
 			}
@@ -138,19 +144,20 @@ func (w *worker) extendIndex(ctx context.Context, p *partition, end int64) error
 	return w.addRun(ctx, p, entries, end)
 }
 
-// addRun adds the entries for the states from p.indexed() up to end. It merges them with all runs that would not be
-// mergeRatio times as large as the new one.
+// addRun adds a run to the index, with the entries for the states from p.indexed() up to end. The newest runs are
+// merged into it, until the one before it is more than about mergeRatio times as large.
 func (w *worker) addRun(ctx context.Context, p *partition, entries []uint64, end int64) error {
 	slices.Sort(entries)
 	sources := []*cursor{{entries: entries}}
-	kept, begin, total := len(p.runs), p.indexed(), len(entries)
+	kept, begin, total := len(p.runs), p.indexed(), len(entries) // p.runs[:kept] are not merged
 	for kept > 0 && p.runs[kept-1].entries/mergeRatio < total {
 		kept--
 		old := p.runs[kept]
 		begin = old.begin
 		total += old.entries
 		c := &cursor{unread: old.entries}
-		c.pages.reset(w.s, old.name, old.seed, old.file, min(sequentialWords, old.homePages()*pageWords))
+		readAhead := min(sequentialWords, old.homePages()*pageWords)
+		c.pages.reset(w.s, old.name, old.seed, old.file, readAhead)
 		sources = append(sources, c)
 	}
 
@@ -159,7 +166,8 @@ func (w *worker) addRun(ctx context.Context, p *partition, entries []uint64, end
 	if err != nil {
 		return err
 	}
-	if err := d.finish(writeRun(ctx, d, merged, sources)); err != nil {
+	err = d.finish(writeRun(ctx, d, merged, sources))
+	if err != nil {
 		return err
 	}
 	merged.file, err = w.s.open(merged.name, os.O_RDONLY)
@@ -198,22 +206,24 @@ func readPage(run *blockReader, page int) ([]uint64, error) {
 	if err != nil {
 		return nil, err
 	}
-	return block[1 : 1+tagOf(block)], nil
+	count := tagOf(block)
+	return block[headerWords : headerWords+count], nil
 }
 
-// writeRun writes the pages of a run with the entries of all sources.
+// writeRun merges the sorted entries of all sources, and writes them as the pages of a run. An entry goes to the home
+// page of its fingerprint or, if that is full, to the next page with room.
 func writeRun(ctx context.Context, d *draft, r *run, sources []*cursor) error {
 	out := bufio.NewWriterSize(d, sequentialWords*memory.WordBytes)
 	block := make([]uint64, pageWords)
-	page, used := 0, 0
+	page, used := 0, 0 // the current page, and its number of entries
 	endPage := func() {
-		clear(block[1+used:])
+		clear(block[headerWords+used:])
 		seal(block, uint32(used), r.seed, int64(page)*pageWords)
 		_, _ = out.Write(memory.Bytes(block)) // Flush returns the error
 		page, used = page+1, 0
 	}
 	for i := range r.entries {
-		if i%sequentialWords == 0 && ctx.Err() != nil {
+		if i%sequentialWords == 0 && ctx.Err() != nil { // check it only now and then
 			return context.Cause(ctx)
 		}
 		entry, err := takeLeast(sources)
@@ -223,8 +233,8 @@ func writeRun(ctx context.Context, d *draft, r *run, sources []*cursor) error {
 		for page < r.home(entryFingerprint(entry)) {
 			endPage()
 		}
+		block[headerWords+used] = entry
 		used++
-		block[used] = entry
 		if used == pageEntries {
 			endPage()
 		}
@@ -255,13 +265,14 @@ func takeLeast(sources []*cursor) (uint64, error) {
 	return entry, nil
 }
 
-// findBlocks returns the blocks that have a state with one of n fingerprints, as offsets divided by blockAlignment,
-// sorted and without duplicates. It is fast if the fingerprints are nearly sorted.
+// findBlocks looks up n fingerprints in a run. It returns the blocks that have a state with one of them, as offsets
+// divided by blockAlignment, sorted and without duplicates. It is fast if the fingerprints are nearly sorted.
 func (w *worker) findBlocks(r *run, fingerprints iter.Seq[uint32], n int) ([]uint32, error) {
-	w.pages.reset(w.s, r.name, r.seed, r.file, aheadWords(n, int64(r.homePages())*pageWords, pageWords))
+	runWords := int64(r.homePages()) * pageWords
+	w.pages.reset(w.s, r.name, r.seed, r.file, aheadWords(n, runWords, pageWords))
 	blocks := w.blocks[:0]
 	var entries []uint64
-	loaded := -1 // the page of entries
+	loaded := -1 // the page that entries is from; none yet
 	for fingerprint := range fingerprints {
 		for page := r.home(fingerprint); ; page++ {
 			if page != loaded {
@@ -272,12 +283,14 @@ func (w *worker) findBlocks(r *run, fingerprints iter.Seq[uint32], n int) ([]uin
 				}
 				loaded = page
 			}
-			i, _ := slices.BinarySearch(entries, newEntry(fingerprint, 0))
+			const firstBlock = 0
+			i, _ := slices.BinarySearch(entries, newEntry(fingerprint, firstBlock)) // its first entry, if any
 			for ; i < len(entries) && entryFingerprint(entries[i]) == fingerprint; i++ {
-				blocks = append(blocks, uint32(entries[i]))
+				blocks = append(blocks, uint32(entries[i])) // the lower half is the block
 			}
 			// An entry is only moved beyond full pages, and the entries are sorted across pages.
-			if len(entries) < pageEntries || i < len(entries) {
+			hasRoom, hasLarger := len(entries) < pageEntries, i < len(entries)
+			if hasRoom || hasLarger {
 				break
 			}
 		}
@@ -287,8 +300,8 @@ func (w *worker) findBlocks(r *run, fingerprints iter.Seq[uint32], n int) ([]uin
 	return w.blocks, nil
 }
 
-// aheadWords returns how much to read at once for a number of ascending reads in a range of a file: much if they are
-// close together, and otherwise only the size of one.
+// aheadWords returns how many words to read from a file at once, if there will be a number of ascending reads of
+// oneWords each, within a range of rangeWords. It reads ahead only if they are close together.
 func aheadWords(reads int, rangeWords int64, oneWords int) int {
 	const closeWords = 1 << 10 // copying these takes about as long as a call of the system
 	if rangeWords < int64(reads)*closeWords {

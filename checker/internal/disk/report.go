@@ -11,9 +11,9 @@ import (
 	"mc/internal/result"
 )
 
-// Finish saves the complete levels and returns their results, with the requested behaviours. If an error has ended
-// the search, that is the reason why the run is incomplete, or an error of the spec if it is a *machine.Fault.
-// Afterwards s must not be used.
+// Finish saves the complete levels and returns their results, with the requested behaviours. ended is the error that
+// has ended the search, or nil. It becomes the reason why the run is incomplete; a *machine.Fault is reported as an
+// error of the spec. Afterwards s must not be used.
 func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 	s.Close()
 	var unsaved error
@@ -29,7 +29,7 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 		return nil, err
 	}
 	ends, why := s.Ends()
-	if !ends {
+	if !ends { // it would have gone on without the error
 		why = ended
 	}
 	engine.SetIncomplete(r, why)
@@ -58,7 +58,8 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 	}
 	r = s.plan.Report(&s.Summary, s.Sizes)
 	if s.exhausted() {
-		s.plan.Conclude(r, &s.Summary, func(test func(*machine.Evaluator, []byte) bool) (found bool) {
+		// exists reports whether some state passes a test. It sets err if it cannot read them.
+		exists := func(test func(*machine.Evaluator, []byte) bool) (found bool) {
 			for level := 0; level < s.Depth() && !found && err == nil; level++ {
 				err = w.readLevel(level, func(state []byte) (more bool) {
 					found = test(w.expander.Evaluator, state)
@@ -66,29 +67,32 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 				})
 			}
 			return found
-		})
+		}
+		s.plan.Conclude(r, &s.Summary, exists)
 	}
 	r.MemoryBytes, r.Seconds = s.o.MaxMemory, time.Since(s.Started).Seconds()
 	engine.LeaveOutTemporal(r, m.Requested(s.o.Properties))
 	return r, err
 }
 
-// rebuild returns the first of all shortest behaviours to a discovery: see engine.Expander.Follow. If the memory cannot
-// hold all states on them, or ctx ends, it returns another shortest one.
+// rebuild returns the first of all shortest behaviours to a discovery. Going back level by level, it marks the states
+// that lead to the discovery. Then it follows the marks from an initial state. If the memory cannot hold all marks, or
+// ctx ends, it returns another shortest behaviour.
 func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Behaviour, error) {
 	const (
 		mapEntryBytes = 48 // about the memory for a key in a map, without its text
 		leastMarks    = 64 // for each level
 	)
 	m := w.s.plan.Machine
-	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+mapEntryBytes))
+	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+mapEntryBytes)) // the marks that fit into half of the memory
 	marked := make([]map[string]bool, d.Level+1)
 	for level := d.Level; level >= 0; level-- {
 		leads := func(state []byte) bool { return w.expander.Exhibits(d, state) }
 		if level < d.Level {
 			leads = func(state []byte) bool { return w.hasSuccessorIn(marked[level+1], state) }
 		}
-		states, err := w.leastStates(ctx, level, max(leastMarks, room/(level+1)), leads)
+		levelsLeft := level + 1 // they share the room equally
+		states, err := w.leastStates(ctx, level, max(leastMarks, room/levelsLeft), leads)
 		if err != nil {
 			return nil, err
 		}
@@ -121,8 +125,8 @@ func (w *worker) hasSuccessorIn(set map[string]bool, state []byte) bool {
 	return false
 }
 
-// leastStates returns the n least states of a level that pass a test. Unlike the first n, they do not depend on the
-// number of workers and partitions. Once ctx has ended, it returns as soon as it has one.
+// leastStates returns the n least states of a level that pass a test, in the order of their bytes. Unlike the first n,
+// they do not depend on the number of workers and partitions. Once ctx has ended, it returns as soon as it has one.
 func (w *worker) leastStates(ctx context.Context, level, n int, test func(state []byte) bool) ([]string, error) {
 	var least []string
 	bound := "" // if not empty, n states up to this one have passed
@@ -130,7 +134,7 @@ func (w *worker) leastStates(ctx context.Context, level, n int, test func(state 
 		if (bound == "" || string(state) < bound) && test(state) {
 			least = append(least, string(state))
 		}
-		if len(least) > n+n/4 {
+		if len(least) > n+n/4 { // allow a surplus, so that sorting is rare
 			slices.Sort(least)
 			least, bound = least[:n], least[n-1]
 		}

@@ -32,9 +32,10 @@ var blockStateWords = 512
 // blockStates returns the number of states in a full block.
 func (s *Search) blockStates() int { return max(1, blockStateWords/s.stateWords) }
 
-// blockWords returns the size of a block with packed states of the given total size.
+// blockWords returns the size of a block with packed states of the given total size: with its header, and rounded up
+// to blockAlignment.
 func blockWords(packedWords int) int {
-	return (1 + packedWords + blockAlignment - 1) / blockAlignment * blockAlignment
+	return (headerWords + packedWords + blockAlignment - 1) / blockAlignment * blockAlignment
 }
 
 // partition is an open partition. Only one step at a time can use it.
@@ -53,9 +54,12 @@ func (s *Search) openPartition(number int) (*partition, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.runs = s.openRuns(number, s.Offsets[s.Depth()][number])
+	p.runs = s.openRuns(number, s.completeEnd(number))
 	return p, nil
 }
+
+// completeEnd returns the offset at which the complete levels end in the file of a partition.
+func (s *Search) completeEnd(partition int) int64 { return s.Offsets[s.Depth()][partition] }
 
 // openStates opens a partition without its index.
 func (s *Search) openStates(number, flag int) (*partition, error) {
@@ -94,13 +98,13 @@ func (w *stateWriter) reset(s *Search, partition int, file *os.File, offset int6
 	}
 }
 
-// add appends consecutive states.
+// add appends consecutive states. It collects them in w.partial, and makes a block whenever there are enough.
 func (w *stateWriter) add(states []uint64) error {
-	full := w.s.blockStates() * w.s.stateWords
+	fullWords := w.s.blockStates() * w.s.stateWords
 	for len(states) > 0 {
-		n := min(len(states), full-len(w.partial))
+		n := min(len(states), fullWords-len(w.partial))
 		w.partial, states = append(w.partial, states[:n]...), states[n:]
-		if len(w.partial) < full {
+		if len(w.partial) < fullWords {
 			continue
 		}
 		if err := w.endBlock(); err != nil {
@@ -110,18 +114,21 @@ func (w *stateWriter) add(states []uint64) error {
 	return nil
 }
 
-// endBlock makes a block of w.partial.
+// endBlock packs the states in w.partial into a block, and appends it to w.blocks. It writes these to the file if
+// there are many.
 func (w *stateWriter) endBlock() error {
 	const bufferedWords = 1 << 12
 	start := len(w.blocks)
-	blocks, fit := w.codec.Pack(append(w.blocks, 0), w.partial)
+	withHeader := append(w.blocks, 0) // seal sets it
+	blocks, fit := w.codec.Pack(withHeader, w.partial)
 	if !fit {
 		// The mask came from the steps that wrote these candidates. So one of them was repeated with other results.
 		return errors.New("a repeated step has found other states: the spec is not deterministic")
 	}
-	size := blockWords(len(blocks) - start - 1)
-	blocks = append(blocks, make([]uint64, start+size-len(blocks))...)
-	tag := (len(w.s.Masks)-1)<<countBits | len(w.partial)/w.s.stateWords
+	size := blockWords(len(blocks) - start - headerWords)
+	blocks = append(blocks, make([]uint64, start+size-len(blocks))...)  // padding
+	maskIndex, count := len(w.s.Masks)-1, len(w.partial)/w.s.stateWords // the codec is that of the last mask
+	tag := maskIndex<<countBits | count
 	seal(blocks[start:], uint32(tag), w.seed, w.end)
 	w.blocks, w.partial = blocks, w.partial[:0]
 	w.end += int64(size)
@@ -163,30 +170,31 @@ type stateReader struct {
 // read returns the states of the block at an offset, and the offset of the next block. The states are valid until the
 // next call.
 func (r *stateReader) read(offset int64) (states []uint64, next int64, err error) {
-	header, err := r.words(offset, 1)
+	header, err := r.words(offset, headerWords)
 	if err != nil {
 		return nil, 0, err
 	}
 	// The tag is needed to find the end of the block, so it is used before the checksum is verified.
-	mask, count := int(tagOf(header)>>countBits), int(tagOf(header)%(1<<countBits))
-	if mask >= len(r.s.Masks) || count == 0 || count > r.s.blockStates() {
+	maskIndex, count := int(tagOf(header)>>countBits), int(tagOf(header)%(1<<countBits))
+	if maskIndex >= len(r.s.Masks) || count == 0 || count > r.s.blockStates() {
 		return nil, 0, r.s.errDamaged(r.name)
 	}
-	if r.codec == nil || mask != r.mask {
-		r.codec, r.mask = r.s.codec(r.s.Masks[mask]), mask
+	if r.codec == nil || maskIndex != r.mask {
+		r.codec, r.mask = r.s.codec(r.s.Masks[maskIndex]), maskIndex
 	}
 	packedWords := count * r.codec.Words()
 	block, err := r.block(offset, blockWords(packedWords))
 	if err != nil {
 		return nil, 0, err
 	}
-	r.states = r.codec.Unpack(r.states, block[1:1+packedWords])
+	r.states = r.codec.Unpack(r.states, block[headerWords:][:packedWords])
 	return r.states, offset + int64(len(block)), nil
 }
 
 // scan calls visit for the blocks of a partition from the offset begin up to end.
 func (w *worker) scan(p *partition, begin, end int64, visit func(offset int64, states []uint64) error) error {
-	w.reader.reset(w.s, p.name, p.seed, p.file, int(min(end-begin, sequentialWords)))
+	readAhead := int(min(end-begin, sequentialWords))
+	w.reader.reset(w.s, p.name, p.seed, p.file, readAhead)
 	for offset := begin; offset < end; {
 		states, next, err := w.reader.read(offset)
 		if err != nil {
@@ -212,8 +220,9 @@ func (w *worker) readPartition(number int, begin, end int64, visit func(states [
 
 // readLevel calls visit for the states of a complete level, until it returns false.
 func (w *worker) readLevel(level int, visit func(state []byte) (more bool)) error {
-	for i, begin := range w.s.Offsets[level] {
-		err := w.readPartition(i, begin, w.s.Offsets[level+1][i], func(states []uint64) error {
+	for partition, begin := range w.s.Offsets[level] {
+		end := w.s.Offsets[level+1][partition]
+		err := w.readPartition(partition, begin, end, func(states []uint64) error {
 			for state := range slices.Chunk(states, w.s.stateWords) {
 				if !visit(memory.Bytes(state)) {
 					return errEnough
@@ -239,12 +248,14 @@ var errEnough = errors.New("enough")
 // gets, the more new states are looked up in the index. It never hides a known state.
 type filter []uint64
 
-// place returns the word and the bits of a fingerprint.
+// place returns the word of the filter for a fingerprint, and the three bits in it that stand for the fingerprint.
 func (f filter) place(fingerprint uint32) (word *uint64, bits uint64) {
 	x := uint64(fingerprint) * 0x9e3779b97f4a7c15 // the highest bits depend on the whole fingerprint
+	// Each of the three highest groups of 6 bits selects one of the 64 bits of the word.
 	return &f[scaled(fingerprint, len(f))], 1<<(x>>58) | 1<<(x>>52%64) | 1<<(x>>46%64)
 }
 
+// add adds a fingerprint. It does nothing for a nil filter.
 func (f filter) add(fingerprint uint32) {
 	if f != nil {
 		word, bits := f.place(fingerprint)
@@ -265,7 +276,8 @@ func (f filter) mayHave(fingerprint uint32) bool {
 func (w *worker) loadFilter(ctx context.Context, p *partition) error {
 	s := w.s
 	p.filter = memory.Allocate(max(1, s.budget(filterShare)/s.Partitions()))
-	return w.scan(p, 0, s.Offsets[s.Depth()][p.number], func(_ int64, states []uint64) error {
+	const begin = 0
+	return w.scan(p, begin, s.completeEnd(p.number), func(_ int64, states []uint64) error {
 		w.hashes = hashAll(states, s.stateWords, w.hashes)
 		for _, h := range w.hashes {
 			p.filter.add(fingerprintOf(h))

@@ -20,9 +20,9 @@ const (
 	keptCandidatesShare = 1 // for two levels
 )
 
-// budget returns a share of the memory in words, for all workers together.
-func (s *Search) budget(share int) int {
-	return int(max(0, s.o.MaxMemory-s.o.OtherMemory) / memory.WordBytes / 16 * int64(share))
+// budget returns a number of sixteenths of the memory in words, for all workers together.
+func (s *Search) budget(sixteenths int) int {
+	return int(max(0, s.o.MaxMemory-s.o.OtherMemory) / memory.WordBytes / 16 * int64(sixteenths))
 }
 
 const (
@@ -66,10 +66,11 @@ type stepResult struct {
 // newWorker returns a worker with its share of the memory. The caller must close it.
 func (s *Search) newWorker() *worker {
 	share := func(sixteenths int) int { return s.budget(sixteenths) / s.o.Workers }
+	// The outbox has a section for each partition, for a whole number of states.
 	sectionStates := max(1, min(maxSectionWords, share(outboxShare)/s.Partitions())/s.stateWords)
 	sectionWords := sectionStates * s.stateWords
-	tableSize := max(share(tableShare), 2*(s.stateWords+tableWords))
-	entries := max(share(indexShare), s.blockStates())
+	tableSize := max(share(tableShare), 2*(s.stateWords+tableWords)) // words; at least two candidates
+	entries := max(share(indexShare), s.blockStates())               // for the index; at least those of one block
 
 	w := &worker{
 		s: s, expander: s.plan.NewExpander(),
@@ -107,11 +108,11 @@ func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 	e.Verified = max(e.Verified, s.Summary.Orbits+s.Pending.Orbits)
 	e.Canonizer.StopWhen(func(int) bool { return ctx.Err() != nil })
 	w.result = stepResult{}
-	w.writer.reset(s, p.number, p.file, s.Offsets[s.Depth()][p.number])
+	w.writer.reset(s, p.number, p.file, s.completeEnd(p.number))
 
 	var err error
 	fault := supervise.Run(s.plan.Machine, []*machine.Worker{e.Evaluator.Worker}, s.o.StepTimeout, func() {
-		successors := fmt.Sprintf(candidatesName, s.Depth()+1, p.number)
+		successors := fmt.Sprintf(candidatesName, s.Depth()+1, p.number) // this step finds level s.Depth()
 		w.result.kept, err = w.outbox.collect(successors, func() error { return w.admitAll(ctx, p) })
 	})
 	if fault != nil {
@@ -122,22 +123,26 @@ func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 	return w.result, err
 }
 
-// admitAll reads the candidates for a partition into the table, and admits them whenever it is full.
+// admitAll reads the candidates for a partition into the table. Whenever that is full, and at the end, it admits
+// them: it stores, checks and expands the new ones.
 //
 // A new state is admitted at its first occurrence among the candidates, wherever the table is emptied. So the size of
 // the table does not affect the order of the new states.
 func (w *worker) admitAll(ctx context.Context, p *partition) error {
 	s := w.s
 	// A table that is not larger than necessary may fit into the cache.
-	expected := min(maxCandidates, s.Pending.Generated/uint64(s.Partitions())*9/8+64)
+	average := s.Pending.Generated / uint64(s.Partitions())
+	expected := min(maxCandidates, average*9/8+64) // with a margin, since partitions differ in size
 	words := w.tableMemory[:min(uint64(len(w.tableMemory)), expected*uint64(s.stateWords+tableWords))]
 	w.table.reset(words)
 	add := func(states []uint64) error {
-		for rest := w.table.add(states); len(rest) > 0; rest = w.table.add(rest) {
+		rest := w.table.add(states)
+		for len(rest) > 0 { // the table is full
 			if err := w.admit(ctx, p); err != nil {
 				return err
 			}
 			w.table.reset(words)
+			rest = w.table.add(rest)
 		}
 		return context.Cause(ctx)
 	}
@@ -176,7 +181,7 @@ func (w *worker) admit(ctx context.Context, p *partition) error {
 func (w *worker) markKnown(ctx context.Context, p *partition) error {
 	w.table.markKnown(w.writer.partial)
 	w.table.findSuspects(p.filter)
-	if len(w.table.suspects) == 0 {
+	if len(w.table.suspects) == 0 { // the filter shows that all others are new
 		return nil
 	}
 	if err := w.writer.flush(); err != nil {
@@ -204,18 +209,19 @@ func (w *worker) markKnown(ctx context.Context, p *partition) error {
 	return nil
 }
 
-// markKnownInRun reads the blocks in the range of a run that have a state with the fingerprint of a suspect, and
-// marks the candidates that are in them.
+// markKnownInRun marks the candidates that are among the states that a run of the index covers. It reads only the
+// blocks that have a state with the fingerprint of a suspect (a candidate that may be known).
 func (w *worker) markKnownInRun(ctx context.Context, p *partition, r *run) error {
 	blocks, err := w.findBlocks(r, w.table.suspectFingerprints, len(w.table.suspects))
 	if err != nil || len(blocks) == 0 {
 		return err
 	}
-	rangeWords := int64(blocks[len(blocks)-1]-blocks[0]) * blockAlignment
-	fullBlock := blockWords(w.s.blockStates() * w.writer.codec.Words())
-	w.reader.reset(w.s, p.name, p.seed, p.file, aheadWords(len(blocks), rangeWords+int64(fullBlock), fullBlock))
+	rangeWords := int64(blocks[len(blocks)-1]-blocks[0]) * blockAlignment // from the first block to the start of the last
+	fullBlockWords := blockWords(w.s.blockStates() * w.writer.codec.Words())
+	readAhead := aheadWords(len(blocks), rangeWords+int64(fullBlockWords), fullBlockWords)
+	w.reader.reset(w.s, p.name, p.seed, p.file, readAhead)
 	for _, block := range blocks {
-		states, _, err := w.reader.read(int64(block) * blockAlignment)
+		states, _, err := w.reader.read(int64(block) * blockAlignment) // the offset of the next block is not needed
 		if err != nil {
 			return err
 		}
@@ -229,14 +235,17 @@ func (w *worker) markKnownInRun(ctx context.Context, p *partition, r *run) error
 
 // expand checks consecutive new states, and adds their successors to the outbox.
 func (w *worker) expand(ctx context.Context, states []byte) error {
+	const noLabel, noRef = 0, 0 // only simulation and the search in memory use these
 	e, level, stateBytes := w.expander, w.s.Depth(), w.s.plan.Machine.StateBytes
 	for state := range slices.Chunk(states, stateBytes) {
-		e.CheckState(level, 0, state)
+		e.CheckState(level, noLabel, state)
 	}
+	// The results of checking and of expanding are kept apart, since the latter count one level later.
 	w.result.Checked.MoveFrom(&e.Summary)
 	defer w.result.Expanded.MoveFrom(&e.Summary)
 	for state := range slices.Chunk(states, stateBytes) {
-		if full := e.Expand(level, 0, state); !full {
+		full := e.Expand(level, noRef, state)
+		if !full {
 			continue
 		}
 		if err := w.sendBatch(ctx); err != nil {

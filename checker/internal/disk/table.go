@@ -12,10 +12,13 @@ import (
 // fingerprint.
 var hasher = seen.NewHasher(1)
 
+// partitionOf returns the partition of a state, from the upper half of its hash.
 func partitionOf(hash uint64, partitions int) int { return scaled(uint32(hash>>32), partitions) }
-func fingerprintOf(hash uint64) uint32            { return uint32(hash) }
 
-// scaled maps x to a number below n, and keeps the order.
+// fingerprintOf returns the fingerprint of a state: the lower half of its hash.
+func fingerprintOf(hash uint64) uint32 { return uint32(hash) }
+
+// scaled maps the range of all 32-bit numbers evenly to the numbers below n, and keeps their order.
 func scaled(x uint32, n int) int { return int(uint64(x) * uint64(n) >> 32) }
 
 // hashAll returns the hashes of consecutive states, in the memory of buffer.
@@ -29,7 +32,7 @@ func hashAll(states []uint64, stateWords int, buffer []uint64) []uint64 {
 // table is a set of candidates, in memory of a fixed size. Candidates that turn out to be known are marked.
 type table struct {
 	stateWords int
-	n          int // number of candidates
+	count      int // number of candidates
 
 	// By candidate, in the order of insertion.
 	states       []uint64
@@ -42,29 +45,40 @@ type table struct {
 	hashes   []uint64 // buffer
 }
 
+// emptySlot is the content of a slot without a candidate. Other slots contain the number of theirs plus 1.
+const emptySlot = 0
+
+// candidateIn returns the number of the candidate in a slot that is not empty.
+func candidateIn(entry uint32) uint32 { return entry - 1 }
+
 // tableWords is the number of words that a table needs for each candidate, in addition to the state.
 const tableWords = 3
 
 // reset empties the table, and places it in the given memory, which has room for at least two candidates.
 func (t *table) reset(words []uint64) {
-	room := len(words) / (t.stateWords + tableWords)
+	room := len(words) / (t.stateWords + tableWords) // number of candidates
 	take := func(n int) []uint64 {
 		taken := words[:n:n]
 		words = words[n:]
 		return taken
 	}
-	t.n, t.states = 0, take(room*t.stateWords)
-	clear(words)
-	t.slots, t.filter = memory.Halves(take(room)), take(room/2)
-	rest := memory.Halves(words)
-	t.fingerprints, t.known, t.suspects = rest[:room], rest[room:2*room], rest[2*room:][:0:room]
+	t.count, t.states = 0, take(room*t.stateWords)
+	clear(words) // all but the states, which are overwritten
+
+	// The tableWords of a candidate: one for two slots, a half for the filter, and a half for each of three lists.
+	t.slots = memory.Halves(take(room))
+	t.filter = take(room / 2)
+	lists := memory.Halves(words)
+	t.fingerprints = lists[:room]
+	t.known = lists[room : 2*room]
+	t.suspects = lists[2*room:][:0:room]
 }
 
 func (t *table) state(i int) []uint64 { return t.states[i*t.stateWords:][:t.stateWords] }
 
-// is reports whether a candidate is equal to a state with the given fingerprint.
-func (t *table) is(i int, fingerprint uint32, state []uint64) bool {
-	if t.stateWords == 1 {
+// equals reports whether candidate i is equal to a state with the given fingerprint.
+func (t *table) equals(i int, fingerprint uint32, state []uint64) bool {
+	if t.stateWords == 1 { // as cheap as comparing the fingerprints
 		return t.states[i] == state[0]
 	}
 	return t.fingerprints[i] == fingerprint && bytes.Equal(memory.Bytes(t.state(i)), memory.Bytes(state))
@@ -76,26 +90,27 @@ func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
 		if i == len(t.slots) {
 			i = 0
 		}
-		if n := t.slots[i]; n == 0 || t.is(int(n-1), fingerprint, state) {
+		if entry := t.slots[i]; entry == emptySlot || t.equals(int(candidateIn(entry)), fingerprint, state) {
 			return &t.slots[i]
 		}
 	}
 }
 
-// add adds states until the table is full, and returns the remaining ones.
+// add adds consecutive states as candidates, except those that the table has already. It stops when the table is full,
+// and returns the remaining states.
 func (t *table) add(states []uint64) (rest []uint64) {
 	t.hashes = hashAll(states, t.stateWords, t.hashes)
 	for _, h := range t.hashes {
-		if t.n == len(t.known) {
+		if t.count == len(t.known) { // full
 			break
 		}
 		fingerprint := fingerprintOf(h)
-		if slot := t.slot(fingerprint, states[:t.stateWords]); *slot == 0 {
-			copy(t.state(t.n), states)
-			t.fingerprints[t.n] = fingerprint
+		if slot := t.slot(fingerprint, states[:t.stateWords]); *slot == emptySlot {
+			copy(t.state(t.count), states)
+			t.fingerprints[t.count] = fingerprint
 			t.filter.add(fingerprint)
-			t.n++
-			*slot = uint32(t.n)
+			t.count++
+			*slot = uint32(t.count) // the number of the candidate plus 1
 		}
 		states = states[t.stateWords:]
 	}
@@ -110,19 +125,23 @@ func (t *table) markKnown(states []uint64) {
 		if !t.filter.mayHave(fingerprint) {
 			continue
 		}
-		if n := *t.slot(fingerprint, states[i*t.stateWords:][:t.stateWords]); n != 0 {
-			t.known[n-1] = 1
+		entry := *t.slot(fingerprint, states[i*t.stateWords:][:t.stateWords])
+		if entry != emptySlot {
+			t.known[candidateIn(entry)] = 1
 		}
 	}
 }
 
-// findSuspects lists the unmarked candidates that the filter of a partition may have. They are in the order of the
-// slots, and so nearly sorted by fingerprint.
+// findSuspects sets t.suspects to the candidates that may be known: they are not marked yet, but the filter of the
+// partition may have them. They are in the order of the slots, and so nearly sorted by fingerprint.
 func (t *table) findSuspects(partition filter) {
 	t.suspects = t.suspects[:0]
-	for _, n := range t.slots {
-		if n != 0 && t.known[n-1] == 0 && partition.mayHave(t.fingerprints[n-1]) {
-			t.suspects = append(t.suspects, n-1)
+	for _, entry := range t.slots {
+		if entry == emptySlot {
+			continue
+		}
+		if i := candidateIn(entry); t.known[i] == 0 && partition.mayHave(t.fingerprints[i]) {
+			t.suspects = append(t.suspects, i)
 		}
 	}
 }
@@ -144,8 +163,8 @@ func (t *table) suspectFingerprints(yield func(uint32) bool) {
 // takeNew returns the unmarked candidates in the order of insertion, and adds them to the filter of a partition.
 // Afterwards the table must be reset.
 func (t *table) takeNew(partition filter) []uint64 {
-	fresh := t.states[:0]
-	for i, known := range t.known[:t.n] {
+	fresh := t.states[:0] // in place: it never overtakes i
+	for i, known := range t.known[:t.count] {
 		if known == 0 {
 			fresh = append(fresh, t.state(i)...)
 			partition.add(t.fingerprints[i])

@@ -144,11 +144,12 @@ func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq[uint32]) groups {
 	f := &fairSearch{
 		ctx: ctx, p: p, conditions: c,
-		taken: c.emptySet(), enabledSomewhere: c.emptySet(), enabledEverywhere: c.emptySet(), enabledHere: c.emptySet(), starved: c.emptySet(),
+		taken: c.emptySet(), starved: c.emptySet(),
+		enabledSomewhere: c.emptySet(), enabledEverywhere: c.emptySet(), enabledHere: c.emptySet(),
 	}
 	f.scc = newComponents(ctx, p, f.checkComponent)
 	defer f.scc.close()
-	// The lists that wait in f.again are disjoint. So are those that are added while the last one is searched,
+	// The lists that wait in f.toSearchAgain are disjoint. So are those that are added while the last one is searched,
 	// and they are parts of it. That makes at most twice as many nodes as there are.
 	f.toSearchAgain = newGroups(2 * int(p.nodes()))
 	defer f.toSearchAgain.close()
@@ -167,13 +168,14 @@ func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq
 		for _, n := range f.toSearchAgain.nodes[from:to] {
 			f.scc.searchFrom(n &^ endsGroup)
 		}
-		f.toSearchAgain.nodes = append(f.toSearchAgain.nodes[:from], f.toSearchAgain.nodes[to:]...) // keep the lists that were added meanwhile
+		// Remove the list, but keep those that were added meanwhile.
+		f.toSearchAgain.nodes = append(f.toSearchAgain.nodes[:from], f.toSearchAgain.nodes[to:]...)
 	}
 	return f.found
 }
 
 // checkComponent adds a component to f.found if it is fair and violates the property. If only a part of it can be
-// fair, it adds that part to f.again.
+// fair, it adds that part to f.toSearchAgain.
 //
 // A behaviour can visit all nodes and edges of a strongly connected component again and again. So the component is
 // fair if that behaviour is: each weak condition is taken or disabled somewhere, and each strong one is taken or

@@ -54,7 +54,9 @@ func (l *lasso) steps() int { return l.prefix + len(l.path) + len(l.loop) }
 //
 // It has two phases, each with its own context. First it builds any lasso; if buildCtx ends before, it returns nil.
 // Then it looks for shorter ones until shortenCtx ends or *effort, from which it subtracts its work, is used up.
-func (g *Graph) lasso(shortenCtx, buildCtx context.Context, p *Property, conditions *conditionSet, found groups, effort *int) *machine.Behaviour {
+func (g *Graph) lasso(
+	shortenCtx, buildCtx context.Context, p *Property, conditions *conditionSet, found groups, effort *int,
+) *machine.Behaviour {
 	defer found.close()
 	search, words := g.newLassoSearch(p, conditions)
 	defer memory.Release(words)
@@ -263,7 +265,9 @@ func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint
 
 // nearest returns a shortest path inside the component of from. It ends with an edge for which wantsEdge is true, or
 // at a node for which wantsNode is true. The path does not include from. It is nil if ctx ends.
-func (l *lassoSearch) nearest(ctx context.Context, from uint32, wantsEdge func(class uint32) bool, wantsNode func(uint32) bool) []uint32 {
+func (l *lassoSearch) nearest(
+	ctx context.Context, from uint32, wantsEdge func(class uint32) bool, wantsNode func(uint32) bool,
+) []uint32 {
 	// During the search, component contains the parents of visited nodes, marked by
 	// this bit.
 	const visited = 1 << 31

@@ -53,7 +53,7 @@ func (s *simulation) report(workers []*walker, retries int) *result.Run {
 		}
 	}
 	r := s.plan.Report(&summary, nil) // walks have no levels
-	r.Simulation = &result.Simulation{Seed: s.o.Seed, Walks: s.done.walks, Steps: s.o.Depth}
+	r.Simulation = &result.Simulation{Seed: s.options.Seed, Walks: s.done.walks, Steps: s.options.Depth}
 	r.Depth, r.Seconds = s.done.longest, time.Since(s.started).Seconds()
 	return r
 }

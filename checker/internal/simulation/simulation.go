@@ -87,7 +87,7 @@ func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
 // simulation is the state of one call of Run.
 type simulation struct {
 	m            *machine.Machine
-	o            Options
+	options      Options
 	plan, safety engine.Plan // with and without the temporal properties
 	workers      []*walker
 	undecided    machine.Agenda // undecided properties
@@ -112,7 +112,7 @@ func newSimulation(m *machine.Machine, o Options) *simulation {
 	o.Depth = cmp.Or(max(o.Depth, 0), DefaultDepth)
 	o.ProgressEvery = cmp.Or(max(o.ProgressEvery, 0), time.Second)
 	s := &simulation{
-		m: m, o: o, started: time.Now(),
+		m: m, options: o, started: time.Now(),
 		plan:   engine.Plan{Machine: m, Properties: m.Requested(o.Properties), StopAtFirst: o.StopAtFirst},
 		safety: engine.Plan{Machine: m, Properties: m.Safety(o.Properties)},
 	}
@@ -133,17 +133,17 @@ func (s *simulation) run(ctx context.Context) (why error) {
 			return why
 		}
 		onlyTemporalLeft, _ := s.safety.Ends(&s.done.Summary, levels) // whyIncomplete gives the reason
-		if onlyTemporalLeft || firstWalk >= s.o.Walks {
+		if onlyTemporalLeft || firstWalk >= s.options.Walks {
 			return s.whyIncomplete()
 		}
-		if s.o.Progress != nil && time.Since(lastProgress) >= s.o.ProgressEvery && !s.stop.Load() {
+		if s.options.Progress != nil && time.Since(lastProgress) >= s.options.ProgressEvery && !s.stop.Load() {
 			lastProgress = time.Now()
-			s.o.Progress(engine.Progress{
+			s.options.Progress(engine.Progress{
 				Generated: s.done.Generated, Depth: s.done.longest, Walks: s.done.walks, Elapsed: time.Since(s.started),
 			})
 		}
 		s.undecided = s.safety.Undecided(&s.done.Summary)
-		supervise.Each(s.workers, min(roundWalks, s.o.Walks-firstWalk), func(w *walker, i int) {
+		supervise.Each(s.workers, min(roundWalks, s.options.Walks-firstWalk), func(w *walker, i int) {
 			if !s.stop.Load() {
 				w.walk(firstWalk + i)
 			}
@@ -155,8 +155,8 @@ func (s *simulation) run(ctx context.Context) (why error) {
 
 // whyIncomplete returns the reason for an incomplete run whose walks have all been taken.
 func (s *simulation) whyIncomplete() error {
-	walks, steps := humanize.Comma(int64(s.done.walks)), humanize.Comma(int64(s.o.Depth))
-	why := fmt.Errorf("simulation: %s behaviours of up to %s steps, seed %d", walks, steps, s.o.Seed)
+	walks, steps := humanize.Comma(int64(s.done.walks)), humanize.Comma(int64(s.options.Depth))
+	why := fmt.Errorf("simulation: %s behaviours of up to %s steps, seed %d", walks, steps, s.options.Seed)
 	if len(s.safety.Properties) < len(s.plan.Properties) { // the others are temporal
 		return fmt.Errorf("%w; it checks no temporal property", why)
 	}

@@ -21,7 +21,7 @@ type walker struct {
 
 	// The current walk.
 	path
-	here       []byte
+	current    []byte
 	weightSeed uint64   // seed of the weights
 	choices    []int    // positions in the batch to choose from
 	weights    []uint64 // of the choices
@@ -51,7 +51,7 @@ func (s *simulation) newWalker() *walker {
 func (w *walker) walk(number int) {
 	w.begin(number)
 	faultless := w.keepHits()
-	for faultless && len(w.labels) < w.sim.o.Depth && !w.sim.stop.Load() {
+	for faultless && len(w.labels) < w.sim.options.Depth && !w.sim.stop.Load() {
 		w.expandHere()
 		faultless = w.keepHits()
 		if !faultless {
@@ -62,7 +62,7 @@ func (w *walker) walk(number int) {
 			break
 		}
 		w.labels = append(w.labels, w.Batch.Labels[i])
-		copy(w.here, w.Batch.State(i))
+		copy(w.current, w.Batch.State(i))
 	}
 	w.longest = max(w.longest, len(w.labels)+1) // in states: one more than steps
 }
@@ -70,17 +70,17 @@ func (w *walker) walk(number int) {
 // begin chooses and checks the first state of a walk.
 func (w *walker) begin(number int) {
 	s := w.sim
-	w.pcg.Seed(s.o.Seed, uint64(number))
+	w.pcg.Seed(s.options.Seed, uint64(number))
 	w.weightSeed = w.random.Uint64()
 	w.path = path{number: number, initial: w.random.IntN(len(s.m.Init)), labels: w.labels[:0]}
-	w.here = append(w.here[:0], s.m.Init[w.initial]...)
+	w.current = append(w.current[:0], s.m.Init[w.initial]...)
 	for scope, properties := range s.undecided { // a copy, since keepHits removes properties
 		w.Undecided[scope] = append(w.Undecided[scope][:0], properties...)
 	}
 	w.walked++
 	w.Generated++
 	const level, noLabel = 0, 0
-	w.CheckState(level, noLabel, w.here)
+	w.CheckState(level, noLabel, w.current)
 }
 
 // expandHere makes the successors of the current state the choices, and checks them and the steps to them.
@@ -88,7 +88,7 @@ func (w *walker) expandHere() {
 	level := len(w.labels)
 	w.Clear()
 	const noRef = 0 // walks have no seen set
-	w.Expand(level, noRef, w.here)
+	w.Expand(level, noRef, w.current)
 	w.CheckSteps(level)
 	w.choices = w.choices[:0]
 	for i := range w.Batch.Len() {

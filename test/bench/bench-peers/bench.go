@@ -42,7 +42,8 @@ type row struct {
 	cpuRatio, wallRatio float64
 }
 
-// measure returns the table as Markdown. It logs missing peers and errors.
+// measure compares mc with the chosen peers on each model, and returns a Markdown table of the results. It logs
+// missing peers and errors.
 func (b *bench) measure(list []benchModel, chosen []peer) string {
 	var present []peer
 	for _, p := range chosen {
@@ -74,7 +75,9 @@ func (b *bench) conditions(present []peer) string {
 		if len(p.version) == 0 {
 			continue
 		}
-		if out, err := b.runTool(filepath.Join(b.bench, "bench-peers"), p.version[0], p.version[1:]...); err == nil {
+		tool, args := p.version[0], p.version[1:]
+		out, err := b.runTool(filepath.Join(b.bench, "bench-peers"), tool, args...)
+		if err == nil {
 			parts = append(parts, lastLine(out))
 		}
 	}
@@ -85,23 +88,23 @@ var cpuName = regexp.MustCompile(`model name\s*: (.*)`)
 
 // model returns the rows of one model: first mc, then each peer that has the model.
 func (b *bench) model(m benchModel, present []peer) []row {
-	command, err := mc.build(b.workspace, m)
+	ownCommand, err := mc.build(b.workspace, m)
 	if err != nil {
 		b.fail("%v: mc: %v", m, err)
 		return nil
 	}
-	var own []sample
+	var allMine []sample // the runs of mc against all peers
 	var rows []row
 	for _, p := range present {
-		theirs, err := p.build(b.workspace, m)
+		peerCommand, err := p.build(b.workspace, m)
 		if errors.Is(err, errNoModel) {
 			continue
 		} else if err != nil {
 			b.fail("%v: %s: %v", m, p.name, err)
 			continue
 		}
-		mine, others, err := b.pairs(m, command, p, theirs)
-		own = append(own, mine...)
+		mine, others, err := b.pairs(m, ownCommand, p, peerCommand)
+		allMine = append(allMine, mine...)
 		if errors.Is(err, errNoModel) {
 			b.note("%v: %s: skipped: %v", m, p.name, err)
 			continue
@@ -114,27 +117,28 @@ func (b *bench) model(m benchModel, present []peer) []row {
 		r.wallRatio = ratio(mine, others, func(s sample) float64 { return float64(s.wall) })
 		rows = append(rows, r)
 	}
-	if len(own) == 0 { // no peer has it
-		own, err = b.alone(m, command)
+	if len(allMine) == 0 { // no peer has it
+		allMine, err = b.alone(m, ownCommand)
 		if err != nil {
 			b.fail("%v: %v", m, err)
 			return nil
 		}
 	}
-	return append([]row{{model: m.String(), checker: mc.name, sample: median(own), cpuRatio: 1, wallRatio: 1}}, rows...)
+	mcRow := row{model: m.String(), checker: mc.name, sample: median(allMine), cpuRatio: 1, wallRatio: 1}
+	return append([]row{mcRow}, rows...)
 }
 
-// pairs runs mc and a peer alternately. It returns an error if their numbers of
-// distinct states differ.
-func (b *bench) pairs(m benchModel, command []string, p peer, theirs []string) (mine, others []sample, err error) {
+// pairs runs mc and a peer once in each round, and returns the samples of mc and of the peer. It returns an error if
+// their numbers of distinct states differ.
+func (b *bench) pairs(m benchModel, ownCommand []string, p peer, peerCommand []string) (mine, others []sample, err error) {
 	for round := range b.rounds {
 		b.note("%v: mc and %s, round %d of %d", m, p.name, round+1, b.rounds)
-		var one, other sample
+		var ofMC, ofPeer sample
 		runs := []func() error{
-			func() (err error) { one, err = b.run(mc, command); return err },
-			func() (err error) { other, err = b.run(p, theirs); return err },
+			func() (err error) { ofMC, err = b.run(mc, ownCommand); return err },
+			func() (err error) { ofPeer, err = b.run(p, peerCommand); return err },
 		}
-		if round%2 == 1 {
+		if round%2 == 1 { // alternate the order, so that neither always runs first
 			slices.Reverse(runs)
 		}
 		for _, run := range runs {
@@ -142,15 +146,15 @@ func (b *bench) pairs(m benchModel, command []string, p peer, theirs []string) (
 				return mine, nil, err
 			}
 		}
-		mine = append(mine, one)
-		if one.distinct != other.distinct {
+		mine = append(mine, ofMC)
+		if ofMC.distinct != ofPeer.distinct {
 			return mine, nil, fmt.Errorf("%s has %d distinct states, mc has %d: not the same graph, not compared",
-				p.name, other.distinct, one.distinct)
+				p.name, ofPeer.distinct, ofMC.distinct)
 		}
-		if round == 0 && one.generated != other.generated {
-			b.note("%v: %s counts %d generated states, mc %d", m, p.name, other.generated, one.generated)
+		if round == 0 && ofMC.generated != ofPeer.generated {
+			b.note("%v: %s counts %d generated states, mc %d", m, p.name, ofPeer.generated, ofMC.generated)
 		}
-		others = append(others, other)
+		others = append(others, ofPeer)
 	}
 	return mine, others, nil
 }
@@ -203,7 +207,7 @@ func (b *bench) fail(format string, a ...any) {
 func middle(numbers []float64) float64 {
 	s := slices.Sorted(slices.Values(numbers))
 	n := len(s)
-	return (s[(n-1)/2] + s[n/2]) / 2
+	return (s[(n-1)/2] + s[n/2]) / 2 // the same element twice if n is odd
 }
 
 // median returns the median of each value.
@@ -216,14 +220,14 @@ func median(all []sample) sample {
 		return middle(numbers)
 	}
 	return sample{
-		counts: all[0].counts,
+		counts: all[0].counts, // the same in every run
 		cpu:    time.Duration(of(func(s sample) float64 { return float64(s.cpu) })),
 		wall:   time.Duration(of(func(s sample) float64 { return float64(s.wall) })),
 		peak:   int64(of(func(s sample) float64 { return float64(s.peak) })),
 	}
 }
 
-// ratio returns the median of the ratios of all pairs.
+// ratio returns the median, over all rounds, of the peer's figure divided by that of mc.
 func ratio(mine, others []sample, figure func(sample) float64) float64 {
 	var ratios []float64
 	for i := range others {
@@ -241,7 +245,7 @@ func table(rows []row) string {
 	for _, r := range rows {
 		memory, perState := "?", "?"
 		if r.peak > 0 {
-			memory = fmt.Sprint(r.peak >> 20)
+			memory = fmt.Sprint(r.peak >> 20) // MiB
 			perState = fmt.Sprint(uint64(r.peak) / max(1, r.distinct))
 		}
 		fmt.Fprintf(&t, "| %s | %s | %d | %d | %.2f | %.0f | %.2f | %s | %s | %.1f | %.1f |\n", r.model, r.checker,

@@ -40,7 +40,7 @@ func run() int {
 	chosen, peersErr := choosePeers(*names)
 	err := cmp.Or(modelsErr, peersErr)
 	switch {
-	case err != nil:
+	case err != nil: // report that one first
 	case *rounds < 1:
 		err = fmt.Errorf("-rounds %d: want 1 or more", *rounds)
 	case flag.NArg() > 0:
@@ -108,6 +108,8 @@ type workspace struct {
 	mc     string // path of mc, built from this tree
 }
 
+// newWorkspace creates a temporary directory and builds mc in it. It must run inside the module test/bench. The caller
+// must close the result.
 func newWorkspace(ctx context.Context) (*workspace, error) {
 	gomod, err := exec.CommandContext(ctx, "go", "env", "GOMOD").Output()
 	if err != nil {
@@ -119,7 +121,9 @@ func newWorkspace(ctx context.Context) (*workspace, error) {
 		return nil, err
 	}
 	w := &workspace{ctx: ctx, bench: bench, folder: folder, mc: filepath.Join(folder, "mc")}
-	if _, err := w.runTool(filepath.Join(bench, "..", ".."), "go", "build", "-o", w.mc, "./cmd/mc"); err != nil {
+	root := filepath.Join(bench, "..", "..")
+	_, err = w.runTool(root, "go", "build", "-o", w.mc, "./cmd/mc")
+	if err != nil {
 		w.close()
 		return nil, err
 	}

@@ -13,13 +13,13 @@ type benchModel struct {
 func (m benchModel) String() string { return fmt.Sprint(m.spec, " ", m.size) }
 
 func twoPhase(rms int) benchModel {
-	return benchModel{"two-phase", rms, "rms", "twophase"}
+	return benchModel{spec: "two-phase", size: rms, setting: "rms", file: "twophase"}
 }
 func paxosCommit(rms int) benchModel {
-	return benchModel{"paxos-commit", rms, "rms", "paxoscommit"}
+	return benchModel{spec: "paxos-commit", size: rms, setting: "rms", file: "paxoscommit"}
 }
 func peterson(procs int) benchModel {
-	return benchModel{"peterson", procs, "procs", "peterson"}
+	return benchModel{spec: "peterson", size: procs, setting: "procs", file: "peterson"}
 }
 
 // models are measured by default. quickModels take only seconds.

@@ -46,6 +46,7 @@ var peers = []peer{
 	{"stateright", inEnvironment("BENCH_STATERIGHT"), nil, external("BENCH_STATERIGHT"), readStateright},
 }
 
+// always is the function absent of a peer that is always present.
 func always(*workspace) error { return nil }
 
 func peerNames() (names []string) {
@@ -67,6 +68,7 @@ func installed(tools ...string) func(*workspace) error {
 	}
 }
 
+// inEnvironment returns a function that returns an error if an environment variable is not set.
 func inEnvironment(name string) func(*workspace) error {
 	return func(*workspace) error {
 		if os.Getenv(name) == "" {
@@ -76,6 +78,7 @@ func inEnvironment(name string) func(*workspace) error {
 	}
 }
 
+// mcCommand returns the function build of a peer that is mc with the given flags.
 func mcCommand(flags ...string) func(*workspace, benchModel) ([]string, error) {
 	return func(w *workspace, m benchModel) ([]string, error) {
 		set := fmt.Sprintf("%s=%d", m.setting, m.size)
@@ -83,9 +86,9 @@ func mcCommand(flags ...string) func(*workspace, benchModel) ([]string, error) {
 	}
 }
 
-var mcCounts = regexp.MustCompile(`([\d,]+) distinct states, ([\d,]+)\s+generated`)
+var mcCounts = regexp.MustCompile(`(?P<distinct>[\d,]+) distinct states, (?P<generated>[\d,]+)\s+generated`)
 
-func readMC(output string) (counts, error) { return parseCounts(mcCounts, output, 2, 1) }
+func readMC(output string) (counts, error) { return parseCounts(mcCounts, output) }
 
 // buildSPIN compiles a breadth-first search that stores complete states, without
 // partial-order reduction.
@@ -103,9 +106,10 @@ func buildSPIN(w *workspace, m benchModel) ([]string, error) {
 
 // spinCounts matches the counts of SPIN, which counts the initial state as a
 // transition.
-var spinCounts = regexp.MustCompile(`(?s)errors: 0\s+(\d+) states, stored.*?(\d+) transitions \(= stored\+matched\)`)
+var spinCounts = regexp.MustCompile(
+	`(?s)errors: 0\s+(?P<distinct>\d+) states, stored.*?(?P<generated>\d+) transitions \(= stored\+matched\)`)
 
-func readSPIN(output string) (counts, error) { return parseCounts(spinCounts, output, 2, 1) }
+func readSPIN(output string) (counts, error) { return parseCounts(spinCounts, output) }
 
 var murphiSize = regexp.MustCompile(`(?m)^  N: \d+;`)
 
@@ -121,7 +125,7 @@ func buildRumur(w *workspace, m benchModel) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	text = murphiSize.ReplaceAll(text, fmt.Appendf(nil, "  N: %d;", m.size))
+	text = murphiSize.ReplaceAll(text, fmt.Appendf(nil, "  N: %d;", m.size)) // set the size of the model
 	if err := os.WriteFile(filepath.Join(folder, "twin.m"), text, 0o644); err != nil {
 		return nil, err
 	}
@@ -133,10 +137,10 @@ func buildRumur(w *workspace, m benchModel) ([]string, error) {
 	return []string{filepath.Join(folder, "twin")}, err
 }
 
-var rumurCounts = regexp.MustCompile(`(?s)No error found\..*?(\d+) states, (\d+) rules fired in`)
+var rumurCounts = regexp.MustCompile(`(?s)No error found\..*?(?P<distinct>\d+) states, (?P<generated>\d+) rules fired in`)
 
 func readRumur(output string) (counts, error) {
-	c, err := parseCounts(rumurCounts, output, 2, 1)
+	c, err := parseCounts(rumurCounts, output)
 	c.generated++ // the start state
 	return c, err
 }
@@ -145,32 +149,35 @@ func readRumur(output string) (counts, error) {
 // are the name and size of the model.
 func external(variable string) func(*workspace, benchModel) ([]string, error) {
 	return func(_ *workspace, m benchModel) ([]string, error) {
+		// The first argument after the script becomes $0, and the others "$@".
 		return []string{"sh", "-c", os.Getenv(variable) + ` "$@"`, variable, m.spec, fmt.Sprint(m.size)}, nil
 	}
 }
 
 var (
-	tlcCounts        = regexp.MustCompile(`([\d,]+) states generated, ([\d,]+) distinct states found, 0 states left on queue`)
-	staterightCounts = regexp.MustCompile(`Done\. states=(\d+), unique=(\d+)`)
+	tlcCounts = regexp.MustCompile(
+		`(?P<generated>[\d,]+) states generated, (?P<distinct>[\d,]+) distinct states found, 0 states left on queue`)
+	staterightCounts = regexp.MustCompile(`Done\. states=(?P<generated>\d+), unique=(?P<distinct>\d+)`)
 )
 
-func readTLC(output string) (counts, error) { return parseCounts(tlcCounts, output, 1, 2) }
+func readTLC(output string) (counts, error) { return parseCounts(tlcCounts, output) }
 func readStateright(output string) (counts, error) {
-	return parseCounts(staterightCounts, output, 1, 2)
+	return parseCounts(staterightCounts, output)
 }
 
-// parseCounts parses the last match of a pattern. generated and distinct are the numbers of its groups.
-func parseCounts(pattern *regexp.Regexp, output string, generated, distinct int) (counts, error) {
+// parseCounts parses the last match of a pattern, which must have groups with the names distinct and generated.
+func parseCounts(pattern *regexp.Regexp, output string) (counts, error) {
 	all := pattern.FindAllStringSubmatch(output, -1)
 	if len(all) == 0 {
 		return counts{}, fmt.Errorf("no counts in its output, which ends: %s", lastLine(output))
 	}
 	var errs []error
-	number := func(i int) uint64 {
-		n, err := strconv.ParseUint(strings.ReplaceAll(all[len(all)-1][i], ",", ""), 10, 64)
+	last := all[len(all)-1]
+	number := func(group string) uint64 {
+		n, err := strconv.ParseUint(strings.ReplaceAll(last[pattern.SubexpIndex(group)], ",", ""), 10, 64)
 		errs = append(errs, err)
 		return n
 	}
-	c := counts{distinct: number(distinct), generated: number(generated)}
+	c := counts{distinct: number("distinct"), generated: number("generated")}
 	return c, errors.Join(errs...)
 }
