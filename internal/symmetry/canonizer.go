@@ -72,7 +72,7 @@ var identity = func() (to [machine.MaxMembers]uint8) {
 	return to
 }()
 
-// rename applies the renaming c.to[set] to the members of a set in a state.
+// rename applies the renaming c.renamingOf[set] to the members of a set in a state.
 func (c *Canonizer) rename(set int, words []uint64) {
 	c.current = set // for protect, if the function panics
 	c.renamers[set](machine.Pointer(words), &c.renamingOf[set])

@@ -267,7 +267,7 @@ func (s *Set) repack(from, to *packing, newSlots []uint64) {
 }
 
 // extend adds the varying bits of states to the packing. Other writers can go on with the old packing meanwhile: it
-// gives the same words for all states that fit it. If there is no room for the bits, extend prepares s.next for Grow.
+// gives the same words for all states that fit it. If there is no room for the bits, extend prepares s.wider for Grow.
 func (s *Set) extend(states []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
