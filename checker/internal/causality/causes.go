@@ -278,7 +278,7 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 			return fault == nil && changed&predicates == 0
 		}})
 	}
-	if b.Loop < 0 { // a finite behaviour, for which fairness does not matter
+	if b.Loop == machine.NoLoop { // a finite behaviour, for which fairness does not matter
 		return all
 	}
 	return append(all, c.fairnessProbes(len(lasso.States))...)

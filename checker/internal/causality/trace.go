@@ -66,7 +66,7 @@ func newTrace(ctx context.Context, r *result.Run, goal machine.Goal, b *machine.
 		m = m.Concrete() // computing abstract states may not return either
 	}
 	t := describe.TraceOfEnd(m, b, mostSteps)
-	t.Shortest = b.Loop < 0 && r.Simulation == nil // lassos and random walks may not be shortest
+	t.Shortest = b.Loop == machine.NoLoop && r.Simulation == nil // lassos and random walks may not be shortest
 	if !r.SpecReturns() || t.Skipped > 0 {
 		return t // the rest would repeat the call that does not return, or name steps that are not reached
 	}

@@ -196,8 +196,6 @@ func (s *Search) Ends() (ends bool, why error) {
 // and passes results and small sets of candidates from level to level without files. That is what makes narrow
 // levels cheap.
 func (s *Search) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
 	// Each partition keeps a file of candidates for the level that is read, and one for the level that is written.
 	const keptLevels = 2
 	keepWords := min(maxKeptWords, s.budget(keptCandidatesShare)/keptLevels/s.Partitions())
@@ -216,6 +214,14 @@ func (s *Search) Run(ctx context.Context) error {
 		defer p.close()
 		partitions[i] = p
 	}
+	return s.runLevels(ctx, workers, partitions)
+}
+
+// runLevels completes one level after the other until the search ends, and saves a record now and then. In each
+// level, the workers take one step for each partition. It returns the first error of a step.
+func (s *Search) runLevels(ctx context.Context, workers []*worker, partitions []*partition) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
 	// forEach calls do for all partitions on all workers, and returns the first error.
 	forEach := func(do func(w *worker, p *partition) error) error {
 		supervise.Each(workers, len(partitions), func(w *worker, i int) {
@@ -233,16 +239,16 @@ func (s *Search) Run(ctx context.Context) error {
 		return err
 	}
 	results := make([]stepResult, len(partitions))
-	saved, reported := time.Now(), time.Time{}
+	lastSave, lastProgress := time.Now(), time.Time{}
 	for {
 		if ends, _ := s.Ends(); ends { // Finish reports the reason
 			return nil
 		}
 		err := forEach(func(w *worker, p *partition) (err error) {
-			// Only one worker reports progress, so reported needs no lock.
-			if w == workers[0] && time.Since(reported) >= cmp.Or(s.o.ProgressEvery, time.Second) {
+			// Only one worker reports progress, so lastProgress needs no lock.
+			if w == workers[0] && time.Since(lastProgress) >= cmp.Or(s.o.ProgressEvery, time.Second) {
 				s.ReportProgress()
-				reported = time.Now()
+				lastProgress = time.Now()
 			}
 			results[p.number], err = w.step(ctx, p)
 			return err
@@ -251,11 +257,11 @@ func (s *Search) Run(ctx context.Context) error {
 			return err
 		}
 		s.completeLevel(results)
-		if time.Since(saved) > checkpoint.Interval {
+		if time.Since(lastSave) > checkpoint.Interval {
 			if err := s.save(); err != nil {
 				return err
 			}
-			saved = time.Now()
+			lastSave = time.Now()
 		}
 	}
 }

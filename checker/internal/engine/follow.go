@@ -25,7 +25,7 @@ import (
 // With symmetry the marked states are representatives, while the behaviour has the successors
 // themselves. So members keep their names.
 func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
-	b := &machine.Behaviour{Loop: noLoop}
+	b := &machine.Behaviour{Loop: machine.NoLoop}
 	e.Clear()
 	for _, state := range e.plan.Machine.Init {
 		e.Batch.Append(state)
@@ -48,9 +48,6 @@ func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) boo
 		e.Successors(b.States[level])
 	}
 }
-
-// noLoop is the Loop of a finite behaviour.
-const noLoop = -1
 
 // complete checks that a behaviour leads to a discovery, adds the last step or the fault, and replays it. stored is
 // the last state as the search has stored it.
@@ -139,7 +136,7 @@ func (e *Expander) faultAt(state []byte) *machine.Fault {
 
 // FaultWithoutPath returns the behaviour for a fault to which no path is known: only an initial state.
 func FaultWithoutPath(m *machine.Machine, fault *machine.Fault) *machine.Behaviour {
-	return &machine.Behaviour{States: m.Init[:1], Loop: noLoop, Fault: fault}
+	return &machine.Behaviour{States: m.Init[:1], Loop: machine.NoLoop, Fault: fault}
 }
 
 // ReplayError returns the error for a counterexample that cannot be replayed.

@@ -96,7 +96,7 @@ func extendRemedy(remedy, neglected []neglect) (longer [][]neglect) {
 // it. Of an action that is taken, it returns the instances that have a fairness condition of their own and are not
 // taken.
 func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (all []neglect) {
-	loop, _ := g.m.NewEvaluator(nil).Loop(b) // no fault: the search has expanded these states
+	loop, _ := g.m.NewEvaluator(nil).Loop(b) // after a fault, the loop is empty, and nothing is neglected
 	whole := map[int]bool{}                  // actions that are neglected as a whole
 	for i, a := range g.m.Actions {
 		enabled, states := neverTaken(loop, func(move machine.Move) bool { return g.m.ActionOf(move.Label) == i })

@@ -95,7 +95,7 @@ func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditi
 	for key := range l.keys(ctx) {
 		if _, monitor := p.split(key); monitor == p.monitor.Lost {
 			b := l.behaviour(&lasso{key: key})
-			b.Loop = -1 // a finite behaviour
+			b.Loop = machine.NoLoop
 			return b
 		}
 	}

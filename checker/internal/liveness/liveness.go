@@ -41,10 +41,9 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		}
 	}()
 	property := &g.m.Properties[p.index]
-	incomplete := new(result.New(property, result.Incomplete))
 	// A lassoSearch has a key for each node, and one more for each state.
 	if keys := uint64(p.monitor.States()+1) * uint64(p.stateLimit); keys > MaxNodes {
-		return incomplete, errors.New("too many states for " + property.Name)
+		return new(result.New(property, result.Incomplete)), errors.New("too many states for " + property.Name)
 	}
 	conditions := p.newConditionSet(g.declared)
 	conditions.anyFairness = conditions.anyFairness || g.byElement
@@ -59,14 +58,24 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		found.close()
 		return g.withoutViolation(ctx, p, conditions, exhausted)
 	}
-	r = new(result.New(property, result.Violated))
+	return g.withViolation(ctx, p, conditions, found)
+}
+
+// withViolation returns the result for a property that the fair components in found violate, with a lasso and its
+// explanation. It closes found. If ctx ends, it gets a little more time to build the lasso; if that is not enough, the
+// result has none, and the error is the reason.
+func (g *Graph) withViolation(
+	ctx context.Context, p *Property, conditions *conditionSet, found groups,
+) (*result.Result, error) {
+	property := &g.m.Properties[p.index]
+	r := new(result.New(property, result.Violated))
 	graceCtx, release := supervise.Prolong(ctx, lassoGrace)
 	defer release()
 	effort := g.Effort // shared by the lasso and its explanation
 	r.Behaviour = g.lasso(ctx, graceCtx, p, conditions, found, &effort)
 	if r.Behaviour == nil && graceCtx.Err() == nil {
 		// The search ended early. It has found the states, but not stored the steps to them.
-		return incomplete, nil
+		return new(result.New(property, result.Incomplete)), nil
 	}
 	if r.Behaviour == nil {
 		return r, fmt.Errorf("%w, before a counterexample was built", context.Cause(ctx))

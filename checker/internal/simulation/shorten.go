@@ -9,9 +9,6 @@ import (
 	"mc/internal/machine"
 )
 
-// noLoop is the Loop of a finite behaviour.
-const noLoop = -1
-
 // maxRetries limits the time for one hit to about a quarter of a second.
 const maxRetries = 1 << 20
 
@@ -50,7 +47,7 @@ func (w *walker) shorten(h hit, retries int) *machine.Behaviour {
 
 // retrace takes the steps of a path again, as far as it can.
 func (w *walker) retrace(p path) *machine.Behaviour {
-	b := &machine.Behaviour{States: [][]byte{w.sim.m.Init[p.initial]}, Loop: noLoop}
+	b := &machine.Behaviour{States: [][]byte{w.sim.m.Init[p.initial]}, Loop: machine.NoLoop}
 	for i, l := range p.labels {
 		next, blocked, fault := w.Evaluator.Step(b.States[i], l)
 		if blocked != nil || fault != nil {
@@ -67,7 +64,7 @@ func withoutLoops(b *machine.Behaviour, n int) *machine.Behaviour {
 	for i, state := range b.States[:n+1] {
 		lastVisit[string(state)] = i
 	}
-	short := &machine.Behaviour{Loop: noLoop}
+	short := &machine.Behaviour{Loop: machine.NoLoop}
 	for i := 0; i < len(b.States); i++ {
 		if i <= n {
 			i = lastVisit[string(b.States[i])] // skip the loop, if any
@@ -136,7 +133,7 @@ func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label
 func (w *walker) diagnose(b *machine.Behaviour) *machine.Behaviour {
 	for i, state := range b.States {
 		if f := w.Evaluator.RecheckOften(state); f != nil {
-			return withFault(w.sim.m, &machine.Behaviour{States: b.States[:i+1], Labels: b.Labels[:i], Loop: noLoop}, f)
+			return withFault(w.sim.m, &machine.Behaviour{States: b.States[:i+1], Labels: b.Labels[:i], Loop: machine.NoLoop}, f)
 		}
 	}
 	return nil
