@@ -1,5 +1,5 @@
 // Package bcsidmap models HDDS-17430 of Apache Ozone: after a datanode is killed, container2BCSIDMap
-// mapLacks a container that a stream has created, and every PutBlock to it fails in updateBCSID.
+// lacks a container that a stream has created, and every PutBlock to it fails in updateBCSID.
 //
 // The spec consists of the ContainerStateMachine and the HddsDispatcher of one datanode in one
 // pipeline. The other datanodes and the clients are its environment, and the Raft log holds only
