@@ -20,8 +20,8 @@ import (
 // minPartitions is the default number of partitions, unless there are more workers. Tests lower it.
 var minPartitions = 16
 
-// Begin is like Open, but moves the levels of the checkpoint to disk if that has not happened yet. Otherwise it
-// verifies the states that are there. It locks the checkpoint until unlock is called.
+// Begin is like Open, but first moves the levels of the checkpoint to disk. If that has happened before, it verifies
+// the states that are there instead. It locks the checkpoint until unlock is called.
 func Begin(ctx context.Context, m *machine.Machine, o engine.Options) (s *Search, unlock func() error, err error) {
 	s = newSearch(m, o)
 	file, err := checkpoint.Open(o.Checkpoint, s.identity)
@@ -46,8 +46,9 @@ func (s *Search) resume(ctx context.Context) error {
 	}
 	w := s.newWorker()
 	defer w.close()
-	for i, end := range s.Offsets[s.Depth()] {
-		err := w.readPartition(i, 0, end, func([]uint64) error { return ctx.Err() })
+	for partition, end := range s.Offsets[s.Depth()] {
+		const begin = 0
+		err := w.readPartition(partition, begin, end, func([]uint64) error { return ctx.Err() }) // reading verifies
 		if ctx.Err() != nil {
 			break // no step will succeed, and the report verifies what it reads
 		}
@@ -65,7 +66,8 @@ func (s *Search) create(ctx context.Context, file *checkpoint.File) error {
 		return err
 	}
 	s.ID = rand.Uint64()
-	s.Offsets = [][]int64{make([]int64, cmp.Or(s.o.Partitions, max(minPartitions, s.o.Workers)))}
+	partitions := cmp.Or(s.o.Partitions, max(minPartitions, s.o.Workers))
+	s.Offsets = [][]int64{make([]int64, partitions)} // the first level begins at 0 in each file
 	if err := s.findMask(ctx, file); err != nil {
 		return err
 	}
@@ -91,20 +93,24 @@ func (s *Search) claimDirectory() error {
 	)
 }
 
-// findMask sets the first mask, which fits all states of the checkpoint.
+// findMask sets the first mask for packing states: the bits in which some state of the checkpoint differs from the
+// base state.
 func (s *Search) findMask(ctx context.Context, file *checkpoint.File) error {
 	mask := make([]uint64, s.stateWords)
 	narrowest := s.codec(mask)
-	err := file.Read(ctx, new(engine.Summary), func(states []uint64) {
+	addBits := func(states []uint64) {
 		for word, bits := range narrowest.MaskFor(states) {
 			mask[word] |= bits
 		}
-	}, func() {})
+	}
+	unusedSummary, ignoreLevels := new(engine.Summary), func() {}
+	err := file.Read(ctx, unusedSummary, addBits, ignoreLevels)
 	s.Masks = [][]uint64{mask}
 	return err
 }
 
-// divide writes the levels of the checkpoint to the partitions.
+// divide reads the levels of the checkpoint, and appends each state to the file of its partition. It adds the levels
+// to the record, and the checkpoint's summary to s.Pending.
 func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 	writers := make([]*stateWriter, s.Partitions())
 	for i := range writers {
@@ -114,13 +120,15 @@ func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 		}
 		defer f.Close() // save syncs the file, and returns the errors that closing could
 		writers[i] = &stateWriter{}
-		writers[i].reset(s, i, f, 0)
+		const offset = 0
+		writers[i].reset(s, i, f, offset)
 	}
-	var failed error
-	var size uint64
+	var failed error // the first error of a writer
+	var size uint64  // states of the current level
 	add := func(states []uint64) {
 		for state := range slices.Chunk(states, s.stateWords) {
-			failed = cmp.Or(failed, writers[partitionOf(hasher.Hash(state), len(writers))].add(state))
+			partition := partitionOf(hasher.Hash(state), len(writers))
+			failed = cmp.Or(failed, writers[partition].add(state))
 			size++
 		}
 	}
@@ -147,21 +155,24 @@ func (s *Search) writeFirstCandidates() error {
 		// stays readable even if only some of them succeed.
 		last := s.Depth() - 1
 		s.Restored = &restoredLevel{Ends: s.Offsets[last+1], Size: s.Sizes[last]}
+		// Remove the level from the record. Its start remains, as the offset for the next level.
 		s.Offsets, s.Sizes = s.Offsets[:last+1], s.Sizes[:last]
 		s.Distinct -= s.Restored.Size
 	} else {
 		w.expander.AddInitial()
 		s.Pending.MoveFrom(&w.expander.Summary)
-		s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words())
+		s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words()) // it must fit the initial states
 	}
-	for i, begin := range s.Offsets[s.Depth()] {
-		_, err := w.outbox.collect(fmt.Sprintf(candidatesName, s.Depth(), i), func() error {
+	for partition, begin := range s.Offsets[s.Depth()] {
+		produce := func() error {
 			if s.Restored != nil {
-				return w.readPartition(i, begin, s.Restored.Ends[i], w.outbox.add)
+				return w.readPartition(partition, begin, s.Restored.Ends[partition], w.outbox.add)
 			}
 			defer w.expander.Clear() // only the first file gets the initial states
 			return w.outbox.add(w.expander.Batch.Words())
-		})
+		}
+		name := fmt.Sprintf(candidatesName, s.Depth(), partition)
+		_, err := w.outbox.collect(name, produce) // a new worker keeps no file in memory
 		if err != nil {
 			return err
 		}
@@ -174,7 +185,7 @@ func (s *Search) writeFirstCandidates() error {
 func (s *Search) Recheck(ctx context.Context) error {
 	const states, leastMemory = 1 << 16, 8 << 20
 	if s.Depth() == 0 || s.Summary.HasFault() || s.Pending.HasFault() {
-		return nil
+		return nil // nothing to compare, or levels that may lack states
 	}
 	r := bfs.Search(ctx, s.plan.Machine, engine.Options{
 		Properties: s.plan.Properties, Behaviours: []int{}, Symmetry: s.o.Symmetry, NoCoverage: true,
@@ -190,14 +201,15 @@ func (s *Search) Recheck(ctx context.Context) error {
 	return nil
 }
 
-// agreesWith reports whether s has the levels and the discoveries of a shorter search.
+// agreesWith reports whether s agrees with a shorter search: their common levels have the same sizes, and s has found
+// every violation and witness of r.
 func (s *Search) agreesWith(r *result.Run) bool {
 	if r.Fault != nil {
 		return false
 	}
 	sizes := r.Levels
 	if r.Exhausted {
-		sizes = append(slices.Clone(sizes), 0)
+		sizes = append(slices.Clone(sizes), 0) // s also has the empty level at the end
 	} else if len(sizes) > 0 {
 		sizes = sizes[:len(sizes)-1] // the last level may be incomplete
 	}
