@@ -112,9 +112,11 @@ func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 		}
 	case "LoseReply":
 		p := s.Replies.First()
-		d.Receive(p.text()).Describe("never gets the SUCCESS for %d", p.At)
+		d.Receive(p.text())
 		if p.Verdict == Inconsistency {
 			d.Describe("never gets the INCONSISTENCY with nextIndex %d", p.At)
+		} else {
+			d.Describe("never gets the SUCCESS for %d", p.At)
 		}
 	}
 }
@@ -246,9 +248,10 @@ func drawInstall(d *story.Drawing, s, t *State) {
 	case t.Notification.Phase == AlreadyInstalled:
 		d.Describe("replies ALREADY_INSTALLED at index %d", t.Notification.At)
 	case t.Notification.Phase == SnapshotInstalled:
-		d.Describe("reloads the state machine at index %d", t.Notification.At)
 		if t.countDropped() > s.countDropped() {
 			d.Describe("reloads at index %d, and drops the queued WriteLog", t.Notification.At)
+		} else {
+			d.Describe("reloads the state machine at index %d", t.Notification.At)
 		}
 	case s.InProgressIndex == 0:
 		d.Describe("begins to install a snapshot")

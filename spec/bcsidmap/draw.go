@@ -46,9 +46,11 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 		r.drawDatanode(d.On(datanodeLane), s, t)
 	case "CreatePut":
 		c := r.containerOf[r.writers.Values[d.Arg(0)]]
-		d.On(datanodeLane).Describe("adds %v to container2BCSIDMap", c)
+		d.On(datanodeLane)
 		if s.BCSIDMap.Has(c) {
 			d.Describe("finds %v in container2BCSIDMap", c)
+		} else {
+			d.Describe("adds %v to container2BCSIDMap", c)
 		}
 	default:
 		w := r.writers.Values[d.Arg(0)]
@@ -133,18 +135,21 @@ func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 	case "Crash":
 		d.Describe("is killed")
 	case "Stop":
-		d.Describe("stops gracefully, without a new snapshot")
 		if t.SnapshotIndex > s.SnapshotIndex {
 			d.Describe("stops and takes a snapshot at index %d%s", t.SnapshotIndex, lacking)
+		} else {
+			d.Describe("stops gracefully, without a new snapshot")
 		}
 	case "Restart":
-		d.Describe("restarts: no snapshot, empty container2BCSIDMap")
-		if s.SnapshotIndex > 0 {
-			d.Describe("restarts and loads its snapshot%s", lacking)
-		}
-		if t.BCSIDMap != s.SnapshotMap {
+		switch {
+		case t.BCSIDMap != s.SnapshotMap: // only with the alternative fix readd-on-start
 			d.Describe("restarts and fills container2BCSIDMap from disk")
+		case s.SnapshotIndex > 0:
+			d.Describe("restarts and loads its snapshot%s", lacking)
+		default:
+			d.Describe("restarts: no snapshot, empty container2BCSIDMap")
 		}
+		// Damage to the disk matters more, so its description replaces the one above.
 		for _, c := range r.containers.Values {
 			switch {
 			case t.MissingContainers.Has(c):
@@ -154,9 +159,10 @@ func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 			}
 		}
 	case "GroupRemove":
-		d.Describe("leaves the pipeline and quasi-closes what is in container2BCSIDMap")
 		if t.ContainerState == s.ContainerState {
 			d.Describe("leaves the pipeline and closes no container")
+		} else {
+			d.Describe("leaves the pipeline and quasi-closes what is in container2BCSIDMap")
 		}
 	case "Lose":
 		d.Describe("loses container %v", r.containers.Values[d.Arg(0)])

@@ -44,14 +44,17 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 		d.Describe("becomes the leader; appends configuration entry %d", t.LastIndex).
 			Call(s.Leader.String(), "new term")
 	case "StreamReset":
-		d.Describe("loses its gRPC stream to F")
 		if t.NextIndex > s.NextIndex {
 			d.Describe("loses its gRPC stream to F, and AppendEntries %d with it", s.NextIndex)
+		} else {
+			d.Describe("loses its gRPC stream to F")
 		}
 	case "RestartFollower":
-		d.On(serverLane).Describe("restarts with its DB at index %d", t.DBIndex)
+		d.On(serverLane)
 		if t.StaleSegment {
 			d.Describe("restarts with its DB at index %d; its open segment ends at %d", t.DBIndex, t.LogEnd)
+		} else {
+			d.Describe("restarts with its DB at index %d", t.DBIndex)
 		}
 
 	case "SendEntry":
@@ -78,9 +81,11 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 	case "Flush":
 		r.drawFlush(d.On(logLane), s, t)
 	case "Apply":
-		d.On(serverLane).Describe("applies transaction %d to the OM DB", t.AppliedIndex)
+		d.On(serverLane)
 		if t.AppliedIndex <= s.DBIndex {
 			d.Describe("applies transaction %d, but the OM DB is already at index %d", t.AppliedIndex, s.DBIndex)
+		} else {
+			d.Describe("applies transaction %d to the OM DB", t.AppliedIndex)
 		}
 		d.Call(omLane, fmt.Sprintf("applyTransaction %d", t.AppliedIndex))
 
@@ -215,13 +220,14 @@ func describeAppend(a Append, t *State) string {
 // drawFlush draws a flush. With check-append-atomic, the next append enters the log in the same step.
 func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
 	a := s.AcceptedAppends.First()
-	d.Describe("flushes %s; F's commitIndex is %d", span(a.From, a.To), t.FollowerCommit)
 	if r.atomicAppend {
 		d.Receive(appendMsg{a.From})
 	}
 	if r.atomicAppend && s.countAccepted(Queued) > 0 {
 		next := s.AcceptedAppends.At(1)
 		d.Describe("flushes %s, then %s", span(a.From, a.To), describeAppend(next, t))
+	} else {
+		d.Describe("flushes %s; F's commitIndex is %d", span(a.From, a.To), t.FollowerCommit)
 	}
 }
 

@@ -3,6 +3,7 @@ package nodehealth
 // enqueue models ContainerReportQueue.add. A full report replaces an older full one.
 // ReconContainerReportQueue also merges an incremental report into one at the end of the queue.
 func (r *rules) enqueue(d *DN, report Report) {
+	// Of is the set of containers in an incremental report.
 	if r.merges(d, report) {
 		report.Of = report.Of.Union(d.ReportQueue.Last().Of)
 		d.ReportQueue.Put(d.ReportQueue.Len()-1, report)
@@ -11,7 +12,7 @@ func (r *rules) enqueue(d *DN, report Report) {
 	for i, older := range d.ReportQueue.Indexed() {
 		if report.full() && older.full() {
 			d.ReportQueue.Remove(i)
-			break
+			break // the queue never has two full reports
 		}
 	}
 	d.ReportQueue.Push(report)

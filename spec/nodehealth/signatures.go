@@ -83,6 +83,7 @@ func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
 			case msgHandlerEnd:
 				found = append(found, h.diagnoseRemoval(i))
 			case msgHandlerStart:
+				// A run whose end is logged is diagnosed there, in the case above.
 				if h.next(i, msgHandlerEnd) == none {
 					found = append(found, h.diagnoseUnfinished(e))
 				}
@@ -108,11 +109,12 @@ func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
 // isAudit reports whether an event is from SCM's audit log.
 func isAudit(e *logs.Event) bool { return e.Is(msgSCMRegister, msgSCMHeartbeat) }
 
-// histories groups the events into one history for each datanode and kind of server.
+// histories groups the events into one history for each datanode and kind of server. The kinds are SCM and Recon. A
+// first pass finds out which logs are Recon's, by messages that only Recon writes.
 func histories(in *logs.Logs) (all []*history) {
 	ofRecon := map[string]bool{} // by log: whether Recon wrote it
 	ids := map[string]string{}   // the ID of the datanode on each host
-	var tableLoads []*logs.Event
+	var tableLoads []*logs.Event // the lines with which Recon ends the loading of its table of known datanodes
 	for _, e := range in.Events {
 		switch e.Pattern {
 		case msgNodeTableLoaded:
@@ -134,6 +136,7 @@ func histories(in *logs.Logs) (all []*history) {
 		reloaded := e.Is(msgReconRegister) && slices.ContainsFunc(tableLoads, func(end *logs.Event) bool {
 			return end.File == e.File && end.Line > e.Line && end.Time.Sub(e.Time) < sameRequest
 		})
+		// Skip these registrations, and events that name no datanode.
 		k := key{e.Get("datanode"), ofRecon[e.Log]}
 		if k.name == "" || reloaded {
 			continue
@@ -233,14 +236,16 @@ func (h *history) diagnoseUnfinished(start *logs.Event) logs.Diagnosis {
 	return d.Conclude(logs.CannotTell, "DeadNodeHandler took %s at %s.", h.name, logs.Clock(start.Time))
 }
 
-// diagnoseRemoval decides whether the DeadNodeHandler that ends with the i-th event has removed the replicas of a
-// datanode that had returned. These are the second and the third outcome.
+// diagnoseRemoval decides whether the run of DeadNodeHandler that ends with the i-th event has removed the replicas of
+// a datanode that had returned. That is a hit if the datanode stayed up and did not soon register again, since a
+// registration reports all replicas anew.
 func (h *history) diagnoseRemoval(i int) logs.Diagnosis {
 	end := h.events[i]
 	start, registered := h.previous(i, msgHandlerStart), h.previous(i, msgSCMRegister, msgReconRegister)
 	// The datanode had not returned, or the logs do not show it.
 	if registered == none || !h.returnedBeforeRemoval(registered, start, i) {
 		d := h.diagnosis(h.at(start), end)
+		// A missing registration proves something only if the logs would show one.
 		if h.showsRegistrationsAt(end.Time) {
 			return d.Conclude(logs.NotHit, "%s removed the replicas of %s at %s, when it was gone.", h.server(), h.name, logs.Clock(end.Time))
 		}
@@ -260,12 +265,13 @@ func (h *history) diagnoseRemoval(i int) logs.Diagnosis {
 	switch {
 	case nextRegistration != none && h.between(i, nextRegistration) < h.maxSilence(i):
 		return d.Conclude(logs.NotHit, "%s. Its next registration restored them at %s.", what, logs.Clock(h.events[nextRegistration].Time))
+	// The handler keeps the replicas of a datanode in maintenance, and the logs do not show whether that had ended.
 	case h.previous(i, msgMaintenance) != none:
 		d.Missing = checkReplicas
 		return d.Conclude(logs.CannotTell, "%s, unless it was in maintenance.", what)
 	// Only a running datanode answers a ReregisterCommand, so that would be a sign of life too.
 	case signOfLife == none && !h.askedByRecon(registered):
-		if h.in.SameLog(end, end.Time.Add(h.maxSilence(i))) {
+		if h.in.SameLog(end, end.Time.Add(h.maxSilence(i))) { // the log goes on long enough to show a heartbeat
 			return d.Conclude(logs.NotHit, "%s. It sent no heartbeat, so it was gone.", what)
 		}
 		d.Missing = "the logs of the next two minutes, which show whether it sent heartbeats"
@@ -278,13 +284,16 @@ func (h *history) diagnoseRemoval(i int) logs.Diagnosis {
 	return d.Conclude(logs.Hit, "%s, although it was back.", what)
 }
 
-// returnedBeforeRemoval reports whether a registration ended the very absence of the datanode that a run of
-// DeadNodeHandler dealt with, rather than an earlier one. The arguments are the indices of the registration and of
-// the first and last event of the run; start is none if the logs lack it.
+// returnedBeforeRemoval reports whether a datanode was back when a run of DeadNodeHandler removed its replicas. It was
+// if its last registration ended the absence that caused the run. It was not if it went away again after that
+// registration. The arguments are the indices of the registration and of the first and last event of the run; start
+// is none if the logs lack it.
 func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
+	// A datanode that became STALE after the registration has gone away again.
 	stale := h.previous(end, msgStale)
 	staleAgain := stale > registered
-	// Another run has ended since the registration, which is too old to belong to both.
+	// If an earlier run ended after the registration, the registration belongs to that run. It can belong to this one
+	// too only if this one follows at once, for a second event of the same absence.
 	handledBefore := h.previous(end, msgHandlerEnd) > registered && h.between(registered, end) > heartbeatDelay
 	if staleAgain || handledBefore {
 		return false
@@ -295,23 +304,28 @@ func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
 		return true // the datanode registered during the run
 	}
 
-	// The datanode registered before the run. If it also sent a heartbeat just before the run, the DEAD_NODE event
-	// was an old one. Before HDDS-14834, DeadNodeHandler handled such an event although the datanode was back.
+	// The datanode registered before the run. The line about STALE, if there is one, precedes the registration. It
+	// shows that the logs reach back far enough to show a second absence too, and they show none.
 	absenceLogged := stale != none
+	// A datanode with a recent heartbeat cannot have become DEAD again, so the run was for an old DEAD_NODE event.
+	// Before HDDS-14834, DeadNodeHandler handled such an event although the datanode was back.
 	if signOfLife := h.previous(start, msgSCMHeartbeat, msgReadOnly); signOfLife > registered {
 		return absenceLogged && h.between(signOfLife, start) < heartbeatDelay
 	}
-	// Otherwise the run must have begun too soon for a new absence, which takes 10 minutes to end in DEAD.
+	// No heartbeat is logged, so the time decides. By default a silent datanode is STALE after 5 minutes and DEAD after
+	// 10. One that was STALE before it registered is therefore DEAD within the 5 minutes in between; a later run is for
+	// a new absence. Without the line about STALE, only a run right after the registration counts.
 	const (
-		staleToDead = 5 * time.Minute // with the default intervals
-		justBefore  = time.Minute     // the stricter limit if the logs do not show the datanode becoming STALE
+		staleToDead = 5 * time.Minute
+		justBefore  = time.Minute
 	)
 	wait := h.between(registered, start)
 	return wait < justBefore || absenceLogged && wait < staleToDead
 }
 
-// diagnoseRegistration decides whether the registration in the i-th event has left replicas on a datanode that is
-// DEAD and gone. This is the first outcome. It returns nothing if the datanode was not DEAD.
+// diagnoseRegistration decides whether the registration in the i-th event has left replicas on a datanode that is DEAD
+// and gone. That happens if a DEAD datanode registers, which adds its replicas, and stops before a heartbeat: it stays
+// DEAD, so no new event removes them. The result has one diagnosis, or none if the datanode was not DEAD.
 func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 	registration, maxSilence := h.events[i], h.maxSilence(i)
 	// The datanode was DEAD if the last event about its health is the end of DeadNodeHandler.
@@ -338,7 +352,9 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 	auditGoesOn := h.in.SameLog(registration, deadline) && !h.heartbeatsHidden()
 	serverLogGoesOn := lastHealth != none && h.in.SameLog(h.events[lastHealth], deadline)
 	silent := auditGoesOn || serverLogGoesOn
-	// Recon logs the first heartbeat after a silence, but not those that it accepts afterwards.
+	// Recon answers the first heartbeat after a silence with a ReregisterCommand and logs that, but it does not log the
+	// heartbeats that it accepts. So once it has sent that command, a quiet log proves nothing: look for other signs of
+	// life, and believe in the silence only if SCM has marked the datanode DEAD too.
 	if h.askedByRecon(i) || h.recon && lastHealth != none && h.previous(i, msgReregister) > lastHealth {
 		if life := h.signOfLifeInRecon(i); life != nil {
 			return []logs.Diagnosis{h.diagnosis(h.at(lastHealth), registration, life).Conclude(logs.NotHit,
@@ -346,7 +362,8 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 		}
 		silent = h.askedByRecon(i) && h.diedInSCM(i)
 	}
-	// Without an earlier event about its health, it is unknown whether the datanode was DEAD.
+	// Without an earlier event about its health, it is unknown whether the datanode was DEAD. That is worth reporting
+	// only if SCM's logs show that it fell silent.
 	switch {
 	case lastHealth == none && (h.recon || !silent):
 		return nil
@@ -371,17 +388,21 @@ func (h *history) heartbeatsHidden() bool {
 		return slices.IndexFunc(h.in.Events, func(e *logs.Event) bool { return e.Is(p) })
 	}
 	back := first(msgReadOnly)
+	// Nothing suggests it if this is about Recon, if the audit log has heartbeats, or if no datanode is known to have
+	// sent one.
 	if h.recon || first(msgSCMHeartbeat) != none || back == none {
 		return false
 	}
 	// A datanode has become HEALTHY_READONLY, which takes a heartbeat, but the audit log has no heartbeat at all.
 	readOnly := h.in.Events[back]
+	// The audit log covers that moment, so it would have the heartbeat unless it leaves heartbeats out.
 	auditOmitsHeartbeats := h.showsRegistrationsAt(readOnly.Time)
 	scmLogEndsEarly := !h.in.SameLog(readOnly, h.in.End(""))
 	return auditOmitsHeartbeats && scmLogEndsEarly
 }
 
-// signOfLifeInRecon returns an event that shows a heartbeat after the registration in the i-th event, or nil.
+// signOfLifeInRecon returns an event that shows a heartbeat after the registration in the i-th event, or nil. Recon
+// does not log the heartbeats that it accepts, so the evidence is indirect.
 func (h *history) signOfLifeInRecon(i int) *logs.Event {
 	since := h.events[i].Time
 	for _, e := range h.events[i+1:] {
@@ -402,6 +423,7 @@ func (h *history) signOfLifeInRecon(i int) *logs.Event {
 	// send one to Recon.
 	for _, e := range h.scm.events {
 		after := e.Time.Sub(since)
+		// The upper limit leaves out heartbeats so late that they may follow another absence.
 		if e.Is(msgSCMHeartbeat) && after > h.maxSilence(i) && after < 2*h.maxSilence(i) {
 			return e
 		}

@@ -69,12 +69,12 @@ func (d *DN) updateThrows() bool { return d.hasRack() && d.OutsideTopology }
 // afterRemoval moves DeadNodeHandler past the removal of replicas, whether it removed any or not. It continues with
 // the topology if the spec includes it, and otherwise becomes idle.
 func (r *rules) afterRemoval(s *State) {
-	h := Handler{Event: s.Handler.Event}
+	h := Handler{Event: s.Handler.Event} // keep the event, and forget the data of the removal
 	switch {
 	case r.withTopology && r.handlerChecksHealth:
-		h.PC = Reread
+		h.PC = Reread // it first checks that the datanode is still DEAD
 	case r.withTopology:
-		h.PC = Contains
+		h.PC = Contains // it asks at once whether the topology contains the datanode
 	default:
 		h = Handler{}
 	}
