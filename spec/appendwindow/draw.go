@@ -133,7 +133,7 @@ func drawRejection(d *story.Drawing, t *State, wanted Index) {
 
 // drawTimeout draws the timeout of the request at the place that is the argument of the step.
 func (r *rules) drawTimeout(d *story.Drawing, s *State) {
-	which := "the request"
+	which := "the request" // for one whose reply is lost: the state does not keep its entries
 	switch p := r.places[d.Arg(0)]; p.queue {
 	case inRequests:
 		q := s.Requests.At(int(p.position))
@@ -187,7 +187,7 @@ func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 	case "RecvLog":
 		q := s.Requests.First()
 		d.Receive(q.id())
-		o := t.UnsentReplies.Last()
+		o := t.UnsentReplies.Last() // the reply that this step has prepared
 		switch {
 		case o.Verdict == Inconsistency:
 			d.Describe("rejects %s: INCONSISTENCY, nextIndex %d", entries(q.First, q.Last), o.At)
@@ -195,7 +195,7 @@ func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 			d.Describe("accepts %s, which it has already accepted", entries(q.First, q.Last))
 		case t.ChainBlocked:
 			d.Describe("accepts %s, but the append chain is blocked", entries(q.First, q.Last))
-		case r.logEnd(t) == r.logEnd(s):
+		case r.logEnd(t) == r.logEnd(s): // the append chain keeps the entries out of the log for now
 			d.Describe("accepts %s, which waits for the flush of %d", entries(q.First, q.Last), r.logEnd(s))
 		default:
 			d.Describe("accepts %s and queues a WriteLog", entries(q.First, q.Last))
@@ -248,7 +248,7 @@ func drawInstall(d *story.Drawing, s, t *State) {
 	case t.Notification.Phase == AlreadyInstalled:
 		d.Describe("replies ALREADY_INSTALLED at index %d", t.Notification.At)
 	case t.Notification.Phase == SnapshotInstalled:
-		if t.countDropped() > s.countDropped() {
+		if t.countDropped() > s.countDropped() { // more replies than before wait for a write that will never happen
 			d.Describe("reloads at index %d, and drops the queued WriteLog", t.Notification.At)
 		} else {
 			d.Describe("reloads the state machine at index %d", t.Notification.At)
@@ -275,7 +275,7 @@ func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 	switch {
 	case d.Action == "WorkerSticks":
 		d.Describe("stops forever")
-	case t.LastWritten == s.LastWritten: // a purge
+	case t.LastWritten == s.LastWritten: // it has written nothing, so the task was a PurgeLog
 		d.Receive(purgeTask)
 		if t.FlushIndex < t.LastWritten && r.workerIdle(t) {
 			d.Call(workerLane, fmt.Sprintf("idle, %s not flushed", span(t.FlushIndex+1, t.LastWritten))).
@@ -285,12 +285,12 @@ func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 		}
 	case t.FlushIndex > s.FlushIndex:
 		d.Receive(writeTask(t.LastWritten)).Call(followerLane, fmt.Sprintf("flushed up to %d", t.FlushIndex))
-		if s.FlushIndex == s.LastWritten {
+		if s.FlushIndex == s.LastWritten { // all earlier entries were flushed already
 			d.Describe("writes and flushes entry %d", t.LastWritten)
 		} else {
 			d.Describe("writes entry %d and flushes %s", t.LastWritten, entries(s.FlushIndex+1, t.FlushIndex))
 		}
-	default:
+	default: // a WriteLog that does not flush, because another task follows
 		next := "a WriteLog"
 		if t.PurgeLogAfter == t.LastWritten {
 			next = "a PurgeLog"
@@ -349,12 +349,13 @@ func (p Reply) text() string {
 	return fmt.Sprintf("SUCCESS(%d)", p.At)
 }
 
+// String returns the reply, what it waits for before it is sent, and the state of its request in pendingRequests.
 func (o UnsentReply) String() string {
 	waits := ",awaits-flush"
 	switch o.Need {
-	case 0:
+	case 0: // it waits for no flush
 		waits = ""
-	case Never:
+	case Never: // it waits for a write that was dropped
 		waits = ",never"
 	}
 	if o.Verdict == Success {
@@ -363,6 +364,8 @@ func (o UnsentReply) String() string {
 	return o.text() + waits + o.Track.suffix()
 }
 
+// String returns the heartbeat or its reply, or "-" if neither is in transit. At is the previous entry in a heartbeat,
+// the matchIndex in a SUCCESS, and the nextIndex in an INCONSISTENCY; 0 means none.
 func (h Heartbeat) String() string {
 	switch {
 	case h.Phase == Idle:
@@ -373,12 +376,13 @@ func (h Heartbeat) String() string {
 		return "SUCCESS"
 	case h.Phase == Rejected:
 		return fmt.Sprintf("INCONSISTENCY(nextIndex=%d)", h.At)
-	case h.At == 0:
+	case h.At == 0: // from here on it is the heartbeat itself, not a reply
 		return "heartbeat"
 	}
 	return fmt.Sprintf("heartbeat(previous=%d%s)", h.At, commitSuffix(h.Commit, h.At))
 }
 
+// String returns the install notification or its reply, or "-" if neither is in transit.
 func (n Notification) String() string {
 	switch n.Phase {
 	case Sent:

@@ -42,11 +42,13 @@ func (r *rules) environment() []model.Action[State] {
 			Doc("FollowerState.run: no request for some time, and outstandingOp is 0").
 			Fair(model.Weak).
 			When(r.leaderMayDie),
+		// The parameter is the first index of the leader's log after the purge.
 		guard.Act1("LeaderPurge", model.Between[Index]("start", 1, int(r.lastEntry)),
 			append(canPurge, guard.If("purgeable", (*State).purgeable)), r.leaderPurge).
 			Doc("StateMachineUpdater.takeSnapshot and SegmentedRaftLog.purgeImpl on the leader: " +
 				"drops closed segments; they may end at any entry but the last").
 			When(r.maxLeaderPurges > 0),
+		// survive is the number of requests in transit that still reach the follower.
 		guard.Act2("StreamReset", model.Values("kind", r.resetKinds...), model.Between[uint8]("survive", 0, int(r.maxOldRequests)), guard.All(
 			guard.If("leader alive", func(s *State, _ ResetKind, _ uint8) bool { return s.LeaderAlive }),
 			guard.If("bound", func(s *State, _ ResetKind, _ uint8) bool { return s.Ghost.Resets < r.maxResets }),
@@ -94,10 +96,10 @@ func (s *State) outstandingOps() (n int) {
 // keeps nextIndex, and waits for a first reply before it sends more than one request.
 func (r *rules) streamReset(s *State, kind ResetKind, survive uint8) {
 	s.Ghost.Resets++
-	s.Ghost.ResetWhenStuck = s.Ghost.ResetWhenStuck || r.stuck(s)
+	s.Ghost.ResetWhenStuck = s.Ghost.ResetWhenStuck || r.stuck(s) // for the properties: a reset has hit a hang
 	for i := range int(survive) {
 		q := s.Requests.At(i)
-		q.Track = NotPending
+		q.Track = NotPending // the reset clears pendingRequests
 		s.OldRequests.Push(q)
 	}
 	s.dropStreams()

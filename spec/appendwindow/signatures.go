@@ -73,7 +73,7 @@ type appenderHistory struct {
 // it returns one diagnosis for the logs as a whole.
 func findHang(in *logs.Logs) []logs.Diagnosis {
 	var found []logs.Diagnosis
-	appenders := map[string]*appenderHistory{}
+	appenders := map[string]*appenderHistory{} // by follower
 	// endSeries ends a series of timeouts at an event: the follower continues, or someone helps it.
 	endSeries := func(a *appenderHistory, end *logs.Event) {
 		if a.first != nil {
@@ -97,6 +97,8 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 		case msgPurge:
 			a.purge = e
 		case msgRoll, msgNewSegment:
+			// The server member has begun a new log segment. If it is a follower, its hang is over. If it is the
+			// leader, it had entries to send.
 			for _, a := range appenders {
 				switch {
 				case a.group != group || a.first == nil || lastEntry(e) < a.index: // no progress past these timeouts
@@ -106,7 +108,7 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 					a.leaderProgress = e
 				}
 			}
-		case msgElected:
+		case msgElected: // a new leader has new appenders
 			for _, a := range appenders {
 				if a.group == group {
 					endSeries(a, e)
@@ -117,6 +119,7 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 			d := logs.Diagnosis{Server: follower, For: in.End("").Sub(e.Time), Evidence: []*logs.Event{e}}
 			found = append(found, d.Conclude(logs.NotHit,
 				"the log of %s failed at %s. It gets no entries since: see the error.", follower, logs.Clock(e.Time)))
+		// The follower is unreachable, gets a snapshot, or has restarted.
 		case msgHeartbeatTimeout, msgStreamError, messages.InstallNotification, msgInstall, messages.FollowerStart:
 			endSeries(a, e)
 		}
@@ -141,14 +144,17 @@ func (a *appenderHistory) addTimeout(e *logs.Event) {
 	a.leaderProgress = nil
 }
 
-// diagnose decides whether a series of timeouts was the bug. The series ended with the event end, or with the
-// logs if end is nil.
+// diagnose decides whether a series of timeouts was the bug: the leader stops sending entries to a follower because
+// timed-out requests fill its window. The series ended with the event end, or with the logs if end is nil. The cases
+// rule out other explanations; what remains is a hit.
 func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosis {
-	until := in.End("")
+	until := in.End("") // the last line of all logs
 	if end != nil {
 		until = end.Time
 	}
 	endsWith := func(patterns ...*logs.Pattern) bool { return end != nil && end.Is(patterns...) }
+	// A leader that hangs sends no requests, so the timeouts stop too. A long silence after the last one is the
+	// symptom.
 	silence := until.Sub(a.last.Time)
 	stuck := silence >= messages.StuckAfter
 	// A purge that causes the hang lies between this time and the first timeout.
@@ -162,19 +168,20 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 			a.follower, lastAt, a.leader)
 	case endsWith(msgWorkerFailure):
 		return d.Conclude(logs.NotHit, "%s replied late, and its log failed at %s.", a.follower, endAt)
+	// a.index is the last entry in the requests that timed out.
 	case stuck && endsWith(messages.InstallNotification) && end.Int("next") <= a.index+1:
 		// The nextIndex in the notification proves that the leader has sent nothing since. This is a hit.
 	case stuck && !in.Covers(a.follower, shortlyBefore, a.first.Time):
 		d.Missing = fmt.Sprintf("the log of %s from %s to %s", a.follower, logs.Clock(shortlyBefore), endAt)
 		return d.Conclude(logs.CannotTell, "%s replied late at %s, and no log shows whether it went on.", a.follower, lastAt)
-	case endsWith(msgRoll, msgNewSegment, msgTimeout):
+	case endsWith(msgRoll, msgNewSegment, msgTimeout): // a new log segment or a new request shows progress
 		return d.Conclude(logs.NotHit, "%s replied late from %s on, but got more entries by %s without help.",
 			a.follower, firstAt, endAt)
 	case !stuck && endsWith(msgHeartbeatTimeout, msgStreamError):
 		return d.Conclude(logs.NotHit, "%s could not be reached at %s, also not for heartbeats.", a.follower, endAt)
 	case !stuck && end != nil:
 		return d.Conclude(logs.NotHit, "%s replied late at %s, and went on %s later.", a.follower, lastAt, logs.Elapsed(silence))
-	case !stuck || a.leaderProgress == nil:
+	case !stuck || a.leaderProgress == nil: // the silence is short, or the leader may have had nothing to send
 		d.Missing = "the logs of the next minute in which clients write"
 		return d.Conclude(logs.CannotTell, "%s replied late at %s, and the leader %s wrote nothing until %s.",
 			a.follower, lastAt, a.leader, endAt)
@@ -219,10 +226,12 @@ func diagnoseWithoutTimeouts(in *logs.Logs) logs.Diagnosis {
 		d.Missing = "the log of " + name
 		return d.Conclude(logs.CannotTell, "%s leads at %s, and its log is not there.", name, logs.Clock(leader.Time))
 	}
+	// The logs reach back to the election, so they would have any timeout of this leader.
 	if elected != nil && elected.Get("leader") == name {
 		return logs.Diagnosis{}.Conclude(logs.NotHit, "no request of %s timed out since it became the leader at "+
 			"%s.", name, logs.Clock(elected.Time))
 	}
+	// End("") is the time of the last line of all logs.
 	if hasFix(in, name, in.End("")) {
 		return logs.Diagnosis{}.Conclude(logs.NotHit, "the release of the leader %s has the fix.", name)
 	}
@@ -237,6 +246,7 @@ func diagnoseProgress(in *logs.Logs, leader string) logs.Diagnosis {
 	behind := slices.DeleteFunc(in.Servers(), func(m string) bool { return m == leader }) // followers that have not reached it
 	for _, e := range in.Events {
 		switch {
+		// Each of these may have ended a hang that began before the logs.
 		case e.Is(messages.InstallNotification, messages.FollowerStart, msgStreamError):
 			d.Missing = fmt.Sprintf("older logs of %s and %s", leader, e.Get("follower"))
 			d.Evidence = []*logs.Event{e}
@@ -249,7 +259,7 @@ func diagnoseProgress(in *logs.Logs, leader string) logs.Diagnosis {
 			behind = slices.DeleteFunc(behind, func(m string) bool { return m == e.Get("member") })
 		}
 	}
-	onlyLeaderLog := len(in.Servers()) == 1
+	onlyLeaderLog := len(in.Servers()) == 1 // then behind is empty only because no follower is known
 	if leaderSegment == nil || len(behind) > 0 || onlyLeaderLog {
 		d.Missing = fmt.Sprintf("older logs of %s, or later ones in which all followers begin new segments", leader)
 		return d.Conclude(logs.CannotTell, "no request of the leader %s timed out, but these logs may begin after it happened.", leader)

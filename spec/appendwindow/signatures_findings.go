@@ -40,7 +40,8 @@ type reloadHistory struct {
 	timeouts      logs.Series // of entries after the snapshot
 }
 
-// findDroppedWrites returns a diagnosis for each reload, and for timeouts that may follow one that the logs lack.
+// findDroppedWrites returns a diagnosis for each reload, and for timeouts that may follow one that the logs lack. When
+// a follower reloads from a snapshot, it can drop queued writes, and appends then wait for them forever.
 func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 	var all []*reloadHistory
 	last := map[string]*reloadHistory{} // by follower
@@ -48,18 +49,18 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 		key := messages.Follower(e)
 		r := last[key]
 		switch {
-		case e.Is(msgFlushIndex):
+		case e.Is(msgFlushIndex): // the first line of a reload
 			last[key] = &reloadHistory{follower: e.Get("follower"), flushIndexSet: e}
 			all = append(all, last[key])
 		case r == nil: // no reload of this follower so far
 		case e.Is(messages.FollowerStart):
-			delete(last, key)
+			delete(last, key) // what follows a restart is not due to the reload
 		case e.Is(msgCloseSegment):
 			r.segmentClosed = e
 		case e.Is(messages.Reload):
 			r.reloaded = e
 		case e.Is(msgPurge):
-			r.purged = cmp.Or(r.purged, e)
+			r.purged = cmp.Or(r.purged, e) // keep the first
 		case e.Is(messages.AppendFailure, messages.SegmentStart):
 			r.appended = cmp.Or(r.appended, e)
 		case e.Int("index") > r.flushIndexSet.Int("index"): // a timeout of an entry after the snapshot
@@ -74,14 +75,15 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 	return append(found, unexplainedTimeouts(in)...)
 }
 
-// unexplainedTimeouts finds followers whose requests time out until the end of the leader's log, while their own
-// log shows neither their last reload nor their start.
+// unexplainedTimeouts finds followers whose requests time out until the end of the leader's log, while their own log
+// shows neither their last reload nor their start. Such a follower may hang because of a reload that the logs lack.
 func unexplainedTimeouts(in *logs.Logs) (found []logs.Diagnosis) {
 	explained := map[string]bool{}          // by follower
 	lastTimeout := map[string]*logs.Event{} // by follower
 	for _, e := range in.Events {
 		key := messages.Follower(e)
 		switch {
+		// A reload sets flushIndex. From there, or from a start, the follower's own log shows what has happened.
 		case e.Is(messages.FollowerStart, msgFlushIndex):
 			explained[key] = true
 			delete(lastTimeout, key)
@@ -104,21 +106,26 @@ func unexplainedTimeouts(in *logs.Logs) (found []logs.Diagnosis) {
 	return found
 }
 
-// diagnose decides whether appends wait for a write that the reload has dropped.
+// diagnose decides whether a follower's reload from a snapshot has dropped a queued write, for which later appends wait
+// forever. It is a hit if writes were outstanding, nothing was appended since, and requests time out although the log
+// worker is idle.
 func (r *reloadHistory) diagnose() logs.Diagnosis {
 	d := logs.Diagnosis{Server: r.follower, Evidence: logs.Sorted(r.flushIndexSet, r.segmentClosed, r.reloaded, r.purged, r.timeouts.Last)}
 	at := logs.Clock(r.reloaded.Time)
 	// The segment had entries beyond the old flushIndex, so their writes were outstanding.
 	unflushed := r.segmentClosed != nil && r.segmentClosed.Int("index") > r.flushIndexSet.Int("flushed")
-	// A request times out after 3 s. If the log worker was idle for most of them, the disk is not the reason.
+	// The log worker is idle from the purge on. A request times out after 3 s, so one that does so 2 s or more after
+	// the purge has mostly waited for an idle worker: a slow disk is not the reason.
 	overdue := r.timeouts.Count > 0 && r.purged != nil && r.timeouts.Last.Time.Sub(r.purged.Time) >= 2*time.Second
 	// An append has followed the reload, and no request has timed out soon after it.
 	appendsInTime := r.appended != nil &&
 		(r.timeouts.Count == 0 || r.timeouts.First.Time.Sub(r.appended.Time) >= messages.StuckAfter/2)
 	switch {
-	// Without the line about the segment, believe this only if the follower shows no sign of a hang.
+	// No write is known to be outstanding. That is certain if the log has the line about the closed segment. Without
+	// that line, believe it only if the follower has appended since, or nothing has timed out.
 	case !unflushed && (r.segmentClosed != nil || r.appended != nil || r.timeouts.Count == 0):
 		return d.Conclude(logs.NotHit, "%s had flushed its log when it reloaded at %s.", r.follower, at)
+	// An append that fails has not waited either.
 	case appendsInTime, r.appended != nil && r.appended.Is(messages.AppendFailure):
 		return d.Conclude(logs.NotHit, "no append of %s waited for a dropped write after its reload at %s.", r.follower, at)
 	case r.appended != nil:

@@ -44,14 +44,14 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 		d.Describe("becomes the leader; appends configuration entry %d", t.LastIndex).
 			Call(s.Leader.String(), "new term")
 	case "StreamReset":
-		if t.NextIndex > s.NextIndex {
+		if t.NextIndex > s.NextIndex { // the leader had sent a request, which is lost
 			d.Describe("loses its gRPC stream to F, and AppendEntries %d with it", s.NextIndex)
 		} else {
 			d.Describe("loses its gRPC stream to F")
 		}
 	case "RestartFollower":
 		d.On(serverLane)
-		if t.StaleSegment {
+		if t.StaleSegment { // the log ends below the DB, so the next entry will leave a gap
 			d.Describe("restarts with its DB at index %d; its open segment ends at %d", t.DBIndex, t.LogEnd)
 		} else {
 			d.Describe("restarts with its DB at index %d", t.DBIndex)
@@ -110,11 +110,12 @@ func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
 	case acceptNew:
 		d.Send(appendMsg{s.NextIndex}, logLane, sent)
 		switch {
-		case t.LogEnd > s.LogEnd:
+		case t.LogEnd > s.LogEnd: // the entries have entered the log in the same step
 			d.Describe("sends %s; F appends, but has not flushed", sent)
+		// The append did not fit into the log, and was dropped at once.
 		case t.AcceptedAppends.Len() == s.AcceptedAppends.Len():
 			d.Describe("sends %s; F accepts, but RaftLog.append fails", sent)
-		case r.appendChain && s.countAccepted(Written) > 0:
+		case r.appendChain && s.countAccepted(Written) > 0: // it waits for the flush of an earlier append
 			d.Describe("sends %s; F accepts, but its flush is slow", sent)
 		default:
 			d.Describe("sends %s; F accepts, but its log is slow", sent)
@@ -139,12 +140,14 @@ func drawHeartbeat(d *story.Drawing, s, t *State) {
 	switch {
 	case t.InProgressIndex != 0:
 		d.Describe("heartbeat; F rejects: installation in progress, nextIndex %d", next)
+	// Only with the fix.
 	case s.InProgressIndex != 0: // this heartbeat has ended the installation
 		d.Describe("heartbeat; %s", describeDuringInstall(s, t))
 	case t.FollowerCommit > s.FollowerCommit:
 		d.Describe("heartbeat; F raises its commitIndex to %d", t.FollowerCommit).
 			Call(serverLane, fmt.Sprintf("heartbeat, commitIndex %d", t.FollowerCommit))
 		return
+	// A heartbeat that changes nothing is not a step, so what remains is a rejection.
 	default: // F does not have the previous entry
 		next = min(next, previous)
 		d.Describe("heartbeat; %s: INCONSISTENCY, nextIndex %d", s.describeMissing(previous), next)
@@ -187,7 +190,7 @@ func drawNotify(d *story.Drawing, s, t *State) {
 	first := s.FirstIndex[s.Leader]
 	label := fmt.Sprintf("notify, first index %d", first)
 	switch {
-	case s.InProgressIndex == 0 && t.InProgressIndex != 0:
+	case s.InProgressIndex == 0 && t.InProgressIndex != 0: // it starts an installation; say why the leader has sent it
 		d.Send(installMsg, omLane, label)
 		switch {
 		case s.NextIndex < first:
@@ -197,7 +200,7 @@ func drawNotify(d *story.Drawing, s, t *State) {
 		default:
 			d.Describe("has purged previous entry %d: sends an install notification", first-1)
 		}
-		return
+		return // the arrow goes to OM, not to F's server as below
 	case s.InProgressIndex == 0:
 		d.Describe("install notification; F replies ALREADY_INSTALLED at index %d", t.InstallReply)
 	default:
@@ -217,7 +220,8 @@ func describeAppend(a Append, t *State) string {
 	return "cannot append " + span(a.From, a.To)
 }
 
-// drawFlush draws a flush. With check-append-atomic, the next append enters the log in the same step.
+// drawFlush draws how F flushes its oldest accepted append. With the setting check-append-atomic, an append has no step
+// of its own in which it enters the log. So its arrow ends here, and the next queued append enters the log here.
 func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
 	a := s.AcceptedAppends.First()
 	if r.atomicAppend {
@@ -234,10 +238,10 @@ func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
 // drawInstall draws a step of OM's InstallSnapshotThread. The phase after the step tells its outcome; in the last
 // three cases the installation was aborted.
 func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
-	if s.Phase == Requested {
+	if s.Phase == Requested { // the thread's first step ends the arrow of the notification
 		d.Receive(installMsg)
 	}
-	source := s.Leader // of the notification
+	source := s.Leader // the peer that has sent the notification, and serves the download
 	if s.LeaderMoved {
 		source = source.other()
 	}

@@ -62,6 +62,8 @@ func (r *rules) environment() []model.Action[State] {
 		guard.Act1("StreamReset", model.Values("lost", false, true), guard.All(
 			guard.If("bound", func(s *State, _ bool) bool { return int(s.Used.Resets) < r.maxResets }),
 			guard.If("entry to lose", func(s *State, lost bool) bool {
+				// lost means that a request is lost with the stream. The leader must then have an entry that it can
+				// send.
 				return !lost || !r.needsSnapshot(s, s.NextIndex) && s.NextIndex <= s.LastIndex
 			})),
 			r.reset).
@@ -98,10 +100,11 @@ func (s *State) restartLeavesGap() bool {
 	return s.StaleSegment || s.SnapshotIndex < s.flushed() && s.flushed() < s.DBIndex
 }
 
-// restart restarts F. It keeps its DB and the flushed part of its log.
+// restart restarts the follower F. It keeps its DB and the flushed part of its log, and loses all that is in memory.
 func (r *rules) restart(s *State) {
 	wasStuck := r.stuck(s)
 	s.Used.Restarts++
+	// If the DB is ahead of the log, the open log segment ends below the snapshot, unless a fix drops it.
 	s.StaleSegment = s.restartLeavesGap() && !r.dropStaleSegment
 	s.LogEnd = s.flushed()
 	s.SnapshotIndex = max(s.SnapshotIndex, s.DBIndex)
@@ -109,10 +112,10 @@ func (r *rules) restart(s *State) {
 	if !s.StaleSegment {
 		s.LogEnd = max(s.LogEnd, s.SnapshotIndex)
 	}
-	s.FollowerCommit, s.AppliedIndex, s.TransactionInfo = s.DBIndex, s.DBIndex, s.DBIndex
+	s.FollowerCommit, s.AppliedIndex, s.TransactionInfo = s.DBIndex, s.DBIndex, s.DBIndex // all start from the DB
 	s.AcceptedAppends.Clear()
 	s.ChainFailed = false
 	s.endInstall()
 	s.dropReplies()
-	s.recordEscape(Restart, wasStuck)
+	s.recordEscape(Restart, wasStuck) // for the properties: a restart should free a follower that was stuck
 }

@@ -5,14 +5,15 @@ import (
 	"mc/model/story"
 )
 
-// optionalProperties returns properties that hold only in some configurations, and witnesses of the
-// effects of the bug.
+// optionalProperties returns properties that hold only in some configurations, and witnesses of the effects of the bug.
+// The follower F is stuck if it has a finished installation whose result no notification will read. Ghost.Escape is the
+// last event that should free it: a restart, a purge or a new leader. A later event can reset it to NoEscape.
 func (r *rules) optionalProperties() []model.Property[State] {
 	escaped := func(way Escape) func(*State) bool {
 		return func(s *State) bool { return s.Ghost.Escape == way && s.canAppend() }
 	}
 	var all []model.Property[State]
-	if !r.readResultOnAppend { // the purpose of the fix is to change this
+	if !r.readResultOnAppend { // only without the fix, which lets any request read the result
 		all = append(all, model.EveryStep("OnlyNotificationEndsInstall", func(s, t *State) bool {
 			ends := s.Phase.finished() && !t.Phase.finished() && s.Used.Restarts == t.Used.Restarts
 			return !ends || r.shouldNotify(s)

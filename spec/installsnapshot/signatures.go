@@ -68,31 +68,35 @@ type installation struct {
 	end      *logs.Event // the result is read, or the follower is restarted
 }
 
-// installations groups the events by the installation that they belong to.
+// installations groups the events by the snapshot installation that they belong to. A follower has at most one open
+// installation at a time.
 func installations(in *logs.Logs) (all []*installation) {
 	open := map[string]*installation{} // by follower
 	for _, e := range in.Events {
+		// A repeated message sums up earlier ones, so its time is misleading. A rejection in the leader's log does not
+		// say why the follower has rejected the request.
 		if e.Repeated() || e.Is(msgInconsistencyReceived) {
-			continue // the first is about some seconds earlier, and the second only matters to unexplainedRejections
+			continue // neither belongs to an installation
 		}
 		if e.Is(msgInstallFailure) { // it names no follower, so it belongs to the installation in the same log
 			for _, install := range open {
 				own := cmp.Or(install.refused.Last, install.begin) // an event from the follower's own log
 				if own != nil && own.Log == e.Log && install.result == nil {
-					install.result, install.refused = e, logs.Series{}
+					install.result, install.refused = e, logs.Series{} // only rejections after the result count
 				}
 			}
 			continue
 		}
 		key := messages.Follower(e)
 		install := open[key]
-		if install != nil && e.Is(msgInstallStart) && install.begin != nil { // the line about its end is missing
+		// A second start: the logs lack the end of the open installation, so this event ends it.
+		if install != nil && e.Is(msgInstallStart) && install.begin != nil { // and begins the next one
 			install.end = e
 			install = nil
 		}
 		if install == nil {
 			if e.Is(msgInconsistencySent, messages.Reload, msgNoSnapshot, msgCaughtUp, messages.FollowerStart) {
-				continue // nothing is being installed
+				continue // these events do not show that an installation is in progress
 			}
 			install = &installation{follower: e.Get("follower")}
 			open[key] = install
@@ -129,12 +133,13 @@ func findUnreadResults(in *logs.Logs) (found []logs.Diagnosis) {
 func (i *installation) add(e *logs.Event) {
 	switch e.Pattern {
 	case messages.InstallNotification, msgInProgress:
+		// Remember a long pause between two notifications: the follower may have been stuck during it.
 		i.silent = i.silent || i.notified != nil && e.Time.Sub(i.notified.Time) >= messages.StuckAfter
 		i.notified = e
 	case msgInstallStart:
 		i.begin = e
 	case msgInstalled:
-		i.result, i.refused = e, logs.Series{}
+		i.result, i.refused = e, logs.Series{} // only rejections after the result show the bug
 	case msgAppendRejected:
 		i.refused.Add(e)
 	case msgInconsistencySent:
@@ -153,11 +158,12 @@ func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 	d := logs.Diagnosis{Server: i.follower, Evidence: logs.Sorted(i.notified, i.begin, i.result, i.refused.Last, i.replied, i.end)}
 	const minRejections = 2
 	keptRejecting := i.refused.Lasts(minRejections, messages.StuckAfter)
+	// It has ended, with neither a long pause in the leader's notifications nor a long series of rejections.
 	endsInTime := i.end != nil && !i.silent && !keptRejecting
 	switch {
-	case i.result != nil:
+	case i.result != nil: // in all other cases, the logs do not show the result
 		return i.diagnoseResult(d, until)
-	case i.begin == nil && i.refused.Last != nil:
+	case i.begin == nil && i.refused.Last != nil: // the follower's log begins during the installation
 		d.Missing = fmt.Sprintf("the log of %s before %s, which shows whether the installation had finished",
 			i.follower, logs.Clock(i.refused.First.Time))
 		return d.Conclude(logs.CannotTell, "%s rejected all AppendEntries until %s, because an installation was in progress.",
@@ -175,6 +181,7 @@ func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 		return d.Conclude(logs.CannotTell, "%s began to install a snapshot at %s, and had not finished at %s.",
 			i.follower, logs.Clock(i.begin.Time), logs.Clock(until))
 	}
+	// Only the leader's notification is in the logs.
 	d.Missing = fmt.Sprintf("the log of %s around %s", i.follower, logs.Clock(i.notified.Time))
 	return d.Conclude(logs.CannotTell, "the leader sent %s an install notification at %s, and no log shows what it did.",
 		i.follower, logs.Clock(i.notified.Time))
@@ -208,7 +215,8 @@ func (i *installation) diagnoseResult(d logs.Diagnosis, until time.Time) logs.Di
 	return d.Conclude(logs.NotHit, "%s %s at %s, and the installation ended at %s.", i.follower, what, at, logs.Clock(until))
 }
 
-// unexplainedRejections finds followers that keep rejecting the requests of their leader while their own log is missing.
+// unexplainedRejections finds followers that keep rejecting the requests of their leader while their own log is
+// missing. Such a follower may be stuck, but only its own log can show it.
 func unexplainedRejections(in *logs.Logs) (found []logs.Diagnosis) {
 	const (
 		maxPause      = 2 * messages.StuckAfter // after a longer pause, a rejection begins a new series

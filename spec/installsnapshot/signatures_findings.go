@@ -32,7 +32,9 @@ var (
 	msgIndexDecrease = logs.Message("newTermIndex = (t:{term}, i:{index}) < oldTermIndex = (t:{oldTerm}, i:{old})")
 )
 
-// findDoubleApply follows each OM through its installations, and returns a diagnosis for each reload and termination.
+// findDoubleApply looks for an Ozone Manager (OM) that terminates because Ratis applies a transaction while or after a
+// checkpoint replaces its DB. It follows each OM through its installations, and returns a diagnosis for each reload and
+// termination.
 func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 	type om struct {
 		name     string
@@ -54,7 +56,7 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 		installing := cmp.Or(o.opened, o.replaced) != nil && (o.reload == nil || e.Time.Sub(o.reload.Time) < messages.StuckAfter)
 		switch {
 		case e.Is(msgInstallStart, messages.FollowerStart):
-			*o = om{name: e.Get("follower")}
+			*o = om{name: e.Get("follower")} // a new installation or a restart: forget the earlier one
 		case e.Is(msgCheckpoint):
 			o.opened, o.replaced, o.reload = e, nil, nil
 		case e.Is(msgDBReplaced):
@@ -67,6 +69,7 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 			o.reload = e
 		case o.dead || e.Is(msgTermination) && e.Contains("< oldTermIndex"):
 			// Already diagnosed, or the same message also matches msgIndexDecrease.
+		// OM complains that a transaction is older than the last one in its DB, and that one is the checkpoint's.
 		case e.Is(msgIndexDecrease) && o.replaced != nil && e.Int("old") == o.replaced.Int("index"):
 			o.dead = true
 			found = append(found, d.Conclude(logs.Hit, "%s replaced its DB with a checkpoint at index %d, then applied transaction %d, "+
@@ -114,10 +117,11 @@ type chainHistory struct {
 	failures      logs.Series // of requests, since the last stale append
 }
 
-// diagnose decides whether later appends failed too. The history ended with the event end, or with the logs if
-// end is nil.
+// diagnose decides whether one failed append has made all later ones fail. That happens because each append in Ratis's
+// append chain waits for the one before. The history ended with the event end, or with the logs if end is nil.
 func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis {
 	d := logs.Diagnosis{Server: follower, Evidence: logs.Sorted(c.reload, c.stale, c.failures.Last, end)}
+	// Of the append that did not fit, or else of the first failed request.
 	at := logs.Clock(cmp.Or(c.stale, c.failures.First).Time)
 	// Without an append chain, only one request fails. Several failures over some time show a failed chain.
 	const minFailures, minDuration = 3, messages.StuckAfter / 4
@@ -127,16 +131,17 @@ func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis
 		return d.Conclude(logs.Hit, "an append of %s failed at %s, because the log had moved on to a snapshot. "+
 			"All later AppendEntries failed with it, until %s (%s).",
 			follower, at, logs.Clock(c.failures.Last.Time), logs.Elapsed(d.For))
-	case end != nil && end.Is(messages.SegmentStart):
+	case end != nil && end.Is(messages.SegmentStart): // a new log segment shows that the log takes entries again
 		return d.Conclude(logs.NotHit, "an append of %s failed at %s, but later ones succeeded.", follower, at)
 	}
 	d.Missing = "the log of " + follower + " for a minute in which clients write"
 	return d.Conclude(logs.CannotTell, "an append of %s failed at %s, and no line shows what became of later ones.", follower, at)
 }
 
-// findFailedChain returns a diagnosis for each reload, and for each append that did not fit into the log.
+// findFailedChain returns a diagnosis for each reload, and for each append that did not fit into the log. Such an
+// append can make all later ones fail, because each waits for the one before.
 func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
-	chains := map[string]*chainHistory{} // by the name of the follower; one message does not name the group
+	chains := map[string]*chainHistory{} // by follower alone, because one of the messages names no Raft group
 	// end closes the history of a follower, and diagnoses it if anything has failed.
 	end := func(follower string, by *logs.Event) {
 		c := chains[follower]
@@ -157,11 +162,12 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 			continue
 		case e.Is(messages.Reload):
 			c.reload = cmp.Or(c.reload, e)
+			// This answer is a default. If an append fails later, that diagnosis takes precedence.
 			d := logs.Diagnosis{Server: follower}
 			found = append(found, d.Conclude(logs.NotHit, "no append of %s failed after its reload at %s.", follower, logs.Clock(e.Time)))
 		case e.Repeated() || !e.Contains(doesNotFit): // a failure for another reason
 		case e.Is(messages.AppendFailure):
-			c.stale, c.failures = e, logs.Series{}
+			c.stale, c.failures = e, logs.Series{} // the append that did not fit; count the failures from here
 		default: // a request has failed with the exception of that append
 			c.failures.Add(e)
 		}
@@ -170,7 +176,8 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 	for follower := range chains {
 		end(follower, nil)
 	}
-	slices.Reverse(found) // of equal answers, the last is the most informative
+	// The caller keeps the first of equal answers for a server, and the latest one is the most informative.
+	slices.Reverse(found) // latest first
 	return found
 }
 
@@ -193,7 +200,8 @@ var (
 	msgGap       = logs.Message("gap between entries {index} and {end}", "gap between start index {end} and first entry to append {index}")
 )
 
-// findSegmentGap returns a diagnosis for each entry that leaves a gap in a log segment.
+// findSegmentGap returns a diagnosis for each entry that leaves a gap in a log segment. It is a hit if the server had
+// started with its log behind its snapshot, and the entry is the first after that snapshot.
 func findSegmentGap(in *logs.Logs) (found []logs.Diagnosis) {
 	behind := map[string]*logs.Event{} // by log: the server has started with its Raft log behind its snapshot
 	names := map[string]string{}       // by log: the name of the server
@@ -205,6 +213,7 @@ func findSegmentGap(in *logs.Logs) (found []logs.Diagnosis) {
 			names[e.Log] = e.Get("follower")
 		case e.Is(msgLogBehind):
 			behind[e.Log] = e
+		// In the remaining cases, e reports a gap, and its "index" is that of the new entry.
 		case behind[e.Log] != nil && e.Int("index") == behind[e.Log].Int("index")+1: // the first entry after the snapshot
 			found = append(found, d.Conclude(logs.Hit,
 				"%s started with its log at index %d and its snapshot at %d. The next entry left a gap at %s.",
