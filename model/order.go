@@ -40,6 +40,8 @@ func orderOf[T any]() *order {
 
 // add appends the digits of the part of a value that has the type t and the given offset. The bytes of an integer
 // become digits from the most significant one down.
+//
+// A digit is one byte of the value. Values are ordered by comparing their digits in turn.
 func (o *order) add(t reflect.Type, offset uintptr) {
 	switch t.Kind() {
 	case reflect.Struct:
@@ -69,12 +71,16 @@ func (o *order) add(t reflect.Type, offset uintptr) {
 
 // search returns the index of the first of n sorted values that is not less than v, and whether it
 // equals v.
+//
+// The values are in memory, o.size bytes apart. They are compared byte by byte, in the order of o.digits: the most
+// significant byte first.
 func (o *order) search(sorted unsafe.Pointer, n int, v unsafe.Pointer) (at int, found bool) {
 values:
 	for ; at < n; at++ {
 		e := unsafe.Add(sorted, uintptr(at)*o.size)
 		for _, d := range o.digits {
-			// With the sign bit flipped, signed integers compare like unsigned ones.
+			// The mask d.sign is the sign bit in the top byte of a signed integer, and otherwise 0. With that bit
+			// flipped, signed integers compare like unsigned ones.
 			x := *(*uint8)(unsafe.Add(e, d.offset)) ^ d.sign
 			y := *(*uint8)(unsafe.Add(v, d.offset)) ^ d.sign
 			if x < y {

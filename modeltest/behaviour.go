@@ -158,8 +158,11 @@ func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)
 }
 
 // run starts the system and takes the steps.
+//
+// The function next chooses each step, or a pause to wait for internal steps, and returns false at the end.
 func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool)) {
 	var sys reflect.Value
+	// The name of the first call, for reports. An external process is reset, and not created anew.
 	start := "New"
 	if b.remote != nil {
 		start = resetAction
@@ -180,7 +183,8 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 			b.wait(t, sys)
 			continue
 		}
-		b.unchanged = false
+		b.unchanged = false // it only describes a pause that nothing has followed
+		// The spec may allow several states here. Take the arguments of the call from the first one.
 		r := b.request(b.allowed.State(0), l)
 		by := r.Instance // the step that the system took; perform adds what it returned
 		b.attempt(t, r.String(), func() (err error) {
@@ -202,11 +206,13 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 // wait lets time pass until the system changes, and compares its state with the spec. If nothing changes, that is a
 // failure only if fairness demands that the system leave its state for good.
 func (b *behaviour) wait(t *systemT, sys reflect.Value) {
+	// The due steps are internal steps of which fairness demands one.
 	due, mustLeave := b.allowed.Due()
 	limit := b.waitLimit(len(due) > 0)
 	state, passed := b.pollUntilChange(t, sys, limit)
 	b.unchanged = state == nil || state.equal(b.last().state)
-	// In a bubble the clock is simulated, so only a pause in which nothing happens is charged.
+	// The budget limits the time that the test spends on pauses. In a bubble of testing/synctest the clock is
+	// simulated, and time costs nothing. There only a pause in which nothing happens is charged, at a flat rate.
 	if b.bubble == "" {
 		b.pauseBudget -= passed
 	} else if b.unchanged {
@@ -242,13 +248,15 @@ func (b *behaviour) waitLimit(due bool) time.Duration {
 func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Duration) (state snapshot, passed time.Duration) {
 	const shortest = 100 * time.Microsecond
 	longest := max(shortest, min(limit, b.timeout)/16) // well below the timeout, or b.call would take the sleep for a hang
-	if b.remote != nil {
+	if b.remote != nil {                               // an external process runs in real time, so keep the delay short
 		longest = min(longest, pollInterval)
 	}
 	before := b.last().state
 	state = before
 	for interval := shortest; passed < limit && b.failure == nil; interval = min(2*interval, longest) {
+		// Sleep inside b.call, so that it notices if a goroutine of the system fails the test meanwhile.
 		b.call(t, "a goroutine of the system", func() { time.Sleep(interval) })
+		// This is Adapter.Wait.
 		if b.afterWait != nil && b.failure == nil {
 			b.call(t, "Wait", func() { b.afterWait(sys) })
 		}
@@ -340,8 +348,11 @@ func (b *behaviour) observe(state snapshot, step ...machine.Instance) {
 
 // call calls the system, and sets b.failure if that panics, hangs or fails the test. In a bubble, it also
 // waits until all goroutines of the system wait, so that equal steps have equal results.
+//
+// A bubble is the simulated time of testing/synctest. The call runs on the goroutine of the behaviour, while the method
+// play waits for its end on another one. What names the call in reports.
 func (b *behaviour) call(t *systemT, what string, f func()) {
-	b.calling.Store(what)
+	b.calling.Store(what) // for the report, if the call blocks the whole bubble
 	timeout := time.AfterFunc(b.limit, func() {
 		b.ended <- &failure{kind: hangs, where: what, detail: fmt.Sprintf("after %v", b.limit)} // makes play return
 	})

@@ -35,11 +35,13 @@ var patience = 2 * time.Second
 // watch ends the process if the clock of the bubble stands still, because a goroutine runs forever or
 // waits for something that testing/synctest does not control, such as a sync.Mutex. Neither Drive nor
 // the bubble can end then.
+//
+// It polls from outside the bubble, in real time, until stop is called. Each poll is called a look.
 func (d *driver) watch() (stop func()) {
 	var stopped atomic.Bool
 	outside(func() {
 		const (
-			suspicious = 4               // looks without progress that take as long as patience
+			suspicious = 4               // after so many looks without a finished call, patience has passed
 			hopeless   = 30 * suspicious // after these, even a running goroutine counts as stuck
 		)
 		progress, idleLooks, lastStacks := int64(0), 0, ""
@@ -53,7 +55,7 @@ func (d *driver) watch() (stop func()) {
 				continue
 			}
 			late := idleLooks >= hopeless
-			stacks := d.frozen(late)
+			stacks := d.frozen(late) // of the goroutines that stop the clock; "" if they may still go on
 			// The same stacks in two looks in a row show that the goroutines are stuck.
 			if stacks != "" && (stacks == lastStacks || late) {
 				d.abort(stacks)

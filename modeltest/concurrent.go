@@ -36,21 +36,22 @@ import (
 func Concurrent[Sys, S any](t testing.TB, e *model.Entry, a Adapter[Sys, S]) {
 	t.Helper()
 	c := &concurrent{driver: a.newDriver(t, e), wanted: cmp.Or(max(a.Runs, 0), defaultRuns)}
-	if c.bubble != "" {
+	if c.bubble != "" { // the name of the synctest bubble that the test runs in
 		t.Fatal("Concurrent cannot run within testing/synctest")
 	}
-	if a.Runs <= 0 {
+	if a.Runs <= 0 { // only the default number of runs has a time limit
 		c.patience = defaultPatience
 	}
+	// If the environment variable has the script of an earlier failure, only that is repeated.
 	groups := c.groups(os.Getenv(repeatVariable))
 	if len(groups) == 0 {
 		t.Fatalf("%s: no two calls are possible at once, so nothing was checked", e.Name)
 	}
-	exclusive.Lock()
+	exclusive.Lock() // GOMAXPROCS belongs to the whole process
 	defer exclusive.Unlock()
 	r, f := c.stress(groups, c.wanted, c.patience, c.timeout)
 	if f != nil {
-		runs := c.runs
+		runs := c.runs // before shrink adds its own
 		r, f = c.shrink(groups, r, f)
 		t.Fatalf("%s: %s\n  Run %d was the first to fail. %s\n", e.Name, r.report(f), runs, indented(c.command(r.script)))
 	}
@@ -146,10 +147,14 @@ func (c *concurrent) requests(state []byte, labels []machine.Label) (all []reque
 //
 // It begins on one processor, where runs are cheap and do not depend on the load of the machine, and later uses
 // several. Without yields, goroutines on one processor only switch when they block, so it gets fewer runs then.
+//
+// A group is a set of calls to make at once, with the steps that lead to their state. Yields are the points at which
+// the command yields makes the system's code switch goroutines.
 func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Duration) (*trial, *violation) {
 	procs := runtime.GOMAXPROCS(1)
 	defer runtime.GOMAXPROCS(procs)
-	serialShare := 0.25 // of the runs and the time that is for one processor
+	// The share of the runs and of the time that is spent on one processor.
+	serialShare := 0.25
 	if yieldsLinked {
 		serialShare = 0.75
 	}
@@ -160,7 +165,9 @@ func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Dura
 	for i := 0; i < runs && len(groups) > 0; i++ {
 		progress := float64(i) / float64(runs)
 		if patience > 0 {
-			// Waiting for the system counts more than other time, which a busy machine stretches.
+			// The time is up when the whole patience has passed, or a sixth of it was spent sleeping for the system.
+			// Sleep has the tighter limit because it is counted as intended, whereas a busy machine stretches the clock
+			// time.
 			const sleepWeight = 6
 			spent := max(sleepWeight*(c.slept-sleptBefore), time.Since(start))
 			progress = max(progress, float64(spent)/float64(patience))
@@ -205,7 +212,9 @@ func (c *concurrent) shrink(groups []*group, first *trial, found *violation) (*t
 		}
 		best, candidate = next, failure
 	}
-	if best != first && !candidate.final { // waiting longer may help, so give it the whole timeout
+	// A violation that is not final, such as a blocked call, may be due to the short timeout. Give the calls the whole
+	// timeout.
+	if best != first && !candidate.final {
 		candidate = best.await(c.timeout)
 	}
 	if candidate == nil {
@@ -216,6 +225,8 @@ func (c *concurrent) shrink(groups []*group, first *trial, found *violation) (*t
 
 // summary describes what was checked.
 func (c *concurrent) summary(groups []*group) string {
+	// The number of groups of calls that were checked at least once. A missed run did not reach the state for its
+	// calls.
 	checked := len(slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return g.checked == 0 }))
 	lines := []string{
 		fmt.Sprintf("no failure in %d runs of %d groups of up to %d calls", c.runs-c.missed, checked, c.atOnce),
@@ -254,8 +265,10 @@ func (c *concurrent) choose(s *space) iter.Seq[script] {
 				if callCount < 2 || callCount > c.atOnce {
 					continue
 				}
+				// The same call may occur several times.
 				for calls := range multisets(c.callable(state), callCount) {
 					candidate.calls = calls
+					// One caller cannot make two calls at once.
 					usable := !c.sameCaller(state, calls) && c.possibleAtOnce(state, c.requests(state, calls))
 					if usable && !yield(candidate) {
 						return
@@ -342,7 +355,7 @@ func (c *concurrent) possibleAtOnce(state []byte, calls []request) bool {
 				}
 				return enabled
 			}
-			add(states, c.follower.Internal)
+			add(states, c.follower.Internal) // the loop gets to these states too
 			for i, call := range calls {
 				if set>>i&1 != 0 {
 					continue // it has taken its step

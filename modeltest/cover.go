@@ -22,8 +22,9 @@ func (d *driver) cover() Coverage {
 			s.handleFailure(b)
 		}
 		behaviours++
-		s.count(b)
+		s.count(b) // records which steps b has covered
 	}
+	// Each round plays one behaviour that heads for steps that are not yet taken.
 	maxCalls := int64(coverCalls * d.budget.States)
 	for d.callsMade.Load() < maxCalls {
 		triesBefore := s.tries
@@ -39,6 +40,8 @@ func (d *driver) cover() Coverage {
 	for range d.budget.Walks {
 		try(s.random.IntN(len(d.m.Init)), s.walk)
 	}
+	// A Go system ends the test at its first failure. Those of an external process were collected, and are reported
+	// now.
 	if d.remote != nil {
 		s.recordNoChoice()
 		s.reportDifferences(s.whole)
@@ -107,10 +110,11 @@ type edge struct {
 // explore searches the state space breadth-first, up to the budget. It ends the test if the spec has a fault.
 func (d *driver) explore() *space {
 	d.t.Helper()
+	// The 3 is an arbitrary second half of the seed.
 	s := &space{driver: d, states: d.m.NewTree(d.m.Init...),
 		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[string]bool{}, actionsTaken: map[int]bool{}, maxAttempts: 1,
 		differences: map[difference][]*edge{}, example: map[difference]*behaviour{}}
-	if !d.predictable() {
+	if !d.predictable() { // some action is internal or has results
 		s.maxAttempts = 5 // the system may choose another step by chance
 	}
 	w := d.m.Only(func(action string) bool { return !slices.Contains(d.skip, action) }).NewWorker()
@@ -127,6 +131,7 @@ func (d *driver) explore() *space {
 			break
 		}
 	}
+	// These tables by state are for the searches that plan behaviours later.
 	s.exhausted, s.reachedBy = make([]bool, len(s.steps)), make([]*edge, len(s.steps))
 	s.whole = s.states.Len() <= d.budget.States
 	return s
@@ -235,10 +240,12 @@ func (s *space) confirmTried(b *behaviour, at int) {
 	}
 }
 
-// next returns the next step of a behaviour that covers new edges, or false at its end. It follows a plan
-// to the nearest open edge, and makes a new one whenever the system leaves it.
+// next returns the next step of a behaviour that covers new edges, or false at its end. It follows a plan to the
+// nearest open edge, one that is still to be tried, and makes a new plan whenever the system leaves it. The step may be
+// a pause, in which the test waits for the system to take an internal step.
 func (s *space) next(b *behaviour) (machine.Label, bool) {
-	// The state of the system is unknown if it lies beyond the explored part of the spec.
+	// The follower b.allowed has the states that the spec allows now; assume the first. It is unknown if it lies beyond
+	// the explored part of the spec.
 	at, known := s.states.Index(b.allowed.State(0))
 	if len(s.plan) > 0 && s.plan[0].from != at {
 		s.plan = nil // the system chose another way
@@ -257,11 +264,14 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 				break
 			}
 		}
-		if s.remote != nil && s.remote.ahead && len(s.remote.sentAhead) == 0 { // no earlier request is still unanswered
+		// With ProcessAdapter.Ahead, save round trips by sending many steps at once, when all earlier ones are
+		// answered.
+		if s.remote != nil && s.remote.ahead && len(s.remote.sentAhead) == 0 {
 			s.sendAhead()
 		}
 		e := s.plan[0]
-		e.failed++ // confirmTried takes this back
+		// Count the attempt as failed in advance. If it succeeds, confirmTried takes this back in the next call.
+		e.failed++
 		s.tries++
 		s.plan, s.tried = s.plan[1:], e
 		switch {
@@ -329,6 +339,8 @@ func (s *space) count(b *behaviour) {
 
 // neverTaken lists the actions that never explained a step. It also lists "A before B" if the test never
 // managed to take A while the internal action B was enabled.
+//
+// Such a pair is a race that the test has not covered.
 func (s *space) neverTaken() (never []string) {
 	for i, a := range s.m.Actions {
 		if !s.actionsTaken[i] && !a.Excluded && !slices.Contains(s.skip, a.Name) {
@@ -339,6 +351,7 @@ func (s *space) neverTaken() (never []string) {
 	for _, e := range slices.Concat(s.steps...) {
 		for _, other := range s.steps[e.from] {
 			a, b := s.m.ActionOf(e.by), s.m.ActionOf(other.by)
+			// Actions that were never taken at all are already listed above.
 			if !e.internal && other.internal && s.actionsTaken[a] && s.actionsTaken[b] {
 				pair := s.m.Actions[a].Name + " before " + s.m.Actions[b].Name
 				taken[pair] = taken[pair] || e.taken
@@ -360,6 +373,7 @@ func (s *space) summary(c Coverage, behaviours int) string {
 		of = fmt.Sprintf("the first %d states of the spec", s.budget.States)
 	}
 	text := fmt.Sprintf("took %d of %d steps of %s in %d behaviours", c.Agree, c.Transitions, of, behaviours)
+	// For an external process, add what happened to the other steps, such as how many differ.
 	if s.remote != nil && c.rest() != "" {
 		text += "; " + c.rest()
 	}

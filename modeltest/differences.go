@@ -22,6 +22,9 @@ type difference struct {
 func (k difference) String() string { return k.action + ": " + k.fields }
 
 // difference returns the kind of the failure of b. For Go systems, all failures are of the same kind.
+//
+// A kind is the action of the last step and the fields that differ after it. It serves to report similar failures of an
+// external process only once. A Go system needs no kinds, since its first failure ends the test.
 func (b *behaviour) difference() difference {
 	if b.remote == nil {
 		return difference{}
@@ -33,11 +36,12 @@ func (b *behaviour) difference() difference {
 		}
 	}
 	switch b.failure.kind {
-	case refuses:
+	case refuses: // the process has answered with an error
 		k.fields = "error"
 	case declines:
 		k.fields = "declined"
 	case differs:
+		// Compare with the state of the spec that differs least from what the process has reported.
 		closest := b.allowed.Closest(b.last().Event)
 		var names []string
 		for _, d := range b.last().Reading.Differences(closest) {
@@ -61,10 +65,11 @@ func (a Accepted) covers(k difference) bool {
 
 // record notes a behaviour that failed, and marks its last transition as declined or different.
 func (s *space) record(b *behaviour) {
-	e := s.lastEdge(b)
+	e := s.lastEdge(b) // nil if the transition is not known
 	k := b.difference()
-	// Declining one of ProcessAdapter.Choices is no difference. In both cases, the edge gets the maximum number
-	// of failed attempts, so that it is not tried again.
+	// For the actions in ProcessAdapter.Choices, the process picks among the instances, so declining one is no
+	// difference. Whether declined or different, the edge gets the maximum number of failed attempts, so that it is not
+	// tried again.
 	if b.failure.kind == declines && slices.Contains(s.remote.choices, k.action) {
 		if e != nil {
 			e.declined, e.failed = b, s.maxAttempts
@@ -95,6 +100,9 @@ func (s *space) lastEdge(b *behaviour) *edge {
 }
 
 // recordNoChoice records a difference for each state in which the system declined all its choices.
+//
+// A choice is an instance of an action in ProcessAdapter.Choices. The process may decline any of them, but must accept
+// at least one.
 func (s *space) recordNoChoice() {
 	for _, edges := range s.steps {
 		var declined *edge
@@ -109,7 +117,7 @@ func (s *space) recordNoChoice() {
 		if declined == nil || other {
 			continue
 		}
-		b := declined.declined
+		b := declined.declined // the behaviour in which it was declined
 		k := b.difference()
 		declined.differs = true
 		s.differences[k] = append(s.differences[k], declined)
@@ -132,6 +140,7 @@ func (s *space) reportDifferences(complete bool) {
 		}
 		x := counterexample{behaviour: s.example[k]}
 		if s.remote.broken == nil { // the process is still alive, so it can play shorter behaviours
+			// Start from a short path to the difference, and shorten it further.
 			x = s.shrink(s.nearest(k), s)
 		}
 		s.t.Errorf("difference %s\n%s", k, s.failureMessage(x))
@@ -159,7 +168,7 @@ func (s *space) nearest(k difference) *behaviour {
 		}
 		var steps []machine.Label
 		for _, e := range path {
-			if !e.internal {
+			if !e.internal { // the system takes internal steps by itself
 				steps = append(steps, e.by)
 			}
 		}
@@ -167,6 +176,7 @@ func (s *space) nearest(k difference) *behaviour {
 		if b.failure != nil && b.difference() == k {
 			return b
 		}
+		// Try the next nearest transition.
 		delete(edges, path[len(path)-1])
 	}
 	return best
@@ -185,10 +195,12 @@ type Coverage struct {
 	Left     int // not taken for another reason, such as the budget or the timing of internal actions
 }
 
-// coverage counts the transitions.
+// coverage counts the transitions of the spec by what happened when the test tried them on the system. A process may
+// decline a transition, if it chooses another one.
 func (s *space) coverage() Coverage {
 	c := Coverage{Whole: s.whole}
-	reached := make([]bool, len(s.steps)) // without a transition that differs or was declined
+	// Find the states that the system can be led to: those reachable without a transition that differs or was declined.
+	reached := make([]bool, len(s.steps))
 	queue := s.initials()
 	for _, i := range queue {
 		reached[i] = true
@@ -213,9 +225,9 @@ func (s *space) coverage() Coverage {
 			case e.declined != nil:
 				c.Declined++
 			case !reached[e.from]:
-				c.Behind++
+				c.Behind++ // it could not be tried, since such a transition is in the way
 			default:
-				c.Left++
+				c.Left++ // the test could have got there, but has not taken it
 			}
 		}
 	}

@@ -135,8 +135,9 @@ func (a Adapter[Sys, S]) newDriver(t testing.TB, e *model.Entry) *driver {
 func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip []string, budget Budget) *driver {
 	t.Helper()
 	m := machineOf(t, e, on)
-	var caller [1]uintptr // of Drive, Replay or Concurrent
-	const skipped = 4     // Callers, this function, the method newDriver, and Drive or the like
+	// Find the line of the test that calls Drive, Replay or Concurrent.
+	var caller [1]uintptr
+	const skipped = 4 // Callers, this function, the method newDriver, and Drive or the like
 	runtime.Callers(skipped, caller[:])
 	// The adapter reports unknown actions together with its other errors.
 	known := slices.DeleteFunc(slices.Clone(internal), func(name string) bool { return m.Action(name) < 0 })
@@ -147,6 +148,7 @@ func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip 
 	return &driver{
 		t: t, entry: e, on: on, m: m, internal: internal, skip: skip,
 		budget: vet.Budget(budget).Filled(), caller: machine.Site(caller[0]), shortWait: 5 * time.Millisecond,
+		// The batch is a buffer for successors, and grows as needed.
 		follower: spec, eval: m.NewWorker(), batch: m.NewBatch(16),
 	}
 }
@@ -276,6 +278,7 @@ func (a *Adapter[Sys, S]) performerFor(action *machine.Action, bad *mismatches) 
 	f, has := a.Do[name]
 	internal, skipped := slices.Contains(a.Internal, name), slices.Contains(a.Skip, name)
 	switch {
+	// An action that the configuration excludes is never taken, so it needs nothing.
 	case !has && !internal && !skipped && !action.Excluded:
 		bad.add("%s has no function; want %s, or add it to Skip", name, signature(sys, action))
 	case skipped && (has || internal):
@@ -288,6 +291,7 @@ func (a *Adapter[Sys, S]) performerFor(action *machine.Action, bad *mismatches) 
 			bad.add("%s has a %T; want %s", name, f, signature(sys, action))
 		}
 	}
+	// A call of an action in Waits may block until the spec allows its step.
 	p.waits = slices.Contains(a.Waits, name)
 	if p.waits && !has {
 		bad.add("%s waits, but has no function", name)
@@ -323,6 +327,7 @@ func performerOf(f any, sys reflect.Type, a *machine.Action) (p performer) {
 	if !slices.EqualFunc(append(in[1:], out...), a.Params, fits) {
 		return p
 	}
+	// The test chooses the parameters that f takes, and the system those that f returns.
 	return performer{call: v, chosen: len(in) - 1}
 }
 
@@ -359,17 +364,21 @@ func (d *driver) request(state []byte, l machine.Label) request {
 // perform calls the system. It returns the instance that the system has taken: the request, with the returned
 // values as further arguments. It is an error if the spec does not have such a value.
 func (r request) perform(sys reflect.Value) (machine.Instance, error) {
-	if r.remote != nil {
+	if r.remote != nil { // an external process, which returns no values
 		return r.Instance, r.remote.send(stepRequest(r.Instance))
 	}
 	results := r.call.Call(append([]reflect.Value{sys}, r.values...))
 	if n := len(r.results); len(results) > n && !results[n].IsNil() { // an error follows the values
 		return r.Instance, results[n].Interface().(error)
 	}
+	// The list r.results has the parameters of the action that the system chooses, by returning their values.
 	for i, p := range r.results {
 		value := results[i].Interface()
 		text := machine.Text(value)
-		if p.Typed.Len() == 0 { // the elements of a collection are not listed
+		// A parameter that ranges over a collection has no list of values, so the element is matched with the state
+		// later. Any other value must be in the list. Different values may print alike, so both text and value are
+		// compared.
+		if p.Typed.Len() == 0 {
 			r.Element = value
 		} else if at := slices.Index(p.Values, text); at < 0 || !reflect.DeepEqual(value, p.Typed.Index(at).Interface()) {
 			const mostValues = 20

@@ -29,9 +29,10 @@ func (r *trial) report(f *violation) string {
 	for i, a := range inOrder(f.operations) {
 		text.WriteString(a.task.blockedAt(fmt.Sprintf(" on goroutine %d", i+1)))
 	}
+	// Read, New, Cleanup or a single call may block too. For a nil task, blockedAt returns "".
 	text.WriteString(r.reader.blockedAt(""))
 	text.WriteString(r.stuck.blockedAt(""))
-	if !f.final {
+	if !f.final { // waiting longer might have helped
 		fmt.Fprintf(&text, "\n  Nothing changed within %v. If the system is only slow, set Adapter.Timeout.\n", r.timeout)
 	}
 	return text.String()

@@ -11,6 +11,8 @@ import (
 // checkLinearizable returns nil if some order of the operations that have returned is allowed by the spec, leads to
 // the state in after, and leaves no step overdue. Otherwise it returns why not. The follower f is in the states
 // before the calls.
+//
+// A step is overdue if the spec allows a blocked call to return, or fairness demands an internal step.
 func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []operation, after observation) *violation {
 	var calls []conformance.Call
 	var returned, waiting []machine.Instance
@@ -29,6 +31,7 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 		if !after.Fits(state) {
 			return false
 		}
+		// The last argument says whether the state of the system was read, so that a missing internal step would show.
 		who, steps := c.overdueSteps(state, waiting, after.state != nil)
 		if len(steps) > 0 && missed == nil {
 			missed = &violation{what: who + " waits forever", why: []string{"the spec allows " + c.joinSteps(state, steps)}}

@@ -94,6 +94,7 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 	r := d.remote
 	// The fields that the program must report for a state of the spec.
 	r.expected = func(state []byte) map[string]string {
+		// These are the fields that View computes, if any, and the fields of the state that Compare names.
 		var view Fields
 		if a.View != nil {
 			view = a.View(d.m.Decode(state).(*S))
@@ -109,6 +110,7 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 		settings[s.Name] = s.Value
 	}
 	maps.Copy(settings, a.Options)
+	// Starting means resetting the running program, so there is no value for the system.
 	d.start = func(_ testing.TB, initial []byte) (reflect.Value, error) {
 		return reflect.Value{}, r.send(resetRequest(d.entry.Name, settings, r.expected(initial)))
 	}
@@ -116,7 +118,7 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 	for _, action := range d.m.Actions {
 		p := performer{chosen: len(action.Params)} // a program returns no arguments; the test chooses all
 		if !slices.Contains(a.Internal, action.Name) && !slices.Contains(a.Skip, action.Name) {
-			p.remote = r
+			p.remote = r // the test performs this action, by a request to the program
 		}
 		d.actions = append(d.actions, p)
 	}
@@ -135,6 +137,7 @@ func (a *ProcessAdapter[S]) validate(m *machine.Machine, bad *mismatches) {
 	if len(a.Compare) == 0 && a.View == nil {
 		bad.add("nothing is compared; want Compare or View")
 	}
+	// Collect all names of actions in the adapter, to check that they exist. The reset is no action of the spec.
 	actions := slices.Concat(a.Internal, a.Skip, a.Choices)
 	for _, known := range a.Accept {
 		if known.Reason == "" {

@@ -19,15 +19,16 @@ import (
 func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 	t.Helper()
 	d := system.newDriver(t, e)
-	leave := d.enter()
+	leave := d.enter() // sets the budget for pauses, and watches for a stuck synctest bubble
 	defer leave()
+	// Find the behaviour of the spec that has these steps.
 	initial, want, err := d.find(steps)
 	if err != nil {
 		t.Fatalf("%s: %v", e.Name, err)
 	}
 	at := 0 // the next step of want
 	b := d.play(initial, func(b *behaviour) (machine.Label, bool) {
-		b.scripted = true
+		b.scripted = true // the steps, and not fairness, say when to wait
 		// Skip the internal steps, and pause until the system looks like the state after them.
 		first := at
 		for at < len(steps) && !d.performs(want.Labels[at]) {
@@ -44,7 +45,8 @@ func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 		if at == len(steps) {
 			return 0, false
 		}
-		// The system may be in a state that only looks the same, with an element in another place.
+		// The label of a step on a collection depends on the place of its element. The system may be in a state that
+		// only looks like the wanted one, with the element in another place, so look up the label there.
 		l, _ := d.m.Label(b.allowed.State(0), d.m.Move(want.States[at], want.Labels[at]))
 		at++
 		return l, true

@@ -89,16 +89,19 @@ func (x *counterexample) pictures(known *machine.Behaviour) []string {
 // explain returns the behaviour of the spec that is closest to that of the system, with the step that failed,
 // the reason of the failure, and hints for deciding whether the system or the spec is wrong.
 func (x *counterexample) explain() (known *machine.Behaviour, reason, hints []string) {
+	// The last observation fits no state of the spec. The follower x.allowed, which tracks the states that the spec
+	// allows, can say why.
 	if x.failure.kind == differs || x.failure.kind == impossible {
 		o, step := x.last(), "the last step"
 		if o.Steps != nil {
 			step = o.Steps[0].String()
 		}
 		known, reason, hints = x.allowed.Explain(o.Event, step)
+		// Internal steps are shown as late as the observations allow.
 		return x.postponeInternal(known), reason, slices.Concat(x.invariantHints(o.state), hints, x.fixHints())
 	}
 	known = x.allowed.Behaviour()
-	if x.failure.kind == waits {
+	if x.failure.kind == waits { // the system has not taken an internal step that it must take
 		due, _ := x.allowed.Due()
 		if x.scripted { // Replay has put the missing step into the detail of the failure
 			return known, nil, nil
@@ -108,6 +111,7 @@ func (x *counterexample) explain() (known *machine.Behaviour, reason, hints []st
 	// A call has failed. If it was a step, add that step of the spec to the behaviour.
 	n := len(x.steps)
 	observedLast := len(x.observed) > n // there is an observation for the start, and one for each completed step
+	// The call was no step if it came before the first one, after the last observation, or during a pause.
 	if n == 0 || observedLast || x.steps[n-1] == pause {
 		return known, nil, nil
 	}
@@ -158,6 +162,9 @@ func swapSteps(m *machine.Machine, b *machine.Behaviour, i int) *machine.Behavio
 }
 
 // explains reports whether a behaviour fits everything that was observed before the last step.
+//
+// An observation has a step of the test, or none at the start and after a pause, and the state that was read then.
+// Between them, b may have internal steps, which the test does not perform.
 func (x *counterexample) explains(b *machine.Behaviour) bool {
 	at := 0 // the state of b that has been reached
 	for _, o := range x.observed[:len(x.observed)-1] {
@@ -165,6 +172,7 @@ func (x *counterexample) explains(b *machine.Behaviour) bool {
 			for at < b.Steps() && !x.performs(b.Labels[at]) {
 				at++
 			}
+			// Pass that step, unless b has ended.
 			at = min(at+1, b.Steps())
 		}
 		// Only internal steps may come before the state that was read.
@@ -179,12 +187,15 @@ func (x *counterexample) explains(b *machine.Behaviour) bool {
 
 // invariantHints names the invariants of the spec that are false in the state of the system.
 func (x *counterexample) invariantHints(state snapshot) (hints []string) {
+	// Only a system in Go reports a whole state of the spec, and only if no View hides parts of it. A process reports
+	// some fields as text.
 	r, inGo := state.(*reading)
 	if !inGo || x.view != nil {
 		return nil // the state is not known completely
 	}
 	w := x.m.NewWorker()
 	for i, p := range x.m.Properties {
+		// A question is a property that the spec does not claim to hold.
 		if p.Kind != machine.Invariant || p.Question {
 			continue
 		}

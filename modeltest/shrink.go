@@ -66,7 +66,7 @@ func (d *driver) shrink(b *behaviour, s *space) counterexample {
 // occurs again. Then it tries a shortest path of the spec to the same step, and all shorter behaviours. If there
 // are too many of these, it leaves out steps instead.
 func (d *driver) shortened(b *behaviour, s *space) counterexample {
-	if b.failure.kind == specFails {
+	if b.failure.kind == specFails { // an error of the spec, and not of the system
 		return counterexample{behaviour: b}
 	}
 	const maxAttempts = 3
@@ -78,7 +78,7 @@ func (d *driver) shortened(b *behaviour, s *space) counterexample {
 		return counterexample{behaviour: b, flaky: true}
 	}
 	if path := s.shortcut(x.best); path != nil {
-		x.try(b.initial, path)
+		x.try(b.initial, path) // replaces x.best if it fails in the same way in fewer steps
 	}
 	shortest := x.tryAll()
 	if !shortest {
@@ -114,12 +114,15 @@ func (x *shrinker) exhausted() bool {
 
 // tryAll tries the behaviours in the order of their length. It returns false if it did not reach the length of
 // the best one.
+//
+// It is a breadth-first search for a shorter failure. Each behaviour that is tried is extended by every step that the
+// test could take next. A shorter failure replaces x.best, which ends the loop.
 func (x *shrinker) tryAll() bool {
 	var queue []script
 	for i := range x.m.Init {
 		queue = append(queue, script{initial: i})
 	}
-	x.setLimits(tryCalls)
+	x.setLimits(tryCalls) // the budget of calls into the system
 	if x.remote != nil {
 		x.setLimits(tryCalls / 10) // calls are slower, and there may be many kinds of difference
 	}
@@ -139,11 +142,13 @@ func (x *shrinker) tryAll() bool {
 // dropSteps shortens x.best by leaving out runs of consecutive steps, first long ones and then short ones. It
 // halves their size down to 16, and then tries every size, since a loop of the spec can have any length.
 func (x *shrinker) dropSteps() {
+	// The budget of calls into the system grows with the length of the behaviour.
 	x.setLimits(dropCalls * len(x.best.steps))
 	for size := len(x.best.steps) / 2; size > 0; {
 		removed := false
 		for at := 0; at+size <= len(x.best.steps) && !x.exhausted(); {
 			steps := x.best.steps
+			// If the rest still fails in the same way, it becomes x.best, and the same position is tried again.
 			x.try(x.best.initial, slices.Concat(steps[:at], steps[at+size:]))
 			if len(x.best.steps) < len(steps) {
 				removed = true

@@ -62,7 +62,7 @@ type violation struct {
 	final      bool // whether waiting longer cannot help
 }
 
-// spawn calls f on a new goroutine.
+// spawn calls f on a new goroutine, and returns a task that records its end and any panic. The name is for reports.
 func spawn(name string, f func()) *task {
 	k := &task{name: name, done: make(chan struct{})}
 	go func() {
@@ -75,6 +75,8 @@ func spawn(name string, f func()) *task {
 				k.failure = name + " ends its goroutine"
 			}
 		}()
+		// A stack trace begins with "goroutine 21 [running]". Keep the part before the bracket, to find the stack of
+		// this goroutine later if it blocks.
 		var head [32]byte
 		id, _, _ := strings.Cut(string(head[:runtime.Stack(head[:], false)]), "[")
 		k.goroutine.Store(id)
@@ -145,10 +147,11 @@ func (r *trial) run(parallel bool, limit time.Duration) *violation {
 		return f
 	}
 	if !reached {
-		r.missed++ // of all groups
-		r.misses++ // of this group
-		return r.finish()
+		r.missed++        // of all groups
+		r.misses++        // of this group
+		return r.finish() // cleans up the system, which may fail too
 	}
+	// If the system was compiled with yields, they call this hook, which varies the schedule from run to run.
 	yieldHook = newYieldHook()
 	defer func() { yieldHook = nil }()
 	r.launch(parallel)
@@ -167,11 +170,14 @@ func (r *trial) run(parallel bool, limit time.Duration) *violation {
 func (r *trial) prepare() (bool, *violation) {
 	r.systemT = &systemT{TB: r.t}
 	r.systemT.ctx, r.systemT.cancel = context.WithCancel(r.t.Context())
+	// The follower r.allowed tracks the states that the spec allows after what the system has done.
 	r.allowed = r.follower.Restart(r.m.Init[r.initial])
+	// Starting a Go system returns no error.
 	if f := r.callAlone("New", func() { r.sys, _ = r.start(r.systemT, r.m.Init[r.initial]) }); f != nil {
 		return false, f
 	}
 	for _, step := range r.oneByOne {
+		// The system may take internal steps. Wait until the call is allowed in every state that it may be in.
 		if ok, f := r.waitUntil(func() bool { return r.allowed.Certain(step.Instance) }); !ok {
 			return false, f
 		}
@@ -183,9 +189,11 @@ func (r *trial) prepare() (bool, *violation) {
 		if err != nil {
 			return false, &violation{what: step.String() + " " + string(refuses), why: []string{err.Error()}, final: true}
 		}
+		// Advance the spec by the step with its results. No state was read.
 		if f := r.follow(r.observation(nil, by)); f != nil {
 			return false, f
 		}
+		// The results determine the state before the other calls, so they become part of the cache key in check.
 		r.results = appendArgs(r.results, by)
 	}
 	return r.waitUntil(r.ready)
@@ -206,11 +214,12 @@ func (r *trial) follow(o observation) *violation {
 
 // ready reports whether the calls of the group can begin, whichever of the possible states the system is in.
 func (r *trial) ready() bool {
-	if !r.allowed.Has(r.state) {
+	if !r.allowed.Has(r.state) { // the system cannot be in the state that the calls were chosen for
 		return false
 	}
 	for i := range r.allowed.Possible() {
 		state := r.allowed.State(i)
+		// The answers are cached by state, since the group is run many times.
 		ok, known := r.possible[string(state)]
 		if !known {
 			ok = r.possibleAtOnce(state, r.atOnce)
@@ -257,11 +266,14 @@ func (r *trial) launch(parallel bool) {
 			for r.launched.Load() < n { // wait until all goroutines have started
 				runtime.Gosched() // moves to the global queue, where every processor looks
 			}
+			// With several processors, spin so that calls begin at almost the same time. With one, only yielding can
+			// vary their order.
 			if parallel {
 				r.meet(rand.IntN(spread))
 			} else {
 				yield(rand.IntN(1 << rand.IntN(6))) // up to 31 times, but mostly a few
 			}
+			// The clock is a counter that orders the beginnings and ends of all calls.
 			c.begin.Store(r.clock.Add(1))
 			c.completed, c.err = c.perform(r.sys)
 			c.end.Store(r.clock.Add(1))
@@ -306,6 +318,7 @@ func (r *trial) await(limit time.Duration) *violation {
 
 // check returns why the spec does not allow the operations so far and the state of the system, or nil.
 func (r *trial) check(limit time.Duration) *violation {
+	// First look for a call that has panicked or ended its goroutine.
 	for _, c := range r.calls {
 		if !c.task.ended() {
 			continue
@@ -315,8 +328,10 @@ func (r *trial) check(limit time.Duration) *violation {
 		}
 	}
 	operations := r.operations()
+	// An earlier check may have left a call of Read running. If it ends now, discard it: its result may be older than
+	// the operations.
 	if r.reader != nil && r.reader.wait(limit) {
-		r.reader = nil // discard the Read of an earlier check: its result may be older than the operations
+		r.reader = nil
 	}
 	// The key of the cache has all results so far, and the times at which the calls began and ended.
 	key := slices.Clone(r.results)
@@ -327,6 +342,7 @@ func (r *trial) check(limit time.Duration) *violation {
 				operations: operations, final: true,
 			}
 		}
+		// The times count the beginnings and ends of a few calls, so they fit into a byte.
 		key = appendArgs(append(key, byte(a.begin), byte(a.end)), a.completed)
 	}
 	// The state is only read if the operations are allowed, so that Read rarely meets a call that is still running.
@@ -364,11 +380,12 @@ func (r *trial) checkCached(key []byte, operations []operation, state snapshot) 
 	}
 	f := r.checkLinearizable(r.allowed, operations, r.observation(state))
 	if f == nil {
-		r.linearizable[string(key)] = cacheable
+		r.linearizable[string(key)] = cacheable // false is the same as no entry
 		return nil
 	}
 	f.operations = operations
-	// Only an internal step or a call that is still running could repair it.
+	// The violation is final, so that waiting is useless, unless an internal step or a running call could still change
+	// the outcome. A call that has not returned has the end 0.
 	running := func(a operation) bool { return a.end == 0 }
 	f.final = len(r.internal) == 0 && !slices.ContainsFunc(operations, running)
 	return f

@@ -7,6 +7,7 @@ import (
 	"syscall"
 )
 
+// start implements [Start] on Unix: it runs cmd in a new process group, and returns a function that kills the group.
 func start(cmd *exec.Cmd) (kill func(), err error) {
 	// The leader of the group is a shell that kills the group at the end of its input. Only this process has the
 	// other end of the pipe, and the kernel closes that however the process ends.
@@ -20,6 +21,7 @@ func start(cmd *exec.Cmd) (kill func(), err error) {
 		return nil, err
 	}
 	kill = func() {
+		// A negative process ID stands for the whole group.
 		_ = syscall.Kill(-leader.Process.Pid, syscall.SIGKILL)
 		_ = pipe.Close()
 		_ = leader.Wait()

@@ -34,19 +34,24 @@ func newFairness(conditions []machine.Condition) *fairness {
 // Otherwise, they are steps from the first of these states. If gone is true, the system must leave
 // these states for good; otherwise, it may be back whenever it is read.
 func (f *Follower) Due() (steps []machine.Label, gone bool) {
+	// The possible states include all that internal steps lead to. If there is only one, no such step changes it.
 	if f.Possible() == 1 || len(f.internalActions) == 0 || f.current.err != nil {
 		return nil, false // no internal step leads anywhere, or the possible states are not all known
 	}
-	g, fitting := f.graph(), f.Fitting() // the states that fit come first
+	// The possible states that fit the last reading come first, and fitting is their number.
+	g, fitting := f.graph(), f.Fitting()
+	// A state is recurrent if a fair behaviour of internal steps can visit it again and again.
 	if mayStay := slices.Contains(g.recurrent(fitting), true); mayStay {
 		return nil, false
 	}
+	// The system must leave. Collect the steps from state 0 that satisfy a fairness condition enabled there.
 	owed := func(condition int) bool { return slices.Contains(g.owes[0], condition) }
 	for _, s := range g.steps[0] {
 		if slices.ContainsFunc(s.satisfies, owed) {
 			steps = append(steps, s.by)
 		}
 	}
+	// Now allow behaviours through all possible states, and see whether one of them keeps coming back.
 	mayReturn := slices.Contains(g.recurrent(f.current.Len())[:fitting], true)
 	return steps, !mayReturn
 }
@@ -74,12 +79,16 @@ type step struct {
 
 // graph returns the possible states with the internal steps between them, and the fairness conditions that the
 // system owes in each.
+//
+// The system owes a condition in a state if an internal step can satisfy it there and no step of the test can.
 func (f *Follower) graph() *graph {
 	n := f.current.Len()
 	g := &graph{fairness: f.fairness, steps: make([][]step, n), owes: make([][]int, n)}
+	// First compute the successors of all states, and collect the steps that act on an element of a collection. The
+	// conditions depend on these, so the steps can only be added afterwards.
 	steps, elements := make([]*machine.Batch, n), map[machine.Move]bool{}
 	for i := range n {
-		steps[i] = f.m.NewBatch(4)
+		steps[i] = f.m.NewBatch(4)                     // only the initial capacity
 		_, _ = f.eval.Successors(f.State(i), steps[i]) // after a fault there are none, so nothing is due
 		for _, move := range f.m.Moves(f.State(i), steps[i].Labels) {
 			if move.Element != nil {
@@ -98,6 +107,9 @@ func (f *Follower) graph() *graph {
 
 // addSteps sets the internal steps from the i-th state and the conditions that the system owes there. It does
 // not owe a condition that a step of the test could satisfy.
+//
+// To owe a fairness condition means that an enabled internal step satisfies it, so the system must eventually take one.
+// A step of the test is one that the test performs, and the system cannot take it alone.
 func (f *Follower) addSteps(g *graph, i int, successors *machine.Batch) {
 	var owed, ofTest []int
 	for k, by := range successors.Labels {
@@ -146,6 +158,8 @@ func (g *graph) recurrent(n int) []bool {
 
 // fair returns those states of a strongly connected component that a fair behaviour within it may visit again and
 // again.
+//
+// A state owes a fairness condition if a step of the system that satisfies the condition is enabled there.
 func (g *graph) fair(part []int) (rest []int) {
 	in := map[int]bool{}    // by state: whether it is in the component
 	taken := map[int]bool{} // by condition: whether a step within the component satisfies it

@@ -22,6 +22,8 @@ const (
 //
 // The behaviour closest leads up to the event. If the step of the event is possible, it goes on to the state that
 // differs least from the reading.
+//
+// The reading is what the event has observed of the system's state, if anything.
 func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, reasons, hints []string) {
 	closest, next := f.Behaviour(), f.after(e.Steps)
 	if next.Len() == 0 { // the step is not possible in any state
@@ -29,6 +31,7 @@ func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, re
 	}
 	if e.Reading != nil {
 		for i := range min(next.Len(), maxExplained) {
+			// The reasons are the differences of the successor that has the fewest.
 			if d := e.Differences(next.State(i)); i == 0 || len(d) < len(reasons) {
 				closest, reasons = next.behaviour(i), d
 			}
@@ -76,6 +79,7 @@ func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 	obstacles := obstacle.NewFinder(f.m, state, nil)
 	changesNeeded := map[string]int{} // by line
 	for _, step := range e.Steps {
+		// Leave out the instances for places of a collection that hold no element.
 		labels := slices.DeleteFunc(f.Labels(state, step), func(l machine.Label) bool { return f.lacksElement(state, l) })
 		room := maxExplained - len(lines)
 		for _, l := range labels[:min(len(labels), room)] {
@@ -83,13 +87,14 @@ func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 			if o == nil {
 				continue // the instance is enabled, or it has a fault
 			}
+			// The changes of fields that would make the false part of the guard true.
 			changes := o.Values(f.m, state)
 			line := fmt.Sprintf("%s is not possible: %s%s", f.m.Instance(state, l), o.Reason, changesText(changes))
 			lines = append(lines, line)
 			changesNeeded[line] = cmp.Or(len(changes), math.MaxInt) // last if no change is known to help
 		}
 	}
-	if lines == nil {
+	if lines == nil { // no guard is to blame, so the event names an element that the collection lacks
 		return []string{e.Steps[0].String() + " is not possible: there is no such element"}
 	}
 	slices.SortStableFunc(lines, func(a, b string) int { return cmp.Compare(changesNeeded[a], changesNeeded[b]) })

@@ -222,6 +222,8 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 		if !a.IsElement(i) {
 			return a.Params[i].Values[at[i]] == text
 		}
+		// The parameter ranges over a collection in the state. Compare the element by value if the event has one, and
+		// otherwise by its text.
 		element := f.m.Move(state, a.Label(at)).Element
 		if step.Element != nil {
 			return element == step.Element
@@ -259,6 +261,9 @@ func prints(value any, text string) bool {
 func (f *Follower) Behaviour() *machine.Behaviour { return f.current.behaviour(0) }
 
 // behaviour returns the behaviour that leads to the state of l with the index at.
+//
+// A layer holds the states that are possible after one event: first those that the event leads to, then those that
+// internal steps reach from them.
 func (l *layer) behaviour(at int) *machine.Behaviour {
 	b := &machine.Behaviour{Loop: machine.NoLoop}
 	// Go backwards. The first l.entered states of a layer have their predecessor in the layer before, and the

@@ -46,11 +46,13 @@ func (f *Follower) searchOrder(calls []Call, fits func(state []byte) bool) *orde
 		}
 		o.logs[c.Log] = append(o.logs[c.Log], i)
 	}
+	// A moment is a node of the search. At the start, no call has taken a step, so none has a reading to check.
 	start := moment{begun: make([]int, len(o.logs)), unread: noCall}
 	for log := range o.logs {
 		slices.SortStableFunc(o.logs[log], func(i, j int) int { return cmp.Compare(calls[i].Begin, calls[j].Begin) })
-		o.begin(&start, log)
+		o.begin(&start, log) // makes the first calls of the log candidates for the next step
 	}
+	// Start from each state that fits the last observation. The search takes internal steps itself.
 	for i := range f.Fitting() {
 		start.state = f.State(i)
 		o.search(start)
@@ -96,16 +98,18 @@ func (o *order) begin(m *moment, log int) {
 	slices.SortFunc(m.pending, func(i, j int) int { return cmp.Or(cmp.Compare(o.calls[i].End, o.calls[j].End), i-j) })
 }
 
-// search looks for an order of the remaining steps: it tries each pending call next, and then internal steps.
+// search looks for an order of the remaining steps from the moment m, and sets o.found if there is one. It tries each
+// pending call next, and then internal steps. A pending call has begun, but not taken its step.
 func (o *order) search(m moment) {
-	// No call may take its step until the state fits the reading of the last one. Internal steps may get it there.
+	// A call may have a reading: what it observed of the state after its step. Until the state fits that reading, the
+	// call is m.unread, and no other call may take its step. Internal steps may get the state there.
 	if m.unread != noCall && o.calls[m.unread].Fits(m.state) {
 		m.unread = noCall
 	}
-	if !o.visit(m) {
+	if !o.visit(m) { // nothing is left to search from this moment
 		return
 	}
-	next := o.m.NewBatch(1)
+	next := o.m.NewBatch(1) // a buffer for successors, which grows as needed
 	if m.unread == noCall {
 		// Calls that never return come last in pending, and need not take their step.
 		ended := len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
@@ -113,6 +117,7 @@ func (o *order) search(m moment) {
 		if o.found {
 			return
 		}
+		// Remember where the most calls were explained, for the report if no order is found.
 		if o.furthest.state == nil || m.taken > o.furthest.taken {
 			o.furthest = m
 			o.furthest.state = slices.Clone(m.state)

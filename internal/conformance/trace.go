@@ -44,6 +44,8 @@ func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (
 		readErr = r.read(i, traces[i])
 	}
 	if totallyOrdered := len(traces) == 1 && !r.hasCalls; totallyOrdered {
+		// With only one order, it is enough to track the set of possible states from event to event. That advances the
+		// follower, so it gets a copy.
 		events, err := r.follow(*f)
 		// If too many states are possible at once, the depth-first search below may still succeed.
 		if !errors.Is(err, errTooMany) {
@@ -135,6 +137,7 @@ func (r *reader) read(log int, trace io.Reader) error {
 	})
 	for number := 1; lines.Scan(); number++ {
 		text := bytes.TrimSpace(lines.Bytes())
+		// Equal lines are common, so each is translated only once.
 		if l := r.known[string(text)]; l != nil {
 			r.entries = append(r.entries, entry{line: l, log: log, begin: number, end: number})
 			continue
@@ -146,6 +149,8 @@ func (r *reader) read(log int, trace io.Reader) error {
 		if err != nil {
 			return fmt.Errorf("line %d: %w", number, err)
 		}
+		// A call has two lines with the same number in Call. The second one ends it, and is completed with what the
+		// first one says.
 		i, ends := open[e.Call]
 		if ends {
 			e = withBeginning(e, r.entries[i].text)

@@ -23,11 +23,15 @@ type actors struct {
 }
 
 // newActors finds the parameters of m's actions whose values are actors.
+//
+// An actor is a process of the spec, such as a client, and gets a lane in sequence charts. Specs do not declare actors,
+// so this is a heuristic.
 func newActors(m *machine.Machine) *actors {
 	x := &actors{m: m, byName: map[string]string{}, byType: map[reflect.Type]string{}}
 	firstIn := map[reflect.Type]int{} // the number of actions whose first parameter has a type
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
+			// Only integers from a fixed list of values can identify a process.
 			if a.IsElement(i) || !p.Typed.IsValid() || !machine.IsInteger(p.Typed.Type().Elem()) {
 				continue
 			}
@@ -35,10 +39,15 @@ func newActors(m *machine.Machine) *actors {
 			if i == 0 {
 				firstIn[typ]++
 			}
+			// An own type is one such as Client, unlike uint8. An endpoint has a name such as "from" or "to".
 			hasOwnType, isEndpoint := typ.PkgPath() != "", endpoint.MatchString(p.Name)
+			// The state has an array with an element for each value of the parameter.
 			indexesState := slices.ContainsFunc(m.Fields, func(f machine.StateField) bool { return f.Owner.Name == p.Name })
+			// The type comes first in several actions, or the state has a set of it.
 			isIdentifier := hasOwnType && (firstIn[typ] > 1 || hasSetOf(m, typ))
+			// A lone plain integer with such a name may be just a number.
 			endsMessage := isEndpoint && (hasOwnType || len(a.Params) > 1)
+			// Apart from the ends of a message, only the first parameter says who acts.
 			if endsMessage || i == 0 && (indexesState || isIdentifier) {
 				x.add(p.Name, typ, isEndpoint)
 			}
@@ -132,9 +141,12 @@ func (x *actors) receiver(message any) string {
 		return ""
 	}
 	for f, field := range machine.Addressable(message).Fields() {
+		// Look for an integer field with a name such as To.
 		if !destination.MatchString(f.Name) || !machine.IsInteger(f.Type) {
 			continue
 		}
+		// The kind, such as "client", is known if a parameter has the same type. Otherwise a named type gives its name.
+		// A plain integer has no package path, and names no actor.
 		kind := x.byType[f.Type]
 		if kind == "" && f.Type.PkgPath() != "" {
 			kind = strings.ToLower(f.Type.Name())
@@ -148,6 +160,8 @@ func (x *actors) receiver(message any) string {
 
 // owner returns the actor that owns the fields that differ between two states, or "" if there is not exactly one.
 // Other actors may add to a collection, so the owners of collections count only if no plain field has one.
+//
+// An actor is a process of the spec, and it owns the fields that are indexed by it.
 func (x *actors) owner(s, t []byte) string {
 	var plain, collections []string // the owners of the changed fields of each kind
 	for i := range x.m.Fields {
@@ -155,6 +169,8 @@ func (x *actors) owner(s, t []byte) string {
 		if !x.m.FieldDiffers(i, s, t) {
 			continue
 		}
+		// The tag lane:"a>b" marks a channel from a to b. It grows by a step of the sender, and otherwise changes by a
+		// step of the receiver.
 		sender, receiver, isChannel := strings.Cut(f.Lane, ">")
 		switch {
 		case isChannel && len(f.Elements(t)) > len(f.Elements(s)):
@@ -171,6 +187,7 @@ func (x *actors) owner(s, t []byte) string {
 	if plain == nil {
 		plain = collections
 	}
+	// Compact leaves one element exactly if all are equal.
 	if owners := slices.Compact(plain); len(owners) == 1 {
 		return owners[0]
 	}

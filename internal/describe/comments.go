@@ -37,6 +37,7 @@ func CommentsIn(source fs.FS) *Comments {
 
 // read adds the package comment of a file, and the comments of the fields of its struct types.
 func (c *Comments) read(f *ast.File) {
+	// The story is the package comment without its first paragraph. Parsing and printing it gives plain text.
 	if _, story, ok := strings.Cut(f.Doc.Text(), "\n\n"); ok {
 		c.Story = string(new(comment.Printer).Text(new(comment.Parser).Parse(story)))
 	}
@@ -51,6 +52,8 @@ func (c *Comments) read(f *ast.File) {
 		}
 		for _, field := range s.Fields.List {
 			for _, name := range field.Names {
+				// Use the comment at the end of the line, unless the one above begins with the name of the field. Any
+				// other comment above is the title of a group of fields.
 				text := field.Comment.Text()
 				if above := field.Doc.Text(); strings.HasPrefix(above, name.Name+" ") { // not the title of a section
 					text = above

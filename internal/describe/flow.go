@@ -84,15 +84,19 @@ func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
 
 // nameOthers gives lanes to the steps without an actor. They share one, unless no step has an actor: then
 // each action gets its own, so that messages have somewhere to go.
+//
+// A lane is a column of the sequence chart, and an actor is the process that takes a step. The entry x.chart[i+1]
+// belongs to step i, since entry 0 is for the initial state.
 func (x *flows) nameOthers(b *machine.Behaviour) {
 	const mostLanes = 6
-	var actions []string
+	var actions []string // those that have a step without an actor
 	for i, l := range b.Labels {
 		if name := x.m.Actions[x.m.ActionOf(l)].Name; x.chart[i+1].Actor == "" && !slices.Contains(actions, name) {
 			actions = append(actions, name)
 		}
 	}
 	noActors := !slices.ContainsFunc(x.chart, func(f result.Flow) bool { return f.Actor != "" })
+	// Messages are elements of collections. Without any, there are no arrows, and more lanes would not help.
 	isCollection := func(f machine.StateField) bool { return f.Collection() != machine.NoCollection }
 	hasCollections := slices.ContainsFunc(x.m.Fields, isCollection)
 	for i, l := range b.Labels {
@@ -100,7 +104,7 @@ func (x *flows) nameOthers(b *machine.Behaviour) {
 		case f.Actor != "": // it has a lane
 		case noActors && hasCollections && len(actions) <= mostLanes:
 			f.Actor = x.m.Actions[x.m.ActionOf(l)].Name
-		default:
+		default: // the shared lane has the name of the spec
 			f.Actor = x.m.Name
 		}
 	}
@@ -126,7 +130,11 @@ func (x *flows) find(field int, element any) *transit {
 }
 
 // step adds the messages of the step from s to t, which has the given number.
+//
+// A message is an element of a Set, Bag or Seq of the state. The step receives those that it removes or reads, and
+// sends those that it adds.
 func (x *flows) step(step int, s, t []byte, l machine.Label) {
+	// The chosen element is the message that the step has as its argument, or nil.
 	x.chosen = x.m.Move(s, l).Element
 	name := x.m.Instance(s, l).String()
 	removed, added := x.changes(s, t)
@@ -154,11 +162,13 @@ func (x *flows) step(step int, s, t []byte, l machine.Label) {
 			x.chosen = nil // making a copy is not receiving
 		}
 	}
-	if (lost || duplicates) && x.kindOf(l) == "" { // no argument names an actor
+	// Losing and duplicating are steps of the network, unless an argument of the step names an actor.
+	if (lost || duplicates) && x.kindOf(l) == "" {
 		x.chart[step].Actor = networkLane
 	}
 
 	for _, p := range slices.Concat(removed, read) {
+		// Only a removed message can be lost, not one that is just read.
 		x.receive(step, p, lost && slices.Contains(removed, p))
 	}
 	for _, p := range added {
@@ -245,14 +255,16 @@ func (x *flows) receive(step int, t *transit, lost bool) {
 // messages.
 func (x *flows) needed(state []byte, l machine.Label) (needed []*transit) {
 	move, rest := x.m.Move(state, l), slices.Clone(state)
+	// The list x.live has the elements that the collections hold now. The newest are removed first.
 	for _, t := range slices.Backward(x.live) {
 		f := &x.m.Fields[t.field]
-		// Skip elements that have no arrow, the argument of the step, and sequences. Also skip all after too many
-		// trials.
+		// Skip elements of the initial state, since no step sent them, and the argument of the step, which the caller
+		// handles. Skip sequences, whose order matters, and everything once the budget is used up.
 		if t.added == initialState || t.element == move.Element || f.Collection() == machine.Seq || x.guardsEvaluated >= maxFlowGuards {
 			continue
 		}
 		trial := x.m.Clone(rest)
+		// The collection has a generic type, so its method Remove can only be called by reflection.
 		f.Value(trial).Addr().MethodByName("Remove").Call([]reflect.Value{reflect.ValueOf(t.element)})
 		if x.enabled(trial, move) {
 			rest = trial

@@ -69,13 +69,15 @@ func itfOption(value any) map[string]any {
 // addRecord adds the fields of a struct to a record, and returns their names. The fields of an embedded struct
 // count as its own. A state that is no struct becomes the variable "state".
 func addRecord(m *machine.Machine, record map[string]any, v reflect.Value) (names []string) {
+	// The types of package model, such as Set, are structs in Go, but single values in a trace.
 	if v.Kind() != reflect.Struct || isModelType(v.Type()) {
 		record["state"] = itfValue(m, v, "")
 		return []string{"state"}
 	}
 	for f, field := range v.Fields() {
 		switch {
-		case f.Name == "_":
+		case f.Name == "_": // padding
+		// Flatten an embedded struct, unless the names of its fields would collide with others.
 		case f.Anonymous && f.Type.Kind() == reflect.Struct && !isModelType(f.Type) && !shadows(v.Type(), f):
 			names = append(names, addRecord(m, record, field)...)
 		default:
@@ -108,7 +110,8 @@ func itfOf(m *machine.Machine, value any) any {
 	return itfValue(m, machine.Addressable(value), "")
 }
 
-// itfValue converts an addressable value. Index is its index tag.
+// itfValue converts an addressable value to the JSON form of the Informal Trace Format: see [ITF]. For an array, index
+// is the tag of its field, which names the parameter whose values are the indices, or "".
 func itfValue(m *machine.Machine, v reflect.Value, index string) any {
 	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem() // it may be an unexported field
 	switch t := v.Type(); {
@@ -137,6 +140,7 @@ func itfValue(m *machine.Machine, v reflect.Value, index string) any {
 	case machine.IsInteger(t) && !t.Implements(reflect.TypeFor[fmt.Stringer]()):
 		return map[string]any{"#bigint": fmt.Sprint(v.Interface())}
 	}
+	// What remains is an integer with a String method, which becomes that string.
 	return machine.TextOf(v)
 }
 

@@ -90,6 +90,7 @@ func changingRows(pictures [][]machine.Row) [][]machine.Row {
 // print as a list become a box for each element.
 func rowsOf(fields []result.Field) (rows []machine.Row) {
 	for _, f := range fields {
+		// The label names the array or struct, and part the element or field in it. Part is empty for a plain field.
 		label, part, inStruct := splitName(f.Name)
 		if len(rows) == 0 || rows[len(rows)-1].Label != label {
 			rows = append(rows, machine.Row{Label: label})
@@ -107,11 +108,11 @@ func rowsOf(fields []result.Field) (rows []machine.Row) {
 		b := machine.Box{Text: f.Value}
 		switch {
 		case part != "" && (f.Value == "true" || f.Value == "false"):
-			b.Text = part // the look shows the value
+			b.Text = part // false is shown by an open box, below
 		case part != "":
 			b.Text = part + ": " + f.Value
 		}
-		if f.Zero {
+		if f.Zero { // the look for something that is not there or not in use
 			b.Look = machine.Open
 		}
 		row.Boxes = append(row.Boxes, b)

@@ -27,9 +27,9 @@ func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []strin
 		return nil
 	}
 	sample := sampleSteps(w, b)
-	// The fields share maxReadTrials. Each gets at least 64, so a state with very many fields is not covered
-	// completely.
-	trials := max(64, maxReadTrials/max(1, len(m.Fields))) // for each field
+	// A trial evaluates the property once. The fields share maxReadTrials equally, but each gets at least 64. If that
+	// is too many in total, the loop leaves out the last fields.
+	trials := max(64, maxReadTrials/max(1, len(m.Fields)))
 	started := time.Now()
 	for i, f := range m.Fields[:min(len(m.Fields), maxReadTrials/trials)] {
 		if dependsOn(w, property, i, sample, trials, started) {
@@ -38,6 +38,7 @@ func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []strin
 	}
 	// A refinement also depends on all fields of its abstract state.
 	if p := &m.Properties[property]; p.Refines != nil {
+		// With nil, fieldsOf returns only abstract fields. Their Of is the name of their refinement.
 		for _, f := range fieldsOf(m, nil, b.States[b.Steps()]) {
 			if f.Of == p.Name {
 				names = append(names, f.Name)
@@ -115,6 +116,8 @@ func neighbours(t reflect.Type, value []byte) []string {
 
 // truth returns the values of a property's predicates in a state as bits, or -1 if one of them panics. Only a
 // step invariant looks at the state before.
+//
+// Callers only compare the results, to see whether a change of the state matters to the property.
 func truth(w *machine.Worker, property int, before, state []byte) (bits int) {
 	const panics = -1
 	m, p := w.Machine, &w.Machine.Properties[property]
@@ -125,8 +128,10 @@ func truth(w *machine.Worker, property int, before, state []byte) (bits int) {
 		}
 		return int(values)
 	}
-	holds := p.AnyStep    // ignores Property.Of, since no action may lead to a changed state
-	if p.Refines != nil { // it has no AnyStep
+	// A step invariant may be limited to the steps of some actions. The caller has altered the state, so perhaps no
+	// action leads to it, and p.Step would always be true. AnyStep is the predicate without that limit.
+	holds := p.AnyStep
+	if p.Refines != nil { // a refinement only has Step
 		holds = p.Step
 	}
 	fault := w.Protect(machine.CallProperty, property, state, func() {

@@ -17,7 +17,10 @@ const maxTraceFields = 1 << 21
 
 // Trace returns a behaviour as text. If it would have too many fields, the trace contains only
 // the fields that change last.
+//
+// If the spec has refinements, the fields of their abstract states are added.
 func Trace(m *machine.Machine, b *machine.Behaviour) *result.Trace {
+	// The limit is for all states together.
 	visible := lastChanged(m, b, maxTraceFields/len(b.States))
 	t := &result.Trace{
 		Spec: m.Name, Config: m.Config, Lanes: m.Lanes, Loop: b.Loop, Omitted: len(m.Fields) - len(visible),
@@ -90,7 +93,7 @@ func lastChanged(m *machine.Machine, b *machine.Behaviour, limit int) []machine.
 
 // draw returns the lane, sentence and messages of a step. They are missing if the spec's Draw panics.
 func draw(m *machine.Machine, s, t []byte, by machine.Label) (d machine.Drawing, fault *machine.Fault) {
-	if m.Spec.Draw == nil {
+	if m.Spec.Draw == nil { // all steps are on the first lane
 		return machine.Drawing{Lane: m.Lanes[0]}, nil
 	}
 	defer func() {
@@ -100,6 +103,7 @@ func draw(m *machine.Machine, s, t []byte, by machine.Label) (d machine.Drawing,
 	}()
 	action, at := m.Locate(by)
 	d = m.Spec.Draw(m.Actions[action].Name, at, m.Move(s, by).Element, m.Scratch(s), m.Scratch(t))
+	// The texts come from the spec, and may contain control characters.
 	d.Text = machine.Escape(d.Text)
 	for i := range d.Messages {
 		msg := &d.Messages[i]

@@ -27,10 +27,11 @@ const (
 // be unreachable, and the spec may not return for them.
 func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []string) {
 	m, p := w.Machine, &w.Machine.Properties[property]
+	// The states around the last step. They are the same if the behaviour has no step.
 	before, last := b.States[max(0, b.Steps()-1)], b.States[b.Steps()]
 	switch {
 	case p.Refines != nil && p.Kind == machine.StepInvariant:
-		// If the spec fails, there are no reasons.
+		// Protect catches a panic of the spec, and reasons then stays nil.
 		_ = w.Protect(machine.CallProperty, property, last, func() {
 			reasons = nearestSteps(p.Refines.Abstract, p.Refines.Map(m, before), p.Refines.Map(m, last))
 		})
@@ -54,7 +55,8 @@ func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []strin
 			}
 		}
 	}
-	if reasons == nil && holds(before) { // no single field is enough
+	// No single field is enough. If undoing the whole last step helps, report the changes that must be undone together.
+	if reasons == nil && holds(before) {
 		return changesToUndo(m, before, last, holds)
 	}
 	return reasons

@@ -70,6 +70,8 @@ func Distinct(before, after []result.Field) []Change {
 	var changes []Change
 	concrete := map[Change]bool{}
 	for i, c := range Fields(before, after) {
+		// Fields returns an entry for each field, in order. An abstract field has the name of its refinement in Of, and
+		// as a prefix of its own name.
 		property := after[i].Of
 		if property == "" {
 			concrete[c] = true

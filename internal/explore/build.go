@@ -71,9 +71,11 @@ func compile(pkg string) ([]byte, error) {
 	module := path.Dir(reflect.TypeFor[model.Entry]().PkgPath())
 	args := []string{"build", "-o", file, "-trimpath", "-ldflags=-s -w", "-gcflags=all=-l"}
 	for _, hot := range []string{"checker/...", "model/...", "internal/machine"} {
+		// An empty list of flags overrides -l for these packages.
 		args = append(args, "-gcflags="+module+"/"+hot+"=")
 	}
 	if _, err := runGo(append(args, pkg)...); err != nil {
+		// If go list fails too, the problem is not the code: the package cannot be found from this folder.
 		if _, notFound := runGo("list", pkg); notFound != nil {
 			return nil, fmt.Errorf("%s cannot be compiled here; run this in a folder of its module", pkg)
 		}

@@ -50,6 +50,7 @@ func shortestSelection(e *model.Entry, c machine.Configuration) machine.Selectio
 			sel.Set[s.Name] = s.Value
 		}
 	}
+	// Abbreviate the list of fixes with the group names "on" and "complete" where possible.
 	sel.Fix = ShortestFixes(e, sel, c.Fixes(), "on", "complete")
 	return sel
 }
@@ -74,7 +75,7 @@ func differingSettings(e *model.Entry, sel machine.Selection, want machine.Confi
 // ShortestFixes returns a short value of --fix that switches on exactly the given fixes in a selection.
 // It may begin with one of the groups, which are "on" or "complete", and leaves out fixes that are on anyway.
 func ShortestFixes(e *model.Entry, sel machine.Selection, fixes []string, groups ...string) []string {
-	prefixes := [][]string{nil}
+	prefixes := [][]string{nil} // even without a group, the scenario may switch on fixes
 	for _, group := range groups {
 		prefixes = append(prefixes, []string{group})
 	}
@@ -87,7 +88,9 @@ func ShortestFixes(e *model.Entry, sel machine.Selection, fixes []string, groups
 		}
 		implied := m.Config.Fixes()
 		rest := slices.DeleteFunc(slices.Clone(fixes), func(f string) bool { return slices.Contains(implied, f) })
-		if len(implied) == 0 || len(implied)+len(rest) != len(fixes) { // it implies none, or too many
+		// The list rest has the wanted fixes that are not implied. So the sum exceeds len(fixes) exactly if the prefix
+		// switches on a fix that is not wanted. A prefix that implies nothing abbreviates nothing.
+		if len(implied) == 0 || len(implied)+len(rest) != len(fixes) {
 			continue
 		}
 		// In a tie, a group is preferred to the name of its only fix, and the first group to later ones.

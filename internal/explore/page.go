@@ -48,6 +48,7 @@ func NewPage(ctx context.Context, specs []*model.Entry, start string) *Page {
 	// search is incomplete: the page then repeats it, and shows the error.
 	precompute := func(r Request) any {
 		response, err := r.respond(ctx, specs, func(uint64) {})
+		// Only the response to OpCheck can be incomplete.
 		if c, ok := response.(*CheckResult); err != nil || ok && c.Incomplete != "" {
 			return nil
 		}
@@ -55,21 +56,25 @@ func NewPage(ctx context.Context, specs []*model.Entry, start string) *Page {
 		return response
 	}
 	for _, s := range listSpecs(specs) {
+		// Skip the specs that model no reported bug, except the one that the page starts with.
 		if s.Bug == "" && s.Name != start {
 			continue
 		}
+		// The page opens a spec with its first scenario.
 		unfixed := machine.Selection{Scenario: s.Scenarios[0].Name}
 		fixed := machine.Selection{Scenario: unfixed.Scenario, Fix: []string{"on"}}
 		c, ok := precompute(Request{Op: OpCheck, Spec: s.Name, Selection: unfixed}).(*CheckResult)
 		if !ok {
 			continue
 		}
-		path := Path{Loop: -1}
+		// It shows the most interesting path of the search, or else only the initial state.
+		path := Path{Loop: machine.NoLoop}
 		if c.First != nil {
 			path = *c.First
 		}
 		precompute(Request{Op: OpDescribe, Spec: s.Name, Selection: unfixed})
 		precompute(Request{Op: OpReplay, Spec: s.Name, Selection: unfixed, Path: path})
+		// Switching on the fix replays the same path, to show where the fix changes it.
 		precompute(Request{Op: OpCheck, Spec: s.Name, Selection: fixed})
 		precompute(Request{Op: OpDescribe, Spec: s.Name, Selection: fixed})
 		precompute(Request{Op: OpReplay, Spec: s.Name, Selection: fixed, Path: path, Original: &unfixed})
@@ -80,15 +85,19 @@ func NewPage(ctx context.Context, specs []*model.Entry, start string) *Page {
 
 // Write writes the page as one HTML file. It returns the error of w.
 func (p *Page) Write(w io.Writer) error {
+	// A page with a program runs the specs in the browser, and needs no network. One without a program sends its
+	// requests to the server that it came from.
 	program, connectTo := p.Program, "'none'"
 	if program == nil {
 		program, connectTo = &Program{}, "'self'"
 	}
+	// The name of the first spec to show, and the responses for the first screens.
 	precomputed, err := plain.JSON(*p)
 	if err != nil {
 		return err
 	}
 	style, script := readWeb("page.css"), readWeb(scripts...)
+	// The Content Security Policy allows only the page's own style and script, WebAssembly and its worker.
 	policy := []string{
 		"default-src 'none'",
 		"style-src " + policyHash(style),

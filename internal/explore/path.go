@@ -59,6 +59,7 @@ func (p *Path) follow(m *machine.Machine) (b *machine.Behaviour, stopped *machin
 		steps = append(steps, parseInstance(m, text))
 	}
 	b, stopped = m.Follow(m.Init[p.Initial], steps)
+	// A lasso keeps its loop only if all its steps were taken. The path comes from a link, so the index may be invalid.
 	if stopped == nil && p.Loop >= 0 && p.Loop < len(b.States) {
 		b.Loop = p.Loop
 	}

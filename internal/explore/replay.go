@@ -66,7 +66,8 @@ type Difference struct {
 	To   string `json:"to"`
 }
 
-// replay returns the response to [OpReplay].
+// replay returns the response to [OpReplay]: the steps of the requested path on m, as far as they are possible. If the
+// path comes from another configuration, the response compares it with the original trace there.
 func (r *Request) replay(e *model.Entry, m *machine.Machine) (*Replay, error) {
 	property, err := r.Path.propertyIndex(m)
 	if err != nil {
@@ -85,8 +86,9 @@ func (r *Request) replay(e *model.Entry, m *machine.Machine) (*Replay, error) {
 	if original != nil {
 		rep.compare(m, b, original)
 	}
-	if property >= 0 {
-		rep.Confirmed = confirms(m, b, property, original != nil)
+	if property >= 0 { // the path claims to violate or witness this property
+		anyPrefix := original != nil // in this configuration, that may happen before the end of the path
+		rep.Confirmed = confirms(m, b, property, anyPrefix)
 	}
 	if stopped != nil {
 		rep.stop(m, b, stopped)
@@ -99,8 +101,10 @@ func (r *Request) replay(e *model.Entry, m *machine.Machine) (*Replay, error) {
 	}
 	if property >= 0 {
 		p := &m.Properties[property]
+		// The meaning is a sentence for the verdict that such a path proves.
 		rep.Meaning, rep.Witness = meaning(p, result.IfFound(p.Kind)), p.Kind == machine.Witness
 		if rep.Confirmed && !rep.Witness {
+			// Add the spec's explanation, if it has one, of why nothing ends the violation.
 			rep.Lasts = describe.Lasts(m, property, lastState(b))
 		}
 	}
@@ -133,7 +137,9 @@ func (r *Request) adaptPath(e *model.Entry, m *machine.Machine) (*Path, *result.
 		return nil, nil, err
 	}
 	original := describe.Trace(other, b)
+	// Keep only the steps that were possible in the other configuration.
 	path := &Path{Initial: r.Path.Initial, Steps: r.Path.Steps[:b.Steps()], Loop: b.Loop, Property: r.Path.Property}
+	// Choose the initial state with the fewest visible fields that differ from the first state of the original.
 	fewest := math.MaxInt
 	for i, state := range m.Init {
 		n := len(differencesAt(original, 0, m, state))
@@ -166,7 +172,11 @@ func (rep *Replay) compare(m *machine.Machine, b *machine.Behaviour, original *r
 
 // stop records a step that is not possible. If a fix has disabled it, stop appends to b what its
 // component does instead.
+//
+// The behaviour b has the steps before the stopped one. If the path was found in another configuration, such as the one
+// without the fix, rep.OriginalSteps has its steps there. A component is a lane of the trace.
 func (rep *Replay) stop(m *machine.Machine, b *machine.Behaviour, stopped *machine.StepError) {
+	// Exactly one reason is set: the step is unknown, has a fault, or is blocked by its guard.
 	rep.Stopped = &Stop{Step: stopped.Step, Name: stopped.Instance.String(), Why: stopped.Unknown}
 	if stopped.Fault != nil {
 		rep.Stopped.Why = stopped.Fault.Error()
@@ -175,16 +185,21 @@ func (rep *Replay) stop(m *machine.Machine, b *machine.Behaviour, stopped *machi
 		return
 	}
 	rep.Stopped.Why = stopped.Blocked.Reason
+	// Without the original step, its lane is unknown.
 	if stopped.Step >= len(rep.OriginalSteps) {
 		return
 	}
-	for range rep.OriginalSteps { // a limit, since the component may go on forever
+	// Follow the lane as long as it has no choice. It may go on forever, so take at most as many steps as the original
+	// has.
+	for range rep.OriginalSteps {
 		next := onlyStepOnLane(m, lastState(b), rep.OriginalSteps[stopped.Step].Lane)
 		if next == nil {
 			break
 		}
 		b.States, b.Labels = append(b.States, lastState(next)), append(b.Labels, next.Labels[0])
 	}
+	// Steps count from 1, so b reaches stopped.Step only if the loop has added one. That step is the first difference
+	// from the original, unless there is an earlier one.
 	if replaced := b.Steps() >= stopped.Step; replaced && rep.FirstDifference < 0 {
 		rep.FirstDifference = stopped.Step
 	}

@@ -78,7 +78,8 @@ func search(ctx context.Context, m *machine.Machine, o checker.Options) (*result
 	return run, nil
 }
 
-// check returns the response to [OpCheck].
+// check returns the response to [OpCheck]: the verdict of the property that the request names, or of the default
+// properties if it names none.
 func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine, progress func(uint64)) (*CheckResult, error) {
 	o := searchOptions(progress)
 	property, err := r.Path.propertyIndex(m)
@@ -94,6 +95,8 @@ func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine,
 	}
 	c := newCheckResult(run)
 	c.First = firstPath(e, run)
+	// The assessment says which outcomes of the bug report the fixes prevent. It needs such a report, some fix, and a
+	// complete search for all properties.
 	if e.Outcomes == nil || !r.Selection.Fixes() || property >= 0 || run.Incomplete != "" {
 		return c, nil
 	}
@@ -101,20 +104,22 @@ func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine,
 	if err != nil {
 		return nil, err
 	}
-	if a.Outcomes != nil {
+	if a.Outcomes != nil { // the searches cover some outcome
 		mark, text := a.Summary()
 		c.Assessment, c.Summary = a, mark+" "+text
 	}
 	return c, nil
 }
 
+// newCheckResult converts the result of a search into the form that the page shows, with a path for each counterexample
+// and witness.
 func newCheckResult(run *result.Run) *CheckResult {
 	m := run.Machine
 	c := &CheckResult{
 		States: run.Distinct, Cut: run.Cut, Exhausted: run.Exhausted, Incomplete: run.Incomplete,
 		Passed: run.Passed(), Bounds: traces.Bounds(*run),
 	}
-	if run.Fault != nil {
+	if run.Fault != nil { // the behaviour that leads to a spec error
 		c.Fault = run.Fault.Fault.Error()
 	}
 	for _, r := range run.Results {
@@ -130,9 +135,12 @@ func newCheckResult(run *result.Run) *CheckResult {
 
 // firstPath returns the most interesting path of a run, or nil if it has none. In this order, it looks for
 // a problem of the bug report, a violation that is no known gap, a spec error, a known gap, and a witness.
+//
+// A known gap is a property that the fix is documented to leave violated.
 func firstPath(e *model.Entry, run *result.Run) *Path {
 	if e.Outcomes != nil {
-		for _, p := range traces.Assess(e.Outcomes, []result.Run{*run}, false).Problems() {
+		const withFixes = false
+		for _, p := range traces.Assess(e.Outcomes, []result.Run{*run}, withFixes).Problems() {
 			if p.Result.Behaviour != nil {
 				return newPath(run.Machine, p.Result.Behaviour, p.Property)
 			}
@@ -146,6 +154,7 @@ func firstPath(e *model.Entry, run *result.Run) *Path {
 		}
 		return nil
 	}
+	// A spec error belongs to no property. Among passed properties, only witnesses have a behaviour.
 	var fault *Path
 	if run.Fault != nil {
 		fault = newPath(run.Machine, run.Fault, "")
@@ -155,12 +164,15 @@ func firstPath(e *model.Entry, run *result.Run) *Path {
 
 // assess returns the assessment that mc check prints for a selection with fixes. A default scenario
 // stands for all of them, since a fix closes an outcome only if it does so in each one.
+//
+// The assessment says which outcomes of the bug report, the failures that it describes, the fixes prevent.
 func assess(ctx context.Context, e *model.Entry, sel machine.Selection, o checker.Options) (*traces.Assessment, error) {
 	scenarios := catalog.DefaultScenarios(e)
 	if !slices.Contains(scenarios, sel.Scenario) {
 		scenarios = []string{sel.Scenario}
 	}
-	o.Behaviours = []int{} // verdicts suffice
+	// Verdicts suffice, so ask for the counterexample of no property.
+	o.Behaviours = []int{}
 	searchWith := func(scenario string, fix []string) (*result.Run, error) {
 		m, err := e.Machine(machine.Selection{Scenario: scenario, Set: sel.Set, Fix: fix})
 		if err != nil {
@@ -178,23 +190,27 @@ func assess(ctx context.Context, e *model.Entry, sel machine.Selection, o checke
 		if err != nil {
 			return nil, err
 		}
-		fixed.Compare(unfixed)
+		fixed.Compare(unfixed) // records in fixed what the verdicts are without the fixes
 		runs = append(runs, *fixed)
 	}
-	return traces.Assess(e.Outcomes, runs, true), nil
+	const withFixes = true
+	return traces.Assess(e.Outcomes, runs, withFixes), nil
 }
 
-// extend returns the response to [OpExtend]. It is nil if no violation is reachable, and an error if
-// the search was incomplete.
+// extend returns the response to [OpExtend]: the path, continued to the nearest violation of a safety property. It is
+// nil if no violation is reachable, and an error if the search was incomplete.
 func (p *Path) extend(ctx context.Context, m *machine.Machine, progress func(uint64)) (*Path, error) {
 	b, err := p.followAll(m)
 	if err != nil {
 		return nil, err
 	}
+	// Search a copy of the machine that starts where the path ends.
 	fromEnd := *m
 	fromEnd.Init = [][]byte{lastState(b)}
 	o := searchOptions(progress)
 	o.StopAtFirst = true
+	// Of the default properties, leave out witnesses, which are no violations, and temporal properties, which are about
+	// a whole behaviour and not only its rest.
 	o.Properties = slices.DeleteFunc(m.Requested(nil), func(i int) bool {
 		kind := m.Properties[i].Kind
 		return kind.Temporal() || kind == machine.Witness
@@ -206,7 +222,7 @@ func (p *Path) extend(ctx context.Context, m *machine.Machine, progress func(uin
 	for _, r := range run.Results {
 		if r.Behaviour != nil {
 			steps := slices.Concat(p.Steps, newPath(m, r.Behaviour, r.Property).Steps)
-			return &Path{Initial: p.Initial, Steps: steps, Loop: -1, Property: r.Property}, nil
+			return &Path{Initial: p.Initial, Steps: steps, Loop: machine.NoLoop, Property: r.Property}, nil
 		}
 	}
 	if run.Incomplete != "" {

@@ -71,7 +71,8 @@ func (b *Batch) DropStuttering(to, first, end int, state []byte) int {
 			w[2*to], w[2*to+1] = x, y
 			b.Labels[to] = b.Labels[i]
 			diff := (x ^ source[0]) | (y ^ source[1])
-			to += int((diff | -diff) >> 63) // adds 1 unless diff is 0
+			// Add 1 unless diff is 0: for any other number, it or its negation has the highest bit set.
+			to += int((diff | -diff) >> 63)
 		}
 		return to
 	}

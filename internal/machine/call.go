@@ -49,7 +49,7 @@ func (m *Machine) Where(c *Call) string {
 	case CallProperty:
 		return "property " + m.Properties[c.Property].Name
 	}
-	return WhereRename
+	return WhereRename // the remaining kind, CallRename
 }
 
 const (
@@ -92,10 +92,11 @@ func (m *Machine) recordSize() int {
 //
 //go:norace
 func (m *Machine) callIn(record []uint64) *Call {
+	// A worker keeps a record of the function of the spec that it runs: a callRecord, followed by the state.
 	r := (*callRecord)(unsafe.Pointer(&record[0]))
 	c := &Call{Kind: r.kind}
 	switch {
-	case r.turn%2 == 0: // no function of the spec runs
+	case r.turn%2 == 0: // turn grows by 1 when a call begins or ends, so none runs
 		return nil
 	case r.kind == CallStep && int(r.index) < m.Instances:
 		c.Label = Label(r.index)

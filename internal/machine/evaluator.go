@@ -41,7 +41,7 @@ type Goal struct {
 // Reaches reports whether the state to, or for a step invariant the step to it, reaches the goal.
 // The state from is nil if to is the first state. For temporal properties, see [Machine.Verify].
 func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *Fault) {
-	if goal.SpecFault {
+	if goal.SpecFault { // the goal is an error of the spec, and no property
 		return e.Fault(to) != nil, nil
 	}
 	switch e.Machine.Properties[goal.Property].Kind.Scope() {
@@ -51,9 +51,10 @@ func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *Fault) {
 		if from == nil || bytes.Equal(from, to) {
 			return false, nil // there is no step, or it stutters
 		}
-	default: // OnEnds
+	default: // OnEnds: freedom from deadlock
 		return e.deadlock(to)
 	}
+	// To reach a property means to violate it, or to satisfy it if it is a witness.
 	reached, fault := e.AppendReached(from, to, []int{goal.Property}, nil)
 	return len(reached) > 0, fault
 }
@@ -119,19 +120,20 @@ func (e *Evaluator) Fault(state []byte) *Fault {
 		}
 	}
 	within, fault := e.Within(state)
-	if !within || fault != nil {
+	if !within || fault != nil { // a search takes no steps from a state beyond the bound
 		return fault
 	}
 	steps, fault := e.Steps(state)
 	if fault != nil {
 		return fault
 	}
+	// Evaluate the step invariants. Only their faults matter here.
 	for i := range steps.Len() {
 		if _, fault := e.AppendReached(state, steps.State(i), e.agenda[OnSteps], nil); fault != nil {
 			return fault
 		}
 	}
-	if steps.Len() == 0 {
+	if steps.Len() == 0 { // only then does a search ask whether the spec may end here
 		_, fault = e.Terminal(state)
 	}
 	return fault

@@ -122,9 +122,13 @@ func (m *Machine) ConditionFor(action int, s Strength) Condition {
 
 // conditionsOf returns the conditions of one declaration: one in all, or one for each value of f.Per. Conditions
 // for elements of collections are only made for the given moves.
+//
+// A move is an instance of an action together with the element of a collection that it acts on.
 func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
+	// If f.Per ranges over the elements of a collection in some action, conditions are told apart by the value of that
+	// parameter, and not by its text.
 	byValue := slices.ContainsFunc(m.actionsOf(&f), f.byElement)
-	operator := "WF"
+	operator := "WF" // as TLA+ writes weak and strong fairness
 	if f.Strength == Strong {
 		operator = "SF"
 	}
@@ -199,6 +203,7 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 		// An instance matches if nothing is left of args after removing its arguments, in order.
 		l, rest := a.First+Label(n), args
 		for _, arg := range withoutElement(l).Args {
+			// The added separator lets the last argument match like the others, and keeps k=1 from matching k=10.
 			if after, ok := strings.CutPrefix(rest+", ", arg.Name+"="+arg.Value+", "); ok {
 				rest = strings.TrimSuffix(after, ", ")
 			}
@@ -226,6 +231,8 @@ func (m *Machine) validateFairness(f Fairness) error {
 			errs = append(errs, fmt.Errorf("fairness %s: %w", f.Name, err))
 			continue
 		}
+		// A declaration with Per asks for a condition for each value of that parameter, so each action must have
+		// exactly one with this name.
 		per := slices.DeleteFunc(slices.Clone(a.Params), func(p Domain) bool { return p.Name != f.Per })
 		switch found := len(per); {
 		case f.Per != "" && found == 0:

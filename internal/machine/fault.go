@@ -67,11 +67,13 @@ func (m *Machine) FaultIn(c *Call, kind FaultKind, what string) *Fault {
 // FaultOf turns a recovered panic into a fault. The deferred function must call it
 // directly, while the panicking frames are still on the stack.
 func FaultOf(r any, where string) *Fault {
-	if f, ok := r.(*Fault); ok { // of an abstract machine
+	// A refinement runs the code of its abstract spec, and passes on a fault there as a panic.
+	if f, ok := r.(*Fault); ok {
 		return &Fault{Kind: f.Kind, Where: where + ": " + f.Where, What: f.What}
 	}
 	what := strings.TrimPrefix(fmt.Sprint(r), "runtime error: ")
-	// Package os makes Exit(0) panic in tests. cli.Main uses the same mechanism, where "during test" is wrong.
+	// Package os can make Exit(0) panic, with a message meant for tests. cli.Main switches that on to catch a spec that
+	// exits, so the words "during test" would mislead.
 	what = strings.Replace(what, "os.Exit(0) during test", "os.Exit(0)", 1)
 	what = strings.ReplaceAll(Escape(what), "\n", `\n`) // one line, as errors are
 	f := &Fault{Kind: Panicked, Where: where, What: what}

@@ -159,7 +159,9 @@ func (m *Machine) addArrayFields(array StateField, index string) error {
 		element.Name = JoinElement(array.Name, name, "")
 		element.Type = array.Type.Elem()
 		element.Offset += uintptr(i) * element.Type.Size()
-		if index != "" && array.Owner.Name == "" { // the outermost index tag determines the owner
+		// The owner is the process to which a field belongs in charts, such as client=c1. The outermost index tag
+		// determines it.
+		if index != "" && array.Owner.Name == "" {
 			element.Owner = Arg{index, name}
 		}
 		errs = append(errs, m.addFields(element, ""))
@@ -174,11 +176,13 @@ func (m *Machine) addStructFields(outer StateField) error {
 		if f.Name == "_" || f.Tag.Get("show") == "-" {
 			continue
 		}
+		// Origin identifies the declaration, for finding its comment. Owner and Lane say to which process the field
+		// belongs in charts, and are inherited.
 		inner := StateField{
 			Name: f.Name, Origin: outer.Type.Name() + "." + f.Name, Offset: outer.Offset + f.Offset, Type: f.Type,
 			Owner: outer.Owner, Lane: cmp.Or(f.Tag.Get("lane"), outer.Lane),
 		}
-		if f.Anonymous {
+		if f.Anonymous { // an embedded struct adds nothing to the names of its fields
 			inner.Name = outer.Name
 		} else if outer.Name != "" {
 			inner.Name = outer.Name + "." + f.Name

@@ -185,6 +185,7 @@ func (m *Machine) Find(state []byte, in Instance) (l Label, unknown string) {
 		values, hint := p.Values, ", only "+someOf(p.Values)
 		if a.IsElement(i) { // its values are the elements in this state
 			values, hint = nil, ""
+			// An element is always the last parameter, so n+place is the number of a complete instance.
 			for place := range p.Values {
 				values = append(values, m.Instance(state, a.First+Label(n+place)).Args[i].Value)
 			}

@@ -215,6 +215,7 @@ func New(spec *Spec, config Configuration) (*Machine, error) {
 	if d := firstDuplicate(m.Lanes); d != "" {
 		errs = append(errs, fmt.Errorf("lane %s is declared twice", d))
 	}
+	// List the fields that traces show, beginning with the whole state, which has no index tag.
 	errs = append(errs, m.addFields(StateField{Type: spec.State}, ""))
 	for _, y := range m.Symmetry {
 		if y.Members < 1 || y.Members > MaxMembers {
@@ -271,11 +272,12 @@ func (m *Machine) addInitialStates(states []unsafe.Pointer) {
 // compile sets the parts of a property that depend on the machine's actions and initial states.
 func (m *Machine) compile(p *Property) error {
 	var errs []error
-	p.AnyStep = p.Step // before limitToActions replaces Step
-	if p.Of != nil {   // it is only about the steps of some actions
+	// Keep the predicate for all steps, since limitToActions replaces Step with one that ignores other actions.
+	p.AnyStep = p.Step
+	if p.Of != nil { // it is only about the steps of some actions
 		errs = append(errs, m.limitToActions(p))
 	}
-	if p.Refines != nil {
+	if p.Refines != nil { // it demands that the spec implement an abstract one
 		m.setRefinementPredicate(p)
 	}
 	if p.Kind.Temporal() {
@@ -291,6 +293,7 @@ func (m *Machine) compile(p *Property) error {
 // addActions adds the actions and their fairness conditions, and numbers the instances.
 func (m *Machine) addActions(actions []Action) (errs []error) {
 	for _, a := range actions {
+		// An instance is a choice of one value for each parameter. Those of an action get consecutive labels.
 		a.First, a.Instances = Label(m.Instances), 1
 		for i := range a.Params {
 			p := &a.Params[i]
@@ -304,6 +307,7 @@ func (m *Machine) addActions(actions []Action) (errs []error) {
 		}
 		errs = append(errs, a.Err, validateName("action", a.Name))
 		m.Instances += a.Instances
+		// Prepare for each conjunct of the guard the explanation that Step returns if it is false.
 		a.blockers = blockersOf(a.Conjuncts)
 		m.Actions = append(m.Actions, a)
 		if a.Fair != Unfair {

@@ -91,6 +91,8 @@ func (l *layout) findIntegers(t reflect.Type) {
 		word := &l.integers[len(l.integers)-1]
 		width := t.Bits()
 		n := integer{mask: wordWith(t, offset, math.MaxUint64), offset: offset}
+		// These bits tell a search quickly whether the integer is large enough to be near a wrap: see
+		// integerWord.large.
 		twoHighestBits := wordWith(t, offset, 0b11<<(width-2))
 		if signed := reflect.Zero(t).CanInt(); signed {
 			n.sign = 1 << (width - 1)
@@ -145,6 +147,8 @@ func (e *experiment) enabled(rank uint64) bool {
 
 // wraps reports whether the step, which changes the rank of the integer from a to b, wraps it. It applies the
 // effect to a neighbour of a, to see whether the effect assigns to the integer, adds to it or multiplies it.
+//
+// A rank is a value minus the smallest value of its type, so that signed integers can be treated as unsigned.
 func (e *experiment) wraps(a, b uint64) (wraps bool) {
 	most := e.most() // also a mask: x&most is x modulo the size of the type
 	if b == a+1 && a < most || b == a-1 && a > 0 {
@@ -158,7 +162,7 @@ func (e *experiment) wraps(a, b uint64) (wraps bool) {
 	neighbour := a ^ 1 // a+1 or a-1, and always within the type
 	// The factor is the change of the result if the integer grows by 1.
 	factor := (e.result(neighbour) - b) & most
-	if neighbour < a {
+	if neighbour < a { // the integer shrank by 1, so the change has the opposite sign
 		factor = -factor & most
 	}
 	switch {
@@ -174,6 +178,8 @@ func (e *experiment) wraps(a, b uint64) (wraps bool) {
 
 // sumWraps reports whether an effect that seems to add to the integer wraps it, when it changes the rank from a to
 // b. Adding 200 to a byte has the same result as subtracting 56, so it assumes the smaller operand.
+//
+// A rank is a value minus the smallest value of its type, so ranks go from 0 to most.
 func (e *experiment) sumWraps(a, b uint64) bool {
 	most := e.most()
 	up, down := (b-a)&most, (a-b)&most // the operand of an addition, and that of a subtraction
@@ -182,22 +188,29 @@ func (e *experiment) sumWraps(a, b uint64) bool {
 	if down < up {
 		operand, last, end = down, down, 0
 	}
+	// Without wrapping, an addition (up < down) raises the rank, and a subtraction lowers it.
 	if up == down || (up < down) == (a < b) {
 		return false // neither operand is smaller, or the integer has moved in its direction
 	}
+	// A plain sum would lead from last exactly to the end of the type.
 	if e.result(last) != end {
 		return false // such as a remainder, which starts again before the end of the type
 	}
-	// A small operand is taken as it is. A large one probably has the other sign if the guard forbids the step
-	// from last.
+	// The step wraps if the operand is guessed right. Up to an eighth of the type, the guess is trusted. A larger
+	// operand may really be a step in the other direction, such as +200 instead of -56. That step would wrap from last,
+	// so a guard that forbids it there is a sign of it.
 	small := operand <= most/8
 	return small || e.enabled(last)
 }
 
 // productWraps reports whether an effect that seems to be x → factor·x + offset wraps the integer, when it changes
 // the rank from a to b.
+//
+// A rank is a value minus the smallest value of its type, so rank-zero is the value. The operation &most reduces modulo
+// the size of the type.
 func (e *experiment) productWraps(a, b, factor uint64) bool {
 	most, zero := e.most(), e.sign // the ranks of the largest value and of 0
+	// For x = 0, the formula gives the offset.
 	offset := (e.result(zero) - zero) & most
 	// Test the formula at some arbitrary ranks. If one does not fit, the effect is something else.
 	for _, rank := range [...]uint64{a, a ^ 2, a / 2, most} {
@@ -212,6 +225,8 @@ func (e *experiment) productWraps(a, b, factor uint64) bool {
 	if factor > most/2 { // it stands for a negative number
 		signedFactor = -float64(-factor & most)
 	}
+	// The miss is the exact result of the formula minus the value that the step has stored. It is a multiple of size,
+	// so comparing with size/2 tells 0 from the others despite rounding.
 	miss := signedFactor*(float64(a)-float64(zero)) + float64(offset) - (float64(b) - float64(zero))
 	if offset > most/2 && math.Abs(miss-size) < size/2 {
 		return false // the offset stands for a negative number, which explains a miss by exactly the size
@@ -243,6 +258,7 @@ func (w *Worker) wrapFault(from, to []uint64, by Label) *Fault {
 		if n == nil {
 			continue
 		}
+		// Label and InStep let a trace end with the step. Call lets tools find the action in the source.
 		f := &Fault{Kind: Overflow, Where: w.Machine.Instance(Bytes(from), by).String(), Label: by, InStep: true, Call: &Call{Label: by}}
 		// Find the type and name of the integer, for the message.
 		integersOf(w.Machine.Spec.State, "", 0, func(t reflect.Type, path string, offset uintptr) {

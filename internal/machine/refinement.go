@@ -38,6 +38,7 @@ func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refineme
 			return nil, fmt.Errorf("%s: mc cannot check fairness for each element of an abstract spec; use a parameter", a.Name)
 		}
 	}
+	// The views are a pool of buffers with which concurrent workers take steps of the abstract machine.
 	return &Refinement{m, mapping, viewsOf(m)}, nil
 }
 

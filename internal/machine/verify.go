@@ -38,7 +38,8 @@ func (m *Machine) StepsToGoal(b *Behaviour, goal Goal) (steps int, err error) {
 	return b.Steps(), e.VerifyPrefix(b, b.Steps(), goal)
 }
 
-// VerifyPrefix is [Machine.Verify] for the first n steps of a behaviour that has been replayed.
+// VerifyPrefix returns nil if the first n steps of a behaviour reach the goal: they end with a spec error, violate the
+// property, or witness it. Unlike [Machine.Verify], it assumes that the steps are valid.
 func (e *Evaluator) VerifyPrefix(b *Behaviour, n int, goal Goal) error {
 	var from []byte
 	if n > 0 {
@@ -52,9 +53,10 @@ func (e *Evaluator) VerifyPrefix(b *Behaviour, n int, goal Goal) error {
 	}
 	p := &e.Machine.Properties[goal.Property]
 	if p.Kind.Temporal() {
-		if b.Loop != NoLoop {
+		if b.Loop != NoLoop { // a lasso is infinite, so it is checked as a whole
 			return e.verifyLasso(b, goal.Property)
 		}
+		// A finite behaviour must violate the property whatever follows.
 		return e.verifyRefuted(&Behaviour{States: b.States[:n+1], Labels: b.Labels[:n], Loop: NoLoop}, goal.Property)
 	}
 	reached, fault := e.Reaches(goal, from, b.States[n])
@@ -153,6 +155,7 @@ func (e *Evaluator) Loop(b *Behaviour) (loop []LoopState, _ *Fault) {
 			return nil, fault
 		}
 		s := LoopState{Enabled: e.Machine.Moves(b.States[i], steps.Labels)}
+		// As in TLA+, a step is a pair of states. So every instance that leads to the next state counts as taken.
 		for n := range steps.Labels {
 			if i < b.Steps() && bytes.Equal(steps.State(n), b.States[i+1]) {
 				s.Taken = append(s.Taken, s.Enabled[n])

@@ -68,6 +68,7 @@ func (m *Machine) limitToActions(p *Property) error {
 	if p.Step == nil {
 		return fmt.Errorf("property %s: Of needs a property from EveryStep", p.Name)
 	}
+	// The names in p.Of may have arguments. Collect their actions by name, and their instances by label.
 	actions, only := map[string]bool{}, make([]bool, m.Instances)
 	for _, name := range p.Of {
 		a, labels, err := m.instancesNamed(name)
@@ -79,6 +80,8 @@ func (m *Machine) limitToActions(p *Property) error {
 			only[l] = true
 		}
 	}
+	// A view expands states of the machine with only these actions. Workers check steps concurrently, so views come
+	// from a pool.
 	views := viewsOf(m.Only(func(action string) bool { return actions[action] }))
 	// labelOf returns the label with which one of these actions leads from s to t, or noLabel.
 	labelOf := func(s, t unsafe.Pointer) int {

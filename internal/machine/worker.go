@@ -104,8 +104,10 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	defer w.recoverFault(&fault)
 	first := out.Len()
 	x := &w.expansion
-	w.call.begin(CallStep, 0) // the actions set the label
-	w.load(state)
+	// Record that code of the spec runs, so that a panic or a hang can be attributed. The actions set the label.
+	w.call.begin(CallStep, 0)
+	w.load(state) // the actions read this copy, w.from
+	// The actions write successors and labels directly into the free room of out, and count them in x.count.
 	x.labels, x.states, x.count = out.Labels[:cap(out.Labels)], Pointer(out.words), first
 	for i := range w.actions {
 		a := &w.actions[i]
@@ -117,6 +119,7 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	if !equalWords(w.from, words) {
 		return w.findWriter(state)
 	}
+	// Go may leave any bytes in the padding of a struct, but equal states must have equal bytes.
 	for _, p := range w.Machine.layout.pads {
 		for i := first; i < out.Len(); i++ {
 			out.words[i*out.stride+p.word] &= p.mask
@@ -125,7 +128,8 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	if w.allowOverflow {
 		return nil
 	}
-	// Only a step that changes a word with a large integer can overflow: see overflow.go.
+	// Only a step that changes a word with a large integer, one far from 0 for its type, can overflow. Only such steps
+	// get the slow test of wrapFault.
 	for i := range w.Machine.layout.integers {
 		n := &w.Machine.layout.integers[i]
 		from := words[n.word]
@@ -193,11 +197,12 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 	defer w.recoverFault(&fault)
 	i, at := w.Machine.Locate(by)
 	a := &w.Machine.Actions[i]
-	if a.Excluded {
+	if a.Excluded { // the configuration disables the action
 		return nil, actionExcluded, nil
 	}
+	// Record that code of the spec runs, so that a panic or a hang can be attributed.
 	w.call.begin(CallStep, int(by))
-	w.load(state)
+	w.load(state) // copies it to w.from, to which w.expansion.From points
 	if c := a.falseConjunct(w.expansion.From, at); c >= 0 {
 		w.call.end()
 		return nil, &a.blockers[c], nil
@@ -206,6 +211,7 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 	a.Apply(Pointer(w.step), at)
 	w.call.end()
 	w.Machine.ClearPadding(w.step)
+	// A step that makes an integer overflow has both a successor and a fault.
 	return Bytes(w.step), nil, w.wrapFault(Words(state), w.step, by)
 }
 
@@ -257,12 +263,15 @@ func (w *Worker) writeFault(kind CallKind, property int, state []byte) *Fault {
 func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *Fault) {
 	found = -1 // also when a property panics
 	defer w.recoverFault(&fault)
-	w.call.begin(CallProperty, 0) // the loop sets the index
-	w.load(state)
+	// Record that code of the spec runs, so that a panic or a hang can be attributed. The loop sets the index of the
+	// property.
+	w.call.begin(CallProperty, 0)
+	w.load(state) // copies it to w.from, to which w.expansion.From points
 	for i, n := range properties {
 		w.call.index = uint32(n)
 		p := &w.Machine.Properties[n]
 		matches := p.P(w.expansion.From) == (p.Kind == Witness) // a witness is true, or an invariant is false
+		// A property must not write to the state.
 		if !equalWords(w.from, Words(state)) {
 			w.call.end()
 			return -1, w.writeFault(CallProperty, n, state)
@@ -282,10 +291,11 @@ func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *F
 func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []int) {
 	var fault *Fault // ignored: after a panic, rest begins with the state that caused it
 	defer w.recoverFault(&fault)
-	w.call.begin(CallProperty, 0) // the loop sets the index
+	// Record that code of the spec runs, so that a hang can be attributed. The loop sets the index of the property.
+	w.call.begin(CallProperty, 0)
 	for rest = states; len(rest) > 0; rest = rest[1:] {
 		state := Words(b.State(rest[0]))
-		copyWords(w.from, state)
+		copyWords(w.from, state) // the properties read this copy through w.expansion.From
 		for _, n := range properties {
 			w.call.index = uint32(n)
 			if p := &w.Machine.Properties[n]; p.P(w.expansion.From) == (p.Kind == Witness) {
@@ -301,11 +311,15 @@ func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []i
 	return rest
 }
 
-// CheckStep is like CheckState, for step invariants and the step between two states.
+// CheckStep evaluates step invariants on the step between two states. It returns the position in properties of the
+// first one that is violated, or -1.
 func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, fault *Fault) {
 	found = -1 // also when a property panics
 	defer w.recoverFault(&fault)
-	w.call.begin(CallProperty, 0) // the loop sets the index
+	// Record that code of the spec runs, so that a panic or a hang can be attributed. The loop sets the index of the
+	// property.
+	w.call.begin(CallProperty, 0)
+	// The properties get copies, w.from (to which w.expansion.From points) and w.next, so that writes can be detected.
 	w.load(from)
 	copyWords(w.next, Words(to))
 	for i, n := range properties {
@@ -331,8 +345,9 @@ func (w *Worker) SkipPassingSteps(from []byte, b *Batch, first, end int, propert
 	passed = first   // also when a property panics or writes
 	var fault *Fault // ignored: CheckStep finds it again
 	defer w.recoverFault(&fault)
-	w.call.begin(CallProperty, 0) // the loop sets the index
-	w.load(from)
+	// Record that code of the spec runs, so that a hang can be attributed. The loop sets the index of the property.
+	w.call.begin(CallProperty, 0)
+	w.load(from) // the properties read this copy, w.from, through w.expansion.From
 	i := first
 steps:
 	for ; i < end; i++ {
@@ -360,8 +375,9 @@ steps:
 func (w *Worker) Values(property int, state []byte) (v temporal.Values, fault *Fault) {
 	p := &w.Machine.Properties[property]
 	defer w.recoverFault(&fault)
+	// Record that code of the spec runs, so that a panic or a hang can be attributed.
 	w.call.begin(CallProperty, property)
-	w.load(state)
+	w.load(state) // the predicates read this copy through w.expansion.From
 	if p.P != nil && p.P(w.expansion.From) {
 		v |= 1 << 0
 	}
@@ -376,6 +392,7 @@ func (w *Worker) Values(property int, state []byte) (v temporal.Values, fault *F
 		}
 	}
 	w.call.end()
+	// It is a fault if a predicate has changed the copy.
 	return v, w.writeFault(CallProperty, property, state)
 }
 

@@ -15,6 +15,7 @@ import (
 // of every form and temporal properties of every kind.
 func randomLively(r *rand.Rand) *model.Spec[Random] {
 	states := 1 + r.IntN(1+r.IntN(12)) // 1 to 12, mostly few
+	// The highest probability that a guard is true.
 	density := 0.2 + 0.8*r.Float64()
 	// randomSet returns a table by state, in which each entry is true with the probability p.
 	randomSet := func(p float64) []bool {
@@ -43,6 +44,7 @@ func randomLively(r *rand.Rand) *model.Spec[Random] {
 		a := model.Act1(name, k,
 			func(s *Random, k uint16) bool { return enabled[(s.N+k)%uint16(states)] },
 			func(s *Random, k uint16) { s.N = to[int(s.N)*3+int(k)] })
+		// The action is fair as a whole, for each argument, or not at all.
 		switch fair := strengths[r.IntN(3)]; r.IntN(3) {
 		case 0:
 			a = a.Fair(fair)
@@ -55,8 +57,10 @@ func randomLively(r *rand.Rand) *model.Spec[Random] {
 	for i := range max(0, r.IntN(5)-2) {
 		r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 		if r.IntN(3) == 0 {
+			// Trimming first keeps an earlier round's argument from being added twice.
 			names[0] = strings.TrimSuffix(names[0], "(k=0)") + "(k=0)"
 		}
+		// The condition is weak or strong, covers some of the actions, and applies once or for each value of k.
 		spec.Fairness = append(spec.Fairness, model.Fairness{
 			Name: fmt.Sprint("F", i), Strength: strengths[1+r.IntN(2)],
 			Actions: slices.Clone(names[:1+r.IntN(len(names))]), Per: []string{"", "k"}[r.IntN(2)],
@@ -81,6 +85,7 @@ func randomLively(r *rand.Rand) *model.Spec[Random] {
 // Lively returns a random machine. If properties are given, it has these. It has few strong
 // conditions, because the naive checker tries all subsets of them.
 func Lively(t *testing.T, seed uint64, properties ...model.Property[Random]) *machine.Machine {
+	// Draw specs until one has few enough strong conditions. The 2 is an arbitrary second half of the seed.
 	for r := rand.New(rand.NewPCG(seed, 2)); ; {
 		spec := randomLively(r)
 		if properties != nil {

@@ -83,8 +83,12 @@ func RandomEntry(r *rand.Rand) *model.Entry {
 // RandomSpec returns a spec made from random tables. It has up to three initial
 // states, actions with up to two parameters, up to three properties of each kind,
 // sometimes a bound, and sometimes terminal states.
+//
+// Tests use it to compare the engines with a naive checker. The state is essentially the number N, and all guards,
+// effects and predicates look it up in tables. The arithmetic on N and the probabilities are arbitrary.
 func RandomSpec(r *rand.Rand) *model.Spec[Random] {
 	states := 1 + r.IntN(1+r.IntN(60)) // 1 to 60, mostly few
+	// The probability that a guard is true, mostly low.
 	density := r.Float64() * r.Float64()
 	// randomSet returns a table by state, in which each entry is true with the probability p.
 	randomSet := func(p float64) []bool {
@@ -105,6 +109,7 @@ func RandomSpec(r *rand.Rand) *model.Spec[Random] {
 	// The other fields follow from N, so they add bytes but no states.
 	set := func(s *Random, to uint16) { s.N, s.B, s.L = to, uint8(to*7), -int32(to) }
 	var actions []model.Action[Random]
+	// Each round adds actions with zero, one and two parameters. If k is 0, the parameter has no values.
 	for i := range 1 + r.IntN(3) {
 		on, to := randomTables()
 		on2, to2 := randomTables()
@@ -133,6 +138,7 @@ func RandomSpec(r *rand.Rand) *model.Spec[Random] {
 			spec.Properties = append(spec.Properties, make(fmt.Sprint(name, i)))
 		}
 	}
+	// Invariants are mostly true and witnesses mostly false, so that a search does not end at once.
 	add("I", func(name string) model.Property[Random] {
 		p := randomSet(1 - r.Float64()*0.2)
 		return model.Always(name, func(s *Random) bool { return p[s.N] })

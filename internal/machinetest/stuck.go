@@ -23,6 +23,9 @@ func Exits(t testing.TB, where string) *machine.Machine { return unreturning(t, 
 // unreturning returns a machine that calls leave in the state N=5, M=7: in a "guard", an "effect", a
 // "property", a "step" invariant, the "bound", or only "once" in a guard. With "initial", a property
 // calls it in the initial state.
+//
+// Tests pass a function leave that blocks or ends the goroutine, to see whether a search names the right place. The
+// properties Left and Above are decided before the chosen state is reached.
 func unreturning(t testing.TB, where string, leave func()) *machine.Machine {
 	var left atomic.Bool
 	// at is called at each place, and always returns true. It calls leave if this is the chosen place and state.
@@ -41,6 +44,7 @@ func unreturning(t testing.TB, where string, leave func()) *machine.Machine {
 		Init: []Spinning{{}},
 		Actions: []model.Action[Spinning]{
 			model.Act1("Right", model.Below[uint8]("by", 2),
+				// Only the instance by=1 leaves in the "guard", so that a test can check which instance is reported.
 				func(s *Spinning, by uint8) bool { return at("once", s) && (by == 0 || at("guard", s)) && s.N < 40 },
 				func(s *Spinning, by uint8) { s.N += uint16(by) }),
 			model.Act("Up", func(s *Spinning) bool { return s.M < 40 }, func(s *Spinning) { at("effect", s); s.M++ }),

@@ -77,7 +77,8 @@ func (o *Finder) run(search func(Finder)) bool {
 	return false
 }
 
-// nearby returns o.others, some states near o.state and some near the initial states.
+// nearby returns states to compare with o.state, each once: those in o.others, and those that short breadth-first
+// searches reach from o.state and from the initial states.
 func (o *Finder) nearby() (all [][]byte) {
 	known := o.m.NewTree(o.others...)
 	for _, from := range [][][]byte{{o.state}, o.m.Init} {
@@ -116,6 +117,9 @@ func (o *Finder) Of(l machine.Label) (*Obstacle, *machine.Fault) {
 
 // find returns the smallest obstacle for an instance with the given false conjunct. It tries the first few other
 // states in which the conjunct is true.
+//
+// An obstacle is a set of fields that keep the conjunct of the guard false in o.state. Its Enough is a state that
+// differs only in these fields and makes the conjunct true, or nil if none was found.
 func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
 	found := &Obstacle{Reason: blocked.Reason}
 	tried := 0
@@ -159,8 +163,8 @@ func (o *Finder) minimize(s []byte, l machine.Label, conjunct int) (fields []int
 		if o.passes(trial, l, conjunct) {
 			continue
 		}
-		p.Copy(trial, s)
-		if p.Field == machine.Hidden {
+		p.Copy(trial, s)               // the guard needs this part as it is in s, so restore it
+		if p.Field == machine.Hidden { // traces do not show it, so it cannot serve as an explanation
 			return nil, nil
 		}
 		fields = append(fields, p.Field)

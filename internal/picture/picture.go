@@ -54,6 +54,9 @@ func Boxes(rows []machine.Row, label string) []machine.Box {
 }
 
 // line returns a row as text. An open box in a column is in parentheses.
+//
+// The boxes of a row may have a column, counted from 1, so that they line up with those of other rows. Boxes with
+// column 0 follow as a list. The layout uses the columns l.First to l.Last.
 func (l Layout) line(row machine.Row) string {
 	cells := make([]string, l.Last+1) // by column
 	var others []string
@@ -63,7 +66,7 @@ func (l Layout) line(row machine.Row) string {
 		case box.Column > 0 && box.Look == machine.Open:
 			cells[box.Column] = "(" + text + ")"
 		case box.Column > 0:
-			cells[box.Column] = " " + text
+			cells[box.Column] = " " + text // lines up with the text after a parenthesis
 		default:
 			others = append(others, text)
 		}

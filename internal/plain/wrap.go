@@ -106,9 +106,10 @@ func WrapCommand(command string, width int) []string {
 	var lines []string
 	for i, flag := range flags {
 		room := width
-		if i < len(flags)-1 {
+		if i < len(flags)-1 { // another flag follows, so the line may need a backslash
 			room -= len(continuation)
 		}
+		// After an odd number of quotes, the " --" is part of a quoted value, which must not be broken.
 		inQuotes := strings.Count(line, "'")%2 == 1
 		if longer := line + " --" + flag; Width(longer) <= room || inQuotes {
 			line = longer

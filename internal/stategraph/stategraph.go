@@ -99,6 +99,8 @@ type builder struct {
 }
 
 // addState checks the next state and adds it to its node.
+//
+// A node stands for one state, or for all states to which the option Group gives the same key.
 func (b *builder) addState(state []byte) error {
 	// The properties that the state violates or witnesses. These need no previous state.
 	reached, fault := b.evaluator.AppendReached(nil, state, b.agenda[machine.OnStates], nil)
@@ -117,6 +119,7 @@ func (b *builder) addState(state []byte) error {
 	}
 	b.nodeOf = append(b.nodeOf, b.groups[key])
 	node := &b.Nodes[b.groups[key]]
+	// The node shows a property if any of its states violates or witnesses it.
 	node.Shows = union(node.Shows, reached...)
 	node.States++
 	b.States++
@@ -133,6 +136,7 @@ func (b *builder) addState(state []byte) error {
 func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 	from := b.nodeOf[v.At]
 	node := &b.Nodes[from]
+	// A node is cut if one of its states is beyond the bound of the spec, so that its steps are not explored.
 	node.Cut = node.Cut || !v.Within
 	leadsElsewhere := slices.ContainsFunc(v.To, func(to int) bool { return to != v.At })
 	if v.Within && !leadsElsewhere { // a deadlock, unless the spec may end here
@@ -145,6 +149,7 @@ func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 		if to == from {
 			continue // stuttering, or a step between merged states
 		}
+		// The step invariants that the step violates. The arc shows those of all its steps.
 		reached, fault := b.evaluator.AppendReached(v.State, v.Steps.State(i), b.agenda[machine.OnSteps], nil)
 		if fault != nil {
 			return fault

@@ -52,7 +52,7 @@ type goexit struct{}
 // runtime.Goexit, it panics. memory.Exhausted is passed on unchanged, since searches
 // handle it.
 func Together[W any](workers []W, work func(W)) {
-	if len(workers) == 1 {
+	if len(workers) == 1 { // no goroutine is needed, and a panic reaches the caller directly
 		work(workers[0])
 		return
 	}

@@ -57,7 +57,9 @@ func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, s
 // waitForEndlessCall polls the workers, and returns the first call of the spec that takes longer than the timeout. It
 // returns nil if done is closed first.
 func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <-chan struct{}) *machine.Call {
-	tick := time.Tick(min(timeout, max(timeout/16, time.Millisecond))) // never, without a timeout
+	// Poll 16 times per timeout, but at most once per millisecond, unless the timeout is shorter. For a timeout of 0,
+	// the channel is nil and never delivers.
+	tick := time.Tick(min(timeout, max(timeout/16, time.Millisecond)))
 	// By worker: the number of its call at the last poll, and when that number was first seen.
 	lastNumber, since := make([]uint64, len(workers)), make([]time.Time, len(workers))
 	for {
@@ -72,6 +74,7 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 			case !calling || number != lastNumber[i] || since[i].IsZero(): // it has made progress, or this is the first poll
 				lastNumber[i], since[i] = number, time.Now()
 			case time.Since(since[i]) > timeout:
+				// The result is nil if the call has ended just now.
 				if c := w.Calling(); c != nil {
 					return c
 				}

@@ -29,18 +29,23 @@ func (m *Monitor) Violation(b Lasso) int {
 
 // Refuted returns the number of states after which the formula is violated whatever follows, or -1 if that
 // is never known.
+//
+// It runs the monitor, a nondeterministic automaton for the negated formula, on a finite behaviour. Each element of
+// states has the truth values of the predicates in one state.
 func (m *Monitor) Refuted(states []Values) int {
 	current := uint32(0) // a bit for each state that the monitor may be in
 	for i, v := range states {
 		next := uint32(0)
-		if i == 0 || !m.Initially { // a violation can begin here
+		// A violation can begin in any state, unless the formula is only about the initial one.
+		if i == 0 || !m.Initially {
 			next = m.begin[v]
 		}
 		for rest := current; rest != 0; rest &= rest - 1 { // for each bit
 			next |= m.next[bits.TrailingZeros32(rest)][v]
 		}
 		current = next
-		if m.Lost >= 0 && current>>m.Lost&1 != 0 { // the monitor may be in the state without duties
+		// In the state m.Lost, if there is one, a violation requires nothing more of the behaviour.
+		if m.Lost >= 0 && current>>m.Lost&1 != 0 {
 			return i + 1
 		}
 	}
@@ -117,7 +122,8 @@ type need struct {
 	state int
 }
 
-// add adds the predicates that make f true from the given state on.
+// add marks in n.needed the predicates whose values make f true from the given state of the lasso on. The formula must
+// be true there. The marks explain a counterexample.
 func (n *needs) add(f *Formula, state int) {
 	if n.done[need{f, state}] {
 		return

@@ -54,10 +54,13 @@ var errTooComplicated = errors.New("the formula is too complicated; split it int
 
 // NewMonitor returns a monitor for f. It returns an error if f has more than 8 predicates, or the monitor
 // would have more than 30 states.
+//
+// The monitor is an automaton that accepts the behaviours that violate f. Each of its states is a set of duties:
+// formulas that the rest of the behaviour must satisfy for a violation.
 func NewMonitor(f *Formula) (*Monitor, error) {
 	m := &Monitor{formula: f, violation: f.Not(), predicateIndex: map[*func(unsafe.Pointer) bool]int{}}
-	// A violation of []g begins wherever g is false. Other formulas are about the initial state, unless
-	// their truth does not depend on where the behaviour begins.
+	// If f is []g, its negation is <>~g, so the monitor looks for ~g from any state on. Other formulas are about the
+	// initial state, unless their truth does not depend on where the behaviour begins.
 	if m.violation.op == eventually {
 		m.violation = m.violation.parts[0]
 	} else {
@@ -72,6 +75,8 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 	if len(c.duties) > maxDuties {
 		return nil, errTooComplicated
 	}
+	// For each combination of truth values of the predicates, record whether the antecedent of f is true (p in p =>
+	// <>q), and in which states the monitor can begin.
 	for v := range m.allValues() {
 		m.premise = append(m.premise, c.premise(m.violation, v))
 		m.begin = append(m.begin, c.states(c.satisfy(m.violation, v)))
@@ -80,7 +85,8 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 	for i := 0; i < len(c.known) && len(c.known) <= maxStates; i++ {
 		c.expand(c.known[i])
 	}
-	m.Lost = slices.Index(c.known, 0) // the empty set of duties
+	// With the empty set of duties, f is violated whatever follows. Lost is -1 if there is no such state.
+	m.Lost = slices.Index(c.known, 0)
 	if len(c.known) > maxStates {
 		return nil, errTooComplicated
 	}
@@ -132,6 +138,8 @@ type duties uint32
 
 // name returns a text that is the same for equal formulas. On the way, it adds the predicates of f to the monitor
 // and its parts of the form []g and <>g to c.duties, each once.
+//
+// These parts are called duties, since they may remain to be satisfied in later states.
 func (c *compiler) name(f *Formula) string {
 	if f.predicate != nil { // a predicate or its negation
 		i, ok := c.m.predicateIndex[f.predicate]
@@ -143,6 +151,7 @@ func (c *compiler) name(f *Formula) string {
 		return fmt.Sprint(f.op, i)
 	}
 	text, parts := fmt.Sprint(f.op, "("), f.parts
+	// []<>g counts as one operator, so that its inner <>g does not become a duty of its own.
 	if g := f.recurs(); g != nil {
 		text, parts = "recurs(", []*Formula{g}
 	}
@@ -158,6 +167,8 @@ func (c *compiler) name(f *Formula) string {
 		i = len(c.duties)
 		c.duty[text] = i
 		c.duties = append(c.duties, f)
+		// A duty that waits for g must not wait forever. It gets a promise: a numbered acceptance condition that the
+		// monitor must meet again and again.
 		p := noPromise
 		if f.op == eventually || f.recurs() != nil {
 			p = c.m.Promises
@@ -171,6 +182,9 @@ func (c *compiler) name(f *Formula) string {
 
 // satisfy returns the smallest sets of duties with which a behaviour satisfies f after a state with the
 // given values. It returns none if f is false then.
+//
+// A duty is a formula []g or <>g that the rest of the behaviour must satisfy. The sets are alternatives: it is enough
+// to fulfil all duties of one set.
 func (c *compiler) satisfy(f *Formula, at Values) []duties {
 	switch f.op {
 	case now, notNow:
@@ -183,14 +197,16 @@ func (c *compiler) satisfy(f *Formula, at Values) []duties {
 	case or:
 		return smallest(append(c.satisfy(f.parts[0], at), c.satisfy(f.parts[1], at)...))
 	}
-	// []g is g now and []g later. <>g is g now or <>g later. []<>g only has a promise.
+	// What remains is []g or <>g, which can itself be left as a duty for later.
 	later := []duties{1 << c.index[f]}
+	// One state never decides []<>g. The monitor checks separately that g is true again and again.
 	if f.recurs() != nil {
 		return later
 	}
-	if f.op == always {
+	if f.op == always { // []g is g now and []g later
 		return both(c.satisfy(f.parts[0], at), later)
 	}
+	// <>g is g now or <>g later.
 	return smallest(append(c.satisfy(f.parts[0], at), later...))
 }
 
@@ -261,16 +277,21 @@ func (c *compiler) states(sets []duties) (states uint32) {
 
 // expand appends the rows of one state of the monitor to its tables. For all values of the predicates, they have
 // the next states and the promises that are not kept.
+//
+// A state is a set of duties: formulas that the rest of the behaviour must satisfy. A duty <>g or []<>g has a promise,
+// which must be kept again and again, so that g is not put off forever.
 func (c *compiler) expand(state duties) {
 	var next, broken []uint32
 	for v := range c.m.allValues() {
+		// The list sets has the alternatives for the next duties, at first only the empty set. The mask unkept has a
+		// bit for each promise.
 		sets, unkept := []duties{0}, uint32(0)
 		for rest := state; rest != 0; rest &= rest - 1 { // for each duty
 			i := bits.TrailingZeros32(uint32(rest))
 			f := c.duties[i]
 			sets = both(sets, c.satisfy(f, v))
 			// The promise of <>g is not kept while that duty is open. That of []<>g is not kept where g is false.
-			g := f.recurs()
+			g := f.recurs() // nil unless f is []<>g
 			if c.promise[i] != noPromise && (g == nil || len(c.satisfy(g, v)) == 0) {
 				unkept |= 1 << c.promise[i]
 			}

@@ -51,6 +51,7 @@ func EffectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set story.Settings, fixes []string) error {
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(set)) {
+		// A setting is accepted unless it is proven to have no effect: an unknown effect counts for it.
 		accepted := func(scenario string) bool {
 			fixed := machine.Selection{Scenario: scenario, Set: set, Fix: fixes}
 			if isDefault(e, fixed, name) || EffectOf(ctx, e, fixed, name) != NoEffect {
@@ -92,7 +93,8 @@ func isDefault(e *model.Entry, sel machine.Selection, name string) bool {
 	return given.Value == given.Default || err == nil && slices.Contains(without.Config.Settings, given)
 }
 
-// effectOf is EffectOf on the goroutine of the caller.
+// effectOf reports whether the named setting makes a difference in a selection. It builds the spec with other values of
+// the setting, and compares the steps and properties state by state. It is [EffectOf] on the goroutine of the caller.
 func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name string) Effect {
 	m, err := e.Machine(sel)
 	if err != nil {
@@ -108,7 +110,9 @@ func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 			continue
 		}
 		other, err := e.Machine(Changed(m, sel, i, value))
-		if err != nil || outline(other) != outline(m) { // with an error, the other settings do not allow this value
+		// A value has an effect if the other settings do not allow it, or if it changes the outline: the initial
+		// states, the fairness, or the names of actions and properties.
+		if err != nil || outline(other) != outline(m) {
 			return HasEffect
 		}
 		others = append(others, newEvaluation(other, other.NewWorker()))

@@ -51,6 +51,9 @@ func (v *vetting) unusedParameters() {
 
 // searchForEffect searches each configuration, up to trialStates states, until the parameter makes a difference. If
 // it has searched one completely, it returns the action of the parameter there, and otherwise nil.
+//
+// A parameter makes a difference if another value of it disables a step or leads to another state. The method
+// compareArguments records that in v.matters.
 func (v *vetting) searchForEffect(p parameter) (complete *machine.Action) {
 	for _, t := range v.trials {
 		i := t.m.Action(p.action)
@@ -63,7 +66,8 @@ func (v *vetting) searchForEffect(p parameter) (complete *machine.Action) {
 				break
 			}
 			v.compareArguments(t.m, s.Steps)
-			if s.At == states.Len()-1 { // it was the last state
+			// The search has expanded the last state that it found, so it is complete.
+			if s.At == states.Len()-1 {
 				complete = &t.m.Actions[i]
 			}
 		}

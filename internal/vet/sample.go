@@ -84,6 +84,7 @@ func (x *sampler) sample(b Budget) {
 
 // check looks for errors of the spec in the state s and in the steps from it. It returns these steps.
 func (x *sampler) check(s []byte) *machine.Batch {
+	// The evaluation holds the results of all functions of the spec in s. Its buffer x.first is reused.
 	e := x.first.evaluate(s)
 	for _, f := range e.faults {
 		x.fault(x.m, *f, "")
@@ -91,7 +92,8 @@ func (x *sampler) check(s []byte) *machine.Batch {
 	if err := describe.PictureError(x.m, s); err != nil {
 		x.fail(catalog.Location(x.entry), "%v", err)
 	}
-	if len(e.faults) > 0 || !x.repeat(e) || !e.within { // the steps are unreliable, or there are none
+	// Stop after a fault, if a second evaluation gives other results, or if s is beyond the bound and has no steps.
+	if len(e.faults) > 0 || !x.repeat(e) || !e.within {
 		return e.steps
 	}
 	for i, l := range e.steps.Labels {
@@ -104,14 +106,16 @@ func (x *sampler) check(s []byte) *machine.Batch {
 			x.drawing(s, e.steps.State(i), l)
 		}
 	}
-	// Test that renaming the members of symmetric sets changes nothing. Stopped means that there were too many
-	// orders.
-	const renamings = 1 // chosen at random
+	// Test that renaming the members of symmetric sets changes neither steps nor safety properties, with a random
+	// renaming. The result symmetry.Stopped is no fault: there were too many orders of the members to try.
+	const renamings = 1
 	if f := x.canonizer.Check(s, x.safety, renamings, x.random); f != nil && f != symmetry.Stopped {
 		x.fault(x.m, *f, "")
 	}
+	// Note which parameters affect the steps, for the report of unused ones.
 	x.compareArguments(x.m, e.steps)
 	if x.random.IntN(4) == 0 { // keep a quarter of the evaluations, to repeat them at the end
+		// The kept evaluation must not be overwritten, so take a new buffer.
 		x.earlier, x.first = append(x.earlier, e), newEvaluation(x.m, x.w)
 	}
 	return e.steps
@@ -210,10 +214,11 @@ func (e *evaluation) evaluate(s []byte) *evaluation {
 	}
 	within, fault := w.Successors(s, e.steps)
 	note(fault)
-	e.steps.DropAllStuttering(s)
-	if within {
+	e.steps.DropAllStuttering(s) // removes the steps that change nothing
+	if within {                  // s is within the bound of the spec
 		terminal, fault := w.Terminal(s)
 		note(fault)
+		// Terminal only excuses a deadlock, so it matters only in a state without steps.
 		e.within, e.terminal = true, terminal && e.steps.Len() == 0
 	}
 	for p := range m.Properties {
@@ -223,7 +228,8 @@ func (e *evaluation) evaluate(s []byte) *evaluation {
 		if m.Properties[p].Step == nil {
 			continue
 		}
-		// For a step invariant, hash which steps violate it.
+		// For a step invariant, fold the steps that violate it into a polynomial hash with the base 31. The value is
+		// only compared with that of another evaluation.
 		for i := range e.steps.Len() {
 			found, fault := w.CheckStep(s, e.steps.State(i), []int{p})
 			note(fault)

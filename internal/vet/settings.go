@@ -25,17 +25,19 @@ func settingsOf(m *machine.Machine) string {
 // settingFaults looks for faults of the spec that only other settings reveal. It changes one setting of the first
 // configuration at a time, searches briefly, and reports the first fault.
 func (v *vetting) settingFaults() {
+	// A trial is a configuration of the spec with its machine.
 	t, o := v.trials[0], v.options()
 	o.MaxStates, o.Properties = min(trialStates, v.opts.MaxStates), []int{} // no properties: only faults matter
 	for i, s := range t.m.Config.Settings {
 		v.opts.Progress("values of " + s.Name)
 		for _, value := range Values(t.m, i) {
 			m, err := v.entry.Machine(Changed(t.m, t.Selection, i, value))
-			if err != nil || value == s.Value {
+			if err != nil || value == s.Value { // the other settings forbid the value, or nothing changes
 				continue
 			}
 			if r, err := checker.Check(v.ctx, m, o); err == nil && r.Fault != nil {
 				v.fault(m, *r.Fault.Fault, ", with "+settingsOf(m))
+				// If the fault is a call that never returns, the remaining checks are skipped.
 				v.result.Hangs = !r.SpecReturns()
 				return
 			}
@@ -53,6 +55,7 @@ func (v *vetting) unusedSettings() {
 			what = "fix"
 		}
 		tried := map[Effect]bool{} // the results that have occurred
+		// A setting may matter only together with others, so try it in many configurations.
 		for sel := range v.variants(i) {
 			effect := EffectOf(v.ctx, v.entry, sel, s.Name)
 			tried[effect] = true
@@ -65,7 +68,7 @@ func (v *vetting) unusedSettings() {
 		case tried[NoEffect]:
 			v.report(s.Site.Location(), "%s %s has no effect: the values %s give the same states and verdicts",
 				what, s.Name, strings.Join(Values(m, i), ", "))
-		default:
+		default: // every comparison ended without an answer
 			v.incomplete("%s %s was not tried: all scenarios are too large; add a smaller one", what, s.Name)
 		}
 	}

@@ -104,11 +104,13 @@ func (v *vetting) run() {
 	if v.opts.Settings {
 		checks = append(checks, v.settingFaults, v.unusedParameters, v.unusedSettings)
 	}
+	// These two are cheap, and the other checks need the machines that build creates.
 	v.build()
 	v.claims()
 	for i, check := range checks {
 		check()
-		// A search stops at its first fault, and the samples find more. So they run even after a fault.
+		// Decide about the remaining checks. A search (check 0) stops at its first fault, and the samples find more. So
+		// a fault ends the run only after the samples.
 		skipIfFaulty := i > 0
 		if why := v.whySkip(skipIfFaulty); why != "" {
 			v.incomplete("%s", why)
@@ -205,13 +207,15 @@ func unnamed(err error) string {
 }
 
 // claims reports claims about properties that do not exist, and fixes that no claim uses.
+//
+// A claim states the expected verdicts for some scenarios and fixes.
 func (v *vetting) claims() {
 	var fixes []string
 	for _, claim := range v.entry.Claims {
 		for _, c := range claim.Cases {
 			fixes = append(fixes, c.Fix...)
 			for _, sel := range catalog.Selections(&c) {
-				m, err := v.entry.Machine(sel) // build has reported the error
+				m, err := v.entry.Machine(sel) // v.build has already reported an error here
 				for _, name := range c.Properties() {
 					if err == nil && m.Property(name) < 0 {
 						v.fail(catalog.Location(v.entry), "claim %s: no property %s", claim.ID, name)
@@ -220,10 +224,12 @@ func (v *vetting) claims() {
 			}
 		}
 	}
+	// A spec need not have claims. Without a valid configuration (a trial), its fixes are unknown.
 	if len(v.entry.Claims) == 0 || len(v.trials) == 0 {
 		return
 	}
 	for _, s := range v.trials[0].m.Config.Settings {
+		// The name "on" selects all fixes that are part of the fix of the bug report.
 		claimed := slices.Contains(fixes, s.Name) || s.Part && slices.Contains(fixes, "on")
 		if s.Fix && !claimed {
 			v.report(s.Site.Location(), "fix %s is not part of any claim, so its effect is not checked", s.Name)
@@ -235,7 +241,8 @@ func (v *vetting) claims() {
 // such as an action that is never enabled.
 func (v *vetting) searches() {
 	trials := slices.DeleteFunc(slices.Clone(v.trials), func(t trial) bool { return !t.Default })
-	seen := occurrences{}
+	seen := occurrences{} // what should occur in some search, and whether it has
+	// After a fault of the spec, something may be missing only because of that fault.
 	hasWitness, complete := false, !v.faulty
 	for _, t := range trials {
 		if slices.ContainsFunc(t.m.Properties, func(p machine.Property) bool { return p.Kind == machine.Witness }) {
@@ -244,10 +251,11 @@ func (v *vetting) searches() {
 		v.opts.Progress(strings.TrimSpace("scenario " + t.Scenario))
 		// The search for the properties ends when they are decided, so a second one covers the actions.
 		cover := v.options()
+		// It checks no property, and always counts the steps of each action.
 		cover.Properties, cover.NoCoverage, cover.Coverage = []int{}, false, true
 		for _, o := range []checker.Options{v.options(), cover} {
 			r := v.search(t, o)
-			if r == nil {
+			if r == nil { // the search has failed or is incomplete
 				complete = false
 				break
 			}
@@ -262,6 +270,7 @@ func (v *vetting) searches() {
 		v.found[Finding{Location: catalog.Location(v.entry), Text: text, Hint: true}] = true
 	}
 	for _, o := range seen {
+		// The finding says that it never occurs. Add the scenarios that were searched.
 		if f := o.finding; complete && !o.occurred {
 			f.Text += " " + where(trials...)
 			v.found[f] = true
@@ -281,6 +290,7 @@ type occurrence struct {
 // add records which actions were taken in a search and changed a state, which witnesses were reached, and
 // which antecedents were true.
 func (o occurrences) add(r *result.Run) {
+	// The finding f is reported in the end only if occurred was false in all searches.
 	note := func(f Finding, occurred bool) { o[f.Text] = occurrence{f, occurred || o[f.Text].occurred} }
 	for _, c := range r.Actions {
 		at := r.Machine.Actions[r.Machine.Action(c.Action)].Location()

@@ -126,20 +126,22 @@ func hold[S any](conditions []func(*S) bool, s *S) bool {
 	return true
 }
 
-// withConjuncts completes an action whose guard has only the conditions of perInstance. It adds the names of all
-// conditions, lets tools evaluate them one by one, and makes a search test those of perState first. The function
-// evaluate calls one condition with the arguments of an instance.
+// withConjuncts completes an action whose guard is a list of named conditions. A search tests the leading conditions
+// that only read the state once per state, and the others once per instance. The given action tests only the latter, so
+// withConjuncts adds the former. It also lets tools evaluate all conditions one by one: the function evaluate calls one
+// condition with the arguments of an instance.
 func withConjuncts[S, F any](
 	action model.Action[S], guard Conjuncts[F], evaluate func(F, *S, machine.ArgIndices) bool,
 ) model.Action[S] {
-	a := machine.Inside(&action)
-	a.Site = machine.Caller(2) // the line of the spec that calls Act, Act1 or Act2
+	a := machine.Inside(&action) // the untyped action that the public type hides
+	a.Site = machine.Caller(2)   // the line of the spec that calls Act, Act1 or Act2
 	for _, c := range guard {
 		a.Conjuncts = append(a.Conjuncts, c.name)
 	}
 	a.Holds = func(conjunct int, s unsafe.Pointer, at machine.ArgIndices) bool {
 		return len(guard) == 0 || evaluate(guard[conjunct].f, (*S)(s), at)
 	}
+	// These are the leading conditions that only read the state.
 	if common := perState[S](guard); common != nil {
 		expand := a.Expand
 		a.Expand = func(x *machine.Expansion, first machine.Label) {

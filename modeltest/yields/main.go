@@ -106,7 +106,8 @@ func flagValue(args []string, flag string) string {
 func instrument(args []string) ([]string, error) {
 	args = slices.Clone(args)
 	write := func(n int, text string) (string, error) {
-		// The compiler initializes files in the order of their names.
+		// The compiler initializes files in the order of their names, so the padded number keeps the order of the
+		// arguments.
 		path := filepath.Join(filepath.Dir(flagValue(args, "-o")), fmt.Sprintf("yields%06d.go", n))
 		return path, os.WriteFile(path, []byte(text), 0o600)
 	}

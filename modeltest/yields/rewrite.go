@@ -38,6 +38,9 @@ func yieldAfter_[T interface{}](site uint32, v T) T { yield_(site); return v }
 
 // rewrite returns the name of the package of a file, and its source with yields. It returns false if it cannot
 // parse the file.
+//
+// A yield is a call that lets the test switch goroutines. There is one before each statement, and one after each
+// operand that may be an atomic operation.
 func rewrite(path, source string) (pkg, text string, ok bool) {
 	source = strings.TrimPrefix(source, "\uFEFF") // only allowed at the beginning
 	f, err := parser.ParseFile(token.NewFileSet(), path, source, parser.SkipObjectResolution|parser.ParseComments)
@@ -45,8 +48,8 @@ func rewrite(path, source string) (pkg, text string, ok bool) {
 		return "", "", false
 	}
 	insert := map[token.Pos]string{} // the text to insert at each position
-	// A site is a number that identifies a place for the hook. Its complement stands for the place after an
-	// expression.
+	// A site is a number that identifies a place in the source: the checksum of the file plus the position. The place
+	// after an expression gets the complement, since a statement may begin at the same position.
 	file := crc32.ChecksumIEEE([]byte(source))
 	site := func(n ast.Node) uint32 { return file + uint32(n.Pos()) }
 	ast.Inspect(f, func(n ast.Node) bool {
@@ -62,6 +65,7 @@ func rewrite(path, source string) (pkg, text string, ok bool) {
 		return !mustNotYield(n)
 	})
 	var out strings.Builder
+	// Errors and stack traces then name the original file. The insertions add no lines.
 	out.WriteString("//line " + path + ":1\n")
 	from := 0
 	for _, pos := range slices.Sorted(maps.Keys(insert)) {
@@ -105,6 +109,8 @@ func statements(n ast.Node) []ast.Stmt {
 
 // singleValues returns the operands of a node that have exactly one value. There is no type information, and the
 // only argument of a call can have several.
+//
+// Only such an operand can be wrapped in the generic function that yields after it.
 func singleValues(n ast.Node) []ast.Expr {
 	switch n := n.(type) {
 	case *ast.BinaryExpr:
@@ -112,6 +118,7 @@ func singleValues(n ast.Node) []ast.Expr {
 	case *ast.UnaryExpr:
 		return []ast.Expr{ast.Unparen(n.X)}
 	case *ast.CallExpr:
+		// Among several arguments, and in a conversion, each has one value.
 		if len(n.Args) > 1 || isConversion(n) {
 			return n.Args
 		}
