@@ -26,20 +26,20 @@ const maxHeadBytes = 120
 // the whole line. It accepts JSON, a date and time, Unix milliseconds, and a time without a year, in this order, and
 // ignores terminal colours.
 func parse(line string) (at time.Time, prefix, text string) {
-	if strings.Contains(line, "\x1b") {
+	if strings.Contains(line, "\x1b") { // the escape character, which begins a colour code
 		line = colour.ReplaceAllString(line, "")
 	}
 	if strings.HasPrefix(line, "{") {
 		at, text = parseJSON(line)
 		return at, "", text
 	}
-	head := line[:min(len(line), maxHeadBytes)]
+	head := line[:min(len(line), maxHeadBytes)] // a date further on belongs to the text of the message
 	if m := dateTime.FindStringSubmatch(head); m != nil {
 		at, err := parseDateTime(m)
 		if err != nil {
 			return time.Time{}, "", line
 		}
-		prefix, text, _ = strings.Cut(line, m[0])
+		prefix, text, _ = strings.Cut(line, m[0]) // m[0] is the whole date and time
 		return at, prefix, text
 	}
 	if m := unixMillis.FindStringSubmatch(line); m != nil {
@@ -63,9 +63,10 @@ func parseDateTime(m []string) (time.Time, error) {
 	layout, text := time.DateTime, year+"-"+month+"-"+day+" "+clock
 	if zone != "" {
 		layout += "Z0700"
-		text += strings.Replace(zone, ":", "", 1)
+		text += strings.Replace(zone, ":", "", 1) // +02:00 becomes +0200, as the layout wants it
 	}
 	at, err := time.Parse(layout, text)
+	// digits is the fraction of a second.
 	fraction, _ := time.ParseDuration("0." + digits + "s") // digits has only digits; if it is empty, this is 0
 	return at.Add(fraction).UTC(), err
 }
@@ -91,6 +92,7 @@ func parseJSON(line string) (time.Time, string) {
 	}
 	when := firstField("time", "@timestamp", "timestamp", "ts", "timeMillis", "__REALTIME_TIMESTAMP")
 	// The time is either a text, like that at the start of a line, or a number since 1970.
+	// The space ends the time, as it does in a line.
 	if at, _, _ := parse(when + " "); !at.IsZero() {
 		return at, text
 	}

@@ -40,7 +40,7 @@ func Of(specs []*model.Entry) []*Bugs {
 	var reported, others []*Signature
 	for _, e := range specs {
 		for _, listed := range e.Signatures {
-			s, ok := listed.(*Signature)
+			s, ok := listed.(*Signature) // the list has a more general type; other elements are ignored
 			switch {
 			case ok && s.Bug == e.Bug:
 				reported = append(reported, s)
@@ -85,6 +85,7 @@ func (s *Signature) Diagnose(in *Logs) []Diagnosis {
 	own := *in
 	own.Events = slices.DeleteFunc(slices.Clone(in.Events), func(e *Event) bool { return !e.Is(s.Patterns...) })
 	found := s.Find(&own)
+	// A larger Answer is more important, and For is the duration of the outage. Both are sorted in descending order.
 	slices.SortStableFunc(found, func(a, b Diagnosis) int {
 		return cmp.Or(cmp.Compare(b.Answer, a.Answer), cmp.Compare(b.For, a.For), cmp.Compare(a.Server, b.Server))
 	})

@@ -61,11 +61,11 @@ func (b *Bugs) Read(names ...string) (*Logs, error) {
 	all := &Logs{}
 	for _, name := range names {
 		r := &reader{Logs: all, writer: b.System.Writer, patterns: patterns, name: name, open: map[string]*message{}}
-		r.log, r.age = rotation(name)
+		r.log, r.age = rotation(name) // om.log.2 is the log om.log, rotated twice
 		if err := r.readFile(); err != nil {
 			return nil, err
 		}
-		if !r.fromSystem {
+		if !r.fromSystem { // no line of the file names a server of this system
 			all.Skipped = append(all.Skipped, name)
 		}
 	}
@@ -74,7 +74,7 @@ func (b *Bugs) Read(names ...string) (*Logs, error) {
 		return cmp.Or(x.Time.Compare(y.Time), cmp.Compare(x.Log, y.Log), cmp.Compare(y.age, x.age),
 			cmp.Compare(x.File, y.File), cmp.Compare(x.Line, y.Line))
 	})
-	all.joinRotated()
+	all.joinRotated() // so that the files of one log count as one stretch of time
 	return all, nil
 }
 
@@ -84,8 +84,8 @@ var rotatedName = regexp.MustCompile(`^(.*\.(?:log|out))(?:\.(\d{1,4})|([.-]\d[\
 // unknownAge is the age of a rotated file that has a date instead of a number.
 const unknownAge = -1
 
-// rotation returns the log to which a file belongs, and how often the file was rotated: om.log and 2 for
-// om.log.2.gz.
+// rotation returns the log to which a file belongs, and how often the file was rotated: om.log and 2 for om.log.2.gz. A
+// file with a date instead of a number has unknownAge.
 func rotation(file string) (log string, age int) {
 	m := rotatedName.FindStringSubmatch(file)
 	if m == nil {
@@ -99,7 +99,8 @@ func rotation(file string) (log string, age int) {
 	return log, age
 }
 
-// joinRotated joins the parts of files with consecutive numbers, between which no line can be missing.
+// joinRotated joins the parts of files with consecutive numbers, such as om.log.2 and om.log.1, between which no line
+// can be missing. A part is a stretch of time that a log covers without a gap, and its age is the number of its file.
 func (l *Logs) joinRotated() {
 	// By log, and the oldest file of each first.
 	slices.SortStableFunc(l.parts, func(x, y *part) int { return cmp.Or(cmp.Compare(x.log, y.log), cmp.Compare(y.age, x.age)) })
@@ -110,7 +111,7 @@ func (l *Logs) joinRotated() {
 			continue
 		}
 		last := joined[len(joined)-1]
-		last.to, last.age = p.to, p.age
+		last.to, last.age = p.to, p.age // with the age of p, the next file can continue it too
 		maps.Copy(last.servers, p.servers)
 	}
 	l.parts = joined
@@ -123,7 +124,8 @@ func (p *part) continues(older *part) bool {
 	return nextFile && !p.from.Before(older.to.Add(-time.Second))
 }
 
-// readFile adds the events and parts of the file.
+// readFile reads the file r.name, or standard input for "-". It adds the matching messages as events, and records the
+// stretches of time that the file covers.
 func (r *reader) readFile() error {
 	file := os.Stdin
 	if r.name != "-" {
@@ -144,7 +146,7 @@ func (r *reader) readFile() error {
 			r.add(n, line)
 		}
 		if err == io.EOF {
-			r.finishAll()
+			r.finishAll() // the last messages can get no more lines
 			return nil
 		}
 		if err != nil {
@@ -162,7 +164,7 @@ func decode(in *bufio.Reader) (*bufio.Reader, error) {
 		if err != nil {
 			return nil, err
 		}
-		return decode(bufio.NewReaderSize(z, maxLineBytes))
+		return decode(bufio.NewReaderSize(z, maxLineBytes)) // the content may be in UTF-16
 	case bytes.Equal(magic, []byte{0xff, 0xfe}): // the byte order mark of little-endian UTF-16
 		raw, err := io.ReadAll(in)
 		units := make([]uint16, len(raw)/2)
@@ -202,12 +204,14 @@ func (r *reader) add(n int, line string) {
 	}
 	r.last = &message{time: at, file: r.name, line: n, text: text}
 	r.open[prefix] = r.last
-	r.cover(at, text)
+	r.cover(at, text) // the log is now known to reach this time
 }
 
-// cover records the time and the writer of a message in the current part.
+// cover extends the current part to the time of a message, and records which server has written it. A part is a stretch
+// of time that a log covers without a gap; signatures use parts to tell whether a missing line proves anything.
 func (r *reader) cover(at time.Time, text string) {
-	// If the time jumps back, another log has been pasted here.
+	// If the time jumps back by more than a minute, another log has been pasted here. Threads that log concurrently
+	// cause smaller jumps.
 	if r.part == nil || at.Before(r.part.to.Add(-time.Minute)) {
 		r.part = &part{log: r.log, age: r.age, from: at, to: at, servers: map[string]bool{}}
 		r.parts = append(r.parts, r.part)
@@ -215,7 +219,7 @@ func (r *reader) cover(at time.Time, text string) {
 	if at.After(r.part.to) {
 		r.part.to = at
 	}
-	if m := r.writer.FindStringSubmatch(text); m != nil {
+	if m := r.writer.FindStringSubmatch(text); m != nil { // the pattern captures the name of a server
 		server := m[1]
 		r.fromSystem = true
 		// A log that has only warnings does not show what else its server did.
@@ -225,13 +229,14 @@ func (r *reader) cover(at time.Time, text string) {
 	}
 }
 
-// continued returns the message that a line of a stack trace, or one without a time, continues. That is the last
-// message of the same source, which the prefix or the start of the line names, and otherwise the last message of all.
-// It is nil at the start of a file.
+// continued returns the message that a line of a stack trace, or one without a time, continues. A file may interleave
+// several sources, such as containers, which the prefix before the time tells apart. It returns the last message of the
+// same source, and otherwise the last message of all, which is nil at the start of a file.
 func (r *reader) continued(prefix, line string) *message {
 	if m := r.open[prefix]; m != nil && prefix != "" {
 		return m
 	}
+	// In a line without a time, the end of the prefix is unknown, so try all known prefixes.
 	for p, m := range r.open {
 		if p != "" && strings.HasPrefix(line, p) {
 			return m

@@ -84,7 +84,8 @@ func (r *rules) drawClient(d *story.Drawing, s, t *State, w Writer) {
 	}
 }
 
-// drawOpenContainer draws the first request of a client, which creates the container.
+// drawOpenContainer draws the first request of a client, which creates the container. what names the request, and
+// begins the sentence.
 func (r *rules) drawOpenContainer(d *story.Drawing, s, t *State, w Writer, what string) {
 	c := r.containerOf[w]
 	switch {
@@ -94,7 +95,7 @@ func (r *rules) drawOpenContainer(d *story.Drawing, s, t *State, w Writer, what 
 		d.Describe("%s; refused: the state machine is unhealthy", what)
 	case s.exists(c):
 		d.Describe("%s; %v exists already", what, c)
-	case t.mapLacks(c):
+	case t.mapLacks(c): // a setting makes adding it to the map a step of its own
 		d.Describe("%s: creates %v, not yet in the map", what, c)
 	case d.Action == "StreamInit":
 		d.Describe("%s: creates %v, without a log entry", what, c)
@@ -120,8 +121,7 @@ func drawAppend(d *story.Drawing, t *State) {
 	d.Send(t.Log.Len(), applyLane, fmt.Sprintf("%v %d", t.Log.Last().Op, t.Log.Len()))
 }
 
-// drawDatanode draws a step of the datanode's process or disk. A later Describe replaces an earlier one, so special
-// cases follow the usual one.
+// drawDatanode draws a step of the datanode's process or disk.
 func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 	lacking := "" // a clause about a container on disk that the snapshot lacks
 	for _, c := range r.containers.Values {
@@ -159,7 +159,7 @@ func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 			}
 		}
 	case "GroupRemove":
-		if t.ContainerState == s.ContainerState {
+		if t.ContainerState == s.ContainerState { // the map has no open container
 			d.Describe("leaves the pipeline and closes no container")
 		} else {
 			d.Describe("leaves the pipeline and quasi-closes what is in container2BCSIDMap")
@@ -183,28 +183,30 @@ func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 		return
 	}
 	if d.Action == "ApplyBegin" {
-		d.Receive(index)
+		d.Receive(index) // ends the arrow that began when the entry was appended
 	}
 	c := r.container(e)
-	failed := t.UnhealthyContainers != s.UnhealthyContainers
+	failed := t.UnhealthyContainers != s.UnhealthyContainers // a failed entry adds its container to this set
 	switch {
 	case d.Action == "ApplyUpdate":
 		drawUpdate(d, t, c)
-	case d.Action == "ApplyPut" || t.ApplyPC == Put:
+	case d.Action == "ApplyPut" || t.ApplyPC == Put: // it adds c to the map, or has just found that it must
 		drawReadd(d, s, t, c)
 	case d.Action == "ApplyBegin" && s.UnhealthyContainers.Has(c) && !s.Healthy:
 		d.Describe("refuses %s; asks SCM to close the pipeline", entry)
 	case s.MissingContainers.Has(c), s.ContainerState[c] == Unhealthy:
 		d.Describe("fails %s, since %v is %s; asks to close the pipeline", entry, c, s.whyUnwritable(c))
-	case !s.exists(c) && failed && t.exists(c): // only a request of a client may create it
+	case !s.exists(c) && failed && t.exists(c): // the handler has created c, and then thrown
 		d.Describe("creates %v anew, and then fails %s", c, entry)
 	case !s.exists(c) && failed:
 		d.Describe("fails %s, because %v is not on disk", entry, c)
 	case !s.exists(c):
 		d.Describe("applies %s and creates %v", entry, c)
+	// With Update next, the handler has just run a PutBlock. e.Of is its writer, and records are ordered from none to
+	// final.
 	case t.ApplyPC == Update && t.Block[e.Of] < s.Block[e.Of]:
 		d.Describe("persists %s over the final record of the block", entry)
-	case t.ApplyPC == Update && t.BCSID == s.BCSID:
+	case t.ApplyPC == Update && t.BCSID == s.BCSID: // a replay, which changes no BCSID
 		d.Describe("applies %s; the block is on disk already", entry)
 	case t.ApplyPC == Update:
 		d.Describe("persists %s; the BCSID of %v is now %d", entry, c, t.BCSID[c])
@@ -224,6 +226,7 @@ func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
 	switch {
 	case d.Action == "StreamUpdate":
 		drawUpdate(d, t, c)
+	// The fix adds the container to the map, or has just found that it must.
 	case d.Action == "StreamPut" || t.StreamPC[w] == Put:
 		drawReadd(d, s, t, c)
 	case t.Status[w] == Refused:
@@ -232,26 +235,27 @@ func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
 		d.Describe("persists its last PutBlock; the BCSID of %v falls to %d", c, t.BCSID[c])
 	case t.StreamPutBlock[w] == Final:
 		d.Describe("persists its last PutBlock without Raft")
+	// A PutBlock in the middle of the block.
 	default:
 		d.Describe("persists a PutBlock without Raft")
 	}
 	r.drawEffect(d, s, t)
-	if t.Status[w] != s.Status[w] {
+	if t.Status[w] != s.Status[w] { // the client gets its answer
 		d.Call(clientLane(w), t.Status[w].String())
 	}
 }
 
-// drawReadd draws the two steps of the fix: the check of the map and the put. Another thread may put
-// the container into the map between them.
+// drawReadd draws the two steps in which a thread adds an existing container to container2BCSIDMap again: it checks the
+// map, and then it puts the container. Another thread may put it between the two.
 func drawReadd(d *story.Drawing, s, t *State, c Container) {
 	switch {
-	case !t.BCSIDMap.Has(c):
+	case !t.BCSIDMap.Has(c): // the check; all other cases are the put
 		d.Describe("finds %v on disk, but not in container2BCSIDMap", c)
 	case !s.BCSIDMap.Has(c):
 		d.Describe("adds %v to container2BCSIDMap with BCSID %d", c, t.BCSIDMap.Get(c))
 	case s.BCSIDMap.Get(c) != t.BCSIDMap.Get(c):
 		d.Describe("overwrites %v in container2BCSIDMap with BCSID %d", c, t.BCSIDMap.Get(c))
-	default:
+	default: // another thread was first, and the value stays
 		d.Describe("now finds %v in container2BCSIDMap", c)
 	}
 }
@@ -292,6 +296,8 @@ func (o Op) String() string {
 	return [...]string{"configuration", "PutBlock", "PutBlock", "stream entry", "WriteChunk", "PutSmallFile", "CloseContainer"}[o]
 }
 
+// String returns the operation with its writer, or with its container for a CloseContainer. Attempts after the first
+// are numbered from 2.
 func (e LogEntry) String() string {
 	text := e.Op.String()
 	switch e.Op {
@@ -301,7 +307,7 @@ func (e LogEntry) String() string {
 		return text + "(" + Container(e.Of).String() + ")"
 	}
 	text += "(" + Writer(e.Of).String()
-	if e.Op == LastPutBlock {
+	if e.Op == LastPutBlock { // both kinds of PutBlock have the same name
 		text += ",last"
 	}
 	if e.Try > 0 {

@@ -5,7 +5,8 @@ import (
 	"mc/model/guard"
 )
 
-// environment returns the other actions that affect the whole datanode or its disk.
+// environment returns the other actions that affect the whole datanode or its disk. serving0 and serving1 add the
+// condition that the datanode is up and in the pipeline.
 func (r *rules) environment() []model.Action[State] {
 	down := guard.If("down", func(s *State, _ Container) bool { return !s.Up })
 	exists := guard.If("container exists", func(s *State, c Container) bool { return s.exists(c) })
@@ -14,6 +15,7 @@ func (r *rules) environment() []model.Action[State] {
 		guard.If("close asked", func(s *State) bool { return !r.leaveOnRequest || s.CloseAsked })), r.leave).
 		Doc("ClosePipelineCommandHandler, ContainerStateMachine.notifyGroupRemove: quasi-closes the containers in container2BCSIDMap").
 		When(r.mayLeave)
+	// SCM eventually closes a pipeline if it is asked to. Without a request, it need not.
 	if r.leaveOnRequest {
 		leave = leave.Fair(model.Weak)
 	}
@@ -35,6 +37,7 @@ func (r *rules) environment() []model.Action[State] {
 			When(r.mayLose),
 		guard.Act1("Corrupt", r.containers, guard.All(down, exists,
 			guard.If("first time", func(s *State, _ Container) bool { return s.Ghost.Corrupted.Empty() }),
+			// Only a BCSID that the snapshot covers is corrupted; the replay of the log would restore a later one.
 			guard.If("in the snapshot", func(s *State, c Container) bool {
 				return 0 < s.BCSID[c] && s.BCSID[c] <= s.SnapshotIndex
 			})),
@@ -132,14 +135,15 @@ func (s *State) applyWithoutContainer(e LogEntry, c Container, raftStream bool) 
 		s.create(c)
 		s.BCSIDMap.PutIfAbsent(c, noBCSID)
 		s.ApplyPC = Body // the handler writes the block in the next step
+	// The entry of a stream writes no block, so it ends with the creation.
 	case e.Op == StreamEntry && raftStream:
 		s.create(c)
 		s.BCSIDMap.PutIfAbsent(c, noBCSID)
 		s.advance()
 	case e.Op == StreamEntry, e.Op == PutSmallFile:
 		s.create(c) // then a precondition fails, before the map is updated
-		s.throw(c)
+		s.throw(c)  // an exception: the state machine becomes unhealthy
 	default:
-		s.fail(c)
+		s.fail(c) // an error response: SCM is also asked to close the pipeline
 	}
 }

@@ -10,7 +10,7 @@ import (
 func (r *rules) optionalProperties() []model.Property[State] {
 	fails := func(f Failure) func(*State) bool { return func(s *State) bool { return s.Ghost.Fails.Has(f) } }
 	var all []model.Property[State]
-	if !r.fixed() { // the purpose of the fix is to change this
+	if !r.fixed() { // only without the fix, which returns containers to the map
 		all = append(all,
 			model.EveryStep("StaysOutOfMap", func(s, t *State) bool {
 				for _, c := range r.containers.Values {
@@ -50,6 +50,7 @@ func (r *rules) optionalProperties() []model.Property[State] {
 					story.Lasts(whySCMNotAsked)))
 	}
 	return append(all,
+		// A restart is a step from down to up.
 		model.EveryStep("MapComesFromSnapshot", func(s, t *State) bool { return s.Up || !t.Up || t.BCSIDMap == s.SnapshotMap }).
 			Doc("a restart fills container2BCSIDMap from the last snapshot alone",
 				story.Violated("after a restart container2BCSIDMap differs from the last snapshot")),
@@ -85,6 +86,7 @@ func (r *rules) optionalProperties() []model.Property[State] {
 
 		model.Reachable("PutBlockBeforeStreamEntry", func(s *State) bool {
 			for _, w := range r.writers.Values {
+				// Index is -1 for an entry that is not in the log.
 				put := s.Log.Index(LogEntry{Op: MidPutBlock, Of: uint8(w)})
 				if put >= 0 && put < s.Log.Index(LogEntry{Op: StreamEntry, Of: uint8(w)}) {
 					return true

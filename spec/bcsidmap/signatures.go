@@ -34,7 +34,8 @@ var (
 // findFailedUpdates returns a hit for the first exception of updateBCSID. Without one, it returns a diagnosis for
 // each other failure.
 func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
-	// A message with a stack trace matches several patterns, and is an event for each.
+	// A log message can match several patterns, such as the error and a line of its stack trace. It is then one event
+	// for each. Collect the patterns by message, so that the second loop can test them together.
 	type place struct {
 		file string
 		line int
@@ -51,7 +52,7 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 		messageMatches := func(p *logs.Pattern) bool { return slices.Contains(patterns[place{e.File, e.Line}], p) }
 		d := logs.Diagnosis{Evidence: logs.Sorted(lastStart[e.Log], e)}
 		switch {
-		case e.Is(msgSnapshotLoaded):
+		case e.Is(msgSnapshotLoaded): // a pipeline loads its snapshot when it starts
 			lastStart[e.Log], lastStartOfAll = e, e
 		case e.Is(msgUpdateBCSID) && messageMatches(msgIllegalArgument):
 			return []logs.Diagnosis{d.Conclude(logs.Hit,
@@ -62,6 +63,7 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 			found = append(found, d.Conclude(logs.CannotTell,
 				"a write was refused at %s, because an earlier one had failed.", logs.Clock(e.Time)))
 		case !e.Is(msgApplyFailure) || messageMatches(msgWriteRefused): // not a failure of its own
+		// The stack trace is there, but it is not that of the bug.
 		case messageMatches(msgStackTrace):
 			explained[e.Log] = true
 			found = append(found, d.Conclude(logs.NotHit,

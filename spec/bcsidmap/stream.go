@@ -5,8 +5,9 @@ import (
 	"mc/model/guard"
 )
 
-// stream returns the actions of a stream thread for a PutBlock outside the log. They are
-// the same as those of the apply thread, but failures affect only the client.
+// stream returns the actions of a stream thread for a PutBlock outside the log. They are the same as those of the apply
+// thread, but failures affect only the client. A writer in the mode NoRaft sends all its PutBlocks this way, and one in
+// the mode Close only the last. serving1 and serving2 add the condition that the datanode is up and in the pipeline.
 func (r *rules) stream() []model.Action[State] {
 	kinds := model.Values("kind", Mid, Final)
 	at := func(pc PC) guard.Conjunct[func(*State, Writer) bool] {
@@ -19,6 +20,7 @@ func (r *rules) stream() []model.Action[State] {
 				return r.mode[w] == NoRaft || r.mode[w] == Close && record == Final
 			}),
 			guard.If("status", func(s *State, w Writer, record Record) bool {
+				// A block has at most one PutBlock in the middle, and then the last one.
 				return s.Status[w] == Streaming || s.Status[w] == MidSent && record == Final
 			})), r.streamBegin).
 			Doc("ContainerStateMachine, a PutBlock that arrives on a stream (STREAM_LINK): " +
@@ -31,6 +33,8 @@ func (r *rules) stream() []model.Action[State] {
 			}).
 			Doc("HddsDispatcher.dispatchRequest: the container is added to container2BCSIDMap again").
 			When(r.readdStream && r.hasWriter(NoRaft, Close)),
+		// The handler is a step of its own only after StreamPut, which needs the fix. Otherwise it runs within
+		// StreamBegin.
 		guard.Act1("StreamBody", r.writers, serving1(at(Body)), r.streamBody).
 			Doc("KeyValueHandler.handlePutBlock: the block is written, and the container's BCSID is read").
 			When(r.readdStream && r.hasWriter(NoRaft, Close)),
@@ -62,7 +66,7 @@ func (r *rules) streamBody(s *State, w Writer) {
 	}
 	const stale = false // only a PutBlock in the log can outlive its attempt
 	r.persist(s, w, s.StreamPutBlock[w], noIndex, stale)
-	s.StreamPC[w], s.StreamBCSID[w] = Update, s.BCSID[c]
+	s.StreamPC[w], s.StreamBCSID[w] = Update, s.BCSID[c] // the value that streamUpdate will store in the map
 }
 
 // streamUpdate ends a PutBlock without Raft with updateBCSID, which stores the BCSID in the map. If the map lacks the
@@ -70,6 +74,8 @@ func (r *rules) streamBody(s *State, w Writer) {
 func (r *rules) streamUpdate(s *State, w Writer) {
 	c, record, bcsid := r.containerOf[w], s.StreamPutBlock[w], s.StreamBCSID[w]
 	s.StreamPC[w], s.StreamPutBlock[w], s.StreamBCSID[w] = Ready, NoRecord, 0
+	// A PutBlock is in the middle of the block, or is the last one, which closes the stream. That determines the kind
+	// of failure to record for the properties, and the writer's status after a success.
 	failure, next := InMid, MidSent
 	if record == Final {
 		failure, next = InClose, StreamClosed

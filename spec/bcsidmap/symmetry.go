@@ -21,7 +21,7 @@ func (r *rules) symmetry() []model.Symmetry[State] {
 		for i, e := range s.Log.Indexed() {
 			// e.Of is a writer, except in a CloseContainer. There it is a container, which has the number of its
 			// writer if each has its own.
-			if e.Op != Conf && (e.Op != CloseContainer || ownContainers) {
+			if e.Op != Conf && (e.Op != CloseContainer || ownContainers) { // a configuration entry belongs to no writer
 				e.Of = uint8(renaming.To(Writer(e.Of)))
 				s.Log.Put(i, e)
 			}
@@ -45,7 +45,7 @@ func renameContainers(s *State, renaming *model.Renaming[Writer]) {
 		}
 		*set = renamed
 	}
-	for _, m := range []*BCSIDs{&s.SnapshotMap, &s.BCSIDMap} {
+	for _, m := range []*BCSIDs{&s.SnapshotMap, &s.BCSIDMap} { // container2BCSIDMap in the snapshot and in memory
 		var renamed BCSIDs
 		for c, v := range m.All() {
 			renamed.Put(Container(renaming.To(Writer(c))), v)

@@ -5,7 +5,8 @@ import (
 	"mc/model/guard"
 )
 
-// writes returns the actions of ordinary writes and small files, and those of writers that try again.
+// writes returns the actions of ordinary writes and small files, and those of writers that try again. serving1 adds the
+// condition that the datanode is up and in the pipeline.
 func (r *rules) writes() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act1("WriteData", r.writers, serving1(inStatus(Idle), r.inMode(WriteChunk)), r.writeData).
@@ -48,12 +49,14 @@ func (r *rules) writes() []model.Action[State] {
 
 // writeData writes the data of a WriteChunk, before its log entry is committed.
 func (r *rules) writeData(s *State, w Writer) {
-	// ContainerStateMachine.handleCommandResult tolerates only a container that is closed.
+	// An unhealthy state machine, a lost container and an UNHEALTHY one are serious errors: the state machine becomes
+	// unhealthy, and asks SCM to close the pipeline.
 	if c := r.containerOf[w]; !s.Healthy || s.MissingContainers.Has(c) || s.ContainerState[c] == Unhealthy {
 		s.Healthy, s.CloseAsked, s.Status[w] = false, true, Refused
 		s.UnhealthyContainers.Add(c)
 		return
 	}
+	// The container is closed. ContainerStateMachine.handleCommandResult tolerates that, so only the writer is refused.
 	if !s.writable(r.containerOf[w]) {
 		s.Status[w] = Refused
 		return

@@ -11,7 +11,7 @@ var lanes = []string{"A", "B", "C", "D"}
 // draw describes the step from s to t on the lane of the server that takes it, with the messages that it receives and
 // sends.
 func (r *rules) draw(d *story.Drawing, s, t *State) {
-	id := ID(d.Arg(0))
+	id := ID(d.Arg(0)) // all actions but Receive have the server as their first argument
 	if d.Action == "Receive" {
 		p := d.Element.(Packet)
 		id = p.To
@@ -78,7 +78,8 @@ func drawReceive(d *story.Drawing, p Packet, before, after *Server) {
 	}
 }
 
-// String describes the message in a few words.
+// String describes the message in a few words. In a MsgApp, Index is the entry before the new ones, and Entries is
+// their number.
 func (m Message) String() string {
 	switch {
 	case m.Type == MsgApp && m.Entries == 0:

@@ -155,6 +155,7 @@ func (r *node) campaign() {
 		if id == r.id {
 			r.send(Message{Type: MsgVoteResp, To: id})
 		} else {
+			// With the last entry, to show how new the log is.
 			r.send(Message{Type: MsgVote, To: id, Index: r.log.last(), LogTerm: r.log.term(r.log.last())})
 		}
 	}
@@ -171,9 +172,11 @@ func (r *node) becomeLeader() {
 	for id := range r.Voters.All() {
 		r.progress[id] = Progress{Next: last + 1}
 	}
-	// Active is recorded only if there are snapshots, which leaves fewer states.
+	// The leader has its whole log. Active (the server has answered) matters only for sending snapshots, so it stays
+	// false unless logs are compacted, which leaves fewer states.
 	r.progress[r.id] = Progress{Match: last, Next: last + 1, Replicate: true, Active: r.compacts}
-	// Any entry of the log may be a membership change, so allow no other one until all are applied.
+	// Any entry of the log may be a membership change. Pending makes the leader refuse another one until it has applied
+	// the log up to there.
 	r.Pending = last
 	r.appendEntry()
 }
@@ -213,7 +216,8 @@ func (r *node) applyConfChange(c Change) {
 	case !r.Voters.Has(c.Server):
 		r.Voters.Add(c.Server)
 		if r.Role == Leader {
-			// As in the library, probing begins at the last entry. Indices start at 1.
+			// As in the library, probing begins at the last entry; indices start at 1. A new server counts as active,
+			// which the state records only if logs are compacted.
 			r.progress[c.Server] = Progress{Next: max(r.log.last(), 1), Active: r.compacts}
 		}
 	}
@@ -281,17 +285,17 @@ const (
 // log. It sends nothing while it waits for an answer of the server. It reports whether it has sent a message.
 func (r *node) maybeSendAppend(to ID, evenIfEmpty bool) bool {
 	pr := &r.progress[to]
-	count := r.log.last() + 1 - pr.Next
-	if pr.Paused || pr.Snapshot {
+	count := r.log.last() + 1 - pr.Next // the entries from Next on
+	if pr.Paused || pr.Snapshot {       // a probe is unanswered, or a snapshot is on its way
 		return false
 	}
-	if pr.Next <= r.Snapshot {
+	if pr.Next <= r.Snapshot { // r.Snapshot is the last entry that was removed from the log
 		return r.maybeSendSnapshot(to)
 	}
 	if count == 0 && !evenIfEmpty {
 		return false
 	}
-	if r.single {
+	if r.single { // a setting allows only one entry in a message
 		count = min(count, 1)
 	}
 	prev := pr.Next - 1
@@ -398,14 +402,16 @@ func (r *node) poll(from ID, granted bool) {
 	}
 }
 
-// handleAppendEntries appends the entries of a MsgApp if the log has the one before them. Otherwise it rejects
-// the message with a hint.
+// handleAppendEntries appends the entries of a MsgApp if the log has the one before them. Otherwise it rejects the
+// message with a hint. entries is the sender's log up to the last entry of the message. m.Index is the entry before the
+// new ones, and m.Entries is their number.
 func (r *node) handleAppendEntries(m Message, entries Log) {
 	if m.Index < r.Commit { // an old message: ask for what follows the committed entries
 		r.send(Message{Type: MsgAppResp, To: m.From, Index: r.Commit})
 		return
 	}
 	if m.Index > r.log.last() || r.log.term(m.Index) != m.LogTerm {
+		// The hint is the last entry that may match, which saves the leader from stepping back one entry at a time.
 		hint, term := r.findConflictByTerm(min(m.Index, r.log.last()), m.LogTerm)
 		r.send(Message{Type: MsgAppResp, To: m.From, Index: m.Index, Reject: true, RejectHint: hint, LogTerm: term})
 		return
@@ -450,11 +456,14 @@ func (r *node) stepLeader(m Message) {
 		return
 	}
 	pr := &r.progress[m.From]
-	pr.Active = r.compacts // recorded only if there are snapshots
+	// The server has answered. That matters only for sending snapshots, so the state records it only if logs are
+	// compacted.
+	pr.Active = r.compacts // true, or always false
 	switch {
 	case m.Type == MsgHeartbeatResp:
+		// The server is alive, so a probe that may be lost can be sent again.
 		pr.Paused = false
-		if pr.Match < r.log.last() || !pr.Replicate {
+		if pr.Match < r.log.last() || !pr.Replicate { // it lacks entries, or the leader is still probing its log
 			r.maybeSendAppend(m.From, sendIfEmpty)
 		}
 	case m.Type == MsgAppResp && m.Reject:
@@ -478,11 +487,13 @@ func (r *node) acknowledged(from ID, i Index) {
 	case i > pr.Match:
 		pr.Match = i
 		pr.Next = max(pr.Next, i+1)
-		pr.Paused = false
-	case i < pr.Match || pr.Replicate || pr.Snapshot: // nothing new; only a probe continues at i == Match
+		pr.Paused = false // the leader no longer waits for an answer
+	// The answer has nothing new. Only a probe continues at i == Match, because that confirms where the logs agree.
+	case i < pr.Match || pr.Replicate || pr.Snapshot: // an old or repeated answer
 		return
 	}
-	// A probe has succeeded, or the server has caught up with the snapshot: send without waiting from now on.
+	// The leader was probing for the point where the logs agree, and has found it. Or it was waiting for the server to
+	// install a snapshot, and the server has reached that index. From now on it sends without waiting for answers.
 	if !pr.Replicate && (!pr.Snapshot || pr.Match >= r.Snapshot) {
 		pr.Replicate, pr.Snapshot, pr.Paused = true, false, false // becomeReplicate
 		pr.Next = pr.Match + 1
@@ -490,7 +501,8 @@ func (r *node) acknowledged(from ID, i Index) {
 	if r.maybeCommit() {
 		r.bcastAppend()
 	} else if from != r.id && r.Commit > pr.SentCommit && pr.SentCommit < pr.Next-1 {
-		// The server can commit more of the entries that were sent to it.
+		// The server was sent entries beyond the commit index that it knows, and more is committed by now. Send it the
+		// new commit index, even without entries.
 		r.maybeSendAppend(from, sendIfEmpty)
 	}
 	if from != r.id {
@@ -502,7 +514,7 @@ func (r *node) acknowledged(from ID, i Index) {
 // maybeDecrTo lowers Next after a server has rejected the message whose previous entry is rejected. hint is the last
 // entry that may match. It reports whether it has acted: it ignores a stale rejection.
 func (pr *Progress) maybeDecrTo(rejected, hint Index) bool {
-	if pr.Replicate {
+	if pr.Replicate { // the leader was sending without waiting for answers
 		if rejected <= pr.Match { // acknowledged since
 			return false
 		}
@@ -511,9 +523,9 @@ func (pr *Progress) maybeDecrTo(rejected, hint Index) bool {
 		if pr.Next-1 != rejected { // not the answer to the current probe
 			return false
 		}
-		pr.Next = max(min(rejected, hint+1), pr.Match+1)
+		pr.Next = max(min(rejected, hint+1), pr.Match+1) // step back, but not into what is acknowledged
 	}
-	pr.SentCommit = min(pr.SentCommit, pr.Next-1)
-	pr.Paused = false
+	pr.SentCommit = min(pr.SentCommit, pr.Next-1) // the server cannot have committed entries that it lacks
+	pr.Paused = false                             // the next probe may be sent
 	return true
 }

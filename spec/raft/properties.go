@@ -5,7 +5,8 @@ import (
 	"mc/model/story"
 )
 
-// properties returns the five safety properties of the Raft paper, and two witnesses.
+// properties returns the five safety properties of the Raft paper, and two witnesses. A Log has for each term the index
+// of the last entry of that term or an earlier one, and agreed returns the last index up to which two logs are equal.
 func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	log := func(s *State, id int) Log { return s.Log[id][:] }
 	// pairs returns a predicate that holds if f does for all pairs of different servers.
@@ -23,6 +24,7 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	}
 	return []model.Property[State]{
 		model.Always("ElectionSafety", func(s *State) bool {
+			// s.Leader has the first leader of each term.
 			return servers.Every(func(id ID) bool { return s.Server[id].Role != Leader || s.Leader[s.Server[id].Term] == id })
 		}).Doc("a term has at most one leader", story.Violated("a term has two leaders")),
 		model.EveryStep("LeaderAppendOnly", func(s, t *State) bool {
@@ -47,6 +49,8 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 			return true
 		})).Doc("logs with an entry of the same index and term are equal up to there"),
 		model.Always("LeaderCompleteness", pairs(func(s *State, a, leader int) bool {
+			// What a has committed was committed in its term or before, so a leader of that term or a later one must
+			// have it.
 			return s.Server[leader].Role != Leader || s.Server[leader].Term < s.Server[a].Term ||
 				log(s, leader).agreed(log(s, a)) >= s.Server[a].Commit
 		})).Doc("a committed entry is in the logs of all leaders of later terms"),
@@ -60,6 +64,7 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 			})
 		}).Doc("after a change of leaders, entries of both can be committed"),
 		model.Reachable("AllCommitted", func(s *State) bool {
+			// The spare servers, which come last, need not join.
 			return servers.Every(func(id ID) bool { return int(id) >= r.servers || s.Server[id].Commit > 0 })
 		}).Doc("an entry can be committed on all servers"),
 	}
@@ -72,6 +77,7 @@ func (r *rules) optionalProperties() []model.Property[State] {
 			for id := range r.servers {
 				n := &s.Server[id]
 				followsOther := n.Lead < ID(r.servers) && n.Lead != ID(id) // None is larger than all servers
+				// The server has a snapshot, and its leader is waiting for it to install one.
 				if followsOther && n.Snapshot > 0 && s.Progress[n.Lead][id].Snapshot {
 					return true
 				}

@@ -78,6 +78,7 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 				n := r.node(s, id)
 				return n.promotable()
 			}),
+			// The fix: no election until all committed entries, and so all membership changes, are applied.
 			guard.If("changes applied", func(s *State, id ID) bool { return !r.finishChanges || s.Server[id].Applied == s.Server[id].Commit })),
 			func(s *State, id ID) {
 				n := r.node(s, id)
@@ -110,11 +111,13 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 			})),
 			func(s *State, id, member ID) {
 				n := r.node(s, id)
+				// The change removes member if it is a voter, and otherwise adds it.
 				change := n.proposeChange(member, n.Voters.Has(member))
 				s.Changes.Push(change)
 				r.settle(s, &n)
 			}).When(r.changes > 0).Doc("an operator adds or removes a server: stepLeader with MsgProp"),
 		model.Act1("ApplyConfChange", servers,
+			// Applied stays behind only when the next entry is a membership change.
 			func(s *State, id ID) bool { return s.Server[id].Applied < s.Server[id].Commit },
 			func(s *State, id ID) {
 				n := r.node(s, id)
@@ -144,6 +147,7 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 			func(s *State, id ID) bool { return s.Crashes < r.crashes },
 			func(s *State, id ID) {
 				n := r.node(s, id)
+				// The term, the vote and the log are on disk, so the server only loses its role and its leader.
 				n.becomeFollower(n.Term, None)
 				r.settle(s, &n)
 				s.Crashes++
@@ -162,6 +166,7 @@ func (r *rules) init() (s State) {
 			}
 		}
 	}
+	// No term has had a leader yet.
 	for t := range s.Leader {
 		s.Leader[t] = None
 	}

@@ -64,26 +64,26 @@ func (r *rules) node(s *State, id ID) node {
 	}
 }
 
-// settle does what an application does after each input until RawNode.HasReady is false. It
-// writes the log and the vote to disk, sends the messages, applies the committed entries and
-// calls Advance, which hands the server its messages to itself. A crash in between has the
+// settle does what an application of the raft library does after each input, until the library has no more work for it
+// (RawNode.HasReady). In each round it writes the log and the vote to disk, sends the messages, applies the committed
+// entries, and hands the server its messages to itself (Advance). All of this is one step: a crash in between has the
 // same outcome as a crash before the input and the loss of some messages.
 func (r *rules) settle(s *State, n *node) {
 	for {
 		toItself := r.sendAll(s, n)
-		committed := n.Commit // as of this Ready
-		if !r.lateChanges {
+		committed := n.Commit // the messages to itself may raise it; the next round applies the rest
+		if !r.lateChanges {   // otherwise a separate action applies membership changes
 			s.applyChanges(n, committed)
 		}
 		for i := range toItself.Len() {
-			n.step(toItself.At(i), nil)
+			n.step(toItself.At(i), nil) // nil: these messages carry no entries
 		}
-		n.Applied = s.appliedUpTo(n, committed)
+		n.Applied = s.appliedUpTo(n, committed) // stops before a membership change that is not applied
 		if n.outbox.Empty() && n.Commit == committed {
 			break
 		}
 	}
-	s.Forget()
+	s.Forget() // drops the messages that no longer make a difference
 	// Record the first leader of each term for ElectionSafety.
 	if n.Role == Leader && s.Leader[n.Term] == None {
 		s.Leader[n.Term] = n.id
@@ -145,8 +145,8 @@ func (r *rules) send(s *State, n *node, m *Message) {
 	s.Send(p, r.messages)
 }
 
-// Send puts a message into the network, unless it is already there. If the network has room messages already, the new
-// one is lost. The network stays sorted, so that the order of sending makes no different states.
+// Send puts a message into the network, unless it is already there. room is the capacity of the network: if it is full,
+// the new message is lost. The network stays sorted, so that the order of sending makes no different states.
 func (s *State) Send(p Packet, room int) {
 	at := 0
 	for ; at < s.Network.Len(); at++ {
@@ -167,11 +167,11 @@ func (s *State) Send(p Packet, room int) {
 // Forget removes the messages that no longer make a difference: those of older terms, and
 // answers to a server that is no longer a candidate or leader. This leaves fewer states.
 func (s *State) Forget() {
-	for at := s.Network.Len() - 1; at >= 0; at-- {
+	for at := s.Network.Len() - 1; at >= 0; at-- { // backwards, because a removal shifts the later messages
 		p := s.Network.At(at)
 		to := &s.Server[p.To]
 		switch {
-		case p.Term > to.Term: // it will make the receiver a follower
+		case p.Term > to.Term: // keep it: it will make the receiver a follower
 		case p.Term < to.Term,
 			p.Type == MsgVoteResp && to.Role != Candidate,
 			(p.Type == MsgAppResp || p.Type == MsgHeartbeatResp) && to.Role != Leader,

@@ -38,6 +38,8 @@ var Entry = model.Define("allocator", "an allocator of resources that serves all
 func build(c *model.Config) *model.Spec[State] {
 	scheduled := c.Bool("schedule", true, "clients are served in an order")
 	resources := c.Int("resources", 2, 1, 4, "resources")
+	// Without a schedule, other clients can take the resources again and again, so a client needs strong fairness to be
+	// served.
 	strength := model.Weak
 	if !scheduled {
 		strength = model.Strong
@@ -98,6 +100,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Fairness: []model.Fairness{{Name: "client", Strength: strength, Actions: []string{"Allocate"}, Per: "client"}},
 		Properties: []model.Property[State]{
 			model.Always("Exclusive", func(s *State) bool {
+				// The sizes of the three clients' sets add up to that of their union only if the sets are disjoint.
 				return s.held().Len() == s.Has[0].Len()+s.Has[1].Len()+s.Has[2].Len()
 			}).Doc("no resource is held by two clients"),
 			model.ForEach(who, func(c Client) model.Property[State] {

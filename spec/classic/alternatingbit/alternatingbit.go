@@ -43,7 +43,7 @@ type State struct {
 var Entry = model.Define("alternating-bit", "the alternating-bit protocol over channels that lose messages", build)
 
 // build returns the protocol with its two lossy channels. It starts in the initial states of the abstract protocol,
-// with empty channels.
+// with empty channels. The sender is ready when its last packet is acknowledged. Until then it repeats the packet.
 func build(c *model.Config) *model.Spec[State] {
 	// A channel has room for one message more than the limit, so that Within can cut the step that exceeds it.
 	limit := c.Int("messages", 2, 1, maxMessages-1, "messages in a channel at most")
@@ -83,6 +83,7 @@ func build(c *model.Config) *model.Spec[State] {
 					func(s *State) bool { return s.Received.Value == v })
 			}).Doc("every value that is sent is received"),
 			model.Reachable("Overtaken", func(s *State) bool {
+				// The acknowledgement of the current packet and a copy of that packet are both on their way.
 				return !s.ready() && s.Acks.Index(s.Sending.Bit) >= 0 && s.Data.Index(s.Sending) >= 0
 			}).Doc("an acknowledgement can meet a repeated value"),
 		},
@@ -112,7 +113,7 @@ func transfer(values model.Param[Value]) *model.Spec[Ends] {
 	}}
 	// At the start all three bits agree, and the sender and the receiver each have any value.
 	for _, bit := range []Bit{0, 1} {
-		for _, v := range model.Functions[[2]Value](2, values.Values...) {
+		for _, v := range model.Functions[[2]Value](2, values.Values...) { // all pairs of values
 			spec.Init = append(spec.Init, Ends{Sending: Packet{bit, v[0]}, Acked: bit, Received: Packet{bit, v[1]}})
 		}
 	}

@@ -42,7 +42,8 @@ type State struct {
 var Entry = model.Define("broadcast", "a broadcast among processes that may lie", build)
 
 // build returns the broadcast among n processes, of which f are faulty and t may be. Initially any f of them are
-// faulty, and the broadcaster has reached any of the processes.
+// faulty, and the broadcaster has reached any of the processes. The phases are ordered: Idle, Told by the broadcaster,
+// Echoed, Accepted.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 1, maxProcs, "processes")
 	t := c.Int("tolerated", 1, 0, maxProcs, "faulty processes that the algorithm is made for")
@@ -62,7 +63,9 @@ func build(c *model.Config) *model.Spec[State] {
 		return func(s *State) bool { return reached(s, phase).Union(s.Faulty).Len() == n }
 	}
 	anyAccepted := func(s *State) bool { return !reached(s, Accepted).Empty() }
-	// receives reports whether p can receive the echoes e. lies must be true exactly if some are from faulty processes.
+	// receives reports whether p can receive echoes from the processes e: each has sent one, or is faulty and may forge
+	// one. lies must be true exactly if some are forged. It lets fairness apply only to the echoes of correct
+	// processes.
 	receives := func(s *State, p Proc, e Procs, lies bool) bool {
 		sent := reached(s, Echoed)
 		return !s.Faulty.Has(p) && sent.Union(s.Faulty).Contains(e) && lies != sent.Contains(e)
@@ -88,7 +91,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Fairness: []model.Fairness{
 			{Name: "correct", Strength: model.Weak, Actions: []string{"Echo(lies=false)", "Accept(lies=false)"}},
 		},
-		Terminal: func(*State) bool { return true },
+		Terminal: func(*State) bool { return true }, // the broadcast may stop anywhere, so no state is a deadlock
 		Properties: []model.Property[State]{
 			// The first correct process that sends an echo has heard the broadcaster.
 			model.EveryStep("Unforged", func(s, t *State) bool {
@@ -101,7 +104,8 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("a process can accept because of a faulty one"),
 		},
 	}
-	for _, faulty := range echoes.Values {
+	for _, faulty := range echoes.Values { // all sets of processes
+		// All ways to make each process Idle or Told.
 		for _, phases := range model.Functions[[maxProcs]Phase](n, Idle, Told) {
 			if faulty.Len() == f {
 				spec.Init = append(spec.Init, State{Faulty: faulty, Phase: phases})

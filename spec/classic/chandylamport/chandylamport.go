@@ -47,7 +47,8 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("chandy-lamport", "a snapshot of a running system by Chandy and Lamport", build)
 
-// build returns the snapshot algorithm. Initially process 0 has all tokens.
+// build returns the snapshot algorithm. Initially process 0 has all tokens. Markers[p] has the processes whose marker p
+// has received, and p itself once it has recorded its tokens. Net is indexed by sender and receiver.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 2, 2, maxProcs, "processes")
 	tokens := uint8(c.Int("tokens", 2, 1, maxProcs, "tokens"))
@@ -108,19 +109,20 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Reachable("AllMove", func(s *State) bool { return ended(s) && s.Snapshot.Has == [maxProcs]uint8{} }).
 				Doc("all tokens can be on their way in the snapshot"),
 		},
+		// A wrong snapshot can count tokens again and again. Cutting the search there keeps it finite.
 		Within: func(s *State) bool { return s.Snapshot.sum() <= tokens }, // false only in wrong snapshots
 	}
 }
 
-// cut returns the state of the system without what each process has done after it has recorded its tokens. It
-// completes the snapshot so far by the tokens that are not recorded yet.
+// cut maps a state to that of the system without snapshots: the state that the snapshot would show if all processes
+// that have not recorded their tokens did so now. It leaves out what a process has done after recording.
 func cut(s *State) System {
 	c := s.Snapshot
 	for p := range Proc(maxProcs) {
-		if !s.Markers[p].Has(p) {
+		if !s.Markers[p].Has(p) { // p has not recorded its tokens yet
 			c.Has[p] = s.Has[p]
 		}
-		for q, net := range s.Net[p] {
+		for q, net := range s.Net[p] { // the channel from p to q
 			if i := net.Index(Marker); i >= 0 {
 				c.Moving[p][q] += uint8(i) // the tokens before the marker
 			} else if !s.Markers[p].Has(p) {

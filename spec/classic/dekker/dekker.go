@@ -44,6 +44,7 @@ func build(c *model.Config) *model.Spec[State] {
 	at := func(l Line) func(*State, Proc) bool {
 		return func(s *State, p Proc) bool { return s.Line[p] == l }
 	}
+	// raise sets the flag with which p announces that it wants to enter. It then looks at the other flag.
 	raise := func(s *State, p Proc) { s.Flag[p], s.Line[p] = true, Looking }
 	return &model.Spec[State]{
 		Init: []State{{}},
@@ -54,6 +55,7 @@ func build(c *model.Config) *model.Spec[State] {
 				switch {
 				case !s.Flag[1-p]:
 					s.Line[p] = Critical
+				// Without the fix, both processes give way, and may do so forever.
 				case !turns || s.Turn != p:
 					s.Line[p] = Yielding
 				}
@@ -74,6 +76,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Always("MutualExclusion", func(s *State) bool { return s.Line != [2]Line{Critical, Critical} }).
 				Doc("at most one process is in its critical section"),
 			model.LeadsTo("Progress",
+				// The zero Line is Idle, so this says that some process is not idle.
 				func(s *State) bool { return s.Line != [2]Line{} },
 				func(s *State) bool { return s.Line[0] == Critical || s.Line[1] == Critical }).
 				Doc("if a process wants to enter, some process enters"),

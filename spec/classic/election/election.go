@@ -70,7 +70,8 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("election", "election of a leader on a ring by Chang and Roberts", build)
 
-// build returns the election on a ring of n processes.
+// build returns the election on a ring of n processes. Each process has a number from 1 to n, so 0 stands for none. A
+// message is the number of a candidate, or with the bit announcement that of the winner.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	procs := model.Below[Proc]("proc", n)

@@ -62,7 +62,8 @@ type State struct {
 var Entry = model.Define("handshake", "a connection opened with two segments, or with three", build)
 
 // build returns the handshake with two segments, or with the fix three. Each end uses 1, 2, … as its initial sequence
-// numbers, so the client's number also counts its attempts.
+// numbers, so the client's number also counts its attempts. Own is the current sequence number of an end, and Peer that
+// of the other end. A segment has the numbers of the client and of the server.
 func build(c *model.Config) *model.Spec[State] {
 	threeWay := c.Fix("three-way", "the server waits for an ACK of its own sequence number")
 	attempts := uint8(c.Bound("attempts").Int("attempts", 2, 1, 3, "connections that the client tries to open"))
@@ -132,9 +133,11 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Questions: []model.Property[State]{
 			model.Reachable("SurvivesLoss", func(s *State) bool {
+				// The client has made more attempts than the server has accepted, and none is still on its way.
 				return s.Faults > 0 && s.Net.Empty() && s.Client.Phase == Established && s.Client.Own > s.Server.Own
 			}).Doc("the client can connect although a SYN is lost"),
 		},
+		// Stopping is no deadlock once the client has used all its attempts.
 		Terminal: func(s *State) bool { return s.Client.Own == attempts },
 	}
 }

@@ -55,7 +55,8 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("lamport", "a lock without a server, by Lamport", build)
 
-// build returns the lock for n processes. Clocks start at 1, because the time 0 stands for no request.
+// build returns the lock for n processes. Clocks start at 1, because the time 0 stands for no request. Knows[p][q] is
+// the time of q's request as far as p knows. A message is an Ack, a Release, or else the time of a request.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 2, 1, maxProcs, "processes")
 	maxClock := uint8(c.Int("clocks", 6, 1, 100, "largest time looked at"))
@@ -87,7 +88,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act1("Request", procs,
 				func(s *State, p Proc) bool { return s.Knows[p][p] == 0 },
 				func(s *State, p Proc) {
-					s.Knows[p][p], s.Acks[p] = s.Clock[p], model.SetOf[Proc, uint8](p)
+					s.Knows[p][p], s.Acks[p] = s.Clock[p], model.SetOf[Proc, uint8](p) // p acknowledges its own request
 					broadcast(s, p, Message(s.Clock[p]))
 				}),
 			model.Act2("ReceiveRequest", procs, from,
@@ -127,6 +128,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.DeadlockFree[State]("NoDeadlock").Doc("some process can always go on"),
 			model.Reachable("Held", func(s *State) bool { return s.Holds.Len() == 1 }).Doc("a process can get the lock"),
 		},
+		// The clocks grow forever, so the search is cut here.
 		Within: func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Clock[p] <= maxClock }) },
 	}
 }

@@ -60,7 +60,8 @@ type Choice struct{ Chosen model.Set[Value, uint8] }
 var Entry = model.Define("paxos", "consensus by Paxos, with a set of messages", build)
 
 // build returns Paxos with a limited number of ballots. Leaders have no state: the messages that were sent determine
-// what they may do.
+// what they may do. An acceptor keeps the latest ballot that it knows (Heard), and the ballot and value of its last
+// vote (Last, Voted). A promise reports that vote; Last is 0 if there was none.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors")
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 2, "values to choose from"))

@@ -75,7 +75,8 @@ type State struct {
 var Entry = model.Define("paxos-commit", "Paxos commit of Gray and Lamport", build)
 
 // build returns Paxos commit, with one instance of Paxos for each resource manager. The actions have the names of the
-// paper.
+// paper. Each instance agrees on whether its resource manager is Prepared or Aborted. The manager itself proposes in
+// ballot 0, which needs no promises. Proposed[b] is Working as long as nothing is proposed in ballot b.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("rms", 1, 1, maxRMs, "resource managers")
 	acceptors := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors; more than half are a quorum")

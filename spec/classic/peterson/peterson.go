@@ -37,6 +37,8 @@ const rise, yield, wait Line = 1, 2, 0
 // goes to level l. In the critical section it is larger than all levels, which has the same effect as n-1.
 func (l Line) level() int { return int(l+1) / 3 }
 
+// String describes the line at which a process is. Each level has three consecutive lines, one for each of the steps
+// rise, yield and wait, so the line modulo 3 is the step.
 func (l Line) String() string {
 	switch {
 	case l == Noncritical:
@@ -74,8 +76,9 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("peterson", "Peterson's lock for n processes", build)
 
-// build returns the filter lock for n processes. Each level has three lines, so most steps just increment the line of
-// a process.
+// build returns the filter lock for n processes. Each level has three lines, so most steps just increment the line of a
+// process. The steps are rise, yield and wait, and the line modulo 3 tells which is next. Last has for each level the
+// name of the process that came last, or 0.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 3, 2, maxProcs, "processes that share the lock")
 	procs := model.Below[Proc]("proc", n)

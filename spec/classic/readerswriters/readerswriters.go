@@ -63,6 +63,7 @@ func build(c *model.Config) *model.Spec[State] {
 				},
 				func(s *State, r Request) {
 					s.Queue.Remove(s.Queue.Index(r))
+					// Put adds the actor to a set or removes it, so it ends up in exactly one of the two.
 					s.Reading.Put(r.Who, r.Kind == Read)
 					s.Writing.Put(r.Who, r.Kind == Write)
 				}).FairEach(strength),

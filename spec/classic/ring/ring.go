@@ -65,7 +65,9 @@ type State struct {
 	Channel [maxProcs]model.Seq[Message, [2 * maxProcs]Message] `index:"proc"`
 }
 
-// decide handles the message that the process has received, and puts the one to send in its place in Hand, or none.
+// decide handles the message that the process has received, and puts the one to send in its place in Hand, or none. In
+// each round, an active process learns the numbers of its two nearest active predecessors, from a First and a Second
+// message. It stays active only if the nearer one has the largest of the three numbers, and then adopts that number.
 func (p *Process) decide() {
 	m := p.Hand
 	p.Hand = Message{}
@@ -95,7 +97,8 @@ var Entry = model.Define("ring", "election of a leader on a ring by Dolev, Klawe
 		{Name: "small-steps", Set: story.Settings{"small-steps": true}},
 	}})
 
-// build returns the election on a ring of n processes. Each order of the numbers 1 to n is an initial state.
+// build returns the election on a ring of n processes. Each order of the numbers 1 to n is an initial state. Hand holds
+// the message that a process has received, and after its decision the one that it will send.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	small := c.Bool("small-steps", false, "a process receives, decides and sends in three steps")

@@ -50,7 +50,9 @@ func (s *State) work() Work {
 var Entry = model.Define("safra", "termination detection on a ring by Safra (EWD 998)", build)
 
 // build returns the algorithm on a ring of n nodes. Initially any nodes are active and black, and the token is at any
-// node. It is black, so the first round proves nothing.
+// node. It is black, so the first round proves nothing. Count is the messages that a node has sent, minus those that it
+// has received, and the token sums up these counts. A node is black if it has received a message since the token
+// passed, which makes the sum unreliable.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("nodes", 2, 1, maxNodes, "nodes on the ring")
 	limit := int8(c.Int("messages", 1, 1, 9, "messages counted or on their way, by node"))
@@ -62,6 +64,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act("Probe",
 				func(s *State) bool {
+					// The token is back, but the round has failed: something is black, or messages are on their way.
 					return s.Token.At == 0 && (s.Token.Black || s.Black[0] || s.Count[0]+s.Token.Sum > 0)
 				},
 				func(s *State) {
@@ -102,7 +105,8 @@ func build(c *model.Config) *model.Spec[State] {
 		Terminal: func(s *State) bool { return s.work().Detected },
 		Within: func(s *State) bool {
 			bounded := func(i Node) bool { return s.Count[i] <= limit && s.Pending[i] <= uint8(limit) }
-			// The counters can grow forever, so the search is cut here.
+			// The counters can grow forever, so the search is cut here. The token sums up several counts, so it gets a
+			// wider limit; the factor is arbitrary.
 			return nodes.Every(bounded) && s.Token.Sum <= 3*limit
 		},
 	}
@@ -139,6 +143,7 @@ func detection(nodes, to model.Param[Node]) *model.Spec[Work] {
 			}),
 		model.Act("Detect", (*Work).done, func(w *Work) { w.Detected = true }).Fair(model.Weak),
 	}}
+	// Initially any nodes are active. If none is, termination may or may not be detected already.
 	for _, active := range model.Functions[[maxNodes]bool](len(nodes.Values), false, true) {
 		w := Work{Active: active}
 		spec.Init = append(spec.Init, w, Work{Active: active, Detected: w.done()})

@@ -46,7 +46,8 @@ type State struct {
 var Entry = model.Define("two-phase", "two-phase commit of Gray and Lamport", build)
 
 // build returns two-phase commit. The actions have the names of the paper: TM is the transaction manager, and RM a
-// resource manager.
+// resource manager. Messages are never removed: Prepared has the RMs that have sent that message, and Heard those whose
+// message the TM has received. The TM's Decision is Working until it decides.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("rms", 3, 1, maxRMs, "resource managers")
 	rms := model.Below[RM]("rm", n)

@@ -54,10 +54,11 @@ const (
 	maxColumns    = 75
 )
 
-// CheckSentences follows the counterexamples of the scenarios, and random walks in many configurations. Each step must
-// have a sentence that fits on a line, and each property a headline for its violation. For every sentence, the
-// facts that match it must be true. Every fact must match some sentence. more adds configurations for
-// sentences that no scenario or claim reaches.
+// CheckSentences tests the sentences that describe the steps of a spec. It follows the counterexamples of the
+// scenarios, and random walks in many configurations. Each step must have a sentence that fits on a line, and each
+// property a headline for its violation. A fact is a regular expression with a predicate, which must be true for each
+// step whose sentence matches. Every fact must match some sentence. more adds configurations for sentences that no
+// scenario or claim reaches.
 func CheckSentences[S any](t *testing.T, e *model.Entry, facts Facts[S], more ...machine.Selection) {
 	t.Helper()
 	if testing.Short() {
@@ -82,6 +83,7 @@ func CheckSentences[S any](t *testing.T, e *model.Entry, facts Facts[S], more ..
 				c.walk(m, random)
 			}
 		}
+		// Further rounds only look for the facts that have not matched yet.
 		c.facts = slices.DeleteFunc(c.facts, func(f *fact[S]) bool { return f.matched })
 		if len(c.facts) == 0 {
 			return
@@ -161,7 +163,8 @@ func (c *factChecker[S]) checkStep(m *machine.Machine, from, to []byte, label ma
 		c.report(&x, fmt.Sprintf("want 1 to %d characters", maxColumns))
 	}
 	c.checkFacts(x)
-	// An explanation is about one state, not about a step.
+	// Lasts explains why a violation does not end. That is about one state, not about a step, so both states are the
+	// new one.
 	x.From, x.Step = x.To, ""
 	for p := range m.Properties {
 		x.Text = describe.Lasts(m, p, to)
@@ -171,14 +174,14 @@ func (c *factChecker[S]) checkStep(m *machine.Machine, from, to []byte, label ma
 	}
 }
 
-// checkFacts evaluates the facts that match a sentence.
+// checkFacts reports an error for each fact whose pattern matches the sentence, but whose predicate is false for it.
 func (c *factChecker[S]) checkFacts(x Sentence[S]) {
 	for _, f := range c.facts {
-		x.parts = f.pattern.FindStringSubmatch(x.Text)
+		x.parts = f.pattern.FindStringSubmatch(x.Text) // the predicate can read the submatches
 		if x.parts == nil {
 			continue
 		}
-		f.matched = true
+		f.matched = true // a fact that never matches is reported at the end
 		if !f.isTrue(&x) {
 			c.report(&x, "not true")
 		}
@@ -201,8 +204,8 @@ func (c *factChecker[S]) report(x *Sentence[S], what string) {
 	c.t.Errorf("%s: %q\nstep %s, settings %v\nfrom %+v", what, x.Text, x.Step, changed, *x.From)
 }
 
-// machines returns the configurations to check: those of the scenarios and claims; each default scenario once for each
-// setting, with a random value of that setting; and more.
+// machines returns the configurations to check. These are those of the scenarios and claims, and those in more. For
+// each default scenario and each setting, it adds one with a random value of that setting.
 func machines(t *testing.T, e *model.Entry, random *rand.Rand, more []machine.Selection) (all []*machine.Machine) {
 	t.Helper()
 	for _, c := range catalog.Cases(e) {

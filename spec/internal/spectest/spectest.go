@@ -28,13 +28,14 @@ func CheckSearches(t *testing.T, e *model.Entry, searches []Search) {
 	t.Helper()
 	for _, want := range searches {
 		r := modeltest.Search(t, e, machine.Selection{Scenario: want.Scenario, Fix: []string{want.Fix}})
-		var failed []string
+		var failed []string // the properties that are violated, unreachable or undecided
 		for _, res := range r.Results {
 			if res.Verdict != result.Holds && res.Verdict != result.Reachable {
 				failed = append(failed, res.Property)
 			}
 		}
 		got := Search{want.Scenario, want.Fix, r.Distinct, r.Generated, r.Depth, strings.Join(failed, " ")}
+		// The search must also have seen all states: Cut counts those that a bound of the spec has left out.
 		if got != want || !r.Exhausted || r.Cut > 0 {
 			t.Errorf("got %+v (exhausted %v, %d cut), want %+v", got, r.Exhausted, r.Cut, want)
 		}
@@ -80,6 +81,8 @@ func CheckSymmetry(t *testing.T, e *model.Entry, on machine.Selection, maxPercen
 	if reduced.Fault != nil {
 		t.Fatalf("%+v: %v", on, reduced.Fault.Fault)
 	}
+	// With two members, symmetry merges at most two states into one. A state that the exchange leaves equal is not
+	// merged, so somewhat more than half remain.
 	if reduced.Distinct < whole.Distinct/2 || reduced.Distinct > whole.Distinct*maxPercent/100 {
 		t.Errorf("%+v: got %d orbits of %d states, want about half", on, reduced.Distinct, whole.Distinct)
 	}
