@@ -92,8 +92,7 @@ func parseJSON(line string) (time.Time, string) {
 	}
 	when := firstField("time", "@timestamp", "timestamp", "ts", "timeMillis", "__REALTIME_TIMESTAMP")
 	// The time is either a text, like that at the start of a line, or a number since 1970.
-	// The space ends the time, as it does in a line.
-	if at, _, _ := parse(when + " "); !at.IsZero() {
+	if at, _, _ := parse(when); !at.IsZero() {
 		return at, text
 	}
 	unix, err := strconv.ParseFloat(when, 64)

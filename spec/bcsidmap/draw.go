@@ -235,8 +235,7 @@ func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
 		d.Describe("persists its last PutBlock; the BCSID of %v falls to %d", c, t.BCSID[c])
 	case t.StreamPutBlock[w] == Final:
 		d.Describe("persists its last PutBlock without Raft")
-	// A PutBlock in the middle of the block.
-	default:
+	default: // a PutBlock in the middle of the block
 		d.Describe("persists a PutBlock without Raft")
 	}
 	r.drawEffect(d, s, t)

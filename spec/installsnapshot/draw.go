@@ -140,8 +140,7 @@ func drawHeartbeat(d *story.Drawing, s, t *State) {
 	switch {
 	case t.InProgressIndex != 0:
 		d.Describe("heartbeat; F rejects: installation in progress, nextIndex %d", next)
-	// Only with the fix.
-	case s.InProgressIndex != 0: // this heartbeat has ended the installation
+	case s.InProgressIndex != 0: // with the fix, this heartbeat has ended the installation
 		d.Describe("heartbeat; %s", describeDuringInstall(s, t))
 	case t.FollowerCommit > s.FollowerCommit:
 		d.Describe("heartbeat; F raises its commitIndex to %d", t.FollowerCommit).

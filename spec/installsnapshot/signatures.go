@@ -76,7 +76,7 @@ func installations(in *logs.Logs) (all []*installation) {
 		// A repeated message sums up earlier ones, so its time is misleading. A rejection in the leader's log does not
 		// say why the follower has rejected the request.
 		if e.Repeated() || e.Is(msgInconsistencyReceived) {
-			continue // neither belongs to an installation
+			continue
 		}
 		if e.Is(msgInstallFailure) { // it names no follower, so it belongs to the installation in the same log
 			for _, install := range open {
@@ -89,8 +89,8 @@ func installations(in *logs.Logs) (all []*installation) {
 		}
 		key := messages.Follower(e)
 		install := open[key]
-		// A second start: the logs lack the end of the open installation, so this event ends it.
-		if install != nil && e.Is(msgInstallStart) && install.begin != nil { // and begins the next one
+		// A second start: the logs lack the end of the open installation, so this event ends it and begins the next one.
+		if install != nil && e.Is(msgInstallStart) && install.begin != nil {
 			install.end = e
 			install = nil
 		}

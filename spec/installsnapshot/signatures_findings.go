@@ -177,7 +177,7 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 		end(follower, nil)
 	}
 	// The caller keeps the first of equal answers for a server, and the latest one is the most informative.
-	slices.Reverse(found) // latest first
+	slices.Reverse(found)
 	return found
 }
 

@@ -458,7 +458,7 @@ func (r *node) stepLeader(m Message) {
 	pr := &r.progress[m.From]
 	// The server has answered. That matters only for sending snapshots, so the state records it only if logs are
 	// compacted.
-	pr.Active = r.compacts // true, or always false
+	pr.Active = r.compacts
 	switch {
 	case m.Type == MsgHeartbeatResp:
 		// The server is alive, so a probe that may be lost can be sent again.
@@ -489,7 +489,7 @@ func (r *node) acknowledged(from ID, i Index) {
 		pr.Next = max(pr.Next, i+1)
 		pr.Paused = false // the leader no longer waits for an answer
 	// The answer has nothing new. Only a probe continues at i == Match, because that confirms where the logs agree.
-	case i < pr.Match || pr.Replicate || pr.Snapshot: // an old or repeated answer
+	case i < pr.Match || pr.Replicate || pr.Snapshot:
 		return
 	}
 	// The leader was probing for the point where the logs agree, and has found it. Or it was waiting for the server to
