@@ -76,16 +76,15 @@ func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	procs := model.Below[Proc]("proc", n)
 
-	// incoming returns the channel from the previous process on the ring.
-	incoming := func(s *State, p Proc) *Channel { return &s.Channel[(int(p)+n-1)%n] }
+	// A process receives from the channel of its predecessor on the ring, which has the index (p+n-1)%n.
 	// peek returns the message that a process receives next, or 0.
 	peek := func(s *State, p Proc) Message {
-		if in := incoming(s, p); !in.Empty() {
+		if in := &s.Channel[(int(p)+n-1)%n]; !in.Empty() {
 			return in.First()
 		}
 		return 0
 	}
-	receive := func(s *State, p Proc) Message { return incoming(s, p).Pop() }
+	receive := func(s *State, p Proc) Message { return s.Channel[(int(p)+n-1)%n].Pop() }
 	// offered returns the number of the candidate that a process receives next, or 0.
 	offered := func(s *State, p Proc) Number {
 		if m := peek(s, p); m&announcement == 0 {
