@@ -92,6 +92,7 @@ type Progress struct {
 	Found []struct{ Property, Steps int }
 }
 
+// forSearch returns the options for a breadth-first search, in memory or on disk.
 func (o *Options) forSearch() engine.Options {
 	return engine.Options{
 		Properties: o.Properties, Behaviours: o.Behaviours, Workers: o.Workers,
@@ -120,6 +121,7 @@ func (o *Options) progressFunc() func(engine.Progress) {
 
 // maxTraceSteps returns how many steps of a behaviour become text, or 0 for all.
 func (o *Options) maxTraceSteps() int {
+	// The text of a step takes about stepBytes. A trace may use a tenth of the memory limit, within these bounds.
 	const stepBytes, least, most = 2 << 10, 1000, 100_000
 	switch {
 	case o.AllSteps:

@@ -45,8 +45,9 @@ func distribute(ctx context.Context, server string, s *checker.DiskSearch, t tas
 		return err
 	}
 	defer c.Close()
-	// A workflow with the same name is left from a check that was killed, since the caller has locked the
-	// checkpoint. It may have other limits. Its steps that are still running do no harm.
+	// The caller has locked the checkpoint, so a workflow with the same name can only be left from a check that was
+	// killed. It is replaced, since it may have other limits. Its steps that are still running do no harm: they write
+	// the same bytes.
 	run, err := c.ExecuteWorkflow(ctx, client.StartWorkflowOptions{
 		ID: "mc " + t.Options.Checkpoint, TaskQueue: queue, WorkflowTaskTimeout: workerTimeout,
 		WorkflowIDConflictPolicy: enums.WORKFLOW_ID_CONFLICT_POLICY_TERMINATE_EXISTING,
@@ -55,6 +56,7 @@ func distribute(ctx context.Context, server string, s *checker.DiskSearch, t tas
 		return fmt.Errorf("the Temporal server at %s: %w", server, err)
 	}
 	ended := await(ctx, c, run, s)
+	// After an error or an interruption, keep the workers from going on.
 	if ended != nil {
 		stopping, cancel := context.WithTimeout(context.Background(), time.Second/2) // ctx may have ended
 		defer cancel()
@@ -90,7 +92,9 @@ func await(ctx context.Context, c client.Client, run client.WorkflowRun, s *chec
 	for {
 		select {
 		case <-tick:
-			_ = s.Reload() // to report progress; a worker may be replacing the record just now
+			// Reload reads the workers' latest level and reports the progress. An error is ignored: a worker may be
+			// replacing the file just now.
+			_ = s.Reload()
 		case err := <-done:
 			if err != nil && ctx.Err() != nil {
 				return context.Cause(ctx)
@@ -121,6 +125,7 @@ func watchServer(ctx context.Context, c client.Client, cancel context.CancelCaus
 				warned = true
 				fmt.Fprintf(os.Stderr, "%s: waiting for workers; start them with: %[1]s worker\n", filepath.Base(os.Args[0]))
 			}
+		// Tolerate a short outage, such as a restart of the server.
 		case time.Since(lastAnswer) > 3*workerTimeout:
 			cancel(errors.New("the Temporal server no longer answers"))
 		}

@@ -38,7 +38,8 @@ var workerTimeout = 10 * time.Second
 func work(c client.Client, a *activities) error {
 	w := worker.New(c, queue, worker.Options{
 		MaxConcurrentActivityExecutionSize: a.cores, // more would exceed the memory, and leave other workers idle
-		// Both are well below the time after which a worker counts as dead.
+		// The longest that the SDK holds a heartbeat back, and that a workflow's task waits for the worker that had it
+		// last. Both are well below the time after which a worker counts as dead.
 		MaxHeartbeatThrottleInterval: workerTimeout / 4,
 		StickyScheduleToStartTimeout: workerTimeout / 2,
 	})
@@ -62,8 +63,10 @@ func positionOf(s *checker.DiskSearch) position {
 // partitions at once.
 func searchLevels(ctx workflow.Context, t task) error {
 	ctx = workflow.WithActivityOptions(ctx, workflow.ActivityOptions{
+		// A step may take very long. A dead worker is noticed by its missing heartbeats instead.
 		StartToCloseTimeout: 24 * time.Hour, HeartbeatTimeout: workerTimeout,
-		// The limit is for a step that kills each worker that takes it.
+		// Retry soon and at a constant interval. The limit ends a search in which a step kills every worker that takes
+		// it.
 		RetryPolicy: &temporal.RetryPolicy{InitialInterval: workerTimeout / 10, BackoffCoefficient: 1, MaximumAttempts: 100},
 	})
 	var a *activities // nil: Temporal takes only the names of its methods
@@ -119,8 +122,10 @@ func (a *activities) open(t task, depth int) (*checker.DiskSearch, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Each worker uses its own resources, not those of the machine that began the search.
 	t.Options.Workers, t.Options.MaxMemory = a.cores, a.memory
 	s, err := checker.OpenDiskSearch(m, t.Options)
+	// Another machine has written that level, so if it is missing here, this one sees other files.
 	if errors.Is(err, fs.ErrNotExist) || err == nil && positionOf(s).Depth < depth {
 		err = fmt.Errorf("%s lacks level %d; do all machines share this directory?", t.Options.Checkpoint, depth)
 	}
@@ -147,6 +152,7 @@ func (a *activities) openShared(t task, workflow string, depth int) (*level, err
 		if l != nil && l.users == 0 { // otherwise its last user closes it
 			l.Close()
 		}
+		// The files may be at a greater depth than requested, if this is a late repetition of a step.
 		a.current = &level{DiskSearch: s, depth: positionOf(s).Depth, workflow: workflow}
 	}
 	a.current.users++
@@ -163,6 +169,7 @@ func (a *activities) release(l *level) {
 	if l.users == 0 && l != a.current {
 		l.Close()
 	}
+	// Close the files if the level is unused then. Closing twice is harmless, and a later step opens them again.
 	time.AfterFunc(workerTimeout, func() {
 		a.mu.Lock()
 		defer a.mu.Unlock()
@@ -186,6 +193,8 @@ func (a *activities) Position(ctx context.Context, t task) (at position, err err
 }
 
 // Step finds the states of one partition in a level.
+//
+// It is an activity of Temporal, which may run it again. depth is the number of complete levels before the step.
 func (a *activities) Step(ctx context.Context, t task, depth, partition int) error {
 	return withHeartbeats(ctx, func() error {
 		l, err := a.openShared(t, activity.GetInfo(ctx).WorkflowExecution.RunID, depth)
@@ -221,6 +230,7 @@ func (a *activities) CompleteLevel(ctx context.Context, t task, depth int) (at p
 // as not retryable, which ends the search. But if ctx has ended, the worker is stopping or has been replaced, and
 // Temporal may repeat the activity elsewhere.
 func withHeartbeats(ctx context.Context, work func() error) error {
+	// Several heartbeats per timeout, so that a late one does not make the worker count as dead.
 	done, tick := make(chan bool), time.Tick(workerTimeout/4)
 	defer close(done)
 	go func() {
@@ -239,6 +249,7 @@ func withHeartbeats(ctx context.Context, work func() error) error {
 	}
 	const noType = ""
 	var noCause error
+	// A fault of the spec travels as the details of the error, so that the client can report it in full.
 	if fault, ok := errors.AsType[*machine.Fault](err); ok {
 		return temporal.NewNonRetryableApplicationError(err.Error(), faultType, noCause, fault)
 	}

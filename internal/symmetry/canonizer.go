@@ -89,6 +89,9 @@ func (c *Canonizer) exchange(set, i, j int, words []uint64) {
 
 // canonize replaces a state by its representative. It sorts the members by key, and then tries all orders of members
 // with equal keys, to find the smallest state. If it is stopped, it returns false and leaves an arbitrary renaming.
+//
+// The representative is the one renaming of the state that a search stores. A key describes a member's role in the
+// state without using names.
 func (c *Canonizer) canonize(words []uint64) bool {
 	if c.sortKeys == nil {
 		c.sortKeys = newSortKeys(c)
@@ -97,12 +100,14 @@ func (c *Canonizer) canonize(words []uint64) bool {
 	for set := range c.sets {
 		c.sort(set, words)
 	}
+	// A run is a range of members with equal keys whose order affects the state.
 	c.findRuns(words)
 	if len(c.runs) == 0 {
 		return true // all sorted renamings are this same state
 	}
 	copy(c.best, words)
 	copy(c.work, words)
+	// tryOrders permutes c.work, keeps the smallest state in c.best, and counts its tries.
 	c.tried = 0
 	const firstRun = 0
 	done := c.tryOrders(firstRun)
@@ -140,6 +145,7 @@ func (c *Canonizer) findRuns(words []uint64) {
 			for to < n && keys[to] == keys[from] {
 				to++
 			}
+			// Members of one group can be exchanged without changing the state.
 			groups := c.group(set, from, to, words)
 			if groups > 1 {
 				c.runs = append(c.runs, run{set: set, from: from, to: to})
@@ -177,6 +183,8 @@ func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 
 // tryOrders tries all orders of the members in c.runs[index:], and keeps the smallest resulting state in c.best. It
 // returns false if it was stopped.
+//
+// A run is a range of members that sorting could not tell apart.
 func (c *Canonizer) tryOrders(index int) bool {
 	if index < len(c.runs) {
 		return c.permute(index, c.runs[index].from)
@@ -189,12 +197,15 @@ func (c *Canonizer) tryOrders(index int) bool {
 	if c.tried%triesPerStop != 0 {
 		return true
 	}
-	c.worker.ReportProgress() // no single call of the spec's code takes long
+	// Many tries can take long. Tell the watchdog, so that it does not take them for one call that hangs.
+	c.worker.ReportProgress()
 	return c.stop == nil || !c.stop(c.tried)
 }
 
 // permute tries all orders of the members of c.runs[index] from the position from on, and for each, all orders of the
 // later runs. It restores the order afterwards, unless it is stopped and returns false.
+//
+// A run is a range of members that sorting could not tell apart.
 func (c *Canonizer) permute(index, from int) bool {
 	r := c.runs[index]
 	if from >= r.to-1 { // only one member is left
@@ -262,7 +273,8 @@ func (c *Canonizer) StopWhen(stop func(tried int) bool) { c.stop = stop }
 func (c *Canonizer) Rename(state []byte, number uint64) *machine.Fault {
 	return c.protect(state, func() {
 		for set := range c.sets {
-			// This is the shuffle of Fisher and Yates, with the digits of number as its choices.
+			// This is the shuffle of Fisher and Yates. It takes each choice as the next digit of number, in the base of
+			// the number of options. rename then applies c.renamingOf[set].
 			to := &c.renamingOf[set]
 			*to = identity
 			for i := c.sets[set].Members - 1; i > 0; i-- {

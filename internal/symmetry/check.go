@@ -74,12 +74,14 @@ func (c *Canonizer) Verify(state []byte, properties []int, most uint64) (states 
 	if len(c.sets) == 0 {
 		return 0, nil
 	}
-	// Finding a representative can take as long as enumerating the orbit. Different representatives in one
-	// orbit only make the search larger, so a part of the orbit is enough to notice them.
+	// Representatives are compared only for this many states of the orbit, since finding one can take as long as
+	// enumerating the orbit. That is safe: different representatives in one orbit only make the search larger.
 	const canonized = 24
 	x := comparison{Canonizer: c, properties: properties}
+	// The tree serves as a queue without duplicates. compareWithImages adds to it.
 	orbit := c.m.NewTree(state)
 	for at := 0; at < orbit.Len() && uint64(at) <= most; at++ {
+		// stop expects the number of orders that Canonize has tried, and there are none here.
 		const ordersTried = 0
 		if c.stop != nil && c.stop(ordersTried) {
 			return uint64(at), Stopped
@@ -96,11 +98,13 @@ func (c *Canonizer) Verify(state []byte, properties []int, most uint64) (states 
 	return uint64(orbit.Len()), nil
 }
 
-// compareWithImages compares the state, which has the position at in an orbit, with its images under the generators
-// of all sets. It adds the images to the orbit.
+// compareWithImages compares the state, which has the position at in an orbit (the list of all its renamings), with the
+// results of a few basic renamings of each set. It adds these images to the orbit. Repeating the basic renamings, the
+// generators, reaches the whole orbit.
 func (x *comparison) compareWithImages(orbit *machine.Tree, at int) *machine.Fault {
 	for set, symmetric := range x.sets {
-		// The generators are two rotations: of the first two members, which exchanges them, and of all.
+		// The generators are two rotations: of the first two members, which exchanges them, and of all. With at most
+		// two members they are the same, and Compact drops one.
 		for _, length := range slices.Compact([]int{min(2, symmetric.Members), symmetric.Members}) {
 			fault := x.compare(func(state []byte) *machine.Fault { return x.rotate(state, set, length) })
 			if fault == Stopped { // all canonizers share this one, so it must not be changed
@@ -111,6 +115,7 @@ func (x *comparison) compareWithImages(orbit *machine.Tree, at int) *machine.Fau
 				return fault
 			}
 			const noLabel = 0 // a renaming is no step
+			// compare has left the image in x.states, at the position renaming.
 			orbit.Add(x.states.State(renaming), noLabel, at)
 		}
 	}
@@ -127,6 +132,7 @@ func (x *comparison) numbered(number uint64) func(state []byte) *machine.Fault {
 //
 // The number has one digit for each set, lowest first. The base of a digit is the number of renamings of that set.
 func (x *comparison) attribute(number uint64, fault *machine.Fault) *machine.Fault {
+	// The search was interrupted, which is no fault of any set.
 	if fault == Stopped {
 		return fault
 	}
@@ -138,6 +144,7 @@ func (x *comparison) attribute(number uint64, fault *machine.Fault) *machine.Fau
 		found := oneSet.expand()
 		if found == nil {
 			digit := number % base
+			// With all other digits 0, the renaming changes only this set.
 			found = oneSet.compare(x.numbered(digit * placeValue))
 		}
 		fault.Set = set.Name // if no single set causes it, the last one is named
@@ -146,6 +153,7 @@ func (x *comparison) attribute(number uint64, fault *machine.Fault) *machine.Fau
 			return found
 		}
 		number, placeValue = number/base, placeValue*base
+		// This set is not the cause. Go on from the renamed state, which compare has left in this buffer.
 		state = slices.Clone(oneSet.states.State(renaming))
 	}
 	return fault
@@ -186,10 +194,13 @@ func (x *comparison) expand() (fault *machine.Fault) {
 	}
 	x.steps.Truncate(0)
 	x.states.Truncate(0)
+	// x.states has one buffer for each of: the state's representative, a renaming, and the renaming's representative.
+	// All begin as copies of the state.
 	for range positions {
 		x.states.Append(x.state)
 	}
 	x.within, fault = x.worker.Within(x.state)
+	// The search does not expand a state outside the bound either.
 	if fault == nil && x.within {
 		fault = x.worker.Expand(x.state, x.steps)
 	}
@@ -202,6 +213,7 @@ func (x *comparison) expand() (fault *machine.Fault) {
 // compare compares x.state with the state into which rename turns it: their representatives, whether they are within
 // the bound, their steps, and their properties. It returns a fault if they differ.
 func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.Fault {
+	// The constant renaming is the position of a buffer in x.states.
 	other := x.states.State(renaming)
 	copy(other, x.state)
 	if fault := rename(other); fault != nil {
@@ -214,12 +226,14 @@ func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.
 	if fault != nil {
 		return fault
 	}
+	// Only states within the bound have steps.
 	if within && x.within {
 		if fault := x.compareSteps(other, rename); fault != nil {
 			return fault
 		}
 	}
 	if within != x.within {
+		// The bound treats members differently.
 		return x.namesMember(&machine.Call{Kind: machine.CallWithin})
 	}
 	return x.compareProperties(other)
@@ -233,6 +247,7 @@ func (x *comparison) compareProperties(other []byte) *machine.Fault {
 			terminal, fault := x.worker.Terminal(x.state)
 			otherTerminal, otherFault := x.worker.Terminal(other)
 			if terminal != otherTerminal || (fault == nil) != (otherFault == nil) {
+				// namesMember makes the fault for a function of the spec that treats members differently.
 				return x.namesMember(&machine.Call{Kind: machine.CallTerminal})
 			}
 		}
@@ -262,6 +277,7 @@ func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
 		Kind: machine.Asymmetric, Where: machine.WhereRename,
 		What: "a state and its renaming have different representatives: " +
 			"the renaming function does not compose, or renames an integer that has no identifier type of its own",
+		// Wrong sort keys can be the cause. Name their fields, so that the search can start again without them.
 		Keys: x.sortKeys.misleading(machine.Words(x.state), machine.Words(other)),
 	}
 }
@@ -291,11 +307,12 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 			}
 		}
 	}
+	// A quick test first: these sums of hashes do not depend on the order of the steps.
 	if x.hashOfSteps(x.renamedSteps) == x.hashOfSteps(x.otherSteps) {
 		return nil
 	}
-	// Labels differ in a renaming, so steps are compared by action and successor. The sums also differ
-	// if only the number of equal steps does, which is harmless.
+	// Find the action that differs. Labels change in a renaming, so steps are compared as sets of successors. There may
+	// be no such action: the sums also differ if a successor only occurs more often, which is harmless.
 	for action := range x.m.Actions {
 		const ignoreNothing = ""
 		if !x.sameSuccessors(action, ignoreNothing) {
@@ -327,6 +344,7 @@ func (x *comparison) sameSuccessors(action int, ignored string) bool {
 		}
 		return set
 	}
+	// compareSteps has filled both: the first by expanding and then renaming, the second the other way round.
 	return maps.Equal(successors(x.renamedSteps), successors(x.otherSteps))
 }
 
@@ -354,6 +372,7 @@ func (x *comparison) diagnose(action int) string {
 		}
 	}
 	forgotten := slices.DeleteFunc(slices.Clone(suspects), func(variable string) bool { return renamed[variable] })
+	// All suspects are renamed, so one may be renamed too often: where its 0 means "none", not the first member.
 	if len(forgotten) == 0 && len(suspects) > 0 {
 		return "it treats members differently, or " + strings.Join(suspects, " or ") + " is also renamed where 0 means none"
 	}

@@ -56,11 +56,14 @@ const (
 	maxElements = 1 << 14 // remembered for each container
 )
 
-// newSortKeys finds the containers of the state, and the weights of all other bits.
+// newSortKeys prepares the keys by which the members of symmetric sets are sorted. A key is a sum of weights, which the
+// bits of a state and the elements of its containers (Seq, Bag, Optional) contribute. It finds the containers, and
+// computes the weights of all other bits.
 func newSortKeys(c *Canonizer) *sortKeys {
 	k := &sortKeys{canonizer: c, weightedBits: make([]uint64, len(c.work)), ofBit: make([][]weight, 64*len(c.work))}
 	k.orbits, k.ones = map[role]uint64{}, make([]uint64, len(c.work))
 	k.fields = make([]string, c.m.StateBytes)
+	// Walk the type of the whole state. That fills k.containers, k.ones and k.fields.
 	const offset = 0
 	k.add(c.m.Spec.State, "state", offset)
 	for bit := range k.ofBit {
@@ -76,13 +79,18 @@ func newSortKeys(c *Canonizer) *sortKeys {
 
 // add records the layout of a part of the state, given its type, its name and its offset in bytes. It adds containers
 // to k.containers, and the bytes of other fields to k.ones and k.fields.
+//
+// Sort keys order the members of a symmetric set by what the state says about them. A container is a Seq, Bag or
+// Optional; its elements contribute to keys as wholes, while other fields do so bit by bit.
 func (k *sortKeys) add(t reflect.Type, field string, offset int) {
+	// An earlier attempt at the search has found that this field gives wrong keys.
 	ignored := slices.Contains(k.canonizer.m.IgnoredKeys, field)
 	isSeq := machine.CollectionOf(t) == machine.Seq // also the inside of a Bag
 	switch {
 	case isSeq, machine.IsOptional(t):
 		data := t.Field(1) // field 0 is the number of elements
 		if isSeq {
+			// The data of a Seq is an array of elements, while that of an Optional is the element itself.
 			data.Type = data.Type.Elem()
 		}
 		if size := int(data.Type.Size()); size > 0 && !ignored {
@@ -100,10 +108,12 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 			k.add(t.Elem(), field, offset+i*int(t.Elem().Size()))
 		}
 	default:
-		// An integer of a named member type gives no keys: 0 is both a member and the empty field.
+		// An integer that names a member gives no keys: 0 is both a member and the empty field. It is recognized by its
+		// type, if that is a named one (with a PkgPath) rather than a plain integer.
 		hasThisType := func(set machine.Symmetry) bool { return set.Member == t }
 		identifier := t.PkgPath() != "" && slices.ContainsFunc(k.canonizer.sets, hasThisType)
 		for i := range int(t.Size()) {
+			// k.ones marks all bytes outside containers, and k.fields only those that give keys.
 			machine.Bytes(k.ones)[offset+i] = 1
 			if !ignored && !identifier {
 				k.fields[offset+i] = field
@@ -115,6 +125,7 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 // misleading returns the fields that give wrong sort keys. Renaming a state should only permute the keys of its
 // members; these fields give other keys. If it finds none, it returns all fields with keys.
 func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
+	// Collect the fields that contribute to keys: those with a weighted bit, and the containers.
 	var all []string
 	for bit, weights := range k.ofBit {
 		if weights != nil {
@@ -131,6 +142,7 @@ func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 			fields = append(fields, field)
 		}
 	}
+	// No single field is to blame. Giving up all keys is safe, since they only save time.
 	if fields == nil {
 		return all
 	}
@@ -142,6 +154,7 @@ func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 func (k *sortKeys) keysIn(field string, words []uint64) [][machine.MaxMembers]uint64 {
 	only := slices.Clone(words)
 	for i, f := range k.fields {
+		// k.ones has a 1 in each byte of the fields that are not a Seq, Bag or Optional.
 		outsideContainers := machine.Bytes(k.ones)[i] == 1
 		if f != field && outsideContainers {
 			machine.Bytes(only)[i] = 0
@@ -155,6 +168,7 @@ func (k *sortKeys) keysIn(field string, words []uint64) [][machine.MaxMembers]ui
 	keys := make([][machine.MaxMembers]uint64, len(k.canonizer.sets))
 	k.compute(only, keys)
 	for set := range keys {
+		// Sorted keys can be compared between renamings, in which they belong to other members.
 		slices.Sort(keys[set][:])
 	}
 	return keys
@@ -169,6 +183,9 @@ func WithoutKeys(m *machine.Machine, fields []string) *machine.Machine {
 
 // compute sets the sort keys of all members of all sets, for the state in words. A member's key is the sum of its
 // weights in the bits that are 1 and in the elements of containers.
+//
+// Weights are hashes of a member's role, independent of its name. So sorting by key gives all renamings of a state
+// nearly the same order.
 func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 	clear(keys)
 	add := func(weights []weight) {
@@ -185,6 +202,7 @@ func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 	for i, container := range k.containers {
 		for n := range int(state[container.countOffset]) {
 			element := state[container.dataOffset+n*container.elementBytes:][:container.elementBytes]
+			// The weights of elements are computed on demand, and kept in a cache of limited size.
 			weights, known := container.weightsOf[string(element)]
 			if !known {
 				if len(container.weightsOf) == maxElements {
@@ -204,12 +222,15 @@ func (k *sortKeys) weights(a atom) (all []weight) {
 	for set, symmetric := range k.canonizer.sets {
 		values := make([]uint64, symmetric.Members)
 		for member := range values {
+			// The hash describes the member's role in the atom, whatever its name.
 			values[member] = k.orbitHash(a, set, member)
 			if values[member] == noOrbit {
 				return nil
 			}
 		}
-		common := mostCommon(values) // subtracting it leaves few weights
+		// Subtracting the same value for all members keeps different roles apart. With the most common one, most
+		// weights become 0.
+		common := mostCommon(values)
 		for member, v := range values {
 			if v != common {
 				all = append(all, weight{set: set, member: member, value: v - common})
@@ -247,7 +268,8 @@ func (r role) hash() uint64 {
 	return h ^ h>>32
 }
 
-// orbitHash returns a hash of the orbit of a role, that is, of all renamings of an atom together with a member. So it
+// orbitHash returns a hash of the role that a member of a set plays in an atom (a bit of the state, or an element of a
+// container). It sums the hashes of all renamings of the atom together with the member: the orbit of the role. So it
 // does not depend on names. It returns noOrbit if a renaming gives no atom, or the orbit is too large.
 func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
 	orbit := []role{{atom: a, set: set, member: member}}
@@ -258,6 +280,7 @@ func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
 	for i := 0; i < len(orbit); i++ {
 		sum += orbit[i].hash()
 		for renamedSet, symmetric := range k.canonizer.sets {
+			// Repeating these few renamings reaches the whole orbit.
 			for _, renaming := range generators(symmetric.Members) {
 				renamed, ok := k.renamed(orbit[i].atom, renamedSet, &renaming)
 				if !ok || len(orbit) > maxOrbit {
@@ -277,6 +300,7 @@ func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
 	if len(k.orbits) > maxElements { // limit the memory of the cache
 		clear(k.orbits)
 	}
+	// All roles of an orbit have the same result.
 	for _, r := range orbit {
 		k.orbits[r] = sum
 	}
@@ -307,8 +331,11 @@ func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b at
 	return k.renamedBit(a, set)
 }
 
-// renamedElement returns the atom into which the current renaming of a set turns an element of a container. It renames
-// a state that has only this element. ok is false unless the result has exactly one element.
+// renamedElement finds out what the current renaming of a set makes of an element of a container (a Seq, Bag or
+// Optional). In the atoms a and b, index is the container and element has the bytes.
+//
+// The spec's renaming function is opaque, so this renames a state that has only this element. ok is false unless the
+// result has exactly one element.
 func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 	state := machine.Bytes(k.canonizer.work)
 	clear(state)
@@ -325,10 +352,14 @@ func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 	return b, elements == 1
 }
 
-// renamedBit returns the atom into which the current renaming of a set turns a bit. It renames pairs of states that
-// differ only in this bit. ok is false unless each pair then differs in the same single bit.
+// renamedBit finds out where the current renaming of a set moves a bit of the state. a and b are atoms (the smallest
+// parts of a state); here their index is that of a bit.
+//
+// The spec's renaming function is opaque, so this renames pairs of states that differ only in the bit a. ok is false
+// unless each pair then differs in the same single bit.
 func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
 	c := k.canonizer
+	// Two buffers of the canonizer, for the states with and without the bit.
 	with, without := c.work, c.best
 	// The bit must move to the same place, and keep its value, whatever the other fields contain.
 	for fill := range uint64(fills) {

@@ -12,7 +12,10 @@ import (
 
 // Search runs a breadth-first search. It checks the requested properties, except those that symmetry or a checkpoint
 // rule out, such as temporal ones. It lists these in Run.LeftOut, for [CheckLeftOut].
+//
+// AttributeSteps, the last call on each path, completes the results of step invariants that apply only to some actions.
 func Search(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
+	// checkSymmetric may start again with less symmetry, which the levels in a checkpoint would not allow.
 	if o.Symmetry && o.Checkpoint == "" {
 		return checkSymmetric(ctx, m, o).AttributeSteps()
 	}
@@ -43,10 +46,14 @@ func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
 		return
 	}
 	o.Symmetry, o.Checkpoint = false, ""
-	o.Coverage, o.NoCoverage = false, true // coverage is a matter of the first search
+	// The first search has the coverage. Neither request it again, nor get it by default for a small search.
+	o.Coverage, o.NoCoverage = false, true
+	// AttributeSteps completes the results of step invariants that apply only to some actions.
 	second := newSearch(m, o).checkSupervised(ctx).AttributeSteps()
 	r.Decide(second.Results)
+	// The counts of r remain those of the first search; the second one's are reported beside them.
 	r.Second = &second.Counts
+	// r had no fault and was complete, so any such problem is now that of the second search.
 	r.Fault, r.NoTraces = second.Fault, second.NoTraces
 	engine.SetIncomplete(r, second.Stopped)
 	r.Seconds += second.Seconds
@@ -70,8 +77,10 @@ func (s *search) report() *result.Run {
 	}
 	r := s.plan.Report(&s.summary, sizes)
 	engine.SetIncomplete(r, s.incomplete)
+	// The reasons, if any, why counterexamples could not be built and why the checkpoint could not be written.
 	r.NoTraces, r.Unsaved = s.noTraces, s.unsaved
 	r.MemoryBytes = s.set.Peak() + s.graphBytes() + s.extraBytes
+	// All states were expanded, so the properties without a violation or witness are decided too.
 	if s.exhausted {
 		s.plan.Conclude(r, &s.summary, s.exists)
 	}
@@ -80,10 +89,12 @@ func (s *search) report() *result.Run {
 	}
 	// Coverage and growth call the spec's code again, so they are skipped if it has failed.
 	canExpand := r.Fault == nil && !s.summary.HasFault() && r.Distinct > 0
+	// Unless it is turned off, a small search gets coverage without asking.
 	wantsCoverage := s.options.Coverage || !s.options.NoCoverage && r.Distinct <= coverageStates
 	if canExpand && wantsCoverage {
 		s.addCoverage(r)
 	}
+	// A limit has ended the search. Name the field that keeps it growing, such as a counter without a bound.
 	if canExpand && !r.Exhausted && s.incomplete != nil {
 		lastNonEmptyLevel := r.Depth - 1
 		r.Growth = s.describeGrowth(lastNonEmptyLevel)

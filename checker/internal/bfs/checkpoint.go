@@ -32,6 +32,7 @@ func (s *search) restore() {
 		return
 	}
 	s.checkpoint = file
+	// allFit becomes false if the memory limit is reached; insertPart has then stopped the search.
 	w, allFit := s.workers[0], true
 	insert := func(states []uint64) {
 		w.writer.Prepare(&w.query, states)
@@ -47,6 +48,7 @@ func (s *search) restore() {
 	if s.levels() == 0 { // nothing was saved
 		return
 	}
+	// The saved search had begun to check steps for integer overflow, so this one must go on with that.
 	if saved.ChecksOverflow {
 		s.checkOverflow()
 	}
@@ -54,11 +56,13 @@ func (s *search) restore() {
 	// way to them may be among the missing ones.
 	if allFit && err == nil {
 		s.summary = saved.Summary
+		// Evaluate the first levels again. If the spec has changed, what was saved must not be reported.
 		if !s.agrees() {
 			s.summary = engine.Summary{}
 			s.stop(errors.New(s.options.Checkpoint + " is the checkpoint of a spec with other steps or properties"))
 		}
 	}
+	// Publish the restored counts as the progress.
 	s.collect()
 }
 
@@ -75,6 +79,7 @@ func (s *search) agrees() bool {
 	states := 0
 	for level := range s.levels() {
 		states += s.levelSize(level)
+		// Rechecking everything would take as long as the saved search, so later levels are trusted.
 		if states > recheckedStates {
 			return true
 		}
@@ -82,10 +87,15 @@ func (s *search) agrees() bool {
 			return false
 		}
 	}
-	return s.compareSteps() == nil || s.stopped() // all levels were rechecked, so the counts of steps can be compared too
+	// All levels were small enough to recheck. So the saved counts of steps, which are totals over all levels, can be
+	// compared too. compareSteps returns nil if they agree.
+	return s.compareSteps() == nil || s.stopped()
 }
 
 // levelAgrees reports whether all successors of a level are known, and the level has exactly the saved discoveries.
+//
+// It evaluates a level from a checkpoint again, to notice a changed spec. A discovery is a violation or witness of a
+// property; a state exhibits it if the state, or a step from it, is such a violation or witness.
 func (s *search) levelAgrees(level int) bool {
 	expanded := level < s.lastLevel() // the successors of the last level are not saved
 	possible := s.possibleDiscoveries(level, expanded)
@@ -112,8 +122,9 @@ func (s *search) levelAgrees(level int) bool {
 	return !unknownSuccessor.Load()
 }
 
-// possibleDiscoveries returns a discovery in a level for each property that the saved search has checked there.
-// expanded reports whether that search has generated the successors of the level.
+// possibleDiscoveries returns the discoveries (violations or witnesses) that the search in the checkpoint could have
+// made in a level: one for each property that it has checked there. expanded reports whether that search has generated
+// the successors of the level.
 func (s *search) possibleDiscoveries(level int, expanded bool) (all []engine.Discovery) {
 	for _, p := range s.options.Properties {
 		d := engine.Discovery{Goal: machine.Goal{Property: p}, Level: level, Steps: level}
@@ -124,7 +135,8 @@ func (s *search) possibleDiscoveries(level int, expanded bool) (all []engine.Dis
 		if scope == machine.OnSteps {
 			d.Steps++ // the behaviour includes the violating step
 		}
-		// Steps and deadlocks are checked when a level is expanded.
+		// Properties of states are checked in every level. Those of steps and deadlocks are checked only when the level
+		// is expanded. Temporal ones (OnBehaviours) are not checked level by level.
 		if scope == machine.OnStates || expanded && scope != machine.OnBehaviours {
 			all = append(all, d)
 		}
@@ -132,13 +144,14 @@ func (s *search) possibleDiscoveries(level int, expanded bool) (all []engine.Dis
 	return all
 }
 
-// writeLevel appends the last level to the file. If that fails, the search continues without it, and
-// Run.Unsaved has the reason.
+// writeLevel appends the last level to the checkpoint file, if there is one. If that fails, the search continues
+// without the file, and Run.Unsaved has the reason.
 func (s *search) writeLevel() {
 	// After a fault or stop the level may lack states, and a search that continued from it would miss them.
 	if s.checkpoint == nil || s.summary.HasFault() || s.stopped() {
 		return
 	}
+	// The workers collect states in buffers of their own, and take turns to write them.
 	var writing sync.Mutex
 	write := func(w *worker) {
 		writing.Lock()

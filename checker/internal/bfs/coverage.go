@@ -37,6 +37,7 @@ func (s *search) addCoverage(r *result.Run) {
 	}
 	graceCtx, release := supervise.Prolong(s.ctx, budget)
 	defer release()
+	// For each action, reached has a bit for each state that the action leads to. All workers share these sets.
 	names, reached := s.m.FieldNames(), make([]memory.Bits, len(s.m.Actions))
 	for i := range reached {
 		reached[i] = memory.NewBits(s.set.Refs())
@@ -44,6 +45,7 @@ func (s *search) addCoverage(r *result.Run) {
 	}
 	byWorker := make([]coverage, len(s.workers))
 	for i := range byWorker {
+		// Each worker counts for itself where each action is enabled, and collects the values of each field.
 		byWorker[i] = coverage{enabled: make([]uint64, len(reached)), reached: reached}
 		for range names {
 			byWorker[i].values = append(byWorker[i].values, map[string]bool{})
@@ -62,13 +64,15 @@ func (s *search) addCoverage(r *result.Run) {
 	s.mergeCoverage(r, byWorker)
 }
 
-// mergeCoverage adds what all workers have seen to r.
+// mergeCoverage adds what all workers have seen to r: the number of values of each field, and for each action the
+// number of states in which it is enabled and to which it leads.
 func (s *search) mergeCoverage(r *result.Run, all []coverage) {
 	for i, name := range s.m.FieldNames() {
 		values := all[0].values[i]
 		for _, c := range all[1:] {
 			maps.Copy(values, c.values[i])
 		}
+		// Workers stop collecting just beyond maxValues, so a larger count only means "more than that".
 		r.Fields = append(r.Fields, result.Values{Field: name, Values: min(len(values), maxValues), More: len(values) > maxValues})
 	}
 	for i := range r.Actions {
@@ -81,14 +85,16 @@ func (s *search) mergeCoverage(r *result.Run, all []coverage) {
 	}
 }
 
-// add adds a state and its successors to the coverage.
+// add adds a state to the coverage: the values of its fields, the actions that are enabled in it, and the states that
+// each of them leads to.
 func (c *coverage) add(w *worker, state []byte) {
 	m := w.search.m
 	for i, values := range c.values {
 		value := m.FieldBytes(i, state)
+		// Most fields are as in the previous state, whose values are recorded already. That saves the lookup.
 		changed := c.before == nil || !bytes.Equal(value, m.FieldBytes(i, c.before))
-		// One value more than maxValues shows that there are more. Unlike an assignment,
-		// a lookup does not allocate the key.
+		// Collect up to maxValues+1 values: the last one shows that there are more. The lookup comes first because,
+		// unlike the assignment, it does not allocate the key.
 		if changed && len(values) <= maxValues && !values[string(value)] {
 			values[string(value)] = true
 		}
@@ -105,6 +111,7 @@ func (c *coverage) add(w *worker, state []byte) {
 			c.enabled[action]++
 			previousAction = action
 		}
+		// A successor is missing from the set if the search ended before inserting it.
 		if r != seen.Missing {
 			c.reached[action].Add(uint64(r))
 		}

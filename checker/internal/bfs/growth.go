@@ -28,7 +28,8 @@ func (s *search) describeGrowth(lastLevel int) string {
 		return ""
 	}
 	text := "field " + s.m.FieldNames()[field]
-	// Steps may be slow, so expand only the last early states: few compared with those of the search.
+	// To count which action changes the field, expand the deepest of the early samples. Steps may be slow, so take only
+	// 1/64 as many states as the search has found, plus a few.
 	const fraction, atLeast = 64, 16
 	expanded := min(len(early), s.set.Len()/fraction+atLeast)
 	changes := s.countChanges(early[len(early)-expanded:], field)
@@ -54,11 +55,14 @@ func (s *search) countNewValues(field int, early, late [][]byte) (n int) {
 
 // sample returns evenly spaced states of a level. If states are large or have many fields, it returns fewer.
 func (s *search) sample(level int) (states [][]byte) {
+	// The caller keeps the samples of many levels and compares each field. So a sample is limited in its states, and in
+	// their total of fields and bytes. The limits are rough.
 	const leastStates, mostStates, mostFields, mostBytes = 16, 1 << 10, 1 << 15, 1 << 18
 	byFields := mostFields / (len(s.m.FieldNames()) + 1) // there may be no fields
 	byBytes := mostBytes / s.m.StateBytes
 	size := max(leastStates, min(mostStates, byFields, byBytes))
 	step := s.levelSize(level)/size + 1 // never 0
+	// A level is a range of the states that each writer (the owner) has inserted into the seen set.
 	for owner, first := range s.levelStarts[level] {
 		for seq := first; seq < s.levelStarts[level+1][owner]; seq += step {
 			state := memory.Bytes(make([]uint64, s.m.StateBytes/memory.WordBytes))

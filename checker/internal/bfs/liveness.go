@@ -50,7 +50,9 @@ func (s *search) checkLiveness() {
 		s.incomplete, s.exhausted = engine.ErrSpecFault, false
 		return
 	}
+	// Some states have no edges if the search ended early, or if the spec's bound has cut them off.
 	s.graph.Partial = !s.exhausted || s.summary.Cut > 0
+	// Add the fairness conditions for single elements of collections, which are known only now.
 	err := s.graph.SplitByElement(s.ctx)
 	if err != nil {
 		s.incomplete = cmp.Or(s.incomplete, err)
@@ -68,6 +70,8 @@ func (s *search) checkLiveness() {
 
 // addTemporalResult keeps the result for a temporal property, which may be nil. It verifies the counterexample with
 // code that knows nothing of the graph.
+//
+// The counterexample is always verified, but kept only if the options ask for it.
 func (s *search) addTemporalResult(property int, r *result.Result) {
 	s.temporalResults[property] = r
 	if r == nil || r.Behaviour == nil {
@@ -85,7 +89,9 @@ func (s *search) addTemporalResult(property int, r *result.Result) {
 // planLiveness returns how many temporal properties fit into memory at the same time, perhaps 0. It divides the rest
 // of the memory among their searches for short loops.
 func (s *search) planLiveness() (concurrent int) {
+	// The search for a short loop in a counterexample gets this much even if nothing is left.
 	const leastLoopBytes = 1 << 20
+	// shared is needed once, and perProperty for each property that is being checked.
 	shared, perProperty := s.graph.BytesFor(s.temporal)
 	used := s.bytes() + s.levelBytes() + shared
 	concurrent = min(len(s.workers), len(s.temporal))
@@ -95,7 +101,9 @@ func (s *search) planLiveness() (concurrent int) {
 	if concurrent == 0 {
 		return 0
 	}
+	// Remember the amount for the report of the memory used.
 	s.extraBytes = shared + int64(concurrent)*perProperty
+	// A limit of 0 means none. OtherMemory is the part of the limit that is used outside this search.
 	if limit := s.options.MaxMemory; limit > 0 {
 		share := (limit - s.options.OtherMemory - used) / int64(concurrent)
 		s.graph.LoopBytes = max(leastLoopBytes, share-perProperty)
@@ -120,6 +128,7 @@ func (s *search) evaluatePredicates() (all []*liveness.Property) {
 				if fault != nil {
 					w.RecordFault(level)
 				}
+				// After a fault v means nothing, but checkLiveness then checks no property.
 				all[i].Add(r, v)
 			}
 		})
@@ -134,7 +143,8 @@ func (s *search) graphBytes() int64 {
 	return s.graph.Bytes()
 }
 
-// growGraph makes room for the edges of the known states, unless the search ends.
+// growGraph makes room in the graph for liveness, if there is one, for the edges of all known states. It is called
+// between levels. It stops the search if there are too many states or too little memory.
 func (s *search) growGraph() {
 	defer s.recoverMemory()
 	if s.graph == nil || s.stopped() {
@@ -154,6 +164,7 @@ func (s *search) growGraph() {
 func (s *search) reportLiveness(r *result.Run) {
 	r.Edges, r.EdgeBytes = s.graph.Edges(), s.graph.Bytes()
 	for i, p := range s.options.Properties {
+		// There is no result if the property is not temporal, or was not checked. It then stays as it is in r.
 		res := s.temporalResults[p]
 		if res == nil {
 			continue
@@ -164,7 +175,7 @@ func (s *search) reportLiveness(r *result.Run) {
 		// Rebuilding a behaviour may have shown since that the spec is not deterministic. Then the graph proves nothing.
 		if res.Verdict == result.Holds && r.Fault == nil {
 			r.Results[i] = *res
-			r.Results[i].Bound = r.Cut // it holds only within the bound if states were cut
+			r.Results[i].Bound = r.Cut // the number of states cut off by the spec's bound, which limits the verdict
 		}
 	}
 }

@@ -5,10 +5,11 @@ import (
 	"mc/internal/memory"
 )
 
-// grow lets the set grow while no worker uses it. It returns false if the memory limit is reached.
+// grow enlarges the seen set while no worker uses it. It returns false if the memory limit is reached.
 //
-// The caller must not hold its gate. Then this cannot deadlock: a worker holds its gate only while it waits for no
-// other gate, and s.growing lets only one worker at a time collect them.
+// Each worker holds a lock, its gate, while it uses the set, so grow takes all gates. The caller must not hold its own.
+// Then this cannot deadlock: a worker that uses the set waits for no other gate, and s.growing lets only one worker at
+// a time collect them.
 func (s *search) grow() bool {
 	s.growing.Lock()
 	defer s.growing.Unlock()

@@ -14,10 +14,13 @@ import (
 // The check takes time, and most specs never need it: a step that overflows starts or ends in a state with an integer
 // near the end of its range. If the last level has the first such state, no step has started in one yet, and only steps
 // from the level before can have ended in one. So these are checked again.
+//
+// It is called after each level, before the workers' discoveries are collected.
 func (s *search) watchOverflow() {
 	if s.checksOverflow || !slices.ContainsFunc(s.workers, func(w *worker) bool { return w.mayOverflow }) {
 		return
 	}
+	// Turn the check on for all steps from now on, including those that are repeated below.
 	s.checkOverflow()
 	if s.lastLevel() == 0 { // there were no steps yet
 		return

@@ -23,6 +23,7 @@ func (s *search) watchProgress() (stop func()) {
 			}
 		}
 	}()
+	// A send, unlike closing the channel, waits for a report that is under way. So none comes after stop.
 	return func() { done <- true }
 }
 

@@ -17,14 +17,16 @@ type trail struct {
 	marks memory.Bits // by reference
 }
 
-// rebuildBehaviours adds the requested behaviours to the discoveries. If the system is out of memory, it sets
-// s.noTraces.
+// rebuildBehaviours adds the requested behaviours to the discoveries (violations, witnesses and faults). The search
+// stores no parents, so this takes passes over the states. If the system is out of memory, it sets s.noTraces to the
+// reason.
 func (s *search) rebuildBehaviours() {
 	defer func() {
 		if err := memory.Recovered(recover()); err != nil {
 			s.noTraces = err.Error()
 		}
 	}()
+	// markLevel hurries once the context has ended. It asks for every state, so it reads a flag.
 	release := context.AfterFunc(s.ctx, func() { s.ctxEnded.Store(true) })
 	defer release()
 	var wanted []*engine.Discovery
@@ -33,13 +35,16 @@ func (s *search) rebuildBehaviours() {
 			wanted = append(wanted, &s.summary.Found[i])
 		}
 	}
-	// One pass over the states serves as many discoveries as fit. The search has left room for one.
+	// Each discovery in a pass needs trailBytes of memory. One pass serves as many as fit. The search has left room for
+	// one.
 	perPass := max(1, len(wanted))
 	for perPass > 1 && !s.fits(s.set.Bytes()+s.levelBytes()+int64(perPass)*s.trailBytes()) {
 		perPass--
 	}
 	for group := range slices.Chunk(wanted, perPass) {
-		s.extraBytes = max(s.extraBytes, int64(len(group))*s.trailBytes()-s.graphBytes()) // the graph was released
+		// For the report of the peak memory. That counts the graph for liveness, which is released by now, so only what
+		// the pass needs beyond it is extra.
+		s.extraBytes = max(s.extraBytes, int64(len(group))*s.trailBytes()-s.graphBytes())
 		s.rebuild(group)
 	}
 }
@@ -47,6 +52,8 @@ func (s *search) rebuildBehaviours() {
 // rebuild adds the behaviours to some discoveries, with at most one pass over the states. For each, it marks the
 // states on shortest behaviours to it, and then follows the marks from an initial state.
 func (s *search) rebuild(discoveries []*engine.Discovery) {
+	// A trail is a discovery with its marks. A quick depth-first search marks some of them. The others are marked
+	// together, in one pass from the deepest level back to the initial states.
 	var trails, unmarked []trail
 	deepest := -1 // the last level of an unmarked trail; -1 skips the pass if there is none
 	for _, d := range discoveries {
@@ -59,7 +66,8 @@ func (s *search) rebuild(discoveries []*engine.Discovery) {
 			deepest = max(deepest, d.Level)
 		}
 	}
-	var next filter // of the level after the current one
+	// The hashes of the marked states in the level after the current one; nil at first.
+	var next filter
 	for level := deepest; level >= 0; level-- {
 		next = s.markLevel(unmarked, level, next)
 	}
@@ -67,6 +75,7 @@ func (s *search) rebuild(discoveries []*engine.Discovery) {
 		marked := func(level int, state []byte) bool { return s.marked(t, level, s.set.Ref(state)) }
 		b, err := s.workers[0].Follow(t.Discovery, marked)
 		if err != nil {
+			// The marks lead nowhere, so the spec behaves differently than in the search. Report that fault instead.
 			b = engine.FaultWithoutPath(s.m, s.diagnose(b, err))
 		}
 		t.Behaviour = b
@@ -76,13 +85,18 @@ func (s *search) rebuild(discoveries []*engine.Discovery) {
 // markDepthFirst tries to mark the first shortest behaviour to a discovery by a depth-first search. That search goes
 // only from each level to the next, in the order of labels. It is quick if many states lead to the discovery, which is
 // when markLevel is slow. After 1/64 of the states it gives up, and returns false without any marks.
+//
+// t has the discovery (a violation, witness or fault) and the set of marks. The caller then follows the marked states
+// to build the counterexample.
 func (s *search) markDepthFirst(t trail) bool {
 	if s.options.Symmetry {
 		return false // the order of a representative's successors is not that of its renamings
 	}
 	w, visited := s.workers[0], map[seen.Ref]bool{}
 	state := memory.Bytes(make([]uint64, s.m.StateBytes/memory.WordBytes))
-	path := [][]seen.Ref{nil} // by level: the current state, and those to try next
+	// path[level] begins with the state that the search is at in that level. The rest are its siblings that are not
+	// tried yet.
+	path := [][]seen.Ref{nil}
 	for _, initial := range s.m.Init {
 		path[0] = append(path[0], s.set.Ref(initial))
 	}
@@ -94,6 +108,7 @@ func (s *search) markDepthFirst(t trail) bool {
 			continue
 		}
 		r := path[level][0]
+		// A shortest behaviour goes to the next level with each step, so other successors are useless.
 		if r == seen.Missing || visited[r] || !s.inLevel(level, r) {
 			path[level] = path[level][1:]
 			continue
@@ -103,8 +118,8 @@ func (s *search) markDepthFirst(t trail) bool {
 		if level < t.Level {
 			path = append(path, slices.Clone(w.lookUp(state, allSuccessors)))
 		} else if w.Exhibits(t.Discovery, state) {
-			for _, untried := range path {
-				t.marks.Add(uint64(untried[0]))
+			for _, inLevel := range path {
+				t.marks.Add(uint64(inLevel[0])) // the state that the search is at
 			}
 			return true
 		}
@@ -128,9 +143,12 @@ type filter = memory.Bits
 // maxFilterWords is the maximum size of a filter: 256 KiB.
 const maxFilterWords = 1 << 15
 
-// markLevel marks, for each trail, the states of a level that exhibit its discovery or have a marked successor in the
-// next level. A filter has a bit for the hash of each marked state of a level. markLevel takes the filter of the next
-// level, or nil for the deepest one, and returns the filter of this level.
+// markLevel is one step of the backward pass that finds the shortest behaviours to discoveries. A trail is a discovery
+// with a set of marked states. For each trail, markLevel marks the states of a level that exhibit its discovery or have
+// a marked successor in the next level.
+//
+// A filter has a bit for the hash of each marked state of a level, which saves looking up most unmarked successors.
+// markLevel takes the filter of the next level, or nil for the deepest one, and returns the filter of this level.
 //
 // Once the context has ended, it stops as soon as each trail has a mark. Every marked state leads to the discovery, so
 // the behaviour is still a shortest one, but perhaps not the first.
@@ -183,6 +201,7 @@ func (s *search) inLevel(level int, r seen.Ref) bool {
 // query of w.
 func (w *worker) lookUp(state []byte, wanted func(successor []byte) bool) []seen.Ref {
 	w.Successors(state)
+	// With symmetry, the set has only one representative for all renamings of a state.
 	stored := w.Representatives()
 	w.sought = w.sought[:0]
 	for i := range stored.Len() {
@@ -203,6 +222,7 @@ var allSuccessors func(successor []byte) bool
 // diagnose returns the fault of the spec that explains why a behaviour could be rebuilt only up to b: the spec is not
 // symmetric or not deterministic. If there is none, the error is in mc, and diagnose panics.
 func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
+	// The search itself may have noticed the reason already.
 	if d := s.summary.Discovery(engine.SpecFault); d != nil && d.Fault != nil {
 		return d.Fault
 	}
@@ -217,6 +237,7 @@ func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 	// Finally, look for any state that gives different results when it is evaluated several times.
 	var found atomic.Pointer[machine.Fault]
 	varies := s.exists(func(e *machine.Evaluator, state []byte) bool {
+		// RecheckOften returns nil for a state without differences. Of several faults, the first is kept.
 		found.CompareAndSwap(nil, e.RecheckOften(state))
 		return found.Load() != nil
 	})
@@ -228,6 +249,9 @@ func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 
 // compareSteps expands again all states that the search has expanded: those of all levels but the last. It returns a
 // fault if an instance has more or fewer successors than before, or leads to a state that the search has not seen.
+//
+// Either shows that the spec is not deterministic, or has changed since a checkpoint. An instance is an action with
+// values for its parameters; its label is the index of its counts.
 func (s *search) compareSteps() *machine.Fault {
 	if s.stopped() {
 		return nil // the last level was not expanded completely

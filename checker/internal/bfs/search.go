@@ -93,20 +93,25 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	}
 	s := &search{
 		m: m, options: o, plan: o.Plan(m, o.Properties), started: time.Now(),
+		// The first level starts at number 0 of each writer.
 		set: seen.New(base, o.Workers), levelStarts: [][]int{make([]int, o.Workers)},
 		temporal: m.Agenda(o.Properties)[machine.OnBehaviours], temporalResults: map[int]*result.Result{},
 	}
+	// Until the first level is complete, progress reports show that it is being searched.
 	s.progress.Store(&engine.Progress{Depth: 1})
 	if len(s.temporal) > 0 {
 		s.graph = liveness.NewGraph(m, s.set, o.Workers)
 	}
+	// Each worker inserts states with a writer of its own.
 	for i, writer := range s.set.Writers() {
 		w := &worker{
 			Expander: *s.plan.NewExpander(), search: s, index: i, writer: writer,
 			held:    m.NewBatch(2 * engine.BatchStates), // as large as Expander.Batch, with which it is swapped
 			visited: make([]uint64, visitedStates*m.StateBytes/memory.WordBytes),
 		}
-		w.Evaluator.AllowOverflow(true) // until watchOverflow
+		// Checking steps for integer overflow takes time, so it is off until watchOverflow sees a need.
+		w.Evaluator.AllowOverflow(true)
+		// With symmetry, finding the representative of one state can take so long that it must be interruptible.
 		w.Canonizer.StopWhen(w.stopTrying)
 		s.workers = append(s.workers, w)
 	}
@@ -125,13 +130,16 @@ func (s *search) explore(ctx context.Context) {
 	if s.levels() == 0 { // nothing was restored
 		s.insertInit()
 	}
-	if s.graph == nil { // the graph needs the references of known states too
+	// SkipKnown saves time by not looking up successors that were seen recently. That is impossible with a graph for
+	// liveness, which needs the reference of every successor for its edges.
+	if s.graph == nil {
 		s.set.SkipKnown()
 	}
 	for !s.ends() {
 		s.expandLevel()
 	}
 	s.explored = true
+	// No more levels will be written. nil means that no write has failed.
 	s.closeCheckpoint(nil)
 }
 
@@ -142,8 +150,8 @@ func (s *search) ends() (ends bool) {
 		s.incomplete = *why
 		return true
 	}
-	// An empty level means that all states were found, with two exceptions: there is no initial state, or the spec has
-	// failed in a state, which then lacks successors.
+	// An empty level means that all states were found, with two exceptions. If level 0 is empty, there is no initial
+	// state. If the spec has failed in a state, its successors are missing. plan.Ends reports both.
 	if s.lastLevel() > 0 && s.levelSize(s.lastLevel()) == 0 && !s.summary.HasFault() {
 		s.exhausted = true
 		return true
@@ -176,8 +184,12 @@ func (s *search) insertInit() {
 // level, even after a violation, so the results do not depend on the order of states either.
 func (s *search) expandLevel() {
 	last, undecided := s.lastLevel(), s.plan.Undecided(&s.summary)
+	// Tell each worker what all of them have achieved so far.
 	for _, w := range s.workers {
-		w.Undecided, w.Verified = undecided, s.summary.Orbits
+		w.Undecided = undecided
+		// With symmetry, workers verify that the spec treats all renamings of a state (its orbit) alike, up to a limit
+		// on the states verified in the whole search. summary.Orbits is the number of those states so far.
+		w.Verified = s.summary.Orbits
 	}
 	busy := s.visitLevel(last, func(w *worker, r seen.Ref, state []byte) {
 		full := w.Expand(last, r, state)
@@ -185,17 +197,21 @@ func (s *search) expandLevel() {
 			w.flush()
 		}
 	})
+	// flush works one batch behind: it holds the current batch of successors back, and inserts the one that it held
+	// before. So it takes two calls to insert everything.
 	for _, w := range busy {
-		w.flush() // inserts the previous batch
-		w.flush() // and the last one
+		w.flush() // inserts the held batch, and holds the last one
+		w.flush() // inserts the last one
 	}
 	s.endLevel()
 }
 
-// flush starts the query for the current batch. While the processor prefetches memory for it,
-// flush inserts the previous batch.
+// flush passes the current batch of successors on to the seen set, with a delay of one call. It prepares the lookup
+// (query) of this batch, which makes the processor prefetch memory, and holds the batch back. Meanwhile it inserts the
+// batch that the previous call has held back.
 func (w *worker) flush() {
 	w.CheckSteps(w.search.lastLevel())
+	// The gate keeps other workers from growing the set during Prepare.
 	w.gate.Lock()
 	w.writer.Prepare(&w.query, w.Batch.Words())
 	w.gate.Unlock()
@@ -204,13 +220,17 @@ func (w *worker) flush() {
 	w.query, w.heldQuery = w.heldQuery, w.query
 	w.Parents, w.heldParents = w.heldParents, w.Parents
 	w.insert()
-	w.publishedGenerated.Store(w.Generated) // for progress reports
+	// Progress reports run on another goroutine, so they read an atomic copy of the count.
+	w.publishedGenerated.Store(w.Generated)
 	if limit := w.search.options.MaxStates; limit > 0 && uint64(w.search.set.Known()) > limit {
 		w.search.stop(engine.StateLimit(limit))
 	}
 }
 
 // insert inserts the batch into the seen set and checks the new states.
+//
+// The lookup of the batch, w.query, must be prepared. If there is a graph for liveness, insert also adds the steps from
+// the expanded states (the parents) to their successors in the batch.
 func (w *worker) insert() {
 	s := w.search
 	defer w.Clear()
@@ -222,6 +242,7 @@ func (w *worker) insert() {
 			break
 		}
 		w.noteMayOverflow()
+		// insertPart has set w.newStates to the positions in the batch of the states that were new.
 		w.CheckStates(newLevel, w.newStates)
 	}
 	// After stop, some references may be missing. The parents then count as not expanded, which liveness allows for.
@@ -234,6 +255,8 @@ func (w *worker) insert() {
 
 // insertPart inserts the next states of the query, and sets w.newStates to the positions of the new ones. It grows the
 // set first if necessary. If the memory limit is reached, it stops the search and returns false.
+//
+// The query is the lookup of a batch of successors in the seen set.
 func (w *worker) insertPart() bool {
 	if w.search.set.Full() {
 		grown := w.search.grow()
@@ -241,6 +264,7 @@ func (w *worker) insertPart() bool {
 			return false
 		}
 	}
+	// While a worker holds its gate, no other worker can grow the set.
 	w.gate.Lock()
 	defer w.gate.Unlock()
 	const extraBytes = 0 // requireRoom already counts the next chunk of each writer
@@ -262,6 +286,9 @@ func (s *search) endLevel() {
 }
 
 // addLevel makes a level of the states that have been inserted since the last one.
+//
+// It copies no states. Each worker's writer numbers the states that it inserts, so a level is a range of numbers for
+// each writer. The current counts end this level, and are the start of the next.
 func (s *search) addLevel() {
 	next := make([]int, len(s.workers))
 	s.sequences = s.sequences[:0]
@@ -273,10 +300,13 @@ func (s *search) addLevel() {
 }
 
 // collect moves the counts and discoveries of the workers to s.summary, and publishes the progress.
+//
+// It is called between two levels. The frontier is the states that are expanded next.
 func (s *search) collect() {
 	for _, w := range s.workers {
 		s.summary.MoveFrom(&w.Summary)
-		w.publishedGenerated.Store(0) // the count is now in s.summary
+		// Progress reports add this copy of the worker's count to the total, which now includes it.
+		w.publishedGenerated.Store(0)
 	}
 	last := s.lastLevel()
 	s.progress.Store(&engine.Progress{
@@ -306,8 +336,11 @@ const (
 // visitLevel calls visit for every state of a level, and returns the workers that took part. They take
 // blocks of consecutive states of one writer. Small levels are visited by one worker. If the search is
 // stopped during explore, the remaining blocks are skipped.
+//
+// A level is a range of the states that each writer of the seen set has inserted. Any worker may take any block.
 func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (busy []*worker) {
 	busy = s.workers
+	// So few states are not worth starting goroutines.
 	if s.levelSize(level) <= 2*blockStates {
 		busy = busy[:1]
 	}
@@ -315,6 +348,7 @@ func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (b
 	supervise.Together(busy, func(w *worker) {
 		for owner, states := range s.sequences {
 			first, end := s.levelStarts[level][owner], s.levelStarts[level+1][owner]
+			// Passes after explore, such as for counterexamples, need all states even if the search was stopped.
 			for s.explored || !s.stopped() {
 				block := int(taken[owner].Add(1) - 1) // the count before adding
 				from := first + block*blockStates
@@ -328,8 +362,10 @@ func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (b
 	return busy
 }
 
-// visitBlock calls visit for the states from to to-1 of a sequence. It copies a few states at a time, so that it does
-// not hold its gate during visit, which may have to grow the set.
+// visitBlock calls visit for the states numbered from to to-1 among those that one writer has inserted.
+//
+// Reading the seen set requires w.gate, the lock that keeps the set from growing. But visit may have to grow the set.
+// So visitBlock copies a few states under the lock, and visits the copies without it.
 func (w *worker) visitBlock(states seen.Sequence, from, to int, visit func(*worker, seen.Ref, []byte)) {
 	visited, size := memory.Bytes(w.visited), w.search.m.StateBytes
 	for ; from < to; from += visitedStates {

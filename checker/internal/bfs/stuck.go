@@ -37,16 +37,19 @@ func (s *search) reportStuck(fault *machine.Fault) *result.Run {
 	found := make(chan *result.Run, 1)
 	go func() {
 		defer close(found)
-		defer func() { _ = recover() }() // other code of the spec may fail too
+		// Other code of the spec may panic in the second search. Then found is closed, and r stays nil.
+		defer func() { _ = recover() }()
 		found <- s.searchTo(fault)
 	}()
 	var r *result.Run
 	select {
 	case r = <-found:
+	// The same states should take about the same time; twice that and a second allows for variation.
 	case <-time.After(2*time.Since(s.started) + time.Second):
 	}
 	if r == nil { // no way to the call is known: report only the counts
 		p := s.currentProgress()
+		// nil: the sizes of the levels are not safe to read.
 		r = s.plan.Report(&engine.Summary{Generated: p.Generated}, nil)
 		r.Distinct, r.Depth, r.MemoryBytes = p.Distinct, p.Depth, p.Memory
 	}
@@ -62,6 +65,7 @@ const retraceStates = 1 << 20
 // a run whose fault has a behaviour to that state, or nil if it does not find the state.
 func (s *search) searchTo(fault *machine.Fault) *result.Run {
 	o, call := s.options, fault.Call
+	// Without the call, its state is unknown.
 	if call == nil {
 		return nil
 	}
@@ -87,8 +91,10 @@ func (s *search) searchTo(fault *machine.Fault) *result.Run {
 	for !second.stopped() && !second.summary.HasFault() && second.levelSize(second.lastLevel()) > 0 {
 		// The target is found before its level is expanded, so the call is not repeated.
 		if second.set.Ref(target) != seen.Missing {
+			// Record the fault as if this search had met it, so that rebuildBehaviours finds the way to it.
 			second.summary.Record(engine.Discovery{Goal: engine.SpecFault, Level: second.lastLevel(), Fault: fault, State: target})
-			second.plan.Properties = s.plan.Properties // to report the skipped ones as incomplete
+			// Report on all properties of the first search, so that the skipped ones appear as incomplete.
+			second.plan.Properties = s.plan.Properties
 			second.rebuildBehaviours()
 			return second.report()
 		}

@@ -16,7 +16,9 @@ import (
 // that differ.
 func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
 	requested := m.Requested(o.Properties)
+	// Refinements that fail in an initial state are decided beforehand, without symmetry.
 	decided := checkInitialRefinements(ctx, m, o, requested)
+	// The reduction begins with all declared symmetry. It has a copy of the machine, which narrow changes.
 	reduction := reduction{m: *m}
 	for {
 		o.Properties = []int{} // not nil, which would select the default ones
@@ -26,14 +28,18 @@ func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *
 			}
 		}
 		r := newSearch(&reduction.m, o).checkSupervised(ctx)
-		if r.Fault != nil && r.Fault.Fault.Set != "" { // the fault is that a set is not symmetric
+		// r.Fault is the behaviour that leads to a fault. If that fault names a set, it was found by renaming the set's
+		// members.
+		if r.Fault != nil && r.Fault.Fault.Set != "" {
 			reduction.narrow(r.Fault.Fault)
 			continue
 		}
+		// Report on the original machine, and list the sets that turned out not to be symmetric.
 		r.Machine, r.LeftOut = m, reduction.sets
 		for _, res := range decided {
 			r.Results = append(r.Results, *res)
 		}
+		// The requested properties that have no result yet become incomplete, each with its reason.
 		r.LeaveOut(requested, func(p int) result.LeftOut { return *reduction.whyLeftOut(p) })
 		return r
 	}
@@ -46,8 +52,11 @@ type reduction struct {
 	properties []result.LeftOut // that distinguish members of a remaining set
 }
 
-// narrow removes the cause of a fault of symmetry: some sort keys, a property, or a whole set. Keys and sets never come
-// back, and properties only when a set goes, so the searches end.
+// narrow gives up the part of the symmetry reduction that has caused a fault, so that the search can be repeated
+// without it. That is some sort keys (by which members are ordered to find a representative), a property, or a whole
+// symmetric set.
+//
+// The repetitions end: keys and sets never come back, and properties only when a set goes.
 func (r *reduction) narrow(fault *machine.Fault) {
 	switch {
 	case fault.Keys != nil: // only the sort keys from these fields were wrong
@@ -66,6 +75,9 @@ func (r *reduction) narrow(fault *machine.Fault) {
 }
 
 // whyLeftOut returns why a property cannot be checked with the reduction, or nil if it can.
+//
+// The reduction is the part of the spec's symmetry that is still in use. A property is left out if an earlier attempt
+// has found that it distinguishes the members of a set, or if it is temporal and some set remains.
 func (r *reduction) whyLeftOut(property int) *result.LeftOut {
 	p := &r.m.Properties[property]
 	if i := slices.IndexFunc(r.properties, func(l result.LeftOut) bool { return l.Property == p.Name }); i >= 0 {
@@ -77,15 +89,18 @@ func (r *reduction) whyLeftOut(property int) *result.LeftOut {
 	return nil
 }
 
-// checkInitialRefinements returns the results of the refinements that an initial state violates, by property. It
-// recognizes these by their kind: a refinement has the kind Invariant only in that case. They are checked without
-// symmetry, since a renaming of that state need not be initial.
+// checkInitialRefinements returns the results of the refinements that an initial state violates, by property.
+//
+// A refinement is normally a property of steps. If an initial state violates it already, the machine has it as an
+// invariant instead, so the kind identifies these. They are checked without symmetry, since a renaming of that state
+// need not be initial.
 func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*result.Result {
 	results := map[int]*result.Result{}
 	for _, p := range properties {
 		if m.Properties[p].Refines == nil || m.Properties[p].Kind != machine.Invariant {
 			continue
 		}
+		// A search of only the first level finds the violation, and builds its result as usual.
 		initialOnly := engine.Options{
 			Properties: []int{p}, Behaviours: o.Behaviours, MaxDepth: 1, NoCoverage: true, StepTimeout: o.StepTimeout,
 		}
@@ -100,6 +115,8 @@ func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.O
 // During explore, it gives up once the search is stopped, and records the most orders that a finished state needed.
 // Afterwards, it gives up on a state that needs more than that: such a state is not in the seen set.
 func (w *worker) stopTrying(tried int) bool {
+	// w.tried is the count at the last call, perhaps for a state that has been finished since. w.mostTried is the
+	// maximum for the states before it.
 	if w.search.explored {
 		hasTriedAsMany := func(other *worker) bool { return tried <= max(other.tried, other.mostTried) }
 		return !slices.ContainsFunc(w.search.workers, hasTriedAsMany)

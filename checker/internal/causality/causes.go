@@ -53,6 +53,7 @@ func Causes(ctx context.Context, m *machine.Machine, goal machine.Goal, b *machi
 	if b.Fault != nil && (b.Fault.Kind == machine.Nondeterministic || b.Fault.Kind == machine.Asymmetric) {
 		return nil // evaluating the state again need not reproduce these
 	}
+	// Only a behaviour that really reaches the goal can be explained.
 	if m.Verify(b, goal) != nil {
 		return nil
 	}
@@ -110,10 +111,12 @@ type probe struct {
 func (c *analysis) find() *Causality {
 	found := &Causality{Idle: make([]bool, c.behaviour.Steps())}
 	for i := range c.behaviour.Steps() {
+		// A probe tests whether a changed copy of a state gives the same result, here the same step.
 		step := probe{state: i, same: func(trial []byte) bool { return c.sameStep(i, trial) }}
 		found.Steps = append(found.Steps, c.causesOf(step))
 	}
 	needed := make([]bool, c.behaviour.Steps()+1) // by step, counted from 1
+	// endProbes also marks the steps that belong to the outcome itself, such as those of a loop.
 	for _, end := range c.endProbes(needed) {
 		found.End = append(found.End, c.causesOf(end)...)
 	}
@@ -121,6 +124,7 @@ func (c *analysis) find() *Causality {
 	if c.evaluations > maxEvaluations || c.ctx.Err() != nil {
 		return nil
 	}
+	// A step is needed if it is a cause of the outcome, or of a needed step.
 	for _, cause := range found.End {
 		needed[cause.Step] = true
 	}
@@ -146,6 +150,8 @@ func (c *analysis) find() *Causality {
 //
 // The parts that were written last come first: resetting an old part, such as the leader, could give the same result
 // for another reason, and hide a later cause.
+//
+// A probe tests whether a changed copy of one state of the behaviour still gives the same result.
 func (c *analysis) causesOf(test probe) (causes []Cause) {
 	trial := slices.Clone(c.behaviour.States[test.state])
 	writersSoFar := func(p *part) []int { // the steps up to the state that change the part
@@ -169,11 +175,13 @@ func (c *analysis) causesOf(test probe) (causes []Cause) {
 		for _, writer := range slices.Backward(writersSoFar(p)) {
 			before, after := c.behaviour.States[writer-1], c.behaviour.States[writer]
 			p.Copy(trial, before)
-			c.evaluations += 1 + len(c.parts)/fewParts // a state with many parts counts several times
+			// The work is limited. Comparing states takes longer if they have many parts, so these count several times.
+			c.evaluations += 1 + len(c.parts)/fewParts
 			if c.evaluations > maxEvaluations || c.ctx.Err() != nil {
 				return nil
 			}
 			if !test.same(trial) {
+				// The result needs what this step wrote. Put that back, and go on with the next part.
 				p.Copy(trial, after)
 				causes = append(causes, Cause{Step: writer, Fields: []int{p.Field}})
 				break
@@ -202,7 +210,10 @@ func merge(causes []Cause) (all []Cause) {
 
 // sameStep reports whether step i, counted from 0, has the same effect in the state
 // trial as in the behaviour.
+//
+// trial is the state before the step, with some parts reset to older values.
 func (c *analysis) sameStep(i int, trial []byte) bool {
+	// A move identifies the step by its argument, which may be at another place of a collection in trial.
 	next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.behaviour.States[i], c.behaviour.Labels[i]))
 	if blocked != nil || fault != nil {
 		return false
@@ -213,6 +224,7 @@ func (c *analysis) sameStep(i int, trial []byte) bool {
 		switch {
 		case p.Equal(next, after): // both steps give it the same value
 		case p.Equal(before, after) && p.Equal(trial, next): // neither step changes it
+		// SameChange needs a field. Hidden stands for the bytes of the state that belong to none.
 		case p.Field != machine.Hidden && c.m.SameChange(p.Field, before, after, trial, next):
 			// Both add and remove the same elements of a collection. The others do not matter.
 		default:
@@ -227,6 +239,7 @@ func (c *analysis) sameStep(i int, trial []byte) bool {
 func (c *analysis) endProbes(needed []bool) []probe {
 	last := c.behaviour.Steps()
 	if c.goal.SpecFault {
+		// The outcome is a fault of the spec: the changed state must give the same one.
 		was := c.evaluator.Fault(c.behaviour.States[last])
 		return []probe{{state: last, same: func(trial []byte) bool {
 			is := c.evaluator.Fault(trial)
@@ -237,6 +250,7 @@ func (c *analysis) endProbes(needed []bool) []probe {
 	case machine.OnBehaviours:
 		return c.lassoProbes(needed)
 	case machine.OnSteps:
+		// A step invariant: the last step must still be possible from the changed state, and still violate it.
 		needed[last] = true
 		from := last - 1 // the state before the violating step
 		return []probe{{state: from, same: func(trial []byte) bool {
@@ -254,9 +268,11 @@ func (c *analysis) endProbes(needed []bool) []probe {
 	}}}
 }
 
-// lassoProbes returns the probes for the violation of a temporal property. All steps of
-// the loop are needed. The predicates on which the violation depends must keep their values.
-// No fairness condition that the loop does not take may become enabled.
+// lassoProbes returns the probes for the violation of a temporal property. A probe tests whether the outcome is the
+// same in a changed copy (trial) of one state. Here the predicates on which the violation depends must keep their
+// values, and no fairness condition that the loop does not take may become enabled.
+//
+// It also sets needed for all steps of the loop.
 func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 	b, last := c.behaviour, c.behaviour.Steps()
 	lasso, fault := c.evaluator.Lasso(b, c.goal.Property)
@@ -274,6 +290,7 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 		}
 		all = append(all, probe{state: i, same: func(trial []byte) bool {
 			values, fault := c.evaluator.Values(c.goal.Property, trial)
+			// Both are bit sets of the predicates that are true.
 			changed := values ^ lasso.States[i]
 			return fault == nil && changed&predicates == 0
 		}})
@@ -284,10 +301,12 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 	return append(all, c.fairnessProbes(len(lasso.States))...)
 }
 
-// fairnessProbes returns a probe for each state of the loop, which ends before the index end. The probe tests that the
-// loop remains fair: no fairness condition that the loop never takes becomes enabled in that state.
+// fairnessProbes returns a probe for each state of a counterexample's loop, which ends before the index end. A probe
+// tests whether the outcome is the same in a changed copy (trial) of its state. These test that the loop remains fair:
+// no fairness condition that the loop never takes becomes enabled.
 func (c *analysis) fairnessProbes(end int) (all []probe) {
 	loop, _ := c.evaluator.Loop(c.behaviour) // no fault: the behaviour was verified
+	// Counts reports whether one of the given moves belongs to the condition.
 	untaken := slices.DeleteFunc(c.m.ConditionsOn(loop), func(condition machine.Condition) bool {
 		return slices.ContainsFunc(loop, func(s machine.LoopState) bool { return condition.Counts(s.Taken) })
 	})
@@ -323,5 +342,6 @@ func (c *analysis) reproducesWith(needed []bool) bool {
 		}
 		short.States, short.Labels = append(short.States, slices.Clone(next)), append(short.Labels, label)
 	}
+	// The steps have just been replayed, so only the goal is left to check.
 	return c.evaluator.VerifyPrefix(short, short.Steps(), c.goal) == nil
 }

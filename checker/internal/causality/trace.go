@@ -22,6 +22,7 @@ const lateSteps = 2000
 // It adds the causes of each step and other explanations. For these it calls the spec's code, also in states that may
 // be unreachable. Explanations that are not ready shortly after ctx has ended are left out; traces never are.
 func AddTraces(ctx context.Context, r *result.Run, mostSteps int) {
+	// The user is waiting for an interrupted run to end, so long traces are cut to fewer steps.
 	if ctx.Err() != nil && (mostSteps == 0 || mostSteps > lateSteps) {
 		mostSteps = lateSteps
 	}
@@ -49,8 +50,11 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 		return // explanations call the spec, which may hang again
 	}
 	if res.Verdict == result.Violated {
+		// The spec's own explanation, if it has one, of why nothing ends the violation.
 		t.Lasts = describe.Lasts(m, property, b.States[b.Steps()])
-		if p := &m.Properties[property]; p.Violated == "" || p.Refines != nil { // unless the spec has its own words
+		// p.Violated is the spec's text for what is wrong. Derive an explanation if there is none, and always for a
+		// refinement.
+		if p := &m.Properties[property]; p.Violated == "" || p.Refines != nil {
 			t.Why = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Why(w, property, b) })
 		}
 	}
@@ -63,18 +67,23 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 func newTrace(ctx context.Context, r *result.Run, goal machine.Goal, b *machine.Behaviour, mostSteps int) *result.Trace {
 	m := r.Machine
 	if !r.SpecReturns() {
-		m = m.Concrete() // computing abstract states may not return either
+		// A call of the spec has not returned. Show no abstract states of refinements, whose mappings may not either.
+		m = m.Concrete()
 	}
 	t := describe.TraceOfEnd(m, b, mostSteps)
-	t.Shortest = b.Loop == machine.NoLoop && r.Simulation == nil // lassos and random walks may not be shortest
+	// Only a breadth-first search guarantees that, and only for a behaviour without a loop.
+	t.Shortest = b.Loop == machine.NoLoop && r.Simulation == nil
+	// Messages and causes need calls of the spec, which may hang again. And if the first steps were skipped because the
+	// trace is too long, causes would name steps that it does not show.
 	if !r.SpecReturns() || t.Skipped > 0 {
-		return t // the rest would repeat the call that does not return, or name steps that are not reached
+		return t
 	}
 	addFlows(ctx, t)
 	c := Causes(ctx, m, goal, b)
 	if c != nil {
 		for i, causes := range c.Steps {
 			step := &t.Steps[i+1] // the first one is the initial state
+			// Because lists the earlier steps that this one depends on. An idle step is not needed for the outcome.
 			step.Because, step.Idle = withFieldNames(m, causes), c.Idle[i]
 		}
 		t.Because = withFieldNames(m, c.End)
@@ -117,7 +126,8 @@ func supervised[T any](ctx context.Context, m *machine.Machine, f func(*machine.
 	done := make(chan []T, 1)
 	go func() {
 		defer close(done)
-		defer func() { _ = recover() }() // an explanation is not worth the result
+		// A panic must not lose the run's results for the sake of an explanation. done is then closed, which gives nil.
+		defer func() { _ = recover() }()
 		w := m.NewWorker()
 		var results []T
 		fault := supervise.Run(m, []*machine.Worker{w}, supervise.ExplainTimeout, func() { results = f(w) })

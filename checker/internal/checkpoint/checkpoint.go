@@ -81,7 +81,8 @@ func Open(path string, search Search) (*File, error) {
 		return nil, err
 	}
 	lockPath := path
-	if runtime.GOOS == "windows" { // a lock there would keep us from reading the file
+	// On Windows, a lock on the file itself would block our own reads, which use another handle.
+	if runtime.GOOS == "windows" {
 		lockPath += ".lock"
 	}
 	f := &File{
@@ -141,6 +142,7 @@ func (f *File) claim(description string) error {
 // the last commit, if there is one. The states are only valid during the call of add. If ctx ends, Read
 // returns its cause, and the caller must not add levels.
 func (f *File) Read(ctx context.Context, summary any, add func(states []uint64), endLevel func()) error {
+	// Cut off what follows the last commit, so that the loop can read to the end.
 	if err := f.rollBack(ctx, summary); err != nil {
 		return err
 	}
@@ -156,6 +158,7 @@ func (f *File) Read(ctx context.Context, summary any, add func(states []uint64),
 			return err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
+		// The mask has the bits that are stored of the following states. One precedes the first states.
 		case kind == maskFrame:
 			codec = seen.NewCodec(f.base, memory.Words(content))
 		case kind == statesFrame:
@@ -184,6 +187,7 @@ func (f *File) rollBack(ctx context.Context, summary any) error {
 			return err // it may be readable later, so nothing is cut
 		}
 		if kind == descriptionFrame || kind == commitFrame {
+			// The file may end here. The checksum of the next frame that is written continues from this one.
 			keptBytes, f.sum = frames.offset, frames.sum
 		}
 		if kind == commitFrame {
@@ -195,8 +199,11 @@ func (f *File) rollBack(ctx context.Context, summary any) error {
 }
 
 // Add appends states of a new level. The next call of EndLevel or Close returns the error, if there is one.
+//
+// States are packed: only the bits of a mask are stored, those in which some state differs from a base state.
 func (f *File) Add(states []uint64) {
-	f.uncommitted = nil // it does not describe these states
+	// Drop the previous level's summary if it is still unwritten: a commit must directly follow the end of its level.
+	f.uncommitted = nil
 	if f.codec == nil {
 		f.useMask(make([]uint64, len(f.base))) // no bit differs from the base yet
 	}
@@ -225,7 +232,8 @@ func (f *File) EndLevel(summary any) (err error) {
 	return f.commit()
 }
 
-// commit writes the uncommitted summary, if any. Then the levels are safe, even if the machine stops.
+// commit writes the summary of the last level, if that is still unwritten, and syncs the file. A restarted search
+// continues at the last such commit, so the levels are then safe, even if the machine stops.
 func (f *File) commit() error {
 	if f.uncommitted == nil {
 		return nil
@@ -272,13 +280,17 @@ func (f *File) newReader() *frameReader {
 }
 
 // next returns the next frame, or io.EOF. The content is valid until the next call.
+//
+// A frame is a head of 8 bytes and its content. The head has the kind in 1 byte, the size of the content in 3, and a
+// checksum in 4. The checksum continues that of the previous frame.
 func (r *frameReader) next() (kind byte, content []byte, err error) {
 	var head [headBytes]byte
 	if _, err := io.ReadFull(r.in, head[:]); err != nil {
 		return 0, nil, err
 	}
-	size := int(binary.LittleEndian.Uint32(head[:]) >> 8) // the head has the kind in 1 byte, the size in 3, the checksum in 4
-	words := size/memory.WordBytes + 1                    // enough for a partial word
+	size := int(binary.LittleEndian.Uint32(head[:]) >> 8) // without the kind
+	// The buffer consists of words, so that the content is aligned. One more covers a partial word.
+	words := size/memory.WordBytes + 1
 	r.buffer = slices.Grow(r.buffer[:0], words)[:words]
 	content = memory.Bytes(r.buffer)[:size]
 	if _, err := io.ReadFull(r.in, content); err != nil {

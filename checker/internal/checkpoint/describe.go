@@ -25,6 +25,7 @@ func Identify(m *machine.Machine, properties []int, symmetry bool) Search {
 	for _, a := range m.Actions {
 		all = append(all, a.Name, a.Excluded, a.Conjuncts, a.Params)
 		for _, p := range a.Params {
+			// The JSON of a parameter omits this field.
 			all = append(all, p.Elements)
 		}
 	}
@@ -39,6 +40,7 @@ func Identify(m *machine.Machine, properties []int, symmetry bool) Search {
 	if err != nil {
 		panic(err) // texts and numbers cannot fail
 	}
+	// States are stored as their differences from this base: the first initial state, if there is one.
 	base := make([]uint64, m.StateBytes/memory.WordBytes)
 	if len(m.Init) > 0 {
 		copy(memory.Bytes(base), m.Init[0])

@@ -40,6 +40,8 @@ func Begin(ctx context.Context, m *machine.Machine, o engine.Options) (s *Search
 }
 
 // resume loads the last record, and verifies the checksums of all states.
+//
+// The record is the file that describes the complete levels, and where they end in each partition's file.
 func (s *Search) resume(ctx context.Context) error {
 	if err := s.Reload(); err != nil {
 		return err
@@ -50,7 +52,9 @@ func (s *Search) resume(ctx context.Context) error {
 		const begin = 0
 		err := w.readPartition(partition, begin, end, func([]uint64) error { return ctx.Err() }) // reading verifies
 		if ctx.Err() != nil {
-			break // no step will succeed, and the report verifies what it reads
+			// Skipping the rest is safe: with ctx ended, the search adds no level, and the report verifies the blocks
+			// that it reads.
+			break
 		}
 		if err != nil {
 			return err
@@ -65,15 +69,18 @@ func (s *Search) create(ctx context.Context, file *checkpoint.File) error {
 	if err := s.claimDirectory(); err != nil {
 		return err
 	}
+	// All checksums depend on the ID, so that files of another search are rejected.
 	s.ID = rand.Uint64()
 	partitions := cmp.Or(s.o.Partitions, max(minPartitions, s.o.Workers))
 	s.Offsets = [][]int64{make([]int64, partitions)} // the first level begins at 0 in each file
+	// Read the checkpoint twice: to find the bits of a state that must be stored, and then to distribute the states.
 	if err := s.findMask(ctx, file); err != nil {
 		return err
 	}
 	if err := s.divide(ctx, file); err != nil {
 		return err
 	}
+	// Write the input for the first level that is searched on disk.
 	if err := s.writeFirstCandidates(); err != nil {
 		return err
 	}
@@ -83,6 +90,7 @@ func (s *Search) create(ctx context.Context, file *checkpoint.File) error {
 // claimDirectory creates the directory for the search. It returns an error if there are files of somebody else.
 func (s *Search) claimDirectory() error {
 	entries, _ := os.ReadDir(s.dir) // usually it does not exist
+	// An empty marker file shows that a search has made the directory, so that its files may be overwritten.
 	if _, err := os.Stat(s.path(markerName)); errors.Is(err, fs.ErrNotExist) && len(entries) > 0 {
 		return fmt.Errorf("%s has files that are not those of a search", s.dir)
 	}
@@ -93,10 +101,11 @@ func (s *Search) claimDirectory() error {
 	)
 }
 
-// findMask sets the first mask for packing states: the bits in which some state of the checkpoint differs from the
-// base state.
+// findMask sets the first mask for packing states: the bits in which some state of the checkpoint differs from the base
+// state. Only these bits are stored on disk.
 func (s *Search) findMask(ctx context.Context, file *checkpoint.File) error {
 	mask := make([]uint64, s.stateWords)
+	// This codec has an empty mask. It packs nothing here, and is only asked in which bits states differ from the base.
 	narrowest := s.codec(mask)
 	addBits := func(states []uint64) {
 		for word, bits := range narrowest.MaskFor(states) {
@@ -109,8 +118,9 @@ func (s *Search) findMask(ctx context.Context, file *checkpoint.File) error {
 	return err
 }
 
-// divide reads the levels of the checkpoint, and appends each state to the file of its partition. It adds the levels
-// to the record, and the checkpoint's summary to s.Pending.
+// divide reads the levels of the checkpoint, and appends each state to the file of its partition, which its hash
+// selects. It records the size of each level, and where it ends in each file. The checkpoint's counts and discoveries
+// go to s.Pending; they are reported once the next level is completed on disk.
 func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 	writers := make([]*stateWriter, s.Partitions())
 	for i := range writers {
@@ -118,7 +128,7 @@ func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 		if err != nil {
 			return err
 		}
-		defer f.Close() // save syncs the file, and returns the errors that closing could
+		defer f.Close() // a failed write shows later, when save syncs the file
 		writers[i] = &stateWriter{}
 		const offset = 0
 		writers[i].reset(s, i, f, offset)
@@ -145,14 +155,16 @@ func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 	return cmp.Or(err, failed)
 }
 
-// writeFirstCandidates writes the candidates for the first steps. The last level of the checkpoint has not been
+// writeFirstCandidates writes the input for the first level that is searched on disk. Each level begins with
+// candidates: states that are stored and expanded if they are new. The last level of the checkpoint has not been
 // expanded, so its states become candidates again. If the checkpoint has no level, the initial states do.
 func (s *Search) writeFirstCandidates() error {
 	w := s.newWorker()
 	defer w.close()
 	if s.Depth() > 0 {
-		// The steps will write the same states in the same order with the same codec, and so the same bytes. The level
-		// stays readable even if only some of them succeed.
+		// The level is in the partitions' files already, and will be overwritten with the same bytes: the same states
+		// in the same order, packed alike. So it stays readable if the search ends halfway, and s.Restored lets Finish
+		// report it.
 		last := s.Depth() - 1
 		s.Restored = &restoredLevel{Ends: s.Offsets[last+1], Size: s.Sizes[last]}
 		// Remove the level from the record. Its start remains, as the offset for the next level.
@@ -160,8 +172,10 @@ func (s *Search) writeFirstCandidates() error {
 		s.Distinct -= s.Restored.Size
 	} else {
 		w.expander.AddInitial()
+		// The initial states count as generated once their level is complete.
 		s.Pending.MoveFrom(&w.expander.Summary)
-		s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words()) // it must fit the initial states
+		// The mask of the stored bits is still empty. It must have those in which the initial states vary.
+		s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words())
 	}
 	for partition, begin := range s.Offsets[s.Depth()] {
 		produce := func() error {
@@ -172,7 +186,8 @@ func (s *Search) writeFirstCandidates() error {
 			return w.outbox.add(w.expander.Batch.Words())
 		}
 		name := fmt.Sprintf(candidatesName, s.Depth(), partition)
-		_, err := w.outbox.collect(name, produce) // a new worker keeps no file in memory
+		// collect returns a file only if it keeps it in memory, which a new worker never does.
+		_, err := w.outbox.collect(name, produce)
 		if err != nil {
 			return err
 		}
@@ -188,6 +203,7 @@ func (s *Search) Recheck(ctx context.Context) error {
 		return nil // nothing to compare, or levels that may lack states
 	}
 	r := bfs.Search(ctx, s.plan.Machine, engine.Options{
+		// The empty list, unlike nil, requests no counterexamples.
 		Properties: s.plan.Properties, Behaviours: []int{}, Symmetry: s.o.Symmetry, NoCoverage: true,
 		Workers: s.o.Workers, StepTimeout: s.o.StepTimeout,
 		MaxStates: states, MaxDepth: s.Depth(), MaxMemory: max(s.o.MaxMemory, leastMemory),
@@ -204,6 +220,7 @@ func (s *Search) Recheck(ctx context.Context) error {
 // agreesWith reports whether s agrees with a shorter search: their common levels have the same sizes, and s has found
 // every violation and witness of r.
 func (s *Search) agreesWith(r *result.Run) bool {
+	// The caller has made sure that s has no fault, so one in r is a difference.
 	if r.Fault != nil {
 		return false
 	}
@@ -220,6 +237,7 @@ func (s *Search) agreesWith(r *result.Run) bool {
 	saved := s.allDiscoveries()
 	for _, res := range r.Results {
 		goal := machine.Goal{Property: s.plan.Machine.Property(res.Property)}
+		// IfFound is the verdict that a discovery gives: violated or, for a witness, reached.
 		if res.Verdict == result.IfFound(res.Kind) && saved.Discovery(goal) == nil {
 			return false
 		}

@@ -55,15 +55,18 @@ type outbox struct {
 	hashes    []uint64    // buffer
 }
 
-// collect writes a file of candidates with the given name. It calls produce, which must pass the states to o.add. If
-// the file is small enough to stay in memory, collect returns it instead of writing it.
+// collect writes a file of candidates (successor states for the next level) with the given name. It calls produce,
+// which must pass the states to o.add. If the file is small enough to stay in memory, collect returns it instead of
+// writing it.
 func (o *outbox) collect(name string, produce func() error) (kept *candidateFile, err error) {
+	// Reset the outbox for the new file. The seed is the initial value of its checksums.
 	o.name, o.seed, o.codec = name, o.s.seed(name), o.s.lastCodec()
 	o.draft, o.unwritten, o.size = nil, o.unwritten[:0], 0
 	for i := range o.sections {
 		o.sections[i], o.spans[i] = o.sections[i][:0], o.spans[i][:0]
 	}
 	err = produce()
+	// Append the states that still wait in the buffer of each partition, and then the table of contents.
 	for i := range o.sections {
 		if err == nil && len(o.sections[i]) > 0 {
 			err = o.endSection(i)
@@ -78,6 +81,7 @@ func (o *outbox) collect(name string, produce func() error) (kept *candidateFile
 		}
 		err = o.flush()
 	}
+	// The draft is the file under a temporary name. finish renames it, or removes it after an error.
 	if o.draft != nil {
 		err = o.draft.finish(err)
 	}
@@ -103,10 +107,13 @@ func (o *outbox) add(states []uint64) error {
 }
 
 // endSection packs the states that were collected for a partition, and appends them to the file as a section.
+//
+// A section is a header, the mask of the bits that vary, and the states reduced to these bits.
 func (o *outbox) endSection(partition int) error {
 	states, start := o.sections[partition], len(o.unwritten)
 	pack := func() (fit bool) {
-		withHeader := append(o.unwritten[:start], 0) // endBlock sets it
+		// Reserve a word for the header, which endBlock fills in. Cutting at start drops a failed attempt.
+		withHeader := append(o.unwritten[:start], 0)
 		head := append(withHeader, o.codec.Mask()...)
 		o.unwritten, fit = o.codec.Pack(head, states)
 		return fit
@@ -114,27 +121,31 @@ func (o *outbox) endSection(partition int) error {
 	fit := pack()
 	if !fit { // some bits vary for the first time: pack again with a wider mask
 		o.codec = o.s.codec(o.codec.MaskFor(states))
-		pack()
+		pack() // now they fit
 	}
 	o.spans[partition] = o.endBlock(start, sectionTag, o.spans[partition])
 	o.sections[partition] = states[:0]
-	if len(o.unwritten) <= max(o.keepWords, sequentialWords) { // it may stay in memory, or is not worth a write yet
+	// A file of up to keepWords stays in memory. A larger one is written in pieces of at least sequentialWords.
+	if len(o.unwritten) <= max(o.keepWords, sequentialWords) {
 		return nil
 	}
 	return o.flush()
 }
 
-// appendLists appends the end of the file: for each partition a list with the spans (offset and size) of its sections,
-// and then the spans of these lists.
+// appendLists appends the table of contents that ends a file of successor states. The states are in sections, each for
+// one partition. For each partition it appends a list with the spans (offset and size) of its sections. Then it appends
+// the spans of these lists, so that a reader can find its list from the end of the file.
 func (o *outbox) appendLists() {
 	listSpans := make([]uint64, 0, spanWords*len(o.spans))
 	for partition, spans := range o.spans {
 		start := len(o.unwritten)
-		withHeader := append(o.unwritten, 0) // endBlock sets it
+		// Reserve a word for the header, which endBlock fills in with a checksum and the partition.
+		withHeader := append(o.unwritten, 0)
 		o.unwritten = append(withHeader, spans...)
 		listSpans = o.endBlock(start, uint32(partition), listSpans)
 	}
 	o.unwritten = append(o.unwritten, listSpans...)
+	// endBlock has counted the lists, but these spans are in no block.
 	o.size += int64(len(listSpans))
 }
 
@@ -159,8 +170,9 @@ func (o *outbox) flush() (err error) {
 	return err
 }
 
-// candidatesFrom returns the file with the candidates for the next level that a partition has generated. Each step
-// reads from all of these files. They stay open, since otherwise a level would open files for each pair of partitions.
+// candidatesFrom returns the file of the successors (candidates for the next level) that a partition has generated.
+// Every partition reads its share from all of these files. They stay open, since otherwise a level would open a file
+// for each pair of partitions.
 func (s *Search) candidatesFrom(partition int) (*candidateFile, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -189,7 +201,8 @@ type inbox struct {
 	states []uint64
 }
 
-// read calls visit for the candidates of a partition in a file, in the order in which they were added.
+// read calls visit for the candidates of a partition in a file, in the order in which they were added. Candidates are
+// successor states that may be new. They are stored in sections; a span is the offset and size of one.
 func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(states []uint64) error) error {
 	if err := in.readList(s, f, partition); err != nil {
 		return err
@@ -200,6 +213,7 @@ func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(sta
 		if err != nil {
 			return err
 		}
+		// After its header, a section has the mask of the bits that vary, and then the states reduced to these bits.
 		mask, packed := section[headerWords:][:s.stateWords], section[headerWords+s.stateWords:]
 		if in.codec == nil || !slices.Equal(mask, in.codec.Mask()) {
 			in.codec = s.codec(mask)
@@ -216,11 +230,12 @@ func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(sta
 	return nil
 }
 
-// readList starts reading a file, and sets in.spans to the sections of a partition.
+// readList starts reading a file of successor states. It sets in.spans to the spans (offset and size) of the sections
+// that have the states of one partition. The file has a list of these for each partition.
 func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
 	const noReadAhead = 0 // what follows belongs to other partitions
 	in.reset(s, f.name, f.seed, f, noReadAhead)
-	// The file ends with the span (offset and size) of each partition's list.
+	// The file ends with the span of each partition's list, in the order of the partitions.
 	spanOffset := f.sizeWords - int64(spanWords*(s.Partitions()-partition))
 	if spanOffset < 0 {
 		return s.errDamaged(f.name)
@@ -229,7 +244,8 @@ func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
 	if err != nil {
 		return err
 	}
-	// This span has no checksum. But if it is wrong, it does not lead to a block with the right checksum and tag.
+	// This span has no checksum, so check that it is not empty and lies before spanOffset. If it is wrong in another
+	// way, it does not lead to a block with the right checksum and with the partition as its tag.
 	offset, size := span[0], span[1]
 	if offset > uint64(spanOffset) || size == 0 || size > uint64(spanOffset)-offset {
 		return s.errDamaged(f.name)

@@ -100,12 +100,13 @@ func (r *record) Partitions() int { return len(r.Offsets[0]) }
 // defaultMemory is used if the options have no limit.
 const defaultMemory = 1 << 30
 
-// newSearch returns a search without a record.
+// newSearch returns a search that has neither read nor written any files, and so has no levels yet.
 func newSearch(m *machine.Machine, o engine.Options) *Search {
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
 	o.MaxMemory = memory.Limit(cmp.Or(o.MaxMemory, defaultMemory))
+	// Only safety properties are checked: temporal ones need the steps between states, which are not stored.
 	plan := o.Plan(m, m.Safety(o.Properties))
 	return &Search{
 		Started: time.Now(), o: o, plan: plan, identity: checkpoint.Identify(m, plan.Properties, o.Symmetry),
@@ -141,6 +142,7 @@ func (s *Search) Reload() error {
 	if err := s.readJSON(name, s.recordSeed(name), &r); err != nil {
 		return err
 	}
+	// This closes only the files of successors that were open for the old level; s remains usable.
 	s.Close()
 	s.record, s.savedDepth = r, depth
 	return nil
@@ -158,6 +160,8 @@ func (s *Search) Close() {
 }
 
 // codec returns the codec that packs states to the bits of a mask. Codecs are cached, since making one is slow.
+//
+// The mask has the bits in which states may differ from the base state. The others are not stored.
 func (s *Search) codec(mask []uint64) *seen.Codec {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -190,14 +194,16 @@ func (s *Search) Ends() (ends bool, why error) {
 	return ends, why
 }
 
-// Run searches in this process until the search ends, or returns the error of a step.
+// Run searches in this process until the search ends, or returns the error of a step. A step is the work of one
+// partition for one level.
 //
-// Unlike steps in different processes, it keeps the partitions open, has a filter of their fingerprints in memory,
-// and passes results and small sets of candidates from level to level without files. That is what makes narrow
-// levels cheap.
+// Unlike steps in different processes, Run keeps the partitions open, and has a Bloom filter of their states in memory.
+// It also passes results and small sets of candidates (successor states) from level to level without files. That is
+// what makes narrow levels cheap.
 func (s *Search) Run(ctx context.Context) error {
 	// Each partition keeps a file of candidates for the level that is read, and one for the level that is written.
 	const keptLevels = 2
+	// The size up to which such a file stays in memory.
 	keepWords := min(maxKeptWords, s.budget(keptCandidatesShare)/keptLevels/s.Partitions())
 	workers := make([]*worker, s.o.Workers)
 	for i := range workers {
@@ -219,6 +225,9 @@ func (s *Search) Run(ctx context.Context) error {
 
 // runLevels completes one level after the other until the search ends, and saves a record now and then. In each
 // level, the workers take one step for each partition. It returns the first error of a step.
+//
+// A step finds the new states of one partition, and expands them. A record is the file from which a search can
+// continue.
 func (s *Search) runLevels(ctx context.Context, workers []*worker, partitions []*partition) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -234,6 +243,7 @@ func (s *Search) runLevels(ctx context.Context, workers []*worker, partitions []
 		})
 		return context.Cause(ctx)
 	}
+	// Build the Bloom filters of the stored states, which save most lookups on disk.
 	err := forEach(func(w *worker, p *partition) error { return w.loadFilter(ctx, p) })
 	if err != nil {
 		return err
@@ -305,19 +315,25 @@ func (s *Search) CompleteLevel() error {
 
 // completeLevel is the barrier between two levels: it discards the candidates that the steps have read, and adds their
 // results, one for each partition, to the record.
+//
+// A step is the work of one partition for one level. Its candidates are the successors of the level before.
 func (s *Search) completeLevel(results []stepResult) {
+	// This closes only the files of candidates; s remains usable.
 	s.Close()
 	clear(s.candidates)
-	if s.Depth() != s.savedDepth { // otherwise a restarted search needs these candidates
+	// Keep the files if the last saved record is for this level: a restarted search would need them.
+	if s.Depth() != s.savedDepth {
 		_ = os.RemoveAll(s.path(fmt.Sprintf(levelName, s.Depth()))) // if it fails, save tries again
 	}
 
 	// The search in memory expands a level only after it has decided to go on, while a step expands its states at
 	// once. So the results of expanding count one level later, and both searches end with the same counts.
+	// They wait in s.Pending until then.
 	s.Summary.MoveFrom(&s.Pending)
 	var ends []int64
 	var size uint64
-	mask := slices.Clone(s.lastCodec().Mask()) // the bits that vary in some state or candidate
+	// States are stored with only the bits of a mask. It must grow by the bits that vary in the new successors.
+	mask := slices.Clone(s.lastCodec().Mask())
 	for partition := range results {
 		r := &results[partition]
 		ends = append(ends, r.End)
@@ -332,22 +348,27 @@ func (s *Search) completeLevel(results []stepResult) {
 		}
 	}
 	s.addLevel(ends, size)
+	// If the last level of the checkpoint was being repeated, that is done now.
 	s.Restored = nil
 	if !slices.Equal(mask, s.lastCodec().Mask()) {
 		s.Masks = append(s.Masks, mask)
-		clear(s.codecs) // most were for masks between the last two
+		// Drop the cached codecs. Most were for intermediate masks, which no file will use again.
+		clear(s.codecs)
 	}
 }
 
-// save writes a record. Then the complete levels are safe, even if the machine stops.
+// save writes a record: the file with the offsets, counts and discoveries from which a search can continue. Then the
+// complete levels are safe, even if the machine stops.
 //
-// Everything that the record refers to is on disk before the record is, and the previous record and its
-// candidates are removed last. So there is a usable record at any moment.
+// The record refers to the states, and to the candidates (successor states) for the next level. These are on disk
+// before the record is, and the previous record and its candidates are removed last. So there is a usable record at any
+// moment.
 func (s *Search) save() error {
 	depth := s.Depth()
 	for i := range s.Partitions() {
 		candidates := fmt.Sprintf(candidatesName, depth, i)
 		if f := s.candidates[i]; f != nil && f.file == nil { // they are only in memory
+			// No sync yet: that follows below, also for the files that were written earlier.
 			if err := s.writeFile(candidates, memory.Bytes(f.words), noSync); err != nil {
 				return err
 			}
@@ -363,7 +384,7 @@ func (s *Search) save() error {
 		return err
 	}
 	s.savedDepth = depth
-	// Not all systems can sync directories.
+	// Sync the directories, so that the new names are on disk too. Not all systems can, so errors are ignored.
 	_ = syncFile(s.path(fmt.Sprintf(levelName, depth)))
 	_ = syncFile(s.dir)
 	for _, level := range levelsIn(s.dir) {
@@ -381,6 +402,7 @@ func (s *Search) ReportProgress() {
 	}
 	s.o.Progress(engine.Progress{
 		Distinct: s.Distinct, Generated: s.Summary.Generated, Depth: s.Depth(), Frontier: s.frontier(),
+		// A search on disk divides up its whole limit, so that is reported as its memory.
 		Memory: s.o.MaxMemory, Elapsed: time.Since(s.Started), Found: s.Summary.Decided(),
 	})
 }

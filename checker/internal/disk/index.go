@@ -99,11 +99,14 @@ func (s *Search) openRuns(partition int, end int64) (runs []*run) {
 		if r.end <= covered {
 			_ = os.Remove(s.path(r.name)) // it was merged, but the step was killed before removing it
 		}
+		// It overlaps the opened runs, or would leave a gap after them.
 		if r.begin != covered {
 			continue
 		}
 		f, err := os.Open(s.path(r.name))
-		if err == nil { // another attempt may have merged it just now
+		// If it cannot be opened, another attempt at this step may have merged and removed it just now. The index is
+		// then shorter, and is extended again when needed.
+		if err == nil {
 			r.file, covered = f, r.end
 			runs = append(runs, r)
 		}
@@ -119,8 +122,10 @@ func (p *partition) indexed() int64 {
 	return p.runs[len(p.runs)-1].end
 }
 
-// extendIndex adds runs for the states before the offset end, unless only few are missing.
+// extendIndex makes the index of a partition cover its states up to the offset end. The index consists of runs: sorted
+// files with an entry for each state, made of its fingerprint and the offset of its block.
 func (w *worker) extendIndex(ctx context.Context, p *partition, end int64) error {
+	// Scanning a few states is cheaper than building a run for them.
 	if end-p.indexed() < unindexedWords {
 		return nil
 	}
@@ -144,10 +149,12 @@ func (w *worker) extendIndex(ctx context.Context, p *partition, end int64) error
 	return w.addRun(ctx, p, entries, end)
 }
 
-// addRun adds a run to the index, with the entries for the states from p.indexed() up to end. The newest runs are
-// merged into it, until the one before it is more than about mergeRatio times as large.
+// addRun adds a run (a file of sorted entries) to the index of a partition, for the states from p.indexed() up to end.
+// To keep the runs few, the newest ones are merged into it, until the one before it is more than about mergeRatio times
+// as large.
 func (w *worker) addRun(ctx context.Context, p *partition, entries []uint64, end int64) error {
 	slices.Sort(entries)
+	// The inputs of the merge: the new entries in memory, and then a cursor for each old run.
 	sources := []*cursor{{entries: entries}}
 	kept, begin, total := len(p.runs), p.indexed(), len(entries) // p.runs[:kept] are not merged
 	for kept > 0 && p.runs[kept-1].entries/mergeRatio < total {
@@ -156,12 +163,14 @@ func (w *worker) addRun(ctx context.Context, p *partition, entries []uint64, end
 		begin = old.begin
 		total += old.entries
 		c := &cursor{unread: old.entries}
+		// Read in large pieces, but not more than the run has.
 		readAhead := min(sequentialWords, old.homePages()*pageWords)
 		c.pages.reset(w.s, old.name, old.seed, old.file, readAhead)
 		sources = append(sources, c)
 	}
 
 	merged := w.s.newRun(p.number, begin, end, total)
+	// A draft gets its final name only when finish is called without an error.
 	d, err := w.s.newDraft(merged.name)
 	if err != nil {
 		return err
@@ -210,14 +219,17 @@ func readPage(run *blockReader, page int) ([]uint64, error) {
 	return block[headerWords : headerWords+count], nil
 }
 
-// writeRun merges the sorted entries of all sources, and writes them as the pages of a run. An entry goes to the home
-// page of its fingerprint or, if that is full, to the next page with room.
+// writeRun merges the sorted entries of all sources, and writes them to d as the pages of r, a file of the index.
+//
+// Fingerprints are spread evenly and in order over the first r.homePages() pages, which gives each a home page. An
+// entry goes to its home page or, if that is full, to the next page with room.
 func writeRun(ctx context.Context, d *draft, r *run, sources []*cursor) error {
 	out := bufio.NewWriterSize(d, sequentialWords*memory.WordBytes)
 	block := make([]uint64, pageWords)
 	page, used := 0, 0 // the current page, and its number of entries
 	endPage := func() {
 		clear(block[headerWords+used:])
+		// The header gets the number of entries and a checksum.
 		seal(block, uint32(used), r.seed, int64(page)*pageWords)
 		_, _ = out.Write(memory.Bytes(block)) // Flush returns the error
 		page, used = page+1, 0
@@ -265,8 +277,12 @@ func takeLeast(sources []*cursor) (uint64, error) {
 	return entry, nil
 }
 
-// findBlocks looks up n fingerprints in a run. It returns the blocks that have a state with one of them, as offsets
-// divided by blockAlignment, sorted and without duplicates. It is fast if the fingerprints are nearly sorted.
+// findBlocks looks up n fingerprints in a run (a sorted file of the index). It returns the blocks that have a state
+// with one of them, as offsets divided by blockAlignment, sorted and without duplicates. It is fast if the fingerprints
+// are nearly sorted.
+//
+// An entry of the run has a fingerprint in its upper half and a block in its lower half. It is in the page that r.home
+// computes from the fingerprint, or in a later one if that was full.
 func (w *worker) findBlocks(r *run, fingerprints iter.Seq[uint32], n int) ([]uint32, error) {
 	runWords := int64(r.homePages()) * pageWords
 	w.pages.reset(w.s, r.name, r.seed, r.file, aheadWords(n, runWords, pageWords))
@@ -288,7 +304,8 @@ func (w *worker) findBlocks(r *run, fingerprints iter.Seq[uint32], n int) ([]uin
 			for ; i < len(entries) && entryFingerprint(entries[i]) == fingerprint; i++ {
 				blocks = append(blocks, uint32(entries[i])) // the lower half is the block
 			}
-			// An entry is only moved beyond full pages, and the entries are sorted across pages.
+			// The next page can have more entries for the fingerprint only if this page is full, and has no larger
+			// fingerprint: entries are sorted across pages.
 			hasRoom, hasLarger := len(entries) < pageEntries, i < len(entries)
 			if hasRoom || hasLarger {
 				break

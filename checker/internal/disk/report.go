@@ -15,12 +15,15 @@ import (
 // has ended the search, or nil. It becomes the reason why the run is incomplete; a *machine.Fault is reported as an
 // error of the spec. Afterwards s must not be used.
 func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
+	// This closes only the open files of successors.
 	s.Close()
 	var unsaved error
 	if s.savedDepth != s.Depth() {
 		unsaved = s.save()
 	}
-	if s.Restored != nil { // no level was completed on disk, so report all that the checkpoint knows
+	// The last level of the checkpoint was taken out to be expanded on disk, and that was not completed. Put it back,
+	// with the checkpoint's counts and discoveries, which wait in s.Pending.
+	if s.Restored != nil {
 		s.Summary.MoveFrom(&s.Pending)
 		s.addLevel(s.Restored.Ends, s.Restored.Size)
 	}
@@ -39,6 +42,7 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 	if fault, ok := errors.AsType[*machine.Fault](ended); ok {
 		engine.EndWithFault(r, fault)
 	}
+	// AttributeSteps completes the results of step invariants that apply only to some actions.
 	return r.AttributeSteps(), nil
 }
 
@@ -51,6 +55,7 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 		if !s.plan.WantsBehaviour(d.Goal) {
 			continue
 		}
+		// Build the counterexample or witness from the stored levels.
 		d.Behaviour, err = w.rebuild(ctx, d)
 		if err != nil {
 			return nil, err
@@ -70,7 +75,9 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 		}
 		s.plan.Conclude(r, &s.Summary, exists)
 	}
+	// A search on disk divides up its whole limit, so that is reported as its memory.
 	r.MemoryBytes, r.Seconds = s.o.MaxMemory, time.Since(s.Started).Seconds()
+	// Temporal properties cannot be checked on disk. List the requested ones as incomplete.
 	engine.LeaveOutTemporal(r, m.Requested(s.o.Properties))
 	return r, err
 }
@@ -85,13 +92,16 @@ func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Beh
 	)
 	m := w.s.plan.Machine
 	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+mapEntryBytes)) // the marks that fit into half of the memory
+	// By level: the states from which the discovery can be reached by going one level further with each step.
 	marked := make([]map[string]bool, d.Level+1)
 	for level := d.Level; level >= 0; level-- {
+		// In the discovery's own level, a state must show it. In earlier ones, it must have a marked successor.
 		leads := func(state []byte) bool { return w.expander.Exhibits(d, state) }
 		if level < d.Level {
 			leads = func(state []byte) bool { return w.hasSuccessorIn(marked[level+1], state) }
 		}
 		levelsLeft := level + 1 // they share the room equally
+		// If not all fit, take the least in byte order, so that the choice does not depend on the partitions.
 		states, err := w.leastStates(ctx, level, max(leastMarks, room/levelsLeft), leads)
 		if err != nil {
 			return nil, err
@@ -115,6 +125,7 @@ func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Beh
 
 // hasSuccessorIn reports whether a state has a successor in a set.
 func (w *worker) hasSuccessorIn(set map[string]bool, state []byte) bool {
+	// Successors fills the expander's batch. Representatives returns that as it is stored: with symmetry, renamed.
 	w.expander.Successors(state)
 	successors := w.expander.Representatives()
 	for i := range successors.Len() {
@@ -129,7 +140,8 @@ func (w *worker) hasSuccessorIn(set map[string]bool, state []byte) bool {
 // they do not depend on the number of workers and partitions. Once ctx has ended, it returns as soon as it has one.
 func (w *worker) leastStates(ctx context.Context, level, n int, test func(state []byte) bool) ([]string, error) {
 	var least []string
-	bound := "" // if not empty, n states up to this one have passed
+	// If not empty, n states up to this one have passed. So larger ones need no test.
+	bound := ""
 	err := w.readLevel(level, func(state []byte) (more bool) {
 		if (bound == "" || string(state) < bound) && test(state) {
 			least = append(least, string(state))

@@ -114,24 +114,35 @@ func (w *stateWriter) add(states []uint64) error {
 	return nil
 }
 
-// endBlock packs the states in w.partial into a block, and appends it to w.blocks. It writes these to the file if
-// there are many.
+// endBlock compresses the states in w.partial into a block of the partition's file, and appends it to the buffer
+// w.blocks. It writes the buffer to the file if that is large.
+//
+// The codec keeps only the bits of a state that are in its mask: those that are known to vary. A block is a header, the
+// packed states, and padding.
 func (w *stateWriter) endBlock() error {
 	const bufferedWords = 1 << 12
 	start := len(w.blocks)
-	withHeader := append(w.blocks, 0) // seal sets it
+	// Reserve a word for the header, which seal fills in below.
+	withHeader := append(w.blocks, 0)
 	blocks, fit := w.codec.Pack(withHeader, w.partial)
 	if !fit {
-		// The mask came from the steps that wrote these candidates. So one of them was repeated with other results.
+		// These states were generated as successors in the previous level, and the mask was then widened to cover all
+		// successors. So a state can only fail to fit if that work was repeated later, as after a crash, and gave
+		// different successors.
 		return errors.New("a repeated step has found other states: the spec is not deterministic")
 	}
+	// The size includes the header, and is rounded up to the alignment of blocks.
 	size := blockWords(len(blocks) - start - headerWords)
-	blocks = append(blocks, make([]uint64, start+size-len(blocks))...)  // padding
-	maskIndex, count := len(w.s.Masks)-1, len(w.partial)/w.s.stateWords // the codec is that of the last mask
+	blocks = append(blocks, make([]uint64, start+size-len(blocks))...) // padding
+	// The tag in the header tells a reader how to unpack: with which mask (a writer always uses the newest), and how
+	// many states.
+	maskIndex, count := len(w.s.Masks)-1, len(w.partial)/w.s.stateWords
 	tag := maskIndex<<countBits | count
+	// seal writes the tag and a checksum, which also covers the file's seed and the block's offset.
 	seal(blocks[start:], uint32(tag), w.seed, w.end)
 	w.blocks, w.partial = blocks, w.partial[:0]
 	w.end += int64(size)
+	// The index could not refer to a block beyond this offset.
 	if w.end >= maxOffset {
 		return fmt.Errorf("%s has reached 256 GiB; search again with more partitions", w.file.Name())
 	}
@@ -174,11 +185,14 @@ func (r *stateReader) read(offset int64) (states []uint64, next int64, err error
 	if err != nil {
 		return nil, 0, err
 	}
-	// The tag is needed to find the end of the block, so it is used before the checksum is verified.
+	// The tag in the header has the number of states, and above it the index of the mask (the set of stored bits) with
+	// which they were packed. The size of the block follows from these. So they are used before the checksum can be
+	// verified, and must be checked for range.
 	maskIndex, count := int(tagOf(header)>>countBits), int(tagOf(header)%(1<<countBits))
 	if maskIndex >= len(r.s.Masks) || count == 0 || count > r.s.blockStates() {
 		return nil, 0, r.s.errDamaged(r.name)
 	}
+	// Neighbouring blocks usually have the same mask, so the codec is kept.
 	if r.codec == nil || maskIndex != r.mask {
 		r.codec, r.mask = r.s.codec(r.s.Masks[maskIndex]), maskIndex
 	}
@@ -220,6 +234,7 @@ func (w *worker) readPartition(number int, begin, end int64, visit func(states [
 
 // readLevel calls visit for the states of a complete level, until it returns false.
 func (w *worker) readLevel(level int, visit func(state []byte) (more bool)) error {
+	// Offsets[level] has, for each partition, where the level begins in its file.
 	for partition, begin := range w.s.Offsets[level] {
 		end := w.s.Offsets[level+1][partition]
 		err := w.readPartition(partition, begin, end, func(states []uint64) error {
@@ -272,9 +287,11 @@ func (f filter) mayHave(fingerprint uint32) bool {
 	return *word&bits == bits
 }
 
-// loadFilter gives a partition a filter with all its states.
+// loadFilter gives a partition a Bloom filter with the fingerprints (32-bit hashes) of all its states. The filter
+// recognizes most new states without reading the disk.
 func (w *worker) loadFilter(ctx context.Context, p *partition) error {
 	s := w.s
+	// The partitions divide the filters' share of the memory equally.
 	p.filter = memory.Allocate(max(1, s.budget(filterShare)/s.Partitions()))
 	const begin = 0
 	return w.scan(p, begin, s.completeEnd(p.number), func(_ int64, states []uint64) error {

@@ -65,12 +65,15 @@ type stepResult struct {
 
 // newWorker returns a worker with its share of the memory. The caller must close it.
 func (s *Search) newWorker() *worker {
+	// The memory is budgeted in sixteenths, and divided equally among the workers.
 	share := func(sixteenths int) int { return s.budget(sixteenths) / s.o.Workers }
-	// The outbox has a section for each partition, for a whole number of states.
+	// The outbox collects successors in one buffer (section) for each partition. Each holds a whole number of states.
 	sectionStates := max(1, min(maxSectionWords, share(outboxShare)/s.Partitions())/s.stateWords)
 	sectionWords := sectionStates * s.stateWords
-	tableSize := max(share(tableShare), 2*(s.stateWords+tableWords)) // words; at least two candidates
-	entries := max(share(indexShare), s.blockStates())               // for the index; at least those of one block
+	// The table removes duplicates among incoming states. Its size is in words, and suffices for at least two.
+	tableSize := max(share(tableShare), 2*(s.stateWords+tableWords))
+	// The buffer for new entries of the index has one word for each state, and must hold those of one block.
+	entries := max(share(indexShare), s.blockStates())
 
 	w := &worker{
 		s: s, expander: s.plan.NewExpander(),
@@ -78,6 +81,7 @@ func (s *Search) newWorker() *worker {
 		outbox:    outbox{s: s, spans: make([][]uint64, s.Partitions())},
 		allocated: memory.Allocate(tableSize + entries + s.Partitions()*sectionWords),
 	}
+	// Cut the one allocation into these three parts.
 	free := w.allocated
 	take := func(words int) []uint64 {
 		taken := free[:words:words]
@@ -103,22 +107,28 @@ func (w *worker) close() {
 // be closed.
 func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 	s, e := w.s, w.expander
-	// These depend only on the record. So all steps of a level check the same properties, in whatever order they run.
+	// The next two values come from the record of the complete levels. So all steps of a level check the same
+	// properties, in whatever order they run.
 	e.Undecided = s.plan.Undecided(s.allDiscoveries())
+	// Symmetry is verified fully for a limited number of states. Orbits counts those that are verified so far.
 	e.Verified = max(e.Verified, s.Summary.Orbits+s.Pending.Orbits)
 	e.Canonizer.StopWhen(func(int) bool { return ctx.Err() != nil })
 	w.result = stepResult{}
+	// Write after the complete levels, over anything that a killed attempt has left.
 	w.writer.reset(s, p.number, p.file, s.completeEnd(p.number))
 
 	var err error
 	fault := supervise.Run(s.plan.Machine, []*machine.Worker{e.Evaluator.Worker}, s.o.StepTimeout, func() {
 		successors := fmt.Sprintf(candidatesName, s.Depth()+1, p.number) // this step finds level s.Depth()
+		// kept is the file of successors if it is small enough to stay in memory, and otherwise nil.
 		w.result.kept, err = w.outbox.collect(successors, func() error { return w.admitAll(ctx, p) })
 	})
 	if fault != nil {
+		// An endless call may still read the worker's memory, so close must not release that.
 		w.hangs = fault.Kind == machine.Endless
 		return stepResult{}, fault
 	}
+	// Where the level ends in the partition's file, and the bits that vary in its successors.
 	w.result.End, w.result.Mask = w.writer.end, w.outbox.codec.Mask()
 	return w.result, err
 }
@@ -128,9 +138,13 @@ func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 //
 // A new state is admitted at its first occurrence among the candidates, wherever the table is emptied. So the size of
 // the table does not affect the order of the new states.
+//
+// The candidates are the successors of the last level whose hashes belong to this partition. Each partition has written
+// one file with those that it has generated.
 func (w *worker) admitAll(ctx context.Context, p *partition) error {
 	s := w.s
-	// A table that is not larger than necessary may fit into the cache.
+	// A table that is not larger than necessary may fit into the cache. Pending.Generated is the number of candidates
+	// for all partitions together.
 	average := s.Pending.Generated / uint64(s.Partitions())
 	expected := min(maxCandidates, average*9/8+64) // with a margin, since partitions differ in size
 	words := w.tableMemory[:min(uint64(len(w.tableMemory)), expected*uint64(s.stateWords+tableWords))]
@@ -162,6 +176,8 @@ func (w *worker) admitAll(ctx context.Context, p *partition) error {
 }
 
 // admit appends the new states in the table to the partition, and checks and expands them.
+//
+// The table has successors from the previous level. Those that the partition has already are marked and left out.
 func (w *worker) admit(ctx context.Context, p *partition) error {
 	if err := w.markKnown(ctx, p); err != nil {
 		return err
@@ -174,16 +190,20 @@ func (w *worker) admit(ctx context.Context, p *partition) error {
 	return w.expand(ctx, memory.Bytes(fresh))
 }
 
-// markKnown marks all candidates in the table that the partition has already, also from this step.
+// markKnown marks the candidates (successor states that may be new) in the table that the partition has already,
+// including those that the current step has added.
 //
-// Each state of the partition is in one of three places: in the writer's partial block, in the file after the indexed
-// part, or in the range of a run. They are searched from the newest to the oldest, since most duplicates are recent.
+// Each state of the partition is in one of three places: in the writer's unfinished block, in the end of the file that
+// is not indexed yet, or in the part that a run (a file of the index) covers. They are searched from the newest to the
+// oldest, since most duplicates are recent.
 func (w *worker) markKnown(ctx context.Context, p *partition) error {
 	w.table.markKnown(w.writer.partial)
+	// Suspects are the unmarked candidates that the partition's Bloom filter may have.
 	w.table.findSuspects(p.filter)
 	if len(w.table.suspects) == 0 { // the filter shows that all others are new
 		return nil
 	}
+	// The writer's finished blocks must be in the file before that is read.
 	if err := w.writer.flush(); err != nil {
 		return err
 	}
@@ -198,6 +218,7 @@ func (w *worker) markKnown(ctx context.Context, p *partition) error {
 		return err
 	}
 	for _, r := range slices.Backward(p.runs) {
+		// Those that are marked by now need no further lookup.
 		w.table.pruneSuspects()
 		if len(w.table.suspects) == 0 {
 			break
@@ -209,14 +230,17 @@ func (w *worker) markKnown(ctx context.Context, p *partition) error {
 	return nil
 }
 
-// markKnownInRun marks the candidates that are among the states that a run of the index covers. It reads only the
-// blocks that have a state with the fingerprint of a suspect (a candidate that may be known).
+// markKnownInRun marks the states in the table (candidates) that are stored in the part of a partition's file that r, a
+// run of the index, covers. It reads only the blocks that have a state with the fingerprint of a suspect: a candidate
+// that the Bloom filter could not rule out.
 func (w *worker) markKnownInRun(ctx context.Context, p *partition, r *run) error {
 	blocks, err := w.findBlocks(r, w.table.suspectFingerprints, len(w.table.suspects))
 	if err != nil || len(blocks) == 0 {
 		return err
 	}
-	rangeWords := int64(blocks[len(blocks)-1]-blocks[0]) * blockAlignment // from the first block to the start of the last
+	// blocks has ascending offsets, in units of blockAlignment words. If they are close together, large reads are
+	// cheaper than one for each. The range goes from the first block to the start of the last.
+	rangeWords := int64(blocks[len(blocks)-1]-blocks[0]) * blockAlignment
 	fullBlockWords := blockWords(w.s.blockStates() * w.writer.codec.Words())
 	readAhead := aheadWords(len(blocks), rangeWords+int64(fullBlockWords), fullBlockWords)
 	w.reader.reset(w.s, p.name, p.seed, p.file, readAhead)
@@ -240,7 +264,9 @@ func (w *worker) expand(ctx context.Context, states []byte) error {
 	for state := range slices.Chunk(states, stateBytes) {
 		e.CheckState(level, noLabel, state)
 	}
-	// The results of checking and of expanding are kept apart, since the latter count one level later.
+	// The expander adds all counts and discoveries to its Summary. Move those from checking out now, and those from
+	// expanding at the end. They are kept apart because the latter are reported one level later, as in the search in
+	// memory.
 	w.result.Checked.MoveFrom(&e.Summary)
 	defer w.result.Expanded.MoveFrom(&e.Summary)
 	for state := range slices.Chunk(states, stateBytes) {
@@ -255,14 +281,17 @@ func (w *worker) expand(ctx context.Context, states []byte) error {
 	return w.sendBatch(ctx)
 }
 
-// sendBatch moves the successors in the expander's batch to the outbox.
+// sendBatch checks the steps in the expander's batch, and moves the successors to the outbox, which writes them to a
+// file for the next level.
 func (w *worker) sendBatch(ctx context.Context) error {
 	e := w.expander
 	defer e.Clear()
+	// The number of complete levels is also the index of the level that is being expanded.
 	e.CheckSteps(w.s.Depth())
 	if err := w.outbox.add(e.Batch.Words()); err != nil {
 		return err
 	}
-	// If ctx has ended, CheckSteps may have dropped successors. Then the step must fail.
+	// If ctx has ended, CheckSteps may have given up on symmetry and dropped successors. Then the partition's work on
+	// this level must not count.
 	return context.Cause(ctx)
 }

@@ -54,7 +54,8 @@ func candidateIn(entry uint32) uint32 { return entry - 1 }
 // tableWords is the number of words that a table needs for each candidate, in addition to the state.
 const tableWords = 3
 
-// reset empties the table, and places it in the given memory, which has room for at least two candidates.
+// reset empties the table, and places it in the given memory, which has room for at least two candidates. A candidate
+// is a successor state that may be new. It takes its stateWords and tableWords (3) more.
 func (t *table) reset(words []uint64) {
 	room := len(words) / (t.stateWords + tableWords) // number of candidates
 	take := func(n int) []uint64 {
@@ -65,12 +66,14 @@ func (t *table) reset(words []uint64) {
 	t.count, t.states = 0, take(room*t.stateWords)
 	clear(words) // all but the states, which are overwritten
 
-	// The tableWords of a candidate: one for two slots, a half for the filter, and a half for each of three lists.
+	// Divide the 3 words of each candidate. One word is two 32-bit hash slots, so at most half of the slots are used.
+	// Half a word is for the Bloom filter. The rest is one 32-bit number in each of three lists.
 	t.slots = memory.Halves(take(room))
 	t.filter = take(room / 2)
 	lists := memory.Halves(words)
 	t.fingerprints = lists[:room]
 	t.known = lists[room : 2*room]
+	// This list begins empty, with a capacity of room.
 	t.suspects = lists[2*room:][:0:room]
 }
 
@@ -85,6 +88,8 @@ func (t *table) equals(i int, fingerprint uint32, state []uint64) bool {
 }
 
 // slot returns the slot of a state, or the empty one where it belongs. At most half of the slots are used.
+//
+// Probing is linear, from a slot that is proportional to the fingerprint. It ends, because some slot is empty.
 func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
 	for i := scaled(fingerprint, len(t.slots)); ; i++ {
 		if i == len(t.slots) {
@@ -96,12 +101,13 @@ func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
 	}
 }
 
-// add adds consecutive states as candidates, except those that the table has already. It stops when the table is full,
-// and returns the remaining states.
+// add adds consecutive states to the table, except those that it has already. They are candidates: it is not known yet
+// whether they are new. It stops when the table is full, and returns the remaining states.
 func (t *table) add(states []uint64) (rest []uint64) {
 	t.hashes = hashAll(states, t.stateWords, t.hashes)
 	for _, h := range t.hashes {
-		if t.count == len(t.known) { // full
+		// The table is full: t.known has one element for each candidate that fits.
+		if t.count == len(t.known) {
 			break
 		}
 		fingerprint := fingerprintOf(h)
@@ -110,18 +116,19 @@ func (t *table) add(states []uint64) (rest []uint64) {
 			t.fingerprints[t.count] = fingerprint
 			t.filter.add(fingerprint)
 			t.count++
-			*slot = uint32(t.count) // the number of the candidate plus 1
+			*slot = uint32(t.count) // the index of the candidate plus 1, since 0 is emptySlot
 		}
 		states = states[t.stateWords:]
 	}
 	return states
 }
 
-// markKnown marks the candidates that are equal to one of the states.
+// markKnown marks the states in the table (candidates) as known if they are among the given stored states.
 func (t *table) markKnown(states []uint64) {
 	t.hashes = hashAll(states, t.stateWords, t.hashes)
 	for i, h := range t.hashes {
 		fingerprint := fingerprintOf(h)
+		// Most stored states are not in the table. Its Bloom filter shows that faster than probing.
 		if !t.filter.mayHave(fingerprint) {
 			continue
 		}
@@ -132,8 +139,10 @@ func (t *table) markKnown(states []uint64) {
 	}
 }
 
-// findSuspects sets t.suspects to the candidates that may be known: they are not marked yet, but the filter of the
-// partition may have them. They are in the order of the slots, and so nearly sorted by fingerprint.
+// findSuspects sets t.suspects to the numbers of the states in the table (candidates) that must be looked up on disk:
+// they are not marked as known yet, but the Bloom filter of the partition may have them.
+//
+// They are in the order of the hash slots, and so nearly sorted by fingerprint, which makes the lookup fast.
 func (t *table) findSuspects(partition filter) {
 	t.suspects = t.suspects[:0]
 	for _, entry := range t.slots {
@@ -160,10 +169,11 @@ func (t *table) suspectFingerprints(yield func(uint32) bool) {
 	}
 }
 
-// takeNew returns the unmarked candidates in the order of insertion, and adds them to the filter of a partition.
-// Afterwards the table must be reset.
+// takeNew returns the states of the table that are not marked as known, in the order of insertion. It adds their
+// fingerprints to the Bloom filter of a partition. Afterwards the table must be reset.
 func (t *table) takeNew(partition filter) []uint64 {
-	fresh := t.states[:0] // in place: it never overtakes i
+	// The states move to the front of t.states. That overwrites only those that the loop has passed.
+	fresh := t.states[:0]
 	for i, known := range t.known[:t.count] {
 		if known == 0 {
 			fresh = append(fresh, t.state(i)...)

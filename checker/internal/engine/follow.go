@@ -26,6 +26,7 @@ import (
 // themselves. So members keep their names.
 func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
 	b := &machine.Behaviour{Loop: machine.NoLoop}
+	// The batch always has the states to choose from: first the initial ones, then the successors of the last choice.
 	e.Clear()
 	for _, state := range e.plan.Machine.Init {
 		e.Batch.Append(state)
@@ -39,28 +40,34 @@ func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) boo
 			return b, fmt.Errorf("step %d is missing", level)
 		}
 		b.States = append(b.States, slices.Clone(e.Batch.State(i)))
+		// No step leads to the initial state.
 		if level > 0 {
 			b.Labels = append(b.Labels, e.Batch.Labels[i])
 		}
 		if level == d.Level {
+			// complete adds the violating step or the fault, if any, and replays the behaviour.
 			return b, e.complete(d, b, stored.State(i))
 		}
 		e.Successors(b.States[level])
 	}
 }
 
-// complete checks that a behaviour leads to a discovery, adds the last step or the fault, and replays it. stored is
-// the last state as the search has stored it.
+// complete finishes a behaviour that Follow has built up to the level of a discovery. It checks that the last state
+// shows the discovery, adds the violating step or the fault, and replays the whole to verify it. stored is the last
+// state as the search has stored it: with symmetry, its representative.
 func (e *Expander) complete(d *Discovery, b *machine.Behaviour, stored []byte) error {
 	last := b.States[d.Level]
 	switch {
-	case bytes.Equal(stored, d.State): // the search has recorded the fault with this state
+	// d.State is set only for a fault that may not be reproducible. The recorded fault is used then.
+	case bytes.Equal(stored, d.State):
 		b.Fault = d.Fault
 	case !e.Exhibits(d, last):
 		return errors.New("the last state does not show it")
 	case d.SpecFault:
 		b.Fault = e.faultAt(last)
-	case d.Steps > d.Level: // a step invariant
+	// A step invariant: the behaviour has one step more than it takes to reach the state.
+	case d.Steps > d.Level:
+		// stepTo leaves the successors in e.Batch, and returns the position of the violating one.
 		i := e.stepTo(d.Goal, last)
 		if i < 0 {
 			return errors.New("the last step is missing")
@@ -78,7 +85,8 @@ func (e *Expander) Successors(state []byte) *machine.Batch {
 	return e.Batch
 }
 
-// Representatives returns the states of the batch as the search stores them.
+// Representatives returns the states of the batch as the search stores them. With symmetry, that is a second batch with
+// one canonical renaming of each state, valid until the next call.
 func (e *Expander) Representatives() *machine.Batch {
 	if !e.plan.Symmetry {
 		return e.Batch
@@ -91,20 +99,22 @@ func (e *Expander) Representatives() *machine.Batch {
 	return e.renamed
 }
 
-// Exhibits reports whether the search could have made a discovery in a state of its level: the state, or a step from
-// it, reaches the same goal. It changes the batch.
+// Exhibits reports whether a state from the level of a discovery shows that discovery: the state, or a step from it,
+// violates or witnesses the same property, or makes the spec fail if d is a fault. It changes the batch.
 func (e *Expander) Exhibits(d *Discovery, state []byte) bool {
 	switch {
-	case bytes.Equal(state, d.State): // the search has recorded the fault with this state
+	// d.State is set only for a fault that may not be reproducible. It is the state in which that occurred.
+	case bytes.Equal(state, d.State):
 		return true
 	case d.Fault != nil && (d.Fault.Kind == machine.Endless || d.Fault.Kind == machine.Exits):
 		return false // the call may not return in this state either
 	case d.SpecFault:
 		return e.faultAt(state) != nil
-	case d.Steps > d.Level: // a step invariant
+	// A step invariant: the behaviour has one step more than it takes to reach the state.
+	case d.Steps > d.Level:
 		return e.stepTo(d.Goal, state) >= 0
 	}
-	reached, _ := e.Evaluator.Reaches(d.Goal, nil, state) // no previous state; a fault is another goal
+	reached, _ := e.Evaluator.Reaches(d.Goal, nil, state) // nil: no previous state; a fault does not count as d
 	return reached
 }
 
@@ -112,7 +122,7 @@ func (e *Expander) Exhibits(d *Discovery, state []byte) bool {
 // whose step reaches the goal, or -1.
 func (e *Expander) stepTo(goal machine.Goal, state []byte) int {
 	for i := range e.Successors(state).Len() {
-		reached, _ := e.Evaluator.Reaches(goal, state, e.Batch.State(i)) // a fault is another goal
+		reached, _ := e.Evaluator.Reaches(goal, state, e.Batch.State(i)) // a step that fails does not reach this goal
 		if reached {
 			return i
 		}
@@ -147,11 +157,13 @@ func ReplayError(why error) error {
 // EndWithFault marks a run as ended by a call of the spec's code that did not return.
 func EndWithFault(r *result.Run, fault *machine.Fault) {
 	why := ErrSpecFault
+	// The call has timed out. Otherwise it has ended its goroutine, for example with runtime.Goexit.
 	if fault.Kind == machine.Endless {
 		why = ErrStepTimeout
 	}
 	SetIncomplete(r, why)
 	r.NeverTaken = nil // the search did not get far enough to know
+	// Keep a behaviour that leads to a fault, if the caller has found one.
 	if r.Fault == nil {
 		r.Fault = FaultWithoutPath(r.Machine, fault)
 	}

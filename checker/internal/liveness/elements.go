@@ -45,9 +45,11 @@ func (p *place) slot(element []byte) *recentElement {
 // states. Fairness is about the element, and the elements are known only now. So the edges are written again, with a
 // class for each element instead of each place.
 func (g *Graph) SplitByElement(ctx context.Context) error {
+	// Nothing to do without such an action, or without any state.
 	if !g.byPlace || len(g.m.Init) == 0 {
 		return nil
 	}
+	// For each class that names a place, note the action and its arguments, to read the element from states.
 	s := splitter{g: g, places: make([]place, len(g.classes)), labels: map[machine.Move]machine.Label{}}
 	for i, c := range g.classes {
 		if c.byPlace {
@@ -82,6 +84,7 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 	moves := slices.SortedFunc(maps.Keys(s.labels), func(a, b machine.Move) int {
 		return strings.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
 	})
+	// No edge names a place any more, and the conditions now include one for each element that was met.
 	g.byPlace, g.declared = false, g.m.Conditions(moves...)
 	return nil
 }
@@ -93,8 +96,10 @@ type splitter struct {
 	labels map[machine.Move]machine.Label
 }
 
-// newLabel returns the label with which an edge of a class from a state is written again. If the class stands for a
-// place in a collection, that is the label for the element which the state has there.
+// newLabel returns the label with which SplitByElement writes an edge from a state again, given the edge's old class.
+//
+// If an action is fair for each element of a collection, its old class names a place in the collection. The new label
+// stands for the element that the state has in this place. Other edges keep a label of their class.
 func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	old := &s.g.classes[class]
 	if !old.byPlace {
@@ -102,6 +107,7 @@ func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	}
 	place := &s.places[class]
 	element := place.action.ElementBytes(unsafe.Pointer(&state[0]), place.arguments)
+	// Finding the label is slow, so each place has a small cache. No new label is 0, so that marks an empty slot.
 	cached := place.slot(element)
 	if empty := cached.label == 0; empty || cached.element != string(element) {
 		*cached = recentElement{string(element), s.labelOf(s.g.m.Move(state, old.label))}
@@ -109,7 +115,8 @@ func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	return cached.label
 }
 
-// labelOf returns the label of a move. If the move is new, it adds a class for it.
+// labelOf returns the label of a move: an action with the element of a collection that it takes. A new move gets the
+// next label after those in use, and a class of its own, so that it can have its own fairness condition.
 func (s *splitter) labelOf(move machine.Move) machine.Label {
 	label, known := s.labels[move]
 	if !known {

@@ -33,6 +33,7 @@ func (g *Graph) explain(ctx context.Context, p *Property, declared []machine.Con
 	for _, n := range neglected {
 		e.Neglected = append(e.Neglected, n.Neglect)
 	}
+	// The loop neglects no whole action and no condition. Then name single instances that it never takes.
 	if e.Neglected == nil {
 		e.Neglected = g.starved(declared, lasso)
 	}
@@ -43,12 +44,14 @@ func (g *Graph) explain(ctx context.Context, p *Property, declared []machine.Con
 		for _, n := range remedy {
 			all, names = append(all, n.remedy), append(names, n.remedy.Name)
 		}
+		// Remedies are sorted, so the same conditions give the same key in whatever order they were added.
 		key := strings.Join(names, " ")
 		if tried[key] {
 			continue
 		}
 		tried[key] = true
 
+		// Check the property again with the remedy. It holds if no fair component violates it.
 		conditions := p.newConditionSet(all)
 		found := g.fairComponents(ctx, p, conditions)
 		holds := found.empty()
@@ -56,10 +59,12 @@ func (g *Graph) explain(ctx context.Context, p *Property, declared []machine.Con
 		extend := !holds && len(remedy) < maxRemedy && !isLastTry
 		var nextLasso *machine.Behaviour
 		if extend {
-			nextLasso = g.lasso(ctx, ctx, p, conditions, found, effort) // without extra time after ctx; it closes found
+			// Both phases of building it end with ctx: an explanation gets no extra time. lasso closes found.
+			nextLasso = g.lasso(ctx, ctx, p, conditions, found, effort)
 		} else {
 			found.close()
 		}
+		// In a partial graph, the remedy may only force all behaviours out of the explored part. That is no proof.
 		allLeaveBound := holds && g.Partial && !g.canDecide(ctx, p, conditions)
 		if ctx.Err() != nil { // then components may be missing
 			e.CutShort = true
@@ -95,6 +100,8 @@ func extendRemedy(remedy, neglected []neglect) (longer [][]neglect) {
 // neglected returns the actions that lead to a different state somewhere on the loop of a lasso but are not taken in
 // it. Of an action that is taken, it returns the instances that have a fairness condition of their own and are not
 // taken.
+//
+// Each comes with a remedy: a fairness condition that would rule this loop out.
 func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (all []neglect) {
 	loop, _ := g.m.NewEvaluator(nil).Loop(b) // after a fault, the loop is empty, and nothing is neglected
 	whole := map[int]bool{}                  // actions that are neglected as a whole
@@ -114,6 +121,7 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 		if states == len(loop) { // weak fairness only forces what stays enabled
 			strength = machine.Weak
 		}
+		// The rank orders the conditions of a remedy: the declared ones first, then those for actions.
 		all = append(all, neglect{Neglect: n, remedy: g.m.ConditionFor(i, strength), rank: len(declared) + i})
 	}
 	labelOfWhole := func(l machine.Label) bool { return whole[g.m.ActionOf(l)] }
@@ -124,7 +132,8 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 		}
 		if _, states := neverTaken(loop, c.Has); states > 0 {
 			n := result.Neglect{Action: c.Subject, Enabled: states, States: len(loop), Conditions: []string{c.Name}}
-			c.Name, c.Strength = "SF("+c.Subject+")", machine.Strong // the lasso is fair, so c was weak
+			// The lasso is fair although it never takes c, so c is weak. The remedy is its strong form.
+			c.Name, c.Strength = "SF("+c.Subject+")", machine.Strong
 			all = append(all, neglect{Neglect: n, remedy: c, rank: i})
 		}
 	}
@@ -173,7 +182,9 @@ func (g *Graph) starved(declared []machine.Condition, b *machine.Behaviour) (all
 	}
 	moves = slices.DeleteFunc(moves, func(move machine.Move) bool { return taken[move] })
 	slices.SortStableFunc(moves, func(a, b machine.Move) int { return enabled[b] - enabled[a] })
+	// List no more instances than a suggested remedy may have conditions.
 	for _, move := range moves[:min(len(moves), maxRemedy)] {
+		// Report in how many of the loop's states the instance is enabled, and which declared conditions cover it.
 		n := result.Neglect{Action: g.m.InstanceOf(move).String(), Enabled: enabled[move], States: len(loop)}
 		for _, c := range declared {
 			if c.Has(move) {

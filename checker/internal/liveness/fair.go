@@ -85,8 +85,10 @@ func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditio
 			}
 		}
 	}
-	// Every behaviour violates this property, so its fair components are those of the graph itself.
+	// To ask whether any fair behaviour stays in the graph, use a property that every behaviour violates. Its fair
+	// components are those of the graph itself.
 	anyBehaviour := &Property{g: g, monitor: anything, stateLimit: p.stateLimit, beginsAnywhere: true}
+	// This iterates over rootStates, and so sets canBegin.
 	stays := anyBehaviour.hasFairComponent(ctx, conditions, rootStates)
 	return stays || !canBegin
 }
@@ -98,12 +100,15 @@ var anything, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { r
 // behaviour may stop in any state. If ctx ends, it returns true.
 func (g *Graph) needsFairness(ctx context.Context, p *Property) bool {
 	for n := range p.roots(ctx) {
+		// A promise is something that a violating behaviour must do again and again. Stopping in a node keeps those
+		// that the node keeps.
 		if p.brokenPromises(n) == 0 {
 			return true // stopping there is a violation
 		}
 	}
+	// No root (a node where a violation begins) is a place to stop. That settles it if all nodes are roots, or if the
+	// monitor has one state and no promises, since then there was no root. Otherwise search from the roots.
 	if !p.beginsAnywhere && (p.monitor.States() > 1 || p.monitor.Promises > 0) {
-		// Not every node is a root, so a violation can still end in another one.
 		noFairness := p.newConditionSet(nil)
 		return p.hasFairComponent(ctx, noFairness, p.roots(ctx)) || ctx.Err() != nil
 	}
@@ -111,6 +116,8 @@ func (g *Graph) needsFairness(ctx context.Context, p *Property) bool {
 }
 
 // roots yields the nodes in which a violation begins. It ends with ctx.
+//
+// A node is a state together with a state of the property's monitor, the automaton that recognizes violations.
 func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		yieldNodes := func(state uint32) bool {
@@ -133,6 +140,7 @@ func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 			if state%checkContextEvery == 0 && ctx.Err() != nil {
 				return
 			}
+			// The references of states have gaps.
 			if p.g.set.Exists(seen.Ref(state)) && !yieldNodes(state) {
 				return
 			}
@@ -149,8 +157,9 @@ func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq
 	}
 	f.scc = newComponents(ctx, p, f.checkComponent)
 	defer f.scc.close()
-	// The lists that wait in f.toSearchAgain are disjoint. So are those that are added while the last one is searched,
-	// and they are parts of it. That makes at most twice as many nodes as there are.
+	// A component that is unfair only to strong conditions is searched again without the nodes that enable them.
+	// f.toSearchAgain has these lists of nodes. The waiting lists are disjoint. So are those that are added while the
+	// last one is searched, and they are parts of it. So room for twice the nodes is enough.
 	f.toSearchAgain = newGroups(2 * int(p.nodes()))
 	defer f.toSearchAgain.close()
 	f.found = newGroups(int(p.nodes())) // maximal fair components are disjoint
@@ -186,7 +195,9 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	if len(nodes) == 1 && f.conditions.mustLeave(f.p.g, f.p.state(nodes[0])) {
 		return
 	}
-	neverKept := ^uint32(0) // bit set of the promises of the monitor that no node keeps
+	// The property's monitor has promises: conditions that a violating behaviour must meet again and again. This is the
+	// bit set of those that no node of the component meets.
+	neverKept := ^uint32(0)
 	for _, n := range nodes {
 		if !f.p.g.expanded(f.p.state(n)) && f.conditions.anyFairness {
 			return // its edges are missing, so stopping there would look fair although conditions may be enabled
@@ -196,13 +207,17 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	if neverKept != 0 {
 		return // no behaviour that stays here violates the property
 	}
+	// collect sets f.taken, f.enabledSomewhere and f.enabledEverywhere. These are bit sets of conditions.
 	if !f.collect(nodes, number) {
 		return // stopped
 	}
+	// A strong condition starves if it is enabled somewhere but never taken. The part of the component where it is
+	// disabled may still be fair.
 	starves := false
 	for i, taken := range f.taken {
 		if f.conditions.weak[i]&f.enabledEverywhere[i]&^taken != 0 {
-			return // it is also enabled everywhere and never taken in each part of the component
+			// A weak condition is always enabled and never taken. That is so in each part too, so none is fair.
+			return
 		}
 		f.starved[i] = f.conditions.strong[i] & f.enabledSomewhere[i] &^ taken
 		starves = starves || f.starved[i] != 0
@@ -218,6 +233,9 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 
 // collect notes for each condition whether it is taken inside a component, and whether it is enabled in
 // some state or in every state of it. It returns false if the search is stopped.
+//
+// number is the rank that the search for components has given to all its nodes. A node is a state together with a state
+// of the property's monitor, so one edge between states can lead to several nodes.
 func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 	clear(f.taken)
 	clear(f.enabledSomewhere)
@@ -251,6 +269,7 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 // visits the nodes that enable it only finitely often.
 func (f *fairSearch) reduce(nodes []uint32) {
 	start := len(f.toSearchAgain.nodes)
+	// Mark the end of the nodes that are appended below, which makes them one list.
 	defer f.toSearchAgain.end(start)
 	for _, n := range nodes {
 		if f.ctx.Err() != nil {

@@ -17,14 +17,17 @@ type conditionSet struct {
 	ofClass      [][]int  // by class: the conditions that contain its labels
 }
 
-// newConditionSet returns the set of the given conditions. Each must have the moves of a whole action or of a
-// declared condition, so that it splits no class.
+// newConditionSet returns the given fairness conditions, indexed by the classes of the graph's edges. A class is a set
+// of labels with the same action and the same declared conditions. Each given condition must cover a whole action or a
+// declared condition, so that it has all of a class or nothing.
 func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
 	s := &conditionSet{
 		all: all, anyFairness: len(all) > 0,
+		// A bit set of conditions has one bit for each, and one for each promise (see below).
 		words: (len(all)+p.monitor.Promises)/64 + 1, ofClass: make([][]int, len(p.g.classes)),
 	}
 	s.weak, s.strong = s.emptySet(), s.emptySet()
+	// A condition lists labels or, if it is about an element of a collection, moves: labels with their element.
 	byLabel, byMove := map[machine.Label][]int{}, map[machine.Move][]int{}
 	for i, c := range all {
 		if c.Strength == machine.Weak {
@@ -42,7 +45,8 @@ func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
 	for i, c := range p.g.classes {
 		s.ofClass[i] = slices.Concat(byLabel[c.move.Label], byMove[c.move])
 	}
-	// A promise of the monitor counts as a weak condition: see enabledAt.
+	// The property's monitor has promises, which a violating loop must keep in some node. Each counts as a weak
+	// condition that no step takes, and that is disabled where the promise is kept.
 	for i := range p.monitor.Promises {
 		setBit(s.weak, len(all)+i)
 	}

@@ -83,12 +83,17 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 		g.streams = append(g.streams, &stream{})
 	}
 	g.addClasses()
-	g.byElement = g.byPlace // remains set when SplitByElement has replaced the places
+	// addClasses has set byPlace if some action is fair for each element of a collection. SplitByElement clears that
+	// flag later, so byElement keeps the fact.
+	g.byElement = g.byPlace
 	return g
 }
 
 // addClasses gives labels with the same action and the same declared conditions the same class. A label of an action
 // that is fair for each element gets a class of its own.
+//
+// Edges store only the class. Fairness for each element of a collection is special: a label names a place in the
+// collection, and SplitByElement later needs that place to find the element.
 func (g *Graph) addClasses() {
 	conditionsOf := make([][]int, g.m.Instances)
 	for i, c := range g.declared {
@@ -171,9 +176,11 @@ const maxEdgeBytes = 6 + 5
 // Write adds the steps from a state to different states, in the encoding described at [Graph]. The step to targets[i]
 // has labels[i]. Different workers may call it concurrently.
 func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []machine.Label) {
+	// Each worker appends to a stream of its own, which is a list of chunks of memory.
 	s := g.streams[worker]
 	need := binary.MaxVarintLen64 + len(targets)*maxEdgeBytes
-	const offsetLimit = 1 << chunkShift // what a position can express
+	// A position has the worker, the chunk and the offset in one word. The offset has only chunkShift bits.
+	const offsetLimit = 1 << chunkShift
 	hasRoom := len(s.chunks) > 0 && s.used < offsetLimit && s.used+need <= len(s.chunks[len(s.chunks)-1])
 	if !hasRoom {
 		words := (max(chunkBytes, need) + memory.WordBytes - 1) / memory.WordBytes
@@ -184,6 +191,8 @@ func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []ma
 	buf := s.chunks[len(s.chunks)-1]
 	position := uint64(worker)<<streamShift | uint64(len(s.chunks)-1)<<chunkShift | uint64(s.used)
 	g.edgesAt[node] = position + 1 // 0 means not expanded
+	// Write the number of edges. For each, write its target as the difference from the previous one, and its class,
+	// which is all that fairness needs to know of the label.
 	i := s.used
 	i += binary.PutUvarint(buf[i:], uint64(len(targets)))
 	last := int64(node)
@@ -197,6 +206,8 @@ func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []ma
 }
 
 // edges yields the target and the class of each edge of a node.
+//
+// The class stands for the labels that have the same action and the same fairness conditions.
 func (g *Graph) edges(node uint32) iter.Seq2[uint32, uint32] {
 	return func(yield func(target, class uint32) bool) {
 		e := g.read(node)
@@ -225,22 +236,29 @@ func (g *Graph) read(node uint32) edgeReader {
 	if !g.expanded(node) {
 		return edgeReader{}
 	}
-	position := g.edgesAt[node] - 1 // Write has added 1; the bits are stream, chunk, offset
+	// The position is stored plus 1, since 0 means not expanded. From the highest bits down, it has the stream of the
+	// worker that wrote the edges, the chunk in that stream, and the offset in that chunk.
+	position := g.edgesAt[node] - 1
 	stream := g.streams[position>>streamShift]
 	chunk := stream.chunks[position%(1<<streamShift)>>chunkShift]
 	buf := chunk[position%(1<<chunkShift):]
+	// The number of edges comes first. The first target is stored relative to the node itself.
 	n, size := binary.Uvarint(buf)
 	return edgeReader{rest: buf[size:], left: uint32(n), lastTarget: node}
 }
 
 // next returns the next edge. ok is false after the last one.
+//
+// An edge is two varints: the signed distance from the previous target, and the class, which determines its fairness
+// conditions.
 func (e *edgeReader) next() (target, class uint32, ok bool) {
 	if e.left == 0 {
 		return 0, 0, false
 	}
 	distance, i := uvarint(e.rest, 0)
 	classNumber, i := uvarint(e.rest, i)
-	e.lastTarget += uint32(distance>>1) ^ -uint32(distance&1) // zigzag encoding, as in binary.Varint: the lowest bit is the sign
+	// Undo the zigzag encoding of binary.PutVarint: the lowest bit is the sign, and if it is set, the rest is inverted.
+	e.lastTarget += uint32(distance>>1) ^ -uint32(distance&1)
 	e.rest, e.left = e.rest[i:], e.left-1
 	return e.lastTarget, uint32(classNumber), true
 }

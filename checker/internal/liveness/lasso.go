@@ -64,6 +64,7 @@ func (g *Graph) lasso(
 	for node, first := range search.entrances(buildCtx) {
 		loop, ok := search.simpleLoop(buildCtx, node)
 		if ok {
+			// first is the shortest prefix to a fair component. With any fair loop it is a counterexample.
 			first.loop = loop
 			return search.behaviour(search.shorten(shortenCtx, &first, effort))
 		}
@@ -72,6 +73,8 @@ func (g *Graph) lasso(
 }
 
 // numberComponents sets l.component for the nodes of the given components.
+//
+// components is one list of all their nodes, in which the last node of each component has the bit endsGroup.
 func (l *lassoSearch) numberComponents(components groups) {
 	number := uint32(1) // 0 is for nodes in none of them
 	for _, entry := range components.nodes {
@@ -83,9 +86,10 @@ func (l *lassoSearch) numberComponents(components groups) {
 	}
 }
 
-// refutation returns a shortest behaviour after which the property is violated whatever follows, or
-// nil if there is none or ctx ends. It needs no loop, since each behaviour can continue so that it
-// is fair.
+// refutation returns a shortest behaviour after which the property is violated whatever follows, or nil if there is
+// none or ctx ends. It needs no loop, since each behaviour can continue so that it is fair.
+//
+// The property's monitor, the automaton that recognizes violations, is in the state Lost after such a behaviour.
 func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditionSet) *machine.Behaviour {
 	if p.monitor.Lost < 0 { // the monitor has no state in which the violation is certain
 		return nil
@@ -93,6 +97,7 @@ func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditi
 	l, words := g.newLassoSearch(p, conditions)
 	defer memory.Release(words)
 	for key := range l.keys(ctx) {
+		// A key is a state and a monitor state. If no violation has begun, the latter is beyond all real ones.
 		if _, monitor := p.split(key); monitor == p.monitor.Lost {
 			b := l.behaviour(&lasso{key: key})
 			b.Loop = machine.NoLoop
@@ -104,6 +109,9 @@ func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditi
 
 // newLassoSearch returns a search that has enqueued the initial states, and has no components yet. The caller releases
 // the words, which are its memory.
+//
+// The search visits keys. A key is a node (a state with a state of the property's monitor) or, before a violation has
+// begun, just a state.
 func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoSearch, words []uint64) {
 	nodes := int(p.nodes())
 	keys := nodes + int(p.stateLimit)     // one for each node, and one for each state in which the monitor waits
@@ -121,6 +129,7 @@ func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoS
 	for _, state := range g.initial() {
 		l.arrive(state, noParent)
 	}
+	// The keys of the initial states are the first level.
 	l.levelEnds = []int{len(l.queue)}
 	return l, words
 }
@@ -128,20 +137,28 @@ func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoS
 // noParent is the previous key of an initial state.
 const noParent = outside
 
-// arrive enqueues the keys of a state that is reached from the key from, before a violation has begun. These are the
-// nodes in which a violation begins in that state, and the key in which the monitor keeps waiting.
+// arrive enqueues the keys of a state that is reached from the key from, before a violation has begun.
+//
+// A key is a position in the search for a counterexample. If a violation begins in the state, the key is a node: the
+// state together with a state of the monitor, the automaton that recognizes violations. If it is to begin later, the
+// monitor waits, and the key is the state's number after those of all nodes.
 func (l *lassoSearch) arrive(state, from uint32) {
-	if !l.p.beginsAnywhere { // otherwise the waiting key also stands for the node: see entrances
+	// If a violation can begin in every node, the waiting key stands for the node too, so that needs no key.
+	if !l.p.beginsAnywhere {
 		for rest := l.p.begins(state); rest != 0; rest &= rest - 1 { // each monitor state in the bit set
 			l.enqueue(l.p.firstNode(state, rest), from)
 		}
 	}
-	if !l.p.monitor.Initially { // a violation can also begin later
+	// Unless the formula is about the initial state only, a violation can also begin later.
+	if !l.p.monitor.Initially {
 		l.enqueue(l.p.nodes()+state, from)
 	}
 }
 
 // enqueue adds a key to the queue if it is new, and records from as its parent. An initial key is its own parent.
+//
+// A key is a position in the breadth-first search for the prefix of a counterexample. For an initial one, from is
+// noParent.
 func (l *lassoSearch) enqueue(key, from uint32) {
 	if l.parent[key] != 0 {
 		return
@@ -158,8 +175,9 @@ func (l *lassoSearch) waits(key uint32) (state uint32, waits bool) {
 	return key - l.p.nodes(), key >= l.p.nodes()
 }
 
-// keys yields the keys in breadth-first order, each with the number of steps to it. It ends with ctx. It expands keys
-// only as far as the caller iterates; a later call first yields the same keys again from the queue.
+// keys yields the keys (the positions in the search for a counterexample's prefix) in breadth-first order, each with
+// the number of steps to it. It ends with ctx. It expands keys only as far as the caller iterates; a later call first
+// yields the same keys again from the queue.
 func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 	return func(yield func(uint32, int) bool) {
 		for i, steps := 0, 0; i < len(l.queue) && ctx.Err() == nil; i++ {
@@ -180,19 +198,23 @@ func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 	}
 }
 
-// entrances yields the nodes where a loop can begin, in breadth-first order, as lassos
-// without a loop. It ends with ctx, or when the prefix exceeds l.maxSteps steps.
+// entrances yields the nodes where the loop of a counterexample can begin: those in a fair component. They come in
+// breadth-first order, each with a lasso that has only the prefix to it. It ends with ctx, or when the prefix exceeds
+// l.maxSteps steps.
 func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 	return func(yield func(uint32, lasso) bool) {
 		for key, steps := range l.keys(ctx) {
 			if steps > l.maxSteps {
 				return
 			}
+			// A key is a node once the violation has begun. Before, it stands for a state in which the monitor waits.
 			node := key
 			state, waits := l.waits(key)
-			if l.p.beginsAnywhere { // nodes are states, and the violation can begin right here
+			// Here the search has only waiting keys, and each state is also the node in which a violation begins.
+			if l.p.beginsAnywhere {
 				node, waits = state, false
 			}
+			// Fair components are numbered from 1.
 			inFairComponent := !waits && l.component[node] != 0
 			if inFairComponent && !yield(node, lasso{key: key, prefix: steps}) {
 				return
@@ -201,15 +223,23 @@ func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 	}
 }
 
-// follow enqueues the successors of a key.
+// follow enqueues the successors of a key, in the breadth-first search for the prefix of a counterexample.
+//
+// The property's monitor is an automaton that recognizes violations. Before a violation begins, the monitor waits, and
+// a key is just a state. Afterwards a key is a node: a state together with a state of the monitor.
 func (l *lassoSearch) follow(key uint32) {
 	if state, waits := l.waits(key); waits {
 		for to := range l.g.edges(state) {
+			// In the next state the violation may begin, or the monitor may go on waiting. arrive enqueues a key for
+			// each possibility.
 			l.arrive(to, key)
 		}
 		return
 	}
+	// The violation has begun, so the monitor follows each step, and each successor is one key.
 	for n := range l.p.steps(key) {
+		// steps may also yield nodes in which the violation cannot go on, such as a state with q for "p leads to q".
+		// These nodes do not exist, and are skipped.
 		if l.p.exists(n) {
 			l.enqueue(n, key)
 		}
@@ -219,6 +249,7 @@ func (l *lassoSearch) follow(key uint32) {
 // simpleLoop returns a fair loop from start, as the list of following nodes. It always goes to the nearest step that
 // satisfies another fairness condition, and finally back to start. ok is false if ctx ends.
 func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint32, ok bool) {
+	// progress records which fairness conditions the loop has satisfied so far, and which strong ones it owes.
 	progress := l.newProgress(start)
 	missing := l.emptySet()                      // the conditions that the loop so far violates
 	taken, enabled := l.emptySet(), l.emptySet() // buffers for one step
@@ -226,7 +257,8 @@ func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint
 	takesMissing := func(class uint32) bool {
 		return slices.ContainsFunc(l.ofClass[class], func(c int) bool { return hasBit(missing, c) })
 	}
-	// A node helps if a missing weak condition is disabled there. Once the loop is fair, only start helps.
+	// A weak condition is also satisfied by visiting a node where it is disabled, so such a node helps. Once the loop
+	// is fair, only start helps.
 	helps := func(n uint32) bool {
 		if fair {
 			return n == start
@@ -239,8 +271,8 @@ func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint
 		}
 		return false
 	}
-	// The way back to start may enable another strong condition. This ends, because a condition that has been
-	// satisfied once stays so, and the component is fair.
+	// Add paths until the loop is fair and back at start. The way back may enable another strong condition, which needs
+	// a further path. But this ends: a satisfied condition stays so, and in a fair component each can be satisfied.
 	at := start
 	for {
 		fair = l.fair(progress)
@@ -256,6 +288,7 @@ func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint
 		}
 		for _, n := range path {
 			l.takenBy(at, n, taken)
+			// Update the progress in place, for the step to n.
 			l.enter(progress, progress, taken, l.enabledAt(n, enabled))
 			at = n
 		}
@@ -268,10 +301,11 @@ func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint
 func (l *lassoSearch) nearest(
 	ctx context.Context, from uint32, wantsEdge func(class uint32) bool, wantsNode func(uint32) bool,
 ) []uint32 {
-	// During the search, component contains the parents of visited nodes, marked by
-	// this bit.
+	// To save memory, l.component is borrowed: for a visited node it has this bit and the node's parent. The deferred
+	// function restores it.
 	const visited = 1 << 31
 	inside := l.component[from]
+	// nearestQueue is empty, and only provides the memory.
 	queue := append(l.nearestQueue, from)
 	l.component[from] = visited
 	defer func() {
@@ -289,6 +323,7 @@ func (l *lassoSearch) nearest(
 				l.component[n] = visited | queue[i]
 				queue = append(queue, n)
 			}
+			// A wanted edge may lead to a visited node. But a node itself is tested only on the first visit.
 			if wantsEdge(class) || isNew && wantsNode(n) {
 				path := []uint32{n}
 				for at := queue[i]; at != from; at = l.component[at] &^ visited {
@@ -316,14 +351,19 @@ func (l *lassoSearch) takenBy(from, to uint32, bits []uint64) {
 	}
 }
 
-// shorten returns the first shortest lasso, or a good one if the effort is not sufficient. It starts from best. The
-// search for loops keeps a limited number of candidates per level, its width. That is raised until no candidate was
-// dropped.
+// shorten returns the first of the shortest lassos (counterexamples with a prefix and a loop), or a good one if the
+// effort is not sufficient. It starts from best.
+//
+// The breadth-first search for loops keeps a limited number of unfinished loops per level, its width. That is raised
+// until none was dropped, which makes the result exact.
 func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *lasso {
 	loops := newLoopSearch(l, effort)
+	// Give the unused effort back to the caller.
 	defer loops.endSeries()
+	// A cheap improvement first: a shorter lasso limits the searches below.
 	best = l.nearby(ctx, best, loops)
 	for width := narrow; width <= widest; width *= widening {
+		// A lasso of the same length counts too, since it may come earlier in breadth-first order.
 		l.maxSteps = best.steps()
 		better, exact := l.firstShortest(ctx, loops, width)
 		if better != nil {
@@ -342,12 +382,15 @@ const narrow, widening, widest = 16, 64, 1 << 16
 // nearby tries to shorten a lasso: it follows the loop up to one of its nodes, and looks for a shorter loop from
 // there. It returns the shortest lasso that it finds, or best.
 func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch) *lasso {
+	// The following searches share half of the remaining effort.
 	loops.beginSeries()
 	nodes := best.loop
 	for i := len(nodes) - 1; i >= 0 && ctx.Err() == nil; i-- {
+		// The same way into the component, and then along the old loop up to nodes[i].
 		prefix := lasso{key: best.key, prefix: best.prefix, path: nodes[:i+1]}
-		maxLoopSteps := best.steps() - prefix.steps() - 1         // it must save at least one step
-		loop, _ := loops.shortest(nodes[i], maxLoopSteps, narrow) // it need not be the shortest
+		maxLoopSteps := best.steps() - prefix.steps() - 1 // it must save at least one step
+		// narrow makes the search quick but inexact. That is enough, since any shorter loop is a gain.
+		loop, _ := loops.shortest(nodes[i], maxLoopSteps, narrow)
 		if loop != nil {
 			prefix.loop = loop
 			best = &prefix
@@ -358,12 +401,18 @@ func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch
 
 // firstShortest returns the first shortest lasso of up to l.maxSteps steps, or nil if it finds
 // none. all reports whether it considered all lassos.
+//
+// A lasso is a prefix and a loop. For each node where a loop can begin, in the order of their distance, firstShortest
+// searches for a loop. width limits how many unfinished loops that search keeps per level.
 func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, width int) (best *lasso, all bool) {
+	// The following searches share half of the remaining effort.
 	loops.beginSeries()
 	all = true
 	for node, found := range l.entrances(ctx) {
+		// Without effort, only a violation that stays in one state can still be found. The first pass, whose width is
+		// narrow, goes on to look for these. Later passes need not repeat that.
 		if loops.effort <= 0 && width > narrow {
-			return best, false // the narrow search continues, because it also looks for states to stay in
+			return best, false
 		}
 		loop, exact := loops.shortest(node, l.maxSteps-found.prefix, width)
 		if loop != nil {
@@ -372,7 +421,9 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 		}
 		if exact {
 			i := loops.index(node)
-			loops.nodes[i].closed = true // later lassos that enter a loop through n are not shorter
+			// All useful loops through this node were considered. Later prefixes are at least as long, so their loops
+			// can avoid it.
+			loops.nodes[i].closed = true
 		}
 		all = all && exact
 	}
@@ -382,12 +433,15 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 // behaviour converts a lasso to states and labels. Each step has the first label, in
 // order of declaration, that leads to the next state.
 func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
+	// The lasso consists of nodes, which are pairs of a state and a state of the property's monitor. Its prefix may
+	// also have keys for states before the violation begins. p.state gives the state for both.
 	states := slices.Concat(l.pathTo(found.key), found.path, found.loop)
 	for i, n := range states {
-		states[i] = l.p.state(n) // also if n is a key that waits
+		states[i] = l.p.state(n)
 	}
 	b := &machine.Behaviour{Loop: found.prefix + len(found.path)}
-	if l.p.monitor.States() > 1 && len(found.loop) > 0 { // without the monitor, the loop may be shorter
+	// A loop of nodes may go around the same states several times, with different states of the monitor.
+	if l.p.monitor.States() > 1 && len(found.loop) > 0 {
 		states, b.Loop = fold(states, b.Loop)
 	}
 	evaluator := l.g.m.NewEvaluator(nil)
@@ -413,9 +467,11 @@ func firstLabel(e *machine.Evaluator, from, to []byte) machine.Label {
 }
 
 // pathTo returns the keys from an initial state to the given one.
+//
+// Keys are the positions that the breadth-first search for a counterexample's prefix has visited.
 func (l *lassoSearch) pathTo(key uint32) []uint32 {
 	path := []uint32{key}
-	parentOf := func(key uint32) uint32 { return l.parent[key] - 1 } // enqueue has added 1
+	parentOf := func(key uint32) uint32 { return l.parent[key] - 1 } // stored plus 1, since 0 means not reached
 	for parentOf(key) != key {                                       // an initial key is its own parent
 		key = parentOf(key)
 		path = append(path, key)

@@ -41,11 +41,13 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		}
 	}()
 	property := &g.m.Properties[p.index]
-	// A lassoSearch has a key for each node, and one more for each state.
+	// The search for a counterexample numbers each pair of a state and a monitor state, and each state once more. These
+	// numbers must fit into 31 bits.
 	if keys := uint64(p.monitor.States()+1) * uint64(p.stateLimit); keys > MaxNodes {
 		return new(result.New(property, result.Incomplete)), errors.New("too many states for " + property.Name)
 	}
 	conditions := p.newConditionSet(g.declared)
+	// Fairness for each element counts even if the search has met no element, and so made no condition.
 	conditions.anyFairness = conditions.anyFairness || g.byElement
 	b := g.refutation(ctx, p, conditions) // a counterexample that needs no loop
 	if b != nil {
@@ -73,8 +75,9 @@ func (g *Graph) withViolation(
 	defer release()
 	effort := g.Effort // shared by the lasso and its explanation
 	r.Behaviour = g.lasso(ctx, graceCtx, p, conditions, found, &effort)
+	// There was time, but no path leads to the component.
 	if r.Behaviour == nil && graceCtx.Err() == nil {
-		// The search ended early. It has found the states, but not stored the steps to them.
+		// That happens if the search ended early: it has found the states, but not stored the steps to them.
 		return new(result.New(property, result.Incomplete)), nil
 	}
 	if r.Behaviour == nil {
@@ -99,7 +102,9 @@ func (g *Graph) withoutViolation(ctx context.Context, p *Property, conditions *c
 		return new(result.New(property, result.Incomplete)), nil
 	}
 	r := result.New(property, result.Holds)
+	// The property holds vacuously if its premise, such as p in "p leads to q", is never true.
 	r.Vacuous = !p.premiseOccurs()
+	// Tell the user if the spec declares fairness, but the property would hold without it.
 	r.NeedsNoFairness = len(conditions.all) > 0 && !r.Vacuous && !g.needsFairness(ctx, p)
 	return &r, nil
 }

@@ -120,6 +120,7 @@ func newLoopSearch(l *lassoSearch, effort *int) *loopSearch {
 // bytes estimates the memory of l. Slices and maps double as they grow, and so does the heap between two
 // collections.
 func (l *loopSearch) bytes() int64 {
+	// The first three are the rough sizes without sets of conditions. slack is for the two doublings.
 	const nodeBytes, edgeBytes, pairBytes, slack = 80, 4, 16, 4
 	setBytes := memory.WordBytes * l.words
 	// A progress is two sets of conditions. A node has a progress and its enabled set, an edge has its taken set, and
@@ -150,10 +151,12 @@ func (l *loopSearch) endSeries() {
 // shortest returns the first shortest fair loop of up to maxSteps steps from a node, as the list of following nodes.
 // It returns nil if it finds none, and an empty loop if a behaviour may stay at the node.
 //
-// The search is breadth-first, and keeps the width pairs with the most progress in each level. exact reports whether
+// The search is breadth-first over pairs of a node and the progress (the fairness conditions met so far) with
+// which it is reached. In each level it keeps at most width pairs, those with the most progress. exact reports whether
 // it dropped none and had enough effort.
 func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, exact bool) {
-	// Staying forever is a fair violation if all promises are kept and no condition is enabled.
+	// Staying forever is a fair violation if no fairness condition is enabled, and the node keeps all promises: what
+	// the property's monitor requires a violation to do again and again.
 	if maxSteps >= 0 && l.p.brokenPromises(from) == 0 && !l.mustLeave(l.g, l.p.state(from)) {
 		return []uint32{}, true
 	}
@@ -185,6 +188,7 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 		}
 		if next := l.pairs[end:]; len(next) > width {
 			exact = false
+			// ones is the number of bits in a pair's progress.
 			slices.SortStableFunc(next, func(a, b pair) int { return cmp.Compare(b.ones, a.ones) })
 			l.pairs = l.pairs[:end+width]
 		}
@@ -203,18 +207,24 @@ func (l *loopSearch) forgetProgress() {
 
 // expand adds the successors of pair i. It returns true if one of them completes a fair loop at start, an index in
 // l.nodes. If mayContinue is false, it adds nothing, and only looks for the end of the loop.
+//
+// A pair is an unfinished loop: its last node, and its progress, which records the fairness conditions that it meets so
+// far.
 func (l *loopSearch) expand(i int, start uint32, mayContinue bool) bool {
 	p := l.pairs[i]
+	// Copy the node's edges from the graph, if this is the first visit.
 	l.read(p.node)
 	node, words := &l.nodes[p.node], l.words
 	progress := node.progresses[int(p.progress)*2*words:][:2*words] // each is two sets of conditions
 	for edge := node.firstEdge; edge < node.endEdge && l.effort > 0; edge++ {
 		to := l.targets[edge]
 		l.effort -= edgeEffort
+		// The loops through a closed node were all considered by an earlier search.
 		if l.nodes[to].closed || !mayContinue && to != start {
 			continue
 		}
 		taken, enabled := l.takes[edge*words:][:words], l.enables[int(to)*words:][:words]
+		// Set l.progress to the progress after this step.
 		l.enter(l.progress, progress, taken, enabled)
 		if to == start && l.fair(l.progress) {
 			return true
@@ -226,10 +236,12 @@ func (l *loopSearch) expand(i int, start uint32, mayContinue bool) bool {
 	return false
 }
 
-// reach enqueues the pair of a node and l.progress as a successor of the pair from. It does nothing if the node was
-// already reached with progress that is at least as good.
+// reach enqueues a pair, an unfinished loop, as a successor of the pair with the index from. The pair consists of a
+// node and l.progress, the bit set of the fairness conditions that the loop meets so far. reach does nothing if the
+// node was already reached with a progress that has all these bits.
 func (l *loopSearch) reach(node uint32, from int) {
 	n := &l.nodes[node]
+	// n.progresses has the earlier progresses one after the other. Each comparison uses up some effort.
 	for known := n.progresses; len(known) > 0; known = known[len(l.progress):] {
 		l.effort -= len(l.progress)
 		if covers(known, l.progress) {
@@ -237,8 +249,10 @@ func (l *loopSearch) reach(node uint32, from int) {
 		}
 	}
 	if len(n.progresses) == 0 {
+		// Note the node, so that its progresses are cleared after this search.
 		l.touched = append(l.touched, node)
 	}
+	// If a level has too many pairs, those with the most bits are kept.
 	ones := 0
 	for _, b := range l.progress {
 		ones += mathbits.OnesCount64(b)
@@ -276,6 +290,7 @@ func (l *loopSearch) index(n uint32) uint32 {
 		i = uint32(len(l.nodes))
 		l.indexOf[n] = i
 		l.nodes = append(l.nodes, loopNode{node: n})
+		// Store the set of the fairness conditions that are enabled in the node.
 		l.enables = append(l.enables, l.enabledAt(n, l.emptySet())...)
 	}
 	return i
@@ -285,6 +300,7 @@ func (l *loopSearch) index(n uint32) uint32 {
 // Steps to the same target become one edge that takes the conditions of all. Edges are in the order of their first
 // labels.
 func (l *loopSearch) read(index uint32) {
+	// endEdge is 0 until the edges are read.
 	if l.nodes[index].endEdge > 0 {
 		return
 	}
@@ -302,6 +318,7 @@ func (l *loopSearch) read(index uint32) {
 			l.targets = append(l.targets, l.index(target))
 			l.takes = append(l.takes, l.emptySet()...)
 		}
+		// l.takes has a bit set of l.words words for each edge. Add the fairness conditions that this step takes.
 		l.add(class, l.takes[edge*l.words:])
 	}
 	l.nodes[index].firstEdge, l.nodes[index].endEdge = first, len(l.targets)

@@ -36,8 +36,9 @@ func (g *Graph) NewProperty(index int) *Property {
 	for range m.Predicates {
 		p.values = append(p.values, memory.NewBits(int(p.stateLimit)))
 	}
-	// A violation can begin in each node if the monitor has only the state 0, and, for all values of the predicates,
-	// can begin exactly where it can continue.
+	// The monitor is the automaton that recognizes violations. A violation can begin in each node if it is not tied to
+	// initial states, the monitor has only the state 0, and it can begin exactly where it can continue. The loop tests
+	// the latter for all values of the predicates.
 	p.beginsAnywhere = !m.Initially && m.States() == 1
 	for v := range 1 << len(m.Predicates) {
 		p.beginsAnywhere = p.beginsAnywhere && m.Begin(temporal.Values(v)) == m.Next(0, temporal.Values(v))
@@ -58,19 +59,21 @@ func (g *Graph) BytesFor(properties []int) (shared, each int64) {
 		shared += int64(len(m.Predicates)) * states / 8 // a bit for each predicate and state
 		mostMonitorStates = max(mostMonitorStates, m.States())
 	}
-	// Finding fair components takes 7 numbers for each node: 4 in components, and 3 in groups. After that, a
-	// lasso takes 5 for each node and 2 for each state, which is not more.
+	// A node is a state with a monitor state. Finding fair components takes 7 numbers of 32 bits for each: 4 for the
+	// depth-first search, and 3 for the lists of its results. Building a lasso afterwards takes 5 for each node and 2
+	// for each state, which is not more.
 	const numbersPerNode, numberBytes = 7, 4
 	return shared, numberBytes * numbersPerNode * states * int64(mostMonitorStates)
 }
 
 // Add records the values of the property's predicates in a state.
 func (p *Property) Add(state seen.Ref, v temporal.Values) {
-	// Note whether the premise ever holds, to detect a vacuous property. For a formula about initial states,
-	// premiseOccurs looks only at these.
+	// Note whether the premise, such as p in "p leads to q", ever holds; otherwise the property is vacuous. A formula
+	// about initial states needs no note, since premiseOccurs looks at these. Load saves most writes to shared memory.
 	if !p.premise.Load() && !p.monitor.Initially && p.monitor.Premise(v) {
 		p.premise.Store(true)
 	}
+	// p.values has, for each predicate, the set of states in which it is true.
 	for i, states := range p.values {
 		if v.Has(i) {
 			states.Add(uint64(state))
@@ -182,12 +185,14 @@ func (p *Property) read(node uint32) stepReader {
 	return stepReader{edges: p.g.read(state), monitor: uint32(monitor)}
 }
 
-// next returns the next step. Each edge of the graph gives one step for each monitor state that can follow. ok is
-// false after the last one.
+// next returns the target node and the class of the next step. A node is a state together with a state of the
+// property's monitor. So each edge of the graph gives one step for each monitor state that can follow. ok is false
+// after the last one.
 func (p *Property) next(r *stepReader) (target, class uint32, ok bool) {
 	if p.monitor.States() == 1 { // nodes are states
 		return r.edges.next()
 	}
+	// monitorsLeft is the bit set of the monitor states that are still to be returned for the current edge.
 	for r.monitorsLeft == 0 {
 		to, class, ok := r.edges.next()
 		if !ok {

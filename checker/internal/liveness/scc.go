@@ -48,7 +48,8 @@ const notRoot = 1 << 31
 // newComponents returns a search that calls visit with the nodes and the number of each component. The caller must
 // close it.
 func newComponents(ctx context.Context, p *Property, visit func(nodes []uint32, number uint32)) *components {
-	// Ranks count up from 1, since 0 means new. Components count down from just below outside.
+	// One number per node, its rank, serves two purposes. Visited nodes count up from 1, since 0 means new. Complete
+	// components count down from just below outside, the largest number, which marks nodes that do not exist.
 	c := &components{ctx: ctx, p: p, visit: visit, nextRank: 1, nextComponent: outside - 1}
 	nodes := int(p.nodes())
 	// Each node takes two words: one is split between rank and stack, the other is for resume.
@@ -60,10 +61,12 @@ func newComponents(ctx context.Context, p *Property, visit func(nodes []uint32, 
 	return c
 }
 
-// markOutside gives the rank outside to the nodes that do not exist, on several cores if there are many.
+// markOutside gives the special rank outside to the node numbers that stand for nothing, so that the search skips them.
+// It uses several cores if there are many nodes.
 func (c *components) markOutside() {
 	const nodesPerCore = 1 << 16
 	p, nodes := c.p, len(c.rank)
+	// supervise.Each runs one goroutine for each element. They need no data of their own.
 	cores := make([]struct{}, min(runtime.GOMAXPROCS(0), nodes/nodesPerCore+1))
 	blocks := nodes/checkContextEvery + 1 // the last one is partial
 	supervise.Each(cores, blocks, func(_ struct{}, block int) {
@@ -71,6 +74,7 @@ func (c *components) markOutside() {
 			return // the ranks no longer matter: searchFrom ends at once
 		}
 		for n := block * checkContextEvery; n < min(nodes, (block+1)*checkContextEvery); n++ {
+			// References of states have gaps, and not every state of the monitor is possible in every state.
 			if !p.g.set.Exists(seen.Ref(p.state(uint32(n)))) || !p.exists(uint32(n)) {
 				c.rank[n] = outside
 			}
@@ -82,6 +86,10 @@ func (c *components) close() { memory.Release(c.words) }
 
 // searchFrom searches depth-first from the given root, unless that is visited. It calls c.visit for each component
 // that it completes.
+//
+// It finds strongly connected components with Pearce's variant of Tarjan's algorithm. The rank of a node is 0 until it
+// is visited. While its component is open (incomplete), it is the lowest visiting number that the node is known to
+// reach.
 func (c *components) searchFrom(root uint32) {
 	if c.rank[root] != 0 {
 		return
@@ -90,7 +98,8 @@ func (c *components) searchFrom(root uint32) {
 	for c.ctx.Err() == nil {
 		target, _, more := c.p.next(&steps) // the class of the step does not matter
 		if more && c.rank[target] == 0 {    // descend to the new node
-			// Save the position in the edges of node, for stepsAfter.
+			// Save where to go on in the edges of node, for stepsAfter: the bytes that are left in the upper half, and
+			// the number of edges in the lower.
 			c.resume[c.top] = uint64(len(steps.edges.rest))<<32 | uint64(steps.edges.left)
 			node, steps = target, c.push(target)
 			continue
@@ -100,12 +109,14 @@ func (c *components) searchFrom(root uint32) {
 			if node == root {
 				return
 			}
+			// The parent is on top of the stack now, perhaps with the flag notRoot.
 			target, node = node, c.stack[c.top]&^notRoot
 			steps = c.stepsAfter(node, target)
 		}
 		// Complete components and nodes that do not exist have higher ranks than all open nodes. So this is true only if
 		// target is open and reaches an earlier node, which is then in the same component.
 		if c.rank[target] < c.rank[node] {
+			// So node is not the first visited node (the root) of its component.
 			c.rank[node], c.stack[c.top] = c.rank[target], node|notRoot
 		}
 	}
@@ -120,12 +131,17 @@ func (c *components) push(v uint32) stepReader {
 	return c.p.read(v)
 }
 
-// stepsAfter resumes reading the steps from v, the top of the stack, after its step to w. The position in the edges is
-// in c.resume.
+// stepsAfter returns a reader for the steps from v, the top of the stack, that come after its step to w. The
+// depth-first search calls it on returning from w.
+//
+// A node is a state with a state of the property's monitor. So one edge between states gives several steps, one for
+// each monitor state that can follow, in ascending order.
 func (c *components) stepsAfter(v, w uint32) stepReader {
 	r := c.p.read(v)
+	// searchFrom has saved the position in the edges as two halves of a word.
 	bytesLeft, edgesLeft := int(c.resume[c.top]>>32), uint32(c.resume[c.top])
 	state, monitor := c.p.split(w)
+	// Targets are stored as differences, so the reader needs the last one.
 	r.edges = edgeReader{rest: r.edges.rest[len(r.edges.rest)-bytesLeft:], left: edgesLeft, lastTarget: state}
 	upToMonitor := uint32(2)<<monitor - 1 // bits 0 to monitor: the monitor states already tried for this edge
 	r.monitorsLeft = c.p.after(int(r.monitor), state) &^ upToMonitor
@@ -134,6 +150,9 @@ func (c *components) stepsAfter(v, w uint32) stepReader {
 
 // pop removes the top node from the stack. If the node is the root of a component, the
 // component is complete. Otherwise it stays open.
+//
+// The root is the first visited node of a strongly connected component. c.open has the finished nodes whose component
+// is not complete yet. A complete one is numbered and passed to c.visit.
 func (c *components) pop() {
 	v := c.stack[c.top] // may have the bit notRoot
 	from := len(c.open) // where its component begins in c.open
@@ -150,7 +169,8 @@ func (c *components) pop() {
 	for _, w := range nodes {
 		c.rank[w] = c.nextComponent
 	}
-	// List a large component in the order of memory, in which visit reads it much faster.
+	// List a large component again in ascending order, in which visit reads memory much faster. That scans all ranks,
+	// so it pays only for a component with a good share of the nodes.
 	if large := len(nodes) > len(c.rank)/64; large {
 		nodes = nodes[:0]
 		for w, rank := range c.rank {
@@ -162,6 +182,7 @@ func (c *components) pop() {
 	c.nextRank -= uint32(len(nodes)) // their ranks are free again
 	c.visit(nodes, c.nextComponent)
 	c.nextComponent--
+	// Ranks count up and components down in the same range of numbers, so they must not meet.
 	if c.nextComponent <= c.nextRank {
 		panic("checker: more components than numbers")
 	}

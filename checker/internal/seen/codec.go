@@ -44,6 +44,7 @@ func (c *Codec) Unpack(buffer, packed []uint64) []uint64 {
 	stateWords, packedWords := len(c.p.base), c.Words()
 	n := len(packed) / packedWords
 	states := slices.Grow(buffer[:0], n*stateWords)[:n*stateWords]
+	// Unpack as many states at a time as fit into the processor's fastest cache.
 	block := max(1, packedAtOnce/stateWords)
 	for first := 0; first < n; first += block {
 		end := min(first+block, n)
@@ -52,7 +53,8 @@ func (c *Codec) Unpack(buffer, packed []uint64) []uint64 {
 	return states
 }
 
-// unpackBlock is the inverse of packBlock.
+// unpackBlock restores consecutive states from their packed words. A packed state has only the bits in which it may
+// differ from the base state.
 func (p *packing) unpackBlock(packed, states []uint64) {
 	words, stride := len(p.base), len(p.used)
 	// Fill the states with the base, doubling the filled part each time.
@@ -60,6 +62,7 @@ func (p *packing) unpackBlock(packed, states []uint64) {
 		copy(states[filled:], states[:filled])
 	}
 	for _, m := range p.moves {
+		// Packing has moved bits from fromWord of each state to toWord of its packed form. Here they go back.
 		to, from := unsafe.Pointer(&states[m.fromWord]), unsafe.Pointer(&packed[m.toWord])
 		restoreBits(to, from, len(states)/words, words*wordBytes, stride*wordBytes, m)
 	}

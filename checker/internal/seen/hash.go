@@ -42,6 +42,7 @@ func (k Hasher) Hash(state []uint64) uint64 {
 // HashAll hashes consecutive states of stride words. It is Hash in a loop, inlined for
 // short states, for which a call would take longer than the hash.
 func (k Hasher) HashAll(states []uint64, stride int, hashes []uint64) {
+	// k0 to k2 are the random keys. As in Hash, words are mixed in two at a time, and k2 comes last.
 	switch stride {
 	case 1:
 		for i := range hashes {

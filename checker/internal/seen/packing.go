@@ -43,8 +43,10 @@ var layouts atomic.Uint64
 // noLayout is not the layoutID of any packing.
 const noLayout = 0
 
-// newPacking returns a packing for states that differ from base in the given bits. Each
-// word and each move takes time for every state, and a word also takes memory.
+// newPacking returns a packing, a way to compress states that differ from base only in the bits of varies. It consists
+// of moves, each of which copies some bits of a word into a packed word.
+//
+// Both moves and packed words take time for every state, so it makes two packings and returns the cheaper one.
 func newPacking(base, varies []uint64) *packing {
 	// Splitting the bits of a word over several moves may save packed words.
 	const onePiece = 1
@@ -63,7 +65,10 @@ func (p *packing) cost() int {
 
 // packWords returns a packing for states that differ from base in the bits of varies. It places the bits of each word
 // with at most maxMoves moves, and adds packed words as needed.
+//
+// A move rotates some bits of a word of the state into free bits of a packed word.
 func packWords(base, varies []uint64, maxMoves int) *packing {
+	// Begin with one empty packed word, and a new ID, since the layout matches no earlier one.
 	p := &packing{
 		base: base, varies: make([]uint64, len(base)), used: make([]uint64, 1), layoutID: layouts.Add(1),
 	}
@@ -71,12 +76,13 @@ func packWords(base, varies []uint64, maxMoves int) *packing {
 	for i := range words {
 		words[i] = i
 	}
-	// Bits that are hard to place come first.
+	// Words with many varying bits are the hardest to place, so they come first.
 	slices.SortStableFunc(words, func(i, j int) int {
 		return cmp.Compare(bits.OnesCount64(varies[j]), bits.OnesCount64(varies[i]))
 	})
 	for _, i := range words {
 		for !p.add(i, varies[i]&^p.varies[i], maxMoves) { // the bits that are not placed yet
+			// There was no room for all of them: add an empty packed word.
 			p.used = append(p.used, 0)
 		}
 	}
@@ -85,6 +91,8 @@ func packWords(base, varies []uint64, maxMoves int) *packing {
 
 // add places more varying bits of a word of the state in the packed words, with at most movesLeft moves. It returns
 // false if there is no room for some of them. The others remain placed.
+//
+// A move rotates the bits of a mask from a word of the state into free bits of a packed word.
 func (p *packing) add(word int, more uint64, movesLeft int) bool {
 	for ; more != 0; movesLeft-- {
 		best := p.bestMove(word, more)
@@ -108,6 +116,8 @@ func (p *packing) add(word int, more uint64, movesLeft int) bool {
 
 // bestMove returns the move that places as many wanted bits of a word as possible in unused bits of one packed word.
 // Its mask is 0 if none fits.
+//
+// A move rotates the bits of its mask from a word of the state into a packed word.
 func (p *packing) bestMove(word int, wanted uint64) (best move) {
 	try := func(to, rotation int) {
 		fit := wanted &^ bits.RotateLeft64(p.used[to], -rotation) // the wanted bits that would land on unused ones
@@ -116,10 +126,12 @@ func (p *packing) bestMove(word int, wanted uint64) (best move) {
 		}
 	}
 	for _, m := range p.moves {
-		if m.fromWord == word { // preferred, since it takes no additional time
+		// Try the routes of existing moves first, so that they win a tie: more bits on such a route take no more time.
+		if m.fromWord == word {
 			try(m.toWord, m.rotation)
 		}
 	}
+	// Only the last openWords packed words are tried. Trying all would take seconds for large states.
 	for to := max(0, len(p.used)-openWords); to < len(p.used); to++ {
 		for rotation := range 64 {
 			try(to, rotation)
@@ -136,12 +148,13 @@ const (
 	openWords = 32
 )
 
-// extended returns a compatible packing with additional varying bits, or nil if there is no
-// room for them.
+// extended returns a copy of p that stores all bits of varies, or nil if the packed words have no room for the
+// additional ones. The old bits keep their places, so states that were packed with p remain valid.
 func (p *packing) extended(varies []uint64) *packing {
 	e := *p
 	e.varies, e.moves, e.used = slices.Clone(p.varies), slices.Clone(p.moves), slices.Clone(p.used)
 	for i, all := range varies {
+		// Place the new bits of word i, split into at most mostPieces parts.
 		if !e.add(i, all&^p.varies[i], mostPieces) {
 			return nil
 		}
@@ -192,9 +205,12 @@ func (p *packing) packBlock(states, out []uint64) (unknownBits uint64) {
 	n := len(states) / words
 	clear(out)
 	for i, base := range p.base {
+		// Collect the bits in which word i of some state differs from the base, although the packing does not store
+		// them.
 		unknownBits |= differ(unsafe.Pointer(&states[i]), n, words*wordBytes, base, ^p.varies[i])
 	}
 	for i := range p.moves {
+		// A move rotates some bits of one word into a packed word. moveBits applies it to all n states.
 		m := &p.moves[i]
 		to, from := unsafe.Pointer(&out[m.toWord]), unsafe.Pointer(&states[m.fromWord])
 		moveBits(to, from, n, stride*wordBytes, words*wordBytes, p.base[m.fromWord], m.mask, m.rotation)
@@ -233,6 +249,8 @@ func (p *packing) unpack(packed, state []uint64) {
 	copy(state, p.base)
 	from, to := unsafe.Pointer(&packed[0]), unsafe.Pointer(&state[0])
 	for i := range p.moves {
+		// The move has rotated the bits of its mask from state[fromWord] into packed[toWord]. Pointers save the checks
+		// of the indices.
 		m := &p.moves[i]
 		word := (*uint64)(unsafe.Add(to, m.fromWord*wordBytes))
 		*word ^= bits.RotateLeft64(*(*uint64)(unsafe.Add(from, m.toWord*wordBytes)), -m.rotation) & m.mask
@@ -241,6 +259,7 @@ func (p *packing) unpack(packed, state []uint64) {
 
 // translate unpacks the first n states of a chunk with one packing, and packs them into out with another.
 func translate(from, to *packing, packed, out []uint64, n int) {
+	// The words of an unpacked state. A packed one has len(used) words, which differs between the packings.
 	words := len(from.base)
 	states := make([]uint64, max(1, packedAtOnce/words)*words) // a block that fits into the cache
 	for n > 0 {

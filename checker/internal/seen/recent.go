@@ -36,6 +36,8 @@ const hashFactor = 0x9e3779b97f4a7c15
 func (r *recent) drop(states []uint64, positions []int32) (left int) {
 	// Both loops are branch-free: the processor cannot predict which states are known. So they copy each state to the
 	// front, but count it only if it differs from the cached one. The &63 saves the check of the shift count.
+	// A state has one place in the cache, chosen by the highest bits of a multiplicative hash. The first loop is the
+	// faster form of the second, for states of one word.
 	if r.stride == 1 {
 		for i, state := range states {
 			place := &r.states[state*hashFactor>>(r.shift&63)]

@@ -86,7 +86,8 @@ func New(base []byte, writers int) *Set {
 	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(packedWords)}
 	noVaryingBits := make([]uint64, len(base)/wordBytes)
 	s.packing.Store(newPacking(slices.Clone(memory.Words(base)), noVaryingBits))
-	// Beyond the load limit, there is always room for one batch of each writer.
+	// Homes are the slots where probing can start. The set grows only between batches, when 5/8 of them are used. With
+	// this many, the rest has room for one more batch of each writer.
 	const fewestHomes, homesPerWriter = 1 << 13, 8 * MaxBatch
 	s.table.use(memory.Allocate(max(fewestHomes, homesPerWriter*writers) + tailSlots))
 	s.limit.Store(s.table.loadLimit())
@@ -178,12 +179,15 @@ func (s *Set) Full() bool { return s.wider.Load() != nil || s.states.Load() > s.
 
 // GrowBytes returns the additional memory that Grow needs.
 func (s *Set) GrowBytes() int64 {
+	// s.wider is set if some states need more bits than the packed states have.
 	if next := s.wider.Load(); next != nil {
 		// Grow builds a second table of the same size, and each state gets longer.
 		moreWordsPerState := len(next.used) - s.stride
 		return int64(len(s.slots)+s.Refs()*moreWordsPerState) * wordBytes
 	}
+	// Otherwise Grow enlarges the table.
 	more := int64(s.nextHomes()) + tailSlots
+	// memory.Extends reports whether this system can enlarge an allocation without a copy.
 	if s.canGrowInPlace() && memory.Extends {
 		more -= int64(len(s.slots)) // the old slots become part of the new table
 	}
@@ -204,10 +208,12 @@ func (s *Set) ChunkBytes() int64 {
 // It must not be called concurrently with methods that read or insert states. If there is
 // not enough memory, it panics and changes nothing.
 func (s *Set) Grow() {
+	// Record the memory that is in use while growing, for Peak.
 	s.peak = max(s.peak, s.Bytes()+s.GrowBytes())
 	next, p := s.wider.Load(), s.packing.Load()
 	switch {
 	case next != nil: // some states wait for a wider packing
+		// The table keeps its size, but must be filled again, since hashes are computed from packed states.
 		s.rebuild(int(s.homes), next)
 		s.wider.Store(nil)
 	case s.canGrowInPlace():
@@ -215,11 +221,13 @@ func (s *Set) Grow() {
 	default: // all states are read anyway, so try a packing made from scratch, which may be cheaper
 		s.rebuild(s.nextHomes(), newPacking(p.base, p.varies))
 	}
+	// The number of states at which the set is Full again.
 	s.limit.Store(s.table.loadLimit())
 }
 
-// rebuild replaces the table by one with the given number of homes. If the given packing
-// takes less time than the current one or has more bits, it packs all states again.
+// rebuild replaces the hash table by one with the given number of homes (slots where probing can start), and inserts
+// all states again. It first converts them to the packing to, if that is faster than the current one, or if new states
+// wait for its additional bits.
 func (s *Set) rebuild(homes int, to *packing) {
 	slots, from := memory.Allocate(homes+tailSlots), s.packing.Load()
 	needsMoreBits := s.wider.Load() != nil
@@ -234,6 +242,8 @@ func (s *Set) rebuild(homes int, to *packing) {
 
 // repack moves all states to a new arena, and converts them from one packing to another. They keep their references.
 // If there is not enough memory, it releases newSlots, which the caller has allocated for the next table, and panics.
+//
+// An arena stores states in chunks, each filled by one writer. Chunks are cut from larger allocations, the pieces.
 func (s *Set) repack(from, to *packing, newSlots []uint64) {
 	old, fresh := s.arena, newArena(len(to.used))
 	// Reserve all memory first, since afterwards there is no way back.
@@ -266,8 +276,12 @@ func (s *Set) repack(from, to *packing, newSlots []uint64) {
 	}
 }
 
-// extend adds the varying bits of states to the packing. Other writers can go on with the old packing meanwhile: it
-// gives the same words for all states that fit it. If there is no room for the bits, extend prepares s.wider for Grow.
+// extend makes the packing, which stores only the bits of a state that are known to vary, cover the given states too.
+// Other writers can go on with the old packing meanwhile: the extended one gives the same words for all states that fit
+// both.
+//
+// If the packed words have no room for the new bits, all states must be packed again. extend then only prepares that
+// packing in s.wider, and Grow changes to it.
 func (s *Set) extend(states []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

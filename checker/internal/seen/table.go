@@ -77,18 +77,22 @@ func (t *table) home(h uint64) int {
 // claim stores an entry in an empty slot. It returns false if the slot is no longer
 // empty.
 func (t *table) claim(slot int, h uint64, r Ref) bool {
-	entry := tagOf(h) | uint64(r+1) // plus 1, since 0 means empty
+	// An entry has some bits of the hash and the state's reference, plus 1 since 0 means empty.
+	entry := tagOf(h) | uint64(r+1)
 	claimed := atomic.CompareAndSwapUint64(&t.slots[slot], 0, entry)
 	if !claimed {
 		return false
 	}
+	// Growing in place needs to know how far entries are from the slots where probing starts.
 	t.noteDistance(slot - t.home(h))
 	return true
 }
 
-// noteDistance updates t.maxDistance for an entry with the given distance from its home.
+// noteDistance raises t.maxDistance to the distance of a new entry from its home, the slot where probing for it starts.
+// The table can grow in place only if all distances are small.
 func (t *table) noteDistance(distance int) {
-	if distance < 0 { // it has wrapped around, so the table must not grow in place
+	// Probing has wrapped around the end of the table. A huge distance rules out growing in place.
+	if distance < 0 {
 		distance = len(t.slots)
 	}
 	for {
@@ -100,17 +104,21 @@ func (t *table) noteDistance(distance int) {
 }
 
 // put stores a new entry in the first empty slot at or after its home.
+//
+// The home is the slot that the hash h selects. r is the reference of the state. claim fails if another goroutine has
+// just taken the slot.
 func (t *table) put(h uint64, r Ref) {
 	slot := t.home(h)
 	for atomic.LoadUint64(&t.slots[slot]) != 0 || !t.claim(slot, h, r) {
 		slot++
 		if slot == len(t.slots) {
-			slot = 0 // not expected to happen, but allowed
+			slot = 0 // rare, since the table has spare slots after the last home
 		}
 	}
 }
 
-// nextHomes returns the number of homes after the next growth. The size of a large table is
+// nextHomes returns the number of homes (slots where probing can start) after the next growth. Small tables grow by
+// larger factors, since growing takes time and their size matters little. A large one grows by 3/2 and is rounded up to
 // a multiple of 2 MiB, so that the system can use huge pages.
 func (t *table) nextHomes() int {
 	const unit = 2 << 20 / wordBytes // slots
@@ -122,30 +130,38 @@ func (t *table) nextHomes() int {
 	case n < largeHomes:
 		return n * 2
 	}
+	// The table also has tailSlots after the last home.
 	slots := (int(t.homes) + tailSlots) / growDen * growNum
 	roundedUp := (slots + unit - 1) / unit * unit
 	return roundedUp - tailSlots
 }
 
-// canGrowInPlace reports whether the table can grow without reading the states. The position
-// of every entry must imply the highest bits of its hash.
+// canGrowInPlace reports whether the table can grow without reading and hashing the states again.
+//
+// An entry stores only the middle bits of its hash. The highest topBits must be recovered from its slot, which works if
+// every entry is close to its home, the slot where probing for it starts.
 func (t *table) canGrowInPlace() bool {
 	// The homes for one value of the highest bits are a range of this size. Entries must be displaced by less, so that
 	// the remaining bits of the hash decide between the range of the slot and the one before.
 	rangeSize := t.homes >> topBits
 	displacement := t.maxDistance.Load()
+	// A small table is rebuilt instead, which is cheap.
 	large := t.homes >= movedHomes-tailSlots
-	// The 1 allows for the rounding of homes.
+	// No entry may be displaced by more than the spare slots at the end. The 1 allows for the rounding of homes.
 	return large && displacement < tailSlots && uint64(displacement)+1 < rangeSize
 }
 
-// hashAt recovers the hash of an entry from the entry and its slot, without the lowest lostBits. The entry has the
-// middle bits. The highest topBits are those for which the home is closest to the slot, but not after it. That
-// requires t.canGrowInPlace.
+// hashAt recovers the hash of an entry from the entry and its slot, so that the table can grow without reading states.
+// It requires t.canGrowInPlace.
+//
+// A hash has three parts. The lowest lostBits are never used. The middle bits are in the entry, as its tag. The highest
+// topBits follow from the slot: they are the largest value for which the home of the hash (the slot where probing
+// starts) is not after the slot.
 func (t *table) hashAt(slot int, entry uint64) uint64 {
 	middle := entry &^ refMask >> topBits // the tag, at its place in the hash
 	const maxTop = 1<<topBits - 1
-	top := min(uint64(slot)<<topBits/t.homes+1, maxTop) // rounded up, so it is not too small
+	// Homes are proportional to hashes, so slot/homes gives an estimate. It is rounded up, and the loop lowers it.
+	top := min(uint64(slot)<<topBits/t.homes+1, maxTop)
 	for {
 		if h := top<<(64-topBits) | middle; t.home(h) <= slot {
 			return h
@@ -164,6 +180,7 @@ func (t *table) hashAt(slot int, entry uint64) uint64 {
 func (t *table) enlarge(homes, workers int) {
 	const roundingMargin, fewestSlotsForRound, slotsPerCall = 2, 1 << 16, 1 << 14
 	old := table{homes: t.homes} // only to recover hashes
+	// No entry is further than this from its home, the slot where probing for it starts.
 	displacement := int(t.maxDistance.Load())
 	t.slots = memory.Extend(t.slots, homes+tailSlots)
 	t.bytes.Store(int64(len(t.slots)) * wordBytes)
@@ -171,7 +188,8 @@ func (t *table) enlarge(homes, workers int) {
 	t.maxDistance.Store(0)
 	end := int(old.homes) + tailSlots // the entries before it have not moved yet
 	for {
-		// Entries from begin on have their new home at or after end.
+		// The home of an entry in slot p is at least p-displacement, and grows by the factor homes/old.homes. So the
+		// entries from begin on have their new home at or after end.
 		begin := int(float64(end)*float64(old.homes)/float64(homes)) + displacement + roundingMargin
 		if end-begin < end/16 || end < fewestSlotsForRound { // further rounds would move too few
 			break
@@ -179,6 +197,7 @@ func (t *table) enlarge(homes, workers int) {
 		parallel(workers, begin, end, slotsPerCall, func(from, to int) { t.move(&old, from, to) })
 		end = begin
 	}
+	// The remaining entries could overwrite each other, so take them out and insert them again.
 	bottom := slices.Clone(t.slots[:end])
 	clear(t.slots[:end])
 	for slot, entry := range bottom {

@@ -69,6 +69,7 @@ func (q *Query) Pending() bool { return q.next < len(q.positions) }
 // be called concurrently with Set.Grow.
 func (w *Writer) Prepare(q *Query, states []uint64) {
 	p := w.set.packing.Load()
+	// Packing keeps only the bits that are known to vary. A state does not fit if another bit varies in it.
 	fit := w.start(q, p, states)
 	if !fit {
 		// If the packing has no room for the new bits, the states still do not fit. Then the set is Full, and Insert
@@ -87,15 +88,17 @@ func (w *Writer) Prepare(q *Query, states []uint64) {
 	w.hashAndPrefetch(q)
 }
 
-// start resets q to a query for all the given states, and packs them with p. It reports whether they fit, that is,
-// whether p keeps all bits in which they differ from its base.
+// start resets q to a query for all the given states, and packs them with p. Packing keeps only the bits that are known
+// to differ from a base state. start reports whether the states fit, that is, differ in no other bit.
 func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
+	// A state has len(p.base) words, and a packed one len(p.used).
 	n := len(states) / len(p.base)
 	packedWords := n * len(p.used)
 	q.unpacked, q.next, q.layoutID = states, 0, noLayout
 	q.packed = slices.Grow(q.packed[:0], packedWords)[:packedWords]
 	fit = p.pack(states, q.packed)
 	if fit {
+		// Otherwise the ID stays noLayout, which makes Insert pack the states again.
 		q.layoutID = p.layoutID
 	}
 	if n > cap(q.positions) { // allocate twice as much, so that this is rare
@@ -103,6 +106,7 @@ func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
 		q.homes, q.Refs = make([]int, 2*n), make([]Ref, 2*n)
 	}
 	q.positions, q.Refs = q.positions[:n], q.Refs[:n]
+	// At first, all states are to be looked up. Prepare may drop some.
 	for i := range q.positions {
 		q.positions[i] = int32(i)
 	}
@@ -125,13 +129,15 @@ func (w *Writer) hashAndPrefetch(q *Query) {
 // positions of new states to fresh and returns it. Different writers can insert
 // concurrently.
 func (w *Writer) Insert(q *Query, fresh []int) []int {
+	// The set may have changed how it compresses states since the query was prepared.
 	if p := w.set.packing.Load(); p.layoutID != q.layoutID {
 		w.packAgain(q, p)
 	}
 	end := min(q.next+MaxBatch, len(q.positions))
 	fresh = w.lookUp(q, q.next, end, addMissing, fresh)
 	q.next = end
-	// Together, the writers keep at most a thousandth of the table unreported. The load limit leaves room for that.
+	// Updating the shared count of states is slow, so a writer does it rarely. Together, the writers leave at most a
+	// thousandth of the table's size unreported. The table grows early enough to have room for that.
 	unreported, allowed := w.inserted-w.reported, int(w.set.homes/1024)/len(w.set.writers)
 	if unreported > allowed {
 		w.set.states.Add(int64(unreported))
@@ -140,14 +146,17 @@ func (w *Writer) Insert(q *Query, fresh []int) []int {
 	return fresh
 }
 
-// packAgain packs the states of a query after Set.Grow has changed the packing.
+// packAgain packs the states of a query again, after Set.Grow has changed how states are compressed. p is the new
+// packing. Only the states at q.positions are still to be looked up.
 func (w *Writer) packAgain(q *Query, p *packing) {
+	// The words of a state before and after packing.
 	words, stride := len(p.base), len(p.used)
 	q.packed, q.layoutID = make([]uint64, len(q.positions)*stride), p.layoutID
 	for i, at := range q.positions {
 		state := q.unpacked[int(at)*words:][:words]
 		fit := p.pack(state, q.packed[i*stride:])
 		if !fit {
+			// Prepare has asked for a packing that fits these states, and Grow must have installed it.
 			panic("seen: Insert without Grow")
 		}
 	}
@@ -159,8 +168,10 @@ func (w *Writer) Find(q *Query, states []uint64) {
 	p := w.set.packing.Load()
 	fit := w.start(q, p, states)
 	w.hashAndPrefetch(q)
+	// nil: without inserting, there are no new states to list.
 	w.lookUp(q, 0, len(q.positions), onlyFind, nil)
-	// A state with a bit that varies in no known state is new. Packing has dropped that bit, so it may have matched.
+	// Packing keeps only the bits that vary among known states. A state in which another bit varies is new, but without
+	// that bit it may have matched a known one. Correct these results.
 	if !fit {
 		for i := range q.Refs {
 			if !p.fits(states[i*len(p.base):][:len(p.base)]) {
@@ -183,8 +194,9 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 	stride, slots, homes, bases := s.stride, s.slots, s.homes, *s.bases.Load()
 	for i := from; i < to; i++ {
 		hash, state := q.hashes[i], unsafe.Pointer(&q.packed[i*stride])
-		// Compute the home again: the table may have grown since Prepare.
-		home, _ := bits.Mul64(hash>>lostBits<<lostBits, homes) // table.home, with homes in a register
+		// The home is the slot where probing starts. Compute it again, since the table may have grown since Prepare.
+		// This is table.home, inlined: it scales the hash, without the lowest bits that the table ignores, to the size.
+		home, _ := bits.Mul64(hash>>lostBits<<lostBits, homes)
 		slot, tag, r := int(home), tagOf(hash), Missing
 		for {
 			entry := atomic.LoadUint64(&slots[slot])
@@ -199,10 +211,11 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 				fresh = append(fresh, int(q.positions[i]))
 				break
 			}
-			if entry&^refMask == tag { // probably the same state: compare it
+			// An entry has some bits of the hash (the tag) and a reference. With the same tag, compare the states.
+			if entry&^refMask == tag {
 				candidate := refOf(entry)
 				chunk := int(candidate >> chunkBits)
-				if chunk >= len(bases) { // another writer has added it meanwhile, before it claimed the slot
+				if chunk >= len(bases) { // another writer has added this chunk since bases was loaded
 					bases = *s.bases.Load()
 				}
 				stored := unsafe.Add(bases[chunk], int(candidate&(chunkStates-1))*stride*wordBytes)
@@ -225,6 +238,7 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 // if another writer has claimed the slot meanwhile.
 func (w *Writer) add(slot int, h uint64, state *uint64) Ref {
 	s := w.set
+	// A writer stores its states in chunks of chunkStates, a power of two. This is the place in the last one.
 	offset := w.inserted & (chunkStates - 1)
 	if w.inserted>>chunkBits == len(w.chunks) { // all its chunks are full
 		index, base := s.newChunk(w.index, w.inserted)

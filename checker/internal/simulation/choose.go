@@ -28,7 +28,8 @@ func (w *walker) choose() int {
 		choice := w.pickWeighted()
 		position := w.choices[choice]
 		if within, fault := w.Evaluator.Within(w.Batch.State(position)); within || fault != nil {
-			return position // expanding the state records the fault
+			// If Within has failed, the walk goes there too: expanding the state then records the fault.
+			return position
 		}
 		w.Cut++ // outside the bound: choose another
 		w.choices, w.weights = slices.Delete(w.choices, choice, choice+1), slices.Delete(w.weights, choice, choice+1)
@@ -52,6 +53,9 @@ func (w *walker) pickWeighted() int {
 
 // weigh computes the weight of each choice: a power of two that is random, but fixed for the walk. Both the choice's
 // action and its instance halve it 0 to 7 times.
+//
+// The choices are the successors of the current state. An instance is an action with values for its parameters, and has
+// a label.
 func (w *walker) weigh() {
 	w.weights = w.weights[:0]
 	actions, action := w.sim.m.Actions, 0
@@ -61,6 +65,7 @@ func (w *walker) weigh() {
 			action++
 		}
 		const exponents = 8 // of each of the two factors
+		// spread is a hash, so the same action gets the same exponent throughout the walk.
 		ofAction := spread(w.weightSeed+uint64(action)) % exponents
 		ofInstance := spread(^w.weightSeed+uint64(label)) % exponents // another seed, so that the two are independent
 		const maxWeight = 1 << (2 * (exponents - 1))                  // so the least is 1

@@ -18,6 +18,8 @@ const candidates = 4
 
 // collect adds the results of a round to s.done. It orders the hits by length, then by the number of the walk. A
 // walk has at most one for each goal. So the hits that are kept do not depend on the number of workers.
+//
+// A hit is a walk that has reached a goal: a violation, a witness or a fault.
 func (s *simulation) collect() {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()
@@ -33,6 +35,7 @@ func (s *simulation) collect() {
 	kept := map[machine.Goal]int{} // later rounds do not look for these goals
 	for _, h := range hits {
 		kept[h.Goal]++
+		// Keep several, since a longer walk may turn out to be the shortest after shortening.
 		if kept[h.Goal] <= candidates {
 			s.done.hits = append(s.done.hits, h)
 			s.done.Record(h.Discovery)
@@ -42,6 +45,8 @@ func (s *simulation) collect() {
 
 // report returns the results of the complete rounds, with the shortest behaviour for each goal. The workers shorten
 // each hit, and try at most retries steps for each.
+//
+// A hit is a walk that has reached a goal: a violation, a witness or a fault. There may be several for one goal.
 func (s *simulation) report(workers []*walker, retries int) *result.Run {
 	hits, summary := s.done.hits, s.done.Summary
 	shortened := make([]*machine.Behaviour, len(hits))
@@ -73,6 +78,8 @@ func shorter(a, b *machine.Behaviour) bool {
 func (s *simulation) reportStuck(fault *machine.Fault) *result.Run {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()
+	// The other walkers may still be running, so a new one does the work. It gets no budget for shortening, which would
+	// try new steps.
 	spare := s.newWalker()
 	const noRetries = 0
 	r := s.report([]*walker{spare}, noRetries)
@@ -84,6 +91,7 @@ func (s *simulation) reportStuck(fault *machine.Fault) *result.Run {
 		if call == nil || fault.Call == nil || !bytes.Equal(call.State, fault.Call.State) {
 			continue // not the worker that is stuck
 		}
+		// Repeat the stuck worker's walk. If that leads to the state of the call, it becomes the fault's behaviour.
 		b := spare.retrace(stuckPath(w))
 		leadsToCall := spare.extend(b, fault.Call)
 		if leadsToCall {
@@ -106,9 +114,8 @@ func stuckPath(w *walker) path {
 	return p
 }
 
-// extend extends a behaviour to the state of a call. That may be a successor of its
-// last state, since walks also check successors. It returns false if the behaviour does
-// not lead there.
+// extend extends a behaviour to the state of a call of the spec that did not return. That may be a successor of its
+// last state, since walks also check successors. It returns false if the behaviour does not lead there.
 func (w *walker) extend(b *machine.Behaviour, call *machine.Call) bool {
 	last := b.States[b.Steps()]
 	if bytes.Equal(last, call.State) {

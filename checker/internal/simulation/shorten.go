@@ -23,6 +23,7 @@ const maxRetries = 1 << 20
 // No single step of the result can be removed, unless the budget runs out: retries is the number of steps that
 // it may try. The result is not always a shortest behaviour.
 func (w *walker) shorten(h hit, retries int) *machine.Behaviour {
+	// A hit is a violation, witness or fault that a walk has found, with the labels of the walk up to it.
 	m, whole := w.sim.m, w.retrace(h.path)
 	if h.Fault != nil { // evaluating again may not reproduce it, so nothing can be removed
 		return withFault(m, whole, h.Fault)
@@ -30,13 +31,17 @@ func (w *walker) shorten(h hit, retries int) *machine.Behaviour {
 	if whole.Steps() < len(h.labels) { // a step of the walk could not be repeated
 		call := &machine.Call{Label: h.labels[whole.Steps()]}
 		fault := m.FaultIn(call, machine.Nondeterministic, "a walk took it in a state where it is not enabled any more")
+		// The spec is not deterministic. Prefer a fault that diagnose can show in a state to this general one.
 		return cmp.Or(w.diagnose(whole), withFault(m, whole, fault))
 	}
+	// Loops are removed only up to the state of the hit. A violating step after it must stay.
 	b := w.drop(withoutLoops(whole, h.Level), h.Goal, retries)
+	// The hit is a fault that can be reproduced, so get it from the new last state.
 	if h.SpecFault {
 		b.Fault = w.Evaluator.Fault(b.States[b.Steps()])
 	}
 	if err := m.Verify(b, h.Goal); err != nil {
+		// Either the spec is not deterministic, which diagnose returns as a behaviour with a fault, or mc has a bug.
 		b = cmp.Or(w.diagnose(b), w.diagnose(whole))
 		if b == nil {
 			panic(engine.ReplayError(err))
@@ -83,6 +88,7 @@ func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, retries int) *mac
 	for size := max(1, b.Steps()/2); ; size = max(1, size/2) {
 		before := b.Steps()
 		for at := 0; at+size <= b.Steps() && retries > 0; {
+			// Skip the steps at to at+size-1, and try the rest from the state before them.
 			reached := w.leadsTo(goal, b.States[at], b.Labels[at+size:], &retries)
 			if !reached {
 				at += size
@@ -116,10 +122,11 @@ func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label
 			continue
 		}
 		next = w.Batch.Next(next, l)                         // appends a copy
-		reached, _ := w.Evaluator.Reaches(goal, state, next) // a fault is another goal
+		reached, _ := w.Evaluator.Reaches(goal, state, next) // a fault does not count as reaching this goal
 		if reached {
 			return true
 		}
+		// A walk does not continue from a state outside the spec's bound.
 		if within, fault := w.Evaluator.Within(next); !within || fault != nil {
 			return false
 		}

@@ -75,8 +75,10 @@ func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
 		if r.Fault != nil {
 			why = engine.ErrSpecFault
 		}
+		// why is nil if all properties are decided.
 		engine.SetIncomplete(r, why)
 	})
+	// On both paths, AttributeSteps completes the results of step invariants that apply only to some actions.
 	if fault != nil { // a call of the spec's code did not return
 		s.stop.Store(true)
 		return s.reportStuck(fault).AttributeSteps()
@@ -113,6 +115,7 @@ func newSimulation(m *machine.Machine, o Options) *simulation {
 	o.ProgressEvery = cmp.Or(max(o.ProgressEvery, 0), time.Second)
 	s := &simulation{
 		m: m, options: o, started: time.Now(),
+		// plan is for the report. The walkers use safety, which lacks the temporal properties that they cannot check.
 		plan:   engine.Plan{Machine: m, Properties: m.Requested(o.Properties), StopAtFirst: o.StopAtFirst},
 		safety: engine.Plan{Machine: m, Properties: m.Safety(o.Properties)},
 	}
@@ -132,7 +135,9 @@ func (s *simulation) run(ctx context.Context) (why error) {
 		if ends, why := s.plan.Ends(&s.done.Summary, levels); ends {
 			return why
 		}
-		onlyTemporalLeft, _ := s.safety.Ends(&s.done.Summary, levels) // whyIncomplete gives the reason
+		// s.safety is s.plan without the temporal properties, which walks cannot decide. If it ends although s.plan
+		// does not, only these are left. Its reason is not needed, since whyIncomplete gives one.
+		onlyTemporalLeft, _ := s.safety.Ends(&s.done.Summary, levels)
 		if onlyTemporalLeft || firstWalk >= s.options.Walks {
 			return s.whyIncomplete()
 		}

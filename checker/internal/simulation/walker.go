@@ -50,6 +50,7 @@ func (s *simulation) newWalker() *walker {
 // spec.
 func (w *walker) walk(number int) {
 	w.begin(number)
+	// keepHits saves what the last checks have found, and returns false if the spec has failed.
 	faultless := w.keepHits()
 	for faultless && len(w.labels) < w.sim.options.Depth && !w.sim.stop.Load() {
 		w.expandHere()
@@ -70,13 +71,16 @@ func (w *walker) walk(number int) {
 // begin chooses and checks the first state of a walk.
 func (w *walker) begin(number int) {
 	s := w.sim
+	// pcg is the source of w.random. So the walk depends only on the seed and its number, not on the worker.
 	w.pcg.Seed(s.options.Seed, uint64(number))
+	// This determines which actions the walk prefers.
 	w.weightSeed = w.random.Uint64()
 	w.path = path{number: number, initial: w.random.IntN(len(s.m.Init)), labels: w.labels[:0]}
 	w.current = append(w.current[:0], s.m.Init[w.initial]...)
 	for scope, properties := range s.undecided { // a copy, since keepHits removes properties
 		w.Undecided[scope] = append(w.Undecided[scope][:0], properties...)
 	}
+	// Count the walk, and its initial state as a generated state.
 	w.walked++
 	w.Generated++
 	const level, noLabel = 0, 0
@@ -88,6 +92,7 @@ func (w *walker) expandHere() {
 	level := len(w.labels)
 	w.Clear()
 	const noRef = 0 // walks have no seen set
+	// The result, whether the batch is full, does not matter for a single state.
 	w.Expand(level, noRef, w.current)
 	w.CheckSteps(level)
 	w.choices = w.choices[:0]
@@ -97,12 +102,13 @@ func (w *walker) expandHere() {
 	w.CheckStates(level+1, w.choices) // successors are one step further
 }
 
-// keepHits moves new discoveries to w.hits, and stops checking their properties in this walk. It
-// returns false at a fault.
+// keepHits moves new discoveries (violations, witnesses and faults) to w.hits, each with the path to it. It stops
+// checking their properties in this walk. It returns false if one is a fault of the spec.
 func (w *walker) keepHits() bool {
 	faulty := w.HasFault()
 	for _, f := range w.Found {
-		// The step f.By belongs to the path, unless the discovery is in the current state.
+		// A discovery in a successor or in a step needs the step f.By after the walk so far. For one in the current
+		// state, f.Steps is the length of the walk, which cuts f.By off again.
 		labels := append(slices.Clone(w.labels), f.By)[:f.Steps]
 		w.hits = append(w.hits, hit{Discovery: f, path: path{number: w.number, initial: w.initial, labels: labels}})
 		w.Undecided.Remove(func(p int) bool { return p == f.Property })
