@@ -25,8 +25,9 @@ type Options struct {
 	// errors of the spec.
 	//
 	// That members are interchangeable is verified for up to 32,768 states before the reduction. Beyond that there
-	// are only samples, and a result that holds has AssumesSymmetry set. If the spec does treat members differently,
-	// such a result can be wrong, and whether a sample reveals that can differ from run to run.
+	// are only samples, and a result that holds has AssumesSymmetry set. An invariant or witness that names one member
+	// is still noticed. If the spec treats members differently in another way, such a result can be wrong, and whether
+	// a sample reveals that can differ from run to run.
 	//
 	// Temporal properties get the second search too. A loop of representatives may end in a renaming of its first
 	// state, so it need not be a loop of the system, and fairness conditions of different members cannot be

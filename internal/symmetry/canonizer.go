@@ -12,6 +12,7 @@ import (
 	"unsafe"
 
 	"mc/internal/machine"
+	"mc/internal/memory"
 )
 
 // Canonizer finds the representative of a state. Among the renamings of the state in
@@ -31,6 +32,7 @@ type Canonizer struct {
 	renamers   []func(s unsafe.Pointer, to *[machine.MaxMembers]uint8) // by set: the spec's function
 	best       []uint64                                                // the smallest renaming so far
 	work       []uint64                                                // the renaming that is being tried
+	rotated    []byte                                                  // scratch for CheckRotations
 	keys       [][machine.MaxMembers]uint64                            // by set and place, ascending
 	runs       []run                                                   // members with the same key whose order matters
 	groupOf    [][machine.MaxMembers]uint8                             // by set and place: the group of equivalent members
@@ -55,6 +57,7 @@ func NewCanonizer(w *machine.Worker) *Canonizer {
 	words, sets := m.StateBytes/wordBytes, len(m.Symmetry)
 	c := &Canonizer{
 		worker: w, m: m, sets: m.Symmetry, best: make([]uint64, words), work: make([]uint64, words),
+		rotated: memory.Bytes(make([]uint64, words)),
 		keys:    make([][machine.MaxMembers]uint64, sets),
 		groupOf: make([][machine.MaxMembers]uint8, sets), renamingOf: make([][machine.MaxMembers]uint8, sets),
 	}

@@ -98,6 +98,42 @@ func (c *Canonizer) Verify(state []byte, properties []int, most uint64) (states 
 	return uint64(orbit.Len()), nil
 }
 
+// CheckRotations compares the values of properties in a state with those in its rotations, in which each member of
+// one symmetric set takes each name once. So it finds every predicate that depends on the name of one member. It
+// returns the same faults as [Canonizer.Check], but is fast enough for every state: it computes no steps, and does not
+// allocate.
+func (c *Canonizer) CheckRotations(state []byte, properties []int) *machine.Fault {
+	for _, p := range properties {
+		for set, symmetric := range c.sets {
+			if fault := c.checkRotationsOf(set, state, p); fault != nil {
+				fault.Set = symmetric.Name
+				return fault
+			}
+		}
+	}
+	return nil
+}
+
+// checkRotationsOf is [Canonizer.CheckRotations] for one symmetric set and one property.
+func (c *Canonizer) checkRotationsOf(set int, state []byte, property int) *machine.Fault {
+	values, fault := c.worker.Values(property, state)
+	if fault != nil { // the search has evaluated the property in this state too, and reports the fault
+		return nil
+	}
+	members := c.sets[set].Members
+	copy(c.rotated, state)
+	for range members - 1 { // one more rotation would restore the state
+		if fault := c.rotate(c.rotated, set, members); fault != nil {
+			return fault
+		}
+		rotatedValues, fault := c.worker.Values(property, c.rotated)
+		if rotatedValues != values || fault != nil {
+			return c.asymmetryIn(&machine.Call{Kind: machine.CallProperty, Property: property})
+		}
+	}
+	return nil
+}
+
 // compareWithImages compares the state, which has the position at in an orbit (the list of all its renamings), with the
 // results of a few basic renamings of each set. It adds these images to the orbit. Repeating the basic renamings, the
 // generators, reaches the whole orbit.
@@ -234,7 +270,7 @@ func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.
 	}
 	if within != x.within {
 		// The bound treats members differently.
-		return x.namesMember(&machine.Call{Kind: machine.CallWithin})
+		return x.asymmetryIn(&machine.Call{Kind: machine.CallWithin})
 	}
 	return x.compareProperties(other)
 }
@@ -247,14 +283,13 @@ func (x *comparison) compareProperties(other []byte) *machine.Fault {
 			terminal, fault := x.worker.Terminal(x.state)
 			otherTerminal, otherFault := x.worker.Terminal(other)
 			if terminal != otherTerminal || (fault == nil) != (otherFault == nil) {
-				// namesMember makes the fault for a function of the spec that treats members differently.
-				return x.namesMember(&machine.Call{Kind: machine.CallTerminal})
+				return x.asymmetryIn(&machine.Call{Kind: machine.CallTerminal})
 			}
 		}
 		values, fault := x.worker.Values(p, x.state)
 		otherValues, otherFault := x.worker.Values(p, other)
 		if values != otherValues || (fault == nil) != (otherFault == nil) {
-			return x.namesMember(&machine.Call{Kind: machine.CallProperty, Property: p})
+			return x.asymmetryIn(&machine.Call{Kind: machine.CallProperty, Property: p})
 		}
 	}
 	return nil
@@ -303,7 +338,7 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 			violated, fault := x.worker.CheckStep(x.state, x.steps.State(i), []int{p})
 			otherViolated, otherFault := x.worker.CheckStep(other, renamedSuccessor, []int{p})
 			if violated != otherViolated || (fault == nil) != (otherFault == nil) {
-				return x.namesMember(&machine.Call{Kind: machine.CallProperty, Property: p})
+				return x.asymmetryIn(&machine.Call{Kind: machine.CallProperty, Property: p})
 			}
 		}
 	}
@@ -388,7 +423,7 @@ func (x *comparison) hashOfSteps(b *machine.Batch) (sum uint64) {
 	return sum
 }
 
-// namesMember returns the fault of a function whose value changes if the members are renamed.
-func (x *comparison) namesMember(call *machine.Call) *machine.Fault {
-	return x.m.FaultIn(call, machine.NamesMember, "it has different values in a state and its renaming")
+// asymmetryIn returns the fault of a function whose value changes if the members are renamed.
+func (c *Canonizer) asymmetryIn(call *machine.Call) *machine.Fault {
+	return c.m.FaultIn(call, machine.NamesMember, "it has different values in a state and its renaming")
 }
