@@ -23,8 +23,8 @@ type DiskSearch struct {
 }
 
 // OpenDiskSearch opens the search that [Check] has moved to disk, at its last complete level. Up to o.Workers
-// steps can run at once within o.MaxMemory. The error wraps [io/fs.ErrNotExist] if there is no such search. Other
-// errors mean that its files are damaged, or belong to another search or program.
+// calls of [DiskSearch.Step] can run at once within o.MaxMemory. The error wraps [io/fs.ErrNotExist] if there is no
+// such search. Other errors mean that its files are damaged, or belong to another search or program.
 func OpenDiskSearch(m *model.Machine, o Options) (*DiskSearch, error) {
 	s, err := disk.Open(m, o.forSearch())
 	if err != nil {

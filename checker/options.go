@@ -97,7 +97,8 @@ type Progress struct {
 func (o *Options) forSearch() engine.Options {
 	return engine.Options{
 		Properties: o.Properties, Behaviours: o.Behaviours, Workers: o.Workers,
-		StopAtFirst: o.StopAtFirst, Symmetry: o.Symmetry, Coverage: o.Coverage, NoCoverage: o.NoCoverage,
+		StopAtFirst: o.StopAtFirst, Symmetry: o.Symmetry,
+		Coverage: o.Coverage, NoCoverage: o.NoCoverage, // with neither, only small state spaces get a coverage pass
 		Checkpoint: o.Checkpoint, Partitions: o.Partitions,
 		MaxStates: o.MaxStates, MaxDepth: o.MaxDepth, MaxMemory: o.MaxMemory, OtherMemory: o.OtherMemory,
 		StepTimeout: o.StepTimeout, Progress: o.progressFunc(), ProgressEvery: o.ProgressEvery,

@@ -13,13 +13,16 @@ import (
 // assess adds the verdicts on the outcomes of the spec's bug report to the document. It does nothing if
 // the spec lists no outcomes, or if only some properties were checked.
 func (c *checkCmd) assess(jobs []*job, runs []result.Run) {
-	a := traces.Assess(jobs[0].entry.Outcomes, runs, jobs[0].selection.Fixes())
+	first := jobs[0] // all jobs have the same spec and the same --fix
+	a := traces.Assess(first.entry.Outcomes, runs, first.selection.Fixes())
 	if len(a.Outcomes) == 0 || len(c.sel.properties) > 0 {
 		return
 	}
 	for _, p := range a.Problems() {
 		p.Command = c.commandToShow(p, runs)
 	}
+	// If the searches had no fixes, add what the fix would change. If they had some and problems remain, name the fixes
+	// that are missing.
 	if !a.Fixed {
 		a.WithFix = c.assessWithFix(jobs, runs)
 	} else if len(a.Problems()) > 0 && !a.Undecided {
@@ -28,8 +31,8 @@ func (c *checkCmd) assess(jobs []*job, runs []result.Run) {
 	c.doc.Assessments = append(c.doc.Assessments, a)
 }
 
-// commandToShow returns a command that prints the counterexample of a problem. It keeps the selection of
-// this command, and adds the scenario only if the property fails in an earlier one too.
+// commandToShow returns a command that prints the counterexample of a problem. It has the flags of this command, but
+// selects only the problem's property.
 func (c *checkCmd) commandToShow(p *traces.Problem, runs []result.Run) string {
 	sel := c.sel
 	sel.properties = []string{p.Property}
@@ -37,29 +40,34 @@ func (c *checkCmd) commandToShow(p *traces.Problem, runs []result.Run) string {
 		r := run.Result(p.Property)
 		return r != nil && r.Fails()
 	})
-	if &runs[firstFailing] != p.Run || len(sel.scenarios) > 0 {
+	// Name the problem's scenario if the property also fails in an earlier one, or if the user has named scenarios.
+	failsEarlier := &runs[firstFailing] != p.Run
+	if failsEarlier || len(sel.scenarios) > 0 {
 		sel.scenarios = []string{p.Scenario}
 	}
 	return program + " check " + p.Run.Spec + sel.flagsText() + c.searchFlagsText()
 }
 
-// assessWithFix returns the assessment of the opposite searches, which have the fix. It returns nil if one
-// of them was not made or has decided nothing.
+// assessWithFix returns the assessment that the jobs would get with the fix. The jobs have searched without it, and
+// runs has their results. Each may have an opposite job, the same search with the fix. assessWithFix returns nil if one
+// of these was not run or has decided nothing.
 func (c *checkCmd) assessWithFix(jobs []*job, runs []result.Run) *traces.Assessment {
 	var fixedRuns []result.Run
 	for i, j := range jobs {
+		// Compared is set for each property that the opposite job has decided.
 		if !slices.ContainsFunc(runs[i].Results, func(r result.Result) bool { return r.Compared != nil }) {
 			return nil
 		}
 		fixed := c.opposite[j].run
-		fixed.Compare(&runs[i])
+		fixed.Compare(&runs[i]) // adds the verdicts without the fix, so that Assess can see what the fix repairs
 		fixedRuns = append(fixedRuns, *fixed)
 	}
-	return traces.Assess(jobs[0].entry.Outcomes, fixedRuns, true)
+	const withFix = true
+	return traces.Assess(jobs[0].entry.Outcomes, fixedRuns, withFix)
 }
 
-// neededFixes returns further fixes with which every property was checked to hold, or nil. They are those
-// of --fix complete, without the ones that only other scenarios need.
+// neededFixes returns fixes that make every property of the jobs hold if they are added to the jobs' own fixes, or nil
+// if it finds none. It starts with the fixes of --fix complete, and drops those that these jobs do not need.
 func (c *checkCmd) neededFixes(jobs []*job) []string {
 	var fixes []string
 	for _, j := range jobs {
@@ -70,8 +78,10 @@ func (c *checkCmd) neededFixes(jobs []*job) []string {
 		fixes = appendNew(fixes, without(complete.enabledFixes(), j.enabledFixes())...)
 	}
 	checked := false // whether everything is known to hold with fixes
+	// Try to drop each fix, the last one first. One must remain, since the jobs have failed without further fixes.
 	for _, fix := range slices.Backward(slices.Clone(fixes)) {
-		if fewer := without(fixes, []string{fix}); fewer != nil && c.allHoldWith(jobs, fewer) {
+		fewer := without(fixes, []string{fix})
+		if len(fewer) > 0 && c.allHoldWith(jobs, fewer) {
 			fixes, checked = fewer, true
 		}
 	}
@@ -81,15 +91,17 @@ func (c *checkCmd) neededFixes(jobs []*job) []string {
 	return fixes
 }
 
-// allHoldWith reports whether small searches prove that every property of the jobs holds with further fixes.
+// allHoldWith reports whether every property of the jobs holds if further fixes are added to theirs. It repeats each
+// search with a small limit on the states, so false can also mean that this is unknown.
 func (c *checkCmd) allHoldWith(jobs []*job, further []string) bool {
 	for _, j := range jobs {
 		with := c.comparisonJob(j.target, slices.Concat(j.selection.Fix, further)...)
-		if with == nil {
+		if with == nil { // the fixes do not exist, or are all on already
 			return false
 		}
-		with.options.StopAtFirst = true
-		if run := with.await(c.ctx); run == nil || !allHold(run) {
+		with.options.StopAtFirst = true // one violation answers the question
+		run := with.await(c.ctx)
+		if run == nil || !allHold(run) {
 			return false
 		}
 	}

@@ -38,6 +38,7 @@ type checkCmd struct {
 	doc traces.Document
 }
 
+// checkCommand returns the command mc check.
 func checkCommand(a *app) *cobra.Command {
 	c := &checkCmd{opposite: map[*job]*job{}}
 	cmd := &cobra.Command{
@@ -109,6 +110,7 @@ func (c *checkCmd) plan(fs *pflag.FlagSet) error {
 	targets, skipped := c.sel.targets(c.app)
 	o := &c.options
 	o.Coverage, o.AllSteps = c.report.Text.Coverage, c.report.Text.Full
+	// Small searches get a coverage pass even without Coverage. Skip it if neither the text nor a file would show it.
 	o.NoCoverage = !o.Coverage && !c.writesFiles()
 	if configure := c.extension.Configure; configure != nil {
 		configure(o)
@@ -151,6 +153,7 @@ func (c *checkCmd) planCheckpoint(searches int) *outputFile {
 
 // validate records errors for flags that cannot be combined, or that a target does not support.
 func (c *checkCmd) validate(fs *pflag.FlagSet, targets []target) {
+	// With several targets, --symmetry is accepted if it applies to at least one.
 	anySymmetric := slices.ContainsFunc(targets, func(t target) bool { return len(t.machine.Symmetry) > 0 })
 	for _, t := range targets {
 		if c.options.Symmetry && !anySymmetric {
@@ -175,33 +178,39 @@ func (c *checkCmd) validate(fs *pflag.FlagSet, targets []target) {
 func (c *checkCmd) planReport(targets []target) {
 	r := &c.report
 	r.Scenarios, r.Properties = c.sel.scenarios, slices.Clone(c.sel.properties)
+	// A name may stand for a family of properties, such as one for each client. Add its members.
 	for _, t := range targets {
-		for _, family := range c.sel.properties {
-			r.Properties = appendNew(r.Properties, t.machine.Named(family)...)
+		for _, name := range c.sel.properties {
+			r.Properties = appendNew(r.Properties, t.machine.Named(name)...)
 		}
 	}
 	wantsDetails := r.All || r.Text != traces.TextOptions{} || len(r.Scenarios) > 0 || len(r.Properties) > 0
-	severalSpecs := targets[0].entry != targets[len(targets)-1].entry
+	severalSpecs := targets[0].entry != targets[len(targets)-1].entry // targets are grouped by spec
 	if severalSpecs && !wantsDetails {
+		// A width turns the brief report on. It is that of the longest name of a spec.
 		r.BriefWidth = slices.Max(mapSlice(targets, func(t target) int { return len(t.entry.Name) }))
 	}
-	r.Text.Color, r.OthersHint, r.ExploreCommand = c.color, "with --property", c.commandToExplore
+	r.Text.Color, r.ExploreCommand = c.color, c.commandToExplore
+	r.OthersHint = "with --property" // as in "2 other counterexamples with --property"
 }
 
 // writesFiles reports whether results are written in other formats too.
 func (c *checkCmd) writesFiles() bool { return len(c.outFlags) > 0 || inGitHubActions() }
 
-// addJob adds the search of a target with its obligations, and its opposite. They look only for what is
-// printed or written.
+// addJob plans the search of a target, and adds a run with its obligations: the verdicts that the search must deliver.
+// It may also plan the opposite search, with the fix toggled, so that the report can show what the fix changes. To save
+// time, the searches skip what no output would show.
 func (c *checkCmd) addJob(t target) {
 	j := &job{target: t, options: c.options}
-	compare := true
+	compare := true // whether to plan the opposite search
 	switch {
 	case c.options.Simulate > 0:
 		compare = false
 	case c.report.BriefWidth > 0 && !c.writesFiles():
+		// A brief report shows no behaviours, and compares only if a fix is on.
 		j, compare = c.verdictJob(t), t.selection.Fixes()
 	case len(t.properties) == 0 && len(c.outFlags) == 0:
+		// The text report shows the behaviour of a witness only if the user names it.
 		j.options.Behaviours = exceptWitnesses(t.machine)
 	}
 	if compare {
@@ -215,13 +224,14 @@ func (c *checkCmd) addJob(t target) {
 	}
 	obligations := j.newRun()
 	if c.strict || len(t.properties) > 0 {
-		obligations.Require()
+		obligations.Require() // even a known gap of the fix counts as a failure
 	}
 	c.jobs, c.doc.Runs = append(c.jobs, j), append(c.doc.Runs, *obligations)
 }
 
-// comparisonJob returns a small search of a target with other fixes. It returns nil if these fixes make
-// no difference, or do not exist.
+// comparisonJob returns a search of a target with the given fixes in place of its own, so that the report can compare
+// the verdicts. The search gives up if it has many states. The result is nil if these fixes do not exist, or are those
+// of the target.
 func (c *checkCmd) comparisonJob(t target, fixes ...string) *job {
 	other, err := t.withFixes(fixes...)
 	if err != nil || slices.Equal(other.enabledFixes(), t.enabledFixes()) {
@@ -229,13 +239,13 @@ func (c *checkCmd) comparisonJob(t target, fixes ...string) *job {
 	}
 	j := c.verdictJob(other)
 	j.options = limitToSmall(j.options)
-	j.options.StopAtFirst = false
-	j.options.Simulate = 0 // only a search of all states shows that a property holds
+	j.options.StopAtFirst = false // the comparison needs a verdict for every property
+	j.options.Simulate = 0        // only a search of all states shows that a property holds
 	return j
 }
 
-// exceptWitnesses returns the indices of the properties whose behaviours are printed when no property is
-// named. Rebuilding the others would take time.
+// exceptWitnesses returns the indices of all properties but the witnesses, for Options.Behaviours. By default a report
+// does not print the behaviour of a witness, so the search need not spend time to rebuild it.
 func exceptWitnesses(m *machine.Machine) []int {
 	indices := []int{} // nil would mean all
 	for i, p := range m.Properties {
@@ -254,11 +264,12 @@ func (c *checkCmd) run() error {
 	var skipped []string
 	first := 0 // the first job of the current spec
 	for i, j := range c.jobs {
-		c.settle(j, &c.doc.Runs[i])
+		c.settle(j, &c.doc.Runs[i]) // waits for the search, and enters its results
 		if j.run == nil {
 			skipped = append(skipped, j.String())
 		}
-		if end := i + 1; end == len(c.jobs) || c.jobs[end].entry != j.entry {
+		end := i + 1
+		if lastOfSpec := end == len(c.jobs) || c.jobs[end].entry != j.entry; lastOfSpec {
 			c.assess(c.jobs[first:end], c.doc.Runs[first:end])
 			errs = append(errs, c.printSpec(j.entry.Name))
 			first = end
@@ -270,8 +281,8 @@ func (c *checkCmd) run() error {
 	return errors.Join(errs...)
 }
 
-// jobsToRunAhead returns all jobs, each followed by its opposite. It returns none if there is only one job,
-// which gets all cores.
+// jobsToRunAhead returns the searches to try in the background, on one core each: all jobs, each followed by its
+// opposite, the same search with the fix toggled. It returns none if there is only one job, which then gets all cores.
 func (c *checkCmd) jobsToRunAhead() []*job {
 	if len(c.jobs) == 1 {
 		return nil
@@ -286,8 +297,8 @@ func (c *checkCmd) jobsToRunAhead() []*job {
 	return jobs
 }
 
-// settle runs a job and enters its results into its list of obligations. It adds the commands that repeat
-// the search, and the verdicts of the opposite search if that is small.
+// settle waits for the search of a job and enters its results into run, which already lists the properties to decide.
+// It adds the commands that repeat the search. If the search was small, it also adds the verdicts of the opposite one.
 func (c *checkCmd) settle(j *job, run *result.Run) {
 	run.Settle(c.awaitOrSkip(j))
 	run.Command = j.command() + c.searchFlagsText()
@@ -297,7 +308,7 @@ func (c *checkCmd) settle(j *job, run *result.Run) {
 			r.Trace.Command = explore.Command(program, j.entry, run.Config, []string{r.Property}) + c.searchFlagsText()
 		}
 	}
-	if run.FaultTrace != nil {
+	if run.FaultTrace != nil { // the spec's code has failed, so a comparison is of no use
 		run.FaultTrace.Bug, run.FaultTrace.Command = run.Bug, run.Command
 		return
 	}
@@ -326,19 +337,22 @@ func (c *checkCmd) searchFlagsText() string {
 // chooses anyway: the first default scenario, and its first failure.
 func (c *checkCmd) commandToExplore(t *result.Trace) string {
 	sel := selection{set: c.sel.set, fixes: c.sel.fixes}
-	if e := c.optionalEntry([]string{t.Spec}); t.Config.Scenario != catalog.DefaultScenarios(e)[0] {
+	entry := c.optionalEntry([]string{t.Spec}) // not nil: the spec has just been searched
+	if t.Config.Scenario != catalog.DefaultScenarios(entry)[0] {
 		sel.scenarios = []string{t.Config.Scenario}
 	}
-	failures := filter(c.doc.Only(t.Spec).Runs[0].Results, func(r result.Result) bool { return r.Status() == result.Failed })
+	firstRun := c.doc.Only(t.Spec).Runs[0]
+	failures := filter(firstRun.Results, func(r result.Result) bool { return r.Status() == result.Failed })
 	isFirstFailure := len(failures) > 0 && failures[0].Trace == t
+	// If the user has selected properties, the page might find another failure first, so name the property then too.
 	if !isFirstFailure || len(c.sel.properties) > 0 {
 		sel.properties = []string{t.Property}
 	}
 	return program + " explore " + t.Spec + sel.flagsText()
 }
 
-// printSpec prints the results of one spec. It returns only internal errors: c.stdout keeps its own until
-// the end, so that files are still written.
+// printSpec prints the results of one spec. It returns an error only after a panic. A write error must not prevent the
+// output files, so c.stdout remembers it, and the command reports it at the end.
 func (c *checkCmd) printSpec(name string) error {
 	defer c.stdout.Flush()
 	return catchPanic(func() error {

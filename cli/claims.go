@@ -118,7 +118,7 @@ func (c *claimsCmd) plan() error {
 		if len(c.sel.specs) > 0 && len(e.Claims) == 0 {
 			c.errorf("%s: the spec has no claims", e.Name)
 		}
-		var ofReport, ours []*claim
+		var ofReport, ours []*claim // the claims of the bug report are listed before those of the spec's authors
 		for _, stated := range e.Claims {
 			knownIDs = append(knownIDs, stated.ID)
 			if len(c.ids) > 0 && !slices.Contains(c.ids, stated.ID) {
@@ -174,7 +174,8 @@ func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 	return planned
 }
 
-// planCase sets the job of a case, unless it is skipped, and returns the errors in the case.
+// planCase sets sc.job to the search that decides a case, which is one scenario of a claim. A long case gets no search
+// unless c.long is set. planCase returns the errors in the case, such as unknown settings or properties.
 func (c *claimsCmd) planCase(e *model.Entry, sel machine.Selection, sc *scenarioCase) []error {
 	var errs []error
 	t, err := newTarget(e, sel, sc.Properties())
@@ -198,6 +199,7 @@ func (c *claimsCmd) planCase(e *model.Entry, sel machine.Selection, sc *scenario
 func (sc *scenarioCase) validate(m *machine.Machine) []error {
 	var errs []error
 	for _, p := range m.Properties {
+		// A property has two possible verdicts: a search finds a counterexample or witness, or it does not.
 		found, notFound := result.IfFound(p.Kind), result.IfNotFound(p.Kind)
 		if v, ok := catalog.Expected(sc.Case)[p.Name]; ok && v != found && v != notFound {
 			errs = append(errs, fmt.Errorf("%s: want the verdict %s or %s", p.Name, found, notFound))
@@ -208,7 +210,8 @@ func (sc *scenarioCase) validate(m *machine.Machine) []error {
 		if slices.Contains(names[:i], name) {
 			errs = append(errs, fmt.Errorf("%s is named twice", name))
 		}
-		if m.Property(name) < 0 && m.Named(name) != nil {
+		isProperty, selectsProperties := m.Property(name) >= 0, m.Named(name) != nil
+		if selectsProperties && !isProperty {
 			errs = append(errs, fmt.Errorf("%s is a family of properties; want its members", name))
 		}
 	}
@@ -218,14 +221,15 @@ func (sc *scenarioCase) validate(m *machine.Machine) []error {
 	return errs
 }
 
-// sharedJob returns the one job for the configuration of a target, and adds the target's properties to it.
+// sharedJob returns the job that searches the configuration of a target, and adds the target's properties to it.
+// Claims about the same configuration share a job, so that it is searched only once.
 func (c *claimsCmd) sharedJob(t target) *job {
 	key := fmt.Sprint(t.entry.Name, t.machine.Config.Selection())
 	j := c.jobByConfig[key]
 	if j == nil {
 		j = c.verdictJob(t)
 		if c.full {
-			j.options.Behaviours = nil // all
+			j.options.Behaviours = nil // --full prints counterexamples; nil requests them for all properties
 		}
 		c.jobByConfig[key], c.jobs = j, append(c.jobs, j)
 	}
@@ -322,18 +326,20 @@ func (c *claim) evaluate(comparisons []comparison) (status claimStatus, explanat
 		return notModelled, "not modelled: " + c.NotModelled
 	case slices.Contains(comparisons, verdictIncomplete):
 		return undecided, "incomplete"
+	// The claim's author has noted that the verdicts show it to be false (Refuted), or true only in part (Refined).
 	case c.Refuted != "":
 		return refuted, "refuted: " + c.Refuted
 	case c.Refined != "":
 		return refined, "refined: " + c.Refined
-	case !slices.Contains(comparisons, verdictAgrees):
+	case !slices.Contains(comparisons, verdictAgrees): // all searches were skipped
 		return undecided, "skipped, because it takes long"
 	}
 	return confirmed, ""
 }
 
-// compareClaim compares the verdicts of a claim with the expected ones. It returns a table of them, and
-// the result of each comparison.
+// compareClaim compares the verdicts of a claim with the expected ones. A claim is a statement about a bug, and each of
+// its cases lists the verdicts that one search should find. compareClaim returns a table of the verdicts, and the
+// result of each comparison.
 func (c *claimsCmd) compareClaim(cl *claim) (table string, comparisons []comparison) {
 	var b strings.Builder
 	if len(cl.cases) > 0 {
@@ -342,13 +348,14 @@ func (c *claimsCmd) compareClaim(cl *claim) (table string, comparisons []compari
 	for _, sc := range cl.cases {
 		run := c.runOf(sc)
 		textWriter{&b}.text(2, sc.heading(run))
-		if run != nil && reasonOfEnding(run) >= specError {
-			c.record(reasonOfEnding(run))
+		if run != nil && reasonOfEnding(run) >= specError { // or worse: a step that hangs, or a crash
+			c.record(reasonOfEnding(run))                               // for the exit code
 			_ = traces.Report(&b, []result.Run{*run}, traces.Options{}) // b returns no errors
 		}
 		for _, property := range sc.Properties() {
 			comparisons = append(comparisons, c.compareVerdict(&b, sc, run, property))
 		}
+		// A case may also claim to have as many states as another. Only complete searches can show that.
 		previous := c.runOf(sc.sameSizeAs)
 		if previous != nil && run != nil && previous.Incomplete == "" && run.Incomplete == "" {
 			comparisons = append(comparisons, compareSizes(&b, previous, run))
@@ -365,7 +372,8 @@ func (c *claimsCmd) runOf(sc *scenarioCase) *result.Run {
 	return c.await(sc.job)
 }
 
-// heading returns the configuration of a case. The run may be nil.
+// heading returns the configuration of a case as a line of text. It adds how many states the spec's bound has cut off
+// in the run, which may be nil.
 func (sc *scenarioCase) heading(run *result.Run) string {
 	var bounded string
 	if run != nil && run.Cut > 0 {
@@ -390,7 +398,7 @@ func (c *claimsCmd) compareVerdict(w io.Writer, sc *scenarioCase, run *result.Ru
 	}
 	r := run.Result(property)
 	row.got, row.states = string(r.Verdict), plain.Number(run.Distinct)
-	if r.Verdict == result.IfFound(r.Kind) {
+	if r.Verdict == result.IfFound(r.Kind) { // the search has found a counterexample or a witness
 		row.steps = fmt.Sprint(r.Steps)
 	}
 	if r.Verdict == want {

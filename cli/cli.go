@@ -112,7 +112,8 @@ The documentation is in the source of mc:
 
 // runRoot prints the help, or reports an unknown command.
 func (a *app) runRoot(root *cobra.Command, args []string) error {
-	if len(args) > 0 { // its flags are unknown too, so they are not reported
+	// An argument here is an unknown command. Report it before usageError, which would complain about its flags.
+	if len(args) > 0 {
 		return unknownName("", "command", args[0], commandNames(root))
 	}
 	if err := a.usageError(); err != nil {
@@ -136,7 +137,8 @@ func (a *app) completeSpecs() cobra.CompletionFunc {
 	return cobra.FixedCompletions(specNames(a.specs), cobra.ShellCompDirectiveNoFileComp)
 }
 
-// adoptCommand makes a command of an Extension report errors as the others do, and returns it.
+// adoptCommand makes a command of an Extension report errors as the others do, and returns it. The command does not run
+// if usage errors have been recorded.
 func (a *app) adoptCommand(c *cobra.Command) *cobra.Command {
 	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -144,7 +146,7 @@ func (a *app) adoptCommand(c *cobra.Command) *cobra.Command {
 			return err
 		}
 		if err := run(c, args); err != nil {
-			return ioError{err}
+			return ioError{err} // otherwise it would get the exit code of a usage error
 		}
 		return nil
 	}

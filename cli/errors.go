@@ -61,7 +61,8 @@ func errorLines(err error) []string {
 			lines = appendNew(lines, one.Error())
 		}
 	}
-	return abbreviate(lines, 40)
+	const maxLines = 40
+	return abbreviate(lines, maxLines)
 }
 
 // abbreviate returns the first n items, followed by the number of the others if there are any.
@@ -103,7 +104,8 @@ func nameHint(kind, name string, known []string) string {
 		return "there are none"
 	}
 	list := "want " + strings.Join(known, ", ")
-	if command := listingCommand[kind]; command != "" && len(list) > 2*columns {
+	tooLong := len(list) > 2*columns // more than two lines
+	if command := listingCommand[kind]; command != "" && tooLong {
 		return "see " + program + " " + command
 	}
 	return list

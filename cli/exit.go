@@ -83,12 +83,13 @@ var reasonOfViolation = map[machine.Scope]exitReason{
 	machine.OnBehaviours: temporalViolated,
 }
 
-// reasonOfRun returns the exit reason for a search and its verdicts. It is asExpected only if the run has
-// passed; all else merely chooses among the other exit codes.
+// reasonOfRun returns the exit reason for a search and its verdicts. Reasons are ordered by severity, and the worst one
+// counts.
 func reasonOfRun(run *result.Run) exitReason {
 	if run.Passed() {
 		return asExpected
 	}
+	// A run that has not passed must never exit with 0, so start from the mildest failure, incomplete.
 	worst := max(incomplete, reasonOfEnding(run))
 	for _, r := range run.Results {
 		switch {
@@ -118,6 +119,7 @@ func exitCodeOfError(err error) int {
 	return code
 }
 
+// exitCodesHelp returns the help on exit codes. exitReasons ascends in priority, so it is listed backwards.
 func exitCodesHelp() string {
 	text := "The exit codes of mc. If several apply, the first one counts:\n\n"
 	for _, r := range slices.Backward(exitReasons[:]) {

@@ -64,11 +64,12 @@ that contains the program.`,
 	return cmd
 }
 
-// pageParameters returns the part of the page's address that opens a selection, and records the errors in
-// that. If several scenarios are selected, the page opens the first one.
+// pageParameters returns the URL query with which the explorer's page opens the selected spec, scenario, settings and
+// fixes. If several scenarios are selected, the page opens the first one. Invalid flags are recorded as errors in a.
 func (s *selection) pageParameters(a *app) url.Values {
 	params := url.Values{}
-	if len(s.specs) == 0 && s.flagsText() == "" {
+	hasFlags := s.flagsText() != "" // other than --spec
+	if len(s.specs) == 0 && !hasFlags {
 		return params
 	}
 	e := a.requiredEntry(s.specs)
@@ -76,7 +77,7 @@ func (s *selection) pageParameters(a *app) url.Values {
 		return params
 	}
 	params.Set("spec", e.Name)
-	if s.flagsText() == "" {
+	if !hasFlags {
 		return params
 	}
 	targets, _ := s.targets(a)
@@ -102,9 +103,11 @@ func (s *selection) pageParameters(a *app) url.Values {
 // precomputeTimeout limits the searches whose results are stored in a page. Its readers search the rest.
 const precomputeTimeout = 20 * time.Second
 
-// writeExplorer writes the page to a file. It starts with the named spec, or with all if the name is empty.
+// writeExplorer writes the explorer, an HTML page that runs mc in the browser, to a file. The page starts with the
+// named spec, or with all if the name is empty.
 func (a *app) writeExplorer(spec string, file *outputFile) error {
-	compiled, err := explore.Build("")
+	const runningProgram = "" // Build compiles its main package to WebAssembly
+	compiled, err := explore.Build(runningProgram)
 	if err != nil {
 		return fmt.Errorf("explore: %w", err)
 	}

@@ -48,7 +48,8 @@ func (f *outputFile) absolutePath() string {
 	return filepath.Join(resolveLinks(dir), filepath.Base(f.path))
 }
 
-// probe returns the error that writing the file would have, without changing it. It sets f.stream if needed.
+// probe returns the error that writing the file would have, without changing it. If the file is a stream, such as a
+// pipe, probe keeps it open in f.stream.
 func (f *outputFile) probe() error {
 	existing, err := os.OpenFile(f.path, os.O_WRONLY|os.O_APPEND, 0)
 	switch {
@@ -60,6 +61,7 @@ func (f *outputFile) probe() error {
 	case !errors.Is(err, os.ErrNotExist):
 		return err
 	}
+	// The contents will be written to a temporary file and then renamed, so check that one can be created.
 	temporary, err := f.createTemporary()
 	if err != nil {
 		return err

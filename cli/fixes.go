@@ -91,12 +91,12 @@ func (f *fixesCmd) run() error {
 	}
 	f.start(all)
 	for _, j := range all {
-		if f.completeRun(j) == nil {
+		if f.completeRun(j) == nil { // the search was not completed, and completeRun has logged why
 			return f.printLastLine(f.setExitCode())
 		}
 	}
 
-	err := f.findMinimalSets()
+	err := f.findMinimalSets() // even after an error, print what it has found
 	f.printMinimalSets()
 	f.printScope(unfixed)
 	out := textWriter{f.stdout}
@@ -106,9 +106,11 @@ func (f *fixesCmd) run() error {
 		if fix.Part {
 			name += " (part of --fix on)"
 		}
-		out.definition(2, 6, name, append([]string{fix.Doc}, effectLines(unfixed, alone[fix.Name])...)...)
+		const nameIndent, textIndent = 2, 6
+		description := append([]string{fix.Doc}, effectLines(unfixed, alone[fix.Name])...)
+		out.definition(nameIndent, textIndent, name, description...)
 	}
-	if err == nil && f.worst != asExpected {
+	if err == nil && f.worst != asExpected { // findMinimalSets has ended early
 		return f.printLastLine(f.setExitCode())
 	}
 	return err
@@ -127,8 +129,8 @@ func (f *fixesCmd) scenariosWith(fixes ...string) ([]target, error) {
 	return targets, nil
 }
 
-// completeRun returns the run of a job. If that has not ended normally or at a violation, it records why
-// and returns nil.
+// completeRun waits for a job, and returns its run if the search ran to its end or stopped at the first violation.
+// Otherwise it logs the reason, records it for the exit code, and returns nil.
 func (f *fixesCmd) completeRun(j *job) *result.Run {
 	run := f.awaitOrSkip(j)
 	if reasonOfEnding(run) == asExpected || errors.Is(run.Stopped, checker.ErrStoppedAtFirst) {
@@ -142,11 +144,12 @@ func (f *fixesCmd) completeRun(j *job) *result.Run {
 // maxFixSets limits the number of sets of fixes that are tried.
 const maxFixSets = 1 << 14
 
-// findMinimalSets tries the sets of fixes by increasing size, except for those that contain a minimal
-// one. Nothing else can be skipped: a fix may break a property, so a set can repair everything although a
-// larger one does not. It ends at the first search that is incomplete.
+// findMinimalSets fills f.minimal with the minimal sets of fixes that repair everything. It tries the sets by
+// increasing size, and skips only supersets of a minimal set. It cannot start from the full set and remove fixes,
+// because a fix may itself break a property. It stops at the first search that is incomplete.
 func (f *fixesCmd) findMinimalSets() error {
-	sets, total := [][]string{nil}, 0 // of the current size, and of all sizes
+	sets := [][]string{nil} // the sets of the current size; at first only the empty set
+	total := 0              // the number of sets of all sizes so far
 	for len(sets) > 0 {
 		total += len(sets)
 		if total > maxFixSets {
@@ -159,7 +162,7 @@ func (f *fixesCmd) findMinimalSets() error {
 				continue
 			}
 			repairs, bounded, err := f.repairsEverything(set)
-			if err != nil || f.worst != asExpected {
+			if err != nil || f.worst != asExpected { // a search has not completed
 				return err
 			}
 			if repairs {
@@ -175,7 +178,8 @@ func (f *fixesCmd) findMinimalSets() error {
 	return nil
 }
 
-// extensions returns the set with each fix that comes after its last one. So each set is generated once.
+// extensions returns the sets of fixes that result from adding one fix to set. It adds only fixes that come after the
+// last member in f.fixes, so that no set is generated twice in different orders.
 func (f *fixesCmd) extensions(set []string) [][]string {
 	next := 0
 	if len(set) > 0 {
@@ -195,6 +199,7 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 	if err != nil {
 		return false, false, err
 	}
+	// First replay the counterexamples of other sets of fixes, which is much faster than a search.
 	for i, t := range targets {
 		if slices.ContainsFunc(f.counterexamples[i], func(c counterexample) bool { return c.appliesTo(t.machine) }) {
 			return false, false, nil
@@ -202,7 +207,8 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 	}
 	for i, t := range targets {
 		j := f.verdictJob(t)
-		j.options.Behaviours, j.options.StopAtFirst = exceptWitnesses(t.machine), true
+		j.options.Behaviours = exceptWitnesses(t.machine) // build counterexamples, for later calls to replay
+		j.options.StopAtFirst = true
 		run := f.completeRun(j)
 		if run == nil {
 			return false, false, nil
@@ -211,15 +217,16 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 		if !allHold(run) || lacksProperty(run, f.scenarios[i]) {
 			return false, false, nil
 		}
-		bounded = bounded || run.Cut > 0
+		bounded = bounded || run.Cut > 0 // Cut counts the states beyond the bound
 	}
 	return true, bounded, nil
 }
 
 // lacksProperty reports whether a run has no result for a property of the unfixed target. A fix that removes
-// a property has not repaired it.
+// a property has not repaired it. The check for deadlocks is exempt: a spec that declares none gets an implicit one.
 func lacksProperty(run *result.Run, unfixed target) bool {
-	return slices.ContainsFunc(unfixed.machine.Requested(unfixed.propertyIndices()), func(i int) bool {
+	requested := unfixed.machine.Requested(unfixed.propertyIndices())
+	return slices.ContainsFunc(requested, func(i int) bool {
 		p := &unfixed.machine.Properties[i]
 		return run.Result(p.Name) == nil && p.Kind != machine.NoDeadlock
 	})
@@ -239,7 +246,10 @@ func counterexamplesOf(run *result.Run) []counterexample {
 // which only costs a search.
 func (c *counterexample) appliesTo(m *machine.Machine) bool {
 	property := m.Property(c.property)
-	if property < 0 || m.Properties[property].Question || len(m.Init) == 0 || len(c.initial) != m.StateBytes {
+	if property < 0 || m.Properties[property].Question { // a Question is a property that is checked only on request
+		return false
+	}
+	if len(m.Init) == 0 || len(c.initial) != m.StateBytes { // c.initial cannot be an initial state of m
 		return false
 	}
 	b, stopped := m.Follow(c.initial, c.steps)
@@ -259,12 +269,13 @@ func (c *counterexample) appliesTo(m *machine.Machine) bool {
 // printMinimalSets prints the minimal sets, each as a value of --fix.
 func (f *fixesCmd) printMinimalSets() {
 	out, title := textWriter{f.stdout}, specTitle(f.scenarios[0].entry)
+	allSetsDecided := f.decidedSizes > len(f.fixes)
 	switch {
-	case len(f.minimal) == 0 && f.decidedSizes > len(f.fixes):
+	case len(f.minimal) == 0 && allSetsDecided:
 		out.text(0, title+": no set of fixes repairs everything")
 	case len(f.minimal) == 0:
 		out.text(0, title+": no set of fixes that repairs everything was found so far")
-	case len(f.minimal[0].names) == 0:
+	case len(f.minimal[0].names) == 0: // the empty set suffices
 		out.text(0, title+": every property holds without a fix")
 		if f.minimal[0].bounded {
 			out.text(2, "bounded: some states were cut")
@@ -279,12 +290,15 @@ func (f *fixesCmd) printMinimalSets() {
 	}
 }
 
-// setText returns a set as the values of --fix, with notes if it is that of --fix complete or bounded.
+// setText returns a set of fixes as a value for --fix. It adds a note if the set equals what --fix complete selects,
+// and another if the searches that confirmed it were cut by the spec's bound.
 func (f *fixesCmd) setText(set fixSet) string {
 	t := f.scenarios[0]
-	text := strings.Join(explore.ShortestFixes(t.entry, t.selection, set.names, "on"), ", ")
+	names := explore.ShortestFixes(t.entry, t.selection, set.names, "on") // may abbreviate some by the group "on"
+	text := strings.Join(names, ", ")
 	complete, err := t.withFixes("complete")
-	if err == nil && t.entry.Complete != nil && slices.Equal(complete.enabledFixes(), set.names) {
+	declaresComplete := t.entry.Complete != nil
+	if err == nil && declaresComplete && slices.Equal(complete.enabledFixes(), set.names) {
 		text += " (--fix complete)"
 	}
 	if set.bounded {
@@ -293,14 +307,15 @@ func (f *fixesCmd) setText(set fixSet) string {
 	return text
 }
 
-// printScope prints what limits the result: the sets that were not tried, the scenarios, and the bounds
-// of their jobs.
+// printScope prints what limits the result: the sets of fixes that were not tried, the scenarios, and the bounds of
+// their searches.
 func (f *fixesCmd) printScope(jobs []*job) {
 	out := textWriter{f.stdout}
 	if f.decidedSizes <= len(f.fixes) {
 		out.text(2, "incomplete: not all sets of "+plain.Count(f.decidedSizes, "fix")+" or more were tried")
 	}
-	if names := mapSlice(jobs, func(j *job) string { return j.selection.Scenario }); names[0] != "" {
+	names := mapSlice(jobs, func(j *job) string { return j.selection.Scenario })
+	if names[0] != "" { // "" stands for no scenario
 		out.text(2, "scenarios: "+strings.Join(names, ", "))
 	}
 	out.text(2, traces.Bounds(mapSlice(jobs, func(j *job) result.Run { return *j.run })...))
@@ -314,7 +329,7 @@ func effectLines(unfixed, fixed []*job) []string {
 	}
 	for _, property := range properties {
 		e, name := effectOn(property, unfixed, fixed), property
-		if e.bounded {
+		if e.bounded { // the spec's bound has cut off states, so a repair is proved only within it
 			name += " (bounded)"
 		}
 		switch {
@@ -344,6 +359,8 @@ func effectLines(unfixed, fixed []*job) []string {
 // fixEffect is what a fix does to a property. Each field is true if it is so in some scenario.
 type fixEffect struct{ repairs, leavesOpen, breaks, bounded bool }
 
+// effectOn compares the verdicts on a property without and with a fix. The jobs unfixed[i] and fixed[i] have searched
+// the same scenario.
 func effectOn(property string, unfixed, fixed []*job) fixEffect {
 	var e fixEffect
 	for i := range fixed {
@@ -351,7 +368,7 @@ func effectOn(property string, unfixed, fixed []*job) fixEffect {
 		if before == nil || after == nil {
 			continue
 		}
-		e.bounded = e.bounded || after.Bound > 0
+		e.bounded = e.bounded || after.Bound > 0 // the spec's bound has cut off states
 		switch {
 		case before.Fails() && after.Holds():
 			e.repairs = true

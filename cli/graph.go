@@ -26,6 +26,7 @@ var graphFormat = traces.Format{
 
 // writeGraph writes the state graph of the first search that has found a violation, or else of the first search.
 func writeGraph(w io.Writer, d *traces.Document, _ traces.Options) error {
+	// The graph needs a search, an initial state, and a property whose violations it marks.
 	if len(d.Runs) == 0 || len(d.Runs[0].Machine.Init) == 0 || len(d.Runs[0].Results) == 0 {
 		return errors.New("there are no states to draw")
 	}
@@ -53,8 +54,9 @@ func propertyToGraph(runs []result.Run) (run *result.Run, property string) {
 	return &runs[0], runs[0].Results[0].Property
 }
 
-// phaseOf returns the part of a state's picture that names its phase: the rows that are marked as such,
-// without the boxes in columns. It returns nil if the spec has no phases.
+// phaseOf returns the part of a state's picture that names its phase. A graph draws all states of a phase as one node.
+// The part consists of the rows that the spec marks with Picture.Phase, without their boxes in numbered columns. It is
+// nil if the spec marks no rows.
 func phaseOf(m *machine.Machine, state []byte) []machine.Row {
 	var rows []machine.Row
 	for _, row := range describe.Picture(m, state) {
@@ -66,14 +68,16 @@ func phaseOf(m *machine.Machine, state []byte) []machine.Row {
 	return rows
 }
 
-// stateGraph returns the graph of all states of m, with the violations of a property marked. If the spec
-// has phases, the states of each phase are merged.
+// stateGraph returns the graph of all states of m, with the violations of a property marked. A spec may mark rows of
+// its picture of a state as the phase of that state. Then all states with the same phase become one node.
 func stateGraph(m *machine.Machine, property int) (*traces.StateGraph, error) {
 	o := stategraph.Options{Properties: []int{property}, MaxNodes: maxGraphNodes, MaxStates: maxGraphStates}
 	pictureOf := func(state []byte) []machine.Row {
-		return describe.Pictures(describe.Trace(m, &machine.Behaviour{States: [][]byte{state}, Loop: -1}))[0]
+		onlyState := &machine.Behaviour{States: [][]byte{state}, Loop: machine.NoLoop}
+		return describe.Pictures(describe.Trace(m, onlyState))[0]
 	}
-	if phaseOf(m, m.Init[0]) != nil {
+	hasPhases := phaseOf(m, m.Init[0]) != nil
+	if hasPhases {
 		pictureOf = func(state []byte) []machine.Row { return phaseOf(m, state) }
 		o.Group = func(state []byte) string { return fmt.Sprint(phaseOf(m, state)) }
 	}
@@ -87,6 +91,7 @@ func stateGraph(m *machine.Machine, property int) (*traces.StateGraph, error) {
 	p := &m.Properties[property]
 	g := &traces.StateGraph{Violation: cmp.Or(result.Meaning(p, result.Violated), p.Name+" is violated"), States: space.States}
 	for _, n := range space.Nodes {
+		// Shows lists the properties that a node or arc violates, and only p was checked.
 		violates := len(n.Shows) > 0 || n.Deadlock && p.Kind == machine.NoDeadlock
 		g.Nodes = append(g.Nodes, traces.StateNode{Rows: pictureOf(n.State), States: n.States, Initial: n.Initial, Cut: n.Cut, Violates: violates})
 	}

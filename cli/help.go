@@ -46,7 +46,8 @@ func (a *app) expandHelp(text string) string {
 // firstAdvancedFlag is the flag that begins the second part of the help of mc check.
 const firstAdvancedFlag = "causes"
 
-// flagsHelp returns the wrapped descriptions of the basic or of the advanced flags in a set.
+// flagsHelp returns the wrapped descriptions of the basic or of the advanced flags in a set. The advanced ones are
+// firstAdvancedFlag and all that follow it, except --help.
 func flagsHelp(all *pflag.FlagSet, advanced bool) string {
 	var part pflag.FlagSet
 	inSecondPart := false

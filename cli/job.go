@@ -23,9 +23,10 @@ type job struct {
 	run        *result.Run   // nil until the search has ended
 }
 
-// await returns the run of the job, and searches if there is none yet. It returns nil if ctx has
-// ended before.
+// await returns the result of the job, and runs the search if there is none yet. It returns nil if ctx ends before the
+// search starts.
 func (j *job) await(ctx context.Context) *result.Run {
+	// runAhead may be trying the job in the background. Wait for that attempt, which sets j.run if it finishes.
 	if j.triedAhead != nil {
 		<-j.triedAhead
 	}
@@ -51,7 +52,8 @@ const processBytes = 13 << 20
 // the search fails. It uses a goroutine of its own, so that neither a panic of mc nor a call of
 // runtime.Goexit by a String method of the spec affects other searches.
 func (j *job) search(ctx context.Context, o checker.Options) *result.Run {
-	o.Properties, o.OtherMemory = j.propertyIndices(), min(processBytes, o.MaxMemory/3)
+	o.Properties = j.propertyIndices()
+	o.OtherMemory = min(processBytes, o.MaxMemory/3) // for mc itself; most of a small limit is left to the search
 	found := j.newRun()
 	found.Crash = "the spec ended its goroutine while its trace was written" // unless check returns or panics
 	done := make(chan struct{})
@@ -65,6 +67,8 @@ func (j *job) search(ctx context.Context, o checker.Options) *result.Run {
 		found = j.check(ctx, o)
 	}()
 	<-done
+	// found may lack results, so merge it into a run that lists every property. Settle overwrites all other fields of
+	// that run, so copy the two that the search does not know.
 	run := j.newRun()
 	found.Bug, found.Location = run.Bug, run.Location
 	run.Settle(found)
@@ -84,7 +88,7 @@ func (j *job) check(ctx context.Context, o checker.Options) *result.Run {
 		run.Incomplete = fmt.Sprintf("%v; search without --symmetry or without --checkpoint", run.Fault.Fault)
 		run.Fault, run.FaultTrace = nil, nil
 	}
-	run.MemoryBytes = cmp.Or(peakMemory(), run.MemoryBytes)
+	run.MemoryBytes = cmp.Or(peakMemory(), run.MemoryBytes) // prefer the peak of the process, if it is known
 	return run
 }
 
@@ -119,9 +123,9 @@ func runAhead(ctx context.Context, jobs []*job) {
 	}
 }
 
-// tryAhead makes a small search on one of several cores, with its share of the memory. It keeps the run
-// only if it has ended normally: then it equals that on all cores, since no result depends on the number
-// of workers. Otherwise await searches again, without these limits.
+// tryAhead tries the job before its turn, in parallel with other jobs. The search gets one of the cores, that core's
+// share of the memory, and a low limit on states. If it ends normally, tryAhead keeps the run, since no result depends
+// on the number of workers. Otherwise await searches again, without these limits.
 func (j *job) tryAhead(ctx context.Context, cores int64) {
 	defer close(j.triedAhead)
 	if ctx.Err() != nil {

@@ -50,6 +50,7 @@ The exit code is 12 if the logs show a bug or the spec does not allow the trace,
 		if len(sel.specs) > 0 {
 			return a.validateTrace(&sel, internalActions, files)
 		}
+		// The flags of this command apply only to trace validation. The inherited, global ones always apply.
 		fs.Visit(func(f *pflag.Flag) {
 			if cmd.InheritedFlags().Lookup(f.Name) == nil {
 				a.errorf("--%s needs --spec", f.Name)

@@ -20,12 +20,13 @@ func Main(specs []*model.Entry) int {
 	return Extension{}.Main(specs)
 }
 
-// Main is like the function [Main], with the additions of x.
+// Main runs the command line on the specs and returns the exit code, like the function [Main], but with the additions
+// of x.
 func (x Extension) Main(specs []*model.Entry) int {
 	a := &app{extension: x, specs: specs, args: os.Args[1:], stdout: bufio.NewWriter(os.Stdout), stderr: os.Stderr}
 	// See https://no-color.org: any non-empty value disables colours.
 	a.color = isTerminal(os.Stdout) && os.Getenv("NO_COLOR") == ""
-	setPanicOnExit0(true)
+	setPanicOnExit0(true) // a spec that calls os.Exit(0) must not end mc as if everything held
 	defer setPanicOnExit0(false)
 	return a.run()
 }

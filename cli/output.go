@@ -76,13 +76,17 @@ func isDirectory(text string) bool {
 	if info, err := os.Stat(text); err == nil {
 		return info.IsDir()
 	}
-	return text != "" && os.IsPathSeparator(text[len(text)-1]) && !strings.Contains(text, "=")
+	endsInSlash := text != "" && os.IsPathSeparator(text[len(text)-1])
+	namesFormat := strings.Contains(text, "=") // FORMAT=FILE
+	return endsInSlash && !namesFormat
 }
 
 // planOutputs parses the values of --out and records their errors. None may replace the checkpoint, which
 // may be nil.
 func (c *checkCmd) planOutputs(checkpoint *outputFile) {
-	for _, text := range appendNew(nil, c.outFlags...) { // handleFlagError parses flags several times
+	// After an invalid flag, the command line is parsed again, which repeats the values. So drop duplicates.
+	distinct := appendNew(nil, c.outFlags...)
+	for _, text := range distinct {
 		if isDirectory(text) {
 			c.planDirectory(text)
 		} else {
@@ -94,8 +98,8 @@ func (c *checkCmd) planOutputs(checkpoint *outputFile) {
 	}
 }
 
-// planFile adds the output for a value of --out that is no directory. If that is standard output, nothing
-// else is printed there.
+// planFile adds the output for text, a value of --out that is not a directory. It records an error if another output or
+// the checkpoint, which may be nil, already uses the file.
 func (c *checkCmd) planFile(text string, checkpoint *outputFile) {
 	o, err := parseOutput(text)
 	if err != nil {
@@ -106,10 +110,12 @@ func (c *checkCmd) planFile(text string, checkpoint *outputFile) {
 		if slices.ContainsFunc(c.outputs, func(other output) bool { return other.stdout != nil }) {
 			c.argErrorf("--out", text, "standard output is already used; want a file")
 		}
+		// This output takes over standard output, and the usual report is discarded.
 		o.stdout, c.stdout = c.stdout, bufio.NewWriter(io.Discard)
 	} else {
 		o.file = c.newOutputFile("--out", o.path)
 		used := append(mapSlice(c.outputs, func(other output) *outputFile { return other.file }), checkpoint)
+		// o.file is nil if newOutputFile has recorded an error.
 		if o.file != nil && slices.ContainsFunc(used, o.file.replaces) {
 			c.argErrorf("--out", text, "file is already used; want another one")
 		}
@@ -121,11 +127,16 @@ func (c *checkCmd) planFile(text string, checkpoint *outputFile) {
 	c.outputs = append(c.outputs, o)
 }
 
-// planDirectory creates a directory for pictures, and checks that it can be written.
+// planDirectory creates a directory for pictures, and adds it to the outputs. It records an error instead if no file
+// can be written there.
 func (c *checkCmd) planDirectory(path string) {
 	if err := os.MkdirAll(path, 0o777); err != nil {
 		c.addError(fileError("--out "+path, err))
-	} else if c.newOutputFile("--out", filepath.Join(path, "graph.dot")) != nil {
+		return
+	}
+	// The names of the pictures are not known yet, so test with any name. This leaves no file, and records any error.
+	sample := c.newOutputFile("--out", filepath.Join(path, "graph.dot"))
+	if sample != nil {
 		c.outputs = append(c.outputs, output{path: path})
 	}
 }
@@ -142,11 +153,15 @@ func (c *checkCmd) writeOutputs() error {
 // noCounterexample explains why a picture is not written.
 const noCounterexample = "not written, because there is no counterexample; to draw a witness, name it with --property"
 
+// writeOutput writes the results to one output of --out. A directory gets pictures of the problems. Any other output
+// gets the whole document or, if its format only draws traces, the first trace of each spec.
 func (c *checkCmd) writeOutput(o output) error {
 	options := c.report
 	options.Text.Color = c.color && o.stdout != nil
-	options.KnownGaps = o.Name != "text" // which is the same as standard output
-	if o.file == nil && o.stdout == nil {
+	// A known gap is a violation that the spec expects. It is shown if there is no other counterexample, except in
+	// the text format, which must match the usual report on standard output.
+	options.KnownGaps = o.Name != "text"
+	if o.file == nil && o.stdout == nil { // a directory
 		return c.writePictures(o.path, c.doc.ProblemTraces(options))
 	}
 	if o.Write != nil {
@@ -157,7 +172,7 @@ func (c *checkCmd) writeOutput(o output) error {
 		c.logf("--out %s: %s", o.path, noCounterexample)
 		return nil
 	}
-	if o.Single {
+	if o.Single { // the format has room for only one trace
 		chosen = chosen[:1]
 	}
 	if err := o.emitTraces(chosen...); err != nil {
@@ -186,7 +201,8 @@ func (c *checkCmd) writePictures(dir string, all []*result.Trace) error {
 	var errs []error
 	used := map[string]bool{}
 	for _, t := range all {
-		name := fileName(cmp.Or(t.Bug, t.Spec), cmp.Or(t.Property, "error"))
+		name := fileName(cmp.Or(t.Bug, t.Spec), cmp.Or(t.Property, "error")) // a spec error has no property
+		// Another spec or scenario may have a trace for the same bug and property.
 		if used[name] {
 			name = fileName(name, t.Spec, t.Config.Scenario)
 		}
@@ -256,10 +272,10 @@ func (o *output) emit(generate func(io.Writer) error) error {
 // inGitHubActions reports whether mc runs in a workflow of GitHub Actions.
 func inGitHubActions() bool { return os.Getenv("GITHUB_ACTIONS") == "true" }
 
-// writeToGitHub writes annotations and adds to the summary of the step. The annotations go to
-// standard error, since standard output may be a document. Errors do not change the exit code.
+// writeToGitHub reports the results to GitHub Actions, as annotations and in the summary of the workflow's step. The
+// annotations go to standard error, since standard output may be a document. Errors do not change the exit code.
 func (c *checkCmd) writeToGitHub() {
-	if !slices.Contains(c.outFlags, "github=-") {
+	if !slices.Contains(c.outFlags, "github=-") { // that output has written them to standard output already
 		_ = traces.WriteGitHub(c.stderr, &c.doc, c.report)
 	}
 	path := os.Getenv("GITHUB_STEP_SUMMARY")

@@ -32,6 +32,8 @@ type progress struct {
 	reported int              // number of elements of Found that were reported
 }
 
+// newProgress returns a printer for the progress of the search of t. On a terminal it updates its line four times a
+// second, and assumes the default number of columns if the width is unknown.
 func newProgress(t target, w io.Writer) *progress {
 	p := &progress{target: t, w: w, interval: 10 * time.Second, memory: peakMemory}
 	if f, ok := w.(*os.File); ok && isTerminal(f) {
@@ -45,14 +47,17 @@ func newProgress(t target, w io.Writer) *progress {
 
 // erase erases the line on a terminal, if one was printed.
 func (p *progress) erase() {
-	if p.terminalWidth > 0 && p.printed.Elapsed > 0 {
+	isTerminal, hasPrinted := p.terminalWidth > 0, p.printed.Elapsed > 0
+	if isTerminal && hasPrinted {
 		fmt.Fprint(p.w, eraseLine)
 	}
 }
 
 // update prints new violations, and a line if one is due.
 func (p *progress) update(now checker.Progress) {
-	if secondSearch := now.Elapsed < p.elapsed || len(now.Found) < p.reported; secondSearch {
+	// A check may search twice, as for temporal properties. The second search counts time and violations from zero.
+	secondSearch := now.Elapsed < p.elapsed || len(now.Found) < p.reported
+	if secondSearch {
 		p.erase()
 		p.printed, p.reported = checker.Progress{}, 0
 	}
@@ -63,6 +68,7 @@ func (p *progress) update(now checker.Progress) {
 	}
 	line := p.line(now)
 	if p.terminalWidth > 0 {
+		// Leave the last column free: a line that wraps cannot be erased.
 		fmt.Fprint(p.w, eraseLine, line[:min(len(line), p.terminalWidth-1)])
 	} else {
 		fmt.Fprintf(p.w, "%s: %s\n", program, line)
@@ -87,12 +93,12 @@ func (p *progress) reportViolations(now checker.Progress) {
 
 // line returns the progress line. The rate is that since the last line.
 func (p *progress) line(now checker.Progress) string {
-	if now.Walks > 0 {
+	if now.Walks > 0 { // a simulation
 		return fmt.Sprintf("%s: %s simulated, %s", p.target, plain.Count(now.Walks, "behaviour"), plain.Count(now.Generated, "step"))
 	}
-	interval := max(now.Elapsed-p.printed.Elapsed, time.Nanosecond)
+	interval := max(now.Elapsed-p.printed.Elapsed, time.Nanosecond) // never divide by 0
 	rate := uint64(float64(now.Distinct-p.printed.Distinct) / interval.Seconds())
-	memory := humanize.IBytes(uint64(cmp.Or(p.memory(), now.Memory)))
+	memory := humanize.IBytes(uint64(cmp.Or(p.memory(), now.Memory))) // of the process, or else of the search
 	return fmt.Sprintf("%s: %s states, depth %d, %s/s, frontier %s, %s",
 		p.target, plain.Number(now.Distinct), now.Depth, plain.Number(rate), plain.Number(now.Frontier), memory)
 }

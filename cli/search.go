@@ -44,13 +44,14 @@ func newSearcher(a *app, fs *pflag.FlagSet) *searcher {
 	return s
 }
 
-// start sets s.ctx, which ends at the time limit or with a signal, and runs jobs ahead in the background.
+// start sets s.ctx, which ends at the time limit or with a signal. It also begins to try the jobs in the background, so
+// that the results of small ones are ready when the command awaits them.
 func (s *searcher) start(jobs []*job) {
 	s.ctx, s.cancel = s.untilSignal()
 	if s.timeout > 0 {
-		var release func()
-		s.ctx, release = context.WithTimeoutCause(s.ctx, s.timeout, fmt.Errorf("time limit of %s", s.timeout))
-		context.AfterFunc(s.ctx, release)
+		var stopTimer func()
+		s.ctx, stopTimer = context.WithTimeoutCause(s.ctx, s.timeout, fmt.Errorf("time limit of %s", s.timeout))
+		context.AfterFunc(s.ctx, stopTimer) // not deferred, since the context outlives this call
 	}
 	runAhead(s.ctx, jobs)
 }
@@ -58,8 +59,9 @@ func (s *searcher) start(jobs []*job) {
 // verdictJob returns a job that finds only verdicts: no behaviours, coverage or checkpoint.
 func (s *searcher) verdictJob(t target) *job {
 	o := s.options
-	o.Behaviours = []int{}
-	o.Coverage, o.NoCoverage = false, true
+	o.Behaviours = []int{} // nil would mean all
+	o.Coverage = false     // do not force a coverage pass
+	o.NoCoverage = true    // and skip the one that small state spaces get by default
 	o.Checkpoint = ""
 	return &job{target: t, options: o}
 }
@@ -72,6 +74,7 @@ func (s *searcher) await(j *job) *result.Run {
 	}
 	run := j.await(s.ctx)
 	p.erase()
+	// If a call of the spec's code does not return, cancel the remaining searches, unless that has been done already.
 	if run != nil && run.Hangs() && s.ctx.Err() == nil {
 		s.logf("%s: %s", run.Spec, run.FaultTrace.Fault)
 		s.cancelAfterHang(j.entry)
@@ -79,7 +82,8 @@ func (s *searcher) await(j *job) *result.Run {
 	return run
 }
 
-// awaitOrSkip is like await, but returns an incomplete run instead of nil.
+// awaitOrSkip waits for a job and returns its run. If s.ctx has ended before the job could begin, it returns an
+// incomplete run with the reason.
 func (s *searcher) awaitOrSkip(j *job) *result.Run {
 	if run := s.await(j); run != nil {
 		return run
@@ -103,8 +107,8 @@ func (s *searcher) recordSkipped(what string, names []string) {
 	s.record(incomplete)
 }
 
-// setExitCode sets the exit code from the recorded reasons, and returns its description. A signal counts
-// only if no violation was found before it.
+// setExitCode sets the exit code from the worst result of the searches, and returns its description. If a signal has
+// left the searches incomplete, the code is that of the signal. A worse result, such as a violation, takes precedence.
 func (s *searcher) setExitCode() string {
 	if signal, ok := context.Cause(s.ctx).(signalError); ok && s.worst == incomplete {
 		s.exitCode = exitSignal + int(signal)

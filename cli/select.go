@@ -41,7 +41,9 @@ func (s *selection) addFlags(a *app, fs *pflag.FlagSet, names ...string) {
 
 // parseFixes parses a value of --fix. It accepts true and false for on and off.
 func (s *selection) parseFixes(text string) error {
-	if on, err := strconv.ParseBool(text); err == nil && len(text) > 1 { // a fix may be named t or 1
+	on, err := strconv.ParseBool(text)
+	// ParseBool also accepts single characters such as t and 1, but these may be the names of fixes.
+	if err == nil && len(text) > 1 {
 		text = "off"
 		if on {
 			text = "on"
@@ -128,8 +130,9 @@ func (s *selection) targetsOf(e *model.Entry, settings story.Settings) ([]target
 	return targets, vet.CheckSettings(ctx, e, scenarios, settings, s.fixes)
 }
 
-// scenariosOf returns the scenarios to search. A name that the spec lacks may stand for several: all, or
-// a version without its last numbers. Other unknown names are kept, so that they are reported.
+// scenariosOf returns the scenarios to search. A name that is no scenario of the spec may stand for several: "all" for
+// all of them, and a prefix such as "ozone-2.1" for "ozone-2.1.1" and the other versions that begin so. Other unknown
+// names are kept, so that they are reported.
 func (s *selection) scenariosOf(e *model.Entry) []string {
 	if len(s.scenarios) == 0 {
 		return catalog.DefaultScenarios(e)
@@ -142,6 +145,7 @@ func (s *selection) scenariosOf(e *model.Entry) []string {
 		case slices.Contains(known, name):
 			names = appendNew(names, name)
 		case name == "all":
+			// The default scenarios come first. They may include "", the default settings, which known lacks.
 			names = appendNew(names, slices.Concat(catalog.DefaultScenarios(e), known)...)
 		case versions != nil:
 			names = appendNew(names, versions...)
@@ -171,14 +175,15 @@ func nameErrors(err error) []*machine.NameError {
 	return all
 }
 
-// unknownToAll returns the error for a selection that none of n specs supports. Missing has the nameErrors
-// of each spec. The error reports each name that all of them lack, with the names that any of them has.
+// unknownToAll returns the error for flags that none of n specs accepts. missing has an error for each spec and each
+// name, such as that of a scenario, that the spec lacks. The result reports the names that all specs lack, and lists
+// the names of the same kind that exist.
 func unknownToAll(missing []*machine.NameError, n int) error {
 	var err error
 	lackedBy := map[nameKey]int{}
 	known := map[machine.NameKind][]string{} // by kind
 	for _, e := range missing {
-		known[e.Kind] = appendNew(known[e.Kind], e.Have...)
+		known[e.Kind] = appendNew(known[e.Kind], e.Have...) // Have lists the names that the spec does have
 		key := nameKey{e.Kind, e.Name}
 		lackedBy[key]++
 		if lackedBy[key] == n {
@@ -251,8 +256,8 @@ type target struct {
 	properties []string // names of properties or families, or "all"; none for those that must hold
 }
 
-// newTarget builds the machine of a target. If only properties are unknown, it returns the target
-// with the error.
+// newTarget builds a spec in the selected configuration, and checks that it has the named properties. If it lacks some,
+// newTarget returns both a usable target and an error.
 func newTarget(e *model.Entry, sel machine.Selection, properties []string) (target, error) {
 	m, err := e.Machine(sel)
 	if err != nil {
@@ -271,9 +276,10 @@ func newTarget(e *model.Entry, sel machine.Selection, properties []string) (targ
 // String returns the spec and the scenario.
 func (t target) String() string { return plain.Join(" ", t.entry.Name, t.machine.Config.Scenario) }
 
-// propertyIndices returns the properties as checker.Options has them: nil stands for those that must hold.
+// propertyIndices returns the indices of the properties that t names, for checker.Options. If t names none, it returns
+// nil, which selects the properties that must hold.
 func (t target) propertyIndices() []int {
-	var named []string // with the members of families
+	var named []string // the name of a family of properties stands for all its members
 	for _, name := range t.properties {
 		named = append(named, t.machine.Named(name)...)
 	}

@@ -38,11 +38,13 @@ condition, property and claim, and explains the terms.`,
 			return err
 		}
 		out := textWriter{a.stdout}
+		// Without a name, e is still set if the program has only one spec. The alias list prints the list even then.
 		if e == nil || cmd.CalledAs() == "list" && len(args) == 0 {
 			printSpecList(out, a.specs)
 			return nil
 		}
-		m, err := e.Machine(catalog.Cases(e)[0].Selection)
+		defaultCase := catalog.Cases(e)[0]
+		m, err := e.Machine(defaultCase.Selection)
 		if err != nil {
 			return err
 		}
@@ -153,7 +155,8 @@ func overviewSections(e *model.Entry, m *machine.Machine) (sections []section, o
 			settings.add(s.Name+"="+s.Value, s.Doc)
 		}
 	}
-	if len(bounds.items) > 0 && len(settings.items) > 0 { // the spec has marked those that matter
+	// A spec that marks some settings as bounds has chosen those that matter, so only count the others.
+	if len(bounds.items) > 0 && len(settings.items) > 0 {
 		omitted = append(omitted, plain.Count(len(settings.items), "other setting"))
 		settings.items = nil
 	}
@@ -224,6 +227,8 @@ func settingSections(m *machine.Machine) (settings, fixes section) {
 	return settings, fixes
 }
 
+// propertySections returns two lists of a spec's properties: those that are checked by default, and the optional ones,
+// which the spec lists as Questions.
 func propertySections(m *machine.Machine) (required, optional section) {
 	required.title, optional.title = "Properties (checked by default)", "Optional properties (checked if named with --property)"
 	for _, p := range m.Properties {
@@ -266,6 +271,7 @@ func stateSection(m *machine.Machine, comments *describe.Comments) section {
 	return s
 }
 
+// actionSection returns the section that lists the actions, each with its parameters and the conjuncts of its guard.
 func actionSection(m *machine.Machine) section {
 	s := section{title: "Actions"}
 	for _, action := range m.Actions {
@@ -282,6 +288,7 @@ func actionSection(m *machine.Machine) section {
 			guard = "when " + strings.Join(action.Conjuncts, "; ")
 		}
 		if action.Excluded {
+			// Join omits the separator if there is no scenario.
 			excluded = plain.Join(" of scenario ", "excluded by the settings", m.Config.Scenario)
 		}
 		s.add(action.Name, action.Doc, strings.Join(parameters, "; "), guard, excluded)

@@ -15,20 +15,23 @@ import (
 // printSummary sets the exit code of mc check, and prints what to do next and the last line.
 func (c *checkCmd) printSummary() error {
 	for _, run := range c.doc.Runs {
-		c.record(reasonOfRun(&run))
+		c.record(reasonOfRun(&run)) // the worst reason determines the exit code
 	}
 	text := c.setExitCode()
 	c.doc.Exit = c.exitCode
-	if counts := statusCounts(c.doc.Runs); c.exitCode == 0 && counts != "" {
+	// A success must not hide vacuous verdicts or known gaps. If there are any, print their counts instead.
+	counts := statusCounts(c.doc.Runs)
+	if c.exitCode == 0 && counts != "" {
 		text = counts
 	}
 	text = english.Plural(len(c.jobs), "search", "searches") + ": " + text
 
-	if c.report.BriefWidth > 0 {
+	if c.report.BriefWidth > 0 { // the results were brief, so show how to get the details
 		c.printNextCommands()
 	}
 	c.printNeededFixes()
-	if slices.ContainsFunc(c.outputs, func(o output) bool { return o.stdout != nil }) { // then the last line is discarded
+	// If --out writes to standard output, the text report is discarded. Then log its last line.
+	if slices.ContainsFunc(c.outputs, func(o output) bool { return o.stdout != nil }) {
 		c.logf("%s (exit code %d)", text, c.exitCode)
 	}
 	return c.printLastLine(text)
@@ -69,10 +72,11 @@ func (c *checkCmd) printNextCommands() {
 		if len(c.outFlags) == 0 {
 			fmt.Fprintf(c.stdout, "To get the graphs: %s%s -o graphs/\n", checkAll, flags)
 		}
-		if flags == "" && len(c.doc.Assessments) > 0 {
+		hasBugReport := len(c.doc.Assessments) > 0
+		if flags == "" && hasBugReport { // with flags, the user may have chosen fixes already
 			fmt.Fprintf(c.stdout, "To see what the fixes change: %s --fix on\n", checkAll)
 		}
-	} else if spec, ok := c.firstSpecWith(result.KnownGap); ok {
+	} else if spec, ok := c.firstSpecWith(result.KnownGap); ok { // a violation that the fix is known to leave
 		fmt.Fprintf(c.stdout, "To see why these remain: %s check %s%s\n", program, spec, flags)
 	}
 }
@@ -87,7 +91,8 @@ func (c *checkCmd) firstSpecWith(status result.Status) (name string, ok bool) {
 	return "", false
 }
 
-// printNeededFixes prints the further fixes with which everything was checked to hold, for each spec that has some.
+// printNeededFixes prints a line for each spec whose properties all hold with more fixes than the user has chosen. The
+// line has the flag --fix with the chosen fixes and the missing ones.
 func (c *checkCmd) printNeededFixes() {
 	assessments := filter(c.doc.Assessments, func(a *traces.Assessment) bool { return a.Needed != nil })
 	if assessments == nil {
@@ -95,7 +100,9 @@ func (c *checkCmd) printNeededFixes() {
 	}
 	nameWidth := plain.MaxWidth(mapSlice(assessments, func(a *traces.Assessment) string { return a.Spec }))
 	fmt.Fprintln(c.stdout, "With more fixes every property holds; --fix complete includes them:")
+	const indent, gap = 2, 2
 	for _, a := range assessments {
-		textWriter{c.stdout}.definition(2, 2+nameWidth+2, a.Spec, "--fix "+strings.Join(slices.Concat(c.sel.fixes, a.Needed), ","))
+		fixes := slices.Concat(c.sel.fixes, a.Needed)
+		textWriter{c.stdout}.definition(indent, indent+nameWidth+gap, a.Spec, "--fix "+strings.Join(fixes, ","))
 	}
 }

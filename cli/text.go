@@ -39,7 +39,8 @@ func (t textWriter) definition(indent, column int, term string, parts ...string)
 		lines = append(lines, plain.Reflow(part, columns-column)...)
 	}
 	head := strings.Repeat(" ", indent) + plain.Escape(term)
-	if len(lines) > 0 && plain.Width(head)+2 <= column {
+	const minGap = 2 // spaces between the term and its description
+	if len(lines) > 0 && plain.Width(head)+minGap <= column {
 		head, lines = plain.PadRight(head, column)+lines[0], lines[1:]
 	}
 	fmt.Fprintln(t.w, head)

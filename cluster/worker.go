@@ -132,7 +132,8 @@ func (a *activities) open(t task, depth int) (*checker.DiskSearch, error) {
 	return s, err
 }
 
-// openUnshared locks a.mu and opens a search for one activity alone.
+// openUnshared opens the search of a task, which must have at least depth levels. Only the caller uses the result; it
+// is not kept in a.current for other activities.
 func (a *activities) openUnshared(t task, depth int) (*checker.DiskSearch, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -179,7 +180,7 @@ func (a *activities) release(l *level) {
 	})
 }
 
-// Position returns the position of a search.
+// Position is the activity that opens the search of a task and returns how far it has come.
 func (a *activities) Position(ctx context.Context, t task) (at position, err error) {
 	err = withHeartbeats(ctx, func() error {
 		const anyDepth = 0
@@ -209,8 +210,8 @@ func (a *activities) Step(ctx context.Context, t task, depth, partition int) err
 	})
 }
 
-// CompleteLevel completes the level after the first depth ones, once all its steps have succeeded. It returns the new
-// position.
+// CompleteLevel completes the next level of a search that has depth complete levels, and returns the new position. All
+// steps of that level must have succeeded. Like any activity, it may be retried.
 func (a *activities) CompleteLevel(ctx context.Context, t task, depth int) (at position, err error) {
 	err = withHeartbeats(ctx, func() error {
 		s, err := a.openUnshared(t, depth)

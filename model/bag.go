@@ -36,11 +36,12 @@ const (
 	onlyIfAbsent  = false
 )
 
-// insert adds v at its place in the order. If the bag contains it, it does so only if again is true.
-func (b *Bag[T, A]) insert(v T, again bool) {
+// insert adds v at its place in the sorted elements. If the bag already contains v, it adds another copy only if
+// allowDuplicate is set. It panics if there is no room.
+func (b *Bag[T, A]) insert(v T, allowDuplicate bool) {
 	all := b.sorted.slice()
 	at, found := orderOf[T]().search(unsafe.Pointer(&b.sorted.data), len(all), unsafe.Pointer(&v))
-	if found && !again {
+	if found && !allowDuplicate {
 		return
 	}
 	if len(all) == cap(all) {

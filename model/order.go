@@ -33,8 +33,9 @@ func orderOf[T any]() *order {
 	}
 	t := reflect.TypeFor[T]()
 	o := &order{of: (*T)(nil), size: t.Size(), next: orders.Load()}
-	o.add(t, 0)
-	orders.CompareAndSwap(o.next, o) // if it fails, the next call tries again
+	o.add(t, 0) // collect the digits of the whole value, which begins at offset 0
+	// Put o at the head of the list. If another goroutine was faster, o is not cached, and the next call tries again.
+	orders.CompareAndSwap(o.next, o)
 	return o
 }
 

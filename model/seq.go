@@ -72,7 +72,7 @@ func (q *Seq[T, A]) Insert(i int, v T) {
 		panic(machine.Full{Bound: len(q.data)})
 	}
 	q.n++
-	q.check(i)
+	q.check(i) // against the new length, since i may equal the old one
 	for j := int(q.n) - 1; j > i; j-- {
 		q.data[j] = q.data[j-1]
 	}

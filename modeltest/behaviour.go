@@ -84,8 +84,8 @@ func (r *reading) equal(other snapshot) bool {
 	return string(r.state) == string(other.(*reading).state)
 }
 
-// Differences returns the compared fields in which the system differs from a state of the spec. If only hidden
-// fields differ, it returns a placeholder for them.
+// Differences returns the compared fields in which the system differs from a state of the spec. If the states differ
+// although all fields print the same, it returns a placeholder, so that the result is not empty.
 func (r *reading) Differences(state []byte) []describe.Difference {
 	all := describe.Differences(describe.Fields(r.m, r.viewed(state)), describe.Fields(r.m, r.state))
 	if len(all) == 0 && !r.Fits(state) {
@@ -141,7 +141,9 @@ func (k failureKind) slow() bool { return k == hangs || k == waits }
 //
 // The system runs on a goroutine of its own, so that play returns if a call hangs.
 func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)) *behaviour {
-	b := &behaviour{driver: d, script: script{initial: initial}, allowed: d.follower.Restart(d.m.Init[initial]), limit: d.timeout}
+	// allowed tracks the states of the spec in which the system may be. It begins with just the initial one.
+	allowed := d.follower.Restart(d.m.Init[initial])
+	b := &behaviour{driver: d, script: script{initial: initial}, allowed: allowed, limit: d.timeout}
 	b.ended = make(chan *failure, 2) // both a timeout and finish may send
 	if d.remote != nil {
 		b.limit += d.remote.timeout + 2*exitTimeout // the process has a timeout of its own, whose error is more precise
@@ -206,7 +208,7 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 // wait lets time pass until the system changes, and compares its state with the spec. If nothing changes, that is a
 // failure only if fairness demands that the system leave its state for good.
 func (b *behaviour) wait(t *systemT, sys reflect.Value) {
-	// The due steps are internal steps of which fairness demands one.
+	// Fairness demands that the system take one of the due steps by itself.
 	due, mustLeave := b.allowed.Due()
 	limit := b.waitLimit(len(due) > 0)
 	state, passed := b.pollUntilChange(t, sys, limit)
@@ -229,18 +231,19 @@ func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 	}
 }
 
-// waitLimit returns how long to wait for a change. If a step is due, the system may need the timeout for
-// each state in which it can be before the test sees a change.
+// waitLimit returns how long to wait for the system to change. due is true if fairness demands an internal step. Such
+// steps may pass through several states of the spec before the test sees a change, so each of these states gets one
+// timeout.
 func (b *behaviour) waitLimit(due bool) time.Duration {
 	switch {
 	case b.scripted:
 		return b.timeout
 	case !due:
 		return b.shortWait
-	case b.read != nil: // the test notices when the system leaves the states that fit the last reading
+	case b.read != nil: // only the states that fit the last reading look unchanged
 		return b.timeout * time.Duration(b.allowed.Fitting())
 	}
-	return b.timeout * time.Duration(b.allowed.Possible())
+	return b.timeout * time.Duration(b.allowed.Possible()) // without Adapter.Read, all possible states do
 }
 
 // pollUntilChange reads the state at growing intervals, until it differs from the last observation, a call
@@ -256,7 +259,7 @@ func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Du
 	for interval := shortest; passed < limit && b.failure == nil; interval = min(2*interval, longest) {
 		// Sleep inside b.call, so that it notices if a goroutine of the system fails the test meanwhile.
 		b.call(t, "a goroutine of the system", func() { time.Sleep(interval) })
-		// This is Adapter.Wait.
+		// afterWait is Adapter.Wait, with which a system can advance a simulated clock.
 		if b.afterWait != nil && b.failure == nil {
 			b.call(t, "Wait", func() { b.afterWait(sys) })
 		}
@@ -269,13 +272,15 @@ func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Du
 	return state, passed
 }
 
-// mayPause reports whether it makes sense to wait for an internal step of the system.
+// mayPause reports whether it makes sense to pause, that is, to wait for the system to take an internal step. A pause
+// must either have an effect that the test can read, or cost no real time.
 func (b *behaviour) mayPause() bool {
+	// The possible states are those that fit the last reading, and those to which internal steps lead from there.
 	internalStepPossible := b.allowed.Possible() > b.allowed.Fitting()
 	lastPauseInVain := b.unchanged
-	noticeable := b.read != nil
-	free := b.bubble != "" // the clock is simulated
-	return internalStepPossible && !lastPauseInVain && b.pauseBudget > 0 && (noticeable || free)
+	canReadState := b.read != nil
+	clockSimulated := b.bubble != "" // by testing/synctest
+	return internalStepPossible && !lastPauseInVain && b.pauseBudget > 0 && (canReadState || clockSimulated)
 }
 
 // possible reports whether the test can take a step now, whichever state the system is in.
@@ -303,14 +308,17 @@ func (b *behaviour) readState(t *systemT, sys reflect.Value) (state snapshot) {
 // pollInterval is the longest time between two readings of a process while the test waits for it.
 const pollInterval = 50 * time.Millisecond
 
-// readSettled reads the state of the system after a step, until it fits or ProcessAdapter.Settle has passed.
+// readSettled reads the state of the system after a step. An external process may show the effect late, so the read is
+// repeated until the state fits the spec or ProcessAdapter.Settle has passed.
 func (b *behaviour) readSettled(t *systemT, sys reflect.Value, step ...machine.Instance) snapshot {
 	state := b.readState(t, sys)
 	if b.remote == nil || b.remote.settle <= 0 {
 		return state
 	}
 	for until := time.Now().Add(b.remote.settle); b.failure == nil && time.Now().Before(until); {
-		if state.Fits(b.allowed.Closest(b.observation(state, step...).Event)) {
+		// Of the states that the spec allows after the step, take the one that differs least from the reading.
+		closest := b.allowed.Closest(b.observation(state, step...).Event)
+		if state.Fits(closest) {
 			break
 		}
 		time.Sleep(pollInterval)
@@ -328,7 +336,8 @@ func (b *behaviour) attempt(t *systemT, what string, f func() error) {
 	}
 }
 
-// observe compares a step and the state after it with the spec.
+// observe records a step of the system and the state after it, and sets b.failure if the spec does not allow them.
+// There is no step at the start and after a pause. The state is nil if it is unknown.
 func (b *behaviour) observe(state snapshot, step ...machine.Instance) {
 	if b.failure != nil {
 		return
@@ -339,7 +348,7 @@ func (b *behaviour) observe(state snapshot, step ...machine.Instance) {
 	switch {
 	case err != nil:
 		b.failure = &failure{kind: specFails, detail: err.Error()}
-	case !ok && state == nil:
+	case !ok && state == nil: // no state was compared, so the step itself is wrong
 		b.failure = &failure{kind: impossible}
 	case !ok:
 		b.failure = &failure{kind: differs}
@@ -383,9 +392,10 @@ func (b *behaviour) call(t *systemT, what string, f func()) {
 	returned = true
 }
 
-// finish ends the behaviour: it calls the functions that were passed to Cleanup.
+// finish ends the behaviour as package testing ends a test: it cancels the context, and calls the functions that were
+// passed to Cleanup, the last one first. Then it sends the outcome to b.ended.
 func (b *behaviour) finish(t *systemT) {
-	defer func() { // also if one of them ends the goroutine
+	defer func() { // deferred, since a cleanup function may end the goroutine
 		if !b.abandoned {
 			b.ended <- b.failure
 		}
@@ -396,7 +406,8 @@ func (b *behaviour) finish(t *systemT) {
 		t.cleanups = t.cleanups[:len(t.cleanups)-1]
 		b.call(t, "Cleanup", f)
 	}
-	b.call(t, "a goroutine of the system", func() {}) // notices a failure since the last call
+	// b.call notices if a goroutine of the system has failed the test since the last call, so call it once more.
+	b.call(t, "a goroutine of the system", func() {})
 }
 
 // systemT is the testing.TB of one behaviour. A failure ends the behaviour, but not the test.
@@ -414,11 +425,13 @@ type systemT struct {
 func (t *systemT) Context() context.Context { return t.ctx }
 func (t *systemT) Cleanup(f func())         { t.cleanups = append(t.cleanups, f) }
 
-// note records a message, and that the behaviour has failed if failed is true.
+// note records a message. If failed is true, it also marks the behaviour as failed.
 func (t *systemT) note(failed bool, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.failed.CompareAndSwap(false, failed)
+	if failed {
+		t.failed.Store(true)
+	}
 	text = strings.TrimSuffix(text, "\n")
 	if text != "" {
 		t.messages = append(t.messages, text)

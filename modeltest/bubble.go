@@ -79,16 +79,18 @@ func (d *driver) frozen(late bool) string {
 	return strings.Join(stacks, "\n\n")
 }
 
-// abort reports the current behaviour and ends the process.
+// abort reports the current behaviour as failed and ends the process. It is called if the fake clock of
+// testing/synctest stands still, so that the test cannot end normally. stacks has the stack traces of the goroutines
+// that stop the clock.
 func (d *driver) abort(stacks string) {
 	b := d.playing.Load()
-	if b == nil {
+	if b == nil { // no behaviour has begun yet
 		return
 	}
-	where, _ := b.calling.Load().(string)
+	lastCall, _ := b.calling.Load().(string) // "" before the first call into the system
 	const why = "The clock stands still while a goroutine runs, or waits for a sync.Mutex or for I/O. So the test\n" +
 		"cannot go on. If this is only a long wait, test without testing/synctest.\n\n"
-	b.failure = &failure{kind: freezes, where: where, detail: why + stacks}
+	b.failure = &failure{kind: freezes, where: lastCall, detail: why + stacks}
 	fmt.Printf("--- FAIL: %s\n    %s\n", d.t.Name(), strings.ReplaceAll(d.failureMessage(counterexample{behaviour: b}), "\n", "\n    "))
 	os.Exit(1)
 }

@@ -101,14 +101,16 @@ type group struct {
 	linearizable map[string]bool // outcomes that the spec is known to allow
 }
 
-// groups returns the smallest groups of calls, or only the one in a value of repeatVariable.
+// groups returns the test cases, smallest first. Each is a group: steps that lead to a state, and calls to make at once
+// there. repeat is the value of the environment variable that selects a single case, or "".
 func (c *concurrent) groups(repeat string) (all []*group) {
 	c.t.Helper()
 	if repeat != "" {
 		return []*group{c.group(c.parse(repeat, forConcurrent))}
 	}
-	for s := range c.choose(c.explore()) {
-		all = append(all, c.group(s))
+	states := c.explore()
+	for script := range c.choose(states) {
+		all = append(all, c.group(script))
 		if len(all) == maxGroups {
 			break
 		}
@@ -126,6 +128,7 @@ func (c *concurrent) group(s script) *group {
 		}
 		next, _, _ := c.eval.Step(g.state, l) // nil if the step is not enabled, or has a fault
 		if next == nil {
+			// Generated scripts are valid, so the user has given this one in the environment variable.
 			c.t.Fatalf("%s: the spec does not allow step %d", repeatVariable, i+1)
 		}
 		g.state = slices.Clone(next)
@@ -195,32 +198,32 @@ func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Dura
 	return nil, nil
 }
 
-// shrink looks for a failure in a group with fewer steps and calls than the trial first, which has the violation
-// found. It returns the smallest trial that fails, and its violation.
+// shrink looks for a smaller failure than the trial first, which has the violation found. It runs the groups of calls
+// that have fewer steps and calls, until none fails. It returns the smallest trial that fails, and its violation.
 func (c *concurrent) shrink(groups []*group, first *trial, found *violation) (*trial, *violation) {
 	size := func(g *group) int { return len(g.steps) + len(g.calls) }
 	smaller := func(than *group) []*group {
 		return slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return size(g) >= size(than) })
 	}
-	// To save time, each round gets only a part of the runs, of the patience and of the timeout for calls.
+	// To save time, each round gets only a part of the runs, of the total time (patience) and of the timeout for calls.
 	runs, patience, limit := c.wanted/4, defaultPatience/6, c.timeout/20
-	best, candidate := first, found
+	best, bestViolation := first, found
 	for {
 		next, failure := c.stress(smaller(best.group), runs, patience, limit)
 		if failure == nil {
 			break
 		}
-		best, candidate = next, failure
+		best, bestViolation = next, failure
 	}
 	// A violation that is not final, such as a blocked call, may be due to the short timeout. Give the calls the whole
 	// timeout.
-	if best != first && !candidate.final {
-		candidate = best.await(c.timeout)
+	if best != first && !bestViolation.final {
+		bestViolation = best.await(c.timeout)
 	}
-	if candidate == nil {
+	if bestViolation == nil {
 		return first, found // the smaller group was only slow
 	}
-	return best, candidate
+	return best, bestViolation
 }
 
 // summary describes what was checked.
@@ -303,12 +306,15 @@ func (c *concurrent) callable(state []byte) (all []machine.Label) {
 	steps := c.enabled(state)
 	for i, a := range c.m.Actions {
 		if c.actions[i].waits && !a.Excluded {
+			// An instance without arguments matches all instances of the action, enabled or not.
 			steps = append(steps, c.follower.Labels(state, machine.Instance{Action: a.Name})...)
 		}
 	}
 	for _, l := range steps {
-		if same := c.follower.Labels(state, c.request(state, l).Instance); len(same) > 0 && !slices.Contains(all, same[0]) {
-			all = append(all, same[0])
+		call := c.request(state, l).Instance // without the arguments that the system returns
+		sameCall := c.follower.Labels(state, call)
+		if len(sameCall) > 0 && !slices.Contains(all, sameCall[0]) {
+			all = append(all, sameCall[0])
 		}
 	}
 	return all

@@ -54,15 +54,16 @@ func (d *driver) cover() Coverage {
 	return c
 }
 
-// handleFailure ends the test for a system in Go, and for a process that cannot go on. Other failures of a
-// process are recorded, so that all kinds of difference are found.
+// handleFailure handles a behaviour that has failed. For a system in Go, it shrinks the behaviour and ends the test.
+// For a system in another process, it records the failure and goes on, so that all kinds of difference from the spec
+// are found. It ends that test only if the process does not answer, or the spec has an error.
 func (s *space) handleFailure(b *behaviour) {
 	s.t.Helper()
 	switch kind := b.failure.kind; {
 	case s.remote == nil: // a system in Go
 		s.t.Fatal(s.failureMessage(s.shrink(b, s)))
 	case kind == breaks || kind == hangs || kind == specFails:
-		const complete = false // accepted differences may not have had their turn
+		const complete = false // the test ends early, so do not report known differences that have not occurred
 		s.reportDifferences(complete)
 		s.t.Fatal(s.failureMessage(counterexample{behaviour: b}))
 	default:
@@ -110,12 +111,15 @@ type edge struct {
 // explore searches the state space breadth-first, up to the budget. It ends the test if the spec has a fault.
 func (d *driver) explore() *space {
 	d.t.Helper()
-	// The 3 is an arbitrary second half of the seed.
-	s := &space{driver: d, states: d.m.NewTree(d.m.Init...),
-		random: rand.New(rand.NewPCG(d.budget.Seed, 3)), waited: map[string]bool{}, actionsTaken: map[int]bool{}, maxAttempts: 1,
-		differences: map[difference][]*edge{}, example: map[difference]*behaviour{}}
-	if !d.predictable() { // some action is internal or has results
-		s.maxAttempts = 5 // the system may choose another step by chance
+	const secondSeed = 3 // arbitrary
+	s := &space{
+		driver: d, states: d.m.NewTree(d.m.Init...), random: rand.New(rand.NewPCG(d.budget.Seed, secondSeed)),
+		maxAttempts: 1, waited: map[string]bool{}, actionsTaken: map[int]bool{},
+		differences: map[difference][]*edge{}, example: map[difference]*behaviour{},
+	}
+	// If the system makes choices of its own, an attempt to take an edge can miss it by chance.
+	if !d.predictable() {
+		s.maxAttempts = 5
 	}
 	w := d.m.Only(func(action string) bool { return !slices.Contains(d.skip, action) }).NewWorker()
 	for v := range w.Search(s.states) {
@@ -124,6 +128,7 @@ func (d *driver) explore() *space {
 		}
 		// Add an empty list for each state that the search has just found.
 		s.steps = append(s.steps, make([][]edge, s.states.Len()-len(s.steps))...)
+		// The search has expanded the state with the number v.At. Its i-th step leads to the state v.To[i].
 		for i, l := range v.Steps.Labels {
 			s.steps[v.At] = append(s.steps[v.At], edge{by: l, from: v.At, to: v.To[i], internal: !d.performs(l)})
 		}
@@ -145,8 +150,8 @@ func (s *space) initials() (all []int) {
 	return all
 }
 
-// start plans a new behaviour. It returns the first initial state from which an open edge can be reached, and sets
-// s.plan to the path there. It returns false if there is none.
+// start plans a new behaviour. It returns the first initial state from which an open edge (one that the test has yet to
+// take) can be reached, and sets s.plan to the path there. It returns false if there is none.
 func (s *space) start() (initial int, found bool) {
 	s.tried = nil
 	for i := range s.m.Init {
@@ -169,7 +174,8 @@ func (s *space) pathToOpen(from int) []*edge {
 	}
 	path := s.search(s.open, s.exhausted, from)
 	if path == nil {
-		// Edges never open again, so later searches can leave these states out.
+		// s.queue has all states that the search has reached, and none of them leads to an open edge. Edges never open
+		// again, so later searches can leave these states out.
 		for _, state := range s.queue {
 			s.exhausted[state] = true
 		}
@@ -219,23 +225,27 @@ func (s *space) search(found func(*edge) bool, avoid []bool, from ...int) (path 
 // for each pair of last step and state, and records that it did. The last step matters, since a system may hang
 // only after certain steps.
 func (s *space) mustWait(b *behaviour) bool {
-	if due, _ := b.allowed.Due(); len(due) == 0 || !b.mayPause() {
+	demanded, _ := b.allowed.Due() // b.allowed has the states of the spec that explain the behaviour so far
+	if len(demanded) == 0 || !b.mayPause() {
 		return false
 	}
-	key := fmt.Sprint(b.last().Steps, b.allowed.State(0))
+	state := b.allowed.State(0) // the demanded steps start from the first of them
+	key := fmt.Sprint(b.last().Steps, state)
 	waitedBefore := s.waited[key]
 	s.waited[key] = true
 	return !waitedBefore
 }
 
-// confirmTried marks the edge that the test has just tried as taken, if the system has followed it to the state at.
+// confirmTried marks the edge that the test has just tried as taken, if the system has followed it. b is the behaviour
+// so far, and at is the index of the state that it has reached.
 func (s *space) confirmTried(b *behaviour, at int) {
 	e := s.tried
 	if e == nil || e.to != at {
 		return
 	}
+	// Another step may lead to the same state, so compare the step too. An internal step cannot be observed.
 	if e.internal || s.took(b.last(), s.states.State(e.from), e.by) {
-		e.failed-- // next has counted the attempt as failed in advance
+		e.failed-- // space.next has counted the attempt as failed in advance
 		e.taken = true
 	}
 }
@@ -285,13 +295,14 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 	return 0, false
 }
 
-// sendAhead extends the plan from one open edge to the next, assuming that the system will follow it. Then it sends
-// the steps of the plan to the process, without waiting for answers.
+// sendAhead sends the next steps to the process under test without waiting for answers, which saves round trips. First
+// it extends the plan with paths to further open edges (those that the test has yet to take), assuming that the system
+// will follow the plan.
 func (s *space) sendAhead() {
 	const maxSteps = 64 // their requests fit into a pipe
 	planned := map[*edge]bool{}
 	for more := s.plan; more != nil && len(s.plan) < maxSteps; {
-		last := more[len(more)-1]
+		last := more[len(more)-1] // each path ends with an open edge
 		planned[last] = true
 		more = s.search(func(e *edge) bool { return s.open(e) && !planned[e] }, s.exhausted, last.to)
 		s.plan = append(s.plan, more...)
@@ -303,8 +314,8 @@ func (s *space) sendAhead() {
 	s.remote.sendAhead(requests)
 }
 
-// walk returns the next step of a random walk, or false at its end. If waiting makes sense, half of the steps are
-// pauses.
+// walk returns the next step of a random walk, or false at its end. The step may be a pause, in which the test waits
+// for the system to take an internal step. Where such a pause makes sense, it is chosen half of the time.
 func (s *space) walk(b *behaviour) (machine.Label, bool) {
 	if len(b.steps) == b.budget.Steps {
 		return 0, false
@@ -312,7 +323,9 @@ func (s *space) walk(b *behaviour) (machine.Label, bool) {
 	if s.mustWait(b) || b.mayPause() && s.random.IntN(2) == 0 {
 		return pause, true
 	}
-	steps := s.enabled(b.allowed.State(s.random.IntN(b.allowed.Possible())))
+	// The system may be in any of several states of the spec. Pick one, and a step of it that all of them allow.
+	state := b.allowed.State(s.random.IntN(b.allowed.Possible()))
+	steps := s.enabled(state)
 	for _, i := range s.random.Perm(len(steps)) {
 		if b.possible(steps[i]) {
 			return steps[i], true

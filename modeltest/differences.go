@@ -63,13 +63,13 @@ func (a Accepted) covers(k difference) bool {
 	return a.Action == k.action && !slices.ContainsFunc(strings.Split(k.fields, ", "), other)
 }
 
-// record notes a behaviour that failed, and marks its last transition as declined or different.
+// record notes a behaviour that failed. It marks the last transition as declined or different, and uses up its
+// attempts, so that the test does not try it again. For each kind of difference, it keeps the shortest example.
 func (s *space) record(b *behaviour) {
-	e := s.lastEdge(b) // nil if the transition is not known
-	k := b.difference()
+	e := s.lastEdge(b)  // nil if the transition is not known
+	k := b.difference() // the action of the last step, and the fields that differ
 	// For the actions in ProcessAdapter.Choices, the process picks among the instances, so declining one is no
-	// difference. Whether declined or different, the edge gets the maximum number of failed attempts, so that it is not
-	// tried again.
+	// difference.
 	if b.failure.kind == declines && slices.Contains(s.remote.choices, k.action) {
 		if e != nil {
 			e.declined, e.failed = b, s.maxAttempts
@@ -87,7 +87,9 @@ func (s *space) record(b *behaviour) {
 
 // lastEdge returns the transition at which a behaviour failed, or nil if it is not known.
 func (s *space) lastEdge(b *behaviour) *edge {
-	at, known := s.states.Index(b.allowed.State(0)) // the state before the step that failed
+	// b.allowed has the states that the spec allows for b. A failed step does not advance it.
+	before := b.allowed.State(0)
+	at, known := s.states.Index(before)
 	if !known || len(b.steps) == 0 {
 		return nil
 	}
@@ -125,8 +127,8 @@ func (s *space) recordNoChoice() {
 	}
 }
 
-// reportDifferences fails the test for each kind of difference that is not accepted. If complete is set, it
-// also fails for accepted differences that did not occur.
+// reportDifferences fails the test for each kind of difference between the process and the spec, unless the adapter
+// lists it as accepted. If complete is set, it also fails for accepted differences that did not occur.
 func (s *space) reportDifferences(complete bool) {
 	s.t.Helper()
 	used := make([]bool, len(s.remote.accept))
@@ -140,8 +142,8 @@ func (s *space) reportDifferences(complete bool) {
 		}
 		x := counterexample{behaviour: s.example[k]}
 		if s.remote.broken == nil { // the process is still alive, so it can play shorter behaviours
-			// Start from a short path to the difference, and shorten it further.
-			x = s.shrink(s.nearest(k), s)
+			short := s.nearest(k)
+			x = s.shrink(short, s) // the driver's method, which looks for shortcuts in the space
 		}
 		s.t.Errorf("difference %s\n%s", k, s.failureMessage(x))
 	}
@@ -234,7 +236,8 @@ func (s *space) coverage() Coverage {
 	return c
 }
 
-// rest describes the transitions that do not agree, or returns "" if there are none.
+// rest lists the counts other than Agree that are not 0, as in "2 differ, 5 behind those". It returns "" if all
+// transitions agree.
 func (c Coverage) rest() string {
 	var parts []string
 	for _, part := range []struct {

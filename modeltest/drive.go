@@ -116,14 +116,20 @@ type System interface {
 	newDriver(t testing.TB, e *model.Entry) *driver
 }
 
+// newDriver returns a driver that is connected with the adapter's system, with defaults for the options that are not
+// set. It fails the test if the adapter does not fit the spec.
 func (a Adapter[Sys, S]) newDriver(t testing.TB, e *model.Entry) *driver {
 	t.Helper()
 	d := newDriver(t, e, a.On, a.Internal, a.Skip, a.Budget)
-	d.atOnce, d.callerParam = cmp.Or(a.AtOnce, 3), a.Caller
-	d.timeout = cmp.Or(max(a.Timeout, 0), 10*time.Second)
+	const defaultAtOnce = 3 // concurrent calls
+	d.atOnce, d.callerParam = cmp.Or(a.AtOnce, defaultAtOnce), a.Caller
+	d.timeout = 10 * time.Second
 	d.bubble = bubbleOf()
-	if d.bubble != "" { // the clock is simulated, so long waits cost nothing
-		d.timeout, d.shortWait = cmp.Or(max(a.Timeout, 0), 25*time.Hour), time.Minute
+	if d.bubble != "" { // within testing/synctest, the clock is simulated, so long waits cost nothing
+		d.timeout, d.shortWait = 25*time.Hour, time.Minute
+	}
+	if a.Timeout > 0 {
+		d.timeout = a.Timeout
 	}
 	if err := a.bind(d); err != nil {
 		t.Fatalf("%s: the adapter does not fit the spec:\n%v", e.Name, err)
@@ -153,10 +159,11 @@ func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip 
 	}
 }
 
-// enter prepares d for playing behaviours: it sets the time that pauses may take in total, and in a synctest bubble
-// starts to watch its clock. The caller must call leave afterwards.
+// enter prepares d for playing behaviours. It sets the total time for pauses, in which the test waits for internal
+// steps of the system. In a bubble of testing/synctest, it also starts a watchdog that ends the process if the
+// simulated clock is stuck. The caller must call leave afterwards.
 func (d *driver) enter() (leave func()) {
-	const maxPauses = 400 // in which nothing happens
+	const maxPauses = 400 // the budget suffices for this many short waits in which nothing happens
 	d.pauseBudget = maxPauses * d.shortWait
 	if d.bubble == "" {
 		return func() {}
@@ -231,10 +238,12 @@ func (m *mismatches) checkActions(spec *machine.Machine, names []string) {
 	}
 }
 
-// bind connects d with the adapter. The error lists everything that does not fit.
+// bind sets up the driver to run the system through the adapter: to read its state, and to perform each action of the
+// spec. The error lists every mismatch between the adapter and the spec.
 func (a *Adapter[Sys, S]) bind(d *driver) error {
 	var bad mismatches
-	if bad.checkStateType(d.m, reflect.TypeFor[S]()) {
+	typeFits := bad.checkStateType(d.m, reflect.TypeFor[S]())
+	if typeFits {
 		a.bindState(d)
 	}
 	if a.New == nil {
@@ -243,6 +252,7 @@ func (a *Adapter[Sys, S]) bind(d *driver) error {
 	for i := range d.m.Actions {
 		d.actions = append(d.actions, a.performerFor(&d.m.Actions[i], &bad))
 	}
+	// Every name in the adapter must be an action of the spec.
 	bad.checkActions(d.m, slices.Concat(a.Internal, a.Waits, a.Skip, slices.Sorted(maps.Keys(a.Do))))
 	return errors.Join(bad...)
 }
@@ -342,16 +352,17 @@ type request struct {
 	results []machine.Domain // the other parameters
 }
 
-// request returns the call for a step from a state. The first r.chosen parameters of the action become its
-// arguments. The system returns the others.
+// request returns the call that makes the system take the step l from a state. The test chooses the first parameters of
+// the action, and passes them as arguments. The system chooses the others, and returns them as results.
 func (d *driver) request(state []byte, l machine.Label) request {
 	action, move := d.m.ActionOf(l), d.m.Move(state, l)
 	r := request{Instance: d.m.InstanceOf(move), performer: &d.actions[action]}
-	r.Args, r.results = r.Args[:r.chosen:r.chosen], d.m.Actions[action].Params[r.chosen:]
+	chosen := r.chosen // the number of parameters that the test chooses
+	r.Args, r.results = r.Args[:chosen:chosen], d.m.Actions[action].Params[chosen:]
 	if r.remote != nil {
 		return r // a process gets the arguments as text
 	}
-	for i := range r.chosen {
+	for i := range chosen {
 		argument := reflect.ValueOf(d.m.Argument(move, i))
 		if !argument.IsValid() { // nil has no type
 			argument = reflect.Zero(r.call.Type().In(i + 1)) // the first parameter of the function is the system

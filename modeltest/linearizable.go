@@ -49,11 +49,13 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 	return &violation{what: "the calls are not linearizable", why: c.impossibleResults(f, calls, returned)}
 }
 
-// overdueSteps returns the steps that the spec demands in a state in which the system has come to rest, and who
-// should take them. These are the enabled steps of a call that is still waiting, or else internal steps that
-// fairness demands. Internal steps count only if the state of the system is known, or a call may be waiting for
-// them.
-func (c *concurrent) overdueSteps(state []byte, waiting []machine.Instance, known bool) (who string, steps []machine.Label) {
+// overdueSteps returns the steps that the spec still demands in a state in which the system has come to rest, and who
+// should take them. These are the enabled steps of a call that is still waiting, or else internal steps that fairness
+// demands. A missing internal step counts only if the test can notice it: the test has read the state of the system, or
+// a call may be waiting for the step.
+func (c *concurrent) overdueSteps(
+	state []byte, waiting []machine.Instance, stateRead bool,
+) (who string, steps []machine.Label) {
 	for _, call := range waiting {
 		for _, l := range c.follower.Labels(state, call) {
 			if next, _, _ := c.eval.Step(state, l); next != nil {
@@ -64,26 +66,29 @@ func (c *concurrent) overdueSteps(state []byte, waiting []machine.Instance, know
 			return call.String(), steps
 		}
 	}
-	if known || len(waiting) > 0 {
-		steps, _ = c.follower.Restart(state).Due()
+	if stateRead || len(waiting) > 0 {
+		fromState := c.follower.Restart(state) // a copy of the follower that starts in this state
+		steps, _ = fromState.Due()             // the internal steps that fairness demands there
 	}
 	return "the system", steps
 }
 
-// impossibleResults returns a line for each call for which another result would make the calls linearizable. The
-// line lists those results. asked[i] is the instance of calls[i] without its results.
+// impossibleResults explains why calls are not linearizable. If another result of one call would make them
+// linearizable, it returns a line with that call and all such results. The follower f is in the states before the
+// calls. asked[i] is the instance of calls[i] without its results.
 func (c *concurrent) impossibleResults(f *conformance.Follower, calls []conformance.Call, asked []machine.Instance) (lines []string) {
-	state := f.State(0)
+	state := f.State(0) // one of the possible states, in which labels are looked up and named
 	for i, call := range calls {
-		// Try each other result of this call, with the results of all other calls as they were.
-		would := slices.DeleteFunc(f.Labels(state, asked[i]), func(l machine.Label) bool {
+		// Each label is this call with one of its possible results. Try it, and leave the other calls as they were.
+		allowed := slices.DeleteFunc(f.Labels(state, asked[i]), func(l machine.Label) bool {
 			calls[i].Steps = []machine.Instance{c.m.Instance(state, l)}
 			return !f.Linearizable(calls, nil)
 		})
-		calls[i] = call
-		if len(would) > 0 {
-			lines = append(lines, fmt.Sprintf("%s is impossible; the spec allows %s", call.Steps[0], c.joinSteps(state, would)))
+		calls[i] = call // undo the trials
+		if len(allowed) > 0 {
+			line := fmt.Sprintf("%s is impossible; the spec allows %s", call.Steps[0], c.joinSteps(state, allowed))
+			lines = append(lines, line)
 		}
 	}
-	return slices.Compact(lines)
+	return slices.Compact(lines) // equal calls give equal lines
 }

@@ -93,11 +93,11 @@ func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...stri
 		if m.Named(name) == nil {
 			t.Fatalf("%s has no property %s", m.Name, name)
 		}
-		for _, member := range m.Named(name) {
+		for _, member := range m.Named(name) { // a name can stand for a family of properties from model.ForEach
 			o.Properties = append(o.Properties, m.Property(member))
 		}
 	}
-	r := result.NewRun(m, o.Properties)
+	r := result.NewRun(m, o.Properties) // lists the properties, all still undecided
 	found, err := checker.Check(t.Context(), m, o)
 	if err != nil {
 		t.Fatal(err)

@@ -146,10 +146,13 @@ func (p *Process) Do(t testing.TB, timeout time.Duration, action string, args ..
 	return fields
 }
 
-// Reset starts a new system outside of any spec, for [Process.Do]. It is like Do otherwise.
+// Reset makes the program start a new system, for a test that performs steps by hand with [Process.Do]. The name of the
+// spec and the settings are only passed on to the program. Reset returns the fields of the answer as text, and fails
+// the test unless they arrive within the timeout.
 func (p *Process) Reset(t testing.TB, timeout time.Duration, spec string, settings map[string]string) map[string]string {
 	t.Helper()
-	fields, err := p.ask(resetRequest(spec, settings, map[string]string{}), timeout)
+	noInitialFields := map[string]string{}
+	fields, err := p.ask(resetRequest(spec, settings, noInitialFields), timeout)
 	if err != nil {
 		t.Fatalf("reset: %v", err)
 	}

@@ -73,11 +73,14 @@ type Accepted struct {
 	Reason string // why it is harmless; required
 }
 
+// newDriver returns a driver that is connected with the adapter's process, with defaults for the options that are not
+// set. It fails the test if the adapter does not fit the spec.
 func (a ProcessAdapter[S]) newDriver(t testing.TB, e *model.Entry) *driver {
 	t.Helper()
-	a.Budget.States = cmp.Or(a.Budget.States, 1<<20)
+	const defaultStates = 1 << 20
+	a.Budget.States = cmp.Or(a.Budget.States, defaultStates)
 	d := newDriver(t, e, a.On, a.Internal, a.Skip, a.Budget)
-	d.timeout = cmp.Or(max(a.Timeout, 0), processTimeout)
+	d.timeout = cmp.Or(max(a.Timeout, 0), processTimeout) // a negative timeout counts as not set
 	d.remote = &remote{Process: a.Process, timeout: d.timeout, settle: a.Settle, choices: a.Choices, accept: a.Accept,
 		ahead: a.Ahead}
 	if err := a.bind(d); err != nil {
@@ -131,13 +134,15 @@ func (a *ProcessAdapter[S]) validate(m *machine.Machine, bad *mismatches) {
 	if a.Process == nil {
 		bad.add("Process is missing")
 	}
+	// Ahead sends steps without waiting for the answers, but Internal and Settle have to wait after each step.
 	if a.Ahead && (len(a.Internal) > 0 || a.Settle > 0) {
 		bad.add("Ahead cannot be combined with Internal or Settle")
 	}
 	if len(a.Compare) == 0 && a.View == nil {
 		bad.add("nothing is compared; want Compare or View")
 	}
-	// Collect all names of actions in the adapter, to check that they exist. The reset is no action of the spec.
+	// Collect all names of actions in the adapter, to check that they exist. An accepted difference may also follow
+	// the reset of the process, which is no action of the spec.
 	actions := slices.Concat(a.Internal, a.Skip, a.Choices)
 	for _, known := range a.Accept {
 		if known.Reason == "" {
@@ -185,7 +190,8 @@ func (r *remote) send(request string) (err error) {
 	return err
 }
 
-// read returns the fields of the last answer, or asks for new ones if it has returned those before.
+// read returns the current state of the process, as named fields. The answer to the last request has them, so read asks
+// the process only if it has returned those before. The parameter, a system in Go, is unused for a process.
 func (r *remote) read(reflect.Value) (snapshot, error) {
 	if r.unread == nil {
 		if err := r.send(readRequest); err != nil {
@@ -207,6 +213,8 @@ var _ conformance.Reading = (*namedFields)(nil)
 
 func (f *namedFields) Fits(state []byte) bool { return len(f.Differences(state)) == 0 }
 
+// Differences compares the fields that the process has reported with a state of the spec. It returns those that differ
+// or are missing, sorted by name.
 func (f *namedFields) Differences(state []byte) (all []describe.Difference) {
 	for name, want := range f.expected(state) {
 		if got, has := f.got[name]; !has || got != want {

@@ -26,20 +26,21 @@ func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 	if err != nil {
 		t.Fatalf("%s: %v", e.Name, err)
 	}
+	// play calls the function for each step to perform, until it returns false.
 	at := 0 // the next step of want
 	b := d.play(initial, func(b *behaviour) (machine.Label, bool) {
-		b.scripted = true // the steps, and not fairness, say when to wait
+		b.scripted = true // wait for the internal steps in the list, not for those that fairness demands
 		// Skip the internal steps, and pause until the system looks like the state after them.
-		first := at
+		firstInternal := at
 		for at < len(steps) && !d.performs(want.Labels[at]) {
 			at++
 		}
-		if at > first && !b.last().Fits(want.States[at]) {
+		if at > firstInternal && !b.last().Fits(want.States[at]) {
 			if b.unchanged { // the last pause was in vain
 				b.failure = &failure{kind: waits, detail: fmt.Sprintf("The system did not take step %d, %s.", at, steps[at-1])}
 				return 0, false
 			}
-			at = first // look again after the pause
+			at = firstInternal // look again after the pause
 			return pause, true
 		}
 		if at == len(steps) {

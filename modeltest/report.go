@@ -36,24 +36,24 @@ func (d *driver) failureMessage(x counterexample) string {
 // explanation returns the trace of a failure, its reason and hints.
 func (d *driver) explanation(x counterexample) string {
 	var text strings.Builder
-	known, reason, hints := x.explain()
+	closest, reason, hints := x.explain() // closest is the behaviour of the spec that is most like that of the system
 	fmt.Fprintf(&text, "%s: %s %s\n\n", d.entry.Name, cmp.Or(x.failure.where, "the system"), x.failure.kind)
 	// The reason is printed at the last step. If there are no steps, it gets a section of its own.
-	notes := make([][]string, known.Steps())
+	notes := make([][]string, closest.Steps())
 	if len(notes) > 0 {
 		for _, r := range reason {
 			notes[len(notes)-1] = append(notes[len(notes)-1], "✗ "+r)
 		}
 		reason = nil
 	}
-	text.WriteString(traces.Steps(describe.Trace(d.m, known), notes, traces.TextOptions{}))
+	text.WriteString(traces.Steps(describe.Trace(d.m, closest), notes, traces.TextOptions{}))
 	section := func(lines ...string) {
 		if all := strings.Join(lines, "\n"); all != "" {
 			fmt.Fprintf(&text, "\n  %s\n", strings.ReplaceAll(all, "\n", "\n  "))
 		}
 	}
 	section(reason...)
-	section(x.pictures(known)...)
+	section(x.pictures(closest)...)
 	section(x.failure.detail)
 	const width = 78
 	for i, hint := range hints {
@@ -71,8 +71,9 @@ func (d *driver) explanation(x counterexample) string {
 	return text.String()
 }
 
-// pictures returns the last state of the system and that of the spec, as the spec draws them. Without a
-// picture, the reason lists the fields that differ.
+// pictures returns lines that compare the last state of the system with the last state of known, a behaviour of the
+// spec. They show both as the spec draws them. It returns nil unless the failure is a difference between the states,
+// the system is in Go and not another process, and its state can be drawn.
 func (x *counterexample) pictures(known *machine.Behaviour) []string {
 	if x.failure.kind != differs {
 		return nil
@@ -133,12 +134,13 @@ func (d *driver) joinSteps(state []byte, steps []machine.Label) string {
 }
 
 // postponeInternal returns a behaviour with the same steps, in which each internal step comes as late as possible.
+// A step is internal if the system takes it by itself, so that the test does not perform it.
 func (x *counterexample) postponeInternal(b *machine.Behaviour) *machine.Behaviour {
 	// From the end of b backwards, swap each internal step with the steps after it, as long as that still explains
 	// what was observed.
-	for n := b.Steps() - 1; n > 0; n-- {
-		for i := n - 1; i < b.Steps()-1 && !x.performs(b.Labels[i]); i++ {
-			swapped := swapSteps(x.m, b, i)
+	for start := b.Steps() - 2; start >= 0; start-- { // the last step has none after it
+		for i := start; i < b.Steps()-1 && !x.performs(b.Labels[i]); i++ {
+			swapped := swapSteps(x.m, b, i) // steps i and i+1; nil unless they commute
 			if swapped == nil || !x.explains(swapped) {
 				break
 			}
@@ -208,36 +210,41 @@ func (x *counterexample) invariantHints(state snapshot) (hints []string) {
 	return hints
 }
 
-// fixHints names the fixes of the spec that explain the behaviour if they are switched.
+// fixHints switches each fix of the spec in turn, from off to on or from on to off. It returns a hint for each one with
+// which the spec then allows what the system did.
 func (x *counterexample) fixHints() (hints []string) {
 	for i, s := range x.m.Config.Settings {
 		if !s.Fix {
 			continue
 		}
-		with, value := "with", "on"
+		with, opposite := "with", "on"
 		if s.Value == "on" {
-			with, value = "without", "off"
+			with, opposite = "without", "off"
 		}
-		if m, err := x.entry.Machine(vet.Changed(x.m, x.on, i, value)); err == nil && x.fits(m) {
+		switched := vet.Changed(x.m, x.on, i, opposite) // the test's selection, x.on, with setting i changed
+		m, err := x.entry.Machine(switched)
+		if err == nil && x.allowedBy(m) {
 			hints = append(hints, fmt.Sprintf("the spec allows this behaviour %s the fix %s", with, s.Name))
 		}
 	}
 	return hints
 }
 
-// fits reports whether another configuration of the spec allows what the system did.
-func (x *counterexample) fits(m *machine.Machine) bool {
-	f, err := conformance.New(m, x.internal)
+// allowedBy reports whether m, another configuration of the spec, allows what the system did.
+func (x *counterexample) allowedBy(m *machine.Machine) bool {
+	// A follower tracks the states of m that can explain the observations so far.
+	follower, err := conformance.New(m, x.internal)
 	if err != nil || x.initial >= len(m.Init) {
 		return false
 	}
-	f = f.Restart(m.Init[x.initial])
+	follower = follower.Restart(m.Init[x.initial]) // only from the initial state that the test has used
 	for _, o := range x.observed {
-		if ok, _ := f.Step(o.Event); !ok {
+		if ok, _ := follower.Step(o.Event); !ok {
 			return false
 		}
 	}
-	// If the system waited forever, this configuration must also allow it to stay where it is.
-	_, mustLeave := f.Due()
+	// If the system waited forever, m must allow that too. Due reports whether fairness forces m to leave the current
+	// states for good.
+	_, mustLeave := follower.Due()
 	return x.failure.kind != waits || !mustLeave
 }

@@ -14,14 +14,18 @@ type counterexample struct {
 	flaky    bool // whether the failure did not occur again
 }
 
-// replay takes steps on a new system. It ends before a step that may be impossible. If it takes all steps, it
-// leaves those that could follow in the options of the result.
+// replay takes steps on a new system. The spec may allow the system to be in several states, and replay ends before a
+// step that is not possible in all of them. If it takes all steps, it stores those that could follow in the field
+// options of the result.
 func (d *driver) replay(initial int, steps []machine.Label) *behaviour {
-	return d.play(initial, func(b *behaviour) (machine.Label, bool) {
-		if at := len(b.steps); at < len(steps) {
-			return steps[at], steps[at] == pause || b.possible(steps[at])
+	return d.play(initial, func(b *behaviour) (next machine.Label, ok bool) {
+		if taken := len(b.steps); taken < len(steps) {
+			next = steps[taken]
+			return next, next == pause || b.possible(next)
 		}
-		b.options = slices.DeleteFunc(b.enabled(b.allowed.State(0)), func(l machine.Label) bool { return !b.possible(l) })
+		// A step that is possible in all allowed states is among those of the first one.
+		enabled := b.enabled(b.allowed.State(0))
+		b.options = slices.DeleteFunc(enabled, func(l machine.Label) bool { return !b.possible(l) })
 		if b.mayPause() {
 			b.options = append(b.options, pause)
 		}
@@ -48,17 +52,17 @@ const (
 func (d *driver) shrink(b *behaviour, s *space) counterexample {
 	timeout := d.timeout
 	if b.failure.kind.slow() {
-		d.timeout = min(timeout, max(timeout/10, time.Second))
+		d.timeout = min(timeout, max(timeout/10, time.Second)) // a tenth, but not reduced below a second
 	}
 	x := d.shortened(b, s)
-	if d.timeout < timeout && !x.flaky {
-		d.timeout = timeout
+	reduced := d.timeout < timeout
+	d.timeout = timeout
+	if reduced && !x.flaky { // a flaky failure has not occurred again, so there is nothing to confirm
 		x.behaviour = d.replay(x.initial, x.steps)
-		if x.failure == nil { // it was only slow
+		if x.failure == nil { // the system was only slow, so search again with the full timeout
 			return d.shortened(b, s)
 		}
 	}
-	d.timeout = timeout
 	return x
 }
 
@@ -88,14 +92,15 @@ func (d *driver) shortened(b *behaviour, s *space) counterexample {
 	return counterexample{behaviour: x.best, shortest: shortest && d.predictable()}
 }
 
-// try plays some steps and returns the behaviour. It becomes x.best if it is shorter and fails in the same way:
-// with the same kind of difference, and by a timeout exactly if x.best does.
+// try plays some steps from the initial state with the given index, and returns the behaviour. That replaces x.best if
+// it is shorter and fails in the same way, so that shrinking does not drift to another bug.
 func (x *shrinker) try(initial int, steps []machine.Label) *behaviour {
 	b := x.replay(initial, steps)
 	if b.failure == nil || len(b.steps) >= len(x.best.steps) {
 		return b
 	}
-	if b.failure.kind.slow() == x.best.failure.kind.slow() && b.difference() == x.best.difference() {
+	timedOut, bestTimedOut := b.failure.kind.slow(), x.best.failure.kind.slow()
+	if timedOut == bestTimedOut && b.difference() == x.best.difference() {
 		x.best = b
 	}
 	return b
@@ -181,12 +186,15 @@ func (d *driver) predictable() bool {
 // shortcut returns the steps of the test on a shortest path of the spec that ends with the step at which b failed.
 // It returns nil unless the state before that step is known for certain.
 func (s *space) shortcut(b *behaviour) (steps []machine.Label) {
+	// b.allowed has the states of the spec in which the system may have been before the failure.
 	before, known := s.states.Index(b.allowed.State(0))
 	if !known || len(b.steps) == 0 || b.allowed.Possible() > 1 {
 		return nil
 	}
-	for _, e := range s.path(func(e *edge) bool { return e.from == before && e.by == b.steps[len(b.steps)-1] }, b.initial) {
-		if !e.internal {
+	lastStep := b.steps[len(b.steps)-1]
+	isFailedStep := func(e *edge) bool { return e.from == before && e.by == lastStep }
+	for _, e := range s.path(isFailedStep, b.initial) {
+		if !e.internal { // the system takes internal steps by itself
 			steps = append(steps, e.by)
 		}
 	}

@@ -110,7 +110,8 @@ func (k *task) wait(limit time.Duration) bool {
 	return k.ended()
 }
 
-// callAlone makes one call into the system and waits for it.
+// callAlone calls f, a call into the system, in a new goroutine and waits for it. It returns a violation if the call
+// fails or does not return in time, and otherwise nil.
 func (r *trial) callAlone(name string, f func()) *violation {
 	k := spawn(name, f)
 	if !k.wait(r.timeout) {
@@ -120,7 +121,8 @@ func (r *trial) callAlone(name string, f func()) *violation {
 	return r.violationOf(k)
 }
 
-// violationOf returns the violation if a task that has ended did not return, or if the system has failed the test.
+// violationOf checks a task that has ended. It returns a violation if the task has ended without returning, as by a
+// panic, or if the system has failed the test. Otherwise it returns nil.
 func (r *trial) violationOf(k *task) *violation {
 	what, why := k.failure, ""
 	if r.systemT.Failed() {
@@ -165,12 +167,13 @@ func (r *trial) run(parallel bool, limit time.Duration) *violation {
 	return r.finish()
 }
 
-// prepare starts the system and makes the calls that come one by one. It returns false if there is a violation, or if
-// the system chooses a way that does not lead to the state for the other calls.
+// prepare starts the system, and makes the sequential calls that lead to the state where the concurrent calls begin. It
+// reports whether the system has reached that state. It returns false without a violation if the system makes other
+// choices that the spec also allows.
 func (r *trial) prepare() (bool, *violation) {
 	r.systemT = &systemT{TB: r.t}
 	r.systemT.ctx, r.systemT.cancel = context.WithCancel(r.t.Context())
-	// The follower r.allowed tracks the states that the spec allows after what the system has done.
+	// Create a follower at the initial state. It tracks the states that the spec allows after what the system does.
 	r.allowed = r.follower.Restart(r.m.Init[r.initial])
 	// Starting a Go system returns no error.
 	if f := r.callAlone("New", func() { r.sys, _ = r.start(r.systemT, r.m.Init[r.initial]) }); f != nil {
@@ -181,32 +184,34 @@ func (r *trial) prepare() (bool, *violation) {
 		if ok, f := r.waitUntil(func() bool { return r.allowed.Certain(step.Instance) }); !ok {
 			return false, f
 		}
-		var by machine.Instance
+		var taken machine.Instance // the step with the results that the system returns
 		var err error
-		if f := r.callAlone(step.String(), func() { by, err = step.perform(r.sys) }); f != nil {
+		if f := r.callAlone(step.String(), func() { taken, err = step.perform(r.sys) }); f != nil {
 			return false, f
 		}
 		if err != nil {
 			return false, &violation{what: step.String() + " " + string(refuses), why: []string{err.Error()}, final: true}
 		}
 		// Advance the spec by the step with its results. No state was read.
-		if f := r.follow(r.observation(nil, by)); f != nil {
+		if f := r.follow(r.observation(nil, taken)); f != nil {
 			return false, f
 		}
-		// The results determine the state before the other calls, so they become part of the cache key in check.
-		r.results = appendArgs(r.results, by)
+		// The results determine the state before the concurrent calls, so check adds them to its cache key.
+		r.results = appendArgs(r.results, taken)
 	}
 	return r.waitUntil(r.ready)
 }
 
-// follow compares an observation between the calls that come one by one with the spec.
+// follow advances r.allowed by an observation from the sequential part of the trial, where no calls overlap. It returns
+// a violation if the spec does not allow the observation. The violation is final: waiting longer cannot help.
 func (r *trial) follow(o observation) *violation {
 	ok, err := r.allowed.Step(o.Event)
 	if err != nil {
 		return &violation{what: "the system " + string(specFails), why: []string{err.Error()}, final: true}
 	}
 	if !ok {
-		_, why, _ := r.allowed.Explain(o.Event, "the call")
+		const eventName = "the call" // in the explanation
+		_, why, _ := r.allowed.Explain(o.Event, eventName)
 		return &violation{what: "the system differs from the spec, although the calls come one by one", why: why, final: true}
 	}
 	return nil
@@ -289,12 +294,14 @@ func (r *trial) launch(parallel bool) {
 	}
 }
 
-// meet spins until a second call has arrived, and then for a delay, so that two calls begin within nanoseconds.
-// It gives up after some microseconds: on a busy machine, the other one may get no processor.
+// meet spins until a second call has arrived, so that the two begin within nanoseconds. It gives up after some
+// microseconds: on a busy machine, the other call may get no processor. Then it spins delay more times.
 func (r *trial) meet(delay int) {
-	const patience = 1 << 15
-	pair := (r.arrived.Add(1) + 1) &^ 1 // the first two wait for 2 arrivals, the next two for 4
-	for spins := 0; spins < patience && r.arrived.Load() < min(pair, int32(len(r.calls))); spins++ {
+	const maxSpins = 1 << 15
+	arrival := r.arrived.Add(1)
+	// The first two calls wait for 2 arrivals, the next two for 4. An odd last call has no partner to wait for.
+	awaited := min(arrival+arrival%2, int32(len(r.calls)))
+	for spins := 0; spins < maxSpins && r.arrived.Load() < awaited; spins++ {
 	}
 	for range delay {
 	}
@@ -303,11 +310,12 @@ func (r *trial) meet(delay int) {
 // await returns nil as soon as the spec allows what the calls have done. Otherwise it returns the violation, when it is
 // final or the limit has passed. It can be called again with a longer limit.
 func (r *trial) await(limit time.Duration) *violation {
-	// Only the intended naps count, so that a slow machine gets more time.
+	// Add up the requested sleeps instead of reading the clock, so that a slow machine gets more time.
 	slept := time.Duration(0)
 	for nap := 10 * time.Microsecond; ; nap = min(2*nap, limit/16) {
 		f := r.check(limit)
-		if f == nil || f.final || r.reader != nil || slept > limit { // r.reader is set if Read has used up the limit
+		readTimedOut := r.reader != nil // check has waited the whole limit for Adapter.Read
+		if f == nil || f.final || readTimedOut || slept > limit {
 			return f
 		}
 		time.Sleep(nap)
@@ -316,7 +324,8 @@ func (r *trial) await(limit time.Duration) *violation {
 	}
 }
 
-// check returns why the spec does not allow the operations so far and the state of the system, or nil.
+// check returns a violation if the spec does not allow what the concurrent calls have done so far, or the state in
+// which the system is now. Otherwise it returns nil. limit is the time that the adapter's Read may take.
 func (r *trial) check(limit time.Duration) *violation {
 	// First look for a call that has panicked or ended its goroutine.
 	for _, c := range r.calls {
@@ -333,10 +342,11 @@ func (r *trial) check(limit time.Duration) *violation {
 	if r.reader != nil && r.reader.wait(limit) {
 		r.reader = nil
 	}
-	// The key of the cache has all results so far, and the times at which the calls began and ended.
+	// Many runs have the same outcome, so checks are cached. The key has all results so far, and the times at which the
+	// calls began and ended.
 	key := slices.Clone(r.results)
 	for _, a := range operations {
-		if a.err != nil {
+		if a.err != nil { // the system has refused the call; waiting cannot change that, so the violation is final
 			return &violation{
 				what: a.call.String() + " " + string(refuses), why: []string{a.err.Error()},
 				operations: operations, final: true,
@@ -354,7 +364,8 @@ func (r *trial) check(limit time.Duration) *violation {
 }
 
 // checkState reads the state of the system, and returns why the spec does not allow it after the operations, or nil.
-// A Read that does not return within the limit is left running, for the next call.
+// The key identifies the operations in the cache of allowed outcomes. A Read that does not return within the limit is
+// left running, for the next call.
 func (r *trial) checkState(key []byte, operations []operation, limit time.Duration) *violation {
 	if r.reader == nil {
 		r.reader = spawn("Read", func() { r.snapshot, _ = r.read(r.sys) })
@@ -399,12 +410,12 @@ type operation struct {
 	task            *task
 }
 
-// operations returns what each of the calls at once has done so far.
+// operations returns what each of the concurrent calls has done so far.
 func (r *trial) operations() []operation {
 	all := make([]operation, len(r.calls))
 	for i, c := range r.calls {
 		all[i] = operation{call: c.Instance, end: int(c.end.Load()), begin: int(c.begin.Load()), task: c.task}
-		if all[i].end > 0 { // only then has its goroutine written the results
+		if all[i].end > 0 { // the call has returned, so its goroutine has written the results
 			all[i].completed, all[i].err = c.completed, c.err
 		}
 	}
@@ -415,35 +426,39 @@ func (r *trial) operations() []operation {
 func (r *trial) overlapped() bool {
 	for _, c := range r.calls {
 		begin, end := c.begin.Load(), c.end.Load()
-		// Each beginning and end advances the clock by 1, so a larger gap means that another call had one.
-		if begin > 0 && (end > begin+1 || end == 0 && r.clock.Load() > begin) {
+		started, running := begin > 0, end == 0
+		// The clock advances by 1 whenever a call begins or ends. So any tick during c belongs to another call.
+		if started && (end > begin+1 || running && r.clock.Load() > begin) {
 			return true
 		}
 	}
 	return false
 }
 
-// finish calls the functions that were passed to Cleanup.
+// finish cancels the context of the system, and calls the functions that it has passed to Cleanup, the last one first.
+// It returns a violation if one of them panics or blocks, or if the system has failed the test at any time.
 func (r *trial) finish() *violation {
 	r.systemT.cancel()
 	if len(r.systemT.cleanups) == 0 && !r.systemT.Failed() {
 		return nil
 	}
-	f := r.callAlone("Cleanup", func() {
+	// callAlone also reports an earlier failure of the test, so it is needed even without cleanups.
+	v := r.callAlone("Cleanup", func() {
 		for _, cleanup := range slices.Backward(r.systemT.cleanups) {
 			cleanup()
 		}
 	})
-	if f != nil {
-		f.operations = r.operations()
+	if v != nil {
+		v.operations = r.operations()
 	}
-	return f
+	return v
 }
 
 // appendArgs appends the arguments of a step to the key of a cache.
 func appendArgs(key []byte, step machine.Instance) []byte {
 	for _, a := range step.Args {
-		key = append(append(key, a.Value...), 0)
+		key = append(key, a.Value...)
+		key = append(key, 0) // a separator
 	}
 	if step.Element != nil { // different elements may have the same text
 		key = fmt.Appendf(key, "%#v", step.Element)

@@ -62,12 +62,13 @@ type Problem struct {
 	Result *Result `json:"-"` // an element of Run.Results
 }
 
-// Assess returns the verdicts on the outcomes of a bug report. There must be at least one run, and all
-// must be of the same spec. Fixed reports whether they had fixes. A verdict can be [Closed] or [Narrowed]
-// only if the method Compare of each run was called with the same search without fixes.
+// Assess returns a verdict on each outcome (a harm that a bug report describes), and lists the failures that belong to
+// no outcome. There must be at least one run, and all must be of the same spec. The argument fixed reports whether they
+// had fixes. A verdict can be [Closed] or [Narrowed] only if each run was compared with the same search without fixes,
+// by its method Compare.
 //
-// An outcome is left out unless there is a run of one of its scenarios, or of a scenario that no outcome
-// names. If these runs have none of its properties, it is [Unknown].
+// The runs of an outcome's scenarios decide it, and so do those of scenarios that belong to no outcome. Without such
+// runs, the outcome is left out. If they check none of its properties, it is [Unknown].
 func Assess(outcomes []story.Outcome, runs []Run, fixed bool) *Assessment {
 	a := &Assessment{Spec: runs[0].Spec, Fixed: fixed}
 	inOutcome := map[*Result]bool{}
@@ -102,6 +103,8 @@ func (a *Assessment) addOther(p Problem) {
 	}
 }
 
+// newProblem describes the result r of a run. The consequence is the spec's own sentence if it describes the failure.
+// If it describes the expected behaviour instead, or is missing, the consequence is the verdict.
 func newProblem(run *Run, r *Result) Problem {
 	p := Problem{Property: r.Property, Scenario: run.Config.Scenario, Window: r.Gap, Run: run, Result: r}
 	if r.Meaning != "" && !r.Expected {
@@ -112,8 +115,9 @@ func newProblem(run *Run, r *Result) Problem {
 	return p
 }
 
-// relevantRuns returns the runs that decide the outcome o: first those of its scenarios, in their order,
-// and then those of scenarios that none of all outcomes names. If o names no scenario, these are all runs.
+// relevantRuns returns the runs that decide the outcome o, a harm that a bug report describes. all has every outcome of
+// the spec. The runs of o's scenarios come first, in o's order. The runs of scenarios that no outcome names follow. If
+// o names no scenario, every run is relevant.
 func relevantRuns(o story.Outcome, all []story.Outcome, runs []Run) []*Run {
 	var relevant []*Run
 	for _, scenario := range o.Scenarios {
@@ -147,11 +151,12 @@ func evidenceFor(o story.Outcome, runs []*Run) []Problem {
 	return evidence
 }
 
-// assessOutcome returns the verdict that follows from the results of an outcome's properties.
+// assessOutcome returns the verdict on an outcome, a harm that a bug report describes. evidence has the results of its
+// properties, whether they fail or hold, and fixed reports whether their searches had fixes.
 func assessOutcome(o story.Outcome, evidence []Problem, fixed bool) Outcome {
 	outcome := Outcome{Text: o.Text, Properties: o.Properties}
 	undecided := len(evidence) == 0 // nothing was checked, so nothing is known to hold
-	repaired := false
+	repaired := false               // whether the fix makes some violated property hold
 	for i, p := range evidence {
 		withoutFix := p.Result.Compared
 		switch {
@@ -166,7 +171,7 @@ func assessOutcome(o story.Outcome, evidence []Problem, fixed bool) Outcome {
 	// One counterexample proves that the outcome is reachable, whatever else is undecided.
 	switch {
 	case outcome.Problem != nil && repaired:
-		outcome.Verdict = Narrowed
+		outcome.Verdict = Narrowed // the fix removes only some of the ways to it
 	case outcome.Problem != nil:
 		outcome.Verdict = Reachable
 	case undecided:
@@ -234,7 +239,8 @@ func (a *Assessment) Summary() (mark, text string) {
 	return markGood, text
 }
 
-// reachableText returns the text of the Summary if some outcome is reachable.
+// reachableText returns the text of the Summary if some outcome of the bug is reachable. If the fixes repair a part of
+// the bug, it calls the bug narrowed.
 func (a *Assessment) reachableText() string {
 	reachable, improved := len(a.outcomeProblems()), a.has(Narrowed) || a.has(Closed)
 	switch {
@@ -248,9 +254,10 @@ func (a *Assessment) reachableText() string {
 	return string(Reachable)
 }
 
+// mark returns the symbol for a verdict in a report. An outcome is a harm, so it is bad if the outcome can happen.
 func (v OutcomeVerdict) mark() string {
 	switch v {
-	case Reachable, Narrowed:
+	case Reachable, Narrowed: // Narrowed: the fixes close only some of the ways to it
 		return markBad
 	case Unknown:
 		return markUnknown
@@ -261,8 +268,9 @@ func (v OutcomeVerdict) mark() string {
 // item is an entry in a list of conclusions. Its detail and command may be empty.
 type item struct{ mark, text, detail, command string }
 
-// items returns an item for each outcome and each other problem that is listed, and one for what
-// the fix would change.
+// items returns the assessment as a list. It has an item for each outcome (a harm that the bug report describes), and
+// for each other problem if these are worth listing. If an outcome is reachable, a last item shows the result with
+// the fix, if that is known.
 func (a *Assessment) items() []item {
 	var items []item
 	for _, o := range a.Outcomes {
@@ -284,12 +292,13 @@ func (a *Assessment) items() []item {
 	return items
 }
 
-// briefLines returns a line for each thing that goes wrong.
+// briefLines returns a line for each outcome of the bug report that can still occur, and for other problems if they
+// are worth listing.
 func (a *Assessment) briefLines() []string {
 	var lines []string
 	for _, o := range a.Outcomes {
 		switch o.Verdict {
-		case Narrowed:
+		case Narrowed: // the fixes prevent a part of the outcome, so describe only what remains
 			lines = append(lines, o.Problem.Consequence)
 		case Reachable:
 			lines = append(lines, o.Text)

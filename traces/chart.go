@@ -54,7 +54,7 @@ func isSent(m machine.Message) bool { return m.To != "" || m.Call }
 // newChart matches the messages that the steps of a trace send and receive.
 func newChart(t *Trace) *chart {
 	c := &chart{trace: t, lanes: usedLanes(t), laneOf: make([]int, len(t.Steps)), arrowOf: make([][]*arrow, len(t.Steps))}
-	c.laneOf[0] = -1
+	c.laneOf[0] = -1              // Steps[0] is the initial state, which has no lane
 	latest := map[string]*arrow{} // by the ID of the message
 	for i := 1; i < len(t.Steps); i++ {
 		messages := t.Steps[i].Messages
@@ -79,7 +79,8 @@ func newChart(t *Trace) *chart {
 	return c
 }
 
-// send adds and returns the arrow of a message that a step sends.
+// send adds and returns the arrow of a message that a step sends. It records the arrow in latest, by message ID, for
+// the step that will receive it. A call needs no record, since it is received in the same step.
 func (c *chart) send(step int, m machine.Message, latest map[string]*arrow) *arrow {
 	a := &arrow{text: cmp.Or(m.Text, m.ID), sender: step, toLane: c.laneIndex(m.To), call: m.Call, reply: m.Reply, duplicate: m.Copy}
 	c.arrows = append(c.arrows, a)
@@ -89,10 +90,11 @@ func (c *chart) send(step int, m machine.Message, latest map[string]*arrow) *arr
 	return a
 }
 
-// receive adds a step to the receivers of the latest arrow with the ID of m, and returns that arrow.
+// receive records that a step receives or loses the message m, and returns the message's arrow. latest has the most
+// recent arrow for each message ID.
 func (c *chart) receive(step int, m machine.Message, latest map[string]*arrow) *arrow {
 	a := latest[m.ID]
-	if a == nil {
+	if a == nil { // the message was sent before the trace starts
 		a = &arrow{text: m.ID, sender: -1}
 		c.arrows = append(c.arrows, a)
 		latest[m.ID] = a
@@ -106,12 +108,17 @@ func (c *chart) receive(step int, m machine.Message, latest map[string]*arrow) *
 	return a
 }
 
-// matchAcrossLoop finds the messages that the loop sends in one iteration and receives in the next: their
-// last sender does not come before a step of the loop that receives the same ID.
+// matchAcrossLoop finds the messages that the loop of a trace sends in one iteration and receives in the next, and sets
+// nextLoop of their arrows. latest has the last arrow for each message ID.
 func (c *chart) matchAcrossLoop(latest map[string]*arrow) {
 	for i := c.trace.Loop + 1; i < len(c.trace.Steps); i++ {
 		for _, m := range c.trace.Steps[i].Messages {
-			if a := latest[m.ID]; !isSent(m) && a.sender >= i && a.nextLoop == 0 {
+			if isSent(m) {
+				continue
+			}
+			// Step i receives m. If it or a later step sends m again, the next iteration receives that message. The
+			// first such receiver counts.
+			if a := latest[m.ID]; a.sender >= i && a.nextLoop == 0 {
 				a.nextLoop = i
 			}
 		}
@@ -188,14 +195,16 @@ func (c *chart) stepLane(i int) string { return c.lanes[c.laneOf[i]] }
 // lanePrefix returns what precedes the text of Steps[i] in a picture: its lane and a colon. It returns ""
 // if there is only one lane, or if the lane was derived from an argument that the text contains.
 func (c *chart) lanePrefix(i int) string {
-	if len(c.lanes) < 2 || c.trace.Steps[i].Flow != nil {
+	laneIsDerived := c.trace.Steps[i].Flow != nil // only steps that the spec does not draw have a Flow
+	if len(c.lanes) < 2 || laneIsDerived {
 		return ""
 	}
 	return c.stepLane(i) + ": "
 }
 
-// describe returns the sentence of Steps[i] or, if it has none, its action. The details are the changed
-// fields, with the action or the messages. For Steps[0], it returns the name and the fields of the state.
+// describe returns the text for Steps[i] in a chart. If the step has a sentence, that is the text, and its action goes
+// into the details. Otherwise the text is the action, and the details are the changed fields and the messages. Steps[0]
+// is only a state, so it gets the name and the fields of that state.
 func (c *chart) describe(i int) (text, details string) {
 	t := c.trace
 	if i == 0 {
@@ -205,8 +214,11 @@ func (c *chart) describe(i int) (text, details string) {
 	if step.Text != "" {
 		return step.Text, actionText(t, i)
 	}
-	parts := diff.Texts(diff.Changed(t.Steps[firstFolded(t, i)-1].Fields, step.Fields))
-	if step.Flow == nil { // derived messages would repeat the changed fields
+	// Consecutive steps in which only time passes are folded into one, so compare with the state before the first.
+	before := t.Steps[firstFolded(t, i)-1].Fields
+	parts := diff.Texts(diff.Changed(before, step.Fields))
+	// With a Flow, the messages are not drawn by the spec but derived from the changed fields, and would repeat them.
+	if step.Flow == nil {
 		for j := range step.Messages {
 			parts = append(parts, c.messageText(i, j))
 		}

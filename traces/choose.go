@@ -62,11 +62,12 @@ func (d *Document) ProblemTraces(o Options) []*Trace {
 			add(b.Trace)
 		}
 		a := s.assessment
-		if a == nil {
-			a = Assess(nil, s.runs, true)
+		if a == nil { // no outcomes are known, so every failure counts as another problem
+			const fixed = true
+			a = Assess(nil, s.runs, fixed)
 		}
 		problems := a.Problems()
-		if !a.listsOthers() {
+		if !a.listsOthers() { // most other problems are only consequences of the bug
 			problems = a.outcomeProblems()
 		}
 		for _, p := range problems {
@@ -76,21 +77,25 @@ func (d *Document) ProblemTraces(o Options) []*Trace {
 	return all
 }
 
-// selects reports whether the trace of a result is a candidate for printing.
+// selects reports whether the trace of a result is a candidate for printing. Failures and the properties that o names
+// always are. o.All adds the known gaps, which are violations that the spec expects. Together with the name "all", it
+// adds every result.
 func (o Options) selects(r *Result) bool {
 	if r.Status() == result.Failed || slices.Contains(o.Properties, r.Property) {
 		return true
 	}
-	return o.All && (r.Fails() || slices.Contains(o.Properties, "all"))
+	return o.All && (r.Status() == result.KnownGap || slices.Contains(o.Properties, "all"))
 }
 
-// choose returns the behaviours to print, and the number of the other candidates. It chooses the best
-// one (see preferable) for each scenario and property that o names, and one for all the rest.
+// choose returns the behaviours to print, and the number of those that it leaves out. Unless o asks for all, they
+// compete for slots: there is one for each scenario and property that o names, and one for all the rest. The best
+// behaviour (see preferable) wins each slot.
 func (s specResults) choose(o Options) (chosen []behaviour, others int) {
 	candidates := behaviours(s.runs, o.selects)
-	if candidates == nil && o.KnownGaps {
+	if candidates == nil && o.KnownGaps { // fall back to the violations that the spec lists as known
 		candidates = behaviours(s.runs, (*Result).Fails)
 	}
+	// Begin with the counterexample of the first problem that the assessment reports.
 	if s.assessment != nil && len(s.assessment.Problems()) > 0 {
 		candidates = moveToFront(candidates, s.assessment.Problems()[0].Result)
 	}
@@ -100,7 +105,7 @@ func (s specResults) choose(o Options) (chosen []behaviour, others int) {
 	best := map[slot]int{} // indices of candidates
 	for i, b := range candidates {
 		slots := []slot{o.slotOf(b.Trace)}
-		for _, r := range b.also {
+		for _, r := range b.also { // the results of other properties with the same trace
 			slots = append(slots, o.slotOf(r.Trace))
 		}
 		for _, slot := range slots {
@@ -110,7 +115,7 @@ func (s specResults) choose(o Options) (chosen []behaviour, others int) {
 			}
 		}
 	}
-	for _, i := range slices.Compact(slices.Sorted(maps.Values(best))) {
+	for _, i := range slices.Compact(slices.Sorted(maps.Values(best))) { // one behaviour may win several slots
 		chosen = append(chosen, candidates[i])
 	}
 	return chosen, len(candidates) - len(chosen)
@@ -121,6 +126,8 @@ type slot struct {
 	scenario, property string // each is "" unless the options name it
 }
 
+// slotOf returns the place in the output for which t competes with other traces. Only a scenario or property that the
+// options name gets a place of its own.
 func (o Options) slotOf(t *Trace) slot {
 	var s slot
 	if slices.Contains(o.Scenarios, t.Config.Scenario) {
@@ -132,22 +139,25 @@ func (o Options) slotOf(t *Trace) slot {
 	return s
 }
 
-// preferable reports whether to print b instead of an earlier candidate. A counterexample beats a spec
-// error. Otherwise the shorter one wins, unless the spec models a bug: its author lists the scenario
-// and the property of the bug first.
+// preferable reports whether to print b instead of an earlier candidate. A counterexample beats a spec error. Otherwise
+// the shorter one wins, unless the spec models a known bug.
 func (s specResults) preferable(b, earlier behaviour) bool {
 	if (b.Fault == "") != (earlier.Fault == "") {
 		return b.Fault == ""
 	}
-	return s.runs[0].Bug == "" && b.Length() < earlier.Length()
+	if s.runs[0].Bug != "" {
+		return false // keep the earlier one: the author lists the scenario and the property of the bug first
+	}
+	return b.Length() < earlier.Length()
 }
 
-// moveToFront makes the behaviour that proves a result the first one, under the name of that result.
+// moveToFront makes the behaviour that proves a result the first one. A behaviour may prove several results, but its
+// headline names only the main one, so r becomes the main result.
 func moveToFront(all []behaviour, r *Result) []behaviour {
 	for i, b := range all {
 		if j := slices.Index(b.also, r); j >= 0 {
-			b.also[j] = b.result
-			b.result, b.Trace = r, r.Trace
+			b.result, b.also[j] = r, b.result
+			b.Trace = r.Trace // the same steps, but with the name and the explanations of r's property
 		}
 		if b.result == r {
 			return slices.Insert(slices.Delete(all, i, i+1), 0, b)
@@ -156,8 +166,8 @@ func moveToFront(all []behaviour, r *Result) []behaviour {
 	return all
 }
 
-// behaviours returns the spec errors of some runs, and the traces of their selected results. Results of
-// one run share a behaviour if their steps are the same.
+// behaviours returns the traces to show for some runs: those that lead to a spec error, and those of the results for
+// which selected is true. If several results of a run have the same steps, they share one behaviour.
 func behaviours(runs []Run, selected func(*Result) bool) []behaviour {
 	var all []behaviour
 	for _, run := range runs {

@@ -69,6 +69,7 @@ func tableRows(t *Trace, i int, relevant map[string]bool) []int {
 			rows = append(rows, j)
 		}
 	}
+	// A long table between the first and the last state keeps only the fields that its step has changed.
 	if len(rows) > maxMiddleRows && 0 < i && i < last {
 		rows = slices.DeleteFunc(rows, func(j int) bool { return fields[j].Kind == diff.Unchanged })
 	}
@@ -124,7 +125,7 @@ func valueLines(before, after result.Field) string {
 		}
 	case before.Value == after.Value:
 		add(unchanged, after.Value)
-	case plain.Width(before.Value)+plain.Width(after.Value) < valueColumns/2:
+	case plain.Width(before.Value)+plain.Width(after.Value) < valueColumns/2: // short enough to show both values
 		add(changed, plain.NonEmpty(before.Value)+" → "+plain.NonEmpty(after.Value))
 	default:
 		add(changed, after.Value)

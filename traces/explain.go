@@ -55,6 +55,7 @@ func neglectLines(neglected []result.Neglect) []string {
 	}
 	var byDescription groups
 	for _, n := range neglected {
+		// The loop is a fair behaviour. So the action has no fairness conditions, or they allow the loop to skip it.
 		why := "not fair"
 		if len(n.Conditions) > 0 {
 			why = strings.Join(n.Conditions, ", ") + english.PluralWord(len(n.Conditions), " allows this", " allow this")

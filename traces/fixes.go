@@ -12,19 +12,20 @@ func (s specResults) conclusions() []item {
 	if s.assessment != nil {
 		return s.assessment.items()
 	}
-	return fixItems(s.runs, false)
+	const short = false // name all repaired properties
+	return fixItems(s.runs, short)
 }
 
-// fixItems returns up to three items, if the runs were compared with other fixes: the properties that the
-// fix repairs, those that it does not, and those that it violates. If short is set, more than two repaired
-// properties are only counted.
+// fixItems returns up to three lines of a report on what a fix changes: the properties that it repairs, those that it
+// does not repair, and those that are violated only with it. It returns none unless the runs were compared with
+// searches that differ in the fix. If short is set, more than two repaired properties are only counted.
 func fixItems(runs []Run, short bool) []item {
 	var repaired []string
 	var unrepaired, broken groups // by the scenarios in which they are violated
 	subject := "the fix"
 	for _, property := range propertyNames(runs) {
 		e := fixEffectOn(runs, property)
-		if len(e.fixes) == 1 {
+		if len(e.fixes) == 1 { // a fix of several parts has no single name
 			subject = "the fix " + e.fixes[0]
 		}
 		switch {
@@ -44,7 +45,7 @@ func fixItems(runs []Run, short bool) []item {
 	add := func(mark, verb, object string) {
 		if object != "" {
 			items = append(items, item{mark: mark, text: subject + " " + verb + " " + object})
-			subject = "it"
+			subject = "it" // only the first line names the fix
 		}
 	}
 	add(markGood, "repairs", strings.Join(repaired, ", "))
@@ -53,7 +54,8 @@ func fixItems(runs []Run, short bool) []item {
 	return items
 }
 
-// withSuffixes lists the members of each group, followed by its key.
+// withSuffixes lists groups of properties. The key of a group is a suffix that names the scenarios in which its
+// properties are violated.
 func withSuffixes(gs groups) string {
 	var texts []string
 	for _, g := range gs {
@@ -70,7 +72,8 @@ type fixEffect struct {
 	scenarios       int      // number of scenarios that were compared
 }
 
-// scenarioSuffix returns " in a, b" if the property is violated with the fix in only some scenarios, or else "".
+// scenarioSuffix names the scenarios in which the property is violated with the fix, as in " in a, b". There must be at
+// least one. It returns "" if these are all scenarios.
 func (e fixEffect) scenarioSuffix() string {
 	if len(e.violatedIn) == e.scenarios {
 		return ""
@@ -86,7 +89,7 @@ func fixEffectOn(runs []Run, property string) fixEffect {
 		if r == nil || r.Compared == nil || r.Verdict == result.Incomplete {
 			continue
 		}
-		// Either the run or the search that it was compared with has the fix.
+		// Either the run or the search that it was compared with has the fix: the one with more fixes switched on.
 		with, without := r.Compared.Verdict, r.Verdict
 		e.fixes = r.Compared.Fixes
 		if own := run.Config.Fixes(); len(own) > len(e.fixes) {

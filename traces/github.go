@@ -30,7 +30,8 @@ func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 	return write(w, b.String())
 }
 
-// annotation returns the workflow command for a test of a search.
+// annotation returns the line "::severity properties::message" that makes GitHub Actions show the test case as an error
+// or a warning, at its place in the source if that is known.
 func (t *testCase) annotation(run *Run) string {
 	severity := "warning"
 	if t.status == failed || t.trace != nil {

@@ -13,8 +13,9 @@ import (
 // jiraWriter collects text in the markup of Jira, which shows Markdown as plain text.
 type jiraWriter struct{ markup }
 
-// writeJira writes the selected traces as text for a bug report: the steps with the code that each of
-// them stands for, the last state, why nothing ends it, what the fix changes, and the command that finds it.
+// writeJira writes the selected traces as text for a bug report. For each it writes the steps with the code that they
+// stand for, the last state, why the failure lasts, and the command that finds it. It ends each spec with what the fix
+// changes, and the limits of the search.
 func writeJira(w io.Writer, d *Document, o Options) error {
 	var j jiraWriter
 	for _, s := range d.specs() {
@@ -22,7 +23,7 @@ func writeJira(w io.Writer, d *Document, o Options) error {
 		for _, b := range chosen {
 			j.trace(b.Trace)
 		}
-		if chosen == nil {
+		if chosen == nil { // without a trace, print the configuration and its verdict
 			mark, text, _ := overallVerdict(s.runs)
 			j.heading(commonConfigText(s.runs))
 			j.marked(mark, text)
@@ -40,6 +41,8 @@ func writeJira(w io.Writer, d *Document, o Options) error {
 	return write(w, j.String())
 }
 
+// trace writes a section about a trace: its steps, a picture of the last state, why that violates the property, and the
+// command that shows the trace again. The heading is what the verdict means, or else the verdict itself.
 func (j *jiraWriter) trace(t *Trace) {
 	j.heading(cmp.Or(strings.TrimSpace(meaningText(t.Meaning, t.Expected)), headline(t)))
 	j.paragraph(headline(t) + " in " + configText(t.Spec, t.Bug, t.Config) + "; " + lengthText(t))
@@ -55,11 +58,13 @@ func (j *jiraWriter) trace(t *Trace) {
 	}
 }
 
+// stepTable writes a table with a row for each step of a trace. Consecutive steps in which only time passes are folded
+// into one row. Extra rows mark where the loop begins, and that the behaviour stops.
 func (j *jiraWriter) stepTable(t *Trace) {
 	c := newChart(t)
 	j.row("||", "", "component", "step", "code")
 	for i, step := range t.Steps {
-		if i > 0 && !isFolded(t, i) {
+		if i > 0 && !isFolded(t, i) { // Steps[0] is the initial state
 			text, _ := c.describe(i)
 			j.row("|", stepNumber(t, i), c.stepLane(i), text, step.Doc)
 		}
@@ -92,6 +97,7 @@ func (j *jiraWriter) row(separator string, cells ...string) {
 func (j *jiraWriter) verbatim(lines ...string) {
 	j.linef("{noformat}")
 	for _, line := range lines {
+		// The space keeps a tag in the text from ending the block.
 		j.linef("%s", strings.ReplaceAll(plain.Escape(line), "{noformat", "{ noformat"))
 	}
 	j.linef("{noformat}\n")

@@ -68,10 +68,11 @@ func (m *mermaidWriter) step(i int) {
 	if step.Text == "" {
 		note = append(note, diff.Texts(diff.Changed(t.Steps[i-1].Fields, step.Fields))...)
 	}
+	// An arrow is a message, and its sender is the index of the step that sends it.
 	for j, a := range m.arrowOf[i] {
-		if a.sender < 0 {
+		if a.sender < 0 { // it was sent before the trace starts, so no lane can be its origin
 			note = append(note, m.messageText(i, j))
-		} else if a.sender < i {
+		} else if a.sender < i { // in Mermaid, -) is the arrow of an asynchronous message
 			m.linef("  p%d-)p%d: %s (sent in step %d)", m.laneOf[a.sender], lane, mermaidLabel(a.text), a.sender)
 		}
 	}
@@ -84,7 +85,8 @@ func (m *mermaidWriter) step(i int) {
 	}
 }
 
-// sent writes a call with its reply, or a message that stays in flight. It skips other messages.
+// sent writes the arrow of a message that a lane sends, if it is a call or is never received. A call is followed by its
+// reply. Any other message gets its arrow at the step that receives it.
 func (m *mermaidWriter) sent(lane int, a *arrow) {
 	switch {
 	case a.call:
@@ -97,7 +99,7 @@ func (m *mermaidWriter) sent(lane int, a *arrow) {
 	}
 }
 
-// wideNote writes a note across all lanes.
+// wideNote writes a note across all lanes. In the diagram, the lanes are the participants p0, p1 and so on.
 func (m *mermaidWriter) wideNote(text string) {
 	over := "p0"
 	if len(m.lanes) > 1 {

@@ -73,7 +73,9 @@ func firstStateText(t *Trace) string {
 }
 
 // lastFields returns the fields of the last state: those that the property of the trace reads, and the others.
+// Elements of an array that have the same value share an entry.
 func lastFields(t *Trace) (read, others []diff.Change) {
+	// Without an earlier state, Distinct lists the fields as unchanged. It omits those that a refinement only repeats.
 	for _, f := range diff.Distinct(nil, lastStep(t).Fields) {
 		if slices.Contains(t.Reads, f.Name) {
 			read = append(read, f)

@@ -62,24 +62,25 @@ func (s *svgWriter) arrowLegend() string {
 	return strings.Join(parts, "; ")
 }
 
-// arrowElements returns the elements for all messages. An arrow to a later step goes down. A call and a
-// message in flight are level, and are not drawn within one lane.
+// arrowElements returns the SVG elements for all messages. An arrow goes down from the sending step to each later step
+// that receives it. A call, or a message that is still in flight, has no such step: its arrow is horizontal, and is
+// left out if it would stay within one lane.
 func (s *svgWriter) arrowElements() string {
 	var b strings.Builder
 	for _, a := range s.arrows {
-		if a.sender < 0 {
+		if a.sender < 0 { // sent before the trace starts
 			continue
 		}
-		level := arrowEnd{lane: a.toLane, y: s.stepY[a.sender]}
+		horizontal := arrowEnd{lane: a.toLane, y: s.stepY[a.sender]}
 		crossesLanes := a.toLane != s.laneOf[a.sender]
 		switch {
 		case a.call && crossesLanes:
-			b.WriteString(s.arrowElement(a.sender, level, solidArrow))
+			b.WriteString(s.arrowElement(a.sender, horizontal, solidArrow))
 			if a.reply != "" {
 				b.WriteString(s.replyElement(a))
 			}
 		case a.inFlight() && crossesLanes:
-			b.WriteString(s.arrowElement(a.sender, level, dashedArrow))
+			b.WriteString(s.arrowElement(a.sender, horizontal, dashedArrow))
 		}
 		for _, receiver := range a.receivers {
 			end := arrowEnd{lane: s.laneOf[receiver], y: s.stepY[receiver], clearance: s.dotWidth(receiver) / 2}
@@ -103,28 +104,34 @@ func (s *svgWriter) arrowElement(sender int, end arrowEnd, kind arrowKind) strin
 	}
 	tipX := laneX - direction*end.clearance
 	baseX := tipX - direction*tipLength
+	// A cubic Bézier curve from the dot to the base of the tip, with both control points at bendX.
 	curve := fmt.Sprintf("M%d %dC%d %d %d %d %d %d", startX, startY, bendX, startY, bendX, end.y, baseX, end.y)
 
+	const halfTip, halfWideTip = 4, 6 // half the height of a tip
 	switch kind {
-	case lostArrow:
+	case lostArrow: // a cross of 10 by 10 pixels replaces the tip
 		cross := fmt.Sprintf("M%d %dl10 10m0 -10l-10 10", baseX-5, end.y-5)
 		return svgGroup("bad", svgPath("arrow dash", curve), svgPath("arrow cross", cross))
 	case doubleArrow: // a thick line with a thin one in the colour of the page on it
-		return svgGroup(laneClass(lane), svgPath("arrow twice", curve), svgPath("between", curve), svgTip(tipX, end.y, direction, 6))
+		return svgGroup(laneClass(lane), svgPath("arrow twice", curve), svgPath("between", curve),
+			svgTip(tipX, end.y, direction, halfWideTip))
 	case dashedArrow:
-		return svgGroup(laneClass(lane), svgPath("arrow dash", curve), svgTip(tipX, end.y, direction, 4))
+		return svgGroup(laneClass(lane), svgPath("arrow dash", curve), svgTip(tipX, end.y, direction, halfTip))
 	}
-	return svgGroup(laneClass(lane), svgPath("arrow", curve), svgTip(tipX, end.y, direction, 4))
+	return svgGroup(laneClass(lane), svgPath("arrow", curve), svgTip(tipX, end.y, direction, halfTip))
 }
 
-// replyElement returns the straight arrow for the reply to a call, just below the call.
+// replyElement returns the straight arrow for the reply to a call, just below the call. It leads from the lane that
+// was called back to the dot of the calling step, call.sender.
 func (s *svgWriter) replyElement(call *arrow) string {
-	caller := s.laneOf[call.sender]
-	direction := cmp.Compare(caller, call.toLane)
+	const tipHalfHeight = 4
+	callerLane := s.laneOf[call.sender]
+	direction := cmp.Compare(callerLane, call.toLane) // 1 for right, -1 for left
 	y := s.stepY[call.sender] + tipLength
-	tipX := s.laneX[caller] - direction*s.dotWidth(call.sender)/2
+	// The tip touches the edge of the dot, and the line ends where the tip begins.
+	tipX := s.laneX[callerLane] - direction*s.dotWidth(call.sender)/2
 	line := fmt.Sprintf("M%d %dH%d", s.laneX[call.toLane], y, tipX-direction*tipLength)
-	return svgGroup(laneClass(call.toLane), svgPath("arrow", line), svgTip(tipX, y, direction, 4))
+	return svgGroup(laneClass(call.toLane), svgPath("arrow", line), svgTip(tipX, y, direction, tipHalfHeight))
 }
 
 // svgTip returns a triangle that points at (x, y) in a direction, which is 1 for right or -1 for left.

@@ -84,10 +84,10 @@ func verdictCell(r *Result) span {
 	if r.AssumesSymmetry {
 		cell.text += " assuming symmetry"
 	}
-	if r.Bound > 0 {
+	if r.Bound > 0 { // the number of states that the spec's bound has cut off
 		cell.text += " bounded"
 	}
-	if r.Status() == result.KnownGap {
+	if r.Status() == result.KnownGap { // a violation that the spec lists as known
 		cell.text = "(" + cell.text + ")"
 	}
 	return cell

@@ -48,8 +48,9 @@ func Cases(e *model.Entry) (all []Case) {
 	return all
 }
 
-// DefaultScenarios returns the scenarios that are checked if none is named: those that the spec marks, and those
-// of its outcomes. If it marks none, the first is the empty name, which stands for the defaults of all settings.
+// DefaultScenarios returns the scenarios that are checked if none is named: those that the spec marks as Default, and
+// those that show an outcome (a failure that the bug report describes). If the spec marks none, the list begins with
+// the empty name, which stands for the defaults of all settings.
 func DefaultScenarios(e *model.Entry) (names []string) {
 	if !slices.ContainsFunc(e.Scenarios, func(s story.Scenario) bool { return s.Default }) {
 		names = []string{""}

@@ -29,10 +29,12 @@ func newFairness(conditions []machine.Condition) *fairness {
 	return d
 }
 
-// Due returns the internal steps of which fairness demands one if the test does nothing more, so that the next
-// reading differs. There are none if the system may stay forever in the states that fit the last reading.
-// Otherwise, they are steps from the first of these states. If gone is true, the system must leave
-// these states for good; otherwise, it may be back whenever it is read.
+// Due returns the internal steps of which fairness demands one, even if the test does nothing more. There are none if
+// the system may stay forever in the states that fit the last reading. Otherwise Due returns the steps from the first
+// of these states.
+//
+// If gone is true, the system must leave these states for good. If it is false, the system may return to them, so a
+// later reading may look the same.
 func (f *Follower) Due() (steps []machine.Label, gone bool) {
 	// The possible states include all that internal steps lead to. If there is only one, no such step changes it.
 	if f.Possible() == 1 || len(f.internalActions) == 0 || f.current.err != nil {
@@ -105,11 +107,11 @@ func (f *Follower) graph() *graph {
 	return g
 }
 
-// addSteps sets the internal steps from the i-th state and the conditions that the system owes there. It does
-// not owe a condition that a step of the test could satisfy.
+// addSteps adds to g the internal steps from the i-th state, and the fairness conditions that the system owes there. An
+// internal step is one that the system takes on its own; the test performs all others.
 //
-// To owe a fairness condition means that an enabled internal step satisfies it, so the system must eventually take one.
-// A step of the test is one that the test performs, and the system cannot take it alone.
+// The system owes a condition if an enabled internal step satisfies it and no step of the test does. Then the system
+// must eventually take such a step.
 func (f *Follower) addSteps(g *graph, i int, successors *machine.Batch) {
 	var owed, ofTest []int
 	for k, by := range successors.Labels {

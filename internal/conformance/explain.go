@@ -20,14 +20,13 @@ const (
 // Explain returns the reasons why Step has returned false for an event, and hints that help to decide whether the
 // system or the spec is wrong. The hints refer to the event by the given name.
 //
-// The behaviour closest leads up to the event. If the step of the event is possible, it goes on to the state that
-// differs least from the reading.
-//
-// The reading is what the event has observed of the system's state, if anything.
+// It also returns the behaviour of the spec that comes closest to the system. That behaviour ends before the event,
+// unless the spec allows the step and the event has a reading, an observation of the system's state. Then it includes
+// the step, and ends in the successor that differs least from the reading.
 func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, reasons, hints []string) {
 	closest, next := f.Behaviour(), f.after(e.Steps)
 	if next.Len() == 0 { // the step is not possible in any state
-		reasons = f.blocked(f.State(0), e)
+		reasons = f.blocked(f.State(0), e) // the first state serves as an example
 	}
 	if e.Reading != nil {
 		for i := range min(next.Len(), maxExplained) {
@@ -44,10 +43,12 @@ func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, re
 	return closest, reasons, hints
 }
 
-// Closest returns the state after the step of an event that differs least from its reading, or a state before it
-// if the step is not possible.
+// Closest returns the state of the spec that best matches an event: a step of the system, and a reading of its state
+// afterwards. Of the states that the step can lead to, it picks the one with the fewest differences from the reading.
+// It compares at most maxExplained states. If the step is not possible, it returns a state before the step.
 func (f *Follower) Closest(e Event) []byte {
-	closest, next, fewest := f.State(0), f.after(e.Steps), math.MaxInt
+	closest, fewest := f.State(0), math.MaxInt
+	next := f.after(e.Steps)
 	for i := range min(next.Len(), maxExplained) {
 		if n := len(e.Reading.Differences(next.State(i))); n < fewest {
 			closest, fewest = next.State(i), n
@@ -56,9 +57,11 @@ func (f *Follower) Closest(e Event) []byte {
 	return closest
 }
 
-// Differences returns a line for each field in which the reading differs from a state.
+// Differences returns a line for each field in which e.Reading, the observed state of the system, differs from a state
+// of the spec.
 func (e Event) Differences(state []byte) (lines []string) {
 	for _, d := range e.Reading.Differences(state) {
+		// Got is the system's value, and Want is the spec's. NoGot and NoWant mean that this side lacks the field.
 		var has []string
 		if d.NoGot {
 			has = append(has, "the system has no such field")
@@ -118,8 +121,8 @@ func changesText(changes []describe.Needed) (text string) {
 	return text
 }
 
-// alternatives returns hints about what else would explain the reading of an event: no step at all, or another step
-// of the spec. The hints refer to the event by the given name.
+// alternatives returns hints for an event after which the system is in a state that the spec does not allow. They name
+// what else would lead to that state: no step at all, or another step of the spec. name stands for the event in them.
 func (f *Follower) alternatives(e Event, name string) []string {
 	var unmoved, others []string
 	for i := range min(f.Possible(), maxExplained) {

@@ -77,8 +77,12 @@ func New(m *machine.Machine, internal []string) (*Follower, error) {
 	if len(unknown) > 0 {
 		return nil, fmt.Errorf("%s has no action %s", m.Name, strings.Join(unknown, ", "))
 	}
-	f := &Follower{m: m, internalActions: internal, eval: m.NewWorker(), fairness: newFairness(m.Conditions()), scratch: m.NewBatch(16)}
+	f := &Follower{
+		m: m, internalActions: internal, eval: m.NewWorker(),
+		fairness: newFairness(m.Conditions()), scratch: m.NewBatch(16),
+	}
 	f.internalWorker = m.Only(func(action string) bool { return slices.Contains(internal, action) }).NewWorker()
+	// f has no possible states yet. Restart returns a copy that has the given ones.
 	return f.Restart(m.Init...), nil
 }
 
@@ -129,11 +133,13 @@ func (f *Follower) Step(e Event) (ok bool, err error) {
 // Certain reports whether a step is possible now, whichever of the possible states the system is in.
 func (f *Follower) Certain(step machine.Instance) bool {
 	for i := range f.current.Len() {
-		if f.take(f.State(i), []machine.Instance{step}, f.scratch) != nil || f.scratch.Len() == 0 {
+		successors := f.scratch
+		fault := f.take(f.State(i), []machine.Instance{step}, successors)
+		if fault != nil || successors.Len() == 0 {
 			return false
 		}
 	}
-	return f.current.err == nil
+	return f.current.err == nil // after an error, some possible states are missing
 }
 
 // after returns the states that are possible after the system has taken one of the given steps, and any internal
@@ -160,7 +166,7 @@ func (f *Follower) filter(l *layer, keep func(i int) bool) *layer {
 	states := f.m.NewTree()
 	for i := range l.Len() {
 		if keep(i) {
-			states.Add(l.State(i), stay, i)
+			states.Add(l.State(i), stay, i) // its parent is state i of l; the label stay marks a copy, not a step
 		}
 	}
 	return f.enter(l, states)

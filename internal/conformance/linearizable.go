@@ -128,7 +128,8 @@ func (o *order) search(m moment) {
 	o.searchAll(m, next, fault)
 }
 
-// tryPending lets each pending call of m take the next step, and searches on from there. It overwrites next.
+// tryPending tries each pending call of m (one that has begun, but not taken effect) as the next step of the spec, and
+// searches on from there. It uses next as scratch space for the successor states.
 func (o *order) tryPending(m moment, next *machine.Batch) {
 	for i, call := range m.pending {
 		fault := o.take(m.state, o.calls[call].Steps, next)
@@ -136,16 +137,18 @@ func (o *order) tryPending(m moment, next *machine.Batch) {
 			continue // its step is not enabled
 		}
 		others := slices.Concat(m.pending[:i], m.pending[i+1:])
+		// unread: what the call has observed of the state is yet to be compared with the successors.
 		after := moment{begun: slices.Clone(m.begun), pending: others, taken: m.taken + 1, unread: call}
-		o.begin(&after, o.calls[call].Log)
+		o.begin(&after, o.calls[call].Log) // later calls of its log may now become pending
 		o.searchAll(after, next, fault)
 	}
 }
 
-// searchAll searches from m with each of some states, or ends the search if there is a fault.
+// searchAll continues the search from the moment m with each of the successor states in place of m.state. If computing
+// them has failed with a fault of the spec, it records that in o.err, which ends the search.
 func (o *order) searchAll(m moment, states *machine.Batch, fault *machine.Fault) {
-	if fault != nil && !o.found {
-		o.err = cmp.Or(o.err, error(fault))
+	if fault != nil && !o.found && o.err == nil { // otherwise the search has its result already
+		o.err = fault
 	}
 	for i := range states.Len() {
 		m.state = states.State(i)
@@ -153,8 +156,10 @@ func (o *order) searchAll(m moment, states *machine.Batch, fault *machine.Fault)
 	}
 }
 
-// visit remembers a moment. It reports whether it is new and the search goes on.
+// visit adds a moment, a state of the search for an order of the calls, to o.seen. It reports whether the caller should
+// explore it: the moment is new, and the search has neither succeeded nor failed.
 func (o *order) visit(m moment) bool {
+	// The key encodes the state of the spec and the progress of the calls.
 	key := append(make([]byte, 0, 128), m.state...)
 	for _, numbers := range [][]int{{m.unread}, m.begun, m.pending} {
 		for _, n := range numbers {

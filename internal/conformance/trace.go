@@ -69,12 +69,15 @@ func (f *Follower) linearize(entries []entry) error {
 	if search.found || search.err != nil {
 		return search.err
 	}
+	// At the end of the longest order, blame the call that ends first among those that have not taken their step.
 	stuck := search.furthest
-	endsFirst := entries[stuck.pending[0]] // the calls that have not taken their step are sorted by end
-	return f.Restart(stuck.state).reject(endsFirst)
+	endsFirst := entries[stuck.pending[0]] // pending is sorted by end
+	inStuckState := f.Restart(stuck.state) // a copy of f in that state, to explain the rejection
+	return inStuckState.reject(endsFirst)
 }
 
-// follow takes the steps of the entries in order, and returns how many the spec allows.
+// follow takes the steps of the recorded events in r.entries in order, and returns how many the spec allows. If it does
+// not allow one, the error is a *Rejection that explains why.
 func (r *reader) follow(f Follower) (int, error) {
 	for i, e := range r.entries {
 		ok, err := f.Step(e.Event)
@@ -84,12 +87,13 @@ func (r *reader) follow(f Follower) (int, error) {
 		if !ok {
 			return i, f.reject(e)
 		}
-		f.current.before = nil // frees the memory of earlier states
+		f.current.before = nil // only the states that are possible now are still needed; this frees the earlier ones
 	}
 	return len(r.entries), nil
 }
 
-// reject returns the error for an entry that cannot come next.
+// reject returns the error for an entry of a trace that the spec does not allow next. The error has the reasons, and
+// shows the first of the states that the system may be in before the entry, without its zero fields.
 func (f *Follower) reject(e entry) *Rejection {
 	var fields []string
 	for _, field := range describe.Fields(f.m, f.State(0)) {
@@ -124,8 +128,8 @@ type line struct {
 	text string
 }
 
-// read adds the entries of the trace with the number log. It ignores an incomplete last line, which a program
-// leaves if it is stopped.
+// read appends the events of a trace to r.entries. The number log identifies the trace among several. read ignores an
+// incomplete last line, which a program leaves if it is stopped.
 func (r *reader) read(log int, trace io.Reader) error {
 	open := map[uint64]int{} // by Event.Call: the index in r.entries of each call that has not ended
 	incomplete := false      // whether the current line is the last one and lacks its newline
@@ -149,8 +153,8 @@ func (r *reader) read(log int, trace io.Reader) error {
 		if err != nil {
 			return fmt.Errorf("line %d: %w", number, err)
 		}
-		// A call has two lines with the same number in Call. The second one ends it, and is completed with what the
-		// first one says.
+		// A call has two lines with the same number in Call. The second line ends the call, and inherits the action
+		// and the arguments of the first.
 		i, ends := open[e.Call]
 		if ends {
 			e = withBeginning(e, r.entries[i].text)
@@ -222,8 +226,11 @@ func (r *reader) translate(recorded record.Event) (e Event, _ error) {
 			return e, fmt.Errorf("the spec has no field %s; it has %s", name, abbreviated(r.fields, ", "))
 		}
 		state.values = append(state.values, fieldValue{at, fmt.Sprint(value)})
-		e.Reading = state // stays nil if no field was recorded
 	}
+	if len(state.values) > 0 {
+		e.Reading = state // what was observed of the state after the step
+	}
+	// recorded.State is a map, so restore the order of the spec's fields.
 	slices.SortFunc(state.values, func(f, g fieldValue) int { return f.at - g.at })
 	return e, nil
 }
@@ -277,11 +284,13 @@ type fieldValue struct {
 
 func (r *fieldValues) Fits(state []byte) bool { return r.Differences(state) == nil }
 
-// Differences returns the recorded fields that have another value in state. A Seq may be recorded as a Go slice.
+// Differences returns the recorded fields that have another value in state.
 func (r *fieldValues) Differences(state []byte) (all []describe.Difference) {
 	for _, f := range r.values {
-		if is := r.m.FieldText(f.at, state); is != f.text && !r.m.FieldLists(f.at, state, f.text) {
-			all = append(all, describe.Difference{Name: r.fields[f.at], Want: is, Got: f.text})
+		want := r.m.FieldText(f.at, state)
+		// FieldLists accepts a model.Seq that the program has recorded in the form of a Go slice: "[a b]".
+		if want != f.text && !r.m.FieldLists(f.at, state, f.text) {
+			all = append(all, describe.Difference{Name: r.fields[f.at], Want: want, Got: f.text})
 		}
 	}
 	return all

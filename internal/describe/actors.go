@@ -100,39 +100,47 @@ func actorName(kind, value string) string {
 	return kind + " " + value
 }
 
-// ofStep returns the actor of the step l from s to t, or "". It is the first of these that exists: the argument
-// "to" of a step that takes a message, the first argument, the receiver of the message that the step acts on, and
-// the owner of the fields that it changes.
+// ofStep returns the actor (the process) that takes the step l from s to t, or "" if it finds none. It tries four
+// heuristics in turn.
 func (x *actors) ofStep(s, t []byte, l machine.Label) string {
 	move := x.m.Move(s, l)
+	// A step that takes a message out of a collection belongs to its argument with a name such as "to" or "dest".
 	for i, p := range x.m.Actions[x.m.ActionOf(l)].Params {
-		if kind := x.byName[p.Name]; kind != "" && destination.MatchString(p.Name) && x.takes(s, t) {
+		if kind := x.byName[p.Name]; kind != "" && destination.MatchString(p.Name) && x.takesMessage(s, t) {
 			return actorName(kind, machine.Text(x.m.Argument(move, i)))
 		}
 	}
-	if kind := x.kindOf(l); kind != "" {
+	if kind := x.kindOf(l); kind != "" { // the first argument is an actor
 		return actorName(kind, machine.Text(x.m.Argument(move, 0)))
 	}
-	if to := x.receiver(move.Element); to != "" {
+	if to := x.receiver(move.Element); to != "" { // the step acts on a message that names its receiver
 		return to
 	}
-	return x.owner(s, t)
+	return x.owner(s, t) // of the fields that the step changes
 }
 
-// takes reports whether a Bag or Seq has fewer elements in t than in s.
-func (x *actors) takes(s, t []byte) bool {
+// takesMessage reports whether the step from s to t seems to consume a message: whether a Bag or Seq has fewer elements
+// in t than in s.
+func (x *actors) takesMessage(s, t []byte) bool {
 	return slices.ContainsFunc(x.m.Fields, func(f machine.StateField) bool {
+		// This leaves Bag and Seq, since Elements is nil for a field that is no collection.
 		return f.Collection() != machine.Set && len(f.Elements(t)) < len(f.Elements(s))
 	})
 }
 
-// kindOf returns the kind of actor that the first argument of a step is, or "".
+// kindOf returns the kind of actor, such as "client", that the first argument of a step identifies. It returns "" if
+// that argument is no actor.
 func (x *actors) kindOf(l machine.Label) string {
 	a := &x.m.Actions[x.m.ActionOf(l)]
-	if len(a.Params) == 0 || a.IsElement(0) || !a.Params[0].Typed.IsValid() {
+	if len(a.Params) == 0 || a.IsElement(0) { // an element of a collection, such as a message, is no actor
 		return ""
 	}
-	return cmp.Or(x.byName[a.Params[0].Name], x.byType[a.Params[0].Typed.Type().Elem()])
+	first := &a.Params[0]
+	values := first.Typed // a slice of the parameter's type
+	if !values.IsValid() {
+		return ""
+	}
+	return cmp.Or(x.byName[first.Name], x.byType[values.Type().Elem()])
 }
 
 // receiver returns the actor that a message names as its destination, or "".

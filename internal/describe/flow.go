@@ -70,7 +70,8 @@ func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
 	for i, l := range b.Labels {
 		x.chart[i+1].Actor = x.ofStep(states[i], states[i+1], l) // a step belongs to the state after it
 	}
-	x.nameOthers(b)
+	x.nameOthers(b) // gives a lane to the steps that have no actor
+	// Record the elements of the initial state. Then follow how each step adds and uses elements.
 	for f := range m.Fields {
 		for _, e := range m.Fields[f].Elements(states[0]) {
 			x.add(f, e, initialState)
@@ -82,11 +83,11 @@ func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
 	return x.chart
 }
 
-// nameOthers gives lanes to the steps without an actor. They share one, unless no step has an actor: then
-// each action gets its own, so that messages have somewhere to go.
+// nameOthers assigns a lane, a column of the sequence chart, to each step that has no actor (the process that takes
+// it). These steps normally share one lane. If no step has an actor, each action gets its own lane, so that the arrows
+// of messages run between different lanes.
 //
-// A lane is a column of the sequence chart, and an actor is the process that takes a step. The entry x.chart[i+1]
-// belongs to step i, since entry 0 is for the initial state.
+// The entry x.chart[i+1] belongs to step i, since entry 0 is for the initial state.
 func (x *flows) nameOthers(b *machine.Behaviour) {
 	const mostLanes = 6
 	var actions []string // those that have a step without an actor
@@ -176,8 +177,8 @@ func (x *flows) step(step int, s, t []byte, l machine.Label) {
 	}
 }
 
-// changes returns the elements that are in s but not in t, and removes them from x.live. It also returns
-// the field and element of those that are only in t.
+// changes returns the elements that the step from state s to state t removes from collections, and those that it adds.
+// It deletes the removed ones from x.live. The added ones have only their field and element; the caller registers them.
 func (x *flows) changes(s, t []byte) (removed, added []*transit) {
 	for i := range x.m.Fields {
 		before, after := x.m.Fields[i].Elements(s), x.m.Fields[i].Elements(t)
@@ -201,11 +202,13 @@ func appendNew(list []*transit, p *transit) []*transit {
 	return append(list, p)
 }
 
-// onlyRemoves reports whether a step changes nothing but the bags and sequences from which it removes elements.
+// onlyRemoves reports whether the step from s to t changes only the bags and sequences that held the removed elements.
+// Such a step looks like the loss of a message. Removal from a set counts as another change.
 func (x *flows) onlyRemoves(removed []*transit, s, t []byte) bool {
 	for i, f := range x.m.Fields {
-		loses := f.Collection() != machine.Set && slices.ContainsFunc(removed, func(p *transit) bool { return p.field == i })
-		if !loses && x.m.FieldDiffers(i, s, t) {
+		wasInField := func(p *transit) bool { return p.field == i }
+		losesElement := f.Collection() != machine.Set && slices.ContainsFunc(removed, wasInField)
+		if !losesElement && x.m.FieldDiffers(i, s, t) {
 			return false
 		}
 	}
@@ -223,8 +226,9 @@ func without(a, b []any) []any {
 	return a
 }
 
-// send begins the arrow of a transit at a step. The arrow points to the receiver of a message, or to the owner of
-// its Bag or Seq. If neither is known, or the element is in a Set, it points to the lane of the step.
+// send draws that a step sends the message t, an element that it has added to a collection. The arrow points to the
+// receiver that the message names, or else to the owner of its Bag or Seq. If neither is known, or the collection is a
+// Set, the arrow points to the actor of the step itself. isCopy marks a duplicate of another message.
 func (x *flows) send(step int, t *transit, isCopy bool) {
 	f, flow := &x.m.Fields[t.field], &x.chart[step]
 	to := flow.Actor
@@ -234,18 +238,20 @@ func (x *flows) send(step int, t *transit, isCopy bool) {
 	flow.Messages = append(flow.Messages, machine.Message{ID: t.id, To: to, Text: machine.Text(t.element), Copy: isCopy})
 }
 
-// receive ends an arrow of a transit at a step. There is no arrow for an element of the initial state, or for one
-// that the same actor has added to a set.
+// receive records that a step receives or loses the message t, which ends an arrow in the sequence chart. It draws no
+// arrow for a message of the initial state, or for an element that the same actor has added to a set.
 func (x *flows) receive(step int, t *transit, lost bool) {
 	flow := &x.chart[step]
 	inSet := x.m.Fields[t.field].Collection() == machine.Set
 	if t.added == initialState || inSet && x.chart[t.added].Actor == flow.Actor {
 		return
 	}
-	// An actor that acts on the same message a second time receives a duplicate.
-	again := !inSet && t.element == x.chosen && slices.Contains(t.takers, flow.Actor) && flow.Actor != networkLane
+	// An actor that takes the same message as an argument a second time receives a duplicate. That does not apply to
+	// the elements of a set, or to the network, which only loses and copies messages.
+	isArgument := t.element == x.chosen
+	again := !inSet && isArgument && slices.Contains(t.takers, flow.Actor) && flow.Actor != networkLane
 	flow.Messages = append(flow.Messages, machine.Message{ID: t.id, Lost: lost, Copy: again && !lost})
-	if t.element == x.chosen {
+	if isArgument {
 		t.takers = append(t.takers, flow.Actor)
 	}
 }

@@ -42,7 +42,9 @@ func ITF(m *machine.Machine, b *machine.Behaviour, description string) map[strin
 	return trace
 }
 
-// nondetPicks returns a record with an option for each parameter of any action. Move may be nil.
+// nondetPicks returns the arguments of a move as a record of the Informal Trace Format (ITF). The record has a field
+// for each parameter of every action: Some(argument) for those of the move, and None for the others. If move is nil,
+// all are None.
 func nondetPicks(m *machine.Machine, move *machine.Move) map[string]any {
 	all := map[string]any{}
 	for _, a := range m.Actions {
@@ -93,7 +95,10 @@ func addRecord(m *machine.Machine, record map[string]any, v reflect.Value) (name
 func shadows(outer reflect.Type, embedded reflect.StructField) bool {
 	return slices.ContainsFunc(reflect.VisibleFields(embedded.Type), func(f reflect.StructField) bool {
 		found, ok := outer.FieldByName(f.Name)
-		return f.Name != "_" && (!ok || found.Index[0] != embedded.Index[0])
+		// Index is the path from outer to the field. It must begin with the embedded struct.
+		reachable := ok && found.Index[0] == embedded.Index[0]
+		isPadding := f.Name == "_"
+		return !reachable && !isPadding
 	})
 }
 
@@ -144,7 +149,8 @@ func itfValue(m *machine.Machine, v reflect.Value, index string) any {
 	return machine.TextOf(v)
 }
 
-// itfCollection converts the elements of a Set, Bag or Seq.
+// itfCollection converts the elements of a collection to the JSON of the Informal Trace Format (ITF). A Seq becomes a
+// list, a Set becomes {"#set": list}, and a Bag becomes {"#map": pairs of an element and its count}.
 func itfCollection(m *machine.Machine, kind machine.Collection, elements []any) any {
 	list := []any{}
 	if kind == machine.Bag {
@@ -166,12 +172,13 @@ func itfCollection(m *machine.Machine, kind machine.Collection, elements []any) 
 	return list
 }
 
-// itfMap converts an array whose indices are the values of a parameter into a #map with these values as keys. It
-// leaves out the elements that belong to no value.
+// itfMap converts an array that is indexed by the values of a parameter into a map of the Informal Trace Format (ITF),
+// with these values as keys. It leaves out the elements that belong to no value.
 func itfMap(m *machine.Machine, array reflect.Value, parameter string) any {
 	keys := make([]any, array.Len())
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
+			// A parameter that ranges over a collection in the state has no fixed values.
 			if p.Name != parameter || a.IsElement(i) {
 				continue
 			}

@@ -18,9 +18,9 @@ const (
 // Reads returns the names of the fields on which a property depends, in the order of the state. It returns nil for
 // freedom from deadlock.
 //
-// The reads of a Go function cannot be observed. So Reads changes one field at a time, in the last states of the
-// behaviour and in some other reachable ones, to other values that it has there and to neighbouring numbers. It may
-// miss a field. The changed states may be unreachable, and the spec may not return for them.
+// The reads of a Go function cannot be observed. So Reads takes a sample of states, changes one field at a time, and
+// tests whether the property evaluates differently. It may miss a field. The changed states may be unreachable, so the
+// spec's code may hang on them.
 func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []string) {
 	m := w.Machine
 	if m.Properties[property].Kind == machine.NoDeadlock {
@@ -30,8 +30,9 @@ func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []strin
 	// A trial evaluates the property once. The fields share maxReadTrials equally, but each gets at least 64. If that
 	// is too many in total, the loop leaves out the last fields.
 	trials := max(64, maxReadTrials/max(1, len(m.Fields)))
+	testedFields := min(len(m.Fields), maxReadTrials/trials)
 	started := time.Now()
-	for i, f := range m.Fields[:min(len(m.Fields), maxReadTrials/trials)] {
+	for i, f := range m.Fields[:testedFields] {
 		if dependsOn(w, property, i, sample, trials, started) {
 			names = append(names, f.Name)
 		}
@@ -51,7 +52,8 @@ func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []strin
 // transition is a pair of states.
 type transition struct{ from, to []byte }
 
-// sampleSteps returns the last steps of a behaviour, and then steps of a breadth-first search from there.
+// sampleSteps returns the steps on which [Reads] tests a property: the last steps of the behaviour b, and then steps of
+// a short breadth-first search that starts from the last states of b.
 func sampleSteps(w *machine.Worker, b *machine.Behaviour) (steps []transition) {
 	const lastStates = 16
 	var roots [][]byte
@@ -85,6 +87,7 @@ func dependsOn(w *machine.Worker, property, field int, sample []transition, tria
 	}
 	for _, step := range sample {
 		want, trial := truth(w, property, step.from, step.to), slices.Clone(step.to)
+		// The sample may have few values, so also try the current one plus or minus 1, or its negation.
 		near := neighbours(w.Machine.Fields[field].Type, w.Machine.FieldBytes(field, step.to))
 		for _, v := range slices.Concat(values, near) {
 			copy(w.Machine.FieldBytes(field, trial), v)

@@ -15,12 +15,12 @@ import (
 // some hundred MB of memory, and more in a file.
 const maxTraceFields = 1 << 21
 
-// Trace returns a behaviour as text. If it would have too many fields, the trace contains only
-// the fields that change last.
+// Trace converts a behaviour into a trace, in which each step has the fields of its state as text. The fields include
+// those of the abstract states of refinements.
 //
-// If the spec has refinements, the fields of their abstract states are added.
+// All steps together have room for maxTraceFields of the spec's fields. If there are more, the trace keeps the fields
+// that change closest to the end of the behaviour.
 func Trace(m *machine.Machine, b *machine.Behaviour) *result.Trace {
-	// The limit is for all states together.
 	visible := lastChanged(m, b, maxTraceFields/len(b.States))
 	t := &result.Trace{
 		Spec: m.Name, Config: m.Config, Lanes: m.Lanes, Loop: b.Loop, Omitted: len(m.Fields) - len(visible),

@@ -68,8 +68,9 @@ func holdsIn(w *machine.Worker, property int, before, state []byte) (holds bool)
 	m, p := w.Machine, &w.Machine.Properties[property]
 	_ = w.Protect(machine.CallProperty, property, state, func() {
 		if p.Kind == machine.Invariant {
-			holds = p.P(m.Scratch(state))
+			holds = p.P(m.Scratch(state)) // Scratch makes a copy, in case the predicate writes
 		} else {
+			// AnyStep is the predicate of a step invariant, without its limit to the steps of some actions.
 			holds = p.AnyStep(m.Scratch(before), m.Scratch(state))
 		}
 	})
@@ -77,25 +78,26 @@ func holdsIn(w *machine.Worker, property int, before, state []byte) (holds bool)
 }
 
 // changesToUndo describes which changes of a step must be undone together for a property to hold.
-// It undoes all of them, and then redoes each one that keeps the property true.
+// The step leads from before, where the property holds, to last, where it does not. The function undoes the change of
+// each field, and then redoes each one that keeps the property true.
 func changesToUndo(m *machine.Machine, before, last []byte, holds func([]byte) bool) []string {
 	trial := slices.Clone(last)
 	for i := range m.Fields {
 		copy(m.FieldBytes(i, trial), m.FieldBytes(i, before))
 	}
-	if !holds(trial) { // because of a hidden field
+	if !holds(trial) { // the cause is a field that traces do not show, which m.Fields omits
 		return nil
 	}
-	var is, would []string
+	var actual, sufficient []string // the values in last, and those with which the property would hold
 	for i, f := range m.Fields {
 		copy(m.FieldBytes(i, trial), m.FieldBytes(i, last))
 		if !holds(trial) {
 			copy(m.FieldBytes(i, trial), m.FieldBytes(i, before))
-			is = append(is, f.Name+" is "+m.FieldText(i, last))
-			would = append(would, m.FieldText(i, before))
+			actual = append(actual, f.Name+" is "+m.FieldText(i, last))
+			sufficient = append(sufficient, m.FieldText(i, before))
 		}
 	}
-	return []string{strings.Join(is, " and ") + "; " + strings.Join(would, " and ") + " would do"}
+	return []string{strings.Join(actual, " and ") + "; " + strings.Join(sufficient, " and ") + " would do"}
 }
 
 // recentValues returns the bytes of the different values that a field has near the end of a behaviour,

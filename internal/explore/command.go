@@ -55,8 +55,9 @@ func shortestSelection(e *model.Entry, c machine.Configuration) machine.Selectio
 	return sel
 }
 
-// differingSettings returns the settings of want that sel does not set, and that have another value with
-// sel. If sel is invalid, these are all that it does not set.
+// differingSettings returns the settings that must be added to sel.Set to get the configuration want: those to which
+// sel gives another value. If sel is invalid, all values count as different. It skips the settings that are in sel.Set
+// already, and fixes, which sel.Fix selects.
 func differingSettings(e *model.Entry, sel machine.Selection, want machine.Configuration) []machine.Setting {
 	var got, differing []machine.Setting
 	if m, err := e.Machine(sel); err == nil {

@@ -183,6 +183,8 @@ func listScenarios(e *model.Entry) []Scenario {
 	return append(defaults, others...)
 }
 
+// newDescription describes the spec e in the configuration of m: its story from the comments in its source, the command
+// that searches it, and its settings with the values to choose from.
 func newDescription(e *model.Entry, m *machine.Machine) Description {
 	d := Description{
 		Story:    describe.CommentsIn(e.Source).Story,

@@ -66,7 +66,8 @@ func (p *Path) follow(m *machine.Machine) (b *machine.Behaviour, stopped *machin
 	return b, stopped, nil
 }
 
-// followAll is like follow, but returns an error if a step is not possible.
+// followAll takes all steps of the path on m and returns the behaviour. It returns an error if the initial state does
+// not exist or a step is not possible.
 func (p *Path) followAll(m *machine.Machine) (*machine.Behaviour, error) {
 	b, stopped, err := p.follow(m)
 	if stopped != nil {
@@ -97,7 +98,7 @@ func parseInstance(m *machine.Machine, text string) machine.Instance {
 	return machine.Instance{Action: text}
 }
 
-// successors returns the response to [OpSuccessors].
+// successors returns the steps that are possible at the end of the path, as the response to [OpSuccessors].
 func (p *Path) successors(m *machine.Machine) ([]Step, error) {
 	b, err := p.followAll(m)
 	if err != nil {
@@ -105,11 +106,11 @@ func (p *Path) successors(m *machine.Machine) ([]Step, error) {
 	}
 	state := lastState(b)
 	var steps []Step
-	for _, next := range nextSteps(m, state) {
+	for _, next := range nextSteps(m, state) { // each is a behaviour of one step
 		if next.Fault != nil {
 			steps = append(steps, Step{Name: m.Instance(state, next.Labels[0]).String(), Fault: next.Fault.Error()})
 		} else {
-			steps = append(steps, stepsOf(describe.Trace(m, next))[1])
+			steps = append(steps, stepsOf(describe.Trace(m, next))[1]) // element 0 is the state before the step
 		}
 	}
 	return steps, nil
@@ -123,8 +124,10 @@ func nextSteps(m *machine.Machine, state []byte) []*machine.Behaviour {
 		next, blocked, fault := w.Step(state, label)
 		stutters := fault == nil && slices.Equal(next, state)
 		if blocked == nil && !stutters {
-			states := [][]byte{state, slices.Clone(next)}
-			steps = append(steps, &machine.Behaviour{States: states, Labels: []machine.Label{label}, Loop: -1, Fault: fault})
+			steps = append(steps, &machine.Behaviour{
+				States: [][]byte{state, slices.Clone(next)}, Labels: []machine.Label{label},
+				Loop: machine.NoLoop, Fault: fault,
+			})
 		}
 	}
 	return steps
@@ -136,13 +139,14 @@ type Drawings struct {
 	Dot   string `json:"dot"`
 }
 
+// draw returns the response to [OpDraw]: it takes the steps of the path in m, and draws the resulting trace.
 func (p *Path) draw(ctx context.Context, e *model.Entry, m *machine.Machine) (*Drawings, error) {
 	b, err := p.followAll(m)
 	if err != nil {
 		return nil, err
 	}
 	t := checker.Explain(ctx, m, b, m.Property(p.Property))
-	if t.Property != "" {
+	if t.Property != "" { // the path does violate or reach the property, so mc check can find such a trace
 		t.Command = Command(ProgramName(), e, m.Config, []string{p.Property})
 	}
 	t.Bug = e.Bug

@@ -150,10 +150,13 @@ func (r *Request) adaptPath(e *model.Entry, m *machine.Machine) (*Path, *result.
 	return path, original, nil
 }
 
-// differencesAt compares the state after a step of the original trace with a state of m.
+// differencesAt compares the state after a step of the original trace with a state of m. It ignores the fields that the
+// trace omits.
 func differencesAt(original *result.Trace, step int, m *machine.Machine, state []byte) []Difference {
+	want := original.Steps[step].Fields
+	got := original.Visible(describe.Fields(m, state))
 	var all []Difference
-	for _, d := range describe.Differences(original.Steps[step].Fields, original.Visible(describe.Fields(m, state))) {
+	for _, d := range describe.Differences(want, got) {
 		all = append(all, Difference{Name: d.Name, From: d.Want, To: d.Got})
 	}
 	return all
@@ -205,10 +208,11 @@ func (rep *Replay) stop(m *machine.Machine, b *machine.Behaviour, stopped *machi
 	}
 }
 
-// onlyStepOnLane returns the step that a lane can take in a state, or nil if it has none or several.
+// onlyStepOnLane returns the step that a lane (an actor of the spec) can take in a state, as a behaviour of one step.
+// It returns nil if the lane has no step or several.
 func onlyStepOnLane(m *machine.Machine, state []byte, lane string) *machine.Behaviour {
 	steps := slices.DeleteFunc(nextSteps(m, state), func(next *machine.Behaviour) bool {
-		return next.Fault != nil || describe.Trace(m, next).Steps[1].Lane != lane
+		return next.Fault != nil || describe.Trace(m, next).Steps[1].Lane != lane // Steps[0] is the state before
 	})
 	if len(steps) != 1 {
 		return nil

@@ -42,13 +42,14 @@ type PropertyResult struct {
 	Path     *Path          `json:"path"`
 }
 
-// meaning explains a verdict on a property, if necessary with the name of the property.
+// meaning explains a verdict in the words of the spec's author. If the property has no description, it returns its
+// name and the verdict.
 func meaning(p *machine.Property, v result.Verdict) string {
 	r := result.New(p, v)
 	switch {
 	case v == result.Holds:
 		return cmp.Or(r.Meaning, p.Name+" holds")
-	case r.Expected:
+	case r.Expected: // the description states what should be true, which is the opposite of the verdict
 		return p.Name + " is " + string(v) + "; expected: " + r.Meaning
 	}
 	return cmp.Or(r.Meaning, p.Name+" is "+string(v))
@@ -60,6 +61,7 @@ var (
 	stepTimeout       = 10 * time.Second // for a call of the spec's code, as in mc check
 )
 
+// searchOptions returns the options for the explorer's searches. They call progress with the number of distinct states.
 func searchOptions(progress func(uint64)) checker.Options {
 	return checker.Options{
 		NoCoverage: true, MaxMemory: maxMemory, StepTimeout: stepTimeout,
@@ -162,10 +164,10 @@ func firstPath(e *model.Entry, run *result.Run) *Path {
 	return cmp.Or(first(result.Failed), fault, first(result.KnownGap), first(result.Passed))
 }
 
-// assess returns the assessment that mc check prints for a selection with fixes. A default scenario
-// stands for all of them, since a fix closes an outcome only if it does so in each one.
+// assess returns the assessment that mc check prints for a selection with fixes: which outcomes (the failures that the
+// bug report describes) the fixes prevent.
 //
-// The assessment says which outcomes of the bug report, the failures that it describes, the fixes prevent.
+// If sel names a default scenario, assess searches all default scenarios, since a fix must prevent an outcome in each.
 func assess(ctx context.Context, e *model.Entry, sel machine.Selection, o checker.Options) (*traces.Assessment, error) {
 	scenarios := catalog.DefaultScenarios(e)
 	if !slices.Contains(scenarios, sel.Scenario) {

@@ -19,6 +19,6 @@ func Serve(specs []*model.Entry) {
 		}()
 		return nil
 	}))
-	worker.Call("postMessage", `"ready"`)
+	worker.Call("postMessage", `"ready"`) // in JSON, like every response; the page waits for it
 	select {}
 }

@@ -57,17 +57,17 @@ func parse(line string) (at time.Time, prefix, text string) {
 	return time.Time{}, "", line
 }
 
-// parseDateTime converts a match of dateTime to UTC. A time without a zone is taken as UTC.
+// parseDateTime returns the time, in UTC, for the submatches m of the regular expression dateTime. A time without a
+// zone is taken as UTC.
 func parseDateTime(m []string) (time.Time, error) {
-	year, month, day, clock, digits, zone := m[1], m[2], m[3], m[4], m[5], m[6]
+	year, month, day, clock, fractionDigits, zone := m[1], m[2], m[3], m[4], m[5], m[6]
 	layout, text := time.DateTime, year+"-"+month+"-"+day+" "+clock
 	if zone != "" {
 		layout += "Z0700"
 		text += strings.Replace(zone, ":", "", 1) // +02:00 becomes +0200, as the layout wants it
 	}
 	at, err := time.Parse(layout, text)
-	// digits is the fraction of a second.
-	fraction, _ := time.ParseDuration("0." + digits + "s") // digits has only digits; if it is empty, this is 0
+	fraction, _ := time.ParseDuration("0." + fractionDigits + "s") // cannot fail; without digits it is 0
 	return at.Add(fraction).UTC(), err
 }
 

@@ -45,7 +45,8 @@ func compile(text string) form {
 	return f
 }
 
-// expand returns the regular expression for a placeholder.
+// expand returns the regular expression for a placeholder in a pattern. <name> and {name} become groups with that
+// name. The placeholder * matches any text.
 func expand(arg string) string {
 	name := strings.Trim(arg, "<>{}")
 	switch arg[0] {

@@ -53,9 +53,10 @@ func (b *Batch) Append(state []byte) {
 
 // grow at least doubles the capacity.
 func (b *Batch) grow() {
-	// Grow counts from the length. The 1 makes a batch without any room grow too.
-	b.Labels = slices.Grow(b.Labels, 2*cap(b.Labels)-len(b.Labels)+1)
-	b.words = append(b.words, make([]uint64, cap(b.Labels)*b.stride-len(b.words))...)
+	capacity := 2*cap(b.Labels) + 1 // the 1 makes a capacity of 0 grow too
+	b.Labels = slices.Grow(b.Labels, capacity-len(b.Labels))
+	missingWords := cap(b.Labels)*b.stride - len(b.words)
+	b.words = append(b.words, make([]uint64, missingWords)...)
 }
 
 // DropStuttering removes the successors that equal state from the positions first to end-1. It moves the others, in

@@ -113,12 +113,13 @@ func (m *Machine) callIn(record []uint64) *Call {
 	return c
 }
 
-// progress returns a number that changes while the worker makes progress, and whether a
-// call is running.
+// progress reads the callRecord of a worker. It returns a number that changes while the worker makes progress, and
+// whether a function of the spec is running. It is marked norace because the worker writes the record without locks.
 //
 //go:norace
 func progress(record []uint64) (number uint64, calling bool) {
 	r := (*callRecord)(unsafe.Pointer(&record[0]))
-	// During one expansion only the index changes, so the number combines both.
+	// turn counts the beginnings and ends of calls, so it is odd during one. While a state is expanded, only
+	// index, the label of the current step, changes. So the number combines both.
 	return r.turn<<32 | uint64(r.index), r.turn%2 == 1
 }

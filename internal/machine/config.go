@@ -22,15 +22,16 @@ func (c Configuration) Fixes() []string {
 	return on
 }
 
-// Fixed reports whether the real fix is on and no other: it has at least one part, all its parts are on, and all
-// alternative fixes are off.
+// Fixed reports whether the real fix is on and no other. A setting that is a fix is either a part of the real fix or an
+// alternative to it. There must be at least one part, all parts must be on, and all alternatives off.
 func (c Configuration) Fixed() bool {
 	parts := 0
 	for _, s := range c.Settings {
 		if s.Part {
 			parts++
 		}
-		if s.Fix && s.Part != (s.Value == "on") {
+		on, shouldBeOn := s.Value == "on", s.Part
+		if s.Fix && on != shouldBeOn {
 			return false
 		}
 	}

@@ -25,9 +25,10 @@ func (m *Machine) NewEvaluator(properties []int) *Evaluator {
 			properties = append(properties, i)
 		}
 	}
+	const initialCapacity = 16
 	return &Evaluator{
 		Worker: m.NewWorker(), properties: properties, agenda: m.Agenda(properties),
-		steps: m.NewBatch(16), again: m.NewBatch(16),
+		steps: m.NewBatch(initialCapacity), again: m.NewBatch(initialCapacity),
 	}
 }
 
@@ -177,8 +178,8 @@ func (e *Evaluator) RecheckOften(state []byte) (fault *Fault) {
 	return fault
 }
 
-// Requested returns the given properties, sorted and without duplicates. If properties is nil, it returns those
-// that are checked by default: all but the questions.
+// Requested returns the given properties, sorted and without duplicates. If properties is nil, it returns those that
+// are checked by default: all but the optional ones, which the spec lists as Questions.
 func (m *Machine) Requested(properties []int) []int {
 	asked := slices.Clone(properties)
 	if properties == nil {

@@ -161,8 +161,9 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 	return all
 }
 
-// keyOf returns a key that is equal for the moves of the same condition of f, and the subject of that
-// condition. If f.Per is a parameter, the key is the text of its argument, or with byValue the argument itself.
+// keyOf finds the fairness condition of f that a move (an action with its arguments) counts for. f has one condition in
+// all, one per instance, or one per value of the parameter f.Per. The key identifies the condition, and the subject is
+// its name in reports. byValue must be true if that parameter ranges over the elements of a collection.
 func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, subject string) {
 	in := m.InstanceOf(move)
 	switch f.Per {
@@ -174,7 +175,7 @@ func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, subject 
 	per := slices.IndexFunc(in.Args, func(a Arg) bool { return a.Name == f.Per })
 	subject = fmt.Sprintf("%s, %s=%s", f.Name, f.Per, in.Args[per].Value)
 	if byValue {
-		return m.Argument(move, per), subject // unlike the values of a parameter, elements may have the same text
+		return m.Argument(move, per), subject // different elements may have the same text, so that is no key
 	}
 	return subject, subject
 }
@@ -243,7 +244,8 @@ func (m *Machine) validateFairness(f Fairness) error {
 			types[per[0].Typed.Type()] = true
 		}
 	}
-	// Elements are compared by value and not as text, so values of different types would never be equal.
+	// The parameter f.Per may be an element of a collection in the state, such as a message. Elements are compared by
+	// value and not as text, so values of different types would never be equal.
 	if len(types) > 1 && slices.ContainsFunc(m.actionsOf(&f), f.byElement) {
 		errs = append(errs, fmt.Errorf("fairness %s: the parameters %s have different types; want that of the elements", f.Name, f.Per))
 	}

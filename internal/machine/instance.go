@@ -111,7 +111,9 @@ func (m *Machine) Moves(state []byte, labels []Label) (all []Move) {
 	return all
 }
 
-// Label is the inverse of Move. It returns false if the state lacks the element of the move.
+// Label returns the label that stands for a move in a state. It is the inverse of [Machine.Move]. An action on the
+// elements of a collection has consecutive labels, one for each place in the collection, and Label finds the place of
+// the move's element. It returns false if the state lacks that element.
 func (m *Machine) Label(state []byte, move Move) (Label, bool) {
 	if move.Element == nil {
 		return move.Label, true
@@ -135,7 +137,7 @@ func (m *Machine) Argument(move Move, i int) any {
 	return move.Element
 }
 
-// InstanceOf returns a move as text.
+// InstanceOf returns the name of a move's action, and its arguments as text.
 func (m *Machine) InstanceOf(move Move) Instance {
 	action, at := m.Locate(move.Label)
 	a := &m.Actions[action]
@@ -150,8 +152,11 @@ func (m *Machine) InstanceOf(move Move) Instance {
 	return in
 }
 
-// Instance returns the action and arguments of a step from a state. If different elements have the
-// same text, primes distinguish them. If the state is nil, places stand for elements.
+// Instance returns the action and arguments of the step with the label l from a state.
+//
+// An action on a collection has a label for each place in it, and its last argument is the element at that place. If
+// different elements have the same text, primes distinguish them: m, m', and so on. If the state is nil, the argument
+// is the place itself.
 func (m *Machine) Instance(state []byte, l Label) Instance {
 	move := m.Move(state, l)
 	in := m.InstanceOf(move)

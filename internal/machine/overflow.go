@@ -104,8 +104,9 @@ func (l *layout) findIntegers(t reflect.Type) {
 	})
 }
 
-// wordWith returns the word of a state that contains the integer of type t at offset. That integer has the low
-// bits of value, and the rest of the word is 0. It writes to memory, so it works for any byte order.
+// wordWith returns a word of a state in which only one integer is set: the one of type t at the given byte offset in
+// the state. It gets the low bits of value. wordWith stores it through a pointer instead of shifting, so that it works
+// for any byte order.
 func wordWith(t reflect.Type, offset uintptr, value uint64) uint64 {
 	word := make([]uint64, 1)
 	v := reflect.NewAt(t, unsafe.Pointer(&Bytes(word)[offset%wordBytes])).Elem()
@@ -125,12 +126,14 @@ type experiment struct {
 // load copies the state before the step to w.probe, and gives the integer the given rank there.
 func (e *experiment) load(rank uint64) {
 	copy(e.w.probe, e.from)
-	value := rank ^ e.sign
-	others := e.from[e.word] &^ e.mask
-	e.w.probe[e.word] = others | value<<bits.TrailingZeros64(e.mask)&e.mask
+	value := rank ^ e.sign                // flipping the sign bit, if the type has one, converts a rank to a value
+	shift := bits.TrailingZeros64(e.mask) // e.mask selects the bits of the integer in its word
+	otherBits := e.from[e.word] &^ e.mask
+	e.w.probe[e.word] = otherBits | (value<<shift)&e.mask
 }
 
-// result returns the rank of the integer after the effect, if it has the given rank before.
+// result takes the step again, on a scratch copy of the state (e.w.probe) in which the integer has the given rank. It
+// returns the rank of the integer afterwards.
 func (e *experiment) result(rank uint64) uint64 {
 	e.load(rank)
 	action, at := e.w.Machine.Locate(e.by)
@@ -138,17 +141,19 @@ func (e *experiment) result(rank uint64) uint64 {
 	return e.rank(e.w.probe[e.word])
 }
 
-// enabled reports whether the guard is true if the integer has the given rank.
+// enabled reports whether the guard of the step is still true if the integer has the given rank before the step.
 func (e *experiment) enabled(rank uint64) bool {
-	e.load(rank)
-	action, at := e.w.Machine.Locate(e.by)
-	return e.w.Machine.Actions[action].falseConjunct(Pointer(e.w.probe), at) < 0
+	e.load(rank) // writes the changed state to e.w.probe
+	action, args := e.w.Machine.Locate(e.by)
+	firstFalse := e.w.Machine.Actions[action].falseConjunct(Pointer(e.w.probe), args)
+	return firstFalse < 0
 }
 
-// wraps reports whether the step, which changes the rank of the integer from a to b, wraps it. It applies the
-// effect to a neighbour of a, to see whether the effect assigns to the integer, adds to it or multiplies it.
+// wraps reports whether the integer overflows in the step, which changes its rank from a to b. A rank is a value minus
+// the smallest value of its type, so that signed integers can be treated as unsigned.
 //
-// A rank is a value minus the smallest value of its type, so that signed integers can be treated as unsigned.
+// The two ranks do not show whether the effect of the step assigns to the integer, adds to it or multiplies it. To find
+// out, wraps applies the effect again with a neighbour of a.
 func (e *experiment) wraps(a, b uint64) (wraps bool) {
 	most := e.most() // also a mask: x&most is x modulo the size of the type
 	if b == a+1 && a < most || b == a-1 && a > 0 {
@@ -203,11 +208,11 @@ func (e *experiment) sumWraps(a, b uint64) bool {
 	return small || e.enabled(last)
 }
 
-// productWraps reports whether an effect that seems to be x → factor·x + offset wraps the integer, when it changes
-// the rank from a to b.
+// productWraps reports whether the step, which has changed the rank of the integer from a to b, has overflowed in a
+// computation x → factor·x + offset. It returns false if the effect does not follow such a formula.
 //
-// A rank is a value minus the smallest value of its type, so rank-zero is the value. The operation &most reduces modulo
-// the size of the type.
+// A rank is a value minus the smallest value of its type, so subtracting the rank of 0 gives the value. The operation
+// &most reduces modulo the size of the type.
 func (e *experiment) productWraps(a, b, factor uint64) bool {
 	most, zero := e.most(), e.sign // the ranks of the largest value and of 0
 	// For x = 0, the formula gives the offset.
@@ -234,7 +239,9 @@ func (e *experiment) productWraps(a, b, factor uint64) bool {
 	return math.Abs(miss) > size/2
 }
 
-// wrapped returns the first integer of a word that a step wraps, or nil.
+// wrapped returns the first integer in one word of the state that overflows in a step, or nil. The step has the label
+// by, and leads between the states from and to. Only integers that are large (far from 0 for their type) before or
+// after the step are examined.
 func (w *Worker) wrapped(word *integerWord, from, to []uint64, by Label) *integer {
 	a, b := from[word.word], to[word.word]
 	large := word.large(a) | word.large(b)
@@ -243,6 +250,8 @@ func (w *Worker) wrapped(word *integerWord, from, to []uint64, by Label) *intege
 		if large&n.mask == 0 || (a^b)&n.mask == 0 { // it is small or unchanged
 			continue
 		}
+		// The two values alone do not show an overflow, so an experiment repeats the step with another value. It
+		// works with ranks: values minus the smallest value of the type.
 		e := experiment{integer: n, w: w, word: word.word, from: from, by: by}
 		if e.wraps(n.rank(a), n.rank(b)) {
 			return n

@@ -14,7 +14,8 @@ type Part struct {
 // byteSpan is the range of bytes from begin to end-1.
 type byteSpan struct{ begin, end int }
 
-// Parts divides a state into its visible fields and, as the last part, the rest.
+// Parts divides a state into a part for each field of [Machine.FieldNames], and a last, hidden part with all other
+// bytes.
 func (m *Machine) Parts() []Part {
 	visible := make([]bool, m.StateBytes)
 	var parts []Part

@@ -44,10 +44,9 @@ func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refineme
 
 // Fairness returns a property for each weak fairness condition of the abstract machine.
 //
-// A behaviour violates WF(A) if A stays enabled forever, but is not taken again. If each step of A
-// disables it, a behaviour in which A stays enabled forever does not take it again. Then WF(A) says
-// that A is disabled again and again, which is a property of single states. The predicate panics with a
-// *Fault if a step of A leaves A enabled.
+// WF(A) demands that A is taken again and again, or is disabled again and again. Fairness assumes that each step of A
+// disables A. Then the first case implies the second, so each property only demands "always eventually A is disabled".
+// Its predicate panics with a *Fault if the assumption is false.
 func (r *Refinement) Fairness() (all []Property) {
 	for _, c := range r.Abstract.Conditions() {
 		all = append(all, Property{
@@ -59,8 +58,11 @@ func (r *Refinement) Fairness() (all []Property) {
 	return all
 }
 
-// disabled reports whether no instance of c leads from the abstract state for s to a different one. It panics
-// with a *Fault if c is still enabled after one of its steps: see [Refinement.Fairness].
+// disabled reports whether c, a fairness condition of the abstract spec, is disabled in the abstract state for s: none
+// of its steps leads to a different state.
+//
+// [Refinement.Fairness] assumes that each step of c disables c. disabled checks that too, and panics with a *Fault if
+// c is still enabled after one.
 func (r *Refinement) disabled(c *Condition, s unsafe.Pointer) bool {
 	v := r.views.Get().(*view)
 	r.mapTo(s, v.from)
@@ -68,7 +70,8 @@ func (r *Refinement) disabled(c *Condition, s unsafe.Pointer) bool {
 	for i, next := range successors {
 		copy(v.from, next)
 		if again, _ := v.stepsOf(c); again != nil {
-			start := v.to // v.from no longer has the abstract state for s
+			// The message needs the abstract state for s, which the loop has overwritten. So map s again.
+			start := v.to // an unused buffer
 			r.mapTo(s, start)
 			first, second := r.Abstract.Instance(start, labels[i]), r.Abstract.Instance(next, again[0])
 			panic(&Fault{Kind: StaysEnabled, Where: c.Name, What: fmt.Sprintf("%s is enabled after %s", second, first)})
@@ -92,17 +95,19 @@ func (r *Refinement) allowsStep(s, t unsafe.Pointer) bool {
 	r.mapTo(s, v.from)
 	r.mapTo(t, v.to)
 	stutters := string(v.from) == string(v.to)
-	allowed := stutters || v.step(nil) != noLabel
+	var anyLabel []bool // nil: every step of the abstract machine counts
+	allowed := stutters || v.step(anyLabel) != noLabel
 	r.views.Put(v)
 	return allowed
 }
 
-// allowsInitial reports whether the abstract state for s is initial.
+// allowsInitial reports whether s maps to an initial state of the abstract machine.
 func (r *Refinement) allowsInitial(s []byte) bool {
 	v := r.views.Get().(*view)
 	defer r.views.Put(v)
-	r.mapTo(unsafe.Pointer(unsafe.SliceData(s)), v.from)
-	return slices.ContainsFunc(r.Abstract.Init, func(a []byte) bool { return string(a) == string(v.from) })
+	mapped := v.from // the view only lends its buffer
+	r.mapTo(unsafe.Pointer(unsafe.SliceData(s)), mapped)
+	return slices.ContainsFunc(r.Abstract.Init, func(a []byte) bool { return string(a) == string(mapped) })
 }
 
 // setRefinementPredicate sets the kind and predicate of a property with a refinement. Usually it becomes a step

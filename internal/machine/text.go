@@ -27,7 +27,8 @@ func Addressable(value any) reflect.Value {
 
 // TextOf is Text for an addressable value.
 func TextOf(v reflect.Value) string {
-	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem() // it may be an unexported field
+	// v.Interface panics for an unexported field, but not for a new Value at the same address.
+	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem()
 	var parts []string
 	switch {
 	case v.Type().Implements(stringer): // it prints itself, below

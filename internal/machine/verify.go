@@ -8,11 +8,12 @@ import (
 	"mc/internal/temporal"
 )
 
-// Verify returns nil if the behaviour reaches the goal: in its last state, its last
-// step, or, if the property is temporal, its loop. Without a loop, a temporal property must be violated
-// whatever follows. The error describes what is missing.
+// Verify returns nil if b is a behaviour of the spec that reaches the goal, such as the violation of a property.
+// Otherwise the error describes what is missing. Verify uses only the behaviour, so it can check the result of a search
+// independently.
 //
-// Verify uses only the behaviour, so it can verify the result of a search.
+// The last state or the last step must reach the goal. For a temporal property, the loop must reach it; if there is no
+// loop, every continuation of b must violate the property.
 func (m *Machine) Verify(b *Behaviour, goal Goal) error {
 	if err := m.Replay(b); err != nil {
 		return err
@@ -29,7 +30,7 @@ func (m *Machine) StepsToGoal(b *Behaviour, goal Goal) (steps int, err error) {
 	e := m.NewEvaluator(nil)
 	needsLasso := !goal.SpecFault && b.Loop != NoLoop && m.Properties[goal.Property].Kind.Temporal()
 	if !needsLasso {
-		for n := range b.Labels {
+		for n := range b.Labels { // try the first n steps, from 0 to all but one
 			if e.VerifyPrefix(b, n, goal) == nil {
 				return n, nil
 			}
@@ -135,7 +136,8 @@ type LoopState struct {
 	Taken   []Move // enabled instances that lead to the next state
 }
 
-// ConditionsOn returns the fairness conditions that a loop must satisfy.
+// ConditionsOn returns the fairness conditions that a loop must satisfy. They depend on the loop, because an action
+// that is fair for each element of a collection has a condition for each element with an enabled step.
 func (m *Machine) ConditionsOn(loop []LoopState) []Condition {
 	var moves []Move
 	for _, s := range loop {
@@ -166,15 +168,19 @@ func (e *Evaluator) Loop(b *Behaviour) (loop []LoopState, _ *Fault) {
 	return loop, nil
 }
 
-// Lasso returns the values of the temporal property's predicates along a behaviour. If it has no loop, it
-// stays in its last state.
+// Lasso evaluates the predicates of a temporal property in each state of a behaviour. A behaviour without a loop counts
+// as one that stays in its last state forever.
 func (e *Evaluator) Lasso(b *Behaviour, property int) (l temporal.Lasso, _ *Fault) {
+	last := b.Steps() // the index of the last state
 	l.Loop = b.Loop
 	if b.Loop == NoLoop {
-		l.Loop = b.Steps()
+		l.Loop = last
 	}
-	// The last state repeats the one at l.Loop, so it is left out unless it is the whole loop.
-	for _, state := range b.States[:max(l.Loop+1, b.Steps())] {
+	end := last + 1
+	if l.Loop < last { // leave out the last state: it only repeats the one at which the loop begins
+		end = last
+	}
+	for _, state := range b.States[:end] {
 		v, fault := e.Values(property, state)
 		if fault != nil {
 			return l, fault

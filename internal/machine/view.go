@@ -15,10 +15,12 @@ type view struct {
 	expanded []byte // the state whose successors are in steps, or empty
 }
 
-// viewsOf returns a pool of views, since each goroutine needs its own.
+// viewsOf returns a pool of views. A view has the scratch memory to find the steps between two states, so each
+// goroutine needs its own.
 func viewsOf(m *Machine) *sync.Pool {
+	const initialCapacity = 16
 	return &sync.Pool{New: func() any {
-		return &view{Worker: m.NewWorker(), from: m.newState(), to: m.newState(), steps: m.NewBatch(16)}
+		return &view{Worker: m.NewWorker(), from: m.newState(), to: m.newState(), steps: m.NewBatch(initialCapacity)}
 	}}
 }
 
@@ -101,12 +103,14 @@ func (m *Machine) limitToActions(p *Property) error {
 // AppliesTo reports whether the step invariant is limited to some actions (p.Of), and the given one is among them.
 func (p *Property) AppliesTo(action string) bool { return namesAction(p.Of, action) }
 
-// RelabelLastStep gives the last step of b the label of an action in p.Of that leads to the same
-// state, if there is one.
+// RelabelLastStep attributes the last step of the counterexample b to one of the actions that the step invariant p is
+// about (p.Of), if one of them leads to the same state. Several actions may lead there, and a search records only the
+// first.
 func (p *Property) RelabelLastStep(b *Behaviour) {
 	defer func() { _ = recover() }() // only a spec that is not deterministic fails here
 	n := b.Steps()
-	if l := p.labelOf(Pointer(Words(b.States[n-1])), Pointer(Words(b.States[n]))); l != noLabel {
+	from, to := Pointer(Words(b.States[n-1])), Pointer(Words(b.States[n]))
+	if l := p.labelOf(from, to); l != noLabel {
 		b.Labels[n-1] = Label(l)
 	}
 }

@@ -92,8 +92,8 @@ func (w *Worker) Expand(state []byte, out *Batch) *Fault {
 		if hadRoom := w.expansion.count < len(w.expansion.labels); hadRoom {
 			return fault
 		}
-		// Probably Expansion.Next panicked because the batch was full, so try again with more room. Testing
-		// for room before each successor would take longer.
+		// The batch was full. For speed, Expansion.Next does not test for room, but panics, which looks like a fault.
+		// Try again with more room: a real fault of the spec occurs again.
 		out.grow()
 	}
 }
@@ -160,6 +160,7 @@ func (w *Worker) findWriter(state []byte) *Fault {
 			if !equalWords(w.from, Words(state)) {
 				l := a.First + Label(n)
 				where := "guard of " + w.Machine.Instance(state, l).String()
+				// Label and InStep let a trace end with the step. Call lets tools find the action in the source.
 				return &Fault{Kind: Writes, Where: where, Label: l, InStep: true, Call: &Call{Label: l}}
 			}
 		}
@@ -215,7 +216,9 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 	return Bytes(w.step), nil, w.wrapFault(Words(state), w.step, by)
 }
 
-// StepByMove is like [Worker.Step], but takes a move, which means the same in all states.
+// StepByMove takes the step of a move (an action with its arguments) from a state. It returns the successor, or what
+// blocks the step, or a fault of the spec. A move that acts on an element of a collection is blocked if the state lacks
+// that element.
 func (w *Worker) StepByMove(state []byte, move Move) (next []byte, blocked *Blocker, fault *Fault) {
 	l, ok := w.Machine.Label(state, move)
 	if !ok {

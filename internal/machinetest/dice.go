@@ -44,7 +44,8 @@ type DiceAction struct {
 	Writes        int
 }
 
-// Take returns the successor, without using package model.
+// Take returns the state after the action, and whether the action is enabled in d. It does not use package model, so
+// tests can compare a machine with it.
 func (a *DiceAction) Take(d Dice) (Dice, bool) {
 	if a.Guard.Of(&d) == 0 {
 		return d, false
@@ -54,8 +55,11 @@ func (a *DiceAction) Take(d Dice) (Dice, bool) {
 	return d, true
 }
 
-// NewDice returns a random machine and its parts: 3 to 6 actions, and the table of its invariant. The invariant is
-// false where that table has the value 2.
+// NewDice returns a random machine for tests, with its 3 to 6 actions and the table of its invariant. A table is a
+// random function of two fields of the state.
+//
+// The tables of the guards and of the invariant have the values 0 to 2. A guard is false at 0 and the invariant at 2,
+// so each holds in about two thirds of the states.
 func NewDice(t testing.TB, r *rand.Rand) (m *machine.Machine, actions []*DiceAction, bad *Table) {
 	t.Helper()
 	bad = newTable(r, 3)

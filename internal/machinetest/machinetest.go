@@ -32,7 +32,8 @@ func Find(t testing.TB, all []*model.Entry, name string) *model.Entry {
 	return all[i]
 }
 
-// Safety returns the properties that are not temporal.
+// Safety returns the indices of the properties that are not temporal. The result is never nil, which would select the
+// default properties in a search.
 func Safety(m *machine.Machine) []int {
 	all := []int{}
 	for i, p := range m.Properties {

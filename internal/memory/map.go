@@ -26,24 +26,24 @@ const (
 	mostSpareBytes = 1 << 25
 )
 
-// reuse returns zeroed spare words, or nil.
-func reuse(words int) []uint64 {
+// reuse takes a released slice of n words from the spare ones, and returns it zeroed. It returns nil if there is none.
+func reuse(n int) []uint64 {
 	spare.Lock()
 	defer spare.Unlock()
-	all := spare.words[words]
-	if len(all) == 0 {
+	free := spare.words[n]
+	if len(free) == 0 {
 		return nil
 	}
-	w := all[len(all)-1]
-	spare.words[words] = all[:len(all)-1]
-	spare.bytes -= words * WordBytes
+	w := free[len(free)-1]
+	spare.words[n] = free[:len(free)-1]
+	spare.bytes -= n * WordBytes
 	clear(w)
 	return w
 }
 
-// keep adds released words to the spare ones, unless they are too large or there are enough. It reports whether it
-// did.
-func keep(w []uint64) bool {
+// keepForReuse adds released words to the spare ones, unless they are too large or there are enough. It reports whether
+// it did.
+func keepForReuse(w []uint64) bool {
 	bytes := len(w) * WordBytes
 	spare.Lock()
 	defer spare.Unlock()
@@ -76,7 +76,7 @@ func allocate(words int) ([]uint64, error) {
 
 // Release frees all words of one Allocate call.
 func Release(w []uint64) {
-	if len(w) == 0 || keep(w) {
+	if len(w) == 0 || keepForReuse(w) {
 		return
 	}
 	if err := unix.Munmap(Bytes(w)); err != nil {

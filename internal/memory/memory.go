@@ -28,9 +28,9 @@ func Recovered(r any) error {
 	return out
 }
 
-// Limit returns the bytes that a search may use if it is allowed the given number, where 0 means any. That is
-// less on 32-bit systems and under ulimit -v or -d. The Go runtime ends the process if it finds no address
-// space, so half of what is left is kept for it.
+// Limit caps a memory limit, in bytes, at half of the free address space. 0 means no limit, both in the argument and
+// in the result. Address space is scarce on 32-bit systems and under ulimit -v or -d. The other half is kept for the Go
+// runtime, which ends the process if it finds none.
 func Limit(bytes int64) int64 {
 	room := addressRoom()
 	if bits.UintSize == 32 {

@@ -53,14 +53,15 @@ const (
 	mostCompared = 8    // maximum number of states to compare with
 )
 
-// NewFinder returns a Finder for a state. It compares the state with the others
-// first.
+// NewFinder returns a Finder that explains why instances are not enabled in a state. The Finder compares that state
+// with the given other states, and with nearby ones, which NewFinder finds by short searches.
 func NewFinder(m *machine.Machine, state []byte, others [][]byte) *Finder {
 	o := &Finder{m: m, eval: m.NewWorker(), state: state, parts: m.Parts(), others: others}
 	var nearby [][]byte
-	returned := o.run(func(o Finder) { nearby = o.nearby() })
+	// The searches call the spec, which may hang. So they run on a copy of o, with a timeout.
+	returned := o.run(func(clone Finder) { nearby = clone.nearby() })
 	if returned {
-		o.others = nearby
+		o.others = nearby // begins with the given ones
 	}
 	return o
 }
@@ -139,14 +140,17 @@ func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
 	return found
 }
 
-// passes reports whether, in s, the guard of an instance is true up to and including the given conjunct. If that is
-// negative, the whole guard must be true. The label is that of the instance in o.state.
+// passes reports whether, in s, the guard of an action instance is true up to and including the conjunct with the given
+// index. If the index is negative, the whole guard must be true. l is the label of the instance in o.state.
 func (o *Finder) passes(s []byte, l machine.Label, conjunct int) bool {
 	l, exists := o.m.Label(s, o.m.Move(o.state, l)) // the same move can have another label in s
 	_, blocked, fault := o.eval.Step(s, l)
-	// A fault in the effect comes after the guard, but it cannot be distinguished from
-	// a fault in the guard.
-	return exists && fault == nil && (blocked == nil || conjunct >= 0 && blocked.Conjunct > conjunct)
+	// Any fault counts as a false guard, since Step does not report whether the guard or the effect has caused it.
+	if !exists || fault != nil {
+		return false
+	}
+	// blocked is the first false conjunct, or nil if the guard is true.
+	return blocked == nil || conjunct >= 0 && blocked.Conjunct > conjunct
 }
 
 // minimize takes a state s in which the guard of an instance passes the given conjunct. It sets as many parts of s as

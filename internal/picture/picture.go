@@ -25,8 +25,8 @@ func NewLayout(pictures ...[]machine.Row) Layout {
 	for _, row := range slices.Concat(pictures...) {
 		l.LabelWidth = max(l.LabelWidth, plain.Width(row.Label))
 		for _, box := range row.Boxes {
-			if box.Column > 0 {
-				l.First = min(cmp.Or(l.First, box.Column), box.Column)
+			if box.Column > 0 { // the other boxes follow the columns, and need no common width
+				l.First = min(cmp.Or(l.First, box.Column), box.Column) // l.First is 0 until a column is found
 				l.Last = max(l.Last, box.Column)
 				l.CellWidth = max(l.CellWidth, plain.Width(box.Text))
 			}

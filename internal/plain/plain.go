@@ -35,8 +35,9 @@ func EscapeUnprintable(s string) string {
 	return b.String()
 }
 
-// escapeWorkflowCommands escapes ##[command], and ::command at the start of any word: after
-// wrapping, it could be at the start of a line.
+// escapeWorkflowCommands escapes text that GitHub Actions would execute if it appeared in a log: ##[command] anywhere,
+// and ::command at the start of a line. Wrapping can move any word there, so it escapes :: at the start of every word.
+// It replaces the first character by its hexadecimal escape.
 func escapeWorkflowCommands(s string) string {
 	s = strings.ReplaceAll(s, "##[", `\x23#[`)
 	if strings.HasPrefix(s, "::") {

@@ -67,7 +67,7 @@ func cutWord(word string, width int) (head, tail string) {
 	}
 	if i := strings.LastIndexAny(word[:end], ".,:;/)]}"); i >= end/2 {
 		end = i + 1
-	} else if i := lastCamelHump(word[:end+1]); i >= end/2 {
+	} else if i := lastCamelHump(word[:end+1]); i >= end/2 { // the capital begins the tail, so it need not fit
 		end = i
 	}
 	return word[:end], word[end:]

@@ -64,20 +64,21 @@ func (r *Run) Require() {
 	}
 }
 
-// Decide replaces incomplete results of r by those with a verdict. It ignores results for other
-// properties, and never changes a verdict.
+// Decide copies results into r for the properties that are still Incomplete there. It ignores results that are
+// Incomplete themselves, and those for properties that r lacks.
 func (r *Run) Decide(results []Result) {
 	for _, found := range results {
 		own := r.Result(found.Property)
 		if own != nil && own.Verdict == Incomplete && found.Verdict != Incomplete {
-			found.Required = own.Required
+			found.Required = own.Required // it comes from Run.Require, not from a search
 			*own = found
 		}
 	}
 }
 
-// Settle copies the counts and all else from the run of a search to r, except for the list of
-// obligations: that only changes as by [Run.Decide]. Results that stay incomplete get a Reason.
+// Settle completes r, which so far lists the properties to decide, with the outcome of a search. It copies all fields
+// of search except Results. Instead, the incomplete results of r take the verdicts of the search (see [Run.Decide]),
+// and those that stay incomplete get a Reason.
 func (r *Run) Settle(search *Run) {
 	obligations := r.Results
 	*r = *search
@@ -90,9 +91,10 @@ func (r *Run) Settle(search *Run) {
 	}
 }
 
-// explainUndecided sets the Reason of an incomplete result of r, and whether it is Abandoned.
+// explainUndecided sets the Reason of an incomplete result of r. It marks the result as Abandoned if the search ended
+// normally at the violation of another property.
 func (r *Run) explainUndecided(res *Result) {
-	endedEarly := cmp.Or(r.Crash, r.Incomplete)
+	endedEarly := cmp.Or(r.Crash, r.Incomplete) // the reason, or "" if the search ended normally
 	leftOut := slices.IndexFunc(r.LeftOut, func(l LeftOut) bool { return l.Property == res.Property })
 	res.Abandoned = endedEarly == "" && r.Has(Failed)
 	switch {

@@ -59,8 +59,8 @@ type Run struct {
 	Command string `json:"command,omitempty"`
 }
 
-// NewRun returns a run without any counts. The given properties, or the guarantees if
-// nil, are incomplete.
+// NewRun returns the run of a search that has not begun: all counts are 0, and each of the given properties has the
+// verdict Incomplete. If properties is nil, it takes those that are checked by default.
 func NewRun(m *machine.Machine, properties []int) *Run {
 	r := &Run{Machine: m, Spec: m.Name, Config: m.Config, Counts: Counts{StateBytes: m.StateBytes}}
 	for _, p := range m.Requested(properties) {
@@ -81,7 +81,7 @@ func (r *Run) AddSteps(steps []uint64) {
 	for i := range r.Actions {
 		c := &r.Actions[i]
 		a := r.Machine.Actions[r.Machine.Action(c.Action)]
-		for _, n := range steps[a.First:][:a.Instances] {
+		for _, n := range steps[a.First:][:a.Instances] { // the labels of an action are consecutive
 			c.Steps += n
 		}
 		if c.Steps == 0 {
@@ -232,9 +232,10 @@ type Neglect struct {
 	Conditions []string `json:"conditions,omitempty"` // names of the declared conditions on its enabled instances
 }
 
-// AttributeSteps completes the results of step invariants that are limited to some actions, and
-// returns r. Such a property holds vacuously if its actions are never taken. The last step of its
-// counterexample must be one of them, but a search names the first action that leads to the state.
+// AttributeSteps completes the results of step invariants that apply only to some actions (Property.Of), and returns r.
+// It marks such a property as vacuous if its actions are never taken. It also relabels the last step of a
+// counterexample with one of these actions: several actions may lead to the same state, and the search has recorded the
+// first.
 func (r *Run) AttributeSteps() *Run {
 	for i := range r.Results {
 		res := &r.Results[i]

@@ -95,13 +95,17 @@ func (f Field) Compare(g Field) (removed, added []string) {
 			added = append(added, e)
 		}
 	}
-	return append(removed, rest...), added
+	if len(rest) == 0 {
+		return nil, added
+	}
+	return rest, added
 }
 
 // Length returns the number of steps of the behaviour, including skipped ones.
 func (t *Trace) Length() int { return t.Skipped + len(t.Steps) - 1 }
 
-// Visible returns the fields of a state that are part of the trace.
+// Visible returns those fields of a state that the trace shows. A trace with too many fields omits the same ones from
+// all its steps.
 func (t *Trace) Visible(state []Field) []Field {
 	if t.Omitted == 0 {
 		return state
@@ -120,7 +124,8 @@ type Flow struct {
 	Messages []machine.Message `json:"messages,omitempty"`
 }
 
-// Instances returns the instances of the trace's steps.
+// Instances returns the action and the arguments of each step of the trace. It skips Steps[0], which is only the first
+// state.
 func (t *Trace) Instances() []machine.Instance {
 	all := make([]machine.Instance, len(t.Steps)-1)
 	for i := range all {

@@ -25,7 +25,8 @@ func IfFound(k machine.Kind) Verdict {
 	return Violated
 }
 
-// IfNotFound returns the verdict for a property to whose [machine.Goal] no behaviour leads.
+// IfNotFound returns the verdict on a property of kind k after a complete search has found nothing: no state that
+// satisfies a witness, or no counterexample to any other property.
 func IfNotFound(k machine.Kind) Verdict {
 	if k == machine.Witness {
 		return Unreachable
@@ -37,13 +38,17 @@ func IfNotFound(k machine.Kind) Verdict {
 func New(p *machine.Property, v Verdict) Result {
 	r := Result{Property: p.Name, Kind: p.Kind, Meaning: Meaning(p, v), Verdict: v, Location: p.Location()}
 	if v == Violated {
-		r.Gap = p.Gap
+		r.Gap = p.Gap // why the fix leaves it violated, if the spec lists that as known
 	}
-	r.Expected = r.Meaning != "" && (v == Unreachable || v == Violated && p.Violated == "")
+	// Meaning describes what should be true, not what has happened, if a witness is unreachable or if a violated
+	// property has no text for its violation (p.Violated).
+	describesExpectation := v == Unreachable || v == Violated && p.Violated == ""
+	r.Expected = r.Meaning != "" && describesExpectation
 	return r
 }
 
-// Meaning explains a verdict: what is wrong if the property is violated, or else what it promises.
+// Meaning returns the text that explains a verdict. For a violation, that is p.Violated, the spec's description of what
+// is wrong. Otherwise, or if the spec has none, it is p.Doc, which describes what the property promises.
 func Meaning(p *machine.Property, v Verdict) string {
 	if v == Violated && p.Violated != "" {
 		return p.Violated

@@ -77,9 +77,9 @@ var identity = func() (to [machine.MaxMembers]uint8) {
 
 // rename applies the renaming c.renamingOf[set] to the members of a set in a state.
 func (c *Canonizer) rename(set int, words []uint64) {
-	c.current = set // for protect, if the function panics
+	c.current = set // so that protect can name the set if the spec's function panics
 	c.renamers[set](machine.Pointer(words), &c.renamingOf[set])
-	c.m.ClearPadding(words)
+	c.m.ClearPadding(words) // the spec's function may have written to the padding, and states are compared as bytes
 }
 
 // exchange renames the members i and j of a set to each other.
@@ -208,7 +208,8 @@ func (c *Canonizer) tryOrders(index int) bool {
 // permute tries all orders of the members of c.runs[index] from the position from on, and for each, all orders of the
 // later runs. It restores the order afterwards, unless it is stopped and returns false.
 //
-// A run is a range of members that sorting could not tell apart.
+// A run is a range of members that sorting could not tell apart. Within it, members form a group if exchanging them
+// does not change the state.
 func (c *Canonizer) permute(index, from int) bool {
 	r := c.runs[index]
 	if from >= r.to-1 { // only one member is left
@@ -218,8 +219,7 @@ func (c *Canonizer) permute(index, from int) bool {
 	triedGroups := 0 // a bit for each
 	for i := from; i < r.to; i++ {
 		if triedGroups>>groupOf[i]&1 != 0 {
-			// An equivalent member has been at this position. Exchanging the two does not change
-			// the state, so this one would give the same renamings.
+			// Another member of its group has been at this position, so this one would give the same renamings.
 			continue
 		}
 		triedGroups |= 1 << groupOf[i]
@@ -233,7 +233,8 @@ func (c *Canonizer) permute(index, from int) bool {
 	return true
 }
 
-// swap exchanges the members at two places in the renaming that is being tried.
+// swap exchanges the members at places i and j of a symmetric set in c.work, the renamed state that is being tried.
+// Each member stays in its group of equivalent members, so c.groupOf changes too.
 func (c *Canonizer) swap(set, i, j int) {
 	if i != j {
 		c.exchange(set, i, j, c.work)

@@ -47,7 +47,7 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 	if all := Renamings(c.m); all-1 <= most { // number 0 is the identity, which needs no comparison
 		for number := uint64(1); number < all; number++ {
 			if fault := x.compare(x.numbered(number)); fault != nil {
-				return x.attribute(number, fault)
+				return x.blameSet(number, fault)
 			}
 		}
 		return nil
@@ -55,7 +55,7 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 	for range most {
 		number := r.Uint64()
 		if fault := x.compare(x.numbered(number)); fault != nil {
-			return x.attribute(number, fault)
+			return x.blameSet(number, fault)
 		}
 	}
 	return nil
@@ -128,7 +128,7 @@ func (c *Canonizer) checkRotationsOf(set int, state []byte, property int) *machi
 		}
 		rotatedValues, fault := c.worker.Values(property, c.rotated)
 		if rotatedValues != values || fault != nil {
-			return c.asymmetryIn(&machine.Call{Kind: machine.CallProperty, Property: property})
+			return c.asymmetryFault(&machine.Call{Kind: machine.CallProperty, Property: property})
 		}
 	}
 	return nil
@@ -151,8 +151,8 @@ func (x *comparison) compareWithImages(orbit *machine.Tree, at int) *machine.Fau
 				return fault
 			}
 			const noLabel = 0 // a renaming is no step
-			// compare has left the image in x.states, at the position renaming.
-			orbit.Add(x.states.State(renaming), noLabel, at)
+			// compare has left the image in x.states, at the position renamedState.
+			orbit.Add(x.states.State(renamedState), noLabel, at)
 		}
 	}
 	return nil
@@ -163,11 +163,11 @@ func (x *comparison) numbered(number uint64) func(state []byte) *machine.Fault {
 	return func(state []byte) *machine.Fault { return x.Rename(state, number) }
 }
 
-// attribute finds the symmetric set that causes a fault in the renaming with the given number. It renames one set
-// after the other, and returns the first fault that this causes, with Fault.Set.
+// blameSet finds the symmetric set that causes a fault in the renaming with the given number. It renames one set
+// after the other, and returns the first fault that occurs, with the name of that set in Fault.Set.
 //
 // The number has one digit for each set, lowest first. The base of a digit is the number of renamings of that set.
-func (x *comparison) attribute(number uint64, fault *machine.Fault) *machine.Fault {
+func (x *comparison) blameSet(number uint64, fault *machine.Fault) *machine.Fault {
 	// The search was interrupted, which is no fault of any set.
 	if fault == Stopped {
 		return fault
@@ -177,7 +177,7 @@ func (x *comparison) attribute(number uint64, fault *machine.Fault) *machine.Fau
 	for _, set := range x.m.Symmetry {
 		base := renamingsOf(set)
 		oneSet := comparison{Canonizer: x.Canonizer, properties: x.properties, state: state}
-		found := oneSet.expand()
+		found := oneSet.expand() // computes the successors, which compare needs
 		if found == nil {
 			digit := number % base
 			// With all other digits 0, the renaming changes only this set.
@@ -189,8 +189,8 @@ func (x *comparison) attribute(number uint64, fault *machine.Fault) *machine.Fau
 			return found
 		}
 		number, placeValue = number/base, placeValue*base
-		// This set is not the cause. Go on from the renamed state, which compare has left in this buffer.
-		state = slices.Clone(oneSet.states.State(renaming))
+		// This set is not the cause. Go on from the renamed state, which compare has left at the position renamedState.
+		state = slices.Clone(oneSet.states.State(renamedState))
 	}
 	return fault
 }
@@ -214,7 +214,7 @@ type comparison struct {
 // The positions in comparison.states.
 const (
 	ownRepresentative = iota
-	renaming          // the one that was compared last
+	renamedState      // the one that was compared last
 	otherRepresentative
 	positions // their number
 )
@@ -249,8 +249,7 @@ func (x *comparison) expand() (fault *machine.Fault) {
 // compare compares x.state with the state into which rename turns it: their representatives, whether they are within
 // the bound, their steps, and their properties. It returns a fault if they differ.
 func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.Fault {
-	// The constant renaming is the position of a buffer in x.states.
-	other := x.states.State(renaming)
+	other := x.states.State(renamedState)
 	copy(other, x.state)
 	if fault := rename(other); fault != nil {
 		return fault
@@ -270,7 +269,7 @@ func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.
 	}
 	if within != x.within {
 		// The bound treats members differently.
-		return x.asymmetryIn(&machine.Call{Kind: machine.CallWithin})
+		return x.asymmetryFault(&machine.Call{Kind: machine.CallWithin})
 	}
 	return x.compareProperties(other)
 }
@@ -283,24 +282,26 @@ func (x *comparison) compareProperties(other []byte) *machine.Fault {
 			terminal, fault := x.worker.Terminal(x.state)
 			otherTerminal, otherFault := x.worker.Terminal(other)
 			if terminal != otherTerminal || (fault == nil) != (otherFault == nil) {
-				return x.asymmetryIn(&machine.Call{Kind: machine.CallTerminal})
+				return x.asymmetryFault(&machine.Call{Kind: machine.CallTerminal})
 			}
 		}
 		values, fault := x.worker.Values(p, x.state)
 		otherValues, otherFault := x.worker.Values(p, other)
 		if values != otherValues || (fault == nil) != (otherFault == nil) {
-			return x.asymmetryIn(&machine.Call{Kind: machine.CallProperty, Property: p})
+			return x.asymmetryFault(&machine.Call{Kind: machine.CallProperty, Property: p})
 		}
 	}
 	return nil
 }
 
-// compareRepresentatives compares the representative of the state with that of its renaming.
+// compareRepresentatives returns a fault unless x.state and other, a renaming of it, have the same representative. That
+// is the one state that a search stores for all renamings. The representative of x.state must already be in x.states,
+// at the position ownRepresentative.
 func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
 	if x.skipRepresentatives {
 		return nil
 	}
-	representative := x.states.State(otherRepresentative)
+	representative := x.states.State(otherRepresentative) // scratch space, since Canonize works in place
 	copy(representative, other)
 	if fault := x.Canonize(representative); fault != nil {
 		return fault
@@ -312,7 +313,8 @@ func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
 		Kind: machine.Asymmetric, Where: machine.WhereRename,
 		What: "a state and its renaming have different representatives: " +
 			"the renaming function does not compose, or renames an integer that has no identifier type of its own",
-		// Wrong sort keys can be the cause. Name their fields, so that the search can start again without them.
+		// Canonize sorts the members of a symmetric set by some fields, the sort keys. Wrong keys can be the cause.
+		// Name their fields, so that the search can start again without them.
 		Keys: x.sortKeys.misleading(machine.Words(x.state), machine.Words(other)),
 	}
 }
@@ -338,7 +340,7 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 			violated, fault := x.worker.CheckStep(x.state, x.steps.State(i), []int{p})
 			otherViolated, otherFault := x.worker.CheckStep(other, renamedSuccessor, []int{p})
 			if violated != otherViolated || (fault == nil) != (otherFault == nil) {
-				return x.asymmetryIn(&machine.Call{Kind: machine.CallProperty, Property: p})
+				return x.asymmetryFault(&machine.Call{Kind: machine.CallProperty, Property: p})
 			}
 		}
 	}
@@ -360,8 +362,8 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 	return nil
 }
 
-// sameSuccessors reports whether the renamed successors of the state by an action are the successors of
-// the renaming. It ignores the fields of one variable, if that is not "".
+// sameSuccessors reports whether taking an action and then renaming the members gives the same states as renaming first
+// and then taking the action. If ignored is not "", it names a state variable that the comparison leaves out.
 func (x *comparison) sameSuccessors(action int, ignored string) bool {
 	successors := func(b *machine.Batch) map[string]bool {
 		set := map[string]bool{}
@@ -389,9 +391,9 @@ func (x *comparison) variableOf(field int) string {
 	return array
 }
 
-// diagnose returns the likely reasons why the successors by an action differ in the renaming. A variable is a suspect
-// if the successors are the same without it. If renaming never changes a suspect, the spec has probably forgotten to
-// rename it.
+// diagnose returns the likely reasons why an action is not symmetric: renaming the members before the action gives
+// other states than renaming them after it. A state variable is a suspect if the difference vanishes without it. If
+// renaming never changes a suspect, the spec has probably forgotten to rename it.
 func (x *comparison) diagnose(action int) string {
 	var suspects []string        // variables apart from which the successors are the same
 	renamed := map[string]bool{} // variables that the renaming changes in some successor
@@ -407,7 +409,7 @@ func (x *comparison) diagnose(action int) string {
 		}
 	}
 	forgotten := slices.DeleteFunc(slices.Clone(suspects), func(variable string) bool { return renamed[variable] })
-	// All suspects are renamed, so one may be renamed too often: where its 0 means "none", not the first member.
+	// If the spec renames all suspects, it may wrongly rename a 0 that means "none" as if it were the first member.
 	if len(forgotten) == 0 && len(suspects) > 0 {
 		return "it treats members differently, or " + strings.Join(suspects, " or ") + " is also renamed where 0 means none"
 	}
@@ -423,7 +425,7 @@ func (x *comparison) hashOfSteps(b *machine.Batch) (sum uint64) {
 	return sum
 }
 
-// asymmetryIn returns the fault of a function whose value changes if the members are renamed.
-func (c *Canonizer) asymmetryIn(call *machine.Call) *machine.Fault {
+// asymmetryFault returns the fault of a function whose value changes if the members are renamed.
+func (c *Canonizer) asymmetryFault(call *machine.Call) *machine.Fault {
 	return c.m.FaultIn(call, machine.NamesMember, "it has different values in a state and its renaming")
 }

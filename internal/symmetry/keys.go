@@ -56,18 +56,25 @@ const (
 	maxElements = 1 << 14 // remembered for each container
 )
 
-// newSortKeys prepares the keys by which the members of symmetric sets are sorted. A key is a sum of weights, which the
-// bits of a state and the elements of its containers (Seq, Bag, Optional) contribute. It finds the containers, and
-// computes the weights of all other bits.
+// newSortKeys prepares the keys by which the members of symmetric sets are sorted. The key of a member is a sum of
+// weights, which are hashes of its role in each part of a state. A part is an element of a container (Seq, Bag,
+// Optional), or a bit outside the containers. newSortKeys finds the containers, and computes the weights of the bits.
 func newSortKeys(c *Canonizer) *sortKeys {
-	k := &sortKeys{canonizer: c, weightedBits: make([]uint64, len(c.work)), ofBit: make([][]weight, 64*len(c.work))}
-	k.orbits, k.ones = map[role]uint64{}, make([]uint64, len(c.work))
-	k.fields = make([]string, c.m.StateBytes)
-	// Walk the type of the whole state. That fills k.containers, k.ones and k.fields.
+	stateWords := len(c.work)
+	k := &sortKeys{
+		canonizer:    c,
+		fields:       make([]string, c.m.StateBytes),
+		ones:         make([]uint64, stateWords),
+		weightedBits: make([]uint64, stateWords),
+		ofBit:        make([][]weight, 64*stateWords),
+		orbits:       map[role]uint64{},
+	}
+	// Walk the type of the whole state. That finds the containers, and sets k.fields for each other byte that
+	// contributes to keys.
 	const offset = 0
 	k.add(c.m.Spec.State, "state", offset)
 	for bit := range k.ofBit {
-		if k.fields[bit/8] != "" { // its field contributes to keys
+		if k.fields[bit/8] != "" {
 			k.ofBit[bit] = k.weights(atom{index: bit})
 		}
 		if k.ofBit[bit] != nil {
@@ -162,7 +169,7 @@ func (k *sortKeys) keysIn(field string, words []uint64) [][machine.MaxMembers]ui
 	}
 	for _, container := range k.containers {
 		if container.field != field {
-			machine.Bytes(only)[container.countOffset] = 0
+			machine.Bytes(only)[container.countOffset] = 0 // a length of 0 empties the container
 		}
 	}
 	keys := make([][machine.MaxMembers]uint64, len(k.canonizer.sets))
@@ -174,7 +181,8 @@ func (k *sortKeys) keysIn(field string, words []uint64) [][machine.MaxMembers]ui
 	return keys
 }
 
-// WithoutKeys returns a copy of m that derives no keys from the fields in a [machine.Fault.Keys].
+// WithoutKeys returns a copy of m in which the named fields do not contribute to the sort keys, which order the members
+// of a symmetric set. A search restarts with it if a fault blames the keys of these fields ([machine.Fault.Keys]).
 func WithoutKeys(m *machine.Machine, fields []string) *machine.Machine {
 	n := *m
 	n.IgnoredKeys = slices.Concat(m.IgnoredKeys, fields)
@@ -228,8 +236,8 @@ func (k *sortKeys) weights(a atom) (all []weight) {
 				return nil
 			}
 		}
-		// Subtracting the same value for all members keeps different roles apart. With the most common one, most
-		// weights become 0.
+		// Only the differences between members matter. Subtract the most common value, so that most weights become 0
+		// and need not be added to the keys.
 		common := mostCommon(values)
 		for member, v := range values {
 			if v != common {
@@ -262,7 +270,9 @@ type role struct {
 // they share representatives through files.
 func (r role) hash() uint64 {
 	h := uint64(r.index*machine.MaxMembers + r.member + 1) // not 0, which multiplying would not change
-	for _, b := range []byte(r.element + "..") {           // two more rounds, so that a bit without an element is mixed too
+	// Each byte is one round of a multiplicative hash, with 2⁶⁴ divided by the golden ratio as the factor. The dots add
+	// two rounds, so that h is also mixed if the atom is a bit, whose element is empty.
+	for _, b := range []byte(r.element + "..") {
 		h = (h ^ h>>29 ^ uint64(b)<<32) * 0x9e3779b97f4a7c15
 	}
 	return h ^ h>>32
@@ -321,9 +331,12 @@ func generators(n int) [2][machine.MaxMembers]uint8 {
 	return [...][machine.MaxMembers]uint8{exchange, rotation}
 }
 
-// renamed returns the atom into which a renaming turns a, or false if there is not exactly one.
+// renamed returns the atom into which a renaming turns a, or false if there is not exactly one. An atom is a smallest
+// part of a state: a bit, or an element of a container. The renaming gives member i of the symmetric set the name
+// to[i].
 func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b atom, ok bool) {
-	defer func() { _ = recover() }() // the state is unreachable, so the spec may reject it
+	// The calls below let the spec rename made-up states. It may panic on those, and then ok is false.
+	defer func() { _ = recover() }()
 	k.canonizer.renamingOf[set] = *to
 	if a.element != "" {
 		return k.renamedElement(a, set)
@@ -331,11 +344,11 @@ func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b at
 	return k.renamedBit(a, set)
 }
 
-// renamedElement finds out what the current renaming of a set makes of an element of a container (a Seq, Bag or
-// Optional). In the atoms a and b, index is the container and element has the bytes.
+// renamedElement applies the current renaming of a symmetric set to a, an element of a container (a Seq, Bag or
+// Optional), and returns the result b. In both atoms, index identifies the container and element has the bytes.
 //
-// The spec's renaming function is opaque, so this renames a state that has only this element. ok is false unless the
-// result has exactly one element.
+// The spec's renaming function works only on whole states, so this renames a state that has only this element. ok is
+// false unless the result has exactly one element.
 func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 	state := machine.Bytes(k.canonizer.work)
 	clear(state)
@@ -352,11 +365,11 @@ func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 	return b, elements == 1
 }
 
-// renamedBit finds out where the current renaming of a set moves a bit of the state. a and b are atoms (the smallest
-// parts of a state); here their index is that of a bit.
+// renamedBit returns the bit b to which the canonizer's current renaming of a set moves the bit a of a state. The
+// index of such an atom is the position of the bit in the state.
 //
-// The spec's renaming function is opaque, so this renames pairs of states that differ only in the bit a. ok is false
-// unless each pair then differs in the same single bit.
+// The spec's renaming function is opaque, so renamedBit experiments: it renames pairs of states that differ only in the
+// bit a. The result ok is true if each pair then differs only in the bit b.
 func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
 	c := k.canonizer
 	// Two buffers of the canonizer, for the states with and without the bit.
@@ -364,7 +377,8 @@ func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
 	// The bit must move to the same place, and keep its value, whatever the other fields contain.
 	for fill := range uint64(fills) {
 		for i, ones := range k.ones {
-			with[i], without[i] = fill*ones, fill*ones // each byte outside containers gets the value fill
+			// ones has a 1 in each byte outside a Seq, Bag or Optional, so these bytes get the value fill.
+			with[i], without[i] = fill*ones, fill*ones
 		}
 		with[a.index/64] |= 1 << (a.index % 64)
 		without[a.index/64] &^= 1 << (a.index % 64)
@@ -378,8 +392,8 @@ func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
 				index = 64*i + bits.TrailingZeros64(gained)
 			}
 		}
-		elsewhereBefore := fill > 0 && index != b.index
-		if differing != 1 || index < 0 || elsewhereBefore {
+		contradictsEarlierFill := fill > 0 && index != b.index
+		if differing != 1 || index < 0 || contradictsEarlierFill {
 			return b, false
 		}
 		b.index = index

@@ -32,7 +32,8 @@ var dual = [...]operator{now: notNow, notNow: now, and: or, or: and, always: eve
 // have different predicates, even if p is the same.
 func Now(p func(s unsafe.Pointer) bool) *Formula { return &Formula{op: now, predicate: &p} }
 
-// Not returns the negation of f.
+// Not returns the negation of f. It moves the negation inward to the predicates, by replacing each operator with its
+// dual: and with or, always with eventually, and so on.
 func (f *Formula) Not() *Formula {
 	n := &Formula{op: dual[f.op], predicate: f.predicate}
 	for _, part := range f.parts {

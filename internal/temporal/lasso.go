@@ -13,7 +13,7 @@ type Lasso struct {
 }
 
 // Violation returns the index of the last state in which a violation of the formula begins, or -1 if the
-// behaviour satisfies the formula. It does not use the states of the monitor.
+// behaviour satisfies the formula. It evaluates the formula directly, without running the monitor.
 func (m *Monitor) Violation(b Lasso) int {
 	beginsAt := m.evaluate(m.violation, b)
 	if m.Initially {
@@ -55,7 +55,7 @@ func (m *Monitor) Refuted(states []Values) int {
 // Satisfied returns for each state whether the behaviour satisfies the formula from there on.
 func (m *Monitor) Satisfied(b Lasso) []bool { return m.evaluate(m.formula, b) }
 
-// evaluate returns for each state whether f is true from there on.
+// evaluate returns for each state of b whether the behaviour that begins in that state satisfies f.
 func (m *Monitor) evaluate(f *Formula, b Lasso) []bool {
 	is := make([]bool, len(b.States))
 	switch f.op {
@@ -73,14 +73,16 @@ func (m *Monitor) evaluate(f *Formula, b Lasso) []bool {
 		for i := range is {
 			is[i] = x[i] || y[i]
 		}
-	case always: // each state is followed by the later ones and by the whole loop
+	case always:
+		// The part must be true in the state, in the later ones, and in the whole loop, which repeats after them.
 		part := m.evaluate(f.parts[0], b)
 		all := !slices.Contains(part[b.Loop:], false)
 		for i := range slices.Backward(is) {
 			all = all && part[i]
 			is[i] = all
 		}
-	case eventually: // the same, for some instead of all
+	case eventually:
+		// The part must be true in the state, in a later one, or somewhere in the loop.
 		part := m.evaluate(f.parts[0], b)
 		some := slices.Contains(part[b.Loop:], true)
 		for i := range slices.Backward(is) {
@@ -91,11 +93,11 @@ func (m *Monitor) evaluate(f *Formula, b Lasso) []bool {
 	return is
 }
 
-// Needed returns the predicates on which a violation depends, for each state. As long as their values stay
-// the same, there is a violation that begins in the given state.
+// Needed explains a violation of the formula that begins in b.States[begin]. For each state of b, it returns the set of
+// predicates on which the violation depends. The other predicates may change their values, and the violation remains.
 func (m *Monitor) Needed(b Lasso, begin int) []Values {
 	n := &needs{m: m, b: b, needed: make([]Values, len(b.States)), done: map[need]bool{}, truths: map[*Formula][]bool{}}
-	n.add(m.violation, begin)
+	n.add(m.violation, begin) // walks the negated formula and fills n.needed
 	return n.needed
 }
 
@@ -108,7 +110,8 @@ type needs struct {
 	truths map[*Formula][]bool // results of evaluate
 }
 
-// evaluate is Monitor.evaluate with a cache.
+// evaluate returns for each state of the lasso n.b whether the behaviour from that state on satisfies f. It caches the
+// result.
 func (n *needs) evaluate(f *Formula) []bool {
 	if n.truths[f] == nil {
 		n.truths[f] = n.m.evaluate(f, n.b)

@@ -210,7 +210,7 @@ func (c *compiler) satisfy(f *Formula, at Values) []duties {
 	return smallest(append(c.satisfy(f.parts[0], at), later...))
 }
 
-// holds returns the value of a formula that depends only on the first state.
+// holds evaluates a formula without temporal operators in one state. at has the values of the predicates there.
 func (c *compiler) holds(f *Formula, at Values) bool {
 	switch f.op {
 	case and:
@@ -218,6 +218,7 @@ func (c *compiler) holds(f *Formula, at Values) bool {
 	case or:
 		return c.holds(f.parts[0], at) || c.holds(f.parts[1], at)
 	}
+	// What remains is a predicate (now) or its negation (notNow).
 	return at.Has(c.m.predicateIndex[f.predicate]) == (f.op == now)
 }
 
@@ -239,7 +240,9 @@ func (c *compiler) premise(f *Formula, at Values) bool {
 	return true
 }
 
-// both returns the smallest unions of a set in a and one in b.
+// both returns the ways to satisfy two formulas together. a and b list the alternatives for each formula, and an
+// alternative is a set of duties: formulas that the rest of the behaviour must satisfy. The result has the union of
+// each pair, except those that contain another union.
 func both(a, b []duties) (all []duties) {
 	for _, x := range a {
 		for _, y := range b {
@@ -249,7 +252,9 @@ func both(a, b []duties) (all []duties) {
 	return smallest(all)
 }
 
-// smallest removes sets that contain another one. Whatever satisfies more duties also satisfies fewer.
+// smallest returns the alternatives in all that contain no other one. Each is a bit set of duties: formulas that the
+// rest of a behaviour must satisfy. A behaviour that satisfies a set also satisfies its subsets, so a superset is a
+// redundant alternative.
 func smallest(all []duties) (kept []duties) {
 	slices.Sort(all)
 	all = slices.Compact(all)
@@ -261,8 +266,9 @@ func smallest(all []duties) (kept []duties) {
 	return kept
 }
 
-// states returns a bit for each state of the monitor that has one of the given sets of duties. It adds new states
-// to c.known.
+// states returns the states of the monitor for the given sets of duties, as a bit set. A duty is a subformula that a
+// behaviour has yet to satisfy. Each distinct set of duties is one state, whose number is its index in c.known. A new
+// set is appended there.
 func (c *compiler) states(sets []duties) (states uint32) {
 	for _, s := range sets {
 		i := slices.Index(c.known, s)

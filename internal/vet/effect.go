@@ -76,7 +76,8 @@ func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set 
 	return errors.Join(errs...)
 }
 
-// isDefault reports whether a selection gives a setting its default, or the value of the scenario.
+// isDefault reports whether sel gives a setting its default, or the value that the scenario gives it anyway. name is
+// the setting's name, or its key in the real system.
 func isDefault(e *model.Entry, sel machine.Selection, name string) bool {
 	with, err := e.Machine(sel)
 	if err != nil {
@@ -87,10 +88,12 @@ func isDefault(e *model.Entry, sel machine.Selection, name string) bool {
 		return false
 	}
 	given := with.Config.Settings[i]
+	// Build the machine again without the setting, to see which value the scenario gives it.
 	sel.Set = maps.Clone(sel.Set)
 	delete(sel.Set, name)
 	without, err := e.Machine(sel)
-	return given.Value == given.Default || err == nil && slices.Contains(without.Config.Settings, given)
+	sameAsScenario := err == nil && slices.Contains(without.Config.Settings, given)
+	return given.Value == given.Default || sameAsScenario
 }
 
 // effectOf reports whether the named setting makes a difference in a selection. It builds the spec with other values of
@@ -133,14 +136,15 @@ func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 	return NoEffect
 }
 
-// outline returns the initial states, the fairness, and the names of the actions and properties as text.
+// outline returns the initial states, the fairness, and the names of the actions and properties as text, so that two
+// configurations can be compared.
 func outline(m *machine.Machine) string {
 	text := fmt.Sprint(m.Init, m.Fairness)
 	for _, a := range m.Actions {
 		text += " " + a.Name
 	}
 	for _, p := range m.Properties {
-		text += fmt.Sprint(" ", p.Name, p.Kind, p.Question)
+		text += fmt.Sprint(" ", p.Name, p.Kind, p.Question) // Question: it is checked only when named
 	}
 	return text
 }
@@ -179,7 +183,8 @@ func Values(m *machine.Machine, i int) []string {
 	return all
 }
 
-// Changed returns the selection that created m, with another value of its i-th setting.
+// Changed returns a copy of sel, the selection that created m, in which the i-th setting of m has the given value. A
+// setting that is a fix is selected in sel.Fix, and any other one in sel.Set.
 func Changed(m *machine.Machine, sel machine.Selection, i int, value string) machine.Selection {
 	s := m.Config.Settings[i]
 	if !s.Fix {
@@ -187,7 +192,7 @@ func Changed(m *machine.Machine, sel machine.Selection, i int, value string) mac
 		if sel.Set == nil {
 			sel.Set = map[string]any{}
 		}
-		delete(sel.Set, s.Key) // its other name
+		delete(sel.Set, s.Key) // a value under its key in the real system would override the one under its name
 		sel.Set[s.Name] = value
 		return sel
 	}

@@ -32,9 +32,11 @@ func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
 	}
 }
 
-// unusedParameters reports the parameters that make no difference in the samples, nor in a whole state space.
+// unusedParameters reports the parameters of actions whose value makes no difference, neither in the sampled states nor
+// in a complete search of a small scenario.
 func (v *vetting) unusedParameters() {
 	for p := range v.matters {
+		// The search sets v.matters[p] if it finds a difference. a is the action of p, or nil if no search was complete.
 		a := v.searchForEffect(p)
 		switch {
 		case v.matters[p] || v.ctx.Err() != nil: // nothing to report

@@ -30,18 +30,20 @@ const (
 	drawings  = 5       // how often the drawing of an instance is checked
 )
 
-// samples looks for errors that a search may miss: code that is not deterministic, renamings that do not commute
-// with the actions, and drawings that fail.
+// samples checks a sample of the states of each configuration (trial) for errors that a search may miss: code that is
+// not deterministic, actions that treat the members of a symmetric set differently, and drawings that fail.
 func (v *vetting) samples() {
 	v.opts.Progress("single states")
 	for _, t := range v.trials {
 		x := &sampler{vetting: v, m: t.m, w: t.m.NewWorker(), drawn: map[machine.Label]int{}}
 		x.random = rand.New(rand.NewPCG(v.opts.Budget.Seed, 1))
 		x.canonizer = symmetry.NewCanonizer(x.w)
+		// Give up on the symmetry of a state if too many orders of its members must be tried.
 		x.canonizer.StopWhen(func(tried int) bool { return tried > maxOrders })
 		x.safety = x.m.Safety(nil) // nil selects those that are checked by default
+		// A state is evaluated twice, to compare the results.
 		x.first, x.second = newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
-		x.values()
+		x.checkParameterTexts()
 		x.sample(v.opts.Budget)
 	}
 }
@@ -59,7 +61,8 @@ type sampler struct {
 	earlier       []*evaluation // of some states before
 }
 
-// sample checks the states near the initial ones, and those of random walks.
+// sample checks the first b.States states of a breadth-first search, and then the states of b.Walks random walks of up
+// to b.Steps steps.
 func (x *sampler) sample(b Budget) {
 	for v := range x.w.Search(x.m.NewTree(x.m.Init...)) {
 		if v.At == b.States || x.ctx.Err() != nil {
@@ -77,14 +80,16 @@ func (x *sampler) sample(b Budget) {
 			s = slices.Clone(steps.State(x.random.IntN(steps.Len())))
 		}
 	}
-	for _, e := range slices.Backward(x.earlier) { // results may depend on the time or on earlier calls
+	// Evaluate some states again, later and in reverse order. That exposes results that depend on the time or on
+	// earlier calls.
+	for _, e := range slices.Backward(x.earlier) {
 		x.repeat(e)
 	}
 }
 
 // check looks for errors of the spec in the state s and in the steps from it. It returns these steps.
 func (x *sampler) check(s []byte) *machine.Batch {
-	// The evaluation holds the results of all functions of the spec in s. Its buffer x.first is reused.
+	// Call all functions of the spec in s. The results, e, are in the reusable buffer x.first.
 	e := x.first.evaluate(s)
 	for _, f := range e.faults {
 		x.fault(x.m, *f, "")
@@ -102,8 +107,8 @@ func (x *sampler) check(s []byte) *machine.Batch {
 			x.reportNondeterministic(l)
 		}
 		x.drawn[l]++
-		if x.drawn[l] <= drawings { // only the first few steps of each instance
-			x.drawing(s, e.steps.State(i), l)
+		if x.drawn[l] <= drawings { // check the diagram only for the first few steps of each instance
+			x.checkDrawing(s, e.steps.State(i), l)
 		}
 	}
 	// Test that renaming the members of symmetric sets changes neither steps nor safety properties, with a random
@@ -121,7 +126,8 @@ func (x *sampler) check(s []byte) *machine.Batch {
 	return e.steps
 }
 
-// repeat evaluates a state again and reports whether the result is the same.
+// repeat evaluates the state of an earlier evaluation again, and reports whether the steps and the values of the
+// properties are the same. It records a difference as a finding: the spec is not deterministic.
 func (x *sampler) repeat(was *evaluation) bool {
 	is := x.second.evaluate(was.state)
 	if l, differs := machine.FirstDifference(was.steps, 0, is.steps); differs {
@@ -130,8 +136,9 @@ func (x *sampler) repeat(was *evaluation) bool {
 	}
 	for p := range is.propertyValues {
 		if is.propertyValues[p] != was.propertyValues[p] {
+			const noSuffix = ""
 			call := &machine.Call{Kind: machine.CallProperty, Property: p}
-			x.fault(x.m, *x.m.FaultIn(call, machine.Nondeterministic, "it was true and false of one state"), "")
+			x.fault(x.m, *x.m.FaultIn(call, machine.Nondeterministic, "it was true and false of one state"), noSuffix)
 		}
 	}
 	return slices.Equal(is.propertyValues, was.propertyValues)
@@ -143,8 +150,8 @@ func (x *sampler) reportNondeterministic(l machine.Label) {
 	x.fault(x.m, machine.Fault{Kind: machine.Nondeterministic, Call: &machine.Call{Label: l}, What: what}, "")
 }
 
-// values reports the values of parameters whose String method panics.
-func (x *sampler) values() {
+// checkParameterTexts reports the values of parameters whose String method panics.
+func (x *sampler) checkParameterTexts() {
 	for i := range x.m.Actions {
 		a := &x.m.Actions[i]
 		for _, d := range a.Params {
@@ -157,8 +164,8 @@ func (x *sampler) values() {
 	}
 }
 
-// drawing checks the drawing of a step and the text of its states.
-func (x *sampler) drawing(s, t []byte, l machine.Label) {
+// checkDrawing checks the drawing of a step and the text of its states.
+func (x *sampler) checkDrawing(s, t []byte, l machine.Label) {
 	a := &x.m.Actions[x.m.ActionOf(l)]
 	if f := describe.DrawFault(x.m, s, t, l); f != nil {
 		x.fail(a.Location(), "%s: %s", a.Name, f)

@@ -99,18 +99,17 @@ type trial struct {
 
 // run performs all checks, from the cheapest to the most expensive.
 func (v *vetting) run() {
+	v.build() // creates the machines that the other checks need
+	v.claims()
 	// The searches come before the samples, because they notice calls that do not return.
 	checks := []func(){v.searches, v.samples}
 	if v.opts.Settings {
 		checks = append(checks, v.settingFaults, v.unusedParameters, v.unusedSettings)
 	}
-	// These two are cheap, and the other checks need the machines that build creates.
-	v.build()
-	v.claims()
 	for i, check := range checks {
 		check()
-		// Decide about the remaining checks. A search (check 0) stops at its first fault, and the samples find more. So
-		// a fault ends the run only after the samples.
+		// After a fault of the spec, skip the remaining checks. But the samples (check 1) still run: a search stops at
+		// its first fault, and they can find more.
 		skipIfFaulty := i > 0
 		if why := v.whySkip(skipIfFaulty); why != "" {
 			v.incomplete("%s", why)
@@ -170,9 +169,9 @@ func (v *vetting) incomplete(format string, a ...any) {
 	v.result.Incomplete = append(v.result.Incomplete, fmt.Sprintf(format, a...))
 }
 
-// build adds a trial for each configuration that the spec names, and reports those that cannot be built. It leaves
-// one out if an earlier trial has the same settings, unless only the later one is a default scenario: only those
-// are searched.
+// build adds a trial for each configuration that the spec names, and reports those that cannot be built. It skips a
+// configuration if an earlier trial has the same settings. A default scenario is skipped only in favour of another
+// default scenario, because the other trials are not searched.
 func (v *vetting) build() {
 	for _, c := range catalog.Cases(v.entry) {
 		m, err := v.entry.Machine(c.Selection)
@@ -251,8 +250,9 @@ func (v *vetting) searches() {
 		v.opts.Progress(strings.TrimSpace("scenario " + t.Scenario))
 		// The search for the properties ends when they are decided, so a second one covers the actions.
 		cover := v.options()
-		// It checks no property, and always counts the steps of each action.
-		cover.Properties, cover.NoCoverage, cover.Coverage = []int{}, false, true
+		cover.Properties = []int{} // none
+		cover.NoCoverage = false   // v.options has turned the coverage pass off
+		cover.Coverage = true      // force it, however many states there are
 		for _, o := range []checker.Options{v.options(), cover} {
 			r := v.search(t, o)
 			if r == nil { // the search has failed or is incomplete
@@ -312,7 +312,8 @@ func (o occurrences) add(r *result.Run) {
 func (v *vetting) options() checker.Options {
 	return checker.Options{
 		Workers: v.opts.Workers, MaxStates: v.opts.MaxStates, MaxMemory: v.opts.MaxMemory, StepTimeout: v.opts.StepTimeout,
-		NoCoverage: true, Behaviours: []int{},
+		NoCoverage: true,
+		Behaviours: []int{}, // none; nil would mean all
 	}
 }
 
@@ -324,7 +325,7 @@ func (v *vetting) search(t trial, o checker.Options) *result.Run {
 		v.incomplete("%v", err)
 	case r.Fault != nil:
 		v.fault(t.m, *r.Fault.Fault, "")
-		v.result.Hangs = !r.SpecReturns()
+		v.result.Hangs = !r.SpecReturns() // the fault may be a call of the spec that never returns
 	case r.Incomplete != "":
 		v.incomplete("cannot check what is never enabled, reached or true %s: %s", where(t), r.Incomplete)
 	default:

@@ -43,7 +43,8 @@ func For1[A, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S, A)
 	return all
 }
 
-// For2 is like [For1] for two parameters.
+// For2 turns conditions on the state into conditions for an action with two parameters.
+// If a guard starts with them, they are evaluated once for all values of the parameters.
 func For2[A, B, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S, A, B) bool]) {
 	for _, p := range parts {
 		ignoringArgs := func(s *S, _ A, _ B) bool { return p.f(s) }
@@ -63,9 +64,12 @@ func Act[S any](name string, guard Conjuncts[func(*S) bool], effect func(*S)) mo
 	return withConjuncts(model.Act(name, all, effect), guard, evaluate)
 }
 
-// Act1 is [model.Act1] with named conditions.
+// Act1 returns an action with one parameter, like [model.Act1]. Its guard is a list of named conditions, so that tools
+// can report which one is false.
 func Act1[S, A any](name string, a model.Param[A], guard Conjuncts[func(*S, A) bool], effect func(*S, A)) model.Action[S] {
-	conditions := perInstance[S](guard) // withConjuncts adds those that do not depend on the argument
+	// Leading conditions that ignore the argument are tested only once per state; withConjuncts adds them below. The
+	// others are tested for each argument.
+	conditions := perInstance[S](guard)
 	all := func(s *S, a A) bool {
 		return !slices.ContainsFunc(conditions, func(holds func(*S, A) bool) bool { return !holds(s, a) })
 	}
@@ -73,7 +77,7 @@ func Act1[S, A any](name string, a model.Param[A], guard Conjuncts[func(*S, A) b
 		all = conditions[0] // saves a call
 	}
 	evaluate := func(condition func(*S, A) bool, s *S, at machine.ArgIndices) bool {
-		return condition(s, a.Values[at[0]])
+		return condition(s, a.Values[at[0]]) // at has the index of the value of each parameter
 	}
 	return withConjuncts(model.Act1(name, a, all, effect), guard, evaluate)
 }
@@ -108,9 +112,11 @@ func perState[S, F any](guard Conjuncts[F]) (conditions []func(*S) bool) {
 	return conditions
 }
 
-// perInstance returns the conditions of a guard after those of perState. A search evaluates them for each instance.
+// perInstance returns the conditions of a guard that a search evaluates for each choice of arguments. It leaves out the
+// leading conditions that read only the state, since a search evaluates those once per state.
 func perInstance[S, F any](guard Conjuncts[F]) (conditions []F) {
-	for _, c := range guard[len(perState[S](guard)):] {
+	leading := len(perState[S](guard))
+	for _, c := range guard[leading:] {
 		conditions = append(conditions, c.f)
 	}
 	return conditions
@@ -139,6 +145,7 @@ func withConjuncts[S, F any](
 		a.Conjuncts = append(a.Conjuncts, c.name)
 	}
 	a.Holds = func(conjunct int, s unsafe.Pointer, at machine.ArgIndices) bool {
+		// Tools ask for conjunct 0 even if the guard has no conditions.
 		return len(guard) == 0 || evaluate(guard[conjunct].f, (*S)(s), at)
 	}
 	// These are the leading conditions that only read the state.

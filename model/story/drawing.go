@@ -16,9 +16,9 @@ type Drawing struct {
 
 type drawn = machine.Opaque[machine.Drawing]
 
-// add appends an arrow or its end.
+// add records that the step sends or receives a message, and returns d.
 func (d *Drawing) add(m machine.Message) *Drawing {
-	inside := machine.Inside(d)
+	inside := machine.Inside(d) // the data of d, which is hidden from the authors of specs
 	inside.Messages = append(inside.Messages, m)
 	return d
 }

@@ -43,7 +43,8 @@ func main() {
 	}
 	err := run(os.Args[1], os.Args[2:])
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		os.Exit(max(1, exit.ExitCode())) // the tool has printed why
+		// The tool has printed why it failed. Its exit code is -1 if a signal has ended it.
+		os.Exit(max(1, exit.ExitCode()))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "yields:", err)
@@ -69,8 +70,11 @@ func run(tool string, args []string) (err error) {
 	return cmd.Run()
 }
 
-// printVersion prints the version of the compiler, which is a part of each key in the build cache. For a release
-// of Go the whole line counts, and otherwise the build ID at its end.
+// printVersion prints the version of the compiler, followed by a hash of that version and of this program's source.
+// The go command makes the version a part of each key in its build cache, so the hash keeps packages with yields apart
+// from plain ones.
+//
+// The hash comes last, as a build ID, because for a development version of Go the go command reads only that.
 func printVersion(compiler string) error {
 	out, err := exec.Command(compiler, "-V=full").Output()
 	if err != nil {

@@ -76,7 +76,8 @@ func rewrite(path, source string) (pkg, text string, ok bool) {
 	return f.Name.Name, out.String() + source[from:], true
 }
 
-// mustNotYield reports whether a node is a declaration of constants, or a function with special rules for its stack.
+// mustNotYield reports whether the rewriter must leave a node alone, and not insert calls that yield to other
+// goroutines. A constant cannot contain such a call, and a go:nosplit function may have no stack for it.
 func mustNotYield(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.GenDecl:
@@ -142,8 +143,9 @@ func isConversion(call *ast.CallExpr) bool {
 	return ok
 }
 
-// mayBeAtomic reports whether an expression is a call that may read shared memory. Other calls may be
-// conversions of constants, which must stay constant.
+// mayBeAtomic reports whether an expression is a call x.F(…) that may read shared memory, so that the rewriter should
+// yield after it. Types are unknown, so it accepts calls without arguments, and the names of sync/atomic. Any other
+// call may be a conversion such as time.Duration(1), which must stay constant.
 func mayBeAtomic(e ast.Expr) bool {
 	call, ok := e.(*ast.CallExpr)
 	if !ok || selected(call) == "" {

@@ -46,8 +46,9 @@ func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
 		return
 	}
 	o.Symmetry, o.Checkpoint = false, ""
-	// The first search has the coverage. Neither request it again, nor get it by default for a small search.
-	o.Coverage, o.NoCoverage = false, true
+	// The first search has measured the coverage, so the second one does not.
+	o.Coverage = false  // do not force a coverage pass
+	o.NoCoverage = true // nor run the one that small searches get by default
 	// AttributeSteps completes the results of step invariants that apply only to some actions.
 	second := newSearch(m, o).checkSupervised(ctx).AttributeSteps()
 	r.Decide(second.Results)
@@ -89,8 +90,9 @@ func (s *search) report() *result.Run {
 	}
 	// Coverage and growth call the spec's code again, so they are skipped if it has failed.
 	canExpand := r.Fault == nil && !s.summary.HasFault() && r.Distinct > 0
-	// Unless it is turned off, a small search gets coverage without asking.
-	wantsCoverage := s.options.Coverage || !s.options.NoCoverage && r.Distinct <= coverageStates
+	// A small search gets coverage by default. NoCoverage turns only that default off; Coverage always asks for it.
+	byDefault := r.Distinct <= coverageStates && !s.options.NoCoverage
+	wantsCoverage := s.options.Coverage || byDefault
 	if canExpand && wantsCoverage {
 		s.addCoverage(r)
 	}

@@ -50,7 +50,7 @@ func (s *search) restore() {
 	}
 	// The saved search had begun to check steps for integer overflow, so this one must go on with that.
 	if saved.ChecksOverflow {
-		s.checkOverflow()
+		s.enableOverflowCheck()
 	}
 	// If states are missing, the search is stopped. The saved discoveries are not used then, since the states on the
 	// way to them may be among the missing ones.
@@ -177,7 +177,8 @@ func (s *search) writeLevel() {
 	}
 }
 
-// closeCheckpoint closes the file, if it is open. If that fails or err is not nil, Run.Unsaved has the reason.
+// closeCheckpoint closes the checkpoint file, if it is open. err is the error that has ended the writing, or nil. It
+// records err, or else an error of closing, so that the report can explain why the search is not saved.
 func (s *search) closeCheckpoint(err error) {
 	if s.checkpoint == nil {
 		return

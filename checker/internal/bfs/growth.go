@@ -14,7 +14,8 @@ import (
 // with the most new values, and the action that changes this field most often.
 func (s *search) describeGrowth(lastLevel int) string {
 	var early [][]byte
-	for level := 0; 4*level <= 3*lastLevel; level += level/4 + 1 { // ever larger gaps, since there may be millions
+	// There may be millions of levels, so the gaps between the sampled ones grow.
+	for level := 0; 4*level <= 3*lastLevel; level += level/4 + 1 {
 		early = append(early, s.sample(level)...)
 	}
 	late := s.sample(lastLevel)

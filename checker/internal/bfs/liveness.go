@@ -68,10 +68,9 @@ func (s *search) checkLiveness() {
 	}
 }
 
-// addTemporalResult keeps the result for a temporal property, which may be nil. It verifies the counterexample with
-// code that knows nothing of the graph.
-//
-// The counterexample is always verified, but kept only if the options ask for it.
+// addTemporalResult stores the result r, which may be nil, for a temporal property. As a check of the search itself, it
+// replays a counterexample on the spec, and panics if that does not violate the property. It keeps the counterexample
+// only if the options ask for it.
 func (s *search) addTemporalResult(property int, r *result.Result) {
 	s.temporalResults[property] = r
 	if r == nil || r.Behaviour == nil {

@@ -48,14 +48,15 @@ func (s *search) fits(bytes int64) bool {
 // bytes returns the number of bytes currently used outside the Go heap.
 func (s *search) bytes() int64 { return s.set.Bytes() + s.graphBytes() }
 
-// levelBytes returns the number of bytes on the Go heap that grow with the depth. In a search without a bound on a
-// counter, they are more than the states.
+// levelBytes estimates the bytes on the Go heap for the bookkeeping of all levels. Each level has a word for each
+// worker, and a few more. This matters for a spec with an unbounded counter, whose many tiny levels take more memory
+// than its states.
 func (s *search) levelBytes() int64 {
 	const (
-		others = 8 // words for the slice of a level, and for its size in the report
-		slack  = 2 // the heap doubles between two collections
+		extraWords = 8 // for the slice of a level, and for its size in the report
+		slack      = 2 // the heap doubles between two garbage collections
 	)
-	return int64(len(s.levelStarts)) * int64(len(s.workers)+others) * memory.WordBytes * slack
+	return int64(len(s.levelStarts)) * int64(len(s.workers)+extraWords) * memory.WordBytes * slack
 }
 
 // recoverMemory stops the search if the system is out of memory. It must be deferred.

@@ -21,7 +21,7 @@ func (s *search) watchOverflow() {
 		return
 	}
 	// Turn the check on for all steps from now on, including those that are repeated below.
-	s.checkOverflow()
+	s.enableOverflowCheck()
 	if s.lastLevel() == 0 { // there were no steps yet
 		return
 	}
@@ -43,18 +43,19 @@ func (s *search) watchOverflow() {
 	}
 }
 
-// checkOverflow makes the workers check every step from now on.
-func (s *search) checkOverflow() {
+// enableOverflowCheck makes the workers check every step for integer overflow from now on.
+func (s *search) enableOverflowCheck() {
 	s.checksOverflow = true
 	for _, w := range s.workers {
 		w.Evaluator.AllowOverflow(false)
 	}
 }
 
-// noteMayOverflow sets w.mayOverflow if a new state has an integer near the end of its range.
+// noteMayOverflow sets w.mayOverflow if a new state has an integer near the end of its range. After the level, that
+// makes the search start to check steps for integer overflow.
 func (w *worker) noteMayOverflow() {
 	for _, i := range w.newStates {
-		if w.search.checksOverflow || w.mayOverflow {
+		if w.search.checksOverflow || w.mayOverflow { // the check is on already, or will be
 			return
 		}
 		w.mayOverflow = w.Evaluator.MayOverflow(w.Batch.State(i))

@@ -26,7 +26,7 @@ func (s *search) rebuildBehaviours() {
 			s.noTraces = err.Error()
 		}
 	}()
-	// markLevel hurries once the context has ended. It asks for every state, so it reads a flag.
+	// markLevel stops early once the context has ended. It tests that for every state, and a flag is faster to read.
 	release := context.AfterFunc(s.ctx, func() { s.ctxEnded.Store(true) })
 	defer release()
 	var wanted []*engine.Discovery
@@ -42,8 +42,8 @@ func (s *search) rebuildBehaviours() {
 		perPass--
 	}
 	for group := range slices.Chunk(wanted, perPass) {
-		// For the report of the peak memory. That counts the graph for liveness, which is released by now, so only what
-		// the pass needs beyond it is extra.
+		// Update the peak memory for the report. The peak already includes the graph for liveness. That graph is
+		// released by now, so the pass raises the peak only if it needs more than the graph did.
 		s.extraBytes = max(s.extraBytes, int64(len(group))*s.trailBytes()-s.graphBytes())
 		s.rebuild(group)
 	}

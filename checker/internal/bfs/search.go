@@ -106,8 +106,9 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	for i, writer := range s.set.Writers() {
 		w := &worker{
 			Expander: *s.plan.NewExpander(), search: s, index: i, writer: writer,
-			held:    m.NewBatch(2 * engine.BatchStates), // as large as Expander.Batch, with which it is swapped
-			visited: make([]uint64, visitedStates*m.StateBytes/memory.WordBytes),
+			// The worker alternates between two batches of the same size: this one and Expander.Batch.
+			held:    m.NewBatch(2 * engine.BatchStates),
+			visited: make([]uint64, visitedStates*m.StateBytes/memory.WordBytes), // for states read from the set
 		}
 		// Checking steps for integer overflow takes time, so it is off until watchOverflow sees a need.
 		w.Evaluator.AllowOverflow(true)
@@ -170,8 +171,8 @@ func (s *search) stopped() bool { return s.stopReason.Load() != nil }
 // insertInit makes the first level from the initial states.
 func (s *search) insertInit() {
 	w := s.workers[0]
-	w.AddInitial()
-	w.writer.Prepare(&w.query, w.Batch.Words())
+	w.AddInitial()                              // to w.Batch
+	w.writer.Prepare(&w.query, w.Batch.Words()) // insert needs a prepared lookup of the batch in the seen set
 	w.insert()
 	s.endLevel()
 }
@@ -279,10 +280,10 @@ func (w *worker) insertPart() bool {
 // endLevel completes the level that has just been inserted.
 func (s *search) endLevel() {
 	s.addLevel()
-	s.watchOverflow()
-	s.collect()
-	s.growGraph()
-	s.writeLevel()
+	s.watchOverflow() // may change the workers' discoveries, so it precedes collect
+	s.collect()       // moves the workers' counts and discoveries to s.summary
+	s.growGraph()     // for temporal properties
+	s.writeLevel()    // to the checkpoint file, with s.summary
 }
 
 // addLevel makes a level of the states that have been inserted since the last one.
@@ -305,7 +306,7 @@ func (s *search) addLevel() {
 func (s *search) collect() {
 	for _, w := range s.workers {
 		s.summary.MoveFrom(&w.Summary)
-		// Progress reports add this copy of the worker's count to the total, which now includes it.
+		// A progress report adds publishedGenerated to the total. Reset it, or these states would count twice.
 		w.publishedGenerated.Store(0)
 	}
 	last := s.lastLevel()
@@ -394,9 +395,10 @@ func (s *search) exists(test func(*machine.Evaluator, []byte) bool) bool {
 	return found.Load()
 }
 
+// close frees the seen set and the graph, and closes the checkpoint file.
 func (s *search) close() {
 	s.set.Close()
-	s.closeCheckpoint(nil)
+	s.closeCheckpoint(nil) // nil: no write has failed
 	if s.graph != nil {
 		s.graph.Close()
 	}

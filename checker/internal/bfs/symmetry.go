@@ -110,14 +110,13 @@ func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.O
 }
 
 // stopTrying reports whether to give up looking for the representative of a state, after trying this many orders of
-// the members of symmetric sets. A single state can have so many that it would delay the end of a search.
+// the members of symmetric sets. A single state can have so many orders that it would delay the end of a search.
 //
-// During explore, it gives up once the search is stopped, and records the most orders that a finished state needed.
-// Afterwards, it gives up on a state that needs more than that: such a state is not in the seen set.
+// During the exploration, it gives up once the search is stopped. It also records the count: w.tried is that of the
+// last call, and w.mostTried is the maximum for all earlier states.
 func (w *worker) stopTrying(tried int) bool {
-	// w.tried is the count at the last call, perhaps for a state that has been finished since. w.mostTried is the
-	// maximum for the states before it.
 	if w.search.explored {
+		// A state that needs more orders than any worker has ever tried cannot be in the seen set.
 		hasTriedAsMany := func(other *worker) bool { return tried <= max(other.tried, other.mostTried) }
 		return !slices.ContainsFunc(w.search.workers, hasTriedAsMany)
 	}

@@ -302,8 +302,8 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 }
 
 // fairnessProbes returns a probe for each state of a counterexample's loop, which ends before the index end. A probe
-// tests whether the outcome is the same in a changed copy (trial) of its state. These test that the loop remains fair:
-// no fairness condition that the loop never takes becomes enabled.
+// tests a changed copy (trial) of its state. These probes pass if the loop would remain fair: of the fairness
+// conditions that the loop never takes, the change enables none that was disabled in the state.
 func (c *analysis) fairnessProbes(end int) (all []probe) {
 	loop, _ := c.evaluator.Loop(c.behaviour) // no fault: the behaviour was verified
 	// Counts reports whether one of the given moves belongs to the condition.
@@ -315,7 +315,8 @@ func (c *analysis) fairnessProbes(end int) (all []probe) {
 			steps, fault := c.evaluator.Steps(trial)
 			enabled := c.m.Moves(trial, steps.Labels)
 			return fault == nil && !slices.ContainsFunc(untaken, func(condition machine.Condition) bool {
-				return condition.Counts(enabled) && !condition.Counts(loop[i-c.behaviour.Loop].Enabled)
+				enabledBefore := loop[i-c.behaviour.Loop].Enabled
+				return condition.Counts(enabled) && !condition.Counts(enabledBefore)
 			})
 		}})
 	}

@@ -146,11 +146,13 @@ func supervised[T any](ctx context.Context, m *machine.Machine, f func(*machine.
 // Explain returns the trace of any behaviour of m. If the behaviour violates the property with the given index, or
 // reaches that witness, the trace is explained like one from [AddTraces]. The index is -1 for no property.
 func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, property int) *result.Trace {
-	if property < 0 || m.Verify(b, machine.Goal{Property: property}) != nil {
+	showsProperty := property >= 0 && m.Verify(b, machine.Goal{Property: property}) == nil
+	if !showsProperty {
 		t := describe.Trace(m, b)
-		addFlows(ctx, t)
+		addFlows(ctx, t) // the actors and messages for a sequence chart
 		return t
 	}
+	// AddTraces works on a run, so make one as if a search had found b.
 	p, run := &m.Properties[property], result.NewRun(m, []int{property})
 	run.Results[0] = result.New(p, result.IfFound(p.Kind))
 	run.Results[0].Behaviour = b

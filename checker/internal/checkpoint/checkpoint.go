@@ -158,7 +158,8 @@ func (f *File) Read(ctx context.Context, summary any, add func(states []uint64),
 			return err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		// The mask has the bits that are stored of the following states. One precedes the first states.
+		// States are packed: the file has only the bits that a mask selects, and the others are those of f.base. A mask
+		// frame applies to the states after it, and always precedes the first ones.
 		case kind == maskFrame:
 			codec = seen.NewCodec(f.base, memory.Words(content))
 		case kind == statesFrame:
@@ -222,7 +223,8 @@ func (f *File) useMask(mask []uint64) {
 	f.write(maskFrame, memory.Bytes(mask))
 }
 
-// EndLevel ends the level. If the last commit is older than Interval, it commits with the summary, as JSON.
+// EndLevel marks the end of a level of the search in the file, and keeps the summary of the results so far for the next
+// commit. A commit syncs the file, so EndLevel makes one only if the last one is at least Interval old.
 func (f *File) EndLevel(summary any) (err error) {
 	f.write(endFrame, nil)
 	f.uncommitted, err = json.Marshal(summary)

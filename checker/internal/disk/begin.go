@@ -20,8 +20,9 @@ import (
 // minPartitions is the default number of partitions, unless there are more workers. Tests lower it.
 var minPartitions = 16
 
-// Begin is like Open, but first moves the levels of the checkpoint to disk. If that has happened before, it verifies
-// the states that are there instead. It locks the checkpoint until unlock is called.
+// Begin returns a search on disk that continues the checkpoint of a search in memory. The first call copies the states
+// of the checkpoint into the search's own files. Later calls resume from these files, and verify their checksums.
+// The checkpoint stays locked until unlock is called.
 func Begin(ctx context.Context, m *machine.Machine, o engine.Options) (s *Search, unlock func() error, err error) {
 	s = newSearch(m, o)
 	file, err := checkpoint.Open(o.Checkpoint, s.identity)
@@ -64,7 +65,8 @@ func (s *Search) resume(ctx context.Context) error {
 	return os.RemoveAll(s.path(indexName))
 }
 
-// create writes the first files of the search, and its first record.
+// create begins a search on disk from the checkpoint of a search in memory. It distributes the checkpoint's states over
+// the files of the partitions, and saves the first record, the file that describes the complete levels.
 func (s *Search) create(ctx context.Context, file *checkpoint.File) error {
 	if err := s.claimDirectory(); err != nil {
 		return err
@@ -87,7 +89,8 @@ func (s *Search) create(ctx context.Context, file *checkpoint.File) error {
 	return s.save()
 }
 
-// claimDirectory creates the directory for the search. It returns an error if there are files of somebody else.
+// claimDirectory creates the directory for the search. It returns an error if the directory has files that
+// no search has written.
 func (s *Search) claimDirectory() error {
 	entries, _ := os.ReadDir(s.dir) // usually it does not exist
 	// An empty marker file shows that a search has made the directory, so that its files may be overwritten.
@@ -97,7 +100,7 @@ func (s *Search) claimDirectory() error {
 	return cmp.Or(
 		os.MkdirAll(s.dir, 0o777),
 		os.WriteFile(s.path(markerName), nil, 0o666),
-		os.RemoveAll(s.path(indexName)), // left from a search whose records are gone
+		os.RemoveAll(s.path(indexName)), // an earlier search may have left the index of its states
 	)
 }
 

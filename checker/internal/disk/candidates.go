@@ -149,7 +149,8 @@ func (o *outbox) appendLists() {
 	o.size += int64(len(listSpans))
 }
 
-// endBlock seals the block that begins at o.unwritten[start], and appends its span to spans.
+// endBlock completes the block that begins at o.unwritten[start]: it writes the tag and a checksum into its header.
+// It appends the span of the block to spans, as two words: its offset in the file and its length.
 func (o *outbox) endBlock(start int, tag uint32, spans []uint64) []uint64 {
 	block, offset := o.unwritten[start:], o.size
 	seal(block, tag, o.seed, offset)

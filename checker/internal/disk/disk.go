@@ -148,8 +148,8 @@ func (s *Search) Reload() error {
 	return nil
 }
 
-// Close closes the files of candidates that steps have opened. It must not be called during a step. Later steps open
-// them again.
+// Close closes the open files of candidates, the successor states that may be new. It must not be called while a step
+// of the search runs. Later steps open the files again.
 func (s *Search) Close() {
 	for partition, f := range s.candidates {
 		if f.file != nil { // candidates that are only in memory must stay
@@ -276,8 +276,9 @@ func (s *Search) runLevels(ctx context.Context, workers []*worker, partitions []
 	}
 }
 
-// Step takes the step of one partition for the next level, and writes its result for [Search.CompleteLevel]. If a
-// call of the spec's code does not return, the error is a *machine.Fault.
+// Step does one partition's share of the next level: it finds the partition's new states, checks them, and writes their
+// successors. It then writes its result to a file for [Search.CompleteLevel]. If a call of the spec's code does not
+// return, the error is a *machine.Fault.
 func (s *Search) Step(ctx context.Context, partition int) error {
 	w := s.newWorker()
 	defer w.close()
@@ -291,6 +292,7 @@ func (s *Search) Step(ctx context.Context, partition int) error {
 		return err
 	}
 	name := s.resultFile(partition)
+	// The seed ties the checksum to this file. No sync is needed: after a crash, the step can be taken again.
 	return s.writeJSON(name, s.seed(name), outcome, noSync)
 }
 
@@ -316,7 +318,8 @@ func (s *Search) CompleteLevel() error {
 // completeLevel is the barrier between two levels: it discards the candidates that the steps have read, and adds their
 // results, one for each partition, to the record.
 //
-// A step is the work of one partition for one level. Its candidates are the successors of the level before.
+// A step is the work of one partition for one level. It reads candidates (the successors of the level before), checks
+// the new states among them, and expands those. The record is the progress that is saved for a restart.
 func (s *Search) completeLevel(results []stepResult) {
 	// This closes only the files of candidates; s remains usable.
 	s.Close()
@@ -326,9 +329,8 @@ func (s *Search) completeLevel(results []stepResult) {
 		_ = os.RemoveAll(s.path(fmt.Sprintf(levelName, s.Depth()))) // if it fails, save tries again
 	}
 
-	// The search in memory expands a level only after it has decided to go on, while a step expands its states at
-	// once. So the results of expanding count one level later, and both searches end with the same counts.
-	// They wait in s.Pending until then.
+	// The results of expanding a level wait in s.Pending, and count only with the next level. That gives the same
+	// counts as the search in memory, which does not expand the level at which it stops.
 	s.Summary.MoveFrom(&s.Pending)
 	var ends []int64
 	var size uint64

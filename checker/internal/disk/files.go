@@ -149,7 +149,8 @@ func checksumText(seed uint32, text []byte) []byte {
 	return fmt.Appendf(nil, "%0*x", checksumDigits, crc32.Update(seed, castagnoli, text))
 }
 
-// writeJSON is writeFile for a value as JSON, after a checksum.
+// writeJSON replaces a file atomically. The new content is a checksum that starts from seed, and then value as JSON.
+// If sync is true, the content is on disk before the file gets its name.
 func (s *Search) writeJSON(name string, seed uint32, value any, sync bool) error {
 	text, err := json.Marshal(value)
 	if err != nil {
@@ -238,7 +239,7 @@ func (r *blockReader) words(offset int64, n int) ([]uint64, error) {
 	return r.buffer[offset-r.offset:][:n], nil
 }
 
-// block is like words, and verifies the checksum.
+// block reads the block of n words at an offset, and verifies the checksum in its header.
 func (r *blockReader) block(offset int64, n int) ([]uint64, error) {
 	block, err := r.words(offset, n)
 	if err == nil && memory.Halves(block)[checksumHalf] != blockSum(block, r.seed, offset) {

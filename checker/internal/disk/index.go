@@ -114,7 +114,8 @@ func (s *Search) openRuns(partition int, end int64) (runs []*run) {
 	return runs
 }
 
-// indexed returns the offset up to which the runs cover the states.
+// indexed returns the offset at which the indexed part of the partition's states ends. The index consists of runs:
+// files that cover consecutive ranges of the states.
 func (p *partition) indexed() int64 {
 	if len(p.runs) == 0 {
 		return 0
@@ -209,13 +210,13 @@ func (c *cursor) fill() (err error) {
 	return err
 }
 
-// readPage returns the entries in a page of a run.
+// readPage returns the entries in a page of a run, which is a file of the index.
 func readPage(run *blockReader, page int) ([]uint64, error) {
 	block, err := run.block(int64(page)*pageWords, pageWords)
 	if err != nil {
 		return nil, err
 	}
-	count := tagOf(block)
+	count := tagOf(block) // the tag in the header of a page is its number of entries
 	return block[headerWords : headerWords+count], nil
 }
 

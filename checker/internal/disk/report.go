@@ -125,7 +125,8 @@ func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Beh
 
 // hasSuccessorIn reports whether a state has a successor in a set.
 func (w *worker) hasSuccessorIn(set map[string]bool, state []byte) bool {
-	// Successors fills the expander's batch. Representatives returns that as it is stored: with symmetry, renamed.
+	// Successors computes the successors into a buffer of the expander. Representatives returns them in the form in
+	// which the search stores states, which differs only with symmetry.
 	w.expander.Successors(state)
 	successors := w.expander.Representatives()
 	for i := range successors.Len() {

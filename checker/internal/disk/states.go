@@ -48,7 +48,8 @@ type partition struct {
 	filter filter // nil unless the search runs in one process
 }
 
-// openPartition opens the states and the index of a partition.
+// openPartition opens the file with the states of a partition, and the runs (files of its index) for the complete
+// levels.
 func (s *Search) openPartition(number int) (*partition, error) {
 	p, err := s.openStates(number, os.O_RDWR)
 	if err != nil {
@@ -90,7 +91,8 @@ type stateWriter struct {
 	end     int64    // the offset after them
 }
 
-// reset makes w write to a partition, from the given offset on.
+// reset makes w write to the file of a partition, from the given offset on. It reuses the buffers of w. The checksums
+// of the blocks are seeded with the file's name, and the states are packed with the newest codec, which fits them all.
 func (w *stateWriter) reset(s *Search, partition int, file *os.File, offset int64) {
 	*w = stateWriter{
 		s: s, file: file, seed: s.seed(fmt.Sprintf(statesName, partition)), codec: s.lastCodec(),
@@ -160,7 +162,7 @@ func (w *stateWriter) flush() error {
 	return err
 }
 
-// endLevel writes all states.
+// endLevel puts the remaining states of the level into a last block, and writes all buffered blocks to the file.
 func (w *stateWriter) endLevel() error {
 	if len(w.partial) > 0 {
 		if err := w.endBlock(); err != nil {
@@ -222,7 +224,8 @@ func (w *worker) scan(p *partition, begin, end int64, visit func(offset int64, s
 	return nil
 }
 
-// readPartition is like scan for a partition that is not open.
+// readPartition opens the file of the partition with the given number, and calls visit for each block of states from
+// the offset begin up to end.
 func (w *worker) readPartition(number int, begin, end int64, visit func(states []uint64) error) error {
 	p, err := w.s.openStates(number, os.O_RDONLY)
 	if err != nil {

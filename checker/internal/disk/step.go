@@ -291,7 +291,7 @@ func (w *worker) sendBatch(ctx context.Context) error {
 	if err := w.outbox.add(e.Batch.Words()); err != nil {
 		return err
 	}
-	// If ctx has ended, CheckSteps may have given up on symmetry and dropped successors. Then the partition's work on
-	// this level must not count.
+	// With symmetry, CheckSteps drops the successors if ctx ends while it computes their representatives. So return an
+	// error if ctx has ended: the partition's work on this level may be incomplete.
 	return context.Cause(ctx)
 }

@@ -95,7 +95,8 @@ func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
 		if i == len(t.slots) {
 			i = 0
 		}
-		if entry := t.slots[i]; entry == emptySlot || t.equals(int(candidateIn(entry)), fingerprint, state) {
+		entry := t.slots[i] // if not empty, it refers to one of the table's states, which are called candidates
+		if entry == emptySlot || t.equals(int(candidateIn(entry)), fingerprint, state) {
 			return &t.slots[i]
 		}
 	}
@@ -160,7 +161,8 @@ func (t *table) pruneSuspects() {
 	t.suspects = slices.DeleteFunc(t.suspects, func(i uint32) bool { return t.known[i] != 0 })
 }
 
-// suspectFingerprints yields the fingerprints of the suspects.
+// suspectFingerprints yields the fingerprints of the suspects: the states in the table that may already be on disk,
+// and must be looked up there.
 func (t *table) suspectFingerprints(yield func(uint32) bool) {
 	for _, i := range t.suspects {
 		if !yield(t.fingerprints[i]) {

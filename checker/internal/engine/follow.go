@@ -99,15 +99,16 @@ func (e *Expander) Representatives() *machine.Batch {
 	return e.renamed
 }
 
-// Exhibits reports whether a state from the level of a discovery shows that discovery: the state, or a step from it,
-// violates or witnesses the same property, or makes the spec fail if d is a fault. It changes the batch.
+// Exhibits reports whether the discovery d can be made in a state of its level. For a violation or a witness, the state
+// or a step from it must violate or witness the same property. For a fault, the spec must fail in the state. Exhibits
+// overwrites the batch.
 func (e *Expander) Exhibits(d *Discovery, state []byte) bool {
 	switch {
 	// d.State is set only for a fault that may not be reproducible. It is the state in which that occurred.
 	case bytes.Equal(state, d.State):
 		return true
 	case d.Fault != nil && (d.Fault.Kind == machine.Endless || d.Fault.Kind == machine.Exits):
-		return false // the call may not return in this state either
+		return false // do not call the spec to find out: it might hang or exit again
 	case d.SpecFault:
 		return e.faultAt(state) != nil
 	// A step invariant: the behaviour has one step more than it takes to reach the state.

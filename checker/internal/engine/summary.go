@@ -45,7 +45,8 @@ func (s *Summary) Discovery(goal machine.Goal) *Discovery {
 // HasFault reports whether a fault of the spec was found.
 func (s *Summary) HasFault() bool { return s.Discovery(SpecFault) != nil }
 
-// Decided returns the properties that have a discovery, in the order in which they were found.
+// Decided returns the properties for which the search has found a violation or a witness, in the order in which it
+// found them. Faults of the spec's code belong to no property, so they are left out.
 func (s *Summary) Decided() (all []Decision) {
 	for _, d := range s.Found {
 		if !d.SpecFault {

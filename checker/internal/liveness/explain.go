@@ -87,7 +87,9 @@ func (g *Graph) explain(ctx context.Context, p *Property, declared []machine.Con
 	return e
 }
 
-// extendRemedy returns one longer remedy for each neglected item: the given remedy plus that item, sorted by rank.
+// extendRemedy returns all ways to extend a remedy by one of the neglected items, each sorted by rank. A neglected item
+// is something that a counterexample could do but never does. A remedy lists the items that need fairness to rule out
+// the counterexamples.
 func extendRemedy(remedy, neglected []neglect) (longer [][]neglect) {
 	for _, n := range neglected {
 		extended := append(slices.Clone(remedy), n)

@@ -50,7 +50,7 @@ func (g *groups) end(from int) {
 	}
 }
 
-// lastStart returns the index at which the last list begins.
+// lastStart returns the index in g.nodes at which the last list begins. It scans back to the end of the list before it.
 func (g *groups) lastStart() int {
 	i := len(g.nodes) - 1
 	for i > 0 && g.nodes[i-1]&endsGroup == 0 {
@@ -65,16 +65,17 @@ func (g *Graph) fairComponents(ctx context.Context, p *Property, conditions *con
 	return p.fairFrom(ctx, conditions, p.roots(ctx))
 }
 
-// hasFairComponent reports whether fairFrom finds a component.
+// hasFairComponent reports whether the roots can reach a strongly connected component in which a fair behaviour can
+// stay forever and violate the property.
 func (p *Property) hasFairComponent(ctx context.Context, conditions *conditionSet, roots iter.Seq[uint32]) bool {
 	found := p.fairFrom(ctx, conditions, roots)
 	defer found.close()
 	return !found.empty()
 }
 
-// canDecide reports whether a partial graph says anything about the property. That is so if a violation cannot begin
-// in any state, or if some fair behaviour stays in expanded states after a state where one can begin. Otherwise the
-// property would hold only because the bound cuts off every behaviour that matters.
+// canDecide reports whether a partial graph, one that a bound has cut off, can decide the property. It can if there is
+// no root: a state in which a violation can begin. It also can if some fair behaviour from a root stays in expanded
+// states. Otherwise the property would hold only because the bound cuts off every behaviour that matters.
 func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditionSet) bool {
 	canBegin := false
 	rootStates := func(yield func(uint32) bool) {
@@ -96,19 +97,21 @@ func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditio
 // anything is a monitor that recognizes every behaviour as a violation.
 var anything, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { return false }).Eventually())
 
-// needsFairness reports whether the property is violated without fairness. Then a
-// behaviour may stop in any state. If ctx ends, it returns true.
+// needsFairness reports whether the property is violated without fairness. Then a behaviour may stop in any state. If
+// ctx ends, it returns true.
+//
+// A violation begins in a node called a root. It must then keep each promise of the property's monitor again and again.
 func (g *Graph) needsFairness(ctx context.Context, p *Property) bool {
 	for n := range p.roots(ctx) {
-		// A promise is something that a violating behaviour must do again and again. Stopping in a node keeps those
-		// that the node keeps.
 		if p.brokenPromises(n) == 0 {
-			return true // stopping there is a violation
+			return true // the root keeps all promises, so stopping there is a violation
 		}
 	}
-	// No root (a node where a violation begins) is a place to stop. That settles it if all nodes are roots, or if the
-	// monitor has one state and no promises, since then there was no root. Otherwise search from the roots.
-	if !p.beginsAnywhere && (p.monitor.States() > 1 || p.monitor.Promises > 0) {
+	// A violation may still go on from a root to other nodes. That needs no search in two cases. If all nodes are
+	// roots, the loop has tried them all. If the monitor is trivial, the loop would have returned at any root, so
+	// there are no roots.
+	trivialMonitor := p.monitor.States() <= 1 && p.monitor.Promises == 0
+	if !p.beginsAnywhere && !trivialMonitor {
 		noFairness := p.newConditionSet(nil)
 		return p.hasFairComponent(ctx, noFairness, p.roots(ctx)) || ctx.Err() != nil
 	}
@@ -121,7 +124,8 @@ func (g *Graph) needsFairness(ctx context.Context, p *Property) bool {
 func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		yieldNodes := func(state uint32) bool {
-			for rest := p.begins(state); rest != 0; rest &= rest - 1 { // each monitor state in the bit set
+			// begins returns a bit set of monitor states. firstNode uses the lowest bit, and the loop then clears it.
+			for rest := p.begins(state); rest != 0; rest &= rest - 1 {
 				if !yield(p.firstNode(state, rest)) {
 					return false
 				}
@@ -140,7 +144,7 @@ func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 			if state%checkContextEvery == 0 && ctx.Err() != nil {
 				return
 			}
-			// The references of states have gaps.
+			// Not every number below the limit refers to a state.
 			if p.g.set.Exists(seen.Ref(state)) && !yieldNodes(state) {
 				return
 			}
@@ -157,9 +161,9 @@ func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq
 	}
 	f.scc = newComponents(ctx, p, f.checkComponent)
 	defer f.scc.close()
-	// A component that is unfair only to strong conditions is searched again without the nodes that enable them.
-	// f.toSearchAgain has these lists of nodes. The waiting lists are disjoint. So are those that are added while the
-	// last one is searched, and they are parts of it. So room for twice the nodes is enough.
+	// If a component violates only strong fairness conditions, f.checkComponent drops the nodes that enable them, and
+	// appends the other nodes to f.toSearchAgain as one list. A node is in at most two lists at a time: the one that is
+	// being searched, and a part of it that this search has appended.
 	f.toSearchAgain = newGroups(2 * int(p.nodes()))
 	defer f.toSearchAgain.close()
 	f.found = newGroups(int(p.nodes())) // maximal fair components are disjoint
@@ -231,11 +235,12 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	f.found.end(start)
 }
 
-// collect notes for each condition whether it is taken inside a component, and whether it is enabled in
-// some state or in every state of it. It returns false if the search is stopped.
+// collect computes three bit sets of fairness conditions for a strongly connected component: those that are taken
+// inside it, those that are enabled in some of its states, and those that are enabled in all. It returns false if the
+// search is stopped.
 //
-// number is the rank that the search for components has given to all its nodes. A node is a state together with a state
-// of the property's monitor, so one edge between states can lead to several nodes.
+// All nodes of the component, and no others, have the given number in f.scc.rank. A node is a state together with a
+// state of the property's monitor, so one edge between states can lead to several nodes.
 func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 	clear(f.taken)
 	clear(f.enabledSomewhere)
@@ -249,8 +254,10 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 		clear(f.enabledHere)
 		state, monitor := f.p.split(n)
 		for to, class := range f.p.g.edges(state) {
-			f.conditions.add(class, f.enabledHere)                            // also if the edge leaves the component
-			for rest := f.p.after(monitor, to); rest != 0; rest &= rest - 1 { // each monitor state in the bit set
+			// The class of an edge determines its conditions. They are enabled even if the edge leaves the component.
+			f.conditions.add(class, f.enabledHere)
+			// rest is a bit set of the next monitor states. firstNode uses its lowest bit, which the loop then clears.
+			for rest := f.p.after(monitor, to); rest != 0; rest &= rest - 1 {
 				if f.scc.rank[f.p.firstNode(to, rest)] == number { // the edge stays inside
 					f.conditions.add(class, f.taken)
 				}

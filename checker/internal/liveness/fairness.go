@@ -70,7 +70,8 @@ func overlap(a, b []uint64) bool {
 	return false
 }
 
-// add adds the conditions of a class to bits.
+// add adds to bits the fairness conditions that an edge of the given class satisfies. A class stands for the labels
+// with the same action and the same conditions.
 func (s *conditionSet) add(class uint32, bits []uint64) {
 	for _, i := range s.ofClass[class] {
 		setBit(bits, i)

@@ -82,9 +82,9 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 	for range workers {
 		g.streams = append(g.streams, &stream{})
 	}
+	// Group the labels that fairness need not distinguish. This also sets g.byPlace if some action is fair for each
+	// element of a collection. SplitByElement clears that flag later, so g.byElement keeps a copy.
 	g.addClasses()
-	// addClasses has set byPlace if some action is fair for each element of a collection. SplitByElement clears that
-	// flag later, so byElement keeps the fact.
 	g.byElement = g.byPlace
 	return g
 }
@@ -116,16 +116,17 @@ func (g *Graph) addClasses() {
 	}
 }
 
-// RoomBytes returns the additional memory that the graph takes after MakeRoom.
+// RoomBytes returns the memory by which MakeRoom would enlarge g.edgesAt, which needs a word for each state reference.
 func (g *Graph) RoomBytes() int64 {
-	if n := g.set.Refs(); n > len(g.edgesAt) {
-		return int64(max(n-len(g.edgesAt), len(g.edgesAt))) * memory.WordBytes // at least double the positions
+	missing := g.set.Refs() - len(g.edgesAt)
+	if missing <= 0 {
+		return 0
 	}
-	return 0
+	return int64(max(missing, len(g.edgesAt))) * memory.WordBytes // at least double it, so that it is rarely copied
 }
 
-// MakeRoom makes room for the edges of all current nodes. It must not be called
-// concurrently with Write.
+// MakeRoom enlarges g.edgesAt, the index from a node to its edges, so that it has an entry for each state in the seen
+// set. It must not be called concurrently with Write.
 func (g *Graph) MakeRoom() {
 	if more := g.RoomBytes(); more > 0 {
 		old := g.edgesAt
@@ -267,7 +268,7 @@ func (e *edgeReader) next() (target, class uint32, ok bool) {
 // its highest bit is set if another follows. It is faster than binary.Uvarint, because it checks nothing.
 func uvarint(b []byte, i int) (n uint64, end int) {
 	for shift := 0; ; i, shift = i+1, shift+7 {
-		n |= uint64(b[i]&0x7f) << (shift & 63)
+		n |= uint64(b[i]&0x7f) << (shift & 63) // the mask spares the compiler a check for large shifts
 		if b[i] < 0x80 {
 			return n, i + 1
 		}

@@ -97,7 +97,8 @@ func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditi
 	l, words := g.newLassoSearch(p, conditions)
 	defer memory.Release(words)
 	for key := range l.keys(ctx) {
-		// A key is a state and a monitor state. If no violation has begun, the latter is beyond all real ones.
+		// A key encodes a state and a monitor state. If no violation has begun, split returns an invalid monitor
+		// state, which is never Lost.
 		if _, monitor := p.split(key); monitor == p.monitor.Lost {
 			b := l.behaviour(&lasso{key: key})
 			b.Loop = machine.NoLoop
@@ -139,11 +140,11 @@ const noParent = outside
 
 // arrive enqueues the keys of a state that is reached from the key from, before a violation has begun.
 //
-// A key is a position in the search for a counterexample. If a violation begins in the state, the key is a node: the
-// state together with a state of the monitor, the automaton that recognizes violations. If it is to begin later, the
-// monitor waits, and the key is the state's number after those of all nodes.
+// A key is a position in the search for a counterexample, and a state can have two kinds. A node pairs it with a state
+// of the monitor, the automaton that recognizes violations; the violation begins here. The waiting key, which is the
+// number of nodes plus the state, means that the violation begins later.
 func (l *lassoSearch) arrive(state, from uint32) {
-	// If a violation can begin in every node, the waiting key stands for the node too, so that needs no key.
+	// If a violation can begin anywhere, the waiting key also stands for the nodes, so they are not enqueued.
 	if !l.p.beginsAnywhere {
 		for rest := l.p.begins(state); rest != 0; rest &= rest - 1 { // each monitor state in the bit set
 			l.enqueue(l.p.firstNode(state, rest), from)
@@ -207,10 +208,11 @@ func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 			if steps > l.maxSteps {
 				return
 			}
-			// A key is a node once the violation has begun. Before, it stands for a state in which the monitor waits.
+			// A key is a position in the search for the prefix. Once the violation has begun, the key is a node. Before
+			// that, the monitor waits, and the key stands for a state alone.
 			node := key
 			state, waits := l.waits(key)
-			// Here the search has only waiting keys, and each state is also the node in which a violation begins.
+			// If a violation can begin anywhere, all keys wait, and each state serves as the node with its number.
 			if l.p.beginsAnywhere {
 				node, waits = state, false
 			}
@@ -340,8 +342,8 @@ func (l *lassoSearch) nearest(
 	return nil
 }
 
-// takenBy sets bits to the conditions that a step between two nodes takes. All labels
-// of the step count.
+// takenBy sets bits to the fairness conditions that the step between two nodes satisfies. If several actions lead from
+// one node to the other, the step satisfies the conditions of all of them.
 func (l *lassoSearch) takenBy(from, to uint32, bits []uint64) {
 	clear(bits)
 	for t, class := range l.p.steps(from) {
@@ -382,18 +384,18 @@ const narrow, widening, widest = 16, 64, 1 << 16
 // nearby tries to shorten a lasso: it follows the loop up to one of its nodes, and looks for a shorter loop from
 // there. It returns the shortest lasso that it finds, or best.
 func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch) *lasso {
-	// The following searches share half of the remaining effort.
+	// The effort is a budget of work. The following searches share half of what remains of it.
 	loops.beginSeries()
 	nodes := best.loop
 	for i := len(nodes) - 1; i >= 0 && ctx.Err() == nil; i-- {
 		// The same way into the component, and then along the old loop up to nodes[i].
-		prefix := lasso{key: best.key, prefix: best.prefix, path: nodes[:i+1]}
-		maxLoopSteps := best.steps() - prefix.steps() - 1 // it must save at least one step
+		candidate := lasso{key: best.key, prefix: best.prefix, path: nodes[:i+1]}
+		maxLoopSteps := best.steps() - candidate.steps() - 1 // it must save at least one step
 		// narrow makes the search quick but inexact. That is enough, since any shorter loop is a gain.
 		loop, _ := loops.shortest(nodes[i], maxLoopSteps, narrow)
 		if loop != nil {
-			prefix.loop = loop
-			best = &prefix
+			candidate.loop = loop
+			best = &candidate
 		}
 	}
 	return best
@@ -409,9 +411,10 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 	loops.beginSeries()
 	all = true
 	for node, found := range l.entrances(ctx) {
-		// Without effort, only a violation that stays in one state can still be found. The first pass, whose width is
-		// narrow, goes on to look for these. Later passes need not repeat that.
-		if loops.effort <= 0 && width > narrow {
+		// Once the effort is used up, loops.shortest finds only violations that stay in one state. The first call of
+		// firstShortest goes on to look for these, so later calls need not.
+		firstCall := width <= narrow // the caller raises the width from call to call
+		if loops.effort <= 0 && !firstCall {
 			return best, false
 		}
 		loop, exact := loops.shortest(node, l.maxSteps-found.prefix, width)

@@ -63,9 +63,10 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 	return g.withViolation(ctx, p, conditions, found)
 }
 
-// withViolation returns the result for a property that the fair components in found violate, with a lasso and its
-// explanation. It closes found. If ctx ends, it gets a little more time to build the lasso; if that is not enough, the
-// result has none, and the error is the reason.
+// withViolation returns the result for a violated property, with a lasso (a path that ends in a loop) and its
+// explanation. found has the strongly connected components in which a fair loop violates the property; withViolation
+// closes it. If ctx ends, it gets a little more time to build the lasso. If that is not enough, the result has no
+// lasso, and the error is the reason.
 func (g *Graph) withViolation(
 	ctx context.Context, p *Property, conditions *conditionSet, found groups,
 ) (*result.Result, error) {
@@ -73,7 +74,7 @@ func (g *Graph) withViolation(
 	r := new(result.New(property, result.Violated))
 	graceCtx, release := supervise.Prolong(ctx, lassoGrace)
 	defer release()
-	effort := g.Effort // shared by the lasso and its explanation
+	effort := g.Effort // a budget of work, which the lasso and its explanation share
 	r.Behaviour = g.lasso(ctx, graceCtx, p, conditions, found, &effort)
 	// There was time, but no path leads to the component.
 	if r.Behaviour == nil && graceCtx.Err() == nil {

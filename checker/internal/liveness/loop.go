@@ -16,22 +16,28 @@ import (
 // More bits are better. If two unfinished loops have reached the same node, and the progress of one has all bits of
 // the other, then the other one can be dropped.
 
-// newProgress returns the progress of a loop that has only visited n.
+// newProgress returns the progress of a loop that has only visited n. A progress is two bit sets of fairness conditions
+// in one slice: those that the loop satisfies, and those that it does not owe. A loop owes a strong condition that was
+// enabled in it, but not taken.
 func (l *lassoSearch) newProgress(n uint32) []uint64 {
 	satisfied, notOwed := l.emptySet(), slices.Repeat([]uint64{^uint64(0)}, l.words) // nothing, and everything
 	progress := append(satisfied, notOwed...)
 	taken, enabled := l.emptySet(), l.enabledAt(n, l.emptySet())
-	l.enter(progress, progress, taken, enabled)
+	l.enter(progress, progress, taken, enabled) // updates progress in place for the visit of n
 	return progress
 }
 
-// enter computes the progress of a loop after a step, from the progress before, the conditions taken by the step and
-// those enabled in the new node. A progress is two sets: the satisfied conditions, and those that are not owed. A
-// strong condition is owed if it was enabled but is not taken yet.
+// enter computes after, the progress of a loop towards fairness after one more step. before is the progress so far,
+// taken has the conditions that the step takes, and enabled those that are enabled in the node that it enters.
+//
+// A progress is two sets of conditions, one after the other. The first has the satisfied ones: those that were taken,
+// and the weak ones that were disabled somewhere. The second has those that the loop does not owe. It owes a strong
+// condition that was enabled but is not taken yet.
 func (s *conditionSet) enter(after, before, taken, enabled []uint64) {
 	for i, weak := range s.weak {
 		satisfied := before[i] | taken[i] | weak&^enabled[i]
-		notOwed := before[s.words+i]&^(enabled[i]&s.strong[i]) | satisfied
+		enabledStrong := enabled[i] & s.strong[i]
+		notOwed := before[s.words+i]&^enabledStrong | satisfied
 		after[i], after[s.words+i] = satisfied, notOwed
 	}
 }
@@ -43,7 +49,8 @@ func (s *conditionSet) missing(progress []uint64, i int) uint64 {
 	return s.weak[i]&^satisfied | ^notOwed
 }
 
-// fair reports whether a loop with the given progress satisfies all conditions.
+// fair reports whether a loop violates no fairness condition. Its progress is two bit sets: the conditions that it has
+// satisfied, followed by those that it does not owe.
 func (s *conditionSet) fair(progress []uint64) bool {
 	for i := range s.words {
 		if s.missing(progress, i) != 0 {
@@ -53,9 +60,11 @@ func (s *conditionSet) fair(progress []uint64) bool {
 	return true
 }
 
-// enabledAt sets bits to the conditions enabled at n and returns bits. Additional weak
-// conditions stand for the promises of the monitor. They are enabled at the nodes where the
-// promise is not kept, and no step takes them.
+// enabledAt sets bits to the fairness conditions that are enabled at node n, and returns bits.
+//
+// A violating loop must also keep each promise of the property's monitor at some node. So each promise counts as one
+// more weak condition, numbered after the real ones in l.all. It is enabled where the promise is broken, and no step
+// takes it. Thus a loop is fair to it only by visiting a node that keeps the promise.
 func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
 	l.enabled(l.g, l.p.state(n), bits)
 	for rest := l.p.brokenPromises(n); rest != 0; rest &= rest - 1 { // each promise in the bit set
@@ -92,7 +101,7 @@ type loopSearch struct {
 // loopNode is a node inside a component.
 type loopNode struct {
 	node               uint32
-	firstEdge, endEdge int      // its edges are first to last-1; both are 0 until they are read
+	firstEdge, endEdge int      // its edges are firstEdge to endEdge-1; both are 0 until they are read
 	progresses         []uint64 // those with which it was reached, one after the other
 	closed             bool     // ignore loops through the node
 }
@@ -110,10 +119,13 @@ const noPair = -1
 // edgeEffort is the effort for reading or following an edge.
 const edgeEffort = 16
 
+// newLoopSearch returns a search for loops in the fair components of l. *effort is the budget of work that all its
+// searches share.
 func newLoopSearch(l *lassoSearch, effort *int) *loopSearch {
 	return &loopSearch{
 		lassoSearch: l, laterEffort: effort,
-		indexOf: map[uint32]uint32{}, edgeTo: map[uint32]int{}, progress: make([]uint64, 2*l.words),
+		indexOf: map[uint32]uint32{}, edgeTo: map[uint32]int{},
+		progress: make([]uint64, 2*l.words), // two sets of fairness conditions: see newProgress
 	}
 }
 
@@ -131,8 +143,9 @@ func (l *loopSearch) bytes() int64 {
 	return slack * int64(nodes+edges+pairs)
 }
 
-// beginSeries starts a series of searches, which may use half of the remaining effort. It
-// reopens all closed nodes.
+// beginSeries ends the current series of loop searches and starts a new one. Effort is the budget of work. The new
+// series gets half of what is left, so that later ones get some too. A series closes a node when it has considered all
+// useful loops through it. That holds only for this series, so all nodes are opened again.
 func (l *loopSearch) beginSeries() {
 	l.endSeries()
 	l.effort = *l.laterEffort / 2
@@ -164,6 +177,7 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 		return nil, false
 	}
 	start := l.index(from)
+	// Enqueue the first pair, which has no predecessor. reach takes its progress from l.progress.
 	l.pairs = l.pairs[:0]
 	copy(l.progress, l.newProgress(from))
 	l.reach(start, noPair)
@@ -197,7 +211,8 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 	return nil, exact
 }
 
-// forgetProgress removes all progress from the nodes, for the next search.
+// forgetProgress prepares the nodes for the next search. It removes their progresses, which record the fairness
+// conditions that each path to a node has satisfied.
 func (l *loopSearch) forgetProgress() {
 	for _, i := range l.touched {
 		l.nodes[i].progresses = l.nodes[i].progresses[:0]

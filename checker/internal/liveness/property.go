@@ -50,8 +50,8 @@ func (g *Graph) NewProperty(index int) *Property {
 // is needed once, and the amount each for every property that is checked at the same time. The search for short loops
 // has its own limit: see Graph.LoopBytes.
 func (g *Graph) BytesFor(properties []int) (shared, each int64) {
-	if g.byPlace {
-		shared = g.Bytes() // SplitByElement writes the edges again
+	if g.byPlace { // some action is fair for each element of a collection, so SplitByElement will copy all edges
+		shared = g.Bytes()
 	}
 	states, mostMonitorStates := int64(g.set.Refs()), 0
 	for _, p := range properties {
@@ -131,16 +131,18 @@ func (p *Property) valuesAt(state uint32) (v temporal.Values) {
 // begins returns the bit set of the monitor states with which a violation can begin in a state.
 func (p *Property) begins(state uint32) uint32 { return p.monitor.Begin(p.valuesAt(state)) }
 
-// exists reports whether the monitor state of a node is possible in its state. A behaviour can always stutter, so that
-// is the case if the monitor can stay in its state there.
+// exists reports whether a behaviour can be in a node, which pairs a state of the spec with a state of the monitor (the
+// automaton that recognizes violations). A behaviour can always stutter. So the node exists if a repetition of the
+// spec's state can leave the monitor's state unchanged.
 func (p *Property) exists(node uint32) bool {
-	state, monitor := p.split(node)
-	successors := p.monitor.Next(monitor, p.valuesAt(state)) // a bit set
-	return successors>>monitor&1 != 0
+	state, monitorState := p.split(node)
+	successors := p.monitor.Next(monitorState, p.valuesAt(state)) // a bit set
+	return successors>>monitorState&1 != 0
 }
 
-// brokenPromises returns the bit set of the monitor's promises that are not kept in a node. A violating behaviour must
-// keep each promise again and again.
+// brokenPromises returns the bit set of the promises that are not kept in a node. A node is a state of the spec with a
+// state of the monitor, the automaton that accepts the violations of the property. A promise is a condition that an
+// accepted behaviour must meet again and again.
 func (p *Property) brokenPromises(node uint32) uint32 {
 	if p.monitor.Promises == 0 {
 		return 0
@@ -149,8 +151,11 @@ func (p *Property) brokenPromises(node uint32) uint32 {
 	return p.monitor.Broken(monitor, p.valuesAt(state))
 }
 
-// after returns the bit set of the monitor states that can follow monitor in a step to the given state. If the monitor
-// has only one state, the result may include nodes that do not exist.
+// after returns the bit set of the monitor states that can follow monitor in a step to the given state. The monitor is
+// the automaton that recognizes violations of the property.
+//
+// As a shortcut, a monitor with only one state is not asked whether it allows the step. The graph may then have no node
+// for the result, and the caller must skip such a target.
 func (p *Property) after(monitor int, state uint32) uint32 {
 	if p.monitor.States() == 1 {
 		return 1 << 0 // the only state
@@ -158,7 +163,8 @@ func (p *Property) after(monitor int, state uint32) uint32 {
 	return p.monitor.Next(monitor, p.valuesAt(state))
 }
 
-// steps yields the target and the class of each step from a node.
+// steps yields the target node and the class of each step from a node. The class determines the fairness conditions
+// that the step satisfies.
 func (p *Property) steps(node uint32) iter.Seq2[uint32, uint32] {
 	return func(yield func(target, class uint32) bool) {
 		r := p.read(node)
@@ -185,9 +191,11 @@ func (p *Property) read(node uint32) stepReader {
 	return stepReader{edges: p.g.read(state), monitor: uint32(monitor)}
 }
 
-// next returns the target node and the class of the next step. A node is a state together with a state of the
-// property's monitor. So each edge of the graph gives one step for each monitor state that can follow. ok is false
-// after the last one.
+// next returns the target node and the class of the next step; the class determines the fairness conditions that the
+// step satisfies. ok is false after the last step.
+//
+// A node is a state together with a state of the property's monitor. So each edge of the graph gives one step for each
+// monitor state that can follow.
 func (p *Property) next(r *stepReader) (target, class uint32, ok bool) {
 	if p.monitor.States() == 1 { // nodes are states
 		return r.edges.next()
@@ -200,6 +208,7 @@ func (p *Property) next(r *stepReader) (target, class uint32, ok bool) {
 		}
 		r.class, r.monitorsLeft = class, p.after(int(r.monitor), to)
 	}
+	// Pair the target state of the edge with the lowest monitor state that is left.
 	target = p.firstNode(r.edges.lastTarget, r.monitorsLeft)
 	r.monitorsLeft &= r.monitorsLeft - 1 // without its lowest bit
 	return target, r.class, true

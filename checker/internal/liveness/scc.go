@@ -61,8 +61,8 @@ func newComponents(ctx context.Context, p *Property, visit func(nodes []uint32, 
 	return c
 }
 
-// markOutside gives the special rank outside to the node numbers that stand for nothing, so that the search skips them.
-// It uses several cores if there are many nodes.
+// markOutside sets the rank of each unused node number to the constant outside, so that the search skips it. A node
+// is a pair of a state and a state of the property's monitor. It uses several cores if there are many nodes.
 func (c *components) markOutside() {
 	const nodesPerCore = 1 << 16
 	p, nodes := c.p, len(c.rank)
@@ -122,7 +122,8 @@ func (c *components) searchFrom(root uint32) {
 	}
 }
 
-// push pushes a new node on the stack, and returns its steps.
+// push visits a new node: it gives the node the next rank and appends it to the path of the search. It returns a reader
+// for the steps from the node.
 func (c *components) push(v uint32) stepReader {
 	c.rank[v] = c.nextRank
 	c.nextRank++
@@ -154,9 +155,9 @@ func (c *components) stepsAfter(v, w uint32) stepReader {
 // The root is the first visited node of a strongly connected component. c.open has the finished nodes whose component
 // is not complete yet. A complete one is numbered and passed to c.visit.
 func (c *components) pop() {
-	v := c.stack[c.top] // may have the bit notRoot
+	v := c.stack[c.top] // has the bit notRoot if the search has found that it is no root
+	c.top++             // the stack grows downwards
 	from := len(c.open) // where its component begins in c.open
-	c.top++
 	c.open = append(c.open, v&^notRoot)
 	if v&notRoot != 0 {
 		return

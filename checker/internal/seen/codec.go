@@ -21,15 +21,16 @@ func (c *Codec) Mask() []uint64 { return c.p.varies }
 // Words returns the size of a packed state, which is at least 1.
 func (c *Codec) Words() int { return len(c.p.used) }
 
-// MaskFor returns the mask of the codec, with all bits added in which one of the states differs from the base.
+// MaskFor returns a mask with which a codec can pack the given consecutive states. It has the bits of c's mask, and
+// every bit in which one of the states differs from the base state.
 func (c *Codec) MaskFor(states []uint64) []uint64 {
 	mask := slices.Clone(c.p.varies)
 	c.p.addVarying(mask, states)
 	return mask
 }
 
-// Pack appends consecutive states to out. If one of them differs from the base outside the mask, it returns out
-// unchanged and false.
+// Pack packs consecutive states and appends them to out. A state does not fit if it differs from the base state in a
+// bit that the codec does not keep. Then Pack returns out unchanged and false.
 func (c *Codec) Pack(out, states []uint64) (_ []uint64, fit bool) {
 	start, words := len(out), len(states)/len(c.p.base)*c.Words()
 	out = slices.Grow(out, words)[:start+words]
@@ -68,14 +69,17 @@ func (p *packing) unpackBlock(packed, states []uint64) {
 	}
 }
 
-// restoreBits undoes a move for n states: it rotates a packed word back, and flips those bits of the mask in the state
-// that are set in it. to and from point to the word of the first state and to its packed word; those of the next state
-// are stateBytes and packedBytes further.
+// restoreBits unpacks the bits of one move for n consecutive states. Packing has taken the bits of m.mask in which a
+// word of the state differs from the base state, and has rotated them into a packed word. restoreBits rotates them
+// back, and flips them in the word of the state.
+//
+// stateWord points to that word in the first state, and packedWord to its packed word. The words of each further state
+// follow after stateBytes and packedBytes. The function is not inlined, so that its loop has all registers.
 //
 //go:noinline
-func restoreBits(to, from unsafe.Pointer, n, stateBytes, packedBytes int, m move) {
+func restoreBits(stateWord, packedWord unsafe.Pointer, n, stateBytes, packedBytes int, m move) {
 	for i := range n {
-		packed := *(*uint64)(unsafe.Add(from, i*packedBytes))
-		*(*uint64)(unsafe.Add(to, i*stateBytes)) ^= bits.RotateLeft64(packed, -m.rotation) & m.mask
+		packed := *(*uint64)(unsafe.Add(packedWord, i*packedBytes))
+		*(*uint64)(unsafe.Add(stateWord, i*stateBytes)) ^= bits.RotateLeft64(packed, -m.rotation) & m.mask
 	}
 }

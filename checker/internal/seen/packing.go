@@ -184,8 +184,8 @@ func (p *packing) fits(state []uint64) bool {
 // pack writes the packed words of consecutive states to out. It reports whether all states fit: whether they differ
 // from the base only in known varying bits. The packed words of the others are meaningless.
 func (p *packing) pack(states, out []uint64) (fit bool) {
-	words, stride := len(p.base), len(p.used)
-	blockStates := max(1, packedAtOnce/words)
+	words, stride := len(p.base), len(p.used) // the length of a state before and after packing
+	blockStates := max(1, packedAtOnce/words) // so that a block fits into the fastest cache
 	unknownBits := uint64(0)
 	for left := len(states) / words; left > 0; left -= blockStates {
 		count := min(blockStates, left)
@@ -229,9 +229,11 @@ func differ(from unsafe.Pointer, n, stateBytes int, base, mask uint64) (differin
 	return differing & mask
 }
 
-// moveBits applies a move to n states. In each, it takes the bits of mask in which a word differs from base, rotates
-// them left, and adds them to a packed word. from and to point to these two words of the first state; those of the
-// next state are stateBytes and packedBytes further.
+// moveBits packs a part of one word of n consecutive states. For each state, it takes the bits of mask in which the
+// word differs from base, rotates them left, and adds them to a word of the packed state. from and to point to these
+// two words of the first state; those of the next state are stateBytes and packedBytes further.
+//
+// It is not inlined, so that its loop has all registers.
 //
 //go:noinline
 func moveBits(to, from unsafe.Pointer, n, packedBytes, stateBytes int, base, mask uint64, rotation int) {

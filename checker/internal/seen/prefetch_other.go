@@ -11,7 +11,7 @@ func prefetch(slots *uint64, at []int) {
 	for _, i := range at {
 		sum += *(*uint64)(unsafe.Add(unsafe.Pointer(slots), i*wordBytes))
 	}
-	keep(sum)
+	keep(sum) // otherwise the compiler would remove the reads
 }
 
 // keep uses a value, so that the compiler does not remove the reads that computed it.

@@ -17,11 +17,11 @@ type recent struct {
 // recentWords is the size of the cache. It fits into the fastest cache of a processor.
 const recentWords = 1 << 11
 
-// reset empties the cache and adapts it to another packing. All its words are then 0, which is the packed base. So the
-// base must be in the set.
+// reset empties the cache and adapts it to another packing. An empty place is all zeros, and so is the packed form of
+// p.base. The cache therefore treats that state as known, so it must be in the set.
 func (r *recent) reset(p *packing) {
 	r.stride, r.layoutID = len(p.used), p.layoutID
-	// The number of places is the largest power of two that fits, but at least 2: drop needs a shift below 64.
+	// The number of places is the largest power of two that fits, but at least 2: r.shift must stay below 64.
 	placeBits := max(1, bits.Len(uint(recentWords/r.stride))-1)
 	r.shift = 64 - placeBits
 	r.states = make([]uint64, r.stride<<placeBits)

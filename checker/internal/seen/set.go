@@ -98,7 +98,8 @@ func New(base []byte, writers int) *Set {
 }
 
 // SkipKnown gives each writer a cache of recent states, so that Prepare drops most known states from a Query. The Refs
-// of dropped states are undefined. The base state passed to New must be in the set already.
+// of dropped states are undefined. An empty place in the cache looks like the base state passed to New, so that state
+// must be in the set already.
 func (s *Set) SkipKnown() {
 	for _, w := range s.writers {
 		w.recent = &recent{}
@@ -198,8 +199,9 @@ func (s *Set) GrowBytes() int64 {
 // concurrently with Grow.
 func (s *Set) ChunkBytes() int64 {
 	stride := s.stride
+	// If some states need more bits than the packed states have, Grow will change to a wider packing.
 	if next := s.wider.Load(); next != nil {
-		stride = len(next.used) // the words of a state after Grow
+		stride = len(next.used) // the words of a packed state after that
 	}
 	return int64(chunkStates*stride) * wordBytes
 }
@@ -226,18 +228,18 @@ func (s *Set) Grow() {
 }
 
 // rebuild replaces the hash table by one with the given number of homes (slots where probing can start), and inserts
-// all states again. It first converts them to the packing to, if that is faster than the current one, or if new states
-// wait for its additional bits.
-func (s *Set) rebuild(homes int, to *packing) {
-	slots, from := memory.Allocate(homes+tailSlots), s.packing.Load()
+// all states again. A packing is the format in which states are stored. rebuild first converts the states to the
+// proposed packing if that is faster, or if the current one has too few bits for states that wait to be inserted.
+func (s *Set) rebuild(homes int, proposed *packing) {
+	slots, current := memory.Allocate(homes+tailSlots), s.packing.Load()
 	needsMoreBits := s.wider.Load() != nil
-	if needsMoreBits || to.cost() < from.cost() {
-		s.repack(from, to, slots)
+	if needsMoreBits || proposed.cost() < current.cost() {
+		s.repack(current, proposed, slots) // it releases slots if it runs out of memory
 	}
-	old := s.slots
+	oldSlots := s.slots
 	s.table.use(slots)
 	s.fill()
-	memory.Release(old)
+	memory.Release(oldSlots)
 }
 
 // repack moves all states to a new arena, and converts them from one packing to another. They keep their references.

@@ -45,7 +45,8 @@ type table struct {
 	bytes       atomic.Int64 // of the slots
 }
 
-// use makes an empty table of the given slots.
+// use makes t an empty table in the given slots. The last tailSlots of them are no homes: they only take entries that
+// collisions have pushed beyond the last home.
 func (t *table) use(slots []uint64) {
 	t.slots, t.homes = slots, uint64(len(slots)-tailSlots)
 	t.bytes.Store(int64(len(t.slots)) * wordBytes)
@@ -121,7 +122,7 @@ func (t *table) put(h uint64, r Ref) {
 // larger factors, since growing takes time and their size matters little. A large one grows by 3/2 and is rounded up to
 // a multiple of 2 MiB, so that the system can use huge pages.
 func (t *table) nextHomes() int {
-	const unit = 2 << 20 / wordBytes // slots
+	const hugePage = 2 << 20 / wordBytes // in slots
 	switch n := int(t.homes); {
 	case n < smallHomes:
 		return n * 8
@@ -132,7 +133,7 @@ func (t *table) nextHomes() int {
 	}
 	// The table also has tailSlots after the last home.
 	slots := (int(t.homes) + tailSlots) / growDen * growNum
-	roundedUp := (slots + unit - 1) / unit * unit
+	roundedUp := (slots + hugePage - 1) / hugePage * hugePage
 	return roundedUp - tailSlots
 }
 
@@ -141,14 +142,16 @@ func (t *table) nextHomes() int {
 // An entry stores only the middle bits of its hash. The highest topBits must be recovered from its slot, which works if
 // every entry is close to its home, the slot where probing for it starts.
 func (t *table) canGrowInPlace() bool {
-	// The homes for one value of the highest bits are a range of this size. Entries must be displaced by less, so that
-	// the remaining bits of the hash decide between the range of the slot and the one before.
+	displacement := t.maxDistance.Load() // the largest distance of an entry from its home
+	// All hashes with the same highest bits have their homes in one range of this size. If entries are displaced by
+	// less, each belongs to the range of its slot or to the one before, and its stored bits decide between the two.
 	rangeSize := t.homes >> topBits
-	displacement := t.maxDistance.Load()
-	// A small table is rebuilt instead, which is cheap.
-	large := t.homes >= movedHomes-tailSlots
-	// No entry may be displaced by more than the spare slots at the end. The 1 allows for the rounding of homes.
-	return large && displacement < tailSlots && uint64(displacement)+1 < rangeSize
+	recoverable := uint64(displacement)+1 < rangeSize // the 1 allows for the rounding of homes
+	// The spare slots after the last home must suffice for any displacement.
+	fitsTail := displacement < tailSlots
+	// A small table is rebuilt instead, which is cheap. The threshold includes the spare slots.
+	large := t.homes+tailSlots >= movedHomes
+	return large && fitsTail && recoverable
 }
 
 // hashAt recovers the hash of an entry from the entry and its slot, so that the table can grow without reading states.

@@ -163,18 +163,20 @@ func (w *Writer) packAgain(q *Query, p *packing) {
 	w.hashAndPrefetch(q)
 }
 
-// Find looks up consecutive states without inserting them, and sets q.Refs.
+// Find looks up states, which lie one after the other in the slice, without inserting them. It sets q.Refs[i] to the
+// reference of the i-th state, or to Missing.
 func (w *Writer) Find(q *Query, states []uint64) {
 	p := w.set.packing.Load()
-	fit := w.start(q, p, states)
+	allFit := w.start(q, p, states) // packs the states into q
 	w.hashAndPrefetch(q)
 	// nil: without inserting, there are no new states to list.
 	w.lookUp(q, 0, len(q.positions), onlyFind, nil)
 	// Packing keeps only the bits that vary among known states. A state in which another bit varies is new, but without
 	// that bit it may have matched a known one. Correct these results.
-	if !fit {
+	if !allFit {
+		stateWords := len(p.base)
 		for i := range q.Refs {
-			if !p.fits(states[i*len(p.base):][:len(p.base)]) {
+			if !p.fits(states[i*stateWords:][:stateWords]) {
 				q.Refs[i] = Missing
 			}
 		}

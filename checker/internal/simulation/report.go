@@ -53,7 +53,7 @@ func (s *simulation) report(workers []*walker, retries int) *result.Run {
 	supervise.Each(workers, len(hits), func(w *walker, i int) { shortened[i] = w.shorten(hits[i], retries) })
 	summary.Found = slices.Clone(summary.Found) // s.done must not change
 	for i, b := range shortened {
-		if best := summary.Discovery(hits[i].Goal); best.Behaviour == nil || shorter(b, best.Behaviour) {
+		if best := summary.Discovery(hits[i].Goal); best.Behaviour == nil || betterToShow(b, best.Behaviour) {
 			best.Behaviour, best.Steps = b, b.Steps()
 		}
 	}
@@ -63,12 +63,14 @@ func (s *simulation) report(workers []*walker, retries int) *result.Run {
 	return r
 }
 
-// shorter reports whether a is a better behaviour to show than b. It orders by length, then by labels. Behaviours that
-// show non-determinism come last.
-func shorter(a, b *machine.Behaviour) bool {
-	varies := func(b *machine.Behaviour) bool { return b.Fault != nil && b.Fault.Kind == machine.Nondeterministic }
-	if varies(a) != varies(b) {
-		return varies(b)
+// betterToShow reports whether a is a better behaviour to show than b, for the same goal. It orders by length, then by
+// labels. A behaviour that only shows that the spec is not deterministic comes last, since it may not reach the goal.
+func betterToShow(a, b *machine.Behaviour) bool {
+	nondeterministic := func(b *machine.Behaviour) bool {
+		return b.Fault != nil && b.Fault.Kind == machine.Nondeterministic
+	}
+	if nondeterministic(a) != nondeterministic(b) {
+		return nondeterministic(b)
 	}
 	return cmp.Or(a.Steps()-b.Steps(), slices.Compare(a.Labels, b.Labels)) < 0
 }
@@ -114,15 +116,15 @@ func stuckPath(w *walker) path {
 	return p
 }
 
-// extend extends a behaviour to the state of a call of the spec that did not return. That may be a successor of its
-// last state, since walks also check successors. It returns false if the behaviour does not lead there.
+// extend makes b end in call.State, the state in which a function of the spec hangs. That is the last state of b, or a
+// successor of it, since walks also check the properties in successors. extend returns false if it is neither.
 func (w *walker) extend(b *machine.Behaviour, call *machine.Call) bool {
 	last := b.States[b.Steps()]
 	if bytes.Equal(last, call.State) {
 		return true
 	}
 	if call.Kind == machine.CallStep {
-		return false // expanding last may be the call that does not return
+		return false // an action hangs, so computing the successors of last could hang too
 	}
 	for i, l := range w.Successors(last).Labels {
 		if bytes.Equal(w.Batch.State(i), call.State) {

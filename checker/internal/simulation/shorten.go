@@ -146,7 +146,8 @@ func (w *walker) diagnose(b *machine.Behaviour) *machine.Behaviour {
 	return nil
 }
 
-// withFault returns b with the given fault, or only an initial state if b cannot be replayed.
+// withFault returns b with the fault of the spec that ends it. If b cannot be replayed, as when the spec is not
+// deterministic, it returns a behaviour with the fault and only an initial state.
 func withFault(m *machine.Machine, b *machine.Behaviour, f *machine.Fault) *machine.Behaviour {
 	if m.Replay(b) != nil {
 		return engine.FaultWithoutPath(m, f)

@@ -53,11 +53,10 @@ const roundWalks = 256
 // on Seed and the number of the walk. So the results are the same for any number of
 // workers, unless ctx ends early.
 //
-// A walk checks the states that it visits and all their successors, which it generates
-// anyway. If no walk violates or witnesses a property, its verdict is Incomplete. Temporal properties are
-// always Incomplete. Run ends early when all other properties are decided. Only then is
-// the reason for an incomplete search empty. Behaviours are shortened, but they are not
-// always as short as possible: see walker.shorten.
+// A walk checks the states that it visits and all their successors, which it generates anyway. A property is decided
+// when a walk violates or witnesses it. Otherwise its verdict is Incomplete, as is that of every temporal property.
+// Run ends early when it has nothing left to decide. The behaviours in the results are shortened, but a shorter one may
+// exist.
 //
 // The counts describe the walks, not the state space. Generated and Actions count all generated
 // successors. Depth is the number of states in the longest walk. Cut is the number of
@@ -75,8 +74,7 @@ func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
 		if r.Fault != nil {
 			why = engine.ErrSpecFault
 		}
-		// why is nil if all properties are decided.
-		engine.SetIncomplete(r, why)
+		engine.SetIncomplete(r, why) // why is nil if all properties are decided
 	})
 	// On both paths, AttributeSteps completes the results of step invariants that apply only to some actions.
 	if fault != nil { // a call of the spec's code did not return

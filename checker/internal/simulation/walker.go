@@ -107,9 +107,10 @@ func (w *walker) expandHere() {
 func (w *walker) keepHits() bool {
 	faulty := w.HasFault()
 	for _, f := range w.Found {
-		// A discovery in a successor or in a step needs the step f.By after the walk so far. For one in the current
-		// state, f.Steps is the length of the walk, which cuts f.By off again.
-		labels := append(slices.Clone(w.labels), f.By)[:f.Steps]
+		// The path has f.Steps steps. It is the walk so far if the discovery is in the current state. If the discovery
+		// is in a step from that state or in a successor, the path also has that step, f.By.
+		withNextStep := append(slices.Clone(w.labels), f.By)
+		labels := withNextStep[:f.Steps]
 		w.hits = append(w.hits, hit{Discovery: f, path: path{number: w.number, initial: w.initial, labels: labels}})
 		w.Undecided.Remove(func(p int) bool { return p == f.Property })
 	}

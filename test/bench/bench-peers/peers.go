@@ -78,7 +78,8 @@ func inEnvironment(name string) func(*workspace) error {
 	}
 }
 
-// mcCommand returns the function build of a peer that is mc with the given flags.
+// mcCommand returns a value for the field peer.build. It compiles nothing, and returns the command line with which mc
+// checks a model, with the given flags.
 func mcCommand(flags ...string) func(*workspace, benchModel) ([]string, error) {
 	return func(w *workspace, m benchModel) ([]string, error) {
 		set := fmt.Sprintf("%s=%d", m.setting, m.size)
@@ -90,8 +91,8 @@ var mcCounts = regexp.MustCompile(`(?P<distinct>[\d,]+) distinct states, (?P<gen
 
 func readMC(output string) (counts, error) { return parseCounts(mcCounts, output) }
 
-// buildSPIN compiles a breadth-first search that stores complete states, without
-// partial-order reduction.
+// buildSPIN compiles a breadth-first search that stores complete states, without partial-order reduction, and returns
+// its command line. SPIN generates the source pan.c of that search from the Promela model.
 func buildSPIN(w *workspace, m benchModel) ([]string, error) {
 	folder, err := os.MkdirTemp(w.folder, "spin-")
 	if err != nil {
@@ -139,9 +140,10 @@ func buildRumur(w *workspace, m benchModel) ([]string, error) {
 
 var rumurCounts = regexp.MustCompile(`(?s)No error found\..*?(?P<distinct>\d+) states, (?P<generated>\d+) rules fired in`)
 
+// readRumur returns the numbers of states in the output of the model checker Rumur.
 func readRumur(output string) (counts, error) {
 	c, err := parseCounts(rumurCounts, output)
-	c.generated++ // the start state
+	c.generated++ // Rumur counts the rules fired, whereas mc also counts the initial state
 	return c, err
 }
 
