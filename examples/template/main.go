@@ -45,6 +45,7 @@ type State struct {
 
 var entry = model.Define("tickets", "a server that issues tickets", build)
 
+// build returns the spec for the settings in c. A client sends a request, and the server replies with the next ticket.
 func build(c *model.Config) *model.Spec[State] {
 	// Read settings once, here. Change them with --set clients=3.
 	n := c.Int("clients", 2, 2, most, "number of clients")

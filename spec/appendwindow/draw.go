@@ -237,7 +237,8 @@ func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 	}
 }
 
-// drawInstall draws the follower's steps of a snapshot installation.
+// drawInstall draws the follower's steps of a snapshot installation: it finishes the installation, or replies to a
+// notification. In the latter case, t.Notification is the reply.
 func drawInstall(d *story.Drawing, s, t *State) {
 	if d.Action == "InstallDone" {
 		d.Describe("installs the snapshot; the reload waits for a notification")
@@ -253,17 +254,18 @@ func drawInstall(d *story.Drawing, s, t *State) {
 		} else {
 			d.Describe("reloads the state machine at index %d", t.Notification.At)
 		}
-	case s.InProgressIndex == 0:
+	case s.InProgressIndex == 0: // no installation was in progress
 		d.Describe("begins to install a snapshot")
 	default:
 		d.Describe("replies IN_PROGRESS to the notification")
 	}
 }
 
-// countDropped returns the number of replies that wait for a WriteLog that was dropped.
+// countDropped returns the number of replies that the follower will never send, because the write of their entry (a
+// WriteLog task) was dropped.
 func (s *State) countDropped() (n int) {
 	for o := range s.UnsentReplies.All() {
-		if o.Need == Never {
+		if o.Need == Never { // Need is the entry whose flush the reply waits for
 			n++
 		}
 	}
@@ -358,10 +360,11 @@ func (o UnsentReply) String() string {
 	case Never: // it waits for a write that was dropped
 		waits = ",never"
 	}
-	if o.Verdict == Success {
-		waits = commitSuffix(o.Commit, o.At) + waits
+	commit := ""
+	if o.Verdict == Success { // only then does the reply record the commit index of its request
+		commit = commitSuffix(o.Commit, o.At)
 	}
-	return o.text() + waits + o.Track.suffix()
+	return o.text() + commit + waits + o.Track.suffix()
 }
 
 // String returns the heartbeat or its reply, or "-" if neither is in transit. At is the previous entry in a heartbeat,

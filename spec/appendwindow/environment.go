@@ -14,13 +14,14 @@ type Ghost struct {
 	LeaderPurges, LostReplies, Resets, EarlyTimeouts uint8 // how often each has happened so far
 }
 
-// environment returns the actions that only other scenarios and claims need. Faults and purges can
-// happen a limited number of times and are not fair.
+// environment returns the faults and the leader's purges, with the steps that react to them. The scenario of the bug
+// report needs none of these. Faults and purges can happen a limited number of times and are not fair.
 func (r *rules) environment() []model.Action[State] {
 	canPurge := guard.For1[Index](alive,
 		guard.If("bound", func(s *State) bool { return s.Ghost.LeaderPurges < r.maxLeaderPurges }),
 		guard.If("new entries committed", func(s *State) bool { return s.LeaderCommit > s.LeaderSnapshot }))
 	return []model.Action[State]{
+		// The leader would send entries, but the request has to name the entry before them, which it has purged.
 		guard.Act("AppenderRestart", append(r.sendable(),
 			guard.If("previous entry purged", func(s *State) bool { return !s.previousKnown() })), (*State).restartAppender).
 			Doc("LogAppenderBase.assertProtos throws, and LeaderStateImpl.restart creates a new appender").
@@ -32,6 +33,7 @@ func (r *rules) environment() []model.Action[State] {
 			Doc("RaftServerImpl.appendEntriesAsync for a request whose stream is broken: the reply is lost").
 			Fair(model.Weak).
 			When(r.maxOldRequests > 0 && r.maxResets > 0),
+		// The follower starts an election, but not while it has accepted requests that are not flushed (outstanding).
 		guard.Act("ElectionTimeout", guard.All(
 			guard.If("leader dead", func(s *State) bool { return !s.LeaderAlive }),
 			guard.If("follower", func(s *State) bool { return !s.Candidate }),
@@ -48,7 +50,8 @@ func (r *rules) environment() []model.Action[State] {
 			Doc("StateMachineUpdater.takeSnapshot and SegmentedRaftLog.purgeImpl on the leader: " +
 				"drops closed segments; they may end at any entry but the last").
 			When(r.maxLeaderPurges > 0),
-		// survive is the number of requests in transit that still reach the follower.
+		// survive is the number of requests in transit that still reach the follower. They move to OldRequests, which
+		// has room for maxOld.
 		guard.Act2("StreamReset", model.Values("kind", r.resetKinds...), model.Between[uint8]("survive", 0, int(r.maxOldRequests)), guard.All(
 			guard.If("leader alive", func(s *State, _ ResetKind, _ uint8) bool { return s.LeaderAlive }),
 			guard.If("bound", func(s *State, _ ResetKind, _ uint8) bool { return s.Ghost.Resets < r.maxResets }),
@@ -80,8 +83,8 @@ func (s *State) restartAppender() {
 	s.dropStreams()
 }
 
-// outstandingOps models outstandingOp of FollowerState: requests that are accepted but not
-// flushed.
+// outstandingOps returns the number of requests that the follower has accepted but not flushed. It models the counter
+// outstandingOp of FollowerState in Ratis: the follower starts no election unless that is 0.
 func (s *State) outstandingOps() (n int) {
 	for i := range s.UnsentReplies.Len() {
 		if s.awaitsFlush(s.UnsentReplies.At(i)) {
@@ -109,7 +112,8 @@ func (r *rules) streamReset(s *State, kind ResetKind, survive uint8) {
 	}
 }
 
-// loseReply drops the next reply. Its request stays in pendingRequests.
+// loseReply drops the next reply in transit to the leader. If its request is still in the leader's pendingRequests, it
+// stays there and keeps its place in the window. The state only counts such requests, by whether they have timed out.
 func (s *State) loseReply() {
 	s.Ghost.LostReplies++
 	switch s.Replies.Pop().Track {

@@ -133,7 +133,8 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 	return found
 }
 
-// addTimeout begins or continues a series of timeouts.
+// addTimeout adds e, the leader's message that an AppendEntries request has timed out, to the current series of
+// timeouts, or begins a series with it.
 func (a *appenderHistory) addTimeout(e *logs.Event) {
 	if a.first == nil {
 		a.first, a.index = e, 0
@@ -141,7 +142,7 @@ func (a *appenderHistory) addTimeout(e *logs.Event) {
 	a.leader = e.Get("leader")
 	a.last = e
 	a.index = max(a.index, e.Int("index"))
-	a.leaderProgress = nil
+	a.leaderProgress = nil // only progress after the last timeout counts
 }
 
 // diagnose decides whether a series of timeouts was the bug: the leader stops sending entries to a follower because
@@ -157,7 +158,7 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 	// symptom.
 	silence := until.Sub(a.last.Time)
 	stuck := silence >= messages.StuckAfter
-	// A purge that causes the hang lies between this time and the first timeout.
+	// The bug needs a purge of the follower's log, between this time and the first timeout.
 	shortlyBefore := a.first.Time.Add(-messages.StuckAfter)
 	firstAt, lastAt, endAt := logs.Clock(a.first.Time), logs.Clock(a.last.Time), logs.Clock(until)
 
@@ -198,7 +199,8 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 	return d
 }
 
-// hasFix reports whether a leader has written a message of a release with the fix by some time.
+// hasFix reports whether the logs show that a leader ran a Ratis release with the fix at or before the given time. Such
+// releases word some messages differently.
 func hasFix(in *logs.Logs, leader string, by time.Time) bool {
 	return slices.ContainsFunc(in.Events, func(e *logs.Event) bool {
 		return e.Is(msgNewerRelease) && e.Get("leader") == leader && !e.Time.After(by)
@@ -238,8 +240,11 @@ func diagnoseWithoutTimeouts(in *logs.Logs) logs.Diagnosis {
 	return diagnoseProgress(in, name)
 }
 
-// diagnoseProgress returns the diagnosis for logs without timeouts that begin after the election of the leader. No
-// follower hangs if each has reached the leader's first new segment.
+// diagnoseProgress returns the diagnosis for logs that show no timeout, but begin after the election of the leader, so
+// that a follower may hang since an earlier timeout.
+//
+// A server logs each new segment of its Raft log, which shows how many entries it has. No follower hangs if each gets
+// as far as the leader was at its first such message.
 func diagnoseProgress(in *logs.Logs, leader string) logs.Diagnosis {
 	var d logs.Diagnosis
 	var leaderSegment *logs.Event                                                         // the leader's first new segment
@@ -252,7 +257,7 @@ func diagnoseProgress(in *logs.Logs, leader string) logs.Diagnosis {
 			d.Evidence = []*logs.Event{e}
 			return d.Conclude(logs.CannotTell, "%s was restarted, or needed a snapshot, at %s, "+
 				"and no log shows why.", e.Get("follower"), logs.Clock(e.Time))
-		case !e.Is(msgRoll, msgNewSegment): // says nothing about progress
+		case !e.Is(msgRoll, msgNewSegment): // only these two report a new segment
 		case e.Get("member") == leader && leaderSegment == nil:
 			leaderSegment = e
 		case leaderSegment != nil && lastEntry(e) >= lastEntry(leaderSegment):

@@ -63,12 +63,13 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 			r.purged = cmp.Or(r.purged, e) // keep the first
 		case e.Is(messages.AppendFailure, messages.SegmentStart):
 			r.appended = cmp.Or(r.appended, e)
-		case e.Int("index") > r.flushIndexSet.Int("index"): // a timeout of an entry after the snapshot
+		// The only pattern left is msgTimeout. Count the timeouts of entries after the snapshot.
+		case e.Int("index") > r.flushIndexSet.Int("index"):
 			r.timeouts.Add(e)
 		}
 	}
 	for _, r := range all {
-		if r.reloaded != nil { // a truncation and a start also set flushIndex
+		if r.reloaded != nil { // otherwise it was no reload: a truncation and a start also log msgFlushIndex
 			found = append(found, r.diagnose())
 		}
 	}
@@ -117,7 +118,8 @@ func (r *reloadHistory) diagnose() logs.Diagnosis {
 	// The log worker is idle from the purge on. A request times out after 3 s, so one that does so 2 s or more after
 	// the purge has mostly waited for an idle worker: a slow disk is not the reason.
 	overdue := r.timeouts.Count > 0 && r.purged != nil && r.timeouts.Last.Time.Sub(r.purged.Time) >= 2*time.Second
-	// An append has followed the reload, and no request has timed out soon after it.
+	// An append has followed the reload, and no request has timed out until 5 s after it. Requests time out after 3 s,
+	// so the follower has answered that append.
 	appendsInTime := r.appended != nil &&
 		(r.timeouts.Count == 0 || r.timeouts.First.Time.Sub(r.appended.Time) >= messages.StuckAfter/2)
 	switch {
@@ -128,7 +130,7 @@ func (r *reloadHistory) diagnose() logs.Diagnosis {
 	// An append that fails has not waited either.
 	case appendsInTime, r.appended != nil && r.appended.Is(messages.AppendFailure):
 		return d.Conclude(logs.NotHit, "no append of %s waited for a dropped write after its reload at %s.", r.follower, at)
-	case r.appended != nil:
+	case r.appended != nil: // d.Missing names the evidence that would decide it
 		d.Missing = "the leader's matchIndex for it: without the append chain, a dropped write blocks only the replies"
 		return d.Conclude(logs.CannotTell, "%s reloaded at %s with writes outstanding. It appends entries, but its replies time out.",
 			r.follower, at)

@@ -19,8 +19,9 @@ func (s *State) writable(c Container) bool {
 	return !s.MissingContainers.Has(c) && (s.ContainerState[c] == Open || s.ContainerState[c] == Absent)
 }
 
-// readdContainer adds an existing container to the map again. bcsid is the value that the thread read when it found
-// that the map lacks c.
+// readdContainer adds an existing container to container2BCSIDMap again, so that it no longer counts as missing. bcsid
+// is the value that the thread read when it found that the map lacks c. It may be stale by now: the released code
+// overwrites a newer value with it, while putIfAbsent keeps that value.
 func (r *rules) readdContainer(s *State, c Container, bcsid Index) {
 	if r.readdOverwrites {
 		s.BCSIDMap.Put(c, bcsid)
@@ -35,9 +36,10 @@ func (s *State) nextEntry() LogEntry {
 	return s.Log.At(int(s.Applied)) // At counts from 0, so this entry has the index Applied+1
 }
 
-// logged reports whether the log has an entry of c that matches.
+// logged reports whether the Raft log has an entry for container c that satisfies matches.
 func (r *rules) logged(s *State, c Container, matches func(LogEntry) bool) bool {
 	for e := range s.Log.All() {
+		// A Conf entry is one of Raft itself, and belongs to no container.
 		if e.Op != Conf && r.container(e) == c && matches(e) {
 			return true
 		}

@@ -220,7 +220,8 @@ func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 	r.drawEffect(d, s, t)
 }
 
-// drawStream draws a step of a PutBlock without Raft.
+// drawStream draws the step from s to t, in which the datanode handles a PutBlock that w has sent on its stream,
+// without Raft. The map is container2BCSIDMap.
 func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
 	c := r.containerOf[w]
 	switch {
@@ -268,7 +269,8 @@ func drawUpdate(d *story.Drawing, t *State, c Container) {
 	}
 }
 
-// drawEffect draws the changes to the disk and the map.
+// drawEffect draws what the step from s to t changes on the datanode: the containers and blocks on disk, and
+// container2BCSIDMap.
 func (r *rules) drawEffect(d *story.Drawing, s, t *State) {
 	for _, c := range r.containers.Values {
 		if s.ContainerState[c] != t.ContainerState[c] {
@@ -306,7 +308,7 @@ func (e LogEntry) String() string {
 		return text + "(" + Container(e.Of).String() + ")"
 	}
 	text += "(" + Writer(e.Of).String()
-	if e.Op == LastPutBlock { // both kinds of PutBlock have the same name
+	if e.Op == LastPutBlock { // Op.String does not distinguish it from a MidPutBlock
 		text += ",last"
 	}
 	if e.Try > 0 {

@@ -86,8 +86,8 @@ const (
 	InClose                    // for the last PutBlock of a stream
 )
 
-// stop stops the datanode gracefully. A healthy state machine first takes a snapshot, if it has applied anything since
-// the last one.
+// stop stops the datanode gracefully. A healthy state machine first takes a snapshot if it has applied anything since
+// the last one. With the setting alwaysSnapshotOnStop, it takes one even if it has not.
 func (r *rules) stop(s *State) {
 	s.Ghost.Stops++
 	if s.Healthy && (r.alwaysSnapshotOnStop || s.Applied > s.SnapshotIndex) {
@@ -106,7 +106,8 @@ func (r *rules) snapshotHasAll(s *State) bool {
 	return true
 }
 
-// leave takes the datanode out of the pipeline. Containers that the map lacks stay open.
+// leave takes the datanode out of the pipeline, its Raft group. The datanode quasi-closes the open containers in
+// container2BCSIDMap. Containers that this map lacks stay open.
 func (r *rules) leave(s *State) {
 	s.Group = Removed
 	for c := range s.BCSIDMap.All() {

@@ -8,6 +8,7 @@ import (
 // optionalProperties returns properties that hold only in some configurations, and witnesses of the
 // effects of the bug.
 func (r *rules) optionalProperties() []model.Property[State] {
+	// fails returns a predicate: updateBCSID has thrown in the situation f.
 	fails := func(f Failure) func(*State) bool { return func(s *State) bool { return s.Ghost.Fails.Has(f) } }
 	var all []model.Property[State]
 	if !r.fixed() { // only without the fix, which returns containers to the map
@@ -56,7 +57,8 @@ func (r *rules) optionalProperties() []model.Property[State] {
 				story.Violated("after a restart container2BCSIDMap differs from the last snapshot")),
 		model.EveryStep("NoWriteAfterFailure", func(s, t *State) bool {
 			for _, w := range r.writers.Values {
-				if !s.Ghost.Fails.Empty() && s.mapLacks(r.containerOf[w]) && t.Block[w] > s.Block[w] {
+				writesBlock := t.Block[w] > s.Block[w] // the records are ordered: NoRecord, Mid, Final
+				if !s.Ghost.Fails.Empty() && s.mapLacks(r.containerOf[w]) && writesBlock {
 					return false
 				}
 			}

@@ -26,6 +26,8 @@ func (r *rules) stream() []model.Action[State] {
 			Doc("ContainerStateMachine, a PutBlock that arrives on a stream (STREAM_LINK): " +
 				"HddsDispatcher.dispatchRequest checks container2BCSIDMap").
 			When(r.hasWriter(NoRaft, Close)),
+		// With the fix, StreamBegin has found the container missing from the map, and has read its BCSID into
+		// StreamBCSID. This step stores that value in the map.
 		guard.Act1("StreamPut", r.writers, serving1(at(Put)),
 			func(s *State, w Writer) {
 				r.readdContainer(s, r.containerOf[w], s.StreamBCSID[w])
@@ -44,27 +46,31 @@ func (r *rules) stream() []model.Action[State] {
 	}
 }
 
-// streamBegin takes a PutBlock of w that writes the given record. Unless it has to add the container to the map first,
-// the handler runs in the same step.
+// streamBegin begins to handle a PutBlock that arrives on the stream of w, without Raft, and writes the given record of
+// the block. The handler runs in the same step, unless the fix must first add the container to container2BCSIDMap.
 func (r *rules) streamBegin(s *State, w Writer, record Record) {
 	c := r.containerOf[w]
 	s.StreamPutBlock[w] = record
 	if r.readdStream && s.mapLacks(c) {
+		// The thread reads the container's BCSID now. Its next step, StreamPut, stores that value in the map.
 		s.StreamPC[w], s.StreamBCSID[w] = Put, s.BCSID[c]
 		return
 	}
 	r.streamBody(s, w)
 }
 
-// streamBody runs the handler of the PutBlock, which writes the block.
+// streamBody runs the handler of a PutBlock that arrives on w's stream, without Raft. It writes the record of the block
+// to disk, or refuses the PutBlock if the container is missing or takes no writes.
 func (r *rules) streamBody(s *State, w Writer) {
 	c := r.containerOf[w]
 	if !s.exists(c) || !s.writable(c) {
 		s.Status[w] = Refused
-		s.StreamPC[w], s.StreamPutBlock[w] = Ready, NoRecord
+		s.StreamPC[w], s.StreamPutBlock[w] = Ready, NoRecord // the stream's thread is idle again
 		return
 	}
-	const stale = false // only a PutBlock in the log can outlive its attempt
+	// This PutBlock bypasses the Raft log, so it has no log index. Nor can it be stale, that is, left in the log from
+	// an earlier attempt of the writer.
+	const stale = false
 	r.persist(s, w, s.StreamPutBlock[w], noIndex, stale)
 	s.StreamPC[w], s.StreamBCSID[w] = Update, s.BCSID[c] // the value that streamUpdate will store in the map
 }

@@ -64,7 +64,8 @@ func (r *rules) writeData(s *State, w Writer) {
 	r.openContainer(s, w)
 }
 
-// statusAfterCreation returns the status of w after its container was created.
+// statusAfterCreation returns the status of the writer w after its first request has created its container. A
+// WriteChunk has then written its data too, whereas a stream has only been opened.
 func (r *rules) statusAfterCreation(w Writer) Status {
 	if r.mode[w] == WriteChunk {
 		return Written
@@ -72,8 +73,10 @@ func (r *rules) statusAfterCreation(w Writer) Status {
 	return Streaming
 }
 
-// retryWrite starts a new block. The number of the attempt increases only if the log has
-// PutBlocks of the old one. This keeps the numbers finite.
+// retryWrite lets a client whose write has failed start again with a new block.
+//
+// A log entry carries the number of the attempt, which distinguishes PutBlocks of the old block from those of the new
+// one. The number increases only if the log has a PutBlock of the old block, so it stays finite.
 func (r *rules) retryWrite(s *State, w Writer) {
 	for e := range s.Log.All() {
 		if e.putsBlock() && Writer(e.Of) == w && e.Try == s.Attempt[w] {
@@ -81,5 +84,7 @@ func (r *rules) retryWrite(s *State, w Writer) {
 			break
 		}
 	}
-	s.Status[w], s.StreamEntrySent[w], s.Block[w], s.BlockBCSID[w] = Idle, false, NoRecord, 0
+	// Nothing of the new block is sent yet, and the block table has no record of it.
+	s.Status[w], s.StreamEntrySent[w] = Idle, false
+	s.Block[w], s.BlockBCSID[w] = NoRecord, 0
 }

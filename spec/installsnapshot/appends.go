@@ -87,12 +87,12 @@ func (r Rejection) status() requestStatus {
 	return known
 }
 
-// dropReplies drops F's replies in transit. It also marks the accepted appends, so that their replies will not reach
-// the leader.
+// dropReplies drops all replies of the follower F to the leader: those in transit, and those that F will send once it
+// has flushed the appends that it has accepted.
 func (s *State) dropReplies() {
 	s.EntryReply, s.SuccessReply, s.InstallReply = Rejection{}, 0, 0
 	for i, a := range s.AcceptedAppends.Indexed() {
-		a.Current = false
+		a.Current = false // F still performs the append, but its reply goes nowhere
 		s.AcceptedAppends.Put(i, a)
 	}
 }

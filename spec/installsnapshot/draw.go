@@ -102,9 +102,11 @@ func span(from, to Index) string {
 	return fmt.Sprintf("%d..%d", from, to)
 }
 
-// drawEntry draws an AppendEntries request with F's answer.
+// drawEntry draws the step from s to t in which the leader sends an AppendEntries request, with the answer of the
+// follower F.
 func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
-	last := max(s.NextIndex, t.NextIndex-1) // sending moves nextIndex past the request
+	// The request begins at the old nextIndex and ends before the new one. It has at least one entry.
+	last := max(s.NextIndex, t.NextIndex-1)
 	sent := "AppendEntries " + span(s.NextIndex, last)
 	switch r.checkAppend(s) {
 	case acceptNew:
@@ -154,7 +156,8 @@ func drawHeartbeat(d *story.Drawing, s, t *State) {
 	d.Call(serverLane, "heartbeat").Reply(fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
 }
 
-// describeMissing describes why F's log does not have entry i.
+// describeMissing describes why the log of the follower F does not have entry i: the entry is older than F's snapshot,
+// or F has not received it.
 func (s *State) describeMissing(i Index) string {
 	if i < s.SnapshotIndex {
 		return fmt.Sprintf("F has purged entry %d", i)
@@ -162,13 +165,15 @@ func (s *State) describeMissing(i Index) string {
 	return fmt.Sprintf("F lacks entry %d", i)
 }
 
-// describeDuringInstall describes F's reaction to an append or heartbeat during an installation.
-// With the fix, F reads the result if the installation is finished.
+// describeDuringInstall describes how the follower F reacts to an append or heartbeat during a snapshot installation,
+// in the step from s to t. Without the fix, F only rejects it. With the fix, F also reads the result of a finished
+// installation, which ends it.
 func describeDuringInstall(s, t *State) string {
+	stillInProgress := t.InProgressIndex != 0
 	switch {
-	case t.InProgressIndex != 0:
+	case stillInProgress:
 		return "F rejects: installation in progress"
-	case s.Phase == Null:
+	case s.Phase == Null: // the result is null: no checkpoint was installed
 		return "F ends the failed installation"
 	}
 	return fmt.Sprintf("F reloads the state machine at index %d", t.AppliedIndex)
@@ -211,7 +216,7 @@ func drawNotify(d *story.Drawing, s, t *State) {
 // describeAppend describes the attempt to write the accepted append a to the log. t is the state afterwards.
 func describeAppend(a Append, t *State) string {
 	switch {
-	case t.findAccepted(a.From) >= 0: // a failed append would have been dropped
+	case t.findAccepted(a.From) >= 0: // success: an append stays accepted until its flush, but a failed one is dropped
 		return fmt.Sprintf("appends %s; F's nextIndex is now %d", span(a.From, a.To), t.next())
 	case t.ChainFailed:
 		return fmt.Sprintf("cannot append %s; the append chain fails", span(a.From, a.To))
@@ -234,8 +239,9 @@ func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
 	}
 }
 
-// drawInstall draws a step of OM's InstallSnapshotThread. The phase after the step tells its outcome; in the last
-// three cases the installation was aborted.
+// drawInstall draws a step from s to t of the InstallSnapshotThread in the OM of the follower F. The thread downloads a
+// checkpoint, replaces the DB with it, and completes a future that Ratis reads later. The phase in t is the outcome of
+// the step; Null means that the future holds null in place of an index.
 func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 	if s.Phase == Requested { // the thread's first step ends the arrow of the notification
 		d.Receive(installMsg)
@@ -259,12 +265,13 @@ func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 		d.Describe("fails to download the checkpoint; returns null")
 	case t.Phase == Null:
 		d.Describe("drops the checkpoint, which is not newer; returns null")
-	case t.Phase == Done && r.callbackReloads:
+	case t.Phase == Done && r.callbackReloads: // before RATIS-1481
 		d.Describe("completes the future; F reloads, but stays in progress")
-	case t.Phase == Done && r.readResultOnAppend:
+	case t.Phase == Done && r.readResultOnAppend: // with the fix
 		d.Describe("completes the future; the reload waits for any request")
 	case t.Phase == Done:
 		d.Describe("completes the future; the reload waits for a notification")
+	// In the remaining cases an alternative fix has aborted the installation, because it is obsolete.
 	case d.Action == "SwapDb":
 		d.Describe("gives up before it replaces its DB: F's log now has entry %d", s.InProgressIndex)
 	case r.checkLogAfterSwap && s.logReachedNotifiedIndex():

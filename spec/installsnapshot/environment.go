@@ -28,9 +28,14 @@ func (r *rules) mayPurge(s *State, p Peer, first Index) bool {
 
 // mayTransfer reports whether the settings let the other peer become the leader.
 func (r *rules) mayTransfer(s *State) bool {
-	if r.stableLeader && s.InProgressIndex != 0 || r.transferAfterAllAccepted && s.lastAccepted() != s.LastIndex {
+	installing := s.InProgressIndex != 0 // the follower F is installing a snapshot
+	if r.stableLeader && installing {
 		return false
 	}
+	if r.transferAfterAllAccepted && s.lastAccepted() != s.LastIndex { // F has yet to accept some entries
+		return false
+	}
+	// The setting leader-purged limits how much of its log a leader has purged. That applies to the new leader too.
 	return r.leaderLogMayStart(s, s.FirstIndex[s.Leader.other()])
 }
 
@@ -83,13 +88,13 @@ func (r *rules) environment() []model.Action[State] {
 	}
 }
 
-// reset breaks the stream. If lost is true, the leader has just sent an entry on it, and keeps the raised
-// nextIndex.
-func (r *rules) reset(s *State, lost bool) {
-	s.Used.Resets++
+// reset models GrpcLogAppender.resetClient: the gRPC stream from the leader to the follower breaks, and the replies on
+// it are lost. If entryLost is true, the leader has just sent an entry that never arrives.
+func (r *rules) reset(s *State, entryLost bool) {
+	s.Used.Resets++ // counts against the bound on resets
 	s.dropReplies()
-	if lost {
-		s.NextIndex++
+	if entryLost {
+		s.NextIndex++ // the leader raised nextIndex when it sent the entry, and keeps that value
 	}
 }
 
@@ -104,7 +109,8 @@ func (s *State) restartLeavesGap() bool {
 func (r *rules) restart(s *State) {
 	wasStuck := r.stuck(s)
 	s.Used.Restarts++
-	// If the DB is ahead of the log, the open log segment ends below the snapshot, unless a fix drops it.
+	// The DB serves as the snapshot. If it is ahead of the log, the open log segment (the file to which Ratis appends)
+	// is stale: it ends below the snapshot. A fix drops such a segment.
 	s.StaleSegment = s.restartLeavesGap() && !r.dropStaleSegment
 	s.LogEnd = s.flushed()
 	s.SnapshotIndex = max(s.SnapshotIndex, s.DBIndex)

@@ -1,17 +1,20 @@
 package installsnapshot
 
 import (
+	"slices"
+
 	"mc/model"
 	"mc/model/story"
 )
 
 // optionalProperties returns properties that hold only in some configurations, and witnesses of the effects of the bug.
-// The follower F is stuck if it has a finished installation whose result no notification will read. Ghost.Escape is the
-// last event that should free it: a restart, a purge or a new leader. A later event can reset it to NoEscape.
 func (r *rules) optionalProperties() []model.Property[State] {
-	escaped := func(way Escape) func(*State) bool {
-		return func(s *State) bool { return s.Ghost.Escape == way && s.canAppend() }
-	}
+	return slices.Concat(r.resultProperties(), installProperties(), r.recoveryProperties(), r.stuckWitnesses())
+}
+
+// resultProperties returns the properties about how the follower F reads the result of a snapshot installation. The
+// result is a checkpoint (the phase Done) or null. F is stuck if no install notification will make it read the result.
+func (r *rules) resultProperties() []model.Property[State] {
 	var all []model.Property[State]
 	if !r.readResultOnAppend { // only without the fix, which lets any request read the result
 		all = append(all, model.EveryStep("OnlyNotificationEndsInstall", func(s, t *State) bool {
@@ -33,7 +36,13 @@ func (r *rules) optionalProperties() []model.Property[State] {
 			func(s *State) bool { return s.Phase.finished() },
 			func(s *State) bool { return s.InProgressIndex == 0 || r.stuck(s) }).
 			Doc("a finished installation is used or becomes stuck; this shows that the definition of stuck is complete",
-				story.Violated("F does not use a finished installation, although its leader would notify it")),
+				story.Violated("F does not use a finished installation, although its leader would notify it")))
+}
+
+// installProperties returns the properties about what the follower F does during a snapshot installation, and after a
+// restart. InProgressIndex is 0 if no installation is in progress. A step that restarts F raises Used.Restarts.
+func installProperties() []model.Property[State] {
+	return []model.Property[State]{
 		model.EveryStep("InstallBlocksAppends", func(s, t *State) bool {
 			return s.InProgressIndex == 0 || t.AcceptedAppends.Len() <= s.AcceptedAppends.Len()
 		}).Doc("F accepts no AppendEntries during an installation",
@@ -49,6 +58,14 @@ func (r *rules) optionalProperties() []model.Property[State] {
 		model.Always("RestartLeavesNoGap", func(s *State) bool { return !s.StaleSegment }).
 			Doc("after a restart, F's open log segment does not end below its snapshot index",
 				story.Violated("F restarts with a gap between its Raft log and its DB (RATIS-2507)")),
+	}
+}
+
+// recoveryProperties returns the liveness properties about whether the follower F works again. Ghost.Escape is the last
+// event that should free a stuck F: a restart, a purge or a new leader. A later event can reset it to NoEscape.
+// InProgressIndex is 0 once the snapshot installation has ended.
+func (r *rules) recoveryProperties() []model.Property[State] {
+	return []model.Property[State]{
 		model.LeadsTo("CommitsWithPeerDown",
 			func(s *State) bool { return s.PeerDown && s.LeaderCommit < s.LastIndex },
 			func(s *State) bool { return !s.PeerDown || s.LeaderCommit == s.LastIndex }).
@@ -69,7 +86,18 @@ func (r *rules) optionalProperties() []model.Property[State] {
 			Doc("a purge past F's nextIndex ends the installation if the leader's first index is not below the notified one",
 				story.Violated("F does not reload, although it is notified again"),
 				story.Lasts(r.whyStuck)),
+	}
+}
 
+// stuckWitnesses returns witnesses of the situations in which the follower F is stuck, and of the events that free it.
+// F is stuck if it has a finished snapshot installation whose result no notification will read.
+func (r *rules) stuckWitnesses() []model.Property[State] {
+	// Ghost.Escape is the last event that should have freed F, and canAppend shows that it has. Below, s.next() is F's
+	// nextIndex, and the checkpoint is the snapshot that F has installed.
+	escaped := func(way Escape) func(*State) bool {
+		return func(s *State) bool { return s.Ghost.Escape == way && s.canAppend() }
+	}
+	return []model.Property[State]{
 		model.Reachable("CommitsWhileStuck", func(s *State) bool {
 			return r.stuck(s) && s.LeaderCommit > s.CheckpointIndex && s.CheckpointIndex > 0
 		}).Doc("the cluster commits entries beyond the checkpoint while F is stuck"),
@@ -85,7 +113,8 @@ func (r *rules) optionalProperties() []model.Property[State] {
 		model.Reachable("EscapeByPurge", escaped(Purge)).
 			Doc("a purge beyond its nextIndex has freed F from the stuck state"),
 		model.Reachable("EscapeByLeader", escaped(NewLeader)).
-			Doc("a leader whose log begins beyond F's nextIndex has freed F from the stuck state"))
+			Doc("a leader whose log begins beyond F's nextIndex has freed F from the stuck state"),
+	}
 }
 
 // canAppend reports whether F can append entries to its log.
@@ -102,8 +131,9 @@ const (
 	NewLeader
 )
 
-// recordEscape records an event if it should end the stuck state. Otherwise it forgets the last such event, whose
-// effect this one may undo.
+// recordEscape notes a restart, a purge or a new leader for the properties, which check that such an escape frees a
+// follower that is stuck after an installation. endsStuck reports whether this event should free it. If not, the event
+// may undo an earlier escape, so that one is forgotten.
 func (s *State) recordEscape(event Escape, endsStuck bool) {
 	s.Ghost.Escape = NoEscape
 	if endsStuck {

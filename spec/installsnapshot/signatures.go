@@ -80,9 +80,11 @@ func installations(in *logs.Logs) (all []*installation) {
 		}
 		if e.Is(msgInstallFailure) { // it names no follower, so it belongs to the installation in the same log
 			for _, install := range open {
-				own := cmp.Or(install.refused.Last, install.begin) // an event from the follower's own log
+				// The follower itself logs the rejected AppendEntries and the start, so either identifies its log.
+				own := cmp.Or(install.refused.Last, install.begin)
 				if own != nil && own.Log == e.Log && install.result == nil {
-					install.result, install.refused = e, logs.Series{} // only rejections after the result count
+					install.result = e
+					install.refused = logs.Series{} // only rejections after the result show the bug
 				}
 			}
 			continue
@@ -134,7 +136,9 @@ func (i *installation) add(e *logs.Event) {
 	switch e.Pattern {
 	case messages.InstallNotification, msgInProgress:
 		// Remember a long pause between two notifications: the follower may have been stuck during it.
-		i.silent = i.silent || i.notified != nil && e.Time.Sub(i.notified.Time) >= messages.StuckAfter
+		if i.notified != nil && e.Time.Sub(i.notified.Time) >= messages.StuckAfter {
+			i.silent = true
+		}
 		i.notified = e
 	case msgInstallStart:
 		i.begin = e

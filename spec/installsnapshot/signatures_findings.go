@@ -67,10 +67,11 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 					o.name, logs.Clock(o.opened.Time)))
 			}
 			o.reload = e
-		case o.dead || e.Is(msgTermination) && e.Contains("< oldTermIndex"):
-			// Already diagnosed, or the same message also matches msgIndexDecrease.
-		// OM complains that a transaction is older than the last one in its DB, and that one is the checkpoint's.
+		case o.dead: // already diagnosed
+		case e.Is(msgTermination) && e.Contains("< oldTermIndex"):
+			// This message also matches msgIndexDecrease, and is diagnosed as that event.
 		case e.Is(msgIndexDecrease) && o.replaced != nil && e.Int("old") == o.replaced.Int("index"):
+			// OM complains that a transaction is older than the last one in its DB, and that one is the checkpoint's.
 			o.dead = true
 			found = append(found, d.Conclude(logs.Hit, "%s replaced its DB with a checkpoint at index %d, then applied transaction %d, "+
 				"and terminated at %s.", o.name, e.Int("old"), e.Int("index"), logs.Clock(e.Time)))
@@ -78,7 +79,8 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 			d.Missing = "the minutes before in the same log, which show whether it had replaced its DB"
 			found = append(found, d.Conclude(logs.CannotTell, "%s applied transaction %d after %d, at %s.",
 				o.name, e.Int("index"), e.Int("old"), logs.Clock(e.Time)))
-			// From here on, e is a termination.
+
+		// Only msgTermination is left for the last two cases.
 		case installing && e.Contains("Rocks Database is closed"):
 			o.dead = true
 			found = append(found, d.Conclude(logs.Hit, "%s applied a transaction while its DB was closed for a checkpoint, "+
@@ -121,9 +123,9 @@ type chainHistory struct {
 // append chain waits for the one before. The history ended with the event end, or with the logs if end is nil.
 func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis {
 	d := logs.Diagnosis{Server: follower, Evidence: logs.Sorted(c.reload, c.stale, c.failures.Last, end)}
-	// Of the append that did not fit, or else of the first failed request.
+	// The time of the first failure: the append that did not fit into the log, or else the first failed request.
 	at := logs.Clock(cmp.Or(c.stale, c.failures.First).Time)
-	// Without an append chain, only one request fails. Several failures over some time show a failed chain.
+	// One failed request is no proof. Several failures over some time show that the chain itself has failed.
 	const minFailures, minDuration = 3, messages.StuckAfter / 4
 	switch {
 	case c.failures.Lasts(minFailures, minDuration):

@@ -26,7 +26,7 @@ func (r *rules) merges(d *DN, p Report) bool {
 // full reports whether the report contains all containers of the datanode.
 func (p Report) full() bool { return p.Kind != ICR }
 
-// queuedICRs returns the number of incremental reports in the queue.
+// queuedICRs returns the number of incremental container reports (ICRs) in the queue.
 func (d *DN) queuedICRs() (n int) {
 	for p := range d.ReportQueue.All() {
 		if !p.full() {
@@ -63,7 +63,7 @@ func (s *State) deadPending(n Node) bool {
 // handling reports whether DeadNodeHandler is working on n.
 func (s *State) handling(n Node) bool { return s.Handler.PC != Idle && s.Handler.Node == n }
 
-// queued reports whether a DEAD_NODE event of n waits.
+// queued reports whether a DEAD_NODE event of n waits in the queue of DeadNodeHandler.
 func (s *State) queued(n Node) bool {
 	for e := range s.DeadNodeEvents.All() {
 		if e.Node == n {

@@ -203,8 +203,11 @@ func (h *history) server() string {
 	return "SCM"
 }
 
-// maxSilence returns how long a live datanode can be silent around the i-th event. The time from STALE to DEAD is
-// at least three heartbeat intervals, so it reveals intervals that are shorter than the defaults.
+// maxSilence returns how long a live datanode can be silent around the i-th event. With the default heartbeat interval
+// that is heartbeatDelay.
+//
+// A cluster may use a shorter interval. The time from STALE to DEAD is at least three intervals, so the last such time
+// in the log also bounds the silence.
 func (h *history) maxSilence(i int) time.Duration {
 	dead := h.previous(i+1, msgHandlerStart) // i+1 includes the i-th event itself
 	if stale := h.previous(dead, msgStale); stale != none {
@@ -226,11 +229,12 @@ func (h *history) showsRegistrationsAt(at time.Time) bool {
 	return h.recon || slices.ContainsFunc(h.in.Events, func(e *logs.Event) bool { return isAudit(e) && h.in.SameLog(e, at) })
 }
 
-// diagnoseUnfinished returns the diagnosis for a DeadNodeHandler whose end the logs lack.
+// diagnoseUnfinished returns the diagnosis for a run of DeadNodeHandler whose start is in the logs, but not its end.
+// The logs cannot decide whether the bug occurred, so the diagnosis names what is missing.
 func (h *history) diagnoseUnfinished(start *logs.Event) logs.Diagnosis {
 	d := h.diagnosis(start)
 	d.Missing = "the log until DeadNodeHandler clears the command queue of this datanode"
-	if !h.showsRegistrationsAt(start.Time) {
+	if !h.showsRegistrationsAt(start.Time) { // SCM records registrations in a separate audit log
 		d.Missing += ", and the audit log of SCM"
 	}
 	return d.Conclude(logs.CannotTell, "DeadNodeHandler took %s at %s.", h.name, logs.Clock(start.Time))
@@ -381,23 +385,27 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 	return []logs.Diagnosis{d}
 }
 
-// heartbeatsHidden reports whether the logs could miss a heartbeat to SCM. That is so if the audit log is configured
-// to leave heartbeats out (ozone.audit.log.debug.cmd.list.scmaudit), and SCM's own log ends early.
+// heartbeatsHidden reports whether SCM may have received a heartbeat that no log shows. That is so if the audit log is
+// configured to leave heartbeats out (ozone.audit.log.debug.cmd.list.scmaudit), and SCM's own log ends before the other
+// logs do.
 func (h *history) heartbeatsHidden() bool {
 	first := func(p *logs.Pattern) int {
 		return slices.IndexFunc(h.in.Events, func(e *logs.Event) bool { return e.Is(p) })
 	}
-	back := first(msgReadOnly)
-	// Nothing suggests it if this is about Recon, if the audit log has heartbeats, or if no datanode is known to have
-	// sent one.
-	if h.recon || first(msgSCMHeartbeat) != none || back == none {
+	auditHasHeartbeats := first(msgSCMHeartbeat) != none
+	if h.recon || auditHasHeartbeats {
 		return false
 	}
-	// A datanode has become HEALTHY_READONLY, which takes a heartbeat, but the audit log has no heartbeat at all.
-	readOnly := h.in.Events[back]
+	// A datanode becomes HEALTHY_READONLY only after a heartbeat, so that message in SCM's log proves one.
+	firstReadOnly := first(msgReadOnly)
+	if firstReadOnly == none {
+		return false
+	}
+	readOnly := h.in.Events[firstReadOnly]
 	// The audit log covers that moment, so it would have the heartbeat unless it leaves heartbeats out.
 	auditOmitsHeartbeats := h.showsRegistrationsAt(readOnly.Time)
-	scmLogEndsEarly := !h.in.SameLog(readOnly, h.in.End(""))
+	endOfAllLogs := h.in.End("")
+	scmLogEndsEarly := !h.in.SameLog(readOnly, endOfAllLogs)
 	return auditOmitsHeartbeats && scmLogEndsEarly
 }
 
@@ -439,6 +447,8 @@ func (h *history) diedInSCM(i int) bool {
 		return false
 	}
 	return slices.ContainsFunc(h.scm.events, func(e *logs.Event) bool {
-		return e.Is(msgHandlerStart) && e.Time.Sub(registered.Time) > h.maxSilence(i) && h.in.SameLog(registered, e.Time)
+		// SCM's DeadNodeHandler starts so long after the registration that a live datanode would have sent a heartbeat.
+		died := e.Is(msgHandlerStart) && e.Time.Sub(registered.Time) > h.maxSilence(i)
+		return died && h.in.SameLog(registered, e.Time) // Recon's log reaches that time without a gap
 	})
 }

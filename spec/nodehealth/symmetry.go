@@ -18,7 +18,7 @@ func renameNodes(s *State, renaming *model.Renaming[Node]) {
 		e.Node = renaming.To(e.Node)
 		s.DeadNodeEvents.Put(i, e)
 	}
-	if s.Handler.PC != Idle {
+	if s.Handler.PC != Idle { // an idle DeadNodeHandler has no datanode, and its fields must stay zero
 		s.Handler.Node = renaming.To(s.Handler.Node)
 	}
 }

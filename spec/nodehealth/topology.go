@@ -30,11 +30,13 @@ func (r *rules) leavesTopology() []model.Action[State] {
 	}
 }
 
-// checkTopology ends DeadNodeHandler if the DatanodeInfo in its event has no rack.
+// checkTopology lets DeadNodeHandler ask whether the network topology contains the dead datanode.
+// NetworkTopology.contains tests only whether the DatanodeInfo object in the handler's event has a parent, its rack.
 func checkTopology(s *State) {
-	s.Handler.PC = Leave
 	if s.DN[s.Handler.Node].WithoutRack.Has(s.Handler.Info) {
-		s.Handler = Handler{}
+		s.Handler = Handler{} // there is nothing to remove, so the handler becomes idle
+	} else {
+		s.Handler.PC = Leave // its next step calls NetworkTopology.remove
 	}
 }
 
@@ -43,9 +45,9 @@ func checkTopology(s *State) {
 func leaveTopology(s *State) {
 	if d := &s.DN[s.Handler.Node]; !d.OutsideTopology {
 		d.OutsideTopology = true
-		d.WithoutRack.Add(s.Handler.Info)
+		d.WithoutRack.Add(s.Handler.Info) // the DatanodeInfo object in the event loses its parent, the rack
 	}
-	s.Handler = Handler{}
+	s.Handler = Handler{} // idle
 }
 
 // joinTopology handles the next HEALTHY_READONLY_NODE event of n: it adds the DatanodeInfo in the event to the network
@@ -53,9 +55,10 @@ func leaveTopology(s *State) {
 func (r *rules) joinTopology(s *State, n Node) {
 	d := &s.DN[n]
 	info := d.ReadOnlyEvents.Pop()
-	if r.handlerChecksHealth || d.WithoutRack.Has(info) {
+	addsAlways := r.handlerChecksHealth // this setting stands for all of HDDS-14834
+	if addsAlways || d.WithoutRack.Has(info) {
 		d.OutsideTopology = false
-		d.WithoutRack.Remove(info)
+		d.WithoutRack.Remove(info) // the topology makes the rack the parent of the object
 	}
 }
 
@@ -84,8 +87,8 @@ func (r *rules) afterRemoval(s *State) {
 // reread ends DeadNodeHandler unless the datanode is still DEAD.
 func (r *rules) reread(s *State) {
 	if s.DN[s.Handler.Node].Health == Dead {
-		s.Handler.PC = Contains
+		s.Handler.PC = Contains // its next step calls NetworkTopology.contains
 	} else {
-		s.Handler = Handler{}
+		s.Handler = Handler{} // idle
 	}
 }

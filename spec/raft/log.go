@@ -21,21 +21,21 @@ func (l Log) term(i Index) Term {
 		return 0
 	}
 	t := Term(1)
-	for l[t] < i {
+	for l[t] < i { // all entries of the terms up to t come before i
 		t++
 	}
 	return t
 }
 
-// add appends n entries of term t, which must be the latest term in the log. The ends of all later terms move too,
-// since they include it.
+// add appends n entries of term t. The log must have no entry of a later term. l[u] is the index of the last entry of
+// term u or an earlier one, so it grows by n for every u from t on.
 func (l Log) add(t Term, n Index) {
 	for ; int(t) < len(l); t++ {
 		l[t] += n
 	}
 }
 
-// truncate removes the entries after i.
+// truncate removes the entries after index i, so that no term ends later than i.
 func (l Log) truncate(i Index) {
 	for t := range l {
 		l[t] = min(l[t], i)
@@ -44,16 +44,17 @@ func (l Log) truncate(i Index) {
 
 // replace replaces the entries after i by the entries of m after i.
 func (l Log) replace(i Index, m Log) {
-	for t := range l {
-		l[t] = min(l[t], i) + (max(m[t], i) - i) // those kept, and those of m after i
+	for t := range l { // l[t] is the number of entries whose term is at most t
+		kept, added := min(l[t], i), max(m[t], i)-i
+		l[t] = kept + added
 	}
 }
 
-// agreed returns the last index up to which l and m have the same entries. They part where the first term ends at
-// different indices.
+// agreed returns the last index up to which l and m have the same entries.
 func (l Log) agreed(m Log) Index {
 	for t := range l {
 		if l[t] != m[t] {
+			// The term t ends earlier in one log, so the logs differ from the next entry on.
 			return min(l[t], m[t])
 		}
 	}
@@ -62,7 +63,7 @@ func (l Log) agreed(m Log) Index {
 
 // findConflictByTerm returns the last entry up to i with a term of at most t, and its term.
 func (l Log) findConflictByTerm(i Index, t Term) (Index, Term) {
-	if int(t) < len(l) {
+	if int(t) < len(l) { // otherwise no entry has a later term than t
 		i = min(i, l[t])
 	}
 	return i, l.term(i)

@@ -129,7 +129,8 @@ func (r *node) send(m Message) {
 	r.outbox.Push(m)
 }
 
-// reset enters a term, and forgets the leader, the votes and the progress of others.
+// reset enters a term, which may be the current one. The server forgets the leader, a pending membership change, the
+// votes that it has received and the progress of others. Its own vote lasts as long as the term.
 func (r *node) reset(term Term) {
 	if r.Term != term {
 		r.Term, r.Vote = term, None
@@ -198,7 +199,8 @@ func (r *node) propose() {
 // that may be such a change.
 func (r *node) mayChange() bool { return r.Pending <= r.Applied }
 
-// proposeChange appends an entry that adds or removes a server, and returns it.
+// proposeChange appends an entry that adds or removes a server, and returns it. The leader accepts no other membership
+// change until it has applied this entry, whose index it keeps in Pending.
 func (r *node) proposeChange(id ID, remove bool) Change {
 	r.Pending = r.log.last() + 1 // the index of the new entry
 	r.appendEntry()
@@ -254,7 +256,8 @@ func (r *node) maybeCommit() bool {
 	return true
 }
 
-// bcastAppend sends entries, or only the commit index, to all other servers.
+// bcastAppend sends each other voter the entries that it needs next. If there are none, the message carries only the
+// commit index.
 func (r *node) bcastAppend() {
 	for id := range r.Voters.All() {
 		if id != r.id {
@@ -267,7 +270,7 @@ func (r *node) bcastAppend() {
 func (r *node) bcastHeartbeat() {
 	for id := range r.Voters.All() {
 		if id != r.id {
-			// Send no commit index beyond Match: after it, the receiver's log may end or differ.
+			// The logs are known to agree only up to Match, so the receiver must not commit beyond it.
 			pr := &r.progress[id]
 			pr.SentCommit = min(pr.Match, r.Commit)
 			r.send(Message{Type: MsgHeartbeat, To: id, Commit: pr.SentCommit})
@@ -316,7 +319,9 @@ func (r *node) maybeSendSnapshot(to ID) bool {
 	if !pr.Active {
 		return false
 	}
+	// The leader now waits for the installation, and neither replicates nor probes.
 	pr.Snapshot, pr.Replicate, pr.Paused = true, false, false
+	// r.Snapshot is the last entry in the snapshot. All its entries are committed.
 	pr.Next, pr.SentCommit = r.Snapshot+1, r.Snapshot
 	r.send(Message{Type: MsgSnap, To: to, Index: r.Snapshot, LogTerm: r.log.term(r.Snapshot)})
 	return true
@@ -429,12 +434,13 @@ func (r *node) handleAppendEntries(m Message, entries Log) {
 	r.send(Message{Type: MsgAppResp, To: m.From, Index: last})
 }
 
-// handleSnapshot handles a snapshot up to entry m.Index. If the log already has this entry, it is only committed.
-// Otherwise the snapshot replaces the whole log. The answer is the commit index.
+// handleSnapshot handles a leader's snapshot, which stands for the given entries and ends with entry m.Index of term
+// m.LogTerm. If the log already has that entry, the node only commits it. Otherwise the snapshot replaces the whole
+// log. The node replies with its commit index.
 func (r *node) handleSnapshot(m Message, entries Log) {
-	if m.Index > r.Commit {
+	if m.Index > r.Commit { // otherwise the snapshot has nothing new
 		if r.log.term(m.Index) != m.LogTerm {
-			r.log.replace(0, entries)
+			r.log.replace(0, entries) // keeps none of the old entries
 			r.Snapshot = m.Index
 		}
 		r.Commit = m.Index

@@ -41,8 +41,9 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 			l, m := log(s, a), log(s, b)
 			agreed := l.agreed(m)
 			for t := 1; t < len(l); t++ {
-				// The entries of term t are those after l[t-1] up to l[t]. The logs must not share one after agreed.
-				if max(l[t-1], m[t-1], agreed) < min(l[t], m[t]) {
+				// Both logs have the term t at the indices in (after, upTo]. None of these may lie beyond agreed.
+				after, upTo := max(l[t-1], m[t-1]), min(l[t], m[t])
+				if max(after, agreed) < upTo {
 					return false
 				}
 			}
@@ -70,7 +71,7 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	}
 }
 
-// optionalProperties returns the properties that only some settings have.
+// optionalProperties returns the properties that are checked only when they are named.
 func (r *rules) optionalProperties() []model.Property[State] {
 	return []model.Property[State]{
 		model.Reachable("SnapshotInstalled", func(s *State) bool {

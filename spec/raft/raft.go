@@ -141,7 +141,7 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 		model.Act1("Compact", servers,
 			func(s *State, id ID) bool { return s.Server[id].Snapshot < s.Server[id].Applied },
 			func(s *State, id ID) { s.Server[id].Snapshot = s.Server[id].Applied }).
-			When(r.snapshots && r.changes == 0).
+			When(r.snapshots && r.changes == 0). // the spec does not model snapshots together with membership changes
 			Doc("the application takes a snapshot and removes its entries from the log: MemoryStorage.Compact"),
 		model.Act1("Restart", servers,
 			func(s *State, id ID) bool { return s.Crashes < r.crashes },

@@ -55,8 +55,8 @@ func (p *Packet) compare(q *Packet) int {
 		cmp.Compare(p.Commit, q.Commit), cmp.Compare(p.RejectHint, q.RejectHint), cmp.Compare(p.LogTerm, q.LogTerm))
 }
 
-// node returns server id of s as a node, whose methods change s. The caller lets it handle one input, and then calls
-// settle.
+// node returns the server with the given id as a node, whose methods change that server in s. The caller lets the node
+// handle one input, and then calls settle to send the resulting messages and apply committed entries.
 func (r *rules) node(s *State, id ID) node {
 	return node{
 		Server: &s.Server[id], id: id, log: s.Log[id][:], progress: s.Progress[id][:r.servers+r.spares],
@@ -116,7 +116,7 @@ func (s *State) applyChanges(n *node, upTo Index) {
 	}
 }
 
-// appliedUpTo returns how far a server can apply its log without applying a membership change, at most upTo.
+// appliedUpTo returns upTo, or the index before the first membership change up to there that n has yet to apply.
 func (s *State) appliedUpTo(n *node, upTo Index) Index {
 	if change, ok := s.unapplied(n, upTo); ok {
 		return change.Index - 1
@@ -140,7 +140,8 @@ func (r *rules) send(s *State, n *node, m *Message) {
 	p := Packet{Message: *m}
 	if m.Type == MsgApp || m.Type == MsgSnap {
 		copy(p.Log[:], n.log)
-		Log(p.Log[:]).truncate(m.Index + m.Entries)
+		lastSent := m.Index + m.Entries // the entries of the message follow m.Index
+		Log(p.Log[:]).truncate(lastSent)
 	}
 	s.Send(p, r.messages)
 }

@@ -135,7 +135,8 @@ func (h *Held) allocate(c Client, r Resources) {
 	h.Needs[c], h.Has[c] = h.Needs[c].Minus(r), h.Has[c].Union(r)
 }
 
-// simple returns an allocator without a schedule.
+// simple returns the abstract spec that the scheduling allocator must refine. It has no schedule: clients request
+// resources, get them in any order, and return them.
 func simple(who model.Param[Client], what model.Param[Resources]) *model.Spec[Held] {
 	return &model.Spec[Held]{
 		Init: []Held{{}},

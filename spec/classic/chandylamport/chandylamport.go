@@ -100,6 +100,7 @@ func build(c *model.Config) *model.Spec[State] {
 				}).FairEach(model.Weak),
 		},
 		Properties: []model.Property[State]{
+			// cut maps a state to the one that the snapshot would show if all remaining processes recorded now.
 			model.Refines("Possible", system(procs, to, from, tokens), cut).
 				Doc("the system can reach the state in the snapshot"),
 			model.Implies("Complete", ended, func(s *State) bool { return s.Snapshot.sum() == tokens }).
@@ -114,8 +115,8 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// cut maps a state to that of the system without snapshots: the state that the snapshot would show if all processes
-// that have not recorded their tokens did so now. It leaves out what a process has done after recording.
+// cut returns where the snapshot would show the tokens if all remaining processes recorded theirs now. It leaves out
+// what a process has done after recording. A process that has recorded has its own marker, and has sent it to all.
 func cut(s *State) System {
 	c := s.Snapshot
 	for p := range Proc(maxProcs) {
@@ -136,7 +137,8 @@ func cut(s *State) System {
 // sum returns the number of all tokens.
 func (s *System) sum() (n uint8) {
 	for p, has := range s.Has {
-		n += has + s.Moving[p][0] + s.Moving[p][1] + s.Moving[p][2]
+		sent := &s.Moving[p] // the tokens on their way from p to each of the three processes
+		n += has + sent[0] + sent[1] + sent[2]
 	}
 	return n
 }

@@ -104,6 +104,7 @@ func build(c *model.Config) *model.Spec[State] {
 		}
 		return c
 	}
+	// sent returns the messages that an acceptor may react to: all that were ever sent, since none is removed.
 	sent := func(s *State, _ Acceptor) *model.Bag[Message, [24]Message] { return &s.Sent }
 	chosen := func(s *State) bool { return !choice(s).Chosen.Empty() }
 
@@ -143,7 +144,7 @@ func build(c *model.Config) *model.Spec[State] {
 			}, choice).Doc("one value is chosen, and it stays"),
 			model.Reachable("Chosen", chosen).Doc("a value can be chosen"),
 		},
-		Questions: []model.Property[State]{
+		Questions: []model.Property[State]{ // properties that are checked only when named
 			model.Eventually("Ends", chosen).Doc("a value is chosen if the last ballot is not given up"),
 		},
 	}

@@ -60,6 +60,7 @@ func nameOf(p Proc) Name { return Name(p + 1) }
 // proc returns the process with this name, which must not be 0.
 func (n Name) proc() Proc { return Proc(n - 1) }
 
+// String returns the process that n names, or "nobody".
 func (n Name) String() string {
 	if n == 0 {
 		return "nobody"
@@ -76,18 +77,20 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("peterson", "Peterson's lock for n processes", build)
 
-// build returns the filter lock for n processes. Each level has three lines, so most steps just increment the line of a
-// process. The steps are rise, yield and wait, and the line modulo 3 tells which is next. Last has for each level the
-// name of the process that came last, or 0.
+// build returns the filter lock for n processes. A process passes the levels 1 to n-1 to enter the critical section.
+// On each level it takes three steps: it rises to the level, yields by writing its name to Last, and waits.
+//
+// At[p] is the program counter of p. The steps have consecutive lines, so most of them just increment it, and the line
+// modulo 3 is the next step. Last has for each level the name of the process that came last, or 0 for nobody.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 3, 2, maxProcs, "processes that share the lock")
 	procs := model.Below[Proc]("proc", n)
-	// about reports whether p is about to take this one of the three steps of a level.
-	about := func(s *State, p Proc, step Line) bool {
+	// nextStepIs reports whether p is about to take the given step: rise, yield or wait.
+	nextStepIs := func(s *State, p Proc, step Line) bool {
 		at := s.At[p]
 		return at%3 == step && at != Noncritical && at != Critical
 	}
-	critical := func(s *State) (count int) {
+	countCritical := func(s *State) (count int) {
 		for _, at := range s.At[:n] {
 			if at == Critical {
 				count++
@@ -103,11 +106,11 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, p Proc) bool { return s.At[p] == Noncritical },
 				func(s *State, p Proc) { s.At[p]++ }),
 			model.Act1("Rise", procs,
-				func(s *State, p Proc) bool { return about(s, p, rise) },
+				func(s *State, p Proc) bool { return nextStepIs(s, p, rise) },
 				func(s *State, p Proc) { s.At[p]++ }).FairEach(model.Weak).
 				Doc("level[p] := l"),
 			model.Act1("Yield", procs,
-				func(s *State, p Proc) bool { return about(s, p, yield) },
+				func(s *State, p Proc) bool { return nextStepIs(s, p, yield) },
 				func(s *State, p Proc) {
 					s.Last[s.At[p].level()-1] = nameOf(p) // levels start at 1
 					s.At[p]++
@@ -115,7 +118,7 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("last[l] := p"),
 			model.Act1("Pass", procs,
 				func(s *State, p Proc) bool {
-					if !about(s, p, wait) {
+					if !nextStepIs(s, p, wait) {
 						return false
 					}
 					level := s.At[p].level()
@@ -138,12 +141,12 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("level[p] := 0"),
 		},
 		Properties: []model.Property[State]{
-			model.Always("MutualExclusion", func(s *State) bool { return critical(s) <= 1 }).
+			model.Always("MutualExclusion", func(s *State) bool { return countCritical(s) <= 1 }).
 				Doc("no two processes are in the critical section"),
 			model.DeadlockFree[State]("NoDeadlock").
 				Doc("some process can always take a step"),
 			model.Reachable("Contended", func(s *State) bool {
-				return critical(s) == 1 && !slices.Contains(s.At[:n], Noncritical)
+				return countCritical(s) == 1 && !slices.Contains(s.At[:n], Noncritical)
 			}).Doc("one process is in the critical section while all others wait for it"),
 		},
 		Questions: []model.Property[State]{

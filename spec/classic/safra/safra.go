@@ -90,7 +90,8 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, i Node) {
 					s.Pending[i]--
 					s.Count[i]--
-					s.Black[i], s.Active[i] = colours, true
+					s.Active[i] = true
+					s.Black[i] = colours // without this setting, the node is white after a message
 				}),
 			model.Act1("Finish", nodes,
 				func(s *State, i Node) bool { return s.Active[i] },

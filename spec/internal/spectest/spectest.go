@@ -58,7 +58,7 @@ func Counterexample(t *testing.T, e *model.Entry, on machine.Selection, property
 		t.Errorf("%+v: %s: the loop does not return to state %d", on, property, b.Loop)
 	}
 	for _, l := range b.Labels {
-		steps = append(steps, r.Machine.Instance(nil, l).String())
+		steps = append(steps, r.Machine.Instance(nil, l).String()) // without a state, elements are named by place
 	}
 	return steps, b.Loop
 }
