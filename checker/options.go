@@ -98,7 +98,8 @@ func (o *Options) forSearch() engine.Options {
 	return engine.Options{
 		Properties: o.Properties, Behaviours: o.Behaviours, Workers: o.Workers,
 		StopAtFirst: o.StopAtFirst, Symmetry: o.Symmetry,
-		Coverage: o.Coverage, NoCoverage: o.NoCoverage, // with neither, only small state spaces get a coverage pass
+		Coverage:   o.Coverage,   // forces a coverage pass
+		NoCoverage: o.NoCoverage, // turns off only the pass that small state spaces get by default
 		Checkpoint: o.Checkpoint, Partitions: o.Partitions,
 		MaxStates: o.MaxStates, MaxDepth: o.MaxDepth, MaxMemory: o.MaxMemory, OtherMemory: o.OtherMemory,
 		StepTimeout: o.StepTimeout, Progress: o.progressFunc(), ProgressEvery: o.ProgressEvery,
@@ -113,6 +114,7 @@ func (o *Options) forSimulation() simulation.Options {
 	}
 }
 
+// progressFunc adapts o.Progress to the engine's type for progress. It returns nil if o.Progress is nil.
 func (o *Options) progressFunc() func(engine.Progress) {
 	report := o.Progress
 	if report == nil {

@@ -40,7 +40,8 @@ func (c *checkCmd) commandToShow(p *traces.Problem, runs []result.Run) string {
 		r := run.Result(p.Property)
 		return r != nil && r.Fails()
 	})
-	// Name the problem's scenario if the property also fails in an earlier one, or if the user has named scenarios.
+	// The command would show the first scenario in which the property fails. Name the problem's scenario if that is
+	// another one. If the user has named scenarios, narrow them down to it.
 	failsEarlier := &runs[firstFailing] != p.Run
 	if failsEarlier || len(sel.scenarios) > 0 {
 		sel.scenarios = []string{p.Scenario}

@@ -109,9 +109,14 @@ func (c *checkCmd) addFlags(a *app, fs *pflag.FlagSet) {
 func (c *checkCmd) plan(fs *pflag.FlagSet) error {
 	targets, skipped := c.sel.targets(c.app)
 	o := &c.options
-	o.Coverage, o.AllSteps = c.report.Text.Coverage, c.report.Text.Full
-	// Small searches get a coverage pass even without Coverage. Skip it if neither the text nor a file would show it.
-	o.NoCoverage = !o.Coverage && !c.writesFiles()
+	o.AllSteps = c.report.Text.Full
+	// By default, only small searches collect coverage statistics.
+	switch {
+	case c.report.Text.Coverage: // the user wants them for a search of any size
+		o.Coverage = true
+	case !c.writesFiles(): // neither the text nor a file would show them
+		o.NoCoverage = true
+	}
 	if configure := c.extension.Configure; configure != nil {
 		configure(o)
 	}
@@ -208,7 +213,8 @@ func (c *checkCmd) addJob(t target) {
 		compare = false
 	case c.report.BriefWidth > 0 && !c.writesFiles():
 		// A brief report shows no behaviours, and compares only if a fix is on.
-		j, compare = c.verdictJob(t), t.selection.Fixes()
+		j = c.verdictJob(t) // finds only the verdicts
+		compare = t.selection.Fixes()
 	case len(t.properties) == 0 && len(c.outFlags) == 0:
 		// The text report shows the behaviour of a witness only if the user names it.
 		j.options.Behaviours = exceptWitnesses(t.machine)
@@ -259,7 +265,7 @@ func exceptWitnesses(m *machine.Machine) []int {
 // run runs the searches, and prints the results of each spec when they are complete. It returns only
 // internal errors.
 func (c *checkCmd) run() error {
-	c.start(c.jobsToRunAhead())
+	c.start(c.jobsToRunAhead()) // tries them in the background, so that small ones are ready early
 	var errs []error
 	var skipped []string
 	first := 0 // the first job of the current spec
@@ -269,7 +275,8 @@ func (c *checkCmd) run() error {
 			skipped = append(skipped, j.String())
 		}
 		end := i + 1
-		if lastOfSpec := end == len(c.jobs) || c.jobs[end].entry != j.entry; lastOfSpec {
+		lastOfSpec := end == len(c.jobs) || c.jobs[end].entry != j.entry
+		if lastOfSpec {
 			c.assess(c.jobs[first:end], c.doc.Runs[first:end])
 			errs = append(errs, c.printSpec(j.entry.Name))
 			first = end
@@ -298,7 +305,8 @@ func (c *checkCmd) jobsToRunAhead() []*job {
 }
 
 // settle waits for the search of a job and enters its results into run, which already lists the properties to decide.
-// It adds the commands that repeat the search. If the search was small, it also adds the verdicts of the opposite one.
+// It adds the commands that repeat the search. If the search was small, it also adds the verdicts of the opposite
+// search, which has the fix toggled, so that the report can show what the fix changes.
 func (c *checkCmd) settle(j *job, run *result.Run) {
 	run.Settle(c.awaitOrSkip(j))
 	run.Command = j.command() + c.searchFlagsText()

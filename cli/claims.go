@@ -41,8 +41,8 @@ type claim struct {
 	cases []*scenarioCase
 }
 
-// isOurs reports whether the claim is made by the spec's authors, not by the bug report.
-func (c *claim) isOurs() bool { return c.Source == story.Ours }
+// beyondReport reports whether the claim is made by the spec's authors, not by the bug report.
+func (c *claim) beyondReport() bool { return c.Source == story.Ours }
 
 // scenarioCase is a case of a claim in one of its scenarios.
 type scenarioCase struct {
@@ -125,7 +125,7 @@ func (c *claimsCmd) plan() error {
 				continue
 			}
 			planned := c.planClaim(e, stated)
-			if planned.isOurs() {
+			if planned.beyondReport() {
 				ours = append(ours, planned)
 			} else {
 				ofReport = append(ofReport, planned)
@@ -186,7 +186,7 @@ func (c *claimsCmd) planCase(e *model.Entry, sel machine.Selection, sc *scenario
 			errs = append(errs, errors.Unwrap(one)) // without the name of the spec
 		}
 	}
-	if t.machine == nil {
+	if t.machine == nil { // the spec could not be built; after an unknown property, t is still usable
 		return errs
 	}
 	if !sc.Long || c.long {
@@ -297,12 +297,12 @@ func countsText[K ~string](counts map[K]int, noun string, order ...K) string {
 	return plain.Join(": ", plain.Count(sum, noun), strings.Join(parts, ", "))
 }
 
-// printHeadings prints what precedes c.claims[i]: the spec before its first claim, and a title before the
-// claims of its bug report and before the others.
+// printHeadings prints the headings above c.claims[i]. Each spec begins with its title. Its claims form two groups,
+// each with a heading: those that its bug report makes, and those that the spec's authors have added.
 func (c *claimsCmd) printHeadings(i int) {
 	cl, out := c.claims[i], textWriter{c.stdout}
 	firstOfSpec := i == 0 || c.claims[i-1].entry != cl.entry
-	firstOfGroup := firstOfSpec || c.claims[i-1].isOurs() != cl.isOurs()
+	firstOfGroup := firstOfSpec || c.claims[i-1].beyondReport() != cl.beyondReport()
 	if firstOfSpec {
 		if i > 0 {
 			out.blank()
@@ -310,7 +310,7 @@ func (c *claimsCmd) printHeadings(i int) {
 		fmt.Fprintln(c.stdout, specTitle(cl.entry))
 	}
 	switch {
-	case firstOfGroup && !cl.isOurs():
+	case firstOfGroup && !cl.beyondReport():
 		out.heading("The report:")
 	case firstOfGroup && hasBug(cl.entry):
 		out.heading("Beyond the report:")
@@ -389,7 +389,7 @@ func (c *claimsCmd) compareVerdict(w io.Writer, sc *scenarioCase, run *result.Ru
 	row := verdictRow{property: property, want: string(want)}
 	if run == nil || run.Result(property).Verdict == result.Incomplete {
 		comp := verdictIncomplete
-		if sc.job == nil {
+		if sc.job == nil { // no search was started for this case
 			comp = verdictSkipped
 		}
 		row.got = string(comp)

@@ -64,9 +64,10 @@ func (a *app) run() int {
 		root.SetOut(a.stdout) // for the help
 		return root.Execute()
 	})
-	// If the command has failed because of standard output, flush names the stream or excuses a closed pipe.
-	if writeErr := a.stdout.Flush(); err == nil || errors.Is(err, writeErr) {
-		err = flush(a.stdout)
+	// Flush also returns the error of an earlier write, which may be the reason why the command has failed.
+	writeErr := a.stdout.Flush()
+	if err == nil || errors.Is(err, writeErr) {
+		err = stdoutError(writeErr) // nil for a closed pipe
 	}
 	if err == nil {
 		return a.exitCode
@@ -172,9 +173,13 @@ func (a *app) logf(format string, args ...any) {
 }
 
 // flush flushes standard output. It is no error if its reader has exited.
-func flush(stdout *bufio.Writer) error {
-	if err := stdout.Flush(); err != nil && !errors.Is(err, syscall.EPIPE) {
-		return fileError("standard output", err)
+func flush(stdout *bufio.Writer) error { return stdoutError(stdout.Flush()) }
+
+// stdoutError returns the error to report for a write to standard output. It is nil if the write has succeeded, or if
+// the reader of the pipe has exited, as head does.
+func stdoutError(writeErr error) error {
+	if writeErr == nil || errors.Is(writeErr, syscall.EPIPE) {
+		return nil
 	}
-	return nil
+	return fileError("standard output", writeErr)
 }

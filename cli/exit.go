@@ -89,7 +89,8 @@ func reasonOfRun(run *result.Run) exitReason {
 	if run.Passed() {
 		return asExpected
 	}
-	// A run that has not passed must never exit with 0, so start from the mildest failure, incomplete.
+	// The way in which the search has ended may be a failure itself. Even if it is none, a run that has not passed must
+	// not exit with 0, so it is at least incomplete, the mildest failure.
 	worst := max(incomplete, reasonOfEnding(run))
 	for _, r := range run.Results {
 		switch {

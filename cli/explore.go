@@ -41,7 +41,7 @@ that contains the program.`,
 	out := fs.StringP("out", "o", "", "write the page to `FILE`")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		sel.addSpecs(a, args)
-		start := sel.pageParameters(a)
+		query := sel.pageParameters(a) // of the URL; it selects what the page opens with
 		var file *outputFile
 		if fs.Changed("out") {
 			if port != 0 || sel.flagsText() != "" {
@@ -57,9 +57,9 @@ that contains the program.`,
 			return err
 		}
 		if file == nil {
-			return a.serveExplorer(start, port)
+			return a.serveExplorer(query, port)
 		}
-		return a.writeExplorer(start.Get("spec"), file)
+		return a.writeExplorer(query.Get("spec"), file)
 	}
 	return cmd
 }

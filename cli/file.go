@@ -69,7 +69,8 @@ func (f *outputFile) probe() error {
 	return cmp.Or(temporary.Close(), os.Remove(temporary.Name()))
 }
 
-// isStream reports whether f is no regular file, or one to which standard output or standard error is redirected.
+// isStream reports whether f must be written directly instead of being replaced by a new file. That is so for a pipe or
+// a device, and for a file to which standard output or standard error is redirected.
 func isStream(f *os.File) bool {
 	info, err := f.Stat()
 	if err != nil {
@@ -80,11 +81,12 @@ func isStream(f *os.File) bool {
 	return !info.Mode().IsRegular() || os.SameFile(info, stdout) || os.SameFile(info, stderr)
 }
 
-// createTemporary creates a file in the same directory. Unlike os.CreateTemp, it uses the default
-// permissions.
+// createTemporary creates a hidden file with a random name in the directory of f.path. Unlike os.CreateTemp, it uses
+// the default permissions.
 func (f *outputFile) createTemporary() (*os.File, error) {
 	dir, base := filepath.Split(f.path)
-	path := fmt.Sprintf("%s.%.50s.%08x", dir, base, rand.Uint32()) // names have at most 255 bytes
+	name := fmt.Sprintf(".%.50s.%08x", base, rand.Uint32()) // base is cut, since a name has at most 255 bytes
+	path := dir + name
 	return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 }
 

@@ -45,6 +45,7 @@ type counterexample struct {
 	loop     int
 }
 
+// fixesCommand returns the command mc fixes.
 func fixesCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fixes [SPEC]",
@@ -63,9 +64,11 @@ code, and which properties it repairs by itself.`,
 		sel.addSpecs(a, args)
 		e := a.requiredEntry(sel.specs)
 		f.scenarios, _ = sel.targets(a)
+		// The calls above record their errors in a.
 		if err := a.usageError(); err != nil {
 			return err
 		}
+		// Fixes are settings of the spec, so the first scenario supplies the list.
 		f.fixes = filter(f.scenarios[0].machine.Config.Settings, func(s machine.Setting) bool { return s.Fix })
 		if f.fixes == nil {
 			return fmt.Errorf("%s: the spec has no fixes", e.Name)
@@ -133,10 +136,12 @@ func (f *fixesCmd) scenariosWith(fixes ...string) ([]target, error) {
 // Otherwise it logs the reason, records it for the exit code, and returns nil.
 func (f *fixesCmd) completeRun(j *job) *result.Run {
 	run := f.awaitOrSkip(j)
-	if reasonOfEnding(run) == asExpected || errors.Is(run.Stopped, checker.ErrStoppedAtFirst) {
+	reason := reasonOfEnding(run)
+	ranToEnd := reason == asExpected // whatever the verdicts are
+	if ranToEnd || errors.Is(run.Stopped, checker.ErrStoppedAtFirst) {
 		return run
 	}
-	f.record(reasonOfEnding(run))
+	f.record(reason)
 	f.logf("%s --fix %s: %s", j, cmp.Or(strings.Join(j.selection.Fix, ","), "off"), cmp.Or(run.Crash, run.Incomplete))
 	return nil
 }
@@ -214,7 +219,9 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 			return false, false, nil
 		}
 		f.counterexamples[i] = append(f.counterexamples[i], counterexamplesOf(run)...)
-		if !allHold(run) || lacksProperty(run, f.scenarios[i]) {
+		// A fix that removes a property from the spec has not repaired it.
+		unfixed := f.scenarios[i]
+		if !allHold(run) || lacksProperty(run, unfixed) {
 			return false, false, nil
 		}
 		bounded = bounded || run.Cut > 0 // Cut counts the states beyond the bound
@@ -222,8 +229,9 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 	return true, bounded, nil
 }
 
-// lacksProperty reports whether a run has no result for a property of the unfixed target. A fix that removes
-// a property has not repaired it. The check for deadlocks is exempt: a spec that declares none gets an implicit one.
+// lacksProperty reports whether a run with a fix has no result for a property that the spec has without the fix. A fix
+// that removes a property has not repaired it. The check for deadlocks is exempt: a fix can rename it but not remove
+// it, because a spec that declares none gets an implicit one.
 func lacksProperty(run *result.Run, unfixed target) bool {
 	requested := unfixed.machine.Requested(unfixed.propertyIndices())
 	return slices.ContainsFunc(requested, func(i int) bool {
@@ -232,11 +240,14 @@ func lacksProperty(run *result.Run, unfixed target) bool {
 	})
 }
 
+// counterexamplesOf returns the violations of a run, in a form that can be replayed with other fixes.
 func counterexamplesOf(run *result.Run) []counterexample {
 	var all []counterexample
 	for _, r := range run.Results {
 		if r.Verdict == result.Violated && r.Trace != nil {
-			all = append(all, counterexample{r.Property, r.Behaviour.States[0], r.Trace.Instances(), r.Behaviour.Loop})
+			all = append(all, counterexample{
+				property: r.Property, initial: r.Behaviour.States[0], steps: r.Trace.Instances(), loop: r.Behaviour.Loop,
+			})
 		}
 	}
 	return all
@@ -246,7 +257,8 @@ func counterexamplesOf(run *result.Run) []counterexample {
 // which only costs a search.
 func (c *counterexample) appliesTo(m *machine.Machine) bool {
 	property := m.Property(c.property)
-	if property < 0 || m.Properties[property].Question { // a Question is a property that is checked only on request
+	// A search of m would not check a property that m lacks, or one that is checked only on request (a Question).
+	if property < 0 || m.Properties[property].Question {
 		return false
 	}
 	if len(m.Init) == 0 || len(c.initial) != m.StateBytes { // c.initial cannot be an initial state of m
@@ -266,10 +278,10 @@ func (c *counterexample) appliesTo(m *machine.Machine) bool {
 	return m.Verify(b, machine.Goal{Property: property}) == nil
 }
 
-// printMinimalSets prints the minimal sets, each as a value of --fix.
+// printMinimalSets prints the minimal sets of fixes that repair everything, each as a value of --fix.
 func (f *fixesCmd) printMinimalSets() {
 	out, title := textWriter{f.stdout}, specTitle(f.scenarios[0].entry)
-	allSetsDecided := f.decidedSizes > len(f.fixes)
+	allSetsDecided := f.decidedSizes > len(f.fixes) // the sizes go from 0 to len(f.fixes)
 	switch {
 	case len(f.minimal) == 0 && allSetsDecided:
 		out.text(0, title+": no set of fixes repairs everything")
@@ -294,7 +306,8 @@ func (f *fixesCmd) printMinimalSets() {
 // and another if the searches that confirmed it were cut by the spec's bound.
 func (f *fixesCmd) setText(set fixSet) string {
 	t := f.scenarios[0]
-	names := explore.ShortestFixes(t.entry, t.selection, set.names, "on") // may abbreviate some by the group "on"
+	// "on" is the name of a group of fixes. If the set contains that group, its name replaces its members.
+	names := explore.ShortestFixes(t.entry, t.selection, set.names, "on")
 	text := strings.Join(names, ", ")
 	complete, err := t.withFixes("complete")
 	declaresComplete := t.entry.Complete != nil
@@ -311,8 +324,9 @@ func (f *fixesCmd) setText(set fixSet) string {
 // their searches.
 func (f *fixesCmd) printScope(jobs []*job) {
 	out := textWriter{f.stdout}
-	if f.decidedSizes <= len(f.fixes) {
-		out.text(2, "incomplete: not all sets of "+plain.Count(f.decidedSizes, "fix")+" or more were tried")
+	smallestUndecided := f.decidedSizes // the sizes 0 to decidedSizes-1 are decided
+	if smallestUndecided <= len(f.fixes) {
+		out.text(2, "incomplete: not all sets of "+plain.Count(smallestUndecided, "fix")+" or more were tried")
 	}
 	names := mapSlice(jobs, func(j *job) string { return j.selection.Scenario })
 	if names[0] != "" { // "" stands for no scenario

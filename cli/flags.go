@@ -52,7 +52,8 @@ func sizeParser(to *int64) func(string) error {
 	}
 }
 
-// durationParser returns a parser that stores a duration from shortest on. Want describes these in its error.
+// durationParser returns a parser that stores a duration of at least shortest in *to. want describes the accepted
+// values for the error message.
 func durationParser(to *time.Duration, shortest time.Duration, want string) func(string) error {
 	return func(text string) error {
 		d, err := time.ParseDuration(text)
@@ -64,8 +65,8 @@ func durationParser(to *time.Duration, shortest time.Duration, want string) func
 	}
 }
 
-// listParser returns a parser that appends comma-separated elements, without duplicates. Want
-// describes them in its error.
+// listParser returns a parser that appends comma-separated elements to *to, without duplicates. An empty element is an
+// error, in which want describes the elements. The others are still appended, since parsing goes on after an error.
 func listParser(to *[]string, want string) func(string) error {
 	return func(text string) error {
 		elements := mapSlice(strings.Split(text, ","), strings.TrimSpace)
@@ -90,7 +91,9 @@ func (a *app) handleFlagError(c *cobra.Command, err error) error {
 		args = slices.Concat(args[:i], args[i+1:])
 		err = c.ParseFlags(args)
 	}
-	if c.HasParent() && c.GroupID == "" { // a help topic or a command of cobra, which would ignore our errors
+	// Only the root and the subcommands in a group of the help report the recorded errors. The others are help topics
+	// and cobra's own commands.
+	if c.HasParent() && c.GroupID == "" {
 		return a.usageError()
 	}
 	return c.RunE(c, c.Flags().Args())
@@ -106,7 +109,7 @@ func lastIndexOfFlag(args []string, flag string) int {
 	return -1
 }
 
-// recordFlagError records an error of pflag in our words, and returns the flag that it is about.
+// recordFlagError rewords and records an error of the flag parser pflag, and returns the flag that it is about.
 func (a *app) recordFlagError(c *cobra.Command, err error) (flag string) {
 	switch e := err.(type) {
 	case *pflag.NotExistError:
@@ -119,7 +122,7 @@ func (a *app) recordFlagError(c *cobra.Command, err error) (flag string) {
 		flag = "--" + e.GetFlag().Name
 		if e.GetFlag().Value.Type() == "bool" {
 			a.errorf("%s=%s: want true or false", flag, e.GetValue())
-		} else { // a flag of an Extension
+		} else { // mc parses the values of its own flags itself (see addFlag), so an Extension has added this one
 			a.errorf("%s=%s: %w", flag, e.GetValue(), e.Unwrap())
 		}
 	case *pflag.ValueRequiredError:

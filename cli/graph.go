@@ -40,7 +40,8 @@ func writeGraph(w io.Writer, d *traces.Document, _ traces.Options) error {
 	return err
 }
 
-// propertyToGraph returns the first violated safety property, if possible no known gap, or else the first property.
+// propertyToGraph returns the first violated safety property, or else the first property. It prefers an unexpected
+// violation to a known gap, one that the spec lists as not covered by the fix.
 func propertyToGraph(runs []result.Run) (run *result.Run, property string) {
 	for _, status := range []result.Status{result.Failed, result.KnownGap} {
 		for i := range runs {
@@ -55,12 +56,14 @@ func propertyToGraph(runs []result.Run) (run *result.Run, property string) {
 }
 
 // phaseOf returns the part of a state's picture that names its phase. A graph draws all states of a phase as one node.
-// The part consists of the rows that the spec marks with Picture.Phase, without their boxes in numbered columns. It is
-// nil if the spec marks no rows.
+// The part consists of the rows that the spec marks with Picture.Phase, and is nil if the spec marks none.
+//
+// Boxes at numbered positions, such as the entries of a log, are left out: they would split a phase into many nodes.
 func phaseOf(m *machine.Machine, state []byte) []machine.Row {
+	unnumbered := func(b machine.Box) bool { return b.Column == 0 }
 	var rows []machine.Row
 	for _, row := range describe.Picture(m, state) {
-		row.Boxes = filter(row.Boxes, func(b machine.Box) bool { return b.Column == 0 })
+		row.Boxes = filter(row.Boxes, unnumbered)
 		if row.Phase && row.Boxes != nil {
 			rows = append(rows, row)
 		}

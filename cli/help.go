@@ -60,7 +60,8 @@ func flagsHelp(all *pflag.FlagSet, advanced bool) string {
 	return strings.TrimRight(part.FlagUsagesWrapped(columns), "\n")
 }
 
-// usageTemplate changes cobra's template so that it prints flags with flagsHelp.
+// usageTemplate changes cobra's template so that it prints the flags in two sections: the basic ones (flagsHelp with
+// false) and the advanced ones (with true).
 func usageTemplate(original string) string {
 	const flags = `{{flagsHelp .LocalFlags false}}{{with flagsHelp .LocalFlags true}}
 

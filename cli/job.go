@@ -67,11 +67,10 @@ func (j *job) search(ctx context.Context, o checker.Options) *result.Run {
 		found = j.check(ctx, o)
 	}()
 	<-done
-	// found may lack results, so merge it into a run that lists every property. Settle overwrites all other fields of
-	// that run, so copy the two that the search does not know.
+	// found may lack results, so start from a run that lists every property as incomplete.
 	run := j.newRun()
-	found.Bug, found.Location = run.Bug, run.Location
-	run.Settle(found)
+	found.Bug, found.Location = run.Bug, run.Location // the search does not set these two
+	run.Settle(found)                                 // copies the verdicts and all other fields from found
 	return run
 }
 
@@ -82,9 +81,11 @@ func (j *job) check(ctx context.Context, o checker.Options) *result.Run {
 		run = j.newRun()
 		run.Incomplete = err.Error()
 	}
-	// A symmetric set that turns out not to be symmetric is no error of the spec. The search would begin
-	// again without it, but cannot, because the checkpoint contains representatives of its orbits.
-	if brokenSymmetry := run.Fault != nil && run.Fault.Fault.Set != ""; brokenSymmetry && o.Checkpoint != "" {
+	// If the spec treats the members of a symmetric set differently, the checker normally begins again without that
+	// symmetry. With a checkpoint it cannot, because the saved states are reduced by symmetry. That is no error of the
+	// spec, so report the run as incomplete instead of failed.
+	brokenSymmetry := run.Fault != nil && run.Fault.Fault.Set != "" // the fault names the symmetric set
+	if brokenSymmetry && o.Checkpoint != "" {
 		run.Incomplete = fmt.Sprintf("%v; search without --symmetry or without --checkpoint", run.Fault.Fault)
 		run.Fault, run.FaultTrace = nil, nil
 	}

@@ -63,14 +63,14 @@ The exit code is 12 if the logs show a bug or the spec does not allow the trace,
 
 // diagnoseLogs looks for the bugs of all specs in log files, and sets the exit code.
 func (a *app) diagnoseLogs(files []string) error {
-	systems := logs.Of(a.specs)
+	bugsBySystem := logs.Of(a.specs) // for each real system, the bugs that its logs can show
 	switch {
-	case len(systems) == 0:
+	case len(bugsBySystem) == 0:
 		a.errorf("missing --spec")
 	case len(files) == 0:
 		a.errorf("want log files")
 	}
-	for _, name := range without(files, []string{"-"}) {
+	for _, name := range without(files, []string{"-"}) { // - is standard input
 		if info, err := os.Stat(name); err != nil {
 			a.addError(fileError(name, err))
 		} else if info.IsDir() {
@@ -81,12 +81,12 @@ func (a *app) diagnoseLogs(files []string) error {
 		return err
 	}
 	worst := asExpected
-	for _, bugs := range systems {
-		in, err := bugs.Read(files...)
+	for _, bugs := range bugsBySystem {
+		messages, err := bugs.Read(files...) // only those that matter for these bugs
 		if err != nil {
 			return ioError{err}
 		}
-		worst = max(worst, printBugs(textWriter{a.stdout}, bugs, in))
+		worst = max(worst, printBugs(textWriter{a.stdout}, bugs, messages))
 	}
 	a.exitCode = worst.code()
 	return nil
@@ -102,7 +102,8 @@ var answers = map[logs.Answer]struct {
 	logs.NotHit:     {"Not hit by", asExpected},
 }
 
-// printBugs prints the diagnoses of each bug of a system, the worst first. It returns the exit reason for that one.
+// printBugs prints the diagnoses of each bug of a system, the worst first. It returns the exit reason for the worst
+// diagnosis.
 func printBugs(out textWriter, bugs *logs.Bugs, in *logs.Logs) exitReason {
 	type diagnosedBug struct {
 		signature *logs.Signature
@@ -113,7 +114,7 @@ func printBugs(out textWriter, bugs *logs.Bugs, in *logs.Logs) exitReason {
 	for _, s := range bugs.Signatures {
 		if diagnoses := s.Diagnose(in); len(diagnoses) > 0 {
 			diagnosed = append(diagnosed, diagnosedBug{s, diagnoses})
-		} else if s.Needs != "" {
+		} else if s.Needs != "" { // whose logs would show the bug
 			unmetNeeds = append(unmetNeeds, s.Bug+" needs "+s.Needs)
 		}
 	}
@@ -136,17 +137,21 @@ func printBugs(out textWriter, bugs *logs.Bugs, in *logs.Logs) exitReason {
 
 // printDiagnoses prints the diagnoses of one bug with their evidence, and the remedy if the first one is a hit.
 func printDiagnoses(out textWriter, s *logs.Signature, diagnoses []logs.Diagnosis) {
-	const maxEvidence = 2*(columns-8) + 1 // characters; about two lines
+	const (
+		indent, quoteIndent = 2, 4 // of the details of a diagnosis, and of a log line below its time and place
+		maxQuote            = 145  // characters of a log line; about two lines of output
+	)
 	for _, d := range diagnoses {
 		out.text(0, fmt.Sprintf("%s %s: %s", answers[d.Answer].text, s.Bug, d.Text))
 		if d.Answer == logs.NotHit {
 			continue
 		}
 		for _, line := range d.Evidence {
-			out.definition(2, 4, line.Time.Format(time.DateTime)+" "+line.Place(), plain.Shorten(line.String(), maxEvidence))
+			timeAndPlace := line.Time.Format(time.DateTime) + " " + line.Place()
+			out.definition(indent, quoteIndent, timeAndPlace, plain.Shorten(line.String(), maxQuote))
 		}
 		if d.Missing != "" {
-			out.text(2, fmt.Sprintf("To decide it, see %s.", d.Missing))
+			out.text(indent, fmt.Sprintf("To decide it, see %s.", d.Missing))
 		}
 	}
 	if diagnoses[0].Answer == logs.Hit {
@@ -154,7 +159,7 @@ func printDiagnoses(out textWriter, s *logs.Signature, diagnoses []logs.Diagnosi
 		if s.Fixed != "" {
 			release = "Fixed in " + s.Fixed
 		}
-		out.text(2, fmt.Sprintf("%s. Until then: %s", release, s.Remedy))
+		out.text(indent, fmt.Sprintf("%s. Until then: %s", release, s.Remedy))
 	}
 	out.blank()
 }

@@ -28,7 +28,8 @@ type output struct {
 	stdout *bufio.Writer
 }
 
-// imageFormat returns the format into which Graphviz must render the output, such as "png", or "".
+// imageFormat returns the extension of the file, such as "png", if the output is in the dot language and Graphviz must
+// render it as an image. Otherwise it returns "".
 func (o *output) imageFormat() string {
 	format := strings.ToLower(strings.TrimPrefix(filepath.Ext(o.path), "."))
 	if o.Graphviz && slices.Contains([]string{"svg", "png", "pdf"}, format) {
@@ -164,7 +165,7 @@ func (c *checkCmd) writeOutput(o output) error {
 	if o.file == nil && o.stdout == nil { // a directory
 		return c.writePictures(o.path, c.doc.ProblemTraces(options))
 	}
-	if o.Write != nil {
+	if o.Write != nil { // the format writes whole documents
 		return o.emit(func(w io.Writer) error { return o.Write(w, &c.doc, options) })
 	}
 	chosen := c.doc.FirstTraces(options)
@@ -217,7 +218,8 @@ func (c *checkCmd) writePictures(dir string, all []*result.Trace) error {
 	return errors.Join(errs...)
 }
 
-// writePicture writes a trace in the format that the extension of path stands for.
+// writePicture writes a trace to a file for the flag --out. The extension of path selects the format, and must be that
+// of a known one, such as .dot or .svg.
 func writePicture(path string, t *result.Trace) error {
 	format, _ := formatOfFile(path)
 	o := output{Format: format, path: path, file: &outputFile{flag: "--out", path: resolveLinks(path)}}

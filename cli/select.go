@@ -58,8 +58,8 @@ func (s *selection) flagsText() string {
 		explore.Flag("fix", s.fixes...) + explore.Flag("property", s.properties...)
 }
 
-// addSpecs adds the specs that are named without --spec. After an unknown flag, an argument that is
-// no spec may be the value of that flag, so it is no further error.
+// addSpecs adds the specs that the positional arguments name. If the command line has an unknown flag, it drops the
+// arguments that name no spec: they may be values of that flag, and should not cause a second error.
 func (s *selection) addSpecs(a *app, args []string) {
 	for _, arg := range args {
 		if !a.hasUnknownFlag || slices.Contains(specNames(a.specs), arg) {
@@ -233,7 +233,8 @@ func (a *app) optionalEntry(names []string) *model.Entry {
 	return nil
 }
 
-// requiredEntry is like optionalEntry, but also records an error if the name is missing.
+// requiredEntry returns the spec that the arguments name, or the program's only spec if they name none. It records an
+// error if a name is unknown, if there are several names, or if a name is needed but missing.
 func (a *app) requiredEntry(names []string) *model.Entry {
 	e := a.optionalEntry(names)
 	if e == nil && len(names) == 0 {

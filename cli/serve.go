@@ -17,14 +17,15 @@ import (
 
 // This is the only file of the package that uses the network. TestNoNetwork builds mc without it.
 
-// serveExplorer serves the page until the process is interrupted, and prints its address. Start is the
-// part of the address that selects what the page shows. Port 0 stands for any free one.
+// serveExplorer prints the address of the explorer's web page, and serves it until the process is interrupted. The
+// values in start select what the page shows first. Port 0 stands for any free one.
 func (a *app) serveExplorer(start url.Values, port int) error {
 	listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
 	if err != nil {
 		return fileError(fmt.Sprint("--port ", port), err)
 	}
-	host, token := listener.Addr().String(), rand.Text()
+	host := listener.Addr().String()
+	token := rand.Text() // a secret part of the address, so that other users and web pages cannot guess it
 	handler, err := explore.Handler(a.specs, host, token)
 	if err != nil {
 		return err

@@ -60,10 +60,11 @@ condition, property and claim, and explains the terms.`,
 
 // printSpecList prints a line for each spec, first those that model a bug.
 func printSpecList(out textWriter, specs []*model.Entry) {
-	column := plain.MaxWidth(specNames(specs)) + 2
+	const indent, gap = 0, 2
+	docColumn := plain.MaxWidth(specNames(specs)) + gap
 	bugs := filter(specs, hasBug)
 	for _, e := range slices.Concat(bugs, without(specs, bugs)) {
-		out.definition(0, column, e.Name, plain.Join(": ", e.Bug, e.Doc))
+		out.definition(indent, docColumn, e.Name, plain.Join(": ", e.Bug, e.Doc))
 	}
 }
 
@@ -145,9 +146,9 @@ func overviewSections(e *model.Entry, m *machine.Machine) (sections []section, o
 	fixParts, otherFixes := section{title: "--fix on"}, section{title: "Other fixes"}
 	for _, s := range m.Config.Settings {
 		switch {
-		case s.Part:
+		case s.Part: // a part of the real fix
 			fixParts.add(s.Name, s.Doc)
-		case s.Fix:
+		case s.Fix: // an alternative to the real fix
 			otherFixes.add(s.Name, s.Doc)
 		case s.Bound != "":
 			bounds.add(s.Name+"="+s.Value, s.Bound)
@@ -180,7 +181,8 @@ func overviewSections(e *model.Entry, m *machine.Machine) (sections []section, o
 
 // printFullSpec describes every part of a spec in its first configuration.
 func printFullSpec(out textWriter, e *model.Entry, m *machine.Machine) {
-	out.definition(0, len(e.Name)+2, e.Name, plain.Join(": ", e.Bug, e.Doc))
+	textColumn := len(e.Name) + 2 // two spaces after the name
+	out.definition(0, textColumn, e.Name, plain.Join(": ", e.Bug, e.Doc))
 	comments := describe.CommentsIn(e.Source)
 	if comments.Story != "" {
 		out.blank()
@@ -208,13 +210,15 @@ func printFullSpec(out textWriter, e *model.Entry, m *machine.Machine) {
 	}
 }
 
+// settingSections returns the sections of mc show that list the settings and the fixes of a spec. An item ends with
+// s.Key, the configuration key in the real system, if there is one.
 func settingSections(m *machine.Machine) (settings, fixes section) {
 	settings.title, fixes.title = "Settings (--set name=value)", "Fixes (--fix name)"
 	for i, s := range m.Config.Settings {
 		switch {
-		case s.Part:
+		case s.Part: // a part of the real fix
 			fixes.add(s.Name, s.Doc+" (part of --fix on)", s.Key)
-		case s.Fix:
+		case s.Fix: // an alternative to the real fix
 			fixes.add(s.Name, s.Doc+" (not part of --fix on)", s.Key)
 		default:
 			allowed := m.Ranges[i].String()

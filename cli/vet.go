@@ -92,7 +92,9 @@ func vetAll(s *searcher, entries []*model.Entry) error {
 func vetSpec(s *searcher, e *model.Entry) *vet.Result {
 	limits := s.options
 	o := vet.Options{
-		Settings: true, Workers: limits.Workers, MaxStates: limits.MaxStates, MaxMemory: limits.MaxMemory, StepTimeout: limits.StepTimeout,
+		Workers: limits.Workers, MaxStates: limits.MaxStates, MaxMemory: limits.MaxMemory,
+		StepTimeout: limits.StepTimeout,
+		Settings:    true, // also look for settings without effect
 	}
 	if f, ok := s.stderr.(*os.File); ok && !s.quiet && isTerminal(f) {
 		o.Progress = func(activity string) { fmt.Fprintf(f, "%s%s: %s", eraseLine, e.Name, activity) }

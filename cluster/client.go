@@ -69,7 +69,8 @@ func distribute(ctx context.Context, server string, s *checker.DiskSearch, t tas
 	return ended
 }
 
-// reload moves s to its last complete level. It tries several times, since a worker may be replacing the record.
+// reload moves s to its last complete level. It tries several times, since a worker may just be replacing the file that
+// describes that level.
 func reload(s *checker.DiskSearch) (err error) {
 	for range 10 {
 		err = s.Reload()

@@ -140,8 +140,8 @@ func (a *activities) openUnshared(t task, depth int) (*checker.DiskSearch, error
 	return a.open(t, depth)
 }
 
-// openShared returns the search for a step at the given depth. The steps of one level and one run of the workflow
-// share it, so it is only opened for the first of them. The caller must release the result.
+// openShared returns the search for a step, the activity that does a part of the level at the given depth. The steps of
+// one level and one run of the workflow share the search, so only the first opens it. The caller must release it.
 func (a *activities) openShared(t task, workflow string, depth int) (*level, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -183,8 +183,9 @@ func (a *activities) release(l *level) {
 // Position is the activity that opens the search of a task and returns how far it has come.
 func (a *activities) Position(ctx context.Context, t task) (at position, err error) {
 	err = withHeartbeats(ctx, func() error {
-		const anyDepth = 0
-		s, err := a.openUnshared(t, anyDepth)
+		const minDepth = 0 // accept the search at any depth
+		// s needs no Close, since only steps leave files open.
+		s, err := a.openUnshared(t, minDepth)
 		if err == nil {
 			at = positionOf(s)
 		}
@@ -198,15 +199,17 @@ func (a *activities) Position(ctx context.Context, t task) (at position, err err
 // It is an activity of Temporal, which may run it again. depth is the number of complete levels before the step.
 func (a *activities) Step(ctx context.Context, t task, depth, partition int) error {
 	return withHeartbeats(ctx, func() error {
-		l, err := a.openShared(t, activity.GetInfo(ctx).WorkflowExecution.RunID, depth)
+		// The steps of one level in one run of the workflow share an open search.
+		runID := activity.GetInfo(ctx).WorkflowExecution.RunID
+		search, err := a.openShared(t, runID, depth)
 		if err != nil {
 			return err
 		}
-		defer a.release(l)
-		if l.depth > depth {
+		defer a.release(search)
+		if search.depth > depth {
 			return nil // a late attempt: the level is complete already
 		}
-		return l.Step(ctx, partition)
+		return search.Step(ctx, partition)
 	})
 }
 

@@ -24,13 +24,15 @@ func outsideCaller() machine.Site {
 // large part of the time to build a machine.
 var outside sync.Map
 
-// isOutside reports whether pc belongs to another package or to a test.
+// isOutside reports whether the program counter pc is outside package model. The tests of this package count as
+// outside. The results are cached.
 func isOutside(pc uintptr) bool {
 	if known, ok := outside.Load(pc); ok {
 		return known.(bool)
 	}
-	f, _ := runtime.CallersFrames([]uintptr{pc}).Next()
-	is := machine.Site(pc).Package() != reflect.TypeFor[Config]().PkgPath() || strings.HasSuffix(f.File, "_test.go")
-	outside.Store(pc, is)
-	return is
+	frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+	thisPackage := reflect.TypeFor[Config]().PkgPath()
+	result := machine.Site(pc).Package() != thisPackage || strings.HasSuffix(frame.File, "_test.go")
+	outside.Store(pc, result)
+	return result
 }

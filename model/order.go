@@ -24,7 +24,8 @@ type digit struct {
 // orders lists the orders of all types in bags. There are few, so a list is faster than a map.
 var orders atomic.Pointer[order]
 
-// orderOf returns the order of a type. It computes it on first use.
+// orderOf returns the order by which values of T are sorted. It computes it on first use, and caches it in the linked
+// list orders.
 func orderOf[T any]() *order {
 	for o := orders.Load(); o != nil; o = o.next {
 		if _, ok := o.of.(*T); ok {
@@ -33,7 +34,7 @@ func orderOf[T any]() *order {
 	}
 	t := reflect.TypeFor[T]()
 	o := &order{of: (*T)(nil), size: t.Size(), next: orders.Load()}
-	o.add(t, 0) // collect the digits of the whole value, which begins at offset 0
+	o.add(t, 0) // collect the parts to compare, in the whole value from offset 0
 	// Put o at the head of the list. If another goroutine was faster, o is not cached, and the next call tries again.
 	orders.CompareAndSwap(o.next, o)
 	return o

@@ -66,11 +66,12 @@ func (p Param[A]) Every(f func(A) bool) bool { return every(p.Values, f) }
 // Any reports whether f is true for some value: \E v \in P: f(v).
 func (p Param[A]) Any(f func(A) bool) bool { return slices.ContainsFunc(p.Values, f) }
 
-// domain returns the parameter without its type.
+// domain returns the parameter in the untyped form that the checker uses. For each value it has the text, and the index
+// of the element that belongs to the value in an array of the state.
 func (p Param[A]) domain() machine.Domain {
 	d := machine.Domain{Name: p.Name, Typed: reflect.ValueOf(p.Values)}
 	for i, v := range p.Values {
-		at := uint64(i) // the array element that belongs to v: an integer is its own index
+		at := uint64(i) // an integer is its own index; any other value has its position in the list
 		if n := reflect.ValueOf(v); n.CanUint() {
 			at = n.Uint()
 		} else if n.CanInt() {

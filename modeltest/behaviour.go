@@ -109,7 +109,7 @@ const (
 	impossible failureKind = "takes a step that the spec does not allow"
 	refuses    failureKind = "returns an error, but the spec allows the step"
 	declines   failureKind = "is declined, but the spec allows the step"
-	breaks     failureKind = "gets no answer"
+	noAnswer   failureKind = "gets no answer"
 	panics     failureKind = "panics"
 	hangs      failureKind = "does not return"
 	waits      failureKind = "waits forever"
@@ -126,9 +126,9 @@ func failureOf(call string, err error) *failure {
 	}
 	f := &failure{kind: refuses, where: call, detail: err.Error()}
 	switch err.(type) {
-	case *protocolError:
-		f.kind = breaks
-	case declinedError:
+	case *protocolError: // a system in another process gave no valid answer
+		f.kind = noAnswer
+	case declinedError: // the system chooses not to take this step
 		f.kind = declines
 	}
 	return f
@@ -137,7 +137,8 @@ func failureOf(call string, err error) *failure {
 // slow reports whether the failure is that nothing happened before a timeout.
 func (k failureKind) slow() bool { return k == hangs || k == waits }
 
-// play runs a new system. The function next returns the next step of the test, or false at the end.
+// play runs a new system from the initial state with the given index. The function next returns the next step of the
+// test, or false at the end.
 //
 // The system runs on a goroutine of its own, so that play returns if a call hangs.
 func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)) *behaviour {
@@ -146,7 +147,9 @@ func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)
 	b := &behaviour{driver: d, script: script{initial: initial}, allowed: allowed, limit: d.timeout}
 	b.ended = make(chan *failure, 2) // both a timeout and finish may send
 	if d.remote != nil {
-		b.limit += d.remote.timeout + 2*exitTimeout // the process has a timeout of its own, whose error is more precise
+		// The system is another process, whose own timeouts give more precise errors. Let those expire first: one for
+		// the answer, and two for the end of the process and of its output.
+		b.limit += d.remote.timeout + 2*exitTimeout
 	}
 	d.playing.Store(b)
 	go func() {
@@ -159,22 +162,10 @@ func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)
 	return b
 }
 
-// run starts the system and takes the steps.
-//
-// The function next chooses each step, or a pause to wait for internal steps, and returns false at the end.
+// run starts the system and takes steps until one fails or next returns false. The function next chooses each step, or
+// a pause to wait for the steps that the system takes by itself.
 func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool)) {
-	var sys reflect.Value
-	// The name of the first call, for reports. An external process is reset, and not created anew.
-	start := "New"
-	if b.remote != nil {
-		start = resetAction
-	}
-	b.attempt(t, start, func() (err error) {
-		sys, err = b.start(t, b.m.Init[b.initial])
-		return err
-	})
-	// The first observation is the initial state.
-	b.observe(b.readSettled(t, sys))
+	sys := b.startSystem(t)
 	for b.failure == nil {
 		l, ok := next(b)
 		if !ok {
@@ -183,21 +174,50 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 		b.steps = append(b.steps, l)
 		if l == pause {
 			b.wait(t, sys)
-			continue
+		} else {
+			b.takeStep(t, sys, l)
 		}
-		b.unchanged = false // it only describes a pause that nothing has followed
-		// The spec may allow several states here. Take the arguments of the call from the first one.
-		r := b.request(b.allowed.State(0), l)
-		by := r.Instance // the step that the system took; perform adds what it returned
-		b.attempt(t, r.String(), func() (err error) {
-			by, err = r.perform(sys)
-			return err
-		})
-		b.observe(b.readSettled(t, sys, by), by)
 	}
-	// The behaviour must not end while fairness demands that the system leave its state for good. The test can
-	// only see that if it reads states.
-	for b.read != nil && !b.scripted && b.failure == nil {
+	// Wait for the steps that fairness still demands, unless the test cannot see them or lists its own pauses.
+	if b.read != nil && !b.scripted {
+		b.waitUntilMayStay(t, sys)
+	}
+}
+
+// startSystem starts the system in the initial state of b, and compares its state with the spec.
+func (b *behaviour) startSystem(t *systemT) (sys reflect.Value) {
+	// The name of the call, for reports. An external process is reset, and not created anew.
+	name := "New"
+	if b.remote != nil {
+		name = resetAction
+	}
+	b.attempt(t, name, func() (err error) {
+		sys, err = b.start(t, b.m.Init[b.initial])
+		return err
+	})
+	state := b.readSettled(t, sys) // may wait for an external process to catch up
+	b.observe(state)               // sets b.failure if the state differs from the spec
+	return sys
+}
+
+// takeStep makes the call into the system that a step of the spec stands for, and compares the outcome with the spec.
+func (b *behaviour) takeStep(t *systemT, sys reflect.Value, l machine.Label) {
+	b.unchanged = false // what the last pause has shown is out of date after a call
+	// The spec may allow several states here. Take the arguments of the call from the first one.
+	r := b.request(b.allowed.State(0), l)
+	taken := r.Instance // perform adds what the system returned
+	b.attempt(t, r.String(), func() (err error) {
+		taken, err = r.perform(sys)
+		return err
+	})
+	state := b.readSettled(t, sys, taken) // it waits for an external process that shows the effect late
+	b.observe(state, taken)               // it sets b.failure if the spec does not allow this outcome
+}
+
+// waitUntilMayStay waits as long as the fairness of the spec demands that the system leave its state for good. If the
+// system does not leave it in time, b.failure is set.
+func (b *behaviour) waitUntilMayStay(t *systemT, sys reflect.Value) {
+	for b.failure == nil {
 		if _, mustLeave := b.allowed.Due(); !mustLeave {
 			return
 		}
@@ -213,21 +233,32 @@ func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 	limit := b.waitLimit(len(due) > 0)
 	state, passed := b.pollUntilChange(t, sys, limit)
 	b.unchanged = state == nil || state.equal(b.last().state)
-	// The budget limits the time that the test spends on pauses. In a bubble of testing/synctest the clock is
-	// simulated, and time costs nothing. There only a pause in which nothing happens is charged, at a flat rate.
+	b.chargePause(passed)
+	b.observe(state)
+	if b.failure != nil || !b.unchanged {
+		return
+	}
+	if b.scripted { // Replay waits for the steps in its list, and itself reports one that does not happen
+		return
+	}
+	observable := b.read != nil // the adapter has a Read function
+	switch {
+	case observable && mustLeave:
+		detail := fmt.Sprintf("Nothing changed for %v. If the system is only slow, set Adapter.Timeout.", limit)
+		b.failure = &failure{kind: waits, detail: detail}
+	case !observable && len(due) > 0:
+		// Assume that the due steps have happened: keep only the states of the spec in which the system may rest.
+		b.allowed.Rest()
+	}
+}
+
+// chargePause subtracts a pause from the time that the test may spend on pauses. In a bubble of testing/synctest the
+// clock is simulated, and time costs nothing. There only a pause in which nothing happens is charged, at a flat rate.
+func (b *behaviour) chargePause(passed time.Duration) {
 	if b.bubble == "" {
 		b.pauseBudget -= passed
 	} else if b.unchanged {
 		b.pauseBudget -= b.shortWait
-	}
-	b.observe(state)
-	switch {
-	case b.failure != nil || !b.unchanged || b.scripted: // nothing more to conclude; Replay judges its own pauses
-	case b.read != nil && mustLeave:
-		detail := fmt.Sprintf("Nothing changed for %v. If the system is only slow, set Adapter.Timeout.", limit)
-		b.failure = &failure{kind: waits, detail: detail}
-	case b.read == nil && len(due) > 0:
-		b.allowed.Rest() // nothing can be observed, so assume that the due steps have happened
 	}
 }
 
@@ -236,9 +267,9 @@ func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 // timeout.
 func (b *behaviour) waitLimit(due bool) time.Duration {
 	switch {
-	case b.scripted:
+	case b.scripted: // Replay waits for the internal steps in its list, whether or not they are due
 		return b.timeout
-	case !due:
+	case !due: // the system may change, but does not have to
 		return b.shortWait
 	case b.read != nil: // only the states that fit the last reading look unchanged
 		return b.timeout * time.Duration(b.allowed.Fitting())
@@ -275,7 +306,8 @@ func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Du
 // mayPause reports whether it makes sense to pause, that is, to wait for the system to take an internal step. A pause
 // must either have an effect that the test can read, or cost no real time.
 func (b *behaviour) mayPause() bool {
-	// The possible states are those that fit the last reading, and those to which internal steps lead from there.
+	// Fitting counts the states of the spec that match what the test has last read from the system. Possible also
+	// counts those to which internal steps lead from there.
 	internalStepPossible := b.allowed.Possible() > b.allowed.Fitting()
 	lastPauseInVain := b.unchanged
 	canReadState := b.read != nil

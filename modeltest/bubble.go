@@ -54,10 +54,10 @@ func (d *driver) watch() (stop func()) {
 			if idleLooks < suspicious {
 				continue
 			}
-			late := idleLooks >= hopeless
-			stacks := d.frozen(late) // of the goroutines that stop the clock; "" if they may still go on
-			// The same stacks in two looks in a row show that the goroutines are stuck.
-			if stacks != "" && (stacks == lastStacks || late) {
+			givenUp := idleLooks >= hopeless
+			stacks := d.frozen(givenUp) // of the goroutines that stop the clock; "" if they may still go on
+			notMoving := stacks == lastStacks
+			if stacks != "" && (notMoving || givenUp) {
 				d.abort(stacks)
 			}
 			lastStacks = stacks
@@ -66,9 +66,11 @@ func (d *driver) watch() (stop func()) {
 	return func() { stopped.Store(true) }
 }
 
-// frozen returns the stacks of the goroutines that stop the clock of the bubble: those that are not durably
-// blocked, as testing/synctest calls it. Unless late is true, it returns "" if one of them waits for no lock,
-// since that one may still go on.
+// frozen returns the stacks of the goroutines that stop the simulated clock of a testing/synctest bubble. That clock
+// advances only when all goroutines of the bubble are "durably" blocked, and waiting for a lock does not count.
+//
+// A goroutine that waits for no lock may only be slow. If there is one, frozen returns "", unless late is true: then
+// the caller has waited long enough.
 func (d *driver) frozen(late bool) string {
 	inBubble := regexp.MustCompile(d.bubble + `\b`)
 	stacks := goroutines(func(head string) bool { return inBubble.MatchString(head) && !strings.Contains(head, "durable") })

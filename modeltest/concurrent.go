@@ -55,7 +55,7 @@ func Concurrent[Sys, S any](t testing.TB, e *model.Entry, a Adapter[Sys, S]) {
 		r, f = c.shrink(groups, r, f)
 		t.Fatalf("%s: %s\n  Run %d was the first to fail. %s\n", e.Name, r.report(f), runs, indented(c.command(r.script)))
 	}
-	if c.runs == c.missed {
+	if c.runs == c.missed { // in a missed run, the system went to another state than the one for the calls
 		t.Fatalf("%s: the system never reached a state in which calls are possible at once, so nothing was checked", e.Name)
 	}
 	t.Logf("%s: %s", e.Name, c.summary(groups))
@@ -118,7 +118,8 @@ func (c *concurrent) groups(repeat string) (all []*group) {
 	return all
 }
 
-// group prepares the calls of a script. It ends the test if the spec does not allow its steps.
+// group prepares the requests of a script. The test first performs the script's steps one by one, which leads to
+// g.state, and there makes its calls all at once. group ends the test if the spec does not allow the steps.
 func (c *concurrent) group(s script) *group {
 	c.t.Helper()
 	g := &group{script: s, state: c.m.Init[s.initial], possible: map[string]bool{}, linearizable: map[string]bool{}}
@@ -166,11 +167,10 @@ func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Dura
 	parallel := false
 	groups = slices.Clone(groups)
 	for i := 0; i < runs && len(groups) > 0; i++ {
-		progress := float64(i) / float64(runs)
+		progress := float64(i) / float64(runs) // the used share of the runs or, if that is larger, of the time
 		if patience > 0 {
-			// The time is up when the whole patience has passed, or a sixth of it was spent sleeping for the system.
-			// Sleep has the tighter limit because it is counted as intended, whereas a busy machine stretches the clock
-			// time.
+			// The time is up when the whole patience has passed, or when the test has slept for a sixth of it to wait
+			// for the system. c.slept adds up the intended durations, so a busy machine does not affect that limit.
 			const sleepWeight = 6
 			spent := max(sleepWeight*(c.slept-sleptBefore), time.Since(start))
 			progress = max(progress, float64(spent)/float64(patience))
@@ -320,7 +320,8 @@ func (c *concurrent) callable(state []byte) (all []machine.Label) {
 	return all
 }
 
-// sameCaller reports whether two of the calls have the same value for Adapter.Caller.
+// sameCaller reports whether two of the calls come from the same caller, who cannot make them at once. The caller is
+// the argument for the parameter c.callerParam, such as client=c1.
 func (c *concurrent) sameCaller(state []byte, labels []machine.Label) bool {
 	callers := map[machine.Arg]bool{}
 	for _, l := range labels {
@@ -348,13 +349,14 @@ func (c *concurrent) possibleAtOnce(state []byte, calls []request) bool {
 	}
 	for set, states := range after {
 		for at := 0; at < states.Len(); at++ {
-			if within, fault := c.eval.Successors(states.State(at), c.batch); !within || fault != nil {
-				return false
+			withinBound, fault := c.eval.Successors(states.State(at), c.batch) // fills c.batch
+			if !withinBound || fault != nil {
+				return false // the spec does not define what may happen next
 			}
-			// add adds the successors by some labels to a tree, and reports whether there were any.
-			add := func(to *machine.Tree, by func(machine.Label) bool) (enabled bool) {
+			// add adds the successors with the selected labels to a tree, and reports whether there were any.
+			add := func(to *machine.Tree, selects func(machine.Label) bool) (enabled bool) {
 				for n, l := range c.batch.Labels {
-					if by(l) {
+					if selects(l) {
 						to.Add(c.batch.State(n), l, at)
 						enabled = true
 					}

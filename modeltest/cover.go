@@ -10,7 +10,8 @@ import (
 	"mc/internal/machine"
 )
 
-// cover takes each step of the spec on the system, up to the budget, and then walks at random.
+// cover explores the state graph of the spec, and makes the system under test take each of its steps, up to the budget.
+// Then it walks at random.
 func (d *driver) cover() Coverage {
 	d.t.Helper()
 	s := d.explore()
@@ -43,7 +44,7 @@ func (d *driver) cover() Coverage {
 	// A Go system ends the test at its first failure. Those of an external process were collected, and are reported
 	// now.
 	if d.remote != nil {
-		s.recordNoChoice()
+		s.recordNoChoice() // adds the states in which the process has declined every choice that the spec offers
 		s.reportDifferences(s.whole)
 	}
 	c := s.coverage()
@@ -61,8 +62,9 @@ func (s *space) handleFailure(b *behaviour) {
 	s.t.Helper()
 	switch kind := b.failure.kind; {
 	case s.remote == nil: // a system in Go
-		s.t.Fatal(s.failureMessage(s.shrink(b, s)))
-	case kind == breaks || kind == hangs || kind == specFails:
+		shrunk := s.driver.shrink(b, s)
+		s.t.Fatal(s.failureMessage(shrunk))
+	case kind == noAnswer || kind == hangs || kind == specFails:
 		const complete = false // the test ends early, so do not report known differences that have not occurred
 		s.reportDifferences(complete)
 		s.t.Fatal(s.failureMessage(counterexample{behaviour: b}))
@@ -99,7 +101,7 @@ type space struct {
 
 // edge is a step that the test can perform, or an internal step.
 type edge struct {
-	by       machine.Label
+	label    machine.Label
 	from, to int
 	internal bool
 	failed   int // number of attempts to take it that have failed
@@ -130,19 +132,19 @@ func (d *driver) explore() *space {
 		s.steps = append(s.steps, make([][]edge, s.states.Len()-len(s.steps))...)
 		// The search has expanded the state with the number v.At. Its i-th step leads to the state v.To[i].
 		for i, l := range v.Steps.Labels {
-			s.steps[v.At] = append(s.steps[v.At], edge{by: l, from: v.At, to: v.To[i], internal: !d.performs(l)})
+			s.steps[v.At] = append(s.steps[v.At], edge{label: l, from: v.At, to: v.To[i], internal: !d.performs(l)})
 		}
 		if v.At+1 == d.budget.States { // so many states have been expanded
 			break
 		}
 	}
-	// These tables by state are for the searches that plan behaviours later.
+	// The test later searches this graph for paths to edges that it has not taken. Allocate the tables for that.
 	s.exhausted, s.reachedBy = make([]bool, len(s.steps)), make([]*edge, len(s.steps))
 	s.whole = s.states.Len() <= d.budget.States
 	return s
 }
 
-// initials returns the numbers of the initial states.
+// initials returns the numbers of the initial states. The space numbers its states from 0, and these come first.
 func (s *space) initials() (all []int) {
 	for i := range s.m.Init {
 		all = append(all, i)
@@ -153,7 +155,7 @@ func (s *space) initials() (all []int) {
 // start plans a new behaviour. It returns the first initial state from which an open edge (one that the test has yet to
 // take) can be reached, and sets s.plan to the path there. It returns false if there is none.
 func (s *space) start() (initial int, found bool) {
-	s.tried = nil
+	s.tried = nil // an edge that the previous behaviour has tried must not be confirmed by this one
 	for i := range s.m.Init {
 		s.plan = s.pathToOpen(i)
 		if s.plan != nil {
@@ -236,63 +238,70 @@ func (s *space) mustWait(b *behaviour) bool {
 	return !waitedBefore
 }
 
-// confirmTried marks the edge that the test has just tried as taken, if the system has followed it. b is the behaviour
-// so far, and at is the index of the state that it has reached.
+// confirmTried checks whether the system has followed s.tried, the edge of the state graph that the test has just
+// tried. If so, it marks the edge as taken. b is the behaviour so far, and at is the index of the state that it has
+// reached.
 func (s *space) confirmTried(b *behaviour, at int) {
 	e := s.tried
 	if e == nil || e.to != at {
 		return
 	}
-	// Another step may lead to the same state, so compare the step too. An internal step cannot be observed.
-	if e.internal || s.took(b.last(), s.states.State(e.from), e.by) {
-		e.failed-- // space.next has counted the attempt as failed in advance
+	// Another step may lead to the same state, so the last step of b must also match the edge's label. An
+	// internal step cannot be observed, so for that the state has to suffice.
+	if e.internal || s.took(b.last(), s.states.State(e.from), e.label) {
+		e.failed-- // each attempt counts as failed until it is confirmed here
 		e.taken = true
 	}
 }
 
-// next returns the next step of a behaviour that covers new edges, or false at its end. It follows a plan to the
-// nearest open edge, one that is still to be tried, and makes a new plan whenever the system leaves it. The step may be
-// a pause, in which the test waits for the system to take an internal step.
+// next returns the next step of a behaviour that covers new edges of the state graph, or false at its end. The step may
+// be a pause, in which the test waits for the system to take an internal step.
 func (s *space) next(b *behaviour) (machine.Label, bool) {
-	// The follower b.allowed has the states that the spec allows now; assume the first. It is unknown if it lies beyond
-	// the explored part of the spec.
-	at, known := s.states.Index(b.allowed.State(0))
+	// b.allowed has the states of the spec in which the system may be now. Assume that it is in the first.
+	at, inGraph := s.states.Index(b.allowed.State(0))
 	if len(s.plan) > 0 && s.plan[0].from != at {
 		s.plan = nil // the system chose another way
 	}
-	if known {
+	if inGraph {
 		s.confirmTried(b, at)
 	}
 	s.tried = nil
 	if s.mustWait(b) {
 		return pause, true
 	}
-	for known {
+	if !inGraph { // the system has left the explored part of the spec
+		return 0, false
+	}
+	return s.followPlan(b, at)
+}
+
+// followPlan returns the next step on the way from the state at to the nearest open edge, one that is still to be
+// tried. It makes a new plan if there is none, and returns false if no open edge can be reached.
+func (s *space) followPlan(b *behaviour, at int) (machine.Label, bool) {
+	for {
 		if len(s.plan) == 0 {
 			s.plan = s.pathToOpen(at)
 			if len(s.plan) == 0 {
-				break
+				return 0, false
 			}
 		}
-		// With ProcessAdapter.Ahead, save round trips by sending many steps at once, when all earlier ones are
-		// answered.
+		// An external process may accept many steps at once (ProcessAdapter.Ahead), which saves round trips. Send more
+		// when it has answered all earlier ones.
 		if s.remote != nil && s.remote.ahead && len(s.remote.sentAhead) == 0 {
 			s.sendAhead()
 		}
 		e := s.plan[0]
-		// Count the attempt as failed in advance. If it succeeds, confirmTried takes this back in the next call.
-		e.failed++
+		e.failed++ // in advance; confirmTried takes this back if the system follows the edge
 		s.tries++
 		s.plan, s.tried = s.plan[1:], e
 		switch {
-		case !e.internal && b.possible(e.by):
-			return e.by, true
+		case !e.internal && b.possible(e.label):
+			return e.label, true
 		case b.mayPause(): // the system must take a step, or the step may be possible after one
 			return pause, true
 		}
 		s.plan, s.tried = nil, nil // the edge cannot be taken now, so plan again
 	}
-	return 0, false
 }
 
 // sendAhead sends the next steps to the process under test without waiting for answers, which saves round trips. First
@@ -301,15 +310,17 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 func (s *space) sendAhead() {
 	const maxSteps = 64 // their requests fit into a pipe
 	planned := map[*edge]bool{}
-	for more := s.plan; more != nil && len(s.plan) < maxSteps; {
-		last := more[len(more)-1] // each path ends with an open edge
+	isTarget := func(e *edge) bool { return s.open(e) && !planned[e] }
+	avoid := s.exhausted // the states from which no open edge can be reached
+	for path := s.plan; path != nil && len(s.plan) < maxSteps; {
+		last := path[len(path)-1] // each path ends with an open edge
 		planned[last] = true
-		more = s.search(func(e *edge) bool { return s.open(e) && !planned[e] }, s.exhausted, last.to)
-		s.plan = append(s.plan, more...)
+		path = s.search(isTarget, avoid, last.to) // nil if there is no further target
+		s.plan = append(s.plan, path...)
 	}
 	var requests []string
 	for _, e := range s.plan[:min(len(s.plan), maxSteps)] {
-		requests = append(requests, stepRequest(s.request(s.states.State(e.from), e.by).Instance))
+		requests = append(requests, stepRequest(s.request(s.states.State(e.from), e.label).Instance))
 	}
 	s.remote.sendAhead(requests)
 }
@@ -337,14 +348,17 @@ func (s *space) walk(b *behaviour) (machine.Label, bool) {
 // count marks the actions and edges of a finished behaviour as covered, including the internal steps that explain
 // it.
 func (s *space) count(b *behaviour) {
-	known := b.allowed.Behaviour()
-	for i, l := range known.Labels {
+	explanation := b.allowed.Behaviour() // a behaviour of the spec that matches all that the test has observed
+	for i, l := range explanation.Labels {
 		s.actionsTaken[s.m.ActionOf(l)] = true
-		if at, has := s.states.Index(known.States[i]); has {
-			for j := range s.steps[at] {
-				if e := &s.steps[at][j]; e.by == l {
-					e.taken = true
-				}
+		from, inGraph := s.states.Index(explanation.States[i])
+		if !inGraph {
+			continue
+		}
+		edges := s.steps[from]
+		for j := range edges {
+			if edges[j].label == l {
+				edges[j].taken = true
 			}
 		}
 	}
@@ -363,7 +377,7 @@ func (s *space) neverTaken() (never []string) {
 	taken := map[string]bool{} // by "A before B": whether A was taken in a state that also has a step of B
 	for _, e := range slices.Concat(s.steps...) {
 		for _, other := range s.steps[e.from] {
-			a, b := s.m.ActionOf(e.by), s.m.ActionOf(other.by)
+			a, b := s.m.ActionOf(e.label), s.m.ActionOf(other.label)
 			// Actions that were never taken at all are already listed above.
 			if !e.internal && other.internal && s.actionsTaken[a] && s.actionsTaken[b] {
 				pair := s.m.Actions[a].Name + " before " + s.m.Actions[b].Name
@@ -387,8 +401,8 @@ func (s *space) summary(c Coverage, behaviours int) string {
 	}
 	text := fmt.Sprintf("took %d of %d steps of %s in %d behaviours", c.Agree, c.Transitions, of, behaviours)
 	// For an external process, add what happened to the other steps, such as how many differ.
-	if s.remote != nil && c.rest() != "" {
-		text += "; " + c.rest()
+	if s.remote != nil && c.notAgreedText() != "" {
+		text += "; " + c.notAgreedText()
 	}
 	if never := s.neverTaken(); len(never) > 0 {
 		text += "; never: " + strings.Join(never, ", ")

@@ -21,10 +21,10 @@ type difference struct {
 
 func (k difference) String() string { return k.action + ": " + k.fields }
 
-// difference returns the kind of the failure of b. For Go systems, all failures are of the same kind.
+// difference returns the kind of b's failure: the action of the last step, and the fields that differ after it.
+// Failures of an external process that have the same kind are reported only once.
 //
-// A kind is the action of the last step and the fields that differ after it. It serves to report similar failures of an
-// external process only once. A Go system needs no kinds, since its first failure ends the test.
+// For a Go system it returns the zero kind, since the first failure ends the test.
 func (b *behaviour) difference() difference {
 	if b.remote == nil {
 		return difference{}
@@ -72,7 +72,8 @@ func (s *space) record(b *behaviour) {
 	// difference.
 	if b.failure.kind == declines && slices.Contains(s.remote.choices, k.action) {
 		if e != nil {
-			e.declined, e.failed = b, s.maxAttempts
+			e.declined = b // recordNoChoice reports b if the process declines all other choices too
+			e.failed = s.maxAttempts
 		}
 		return
 	}
@@ -85,16 +86,17 @@ func (s *space) record(b *behaviour) {
 	}
 }
 
-// lastEdge returns the transition at which a behaviour failed, or nil if it is not known.
+// lastEdge returns the transition of the spec at which a behaviour failed, or nil if it is not among those of s.
 func (s *space) lastEdge(b *behaviour) *edge {
-	// b.allowed has the states that the spec allows for b. A failed step does not advance it.
+	// b.allowed tracks the states in which the spec may be. A failed step does not advance it, so it is still before
+	// that step. The test takes its steps from the first of these states.
 	before := b.allowed.State(0)
 	at, known := s.states.Index(before)
 	if !known || len(b.steps) == 0 {
 		return nil
 	}
 	for i, e := range s.steps[at] {
-		if e.by == b.steps[len(b.steps)-1] {
+		if e.label == b.steps[len(b.steps)-1] {
 			return &s.steps[at][i]
 		}
 	}
@@ -107,23 +109,25 @@ func (s *space) lastEdge(b *behaviour) *edge {
 // at least one.
 func (s *space) recordNoChoice() {
 	for _, edges := range s.steps {
-		var declined *edge
-		other := false // whether there is a choice that was not declined
+		var declinedEdge *edge
+		choiceLeft := false // whether the process has accepted a choice, or still might
 		for i, e := range edges {
-			if e.declined != nil && !e.taken {
-				declined = &edges[i]
-			} else if slices.Contains(s.remote.choices, s.m.Actions[s.m.ActionOf(e.by)].Name) {
-				other = true
+			alwaysDeclined := e.declined != nil && !e.taken
+			if alwaysDeclined {
+				declinedEdge = &edges[i]
+			} else if slices.Contains(s.remote.choices, s.m.Actions[s.m.ActionOf(e.label)].Name) {
+				choiceLeft = true
 			}
 		}
-		if declined == nil || other {
+		if declinedEdge == nil || choiceLeft {
 			continue
 		}
-		b := declined.declined // the behaviour in which it was declined
-		k := b.difference()
-		declined.differs = true
-		s.differences[k] = append(s.differences[k], declined)
-		s.example[k] = cmp.Or(s.example[k], b)
+		// One declined edge represents the state. Differences are grouped by kind, each with one example.
+		declinedEdge.differs = true
+		example := declinedEdge.declined // the behaviour that ended with the refusal
+		kind := example.difference()
+		s.differences[kind] = append(s.differences[kind], declinedEdge)
+		s.example[kind] = cmp.Or(s.example[kind], example)
 	}
 }
 
@@ -140,18 +144,24 @@ func (s *space) reportDifferences(complete bool) {
 			s.t.Logf("%s: accepted difference %s (%s)", s.entry.Name, k, s.remote.accept[at].Reason)
 			continue
 		}
-		x := counterexample{behaviour: s.example[k]}
-		if s.remote.broken == nil { // the process is still alive, so it can play shorter behaviours
-			short := s.nearest(k)
-			x = s.shrink(short, s) // the driver's method, which looks for shortcuts in the space
-		}
-		s.t.Errorf("difference %s\n%s", k, s.failureMessage(x))
+		s.t.Errorf("difference %s\n%s", k, s.failureMessage(s.counterexampleFor(k)))
 	}
 	for i, a := range s.remote.accept {
 		if complete && !used[i] {
 			s.t.Errorf("%s: the accepted difference %s: %s did not occur", s.entry.Name, a.Action, strings.Join(a.Fields, ", "))
 		}
 	}
+}
+
+// counterexampleFor returns a behaviour that shows the difference k. It shortens the known example, unless the process
+// under test is broken and can replay nothing.
+func (s *space) counterexampleFor(k difference) counterexample {
+	if s.remote.broken != nil {
+		return counterexample{behaviour: s.example[k]}
+	}
+	// Begin with a short path to a transition at which k occurred. The driver then looks for shortcuts in s.
+	short := s.nearest(k)
+	return s.driver.shrink(short, s)
 }
 
 // nearest returns a short behaviour with the difference k. It replays shortest paths to the transitions at which k
@@ -171,7 +181,7 @@ func (s *space) nearest(k difference) *behaviour {
 		var steps []machine.Label
 		for _, e := range path {
 			if !e.internal { // the system takes internal steps by itself
-				steps = append(steps, e.by)
+				steps = append(steps, e.label)
 			}
 		}
 		b := s.replay(path[0].from, steps)
@@ -236,9 +246,9 @@ func (s *space) coverage() Coverage {
 	return c
 }
 
-// rest lists the counts other than Agree that are not 0, as in "2 differ, 5 behind those". It returns "" if all
-// transitions agree.
-func (c Coverage) rest() string {
+// notAgreedText lists the transitions that are not known to agree with the system, as in "2 differ, 5 behind those".
+// It leaves out counts of 0, so it returns "" if all transitions agree.
+func (c Coverage) notAgreedText() string {
 	var parts []string
 	for _, part := range []struct {
 		n    int

@@ -101,9 +101,9 @@ type Adapter[Sys, S any] struct {
 func Drive(t testing.TB, e *model.Entry, system System) Coverage {
 	t.Helper()
 	d := system.newDriver(t, e)
-	leave := d.enter()
+	leave := d.enter() // within synctest, this starts a watchdog for a clock that stands still
 	defer leave()
-	if text := os.Getenv(repeatVariable); text != "" {
+	if text := os.Getenv(repeatVariable); text != "" { // MODELTEST has the steps of one behaviour to repeat
 		d.repeat(d.parse(text, forDrive))
 		return Coverage{}
 	}
@@ -165,7 +165,7 @@ func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip 
 func (d *driver) enter() (leave func()) {
 	const maxPauses = 400 // the budget suffices for this many short waits in which nothing happens
 	d.pauseBudget = maxPauses * d.shortWait
-	if d.bubble == "" {
+	if d.bubble == "" { // the clock is real, so no watchdog is needed
 		return func() {}
 	}
 	return d.watch()
@@ -309,7 +309,8 @@ func (a *Adapter[Sys, S]) performerFor(action *machine.Action, bad *mismatches) 
 	return p
 }
 
-// signature returns the usual type of the function for an action.
+// signature returns the type that error messages suggest for the adapter's function for an action. The function takes
+// the system, of type sys, and then the parameters of the action.
 func signature(sys reflect.Type, a *machine.Action) string {
 	types := []string{sys.String()}
 	for _, p := range a.Params {
@@ -348,8 +349,8 @@ func (d *driver) performs(l machine.Label) bool { return d.actions[d.m.ActionOf(
 type request struct {
 	machine.Instance
 	*performer
-	values  []reflect.Value  // of the arguments
-	results []machine.Domain // the other parameters
+	values       []reflect.Value  // of the arguments
+	resultParams []machine.Domain // the other parameters: the system chooses their values, and returns them
 }
 
 // request returns the call that makes the system take the step l from a state. The test chooses the first parameters of
@@ -358,7 +359,7 @@ func (d *driver) request(state []byte, l machine.Label) request {
 	action, move := d.m.ActionOf(l), d.m.Move(state, l)
 	r := request{Instance: d.m.InstanceOf(move), performer: &d.actions[action]}
 	chosen := r.chosen // the number of parameters that the test chooses
-	r.Args, r.results = r.Args[:chosen:chosen], d.m.Actions[action].Params[chosen:]
+	r.Args, r.resultParams = r.Args[:chosen:chosen], d.m.Actions[action].Params[chosen:]
 	if r.remote != nil {
 		return r // a process gets the arguments as text
 	}
@@ -379,22 +380,23 @@ func (r request) perform(sys reflect.Value) (machine.Instance, error) {
 		return r.Instance, r.remote.send(stepRequest(r.Instance))
 	}
 	results := r.call.Call(append([]reflect.Value{sys}, r.values...))
-	if n := len(r.results); len(results) > n && !results[n].IsNil() { // an error follows the values
+	if n := len(r.resultParams); len(results) > n && !results[n].IsNil() { // an error follows the values
 		return r.Instance, results[n].Interface().(error)
 	}
-	// The list r.results has the parameters of the action that the system chooses, by returning their values.
-	for i, p := range r.results {
+	for i, p := range r.resultParams {
 		value := results[i].Interface()
 		text := machine.Text(value)
-		// A parameter that ranges over a collection has no list of values, so the element is matched with the state
-		// later. Any other value must be in the list. Different values may print alike, so both text and value are
-		// compared.
-		if p.Typed.Len() == 0 {
+		if overCollection := p.Typed.Len() == 0; overCollection {
+			// The parameter has no list of values. The element is matched with the collection in the state later.
 			r.Element = value
-		} else if at := slices.Index(p.Values, text); at < 0 || !reflect.DeepEqual(value, p.Typed.Index(at).Interface()) {
-			const mostValues = 20
-			have := strings.Join(p.Values[:min(len(p.Values), mostValues)], ", ")
-			return r.Instance, fmt.Errorf("returned %s %s; the spec has %s", p.Name, text, have)
+		} else {
+			// Different values may print alike, so the value must match as well as its text.
+			at := slices.Index(p.Values, text)
+			if at < 0 || !reflect.DeepEqual(value, p.Typed.Index(at).Interface()) {
+				const mostValues = 20
+				have := strings.Join(p.Values[:min(len(p.Values), mostValues)], ", ")
+				return r.Instance, fmt.Errorf("returned %s %s; the spec has %s", p.Name, text, have)
+			}
 		}
 		r.Args = append(r.Args, machine.Arg{Name: p.Name, Value: text})
 	}

@@ -91,8 +91,9 @@ func history(operations []operation) string {
 	return lines
 }
 
-// cell returns what the history shows of a call at the time now. With afterAll, it is the row after the last event.
-func (a operation) cell(now int, afterAll bool) string {
+// cell returns the text for a call in the table of the history, which has a column for each call and a row for each
+// time. The summary row follows the last event, and shows the calls that have not returned.
+func (a operation) cell(now int, summaryRow bool) string {
 	switch {
 	case now == a.begin:
 		return a.call.String()
@@ -106,7 +107,7 @@ func (a operation) cell(now int, afterAll bool) string {
 			results = append(results, " "+arg.Name+"="+arg.Value)
 		}
 		return "returns" + strings.Join(results, ",")
-	case !afterAll:
+	case !summaryRow: // the call is still running
 		return "│"
 	case a.task.ended() && a.task.failure != "":
 		return "ends abnormally"

@@ -21,7 +21,8 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 			waiting = append(waiting, a.call)
 			continue
 		}
-		calls = append(calls, conformance.Call{Event: c.observation(nil, a.completed).Event, Begin: a.begin, End: a.end})
+		event := c.observation(nil, a.completed).Event // the call with its results; the state after it is unknown (nil)
+		calls = append(calls, conformance.Call{Event: event, Begin: a.begin, End: a.end})
 		returned = append(returned, a.call)
 	}
 	var last []byte       // a state after an order that explains the operations
@@ -31,8 +32,8 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 		if !after.Fits(state) {
 			return false
 		}
-		// The last argument says whether the state of the system was read, so that a missing internal step would show.
-		who, steps := c.overdueSteps(state, waiting, after.state != nil)
+		stateWasRead := after.state != nil // then a missing internal step would show
+		who, steps := c.overdueSteps(state, waiting, stateWasRead)
 		if len(steps) > 0 && missed == nil {
 			missed = &violation{what: who + " waits forever", why: []string{"the spec allows " + c.joinSteps(state, steps)}}
 		}

@@ -62,8 +62,8 @@ const (
 	maxAnswerBytes = 16 << 20
 )
 
-// StartProcess starts cmd, whose Stdin and Stdout must be nil. The end of its standard error is kept for
-// error messages; all of it goes to cmd.Stderr, if that is set. When the test ends, the process is killed,
+// StartProcess starts cmd with pipes as its Stdin and Stdout, so these must be nil. The end of its standard error is
+// kept for error messages; all of it goes to cmd.Stderr, if that is set. When the test ends, the process is killed,
 // on Unix with its process group. StartProcess ends the test if cmd cannot be started.
 func StartProcess(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
@@ -105,7 +105,9 @@ func startProcess(cmd *exec.Cmd) (*Process, error) {
 	go func() {
 		_ = cmd.Wait()
 		p.status = cmd.ProcessState.String()
-		kill() // its children may keep the standard output open, also those outside of its process group
+		// Its children may keep the standard output open, which would block the reader. kill ends those in its process
+		// group. Others may survive, so close the pipe too, but leave time to read what the process has printed.
+		kill()
 		time.AfterFunc(exitTimeout, func() { _ = out.Close() })
 		close(p.exited)
 	}()
@@ -118,7 +120,8 @@ func (p *Process) Stop() {
 	p.awaitExit(exitTimeout)
 }
 
-// awaitExit kills the process after it has had some time to exit. It reports whether it exited in that time.
+// awaitExit waits up to limit for the process to exit, and reports whether it did. In both cases it then calls kill,
+// and returns only when the process is gone.
 func (p *Process) awaitExit(limit time.Duration) (exited bool) {
 	select {
 	case <-p.exited:

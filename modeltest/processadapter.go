@@ -94,7 +94,7 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 	var bad mismatches
 	a.validate(d.m, &bad)
 	compared := comparedFields(d.m, a.Compare, &bad)
-	r := d.remote
+	r := d.remote // the connection to the program under test
 	// The fields that the program must report for a state of the spec.
 	r.expected = func(state []byte) map[string]string {
 		// These are the fields that View computes, if any, and the fields of the state that Compare names.
@@ -190,8 +190,9 @@ func (r *remote) send(request string) (err error) {
 	return err
 }
 
-// read returns the current state of the process, as named fields. The answer to the last request has them, so read asks
-// the process only if it has returned those before. The parameter, a system in Go, is unused for a process.
+// read returns the current state of the process, as named fields. Each answer of the process has these fields, and send
+// keeps them in r.unread. So read sends a request only if they are used up. The parameter is unused: it is the system
+// under test if that is a Go value.
 func (r *remote) read(reflect.Value) (snapshot, error) {
 	if r.unread == nil {
 		if err := r.send(readRequest); err != nil {

@@ -28,7 +28,8 @@ type script struct {
 	calls   []machine.Label // then at once
 }
 
-// command returns the command that repeats a script.
+// command returns the shell command that repeats a script, after a line that introduces it. A script has steps that
+// run in sequence, and perhaps calls that then run concurrently. An environment variable passes it to the test.
 func (d *driver) command(s script) string {
 	text := formatSteps(s.steps)
 	if s.calls != nil {
@@ -38,6 +39,7 @@ func (d *driver) command(s script) string {
 	if s.calls == nil {
 		return "To repeat only this:\n  " + variable + " go test " + d.testArguments()
 	}
+	// With yields, goroutines can switch at each statement, which makes a race more likely to recur.
 	return "To run only these calls, many times:\n  " + indented(withYields(variable, d.testArguments()))
 }
 
@@ -68,7 +70,7 @@ func (d *driver) parse(text string, concurrent bool) (s script) {
 		d.t.Fatalf("%s=%s: want SPEC:INITIAL:STEPS", repeatVariable, text)
 	}
 	spec, initialText := parts[0], parts[1]
-	steps, calls, hasCalls := strings.Cut(parts[2], "/")
+	steps, calls, hasCalls := strings.Cut(parts[2], "/") // only Concurrent has calls, which it makes at once
 	if spec != d.entry.Name || hasCalls != concurrent {
 		d.t.Skipf("%s=%s is for another spec or test", repeatVariable, text)
 	}
@@ -77,7 +79,7 @@ func (d *driver) parse(text string, concurrent bool) (s script) {
 	if err != nil || initial < 0 || initial >= len(d.m.Init) {
 		initialErr = errors.New("there is no initial state " + initialText)
 	}
-	// Before the calls of Concurrent there are internal steps, where Drive has pauses.
+	// The steps of a script for Concurrent may include internal steps. Those of a script for Drive may include pauses.
 	stepLabels, stepsErr := d.parseSteps(steps, stepKinds{internal: concurrent, pauses: !concurrent})
 	callLabels, callsErr := d.parseSteps(calls, stepKinds{})
 	s = script{initial, stepLabels, callLabels}
@@ -114,7 +116,8 @@ func (d *driver) parseSteps(list string, allowed stepKinds) ([]machine.Label, er
 	return labels, errors.Join(errs...)
 }
 
-// formatSteps is the inverse of parseSteps.
+// formatSteps returns the numbers of the labels, separated by commas, as parseSteps reads them. A pause, in which the
+// test waits for internal actions of the system, is written as -.
 func formatSteps(labels []machine.Label) string {
 	texts := make([]string, len(labels))
 	for i, l := range labels {

@@ -35,20 +35,22 @@ func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 		for at < len(steps) && !d.performs(want.Labels[at]) {
 			at++
 		}
-		if at > firstInternal && !b.last().Fits(want.States[at]) {
-			if b.unchanged { // the last pause was in vain
+		systemLags := at > firstInternal && !b.last().Fits(want.States[at]) // b.last is the latest reading
+		if systemLags {
+			if b.unchanged { // the test has just paused, and the system did not change
 				b.failure = &failure{kind: waits, detail: fmt.Sprintf("The system did not take step %d, %s.", at, steps[at-1])}
 				return 0, false
 			}
 			at = firstInternal // look again after the pause
-			return pause, true
+			return pause, true // not a step of the spec: play waits for the system to change
 		}
 		if at == len(steps) {
 			return 0, false
 		}
 		// The label of a step on a collection depends on the place of its element. The system may be in a state that
 		// only looks like the wanted one, with the element in another place, so look up the label there.
-		l, _ := d.m.Label(b.allowed.State(0), d.m.Move(want.States[at], want.Labels[at]))
+		move := d.m.Move(want.States[at], want.Labels[at]) // the step with its element as a value, not a place
+		l, _ := d.m.Label(b.allowed.State(0), move)
 		at++
 		return l, true
 	})
@@ -73,7 +75,8 @@ func (d *driver) find(steps []string) (initial int, b *machine.Behaviour, err er
 	return 0, nil, err
 }
 
-// follow takes steps from a state. With an error, it returns those that are possible.
+// follow returns the behaviour of the spec that takes the named steps from a state. If it cannot take a step, it
+// returns an error and the behaviour up to that step.
 func (d *driver) follow(state []byte, steps []string) (*machine.Behaviour, error) {
 	b := &machine.Behaviour{States: [][]byte{state}, Loop: machine.NoLoop}
 	for i, step := range steps {

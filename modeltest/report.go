@@ -15,14 +15,15 @@ import (
 	"mc/traces"
 )
 
-// repeat runs one behaviour.
+// repeat runs only the behaviour s, which the user has selected with the environment variable repeatVariable to
+// reproduce a failure. It fails the test if the system differs from the spec.
 func (d *driver) repeat(s script) {
 	d.t.Helper()
 	b := d.replay(s.initial, s.steps)
 	switch {
 	case b.failure != nil:
 		d.t.Fatal(d.failureMessage(counterexample{behaviour: b}))
-	case len(b.steps) < len(s.steps):
+	case len(b.steps) < len(s.steps): // the replay has stopped early
 		d.t.Fatalf("%s: the spec does not allow step %d", repeatVariable, len(b.steps)+1)
 	}
 	d.t.Logf("%s: the behaviour is as the spec allows", d.entry.Name)
@@ -82,46 +83,67 @@ func (x *counterexample) pictures(known *machine.Behaviour) []string {
 	if !inGo || describe.PictureError(x.m, r.state) != nil {
 		return nil
 	}
-	system, spec := describe.Picture(x.m, r.state), describe.Picture(x.m, x.viewed(known.States[known.Steps()]))
-	wholeState := x.view == nil // otherwise only a part of it is compared
+	// Adapter.View may reduce states to the part that is compared. The system's state is reduced already.
+	specState := x.viewed(known.States[known.Steps()])
+	system, spec := describe.Picture(x.m, r.state), describe.Picture(x.m, specState)
+	wholeState := x.view == nil
 	return picture.Compare(system, spec, wholeState)
 }
 
 // explain returns the behaviour of the spec that is closest to that of the system, with the step that failed,
 // the reason of the failure, and hints for deciding whether the system or the spec is wrong.
 func (x *counterexample) explain() (known *machine.Behaviour, reason, hints []string) {
-	// The last observation fits no state of the spec. The follower x.allowed, which tracks the states that the spec
-	// allows, can say why.
-	if x.failure.kind == differs || x.failure.kind == impossible {
-		o, step := x.last(), "the last step"
-		if o.Steps != nil {
-			step = o.Steps[0].String()
-		}
-		known, reason, hints = x.allowed.Explain(o.Event, step)
-		// Internal steps are shown as late as the observations allow.
-		return x.postponeInternal(known), reason, slices.Concat(x.invariantHints(o.state), hints, x.fixHints())
+	switch x.failure.kind {
+	case differs, impossible:
+		return x.explainMismatch()
+	case waits:
+		return x.explainWait()
 	}
+	known, reason = x.explainFailedCall()
+	return known, reason, nil
+}
+
+// explainMismatch implements explain if the last observation of the system fits no state of the spec.
+func (x *counterexample) explainMismatch() (known *machine.Behaviour, reason, hints []string) {
+	o, step := x.last(), "the last step"
+	if o.Steps != nil {
+		step = o.Steps[0].String()
+	}
+	// x.allowed tracks the states of the spec in which the system may be.
+	known, reason, hints = x.allowed.Explain(o.Event, step)
+	// Internal steps are shown as late as the observations allow.
+	return x.postponeInternal(known), reason, slices.Concat(x.invariantHints(o.state), hints, x.fixHints())
+}
+
+// explainWait implements explain if the system has not taken an internal step that it must take.
+func (x *counterexample) explainWait() (known *machine.Behaviour, reason, hints []string) {
+	// x.allowed tracks the states of the spec in which the system may be.
 	known = x.allowed.Behaviour()
-	if x.failure.kind == waits { // the system has not taken an internal step that it must take
-		due, _ := x.allowed.Due()
-		if x.scripted { // Replay has put the missing step into the detail of the failure
-			return known, nil, nil
-		}
-		return known, []string{"the system should take " + x.joinSteps(x.allowed.State(0), due)}, x.fixHints()
-	}
-	// A call has failed. If it was a step, add that step of the spec to the behaviour.
-	n := len(x.steps)
-	observedLast := len(x.observed) > n // there is an observation for the start, and one for each completed step
-	// The call was no step if it came before the first one, after the last observation, or during a pause.
-	if n == 0 || observedLast || x.steps[n-1] == pause {
+	due, _ := x.allowed.Due() // the internal steps that fairness demands
+	if x.scripted {
+		// The test has given Replay a list of steps, and the failure already names the missing one.
 		return known, nil, nil
 	}
-	next, blocked, fault := x.m.NewWorker().Step(known.States[known.Steps()], x.steps[n-1])
-	if blocked == nil && fault == nil {
-		known.Labels, known.States = append(known.Labels, x.steps[n-1]), append(known.States, slices.Clone(next))
-		reason = []string{string(x.failure.kind)}
+	return known, []string{"the system should take " + x.joinSteps(x.allowed.State(0), due)}, x.fixHints()
+}
+
+// explainFailedCall implements explain if a call into the system has failed. If the call was to perform a step, the
+// behaviour ends with that step of the spec.
+func (x *counterexample) explainFailedCall() (known *machine.Behaviour, reason []string) {
+	known = x.allowed.Behaviour() // leads to a state that fits the observations
+	n := len(x.steps)
+	// There is an observation for the start, and one for each completed step.
+	lastCompleted := len(x.observed) > n
+	if n == 0 || lastCompleted || x.steps[n-1] == pause { // no step was being performed
+		return known, nil
 	}
-	return known, reason, nil
+	step := x.steps[n-1]
+	next, blocked, fault := x.m.NewWorker().Step(known.States[known.Steps()], step)
+	if blocked != nil || fault != nil {
+		return known, nil
+	}
+	known.Labels, known.States = append(known.Labels, step), append(known.States, slices.Clone(next))
+	return known, []string{string(x.failure.kind)}
 }
 
 // joinSteps returns some steps from a state as text.
@@ -163,12 +185,12 @@ func swapSteps(m *machine.Machine, b *machine.Behaviour, i int) *machine.Behavio
 	return swapped
 }
 
-// explains reports whether a behaviour fits everything that was observed before the last step.
+// explains reports whether b, a behaviour of the spec, fits everything that the test observed before its last step.
 //
-// An observation has a step of the test, or none at the start and after a pause, and the state that was read then.
-// Between them, b may have internal steps, which the test does not perform.
+// An observation is a step that the test performed, and the state that it read afterwards. At the start and after a
+// pause there is no step. In between, b may have internal steps, which the system takes on its own.
 func (x *counterexample) explains(b *machine.Behaviour) bool {
-	at := 0 // the state of b that has been reached
+	at := 0 // index of the current state in b; b.Labels[at] is the step from it
 	for _, o := range x.observed[:len(x.observed)-1] {
 		if o.Steps != nil { // go to the state after the next step of the test
 			for at < b.Steps() && !x.performs(b.Labels[at]) {
@@ -243,8 +265,7 @@ func (x *counterexample) allowedBy(m *machine.Machine) bool {
 			return false
 		}
 	}
-	// If the system waited forever, m must allow that too. Due reports whether fairness forces m to leave the current
-	// states for good.
-	_, mustLeave := follower.Due()
-	return x.failure.kind != waits || !mustLeave
+	systemWaitedForever := x.failure.kind == waits
+	_, mustMoveOn := follower.Due() // whether fairness forces m to leave the current states for good
+	return !systemWaitedForever || !mustMoveOn
 }

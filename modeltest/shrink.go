@@ -14,10 +14,13 @@ type counterexample struct {
 	flaky    bool // whether the failure did not occur again
 }
 
-// replay takes steps on a new system. The spec may allow the system to be in several states, and replay ends before a
-// step that is not possible in all of them. If it takes all steps, it stores those that could follow in the field
-// options of the result.
+// replay takes steps on a new system, and returns the behaviour. The spec may allow the system to be in several states.
+// A step is possible only if it is enabled in all of them, and replay ends before the first impossible step.
+// If replay takes all steps, it lists the possible next ones in the behaviour's options.
+//
+// The special step pause waits for internal actions of the system.
 func (d *driver) replay(initial int, steps []machine.Label) *behaviour {
+	// play calls the function for each next step, until ok is false.
 	return d.play(initial, func(b *behaviour) (next machine.Label, ok bool) {
 		if taken := len(b.steps); taken < len(steps) {
 			next = steps[taken]
@@ -117,28 +120,29 @@ func (x *shrinker) exhausted() bool {
 	return x.callsMade.Load() > x.calls || x.bubble == "" && time.Now().After(x.until)
 }
 
-// tryAll tries the behaviours in the order of their length. It returns false if it did not reach the length of
-// the best one.
+// tryAll searches breadth-first for a failure that is shorter than x.best. It plays each behaviour, and then extends it
+// by every step that the test could take next. A shorter failure replaces x.best, which ends the loop.
 //
-// It is a breadth-first search for a shorter failure. Each behaviour that is tried is extended by every step that the
-// test could take next. A shorter failure replaces x.best, which ends the loop.
+// It reports whether x.best is now the shortest failure. It returns false if the budget runs out first.
 func (x *shrinker) tryAll() bool {
 	var queue []script
 	for i := range x.m.Init {
 		queue = append(queue, script{initial: i})
 	}
-	x.setLimits(tryCalls) // the budget of calls into the system
+	budget := tryCalls // of calls into the system
 	if x.remote != nil {
-		x.setLimits(tryCalls / 10) // calls are slower, and there may be many kinds of difference
+		budget /= 10 // calls to another process are slower, and such a test may have many failures to shrink
 	}
+	x.setLimits(budget)
 	for len(queue) > 0 && len(queue[0].steps) < len(x.best.steps) {
 		if x.exhausted() {
 			return false
 		}
-		a := queue[0]
+		prefix := queue[0]
 		queue = queue[1:]
-		for _, l := range x.try(a.initial, a.steps).options {
-			queue = append(queue, script{initial: a.initial, steps: append(slices.Clip(a.steps), l)})
+		nextSteps := x.try(prefix.initial, prefix.steps).options
+		for _, l := range nextSteps {
+			queue = append(queue, script{initial: prefix.initial, steps: append(slices.Clip(prefix.steps), l)})
 		}
 	}
 	return true
@@ -164,7 +168,8 @@ func (x *shrinker) dropSteps() {
 		switch {
 		case size > 16:
 			size /= 2
-		case size > 1 || !removed: // single steps are tried until none can go
+		case size == 1 && removed: // repeat the pass until no single step can go
+		default:
 			size--
 		}
 	}
@@ -176,7 +181,10 @@ func (d *driver) predictable() bool {
 		if a.Excluded || slices.Contains(d.skip, a.Name) {
 			continue
 		}
-		if p := d.actions[i]; !p.performed() || p.chosen < len(a.Params) { // the system takes it, or returns some arguments
+		p := d.actions[i]
+		internal := !p.performed()             // the system takes it by itself
+		hasResults := p.chosen < len(a.Params) // the test chooses only some arguments, and the system returns the rest
+		if internal || hasResults {
 			return false
 		}
 	}
@@ -192,10 +200,10 @@ func (s *space) shortcut(b *behaviour) (steps []machine.Label) {
 		return nil
 	}
 	lastStep := b.steps[len(b.steps)-1]
-	isFailedStep := func(e *edge) bool { return e.from == before && e.by == lastStep }
+	isFailedStep := func(e *edge) bool { return e.from == before && e.label == lastStep }
 	for _, e := range s.path(isFailedStep, b.initial) {
 		if !e.internal { // the system takes internal steps by itself
-			steps = append(steps, e.by)
+			steps = append(steps, e.label)
 		}
 	}
 	return steps

@@ -96,8 +96,8 @@ func (k *task) ended() bool {
 	}
 }
 
-// wait reports whether the task ends within some time. It waits in several parts, so that the time in which the
-// whole process was stopped counts little.
+// wait reports whether the task ends within the limit. It uses several short timers instead of a long one: if the whole
+// process is suspended for a while, only one of them expires.
 func (k *task) wait(limit time.Duration) bool {
 	const parts = 8
 	for range parts {
@@ -133,24 +133,26 @@ func (r *trial) violationOf(k *task) *violation {
 	if what == "" {
 		return nil
 	}
-	f := &violation{what: what, operations: r.operations(), final: true}
+	f := &violation{what: what, operations: r.operations(), final: true} // final: waiting longer cannot help
 	if why != "" {
 		f.why = []string{why}
 	}
 	return f
 }
 
-// run plays the group once, and returns the violation, if any. After one, the system is left as it is, since it may
-// never stop. The argument parallel tells whether several processors are in use. Calls must return within limit.
+// run makes the group's concurrent calls once, on a new system, and returns the violation, if any. After a violation,
+// the system is left as it is, since it may never stop. parallel is whether several processors are in use. Calls must
+// return within limit.
 func (r *trial) run(parallel bool, limit time.Duration) *violation {
 	r.runs++
+	// Bring a new system to the state in which the concurrent calls begin. It may legally end up in another one.
 	reached, f := r.prepare()
 	if f != nil {
 		return f
 	}
 	if !reached {
-		r.missed++        // of all groups
-		r.misses++        // of this group
+		r.concurrent.missed++
+		r.group.misses++
 		return r.finish() // cleans up the system, which may fail too
 	}
 	// If the system was compiled with yields, they call this hook, which varies the schedule from run to run.
@@ -173,28 +175,29 @@ func (r *trial) run(parallel bool, limit time.Duration) *violation {
 func (r *trial) prepare() (bool, *violation) {
 	r.systemT = &systemT{TB: r.t}
 	r.systemT.ctx, r.systemT.cancel = context.WithCancel(r.t.Context())
-	// Create a follower at the initial state. It tracks the states that the spec allows after what the system does.
+	// r.allowed tracks the states that the spec allows after what the system does. Restart returns a new such follower,
+	// which begins at the initial state.
 	r.allowed = r.follower.Restart(r.m.Init[r.initial])
 	// Starting a Go system returns no error.
-	if f := r.callAlone("New", func() { r.sys, _ = r.start(r.systemT, r.m.Init[r.initial]) }); f != nil {
-		return false, f
+	if v := r.callAlone("New", func() { r.sys, _ = r.start(r.systemT, r.m.Init[r.initial]) }); v != nil {
+		return false, v
 	}
 	for _, step := range r.oneByOne {
 		// The system may take internal steps. Wait until the call is allowed in every state that it may be in.
-		if ok, f := r.waitUntil(func() bool { return r.allowed.Certain(step.Instance) }); !ok {
-			return false, f
+		if ok, v := r.waitUntil(func() bool { return r.allowed.Certain(step.Instance) }); !ok {
+			return false, v
 		}
 		var taken machine.Instance // the step with the results that the system returns
 		var err error
-		if f := r.callAlone(step.String(), func() { taken, err = step.perform(r.sys) }); f != nil {
-			return false, f
+		if v := r.callAlone(step.String(), func() { taken, err = step.perform(r.sys) }); v != nil {
+			return false, v
 		}
-		if err != nil {
+		if err != nil { // the spec allows the call, so this is a violation; final means that waiting cannot help
 			return false, &violation{what: step.String() + " " + string(refuses), why: []string{err.Error()}, final: true}
 		}
-		// Advance the spec by the step with its results. No state was read.
-		if f := r.follow(r.observation(nil, taken)); f != nil {
-			return false, f
+		// Advance r.allowed by the step with its results. The state of the system is nil, since it was not read.
+		if v := r.follow(r.observation(nil, taken)); v != nil {
+			return false, v
 		}
 		// The results determine the state before the concurrent calls, so check adds them to its cache key.
 		r.results = appendArgs(r.results, taken)
@@ -217,7 +220,8 @@ func (r *trial) follow(o observation) *violation {
 	return nil
 }
 
-// ready reports whether the calls of the group can begin, whichever of the possible states the system is in.
+// ready reports whether the trial can begin its concurrent calls, r.atOnce. After the sequential calls before them, the
+// system may be in any state of r.allowed. The spec must allow the concurrent calls in each of these states.
 func (r *trial) ready() bool {
 	if !r.allowed.Has(r.state) { // the system cannot be in the state that the calls were chosen for
 		return false
@@ -242,8 +246,10 @@ func (r *trial) ready() bool {
 // not allow that state.
 func (r *trial) waitUntil(condition func() bool) (bool, *violation) {
 	for nap := time.Microsecond; !condition(); nap *= 4 {
-		if r.read == nil || r.allowed.Possible() == 1 || nap > r.shortWait {
-			return false, nil // the test cannot see a change, none is possible, or the time is up
+		canObserve := r.read != nil
+		canChange := r.allowed.Possible() != 1 // an internal step would add a second possible state
+		if !canObserve || !canChange || nap > r.shortWait {
+			return false, nil
 		}
 		time.Sleep(nap)
 		var state snapshot
@@ -271,11 +277,12 @@ func (r *trial) launch(parallel bool) {
 			for r.launched.Load() < n { // wait until all goroutines have started
 				runtime.Gosched() // moves to the global queue, where every processor looks
 			}
-			// With several processors, spin so that calls begin at almost the same time. With one, only yielding can
-			// vary their order.
 			if parallel {
-				r.meet(rand.IntN(spread))
+				// Wait for another call, so that the two begin at almost the same time, apart from a random delay.
+				delay := rand.IntN(spread)
+				r.meet(delay)
 			} else {
+				// On one processor, only yielding can vary the order of the calls.
 				yield(rand.IntN(1 << rand.IntN(6))) // up to 31 times, but mostly a few
 			}
 			// The clock is a counter that orders the beginnings and ends of all calls.
@@ -307,14 +314,16 @@ func (r *trial) meet(delay int) {
 	}
 }
 
-// await returns nil as soon as the spec allows what the calls have done. Otherwise it returns the violation, when it is
-// final or the limit has passed. It can be called again with a longer limit.
+// await polls the system until the spec allows what the concurrent calls have done, and then returns nil. It returns
+// the violation if the limit passes, or if the violation is final: waiting cannot change it. It can be called again
+// with a longer limit.
 func (r *trial) await(limit time.Duration) *violation {
 	// Add up the requested sleeps instead of reading the clock, so that a slow machine gets more time.
 	slept := time.Duration(0)
-	for nap := 10 * time.Microsecond; ; nap = min(2*nap, limit/16) {
+	longestNap := limit / 16 // so that the wait exceeds the limit only a little
+	for nap := 10 * time.Microsecond; ; nap = min(2*nap, longestNap) {
 		f := r.check(limit)
-		readTimedOut := r.reader != nil // check has waited the whole limit for Adapter.Read
+		readTimedOut := r.reader != nil // the call of Adapter.Read is still running
 		if f == nil || f.final || readTimedOut || slept > limit {
 			return f
 		}
@@ -339,8 +348,11 @@ func (r *trial) check(limit time.Duration) *violation {
 	operations := r.operations()
 	// An earlier check may have left a call of Read running. If it ends now, discard it: its result may be older than
 	// the operations.
-	if r.reader != nil && r.reader.wait(limit) {
-		r.reader = nil
+	if r.reader != nil {
+		ended := r.reader.wait(limit)
+		if ended {
+			r.reader = nil
+		}
 	}
 	// Many runs have the same outcome, so checks are cached. The key has all results so far, and the times at which the
 	// calls began and ended.
@@ -355,17 +367,22 @@ func (r *trial) check(limit time.Duration) *violation {
 		// The times count the beginnings and ends of a few calls, so they fit into a byte.
 		key = appendArgs(append(key, byte(a.begin), byte(a.end)), a.completed)
 	}
-	// The state is only read if the operations are allowed, so that Read rarely meets a call that is still running.
-	f := r.checkCached(key, operations, nil)
-	if f != nil || r.read == nil {
+	// Check the operations alone first. If they are not allowed yet, the state is not read, so Read rarely meets a call
+	// that is still running.
+	var anyState snapshot
+	f := r.checkCached(key, operations, anyState)
+	canRead := r.read != nil // the adapter has a Read function
+	if f != nil || !canRead {
 		return f
 	}
 	return r.checkState(key, operations, limit)
 }
 
 // checkState reads the state of the system, and returns why the spec does not allow it after the operations, or nil.
-// The key identifies the operations in the cache of allowed outcomes. A Read that does not return within the limit is
-// left running, for the next call.
+// The key identifies the operations in the cache of allowed outcomes.
+//
+// Adapter.Read may block, so it runs on a goroutine of its own. If it exceeds the limit, it keeps running, and the next
+// call of checkState waits for it instead of starting another.
 func (r *trial) checkState(key []byte, operations []operation, limit time.Duration) *violation {
 	if r.reader == nil {
 		r.reader = spawn("Read", func() { r.snapshot, _ = r.read(r.sys) })
@@ -382,16 +399,18 @@ func (r *trial) checkState(key []byte, operations []operation, limit time.Durati
 	return r.checkCached(key, operations, r.snapshot)
 }
 
-// checkCached is checkLinearizable with a cache. The key identifies the operations and the state.
+// checkCached returns a violation unless the spec allows some order of the operations that ends in the given state, or
+// in any state if that is nil. It caches successes under key, which identifies the operations and the state.
 func (r *trial) checkCached(key []byte, operations []operation, state snapshot) *violation {
-	// If several states are possible before the calls, they depend on what was read, which the key lacks.
+	// The result also depends on the states in which the spec may be before the calls. If there are several, they
+	// depend on earlier results of Read, which are not in the key.
 	cacheable := r.allowed.Possible() == 1
 	if cacheable && r.linearizable[string(key)] {
 		return nil
 	}
 	f := r.checkLinearizable(r.allowed, operations, r.observation(state))
 	if f == nil {
-		r.linearizable[string(key)] = cacheable // false is the same as no entry
+		r.linearizable[string(key)] = cacheable // a lookup treats false like a missing entry
 		return nil
 	}
 	f.operations = operations

@@ -239,8 +239,8 @@ func (a *Assessment) Summary() (mark, text string) {
 	return markGood, text
 }
 
-// reachableText returns the text of the Summary if some outcome of the bug is reachable. If the fixes repair a part of
-// the bug, it calls the bug narrowed.
+// reachableText returns the text of the Summary if some outcome of the bug is reachable. The bug as a whole is then not
+// closed. It is narrowed if the fixes narrow or close at least one of its outcomes.
 func (a *Assessment) reachableText() string {
 	reachable, improved := len(a.outcomeProblems()), a.has(Narrowed) || a.has(Closed)
 	switch {
@@ -312,8 +312,8 @@ func (a *Assessment) briefLines() []string {
 	return lines
 }
 
-// Bounds returns a line with the range of each bound in some runs of a spec, such as "bounds: log
-// entries 5, crashes 1 to 2". It returns "" if the spec marks no setting as a bound.
+// Bounds returns a line with the range of each bound in the given runs of a spec, such as "bounds: log entries 5,
+// crashes 1 to 2". A bound is a setting that limits the state space. Bounds returns "" if the spec marks none.
 func Bounds(runs ...Run) string {
 	var values groups // by bound
 	for _, run := range runs {

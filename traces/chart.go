@@ -111,7 +111,8 @@ func (c *chart) receive(step int, m machine.Message, latest map[string]*arrow) *
 // matchAcrossLoop finds the messages that the loop of a trace sends in one iteration and receives in the next, and sets
 // nextLoop of their arrows. latest has the last arrow for each message ID.
 func (c *chart) matchAcrossLoop(latest map[string]*arrow) {
-	for i := c.trace.Loop + 1; i < len(c.trace.Steps); i++ {
+	firstInLoop := c.trace.Loop + 1 // Steps[Loop] only leads to the state in which the loop begins
+	for i := firstInLoop; i < len(c.trace.Steps); i++ {
 		for _, m := range c.trace.Steps[i].Messages {
 			if isSent(m) {
 				continue

@@ -62,12 +62,12 @@ func (d *Document) ProblemTraces(o Options) []*Trace {
 			add(b.Trace)
 		}
 		a := s.assessment
-		if a == nil { // no outcomes are known, so every failure counts as another problem
-			const fixed = true
+		if a == nil { // there is no list of outcomes, so each failure becomes one of the other problems
+			const fixed = true // makes no difference without outcomes
 			a = Assess(nil, s.runs, fixed)
 		}
 		problems := a.Problems()
-		if !a.listsOthers() { // most other problems are only consequences of the bug
+		if !a.listsOthers() { // the unfixed bug is reachable, and most other problems are only its consequences
 			problems = a.outcomeProblems()
 		}
 		for _, p := range problems {
@@ -87,9 +87,9 @@ func (o Options) selects(r *Result) bool {
 	return o.All && (r.Status() == result.KnownGap || slices.Contains(o.Properties, "all"))
 }
 
-// choose returns the behaviours to print, and the number of those that it leaves out. Unless o asks for all, they
-// compete for slots: there is one for each scenario and property that o names, and one for all the rest. The best
-// behaviour (see preferable) wins each slot.
+// choose returns the behaviours to print, and the number of those that it leaves out. Unless o asks for all, it prints
+// only the best behaviour (see preferable) for each slot. Each scenario and property that the user has named in o gets
+// a slot, and all other behaviours share one.
 func (s specResults) choose(o Options) (chosen []behaviour, others int) {
 	candidates := behaviours(s.runs, o.selects)
 	if candidates == nil && o.KnownGaps { // fall back to the violations that the spec lists as known

@@ -37,7 +37,8 @@ func addTableNodes(g *dot.Graph, t *Trace, prefix string) []dot.Node {
 		if step.Text != "" {
 			text = c.lanePrefix(i) + step.Text
 		}
-		label := edgeLabel(wrapLabel(fmt.Sprint(t.Skipped+i, " ", text), edgeColumns), "  ", blue)
+		number := t.Skipped + i // a very long trace omits its first t.Skipped steps
+		label := edgeLabel(wrapLabel(fmt.Sprint(number, " ", text), edgeColumns), "  ", blue)
 		g.Edge(nodes[i-1], nodes[i]).Attrs("color", grey, "fontname", dotFont, "fontsize", fontSize, "label", label)
 	}
 	return nodes
@@ -59,8 +60,8 @@ func relevantFields(t *Trace) map[string]bool {
 	return relevant
 }
 
-// tableRows returns the indices of the fields in the table of Steps[i]: the relevant ones, and in the
-// first state also those that are not zero. A trace without steps has all fields.
+// tableRows returns the indices of the fields to draw in the table of the state Steps[i]. These are the relevant
+// fields, and in the first state also those that are not zero. A trace of a single state shows all fields.
 func tableRows(t *Trace, i int, relevant map[string]bool) []int {
 	fields, last := diff.Step(t, i), len(t.Steps)-1
 	var rows []int
@@ -69,7 +70,7 @@ func tableRows(t *Trace, i int, relevant map[string]bool) []int {
 			rows = append(rows, j)
 		}
 	}
-	// A long table between the first and the last state keeps only the fields that its step has changed.
+	// To keep the graph small, a long table between the first and the last state shows only the fields that change.
 	if len(rows) > maxMiddleRows && 0 < i && i < last {
 		rows = slices.DeleteFunc(rows, func(j int) bool { return fields[j].Kind == diff.Unchanged })
 	}

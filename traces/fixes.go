@@ -89,12 +89,12 @@ func fixEffectOn(runs []Run, property string) fixEffect {
 		if r == nil || r.Compared == nil || r.Verdict == result.Incomplete {
 			continue
 		}
-		// Either the run or the search that it was compared with has the fix: the one with more fixes switched on.
-		with, without := r.Compared.Verdict, r.Verdict
-		e.fixes = r.Compared.Fixes
-		if own := run.Config.Fixes(); len(own) > len(e.fixes) {
-			with, without = without, with
-			e.fixes = own
+		// r.Compared is the result of a second search. Of the two, the one with more fixes switched on has the fix.
+		var with, without result.Verdict
+		if own := run.Config.Fixes(); len(own) > len(r.Compared.Fixes) {
+			with, without, e.fixes = r.Verdict, r.Compared.Verdict, own
+		} else {
+			with, without, e.fixes = r.Compared.Verdict, r.Verdict, r.Compared.Fixes
 		}
 		e.scenarios++
 		if without == result.Violated {

@@ -34,7 +34,7 @@ func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 // or a warning, at its place in the source if that is known.
 func (t *testCase) annotation(run *Run) string {
 	severity := "warning"
-	if t.status == failed || t.trace != nil {
+	if t.status == failed || t.trace != nil { // a fault of the spec does not have the status failed, but has a trace
 		severity = "error"
 	}
 	title := t.name

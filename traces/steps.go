@@ -21,6 +21,7 @@ const (
 	looping                  // it repeats the steps after Steps[Loop] forever
 )
 
+// endingOf returns how the behaviour of t goes on. t.Loop is the step to whose state it returns, or -1 for no loop.
 func endingOf(t *Trace) ending {
 	last := len(t.Steps) - 1
 	switch {
@@ -48,7 +49,9 @@ func firstFolded(t *Trace, i int) int {
 	return i
 }
 
-// stepNumber returns the number of Steps[i], or a range such as 3-5 if earlier steps are folded into it.
+// stepNumber returns the number to print for Steps[i]. Consecutive steps in which only time passes are folded into one
+// line, which gets a range such as 3-5. The numbers count the t.Skipped steps that a very long trace omits at its
+// start.
 func stepNumber(t *Trace, i int) string {
 	if first := firstFolded(t, i); first < i {
 		return fmt.Sprint(t.Skipped+first, "-", t.Skipped+i)
@@ -75,7 +78,8 @@ func firstStateText(t *Trace) string {
 // lastFields returns the fields of the last state: those that the property of the trace reads, and the others.
 // Elements of an array that have the same value share an entry.
 func lastFields(t *Trace) (read, others []diff.Change) {
-	// Without an earlier state, Distinct lists the fields as unchanged. It omits those that a refinement only repeats.
+	// Distinct compares two states, and omits the fields that a refinement only repeats. With nil as the first state,
+	// it lists the other fields as unchanged.
 	for _, f := range diff.Distinct(nil, lastStep(t).Fields) {
 		if slices.Contains(t.Reads, f.Name) {
 			read = append(read, f)

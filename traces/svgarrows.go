@@ -31,15 +31,18 @@ func (a *arrow) kindTo(receiver int) arrowKind {
 	return solidArrow
 }
 
-// arrowLegend explains the arrows that mc has derived from a spec, or returns "" if there are none.
+// arrowLegend explains the kinds of derived arrows in the chart, or returns "" if there are none. If a spec does not
+// draw its steps, mc derives arrows from the elements that they add to collections and use (Step.Flow).
 func (s *svgWriter) arrowLegend() string {
 	used := map[arrowKind]bool{}
 	for _, a := range s.arrows {
-		derived := a.sender >= 0 && s.trace.Steps[a.sender].Flow != nil
+		sentInTrace := a.sender >= 0
+		derived := sentInTrace && s.trace.Steps[a.sender].Flow != nil
 		if !derived {
 			continue
 		}
-		if a.inFlight() && a.toLane != s.laneOf[a.sender] {
+		toOtherLane := a.toLane != s.laneOf[a.sender]
+		if a.inFlight() && toOtherLane {
 			used[dashedArrow] = true
 		}
 		for _, receiver := range a.receivers {
@@ -127,7 +130,8 @@ func (s *svgWriter) replyElement(call *arrow) string {
 	const tipHalfHeight = 4
 	callerLane := s.laneOf[call.sender]
 	direction := cmp.Compare(callerLane, call.toLane) // 1 for right, -1 for left
-	y := s.stepY[call.sender] + tipLength
+	const belowCall = tipLength
+	y := s.stepY[call.sender] + belowCall
 	// The tip touches the edge of the dot, and the line ends where the tip begins.
 	tipX := s.laneX[callerLane] - direction*s.dotWidth(call.sender)/2
 	line := fmt.Sprintf("M%d %dH%d", s.laneX[call.toLane], y, tipX-direction*tipLength)

@@ -71,7 +71,8 @@ func propertyTest(run *Run, r *Result) testCase {
 		t.status, t.message = skipped, vacuousText(r)
 	case result.Undecided:
 		t.status = errored
-		if deadlockSkipped(r) { // another test of the search fails
+		// A violation may end the search before it has ruled out deadlocks. The violation's own test reports that.
+		if deadlockSkipped(r) {
 			t.status = skipped
 		}
 	}

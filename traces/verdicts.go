@@ -39,8 +39,8 @@ func verdictText(r *Result) string {
 	if r.AssumesSymmetry {
 		text += ", assuming symmetry"
 	}
-	if r.Bound > 0 {
-		text += " (bounded: " + plain.Count(r.Bound, "state") + " cut)"
+	if statesCut := r.Bound; statesCut > 0 { // the search has not gone on from states outside the spec's bound
+		text += " (bounded: " + plain.Count(statesCut, "state") + " cut)"
 	}
 	return text
 }
@@ -49,7 +49,8 @@ func verdictText(r *Result) string {
 func resultText(r *Result) string {
 	text := verdictText(r)
 	if hasLength(r) {
-		text += ", " + plain.Count(max(r.Steps, 0), "step")
+		steps := max(r.Steps, 0) // only a Result that no search has made can have a negative length
+		text += ", " + plain.Count(steps, "step")
 	}
 	if r.Gap != "" {
 		text += ", a known gap"

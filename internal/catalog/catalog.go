@@ -31,7 +31,8 @@ func Cases(e *model.Entry) (all []Case) {
 		}
 	}
 	defaults := slices.DeleteFunc(slices.Clone(e.Scenarios), func(s story.Scenario) bool { return !s.Default })
-	unnamed := []story.Scenario{{Default: len(defaults) == 0}} // the defaults of all settings
+	// The scenario without a name changes no setting. It is the default scenario if the spec marks no other.
+	unnamed := []story.Scenario{{Name: "", Default: len(defaults) == 0}}
 	for _, fix := range []string{"off", "on"} {
 		// The default scenarios come first. They occur again in e.Scenarios, where add ignores them.
 		for _, s := range slices.Concat(defaults, unnamed, e.Scenarios) {

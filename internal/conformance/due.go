@@ -14,15 +14,17 @@ type fairness struct {
 	satisfiedBy map[machine.Move][]int // the conditions that a step satisfies
 }
 
-// newFairness indexes conditions by the steps that satisfy them.
+// newFairness indexes conditions by the moves that satisfy them. A move is the label of a step together with the
+// element of a collection that the step acts on, such as a message.
 func newFairness(conditions []machine.Condition) *fairness {
 	d := &fairness{satisfiedBy: map[machine.Move][]int{}}
 	for i, c := range conditions {
-		for _, l := range c.Labels { // a move without an element stands for the label with any element
-			c.Moves = append(c.Moves, machine.Move{Label: l})
-		}
 		for _, move := range c.Moves {
 			d.satisfiedBy[move] = append(d.satisfiedBy[move], i)
+		}
+		for _, l := range c.Labels {
+			withAnyElement := machine.Move{Label: l}
+			d.satisfiedBy[withAnyElement] = append(d.satisfiedBy[withAnyElement], i)
 		}
 		d.strong = append(d.strong, c.Strength == machine.Strong)
 	}
@@ -40,21 +42,24 @@ func (f *Follower) Due() (steps []machine.Label, gone bool) {
 	if f.Possible() == 1 || len(f.internalActions) == 0 || f.current.err != nil {
 		return nil, false // no internal step leads anywhere, or the possible states are not all known
 	}
-	// The possible states that fit the last reading come first, and fitting is their number.
+	// The graph numbers the possible states. Those that fit the last reading come first, and fitting is their count.
 	g, fitting := f.graph(), f.Fitting()
-	// A state is recurrent if a fair behaviour of internal steps can visit it again and again.
+	// g.recurrent(n) marks the states that a fair behaviour of internal steps can visit again and again, if it stays
+	// within the first n states.
 	if mayStay := slices.Contains(g.recurrent(fitting), true); mayStay {
 		return nil, false
 	}
-	// The system must leave. Collect the steps from state 0 that satisfy a fairness condition enabled there.
-	owed := func(condition int) bool { return slices.Contains(g.owes[0], condition) }
-	for _, s := range g.steps[0] {
+	// The system must leave. In each state it owes the fairness conditions that only internal steps can satisfy there.
+	const first = 0
+	owed := func(condition int) bool { return slices.Contains(g.owes[first], condition) }
+	for _, s := range g.steps[first] {
 		if slices.ContainsFunc(s.satisfies, owed) {
 			steps = append(steps, s.by)
 		}
 	}
 	// Now allow behaviours through all possible states, and see whether one of them keeps coming back.
-	mayReturn := slices.Contains(g.recurrent(f.current.Len())[:fitting], true)
+	recurrent := g.recurrent(f.Possible())
+	mayReturn := slices.Contains(recurrent[:fitting], true)
 	return steps, !mayReturn
 }
 
@@ -79,27 +84,28 @@ type step struct {
 	satisfies []int
 }
 
-// graph returns the possible states with the internal steps between them, and the fairness conditions that the
-// system owes in each.
+// graph returns the states that the system may be in, with the internal steps between them: those that the system takes
+// on its own, without the test.
 //
-// The system owes a condition in a state if an internal step can satisfy it there and no step of the test can.
+// For each state, the graph also has the fairness conditions that the system owes there: an internal step can satisfy
+// them, and no step of the test can.
 func (f *Follower) graph() *graph {
 	n := f.current.Len()
 	g := &graph{fairness: f.fairness, steps: make([][]step, n), owes: make([][]int, n)}
-	// First compute the successors of all states, and collect the steps that act on an element of a collection. The
-	// conditions depend on these, so the steps can only be added afterwards.
-	steps, elements := make([]*machine.Batch, n), map[machine.Move]bool{}
+	// An action on a collection, such as one that receives a message, may have a fairness condition for each element.
+	// So first collect the moves (an action with its arguments) on all elements that occur, and add the steps later.
+	steps, elementMoves := make([]*machine.Batch, n), map[machine.Move]bool{}
 	for i := range n {
 		steps[i] = f.m.NewBatch(4)                     // only the initial capacity
-		_, _ = f.eval.Successors(f.State(i), steps[i]) // after a fault there are none, so nothing is due
+		_, _ = f.eval.Successors(f.State(i), steps[i]) // after a fault there are none, so nothing is owed
 		for _, move := range f.m.Moves(f.State(i), steps[i].Labels) {
 			if move.Element != nil {
-				elements[move] = true
+				elementMoves[move] = true
 			}
 		}
 	}
-	if len(elements) > 0 { // each element of a collection may have a fairness condition of its own
-		g.fairness = newFairness(f.m.Conditions(slices.Collect(maps.Keys(elements))...))
+	if len(elementMoves) > 0 {
+		g.fairness = newFairness(f.m.Conditions(slices.Collect(maps.Keys(elementMoves))...))
 	}
 	for i := range n {
 		f.addSteps(g, i, steps[i])
@@ -115,12 +121,15 @@ func (f *Follower) graph() *graph {
 func (f *Follower) addSteps(g *graph, i int, successors *machine.Batch) {
 	var owed, ofTest []int
 	for k, by := range successors.Labels {
+		// f.current has the states that the system may be in. A step of the test can lead to a state outside of it.
 		to, known := f.current.Index(successors.State(k))
 		if known && to == i {
 			continue // stuttering
 		}
-		// The conditions for this instance with any element, and those for its element in this state.
-		satisfies := slices.Concat(g.satisfiedBy[machine.Move{Label: by}], g.satisfiedBy[f.m.Move(f.State(i), by)])
+		// A step may act on an element of a collection, such as a message. A condition can be about that element, or
+		// about the step with any element.
+		withAnyElement, withItsElement := machine.Move{Label: by}, f.m.Move(f.State(i), by)
+		satisfies := slices.Concat(g.satisfiedBy[withAnyElement], g.satisfiedBy[withItsElement])
 		if f.Internal(by) {
 			owed = append(owed, satisfies...)
 			g.steps[i] = append(g.steps[i], step{by, to, satisfies})
@@ -144,7 +153,7 @@ func (g *graph) recurrent(n int) []bool {
 	var search func(states []int)
 	search = func(states []int) {
 		for _, part := range g.components(states) {
-			fair := g.fair(part)
+			fair := g.fair(part) // the states that a fair behaviour within part may visit again and again
 			if len(fair) < len(part) {
 				search(fair) // without the other states, the component may fall apart
 				continue

@@ -76,15 +76,16 @@ func (e Event) Differences(state []byte) (lines []string) {
 	return lines
 }
 
-// blocked returns why the step of an event is not possible in a state. The event may stand for several instances.
-// There is a line for each of the few that the fewest changes of the state would enable.
+// blocked returns why the step of an event is not possible in a state. An event may match several action instances,
+// and each gets a line. Only the nearest misses are returned: the instances that need the fewest changed fields to be
+// enabled.
 func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 	obstacles := obstacle.NewFinder(f.m, state, nil)
 	changesNeeded := map[string]int{} // by line
 	for _, step := range e.Steps {
 		// Leave out the instances for places of a collection that hold no element.
 		labels := slices.DeleteFunc(f.Labels(state, step), func(l machine.Label) bool { return f.lacksElement(state, l) })
-		room := maxExplained - len(lines)
+		room := maxExplained - len(lines) // limits the work if the event matches many instances
 		for _, l := range labels[:min(len(labels), room)] {
 			o, _ := obstacles.Of(l)
 			if o == nil {
@@ -125,9 +126,9 @@ func changesText(changes []describe.Needed) (text string) {
 // what else would lead to that state: no step at all, or another step of the spec. name stands for the event in them.
 func (f *Follower) alternatives(e Event, name string) []string {
 	var unmoved, others []string
-	for i := range min(f.Possible(), maxExplained) {
+	for i := range min(f.Possible(), maxExplained) { // the states that the spec may be in before the event
 		state := f.State(i)
-		if e.Fits(state) {
+		if e.Fits(state) { // it matches what was observed after the event
 			unmoved = []string{"the system looks as if " + name + " had not happened"}
 		}
 		_, _ = f.eval.Successors(state, f.scratch) // after a fault there are none

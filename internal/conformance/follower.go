@@ -77,9 +77,10 @@ func New(m *machine.Machine, internal []string) (*Follower, error) {
 	if len(unknown) > 0 {
 		return nil, fmt.Errorf("%s has no action %s", m.Name, strings.Join(unknown, ", "))
 	}
+	const initialCapacity = 16 // in states; a batch grows as needed
 	f := &Follower{
 		m: m, internalActions: internal, eval: m.NewWorker(),
-		fairness: newFairness(m.Conditions()), scratch: m.NewBatch(16),
+		fairness: newFairness(m.Conditions()), scratch: m.NewBatch(initialCapacity),
 	}
 	f.internalWorker = m.Only(func(action string) bool { return slices.Contains(internal, action) }).NewWorker()
 	// f has no possible states yet. Restart returns a copy that has the given ones.
@@ -89,9 +90,11 @@ func New(m *machine.Machine, internal []string) (*Follower, error) {
 // Restart returns a Follower for a system that is in one of the given states. It shares memory with f, so they must
 // not be used at the same time.
 func (f *Follower) Restart(states ...[]byte) *Follower {
-	n := *f
-	n.current = f.enter(nil, f.m.NewTree(states...))
-	return &n
+	restarted := *f
+	// A layer has the states that are possible after an event, including those that internal steps lead to.
+	var noEarlierLayer *layer
+	restarted.current = f.enter(noEarlierLayer, f.m.NewTree(states...))
+	return &restarted
 }
 
 // Internal reports whether a step belongs to an internal action.
@@ -133,7 +136,7 @@ func (f *Follower) Step(e Event) (ok bool, err error) {
 // Certain reports whether a step is possible now, whichever of the possible states the system is in.
 func (f *Follower) Certain(step machine.Instance) bool {
 	for i := range f.current.Len() {
-		successors := f.scratch
+		successors := f.scratch // take replaces its contents
 		fault := f.take(f.State(i), []machine.Instance{step}, successors)
 		if fault != nil || successors.Len() == 0 {
 			return false
@@ -151,9 +154,10 @@ func (f *Follower) after(steps []machine.Instance) *layer {
 	states := f.m.NewTree()
 	for i := range f.current.Len() {
 		if err := layerError(states, f.take(f.State(i), steps, f.scratch)); err != nil {
+			// Return the states found so far. All were entered from the current layer, and none by an internal step.
 			return &layer{Tree: states, before: f.current, entered: states.Len(), err: err}
 		}
-		for n, by := range f.scratch.Labels {
+		for n, by := range f.scratch.Labels { // take has put the successors of state i into f.scratch
 			states.Add(f.scratch.State(n), by, i)
 		}
 	}

@@ -46,8 +46,8 @@ func (f *Follower) searchOrder(calls []Call, fits func(state []byte) bool) *orde
 		}
 		o.logs[c.Log] = append(o.logs[c.Log], i)
 	}
-	// A moment is a node of the search. At the start, no call has taken a step, so none has a reading to check.
-	start := moment{begun: make([]int, len(o.logs)), unread: noCall}
+	// A moment is a node of the search. At the start, no call has begun, and no call's observation awaits its check.
+	start := moment{begun: make([]int, len(o.logs)), unchecked: noCall}
 	for log := range o.logs {
 		slices.SortStableFunc(o.logs[log], func(i, j int) int { return cmp.Compare(calls[i].Begin, calls[j].Begin) })
 		o.begin(&start, log) // makes the first calls of the log candidates for the next step
@@ -75,11 +75,11 @@ type order struct {
 
 // moment is a state of the search.
 type moment struct {
-	state   []byte
-	begun   []int // for each log, the number of calls that have begun
-	pending []int // those of them that have not taken their step, by end
-	taken   int   // the number of the others
-	unread  int   // the call whose reading must fit before the next one takes its step, or noCall
+	state     []byte
+	begun     []int // for each log, the number of calls that have begun
+	pending   []int // those of them that have not taken their step, by end
+	taken     int   // the number of the others
+	unchecked int   // the call whose reading must fit before the next one takes its step, or noCall
 }
 
 const noCall = -1
@@ -102,15 +102,15 @@ func (o *order) begin(m *moment, log int) {
 // pending call next, and then internal steps. A pending call has begun, but not taken its step.
 func (o *order) search(m moment) {
 	// A call may have a reading: what it observed of the state after its step. Until the state fits that reading, the
-	// call is m.unread, and no other call may take its step. Internal steps may get the state there.
-	if m.unread != noCall && o.calls[m.unread].Fits(m.state) {
-		m.unread = noCall
+	// call is m.unchecked, and no other call may take its step. Internal steps may get the state there.
+	if m.unchecked != noCall && o.calls[m.unchecked].Fits(m.state) {
+		m.unchecked = noCall
 	}
 	if !o.visit(m) { // nothing is left to search from this moment
 		return
 	}
 	next := o.m.NewBatch(1) // a buffer for successors, which grows as needed
-	if m.unread == noCall {
+	if m.unchecked == noCall {
 		// Calls that never return come last in pending, and need not take their step.
 		ended := len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
 		o.found = ended && (o.fits == nil || o.fits(m.state))
@@ -137,9 +137,9 @@ func (o *order) tryPending(m moment, next *machine.Batch) {
 			continue // its step is not enabled
 		}
 		others := slices.Concat(m.pending[:i], m.pending[i+1:])
-		// unread: what the call has observed of the state is yet to be compared with the successors.
-		after := moment{begun: slices.Clone(m.begun), pending: others, taken: m.taken + 1, unread: call}
-		o.begin(&after, o.calls[call].Log) // later calls of its log may now become pending
+		after := moment{begun: slices.Clone(m.begun), pending: others, taken: m.taken + 1, unchecked: call}
+		o.begin(&after, o.calls[call].Log) // later calls from the same log may now become pending
+		// The call may have observed the state after its step. The search on each successor checks that first.
 		o.searchAll(after, next, fault)
 	}
 }
@@ -159,9 +159,10 @@ func (o *order) searchAll(m moment, states *machine.Batch, fault *machine.Fault)
 // visit adds a moment, a state of the search for an order of the calls, to o.seen. It reports whether the caller should
 // explore it: the moment is new, and the search has neither succeeded nor failed.
 func (o *order) visit(m moment) bool {
-	// The key encodes the state of the spec and the progress of the calls.
+	// The key has the state of the spec and the progress of the calls: the call whose reading of the system's state is
+	// still to be checked, how many calls of each log have begun, and which of them have yet to take their step.
 	key := append(make([]byte, 0, 128), m.state...)
-	for _, numbers := range [][]int{{m.unread}, m.begun, m.pending} {
+	for _, numbers := range [][]int{{m.unchecked}, m.begun, m.pending} {
 		for _, n := range numbers {
 			key = binary.AppendVarint(key, int64(n))
 		}

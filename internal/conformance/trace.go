@@ -44,10 +44,10 @@ func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (
 		readErr = r.read(i, traces[i])
 	}
 	if totallyOrdered := len(traces) == 1 && !r.hasCalls; totallyOrdered {
-		// With only one order, it is enough to track the set of possible states from event to event. That advances the
-		// follower, so it gets a copy.
+		// With only one order, it is enough to track the set of possible states from event to event. The Follower f
+		// holds that set. Pass a copy, because linearize below must start from the initial states.
 		events, err := r.follow(*f)
-		// If too many states are possible at once, the depth-first search below may still succeed.
+		// If too many states are possible at once, linearize may still succeed: it searches depth-first.
 		if !errors.Is(err, errTooMany) {
 			return events, cmp.Or(err, readErr) // err is about an earlier line
 		}
@@ -87,7 +87,8 @@ func (r *reader) follow(f Follower) (int, error) {
 		if !ok {
 			return i, f.reject(e)
 		}
-		f.current.before = nil // only the states that are possible now are still needed; this frees the earlier ones
+		// The follower links the states that are possible now to those before the event. Free the earlier ones.
+		f.current.before = nil
 	}
 	return len(r.entries), nil
 }
@@ -235,7 +236,8 @@ func (r *reader) translate(recorded record.Event) (e Event, _ error) {
 	return e, nil
 }
 
-// instance returns an action with some of its arguments. The error names what the action does not have.
+// instance returns the instance of a with the recorded arguments, which may omit parameters. It returns an error if a
+// has no such parameter or value.
 func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
 	in := machine.Instance{Action: a.Name}
 	var names []string
@@ -245,7 +247,8 @@ func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
 		if !has {
 			continue
 		}
-		text := spelling(p, fmt.Sprint(value))
+		text := spelling(p, fmt.Sprint(value)) // the value as traces print it
+		// The elements of a collection depend on the state, so only other values can be checked here.
 		if !a.IsElement(i) && !slices.Contains(p.Values, text) {
 			return in, fmt.Errorf("%s has no %s %s; it has %s", a.Name, p.Name, text, abbreviated(p.Values, ", "))
 		}

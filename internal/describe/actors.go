@@ -28,7 +28,7 @@ type actors struct {
 // so this is a heuristic.
 func newActors(m *machine.Machine) *actors {
 	x := &actors{m: m, byName: map[string]string{}, byType: map[reflect.Type]string{}}
-	firstIn := map[reflect.Type]int{} // the number of actions whose first parameter has a type
+	firstIn := map[reflect.Type]int{} // by type: the number of actions so far whose first parameter has it
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
 			// Only integers from a fixed list of values can identify a process.
@@ -39,16 +39,20 @@ func newActors(m *machine.Machine) *actors {
 			if i == 0 {
 				firstIn[typ]++
 			}
-			// An own type is one such as Client, unlike uint8. An endpoint has a name such as "from" or "to".
-			hasOwnType, isEndpoint := typ.PkgPath() != "", endpoint.MatchString(p.Name)
-			// The state has an array with an element for each value of the parameter.
+			hasOwnType := typ.PkgPath() != ""          // such as Client, unlike uint8
+			isEndpoint := endpoint.MatchString(p.Name) // its name is one such as "from" or "to"
+
+			// The sender or receiver of a message is an actor. But an only parameter of a plain type may be just a
+			// number, whatever its name.
+			sendsOrReceives := isEndpoint && (hasOwnType || len(a.Params) > 1)
+
+			// The first parameter is an actor if the state has an array that it indexes. It is one too if its type
+			// looks like an identifier: it comes first in several actions, or the state has a set of it.
 			indexesState := slices.ContainsFunc(m.Fields, func(f machine.StateField) bool { return f.Owner.Name == p.Name })
-			// The type comes first in several actions, or the state has a set of it.
 			isIdentifier := hasOwnType && (firstIn[typ] > 1 || hasSetOf(m, typ))
-			// A lone plain integer with such a name may be just a number.
-			endsMessage := isEndpoint && (hasOwnType || len(a.Params) > 1)
-			// Apart from the ends of a message, only the first parameter says who acts.
-			if endsMessage || i == 0 && (indexesState || isIdentifier) {
+			acts := i == 0 && (indexesState || isIdentifier)
+
+			if sendsOrReceives || acts {
 				x.add(p.Name, typ, isEndpoint)
 			}
 		}
@@ -192,11 +196,12 @@ func (x *actors) owner(s, t []byte) string {
 			plain = append(plain, x.ofField(f))
 		}
 	}
-	if plain == nil {
-		plain = collections
+	owners := plain
+	if owners == nil {
+		owners = collections
 	}
-	// Compact leaves one element exactly if all are equal.
-	if owners := slices.Compact(plain); len(owners) == 1 {
+	owners = slices.Compact(owners) // one element remains exactly if all are equal
+	if len(owners) == 1 {
 		return owners[0]
 	}
 	return ""

@@ -55,7 +55,7 @@ func (c *Comments) read(f *ast.File) {
 				// Use the comment at the end of the line, unless the one above begins with the name of the field. Any
 				// other comment above is the title of a group of fields.
 				text := field.Comment.Text()
-				if above := field.Doc.Text(); strings.HasPrefix(above, name.Name+" ") { // not the title of a section
+				if above := field.Doc.Text(); strings.HasPrefix(above, name.Name+" ") {
 					text = above
 				}
 				c.Fields[t.Name.Name+"."+name.Name] = strings.Join(strings.Fields(text), " ")

@@ -12,13 +12,13 @@ import (
 // abstract states of refinements follow.
 func Fields(m *machine.Machine, state []byte) []result.Field { return fieldsOf(m, m.Fields, state) }
 
-// fieldsOf returns the fields own of a state as text. For each property that claims a refinement of an abstract spec,
-// it appends all fields of the abstract state to which the state maps.
-func fieldsOf(m *machine.Machine, own []machine.StateField, state []byte) []result.Field {
+// fieldsOf returns the selected fields of a state as text. For each property that claims a refinement of an abstract
+// spec, it appends all fields of the abstract state to which the state maps.
+func fieldsOf(m *machine.Machine, selected []machine.StateField, state []byte) []result.Field {
 	aligned := m.Clone(state) // fieldOf needs a state that is aligned to 8 bytes, which a clone is
-	fields := make([]result.Field, len(own))
-	for i := range own {
-		fields[i] = fieldOf(&own[i], aligned)
+	fields := make([]result.Field, len(selected))
+	for i := range selected {
+		fields[i] = fieldOf(&selected[i], aligned)
 	}
 	for _, p := range m.Properties {
 		if p.Refines == nil {

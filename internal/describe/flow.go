@@ -56,7 +56,7 @@ type flows struct {
 //
 // An arrow leads from the step that adds an element to a Set, Bag or Seq to each step that has the element as
 // its argument, removes it, or would be disabled without it. To find the last kind, Flows evaluates guards in
-// states that may be unreachable, and the spec may not return for them.
+// states that may be unreachable. A guard might loop forever in such a state, and then Flows does not return.
 func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
 	m := w.Machine
 	if m.Spec.Draw != nil || b.Steps() > maxFlowSteps || b.Steps()*len(m.Fields) > maxTraceFields {
@@ -65,10 +65,11 @@ func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
 	x := &flows{actors: newActors(m), w: w, chart: make([]result.Flow, len(b.States))}
 	states := make([][]byte, len(b.States))
 	for i, s := range b.States {
-		states[i] = m.Clone(s)
+		states[i] = m.Clone(s) // unlike the original, the copy is certainly aligned
 	}
 	for i, l := range b.Labels {
-		x.chart[i+1].Actor = x.ofStep(states[i], states[i+1], l) // a step belongs to the state after it
+		// The actor is the process that takes the step. The chart has each step at the index of the state after it.
+		x.chart[i+1].Actor = x.ofStep(states[i], states[i+1], l)
 	}
 	x.nameOthers(b) // gives a lane to the steps that have no actor
 	// Record the elements of the initial state. Then follow how each step adds and uses elements.
@@ -121,7 +122,8 @@ func (x *flows) add(field int, element any, step int) *transit {
 
 const anyField = -1
 
-// find returns the oldest transit for an element in a field, which may be anyField. It returns nil if there is none.
+// find returns the record (transit) of an element that the collection in the given field holds now, or nil. With
+// anyField it searches all collections. Of several equal elements, it returns the oldest.
 func (x *flows) find(field int, element any) *transit {
 	i := slices.IndexFunc(x.live, func(t *transit) bool { return t.element == element && (field == anyField || t.field == field) })
 	if i < 0 {
@@ -142,7 +144,8 @@ func (x *flows) step(step int, s, t []byte, l machine.Label) {
 
 	// The step reads the elements that enable it, and its argument if it leaves that in place.
 	read := x.needed(s, l)
-	if !slices.ContainsFunc(removed, func(p *transit) bool { return p.element == x.chosen }) {
+	removesChosen := slices.ContainsFunc(removed, func(p *transit) bool { return p.element == x.chosen })
+	if !removesChosen {
 		read = appendNew(read, x.find(anyField, x.chosen))
 	}
 
@@ -203,7 +206,8 @@ func appendNew(list []*transit, p *transit) []*transit {
 }
 
 // onlyRemoves reports whether the step from s to t changes only the bags and sequences that held the removed elements.
-// Such a step looks like the loss of a message. Removal from a set counts as another change.
+// Such a step looks like the loss of a message. It reports false for a removal from a set, since a set often holds
+// data other than messages.
 func (x *flows) onlyRemoves(removed []*transit, s, t []byte) bool {
 	for i, f := range x.m.Fields {
 		wasInField := func(p *transit) bool { return p.field == i }
@@ -226,12 +230,13 @@ func without(a, b []any) []any {
 	return a
 }
 
-// send draws that a step sends the message t, an element that it has added to a collection. The arrow points to the
-// receiver that the message names, or else to the owner of its Bag or Seq. If neither is known, or the collection is a
-// Set, the arrow points to the actor of the step itself. isCopy marks a duplicate of another message.
+// send draws that a step sends the message t, an element that it has added to a collection. isCopy marks a duplicate of
+// another message.
 func (x *flows) send(step int, t *transit, isCopy bool) {
 	f, flow := &x.m.Fields[t.field], &x.chart[step]
-	to := flow.Actor
+	to := flow.Actor // without a known receiver, the arrow points to the sender itself
+	// Any actor may read an element of a Set, so only a Bag or Seq has a receiver: the one that the message names, or
+	// else the owner of the collection.
 	if f.Collection() != machine.Set {
 		to = cmp.Or(x.receiver(t.element), x.ofField(f), to)
 	}
@@ -246,11 +251,13 @@ func (x *flows) receive(step int, t *transit, lost bool) {
 	if t.added == initialState || inSet && x.chart[t.added].Actor == flow.Actor {
 		return
 	}
-	// An actor that takes the same message as an argument a second time receives a duplicate. That does not apply to
-	// the elements of a set, or to the network, which only loses and copies messages.
+	// An action such as Receive(m) has the message that it handles as its argument. A message may stay in transit
+	// after that. If the same actor handles it again, the chart shows a duplicate.
 	isArgument := t.element == x.chosen
-	again := !inSet && isArgument && slices.Contains(t.takers, flow.Actor) && flow.Actor != networkLane
-	flow.Messages = append(flow.Messages, machine.Message{ID: t.id, Lost: lost, Copy: again && !lost})
+	handledBefore := isArgument && slices.Contains(t.takers, flow.Actor)
+	// The elements of a set do not count as duplicates, and the network only loses and copies messages.
+	duplicate := handledBefore && !lost && !inSet && flow.Actor != networkLane
+	flow.Messages = append(flow.Messages, machine.Message{ID: t.id, Lost: lost, Copy: duplicate})
 	if isArgument {
 		t.takers = append(t.takers, flow.Actor)
 	}
@@ -264,9 +271,13 @@ func (x *flows) needed(state []byte, l machine.Label) (needed []*transit) {
 	// The list x.live has the elements that the collections hold now. The newest are removed first.
 	for _, t := range slices.Backward(x.live) {
 		f := &x.m.Fields[t.field]
-		// Skip elements of the initial state, since no step sent them, and the argument of the step, which the caller
-		// handles. Skip sequences, whose order matters, and everything once the budget is used up.
-		if t.added == initialState || t.element == move.Element || f.Collection() == machine.Seq || x.guardsEvaluated >= maxFlowGuards {
+		if x.guardsEvaluated >= maxFlowGuards { // the budget is used up
+			break
+		}
+		unsent := t.added == initialState        // no step has sent it
+		isArgument := t.element == move.Element  // the caller handles the argument of the step
+		ordered := f.Collection() == machine.Seq // in a sequence, the order matters too
+		if unsent || isArgument || ordered {
 			continue
 		}
 		trial := x.m.Clone(rest)

@@ -60,7 +60,8 @@ func nondetPicks(m *machine.Machine, move *machine.Move) map[string]any {
 	return all
 }
 
-// itfOption returns the variant Some with a converted value, or None for nil.
+// itfOption returns an optional value in ITF, a JSON format for traces: the variant Some with value, which is already
+// in ITF, or None if value is nil. A variant without a value carries the empty tuple.
 func itfOption(value any) map[string]any {
 	if value == nil {
 		return map[string]any{"tag": "None", "value": map[string]any{"#tup": []any{}}}
@@ -182,9 +183,10 @@ func itfMap(m *machine.Machine, array reflect.Value, parameter string) any {
 			if p.Name != parameter || a.IsElement(i) {
 				continue
 			}
-			for n, at := range p.Elements { // the n-th value belongs to the array element at
-				if at < uint64(len(keys)) {
-					keys[at] = itfOf(m, p.Typed.Index(n).Interface())
+			// p.Typed has the values of the parameter, and p.Elements the array index for each of them.
+			for n, index := range p.Elements {
+				if index < uint64(len(keys)) {
+					keys[index] = itfOf(m, p.Typed.Index(n).Interface())
 				}
 			}
 		}

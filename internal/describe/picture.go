@@ -85,9 +85,9 @@ func changingRows(pictures [][]machine.Row) [][]machine.Row {
 	return kept
 }
 
-// rowsOf returns fields as rows, as a picture for specs that draw none. The elements of an array
-// share a row, and so do the fields of an inner struct that are not 0, false or empty. Values that
-// print as a list become a box for each element.
+// rowsOf returns the default picture of a state, for specs that draw none: rows of boxes with the values of the fields.
+// The elements of an array share a row. So do the fields of an inner struct, of which those with a zero value are
+// omitted. A value that prints as a list gets a box for each element.
 func rowsOf(fields []result.Field) (rows []machine.Row) {
 	for _, f := range fields {
 		// The label names the array or struct, and part the element or field in it. Part is empty for a plain field.
@@ -108,7 +108,7 @@ func rowsOf(fields []result.Field) (rows []machine.Row) {
 		b := machine.Box{Text: f.Value}
 		switch {
 		case part != "" && (f.Value == "true" || f.Value == "false"):
-			b.Text = part // false is shown by an open box, below
+			b.Text = part // the look of the box, set below, shows whether it is true
 		case part != "":
 			b.Text = part + ": " + f.Value
 		}

@@ -27,13 +27,14 @@ func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []strin
 		return nil
 	}
 	sample := sampleSteps(w, b)
-	// A trial evaluates the property once. The fields share maxReadTrials equally, but each gets at least 64. If that
-	// is too many in total, the loop leaves out the last fields.
-	trials := max(64, maxReadTrials/max(1, len(m.Fields)))
-	testedFields := min(len(m.Fields), maxReadTrials/trials)
-	started := time.Now()
+	// A trial evaluates the property once. The fields share maxReadTrials equally, but each gets a minimum. If
+	// that is too many in total, the loop leaves out the last fields.
+	const minTrialsPerField = 64
+	trialsPerField := max(minTrialsPerField, maxReadTrials/max(1, len(m.Fields)))
+	testedFields := min(len(m.Fields), maxReadTrials/trialsPerField)
+	started := time.Now() // the fields also share one time limit
 	for i, f := range m.Fields[:testedFields] {
-		if dependsOn(w, property, i, sample, trials, started) {
+		if dependsOn(w, property, i, sample, trialsPerField, started) {
 			names = append(names, f.Name)
 		}
 	}
@@ -86,12 +87,13 @@ func dependsOn(w *machine.Worker, property, field int, sample []transition, tria
 		}
 	}
 	for _, step := range sample {
-		want, trial := truth(w, property, step.from, step.to), slices.Clone(step.to)
+		original := predicateValues(w, property, step.from, step.to)
+		trial := slices.Clone(step.to)
 		// The sample may have few values, so also try the current one plus or minus 1, or its negation.
 		near := neighbours(w.Machine.Fields[field].Type, w.Machine.FieldBytes(field, step.to))
 		for _, v := range slices.Concat(values, near) {
 			copy(w.Machine.FieldBytes(field, trial), v)
-			if truth(w, property, step.from, trial) != want {
+			if predicateValues(w, property, step.from, trial) != original {
 				return true
 			}
 			trials--
@@ -117,11 +119,11 @@ func neighbours(t reflect.Type, value []byte) []string {
 	return []string{string([]byte{value[0] - 1}), string([]byte{value[0] + 1})}
 }
 
-// truth returns the values of a property's predicates in a state as bits, or -1 if one of them panics. Only a
+// predicateValues returns the values of a property's predicates in a state as bits, or -1 if one of them panics. Only a
 // step invariant looks at the state before.
 //
 // Callers only compare the results, to see whether a change of the state matters to the property.
-func truth(w *machine.Worker, property int, before, state []byte) (bits int) {
+func predicateValues(w *machine.Worker, property int, before, state []byte) (bits int) {
 	const panics = -1
 	m, p := w.Machine, &w.Machine.Properties[property]
 	if p.Kind != machine.StepInvariant {

@@ -41,8 +41,8 @@ func Trace(m *machine.Machine, b *machine.Behaviour) *result.Trace {
 	return t
 }
 
-// TraceOfEnd is like [Trace], but has only the last mostSteps steps, or all if that is 0. It keeps
-// a loop whole.
+// TraceOfEnd converts the last mostSteps steps of a behaviour to text, or all steps if mostSteps is 0. It keeps more
+// steps if it would otherwise cut into the loop of a lasso. See [Trace].
 func TraceOfEnd(m *machine.Machine, b *machine.Behaviour, mostSteps int) *result.Trace {
 	skipped := b.Steps() - mostSteps
 	if b.Loop != machine.NoLoop {
@@ -63,7 +63,8 @@ func TraceOfEnd(m *machine.Machine, b *machine.Behaviour, mostSteps int) *result
 // stepOf describes the step from s to t, without the state t.
 func stepOf(m *machine.Machine, s, t []byte, by machine.Label) result.TraceStep {
 	a := &m.Actions[m.ActionOf(by)]
-	d, _ := draw(m, s, t, by) // mc vet reports the fault
+	// If the spec's Draw function panics, the step only lacks its drawing. mc vet reports that fault.
+	d, _ := draw(m, s, t, by)
 	return result.TraceStep{
 		Instance: m.Instance(s, by), Doc: a.Doc, Location: a.Location(),
 		Lane: d.Lane, Text: d.Text, Messages: d.Messages, OnlyTime: d.OnlyTime,

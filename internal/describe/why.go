@@ -50,7 +50,7 @@ func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []strin
 		for _, value := range earlier {
 			copy(m.FieldBytes(field, trial), value)
 			if holds(trial) {
-				reasons = append(reasons, wouldDo(&m.Fields[field], last, trial))
+				reasons = append(reasons, describeRepair(&m.Fields[field], last, trial))
 				break
 			}
 		}
@@ -112,9 +112,10 @@ func recentValues(m *machine.Machine, field int, b *machine.Behaviour) (values [
 	return values
 }
 
-// wouldDo describes a field in a state, and in another one that satisfies the property.
-func wouldDo(f *machine.StateField, state, other []byte) string {
-	is, would := fieldOf(f, state), fieldOf(f, other)
+// describeRepair describes how a field would have to change for a property to hold. state violates the property, and
+// repaired is a copy with another value of the field that satisfies it.
+func describeRepair(f *machine.StateField, state, repaired []byte) string {
+	is, would := fieldOf(f, state), fieldOf(f, repaired)
 	removed, added := is.Compare(would)
 	// A long collection is easier to read as the elements to remove or to add.
 	switch {

@@ -64,20 +64,19 @@ func Step(t *result.Trace, i int) []Change {
 	return Fields(t.Steps[max(0, i-1)].Fields, t.Steps[i].Fields)
 }
 
-// Distinct is like [Fields], but leaves out each field of an abstract state that only repeats the
-// concrete field with the same name. Abstract states belong to refinements, and follow the concrete one.
+// Distinct returns a Change for each field of after, as [Fields] does, but without repetitions. A refinement property
+// adds the fields of its abstract state after those of the concrete state. Distinct leaves out such a field if the
+// concrete field with the same name has the same Change.
 func Distinct(before, after []result.Field) []Change {
 	var changes []Change
 	concrete := map[Change]bool{}
 	for i, c := range Fields(before, after) {
-		// Fields returns an entry for each field, in order. An abstract field has the name of its refinement in Of, and
-		// as a prefix of its own name.
-		property := after[i].Of
-		if property == "" {
+		refinement := after[i].Of // the property to which the field belongs; empty for a concrete field
+		if refinement == "" {
 			concrete[c] = true
 		} else {
-			unprefixed := c
-			unprefixed.Name = strings.TrimPrefix(c.Name, property+".")
+			unprefixed := c // an abstract field is named Refinement.Field
+			unprefixed.Name = strings.TrimPrefix(c.Name, refinement+".")
 			if concrete[unprefixed] {
 				continue
 			}
@@ -99,7 +98,8 @@ func NonZero(fields []result.Field) (changes []Change, omitted int) {
 	return JoinElements(changes), len(fields) - len(changes)
 }
 
-// changeOf returns the change of a field whose value differs, without its name.
+// changeOf returns the change of a field whose value differs, without its name. For a collection it lists the removed
+// and added elements if it can. Otherwise it has the old and the new value.
 func changeOf(before, after result.Field) Change {
 	var elements string
 	if after.Ordered {

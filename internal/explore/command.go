@@ -33,8 +33,8 @@ func Flag(name string, values ...string) string {
 	return " --" + name + " " + plain.ShellQuote(text)
 }
 
-// shortestSelection returns the selection with the fewest settings that leads to a configuration. If that has
-// no scenario, it names the first one of the spec, since mc check would search all default scenarios otherwise.
+// shortestSelection returns the selection with the fewest settings that leads to the configuration c. If c has no
+// scenario, the selection names the spec's first one. Without a scenario, mc check would search all default scenarios.
 func shortestSelection(e *model.Entry, c machine.Configuration) machine.Selection {
 	sel := machine.Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
 	if sel.Scenario == "" {
@@ -88,12 +88,11 @@ func ShortestFixes(e *model.Entry, sel machine.Selection, fixes []string, groups
 			continue
 		}
 		implied := m.Config.Fixes()
-		rest := slices.DeleteFunc(slices.Clone(fixes), func(f string) bool { return slices.Contains(implied, f) })
-		// The list rest has the wanted fixes that are not implied. So the sum exceeds len(fixes) exactly if the prefix
-		// switches on a fix that is not wanted. A prefix that implies nothing abbreviates nothing.
-		if len(implied) == 0 || len(implied)+len(rest) != len(fixes) {
-			continue
+		impliesUnwanted := slices.ContainsFunc(implied, func(f string) bool { return !slices.Contains(fixes, f) })
+		if len(implied) == 0 || impliesUnwanted {
+			continue // the prefix abbreviates nothing, or too much
 		}
+		rest := slices.DeleteFunc(slices.Clone(fixes), func(f string) bool { return slices.Contains(implied, f) })
 		// In a tie, a group is preferred to the name of its only fix, and the first group to later ones.
 		candidate := slices.Concat(prefix, rest)
 		if !abbreviated || len(candidate) < len(best) {

@@ -167,7 +167,8 @@ func listSpecs(entries []*model.Entry) []Spec {
 	return append(bugs, others...)
 }
 
-// listScenarios returns the scenarios of a spec, first its default ones or else the default settings.
+// listScenarios returns the scenarios of a spec, the default ones first. If none is a default, the list begins with an
+// unnamed scenario that stands for the default settings.
 func listScenarios(e *model.Entry) []Scenario {
 	var defaults, others []Scenario
 	for _, s := range e.Scenarios {

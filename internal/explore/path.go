@@ -69,11 +69,14 @@ func (p *Path) follow(m *machine.Machine) (b *machine.Behaviour, stopped *machin
 // followAll takes all steps of the path on m and returns the behaviour. It returns an error if the initial state does
 // not exist or a step is not possible.
 func (p *Path) followAll(m *machine.Machine) (*machine.Behaviour, error) {
-	b, stopped, err := p.follow(m)
-	if stopped != nil {
-		return nil, stopped
+	b, impossibleStep, err := p.follow(m)
+	if err != nil {
+		return nil, err
 	}
-	return b, err
+	if impossibleStep != nil {
+		return nil, impossibleStep
+	}
+	return b, nil
 }
 
 // parseInstance returns the instance that a step of a link names. Values may contain any characters, so it
@@ -85,7 +88,9 @@ func parseInstance(m *machine.Machine, text string) machine.Instance {
 		}
 		for n := range a.Instances {
 			instance := m.InstanceOf(machine.Move{Label: a.First + machine.Label(n)})
-			if a.Element != nil { // the last argument is an element of a collection, which may be any text
+			// If the last argument is an element of a collection, its values are not known in advance. Take it from the
+			// text: it is what stands between the other arguments and the closing parenthesis.
+			if a.Element != nil {
 				element := &instance.Args[len(instance.Args)-1]
 				beforeElement := strings.TrimSuffix(instance.String(), element.Value+")")
 				element.Value = strings.TrimSuffix(strings.TrimPrefix(text, beforeElement), ")")

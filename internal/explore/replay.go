@@ -143,7 +143,9 @@ func (r *Request) adaptPath(e *model.Entry, m *machine.Machine) (*Path, *result.
 	fewest := math.MaxInt
 	for i, state := range m.Init {
 		n := len(differencesAt(original, 0, m, state))
-		if n < fewest || slices.Equal(state, b.States[0]) { // equal bytes win a tie: hidden fields count too
+		// Several states may look the same. Prefer the one that equals the original in its hidden fields too.
+		identical := slices.Equal(state, b.States[0])
+		if n < fewest || identical {
 			path.Initial, fewest = i, n
 		}
 	}
@@ -173,11 +175,10 @@ func (rep *Replay) compare(m *machine.Machine, b *machine.Behaviour, original *r
 	}
 }
 
-// stop records a step that is not possible. If a fix has disabled it, stop appends to b what its
-// component does instead.
+// stop records that the replay cannot take a step. The behaviour b has the steps before that one.
 //
-// The behaviour b has the steps before the stopped one. If the path was found in another configuration, such as the one
-// without the fix, rep.OriginalSteps has its steps there. A component is a lane of the trace.
+// If the path was found in another configuration, such as the one without a fix, rep.OriginalSteps has its steps there.
+// Then stop also appends to b what the lane (the process or thread) of the blocked step does instead.
 func (rep *Replay) stop(m *machine.Machine, b *machine.Behaviour, stopped *machine.StepError) {
 	// Exactly one reason is set: the step is unknown, has a fault, or is blocked by its guard.
 	rep.Stopped = &Stop{Step: stopped.Step, Name: stopped.Instance.String(), Why: stopped.Unknown}

@@ -64,7 +64,8 @@ var (
 // searchOptions returns the options for the explorer's searches. They call progress with the number of distinct states.
 func searchOptions(progress func(uint64)) checker.Options {
 	return checker.Options{
-		NoCoverage: true, MaxMemory: maxMemory, StepTimeout: stepTimeout,
+		NoCoverage: true, // the explorer shows no coverage statistics
+		MaxMemory:  maxMemory, StepTimeout: stepTimeout,
 		Progress: func(p checker.Progress) { progress(p.Distinct) },
 	}
 }
@@ -121,7 +122,7 @@ func newCheckResult(run *result.Run) *CheckResult {
 		States: run.Distinct, Cut: run.Cut, Exhausted: run.Exhausted, Incomplete: run.Incomplete,
 		Passed: run.Passed(), Bounds: traces.Bounds(*run),
 	}
-	if run.Fault != nil { // the behaviour that leads to a spec error
+	if run.Fault != nil { // a spec error, with the behaviour that leads to it; the page gets only the error
 		c.Fault = run.Fault.Fault.Error()
 	}
 	for _, r := range run.Results {
@@ -156,12 +157,12 @@ func firstPath(e *model.Entry, run *result.Run) *Path {
 		}
 		return nil
 	}
-	// A spec error belongs to no property. Among passed properties, only witnesses have a behaviour.
-	var fault *Path
+	var specError *Path
 	if run.Fault != nil {
-		fault = newPath(run.Machine, run.Fault, "")
+		specError = newPath(run.Machine, run.Fault, "") // it belongs to no property
 	}
-	return cmp.Or(first(result.Failed), fault, first(result.KnownGap), first(result.Passed))
+	witness := first(result.Passed) // among passed properties, only witnesses have a behaviour
+	return cmp.Or(first(result.Failed), specError, first(result.KnownGap), witness)
 }
 
 // assess returns the assessment that mc check prints for a selection with fixes: which outcomes (the failures that the

@@ -34,8 +34,8 @@ type Bugs struct {
 	Signatures []*Signature
 }
 
-// Of returns the signatures of the specs, grouped by system. In each group, those of the bugs that the specs are named
-// after (Entry.Bug) come before the others.
+// Of returns the signatures of the specs, grouped by system. A signature recognizes a bug in logs. A spec may have
+// signatures for its main bug (Entry.Bug) and for others. In each group, those for main bugs come first.
 func Of(specs []*model.Entry) []*Bugs {
 	var reported, others []*Signature
 	for _, e := range specs {
@@ -231,7 +231,7 @@ func (l *Logs) Covers(server string, from, to time.Time) bool {
 	})
 }
 
-// Servers returns the servers whose logs are there.
+// Servers returns the sorted names of the servers that have written the logs.
 func (l *Logs) Servers() []string {
 	all := map[string]bool{}
 	for _, p := range l.parts {

@@ -58,13 +58,15 @@ func expand(arg string) string {
 	return `.*`
 }
 
-// match returns the message as an event if it has the pattern, and otherwise nil.
+// match returns the message as an event if it has one of the wordings (forms) of the pattern, and otherwise nil.
 func (p *Pattern) match(m message) *Event {
 	for _, f := range p.forms {
-		if strings.Contains(m.text, f.literal) {
-			if args := f.regexp.FindStringSubmatch(m.text); args != nil {
-				return &Event{Pattern: p, Time: m.time, File: m.file, Line: m.line, text: m.text, form: f.regexp, args: args}
-			}
+		// Looking for a fixed part of the wording is much faster than the regular expression.
+		if !strings.Contains(m.text, f.literal) {
+			continue
+		}
+		if args := f.regexp.FindStringSubmatch(m.text); args != nil {
+			return &Event{Pattern: p, Time: m.time, File: m.file, Line: m.line, text: m.text, form: f.regexp, args: args}
 		}
 	}
 	return nil

@@ -99,8 +99,8 @@ func rotation(file string) (log string, age int) {
 	return log, age
 }
 
-// joinRotated joins the parts of files with consecutive numbers, such as om.log.2 and om.log.1, between which no line
-// can be missing. A part is a stretch of time that a log covers without a gap, and its age is the number of its file.
+// joinRotated joins the parts that log rotation has split. A part is a stretch of time that a log covers without a gap.
+// Its age is the number of its file: om.log.2 has age 2, and om.log.1 continues it.
 func (l *Logs) joinRotated() {
 	// By log, and the oldest file of each first.
 	slices.SortStableFunc(l.parts, func(x, y *part) int { return cmp.Or(cmp.Compare(x.log, y.log), cmp.Compare(y.age, x.age)) })
@@ -251,7 +251,7 @@ func (r *reader) finish(m *message) {
 		if e := p.match(*m); e != nil {
 			e.Log, e.age = r.log, r.age
 			r.Events = append(r.Events, e)
-			r.fromSystem = true
+			r.fromSystem = true // a match shows that the file is a log of the system under diagnosis
 		}
 	}
 }

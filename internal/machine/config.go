@@ -38,8 +38,8 @@ func (c Configuration) Fixed() bool {
 	return parts > 0
 }
 
-// Selection returns a selection of the configuration. It sets everything except fixes that
-// are off.
+// Selection returns a selection that reproduces c. It names the scenario, the fixes that are on, and the value of
+// every setting that is not a fix.
 func (c Configuration) Selection() Selection {
 	sel := Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
 	for _, s := range c.Settings {

@@ -140,9 +140,9 @@ func (e *Evaluator) Fault(state []byte) *Fault {
 	return fault
 }
 
-// Recheck expands and checks state a second time. It returns a fault if the spec is not
-// deterministic: if the successors differ from those in b, starting at first, or if a
-// property is both true and false.
+// Recheck returns a fault if the spec is not deterministic in a state. The caller has expanded the state once, and b
+// has its successors from the index first on. Recheck expands it again and compares the successors. It also evaluates
+// each property twice.
 func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *Fault {
 	e.again.Truncate(0)
 	if fault := e.Expand(state, e.again); fault != nil {
@@ -155,7 +155,7 @@ func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *Fault {
 		}
 	}
 	for _, p := range e.properties {
-		once, _ := e.Values(p, state)
+		once, _ := e.Values(p, state) // the regular check of the property reports its faults
 		if twice, _ := e.Values(p, state); once != twice {
 			return &Fault{
 				Kind: Nondeterministic, Where: "property " + e.Machine.Properties[p].Name, Call: &Call{Kind: CallProperty, Property: p},
@@ -218,11 +218,11 @@ func (a *Agenda) Remove(decided func(property int) bool) {
 	}
 }
 
-// Open reports whether a property is left that the search must decide. The argument violated tells whether the
-// search has found a violation. After one, the implicit check for deadlocks (Property.Default) no longer counts.
-func (a *Agenda) Open(m *Machine, violated bool) bool {
+// Open reports whether the agenda has a property that the search must still decide. Once the search has found a
+// violation, it does not go on just for the check for deadlocks that mc adds by default (Property.Default).
+func (a *Agenda) Open(m *Machine, foundViolation bool) bool {
 	for _, properties := range a {
-		if slices.ContainsFunc(properties, func(p int) bool { return !violated || !m.Properties[p].Default }) {
+		if slices.ContainsFunc(properties, func(p int) bool { return !foundViolation || !m.Properties[p].Default }) {
 			return true
 		}
 	}

@@ -59,9 +59,11 @@ func (c *Condition) Has(move Move) bool {
 // Counts reports whether any of the moves counts for the condition.
 func (c *Condition) Counts(moves []Move) bool { return slices.ContainsFunc(moves, c.Has) }
 
-// Conditions returns the fairness conditions of the machine in order of declaration. An action that is
-// fair for each element has conditions only for the given moves, since its elements are not known
-// in advance. So pass all moves that are enabled in the states of interest.
+// Conditions returns the fairness conditions of the machine in order of declaration.
+//
+// An action may be fair for each element of a collection, such as each message in transit. The elements are not known
+// in advance, so it gets conditions only for the given moves (actions with their arguments). Pass all moves that are
+// enabled in the states of interest.
 func (m *Machine) Conditions(moves ...Move) (all []Condition) {
 	for _, f := range m.Fairness {
 		all = append(all, m.conditionsOf(f, moves)...)
@@ -102,8 +104,9 @@ func (f *Fairness) byElement(a *Action) bool {
 // number above it: the function avoids building millions of conditions just to count them.
 func (m *Machine) countConditions() (n int) {
 	for _, f := range m.Fairness {
-		if f.Per == PerInstance { // from Action.FairEach, so it names a single action
-			n += m.Actions[m.Action(f.Actions[0])].Instances
+		if f.Per == PerInstance { // one condition for each choice of arguments
+			action := m.Action(f.Actions[0]) // Action.FairEach has declared f, so it names a single action
+			n += m.Actions[action].Instances
 		}
 	}
 	if n > MaxConditions {
@@ -116,8 +119,9 @@ func (m *Machine) countConditions() (n int) {
 // spec need not declare it.
 func (m *Machine) ConditionFor(action int, s Strength) Condition {
 	name := m.Actions[action].Name
-	// A declaration without Per has a single condition.
-	return m.conditionsOf(Fairness{Name: name, Strength: s, Actions: []string{name}}, nil)[0]
+	// The declaration is not split by a parameter (Fairness.Per), so it needs no moves and has a single condition.
+	declaration := Fairness{Name: name, Strength: s, Actions: []string{name}}
+	return m.conditionsOf(declaration, nil)[0]
 }
 
 // conditionsOf returns the conditions of one declaration: one in all, or one for each value of f.Per. Conditions
@@ -161,9 +165,11 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 	return all
 }
 
-// keyOf finds the fairness condition of f that a move (an action with its arguments) counts for. f has one condition in
-// all, one per instance, or one per value of the parameter f.Per. The key identifies the condition, and the subject is
-// its name in reports. byValue must be true if that parameter ranges over the elements of a collection.
+// keyOf returns the fairness condition of f that a move (an action with its arguments) counts for: a key that
+// identifies it, and its name in reports.
+//
+// Depending on f.Per, f has a single condition, one for each instance, or one for each value of the parameter with that
+// name. byValue must be true if that parameter ranges over the elements of a collection.
 func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, subject string) {
 	in := m.InstanceOf(move)
 	switch f.Per {
@@ -174,8 +180,8 @@ func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, subject 
 	}
 	per := slices.IndexFunc(in.Args, func(a Arg) bool { return a.Name == f.Per })
 	subject = fmt.Sprintf("%s, %s=%s", f.Name, f.Per, in.Args[per].Value)
-	if byValue {
-		return m.Argument(move, per), subject // different elements may have the same text, so that is no key
+	if byValue { // different elements may print alike, so the key is the element itself
+		return m.Argument(move, per), subject
 	}
 	return subject, subject
 }

@@ -205,13 +205,14 @@ func (m *Machine) parameters() (names []string) {
 	return names
 }
 
-// nameElements names the elements of an array by the values of the parameter with the
-// given name. Actions may have different values for it. It returns false if no action
-// has the parameter.
+// nameElements fills in names, the names of the elements of an array with the tag index:"parameter". Each value of
+// that parameter belongs to one array element, and becomes its name. Several actions may have the parameter, with
+// different values; the first name for an element wins. It returns false if no action has the parameter.
 func (m *Machine) nameElements(parameter string, names []string) (found bool) {
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
-			if p.Name != parameter || a.IsElement(i) {
+			rangesOverCollection := a.IsElement(i) // then its values come from the state, and cannot serve as names
+			if p.Name != parameter || rangesOverCollection {
 				continue
 			}
 			found = true

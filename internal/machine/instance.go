@@ -85,8 +85,11 @@ func (a *Action) Label(at ArgIndices) Label {
 // IsElement reports whether the i-th parameter is an element of a collection in the state.
 func (a *Action) IsElement(i int) bool { return a.Element != nil && i == len(a.Params)-1 }
 
-// Move returns what l means in a state. For an action on the elements of a collection, it looks up the element at
-// the place that l stands for. The move has no element if that place is empty or state is nil.
+// Move returns the action and the arguments that l stands for in a state.
+//
+// An action on a collection, such as one that receives a message, has a label for each place (index) in the collection.
+// Its move has the element in that place instead, since elements change places from state to state. The move has no
+// element if the place is empty or state is nil.
 func (m *Machine) Move(state []byte, l Label) (move Move) {
 	move.Label = l
 	action, at := m.Locate(l)
@@ -94,11 +97,13 @@ func (m *Machine) Move(state []byte, l Label) (move Move) {
 	if a.Element == nil || state == nil {
 		return move
 	}
-	defer func() { _ = recover() }() // taking the step reports the fault
+	// a.Element runs code of the spec. A panic there is reported when the step is taken, so ignore it here.
+	defer func() { _ = recover() }()
 	move.Element = a.Element(m.Scratch(state), at)
 	if move.Element != nil {
+		// The place is the last parameter, and consecutive places have consecutive labels. Use the label of place 0.
 		place := at[len(a.Params)-1]
-		move.Label -= Label(place) // that of the first place, so that the move does not depend on the place
+		move.Label -= Label(place)
 	}
 	return move
 }
@@ -131,10 +136,11 @@ func (m *Machine) Label(state []byte, move Move) (Label, bool) {
 // Argument returns the i-th argument of a move, in the spec's own type.
 func (m *Machine) Argument(move Move, i int) any {
 	action, at := m.Locate(move.Label)
-	if a := &m.Actions[action]; !a.IsElement(i) {
-		return a.Params[i].Typed.Index(at[i]).Interface()
+	a := &m.Actions[action]
+	if a.IsElement(i) { // the parameter ranges over a collection in the state, so only the move has its value
+		return move.Element
 	}
-	return move.Element
+	return a.Params[i].Typed.Index(at[i]).Interface() // at[i] is the index among the parameter's values
 }
 
 // InstanceOf returns the name of a move's action, and its arguments as text.
@@ -160,8 +166,9 @@ func (m *Machine) InstanceOf(move Move) Instance {
 func (m *Machine) Instance(state []byte, l Label) Instance {
 	move := m.Move(state, l)
 	in := m.InstanceOf(move)
-	// The labels from move.Label up to l are the earlier places of the collection. Each equal text adds a prime.
-	for other := move.Label; other < l; other++ {
+	// Each earlier element of the collection with the same text adds a prime.
+	firstPlace := move.Label // a move on an element has the label of the first place; any other move has l
+	for other := firstPlace; other < l; other++ {
 		if e := m.Move(state, other).Element; e != nil && Text(e) == Text(move.Element) {
 			in.Args[len(in.Args)-1].Value += "'"
 		}
@@ -184,7 +191,9 @@ func (m *Machine) Find(state []byte, in Instance) (l Label, unknown string) {
 	if !slices.EqualFunc(params, in.Args, func(name string, given Arg) bool { return name == given.Name }) {
 		return 0, fmt.Sprintf("%s has the parameters (%s)", a.Name, strings.Join(params, ", "))
 	}
-	n := 0 // the number of the instance, whose digits are the indices of its arguments
+	// n numbers the instance within its action. It is a mixed-radix number with a digit for each parameter: the index
+	// of the argument among the parameter's values.
+	n := 0
 	for i, p := range a.Params {
 		n *= len(p.Values)
 		values, hint := p.Values, ", only "+someOf(p.Values)

@@ -52,7 +52,8 @@ func layoutOf(t reflect.Type) (layout, error) {
 	}
 	words := max(1, (int(t.Size())+wordBytes-1)/wordBytes)
 	l := layout{size: int(t.Size()), stride: words * wordBytes}
-	masks := make([]uint64, words) // the bits of padding stay 0
+	// Find the padding between fields, which must be cleared after each step. masks has 0 bits there, and 1 elsewhere.
+	masks := make([]uint64, words)
 	used := Bytes(masks)
 	markUsed(t, used)
 	for i := l.size; i < l.stride; i++ {

@@ -241,7 +241,8 @@ func (m *Machine) validatePropertyNames() error {
 	return errors.Join(errs...)
 }
 
-// addDeadlockProperty adds the property NoDeadlock, unless the spec declares one of that kind.
+// addDeadlockProperty adds the property NoDeadlock, unless the spec declares one of that kind. A spec without actions
+// does not get it either, since each of its states would be a deadlock.
 func (m *Machine) addDeadlockProperty() error {
 	declared := slices.ContainsFunc(m.Properties, func(p Property) bool { return p.Kind == NoDeadlock })
 	if declared || len(m.Actions) == 0 {

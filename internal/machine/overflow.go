@@ -81,7 +81,8 @@ func integersOf(t reflect.Type, path string, offset uintptr, yield func(t reflec
 	}
 }
 
-// findIntegers sets l.integers: it lists the integers of the state type t that must not wrap, by word.
+// findIntegers sets l.integers, which a search uses to detect overflow. It lists the integers of the state type t that
+// must not wrap around, grouped by the 64-bit word of the state that contains them.
 func (l *layout) findIntegers(t reflect.Type) {
 	integersOf(t, "", 0, func(t reflect.Type, _ string, offset uintptr) {
 		index := int(offset / wordBytes)
@@ -91,8 +92,7 @@ func (l *layout) findIntegers(t reflect.Type) {
 		word := &l.integers[len(l.integers)-1]
 		width := t.Bits()
 		n := integer{mask: wordWith(t, offset, math.MaxUint64), offset: offset}
-		// These bits tell a search quickly whether the integer is large enough to be near a wrap: see
-		// integerWord.large.
+		// A search tests the two highest bits first, to skip integers that are too small to be near an overflow.
 		twoHighestBits := wordWith(t, offset, 0b11<<(width-2))
 		if signed := reflect.Zero(t).CanInt(); signed {
 			n.sign = 1 << (width - 1)
@@ -123,7 +123,8 @@ type experiment struct {
 	by       Label
 }
 
-// load copies the state before the step to w.probe, and gives the integer the given rank there.
+// load copies the state before the step to the scratch state w.probe, and changes the integer under test there. rank is
+// its new value minus the smallest value of its type.
 func (e *experiment) load(rank uint64) {
 	copy(e.w.probe, e.from)
 	value := rank ^ e.sign                // flipping the sign bit, if the type has one, converts a rank to a value
@@ -181,62 +182,82 @@ func (e *experiment) wraps(a, b uint64) (wraps bool) {
 	return e.productWraps(a, b, factor)
 }
 
-// sumWraps reports whether an effect that seems to add to the integer wraps it, when it changes the rank from a to
-// b. Adding 200 to a byte has the same result as subtracting 56, so it assumes the smaller operand.
+// sumWraps reports whether a step that seems to add to the integer, or to subtract from it, wraps it. The step changes
+// the rank from a to b. A rank is a value minus the smallest value of its type, so ranks go from 0 to most.
 //
-// A rank is a value minus the smallest value of its type, so ranks go from 0 to most.
+// Adding 200 to a byte has the same result as subtracting 56. sumWraps assumes the operation with the smaller operand.
 func (e *experiment) sumWraps(a, b uint64) bool {
 	most := e.most()
-	up, down := (b-a)&most, (a-b)&most // the operand of an addition, and that of a subtraction
-	// last is the last rank from which the step stays within the type, and end is where it leads.
-	operand, last, end := up, most-up, most
-	if down < up {
-		operand, last, end = down, down, 0
+	added, subtracted := (b-a)&most, (a-b)&most // modulo the size of the type
+	switch {
+	case added < subtracted && b < a: // an addition has lowered the integer
+		return e.confirmsOperand(added, most-added, most)
+	case subtracted < added && b > a: // a subtraction has raised it
+		return e.confirmsOperand(subtracted, subtracted, 0)
 	}
-	// Without wrapping, an addition (up < down) raises the rank, and a subtraction lowers it.
-	if up == down || (up < down) == (a < b) {
-		return false // neither operand is smaller, or the integer has moved in its direction
-	}
-	// A plain sum would lead from last exactly to the end of the type.
-	if e.result(last) != end {
-		return false // such as a remainder, which starts again before the end of the type
-	}
-	// The step wraps if the operand is guessed right. Up to an eighth of the type, the guess is trusted. A larger
-	// operand may really be a step in the other direction, such as +200 instead of -56. That step would wrap from last,
-	// so a guard that forbids it there is a sign of it.
-	small := operand <= most/8
-	return small || e.enabled(last)
+	return false
 }
 
-// productWraps reports whether the step, which has changed the rank of the integer from a to b, has overflowed in a
-// computation x → factor·x + offset. It returns false if the effect does not follow such a formula.
-//
-// A rank is a value minus the smallest value of its type, so subtracting the rank of 0 gives the value. The operation
-// &most reduces modulo the size of the type.
-func (e *experiment) productWraps(a, b, factor uint64) bool {
-	most, zero := e.most(), e.sign // the ranks of the largest value and of 0
-	// For x = 0, the formula gives the offset.
-	offset := (e.result(zero) - zero) & most
-	// Test the formula at some arbitrary ranks. If one does not fit, the effect is something else.
-	for _, rank := range [...]uint64{a, a ^ 2, a / 2, most} {
-		if e.result(rank) != (factor*(rank-zero)+offset+zero)&most {
-			return false
-		}
+// confirmsOperand tests the guess that the step adds or subtracts operand, by repeating the step from another value of
+// the integer. If the guess is right, the step leads from nearEnd exactly to end, the highest or lowest value of the
+// type. Both are given as ranks: values minus the smallest value of the type.
+func (e *experiment) confirmsOperand(operand, nearEnd, end uint64) bool {
+	if e.result(nearEnd) != end {
+		return false // the effect is no plain sum; it may be (x+1)%10, which returns to 0 before the type ends
 	}
-	// The effect wraps if b differs from the result of the formula without a modulus.
-	// A product that wraps is wrong by at least the size of the type, so floats are exact enough.
-	size := float64(most) + 1
+	// For a byte, subtracting 56 looks like adding 200, so the guess may have the wrong direction. That is unlikely for
+	// a small operand: a spec rarely adds 255.
+	maxSmallOperand := e.most() / 8 // 31 for a byte
+	if operand <= maxSmallOperand {
+		return true
+	}
+	// With the other direction, the step would wrap from nearEnd, so the guard of a correct spec would be false there.
+	return e.enabled(nearEnd)
+}
+
+// productWraps reports whether a step that computes x → factor·x + offset overflows when it changes the rank of the
+// integer from a to b. It returns false if the step follows no such formula. A rank is a value minus the smallest value
+// of its type.
+func (e *experiment) productWraps(a, b, factor uint64) bool {
+	offset, ok := e.findOffset(a, factor)
+	if !ok {
+		return false
+	}
+	most, rankOfZero := e.most(), e.sign
+	size := float64(most) + 1 // the number of values of the type
+	value := func(rank uint64) float64 { return float64(rank) - float64(rankOfZero) }
+
+	// The factor and the offset are known only modulo size. One in the upper half may stand for a negative number.
 	signedFactor := float64(factor)
-	if factor > most/2 { // it stands for a negative number
+	if factor > most/2 {
 		signedFactor = -float64(-factor & most)
 	}
-	// The miss is the exact result of the formula minus the value that the step has stored. It is a multiple of size,
-	// so comparing with size/2 tells 0 from the others despite rounding.
-	miss := signedFactor*(float64(a)-float64(zero)) + float64(offset) - (float64(b) - float64(zero))
-	if offset > most/2 && math.Abs(miss-size) < size/2 {
-		return false // the offset stands for a negative number, which explains a miss by exactly the size
+	offsetMayBeNegative := offset > most/2
+
+	// An overflow loses a multiple of size. Floats are not exact, so the comparisons allow an error of size/2.
+	exact := signedFactor*value(a) + float64(offset)
+	lost := exact - value(b)
+	if offsetMayBeNegative && math.Abs(lost-size) < size/2 {
+		return false // with the negative offset, which is less by size, nothing is lost
 	}
-	return math.Abs(miss) > size/2
+	return math.Abs(lost) > size/2
+}
+
+// findOffset returns the offset for which the step computes x → factor·x + offset, modulo the size of the integer's
+// type. It tests the formula at the rank a and at a few arbitrary others, and returns false if one does not fit. A rank
+// is a value minus the smallest value of its type.
+func (e *experiment) findOffset(a, factor uint64) (offset uint64, ok bool) {
+	most, rankOfZero := e.most(), e.sign // x&most is x modulo the size of the type
+	// apply returns the value that the step makes of the value with the given rank.
+	apply := func(rank uint64) uint64 { return (e.result(rank) - rankOfZero) & most }
+	offset = apply(rankOfZero)
+	for _, rank := range [...]uint64{a, a ^ 2, a / 2, most} {
+		x := rank - rankOfZero
+		if apply(rank) != (factor*x+offset)&most {
+			return 0, false
+		}
+	}
+	return offset, true
 }
 
 // wrapped returns the first integer in one word of the state that overflows in a step, or nil. The step has the label
@@ -260,26 +281,36 @@ func (w *Worker) wrapped(word *integerWord, from, to []uint64, by Label) *intege
 	return nil
 }
 
-// wrapFault returns a fault if the step wraps an integer.
+// wrapFault returns a fault if an integer overflows in the step with the label by, which leads between the states from
+// and to.
 func (w *Worker) wrapFault(from, to []uint64, by Label) *Fault {
-	for i := range w.Machine.layout.integers {
-		n := w.wrapped(&w.Machine.layout.integers[i], from, to, by)
+	m := w.Machine
+	for i := range m.layout.integers {
+		n := w.wrapped(&m.layout.integers[i], from, to, by)
 		if n == nil {
 			continue
 		}
-		// Label and InStep let a trace end with the step. Call lets tools find the action in the source.
-		f := &Fault{Kind: Overflow, Where: w.Machine.Instance(Bytes(from), by).String(), Label: by, InStep: true, Call: &Call{Label: by}}
-		// Find the type and name of the integer, for the message.
-		integersOf(w.Machine.Spec.State, "", 0, func(t reflect.Type, path string, offset uintptr) {
-			if offset == n.offset {
-				value := func(state []uint64) any {
-					return reflect.NewAt(t, unsafe.Pointer(&Bytes(state)[offset])).Elem()
-				}
-				f.What = fmt.Sprintf(`%s goes from %d to %d: use a wider type than %s, a bound, or the tag wrap:"ok"`,
-					strings.TrimPrefix(path, "."), value(from), value(to), t.Kind())
-			}
-		})
-		return f
+		return &Fault{
+			Kind: Overflow, Where: m.Instance(Bytes(from), by).String(), What: m.overflowText(n.offset, from, to),
+			Label: by, InStep: true, // so that a trace ends with the step
+			Call: &Call{Label: by}, // so that tools find the action in the source
+		}
 	}
 	return nil
+}
+
+// overflowText returns the message for an integer that overflows between two states. at is its offset in a state.
+func (m *Machine) overflowText(at uintptr, from, to []uint64) (text string) {
+	// Walk the type of the state to find the integer's type and name.
+	integersOf(m.Spec.State, "", 0, func(t reflect.Type, path string, offset uintptr) {
+		if offset != at {
+			return
+		}
+		value := func(state []uint64) any {
+			return reflect.NewAt(t, unsafe.Pointer(&Bytes(state)[offset])).Elem()
+		}
+		text = fmt.Sprintf(`%s goes from %d to %d: use a wider type than %s, a bound, or the tag wrap:"ok"`,
+			strings.TrimPrefix(path, "."), value(from), value(to), t.Kind())
+	})
+	return text
 }

@@ -44,9 +44,9 @@ func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refineme
 
 // Fairness returns a property for each weak fairness condition of the abstract machine.
 //
-// WF(A) demands that A is taken again and again, or is disabled again and again. Fairness assumes that each step of A
-// disables A. Then the first case implies the second, so each property only demands "always eventually A is disabled".
-// Its predicate panics with a *Fault if the assumption is false.
+// The property for an action A is "A is disabled again and again". That equals weak fairness if each step of A disables
+// A, because an action that is taken again and again is then also disabled again and again. The property panics with a
+// *Fault if a step of A leaves A enabled.
 func (r *Refinement) Fairness() (all []Property) {
 	for _, c := range r.Abstract.Conditions() {
 		all = append(all, Property{
@@ -64,16 +64,14 @@ func (r *Refinement) Fairness() (all []Property) {
 // [Refinement.Fairness] assumes that each step of c disables c. disabled checks that too, and panics with a *Fault if
 // c is still enabled after one.
 func (r *Refinement) disabled(c *Condition, s unsafe.Pointer) bool {
-	v := r.views.Get().(*view)
+	v := r.views.Get().(*view) // computes the steps of the abstract spec from the state in v.from
 	r.mapTo(s, v.from)
 	labels, successors := v.stepsOf(c)
 	for i, next := range successors {
 		copy(v.from, next)
 		if again, _ := v.stepsOf(c); again != nil {
-			// The message needs the abstract state for s, which the loop has overwritten. So map s again.
-			start := v.to // an unused buffer
-			r.mapTo(s, start)
-			first, second := r.Abstract.Instance(start, labels[i]), r.Abstract.Instance(next, again[0])
+			r.mapTo(s, v.from) // back to the state before the first step, for the message
+			first, second := r.Abstract.Instance(v.from, labels[i]), r.Abstract.Instance(next, again[0])
 			panic(&Fault{Kind: StaysEnabled, Where: c.Name, What: fmt.Sprintf("%s is enabled after %s", second, first)})
 		}
 	}

@@ -12,8 +12,9 @@ import (
 // others.
 func (w *Worker) Search(t *Tree) iter.Seq[*Visit] {
 	return func(yield func(*Visit) bool) {
-		v := &Visit{Steps: w.Machine.NewBatch(4)}
-		for ; v.At < t.Len(); v.At++ {
+		const initialRoom = 4 // for successors; the batch grows as needed
+		v := &Visit{Steps: w.Machine.NewBatch(initialRoom)}
+		for ; v.At < t.Len(); v.At++ { // t is the queue, and grows in the loop
 			v.State, v.To = t.State(v.At), v.To[:0]
 			v.Within, v.Fault = w.Successors(v.State, v.Steps)
 			for i, by := range v.Steps.Labels {
@@ -102,13 +103,14 @@ func (t *Tree) Add(state []byte, by Label, from int) int {
 		return i
 	}
 	i := t.Len()
-	if i == 1 { // the map is only needed from the second state on
-		t.index = map[string]int{}
-	}
+	// Many trees have only one state. They need no map, because Index compares the first state directly.
 	if i > 0 {
+		if i == 1 {
+			t.index = map[string]int{}
+		}
 		t.index[string(state)] = i
 	}
-	t.states.Next(state, by)
+	t.states.Next(state, by) // appends the copy
 	t.from = append(t.from, from)
 	return i
 }

@@ -80,7 +80,8 @@ func (e *Evaluator) verifyRefuted(b *Behaviour, property int) error {
 	if fault != nil {
 		return fault
 	}
-	if e.Machine.Properties[property].Monitor.Refuted(prefix.States) < 0 { // no prefix refutes it, so only a lasso could
+	refuted := e.Machine.Properties[property].Monitor.Refuted(prefix.States) >= 0
+	if !refuted { // b could still go on and satisfy the property, so as a counterexample it would need a loop
 		return errors.New("it has no loop")
 	}
 	return nil

@@ -26,10 +26,11 @@ func viewsOf(m *Machine) *sync.Pool {
 
 // expand sets v.steps to the steps from v.from. It panics with a *Fault if the spec has one.
 func (v *view) expand() {
-	if string(v.expanded) == string(v.from) { // the steps from a state are checked one after the other
+	// Consecutive calls usually have the same state, since a search checks its steps one after the other.
+	if string(v.expanded) == string(v.from) {
 		return
 	}
-	v.expanded = v.expanded[:0]
+	v.expanded = v.expanded[:0] // after a panic, v.steps must not count as valid
 	v.steps.Truncate(0)
 	if fault := v.Expand(v.from, v.steps); fault != nil {
 		panic(fault)
@@ -70,8 +71,8 @@ func (m *Machine) limitToActions(p *Property) error {
 	if p.Step == nil {
 		return fmt.Errorf("property %s: Of needs a property from EveryStep", p.Name)
 	}
-	// The names in p.Of may have arguments. Collect their actions by name, and their instances by label.
-	actions, only := map[string]bool{}, make([]bool, m.Instances)
+	// A name in p.Of selects all instances of an action, or with arguments only some. Each instance has a label.
+	actions, selectedLabels := map[string]bool{}, make([]bool, m.Instances)
 	for _, name := range p.Of {
 		a, labels, err := m.instancesNamed(name)
 		if err != nil {
@@ -79,7 +80,7 @@ func (m *Machine) limitToActions(p *Property) error {
 		}
 		actions[a.Name] = true
 		for _, l := range labels {
-			only[l] = true
+			selectedLabels[l] = true
 		}
 	}
 	// A view expands states of the machine with only these actions. Workers check steps concurrently, so views come
@@ -90,7 +91,7 @@ func (m *Machine) limitToActions(p *Property) error {
 		v := views.Get().(*view)
 		copy(v.from, unsafe.Slice((*byte)(s), m.StateBytes))
 		copy(v.to, unsafe.Slice((*byte)(t), m.StateBytes))
-		l := v.step(only)
+		l := v.step(selectedLabels)
 		views.Put(v)
 		return l
 	}

@@ -69,8 +69,8 @@ func (m *Machine) NewWorker() *Worker {
 // load copies a state to where the spec's functions read it.
 func (w *Worker) load(state []byte) { copyWords(w.from, Words(state)) }
 
-// Next returns memory for the successor by the current instance. The action copies From
-// to it and changes the copy.
+// Next adds a successor with the label in x.Instance, and returns its memory. The calling action copies x.From there
+// and changes the copy.
 func (x *Expansion) Next() unsafe.Pointer {
 	n := x.count
 	x.labels[n] = *x.Instance // panics if the batch is full: see Worker.Expand
@@ -128,14 +128,14 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	if w.allowOverflow {
 		return nil
 	}
-	// Only a step that changes a word with a large integer, one far from 0 for its type, can overflow. Only such steps
-	// get the slow test of wrapFault.
+	// A step can overflow only if it changes a word with a large integer, one far from 0 for its type. Other steps skip
+	// the slow test of wrapFault. Each n describes the integers in one word of the state.
 	for i := range w.Machine.layout.integers {
 		n := &w.Machine.layout.integers[i]
 		from := words[n.word]
 		for j := first; j < out.Len(); j++ {
 			to := out.words[j*out.stride+n.word]
-			if to != from && n.large(from)|n.large(to) != 0 {
+			if to != from && n.large(from)|n.large(to) != 0 { // it has a large integer before or after the step
 				if fault := w.wrapFault(words, Words(out.State(j)), out.Labels[j]); fault != nil {
 					return fault
 				}
@@ -155,7 +155,8 @@ func (w *Worker) findWriter(state []byte) *Fault {
 		for n := range a.Instances {
 			w.call.begin(CallStep, int(a.First)+n)
 			w.load(state)
-			a.falseConjunct(w.expansion.From, a.argIndices(n)) // only its writes matter
+			// This runs the guard on w.from, the copy of state that load has made. The result does not matter.
+			a.falseConjunct(w.expansion.From, a.argIndices(n))
 			w.call.end()
 			if !equalWords(w.from, Words(state)) {
 				l := a.First + Label(n)
@@ -301,9 +302,10 @@ func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []i
 		copyWords(w.from, state) // the properties read this copy through w.expansion.From
 		for _, n := range properties {
 			w.call.index = uint32(n)
+			// Stop if the predicate P is true for a witness, or false for an invariant.
 			if p := &w.Machine.Properties[n]; p.P(w.expansion.From) == (p.Kind == Witness) {
 				w.call.end()
-				return rest // a witness is true, or an invariant is false
+				return rest
 			}
 		}
 		if !equalWords(w.from, state) { // a property wrote to the state

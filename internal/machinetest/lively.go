@@ -30,12 +30,12 @@ func randomLively(r *rand.Rand) *model.Spec[Random] {
 		spec.Init = append(spec.Init, Random{N: uint16(r.IntN(states))})
 	}
 	names := []string{}
-	k := model.Between[uint16]("k", 0, r.IntN(3))
+	const maxValues = 3 // of the parameter k
+	k := model.Between[uint16]("k", 0, r.IntN(maxValues))
 	strengths := []model.Strength{model.Unfair, model.Weak, model.Strong}
 	for i := range 1 + r.IntN(3) {
-		// The guard and the effect are tables. The effect has an entry for each state and each of up to 3 values of
-		// k.
-		enabled, to := randomSet(density*r.Float64()), make([]uint16, states*3)
+		// The guard looks up the state plus k in a table. The effect has an entry for each state and value of k.
+		enabled, to := randomSet(density*r.Float64()), make([]uint16, states*maxValues)
 		for j := range to {
 			to[j] = uint16(r.IntN(states))
 		}
@@ -43,9 +43,10 @@ func randomLively(r *rand.Rand) *model.Spec[Random] {
 		names = append(names, name)
 		a := model.Act1(name, k,
 			func(s *Random, k uint16) bool { return enabled[(s.N+k)%uint16(states)] },
-			func(s *Random, k uint16) { s.N = to[int(s.N)*3+int(k)] })
+			func(s *Random, k uint16) { s.N = to[int(s.N)*maxValues+int(k)] })
 		// The action is fair as a whole, for each argument, or not at all.
-		switch fair := strengths[r.IntN(3)]; r.IntN(3) {
+		fair := strengths[r.IntN(len(strengths))]
+		switch r.IntN(3) {
 		case 0:
 			a = a.Fair(fair)
 		case 1:
@@ -53,19 +54,7 @@ func randomLively(r *rand.Rand) *model.Spec[Random] {
 		}
 		spec.Actions = append(spec.Actions, a)
 	}
-	// Add up to two conditions for groups of actions. Some name an action with an argument.
-	for i := range max(0, r.IntN(5)-2) {
-		r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
-		if r.IntN(3) == 0 {
-			// Trimming first keeps an earlier round's argument from being added twice.
-			names[0] = strings.TrimSuffix(names[0], "(k=0)") + "(k=0)"
-		}
-		// The condition is weak or strong, covers some of the actions, and applies once or for each value of k.
-		spec.Fairness = append(spec.Fairness, model.Fairness{
-			Name: fmt.Sprint("F", i), Strength: strengths[1+r.IntN(2)],
-			Actions: slices.Clone(names[:1+r.IntN(len(names))]), Per: []string{"", "k"}[r.IntN(2)],
-		})
-	}
+	spec.Fairness = randomGroupFairness(r, names)
 	randomPredicate := func() func(*Random) bool {
 		b := randomSet(r.Float64())
 		return func(s *Random) bool { return b[s.N] }
@@ -75,11 +64,30 @@ func randomLively(r *rand.Rand) *model.Spec[Random] {
 			model.LeadsTo("L"+i, randomPredicate(), randomPredicate()), model.Eventually("E"+i, randomPredicate()),
 			model.EventuallyAlways("S"+i, randomPredicate()), model.AlwaysEventually("R"+i, randomPredicate()))
 	}
-	if r.IntN(4) == 0 {
+	if r.IntN(4) == 0 { // a quarter of the specs have a bound
 		in := randomSet(0.8)
 		spec.Within = func(s *Random) bool { return in[s.N] }
 	}
 	return spec
+}
+
+// randomGroupFairness returns up to two fairness conditions, each for some of the named actions. It shuffles names, and
+// may restrict some of them to the argument k=0.
+func randomGroupFairness(r *rand.Rand, names []string) (all []model.Fairness) {
+	for i := range max(0, r.IntN(5)-2) { // mostly none
+		r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+		if r.IntN(3) == 0 {
+			// Trimming first keeps an earlier round's argument from being added twice.
+			names[0] = strings.TrimSuffix(names[0], "(k=0)") + "(k=0)"
+		}
+		all = append(all, model.Fairness{
+			Name:     fmt.Sprint("F", i),
+			Strength: []model.Strength{model.Weak, model.Strong}[r.IntN(2)],
+			Actions:  slices.Clone(names[:1+r.IntN(len(names))]),
+			Per:      []string{"", "k"}[r.IntN(2)], // one condition in all, or one for each value of k
+		})
+	}
+	return all
 }
 
 // Lively returns a random machine. If properties are given, it has these. It has few strong

@@ -20,10 +20,10 @@ var spare = struct {
 	bytes int
 }{words: map[int][][]uint64{}}
 
-// Only memory of up to keptBytes is kept, and at most mostSpareBytes in total.
+// Limits on the memory that is kept for reuse.
 const (
-	keptBytes      = 1 << 20
-	mostSpareBytes = 1 << 25
+	maxSpareSliceBytes = 1 << 20
+	maxSpareTotalBytes = 1 << 25
 )
 
 // reuse takes a released slice of n words from the spare ones, and returns it zeroed. It returns nil if there is none.
@@ -47,7 +47,7 @@ func keepForReuse(w []uint64) bool {
 	bytes := len(w) * WordBytes
 	spare.Lock()
 	defer spare.Unlock()
-	if bytes > keptBytes || spare.bytes+bytes > mostSpareBytes {
+	if bytes > maxSpareSliceBytes || spare.bytes+bytes > maxSpareTotalBytes {
 		return false
 	}
 	spare.words[len(w)] = append(spare.words[len(w)], w)
@@ -55,7 +55,7 @@ func keepForReuse(w []uint64) bool {
 	return true
 }
 
-// allocate returns zeroed words from the system, or spare ones.
+// allocate returns zeroed words. It reuses a released slice of that length, or else maps memory from the system.
 func allocate(words int) ([]uint64, error) {
 	if words == 0 {
 		return nil, nil // mmap rejects size 0

@@ -30,13 +30,12 @@ type Finder struct {
 // Obstacle describes why an instance is not enabled.
 type Obstacle struct {
 	Reason string // as in [machine.Blocker]
-	// Fields would need the values they have in Enough. It never contains Hidden.
-	Fields []int
-	Enough []byte
+	Fields []int  // the fields of the state that would have to change; never Hidden
+	Enough []byte // a state in which Fields have the values that they need, or nil if none was found
 }
 
-// Values returns the fields of the obstacle with their values in the state that it was found
-// for, and with values that would enable the instance.
+// Values returns the fields that keep the instance disabled in state. Each has its present value, and the value that it
+// would need. Values returns nil if no such values were found.
 func (o *Obstacle) Values(m *machine.Machine, state []byte) (values []describe.Needed) {
 	if o.Enough == nil {
 		return nil
@@ -66,8 +65,8 @@ func NewFinder(m *machine.Machine, state []byte, others [][]byte) *Finder {
 	return o
 }
 
-// run calls search with a copy of o. It returns false if a function of the spec
-// does not return. Then search may still be running, so o gets a new worker.
+// run calls search with a copy of o, and returns false if a function of the spec hangs in it. The abandoned search then
+// still uses the copy and its worker, so o gets a new worker.
 func (o *Finder) run(search func(Finder)) bool {
 	c := *o
 	fault := supervise.Run(o.m, []*machine.Worker{c.eval}, supervise.ExplainTimeout, func() { search(c) })
@@ -144,18 +143,23 @@ func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
 // index. If the index is negative, the whole guard must be true. l is the label of the instance in o.state.
 func (o *Finder) passes(s []byte, l machine.Label, conjunct int) bool {
 	l, exists := o.m.Label(s, o.m.Move(o.state, l)) // the same move can have another label in s
+	if !exists {
+		return false // the move acts on an element of a collection, and s lacks that element
+	}
 	_, blocked, fault := o.eval.Step(s, l)
 	// Any fault counts as a false guard, since Step does not report whether the guard or the effect has caused it.
-	if !exists || fault != nil {
+	if fault != nil {
 		return false
 	}
 	// blocked is the first false conjunct, or nil if the guard is true.
 	return blocked == nil || conjunct >= 0 && blocked.Conjunct > conjunct
 }
 
-// minimize takes a state s in which the guard of an instance passes the given conjunct. It sets as many parts of s as
-// possible to their values in o.state, while the guard still passes. It returns the fields that still differ, and the
-// resulting state. Both are nil if a hidden part must differ.
+// minimize finds the fields of o.state that have to change so that the guard of the instance l passes: it is true up to
+// and including the conjunct with the given index. The guard must pass in s.
+//
+// It resets as many parts of s as possible to their values in o.state, while the guard still passes. It returns the
+// fields that still differ, and the resulting state. Both are nil if a hidden part must differ.
 func (o *Finder) minimize(s []byte, l machine.Label, conjunct int) (fields []int, enough []byte) {
 	trial := slices.Clone(s)
 	for i := range o.parts {

@@ -73,8 +73,8 @@ func cutWord(word string, width int) (head, tail string) {
 	return word[:end], word[end:]
 }
 
-// fittingBytes returns the length of the longest prefix of s that has at most width columns, or else
-// that of its first character.
+// fittingBytes returns the length in bytes of the longest prefix of s that has at most width columns. The prefix
+// includes the first character even if that is too wide, so that wrapping makes progress.
 func fittingBytes(s string, width int) int {
 	end := 0
 	for characters := uniseg.NewGraphemes(s); characters.Next(); {

@@ -76,9 +76,9 @@ func (r *Run) Decide(results []Result) {
 	}
 }
 
-// Settle completes r, which so far lists the properties to decide, with the outcome of a search. It copies all fields
-// of search except Results. Instead, the incomplete results of r take the verdicts of the search (see [Run.Decide]),
-// and those that stay incomplete get a Reason.
+// Settle fills r with the outcome of a search. Before the call, r.Results lists the properties to decide. Settle keeps
+// that list, and copies all other fields from search. Each incomplete result then takes the verdict of the search, or
+// gets a Reason if the search has not decided it either.
 func (r *Run) Settle(search *Run) {
 	obligations := r.Results
 	*r = *search
@@ -95,6 +95,7 @@ func (r *Run) Settle(search *Run) {
 // normally at the violation of another property.
 func (r *Run) explainUndecided(res *Result) {
 	endedEarly := cmp.Or(r.Crash, r.Incomplete) // the reason, or "" if the search ended normally
+	// r.LeftOut lists the properties that the search could not check, each with a reason.
 	leftOut := slices.IndexFunc(r.LeftOut, func(l LeftOut) bool { return l.Property == res.Property })
 	res.Abandoned = endedEarly == "" && r.Has(Failed)
 	switch {
@@ -118,6 +119,7 @@ func (r *Run) LeaveOut(requested []int, why func(property int) LeftOut) {
 			r.LeftOut = append(r.LeftOut, why(p))
 		}
 	}
+	// Start from an incomplete result for each requested property, and copy the verdicts of the search over them.
 	r.Results = NewRun(r.Machine, requested).Results
 	r.Decide(checked)
 }

@@ -85,7 +85,8 @@ type Field struct {
 	Ordered  bool     `json:"ordered,omitempty"` // whether it is a Seq
 }
 
-// Compare returns the elements that only f has, and those that only g has.
+// Compare compares an old value f of a collection with a new one, g. It returns the elements that only f has, and those
+// that only g has. Duplicates count separately, and a result without elements is nil.
 func (f Field) Compare(g Field) (removed, added []string) {
 	rest := slices.Clone(f.Elements)
 	for _, e := range g.Elements {

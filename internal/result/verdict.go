@@ -17,7 +17,8 @@ const (
 	Incomplete  Verdict = "incomplete"
 )
 
-// IfFound returns the verdict for a property to whose [machine.Goal] some behaviour leads.
+// IfFound returns the verdict for a property of the kind k if a search finds a behaviour for it. That behaviour is an
+// example for a witness, and a counterexample for any other kind.
 func IfFound(k machine.Kind) Verdict {
 	if k == machine.Witness {
 		return Reachable
@@ -40,10 +41,9 @@ func New(p *machine.Property, v Verdict) Result {
 	if v == Violated {
 		r.Gap = p.Gap // why the fix leaves it violated, if the spec lists that as known
 	}
-	// Meaning describes what should be true, not what has happened, if a witness is unreachable or if a violated
-	// property has no text for its violation (p.Violated).
-	describesExpectation := v == Unreachable || v == Violated && p.Violated == ""
-	r.Expected = r.Meaning != "" && describesExpectation
+	// r.Expected is set if r.Meaning describes what should be true, although the search has shown the opposite.
+	violationHasNoText := v == Violated && p.Violated == "" // Meaning has fallen back to the property's description
+	r.Expected = r.Meaning != "" && (v == Unreachable || violationHasNoText)
 	return r
 }
 

@@ -56,9 +56,10 @@ func (e *TooLarge) Error() string { return fmt.Sprintf("more than %d %s", e.Limi
 // Build returns the graph of a state space. The error wraps TooLarge if the graph is
 // too large, or a machine.Fault if the spec fails.
 func Build(ctx context.Context, m *machine.Machine, o Options) (*Graph, error) {
-	asked, tree := m.Requested(o.Properties), m.NewTree(m.Init...)
+	properties := m.Requested(o.Properties)
+	tree := m.NewTree(m.Init...) // the search below adds each state that it finds
 	b := &builder{
-		m: m, o: o, evaluator: m.NewEvaluator(asked), agenda: m.Agenda(asked),
+		m: m, o: o, evaluator: m.NewEvaluator(properties), agenda: m.Agenda(properties),
 		groups: map[string]int{}, arcs: map[ends]*Arc{},
 	}
 	for visit := range b.evaluator.Search(tree) {

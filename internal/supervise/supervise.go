@@ -57,10 +57,9 @@ func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, s
 // waitForEndlessCall polls the workers, and returns the first call of the spec that takes longer than the timeout. It
 // returns nil if done is closed first.
 func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <-chan struct{}) *machine.Call {
-	// Poll 16 times per timeout, but at most once per millisecond, unless the timeout is shorter. For a timeout of 0,
-	// the channel is nil and never delivers.
-	tick := time.Tick(min(timeout, max(timeout/16, time.Millisecond)))
-	// By worker: the number of its call at the last poll, and when that number was first seen.
+	interval := max(timeout/16, time.Millisecond) // often enough to be precise, but not so often that it costs time
+	tick := time.Tick(min(interval, timeout))     // never delivers if the timeout is 0, which means no limit
+	// A worker numbers its calls. By worker: the number at the last poll, and when it was first seen.
 	lastNumber, since := make([]uint64, len(workers)), make([]time.Time, len(workers))
 	for {
 		select {

@@ -49,8 +49,9 @@ type run struct{ set, from, to int }
 
 const triesPerStop = 1 << 12 // takes about a millisecond
 
-// NewCanonizer returns a canonizer for the goroutine that uses w. If the machine has no symmetric
-// sets, each state is its own representative.
+// NewCanonizer returns a canonizer for the goroutine that uses w, with all its scratch space. A canonizer maps the
+// states that differ only by a renaming to one of them, their representative. If the machine has no symmetric sets,
+// each state is its own representative.
 func NewCanonizer(w *machine.Worker) *Canonizer {
 	const wordBytes = 8
 	m := w.Machine
@@ -90,11 +91,11 @@ func (c *Canonizer) exchange(set, i, j int, words []uint64) {
 	c.rename(set, words)
 }
 
-// canonize replaces a state by its representative. It sorts the members by key, and then tries all orders of members
-// with equal keys, to find the smallest state. If it is stopped, it returns false and leaves an arbitrary renaming.
+// canonize replaces a state by its representative: the one renaming of the state that a search stores.
 //
-// The representative is the one renaming of the state that a search stores. A key describes a member's role in the
-// state without using names.
+// Each member of a symmetric set gets a key, which describes its role in the state without using names. canonize sorts
+// the members by key, and then tries all orders of members with equal keys, to find the smallest state. If it is
+// stopped, it returns false and leaves an arbitrary renaming.
 func (c *Canonizer) canonize(words []uint64) bool {
 	if c.sortKeys == nil {
 		c.sortKeys = newSortKeys(c)
@@ -137,8 +138,8 @@ func (c *Canonizer) sort(set int, words []uint64) {
 	c.rename(set, words)
 }
 
-// findRuns sets c.runs to the ranges of members with equal keys whose order matters: exchanging some of them changes
-// the state.
+// findRuns finds the ties that sorting the members of each symmetric set by their keys has left. It sets c.runs to the
+// ranges of members with equal keys, but omits a range if every order of its members gives the same state.
 func (c *Canonizer) findRuns(words []uint64) {
 	c.runs = c.runs[:0]
 	for set := range c.sets {
@@ -293,9 +294,10 @@ func (c *Canonizer) Rename(state []byte, number uint64) *machine.Fault {
 	})
 }
 
-// rotate renames each of the first n members of a set to the next one, and the last of them to the first.
+// rotate renames each of the first n members of a set to the next one, and the last of them to the first. It returns
+// a fault if the code of the spec panics.
 func (c *Canonizer) rotate(state []byte, set, n int) *machine.Fault {
-	to := &c.renamingOf[set]
+	to := &c.renamingOf[set] // the new name of each member, which c.rename applies
 	*to = identity
 	for i := range n {
 		to[i] = uint8((i + 1) % n)

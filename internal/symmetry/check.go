@@ -76,17 +76,17 @@ func (c *Canonizer) Verify(state []byte, properties []int, most uint64) (states 
 	}
 	// Representatives are compared only for this many states of the orbit, since finding one can take as long as
 	// enumerating the orbit. That is safe: different representatives in one orbit only make the search larger.
-	const canonized = 24
+	const maxCanonized = 24
 	x := comparison{Canonizer: c, properties: properties}
 	// The tree serves as a queue without duplicates. compareWithImages adds to it.
 	orbit := c.m.NewTree(state)
 	for at := 0; at < orbit.Len() && uint64(at) <= most; at++ {
-		// stop expects the number of orders that Canonize has tried, and there are none here.
+		// c.stop cancels long work. Its argument is the progress of Canonize, which is not running here.
 		const ordersTried = 0
 		if c.stop != nil && c.stop(ordersTried) {
 			return uint64(at), Stopped
 		}
-		x.state, x.skipRepresentatives = orbit.State(at), at >= canonized
+		x.state, x.skipRepresentatives = orbit.State(at), at >= maxCanonized
 		visited := uint64(at + 1)
 		if fault := x.expand(); fault != nil {
 			return visited, fault
@@ -134,16 +134,16 @@ func (c *Canonizer) checkRotationsOf(set int, state []byte, property int) *machi
 	return nil
 }
 
-// compareWithImages compares the state, which has the position at in an orbit (the list of all its renamings), with the
-// results of a few basic renamings of each set. It adds these images to the orbit. Repeating the basic renamings, the
-// generators, reaches the whole orbit.
+// compareWithImages compares x.state with its images under a few basic renamings, the generators. It adds the images to
+// orbit, which collects all renamings of a state; x.state has the position at in it. Calling compareWithImages for each
+// state in orbit completes the orbit, since every renaming is a sequence of generators.
 func (x *comparison) compareWithImages(orbit *machine.Tree, at int) *machine.Fault {
 	for set, symmetric := range x.sets {
 		// The generators are two rotations: of the first two members, which exchanges them, and of all. With at most
 		// two members they are the same, and Compact drops one.
 		for _, length := range slices.Compact([]int{min(2, symmetric.Members), symmetric.Members}) {
 			fault := x.compare(func(state []byte) *machine.Fault { return x.rotate(state, set, length) })
-			if fault == Stopped { // all canonizers share this one, so it must not be changed
+			if fault == Stopped { // a shared sentinel, whose field Set must not be written
 				return fault
 			}
 			if fault != nil {
@@ -163,8 +163,9 @@ func (x *comparison) numbered(number uint64) func(state []byte) *machine.Fault {
 	return func(state []byte) *machine.Fault { return x.Rename(state, number) }
 }
 
-// blameSet finds the symmetric set that causes a fault in the renaming with the given number. It renames one set
-// after the other, and returns the first fault that occurs, with the name of that set in Fault.Set.
+// blameSet finds the symmetric set that causes a fault. The fault has occurred in the renaming with the given number,
+// which permutes all sets at once. blameSet repeats it one set at a time, and returns the first fault that occurs, with
+// the name of that set in Fault.Set.
 //
 // The number has one digit for each set, lowest first. The base of a digit is the number of renamings of that set.
 func (x *comparison) blameSet(number uint64, fault *machine.Fault) *machine.Fault {
@@ -216,23 +217,23 @@ const (
 	ownRepresentative = iota
 	renamedState      // the one that was compared last
 	otherRepresentative
-	positions // their number
+	stateBuffers // their number
 )
 
-// expand prepares the comparisons of x.state: it computes whether the state is within the bound, its steps, and its
-// representative.
+// expand prepares the comparison of x.state with its renamings. It computes whether the state is within the bound
+// (Spec.Within), its steps, and its representative: the one state that a search stores for all its renamings.
 func (x *comparison) expand() (fault *machine.Fault) {
 	if x.steps == nil {
 		const steps = 16 // batches grow if there are more
 		x.steps, x.renamedSteps, x.otherSteps = x.m.NewBatch(steps), x.m.NewBatch(steps), x.m.NewBatch(steps)
-		x.states = x.m.NewBatch(positions)
+		x.states = x.m.NewBatch(stateBuffers)
 		x.seed = maphash.MakeSeed()
 	}
 	x.steps.Truncate(0)
 	x.states.Truncate(0)
 	// x.states has one buffer for each of: the state's representative, a renaming, and the renaming's representative.
 	// All begin as copies of the state.
-	for range positions {
+	for range stateBuffers {
 		x.states.Append(x.state)
 	}
 	x.within, fault = x.worker.Within(x.state)
@@ -261,15 +262,13 @@ func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.
 	if fault != nil {
 		return fault
 	}
-	// Only states within the bound have steps.
-	if within && x.within {
+	if within != x.within { // the bound treats members differently
+		return x.asymmetryFault(&machine.Call{Kind: machine.CallWithin})
+	}
+	if within { // only states within the bound have steps
 		if fault := x.compareSteps(other, rename); fault != nil {
 			return fault
 		}
-	}
-	if within != x.within {
-		// The bound treats members differently.
-		return x.asymmetryFault(&machine.Call{Kind: machine.CallWithin})
 	}
 	return x.compareProperties(other)
 }
@@ -351,8 +350,8 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 	// Find the action that differs. Labels change in a renaming, so steps are compared as sets of successors. There may
 	// be no such action: the sums also differ if a successor only occurs more often, which is harmless.
 	for action := range x.m.Actions {
-		const ignoreNothing = ""
-		if !x.sameSuccessors(action, ignoreNothing) {
+		const ignoredVariable = "" // compare whole states
+		if !x.sameSuccessors(action, ignoredVariable) {
 			a := &x.m.Actions[action]
 			return &machine.Fault{
 				Kind: machine.Asymmetric, Where: "action " + a.Name, Call: &machine.Call{Label: a.First}, What: x.diagnose(action),
@@ -392,10 +391,10 @@ func (x *comparison) variableOf(field int) string {
 }
 
 // diagnose returns the likely reasons why an action is not symmetric: renaming the members before the action gives
-// other states than renaming them after it. A state variable is a suspect if the difference vanishes without it. If
+// other states than renaming them after it. A state variable is a suspect if these states differ only in it. If
 // renaming never changes a suspect, the spec has probably forgotten to rename it.
 func (x *comparison) diagnose(action int) string {
-	var suspects []string        // variables apart from which the successors are the same
+	var suspects []string
 	renamed := map[string]bool{} // variables that the renaming changes in some successor
 	for j := range x.m.Fields {
 		variable := x.variableOf(j)

@@ -56,9 +56,9 @@ const (
 	maxElements = 1 << 14 // remembered for each container
 )
 
-// newSortKeys prepares the keys by which the members of symmetric sets are sorted. The key of a member is a sum of
-// weights, which are hashes of its role in each part of a state. A part is an element of a container (Seq, Bag,
-// Optional), or a bit outside the containers. newSortKeys finds the containers, and computes the weights of the bits.
+// newSortKeys prepares the keys by which the members of symmetric sets are sorted. It divides a state into atoms: the
+// elements of its containers (Seq, Bag, Optional), and the bits outside them. Each atom of a state adds a weight to the
+// key of a member. The weights of the bits depend only on the spec, so newSortKeys computes them in advance.
 func newSortKeys(c *Canonizer) *sortKeys {
 	stateWords := len(c.work)
 	k := &sortKeys{
@@ -75,7 +75,7 @@ func newSortKeys(c *Canonizer) *sortKeys {
 	k.add(c.m.Spec.State, "state", offset)
 	for bit := range k.ofBit {
 		if k.fields[bit/8] != "" {
-			k.ofBit[bit] = k.weights(atom{index: bit})
+			k.ofBit[bit] = k.weights(atom{index: bit}) // nil if the bit does not distinguish members
 		}
 		if k.ofBit[bit] != nil {
 			k.weightedBits[bit/64] |= 1 << (bit % 64)
@@ -84,23 +84,20 @@ func newSortKeys(c *Canonizer) *sortKeys {
 	return k
 }
 
-// add records the layout of a part of the state, given its type, its name and its offset in bytes. It adds containers
-// to k.containers, and the bytes of other fields to k.ones and k.fields.
+// add records the layout of a part of the state, given its type, its name and its offset in bytes.
 //
-// Sort keys order the members of a symmetric set by what the state says about them. A container is a Seq, Bag or
-// Optional; its elements contribute to keys as wholes, while other fields do so bit by bit.
+// Sort keys order the members of a symmetric set by what the state contains about them. The elements of a container (a
+// Seq, Bag or Optional) contribute to the keys as wholes, and all other fields bit by bit.
 func (k *sortKeys) add(t reflect.Type, field string, offset int) {
-	// An earlier attempt at the search has found that this field gives wrong keys.
-	ignored := slices.Contains(k.canonizer.m.IgnoredKeys, field)
-	isSeq := machine.CollectionOf(t) == machine.Seq // also the inside of a Bag
+	isSeq := machine.CollectionOf(t) == machine.Seq // a Bag is a struct around a Seq
 	switch {
 	case isSeq, machine.IsOptional(t):
 		data := t.Field(1) // field 0 is the number of elements
-		if isSeq {
-			// The data of a Seq is an array of elements, while that of an Optional is the element itself.
-			data.Type = data.Type.Elem()
+		element := data.Type
+		if isSeq { // its data is an array, while that of an Optional is a single element
+			element = element.Elem()
 		}
-		if size := int(data.Type.Size()); size > 0 && !ignored {
+		if size := int(element.Size()); size > 0 && !k.ignores(field) {
 			k.containers = append(k.containers, container{
 				field: field, countOffset: offset, dataOffset: offset + int(data.Offset), elementBytes: size,
 				weightsOf: map[string][]weight{},
@@ -115,18 +112,31 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 			k.add(t.Elem(), field, offset+i*int(t.Elem().Size()))
 		}
 	default:
-		// An integer that names a member gives no keys: 0 is both a member and the empty field. It is recognized by its
-		// type, if that is a named one (with a PkgPath) rather than a plain integer.
-		hasThisType := func(set machine.Symmetry) bool { return set.Member == t }
-		identifier := t.PkgPath() != "" && slices.ContainsFunc(k.canonizer.sets, hasThisType)
-		for i := range int(t.Size()) {
-			// k.ones marks all bytes outside containers, and k.fields only those that give keys.
-			machine.Bytes(k.ones)[offset+i] = 1
-			if !ignored && !identifier {
-				k.fields[offset+i] = field
-			}
+		k.addScalar(t, field, offset)
+	}
+}
+
+// addScalar records a number or bool outside any container, given its type, its name and its offset in bytes. It marks
+// each of its bytes with a 1 in k.ones. If the value contributes to the keys, it also stores the name in k.fields.
+func (k *sortKeys) addScalar(t reflect.Type, field string, offset int) {
+	// A field that holds a member of a symmetric set does not contribute. Keys are computed from the bits that are 1,
+	// so the member 0 would look like a field that is not set. Only a named type shows that a field holds a member,
+	// since a plain integer may hold anything.
+	isNamed := t.PkgPath() != ""
+	hasThisType := func(set machine.Symmetry) bool { return set.Member == t }
+	holdsMember := isNamed && slices.ContainsFunc(k.canonizer.sets, hasThisType)
+	contributes := !holdsMember && !k.ignores(field)
+	for i := range int(t.Size()) {
+		machine.Bytes(k.ones)[offset+i] = 1
+		if contributes {
+			k.fields[offset+i] = field
 		}
 	}
+}
+
+// ignores reports whether an earlier attempt at the search has found that the field gives wrong keys.
+func (k *sortKeys) ignores(field string) bool {
+	return slices.Contains(k.canonizer.m.IgnoredKeys, field)
 }
 
 // misleading returns the fields that give wrong sort keys. Renaming a state should only permute the keys of its
@@ -156,15 +166,15 @@ func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 	return fields
 }
 
-// keysIn returns the sort keys that one field of a state contributes, sorted within each set. It computes them from a
-// copy of the state in which all other fields are 0 or empty.
-func (k *sortKeys) keysIn(field string, words []uint64) [][machine.MaxMembers]uint64 {
-	only := slices.Clone(words)
-	for i, f := range k.fields {
-		// k.ones has a 1 in each byte of the fields that are not a Seq, Bag or Optional.
-		outsideContainers := machine.Bytes(k.ones)[i] == 1
-		if f != field && outsideContainers {
-			machine.Bytes(only)[i] = 0
+// keysIn returns the sort keys that one field of a state contributes: for each symmetric set, the keys of its members
+// in ascending order. It computes them from a copy of the state in which all other fields are 0 or empty.
+func (k *sortKeys) keysIn(field string, state []uint64) [][machine.MaxMembers]uint64 {
+	only := slices.Clone(state)
+	// Clear the other fields: first the plain ones, byte by byte, and then the containers (Seq, Bag and Optional).
+	for offset, owner := range k.fields {
+		isPlain := machine.Bytes(k.ones)[offset] == 1
+		if isPlain && owner != field {
+			machine.Bytes(only)[offset] = 0
 		}
 	}
 	for _, container := range k.containers {
@@ -251,7 +261,7 @@ func (k *sortKeys) weights(a atom) (all []weight) {
 // mostCommon returns the smallest of the most frequent values.
 func mostCommon(values []uint64) (common uint64) {
 	count := map[uint64]int{}
-	for _, v := range slices.Sorted(slices.Values(values)) {
+	for _, v := range slices.Sorted(slices.Values(values)) { // ascending, so that the smaller value wins a tie
 		count[v]++
 		if count[v] > count[common] {
 			common = v
@@ -344,8 +354,8 @@ func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b at
 	return k.renamedBit(a, set)
 }
 
-// renamedElement applies the current renaming of a symmetric set to a, an element of a container (a Seq, Bag or
-// Optional), and returns the result b. In both atoms, index identifies the container and element has the bytes.
+// renamedElement returns what a becomes under the current renaming of a symmetric set. Both a and b are elements of a
+// container (a Seq, Bag or Optional): their field index identifies the container, and element has their bytes.
 //
 // The spec's renaming function works only on whole states, so this renames a state that has only this element. ok is
 // false unless the result has exactly one element.

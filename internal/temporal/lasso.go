@@ -132,9 +132,11 @@ func (n *needs) add(f *Formula, state int) {
 		return
 	}
 	n.done[need{f, state}] = true
-	first := min(state, n.b.Loop) // the states from this one on occur now or later, since the loop repeats
+	// first is the lowest index of a state that occurs now or later. Inside the loop, all states of the loop do.
+	first := min(state, n.b.Loop)
 	if g := f.recurs(); g != nil {
-		f, first = f.parts[0], n.b.Loop // for []<>g, treat <>g: one state of the loop with g is enough
+		// f is []<>g. One state of the loop with g makes it true, so continue with <>g on the loop alone.
+		f, first = f.parts[0], n.b.Loop
 	}
 	switch f.op {
 	case now, notNow:

@@ -67,7 +67,7 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 		m.Initially = !m.violation.ignoresPrefix()
 	}
 	c := &compiler{m: m, duty: map[string]int{}, index: map[*Formula]int{}}
-	c.name(m.violation) // collects the predicates and the duties
+	c.register(m.violation) // collects the predicates and the duties
 	if n := len(m.Predicates); n > maxPredicates {
 		return nil, fmt.Errorf("the formula has %d predicates, more than %d; "+
 			"split it into several properties, or use the result of Now again", n, maxPredicates)
@@ -81,12 +81,13 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 		m.premise = append(m.premise, c.premise(m.violation, v))
 		m.begin = append(m.begin, c.states(c.satisfy(m.violation, v)))
 	}
-	// Expanding a state of the monitor may add more to c.known.
+	// c.known has the states of the monitor found so far. Expanding one adds its transitions, and may find more.
 	for i := 0; i < len(c.known) && len(c.known) <= maxStates; i++ {
 		c.expand(c.known[i])
 	}
-	// With the empty set of duties, f is violated whatever follows. Lost is -1 if there is no such state.
-	m.Lost = slices.Index(c.known, 0)
+	// In the state without duties, f is violated whatever follows. Lost is -1 if there is no such state.
+	const noDuties duties = 0
+	m.Lost = slices.Index(c.known, noDuties)
 	if len(c.known) > maxStates {
 		return nil, errTooComplicated
 	}
@@ -125,7 +126,7 @@ type compiler struct {
 	m       *Monitor
 	duties  []*Formula       // the parts of the form []g or <>g, which may remain to be satisfied later
 	index   map[*Formula]int // in duties
-	duty    map[string]int   // index in duties by name
+	duty    map[string]int   // index in duties, by the text that register returns
 	promise []int            // by duty: the index of its promise, or noPromise
 	known   []duties         // the states of the monitor
 }
@@ -136,11 +137,11 @@ const noPromise = -1
 // duties is a set of formulas, by their indices in compiler.duties.
 type duties uint32
 
-// name returns a text that is the same for equal formulas. On the way, it adds the predicates of f to the monitor
-// and its parts of the form []g and <>g to c.duties, each once.
+// register adds the predicates of f to the monitor, and the duties of f to c.duties, each once. A duty is a part of the
+// form []g or <>g: it may remain to be satisfied in later states.
 //
-// These parts are called duties, since they may remain to be satisfied in later states.
-func (c *compiler) name(f *Formula) string {
+// It returns a text that is the same for equal formulas, by which it recognises a duty that occurs twice.
+func (c *compiler) register(f *Formula) string {
 	if f.predicate != nil { // a predicate or its negation
 		i, ok := c.m.predicateIndex[f.predicate]
 		if !ok {
@@ -156,7 +157,7 @@ func (c *compiler) name(f *Formula) string {
 		text, parts = "recurs(", []*Formula{g}
 	}
 	for _, part := range parts {
-		text += c.name(part) + ","
+		text += c.register(part) + ","
 	}
 	text += ")"
 	if f.op == and || f.op == or {
@@ -218,26 +219,31 @@ func (c *compiler) holds(f *Formula, at Values) bool {
 	case or:
 		return c.holds(f.parts[0], at) || c.holds(f.parts[1], at)
 	}
-	// What remains is a predicate (now) or its negation (notNow).
-	return at.Has(c.m.predicateIndex[f.predicate]) == (f.op == now)
+	value := at.Has(c.m.predicateIndex[f.predicate])
+	if f.op == now { // the predicate itself
+		return value
+	}
+	return !value // notNow, its negation
 }
 
-// premise computes Monitor.Premise for a part f of the violation. A premise is an operand of "and" that depends
-// only on the first state, while the other operand is temporal: p in p /\ []~q. It returns false if f needs a
-// premise that is false for the given values.
+// premise reports whether the premises of f hold in a state with the given values. A premise is a condition on the
+// first state that is joined by "and" to a temporal formula. For example, the violation of "p leads to q" is
+// p /\ []~q, and its premise is p. A property whose premise never holds is vacuous.
 func (c *compiler) premise(f *Formula, at Values) bool {
 	switch f.op {
 	case and:
-		for i, part := range f.parts {
-			if other := f.parts[1-i]; !part.temporal() && other.temporal() && !c.holds(part, at) {
-				return false
-			}
+		left, right := f.parts[0], f.parts[1]
+		switch {
+		case !left.temporal() && right.temporal() && !c.holds(left, at):
+			return false // left is a premise, and it is false
+		case !right.temporal() && left.temporal() && !c.holds(right, at):
+			return false
 		}
-		return c.premise(f.parts[0], at) && c.premise(f.parts[1], at)
+		return c.premise(left, at) && c.premise(right, at)
 	case or:
 		return c.premise(f.parts[0], at) || c.premise(f.parts[1], at)
 	}
-	return true
+	return true // f has no premise
 }
 
 // both returns the ways to satisfy two formulas together. a and b list the alternatives for each formula, and an
@@ -281,28 +287,40 @@ func (c *compiler) states(sets []duties) (states uint32) {
 	return states
 }
 
-// expand appends the rows of one state of the monitor to its tables. For all values of the predicates, they have
-// the next states and the promises that are not kept.
-//
-// A state is a set of duties: formulas that the rest of the behaviour must satisfy. A duty <>g or []<>g has a promise,
-// which must be kept again and again, so that g is not put off forever.
+// expand adds one state of the monitor, an automaton, to its transition tables c.m.next and c.m.broken. Each table gets
+// a row with one entry for each combination of values of the predicates.
 func (c *compiler) expand(state duties) {
 	var next, broken []uint32
 	for v := range c.m.allValues() {
-		// The list sets has the alternatives for the next duties, at first only the empty set. The mask unkept has a
-		// bit for each promise.
-		sets, unkept := []duties{0}, uint32(0)
-		for rest := state; rest != 0; rest &= rest - 1 { // for each duty
-			i := bits.TrailingZeros32(uint32(rest))
-			f := c.duties[i]
-			sets = both(sets, c.satisfy(f, v))
-			// The promise of <>g is not kept while that duty is open. That of []<>g is not kept where g is false.
-			g := f.recurs() // nil unless f is []<>g
-			if c.promise[i] != noPromise && (g == nil || len(c.satisfy(g, v)) == 0) {
-				unkept |= 1 << c.promise[i]
-			}
-		}
-		next, broken = append(next, c.states(sets)), append(broken, unkept)
+		successors, unkept := c.transition(state, v)
+		next = append(next, c.states(successors)) // as a bit set of state numbers
+		broken = append(broken, unkept)
 	}
 	c.m.next, c.m.broken = append(c.m.next, next), append(c.m.broken, broken)
+}
+
+// transition returns the states that can follow a state of the monitor if the predicates have the values v. It also
+// returns a bit for each promise that this transition does not keep.
+//
+// A state is a set of duties: formulas that the rest of the behaviour must satisfy. A monitor could put off the g of a
+// duty <>g or []<>g forever. So such a duty has a promise (a Büchi acceptance condition), and the monitor accepts only
+// behaviours that keep each promise infinitely often.
+func (c *compiler) transition(state duties, v Values) (successors []duties, unkept uint32) {
+	successors = []duties{0}                         // one successor, without duties so far
+	for rest := state; rest != 0; rest &= rest - 1 { // for each duty
+		i := bits.TrailingZeros32(uint32(rest))
+		duty := c.duties[i]
+		// Each way to satisfy the duty leaves some duties for later. Combine each way with each successor.
+		successors = both(successors, c.satisfy(duty, v))
+		if c.promise[i] == noPromise {
+			continue
+		}
+		// The promise of []<>g is kept where g is true. That of <>g is never kept while the duty is still in the state.
+		g := duty.recurs() // nil unless duty is []<>g
+		kept := g != nil && len(c.satisfy(g, v)) > 0
+		if !kept {
+			unkept |= 1 << c.promise[i]
+		}
+	}
+	return successors, unkept
 }

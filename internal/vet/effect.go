@@ -149,14 +149,15 @@ func outline(m *machine.Machine) string {
 	return text
 }
 
-// equal reports whether two machines had the same results in a state. It compares the actions of the steps, because
-// their labels depend on the settings.
+// equal reports whether a spec gave the same results in one state under two different settings. The settings change how
+// steps are numbered (their labels), so it compares only the action and the successor of each step.
 func (e *evaluation) equal(o *evaluation) bool {
 	sameAction := func(a, b machine.Label) bool { return e.m.ActionOf(a) == o.m.ActionOf(b) }
 	sameFault := func(f, g *machine.Fault) bool { return f.Kind == g.Kind && f.Where == g.Where && f.What == g.What }
-	return e.within == o.within && e.terminal == o.terminal &&
-		slices.Equal(e.propertyValues, o.propertyValues) &&
-		slices.Equal(e.steps.Words(), o.steps.Words()) &&
+	samePredicates := e.within == o.within && e.terminal == o.terminal &&
+		slices.Equal(e.propertyValues, o.propertyValues)
+	sameSuccessors := slices.Equal(e.steps.Words(), o.steps.Words())
+	return samePredicates && sameSuccessors &&
 		slices.EqualFunc(e.steps.Labels, o.steps.Labels, sameAction) &&
 		slices.EqualFunc(e.faults, o.faults, sameFault)
 }
@@ -168,7 +169,7 @@ func Values(m *machine.Machine, i int) []string {
 	all := []string{s.Default}
 	others := r.Values
 	if others == nil {
-		def, _ := strconv.Atoi(s.Default)
+		def, _ := strconv.Atoi(s.Default) // a setting without listed values is an integer
 		for _, n := range []int{r.Min, r.Min + 1, def - 1, def + 1, r.Max} {
 			if r.Min <= n && n <= r.Max {
 				others = append(others, strconv.Itoa(n))

@@ -20,13 +20,15 @@ func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
 		a := &m.Actions[action]
 		for n, domain := range a.Params {
 			p := parameter{a.Name, n}
-			if len(domain.Values) <= 1 || a.IsElement(n) || v.matters[p] {
-				continue // there is no other fixed value, or the answer is known
+			// A parameter that ranges over the elements of a collection in the state has no fixed values to compare.
+			hasAlternatives := len(domain.Values) > 1 && !a.IsElement(n)
+			if !hasAlternatives || v.matters[p] {
+				continue
 			}
-			// If each value does the same as the next one, all do.
+			// Compare only with the next value, cyclically: if all neighbours have the same effect, all values do.
 			nextArgs := args
 			nextArgs[n] = (args[n] + 1) % len(domain.Values)
-			j, enabled := slices.BinarySearch(steps.Labels, a.Label(nextArgs))
+			j, enabled := slices.BinarySearch(steps.Labels, a.Label(nextArgs)) // the steps are sorted by label
 			v.matters[p] = !enabled || !slices.Equal(steps.State(i), steps.State(j))
 		}
 	}
@@ -36,11 +38,10 @@ func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
 // in a complete search of a small scenario.
 func (v *vetting) unusedParameters() {
 	for p := range v.matters {
-		// The search sets v.matters[p] if it finds a difference. a is the action of p, or nil if no search was complete.
-		a := v.searchForEffect(p)
+		a := v.searchForEffect(p) // the action of p; the search sets v.matters[p] if it finds a difference
 		switch {
 		case v.matters[p] || v.ctx.Err() != nil: // nothing to report
-		case a == nil:
+		case a == nil: // no search was complete
 			v.incomplete("parameters of action %s were not checked: all scenarios have more than %d states; add a smaller one",
 				p.action, trialStates)
 		default:

@@ -111,12 +111,7 @@ func (x *sampler) check(s []byte) *machine.Batch {
 			x.checkDrawing(s, e.steps.State(i), l)
 		}
 	}
-	// Test that renaming the members of symmetric sets changes neither steps nor safety properties, with a random
-	// renaming. The result symmetry.Stopped is no fault: there were too many orders of the members to try.
-	const renamings = 1
-	if f := x.canonizer.Check(s, x.safety, renamings, x.random); f != nil && f != symmetry.Stopped {
-		x.fault(x.m, *f, "")
-	}
+	x.checkSymmetry(s)
 	// Note which parameters affect the steps, for the report of unused ones.
 	x.compareArguments(x.m, e.steps)
 	if x.random.IntN(4) == 0 { // keep a quarter of the evaluations, to repeat them at the end
@@ -126,19 +121,31 @@ func (x *sampler) check(s []byte) *machine.Batch {
 	return e.steps
 }
 
+// checkSymmetry tests that a random renaming of the members of symmetric sets changes neither the steps from the state
+// s nor the safety properties.
+func (x *sampler) checkSymmetry(s []byte) {
+	const renamings = 1
+	f := x.canonizer.Check(s, x.safety, renamings, x.random)
+	if f != nil && f != symmetry.Stopped { // Stopped is no fault: there were too many orders of the members to try
+		x.fault(x.m, *f, "")
+	}
+}
+
 // repeat evaluates the state of an earlier evaluation again, and reports whether the steps and the values of the
 // properties are the same. It records a difference as a finding: the spec is not deterministic.
 func (x *sampler) repeat(was *evaluation) bool {
 	is := x.second.evaluate(was.state)
-	if l, differs := machine.FirstDifference(was.steps, 0, is.steps); differs {
+	const fromFirstStep = 0
+	if l, differs := machine.FirstDifference(was.steps, fromFirstStep, is.steps); differs {
 		x.reportNondeterministic(l)
 		return false
 	}
 	for p := range is.propertyValues {
 		if is.propertyValues[p] != was.propertyValues[p] {
-			const noSuffix = ""
 			call := &machine.Call{Kind: machine.CallProperty, Property: p}
-			x.fault(x.m, *x.m.FaultIn(call, machine.Nondeterministic, "it was true and false of one state"), noSuffix)
+			fault := x.m.FaultIn(call, machine.Nondeterministic, "it was true and false of one state")
+			const noExtraText = ""
+			x.fault(x.m, *fault, noExtraText)
 		}
 	}
 	return slices.Equal(is.propertyValues, was.propertyValues)
@@ -155,9 +162,9 @@ func (x *sampler) checkParameterTexts() {
 	for i := range x.m.Actions {
 		a := &x.m.Actions[i]
 		for _, d := range a.Params {
-			for _, v := range d.Values {
-				if panicked(v) {
-					x.fail(a.Location(), "action %s: parameter %s: its String method panics: %s", a.Name, d.Name, v)
+			for _, text := range d.Values { // as printed by package fmt, which turns a panic into text
+				if showsPanic(text) {
+					x.fail(a.Location(), "action %s: parameter %s: its String method panics: %s", a.Name, d.Name, text)
 				}
 			}
 		}
@@ -183,15 +190,15 @@ func (x *sampler) checkDrawing(s, t []byte, l machine.Label) {
 		}
 	}
 	for _, f := range step.Fields {
-		if panicked(f.Value) {
+		if showsPanic(f.Value) {
 			x.fail(catalog.Location(x.entry), "field %s: its String method panics: %s", f.Name, f.Value)
 		}
 	}
 }
 
-// panicked reports whether package fmt printed a panic of a String method, as its documentation
+// showsPanic reports whether package fmt printed a panic of a String method, as its documentation
 // describes.
-func panicked(text string) bool { return strings.Contains(text, "(PANIC=") }
+func showsPanic(text string) bool { return strings.Contains(text, "(PANIC=") }
 
 // evaluation has the results of all functions of a spec in one state.
 type evaluation struct {
@@ -238,10 +245,10 @@ func (e *evaluation) evaluate(s []byte) *evaluation {
 		// For a step invariant, fold the steps that violate it into a polynomial hash with the base 31. The value is
 		// only compared with that of another evaluation.
 		for i := range e.steps.Len() {
-			found, fault := w.CheckStep(s, e.steps.State(i), []int{p})
+			violatedProperty, fault := w.CheckStep(s, e.steps.State(i), []int{p}) // negative if there is none
 			note(fault)
 			e.propertyValues[p] *= 31
-			if violated := found >= 0; violated {
+			if violatedProperty >= 0 {
 				e.propertyValues[p]++
 			}
 		}

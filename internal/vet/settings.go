@@ -74,9 +74,9 @@ func (v *vetting) unusedSettings() {
 	}
 }
 
-// variants yields configurations in which the i-th setting may have an effect: all trials, and
-// the default scenarios with another value of one more setting, since many settings only matter
-// together.
+// variants yields configurations in which to look for an effect of the i-th setting. First come the trials: the
+// configurations that the spec names. Many settings only matter together with another one, so variants then yields each
+// default scenario with one setting other than the i-th changed.
 func (v *vetting) variants(i int) iter.Seq[machine.Selection] {
 	return func(yield func(machine.Selection) bool) {
 		for _, t := range v.trials {

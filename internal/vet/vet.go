@@ -102,31 +102,36 @@ func (v *vetting) run() {
 	v.build() // creates the machines that the other checks need
 	v.claims()
 	// The searches come before the samples, because they notice calls that do not return.
-	checks := []func(){v.searches, v.samples}
+	v.searches()
+	// A fault of the spec does not skip the samples: a search stops at its first fault, and they can find more.
+	if why := v.whyInterrupted(); why != "" {
+		v.incomplete("%s", why)
+		return
+	}
+	checks := []func(){v.samples}
 	if v.opts.Settings {
 		checks = append(checks, v.settingFaults, v.unusedParameters, v.unusedSettings)
 	}
-	for i, check := range checks {
+	for _, check := range checks {
 		check()
-		// After a fault of the spec, skip the remaining checks. But the samples (check 1) still run: a search stops at
-		// its first fault, and they can find more.
-		skipIfFaulty := i > 0
-		if why := v.whySkip(skipIfFaulty); why != "" {
+		why := v.whyInterrupted()
+		if why == "" && v.faulty {
+			why = "other checks were skipped: the spec is at fault"
+		}
+		if why != "" {
 			v.incomplete("%s", why)
 			return
 		}
 	}
 }
 
-// whySkip returns why the remaining checks are skipped, or "" if they can run.
-func (v *vetting) whySkip(skipIfFaulty bool) string {
+// whyInterrupted returns why no further check can run, or "" if one can.
+func (v *vetting) whyInterrupted() string {
 	switch {
 	case v.result.Hangs:
 		return "other checks were skipped: a step does not return"
 	case v.ctx.Err() != nil:
 		return fmt.Sprintf("%v, so other checks were skipped", context.Cause(v.ctx))
-	case v.faulty && skipIfFaulty:
-		return "other checks were skipped: the spec is at fault"
 	}
 	return ""
 }
@@ -158,8 +163,9 @@ func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
 		}
 	}
 	found := Finding{Location: at, Text: f.Error() + suffix}
-	v.found[found], v.faulty = true, true
-	if f.Kind == machine.Nondeterministic {
+	v.found[found] = true
+	v.faulty = true
+	if f.Kind == machine.Nondeterministic { // other findings at this place are then consequences, and are dropped
 		v.nondeterministic[at] = found
 	}
 }
@@ -169,19 +175,23 @@ func (v *vetting) incomplete(format string, a ...any) {
 	v.result.Incomplete = append(v.result.Incomplete, fmt.Sprintf(format, a...))
 }
 
-// build adds a trial for each configuration that the spec names, and reports those that cannot be built. It skips a
-// configuration if an earlier trial has the same settings. A default scenario is skipped only in favour of another
-// default scenario, because the other trials are not searched.
+// build adds each configuration that the spec names to v.trials, with its machine. It skips duplicates, and reports the
+// configurations that cannot be built.
 func (v *vetting) build() {
 	for _, c := range catalog.Cases(v.entry) {
 		m, err := v.entry.Machine(c.Selection)
-		covers := func(t trial) bool { return (t.Default || !c.Default) && settingsOf(t.m) == settingsOf(m) }
+		duplicates := func(t trial) bool {
+			if c.Default && !t.Default {
+				return false // only default scenarios are searched, so t cannot replace c
+			}
+			return settingsOf(t.m) == settingsOf(m)
+		}
 		switch {
 		case err != nil:
 			v.fail(catalog.Location(v.entry), "%s", unnamed(err))
 		case len(m.Init) == 0:
 			v.fail(catalog.Location(v.entry), "no initial state")
-		case !slices.ContainsFunc(v.trials, covers):
+		case !slices.ContainsFunc(v.trials, duplicates):
 			v.trials = append(v.trials, trial{c, m})
 		}
 	}
@@ -223,12 +233,12 @@ func (v *vetting) claims() {
 			}
 		}
 	}
-	// A spec need not have claims. Without a valid configuration (a trial), its fixes are unknown.
+	// A spec need not have claims. v.trials has its valid configurations, and the first one supplies the list of fixes.
 	if len(v.entry.Claims) == 0 || len(v.trials) == 0 {
 		return
 	}
 	for _, s := range v.trials[0].m.Config.Settings {
-		// The name "on" selects all fixes that are part of the fix of the bug report.
+		// s.Part marks the parts of the real fix, as opposed to alternatives. The name "on" selects all parts.
 		claimed := slices.Contains(fixes, s.Name) || s.Part && slices.Contains(fixes, "on")
 		if s.Fix && !claimed {
 			v.report(s.Site.Location(), "fix %s is not part of any claim, so its effect is not checked", s.Name)
@@ -249,11 +259,7 @@ func (v *vetting) searches() {
 		}
 		v.opts.Progress(strings.TrimSpace("scenario " + t.Scenario))
 		// The search for the properties ends when they are decided, so a second one covers the actions.
-		cover := v.options()
-		cover.Properties = []int{} // none
-		cover.NoCoverage = false   // v.options has turned the coverage pass off
-		cover.Coverage = true      // force it, however many states there are
-		for _, o := range []checker.Options{v.options(), cover} {
+		for _, o := range []checker.Options{v.options(), v.coverageOptions()} {
 			r := v.search(t, o)
 			if r == nil { // the search has failed or is incomplete
 				complete = false
@@ -270,9 +276,9 @@ func (v *vetting) searches() {
 		v.found[Finding{Location: catalog.Location(v.entry), Text: text, Hint: true}] = true
 	}
 	for _, o := range seen {
-		// The finding says that it never occurs. Add the scenarios that were searched.
-		if f := o.finding; complete && !o.occurred {
-			f.Text += " " + where(trials...)
+		if complete && !o.occurred {
+			f := o.finding                   // for example, that an action is never enabled
+			f.Text += " " + where(trials...) // names the scenarios that were searched
 			v.found[f] = true
 		}
 	}
@@ -306,6 +312,15 @@ func (o occurrences) add(r *result.Run) {
 		vacuous := "property " + res.Property + " holds vacuously: its antecedent is never true"
 		note(Finding{Location: res.Location, Text: vacuous}, !res.Vacuous)
 	}
+}
+
+// coverageOptions returns the options of a search that checks no property, and only measures coverage.
+func (v *vetting) coverageOptions() checker.Options {
+	o := v.options()
+	o.Properties = []int{} // none; nil would mean all
+	o.NoCoverage = false   // undo what v.options has set
+	o.Coverage = true      // however many states there are
+	return o
 }
 
 // options returns the options of a search without coverage and counterexamples.

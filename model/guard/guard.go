@@ -37,6 +37,7 @@ func All[F any](parts ...Conjunct[F]) Conjuncts[F] { return parts }
 // If a guard starts with them, they are evaluated once for all values of the parameter.
 func For1[A, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S, A) bool]) {
 	for _, p := range parts {
+		// onState keeps the original condition, so that it can be evaluated without a value of the parameter.
 		ignoringArg := func(s *S, _ A) bool { return p.f(s) }
 		all = append(all, Conjunct[func(*S, A) bool]{name: p.name, f: ignoringArg, onState: p.f})
 	}
@@ -55,11 +56,13 @@ func For2[A, B, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S,
 
 // Act is [model.Act] with named conditions.
 func Act[S any](name string, guard Conjuncts[func(*S) bool], effect func(*S)) model.Action[S] {
+	// perInstance leaves out the leading conditions that a search tests once per state. withConjuncts adds those.
 	conditions := perInstance[S](guard)
 	all := func(s *S) bool { return hold(conditions, s) }
 	if len(conditions) == 1 {
 		all = conditions[0] // saves a call
 	}
+	// Tools call evaluate to find out which condition blocks the action. This action has no arguments to pass on.
 	evaluate := func(condition func(*S) bool, s *S, _ machine.ArgIndices) bool { return condition(s) }
 	return withConjuncts(model.Act(name, all, effect), guard, evaluate)
 }
@@ -132,10 +135,10 @@ func hold[S any](conditions []func(*S) bool, s *S) bool {
 	return true
 }
 
-// withConjuncts completes an action whose guard is a list of named conditions. A search tests the leading conditions
-// that only read the state once per state, and the others once per instance. The given action tests only the latter, so
-// withConjuncts adds the former. It also lets tools evaluate all conditions one by one: the function evaluate calls one
-// condition with the arguments of an instance.
+// withConjuncts completes an action whose guard is a list of named conditions, in two ways:
+//   - It lets tools test the conditions one by one. For that, evaluate calls a condition with an instance's arguments.
+//   - It adds the leading conditions that read only the state. The given action leaves them out, so that a search tests
+//     them once per state and not for each choice of arguments.
 func withConjuncts[S, F any](
 	action model.Action[S], guard Conjuncts[F], evaluate func(F, *S, machine.ArgIndices) bool,
 ) model.Action[S] {

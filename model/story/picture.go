@@ -29,11 +29,11 @@ const (
 	Wrong = machine.Wrong // it is not
 )
 
-// Row begins a row. In all states, the rows of the same part of the system have the same label, and no
-// other row has it.
+// Row begins a row, which shows one part of the system. The label identifies that part: it must be unique in the
+// picture, and the same in all states.
 func (p *Picture) Row(label string) *Picture {
-	all := machine.Inside(p)
-	*all = append(*all, machine.Row{Label: label})
+	rows := machine.Inside(p) // the hidden contents of p
+	*rows = append(*rows, machine.Row{Label: label})
 	return p
 }
 
@@ -52,7 +52,8 @@ func (p *Picture) Range(look Look, first, last int) *Picture {
 	return p
 }
 
-// At adds a box with text below the number n of other rows. It panics if n is negative.
+// At adds a box with text at position n of the row. Boxes with the same position line up across rows, and
+// [Picture.Range] puts the number n there. At panics if n is negative.
 func (p *Picture) At(look Look, n int, format string, args ...any) *Picture {
 	if n < 0 {
 		panic(fmt.Sprintf("the box at %d has a negative number", n))

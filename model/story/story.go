@@ -33,9 +33,9 @@ func Violated(text string) Note {
 	return noteOf(func(p *machine.Property) { p.Violated = text })
 }
 
-// Lasts explains a violation that nothing ends. The text is printed after the last state of a
-// counterexample: what would end the violation, and why that does not happen, with the values of
-// the state.
+// Lasts returns a note that explains why a violation persists. The function why gets the last state of a
+// counterexample, and its text is printed after that state. The text should name what would end the violation, and why
+// that does not happen in this state.
 func Lasts[S any](why func(*S) string) Note {
 	return noteOf(func(p *machine.Property) {
 		p.Lasts = func(s any) string { return why(s.(*S)) }

@@ -86,14 +86,15 @@ func printVersion(compiler string) error {
 }
 
 // wantsYields reports whether the package with an import path may belong to a system under test. The packages of mc
-// that run the test do not.
+// that run the test do not. path is "" if the compiler's arguments name no package.
 func wantsYields(path string) bool {
-	within := func(dir string) bool { return strings.HasPrefix(path+"/", dir+"/") }
-	root := strings.TrimSuffix(modeltest, "modeltest")
-	own := slices.ContainsFunc([]string{"checker", "internal", "model", "modeltest", "traces"}, func(dir string) bool {
-		return within(root + dir)
-	})
-	return path != "" && !own
+	mcPrefix := strings.TrimSuffix(modeltest, "modeltest") // what the import paths of mc begin with
+	for _, dir := range []string{"checker", "internal", "model", "modeltest", "traces"} {
+		if path == mcPrefix+dir || strings.HasPrefix(path, mcPrefix+dir+"/") {
+			return false
+		}
+	}
+	return path != ""
 }
 
 // flagValue returns the argument after a flag, or "".
@@ -145,12 +146,18 @@ func instrument(args []string) ([]string, error) {
 	if pkg == "" {
 		return args, nil
 	}
-	for i, arg := range args[:first] {
-		lang, ok := strings.CutPrefix(arg, "-lang=")
-		if ok && version.Compare(lang, "go1.18") < 0 {
-			args[i] = "-lang=go1.18" // the support has a generic function
-		}
-	}
+	allowGenerics(args[:first]) // the support file has a generic function
 	path, err := write(len(args), fmt.Sprintf(support, pkg))
 	return append(args, path), err
+}
+
+// allowGenerics raises the language version in the compiler's flags to Go 1.18, the first with generics, if it is
+// lower.
+func allowGenerics(flags []string) {
+	for i, flag := range flags {
+		lang, ok := strings.CutPrefix(flag, "-lang=")
+		if ok && version.Compare(lang, "go1.18") < 0 {
+			flags[i] = "-lang=go1.18"
+		}
+	}
 }

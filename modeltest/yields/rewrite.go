@@ -88,7 +88,7 @@ func mustNotYield(n ast.Node) bool {
 	return false
 }
 
-// statements returns the statements of a block before which another one can be put.
+// statements returns the statements directly in n, a block or a case, before which another one can be inserted.
 func statements(n ast.Node) []ast.Stmt {
 	var list []ast.Stmt
 	switch n := n.(type) {
@@ -101,7 +101,9 @@ func statements(n ast.Node) []ast.Stmt {
 	}
 	return slices.DeleteFunc(slices.Clone(list), func(s ast.Stmt) bool {
 		switch s.(type) {
-		case *ast.CaseClause, *ast.CommClause, *ast.EmptyStmt:
+		case *ast.CaseClause, *ast.CommClause: // the block of a switch or select may contain only its cases
+			return true
+		case *ast.EmptyStmt:
 			return true
 		}
 		return false
@@ -144,14 +146,23 @@ func isConversion(call *ast.CallExpr) bool {
 }
 
 // mayBeAtomic reports whether an expression is a call x.F(…) that may read shared memory, so that the rewriter should
-// yield after it. Types are unknown, so it accepts calls without arguments, and the names of sync/atomic. Any other
-// call may be a conversion such as time.Duration(1), which must stay constant.
+// yield after it. The rewriter knows no types, so it must guess from the name and the arguments.
 func mayBeAtomic(e ast.Expr) bool {
 	call, ok := e.(*ast.CallExpr)
-	if !ok || selected(call) == "" {
+	if !ok {
 		return false
 	}
-	return len(call.Args) == 0 || slices.Contains([]string{"Load", "Add", "Swap", "CompareAndSwap"}, trimType(selected(call)))
+	name := selected(call) // the F of x.F(…)
+	if name == "" {
+		return false
+	}
+	if len(call.Args) == 0 {
+		return true
+	}
+	// With arguments, it may be a conversion such as time.Duration(1), which must stay constant. So accept only the
+	// names of sync/atomic.
+	operation := trimType(name) // LoadInt32 becomes Load
+	return slices.Contains([]string{"Load", "Add", "Swap", "CompareAndSwap"}, operation)
 }
 
 // trimType returns the name of a function of sync/atomic without the type at its end: Load for LoadInt32.

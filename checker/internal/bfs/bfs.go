@@ -12,28 +12,35 @@ import (
 
 // Search runs a breadth-first search. It checks the requested properties, except those that symmetry or a checkpoint
 // rule out, such as temporal ones. It lists these in Run.LeftOut, for [CheckLeftOut].
-//
-// AttributeSteps, the last call on each path, completes the results of step invariants that apply only to some actions.
 func Search(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
+	var r *result.Run
 	// checkSymmetric may start again with less symmetry, which the levels in a checkpoint would not allow.
 	if o.Symmetry && o.Checkpoint == "" {
-		return checkSymmetric(ctx, m, o).AttributeSteps()
+		r = checkSymmetric(ctx, m, o)
+	} else {
+		r = checkOnce(ctx, m, o)
 	}
+	// A step invariant may apply only to some actions. Make its counterexample end with one of them, or mark it as
+	// vacuous if none was taken.
+	return r.AttributeSteps()
+}
+
+// checkOnce runs a single search. With a checkpoint it lists the temporal properties as left out.
+func checkOnce(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
 	requested := m.Requested(o.Properties)
 	if o.Checkpoint != "" {
 		o.Properties = m.Safety(requested) // temporal properties need the steps, which a checkpoint does not have
 	}
 	r := newSearch(m, o).checkSupervised(ctx)
 	engine.LeaveOutTemporal(r, requested)
-	return r.AttributeSteps()
+	return r
 }
 
-// CheckLeftOut checks the properties that the first search r has left out because of symmetry or a
-// checkpoint. It searches again in memory, without these options and with the other ones of o, and
-// adds the verdicts to r.
+// CheckLeftOut checks the properties that a first search, r, could not check because it used symmetry or a checkpoint.
+// It searches again with the options o, but without those two, and adds the verdicts to r.
 //
-// If r has failed or is incomplete, they stay incomplete: the second search is at least as large as
-// the first, and would only delay its answer.
+// It does nothing if r has failed or is incomplete: the second search is at least as large as the first, and
+// would only delay its answer.
 func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
 	m := r.Machine
 	o.Properties = nil
@@ -46,9 +53,7 @@ func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
 		return
 	}
 	o.Symmetry, o.Checkpoint = false, ""
-	// The first search has measured the coverage, so the second one does not.
-	o.Coverage = false  // do not force a coverage pass
-	o.NoCoverage = true // nor run the one that small searches get by default
+	o.DisableCoverage() // the first search has measured it
 	// AttributeSteps completes the results of step invariants that apply only to some actions.
 	second := newSearch(m, o).checkSupervised(ctx).AttributeSteps()
 	r.Decide(second.Results)

@@ -34,7 +34,7 @@ func (s *search) restore() {
 	s.checkpoint = file
 	// allFit becomes false if the memory limit is reached; insertPart has then stopped the search.
 	w, allFit := s.workers[0], true
-	insert := func(states []uint64) {
+	insert := func(states []uint64) { // into the seen set; w.query holds the states that are still to be inserted
 		w.writer.Prepare(&w.query, states)
 		for allFit && w.query.Pending() {
 			allFit = w.insertPart()
@@ -55,23 +55,28 @@ func (s *search) restore() {
 	// If states are missing, the search is stopped. The saved discoveries are not used then, since the states on the
 	// way to them may be among the missing ones.
 	if allFit && err == nil {
-		s.summary = saved.Summary
-		// Evaluate the first levels again. If the spec has changed, what was saved must not be reported.
-		if !s.agrees() {
-			s.summary = engine.Summary{}
-			s.stop(errors.New(s.options.Checkpoint + " is the checkpoint of a spec with other steps or properties"))
-		}
+		s.restoreSummary(saved.Summary)
 	}
 	// Publish the restored counts as the progress.
 	s.collect()
+}
+
+// restoreSummary adopts the saved counts and discoveries. If the spec has changed since they were saved, it drops them
+// and stops the search.
+func (s *search) restoreSummary(saved engine.Summary) {
+	s.summary = saved
+	if !s.agrees() { // it evaluates the first levels again, and compares them with s.summary
+		s.summary = engine.Summary{}
+		s.stop(errors.New(s.options.Checkpoint + " is the checkpoint of a spec with other steps or properties"))
+	}
 }
 
 // recheckedStates is the number of restored states that are evaluated again.
 const recheckedStates = 1 << 16
 
 // agrees evaluates the first restored levels again, and reports whether they have the same steps and discoveries as
-// when they were saved. That is needed because the identity of a search does not cover what the functions of a spec
-// have captured, such as a limit from a file.
+// when they were saved. They can differ even for the same program and settings, because the functions of a spec may
+// have captured other input, such as a limit from a file.
 //
 // If the search is stopped meanwhile, states are skipped, so a difference means nothing. No property holds then
 // anyway.

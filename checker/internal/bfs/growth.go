@@ -10,8 +10,8 @@ import (
 // describeGrowth names the field and action that keep an incomplete search growing, or returns "".
 // This finds counters without a bound.
 //
-// It compares a sample of the last level with samples of the first three quarters of all levels. It names the field
-// with the most new values, and the action that changes this field most often.
+// It samples early states, from the first three quarters of the levels, and late states, from the last level. It names
+// the field with the most values that occur only in late states, and the action that changes this field most often.
 func (s *search) describeGrowth(lastLevel int) string {
 	var early [][]byte
 	// There may be millions of levels, so the gaps between the sampled ones grow.

@@ -36,7 +36,7 @@ func (s *search) checkLiveness() {
 		s.incomplete = cmp.Or(s.incomplete, liveness.Unchecked(context.Cause(s.ctx)))
 		return
 	}
-	concurrent := s.planLiveness()
+	concurrent := s.planLiveness() // how many properties fit into memory at once
 	if concurrent == 0 {
 		s.incomplete = liveness.Unchecked(engine.MemoryLimit(s.options.MaxMemory))
 		return
@@ -171,7 +171,8 @@ func (s *search) reportLiveness(r *result.Run) {
 		if res.Verdict == result.Violated {
 			r.Results[i] = *res
 		}
-		// Rebuilding a behaviour may have shown since that the spec is not deterministic. Then the graph proves nothing.
+		// The property holds only if the spec has no fault. A fault can appear after the liveness check: rebuilding a
+		// behaviour may show that the spec is not deterministic, and then the graph proves nothing.
 		if res.Verdict == result.Holds && r.Fault == nil {
 			r.Results[i] = *res
 			r.Results[i].Bound = r.Cut // the number of states cut off by the spec's bound, which limits the verdict

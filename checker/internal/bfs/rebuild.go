@@ -42,9 +42,10 @@ func (s *search) rebuildBehaviours() {
 		perPass--
 	}
 	for group := range slices.Chunk(wanted, perPass) {
-		// Update the peak memory for the report. The peak already includes the graph for liveness. That graph is
-		// released by now, so the pass raises the peak only if it needs more than the graph did.
-		s.extraBytes = max(s.extraBytes, int64(len(group))*s.trailBytes()-s.graphBytes())
+		// The reported peak memory is the sum of the seen set, the liveness graph and s.extraBytes. The graph is
+		// released by now, so only what the pass needs beyond its size is extra.
+		passBytes := int64(len(group)) * s.trailBytes()
+		s.extraBytes = max(s.extraBytes, passBytes-s.graphBytes())
 		s.rebuild(group)
 	}
 }
@@ -90,7 +91,9 @@ func (s *search) rebuild(discoveries []*engine.Discovery) {
 // to build the counterexample.
 func (s *search) markDepthFirst(t trail) bool {
 	if s.options.Symmetry {
-		return false // the order of a representative's successors is not that of its renamings
+		// The set stores one renaming of each state. Its steps come in another order, so the search would not find the
+		// first behaviour.
+		return false
 	}
 	w, visited := s.workers[0], map[seen.Ref]bool{}
 	state := memory.Bytes(make([]uint64, s.m.StateBytes/memory.WordBytes))
@@ -116,7 +119,8 @@ func (s *search) markDepthFirst(t trail) bool {
 		visited[r] = true
 		s.set.Read(r, state)
 		if level < t.Level {
-			path = append(path, slices.Clone(w.lookUp(state, allSuccessors)))
+			successors := slices.Clone(w.lookUp(state, allSuccessors)) // the next lookUp overwrites its result
+			path = append(path, successors)
 		} else if w.Exhibits(t.Discovery, state) {
 			for _, inLevel := range path {
 				t.marks.Add(uint64(inLevel[0])) // the state that the search is at
@@ -143,9 +147,9 @@ type filter = memory.Bits
 // maxFilterWords is the maximum size of a filter: 256 KiB.
 const maxFilterWords = 1 << 15
 
-// markLevel is one step of the backward pass that finds the shortest behaviours to discoveries. A trail is a discovery
-// with a set of marked states. For each trail, markLevel marks the states of a level that exhibit its discovery or have
-// a marked successor in the next level.
+// markLevel is one step of the backward pass that finds the shortest behaviours to discoveries, such as violations. A
+// trail is a discovery with marks on the states that lead to it. For each trail, markLevel marks the states of a level
+// that exhibit its discovery or have a marked successor in the next level.
 //
 // A filter has a bit for the hash of each marked state of a level, which saves looking up most unmarked successors.
 // markLevel takes the filter of the next level, or nil for the deepest one, and returns the filter of this level.
@@ -231,6 +235,7 @@ func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 			return fault
 		}
 	}
+	// Expand the searched states again, and compare their steps with those that the search has counted.
 	if fault := s.compareSteps(); fault != nil {
 		return fault
 	}

@@ -91,11 +91,12 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	if len(m.Init) > 0 {
 		base = m.Init[0]
 	}
+	temporal := m.Agenda(o.Properties)[machine.OnBehaviours] // the properties that are checked on whole behaviours
+	firstLevelStart := make([]int, o.Workers)                // for each worker, the first level starts at its state 0
 	s := &search{
 		m: m, options: o, plan: o.Plan(m, o.Properties), started: time.Now(),
-		// The first level starts at number 0 of each writer.
-		set: seen.New(base, o.Workers), levelStarts: [][]int{make([]int, o.Workers)},
-		temporal: m.Agenda(o.Properties)[machine.OnBehaviours], temporalResults: map[int]*result.Result{},
+		set: seen.New(base, o.Workers), levelStarts: [][]int{firstLevelStart},
+		temporal: temporal, temporalResults: map[int]*result.Result{},
 	}
 	// Until the first level is complete, progress reports show that it is being searched.
 	s.progress.Store(&engine.Progress{Depth: 1})
@@ -106,7 +107,8 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	for i, writer := range s.set.Writers() {
 		w := &worker{
 			Expander: *s.plan.NewExpander(), search: s, index: i, writer: writer,
-			// The worker alternates between two batches of the same size: this one and Expander.Batch.
+			// The worker swaps held with Expander.Batch. Both have spare room, since the successors of the last state
+			// may exceed BatchStates.
 			held:    m.NewBatch(2 * engine.BatchStates),
 			visited: make([]uint64, visitedStates*m.StateBytes/memory.WordBytes), // for states read from the set
 		}
@@ -254,10 +256,8 @@ func (w *worker) insert() {
 	}
 }
 
-// insertPart inserts the next states of the query, and sets w.newStates to the positions of the new ones. It grows the
-// set first if necessary. If the memory limit is reached, it stops the search and returns false.
-//
-// The query is the lookup of a batch of successors in the seen set.
+// insertPart inserts the next part of w.query, a batch of successors, into the seen set. It sets w.newStates to the
+// positions of the states that were new. If the memory limit is reached, it stops the search and returns false.
 func (w *worker) insertPart() bool {
 	if w.search.set.Full() {
 		grown := w.search.grow()
@@ -268,7 +268,7 @@ func (w *worker) insertPart() bool {
 	// While a worker holds its gate, no other worker can grow the set.
 	w.gate.Lock()
 	defer w.gate.Unlock()
-	const extraBytes = 0 // requireRoom already counts the next chunk of each writer
+	const extraBytes = 0 // requireRoom always reserves what one call of Insert can allocate
 	hasRoom := w.search.requireRoom(extraBytes)
 	if !hasRoom {
 		return false

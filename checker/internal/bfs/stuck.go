@@ -72,7 +72,7 @@ func (s *search) searchTo(fault *machine.Fault) *result.Run {
 	if fault.Kind == machine.Endless && o.MaxMemory > 0 { // the hanging search keeps its memory
 		o.MaxMemory = max(1, o.MaxMemory-s.bytes()) // not 0, which would mean no limit
 	}
-	o.MaxStates = retraceStates
+	o.MaxStates = retraceStates // give up if the state is not among the first ones
 	// Skip temporal properties, and the property that is stuck, if any.
 	o.Properties = slices.DeleteFunc(s.m.Safety(o.Properties), func(p int) bool {
 		return call.Kind == machine.CallProperty && call.Property == p
@@ -86,7 +86,7 @@ func (s *search) searchTo(fault *machine.Fault) *result.Run {
 			return nil
 		}
 	}
-	second.ctx = context.Background()
+	second.ctx = context.Background() // the caller, reportStuck, stops waiting after a timeout
 	second.insertInit()
 	for !second.stopped() && !second.summary.HasFault() && second.levelSize(second.lastLevel()) > 0 {
 		// The target is found before its level is expanded, so the call is not repeated.

@@ -53,15 +53,17 @@ type reduction struct {
 }
 
 // narrow gives up the part of the symmetry reduction that has caused a fault, so that the search can be repeated
-// without it. That is some sort keys (by which members are ordered to find a representative), a property, or a whole
-// symmetric set.
+// without it. It drops one of three things: some sort keys (by which members are ordered to find a representative), a
+// property, or a whole symmetric set.
 //
-// The repetitions end: keys and sets never come back, and properties only when a set goes.
+// The search is repeated only finitely often. Dropped keys and sets stay dropped, and a dropped property is restored
+// only when its set is dropped.
 func (r *reduction) narrow(fault *machine.Fault) {
 	switch {
 	case fault.Keys != nil: // only the sort keys from these fields were wrong
 		r.m = *symmetry.WithoutKeys(&r.m, fault.Keys)
-	case fault.Kind == machine.NamesMember && fault.Call.Kind == machine.CallProperty: // a property is not symmetric
+	case fault.Kind == machine.NamesMember && fault.Call.Kind == machine.CallProperty:
+		// A property refers to one particular member of the set, so it is not symmetric.
 		r.properties = append(r.properties, result.LeftOut{
 			Property: r.m.Properties[fault.Call.Property].Name, Set: fault.Set, Reason: "it distinguishes members of " + fault.Set,
 		})
@@ -91,9 +93,9 @@ func (r *reduction) whyLeftOut(property int) *result.LeftOut {
 
 // checkInitialRefinements returns the results of the refinements that an initial state violates, by property.
 //
-// A refinement is normally a property of steps. If an initial state violates it already, the machine has it as an
-// invariant instead, so the kind identifies these. They are checked without symmetry, since a renaming of that state
-// need not be initial.
+// A refinement requires that the spec implement an abstract spec. It has the kind Invariant only if an initial state
+// violates it; otherwise it is a property of steps. These violations are found without symmetry, since a renaming of an
+// initial state need not be initial.
 func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*result.Result {
 	results := map[int]*result.Result{}
 	for _, p := range properties {
@@ -109,18 +111,16 @@ func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.O
 	return results
 }
 
-// stopTrying reports whether to give up looking for the representative of a state, after trying this many orders of
-// the members of symmetric sets. A single state can have so many orders that it would delay the end of a search.
-//
-// During the exploration, it gives up once the search is stopped. It also records the count: w.tried is that of the
-// last call, and w.mostTried is the maximum for all earlier states.
+// stopTrying reports whether the canonizer should give up on the current state. To find the representative of a state,
+// the canonizer tries orders of the members of symmetric sets, and it has tried this many so far. A single state can
+// have so many orders that it would delay the end of a search.
 func (w *worker) stopTrying(tried int) bool {
 	if w.search.explored {
-		// A state that needs more orders than any worker has ever tried cannot be in the seen set.
-		hasTriedAsMany := func(other *worker) bool { return tried <= max(other.tried, other.mostTried) }
-		return !slices.ContainsFunc(w.search.workers, hasTriedAsMany)
+		// States are now only looked up. One that needs more orders than any explored state cannot be in the seen set.
+		return tried > w.search.mostOrdersTried()
 	}
-	if tried <= w.tried { // the count has restarted, so the previous state is finished
+	// Keep the counts for mostOrdersTried: w.tried for the current state, and w.mostTried for all earlier ones.
+	if isNextState := tried <= w.tried; isNextState { // the count has restarted
 		w.mostTried = max(w.mostTried, w.tried)
 	}
 	if w.search.stopped() {
@@ -129,4 +129,12 @@ func (w *worker) stopTrying(tried int) bool {
 	}
 	w.tried = tried
 	return false
+}
+
+// mostOrdersTried returns the largest count of orders that stopTrying has recorded for a state, in any worker.
+func (s *search) mostOrdersTried() (most int) {
+	for _, w := range s.workers {
+		most = max(most, w.tried, w.mostTried)
+	}
+	return most
 }

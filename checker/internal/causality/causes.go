@@ -144,14 +144,11 @@ func (c *analysis) find() *Causality {
 	return found
 }
 
-// causesOf returns the steps on which the result of a probe depends. It resets the parts of the probe's state one
-// after the other to older values, as long as the result is the same. If a part cannot be reset further, the step that
-// wrote it is a cause.
+// causesOf returns the steps on which a result in one state of the behaviour depends. test.state is the index of that
+// state, and test.same reports whether a changed copy of it still gives the result.
 //
-// The parts that were written last come first: resetting an old part, such as the leader, could give the same result
-// for another reason, and hide a later cause.
-//
-// A probe tests whether a changed copy of one state of the behaviour still gives the same result.
+// causesOf undoes the writes to each part of the state, latest first, as long as the result is the same. The step whose
+// write cannot be undone is a cause.
 func (c *analysis) causesOf(test probe) (causes []Cause) {
 	trial := slices.Clone(c.behaviour.States[test.state])
 	writersSoFar := func(p *part) []int { // the steps up to the state that change the part
@@ -168,6 +165,8 @@ func (c *analysis) causesOf(test probe) (causes []Cause) {
 			changed = append(changed, &c.parts[i])
 		}
 	}
+	// Begin with the parts that were written last. Resetting an old part, such as the leader, could give the same result
+	// for another reason, and hide a later cause.
 	slices.SortStableFunc(changed, func(a, b *part) int {
 		return cmp.Compare(lastWriter(b), lastWriter(a))
 	})
@@ -272,7 +271,7 @@ func (c *analysis) endProbes(needed []bool) []probe {
 // same in a changed copy (trial) of one state. Here the predicates on which the violation depends must keep their
 // values, and no fairness condition that the loop does not take may become enabled.
 //
-// It also sets needed for all steps of the loop.
+// needed marks the steps that a shortened counterexample must keep. lassoProbes marks all steps of the loop.
 func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 	b, last := c.behaviour, c.behaviour.Steps()
 	lasso, fault := c.evaluator.Lasso(b, c.goal.Property)
@@ -301,9 +300,10 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 	return append(all, c.fairnessProbes(len(lasso.States))...)
 }
 
-// fairnessProbes returns a probe for each state of a counterexample's loop, which ends before the index end. A probe
-// tests a changed copy (trial) of its state. These probes pass if the loop would remain fair: of the fairness
-// conditions that the loop never takes, the change enables none that was disabled in the state.
+// fairnessProbes returns a probe for each state in the loop of a counterexample. The loop ends before the index end.
+//
+// A probe tests whether the counterexample survives a change of one state; trial is the changed copy. These probes test
+// that the loop remains fair: the change must not newly enable a fairness condition whose steps the loop never takes.
 func (c *analysis) fairnessProbes(end int) (all []probe) {
 	loop, _ := c.evaluator.Loop(c.behaviour) // no fault: the behaviour was verified
 	// Counts reports whether one of the given moves belongs to the condition.
@@ -328,7 +328,7 @@ func (c *analysis) fairnessProbes(end int) (all []probe) {
 func (c *analysis) reproducesWith(needed []bool) bool {
 	short := &machine.Behaviour{States: slices.Clone(c.behaviour.States[:1]), Loop: c.behaviour.Loop, Fault: c.behaviour.Fault}
 	for i, original := range c.behaviour.Labels {
-		if !needed[i+1] { // it counts steps from 1
+		if !needed[i+1] { // needed counts steps from 1, Labels from 0
 			if i < c.behaviour.Loop {
 				short.Loop-- // the loop begins one step earlier
 			}

@@ -67,11 +67,11 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 func newTrace(ctx context.Context, r *result.Run, goal machine.Goal, b *machine.Behaviour, mostSteps int) *result.Trace {
 	m := r.Machine
 	if !r.SpecReturns() {
-		// A call of the spec has not returned. Show no abstract states of refinements, whose mappings may not either.
+		// A call of the spec hangs. The mapping of a refinement might hang too, so show no abstract states.
 		m = m.Concrete()
 	}
 	t := describe.TraceOfEnd(m, b, mostSteps)
-	// Only a breadth-first search guarantees that, and only for a behaviour without a loop.
+	// A trace is known to be a shortest one only if it has no loop and comes from a breadth-first search.
 	t.Shortest = b.Loop == machine.NoLoop && r.Simulation == nil
 	// Messages and causes need calls of the spec, which may hang again. And if the first steps were skipped because the
 	// trace is too long, causes would name steps that it does not show.

@@ -103,7 +103,7 @@ func Validate(path string, search Search) error {
 		return nil
 	case err != nil || !info.Mode().IsRegular():
 		return errors.New(path + " is not a regular file")
-	case info.Size() == 0: // Open would write the description
+	case info.Size() == 0: // Open accepts an empty file, but would write a header to it
 		return nil
 	}
 	f, err := Open(path, search)
@@ -249,11 +249,12 @@ func (f *File) commit() error {
 // Close commits the last level, and closes and unlocks the file.
 func (f *File) Close() error { return errors.Join(f.commit(), f.file.Close(), f.lock.Close()) }
 
-// write appends a frame: the kind in 1 byte, the size of the content in 3, the checksum in 4, and the content. The
-// next Flush returns the error.
+// write appends a frame: the kind in 1 byte, the size of the content in 3, the checksum in 4, and the content. If
+// writing fails, the next Flush returns the error.
 func (f *File) write(kind byte, content []byte) {
 	var head [headBytes]byte
-	binary.LittleEndian.PutUint32(head[:], uint32(len(content))<<8|uint32(kind))
+	kindAndSize := uint32(len(content))<<8 | uint32(kind) // the low byte is written first
+	binary.LittleEndian.PutUint32(head[:], kindAndSize)
 	f.sum = frameSum(f.sum, head[:4], content)
 	binary.LittleEndian.PutUint32(head[4:], f.sum)
 	_, _ = f.out.Write(head[:])

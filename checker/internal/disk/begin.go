@@ -61,7 +61,8 @@ func (s *Search) resume(ctx context.Context) error {
 			return err
 		}
 	}
-	// The index is never synced, so a crash of the machine may have damaged it. Steps build it again.
+	// The index finds stored states by fingerprint. It is never synced, so a crash of the machine may have damaged it.
+	// The search builds it again.
 	return os.RemoveAll(s.path(indexName))
 }
 
@@ -108,10 +109,10 @@ func (s *Search) claimDirectory() error {
 // state. Only these bits are stored on disk.
 func (s *Search) findMask(ctx context.Context, file *checkpoint.File) error {
 	mask := make([]uint64, s.stateWords)
-	// This codec has an empty mask. It packs nothing here, and is only asked in which bits states differ from the base.
-	narrowest := s.codec(mask)
+	// The mask is still empty, so MaskFor of this codec returns exactly the bits in which states differ from the base.
+	emptyCodec := s.codec(mask)
 	addBits := func(states []uint64) {
-		for word, bits := range narrowest.MaskFor(states) {
+		for word, bits := range emptyCodec.MaskFor(states) {
 			mask[word] |= bits
 		}
 	}
@@ -164,44 +165,65 @@ func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 func (s *Search) writeFirstCandidates() error {
 	w := s.newWorker()
 	defer w.close()
-	if s.Depth() > 0 {
-		// The level is in the partitions' files already, and will be overwritten with the same bytes: the same states
-		// in the same order, packed alike. So it stays readable if the search ends halfway, and s.Restored lets Finish
-		// report it.
-		last := s.Depth() - 1
-		s.Restored = &restoredLevel{Ends: s.Offsets[last+1], Size: s.Sizes[last]}
-		// Remove the level from the record. Its start remains, as the offset for the next level.
-		s.Offsets, s.Sizes = s.Offsets[:last+1], s.Sizes[:last]
-		s.Distinct -= s.Restored.Size
-	} else {
-		w.expander.AddInitial()
-		// The initial states count as generated once their level is complete.
-		s.Pending.MoveFrom(&w.expander.Summary)
-		// The mask of the stored bits is still empty. It must have those in which the initial states vary.
-		s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words())
+	if s.Depth() == 0 {
+		return s.writeInitialCandidates(w)
 	}
+	s.reopenLastLevel()
 	for partition, begin := range s.Offsets[s.Depth()] {
-		produce := func() error {
-			if s.Restored != nil {
-				return w.readPartition(partition, begin, s.Restored.Ends[partition], w.outbox.add)
-			}
-			defer w.expander.Clear() // only the first file gets the initial states
-			return w.outbox.add(w.expander.Batch.Words())
-		}
-		name := fmt.Sprintf(candidatesName, s.Depth(), partition)
-		// collect returns a file only if it keeps it in memory, which a new worker never does.
-		_, err := w.outbox.collect(name, produce)
-		if err != nil {
+		end := s.Restored.Ends[partition]
+		readStates := func() error { return w.readPartition(partition, begin, end, w.outbox.add) }
+		if err := s.writeCandidates(w, partition, readStates); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Recheck searches the first states again in memory, and returns an error if the files disagree with that. The
-// identity of a search cannot cover what the functions of a spec have captured, such as a limit from a file.
+// reopenLastLevel removes the last level from the complete levels, so that the search repeats it.
+//
+// Its states stay in the partitions' files. The search overwrites them with the same bytes, so they are readable even
+// if it ends halfway. s.Restored records their number and where they end, so that Finish can still report them.
+func (s *Search) reopenLastLevel() {
+	last := s.Depth() - 1
+	s.Restored = &restoredLevel{Ends: s.Offsets[last+1], Size: s.Sizes[last]}
+	// Offsets[last], the start of the level, remains: the search writes there next.
+	s.Offsets, s.Sizes = s.Offsets[:last+1], s.Sizes[:last]
+	s.Distinct -= s.Restored.Size
+}
+
+// writeInitialCandidates writes the initial states as the candidates of level 0. There must be a file of candidates
+// from each partition, so the first file gets all states, and the others are empty.
+func (s *Search) writeInitialCandidates(w *worker) error {
+	w.expander.AddInitial() // puts them into its batch
+	// The initial states count as generated once their level is complete.
+	s.Pending.MoveFrom(&w.expander.Summary)
+	// A mask selects the bits of a state that are stored on disk. It must have those in which the initial states vary.
+	s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words())
+	drainBatch := func() error {
+		defer w.expander.Clear()
+		return w.outbox.add(w.expander.Batch.Words())
+	}
+	for partition := range s.Offsets[0] {
+		if err := s.writeCandidates(w, partition, drainBatch); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeCandidates writes the file of candidates from a partition for the next level. produce must pass the states to
+// w.outbox.add, and w must be a new worker.
+func (s *Search) writeCandidates(w *worker, partition int, produce func() error) error {
+	name := fmt.Sprintf(candidatesName, s.Depth(), partition)
+	// collect returns the file only if it keeps it in memory instead of writing it, which a new worker never does.
+	_, err := w.outbox.collect(name, produce)
+	return err
+}
+
+// Recheck searches the first states again in memory, and returns an error if the files disagree with that. This detects
+// changes of the spec that the hash in the checkpoint misses, such as of a limit that the spec reads from a file.
 func (s *Search) Recheck(ctx context.Context) error {
-	const states, leastMemory = 1 << 16, 8 << 20
+	const maxStates, leastMemory = 1 << 16, 8 << 20
 	if s.Depth() == 0 || s.Summary.HasFault() || s.Pending.HasFault() {
 		return nil // nothing to compare, or levels that may lack states
 	}
@@ -209,7 +231,7 @@ func (s *Search) Recheck(ctx context.Context) error {
 		// The empty list, unlike nil, requests no counterexamples.
 		Properties: s.plan.Properties, Behaviours: []int{}, Symmetry: s.o.Symmetry, NoCoverage: true,
 		Workers: s.o.Workers, StepTimeout: s.o.StepTimeout,
-		MaxStates: states, MaxDepth: s.Depth(), MaxMemory: max(s.o.MaxMemory, leastMemory),
+		MaxStates: maxStates, MaxDepth: s.Depth(), MaxMemory: max(s.o.MaxMemory, leastMemory),
 	})
 	if r.LeftOut != nil {
 		return nil // it has dropped a symmetric set or a property, so the counts cannot be compared
@@ -220,8 +242,8 @@ func (s *Search) Recheck(ctx context.Context) error {
 	return nil
 }
 
-// agreesWith reports whether s agrees with a shorter search: their common levels have the same sizes, and s has found
-// every violation and witness of r.
+// agreesWith reports whether s agrees with r, the result of a shorter search: their common levels have the same sizes,
+// and s has found every violation and witness of r.
 func (s *Search) agreesWith(r *result.Run) bool {
 	// The caller has made sure that s has no fault, so one in r is a difference.
 	if r.Fault != nil {
@@ -240,8 +262,8 @@ func (s *Search) agreesWith(r *result.Run) bool {
 	saved := s.allDiscoveries()
 	for _, res := range r.Results {
 		goal := machine.Goal{Property: s.plan.Machine.Property(res.Property)}
-		// IfFound is the verdict that a discovery gives: violated or, for a witness, reached.
-		if res.Verdict == result.IfFound(res.Kind) && saved.Discovery(goal) == nil {
+		foundInR := res.Verdict == result.IfFound(res.Kind) // the property is violated, or its witness is reached
+		if foundInR && saved.Discovery(goal) == nil {
 			return false
 		}
 	}

@@ -73,7 +73,7 @@ func (o *outbox) collect(name string, produce func() error) (kept *candidateFile
 		}
 	}
 	if err == nil {
-		o.appendLists()
+		o.appendContents()
 		if o.draft == nil && len(o.unwritten) <= o.keepWords { // nothing is on disk yet, and it is small
 			words := slices.Clone(o.unwritten)
 			reader := bytes.NewReader(memory.Bytes(words))
@@ -88,8 +88,8 @@ func (o *outbox) collect(name string, produce func() error) (kept *candidateFile
 	return nil, err
 }
 
-// add adds consecutive states to the current file. It collects them by partition, and appends a section to the file
-// when it is full.
+// add adds states, which lie one after the other in the slice, to the current file. The hash of a state assigns it to
+// a partition. Each partition has a buffer, which is appended to the file as a section when it is full.
 func (o *outbox) add(states []uint64) error {
 	words := o.s.stateWords
 	o.hashes = hashAll(states, words, o.hashes)
@@ -132,10 +132,10 @@ func (o *outbox) endSection(partition int) error {
 	return o.flush()
 }
 
-// appendLists appends the table of contents that ends a file of successor states. The states are in sections, each for
-// one partition. For each partition it appends a list with the spans (offset and size) of its sections. Then it appends
-// the spans of these lists, so that a reader can find its list from the end of the file.
-func (o *outbox) appendLists() {
+// appendContents appends the table of contents that ends a file of successor states. The states are in sections, each
+// for one partition. For each partition it appends a list with the spans (offset and size) of its sections. Then it
+// appends the spans of these lists, so that a reader can find its list from the end of the file.
+func (o *outbox) appendContents() {
 	listSpans := make([]uint64, 0, spanWords*len(o.spans))
 	for partition, spans := range o.spans {
 		start := len(o.unwritten)
@@ -158,7 +158,8 @@ func (o *outbox) endBlock(start int, tag uint32, spans []uint64) []uint64 {
 	return append(spans, uint64(offset), uint64(len(block)))
 }
 
-// flush writes o.unwritten to the disk.
+// flush appends o.unwritten to the draft, which is the current file under a temporary name. It creates the draft if
+// necessary.
 func (o *outbox) flush() (err error) {
 	if o.draft == nil {
 		o.draft, err = o.s.newDraft(o.name)
@@ -189,7 +190,10 @@ func (s *Search) candidatesFrom(partition int) (*candidateFile, error) {
 	if err != nil {
 		return nil, cmp.Or(err, file.Close())
 	}
-	f := &candidateFile{name: name, seed: s.seed(name), file: file, ReaderAt: file, sizeWords: info.Size() / memory.WordBytes}
+	f := &candidateFile{
+		name: name, file: file, ReaderAt: file, sizeWords: info.Size() / memory.WordBytes,
+		seed: s.seed(name), // the initial value of the file's checksums
+	}
 	s.candidates[partition] = f
 	return f, nil
 }

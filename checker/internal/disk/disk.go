@@ -142,7 +142,7 @@ func (s *Search) Reload() error {
 	if err := s.readJSON(name, s.recordSeed(name), &r); err != nil {
 		return err
 	}
-	// This closes only the files of successors that were open for the old level; s remains usable.
+	// The open files belong to the old level. Close closes only these, so s remains usable.
 	s.Close()
 	s.record, s.savedDepth = r, depth
 	return nil
@@ -187,6 +187,7 @@ func (s *Search) Ends() (ends bool, why error) {
 	if s.exhausted() {
 		return true, nil
 	}
+	// States are left, but the search may end early: all properties are decided, say, or the depth limit is reached.
 	ends, why = s.plan.Ends(&s.Summary, s.Depth())
 	if limit := s.o.MaxStates; !ends && limit > 0 && s.Distinct > limit {
 		return true, engine.StateLimit(limit)
@@ -307,7 +308,8 @@ func (s *Search) CompleteLevel() error {
 	results := make([]stepResult, s.Partitions())
 	for i := range results {
 		name := s.resultFile(i)
-		if err := s.readJSON(name, s.seed(name), &results[i]); err != nil {
+		checksumSeed := s.seed(name)
+		if err := s.readJSON(name, checksumSeed, &results[i]); err != nil {
 			return err
 		}
 	}
@@ -350,7 +352,7 @@ func (s *Search) completeLevel(results []stepResult) {
 		}
 	}
 	s.addLevel(ends, size)
-	// If the last level of the checkpoint was being repeated, that is done now.
+	// A search that continues from a checkpoint begins by repeating its last level, s.Restored. That is done now.
 	s.Restored = nil
 	if !slices.Equal(mask, s.lastCodec().Mask()) {
 		s.Masks = append(s.Masks, mask)
@@ -404,7 +406,7 @@ func (s *Search) ReportProgress() {
 	}
 	s.o.Progress(engine.Progress{
 		Distinct: s.Distinct, Generated: s.Summary.Generated, Depth: s.Depth(), Frontier: s.frontier(),
-		// A search on disk divides up its whole limit, so that is reported as its memory.
-		Memory: s.o.MaxMemory, Elapsed: time.Since(s.Started), Found: s.Summary.Decided(),
+		Memory:  s.o.MaxMemory, // not measured: the search sizes its buffers from this limit
+		Elapsed: time.Since(s.Started), Found: s.Summary.Decided(),
 	})
 }

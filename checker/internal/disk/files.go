@@ -44,7 +44,7 @@ func levelsIn(dir string) (levels []int) {
 	return levels
 }
 
-// lastRecord returns the depth of the last record in dir: the highest level whose directory has one.
+// lastRecord returns the highest level in dir that has a record, the file from which a search can be resumed.
 func lastRecord(dir string) (depth int, found bool) {
 	for _, level := range levelsIn(dir) {
 		if _, err := os.Stat(filepath.Join(dir, fmt.Sprintf(recordName, level))); err == nil {
@@ -61,7 +61,8 @@ type draft struct {
 	path string
 }
 
-// newDraft creates a draft, and its directory if necessary.
+// newDraft creates a draft: a temporary file that gets the given name only when it is complete. Its own name is random,
+// so that concurrent writers do not collide. newDraft also creates the directory if necessary.
 func (s *Search) newDraft(name string) (*draft, error) {
 	path := s.path(name)
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
@@ -132,7 +133,7 @@ func (s *Search) errDamaged(name string) error {
 	return fmt.Errorf("%s is damaged or belongs to another search; remove %s to continue from the checkpoint", s.path(name), s.dir)
 }
 
-// open opens a file that the record refers to. So if it is missing, the search is damaged.
+// open opens a file that an earlier part of the search has written. If it is missing, the search is damaged.
 func (s *Search) open(name string, flag int) (*os.File, error) {
 	f, err := os.OpenFile(s.path(name), flag, 0)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -159,7 +160,8 @@ func (s *Search) writeJSON(name string, seed uint32, value any, sync bool) error
 	return s.writeFile(name, append(checksumText(seed, text), text...), sync)
 }
 
-// readJSON reads a file that writeJSON has written.
+// readJSON reads a file that writeJSON has written: a checksum, followed by JSON. seed is the initial value of the
+// checksum, and must be the one that the file was written with.
 func (s *Search) readJSON(name string, seed uint32, value any) error {
 	content, err := os.ReadFile(s.path(name))
 	if err != nil {

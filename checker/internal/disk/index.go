@@ -200,7 +200,7 @@ type cursor struct {
 	nextPage int
 }
 
-// fill reads pages until c.entries is not empty or the run has ended.
+// fill reads pages from the run, a sorted file of the index, until c.entries is not empty or the file has ended.
 func (c *cursor) fill() (err error) {
 	for len(c.entries) == 0 && c.unread > 0 && err == nil {
 		c.entries, err = readPage(&c.pages, c.nextPage)

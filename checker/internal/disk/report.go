@@ -15,14 +15,13 @@ import (
 // has ended the search, or nil. It becomes the reason why the run is incomplete; a *machine.Fault is reported as an
 // error of the spec. Afterwards s must not be used.
 func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
-	// This closes only the open files of successors.
-	s.Close()
+	s.Close() // closes only the files of successor states, so s can still be saved and reported
 	var unsaved error
 	if s.savedDepth != s.Depth() {
 		unsaved = s.save()
 	}
-	// The last level of the checkpoint was taken out to be expanded on disk, and that was not completed. Put it back,
-	// with the checkpoint's counts and discoveries, which wait in s.Pending.
+	// A search that continues from a checkpoint first builds the checkpoint's last level again. If it has ended before
+	// that was done, report the level as the checkpoint has it. Its counts and discoveries wait in s.Pending.
 	if s.Restored != nil {
 		s.Summary.MoveFrom(&s.Pending)
 		s.addLevel(s.Restored.Ends, s.Restored.Size)
@@ -31,11 +30,12 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	ends, why := s.Ends()
-	if !ends { // it would have gone on without the error
-		why = ended
+	// If the search would have ended here anyway, its own reason counts: a limit, or nil if it is complete.
+	endsAnyway, whyIncomplete := s.Ends()
+	if !endsAnyway {
+		whyIncomplete = ended
 	}
-	engine.SetIncomplete(r, why)
+	engine.SetIncomplete(r, whyIncomplete)
 	if unsaved != nil {
 		r.Unsaved = unsaved.Error()
 	}

@@ -62,7 +62,8 @@ func (s *Search) openPartition(number int) (*partition, error) {
 // completeEnd returns the offset at which the complete levels end in the file of a partition.
 func (s *Search) completeEnd(partition int) int64 { return s.Offsets[s.Depth()][partition] }
 
-// openStates opens a partition without its index.
+// openStates opens the file with the states of a partition, but not the files of its index. The flag is that of
+// os.OpenFile.
 func (s *Search) openStates(number, flag int) (*partition, error) {
 	name := fmt.Sprintf(statesName, number)
 	f, err := s.open(name, flag)
@@ -72,8 +73,10 @@ func (s *Search) openStates(number, flag int) (*partition, error) {
 	return &partition{number: number, name: name, seed: s.seed(name), file: f}, nil
 }
 
+// close closes the files of the partition, and frees its memory. It ignores errors: Search.save syncs the data that
+// must be kept, and reports if that fails.
 func (p *partition) close() {
-	_ = p.file.Close() // save syncs the file, and returns the errors that closing could
+	_ = p.file.Close()
 	for _, r := range p.runs {
 		_ = r.file.Close()
 	}
@@ -154,7 +157,8 @@ func (w *stateWriter) endBlock() error {
 	return w.flush()
 }
 
-// flush writes the complete blocks. It keeps w.partial, so where blocks end does not depend on when it is called.
+// flush writes the complete blocks to the file. It does not write w.partial as a short block, so the content of the
+// file does not depend on when flush is called.
 func (w *stateWriter) flush() error {
 	offset := w.end - int64(len(w.blocks))
 	_, err := w.file.WriteAt(memory.Bytes(w.blocks), offset*memory.WordBytes)

@@ -110,7 +110,8 @@ func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 	// The next two values come from the record of the complete levels. So all steps of a level check the same
 	// properties, in whatever order they run.
 	e.Undecided = s.plan.Undecided(s.allDiscoveries())
-	// Symmetry is verified fully for a limited number of states. Orbits counts those that are verified so far.
+	// Symmetry is verified fully for a limited number of states. Orbits counts those that are verified so far: in
+	// Summary up to the last complete level, and in Pending while that level was expanded.
 	e.Verified = max(e.Verified, s.Summary.Orbits+s.Pending.Orbits)
 	e.Canonizer.StopWhen(func(int) bool { return ctx.Err() != nil })
 	w.result = stepResult{}
@@ -120,7 +121,8 @@ func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 	var err error
 	fault := supervise.Run(s.plan.Machine, []*machine.Worker{e.Evaluator.Worker}, s.o.StepTimeout, func() {
 		successors := fmt.Sprintf(candidatesName, s.Depth()+1, p.number) // this step finds level s.Depth()
-		// kept is the file of successors if it is small enough to stay in memory, and otherwise nil.
+		// admitAll does the work: it stores, checks and expands the new states. The outbox collects their successors
+		// in a file. kept is that file if it is small enough to stay in memory, and otherwise nil.
 		w.result.kept, err = w.outbox.collect(successors, func() error { return w.admitAll(ctx, p) })
 	})
 	if fault != nil {
@@ -133,21 +135,19 @@ func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 	return w.result, err
 }
 
-// admitAll reads the candidates for a partition into the table. Whenever that is full, and at the end, it admits
-// them: it stores, checks and expands the new ones.
+// admitAll stores, checks and expands the new states among the candidates for p. Candidates are the successors of the
+// last level whose hashes belong to p. Each partition has written one file with those that it has generated.
 //
-// A new state is admitted at its first occurrence among the candidates, wherever the table is emptied. So the size of
-// the table does not affect the order of the new states.
-//
-// The candidates are the successors of the last level whose hashes belong to this partition. Each partition has written
-// one file with those that it has generated.
+// admitAll collects them in the worker's table, and calls admit whenever that is full, and at the end. A new state is
+// admitted at its first occurrence, so the size of the table does not affect the order of the new states.
 func (w *worker) admitAll(ctx context.Context, p *partition) error {
 	s := w.s
-	// A table that is not larger than necessary may fit into the cache. Pending.Generated is the number of candidates
-	// for all partitions together.
+	// Use only as much of the table's memory as the candidates need, so that it may fit into the processor's cache.
+	// Pending.Generated is the number of candidates for all partitions together.
 	average := s.Pending.Generated / uint64(s.Partitions())
 	expected := min(maxCandidates, average*9/8+64) // with a margin, since partitions differ in size
-	words := w.tableMemory[:min(uint64(len(w.tableMemory)), expected*uint64(s.stateWords+tableWords))]
+	wordsPerCandidate := uint64(s.stateWords + tableWords)
+	words := w.tableMemory[:min(uint64(len(w.tableMemory)), expected*wordsPerCandidate)]
 	w.table.reset(words)
 	add := func(states []uint64) error {
 		rest := w.table.add(states)
@@ -190,8 +190,8 @@ func (w *worker) admit(ctx context.Context, p *partition) error {
 	return w.expand(ctx, memory.Bytes(fresh))
 }
 
-// markKnown marks the candidates (successor states that may be new) in the table that the partition has already,
-// including those that the current step has added.
+// markKnown finds the duplicates among the candidates, the successor states in the worker's table. It marks each one
+// that the partition already has, even if the current step has added it.
 //
 // Each state of the partition is in one of three places: in the writer's unfinished block, in the end of the file that
 // is not indexed yet, or in the part that a run (a file of the index) covers. They are searched from the newest to the
@@ -230,19 +230,20 @@ func (w *worker) markKnown(ctx context.Context, p *partition) error {
 	return nil
 }
 
-// markKnownInRun marks the states in the table (candidates) that are stored in the part of a partition's file that r, a
-// run of the index, covers. It reads only the blocks that have a state with the fingerprint of a suspect: a candidate
-// that the Bloom filter could not rule out.
+// markKnownInRun looks for the states of w.table in one part of p's file, and marks those that it finds as known.
+//
+// The run r is an index of that part: it maps fingerprints to blocks of the file. Only the suspects are looked up, the
+// states that the Bloom filter could not rule out.
 func (w *worker) markKnownInRun(ctx context.Context, p *partition, r *run) error {
 	blocks, err := w.findBlocks(r, w.table.suspectFingerprints, len(w.table.suspects))
 	if err != nil || len(blocks) == 0 {
 		return err
 	}
-	// blocks has ascending offsets, in units of blockAlignment words. If they are close together, large reads are
-	// cheaper than one for each. The range goes from the first block to the start of the last.
-	rangeWords := int64(blocks[len(blocks)-1]-blocks[0]) * blockAlignment
+	// If the blocks are close together, a few large reads are cheaper than one for each. aheadWords decides that from
+	// the range that they span. blocks has their offsets, ascending and in units of blockAlignment words.
 	fullBlockWords := blockWords(w.s.blockStates() * w.writer.codec.Words())
-	readAhead := aheadWords(len(blocks), rangeWords+int64(fullBlockWords), fullBlockWords)
+	rangeWords := int64(blocks[len(blocks)-1]-blocks[0])*blockAlignment + int64(fullBlockWords)
+	readAhead := aheadWords(len(blocks), rangeWords, fullBlockWords)
 	w.reader.reset(w.s, p.name, p.seed, p.file, readAhead)
 	for _, block := range blocks {
 		states, _, err := w.reader.read(int64(block) * blockAlignment) // the offset of the next block is not needed

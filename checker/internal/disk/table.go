@@ -66,15 +66,12 @@ func (t *table) reset(words []uint64) {
 	t.count, t.states = 0, take(room*t.stateWords)
 	clear(words) // all but the states, which are overwritten
 
-	// Divide the 3 words of each candidate. One word is two 32-bit hash slots, so at most half of the slots are used.
-	// Half a word is for the Bloom filter. The rest is one 32-bit number in each of three lists.
-	t.slots = memory.Halves(take(room))
-	t.filter = take(room / 2)
-	lists := memory.Halves(words)
-	t.fingerprints = lists[:room]
-	t.known = lists[room : 2*room]
-	// This list begins empty, with a capacity of room.
-	t.suspects = lists[2*room:][:0:room]
+	// The 3 words of each candidate are divided as follows.
+	t.slots = memory.Halves(take(room)) // 1 word: two 32-bit slots, so at most half of the slots are used
+	t.filter = take(room / 2)           // half a word
+	lists := memory.Halves(words)       // the rest: a 32-bit number in each of three lists
+	t.fingerprints, t.known = lists[:room], lists[room:2*room]
+	t.suspects = lists[2*room:][:0:room] // empty, with a capacity of room
 }
 
 func (t *table) state(i int) []uint64 { return t.states[i*t.stateWords:][:t.stateWords] }

@@ -17,13 +17,11 @@ import (
 // the states on a shortest behaviour: the states that exhibit the discovery, and in each earlier
 // level the states with a marked successor in the next one.
 
-// Follow returns a behaviour from an initial state to a discovery. The function marked reports whether a state of a
-// level is on a shortest such behaviour. Follow always takes the first label, in order of declaration, that leads to a
-// marked state. So the result is the same for any number of workers. With an error, it returns the part that it has
-// found.
+// Follow returns a shortest behaviour from an initial state to the discovery d, such as a violation. With an error, it
+// returns the part that it has found.
 //
-// With symmetry the marked states are representatives, while the behaviour has the successors
-// themselves. So members keep their names.
+// The function marked reports whether a stored state is on such a behaviour. Among the steps to marked states, Follow
+// always takes the first in order of declaration, so the result is the same for any number of workers.
 func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
 	b := &machine.Behaviour{Loop: machine.NoLoop}
 	// The batch always has the states to choose from: first the initial ones, then the successors of the last choice.
@@ -32,6 +30,8 @@ func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) boo
 		e.Batch.Append(state)
 	}
 	for level := 0; ; level++ {
+		// With symmetry, the search has stored state i of the batch under other names, as state i of stored. The
+		// behaviour takes the original, so that members keep their names from step to step.
 		stored, i := e.Representatives(), 0
 		for i < stored.Len() && !marked(level, stored.State(i)) {
 			i++
@@ -52,21 +52,22 @@ func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) boo
 	}
 }
 
-// complete finishes a behaviour that Follow has built up to the level of a discovery. It checks that the last state
-// shows the discovery, adds the violating step or the fault, and replays the whole to verify it. stored is the last
-// state as the search has stored it: with symmetry, its representative.
+// complete finishes b, the path to the state in which the search has discovered a violation, a witness or a fault of
+// the spec. It checks that the last state shows the discovery, adds the violating step or the fault, and replays b to
+// verify it. stored is the last state as the search has stored it: with symmetry, its representative.
 func (e *Expander) complete(d *Discovery, b *machine.Behaviour, stored []byte) error {
 	last := b.States[d.Level]
+	// If a fault may not be reproducible, the search records it in d.Fault, and its state in d.State.
+	faultRecorded := bytes.Equal(stored, d.State)
+	violatedByStep := d.Steps > d.Level // a step invariant: one more step follows the last state
 	switch {
-	// d.State is set only for a fault that may not be reproducible. The recorded fault is used then.
-	case bytes.Equal(stored, d.State):
+	case faultRecorded:
 		b.Fault = d.Fault
 	case !e.Exhibits(d, last):
 		return errors.New("the last state does not show it")
 	case d.SpecFault:
 		b.Fault = e.faultAt(last)
-	// A step invariant: the behaviour has one step more than it takes to reach the state.
-	case d.Steps > d.Level:
+	case violatedByStep:
 		// stepTo leaves the successors in e.Batch, and returns the position of the violating one.
 		i := e.stepTo(d.Goal, last)
 		if i < 0 {

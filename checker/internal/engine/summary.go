@@ -56,8 +56,9 @@ func (s *Summary) Decided() (all []Decision) {
 	return all
 }
 
-// Record adds a discovery. Of two for the same goal, it keeps that of the earlier level. In the same level, it prefers
-// one whose Fault is set, since that may not be reproducible.
+// Record adds a discovery: a level of the search has reached a goal, such as a violation. Of two for the same goal, it
+// keeps that of the earlier level. In the same level, it prefers one that carries a Fault, because evaluating the level
+// again for the report may not reproduce that fault.
 func (s *Summary) Record(d Discovery) {
 	old := s.Discovery(d.Goal)
 	switch {

@@ -29,7 +29,8 @@ type recentElement struct {
 	label   machine.Label // 0 in an empty slot
 }
 
-// slot returns the only slot of the cache that can have an element.
+// slot returns the slot for an element of a collection in p.recent, a direct-mapped cache with 1<<recentBits slots.
+// The slot may hold another element.
 func (p *place) slot(element []byte) *recentElement {
 	var h uint32
 	for _, b := range element {
@@ -49,14 +50,41 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 	if !g.byPlace || len(g.m.Init) == 0 {
 		return nil
 	}
-	// For each class that names a place, note the action and its arguments, to read the element from states.
-	s := splitter{g: g, places: make([]place, len(g.classes)), labels: map[machine.Move]machine.Label{}}
+	s := newSplitter(g)
+	if err := s.rewriteEdges(ctx); err != nil {
+		return err
+	}
+	// A move is an action with its arguments, here with an element. Sort the moves by their text, so that the order of
+	// the conditions is the same in each run.
+	moves := slices.SortedFunc(maps.Keys(s.labels), func(a, b machine.Move) int {
+		return strings.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
+	})
+	// No edge names a place any more, and the conditions now include one for each element that was met.
+	g.byPlace, g.declared = false, g.m.Conditions(moves...)
+	return nil
+}
+
+// newSplitter returns a splitter for g.
+//
+// The edges of g are grouped into classes by their labels. Some labels name a place in a collection, as in "receive
+// the second message". For each class with such a label, newSplitter notes the action and its arguments, with which
+// the splitter later reads the element in that place from a state.
+func newSplitter(g *Graph) *splitter {
+	s := &splitter{g: g, places: make([]place, len(g.classes)), labels: map[machine.Move]machine.Label{}}
 	for i, c := range g.classes {
 		if c.byPlace {
-			action, at := g.m.Locate(c.label)
-			s.places[i] = place{action: &g.m.Actions[action], arguments: at, recent: new([1 << recentBits]recentElement)}
+			action, arguments := g.m.Locate(c.label)
+			emptyCache := new([1 << recentBits]recentElement)
+			s.places[i] = place{action: &g.m.Actions[action], arguments: arguments, recent: emptyCache}
 		}
 	}
+	return s
+}
+
+// rewriteEdges writes the edges of all expanded nodes again, with labels that name elements instead of places. It
+// collects these labels in s.labels, and fails if there are too many.
+func (s *splitter) rewriteEdges(ctx context.Context) error {
+	g := s.g
 	state := slices.Clone(g.m.Init[0]) // a buffer of the right size
 	var targets []seen.Ref
 	var labels []machine.Label
@@ -76,16 +104,10 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return Unchecked(context.Cause(ctx))
 		}
-		const worker = 0 // any stream will do
+		const worker = 0 // each worker has its own stream of edges, and any will do
 		g.Write(worker, seen.Ref(node), targets, labels)
-		g.streams[worker].edges -= uint64(len(targets)) // they were counted before
+		g.streams[worker].edges -= uint64(len(targets)) // Write has counted these edges a second time
 	}
-	// The order of nodes depends on the workers, but that of conditions must not.
-	moves := slices.SortedFunc(maps.Keys(s.labels), func(a, b machine.Move) int {
-		return strings.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
-	})
-	// No edge names a place any more, and the conditions now include one for each element that was met.
-	g.byPlace, g.declared = false, g.m.Conditions(moves...)
 	return nil
 }
 
@@ -96,10 +118,11 @@ type splitter struct {
 	labels map[machine.Move]machine.Label
 }
 
-// newLabel returns the label with which SplitByElement writes an edge from a state again, given the edge's old class.
+// newLabel returns the label that an edge gets in SplitByElement, given its source state and its class (the group of
+// edges that it belongs to).
 //
-// If an action is fair for each element of a collection, its old class names a place in the collection. The new label
-// stands for the element that the state has in this place. Other edges keep a label of their class.
+// Most edges keep the label of their class. But if an action is fair for each element of a collection, the class stands
+// for a place, such as "the second message of the bag". The new label stands for the element that the state has there.
 func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	old := &s.g.classes[class]
 	if !old.byPlace {

@@ -22,21 +22,34 @@ type neglect struct {
 	rank   int // in a remedy: declared conditions come first, then actions
 }
 
-// explain explains a lasso: what it neglects (never does although it could), and a smallest remedy (additional
-// fairness conditions with which the property holds).
-//
-// It searches for the remedy breadth-first. First it tries single conditions on what the lasso neglects. If the
-// property is still violated, it adds a condition on something that the new lasso neglects, and so on.
-func (g *Graph) explain(ctx context.Context, p *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int) *result.Explanation {
+// explain explains a lasso that violates p: what it neglects (never does although it could), and a smallest remedy
+// (fairness conditions that make p hold if they are added to the declared ones). *effort is the remaining budget for
+// shortening further lassos.
+func (g *Graph) explain(
+	ctx context.Context, p *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int,
+) *result.Explanation {
 	e := &result.Explanation{Part: g.Partial}
 	neglected := g.neglected(declared, lasso)
 	for _, n := range neglected {
 		e.Neglected = append(e.Neglected, n.Neglect)
 	}
-	// The loop neglects no whole action and no condition. Then name single instances that it never takes.
+	// If the loop neglects no whole action and no condition, name single instances that it never takes.
 	if e.Neglected == nil {
 		e.Neglected = g.starved(declared, lasso)
 	}
+	g.findRemedy(ctx, e, p, declared, neglected, effort)
+	return e
+}
+
+// findRemedy searches for a smallest remedy: fairness conditions that make p hold if they are added to the declared
+// ones. It stores the outcome in e. *effort is the remaining budget for shortening lassos.
+//
+// The search is breadth-first. It begins with one condition for each thing that the counterexample neglects (never does
+// although it could). If p is still violated, it adds a condition for something that the new lasso neglects, and so on.
+func (g *Graph) findRemedy(
+	ctx context.Context, e *result.Explanation, p *Property, declared []machine.Condition, neglected []neglect,
+	effort *int,
+) {
 	tried := map[string]bool{}
 	for queue := extendRemedy(nil, neglected); len(queue) > 0 && e.Tried < maxTries; queue = queue[1:] {
 		remedy := queue[0]
@@ -51,40 +64,48 @@ func (g *Graph) explain(ctx context.Context, p *Property, declared []machine.Con
 		}
 		tried[key] = true
 
-		// Check the property again with the remedy. It holds if no fair component violates it.
 		conditions := p.newConditionSet(all)
-		found := g.fairComponents(ctx, p, conditions)
-		holds := found.empty()
 		isLastTry := e.Tried+1 >= maxTries
-		extend := !holds && len(remedy) < maxRemedy && !isLastTry
-		var nextLasso *machine.Behaviour
-		if extend {
-			// Both phases of building it end with ctx: an explanation gets no extra time. lasso closes found.
-			nextLasso = g.lasso(ctx, ctx, p, conditions, found, effort)
-		} else {
-			found.close()
-		}
-		// In a partial graph, the remedy may only force all behaviours out of the explored part. That is no proof.
+		mayExtend := len(remedy) < maxRemedy && !isLastTry
+		holds, nextLasso := g.recheck(ctx, p, conditions, mayExtend, effort)
+		// If a bound has cut off the graph, p may hold merely because the remedy forces every behaviour across the
+		// bound. That is no proof.
 		allLeaveBound := holds && g.Partial && !g.canDecide(ctx, p, conditions)
 		if ctx.Err() != nil { // then components may be missing
 			e.CutShort = true
-			return e
+			return
 		}
 		e.Tried++
 		switch {
-		case allLeaveBound: // nothing is left that could violate or satisfy the property
+		case allLeaveBound: // note that for the report, and try the next remedy
 			e.Leaves = true
 		case holds:
 			e.Remedy = names
-			return e
-		case extend && nextLasso == nil:
+			return
+		case mayExtend && nextLasso == nil: // building the lasso was given up
 			e.CutShort = true
-			return e
-		case extend:
+			return
+		case mayExtend:
 			queue = append(queue, extendRemedy(remedy, g.neglected(declared, nextLasso))...)
 		}
 	}
-	return e
+}
+
+// recheck reports whether p holds under the given fairness conditions. If it does not and wantLasso is true, recheck
+// also returns a counterexample, unless ctx ends first. *effort is the remaining budget for shortening it.
+func (g *Graph) recheck(
+	ctx context.Context, p *Property, conditions *conditionSet, wantLasso bool, effort *int,
+) (holds bool, _ *machine.Behaviour) {
+	// These are the strongly connected components in which a fair behaviour can stay forever and violate p.
+	violating := g.fairComponents(ctx, p, conditions)
+	holds = violating.empty()
+	if holds || !wantLasso {
+		violating.close()
+		return holds, nil
+	}
+	// This lasso is not reported, so building it gets no more time than shortening it.
+	shortenCtx, buildCtx := ctx, ctx
+	return false, g.lasso(shortenCtx, buildCtx, p, conditions, violating, effort) // closes violating
 }
 
 // extendRemedy returns all ways to extend a remedy by one of the neglected items, each sorted by rank. A neglected item
@@ -99,20 +120,27 @@ func extendRemedy(remedy, neglected []neglect) (longer [][]neglect) {
 	return longer
 }
 
-// neglected returns the actions that lead to a different state somewhere on the loop of a lasso but are not taken in
-// it. Of an action that is taken, it returns the instances that have a fairness condition of their own and are not
-// taken.
-//
-// Each comes with a remedy: a fairness condition that would rule this loop out.
-func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (all []neglect) {
+// neglected returns what the loop of the lasso b could do but never does: first whole actions, then declared fairness
+// conditions of the other actions. Each comes with a remedy: a fairness condition that would rule this loop out.
+func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) []neglect {
 	loop, _ := g.m.NewEvaluator(nil).Loop(b) // after a fault, the loop is empty, and nothing is neglected
-	whole := map[int]bool{}                  // actions that are neglected as a whole
+	actions, listed := g.neglectedActions(declared, loop)
+	return append(actions, g.neglectedConditions(declared, loop, listed)...)
+}
+
+// neglectedActions returns the actions that are enabled somewhere in a loop but never taken, and the set of their
+// indices. Each comes with the declared fairness conditions that include it, and with a remedy: a fairness condition
+// that would rule out the loop.
+func (g *Graph) neglectedActions(
+	declared []machine.Condition, loop []machine.LoopState,
+) (all []neglect, listed map[int]bool) {
+	listed = map[int]bool{}
 	for i, a := range g.m.Actions {
 		enabled, states := neverTaken(loop, func(move machine.Move) bool { return g.m.ActionOf(move.Label) == i })
 		if states == 0 {
 			continue
 		}
-		whole[i] = true
+		listed[i] = true
 		n := result.Neglect{Action: a.Name, Enabled: states, States: len(loop)}
 		for _, c := range declared {
 			if slices.ContainsFunc(enabled, c.Has) {
@@ -123,19 +151,28 @@ func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) (a
 		if states == len(loop) { // weak fairness only forces what stays enabled
 			strength = machine.Weak
 		}
-		// The rank orders the conditions of a remedy: the declared ones first, then those for actions.
+		// Remedies are ordered by rank. The ranks below len(declared) belong to the declared conditions.
 		all = append(all, neglect{Neglect: n, remedy: g.m.ConditionFor(i, strength), rank: len(declared) + i})
 	}
-	labelOfWhole := func(l machine.Label) bool { return whole[g.m.ActionOf(l)] }
-	moveOfWhole := func(move machine.Move) bool { return labelOfWhole(move.Label) }
+	return all, listed
+}
+
+// neglectedConditions returns the declared fairness conditions whose steps are enabled somewhere in a fair loop but
+// never taken. It skips the conditions on the listed actions, which the caller reports as a whole.
+func (g *Graph) neglectedConditions(
+	declared []machine.Condition, loop []machine.LoopState, listed map[int]bool,
+) (all []neglect) {
+	labelListed := func(l machine.Label) bool { return listed[g.m.ActionOf(l)] }
+	moveListed := func(move machine.Move) bool { return labelListed(move.Label) }
 	for i, c := range declared {
-		if slices.ContainsFunc(c.Labels, labelOfWhole) || slices.ContainsFunc(c.Moves, moveOfWhole) {
-			continue // its action is already listed
+		if slices.ContainsFunc(c.Labels, labelListed) || slices.ContainsFunc(c.Moves, moveListed) {
+			continue
 		}
 		if _, states := neverTaken(loop, c.Has); states > 0 {
 			n := result.Neglect{Action: c.Subject, Enabled: states, States: len(loop), Conditions: []string{c.Name}}
 			// The lasso is fair although it never takes c, so c is weak. The remedy is its strong form.
 			c.Name, c.Strength = "SF("+c.Subject+")", machine.Strong
+			// The rank orders the conditions of a remedy as the spec declares them.
 			all = append(all, neglect{Neglect: n, remedy: c, rank: i})
 		}
 	}
@@ -184,7 +221,7 @@ func (g *Graph) starved(declared []machine.Condition, b *machine.Behaviour) (all
 	}
 	moves = slices.DeleteFunc(moves, func(move machine.Move) bool { return taken[move] })
 	slices.SortStableFunc(moves, func(a, b machine.Move) int { return enabled[b] - enabled[a] })
-	// List no more instances than a suggested remedy may have conditions.
+	// Keep the list as short as a remedy, a list of fairness conditions that mc suggests to rule out the lasso.
 	for _, move := range moves[:min(len(moves), maxRemedy)] {
 		// Report in how many of the loop's states the instance is enabled, and which declared conditions cover it.
 		n := result.Neglect{Action: g.m.InstanceOf(move).String(), Enabled: enabled[move], States: len(loop)}

@@ -43,10 +43,11 @@ func newGroups(n int) groups {
 func (g *groups) close()      { memory.Release(g.words) }
 func (g *groups) empty() bool { return len(g.nodes) == 0 }
 
-// end marks the last node as the end of a list. It does nothing if no node was appended at or after the index from.
-func (g *groups) end(from int) {
-	if last := len(g.nodes) - 1; last >= from {
-		g.nodes[last] |= endsGroup
+// endList completes the list that the caller has appended to g.nodes, beginning at the index start. If the caller has
+// appended no node, it does nothing, since lists must not be empty.
+func (g *groups) endList(start int) {
+	if len(g.nodes) > start {
+		g.nodes[len(g.nodes)-1] |= endsGroup
 	}
 }
 
@@ -73,9 +74,9 @@ func (p *Property) hasFairComponent(ctx context.Context, conditions *conditionSe
 	return !found.empty()
 }
 
-// canDecide reports whether a partial graph, one that a bound has cut off, can decide the property. It can if there is
-// no root: a state in which a violation can begin. It also can if some fair behaviour from a root stays in expanded
-// states. Otherwise the property would hold only because the bound cuts off every behaviour that matters.
+// canDecide reports whether a graph that a bound has cut off can decide the property. A root is a state in which a
+// violation can begin. The graph cannot decide if it has roots, but every fair behaviour from them leaves the expanded
+// states. The property would then hold only because the bound cuts off every behaviour that matters.
 func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditionSet) bool {
 	canBegin := false
 	rootStates := func(yield func(uint32) bool) {
@@ -97,25 +98,26 @@ func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditio
 // anything is a monitor that recognizes every behaviour as a violation.
 var anything, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { return false }).Eventually())
 
-// needsFairness reports whether the property is violated without fairness. Then a behaviour may stop in any state. If
-// ctx ends, it returns true.
+// violatedWithoutFairness reports whether some behaviour violates the property if fairness is ignored, so that a
+// behaviour may stop in any state. If ctx ends, it returns true.
 //
-// A violation begins in a node called a root. It must then keep each promise of the property's monitor again and again.
-func (g *Graph) needsFairness(ctx context.Context, p *Property) bool {
+// The property's monitor is an automaton that recognizes violations. A violation begins in a node called a root, and
+// then meets certain conditions, the monitor's promises, again and again.
+func (g *Graph) violatedWithoutFairness(ctx context.Context, p *Property) bool {
 	for n := range p.roots(ctx) {
 		if p.brokenPromises(n) == 0 {
 			return true // the root keeps all promises, so stopping there is a violation
 		}
 	}
-	// A violation may still go on from a root to other nodes. That needs no search in two cases. If all nodes are
-	// roots, the loop has tried them all. If the monitor is trivial, the loop would have returned at any root, so
-	// there are no roots.
-	trivialMonitor := p.monitor.States() <= 1 && p.monitor.Promises == 0
-	if !p.beginsAnywhere && !trivialMonitor {
-		noFairness := p.newConditionSet(nil)
-		return p.hasFairComponent(ctx, noFairness, p.roots(ctx)) || ctx.Err() != nil
+	if p.beginsAnywhere { // all nodes are roots, so the loop has tried them all
+		return ctx.Err() != nil
 	}
-	return ctx.Err() != nil
+	if p.monitor.States() <= 1 && p.monitor.Promises == 0 { // no promise can be broken, so the loop has found no root
+		return ctx.Err() != nil
+	}
+	// Search for a violation that goes on from a root to other nodes.
+	noFairness := p.newConditionSet(nil)
+	return p.hasFairComponent(ctx, noFairness, p.roots(ctx)) || ctx.Err() != nil
 }
 
 // roots yields the nodes in which a violation begins. It ends with ctx.
@@ -124,11 +126,13 @@ func (g *Graph) needsFairness(ctx context.Context, p *Property) bool {
 func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		yieldNodes := func(state uint32) bool {
-			// begins returns a bit set of monitor states. firstNode uses the lowest bit, and the loop then clears it.
-			for rest := p.begins(state); rest != 0; rest &= rest - 1 {
-				if !yield(p.firstNode(state, rest)) {
+			monitors := p.begins(state) // the bit set of the monitor states with which a violation begins here
+			for monitors != 0 {
+				node := p.firstNode(state, monitors) // pairs state with the lowest of them
+				if !yield(node) {
 					return false
 				}
+				monitors &= monitors - 1 // removes the lowest
 			}
 			return true
 		}
@@ -170,29 +174,34 @@ func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq
 	for n := range roots {
 		f.scc.searchFrom(n)
 	}
-	// Search what is left of components after removing nodes for strong fairness. Only the nodes of one list become
-	// unvisited again. All others that they can reach count as visited, so the search stays inside the list.
 	for !f.toSearchAgain.empty() && ctx.Err() == nil {
-		from, to := f.toSearchAgain.lastStart(), len(f.toSearchAgain.nodes)
-		// The bit endsGroup only marks the last node of the list. The rank 0 means unvisited.
-		for _, n := range f.toSearchAgain.nodes[from:to] {
-			f.scc.rank[n&^endsGroup] = 0
-		}
-		for _, n := range f.toSearchAgain.nodes[from:to] {
-			f.scc.searchFrom(n &^ endsGroup)
-		}
-		// Remove the list, but keep those that were added meanwhile.
-		f.toSearchAgain.nodes = append(f.toSearchAgain.nodes[:from], f.toSearchAgain.nodes[to:]...)
+		f.searchLastList()
 	}
 	return f.found
 }
 
-// checkComponent adds a component to f.found if it is fair and violates the property. If only a part of it can be
-// fair, it adds that part to f.toSearchAgain.
+// searchLastList looks for components among the nodes of the last list in f.toSearchAgain, and removes that list. Only
+// its nodes become unvisited again. All others that they can reach count as visited, so the search stays inside it.
+func (f *fairSearch) searchLastList() {
+	const unvisited = 0
+	lists := &f.toSearchAgain
+	from, to := lists.lastStart(), len(lists.nodes)
+	// The bit endsGroup marks the last node of a list, and is not part of the node's number.
+	for _, n := range lists.nodes[from:to] {
+		f.scc.rank[n&^endsGroup] = unvisited
+	}
+	for _, n := range lists.nodes[from:to] {
+		f.scc.searchFrom(n &^ endsGroup)
+	}
+	// Remove the list, but keep those that the search has appended.
+	lists.nodes = append(lists.nodes[:from], lists.nodes[to:]...)
+}
+
+// checkComponent examines the strongly connected component with the given nodes and number. It adds it to f.found if
+// it is fair and violates the property. If only a part of it can be fair, it adds that part to f.toSearchAgain.
 //
-// A behaviour can visit all nodes and edges of a strongly connected component again and again. So the component is
-// fair if that behaviour is: each weak condition is taken or disabled somewhere, and each strong one is taken or
-// disabled everywhere.
+// A behaviour can take all edges of a component again and again. That is fair if each condition is taken by some edge,
+// or else is disabled: a weak one in some node, a strong one in all nodes.
 func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	// Most components are single nodes, where a behaviour can only stutter. That takes no condition, so it is fair only
 	// if none is enabled.
@@ -232,7 +241,7 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	}
 	start := len(f.found.nodes)
 	f.found.nodes = append(f.found.nodes, nodes...)
-	f.found.end(start)
+	f.found.endList(start)
 }
 
 // collect computes three bit sets of fairness conditions for a strongly connected component: those that are taken
@@ -277,7 +286,7 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 func (f *fairSearch) reduce(nodes []uint32) {
 	start := len(f.toSearchAgain.nodes)
 	// Mark the end of the nodes that are appended below, which makes them one list.
-	defer f.toSearchAgain.end(start)
+	defer f.toSearchAgain.endList(start)
 	for _, n := range nodes {
 		if f.ctx.Err() != nil {
 			return

@@ -17,9 +17,11 @@ type conditionSet struct {
 	ofClass      [][]int  // by class: the conditions that contain its labels
 }
 
-// newConditionSet returns the given fairness conditions, indexed by the classes of the graph's edges. A class is a set
-// of labels with the same action and the same declared conditions. Each given condition must cover a whole action or a
-// declared condition, so that it has all of a class or nothing.
+// newConditionSet prepares the given fairness conditions for checking p. For each class of edges, the result lists the
+// conditions that such an edge takes. A class groups the labels that have the same action and belong to the same
+// conditions of the spec.
+//
+// A condition must not split a class. So it must have the steps of a whole action, or of a condition of the spec.
 func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
 	s := &conditionSet{
 		all: all, anyFairness: len(all) > 0,
@@ -45,8 +47,8 @@ func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
 	for i, c := range p.g.classes {
 		s.ofClass[i] = slices.Concat(byLabel[c.move.Label], byMove[c.move])
 	}
-	// The property's monitor has promises, which a violating loop must keep in some node. Each counts as a weak
-	// condition that no step takes, and that is disabled where the promise is kept.
+	// A promise is something that a loop must do in some node to violate the property. It is treated as a weak
+	// condition that no step takes, and that is disabled where the promise is kept. So a fair loop keeps all promises.
 	for i := range p.monitor.Promises {
 		setBit(s.weak, len(all)+i)
 	}
@@ -78,8 +80,8 @@ func (s *conditionSet) add(class uint32, bits []uint64) {
 	}
 }
 
-// enabled sets bits to the conditions enabled in a state. All edges lead to different
-// states, so these are the conditions of the edges.
+// enabled sets bits to the fairness conditions that are enabled in a state: those with a step that changes the state.
+// Every edge of the graph is such a step, and its class determines the conditions that it belongs to.
 func (s *conditionSet) enabled(g *Graph, state uint32, bits []uint64) {
 	clear(bits)
 	for _, class := range g.edges(state) {
@@ -87,11 +89,11 @@ func (s *conditionSet) enabled(g *Graph, state uint32, bits []uint64) {
 	}
 }
 
-// mustLeave reports whether some condition is enabled in a state. Then no fair behaviour
-// stays there forever.
+// mustLeave reports whether some fairness condition is enabled in a state. Then no fair behaviour stays there forever.
 func (s *conditionSet) mustLeave(g *Graph, state uint32) bool {
 	for _, class := range g.edges(state) {
-		if len(s.ofClass[class]) > 0 { // the edge belongs to some condition
+		// Edges of one class have the same action and the same fairness conditions.
+		if len(s.ofClass[class]) > 0 {
 			return true
 		}
 	}

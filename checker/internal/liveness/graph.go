@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"iter"
+	"slices"
 	"sync/atomic"
 
 	"mc/checker/internal/seen"
@@ -82,20 +83,19 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 	for range workers {
 		g.streams = append(g.streams, &stream{})
 	}
-	// Group the labels that fairness need not distinguish. This also sets g.byPlace if some action is fair for each
-	// element of a collection. SplitByElement clears that flag later, so g.byElement keeps a copy.
-	g.addClasses()
-	g.byElement = g.byPlace
+	g.addClasses() // groups the labels that fairness need not distinguish
+	// A class is byPlace if its action is fair for each element of a collection.
+	g.byElement = slices.ContainsFunc(g.classes, func(c class) bool { return c.byPlace })
 	return g
 }
 
-// addClasses gives labels with the same action and the same declared conditions the same class. A label of an action
-// that is fair for each element gets a class of its own.
+// addClasses divides the labels (the instances of actions) into classes, so that an edge needs to store only its
+// class. Labels share a class if they have the same action and the same fairness conditions.
 //
-// Edges store only the class. Fairness for each element of a collection is special: a label names a place in the
-// collection, and SplitByElement later needs that place to find the element.
+// The exception is an action that is fair for each element of a collection. Each of its labels names a place in the
+// collection, which SplitByElement needs to find the element. So such a label gets its own class, marked byPlace.
 func (g *Graph) addClasses() {
-	conditionsOf := make([][]int, g.m.Instances)
+	conditionsOf := make([][]int, g.m.Instances) // by label: indices in g.declared
 	for i, c := range g.declared {
 		for _, l := range c.Labels {
 			conditionsOf[l] = append(conditionsOf[l], i)
@@ -122,7 +122,8 @@ func (g *Graph) RoomBytes() int64 {
 	if missing <= 0 {
 		return 0
 	}
-	return int64(max(missing, len(g.edgesAt))) * memory.WordBytes // at least double it, so that it is rarely copied
+	added := max(missing, len(g.edgesAt)) // the slice at least doubles, so that it is rarely copied
+	return int64(added) * memory.WordBytes
 }
 
 // MakeRoom enlarges g.edgesAt, the index from a node to its edges, so that it has an entry for each state in the seen

@@ -58,15 +58,16 @@ func (g *Graph) lasso(
 	shortenCtx, buildCtx context.Context, p *Property, conditions *conditionSet, found groups, effort *int,
 ) *machine.Behaviour {
 	defer found.close()
-	search, words := g.newLassoSearch(p, conditions)
-	defer memory.Release(words)
+	search, searchMemory := g.newLassoSearch(p, conditions)
+	defer memory.Release(searchMemory)
 	search.numberComponents(found)
-	for node, first := range search.entrances(buildCtx) {
-		loop, ok := search.simpleLoop(buildCtx, node)
+	// An entrance is a node of a fair component. The nearest comes first, in a lasso that has only its prefix so far.
+	for entrance, candidate := range search.entrances(buildCtx) {
+		loop, ok := search.simpleLoop(buildCtx, entrance) // fails only if buildCtx ends
 		if ok {
-			// first is the shortest prefix to a fair component. With any fair loop it is a counterexample.
-			first.loop = loop
-			return search.behaviour(search.shorten(shortenCtx, &first, effort))
+			candidate.loop = loop
+			shortest := search.shorten(shortenCtx, &candidate, effort)
+			return search.behaviour(shortest)
 		}
 	}
 	return nil
@@ -94,13 +95,13 @@ func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditi
 	if p.monitor.Lost < 0 { // the monitor has no state in which the violation is certain
 		return nil
 	}
-	l, words := g.newLassoSearch(p, conditions)
-	defer memory.Release(words)
+	l, searchMemory := g.newLassoSearch(p, conditions)
+	defer memory.Release(searchMemory)
+	// The search is breadth-first. It visits keys, each of which encodes a state and a monitor state.
 	for key := range l.keys(ctx) {
-		// A key encodes a state and a monitor state. If no violation has begun, split returns an invalid monitor
-		// state, which is never Lost.
+		// Before a violation begins, monitor is one more than the last monitor state, so it is not Lost.
 		if _, monitor := p.split(key); monitor == p.monitor.Lost {
-			b := l.behaviour(&lasso{key: key})
+			b := l.behaviour(&lasso{key: key}) // only the path to key
 			b.Loop = machine.NoLoop
 			return b
 		}
@@ -108,15 +109,16 @@ func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditi
 	return nil
 }
 
-// newLassoSearch returns a search that has enqueued the initial states, and has no components yet. The caller releases
-// the words, which are its memory.
+// newLassoSearch returns a breadth-first search for a counterexample, with the initial states in its queue. The caller
+// must release words, the memory of the search.
 //
-// The search visits keys. A key is a node (a state with a state of the property's monitor) or, before a violation has
-// begun, just a state.
+// The search visits keys, of which there are two kinds. Before a violation has begun, a key stands for a state.
+// Afterwards it is a node: a state paired with a state of the monitor, the automaton that recognizes violations.
 func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoSearch, words []uint64) {
-	nodes := int(p.nodes())
-	keys := nodes + int(p.stateLimit)     // one for each node, and one for each state in which the monitor waits
-	words = memory.Allocate(nodes + keys) // two 32-bit numbers for each node and for each key
+	nodes, states := int(p.nodes()), int(p.stateLimit)
+	keys := nodes + states
+	// One allocation is cut into four slices of 32-bit numbers: two with an element per node, and two with one per key.
+	words = memory.Allocate(nodes + keys)
 	free := memory.Halves(words)
 	take := func(n int) []uint32 {
 		taken := free[:n:n]
@@ -138,21 +140,23 @@ func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoS
 // noParent is the previous key of an initial state.
 const noParent = outside
 
-// arrive enqueues the keys of a state that is reached from the key from, before a violation has begun.
+// arrive enqueues the ways to go on from a state that the search reaches before a violation has begun: the violation
+// begins here, or later. from is the previous key.
 //
-// A key is a position in the search for a counterexample, and a state can have two kinds. A node pairs it with a state
-// of the monitor, the automaton that recognizes violations; the violation begins here. The waiting key, which is the
-// number of nodes plus the state, means that the violation begins later.
+// A key is a position in the search. Once the violation has begun, it is a node: the state paired with a state of the
+// monitor, the automaton that recognizes violations. Until then it is the waiting key of the state.
 func (l *lassoSearch) arrive(state, from uint32) {
 	// If a violation can begin anywhere, the waiting key also stands for the nodes, so they are not enqueued.
 	if !l.p.beginsAnywhere {
-		for rest := l.p.begins(state); rest != 0; rest &= rest - 1 { // each monitor state in the bit set
-			l.enqueue(l.p.firstNode(state, rest), from)
+		// begins returns a bit set of monitor states. Each iteration takes the lowest one, and then clears its bit.
+		for monitorStates := l.p.begins(state); monitorStates != 0; monitorStates &= monitorStates - 1 {
+			l.enqueue(l.p.firstNode(state, monitorStates), from)
 		}
 	}
 	// Unless the formula is about the initial state only, a violation can also begin later.
 	if !l.p.monitor.Initially {
-		l.enqueue(l.p.nodes()+state, from)
+		waitingKey := l.p.nodes() + state // these keys are numbered after all nodes
+		l.enqueue(waitingKey, from)
 	}
 }
 
@@ -171,8 +175,8 @@ func (l *lassoSearch) enqueue(key, from uint32) {
 	l.queue = append(l.queue, key)
 }
 
-// waits reports whether a key stands for a state before the violation has begun. If so, it returns that state.
-func (l *lassoSearch) waits(key uint32) (state uint32, waits bool) {
+// waitingState reports whether a key stands for a state before the violation has begun. If so, it returns that state.
+func (l *lassoSearch) waitingState(key uint32) (state uint32, waiting bool) {
 	return key - l.p.nodes(), key >= l.p.nodes()
 }
 
@@ -199,6 +203,18 @@ func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 	}
 }
 
+// nodeOf returns the node that a key stands for, if any. A node is a state in which a violation is under way. A key is
+// either a node, or a waiting key: a state in which the violation has not begun yet.
+func (l *lassoSearch) nodeOf(key uint32) (node uint32, ok bool) {
+	state, waiting := l.waitingState(key)
+	if l.p.beginsAnywhere {
+		// All keys are waiting keys then, and the violation can begin at once. The monitor has only one state, so a
+		// node has the same number as its state.
+		return state, true
+	}
+	return key, !waiting
+}
+
 // entrances yields the nodes where the loop of a counterexample can begin: those in a fair component. They come in
 // breadth-first order, each with a lasso that has only the prefix to it. It ends with ctx, or when the prefix exceeds
 // l.maxSteps steps.
@@ -208,16 +224,8 @@ func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 			if steps > l.maxSteps {
 				return
 			}
-			// A key is a position in the search for the prefix. Once the violation has begun, the key is a node. Before
-			// that, the monitor waits, and the key stands for a state alone.
-			node := key
-			state, waits := l.waits(key)
-			// If a violation can begin anywhere, all keys wait, and each state serves as the node with its number.
-			if l.p.beginsAnywhere {
-				node, waits = state, false
-			}
-			// Fair components are numbered from 1.
-			inFairComponent := !waits && l.component[node] != 0
+			node, ok := l.nodeOf(key)
+			inFairComponent := ok && l.component[node] != 0 // fair components are numbered from 1
 			if inFairComponent && !yield(node, lasso{key: key, prefix: steps}) {
 				return
 			}
@@ -230,7 +238,7 @@ func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 // The property's monitor is an automaton that recognizes violations. Before a violation begins, the monitor waits, and
 // a key is just a state. Afterwards a key is a node: a state together with a state of the monitor.
 func (l *lassoSearch) follow(key uint32) {
-	if state, waits := l.waits(key); waits {
+	if state, waiting := l.waitingState(key); waiting {
 		for to := range l.g.edges(state) {
 			// In the next state the violation may begin, or the monitor may go on waiting. arrive enqueues a key for
 			// each possibility.
@@ -251,20 +259,21 @@ func (l *lassoSearch) follow(key uint32) {
 // simpleLoop returns a fair loop from start, as the list of following nodes. It always goes to the nearest step that
 // satisfies another fairness condition, and finally back to start. ok is false if ctx ends.
 func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint32, ok bool) {
-	// progress records which fairness conditions the loop has satisfied so far, and which strong ones it owes.
+	// progress records the fairness conditions that the loop has satisfied so far, and the strong ones that it has
+	// enabled but not taken.
 	progress := l.newProgress(start)
 	missing := l.emptySet()                      // the conditions that the loop so far violates
 	taken, enabled := l.emptySet(), l.emptySet() // buffers for one step
-	fair := false
+	fair := false                                // whether the loop so far is fair; then it only has to return to start
+	// The next path ends with a step for which takesMissing is true, or at a node for which helps is true.
 	takesMissing := func(class uint32) bool {
 		return slices.ContainsFunc(l.ofClass[class], func(c int) bool { return hasBit(missing, c) })
 	}
-	// A weak condition is also satisfied by visiting a node where it is disabled, so such a node helps. Once the loop
-	// is fair, only start helps.
 	helps := func(n uint32) bool {
 		if fair {
 			return n == start
 		}
+		// A weak condition is also satisfied by visiting a node where it is disabled.
 		l.enabledAt(n, enabled)
 		for i := range missing {
 			if missing[i]&l.weak[i]&^enabled[i] != 0 {
@@ -353,19 +362,19 @@ func (l *lassoSearch) takenBy(from, to uint32, bits []uint64) {
 	}
 }
 
-// shorten returns the first of the shortest lassos (counterexamples with a prefix and a loop), or a good one if the
-// effort is not sufficient. It starts from best.
+// shorten improves the lasso best, a counterexample with a prefix and a loop. It returns a shortest lasso, or the best
+// one so far if the effort (a budget of work) runs out.
 //
-// The breadth-first search for loops keeps a limited number of unfinished loops per level, its width. That is raised
-// until none was dropped, which makes the result exact.
+// The breadth-first search for loops keeps only a limited number of unfinished loops per level, its width. shorten
+// repeats the search with a growing width until it drops none, which makes the result exact.
 func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *lasso {
 	loops := newLoopSearch(l, effort)
-	// Give the unused effort back to the caller.
+	// Each series of searches below reserves a part of *effort. Give back what the last one leaves unused.
 	defer loops.endSeries()
 	// A cheap improvement first: a shorter lasso limits the searches below.
 	best = l.nearby(ctx, best, loops)
 	for width := narrow; width <= widest; width *= widening {
-		// A lasso of the same length counts too, since it may come earlier in breadth-first order.
+		// Allow the same length: among equally short lassos, the first in breadth-first order wins.
 		l.maxSteps = best.steps()
 		better, exact := l.firstShortest(ctx, loops, width)
 		if better != nil {
@@ -384,11 +393,10 @@ const narrow, widening, widest = 16, 64, 1 << 16
 // nearby tries to shorten a lasso: it follows the loop up to one of its nodes, and looks for a shorter loop from
 // there. It returns the shortest lasso that it finds, or best.
 func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch) *lasso {
-	// The effort is a budget of work. The following searches share half of what remains of it.
-	loops.beginSeries()
+	loops.beginSeries() // gives the searches below a common budget of work
 	nodes := best.loop
 	for i := len(nodes) - 1; i >= 0 && ctx.Err() == nil; i-- {
-		// The same way into the component, and then along the old loop up to nodes[i].
+		// The candidate begins like best, and then follows the old loop up to nodes[i], where its own loop begins.
 		candidate := lasso{key: best.key, prefix: best.prefix, path: nodes[:i+1]}
 		maxLoopSteps := best.steps() - candidate.steps() - 1 // it must save at least one step
 		// narrow makes the search quick but inexact. That is enough, since any shorter loop is a gain.
@@ -407,13 +415,13 @@ func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch
 // A lasso is a prefix and a loop. For each node where a loop can begin, in the order of their distance, firstShortest
 // searches for a loop. width limits how many unfinished loops that search keeps per level.
 func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, width int) (best *lasso, all bool) {
-	// The following searches share half of the remaining effort.
+	// The searches for loops below get half of the remaining budget of work, as loops.effort.
 	loops.beginSeries()
+	firstCall := width <= narrow // the caller begins with the width narrow, and raises it from call to call
 	all = true
-	for node, found := range l.entrances(ctx) {
-		// Once the effort is used up, loops.shortest finds only violations that stay in one state. The first call of
-		// firstShortest goes on to look for these, so later calls need not.
-		firstCall := width <= narrow // the caller raises the width from call to call
+	for node, found := range l.entrances(ctx) { // found has only the prefix so far
+		// Without effort, loops.shortest still finds a lasso that stays at the node forever. Looking for these once is
+		// enough.
 		if loops.effort <= 0 && !firstCall {
 			return best, false
 		}
@@ -422,10 +430,10 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 			found.loop = loop
 			best, l.maxSteps = &found, found.steps()-1 // from now on, only shorter ones count
 		}
+		// An exact search has considered all useful loops through the node. Later prefixes are at least as long, so
+		// their loops need not pass it.
 		if exact {
-			i := loops.index(node)
-			// All useful loops through this node were considered. Later prefixes are at least as long, so their loops
-			// can avoid it.
+			i := loops.index(node) // may grow loops.nodes
 			loops.nodes[i].closed = true
 		}
 		all = all && exact
@@ -436,21 +444,22 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 // behaviour converts a lasso to states and labels. Each step has the first label, in
 // order of declaration, that leads to the next state.
 func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
-	// The lasso consists of nodes, which are pairs of a state and a state of the property's monitor. Its prefix may
-	// also have keys for states before the violation begins. p.state gives the state for both.
-	states := slices.Concat(l.pathTo(found.key), found.path, found.loop)
-	for i, n := range states {
-		states[i] = l.p.state(n)
+	// The search has run on nodes: pairs of a state and a state of the automaton that monitors the property. Keep only
+	// the references of the states. This also works for the start of the prefix, before the monitor has a state.
+	prefix := l.pathTo(found.key) // from an initial state to the component of the graph that has the loop
+	states := slices.Concat(prefix, found.path, found.loop)
+	for i, node := range states {
+		states[i] = l.p.state(node)
 	}
 	b := &machine.Behaviour{Loop: found.prefix + len(found.path)}
-	// A loop of nodes may go around the same states several times, with different states of the monitor.
+	// With different states of the monitor, a loop may go around the same states several times. fold keeps one round.
 	if l.p.monitor.States() > 1 && len(found.loop) > 0 {
 		states, b.Loop = fold(states, b.Loop)
 	}
 	evaluator := l.g.m.NewEvaluator(nil)
 	state := memory.Bytes(make([]uint64, l.g.m.StateBytes/memory.WordBytes))
-	for i, n := range states {
-		l.g.set.Read(seen.Ref(n), state)
+	for i, ref := range states {
+		l.g.set.Read(seen.Ref(ref), state)
 		if i > 0 {
 			b.Labels = append(b.Labels, firstLabel(evaluator, b.States[i-1], state))
 		}
@@ -469,9 +478,8 @@ func firstLabel(e *machine.Evaluator, from, to []byte) machine.Label {
 	return steps.Labels[i]
 }
 
-// pathTo returns the keys from an initial state to the given one.
-//
-// Keys are the positions that the breadth-first search for a counterexample's prefix has visited.
+// pathTo returns the path on which the breadth-first search for a counterexample's prefix has reached a key, beginning
+// at an initial state. A key is the number of a vertex of that search.
 func (l *lassoSearch) pathTo(key uint32) []uint32 {
 	path := []uint32{key}
 	parentOf := func(key uint32) uint32 { return l.parent[key] - 1 } // stored plus 1, since 0 means not reached
@@ -486,8 +494,8 @@ func (l *lassoSearch) pathTo(key uint32) []uint32 {
 // fold returns the same infinite behaviour with fewer steps. In its arguments and results, the loop begins at
 // states[loop], and the last state is that one again.
 //
-// There can be too many steps because a monitor can go around a loop of states more than once before it is in the same
-// state again, and because its loop can begin later.
+// The search finds a loop of pairs: a state of the spec, and a state of the automaton that monitors the property. The
+// spec's states alone may repeat sooner, and their loop may begin earlier.
 func fold(states []uint32, loop int) ([]uint32, int) {
 	around := states[loop+1:]
 	for period := 1; period < len(around); period++ { // find the shortest period

@@ -47,7 +47,8 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		return new(result.New(property, result.Incomplete)), errors.New("too many states for " + property.Name)
 	}
 	conditions := p.newConditionSet(g.declared)
-	// Fairness for each element counts even if the search has met no element, and so made no condition.
+	// An action may be fair for each element of a collection. Its conditions are made only for the elements that the
+	// search has met, so the spec can have fairness although g.declared is empty.
 	conditions.anyFairness = conditions.anyFairness || g.byElement
 	b := g.refutation(ctx, p, conditions) // a counterexample that needs no loop
 	if b != nil {
@@ -55,7 +56,7 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		r.Behaviour, r.Steps = b, b.Steps()
 		return r, nil
 	}
-	found := g.fairComponents(ctx, p, conditions)
+	found := g.fairComponents(ctx, p, conditions) // the parts of the graph that have a fair, violating loop
 	if found.empty() {
 		found.close()
 		return g.withoutViolation(ctx, p, conditions, exhausted)
@@ -76,23 +77,25 @@ func (g *Graph) withViolation(
 	defer release()
 	effort := g.Effort // a budget of work, which the lasso and its explanation share
 	r.Behaviour = g.lasso(ctx, graceCtx, p, conditions, found, &effort)
-	// There was time, but no path leads to the component.
-	if r.Behaviour == nil && graceCtx.Err() == nil {
-		// That happens if the search ended early: it has found the states, but not stored the steps to them.
-		return new(result.New(property, result.Incomplete)), nil
-	}
 	if r.Behaviour == nil {
-		return r, fmt.Errorf("%w, before a counterexample was built", context.Cause(ctx))
+		if graceCtx.Err() != nil {
+			return r, fmt.Errorf("%w, before a counterexample was built", context.Cause(ctx))
+		}
+		// No path leads to the components. The search has ended early, and has stored their states but not the steps
+		// to them.
+		return new(result.New(property, result.Incomplete)), nil
 	}
 	r.Steps = r.Behaviour.Steps()
 	r.Explanation = g.explain(ctx, p, conditions.all, r.Behaviour, &effort)
 	return r, nil
 }
 
-// withoutViolation returns the result for a property for which no fair component was found. The property holds only if
-// all states within the bound were expanded (exhausted), and the bound does not cut off all behaviours that matter.
+// withoutViolation returns the result for a property for which the graph has no violating fair loop. exhausted reports
+// whether the search has expanded all states within the spec's bound. If not, the result is incomplete.
 func (g *Graph) withoutViolation(ctx context.Context, p *Property, conditions *conditionSet, exhausted bool) (*result.Result, error) {
 	property := &g.m.Properties[p.index]
+	// In a partial graph, the spec's bound has cut off states. It may have cut off every fair behaviour in which a
+	// violation could occur, and then finding none proves nothing.
 	allLeaveBound := exhausted && g.Partial && !g.canDecide(ctx, p, conditions)
 	switch {
 	case ctx.Err() != nil: // the search for components may have ended early
@@ -106,7 +109,7 @@ func (g *Graph) withoutViolation(ctx context.Context, p *Property, conditions *c
 	// The property holds vacuously if its premise, such as p in "p leads to q", is never true.
 	r.Vacuous = !p.premiseOccurs()
 	// Tell the user if the spec declares fairness, but the property would hold without it.
-	r.NeedsNoFairness = len(conditions.all) > 0 && !r.Vacuous && !g.needsFairness(ctx, p)
+	r.NeedsNoFairness = len(conditions.all) > 0 && !r.Vacuous && !g.violatedWithoutFairness(ctx, p)
 	return &r, nil
 }
 

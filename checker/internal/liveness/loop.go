@@ -20,7 +20,8 @@ import (
 // in one slice: those that the loop satisfies, and those that it does not owe. A loop owes a strong condition that was
 // enabled in it, but not taken.
 func (l *lassoSearch) newProgress(n uint32) []uint64 {
-	satisfied, notOwed := l.emptySet(), slices.Repeat([]uint64{^uint64(0)}, l.words) // nothing, and everything
+	// Before the visit, the loop satisfies no condition and owes none.
+	satisfied, notOwed := l.emptySet(), slices.Repeat([]uint64{^uint64(0)}, l.words)
 	progress := append(satisfied, notOwed...)
 	taken, enabled := l.emptySet(), l.enabledAt(n, l.emptySet())
 	l.enter(progress, progress, taken, enabled) // updates progress in place for the visit of n
@@ -35,9 +36,10 @@ func (l *lassoSearch) newProgress(n uint32) []uint64 {
 // condition that was enabled but is not taken yet.
 func (s *conditionSet) enter(after, before, taken, enabled []uint64) {
 	for i, weak := range s.weak {
-		satisfied := before[i] | taken[i] | weak&^enabled[i]
-		enabledStrong := enabled[i] & s.strong[i]
-		notOwed := before[s.words+i]&^enabledStrong | satisfied
+		wasSatisfied, wasNotOwed := before[i], before[s.words+i]
+		disabledWeak, enabledStrong := weak&^enabled[i], s.strong[i]&enabled[i]
+		satisfied := wasSatisfied | taken[i] | disabledWeak
+		notOwed := (wasNotOwed &^ enabledStrong) | satisfied
 		after[i], after[s.words+i] = satisfied, notOwed
 	}
 }
@@ -49,8 +51,8 @@ func (s *conditionSet) missing(progress []uint64, i int) uint64 {
 	return s.weak[i]&^satisfied | ^notOwed
 }
 
-// fair reports whether a loop violates no fairness condition. Its progress is two bit sets: the conditions that it has
-// satisfied, followed by those that it does not owe.
+// fair reports whether a loop is fair: it takes each weak fairness condition or disables it somewhere, and it takes
+// each strong one that it enables. progress is the record of these facts for the loop, as computed by enter.
 func (s *conditionSet) fair(progress []uint64) bool {
 	for i := range s.words {
 		if s.missing(progress, i) != 0 {
@@ -83,8 +85,8 @@ func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
 // component from the graph.
 type loopSearch struct {
 	*lassoSearch
-	effort      int  // number of words of progress that may still be compared
-	laterEffort *int // effort left for later searches
+	effort     int  // number of words of progress that may still be compared
+	effortLeft *int // effort that is left for later searches
 
 	nodes   []loopNode
 	indexOf map[uint32]uint32 // by node of the graph: its index in nodes
@@ -100,7 +102,7 @@ type loopSearch struct {
 
 // loopNode is a node inside a component.
 type loopNode struct {
-	node               uint32
+	graphNode          uint32   // its number in the graph
 	firstEdge, endEdge int      // its edges are firstEdge to endEdge-1; both are 0 until they are read
 	progresses         []uint64 // those with which it was reached, one after the other
 	closed             bool     // ignore loops through the node
@@ -119,13 +121,13 @@ const noPair = -1
 // edgeEffort is the effort for reading or following an edge.
 const edgeEffort = 16
 
-// newLoopSearch returns a search for loops in the fair components of l. *effort is the budget of work that all its
-// searches share.
-func newLoopSearch(l *lassoSearch, effort *int) *loopSearch {
+// newLoopSearch returns a search for loops in the fair components of l. Its searches draw their budget of work from
+// *effortLeft.
+func newLoopSearch(l *lassoSearch, effortLeft *int) *loopSearch {
 	return &loopSearch{
-		lassoSearch: l, laterEffort: effort,
+		lassoSearch: l, effortLeft: effortLeft,
 		indexOf: map[uint32]uint32{}, edgeTo: map[uint32]int{},
-		progress: make([]uint64, 2*l.words), // two sets of fairness conditions: see newProgress
+		progress: make([]uint64, 2*l.words), // two bit sets of fairness conditions, of l.words each
 	}
 }
 
@@ -143,13 +145,13 @@ func (l *loopSearch) bytes() int64 {
 	return slack * int64(nodes+edges+pairs)
 }
 
-// beginSeries ends the current series of loop searches and starts a new one. Effort is the budget of work. The new
-// series gets half of what is left, so that later ones get some too. A series closes a node when it has considered all
-// useful loops through it. That holds only for this series, so all nodes are opened again.
+// beginSeries starts a new series of loop searches, which share a budget of work (effort). The series gets half of the
+// remaining budget, so that later ones get some too.
 func (l *loopSearch) beginSeries() {
 	l.endSeries()
-	l.effort = *l.laterEffort / 2
-	*l.laterEffort -= l.effort
+	l.effort = *l.effortLeft / 2
+	*l.effortLeft -= l.effort
+	// A node is closed when a series has tried all useful loops through it. The new series may need it again.
 	for i := range l.nodes {
 		l.nodes[i].closed = false
 	}
@@ -157,7 +159,7 @@ func (l *loopSearch) beginSeries() {
 
 // endSeries ends a series of searches, and gives its unused effort back for later ones.
 func (l *loopSearch) endSeries() {
-	*l.laterEffort += max(0, l.effort)
+	*l.effortLeft += max(0, l.effort)
 	l.effort = 0
 }
 
@@ -188,7 +190,7 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 		end := len(l.pairs)
 		for i := begin; i < end; i++ {
 			if limit := l.g.LoopBytes; limit > 0 && l.bytes() > limit {
-				l.effort, *l.laterEffort = 0, 0 // out of memory: give up later searches too
+				l.effort, *l.effortLeft = 0, 0 // out of memory: give up later searches too
 				return nil, false
 			}
 			mayContinue := steps < maxSteps
@@ -220,17 +222,19 @@ func (l *loopSearch) forgetProgress() {
 	l.touched = l.touched[:0]
 }
 
-// expand adds the successors of pair i. It returns true if one of them completes a fair loop at start, an index in
-// l.nodes. If mayContinue is false, it adds nothing, and only looks for the end of the loop.
+// expand queues the successors of l.pairs[i]. It returns true if one of them completes a fair loop at start, an index
+// in l.nodes. If mayContinue is false, it queues nothing, and only looks for a step back to start. It stops early when
+// l.effort, the budget of work, is used up.
 //
-// A pair is an unfinished loop: its last node, and its progress, which records the fairness conditions that it meets so
-// far.
+// A pair is an unfinished loop: its last node, and its progress, a bit set of the fairness conditions met so far.
 func (l *loopSearch) expand(i int, start uint32, mayContinue bool) bool {
 	p := l.pairs[i]
 	// Copy the node's edges from the graph, if this is the first visit.
 	l.read(p.node)
-	node, words := &l.nodes[p.node], l.words
-	progress := node.progresses[int(p.progress)*2*words:][:2*words] // each is two sets of conditions
+	node := &l.nodes[p.node]
+	// The bit sets lie one after the other in flat slices. A set of conditions has l.words words, a progress twice that.
+	words, progressWords := l.words, 2*l.words
+	progress := node.progresses[int(p.progress)*progressWords:][:progressWords]
 	for edge := node.firstEdge; edge < node.endEdge && l.effort > 0; edge++ {
 		to := l.targets[edge]
 		l.effort -= edgeEffort
@@ -238,27 +242,28 @@ func (l *loopSearch) expand(i int, start uint32, mayContinue bool) bool {
 		if l.nodes[to].closed || !mayContinue && to != start {
 			continue
 		}
-		taken, enabled := l.takes[edge*words:][:words], l.enables[int(to)*words:][:words]
+		taken := l.takes[edge*words:][:words]        // the conditions that the step takes
+		enabled := l.enables[int(to)*words:][:words] // those that are enabled after it
 		// Set l.progress to the progress after this step.
 		l.enter(l.progress, progress, taken, enabled)
 		if to == start && l.fair(l.progress) {
 			return true
 		}
 		if mayContinue {
-			l.reach(to, i)
+			l.reach(to, i) // queues the pair of to and l.progress
 		}
 	}
 	return false
 }
 
-// reach enqueues a pair, an unfinished loop, as a successor of the pair with the index from. The pair consists of a
-// node and l.progress, the bit set of the fairness conditions that the loop meets so far. reach does nothing if the
-// node was already reached with a progress that has all these bits.
+// reach adds the pair of node and l.progress to the queue, as a successor of l.pairs[from]. A pair stands for an
+// unfinished loop: the node that it has reached, and a bit set of the fairness conditions that it meets so far.
+// reach does nothing if an earlier pair has the same node and meets at least the same conditions.
 func (l *loopSearch) reach(node uint32, from int) {
-	n := &l.nodes[node]
-	// n.progresses has the earlier progresses one after the other. Each comparison uses up some effort.
-	for known := n.progresses; len(known) > 0; known = known[len(l.progress):] {
-		l.effort -= len(l.progress)
+	n, words := &l.nodes[node], len(l.progress)
+	// n.progresses has the bit sets of the node's earlier pairs, one after the other.
+	for known := n.progresses; len(known) > 0; known = known[words:] {
+		l.effort -= words
 		if covers(known, l.progress) {
 			return
 		}
@@ -267,14 +272,13 @@ func (l *loopSearch) reach(node uint32, from int) {
 		// Note the node, so that its progresses are cleared after this search.
 		l.touched = append(l.touched, node)
 	}
-	// If a level has too many pairs, those with the most bits are kept.
+	// Count the bits that are set. If a level has too many pairs, the search keeps those with the highest counts.
 	ones := 0
 	for _, b := range l.progress {
 		ones += mathbits.OnesCount64(b)
 	}
-	l.pairs = append(l.pairs, pair{
-		node: node, progress: uint32(len(n.progresses) / len(l.progress)), from: int32(from), ones: int32(ones),
-	})
+	progressIndex := len(n.progresses) / words // of the bit set that is appended below
+	l.pairs = append(l.pairs, pair{node: node, progress: uint32(progressIndex), from: int32(from), ones: int32(ones)})
 	n.progresses = append(n.progresses, l.progress...)
 }
 
@@ -288,11 +292,11 @@ func covers(a, b []uint64) bool {
 	return true
 }
 
-// path returns the nodes of the loop that ends with a step from pair i to start.
+// path returns the graph nodes of the loop that leads to l.pairs[i], and from there back to start. start comes last.
 func (l *loopSearch) path(i int, start uint32) []uint32 {
 	loop := []uint32{start}
 	for ; i > 0; i = int(l.pairs[i].from) { // pair 0 is start itself
-		loop = append(loop, l.nodes[l.pairs[i].node].node)
+		loop = append(loop, l.nodes[l.pairs[i].node].graphNode)
 	}
 	slices.Reverse(loop)
 	return loop
@@ -304,25 +308,25 @@ func (l *loopSearch) index(n uint32) uint32 {
 	if !ok {
 		i = uint32(len(l.nodes))
 		l.indexOf[n] = i
-		l.nodes = append(l.nodes, loopNode{node: n})
+		l.nodes = append(l.nodes, loopNode{graphNode: n})
 		// Store the set of the fairness conditions that are enabled in the node.
 		l.enables = append(l.enables, l.enabledAt(n, l.emptySet())...)
 	}
 	return i
 }
 
-// read copies the edges of l.nodes[index] that stay in its component from the graph, unless that was done before.
-// Steps to the same target become one edge that takes the conditions of all. Edges are in the order of their first
-// labels.
+// read copies the edges of l.nodes[index] from the graph, unless that was done before. It leaves out those that leave
+// the node's strongly connected component, since no loop has them. Steps to the same target become one edge that takes
+// the fairness conditions of all. Edges are in the order of their first labels.
 func (l *loopSearch) read(index uint32) {
 	// endEdge is 0 until the edges are read.
 	if l.nodes[index].endEdge > 0 {
 		return
 	}
-	node, first := l.nodes[index].node, len(l.targets)
+	node, first := l.nodes[index].graphNode, len(l.targets)
 	clear(l.edgeTo)
-	for target, class := range l.p.steps(node) {
-		l.effort -= edgeEffort
+	for target, class := range l.p.steps(node) { // the class of a step determines the conditions that it takes
+		l.effort -= edgeEffort // charge the budget of work
 		if l.component[target] != l.component[node] {
 			continue
 		}
@@ -333,7 +337,7 @@ func (l *loopSearch) read(index uint32) {
 			l.targets = append(l.targets, l.index(target))
 			l.takes = append(l.takes, l.emptySet()...)
 		}
-		// l.takes has a bit set of l.words words for each edge. Add the fairness conditions that this step takes.
+		// l.takes has a bit set of l.words words for each edge. Add the conditions of the class to it.
 		l.add(class, l.takes[edge*l.words:])
 	}
 	l.nodes[index].firstEdge, l.nodes[index].endEdge = first, len(l.targets)

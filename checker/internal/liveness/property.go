@@ -36,14 +36,26 @@ func (g *Graph) NewProperty(index int) *Property {
 	for range m.Predicates {
 		p.values = append(p.values, memory.NewBits(int(p.stateLimit)))
 	}
-	// The monitor is the automaton that recognizes violations. A violation can begin in each node if it is not tied to
-	// initial states, the monitor has only the state 0, and it can begin exactly where it can continue. The loop tests
-	// the latter for all values of the predicates.
-	p.beginsAnywhere = !m.Initially && m.States() == 1
-	for v := range 1 << len(m.Predicates) {
-		p.beginsAnywhere = p.beginsAnywhere && m.Begin(temporal.Values(v)) == m.Next(0, temporal.Values(v))
-	}
+	p.beginsAnywhere = canBeginAnywhere(m)
 	return p
+}
+
+// canBeginAnywhere reports whether a violation can begin in every state in which one can continue. The steps that lead
+// to such a state then do not matter. The monitor m is the automaton that recognizes the violations.
+func canBeginAnywhere(m *temporal.Monitor) bool {
+	if m.Initially { // a violation must begin in an initial state
+		return false
+	}
+	if m.States() != 1 { // the monitor remembers something about earlier steps
+		return false
+	}
+	const onlyState = 0
+	for v := range 1 << len(m.Predicates) { // each combination of truth values of the predicates
+		if m.Begin(temporal.Values(v)) != m.Next(onlyState, temporal.Values(v)) {
+			return false
+		}
+	}
+	return true
 }
 
 // BytesFor returns the memory in bytes that checking the given properties needs besides the graph. The amount shared
@@ -68,9 +80,10 @@ func (g *Graph) BytesFor(properties []int) (shared, each int64) {
 
 // Add records the values of the property's predicates in a state.
 func (p *Property) Add(state seen.Ref, v temporal.Values) {
-	// Note whether the premise, such as p in "p leads to q", ever holds; otherwise the property is vacuous. A formula
-	// about initial states needs no note, since premiseOccurs looks at these. Load saves most writes to shared memory.
-	if !p.premise.Load() && !p.monitor.Initially && p.monitor.Premise(v) {
+	// Record whether the premise, such as p in "p leads to q", ever holds; otherwise the property is vacuous. If a
+	// violation can only begin in an initial state, premiseOccurs looks at those states instead.
+	recorded := p.premise.Load() // saves most writes to shared memory
+	if !recorded && !p.monitor.Initially && p.monitor.Premise(v) {
 		p.premise.Store(true)
 	}
 	// p.values has, for each predicate, the set of states in which it is true.
@@ -91,9 +104,10 @@ func (p *Property) Close() {
 // nodes returns an upper bound for the node numbers.
 func (p *Property) nodes() uint32 { return uint32(p.monitor.States()) * p.stateLimit }
 
-// split returns the state and the state of the monitor of a node.
+// split returns the two parts of a node: a state of the spec, and a state of the property's monitor. The node is
+// monitor*p.stateLimit + state.
 func (p *Property) split(node uint32) (state uint32, monitor int) {
-	if node < p.stateLimit {
+	if node < p.stateLimit { // the common case needs no division
 		return node, 0
 	}
 	return node % p.stateLimit, int(node / p.stateLimit)
@@ -112,10 +126,10 @@ func (p *Property) firstNode(state uint32, monitors uint32) uint32 {
 // premiseOccurs reports whether the premise of the formula, such as p in p ~> q, holds in a state where a violation
 // may begin. If not, the property holds vacuously.
 func (p *Property) premiseOccurs() bool {
-	if p.monitor.Initially {
+	if p.monitor.Initially { // the formula is about initial states only
 		return slices.ContainsFunc(p.g.initial(), func(state uint32) bool { return p.monitor.Premise(p.valuesAt(state)) })
 	}
-	return p.premise.Load()
+	return p.premise.Load() // Add has recorded this during the search
 }
 
 // valuesAt returns the values of the predicates in a state.
@@ -137,7 +151,8 @@ func (p *Property) begins(state uint32) uint32 { return p.monitor.Begin(p.values
 func (p *Property) exists(node uint32) bool {
 	state, monitorState := p.split(node)
 	successors := p.monitor.Next(monitorState, p.valuesAt(state)) // a bit set
-	return successors>>monitorState&1 != 0
+	canStay := (successors>>monitorState)&1 != 0
+	return canStay
 }
 
 // brokenPromises returns the bit set of the promises that are not kept in a node. A node is a state of the spec with a
@@ -154,8 +169,8 @@ func (p *Property) brokenPromises(node uint32) uint32 {
 // after returns the bit set of the monitor states that can follow monitor in a step to the given state. The monitor is
 // the automaton that recognizes violations of the property.
 //
-// As a shortcut, a monitor with only one state is not asked whether it allows the step. The graph may then have no node
-// for the result, and the caller must skip such a target.
+// If the monitor has only one state, after returns that state even if the monitor forbids the step. The target of a
+// forbidden step is no node of the graph, and the caller must skip it.
 func (p *Property) after(monitor int, state uint32) uint32 {
 	if p.monitor.States() == 1 {
 		return 1 << 0 // the only state

@@ -98,19 +98,18 @@ func (c *components) searchFrom(root uint32) {
 	for c.ctx.Err() == nil {
 		target, _, more := c.p.next(&steps) // the class of the step does not matter
 		if more && c.rank[target] == 0 {    // descend to the new node
-			// Save where to go on in the edges of node, for stepsAfter: the bytes that are left in the upper half, and
-			// the number of edges in the lower.
-			c.resume[c.top] = uint64(len(steps.edges.rest))<<32 | uint64(steps.edges.left)
+			c.saveProgress(&steps)
 			node, steps = target, c.push(target)
 			continue
 		}
-		if !more { // return from node to its parent, and finish the parent's step to it
+		if !more { // node is finished: return to its parent
 			c.pop()
 			if node == root {
 				return
 			}
-			// The parent is on top of the stack now, perhaps with the flag notRoot.
-			target, node = node, c.stack[c.top]&^notRoot
+			// Go on as if the parent had just read its step to node. The stack has the parent, perhaps with a flag.
+			parent := c.stack[c.top] &^ notRoot
+			node, target = parent, node
 			steps = c.stepsAfter(node, target)
 		}
 		// Complete components and nodes that do not exist have higher ranks than all open nodes. So this is true only if
@@ -127,9 +126,16 @@ func (c *components) searchFrom(root uint32) {
 func (c *components) push(v uint32) stepReader {
 	c.rank[v] = c.nextRank
 	c.nextRank++
-	c.top--
+	c.top-- // the stack grows downwards
 	c.stack[c.top] = v
 	return c.p.read(v)
+}
+
+// saveProgress records how far steps has read the edges of the node on top of the stack, so that stepsAfter can
+// continue there.
+func (c *components) saveProgress(steps *stepReader) {
+	bytesLeft, edgesLeft := len(steps.edges.rest), steps.edges.left
+	c.resume[c.top] = uint64(bytesLeft)<<32 | uint64(edgesLeft)
 }
 
 // stepsAfter returns a reader for the steps from v, the top of the stack, that come after its step to w. The
@@ -139,30 +145,29 @@ func (c *components) push(v uint32) stepReader {
 // each monitor state that can follow, in ascending order.
 func (c *components) stepsAfter(v, w uint32) stepReader {
 	r := c.p.read(v)
-	// searchFrom has saved the position in the edges as two halves of a word.
+	// Before it descended to w, searchFrom saved how much of the encoded edges of v was left to read.
 	bytesLeft, edgesLeft := int(c.resume[c.top]>>32), uint32(c.resume[c.top])
 	state, monitor := c.p.split(w)
-	// Targets are stored as differences, so the reader needs the last one.
-	r.edges = edgeReader{rest: r.edges.rest[len(r.edges.rest)-bytesLeft:], left: edgesLeft, lastTarget: state}
+	// Each edge stores its target as the difference to the previous target, which is the state of w.
+	unread := r.edges.rest[len(r.edges.rest)-bytesLeft:]
+	r.edges = edgeReader{rest: unread, left: edgesLeft, lastTarget: state}
 	upToMonitor := uint32(2)<<monitor - 1 // bits 0 to monitor: the monitor states already tried for this edge
 	r.monitorsLeft = c.p.after(int(r.monitor), state) &^ upToMonitor
 	return r
 }
 
-// pop removes the top node from the stack. If the node is the root of a component, the
-// component is complete. Otherwise it stays open.
-//
-// The root is the first visited node of a strongly connected component. c.open has the finished nodes whose component
-// is not complete yet. A complete one is numbered and passed to c.visit.
+// pop removes the last node from the path of the search, and adds it to c.open: the finished nodes whose strongly
+// connected component is not complete yet. If the node is the root of its component, the first visited node of it, the
+// component is now complete. Then pop takes it out of c.open, numbers it, and passes it to c.visit.
 func (c *components) pop() {
-	v := c.stack[c.top] // has the bit notRoot if the search has found that it is no root
+	v := c.stack[c.top] // has the bit notRoot unless it is a root
 	c.top++             // the stack grows downwards
-	from := len(c.open) // where its component begins in c.open
 	c.open = append(c.open, v&^notRoot)
 	if v&notRoot != 0 {
 		return
 	}
-	// The component has the open nodes that were visited after its root.
+	// The component has the root and the open nodes that were visited after it. They are at the end of c.open.
+	from := len(c.open) - 1
 	for from > 0 && c.rank[c.open[from-1]] >= c.rank[v] {
 		from--
 	}

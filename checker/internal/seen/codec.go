@@ -21,8 +21,10 @@ func (c *Codec) Mask() []uint64 { return c.p.varies }
 // Words returns the size of a packed state, which is at least 1.
 func (c *Codec) Words() int { return len(c.p.used) }
 
-// MaskFor returns a mask with which a codec can pack the given consecutive states. It has the bits of c's mask, and
-// every bit in which one of the states differs from the base state.
+// MaskFor returns a mask with which a codec can also pack the given states, which lie one after the other in the slice.
+//
+// A mask has the bits that a packed state stores; all other bits must be as in the codec's base state. So the result is
+// c's mask, plus each bit in which one of the states differs from the base.
 func (c *Codec) MaskFor(states []uint64) []uint64 {
 	mask := slices.Clone(c.p.varies)
 	c.p.addVarying(mask, states)
@@ -57,15 +59,15 @@ func (c *Codec) Unpack(buffer, packed []uint64) []uint64 {
 // unpackBlock restores consecutive states from their packed words. A packed state has only the bits in which it may
 // differ from the base state.
 func (p *packing) unpackBlock(packed, states []uint64) {
-	words, stride := len(p.base), len(p.used)
+	stateWords, packedWords := len(p.base), len(p.used) // the size of one state in each form
 	// Fill the states with the base, doubling the filled part each time.
 	for filled := copy(states, p.base); filled < len(states); filled *= 2 {
 		copy(states[filled:], states[:filled])
 	}
 	for _, m := range p.moves {
 		// Packing has moved bits from fromWord of each state to toWord of its packed form. Here they go back.
-		to, from := unsafe.Pointer(&states[m.fromWord]), unsafe.Pointer(&packed[m.toWord])
-		restoreBits(to, from, len(states)/words, words*wordBytes, stride*wordBytes, m)
+		stateWord, packedWord := unsafe.Pointer(&states[m.fromWord]), unsafe.Pointer(&packed[m.toWord])
+		restoreBits(stateWord, packedWord, len(states)/stateWords, stateWords*wordBytes, packedWords*wordBytes, m)
 	}
 }
 

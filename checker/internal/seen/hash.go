@@ -68,8 +68,11 @@ func (k Hasher) HashAll(states []uint64, stride int, hashes []uint64) {
 	}
 }
 
-// hashFour is Hash for four consecutive states. Each multiplication needs the result of the one before, so a processor
-// can do those of four states in little more than the time for one.
+// hashFour hashes four consecutive states of stride words each, with the same results as Hash. It mixes two words at a
+// time into each hash; k0, k1 and k2 are random keys.
+//
+// Within one hash, each multiplication waits for the one before. Interleaving four hashes keeps the processor busy, so
+// they take little more time than one.
 func (k Hasher) hashFour(states []uint64, stride int, hashes *[4]uint64) {
 	a, b, c, d := states[:stride], states[stride:][:stride], states[2*stride:][:stride], states[3*stride:][:stride]
 	ha, hb, hc, hd := k.k0, k.k0, k.k0, k.k0

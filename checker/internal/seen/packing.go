@@ -237,6 +237,7 @@ func differ(from unsafe.Pointer, n, stateBytes int, base, mask uint64) (differin
 //
 //go:noinline
 func moveBits(to, from unsafe.Pointer, n, packedBytes, stateBytes int, base, mask uint64, rotation int) {
+	// The order of the states does not matter. Counting down to 0 needs no register for a limit.
 	toOffset := (n - 1) * packedBytes
 	for fromOffset := (n - 1) * stateBytes; fromOffset >= 0; fromOffset -= stateBytes {
 		word := *(*uint64)(unsafe.Add(from, fromOffset))

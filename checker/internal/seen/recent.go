@@ -17,10 +17,13 @@ type recent struct {
 // recentWords is the size of the cache. It fits into the fastest cache of a processor.
 const recentWords = 1 << 11
 
-// reset empties the cache and adapts it to another packing. An empty place is all zeros, and so is the packed form of
-// p.base. The cache therefore treats that state as known, so it must be in the set.
+// reset empties the cache and adapts it to p, another way to pack states into fewer words.
+//
+// The state p.base must be in the set already. It packs to all zeros, like an empty place, so the cache reports it as
+// known.
 func (r *recent) reset(p *packing) {
-	r.stride, r.layoutID = len(p.used), p.layoutID
+	r.stride = len(p.used) // a packed state has one word for each element of p.used
+	r.layoutID = p.layoutID
 	// The number of places is the largest power of two that fits, but at least 2: r.shift must stay below 64.
 	placeBits := max(1, bits.Len(uint(recentWords/r.stride))-1)
 	r.shift = 64 - placeBits
@@ -34,11 +37,12 @@ const hashFactor = 0x9e3779b97f4a7c15
 // that are left to the front, writes their former positions to positions, and returns their number. The caller must
 // insert them, or stop the search. So each state in the cache is in the set or about to be.
 func (r *recent) drop(states []uint64, positions []int32) (left int) {
-	// Both loops are branch-free: the processor cannot predict which states are known. So they copy each state to the
-	// front, but count it only if it differs from the cached one. The &63 saves the check of the shift count.
-	// A state has one place in the cache, chosen by the highest bits of a multiplicative hash. The first loop is the
-	// faster form of the second, for states of one word.
-	if r.stride == 1 {
+	// A state has one place in the cache, chosen by the highest bits of a multiplicative hash. (The &63 spares the
+	// compiler a check of the shift count.)
+	//
+	// The processor cannot predict which states are cached, so the loops avoid that branch. They copy each state to
+	// the front, but advance left only if it differs from the one in its place.
+	if r.stride == 1 { // a faster form of the loop below, for states of one word
 		for i, state := range states {
 			place := &r.states[state*hashFactor>>(r.shift&63)]
 			differ := *place ^ state
@@ -54,7 +58,8 @@ func (r *recent) drop(states []uint64, positions []int32) (left int) {
 		for _, word := range state {
 			h = (h ^ word) * hashFactor
 		}
-		place, kept := r.states[int(h>>(r.shift&63))*stride:][:stride], states[left*stride:][:stride]
+		place := r.states[int(h>>(r.shift&63))*stride:][:stride]
+		kept := states[left*stride:][:stride]
 		differ := uint64(0)
 		for j, word := range state {
 			differ |= place[j] ^ word

@@ -86,10 +86,11 @@ func New(base []byte, writers int) *Set {
 	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(packedWords)}
 	noVaryingBits := make([]uint64, len(base)/wordBytes)
 	s.packing.Store(newPacking(slices.Clone(memory.Words(base)), noVaryingBits))
-	// Homes are the slots where probing can start. The set grows only between batches, when 5/8 of them are used. With
-	// this many, the rest has room for one more batch of each writer.
+	// A home is a slot of the hash table at which probing can start. The table grows when 5/8 of its homes are used,
+	// but only between batches. So the other 3/8 must have room for one more batch of each writer.
 	const fewestHomes, homesPerWriter = 1 << 13, 8 * MaxBatch
-	s.table.use(memory.Allocate(max(fewestHomes, homesPerWriter*writers) + tailSlots))
+	homes := max(fewestHomes, homesPerWriter*writers)
+	s.table.use(memory.Allocate(homes + tailSlots)) // the tail takes the entries that probe past the last home
 	s.limit.Store(s.table.loadLimit())
 	for i := range writers {
 		s.writers = append(s.writers, &Writer{set: s, index: i})
@@ -98,8 +99,10 @@ func New(base []byte, writers int) *Set {
 }
 
 // SkipKnown gives each writer a cache of recent states, so that Prepare drops most known states from a Query. The Refs
-// of dropped states are undefined. An empty place in the cache looks like the base state passed to New, so that state
-// must be in the set already.
+// of dropped states are undefined.
+//
+// The base state that was passed to New must be in the set already. It packs to all zeros, like an unused place in the
+// cache, so Prepare may drop it although it was never cached.
 func (s *Set) SkipKnown() {
 	for _, w := range s.writers {
 		w.recent = &recent{}
@@ -183,8 +186,8 @@ func (s *Set) GrowBytes() int64 {
 	// s.wider is set if some states need more bits than the packed states have.
 	if next := s.wider.Load(); next != nil {
 		// Grow builds a second table of the same size, and each state gets longer.
-		moreWordsPerState := len(next.used) - s.stride
-		return int64(len(s.slots)+s.Refs()*moreWordsPerState) * wordBytes
+		oldWords, newWords := s.stride, len(next.used) // of a packed state
+		return int64(len(s.slots)+s.Refs()*(newWords-oldWords)) * wordBytes
 	}
 	// Otherwise Grow enlarges the table.
 	more := int64(s.nextHomes()) + tailSlots
@@ -212,16 +215,17 @@ func (s *Set) ChunkBytes() int64 {
 func (s *Set) Grow() {
 	// Record the memory that is in use while growing, for Peak.
 	s.peak = max(s.peak, s.Bytes()+s.GrowBytes())
-	next, p := s.wider.Load(), s.packing.Load()
+	// A packing compresses states to the bits that vary. s.wider is set if it has no room for the bits of a new state.
+	wider, current := s.wider.Load(), s.packing.Load()
 	switch {
-	case next != nil: // some states wait for a wider packing
-		// The table keeps its size, but must be filled again, since hashes are computed from packed states.
-		s.rebuild(int(s.homes), next)
+	case wider != nil:
+		// The table keeps its size, s.homes, but must be filled again, since hashes are computed from packed states.
+		s.rebuild(int(s.homes), wider)
 		s.wider.Store(nil)
 	case s.canGrowInPlace():
 		s.enlarge(s.nextHomes(), len(s.writers))
 	default: // all states are read anyway, so try a packing made from scratch, which may be cheaper
-		s.rebuild(s.nextHomes(), newPacking(p.base, p.varies))
+		s.rebuild(s.nextHomes(), newPacking(current.base, current.varies))
 	}
 	// The number of states at which the set is Full again.
 	s.limit.Store(s.table.loadLimit())
@@ -248,7 +252,7 @@ func (s *Set) rebuild(homes int, proposed *packing) {
 // An arena stores states in chunks, each filled by one writer. Chunks are cut from larger allocations, the pieces.
 func (s *Set) repack(from, to *packing, newSlots []uint64) {
 	old, fresh := s.arena, newArena(len(to.used))
-	// Reserve all memory first, since afterwards there is no way back.
+	// Allocate all new chunks first. That may panic, which must happen before any old piece is released.
 	reserved := false
 	defer func() {
 		if !reserved {
@@ -261,8 +265,10 @@ func (s *Set) repack(from, to *packing, newSlots []uint64) {
 		_, lastChunks[o.writer] = fresh.newChunk(o.writer, o.first)
 	}
 	reserved = true
+
+	// Convert and release one piece at a time, so that the states are never all in memory twice.
 	firstChunk := 0
-	for _, piece := range old.pieces { // one at a time, so that the states are never in memory twice
+	for _, piece := range old.pieces {
 		chunksInPiece := len(piece) / (chunkStates * old.stride)
 		end := min(firstChunk+chunksInPiece, len(old.owners))
 		s.eachChunk(firstChunk, end, func(c, states int) {
@@ -287,14 +293,14 @@ func (s *Set) repack(from, to *packing, newSlots []uint64) {
 func (s *Set) extend(states []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	current, next := s.packing.Load(), s.wider.Load()
+	current, prepared := s.packing.Load(), s.wider.Load()
 	varies := slices.Clone(current.varies)
-	if next != nil {
-		copy(varies, next.varies) // keep the bits that other states are waiting for
+	if prepared != nil { // an earlier call has run out of room; keep the bits that it has added
+		copy(varies, prepared.varies)
 	}
 	current.addVarying(varies, states)
-	if next == nil {
-		extended := current.extended(varies)
+	if prepared == nil {
+		extended := current.extended(varies) // nil if there is no room
 		if extended != nil {
 			s.packing.Store(extended)
 			return
@@ -325,7 +331,8 @@ func (s *Set) eachChunk(first, end int, do func(chunk, states int)) {
 	const chunksPerCall = 1
 	parallel(len(s.writers), first, end, chunksPerCall, func(chunk, _ int) {
 		owner := s.owners[chunk]
-		// Only the last chunk of a writer is not full.
-		do(chunk, min(chunkStates, s.writers[owner.writer].inserted-owner.first))
+		// The writer that owns the chunk has inserted this many states since it began the chunk.
+		sinceFirst := s.writers[owner.writer].inserted - owner.first
+		do(chunk, min(chunkStates, sinceFirst)) // only the last chunk of a writer is not full
 	})
 }

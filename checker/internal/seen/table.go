@@ -27,8 +27,8 @@ const (
 	smallHomes       = 1 << 19 // 4 MiB: by 8
 	mediumHomes      = 1 << 20 // 8 MiB: by 4
 	largeHomes       = 1 << 24 // 128 MiB: by 2
-	// A table with at least this many homes grows in place.
-	movedHomes = 1 << 20
+	// A table with at least this many slots grows in place. A smaller one is cheap to rebuild.
+	minSlotsInPlace = 1 << 20
 
 	// tailSlots is the number of slots after the last home, for displaced entries.
 	tailSlots = 1 << topBits
@@ -45,8 +45,8 @@ type table struct {
 	bytes       atomic.Int64 // of the slots
 }
 
-// use makes t an empty table in the given slots. The last tailSlots of them are no homes: they only take entries that
-// collisions have pushed beyond the last home.
+// use makes t an empty table in the given slots. A home is a slot at which probing can start. The last tailSlots slots
+// are not homes: they only take entries that collisions have pushed beyond the last home.
 func (t *table) use(slots []uint64) {
 	t.slots, t.homes = slots, uint64(len(slots)-tailSlots)
 	t.bytes.Store(int64(len(t.slots)) * wordBytes)
@@ -143,14 +143,13 @@ func (t *table) nextHomes() int {
 // every entry is close to its home, the slot where probing for it starts.
 func (t *table) canGrowInPlace() bool {
 	displacement := t.maxDistance.Load() // the largest distance of an entry from its home
-	// All hashes with the same highest bits have their homes in one range of this size. If entries are displaced by
-	// less, each belongs to the range of its slot or to the one before, and its stored bits decide between the two.
+	// The homes form consecutive ranges, one for each value of the highest bits. An entry that is displaced by less than
+	// a range has its home in the range of its slot or in the one before. Its stored bits decide between the two.
 	rangeSize := t.homes >> topBits
 	recoverable := uint64(displacement)+1 < rangeSize // the 1 allows for the rounding of homes
 	// The spare slots after the last home must suffice for any displacement.
 	fitsTail := displacement < tailSlots
-	// A small table is rebuilt instead, which is cheap. The threshold includes the spare slots.
-	large := t.homes+tailSlots >= movedHomes
+	large := t.homes+tailSlots >= minSlotsInPlace // a small table is cheap to rebuild
 	return large && fitsTail && recoverable
 }
 
@@ -161,7 +160,8 @@ func (t *table) canGrowInPlace() bool {
 // topBits follow from the slot: they are the largest value for which the home of the hash (the slot where probing
 // starts) is not after the slot.
 func (t *table) hashAt(slot int, entry uint64) uint64 {
-	middle := entry &^ refMask >> topBits // the tag, at its place in the hash
+	tag := entry &^ refMask  // the low bits of an entry refer to its state
+	middle := tag >> topBits // the tag, at its place in the hash
 	const maxTop = 1<<topBits - 1
 	// Homes are proportional to hashes, so slot/homes gives an estimate. It is rounded up, and the loop lowers it.
 	top := min(uint64(slot)<<topBits/t.homes+1, maxTop)
@@ -173,17 +173,16 @@ func (t *table) hashAt(slot int, entry uint64) uint64 {
 	}
 }
 
-// enlarge grows a table in place. It extends the slots and moves the entries to their
-// new homes, using the given number of goroutines.
+// enlarge grows a table in place to the given number of homes, using several goroutines. The home of an entry is the
+// slot where probing for it starts.
 //
-// An entry in slot p moves to about p·homes/t.homes. So the entries of the upper part
-// can all move at once, to slots above it. These are empty or already final. Then the
-// entries below can move to the slots that have become free, and so on. At the bottom,
-// entries move less than their displacement, so they are copied first.
+// Homes are proportional to hashes, so all homes grow by the same factor. No entry may land among those that have not
+// moved yet. So enlarge works in rounds from the top down: each round moves, in parallel, the entries whose new homes
+// lie above all unmoved entries.
 func (t *table) enlarge(homes, workers int) {
 	const roundingMargin, fewestSlotsForRound, slotsPerCall = 2, 1 << 16, 1 << 14
 	old := table{homes: t.homes} // only to recover hashes
-	// No entry is further than this from its home, the slot where probing for it starts.
+	// No entry is further than this from its home.
 	displacement := int(t.maxDistance.Load())
 	t.slots = memory.Extend(t.slots, homes+tailSlots)
 	t.bytes.Store(int64(len(t.slots)) * wordBytes)
@@ -210,13 +209,16 @@ func (t *table) enlarge(homes, workers int) {
 	}
 }
 
-// move moves the entries in the slots from to to-1 to their new homes. The table old has the size that t had when they
-// were placed.
+// move reinserts the entries of the slots [from, to) after t has grown in place. The caller ensures that their new
+// slots lie above all entries that have yet to move.
+//
+// An entry has only a part of its hash. The rest follows from its slot and the size of the table before it grew, which
+// old provides.
 func (t *table) move(old *table, from, to int) {
 	for slot := from; slot < to; slot++ {
-		if v := t.slots[slot]; v != 0 {
+		if entry := t.slots[slot]; entry != 0 { // 0 is an empty slot
 			t.slots[slot] = 0
-			t.put(old.hashAt(slot, v), refOf(v))
+			t.put(old.hashAt(slot, entry), refOf(entry))
 		}
 	}
 }

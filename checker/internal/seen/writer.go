@@ -69,11 +69,11 @@ func (q *Query) Pending() bool { return q.next < len(q.positions) }
 // be called concurrently with Set.Grow.
 func (w *Writer) Prepare(q *Query, states []uint64) {
 	p := w.set.packing.Load()
-	// Packing keeps only the bits that are known to vary. A state does not fit if another bit varies in it.
+	// start packs the states into q, with only the bits that are known to vary. They do not fit if another bit varies.
 	fit := w.start(q, p, states)
 	if !fit {
-		// If the packing has no room for the new bits, the states still do not fit. Then the set is Full, and Insert
-		// packs them again after Grow.
+		// Add the new bits to the packing, and try again. If it has no room for them, the set becomes Full, and Insert
+		// packs the states after Grow.
 		w.set.extend(states)
 		p = w.set.packing.Load()
 		fit = w.start(q, p, states)
@@ -91,9 +91,9 @@ func (w *Writer) Prepare(q *Query, states []uint64) {
 // start resets q to a query for all the given states, and packs them with p. Packing keeps only the bits that are known
 // to differ from a base state. start reports whether the states fit, that is, differ in no other bit.
 func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
-	// A state has len(p.base) words, and a packed one len(p.used).
-	n := len(states) / len(p.base)
-	packedWords := n * len(p.used)
+	wordsPerState, wordsPerPackedState := len(p.base), len(p.used)
+	n := len(states) / wordsPerState
+	packedWords := n * wordsPerPackedState
 	q.unpacked, q.next, q.layoutID = states, 0, noLayout
 	q.packed = slices.Grow(q.packed[:0], packedWords)[:packedWords]
 	fit = p.pack(states, q.packed)
@@ -117,7 +117,8 @@ func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
 // starts.
 func (w *Writer) hashAndPrefetch(q *Query) {
 	s := w.set
-	q.hashes, q.homes = q.hashes[:len(q.positions)], q.homes[:len(q.positions)]
+	states := len(q.positions) // the number of packed states
+	q.hashes, q.homes = q.hashes[:states], q.homes[:states]
 	s.HashAll(q.packed, s.stride, q.hashes)
 	for i, h := range q.hashes {
 		q.homes[i] = s.home(h)
@@ -138,7 +139,8 @@ func (w *Writer) Insert(q *Query, fresh []int) []int {
 	q.next = end
 	// Updating the shared count of states is slow, so a writer does it rarely. Together, the writers leave at most a
 	// thousandth of the table's size unreported. The table grows early enough to have room for that.
-	unreported, allowed := w.inserted-w.reported, int(w.set.homes/1024)/len(w.set.writers)
+	tableSize := w.set.homes
+	unreported, allowed := w.inserted-w.reported, int(tableSize/1024)/len(w.set.writers)
 	if unreported > allowed {
 		w.set.states.Add(int64(unreported))
 		w.reported = w.inserted
@@ -169,8 +171,8 @@ func (w *Writer) Find(q *Query, states []uint64) {
 	p := w.set.packing.Load()
 	allFit := w.start(q, p, states) // packs the states into q
 	w.hashAndPrefetch(q)
-	// nil: without inserting, there are no new states to list.
-	w.lookUp(q, 0, len(q.positions), onlyFind, nil)
+	from, to := 0, len(q.positions)      // all states of the query
+	w.lookUp(q, from, to, onlyFind, nil) // sets q.Refs; nil is the list of inserted states, which stays empty
 	// Packing keeps only the bits that vary among known states. A state in which another bit varies is new, but without
 	// that bit it may have matched a known one. Correct these results.
 	if !allFit {
@@ -236,9 +238,9 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 	return fresh
 }
 
-// add appends a state to the writer's sequence and claims the slot for it. It returns Missing
-// if another writer has claimed the slot meanwhile.
-func (w *Writer) add(slot int, h uint64, state *uint64) Ref {
+// add stores a new state, and claims an empty slot of the hash table for it. It returns the state's reference, or
+// Missing if another writer has claimed the slot meanwhile.
+func (w *Writer) add(slot int, hash uint64, state *uint64) Ref {
 	s := w.set
 	// A writer stores its states in chunks of chunkStates, a power of two. This is the place in the last one.
 	offset := w.inserted & (chunkStates - 1)
@@ -249,7 +251,7 @@ func (w *Writer) add(slot int, h uint64, state *uint64) Ref {
 	// The state is complete before the slot refers to it. If the claim fails, the next state overwrites it.
 	copy(w.lastChunk[offset*s.stride:], unsafe.Slice(state, s.stride))
 	mine := w.Ref(w.inserted)
-	if !s.claim(slot, h, mine) {
+	if !s.claim(slot, hash, mine) {
 		return Missing
 	}
 	w.inserted++

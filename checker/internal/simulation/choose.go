@@ -51,25 +51,24 @@ func (w *walker) pickWeighted() int {
 	return k
 }
 
-// weigh computes the weight of each choice: a power of two that is random, but fixed for the walk. Both the choice's
-// action and its instance halve it 0 to 7 times.
-//
-// The choices are the successors of the current state. An instance is an action with values for its parameters, and has
-// a label.
+// weigh computes a weight for each choice, that is, for each successor of the current state. The weight is a power of
+// two that is random, but fixed for the walk. It starts at maxWeight, and is halved 0 to 7 times for the action of the
+// step, and 0 to 7 times for its instance (the action with its arguments, which the label identifies).
 func (w *walker) weigh() {
+	const maxHalvings = 7
+	const maxWeight = 1 << (2 * maxHalvings) // so the least weight is 1
 	w.weights = w.weights[:0]
 	actions, action := w.sim.m.Actions, 0
 	for _, i := range w.choices {
 		label := w.Batch.Labels[i]
-		for int(label-actions[action].First) >= actions[action].Instances { // advance to its action: labels are ordered by action
+		// Advance to the action whose range of labels contains label. The choices are ordered by action.
+		for int(label-actions[action].First) >= actions[action].Instances {
 			action++
 		}
-		const exponents = 8 // of each of the two factors
-		// spread is a hash, so the same action gets the same exponent throughout the walk.
-		ofAction := spread(w.weightSeed+uint64(action)) % exponents
-		ofInstance := spread(^w.weightSeed+uint64(label)) % exponents // another seed, so that the two are independent
-		const maxWeight = 1 << (2 * (exponents - 1))                  // so the least is 1
-		w.weights = append(w.weights, maxWeight>>(ofAction+ofInstance))
+		// spread is a hash, so its results stay the same throughout the walk. Two seeds make them independent.
+		actionHalvings := spread(w.weightSeed+uint64(action)) % (maxHalvings + 1)
+		instanceHalvings := spread(^w.weightSeed+uint64(label)) % (maxHalvings + 1)
+		w.weights = append(w.weights, maxWeight>>(actionHalvings+instanceHalvings))
 	}
 }
 

@@ -12,14 +12,13 @@ import (
 	"mc/internal/supervise"
 )
 
-// candidates is the number of hits per goal that are kept and shortened. The
+// maxHitsPerGoal is the number of hits per goal that are kept and shortened. The
 // results contain the shortest behaviour, which often comes from a longer walk.
-const candidates = 4
+const maxHitsPerGoal = 4
 
-// collect adds the results of a round to s.done. It orders the hits by length, then by the number of the walk. A
-// walk has at most one for each goal. So the hits that are kept do not depend on the number of workers.
-//
-// A hit is a walk that has reached a goal: a violation, a witness or a fault.
+// collect moves the workers' results of a round of walks to s.done. A hit is a walk that has reached a goal: a
+// violation, a witness or a fault. For each goal, collect keeps the shortest hits. The number of the walk breaks ties,
+// so the choice does not depend on the number of workers.
 func (s *simulation) collect() {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()
@@ -32,21 +31,22 @@ func (s *simulation) collect() {
 		w.walked, w.hits = 0, nil
 	}
 	slices.SortStableFunc(hits, func(a, b hit) int { return cmp.Or(a.Steps-b.Steps, a.number-b.number) })
-	kept := map[machine.Goal]int{} // later rounds do not look for these goals
+	// The counts start at 0, since a round does not look for goals that earlier rounds have reached.
+	hitsPerGoal := map[machine.Goal]int{}
 	for _, h := range hits {
-		kept[h.Goal]++
+		hitsPerGoal[h.Goal]++
 		// Keep several, since a longer walk may turn out to be the shortest after shortening.
-		if kept[h.Goal] <= candidates {
+		if hitsPerGoal[h.Goal] <= maxHitsPerGoal {
 			s.done.hits = append(s.done.hits, h)
 			s.done.Record(h.Discovery)
 		}
 	}
 }
 
-// report returns the results of the complete rounds, with the shortest behaviour for each goal. The workers shorten
-// each hit, and try at most retries steps for each.
+// report returns the results of the simulation, counting only the rounds of walks that were completed.
 //
-// A hit is a walk that has reached a goal: a violation, a witness or a fault. There may be several for one goal.
+// A hit is a walk that has reached a goal: a violation, a witness or a fault. The workers shorten each hit, trying at
+// most retries steps. If a goal has several hits, the report shows the shortest.
 func (s *simulation) report(workers []*walker, retries int) *result.Run {
 	hits, summary := s.done.hits, s.done.Summary
 	shortened := make([]*machine.Behaviour, len(hits))
@@ -75,8 +75,9 @@ func betterToShow(a, b *machine.Behaviour) bool {
 	return cmp.Or(a.Steps()-b.Steps(), slices.Compare(a.Labels, b.Labels)) < 0
 }
 
-// reportStuck returns the results of the complete rounds and the walk to a call that did not return. It takes
-// no steps that the walks have not taken, since these may not return either.
+// reportStuck returns the report of a simulation in which a function of the spec does not return. The report has the
+// results of the complete rounds, and the walk to the stuck call. reportStuck only repeats steps that a walk has taken,
+// since a new step may get stuck too.
 func (s *simulation) reportStuck(fault *machine.Fault) *result.Run {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()

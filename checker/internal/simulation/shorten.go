@@ -12,7 +12,8 @@ import (
 // maxRetries limits the time for one hit to about a quarter of a second.
 const maxRetries = 1 << 20
 
-// shorten returns the behaviour of a hit without unnecessary steps:
+// shorten returns the behaviour of a hit (a violation, witness or fault that a random walk has found) without
+// unnecessary steps:
 //
 //   - It removes loops between two visits of the same state.
 //   - It removes steps, first half of them, finally single ones, if the remaining
@@ -23,21 +24,21 @@ const maxRetries = 1 << 20
 // No single step of the result can be removed, unless the budget runs out: retries is the number of steps that
 // it may try. The result is not always a shortest behaviour.
 func (w *walker) shorten(h hit, retries int) *machine.Behaviour {
-	// A hit is a violation, witness or fault that a walk has found, with the labels of the walk up to it.
-	m, whole := w.sim.m, w.retrace(h.path)
-	if h.Fault != nil { // evaluating again may not reproduce it, so nothing can be removed
+	m := w.sim.m
+	whole := w.retrace(h.path) // repeats the walk, as far as it can
+	// h.Fault is set only for a fault that may not occur again. Then no shorter behaviour can be tested.
+	if h.Fault != nil {
 		return withFault(m, whole, h.Fault)
 	}
-	if whole.Steps() < len(h.labels) { // a step of the walk could not be repeated
-		call := &machine.Call{Label: h.labels[whole.Steps()]}
+	if whole.Steps() < len(h.path.labels) { // a step of the walk could not be repeated
+		call := &machine.Call{Label: h.path.labels[whole.Steps()]}
 		fault := m.FaultIn(call, machine.Nondeterministic, "a walk took it in a state where it is not enabled any more")
 		// The spec is not deterministic. Prefer a fault that diagnose can show in a state to this general one.
 		return cmp.Or(w.diagnose(whole), withFault(m, whole, fault))
 	}
 	// Loops are removed only up to the state of the hit. A violating step after it must stay.
 	b := w.drop(withoutLoops(whole, h.Level), h.Goal, retries)
-	// The hit is a fault that can be reproduced, so get it from the new last state.
-	if h.SpecFault {
+	if h.Goal.SpecFault { // a fault that does occur again, so the new last state has it
 		b.Fault = w.Evaluator.Fault(b.States[b.Steps()])
 	}
 	if err := m.Verify(b, h.Goal); err != nil {
@@ -83,18 +84,18 @@ func withoutLoops(b *machine.Behaviour, n int) *machine.Behaviour {
 }
 
 // drop removes groups of consecutive steps that are not needed to reach the goal. It halves the size of the groups
-// until no single step can be removed, or it has tried as many steps as retries.
+// until no single step can be removed. retries is its budget: the number of steps that it may execute in total.
 func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, retries int) *machine.Behaviour {
 	for size := max(1, b.Steps()/2); ; size = max(1, size/2) {
 		before := b.Steps()
 		for at := 0; at+size <= b.Steps() && retries > 0; {
-			// Skip the steps at to at+size-1, and try the rest from the state before them.
+			// Skip the group of steps that begins with step at, and execute the rest from the state before it.
 			reached := w.leadsTo(goal, b.States[at], b.Labels[at+size:], &retries)
 			if !reached {
 				at += size
 				continue
 			}
-			// The goal is reached without this group. The batch has the steps that remain after it.
+			// The group is not needed. Replace the rest of b by the steps that leadsTo has taken and left in w.Batch.
 			b.States, b.Labels = b.States[:at+1], append(b.Labels[:at], w.Batch.Labels...)
 			for i := range w.Batch.Len() {
 				b.States = append(b.States, slices.Clone(w.Batch.State(i)))
@@ -107,13 +108,13 @@ func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, retries int) *mac
 }
 
 // leadsTo takes steps from a state until the goal is reached, and reports whether that happens. It skips
-// steps that are not enabled, and writes the others to the batch.
+// steps that are not enabled. Afterwards w.Batch has the steps that it has taken, with their states.
 //
-// It subtracts the number of steps that it tries from *retries.
-func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label, retries *int) bool {
-	w.Clear()
+// It subtracts the number of steps that it tries from *budget.
+func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label, budget *int) bool {
+	w.Clear() // empties w.Batch
 	for _, l := range labels {
-		*retries--
+		*budget--
 		next, blocked, fault := w.Evaluator.Step(state, l)
 		if fault != nil {
 			return false

@@ -70,17 +70,17 @@ func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
 	var r *result.Run
 	fault := supervise.Run(m, workers, o.StepTimeout, func() {
 		why := s.run(ctx)
-		r = s.report(s.workers, maxRetries)
+		r = s.report(s.workers, maxRetries) // also shortens the behaviours, which calls the spec's code
 		if r.Fault != nil {
 			why = engine.ErrSpecFault
 		}
 		engine.SetIncomplete(r, why) // why is nil if all properties are decided
 	})
-	// On both paths, AttributeSteps completes the results of step invariants that apply only to some actions.
 	if fault != nil { // a call of the spec's code did not return
 		s.stop.Store(true)
 		return s.reportStuck(fault).AttributeSteps()
 	}
+	// A step invariant may apply only to some actions. AttributeSteps labels its violating step with one of them.
 	return r.AttributeSteps()
 }
 
@@ -123,18 +123,17 @@ func newSimulation(m *machine.Machine, o Options) *simulation {
 	return s
 }
 
-// run takes rounds of walks. It returns the reason why they end, or nil if all properties are decided.
+// run takes random walks, in rounds. It returns the reason why they end, or nil if all properties are decided.
 func (s *simulation) run(ctx context.Context) (why error) {
 	release := context.AfterFunc(ctx, func() { s.stop.Store(true) })
 	defer release()
 	lastProgress := s.started
 	for firstWalk := 0; ctx.Err() == nil; firstWalk += roundWalks {
-		const levels = 0 // walks have none
+		const levels = 0 // Ends takes the depth of a breadth-first search, which walks do not have
 		if ends, why := s.plan.Ends(&s.done.Summary, levels); ends {
 			return why
 		}
-		// s.safety is s.plan without the temporal properties, which walks cannot decide. If it ends although s.plan
-		// does not, only these are left. Its reason is not needed, since whyIncomplete gives one.
+		// Walks cannot decide temporal properties, so stop if only these are left. s.safety is the plan without them.
 		onlyTemporalLeft, _ := s.safety.Ends(&s.done.Summary, levels)
 		if onlyTemporalLeft || firstWalk >= s.options.Walks {
 			return s.whyIncomplete()

@@ -49,11 +49,11 @@ func (s *simulation) newWalker() *walker {
 // in a state without a step to a different one within the bound, or at a fault of the
 // spec.
 func (w *walker) walk(number int) {
-	w.begin(number)
-	// keepHits saves what the last checks have found, and returns false if the spec has failed.
+	w.begin(number) // chooses and checks an initial state
+	// keepHits saves the violations and witnesses that the last checks have found. It returns false after a fault.
 	faultless := w.keepHits()
 	for faultless && len(w.labels) < w.sim.options.Depth && !w.sim.stop.Load() {
-		w.expandHere()
+		w.expandHere() // generates and checks the successors
 		faultless = w.keepHits()
 		if !faultless {
 			break

@@ -47,7 +47,7 @@ type row struct {
 func (b *bench) measure(list []benchModel, chosen []peer) string {
 	var present []peer
 	for _, p := range chosen {
-		if err := p.absent(b.workspace); err != nil {
+		if err := p.checkInstalled(b.workspace); err != nil {
 			b.note("%s: skipped: %v", p.name, err)
 		} else {
 			present = append(present, p)
@@ -86,7 +86,8 @@ func (b *bench) conditions(present []peer) string {
 
 var cpuName = regexp.MustCompile(`model name\s*: (.*)`)
 
-// model returns the rows of one model: first mc, then each peer that has the model.
+// model measures one model and returns its rows of the table: first mc, then each peer (another model checker) that
+// has the model.
 func (b *bench) model(m benchModel, present []peer) []row {
 	ownCommand, err := mc.build(b.workspace, m)
 	if err != nil {
@@ -105,7 +106,7 @@ func (b *bench) model(m benchModel, present []peer) []row {
 		}
 		mine, others, err := b.pairs(m, ownCommand, p, peerCommand)
 		allMine = append(allMine, mine...)
-		if errors.Is(err, errNoModel) {
+		if errors.Is(err, errNoModel) { // some peers report this only when they run, by their exit status
 			b.note("%v: %s: skipped: %v", m, p.name, err)
 			continue
 		} else if err != nil {

@@ -66,7 +66,7 @@ func TestMedians(t *testing.T) {
 
 // fake returns a peer that runs a shell script.
 func fake(name, script string) peer {
-	return peer{name: name, absent: always, read: readMC, build: func(*workspace, benchModel) ([]string, error) {
+	return peer{name: name, checkInstalled: always, read: readMC, build: func(*workspace, benchModel) ([]string, error) {
 		return []string{"sh", "-c", script}, nil
 	}}
 }
@@ -78,7 +78,7 @@ func TestPairs(t *testing.T) {
 	mc = fake("mc", "echo 12 distinct states, 30 generated")
 
 	absent := fake("absent", "")
-	absent.absent = func(*workspace) error { return errors.New("it is not installed") }
+	absent.checkInstalled = func(*workspace) error { return errors.New("it is not installed") }
 	other := fake("other", "")
 	other.build = func(*workspace, benchModel) ([]string, error) { return nil, errNoModel }
 
@@ -148,7 +148,7 @@ func TestTwins(t *testing.T) {
 		}
 		for _, p := range peers {
 			t.Run(m.String()+"/"+p.name, func(t *testing.T) {
-				if err := p.absent(w); err != nil {
+				if err := p.checkInstalled(w); err != nil {
 					t.Skip(err)
 				}
 				command, err := p.build(w, m)

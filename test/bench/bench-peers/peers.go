@@ -14,8 +14,8 @@ import (
 // peer is a checker to compare with mc.
 type peer struct {
 	name string
-	// absent returns an error if the checker is not installed.
-	absent func(w *workspace) error
+	// checkInstalled returns an error if the checker is not installed.
+	checkInstalled func(w *workspace) error
 	// version is a command that prints the version on its last line. It may be nil.
 	version []string
 	// build compiles the model and returns the command that searches it. Only that
@@ -46,7 +46,7 @@ var peers = []peer{
 	{"stateright", inEnvironment("BENCH_STATERIGHT"), nil, external("BENCH_STATERIGHT"), readStateright},
 }
 
-// always is the function absent of a peer that is always present.
+// always is the function checkInstalled of a peer that is always present.
 func always(*workspace) error { return nil }
 
 func peerNames() (names []string) {
