@@ -10,7 +10,7 @@ import (
 	"mc/model"
 )
 
-const most = 3 // clients; a state has a fixed size
+const maxClients = 3 // a state has a fixed size
 
 // Client is an identifier. Each kind has its own type.
 type Client uint8
@@ -33,12 +33,12 @@ type Message struct {
 }
 
 // Net has room for one message per client. The = matters: a new type would have no methods.
-type Net = model.Bag[Message, [most]Message]
+type Net = model.Bag[Message, [maxClients]Message]
 
 // State is everything that the next step depends on.
 type State struct {
 	Waiting model.Set[Client, uint8]
-	Ticket  [most]uint8 `index:"client"` // 0 for none; the tag names the parameter below
+	Ticket  [maxClients]uint8 `index:"client"` // 0 for none; the tag names the parameter below
 	Issued  uint8
 	Net     Net
 }
@@ -47,9 +47,9 @@ var entry = model.Define("tickets", "a server that issues tickets", build)
 
 // build returns the spec for the settings in c. A client sends a request, and the server replies with the next ticket.
 func build(c *model.Config) *model.Spec[State] {
-	// Read settings once, here. Change them with --set clients=3.
-	n := c.Int("clients", 2, 2, most, "number of clients")
-	last := uint8(c.Int("tickets", 4, most, 100, "last ticket looked at"))
+	// Read settings once, here. The numbers are the default, minimum and maximum. Try --set clients=3.
+	n := c.Int("clients", 2, 2, maxClients, "number of clients")
+	last := uint8(c.Int("tickets", 4, maxClients, 100, "last ticket looked at"))
 	clients := model.Below[Client]("client", n) // a parameter does not depend on the state
 
 	return &model.Spec[State]{

@@ -131,7 +131,8 @@ func drawRejection(d *story.Drawing, t *State, wanted Index) {
 	}
 }
 
-// drawTimeout draws the timeout of the request at the place that is the argument of the step.
+// drawTimeout draws the timeout of a request. The argument of the step selects a place: the queue and the position at
+// which the request, or the reply to it, is now.
 func (r *rules) drawTimeout(d *story.Drawing, s *State) {
 	which := "the request" // for one whose reply is lost: the state does not keep its entries
 	switch p := r.places[d.Arg(0)]; p.queue {
@@ -237,8 +238,9 @@ func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 	}
 }
 
-// drawInstall draws the follower's steps of a snapshot installation: it finishes the installation, or replies to a
-// notification. In the latter case, t.Notification is the reply.
+// drawInstall draws a step of the follower, from s to t, in a snapshot installation. The leader repeats its install
+// snapshot notification, and t.Notification is the follower's reply. The first notification starts the installation,
+// which ends in the background (InstallDone). The next notification after that makes the follower reload its state.
 func drawInstall(d *story.Drawing, s, t *State) {
 	if d.Action == "InstallDone" {
 		d.Describe("installs the snapshot; the reload waits for a notification")
@@ -294,7 +296,7 @@ func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 		}
 	default: // a WriteLog that does not flush, because another task follows
 		next := "a WriteLog"
-		if t.PurgeLogAfter == t.LastWritten {
+		if t.PurgeLogAfter == t.LastWritten { // a PurgeLog task is queued right behind the entry just written
 			next = "a PurgeLog"
 		}
 		d.Receive(writeTask(t.LastWritten)).Call(workerLane, fmt.Sprintf("%d written, no flush", t.LastWritten)).

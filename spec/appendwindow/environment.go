@@ -15,7 +15,8 @@ type Ghost struct {
 }
 
 // environment returns the faults and the leader's purges, with the steps that react to them. The scenario of the bug
-// report needs none of these. Faults and purges can happen a limited number of times and are not fair.
+// report needs none of these. Faults and purges are not fair, and can happen a limited number of times: the conjuncts
+// named "bound" compare a counter in s.Ghost with its limit.
 func (r *rules) environment() []model.Action[State] {
 	canPurge := guard.For1[Index](alive,
 		guard.If("bound", func(s *State) bool { return s.Ghost.LeaderPurges < r.maxLeaderPurges }),
@@ -39,7 +40,9 @@ func (r *rules) environment() []model.Action[State] {
 			guard.If("follower", func(s *State) bool { return !s.Candidate }),
 			guard.If("no outstanding operation", func(s *State) bool { return s.outstandingOps() == 0 }),
 			guard.If("nothing arrives", func(s *State) bool {
-				return s.Requests.Empty() && s.OldRequests.Empty() && s.Heartbeat.Phase != Sent && s.Notification.Phase != Sent
+				// No append, heartbeat or install snapshot notification of the dead leader is still in transit.
+				return s.Requests.Empty() && s.OldRequests.Empty() &&
+					s.Heartbeat.Phase != Sent && s.Notification.Phase != Sent
 			})), func(s *State) { s.Candidate = true }).
 			Doc("FollowerState.run: no request for some time, and outstandingOp is 0").
 			Fair(model.Weak).
@@ -95,7 +98,7 @@ func (s *State) outstandingOps() (n int) {
 }
 
 // streamReset breaks the streams. All messages in transit are dropped, except that the oldest requests, as many as
-// survive says, still reach the follower. After onCompleted the leader continues behind matchIndex. After onError it
+// survive says, still reach the follower. After onCompleted the leader continues after matchIndex. After onError it
 // keeps nextIndex, and waits for a first reply before it sends more than one request.
 func (r *rules) streamReset(s *State, kind ResetKind, survive uint8) {
 	s.Ghost.Resets++
@@ -106,9 +109,11 @@ func (r *rules) streamReset(s *State, kind ResetKind, survive uint8) {
 		s.OldRequests.Push(q)
 	}
 	s.dropStreams()
-	s.FirstReplyReceived = kind == Complete
-	if kind == Complete {
+	if kind == Complete { // gRPC's onCompleted
+		s.FirstReplyReceived = true
 		s.NextIndex = s.MatchIndex + 1
+	} else { // onError
+		s.FirstReplyReceived = false
 	}
 }
 

@@ -83,6 +83,7 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 	}
 	for _, e := range in.Events {
 		group, member, follower := e.Get("group"), e.Get("member"), e.Get("follower")
+		// a stays nil for the messages that name no follower. Where they matter, the case loops over all appenders.
 		a := appenders[messages.Follower(e)]
 		if a == nil && follower != "" {
 			a = &appenderHistory{group: group, follower: follower}
@@ -100,8 +101,11 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 			// The server member has begun a new log segment. If it is a follower, its hang is over. If it is the
 			// leader, it had entries to send.
 			for _, a := range appenders {
+				timingOut := a.group == group && a.first != nil
+				if !timingOut || lastEntry(e) < a.index { // the member may still lack entries that have timed out
+					continue
+				}
 				switch {
-				case a.group != group || a.first == nil || lastEntry(e) < a.index: // no progress past these timeouts
 				case a.follower == member:
 					endSeries(a, e)
 				case a.leader == member:
@@ -141,8 +145,8 @@ func (a *appenderHistory) addTimeout(e *logs.Event) {
 	}
 	a.leader = e.Get("leader")
 	a.last = e
-	a.index = max(a.index, e.Int("index"))
-	a.leaderProgress = nil // only progress after the last timeout counts
+	a.index = max(a.index, e.Int("index")) // the highest log index in the requests of this series
+	a.leaderProgress = nil                 // only progress after the last timeout counts
 }
 
 // diagnose decides whether a series of timeouts was the bug: the leader stops sending entries to a follower because
@@ -158,6 +162,9 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 	// symptom.
 	silence := until.Sub(a.last.Time)
 	stuck := silence >= messages.StuckAfter
+	// An install notification shows the leader's nextIndex. Sending a further entry would have raised that beyond the
+	// successor of a.index, the last entry that timed out.
+	notifiedWithoutProgress := endsWith(messages.InstallNotification) && end.Int("next") <= a.index+1
 	// The bug needs a purge of the follower's log, between this time and the first timeout.
 	shortlyBefore := a.first.Time.Add(-messages.StuckAfter)
 	firstAt, lastAt, endAt := logs.Clock(a.first.Time), logs.Clock(a.last.Time), logs.Clock(until)
@@ -169,13 +176,13 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 			a.follower, lastAt, a.leader)
 	case endsWith(msgWorkerFailure):
 		return d.Conclude(logs.NotHit, "%s replied late, and its log failed at %s.", a.follower, endAt)
-	// a.index is the last entry in the requests that timed out.
-	case stuck && endsWith(messages.InstallNotification) && end.Int("next") <= a.index+1:
-		// The nextIndex in the notification proves that the leader has sent nothing since. This is a hit.
+	case stuck && notifiedWithoutProgress:
+		// This proves that the leader has sent nothing since the timeouts: a hit, which is reported below.
 	case stuck && !in.Covers(a.follower, shortlyBefore, a.first.Time):
 		d.Missing = fmt.Sprintf("the log of %s from %s to %s", a.follower, logs.Clock(shortlyBefore), endAt)
 		return d.Conclude(logs.CannotTell, "%s replied late at %s, and no log shows whether it went on.", a.follower, lastAt)
-	case endsWith(msgRoll, msgNewSegment, msgTimeout): // a new log segment or a new request shows progress
+	case endsWith(msgRoll, msgNewSegment, msgTimeout):
+		// The follower has begun a new log segment, or the timeout came so late that it belongs to a new request.
 		return d.Conclude(logs.NotHit, "%s replied late from %s on, but got more entries by %s without help.",
 			a.follower, firstAt, endAt)
 	case !stuck && endsWith(msgHeartbeatTimeout, msgStreamError):
@@ -240,11 +247,11 @@ func diagnoseWithoutTimeouts(in *logs.Logs) logs.Diagnosis {
 	return diagnoseProgress(in, name)
 }
 
-// diagnoseProgress returns the diagnosis for logs that show no timeout, but begin after the election of the leader, so
-// that a follower may hang since an earlier timeout.
+// diagnoseProgress returns the diagnosis for logs that show no timeout, but begin after the election of the leader. A
+// follower may still hang, because of a timeout before the logs begin.
 //
-// A server logs each new segment of its Raft log, which shows how many entries it has. No follower hangs if each gets
-// as far as the leader was at its first such message.
+// A server logs a message for each new segment of its Raft log, which shows its last entry. The leader's first such
+// message sets a target. A follower that later reaches this entry does not hang.
 func diagnoseProgress(in *logs.Logs, leader string) logs.Diagnosis {
 	var d logs.Diagnosis
 	var leaderSegment *logs.Event                                                         // the leader's first new segment

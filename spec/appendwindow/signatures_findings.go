@@ -118,19 +118,24 @@ func (r *reloadHistory) diagnose() logs.Diagnosis {
 	// The log worker is idle from the purge on. A request times out after 3 s, so one that does so 2 s or more after
 	// the purge has mostly waited for an idle worker: a slow disk is not the reason.
 	overdue := r.timeouts.Count > 0 && r.purged != nil && r.timeouts.Last.Time.Sub(r.purged.Time) >= 2*time.Second
-	// An append has followed the reload, and no request has timed out until 5 s after it. Requests time out after 3 s,
-	// so the follower has answered that append.
-	appendsInTime := r.appended != nil &&
-		(r.timeouts.Count == 0 || r.timeouts.First.Time.Sub(r.appended.Time) >= messages.StuckAfter/2)
+	// Without the line about the closed segment, it is unknown whether writes were outstanding. Then assume that none
+	// were if the follower shows no sign of a hang: it has appended since, or nothing has timed out.
+	flushed := !unflushed
+	if r.segmentClosed == nil {
+		flushed = r.appended != nil || r.timeouts.Count == 0
+	}
+	// The follower has answered the first append after the reload if no request has timed out soon after it.
+	const soon = messages.StuckAfter / 2 // 5 s, well above the 3 s of a timeout
+	appendsInTime := r.appended != nil && (r.timeouts.Count == 0 || r.timeouts.First.Time.Sub(r.appended.Time) >= soon)
 	switch {
-	// No write is known to be outstanding. That is certain if the log has the line about the closed segment. Without
-	// that line, believe it only if the follower has appended since, or nothing has timed out.
-	case !unflushed && (r.segmentClosed != nil || r.appended != nil || r.timeouts.Count == 0):
+	case flushed:
 		return d.Conclude(logs.NotHit, "%s had flushed its log when it reloaded at %s.", r.follower, at)
 	// An append that fails has not waited either.
 	case appendsInTime, r.appended != nil && r.appended.Is(messages.AppendFailure):
 		return d.Conclude(logs.NotHit, "no append of %s waited for a dropped write after its reload at %s.", r.follower, at)
-	case r.appended != nil: // d.Missing names the evidence that would decide it
+	// Appends wait for a dropped write only with the append chain (Ratis 3.1.3 and later), where each waits for the
+	// flush of the one before. d.Missing names the evidence that would decide the case.
+	case r.appended != nil:
 		d.Missing = "the leader's matchIndex for it: without the append chain, a dropped write blocks only the replies"
 		return d.Conclude(logs.CannotTell, "%s reloaded at %s with writes outstanding. It appends entries, but its replies time out.",
 			r.follower, at)

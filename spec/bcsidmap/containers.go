@@ -1,6 +1,7 @@
 package bcsidmap
 
-// container returns the container of an entry other than Conf.
+// container returns the container that a log entry changes. e.Of is the container itself for CloseContainer, and
+// otherwise the writer that sent e. The entry must not be Conf, which belongs to Raft and has no container.
 func (r *rules) container(e LogEntry) Container {
 	if e.Op == CloseContainer {
 		return Container(e.Of)

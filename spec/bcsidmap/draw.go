@@ -174,7 +174,9 @@ func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 	}
 }
 
-// drawApply draws a step of the apply thread. Its cases follow those of applyBegin and applyBody.
+// drawApply draws a step from s to t of the thread that applies the Raft log. An entry takes up to three steps:
+// ApplyBegin starts it, ApplyPut adds its container to container2BCSIDMap if needed, and ApplyUpdate stores the new
+// BCSID there after a block was written. The cases follow those of applyBegin and applyBody.
 func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 	e, index := s.nextEntry(), int(s.Applied)+1
 	entry := fmt.Sprintf("%v %d", e.Op, index)
@@ -187,12 +189,14 @@ func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 	}
 	c := r.container(e)
 	failed := t.UnhealthyContainers != s.UnhealthyContainers // a failed entry adds its container to this set
+	// Update is next only if the step has run a PutBlock or PutSmallFile. e.Of is then its writer.
+	wroteBlock := t.ApplyPC == Update
 	switch {
 	case d.Action == "ApplyUpdate":
 		drawUpdate(d, t, c)
 	case d.Action == "ApplyPut" || t.ApplyPC == Put: // it adds c to the map, or has just found that it must
 		drawReadd(d, s, t, c)
-	case d.Action == "ApplyBegin" && s.UnhealthyContainers.Has(c) && !s.Healthy:
+	case d.Action == "ApplyBegin" && s.UnhealthyContainers.Has(c) && !s.Healthy: // an earlier write to c has failed
 		d.Describe("refuses %s; asks SCM to close the pipeline", entry)
 	case s.MissingContainers.Has(c), s.ContainerState[c] == Unhealthy:
 		d.Describe("fails %s, since %v is %s; asks to close the pipeline", entry, c, s.whyUnwritable(c))
@@ -202,13 +206,11 @@ func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 		d.Describe("fails %s, because %v is not on disk", entry, c)
 	case !s.exists(c):
 		d.Describe("applies %s and creates %v", entry, c)
-	// With Update next, the handler has just run a PutBlock. e.Of is its writer, and records are ordered from none to
-	// final.
-	case t.ApplyPC == Update && t.Block[e.Of] < s.Block[e.Of]:
+	case wroteBlock && t.Block[e.Of] < s.Block[e.Of]: // the block table now describes less of the block than before
 		d.Describe("persists %s over the final record of the block", entry)
-	case t.ApplyPC == Update && t.BCSID == s.BCSID: // a replay, which changes no BCSID
+	case wroteBlock && t.BCSID == s.BCSID: // a replay, which changes no BCSID
 		d.Describe("applies %s; the block is on disk already", entry)
-	case t.ApplyPC == Update:
+	case wroteBlock:
 		d.Describe("persists %s; the BCSID of %v is now %d", entry, c, t.BCSID[c])
 	case s.ContainerState[c] != Open:
 		d.Describe("skips %s, because %v is %v", entry, c, s.ContainerState[c])
@@ -221,14 +223,16 @@ func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 }
 
 // drawStream draws the step from s to t, in which the datanode handles a PutBlock that w has sent on its stream,
-// without Raft. The map is container2BCSIDMap.
+// without Raft.
 func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
 	c := r.containerOf[w]
+	// With the fix, the thread first adds a missing container to container2BCSIDMap. That takes two steps: one finds
+	// that it is missing, and StreamPut adds it.
+	foundMissing := t.StreamPC[w] == Put
 	switch {
 	case d.Action == "StreamUpdate":
 		drawUpdate(d, t, c)
-	// The fix adds the container to the map, or has just found that it must.
-	case d.Action == "StreamPut" || t.StreamPC[w] == Put:
+	case foundMissing || d.Action == "StreamPut":
 		drawReadd(d, s, t, c)
 	case t.Status[w] == Refused:
 		d.Describe("refuses a PutBlock, because %v is %s", c, s.whyUnwritable(c))

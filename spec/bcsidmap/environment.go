@@ -123,27 +123,30 @@ func (r *rules) loseContainer(s *State, c Container) {
 	s.Ghost.Lost.Add(c)
 	for _, w := range r.writers.Values {
 		if r.containerOf[w] == c {
-			s.Block[w], s.BlockBCSID[w] = NoRecord, 0
+			s.Block[w], s.BlockBCSID[w] = NoRecord, 0 // the block table loses the one block that w writes
 		}
 	}
 }
 
-// applyWithoutContainer applies an entry whose container c is not on disk. HddsDispatcher creates the container for
+// applyWithoutContainer applies a log entry whose container c is not on disk. HddsDispatcher creates the container for
 // some kinds of entry, and the others fail. raftStream is true if the PutBlocks of the writer go through Raft.
+//
+// A new container enters container2BCSIDMap with BCSID 0 (noBCSID), since it has no block yet.
 func (s *State) applyWithoutContainer(e LogEntry, c Container, raftStream bool) {
 	switch {
 	case e.putsBlock():
 		s.create(c)
 		s.BCSIDMap.PutIfAbsent(c, noBCSID)
-		s.ApplyPC = Body // the handler writes the block in the next step
-	// The entry of a stream writes no block, so it ends with the creation.
+		s.ApplyPC = Body // the entry is not finished: applyBody runs again, and writes the block
 	case e.Op == StreamEntry && raftStream:
 		s.create(c)
 		s.BCSIDMap.PutIfAbsent(c, noBCSID)
-		s.advance()
+		s.advance() // the entry writes no block, so it has succeeded
 	case e.Op == StreamEntry, e.Op == PutSmallFile:
-		s.create(c) // then a precondition fails, before the map is updated
-		s.throw(c)  // an exception: the state machine becomes unhealthy
+		// After a creation, HddsDispatcher asserts that the request is a PutBlock, or is in the write stage and comes
+		// with the map. These entries fail the assertion, so the map is not updated.
+		s.create(c)
+		s.throw(c) // an exception: the state machine becomes unhealthy
 	default:
 		s.fail(c) // an error response: SCM is also asked to close the pipeline
 	}

@@ -1,6 +1,8 @@
 package bcsidmap
 
 import (
+	"slices"
+
 	"mc/model"
 	"mc/model/story"
 )
@@ -8,8 +10,11 @@ import (
 // optionalProperties returns properties that hold only in some configurations, and witnesses of the
 // effects of the bug.
 func (r *rules) optionalProperties() []model.Property[State] {
-	// fails returns a predicate: updateBCSID has thrown in the situation f.
-	fails := func(f Failure) func(*State) bool { return func(s *State) bool { return s.Ghost.Fails.Has(f) } }
+	return slices.Concat(r.propertiesOfSettings(), r.optionalInvariants(), r.optionalWitnesses())
+}
+
+// propertiesOfSettings returns the optional properties that exist only with certain settings.
+func (r *rules) propertiesOfSettings() []model.Property[State] {
 	var all []model.Property[State]
 	if !r.fixed() { // only without the fix, which returns containers to the map
 		all = append(all,
@@ -50,15 +55,22 @@ func (r *rules) optionalProperties() []model.Property[State] {
 					story.Violated("an unhealthy replica stays in the pipeline, and nobody is told"),
 					story.Lasts(whySCMNotAsked)))
 	}
-	return append(all,
+	return all
+}
+
+// optionalInvariants returns the optional invariants and step invariants that exist with all settings.
+func (r *rules) optionalInvariants() []model.Property[State] {
+	return []model.Property[State]{
 		// A restart is a step from down to up.
 		model.EveryStep("MapComesFromSnapshot", func(s, t *State) bool { return s.Up || !t.Up || t.BCSIDMap == s.SnapshotMap }).
 			Doc("a restart fills container2BCSIDMap from the last snapshot alone",
 				story.Violated("after a restart container2BCSIDMap differs from the last snapshot")),
 		model.EveryStep("NoWriteAfterFailure", func(s, t *State) bool {
 			for _, w := range r.writers.Values {
+				// A PutBlock fails in updateBCSID if container2BCSIDMap lacks its container.
+				afterFailure := !s.Ghost.Fails.Empty() && s.mapLacks(r.containerOf[w])
 				writesBlock := t.Block[w] > s.Block[w] // the records are ordered: NoRecord, Mid, Final
-				if !s.Ghost.Fails.Empty() && s.mapLacks(r.containerOf[w]) && writesBlock {
+				if afterFailure && writesBlock {
 					return false
 				}
 			}
@@ -85,7 +97,14 @@ func (r *rules) optionalProperties() []model.Property[State] {
 			return s.Group == Member || s.ContainerState[c] != Open
 		})).Doc("after the datanode has left the pipeline, no container is open",
 			story.Violated("a container stays open after the datanode has left the pipeline")),
+	}
+}
 
+// optionalWitnesses returns witnesses of the ways in which the bug occurs, and of its effects.
+func (r *rules) optionalWitnesses() []model.Property[State] {
+	// fails returns a predicate: updateBCSID has thrown in the situation f.
+	fails := func(f Failure) func(*State) bool { return func(s *State) bool { return s.Ghost.Fails.Has(f) } }
+	return []model.Property[State]{
 		model.Reachable("PutBlockBeforeStreamEntry", func(s *State) bool {
 			for _, w := range r.writers.Values {
 				// Index is -1 for an entry that is not in the log.
@@ -116,8 +135,9 @@ func (r *rules) optionalProperties() []model.Property[State] {
 			return s.caughtUp() && s.Healthy && s.ContainerState[c] == Open && !s.BCSIDMap.Has(c)
 		})).Doc("the whole log is applied, and an open container is not in container2BCSIDMap"),
 		model.Reachable("ReachMissingAgain", r.anyContainer(func(s *State, c Container) bool {
-			return s.caughtUp() && s.Healthy && s.Ghost.Crashes > 0 && s.Ghost.Stops > 0 &&
-				s.Ghost.SnapshotMissed && s.SnapshotIndex > 0 && s.mapLacks(c)
+			restartedTwice := s.Ghost.Crashes > 0 && s.Ghost.Stops > 0 // after a crash, and after a regular stop
+			incompleteSnapshot := s.Ghost.SnapshotMissed && s.SnapshotIndex > 0
+			return s.caughtUp() && s.Healthy && restartedTwice && incompleteSnapshot && s.mapLacks(c)
 		})).Doc("a snapshot taken after the first restart lacks the container, and so does container2BCSIDMap after the second restart"),
-	)
+	}
 }

@@ -51,7 +51,7 @@ var scenarios = append([]story.Scenario{
 func releases() (all []story.Scenario) {
 	for _, r := range release.All {
 		s := story.Scenario{Name: r.Scenario(), Set: set{"writer-1": Raft, "writer-2": Raft}, Doc: "two streams in Ozone " + r.Ozone}
-		if r.Ozone < "2.1.0" {
+		if r.Ozone < "2.1.0" { // each part of a version is one digit, so the strings compare like versions
 			s.Set["no-witnessed-table"] = true
 		}
 		if r.Ozone == "2.1.2" {

@@ -31,25 +31,15 @@ var (
 	msgStackTrace      = logs.Message("pplyTransaction*\tat *HddsDispatcher.", "pplyTransaction*Exception: *\tat ")
 )
 
-// findFailedUpdates returns a hit for the first exception of updateBCSID. Without one, it returns a diagnosis for
-// each other failure.
+// findFailedUpdates searches a datanode's logs for the bug: updateBCSID throws an exception, because container2BCSIDMap
+// lacks the container. The first such exception is a hit. Without one, each other failure gets a diagnosis.
 func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
-	// A log message can match several patterns, such as the error and a line of its stack trace. It is then one event
-	// for each. Collect the patterns by message, so that the second loop can test them together.
-	type place struct {
-		file string
-		line int
-	}
-	patterns := map[place][]*logs.Pattern{}
-	for _, e := range in.Events {
-		message := place{e.File, e.Line}
-		patterns[message] = append(patterns[message], e.Pattern)
-	}
+	patterns := patternsByMessage(in)
 	lastStart := map[string]*logs.Event{} // by log: the last start of a pipeline
-	explained := map[string]bool{}        // by log: a failure has a stack trace without updateBCSID
+	hasOtherCause := map[string]bool{}    // by log: a stack trace shows a failure that is not the bug
 	var lastStartOfAll *logs.Event        // the last start in any log
 	for _, e := range in.Events {
-		messageMatches := func(p *logs.Pattern) bool { return slices.Contains(patterns[place{e.File, e.Line}], p) }
+		messageMatches := func(p *logs.Pattern) bool { return slices.Contains(patterns[messageID{e.File, e.Line}], p) }
 		d := logs.Diagnosis{Evidence: logs.Sorted(lastStart[e.Log], e)}
 		switch {
 		case e.Is(msgSnapshotLoaded): // a pipeline loads its snapshot when it starts
@@ -58,14 +48,14 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 			return []logs.Diagnosis{d.Conclude(logs.Hit,
 				"a datanode could not commit a block at %s, because container2BCSIDMap lacks its container.", logs.Clock(e.Time))}
 		// A refusal follows an earlier failure. This log shows neither its cause nor the start before it.
-		case e.Is(msgWriteRefused) && !explained[e.Log] && lastStart[e.Log] == nil:
+		case e.Is(msgWriteRefused) && !hasOtherCause[e.Log] && lastStart[e.Log] == nil:
 			d.Missing = "the earlier log of this datanode, with the first error"
 			found = append(found, d.Conclude(logs.CannotTell,
 				"a write was refused at %s, because an earlier one had failed.", logs.Clock(e.Time)))
-		case !e.Is(msgApplyFailure) || messageMatches(msgWriteRefused): // not a failure of its own
-		// The stack trace is there, but it is not that of the bug.
-		case messageMatches(msgStackTrace):
-			explained[e.Log] = true
+		case !e.Is(msgApplyFailure) || messageMatches(msgWriteRefused):
+			// Ignore other messages, and transactions that failed only because of an earlier failure.
+		case messageMatches(msgStackTrace): // the stack trace is there, but it is not that of the bug
+			hasOtherCause[e.Log] = true
 			found = append(found, d.Conclude(logs.NotHit,
 				"a transaction failed at %s, but for another reason: see its stack trace.", logs.Clock(e.Time)))
 		default:
@@ -75,8 +65,26 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 	}
 	if found == nil && lastStartOfAll != nil {
 		d := logs.Diagnosis{Evidence: logs.Sorted(lastStartOfAll)}
+		endOfAllLogs := in.End("")
 		found = append(found, d.Conclude(logs.NotHit, "no PutBlock failed in updateBCSID from the start of the pipeline at %s until %s.",
-			logs.Clock(lastStartOfAll.Time), logs.Clock(in.End(""))))
+			logs.Clock(lastStartOfAll.Time), logs.Clock(endOfAllLogs)))
 	}
 	return found
+}
+
+// messageID identifies a log message by its place in the logs.
+type messageID struct {
+	file string
+	line int
+}
+
+// patternsByMessage returns all patterns that each log message matches. A message can match several, such as an error
+// and a line of its stack trace, and in.Events then has a separate event for each.
+func patternsByMessage(in *logs.Logs) map[messageID][]*logs.Pattern {
+	patterns := map[messageID][]*logs.Pattern{}
+	for _, e := range in.Events {
+		id := messageID{e.File, e.Line}
+		patterns[id] = append(patterns[id], e.Pattern)
+	}
+	return patterns
 }

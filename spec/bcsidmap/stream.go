@@ -5,11 +5,15 @@ import (
 	"mc/model/guard"
 )
 
-// stream returns the actions of a stream thread for a PutBlock outside the log. They are the same as those of the apply
-// thread, but failures affect only the client. A writer in the mode NoRaft sends all its PutBlocks this way, and one in
-// the mode Close only the last. serving1 and serving2 add the condition that the datanode is up and in the pipeline.
+// stream returns the actions of a stream thread, which handles a PutBlock without the Raft log. A writer in the mode
+// NoRaft sends all its PutBlocks this way, and one in the mode Close only the last.
+//
+// The thread checks container2BCSIDMap, writes the block, and updates the container's BCSID (block commit sequence ID)
+// in the map. StreamPC names its next step. A failure affects only the client.
+//
+// serving1 and serving2 build a guard that also requires that the datanode is up and in the pipeline.
 func (r *rules) stream() []model.Action[State] {
-	kinds := model.Values("kind", Mid, Final)
+	kinds := model.Values("kind", Mid, Final) // a PutBlock in the middle of the block, or the last one
 	at := func(pc PC) guard.Conjunct[func(*State, Writer) bool] {
 		return guard.If("at "+pc.String(), func(s *State, w Writer) bool { return s.StreamPC[w] == pc })
 	}

@@ -19,9 +19,10 @@ func (r *rules) symmetry() []model.Symmetry[State] {
 		model.Move(renaming, s.StreamEntrySent[:])
 		model.Move(renaming, s.Attempt[:])
 		for i, e := range s.Log.Indexed() {
-			// e.Of is a writer, except in a CloseContainer. There it is a container, which has the number of its
-			// writer if each has its own.
-			if e.Op != Conf && (e.Op != CloseContainer || ownContainers) { // a configuration entry belongs to no writer
+			// e.Of is the writer of the entry. In a CloseContainer it is the container, which has the number of its
+			// writer if each has its own. A configuration entry belongs to no writer.
+			closesShared := e.Op == CloseContainer && !ownContainers
+			if e.Op != Conf && !closesShared {
 				e.Of = uint8(renaming.To(Writer(e.Of)))
 				s.Log.Put(i, e)
 			}

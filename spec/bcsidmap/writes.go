@@ -5,8 +5,8 @@ import (
 	"mc/model/guard"
 )
 
-// writes returns the actions of ordinary writes and small files, and those of writers that try again. serving1 adds the
-// condition that the datanode is up and in the pipeline.
+// writes returns the actions of ordinary writes and small files, and those of writers that try again. Each guard
+// consists of the arguments of serving1, and of the condition that the datanode is up and in the pipeline.
 func (r *rules) writes() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act1("WriteData", r.writers, serving1(inStatus(Idle), r.inMode(WriteChunk)), r.writeData).
@@ -49,15 +49,17 @@ func (r *rules) writes() []model.Action[State] {
 
 // writeData writes the data of a WriteChunk, before its log entry is committed.
 func (r *rules) writeData(s *State, w Writer) {
+	c := r.containerOf[w]
 	// An unhealthy state machine, a lost container and an UNHEALTHY one are serious errors: the state machine becomes
 	// unhealthy, and asks SCM to close the pipeline.
-	if c := r.containerOf[w]; !s.Healthy || s.MissingContainers.Has(c) || s.ContainerState[c] == Unhealthy {
-		s.Healthy, s.CloseAsked, s.Status[w] = false, true, Refused
+	if !s.Healthy || s.MissingContainers.Has(c) || s.ContainerState[c] == Unhealthy {
+		s.Healthy, s.CloseAsked = false, true
+		s.Status[w] = Refused
 		s.UnhealthyContainers.Add(c)
 		return
 	}
 	// The container is closed. ContainerStateMachine.handleCommandResult tolerates that, so only the writer is refused.
-	if !s.writable(r.containerOf[w]) {
+	if !s.writable(c) {
 		s.Status[w] = Refused
 		return
 	}

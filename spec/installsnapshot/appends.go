@@ -15,7 +15,8 @@ func (s *State) flushed() Index {
 	return s.LogEnd
 }
 
-// lastAccepted returns the last entry that F has accepted.
+// lastAccepted returns the last entry that the follower F has accepted. The entry is in F's log, or in an accepted
+// AppendEntries request that is not flushed yet.
 func (s *State) lastAccepted() Index {
 	last := s.LogEnd
 	for a := range s.AcceptedAppends.All() {
@@ -50,14 +51,15 @@ func (r *rules) canAccept(s *State) bool {
 	return s.AcceptedAppends.Len() < maxQueued && (r.appendChain || s.countAccepted(Queued) == 0)
 }
 
-// successPending reports whether the leader still has to receive a SUCCESS reply, sent or not.
+// successPending reports whether the leader still has to receive a SUCCESS reply from the follower, sent or not.
 func (s *State) successPending() bool {
 	for a := range s.AcceptedAppends.All() {
 		if a.Current { // its reply will go to the current leader after the flush
 			return true
 		}
 	}
-	return s.SuccessReply != 0
+	inTransit := s.SuccessReply != 0 // the field has the matchIndex in the reply, or 0 if there is no reply
+	return inTransit
 }
 
 // dropQueued fails the appends that are not in the log yet.

@@ -105,7 +105,8 @@ func span(from, to Index) string {
 // drawEntry draws the step from s to t in which the leader sends an AppendEntries request, with the answer of the
 // follower F.
 func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
-	// The request begins at the old nextIndex and ends before the new one. It has at least one entry.
+	// The request begins at the old nextIndex and ends before the new one, because the leader advances nextIndex
+	// without waiting for the answer. A request has at least one entry.
 	last := max(s.NextIndex, t.NextIndex-1)
 	sent := "AppendEntries " + span(s.NextIndex, last)
 	switch r.checkAppend(s) {
@@ -135,21 +136,24 @@ func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
 	}
 }
 
-// drawHeartbeat draws a heartbeat, and F's reply if that is a rejection.
+// drawHeartbeat draws the leader's heartbeat in the step from s to t, and the reply if the follower F rejects it.
 func drawHeartbeat(d *story.Drawing, s, t *State) {
 	// A heartbeat names the entry before nextIndex. A rejection asks for the entry that F needs next.
 	previous, next := s.NextIndex-1, t.next()
+	// InProgressIndex is 0 unless F is installing a snapshot.
+	wasInstalling, isInstalling := s.InProgressIndex != 0, t.InProgressIndex != 0
 	switch {
-	case t.InProgressIndex != 0:
+	case isInstalling:
 		d.Describe("heartbeat; F rejects: installation in progress, nextIndex %d", next)
-	case s.InProgressIndex != 0: // with the fix, this heartbeat has ended the installation
+	case wasInstalling: // with the fix, this heartbeat has ended the installation
 		d.Describe("heartbeat; %s", describeDuringInstall(s, t))
 	case t.FollowerCommit > s.FollowerCommit:
 		d.Describe("heartbeat; F raises its commitIndex to %d", t.FollowerCommit).
 			Call(serverLane, fmt.Sprintf("heartbeat, commitIndex %d", t.FollowerCommit))
 		return
-	// A heartbeat that changes nothing is not a step, so what remains is a rejection.
-	default: // F does not have the previous entry
+	default:
+		// A heartbeat that changes nothing is not a step, so F has rejected this one: it lacks the previous entry. It
+		// asks for that entry, or for an earlier one if its log ends earlier.
 		next = min(next, previous)
 		d.Describe("heartbeat; %s: INCONSISTENCY, nextIndex %d", s.describeMissing(previous), next)
 	}
@@ -189,23 +193,25 @@ func drawRejection(d *story.Drawing, t *State, next Index) {
 	}
 }
 
-// drawNotify draws an install notification with F's answer.
+// drawNotify draws the step from s to t in which the leader notifies the follower F to install a snapshot, with F's
+// answer. The notification has the first index of the leader's log.
 func drawNotify(d *story.Drawing, s, t *State) {
 	first := s.FirstIndex[s.Leader]
 	label := fmt.Sprintf("notify, first index %d", first)
+	wasInstalling, isInstalling := s.InProgressIndex != 0, t.InProgressIndex != 0
 	switch {
-	case s.InProgressIndex == 0 && t.InProgressIndex != 0: // it starts an installation; say why the leader has sent it
+	case !wasInstalling && isInstalling: // it starts an installation; describe why the leader has sent it
 		d.Send(installMsg, omLane, label)
 		switch {
 		case s.NextIndex < first:
 			d.Describe("F's nextIndex %d < first index %d: sends an install notification", s.NextIndex, first)
 		case s.Bootstrapping:
 			d.Describe("has a new GrpcLogAppender: sends an install notification")
-		default:
+		default: // an AppendEntries request would have to name the entry before the first one
 			d.Describe("has purged previous entry %d: sends an install notification", first-1)
 		}
 		return // the arrow goes to OM, not to F's server as below
-	case s.InProgressIndex == 0:
+	case !wasInstalling: // F needs no snapshot
 		d.Describe("install notification; F replies ALREADY_INSTALLED at index %d", t.InstallReply)
 	default:
 		d.Describe("install notification; %s", describeDuringInstall(s, t))
@@ -232,7 +238,7 @@ func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
 		d.Receive(appendMsg{a.From})
 	}
 	if r.atomicAppend && s.countAccepted(Queued) > 0 {
-		next := s.AcceptedAppends.At(1)
+		next := s.AcceptedAppends.At(1) // the append after a, which was waiting to enter the log
 		d.Describe("flushes %s, then %s", span(a.From, a.To), describeAppend(next, t))
 	} else {
 		d.Describe("flushes %s; F's commitIndex is %d", span(a.From, a.To), t.FollowerCommit)
@@ -247,7 +253,7 @@ func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 		d.Receive(installMsg)
 	}
 	source := s.Leader // the peer that has sent the notification, and serves the download
-	if s.LeaderMoved {
+	if s.LeaderMoved { // since the notification
 		source = source.other()
 	}
 	switch {
@@ -265,6 +271,7 @@ func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 		d.Describe("fails to download the checkpoint; returns null")
 	case t.Phase == Null:
 		d.Describe("drops the checkpoint, which is not newer; returns null")
+	// The future has the checkpoint's index. The cases differ in when F then reloads its state machine.
 	case t.Phase == Done && r.callbackReloads: // before RATIS-1481
 		d.Describe("completes the future; F reloads, but stays in progress")
 	case t.Phase == Done && r.readResultOnAppend: // with the fix

@@ -13,17 +13,18 @@ type Used struct {
 	Restarts      uint8 // number of restarts of F so far
 }
 
-// mayPurge reports whether the settings let peer p purge its log below first. Without purgeUpToSnapshot, a peer purges
-// only entries that it knows F to have.
+// mayPurge reports whether the settings let peer p purge its log, so that it begins at the entry first. Without
+// purgeUpToSnapshot, a peer purges only entries that it knows the follower F to have.
 func (r *rules) mayPurge(s *State, p Peer, first Index) bool {
+	const initiallyInF = 1 // all peers know that F has had entry 1 since the start
 	switch {
 	case p == s.Leader:
-		knownInF := max(s.MatchIndex, 1) // F has had entry 1 since the start
+		knownInF := max(s.MatchIndex, initiallyInF)
 		return r.leaderLogMayStart(s, first) && (r.purgeUpToSnapshot || first <= knownInF+1)
-	case s.PeerDown:
+	case s.PeerDown: // p, the peer that is not the leader, is down
 		return false
 	}
-	return r.purgeUpToSnapshot || first <= 2 // this peer knows only that F had entry 1 at the start
+	return r.purgeUpToSnapshot || first <= initiallyInF+1 // only the leader learns what else F has
 }
 
 // mayTransfer reports whether the settings let the other peer become the leader.
@@ -82,6 +83,7 @@ func (r *rules) environment() []model.Action[State] {
 			When(r.maxRestarts > 0),
 		guard.Act("DownloadFails", guard.All(
 			guard.If("requested or downloading", func(s *State) bool { return s.Phase == Requested || s.Phase == Downloading })),
+			// The installation ends without a checkpoint: the future that OM has given to Ratis completes with null.
 			func(s *State) { s.Phase, s.CheckpointIndex = Null, 0 }).
 			Doc("OzoneManager.installSnapshotFromLeader returns null").
 			When(r.downloadMayFail),
@@ -109,14 +111,13 @@ func (s *State) restartLeavesGap() bool {
 func (r *rules) restart(s *State) {
 	wasStuck := r.stuck(s)
 	s.Used.Restarts++
-	// The DB serves as the snapshot. If it is ahead of the log, the open log segment (the file to which Ratis appends)
-	// is stale: it ends below the snapshot. A fix drops such a segment.
+	// Ratis appends to a file, the open log segment. If the DB is ahead of the log, F may start with a stale segment:
+	// one that ends below the DB, so that the next entry does not fit. A fix drops such a segment.
 	s.StaleSegment = s.restartLeavesGap() && !r.dropStaleSegment
 	s.LogEnd = s.flushed()
-	s.SnapshotIndex = max(s.SnapshotIndex, s.DBIndex)
-	// The log continues after the snapshot, unless an open segment that ends below it is kept.
+	s.SnapshotIndex = max(s.SnapshotIndex, s.DBIndex) // the DB serves as the snapshot
 	if !s.StaleSegment {
-		s.LogEnd = max(s.LogEnd, s.SnapshotIndex)
+		s.LogEnd = max(s.LogEnd, s.SnapshotIndex) // the log continues after the snapshot
 	}
 	s.FollowerCommit, s.AppliedIndex, s.TransactionInfo = s.DBIndex, s.DBIndex, s.DBIndex // all start from the DB
 	s.AcceptedAppends.Clear()

@@ -18,8 +18,9 @@ func (r *rules) resultProperties() []model.Property[State] {
 	var all []model.Property[State]
 	if !r.readResultOnAppend { // only without the fix, which lets any request read the result
 		all = append(all, model.EveryStep("OnlyNotificationEndsInstall", func(s, t *State) bool {
-			ends := s.Phase.finished() && !t.Phase.finished() && s.Used.Restarts == t.Used.Restarts
-			return !ends || r.shouldNotify(s)
+			// A restart of F also makes the result disappear, but does not read it.
+			readsResult := s.Phase.finished() && !t.Phase.finished() && s.Used.Restarts == t.Used.Restarts
+			return !readsResult || r.shouldNotify(s)
 		}).Doc("the result of an installation is read only by an install notification",
 			story.Violated("F reads the result of an installation without a notification")))
 	}
@@ -61,9 +62,10 @@ func installProperties() []model.Property[State] {
 	}
 }
 
-// recoveryProperties returns the liveness properties about whether the follower F works again. Ghost.Escape is the last
-// event that should free a stuck F: a restart, a purge or a new leader. A later event can reset it to NoEscape.
-// InProgressIndex is 0 once the snapshot installation has ended.
+// recoveryProperties returns the liveness properties about whether the follower F works again.
+//
+// An escape is an event that should free F when it is stuck in a snapshot installation: a restart, a purge of the
+// leader's log, or a new leader. Ghost.Escape records it, until a later event may have undone it.
 func (r *rules) recoveryProperties() []model.Property[State] {
 	return []model.Property[State]{
 		model.LeadsTo("CommitsWithPeerDown",
@@ -74,15 +76,24 @@ func (r *rules) recoveryProperties() []model.Property[State] {
 				story.Lasts(r.whyBehind)),
 		model.LeadsTo("EscapeWorks",
 			func(s *State) bool { return s.Ghost.Escape != NoEscape },
-			func(s *State) bool { return s.canAppend() || s.Ghost.Escape == NoEscape }).
+			func(s *State) bool {
+				undone := s.Ghost.Escape == NoEscape
+				return s.canAppend() || undone
+			}).
 			Doc("after a restart, or a purge past its nextIndex, a stuck F can append again, unless another event intervenes",
 				story.Violated("F takes no entries, although it is notified again or restarted"),
 				story.Lasts(r.whyBehind)),
 		model.LeadsTo("EscapeAboveInstallWorks",
 			func(s *State) bool {
-				return (s.Ghost.Escape == Purge || s.Ghost.Escape == NewLeader) && !s.refusesNotifications()
+				// After these escapes, the leader sends a new install snapshot notification. F refuses it if its index
+				// is below that of the installation in progress.
+				notifiedAgain := s.Ghost.Escape == Purge || s.Ghost.Escape == NewLeader
+				return notifiedAgain && !s.refusesNotifications()
 			},
-			func(s *State) bool { return s.InProgressIndex == 0 || s.Ghost.Escape == NoEscape }).
+			func(s *State) bool {
+				installEnded, undone := s.InProgressIndex == 0, s.Ghost.Escape == NoEscape
+				return installEnded || undone
+			}).
 			Doc("a purge past F's nextIndex ends the installation if the leader's first index is not below the notified one",
 				story.Violated("F does not reload, although it is notified again"),
 				story.Lasts(r.whyStuck)),

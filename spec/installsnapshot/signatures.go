@@ -58,14 +58,14 @@ var (
 // An installation begins with the leader's first notification, and ends when the follower reads its result.
 // An event is nil if the logs lack it.
 type installation struct {
-	follower string
-	notified *logs.Event // the last notification, in the leader's log
-	silent   bool        // the leader has sent no notification for a long time
-	begin    *logs.Event // the follower has asked its state machine to install a snapshot
-	result   *logs.Event // the state machine has installed it, or has failed
-	refused  logs.Series // rejected AppendEntries; only those since the result, if there is one
-	replied  *logs.Event // the follower's last INCONSISTENCY reply
-	end      *logs.Event // the result is read, or the follower is restarted
+	follower     string
+	notified     *logs.Event // the last notification, in the leader's log
+	leaderPaused bool        // the leader has sent no notification for a long time
+	begin        *logs.Event // the follower has asked its state machine to install a snapshot
+	result       *logs.Event // the state machine has installed it, or has failed
+	rejections   logs.Series // rejected AppendEntries; only those since the result, if there is one
+	replied      *logs.Event // the follower's last INCONSISTENCY reply
+	end          *logs.Event // the result is read, or the follower is restarted
 }
 
 // installations groups the events by the snapshot installation that they belong to. A follower has at most one open
@@ -81,10 +81,10 @@ func installations(in *logs.Logs) (all []*installation) {
 		if e.Is(msgInstallFailure) { // it names no follower, so it belongs to the installation in the same log
 			for _, install := range open {
 				// The follower itself logs the rejected AppendEntries and the start, so either identifies its log.
-				own := cmp.Or(install.refused.Last, install.begin)
+				own := cmp.Or(install.rejections.Last, install.begin)
 				if own != nil && own.Log == e.Log && install.result == nil {
 					install.result = e
-					install.refused = logs.Series{} // only rejections after the result show the bug
+					install.rejections = logs.Series{} // only rejections after the result show the bug
 				}
 			}
 			continue
@@ -112,9 +112,9 @@ func installations(in *logs.Logs) (all []*installation) {
 	return all
 }
 
-// findUnreadResults returns a diagnosis for each installation, and for each follower that rejects requests for an
-// unknown reason. If there is neither, it returns one diagnosis for the logs as a whole, or nil if they name no
-// server.
+// findUnreadResults searches server logs for the bug: a follower that never reads the result of a snapshot
+// installation. It returns a diagnosis for each installation, and for each follower that rejects requests for an
+// unknown reason. If there is neither, it returns one for the logs as a whole, or nil if they name no server.
 func findUnreadResults(in *logs.Logs) (found []logs.Diagnosis) {
 	for _, install := range installations(in) {
 		found = append(found, install.diagnose(in))
@@ -131,21 +131,23 @@ func findUnreadResults(in *logs.Logs) (found []logs.Diagnosis) {
 	return []logs.Diagnosis{logs.Diagnosis{}.Conclude(logs.NotHit, "no snapshot was installed in the logs of %s.", servers)}
 }
 
-// add records an event of the installation.
+// add records a log message about the snapshot installation, from the leader or the follower.
 func (i *installation) add(e *logs.Event) {
 	switch e.Pattern {
 	case messages.InstallNotification, msgInProgress:
 		// Remember a long pause between two notifications: the follower may have been stuck during it.
 		if i.notified != nil && e.Time.Sub(i.notified.Time) >= messages.StuckAfter {
-			i.silent = true
+			i.leaderPaused = true
 		}
 		i.notified = e
 	case msgInstallStart:
 		i.begin = e
 	case msgInstalled:
-		i.result, i.refused = e, logs.Series{} // only rejections after the result show the bug
+		i.result = e
+		// Rejections are normal during the installation. Only those after its result show the bug, so count anew.
+		i.rejections = logs.Series{}
 	case msgAppendRejected:
-		i.refused.Add(e)
+		i.rejections.Add(e)
 	case msgInconsistencySent:
 		i.replied = e
 	default: // a reload, another result of a notification, or a restart
@@ -159,19 +161,20 @@ func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 	if i.end != nil {
 		until = i.end.Time
 	}
-	d := logs.Diagnosis{Server: i.follower, Evidence: logs.Sorted(i.notified, i.begin, i.result, i.refused.Last, i.replied, i.end)}
+	evidence := logs.Sorted(i.notified, i.begin, i.result, i.rejections.Last, i.replied, i.end)
+	d := logs.Diagnosis{Server: i.follower, Evidence: evidence}
 	const minRejections = 2
-	keptRejecting := i.refused.Lasts(minRejections, messages.StuckAfter)
+	keptRejecting := i.rejections.Lasts(minRejections, messages.StuckAfter)
 	// It has ended, with neither a long pause in the leader's notifications nor a long series of rejections.
-	endsInTime := i.end != nil && !i.silent && !keptRejecting
+	endsInTime := i.end != nil && !i.leaderPaused && !keptRejecting
 	switch {
 	case i.result != nil: // in all other cases, the logs do not show the result
 		return i.diagnoseResult(d, until)
-	case i.begin == nil && i.refused.Last != nil: // the follower's log begins during the installation
+	case i.begin == nil && i.rejections.Last != nil: // the follower's log begins during the installation
 		d.Missing = fmt.Sprintf("the log of %s before %s, which shows whether the installation had finished",
-			i.follower, logs.Clock(i.refused.First.Time))
+			i.follower, logs.Clock(i.rejections.First.Time))
 		return d.Conclude(logs.CannotTell, "%s rejected all AppendEntries until %s, because an installation was in progress.",
-			i.follower, logs.Clock(i.refused.Last.Time))
+			i.follower, logs.Clock(i.rejections.Last.Time))
 	case endsInTime && i.end.Is(msgCaughtUp):
 		return d.Conclude(logs.NotHit, "%s installed a snapshot, and reloaded by %s, as its leader says.", i.follower, logs.Clock(until))
 	case endsInTime:
@@ -203,15 +206,17 @@ func (i *installation) diagnoseResult(d logs.Diagnosis, until time.Time) logs.Di
 	d.For = until.Sub(i.result.Time)
 	// A few rejections over a long time prove the bug. If the log ends first, many in a shorter time do.
 	const fewRejections, manyRejections, shortTime = 3, 20, messages.StuckAfter / 4
-	stuck := i.refused.Lasts(fewRejections, messages.StuckAfter) || i.end == nil && i.refused.Lasts(manyRejections, shortTime)
+	stuck := i.rejections.Lasts(fewRejections, messages.StuckAfter) ||
+		i.end == nil && i.rejections.Lasts(manyRejections, shortTime)
 	switch {
 	case stuck:
 		return d.Conclude(logs.Hit, "%s %s at %s, but no notification made it %s. It rejected all AppendEntries until %s (%s).",
-			i.follower, what, at, missedStep, logs.Clock(i.refused.Last.Time), logs.Elapsed(i.refused.Last.Time.Sub(i.result.Time)))
+			i.follower, what, at, missedStep, logs.Clock(i.rejections.Last.Time),
+			logs.Elapsed(i.rejections.Last.Time.Sub(i.result.Time)))
 	case i.end == nil:
 		d.Missing = "the next minute of the log of " + i.follower
 		return d.Conclude(logs.CannotTell, "%s %s at %s, and its log ends %s later.", i.follower, what, at, logs.Elapsed(d.For))
-	case i.end.Is(messages.FollowerStart) && i.refused.Count > 0:
+	case i.end.Is(messages.FollowerStart) && i.rejections.Count > 0:
 		return d.Conclude(logs.CannotTell, "%s %s at %s, and was restarted before a notification was overdue.", i.follower, what, at)
 	case i.end.Is(messages.Reload) || i.end.Is(msgCaughtUp):
 		return d.Conclude(logs.NotHit, "%s %s at %s, and reloaded at %s.", i.follower, what, at, logs.Clock(until))

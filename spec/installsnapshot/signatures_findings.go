@@ -38,7 +38,7 @@ var (
 func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 	type om struct {
 		name     string
-		opened   *logs.Event // it has begun to install a checkpoint
+		began    *logs.Event // it has begun to install a checkpoint
 		replaced *logs.Event // it has replaced its DB
 		reload   *logs.Event // Ratis has reloaded since
 		dead     bool        // its termination is diagnosed
@@ -50,21 +50,22 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 			o = &om{name: "an OM"}
 			oms[e.Log] = o
 		}
-		d := logs.Diagnosis{Server: o.name, Evidence: logs.Sorted(o.opened, o.replaced, e)}
+		d := logs.Diagnosis{Server: o.name, Evidence: logs.Sorted(o.began, o.replaced, e)}
 		// The installation counts as running until shortly after the reload, because OM writes a transaction to
 		// its DB a moment after Ratis has applied it.
-		installing := cmp.Or(o.opened, o.replaced) != nil && (o.reload == nil || e.Time.Sub(o.reload.Time) < messages.StuckAfter)
+		over := o.reload != nil && e.Time.Sub(o.reload.Time) >= messages.StuckAfter
+		installing := (o.began != nil || o.replaced != nil) && !over
 		switch {
 		case e.Is(msgInstallStart, messages.FollowerStart):
 			*o = om{name: e.Get("follower")} // a new installation or a restart: forget the earlier one
 		case e.Is(msgCheckpoint):
-			o.opened, o.replaced, o.reload = e, nil, nil
+			o.began, o.replaced, o.reload = e, nil, nil
 		case e.Is(msgDBReplaced):
 			o.replaced = e
 		case e.Is(messages.Reload):
-			if o.opened != nil && o.reload == nil {
+			if o.began != nil && o.reload == nil {
 				found = append(found, d.Conclude(logs.NotHit, "%s did not terminate while it installed a checkpoint at %s.",
-					o.name, logs.Clock(o.opened.Time)))
+					o.name, logs.Clock(o.began.Time)))
 			}
 			o.reload = e
 		case o.dead: // already diagnosed
@@ -115,16 +116,17 @@ var (
 
 // A chainHistory is what the logs show of a follower's append chain since it last worked.
 type chainHistory struct {
-	reload, stale *logs.Event // stale is the append that did not fit
-	failures      logs.Series // of requests, since the last stale append
+	reload       *logs.Event // the first reload of the state machine, or nil
+	failedAppend *logs.Event // the last append that did not fit into the log, or nil
+	failures     logs.Series // of requests, since failedAppend
 }
 
 // diagnose decides whether one failed append has made all later ones fail. That happens because each append in Ratis's
 // append chain waits for the one before. The history ended with the event end, or with the logs if end is nil.
 func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis {
-	d := logs.Diagnosis{Server: follower, Evidence: logs.Sorted(c.reload, c.stale, c.failures.Last, end)}
-	// The time of the first failure: the append that did not fit into the log, or else the first failed request.
-	at := logs.Clock(cmp.Or(c.stale, c.failures.First).Time)
+	d := logs.Diagnosis{Server: follower, Evidence: logs.Sorted(c.reload, c.failedAppend, c.failures.Last, end)}
+	firstFailure := cmp.Or(c.failedAppend, c.failures.First)
+	at := logs.Clock(firstFailure.Time)
 	// One failed request is no proof. Several failures over some time show that the chain itself has failed.
 	const minFailures, minDuration = 3, messages.StuckAfter / 4
 	switch {
@@ -140,15 +142,16 @@ func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis
 	return d.Conclude(logs.CannotTell, "an append of %s failed at %s, and no line shows what became of later ones.", follower, at)
 }
 
-// findFailedChain returns a diagnosis for each reload, and for each append that did not fit into the log. Such an
-// append can make all later ones fail, because each waits for the one before.
+// findFailedChain looks for a follower whose appends all fail. After it has reloaded its state machine from a snapshot,
+// an append that it accepted before may no longer fit into its log. Each append waits for the one before, so all later
+// ones then fail too. The function returns a diagnosis for each reload, and for each series of such failures.
 func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 	chains := map[string]*chainHistory{} // by follower alone, because one of the messages names no Raft group
 	// end closes the history of a follower, and diagnoses it if anything has failed.
 	end := func(follower string, by *logs.Event) {
 		c := chains[follower]
 		delete(chains, follower)
-		if c != nil && (c.stale != nil || c.failures.Count > 0) {
+		if c != nil && (c.failedAppend != nil || c.failures.Count > 0) {
 			found = append(found, c.diagnose(follower, by))
 		}
 	}
@@ -157,8 +160,9 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 		c := cmp.Or(chains[follower], &chainHistory{})
 		switch {
 		case e.Is(messages.SegmentStart, messages.FollowerStart):
-			// The log takes entries again, or the follower has restarted. Ignore the other Raft groups of the server.
-			if c.reload == nil || c.reload.Get("group") == e.Get("group") {
+			// The log takes entries again, or the follower has restarted. Only the Raft group that has reloaded counts.
+			otherGroup := c.reload != nil && c.reload.Get("group") != e.Get("group")
+			if !otherGroup {
 				end(follower, e)
 			}
 			continue
@@ -167,9 +171,11 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 			// This answer is a default. If an append fails later, that diagnosis takes precedence.
 			d := logs.Diagnosis{Server: follower}
 			found = append(found, d.Conclude(logs.NotHit, "no append of %s failed after its reload at %s.", follower, logs.Clock(e.Time)))
-		case e.Repeated() || !e.Contains(doesNotFit): // a failure for another reason
+		// All other events are failures, of an append or of a request.
+		case e.Repeated(): // ignore a summary of earlier messages
+		case !e.Contains(doesNotFit): // ignore a failure with another exception
 		case e.Is(messages.AppendFailure):
-			c.stale, c.failures = e, logs.Series{} // the append that did not fit; count the failures from here
+			c.failedAppend, c.failures = e, logs.Series{} // the append that did not fit; count the failures from here
 		default: // a request has failed with the exception of that append
 			c.failures.Add(e)
 		}
@@ -202,28 +208,37 @@ var (
 	msgGap       = logs.Message("gap between entries {index} and {end}", "gap between start index {end} and first entry to append {index}")
 )
 
-// findSegmentGap returns a diagnosis for each entry that leaves a gap in a log segment. It is a hit if the server had
-// started with its log behind its snapshot, and the entry is the first after that snapshot.
+// findSegmentGap returns a diagnosis for each entry that leaves a gap in a log segment.
 func findSegmentGap(in *logs.Logs) (found []logs.Diagnosis) {
 	behind := map[string]*logs.Event{} // by log: the server has started with its Raft log behind its snapshot
 	names := map[string]string{}       // by log: the name of the server
 	for _, e := range in.Events {
-		name := cmp.Or(names[e.Log], "a follower")
-		d := logs.Diagnosis{Server: name, Evidence: logs.Sorted(behind[e.Log], e)}
 		switch {
 		case e.Is(messages.FollowerStart):
 			names[e.Log] = e.Get("follower")
 		case e.Is(msgLogBehind):
 			behind[e.Log] = e
-		// In the remaining cases, e reports a gap, and its "index" is that of the new entry.
-		case behind[e.Log] != nil && e.Int("index") == behind[e.Log].Int("index")+1: // the first entry after the snapshot
-			found = append(found, d.Conclude(logs.Hit,
-				"%s started with its log at index %d and its snapshot at %d. The next entry left a gap at %s.",
-				name, behind[e.Log].Int("end"), behind[e.Log].Int("index"), logs.Clock(e.Time)))
-		default: // a gap that no such start explains
-			d.Missing = "the follower's log from its last start on"
-			found = append(found, d.Conclude(logs.CannotTell, "entry %d left a gap in a log segment at %s.", e.Int("index"), logs.Clock(e.Time)))
+		default: // msgGap, the only other pattern of this signature
+			found = append(found, diagnoseGap(cmp.Or(names[e.Log], "a follower"), behind[e.Log], e))
 		}
 	}
 	return found
+}
+
+// diagnoseGap diagnoses a server's message that a new entry leaves a gap in a log segment. start is its last message
+// that it has started with its Raft log behind its snapshot, or nil. The gap is a hit if the entry is the first after
+// that snapshot.
+func diagnoseGap(server string, start, gap *logs.Event) logs.Diagnosis {
+	d := logs.Diagnosis{Server: server, Evidence: logs.Sorted(start, gap)}
+	entry := gap.Int("index")
+	if start != nil {
+		logEnd, snapshot := start.Int("end"), start.Int("index")
+		if entry == snapshot+1 {
+			return d.Conclude(logs.Hit,
+				"%s started with its log at index %d and its snapshot at %d. The next entry left a gap at %s.",
+				server, logEnd, snapshot, logs.Clock(gap.Time))
+		}
+	}
+	d.Missing = "the follower's log from its last start on"
+	return d.Conclude(logs.CannotTell, "entry %d left a gap in a log segment at %s.", entry, logs.Clock(gap.Time))
 }

@@ -1,16 +1,16 @@
 package nodehealth
 
-// enqueue models ContainerReportQueue.add. A full report replaces an older full one.
-// ReconContainerReportQueue also merges an incremental report into one at the end of the queue.
+// enqueue adds a container report to the server's queue for the datanode, like ContainerReportQueue.add. A full report
+// replaces an older full one.
 func (r *rules) enqueue(d *DN, report Report) {
-	// Of is the set of containers in an incremental report.
 	if r.merges(d, report) {
+		// ReconContainerReportQueue replaces the last incremental report by one with the containers of both.
 		report.Of = report.Of.Union(d.ReportQueue.Last().Of)
 		d.ReportQueue.Put(d.ReportQueue.Len()-1, report)
 		return
 	}
 	for i, older := range d.ReportQueue.Indexed() {
-		if report.full() && older.full() {
+		if report.isFullReport() && older.isFullReport() {
 			d.ReportQueue.Remove(i)
 			break // the queue never has two full reports
 		}
@@ -20,16 +20,16 @@ func (r *rules) enqueue(d *DN, report Report) {
 
 // merges reports whether Recon merges a report into the last one in the queue.
 func (r *rules) merges(d *DN, p Report) bool {
-	return r.variant == Recon && !p.full() && !d.ReportQueue.Empty() && !d.ReportQueue.Last().full()
+	return r.variant == Recon && !p.isFullReport() && !d.ReportQueue.Empty() && !d.ReportQueue.Last().isFullReport()
 }
 
-// full reports whether the report contains all containers of the datanode.
-func (p Report) full() bool { return p.Kind != ICR }
+// isFullReport reports whether p is a full container report, which contains all containers of the datanode.
+func (p Report) isFullReport() bool { return p.Kind != ICR }
 
 // queuedICRs returns the number of incremental container reports (ICRs) in the queue.
 func (d *DN) queuedICRs() (n int) {
-	for p := range d.ReportQueue.All() {
-		if !p.full() {
+	for report := range d.ReportQueue.All() {
+		if report.Kind == ICR {
 			n++
 		}
 	}
@@ -48,8 +48,8 @@ func (r *rules) deadEvent(s *State, n Node, cause Cause) Event {
 // removesNext reports whether c is the lowest container that is left. DeadNodeHandler takes the
 // containers in a fixed order, and their numbers stand for it.
 func (h *Handler) removesNext(c Container) bool {
-	for first := range h.Todo.All() {
-		return c == first
+	for lowest := range h.Todo.All() { // in ascending order, so only the first element matters
+		return c == lowest
 	}
 	return false
 }

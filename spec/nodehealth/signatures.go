@@ -206,15 +206,27 @@ func (h *history) server() string {
 // maxSilence returns how long a live datanode can be silent around the i-th event. With the default heartbeat interval
 // that is heartbeatDelay.
 //
-// A cluster may use a shorter interval. The time from STALE to DEAD is at least three intervals, so the last such time
-// in the log also bounds the silence.
+// A cluster may use a shorter interval. A datanode takes at least three intervals from STALE to DEAD, so the last such
+// time in the log also bounds the silence. The result is never below reportDelay, which a report may spend in a queue.
 func (h *history) maxSilence(i int) time.Duration {
-	dead := h.previous(i+1, msgHandlerStart) // i+1 includes the i-th event itself
+	// DeadNodeHandler starts when the datanode is DEAD. i+1 includes the i-th event itself.
+	dead := h.previous(i+1, msgHandlerStart)
 	if stale := h.previous(dead, msgStale); stale != none {
 		staleToDead := h.between(stale, dead)
-		return min(heartbeatDelay, max(staleToDead, reportDelay)) // between reportDelay and heartbeatDelay
+		return min(heartbeatDelay, max(staleToDead, reportDelay))
 	}
 	return heartbeatDelay
+}
+
+// logsOutlast reports whether a log that would show a heartbeat goes on for long enough after the registration in the
+// i-th event. The audit log would have the heartbeat itself, and the server's log its effect, such as the change to
+// HEALTHY_READONLY. lastHealth is the index of an earlier event from the server's log, or none.
+func (h *history) logsOutlast(i, lastHealth int) bool {
+	registration := h.events[i]
+	deadline := registration.Time.Add(h.maxSilence(i)) // a live datanode sends a heartbeat by then
+	auditGoesOn := h.in.SameLog(registration, deadline) && !h.heartbeatsHidden()
+	serverLogGoesOn := lastHealth != none && h.in.SameLog(h.events[lastHealth], deadline)
+	return auditGoesOn || serverLogGoesOn
 }
 
 // askedByRecon reports whether Recon has asked for the registration in the i-th event: it has sent a ReregisterCommand
@@ -245,6 +257,7 @@ func (h *history) diagnoseUnfinished(start *logs.Event) logs.Diagnosis {
 // registration reports all replicas anew.
 func (h *history) diagnoseRemoval(i int) logs.Diagnosis {
 	end := h.events[i]
+	// These are indices of events, or none: the start of the run, and the last registration before its end.
 	start, registered := h.previous(i, msgHandlerStart), h.previous(i, msgSCMRegister, msgReconRegister)
 	// The datanode had not returned, or the logs do not show it.
 	if registered == none || !h.returnedBeforeRemoval(registered, start, i) {
@@ -265,41 +278,45 @@ func (h *history) diagnoseRemoval(i int) logs.Diagnosis {
 	d := h.diagnosis(h.events[registered], h.at(start), end, h.at(signOfLife))
 	what := fmt.Sprintf("%s registered at %s, and DeadNodeHandler removed its replicas in %s at %s",
 		h.name, logs.Clock(h.events[registered].Time), h.server(), logs.Clock(end.Time))
+	registeredAgainSoon := nextRegistration != none && h.between(i, nextRegistration) < h.maxSilence(i)
+	// A registration that Recon has asked for is a sign of life too, since only a running datanode answers.
+	seenAlive := signOfLife != none || h.askedByRecon(registered)
+	// The container report of a registration during the run may still have been in its queue at the removal.
+	reportMayBeQueued := registered > start && h.between(registered, i) < reportDelay
 	const checkReplicas = "whether its containers lack their replicas on it (ozone admin container info)"
 	switch {
-	case nextRegistration != none && h.between(i, nextRegistration) < h.maxSilence(i):
+	case registeredAgainSoon:
 		return d.Conclude(logs.NotHit, "%s. Its next registration restored them at %s.", what, logs.Clock(h.events[nextRegistration].Time))
 	// The handler keeps the replicas of a datanode in maintenance, and the logs do not show whether that had ended.
 	case h.previous(i, msgMaintenance) != none:
 		d.Missing = checkReplicas
 		return d.Conclude(logs.CannotTell, "%s, unless it was in maintenance.", what)
-	// Only a running datanode answers a ReregisterCommand, so that would be a sign of life too.
-	case signOfLife == none && !h.askedByRecon(registered):
+	case !seenAlive:
 		if h.in.SameLog(end, end.Time.Add(h.maxSilence(i))) { // the log goes on long enough to show a heartbeat
 			return d.Conclude(logs.NotHit, "%s. It sent no heartbeat, so it was gone.", what)
 		}
 		d.Missing = "the logs of the next two minutes, which show whether it sent heartbeats"
 		return d.Conclude(logs.CannotTell, "%s.", what)
-	// The report of the registration may still have been in its queue at the removal.
-	case registered > start && h.between(registered, i) < reportDelay:
+	case reportMayBeQueued:
 		d.Missing = checkReplicas
 		return d.Conclude(logs.CannotTell, "%s. No line says whether its container report was applied before or after that.", what)
 	}
 	return d.Conclude(logs.Hit, "%s, although it was back.", what)
 }
 
-// returnedBeforeRemoval reports whether a datanode was back when a run of DeadNodeHandler removed its replicas. It was
-// if its last registration ended the absence that caused the run. It was not if it went away again after that
-// registration. The arguments are the indices of the registration and of the first and last event of the run; start
-// is none if the logs lack it.
+// returnedBeforeRemoval reports whether a datanode was back when a run of DeadNodeHandler removed its replicas: it had
+// registered again, and had not gone away since. The arguments are the indices of its last registration and of the
+// first and last event of the run; start is none if the logs lack it.
 func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
-	// A datanode that became STALE after the registration has gone away again.
 	stale := h.previous(end, msgStale)
-	staleAgain := stale > registered
-	// If an earlier run ended after the registration, the registration belongs to that run. It can belong to this one
-	// too only if this one follows at once, for a second event of the same absence.
-	handledBefore := h.previous(end, msgHandlerEnd) > registered && h.between(registered, end) > heartbeatDelay
-	if staleAgain || handledBefore {
+	if stale > registered { // it has gone away again
+		return false
+	}
+	// If another run has ended since the registration, this run is for a later absence. The exception is a run soon
+	// after the registration, which handles a second event of the same absence.
+	otherRunEnded := h.previous(end, msgHandlerEnd) > registered
+	soonAfter := h.between(registered, end) <= heartbeatDelay
+	if otherRunEnded && !soonAfter {
 		return false
 	}
 	if start == none {
@@ -307,71 +324,74 @@ func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
 	} else if registered > start {
 		return true // the datanode registered during the run
 	}
+	return h.stayedUntilRun(registered, start, stale != none)
+}
 
-	// The datanode registered before the run. The line about STALE, if there is one, precedes the registration. It
-	// shows that the logs reach back far enough to show a second absence too, and they show none.
-	absenceLogged := stale != none
-	// A datanode with a recent heartbeat cannot have become DEAD again, so the run was for an old DEAD_NODE event.
-	// Before HDDS-14834, DeadNodeHandler handled such an event although the datanode was back.
+// stayedUntilRun reports whether a datanode that had registered was still there when a run of DeadNodeHandler started.
+// The run then handled an old DEAD_NODE event, as it did before HDDS-14834. registered and start are indices of events.
+//
+// staleLogged is whether the logs show that the datanode was STALE before the registration. If so, they would also show
+// it for a second absence.
+func (h *history) stayedUntilRun(registered, start int, staleLogged bool) bool {
+	// A datanode with a recent heartbeat cannot have become DEAD again.
 	if signOfLife := h.previous(start, msgSCMHeartbeat, msgReadOnly); signOfLife > registered {
-		return absenceLogged && h.between(signOfLife, start) < heartbeatDelay
+		return staleLogged && h.between(signOfLife, start) < heartbeatDelay
 	}
-	// No heartbeat is logged, so the time decides. By default a silent datanode is STALE after 5 minutes and DEAD after
-	// 10. One that was STALE before it registered is therefore DEAD within the 5 minutes in between; a later run is for
-	// a new absence. Without the line about STALE, only a run right after the registration counts.
-	const (
-		staleToDead = 5 * time.Minute
-		justBefore  = time.Minute
-	)
+	// No heartbeat is logged, so the time decides. A run right after the registration is for the old absence.
 	wait := h.between(registered, start)
-	return wait < justBefore || absenceLogged && wait < staleToDead
+	if wait < time.Minute {
+		return true
+	}
+	// By default a silent datanode is STALE after 5 minutes and DEAD after 10. So the DEAD_NODE event of the old absence
+	// comes at most 5 minutes after the datanode was STALE.
+	const staleToDead = 5 * time.Minute
+	return staleLogged && wait < staleToDead
 }
 
 // diagnoseRegistration decides whether the registration in the i-th event has left replicas on a datanode that is DEAD
 // and gone. That happens if a DEAD datanode registers, which adds its replicas, and stops before a heartbeat: it stays
 // DEAD, so no new event removes them. The result has one diagnosis, or none if the datanode was not DEAD.
 func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
-	registration, maxSilence := h.events[i], h.maxSilence(i)
-	// The datanode was DEAD if the last event about its health is the end of DeadNodeHandler.
+	registration := h.events[i]
+	// The datanode was DEAD if the last event about its health is the end of DeadNodeHandler. Without any such event,
+	// its health is unknown.
 	lastHealth := h.previous(i, msgNewNode, msgInfoReplaced, msgStale, msgHandlerStart, msgHandlerEnd, msgReadOnly, msgSCMHeartbeat)
-	if lastHealth != none && h.events[lastHealth].Pattern != msgHandlerEnd {
+	healthUnknown := lastHealth == none
+	if !healthUnknown && h.events[lastHealth].Pattern != msgHandlerEnd {
 		return nil
 	}
-	// If the server logs anything of this kind soon afterwards, the datanode has stayed up.
+	// Each of these messages needs a request from the datanode, or a health other than DEAD. If one follows soon, the
+	// datanode has stayed up.
 	next := h.next(i, msgInfoReplaced, msgStale, msgHandlerStart, msgReadOnly, msgSCMHeartbeat, msgSCMRegister, msgReconRegister, msgReregister)
-	if next != none && h.between(i, next) < maxSilence {
-		if lastHealth == none || h.events[next].Pattern == msgReregister {
-			return nil // it was not known to be DEAD, or the registration that follows decides
+	if next != none && h.between(i, next) < h.maxSilence(i) {
+		registersAgain := h.events[next].Pattern == msgReregister // that registration gets its own diagnosis
+		if healthUnknown || registersAgain {
+			return nil
 		}
 		d := h.diagnosis(h.at(lastHealth), registration, h.events[next])
 		return []logs.Diagnosis{d.Conclude(logs.NotHit, "%s was DEAD, registered at %s, and was back at %s.",
 			h.name, logs.Clock(registration.Time), logs.Clock(h.events[next].Time))}
 	}
 
-	d := h.diagnosis(h.at(lastHealth), registration)
-	what := fmt.Sprintf("%s registered at %s while it was DEAD in %s", h.name, logs.Clock(registration.Time), h.server())
-	// The datanode was certainly silent if a log that would show a heartbeat goes on until the deadline. The audit log
-	// would have the heartbeat itself, and the log of SCM the change to HEALTHY_READONLY.
-	deadline := registration.Time.Add(maxSilence)
-	auditGoesOn := h.in.SameLog(registration, deadline) && !h.heartbeatsHidden()
-	serverLogGoesOn := lastHealth != none && h.in.SameLog(h.events[lastHealth], deadline)
-	silent := auditGoesOn || serverLogGoesOn
-	// Recon answers the first heartbeat after a silence with a ReregisterCommand and logs that, but it does not log the
-	// heartbeats that it accepts. So once it has sent that command, a quiet log proves nothing: look for other signs of
-	// life, and believe in the silence only if SCM has marked the datanode DEAD too.
-	if h.askedByRecon(i) || h.recon && lastHealth != none && h.previous(i, msgReregister) > lastHealth {
+	// No heartbeat was logged in time. That proves a silence if the logs go on for long enough.
+	silent := h.logsOutlast(i, lastHealth)
+	// Recon logs only the first heartbeat after a silence, which it answers with a ReregisterCommand. Once it has sent
+	// that command, its quiet log proves nothing. So look for other signs of life, and let SCM confirm the silence.
+	askedSinceDeath := h.recon && !healthUnknown && h.previous(i, msgReregister) > lastHealth
+	if h.askedByRecon(i) || askedSinceDeath {
 		if life := h.signOfLifeInRecon(i); life != nil {
 			return []logs.Diagnosis{h.diagnosis(h.at(lastHealth), registration, life).Conclude(logs.NotHit,
 				"%s registered in Recon at %s, and was alive at %s.", h.name, logs.Clock(registration.Time), logs.Clock(life.Time))}
 		}
 		silent = h.askedByRecon(i) && h.diedInSCM(i)
 	}
-	// Without an earlier event about its health, it is unknown whether the datanode was DEAD. That is worth reporting
-	// only if SCM's logs show that it fell silent.
+
+	d := h.diagnosis(h.at(lastHealth), registration)
+	what := fmt.Sprintf("%s registered at %s while it was DEAD in %s", h.name, logs.Clock(registration.Time), h.server())
 	switch {
-	case lastHealth == none && (h.recon || !silent):
-		return nil
-	case lastHealth == none:
+	case healthUnknown && (h.recon || !silent):
+		return nil // an unknown health is worth reporting only if SCM's logs show that the datanode fell silent
+	case healthUnknown:
 		d.Missing = "the earlier log of SCM, which shows whether this datanode was DEAD"
 		d = d.Conclude(logs.CannotTell, "%s registered at %s, and sent no heartbeat.", h.name, logs.Clock(registration.Time))
 	case silent:
@@ -402,10 +422,10 @@ func (h *history) heartbeatsHidden() bool {
 		return false
 	}
 	readOnly := h.in.Events[firstReadOnly]
-	// The audit log covers that moment, so it would have the heartbeat unless it leaves heartbeats out.
+	// showsRegistrationsAt reports whether the audit log covers that moment. If so, it has left this heartbeat out.
 	auditOmitsHeartbeats := h.showsRegistrationsAt(readOnly.Time)
 	endOfAllLogs := h.in.End("")
-	scmLogEndsEarly := !h.in.SameLog(readOnly, endOfAllLogs)
+	scmLogEndsEarly := !h.in.SameLog(readOnly, endOfAllLogs) // the log that contains readOnly does not reach that time
 	return auditOmitsHeartbeats && scmLogEndsEarly
 }
 
@@ -439,13 +459,16 @@ func (h *history) signOfLifeInRecon(i int) *logs.Event {
 	return nil
 }
 
-// diedInSCM reports whether SCM has marked the datanode DEAD again after the registration in the i-th event, while
-// Recon's log goes on without a change of its health.
+// diedInSCM reports whether only SCM has noticed that the datanode died again after it registered. h is Recon's
+// history, and its i-th event is the registration.
 func (h *history) diedInSCM(i int) bool {
-	registered := h.events[i]
-	if h.scm == nil || h.next(i, msgStale, msgReregister) != none {
-		return false
+	if h.scm == nil {
+		return false // SCM has logged nothing about the datanode
 	}
+	if h.next(i, msgStale, msgReregister) != none {
+		return false // later, Recon has marked it STALE or asked it to register again
+	}
+	registered := h.events[i]
 	return slices.ContainsFunc(h.scm.events, func(e *logs.Event) bool {
 		// SCM's DeadNodeHandler starts so long after the registration that a live datanode would have sent a heartbeat.
 		died := e.Is(msgHandlerStart) && e.Time.Sub(registered.Time) > h.maxSilence(i)

@@ -10,8 +10,10 @@ import (
 // parent of the object that they are given, and contains looks only at that parent. The two disagree
 // when a registration replaces the DatanodeInfo.
 
-// leavesTopology returns the actions for the network topology, which DeadNodeHandler changes last.
-func (r *rules) leavesTopology() []model.Action[State] {
+// topologyActions returns the actions that remove a datanode from the network topology, and add it again. The removal
+// is the last part of DeadNodeHandler, and takes up to three steps. The guard at(pc) holds if that handler's next step
+// is pc.
+func (r *rules) topologyActions() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act("RereadStatus", guard.All(at(Reread)), r.reread).
 			Doc("DeadNodeHandler.onMessage reads the health again and returns unless it is DEAD (HDDS-14834)").
@@ -40,23 +42,26 @@ func checkTopology(s *State) {
 	}
 }
 
-// leaveTopology removes the datanode from the network topology and ends DeadNodeHandler. If the datanode is not in it,
-// InnerNodeImpl.remove throws and the topology stays as it is.
+// leaveTopology is the last step of DeadNodeHandler. It removes the dead datanode from the network topology, the tree
+// of racks and their datanodes. If the datanode is not in it, InnerNodeImpl.remove throws and the tree stays as it is.
 func leaveTopology(s *State) {
 	if d := &s.DN[s.Handler.Node]; !d.OutsideTopology {
 		d.OutsideTopology = true
-		d.WithoutRack.Add(s.Handler.Info) // the DatanodeInfo object in the event loses its parent, the rack
+		// A datanode can have several DatanodeInfo objects. The one in the handler's event loses its parent, the rack.
+		d.WithoutRack.Add(s.Handler.Info)
 	}
 	s.Handler = Handler{} // idle
 }
 
-// joinTopology handles the next HEALTHY_READONLY_NODE event of n: it adds the DatanodeInfo in the event to the network
-// topology. Before HDDS-14834 it did so only if that object had no rack.
+// joinTopology handles the next HEALTHY_READONLY_NODE event of n: it adds the datanode to the network topology, the
+// tree of racks and datanodes. Before HDDS-14834 it did so only if the datanode seemed to be missing from the tree.
 func (r *rules) joinTopology(s *State, n Node) {
 	d := &s.DN[n]
-	info := d.ReadOnlyEvents.Pop()
+	info := d.ReadOnlyEvents.Pop() // the DatanodeInfo object in the event
+	// The old check does not search the tree. It tests only whether the object has a rack as its parent.
+	seemsMissing := d.WithoutRack.Has(info)
 	addsAlways := r.handlerChecksHealth // this setting stands for all of HDDS-14834
-	if addsAlways || d.WithoutRack.Has(info) {
+	if addsAlways || seemsMissing {
 		d.OutsideTopology = false
 		d.WithoutRack.Remove(info) // the topology makes the rack the parent of the object
 	}
@@ -69,8 +74,9 @@ func (d *DN) hasRack() bool { return !d.WithoutRack.Has(d.Info) }
 // topology, and throws if it then finds no leaf to remove.
 func (d *DN) updateThrows() bool { return d.hasRack() && d.OutsideTopology }
 
-// afterRemoval moves DeadNodeHandler past the removal of replicas, whether it removed any or not. It continues with
-// the topology if the spec includes it, and otherwise becomes idle.
+// afterRemoval sets the next step (PC) of DeadNodeHandler once it has removed the replicas of a dead datanode, or has
+// skipped that. It goes on to remove the datanode from the network topology if the spec includes that, and otherwise
+// becomes idle.
 func (r *rules) afterRemoval(s *State) {
 	h := Handler{Event: s.Handler.Event} // keep the event, and forget the data of the removal
 	switch {

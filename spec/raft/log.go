@@ -20,8 +20,9 @@ func (l Log) term(i Index) Term {
 	if i == 0 || i > l.last() {
 		return 0
 	}
+	// l[t] is the index of the last entry of term t or an earlier one. Find the first term that reaches i.
 	t := Term(1)
-	for l[t] < i { // all entries of the terms up to t come before i
+	for l[t] < i {
 		t++
 	}
 	return t
@@ -35,27 +36,29 @@ func (l Log) add(t Term, n Index) {
 	}
 }
 
-// truncate removes the entries after index i, so that no term ends later than i.
+// truncate removes the entries after index i. A Log stores the index at which each term ends, so it limits these to i.
 func (l Log) truncate(i Index) {
-	for t := range l {
-		l[t] = min(l[t], i)
+	for term, end := range l {
+		l[term] = min(end, i)
 	}
 }
 
 // replace replaces the entries after i by the entries of m after i.
 func (l Log) replace(i Index, m Log) {
-	for t := range l { // l[t] is the number of entries whose term is at most t
-		kept, added := min(l[t], i), max(m[t], i)-i
+	// l[t] is the number of entries whose term is at most t. Count these again for each t.
+	for t := range l {
+		kept := min(l[t], i)      // those of l up to i
+		added := max(m[t], i) - i // those of m after i, or 0 if there are none
 		l[t] = kept + added
 	}
 }
 
 // agreed returns the last index up to which l and m have the same entries.
 func (l Log) agreed(m Log) Index {
-	for t := range l {
-		if l[t] != m[t] {
-			// The term t ends earlier in one log, so the logs differ from the next entry on.
-			return min(l[t], m[t])
+	for term := range l {
+		if endInL, endInM := l[term], m[term]; endInL != endInM {
+			// The term ends earlier in one log, so the logs differ from the next entry on.
+			return min(endInL, endInM)
 		}
 	}
 	return l.last()
@@ -64,7 +67,8 @@ func (l Log) agreed(m Log) Index {
 // findConflictByTerm returns the last entry up to i with a term of at most t, and its term.
 func (l Log) findConflictByTerm(i Index, t Term) (Index, Term) {
 	if int(t) < len(l) { // otherwise no entry has a later term than t
-		i = min(i, l[t])
+		lastUpToTerm := l[t] // a Log is indexed by term
+		i = min(i, lastUpToTerm)
 	}
 	return i, l.term(i)
 }

@@ -218,8 +218,8 @@ func (r *node) applyConfChange(c Change) {
 	case !r.Voters.Has(c.Server):
 		r.Voters.Add(c.Server)
 		if r.Role == Leader {
-			// As in the library, probing begins at the last entry; indices start at 1. A new server counts as active,
-			// which the state records only if logs are compacted.
+			// As in the library, the leader first tries to send its last entry (at least entry 1), and assumes that the
+			// new server is active. Active matters only for sending snapshots, so it stays false without compaction.
 			r.progress[c.Server] = Progress{Next: max(r.log.last(), 1), Active: r.compacts}
 		}
 	}
@@ -319,17 +319,19 @@ func (r *node) maybeSendSnapshot(to ID) bool {
 	if !pr.Active {
 		return false
 	}
-	// The leader now waits for the installation, and neither replicates nor probes.
-	pr.Snapshot, pr.Replicate, pr.Paused = true, false, false
-	// r.Snapshot is the last entry in the snapshot. All its entries are committed.
-	pr.Next, pr.SentCommit = r.Snapshot+1, r.Snapshot
-	r.send(Message{Type: MsgSnap, To: to, Index: r.Snapshot, LogTerm: r.log.term(r.Snapshot)})
+	pr.Snapshot = true                     // send no entries until the server has installed it
+	pr.Replicate, pr.Paused = false, false // stop replicating, and no longer wait for the answer to a probe
+	last := r.Snapshot                     // the index of the last entry in the snapshot
+	pr.Next = last + 1
+	pr.SentCommit = last // a snapshot has only committed entries, so it also carries a commit index
+	r.send(Message{Type: MsgSnap, To: to, Index: last, LogTerm: r.log.term(last)})
 	return true
 }
 
-// findConflictByTerm returns the last entry up to i with a term of at most t, and its term. If the search reaches the
-// entries that a snapshot has replaced, it stops at the last one whose term is no longer known, and returns the term
-// 0.
+// findConflictByTerm returns the last entry up to i with a term of at most t, and its term.
+//
+// Of the entries that a snapshot has replaced, a server knows only the term of the last one, r.Snapshot. If the search
+// goes further back, it stops at the entry just before that one, and returns the term 0 for unknown.
 func (r *node) findConflictByTerm(i Index, t Term) (Index, Term) {
 	i, t = r.log.findConflictByTerm(i, t)
 	if i < r.Snapshot {
@@ -378,6 +380,7 @@ func (r *node) step(m Message, entries Log) {
 // handleVote grants the vote if the server is free to vote, and the candidate's log is at least as up to date as
 // its own.
 func (r *node) handleVote(m Message) {
+	// The server may repeat its vote. It casts a new one only if it has not voted and knows no leader of this term.
 	free := r.Vote == m.From || r.Vote == None && r.Lead == None
 	last := r.log.last()
 	upToDate := m.LogTerm > r.log.term(last) || m.LogTerm == r.log.term(last) && m.Index >= last
@@ -462,8 +465,8 @@ func (r *node) stepLeader(m Message) {
 		return
 	}
 	pr := &r.progress[m.From]
-	// The server has answered. That matters only for sending snapshots, so the state records it only if logs are
-	// compacted.
+	// Active records that the server has answered. Only sending a snapshot depends on it. So without log compaction it
+	// stays false, which saves states.
 	pr.Active = r.compacts
 	switch {
 	case m.Type == MsgHeartbeatResp:
@@ -498,9 +501,10 @@ func (r *node) acknowledged(from ID, i Index) {
 	case i < pr.Match || pr.Replicate || pr.Snapshot:
 		return
 	}
-	// The leader was probing for the point where the logs agree, and has found it. Or it was waiting for the server to
-	// install a snapshot, and the server has reached that index. From now on it sends without waiting for answers.
-	if !pr.Replicate && (!pr.Snapshot || pr.Match >= r.Snapshot) {
+	// If the leader was probing for the point where the logs agree, it has found it. From now on it sends without
+	// waiting for answers, unless the server still has to install the leader's snapshot, which ends at r.Snapshot.
+	awaitsSnapshot := pr.Snapshot && pr.Match < r.Snapshot
+	if !pr.Replicate && !awaitsSnapshot {
 		pr.Replicate, pr.Snapshot, pr.Paused = true, false, false // becomeReplicate
 		pr.Next = pr.Match + 1
 	}

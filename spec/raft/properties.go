@@ -5,8 +5,10 @@ import (
 	"mc/model/story"
 )
 
-// properties returns the five safety properties of the Raft paper, and two witnesses. A Log has for each term the index
-// of the last entry of that term or an earlier one, and agreed returns the last index up to which two logs are equal.
+// properties returns the five safety properties of the Raft paper, and two witnesses.
+//
+// A Log l is indexed by term: the entries of term t are those after the index l[t-1], up to l[t]. l.agreed(m) is the
+// last index up to which the logs l and m are equal.
 func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	log := func(s *State, id int) Log { return s.Log[id][:] }
 	// pairs returns a predicate that holds if f does for all pairs of different servers.

@@ -55,25 +55,29 @@ func read(c *model.Config) *rules {
 // build returns the spec for the settings in c.
 func build(c *model.Config) *model.Spec[State] {
 	r := read(c)
-	all := r.servers + r.spares
+	all := r.servers + r.spares // spares are servers that are not voters at first
 	servers := model.Below[ID]("server", all)
 
 	return &model.Spec[State]{
 		Init:       []State{r.init()},
 		Actions:    r.actions(servers),
 		Properties: r.properties(servers),
-		Questions:  r.optionalProperties(),
-		Terminal:   func(*State) bool { return true }, // the numbers of terms, messages and crashes are limited
-		Story:      story.Story[State]{Lanes: lanes[:all], Draw: r.draw, Picture: r.picture},
+		Questions:  r.optionalProperties(), // checked only when the user names them
+		// No state counts as a deadlock: terms, messages and crashes are limited, so the system may run out of steps.
+		Terminal: func(*State) bool { return true },
+		// How to show a counterexample. Its sequence chart has one lane for each server.
+		Story: story.Story[State]{Lanes: lanes[:all], Draw: r.draw, Picture: r.picture},
 	}
 }
 
-// actions returns the inputs of a server. Each effect lets the node handle the input, and then calls settle.
+// actions returns the inputs of a server. An effect wraps the server in a node, which models the raft library, and lets
+// it handle the input. Then settle sends the resulting messages and applies the committed entries.
 func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 	leads := func(s *State, id ID) bool { return s.Server[id].Role == Leader && s.Server[id].Voters.Has(id) }
 	return []model.Action[State]{
 		guard.Act1("Campaign", servers, guard.All(
 			guard.If("not in the last term", func(s *State, id ID) bool { return int(s.Server[id].Term) < r.terms }),
+			// Promotable is the library's term for a server that may become the leader.
 			guard.If("promotable", func(s *State, id ID) bool {
 				n := r.node(s, id)
 				return n.promotable()
@@ -106,6 +110,7 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 				n := r.node(s, id)
 				return n.mayChange()
 			}),
+			// The last voter is never removed.
 			guard.If("somebody stays", func(s *State, id, member ID) bool {
 				return !s.Server[id].Voters.Has(member) || s.Server[id].Voters.Len() > 1
 			})),
@@ -160,7 +165,7 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 func (r *rules) init() (s State) {
 	for id := range s.Server {
 		s.Server[id].Vote, s.Server[id].Lead = None, None
-		if id < r.servers+r.spares {
+		if id < r.servers+r.spares { // the rest of the array is unused
 			for voter := range r.servers {
 				s.Server[id].Voters.Add(ID(voter))
 			}

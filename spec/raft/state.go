@@ -116,7 +116,8 @@ func (s *State) applyChanges(n *node, upTo Index) {
 	}
 }
 
-// appliedUpTo returns upTo, or the index before the first membership change up to there that n has yet to apply.
+// appliedUpTo returns how far the applied index of n may advance towards upTo. It stops just before the first
+// membership change that n has not applied yet.
 func (s *State) appliedUpTo(n *node, upTo Index) Index {
 	if change, ok := s.unapplied(n, upTo); ok {
 		return change.Index - 1

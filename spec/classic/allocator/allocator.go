@@ -97,6 +97,7 @@ func build(c *model.Config) *model.Spec[State] {
 					}
 				}).Fair(model.Weak).When(scheduled),
 		},
+		// Allocate is fair for each client, but not for each set of resources.
 		Fairness: []model.Fairness{{Name: "client", Strength: strength, Actions: []string{"Allocate"}, Per: "client"}},
 		Properties: []model.Property[State]{
 			model.Always("Exclusive", func(s *State) bool {

@@ -76,7 +76,8 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act3("Echo", procs, echoes, lies,
 				func(s *State, p Proc, e Procs, lies bool) bool {
 					heard := s.Heard[p].Union(e).Len()
-					// With n > 3t, n-2t echoes include one from a correct process. n-t echoes are enough to accept.
+					// With n > 3t, n-2t echoes include one from a correct process. From n-t echoes on, the process
+					// takes the step Accept instead, which also sends its echo.
 					convinced := s.Phase[p] == Idle && heard >= n-2*t && heard < n-t
 					return (s.Phase[p] == Told || convinced) && receives(s, p, e, lies)
 				},
@@ -94,8 +95,8 @@ func build(c *model.Config) *model.Spec[State] {
 		Terminal: func(*State) bool { return true }, // the broadcast may stop anywhere, so no state is a deadlock
 		Properties: []model.Property[State]{
 			// The first correct process that sends an echo has heard the broadcaster.
-			model.EveryStep("Unforged", func(s, t *State) bool {
-				return !reached(s, Echoed).Empty() || reached(s, Told).Contains(reached(t, Echoed))
+			model.EveryStep("Unforged", func(s, next *State) bool {
+				return !reached(s, Echoed).Empty() || reached(s, Told).Contains(reached(next, Echoed))
 			}).Doc("faulty processes cannot start a broadcast"),
 			model.LeadsTo("Correct", allReached(Told), allReached(Accepted)).
 				Doc("if the broadcaster reaches all correct processes, they accept"),

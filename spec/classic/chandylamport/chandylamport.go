@@ -100,7 +100,8 @@ func build(c *model.Config) *model.Spec[State] {
 				}).FairEach(model.Weak),
 		},
 		Properties: []model.Property[State]{
-			// cut maps a state to the one that the snapshot would show if all remaining processes recorded now.
+			// system is a second spec, which only passes tokens. cut maps a state to a state of that spec: the one that
+			// the snapshot would show if all remaining processes recorded now.
 			model.Refines("Possible", system(procs, to, from, tokens), cut).
 				Doc("the system can reach the state in the snapshot"),
 			model.Implies("Complete", ended, func(s *State) bool { return s.Snapshot.sum() == tokens }).
@@ -111,7 +112,7 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("all tokens can be on their way in the snapshot"),
 		},
 		// A wrong snapshot can count tokens again and again. Cutting the search there keeps it finite.
-		Within: func(s *State) bool { return s.Snapshot.sum() <= tokens }, // false only in wrong snapshots
+		Within: func(s *State) bool { return s.Snapshot.sum() <= tokens },
 	}
 }
 

@@ -49,6 +49,7 @@ const announcement Message = 1 << 7
 // number returns the number in the message.
 func (m Message) number() Number { return Number(m &^ announcement) }
 
+// String returns "leader 3" if the message has the bit announcement, and otherwise the number of the candidate.
 func (m Message) String() string {
 	if m&announcement != 0 {
 		return fmt.Sprintf("leader %d", m.number())

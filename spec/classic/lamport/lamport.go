@@ -30,6 +30,7 @@ const (
 	Release Message = 255
 )
 
+// String returns the kind of the message. Any value other than Ack and Release is the time of a request.
 func (m Message) String() string {
 	switch m {
 	case Ack:

@@ -117,7 +117,9 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, a Acceptor, m Message) bool { return m.Kind == Prepare && m.Ballot > s.Heard[a] },
 				func(s *State, a Acceptor, m Message) {
 					s.Heard[a] = m.Ballot
-					s.Sent.Include(Message{Promise, m.Ballot, a, s.Last[a], s.Voted[a]})
+					s.Sent.Include(Message{
+						Kind: Promise, Ballot: m.Ballot, Acceptor: a, Last: s.Last[a], Value: s.Voted[a],
+					})
 				}),
 			model.Act2("Propose", ballots, values,
 				func(s *State, b Ballot, v Value) bool { return !proposed(s, b) && safe(s, b, v) },

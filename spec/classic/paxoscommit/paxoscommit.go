@@ -76,8 +76,9 @@ var Entry = model.Define("paxos-commit", "Paxos commit of Gray and Lamport", bui
 
 // build returns Paxos commit, with one instance of Paxos for each resource manager. The actions have the names of the
 // paper. Each instance agrees on whether its resource manager is Prepared or Aborted. The manager itself proposes in
-// ballot 0, which needs no promises. Proposed[b] is Working as long as nothing is proposed in ballot b.
+// ballot 0, which needs no promises.
 func build(c *model.Config) *model.Spec[State] {
+	const noProposal = Working // the initial value of Proposed[b]
 	n := c.Int("rms", 1, 1, maxRMs, "resource managers")
 	acceptors := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors; more than half are a quorum")
 	lastBallot := c.Int("ballots", 1, 0, maxBallots-1, "ballots beyond 0")
@@ -94,8 +95,8 @@ func build(c *model.Config) *model.Spec[State] {
 	decided := func(i *Instance, v Phase) bool {
 		return ballot.Any(func(b Ballot) bool { return i.Proposed[b] == v && i.Voted[b].Len() >= majority })
 	}
-	// below reports whether an acceptor has neither promised nor voted in ballot b or a later one.
-	below := func(i *Instance, a Acceptor, b Ballot) bool {
+	// silentFrom reports whether an acceptor has neither promised nor voted in ballot b or a later one.
+	silentFrom := func(i *Instance, a Acceptor, b Ballot) bool {
 		for ; int(b) <= lastBallot; b++ {
 			if i.Promised[b].Has(a) || i.Voted[b].Has(a) {
 				return false
@@ -136,7 +137,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act3("Phase2a", rm, laterBallot, quorum,
 				func(s *State, r RM, b Ballot, q Acceptors) bool {
 					i := &s.Instance[r]
-					return i.Proposed[b] == Working && i.Promised[b].Contains(q)
+					return i.Proposed[b] == noProposal && i.Promised[b].Contains(q)
 				},
 				func(s *State, r RM, b Ballot, q Acceptors) {
 					i := &s.Instance[r]
@@ -152,15 +153,15 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act3("Phase1b", acceptor, rm, laterBallot,
 				func(s *State, a Acceptor, r RM, b Ballot) bool {
 					i := &s.Instance[r]
-					return i.Begun.Has(b) && below(i, a, b)
+					return i.Begun.Has(b) && silentFrom(i, a, b)
 				},
 				func(s *State, a Acceptor, r RM, b Ballot) { s.Instance[r].Promised[b].Add(a) }).FairEach(model.Weak).
 				When(lastBallot > 0).Doc("the acceptor promises to vote in no earlier ballot"),
 			model.Act3("Phase2b", acceptor, rm, ballot,
 				func(s *State, a Acceptor, r RM, b Ballot) bool {
 					i := &s.Instance[r]
-					// Something is proposed, and the ballot of the acceptor is at most b.
-					return i.Proposed[b] != Working && below(i, a, b+1)
+					// The acceptor may have promised in b itself, but not in a later ballot.
+					return i.Proposed[b] != noProposal && silentFrom(i, a, b+1)
 				},
 				func(s *State, a Acceptor, r RM, b Ballot) { s.Instance[r].Voted[b].Add(a) }).FairEach(model.Weak).
 				Doc("the acceptor votes"),
@@ -180,7 +181,7 @@ func build(c *model.Config) *model.Spec[State] {
 				return rm.Every(func(r RM) bool { return s.Phase[r] == Committed })
 			}).Doc("the transaction can commit"),
 		},
-		Questions: []model.Property[State]{
+		Questions: []model.Property[State]{ // properties that are checked only when the user names them
 			model.Eventually("NonBlocking", func(s *State) bool { return s.Commit || s.Abort }).
 				Doc("a decision is reached even if resource managers stop; this needs a ballot beyond 0"),
 			model.LeadsTo("DecisionReachesAll", func(s *State) bool { return s.Commit || s.Abort }, ended).

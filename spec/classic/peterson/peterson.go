@@ -37,6 +37,12 @@ const rise, yield, wait Line = 1, 2, 0
 // goes to level l. In the critical section it is larger than all levels, which has the same effect as n-1.
 func (l Line) level() int { return int(l+1) / 3 }
 
+// is reports whether the line is the given step of some level: rise, yield or wait.
+func (l Line) is(step Line) bool { return l%3 == step && l != Noncritical && l != Critical }
+
+// lastLineOf returns the last of the three lines of a level, at which a process waits.
+func lastLineOf(level int) Line { return Line(3 * level) }
+
 // String describes the line at which a process is. Each level has three consecutive lines, one for each of the steps
 // rise, yield and wait, so the line modulo 3 is the step.
 func (l Line) String() string {
@@ -60,7 +66,7 @@ func nameOf(p Proc) Name { return Name(p + 1) }
 // proc returns the process with this name, which must not be 0.
 func (n Name) proc() Proc { return Proc(n - 1) }
 
-// String returns the process that n names, or "nobody".
+// String returns the process as text, or "nobody" for the zero Name.
 func (n Name) String() string {
 	if n == 0 {
 		return "nobody"
@@ -80,16 +86,11 @@ var Entry = model.Define("peterson", "Peterson's lock for n processes", build)
 // build returns the filter lock for n processes. A process passes the levels 1 to n-1 to enter the critical section.
 // On each level it takes three steps: it rises to the level, yields by writing its name to Last, and waits.
 //
-// At[p] is the program counter of p. The steps have consecutive lines, so most of them just increment it, and the line
-// modulo 3 is the next step. Last has for each level the name of the process that came last, or 0 for nobody.
+// At[p] is the program counter of p. The steps have consecutive lines, so most of them just increment it. Last has
+// for each level the name of the process that came last, or 0 for nobody.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 3, 2, maxProcs, "processes that share the lock")
 	procs := model.Below[Proc]("proc", n)
-	// nextStepIs reports whether p is about to take the given step: rise, yield or wait.
-	nextStepIs := func(s *State, p Proc, step Line) bool {
-		at := s.At[p]
-		return at%3 == step && at != Noncritical && at != Critical
-	}
 	countCritical := func(s *State) (count int) {
 		for _, at := range s.At[:n] {
 			if at == Critical {
@@ -106,11 +107,11 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, p Proc) bool { return s.At[p] == Noncritical },
 				func(s *State, p Proc) { s.At[p]++ }),
 			model.Act1("Rise", procs,
-				func(s *State, p Proc) bool { return nextStepIs(s, p, rise) },
+				func(s *State, p Proc) bool { return s.At[p].is(rise) },
 				func(s *State, p Proc) { s.At[p]++ }).FairEach(model.Weak).
 				Doc("level[p] := l"),
 			model.Act1("Yield", procs,
-				func(s *State, p Proc) bool { return nextStepIs(s, p, yield) },
+				func(s *State, p Proc) bool { return s.At[p].is(yield) },
 				func(s *State, p Proc) {
 					s.Last[s.At[p].level()-1] = nameOf(p) // levels start at 1
 					s.At[p]++
@@ -118,7 +119,7 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("last[l] := p"),
 			model.Act1("Pass", procs,
 				func(s *State, p Proc) bool {
-					if !nextStepIs(s, p, wait) {
+					if !s.At[p].is(wait) {
 						return false
 					}
 					level := s.At[p].level()
@@ -149,12 +150,13 @@ func build(c *model.Config) *model.Spec[State] {
 				return countCritical(s) == 1 && !slices.Contains(s.At[:n], Noncritical)
 			}).Doc("one process is in the critical section while all others wait for it"),
 		},
+		// Questions are further properties, which are checked only when the user names them.
 		Questions: []model.Property[State]{
 			model.Always("EachLevelHoldsOneBack", func(s *State) bool {
 				for level := 1; level < n; level++ {
 					past := 0
 					for _, at := range s.At[:n] {
-						if at > Line(3*level) { // the last line of this level
+						if at > lastLineOf(level) {
 							past++
 						}
 					}
@@ -164,6 +166,7 @@ func build(c *model.Config) *model.Spec[State] {
 				}
 				return true
 			}).Doc("at most n-l processes are past level l; mutual exclusion follows from this"),
+			// All processes are alike, so process 0 stands for any of them.
 			model.LeadsTo("NoStarvation",
 				func(s *State) bool { return s.At[0] != Noncritical },
 				func(s *State) bool { return s.At[0] == Critical }).

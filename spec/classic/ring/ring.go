@@ -65,8 +65,9 @@ type State struct {
 	Channel [maxProcs]model.Seq[Message, [2 * maxProcs]Message] `index:"proc"`
 }
 
-// decide handles the message that the process has received, and puts the one to send in its place in Hand, or none. In
-// each round, an active process learns the numbers of its two nearest active predecessors, from a First and a Second
+// decide handles a received message. Hand holds that message before the call, and afterwards the one to send, if any.
+//
+// In each round, an active process learns the numbers of its two nearest active predecessors, from a First and a Second
 // message. It stays active only if the nearer one has the largest of the three numbers, and then adopts that number.
 func (p *Process) decide() {
 	m := p.Hand
@@ -97,8 +98,9 @@ var Entry = model.Define("ring", "election of a leader on a ring by Dolev, Klawe
 		{Name: "small-steps", Set: story.Settings{"small-steps": true}},
 	}})
 
-// build returns the election on a ring of n processes. Each order of the numbers 1 to n is an initial state. Hand holds
-// the message that a process has received, and after its decision the one that it will send.
+// build returns the election on a ring of n processes, which have the numbers 1 to n in any order. Each process first
+// sends its number to the next one. Then it repeats three steps: it receives a message into its Hand, decides which
+// message replaces it there, if any, and sends that one. It has Ended when it knows that there is a leader.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	small := c.Bool("small-steps", false, "a process receives, decides and sends in three steps")
@@ -123,11 +125,12 @@ func build(c *model.Config) *model.Spec[State] {
 		s.Process[p].Hand, s.Process[p].Next = Message{}, Receive
 	}
 	ended := func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Process[p].Ended }) }
-	spec := &model.Spec[State]{
+	return &model.Spec[State]{
+		Init: initialStates(n),
 		Actions: []model.Action[State]{
 			model.Act1("Start", procs, nextIs(Start),
 				func(s *State, p Proc) {
-					s.Process[p].Hand = Message{First, s.Process[p].Number}
+					s.Process[p].Hand = Message{Kind: First, Number: s.Process[p].Number} // begins a round
 					send(s, p)
 				}),
 			model.Act1("Handle", procs, receives,
@@ -151,12 +154,17 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Terminal: ended,
 	}
-	for _, order := range model.Permutations[[maxProcs]uint8](model.Between[uint8]("", 1, n).Values...) {
+}
+
+// initialStates returns one state for each way to assign the numbers 1 to n to n processes.
+func initialStates(n int) (states []State) {
+	numbers := model.Between[uint8]("", 1, n).Values
+	for _, order := range model.Permutations[[maxProcs]uint8](numbers...) {
 		s := State{}
 		for p := range n {
 			s.Process[p].Number = order[p]
 		}
-		spec.Init = append(spec.Init, s)
+		states = append(states, s)
 	}
-	return spec
+	return states
 }

@@ -49,10 +49,11 @@ func (s *State) work() Work {
 // Entry is the spec.
 var Entry = model.Define("safra", "termination detection on a ring by Safra (EWD 998)", build)
 
-// build returns the algorithm on a ring of n nodes. Initially any nodes are active and black, and the token is at any
-// node. It is black, so the first round proves nothing. Count is the messages that a node has sent, minus those that it
-// has received, and the token sums up these counts. A node is black if it has received a message since the token
-// passed, which makes the sum unreliable.
+// build returns Safra's algorithm on a ring of n nodes. Node 0 sends a token round the ring to learn whether all work
+// has ended.
+//
+// Each node counts the messages that it has sent, minus those that it has received, and the token sums up these counts.
+// Receiving a message makes a node black, and a black node makes the token black: its sum is then unreliable.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("nodes", 2, 1, maxNodes, "nodes on the ring")
 	limit := int8(c.Int("messages", 1, 1, 9, "messages counted or on their way, by node"))
@@ -91,7 +92,7 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Pending[i]--
 					s.Count[i]--
 					s.Active[i] = true
-					s.Black[i] = colours // without this setting, the node is white after a message
+					s.Black[i] = colours // true in the real algorithm; the setting can break it on purpose
 				}),
 			model.Act1("Finish", nodes,
 				func(s *State, i Node) bool { return s.Active[i] },
@@ -111,6 +112,8 @@ func build(c *model.Config) *model.Spec[State] {
 			return nodes.Every(bounded) && s.Token.Sum <= 3*limit
 		},
 	}
+	// Initially any nodes are active, any are black, and the token is anywhere. The token starts black, so that the
+	// first, partial round proves nothing.
 	for _, active := range model.Functions[[maxNodes]bool](n, false, true) {
 		for _, black := range model.Functions[[maxNodes]bool](n, false, true) {
 			for _, at := range nodes.Values {
