@@ -98,8 +98,9 @@ func (o *Options) forSearch() engine.Options {
 	return engine.Options{
 		Properties: o.Properties, Behaviours: o.Behaviours, Workers: o.Workers,
 		StopAtFirst: o.StopAtFirst, Symmetry: o.Symmetry,
-		Coverage:   o.Coverage,   // forces a coverage pass
-		NoCoverage: o.NoCoverage, // turns off only the pass that small state spaces get by default
+		// Coverage forces the coverage pass on, and NoCoverage off. If both are set, Coverage wins. If neither is, only
+		// small state spaces get the pass.
+		Coverage: o.Coverage, NoCoverage: o.NoCoverage,
 		Checkpoint: o.Checkpoint, Partitions: o.Partitions,
 		MaxStates: o.MaxStates, MaxDepth: o.MaxDepth, MaxMemory: o.MaxMemory, OtherMemory: o.OtherMemory,
 		StepTimeout: o.StepTimeout, Progress: o.progressFunc(), ProgressEvery: o.ProgressEvery,

@@ -10,23 +10,24 @@ import (
 // This file has the part of mc check that assesses a bug report. In each function, jobs are all searches
 // of one spec, and runs are their results.
 
-// assess adds the verdicts on the outcomes of the spec's bug report to the document. It does nothing if
-// the spec lists no outcomes, or if only some properties were checked.
+// assess adds an assessment to the document: which outcomes (the failures that the spec's bug report describes) can
+// happen. It does nothing if the spec lists no outcomes, or if only some properties were checked.
 func (c *checkCmd) assess(jobs []*job, runs []result.Run) {
 	first := jobs[0] // all jobs have the same spec and the same --fix
-	a := traces.Assess(first.entry.Outcomes, runs, first.selection.Fixes())
+	withFixes := first.selection.Fixes()
+	a := traces.Assess(first.entry.Outcomes, runs, withFixes)
 	if len(a.Outcomes) == 0 || len(c.sel.properties) > 0 {
 		return
 	}
 	for _, p := range a.Problems() {
 		p.Command = c.commandToShow(p, runs)
 	}
-	// If the searches had no fixes, add what the fix would change. If they had some and problems remain, name the fixes
-	// that are missing.
-	if !a.Fixed {
-		a.WithFix = c.assessWithFix(jobs, runs)
-	} else if len(a.Problems()) > 0 && !a.Undecided {
-		a.Needed = c.neededFixes(jobs)
+	complete := !a.Undecided // otherwise there may be more problems than those that were found
+	switch {
+	case !withFixes:
+		a.WithFix = c.assessWithFix(jobs, runs) // what the fix would change
+	case len(a.Problems()) > 0 && complete:
+		a.Needed = c.neededFixes(jobs) // further fixes that solve the remaining problems
 	}
 	c.doc.Assessments = append(c.doc.Assessments, a)
 }
@@ -50,13 +51,13 @@ func (c *checkCmd) commandToShow(p *traces.Problem, runs []result.Run) string {
 }
 
 // assessWithFix returns the assessment that the jobs would get with the fix. The jobs have searched without it, and
-// runs has their results. Each may have an opposite job, the same search with the fix. assessWithFix returns nil if one
-// of these was not run or has decided nothing.
+// runs has their results. It needs c.opposite[j] for each job j: the same search with the fix. It returns nil if one of
+// these searches was not run or has decided nothing.
 func (c *checkCmd) assessWithFix(jobs []*job, runs []result.Run) *traces.Assessment {
 	var fixedRuns []result.Run
 	for i, j := range jobs {
-		// Compared is set for each property that the opposite job has decided.
-		if !slices.ContainsFunc(runs[i].Results, func(r result.Result) bool { return r.Compared != nil }) {
+		decidedWithFix := func(r result.Result) bool { return r.Compared != nil }
+		if !slices.ContainsFunc(runs[i].Results, decidedWithFix) {
 			return nil
 		}
 		fixed := c.opposite[j].run

@@ -40,7 +40,7 @@ type checkCmd struct {
 
 // checkCommand returns the command mc check.
 func checkCommand(a *app) *cobra.Command {
-	c := &checkCmd{opposite: map[*job]*job{}}
+	c := &checkCmd{opposite: map[*job]*job{}} // plan fills the map: for a search, the same one with the fix toggled
 	cmd := &cobra.Command{
 		Use:   "check [SPEC...]",
 		Short: "search specs for violations of their properties",
@@ -105,24 +105,15 @@ func (c *checkCmd) addFlags(a *app, fs *pflag.FlagSet) {
 	}
 }
 
-// plan finds the searches to run. It returns the errors in the command line.
+// plan adds a job for each target: a scenario of a spec that the command line selects. Unless the user names specs, it
+// skips those that lack a selected name, such as that of a property. It returns all errors in the command line.
 func (c *checkCmd) plan(fs *pflag.FlagSet) error {
 	targets, skipped := c.sel.targets(c.app)
-	o := &c.options
-	o.AllSteps = c.report.Text.Full
-	// By default, only small searches collect coverage statistics.
-	switch {
-	case c.report.Text.Coverage: // the user wants them for a search of any size
-		o.Coverage = true
-	case !c.writesFiles(): // neither the text nor a file would show them
-		o.NoCoverage = true
-	}
-	if configure := c.extension.Configure; configure != nil {
-		configure(o)
-	}
+	c.planOptions()
+	// These three calls record their errors, and usageError returns them.
 	checkpoint := c.planCheckpoint(len(targets))
 	c.validate(fs, targets)
-	c.planOutputs(checkpoint)
+	c.planOutputs(checkpoint) // no output may overwrite the checkpoint file
 	if err := c.usageError(); err != nil {
 		return err
 	}
@@ -137,6 +128,22 @@ func (c *checkCmd) plan(fs *pflag.FlagSet) error {
 		c.addJob(t)
 	}
 	return nil
+}
+
+// planOptions makes the searches collect what the report will show. An extension may then change the options.
+func (c *checkCmd) planOptions() {
+	o := &c.options
+	o.AllSteps = c.report.Text.Full
+	// Coverage statistics can be forced on or off. If neither option is set, only small searches collect them.
+	switch {
+	case c.report.Text.Coverage:
+		o.Coverage = true
+	case !c.writesFiles(): // neither the text nor a file would show them
+		o.NoCoverage = true
+	}
+	if configure := c.extension.Configure; configure != nil {
+		configure(o)
+	}
 }
 
 // planCheckpoint validates --checkpoint for a number of searches, and sets the option. It returns the
@@ -166,7 +173,7 @@ func (c *checkCmd) validate(fs *pflag.FlagSet, targets []target) {
 		}
 		o := c.options
 		o.Properties = t.propertyIndices()
-		o.Simulate = 0 // its conflicts are reported below, by flag
+		o.Simulate = 0 // conflicts with --simulate are reported below, so Validate must not report them too
 		c.addError(withFlagName(checker.Validate(t.machine, o)))
 	}
 	if fs.Changed("seed") && !fs.Changed("simulate") {
@@ -192,8 +199,8 @@ func (c *checkCmd) planReport(targets []target) {
 	wantsDetails := r.All || r.Text != traces.TextOptions{} || len(r.Scenarios) > 0 || len(r.Properties) > 0
 	severalSpecs := targets[0].entry != targets[len(targets)-1].entry // targets are grouped by spec
 	if severalSpecs && !wantsDetails {
-		// A width turns the brief report on. It is that of the longest name of a spec.
-		r.BriefWidth = slices.Max(mapSlice(targets, func(t target) int { return len(t.entry.Name) }))
+		longestName := slices.Max(mapSlice(targets, func(t target) int { return len(t.entry.Name) }))
+		r.BriefWidth = longestName // any width but 0 selects the report with one line for each spec
 	}
 	r.Text.Color, r.ExploreCommand = c.color, c.commandToExplore
 	r.OthersHint = "with --property" // as in "2 other counterexamples with --property"
@@ -270,7 +277,7 @@ func (c *checkCmd) run() error {
 	var skipped []string
 	first := 0 // the first job of the current spec
 	for i, j := range c.jobs {
-		c.settle(j, &c.doc.Runs[i]) // waits for the search, and enters its results
+		c.awaitResults(j, &c.doc.Runs[i])
 		if j.run == nil {
 			skipped = append(skipped, j.String())
 		}
@@ -304,11 +311,13 @@ func (c *checkCmd) jobsToRunAhead() []*job {
 	return jobs
 }
 
-// settle waits for the search of a job and enters its results into run, which already lists the properties to decide.
-// It adds the commands that repeat the search. If the search was small, it also adds the verdicts of the opposite
-// search, which has the fix toggled, so that the report can show what the fix changes.
-func (c *checkCmd) settle(j *job, run *result.Run) {
-	run.Settle(c.awaitOrSkip(j))
+// awaitResults waits for the search of a job, and fills run with its results and with the commands that repeat it.
+//
+// A job may have an opposite: the same search with the fix toggled. After a small search, run also gets the verdicts of
+// the opposite, so that the report can show what the fix changes.
+func (c *checkCmd) awaitResults(j *job, run *result.Run) {
+	searched := c.awaitOrSkip(j) // incomplete if the command was stopped before the job began
+	run.Settle(searched)         // copies the results for the properties that run lists
 	run.Command = j.command() + c.searchFlagsText()
 	for _, r := range run.Results {
 		if r.Trace != nil {
@@ -345,8 +354,8 @@ func (c *checkCmd) searchFlagsText() string {
 // chooses anyway: the first default scenario, and its first failure.
 func (c *checkCmd) commandToExplore(t *result.Trace) string {
 	sel := selection{set: c.sel.set, fixes: c.sel.fixes}
-	entry := c.optionalEntry([]string{t.Spec}) // not nil: the spec has just been searched
-	if t.Config.Scenario != catalog.DefaultScenarios(entry)[0] {
+	spec := c.optionalEntry([]string{t.Spec}) // looks up the name; not nil, since the spec has just been searched
+	if t.Config.Scenario != catalog.DefaultScenarios(spec)[0] {
 		sel.scenarios = []string{t.Config.Scenario}
 	}
 	firstRun := c.doc.Only(t.Spec).Runs[0]

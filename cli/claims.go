@@ -142,7 +142,8 @@ func (c *claimsCmd) plan() error {
 	return c.usageError()
 }
 
-// planClaim returns a claim with the searches of its cases. It records the errors in it as those of the spec.
+// planClaim plans the searches that check a claim, a statement about a spec. Each case of the claim expects certain
+// verdicts, and gets a search for each of its scenarios. An invalid claim is recorded as an error of the spec.
 func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 	errorf := func(format string, args ...any) {
 		c.addError(&machine.SpecError{Spec: e.Name, Err: fmt.Errorf("claim %s: %s", stated.ID, fmt.Sprintf(format, args...))})
@@ -162,6 +163,7 @@ func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 			}
 			current = append(current, sc)
 		}
+		// With SameStates, each search must find as many states as its counterpart in the previous case.
 		if statedCase.SameStates && len(previous) != len(current) {
 			errorf("case %d: want as many scenarios as in the previous case, to compare their states", i+1)
 		} else if statedCase.SameStates {
@@ -183,7 +185,7 @@ func (c *claimsCmd) planCase(e *model.Entry, sel machine.Selection, sc *scenario
 		if n, ok := errors.AsType[*machine.NameError](one); ok {
 			errs = append(errs, unknownName("", string(n.Kind), n.Name, n.Have))
 		} else {
-			errs = append(errs, errors.Unwrap(one)) // without the name of the spec
+			errs = append(errs, errors.Unwrap(one)) // the wrapper only adds the name of the spec
 		}
 	}
 	if t.machine == nil { // the spec could not be built; after an unknown property, t is still usable
@@ -210,8 +212,9 @@ func (sc *scenarioCase) validate(m *machine.Machine) []error {
 		if slices.Contains(names[:i], name) {
 			errs = append(errs, fmt.Errorf("%s is named twice", name))
 		}
-		isProperty, selectsProperties := m.Property(name) >= 0, m.Named(name) != nil
-		if selectsProperties && !isProperty {
+		// Named also finds the members of a family, a group of properties with a common name.
+		isFamily := m.Named(name) != nil && m.Property(name) < 0
+		if isFamily {
 			errs = append(errs, fmt.Errorf("%s is a family of properties; want its members", name))
 		}
 	}
@@ -248,10 +251,11 @@ func (c *claimsCmd) run() error {
 			break
 		}
 		c.printHeadings(i)
-		table, comparisons := c.compareClaim(cl)
+		table, comparisons := c.compareClaim(cl) // expected and actual verdicts, as text and as values
 		status, explanation := cl.evaluate(comparisons)
 		c.count(status, comparisons)
-		out.definition(2, 9, claimMarks[status]+" "+cl.ID, cl.Text, explanation)
+		const indent, textColumn = 2, 9
+		out.definition(indent, textColumn, claimMarks[status]+" "+cl.ID, cl.Text, explanation)
 		if c.full {
 			fmt.Fprint(c.stdout, table)
 		} else if status == notAsExpected {
@@ -317,7 +321,8 @@ func (c *claimsCmd) printHeadings(i int) {
 	}
 }
 
-// evaluate returns the status of a claim whose verdicts compare as given, and an explanation unless it is confirmed.
+// evaluate returns the status of a claim, and an explanation unless it is confirmed. A claim is a statement about the
+// system, with the verdicts that its author expects. Each comparison is that of one such verdict with the actual one.
 func (c *claim) evaluate(comparisons []comparison) (status claimStatus, explanation string) {
 	switch {
 	case slices.Contains(comparisons, verdictDiffers):
@@ -348,7 +353,8 @@ func (c *claimsCmd) compareClaim(cl *claim) (table string, comparisons []compari
 	for _, sc := range cl.cases {
 		run := c.runOf(sc)
 		textWriter{&b}.text(2, sc.heading(run))
-		if run != nil && reasonOfEnding(run) >= specError { // or worse: a step that hangs, or a crash
+		// If the spec has an error, a step hangs or mc crashes, the verdicts do not show why. Print the whole report.
+		if run != nil && reasonOfEnding(run) >= specError {
 			c.record(reasonOfEnding(run))                               // for the exit code
 			_ = traces.Report(&b, []result.Run{*run}, traces.Options{}) // b returns no errors
 		}
@@ -398,7 +404,8 @@ func (c *claimsCmd) compareVerdict(w io.Writer, sc *scenarioCase, run *result.Ru
 	}
 	r := run.Result(property)
 	row.got, row.states = string(r.Verdict), plain.Number(run.Distinct)
-	if r.Verdict == result.IfFound(r.Kind) { // the search has found a counterexample or a witness
+	foundBehaviour := r.Verdict == result.IfFound(r.Kind) // Reachable for a witness, and otherwise Violated
+	if foundBehaviour {
 		row.steps = fmt.Sprint(r.Steps)
 	}
 	if r.Verdict == want {

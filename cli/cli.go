@@ -154,13 +154,14 @@ func (a *app) adoptCommand(c *cobra.Command) *cobra.Command {
 	return c
 }
 
+// parseColor sets a.color from the value of --color.
 func (a *app) parseColor(when string) error {
 	switch when {
 	case "always":
 		a.color = true
 	case "never":
 		a.color = false
-	case "auto": // Main has chosen
+	case "auto": // keep the default, which Main has set
 	default:
 		return errors.New("want auto, always or never")
 	}

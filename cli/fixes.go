@@ -113,10 +113,13 @@ func (f *fixesCmd) run() error {
 		description := append([]string{fix.Doc}, effectLines(unfixed, alone[fix.Name])...)
 		out.definition(nameIndent, textIndent, name, description...)
 	}
-	if err == nil && f.worst != asExpected { // findMinimalSets has ended early
+	if err != nil {
+		return err
+	}
+	if f.worst != asExpected { // findMinimalSets has given up: a search was incomplete, or there were too many sets
 		return f.printLastLine(f.setExitCode())
 	}
-	return err
+	return nil
 }
 
 // scenariosWith returns the target of each scenario with the given fixes.
@@ -137,7 +140,7 @@ func (f *fixesCmd) scenariosWith(fixes ...string) ([]target, error) {
 func (f *fixesCmd) completeRun(j *job) *result.Run {
 	run := f.awaitOrSkip(j)
 	reason := reasonOfEnding(run)
-	ranToEnd := reason == asExpected // whatever the verdicts are
+	ranToEnd := reason == asExpected // the reason is only about how the search ended, not about its verdicts
 	if ranToEnd || errors.Is(run.Stopped, checker.ErrStoppedAtFirst) {
 		return run
 	}
@@ -230,12 +233,12 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 }
 
 // lacksProperty reports whether a run with a fix has no result for a property that the spec has without the fix. A fix
-// that removes a property has not repaired it. The check for deadlocks is exempt: a fix can rename it but not remove
-// it, because a spec that declares none gets an implicit one.
+// that removes a property has not repaired it.
 func lacksProperty(run *result.Run, unfixed target) bool {
 	requested := unfixed.machine.Requested(unfixed.propertyIndices())
 	return slices.ContainsFunc(requested, func(i int) bool {
 		p := &unfixed.machine.Properties[i]
+		// Every spec is checked for deadlocks, so that property can only have changed its name.
 		return run.Result(p.Name) == nil && p.Kind != machine.NoDeadlock
 	})
 }
@@ -306,7 +309,7 @@ func (f *fixesCmd) printMinimalSets() {
 // and another if the searches that confirmed it were cut by the spec's bound.
 func (f *fixesCmd) setText(set fixSet) string {
 	t := f.scenarios[0]
-	// "on" is the name of a group of fixes. If the set contains that group, its name replaces its members.
+	// The values "on" and "complete" of --fix each stand for several fixes. Abbreviate the list with "on" if possible.
 	names := explore.ShortestFixes(t.entry, t.selection, set.names, "on")
 	text := strings.Join(names, ", ")
 	complete, err := t.withFixes("complete")
@@ -323,16 +326,17 @@ func (f *fixesCmd) setText(set fixSet) string {
 // printScope prints what limits the result: the sets of fixes that were not tried, the scenarios, and the bounds of
 // their searches.
 func (f *fixesCmd) printScope(jobs []*job) {
+	const indent = 2
 	out := textWriter{f.stdout}
 	smallestUndecided := f.decidedSizes // the sizes 0 to decidedSizes-1 are decided
 	if smallestUndecided <= len(f.fixes) {
-		out.text(2, "incomplete: not all sets of "+plain.Count(smallestUndecided, "fix")+" or more were tried")
+		out.text(indent, "incomplete: not all sets of "+plain.Count(smallestUndecided, "fix")+" or more were tried")
 	}
 	names := mapSlice(jobs, func(j *job) string { return j.selection.Scenario })
 	if names[0] != "" { // "" stands for no scenario
-		out.text(2, "scenarios: "+strings.Join(names, ", "))
+		out.text(indent, "scenarios: "+strings.Join(names, ", "))
 	}
-	out.text(2, traces.Bounds(mapSlice(jobs, func(j *job) result.Run { return *j.run })...))
+	out.text(indent, traces.Bounds(mapSlice(jobs, func(j *job) result.Run { return *j.run })...))
 }
 
 // effectLines describes how a fix changes the verdicts. Both lists have a finished job for each scenario.

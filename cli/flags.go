@@ -91,9 +91,10 @@ func (a *app) handleFlagError(c *cobra.Command, err error) error {
 		args = slices.Concat(args[:i], args[i+1:])
 		err = c.ParseFlags(args)
 	}
-	// Only the root and the subcommands in a group of the help report the recorded errors. The others are help topics
-	// and cobra's own commands.
-	if c.HasParent() && c.GroupID == "" {
+	// Help topics and cobra's own commands would not report the recorded errors, so return those here. They are the
+	// subcommands that belong to no group of the help.
+	isHelpOrBuiltIn := c.HasParent() && c.GroupID == ""
+	if isHelpOrBuiltIn {
 		return a.usageError()
 	}
 	return c.RunE(c, c.Flags().Args())

@@ -90,13 +90,22 @@ func stateGraph(m *machine.Machine, property int) (*traces.StateGraph, error) {
 	} else if err != nil {
 		return nil, err
 	}
+	return drawableGraph(m, space, &m.Properties[property], pictureOf), nil
+}
 
-	p := &m.Properties[property]
-	g := &traces.StateGraph{Violation: cmp.Or(result.Meaning(p, result.Violated), p.Name+" is violated"), States: space.States}
+// drawableGraph converts a graph that was built for the single property p into the form that package traces draws.
+// pictureOf returns the rows to show for a state.
+func drawableGraph(
+	m *machine.Machine, space *stategraph.Graph, p *machine.Property, pictureOf func(state []byte) []machine.Row,
+) *traces.StateGraph {
+	violation := cmp.Or(result.Meaning(p, result.Violated), p.Name+" is violated") // the spec's own words, if it has any
+	g := &traces.StateGraph{Violation: violation, States: space.States}
 	for _, n := range space.Nodes {
 		// Shows lists the properties that a node or arc violates, and only p was checked.
 		violates := len(n.Shows) > 0 || n.Deadlock && p.Kind == machine.NoDeadlock
-		g.Nodes = append(g.Nodes, traces.StateNode{Rows: pictureOf(n.State), States: n.States, Initial: n.Initial, Cut: n.Cut, Violates: violates})
+		g.Nodes = append(g.Nodes, traces.StateNode{
+			Rows: pictureOf(n.State), States: n.States, Initial: n.Initial, Cut: n.Cut, Violates: violates,
+		})
 	}
 	for _, arc := range space.Arcs {
 		edge := traces.StateEdge{From: arc.From, To: arc.To, Violates: len(arc.Shows) > 0}
@@ -105,5 +114,5 @@ func stateGraph(m *machine.Machine, property int) (*traces.StateGraph, error) {
 		}
 		g.Edges = append(g.Edges, edge)
 	}
-	return g, nil
+	return g
 }

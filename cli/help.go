@@ -14,11 +14,12 @@ func addHelp(root *cobra.Command) {
 		&cobra.Command{Use: "exit-codes", Short: "list of exit codes", Long: exitCodesHelp()},
 		&cobra.Command{Use: "formats", Short: "output formats of --out", Long: formatsHelp()})
 	root.SetUsageTemplate(usageTemplate(root.UsageTemplate()))
+	// Cobra adds its help command only when root runs. Add it now, so that it can get a check of its arguments.
 	root.InitDefaultHelpCmd()
 	help, _, _ := root.Find([]string{"help"})
 	help.Args = func(_ *cobra.Command, args []string) error {
-		if c, rest, _ := root.Find(args); len(rest) > 0 {
-			return unknownName("help", "topic", rest[0], commandNames(c))
+		if lastKnown, unknown, _ := root.Find(args); len(unknown) > 0 {
+			return unknownName("help", "topic", unknown[0], commandNames(lastKnown))
 		}
 		return nil
 	}

@@ -67,10 +67,11 @@ func (j *job) search(ctx context.Context, o checker.Options) *result.Run {
 		found = j.check(ctx, o)
 	}()
 	<-done
-	// found may lack results, so start from a run that lists every property as incomplete.
+	// found may lack results, so merge it into a run that lists every property as incomplete. Settle overwrites all
+	// other fields of that run, so first give found the two that a search does not set.
 	run := j.newRun()
-	found.Bug, found.Location = run.Bug, run.Location // the search does not set these two
-	run.Settle(found)                                 // copies the verdicts and all other fields from found
+	found.Bug, found.Location = run.Bug, run.Location
+	run.Settle(found)
 	return run
 }
 

@@ -50,7 +50,8 @@ The exit code is 12 if the logs show a bug or the spec does not allow the trace,
 		if len(sel.specs) > 0 {
 			return a.validateTrace(&sel, internalActions, files)
 		}
-		// The flags of this command apply only to trace validation. The inherited, global ones always apply.
+		// Without --spec, only the inherited, global flags are allowed. errorf records an error for each other flag
+		// that was set, and diagnoseLogs returns these errors together with its own.
 		fs.Visit(func(f *pflag.Flag) {
 			if cmd.InheritedFlags().Lookup(f.Name) == nil {
 				a.errorf("--%s needs --spec", f.Name)
@@ -114,7 +115,7 @@ func printBugs(out textWriter, bugs *logs.Bugs, in *logs.Logs) exitReason {
 	for _, s := range bugs.Signatures {
 		if diagnoses := s.Diagnose(in); len(diagnoses) > 0 {
 			diagnosed = append(diagnosed, diagnosedBug{s, diagnoses})
-		} else if s.Needs != "" { // whose logs would show the bug
+		} else if s.Needs != "" { // the logs that would show the bug are missing, and Needs names them
 			unmetNeeds = append(unmetNeeds, s.Bug+" needs "+s.Needs)
 		}
 	}

@@ -82,8 +82,8 @@ func isDirectory(text string) bool {
 	return endsInSlash && !namesFormat
 }
 
-// planOutputs parses the values of --out and records their errors. None may replace the checkpoint, which
-// may be nil.
+// planOutputs adds an output for each value of --out, and records an error for each invalid one. No output may
+// overwrite the checkpoint file, which is nil if there is none.
 func (c *checkCmd) planOutputs(checkpoint *outputFile) {
 	// After an invalid flag, the command line is parsed again, which repeats the values. So drop duplicates.
 	distinct := appendNew(nil, c.outFlags...)
@@ -112,7 +112,8 @@ func (c *checkCmd) planFile(text string, checkpoint *outputFile) {
 			c.argErrorf("--out", text, "standard output is already used; want a file")
 		}
 		// This output takes over standard output, and the usual report is discarded.
-		o.stdout, c.stdout = c.stdout, bufio.NewWriter(io.Discard)
+		o.stdout = c.stdout
+		c.stdout = bufio.NewWriter(io.Discard)
 	} else {
 		o.file = c.newOutputFile("--out", o.path)
 		used := append(mapSlice(c.outputs, func(other output) *outputFile { return other.file }), checkpoint)
@@ -293,14 +294,16 @@ func (c *checkCmd) writeToGitHub() {
 	}
 }
 
+// formatsHelp returns the help text on the output formats of --out.
 func formatsHelp() string {
+	const indent, docColumn = 2, 13
 	var list strings.Builder
 	for _, f := range formats() {
 		doc := f.Doc
 		if len(f.Extensions) > 0 {
 			doc += " (" + strings.Join(f.Extensions, ", ") + ")"
 		}
-		textWriter{&list}.definition(2, 13, f.Name, doc)
+		textWriter{&list}.definition(indent, docColumn, f.Name, doc)
 	}
 	return `The flag --out FORMAT=FILE of check writes the results to a file. It may be
 repeated. FORMAT= may be omitted if FILE has one of the extensions below. The

@@ -60,8 +60,8 @@ func (s *searcher) start(jobs []*job) {
 func (s *searcher) verdictJob(t target) *job {
 	o := s.options
 	o.Behaviours = []int{} // nil would mean all
-	// Coverage forces a coverage pass. Without it, a small state space still gets one, unless NoCoverage is set.
-	o.Coverage, o.NoCoverage = false, true
+	o.Coverage = false     // do not force a coverage pass
+	o.NoCoverage = true    // and skip the one that a small state space gets by default
 	o.Checkpoint = ""
 	return &job{target: t, options: o}
 }

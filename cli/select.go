@@ -175,9 +175,9 @@ func nameErrors(err error) []*machine.NameError {
 	return all
 }
 
-// unknownToAll returns the error for flags that none of n specs accepts. missing has an error for each spec and each
-// name, such as that of a scenario, that the spec lacks. The result reports the names that all specs lack, and lists
-// the names of the same kind that exist.
+// unknownToAll returns the error for a command line that none of n specs accepts, because each lacks some name in it,
+// such as that of a scenario. missing has one error for each such spec and name. The result reports the names that all
+// specs lack, with the valid alternatives.
 func unknownToAll(missing []*machine.NameError, n int) error {
 	var err error
 	lackedBy := map[nameKey]int{}

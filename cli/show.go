@@ -126,13 +126,15 @@ func printOverview(out textWriter, e *model.Entry, m *machine.Machine) {
 	for _, s := range sections {
 		names += len(s.items)
 	}
-	printSection := section.print
-	if names > maxExplained {
-		printSection = section.printTerms
+	if names <= maxExplained {
+		for _, s := range sections {
+			s.print(out)
+		}
+	} else {
 		out.blank()
-	}
-	for _, s := range sections {
-		printSection(s, out)
+		for _, s := range sections {
+			s.printTerms(out) // only the names
+		}
 	}
 	out.blank()
 	out.text(0, fmt.Sprintf("%s show %s --full describes these, and the %s.", program, e.Name, strings.Join(omitted, ", ")))

@@ -72,8 +72,8 @@ func (c *checkCmd) printNextCommands() {
 		if len(c.outFlags) == 0 {
 			fmt.Fprintf(c.stdout, "To get the graphs: %s%s -o graphs/\n", checkAll, flags)
 		}
-		hasBugReport := len(c.doc.Assessments) > 0
-		if flags == "" && hasBugReport { // with flags, the user may have chosen fixes already
+		modelsReportedBug := len(c.doc.Assessments) > 0 // only a spec of a reported bug gets an assessment
+		if flags == "" && modelsReportedBug {           // with flags, the user may have chosen fixes already
 			fmt.Fprintf(c.stdout, "To see what the fixes change: %s --fix on\n", checkAll)
 		}
 	} else if spec, ok := c.firstSpecWith(result.KnownGap); ok { // a violation that the fix is known to leave

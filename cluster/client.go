@@ -88,7 +88,7 @@ func await(ctx context.Context, c client.Client, run client.WorkflowRun, s *chec
 	defer cancel(nil)
 	done := make(chan error, 1)
 	go func() { done <- run.Get(ctx, nil) }()
-	go watchServer(ctx, c, cancel)
+	go watchServer(ctx, c, cancel) // cancels ctx if the Temporal server stops answering
 	tick := time.Tick(time.Second / 2)
 	for {
 		select {
@@ -98,7 +98,7 @@ func await(ctx context.Context, c client.Client, run client.WorkflowRun, s *chec
 			_ = s.Reload()
 		case err := <-done:
 			if err != nil && ctx.Err() != nil {
-				return context.Cause(ctx)
+				return context.Cause(ctx) // the reason for the cancellation is more useful than err
 			}
 			return unwrapActivityError(err)
 		}
@@ -139,10 +139,10 @@ func unwrapActivityError(err error) error {
 	if !ok {
 		return err
 	}
-	var fault machine.Fault
-	if failed.Type() == faultType {
-		undecodable := failed.Details(&fault)
-		if undecodable == nil {
+	if failed.Type() == faultType { // a fault of the spec, which is encoded in the details of the error
+		var fault machine.Fault
+		decodeErr := failed.Details(&fault)
+		if decodeErr == nil {
 			return &fault
 		}
 	}

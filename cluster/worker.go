@@ -125,8 +125,10 @@ func (a *activities) open(t task, depth int) (*checker.DiskSearch, error) {
 	// Each worker uses its own resources, not those of the machine that began the search.
 	t.Options.Workers, t.Options.MaxMemory = a.cores, a.memory
 	s, err := checker.OpenDiskSearch(m, t.Options)
-	// Another machine has written that level, so if it is missing here, this one sees other files.
-	if errors.Is(err, fs.ErrNotExist) || err == nil && positionOf(s).Depth < depth {
+	// Another machine has written the search up to depth. If that is missing here, the two see different files.
+	noSearch := errors.Is(err, fs.ErrNotExist)
+	tooFewLevels := err == nil && positionOf(s).Depth < depth
+	if noSearch || tooFewLevels {
 		err = fmt.Errorf("%s lacks level %d; do all machines share this directory?", t.Options.Checkpoint, depth)
 	}
 	return s, err
@@ -160,9 +162,9 @@ func (a *activities) openShared(t task, workflow string, depth int) (*level, err
 	return a.current, nil
 }
 
-// release ends one use of a level. If it has no more users, its files are closed: at once if it is outdated, and
-// otherwise after a while, since more of its steps may come. They must be closed in the end, because the system frees
-// the space of a removed file only then.
+// release ends one use of a level of the search. An unused level must close its files, because the operating system
+// frees the space of a removed file only then. An outdated level closes them at once. The current level waits a while,
+// since more of its steps may come.
 func (a *activities) release(l *level) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

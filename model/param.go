@@ -66,18 +66,19 @@ func (p Param[A]) Every(f func(A) bool) bool { return every(p.Values, f) }
 // Any reports whether f is true for some value: \E v \in P: f(v).
 func (p Param[A]) Any(f func(A) bool) bool { return slices.ContainsFunc(p.Values, f) }
 
-// domain returns the parameter in the untyped form that the checker uses. For each value it has the text, and the index
-// of the element that belongs to the value in an array of the state.
+// domain returns the parameter in the untyped form that the checker uses. Each value has a text and an array index. If
+// an array in the state is indexed by the parameter, that text names the element at that index.
 func (p Param[A]) domain() machine.Domain {
 	d := machine.Domain{Name: p.Name, Typed: reflect.ValueOf(p.Values)}
 	for i, v := range p.Values {
-		at := uint64(i) // an integer is its own index; any other value has its position in the list
+		index := uint64(i) // an integer is its own index; any other value has its position in the list
 		if n := reflect.ValueOf(v); n.CanUint() {
-			at = n.Uint()
+			index = n.Uint()
 		} else if n.CanInt() {
-			at = uint64(n.Int())
+			index = uint64(n.Int())
 		}
-		d.Values, d.Elements = append(d.Values, machine.Text(v)), append(d.Elements, at)
+		d.Values = append(d.Values, machine.Text(v))
+		d.Elements = append(d.Elements, index)
 	}
 	return d
 }

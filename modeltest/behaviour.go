@@ -87,7 +87,9 @@ func (r *reading) equal(other snapshot) bool {
 // Differences returns the compared fields in which the system differs from a state of the spec. If the states differ
 // although all fields print the same, it returns a placeholder, so that the result is not empty.
 func (r *reading) Differences(state []byte) []describe.Difference {
-	all := describe.Differences(describe.Fields(r.m, r.viewed(state)), describe.Fields(r.m, r.state))
+	want := describe.Fields(r.m, r.viewed(state)) // viewed keeps only the part that is compared
+	got := describe.Fields(r.m, r.state)
+	all := describe.Differences(want, got)
 	if len(all) == 0 && !r.Fits(state) {
 		all = append(all, describe.Difference{Name: "a field that is not shown", Want: "another value", Got: "one value"})
 	}
@@ -142,7 +144,8 @@ func (k failureKind) slow() bool { return k == hangs || k == waits }
 //
 // The system runs on a goroutine of its own, so that play returns if a call hangs.
 func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)) *behaviour {
-	// allowed tracks the states of the spec in which the system may be. It begins with just the initial one.
+	// A follower tracks the states of the spec in which the system may be. Restart returns a new one, which begins in
+	// the given state.
 	allowed := d.follower.Restart(d.m.Init[initial])
 	b := &behaviour{driver: d, script: script{initial: initial}, allowed: allowed, limit: d.timeout}
 	b.ended = make(chan *failure, 2) // both a timeout and finish may send
@@ -214,11 +217,12 @@ func (b *behaviour) takeStep(t *systemT, sys reflect.Value, l machine.Label) {
 	b.observe(state, taken)               // it sets b.failure if the spec does not allow this outcome
 }
 
-// waitUntilMayStay waits as long as the fairness of the spec demands that the system leave its state for good. If the
-// system does not leave it in time, b.failure is set.
+// waitUntilMayStay lets the system take steps by itself, until the spec's fairness allows it to stay in its state or to
+// return to it. It sets b.failure if the system does not move on in time.
 func (b *behaviour) waitUntilMayStay(t *systemT, sys reflect.Value) {
 	for b.failure == nil {
-		if _, mustLeave := b.allowed.Due(); !mustLeave {
+		_, mustLeave := b.allowed.Due() // whether fairness forces the system out of its state forever
+		if !mustLeave {
 			return
 		}
 		b.wait(t, sys)
@@ -262,19 +266,20 @@ func (b *behaviour) chargePause(passed time.Duration) {
 	}
 }
 
-// waitLimit returns how long to wait for the system to change. due is true if fairness demands an internal step. Such
-// steps may pass through several states of the spec before the test sees a change, so each of these states gets one
-// timeout.
+// waitLimit returns how long to wait for the system to change. due is true if fairness demands an internal step.
 func (b *behaviour) waitLimit(due bool) time.Duration {
 	switch {
 	case b.scripted: // Replay waits for the internal steps in its list, whether or not they are due
 		return b.timeout
 	case !due: // the system may change, but does not have to
 		return b.shortWait
-	case b.read != nil: // only the states that fit the last reading look unchanged
-		return b.timeout * time.Duration(b.allowed.Fitting())
 	}
-	return b.timeout * time.Duration(b.allowed.Possible()) // without Adapter.Read, all possible states do
+	// The system may pass through several states of the spec that look the same to the test. Each gets one timeout.
+	lookAlike := b.allowed.Possible() // all of them, if the test cannot read the system's state
+	if b.read != nil {
+		lookAlike = b.allowed.Fitting() // those that match what the test has read last
+	}
+	return b.timeout * time.Duration(lookAlike)
 }
 
 // pollUntilChange reads the state at growing intervals, until it differs from the last observation, a call
@@ -387,13 +392,13 @@ func (b *behaviour) observe(state snapshot, step ...machine.Instance) {
 	}
 }
 
-// call calls the system, and sets b.failure if that panics, hangs or fails the test. In a bubble, it also
-// waits until all goroutines of the system wait, so that equal steps have equal results.
+// call runs f, a call into the system under test, and records a failure if f panics, hangs or fails the test. The
+// argument what names the call in reports.
 //
-// A bubble is the simulated time of testing/synctest. The call runs on the goroutine of the behaviour, while the method
-// play waits for its end on another one. What names the call in reports.
+// It runs on the goroutine of the behaviour. The test's goroutine waits in play for the outcome on b.ended, so that it
+// can go on if f never returns.
 func (b *behaviour) call(t *systemT, what string, f func()) {
-	b.calling.Store(what) // for the report, if the call blocks the whole bubble
+	b.calling.Store(what) // for the report, if the call stops a simulated clock and the timeout cannot fire
 	timeout := time.AfterFunc(b.limit, func() {
 		b.ended <- &failure{kind: hangs, where: what, detail: fmt.Sprintf("after %v", b.limit)} // makes play return
 	})
@@ -403,7 +408,7 @@ func (b *behaviour) call(t *systemT, what string, f func()) {
 		if !timeout.Stop() { // it has already fired
 			b.abandoned = true
 		}
-		if b.abandoned {
+		if b.abandoned { // by this call, or by an earlier one if this is a cleanup
 			runtime.Goexit() // play has returned, and its caller now owns b
 		}
 		b.callsMade.Add(1)
@@ -418,8 +423,8 @@ func (b *behaviour) call(t *systemT, what string, f func()) {
 		}
 	}()
 	f()
-	if b.bubble != "" {
-		synctest.Wait()
+	if b.bubble != "" { // the test runs in a bubble of testing/synctest, with a simulated clock
+		synctest.Wait() // until all goroutines of the system block, so that equal steps have equal results
 	}
 	returned = true
 }

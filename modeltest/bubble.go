@@ -32,29 +32,30 @@ func outside(f func()) {
 // patience is the real time without progress after which watch looks for the reason.
 var patience = 2 * time.Second
 
-// watch ends the process if the clock of the bubble stands still, because a goroutine runs forever or
-// waits for something that testing/synctest does not control, such as a sync.Mutex. Neither Drive nor
-// the bubble can end then.
+// watch ends the process if the simulated clock of the test's testing/synctest bubble stands still. That happens if a
+// goroutine runs forever, or waits for something that synctest does not control, such as a sync.Mutex. No timeout can
+// fire then, so the test would hang.
 //
-// It polls from outside the bubble, in real time, until stop is called. Each poll is called a look.
+// It polls from outside the bubble, in real time, until stop is called.
 func (d *driver) watch() (stop func()) {
 	var stopped atomic.Bool
 	outside(func() {
+		// Numbers of polls in a row during which no call into the system has finished.
 		const (
-			suspicious = 4               // after so many looks without a finished call, patience has passed
-			hopeless   = 30 * suspicious // after these, even a running goroutine counts as stuck
+			suspicious = 4               // patience has passed, so begin to inspect the goroutines
+			hopeless   = 30 * suspicious // even a running goroutine counts as stuck
 		)
-		progress, idleLooks, lastStacks := int64(0), 0, ""
+		lastCalls, idlePolls, lastStacks := int64(0), 0, ""
 		for ; !stopped.Load(); time.Sleep(patience / suspicious) {
-			if now := d.callsMade.Load(); now != progress {
-				progress, idleLooks, lastStacks = now, 0, ""
+			if calls := d.callsMade.Load(); calls != lastCalls {
+				lastCalls, idlePolls, lastStacks = calls, 0, ""
 				continue
 			}
-			idleLooks++
-			if idleLooks < suspicious {
+			idlePolls++
+			if idlePolls < suspicious {
 				continue
 			}
-			givenUp := idleLooks >= hopeless
+			givenUp := idlePolls >= hopeless
 			stacks := d.frozen(givenUp) // of the goroutines that stop the clock; "" if they may still go on
 			notMoving := stacks == lastStacks
 			if stacks != "" && (notMoving || givenUp) {

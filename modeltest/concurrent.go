@@ -1,7 +1,6 @@
 package modeltest
 
 import (
-	"cmp"
 	"fmt"
 	"iter"
 	"os"
@@ -35,21 +34,22 @@ import (
 // its calls in parallel tests take turns.
 func Concurrent[Sys, S any](t testing.TB, e *model.Entry, a Adapter[Sys, S]) {
 	t.Helper()
-	c := &concurrent{driver: a.newDriver(t, e), wanted: cmp.Or(max(a.Runs, 0), defaultRuns)}
+	c := &concurrent{driver: a.newDriver(t, e), wantedRuns: a.Runs}
 	if c.bubble != "" { // the name of the synctest bubble that the test runs in
 		t.Fatal("Concurrent cannot run within testing/synctest")
 	}
 	if a.Runs <= 0 { // only the default number of runs has a time limit
-		c.patience = defaultPatience
+		c.wantedRuns, c.timeLimit = defaultRuns, defaultTimeLimit
 	}
-	// If the environment variable has the script of an earlier failure, only that is repeated.
+	// A group is a set of calls to make at once, with the steps that lead to their state. If the environment variable
+	// has the script of an earlier failure, only that is repeated.
 	groups := c.groups(os.Getenv(repeatVariable))
 	if len(groups) == 0 {
 		t.Fatalf("%s: no two calls are possible at once, so nothing was checked", e.Name)
 	}
 	exclusive.Lock() // GOMAXPROCS belongs to the whole process
 	defer exclusive.Unlock()
-	r, f := c.stress(groups, c.wanted, c.patience, c.timeout)
+	r, f := c.stress(groups, c.wantedRuns, c.timeLimit, c.timeout)
 	if f != nil {
 		runs := c.runs // before shrink adds its own
 		r, f = c.shrink(groups, r, f)
@@ -69,18 +69,18 @@ var exclusive sync.Mutex
 
 // Limits of a test.
 const (
-	defaultRuns     = 20_000
-	defaultPatience = 30 * time.Second // for all of them
-	maxGroups       = 1000
-	maxGoroutines   = 10_000 // that runs have left behind
-	maxMisses       = 10     // of a group that has never been reached
+	defaultRuns      = 20_000
+	defaultTimeLimit = 30 * time.Second // for all of them
+	maxGroups        = 1000
+	maxGoroutines    = 10_000 // that runs have left behind
+	maxMisses        = 10     // of a group that has never been reached
 )
 
 // concurrent runs groups of calls.
 type concurrent struct {
 	*driver
-	wanted   int           // number of runs
-	patience time.Duration // after which no run begins; 0 for no limit
+	wantedRuns int
+	timeLimit  time.Duration // after which no run begins; 0 for no limit
 
 	runs       int
 	missed     int           // runs in which the system chose a way to another state
@@ -146,20 +146,19 @@ func (c *concurrent) requests(state []byte, labels []machine.Label) (all []reque
 	return all
 }
 
-// stress runs the groups in turn, and returns the first trial that fails with its violation, or nil. It ends after
-// the given number of runs, or when patience has passed, unless that is 0. Calls must return within limit.
+// stress runs the groups in turn, each time on a new system. A group is a set of calls to make at once, with the steps
+// that lead to their state. stress returns the first trial that fails with its violation, or nil. It ends after the
+// given number of runs, or when patience has passed, unless that is 0. Calls must return within limit.
 //
 // It begins on one processor, where runs are cheap and do not depend on the load of the machine, and later uses
-// several. Without yields, goroutines on one processor only switch when they block, so it gets fewer runs then.
-//
-// A group is a set of calls to make at once, with the steps that lead to their state. Yields are the points at which
-// the command yields makes the system's code switch goroutines.
+// several.
 func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Duration) (*trial, *violation) {
 	procs := runtime.GOMAXPROCS(1)
 	defer runtime.GOMAXPROCS(procs)
-	// The share of the runs and of the time that is spent on one processor.
+	// The share of the runs and of the time that is spent on one processor. It is small, because goroutines rarely
+	// switch there unless they block.
 	serialShare := 0.25
-	if yieldsLinked {
+	if yieldsLinked { // the tool modeltest/yields has rewritten the system to switch goroutines between statements
 		serialShare = 0.75
 	}
 	start, sleptBefore := time.Now(), c.slept
@@ -191,22 +190,24 @@ func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Dura
 		if failure := run.run(parallel, limit); failure != nil {
 			return run, failure
 		}
-		if run.checked == 0 && run.misses >= maxMisses { // the system never reaches the state of this group
+		// A run misses if the steps lead the system to another state than the group's. Drop a group that always misses.
+		if g := run.group; g.checked == 0 && g.misses >= maxMisses {
 			groups = slices.Delete(groups, at, at+1)
 		}
 	}
 	return nil, nil
 }
 
-// shrink looks for a smaller failure than the trial first, which has the violation found. It runs the groups of calls
-// that have fewer steps and calls, until none fails. It returns the smallest trial that fails, and its violation.
+// shrink looks for a smaller failure. A group is a test case: some steps in sequence, and then concurrent calls. A
+// trial is one run of a group. first is the trial that has failed, and found is its violation. shrink tries ever
+// smaller groups until none fails, and returns the smallest trial that fails, with its violation.
 func (c *concurrent) shrink(groups []*group, first *trial, found *violation) (*trial, *violation) {
 	size := func(g *group) int { return len(g.steps) + len(g.calls) }
 	smaller := func(than *group) []*group {
 		return slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return size(g) >= size(than) })
 	}
-	// To save time, each round gets only a part of the runs, of the total time (patience) and of the timeout for calls.
-	runs, patience, limit := c.wanted/4, defaultPatience/6, c.timeout/20
+	// To save time, each round gets only a part of the runs, of the total time and of the timeout for calls.
+	runs, patience, limit := c.wantedRuns/4, defaultTimeLimit/6, c.timeout/20
 	best, bestViolation := first, found
 	for {
 		next, failure := c.stress(smaller(best.group), runs, patience, limit)
@@ -226,13 +227,17 @@ func (c *concurrent) shrink(groups []*group, first *trial, found *violation) (*t
 	return best, bestViolation
 }
 
-// summary describes what was checked.
+// summary describes what was checked. A group is a set of concurrent calls, with the steps that lead to their state.
 func (c *concurrent) summary(groups []*group) string {
-	// The number of groups of calls that were checked at least once. A missed run did not reach the state for its
-	// calls.
-	checked := len(slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return g.checked == 0 }))
+	checkedGroups := 0
+	for _, g := range groups {
+		if g.checked > 0 {
+			checkedGroups++
+		}
+	}
+	checkedRuns := c.runs - c.missed // a missed run did not reach the state for its calls
 	lines := []string{
-		fmt.Sprintf("no failure in %d runs of %d groups of up to %d calls", c.runs-c.missed, checked, c.atOnce),
+		fmt.Sprintf("no failure in %d runs of %d groups of up to %d calls", checkedRuns, checkedGroups, c.atOnce),
 		fmt.Sprintf("Calls overlapped in %d runs. Other schedules may fail.", c.overlaps),
 	}
 	if c.missed > 0 {
@@ -254,15 +259,10 @@ func indented(text string) string { return strings.ReplaceAll(text, "\n", "\n  "
 // choose yields scripts that lead to a state of s and then make two or more calls that are possible at once. Those
 // with the fewest steps and calls in total come first.
 func (c *concurrent) choose(s *space) iter.Seq[script] {
-	paths := make([]script, s.states.Len()) // a shortest one to each state; the last is the longest
-	for i := range paths {
-		paths[i].initial = i // the initial states come first; the others get a path below
-		if by, from := s.states.Step(i); from >= 0 {
-			paths[i] = script{initial: paths[from].initial, steps: append(slices.Clip(paths[from].steps), by)}
-		}
-	}
+	paths := shortestPaths(s)
+	longest := len(paths[len(paths)-1].steps)
 	return func(yield func(script) bool) {
-		for total := 2; total <= len(paths[len(paths)-1].steps)+c.atOnce; total++ {
+		for total := 2; total <= longest+c.atOnce; total++ {
 			for i, candidate := range paths {
 				callCount, state := total-len(candidate.steps), s.states.State(i)
 				if callCount < 2 || callCount > c.atOnce {
@@ -280,6 +280,21 @@ func (c *concurrent) choose(s *space) iter.Seq[script] {
 			}
 		}
 	}
+}
+
+// shortestPaths returns a shortest script to each state of s. The states are in breadth-first order, so the last script
+// is the longest.
+func shortestPaths(s *space) []script {
+	paths := make([]script, s.states.Len())
+	for i := range paths {
+		step, parent := s.states.Step(i)
+		if parent < 0 { // an initial state; these come first, so i is also its index among them
+			paths[i] = script{initial: i}
+		} else {
+			paths[i] = script{initial: paths[parent].initial, steps: append(slices.Clip(paths[parent].steps), step)}
+		}
+	}
+	return paths
 }
 
 // multisets yields each way to choose n labels from a list, with repetition and without regard to order.

@@ -15,44 +15,53 @@ import (
 func (d *driver) cover() Coverage {
 	d.t.Helper()
 	s := d.explore()
-	behaviours := 0
-	try := func(initial int, next func(*behaviour) (machine.Label, bool)) {
-		d.t.Helper()
-		b := d.play(initial, next)
-		if b.failure != nil {
-			s.handleFailure(b)
-		}
-		behaviours++
-		s.count(b) // records which steps b has covered
-	}
-	// Each round plays one behaviour that heads for steps that are not yet taken.
-	maxCalls := int64(coverCalls * d.budget.States)
-	for d.callsMade.Load() < maxCalls {
-		triesBefore := s.tries
-		initial, found := s.start()
-		if !found {
-			break // no step is left to try
-		}
-		try(initial, s.next)
-		if s.tries == triesBefore {
-			s.exhausted[initial] = true // no step could even be tried: the system does not go on from there
-		}
-	}
+	d.playPlanned(s)
 	for range d.budget.Walks {
-		try(s.random.IntN(len(d.m.Init)), s.walk)
+		d.playAndCount(s, s.random.IntN(len(d.m.Init)), s.walk)
 	}
 	// A Go system ends the test at its first failure. Those of an external process were collected, and are reported
 	// now.
 	if d.remote != nil {
-		s.recordNoChoice() // adds the states in which the process has declined every choice that the spec offers
-		s.reportDifferences(s.whole)
+		s.recordNoChoice()  // adds the states in which the process has declined every choice that the spec offers
+		complete := s.whole // only then is it an error if a known difference has not occurred
+		s.reportDifferences(complete)
 	}
 	c := s.coverage()
-	d.t.Logf("%s: %s", d.entry.Name, s.summary(c, behaviours))
+	d.t.Logf("%s: %s", d.entry.Name, s.summary(c))
 	if d.remote != nil && c.Agree == 0 {
 		d.t.Errorf("%s: no transition agrees, so nothing was checked", d.entry.Name)
 	}
 	return c
+}
+
+// playPlanned plays behaviours that head for the edges of the state graph s that the test has yet to take. It stops
+// when none is left, or the budget of calls is used up.
+func (d *driver) playPlanned(s *space) {
+	d.t.Helper()
+	maxCalls := int64(callsPerState * d.budget.States)
+	for d.callsMade.Load() < maxCalls {
+		initial, found := s.start()
+		if !found {
+			return
+		}
+		triesBefore := s.tries
+		d.playAndCount(s, initial, s.next)
+		if s.tries == triesBefore { // the behaviour has tried no edge, so do not start from this state again
+			s.exhausted[initial] = true
+		}
+	}
+}
+
+// playAndCount makes the system play one behaviour from an initial state, and records in s what it has covered. The
+// function next chooses each step, and returns false at the end.
+func (d *driver) playAndCount(s *space, initial int, next func(*behaviour) (machine.Label, bool)) {
+	d.t.Helper()
+	b := d.play(initial, next)
+	if b.failure != nil {
+		s.handleFailure(b)
+	}
+	s.behaviours++
+	s.count(b)
 }
 
 // handleFailure handles a behaviour that has failed. For a system in Go, it shrinks the behaviour and ends the test.
@@ -73,8 +82,8 @@ func (s *space) handleFailure(b *behaviour) {
 	}
 }
 
-// coverCalls limits the number of calls that cover a state space: so many for each state.
-const coverCalls = 100
+// callsPerState limits the number of calls that cover a state space: so many for each state.
+const callsPerState = 100
 
 // space is the part of the state space that a test covers.
 type space struct {
@@ -84,6 +93,7 @@ type space struct {
 	whole  bool     // whether all states were expanded
 	random *rand.Rand
 
+	behaviours   int             // number of behaviours that were played
 	tries        int             // number of attempts to take an edge
 	maxAttempts  int             // maximum number of failed attempts for each edge
 	plan         []*edge         // the next steps to an edge that was not taken
@@ -138,9 +148,9 @@ func (d *driver) explore() *space {
 			break
 		}
 	}
-	// The test later searches this graph for paths to edges that it has not taken. Allocate the tables for that.
+	s.whole = s.states.Len() <= d.budget.States // the budget sufficed to expand every state
+	// The test later searches this graph for paths to edges that it has not taken. That needs two tables, by state.
 	s.exhausted, s.reachedBy = make([]bool, len(s.steps)), make([]*edge, len(s.steps))
-	s.whole = s.states.Len() <= d.budget.States
 	return s
 }
 
@@ -155,7 +165,7 @@ func (s *space) initials() (all []int) {
 // start plans a new behaviour. It returns the first initial state from which an open edge (one that the test has yet to
 // take) can be reached, and sets s.plan to the path there. It returns false if there is none.
 func (s *space) start() (initial int, found bool) {
-	s.tried = nil // an edge that the previous behaviour has tried must not be confirmed by this one
+	s.tried = nil // otherwise the new behaviour could mark the last attempt of the previous one as taken
 	for i := range s.m.Init {
 		s.plan = s.pathToOpen(i)
 		if s.plan != nil {
@@ -227,12 +237,12 @@ func (s *space) search(found func(*edge) bool, avoid []bool, from ...int) (path 
 // for each pair of last step and state, and records that it did. The last step matters, since a system may hang
 // only after certain steps.
 func (s *space) mustWait(b *behaviour) bool {
-	demanded, _ := b.allowed.Due() // b.allowed has the states of the spec that explain the behaviour so far
+	// b.allowed has the states of the spec that explain the behaviour so far. Due returns steps from its state 0.
+	demanded, _ := b.allowed.Due()
 	if len(demanded) == 0 || !b.mayPause() {
 		return false
 	}
-	state := b.allowed.State(0) // the demanded steps start from the first of them
-	key := fmt.Sprint(b.last().Steps, state)
+	key := fmt.Sprint(b.last().Steps, b.allowed.State(0))
 	waitedBefore := s.waited[key]
 	s.waited[key] = true
 	return !waitedBefore
@@ -262,11 +272,12 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 	if len(s.plan) > 0 && s.plan[0].from != at {
 		s.plan = nil // the system chose another way
 	}
+	// s.tried is the edge that the previous call has chosen. It counts as covered only if the system has followed it.
 	if inGraph {
 		s.confirmTried(b, at)
 	}
 	s.tried = nil
-	if s.mustWait(b) {
+	if s.mustWait(b) { // fairness demands an internal step here
 		return pause, true
 	}
 	if !inGraph { // the system has left the explored part of the spec
@@ -275,8 +286,9 @@ func (s *space) next(b *behaviour) (machine.Label, bool) {
 	return s.followPlan(b, at)
 }
 
-// followPlan returns the next step on the way from the state at to the nearest open edge, one that is still to be
-// tried. It makes a new plan if there is none, and returns false if no open edge can be reached.
+// followPlan returns the next step of s.plan, a path to an edge that is still to be tried. Without a plan, it makes one
+// from the state with the index at. It returns false if no such edge can be reached. The step is pause if the test must
+// wait for the system to act by itself.
 func (s *space) followPlan(b *behaviour, at int) (machine.Label, bool) {
 	for {
 		if len(s.plan) == 0 {
@@ -291,13 +303,15 @@ func (s *space) followPlan(b *behaviour, at int) (machine.Label, bool) {
 			s.sendAhead()
 		}
 		e := s.plan[0]
-		e.failed++ // in advance; confirmTried takes this back if the system follows the edge
-		s.tries++
 		s.plan, s.tried = s.plan[1:], e
+		s.tries++
+		// The attempt counts as failed until confirmTried sees that the system has followed the edge. An edge that
+		// fails too often is no longer planned, so this loop ends.
+		e.failed++
 		switch {
 		case !e.internal && b.possible(e.label):
 			return e.label, true
-		case b.mayPause(): // the system must take a step, or the step may be possible after one
+		case b.mayPause(): // e is an internal step, or may become possible after one
 			return pause, true
 		}
 		s.plan, s.tried = nil, nil // the edge cannot be taken now, so plan again
@@ -312,15 +326,19 @@ func (s *space) sendAhead() {
 	planned := map[*edge]bool{}
 	isTarget := func(e *edge) bool { return s.open(e) && !planned[e] }
 	avoid := s.exhausted // the states from which no open edge can be reached
-	for path := s.plan; path != nil && len(s.plan) < maxSteps; {
-		last := path[len(path)-1] // each path ends with an open edge
+	for len(s.plan) < maxSteps {
+		last := s.plan[len(s.plan)-1] // an open edge; the caller has made a plan that ends with one
 		planned[last] = true
-		path = s.search(isTarget, avoid, last.to) // nil if there is no further target
+		path := s.search(isTarget, avoid, last.to)
+		if path == nil {
+			break
+		}
 		s.plan = append(s.plan, path...)
 	}
 	var requests []string
 	for _, e := range s.plan[:min(len(s.plan), maxSteps)] {
-		requests = append(requests, stepRequest(s.request(s.states.State(e.from), e.label).Instance))
+		call := s.request(s.states.State(e.from), e.label) // makes the system take the edge
+		requests = append(requests, stepRequest(call.Instance))
 	}
 	s.remote.sendAhead(requests)
 }
@@ -331,7 +349,10 @@ func (s *space) walk(b *behaviour) (machine.Label, bool) {
 	if len(b.steps) == b.budget.Steps {
 		return 0, false
 	}
-	if s.mustWait(b) || b.mayPause() && s.random.IntN(2) == 0 {
+	if s.mustWait(b) { // for an internal step that fairness demands
+		return pause, true
+	}
+	if b.mayPause() && s.random.IntN(2) == 0 {
 		return pause, true
 	}
 	// The system may be in any of several states of the spec. Pick one, and a step of it that all of them allow.
@@ -394,12 +415,12 @@ func (s *space) neverTaken() (never []string) {
 }
 
 // summary describes what was covered.
-func (s *space) summary(c Coverage, behaviours int) string {
+func (s *space) summary(c Coverage) string {
 	of := "the spec"
 	if !s.whole {
 		of = fmt.Sprintf("the first %d states of the spec", s.budget.States)
 	}
-	text := fmt.Sprintf("took %d of %d steps of %s in %d behaviours", c.Agree, c.Transitions, of, behaviours)
+	text := fmt.Sprintf("took %d of %d steps of %s in %d behaviours", c.Agree, c.Transitions, of, s.behaviours)
 	// For an external process, add what happened to the other steps, such as how many differ.
 	if s.remote != nil && c.notAgreedText() != "" {
 		text += "; " + c.notAgreedText()

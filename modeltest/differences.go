@@ -29,32 +29,37 @@ func (b *behaviour) difference() difference {
 	if b.remote == nil {
 		return difference{}
 	}
-	k := difference{action: resetAction} // becomes the action of the last step, if there is one
+	k := difference{action: resetAction} // without any step, the start of the process is what has failed
 	for _, l := range b.steps {
-		if l != pause {
+		if l != pause { // a pause only waits for the system, and has no action
 			k.action = b.m.Actions[b.m.ActionOf(l)].Name
 		}
 	}
 	switch b.failure.kind {
 	case refuses: // the process has answered with an error
 		k.fields = "error"
-	case declines:
+	case declines: // the process has answered that it does not take this step
 		k.fields = "declined"
 	case differs:
-		// Compare with the state of the spec that differs least from what the process has reported.
-		closest := b.allowed.Closest(b.last().Event)
-		var names []string
-		for _, d := range b.last().Reading.Differences(closest) {
-			last := d.Name[strings.LastIndex(d.Name, ".")+1:] // Nodes[2].replicas[1] becomes replicas
-			name, _, _ := strings.Cut(last, "[")
-			names = append(names, name)
-		}
-		slices.Sort(names)
-		k.fields = strings.Join(slices.Compact(names), ", ")
+		k.fields = strings.Join(b.differingFields(), ", ")
 	default:
 		k.fields = string(b.failure.kind)
 	}
 	return k
+}
+
+// differingFields returns the sorted names of the fields in which the system differs from the spec after b's last step.
+// The spec may allow several states there, so it compares with the one that differs least.
+func (b *behaviour) differingFields() []string {
+	closest := b.allowed.Closest(b.last().Event)
+	var names []string
+	for _, d := range b.last().Reading.Differences(closest) {
+		last := d.Name[strings.LastIndex(d.Name, ".")+1:] // Nodes[2].replicas[1] becomes replicas
+		name, _, _ := strings.Cut(last, "[")
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // covers reports whether a difference is accepted: it has the same action, and no fields other than those of a.
@@ -68,8 +73,8 @@ func (a Accepted) covers(k difference) bool {
 func (s *space) record(b *behaviour) {
 	e := s.lastEdge(b)  // nil if the transition is not known
 	k := b.difference() // the action of the last step, and the fields that differ
-	// For the actions in ProcessAdapter.Choices, the process picks among the instances, so declining one is no
-	// difference.
+	// For some actions (ProcessAdapter.Choices), the process under test chooses the arguments itself. So it may decline
+	// the test's arguments without differing from the spec.
 	if b.failure.kind == declines && slices.Contains(s.remote.choices, k.action) {
 		if e != nil {
 			e.declined = b // recordNoChoice reports b if the process declines all other choices too
@@ -108,14 +113,15 @@ func (s *space) lastEdge(b *behaviour) *edge {
 // A choice is an instance of an action in ProcessAdapter.Choices. The process may decline any of them, but must accept
 // at least one.
 func (s *space) recordNoChoice() {
-	for _, edges := range s.steps {
+	for _, edges := range s.steps { // the edges from one state
 		var declinedEdge *edge
 		choiceLeft := false // whether the process has accepted a choice, or still might
 		for i, e := range edges {
+			action := s.m.Actions[s.m.ActionOf(e.label)].Name
 			alwaysDeclined := e.declined != nil && !e.taken
 			if alwaysDeclined {
 				declinedEdge = &edges[i]
-			} else if slices.Contains(s.remote.choices, s.m.Actions[s.m.ActionOf(e.label)].Name) {
+			} else if slices.Contains(s.remote.choices, action) {
 				choiceLeft = true
 			}
 		}
@@ -153,13 +159,13 @@ func (s *space) reportDifferences(complete bool) {
 	}
 }
 
-// counterexampleFor returns a behaviour that shows the difference k. It shortens the known example, unless the process
-// under test is broken and can replay nothing.
+// counterexampleFor returns a short behaviour in which s.remote, the external process under test, differs from the spec
+// in the way k.
 func (s *space) counterexampleFor(k difference) counterexample {
-	if s.remote.broken != nil {
+	if s.remote.broken != nil { // it has violated the protocol, so no shorter behaviour can be replayed on it
 		return counterexample{behaviour: s.example[k]}
 	}
-	// Begin with a short path to a transition at which k occurred. The driver then looks for shortcuts in s.
+	// Begin with a short path to a transition at which k occurred. shrink searches the state graph s for shortcuts.
 	short := s.nearest(k)
 	return s.driver.shrink(short, s)
 }
@@ -247,7 +253,8 @@ func (s *space) coverage() Coverage {
 }
 
 // notAgreedText lists the transitions that are not known to agree with the system, as in "2 differ, 5 behind those".
-// It leaves out counts of 0, so it returns "" if all transitions agree.
+// A transition is behind if the only ways to it lead through those that differ or that the system has declined. It is
+// left if it was not taken for another reason. Counts of 0 are omitted, so the text is "" if all transitions agree.
 func (c Coverage) notAgreedText() string {
 	var parts []string
 	for _, part := range []struct {

@@ -125,7 +125,8 @@ func (a Adapter[Sys, S]) newDriver(t testing.TB, e *model.Entry) *driver {
 	d.atOnce, d.callerParam = cmp.Or(a.AtOnce, defaultAtOnce), a.Caller
 	d.timeout = 10 * time.Second
 	d.bubble = bubbleOf()
-	if d.bubble != "" { // within testing/synctest, the clock is simulated, so long waits cost nothing
+	if d.bubble != "" {
+		// Within testing/synctest, the clock is simulated, so waiting costs nothing. Even a daily timer can fire.
 		d.timeout, d.shortWait = 25*time.Hour, time.Minute
 	}
 	if a.Timeout > 0 {
@@ -143,11 +144,12 @@ func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip 
 	m := machineOf(t, e, on)
 	// Find the line of the test that calls Drive, Replay or Concurrent.
 	var caller [1]uintptr
-	const skipped = 4 // Callers, this function, the method newDriver, and Drive or the like
-	runtime.Callers(skipped, caller[:])
-	// The adapter reports unknown actions together with its other errors.
+	const ownFrames = 4 // Callers, this function, the adapter's method newDriver, and Drive, Replay or Concurrent
+	runtime.Callers(ownFrames, caller[:])
+	// internal names the actions that the system takes by itself. Ignore unknown names here: the adapter reports them
+	// later, together with its other errors.
 	known := slices.DeleteFunc(slices.Clone(internal), func(name string) bool { return m.Action(name) < 0 })
-	spec, err := conformance.New(m, known)
+	follower, err := conformance.New(m, known) // tracks the states of the spec in which the system may be
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,7 +157,7 @@ func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip 
 		t: t, entry: e, on: on, m: m, internal: internal, skip: skip,
 		budget: vet.Budget(budget).Filled(), caller: machine.Site(caller[0]), shortWait: 5 * time.Millisecond,
 		// The batch is a buffer for successors, and grows as needed.
-		follower: spec, eval: m.NewWorker(), batch: m.NewBatch(16),
+		follower: follower, eval: m.NewWorker(), batch: m.NewBatch(16),
 	}
 }
 
@@ -257,7 +259,8 @@ func (a *Adapter[Sys, S]) bind(d *driver) error {
 	return errors.Join(bad...)
 }
 
-// bindState gives d the functions New, Read, Wait and View of the adapter, with states as bytes.
+// bindState gives d the adapter's functions New, Read, Wait and View. The driver has no type parameters, so each one is
+// wrapped: the system becomes a reflect.Value, and a state becomes bytes.
 func (a *Adapter[Sys, S]) bindState(d *driver) {
 	typed := func(sys reflect.Value) Sys { return *sys.Addr().Interface().(*Sys) }
 	d.start = func(t testing.TB, initial []byte) (reflect.Value, error) {
@@ -267,7 +270,8 @@ func (a *Adapter[Sys, S]) bindState(d *driver) {
 	if a.Read != nil {
 		d.read = func(sys reflect.Value) (snapshot, error) {
 			s := a.Read(typed(sys))
-			return &reading{d, d.viewed(d.m.Encode(&s))}, nil
+			compared := d.viewed(d.m.Encode(&s)) // the part of s that a.View keeps, or all of s
+			return &reading{driver: d, state: compared}, nil
 		}
 	}
 	if a.Wait != nil {
@@ -314,7 +318,8 @@ func (a *Adapter[Sys, S]) performerFor(action *machine.Action, bad *mismatches) 
 func signature(sys reflect.Type, a *machine.Action) string {
 	types := []string{sys.String()}
 	for _, p := range a.Params {
-		types = append(types, p.Typed.Type().Elem().String())
+		paramType := p.Typed.Type().Elem() // Typed is the slice of the parameter's values
+		types = append(types, paramType.String())
 	}
 	return "func(" + strings.Join(types, ", ") + ") error"
 }
@@ -386,8 +391,9 @@ func (r request) perform(sys reflect.Value) (machine.Instance, error) {
 	for i, p := range r.resultParams {
 		value := results[i].Interface()
 		text := machine.Text(value)
-		if overCollection := p.Typed.Len() == 0; overCollection {
-			// The parameter has no list of values. The element is matched with the collection in the state later.
+		// p.Typed lists the values of the parameter, and p.Values their texts.
+		if p.Typed.Len() == 0 {
+			// The parameter ranges over a collection in the state instead. The value is looked up there later.
 			r.Element = value
 		} else {
 			// Different values may print alike, so the value must match as well as its text.

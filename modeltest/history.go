@@ -26,11 +26,11 @@ func (r *trial) report(f *violation) string {
 	for _, line := range f.why {
 		fmt.Fprintf(&text, "  ✗ %s\n", line)
 	}
-	for i, a := range inOrder(f.operations) {
-		text.WriteString(a.task.blockedAt(fmt.Sprintf(" on goroutine %d", i+1)))
+	for i, op := range inOrder(f.operations) { // numbered like the columns of the history
+		text.WriteString(op.task.blockedAt(fmt.Sprintf(" on goroutine %d", i+1)))
 	}
 	// Read, New, Cleanup or a single call may block too. For a nil task, blockedAt returns "".
-	text.WriteString(r.reader.blockedAt(""))
+	text.WriteString(r.pendingRead.blockedAt(""))
 	text.WriteString(r.stuck.blockedAt(""))
 	if !f.final { // waiting longer might have helped
 		fmt.Fprintf(&text, "\n  Nothing changed within %v. If the system is only slow, set Adapter.Timeout.\n", r.timeout)
@@ -44,7 +44,8 @@ func (k *task) blockedAt(suffix string) string {
 	if k == nil || k.ended() {
 		return ""
 	}
-	id, _ := k.goroutine.Load().(string) // such as "goroutine 21 ", with which its stack begins
+	// The stack of a goroutine begins like "goroutine 21 [select]:". id is the part before the bracket.
+	id, _ := k.goroutine.Load().(string)
 	stacks := goroutines(func(head string) bool { return strings.HasPrefix(head, id+"[") })
 	if stacks == nil {
 		return ""
@@ -71,8 +72,9 @@ func history(operations []operation) string {
 	// The clock counts from 1 to last. Row 0 has the headings, and the row after last shows calls that did not
 	// return.
 	for now := 0; now <= last+1; now++ {
+		summaryRow := now > last
 		for i, a := range operations {
-			cell := a.cell(now, now > last)
+			cell := a.cell(now, summaryRow)
 			if now == 0 {
 				cell = fmt.Sprint("goroutine ", i+1)
 			}

@@ -21,7 +21,8 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 			waiting = append(waiting, a.call)
 			continue
 		}
-		event := c.observation(nil, a.completed).Event // the call with its results; the state after it is unknown (nil)
+		var unknownState snapshot                               // the system cannot be read between concurrent calls
+		event := c.observation(unknownState, a.completed).Event // completed is the call with its results
 		calls = append(calls, conformance.Call{Event: event, Begin: a.begin, End: a.end})
 		returned = append(returned, a.call)
 	}
@@ -32,8 +33,8 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 		if !after.Fits(state) {
 			return false
 		}
-		stateWasRead := after.state != nil // then a missing internal step would show
-		who, steps := c.overdueSteps(state, waiting, stateWasRead)
+		stateWasRead := after.state != nil                         // then a missing internal step would show
+		who, steps := c.overdueSteps(state, waiting, stateWasRead) // who is a blocked call, or "the system"
 		if len(steps) > 0 && missed == nil {
 			missed = &violation{what: who + " waits forever", why: []string{"the spec allows " + c.joinSteps(state, steps)}}
 		}
@@ -50,10 +51,9 @@ func (c *concurrent) checkLinearizable(f *conformance.Follower, operations []ope
 	return &violation{what: "the calls are not linearizable", why: c.impossibleResults(f, calls, returned)}
 }
 
-// overdueSteps returns the steps that the spec still demands in a state in which the system has come to rest, and who
-// should take them. These are the enabled steps of a call that is still waiting, or else internal steps that fairness
-// demands. A missing internal step counts only if the test can notice it: the test has read the state of the system, or
-// a call may be waiting for the step.
+// overdueSteps returns the steps that the system should have taken before it came to rest in a state, and who should
+// have taken them. If a call that has not returned (one of waiting) has enabled steps, it returns those. Otherwise it
+// returns the internal steps that fairness demands. stateRead is true if the test has read the system's state.
 func (c *concurrent) overdueSteps(
 	state []byte, waiting []machine.Instance, stateRead bool,
 ) (who string, steps []machine.Label) {
@@ -67,11 +67,20 @@ func (c *concurrent) overdueSteps(
 			return call.String(), steps
 		}
 	}
+	// The test notices a missing internal step only if it has read the state, or a call may be waiting for the step.
 	if stateRead || len(waiting) > 0 {
-		fromState := c.follower.Restart(state) // a copy of the follower that starts in this state
-		steps, _ = fromState.Due()             // the internal steps that fairness demands there
+		steps = c.dueInternalSteps(state)
 	}
 	return "the system", steps
+}
+
+// dueInternalSteps returns the steps that fairness forces the system to take on its own in a state.
+func (c *concurrent) dueInternalSteps(state []byte) []machine.Label {
+	// A follower tracks the states of the spec in which the system may be. Restart returns a new one for this state
+	// and leaves c.follower as it is.
+	follower := c.follower.Restart(state)
+	steps, _ := follower.Due() // it does not matter whether the system may return to the state later
+	return steps
 }
 
 // impossibleResults explains why calls are not linearizable. If another result of one call would make them

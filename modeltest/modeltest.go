@@ -65,14 +65,15 @@ func Run(t testing.TB, e *model.Entry) {
 	}
 }
 
-// Holds searches all states of a spec in one configuration. It fails the test unless the named
-// properties hold and the named witnesses are reachable. Without names, it checks those that mc check
-// checks. It prints the same counterexample. Known gaps fail the test, as with mc check --strict. If a
-// property holds only vacuously or up to the spec's bound, Holds logs that.
+// Holds searches all states of a spec in one configuration. It fails the test, and prints the counterexample, unless
+// the named properties hold and the named witnesses are reachable. Without names, it checks the same properties as
+// mc check. If a property holds only vacuously or up to the spec's bound, Holds logs that.
+//
+// A violation fails the test even if the spec declares it as a known gap, as with mc check --strict.
 func Holds(t testing.TB, e *model.Entry, on model.Selection, properties ...string) {
 	t.Helper()
 	r := Search(t, e, on, properties...)
-	r.Require()
+	r.Require() // known gaps count as failures too
 	switch {
 	case len(r.Results) == 0:
 		t.Errorf("%s has no property", e.Name)

@@ -120,15 +120,15 @@ func (p *Process) Stop() {
 	p.awaitExit(exitTimeout)
 }
 
-// awaitExit waits up to limit for the process to exit, and reports whether it did. In both cases it then calls kill,
-// and returns only when the process is gone.
+// awaitExit waits up to limit for the process to exit, and reports whether it did. It returns only when the process
+// is gone, and kills it if necessary.
 func (p *Process) awaitExit(limit time.Duration) (exited bool) {
 	select {
 	case <-p.exited:
 		exited = true
 	case <-time.After(limit):
 	}
-	p.kill()
+	p.kill() // also after an exit, because it closes the pipes
 	<-p.exited
 	return exited
 }
@@ -278,6 +278,7 @@ type tail struct {
 	text []byte
 }
 
+// Write appends b, and drops all but the last 8 KiB. It never fails.
 func (t *tail) Write(b []byte) (int, error) {
 	const maxBytes = 8 << 10
 	t.mu.Lock()

@@ -119,7 +119,8 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 	}
 	d.read = r.read
 	for _, action := range d.m.Actions {
-		p := performer{chosen: len(action.Params)} // a program returns no arguments; the test chooses all
+		// The test chooses the values of all parameters. Only with an Adapter can the system choose some.
+		p := performer{chosen: len(action.Params)}
 		if !slices.Contains(a.Internal, action.Name) && !slices.Contains(a.Skip, action.Name) {
 			p.remote = r // the test performs this action, by a request to the program
 		}
@@ -155,7 +156,8 @@ func (a *ProcessAdapter[S]) validate(m *machine.Machine, bad *mismatches) {
 	bad.checkActions(m, actions)
 }
 
-// comparedFields returns the indices of the fields that ProcessAdapter.Compare names, with their parts.
+// comparedFields returns the indices of the state fields that compare (ProcessAdapter.Compare) names. A name such as
+// Log also selects Log.Last and Log[0]. Names that select nothing are added to bad.
 func comparedFields(m *machine.Machine, compare []string, bad *mismatches) (fields []int) {
 	names := m.FieldNames()
 	for _, want := range compare {

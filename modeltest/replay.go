@@ -26,53 +26,69 @@ func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 	if err != nil {
 		t.Fatalf("%s: %v", e.Name, err)
 	}
-	// play calls the function for each step to perform, until it returns false.
-	at := 0 // the next step of want
-	b := d.play(initial, func(b *behaviour) (machine.Label, bool) {
-		b.scripted = true // wait for the internal steps in the list, not for those that fairness demands
-		// Skip the internal steps, and pause until the system looks like the state after them.
-		firstInternal := at
-		for at < len(steps) && !d.performs(want.Labels[at]) {
-			at++
-		}
-		systemLags := at > firstInternal && !b.last().Fits(want.States[at]) // b.last is the latest reading
-		if systemLags {
-			if b.unchanged { // the test has just paused, and the system did not change
-				b.failure = &failure{kind: waits, detail: fmt.Sprintf("The system did not take step %d, %s.", at, steps[at-1])}
-				return 0, false
-			}
-			at = firstInternal // look again after the pause
-			return pause, true // not a step of the spec: play waits for the system to change
-		}
-		if at == len(steps) {
-			return 0, false
-		}
-		// The label of a step on a collection depends on the place of its element. The system may be in a state that
-		// only looks like the wanted one, with the element in another place, so look up the label there.
-		move := d.m.Move(want.States[at], want.Labels[at]) // the step with its element as a value, not a place
-		l, _ := d.m.Label(b.allowed.State(0), move)
-		at++
-		return l, true
-	})
+	player := &scriptPlayer{want: want, texts: steps}
+	b := d.play(initial, player.next)
 	if b.failure != nil {
 		t.Fatal(d.explanation(counterexample{behaviour: b}))
 	}
 }
 
-// find returns a behaviour with the given steps, and the index of its initial state. If there is none, the error is
-// that for the initial state from which the most steps are possible.
-func (d *driver) find(steps []string) (initial int, b *machine.Behaviour, err error) {
-	longest := -1
+// scriptPlayer chooses the steps of the test in [Replay].
+type scriptPlayer struct {
+	want  *machine.Behaviour // the behaviour of the spec to perform
+	texts []string           // its steps, as the caller of Replay wrote them
+	at    int                // the index of its next step
+}
+
+// next returns the next step for the test to perform in the run b, or false at the end. The test cannot perform
+// internal steps, since the system takes them by itself. For those, next returns pause until the system has taken them.
+func (p *scriptPlayer) next(b *behaviour) (machine.Label, bool) {
+	b.scripted = true // a pause waits for the internal steps in p.want, not for those that fairness demands
+
+	// Find the internal steps that come next: those from p.at to end-1.
+	end := p.at
+	for end < len(p.texts) && !b.performs(p.want.Labels[end]) {
+		end++
+	}
+	systemLags := end > p.at && !b.last().Fits(p.want.States[end]) // b.last is the latest reading of the system
+	if systemLags {
+		if !b.unchanged {
+			return pause, true
+		}
+		// The test has just paused, and the system did not change.
+		lastInternal := end - 1
+		detail := fmt.Sprintf("The system did not take step %d, %s.", lastInternal+1, p.texts[lastInternal])
+		b.failure = &failure{kind: waits, detail: detail}
+		return 0, false
+	}
+	p.at = end
+	if p.at == len(p.texts) {
+		return 0, false
+	}
+	// The label of a step on a collection names the place of its element, and the system may have the element in
+	// another place than p.want. So convert the label to a move, which names the element itself, and back.
+	move := b.m.Move(p.want.States[p.at], p.want.Labels[p.at])
+	systemState := b.allowed.State(0) // the first state of the spec that explains the run so far
+	l, _ := b.m.Label(systemState, move)
+	p.at++
+	return l, true
+}
+
+// find returns a behaviour with the given steps, and the index of its initial state. If there is none, it returns the
+// error of the attempt that got furthest.
+func (d *driver) find(steps []string) (int, *machine.Behaviour, error) {
+	var furthestErr error
+	mostSteps := -1
 	for initial, state := range d.m.Init {
-		b, problem := d.follow(state, steps)
-		if problem == nil {
+		b, err := d.follow(state, steps) // after an error, b has the steps that were possible
+		if err == nil {
 			return initial, b, nil
 		}
-		if b.Steps() > longest {
-			longest, err = b.Steps(), problem
+		if b.Steps() > mostSteps {
+			mostSteps, furthestErr = b.Steps(), err
 		}
 	}
-	return 0, nil, err
+	return 0, nil, furthestErr
 }
 
 // follow returns the behaviour of the spec that takes the named steps from a state. If it cannot take a step, it

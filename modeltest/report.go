@@ -103,16 +103,17 @@ func (x *counterexample) explain() (known *machine.Behaviour, reason, hints []st
 	return known, reason, nil
 }
 
-// explainMismatch implements explain if the last observation of the system fits no state of the spec.
-func (x *counterexample) explainMismatch() (known *machine.Behaviour, reason, hints []string) {
-	o, step := x.last(), "the last step"
-	if o.Steps != nil {
-		step = o.Steps[0].String()
+// explainMismatch explains why the last observation of the system fits no state of the spec. It returns the behaviour
+// of the spec that comes closest, the reason of the failure, and hints on whether the system or the spec is wrong.
+func (x *counterexample) explainMismatch() (closest *machine.Behaviour, reason, hints []string) {
+	observed, stepName := x.last(), "the last step"
+	if observed.Steps != nil { // nil if the test only looked at the state, such as after a pause
+		stepName = observed.Steps[0].String()
 	}
 	// x.allowed tracks the states of the spec in which the system may be.
-	known, reason, hints = x.allowed.Explain(o.Event, step)
-	// Internal steps are shown as late as the observations allow.
-	return x.postponeInternal(known), reason, slices.Concat(x.invariantHints(o.state), hints, x.fixHints())
+	closest, reason, hints = x.allowed.Explain(observed.Event, stepName)
+	// The steps that the system takes by itself are shown as late as the observations allow.
+	return x.postponeInternal(closest), reason, slices.Concat(x.invariantHints(observed.state), hints, x.fixHints())
 }
 
 // explainWait implements explain if the system has not taken an internal step that it must take.
@@ -127,14 +128,16 @@ func (x *counterexample) explainWait() (known *machine.Behaviour, reason, hints 
 	return known, []string{"the system should take " + x.joinSteps(x.allowed.State(0), due)}, x.fixHints()
 }
 
-// explainFailedCall implements explain if a call into the system has failed. If the call was to perform a step, the
-// behaviour ends with that step of the spec.
+// explainFailedCall returns the behaviour of the spec to show after a call into the system has failed, as by a panic or
+// a timeout. If the call was to perform a step that the spec allows, the behaviour ends with that step, and reason is
+// the kind of the failure.
 func (x *counterexample) explainFailedCall() (known *machine.Behaviour, reason []string) {
 	known = x.allowed.Behaviour() // leads to a state that fits the observations
 	n := len(x.steps)
 	// There is an observation for the start, and one for each completed step.
 	lastCompleted := len(x.observed) > n
-	if n == 0 || lastCompleted || x.steps[n-1] == pause { // no step was being performed
+	// In a pause, the test performs no step and only waits for the system.
+	if n == 0 || lastCompleted || x.steps[n-1] == pause {
 		return known, nil
 	}
 	step := x.steps[n-1]
@@ -223,8 +226,8 @@ func (x *counterexample) invariantHints(state snapshot) (hints []string) {
 		if p.Kind != machine.Invariant || p.Question {
 			continue
 		}
-		values, fault := w.Values(i, r.state)
-		holds := values.Has(0) // the invariant is the first predicate
+		truthBits, fault := w.Values(i, r.state) // a bit for each predicate of the property
+		holds := truthBits.Has(0)                // bit 0 is the invariant itself
 		if !holds && fault == nil {
 			hints = append(hints, fmt.Sprintf("the state of the system violates %s", p.Name))
 		}
@@ -254,7 +257,8 @@ func (x *counterexample) fixHints() (hints []string) {
 
 // allowedBy reports whether m, another configuration of the spec, allows what the system did.
 func (x *counterexample) allowedBy(m *machine.Machine) bool {
-	// A follower tracks the states of m that can explain the observations so far.
+	// A follower tracks the states of m that can explain the observations so far. x.internal names the actions that the
+	// system takes by itself, between two observations.
 	follower, err := conformance.New(m, x.internal)
 	if err != nil || x.initial >= len(m.Init) {
 		return false
@@ -265,7 +269,10 @@ func (x *counterexample) allowedBy(m *machine.Machine) bool {
 			return false
 		}
 	}
-	systemWaitedForever := x.failure.kind == waits
-	_, mustMoveOn := follower.Due() // whether fairness forces m to leave the current states for good
-	return !systemWaitedForever || !mustMoveOn
+	if x.failure.kind != waits {
+		return true
+	}
+	// The system has stopped where the test waited for a step. m allows that unless its fairness forces progress.
+	_, mustMoveOn := follower.Due()
+	return !mustMoveOn
 }

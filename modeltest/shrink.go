@@ -61,10 +61,11 @@ func (d *driver) shrink(b *behaviour, s *space) counterexample {
 	reduced := d.timeout < timeout
 	d.timeout = timeout
 	if reduced && !x.flaky { // a flaky failure has not occurred again, so there is nothing to confirm
-		x.behaviour = d.replay(x.initial, x.steps)
-		if x.failure == nil { // the system was only slow, so search again with the full timeout
+		replayed := d.replay(x.initial, x.steps)
+		if replayed.failure == nil { // the system was only slow, so search again with the full timeout
 			return d.shortened(b, s)
 		}
+		x.behaviour = replayed
 	}
 	return x
 }
@@ -87,7 +88,7 @@ func (d *driver) shortened(b *behaviour, s *space) counterexample {
 	if path := s.shortcut(x.best); path != nil {
 		x.try(b.initial, path) // replaces x.best if it fails in the same way in fewer steps
 	}
-	shortest := x.tryAll()
+	shortest := x.tryAll() // false if there are too many shorter behaviours to try
 	if !shortest {
 		x.dropSteps()
 	}
@@ -149,8 +150,9 @@ func (x *shrinker) tryAll() bool {
 }
 
 // dropSteps shortens x.best by leaving out runs of consecutive steps, first long ones and then short ones. It
-// halves their size down to 16, and then tries every size, since a loop of the spec can have any length.
+// halves the size of long runs. It tries every size of short runs, since a loop of the spec can have any length.
 func (x *shrinker) dropSteps() {
+	const shortRun = 16 // steps, at most
 	// The budget of calls into the system grows with the length of the behaviour.
 	x.setLimits(dropCalls * len(x.best.steps))
 	for size := len(x.best.steps) / 2; size > 0; {
@@ -162,14 +164,15 @@ func (x *shrinker) dropSteps() {
 			if len(x.best.steps) < len(steps) {
 				removed = true
 			} else {
-				at += max(1, size/16) // long runs are not tried at every position
+				at += max(1, size/shortRun) // long runs are not tried at every position
 			}
 		}
-		switch {
-		case size > 16:
+		if size == 1 && removed {
+			continue // repeat the pass until no single step can go
+		}
+		if size > shortRun {
 			size /= 2
-		case size == 1 && removed: // repeat the pass until no single step can go
-		default:
+		} else {
 			size--
 		}
 	}

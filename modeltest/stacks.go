@@ -8,12 +8,7 @@ import (
 
 // goroutines returns the stacks of the goroutines whose first line is wanted, each with that line and its frames.
 func goroutines(wanted func(head string) bool) (stacks []string) {
-	var all []byte
-	for size := 1 << 20; len(all) == cap(all); size *= 4 { // a full buffer means that the stacks were cut off
-		all = make([]byte, size)
-		all = all[:runtime.Stack(all, true)]
-	}
-	for stack := range strings.SplitSeq(string(all), "\n\n") {
+	for stack := range strings.SplitSeq(dumpStacks(), "\n\n") {
 		head, _, _ := strings.Cut(stack, "\n")
 		if wanted(head) {
 			stacks = append(stacks, head+"\n"+frames(stack))
@@ -22,7 +17,19 @@ func goroutines(wanted func(head string) bool) (stacks []string) {
 	return stacks
 }
 
-// frames returns the frames of a stack that belong to the system, without addresses.
+// dumpStacks returns the stacks of all goroutines, separated by blank lines.
+func dumpStacks() string {
+	for size := 1 << 20; ; size *= 4 {
+		buf := make([]byte, size)
+		n := runtime.Stack(buf, true)
+		if n < size { // a full buffer means that the stacks were cut off
+			return string(buf[:n])
+		}
+	}
+}
+
+// frames returns the frames of a stack trace that belong to the system under test, without addresses. It drops those of
+// the test harness: the Go runtime and this package.
 func frames(stack string) string {
 	var lines []string
 	all := strings.Split(stack, "\n")

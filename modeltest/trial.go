@@ -21,14 +21,14 @@ import (
 type trial struct {
 	*concurrent
 	*group
-	systemT  *systemT // the testing.TB that the system gets
-	sys      reflect.Value
-	allowed  *conformance.Follower // after the calls that come one by one
-	results  []byte                // of these calls
-	calls    []*call               // those at once
-	reader   *task                 // the call of Read that has not been evaluated, or nil
-	snapshot snapshot              // its result
-	stuck    *task                 // New, Cleanup or a single call, if it has blocked
+	systemT     *systemT // the testing.TB that the system gets
+	sys         reflect.Value
+	allowed     *conformance.Follower // after the calls that come one by one
+	results     []byte                // of these calls
+	calls       []*call               // those at once
+	pendingRead *task                 // the call of Read that has not been evaluated, or nil
+	snapshot    snapshot              // its result
+	stuck       *task                 // New, Cleanup or a single call, if it has blocked
 
 	launched atomic.Int32 // calls whose goroutine has started
 	arrived  atomic.Int32 // calls that have entered meet
@@ -113,12 +113,14 @@ func (k *task) wait(limit time.Duration) bool {
 // callAlone calls f, a call into the system, in a new goroutine and waits for it. It returns a violation if the call
 // fails or does not return in time, and otherwise nil.
 func (r *trial) callAlone(name string, f func()) *violation {
-	k := spawn(name, f)
-	if !k.wait(r.timeout) {
-		r.stuck = k
+	call := spawn(name, f)
+	returned := call.wait(r.timeout)
+	if !returned {
+		r.stuck = call
+		// The call has had the whole timeout, so the violation is final: the test does not wait for it again.
 		return &violation{what: name + " waits forever", final: true}
 	}
-	return r.violationOf(k)
+	return r.violationOf(call)
 }
 
 // violationOf checks a task that has ended. It returns a violation if the task has ended without returning, as by a
@@ -146,11 +148,11 @@ func (r *trial) violationOf(k *task) *violation {
 func (r *trial) run(parallel bool, limit time.Duration) *violation {
 	r.runs++
 	// Bring a new system to the state in which the concurrent calls begin. It may legally end up in another one.
-	reached, f := r.prepare()
-	if f != nil {
-		return f
+	reached, v := r.prepare()
+	if v != nil {
+		return v
 	}
-	if !reached {
+	if !reached { // count the miss for the whole test and for this group
 		r.concurrent.missed++
 		r.group.misses++
 		return r.finish() // cleans up the system, which may fail too
@@ -159,8 +161,9 @@ func (r *trial) run(parallel bool, limit time.Duration) *violation {
 	yieldHook = newYieldHook()
 	defer func() { yieldHook = nil }()
 	r.launch(parallel)
-	if f := r.await(limit); f != nil {
-		return f
+	v = r.await(limit)
+	if v != nil {
+		return v
 	}
 	r.checked++
 	if r.overlapped() {
@@ -175,31 +178,34 @@ func (r *trial) run(parallel bool, limit time.Duration) *violation {
 func (r *trial) prepare() (bool, *violation) {
 	r.systemT = &systemT{TB: r.t}
 	r.systemT.ctx, r.systemT.cancel = context.WithCancel(r.t.Context())
-	// r.allowed tracks the states that the spec allows after what the system does. Restart returns a new such follower,
-	// which begins at the initial state.
-	r.allowed = r.follower.Restart(r.m.Init[r.initial])
+	initial := r.m.Init[r.initial]
+	r.allowed = r.follower.Restart(initial) // tracks the states in which the system may be, according to the spec
 	// Starting a Go system returns no error.
-	if v := r.callAlone("New", func() { r.sys, _ = r.start(r.systemT, r.m.Init[r.initial]) }); v != nil {
+	v := r.callAlone("New", func() { r.sys, _ = r.start(r.systemT, initial) })
+	if v != nil {
 		return false, v
 	}
 	for _, step := range r.oneByOne {
 		// The system may take internal steps. Wait until the call is allowed in every state that it may be in.
-		if ok, v := r.waitUntil(func() bool { return r.allowed.Certain(step.Instance) }); !ok {
+		allowed, v := r.waitUntil(func() bool { return r.allowed.Certain(step.Instance) })
+		if !allowed {
 			return false, v
 		}
 		var taken machine.Instance // the step with the results that the system returns
 		var err error
-		if v := r.callAlone(step.String(), func() { taken, err = step.perform(r.sys) }); v != nil {
+		v = r.callAlone(step.String(), func() { taken, err = step.perform(r.sys) })
+		if v != nil {
 			return false, v
 		}
 		if err != nil { // the spec allows the call, so this is a violation; final means that waiting cannot help
 			return false, &violation{what: step.String() + " " + string(refuses), why: []string{err.Error()}, final: true}
 		}
-		// Advance r.allowed by the step with its results. The state of the system is nil, since it was not read.
-		if v := r.follow(r.observation(nil, taken)); v != nil {
+		var unread snapshot                        // the system's state is not read after these calls
+		v = r.follow(r.observation(unread, taken)) // checks the results against the spec, and advances r.allowed
+		if v != nil {
 			return false, v
 		}
-		// The results determine the state before the concurrent calls, so check adds them to its cache key.
+		// Runs with equal results share a cached verdict, so the results become part of the cache key.
 		r.results = appendArgs(r.results, taken)
 	}
 	return r.waitUntil(r.ready)
@@ -241,8 +247,9 @@ func (r *trial) ready() bool {
 	return true
 }
 
-// waitUntil waits a short time for internal steps after which a condition on the possible states is true, and
-// reports whether it is. It reads the state of the system after each nap, and returns a violation if the spec does
+// waitUntil waits a short time until condition is true, and reports whether it is. The condition is about r.allowed,
+// the states in which the spec may be now. These change when the system takes an internal step, one that no call
+// causes. To notice that, waitUntil reads the system's state after each nap. It returns a violation if the spec does
 // not allow that state.
 func (r *trial) waitUntil(condition func() bool) (bool, *violation) {
 	for nap := time.Microsecond; !condition(); nap *= 4 {
@@ -253,7 +260,8 @@ func (r *trial) waitUntil(condition func() bool) (bool, *violation) {
 		}
 		time.Sleep(nap)
 		var state snapshot
-		if f := r.callAlone("Read", func() { state, _ = r.read(r.sys) }); f != nil {
+		read := func() { state, _ = r.read(r.sys) } // only an external process returns errors, and a trial has none
+		if f := r.callAlone("Read", read); f != nil {
 			return false, f
 		}
 		if f := r.follow(r.observation(state)); f != nil {
@@ -263,7 +271,8 @@ func (r *trial) waitUntil(condition func() bool) (bool, *violation) {
 	return true, nil
 }
 
-// launch starts the calls in a random order, and gives them the time to return if they do not block.
+// launch starts the concurrent calls in a random order, each on its own goroutine, and gives them the time to return if
+// they do not block. parallel reports whether the calls may run on several processors.
 func (r *trial) launch(parallel bool) {
 	n := int32(len(r.atOnce))
 	r.calls = make([]*call, n)
@@ -291,11 +300,19 @@ func (r *trial) launch(parallel bool) {
 			c.end.Store(r.clock.Add(1))
 		})
 	}
+	r.yieldToCalls()
+}
+
+// yieldToCalls lets the goroutines of the calls run until all have returned. A call may block forever, so it gives up
+// after a number of turns.
+func (r *trial) yieldToCalls() {
+	// The code under test may be instrumented to yield the processor, up to longestYield times in a row. Allow for
+	// several such pauses.
+	const maxTurns = 6 * longestYield
 	running := func(c *call) bool { return !c.task.ended() }
-	const maxTurns = 6 * longestYield // lets each call pass several of the longest yields
 	for turns := 0; turns < maxTurns && slices.ContainsFunc(r.calls, running); {
 		runtime.Gosched()
-		if r.launched.Load() == n { // turns count only after all have started
+		if int(r.launched.Load()) == len(r.calls) { // turns count only after all have started
 			turns++
 		}
 	}
@@ -323,7 +340,7 @@ func (r *trial) await(limit time.Duration) *violation {
 	longestNap := limit / 16 // so that the wait exceeds the limit only a little
 	for nap := 10 * time.Microsecond; ; nap = min(2*nap, longestNap) {
 		f := r.check(limit)
-		readTimedOut := r.reader != nil // the call of Adapter.Read is still running
+		readTimedOut := r.pendingRead != nil // the call of Adapter.Read is still running
 		if f == nil || f.final || readTimedOut || slept > limit {
 			return f
 		}
@@ -347,11 +364,11 @@ func (r *trial) check(limit time.Duration) *violation {
 	}
 	operations := r.operations()
 	// An earlier check may have left a call of Read running. If it ends now, discard it: its result may be older than
-	// the operations.
-	if r.reader != nil {
-		ended := r.reader.wait(limit)
+	// the operations. Otherwise checkState goes on waiting for it.
+	if r.pendingRead != nil {
+		ended := r.pendingRead.wait(limit)
 		if ended {
-			r.reader = nil
+			r.pendingRead = nil
 		}
 	}
 	// Many runs have the same outcome, so checks are cached. The key has all results so far, and the times at which the
@@ -384,14 +401,15 @@ func (r *trial) check(limit time.Duration) *violation {
 // Adapter.Read may block, so it runs on a goroutine of its own. If it exceeds the limit, it keeps running, and the next
 // call of checkState waits for it instead of starting another.
 func (r *trial) checkState(key []byte, operations []operation, limit time.Duration) *violation {
-	if r.reader == nil {
-		r.reader = spawn("Read", func() { r.snapshot, _ = r.read(r.sys) })
+	if r.pendingRead == nil {
+		// read returns an error only for a system in another process, and this one is a Go value.
+		r.pendingRead = spawn("Read", func() { r.snapshot, _ = r.read(r.sys) })
 	}
-	if !r.reader.wait(limit) {
+	if !r.pendingRead.wait(limit) {
 		return &violation{what: "Read waits forever", operations: operations}
 	}
-	reader := r.reader
-	r.reader = nil
+	reader := r.pendingRead
+	r.pendingRead = nil
 	if f := r.violationOf(reader); f != nil {
 		return f
 	}
@@ -410,7 +428,9 @@ func (r *trial) checkCached(key []byte, operations []operation, state snapshot) 
 	}
 	f := r.checkLinearizable(r.allowed, operations, r.observation(state))
 	if f == nil {
-		r.linearizable[string(key)] = cacheable // a lookup treats false like a missing entry
+		if cacheable {
+			r.linearizable[string(key)] = true
+		}
 		return nil
 	}
 	f.operations = operations

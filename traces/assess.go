@@ -67,8 +67,8 @@ type Problem struct {
 // had fixes. A verdict can be [Closed] or [Narrowed] only if each run was compared with the same search without fixes,
 // by its method Compare.
 //
-// The runs of an outcome's scenarios decide it, and so do those of scenarios that belong to no outcome. Without such
-// runs, the outcome is left out. If they check none of its properties, it is [Unknown].
+// A run is relevant to an outcome if its scenario belongs to that outcome or to none. An outcome without relevant runs
+// is left out. It is [Unknown] if they check none of its properties.
 func Assess(outcomes []story.Outcome, runs []Run, fixed bool) *Assessment {
 	a := &Assessment{Spec: runs[0].Spec, Fixed: fixed}
 	inOutcome := map[*Result]bool{}
@@ -85,8 +85,9 @@ func Assess(outcomes []story.Outcome, runs []Run, fixed bool) *Assessment {
 	}
 	for i := range runs {
 		run := &runs[i]
-		a.Undecided = a.Undecided || endReason(run) != "" || run.Has(result.Undecided)
-		a.Bounded = a.Bounded || run.Cut > 0
+		endedEarly := endReason(run) != ""
+		a.Undecided = a.Undecided || endedEarly || run.Has(result.Undecided)
+		a.Bounded = a.Bounded || run.Cut > 0 // Cut counts the states outside the spec's bound
 		for j := range run.Results {
 			if r := &run.Results[j]; r.Fails() && !inOutcome[r] {
 				a.addOther(newProblem(run, r))
@@ -103,11 +104,12 @@ func (a *Assessment) addOther(p Problem) {
 	}
 }
 
-// newProblem describes the result r of a run. The consequence is the spec's own sentence if it describes the failure.
-// If it describes the expected behaviour instead, or is missing, the consequence is the verdict.
+// newProblem describes the result r of a run, a property that fails. The consequence is the spec's own sentence
+// (r.Meaning) if that describes the failure, and otherwise the verdict.
 func newProblem(run *Run, r *Result) Problem {
 	p := Problem{Property: r.Property, Scenario: run.Config.Scenario, Window: r.Gap, Run: run, Result: r}
-	if r.Meaning != "" && !r.Expected {
+	describesFailure := r.Meaning != "" && !r.Expected // with Expected, the sentence states what should hold
+	if describesFailure {
 		p.Consequence = r.Meaning
 	} else {
 		p.Consequence = r.Property + " is " + string(r.Verdict)
@@ -115,9 +117,9 @@ func newProblem(run *Run, r *Result) Problem {
 	return p
 }
 
-// relevantRuns returns the runs that decide the outcome o, a harm that a bug report describes. all has every outcome of
-// the spec. The runs of o's scenarios come first, in o's order. The runs of scenarios that no outcome names follow. If
-// o names no scenario, every run is relevant.
+// relevantRuns returns the runs that decide the outcome o, a harm that a bug report describes. These are the runs of
+// o's scenarios, in o's order, and then the runs of scenarios that belong to no outcome, since they may show any of
+// them. If o names no scenario, every run is relevant. all has every outcome of the spec.
 func relevantRuns(o story.Outcome, all []story.Outcome, runs []Run) []*Run {
 	var relevant []*Run
 	for _, scenario := range o.Scenarios {
@@ -125,12 +127,12 @@ func relevantRuns(o story.Outcome, all []story.Outcome, runs []Run) []*Run {
 			relevant = append(relevant, &runs[i])
 		}
 	}
-	var named []string
+	var inOutcomes []string // scenarios
 	for _, other := range all {
-		named = append(named, other.Scenarios...)
+		inOutcomes = append(inOutcomes, other.Scenarios...)
 	}
 	for i := range runs {
-		if o.Scenarios == nil || !slices.Contains(named, runs[i].Config.Scenario) {
+		if o.Scenarios == nil || !slices.Contains(inOutcomes, runs[i].Config.Scenario) {
 			relevant = append(relevant, &runs[i])
 		}
 	}
@@ -239,8 +241,8 @@ func (a *Assessment) Summary() (mark, text string) {
 	return markGood, text
 }
 
-// reachableText returns the text of the Summary if some outcome of the bug is reachable. The bug as a whole is then not
-// closed. It is narrowed if the fixes narrow or close at least one of its outcomes.
+// reachableText returns the summary for a bug of which some outcome (a consequence that its report names) is still
+// reachable. The bug counts as narrowed if the fixes narrow or close at least one outcome.
 func (a *Assessment) reachableText() string {
 	reachable, improved := len(a.outcomeProblems()), a.has(Narrowed) || a.has(Closed)
 	switch {
@@ -276,7 +278,8 @@ func (a *Assessment) items() []item {
 	for _, o := range a.Outcomes {
 		it := item{mark: o.Verdict.mark(), text: string(o.Verdict) + ": " + o.Text}
 		if o.Problem != nil {
-			it.detail, it.command = o.Problem.Window, o.Problem.Command
+			it.detail = o.Problem.Window // why the fix does not prevent it, if that is known
+			it.command = o.Problem.Command
 		}
 		items = append(items, it)
 	}

@@ -40,7 +40,8 @@ type arrow struct {
 // inFlight reports whether the message is not received in the trace.
 func (a *arrow) inFlight() bool { return len(a.receivers) == 0 && !a.call }
 
-// inFlightText describes a message that is not received in the trace.
+// inFlightText describes a message that is still in flight after the last step of the trace. If the trace ends in a
+// loop, the step a.nextLoop may receive the message when the loop repeats.
 func (a *arrow) inFlightText() string {
 	if a.nextLoop > 0 {
 		return fmt.Sprintf("received by step %d in the next iteration", a.nextLoop)
@@ -117,9 +118,11 @@ func (c *chart) matchAcrossLoop(latest map[string]*arrow) {
 			if isSent(m) {
 				continue
 			}
-			// Step i receives m. If it or a later step sends m again, the next iteration receives that message. The
-			// first such receiver counts.
-			if a := latest[m.ID]; a.sender >= i && a.nextLoop == 0 {
+			// Step i receives m. If it or a later step sends m again, step i of the next iteration receives that
+			// message, unless an earlier step does.
+			a := latest[m.ID]
+			sentAgain, hasReceiver := a.sender >= i, a.nextLoop != 0
+			if sentAgain && !hasReceiver {
 				a.nextLoop = i
 			}
 		}
@@ -169,7 +172,7 @@ func sortLanes(lanes []string) {
 // usedLanes returns the lanes with steps or messages, in the order of the spec. Undeclared lanes come last.
 func usedLanes(t *Trace) []string {
 	var used, ordered []string
-	for _, s := range t.Steps[1:] {
+	for _, s := range t.Steps[1:] { // Steps[0] is the initial state
 		used = append(used, laneName(s.Lane))
 		for _, m := range s.Messages {
 			if isSent(m) {
@@ -193,8 +196,9 @@ func (c *chart) laneIndex(lane string) int { return slices.Index(c.lanes, laneNa
 // stepLane returns the name of the lane of Steps[i].
 func (c *chart) stepLane(i int) string { return c.lanes[c.laneOf[i]] }
 
-// lanePrefix returns what precedes the text of Steps[i] in a picture: its lane and a colon. It returns ""
-// if there is only one lane, or if the lane was derived from an argument that the text contains.
+// lanePrefix returns what precedes the text of Steps[i] in a picture: its lane (the actor that takes it) and a colon.
+// It returns "" if there is only one lane, or if the spec does not draw its steps. In that case the lane was derived
+// from an argument of the step, which the text already contains.
 func (c *chart) lanePrefix(i int) string {
 	laneIsDerived := c.trace.Steps[i].Flow != nil // only steps that the spec does not draw have a Flow
 	if len(c.lanes) < 2 || laneIsDerived {
@@ -227,7 +231,8 @@ func (c *chart) describe(i int) (text, details string) {
 	return step.String(), strings.Join(parts, "; ")
 }
 
-// messageText describes Steps[i].Messages[j].
+// messageText describes what the i-th step of the trace does with its j-th message: it calls, sends, loses or receives.
+// The message's arrow names steps by their index, such as a.sender.
 func (c *chart) messageText(i, j int) string {
 	a := c.arrowOf[i][j]
 	to := c.lanes[a.toLane]
@@ -242,7 +247,7 @@ func (c *chart) messageText(i, j int) string {
 		return "sends " + a.text + " to " + to
 	case a.lostBy == i:
 		return "loses " + a.text
-	case a.sender < 0:
+	case a.sender < 0: // no step of the trace has sent it
 		return "receives " + a.text + ", in flight from the start"
 	}
 	return fmt.Sprintf("receives %s from %s, step %d", a.text, c.stepLane(a.sender), a.sender)

@@ -46,9 +46,9 @@ func (d *Document) FirstTraces(o Options) []*Trace {
 	return all
 }
 
-// ProblemTraces returns the traces that deserve a picture each, without duplicates: those that
-// [WriteText] prints, and one for each reachable outcome of a bug report. If the runs have fixes, or no
-// outcome is reachable, it adds one for each other [Problem].
+// ProblemTraces returns the traces that deserve a picture each, without duplicates. These are the traces that
+// [WriteText] prints, and one for each reachable outcome (a harm that the bug report describes). Other failures get a
+// trace only if the runs have fixes or no outcome is reachable, since most of them just follow from the bug.
 func (d *Document) ProblemTraces(o Options) []*Trace {
 	var all []*Trace
 	add := func(t *Trace) {
@@ -62,13 +62,13 @@ func (d *Document) ProblemTraces(o Options) []*Trace {
 			add(b.Trace)
 		}
 		a := s.assessment
-		if a == nil { // there is no list of outcomes, so each failure becomes one of the other problems
-			const fixed = true // makes no difference without outcomes
-			a = Assess(nil, s.runs, fixed)
+		if a == nil { // there is no list of outcomes, so all failures count as other failures
+			const runsHaveFixes = true // either value gives the same problems here
+			a = Assess(nil, s.runs, runsHaveFixes)
 		}
-		problems := a.Problems()
-		if !a.listsOthers() { // the unfixed bug is reachable, and most other problems are only its consequences
-			problems = a.outcomeProblems()
+		problems := a.outcomeProblems()
+		if a.listsOthers() {
+			problems = a.Problems() // those of the outcomes, and the other failures
 		}
 		for _, p := range problems {
 			add(p.Result.Trace)
@@ -77,19 +77,22 @@ func (d *Document) ProblemTraces(o Options) []*Trace {
 	return all
 }
 
-// selects reports whether the trace of a result is a candidate for printing. Failures and the properties that o names
-// always are. o.All adds the known gaps, which are violations that the spec expects. Together with the name "all", it
-// adds every result.
+// selects reports whether the trace of a result is a candidate for printing.
 func (o Options) selects(r *Result) bool {
-	if r.Status() == result.Failed || slices.Contains(o.Properties, r.Property) {
+	switch {
+	case r.Status() == result.Failed, slices.Contains(o.Properties, r.Property):
 		return true
+	case r.Status() == result.KnownGap: // a violation that the spec expects
+		return o.All
+	default: // such as a witness; the name "all" stands for every property
+		return o.All && slices.Contains(o.Properties, "all")
 	}
-	return o.All && (r.Status() == result.KnownGap || slices.Contains(o.Properties, "all"))
 }
 
-// choose returns the behaviours to print, and the number of those that it leaves out. Unless o asks for all, it prints
-// only the best behaviour (see preferable) for each slot. Each scenario and property that the user has named in o gets
-// a slot, and all other behaviours share one.
+// choose returns the behaviours to print, and the number of those that it leaves out.
+//
+// Unless o asks for all, the behaviours compete for slots (places in the output), and the best one wins each slot.
+// Each scenario and property that the user has named in o has its own slot. All other behaviours share one.
 func (s specResults) choose(o Options) (chosen []behaviour, others int) {
 	candidates := behaviours(s.runs, o.selects)
 	if candidates == nil && o.KnownGaps { // fall back to the violations that the spec lists as known
@@ -126,8 +129,8 @@ type slot struct {
 	scenario, property string // each is "" unless the options name it
 }
 
-// slotOf returns the place in the output for which t competes with other traces. Only a scenario or property that the
-// options name gets a place of its own.
+// slotOf returns the slot of t. The output shows only the best trace of each slot. A scenario or property that the user
+// has named gets a slot of its own; all other traces share the zero slot.
 func (o Options) slotOf(t *Trace) slot {
 	var s slot
 	if slices.Contains(o.Scenarios, t.Config.Scenario) {

@@ -77,9 +77,11 @@ func tableRows(t *Trace, i int, relevant map[string]bool) []int {
 	return rows
 }
 
-// stateTable returns the label of the state after Steps[i]. Changed fields are highlighted.
+// stateTable returns the Graphviz label of the state after Steps[i]: a table with a row for each field worth showing.
+// Changed fields are highlighted. relevant has the fields that change in the trace, or that its property reads.
 func stateTable(t *Trace, i int, relevant map[string]bool) dot.HTML {
-	heading, colour := fmt.Sprint("state ", t.Skipped+i), grey
+	const maxNameLines = 2
+	heading, colour := fmt.Sprint("state ", t.Skipped+i), grey // a long trace omits t.Skipped steps at its start
 	if c := conclusion(t); i == len(t.Steps)-1 && c.text != "" {
 		heading, colour = heading+": "+c.text, dotColour(c.style)
 	}
@@ -87,12 +89,12 @@ func stateTable(t *Trace, i int, relevant map[string]bool) dot.HTML {
 	m.printf(`<TABLE BORDER="0" CELLSPACING="0" CELLPADDING="2">`)
 	m.printf(`<TR><TD ALIGN="LEFT" COLSPAN="2">%s</TD></TR>`, dotLines(wrapLabel(heading, valueColumns), colour))
 	for _, j := range tableRows(t, i, relevant) {
-		before, after := t.Steps[max(0, i-1)].Fields[j], t.Steps[i].Fields[j]
+		before, after := t.Steps[max(0, i-1)].Fields[j], t.Steps[i].Fields[j] // equal in the first state
 		attributes := `ALIGN="LEFT" BALIGN="LEFT" VALIGN="TOP"`
 		if before.Value != after.Value {
 			attributes += ` BGCOLOR="#fff3c4"`
 		}
-		name := dotLines(plain.FirstLines(plain.Wrap(after.Name, nameColumns), 2), grey)
+		name := dotLines(plain.FirstLines(plain.Wrap(after.Name, nameColumns), maxNameLines), grey)
 		m.printf(`<TR><TD %s>%s</TD><TD %s>%s</TD></TR>`, attributes, name, attributes, valueLines(before, after))
 	}
 	m.printf("</TABLE>")

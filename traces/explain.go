@@ -17,11 +17,12 @@ func explanationLines(r *Result) []string {
 	if r == nil || r.Explanation == nil {
 		return nil
 	}
+	neglected := r.Explanation.Neglected // the actions that are enabled in the loop, but never taken
 	var lines []string
 	if endingOf(r.Trace) == stuttering {
-		lines = []string{stutteringText(r.Explanation.Neglected)}
+		lines = []string{stutteringText(neglected)}
 	} else {
-		lines = neglectLines(r.Explanation.Neglected)
+		lines = neglectLines(neglected)
 	}
 	if text := moreFairnessText(r.Explanation); text != "" {
 		lines = append(lines, text)

@@ -12,7 +12,7 @@ func (s specResults) conclusions() []item {
 	if s.assessment != nil {
 		return s.assessment.items()
 	}
-	const short = false // name all repaired properties
+	const short = false // the short form would only count the repaired properties, instead of naming them
 	return fixItems(s.runs, short)
 }
 

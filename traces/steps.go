@@ -41,7 +41,8 @@ func isFolded(t *Trace, i int) bool {
 	return i+1 < len(t.Steps) && t.Steps[i].OnlyTime && t.Steps[i+1].OnlyTime && i != t.Loop
 }
 
-// firstFolded returns the first of the steps that are printed together with Steps[i], which is their last.
+// firstFolded returns the index of the first step in the group that ends with Steps[i]. Consecutive steps in which only
+// time passes are folded into a group, which is printed as one step.
 func firstFolded(t *Trace, i int) int {
 	for i > 0 && isFolded(t, i-1) {
 		i--
@@ -78,9 +79,9 @@ func firstStateText(t *Trace) string {
 // lastFields returns the fields of the last state: those that the property of the trace reads, and the others.
 // Elements of an array that have the same value share an entry.
 func lastFields(t *Trace) (read, others []diff.Change) {
-	// Distinct compares two states, and omits the fields that a refinement only repeats. With nil as the first state,
-	// it lists the other fields as unchanged.
-	for _, f := range diff.Distinct(nil, lastStep(t).Fields) {
+	// A refinement adds the fields of its abstract state. Distinct omits those that only repeat a concrete field.
+	var noEarlierState []result.Field // so that each Change has only a name and a value
+	for _, f := range diff.Distinct(noEarlierState, lastStep(t).Fields) {
 		if slices.Contains(t.Reads, f.Name) {
 			read = append(read, f)
 		} else {

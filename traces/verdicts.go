@@ -49,7 +49,7 @@ func verdictText(r *Result) string {
 func resultText(r *Result) string {
 	text := verdictText(r)
 	if hasLength(r) {
-		steps := max(r.Steps, 0) // only a Result that no search has made can have a negative length
+		steps := max(r.Steps, 0) // a search never sets a negative length, but callers can build any Result
 		text += ", " + plain.Count(steps, "step")
 	}
 	if r.Gap != "" {

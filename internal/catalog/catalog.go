@@ -69,7 +69,7 @@ func DefaultScenarios(e *model.Entry) (names []string) {
 func Selections(c *story.Case) (all []model.Selection) {
 	scenarios := c.Scenarios
 	if len(scenarios) == 0 {
-		scenarios = []string{""}
+		scenarios = []string{""} // one configuration, which names no scenario
 	}
 	for _, s := range scenarios {
 		all = append(all, model.Selection{Scenario: s, Set: c.Set, Fix: c.Fix})

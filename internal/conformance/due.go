@@ -31,9 +31,9 @@ func newFairness(conditions []machine.Condition) *fairness {
 	return d
 }
 
-// Due returns the internal steps of which fairness demands one, even if the test does nothing more. There are none if
-// the system may stay forever in the states that fit the last reading. Otherwise Due returns the steps from the first
-// of these states.
+// Due returns the internal steps (those without the test) that are due: fairness forces the system to take one. The
+// starting point is the states that fit the last reading, the test's last look at the system's state. If the system may
+// stay in these states forever, Due returns no steps. Otherwise it returns the steps that are due in the first of them.
 //
 // If gone is true, the system must leave these states for good. If it is false, the system may return to them, so a
 // later reading may look the same.
@@ -49,7 +49,8 @@ func (f *Follower) Due() (steps []machine.Label, gone bool) {
 	if mayStay := slices.Contains(g.recurrent(fitting), true); mayStay {
 		return nil, false
 	}
-	// The system must leave. In each state it owes the fairness conditions that only internal steps can satisfy there.
+	// The system must leave. A step is due if it satisfies an owed fairness condition: one that no step of the test can
+	// satisfy in this state.
 	const first = 0
 	owed := func(condition int) bool { return slices.Contains(g.owes[first], condition) }
 	for _, s := range g.steps[first] {
@@ -87,13 +88,13 @@ type step struct {
 // graph returns the states that the system may be in, with the internal steps between them: those that the system takes
 // on its own, without the test.
 //
-// For each state, the graph also has the fairness conditions that the system owes there: an internal step can satisfy
-// them, and no step of the test can.
+// The graph also lists the fairness conditions that the system owes in each state. It owes a condition if only an
+// internal step can satisfy it there, so that the test may wait for that step.
 func (f *Follower) graph() *graph {
 	n := f.current.Len()
 	g := &graph{fairness: f.fairness, steps: make([][]step, n), owes: make([][]int, n)}
-	// An action on a collection, such as one that receives a message, may have a fairness condition for each element.
-	// So first collect the moves (an action with its arguments) on all elements that occur, and add the steps later.
+	// An action may have a fairness condition for each element of a collection, such as each message that it receives.
+	// addSteps needs all conditions, so first collect every move (an action with its arguments) on such an element.
 	steps, elementMoves := make([]*machine.Batch, n), map[machine.Move]bool{}
 	for i := range n {
 		steps[i] = f.m.NewBatch(4)                     // only the initial capacity

@@ -20,11 +20,13 @@ const (
 // Explain returns the reasons why Step has returned false for an event, and hints that help to decide whether the
 // system or the spec is wrong. The hints refer to the event by the given name.
 //
-// It also returns the behaviour of the spec that comes closest to the system. That behaviour ends before the event,
-// unless the spec allows the step and the event has a reading, an observation of the system's state. Then it includes
-// the step, and ends in the successor that differs least from the reading.
+// closest is the behaviour of the spec that comes closest to the system. If the spec allows the step but not the state
+// that was observed after it (e.Reading), closest ends in the successor that differs least from that state. Otherwise
+// it ends before the event.
 func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, reasons, hints []string) {
-	closest, next := f.Behaviour(), f.after(e.Steps)
+	closest = f.Behaviour()
+	// next has the states in which the spec can be after the step.
+	next := f.after(e.Steps)
 	if next.Len() == 0 { // the step is not possible in any state
 		reasons = f.blocked(f.State(0), e) // the first state serves as an example
 	}

@@ -123,7 +123,8 @@ func (f *Follower) Has(state []byte) bool {
 // if too many states are possible.
 func (f *Follower) Step(e Event) (ok bool, err error) {
 	next := f.after(e.Steps)
-	if next.err == nil && e.Reading != nil {
+	observed := e.Reading != nil // the event has a reading of the system's state after the step
+	if next.err == nil && observed {
 		next = f.filter(next, func(i int) bool { return e.Fits(next.State(i)) })
 	}
 	if next.err != nil || next.Len() == 0 {
@@ -145,27 +146,29 @@ func (f *Follower) Certain(step machine.Instance) bool {
 	return f.current.err == nil // after an error, some possible states are missing
 }
 
-// after returns the states that are possible after the system has taken one of the given steps, and any internal
-// steps after it. With nil, they are the current states.
+// after returns the states that the spec may be in after the system has taken one of the given steps. They include
+// the states after further internal steps, which the system takes unobserved. If steps is nil, it returns the current
+// states.
 func (f *Follower) after(steps []machine.Instance) *layer {
 	if steps == nil || f.current.err != nil {
 		return f.current
 	}
 	states := f.m.NewTree()
 	for i := range f.current.Len() {
-		if err := layerError(states, f.take(f.State(i), steps, f.scratch)); err != nil {
-			// Return the states found so far. All were entered from the current layer, and none by an internal step.
+		fault := f.take(f.State(i), steps, f.scratch) // puts the successors of state i into f.scratch
+		if err := layerError(states, fault); err != nil {
+			// The spec has a fault, or there are too many states. Return those found so far, without internal steps.
 			return &layer{Tree: states, before: f.current, entered: states.Len(), err: err}
 		}
-		for n, by := range f.scratch.Labels { // take has put the successors of state i into f.scratch
-			states.Add(f.scratch.State(n), by, i)
+		for n, label := range f.scratch.Labels {
+			states.Add(f.scratch.State(n), label, i)
 		}
 	}
-	return f.enter(f.current, states)
+	return f.enter(f.current, states) // adds the states after internal steps
 }
 
-// filter returns a new layer after l. It has the states of l that keep accepts by their index, and those that
-// internal steps lead to from there.
+// filter narrows down a layer, a set of states in which the spec may be. It returns a new layer that follows l, with
+// each state i of l for which keep(i) is true.
 func (f *Follower) filter(l *layer, keep func(i int) bool) *layer {
 	states := f.m.NewTree()
 	for i := range l.Len() {
@@ -173,18 +176,19 @@ func (f *Follower) filter(l *layer, keep func(i int) bool) *layer {
 			states.Add(l.State(i), stay, i) // its parent is state i of l; the label stay marks a copy, not a step
 		}
 	}
-	return f.enter(l, states)
+	return f.enter(l, states) // also adds the states that internal steps lead to
 }
 
-// enter returns the layer that follows before and begins with the given states. It adds the states that internal
-// steps lead to.
+// enter returns the layer that follows before. A layer is the set of states in which the spec may be at one point of
+// an execution. The new one has the given states, and all that internal (unobserved) steps lead to from there.
 func (f *Follower) enter(before *layer, states *machine.Tree) *layer {
 	l := &layer{Tree: states, before: before, entered: states.Len()}
 	if len(f.internalActions) == 0 {
 		return l
 	}
-	for v := range f.internalWorker.Search(states) { // the search adds to states
-		l.err = layerError(states, v.Fault)
+	// The search visits each state, and adds its successors by internal steps to states, and so to the layer.
+	for visit := range f.internalWorker.Search(states) {
+		l.err = layerError(states, visit.Fault) // a fault of the spec, or too many states
 		if l.err != nil {
 			break
 		}
@@ -203,7 +207,7 @@ func layerError(states *machine.Tree, fault *machine.Fault) error {
 	return nil
 }
 
-// take replaces the contents of out by the successors of a state by some steps.
+// take empties out, and fills it with the successors that the given steps have in a state. It skips disabled steps.
 func (f *Follower) take(state []byte, steps []machine.Instance, out *machine.Batch) *machine.Fault {
 	out.Truncate(0)
 	for _, s := range steps {
@@ -213,7 +217,7 @@ func (f *Follower) take(state []byte, steps []machine.Instance, out *machine.Bat
 				return fault
 			}
 			if blocked == nil {
-				out.Next(next, l)
+				out.Next(next, l) // appends a copy of next, with the label l
 			}
 		}
 	}

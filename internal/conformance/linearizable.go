@@ -36,7 +36,11 @@ func (f *Follower) Linearizable(calls []Call, fits func(state []byte) bool) bool
 	return f.searchOrder(calls, fits).found
 }
 
-// searchOrder searches for an order of the calls, as described at Linearizable, and returns the finished search.
+// searchOrder searches for an order in which the spec can take the steps of concurrent calls, and returns the finished
+// search. Unless fits is nil, it must accept the state at the end.
+//
+// Each call comes from a log. Within a log, a call that ends before another one begins must take its step first. The
+// calls of different logs can have any order.
 func (f *Follower) searchOrder(calls []Call, fits func(state []byte) bool) *order {
 	o := &order{Follower: f, calls: calls, fits: fits, seen: map[string]bool{}}
 	// Group the calls by log.
@@ -52,7 +56,8 @@ func (f *Follower) searchOrder(calls []Call, fits func(state []byte) bool) *orde
 		slices.SortStableFunc(o.logs[log], func(i, j int) int { return cmp.Compare(calls[i].Begin, calls[j].Begin) })
 		o.begin(&start, log) // makes the first calls of the log candidates for the next step
 	}
-	// Start from each state that fits the last observation. The search takes internal steps itself.
+	// The first f.Fitting() states of f fit the last observation. The others follow from them by internal steps, which
+	// the search takes itself.
 	for i := range f.Fitting() {
 		start.state = f.State(i)
 		o.search(start)
@@ -84,8 +89,9 @@ type moment struct {
 
 const noCall = -1
 
-// begin makes further calls of a log pending in m: those that begin before any pending call of that log ends, so
-// that they may take the next step. It keeps m.pending sorted by end.
+// begin adds to m.pending the next calls of a log that may take effect now. m is a state of the search for an order of
+// the calls, and m.pending has the calls that may come next in that order. A call cannot come next if it began after
+// a pending call of the same log had ended. Calls of different logs can have any order.
 func (o *order) begin(m *moment, log int) {
 	for _, next := range o.logs[log][m.begun[log]:] {
 		precedes := func(i int) bool { return o.calls[i].Log == log && o.calls[i].End < o.calls[next].Begin }
@@ -95,6 +101,7 @@ func (o *order) begin(m *moment, log int) {
 		m.pending = append(m.pending, next)
 		m.begun[log]++
 	}
+	// Keep m.pending sorted by the ends of the calls.
 	slices.SortFunc(m.pending, func(i, j int) int { return cmp.Or(cmp.Compare(o.calls[i].End, o.calls[j].End), i-j) })
 }
 
@@ -112,8 +119,8 @@ func (o *order) search(m moment) {
 	next := o.m.NewBatch(1) // a buffer for successors, which grows as needed
 	if m.unchecked == noCall {
 		// Calls that never return come last in pending, and need not take their step.
-		ended := len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
-		o.found = ended && (o.fits == nil || o.fits(m.state))
+		allExplained := len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
+		o.found = allExplained && (o.fits == nil || o.fits(m.state)) // fits is an optional test of the final state
 		if o.found {
 			return
 		}
@@ -124,6 +131,7 @@ func (o *order) search(m moment) {
 		}
 		o.tryPending(m, next)
 	}
+	// Try the internal steps: those that the system takes without a call.
 	_, fault := o.internalWorker.Successors(m.state, next)
 	o.searchAll(m, next, fault)
 }
@@ -137,15 +145,15 @@ func (o *order) tryPending(m moment, next *machine.Batch) {
 			continue // its step is not enabled
 		}
 		others := slices.Concat(m.pending[:i], m.pending[i+1:])
-		after := moment{begun: slices.Clone(m.begun), pending: others, taken: m.taken + 1, unchecked: call}
+		after := moment{begun: slices.Clone(m.begun), pending: others, taken: m.taken + 1}
+		after.unchecked = call             // the new state must still be compared with what the call has observed
 		o.begin(&after, o.calls[call].Log) // later calls from the same log may now become pending
-		// The call may have observed the state after its step. The search on each successor checks that first.
-		o.searchAll(after, next, fault)
+		o.searchAll(after, next, fault)    // a fault of the spec ends the search there
 	}
 }
 
-// searchAll continues the search from the moment m with each of the successor states in place of m.state. If computing
-// them has failed with a fault of the spec, it records that in o.err, which ends the search.
+// searchAll continues the search for an order of the calls from each of the given states. The moment m has the progress
+// of the calls. fault is the fault of the spec, if any, from computing the states; recording it ends the search.
 func (o *order) searchAll(m moment, states *machine.Batch, fault *machine.Fault) {
 	if fault != nil && !o.found && o.err == nil { // otherwise the search has its result already
 		o.err = fault

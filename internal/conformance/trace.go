@@ -87,7 +87,8 @@ func (r *reader) follow(f Follower) (int, error) {
 		if !ok {
 			return i, f.reject(e)
 		}
-		// The follower links the states that are possible now to those before the event. Free the earlier ones.
+		// f.current, the states that are possible now, links to those before the event. Cut the link, so that the
+		// memory does not grow with the trace.
 		f.current.before = nil
 	}
 	return len(r.entries), nil
@@ -179,13 +180,17 @@ func (r *reader) read(log int, trace io.Reader) error {
 	return lines.Err()
 }
 
-// withBeginning adds the action and arguments in the line that began a call to the event that ends it.
-func withBeginning(end record.Event, beginning string) record.Event {
-	begin, _ := decode([]byte(beginning)) // it was decoded before
+// withBeginning returns the event that ends a call, completed from the JSON line that began it. A trace has these two
+// lines for a call, and the second need not repeat the action and the arguments of the first.
+func withBeginning(end record.Event, beginLine string) record.Event {
+	begin, _ := decode([]byte(beginLine)) // no error: it was decoded before
+	if end.Action == "" {
+		end.Action = begin.Action
+	}
 	args := record.Values{}
 	maps.Copy(args, end.Args)
-	maps.Copy(args, begin.Args)
-	end.Action, end.Args = cmp.Or(end.Action, begin.Action), args
+	maps.Copy(args, begin.Args) // if both lines have an argument, the value at the start of the call counts
+	end.Args = args
 	return end
 }
 
@@ -267,7 +272,8 @@ func spelling(p machine.Domain, text string) string {
 		return text
 	}
 	for n := range p.Typed.Len() {
-		if prints(p.Typed.Index(n).Interface(), text) {
+		value := p.Typed.Index(n).Interface() // the Go value whose text in traces is p.Values[n]
+		if prints(value, text) {
 			return p.Values[n]
 		}
 	}

@@ -127,8 +127,8 @@ func (x *actors) ofStep(s, t []byte, l machine.Label) string {
 // in t than in s.
 func (x *actors) takesMessage(s, t []byte) bool {
 	return slices.ContainsFunc(x.m.Fields, func(f machine.StateField) bool {
-		// This leaves Bag and Seq, since Elements is nil for a field that is no collection.
-		return f.Collection() != machine.Set && len(f.Elements(t)) < len(f.Elements(s))
+		kind := f.Collection()
+		return (kind == machine.Bag || kind == machine.Seq) && len(f.Elements(t)) < len(f.Elements(s))
 	})
 }
 
@@ -140,11 +140,11 @@ func (x *actors) kindOf(l machine.Label) string {
 		return ""
 	}
 	first := &a.Params[0]
-	values := first.Typed // a slice of the parameter's type
-	if !values.IsValid() {
+	if !first.Typed.IsValid() { // the parameter has its values only as text, so its type is unknown
 		return ""
 	}
-	return cmp.Or(x.byName[first.Name], x.byType[values.Type().Elem()])
+	paramType := first.Typed.Type().Elem() // Typed is the slice of its values
+	return cmp.Or(x.byName[first.Name], x.byType[paramType])
 }
 
 // receiver returns the actor that a message names as its destination, or "".

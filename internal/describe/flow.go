@@ -30,11 +30,11 @@ var (
 
 // transit is an element of a collection in transit, from the step that adds it to the one that removes it.
 type transit struct {
-	id      string
-	field   int
-	element any
-	added   int      // the number of the step, from 1, or initialState
-	takers  []string // the actors that have had it as an argument
+	id        string
+	field     int
+	element   any
+	added     int      // the number of the step, from 1, or initialState
+	handledBy []string // the actors that have had it as an argument
 }
 
 // initialState is transit.added for an element that no step has added.
@@ -46,7 +46,7 @@ type flows struct {
 	w               *machine.Worker
 	chart           []result.Flow // by state: chart[i+1] is for the step Labels[i], and chart[0] is empty
 	live            []*transit    // the elements that the collections hold now, oldest first
-	chosen          any           // the element that is the argument of the current step, or nil
+	argument        any           // the element that is the argument of the current step, or nil
 	elements        int           // made so far
 	guardsEvaluated int           // limited by maxFlowGuards
 }
@@ -59,7 +59,9 @@ type flows struct {
 // states that may be unreachable. A guard might loop forever in such a state, and then Flows does not return.
 func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
 	m := w.Machine
-	if m.Spec.Draw != nil || b.Steps() > maxFlowSteps || b.Steps()*len(m.Fields) > maxTraceFields {
+	tooLong := b.Steps() > maxFlowSteps                  // to read
+	tooLarge := b.Steps()*len(m.Fields) > maxTraceFields // for a trace to keep all fields
+	if m.Spec.Draw != nil || tooLong || tooLarge {
 		return nil
 	}
 	x := &flows{actors: newActors(m), w: w, chart: make([]result.Flow, len(b.States))}
@@ -90,7 +92,7 @@ func Flows(w *machine.Worker, b *machine.Behaviour) []result.Flow {
 //
 // The entry x.chart[i+1] belongs to step i, since entry 0 is for the initial state.
 func (x *flows) nameOthers(b *machine.Behaviour) {
-	const mostLanes = 6
+	const mostLanes = 6  // with more actions than this, the steps share one lane after all
 	var actions []string // those that have a step without an actor
 	for i, l := range b.Labels {
 		if name := x.m.Actions[x.m.ActionOf(l)].Name; x.chart[i+1].Actor == "" && !slices.Contains(actions, name) {
@@ -112,7 +114,8 @@ func (x *flows) nameOthers(b *machine.Behaviour) {
 	}
 }
 
-// add notes that a step has added an element to a collection.
+// add notes that a step has added an element to the collection in a field. It returns the transit, the record that
+// follows the element until a step removes it.
 func (x *flows) add(field int, element any, step int) *transit {
 	x.elements++
 	t := &transit{id: fmt.Sprint("#", x.elements), field: field, element: element, added: step}
@@ -137,33 +140,32 @@ func (x *flows) find(field int, element any) *transit {
 // A message is an element of a Set, Bag or Seq of the state. The step receives those that it removes or reads, and
 // sends those that it adds.
 func (x *flows) step(step int, s, t []byte, l machine.Label) {
-	// The chosen element is the message that the step has as its argument, or nil.
-	x.chosen = x.m.Move(s, l).Element
+	x.argument = x.m.Move(s, l).Element // the message m of a step such as Receive(m), or nil
 	name := x.m.Instance(s, l).String()
 	removed, added := x.changes(s, t)
 
 	// The step reads the elements that enable it, and its argument if it leaves that in place.
 	read := x.needed(s, l)
-	removesChosen := slices.ContainsFunc(removed, func(p *transit) bool { return p.element == x.chosen })
-	if !removesChosen {
-		read = appendNew(read, x.find(anyField, x.chosen))
+	removesArgument := slices.ContainsFunc(removed, func(p *transit) bool { return p.element == x.argument })
+	if !removesArgument {
+		read = appendNew(read, x.find(anyField, x.argument))
 	}
 
-	// A step that only removes messages has lost them if its name says so, or if it changes nothing else and its
-	// name does not suggest receiving.
+	// Guess whether the step loses the messages that it removes. Its name may suggest that. Otherwise it must change
+	// nothing else, and its name must not suggest receiving.
 	lost := false
 	if len(removed) > 0 && added == nil {
 		lost = losing.MatchString(name) || x.onlyRemoves(removed, s, t) && !receiving.MatchString(name)
 	}
-	// A step that only adds a message that is already there duplicates it if it acts on that message, or if its
-	// name says so.
+	// Guess whether the step duplicates a message. It must only add a copy of one that is in transit. In addition, the
+	// original must be its argument, or its name must suggest duplicating.
 	duplicates := false
 	if removed == nil && len(added) == 1 {
 		original := x.find(added[0].field, added[0].element)
-		duplicates = original != nil && (original.element == x.chosen || duplicating.MatchString(name))
+		duplicates = original != nil && (original.element == x.argument || duplicating.MatchString(name))
 		if duplicates {
 			read = appendNew(read, original)
-			x.chosen = nil // making a copy is not receiving
+			x.argument = nil // making a copy is not receiving
 		}
 	}
 	// Losing and duplicating are steps of the network, unless an argument of the step names an actor.
@@ -253,19 +255,19 @@ func (x *flows) receive(step int, t *transit, lost bool) {
 	}
 	// An action such as Receive(m) has the message that it handles as its argument. A message may stay in transit
 	// after that. If the same actor handles it again, the chart shows a duplicate.
-	isArgument := t.element == x.chosen
-	handledBefore := isArgument && slices.Contains(t.takers, flow.Actor)
+	isArgument := t.element == x.argument
+	handledBefore := isArgument && slices.Contains(t.handledBy, flow.Actor)
 	// The elements of a set do not count as duplicates, and the network only loses and copies messages.
 	duplicate := handledBefore && !lost && !inSet && flow.Actor != networkLane
 	flow.Messages = append(flow.Messages, machine.Message{ID: t.id, Lost: lost, Copy: duplicate})
 	if isArgument {
-		t.takers = append(t.takers, flow.Actor)
+		t.handledBy = append(t.handledBy, flow.Actor)
 	}
 }
 
-// needed returns elements of sets and bags without which the step l would be disabled. It removes one element after
-// the other from a copy of the state, and keeps those that the guard needs. So it also finds a quorum among more
-// messages.
+// needed returns the elements of sets and bags, typically messages, that the guard of the step l needs. It removes one
+// element after the other from a copy of the state, and puts an element back if the step becomes disabled. So if the
+// guard needs any two of three votes, needed returns two of them.
 func (x *flows) needed(state []byte, l machine.Label) (needed []*transit) {
 	move, rest := x.m.Move(state, l), slices.Clone(state)
 	// The list x.live has the elements that the collections hold now. The newest are removed first.
@@ -276,7 +278,7 @@ func (x *flows) needed(state []byte, l machine.Label) (needed []*transit) {
 		}
 		unsent := t.added == initialState        // no step has sent it
 		isArgument := t.element == move.Element  // the caller handles the argument of the step
-		ordered := f.Collection() == machine.Seq // in a sequence, the order matters too
+		ordered := f.Collection() == machine.Seq // only sets and bags are tried
 		if unsent || isArgument || ordered {
 			continue
 		}

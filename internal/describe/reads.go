@@ -27,8 +27,8 @@ func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []strin
 		return nil
 	}
 	sample := sampleSteps(w, b)
-	// A trial evaluates the property once. The fields share maxReadTrials equally, but each gets a minimum. If
-	// that is too many in total, the loop leaves out the last fields.
+	// A trial evaluates the property on one changed state. The fields share a budget of maxReadTrials equally. If a
+	// share would be below minTrialsPerField, only the first fields are tested.
 	const minTrialsPerField = 64
 	trialsPerField := max(minTrialsPerField, maxReadTrials/max(1, len(m.Fields)))
 	testedFields := min(len(m.Fields), maxReadTrials/trialsPerField)
@@ -40,9 +40,9 @@ func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []strin
 	}
 	// A refinement also depends on all fields of its abstract state.
 	if p := &m.Properties[property]; p.Refines != nil {
-		// With nil, fieldsOf returns only abstract fields. Their Of is the name of their refinement.
-		for _, f := range fieldsOf(m, nil, b.States[b.Steps()]) {
-			if f.Of == p.Name {
+		abstract := fieldsOf(m, nil, b.States[b.Steps()]) // nil selects none of the spec's own fields
+		for _, f := range abstract {
+			if f.Of == p.Name { // it belongs to this refinement
 				names = append(names, f.Name)
 			}
 		}
@@ -76,8 +76,9 @@ func sampleSteps(w *machine.Worker, b *machine.Behaviour) (steps []transition) {
 	return steps
 }
 
-// dependsOn reports whether another value of a field changes a predicate of a property in some state of a sample.
-// It gives up after the given number of trials, or readsTime after started.
+// dependsOn reports whether a property reads a field. It finds out by trials: each changes the field in the target
+// state of a sample step, and tests whether a predicate of the property then has another value. It gives up and returns
+// false when the given number of trials is used up, or when readsTime has passed since started.
 func dependsOn(w *machine.Worker, property, field int, sample []transition, trials int, started time.Time) bool {
 	const mostValues = 8
 	var values []string // the bytes of different values that the field has in the sample
@@ -105,15 +106,15 @@ func dependsOn(w *machine.Worker, property, field int, sample []transition, tria
 	return false
 }
 
-// neighbours returns the bytes of the values next to that of a boolean or of an integer of one byte. It returns nil
-// for other types.
+// neighbours returns the values that are next to a value of type t, each as a string of its bytes. For a boolean that
+// is its negation, and for an integer of one byte the value minus 1 and plus 1. It returns nil for other types.
 func neighbours(t reflect.Type, value []byte) []string {
 	switch {
 	case t.Kind() == reflect.Bool:
 		return []string{string([]byte{1 - value[0]})}
 	case !machine.IsInteger(t) || len(value) != 1:
 		return nil
-	case value[0] == 0: // do not wrap around to 255
+	case value[0] == 0: // 0 minus 1 would wrap around to 255, which is not next to 0
 		return []string{"\x01"}
 	}
 	return []string{string([]byte{value[0] - 1}), string([]byte{value[0] + 1})}

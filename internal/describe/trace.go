@@ -18,8 +18,8 @@ const maxTraceFields = 1 << 21
 // Trace converts a behaviour into a trace, in which each step has the fields of its state as text. The fields include
 // those of the abstract states of refinements.
 //
-// All steps together have room for maxTraceFields of the spec's fields. If there are more, the trace keeps the fields
-// that change closest to the end of the behaviour.
+// To limit the size of the trace, the number of states times the number of the spec's fields in each is at most
+// maxTraceFields. If not all fields fit, the trace keeps those that change closest to the end of the behaviour.
 func Trace(m *machine.Machine, b *machine.Behaviour) *result.Trace {
 	visible := lastChanged(m, b, maxTraceFields/len(b.States))
 	t := &result.Trace{
@@ -125,8 +125,8 @@ func Sentence(m *machine.Machine, s, t []byte, by machine.Label) string {
 	return d.Text
 }
 
-// Lasts returns why nothing ends the violation of a property in a state. It returns "" if the spec
-// does not explain that, or panics.
+// Lasts returns the spec's explanation of why the violation of a property lasts in a state: why no step ends it. It
+// returns "" if the property has no function for that, or if the function panics.
 func Lasts(m *machine.Machine, property int, state []byte) string {
 	p := &m.Properties[property]
 	if p.Lasts == nil {

@@ -23,8 +23,8 @@ const (
 // {0} would do". Each result is a different way to make it true. For a refinement, Why describes the
 // nearest abstract step. It returns nil for other properties.
 //
-// The reads of a Go function cannot be observed, so Why tries the earlier values of each field. These states may
-// be unreachable, and the spec may not return for them.
+// Why cannot see which fields an invariant reads, so it tries the earlier values of each field. The resulting states
+// may be unreachable, and the spec's code may hang in them.
 func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []string) {
 	m, p := w.Machine, &w.Machine.Properties[property]
 	// The states around the last step. They are the same if the behaviour has no step.
@@ -36,8 +36,10 @@ func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []strin
 			reasons = nearestSteps(p.Refines.Abstract, p.Refines.Map(m, before), p.Refines.Map(m, last))
 		})
 		return reasons
-	case p.Refines != nil, p.Kind != machine.Invariant && p.Kind != machine.StepInvariant:
-		return nil // a refinement that an initial state violates, or no invariant
+	case p.Refines != nil:
+		return nil // an initial state violates the refinement, so there is no step to describe
+	case p.Kind != machine.Invariant && p.Kind != machine.StepInvariant:
+		return nil
 	}
 	trials := 0
 	holds := func(state []byte) bool {

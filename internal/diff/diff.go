@@ -45,7 +45,8 @@ func Texts(changes []Change) []string {
 	return texts
 }
 
-// Fields returns a Change for each field of after. Before may be nil: then all are Unchanged.
+// Fields compares the fields of two states, and returns a Change for each field of after. A field with the same value
+// in both gets the kind Unchanged, which is the zero Kind. So do all fields if before is nil.
 func Fields(before, after []result.Field) []Change {
 	changes := make([]Change, len(after))
 	for i, f := range after {

@@ -33,8 +33,8 @@ func Flag(name string, values ...string) string {
 	return " --" + name + " " + plain.ShellQuote(text)
 }
 
-// shortestSelection returns the selection with the fewest settings that leads to the configuration c. If c has no
-// scenario, the selection names the spec's first one. Without a scenario, mc check would search all default scenarios.
+// shortestSelection returns the selection with the fewest settings that leads to the configuration c. It always names a
+// scenario, the spec's first one if c has none, because mc check would otherwise search all default scenarios.
 func shortestSelection(e *model.Entry, c machine.Configuration) machine.Selection {
 	sel := machine.Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
 	if sel.Scenario == "" {
@@ -55,11 +55,11 @@ func shortestSelection(e *model.Entry, c machine.Configuration) machine.Selectio
 	return sel
 }
 
-// differingSettings returns the settings that must be added to sel.Set to get the configuration want: those to which
-// sel gives another value. If sel is invalid, all values count as different. It skips the settings that are in sel.Set
-// already, and fixes, which sel.Fix selects.
+// differingSettings returns the settings that must be added to sel.Set, so that sel selects the configuration want of
+// the spec e. It leaves out those that sel.Set has already, and the fixes, which belong in sel.Fix.
 func differingSettings(e *model.Entry, sel machine.Selection, want machine.Configuration) []machine.Setting {
-	var got, differing []machine.Setting
+	var differing []machine.Setting
+	var got []machine.Setting // in the same order as want.Settings; empty if sel is invalid, so that all differ
 	if m, err := e.Machine(sel); err == nil {
 		got = m.Config.Settings
 	}
@@ -74,7 +74,9 @@ func differingSettings(e *model.Entry, sel machine.Selection, want machine.Confi
 }
 
 // ShortestFixes returns a short value of --fix that switches on exactly the given fixes in a selection.
-// It may begin with one of the groups, which are "on" or "complete", and leaves out fixes that are on anyway.
+//
+// A group is a name for several fixes: "on" or "complete". If "on" stands for a and b, then the fixes a, b, c become
+// on, c. The result also leaves out the fixes that the selection switches on by itself.
 func ShortestFixes(e *model.Entry, sel machine.Selection, fixes []string, groups ...string) []string {
 	prefixes := [][]string{nil} // even without a group, the scenario may switch on fixes
 	for _, group := range groups {
@@ -93,8 +95,8 @@ func ShortestFixes(e *model.Entry, sel machine.Selection, fixes []string, groups
 			continue // the prefix abbreviates nothing, or too much
 		}
 		rest := slices.DeleteFunc(slices.Clone(fixes), func(f string) bool { return slices.Contains(implied, f) })
-		// In a tie, a group is preferred to the name of its only fix, and the first group to later ones.
 		candidate := slices.Concat(prefix, rest)
+		// The first abbreviation always replaces the full list, even if it is just as long. A later one must be shorter.
 		if !abbreviated || len(candidate) < len(best) {
 			best, abbreviated = candidate, true
 		}

@@ -21,6 +21,8 @@ type Path struct {
 	Property string   `json:"property"` // of which it is a counterexample or witness, or ""
 }
 
+// newPath converts a behaviour into a path, which has no states: only the index of the initial state, and the names of
+// the steps. property names the property for which b is a counterexample or witness, or is "".
 func newPath(m *machine.Machine, b *machine.Behaviour, property string) *Path {
 	p := &Path{Loop: b.Loop, Property: property}
 	p.Initial = slices.IndexFunc(m.Init, func(s []byte) bool { return slices.Equal(s, b.States[0]) })

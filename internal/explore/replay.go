@@ -111,8 +111,8 @@ func (r *Request) replay(e *model.Entry, m *machine.Machine) (*Replay, error) {
 	return rep, nil
 }
 
-// confirms reports whether b violates a property or reaches a witness. If anyPrefix is set, it may do so
-// before its end, as a counterexample of another configuration may.
+// confirms reports whether b violates the property, or reaches it if it is a witness. If anyPrefix is set, it is enough
+// that a prefix of b does. A counterexample that is replayed with other settings may violate the property earlier.
 func confirms(m *machine.Machine, b *machine.Behaviour, property int, anyPrefix bool) bool {
 	goal := machine.Goal{Property: property}
 	if anyPrefix {
@@ -189,23 +189,27 @@ func (rep *Replay) stop(m *machine.Machine, b *machine.Behaviour, stopped *machi
 		return
 	}
 	rep.Stopped.Why = stopped.Blocked.Reason
-	// Without the original step, its lane is unknown.
-	if stopped.Step >= len(rep.OriginalSteps) {
-		return
+	if stopped.Step < len(rep.OriginalSteps) { // otherwise the lane is unknown
+		rep.followLane(m, b, stopped.Step)
 	}
-	// Follow the lane as long as it has no choice. It may go on forever, so take at most as many steps as the original
-	// has.
-	for range rep.OriginalSteps {
-		next := onlyStepOnLane(m, lastState(b), rep.OriginalSteps[stopped.Step].Lane)
+}
+
+// followLane appends to b what a lane (a process or thread) does instead of its step in the original trace. That step
+// is blocked in m, and b has the steps before it. Step 0 stands for the initial state.
+func (rep *Replay) followLane(m *machine.Machine, b *machine.Behaviour, blockedStep int) {
+	// Follow the lane as long as it has no choice. It may go on forever, so limit the number of steps.
+	lane, maxSteps := rep.OriginalSteps[blockedStep].Lane, len(rep.OriginalSteps)
+	for range maxSteps {
+		next := onlyStepOnLane(m, lastState(b), lane)
 		if next == nil {
 			break
 		}
 		b.States, b.Labels = append(b.States, lastState(next)), append(b.Labels, next.Labels[0])
 	}
-	// Steps count from 1, so b reaches stopped.Step only if the loop has added one. That step is the first difference
-	// from the original, unless there is an earlier one.
-	if replaced := b.Steps() >= stopped.Step; replaced && rep.FirstDifference < 0 {
-		rep.FirstDifference = stopped.Step
+	// If another step has replaced the blocked one, the traces differ there.
+	replaced, differsEarlier := b.Steps() >= blockedStep, rep.FirstDifference >= 0
+	if replaced && !differsEarlier {
+		rep.FirstDifference = blockedStep
 	}
 }
 
@@ -233,10 +237,11 @@ func stepsOf(t *result.Trace) []Step {
 // fieldsOf returns the fields that Steps[i] of a trace changes, or all fields if i is 0.
 func fieldsOf(t *result.Trace, i int) []Field {
 	var fields []Field
-	for j, change := range diff.Step(t, i) {
+	for j, change := range diff.Step(t, i) { // one for each field, even if it is unchanged
 		f := Field{Name: change.Name, Value: plain.NonEmpty(t.Steps[i].Fields[j].Value)}
 		if change.Kind != diff.Unchanged {
-			f.Change, f.Elementwise = change.Text(), change.Kind == diff.Elementwise
+			f.Change = change.Text()
+			f.Elementwise = change.Kind == diff.Elementwise // the text describes single elements of a collection
 		}
 		if i == 0 || f.Change != "" {
 			fields = append(fields, f)

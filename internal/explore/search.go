@@ -46,13 +46,17 @@ type PropertyResult struct {
 // name and the verdict.
 func meaning(p *machine.Property, v result.Verdict) string {
 	r := result.New(p, v)
-	switch {
-	case v == result.Holds:
-		return cmp.Or(r.Meaning, p.Name+" holds")
-	case r.Expected: // the description states what should be true, which is the opposite of the verdict
-		return p.Name + " is " + string(v) + "; expected: " + r.Meaning
+	verdict := p.Name + " is " + string(v)
+	if v == result.Holds {
+		verdict = p.Name + " holds"
 	}
-	return cmp.Or(r.Meaning, p.Name+" is "+string(v))
+	switch {
+	case r.Meaning == "":
+		return verdict
+	case r.Expected: // the author describes only what should be true, and the search has found the opposite
+		return verdict + "; expected: " + r.Meaning
+	}
+	return r.Meaning
 }
 
 // The limits of a search. Readers of the page cannot change them; tests do.
@@ -70,14 +74,15 @@ func searchOptions(progress func(uint64)) checker.Options {
 	}
 }
 
-// search returns a run with a result for each requested property, also if the search has skipped it.
+// search checks m, and returns a run with a result for every requested property. A property that the search has not
+// decided is Incomplete, and has a reason.
 func search(ctx context.Context, m *machine.Machine, o checker.Options) (*result.Run, error) {
 	found, err := checker.Check(ctx, m, o)
 	if err != nil {
 		return nil, err
 	}
 	run := result.NewRun(m, o.Properties)
-	run.Settle(found)
+	run.Settle(found) // fills in the counts and verdicts of the search
 	return run, nil
 }
 
@@ -142,7 +147,7 @@ func newCheckResult(run *result.Run) *CheckResult {
 // A known gap is a property that the fix is documented to leave violated.
 func firstPath(e *model.Entry, run *result.Run) *Path {
 	if e.Outcomes != nil {
-		const withFixes = false
+		const withFixes = false // it affects only the verdicts on the outcomes, not the list of problems
 		for _, p := range traces.Assess(e.Outcomes, []result.Run{*run}, withFixes).Problems() {
 			if p.Result.Behaviour != nil {
 				return newPath(run.Machine, p.Result.Behaviour, p.Property)

@@ -59,7 +59,8 @@ func Handler(specs []*model.Entry, host, token string) (http.Handler, error) {
 	}), nil
 }
 
-// ServeHTTP writes the progress of a search as lines with the number of states, followed by the response.
+// ServeHTTP answers a request of the page in lines of JSON. While a search runs, it reports progress in lines that
+// have just the number of states so far. The last line is the response.
 func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	request, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
 	if err != nil {

@@ -37,13 +37,13 @@ type Bugs struct {
 // Of returns the signatures of the specs, grouped by system. A signature recognizes a bug in logs. A spec may have
 // signatures for its main bug (Entry.Bug) and for others. In each group, those for main bugs come first.
 func Of(specs []*model.Entry) []*Bugs {
-	var reported, others []*Signature
+	var forMainBugs, others []*Signature
 	for _, e := range specs {
 		for _, listed := range e.Signatures {
 			s, ok := listed.(*Signature) // the list has a more general type; other elements are ignored
 			switch {
 			case ok && s.Bug == e.Bug:
-				reported = append(reported, s)
+				forMainBugs = append(forMainBugs, s)
 			case ok:
 				others = append(others, s)
 			}
@@ -51,7 +51,7 @@ func Of(specs []*model.Entry) []*Bugs {
 	}
 	var all []*Bugs
 	bySystem := map[*System]*Bugs{}
-	for _, s := range append(reported, others...) {
+	for _, s := range append(forMainBugs, others...) {
 		b := bySystem[s.System]
 		if b == nil {
 			b = &Bugs{System: s.System}
@@ -153,10 +153,11 @@ func (e *Event) Is(patterns ...*Pattern) bool { return slices.Contains(patterns,
 
 // Get returns an argument of the message, or "" if it has none with this name.
 func (e *Event) Get(name string) string {
-	if i := e.form.SubexpIndex(name); i > 0 {
-		return e.args[i]
+	group := e.form.SubexpIndex(name) // each argument is a named group of the regular expression
+	if group < 0 {
+		return ""
 	}
-	return ""
+	return e.args[group]
 }
 
 // Int returns a numeric argument of the message, or 0 if it has none with this name.

@@ -208,7 +208,7 @@ func (r *reader) add(n int, line string) {
 }
 
 // cover extends the current part to the time of a message, and records which server has written it. A part is a stretch
-// of time that a log covers without a gap; signatures use parts to tell whether a missing line proves anything.
+// of time that a log covers without a gap. The absence of a message proves something only within a part.
 func (r *reader) cover(at time.Time, text string) {
 	// If the time jumps back by more than a minute, another log has been pasted here. Threads that log concurrently
 	// cause smaller jumps.
@@ -233,6 +233,7 @@ func (r *reader) cover(at time.Time, text string) {
 // several sources, such as containers, which the prefix before the time tells apart. It returns the last message of the
 // same source, and otherwise the last message of all, which is nil at the start of a file.
 func (r *reader) continued(prefix, line string) *message {
+	// An empty prefix identifies no source.
 	if m := r.open[prefix]; m != nil && prefix != "" {
 		return m
 	}

@@ -42,7 +42,7 @@ func (b *Batch) Next(state []byte, label Label) []byte {
 	return b.State(b.Len() - 1)
 }
 
-// Append appends a state without a label.
+// Append appends a state for which the step that leads to it does not matter. Its label is 0, as a placeholder.
 func (b *Batch) Append(state []byte) {
 	if b.Len() == cap(b.Labels) {
 		b.grow()

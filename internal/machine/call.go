@@ -25,23 +25,13 @@ const (
 	CallRename                   // a renaming of symmetric members
 )
 
+const lastCallKind = CallRename
+
 // Where returns the name of the called function for Fault.Where.
 func (m *Machine) Where(c *Call) string {
 	switch c.Kind {
 	case CallStep:
-		// Without a state, Instance prints an element of a collection as its place, and does not call the spec.
-		if m.Actions[m.ActionOf(c.Label)].Element == nil {
-			return m.Instance(nil, c.Label).String()
-		}
-		// Naming an element calls the spec, and that may be the very call that does not return.
-		name := make(chan Instance, 1)
-		go func() { name <- m.Instance(c.State, c.Label) }()
-		select {
-		case in := <-name:
-			return in.String()
-		case <-time.After(time.Second):
-			return m.Instance(nil, c.Label).String()
-		}
+		return m.nameOfStep(c)
 	case CallWithin:
 		return whereWithin
 	case CallTerminal:
@@ -50,6 +40,26 @@ func (m *Machine) Where(c *Call) string {
 		return "property " + m.Properties[c.Property].Name
 	}
 	return WhereRename // the remaining kind, CallRename
+}
+
+// nameOfStep returns the action and the arguments of a call of the kind CallStep.
+//
+// An argument may be an element of a collection in the state. Finding that element calls the spec, and that may be the
+// very call that does not return. So after a second, nameOfStep settles for the element's place in the collection.
+func (m *Machine) nameOfStep(c *Call) string {
+	var noState []byte // makes Instance print the place of an element, without calling the spec
+	takesElement := m.Actions[m.ActionOf(c.Label)].Element != nil
+	if !takesElement {
+		return m.Instance(noState, c.Label).String()
+	}
+	withElement := make(chan Instance, 1)
+	go func() { withElement <- m.Instance(c.State, c.Label) }()
+	select {
+	case in := <-withElement:
+		return in.String()
+	case <-time.After(time.Second):
+		return m.Instance(noState, c.Label).String()
+	}
 }
 
 const (
@@ -102,7 +112,7 @@ func (m *Machine) callIn(record []uint64) *Call {
 		c.Label = Label(r.index)
 	case r.kind == CallProperty && int(r.index) < len(m.Properties):
 		c.Property = int(r.index)
-	case r.kind == CallStep, r.kind == CallProperty, r.kind > CallRename:
+	case r.kind == CallStep, r.kind == CallProperty, r.kind > lastCallKind:
 		return nil // the index or kind is out of range: the worker is just writing the record
 	}
 	state := make([]uint64, m.StateBytes/wordBytes)
@@ -119,7 +129,7 @@ func (m *Machine) callIn(record []uint64) *Call {
 //go:norace
 func progress(record []uint64) (number uint64, calling bool) {
 	r := (*callRecord)(unsafe.Pointer(&record[0]))
-	// turn counts the beginnings and ends of calls, so it is odd during one. While a state is expanded, only
-	// index, the label of the current step, changes. So the number combines both.
+	// turn counts the beginnings and ends of calls, so it is odd during one. The expansion of a state is a single call,
+	// in which only index (the label of the current step) advances. So the number must include index too.
 	return r.turn<<32 | uint64(r.index), r.turn%2 == 1
 }

@@ -22,8 +22,8 @@ func (c Configuration) Fixes() []string {
 	return on
 }
 
-// Fixed reports whether the real fix is on and no other. A setting that is a fix is either a part of the real fix or an
-// alternative to it. There must be at least one part, all parts must be on, and all alternatives off.
+// Fixed reports whether the spec has a real fix, all parts of it are on, and all alternatives to it are off. Each part
+// and each alternative is a setting with Fix set; a part also has Part set.
 func (c Configuration) Fixed() bool {
 	parts := 0
 	for _, s := range c.Settings {

@@ -166,13 +166,16 @@ func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *Fault {
 	return nil
 }
 
-// RecheckOften calls Recheck up to 16 times, for a spec that is only sometimes not deterministic. It returns nil if
-// the first expansion has a fault, since there is nothing to compare with then.
+// RecheckOften returns a fault if the spec is not deterministic in a state. It expands the state, and repeats that
+// several times to compare the results, since a spec may differ only now and then. It returns nil if the first
+// expansion has a fault, since there is nothing to compare with then.
 func (e *Evaluator) RecheckOften(state []byte) (fault *Fault) {
+	const repetitions = 16
+	const firstSuccessor = 0 // e.steps has the successors of no other state
 	e.steps.Truncate(0)
 	if e.Expand(state, e.steps) == nil {
-		for i := 0; i < 16 && fault == nil; i++ {
-			fault = e.Recheck(state, e.steps, 0)
+		for i := 0; i < repetitions && fault == nil; i++ {
+			fault = e.Recheck(state, e.steps, firstSuccessor)
 		}
 	}
 	return fault
@@ -202,7 +205,8 @@ func (m *Machine) Safety(properties []int) []int {
 // Agenda is a list of properties for each Scope.
 type Agenda [OnBehaviours + 1][]int
 
-// Agenda groups the properties by scope.
+// Agenda groups properties, given by their indices, by their scope: whether a search checks them in states, in steps,
+// in states without a successor, or in infinite behaviours.
 func (m *Machine) Agenda(properties []int) (a Agenda) {
 	for _, p := range properties {
 		s := m.Properties[p].Kind.Scope()
@@ -222,8 +226,11 @@ func (a *Agenda) Remove(decided func(property int) bool) {
 // violation, it does not go on just for the check for deadlocks that mc adds by default (Property.Default).
 func (a *Agenda) Open(m *Machine, foundViolation bool) bool {
 	for _, properties := range a {
-		if slices.ContainsFunc(properties, func(p int) bool { return !foundViolation || !m.Properties[p].Default }) {
-			return true
+		for _, p := range properties {
+			dropped := foundViolation && m.Properties[p].Default
+			if !dropped {
+				return true
+			}
 		}
 	}
 	return false

@@ -124,13 +124,14 @@ func (m *Machine) ConditionFor(action int, s Strength) Condition {
 	return m.conditionsOf(declaration, nil)[0]
 }
 
-// conditionsOf returns the conditions of one declaration: one in all, or one for each value of f.Per. Conditions
-// for elements of collections are only made for the given moves.
+// conditionsOf returns the conditions of one fairness declaration: a single one, or one for each value of the parameter
+// f.Per.
 //
-// A move is an instance of an action together with the element of a collection that it acts on.
+// A label identifies an instance of an action. If the action also picks an element of a collection in the state, such
+// as a message, the label and the element together are a move. Elements are not known in advance, so a condition for a
+// single element is only made for the given moves.
 func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
-	// If f.Per ranges over the elements of a collection in some action, conditions are told apart by the value of that
-	// parameter, and not by its text.
+	// Different elements may print alike, so their conditions are told apart by value and not by name.
 	byValue := slices.ContainsFunc(m.actionsOf(&f), f.byElement)
 	operator := "WF" // as TLA+ writes weak and strong fairness
 	if f.Strength == Strong {
@@ -149,7 +150,7 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 	for _, name := range f.Actions {
 		a, labels, _ := m.instancesNamed(name) // New has validated the name
 		for _, l := range labels {
-			if !f.byElement(a) { // the instance counts with any element
+			if !f.byElement(a) { // all moves with this label belong to the same condition
 				c := conditionOf(Move{Label: l})
 				c.Labels = append(c.Labels, l)
 				continue
@@ -198,7 +199,8 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 		return nil, nil, fmt.Errorf("no action %s", name)
 	}
 	a = &m.Actions[m.Action(action)]
-	// withoutElement returns an instance without the argument that depends on the state.
+	// The last argument of an action may be an element of a collection in the state, such as a message. A name cannot
+	// select that, so withoutElement leaves it out.
 	withoutElement := func(l Label) Instance {
 		in := m.InstanceOf(Move{Label: l})
 		if a.Element != nil {
@@ -207,15 +209,8 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 		return in
 	}
 	for n := range a.Instances {
-		// An instance matches if nothing is left of args after removing its arguments, in order.
-		l, rest := a.First+Label(n), args
-		for _, arg := range withoutElement(l).Args {
-			// The added separator lets the last argument match like the others, and keeps k=1 from matching k=10.
-			if after, ok := strings.CutPrefix(rest+", ", arg.Name+"="+arg.Value+", "); ok {
-				rest = strings.TrimSuffix(after, ", ")
-			}
-		}
-		if rest == "" {
+		l := a.First + Label(n)
+		if hasArguments(withoutElement(l), args) {
 			labels = append(labels, l)
 		}
 	}
@@ -223,6 +218,20 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 		err = fmt.Errorf("no instance %s; want the form %s", name, withoutElement(a.First))
 	}
 	return a, labels, err
+}
+
+// hasArguments reports whether in has all arguments of a list such as "node=1, fate=taken". The list may leave out
+// arguments, but must have the others in their order.
+func hasArguments(in Instance, list string) bool {
+	// Remove each argument of in from the front of the list, if it is there. Nothing may be left.
+	for _, arg := range in.Args {
+		text := arg.Name + "=" + arg.Value
+		if list == text {
+			return true
+		}
+		list = strings.TrimPrefix(list, text+", ")
+	}
+	return list == ""
 }
 
 // validateFairness returns an error for each problem of a declaration.

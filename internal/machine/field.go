@@ -80,7 +80,8 @@ func (m *Machine) SameChange(i int, s, t, u, v []byte) bool {
 		}
 		return counts
 	}
-	return maps.Equal(sum(t, u), sum(v, s)) // t - s = v - u, without negative counts
+	// The changes are equal if t - s = v - u. A bag has no negative counts, so test t + u = v + s instead.
+	return maps.Equal(sum(t, u), sum(v, s))
 }
 
 // Concrete returns a copy of m whose properties have no refinement mappings, so that traces show no abstract
@@ -148,7 +149,7 @@ func (m *Machine) addArrayFields(array StateField, index string) error {
 		}
 	} else if !m.nameElements(index, names) {
 		return fmt.Errorf("state field %s: index:%q must name the parameter of an action whose values are the indices; parameters: %s",
-			array.Name, index, cmp.Or(strings.Join(m.parameters(), ", "), "none"))
+			array.Name, index, cmp.Or(strings.Join(m.indexParameters(), ", "), "none"))
 	}
 	var errs []error
 	for i, name := range names {
@@ -192,9 +193,9 @@ func (m *Machine) addStructFields(outer StateField) error {
 	return errors.Join(errs...)
 }
 
-// parameters returns the names of the parameters of all actions, each once. It leaves out those that stand for
-// elements of collections.
-func (m *Machine) parameters() (names []string) {
+// indexParameters returns the names of the actions' parameters that an index tag may name, each once. It leaves out
+// those that range over a collection in the state, since they have no fixed values to serve as array indices.
+func (m *Machine) indexParameters() (names []string) {
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
 			if !a.IsElement(i) && !slices.Contains(names, p.Name) {

@@ -73,7 +73,8 @@ func (a *Action) argIndices(n int) (at ArgIndices) {
 	return at
 }
 
-// Label returns the instance whose parameters have the values with the indices at.
+// Label returns the label of the instance of a in which the i-th parameter has its at[i]-th value. The instances are
+// numbered from a.First, with the last parameter changing fastest.
 func (a *Action) Label(at ArgIndices) Label {
 	n := 0
 	for i, p := range a.Params {
@@ -85,25 +86,25 @@ func (a *Action) Label(at ArgIndices) Label {
 // IsElement reports whether the i-th parameter is an element of a collection in the state.
 func (a *Action) IsElement(i int) bool { return a.Element != nil && i == len(a.Params)-1 }
 
-// Move returns the action and the arguments that l stands for in a state.
+// Move returns the action and arguments that the label l stands for in a state.
 //
-// An action on a collection, such as one that receives a message, has a label for each place (index) in the collection.
-// Its move has the element in that place instead, since elements change places from state to state. The move has no
-// element if the place is empty or state is nil.
+// An action on the elements of a collection has one label for each place in the collection. The move has the element
+// at that place instead, so it stays the same if the element shifts. It has no element if the place is empty or state
+// is nil.
 func (m *Machine) Move(state []byte, l Label) (move Move) {
 	move.Label = l
-	action, at := m.Locate(l)
+	action, argIndices := m.Locate(l)
 	a := &m.Actions[action]
 	if a.Element == nil || state == nil {
 		return move
 	}
-	// a.Element runs code of the spec. A panic there is reported when the step is taken, so ignore it here.
+	// a.Element calls the spec, which may panic. That fault is reported when the step is taken.
 	defer func() { _ = recover() }()
-	move.Element = a.Element(m.Scratch(state), at)
+	move.Element = a.Element(m.Scratch(state), argIndices)
 	if move.Element != nil {
-		// The place is the last parameter, and consecutive places have consecutive labels. Use the label of place 0.
-		place := at[len(a.Params)-1]
-		move.Label -= Label(place)
+		// The place is the last parameter, so the labels of the places are consecutive. Use the label of place 0.
+		place := argIndices[len(a.Params)-1]
+		move.Label = l - Label(place)
 	}
 	return move
 }
@@ -166,9 +167,11 @@ func (m *Machine) InstanceOf(move Move) Instance {
 func (m *Machine) Instance(state []byte, l Label) Instance {
 	move := m.Move(state, l)
 	in := m.InstanceOf(move)
-	// Each earlier element of the collection with the same text adds a prime.
-	firstPlace := move.Label // a move on an element has the label of the first place; any other move has l
-	for other := firstPlace; other < l; other++ {
+	if move.Element == nil {
+		return in
+	}
+	// Each earlier element with the same text adds a prime. The places have consecutive labels, from move.Label on.
+	for other := move.Label; other < l; other++ {
 		if e := m.Move(state, other).Element; e != nil && Text(e) == Text(move.Element) {
 			in.Args[len(in.Args)-1].Value += "'"
 		}

@@ -169,10 +169,11 @@ func (m *Machine) Property(name string) int {
 }
 
 // Named returns the names of the properties that a name selects: the one with that name, and the members of
-// the family with that name.
+// the family with that name. A family is the properties that model.ForEach makes from one declaration.
 func (m *Machine) Named(name string) (names []string) {
 	for _, p := range m.Properties {
-		if p.Name == name || p.Family == name && name != "" {
+		inFamily := p.Family != "" && p.Family == name
+		if p.Name == name || inFamily {
 			names = append(names, p.Name)
 		}
 	}

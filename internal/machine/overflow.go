@@ -46,8 +46,9 @@ func (w *Worker) AllowOverflow(allow bool) { w.allowOverflow = allow }
 func (w *Worker) MayOverflow(state []byte) bool {
 	words := Words(state)
 	for i := range w.Machine.layout.integers {
-		n := &w.Machine.layout.integers[i]
-		if n.large(words[n.word]) != 0 {
+		group := &w.Machine.layout.integers[i]      // the integers in one word of the state
+		largeBits := group.large(words[group.word]) // has a bit for each one that is far from 0 for its type
+		if largeBits != 0 {
 			return true
 		}
 	}
@@ -91,9 +92,11 @@ func (l *layout) findIntegers(t reflect.Type) {
 		}
 		word := &l.integers[len(l.integers)-1]
 		width := t.Bits()
-		n := integer{mask: wordWith(t, offset, math.MaxUint64), offset: offset}
+		// inWord moves bits of the integer to the place that the integer has in its word.
+		inWord := func(value uint64) uint64 { return wordWith(t, offset, value) }
+		n := integer{mask: inWord(math.MaxUint64), offset: offset}
 		// A search tests the two highest bits first, to skip integers that are too small to be near an overflow.
-		twoHighestBits := wordWith(t, offset, 0b11<<(width-2))
+		twoHighestBits := inWord(0b11 << (width - 2))
 		if signed := reflect.Zero(t).CanInt(); signed {
 			n.sign = 1 << (width - 1)
 			word.signed |= twoHighestBits
@@ -133,21 +136,22 @@ func (e *experiment) load(rank uint64) {
 	e.w.probe[e.word] = otherBits | (value<<shift)&e.mask
 }
 
-// result takes the step again, on a scratch copy of the state (e.w.probe) in which the integer has the given rank. It
-// returns the rank of the integer afterwards.
+// result repeats the step with another value of the integer, and returns the integer's value after the step. Both
+// values are ranks: distances from the smallest value of the integer's type.
 func (e *experiment) result(rank uint64) uint64 {
-	e.load(rank)
-	action, at := e.w.Machine.Locate(e.by)
-	e.w.Machine.Actions[action].Apply(Pointer(e.w.probe), at)
+	e.load(rank) // sets e.w.probe to the state before the step, with the other value
+	action, args := e.w.Machine.Locate(e.by)
+	e.w.Machine.Actions[action].Apply(Pointer(e.w.probe), args)
 	return e.rank(e.w.probe[e.word])
 }
 
-// enabled reports whether the guard of the step is still true if the integer has the given rank before the step.
+// enabled reports whether the guard of the step is still true if the integer has another value before the step. rank is
+// that value minus the smallest value of the integer's type.
 func (e *experiment) enabled(rank uint64) bool {
 	e.load(rank) // writes the changed state to e.w.probe
 	action, args := e.w.Machine.Locate(e.by)
 	firstFalse := e.w.Machine.Actions[action].falseConjunct(Pointer(e.w.probe), args)
-	return firstFalse < 0
+	return firstFalse < 0 // no conjunct of the guard is false
 }
 
 // wraps reports whether the integer overflows in the step, which changes its rank from a to b. A rank is a value minus
@@ -191,27 +195,30 @@ func (e *experiment) sumWraps(a, b uint64) bool {
 	added, subtracted := (b-a)&most, (a-b)&most // modulo the size of the type
 	switch {
 	case added < subtracted && b < a: // an addition has lowered the integer
+		// If the step really adds that much, it leads from most-added to most.
 		return e.confirmsOperand(added, most-added, most)
 	case subtracted < added && b > a: // a subtraction has raised it
+		// If the step really subtracts that much, it leads from the rank subtracted to 0.
 		return e.confirmsOperand(subtracted, subtracted, 0)
 	}
 	return false
 }
 
-// confirmsOperand tests the guess that the step adds or subtracts operand, by repeating the step from another value of
-// the integer. If the guess is right, the step leads from nearEnd exactly to end, the highest or lowest value of the
-// type. Both are given as ranks: values minus the smallest value of the type.
+// confirmsOperand tests the guess that the step adds or subtracts operand. It repeats the step with the integer at
+// nearEnd, from where the guessed operation leads exactly to end, the highest or lowest value of the type. For adding
+// 10 to a uint8, these are 245 and 255. Both are given as ranks: values minus the smallest value of the type.
 func (e *experiment) confirmsOperand(operand, nearEnd, end uint64) bool {
-	if e.result(nearEnd) != end {
+	if after := e.result(nearEnd); after != end {
 		return false // the effect is no plain sum; it may be (x+1)%10, which returns to 0 before the type ends
 	}
-	// For a byte, subtracting 56 looks like adding 200, so the guess may have the wrong direction. That is unlikely for
-	// a small operand: a spec rarely adds 255.
+	// The direction may still be wrong: for a byte, adding 10 looks like subtracting 246. Specs rarely use operands like
+	// 246, so a guess with a small operand is accepted.
 	maxSmallOperand := e.most() / 8 // 31 for a byte
 	if operand <= maxSmallOperand {
 		return true
 	}
-	// With the other direction, the step would wrap from nearEnd, so the guard of a correct spec would be false there.
+	// Otherwise the guard decides. A step that seems to add 100 may subtract 156. But then its guard should be false
+	// at nearEnd, 155, from where the subtraction would wrap around.
 	return e.enabled(nearEnd)
 }
 
@@ -223,18 +230,22 @@ func (e *experiment) productWraps(a, b, factor uint64) bool {
 	if !ok {
 		return false
 	}
-	most, rankOfZero := e.most(), e.sign
+	most := e.most()          // the highest rank: 255 for a byte
 	size := float64(most) + 1 // the number of values of the type
+	rankOfZero := e.sign      // 128 for an int8, and 0 for an unsigned type
 	value := func(rank uint64) float64 { return float64(rank) - float64(rankOfZero) }
 
-	// The factor and the offset are known only modulo size. One in the upper half may stand for a negative number.
+	// The factor and the offset are known only modulo size. One in the upper half may stand for a negative number: for
+	// a byte, 254 may be -2.
 	signedFactor := float64(factor)
 	if factor > most/2 {
-		signedFactor = -float64(-factor & most)
+		magnitude := most - factor + 1
+		signedFactor = -float64(magnitude)
 	}
 	offsetMayBeNegative := offset > most/2
 
-	// An overflow loses a multiple of size. Floats are not exact, so the comparisons allow an error of size/2.
+	// Compute the result with floats, which do not wrap around. After an overflow, the real result differs from it by
+	// a multiple of size. Floats round, so the comparisons allow an error of size/2.
 	exact := signedFactor*value(a) + float64(offset)
 	lost := exact - value(b)
 	if offsetMayBeNegative && math.Abs(lost-size) < size/2 {
@@ -243,17 +254,22 @@ func (e *experiment) productWraps(a, b, factor uint64) bool {
 	return math.Abs(lost) > size/2
 }
 
-// findOffset returns the offset for which the step computes x → factor·x + offset, modulo the size of the integer's
-// type. It tests the formula at the rank a and at a few arbitrary others, and returns false if one does not fit. A rank
-// is a value minus the smallest value of its type.
+// findOffset tests the guess that the step changes the integer from x to factor·x + offset, modulo the size of its
+// type. It returns the offset, or false if the formula fails for one of a few samples.
+//
+// The samples are ranks: values minus the smallest value of the type. a is the rank before the real step.
 func (e *experiment) findOffset(a, factor uint64) (offset uint64, ok bool) {
-	most, rankOfZero := e.most(), e.sign // x&most is x modulo the size of the type
-	// apply returns the value that the step makes of the value with the given rank.
-	apply := func(rank uint64) uint64 { return (e.result(rank) - rankOfZero) & most }
-	offset = apply(rankOfZero)
-	for _, rank := range [...]uint64{a, a ^ 2, a / 2, most} {
-		x := rank - rankOfZero
-		if apply(rank) != (factor*x+offset)&most {
+	most := e.most()     // the highest rank, 255 for a byte; x&most is x modulo the size of the type
+	rankOfZero := e.sign // 128 for an int8, and 0 for an unsigned type
+	value := func(rank uint64) uint64 { return (rank - rankOfZero) & most }
+
+	// e.result repeats the step from the given rank, and returns the new rank. For x = 0, only the offset remains.
+	offset = value(e.result(rankOfZero))
+	nearA := a ^ 2                                // a+2 or a-2, and always within the type
+	samples := [...]uint64{a, nearA, a / 2, most} // apart from a, the choice is arbitrary
+	for _, rank := range samples {
+		predicted := (factor*value(rank) + offset) & most
+		if value(e.result(rank)) != predicted {
 			return 0, false
 		}
 	}
@@ -271,8 +287,8 @@ func (w *Worker) wrapped(word *integerWord, from, to []uint64, by Label) *intege
 		if large&n.mask == 0 || (a^b)&n.mask == 0 { // it is small or unchanged
 			continue
 		}
-		// The two values alone do not show an overflow, so an experiment repeats the step with another value. It
-		// works with ranks: values minus the smallest value of the type.
+		// A uint8 that changes from 255 to 0 may have overflowed, or the step may have assigned 0. To find out, an
+		// experiment repeats the step with a neighbouring value. A rank is a value minus the smallest one of its type.
 		e := experiment{integer: n, w: w, word: word.word, from: from, by: by}
 		if e.wraps(n.rank(a), n.rank(b)) {
 			return n

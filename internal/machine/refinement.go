@@ -101,9 +101,10 @@ func (r *Refinement) allowsStep(s, t unsafe.Pointer) bool {
 
 // allowsInitial reports whether s maps to an initial state of the abstract machine.
 func (r *Refinement) allowsInitial(s []byte) bool {
+	// Borrow a buffer for an abstract state from a pool, to avoid an allocation.
 	v := r.views.Get().(*view)
 	defer r.views.Put(v)
-	mapped := v.from // the view only lends its buffer
+	mapped := v.from
 	r.mapTo(unsafe.Pointer(unsafe.SliceData(s)), mapped)
 	return slices.ContainsFunc(r.Abstract.Init, func(a []byte) bool { return string(a) == string(mapped) })
 }

@@ -8,8 +8,8 @@ import (
 // Search is a breadth-first search from the states that t has at first. It adds the successors of each state to t,
 // and then yields the state. It goes on after a fault of the spec.
 //
-// Search is for small searches. It has no limits, and a call of the spec may not return. Package checker is for the
-// others.
+// Search is only for small state spaces: it has no limits, and hangs if a function of the spec hangs. Use package
+// checker for larger ones.
 func (w *Worker) Search(t *Tree) iter.Seq[*Visit] {
 	return func(yield func(*Visit) bool) {
 		const initialRoom = 4 // for successors; the batch grows as needed
@@ -71,7 +71,8 @@ const noParent = -1
 
 // NewTree returns a tree with the given states as its roots.
 func (m *Machine) NewTree(roots ...[]byte) *Tree {
-	t := &Tree{states: *m.NewBatch(1)}
+	const initialCapacity = 1 // the batch grows as needed
+	t := &Tree{states: *m.NewBatch(initialCapacity)}
 	for _, s := range roots {
 		t.Add(s, 0, noParent) // the label of a root is not used
 	}
@@ -93,7 +94,7 @@ func (t *Tree) Index(state []byte) (int, bool) {
 	if has {
 		return i, true
 	}
-	// The first state is not in the map.
+	// State 0 is not in the map, so that the many trees with only one state need no map.
 	return 0, t.Len() > 0 && string(t.State(0)) == string(state)
 }
 

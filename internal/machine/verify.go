@@ -150,8 +150,10 @@ func (m *Machine) ConditionsOn(loop []LoopState) []Condition {
 // Loop returns the states that the lasso visits forever. If it stays in one state, no
 // instance is taken there.
 func (e *Evaluator) Loop(b *Behaviour) (loop []LoopState, _ *Fault) {
-	// The last state repeats the one at b.Loop, so it is left out unless it is the whole loop.
-	end := max(b.Loop+1, b.Steps())
+	end := b.Steps()   // leaves out the last state, which repeats the one at b.Loop
+	if end <= b.Loop { // the lasso stays in its last state
+		end = b.Loop + 1
+	}
 	for i := b.Loop; i < end; i++ {
 		steps, fault := e.Steps(b.States[i])
 		if fault != nil {

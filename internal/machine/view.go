@@ -108,7 +108,8 @@ func (p *Property) AppliesTo(action string) bool { return namesAction(p.Of, acti
 // about (p.Of), if one of them leads to the same state. Several actions may lead there, and a search records only the
 // first.
 func (p *Property) RelabelLastStep(b *Behaviour) {
-	defer func() { _ = recover() }() // only a spec that is not deterministic fails here
+	// labelOf runs the actions again, which can panic only if the spec is not deterministic. Then b keeps its label.
+	defer func() { _ = recover() }()
 	n := b.Steps()
 	from, to := Pointer(Words(b.States[n-1])), Pointer(Words(b.States[n]))
 	if l := p.labelOf(from, to); l != noLabel {

@@ -52,7 +52,8 @@ type activeAction struct {
 func (m *Machine) NewWorker() *Worker {
 	words := m.StateBytes / wordBytes
 	w := &Worker{Machine: m, step: make([]uint64, words), probe: make([]uint64, words), record: make([]uint64, m.recordSize())}
-	// The record is laid out as a callRecord, the state from, and the state next.
+	// The record shows which function of the spec the worker is calling, in case it panics or hangs. It consists of a
+	// callRecord and the function's arguments: the states from and next.
 	w.from = w.record[recordWords:][:words:words]
 	w.next = w.record[recordWords+words:][:words:words]
 	w.call = (*callRecord)(Pointer(w.record))
@@ -102,7 +103,7 @@ func (w *Worker) Expand(state []byte, out *Batch) *Fault {
 // checks that they did not write to state, clears the padding of the successors, and looks for overflow.
 func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	defer w.recoverFault(&fault)
-	first := out.Len()
+	first := out.Len() // the index in out of the first successor
 	x := &w.expansion
 	// Record that code of the spec runs, so that a panic or a hang can be attributed. The actions set the label.
 	w.call.begin(CallStep, 0)
@@ -128,14 +129,17 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	if w.allowOverflow {
 		return nil
 	}
-	// A step can overflow only if it changes a word with a large integer, one far from 0 for its type. Other steps skip
-	// the slow test of wrapFault. Each n describes the integers in one word of the state.
+	// Look for overflow, one word of the state at a time. An integer can overflow only if it is large (far from 0 for
+	// its type) before or after the step, so other steps skip the slow test of wrapFault.
 	for i := range w.Machine.layout.integers {
-		n := &w.Machine.layout.integers[i]
-		from := words[n.word]
+		integers := &w.Machine.layout.integers[i] // those in one word
+		from := words[integers.word]
 		for j := first; j < out.Len(); j++ {
-			to := out.words[j*out.stride+n.word]
-			if to != from && n.large(from)|n.large(to) != 0 { // it has a large integer before or after the step
+			to := out.words[j*out.stride+integers.word]
+			if to == from {
+				continue
+			}
+			if largeBits := integers.large(from) | integers.large(to); largeBits != 0 {
 				if fault := w.wrapFault(words, Words(out.State(j)), out.Labels[j]); fault != nil {
 					return fault
 				}
@@ -154,9 +158,8 @@ func (w *Worker) findWriter(state []byte) *Fault {
 		}
 		for n := range a.Instances {
 			w.call.begin(CallStep, int(a.First)+n)
-			w.load(state)
-			// This runs the guard on w.from, the copy of state that load has made. The result does not matter.
-			a.falseConjunct(w.expansion.From, a.argIndices(n))
+			w.load(state)                                     // copies it to w.from
+			a.falseConjunct(Pointer(w.from), a.argIndices(n)) // runs the guard; the result does not matter
 			w.call.end()
 			if !equalWords(w.from, Words(state)) {
 				l := a.First + Label(n)
@@ -181,7 +184,8 @@ var (
 	elementMissing = &Blocker{Conjunct: -1, Reason: "its element is not there"}
 )
 
-// blockersOf returns a blocker for each of the named conjuncts of a guard. A guard without names is one conjunct.
+// blockersOf takes the names of a guard's conjuncts. For each it returns a Blocker, the reason to report if that
+// conjunct disables a step. A guard without names counts as one conjunct.
 func blockersOf(conjuncts []string) []Blocker {
 	if len(conjuncts) == 0 {
 		return []Blocker{{Reason: "its guard is false"}}
@@ -289,9 +293,9 @@ func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *F
 	return found, nil
 }
 
-// SkipPassingStates is the fast path of [Worker.CheckState]. The list states has indices into b. The result is what
-// remains of it, beginning with the first state that may violate a property, reach a witness or cause a fault. The
-// caller passes that state to CheckState.
+// SkipPassingStates is the fast path of [Worker.CheckState]. states lists indices into b. SkipPassingStates drops them
+// from the front as long as there is nothing to report. So rest begins with the first state that may violate a
+// property, reach a witness or cause a fault. The caller passes that state to CheckState.
 func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []int) {
 	var fault *Fault // ignored: after a panic, rest begins with the state that caused it
 	defer w.recoverFault(&fault)
@@ -299,11 +303,12 @@ func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []i
 	w.call.begin(CallProperty, 0)
 	for rest = states; len(rest) > 0; rest = rest[1:] {
 		state := Words(b.State(rest[0]))
-		copyWords(w.from, state) // the properties read this copy through w.expansion.From
+		copyWords(w.from, state) // the properties read this copy; w.expansion.From points to it
 		for _, n := range properties {
 			w.call.index = uint32(n)
-			// Stop if the predicate P is true for a witness, or false for an invariant.
-			if p := &w.Machine.Properties[n]; p.P(w.expansion.From) == (p.Kind == Witness) {
+			p := &w.Machine.Properties[n]
+			reportIf := p.Kind == Witness // report a witness if its predicate P is true, an invariant if it is false
+			if p.P(w.expansion.From) == reportIf {
 				w.call.end()
 				return rest
 			}
@@ -375,8 +380,10 @@ steps:
 	return passed
 }
 
-// Values evaluates the predicates of a property in a state and returns a bit for each. Bit 0 is P and bit 1 is Q,
-// the antecedent of an implication. For a temporal property, bit i is the i-th predicate of its formula.
+// Values evaluates the predicates of a property in a state and returns a bit for each.
+//
+// A temporal property has a Monitor, and bit i is the i-th predicate of its formula. For other properties, bit 0 is the
+// predicate P. If the property has the form "Q implies P", bit 1 is Q.
 func (w *Worker) Values(property int, state []byte) (v temporal.Values, fault *Fault) {
 	p := &w.Machine.Properties[property]
 	defer w.recoverFault(&fault)

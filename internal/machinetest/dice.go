@@ -47,11 +47,13 @@ type DiceAction struct {
 // Take returns the state after the action, and whether the action is enabled in d. It does not use package model, so
 // tests can compare a machine with it.
 func (a *DiceAction) Take(d Dice) (Dice, bool) {
-	if a.Guard.Of(&d) == 0 {
+	// The guard and the effect are tables that map a state to a number.
+	enabled := a.Guard.Of(&d) != 0
+	if !enabled {
 		return d, false
 	}
-	v := a.Effect.Of(&d)
-	d.F[a.Writes] = v
+	newValue := a.Effect.Of(&d)
+	d.F[a.Writes] = newValue
 	return d, true
 }
 

@@ -74,7 +74,8 @@ func randomLively(r *rand.Rand) *model.Spec[Random] {
 // randomGroupFairness returns up to two fairness conditions, each for some of the named actions. It shuffles names, and
 // may restrict some of them to the argument k=0.
 func randomGroupFairness(r *rand.Rand, names []string) (all []model.Fairness) {
-	for i := range max(0, r.IntN(5)-2) { // mostly none
+	count := []int{0, 0, 0, 1, 2}[r.IntN(5)]
+	for i := range count {
 		r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 		if r.IntN(3) == 0 {
 			// Trimming first keeps an earlier round's argument from being added twice.

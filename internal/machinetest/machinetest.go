@@ -86,83 +86,99 @@ func RandomEntry(r *rand.Rand) *model.Entry {
 // sometimes a bound, and sometimes terminal states.
 //
 // Tests use it to compare the engines with a naive checker. The state is essentially the number N, and all guards,
-// effects and predicates look it up in tables. The arithmetic on N and the probabilities are arbitrary.
+// effects and predicates look it up in tables. The probabilities are arbitrary.
 func RandomSpec(r *rand.Rand) *model.Spec[Random] {
 	states := 1 + r.IntN(1+r.IntN(60)) // 1 to 60, mostly few
-	// The probability that a guard is true, mostly low.
-	density := r.Float64() * r.Float64()
-	// randomSet returns a table by state, in which each entry is true with the probability p.
-	randomSet := func(p float64) []bool {
-		b := make([]bool, states)
-		for i := range b {
-			b[i] = r.Float64() < p
-		}
-		return b
+	spec := &model.Spec[Random]{Actions: randomActions(r, states)}
+	for range r.IntN(4) {
+		s := Random{}
+		setRandom(&s, uint16(r.IntN(states)))
+		spec.Init = append(spec.Init, s)
 	}
-	// randomTables returns a guard and an effect, by state.
-	randomTables := func() ([]bool, []uint16) {
+	spec.Properties = randomProperties(r, states)
+	if r.IntN(3) == 0 {
+		in := randomSet(r, states, 0.9)
+		spec.Within = func(s *Random) bool { return in[s.N] }
+	}
+	if r.IntN(2) == 0 {
+		end := randomSet(r, states, 0.3)
+		spec.Terminal = func(s *Random) bool { return end[s.N] }
+	}
+	return spec
+}
+
+// setRandom makes s the state number n. The other fields follow from N in an arbitrary way, so they add bytes but no
+// states.
+func setRandom(s *Random, n uint16) { s.N, s.B, s.L = n, uint8(n*7), -int32(n) }
+
+// randomSet returns a table by state number, in which each entry is true with the probability p.
+func randomSet(r *rand.Rand, states int, p float64) []bool {
+	b := make([]bool, states)
+	for i := range b {
+		b[i] = r.Float64() < p
+	}
+	return b
+}
+
+// randomActions returns the actions of a [RandomSpec] with the given number of states. Their guards and effects look up
+// the state number s.N in random tables. The arithmetic on it is arbitrary; it only makes the parameters matter.
+func randomActions(r *rand.Rand, states int) (actions []model.Action[Random]) {
+	density := r.Float64() * r.Float64() // the probability that a guard is true, mostly low
+	// randomStep returns a guard and a successor for each state.
+	randomStep := func() ([]bool, []uint16) {
 		to := make([]uint16, states)
 		for i := range to {
 			to[i] = uint16(r.IntN(states))
 		}
-		return randomSet(density), to
+		return randomSet(r, states, density), to
 	}
-	// The other fields follow from N, so they add bytes but no states.
-	set := func(s *Random, to uint16) { s.N, s.B, s.L = to, uint8(to*7), -int32(to) }
-	var actions []model.Action[Random]
-	// Each round adds actions with zero, one and two parameters. If k is 0, the parameter has no values.
+	// Each round adds actions with zero, one and two parameters.
 	for i := range 1 + r.IntN(3) {
-		on, to := randomTables()
-		on2, to2 := randomTables()
-		k := r.IntN(4)
+		on, to := randomStep()
+		on2, to2 := randomStep()
+		k := r.IntN(4) // if it is 0, the parameter has no values
 		param := model.Between[uint16]("k", 1, k)
 		actions = append(actions,
-			model.Act(fmt.Sprint("A", i), func(s *Random) bool { return on[s.N] }, func(s *Random) { set(s, to[s.N]) }),
+			model.Act(fmt.Sprint("A", i),
+				func(s *Random) bool { return on[s.N] },
+				func(s *Random) { setRandom(s, to[s.N]) }),
 			model.Act1(fmt.Sprint("B", i), param,
 				func(s *Random, k uint16) bool { return on2[(s.N*k)%uint16(states)] },
-				func(s *Random, k uint16) { set(s, (to2[s.N]+k)%uint16(states)) }),
+				func(s *Random, k uint16) { setRandom(s, (to2[s.N]+k)%uint16(states)) }),
 			guard.Act2(fmt.Sprint("C", i), param, model.Values("v", true, false),
 				guard.All(
 					guard.If("a", func(s *Random, k uint16, v bool) bool { return on[(s.N+k)%uint16(states)] }),
 					guard.If("b", func(s *Random, k uint16, v bool) bool { return on2[s.N] == v })),
-				func(s *Random, k uint16, v bool) { set(s, to[(s.N+k)%uint16(states)]) }))
+				func(s *Random, k uint16, v bool) { setRandom(s, to[(s.N+k)%uint16(states)]) }))
 	}
-	spec := &model.Spec[Random]{Actions: actions}
-	for range r.IntN(4) {
-		s := Random{}
-		set(&s, uint16(r.IntN(states)))
-		spec.Init = append(spec.Init, s)
-	}
+	return actions
+}
+
+// randomProperties returns the properties of a [RandomSpec] with the given number of states, in a random order. Their
+// predicates look up the state number s.N in random tables.
+func randomProperties(r *rand.Rand, states int) (all []model.Property[Random]) {
 	// add adds up to three properties of one kind.
 	add := func(name string, make func(name string) model.Property[Random]) {
 		for i := range r.IntN(4) {
-			spec.Properties = append(spec.Properties, make(fmt.Sprint(name, i)))
+			all = append(all, make(fmt.Sprint(name, i)))
 		}
 	}
 	// Invariants are mostly true and witnesses mostly false, so that a search does not end at once.
 	add("I", func(name string) model.Property[Random] {
-		p := randomSet(1 - r.Float64()*0.2)
+		p := randomSet(r, states, 1-r.Float64()*0.2)
 		return model.Always(name, func(s *Random) bool { return p[s.N] })
 	})
 	add("W", func(name string) model.Property[Random] {
-		p := randomSet(r.Float64() * 0.2)
+		p := randomSet(r, states, r.Float64()*0.2)
 		return model.Reachable(name, func(s *Random) bool { return p[s.N] })
 	})
 	add("S", func(name string) model.Property[Random] {
-		p, q := randomSet(1-r.Float64()*0.3), randomSet(1-r.Float64()*0.3)
+		p, q := randomSet(r, states, 1-r.Float64()*0.3), randomSet(r, states, 1-r.Float64()*0.3)
 		return model.EveryStep(name, func(s, t *Random) bool { return p[s.N] || q[t.N] })
 	})
 	add("D", model.DeadlockFree[Random])
-	r.Shuffle(len(spec.Properties), func(i, j int) {
-		spec.Properties[i], spec.Properties[j] = spec.Properties[j], spec.Properties[i]
+	r.Shuffle(len(all), func(i, j int) {
+		all[i], all[j] = all[j], all[i]
 	})
-	if r.IntN(3) == 0 {
-		in := randomSet(0.9)
-		spec.Within = func(s *Random) bool { return in[s.N] }
-	}
-	if r.IntN(2) == 0 {
-		end := randomSet(0.3)
-		spec.Terminal = func(s *Random) bool { return end[s.N] }
-	}
-	return spec
+	return all
 }

@@ -35,9 +35,10 @@ func unreturning(t testing.TB, where string, leave func()) *machine.Machine {
 			return true
 		}
 		leftBefore := left.Swap(true)
-		if !leftBefore || here != "once" {
-			leave()
+		if where == "once" && leftBefore {
+			return true
 		}
+		leave()
 		return true
 	}
 	spec := &model.Spec[Spinning]{

@@ -99,20 +99,20 @@ func (o *Finder) nearby() (all [][]byte) {
 	return all
 }
 
-// Of returns why an instance is not enabled, or nil if it is. If evaluating the
-// instance fails, it returns the fault. The result has no fields if a function of the
-// spec does not return for one of the states that are tried.
+// Of returns why an instance of an action is not enabled: the false conjunct of its guard, and the fields of the state
+// that make it false. It returns nil if the instance is enabled, and the fault if evaluating it fails.
 func (o *Finder) Of(l machine.Label) (*Obstacle, *machine.Fault) {
 	_, blocked, fault := o.eval.Step(o.state, l) // the successor does not matter
 	if blocked == nil || fault != nil {
 		return nil, fault
 	}
 	var found *Obstacle
-	returned := o.run(func(o Finder) { found = o.find(l, blocked) })
-	if returned {
-		return found, nil
+	// find evaluates the guard in made-up states, where the spec's code may hang. So it runs with a timeout.
+	inTime := o.run(func(o Finder) { found = o.find(l, blocked) })
+	if !inTime {
+		return &Obstacle{Reason: blocked.Reason}, nil // the conjunct, without the fields
 	}
-	return &Obstacle{Reason: blocked.Reason}, nil
+	return found, nil
 }
 
 // find returns the smallest obstacle for an instance with the given false conjunct. It tries the first few other

@@ -5,6 +5,7 @@ package plain
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -76,7 +77,9 @@ func FirstLines(lines []string, n int) []string {
 	if len(lines) <= n {
 		return lines
 	}
-	return append(lines[:n-1:n-1], lines[n-1]+"…")
+	first := slices.Clone(lines[:n])
+	first[n-1] += "…"
+	return first
 }
 
 // NonEmpty returns s, or two quotes if it is empty.

@@ -59,7 +59,7 @@ func Break(s string, firstWidth, width int) []string {
 }
 
 // cutWord splits a word after at most width columns, but after at least one character. It prefers to split
-// after punctuation, or else before a capital in camelCase, if that keeps at least half of the head.
+// after punctuation, or else before a capital in camelCase, unless the head then has less than half of what would fit.
 func cutWord(word string, width int) (head, tail string) {
 	end := fittingBytes(word, width)
 	if end == len(word) {

@@ -26,8 +26,10 @@ const (
 
 // Status returns what the verdict means for whoever asked for the property.
 func (r *Result) Status() Status {
+	// A gap is a violation that the spec lists as known. It is no failure, unless the user requires the property.
+	excused := r.Gap != "" && !r.Required
 	switch {
-	case r.Verdict == Violated && r.Gap != "" && !r.Required:
+	case r.Verdict == Violated && excused:
 		return KnownGap
 	case r.Verdict == Violated, r.Verdict == Unreachable:
 		return Failed

@@ -67,7 +67,7 @@ func NewRun(m *machine.Machine, properties []int) *Run {
 		r.Results = append(r.Results, New(&m.Properties[p], Incomplete))
 	}
 	for _, a := range m.Actions {
-		if !a.Excluded {
+		if !a.Excluded { // by the settings
 			r.Actions = append(r.Actions, Count{Action: a.Name})
 		}
 	}

@@ -41,9 +41,10 @@ func New(p *machine.Property, v Verdict) Result {
 	if v == Violated {
 		r.Gap = p.Gap // why the fix leaves it violated, if the spec lists that as known
 	}
-	// r.Expected is set if r.Meaning describes what should be true, although the search has shown the opposite.
-	violationHasNoText := v == Violated && p.Violated == "" // Meaning has fallen back to the property's description
-	r.Expected = r.Meaning != "" && (v == Unreachable || violationHasNoText)
+	// Meaning usually describes what the search has found. In two cases there is no text for that, and it describes
+	// what was expected instead: for an unreachable witness, and for a violation without a text of its own.
+	describesExpectation := v == Unreachable || v == Violated && p.Violated == ""
+	r.Expected = describesExpectation && r.Meaning != ""
 	return r
 }
 

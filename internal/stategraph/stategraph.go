@@ -150,13 +150,14 @@ func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 		if to == from {
 			continue // stuttering, or a step between merged states
 		}
-		// The step invariants that the step violates. The arc shows those of all its steps.
-		reached, fault := b.evaluator.AppendReached(v.State, v.Steps.State(i), b.agenda[machine.OnSteps], nil)
+		stepInvariants := b.agenda[machine.OnSteps]
+		violated, fault := b.evaluator.AppendReached(v.State, v.Steps.State(i), stepInvariants, nil)
 		if fault != nil {
 			return fault
 		}
+		// All steps between two nodes share one arc, which shows the invariants that any of them violates.
 		a := cmp.Or(b.arcs[ends{from, to}], &Arc{From: from, To: to})
-		a.Labels, a.Shows = union(a.Labels, l), union(a.Shows, reached...)
+		a.Labels, a.Shows = union(a.Labels, l), union(a.Shows, violated...)
 		b.arcs[ends{from, to}] = a
 	}
 	return nil

@@ -57,10 +57,13 @@ func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, s
 // waitForEndlessCall polls the workers, and returns the first call of the spec that takes longer than the timeout. It
 // returns nil if done is closed first.
 func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <-chan struct{}) *machine.Call {
-	interval := max(timeout/16, time.Millisecond) // often enough to be precise, but not so often that it costs time
-	tick := time.Tick(min(interval, timeout))     // never delivers if the timeout is 0, which means no limit
-	// A worker numbers its calls. By worker: the number at the last poll, and when it was first seen.
-	lastNumber, since := make([]uint64, len(workers)), make([]time.Time, len(workers))
+	// Poll several times per timeout, so that the call is found soon after it. Very frequent polls would waste time.
+	const pollsPerTimeout = 16
+	interval := max(timeout/pollsPerTimeout, time.Millisecond)
+	tick := time.Tick(min(interval, timeout)) // never delivers if the timeout is 0, which means no limit
+	// A worker numbers its calls, so a number that stays the same means that it is still in the same call.
+	lastNumber := make([]uint64, len(workers)) // of each worker, at the last poll
+	since := make([]time.Time, len(workers))   // when a poll first saw that number
 	for {
 		select {
 		case <-done:
@@ -82,7 +85,8 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 	}
 }
 
-// faultOf returns the fault for a call that did not return. Its description begins with prefix.
+// faultOf returns the fault for a call into the spec that did not return, because it ran too long or exited. The
+// description names the state of the call, after a prefix such as "more than 10s, ".
 func faultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, prefix string) *machine.Fault {
 	return &machine.Fault{
 		Kind: kind, Where: m.Where(call), What: prefix + "in the state " + fieldsText(m, call.State),
@@ -93,6 +97,7 @@ func faultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, pre
 // fieldsText returns the fields of a state that are not zero.
 func fieldsText(m *machine.Machine, state []byte) string {
 	var parts []string
+	// Concrete leaves out the refinement mappings. They are code of the spec, which may not return in this state.
 	for _, f := range describe.Fields(m.Concrete(), state) {
 		switch f.Value {
 		case "", "0", "false", "{}", "[]":

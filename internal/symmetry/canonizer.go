@@ -149,9 +149,9 @@ func (c *Canonizer) findRuns(words []uint64) {
 			for to < n && keys[to] == keys[from] {
 				to++
 			}
-			// Members of one group can be exchanged without changing the state.
-			groups := c.group(set, from, to, words)
-			if groups > 1 {
+			// Members of one group can be exchanged without changing the state, so a single group needs no ordering.
+			groupCount := c.group(set, from, to, words)
+			if groupCount > 1 {
 				c.runs = append(c.runs, run{set: set, from: from, to: to})
 			}
 			from = to
@@ -246,10 +246,11 @@ func (c *Canonizer) swap(set, i, j int) {
 // Stopped is returned by a [Canonizer] that was stopped. It is not a fault of the spec.
 var Stopped = &machine.Fault{Kind: "stopped", Where: machine.WhereRename}
 
-// protect calls f, which renames the members of a state. If the spec panics, the fault names the symmetric set.
+// protect calls f, which lets the spec rename the members of symmetric sets in a state. If the spec panics, protect
+// returns a fault that names the set that was being renamed.
 func (c *Canonizer) protect(state []byte, f func()) *machine.Fault {
-	const noIndex = 0 // a renaming belongs to no property
-	fault := c.worker.Protect(machine.CallRename, noIndex, state, f)
+	const unusedIndex = 0 // for other kinds of call, Protect records which step or property is evaluated
+	fault := c.worker.Protect(machine.CallRename, unusedIndex, state, f)
 	if fault != nil {
 		fault.Set = c.sets[c.current].Name
 	}

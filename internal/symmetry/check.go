@@ -17,7 +17,8 @@ import (
 // result is at most math.MaxUint64.
 func Renamings(m *machine.Machine) uint64 { return renamingsOf(m.Symmetry...) }
 
-// renamingsOf returns the product of the factorials of the sizes of the sets, or math.MaxUint64 if that is less.
+// renamingsOf returns the number of ways to permute the members within each set: the product of the factorials of
+// their sizes. It returns math.MaxUint64 if that overflows.
 func renamingsOf(sets ...machine.Symmetry) uint64 {
 	n := uint64(1)
 	for _, y := range sets {
@@ -32,11 +33,13 @@ func renamingsOf(sets ...machine.Symmetry) uint64 {
 	return n
 }
 
-// Check compares a state with all its renamings. If there are more than most, it compares with that many random ones.
-// It returns a fault if a renaming has a different representative or different successors, or if Within, a property or
-// Terminal has a different value. Terminal is only compared if a property uses it. Fault.Set is the symmetric set
-// whose members are treated differently.
-func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.Rand) *machine.Fault {
+// Check tests that the spec treats a state and its renamings alike. A renaming permutes the members of the symmetric
+// sets. If there are more than limit renamings, Check tries that many random ones.
+//
+// It returns a fault if a renaming has another representative, other successors, or another value of the spec's bound
+// (Within) or of a property. It also compares the spec's Terminal predicate if a property uses that. Fault.Set is the
+// symmetric set whose members are treated differently.
+func (c *Canonizer) Check(state []byte, properties []int, limit uint64, r *rand.Rand) *machine.Fault {
 	if len(c.sets) == 0 {
 		return nil
 	}
@@ -44,7 +47,7 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 	if fault := x.expand(); fault != nil {
 		return fault
 	}
-	if all := Renamings(c.m); all-1 <= most { // number 0 is the identity, which needs no comparison
+	if all := Renamings(c.m); all-1 <= limit { // renaming number 0 is the identity, which needs no comparison
 		for number := uint64(1); number < all; number++ {
 			if fault := x.compare(x.numbered(number)); fault != nil {
 				return x.blameSet(number, fault)
@@ -52,7 +55,7 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 		}
 		return nil
 	}
-	for range most {
+	for range limit {
 		number := r.Uint64()
 		if fault := x.compare(x.numbered(number)); fault != nil {
 			return x.blameSet(number, fault)
@@ -61,8 +64,9 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 	return nil
 }
 
-// Verify compares all states in the orbit of a state with each other, as Check does. It stops after
-// about most states, and returns the number of those that it has visited. Like Canonize, it can return Stopped.
+// Verify checks that the spec treats all renamings of a state, its orbit, alike. It returns the number of states that
+// it has seen, and a fault if two of them differ. It gives up after about limit states. It returns the fault [Stopped]
+// if the function passed to [Canonizer.StopWhen] cancels it.
 //
 // This is what makes the reduction sound: if all states of an orbit have the same successors up to renaming, and the
 // same values of the properties, then any of them can stand for the others.
@@ -70,19 +74,18 @@ func (c *Canonizer) Check(state []byte, properties []int, most uint64, r *rand.R
 // An orbit is often much smaller than the group of all renamings. It is enumerated with two generators for each
 // set: the exchange of the first two members, and the rotation of all. Each state of the orbit is compared with its
 // images under them. Comparing only the representative would prove nothing about the other states.
-func (c *Canonizer) Verify(state []byte, properties []int, most uint64) (states uint64, _ *machine.Fault) {
+func (c *Canonizer) Verify(state []byte, properties []int, limit uint64) (states uint64, _ *machine.Fault) {
 	if len(c.sets) == 0 {
 		return 0, nil
 	}
-	// Representatives are compared only for this many states of the orbit, since finding one can take as long as
-	// enumerating the orbit. That is safe: different representatives in one orbit only make the search larger.
+	// All states of an orbit should also have the same representative, the renaming that a search stores. Finding it is
+	// slow, so only this many states are tested for that. That is safe: a mismatch only makes the search larger.
 	const maxCanonized = 24
 	x := comparison{Canonizer: c, properties: properties}
 	// The tree serves as a queue without duplicates. compareWithImages adds to it.
 	orbit := c.m.NewTree(state)
-	for at := 0; at < orbit.Len() && uint64(at) <= most; at++ {
-		// c.stop cancels long work. Its argument is the progress of Canonize, which is not running here.
-		const ordersTried = 0
+	for at := 0; at < orbit.Len() && uint64(at) <= limit; at++ {
+		const ordersTried = 0 // c.stop can limit the work of a running Canonize, but none is running here
 		if c.stop != nil && c.stop(ordersTried) {
 			return uint64(at), Stopped
 		}
@@ -163,35 +166,35 @@ func (x *comparison) numbered(number uint64) func(state []byte) *machine.Fault {
 	return func(state []byte) *machine.Fault { return x.Rename(state, number) }
 }
 
-// blameSet finds the symmetric set that causes a fault. The fault has occurred in the renaming with the given number,
-// which permutes all sets at once. blameSet repeats it one set at a time, and returns the first fault that occurs, with
-// the name of that set in Fault.Set.
-//
-// The number has one digit for each set, lowest first. The base of a digit is the number of renamings of that set.
+// blameSet finds the symmetric set that causes a fault. The fault has occurred when x.state was compared with the
+// renaming with the given number, which permutes the members of all sets at once. blameSet applies these permutations
+// one after the other, and compares the states before and after each. It returns the first fault, with the name of its
+// set in Fault.Set. If there is none, it returns the given fault and names the last set.
 func (x *comparison) blameSet(number uint64, fault *machine.Fault) *machine.Fault {
 	// The search was interrupted, which is no fault of any set.
 	if fault == Stopped {
 		return fault
 	}
-	state := slices.Clone(x.state)
-	placeValue := uint64(1) // of the current set's digit
+	state := slices.Clone(x.state) // with the permutations so far
+	placeValue := uint64(1)
 	for _, set := range x.m.Symmetry {
+		// The number has one digit for each set, lowest first. The digit 0 leaves a set unchanged.
 		base := renamingsOf(set)
+		digit := number % base
+		renameOnlySet := x.numbered(digit * placeValue)
+		number, placeValue = number/base, placeValue*base
+
 		oneSet := comparison{Canonizer: x.Canonizer, properties: x.properties, state: state}
 		found := oneSet.expand() // computes the successors, which compare needs
 		if found == nil {
-			digit := number % base
-			// With all other digits 0, the renaming changes only this set.
-			found = oneSet.compare(x.numbered(digit * placeValue))
+			found = oneSet.compare(renameOnlySet)
 		}
-		fault.Set = set.Name // if no single set causes it, the last one is named
+		fault.Set = set.Name
 		if found != nil && found != Stopped {
 			found.Set = set.Name
 			return found
 		}
-		number, placeValue = number/base, placeValue*base
-		// This set is not the cause. Go on from the renamed state, which compare has left at the position renamedState.
-		state = slices.Clone(oneSet.states.State(renamedState))
+		state = slices.Clone(oneSet.states.State(renamedState)) // compare has left the renamed state there
 	}
 	return fault
 }
@@ -297,7 +300,7 @@ func (x *comparison) compareProperties(other []byte) *machine.Fault {
 // is the one state that a search stores for all renamings. The representative of x.state must already be in x.states,
 // at the position ownRepresentative.
 func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
-	if x.skipRepresentatives {
+	if x.skipRepresentatives { // finding them is slow, so Verify compares them only for its first few states
 		return nil
 	}
 	representative := x.states.State(otherRepresentative) // scratch space, since Canonize works in place

@@ -56,9 +56,11 @@ const (
 	maxElements = 1 << 14 // remembered for each container
 )
 
-// newSortKeys prepares the keys by which the members of symmetric sets are sorted. It divides a state into atoms: the
-// elements of its containers (Seq, Bag, Optional), and the bits outside them. Each atom of a state adds a weight to the
-// key of a member. The weights of the bits depend only on the spec, so newSortKeys computes them in advance.
+// newSortKeys prepares the keys by which the members of a symmetric set, such as interchangeable servers, are sorted.
+//
+// The key of a member is a sum of weights, one for each atom of the state. An atom is an element of a container (Seq,
+// Bag, Optional), or a set bit outside the containers. The weights of the bits depend only on the spec, so newSortKeys
+// computes them in advance.
 func newSortKeys(c *Canonizer) *sortKeys {
 	stateWords := len(c.work)
 	k := &sortKeys{
@@ -97,6 +99,7 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 		if isSeq { // its data is an array, while that of an Optional is a single element
 			element = element.Elem()
 		}
+		// A field is ignored if an earlier attempt at the search has found that it gives wrong keys.
 		if size := int(element.Size()); size > 0 && !k.ignores(field) {
 			k.containers = append(k.containers, container{
 				field: field, countOffset: offset, dataOffset: offset + int(data.Offset), elementBytes: size,
@@ -116,8 +119,9 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 	}
 }
 
-// addScalar records a number or bool outside any container, given its type, its name and its offset in bytes. It marks
-// each of its bytes with a 1 in k.ones. If the value contributes to the keys, it also stores the name in k.fields.
+// addScalar records a number or bool of the state that is outside any container, given its type, its name and its
+// offset in bytes. k.ones marks the bytes of all such values. k.fields names only those that contribute to the sort
+// keys, which order the members of a symmetric set.
 func (k *sortKeys) addScalar(t reflect.Type, field string, offset int) {
 	// A field that holds a member of a symmetric set does not contribute. Keys are computed from the bits that are 1,
 	// so the member 0 would look like a field that is not set. Only a named type shows that a field holds a member,
@@ -139,21 +143,26 @@ func (k *sortKeys) ignores(field string) bool {
 	return slices.Contains(k.canonizer.m.IgnoredKeys, field)
 }
 
-// misleading returns the fields that give wrong sort keys. Renaming a state should only permute the keys of its
-// members; these fields give other keys. If it finds none, it returns all fields with keys.
-func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
-	// Collect the fields that contribute to keys: those with a weighted bit, and the containers.
-	var all []string
+// contributingFields returns the sorted names of the fields from which the keys are computed.
+func (k *sortKeys) contributingFields() []string {
+	var names []string
+	// A plain field contributes if one of its bits adds a weight to the key of some member.
 	for bit, weights := range k.ofBit {
 		if weights != nil {
-			all = append(all, k.fields[bit/8])
+			names = append(names, k.fields[bit/8]) // k.fields is indexed by byte
 		}
 	}
-	for _, container := range k.containers {
-		all = append(all, container.field)
+	for _, container := range k.containers { // a Seq, Bag or Optional
+		names = append(names, container.field)
 	}
-	slices.Sort(all)
-	all = slices.Compact(all)
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// misleading returns the fields that give wrong sort keys. A state and its renaming should have the same keys, only for
+// other members; these fields give different keys. If it finds none, it returns all fields that contribute to keys.
+func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
+	all := k.contributingFields()
 	for _, field := range all {
 		if !slices.Equal(k.keysIn(field, state), k.keysIn(field, renamed)) {
 			fields = append(fields, field)
@@ -171,8 +180,9 @@ func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 func (k *sortKeys) keysIn(field string, state []uint64) [][machine.MaxMembers]uint64 {
 	only := slices.Clone(state)
 	// Clear the other fields: first the plain ones, byte by byte, and then the containers (Seq, Bag and Optional).
+	plainBytes := machine.Bytes(k.ones) // by offset in a state: 1 if the byte belongs to a plain field
 	for offset, owner := range k.fields {
-		isPlain := machine.Bytes(k.ones)[offset] == 1
+		isPlain := plainBytes[offset] == 1
 		if isPlain && owner != field {
 			machine.Bytes(only)[offset] = 0
 		}
@@ -234,8 +244,11 @@ func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 	}
 }
 
-// weights returns what an atom (a bit, or an element of a container) adds to the sort key of each member. It omits
-// weights of 0. It returns nil if some renaming does not turn the atom into exactly one atom.
+// weights returns what an atom adds to the sort key of each member of each symmetric set, such as each server. An atom
+// is a smallest piece of a state: a bit, or an element of a container. A member's key is the sum of its weights in all
+// atoms of a state.
+//
+// weights omits weights of 0. It returns nil if some renaming of the members does not turn a into exactly one atom.
 func (k *sortKeys) weights(a atom) (all []weight) {
 	for set, symmetric := range k.canonizer.sets {
 		values := make([]uint64, symmetric.Members)
@@ -276,13 +289,14 @@ type role struct {
 	set, member int
 }
 
-// hash returns a hash of the atom and the member. It has no random seed: it must be the same in all processes, since
-// they share representatives through files.
+// hash returns a hash of the member and its atom. An atom is a smallest part of a state: a bit, or an element of a
+// container such as a bag. The hash has no random seed, because processes that share states through files must agree
+// on it.
 func (r role) hash() uint64 {
 	h := uint64(r.index*machine.MaxMembers + r.member + 1) // not 0, which multiplying would not change
-	// Each byte is one round of a multiplicative hash, with 2⁶⁴ divided by the golden ratio as the factor. The dots add
-	// two rounds, so that h is also mixed if the atom is a bit, whose element is empty.
-	for _, b := range []byte(r.element + "..") {
+	// Each byte is one round of a multiplicative hash, with 2⁶⁴ divided by the golden ratio as the factor.
+	const padding = ".." // two more rounds, so that h is also mixed for a bit, whose element is empty
+	for _, b := range []byte(r.element + padding) {
 		h = (h ^ h>>29 ^ uint64(b)<<32) * 0x9e3779b97f4a7c15
 	}
 	return h ^ h>>32
@@ -354,11 +368,11 @@ func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b at
 	return k.renamedBit(a, set)
 }
 
-// renamedElement returns what a becomes under the current renaming of a symmetric set. Both a and b are elements of a
-// container (a Seq, Bag or Optional): their field index identifies the container, and element has their bytes.
+// renamedElement returns the element b that the element a becomes under the current renaming of a symmetric set. Each
+// belongs to a container (a Seq, Bag or Optional): a.index is the number of the container, and a.element has the bytes.
 //
-// The spec's renaming function works only on whole states, so this renames a state that has only this element. ok is
-// false unless the result has exactly one element.
+// The spec's renaming function works only on whole states. So renamedElement builds a state that contains only a,
+// renames it, and reads b from it. ok is false unless the renamed state has exactly one element.
 func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 	state := machine.Bytes(k.canonizer.work)
 	clear(state)
@@ -384,10 +398,11 @@ func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
 	c := k.canonizer
 	// Two buffers of the canonizer, for the states with and without the bit.
 	with, without := c.work, c.best
-	// The bit must move to the same place, and keep its value, whatever the other fields contain.
+	// The bit must move to the same place whatever the other fields contain, so try a few values for them.
 	for fill := range uint64(fills) {
+		// Set the bytes of the fields to fill, by multiplying words that have a 1 in each such byte. A Seq, Bag or
+		// Optional has zeros there, and stays empty.
 		for i, ones := range k.ones {
-			// ones has a 1 in each byte outside a Seq, Bag or Optional, so these bytes get the value fill.
 			with[i], without[i] = fill*ones, fill*ones
 		}
 		with[a.index/64] |= 1 << (a.index % 64)

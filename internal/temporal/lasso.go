@@ -44,8 +44,8 @@ func (m *Monitor) Refuted(states []Values) int {
 			next |= m.next[bits.TrailingZeros32(rest)][v]
 		}
 		current = next
-		// In the state m.Lost, if there is one, a violation requires nothing more of the behaviour.
-		if m.Lost >= 0 && current>>m.Lost&1 != 0 {
+		// m.Lost is the state of the monitor in which the violation is certain, or -1 if it has no such state.
+		if m.Lost >= 0 && current&(1<<m.Lost) != 0 {
 			return i + 1
 		}
 	}
@@ -125,21 +125,22 @@ type need struct {
 	state int
 }
 
-// add marks in n.needed the predicates whose values make f true from the given state of the lasso on. The formula must
-// be true there. The marks explain a counterexample.
+// add marks in n.needed the predicates whose values make f true in the lasso n.b, from the state with the given index
+// on. f must be true there. The marks show which values of a counterexample matter.
 func (n *needs) add(f *Formula, state int) {
 	if n.done[need{f, state}] {
 		return
 	}
 	n.done[need{f, state}] = true
-	// first is the lowest index of a state that occurs now or later. Inside the loop, all states of the loop do.
+	// The states from now on begin at the index first. Inside the loop, the earlier states of the loop come again.
 	first := min(state, n.b.Loop)
-	if g := f.recurs(); g != nil {
-		// f is []<>g. One state of the loop with g makes it true, so continue with <>g on the loop alone.
-		f, first = f.parts[0], n.b.Loop
+	if f.recurs() != nil {
+		// f is []<>g, "always eventually g". One state of the loop with g makes it true, so look for g only there.
+		eventuallyG := f.parts[0]
+		f, first = eventuallyG, n.b.Loop
 	}
 	switch f.op {
-	case now, notNow:
+	case now, notNow: // a predicate, or its negation
 		n.needed[state] |= 1 << n.m.predicateIndex[f.predicate]
 	case and:
 		n.add(f.parts[0], state)
@@ -155,9 +156,9 @@ func (n *needs) add(f *Formula, state int) {
 			n.add(f.parts[0], i)
 		}
 	case eventually:
-		is := n.evaluate(f.parts[0])
-		for i := first; i < len(is); i++ {
-			if is[i] {
+		trueIn := n.evaluate(f.parts[0]) // by state
+		for i := first; i < len(trueIn); i++ {
+			if trueIn[i] {
 				n.add(f.parts[0], i)
 				return
 			}

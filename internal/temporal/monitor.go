@@ -59,14 +59,13 @@ var errTooComplicated = errors.New("the formula is too complicated; split it int
 // formulas that the rest of the behaviour must satisfy for a violation.
 func NewMonitor(f *Formula) (*Monitor, error) {
 	m := &Monitor{formula: f, violation: f.Not(), predicateIndex: map[*func(unsafe.Pointer) bool]int{}}
-	// If f is []g, its negation is <>~g, so the monitor looks for ~g from any state on. Other formulas are about the
-	// initial state, unless their truth does not depend on where the behaviour begins.
+	// Decide in which states of a behaviour a violation can begin.
 	if m.violation.op == eventually {
-		m.violation = m.violation.parts[0]
-	} else {
-		m.Initially = !m.violation.ignoresPrefix()
+		m.violation = m.violation.parts[0] // f is []g, so look for ~g, beginning in any state
+	} else if !m.violation.ignoresPrefix() { // for formulas such as []<>g, any beginning gives the same result
+		m.Initially = true // only in the initial state
 	}
-	c := &compiler{m: m, duty: map[string]int{}, index: map[*Formula]int{}}
+	c := &compiler{m: m, dutyByText: map[string]int{}, dutyOf: map[*Formula]int{}}
 	c.register(m.violation) // collects the predicates and the duties
 	if n := len(m.Predicates); n > maxPredicates {
 		return nil, fmt.Errorf("the formula has %d predicates, more than %d; "+
@@ -75,11 +74,13 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 	if len(c.duties) > maxDuties {
 		return nil, errTooComplicated
 	}
-	// For each combination of truth values of the predicates, record whether the antecedent of f is true (p in p =>
-	// <>q), and in which states the monitor can begin.
+	// Fill two tables, which have an entry for each combination of truth values of the predicates.
 	for v := range m.allValues() {
+		// The premise of "p leads to q" is p. If it never holds, f is vacuous.
 		m.premise = append(m.premise, c.premise(m.violation, v))
-		m.begin = append(m.begin, c.states(c.satisfy(m.violation, v)))
+		// A violation that begins with these values leaves one of these sets of duties for the rest of the behaviour.
+		alternatives := c.satisfy(m.violation, v)
+		m.begin = append(m.begin, c.states(alternatives))
 	}
 	// c.known has the states of the monitor found so far. Expanding one adds its transitions, and may find more.
 	for i := 0; i < len(c.known) && len(c.known) <= maxStates; i++ {
@@ -123,12 +124,12 @@ func (m *Monitor) Broken(state int, at Values) uint32 { return m.broken[state][a
 
 // compiler creates the states of a monitor.
 type compiler struct {
-	m       *Monitor
-	duties  []*Formula       // the parts of the form []g or <>g, which may remain to be satisfied later
-	index   map[*Formula]int // in duties
-	duty    map[string]int   // index in duties, by the text that register returns
-	promise []int            // by duty: the index of its promise, or noPromise
-	known   []duties         // the states of the monitor
+	m          *Monitor
+	duties     []*Formula       // the parts of the form []g or <>g, which may remain to be satisfied later
+	dutyOf     map[*Formula]int // index in duties
+	dutyByText map[string]int   // index in duties, by the text that register returns
+	promise    []int            // by duty: the index of its promise, or noPromise
+	known      []duties         // the states of the monitor
 }
 
 // noPromise is the promise of a duty []g, which demands nothing again and again.
@@ -163,10 +164,10 @@ func (c *compiler) register(f *Formula) string {
 	if f.op == and || f.op == or {
 		return text // no duty
 	}
-	i, ok := c.duty[text]
+	i, ok := c.dutyByText[text]
 	if !ok {
 		i = len(c.duties)
-		c.duty[text] = i
+		c.dutyByText[text] = i
 		c.duties = append(c.duties, f)
 		// A duty that waits for g must not wait forever. It gets a promise: a numbered acceptance condition that the
 		// monitor must meet again and again.
@@ -177,7 +178,7 @@ func (c *compiler) register(f *Formula) string {
 		}
 		c.promise = append(c.promise, p)
 	}
-	c.index[f] = i
+	c.dutyOf[f] = i
 	return text
 }
 
@@ -199,7 +200,7 @@ func (c *compiler) satisfy(f *Formula, at Values) []duties {
 		return smallest(append(c.satisfy(f.parts[0], at), c.satisfy(f.parts[1], at)...))
 	}
 	// What remains is []g or <>g, which can itself be left as a duty for later.
-	later := []duties{1 << c.index[f]}
+	later := []duties{1 << c.dutyOf[f]}
 	// One state never decides []<>g. The monitor checks separately that g is true again and again.
 	if f.recurs() != nil {
 		return later
@@ -310,12 +311,12 @@ func (c *compiler) transition(state duties, v Values) (successors []duties, unke
 	for rest := state; rest != 0; rest &= rest - 1 { // for each duty
 		i := bits.TrailingZeros32(uint32(rest))
 		duty := c.duties[i]
-		// Each way to satisfy the duty leaves some duties for later. Combine each way with each successor.
-		successors = both(successors, c.satisfy(duty, v))
+		ways := c.satisfy(duty, v)          // each way to satisfy the duty now leaves a set of duties for later
+		successors = both(successors, ways) // the union of each successor with each way
 		if c.promise[i] == noPromise {
 			continue
 		}
-		// The promise of []<>g is kept where g is true. That of <>g is never kept while the duty is still in the state.
+		// The duty []<>g keeps its promise where g is true. The duty <>g keeps it only by no longer being in the state.
 		g := duty.recurs() // nil unless duty is []<>g
 		kept := g != nil && len(c.satisfy(g, v)) > 0
 		if !kept {

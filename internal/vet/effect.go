@@ -51,14 +51,13 @@ func EffectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set story.Settings, fixes []string) error {
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(set)) {
-		// A setting is accepted unless it is proven to have no effect: an unknown effect counts for it.
+		// mayHaveEffect is also true if the effect is unknown.
+		mayHaveEffect := func(sel machine.Selection) bool { return EffectOf(ctx, e, sel, name) != NoEffect }
 		accepted := func(scenario string) bool {
-			fixed := machine.Selection{Scenario: scenario, Set: set, Fix: fixes}
-			if isDefault(e, fixed, name) || EffectOf(ctx, e, fixed, name) != NoEffect {
-				return true
-			}
-			unfixed := machine.Selection{Scenario: scenario, Set: set}
-			return len(fixes) > 0 && EffectOf(ctx, e, unfixed, name) != NoEffect
+			withFixes := machine.Selection{Scenario: scenario, Set: set, Fix: fixes}
+			withoutFixes := machine.Selection{Scenario: scenario, Set: set}
+			return isDefault(e, withFixes, name) || mayHaveEffect(withFixes) ||
+				len(fixes) > 0 && mayHaveEffect(withoutFixes)
 		}
 		if slices.ContainsFunc(scenarios, accepted) {
 			continue

@@ -37,11 +37,12 @@ func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
 // unusedParameters reports the parameters of actions whose value makes no difference, neither in the sampled states nor
 // in a complete search of a small scenario.
 func (v *vetting) unusedParameters() {
+	// Sampling has given v.matters an entry for each parameter whose values it could compare.
 	for p := range v.matters {
-		a := v.searchForEffect(p) // the action of p; the search sets v.matters[p] if it finds a difference
+		a := v.searchForEffect(p) // may set v.matters[p]; returns the action of p if some search was complete
 		switch {
 		case v.matters[p] || v.ctx.Err() != nil: // nothing to report
-		case a == nil: // no search was complete
+		case a == nil:
 			v.incomplete("parameters of action %s were not checked: all scenarios have more than %d states; add a smaller one",
 				p.action, trialStates)
 		default:

@@ -26,8 +26,8 @@ func (b Budget) Filled() Budget {
 }
 
 const (
-	maxOrders = 1 << 14 // of members, to find the representative of a state; with more, renaming is not checked
-	drawings  = 5       // how often the drawing of an instance is checked
+	maxOrders   = 1 << 14 // of members, to find the representative of a state; with more, renaming is not checked
+	maxDrawings = 5       // how often the drawing of an instance is checked
 )
 
 // samples checks a sample of the states of each configuration (trial) for errors that a search may miss: code that is
@@ -97,8 +97,11 @@ func (x *sampler) check(s []byte) *machine.Batch {
 	if err := describe.PictureError(x.m, s); err != nil {
 		x.fail(catalog.Location(x.entry), "%v", err)
 	}
-	// Stop after a fault, if a second evaluation gives other results, or if s is beyond the bound and has no steps.
-	if len(e.faults) > 0 || !x.repeat(e) || !e.within {
+	if len(e.faults) > 0 {
+		return e.steps
+	}
+	deterministic := x.repeat(e)     // evaluates s again, and reports any difference
+	if !deterministic || !e.within { // beyond the spec's bound, s has no steps to check
 		return e.steps
 	}
 	for i, l := range e.steps.Labels {
@@ -107,7 +110,7 @@ func (x *sampler) check(s []byte) *machine.Batch {
 			x.reportNondeterministic(l)
 		}
 		x.drawn[l]++
-		if x.drawn[l] <= drawings { // check the diagram only for the first few steps of each instance
+		if x.drawn[l] <= maxDrawings { // check the diagram only for the first few steps of each instance
 			x.checkDrawing(s, e.steps.State(i), l)
 		}
 	}
@@ -134,7 +137,7 @@ func (x *sampler) checkSymmetry(s []byte) {
 // repeat evaluates the state of an earlier evaluation again, and reports whether the steps and the values of the
 // properties are the same. It records a difference as a finding: the spec is not deterministic.
 func (x *sampler) repeat(was *evaluation) bool {
-	is := x.second.evaluate(was.state)
+	is := x.second.evaluate(was.state) // x.second is scratch space for the results
 	const fromFirstStep = 0
 	if l, differs := machine.FirstDifference(was.steps, fromFirstStep, is.steps); differs {
 		x.reportNondeterministic(l)
@@ -242,12 +245,12 @@ func (e *evaluation) evaluate(s []byte) *evaluation {
 		if m.Properties[p].Step == nil {
 			continue
 		}
-		// For a step invariant, fold the steps that violate it into a polynomial hash with the base 31. The value is
-		// only compared with that of another evaluation.
+		// p is a step invariant. Hash which steps violate it, so that two evaluations can be compared.
+		const hashBase = 31
 		for i := range e.steps.Len() {
 			violatedProperty, fault := w.CheckStep(s, e.steps.State(i), []int{p}) // negative if there is none
 			note(fault)
-			e.propertyValues[p] *= 31
+			e.propertyValues[p] *= hashBase
 			if violatedProperty >= 0 {
 				e.propertyValues[p]++
 			}

@@ -31,7 +31,8 @@ func (v *vetting) settingFaults() {
 	for i, s := range t.m.Config.Settings {
 		v.opts.Progress("values of " + s.Name)
 		for _, value := range Values(t.m, i) {
-			m, err := v.entry.Machine(Changed(t.m, t.Selection, i, value))
+			withValue := Changed(t.m, t.Selection, i, value) // the selection of t, but setting i has this value
+			m, err := v.entry.Machine(withValue)
 			if err != nil || value == s.Value { // the other settings forbid the value, or nothing changes
 				continue
 			}

@@ -97,17 +97,18 @@ type trial struct {
 	m *machine.Machine
 }
 
-// run performs all checks, from the cheapest to the most expensive.
+// run performs all checks of a spec, from the cheapest to the most expensive. It stops early if it is interrupted, or
+// if the code of the spec fails (v.faulty).
 func (v *vetting) run() {
-	v.build() // creates the machines that the other checks need
-	v.claims()
+	v.build()  // creates the machines that the other checks need
+	v.claims() // checks the list of expected verdicts
 	// The searches come before the samples, because they notice calls that do not return.
 	v.searches()
-	// A fault of the spec does not skip the samples: a search stops at its first fault, and they can find more.
 	if why := v.whyInterrupted(); why != "" {
 		v.incomplete("%s", why)
 		return
 	}
+	// Sample states even if the spec is faulty: a search stops at its first fault, and the samples can find more.
 	checks := []func(){v.samples}
 	if v.opts.Settings {
 		checks = append(checks, v.settingFaults, v.unusedParameters, v.unusedSettings)
@@ -188,7 +189,7 @@ func (v *vetting) build() {
 		}
 		switch {
 		case err != nil:
-			v.fail(catalog.Location(v.entry), "%s", unnamed(err))
+			v.fail(catalog.Location(v.entry), "%s", withoutSpecName(err))
 		case len(m.Init) == 0:
 			v.fail(catalog.Location(v.entry), "no initial state")
 		case !slices.ContainsFunc(v.trials, duplicates):
@@ -197,20 +198,20 @@ func (v *vetting) build() {
 	}
 }
 
-// unnamed returns the text of an error of Entry.Machine without the name of the spec.
-func unnamed(err error) string {
+// withoutSpecName returns the text of an error of Entry.Machine without the name of the spec.
+func withoutSpecName(err error) string {
 	if all, ok := err.(interface{ Unwrap() []error }); ok {
 		var texts []string
 		for _, one := range all.Unwrap() {
-			texts = append(texts, unnamed(one))
+			texts = append(texts, withoutSpecName(one))
 		}
 		return strings.Join(texts, "; ")
 	}
 	if spec, ok := errors.AsType[*model.SpecError](err); ok {
-		return unnamed(spec.Err)
+		return withoutSpecName(spec.Err)
 	}
 	if selection, ok := errors.AsType[*model.SelectionError](err); ok {
-		return unnamed(selection.Err)
+		return withoutSpecName(selection.Err)
 	}
 	return err.Error()
 }
@@ -316,18 +317,23 @@ func (o occurrences) add(r *result.Run) {
 
 // coverageOptions returns the options of a search that checks no property, and only measures coverage.
 func (v *vetting) coverageOptions() checker.Options {
-	o := v.options()
+	o := v.baseOptions()
 	o.Properties = []int{} // none; nil would mean all
-	o.NoCoverage = false   // undo what v.options has set
-	o.Coverage = true      // however many states there are
+	o.Coverage = true
 	return o
 }
 
 // options returns the options of a search without coverage and counterexamples.
 func (v *vetting) options() checker.Options {
+	o := v.baseOptions()
+	o.NoCoverage = true // by default, a small state space gets a coverage pass
+	return o
+}
+
+// baseOptions returns the options that all searches of vet share: the user's limits, and no counterexamples.
+func (v *vetting) baseOptions() checker.Options {
 	return checker.Options{
 		Workers: v.opts.Workers, MaxStates: v.opts.MaxStates, MaxMemory: v.opts.MaxMemory, StepTimeout: v.opts.StepTimeout,
-		NoCoverage: true,
 		Behaviours: []int{}, // none; nil would mean all
 	}
 }
@@ -339,7 +345,8 @@ func (v *vetting) search(t trial, o checker.Options) *result.Run {
 	case err != nil:
 		v.incomplete("%v", err)
 	case r.Fault != nil:
-		v.fault(t.m, *r.Fault.Fault, "")
+		const noSuffix = "" // for the text of the finding
+		v.fault(t.m, *r.Fault.Fault, noSuffix)
 		v.result.Hangs = !r.SpecReturns() // the fault may be a call of the spec that never returns
 	case r.Incomplete != "":
 		v.incomplete("cannot check what is never enabled, reached or true %s: %s", where(t), r.Incomplete)

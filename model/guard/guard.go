@@ -48,6 +48,7 @@ func For1[A, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S, A)
 // If a guard starts with them, they are evaluated once for all values of the parameters.
 func For2[A, B, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S, A, B) bool]) {
 	for _, p := range parts {
+		// onState keeps the original condition, so that it can be evaluated without values of the parameters.
 		ignoringArgs := func(s *S, _ A, _ B) bool { return p.f(s) }
 		all = append(all, Conjunct[func(*S, A, B) bool]{name: p.name, f: ignoringArgs, onState: p.f})
 	}
@@ -56,7 +57,8 @@ func For2[A, B, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S,
 
 // Act is [model.Act] with named conditions.
 func Act[S any](name string, guard Conjuncts[func(*S) bool], effect func(*S)) model.Action[S] {
-	// perInstance leaves out the leading conditions that a search tests once per state. withConjuncts adds those.
+	// A search tests the leading conditions that need no arguments once per state; withConjuncts arranges that.
+	// conditions has the remaining ones.
 	conditions := perInstance[S](guard)
 	all := func(s *S) bool { return hold(conditions, s) }
 	if len(conditions) == 1 {
@@ -70,8 +72,8 @@ func Act[S any](name string, guard Conjuncts[func(*S) bool], effect func(*S)) mo
 // Act1 returns an action with one parameter, like [model.Act1]. Its guard is a list of named conditions, so that tools
 // can report which one is false.
 func Act1[S, A any](name string, a model.Param[A], guard Conjuncts[func(*S, A) bool], effect func(*S, A)) model.Action[S] {
-	// Leading conditions that ignore the argument are tested only once per state; withConjuncts adds them below. The
-	// others are tested for each argument.
+	// perInstance returns the conditions to test for each argument. It omits the leading ones that ignore the argument.
+	// withConjuncts adds those below, so that they are tested only once per state.
 	conditions := perInstance[S](guard)
 	all := func(s *S, a A) bool {
 		return !slices.ContainsFunc(conditions, func(holds func(*S, A) bool) bool { return !holds(s, a) })
@@ -151,12 +153,12 @@ func withConjuncts[S, F any](
 		// Tools ask for conjunct 0 even if the guard has no conditions.
 		return len(guard) == 0 || evaluate(guard[conjunct].f, (*S)(s), at)
 	}
-	// These are the leading conditions that only read the state.
-	if common := perState[S](guard); common != nil {
+	if stateOnly := perState[S](guard); stateOnly != nil { // the leading conditions that read no arguments
+		// Expand generates the successors of x.From for all instances of the action, whose labels begin at first.
 		expand := a.Expand
 		a.Expand = func(x *machine.Expansion, first machine.Label) {
 			*x.Instance = first // for the report, if a condition panics
-			if hold(common, (*S)(x.From)) {
+			if hold(stateOnly, (*S)(x.From)) {
 				expand(x, first)
 			}
 		}

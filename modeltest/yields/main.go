@@ -85,10 +85,11 @@ func printVersion(compiler string) error {
 	return err
 }
 
-// wantsYields reports whether the package with an import path may belong to a system under test. The packages of mc
-// that run the test do not. path is "" if the compiler's arguments name no package.
+// wantsYields reports whether yields (goroutine switches) should be inserted into the package with the given import
+// path. Any package may belong to the system under test, except those of mc that run the test. path is "" if the
+// compiler's arguments name no package.
 func wantsYields(path string) bool {
-	mcPrefix := strings.TrimSuffix(modeltest, "modeltest") // what the import paths of mc begin with
+	mcPrefix := strings.TrimSuffix(modeltest, "modeltest") // "mc/", from the import path "mc/modeltest"
 	for _, dir := range []string{"checker", "internal", "model", "modeltest", "traces"} {
 		if path == mcPrefix+dir || strings.HasPrefix(path, mcPrefix+dir+"/") {
 			return false

@@ -57,7 +57,7 @@ func rewrite(path, source string) (pkg, text string, ok bool) {
 			insert[s.Pos()] = fmt.Sprintf("yield_(%d); %s", site(s), insert[s.Pos()])
 		}
 		for _, e := range singleValues(n) {
-			if mayBeAtomic(e) {
+			if mayBeAtomic(e) { // e becomes yieldAfter_(site, e), which yields and returns the value of e
 				insert[e.Pos()] += fmt.Sprintf(" yieldAfter_(%d, ", ^site(e))
 				insert[e.End()] += ")"
 			}

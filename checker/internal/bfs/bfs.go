@@ -10,8 +10,8 @@ import (
 	"mc/internal/result"
 )
 
-// Search runs a breadth-first search. It checks the requested properties, except those that symmetry or a checkpoint
-// rule out, such as temporal ones. It lists these in Run.LeftOut, for [CheckLeftOut].
+// Search runs a breadth-first search and checks the requested properties. Some properties, such as temporal ones,
+// cannot be checked with symmetry or with a checkpoint. Search lists these in Run.LeftOut, for [CheckLeftOut].
 func Search(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
 	var r *result.Run
 	// checkSymmetric may start again with less symmetry, which the levels in a checkpoint would not allow.
@@ -54,12 +54,12 @@ func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
 	}
 	o.Symmetry, o.Checkpoint = false, ""
 	o.DisableCoverage() // the first search has measured it
-	// AttributeSteps completes the results of step invariants that apply only to some actions.
-	second := newSearch(m, o).checkSupervised(ctx).AttributeSteps()
-	r.Decide(second.Results)
+	second := newSearch(m, o).checkSupervised(ctx)
+	second.AttributeSteps()  // completes the results of step invariants that apply only to some actions
+	r.Decide(second.Results) // copies the verdicts that r lacks
 	// The counts of r remain those of the first search; the second one's are reported beside them.
 	r.Second = &second.Counts
-	// r had no fault and was complete, so any such problem is now that of the second search.
+	// Report the problems of the second search: a fault, the reason for missing traces, and an early stop.
 	r.Fault, r.NoTraces = second.Fault, second.NoTraces
 	engine.SetIncomplete(r, second.Stopped)
 	r.Seconds += second.Seconds
@@ -73,6 +73,18 @@ func (s *search) check(ctx context.Context) *result.Run {
 	s.checkLiveness()
 	s.rebuildBehaviours()
 	return s.report()
+}
+
+// wantsCoverage reports whether a search that has found this many states should compute coverage. The options can force
+// it on or off, and on wins. By default only a small search computes it, since it takes another pass over the states.
+func (s *search) wantsCoverage(states uint64) bool {
+	switch {
+	case s.options.Coverage:
+		return true
+	case s.options.NoCoverage:
+		return false
+	}
+	return states <= coverageStates
 }
 
 // report returns the results of the search. It adds coverage and growth, for which it reads the states again.
@@ -95,15 +107,12 @@ func (s *search) report() *result.Run {
 	}
 	// Coverage and growth call the spec's code again, so they are skipped if it has failed.
 	canExpand := r.Fault == nil && !s.summary.HasFault() && r.Distinct > 0
-	// A small search gets coverage by default. NoCoverage turns only that default off; Coverage always asks for it.
-	byDefault := r.Distinct <= coverageStates && !s.options.NoCoverage
-	wantsCoverage := s.options.Coverage || byDefault
-	if canExpand && wantsCoverage {
+	if canExpand && s.wantsCoverage(r.Distinct) {
 		s.addCoverage(r)
 	}
 	// A limit has ended the search. Name the field that keeps it growing, such as a counter without a bound.
 	if canExpand && !r.Exhausted && s.incomplete != nil {
-		lastNonEmptyLevel := r.Depth - 1
+		lastNonEmptyLevel := r.Depth - 1 // Depth counts the levels with states, and the first is level 0
 		r.Growth = s.describeGrowth(lastNonEmptyLevel)
 	}
 	r.Seconds = time.Since(s.started).Seconds()

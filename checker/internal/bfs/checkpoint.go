@@ -40,6 +40,7 @@ func (s *search) restore() {
 			allFit = w.insertPart()
 		}
 	}
+	// Read calls insert for the states of each level and then s.addLevel. saved gets the summary of the last level.
 	var saved levelSummary
 	err = file.Read(s.ctx, &saved, insert, s.addLevel)
 	if err != nil {
@@ -65,7 +66,7 @@ func (s *search) restore() {
 // and stops the search.
 func (s *search) restoreSummary(saved engine.Summary) {
 	s.summary = saved
-	if !s.agrees() { // it evaluates the first levels again, and compares them with s.summary
+	if !s.specUnchanged() { // it evaluates the first levels again, and compares them with s.summary
 		s.summary = engine.Summary{}
 		s.stop(errors.New(s.options.Checkpoint + " is the checkpoint of a spec with other steps or properties"))
 	}
@@ -74,13 +75,13 @@ func (s *search) restoreSummary(saved engine.Summary) {
 // recheckedStates is the number of restored states that are evaluated again.
 const recheckedStates = 1 << 16
 
-// agrees evaluates the first restored levels again, and reports whether they have the same steps and discoveries as
-// when they were saved. They can differ even for the same program and settings, because the functions of a spec may
+// specUnchanged evaluates the first restored levels again, and reports whether they have the same steps and discoveries
+// as when they were saved. They can differ even for the same program and settings, because the functions of a spec may
 // have captured other input, such as a limit from a file.
 //
 // If the search is stopped meanwhile, states are skipped, so a difference means nothing. No property holds then
 // anyway.
-func (s *search) agrees() bool {
+func (s *search) specUnchanged() bool {
 	states := 0
 	for level := range s.levels() {
 		states += s.levelSize(level)

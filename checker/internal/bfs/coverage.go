@@ -81,7 +81,7 @@ func (s *search) mergeCoverage(r *result.Run, all []coverage) {
 		for _, c := range all {
 			count.Enabled += c.enabled[action]
 		}
-		count.Distinct = all[0].reached[action].Count() // all workers share these sets
+		count.Distinct = all[0].reached[action].Count() // reached is shared, so any worker has the total
 	}
 }
 

@@ -63,18 +63,19 @@ func (s *search) sample(level int) (states [][]byte) {
 	byBytes := mostBytes / s.m.StateBytes
 	size := max(leastStates, min(mostStates, byFields, byBytes))
 	step := s.levelSize(level)/size + 1 // never 0
-	// A level is a range of the states that each writer (the owner) has inserted into the seen set.
-	for owner, first := range s.levelStarts[level] {
-		for seq := first; seq < s.levelStarts[level+1][owner]; seq += step {
+	// Each writer of the seen set numbers the states that it inserts. A level has a range of numbers from each writer.
+	for writer, first := range s.levelStarts[level] {
+		end := s.levelStarts[level+1][writer]
+		for n := first; n < end; n += step {
 			state := memory.Bytes(make([]uint64, s.m.StateBytes/memory.WordBytes))
-			s.set.Read(s.sequences[owner].Ref(seq), state)
+			s.set.Read(s.sequences[writer].Ref(n), state)
 			states = append(states, state)
 		}
 	}
 	return states
 }
 
-// countChanges returns for each action the number of steps from the states that change a field.
+// countChanges takes all steps from the given states. It counts, by action, the steps that change the field.
 func (s *search) countChanges(states [][]byte, field int) []int {
 	counts := make([]int, len(s.m.Actions))
 	for _, state := range states {

@@ -50,6 +50,12 @@ func (s *search) checkLiveness() {
 		s.incomplete, s.exhausted = engine.ErrSpecFault, false
 		return
 	}
+	s.checkOnGraph(properties, concurrent)
+}
+
+// checkOnGraph looks for a lasso that violates each of the temporal properties, and records the results. Their
+// predicates must have been evaluated. It checks up to concurrent properties at once.
+func (s *search) checkOnGraph(properties []*liveness.Property, concurrent int) {
 	// Some states have no edges if the search ended early, or if the spec's bound has cut them off.
 	s.graph.Partial = !s.exhausted || s.summary.Cut > 0
 	// Add the fairness conditions for single elements of collections, which are known only now.
@@ -125,9 +131,10 @@ func (s *search) evaluatePredicates() (all []*liveness.Property) {
 			for i, property := range s.temporal {
 				v, fault := w.Evaluator.Values(property, state)
 				if fault != nil {
+					// Only the level is recorded; the report finds the fault there again. checkLiveness then checks no
+					// property, so the invalid v does no harm.
 					w.RecordFault(level)
 				}
-				// After a fault v means nothing, but checkLiveness then checks no property.
 				all[i].Add(r, v)
 			}
 		})
@@ -135,6 +142,7 @@ func (s *search) evaluatePredicates() (all []*liveness.Property) {
 	return all
 }
 
+// graphBytes returns the memory of the state graph for liveness checking, if the search keeps one.
 func (s *search) graphBytes() int64 {
 	if s.graph == nil {
 		return 0
@@ -142,14 +150,14 @@ func (s *search) graphBytes() int64 {
 	return s.graph.Bytes()
 }
 
-// growGraph makes room in the graph for liveness, if there is one, for the edges of all known states. It is called
-// between levels. It stops the search if there are too many states or too little memory.
+// growGraph makes room in s.graph for the edges of all known states. That graph exists only if the search checks
+// liveness. growGraph is called between levels. It stops the search if there are too many states or too little memory.
 func (s *search) growGraph() {
-	defer s.recoverMemory()
+	defer s.recoverMemory() // MakeRoom panics if it cannot allocate
 	if s.graph == nil || s.stopped() {
 		return
 	}
-	if s.set.Refs() > liveness.MaxNodes {
+	if s.set.Refs() > liveness.MaxNodes { // the graph numbers the states by their references, all below Refs
 		s.stop(fmt.Errorf("%w where temporal properties are asked", engine.StateLimit(liveness.MaxNodes)))
 		return
 	}

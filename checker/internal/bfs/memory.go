@@ -32,7 +32,9 @@ func (s *search) grow() bool {
 // room to rebuild a behaviour. If not, it stops the search.
 func (s *search) requireRoom(extra int64) bool {
 	nextChunks := s.set.ChunkBytes() * int64(len(s.workers)) // each worker may allocate one before the next check
-	if s.fits(s.bytes() + s.levelBytes() + s.trailBytes() + nextChunks + extra) {
+	inUse := s.bytes() + s.levelBytes()                      // states and graph, and the bookkeeping of the levels
+	forBehaviour := s.trailBytes()
+	if s.fits(inUse + forBehaviour + nextChunks + extra) {
 		return true
 	}
 	s.stop(engine.MemoryLimit(s.options.MaxMemory))

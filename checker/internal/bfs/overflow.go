@@ -11,9 +11,9 @@ import (
 
 // watchOverflow starts to check steps for integer overflow when that becomes necessary.
 //
-// The check takes time, and most specs never need it: a step that overflows starts or ends in a state with an integer
-// near the end of its range. If the last level has the first such state, no step has started in one yet, and only steps
-// from the level before can have ended in one. So these are checked again.
+// The check takes time, and a step can only overflow if it starts or ends in a state with an integer near the end of
+// its range. So the check is off until a worker finds the first such state and sets mayOverflow. That state is in the
+// last level, so only the steps into this level can have overflowed unnoticed. They are repeated with the check.
 //
 // It is called after each level, before the workers' discoveries are collected.
 func (s *search) watchOverflow() {

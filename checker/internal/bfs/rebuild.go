@@ -42,8 +42,8 @@ func (s *search) rebuildBehaviours() {
 		perPass--
 	}
 	for group := range slices.Chunk(wanted, perPass) {
-		// The reported peak memory is the sum of the seen set, the liveness graph and s.extraBytes. The graph is
-		// released by now, so only what the pass needs beyond its size is extra.
+		// Update the peak memory for the report, which adds s.extraBytes to the seen set and the liveness graph. The
+		// graph is released by now, so a pass raises the peak only if it needs more memory than the graph had.
 		passBytes := int64(len(group)) * s.trailBytes()
 		s.extraBytes = max(s.extraBytes, passBytes-s.graphBytes())
 		s.rebuild(group)
@@ -83,12 +83,12 @@ func (s *search) rebuild(discoveries []*engine.Discovery) {
 	}
 }
 
-// markDepthFirst tries to mark the first shortest behaviour to a discovery by a depth-first search. That search goes
-// only from each level to the next, in the order of labels. It is quick if many states lead to the discovery, which is
-// when markLevel is slow. After 1/64 of the states it gives up, and returns false without any marks.
+// markDepthFirst tries to find a shortest behaviour to t.Discovery (a violation, witness or fault), and adds its states
+// to t.marks. The caller builds the counterexample from them. Of several shortest behaviours, it finds the first in the
+// order of the steps, so the counterexample is the same in every run.
 //
-// t has the discovery (a violation, witness or fault) and the set of marks. The caller then follows the marked states
-// to build the counterexample.
+// It searches depth-first, which is quick if many states lead to the discovery. That is when the alternative,
+// markLevel, is slow. After at most 1/64 of the states it gives up, and returns false without any marks.
 func (s *search) markDepthFirst(t trail) bool {
 	if s.options.Symmetry {
 		// The set stores one renaming of each state. Its steps come in another order, so the search would not find the

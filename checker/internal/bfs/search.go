@@ -103,22 +103,26 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	if len(s.temporal) > 0 {
 		s.graph = liveness.NewGraph(m, s.set, o.Workers)
 	}
-	// Each worker inserts states with a writer of its own.
 	for i, writer := range s.set.Writers() {
-		w := &worker{
-			Expander: *s.plan.NewExpander(), search: s, index: i, writer: writer,
-			// The worker swaps held with Expander.Batch. Both have spare room, since the successors of the last state
-			// may exceed BatchStates.
-			held:    m.NewBatch(2 * engine.BatchStates),
-			visited: make([]uint64, visitedStates*m.StateBytes/memory.WordBytes), // for states read from the set
-		}
-		// Checking steps for integer overflow takes time, so it is off until watchOverflow sees a need.
-		w.Evaluator.AllowOverflow(true)
-		// With symmetry, finding the representative of one state can take so long that it must be interruptible.
-		w.Canonizer.StopWhen(w.stopTrying)
-		s.workers = append(s.workers, w)
+		s.workers = append(s.workers, s.newWorker(i, writer))
 	}
 	return s
+}
+
+// newWorker returns the worker with the given index. It inserts states into the seen set with a writer of its own.
+func (s *search) newWorker(index int, writer *seen.Writer) *worker {
+	w := &worker{
+		Expander: *s.plan.NewExpander(), search: s, index: index, writer: writer,
+		// The worker swaps held with Expander.Batch. Both have spare room, since the successors of the last state may
+		// exceed BatchStates.
+		held:    s.m.NewBatch(2 * engine.BatchStates),
+		visited: make([]uint64, visitedStates*s.m.StateBytes/memory.WordBytes), // for states read from the set
+	}
+	// Checking steps for integer overflow takes time, so it is off until watchOverflow sees a need.
+	w.Evaluator.AllowOverflow(true)
+	// With symmetry, finding the representative of one state can take so long that it must be interruptible.
+	w.Canonizer.StopWhen(w.stopTrying)
+	return w
 }
 
 // explore adds levels until all properties are decided, the state space is exhausted, a limit is reached, or ctx ends.
@@ -142,8 +146,7 @@ func (s *search) explore(ctx context.Context) {
 		s.expandLevel()
 	}
 	s.explored = true
-	// No more levels will be written. nil means that no write has failed.
-	s.closeCheckpoint(nil)
+	s.closeCheckpoint(nil) // nil: no write has failed
 }
 
 // ends reports whether the search ends with the last level, and sets s.incomplete or s.exhausted.
@@ -213,6 +216,7 @@ func (s *search) expandLevel() {
 // (query) of this batch, which makes the processor prefetch memory, and holds the batch back. Meanwhile it inserts the
 // batch that the previous call has held back.
 func (w *worker) flush() {
+	// This comes first because it changes the batch: it drops stuttering steps, and applies symmetry.
 	w.CheckSteps(w.search.lastLevel())
 	// The gate keeps other workers from growing the set during Prepare.
 	w.gate.Lock()
@@ -268,7 +272,8 @@ func (w *worker) insertPart() bool {
 	// While a worker holds its gate, no other worker can grow the set.
 	w.gate.Lock()
 	defer w.gate.Unlock()
-	const extraBytes = 0 // requireRoom always reserves what one call of Insert can allocate
+	// requireRoom already counts the memory that one call of Insert can allocate, so ask for nothing more.
+	const extraBytes = 0
 	hasRoom := w.search.requireRoom(extraBytes)
 	if !hasRoom {
 		return false
@@ -280,7 +285,7 @@ func (w *worker) insertPart() bool {
 // endLevel completes the level that has just been inserted.
 func (s *search) endLevel() {
 	s.addLevel()
-	s.watchOverflow() // may change the workers' discoveries, so it precedes collect
+	s.watchOverflow() // precedes collect: if an integer has overflowed, it drops the workers' other discoveries
 	s.collect()       // moves the workers' counts and discoveries to s.summary
 	s.growGraph()     // for temporal properties
 	s.writeLevel()    // to the checkpoint file, with s.summary
@@ -323,8 +328,10 @@ func (s *search) lastLevel() int { return s.levels() - 1 }
 
 // levelSize returns the number of states in a level.
 func (s *search) levelSize(level int) (n int) {
-	for i, first := range s.levelStarts[level] {
-		n += s.levelStarts[level+1][i] - first
+	// Each worker numbers the states that it inserts, so a level is one range of numbers for each worker.
+	starts, ends := s.levelStarts[level], s.levelStarts[level+1]
+	for worker := range starts {
+		n += ends[worker] - starts[worker]
 	}
 	return n
 }
@@ -334,11 +341,10 @@ const (
 	visitedStates = 16  // number of states that it reads from the set at a time
 )
 
-// visitLevel calls visit for every state of a level, and returns the workers that took part. They take
-// blocks of consecutive states of one writer. Small levels are visited by one worker. If the search is
-// stopped during explore, the remaining blocks are skipped.
+// visitLevel calls visit for every state of a level, in parallel, and returns the workers that took part.
 //
-// A level is a range of the states that each writer of the seen set has inserted. Any worker may take any block.
+// Each writer of the seen set has a sequence of the states that it has inserted, and a level is a range of each
+// sequence. The workers take blocks of these ranges; any worker may take any block.
 func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (busy []*worker) {
 	busy = s.workers
 	// So few states are not worth starting goroutines.
@@ -349,7 +355,8 @@ func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (b
 	supervise.Together(busy, func(w *worker) {
 		for owner, states := range s.sequences {
 			first, end := s.levelStarts[level][owner], s.levelStarts[level+1][owner]
-			// Passes after explore, such as for counterexamples, need all states even if the search was stopped.
+			// Stopping the search skips the remaining blocks only while it still explores. Later passes, such as for
+			// counterexamples, need all states.
 			for s.explored || !s.stopped() {
 				block := int(taken[owner].Add(1) - 1) // the count before adding
 				from := first + block*blockStates

@@ -12,8 +12,8 @@ import (
 	"mc/internal/supervise"
 )
 
-// checkSupervised is check for specs whose code may not return: it may loop forever, or call runtime.Goexit (as
-// t.FailNow does). Such a call is reported as a fault, if possible with a behaviour that leads to it.
+// checkSupervised runs the search and watches for calls of the spec that do not return. A call may loop forever, or
+// call runtime.Goexit (as t.FailNow does). It is reported as a fault, if possible with a behaviour that leads to it.
 func (s *search) checkSupervised(ctx context.Context) *result.Run {
 	var callers []*machine.Worker
 	for _, w := range s.workers {
@@ -30,9 +30,9 @@ func (s *search) checkSupervised(ctx context.Context) *result.Run {
 	return s.reportStuck(fault)
 }
 
-// reportStuck returns the results after a call that did not return. The goroutines of s may still run, so it reads
-// only what is safe for progress reports. A second search finds the way to the call, if it can do so in about the
-// time of the first.
+// reportStuck returns the results of a search in which a call of the spec's code did not return. It runs a second
+// search for a behaviour that leads to the call. If that fails or takes too long, it returns only the counts of a
+// progress report: the goroutines of s may still run, so nothing else is safe to read.
 func (s *search) reportStuck(fault *machine.Fault) *result.Run {
 	found := make(chan *result.Run, 1)
 	go func() {
@@ -47,10 +47,9 @@ func (s *search) reportStuck(fault *machine.Fault) *result.Run {
 	// The same states should take about the same time; twice that and a second allows for variation.
 	case <-time.After(2*time.Since(s.started) + time.Second):
 	}
-	if r == nil { // no way to the call is known: report only the counts
+	if r == nil {
 		p := s.currentProgress()
-		// nil: the sizes of the levels are not safe to read.
-		r = s.plan.Report(&engine.Summary{Generated: p.Generated}, nil)
+		r = s.plan.Report(&engine.Summary{Generated: p.Generated}, nil) // without the sizes of the levels
 		r.Distinct, r.Depth, r.MemoryBytes = p.Distinct, p.Depth, p.Memory
 	}
 	engine.EndWithFault(r, fault)
@@ -61,15 +60,17 @@ func (s *search) reportStuck(fault *machine.Fault) *result.Run {
 // retraceStates is the maximum number of states in a search for the state of a call.
 const retraceStates = 1 << 20
 
-// searchTo runs a second search up to the state of a call that did not return, without repeating the call. It returns
-// a run whose fault has a behaviour to that state, or nil if it does not find the state.
+// searchTo finds a behaviour for a fault in which a function of the spec did not return. It runs a second search, which
+// stops at the state of that call without repeating the call. It returns a run that has the fault with the behaviour,
+// or nil if it does not find the state.
 func (s *search) searchTo(fault *machine.Fault) *result.Run {
 	o, call := s.options, fault.Call
 	// Without the call, its state is unknown.
 	if call == nil {
 		return nil
 	}
-	if fault.Kind == machine.Endless && o.MaxMemory > 0 { // the hanging search keeps its memory
+	// If the call is still running, the first search keeps its memory, and the second one gets only the rest.
+	if fault.Kind == machine.Endless && o.MaxMemory > 0 {
 		o.MaxMemory = max(1, o.MaxMemory-s.bytes()) // not 0, which would mean no limit
 	}
 	o.MaxStates = retraceStates // give up if the state is not among the first ones

@@ -28,10 +28,8 @@ func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *
 			}
 		}
 		r := newSearch(&reduction.m, o).checkSupervised(ctx)
-		// r.Fault is the behaviour that leads to a fault. If that fault names a set, it was found by renaming the set's
-		// members.
-		if r.Fault != nil && r.Fault.Fault.Set != "" {
-			reduction.narrow(r.Fault.Fault)
+		if fault := symmetryFault(r); fault != nil {
+			reduction.narrow(fault)
 			continue
 		}
 		// Report on the original machine, and list the sets that turned out not to be symmetric.
@@ -52,12 +50,21 @@ type reduction struct {
 	properties []result.LeftOut // that distinguish members of a remaining set
 }
 
+// symmetryFault returns the fault that has ended a run if a symmetric set is its cause, or else nil.
+func symmetryFault(r *result.Run) *machine.Fault {
+	behaviour := r.Fault // the steps that lead to the fault
+	if behaviour == nil || behaviour.Fault.Set == "" {
+		return nil
+	}
+	return behaviour.Fault
+}
+
 // narrow gives up the part of the symmetry reduction that has caused a fault, so that the search can be repeated
 // without it. It drops one of three things: some sort keys (by which members are ordered to find a representative), a
 // property, or a whole symmetric set.
 //
-// The search is repeated only finitely often. Dropped keys and sets stay dropped, and a dropped property is restored
-// only when its set is dropped.
+// The search cannot repeat forever: dropped keys and sets stay dropped, and a property is restored only when its set is
+// dropped.
 func (r *reduction) narrow(fault *machine.Fault) {
 	switch {
 	case fault.Keys != nil: // only the sort keys from these fields were wrong
@@ -76,10 +83,9 @@ func (r *reduction) narrow(fault *machine.Fault) {
 	}
 }
 
-// whyLeftOut returns why a property cannot be checked with the reduction, or nil if it can.
-//
-// The reduction is the part of the spec's symmetry that is still in use. A property is left out if an earlier attempt
-// has found that it distinguishes the members of a set, or if it is temporal and some set remains.
+// whyLeftOut returns why a search with symmetry cannot check a property, or nil if it can. There are two reasons: an
+// earlier search has found that the property distinguishes the members of a symmetric set, or the property is temporal
+// and some symmetric set is still in use.
 func (r *reduction) whyLeftOut(property int) *result.LeftOut {
 	p := &r.m.Properties[property]
 	if i := slices.IndexFunc(r.properties, func(l result.LeftOut) bool { return l.Property == p.Name }); i >= 0 {
@@ -93,13 +99,15 @@ func (r *reduction) whyLeftOut(property int) *result.LeftOut {
 
 // checkInitialRefinements returns the results of the refinements that an initial state violates, by property.
 //
-// A refinement requires that the spec implement an abstract spec. It has the kind Invariant only if an initial state
-// violates it; otherwise it is a property of steps. These violations are found without symmetry, since a renaming of an
-// initial state need not be initial.
+// A refinement requires that the spec implement an abstract spec, so each initial state must map to an initial state of
+// that spec. Violations of this are found without symmetry, since a renaming of an initial state need not be initial.
 func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*result.Result {
 	results := map[int]*result.Result{}
 	for _, p := range properties {
-		if m.Properties[p].Refines == nil || m.Properties[p].Kind != machine.Invariant {
+		// The machine has tested the initial states when it was built, and has turned a refinement that fails there
+		// into an invariant.
+		failsInitially := m.Properties[p].Refines != nil && m.Properties[p].Kind == machine.Invariant
+		if !failsInitially {
 			continue
 		}
 		// A search of only the first level finds the violation, and builds its result as usual.
@@ -116,11 +124,13 @@ func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.O
 // have so many orders that it would delay the end of a search.
 func (w *worker) stopTrying(tried int) bool {
 	if w.search.explored {
-		// States are now only looked up. One that needs more orders than any explored state cannot be in the seen set.
+		// The search has ended, and states are now only looked up in the seen set. A state that needs more orders than
+		// any explored one cannot be in it.
 		return tried > w.search.mostOrdersTried()
 	}
 	// Keep the counts for mostOrdersTried: w.tried for the current state, and w.mostTried for all earlier ones.
-	if isNextState := tried <= w.tried; isNextState { // the count has restarted
+	// The count grows from call to call for one state. If it has not grown, the canonizer has begun another state.
+	if tried <= w.tried {
 		w.mostTried = max(w.mostTried, w.tried)
 	}
 	if w.search.stopped() {
@@ -131,10 +141,12 @@ func (w *worker) stopTrying(tried int) bool {
 	return false
 }
 
-// mostOrdersTried returns the largest count of orders that stopTrying has recorded for a state, in any worker.
+// mostOrdersTried returns the most orders that any worker has tried for one state. To find the representative of a
+// state, a worker tries the members of the symmetric sets in different orders.
 func (s *search) mostOrdersTried() (most int) {
 	for _, w := range s.workers {
-		most = max(most, w.tried, w.mostTried)
+		forLatestState, forEarlierStates := w.tried, w.mostTried
+		most = max(most, forLatestState, forEarlierStates)
 	}
 	return most
 }

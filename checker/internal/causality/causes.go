@@ -107,7 +107,9 @@ type probe struct {
 	same  func(trial []byte) bool
 }
 
-// find returns the causes of all steps and of the outcome, or nil if that takes too many evaluations or the context ends.
+// find returns the causes of each step of the behaviour and of its outcome, such as the violation at its end. A cause
+// is an earlier step that wrote a field on which they depend. find also marks the idle steps, which the outcome does
+// not need. It returns nil if that takes too many evaluations or the context ends.
 func (c *analysis) find() *Causality {
 	found := &Causality{Idle: make([]bool, c.behaviour.Steps())}
 	for i := range c.behaviour.Steps() {
@@ -124,24 +126,29 @@ func (c *analysis) find() *Causality {
 	if c.evaluations > maxEvaluations || c.ctx.Err() != nil {
 		return nil
 	}
-	// A step is needed if it is a cause of the outcome, or of a needed step.
-	for _, cause := range found.End {
-		needed[cause.Step] = true
-	}
-	for step := c.behaviour.Steps(); step > 0; step-- { // backwards, since causes precede their effects
-		if needed[step] {
-			for _, cause := range found.Steps[step-1] { // that list counts from 0
-				needed[cause.Step] = true
-			}
-		}
-	}
-	// The other steps are idle only if the goal is really reached without them.
+	found.markNeeded(needed)
+	// The steps that are not needed are idle only if the goal is really reached without them.
 	if c.reproducesWith(needed) {
 		for i := range found.Idle {
 			found.Idle[i] = !needed[i+1]
 		}
 	}
 	return found
+}
+
+// markNeeded sets needed for each step that is a cause of the outcome, or of another needed step. The steps in needed
+// are counted from 1.
+func (c *Causality) markNeeded(needed []bool) {
+	for _, cause := range c.End {
+		needed[cause.Step] = true
+	}
+	for i, causes := range slices.Backward(c.Steps) { // backwards, since causes precede their effects
+		if needed[i+1] {
+			for _, cause := range causes {
+				needed[cause.Step] = true
+			}
+		}
+	}
 }
 
 // causesOf returns the steps on which a result in one state of the behaviour depends. test.state is the index of that
@@ -170,12 +177,13 @@ func (c *analysis) causesOf(test probe) (causes []Cause) {
 	slices.SortStableFunc(changed, func(a, b *part) int {
 		return cmp.Compare(lastWriter(b), lastWriter(a))
 	})
+	// The total work is limited. A trial counts as one evaluation, or as several if there are many parts to compare.
+	costPerTrial := 1 + len(c.parts)/fewParts
 	for _, p := range changed {
 		for _, writer := range slices.Backward(writersSoFar(p)) {
 			before, after := c.behaviour.States[writer-1], c.behaviour.States[writer]
 			p.Copy(trial, before)
-			// The work is limited. Comparing states takes longer if they have many parts, so these count several times.
-			c.evaluations += 1 + len(c.parts)/fewParts
+			c.evaluations += costPerTrial
 			if c.evaluations > maxEvaluations || c.ctx.Err() != nil {
 				return nil
 			}
@@ -207,10 +215,10 @@ func merge(causes []Cause) (all []Cause) {
 	return all
 }
 
-// sameStep reports whether step i, counted from 0, has the same effect in the state
-// trial as in the behaviour.
+// sameStep reports whether step i, counted from 0, has the same effect in the state trial as in the behaviour. trial
+// is the state before the step, with some parts (pieces such as fields) reset to older values.
 //
-// trial is the state before the step, with some parts reset to older values.
+// It compares two steps part by part: from before to after in the behaviour, and from trial to next.
 func (c *analysis) sameStep(i int, trial []byte) bool {
 	// A move identifies the step by its argument, which may be at another place of a collection in trial.
 	next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.behaviour.States[i], c.behaviour.Labels[i]))
@@ -233,8 +241,9 @@ func (c *analysis) sameStep(i int, trial []byte) bool {
 	return true
 }
 
-// endProbes returns the probes for the outcome: each tests whether a changed state still reaches the goal. It sets
-// needed for the steps that belong to the outcome itself, counted from 1.
+// endProbes returns the probes for the outcome of the behaviour, such as a violation. A probe names a state of the
+// behaviour, and its function same reports whether a changed copy of that state (trial) still gives the outcome.
+// endProbes sets needed for the steps that belong to the outcome itself, counted from 1.
 func (c *analysis) endProbes(needed []bool) []probe {
 	last := c.behaviour.Steps()
 	if c.goal.SpecFault {
@@ -253,7 +262,8 @@ func (c *analysis) endProbes(needed []bool) []probe {
 		needed[last] = true
 		from := last - 1 // the state before the violating step
 		return []probe{{state: from, same: func(trial []byte) bool {
-			next, blocked, fault := c.evaluator.StepByMove(trial, c.m.Move(c.behaviour.States[from], c.behaviour.Labels[from]))
+			move := c.m.Move(c.behaviour.States[from], c.behaviour.Labels[from]) // the action and its arguments
+			next, blocked, fault := c.evaluator.StepByMove(trial, move)
 			if blocked != nil || fault != nil {
 				return false
 			}
@@ -282,8 +292,9 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 		needed[i] = true
 	}
 	monitor := c.m.Properties[c.goal.Property].Monitor
-	// For each state, predicates is the bit set of those on which the violation depends.
-	for i, predicates := range monitor.Needed(lasso, monitor.Violation(lasso)) {
+	violationStart := monitor.Violation(lasso)         // the index of a state
+	dependsOn := monitor.Needed(lasso, violationStart) // by state: the bit set of predicates that the violation needs
+	for i, predicates := range dependsOn {
 		if predicates == 0 {
 			continue
 		}
@@ -306,19 +317,25 @@ func (c *analysis) lassoProbes(needed []bool) (all []probe) {
 // that the loop remains fair: the change must not newly enable a fairness condition whose steps the loop never takes.
 func (c *analysis) fairnessProbes(end int) (all []probe) {
 	loop, _ := c.evaluator.Loop(c.behaviour) // no fault: the behaviour was verified
-	// Counts reports whether one of the given moves belongs to the condition.
-	untaken := slices.DeleteFunc(c.m.ConditionsOn(loop), func(condition machine.Condition) bool {
+	// condition.Counts reports whether one of the given steps belongs to the condition.
+	taken := func(condition machine.Condition) bool {
 		return slices.ContainsFunc(loop, func(s machine.LoopState) bool { return condition.Counts(s.Taken) })
-	})
-	for i := c.behaviour.Loop; i < end && len(untaken) > 0; i++ {
-		all = append(all, probe{state: i, same: func(trial []byte) bool {
+	}
+	untaken := slices.DeleteFunc(c.m.ConditionsOn(loop), taken)
+	if len(untaken) == 0 {
+		return nil
+	}
+	for i := c.behaviour.Loop; i < end; i++ {
+		staysFair := func(trial []byte) bool {
 			steps, fault := c.evaluator.Steps(trial)
 			enabled := c.m.Moves(trial, steps.Labels)
-			return fault == nil && !slices.ContainsFunc(untaken, func(condition machine.Condition) bool {
+			newlyEnabled := func(condition machine.Condition) bool {
 				enabledBefore := loop[i-c.behaviour.Loop].Enabled
 				return condition.Counts(enabled) && !condition.Counts(enabledBefore)
-			})
-		}})
+			}
+			return fault == nil && !slices.ContainsFunc(untaken, newlyEnabled)
+		}
+		all = append(all, probe{state: i, same: staysFair})
 	}
 	return all
 }

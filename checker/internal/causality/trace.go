@@ -38,7 +38,10 @@ func AddTraces(ctx context.Context, r *result.Run, mostSteps int) {
 	}
 }
 
-// addTrace adds the trace to a result of r that has a behaviour.
+// addTrace sets res.Trace to the behaviour of res as text, with explanations. res is a result of r. A long behaviour is
+// cut to about its last mostSteps steps, unless mostSteps is 0.
+//
+// The explanations call the spec's code. Those that run supervised are left out if a call hangs.
 func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps int) {
 	m, b := r.Machine, res.Behaviour
 	property := m.Property(res.Property)
@@ -47,14 +50,14 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 	t.Verdict, t.Expected = res.Verdict, res.Expected
 	res.Trace = t
 	if !r.SpecReturns() {
-		return // explanations call the spec, which may hang again
+		return // a call of the spec did not return during the search, and that may happen again
 	}
 	if res.Verdict == result.Violated {
 		// The spec's own explanation, if it has one, of why nothing ends the violation.
 		t.Lasts = describe.Lasts(m, property, b.States[b.Steps()])
-		// p.Violated is the spec's text for what is wrong. Derive an explanation if there is none, and always for a
-		// refinement.
-		if p := &m.Properties[property]; p.Violated == "" || p.Refines != nil {
+		p := &m.Properties[property]
+		specExplains, isRefinement := p.Violated != "", p.Refines != nil
+		if !specExplains || isRefinement { // derive what is wrong from the behaviour
 			t.Why = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Why(w, property, b) })
 		}
 	}
@@ -82,9 +85,9 @@ func newTrace(ctx context.Context, r *result.Run, goal machine.Goal, b *machine.
 	c := Causes(ctx, m, goal, b)
 	if c != nil {
 		for i, causes := range c.Steps {
-			step := &t.Steps[i+1] // the first one is the initial state
-			// Because lists the earlier steps that this one depends on. An idle step is not needed for the outcome.
-			step.Because, step.Idle = withFieldNames(m, causes), c.Idle[i]
+			step := &t.Steps[i+1]                    // the first one is the initial state
+			step.Because = withFieldNames(m, causes) // the earlier steps that this one depends on
+			step.Idle = c.Idle[i]                    // true if the outcome does not depend on this step
 		}
 		t.Because = withFieldNames(m, c.End)
 	}

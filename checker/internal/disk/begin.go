@@ -76,14 +76,15 @@ func (s *Search) create(ctx context.Context, file *checkpoint.File) error {
 	s.ID = rand.Uint64()
 	partitions := cmp.Or(s.o.Partitions, max(minPartitions, s.o.Workers))
 	s.Offsets = [][]int64{make([]int64, partitions)} // the first level begins at 0 in each file
-	// Read the checkpoint twice: to find the bits of a state that must be stored, and then to distribute the states.
+	// Read the checkpoint twice. First find the mask: the bits that vary between states, since only those are stored.
+	// Then distribute the states.
 	if err := s.findMask(ctx, file); err != nil {
 		return err
 	}
 	if err := s.divide(ctx, file); err != nil {
 		return err
 	}
-	// Write the input for the first level that is searched on disk.
+	// Each level begins with candidates: states that are stored and expanded if they are new.
 	if err := s.writeFirstCandidates(); err != nil {
 		return err
 	}
@@ -168,9 +169,12 @@ func (s *Search) writeFirstCandidates() error {
 	if s.Depth() == 0 {
 		return s.writeInitialCandidates(w)
 	}
+	lastLevel := s.Depth() - 1
+	begins, ends := s.Offsets[lastLevel], s.Offsets[lastLevel+1] // of that level, in the file of each partition
+	// The level no longer counts as complete, so the search repeats it.
 	s.reopenLastLevel()
-	for partition, begin := range s.Offsets[s.Depth()] {
-		end := s.Restored.Ends[partition]
+	for partition, begin := range begins {
+		end := ends[partition]
 		readStates := func() error { return w.readPartition(partition, begin, end, w.outbox.add) }
 		if err := s.writeCandidates(w, partition, readStates); err != nil {
 			return err
@@ -191,19 +195,21 @@ func (s *Search) reopenLastLevel() {
 	s.Distinct -= s.Restored.Size
 }
 
-// writeInitialCandidates writes the initial states as the candidates of level 0. There must be a file of candidates
-// from each partition, so the first file gets all states, and the others are empty.
+// writeInitialCandidates writes the initial states to disk as the candidates of level 0. Candidates are the states that
+// join a level unless they were seen before. A level reads them from one file per partition, so all files must exist.
 func (s *Search) writeInitialCandidates(w *worker) error {
-	w.expander.AddInitial() // puts them into its batch
-	// The initial states count as generated once their level is complete.
+	w.expander.AddInitial() // puts the initial states into w.expander.Batch
+	// Their counts wait in s.Pending until their level is complete.
 	s.Pending.MoveFrom(&w.expander.Summary)
 	// A mask selects the bits of a state that are stored on disk. It must have those in which the initial states vary.
 	s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words())
+	// The first call empties the batch. So the first file gets all states, and the others stay empty.
 	drainBatch := func() error {
 		defer w.expander.Clear()
 		return w.outbox.add(w.expander.Batch.Words())
 	}
-	for partition := range s.Offsets[0] {
+	partitions := len(s.Offsets[0])
+	for partition := range partitions {
 		if err := s.writeCandidates(w, partition, drainBatch); err != nil {
 			return err
 		}
@@ -211,11 +217,12 @@ func (s *Search) writeInitialCandidates(w *worker) error {
 	return nil
 }
 
-// writeCandidates writes the file of candidates from a partition for the next level. produce must pass the states to
-// w.outbox.add, and w must be a new worker.
+// writeCandidates writes the file with the candidates that a partition contributes to the next level. A candidate is a
+// state that joins the level unless it was seen before. produce must pass the states to w.outbox.add. w must be a new
+// worker.
 func (s *Search) writeCandidates(w *worker, partition int, produce func() error) error {
 	name := fmt.Sprintf(candidatesName, s.Depth(), partition)
-	// collect returns the file only if it keeps it in memory instead of writing it, which a new worker never does.
+	// The first result is a file that was kept in memory. It is nil here, since a new worker writes all files to disk.
 	_, err := w.outbox.collect(name, produce)
 	return err
 }
@@ -224,17 +231,18 @@ func (s *Search) writeCandidates(w *worker, partition int, produce func() error)
 // changes of the spec that the hash in the checkpoint misses, such as of a limit that the spec reads from a file.
 func (s *Search) Recheck(ctx context.Context) error {
 	const maxStates, leastMemory = 1 << 16, 8 << 20
-	if s.Depth() == 0 || s.Summary.HasFault() || s.Pending.HasFault() {
-		return nil // nothing to compare, or levels that may lack states
+	hasFault := s.Summary.HasFault() || s.Pending.HasFault() // in the complete levels, or in expanding the last one
+	if s.Depth() == 0 || hasFault {
+		return nil // nothing to compare, or a fault of the spec may have cut a level short
 	}
 	r := bfs.Search(ctx, s.plan.Machine, engine.Options{
-		// The empty list, unlike nil, requests no counterexamples.
-		Properties: s.plan.Properties, Behaviours: []int{}, Symmetry: s.o.Symmetry, NoCoverage: true,
+		Behaviours: []int{}, // build no counterexamples; nil would build all
+		Properties: s.plan.Properties, Symmetry: s.o.Symmetry, NoCoverage: true,
 		Workers: s.o.Workers, StepTimeout: s.o.StepTimeout,
 		MaxStates: maxStates, MaxDepth: s.Depth(), MaxMemory: max(s.o.MaxMemory, leastMemory),
 	})
 	if r.LeftOut != nil {
-		return nil // it has dropped a symmetric set or a property, so the counts cannot be compared
+		return nil // r had to leave out a symmetric set or a property, so the counts cannot be compared
 	}
 	if !s.agreesWith(r) {
 		return errors.New(s.o.Checkpoint + " is the checkpoint of a spec with other steps or properties")
@@ -242,16 +250,16 @@ func (s *Search) Recheck(ctx context.Context) error {
 	return nil
 }
 
-// agreesWith reports whether s agrees with r, the result of a shorter search: their common levels have the same sizes,
-// and s has found every violation and witness of r.
+// agreesWith reports whether s, a saved search, agrees with r, a short new search of the current spec. They must have
+// the same number of states in each level that both have completed, and s must have every violation and witness of r.
 func (s *Search) agreesWith(r *result.Run) bool {
 	// The caller has made sure that s has no fault, so one in r is a difference.
 	if r.Fault != nil {
 		return false
 	}
 	sizes := r.Levels
-	if r.Exhausted {
-		sizes = append(slices.Clone(sizes), 0) // s also has the empty level at the end
+	if r.Exhausted { // r has found all states, so the next level of s must be empty
+		sizes = append(slices.Clone(sizes), 0)
 	} else if len(sizes) > 0 {
 		sizes = sizes[:len(sizes)-1] // the last level may be incomplete
 	}

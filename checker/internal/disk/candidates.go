@@ -59,10 +59,10 @@ type outbox struct {
 // which must pass the states to o.add. If the file is small enough to stay in memory, collect returns it instead of
 // writing it.
 func (o *outbox) collect(name string, produce func() error) (kept *candidateFile, err error) {
-	// Reset the outbox for the new file. The seed is the initial value of its checksums.
+	// Reset the outbox for the new file. The seed is the initial value of its checksums, and the codec packs states.
 	o.name, o.seed, o.codec = name, o.s.seed(name), o.s.lastCodec()
 	o.draft, o.unwritten, o.size = nil, o.unwritten[:0], 0
-	for i := range o.sections {
+	for i := range o.sections { // each partition has a buffer of states, and a list of their places in the file
 		o.sections[i], o.spans[i] = o.sections[i][:0], o.spans[i][:0]
 	}
 	err = produce()
@@ -112,7 +112,7 @@ func (o *outbox) add(states []uint64) error {
 func (o *outbox) endSection(partition int) error {
 	states, start := o.sections[partition], len(o.unwritten)
 	pack := func() (fit bool) {
-		// Reserve a word for the header, which endBlock fills in. Cutting at start drops a failed attempt.
+		// Reserve a word for the header. Cutting at start drops a failed attempt.
 		withHeader := append(o.unwritten[:start], 0)
 		head := append(withHeader, o.codec.Mask()...)
 		o.unwritten, fit = o.codec.Pack(head, states)
@@ -123,18 +123,22 @@ func (o *outbox) endSection(partition int) error {
 		o.codec = o.s.codec(o.codec.MaskFor(states))
 		pack() // now they fit
 	}
+	// endBlock fills in the header. It also adds the section's offset and length to the partition's list of spans, by
+	// which a reader finds the section in the file.
 	o.spans[partition] = o.endBlock(start, sectionTag, o.spans[partition])
 	o.sections[partition] = states[:0]
-	// A file of up to keepWords stays in memory. A larger one is written in pieces of at least sequentialWords.
-	if len(o.unwritten) <= max(o.keepWords, sequentialWords) {
+	mayStayInMemory := len(o.unwritten) <= o.keepWords
+	worthAWrite := len(o.unwritten) > sequentialWords
+	if mayStayInMemory || !worthAWrite {
 		return nil
 	}
 	return o.flush()
 }
 
-// appendContents appends the table of contents that ends a file of successor states. The states are in sections, each
-// for one partition. For each partition it appends a list with the spans (offset and size) of its sections. Then it
-// appends the spans of these lists, so that a reader can find its list from the end of the file.
+// appendContents ends a file of successor states with its table of contents. The states are in sections, each for one
+// partition, and a span is the offset and size of a part of the file. The table has two parts:
+//   - for each partition, a block that lists the spans of its sections
+//   - the spans of these lists, which a reader finds at the end of the file
 func (o *outbox) appendContents() {
 	listSpans := make([]uint64, 0, spanWords*len(o.spans))
 	for partition, spans := range o.spans {
@@ -145,12 +149,12 @@ func (o *outbox) appendContents() {
 		listSpans = o.endBlock(start, uint32(partition), listSpans)
 	}
 	o.unwritten = append(o.unwritten, listSpans...)
-	// endBlock has counted the lists, but these spans are in no block.
-	o.size += int64(len(listSpans))
+	o.size += int64(len(listSpans)) // endBlock has already added the lists to the size of the file
 }
 
-// endBlock completes the block that begins at o.unwritten[start]: it writes the tag and a checksum into its header.
-// It appends the span of the block to spans, as two words: its offset in the file and its length.
+// endBlock completes the block that begins at o.unwritten[start]. It fills in the block's header with a checksum and
+// with tag, a number that identifies the block's content. It appends two words to spans and returns the result: the
+// offset of the block in the file, and its length.
 func (o *outbox) endBlock(start int, tag uint32, spans []uint64) []uint64 {
 	block, offset := o.unwritten[start:], o.size
 	seal(block, tag, o.seed, offset)
@@ -209,7 +213,7 @@ type inbox struct {
 // read calls visit for the candidates of a partition in a file, in the order in which they were added. Candidates are
 // successor states that may be new. They are stored in sections; a span is the offset and size of one.
 func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(states []uint64) error) error {
-	if err := in.readList(s, f, partition); err != nil {
+	if err := in.readList(s, f, partition); err != nil { // sets in.spans
 		return err
 	}
 	for span := range slices.Chunk(in.spans, spanWords) {
@@ -223,7 +227,7 @@ func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(sta
 		if in.codec == nil || !slices.Equal(mask, in.codec.Mask()) {
 			in.codec = s.codec(mask)
 		}
-		// The writer may have had more memory, so its sections are unpacked in pieces.
+		// Unpack the section in pieces, to limit memory: the process that wrote it may have had more than this one.
 		pieceStates := max(1, sequentialWords/s.stateWords)
 		for piece := range slices.Chunk(packed, pieceStates*in.codec.Words()) {
 			in.states = in.codec.Unpack(in.states, piece)
@@ -235,8 +239,9 @@ func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(sta
 	return nil
 }
 
-// readList starts reading a file of successor states. It sets in.spans to the spans (offset and size) of the sections
-// that have the states of one partition. The file has a list of these for each partition.
+// readList starts reading the states of one partition from a file of successor states. The states are in several
+// sections of the file, and each partition has a list of the spans (offset and size) of its sections. readList finds
+// that list, and stores it in in.spans.
 func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
 	const noReadAhead = 0 // what follows belongs to other partitions
 	in.reset(s, f.name, f.seed, f, noReadAhead)

@@ -336,17 +336,12 @@ func (s *Search) completeLevel(results []stepResult) {
 	s.Summary.MoveFrom(&s.Pending)
 	var ends []int64
 	var size uint64
-	// States are stored with only the bits of a mask. It must grow by the bits that vary in the new successors.
-	mask := slices.Clone(s.lastCodec().Mask())
 	for partition := range results {
 		r := &results[partition]
 		ends = append(ends, r.End)
 		size += r.States
 		s.Summary.MoveFrom(&r.Checked)
 		s.Pending.MoveFrom(&r.Expanded)
-		for word := range mask {
-			mask[word] |= r.Mask[word]
-		}
 		if r.kept != nil { // its successors are in memory, not in a file
 			s.candidates[partition] = r.kept
 		}
@@ -354,6 +349,19 @@ func (s *Search) completeLevel(results []stepResult) {
 	s.addLevel(ends, size)
 	// A search that continues from a checkpoint begins by repeating its last level, s.Restored. That is done now.
 	s.Restored = nil
+	s.widenMask(results)
+}
+
+// widenMask makes sure that the files can store the successors in results. The files store only the bits of a state
+// that are known to vary, and a mask marks these bits. If further bits vary in the successors, widenMask appends a
+// wider mask to s.Masks.
+func (s *Search) widenMask(results []stepResult) {
+	mask := slices.Clone(s.lastCodec().Mask())
+	for partition := range results {
+		for word := range mask {
+			mask[word] |= results[partition].Mask[word]
+		}
+	}
 	if !slices.Equal(mask, s.lastCodec().Mask()) {
 		s.Masks = append(s.Masks, mask)
 		// Drop the cached codecs. Most were for intermediate masks, which no file will use again.

@@ -79,33 +79,41 @@ func (r *run) homePages() int { return r.entries/pageLoad + 1 }
 // home returns the first page that may have a fingerprint.
 func (r *run) home(fingerprint uint32) int { return scaled(fingerprint, r.homePages()) }
 
-// openRuns opens the runs (files of the index) for a partition's states before the offset end. It chooses the fewest
-// that cover the longest prefix of these states without a gap, and removes those that a larger one has replaced.
-func (s *Search) openRuns(partition int, end int64) (runs []*run) {
-	files, _ := os.ReadDir(s.path(fmt.Sprint(indexName, "/", partition))) // none at first
-	var found []*run
+// listRuns returns the runs (files of the index) on disk that cover only states of a partition before the offset end.
+func (s *Search) listRuns(partition int, end int64) (found []*run) {
+	files, _ := os.ReadDir(s.path(fmt.Sprint(indexName, "/", partition))) // the folder is missing at first
 	for _, f := range files {
 		var r run
-		_, err := fmt.Sscanf(f.Name(), runBaseName, &r.begin, &r.end, &r.entries) // fails for drafts
-		// A run beyond end is left from an earlier attempt at this step. Its last states must count as new again.
-		if err == nil && r.end <= end {
+		_, err := fmt.Sscanf(f.Name(), runBaseName, &r.begin, &r.end, &r.entries)
+		if err != nil {
+			continue // an unfinished file, which has a temporary name
+		}
+		// The work on a level may be repeated, for example after a crash. A run beyond end is from the earlier attempt.
+		// With it, the new states of this level would look as if they had been seen before.
+		if r.end <= end {
 			found = append(found, s.newRun(partition, r.begin, r.end, r.entries))
 		}
 	}
+	return found
+}
+
+// openRuns opens the runs (files of the index) for a partition's states before the offset end. It chooses the fewest
+// that cover the longest prefix of these states without a gap, and removes those that a larger one has replaced.
+func (s *Search) openRuns(partition int, end int64) (runs []*run) {
+	found := s.listRuns(partition, end)
 	// Of the runs that begin at the same offset, the longest comes first.
 	slices.SortFunc(found, func(a, b *run) int { return cmp.Or(cmp.Compare(a.begin, b.begin), cmp.Compare(b.end, a.end)) })
 	var covered int64 // the offset up to which the opened runs reach
 	for _, r := range found {
 		if r.end <= covered {
-			_ = os.Remove(s.path(r.name)) // it was merged, but the step was killed before removing it
+			_ = os.Remove(s.path(r.name)) // it was merged into a larger run, but not yet removed
 		}
-		// It overlaps the opened runs, or would leave a gap after them.
 		if r.begin != covered {
-			continue
+			continue // it overlaps the opened runs, as a removed one does, or would leave a gap after them
 		}
 		f, err := os.Open(s.path(r.name))
-		// If it cannot be opened, another attempt at this step may have merged and removed it just now. The index is
-		// then shorter, and is extended again when needed.
+		// An error is harmless: another process that works on this partition may have merged and removed the run just
+		// now. The index is then shorter, and is extended again when needed.
 		if err == nil {
 			r.file, covered = f, r.end
 			runs = append(runs, r)
@@ -157,17 +165,14 @@ func (w *worker) addRun(ctx context.Context, p *partition, entries []uint64, end
 	slices.Sort(entries)
 	// The inputs of the merge: the new entries in memory, and then a cursor for each old run.
 	sources := []*cursor{{entries: entries}}
-	kept, begin, total := len(p.runs), p.indexed(), len(entries) // p.runs[:kept] are not merged
+	kept := len(p.runs)                       // p.runs[:kept] are not merged
+	begin, total := p.indexed(), len(entries) // of the merged run: where its states begin, and its number of entries
 	for kept > 0 && p.runs[kept-1].entries/mergeRatio < total {
 		kept--
 		old := p.runs[kept]
 		begin = old.begin
 		total += old.entries
-		c := &cursor{unread: old.entries}
-		// Read in large pieces, but not more than the run has.
-		readAhead := min(sequentialWords, old.homePages()*pageWords)
-		c.pages.reset(w.s, old.name, old.seed, old.file, readAhead)
-		sources = append(sources, c)
+		sources = append(sources, w.cursorAtStart(old))
 	}
 
 	merged := w.s.newRun(p.number, begin, end, total)
@@ -190,6 +195,17 @@ func (w *worker) addRun(ctx context.Context, p *partition, entries []uint64, end
 	}
 	p.runs = append(p.runs[:kept], merged)
 	return nil
+}
+
+// cursorAtStart returns a cursor that reads all entries of r from its file, in order.
+func (w *worker) cursorAtStart(r *run) *cursor {
+	c := &cursor{unread: r.entries}
+	// Read ahead in large pieces, but use a smaller buffer for a small file. The estimate of its size leaves out the
+	// extra pages at the end, which take the entries that do not fit into the regular (home) pages.
+	estimatedFileWords := r.homePages() * pageWords
+	aheadWords := min(sequentialWords, estimatedFileWords)
+	c.pages.reset(w.s, r.name, r.seed, r.file, aheadWords)
+	return c
 }
 
 // cursor is a position in sorted entries, which are in memory or in a run.
@@ -318,12 +334,13 @@ func (w *worker) findBlocks(r *run, fingerprints iter.Seq[uint32], n int) ([]uin
 	return w.blocks, nil
 }
 
-// aheadWords returns how many words to read from a file at once, if there will be a number of ascending reads of
-// oneWords each, within a range of rangeWords. It reads ahead only if they are close together.
-func aheadWords(reads int, rangeWords int64, oneWords int) int {
-	const closeWords = 1 << 10 // copying these takes about as long as a call of the system
-	if rangeWords < int64(reads)*closeWords {
+// aheadWords returns how many words to read from a file at once. The caller will read a number of records in ascending
+// order. Each has recordWords words, and all lie within a range of rangeWords. If the records are close together, one
+// large read is cheaper than a system call for each.
+func aheadWords(records int, rangeWords int64, recordWords int) int {
+	const closeWords = 1 << 10 // copying these takes about as long as a system call
+	if rangeWords < int64(records)*closeWords {
 		return int(min(rangeWords, sequentialWords))
 	}
-	return oneWords
+	return recordWords
 }

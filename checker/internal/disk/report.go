@@ -20,12 +20,7 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 	if s.savedDepth != s.Depth() {
 		unsaved = s.save()
 	}
-	// A search that continues from a checkpoint first builds the checkpoint's last level again. If it has ended before
-	// that was done, report the level as the checkpoint has it. Its counts and discoveries wait in s.Pending.
-	if s.Restored != nil {
-		s.Summary.MoveFrom(&s.Pending)
-		s.addLevel(s.Restored.Ends, s.Restored.Size)
-	}
+	s.includeRestoredLevel()
 	r, err := s.report(ctx)
 	if err != nil {
 		return nil, err
@@ -44,6 +39,17 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 	}
 	// AttributeSteps completes the results of step invariants that apply only to some actions.
 	return r.AttributeSteps(), nil
+}
+
+// includeRestoredLevel makes sure that a report covers all levels of the checkpoint that the search has continued.
+//
+// Such a search first builds the checkpoint's last level again. Until that is done, s.Restored describes the level, and
+// s.Pending has its counts and discoveries. If the search ends before that, the level is added from these.
+func (s *Search) includeRestoredLevel() {
+	if s.Restored != nil {
+		s.Summary.MoveFrom(&s.Pending)
+		s.addLevel(s.Restored.Ends, s.Restored.Size) // where it ends in each partition, and its number of states
+	}
 }
 
 // report returns the results of the complete levels.

@@ -131,14 +131,14 @@ func (w *stateWriter) endBlock() error {
 	withHeader := append(w.blocks, 0)
 	blocks, fit := w.codec.Pack(withHeader, w.partial)
 	if !fit {
-		// These states were generated as successors in the previous level, and the mask was then widened to cover all
-		// successors. So a state can only fail to fit if that work was repeated later, as after a crash, and gave
-		// different successors.
+		// The previous level has widened the mask to cover all successors that it found. So it must have been repeated
+		// since, as after a crash, and have found other successors.
 		return errors.New("a repeated step has found other states: the spec is not deterministic")
 	}
-	// The size includes the header, and is rounded up to the alignment of blocks.
-	size := blockWords(len(blocks) - start - headerWords)
-	blocks = append(blocks, make([]uint64, start+size-len(blocks))...) // padding
+	packedWords := len(blocks) - start - headerWords
+	size := blockWords(packedWords) // with the header, and rounded up to the alignment of blocks
+	padding := size - headerWords - packedWords
+	blocks = append(blocks, make([]uint64, padding)...)
 	// The tag in the header tells a reader how to unpack: with which mask (a writer always uses the newest), and how
 	// many states.
 	maskIndex, count := len(w.s.Masks)-1, len(w.partial)/w.s.stateWords
@@ -160,7 +160,7 @@ func (w *stateWriter) endBlock() error {
 // flush writes the complete blocks to the file. It does not write w.partial as a short block, so the content of the
 // file does not depend on when flush is called.
 func (w *stateWriter) flush() error {
-	offset := w.end - int64(len(w.blocks))
+	offset := w.end - int64(len(w.blocks)) // in words; w.end already counts the unwritten blocks
 	_, err := w.file.WriteAt(memory.Bytes(w.blocks), offset*memory.WordBytes)
 	w.blocks = w.blocks[:0]
 	return err
@@ -300,8 +300,8 @@ func (w *worker) loadFilter(ctx context.Context, p *partition) error {
 	s := w.s
 	// The partitions divide the filters' share of the memory equally.
 	p.filter = memory.Allocate(max(1, s.budget(filterShare)/s.Partitions()))
-	const begin = 0
-	return w.scan(p, begin, s.completeEnd(p.number), func(_ int64, states []uint64) error {
+	begin, end := int64(0), s.completeEnd(p.number) // the part of the file with the complete levels
+	return w.scan(p, begin, end, func(_ int64, states []uint64) error {
 		w.hashes = hashAll(states, s.stateWords, w.hashes)
 		for _, h := range w.hashes {
 			p.filter.add(fingerprintOf(h))

@@ -70,8 +70,9 @@ func (s *Search) newWorker() *worker {
 	// The outbox collects successors in one buffer (section) for each partition. Each holds a whole number of states.
 	sectionStates := max(1, min(maxSectionWords, share(outboxShare)/s.Partitions())/s.stateWords)
 	sectionWords := sectionStates * s.stateWords
-	// The table removes duplicates among incoming states. Its size is in words, and suffices for at least two.
-	tableSize := max(share(tableShare), 2*(s.stateWords+tableWords))
+	// The table removes duplicates among incoming states, and must hold at least two.
+	wordsPerState := s.stateWords + tableWords // the state and the table's overhead for it
+	tableSize := max(share(tableShare), 2*wordsPerState)
 	// The buffer for new entries of the index has one word for each state, and must hold those of one block.
 	entries := max(share(indexShare), s.blockStates())
 
@@ -107,12 +108,12 @@ func (w *worker) close() {
 // be closed.
 func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 	s, e := w.s, w.expander
-	// The next two values come from the record of the complete levels. So all steps of a level check the same
-	// properties, in whatever order they run.
+	// Take the undecided properties from the complete levels only. So all steps of a level check the same properties,
+	// in whatever order they run.
 	e.Undecided = s.plan.Undecided(s.allDiscoveries())
-	// Symmetry is verified fully for a limited number of states. Orbits counts those that are verified so far: in
-	// Summary up to the last complete level, and in Pending while that level was expanded.
-	e.Verified = max(e.Verified, s.Summary.Orbits+s.Pending.Orbits)
+	// The search verifies symmetry fully only for a limited number of states, so e needs the count of all workers.
+	verifiedByAll := s.Summary.Orbits + s.Pending.Orbits
+	e.Verified = max(e.Verified, verifiedByAll)
 	e.Canonizer.StopWhen(func(int) bool { return ctx.Err() != nil })
 	w.result = stepResult{}
 	// Write after the complete levels, over anything that a killed attempt has left.
@@ -182,7 +183,7 @@ func (w *worker) admit(ctx context.Context, p *partition) error {
 	if err := w.markKnown(ctx, p); err != nil {
 		return err
 	}
-	fresh := w.table.takeNew(p.filter)
+	fresh := w.table.takeNew(p.filter) // also adds them to the partition's Bloom filter
 	w.result.States += uint64(len(fresh) / w.s.stateWords)
 	if err := w.writer.add(fresh); err != nil {
 		return err

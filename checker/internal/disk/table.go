@@ -54,8 +54,9 @@ func candidateIn(entry uint32) uint32 { return entry - 1 }
 // tableWords is the number of words that a table needs for each candidate, in addition to the state.
 const tableWords = 3
 
-// reset empties the table, and places it in the given memory, which has room for at least two candidates. A candidate
-// is a successor state that may be new. It takes its stateWords and tableWords (3) more.
+// reset empties the table, and divides the given memory among its slices. The table holds candidates: successor states
+// that may be new. Each needs t.stateWords words for its state and 3 more (tableWords) for lookups. The memory must
+// have room for at least two.
 func (t *table) reset(words []uint64) {
 	room := len(words) / (t.stateWords + tableWords) // number of candidates
 	take := func(n int) []uint64 {
@@ -76,7 +77,7 @@ func (t *table) reset(words []uint64) {
 
 func (t *table) state(i int) []uint64 { return t.states[i*t.stateWords:][:t.stateWords] }
 
-// equals reports whether candidate i is equal to a state with the given fingerprint.
+// equals reports whether the i-th state in the table is equal to state, which has the given fingerprint.
 func (t *table) equals(i int, fingerprint uint32, state []uint64) bool {
 	if t.stateWords == 1 { // as cheap as comparing the fingerprints
 		return t.states[i] == state[0]
@@ -92,7 +93,7 @@ func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
 		if i == len(t.slots) {
 			i = 0
 		}
-		entry := t.slots[i] // if not empty, it refers to one of the table's states, which are called candidates
+		entry := t.slots[i] // candidateIn converts it to the index of one of the table's states
 		if entry == emptySlot || t.equals(int(candidateIn(entry)), fingerprint, state) {
 			return &t.slots[i]
 		}
@@ -103,9 +104,9 @@ func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
 // whether they are new. It stops when the table is full, and returns the remaining states.
 func (t *table) add(states []uint64) (rest []uint64) {
 	t.hashes = hashAll(states, t.stateWords, t.hashes)
+	capacity := len(t.known) // which has an element for each candidate that fits
 	for _, h := range t.hashes {
-		// The table is full: t.known has one element for each candidate that fits.
-		if t.count == len(t.known) {
+		if t.count == capacity {
 			break
 		}
 		fingerprint := fingerprintOf(h)
@@ -121,7 +122,8 @@ func (t *table) add(states []uint64) (rest []uint64) {
 	return states
 }
 
-// markKnown marks the states in the table (candidates) as known if they are among the given stored states.
+// markKnown takes states that the search has already stored. It marks each candidate that equals one of them as known.
+// A candidate is a successor state in the table, which may or may not be new.
 func (t *table) markKnown(states []uint64) {
 	t.hashes = hashAll(states, t.stateWords, t.hashes)
 	for i, h := range t.hashes {

@@ -57,7 +57,8 @@ func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) boo
 // verify it. stored is the last state as the search has stored it: with symmetry, its representative.
 func (e *Expander) complete(d *Discovery, b *machine.Behaviour, stored []byte) error {
 	last := b.States[d.Level]
-	// If a fault may not be reproducible, the search records it in d.Fault, and its state in d.State.
+	// Evaluating a state again does not reproduce every fault. The search records such a fault in d.Fault and its state
+	// in d.State, which is otherwise nil.
 	faultRecorded := bytes.Equal(stored, d.State)
 	violatedByStep := d.Steps > d.Level // a step invariant: one more step follows the last state
 	switch {
@@ -100,8 +101,8 @@ func (e *Expander) Representatives() *machine.Batch {
 	return e.renamed
 }
 
-// Exhibits reports whether the discovery d can be made in a state of its level. For a violation or a witness, the state
-// or a step from it must violate or witness the same property. For a fault, the spec must fail in the state. Exhibits
+// Exhibits reports whether a state shows the discovery d: a violation, a witness or a fault of the spec that the search
+// has found in the level of this state. A violation or witness may also be in a step from the state. Exhibits
 // overwrites the batch.
 func (e *Expander) Exhibits(d *Discovery, state []byte) bool {
 	switch {
@@ -156,16 +157,16 @@ func ReplayError(why error) error {
 	return fmt.Errorf("cannot replay the counterexample: %w; this is an error in mc, or the spec has variables outside its state", why)
 }
 
-// EndWithFault marks a run as ended by a call of the spec's code that did not return.
+// EndWithFault marks a run as ended by a call of the spec's code that did not return: it has timed out, or it has ended
+// its goroutine, for example with runtime.Goexit.
 func EndWithFault(r *result.Run, fault *machine.Fault) {
 	why := ErrSpecFault
-	// The call has timed out. Otherwise it has ended its goroutine, for example with runtime.Goexit.
-	if fault.Kind == machine.Endless {
+	if timedOut := fault.Kind == machine.Endless; timedOut {
 		why = ErrStepTimeout
 	}
 	SetIncomplete(r, why)
 	r.NeverTaken = nil // the search did not get far enough to know
-	// Keep a behaviour that leads to a fault, if the caller has found one.
+	// r.Fault is the behaviour that leads to the fault. If the caller has found none, report the fault alone.
 	if r.Fault == nil {
 		r.Fault = FaultWithoutPath(r.Machine, fault)
 	}

@@ -74,15 +74,16 @@ func newSplitter(g *Graph) *splitter {
 	for i, c := range g.classes {
 		if c.byPlace {
 			action, arguments := g.m.Locate(c.label)
-			emptyCache := new([1 << recentBits]recentElement)
+			emptyCache := new([1 << recentBits]recentElement) // for the labels of the elements that are found there
 			s.places[i] = place{action: &g.m.Actions[action], arguments: arguments, recent: emptyCache}
 		}
 	}
 	return s
 }
 
-// rewriteEdges writes the edges of all expanded nodes again, with labels that name elements instead of places. It
-// collects these labels in s.labels, and fails if there are too many.
+// rewriteEdges relabels the edges of the graph, so that fairness can apply to each element of a collection. An old
+// label names a place, such as "receive the second message of the bag". The new one names the element at that place,
+// such as "receive the message m". rewriteEdges collects the new labels in s.labels.
 func (s *splitter) rewriteEdges(ctx context.Context) error {
 	g := s.g
 	state := slices.Clone(g.m.Init[0]) // a buffer of the right size
@@ -98,7 +99,7 @@ func (s *splitter) rewriteEdges(ctx context.Context) error {
 			targets = append(targets, seen.Ref(target))
 			labels = append(labels, s.newLabel(state, class))
 		}
-		if len(s.labels) > machine.MaxConditions {
+		if len(s.labels) > machine.MaxConditions { // each new label becomes a fairness condition
 			return errTooManyElements
 		}
 		if ctx.Err() != nil {

@@ -28,7 +28,7 @@ type neglect struct {
 func (g *Graph) explain(
 	ctx context.Context, p *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int,
 ) *result.Explanation {
-	e := &result.Explanation{Part: g.Partial}
+	e := &result.Explanation{Part: g.Partial} // whether it rests on only a part of the states
 	neglected := g.neglected(declared, lasso)
 	for _, n := range neglected {
 		e.Neglected = append(e.Neglected, n.Neglect)
@@ -103,9 +103,9 @@ func (g *Graph) recheck(
 		violating.close()
 		return holds, nil
 	}
-	// This lasso is not reported, so building it gets no more time than shortening it.
-	shortenCtx, buildCtx := ctx, ctx
-	return false, g.lasso(shortenCtx, buildCtx, p, conditions, violating, effort) // closes violating
+	// lasso takes one context for shortening the counterexample and one for building it. This counterexample is not
+	// reported to the user, so both may be given up when ctx ends.
+	return false, g.lasso(ctx, ctx, p, conditions, violating, effort) // closes violating
 }
 
 // extendRemedy returns all ways to extend a remedy by one of the neglected items, each sorted by rank. A neglected item
@@ -151,8 +151,8 @@ func (g *Graph) neglectedActions(
 		if states == len(loop) { // weak fairness only forces what stays enabled
 			strength = machine.Weak
 		}
-		// Remedies are ordered by rank. The ranks below len(declared) belong to the declared conditions.
-		all = append(all, neglect{Neglect: n, remedy: g.m.ConditionFor(i, strength), rank: len(declared) + i})
+		rank := len(declared) + i // a list of remedies has the declared conditions first, and then the actions in order
+		all = append(all, neglect{Neglect: n, remedy: g.m.ConditionFor(i, strength), rank: rank})
 	}
 	return all, listed
 }
@@ -170,10 +170,11 @@ func (g *Graph) neglectedConditions(
 		}
 		if _, states := neverTaken(loop, c.Has); states > 0 {
 			n := result.Neglect{Action: c.Subject, Enabled: states, States: len(loop), Conditions: []string{c.Name}}
-			// The lasso is fair although it never takes c, so c is weak. The remedy is its strong form.
-			c.Name, c.Strength = "SF("+c.Subject+")", machine.Strong
-			// The rank orders the conditions of a remedy as the spec declares them.
-			all = append(all, neglect{Neglect: n, remedy: c, rank: i})
+			// The loop is fair although it never takes c, so c is weak. Strong fairness would rule the loop out.
+			strong := c
+			strong.Name, strong.Strength = "SF("+c.Subject+")", machine.Strong
+			// The rank keeps the suggested conditions in the order in which the spec declares them.
+			all = append(all, neglect{Neglect: n, remedy: strong, rank: i})
 		}
 	}
 	return all
@@ -200,7 +201,7 @@ func neverTaken(loop []machine.LoopState, selected func(machine.Move) bool) (ena
 }
 
 // starved returns some instances that are enabled in the loop of a lasso, but never taken: those that are enabled
-// most often. Their actions may be fair as a whole where they should be fair for each argument.
+// most often. They hint at missing fairness: an action that is fair only as a whole can ignore one argument forever.
 func (g *Graph) starved(declared []machine.Condition, b *machine.Behaviour) (all []result.Neglect) {
 	loop, fault := g.m.NewEvaluator(nil).Loop(b)
 	if fault != nil {
@@ -221,8 +222,8 @@ func (g *Graph) starved(declared []machine.Condition, b *machine.Behaviour) (all
 	}
 	moves = slices.DeleteFunc(moves, func(move machine.Move) bool { return taken[move] })
 	slices.SortStableFunc(moves, func(a, b machine.Move) int { return enabled[b] - enabled[a] })
-	// Keep the list as short as a remedy, a list of fairness conditions that mc suggests to rule out the lasso.
-	for _, move := range moves[:min(len(moves), maxRemedy)] {
+	const maxListed = maxRemedy // the same limit as for the fairness conditions that mc suggests
+	for _, move := range moves[:min(len(moves), maxListed)] {
 		// Report in how many of the loop's states the instance is enabled, and which declared conditions cover it.
 		n := result.Neglect{Action: g.m.InstanceOf(move).String(), Enabled: enabled[move], States: len(loop)}
 		for _, c := range declared {

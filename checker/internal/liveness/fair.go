@@ -3,6 +3,7 @@ package liveness
 import (
 	"context"
 	"iter"
+	"math/bits"
 	"unsafe"
 
 	"mc/checker/internal/seen"
@@ -51,7 +52,8 @@ func (g *groups) endList(start int) {
 	}
 }
 
-// lastStart returns the index in g.nodes at which the last list begins. It scans back to the end of the list before it.
+// lastStart returns the index in g.nodes at which the last list begins. It scans back to the last node of the list
+// before it, which has the bit endsGroup.
 func (g *groups) lastStart() int {
 	i := len(g.nodes) - 1
 	for i > 0 && g.nodes[i-1]&endsGroup == 0 {
@@ -78,21 +80,21 @@ func (p *Property) hasFairComponent(ctx context.Context, conditions *conditionSe
 // violation can begin. The graph cannot decide if it has roots, but every fair behaviour from them leaves the expanded
 // states. The property would then hold only because the bound cuts off every behaviour that matters.
 func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditionSet) bool {
-	canBegin := false
+	hasRoots := false
 	rootStates := func(yield func(uint32) bool) {
 		for n := range p.roots(ctx) {
-			canBegin = true
+			hasRoots = true
 			if !yield(p.state(n)) {
 				return
 			}
 		}
 	}
-	// To ask whether any fair behaviour stays in the graph, use a property that every behaviour violates. Its fair
-	// components are those of the graph itself.
+	// hasFairComponent looks for a fair behaviour that stays in the graph and violates a property. Any fair behaviour
+	// will do here, so use a property that all of them violate.
 	anyBehaviour := &Property{g: g, monitor: anything, stateLimit: p.stateLimit, beginsAnywhere: true}
-	// This iterates over rootStates, and so sets canBegin.
+	// This iterates over rootStates, and so sets hasRoots.
 	stays := anyBehaviour.hasFairComponent(ctx, conditions, rootStates)
-	return stays || !canBegin
+	return stays || !hasRoots
 }
 
 // anything is a monitor that recognizes every behaviour as a violation.
@@ -101,21 +103,22 @@ var anything, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { r
 // violatedWithoutFairness reports whether some behaviour violates the property if fairness is ignored, so that a
 // behaviour may stop in any state. If ctx ends, it returns true.
 //
-// The property's monitor is an automaton that recognizes violations. A violation begins in a node called a root, and
-// then meets certain conditions, the monitor's promises, again and again.
+// A node is a state of the spec with a state of the monitor, the automaton that recognizes violations. A violation
+// begins in a node called a root. It must then keep each promise of the monitor, such as "eventually g", again and
+// again.
 func (g *Graph) violatedWithoutFairness(ctx context.Context, p *Property) bool {
-	for n := range p.roots(ctx) {
-		if p.brokenPromises(n) == 0 {
-			return true // the root keeps all promises, so stopping there is a violation
+	// The simplest violation stops in its root.
+	for root := range p.roots(ctx) {
+		if p.brokenPromises(root) == 0 {
+			return true
 		}
 	}
-	if p.beginsAnywhere { // all nodes are roots, so the loop has tried them all
+	// Other violations go on to further nodes. There are none if all nodes are roots, since the loop has tried them.
+	// Nor are there any if the monitor is trivial: without promises, the loop would have returned at the first root.
+	trivialMonitor := p.monitor.States() <= 1 && p.monitor.Promises == 0
+	if p.beginsAnywhere || trivialMonitor {
 		return ctx.Err() != nil
 	}
-	if p.monitor.States() <= 1 && p.monitor.Promises == 0 { // no promise can be broken, so the loop has found no root
-		return ctx.Err() != nil
-	}
-	// Search for a violation that goes on from a root to other nodes.
 	noFairness := p.newConditionSet(nil)
 	return p.hasFairComponent(ctx, noFairness, p.roots(ctx)) || ctx.Err() != nil
 }
@@ -265,9 +268,10 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 		for to, class := range f.p.g.edges(state) {
 			// The class of an edge determines its conditions. They are enabled even if the edge leaves the component.
 			f.conditions.add(class, f.enabledHere)
-			// rest is a bit set of the next monitor states. firstNode uses its lowest bit, which the loop then clears.
-			for rest := f.p.after(monitor, to); rest != 0; rest &= rest - 1 {
-				if f.scc.rank[f.p.firstNode(to, rest)] == number { // the edge stays inside
+			nextMonitors := f.p.after(monitor, to)                  // a bit set of monitor states
+			for rest := nextMonitors; rest != 0; rest &= rest - 1 { // for each bit
+				target := f.p.join(to, bits.TrailingZeros32(rest))
+				if f.scc.rank[target] == number { // the edge stays inside
 					f.conditions.add(class, f.taken)
 				}
 			}

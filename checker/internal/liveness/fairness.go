@@ -23,11 +23,10 @@ type conditionSet struct {
 //
 // A condition must not split a class. So it must have the steps of a whole action, or of a condition of the spec.
 func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
-	s := &conditionSet{
-		all: all, anyFairness: len(all) > 0,
-		// A bit set of conditions has one bit for each, and one for each promise (see below).
-		words: (len(all)+p.monitor.Promises)/64 + 1, ofClass: make([][]int, len(p.g.classes)),
-	}
+	// A bit set of conditions has one bit for each, and one for each promise (see below).
+	const bitsPerWord = 64
+	words := (len(all)+p.monitor.Promises)/bitsPerWord + 1 // the 1 is for the remainder
+	s := &conditionSet{all: all, anyFairness: len(all) > 0, words: words, ofClass: make([][]int, len(p.g.classes))}
 	s.weak, s.strong = s.emptySet(), s.emptySet()
 	// A condition lists labels or, if it is about an element of a collection, moves: labels with their element.
 	byLabel, byMove := map[machine.Label][]int{}, map[machine.Move][]int{}
@@ -44,6 +43,7 @@ func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
 			byMove[move] = append(byMove[move], i)
 		}
 	}
+	// All moves of a class take the same conditions, so it is enough to look up one of them, c.move.
 	for i, c := range p.g.classes {
 		s.ofClass[i] = slices.Concat(byLabel[c.move.Label], byMove[c.move])
 	}

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"iter"
-	"slices"
 	"sync/atomic"
 
 	"mc/checker/internal/seen"
@@ -84,20 +83,22 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 		g.streams = append(g.streams, &stream{})
 	}
 	g.addClasses() // groups the labels that fairness need not distinguish
-	// A class is byPlace if its action is fair for each element of a collection.
-	g.byElement = slices.ContainsFunc(g.classes, func(c class) bool { return c.byPlace })
+	// addClasses has set g.byPlace if some action is fair for each element of a collection. SplitByElement will clear
+	// that flag, so g.byElement keeps the fact.
+	g.byElement = g.byPlace
 	return g
 }
 
 // addClasses divides the labels (the instances of actions) into classes, so that an edge needs to store only its
 // class. Labels share a class if they have the same action and the same fairness conditions.
 //
-// The exception is an action that is fair for each element of a collection. Each of its labels names a place in the
-// collection, which SplitByElement needs to find the element. So such a label gets its own class, marked byPlace.
+// The exception is an action that is fair for each element of a collection, such as each message in a network. Its
+// labels stand for places in the collection: the first message, the second, and so on. SplitByElement later needs the
+// place to find the element, so each of these labels gets its own class, marked byPlace.
 func (g *Graph) addClasses() {
-	conditionsOf := make([][]int, g.m.Instances) // by label: indices in g.declared
-	for i, c := range g.declared {
-		for _, l := range c.Labels {
+	conditionsOf := make([][]int, g.m.Instances) // by label: the fairness conditions that cover it
+	for i, condition := range g.declared {
+		for _, l := range condition.Labels {
 			conditionsOf[l] = append(conditionsOf[l], i)
 		}
 	}
@@ -160,7 +161,7 @@ func (g *Graph) Edges() (n uint64) {
 	return n
 }
 
-// Close releases the memory of the graph. Edges and Bytes still return the same.
+// Close releases the memory of the graph. It does not change the results of [Graph.Edges] and [Graph.Bytes].
 func (g *Graph) Close() {
 	for _, s := range g.streams {
 		for _, c := range s.chunks {
@@ -241,9 +242,9 @@ func (g *Graph) read(node uint32) edgeReader {
 	// The position is stored plus 1, since 0 means not expanded. From the highest bits down, it has the stream of the
 	// worker that wrote the edges, the chunk in that stream, and the offset in that chunk.
 	position := g.edgesAt[node] - 1
-	stream := g.streams[position>>streamShift]
-	chunk := stream.chunks[position%(1<<streamShift)>>chunkShift]
-	buf := chunk[position%(1<<chunkShift):]
+	worker, inStream := position>>streamShift, position%(1<<streamShift)
+	chunk, offset := inStream>>chunkShift, inStream%(1<<chunkShift)
+	buf := g.streams[worker].chunks[chunk][offset:]
 	// The number of edges comes first. The first target is stored relative to the node itself.
 	n, size := binary.Uvarint(buf)
 	return edgeReader{rest: buf[size:], left: uint32(n), lastTarget: node}

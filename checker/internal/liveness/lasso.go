@@ -5,6 +5,7 @@ import (
 	"context"
 	"iter"
 	"math"
+	"math/bits"
 	"slices"
 
 	"mc/checker/internal/seen"
@@ -61,7 +62,8 @@ func (g *Graph) lasso(
 	search, searchMemory := g.newLassoSearch(p, conditions)
 	defer memory.Release(searchMemory)
 	search.numberComponents(found)
-	// An entrance is a node of a fair component. The nearest comes first, in a lasso that has only its prefix so far.
+	// An entrance is a node of a fair component, and its candidate is a lasso that has only the prefix to it. Complete
+	// the lasso of the first entrance, which is the nearest.
 	for entrance, candidate := range search.entrances(buildCtx) {
 		loop, ok := search.simpleLoop(buildCtx, entrance) // fails only if buildCtx ends
 		if ok {
@@ -97,9 +99,9 @@ func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditi
 	}
 	l, searchMemory := g.newLassoSearch(p, conditions)
 	defer memory.Release(searchMemory)
-	// The search is breadth-first. It visits keys, each of which encodes a state and a monitor state.
+	// A key encodes a state and the monitor's state there. Keys come in breadth-first order, so the first one that is
+	// Lost has a shortest path.
 	for key := range l.keys(ctx) {
-		// Before a violation begins, monitor is one more than the last monitor state, so it is not Lost.
 		if _, monitor := p.split(key); monitor == p.monitor.Lost {
 			b := l.behaviour(&lasso{key: key}) // only the path to key
 			b.Loop = machine.NoLoop
@@ -144,13 +146,14 @@ const noParent = outside
 // begins here, or later. from is the previous key.
 //
 // A key is a position in the search. Once the violation has begun, it is a node: the state paired with a state of the
-// monitor, the automaton that recognizes violations. Until then it is the waiting key of the state.
+// monitor, the automaton that recognizes violations. Until then it is a waiting key, which stands for the state alone.
 func (l *lassoSearch) arrive(state, from uint32) {
 	// If a violation can begin anywhere, the waiting key also stands for the nodes, so they are not enqueued.
 	if !l.p.beginsAnywhere {
-		// begins returns a bit set of monitor states. Each iteration takes the lowest one, and then clears its bit.
-		for monitorStates := l.p.begins(state); monitorStates != 0; monitorStates &= monitorStates - 1 {
-			l.enqueue(l.p.firstNode(state, monitorStates), from)
+		firstMonitors := l.p.begins(state)                       // a bit set of monitor states
+		for rest := firstMonitors; rest != 0; rest &= rest - 1 { // for each bit
+			node := l.p.join(state, bits.TrailingZeros32(rest))
+			l.enqueue(node, from)
 		}
 	}
 	// Unless the formula is about the initial state only, a violation can also begin later.
@@ -180,9 +183,11 @@ func (l *lassoSearch) waitingState(key uint32) (state uint32, waiting bool) {
 	return key - l.p.nodes(), key >= l.p.nodes()
 }
 
-// keys yields the keys (the positions in the search for a counterexample's prefix) in breadth-first order, each with
-// the number of steps to it. It ends with ctx. It expands keys only as far as the caller iterates; a later call first
-// yields the same keys again from the queue.
+// keys runs the breadth-first search for the prefix of a lasso. It yields each key (a vertex of that search) with the
+// number of steps to it, until ctx ends.
+//
+// The search advances only as far as the caller iterates. Each pass starts at the beginning of the queue, and continues
+// the search when it reaches the keys that no pass has expanded.
 func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 	return func(yield func(uint32, int) bool) {
 		for i, steps := 0, 0; i < len(l.queue) && ctx.Err() == nil; i++ {
@@ -203,13 +208,13 @@ func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 	}
 }
 
-// nodeOf returns the node that a key stands for, if any. A node is a state in which a violation is under way. A key is
-// either a node, or a waiting key: a state in which the violation has not begun yet.
+// nodeOf returns the node (a state of the spec during a violation) that a key stands for. It returns false for a key at
+// which the violation has not begun yet, a waiting key.
 func (l *lassoSearch) nodeOf(key uint32) (node uint32, ok bool) {
 	state, waiting := l.waitingState(key)
 	if l.p.beginsAnywhere {
-		// All keys are waiting keys then, and the violation can begin at once. The monitor has only one state, so a
-		// node has the same number as its state.
+		// A violation can begin in any state, so the search enqueues only waiting keys, and each also stands for the
+		// node of its state. Such a property has one node per state, with the same number.
 		return state, true
 	}
 	return key, !waiting
@@ -262,18 +267,39 @@ func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint
 	// progress records the fairness conditions that the loop has satisfied so far, and the strong ones that it has
 	// enabled but not taken.
 	progress := l.newProgress(start)
-	missing := l.emptySet()                      // the conditions that the loop so far violates
-	taken, enabled := l.emptySet(), l.emptySet() // buffers for one step
-	fair := false                                // whether the loop so far is fair; then it only has to return to start
-	// The next path ends with a step for which takesMissing is true, or at a node for which helps is true.
+	// Add paths until the loop is fair and back at start. The way back may enable another strong condition, which needs
+	// a further path. But this ends: a satisfied condition stays so, and in a fair component each can be satisfied.
+	for at := start; at != start || !l.fair(progress); at = loop[len(loop)-1] {
+		path := l.nextPath(ctx, at, start, progress)
+		if path == nil {
+			return nil, false
+		}
+		l.advance(progress, at, path)
+		loop = append(loop, path...)
+	}
+	return loop, true
+}
+
+// nextPath returns a shortest path that continues an unfinished loop from the node at. If the loop, which has the given
+// progress, still violates fairness conditions, the path satisfies one of them. Otherwise it leads back to start. It is
+// nil if ctx ends.
+func (l *lassoSearch) nextPath(ctx context.Context, at, start uint32, progress []uint64) []uint32 {
+	if l.fair(progress) {
+		noStep := func(uint32) bool { return false }
+		isStart := func(n uint32) bool { return n == start }
+		return l.nearest(ctx, at, noStep, isStart)
+	}
+	missing := l.emptySet() // the bit set of the violated conditions
+	for i := range missing {
+		missing[i] = l.missing(progress, i)
+	}
+	// A step satisfies the conditions that it takes. l.ofClass lists them for each class of steps.
 	takesMissing := func(class uint32) bool {
 		return slices.ContainsFunc(l.ofClass[class], func(c int) bool { return hasBit(missing, c) })
 	}
-	helps := func(n uint32) bool {
-		if fair {
-			return n == start
-		}
-		// A weak condition is also satisfied by visiting a node where it is disabled.
+	// A node satisfies the weak conditions that are disabled in it.
+	enabled := l.emptySet()
+	disablesMissing := func(n uint32) bool {
 		l.enabledAt(n, enabled)
 		for i := range missing {
 			if missing[i]&l.weak[i]&^enabled[i] != 0 {
@@ -282,28 +308,17 @@ func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint
 		}
 		return false
 	}
-	// Add paths until the loop is fair and back at start. The way back may enable another strong condition, which needs
-	// a further path. But this ends: a satisfied condition stays so, and in a fair component each can be satisfied.
-	at := start
-	for {
-		fair = l.fair(progress)
-		if fair && at == start {
-			return loop, true
-		}
-		for i := range missing {
-			missing[i] = l.missing(progress, i)
-		}
-		path := l.nearest(ctx, at, takesMissing, helps)
-		if path == nil {
-			return nil, false
-		}
-		for _, n := range path {
-			l.takenBy(at, n, taken)
-			// Update the progress in place, for the step to n.
-			l.enter(progress, progress, taken, l.enabledAt(n, enabled))
-			at = n
-		}
-		loop = append(loop, path...)
+	return l.nearest(ctx, at, takesMissing, disablesMissing)
+}
+
+// advance updates progress, the record of the fairness conditions that a loop has met, for a path from the node at.
+func (l *lassoSearch) advance(progress []uint64, at uint32, path []uint32) {
+	taken, enabled := l.emptySet(), l.emptySet() // bit sets of conditions
+	for _, next := range path {
+		l.takenBy(at, next, taken)
+		l.enabledAt(next, enabled)
+		l.enter(progress, progress, taken, enabled) // reads the old progress and overwrites it with the new one
+		at = next
 	}
 }
 
@@ -312,8 +327,8 @@ func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint
 func (l *lassoSearch) nearest(
 	ctx context.Context, from uint32, wantsEdge func(class uint32) bool, wantsNode func(uint32) bool,
 ) []uint32 {
-	// To save memory, l.component is borrowed: for a visited node it has this bit and the node's parent. The deferred
-	// function restores it.
+	// The search is breadth-first. To save memory, it records its visits in l.component: it replaces the component
+	// number of a visited node by the bit visited plus the node's parent. The deferred function restores the numbers.
 	const visited = 1 << 31
 	inside := l.component[from]
 	// nearestQueue is empty, and only provides the memory.
@@ -327,8 +342,9 @@ func (l *lassoSearch) nearest(
 	for i := 0; i < len(queue) && ctx.Err() == nil; i++ {
 		for n, class := range l.p.steps(queue[i]) {
 			isNew := l.component[n] == inside
-			if !isNew && l.component[n]&visited == 0 {
-				continue // it is not in the component
+			wasVisited := l.component[n]&visited != 0
+			if !isNew && !wasVisited {
+				continue // it is in another component
 			}
 			if isNew {
 				l.component[n] = visited | queue[i]
@@ -369,7 +385,8 @@ func (l *lassoSearch) takenBy(from, to uint32, bits []uint64) {
 // repeats the search with a growing width until it drops none, which makes the result exact.
 func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *lasso {
 	loops := newLoopSearch(l, effort)
-	// Each series of searches below reserves a part of *effort. Give back what the last one leaves unused.
+	// nearby and firstShortest each take half of the remaining *effort. endSeries gives back what the last call has
+	// not used.
 	defer loops.endSeries()
 	// A cheap improvement first: a shorter lasso limits the searches below.
 	best = l.nearby(ctx, best, loops)
@@ -390,8 +407,8 @@ func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *la
 // The search for loops is repeated with growing widths: see loopSearch.
 const narrow, widening, widest = 16, 64, 1 << 16
 
-// nearby tries to shorten a lasso: it follows the loop up to one of its nodes, and looks for a shorter loop from
-// there. It returns the shortest lasso that it finds, or best.
+// nearby tries to shorten best, a lasso: a counterexample that consists of a prefix and a loop. It follows the loop up
+// to one of its nodes, and looks for a shorter loop from there. It returns the shortest lasso that it finds, or best.
 func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch) *lasso {
 	loops.beginSeries() // gives the searches below a common budget of work
 	nodes := best.loop
@@ -399,7 +416,7 @@ func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch
 		// The candidate begins like best, and then follows the old loop up to nodes[i], where its own loop begins.
 		candidate := lasso{key: best.key, prefix: best.prefix, path: nodes[:i+1]}
 		maxLoopSteps := best.steps() - candidate.steps() - 1 // it must save at least one step
-		// narrow makes the search quick but inexact. That is enough, since any shorter loop is a gain.
+		// A narrow search keeps few paths per level, so it may miss the shortest loop. But any shorter one is a gain.
 		loop, _ := loops.shortest(nodes[i], maxLoopSteps, narrow)
 		if loop != nil {
 			candidate.loop = loop
@@ -409,19 +426,18 @@ func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch
 	return best
 }
 
-// firstShortest returns the first shortest lasso of up to l.maxSteps steps, or nil if it finds
-// none. all reports whether it considered all lassos.
+// firstShortest returns the first shortest lasso (a prefix and a loop) of up to l.maxSteps steps, or nil if it finds
+// none. all reports whether it has considered all lassos.
 //
-// A lasso is a prefix and a loop. For each node where a loop can begin, in the order of their distance, firstShortest
-// searches for a loop. width limits how many unfinished loops that search keeps per level.
+// It visits the nodes where a loop can begin, nearest first, and searches breadth-first for a loop from each. These
+// searches keep at most width unfinished loops per level, and share a budget of work, loops.effort.
 func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, width int) (best *lasso, all bool) {
-	// The searches for loops below get half of the remaining budget of work, as loops.effort.
-	loops.beginSeries()
-	firstCall := width <= narrow // the caller begins with the width narrow, and raises it from call to call
+	loops.beginSeries()          // sets loops.effort
+	firstCall := width <= narrow // shorten calls this with growing widths, of which narrow is the first
 	all = true
 	for node, found := range l.entrances(ctx) { // found has only the prefix so far
-		// Without effort, loops.shortest still finds a lasso that stays at the node forever. Looking for these once is
-		// enough.
+		// The first call goes on when the budget is spent, since loops.shortest needs none to find a behaviour that
+		// stays at the node forever. Later calls would only find the same ones.
 		if loops.effort <= 0 && !firstCall {
 			return best, false
 		}
@@ -430,8 +446,8 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 			found.loop = loop
 			best, l.maxSteps = &found, found.steps()-1 // from now on, only shorter ones count
 		}
-		// An exact search has considered all useful loops through the node. Later prefixes are at least as long, so
-		// their loops need not pass it.
+		// After an exact search, no loop through the node improves on best. That also holds for later prefixes, which
+		// are at least as long. Closing the node makes their searches avoid it.
 		if exact {
 			i := loops.index(node) // may grow loops.nodes
 			loops.nodes[i].closed = true
@@ -444,14 +460,15 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 // behaviour converts a lasso to states and labels. Each step has the first label, in
 // order of declaration, that leads to the next state.
 func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
-	// The search has run on nodes: pairs of a state and a state of the automaton that monitors the property. Keep only
-	// the references of the states. This also works for the start of the prefix, before the monitor has a state.
-	prefix := l.pathTo(found.key) // from an initial state to the component of the graph that has the loop
-	states := slices.Concat(prefix, found.path, found.loop)
-	for i, node := range states {
-		states[i] = l.p.state(node)
+	// The lasso stores only the last node of its prefix (found.key) and its length (found.prefix). Look up the rest.
+	prefix := l.pathTo(found.key)
+	// A node is a pair of a state and a state of the monitor, the automaton for the property. Keep only the states.
+	var states []uint32 // their references in the seen set
+	for _, node := range slices.Concat(prefix, found.path, found.loop) {
+		states = append(states, l.p.state(node))
 	}
-	b := &machine.Behaviour{Loop: found.prefix + len(found.path)}
+	stepsBeforeLoop := found.prefix + len(found.path)
+	b := &machine.Behaviour{Loop: stepsBeforeLoop}
 	// With different states of the monitor, a loop may go around the same states several times. fold keeps one round.
 	if l.p.monitor.States() > 1 && len(found.loop) > 0 {
 		states, b.Loop = fold(states, b.Loop)
@@ -478,8 +495,8 @@ func firstLabel(e *machine.Evaluator, from, to []byte) machine.Label {
 	return steps.Labels[i]
 }
 
-// pathTo returns the path on which the breadth-first search for a counterexample's prefix has reached a key, beginning
-// at an initial state. A key is the number of a vertex of that search.
+// pathTo returns the keys on the path from an initial state to the given key. A key is a vertex of the breadth-first
+// search for the prefix of a counterexample, and that search must have reached it.
 func (l *lassoSearch) pathTo(key uint32) []uint32 {
 	path := []uint32{key}
 	parentOf := func(key uint32) uint32 { return l.parent[key] - 1 } // stored plus 1, since 0 means not reached
@@ -497,9 +514,11 @@ func (l *lassoSearch) pathTo(key uint32) []uint32 {
 // The search finds a loop of pairs: a state of the spec, and a state of the automaton that monitors the property. The
 // spec's states alone may repeat sooner, and their loop may begin earlier.
 func fold(states []uint32, loop int) ([]uint32, int) {
-	around := states[loop+1:]
-	for period := 1; period < len(around); period++ { // find the shortest period
-		if len(around)%period == 0 && slices.Equal(around[period:], around[:len(around)-period]) {
+	// If the loop repeats a shorter sequence, keep only one repetition: a b a b becomes a b.
+	cycle := states[loop+1:]
+	for period := 1; period < len(cycle); period++ {
+		repeats := len(cycle)%period == 0 && slices.Equal(cycle[period:], cycle[:len(cycle)-period])
+		if repeats {
 			states = states[:loop+1+period]
 			break
 		}

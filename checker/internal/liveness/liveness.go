@@ -47,8 +47,8 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		return new(result.New(property, result.Incomplete)), errors.New("too many states for " + property.Name)
 	}
 	conditions := p.newConditionSet(g.declared)
-	// An action may be fair for each element of a collection. Its conditions are made only for the elements that the
-	// search has met, so the spec can have fairness although g.declared is empty.
+	// g.byElement is set if an action is fair for each element of a collection. Such a spec has fairness even if
+	// g.declared is empty, since that has conditions only for the elements that the search has met.
 	conditions.anyFairness = conditions.anyFairness || g.byElement
 	b := g.refutation(ctx, p, conditions) // a counterexample that needs no loop
 	if b != nil {
@@ -65,20 +65,20 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 }
 
 // withViolation returns the result for a violated property, with a lasso (a path that ends in a loop) and its
-// explanation. found has the strongly connected components in which a fair loop violates the property; withViolation
-// closes it. If ctx ends, it gets a little more time to build the lasso. If that is not enough, the result has no
-// lasso, and the error is the reason.
+// explanation. found has the strongly connected components in which a fair loop violates the property. withViolation
+// calls found.close. If time runs out before there is a lasso, it returns the result without one, and an error.
 func (g *Graph) withViolation(
 	ctx context.Context, p *Property, conditions *conditionSet, found groups,
 ) (*result.Result, error) {
 	property := &g.m.Properties[p.index]
 	r := new(result.New(property, result.Violated))
-	graceCtx, release := supervise.Prolong(ctx, lassoGrace)
+	// g.lasso builds some lasso and then shortens it. Shortening ends with ctx, but building gets a little more time.
+	buildCtx, release := supervise.Prolong(ctx, lassoGrace)
 	defer release()
 	effort := g.Effort // a budget of work, which the lasso and its explanation share
-	r.Behaviour = g.lasso(ctx, graceCtx, p, conditions, found, &effort)
+	r.Behaviour = g.lasso(ctx, buildCtx, p, conditions, found, &effort)
 	if r.Behaviour == nil {
-		if graceCtx.Err() != nil {
+		if buildCtx.Err() != nil {
 			return r, fmt.Errorf("%w, before a counterexample was built", context.Cause(ctx))
 		}
 		// No path leads to the components. The search has ended early, and has stored their states but not the steps

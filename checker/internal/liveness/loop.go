@@ -23,17 +23,18 @@ func (l *lassoSearch) newProgress(n uint32) []uint64 {
 	// Before the visit, the loop satisfies no condition and owes none.
 	satisfied, notOwed := l.emptySet(), slices.Repeat([]uint64{^uint64(0)}, l.words)
 	progress := append(satisfied, notOwed...)
+	// The visit of n takes no step, so only the conditions that are enabled there change the progress.
 	taken, enabled := l.emptySet(), l.enabledAt(n, l.emptySet())
-	l.enter(progress, progress, taken, enabled) // updates progress in place for the visit of n
+	l.enter(progress, progress, taken, enabled) // the destination is also the source
 	return progress
 }
 
 // enter computes after, the progress of a loop towards fairness after one more step. before is the progress so far,
 // taken has the conditions that the step takes, and enabled those that are enabled in the node that it enters.
 //
-// A progress is two sets of conditions, one after the other. The first has the satisfied ones: those that were taken,
-// and the weak ones that were disabled somewhere. The second has those that the loop does not owe. It owes a strong
-// condition that was enabled but is not taken yet.
+// A progress is two bit sets of fairness conditions, of s.words words each:
+//   - satisfied: the loop has taken the condition, or the condition is weak and was disabled somewhere.
+//   - not owed: all conditions except the strong ones that were enabled somewhere but are not taken yet.
 func (s *conditionSet) enter(after, before, taken, enabled []uint64) {
 	for i, weak := range s.weak {
 		wasSatisfied, wasNotOwed := before[i], before[s.words+i]
@@ -131,17 +132,19 @@ func newLoopSearch(l *lassoSearch, effortLeft *int) *loopSearch {
 	}
 }
 
-// bytes estimates the memory of l. Slices and maps double as they grow, and so does the heap between two
-// collections.
+// bytes estimates the memory of l: the nodes and edges that it has copied from the graph, and its queue of unfinished
+// loops, l.pairs.
 func (l *loopSearch) bytes() int64 {
-	// The first three are the rough sizes without sets of conditions. slack is for the two doublings.
-	const nodeBytes, edgeBytes, pairBytes, slack = 80, 4, 16, 4
-	setBytes := memory.WordBytes * l.words
-	// A progress is two sets of conditions. A node has a progress and its enabled set, an edge has its taken set, and
-	// a pair has a progress.
-	nodes := len(l.nodes) * (nodeBytes + 3*setBytes)
-	edges := len(l.targets) * (edgeBytes + setBytes)
-	pairs := cap(l.pairs) * (pairBytes + 2*setBytes)
+	const nodeBytes, edgeBytes, pairBytes = 80, 4, 16 // rough sizes, without the following bit sets
+	setBytes := memory.WordBytes * l.words            // a set of fairness conditions
+	// An unfinished loop records its progress towards fairness in two such sets.
+	progressBytes := 2 * setBytes
+
+	nodes := len(l.nodes) * (nodeBytes + setBytes + progressBytes) // the set has the enabled conditions
+	edges := len(l.targets) * (edgeBytes + setBytes)               // the set has the taken conditions
+	pairs := cap(l.pairs) * (pairBytes + progressBytes)
+	// Slices and maps double as they grow, and so does the heap between two collections.
+	const slack = 2 * 2
 	return slack * int64(nodes+edges+pairs)
 }
 
@@ -163,23 +166,28 @@ func (l *loopSearch) endSeries() {
 	l.effort = 0
 }
 
+// mayStayAt reports whether staying at a node forever is a fair violation of the property. No fairness condition may
+// force a step there, and the node must keep all promises: the things that a violation must do again and again.
+func (l *loopSearch) mayStayAt(node uint32) bool {
+	return l.p.brokenPromises(node) == 0 && !l.mustLeave(l.g, l.p.state(node))
+}
+
 // shortest returns the first shortest fair loop of up to maxSteps steps from a node, as the list of following nodes.
 // It returns nil if it finds none, and an empty loop if a behaviour may stay at the node.
 //
 // The search is breadth-first over pairs of a node and the progress (the fairness conditions met so far) with
 // which it is reached. In each level it keeps at most width pairs, those with the most progress. exact reports whether
-// it dropped none and had enough effort.
+// it dropped none and stayed within l.effort, its budget of work.
 func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, exact bool) {
-	// Staying forever is a fair violation if no fairness condition is enabled, and the node keeps all promises: what
-	// the property's monitor requires a violation to do again and again.
-	if maxSteps >= 0 && l.p.brokenPromises(from) == 0 && !l.mustLeave(l.g, l.p.state(from)) {
+	// A negative maxSteps rules out even the empty loop.
+	if maxSteps >= 0 && l.mayStayAt(from) {
 		return []uint32{}, true
 	}
 	if l.effort <= 0 {
 		return nil, false
 	}
 	start := l.index(from)
-	// Enqueue the first pair, which has no predecessor. reach takes its progress from l.progress.
+	// l.pairs is the queue. reach enqueues the pair of a node and l.progress, here without a predecessor.
 	l.pairs = l.pairs[:0]
 	copy(l.progress, l.newProgress(from))
 	l.reach(start, noPair)
@@ -204,7 +212,7 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 		}
 		if next := l.pairs[end:]; len(next) > width {
 			exact = false
-			// ones is the number of bits in a pair's progress.
+			// Put the pairs with the most progress first: ones counts the bits that are set in it.
 			slices.SortStableFunc(next, func(a, b pair) int { return cmp.Compare(b.ones, a.ones) })
 			l.pairs = l.pairs[:end+width]
 		}
@@ -292,10 +300,13 @@ func covers(a, b []uint64) bool {
 	return true
 }
 
-// path returns the graph nodes of the loop that leads to l.pairs[i], and from there back to start. start comes last.
-func (l *loopSearch) path(i int, start uint32) []uint32 {
+// path returns the graph nodes of a loop that the search has found, beginning after start and ending with start.
+//
+// Each entry of the queue l.pairs has a node, and a link to the entry from which the search has reached it. Entry 0 has
+// start, and entry last has the node from which a step leads back to start.
+func (l *loopSearch) path(last int, start uint32) []uint32 {
 	loop := []uint32{start}
-	for ; i > 0; i = int(l.pairs[i].from) { // pair 0 is start itself
+	for i := last; i > 0; i = int(l.pairs[i].from) {
 		loop = append(loop, l.nodes[l.pairs[i].node].graphNode)
 	}
 	slices.Reverse(loop)

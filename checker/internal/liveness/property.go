@@ -62,7 +62,9 @@ func canBeginAnywhere(m *temporal.Monitor) bool {
 // is needed once, and the amount each for every property that is checked at the same time. The search for short loops
 // has its own limit: see Graph.LoopBytes.
 func (g *Graph) BytesFor(properties []int) (shared, each int64) {
-	if g.byPlace { // some action is fair for each element of a collection, so SplitByElement will copy all edges
+	// If an action is fair for each element of a collection, the edges name these elements only by their place in it.
+	// SplitByElement then rewrites the edges, which takes a copy of them all.
+	if g.byPlace {
 		shared = g.Bytes()
 	}
 	states, mostMonitorStates := int64(g.set.Refs()), 0
@@ -118,9 +120,14 @@ func (p *Property) state(node uint32) uint32 {
 	return state
 }
 
+// join returns the node of a state and a monitor state. It is the inverse of split.
+func (p *Property) join(state uint32, monitor int) uint32 {
+	return uint32(monitor)*p.stateLimit + state
+}
+
 // firstNode returns the node of a state and the lowest monitor state in monitors, a bit set that is not empty.
 func (p *Property) firstNode(state uint32, monitors uint32) uint32 {
-	return uint32(bits.TrailingZeros32(monitors))*p.stateLimit + state
+	return p.join(state, bits.TrailingZeros32(monitors))
 }
 
 // premiseOccurs reports whether the premise of the formula, such as p in p ~> q, holds in a state where a violation
@@ -146,8 +153,8 @@ func (p *Property) valuesAt(state uint32) (v temporal.Values) {
 func (p *Property) begins(state uint32) uint32 { return p.monitor.Begin(p.valuesAt(state)) }
 
 // exists reports whether a behaviour can be in a node, which pairs a state of the spec with a state of the monitor (the
-// automaton that recognizes violations). A behaviour can always stutter. So the node exists if a repetition of the
-// spec's state can leave the monitor's state unchanged.
+// automaton that recognizes violations). A behaviour may repeat any state (stutter). So the node exists only if the
+// monitor can read the spec's state again and stay where it is.
 func (p *Property) exists(node uint32) bool {
 	state, monitorState := p.split(node)
 	successors := p.monitor.Next(monitorState, p.valuesAt(state)) // a bit set
@@ -169,8 +176,8 @@ func (p *Property) brokenPromises(node uint32) uint32 {
 // after returns the bit set of the monitor states that can follow monitor in a step to the given state. The monitor is
 // the automaton that recognizes violations of the property.
 //
-// If the monitor has only one state, after returns that state even if the monitor forbids the step. The target of a
-// forbidden step is no node of the graph, and the caller must skip it.
+// A monitor with only one state is common, so this method does not evaluate it, and allows every step. That is safe:
+// the search has nodes only for the states that such a monitor allows, and callers skip a step that leads to no node.
 func (p *Property) after(monitor int, state uint32) uint32 {
 	if p.monitor.States() == 1 {
 		return 1 << 0 // the only state
@@ -209,8 +216,8 @@ func (p *Property) read(node uint32) stepReader {
 // next returns the target node and the class of the next step; the class determines the fairness conditions that the
 // step satisfies. ok is false after the last step.
 //
-// A node is a state together with a state of the property's monitor. So each edge of the graph gives one step for each
-// monitor state that can follow.
+// A node is a state together with a state of the monitor, the automaton that recognizes violations of the property. So
+// each edge of the graph gives one step for each monitor state that can follow.
 func (p *Property) next(r *stepReader) (target, class uint32, ok bool) {
 	if p.monitor.States() == 1 { // nodes are states
 		return r.edges.next()
@@ -221,7 +228,8 @@ func (p *Property) next(r *stepReader) (target, class uint32, ok bool) {
 		if !ok {
 			return 0, 0, false
 		}
-		r.class, r.monitorsLeft = class, p.after(int(r.monitor), to)
+		r.class = class
+		r.monitorsLeft = p.after(int(r.monitor), to) // empty if the monitor cannot follow this edge
 	}
 	// Pair the target state of the edge with the lowest monitor state that is left.
 	target = p.firstNode(r.edges.lastTarget, r.monitorsLeft)

@@ -45,28 +45,31 @@ const checkContextEvery = 1 << 10
 // notRoot marks a node on the stack that is known not to be the root of its component.
 const notRoot = 1 << 31
 
-// newComponents returns a search that calls visit with the nodes and the number of each component. The caller must
-// close it.
+// newComponents returns a depth-first search for strongly connected components. It calls visit with the nodes and the
+// number of each one. The caller must close it.
 func newComponents(ctx context.Context, p *Property, visit func(nodes []uint32, number uint32)) *components {
 	// One number per node, its rank, serves two purposes. Visited nodes count up from 1, since 0 means new. Complete
 	// components count down from just below outside, the largest number, which marks nodes that do not exist.
 	c := &components{ctx: ctx, p: p, visit: visit, nextRank: 1, nextComponent: outside - 1}
 	nodes := int(p.nodes())
-	// Each node takes two words: one is split between rank and stack, the other is for resume.
+	// One allocation holds three arrays with an entry for each node: two of half words, and one of words.
 	c.words = memory.Allocate(2 * nodes)
-	numbers := memory.Halves(c.words[:nodes])
-	c.rank, c.stack, c.resume = numbers[:nodes], numbers[nodes:], c.words[nodes:]
-	c.open, c.top = c.stack[:0], nodes // both are empty, at opposite ends of the same memory
+	halves := memory.Halves(c.words[:nodes])
+	c.rank, c.stack = halves[:nodes], halves[nodes:]
+	c.resume = c.words[nodes:] // for each node on the path of the search: which of its edges are left
+	// Two lists share c.stack, and both begin empty.
+	c.open = c.stack[:0] // visited nodes whose component is not complete; grows upwards
+	c.top = nodes        // the path of the search is c.stack[c.top:]; grows downwards
 	c.markOutside()
 	return c
 }
 
-// markOutside sets the rank of each unused node number to the constant outside, so that the search skips it. A node
-// is a pair of a state and a state of the property's monitor. It uses several cores if there are many nodes.
+// markOutside gives the rank outside to each number that stands for no node, so that the search skips it. A node is a
+// pair of a state of the spec and a state of the property's monitor, but not every pair occurs.
 func (c *components) markOutside() {
 	const nodesPerCore = 1 << 16
 	p, nodes := c.p, len(c.rank)
-	// supervise.Each runs one goroutine for each element. They need no data of their own.
+	// Use several cores if there are many nodes. supervise.Each runs one goroutine for each element of cores.
 	cores := make([]struct{}, min(runtime.GOMAXPROCS(0), nodes/nodesPerCore+1))
 	blocks := nodes/checkContextEvery + 1 // the last one is partial
 	supervise.Each(cores, blocks, func(_ struct{}, block int) {
@@ -74,8 +77,10 @@ func (c *components) markOutside() {
 			return // the ranks no longer matter: searchFrom ends at once
 		}
 		for n := block * checkContextEvery; n < min(nodes, (block+1)*checkContextEvery); n++ {
-			// References of states have gaps, and not every state of the monitor is possible in every state.
-			if !p.g.set.Exists(seen.Ref(p.state(uint32(n)))) || !p.exists(uint32(n)) {
+			node := uint32(n)
+			stateExists := p.g.set.Exists(seen.Ref(p.state(node))) // the references of states have gaps
+			// Even if the state exists, the monitor's state may be impossible there.
+			if !stateExists || !p.exists(node) {
 				c.rank[n] = outside
 			}
 		}
@@ -138,21 +143,28 @@ func (c *components) saveProgress(steps *stepReader) {
 	c.resume[c.top] = uint64(bytesLeft)<<32 | uint64(edgesLeft)
 }
 
-// stepsAfter returns a reader for the steps from v, the top of the stack, that come after its step to w. The
+// savedProgress returns what saveProgress has recorded for the node on top of the stack.
+func (c *components) savedProgress() (bytesLeft int, edgesLeft uint32) {
+	packed := c.resume[c.top]
+	return int(packed >> 32), uint32(packed)
+}
+
+// stepsAfter returns a reader for the steps from the node v, the top of the stack, that come after its step to w. The
 // depth-first search calls it on returning from w.
 //
-// A node is a state with a state of the property's monitor. So one edge between states gives several steps, one for
-// each monitor state that can follow, in ascending order.
+// A node pairs a state of the spec with a state of the monitor, the automaton that tracks the property. So one edge
+// between states of the spec gives several steps, one for each monitor state that can follow, in ascending order.
 func (c *components) stepsAfter(v, w uint32) stepReader {
 	r := c.p.read(v)
-	// Before it descended to w, searchFrom saved how much of the encoded edges of v was left to read.
-	bytesLeft, edgesLeft := int(c.resume[c.top]>>32), uint32(c.resume[c.top])
 	state, monitor := c.p.split(w)
-	// Each edge stores its target as the difference to the previous target, which is the state of w.
+	// Skip the edges up to the one that leads to w. The next target is encoded as a difference to w's state.
+	bytesLeft, edgesLeft := c.savedProgress()
 	unread := r.edges.rest[len(r.edges.rest)-bytesLeft:]
 	r.edges = edgeReader{rest: unread, left: edgesLeft, lastTarget: state}
-	upToMonitor := uint32(2)<<monitor - 1 // bits 0 to monitor: the monitor states already tried for this edge
-	r.monitorsLeft = c.p.after(int(r.monitor), state) &^ upToMonitor
+	// The edge to w may have more steps. Sets of monitor states have a bit for each.
+	possible := c.p.after(int(r.monitor), state)
+	tried := uint32(2)<<monitor - 1 // bits 0 to monitor
+	r.monitorsLeft = possible &^ tried
 	return r
 }
 
@@ -166,7 +178,8 @@ func (c *components) pop() {
 	if v&notRoot != 0 {
 		return
 	}
-	// The component has the root and the open nodes that were visited after it. They are at the end of c.open.
+	// The component has the root and the open nodes that were visited after it, whose ranks are not lower. They are at
+	// the end of c.open.
 	from := len(c.open) - 1
 	for from > 0 && c.rank[c.open[from-1]] >= c.rank[v] {
 		from--
@@ -175,8 +188,8 @@ func (c *components) pop() {
 	for _, w := range nodes {
 		c.rank[w] = c.nextComponent
 	}
-	// List a large component again in ascending order, in which visit reads memory much faster. That scans all ranks,
-	// so it pays only for a component with a good share of the nodes.
+	// Sort a large component, because visit reads memory much faster in ascending order. The sort scans the ranks of
+	// all nodes, so it pays only for a component with a good share of them.
 	if large := len(nodes) > len(c.rank)/64; large {
 		nodes = nodes[:0]
 		for w, rank := range c.rank {

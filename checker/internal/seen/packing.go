@@ -202,18 +202,19 @@ const packedAtOnce = 1 << 11
 // only registers. The result is 0 if all states fit; otherwise it has the bits that vary unexpectedly in some word.
 func (p *packing) packBlock(states, out []uint64) (unknownBits uint64) {
 	words, stride := len(p.base), len(p.used)
+	stateBytes, packedBytes := words*wordBytes, stride*wordBytes // the distances from one state to the next
 	n := len(states) / words
 	clear(out)
 	for i, base := range p.base {
 		// Collect the bits in which word i of some state differs from the base, although the packing does not store
 		// them.
-		unknownBits |= differ(unsafe.Pointer(&states[i]), n, words*wordBytes, base, ^p.varies[i])
+		unknownBits |= differ(unsafe.Pointer(&states[i]), n, stateBytes, base, ^p.varies[i])
 	}
 	for i := range p.moves {
 		// A move rotates some bits of one word into a packed word. moveBits applies it to all n states.
 		m := &p.moves[i]
 		to, from := unsafe.Pointer(&out[m.toWord]), unsafe.Pointer(&states[m.fromWord])
-		moveBits(to, from, n, stride*wordBytes, words*wordBytes, p.base[m.fromWord], m.mask, m.rotation)
+		moveBits(to, from, n, packedBytes, stateBytes, p.base[m.fromWord], m.mask, m.rotation)
 	}
 	return unknownBits
 }

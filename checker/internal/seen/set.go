@@ -87,7 +87,8 @@ func New(base []byte, writers int) *Set {
 	noVaryingBits := make([]uint64, len(base)/wordBytes)
 	s.packing.Store(newPacking(slices.Clone(memory.Words(base)), noVaryingBits))
 	// A home is a slot of the hash table at which probing can start. The table grows when 5/8 of its homes are used,
-	// but only between batches. So the other 3/8 must have room for one more batch of each writer.
+	// but only between batches. So the other 3/8 must have room for one more batch of each writer. With homesPerWriter,
+	// they have room for three.
 	const fewestHomes, homesPerWriter = 1 << 13, 8 * MaxBatch
 	homes := max(fewestHomes, homesPerWriter*writers)
 	s.table.use(memory.Allocate(homes + tailSlots)) // the tail takes the entries that probe past the last home
@@ -101,8 +102,8 @@ func New(base []byte, writers int) *Set {
 // SkipKnown gives each writer a cache of recent states, so that Prepare drops most known states from a Query. The Refs
 // of dropped states are undefined.
 //
-// The base state that was passed to New must be in the set already. It packs to all zeros, like an unused place in the
-// cache, so Prepare may drop it although it was never cached.
+// The caller must first insert the base state, the one that it passed to New. States are stored as their difference
+// from the base, so the base is all zeros, like an unused place in the cache. Prepare may therefore drop it as known.
 func (s *Set) SkipKnown() {
 	for _, w := range s.writers {
 		w.recent = &recent{}
@@ -219,8 +220,9 @@ func (s *Set) Grow() {
 	wider, current := s.wider.Load(), s.packing.Load()
 	switch {
 	case wider != nil:
-		// The table keeps its size, s.homes, but must be filled again, since hashes are computed from packed states.
-		s.rebuild(int(s.homes), wider)
+		// The table must be filled again, since hashes are computed from packed states.
+		sameSize := int(s.homes)
+		s.rebuild(sameSize, wider)
 		s.wider.Store(nil)
 	case s.canGrowInPlace():
 		s.enlarge(s.nextHomes(), len(s.writers))
@@ -232,11 +234,10 @@ func (s *Set) Grow() {
 }
 
 // rebuild replaces the hash table by one with the given number of homes (slots where probing can start), and inserts
-// all states again. A packing is the format in which states are stored. rebuild first converts the states to the
-// proposed packing if that is faster, or if the current one has too few bits for states that wait to be inserted.
+// all states again. It may first convert them to the proposed packing (the format of stored states).
 func (s *Set) rebuild(homes int, proposed *packing) {
 	slots, current := memory.Allocate(homes+tailSlots), s.packing.Load()
-	needsMoreBits := s.wider.Load() != nil
+	needsMoreBits := s.wider.Load() != nil // states that wait to be inserted do not fit the current packing
 	if needsMoreBits || proposed.cost() < current.cost() {
 		s.repack(current, proposed, slots) // it releases slots if it runs out of memory
 	}
@@ -261,8 +262,9 @@ func (s *Set) repack(from, to *packing, newSlots []uint64) {
 		}
 	}()
 	lastChunks := make([][]uint64, len(s.writers)) // by writer: the chunk that it is filling
-	for _, o := range old.owners {                 // in the same order, so each chunk gets its old index
-		_, lastChunks[o.writer] = fresh.newChunk(o.writer, o.first)
+	// old.owners describes each old chunk. Allocating in that order gives each new chunk the index of the old one.
+	for _, owner := range old.owners {
+		_, lastChunks[owner.writer] = fresh.newChunk(owner.writer, owner.first)
 	}
 	reserved = true
 

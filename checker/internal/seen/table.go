@@ -104,12 +104,11 @@ func (t *table) noteDistance(distance int) {
 	}
 }
 
-// put stores a new entry in the first empty slot at or after its home.
-//
-// The home is the slot that the hash h selects. r is the reference of the state. claim fails if another goroutine has
-// just taken the slot.
+// put stores an entry for a new state, which has the hash h and the reference r. It uses the first empty slot at or
+// after the state's home, the slot that h selects.
 func (t *table) put(h uint64, r Ref) {
 	slot := t.home(h)
+	// Skip the slots that are in use. claim stores the entry, unless another goroutine has just taken the slot.
 	for atomic.LoadUint64(&t.slots[slot]) != 0 || !t.claim(slot, h, r) {
 		slot++
 		if slot == len(t.slots) {
@@ -131,9 +130,9 @@ func (t *table) nextHomes() int {
 	case n < largeHomes:
 		return n * 2
 	}
-	// The table also has tailSlots after the last home.
-	slots := (int(t.homes) + tailSlots) / growDen * growNum
-	roundedUp := (slots + hugePage - 1) / hugePage * hugePage
+	oldSlots := int(t.homes) + tailSlots     // probing can go on past the last home, into the tail
+	newSlots := oldSlots / growDen * growNum // times 3/2
+	roundedUp := (newSlots + hugePage - 1) / hugePage * hugePage
 	return roundedUp - tailSlots
 }
 
@@ -143,8 +142,9 @@ func (t *table) nextHomes() int {
 // every entry is close to its home, the slot where probing for it starts.
 func (t *table) canGrowInPlace() bool {
 	displacement := t.maxDistance.Load() // the largest distance of an entry from its home
-	// The homes form consecutive ranges, one for each value of the highest bits. An entry that is displaced by less than
-	// a range has its home in the range of its slot or in the one before. Its stored bits decide between the two.
+	// The highest bits divide the homes into consecutive ranges, so the range of an entry's home reveals them. If the
+	// displacement is less than a range, the home is in the range of the entry's slot or in the one before. The stored
+	// bits decide between the two.
 	rangeSize := t.homes >> topBits
 	recoverable := uint64(displacement)+1 < rangeSize // the 1 allows for the rounding of homes
 	// The spare slots after the last home must suffice for any displacement.
@@ -157,8 +157,8 @@ func (t *table) canGrowInPlace() bool {
 // It requires t.canGrowInPlace.
 //
 // A hash has three parts. The lowest lostBits are never used. The middle bits are in the entry, as its tag. The highest
-// topBits follow from the slot: they are the largest value for which the home of the hash (the slot where probing
-// starts) is not after the slot.
+// topBits follow from the slot, because an entry lies at or shortly after the home of its hash, where probing starts.
+// With larger top bits the home would be after the slot, and with smaller ones it would be too far before it.
 func (t *table) hashAt(slot int, entry uint64) uint64 {
 	tag := entry &^ refMask  // the low bits of an entry refer to its state
 	middle := tag >> topBits // the tag, at its place in the hash
@@ -180,7 +180,11 @@ func (t *table) hashAt(slot int, entry uint64) uint64 {
 // moved yet. So enlarge works in rounds from the top down: each round moves, in parallel, the entries whose new homes
 // lie above all unmoved entries.
 func (t *table) enlarge(homes, workers int) {
-	const roundingMargin, fewestSlotsForRound, slotsPerCall = 2, 1 << 16, 1 << 14
+	const (
+		roundingMargin      = 2       // slots, for the error of computing with floats
+		fewestSlotsForRound = 1 << 16 // fewer are not worth moving in parallel
+		slotsPerCall        = 1 << 14
+	)
 	old := table{homes: t.homes} // only to recover hashes
 	// No entry is further than this from its home.
 	displacement := int(t.maxDistance.Load())
@@ -193,7 +197,8 @@ func (t *table) enlarge(homes, workers int) {
 		// The home of an entry in slot p is at least p-displacement, and grows by the factor homes/old.homes. So the
 		// entries from begin on have their new home at or after end.
 		begin := int(float64(end)*float64(old.homes)/float64(homes)) + displacement + roundingMargin
-		if end-begin < end/16 || end < fewestSlotsForRound { // further rounds would move too few
+		movesLittle := end-begin < end/16 // the round would move only a small share of the remaining slots
+		if movesLittle || end < fewestSlotsForRound {
 			break
 		}
 		parallel(workers, begin, end, slotsPerCall, func(from, to int) { t.move(&old, from, to) })

@@ -69,7 +69,8 @@ func (q *Query) Pending() bool { return q.next < len(q.positions) }
 // be called concurrently with Set.Grow.
 func (w *Writer) Prepare(q *Query, states []uint64) {
 	p := w.set.packing.Load()
-	// start packs the states into q, with only the bits that are known to vary. They do not fit if another bit varies.
+	// A packing keeps only the bits that have varied among the states so far. start packs the states into q, and
+	// reports whether they fit: whether they vary in no other bit.
 	fit := w.start(q, p, states)
 	if !fit {
 		// Add the new bits to the packing, and try again. If it has no room for them, the set becomes Full, and Insert
@@ -94,14 +95,17 @@ func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
 	wordsPerState, wordsPerPackedState := len(p.base), len(p.used)
 	n := len(states) / wordsPerState
 	packedWords := n * wordsPerPackedState
-	q.unpacked, q.next, q.layoutID = states, 0, noLayout
+	q.unpacked = states
+	q.next = 0 // no state is inserted yet
 	q.packed = slices.Grow(q.packed[:0], packedWords)[:packedWords]
 	fit = p.pack(states, q.packed)
 	if fit {
-		// Otherwise the ID stays noLayout, which makes Insert pack the states again.
 		q.layoutID = p.layoutID
+	} else {
+		q.layoutID = noLayout // makes Insert pack the states again
 	}
-	if n > cap(q.positions) { // allocate twice as much, so that this is rare
+	// These four buffers need an entry for each state. Allocate twice as much, so that they rarely grow.
+	if n > cap(q.positions) {
 		q.positions, q.hashes = make([]int32, 2*n), make([]uint64, 2*n)
 		q.homes, q.Refs = make([]int, 2*n), make([]Ref, 2*n)
 	}

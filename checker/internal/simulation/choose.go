@@ -57,6 +57,8 @@ func (w *walker) pickWeighted() int {
 func (w *walker) weigh() {
 	const maxHalvings = 7
 	const maxWeight = 1 << (2 * maxHalvings) // so the least weight is 1
+	// The seeds differ, so that an action and a label with the same number get independent results.
+	actionSeed, instanceSeed := w.weightSeed, ^w.weightSeed
 	w.weights = w.weights[:0]
 	actions, action := w.sim.m.Actions, 0
 	for _, i := range w.choices {
@@ -65,9 +67,9 @@ func (w *walker) weigh() {
 		for int(label-actions[action].First) >= actions[action].Instances {
 			action++
 		}
-		// spread is a hash, so its results stay the same throughout the walk. Two seeds make them independent.
-		actionHalvings := spread(w.weightSeed+uint64(action)) % (maxHalvings + 1)
-		instanceHalvings := spread(^w.weightSeed+uint64(label)) % (maxHalvings + 1)
+		// spread is a hash, so its results stay the same throughout the walk.
+		actionHalvings := spread(actionSeed+uint64(action)) % (maxHalvings + 1)
+		instanceHalvings := spread(instanceSeed+uint64(label)) % (maxHalvings + 1)
 		w.weights = append(w.weights, maxWeight>>(actionHalvings+instanceHalvings))
 	}
 }

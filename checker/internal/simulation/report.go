@@ -43,18 +43,19 @@ func (s *simulation) collect() {
 	}
 }
 
-// report returns the results of the simulation, counting only the rounds of walks that were completed.
+// report returns the results of the simulation. Walks run in rounds, and only the completed rounds (s.done) count.
 //
-// A hit is a walk that has reached a goal: a violation, a witness or a fault. The workers shorten each hit, trying at
-// most retries steps. If a goal has several hits, the report shows the shortest.
-func (s *simulation) report(workers []*walker, retries int) *result.Run {
+// A hit is a walk that has reached a goal: a violation, a witness or a fault. The workers shorten each hit, and may
+// execute stepBudget steps for each. If a goal has several hits, the report shows the shortest.
+func (s *simulation) report(workers []*walker, stepBudget int) *result.Run {
 	hits, summary := s.done.hits, s.done.Summary
 	shortened := make([]*machine.Behaviour, len(hits))
-	supervise.Each(workers, len(hits), func(w *walker, i int) { shortened[i] = w.shorten(hits[i], retries) })
+	supervise.Each(workers, len(hits), func(w *walker, i int) { shortened[i] = w.shorten(hits[i], stepBudget) })
 	summary.Found = slices.Clone(summary.Found) // s.done must not change
 	for i, b := range shortened {
-		if best := summary.Discovery(hits[i].Goal); best.Behaviour == nil || betterToShow(b, best.Behaviour) {
-			best.Behaviour, best.Steps = b, b.Steps()
+		shown := summary.Discovery(hits[i].Goal) // points into summary.Found
+		if shown.Behaviour == nil || betterToShow(b, shown.Behaviour) {
+			shown.Behaviour, shown.Steps = b, b.Steps()
 		}
 	}
 	r := s.plan.Report(&summary, nil) // walks have no levels
@@ -94,7 +95,7 @@ func (s *simulation) reportStuck(fault *machine.Fault) *result.Run {
 		if call == nil || fault.Call == nil || !bytes.Equal(call.State, fault.Call.State) {
 			continue // not the worker that is stuck
 		}
-		// Repeat the stuck worker's walk. If that leads to the state of the call, it becomes the fault's behaviour.
+		// Repeat the stuck worker's walk. The call may be in a successor of its last state; extend then adds that step.
 		b := spare.retrace(stuckPath(w))
 		leadsToCall := spare.extend(b, fault.Call)
 		if leadsToCall {
@@ -124,8 +125,8 @@ func (w *walker) extend(b *machine.Behaviour, call *machine.Call) bool {
 	if bytes.Equal(last, call.State) {
 		return true
 	}
-	if call.Kind == machine.CallStep {
-		return false // an action hangs, so computing the successors of last could hang too
+	if call.Kind == machine.CallStep { // the function that hangs is a guard or an effect
+		return false // computing the successors of last could hang too
 	}
 	for i, l := range w.Successors(last).Labels {
 		if bytes.Equal(w.Batch.State(i), call.State) {

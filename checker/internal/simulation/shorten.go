@@ -21,24 +21,25 @@ const maxRetries = 1 << 20
 //     Failure-Inducing Input", 2002). Steps that are no longer enabled then are
 //     removed too.
 //
-// No single step of the result can be removed, unless the budget runs out: retries is the number of steps that
-// it may try. The result is not always a shortest behaviour.
-func (w *walker) shorten(h hit, retries int) *machine.Behaviour {
+// It stops trying once it has executed maxSteps steps. If they suffice, no single step of the result can be removed.
+// The result is not always a shortest behaviour.
+func (w *walker) shorten(h hit, maxSteps int) *machine.Behaviour {
 	m := w.sim.m
 	whole := w.retrace(h.path) // repeats the walk, as far as it can
-	// h.Fault is set only for a fault that may not occur again. Then no shorter behaviour can be tested.
+	// A hit carries its fault only if that may not occur again. Then no shorter behaviour can be tested.
 	if h.Fault != nil {
 		return withFault(m, whole, h.Fault)
 	}
-	if whole.Steps() < len(h.path.labels) { // a step of the walk could not be repeated
+	if whole.Steps() < len(h.path.labels) { // a step could not be repeated, so the spec is not deterministic
 		call := &machine.Call{Label: h.path.labels[whole.Steps()]}
 		fault := m.FaultIn(call, machine.Nondeterministic, "a walk took it in a state where it is not enabled any more")
-		// The spec is not deterministic. Prefer a fault that diagnose can show in a state to this general one.
+		// diagnose returns a more precise fault if it finds a state whose evaluation varies.
 		return cmp.Or(w.diagnose(whole), withFault(m, whole, fault))
 	}
-	// Loops are removed only up to the state of the hit. A violating step after it must stay.
-	b := w.drop(withoutLoops(whole, h.Level), h.Goal, retries)
-	if h.Goal.SpecFault { // a fault that does occur again, so the new last state has it
+	// The first h.Level steps lead to the state of the hit. A violating step may follow, and must stay.
+	loopFree := withoutLoops(whole, h.Level)
+	b := w.drop(loopFree, h.Goal, maxSteps)
+	if h.Goal.SpecFault { // the hit is a reproducible fault, so evaluate the new last state to get it
 		b.Fault = w.Evaluator.Fault(b.States[b.Steps()])
 	}
 	if err := m.Verify(b, h.Goal); err != nil {
@@ -84,13 +85,13 @@ func withoutLoops(b *machine.Behaviour, n int) *machine.Behaviour {
 }
 
 // drop removes groups of consecutive steps that are not needed to reach the goal. It halves the size of the groups
-// until no single step can be removed. retries is its budget: the number of steps that it may execute in total.
-func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, retries int) *machine.Behaviour {
+// until no single step can be removed. budget is the number of steps that it may execute in total.
+func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, budget int) *machine.Behaviour {
 	for size := max(1, b.Steps()/2); ; size = max(1, size/2) {
 		before := b.Steps()
-		for at := 0; at+size <= b.Steps() && retries > 0; {
+		for at := 0; at+size <= b.Steps() && budget > 0; {
 			// Skip the group of steps that begins with step at, and execute the rest from the state before it.
-			reached := w.leadsTo(goal, b.States[at], b.Labels[at+size:], &retries)
+			reached := w.leadsTo(goal, b.States[at], b.Labels[at+size:], &budget)
 			if !reached {
 				at += size
 				continue
@@ -150,7 +151,7 @@ func (w *walker) diagnose(b *machine.Behaviour) *machine.Behaviour {
 // withFault returns b with the fault of the spec that ends it. If b cannot be replayed, as when the spec is not
 // deterministic, it returns a behaviour with the fault and only an initial state.
 func withFault(m *machine.Machine, b *machine.Behaviour, f *machine.Fault) *machine.Behaviour {
-	if m.Replay(b) != nil {
+	if err := m.Replay(b); err != nil {
 		return engine.FaultWithoutPath(m, f)
 	}
 	b.Fault = f

@@ -76,11 +76,12 @@ func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
 		}
 		engine.SetIncomplete(r, why) // why is nil if all properties are decided
 	})
+	// Both results need AttributeSteps: if a step invariant applies only to some actions, it labels the violating step
+	// with one of them.
 	if fault != nil { // a call of the spec's code did not return
 		s.stop.Store(true)
 		return s.reportStuck(fault).AttributeSteps()
 	}
-	// A step invariant may apply only to some actions. AttributeSteps labels its violating step with one of them.
 	return r.AttributeSteps()
 }
 

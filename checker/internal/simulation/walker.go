@@ -45,17 +45,18 @@ func (s *simulation) newWalker() *walker {
 	return &walker{Expander: *s.safety.NewExpander(), sim: s, pcg: pcg, random: rand.New(pcg)}
 }
 
-// walk takes the walk with the given number. It ends after the maximum number of steps,
-// in a state without a step to a different one within the bound, or at a fault of the
-// spec.
+// walk takes the walk with the given number, and records in w.hits the violations, witnesses and faults that it finds.
+// It ends after the maximum number of steps, at a fault of the spec, or in a state that has no step to a different
+// state within the spec's bound.
 func (w *walker) walk(number int) {
-	w.begin(number) // chooses and checks an initial state
-	// keepHits saves the violations and witnesses that the last checks have found. It returns false after a fault.
-	faultless := w.keepHits()
-	for faultless && len(w.labels) < w.sim.options.Depth && !w.sim.stop.Load() {
+	w.begin(number)        // chooses and checks an initial state
+	faulty := w.HasFault() // must come first, since keepHits clears the discoveries
+	w.keepHits()
+	for !faulty && len(w.labels) < w.sim.options.Depth && !w.sim.stop.Load() {
 		w.expandHere() // generates and checks the successors
-		faultless = w.keepHits()
-		if !faultless {
+		faulty = w.HasFault()
+		w.keepHits()
+		if faulty {
 			break
 		}
 		i := w.choose()
@@ -75,9 +76,10 @@ func (w *walker) begin(number int) {
 	w.pcg.Seed(s.options.Seed, uint64(number))
 	// This determines which actions the walk prefers.
 	w.weightSeed = w.random.Uint64()
-	w.path = path{number: number, initial: w.random.IntN(len(s.m.Init)), labels: w.labels[:0]}
-	w.current = append(w.current[:0], s.m.Init[w.initial]...)
-	for scope, properties := range s.undecided { // a copy, since keepHits removes properties
+	initial := w.random.IntN(len(s.m.Init))
+	w.path = path{number: number, initial: initial, labels: w.path.labels[:0]}
+	w.current = append(w.current[:0], s.m.Init[initial]...)
+	for scope, properties := range s.undecided { // a copy, since the walker removes those that it decides
 		w.Undecided[scope] = append(w.Undecided[scope][:0], properties...)
 	}
 	// Count the walk, and its initial state as a generated state.
@@ -87,9 +89,10 @@ func (w *walker) begin(number int) {
 	w.CheckState(level, noLabel, w.current)
 }
 
-// expandHere makes the successors of the current state the choices, and checks them and the steps to them.
+// expandHere replaces the batch by the successors of the current state, and makes them all choices for the walk's next
+// step. It checks the properties in these states and in the steps to them.
 func (w *walker) expandHere() {
-	level := len(w.labels)
+	level := len(w.labels) // the number of steps so far
 	w.Clear()
 	const noRef = 0 // walks have no seen set
 	// The result, whether the batch is full, does not matter for a single state.
@@ -103,17 +106,14 @@ func (w *walker) expandHere() {
 }
 
 // keepHits moves new discoveries (violations, witnesses and faults) to w.hits, each with the path to it. It stops
-// checking their properties in this walk. It returns false if one is a fault of the spec.
-func (w *walker) keepHits() bool {
-	faulty := w.HasFault()
+// checking their properties in this walk.
+func (w *walker) keepHits() {
 	for _, f := range w.Found {
-		// The path has f.Steps steps. It is the walk so far if the discovery is in the current state. If the discovery
-		// is in a step from that state or in a successor, the path also has that step, f.By.
-		withNextStep := append(slices.Clone(w.labels), f.By)
-		labels := withNextStep[:f.Steps]
+		// A discovery in the current state needs only the walk so far. One in a step from that state, or in a
+		// successor, also needs that step, f.By. f.Steps is the right length in each case.
+		labels := append(slices.Clone(w.labels), f.By)[:f.Steps]
 		w.hits = append(w.hits, hit{Discovery: f, path: path{number: w.number, initial: w.initial, labels: labels}})
 		w.Undecided.Remove(func(p int) bool { return p == f.Property })
 	}
 	w.Found = w.Found[:0]
-	return !faulty
 }

@@ -104,7 +104,7 @@ func (b *bench) model(m benchModel, present []peer) []row {
 			b.fail("%v: %s: %v", m, p.name, err)
 			continue
 		}
-		mine, others, err := b.pairs(m, ownCommand, p, peerCommand)
+		mine, others, err := b.runRounds(m, ownCommand, p, peerCommand)
 		allMine = append(allMine, mine...)
 		if errors.Is(err, errNoModel) { // some peers report this only when they run, by their exit status
 			b.note("%v: %s: skipped: %v", m, p.name, err)
@@ -129,9 +129,11 @@ func (b *bench) model(m benchModel, present []peer) []row {
 	return append([]row{mcRow}, rows...)
 }
 
-// pairs runs mc and a peer once in each round, and returns the samples of mc and of the peer. It returns an error if
-// their numbers of distinct states differ.
-func (b *bench) pairs(m benchModel, ownCommand []string, p peer, peerCommand []string) (mine, others []sample, err error) {
+// runRounds runs mc and a peer (another model checker) once in each round, and returns the measurements of each. It
+// returns an error if their numbers of distinct states differ.
+func (b *bench) runRounds(
+	m benchModel, ownCommand []string, p peer, peerCommand []string,
+) (mine, others []sample, err error) {
 	for round := range b.rounds {
 		b.note("%v: mc and %s, round %d of %d", m, p.name, round+1, b.rounds)
 		var ofMC, ofPeer sample
@@ -204,8 +206,8 @@ func (b *bench) fail(format string, a ...any) {
 	b.note(format, a...)
 }
 
-// middle returns the median.
-func middle(numbers []float64) float64 {
+// medianOf returns the median of the numbers.
+func medianOf(numbers []float64) float64 {
 	s := slices.Sorted(slices.Values(numbers))
 	n := len(s)
 	return (s[(n-1)/2] + s[n/2]) / 2 // the same element twice if n is odd
@@ -218,7 +220,7 @@ func median(all []sample) sample {
 		for _, s := range all {
 			numbers = append(numbers, figure(s))
 		}
-		return middle(numbers)
+		return medianOf(numbers)
 	}
 	return sample{
 		counts: all[0].counts, // the same in every run
@@ -234,7 +236,7 @@ func ratio(mine, others []sample, figure func(sample) float64) float64 {
 	for i := range others {
 		ratios = append(ratios, figure(others[i])/figure(mine[i]))
 	}
-	return middle(ratios)
+	return medianOf(ratios)
 }
 
 // table returns the rows as a Markdown table.
