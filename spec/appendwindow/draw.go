@@ -51,7 +51,9 @@ func drawLeader(d *story.Drawing, s, t *State) {
 	}
 }
 
-// drawAppender draws a step of the leader's appender: what it sends or receives, or a failure of its stream.
+// drawAppender draws the step from s to t of the leader's appender: what it sends or receives, or a failure of its
+// stream. The field At of a message is a log index: the previous entry in a heartbeat, the matchIndex in a SUCCESS
+// reply, and the nextIndex in an INCONSISTENCY reply.
 func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "SendLog":
@@ -80,7 +82,7 @@ func (r *rules) drawAppender(d *story.Drawing, s, t *State) {
 		switch {
 		case p.Verdict == Inconsistency:
 			drawRejection(d, t, p.At)
-		case p.Track == TimedOut:
+		case p.Track == TimedOut: // the request has timed out, but was still in pendingRequests
 			d.Describe("gets a late SUCCESS for %d, which leaves pendingRequests", p.At)
 		case t.MatchIndex == s.MatchIndex:
 			d.Describe("gets another SUCCESS for %d", p.At)
@@ -131,11 +133,12 @@ func drawRejection(d *story.Drawing, t *State, wanted Index) {
 	}
 }
 
-// drawTimeout draws the timeout of a request. The argument of the step selects a place: the queue and the position at
-// which the request, or the reply to it, is now.
+// drawTimeout draws the timeout of an AppendEntries request at the leader. The request or its reply is still in one of
+// the queues between leader and follower, unless the reply is lost.
 func (r *rules) drawTimeout(d *story.Drawing, s *State) {
-	which := "the request" // for one whose reply is lost: the state does not keep its entries
-	switch p := r.places[d.Arg(0)]; p.queue {
+	p := r.places[d.Arg(0)] // the step's argument: the queue, and the position in it
+	which := "the request"  // if the reply is lost, the state no longer shows which entries it had
+	switch p.queue {
 	case inRequests:
 		q := s.Requests.At(int(p.position))
 		which = "request " + span(q.First, q.Last)
@@ -181,27 +184,36 @@ func entries(first, last Index) string {
 	return "entries " + span(first, last)
 }
 
+// drawRecvLog draws how the follower receives the next AppendEntries request, and accepts or rejects its entries.
+//
+// Accepted entries usually enter the log at once. With the append chain, an option of Ratis, each append first waits
+// until the previous one is flushed.
+func (r *rules) drawRecvLog(d *story.Drawing, s, t *State) {
+	request := s.Requests.First()
+	d.Receive(request.id())
+	received := entries(request.First, request.Last)
+	reply := t.UnsentReplies.Last() // the one that this step has prepared
+	switch {
+	case reply.Verdict == Inconsistency:
+		d.Describe("rejects %s: INCONSISTENCY, nextIndex %d", received, reply.At)
+	case t.LastAccepted == s.LastAccepted:
+		d.Describe("accepts %s, which it has already accepted", received)
+	case t.ChainBlocked: // the chain waits forever for a write that was dropped
+		d.Describe("accepts %s, but the append chain is blocked", received)
+	case r.logEnd(t) == r.logEnd(s): // the log has not grown, so the entries wait in the chain
+		d.Describe("accepts %s, which waits for the flush of %d", received, r.logEnd(s))
+	default:
+		d.Describe("accepts %s and queues a WriteLog", received)
+	}
+}
+
 // drawFollower draws a step of the follower's server, and a WriteLog task for each entry that it has accepted in the
 // step.
 func (r *rules) drawFollower(d *story.Drawing, s, t *State) {
 	switch d.Action {
 	case "RecvLog":
-		q := s.Requests.First()
-		d.Receive(q.id())
-		o := t.UnsentReplies.Last() // the reply that this step has prepared
-		switch {
-		case o.Verdict == Inconsistency:
-			d.Describe("rejects %s: INCONSISTENCY, nextIndex %d", entries(q.First, q.Last), o.At)
-		case t.LastAccepted == s.LastAccepted:
-			d.Describe("accepts %s, which it has already accepted", entries(q.First, q.Last))
-		case t.ChainBlocked:
-			d.Describe("accepts %s, but the append chain is blocked", entries(q.First, q.Last))
-		case r.logEnd(t) == r.logEnd(s): // the append chain keeps the entries out of the log for now
-			d.Describe("accepts %s, which waits for the flush of %d", entries(q.First, q.Last), r.logEnd(s))
-		default:
-			d.Describe("accepts %s and queues a WriteLog", entries(q.First, q.Last))
-		}
-	case "RecvOldLog":
+		r.drawRecvLog(d, s, t)
+	case "RecvOldLog": // a request that was sent on a stream that has broken since; it gets no reply
 		q := s.OldRequests.First()
 		d.Receive(q.id())
 		if t.LastAccepted == s.LastAccepted {
@@ -355,18 +367,20 @@ func (p Reply) text() string {
 
 // String returns the reply, what it waits for before it is sent, and the state of its request in pendingRequests.
 func (o UnsentReply) String() string {
-	waits := ",awaits-flush"
-	switch o.Need {
-	case 0: // it waits for no flush
-		waits = ""
-	case Never: // it waits for a write that was dropped
+	var waits string
+	switch o.Need { // the entry that must be flushed before the reply is sent
+	case 0: // none
+	case Never: // its write was dropped
 		waits = ",never"
+	default:
+		waits = ",awaits-flush"
 	}
 	commit := ""
 	if o.Verdict == Success { // only then does the reply record the commit index of its request
 		commit = commitSuffix(o.Commit, o.At)
 	}
-	return o.text() + commit + waits + o.Track.suffix()
+	requestState := o.Track.suffix()
+	return o.text() + commit + waits + requestState
 }
 
 // String returns the heartbeat or its reply, or "-" if neither is in transit. At is the previous entry in a heartbeat,

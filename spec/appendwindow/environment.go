@@ -97,22 +97,24 @@ func (s *State) outstandingOps() (n int) {
 	return n
 }
 
-// streamReset breaks the streams. All messages in transit are dropped, except that the oldest requests, as many as
-// survive says, still reach the follower. After onCompleted the leader continues after matchIndex. After onError it
-// keeps nextIndex, and waits for a first reply before it sends more than one request.
+// streamReset breaks the gRPC streams to the follower. The first survive requests in transit still reach the follower,
+// and all other messages are dropped. kind is how the leader learns of it: by onCompleted or by onError.
 func (r *rules) streamReset(s *State, kind ResetKind, survive uint8) {
 	s.Ghost.Resets++
-	s.Ghost.ResetWhenStuck = s.Ghost.ResetWhenStuck || r.stuck(s) // for the properties: a reset has hit a hang
+	// Record for the properties whether replication was stuck at some reset.
+	s.Ghost.ResetWhenStuck = s.Ghost.ResetWhenStuck || r.stuck(s)
 	for i := range int(survive) {
 		q := s.Requests.At(i)
 		q.Track = NotPending // the reset clears pendingRequests
 		s.OldRequests.Push(q)
 	}
 	s.dropStreams()
-	if kind == Complete { // gRPC's onCompleted
+	if kind == Complete {
+		// Ratis counts onCompleted as a reply, and sends all unacknowledged entries again.
 		s.FirstReplyReceived = true
 		s.NextIndex = s.MatchIndex + 1
-	} else { // onError
+	} else {
+		// After onError the leader keeps nextIndex, and sends only one request until it gets a reply.
 		s.FirstReplyReceived = false
 	}
 }

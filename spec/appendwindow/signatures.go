@@ -69,14 +69,20 @@ type appenderHistory struct {
 	purge          *logs.Event // the last purge of the follower's log
 }
 
-// findHang returns a diagnosis for each series of timeouts, and for each failure of a log worker. If there is neither,
-// it returns one diagnosis for the logs as a whole.
+// timingOut reports whether the appender is in a series of timeouts.
+func (a *appenderHistory) timingOut() bool { return a.first != nil }
+
+// findHang searches the logs of Ratis servers for an appender that hangs. The appender is the leader's thread that
+// sends entries to one follower, and a hang begins with a series of timeouts of its requests.
+//
+// findHang returns a diagnosis for each such series, and for each failure of a follower's log worker. If there is
+// neither, it returns one diagnosis for the logs as a whole.
 func findHang(in *logs.Logs) []logs.Diagnosis {
 	var found []logs.Diagnosis
 	appenders := map[string]*appenderHistory{} // by follower
-	// endSeries ends a series of timeouts at an event: the follower continues, or someone helps it.
+	// endSeries ends the appender's series of timeouts, if it has one. end is nil if the logs end first.
 	endSeries := func(a *appenderHistory, end *logs.Event) {
-		if a.first != nil {
+		if a.timingOut() {
 			found = append(found, a.diagnose(in, end))
 			a.first = nil
 		}
@@ -98,17 +104,16 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 		case msgPurge:
 			a.purge = e
 		case msgRoll, msgNewSegment:
-			// The server member has begun a new log segment. If it is a follower, its hang is over. If it is the
-			// leader, it had entries to send.
+			// The server member has begun a new log segment. That counts as progress only if the member has all entries
+			// that have timed out, up to a.index.
 			for _, a := range appenders {
-				timingOut := a.group == group && a.first != nil
-				if !timingOut || lastEntry(e) < a.index { // the member may still lack entries that have timed out
+				if a.group != group || !a.timingOut() || lastEntry(e) < a.index {
 					continue
 				}
 				switch {
-				case a.follower == member:
+				case a.follower == member: // the follower has the entries, so the hang is over
 					endSeries(a, e)
-				case a.leader == member:
+				case a.leader == member: // the leader has had entries to send
 					a.leaderProgress = e
 				}
 			}
@@ -120,7 +125,9 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 			}
 		case msgWorkerFailure:
 			endSeries(a, e)
-			d := logs.Diagnosis{Server: follower, For: in.End("").Sub(e.Time), Evidence: []*logs.Event{e}}
+			const anyServer = ""
+			untilLogsEnd := in.End(anyServer).Sub(e.Time)
+			d := logs.Diagnosis{Server: follower, For: untilLogsEnd, Evidence: []*logs.Event{e}}
 			found = append(found, d.Conclude(logs.NotHit,
 				"the log of %s failed at %s. It gets no entries since: see the error.", follower, logs.Clock(e.Time)))
 		// The follower is unreachable, gets a snapshot, or has restarted.
@@ -162,10 +169,10 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 	// symptom.
 	silence := until.Sub(a.last.Time)
 	stuck := silence >= messages.StuckAfter
-	// An install notification shows the leader's nextIndex. Sending a further entry would have raised that beyond the
-	// successor of a.index, the last entry that timed out.
-	notifiedWithoutProgress := endsWith(messages.InstallNotification) && end.Int("next") <= a.index+1
-	// The bug needs a purge of the follower's log, between this time and the first timeout.
+	// An install notification shows the leader's nextIndex, which grows with each entry that the leader sends.
+	nextIndexAtTimeout := a.index + 1 // a.index is the last entry that timed out
+	sentNothingSince := endsWith(messages.InstallNotification) && end.Int("next") <= nextIndexAtTimeout
+	// The bug begins with a purge of the follower's log. An earlier purge than this cannot explain the timeouts.
 	shortlyBefore := a.first.Time.Add(-messages.StuckAfter)
 	firstAt, lastAt, endAt := logs.Clock(a.first.Time), logs.Clock(a.last.Time), logs.Clock(until)
 
@@ -176,8 +183,8 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 			a.follower, lastAt, a.leader)
 	case endsWith(msgWorkerFailure):
 		return d.Conclude(logs.NotHit, "%s replied late, and its log failed at %s.", a.follower, endAt)
-	case stuck && notifiedWithoutProgress:
-		// This proves that the leader has sent nothing since the timeouts: a hit, which is reported below.
+	case stuck && sentNothingSince: // this is proof, so the follower's log is not needed
+		return a.concludeHit(d, end, until)
 	case stuck && !in.Covers(a.follower, shortlyBefore, a.first.Time):
 		d.Missing = fmt.Sprintf("the log of %s from %s to %s", a.follower, logs.Clock(shortlyBefore), endAt)
 		return d.Conclude(logs.CannotTell, "%s replied late at %s, and no log shows whether it went on.", a.follower, lastAt)
@@ -198,8 +205,14 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 		return d.Conclude(logs.CannotTell, "%s gets nothing since %s, but its log did not purge segments, which this bug needs.",
 			a.follower, lastAt)
 	}
+	return a.concludeHit(d, end, until)
+}
+
+// concludeHit completes d with the verdict that the bug has occurred: the follower got no entries from the first
+// timeout to the time until. end is the event that ended this, or nil if it lasts to the end of the logs.
+func (a *appenderHistory) concludeHit(d logs.Diagnosis, end *logs.Event, until time.Time) logs.Diagnosis {
 	d = d.Conclude(logs.Hit, "%s got no entries from %s to %s (%s), but answered heartbeats, while the leader %s went on.",
-		a.follower, firstAt, endAt, logs.Elapsed(until.Sub(a.first.Time)), a.leader)
+		a.follower, logs.Clock(a.first.Time), logs.Clock(until), logs.Elapsed(until.Sub(a.first.Time)), a.leader)
 	if end == nil {
 		d.Text += " A disk that hangs looks the same: then jstack shows its SegmentedRaftLogWorker in force0."
 	}

@@ -76,27 +76,29 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 	return append(found, unexplainedTimeouts(in)...)
 }
 
-// unexplainedTimeouts finds followers whose requests time out until the end of the leader's log, while their own log
-// shows neither their last reload nor their start. Such a follower may hang because of a reload that the logs lack.
+// unexplainedTimeouts finds followers that may hang since a reload from an installed snapshot, although
+// the logs do not show one. The leader's requests to such a follower time out until the leader's log ends, and the
+// follower's own log is missing or begins too late to show why.
 func unexplainedTimeouts(in *logs.Logs) (found []logs.Diagnosis) {
-	explained := map[string]bool{}          // by follower
+	logSuffices := map[string]bool{}        // by follower: its own log goes back to a reload or a start
 	lastTimeout := map[string]*logs.Event{} // by follower
 	for _, e := range in.Events {
 		key := messages.Follower(e)
 		switch {
-		// A reload sets flushIndex. From there, or from a start, the follower's own log shows what has happened.
+		// msgFlushIndex is the first line of a reload.
 		case e.Is(messages.FollowerStart, msgFlushIndex):
-			explained[key] = true
+			logSuffices[key] = true
 			delete(lastTimeout, key)
-		case e.Is(messages.SegmentStart): // it appends entries
+		case e.Is(messages.SegmentStart): // the follower appends entries, so it does not hang
 			delete(lastTimeout, key)
-		case e.Is(msgTimeout) && !explained[key]:
+		case e.Is(msgTimeout) && !logSuffices[key]:
 			lastTimeout[key] = e
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(lastTimeout)) {
 		timeout := lastTimeout[key]
-		if in.End(timeout.Get("leader")).Sub(timeout.Time) >= messages.StuckAfter {
+		leaderLogEnd := in.End(timeout.Get("leader"))
+		if leaderLogEnd.Sub(timeout.Time) >= messages.StuckAfter {
 			continue // the timeouts have ended
 		}
 		follower := timeout.Get("follower")
@@ -107,28 +109,35 @@ func unexplainedTimeouts(in *logs.Logs) (found []logs.Diagnosis) {
 	return found
 }
 
+// provesUnflushed reports whether the logs prove that writes were outstanding at the reload: the closed segment had
+// entries beyond the old flushIndex.
+func (r *reloadHistory) provesUnflushed() bool {
+	return r.segmentClosed != nil && r.segmentClosed.Int("index") > r.flushIndexSet.Int("flushed")
+}
+
+// seemsFlushed reports whether the follower had flushed its log at the reload, as far as the logs show.
+func (r *reloadHistory) seemsFlushed() bool {
+	if r.segmentClosed != nil {
+		return !r.provesUnflushed()
+	}
+	// The last index of the log is unknown. Assume that it was flushed if the follower shows no sign of a hang.
+	return r.appended != nil || r.timeouts.Count == 0
+}
+
 // diagnose decides whether a follower's reload from a snapshot has dropped a queued write, for which later appends wait
 // forever. It is a hit if writes were outstanding, nothing was appended since, and requests time out although the log
 // worker is idle.
 func (r *reloadHistory) diagnose() logs.Diagnosis {
 	d := logs.Diagnosis{Server: r.follower, Evidence: logs.Sorted(r.flushIndexSet, r.segmentClosed, r.reloaded, r.purged, r.timeouts.Last)}
 	at := logs.Clock(r.reloaded.Time)
-	// The segment had entries beyond the old flushIndex, so their writes were outstanding.
-	unflushed := r.segmentClosed != nil && r.segmentClosed.Int("index") > r.flushIndexSet.Int("flushed")
 	// The log worker is idle from the purge on. A request times out after 3 s, so one that does so 2 s or more after
 	// the purge has mostly waited for an idle worker: a slow disk is not the reason.
 	overdue := r.timeouts.Count > 0 && r.purged != nil && r.timeouts.Last.Time.Sub(r.purged.Time) >= 2*time.Second
-	// Without the line about the closed segment, it is unknown whether writes were outstanding. Then assume that none
-	// were if the follower shows no sign of a hang: it has appended since, or nothing has timed out.
-	flushed := !unflushed
-	if r.segmentClosed == nil {
-		flushed = r.appended != nil || r.timeouts.Count == 0
-	}
 	// The follower has answered the first append after the reload if no request has timed out soon after it.
 	const soon = messages.StuckAfter / 2 // 5 s, well above the 3 s of a timeout
 	appendsInTime := r.appended != nil && (r.timeouts.Count == 0 || r.timeouts.First.Time.Sub(r.appended.Time) >= soon)
 	switch {
-	case flushed:
+	case r.seemsFlushed():
 		return d.Conclude(logs.NotHit, "%s had flushed its log when it reloaded at %s.", r.follower, at)
 	// An append that fails has not waited either.
 	case appendsInTime, r.appended != nil && r.appended.Is(messages.AppendFailure):
@@ -139,7 +148,7 @@ func (r *reloadHistory) diagnose() logs.Diagnosis {
 		d.Missing = "the leader's matchIndex for it: without the append chain, a dropped write blocks only the replies"
 		return d.Conclude(logs.CannotTell, "%s reloaded at %s with writes outstanding. It appends entries, but its replies time out.",
 			r.follower, at)
-	case unflushed && overdue:
+	case r.provesUnflushed() && overdue:
 		d.For = r.timeouts.Last.Time.Sub(r.reloaded.Time)
 		return d.Conclude(logs.Hit, "%s reloaded at %s while entry %d waited for its log worker. It has appended nothing since, "+
 			"although the log worker is idle, and AppendEntries timed out until %s.",

@@ -142,7 +142,8 @@ func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 		}
 	case "Restart":
 		switch {
-		case t.BCSIDMap != s.SnapshotMap: // only with the alternative fix readd-on-start
+		// A restart loads the map from the snapshot. Only the alternative fix readd-on-start adds to it.
+		case t.BCSIDMap != s.SnapshotMap:
 			d.Describe("restarts and fills container2BCSIDMap from disk")
 		case s.SnapshotIndex > 0:
 			d.Describe("restarts and loads its snapshot%s", lacking)
@@ -176,7 +177,7 @@ func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 
 // drawApply draws a step from s to t of the thread that applies the Raft log. An entry takes up to three steps:
 // ApplyBegin starts it, ApplyPut adds its container to container2BCSIDMap if needed, and ApplyUpdate stores the new
-// BCSID there after a block was written. The cases follow those of applyBegin and applyBody.
+// BCSID (block commit sequence ID) there after a block was written.
 func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 	e, index := s.nextEntry(), int(s.Applied)+1
 	entry := fmt.Sprintf("%v %d", e.Op, index)
@@ -188,16 +189,29 @@ func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 		d.Receive(index) // ends the arrow that began when the entry was appended
 	}
 	c := r.container(e)
-	failed := t.UnhealthyContainers != s.UnhealthyContainers // a failed entry adds its container to this set
-	// Update is next only if the step has run a PutBlock or PutSmallFile. e.Of is then its writer.
-	wroteBlock := t.ApplyPC == Update
+	// ContainerStateMachine refuses entries for c if a write to c has failed and has made the state machine unhealthy.
+	refused := d.Action == "ApplyBegin" && s.UnhealthyContainers.Has(c) && !s.Healthy
 	switch {
 	case d.Action == "ApplyUpdate":
 		drawUpdate(d, t, c)
 	case d.Action == "ApplyPut" || t.ApplyPC == Put: // it adds c to the map, or has just found that it must
 		drawReadd(d, s, t, c)
-	case d.Action == "ApplyBegin" && s.UnhealthyContainers.Has(c) && !s.Healthy: // an earlier write to c has failed
+	case refused:
 		d.Describe("refuses %s; asks SCM to close the pipeline", entry)
+	default:
+		describeHandler(d, s, t, entry, c)
+	}
+	r.drawEffect(d, s, t)
+}
+
+// describeHandler describes a step from s to t that runs the handler of the next log entry. entry is the name of that
+// entry, and c is its container. The cases follow those of applyBody.
+func describeHandler(d *story.Drawing, s, t *State, entry string, c Container) {
+	e := s.nextEntry()
+	failed := t.UnhealthyContainers != s.UnhealthyContainers // a failed entry adds its container to this set
+	// Update is next only if the step has run a PutBlock or PutSmallFile. e.Of is then its writer.
+	wroteBlock := t.ApplyPC == Update
+	switch {
 	case s.MissingContainers.Has(c), s.ContainerState[c] == Unhealthy:
 		d.Describe("fails %s, since %v is %s; asks to close the pipeline", entry, c, s.whyUnwritable(c))
 	case !s.exists(c) && failed && t.exists(c): // the handler has created c, and then thrown
@@ -206,7 +220,7 @@ func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 		d.Describe("fails %s, because %v is not on disk", entry, c)
 	case !s.exists(c):
 		d.Describe("applies %s and creates %v", entry, c)
-	case wroteBlock && t.Block[e.Of] < s.Block[e.Of]: // the block table now describes less of the block than before
+	case wroteBlock && t.Block[e.Of] < s.Block[e.Of]: // the record of the block goes back from Final to Mid
 		d.Describe("persists %s over the final record of the block", entry)
 	case wroteBlock && t.BCSID == s.BCSID: // a replay, which changes no BCSID
 		d.Describe("applies %s; the block is on disk already", entry)
@@ -219,7 +233,6 @@ func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 	default:
 		d.Describe("applies %s, which changes nothing", entry)
 	}
-	r.drawEffect(d, s, t)
 }
 
 // drawStream draws the step from s to t, in which the datanode handles a PutBlock that w has sent on its stream,
@@ -236,7 +249,7 @@ func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
 		drawReadd(d, s, t, c)
 	case t.Status[w] == Refused:
 		d.Describe("refuses a PutBlock, because %v is %s", c, s.whyUnwritable(c))
-	case t.BCSID[c] < s.BCSID[c]:
+	case t.BCSID[c] < s.BCSID[c]: // a bug in Ozone: the container gets the older BCSID of this block
 		d.Describe("persists its last PutBlock; the BCSID of %v falls to %d", c, t.BCSID[c])
 	case t.StreamPutBlock[w] == Final:
 		d.Describe("persists its last PutBlock without Raft")

@@ -5,8 +5,8 @@ import (
 	"mc/model/guard"
 )
 
-// environment returns the other actions that affect the whole datanode or its disk. serving0 and serving1 add the
-// condition that the datanode is up and in the pipeline.
+// environment returns the actions in which SCM closes a container or the pipeline, and in which the disk loses or
+// corrupts a container. serving0 and serving1 add to a guard that the datanode is up and in the pipeline.
 func (r *rules) environment() []model.Action[State] {
 	down := guard.If("down", func(s *State, _ Container) bool { return !s.Up })
 	exists := guard.If("container exists", func(s *State, c Container) bool { return s.exists(c) })
@@ -139,12 +139,13 @@ func (s *State) applyWithoutContainer(e LogEntry, c Container, raftStream bool) 
 		s.BCSIDMap.PutIfAbsent(c, noBCSID)
 		s.ApplyPC = Body // the entry is not finished: applyBody runs again, and writes the block
 	case e.Op == StreamEntry && raftStream:
+		// The entry repeats the stream's StreamInit request, for which the state machine passes the map along.
 		s.create(c)
 		s.BCSIDMap.PutIfAbsent(c, noBCSID)
 		s.advance() // the entry writes no block, so it has succeeded
 	case e.Op == StreamEntry, e.Op == PutSmallFile:
-		// After a creation, HddsDispatcher asserts that the request is a PutBlock, or is in the write stage and comes
-		// with the map. These entries fail the assertion, so the map is not updated.
+		// These entries create the container, but then fail an assertion of HddsDispatcher, before it updates the map.
+		// It asserts that the request is a PutBlock, or begins a write and comes with the map.
 		s.create(c)
 		s.throw(c) // an exception: the state machine becomes unhealthy
 	default:

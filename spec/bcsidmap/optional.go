@@ -61,10 +61,11 @@ func (r *rules) propertiesOfSettings() []model.Property[State] {
 // optionalInvariants returns the optional invariants and step invariants that exist with all settings.
 func (r *rules) optionalInvariants() []model.Property[State] {
 	return []model.Property[State]{
-		// A restart is a step from down to up.
-		model.EveryStep("MapComesFromSnapshot", func(s, t *State) bool { return s.Up || !t.Up || t.BCSIDMap == s.SnapshotMap }).
-			Doc("a restart fills container2BCSIDMap from the last snapshot alone",
-				story.Violated("after a restart container2BCSIDMap differs from the last snapshot")),
+		model.EveryStep("MapComesFromSnapshot", func(s, t *State) bool {
+			restarts := !s.Up && t.Up
+			return !restarts || t.BCSIDMap == s.SnapshotMap
+		}).Doc("a restart fills container2BCSIDMap from the last snapshot alone",
+			story.Violated("after a restart container2BCSIDMap differs from the last snapshot")),
 		model.EveryStep("NoWriteAfterFailure", func(s, t *State) bool {
 			for _, w := range r.writers.Values {
 				// A PutBlock fails in updateBCSID if container2BCSIDMap lacks its container.
@@ -90,11 +91,13 @@ func (r *rules) optionalInvariants() []model.Property[State] {
 			Doc("a restart detects containers that are lost or whose BCSID has decreased",
 				story.Violated("a restart does not notice that a container is lost or has a lower BCSID")),
 		model.Always("GroupRemoveClosesUsed", r.allContainers(func(s *State, c Container) bool {
-			return s.Group == Member || s.ContainerState[c] != Open || !r.hasBlock(s, c)
+			inPipeline := s.Group == Member
+			return inPipeline || s.ContainerState[c] != Open || !r.hasBlock(s, c)
 		})).Doc("after the datanode has left the pipeline, no container with blocks is open",
 			story.Violated("a container with blocks stays OPEN after its pipeline is removed")),
 		model.Always("GroupRemoveClosesAll", r.allContainers(func(s *State, c Container) bool {
-			return s.Group == Member || s.ContainerState[c] != Open
+			inPipeline := s.Group == Member
+			return inPipeline || s.ContainerState[c] != Open
 		})).Doc("after the datanode has left the pipeline, no container is open",
 			story.Violated("a container stays open after the datanode has left the pipeline")),
 	}
@@ -122,7 +125,8 @@ func (r *rules) optionalWitnesses() []model.Property[State] {
 		model.Reachable("ReachCloseFails", fails(InClose)).Doc("the last PutBlock of a stream fails"),
 		model.Reachable("ReachAbortedBlockStays", func(s *State) bool {
 			for _, w := range r.writers.Values {
-				if s.Up && s.Status[w] == Failed && s.Block[w] != NoRecord && s.streamFailed() {
+				failedButOnDisk := s.Status[w] == Failed && s.Block[w] != NoRecord // the block table has w's block
+				if s.Up && failedButOnDisk && s.streamFailed() {
 					return true
 				}
 			}

@@ -39,6 +39,7 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 	hasOtherCause := map[string]bool{}    // by log: a stack trace shows a failure that is not the bug
 	var lastStartOfAll *logs.Event        // the last start in any log
 	for _, e := range in.Events {
+		// A message can match several patterns, such as an error and a line of its stack trace. e is one such match.
 		messageMatches := func(p *logs.Pattern) bool { return slices.Contains(patterns[messageID{e.File, e.Line}], p) }
 		d := logs.Diagnosis{Evidence: logs.Sorted(lastStart[e.Log], e)}
 		switch {
@@ -47,7 +48,7 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 		case e.Is(msgUpdateBCSID) && messageMatches(msgIllegalArgument):
 			return []logs.Diagnosis{d.Conclude(logs.Hit,
 				"a datanode could not commit a block at %s, because container2BCSIDMap lacks its container.", logs.Clock(e.Time))}
-		// A refusal follows an earlier failure. This log shows neither its cause nor the start before it.
+		// A datanode refuses writes after a failure. This log begins too late: it has neither that failure nor a start.
 		case e.Is(msgWriteRefused) && !hasOtherCause[e.Log] && lastStart[e.Log] == nil:
 			d.Missing = "the earlier log of this datanode, with the first error"
 			found = append(found, d.Conclude(logs.CannotTell,

@@ -5,8 +5,12 @@ import (
 	"mc/model/guard"
 )
 
-// writes returns the actions of ordinary writes and small files, and those of writers that try again. Each guard
-// consists of the arguments of serving1, and of the condition that the datanode is up and in the pipeline.
+// writes returns the actions of clients (writers) that use no stream, and the retry after a failure.
+//   - An ordinary write stores its data (status Written), appends a WriteChunk to the Raft log (Chunked), and then a
+//     PutBlock (Done). If it creates the container, the setting createInTwoSteps adds the status Creating.
+//   - A small file takes a single log entry.
+//
+// serving1 builds a guard that requires its arguments, and that the datanode is up and in the pipeline.
 func (r *rules) writes() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act1("WriteData", r.writers, serving1(inStatus(Idle), r.inMode(WriteChunk)), r.writeData).
@@ -81,7 +85,8 @@ func (r *rules) statusAfterCreation(w Writer) Status {
 // one. The number increases only if the log has a PutBlock of the old block, so it stays finite.
 func (r *rules) retryWrite(s *State, w Writer) {
 	for e := range s.Log.All() {
-		if e.putsBlock() && Writer(e.Of) == w && e.Try == s.Attempt[w] {
+		writer, attempt := Writer(e.Of), e.Try
+		if e.putsBlock() && writer == w && attempt == s.Attempt[w] {
 			s.Attempt[w]++
 			break
 		}

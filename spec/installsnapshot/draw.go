@@ -103,7 +103,8 @@ func span(from, to Index) string {
 }
 
 // drawEntry draws the step from s to t in which the leader sends an AppendEntries request, with the answer of the
-// follower F.
+// follower F. New entries get an arrow to F's log that ends in a later step (Send). Any other request is over at once,
+// and gets an arrow that takes no time (Call).
 func (r *rules) drawEntry(d *story.Drawing, s, t *State) {
 	// The request begins at the old nextIndex and ends before the new one, because the leader advances nextIndex
 	// without waiting for the answer. A request has at least one entry.
@@ -161,7 +162,7 @@ func drawHeartbeat(d *story.Drawing, s, t *State) {
 }
 
 // describeMissing describes why the log of the follower F does not have entry i: the entry is older than F's snapshot,
-// or F has not received it.
+// or F has not received it. The entry at the snapshot index itself does not count as purged: see containsEntry.
 func (s *State) describeMissing(i Index) string {
 	if i < s.SnapshotIndex {
 		return fmt.Sprintf("F has purged entry %d", i)
@@ -183,12 +184,13 @@ func describeDuringInstall(s, t *State) string {
 	return fmt.Sprintf("F reloads the state machine at index %d", t.AppliedIndex)
 }
 
-// drawRejection draws the arrival of an INCONSISTENCY reply. The leader may continue at
-// another entry than F asks for.
+// drawRejection draws the arrival of an INCONSISTENCY reply, in which the follower asks for the entry next. The leader
+// may continue at another entry; t is the state after it has chosen.
 func drawRejection(d *story.Drawing, t *State, next Index) {
-	d.On(serverLane).Describe("replies INCONSISTENCY with nextIndex %d", next).
-		Call(t.Leader.String(), fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
-	if t.NextIndex != next {
+	d.On(serverLane).Call(t.Leader.String(), fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
+	if t.NextIndex == next {
+		d.Describe("replies INCONSISTENCY with nextIndex %d", next)
+	} else {
 		d.Describe("replies INCONSISTENCY with nextIndex %d; %v continues at %d", next, t.Leader, t.NextIndex)
 	}
 }
@@ -201,7 +203,7 @@ func drawNotify(d *story.Drawing, s, t *State) {
 	wasInstalling, isInstalling := s.InProgressIndex != 0, t.InProgressIndex != 0
 	switch {
 	case !wasInstalling && isInstalling: // it starts an installation; describe why the leader has sent it
-		d.Send(installMsg, omLane, label)
+		d.Send(installMsg, omLane, label) // F's Ozone Manager downloads the snapshot
 		switch {
 		case s.NextIndex < first:
 			d.Describe("F's nextIndex %d < first index %d: sends an install notification", s.NextIndex, first)
@@ -210,13 +212,13 @@ func drawNotify(d *story.Drawing, s, t *State) {
 		default: // an AppendEntries request would have to name the entry before the first one
 			d.Describe("has purged previous entry %d: sends an install notification", first-1)
 		}
-		return // the arrow goes to OM, not to F's server as below
-	case !wasInstalling: // F needs no snapshot
+	case !wasInstalling: // F needs no snapshot, so its Ratis server answers at once
 		d.Describe("install notification; F replies ALREADY_INSTALLED at index %d", t.InstallReply)
+		d.Call(serverLane, label)
 	default:
 		d.Describe("install notification; %s", describeDuringInstall(s, t))
+		d.Call(serverLane, label)
 	}
-	d.Call(serverLane, label)
 }
 
 // describeAppend describes the attempt to write the accepted append a to the log. t is the state afterwards.
@@ -230,15 +232,17 @@ func describeAppend(a Append, t *State) string {
 	return "cannot append " + span(a.From, a.To)
 }
 
-// drawFlush draws how F flushes its oldest accepted append. With the setting check-append-atomic, an append has no step
-// of its own in which it enters the log. So its arrow ends here, and the next queued append enters the log here.
+// drawFlush draws how the follower F writes its oldest accepted AppendEntries request to disk.
 func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
 	a := s.AcceptedAppends.First()
+	// The arrow of a request usually ends at the step in which it enters F's log. With atomicAppend, there is no
+	// separate step for that, so the arrow ends here.
 	if r.atomicAppend {
 		d.Receive(appendMsg{a.From})
 	}
-	if r.atomicAppend && s.countAccepted(Queued) > 0 {
-		next := s.AcceptedAppends.At(1) // the append after a, which was waiting to enter the log
+	nextEntersLog := r.atomicAppend && s.countAccepted(Queued) > 0 // a request has been waiting for this flush
+	if nextEntersLog {
+		next := s.AcceptedAppends.At(1) // the one after a
 		d.Describe("flushes %s, then %s", span(a.From, a.To), describeAppend(next, t))
 	} else {
 		d.Describe("flushes %s; F's commitIndex is %d", span(a.From, a.To), t.FollowerCommit)

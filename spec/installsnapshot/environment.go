@@ -13,8 +13,9 @@ type Used struct {
 	Restarts      uint8 // number of restarts of F so far
 }
 
-// mayPurge reports whether the settings let peer p purge its log, so that it begins at the entry first. Without
-// purgeUpToSnapshot, a peer purges only entries that it knows the follower F to have.
+// mayPurge reports whether the settings let peer p purge the entries before first from its log. Without
+// purgeUpToSnapshot, a peer purges only entries that it knows the follower F to have. So first is at most one past the
+// last of these.
 func (r *rules) mayPurge(s *State, p Peer, first Index) bool {
 	const initiallyInF = 1 // all peers know that F has had entry 1 since the start
 	switch {
@@ -68,9 +69,11 @@ func (r *rules) environment() []model.Action[State] {
 		guard.Act1("StreamReset", model.Values("lost", false, true), guard.All(
 			guard.If("bound", func(s *State, _ bool) bool { return int(s.Used.Resets) < r.maxResets }),
 			guard.If("entry to lose", func(s *State, lost bool) bool {
-				// lost means that a request is lost with the stream. The leader must then have an entry that it can
-				// send.
-				return !lost || !r.needsSnapshot(s, s.NextIndex) && s.NextIndex <= s.LastIndex
+				if !lost {
+					return true
+				}
+				// An append can be lost with the stream only if the leader has an entry that it can send.
+				return !r.needsSnapshot(s, s.NextIndex) && s.NextIndex <= s.LastIndex
 			})),
 			r.reset).
 			Doc("GrpcLogAppender.resetClient: the stream breaks, and an append on it may be lost").
@@ -114,12 +117,13 @@ func (r *rules) restart(s *State) {
 	// Ratis appends to a file, the open log segment. If the DB is ahead of the log, F may start with a stale segment:
 	// one that ends below the DB, so that the next entry does not fit. A fix drops such a segment.
 	s.StaleSegment = s.restartLeavesGap() && !r.dropStaleSegment
-	s.LogEnd = s.flushed()
+	s.LogEnd = s.flushed()                            // the entries that were not flushed are lost
 	s.SnapshotIndex = max(s.SnapshotIndex, s.DBIndex) // the DB serves as the snapshot
 	if !s.StaleSegment {
 		s.LogEnd = max(s.LogEnd, s.SnapshotIndex) // the log continues after the snapshot
 	}
 	s.FollowerCommit, s.AppliedIndex, s.TransactionInfo = s.DBIndex, s.DBIndex, s.DBIndex // all start from the DB
+	// F forgets the appends in its queue, a failure that blocked this queue, the installation, and its replies.
 	s.AcceptedAppends.Clear()
 	s.ChainFailed = false
 	s.endInstall()

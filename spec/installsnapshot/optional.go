@@ -13,7 +13,8 @@ func (r *rules) optionalProperties() []model.Property[State] {
 }
 
 // resultProperties returns the properties about how the follower F reads the result of a snapshot installation. The
-// result is a checkpoint (the phase Done) or null. F is stuck if no install notification will make it read the result.
+// result is a checkpoint (the phase Done), or null after a failure (the phase Null). F is stuck if no install
+// notification from the leader will make it read the result.
 func (r *rules) resultProperties() []model.Property[State] {
 	var all []model.Property[State]
 	if !r.readResultOnAppend { // only without the fix, which lets any request read the result
@@ -35,7 +36,10 @@ func (r *rules) resultProperties() []model.Property[State] {
 				story.Lasts(r.whyStuck)),
 		model.LeadsTo("NotStuckIsUsed",
 			func(s *State) bool { return s.Phase.finished() },
-			func(s *State) bool { return s.InProgressIndex == 0 || r.stuck(s) }).
+			func(s *State) bool {
+				resultRead := s.InProgressIndex == 0 // F has no installation in progress any more
+				return resultRead || r.stuck(s)
+			}).
 			Doc("a finished installation is used or becomes stuck; this shows that the definition of stuck is complete",
 				story.Violated("F does not use a finished installation, although its leader would notify it")))
 }
@@ -110,7 +114,8 @@ func (r *rules) stuckWitnesses() []model.Property[State] {
 	}
 	return []model.Property[State]{
 		model.Reachable("CommitsWhileStuck", func(s *State) bool {
-			return r.stuck(s) && s.LeaderCommit > s.CheckpointIndex && s.CheckpointIndex > 0
+			hasCheckpoint := s.CheckpointIndex > 0 // a failed download leaves none
+			return r.stuck(s) && hasCheckpoint && s.LeaderCommit > s.CheckpointIndex
 		}).Doc("the cluster commits entries beyond the checkpoint while F is stuck"),
 		model.Reachable("StuckAsObserved", func(s *State) bool {
 			return r.stuck(s) && s.FirstIndex[s.Leader] < s.next() && s.next() < s.CheckpointIndex
@@ -142,12 +147,12 @@ const (
 	NewLeader
 )
 
-// recordEscape notes a restart, a purge or a new leader for the properties, which check that such an escape frees a
-// follower that is stuck after an installation. endsStuck reports whether this event should free it. If not, the event
-// may undo an earlier escape, so that one is forgotten.
-func (s *State) recordEscape(event Escape, endsStuck bool) {
+// recordEscape records whether an event (a restart, a purge or a new leader) should free a follower that is stuck after
+// a snapshot installation. The properties check that it then does. An event that should not clears the record, because
+// it may undo the effect of an earlier one.
+func (s *State) recordEscape(event Escape, shouldFree bool) {
 	s.Ghost.Escape = NoEscape
-	if endsStuck {
+	if shouldFree {
 		s.Ghost.Escape = event
 	}
 }

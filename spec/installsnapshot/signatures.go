@@ -73,19 +73,15 @@ type installation struct {
 func installations(in *logs.Logs) (all []*installation) {
 	open := map[string]*installation{} // by follower
 	for _, e := range in.Events {
-		// A repeated message sums up earlier ones, so its time is misleading. A rejection in the leader's log does not
-		// say why the follower has rejected the request.
-		if e.Repeated() || e.Is(msgInconsistencyReceived) {
+		if e.Repeated() { // it sums up earlier messages, so its time is misleading
 			continue
 		}
-		if e.Is(msgInstallFailure) { // it names no follower, so it belongs to the installation in the same log
+		if e.Is(msgInconsistencyReceived) { // the leader's log does not show why the follower has rejected a request
+			continue
+		}
+		if e.Is(msgInstallFailure) { // it names no follower, so try all open installations
 			for _, install := range open {
-				// The follower itself logs the rejected AppendEntries and the start, so either identifies its log.
-				own := cmp.Or(install.rejections.Last, install.begin)
-				if own != nil && own.Log == e.Log && install.result == nil {
-					install.result = e
-					install.rejections = logs.Series{} // only rejections after the result show the bug
-				}
+				install.addFailureIfOwn(e)
 			}
 			continue
 		}
@@ -124,11 +120,22 @@ func findUnreadResults(in *logs.Logs) (found []logs.Diagnosis) {
 	switch {
 	case len(found) > 0 || servers == "":
 		return found
-	case !in.Lasts(messages.StuckAfter): // a follower that is stuck rejects requests again and again
+	case !in.Lasts(messages.StuckAfter): // no log is long enough to show that a follower keeps rejecting requests
 		d := logs.Diagnosis{Missing: "logs of a longer time"}
 		return []logs.Diagnosis{d.Conclude(logs.CannotTell, "the logs of %s are too short.", servers)}
 	}
 	return []logs.Diagnosis{logs.Diagnosis{}.Conclude(logs.NotHit, "no snapshot was installed in the logs of %s.", servers)}
+}
+
+// addFailureIfOwn records a failure message as the result of the installation, if the message is in the log of its
+// follower and there is no result yet.
+func (i *installation) addFailureIfOwn(failure *logs.Event) {
+	// The follower itself logs the rejected AppendEntries and the start, so either identifies its log.
+	byFollower := cmp.Or(i.rejections.Last, i.begin)
+	if byFollower != nil && byFollower.Log == failure.Log && i.result == nil {
+		i.result = failure
+		i.rejections = logs.Series{} // rejections are normal until the result; only later ones show the bug
+	}
 }
 
 // add records a log message about the snapshot installation, from the leader or the follower.
@@ -167,9 +174,11 @@ func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 	keptRejecting := i.rejections.Lasts(minRejections, messages.StuckAfter)
 	// It has ended, with neither a long pause in the leader's notifications nor a long series of rejections.
 	endsInTime := i.end != nil && !i.leaderPaused && !keptRejecting
-	switch {
-	case i.result != nil: // in all other cases, the logs do not show the result
+	if i.result != nil {
 		return i.diagnoseResult(d, until)
+	}
+	// The logs do not show the result of the installation, but perhaps its beginning or its end.
+	switch {
 	case i.begin == nil && i.rejections.Last != nil: // the follower's log begins during the installation
 		d.Missing = fmt.Sprintf("the log of %s before %s, which shows whether the installation had finished",
 			i.follower, logs.Clock(i.rejections.First.Time))
@@ -194,9 +203,11 @@ func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 		i.follower, logs.Clock(i.notified.Time))
 }
 
-// diagnoseResult completes d, the diagnosis of an installation that has a result. until is the end of the
-// installation, or of the follower's log. It is a hit if the follower went on rejecting requests: a leader that
-// notifies does so before each heartbeat, so normally only the few requests in transit are rejected after the result.
+// diagnoseResult decides from the logs whether the bug has occurred (a hit) after a snapshot installation succeeded or
+// failed. It adds the verdict to d. until is the end of the installation, or of the follower's log.
+//
+// The follower rejects AppendEntries until the leader's next install notification makes it read the result. Normally
+// that notification comes before the next heartbeat, so only a few requests are rejected. With the bug, many are.
 func (i *installation) diagnoseResult(d logs.Diagnosis, until time.Time) logs.Diagnosis {
 	what, missedStep := "installed a snapshot", "reload"
 	if i.result.Is(msgInstallFailure) {

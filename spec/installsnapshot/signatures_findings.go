@@ -70,7 +70,7 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 			o.reload = e
 		case o.dead: // already diagnosed
 		case e.Is(msgTermination) && e.Contains("< oldTermIndex"):
-			// This message also matches msgIndexDecrease, and is diagnosed as that event.
+			// This line also produces an event msgIndexDecrease, which the next two cases diagnose.
 		case e.Is(msgIndexDecrease) && o.replaced != nil && e.Int("old") == o.replaced.Int("index"):
 			// OM complains that a transaction is older than the last one in its DB, and that one is the checkpoint's.
 			o.dead = true
@@ -80,13 +80,11 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 			d.Missing = "the minutes before in the same log, which show whether it had replaced its DB"
 			found = append(found, d.Conclude(logs.CannotTell, "%s applied transaction %d after %d, at %s.",
 				o.name, e.Int("index"), e.Int("old"), logs.Clock(e.Time)))
-
-		// Only msgTermination is left for the last two cases.
-		case installing && e.Contains("Rocks Database is closed"):
+		case e.Is(msgTermination) && installing && e.Contains("Rocks Database is closed"):
 			o.dead = true
 			found = append(found, d.Conclude(logs.Hit, "%s applied a transaction while its DB was closed for a checkpoint, "+
 				"and terminated at %s.", o.name, logs.Clock(e.Time)))
-		case installing:
+		case e.Is(msgTermination) && installing:
 			d.Missing = "the error after that line"
 			found = append(found, d.Conclude(logs.CannotTell, "%s terminated at %s while it installed a checkpoint.", o.name, logs.Clock(e.Time)))
 		}
@@ -125,10 +123,10 @@ type chainHistory struct {
 // append chain waits for the one before. The history ended with the event end, or with the logs if end is nil.
 func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis {
 	d := logs.Diagnosis{Server: follower, Evidence: logs.Sorted(c.reload, c.failedAppend, c.failures.Last, end)}
-	firstFailure := cmp.Or(c.failedAppend, c.failures.First)
+	firstFailure := cmp.Or(c.failedAppend, c.failures.First) // the logs may have only the failed requests
 	at := logs.Clock(firstFailure.Time)
 	// One failed request is no proof. Several failures over some time show that the chain itself has failed.
-	const minFailures, minDuration = 3, messages.StuckAfter / 4
+	const minFailures, minDuration = 3, messages.StuckAfter / 4 // 2.5 s
 	switch {
 	case c.failures.Lasts(minFailures, minDuration):
 		d.For = c.failures.Last.Time.Sub(c.failures.First.Time)
@@ -167,13 +165,15 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 			}
 			continue
 		case e.Is(messages.Reload):
-			c.reload = cmp.Or(c.reload, e)
-			// This answer is a default. If an append fails later, that diagnosis takes precedence.
+			if c.reload == nil { // keep the first one
+				c.reload = e
+			}
+			// Report the reload as harmless. If an append fails later, the caller prefers that diagnosis.
 			d := logs.Diagnosis{Server: follower}
 			found = append(found, d.Conclude(logs.NotHit, "no append of %s failed after its reload at %s.", follower, logs.Clock(e.Time)))
 		// All other events are failures, of an append or of a request.
-		case e.Repeated(): // ignore a summary of earlier messages
-		case !e.Contains(doesNotFit): // ignore a failure with another exception
+		case e.Repeated() || !e.Contains(doesNotFit):
+			// Ignore a line that only sums up earlier ones, and a failure with another exception.
 		case e.Is(messages.AppendFailure):
 			c.failedAppend, c.failures = e, logs.Series{} // the append that did not fit; count the failures from here
 		default: // a request has failed with the exception of that append
@@ -184,7 +184,7 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 	for follower := range chains {
 		end(follower, nil)
 	}
-	// The caller keeps the first of equal answers for a server, and the latest one is the most informative.
+	// Put the latest diagnosis first: of several with the same outcome for a server, the caller shows only the first.
 	slices.Reverse(found)
 	return found
 }
@@ -218,16 +218,16 @@ func findSegmentGap(in *logs.Logs) (found []logs.Diagnosis) {
 			names[e.Log] = e.Get("follower")
 		case e.Is(msgLogBehind):
 			behind[e.Log] = e
-		default: // msgGap, the only other pattern of this signature
+		default: // msgGap: Ratis reports the gap. The events include only these three messages.
 			found = append(found, diagnoseGap(cmp.Or(names[e.Log], "a follower"), behind[e.Log], e))
 		}
 	}
 	return found
 }
 
-// diagnoseGap diagnoses a server's message that a new entry leaves a gap in a log segment. start is its last message
-// that it has started with its Raft log behind its snapshot, or nil. The gap is a hit if the entry is the first after
-// that snapshot.
+// diagnoseGap decides whether the bug has caused gap, a server's error message that a new entry leaves a gap in a log
+// segment. The answer is logs.Hit if the server started with its Raft log behind its snapshot, and the entry is the
+// first after that snapshot. start is the server's last message about such a start, or nil.
 func diagnoseGap(server string, start, gap *logs.Event) logs.Diagnosis {
 	d := logs.Diagnosis{Server: server, Evidence: logs.Sorted(start, gap)}
 	entry := gap.Int("index")

@@ -36,8 +36,8 @@ func (d *DN) queuedICRs() (n int) {
 	return n
 }
 
-// deadEvent returns a DEAD_NODE event of n. It names the current DatanodeInfo only if the spec includes the topology,
-// since nothing else reads it.
+// deadEvent returns a DEAD_NODE event of n. Its payload, Info, identifies the server's current DatanodeInfo object for
+// n. Only the steps for the network topology read it. Without them it stays 0, which leaves fewer states.
 func (r *rules) deadEvent(s *State, n Node, cause Cause) Event {
 	if !r.withTopology {
 		return Event{Node: n, Cause: cause}

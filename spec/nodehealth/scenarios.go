@@ -2,6 +2,7 @@ package nodehealth
 
 import (
 	"mc/model/story"
+	"mc/spec/internal/ratis"
 	"mc/spec/internal/release"
 	"mc/spec/internal/terms"
 )
@@ -36,12 +37,13 @@ var scenarios = append([]story.Scenario{
 func releases() (all []story.Scenario) {
 	for _, r := range release.All {
 		s := story.Scenario{Name: r.Scenario(), Set: set{"variant": Recon}, Doc: "Recon of Ozone " + r.Ozone}
-		// DeadNodeHandler checks the health since HDDS-14834.
-		if r.Ozone < "2.2.0" {
+		olderThan := func(version string) bool { return ratis.Before(r.Ozone, version) } // it compares any versions
+		// DeadNodeHandler checks the health only since HDDS-14834.
+		if olderThan("2.2.0") {
 			s.Set["handler-checks-health"] = false
 		}
-		// A registration also compares the version since HDDS-11196.
-		if r.Ozone < "2.0.0" {
+		// When a known datanode registers, the server compares its address, and since HDDS-11196 also its version.
+		if olderThan("2.0.0") {
 			s.Set["register-compares"] = Address
 		}
 		if r.Ozone == "2.1.2" {

@@ -109,21 +109,37 @@ func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
 // isAudit reports whether an event is from SCM's audit log.
 func isAudit(e *logs.Event) bool { return e.Is(msgSCMRegister, msgSCMHeartbeat) }
 
-// histories groups the events into one history for each datanode and kind of server. The kinds are SCM and Recon. A
-// first pass finds out which logs are Recon's, by messages that only Recon writes.
-func histories(in *logs.Logs) (all []*history) {
-	ofRecon := map[string]bool{} // by log: whether Recon wrote it
-	ids := map[string]string{}   // the ID of the datanode on each host
-	var tableLoads []*logs.Event // the lines with which Recon ends the loading of its table of known datanodes
+// reconLogs returns the set of logs that Recon has written. It recognizes them by messages that SCM does not write.
+func reconLogs(in *logs.Logs) map[string]bool {
+	ofRecon := map[string]bool{}
 	for _, e := range in.Events {
 		switch e.Pattern {
-		case msgNodeTableLoaded:
-			tableLoads = append(tableLoads, e)
+		case msgNodeTableLoaded, msgReconRegister, msgReregister, msgPipelineReport, msgReconHandler:
 			ofRecon[e.Log] = true
-		case msgReconRegister, msgReregister, msgPipelineReport, msgReconHandler:
-			ofRecon[e.Log] = true
+		}
+	}
+	return ofRecon
+}
+
+// datanodesByHost returns the ID of the datanode on each host, from the messages that name both.
+func datanodesByHost(in *logs.Logs) map[string]string {
+	ids := map[string]string{}
+	for _, e := range in.Events {
+		switch e.Pattern {
 		case msgStale, msgHandlerStart, msgHandlerEnd:
 			ids[e.Get("host")] = e.Get("datanode")
+		}
+	}
+	return ids
+}
+
+// histories groups the events into one history for each datanode and kind of server: SCM or Recon.
+func histories(in *logs.Logs) (all []*history) {
+	ofRecon, ids := reconLogs(in), datanodesByHost(in)
+	var tableLoads []*logs.Event // the lines with which Recon ends the loading of its table of known datanodes
+	for _, e := range in.Events {
+		if e.Pattern == msgNodeTableLoaded {
+			tableLoads = append(tableLoads, e)
 		}
 	}
 	type key struct {
@@ -132,7 +148,8 @@ func histories(in *logs.Logs) (all []*history) {
 	}
 	byKey := map[key]*history{}
 	for _, e := range in.Events {
-		// Recon registers the datanodes of its node table when it loads it. They have not contacted it.
+		// While Recon loads its table, it logs a registration for each datanode in it, although none has contacted it.
+		// Such a registration comes shortly before the end of a load.
 		reloaded := e.Is(msgReconRegister) && slices.ContainsFunc(tableLoads, func(end *logs.Event) bool {
 			return end.File == e.File && end.Line > e.Line && end.Time.Sub(e.Time) < sameRequest
 		})
@@ -151,6 +168,7 @@ func histories(in *logs.Logs) (all []*history) {
 		}
 		byKey[k].events = append(byKey[k].events, e)
 	}
+	// Link each of Recon's histories to SCM's history of the same datanode, if there is one.
 	for _, h := range all {
 		if h.recon {
 			h.scm = byKey[key{name: h.name, recon: false}]
@@ -203,11 +221,12 @@ func (h *history) server() string {
 	return "SCM"
 }
 
-// maxSilence returns how long a live datanode can be silent around the i-th event. With the default heartbeat interval
-// that is heartbeatDelay.
+// maxSilence returns an upper bound on the time between two requests of a live datanode, around the i-th event. With
+// the default heartbeat interval, the bound is heartbeatDelay.
 //
-// A cluster may use a shorter interval. A datanode takes at least three intervals from STALE to DEAD, so the last such
-// time in the log also bounds the silence. The result is never below reportDelay, which a report may spend in a queue.
+// A cluster may use a shorter interval, which the log does not state. But a datanode takes at least three intervals
+// from STALE to DEAD, so the last such time in the log is a bound too. The result is never below reportDelay, the time
+// that a report may spend in a queue.
 func (h *history) maxSilence(i int) time.Duration {
 	// DeadNodeHandler starts when the datanode is DEAD. i+1 includes the i-th event itself.
 	dead := h.previous(i+1, msgHandlerStart)
@@ -218,9 +237,9 @@ func (h *history) maxSilence(i int) time.Duration {
 	return heartbeatDelay
 }
 
-// logsOutlast reports whether a log that would show a heartbeat goes on for long enough after the registration in the
-// i-th event. The audit log would have the heartbeat itself, and the server's log its effect, such as the change to
-// HEALTHY_READONLY. lastHealth is the index of an earlier event from the server's log, or none.
+// logsOutlast reports whether the logs go on long enough to show a heartbeat after the i-th event, the registration of
+// a datanode. Either of two logs will do: the audit log shows the heartbeat itself, and the server's log shows its
+// effect on the datanode's health. lastHealth is the index of an earlier event from the server's log, or none.
 func (h *history) logsOutlast(i, lastHealth int) bool {
 	registration := h.events[i]
 	deadline := registration.Time.Add(h.maxSilence(i)) // a live datanode sends a heartbeat by then
@@ -238,7 +257,12 @@ func (h *history) askedByRecon(i int) bool {
 // showsRegistrationsAt reports whether the logs would show a registration at a time. Recon's log always does. For SCM,
 // its audit log must cover the time.
 func (h *history) showsRegistrationsAt(at time.Time) bool {
-	return h.recon || slices.ContainsFunc(h.in.Events, func(e *logs.Event) bool { return isAudit(e) && h.in.SameLog(e, at) })
+	return h.recon || h.auditCovers(at)
+}
+
+// auditCovers reports whether SCM's audit log covers a time.
+func (h *history) auditCovers(at time.Time) bool {
+	return slices.ContainsFunc(h.in.Events, func(e *logs.Event) bool { return isAudit(e) && h.in.SameLog(e, at) })
 }
 
 // diagnoseUnfinished returns the diagnosis for a run of DeadNodeHandler whose start is in the logs, but not its end.
@@ -253,24 +277,32 @@ func (h *history) diagnoseUnfinished(start *logs.Event) logs.Diagnosis {
 }
 
 // diagnoseRemoval decides whether the run of DeadNodeHandler that ends with the i-th event has removed the replicas of
-// a datanode that had returned. That is a hit if the datanode stayed up and did not soon register again, since a
-// registration reports all replicas anew.
+// a datanode that had returned.
 func (h *history) diagnoseRemoval(i int) logs.Diagnosis {
 	end := h.events[i]
 	// These are indices of events, or none: the start of the run, and the last registration before its end.
 	start, registered := h.previous(i, msgHandlerStart), h.previous(i, msgSCMRegister, msgReconRegister)
-	// The datanode had not returned, or the logs do not show it.
-	if registered == none || !h.returnedBeforeRemoval(registered, start, i) {
-		d := h.diagnosis(h.at(start), end)
-		// A missing registration proves something only if the logs would show one.
-		if h.showsRegistrationsAt(end.Time) {
-			return d.Conclude(logs.NotHit, "%s removed the replicas of %s at %s, when it was gone.", h.server(), h.name, logs.Clock(end.Time))
-		}
-		d.Missing = fmt.Sprintf("the audit log of SCM at %s, which shows when datanodes register", logs.Clock(end.Time))
-		return d.Conclude(logs.CannotTell, "%s was DEAD at %s.", h.name, logs.Clock(end.Time))
+	if registered != none && h.returnedBeforeRemoval(registered, start, i) {
+		return h.diagnoseRemovalAfterReturn(registered, start, i)
 	}
+	// The logs show no return. That proves something only if they would show a registration.
+	d := h.diagnosis(h.at(start), end)
+	if h.showsRegistrationsAt(end.Time) {
+		return d.Conclude(logs.NotHit, "%s removed the replicas of %s at %s, when it was gone.", h.server(), h.name, logs.Clock(end.Time))
+	}
+	d.Missing = fmt.Sprintf("the audit log of SCM at %s, which shows when datanodes register", logs.Clock(end.Time))
+	return d.Conclude(logs.CannotTell, "%s was DEAD at %s.", h.name, logs.Clock(end.Time))
+}
 
-	signOfLife := h.next(registered, msgSCMHeartbeat, msgReadOnly)  // the first sign of life after the registration
+// diagnoseRemovalAfterReturn diagnoses a run of DeadNodeHandler that has removed the replicas of a datanode after it
+// had registered again. That is a hit if the datanode stayed up and did not soon register once more, since a
+// registration reports all replicas anew. Soon means within h.maxSilence, the longest pause of a live datanode.
+//
+// The arguments are indices of events: the registration, the start of the run (or none), and the end of the run, i.
+func (h *history) diagnoseRemovalAfterReturn(registered, start, i int) logs.Diagnosis {
+	end := h.events[i]
+	// The change to HEALTHY_READONLY (msgReadOnly) also proves a heartbeat.
+	signOfLife := h.next(registered, msgSCMHeartbeat, msgReadOnly)
 	nextRegistration := h.next(i, msgSCMRegister, msgReconRegister) // the first registration after the removal
 	if nextRegistration != none && signOfLife > nextRegistration {
 		signOfLife = none // it belongs to the later registration
@@ -324,18 +356,22 @@ func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
 	} else if registered > start {
 		return true // the datanode registered during the run
 	}
-	return h.stayedUntilRun(registered, start, stale != none)
+	staleLogged := stale != none // for the absence before the registration
+	return h.stayedUntilRun(registered, start, staleLogged)
 }
 
 // stayedUntilRun reports whether a datanode that had registered was still there when a run of DeadNodeHandler started.
 // The run then handled an old DEAD_NODE event, as it did before HDDS-14834. registered and start are indices of events.
 //
-// staleLogged is whether the logs show that the datanode was STALE before the registration. If so, they would also show
-// it for a second absence.
+// The caller has found no message that the datanode became STALE again. That counts as evidence only if staleLogged is
+// true: the logs have this message for the absence before the registration.
 func (h *history) stayedUntilRun(registered, start int, staleLogged bool) bool {
-	// A datanode with a recent heartbeat cannot have become DEAD again.
-	if signOfLife := h.previous(start, msgSCMHeartbeat, msgReadOnly); signOfLife > registered {
-		return staleLogged && h.between(signOfLife, start) < heartbeatDelay
+	// The change to HEALTHY_READONLY (msgReadOnly) also proves a heartbeat.
+	if lastHeartbeat := h.previous(start, msgSCMHeartbeat, msgReadOnly); lastHeartbeat > registered {
+		// With the default intervals, the datanode cannot be DEAD again so soon. With shorter ones it can, but the
+		// logs would show it as STALE first.
+		recent := h.between(lastHeartbeat, start) < heartbeatDelay
+		return recent && staleLogged
 	}
 	// No heartbeat is logged, so the time decides. A run right after the registration is for the old absence.
 	wait := h.between(registered, start)
@@ -364,8 +400,8 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 	// datanode has stayed up.
 	next := h.next(i, msgInfoReplaced, msgStale, msgHandlerStart, msgReadOnly, msgSCMHeartbeat, msgSCMRegister, msgReconRegister, msgReregister)
 	if next != none && h.between(i, next) < h.maxSilence(i) {
-		registersAgain := h.events[next].Pattern == msgReregister // that registration gets its own diagnosis
-		if healthUnknown || registersAgain {
+		askedToRegisterAgain := h.events[next].Pattern == msgReregister // that registration gets its own diagnosis
+		if healthUnknown || askedToRegisterAgain {
 			return nil
 		}
 		d := h.diagnosis(h.at(lastHealth), registration, h.events[next])
@@ -373,24 +409,45 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 			h.name, logs.Clock(registration.Time), logs.Clock(h.events[next].Time))}
 	}
 
-	// No heartbeat was logged in time. That proves a silence if the logs go on for long enough.
-	silent := h.logsOutlast(i, lastHealth)
-	// Recon logs only the first heartbeat after a silence, which it answers with a ReregisterCommand. Once it has sent
-	// that command, its quiet log proves nothing. So look for other signs of life, and let SCM confirm the silence.
-	askedSinceDeath := h.recon && !healthUnknown && h.previous(i, msgReregister) > lastHealth
-	if h.askedByRecon(i) || askedSinceDeath {
-		if life := h.signOfLifeInRecon(i); life != nil {
-			return []logs.Diagnosis{h.diagnosis(h.at(lastHealth), registration, life).Conclude(logs.NotHit,
-				"%s registered in Recon at %s, and was alive at %s.", h.name, logs.Clock(registration.Time), logs.Clock(life.Time))}
-		}
-		silent = h.askedByRecon(i) && h.diedInSCM(i)
+	silent, life := h.silenceAfter(i, lastHealth)
+	if life != nil {
+		d := h.diagnosis(h.at(lastHealth), registration, life)
+		return []logs.Diagnosis{d.Conclude(logs.NotHit, "%s registered in Recon at %s, and was alive at %s.",
+			h.name, logs.Clock(registration.Time), logs.Clock(life.Time))}
 	}
+	return h.diagnoseSilence(i, lastHealth, silent)
+}
 
+// silenceAfter reports whether the logs prove that a datanode fell silent after its registration in the i-th event.
+// The caller has found no heartbeat soon after it. If the logs show indirectly that Recon got one, life is the
+// evidence. died is the index of the earlier event that shows the datanode as DEAD, or none.
+func (h *history) silenceAfter(i, died int) (silent bool, life *logs.Event) {
+	// Recon logs only the first heartbeat after a silence, which it answers with a ReregisterCommand. Once it has sent
+	// that command, its quiet log proves nothing.
+	askedForThis := h.askedByRecon(i) // the registration answers such a command
+	askedSinceDeath := h.recon && died != none && h.previous(i, msgReregister) > died
+	if !askedForThis && !askedSinceDeath {
+		return h.logsOutlast(i, died), nil // a heartbeat would be in the logs, if they go on for long enough
+	}
+	life = h.signOfLifeInRecon(i)
+	if life != nil {
+		return false, life
+	}
+	// SCM's log can confirm the silence, but only counts for a registration that Recon has asked for.
+	return askedForThis && h.diedInSCM(i), nil
+}
+
+// diagnoseSilence returns the diagnosis, if any, of a registration (the i-th event) that no sign of life follows.
+// lastHealth is the index of the event that shows the datanode as DEAD before, or none if its health is unknown. silent
+// reports whether the logs prove that it sent no heartbeat.
+func (h *history) diagnoseSilence(i, lastHealth int, silent bool) []logs.Diagnosis {
+	registration, healthUnknown := h.events[i], lastHealth == none
 	d := h.diagnosis(h.at(lastHealth), registration)
 	what := fmt.Sprintf("%s registered at %s while it was DEAD in %s", h.name, logs.Clock(registration.Time), h.server())
+	silentInSCM := silent && !h.recon // the history is from the logs of either SCM or Recon
 	switch {
-	case healthUnknown && (h.recon || !silent):
-		return nil // an unknown health is worth reporting only if SCM's logs show that the datanode fell silent
+	case healthUnknown && !silentInSCM:
+		return nil // too little points to the bug
 	case healthUnknown:
 		d.Missing = "the earlier log of SCM, which shows whether this datanode was DEAD"
 		d = d.Conclude(logs.CannotTell, "%s registered at %s, and sent no heartbeat.", h.name, logs.Clock(registration.Time))
@@ -405,9 +462,9 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 	return []logs.Diagnosis{d}
 }
 
-// heartbeatsHidden reports whether SCM may have received a heartbeat that no log shows. That is so if the audit log is
-// configured to leave heartbeats out (ozone.audit.log.debug.cmd.list.scmaudit), and SCM's own log ends before the other
-// logs do.
+// heartbeatsHidden reports whether SCM may have received a heartbeat that no log shows. SCM has two logs that can show
+// one: its audit log and its main log. Neither helps if the audit log is configured to leave heartbeats out
+// (ozone.audit.log.debug.cmd.list.scmaudit), and the main log ends before the other logs do.
 func (h *history) heartbeatsHidden() bool {
 	first := func(p *logs.Pattern) int {
 		return slices.IndexFunc(h.in.Events, func(e *logs.Event) bool { return e.Is(p) })
@@ -416,17 +473,17 @@ func (h *history) heartbeatsHidden() bool {
 	if h.recon || auditHasHeartbeats {
 		return false
 	}
-	// A datanode becomes HEALTHY_READONLY only after a heartbeat, so that message in SCM's log proves one.
+	// A datanode becomes HEALTHY_READONLY only after a heartbeat, so that message in the main log proves one.
 	firstReadOnly := first(msgReadOnly)
 	if firstReadOnly == none {
 		return false
 	}
-	readOnly := h.in.Events[firstReadOnly]
-	// showsRegistrationsAt reports whether the audit log covers that moment. If so, it has left this heartbeat out.
-	auditOmitsHeartbeats := h.showsRegistrationsAt(readOnly.Time)
-	endOfAllLogs := h.in.End("")
-	scmLogEndsEarly := !h.in.SameLog(readOnly, endOfAllLogs) // the log that contains readOnly does not reach that time
-	return auditOmitsHeartbeats && scmLogEndsEarly
+	proof := h.in.Events[firstReadOnly]
+	// If the audit log covers that moment, it has left this heartbeat out.
+	auditOmitsHeartbeats := h.auditCovers(proof.Time)
+	const allServers = ""
+	mainLogEndsEarly := !h.in.SameLog(proof, h.in.End(allServers)) // the log with proof does not reach that time
+	return auditOmitsHeartbeats && mainLogEndsEarly
 }
 
 // signOfLifeInRecon returns an event that shows a heartbeat after the registration in the i-th event, or nil. Recon
@@ -466,7 +523,7 @@ func (h *history) diedInSCM(i int) bool {
 		return false // SCM has logged nothing about the datanode
 	}
 	if h.next(i, msgStale, msgReregister) != none {
-		return false // later, Recon has marked it STALE or asked it to register again
+		return false // Recon has later noticed a silence itself (STALE), or has answered a heartbeat (ReregisterCommand)
 	}
 	registered := h.events[i]
 	return slices.ContainsFunc(h.scm.events, func(e *logs.Event) bool {

@@ -15,7 +15,7 @@ import (
 // is pc.
 func (r *rules) topologyActions() []model.Action[State] {
 	return []model.Action[State]{
-		guard.Act("RereadStatus", guard.All(at(Reread)), r.reread).
+		guard.Act("RereadStatus", guard.All(at(Reread)), r.rereadHealth).
 			Doc("DeadNodeHandler.onMessage reads the health again and returns unless it is DEAD (HDDS-14834)").
 			When(r.withTopology && r.handlerChecksHealth),
 		guard.Act("CheckTopology", guard.All(at(Contains)), checkTopology).
@@ -47,10 +47,11 @@ func checkTopology(s *State) {
 func leaveTopology(s *State) {
 	if d := &s.DN[s.Handler.Node]; !d.OutsideTopology {
 		d.OutsideTopology = true
-		// A datanode can have several DatanodeInfo objects. The one in the handler's event loses its parent, the rack.
+		// The removal also sets the parent (the rack) of a DatanodeInfo object to null. It is the object in the
+		// DEAD_NODE event, which a registration may have replaced with a new one since.
 		d.WithoutRack.Add(s.Handler.Info)
 	}
-	s.Handler = Handler{} // idle
+	s.Handler = Handler{} // the handler is idle again
 }
 
 // joinTopology handles the next HEALTHY_READONLY_NODE event of n: it adds the datanode to the network topology, the
@@ -90,8 +91,9 @@ func (r *rules) afterRemoval(s *State) {
 	s.Handler = h
 }
 
-// reread ends DeadNodeHandler unless the datanode is still DEAD.
-func (r *rules) reread(s *State) {
+// rereadHealth lets DeadNodeHandler read the health of its datanode again, before it removes the datanode from the
+// network topology. If the datanode has come back in the meantime, the handler returns.
+func (r *rules) rereadHealth(s *State) {
 	if s.DN[s.Handler.Node].Health == Dead {
 		s.Handler.PC = Contains // its next step calls NetworkTopology.contains
 	} else {

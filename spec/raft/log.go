@@ -66,9 +66,9 @@ func (l Log) agreed(m Log) Index {
 
 // findConflictByTerm returns the last entry up to i with a term of at most t, and its term.
 func (l Log) findConflictByTerm(i Index, t Term) (Index, Term) {
-	if int(t) < len(l) { // otherwise no entry has a later term than t
-		lastUpToTerm := l[t] // a Log is indexed by term
-		i = min(i, lastUpToTerm)
+	// l[t] is the index of the last entry of term t or an earlier one. If l is shorter, that covers the whole log.
+	if int(t) < len(l) {
+		i = min(i, l[t])
 	}
 	return i, l.term(i)
 }

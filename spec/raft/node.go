@@ -459,15 +459,18 @@ func (r *node) commitTo(i Index) {
 	r.Commit = max(r.Commit, i)
 }
 
-// stepLeader handles the answers that a leader receives.
+// stepLeader handles the answers that a leader receives. Until the leader knows where a server's log matches its own,
+// it probes: it sends one append at a time, and pauses until the answer arrives.
 func (r *node) stepLeader(m Message) {
 	if !r.Voters.Has(m.From) {
 		return
 	}
 	pr := &r.progress[m.From]
-	// Active records that the server has answered. Only sending a snapshot depends on it. So without log compaction it
-	// stays false, which saves states.
-	pr.Active = r.compacts
+	// The leader sends snapshots only to servers that have answered. Without log compaction it sends none, so the spec
+	// does not record the answer, which saves states.
+	if r.compacts {
+		pr.Active = true
+	}
 	switch {
 	case m.Type == MsgHeartbeatResp:
 		// The server is alive, so a probe that may be lost can be sent again.
@@ -490,19 +493,22 @@ func (r *node) stepLeader(m Message) {
 }
 
 // acknowledged handles the answer of a server whose log agrees with the leader's up to i.
+//
+// The leader is in one of three modes for each server. It probes for the point where the logs agree, or sends entries
+// without waiting for answers (Replicate), or waits until the server has installed a snapshot (Snapshot).
 func (r *node) acknowledged(from ID, i Index) {
 	pr := &r.progress[from]
+	probing := !pr.Replicate && !pr.Snapshot
 	switch {
 	case i > pr.Match:
 		pr.Match = i
 		pr.Next = max(pr.Next, i+1)
 		pr.Paused = false // the leader no longer waits for an answer
-	// The answer has nothing new. Only a probe continues at i == Match, because that confirms where the logs agree.
-	case i < pr.Match || pr.Replicate || pr.Snapshot:
-		return
+	case i == pr.Match && probing: // no new entry, but the probe has found where the logs agree
+	default:
+		return // the answer has nothing new
 	}
-	// If the leader was probing for the point where the logs agree, it has found it. From now on it sends without
-	// waiting for answers, unless the server still has to install the leader's snapshot, which ends at r.Snapshot.
+	// The leader changes to Replicate, unless the server still lacks the snapshot, which ends at the index r.Snapshot.
 	awaitsSnapshot := pr.Snapshot && pr.Match < r.Snapshot
 	if !pr.Replicate && !awaitsSnapshot {
 		pr.Replicate, pr.Snapshot, pr.Paused = true, false, false // becomeReplicate

@@ -5,10 +5,8 @@ import (
 	"mc/model/story"
 )
 
-// properties returns the five safety properties of the Raft paper, and two witnesses.
-//
-// A Log l is indexed by term: the entries of term t are those after the index l[t-1], up to l[t]. l.agreed(m) is the
-// last index up to which the logs l and m are equal.
+// properties returns the five safety properties of the Raft paper, and two witnesses. For two logs, l.agreed(m) is the
+// last index up to which they are equal.
 func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	log := func(s *State, id int) Log { return s.Log[id][:] }
 	// pairs returns a predicate that holds if f does for all pairs of different servers.
@@ -39,18 +37,8 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 			}
 			return true
 		}).Doc("a leader never overwrites or deletes entries of its log"),
-		model.Always("LogMatching", pairs(func(s *State, a, b int) bool {
-			l, m := log(s, a), log(s, b)
-			agreed := l.agreed(m)
-			for t := 1; t < len(l); t++ {
-				// Both logs have the term t at the indices in (after, upTo]. None of these may lie beyond agreed.
-				after, upTo := max(l[t-1], m[t-1]), min(l[t], m[t])
-				if max(after, agreed) < upTo {
-					return false
-				}
-			}
-			return true
-		})).Doc("logs with an entry of the same index and term are equal up to there"),
+		model.Always("LogMatching", pairs(logsMatch)).
+			Doc("logs with an entry of the same index and term are equal up to there"),
 		model.Always("LeaderCompleteness", pairs(func(s *State, a, leader int) bool {
 			// What a has committed was committed in its term or before, so a leader of that term or a later one must
 			// have it.
@@ -88,4 +76,19 @@ func (r *rules) optionalProperties() []model.Property[State] {
 			return false
 		}).Doc("a server can install a snapshot of its leader"),
 	}
+}
+
+// logsMatch reports whether the logs of the servers a and b are equal up to each index where their terms match.
+func logsMatch(s *State, a, b int) bool {
+	l, m := Log(s.Log[a][:]), Log(s.Log[b][:])
+	agreed := l.agreed(m) // the last index up to which they are equal
+	// A Log is indexed by term: the entries of term t are those after the index l[t-1], up to l[t].
+	for t := 1; t < len(l); t++ {
+		// Both logs have the term t at the indices in (after, upTo]. None of these may lie beyond agreed.
+		after, upTo := max(l[t-1], m[t-1]), min(l[t], m[t])
+		if after < upTo && agreed < upTo {
+			return false
+		}
+	}
+	return true
 }

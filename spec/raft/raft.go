@@ -2,6 +2,7 @@ package raft
 
 import (
 	"embed"
+	"slices"
 
 	"mc/model"
 	"mc/model/guard"
@@ -70,12 +71,20 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// actions returns the inputs of a server. An effect wraps the server in a node, which models the raft library, and lets
-// it handle the input. Then settle sends the resulting messages and applies the committed entries.
+// actions returns all actions of the spec: the inputs that a server can get.
 func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
-	leads := func(s *State, id ID) bool { return s.Server[id].Role == Leader && s.Server[id].Voters.Has(id) }
+	return slices.Concat(r.timeouts(servers), r.proposals(servers), r.environment(servers))
+}
+
+// leads reports whether a server is a leader that has not been removed from its own voters.
+func leads(s *State, id ID) bool { return s.Server[id].Role == Leader && s.Server[id].Voters.Has(id) }
+
+// timeouts returns the actions in which a timer of a server expires. In each effect, a node (the model of the raft
+// library) handles the input, and settle sends the resulting messages and applies the committed entries.
+func (r *rules) timeouts(servers model.Param[ID]) []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act1("Campaign", servers, guard.All(
+			// Each election begins a new term. The limit keeps the state space finite.
 			guard.If("not in the last term", func(s *State, id ID) bool { return int(s.Server[id].Term) < r.terms }),
 			// Promotable is the library's term for a server that may become the leader.
 			guard.If("promotable", func(s *State, id ID) bool {
@@ -95,6 +104,14 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 				n.bcastHeartbeat()
 				r.settle(s, &n)
 			}).When(r.heartbeats).Doc("the heartbeat timeout has passed: bcastHeartbeat"),
+	}
+}
+
+// proposals returns the actions that propose entries and membership changes, and apply the latter. In each effect, a
+// node (the model of the raft library) handles the input, and settle sends the resulting messages and applies the
+// committed entries.
+func (r *rules) proposals(servers model.Param[ID]) []model.Action[State] {
+	return []model.Action[State]{
 		guard.Act1("Propose", servers, guard.All(
 			guard.If("leader", leads),
 			guard.If("room", func(s *State, id ID) bool { return Log(s.Log[id][:]).last() < r.entries })),
@@ -132,6 +149,14 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 				}
 				r.settle(s, &n)
 			}).When(r.lateChanges && r.changes > 0).Doc("the application applies a committed change: applyConfChange"),
+	}
+}
+
+// environment returns the actions in which a message arrives, or a server compacts its log or restarts. A node (the
+// model of the raft library) handles an input, and settle sends the resulting messages and applies the committed
+// entries.
+func (r *rules) environment(servers model.Param[ID]) []model.Action[State] {
+	return []model.Action[State]{
 		// One instance for each packet in the network, without a guard.
 		model.ActOn("Receive", func(s *State) *model.Seq[Packet, [maxMessages]Packet] { return &s.Network }, nil,
 			func(s *State, p Packet) {

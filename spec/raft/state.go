@@ -78,7 +78,9 @@ func (r *rules) settle(s *State, n *node) {
 		for i := range toItself.Len() {
 			n.step(toItself.At(i), nil) // nil: these messages carry no entries
 		}
-		n.Applied = s.appliedUpTo(n, committed) // stops before a membership change that is not applied
+		// Other entries have no effect in the spec, so applying them only moves the index. It stops before a membership
+		// change that is not applied yet.
+		n.Applied = s.appliedUpTo(n, committed)
 		if n.outbox.Empty() && n.Commit == committed {
 			break
 		}
@@ -117,7 +119,7 @@ func (s *State) applyChanges(n *node, upTo Index) {
 }
 
 // appliedUpTo returns how far the applied index of n may advance towards upTo. It stops just before the first
-// membership change that n has not applied yet.
+// membership change that n has not applied yet, because passing it would skip its effect on the members.
 func (s *State) appliedUpTo(n *node, upTo Index) Index {
 	if change, ok := s.unapplied(n, upTo); ok {
 		return change.Index - 1

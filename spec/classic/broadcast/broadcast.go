@@ -41,9 +41,9 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("broadcast", "a broadcast among processes that may lie", build)
 
-// build returns the broadcast among n processes, of which f are faulty and t may be. Initially any f of them are
-// faulty, and the broadcaster has reached any of the processes. The phases are ordered: Idle, Told by the broadcaster,
-// Echoed, Accepted.
+// build returns the broadcast among n processes. The algorithm tolerates t faulty ones. Initially any f processes are
+// faulty, and the broadcaster has reached any subset of the processes. The phases of a process are ordered: Idle, Told
+// (by the broadcaster), Echoed (it has sent an echo to all), Accepted.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 1, maxProcs, "processes")
 	t := c.Int("tolerated", 1, 0, maxProcs, "faulty processes that the algorithm is made for")
@@ -64,11 +64,11 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 	anyAccepted := func(s *State) bool { return !reached(s, Accepted).Empty() }
 	// receives reports whether p can receive echoes from the processes e: each has sent one, or is faulty and may forge
-	// one. lies must be true exactly if some are forged. It lets fairness apply only to the echoes of correct
-	// processes.
+	// one. The argument lies marks the steps with a forged echo, so that fairness can leave them out.
 	receives := func(s *State, p Proc, e Procs, lies bool) bool {
 		sent := reached(s, Echoed)
-		return !s.Faulty.Has(p) && sent.Union(s.Faulty).Contains(e) && lies != sent.Contains(e)
+		someForged := !sent.Contains(e)
+		return !s.Faulty.Has(p) && sent.Union(s.Faulty).Contains(e) && lies == someForged
 	}
 
 	spec := &model.Spec[State]{
@@ -94,9 +94,12 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Terminal: func(*State) bool { return true }, // the broadcast may stop anywhere, so no state is a deadlock
 		Properties: []model.Property[State]{
-			// The first correct process that sends an echo has heard the broadcaster.
 			model.EveryStep("Unforged", func(s, next *State) bool {
-				return !reached(s, Echoed).Empty() || reached(s, Told).Contains(reached(next, Echoed))
+				if !reached(s, Echoed).Empty() {
+					return true // the broadcast has started already
+				}
+				// The first correct process that sends an echo must have heard the broadcaster.
+				return reached(s, Told).Contains(reached(next, Echoed))
 			}).Doc("faulty processes cannot start a broadcast"),
 			model.LeadsTo("Correct", allReached(Told), allReached(Accepted)).
 				Doc("if the broadcaster reaches all correct processes, they accept"),

@@ -121,13 +121,14 @@ func build(c *model.Config) *model.Spec[State] {
 func cut(s *State) System {
 	c := s.Snapshot
 	for p := range Proc(maxProcs) {
-		if !s.Markers[p].Has(p) { // p has not recorded its tokens yet
+		recorded := s.Markers[p].Has(p)
+		if !recorded {
 			c.Has[p] = s.Has[p]
 		}
 		for q, net := range s.Net[p] { // the channel from p to q
 			if i := net.Index(Marker); i >= 0 {
 				c.Moving[p][q] += uint8(i) // the tokens before the marker
-			} else if !s.Markers[p].Has(p) {
+			} else if !recorded {
 				c.Moving[p][q] += uint8(net.Len()) // p has sent no marker yet, so all are tokens
 			}
 		}
@@ -144,7 +145,8 @@ func (s *System) sum() (n uint8) {
 	return n
 }
 
-// system returns the system without snapshots.
+// system returns the spec of the system without snapshots: processes pass tokens to each other. Has counts the tokens
+// of each process, and Moving those in transit, by sender and receiver. The first process starts with all tokens.
 func system(procs, to, from model.Param[Proc], tokens uint8) *model.Spec[System] {
 	return &model.Spec[System]{
 		Init: []System{{Has: [maxProcs]uint8{tokens}}},

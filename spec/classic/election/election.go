@@ -49,7 +49,7 @@ const announcement Message = 1 << 7
 // number returns the number in the message.
 func (m Message) number() Number { return Number(m &^ announcement) }
 
-// String returns "leader 3" if the message has the bit announcement, and otherwise the number of the candidate.
+// String returns a text like "leader 3" if the message announces a leader, and otherwise the number of the candidate.
 func (m Message) String() string {
 	if m&announcement != 0 {
 		return fmt.Sprintf("leader %d", m.number())
@@ -169,6 +169,7 @@ func build(c *model.Config) *model.Spec[State] {
 }
 
 // rings returns the initial states: process 0 has the number 1, and the others have the numbers 2 to n in any order.
+// Fixing the place of the number 1 leaves out rings that are mere rotations of others.
 func rings(n int) (all []State) {
 	for _, order := range model.Permutations[[maxProcs - 1]Number](model.Between[Number]("", 2, n).Values...) {
 		s := State{}

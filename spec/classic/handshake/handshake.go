@@ -61,9 +61,10 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("handshake", "a connection opened with two segments, or with three", build)
 
-// build returns the handshake with two segments, or with the fix three. Each end uses 1, 2, … as its initial sequence
-// numbers, so the client's number also counts its attempts. Own is the current sequence number of an end, and Peer that
-// of the other end. A segment has the numbers of the client and of the server.
+// build returns the spec of a two-way handshake (SYN, SYN-ACK). The fix adds the third segment, the ACK.
+//
+// Own is the current sequence number of an end, and Peer that of the other end. Each end uses 1, 2, … as its initial
+// sequence numbers, so the client's Own also counts its attempts.
 func build(c *model.Config) *model.Spec[State] {
 	threeWay := c.Fix("three-way", "the server waits for an ACK of its own sequence number")
 	attempts := uint8(c.Bound("attempts").Int("attempts", 2, 1, 3, "connections that the client tries to open"))
@@ -87,7 +88,7 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Net.Remove(m)
 					s.Server.Phase, s.Server.Peer = Opening, m.Client
 					s.Server.Own++
-					s.Net.Add(Segment{SynAck, m.Client, s.Server.Own})
+					s.Net.Add(Segment{Kind: SynAck, Client: m.Client, Server: s.Server.Own})
 					if !threeWay {
 						s.Server.establish()
 					}
@@ -101,7 +102,7 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Client.Peer = m.Server
 					s.Client.establish()
 					if threeWay {
-						s.Net.Add(Segment{Ack, m.Client, m.Server})
+						s.Net.Add(Segment{Kind: Ack, Client: m.Client, Server: m.Server})
 					}
 				}),
 			model.ActOn("Establish", net,

@@ -104,9 +104,9 @@ func build(c *model.Config) *model.Spec[State] {
 		}
 		return true
 	}
-	// latest returns the value of a quorum's latest vote before ballot b, or Aborted if
-	// it has not voted.
-	latest := func(i *Instance, b Ballot, q Acceptors) Phase {
+	// safeValue returns the value that a leader proposes in ballot b: that of the quorum's latest vote, since it may
+	// have been decided. If the quorum has not voted, the leader aborts.
+	safeValue := func(i *Instance, b Ballot, q Acceptors) Phase {
 		for k := int(b) - 1; k >= 0; k-- {
 			if !q.Intersect(i.Voted[k]).Empty() {
 				return i.Proposed[k]
@@ -141,7 +141,7 @@ func build(c *model.Config) *model.Spec[State] {
 				},
 				func(s *State, r RM, b Ballot, q Acceptors) {
 					i := &s.Instance[r]
-					i.Proposed[b] = latest(i, b, q)
+					i.Proposed[b] = safeValue(i, b, q)
 				}).FairEach(model.Weak).
 				When(lastBallot > 0).Doc("the ballot's leader has a quorum of promises and proposes"),
 			model.Act("DecideCommit",
@@ -187,20 +187,26 @@ func build(c *model.Config) *model.Spec[State] {
 			model.LeadsTo("DecisionReachesAll", func(s *State) bool { return s.Commit || s.Abort }, ended).
 				Doc("after a decision every resource manager commits or aborts"),
 		},
-		Symmetry: []model.Symmetry[State]{
-			model.Interchangeable("rm", n, func(s *State, r *model.Renaming[RM]) {
-				model.Move(r, s.Phase[:])
-				model.Move(r, s.Instance[:])
-			}),
-			model.Interchangeable("acceptor", acceptors, func(s *State, r *model.Renaming[Acceptor]) {
-				for i := range s.Instance {
-					for b := range maxBallots {
-						p, v := &s.Instance[i].Promised[b], &s.Instance[i].Voted[b]
-						*p, *v = p.Renamed(r), v.Renamed(r)
-					}
-				}
-			}),
-		},
+		Symmetry: symmetry(n, acceptors),
 		Terminal: ended,
+	}
+}
+
+// symmetry declares that the resource managers are interchangeable, and so are the acceptors. Each function applies a
+// renaming of the members to a state.
+func symmetry(rms, acceptors int) []model.Symmetry[State] {
+	return []model.Symmetry[State]{
+		model.Interchangeable("rm", rms, func(s *State, r *model.Renaming[RM]) {
+			model.Move(r, s.Phase[:])
+			model.Move(r, s.Instance[:])
+		}),
+		model.Interchangeable("acceptor", acceptors, func(s *State, r *model.Renaming[Acceptor]) {
+			for i := range s.Instance {
+				for b := range maxBallots {
+					promised, voted := &s.Instance[i].Promised[b], &s.Instance[i].Voted[b]
+					*promised, *voted = promised.Renamed(r), voted.Renamed(r)
+				}
+			}
+		}),
 	}
 }

@@ -98,9 +98,12 @@ var Entry = model.Define("ring", "election of a leader on a ring by Dolev, Klawe
 		{Name: "small-steps", Set: story.Settings{"small-steps": true}},
 	}})
 
-// build returns the election on a ring of n processes, which have the numbers 1 to n in any order. Each process first
-// sends its number to the next one. Then it repeats three steps: it receives a message into its Hand, decides which
-// message replaces it there, if any, and sends that one. It has Ended when it knows that there is a leader.
+// build returns the election on a ring of n processes, which have the numbers 1 to n in any order. Processes pass
+// numbers on and adopt larger ones. The process whose number goes round the whole ring becomes the leader.
+//
+// Each process starts by sending its number to the next one. Then it repeats three steps: it receives a message into
+// its Hand, decides which message replaces it there, if any, and sends that one. It has Ended when it knows that there
+// is a leader.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	small := c.Bool("small-steps", false, "a process receives, decides and sends in three steps")
@@ -130,7 +133,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act1("Start", procs, nextIs(Start),
 				func(s *State, p Proc) {
-					s.Process[p].Hand = Message{Kind: First, Number: s.Process[p].Number} // begins a round
+					s.Process[p].Hand = Message{Kind: First, Number: s.Process[p].Number} // the first message of a round
 					send(s, p)
 				}),
 			model.Act1("Handle", procs, receives,

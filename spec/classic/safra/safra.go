@@ -149,8 +149,9 @@ func detection(nodes, to model.Param[Node]) *model.Spec[Work] {
 	}}
 	// Initially any nodes are active. If none is, termination may or may not be detected already.
 	for _, active := range model.Functions[[maxNodes]bool](len(nodes.Values), false, true) {
-		w := Work{Active: active}
-		spec.Init = append(spec.Init, w, Work{Active: active, Detected: w.done()})
+		undetected := Work{Active: active}
+		detectedIfDone := Work{Active: active, Detected: undetected.done()} // otherwise a harmless duplicate
+		spec.Init = append(spec.Init, undetected, detectedIfDone)
 	}
 	return spec
 }

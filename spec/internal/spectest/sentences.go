@@ -121,7 +121,8 @@ type factChecker[S any] struct {
 
 // followCounterexamples checks the steps of the counterexamples and witnesses that a short search finds.
 func (c *factChecker[S]) followCounterexamples(m *machine.Machine) {
-	o := checker.Options{MaxStates: maxStates, Workers: 1, NoCoverage: true}
+	o := checker.Options{MaxStates: maxStates, Workers: 1, NoCoverage: true} // only the behaviours are needed
+	// Select all properties, also those that are not checked by default.
 	for p := range m.Properties {
 		o.Properties = append(o.Properties, p)
 	}
