@@ -98,8 +98,8 @@ func (o *Options) forSearch() engine.Options {
 	return engine.Options{
 		Properties: o.Properties, Behaviours: o.Behaviours, Workers: o.Workers,
 		StopAtFirst: o.StopAtFirst, Symmetry: o.Symmetry,
-		// Coverage forces the coverage pass on, and NoCoverage off. If both are set, Coverage wins. If neither is, only
-		// small state spaces get the pass.
+		// There are three choices for the coverage pass: always (Coverage), never (only NoCoverage), or for small state
+		// spaces (neither).
 		Coverage: o.Coverage, NoCoverage: o.NoCoverage,
 		Checkpoint: o.Checkpoint, Partitions: o.Partitions,
 		MaxStates: o.MaxStates, MaxDepth: o.MaxDepth, MaxMemory: o.MaxMemory, OtherMemory: o.OtherMemory,

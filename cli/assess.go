@@ -50,13 +50,14 @@ func (c *checkCmd) commandToShow(p *traces.Problem, runs []result.Run) string {
 	return program + " check " + p.Run.Spec + sel.flagsText() + c.searchFlagsText()
 }
 
-// assessWithFix returns the assessment that the jobs would get with the fix. The jobs have searched without it, and
-// runs has their results. It needs c.opposite[j] for each job j: the same search with the fix. It returns nil if one of
-// these searches was not run or has decided nothing.
+// assessWithFix returns the assessment (which harms of the bug remain) for the jobs with the fix switched on. The jobs
+// have searched without it, and runs has their results. It returns nil unless the opposite of each job, the same search
+// with the fix, has run and decided some property.
 func (c *checkCmd) assessWithFix(jobs []*job, runs []result.Run) *traces.Assessment {
+	// awaitResults has stored each verdict of the opposite search in Compared.
+	decidedWithFix := func(r result.Result) bool { return r.Compared != nil }
 	var fixedRuns []result.Run
 	for i, j := range jobs {
-		decidedWithFix := func(r result.Result) bool { return r.Compared != nil }
 		if !slices.ContainsFunc(runs[i].Results, decidedWithFix) {
 			return nil
 		}

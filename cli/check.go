@@ -210,36 +210,44 @@ func (c *checkCmd) planReport(targets []target) {
 func (c *checkCmd) writesFiles() bool { return len(c.outFlags) > 0 || inGitHubActions() }
 
 // addJob plans the search of a target, and adds a run with its obligations: the verdicts that the search must deliver.
-// It may also plan the opposite search, with the fix toggled, so that the report can show what the fix changes. To save
-// time, the searches skip what no output would show.
+// It may also plan the opposite search, so that the report can show what the fix changes. To save time, the searches
+// skip what no output would show.
 func (c *checkCmd) addJob(t target) {
+	onlyBriefReport := c.report.BriefWidth > 0 && !c.writesFiles() // a line for each spec and problem
+	namesProperties := len(t.properties) > 0                       // the user has chosen them
+	hasOutFlag := len(c.outFlags) > 0
+
 	j := &job{target: t, options: c.options}
-	compare := true // whether to plan the opposite search
 	switch {
-	case c.options.Simulate > 0:
-		compare = false
-	case c.report.BriefWidth > 0 && !c.writesFiles():
-		// A brief report shows no behaviours, and compares only if a fix is on.
-		j = c.verdictJob(t) // finds only the verdicts
-		compare = t.selection.Fixes()
-	case len(t.properties) == 0 && len(c.outFlags) == 0:
-		// The text report shows the behaviour of a witness only if the user names it.
-		j.options.Behaviours = exceptWitnesses(t.machine)
-	}
-	if compare {
-		oppositeFix := "on"
+	case c.options.Simulate > 0: // it cannot show that a property holds, so there is nothing to compare
+	case onlyBriefReport: // it shows no behaviours, and compares only if a fix is on
+		j = c.verdictJob(t)
 		if t.selection.Fixes() {
-			oppositeFix = "off"
+			c.addOpposite(j, t)
 		}
-		if other := c.comparisonJob(t, oppositeFix); other != nil {
-			c.opposite[j] = other
-		}
+	case !namesProperties && !hasOutFlag: // the text report shows the behaviour of a witness only if the user names it
+		j.options.Behaviours = exceptWitnesses(t.machine)
+		c.addOpposite(j, t)
+	default:
+		c.addOpposite(j, t)
 	}
 	obligations := j.newRun()
-	if c.strict || len(t.properties) > 0 {
-		obligations.Require() // even a known gap of the fix counts as a failure
+	if c.strict || namesProperties {
+		obligations.Require() // even a violation that the spec lists as known counts as a failure
 	}
 	c.jobs, c.doc.Runs = append(c.jobs, j), append(c.doc.Runs, *obligations)
+}
+
+// addOpposite plans the opposite of j, the search of t: without fixes if t has some, and with the fix otherwise. It
+// does nothing if the spec has no such search.
+func (c *checkCmd) addOpposite(j *job, t target) {
+	fix := "on"
+	if t.selection.Fixes() {
+		fix = "off"
+	}
+	if other := c.comparisonJob(t, fix); other != nil {
+		c.opposite[j] = other
+	}
 }
 
 // comparisonJob returns a search of a target with the given fixes in place of its own, so that the report can compare

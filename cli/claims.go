@@ -316,7 +316,7 @@ func (c *claimsCmd) printHeadings(i int) {
 	switch {
 	case firstOfGroup && !cl.beyondReport():
 		out.heading("The report:")
-	case firstOfGroup && hasBug(cl.entry):
+	case firstOfGroup && hasBug(cl.entry): // a spec that models no bug has no report to go beyond
 		out.heading("Beyond the report:")
 	}
 }

@@ -109,11 +109,12 @@ func exitCodeOfError(err error) int {
 	if errors.Is(err, errInternal) {
 		return crashed.code()
 	}
-	code := specError.code()
+	code := specError.code() // the lowest precedence
 	for _, one := range splitErrors(err) {
-		if isError[ioError](one) {
+		switch {
+		case isError[ioError](one):
 			code = exitIO
-		} else if !isError[*machine.SpecError](one) {
+		case !isError[*machine.SpecError](one): // any other error is one in the command line
 			return exitUsage
 		}
 	}

@@ -91,10 +91,10 @@ func (s *selection) pageParameters(a *app) url.Values {
 	for name, value := range t.selection.Set {
 		params.Set("set."+name, fmt.Sprint(value))
 	}
-	if t.selection.Fixes() {
+	if t.selection.Fixes() { // some fix is switched on
 		params["fix"] = t.selection.Fix
 	}
-	if properties := t.propertyIndices(); len(properties) == 1 {
+	if properties := t.propertyIndices(); len(properties) == 1 { // the URL can name only one
 		params.Set("property", t.machine.Properties[properties[0]].Name)
 	}
 	return params
@@ -106,8 +106,9 @@ const precomputeTimeout = 20 * time.Second
 // writeExplorer writes the explorer, an HTML page that runs mc in the browser, to a file. The page starts with the
 // named spec, or with all if the name is empty.
 func (a *app) writeExplorer(spec string, file *outputFile) error {
-	const runningProgram = "" // Build compiles its main package to WebAssembly
-	compiled, err := explore.Build(runningProgram)
+	// The page contains this very program, compiled to WebAssembly.
+	const ownMainPackage = "" // Build looks up its import path
+	compiled, err := explore.Build(ownMainPackage)
 	if err != nil {
 		return fmt.Errorf("explore: %w", err)
 	}

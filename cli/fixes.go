@@ -79,7 +79,8 @@ code, and which properties it repairs by itself.`,
 	return cmd
 }
 
-// run prints the minimal sets of fixes, and what each fix does by itself.
+// run prints the minimal sets of fixes, and what each fix does by itself. It first searches each scenario without
+// fixes, and with each single fix. A job is one such search.
 func (f *fixesCmd) run() error {
 	unfixed := mapSlice(f.scenarios, f.verdictJob)
 	all := slices.Clone(unfixed)
@@ -95,13 +96,32 @@ func (f *fixesCmd) run() error {
 	f.start(all)
 	for _, j := range all {
 		if f.completeRun(j) == nil { // the search was not completed, and completeRun has logged why
-			return f.printLastLine(f.setExitCode())
+			return f.giveUp()
 		}
 	}
 
 	err := f.findMinimalSets() // even after an error, print what it has found
 	f.printMinimalSets()
 	f.printScope(unfixed)
+	f.printEachFix(unfixed, alone)
+	if err != nil {
+		return err
+	}
+	if f.worst != asExpected { // findMinimalSets has given up: a search was incomplete, or there were too many sets
+		return f.giveUp()
+	}
+	return nil
+}
+
+// giveUp ends the command without a full answer. It sets the exit code, and prints the reason as the last line.
+func (f *fixesCmd) giveUp() error {
+	reason := f.setExitCode()
+	return f.printLastLine(reason)
+}
+
+// printEachFix prints what each fix changes by itself. unfixed has a search for each scenario without fixes, and alone
+// has, by the name of a fix, the same searches with only that fix.
+func (f *fixesCmd) printEachFix(unfixed []*job, alone map[string][]*job) {
 	out := textWriter{f.stdout}
 	out.heading("Each fix by itself")
 	for _, fix := range f.fixes {
@@ -113,13 +133,6 @@ func (f *fixesCmd) run() error {
 		description := append([]string{fix.Doc}, effectLines(unfixed, alone[fix.Name])...)
 		out.definition(nameIndent, textIndent, name, description...)
 	}
-	if err != nil {
-		return err
-	}
-	if f.worst != asExpected { // findMinimalSets has given up: a search was incomplete, or there were too many sets
-		return f.printLastLine(f.setExitCode())
-	}
-	return nil
 }
 
 // scenariosWith returns the target of each scenario with the given fixes.
@@ -140,7 +153,7 @@ func (f *fixesCmd) scenariosWith(fixes ...string) ([]target, error) {
 func (f *fixesCmd) completeRun(j *job) *result.Run {
 	run := f.awaitOrSkip(j)
 	reason := reasonOfEnding(run)
-	ranToEnd := reason == asExpected // the reason is only about how the search ended, not about its verdicts
+	ranToEnd := reason == asExpected // no crash, spec error or limit has ended it; it may have found violations
 	if ranToEnd || errors.Is(run.Stopped, checker.ErrStoppedAtFirst) {
 		return run
 	}

@@ -65,8 +65,9 @@ func durationParser(to *time.Duration, shortest time.Duration, want string) func
 	}
 }
 
-// listParser returns a parser that appends comma-separated elements to *to, without duplicates. An empty element is an
-// error, in which want describes the elements. The others are still appended, since parsing goes on after an error.
+// listParser returns a parser that appends comma-separated elements to *to, without duplicates. If an element is empty,
+// the parser appends the others and returns an error, since parsing goes on after an error. The argument want
+// describes the elements in that error.
 func listParser(to *[]string, want string) func(string) error {
 	return func(text string) error {
 		elements := mapSlice(strings.Split(text, ","), strings.TrimSpace)

@@ -54,7 +54,8 @@ func flagsHelp(all *pflag.FlagSet, advanced bool) string {
 	inSecondPart := false
 	all.VisitAll(func(f *pflag.Flag) {
 		inSecondPart = inSecondPart || f.Name == firstAdvancedFlag
-		if isAdvanced := inSecondPart && f.Name != "help"; isAdvanced == advanced {
+		isAdvanced := inSecondPart && f.Name != "help"
+		if isAdvanced == advanced {
 			part.AddFlag(f)
 		}
 	})

@@ -103,8 +103,9 @@ func limitToSmall(o checker.Options) checker.Options {
 	return o
 }
 
-// runAhead tries the jobs in the background, each on one core: small searches are faster this way. It
-// does nothing for simulations, or if the number of workers was chosen.
+// runAhead starts the jobs in the background before their turn, each on one core. Small searches finish sooner this
+// way; a large one gives up, and is repeated in its turn. runAhead does nothing for simulations, or if the user has
+// chosen the number of workers.
 func runAhead(ctx context.Context, jobs []*job) {
 	cores := min(runtime.GOMAXPROCS(0), len(jobs))
 	if cores < 2 || jobs[0].options.Simulate > 0 || jobs[0].options.Workers > 0 {

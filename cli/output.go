@@ -53,7 +53,8 @@ func formatOfFile(path string) (traces.Format, bool) {
 	return traces.Format{}, false
 }
 
-// parseOutput parses a value of --out that is FORMAT=FILE, or a FILE with a known extension.
+// parseOutput parses a value of --out that is FORMAT=FILE, or a FILE with a known extension. The third form,
+// DIR/, is handled before this call, and appears here only in an error.
 func parseOutput(text string) (output, error) {
 	names := mapSlice(formats(), func(f traces.Format) string { return f.Name })
 	name, path, hasFormat := strings.Cut(text, "=")
@@ -246,8 +247,8 @@ func (o *output) emitTraces(all ...*result.Trace) error {
 	})
 }
 
-// emit writes what generate produces to the output, rendered if that is an image. If generate fails or
-// panics, nothing is written.
+// emit calls generate and writes its text to the output. If the output is an image, emit first renders the text in that
+// format. If generate fails or panics, nothing is written.
 func (o *output) emit(generate func(io.Writer) error) error {
 	var contents []byte
 	err := catchPanic(func() error {

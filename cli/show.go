@@ -38,8 +38,9 @@ condition, property and claim, and explains the terms.`,
 			return err
 		}
 		out := textWriter{a.stdout}
-		// Without a name, e is still set if the program has only one spec. The alias list prints the list even then.
-		if e == nil || cmd.CalledAs() == "list" && len(args) == 0 {
+		// Without a name, e is nil unless the program has only one spec. Then "show" describes it, but "list" lists it.
+		wantsList := cmd.CalledAs() == "list" && len(args) == 0
+		if e == nil || wantsList {
 			printSpecList(out, a.specs)
 			return nil
 		}

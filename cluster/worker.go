@@ -38,9 +38,9 @@ var workerTimeout = 10 * time.Second
 func work(c client.Client, a *activities) error {
 	w := worker.New(c, queue, worker.Options{
 		MaxConcurrentActivityExecutionSize: a.cores, // more would exceed the memory, and leave other workers idle
-		// The longest that the SDK holds a heartbeat back, and that a workflow's task waits for the worker that had it
-		// last. Both are well below the time after which a worker counts as dead.
+		// The SDK delays heartbeats by at most this time, so that several arrive before the worker counts as dead.
 		MaxHeartbeatThrottleInterval: workerTimeout / 4,
+		// A task of a workflow waits this long for the worker that ran the previous one, which may be dead.
 		StickyScheduleToStartTimeout: workerTimeout / 2,
 	})
 	w.RegisterWorkflow(searchLevels)
@@ -142,20 +142,21 @@ func (a *activities) openUnshared(t task, depth int) (*checker.DiskSearch, error
 	return a.open(t, depth)
 }
 
-// openShared returns the search for a step, the activity that does a part of the level at the given depth. The steps of
-// one level and one run of the workflow share the search, so only the first opens it. The caller must release it.
+// openShared returns the open search for a call of Step, which searches one partition of the level at the given depth.
+// All calls for the same level and run of the workflow share one search, a.current. The caller must release it.
 func (a *activities) openShared(t task, workflow string, depth int) (*level, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if l := a.current; l == nil || l.workflow != workflow || l.depth != depth {
+	old := a.current
+	if old == nil || old.workflow != workflow || old.depth != depth {
 		s, err := a.open(t, depth)
 		if err != nil {
 			return nil, err
 		}
-		if l != nil && l.users == 0 { // otherwise its last user closes it
-			l.Close()
+		if old != nil && old.users == 0 { // otherwise its last user closes it
+			old.Close()
 		}
-		// The files may be at a greater depth than requested, if this is a late repetition of a step.
+		// Take the depth from the files. It is greater than requested if Temporal retries a Step of a finished level.
 		a.current = &level{DiskSearch: s, depth: positionOf(s).Depth, workflow: workflow}
 	}
 	a.current.users++

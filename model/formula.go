@@ -9,7 +9,7 @@ import (
 type Formula[S any] struct{ untyped *temporal.Formula }
 
 // Now returns the formula that p holds in the state.
-func Now[S any](p func(*S) bool) Formula[S] { return Formula[S]{temporal.Now(erase(p))} }
+func Now[S any](p func(*S) bool) Formula[S] { return Formula[S]{temporal.Now(untypedPredicate(p))} }
 
 // Always returns []f: f is true now and in all later states.
 func (f Formula[S]) Always() Formula[S] { return Formula[S]{f.untyped.Always()} }

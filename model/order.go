@@ -56,15 +56,16 @@ func (o *order) add(t reflect.Type, offset uintptr) {
 		for i := range uintptr(t.Len()) {
 			o.add(t.Elem(), offset+i*t.Elem().Size())
 		}
-	default:
+	default: // an integer or a bool
 		littleEndian := binary.NativeEndian.Uint16([]byte{1, 0}) == 1
+		signed := reflect.Zero(t).CanInt()
 		for i := range t.Size() {
 			d := digit{offset: offset + i}
 			if littleEndian {
 				d.offset = offset + t.Size() - 1 - i
 			}
-			if i == 0 && reflect.Zero(t).CanInt() {
-				d.sign = 0x80 // search flips this bit, so that negative numbers come first
+			if i == 0 && signed {
+				d.sign = 0x80 // the sign bit; comparisons flip it, so that negative numbers come first
 			}
 			o.digits = append(o.digits, d)
 		}

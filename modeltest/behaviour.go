@@ -181,8 +181,10 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 			b.takeStep(t, sys, l)
 		}
 	}
-	// Wait for the steps that fairness still demands, unless the test cannot see them or lists its own pauses.
-	if b.read != nil && !b.scripted {
+	// Fairness may demand more steps of the system. Wait for them, unless the test lists its own pauses or cannot see
+	// these steps.
+	seesState := b.read != nil
+	if seesState && !b.scripted {
 		b.waitUntilMayStay(t, sys)
 	}
 }
@@ -217,11 +219,11 @@ func (b *behaviour) takeStep(t *systemT, sys reflect.Value, l machine.Label) {
 	b.observe(state, taken)               // it sets b.failure if the spec does not allow this outcome
 }
 
-// waitUntilMayStay lets the system take steps by itself, until the spec's fairness allows it to stay in its state or to
-// return to it. It sets b.failure if the system does not move on in time.
+// waitUntilMayStay waits for steps that the system takes by itself, as long as the spec's fairness forces the system to
+// leave its current state for good. It sets b.failure if the system does not move on in time.
 func (b *behaviour) waitUntilMayStay(t *systemT, sys reflect.Value) {
 	for b.failure == nil {
-		_, mustLeave := b.allowed.Due() // whether fairness forces the system out of its state forever
+		_, mustLeave := b.allowed.Due() // b.allowed tracks the states of the spec in which the system may be
 		if !mustLeave {
 			return
 		}
@@ -286,8 +288,10 @@ func (b *behaviour) waitLimit(due bool) time.Duration {
 // fails or the limit has passed. It returns the last state, which is nil if states are not compared.
 func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Duration) (state snapshot, passed time.Duration) {
 	const shortest = 100 * time.Microsecond
-	longest := max(shortest, min(limit, b.timeout)/16) // well below the timeout, or b.call would take the sleep for a hang
-	if b.remote != nil {                               // an external process runs in real time, so keep the delay short
+	// A sleep must stay well below the limit, and below the timeout after which b.call reports a hang.
+	const leastPolls = 16
+	longest := max(shortest, min(limit, b.timeout)/leastPolls)
+	if b.remote != nil { // the system is an external process; it runs in real time, so long sleeps slow the test
 		longest = min(longest, pollInterval)
 	}
 	before := b.last().state
@@ -311,13 +315,13 @@ func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Du
 // mayPause reports whether it makes sense to pause, that is, to wait for the system to take an internal step. A pause
 // must either have an effect that the test can read, or cost no real time.
 func (b *behaviour) mayPause() bool {
-	// Fitting counts the states of the spec that match what the test has last read from the system. Possible also
-	// counts those to which internal steps lead from there.
-	internalStepPossible := b.allowed.Possible() > b.allowed.Fitting()
+	// b.allowed has the states of the spec in which the system may be: those that fit what the test has last read from
+	// it, and those to which internal steps lead from there.
+	statesAfterInternalSteps := b.allowed.Possible() - b.allowed.Fitting()
 	lastPauseInVain := b.unchanged
 	canReadState := b.read != nil
 	clockSimulated := b.bubble != "" // by testing/synctest
-	return internalStepPossible && !lastPauseInVain && b.pauseBudget > 0 && (canReadState || clockSimulated)
+	return statesAfterInternalSteps > 0 && !lastPauseInVain && b.pauseBudget > 0 && (canReadState || clockSimulated)
 }
 
 // possible reports whether the test can take a step now, whichever state the system is in.
@@ -353,8 +357,9 @@ func (b *behaviour) readSettled(t *systemT, sys reflect.Value, step ...machine.I
 		return state
 	}
 	for until := time.Now().Add(b.remote.settle); b.failure == nil && time.Now().Before(until); {
-		// Of the states that the spec allows after the step, take the one that differs least from the reading.
-		closest := b.allowed.Closest(b.observation(state, step...).Event)
+		// The spec may allow several states after the step. Compare the reading with the most similar one.
+		observed := b.observation(state, step...)
+		closest := b.allowed.Closest(observed.Event)
 		if state.Fits(closest) {
 			break
 		}
@@ -364,7 +369,8 @@ func (b *behaviour) readSettled(t *systemT, sys reflect.Value, step ...machine.I
 	return state
 }
 
-// attempt calls the system like b.call. If f returns an error, that becomes b.failure too.
+// attempt runs f, a call into the system under test. It sets b.failure if f returns an error, panics, hangs or fails
+// the test. The argument what names the call in reports.
 func (b *behaviour) attempt(t *systemT, what string, f func() error) {
 	var err error
 	b.call(t, what, func() { err = f() })

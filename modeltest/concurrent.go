@@ -19,11 +19,11 @@ import (
 // of the spec, makes two or more calls that are possible there on goroutines of their own, and repeats that for many
 // states and groups of calls. Some order of the calls that agrees with real time must explain what they return and
 // the state after them (Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990).
-// A call may block longer than Adapter.Timeout only if Adapter.Waits has its action and the spec does not allow the
-// step in the end.
+// Each call must also return within Adapter.Timeout. The exception is an action in Adapter.Waits, which may stay
+// blocked if the spec still does not allow it after the other calls.
 //
-// If this is not so, Concurrent looks for fewer calls that fail, and ends the test with their history, the stack
-// of each blocked call, and a command that repeats these calls. It also fails if it could not check any run.
+// If a run breaks these rules, Concurrent looks for fewer calls that fail. It ends the test with their history, the
+// stack of each blocked call, and a command that repeats these calls. It also fails if it could check no run.
 //
 // A test that passes proves nothing: it logs the number of runs, and the system may fail under a schedule that
 // did not occur. Rare schedules are far more likely with the command [mc/modeltest/yields]; without it, the
@@ -106,10 +106,11 @@ type group struct {
 func (c *concurrent) groups(repeat string) (all []*group) {
 	c.t.Helper()
 	if repeat != "" {
-		return []*group{c.group(c.parse(repeat, forConcurrent))}
+		script := c.parse(repeat, forConcurrent) // skips the test if the case is for another spec, or for Drive
+		return []*group{c.group(script)}
 	}
-	states := c.explore()
-	for script := range c.choose(states) {
+	reachable := c.explore() // the states of the spec, as far as the budget allows
+	for script := range c.scripts(reachable) {
 		all = append(all, c.group(script))
 		if len(all) == maxGroups {
 			break
@@ -146,6 +147,14 @@ func (c *concurrent) requests(state []byte, labels []machine.Label) (all []reque
 	return all
 }
 
+// usedPatience returns the share of patience that is used up. It reaches 1 when the whole patience has elapsed, or when
+// the test has slept for a sixth of it to wait for the system. slept is the sum of the intended durations, so a busy
+// machine does not affect the second limit.
+func usedPatience(patience, elapsed, slept time.Duration) float64 {
+	const sleepWeight = 6
+	return float64(max(sleepWeight*slept, elapsed)) / float64(patience)
+}
+
 // stress runs the groups in turn, each time on a new system. A group is a set of calls to make at once, with the steps
 // that lead to their state. stress returns the first trial that fails with its violation, or nil. It ends after the
 // given number of runs, or when patience has passed, unless that is 0. Calls must return within limit.
@@ -168,11 +177,7 @@ func (c *concurrent) stress(groups []*group, runs int, patience, limit time.Dura
 	for i := 0; i < runs && len(groups) > 0; i++ {
 		progress := float64(i) / float64(runs) // the used share of the runs or, if that is larger, of the time
 		if patience > 0 {
-			// The time is up when the whole patience has passed, or when the test has slept for a sixth of it to wait
-			// for the system. c.slept adds up the intended durations, so a busy machine does not affect that limit.
-			const sleepWeight = 6
-			spent := max(sleepWeight*(c.slept-sleptBefore), time.Since(start))
-			progress = max(progress, float64(spent)/float64(patience))
+			progress = max(progress, usedPatience(patience, time.Since(start), c.slept-sleptBefore))
 		}
 		switch {
 		case progress >= 1:
@@ -256,24 +261,25 @@ func (c *concurrent) summary(groups []*group) string {
 // indented indents all lines but the first for a report.
 func indented(text string) string { return strings.ReplaceAll(text, "\n", "\n  ") }
 
-// choose yields scripts that lead to a state of s and then make two or more calls that are possible at once. Those
+// scripts yields the scripts that lead to a state of s and then make two or more calls that are possible at once. Those
 // with the fewest steps and calls in total come first.
-func (c *concurrent) choose(s *space) iter.Seq[script] {
-	paths := shortestPaths(s)
-	longest := len(paths[len(paths)-1].steps)
+func (c *concurrent) scripts(s *space) iter.Seq[script] {
+	const minCalls = 2
+	maxCalls := c.atOnce
+	pathTo := shortestPaths(s) // by state; the last path is the longest
+	maxSteps := len(pathTo[len(pathTo)-1].steps)
 	return func(yield func(script) bool) {
-		for total := 2; total <= longest+c.atOnce; total++ {
-			for i, candidate := range paths {
-				callCount, state := total-len(candidate.steps), s.states.State(i)
-				if callCount < 2 || callCount > c.atOnce {
+		for total := minCalls; total <= maxSteps+maxCalls; total++ {
+			for i, path := range pathTo {
+				callCount, state := total-len(path.steps), s.states.State(i)
+				if callCount < minCalls || callCount > maxCalls {
 					continue
 				}
 				// The same call may occur several times.
 				for calls := range multisets(c.callable(state), callCount) {
-					candidate.calls = calls
 					// One caller cannot make two calls at once.
 					usable := !c.sameCaller(state, calls) && c.possibleAtOnce(state, c.requests(state, calls))
-					if usable && !yield(candidate) {
+					if usable && !yield(script{initial: path.initial, steps: path.steps, calls: calls}) {
 						return
 					}
 				}
@@ -314,9 +320,11 @@ func multisets(from []machine.Label, n int) iter.Seq[[]machine.Label] {
 	}
 }
 
-// callable returns the calls that can begin in a state: the enabled steps of the test, and all instances of actions
-// that wait until they are enabled. Instances that differ only in what the system returns are the same call, and
-// the first of them stands for it.
+// callable returns the calls that the test can begin in a state. These are the enabled steps, and all instances of
+// blocking actions: such a call may begin at any time, and waits until its step is enabled.
+//
+// Some arguments of an instance are results that the system returns. Instances that differ only in those are the same
+// call, so callable returns only the first of them.
 func (c *concurrent) callable(state []byte) (all []machine.Label) {
 	steps := c.enabled(state)
 	for i, a := range c.m.Actions {
@@ -368,23 +376,15 @@ func (c *concurrent) possibleAtOnce(state []byte, calls []request) bool {
 			if !withinBound || fault != nil {
 				return false // the spec does not define what may happen next
 			}
-			// add adds the successors with the selected labels to a tree, and reports whether there were any.
-			add := func(to *machine.Tree, selects func(machine.Label) bool) (enabled bool) {
-				for n, l := range c.batch.Labels {
-					if selects(l) {
-						to.Add(c.batch.State(n), l, at)
-						enabled = true
-					}
-				}
-				return enabled
-			}
-			add(states, c.follower.Internal) // the loop gets to these states too
+			c.addSuccessors(states, at, c.follower.Internal) // the loop gets to these states too
 			for i, call := range calls {
-				if set>>i&1 != 0 {
-					continue // it has taken its step
+				bit := 1 << i
+				if set&bit != 0 {
+					continue // the call has taken its step
 				}
 				steps := c.follower.Labels(states.State(at), call.Instance)
-				enabled := add(after[set|1<<i], func(l machine.Label) bool { return slices.Contains(steps, l) })
+				isStepOfCall := func(l machine.Label) bool { return slices.Contains(steps, l) }
+				enabled := c.addSuccessors(after[set|bit], at, isStepOfCall)
 				if !enabled && !call.waits {
 					return false
 				}
@@ -393,4 +393,16 @@ func (c *concurrent) possibleAtOnce(state []byte, calls []request) bool {
 	}
 	afterAllCalls := after[len(after)-1]
 	return afterAllCalls.Len() > 0
+}
+
+// addSuccessors adds the states of c.batch whose labels are selected to a tree, and reports whether there were any.
+// parent is the number of the state whose successors c.batch holds.
+func (c *concurrent) addSuccessors(to *machine.Tree, parent int, selects func(machine.Label) bool) (found bool) {
+	for n, l := range c.batch.Labels {
+		if selects(l) {
+			to.Add(c.batch.State(n), l, parent)
+			found = true
+		}
+	}
+	return found
 }

@@ -120,7 +120,8 @@ type edge struct {
 	declined *behaviour // in which the system chose otherwise, or nil
 }
 
-// explore searches the state space breadth-first, up to the budget. It ends the test if the spec has a fault.
+// explore builds the state graph of the spec, whose edges the test will try to take on the system. It expands at most
+// d.budget.States states, breadth-first, without the actions in d.skip. It ends the test if the spec has a fault.
 func (d *driver) explore() *space {
 	d.t.Helper()
 	const secondSeed = 3 // arbitrary
@@ -149,7 +150,7 @@ func (d *driver) explore() *space {
 		}
 	}
 	s.whole = s.states.Len() <= d.budget.States // the budget sufficed to expand every state
-	// The test later searches this graph for paths to edges that it has not taken. That needs two tables, by state.
+	// Allocate the tables for the later searches of paths in this graph.
 	s.exhausted, s.reachedBy = make([]bool, len(s.steps)), make([]*edge, len(s.steps))
 	return s
 }
@@ -237,12 +238,14 @@ func (s *space) search(found func(*edge) bool, avoid []bool, from ...int) (path 
 // for each pair of last step and state, and records that it did. The last step matters, since a system may hang
 // only after certain steps.
 func (s *space) mustWait(b *behaviour) bool {
-	// b.allowed has the states of the spec that explain the behaviour so far. Due returns steps from its state 0.
+	// b.allowed has the states of the spec that explain the behaviour so far. Due returns the steps that fairness
+	// demands in the first of them.
 	demanded, _ := b.allowed.Due()
 	if len(demanded) == 0 || !b.mayPause() {
 		return false
 	}
-	key := fmt.Sprint(b.last().Steps, b.allowed.State(0))
+	lastStep, state := b.last().Steps, b.allowed.State(0)
+	key := fmt.Sprint(lastStep, state)
 	waitedBefore := s.waited[key]
 	s.waited[key] = true
 	return !waitedBefore
@@ -267,17 +270,17 @@ func (s *space) confirmTried(b *behaviour, at int) {
 // next returns the next step of a behaviour that covers new edges of the state graph, or false at its end. The step may
 // be a pause, in which the test waits for the system to take an internal step.
 func (s *space) next(b *behaviour) (machine.Label, bool) {
-	// b.allowed has the states of the spec in which the system may be now. Assume that it is in the first.
+	// b.allowed has the states of the spec in which the system may be now. Any of them will do for planning.
 	at, inGraph := s.states.Index(b.allowed.State(0))
 	if len(s.plan) > 0 && s.plan[0].from != at {
-		s.plan = nil // the system chose another way
+		s.plan = nil // the system has left the planned path
 	}
 	// s.tried is the edge that the previous call has chosen. It counts as covered only if the system has followed it.
 	if inGraph {
 		s.confirmTried(b, at)
 	}
 	s.tried = nil
-	if s.mustWait(b) { // fairness demands an internal step here
+	if s.mustWait(b) { // the spec's fairness demands an internal step here, so test that the system takes it
 		return pause, true
 	}
 	if !inGraph { // the system has left the explored part of the spec

@@ -114,8 +114,8 @@ func (s *space) lastEdge(b *behaviour) *edge {
 // at least one.
 func (s *space) recordNoChoice() {
 	for _, edges := range s.steps { // the edges from one state
-		var declinedEdge *edge
-		choiceLeft := false // whether the process has accepted a choice, or still might
+		var declinedEdge *edge // any choice that the process has always declined
+		choiceLeft := false    // whether the process has accepted a choice, or still might
 		for i, e := range edges {
 			action := s.m.Actions[s.m.ActionOf(e.label)].Name
 			alwaysDeclined := e.declined != nil && !e.taken
@@ -128,7 +128,8 @@ func (s *space) recordNoChoice() {
 		if declinedEdge == nil || choiceLeft {
 			continue
 		}
-		// One declined edge represents the state. Differences are grouped by kind, each with one example.
+		// Report the state once, as a difference at declinedEdge. The report groups differences by kind, and shows the
+		// first example of each.
 		declinedEdge.differs = true
 		example := declinedEdge.declined // the behaviour that ended with the refusal
 		kind := example.difference()

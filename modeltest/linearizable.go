@@ -74,12 +74,12 @@ func (c *concurrent) overdueSteps(
 	return "the system", steps
 }
 
-// dueInternalSteps returns the steps that fairness forces the system to take on its own in a state.
+// dueInternalSteps returns the steps that the system must take on its own in a state, without a call by the test,
+// because the spec declares them fair.
 func (c *concurrent) dueInternalSteps(state []byte) []machine.Label {
-	// A follower tracks the states of the spec in which the system may be. Restart returns a new one for this state
-	// and leaves c.follower as it is.
-	follower := c.follower.Restart(state)
-	steps, _ := follower.Due() // it does not matter whether the system may return to the state later
+	// A follower tracks the states of the spec in which the system may be.
+	fromState := c.follower.Restart(state) // a copy that starts in state; c.follower does not change
+	steps, _ := fromState.Due()
 	return steps
 }
 
@@ -89,11 +89,14 @@ func (c *concurrent) dueInternalSteps(state []byte) []machine.Label {
 func (c *concurrent) impossibleResults(f *conformance.Follower, calls []conformance.Call, asked []machine.Instance) (lines []string) {
 	state := f.State(0) // one of the possible states, in which labels are looked up and named
 	for i, call := range calls {
-		// Each label is this call with one of its possible results. Try it, and leave the other calls as they were.
-		allowed := slices.DeleteFunc(f.Labels(state, asked[i]), func(l machine.Label) bool {
-			calls[i].Steps = []machine.Instance{c.m.Instance(state, l)}
-			return !f.Linearizable(calls, nil)
-		})
+		// Try each result that this call could have had, and leave the other calls as they were.
+		var allowed []machine.Label
+		for _, withResult := range f.Labels(state, asked[i]) {
+			calls[i].Steps = []machine.Instance{c.m.Instance(state, withResult)}
+			if f.Linearizable(calls, nil) {
+				allowed = append(allowed, withResult)
+			}
+		}
 		calls[i] = call // undo the trials
 		if len(allowed) > 0 {
 			line := fmt.Sprintf("%s is impossible; the spec allows %s", call.Steps[0], c.joinSteps(state, allowed))

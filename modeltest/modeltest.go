@@ -73,7 +73,7 @@ func Run(t testing.TB, e *model.Entry) {
 func Holds(t testing.TB, e *model.Entry, on model.Selection, properties ...string) {
 	t.Helper()
 	r := Search(t, e, on, properties...)
-	r.Require() // known gaps count as failures too
+	r.Require() // makes every property mandatory, so that Passed is false for a known gap too
 	switch {
 	case len(r.Results) == 0:
 		t.Errorf("%s has no property", e.Name)

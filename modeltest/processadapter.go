@@ -192,9 +192,10 @@ func (r *remote) send(request string) (err error) {
 	return err
 }
 
-// read returns the current state of the process, as named fields. Each answer of the process has these fields, and send
-// keeps them in r.unread. So read sends a request only if they are used up. The parameter is unused: it is the system
-// under test if that is a Go value.
+// read returns the current state of the process, as named fields. Every answer of the process includes its state, so
+// read sends a request only if it has already returned the state of the last answer.
+//
+// Only the read function of a Go system needs the parameter, which is that system.
 func (r *remote) read(reflect.Value) (snapshot, error) {
 	if r.unread == nil {
 		if err := r.send(readRequest); err != nil {
@@ -230,7 +231,7 @@ func (f *namedFields) Differences(state []byte) (all []describe.Difference) {
 
 func (f *namedFields) equal(other snapshot) bool { return maps.Equal(f.got, other.(*namedFields).got) }
 
-// texts returns the values as they are compared.
+// texts returns the value of each field as text, the form in which the system and the spec are compared.
 func (f Fields) texts() map[string]string {
 	all := make(map[string]string, len(f))
 	for name, value := range f {

@@ -40,8 +40,9 @@ type scriptPlayer struct {
 	at    int                // the index of its next step
 }
 
-// next returns the next step for the test to perform in the run b, or false at the end. The test cannot perform
-// internal steps, since the system takes them by itself. For those, next returns pause until the system has taken them.
+// next returns the next step of the script p.want for the test to perform in the run b, or false at the end. The test
+// cannot perform internal steps, since the system takes them by itself. For those, next returns pause until the system
+// has taken them.
 func (p *scriptPlayer) next(b *behaviour) (machine.Label, bool) {
 	b.scripted = true // a pause waits for the internal steps in p.want, not for those that fairness demands
 
@@ -57,7 +58,8 @@ func (p *scriptPlayer) next(b *behaviour) (machine.Label, bool) {
 		}
 		// The test has just paused, and the system did not change.
 		lastInternal := end - 1
-		detail := fmt.Sprintf("The system did not take step %d, %s.", lastInternal+1, p.texts[lastInternal])
+		number := lastInternal + 1 // messages count steps from 1
+		detail := fmt.Sprintf("The system did not take step %d, %s.", number, p.texts[lastInternal])
 		b.failure = &failure{kind: waits, detail: detail}
 		return 0, false
 	}
@@ -68,8 +70,8 @@ func (p *scriptPlayer) next(b *behaviour) (machine.Label, bool) {
 	// The label of a step on a collection names the place of its element, and the system may have the element in
 	// another place than p.want. So convert the label to a move, which names the element itself, and back.
 	move := b.m.Move(p.want.States[p.at], p.want.Labels[p.at])
-	systemState := b.allowed.State(0) // the first state of the spec that explains the run so far
-	l, _ := b.m.Label(systemState, move)
+	systemState := b.allowed.State(0)    // the first state of the spec that explains the run so far
+	l, _ := b.m.Label(systemState, move) // if the state lacks the element, this is the label of the first place
 	p.at++
 	return l, true
 }

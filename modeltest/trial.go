@@ -191,24 +191,34 @@ func (r *trial) prepare() (bool, *violation) {
 		if !allowed {
 			return false, v
 		}
-		var taken machine.Instance // the step with the results that the system returns
-		var err error
-		v = r.callAlone(step.String(), func() { taken, err = step.perform(r.sys) })
+		v = r.callAndCheck(step)
 		if v != nil {
 			return false, v
 		}
-		if err != nil { // the spec allows the call, so this is a violation; final means that waiting cannot help
-			return false, &violation{what: step.String() + " " + string(refuses), why: []string{err.Error()}, final: true}
-		}
-		var unread snapshot                        // the system's state is not read after these calls
-		v = r.follow(r.observation(unread, taken)) // checks the results against the spec, and advances r.allowed
-		if v != nil {
-			return false, v
-		}
-		// Runs with equal results share a cached verdict, so the results become part of the cache key.
-		r.results = appendArgs(r.results, taken)
 	}
 	return r.waitUntil(r.ready)
+}
+
+// callAndCheck makes a sequential call that the spec allows, checks its results against the spec, and advances
+// r.allowed. It returns a violation if the call fails or returns wrong results.
+func (r *trial) callAndCheck(step request) *violation {
+	var taken machine.Instance // the step with the results that the system returns
+	var err error
+	v := r.callAlone(step.String(), func() { taken, err = step.perform(r.sys) })
+	if v != nil {
+		return v
+	}
+	if err != nil { // the violation is final: waiting for the system cannot help
+		return &violation{what: step.String() + " " + string(refuses), why: []string{err.Error()}, final: true}
+	}
+	var noState snapshot // the system's state is not read after a sequential call
+	v = r.follow(r.observation(noState, taken))
+	if v != nil {
+		return v
+	}
+	// Runs with equal results share a cached verdict, so the results become part of the cache key.
+	r.results = appendArgs(r.results, taken)
+	return nil
 }
 
 // follow advances r.allowed by an observation from the sequential part of the trial, where no calls overlap. It returns
@@ -229,12 +239,14 @@ func (r *trial) follow(o observation) *violation {
 // ready reports whether the trial can begin its concurrent calls, r.atOnce. After the sequential calls before them, the
 // system may be in any state of r.allowed. The spec must allow the concurrent calls in each of these states.
 func (r *trial) ready() bool {
-	if !r.allowed.Has(r.state) { // the system cannot be in the state that the calls were chosen for
+	// The calls were chosen for r.state, but the sequential calls may have led the system elsewhere.
+	if !r.allowed.Has(r.state) {
 		return false
 	}
-	for i := range r.allowed.Possible() {
+	count := r.allowed.Possible()
+	for i := range count {
 		state := r.allowed.State(i)
-		// The answers are cached by state, since the group is run many times.
+		// The answers are cached by state, since many trials make the same calls.
 		ok, known := r.possible[string(state)]
 		if !known {
 			ok = r.possibleAtOnce(state, r.atOnce)
@@ -363,14 +375,7 @@ func (r *trial) check(limit time.Duration) *violation {
 		}
 	}
 	operations := r.operations()
-	// An earlier check may have left a call of Read running. If it ends now, discard it: its result may be older than
-	// the operations. Otherwise checkState goes on waiting for it.
-	if r.pendingRead != nil {
-		ended := r.pendingRead.wait(limit)
-		if ended {
-			r.pendingRead = nil
-		}
-	}
+	r.discardOldRead(limit)
 	// Many runs have the same outcome, so checks are cached. The key has all results so far, and the times at which the
 	// calls began and ended.
 	key := slices.Clone(r.results)
@@ -384,8 +389,8 @@ func (r *trial) check(limit time.Duration) *violation {
 		// The times count the beginnings and ends of a few calls, so they fit into a byte.
 		key = appendArgs(append(key, byte(a.begin), byte(a.end)), a.completed)
 	}
-	// Check the operations alone first. If they are not allowed yet, the state is not read, so Read rarely meets a call
-	// that is still running.
+	// First check the operations with any final state. Read the state only if they pass, so that Read rarely runs at
+	// the same time as one of the calls.
 	var anyState snapshot
 	f := r.checkCached(key, operations, anyState)
 	canRead := r.read != nil // the adapter has a Read function
@@ -393,6 +398,18 @@ func (r *trial) check(limit time.Duration) *violation {
 		return f
 	}
 	return r.checkState(key, operations, limit)
+}
+
+// discardOldRead waits up to limit for a call of Read that an earlier check has left running. It discards the result,
+// which may be out of date. If the call still does not end, it stays in r.pendingRead, and checkState waits for it.
+func (r *trial) discardOldRead(limit time.Duration) {
+	if r.pendingRead == nil {
+		return
+	}
+	ended := r.pendingRead.wait(limit)
+	if ended {
+		r.pendingRead = nil
+	}
 }
 
 // checkState reads the state of the system, and returns why the spec does not allow it after the operations, or nil.

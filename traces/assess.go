@@ -242,11 +242,13 @@ func (a *Assessment) Summary() (mark, text string) {
 }
 
 // reachableText returns the summary for a bug of which some outcome (a consequence that its report names) is still
-// reachable. The bug counts as narrowed if the fixes narrow or close at least one outcome.
+// reachable. The bug counts as narrowed if the fixes close some outcome, or narrow it: they repair only some of its
+// properties.
 func (a *Assessment) reachableText() string {
-	reachable, improved := len(a.outcomeProblems()), a.has(Narrowed) || a.has(Closed)
+	reachable := len(a.outcomeProblems()) // each reachable outcome has one problem
+	improved := a.has(Narrowed) || a.has(Closed)
 	switch {
-	case improved && len(a.Others) > 0:
+	case improved && len(a.Others) > 0: // some properties fail that belong to no outcome
 		return string(Narrowed) + "; " + plain.Count(len(a.Others), "other problem")
 	case improved:
 		return string(Narrowed)

@@ -61,30 +61,37 @@ func (d *Document) ProblemTraces(o Options) []*Trace {
 		for _, b := range chosen {
 			add(b.Trace)
 		}
-		a := s.assessment
-		if a == nil { // there is no list of outcomes, so all failures count as other failures
-			const runsHaveFixes = true // either value gives the same problems here
-			a = Assess(nil, s.runs, runsHaveFixes)
-		}
-		problems := a.outcomeProblems()
-		if a.listsOthers() {
-			problems = a.Problems() // those of the outcomes, and the other failures
-		}
-		for _, p := range problems {
+		for _, p := range problemsToDraw(s.assessment, s.runs) {
 			add(p.Result.Trace)
 		}
 	}
 	return all
 }
 
+// problemsToDraw returns the failures in the runs of a spec that deserve a picture. The assessment a assigns them to
+// the outcomes of the bug report. If a is nil, there are no outcomes, and each distinct failure deserves one.
+func problemsToDraw(a *Assessment, runs []Run) []*Problem {
+	switch {
+	case a == nil:
+		const fixed = true // affects only the verdicts on outcomes, and there are none
+		return Assess(nil, runs, fixed).Problems()
+	case a.listsOthers():
+		return a.Problems() // one for each reachable outcome, and the failures that belong to no outcome
+	}
+	return a.outcomeProblems()
+}
+
 // selects reports whether the trace of a result is a candidate for printing.
 func (o Options) selects(r *Result) bool {
+	named := slices.Contains(o.Properties, r.Property)
 	switch {
-	case r.Status() == result.Failed, slices.Contains(o.Properties, r.Property):
+	case r.Status() == result.Failed, named:
 		return true
 	case r.Status() == result.KnownGap: // a violation that the spec expects
 		return o.All
-	default: // such as a witness; the name "all" stands for every property
+	default:
+		// The trace is no counterexample but, for example, a witness. o.All alone asks only for all counterexamples.
+		// It includes the other traces if the user has also selected the properties with the word "all".
 		return o.All && slices.Contains(o.Properties, "all")
 	}
 }
@@ -154,8 +161,8 @@ func (s specResults) preferable(b, earlier behaviour) bool {
 	return b.Length() < earlier.Length()
 }
 
-// moveToFront makes the behaviour that proves a result the first one. A behaviour may prove several results, but its
-// headline names only the main one, so r becomes the main result.
+// moveToFront moves the behaviour that proves r to the front of all. One behaviour may prove several results: a main
+// one, which its headline names, and others (also). moveToFront makes r the main one.
 func moveToFront(all []behaviour, r *Result) []behaviour {
 	for i, b := range all {
 		if j := slices.Index(b.also, r); j >= 0 {

@@ -71,7 +71,8 @@ func neglectLines(neglected []result.Neglect) []string {
 }
 
 // moreFairnessText returns whether additional fairness conditions would make the property hold, or "" if
-// none were tried.
+// none were tried. e.Remedy lists conditions that do. The "searched part" is the states that were checked, if those
+// are not all states of the spec (e.Part).
 func moreFairnessText(e *result.Explanation) string {
 	switch {
 	case len(e.Remedy) > 0 && e.Part:
@@ -80,7 +81,7 @@ func moreFairnessText(e *result.Explanation) string {
 		return "would hold with these additional fairness conditions: " + strings.Join(e.Remedy, ", ")
 	case e.CutShort:
 		return "it is unknown whether more fairness would help, because the search for conditions was cut short"
-	case e.Leaves:
+	case e.Leaves: // some conditions rule out the loop, but only by forcing steps to states that were not checked
 		return "whether more fairness would help is unknown: with it, all behaviours leave the searched part"
 	case e.Tried > 0:
 		return "fairness of whole actions would not help: tried " + plain.Count(e.Tried, "set") + " of conditions"

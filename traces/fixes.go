@@ -7,13 +7,14 @@ import (
 	"mc/internal/result"
 )
 
-// conclusions returns what the fixes change: by outcome if there is an assessment, otherwise by property.
+// conclusions returns the lines of a report on what the fixes change. If there is an assessment, they are about the
+// outcomes: the harms that the bug report describes. Otherwise they are about the properties.
 func (s specResults) conclusions() []item {
 	if s.assessment != nil {
 		return s.assessment.items()
 	}
-	const short = false // the short form would only count the repaired properties, instead of naming them
-	return fixItems(s.runs, short)
+	const onlyCountRepaired = false // name each property that the fixes repair
+	return fixItems(s.runs, onlyCountRepaired)
 }
 
 // fixItems returns up to three lines of a report on what a fix changes: the properties that it repairs, those that it

@@ -35,12 +35,14 @@ func mermaid(t *Trace) string {
 	for i, name := range m.lanes {
 		m.linef("  participant p%d as %s", i, escapeMermaid(plain.Shorten(name, mermaidLaneWidth)))
 	}
-	if len(m.lanes) == 0 {
+	if len(m.lanes) == 0 { // notes need a participant to stand on
 		m.linef("  participant p0 as %s", escapeMermaid(t.Spec))
 	}
-	m.wideNote(configText(t.Spec, "", t.Config)) // a long title would be cut off
+	// The configuration is a note, because a long title would be cut off.
+	const noBug = ""
+	m.wideNote(configText(t.Spec, noBug, t.Config))
 	for i := range t.Steps {
-		if i > 0 {
+		if i > 0 { // Steps[0] is the initial state
 			m.step(i)
 		}
 		if i == t.Loop {
@@ -50,7 +52,7 @@ func mermaid(t *Trace) string {
 	if endingOf(t) == stuttering {
 		m.wideNote("no further steps")
 	}
-	if endingOf(t) != finite {
+	if endingOf(t) != finite { // close "loop forever"
 		m.linef("  end")
 	}
 	if text := conclusion(t).text; text != "" {

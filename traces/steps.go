@@ -79,8 +79,9 @@ func firstStateText(t *Trace) string {
 // lastFields returns the fields of the last state: those that the property of the trace reads, and the others.
 // Elements of an array that have the same value share an entry.
 func lastFields(t *Trace) (read, others []diff.Change) {
-	// A refinement adds the fields of its abstract state. Distinct omits those that only repeat a concrete field.
-	var noEarlierState []result.Field // so that each Change has only a name and a value
+	// Distinct compares two states. Without an earlier one, it only lists the names and values. It omits the duplicates
+	// that a refinement property adds: abstract fields that equal a field of the spec.
+	var noEarlierState []result.Field
 	for _, f := range diff.Distinct(noEarlierState, lastStep(t).Fields) {
 		if slices.Contains(t.Reads, f.Name) {
 			read = append(read, f)

@@ -45,14 +45,15 @@ func verdictText(r *Result) string {
 	return text
 }
 
-// resultText returns the verdictText with the length of the trace, such as "violated, 5 steps".
+// resultText returns the verdict in words, such as "violated, 5 steps". The length appears if a behaviour of known
+// length proves the verdict.
 func resultText(r *Result) string {
 	text := verdictText(r)
 	if hasLength(r) {
 		steps := max(r.Steps, 0) // a search never sets a negative length, but callers can build any Result
 		text += ", " + plain.Count(steps, "step")
 	}
-	if r.Gap != "" {
+	if r.Gap != "" { // the spec lists this violation as known, and Gap is its explanation
 		text += ", a known gap"
 	}
 	return text
@@ -73,7 +74,8 @@ func verdictMark(v result.Verdict) span {
 	return markSpan(markUnknown)
 }
 
-// verdictCell returns the short form of a result for tables. See table.legend.
+// verdictCell returns the short form of a result for tables, such as "✗ 5": a mark for the verdict, the length of the
+// behaviour that proves it, if that is known, and any caveats.
 func verdictCell(r *Result) span {
 	cell := verdictMark(r.Verdict)
 	if hasLength(r) {

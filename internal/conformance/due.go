@@ -17,18 +17,18 @@ type fairness struct {
 // newFairness indexes conditions by the moves that satisfy them. A move is the label of a step together with the
 // element of a collection that the step acts on, such as a message.
 func newFairness(conditions []machine.Condition) *fairness {
-	d := &fairness{satisfiedBy: map[machine.Move][]int{}}
+	index := &fairness{satisfiedBy: map[machine.Move][]int{}}
 	for i, c := range conditions {
 		for _, move := range c.Moves {
-			d.satisfiedBy[move] = append(d.satisfiedBy[move], i)
+			index.satisfiedBy[move] = append(index.satisfiedBy[move], i)
 		}
 		for _, l := range c.Labels {
 			withAnyElement := machine.Move{Label: l}
-			d.satisfiedBy[withAnyElement] = append(d.satisfiedBy[withAnyElement], i)
+			index.satisfiedBy[withAnyElement] = append(index.satisfiedBy[withAnyElement], i)
 		}
-		d.strong = append(d.strong, c.Strength == machine.Strong)
+		index.strong = append(index.strong, c.Strength == machine.Strong)
 	}
-	return d
+	return index
 }
 
 // Due returns the internal steps (those without the test) that are due: fairness forces the system to take one. The
@@ -122,7 +122,7 @@ func (f *Follower) graph() *graph {
 func (f *Follower) addSteps(g *graph, i int, successors *machine.Batch) {
 	var owed, ofTest []int
 	for k, by := range successors.Labels {
-		// f.current has the states that the system may be in. A step of the test can lead to a state outside of it.
+		// f.current has the states that the system may be in. Only a step of the test can lead to an unknown state.
 		to, known := f.current.Index(successors.State(k))
 		if known && to == i {
 			continue // stuttering
@@ -154,7 +154,7 @@ func (g *graph) recurrent(n int) []bool {
 	var search func(states []int)
 	search = func(states []int) {
 		for _, part := range g.components(states) {
-			fair := g.fair(part) // the states that a fair behaviour within part may visit again and again
+			fair := g.fairStates(part)
 			if len(fair) < len(part) {
 				search(fair) // without the other states, the component may fall apart
 				continue
@@ -168,11 +168,11 @@ func (g *graph) recurrent(n int) []bool {
 	return found
 }
 
-// fair returns those states of a strongly connected component that a fair behaviour within it may visit again and
-// again.
+// fairStates returns the states of part, a strongly connected component, that a fair behaviour within part may visit
+// again and again. It leaves out each state whose repeated visit would violate a fairness condition.
 //
-// A state owes a fairness condition if a step of the system that satisfies the condition is enabled there.
-func (g *graph) fair(part []int) (rest []int) {
+// A state owes a condition if the condition is enabled there, and only the system's internal steps can satisfy it.
+func (g *graph) fairStates(part []int) (fair []int) {
 	in := map[int]bool{}    // by state: whether it is in the component
 	taken := map[int]bool{} // by condition: whether a step within the component satisfies it
 	owed := map[int]int{}   // by condition: the number of states that owe it
@@ -194,10 +194,10 @@ func (g *graph) fair(part []int) (rest []int) {
 	violated := func(c int) bool { return !taken[c] && (g.strong[c] || owed[c] == len(part)) }
 	for _, s := range part {
 		if !slices.ContainsFunc(g.owes[s], violated) {
-			rest = append(rest, s)
+			fair = append(fair, s)
 		}
 	}
-	return rest
+	return fair
 }
 
 // components returns the strongly connected components of some states (Tarjan, "Depth-First Search and

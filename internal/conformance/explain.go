@@ -78,9 +78,9 @@ func (e Event) Differences(state []byte) (lines []string) {
 	return lines
 }
 
-// blocked returns why the step of an event is not possible in a state. An event may match several action instances,
-// and each gets a line. Only the nearest misses are returned: the instances that need the fewest changed fields to be
-// enabled.
+// blocked explains why the step of an event is not possible in a state. The event may match several action instances,
+// and each gets a line. It returns at most maxReasons lines, for the instances that are closest to being enabled: the
+// fewest fields would have to change.
 func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 	obstacles := obstacle.NewFinder(f.m, state, nil)
 	changesNeeded := map[string]int{} // by line
@@ -89,12 +89,11 @@ func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 		labels := slices.DeleteFunc(f.Labels(state, step), func(l machine.Label) bool { return f.lacksElement(state, l) })
 		room := maxExplained - len(lines) // limits the work if the event matches many instances
 		for _, l := range labels[:min(len(labels), room)] {
-			o, _ := obstacles.Of(l)
+			o, _ := obstacles.Of(l) // the part of the guard that is false
 			if o == nil {
 				continue // the instance is enabled, or it has a fault
 			}
-			// The changes of fields that would make the false part of the guard true.
-			changes := o.Values(f.m, state)
+			changes := o.Values(f.m, state) // the values of fields that would make it true
 			line := fmt.Sprintf("%s is not possible: %s%s", f.m.Instance(state, l), o.Reason, changesText(changes))
 			lines = append(lines, line)
 			changesNeeded[line] = cmp.Or(len(changes), math.MaxInt) // last if no change is known to help

@@ -196,7 +196,8 @@ func (f *Follower) enter(before *layer, states *machine.Tree) *layer {
 	return l
 }
 
-// layerError returns an error if there is a fault or there are too many states.
+// layerError returns the reason why a layer, the set of states in which the spec may be, cannot be completed: a fault
+// of the spec, or too many states. It returns nil if there is none.
 func layerError(states *machine.Tree, fault *machine.Fault) error {
 	switch {
 	case fault != nil:

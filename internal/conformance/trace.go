@@ -65,7 +65,7 @@ func (f *Follower) linearize(entries []entry) error {
 	for i, e := range entries {
 		calls[i] = Call{Event: e.Event, Log: e.log, Begin: e.begin, End: e.end}
 	}
-	search := f.searchOrder(calls, nil)
+	search := f.searchOrder(calls, nil) // nil: the order may end in any state
 	if search.found || search.err != nil {
 		return search.err
 	}
@@ -130,17 +130,27 @@ type line struct {
 	text string
 }
 
+// lineScanner reads lines of any length.
+type lineScanner struct {
+	*bufio.Scanner
+	incomplete bool // whether the current line is the last one and lacks its newline
+}
+
+func newLineScanner(r io.Reader) *lineScanner {
+	s := &lineScanner{Scanner: bufio.NewScanner(r)}
+	s.Buffer(make([]byte, 1<<16), math.MaxInt)
+	s.Split(func(data []byte, atEOF bool) (int, []byte, error) {
+		s.incomplete = atEOF && bytes.IndexByte(data, '\n') < 0
+		return bufio.ScanLines(data, atEOF)
+	})
+	return s
+}
+
 // read appends the events of a trace to r.entries. The number log identifies the trace among several. read ignores an
 // incomplete last line, which a program leaves if it is stopped.
 func (r *reader) read(log int, trace io.Reader) error {
 	open := map[uint64]int{} // by Event.Call: the index in r.entries of each call that has not ended
-	incomplete := false      // whether the current line is the last one and lacks its newline
-	lines := bufio.NewScanner(trace)
-	lines.Buffer(make([]byte, 1<<16), math.MaxInt)
-	lines.Split(func(data []byte, atEOF bool) (int, []byte, error) {
-		incomplete = atEOF && bytes.IndexByte(data, '\n') < 0
-		return bufio.ScanLines(data, atEOF)
-	})
+	lines := newLineScanner(trace)
 	for number := 1; lines.Scan(); number++ {
 		text := bytes.TrimSpace(lines.Bytes())
 		// Equal lines are common, so each is translated only once.
@@ -149,7 +159,7 @@ func (r *reader) read(log int, trace io.Reader) error {
 			continue
 		}
 		e, err := decode(text)
-		if len(text) == 0 || incomplete && errors.Is(err, io.ErrUnexpectedEOF) {
+		if len(text) == 0 || lines.incomplete && errors.Is(err, io.ErrUnexpectedEOF) {
 			continue
 		}
 		if err != nil {

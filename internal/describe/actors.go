@@ -42,12 +42,12 @@ func newActors(m *machine.Machine) *actors {
 			hasOwnType := typ.PkgPath() != ""          // such as Client, unlike uint8
 			isEndpoint := endpoint.MatchString(p.Name) // its name is one such as "from" or "to"
 
-			// The sender or receiver of a message is an actor. But an only parameter of a plain type may be just a
-			// number, whatever its name.
+			// The sender or receiver of a message is an actor. But in an action such as Set(to uint8), with a single
+			// parameter of a plain type, "to" may be just a number.
 			sendsOrReceives := isEndpoint && (hasOwnType || len(a.Params) > 1)
 
-			// The first parameter is an actor if the state has an array that it indexes. It is one too if its type
-			// looks like an identifier: it comes first in several actions, or the state has a set of it.
+			// The first parameter often names the process that takes the step. The signs: it indexes an array of the
+			// state, its type comes first in several actions, or the state has a set of that type.
 			indexesState := slices.ContainsFunc(m.Fields, func(f machine.StateField) bool { return f.Owner.Name == p.Name })
 			isIdentifier := hasOwnType && (firstIn[typ] > 1 || hasSetOf(m, typ))
 			acts := i == 0 && (indexesState || isIdentifier)
@@ -60,8 +60,9 @@ func newActors(m *machine.Machine) *actors {
 	return x
 }
 
-// add notes that the values of the parameter with a name and type are actors, and chooses a word for their kind.
-// That is usually the name. But isEnd marks a name such as "from" or "to", which says nothing about the kind.
+// add records that the values of an action's parameter are actors, and chooses the word for their kind, such as
+// "client". That is usually the name of the parameter. If isEnd is true, the name is one like "from" or "to" and does
+// not describe a kind, so the word comes from the type.
 func (x *actors) add(name string, typ reflect.Type, isEnd bool) {
 	kind := name
 	hasOwnType := typ.PkgPath() != "" // such as Client, unlike uint8

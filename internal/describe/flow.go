@@ -148,28 +148,22 @@ func (x *flows) step(step int, s, t []byte, l machine.Label) {
 	read := x.needed(s, l)
 	removesArgument := slices.ContainsFunc(removed, func(p *transit) bool { return p.element == x.argument })
 	if !removesArgument {
-		read = appendNew(read, x.find(anyField, x.argument))
+		read = appendNew(read, x.find(anyField, x.argument)) // adds nothing if no collection holds the argument
 	}
 
-	// Guess whether the step loses the messages that it removes. Its name may suggest that. Otherwise it must change
-	// nothing else, and its name must not suggest receiving.
-	lost := false
-	if len(removed) > 0 && added == nil {
-		lost = losing.MatchString(name) || x.onlyRemoves(removed, s, t) && !receiving.MatchString(name)
-	}
-	// Guess whether the step duplicates a message. It must only add a copy of one that is in transit. In addition, the
-	// original must be its argument, or its name must suggest duplicating.
-	duplicates := false
+	lost := len(removed) > 0 && added == nil && x.seemsLoss(name, removed, s, t)
+	var original *transit // the message that the step duplicates, if any
 	if removed == nil && len(added) == 1 {
-		original := x.find(added[0].field, added[0].element)
-		duplicates = original != nil && (original.element == x.argument || duplicating.MatchString(name))
-		if duplicates {
-			read = appendNew(read, original)
-			x.argument = nil // making a copy is not receiving
-		}
+		original = x.originalOf(name, added[0])
 	}
-	// Losing and duplicating are steps of the network, unless an argument of the step names an actor.
-	if (lost || duplicates) && x.kindOf(l) == "" {
+	duplicates := original != nil
+	if duplicates {
+		read = appendNew(read, original)
+		x.argument = nil // making a copy is not receiving
+	}
+	// Losing and duplicating are steps of the network, unless the step's first argument is an actor, such as a client.
+	hasActor := x.kindOf(l) != ""
+	if (lost || duplicates) && !hasActor {
 		x.chart[step].Actor = networkLane
 	}
 
@@ -197,6 +191,23 @@ func (x *flows) changes(s, t []byte) (removed, added []*transit) {
 		}
 	}
 	return removed, added
+}
+
+// seemsLoss guesses whether a step from s to t loses the messages that it removes, instead of receiving them. The
+// step's name may suggest that. Otherwise the step must change nothing else, and its name must not suggest receiving.
+func (x *flows) seemsLoss(stepName string, removed []*transit, s, t []byte) bool {
+	return losing.MatchString(stepName) || x.onlyRemoves(removed, s, t) && !receiving.MatchString(stepName)
+}
+
+// originalOf guesses which message in transit a step duplicates by adding a message, and returns nil if there is none.
+// The two must be equal. In addition, the original must be the step's argument, or the step's name must suggest
+// duplicating.
+func (x *flows) originalOf(stepName string, added *transit) *transit {
+	original := x.find(added.field, added.element)
+	if original != nil && (original.element == x.argument || duplicating.MatchString(stepName)) {
+		return original
+	}
+	return nil
 }
 
 // appendNew appends p to a list unless it is nil or already there.

@@ -38,13 +38,20 @@ func Reads(w *machine.Worker, property int, b *machine.Behaviour) (names []strin
 			names = append(names, f.Name)
 		}
 	}
-	// A refinement also depends on all fields of its abstract state.
-	if p := &m.Properties[property]; p.Refines != nil {
-		abstract := fieldsOf(m, nil, b.States[b.Steps()]) // nil selects none of the spec's own fields
-		for _, f := range abstract {
-			if f.Of == p.Name { // it belongs to this refinement
-				names = append(names, f.Name)
-			}
+	if p := &m.Properties[property]; p.Refines != nil { // a refinement also depends on its whole abstract state
+		lastState := b.States[b.Steps()]
+		names = append(names, abstractFieldNames(m, p.Name, lastState)...)
+	}
+	return names
+}
+
+// abstractFieldNames returns the names of the fields of the abstract state to which the named refinement property maps
+// a state.
+func abstractFieldNames(m *machine.Machine, refinement string, state []byte) (names []string) {
+	// Without a list of the spec's own fields, fieldsOf returns only the abstract fields, of all refinements.
+	for _, f := range fieldsOf(m, nil, state) {
+		if f.Of == refinement {
+			names = append(names, f.Name)
 		}
 	}
 	return names
@@ -117,7 +124,8 @@ func neighbours(t reflect.Type, value []byte) []string {
 	case value[0] == 0: // 0 minus 1 would wrap around to 255, which is not next to 0
 		return []string{"\x01"}
 	}
-	return []string{string([]byte{value[0] - 1}), string([]byte{value[0] + 1})}
+	below, above := value[0]-1, value[0]+1 // the byte 255 may be the int8 -1, so above may wrap around to 0
+	return []string{string([]byte{below}), string([]byte{above})}
 }
 
 // predicateValues returns the values of a property's predicates in a state as bits, or -1 if one of them panics. Only a

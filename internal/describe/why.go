@@ -30,7 +30,7 @@ func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []strin
 	// The states around the last step. They are the same if the behaviour has no step.
 	before, last := b.States[max(0, b.Steps()-1)], b.States[b.Steps()]
 	switch {
-	case p.Refines != nil && p.Kind == machine.StepInvariant:
+	case p.Refines != nil && p.Kind == machine.StepInvariant: // the abstract spec does not allow the last step
 		// Protect catches a panic of the spec, and reasons then stays nil.
 		_ = w.Protect(machine.CallProperty, property, last, func() {
 			reasons = nearestSteps(p.Refines.Abstract, p.Refines.Map(m, before), p.Refines.Map(m, last))
@@ -136,12 +136,14 @@ func nearestSteps(abstract *machine.Machine, from, to []byte) (texts []string) {
 	if fault != nil {
 		return nil
 	}
+	// Look for a step whose effect makes exactly this change. Its guard must be false, or the refinement would hold.
 	for l := range machine.Label(abstract.Instances) {
 		if !abstract.Actions[abstract.ActionOf(l)].Excluded && bytes.Equal(abstract.ApplyEffect(from, l), to) {
 			texts = append(texts, fmt.Sprintf("the abstract step %s would do this, but its guard is false", abstract.Instance(from, l)))
 			break
 		}
 	}
+	// Among the enabled steps, find the one whose successor differs least from to.
 	before, after := Fields(abstract, from), Fields(abstract, to)
 	nearest, least := "", math.MaxInt
 	for i, l := range steps.Labels {
@@ -160,8 +162,9 @@ func nearestSteps(abstract *machine.Machine, from, to []byte) (texts []string) {
 	return texts
 }
 
-// compareEffects describes how a step from before to other differs from the step from before to after.
-// The distance is the number of fields that differ. A field counts double if only one of the steps changes it.
+// compareEffects describes how a step from before to other differs from the step from before to after. It returns a
+// clause for each field that differs, to follow the words "it would", and a distance for choosing the most similar
+// step. Steps that change the same fields are more alike, so a field counts double if only one of them changes it.
 func compareEffects(before, after, other []result.Field) (clauses []string, distance int) {
 	for i, f := range other {
 		was, is := before[i].Value, after[i].Value

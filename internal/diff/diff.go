@@ -161,7 +161,8 @@ func sequenceChange(before, after []string) string {
 	return ""
 }
 
-// signedRange returns sequence[from:to] after a sign, with ellipses for the rest, or "" if it is empty.
+// signedRange formats sequence[from:to] as a part of a diff, such as "+[…, c, d]". The sign is "+" or "-", and an
+// ellipsis stands for the elements before or after the range. The result is "" if the range is empty.
 func signedRange(sign string, sequence []string, from, to int) string {
 	if from == to {
 		return ""

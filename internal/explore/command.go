@@ -33,14 +33,15 @@ func Flag(name string, values ...string) string {
 	return " --" + name + " " + plain.ShellQuote(text)
 }
 
-// shortestSelection returns the selection with the fewest settings that leads to the configuration c. It always names a
-// scenario, the spec's first one if c has none, because mc check would otherwise search all default scenarios.
+// shortestSelection returns a short selection (the values of --scenario, --set and --fix) for the configuration c,
+// which lists the values of all settings. It always names a scenario, the spec's first one if c has none, because mc
+// check would otherwise search all default scenarios.
 func shortestSelection(e *model.Entry, c machine.Configuration) machine.Selection {
 	sel := machine.Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
 	if sel.Scenario == "" {
 		sel.Scenario = catalog.Cases(e)[0].Scenario
 	}
-	// The default of a setting may depend on other settings, so setting one can make another one differ.
+	// Add the settings that differ from c. Repeat that, since a new value can change the default of another setting.
 	for {
 		differing := differingSettings(e, sel, c)
 		if differing == nil {
@@ -50,7 +51,8 @@ func shortestSelection(e *model.Entry, c machine.Configuration) machine.Selectio
 			sel.Set[s.Name] = s.Value
 		}
 	}
-	// Abbreviate the list of fixes with the group names "on" and "complete" where possible.
+	// Abbreviate the list of fixes: "on" stands for all parts of the real fix, and "complete" for the fixes that
+	// together leave no gap.
 	sel.Fix = ShortestFixes(e, sel, c.Fixes(), "on", "complete")
 	return sel
 }

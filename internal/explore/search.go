@@ -102,7 +102,7 @@ func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine,
 		return nil, err
 	}
 	c := newCheckResult(run)
-	c.First = firstPath(e, run)
+	c.First = firstPath(e, run) // the most interesting counterexample or witness
 	// The assessment says which outcomes of the bug report the fixes prevent. It needs such a report, some fix, and a
 	// complete search for all properties.
 	if e.Outcomes == nil || !r.Selection.Fixes() || property >= 0 || run.Incomplete != "" {

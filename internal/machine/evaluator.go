@@ -182,13 +182,13 @@ func (e *Evaluator) RecheckOften(state []byte) (fault *Fault) {
 }
 
 // Requested returns the given properties, sorted and without duplicates. If properties is nil, it returns those that
-// are checked by default: all but the optional ones, which the spec lists as Questions.
+// are checked by default.
 func (m *Machine) Requested(properties []int) []int {
 	asked := slices.Clone(properties)
 	if properties == nil {
 		asked = []int{}
 		for i, p := range m.Properties {
-			if !p.Question {
+			if !p.Question { // a question is a property that is checked only if the user names it
 				asked = append(asked, i)
 			}
 		}
@@ -222,8 +222,8 @@ func (a *Agenda) Remove(decided func(property int) bool) {
 	}
 }
 
-// Open reports whether the agenda has a property that the search must still decide. Once the search has found a
-// violation, it does not go on just for the check for deadlocks that mc adds by default (Property.Default).
+// Open reports whether the agenda has a property for which the search must go on. If the search has already found a
+// violation, Open ignores the check for deadlocks that mc adds by itself (Property.Default).
 func (a *Agenda) Open(m *Machine, foundViolation bool) bool {
 	for _, properties := range a {
 		for _, p := range properties {

@@ -102,15 +102,16 @@ func (f *Fairness) byElement(a *Action) bool {
 
 // countConditions returns the number of fairness conditions. If that exceeds MaxConditions, the result may be any
 // number above it: the function avoids building millions of conditions just to count them.
-func (m *Machine) countConditions() (n int) {
+func (m *Machine) countConditions() int {
+	perInstance := 0 // a part of the conditions that is cheap to count
 	for _, f := range m.Fairness {
 		if f.Per == PerInstance { // one condition for each choice of arguments
 			action := m.Action(f.Actions[0]) // Action.FairEach has declared f, so it names a single action
-			n += m.Actions[action].Instances
+			perInstance += m.Actions[action].Instances
 		}
 	}
-	if n > MaxConditions {
-		return n
+	if perInstance > MaxConditions {
+		return perInstance
 	}
 	return len(m.Conditions())
 }
@@ -247,8 +248,8 @@ func (m *Machine) validateFairness(f Fairness) error {
 			errs = append(errs, fmt.Errorf("fairness %s: %w", f.Name, err))
 			continue
 		}
-		// A declaration with Per asks for a condition for each value of that parameter, so each action must have
-		// exactly one with this name.
+		// If Per is not empty, it names a parameter, and each value of that parameter gets a condition of its own.
+		// So each action must have exactly one parameter with this name.
 		per := slices.DeleteFunc(slices.Clone(a.Params), func(p Domain) bool { return p.Name != f.Per })
 		switch found := len(per); {
 		case f.Per != "" && found == 0:

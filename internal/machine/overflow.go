@@ -42,7 +42,8 @@ func (w *integerWord) large(word uint64) uint64 { return word&w.unsigned | (word
 // ends in a state for which MayOverflow returns true.
 func (w *Worker) AllowOverflow(allow bool) { w.allowOverflow = allow }
 
-// MayOverflow reports whether an integer that must not wrap is so large that a step may wrap it.
+// MayOverflow reports whether a state has an integer near the end of its type's range, so that a step may make it wrap
+// around. It considers only the integers for which that is an error.
 func (w *Worker) MayOverflow(state []byte) bool {
 	words := Words(state)
 	for i := range w.Machine.layout.integers {
@@ -164,20 +165,22 @@ func (e *experiment) wraps(a, b uint64) (wraps bool) {
 	if b == a+1 && a < most || b == a-1 && a > 0 {
 		return false // it counts up or down within the type
 	}
-	// The states of the experiment may be unreachable, so a panic there proves nothing. After one, the step
-	// counts as wrapping only if it leads from one end of the type to the other.
-	endToEnd := a == 0 && b == most || a == most && b == 0
-	wraps = endToEnd
-	defer func() { _ = recover() }()
+	endToEnd := a == 0 && b == most || a == most && b == 0 // such as from 255 to 0
+	defer func() {
+		// The effect may panic in the changed states, which may be unreachable. Then only a and b are known.
+		if recover() != nil {
+			wraps = endToEnd
+		}
+	}()
 	neighbour := a ^ 1 // a+1 or a-1, and always within the type
-	// The factor is the change of the result if the integer grows by 1.
+	// Suppose that the effect computes factor*x + offset. Then factor is the change of the result if x grows by 1.
 	factor := (e.result(neighbour) - b) & most
 	if neighbour < a { // the integer shrank by 1, so the change has the opposite sign
 		factor = -factor & most
 	}
 	switch {
 	case factor == 0:
-		return false // an assignment; 255 is a common value for "none"
+		return false // an assignment, even from end to end: 255 is a common value for "none"
 	case endToEnd:
 		return true
 	case factor == 1:
@@ -217,14 +220,16 @@ func (e *experiment) confirmsOperand(operand, nearEnd, end uint64) bool {
 	if operand <= maxSmallOperand {
 		return true
 	}
-	// Otherwise the guard decides. A step that seems to add 100 may subtract 156. But then its guard should be false
-	// at nearEnd, 155, from where the subtraction would wrap around.
+	// Otherwise the guard decides. A step that seems to add 100 may really subtract 156. Its guard should then be false
+	// at nearEnd, 155, since 155-156 would wrap around. So a guard that is true there confirms the guess.
 	return e.enabled(nearEnd)
 }
 
-// productWraps reports whether a step that computes x → factor·x + offset overflows when it changes the rank of the
-// integer from a to b. It returns false if the step follows no such formula. A rank is a value minus the smallest value
-// of its type.
+// productWraps reports whether a step overflows when it multiplies an integer, as in x = factor*x + offset. It returns
+// false if no offset fits what the step does.
+//
+// a and b are the ranks of the integer before and after the step. A rank is a value minus the smallest value of its
+// type, so it is never negative.
 func (e *experiment) productWraps(a, b, factor uint64) bool {
 	offset, ok := e.findOffset(a, factor)
 	if !ok {
@@ -248,8 +253,9 @@ func (e *experiment) productWraps(a, b, factor uint64) bool {
 	// a multiple of size. Floats round, so the comparisons allow an error of size/2.
 	exact := signedFactor*value(a) + float64(offset)
 	lost := exact - value(b)
-	if offsetMayBeNegative && math.Abs(lost-size) < size/2 {
-		return false // with the negative offset, which is less by size, nothing is lost
+	lostIfNegative := lost - size // the negative offset is less by size
+	if offsetMayBeNegative && math.Abs(lostIfNegative) < size/2 {
+		return false
 	}
 	return math.Abs(lost) > size/2
 }
@@ -257,7 +263,8 @@ func (e *experiment) productWraps(a, b, factor uint64) bool {
 // findOffset tests the guess that the step changes the integer from x to factor·x + offset, modulo the size of its
 // type. It returns the offset, or false if the formula fails for one of a few samples.
 //
-// The samples are ranks: values minus the smallest value of the type. a is the rank before the real step.
+// To treat signed and unsigned types alike, the experiment works with ranks. The rank of a value is its distance from
+// the smallest value of the type. a is the rank of the integer before the real step.
 func (e *experiment) findOffset(a, factor uint64) (offset uint64, ok bool) {
 	most := e.most()     // the highest rank, 255 for a byte; x&most is x modulo the size of the type
 	rankOfZero := e.sign // 128 for an int8, and 0 for an unsigned type

@@ -93,8 +93,8 @@ func (r *Refinement) allowsStep(s, t unsafe.Pointer) bool {
 	r.mapTo(s, v.from)
 	r.mapTo(t, v.to)
 	stutters := string(v.from) == string(v.to)
-	var anyLabel []bool // nil: every step of the abstract machine counts
-	allowed := stutters || v.step(anyLabel) != noLabel
+	// v.step returns the label of an abstract step from v.from to v.to. With a nil filter, it considers all labels.
+	allowed := stutters || v.step(nil) != noLabel
 	r.views.Put(v)
 	return allowed
 }

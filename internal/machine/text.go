@@ -25,7 +25,8 @@ func Addressable(value any) reflect.Value {
 	return v
 }
 
-// TextOf is Text for an addressable value.
+// TextOf returns a value as traces print it: [1, 2] for an array, and {From: 0, To: 1} for a struct, unless the type
+// has a String method. Fields with the tag show:"-" are left out. v must be addressable.
 func TextOf(v reflect.Value) string {
 	// v.Interface panics for an unexported field, but not for a new Value at the same address.
 	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem()

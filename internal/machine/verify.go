@@ -179,11 +179,11 @@ func (e *Evaluator) Lasso(b *Behaviour, property int) (l temporal.Lasso, _ *Faul
 	if b.Loop == NoLoop {
 		l.Loop = last
 	}
-	end := last + 1
+	states := b.States[:last+1]
 	if l.Loop < last { // leave out the last state: it only repeats the one at which the loop begins
-		end = last
+		states = states[:last]
 	}
-	for _, state := range b.States[:end] {
+	for _, state := range states {
 		v, fault := e.Values(property, state)
 		if fault != nil {
 			return l, fault

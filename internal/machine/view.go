@@ -55,7 +55,7 @@ func (v *view) step(only []bool) int {
 
 // stepsOf returns the steps of a fairness condition that lead from v.from to a different state.
 func (v *view) stepsOf(c *Condition) (labels []Label, successors [][]byte) {
-	v.expand()
+	v.expand() // fills v.steps with all steps from v.from
 	for i, l := range v.steps.Labels {
 		if slices.Contains(c.Labels, l) && string(v.steps.State(i)) != string(v.from) {
 			labels = append(labels, l)

@@ -54,10 +54,11 @@ func (m *Machine) NewWorker() *Worker {
 	w := &Worker{Machine: m, step: make([]uint64, words), probe: make([]uint64, words), record: make([]uint64, m.recordSize())}
 	// The record shows which function of the spec the worker is calling, in case it panics or hangs. It consists of a
 	// callRecord and the function's arguments: the states from and next.
-	w.from = w.record[recordWords:][:words:words]
-	w.next = w.record[recordWords+words:][:words:words]
+	states := w.record[recordWords:]
+	w.from, w.next = states[:words:words], states[words:2*words:2*words]
 	w.call = (*callRecord)(Pointer(w.record))
-	// The actions store their current label directly in the callRecord.
+	// An action gets w.expansion when it generates successors. It stores the label of the instance that it is trying in
+	// *Instance, and thus directly in the callRecord.
 	w.expansion = Expansion{From: Pointer(w.from), Instance: (*Label)(&w.call.index), stateBytes: m.StateBytes}
 	for i := range m.Actions {
 		if a := &m.Actions[i]; !a.Excluded {
@@ -99,8 +100,10 @@ func (w *Worker) Expand(state []byte, out *Batch) *Fault {
 	}
 }
 
-// expand is Expand for a batch with enough room; if the room runs out, it returns a fault. It runs the actions,
-// checks that they did not write to state, clears the padding of the successors, and looks for overflow.
+// expand appends the successors of a state to out. It does not grow out, and returns a fault if the room runs out.
+//
+// It runs the actions, checks that they did not write to state, clears the padding of the successors, and looks for
+// overflow. These parts are in one function because it runs for every state of a search.
 func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	defer w.recoverFault(&fault)
 	first := out.Len() // the index in out of the first successor
@@ -258,7 +261,8 @@ func (w *Worker) evaluate(kind CallKind, f func(unsafe.Pointer) bool, missing bo
 	return yes, w.writeFault(kind, 0, state)
 }
 
-// writeFault returns a fault if the last call changed the state.
+// writeFault returns a fault if the last call of the spec's code has written to its argument. That argument was w.from,
+// a copy of state. kind and property identify the called function.
 func (w *Worker) writeFault(kind CallKind, property int, state []byte) *Fault {
 	if equalWords(w.from, Words(state)) {
 		return nil

@@ -41,8 +41,8 @@ func New(p *machine.Property, v Verdict) Result {
 	if v == Violated {
 		r.Gap = p.Gap // why the fix leaves it violated, if the spec lists that as known
 	}
-	// Meaning usually describes what the search has found. In two cases there is no text for that, and it describes
-	// what was expected instead: for an unreachable witness, and for a violation without a text of its own.
+	// A report needs to know if r.Meaning describes what should have been true, rather than what the search has found.
+	// That is so for an unreachable witness, and for a violation for which the spec has no text (p.Violated).
 	describesExpectation := v == Unreachable || v == Violated && p.Violated == ""
 	r.Expected = describesExpectation && r.Meaning != ""
 	return r

@@ -133,7 +133,9 @@ func (b *builder) addState(state []byte) error {
 	return nil
 }
 
-// addSteps checks the steps from a state and adds them to their arcs.
+// addSteps adds the steps from a visited state to the drawing of the state graph. A node of the drawing may stand for
+// several states, and an arc for all steps between two nodes. addSteps also marks deadlocks and the step invariants
+// that are violated.
 func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 	from := b.nodeOf[v.At]
 	node := &b.Nodes[from]
@@ -155,7 +157,7 @@ func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 		if fault != nil {
 			return fault
 		}
-		// All steps between two nodes share one arc, which shows the invariants that any of them violates.
+		// Find or create the arc. It shows the invariants that any of its steps violates.
 		a := cmp.Or(b.arcs[ends{from, to}], &Arc{From: from, To: to})
 		a.Labels, a.Shows = union(a.Labels, l), union(a.Shows, violated...)
 		b.arcs[ends{from, to}] = a

@@ -149,7 +149,8 @@ func (c *Canonizer) findRuns(words []uint64) {
 			for to < n && keys[to] == keys[from] {
 				to++
 			}
-			// Members of one group can be exchanged without changing the state, so a single group needs no ordering.
+			// group puts two members together if exchanging them leaves the state unchanged. If they all form one
+			// group, their order does not matter.
 			groupCount := c.group(set, from, to, words)
 			if groupCount > 1 {
 				c.runs = append(c.runs, run{set: set, from: from, to: to})

@@ -117,7 +117,8 @@ func (c *Canonizer) CheckRotations(state []byte, properties []int) *machine.Faul
 	return nil
 }
 
-// checkRotationsOf is [Canonizer.CheckRotations] for one symmetric set and one property.
+// checkRotationsOf returns a fault if the predicates of a property change their values when the members of a symmetric
+// set are rotated in the state. A rotation renames each member to the next one, and the last to the first.
 func (c *Canonizer) checkRotationsOf(set int, state []byte, property int) *machine.Fault {
 	values, fault := c.worker.Values(property, state)
 	if fault != nil { // the search has evaluated the property in this state too, and reports the fault
@@ -234,8 +235,8 @@ func (x *comparison) expand() (fault *machine.Fault) {
 	}
 	x.steps.Truncate(0)
 	x.states.Truncate(0)
-	// x.states has one buffer for each of: the state's representative, a renaming, and the renaming's representative.
-	// All begin as copies of the state.
+	// x.states holds three scratch states, which begin as copies of x.state. The one at ownRepresentative is canonized
+	// below. The other two are for a renaming and its representative.
 	for range stateBuffers {
 		x.states.Append(x.state)
 	}
@@ -297,26 +298,26 @@ func (x *comparison) compareProperties(other []byte) *machine.Fault {
 }
 
 // compareRepresentatives returns a fault unless x.state and other, a renaming of it, have the same representative. That
-// is the one state that a search stores for all renamings. The representative of x.state must already be in x.states,
-// at the position ownRepresentative.
+// is the one state that a search stores for all renamings. The caller has computed the representative of x.state.
 func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
 	if x.skipRepresentatives { // finding them is slow, so Verify compares them only for its first few states
 		return nil
 	}
-	representative := x.states.State(otherRepresentative) // scratch space, since Canonize works in place
-	copy(representative, other)
-	if fault := x.Canonize(representative); fault != nil {
+	// x.states has a buffer for each of the two representatives. Canonize replaces a state by its representative.
+	want, got := x.states.State(ownRepresentative), x.states.State(otherRepresentative)
+	copy(got, other)
+	if fault := x.Canonize(got); fault != nil {
 		return fault
 	}
-	if string(representative) == string(x.states.State(ownRepresentative)) {
+	if string(got) == string(want) {
 		return nil
 	}
 	return &machine.Fault{
 		Kind: machine.Asymmetric, Where: machine.WhereRename,
 		What: "a state and its renaming have different representatives: " +
 			"the renaming function does not compose, or renames an integer that has no identifier type of its own",
-		// Canonize sorts the members of a symmetric set by some fields, the sort keys. Wrong keys can be the cause.
-		// Name their fields, so that the search can start again without them.
+		// Canonize sorts the members of a symmetric set by some fields. A field whose values change in a renaming gives
+		// a wrong order. List such fields, so that the search can start again without sorting by them.
 		Keys: x.sortKeys.misleading(machine.Words(x.state), machine.Words(other)),
 	}
 }
@@ -354,7 +355,7 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 	// be no such action: the sums also differ if a successor only occurs more often, which is harmless.
 	for action := range x.m.Actions {
 		const ignoredVariable = "" // compare whole states
-		if !x.sameSuccessors(action, ignoredVariable) {
+		if !x.sameSuccessorsExcept(action, ignoredVariable) {
 			a := &x.m.Actions[action]
 			return &machine.Fault{
 				Kind: machine.Asymmetric, Where: "action " + a.Name, Call: &machine.Call{Label: a.First}, What: x.diagnose(action),
@@ -364,9 +365,9 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 	return nil
 }
 
-// sameSuccessors reports whether taking an action and then renaming the members gives the same states as renaming first
-// and then taking the action. If ignored is not "", it names a state variable that the comparison leaves out.
-func (x *comparison) sameSuccessors(action int, ignored string) bool {
+// sameSuccessorsExcept reports whether taking an action and then renaming the members gives the same states as renaming
+// first and then taking the action. If ignored is not "", it names a state variable that the comparison leaves out.
+func (x *comparison) sameSuccessorsExcept(action int, ignored string) bool {
 	successors := func(b *machine.Batch) map[string]bool {
 		set := map[string]bool{}
 		for i, l := range b.Labels {
@@ -400,8 +401,8 @@ func (x *comparison) diagnose(action int) string {
 	var suspects []string
 	renamed := map[string]bool{} // variables that the renaming changes in some successor
 	for j := range x.m.Fields {
-		variable := x.variableOf(j)
-		if !slices.Contains(suspects, variable) && x.sameSuccessors(action, variable) {
+		variable := x.variableOf(j) // several fields, such as the elements of an array, may belong to one variable
+		if !slices.Contains(suspects, variable) && x.sameSuccessorsExcept(action, variable) {
 			suspects = append(suspects, variable)
 		}
 		for i := range x.steps.Labels {

@@ -159,8 +159,9 @@ func (k *sortKeys) contributingFields() []string {
 	return slices.Compact(names)
 }
 
-// misleading returns the fields that give wrong sort keys. A state and its renaming should have the same keys, only for
-// other members; these fields give different keys. If it finds none, it returns all fields that contribute to keys.
+// misleading returns the fields to blame for wrong sort keys, given a state and a renaming of it. The canonizer sorts
+// the members of a symmetric set by these keys, so a renaming may move a key to another member but must not change it.
+// If no single field changes a key, misleading returns all fields that contribute to keys.
 func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 	all := k.contributingFields()
 	for _, field := range all {

@@ -77,7 +77,7 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 	// Fill two tables, which have an entry for each combination of truth values of the predicates.
 	for v := range m.allValues() {
 		// The premise of "p leads to q" is p. If it never holds, f is vacuous.
-		m.premise = append(m.premise, c.premise(m.violation, v))
+		m.premise = append(m.premise, c.premisesHold(m.violation, v))
 		// A violation that begins with these values leaves one of these sets of duties for the rest of the behaviour.
 		alternatives := c.satisfy(m.violation, v)
 		m.begin = append(m.begin, c.states(alternatives))
@@ -227,22 +227,21 @@ func (c *compiler) holds(f *Formula, at Values) bool {
 	return !value // notNow, its negation
 }
 
-// premise reports whether the premises of f hold in a state with the given values. A premise is a condition on the
+// premisesHold reports whether the premises of f hold in a state with the given values. A premise is a condition on the
 // first state that is joined by "and" to a temporal formula. For example, the violation of "p leads to q" is
 // p /\ []~q, and its premise is p. A property whose premise never holds is vacuous.
-func (c *compiler) premise(f *Formula, at Values) bool {
+func (c *compiler) premisesHold(f *Formula, at Values) bool {
 	switch f.op {
 	case and:
 		left, right := f.parts[0], f.parts[1]
-		switch {
-		case !left.temporal() && right.temporal() && !c.holds(left, at):
-			return false // left is a premise, and it is false
-		case !right.temporal() && left.temporal() && !c.holds(right, at):
+		leftIsPremise := !left.temporal() && right.temporal()
+		rightIsPremise := !right.temporal() && left.temporal()
+		if leftIsPremise && !c.holds(left, at) || rightIsPremise && !c.holds(right, at) {
 			return false
 		}
-		return c.premise(left, at) && c.premise(right, at)
+		return c.premisesHold(left, at) && c.premisesHold(right, at)
 	case or:
-		return c.premise(f.parts[0], at) || c.premise(f.parts[1], at)
+		return c.premisesHold(f.parts[0], at) || c.premisesHold(f.parts[1], at)
 	}
 	return true // f has no premise
 }
@@ -312,7 +311,7 @@ func (c *compiler) transition(state duties, v Values) (successors []duties, unke
 		i := bits.TrailingZeros32(uint32(rest))
 		duty := c.duties[i]
 		ways := c.satisfy(duty, v)          // each way to satisfy the duty now leaves a set of duties for later
-		successors = both(successors, ways) // the union of each successor with each way
+		successors = both(successors, ways) // each successor so far, with the duties of each way added
 		if c.promise[i] == noPromise {
 			continue
 		}

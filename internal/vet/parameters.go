@@ -53,15 +53,15 @@ func (v *vetting) unusedParameters() {
 	slices.Sort(v.result.Incomplete) // the order of the map is random
 }
 
-// searchForEffect searches each configuration, up to trialStates states, until the parameter makes a difference. If
-// it has searched one completely, it returns the action of the parameter there, and otherwise nil.
+// searchForEffect looks for a step in which the parameter p matters: another value disables the step or leads to
+// another state. It searches up to trialStates states of each configuration, and sets v.matters[p] if it finds one.
 //
-// A parameter makes a difference if another value of it disables a step or leads to another state. The method
-// compareArguments records that in v.matters.
+// Finding none proves something only if a search was complete. In that case searchForEffect returns the action that has
+// p, for the caller's report. Otherwise it returns nil.
 func (v *vetting) searchForEffect(p parameter) (complete *machine.Action) {
 	for _, t := range v.trials {
 		i := t.m.Action(p.action)
-		if i < 0 || t.m.Actions[i].Excluded {
+		if i < 0 || t.m.Actions[i].Excluded { // this configuration lacks the action, or switches it off
 			continue
 		}
 		states := t.m.NewTree(t.m.Init...)
@@ -69,7 +69,7 @@ func (v *vetting) searchForEffect(p parameter) (complete *machine.Action) {
 			if v.matters[p] || states.Len() > trialStates || v.ctx.Err() != nil {
 				break
 			}
-			v.compareArguments(t.m, s.Steps)
+			v.compareArguments(t.m, s.Steps) // updates v.matters
 			// The search has expanded the last state that it found, so it is complete.
 			if s.At == states.Len()-1 {
 				complete = &t.m.Actions[i]

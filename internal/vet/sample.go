@@ -40,7 +40,7 @@ func (v *vetting) samples() {
 		x.canonizer = symmetry.NewCanonizer(x.w)
 		// Give up on the symmetry of a state if too many orders of its members must be tried.
 		x.canonizer.StopWhen(func(tried int) bool { return tried > maxOrders })
-		x.safety = x.m.Safety(nil) // nil selects those that are checked by default
+		x.safety = x.m.Safety(nil) // the safety properties that are checked by default
 		// A state is evaluated twice, to compare the results.
 		x.first, x.second = newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
 		x.checkParameterTexts()

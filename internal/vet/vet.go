@@ -181,18 +181,17 @@ func (v *vetting) incomplete(format string, a ...any) {
 func (v *vetting) build() {
 	for _, c := range catalog.Cases(v.entry) {
 		m, err := v.entry.Machine(c.Selection)
-		duplicates := func(t trial) bool {
-			if c.Default && !t.Default {
-				return false // only default scenarios are searched, so t cannot replace c
-			}
-			return settingsOf(t.m) == settingsOf(m)
+		// An earlier trial with the same settings makes c redundant. But vet searches only the default scenarios, so one
+		// of these is redundant only after another one.
+		makesRedundant := func(earlier trial) bool {
+			return (earlier.Default || !c.Default) && settingsOf(earlier.m) == settingsOf(m)
 		}
 		switch {
 		case err != nil:
 			v.fail(catalog.Location(v.entry), "%s", withoutSpecName(err))
 		case len(m.Init) == 0:
 			v.fail(catalog.Location(v.entry), "no initial state")
-		case !slices.ContainsFunc(v.trials, duplicates):
+		case !slices.ContainsFunc(v.trials, makesRedundant):
 			v.trials = append(v.trials, trial{c, m})
 		}
 	}
@@ -250,10 +249,11 @@ func (v *vetting) claims() {
 // searches searches the default scenarios. If all searches are complete, it reports what occurs in none of them,
 // such as an action that is never enabled.
 func (v *vetting) searches() {
+	// A trial is a configuration of the spec, with its machine.
 	trials := slices.DeleteFunc(slices.Clone(v.trials), func(t trial) bool { return !t.Default })
 	seen := occurrences{} // what should occur in some search, and whether it has
-	// After a fault of the spec, something may be missing only because of that fault.
-	hasWitness, complete := false, !v.faulty
+	complete := !v.faulty // a fault of the spec may be the only reason why something does not occur
+	hasWitness := false
 	for _, t := range trials {
 		if slices.ContainsFunc(t.m.Properties, func(p machine.Property) bool { return p.Kind == machine.Witness }) {
 			hasWitness = true
@@ -268,7 +268,7 @@ func (v *vetting) searches() {
 			}
 			seen.add(r)
 		}
-		if v.result.Hangs {
+		if v.result.Hangs { // a call of the spec has not returned, and may still be running
 			return
 		}
 	}

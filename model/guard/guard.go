@@ -87,11 +87,14 @@ func Act1[S, A any](name string, a model.Param[A], guard Conjuncts[func(*S, A) b
 	return withConjuncts(model.Act1(name, a, all, effect), guard, evaluate)
 }
 
-// Act2 is [model.Act2] with named conditions.
+// Act2 returns an action with two parameters, like [model.Act2]. Its guard is a list of named conditions, so that tools
+// can report which one is false.
 func Act2[S, A, B any](
 	name string, a model.Param[A], b model.Param[B], guard Conjuncts[func(*S, A, B) bool], effect func(*S, A, B),
 ) model.Action[S] {
-	conditions := perInstance[S](guard) // withConjuncts adds those that do not depend on the arguments
+	// Leading conditions that ignore the arguments are tested only once per state; withConjuncts adds them below. The
+	// others are tested for each pair of arguments.
+	conditions := perInstance[S](guard)
 	all := func(s *S, a A, b B) bool {
 		return !slices.ContainsFunc(conditions, func(holds func(*S, A, B) bool) bool { return !holds(s, a, b) })
 	}
@@ -99,7 +102,7 @@ func Act2[S, A, B any](
 		all = conditions[0] // saves a call
 	}
 	evaluate := func(condition func(*S, A, B) bool, s *S, at machine.ArgIndices) bool {
-		return condition(s, a.Values[at[0]], b.Values[at[1]])
+		return condition(s, a.Values[at[0]], b.Values[at[1]]) // at has the index of the value of each parameter
 	}
 	return withConjuncts(model.Act2(name, a, b, all, effect), guard, evaluate)
 }
@@ -137,10 +140,8 @@ func hold[S any](conditions []func(*S) bool, s *S) bool {
 	return true
 }
 
-// withConjuncts completes an action whose guard is a list of named conditions, in two ways:
-//   - It lets tools test the conditions one by one. For that, evaluate calls a condition with an instance's arguments.
-//   - It adds the leading conditions that read only the state. The given action leaves them out, so that a search tests
-//     them once per state and not for each choice of arguments.
+// withConjuncts attaches the conjuncts (named conditions) of its guard to an action, so that tools can test them one by
+// one. evaluate calls a conjunct with the arguments of an instance.
 func withConjuncts[S, F any](
 	action model.Action[S], guard Conjuncts[F], evaluate func(F, *S, machine.ArgIndices) bool,
 ) model.Action[S] {
@@ -153,7 +154,9 @@ func withConjuncts[S, F any](
 		// Tools ask for conjunct 0 even if the guard has no conditions.
 		return len(guard) == 0 || evaluate(guard[conjunct].f, (*S)(s), at)
 	}
-	if stateOnly := perState[S](guard); stateOnly != nil { // the leading conditions that read no arguments
+	// The given action does not test the leading conjuncts that read no arguments. Add them here, so that a search tests
+	// them once per state, and not for each choice of arguments.
+	if stateOnly := perState[S](guard); stateOnly != nil {
 		// Expand generates the successors of x.From for all instances of the action, whose labels begin at first.
 		expand := a.Expand
 		a.Expand = func(x *machine.Expansion, first machine.Label) {

@@ -286,7 +286,8 @@ func (s *State) countDropped() (n int) {
 	return n
 }
 
-// drawWorker draws a task of the log worker, and whether it flushes.
+// drawWorker draws the step from s to t of the follower's log worker. That thread runs queued tasks: a WriteLog writes
+// an entry, and a PurgeLog deletes old segments. The worker flushes only after a WriteLog.
 func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 	switch {
 	case d.Action == "WorkerSticks":

@@ -18,9 +18,6 @@ type Ghost struct {
 // report needs none of these. Faults and purges are not fair, and can happen a limited number of times: the conjuncts
 // named "bound" compare a counter in s.Ghost with its limit.
 func (r *rules) environment() []model.Action[State] {
-	canPurge := guard.For1[Index](alive,
-		guard.If("bound", func(s *State) bool { return s.Ghost.LeaderPurges < r.maxLeaderPurges }),
-		guard.If("new entries committed", func(s *State) bool { return s.LeaderCommit > s.LeaderSnapshot }))
 	return []model.Action[State]{
 		// The leader would send entries, but the request has to name the entry before them, which it has purged.
 		guard.Act("AppenderRestart", append(r.sendable(),
@@ -28,6 +25,7 @@ func (r *rules) environment() []model.Action[State] {
 			Doc("LogAppenderBase.assertProtos throws, and LeaderStateImpl.restart creates a new appender").
 			Fair(model.Weak).
 			When(r.maxLeaderPurges > 0),
+		// The follower receives a request that was in transit when its stream broke (StreamReset).
 		guard.Act("RecvOldLog", guard.All(
 			guard.If("request in transit", func(s *State) bool { return !s.OldRequests.Empty() })),
 			func(s *State) { r.receive(s, s.OldRequests.Pop()) }).
@@ -47,22 +45,8 @@ func (r *rules) environment() []model.Action[State] {
 			Doc("FollowerState.run: no request for some time, and outstandingOp is 0").
 			Fair(model.Weak).
 			When(r.leaderMayDie),
-		// The parameter is the first index of the leader's log after the purge.
-		guard.Act1("LeaderPurge", model.Between[Index]("start", 1, int(r.lastEntry)),
-			append(canPurge, guard.If("purgeable", (*State).purgeable)), r.leaderPurge).
-			Doc("StateMachineUpdater.takeSnapshot and SegmentedRaftLog.purgeImpl on the leader: " +
-				"drops closed segments; they may end at any entry but the last").
-			When(r.maxLeaderPurges > 0),
-		// survive is the number of requests in transit that still reach the follower. They move to OldRequests, which
-		// has room for maxOld.
-		guard.Act2("StreamReset", model.Values("kind", r.resetKinds...), model.Between[uint8]("survive", 0, int(r.maxOldRequests)), guard.All(
-			guard.If("leader alive", func(s *State, _ ResetKind, _ uint8) bool { return s.LeaderAlive }),
-			guard.If("bound", func(s *State, _ ResetKind, _ uint8) bool { return s.Ghost.Resets < r.maxResets }),
-			guard.If("that many in transit", func(s *State, _ ResetKind, n uint8) bool {
-				return int(n) <= s.Requests.Len() && s.OldRequests.Len()+int(n) <= maxOld
-			})), r.streamReset).
-			Doc("GrpcLogAppender.resetClient, from AppendLogResponseHandler.onError or onCompleted").
-			When(r.maxResets > 0),
+		r.leaderPurgeAction(),
+		r.streamResetAction(),
 		guard.Act("LoseReply", guard.All(alive,
 			guard.If("bound", func(s *State) bool { return s.Ghost.LostReplies < r.maxLostReplies }),
 			guard.If("reply in transit", func(s *State) bool { return !s.Replies.Empty() })), (*State).loseReply).
@@ -77,6 +61,38 @@ func (r *rules) environment() []model.Action[State] {
 			Doc("the leader's process ends; its last messages still arrive").
 			When(r.leaderMayDie),
 	}
+}
+
+// leaderPurgeAction returns the action in which the leader takes a snapshot and purges its log. The parameter start is
+// the first index that remains in the log.
+func (r *rules) leaderPurgeAction() model.Action[State] {
+	starts := model.Between[Index]("start", 1, int(r.lastEntry))
+	// For1 adapts conditions that do not depend on start to an action with that parameter.
+	canPurge := guard.For1[Index](alive,
+		guard.If("bound", func(s *State) bool { return s.Ghost.LeaderPurges < r.maxLeaderPurges }),
+		guard.If("new entries committed", func(s *State) bool { return s.LeaderCommit > s.LeaderSnapshot }))
+	dropsOnlyCommitted := guard.If("purgeable", (*State).purgeable)
+	return guard.Act1("LeaderPurge", starts, append(canPurge, dropsOnlyCommitted), r.leaderPurge).
+		Doc("StateMachineUpdater.takeSnapshot and SegmentedRaftLog.purgeImpl on the leader: " +
+			"drops closed segments; they may end at any entry but the last").
+		When(r.maxLeaderPurges > 0)
+}
+
+// streamResetAction returns the action in which the gRPC stream from the leader to the follower breaks. The parameter
+// survive is the number of requests in transit that still reach the follower. They move from s.Requests to
+// s.OldRequests, and get no reply.
+func (r *rules) streamResetAction() model.Action[State] {
+	kinds := model.Values("kind", r.resetKinds...)
+	survivors := model.Between[uint8]("survive", 0, int(r.maxOldRequests))
+	return guard.Act2("StreamReset", kinds, survivors, guard.All(
+		guard.If("leader alive", func(s *State, _ ResetKind, _ uint8) bool { return s.LeaderAlive }),
+		guard.If("bound", func(s *State, _ ResetKind, _ uint8) bool { return s.Ghost.Resets < r.maxResets }),
+		guard.If("that many in transit", func(s *State, _ ResetKind, survive uint8) bool {
+			room := maxOld - s.OldRequests.Len() // maxOld is the capacity of s.OldRequests
+			return int(survive) <= s.Requests.Len() && int(survive) <= room
+		})), r.streamReset).
+		Doc("GrpcLogAppender.resetClient, from AppendLogResponseHandler.onError or onCompleted").
+		When(r.maxResets > 0)
 }
 
 // restartAppender replaces the appender and its FollowerInfo. The new one knows nothing about the follower, and starts

@@ -84,12 +84,12 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 	endSeries := func(a *appenderHistory, end *logs.Event) {
 		if a.timingOut() {
 			found = append(found, a.diagnose(in, end))
-			a.first = nil
+			a.first = nil // without a first timeout, there is no series
 		}
 	}
 	for _, e := range in.Events {
 		group, member, follower := e.Get("group"), e.Get("member"), e.Get("follower")
-		// a stays nil for the messages that name no follower. Where they matter, the case loops over all appenders.
+		// a is the appender for the follower that e names. The cases for messages that name none do not use it.
 		a := appenders[messages.Follower(e)]
 		if a == nil && follower != "" {
 			a = &appenderHistory{group: group, follower: follower}
@@ -157,10 +157,11 @@ func (a *appenderHistory) addTimeout(e *logs.Event) {
 }
 
 // diagnose decides whether a series of timeouts was the bug: the leader stops sending entries to a follower because
-// timed-out requests fill its window. The series ended with the event end, or with the logs if end is nil. The cases
-// rule out other explanations; what remains is a hit.
+// timed-out requests fill its window, the limit on unanswered requests. end is the event that ends the series, or
+// nil if it lasts to the end of the logs. The cases rule out other explanations; what remains is a hit.
 func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosis {
-	until := in.End("") // the last line of all logs
+	const anyServer = ""
+	until := in.End(anyServer)
 	if end != nil {
 		until = end.Time
 	}
@@ -174,6 +175,8 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 	sentNothingSince := endsWith(messages.InstallNotification) && end.Int("next") <= nextIndexAtTimeout
 	// The bug begins with a purge of the follower's log. An earlier purge than this cannot explain the timeouts.
 	shortlyBefore := a.first.Time.Add(-messages.StuckAfter)
+	purgedShortlyBefore := a.purge != nil && !a.purge.Time.Before(shortlyBefore)
+	hadEntriesToSend := a.leaderProgress != nil // the leader's own log has grown since the last timeout
 	firstAt, lastAt, endAt := logs.Clock(a.first.Time), logs.Clock(a.last.Time), logs.Clock(until)
 
 	d := logs.Diagnosis{Server: a.follower, For: silence, Evidence: logs.Sorted(a.first, a.last, a.purge, a.leaderProgress, end)}
@@ -189,18 +192,19 @@ func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosi
 		d.Missing = fmt.Sprintf("the log of %s from %s to %s", a.follower, logs.Clock(shortlyBefore), endAt)
 		return d.Conclude(logs.CannotTell, "%s replied late at %s, and no log shows whether it went on.", a.follower, lastAt)
 	case endsWith(msgRoll, msgNewSegment, msgTimeout):
-		// The follower has begun a new log segment, or the timeout came so late that it belongs to a new request.
+		// Each shows that the leader went on sending: the follower has begun a new log segment, or a new request has
+		// timed out. (A timeout ends a series only after a long pause.)
 		return d.Conclude(logs.NotHit, "%s replied late from %s on, but got more entries by %s without help.",
 			a.follower, firstAt, endAt)
 	case !stuck && endsWith(msgHeartbeatTimeout, msgStreamError):
 		return d.Conclude(logs.NotHit, "%s could not be reached at %s, also not for heartbeats.", a.follower, endAt)
 	case !stuck && end != nil:
 		return d.Conclude(logs.NotHit, "%s replied late at %s, and went on %s later.", a.follower, lastAt, logs.Elapsed(silence))
-	case !stuck || a.leaderProgress == nil: // the silence is short, or the leader may have had nothing to send
+	case !stuck || !hadEntriesToSend: // the logs end too soon, or an idle leader explains the silence
 		d.Missing = "the logs of the next minute in which clients write"
 		return d.Conclude(logs.CannotTell, "%s replied late at %s, and the leader %s wrote nothing until %s.",
 			a.follower, lastAt, a.leader, endAt)
-	case a.purge == nil || a.purge.Time.Before(shortlyBefore):
+	case !purgedShortlyBefore:
 		d.Missing = "a stack trace of " + a.follower + " (jstack): is its SegmentedRaftLogWorker in force0? Then its disk hangs"
 		return d.Conclude(logs.CannotTell, "%s gets nothing since %s, but its log did not purge segments, which this bug needs.",
 			a.follower, lastAt)

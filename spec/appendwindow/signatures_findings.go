@@ -115,13 +115,16 @@ func (r *reloadHistory) provesUnflushed() bool {
 	return r.segmentClosed != nil && r.segmentClosed.Int("index") > r.flushIndexSet.Int("flushed")
 }
 
-// seemsFlushed reports whether the follower had flushed its log at the reload, as far as the logs show.
+// seemsFlushed reports whether the follower had written all its Raft log entries to disk when it reloaded its state
+// from a snapshot, as far as the server logs show.
 func (r *reloadHistory) seemsFlushed() bool {
-	if r.segmentClosed != nil {
-		return !r.provesUnflushed()
+	lastEntryKnown := r.segmentClosed != nil // the message about the closed segment names it
+	if lastEntryKnown {
+		return !r.provesUnflushed() // it compares that entry with the flushIndex
 	}
-	// The last index of the log is unknown. Assume that it was flushed if the follower shows no sign of a hang.
-	return r.appended != nil || r.timeouts.Count == 0
+	// An unflushed entry can make later appends hang. Without a sign of that, assume that there was none.
+	seemsToHang := r.appended == nil && r.timeouts.Count > 0
+	return !seemsToHang
 }
 
 // diagnose decides whether a follower's reload from a snapshot has dropped a queued write, for which later appends wait

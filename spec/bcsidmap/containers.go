@@ -20,9 +20,10 @@ func (s *State) writable(c Container) bool {
 	return !s.MissingContainers.Has(c) && (s.ContainerState[c] == Open || s.ContainerState[c] == Absent)
 }
 
-// readdContainer adds an existing container to container2BCSIDMap again, so that it no longer counts as missing. bcsid
-// is the value that the thread read when it found that the map lacks c. It may be stale by now: the released code
-// overwrites a newer value with it, while putIfAbsent keeps that value.
+// readdContainer adds an existing container to container2BCSIDMap again, so that it no longer counts as missing.
+//
+// bcsid is the container's BCSID, which the thread has read in an earlier step. Another thread may have put a newer one
+// into the map since. The released code overwrites it (readdOverwrites), and the fix keeps it.
 func (r *rules) readdContainer(s *State, c Container, bcsid Index) {
 	if r.readdOverwrites {
 		s.BCSIDMap.Put(c, bcsid)

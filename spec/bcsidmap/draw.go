@@ -239,9 +239,9 @@ func describeHandler(d *story.Drawing, s, t *State, entry string, c Container) {
 // without Raft.
 func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
 	c := r.containerOf[w]
-	// With the fix, the thread first adds a missing container to container2BCSIDMap. That takes two steps: one finds
-	// that it is missing, and StreamPut adds it.
-	foundMissing := t.StreamPC[w] == Put
+	// The stream's thread takes several steps for one PutBlock. With the fix, it may first find that container2BCSIDMap
+	// lacks the container, and add it (StreamPut). Then it persists the block, and updates the map (StreamUpdate).
+	foundMissing := t.StreamPC[w] == Put // its next step is StreamPut
 	switch {
 	case d.Action == "StreamUpdate":
 		drawUpdate(d, t, c)
@@ -251,7 +251,7 @@ func (r *rules) drawStream(d *story.Drawing, s, t *State, w Writer) {
 		d.Describe("refuses a PutBlock, because %v is %s", c, s.whyUnwritable(c))
 	case t.BCSID[c] < s.BCSID[c]: // a bug in Ozone: the container gets the older BCSID of this block
 		d.Describe("persists its last PutBlock; the BCSID of %v falls to %d", c, t.BCSID[c])
-	case t.StreamPutBlock[w] == Final:
+	case t.StreamPutBlock[w] == Final: // the thread handles the PutBlock that ends the block
 		d.Describe("persists its last PutBlock without Raft")
 	default: // a PutBlock in the middle of the block
 		d.Describe("persists a PutBlock without Raft")
@@ -277,10 +277,11 @@ func drawReadd(d *story.Drawing, s, t *State, c Container) {
 	}
 }
 
-// drawUpdate draws updateBCSID, which fails if the map lacks the container.
-func drawUpdate(d *story.Drawing, t *State, c Container) {
-	if t.BCSIDMap.Has(c) {
-		d.Describe("updateBCSID sets %v in container2BCSIDMap to %d", c, t.BCSIDMap.Get(c))
+// drawUpdate describes a call of updateBCSID, given the state after it. The call stores the block commit sequence ID
+// (BCSID) of container c in the datanode's container2BCSIDMap, and throws if that map lacks c.
+func drawUpdate(d *story.Drawing, after *State, c Container) {
+	if after.BCSIDMap.Has(c) {
+		d.Describe("updateBCSID sets %v in container2BCSIDMap to %d", c, after.BCSIDMap.Get(c))
 	} else {
 		d.Describe("updateBCSID throws: container2BCSIDMap lacks %v", c)
 	}

@@ -11,6 +11,8 @@ func (r *rules) environment() []model.Action[State] {
 	down := guard.If("down", func(s *State, _ Container) bool { return !s.Up })
 	exists := guard.If("container exists", func(s *State, c Container) bool { return s.exists(c) })
 	caughtUp := guard.If("caught up", func(s *State) bool { return s.caughtUp() })
+	// The datanode leaves the pipeline when SCM closes it. With leaveOnRequest, SCM does so only if the datanode has
+	// asked for it (CloseAsked).
 	leave := guard.Act("GroupRemove", serving0(caughtUp,
 		guard.If("close asked", func(s *State) bool { return !r.leaveOnRequest || s.CloseAsked })), r.leave).
 		Doc("ClosePipelineCommandHandler, ContainerStateMachine.notifyGroupRemove: quasi-closes the containers in container2BCSIDMap").
@@ -96,7 +98,8 @@ func (r *rules) stop(s *State) {
 	r.goDown(s)
 }
 
-// snapshotHasAll reports whether the snapshot has all containers on disk.
+// snapshotHasAll reports whether every container on the datanode's disk is in SnapshotMap, the copy of
+// container2BCSIDMap in its last Raft snapshot.
 func (r *rules) snapshotHasAll(s *State) bool {
 	for _, c := range r.containers.Values {
 		if s.exists(c) && !s.SnapshotMap.Has(c) {
@@ -139,13 +142,14 @@ func (s *State) applyWithoutContainer(e LogEntry, c Container, raftStream bool) 
 		s.BCSIDMap.PutIfAbsent(c, noBCSID)
 		s.ApplyPC = Body // the entry is not finished: applyBody runs again, and writes the block
 	case e.Op == StreamEntry && raftStream:
-		// The entry repeats the stream's StreamInit request, for which the state machine passes the map along.
+		// The entry repeats the stream's StreamInit request. The state machine passes container2BCSIDMap to
+		// HddsDispatcher with it, so the new container enters the map.
 		s.create(c)
 		s.BCSIDMap.PutIfAbsent(c, noBCSID)
 		s.advance() // the entry writes no block, so it has succeeded
 	case e.Op == StreamEntry, e.Op == PutSmallFile:
-		// These entries create the container, but then fail an assertion of HddsDispatcher, before it updates the map.
-		// It asserts that the request is a PutBlock, or begins a write and comes with the map.
+		// HddsDispatcher creates the container, and then asserts that the request is one of the two kinds above. The
+		// assertion fails, so the map is not updated.
 		s.create(c)
 		s.throw(c) // an exception: the state machine becomes unhealthy
 	default:

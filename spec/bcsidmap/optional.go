@@ -41,7 +41,7 @@ func (r *rules) propertiesOfSettings() []model.Property[State] {
 				story.Violated("a client tries the same container forever, and never succeeds"),
 				story.Lasts(r.whyNotInMap)))
 	}
-	if r.mayLeave {
+	if r.mayLeave { // the datanode may leave the pipeline; its Raft group is then Removed
 		all = append(all,
 			model.LeadsTo("PipelineClosesOnRequest",
 				func(s *State) bool { return s.CloseAsked },

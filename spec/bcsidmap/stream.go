@@ -50,8 +50,9 @@ func (r *rules) stream() []model.Action[State] {
 	}
 }
 
-// streamBegin begins to handle a PutBlock that arrives on the stream of w, without Raft, and writes the given record of
-// the block. The handler runs in the same step, unless the fix must first add the container to container2BCSIDMap.
+// streamBegin begins to handle a PutBlock that arrives on the stream of w, without Raft. record is what the PutBlock
+// will write to the block table. The handler normally runs in the same step. With the fix r.readdStream, a container
+// that is missing from container2BCSIDMap is first added to that map again, which takes a step of its own.
 func (r *rules) streamBegin(s *State, w Writer, record Record) {
 	c := r.containerOf[w]
 	s.StreamPutBlock[w] = record

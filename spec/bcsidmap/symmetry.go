@@ -19,8 +19,8 @@ func (r *rules) symmetry() []model.Symmetry[State] {
 		model.Move(renaming, s.StreamEntrySent[:])
 		model.Move(renaming, s.Attempt[:])
 		for i, e := range s.Log.Indexed() {
-			// e.Of is the writer of the entry. In a CloseContainer it is the container, which has the number of its
-			// writer if each has its own. A configuration entry belongs to no writer.
+			// e.Of is the writer of the entry, with two exceptions. A configuration entry has no writer. A
+			// CloseContainer names a container, which is renamed like a writer only if each writer has its own.
 			closesShared := e.Op == CloseContainer && !ownContainers
 			if e.Op != Conf && !closesShared {
 				e.Of = uint8(renaming.To(Writer(e.Of)))

@@ -81,9 +81,10 @@ const (
 
 func (q requestStatus) String() string { return [...]string{"known", "forgotten"}[q] }
 
-// status returns whether the leader still has the rejected request in pendingRequests.
+// status returns known if the rejected request is still in pendingRequests, the leader's table of the requests that
+// await a reply. It returns forgotten if the leader has cleared that table since it sent the request.
 func (r Rejection) status() requestStatus {
-	if r.First == 0 { // the leader has cleared pendingRequests since it sent the request
+	if r.First == 0 { // the model erases First when the table is cleared
 		return forgotten
 	}
 	return known

@@ -23,8 +23,8 @@ type appendMsg struct{ from Index }
 // installMsg is the ID of the message that starts an installation.
 const installMsg = "install"
 
-// draw describes the step from s to t. Steps belong to the lane of the leader, unless a case chooses another
-// one.
+// draw describes the step from s to t for a sequence diagram, in which each component has a lane. Steps belong to the
+// lane of the leader, unless a case chooses another one. The follower F has serverLane, logLane and omLane.
 func (r *rules) draw(d *story.Drawing, s, t *State) {
 	d.On(t.Leader.String())
 	switch d.Action {
@@ -51,7 +51,7 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 		}
 	case "RestartFollower":
 		d.On(serverLane)
-		if t.StaleSegment { // the log ends below the DB, so the next entry will leave a gap
+		if t.StaleSegment { // F's open log file ends below the DB's index, so the next entry will not fit
 			d.Describe("restarts with its DB at index %d; its open segment ends at %d", t.DBIndex, t.LogEnd)
 		} else {
 			d.Describe("restarts with its DB at index %d", t.DBIndex)
@@ -74,8 +74,8 @@ func (r *rules) draw(d *story.Drawing, s, t *State) {
 		d.On(serverLane).Describe("reports snapshot index %d; %v sets nextIndex to %d", s.InstallReply, t.Leader, t.NextIndex).
 			Call(t.Leader.String(), fmt.Sprintf("snapshot index %d", s.InstallReply))
 
-	case "LandQueued":
-		// The first queued append follows the written ones.
+	case "LandQueued": // F tries to write the next accepted request to its log
+		// AcceptedAppends has the written requests first, and then those that still wait.
 		a := s.AcceptedAppends.At(s.countAccepted(Written))
 		d.On(logLane).Receive(appendMsg{a.From}).Describe("%s", describeAppend(a, t))
 	case "Flush":
@@ -142,11 +142,11 @@ func drawHeartbeat(d *story.Drawing, s, t *State) {
 	// A heartbeat names the entry before nextIndex. A rejection asks for the entry that F needs next.
 	previous, next := s.NextIndex-1, t.next()
 	// InProgressIndex is 0 unless F is installing a snapshot.
-	wasInstalling, isInstalling := s.InProgressIndex != 0, t.InProgressIndex != 0
+	wasInstalling, isInstalling := s.InProgressIndex != 0, t.InProgressIndex != 0 // 0 means no installation
 	switch {
 	case isInstalling:
 		d.Describe("heartbeat; F rejects: installation in progress, nextIndex %d", next)
-	case wasInstalling: // with the fix, this heartbeat has ended the installation
+	case wasInstalling: // the fix ratis-append-path has let this heartbeat end the installation
 		d.Describe("heartbeat; %s", describeDuringInstall(s, t))
 	case t.FollowerCommit > s.FollowerCommit:
 		d.Describe("heartbeat; F raises its commitIndex to %d", t.FollowerCommit).
@@ -162,7 +162,7 @@ func drawHeartbeat(d *story.Drawing, s, t *State) {
 }
 
 // describeMissing describes why the log of the follower F does not have entry i: the entry is older than F's snapshot,
-// or F has not received it. The entry at the snapshot index itself does not count as purged: see containsEntry.
+// or F has not received it. F still knows the entry at the snapshot index itself, so that one is not purged.
 func (s *State) describeMissing(i Index) string {
 	if i < s.SnapshotIndex {
 		return fmt.Sprintf("F has purged entry %d", i)
@@ -209,7 +209,7 @@ func drawNotify(d *story.Drawing, s, t *State) {
 			d.Describe("F's nextIndex %d < first index %d: sends an install notification", s.NextIndex, first)
 		case s.Bootstrapping:
 			d.Describe("has a new GrpcLogAppender: sends an install notification")
-		default: // an AppendEntries request would have to name the entry before the first one
+		default: // F needs the first entry, but AppendEntries must also name the previous one, which is purged
 			d.Describe("has purged previous entry %d: sends an install notification", first-1)
 		}
 	case !wasInstalling: // F needs no snapshot, so its Ratis server answers at once
@@ -223,8 +223,10 @@ func drawNotify(d *story.Drawing, s, t *State) {
 
 // describeAppend describes the attempt to write the accepted append a to the log. t is the state afterwards.
 func describeAppend(a Append, t *State) string {
+	// A written append stays in the list of accepted ones until its flush. A failed one is dropped at once.
+	written := t.findAccepted(a.From) >= 0
 	switch {
-	case t.findAccepted(a.From) >= 0: // success: an append stays accepted until its flush, but a failed one is dropped
+	case written:
 		return fmt.Sprintf("appends %s; F's nextIndex is now %d", span(a.From, a.To), t.next())
 	case t.ChainFailed:
 		return fmt.Sprintf("cannot append %s; the append chain fails", span(a.From, a.To))
@@ -294,8 +296,9 @@ func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 
 func (p Peer) String() string { return [...]string{"L1", "L2"}[p] }
 
+// String returns the nextIndex that the follower's INCONSISTENCY reply asks for, and the first entry of the request.
 func (r Rejection) String() string {
-	if r.First == 0 { // the leader no longer knows the request
+	if r.First == 0 { // the request is no longer among the leader's pending ones
 		return fmt.Sprintf("nextIndex %d", r.Next)
 	}
 	return fmt.Sprintf("nextIndex %d for request %d", r.Next, r.First)

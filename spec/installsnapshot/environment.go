@@ -21,7 +21,8 @@ func (r *rules) mayPurge(s *State, p Peer, first Index) bool {
 	switch {
 	case p == s.Leader:
 		knownInF := max(s.MatchIndex, initiallyInF)
-		return r.leaderLogMayStart(s, first) && (r.purgeUpToSnapshot || first <= knownInF+1)
+		withinLimit := r.purgeUpToSnapshot || first <= knownInF+1
+		return withinLimit && r.leaderLogMayStart(s, first) // the setting leader-purged may restrict first further
 	case s.PeerDown: // p, the peer that is not the leader, is down
 		return false
 	}

@@ -105,7 +105,9 @@ func (r *rules) recoveryProperties() []model.Property[State] {
 }
 
 // stuckWitnesses returns witnesses of the situations in which the follower F is stuck, and of the events that free it.
-// F is stuck if it has a finished snapshot installation whose result no notification will read.
+//
+// F rejects appends while it installs a snapshot, and ends the installation only at the leader's next install snapshot
+// notification. It is stuck if the download has finished, but that notification never comes or makes F throw.
 func (r *rules) stuckWitnesses() []model.Property[State] {
 	// Ghost.Escape is the last event that should have freed F, and canAppend shows that it has. Below, s.next() is F's
 	// nextIndex, and the checkpoint is the snapshot that F has installed.
@@ -147,9 +149,9 @@ const (
 	NewLeader
 )
 
-// recordEscape records whether an event (a restart, a purge or a new leader) should free a follower that is stuck after
-// a snapshot installation. The properties check that it then does. An event that should not clears the record, because
-// it may undo the effect of an earlier one.
+// recordEscape records an event (a restart, a purge or a new leader) for the properties. shouldFree is true if the
+// follower is stuck after a snapshot installation and the event should free it; the properties then check that it does.
+// Any other event clears the record, because it may undo the effect of an earlier one.
 func (s *State) recordEscape(event Escape, shouldFree bool) {
 	s.Ghost.Escape = NoEscape
 	if shouldFree {

@@ -87,8 +87,9 @@ func installations(in *logs.Logs) (all []*installation) {
 		}
 		key := messages.Follower(e)
 		install := open[key]
-		// A second start: the logs lack the end of the open installation, so this event ends it and begins the next one.
-		if install != nil && e.Is(msgInstallStart) && install.begin != nil {
+		// If the open installation has started already, the logs lack its end. A new start ends it and begins the next.
+		startedAlready := install != nil && install.begin != nil
+		if startedAlready && e.Is(msgInstallStart) {
 			install.end = e
 			install = nil
 		}
@@ -127,10 +128,10 @@ func findUnreadResults(in *logs.Logs) (found []logs.Diagnosis) {
 	return []logs.Diagnosis{logs.Diagnosis{}.Conclude(logs.NotHit, "no snapshot was installed in the logs of %s.", servers)}
 }
 
-// addFailureIfOwn records a failure message as the result of the installation, if the message is in the log of its
-// follower and there is no result yet.
+// addFailureIfOwn records a log message about a failed installation as the result of i. It does nothing if i has a
+// result already, or if the message is not from the log of i's follower.
 func (i *installation) addFailureIfOwn(failure *logs.Event) {
-	// The follower itself logs the rejected AppendEntries and the start, so either identifies its log.
+	// Only the follower logs rejected AppendEntries and the start of the installation, so either identifies its log.
 	byFollower := cmp.Or(i.rejections.Last, i.begin)
 	if byFollower != nil && byFollower.Log == failure.Log && i.result == nil {
 		i.result = failure

@@ -32,32 +32,39 @@ var (
 	msgIndexDecrease = logs.Message("newTermIndex = (t:{term}, i:{index}) < oldTermIndex = (t:{oldTerm}, i:{old})")
 )
 
+// omProgress is how far an Ozone Manager (OM) has come in its last installation of a checkpoint, according to its log.
+type omProgress struct {
+	name     string
+	began    *logs.Event // it has begun to install a checkpoint
+	replaced *logs.Event // it has replaced its DB
+	reload   *logs.Event // Ratis has reloaded since
+	dead     bool        // its termination is diagnosed
+}
+
+// installingAt reports whether the OM is installing a checkpoint at the time of e. The installation counts as running
+// until shortly after the reload, because OM writes a transaction to its DB a moment after Ratis has applied it.
+func (o *omProgress) installingAt(e *logs.Event) bool {
+	started := o.began != nil || o.replaced != nil
+	over := o.reload != nil && e.Time.Sub(o.reload.Time) >= messages.StuckAfter
+	return started && !over
+}
+
 // findDoubleApply looks for an Ozone Manager (OM) that terminates because Ratis applies a transaction while or after a
 // checkpoint replaces its DB. It follows each OM through its installations, and returns a diagnosis for each reload and
 // termination.
 func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
-	type om struct {
-		name     string
-		began    *logs.Event // it has begun to install a checkpoint
-		replaced *logs.Event // it has replaced its DB
-		reload   *logs.Event // Ratis has reloaded since
-		dead     bool        // its termination is diagnosed
-	}
-	oms := map[string]*om{} // by log
+	oms := map[string]*omProgress{} // by log
 	for _, e := range in.Events {
 		o := oms[e.Log]
 		if o == nil {
-			o = &om{name: "an OM"}
+			o = &omProgress{name: "an OM"}
 			oms[e.Log] = o
 		}
 		d := logs.Diagnosis{Server: o.name, Evidence: logs.Sorted(o.began, o.replaced, e)}
-		// The installation counts as running until shortly after the reload, because OM writes a transaction to
-		// its DB a moment after Ratis has applied it.
-		over := o.reload != nil && e.Time.Sub(o.reload.Time) >= messages.StuckAfter
-		installing := (o.began != nil || o.replaced != nil) && !over
+		installing := o.installingAt(e)
 		switch {
 		case e.Is(msgInstallStart, messages.FollowerStart):
-			*o = om{name: e.Get("follower")} // a new installation or a restart: forget the earlier one
+			*o = omProgress{name: e.Get("follower")} // a new installation or a restart: forget the earlier one
 		case e.Is(msgCheckpoint):
 			o.began, o.replaced, o.reload = e, nil, nil
 		case e.Is(msgDBReplaced):

@@ -36,8 +36,9 @@ func (d *DN) queuedICRs() (n int) {
 	return n
 }
 
-// deadEvent returns a DEAD_NODE event of n. Its payload, Info, identifies the server's current DatanodeInfo object for
-// n. Only the steps for the network topology read it. Without them it stays 0, which leaves fewer states.
+// deadEvent returns a DEAD_NODE event of n. The real event carries the server's current DatanodeInfo object for n, and
+// Info identifies that object. Only the model of the network topology needs it, so otherwise Info stays 0, which saves
+// states.
 func (r *rules) deadEvent(s *State, n Node, cause Cause) Event {
 	if !r.withTopology {
 		return Event{Node: n, Cause: cause}

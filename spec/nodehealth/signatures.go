@@ -109,6 +109,15 @@ func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
 // isAudit reports whether an event is from SCM's audit log.
 func isAudit(e *logs.Event) bool { return e.Is(msgSCMRegister, msgSCMHeartbeat) }
 
+// isFromTableLoad reports whether e is a registration that no datanode has requested. Recon logs one for each datanode
+// while it loads its table of known datanodes. loadEnds has the lines that end these loads.
+func isFromTableLoad(e *logs.Event, loadEnds []*logs.Event) bool {
+	// Such a registration is in the same file as the end of a load, and at most a few seconds before it.
+	return e.Is(msgReconRegister) && slices.ContainsFunc(loadEnds, func(end *logs.Event) bool {
+		return end.File == e.File && end.Line > e.Line && end.Time.Sub(e.Time) < sameRequest
+	})
+}
+
 // reconLogs returns the set of logs that Recon has written. It recognizes them by messages that SCM does not write.
 func reconLogs(in *logs.Logs) map[string]bool {
 	ofRecon := map[string]bool{}
@@ -148,14 +157,8 @@ func histories(in *logs.Logs) (all []*history) {
 	}
 	byKey := map[key]*history{}
 	for _, e := range in.Events {
-		// While Recon loads its table, it logs a registration for each datanode in it, although none has contacted it.
-		// Such a registration comes shortly before the end of a load.
-		reloaded := e.Is(msgReconRegister) && slices.ContainsFunc(tableLoads, func(end *logs.Event) bool {
-			return end.File == e.File && end.Line > e.Line && end.Time.Sub(e.Time) < sameRequest
-		})
-		// Skip these registrations, and events that name no datanode.
-		k := key{e.Get("datanode"), ofRecon[e.Log]}
-		if k.name == "" || reloaded {
+		k := key{name: e.Get("datanode"), recon: ofRecon[e.Log]}
+		if k.name == "" || isFromTableLoad(e, tableLoads) { // no datanode is named, or it has sent nothing
 			continue
 		}
 		// Before Ozone 2.1, Recon names a datanode by its host.
@@ -197,7 +200,7 @@ func (h *history) next(i int, patterns ...*logs.Pattern) int {
 	return none
 }
 
-// at returns the i-th event, or nil for none.
+// at returns the i-th event, or nil if i is none, the index of an event that the logs lack.
 func (h *history) at(i int) *logs.Event {
 	if i == none {
 		return nil
@@ -221,12 +224,12 @@ func (h *history) server() string {
 	return "SCM"
 }
 
-// maxSilence returns an upper bound on the time between two requests of a live datanode, around the i-th event. With
-// the default heartbeat interval, the bound is heartbeatDelay.
+// maxSilence returns an upper bound on the time between two requests of a live datanode, around the i-th event.
 //
-// A cluster may use a shorter interval, which the log does not state. But a datanode takes at least three intervals
-// from STALE to DEAD, so the last such time in the log is a bound too. The result is never below reportDelay, the time
-// that a report may spend in a queue.
+// heartbeatDelay is such a bound for the default heartbeat interval. A cluster may use a shorter interval, which the
+// log does not state. But the time that a silent datanode takes from STALE to DEAD is longer than that interval, so
+// the last such time in the log is a bound too. The result is the smaller of the two, but at least reportDelay, the
+// time that a report may wait in its queue.
 func (h *history) maxSilence(i int) time.Duration {
 	// DeadNodeHandler starts when the datanode is DEAD. i+1 includes the i-th event itself.
 	dead := h.previous(i+1, msgHandlerStart)
@@ -243,6 +246,8 @@ func (h *history) maxSilence(i int) time.Duration {
 func (h *history) logsOutlast(i, lastHealth int) bool {
 	registration := h.events[i]
 	deadline := registration.Time.Add(h.maxSilence(i)) // a live datanode sends a heartbeat by then
+	// SameLog reports whether the log of an event continues without a gap until a time. The audit log is of no use if
+	// it is configured to hide heartbeats.
 	auditGoesOn := h.in.SameLog(registration, deadline) && !h.heartbeatsHidden()
 	serverLogGoesOn := lastHealth != none && h.in.SameLog(h.events[lastHealth], deadline)
 	return auditGoesOn || serverLogGoesOn
@@ -314,7 +319,8 @@ func (h *history) diagnoseRemovalAfterReturn(registered, start, i int) logs.Diag
 	// A registration that Recon has asked for is a sign of life too, since only a running datanode answers.
 	seenAlive := signOfLife != none || h.askedByRecon(registered)
 	// The container report of a registration during the run may still have been in its queue at the removal.
-	reportMayBeQueued := registered > start && h.between(registered, i) < reportDelay
+	registeredDuringRun := start == none || registered > start // assume it if the logs lack the start
+	reportMayBeQueued := registeredDuringRun && h.between(registered, i) < reportDelay
 	const checkReplicas = "whether its containers lack their replicas on it (ozone admin container info)"
 	switch {
 	case registeredAgainSoon:
@@ -360,14 +366,16 @@ func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
 	return h.stayedUntilRun(registered, start, staleLogged)
 }
 
-// stayedUntilRun reports whether a datanode that had registered was still there when a run of DeadNodeHandler started.
-// The run then handled an old DEAD_NODE event, as it did before HDDS-14834. registered and start are indices of events.
+// stayedUntilRun reports whether a datanode that had registered again was still there when a run of DeadNodeHandler
+// started. If so, the run handled the DEAD_NODE event of the old absence, which was possible before HDDS-14834.
+// registered and start are indices of events.
 //
-// The caller has found no message that the datanode became STALE again. That counts as evidence only if staleLogged is
-// true: the logs have this message for the absence before the registration.
+// The caller has found no STALE message after the registration. That rules out a new absence only if the logs record
+// such messages at all, which staleLogged reports.
 func (h *history) stayedUntilRun(registered, start int, staleLogged bool) bool {
 	// The change to HEALTHY_READONLY (msgReadOnly) also proves a heartbeat.
-	if lastHeartbeat := h.previous(start, msgSCMHeartbeat, msgReadOnly); lastHeartbeat > registered {
+	lastHeartbeat := h.previous(start, msgSCMHeartbeat, msgReadOnly)
+	if lastHeartbeat > registered {
 		// With the default intervals, the datanode cannot be DEAD again so soon. With shorter ones it can, but the
 		// logs would show it as STALE first.
 		recent := h.between(lastHeartbeat, start) < heartbeatDelay
@@ -378,8 +386,8 @@ func (h *history) stayedUntilRun(registered, start int, staleLogged bool) bool {
 	if wait < time.Minute {
 		return true
 	}
-	// By default a silent datanode is STALE after 5 minutes and DEAD after 10. So the DEAD_NODE event of the old absence
-	// comes at most 5 minutes after the datanode was STALE.
+	// By default a STALE datanode becomes DEAD after 5 minutes. It was STALE before it registered, so a later run is
+	// not attributed to the old absence.
 	const staleToDead = 5 * time.Minute
 	return staleLogged && wait < staleToDead
 }
@@ -409,13 +417,14 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 			h.name, logs.Clock(registration.Time), logs.Clock(h.events[next].Time))}
 	}
 
-	silent, life := h.silenceAfter(i, lastHealth)
-	if life != nil {
-		d := h.diagnosis(h.at(lastHealth), registration, life)
+	// No such message follows soon. Recon logs few heartbeats, so its log may still have an indirect sign of life.
+	provenSilent, signOfLife := h.silenceAfter(i, lastHealth)
+	if signOfLife != nil {
+		d := h.diagnosis(h.at(lastHealth), registration, signOfLife)
 		return []logs.Diagnosis{d.Conclude(logs.NotHit, "%s registered in Recon at %s, and was alive at %s.",
-			h.name, logs.Clock(registration.Time), logs.Clock(life.Time))}
+			h.name, logs.Clock(registration.Time), logs.Clock(signOfLife.Time))}
 	}
-	return h.diagnoseSilence(i, lastHealth, silent)
+	return h.diagnoseSilence(i, lastHealth, provenSilent)
 }
 
 // silenceAfter reports whether the logs prove that a datanode fell silent after its registration in the i-th event.
@@ -447,7 +456,7 @@ func (h *history) diagnoseSilence(i, lastHealth int, silent bool) []logs.Diagnos
 	silentInSCM := silent && !h.recon // the history is from the logs of either SCM or Recon
 	switch {
 	case healthUnknown && !silentInSCM:
-		return nil // too little points to the bug
+		return nil // neither a DEAD datanode nor silence in SCM is proven, so nothing suggests the bug
 	case healthUnknown:
 		d.Missing = "the earlier log of SCM, which shows whether this datanode was DEAD"
 		d = d.Conclude(logs.CannotTell, "%s registered at %s, and sent no heartbeat.", h.name, logs.Clock(registration.Time))
@@ -504,8 +513,8 @@ func (h *history) signOfLifeInRecon(i int) *logs.Event {
 	if h.scm == nil {
 		return nil
 	}
-	// Otherwise use SCM's audit log: a datanode that still sent heartbeats to SCM one maxSilence later has had time to
-	// send one to Recon.
+	// Otherwise use SCM's audit log. maxSilence bounds the time between two heartbeats of a live datanode. One that
+	// still sends heartbeats to SCM after that time has also had time to send one to Recon.
 	for _, e := range h.scm.events {
 		after := e.Time.Sub(since)
 		// The upper limit leaves out heartbeats so late that they may follow another absence.
@@ -516,8 +525,8 @@ func (h *history) signOfLifeInRecon(i int) *logs.Event {
 	return nil
 }
 
-// diedInSCM reports whether only SCM has noticed that the datanode died again after it registered. h is Recon's
-// history, and its i-th event is the registration.
+// diedInSCM reports whether the datanode died again after it registered with Recon, and only SCM has noticed. Both
+// servers track the health of datanodes on their own. h is Recon's history, and its i-th event is the registration.
 func (h *history) diedInSCM(i int) bool {
 	if h.scm == nil {
 		return false // SCM has logged nothing about the datanode
@@ -527,8 +536,9 @@ func (h *history) diedInSCM(i int) bool {
 	}
 	registered := h.events[i]
 	return slices.ContainsFunc(h.scm.events, func(e *logs.Event) bool {
-		// SCM's DeadNodeHandler starts so long after the registration that a live datanode would have sent a heartbeat.
-		died := e.Is(msgHandlerStart) && e.Time.Sub(registered.Time) > h.maxSilence(i)
-		return died && h.in.SameLog(registered, e.Time) // Recon's log reaches that time without a gap
+		declaredDead := e.Is(msgHandlerStart) // SCM starts its DeadNodeHandler
+		// It is a new death only if a live datanode would have sent a heartbeat since the registration.
+		diedAgain := declaredDead && e.Time.Sub(registered.Time) > h.maxSilence(i)
+		return diedAgain && h.in.SameLog(registered, e.Time) // Recon's log reaches that time without a gap
 	})
 }

@@ -24,6 +24,8 @@ func (r *rules) topologyActions() []model.Action[State] {
 		guard.Act("LeaveTopology", guard.All(at(Leave)), leaveTopology).
 			Doc("DeadNodeHandler.onMessage: NetworkTopology.remove").
 			When(r.withTopology),
+		// When a datanode becomes HEALTHY_READONLY, the server queues an event in ReadOnlyEvents. Its handler adds the
+		// datanode again.
 		guard.Act1("JoinTopology", r.nodes, guard.All(
 			nodeIs("event queued", func(d *DN) bool { return !d.ReadOnlyEvents.Empty() })), r.joinTopology).
 			Doc("HealthyReadOnlyNodeHandler.onMessage, on another thread: NetworkTopology.add. Recon does not register this handler").
@@ -75,20 +77,18 @@ func (d *DN) hasRack() bool { return !d.WithoutRack.Has(d.Info) }
 // topology, and throws if it then finds no leaf to remove.
 func (d *DN) updateThrows() bool { return d.hasRack() && d.OutsideTopology }
 
-// afterRemoval sets the next step (PC) of DeadNodeHandler once it has removed the replicas of a dead datanode, or has
-// skipped that. It goes on to remove the datanode from the network topology if the spec includes that, and otherwise
-// becomes idle.
+// afterRemoval chooses the next step (PC) of DeadNodeHandler, which has just removed the replicas of a dead datanode or
+// has skipped that. What remains is to remove the datanode from the network topology, the tree of racks and datanodes.
 func (r *rules) afterRemoval(s *State) {
-	h := Handler{Event: s.Handler.Event} // keep the event, and forget the data of the removal
+	event := s.Handler.Event // the DEAD_NODE event; the other fields of the handler are no longer needed
 	switch {
-	case r.withTopology && r.handlerChecksHealth:
-		h.PC = Reread // it first checks that the datanode is still DEAD
-	case r.withTopology:
-		h.PC = Contains // it asks at once whether the topology contains the datanode
-	default:
-		h = Handler{}
+	case !r.withTopology: // the spec leaves the topology out, so the handler is idle again
+		s.Handler = Handler{}
+	case r.handlerChecksHealth: // it first checks that the datanode is still DEAD
+		s.Handler = Handler{PC: Reread, Event: event}
+	default: // it asks at once whether the topology contains the datanode
+		s.Handler = Handler{PC: Contains, Event: event}
 	}
-	s.Handler = h
 }
 
 // rereadHealth lets DeadNodeHandler read the health of its datanode again, before it removes the datanode from the

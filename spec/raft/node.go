@@ -203,7 +203,7 @@ func (r *node) mayChange() bool { return r.Pending <= r.Applied }
 // change until it has applied this entry, whose index it keeps in Pending.
 func (r *node) proposeChange(id ID, remove bool) Change {
 	r.Pending = r.log.last() + 1 // the index of the new entry
-	r.appendEntry()
+	r.appendEntry()              // the log stores only its term, so the result describes its content
 	r.bcastAppend()
 	return Change{Index: r.log.last(), Term: r.Term, Server: id, Remove: remove}
 }
@@ -425,9 +425,10 @@ func (r *node) handleAppendEntries(m Message, entries Log) {
 		return
 	}
 	last := m.Index + m.Entries
-	// Replace the log only from the first entry that it lacks or that differs, so that a repeated message removes
-	// nothing.
-	if agreed := max(r.log.agreed(entries), m.Index); agreed < last {
+	// The two logs are equal up to the index agreed, which is at least m.Index by the test above. Replace only what
+	// follows it, so that a repeated message removes nothing.
+	agreed := max(r.log.agreed(entries), m.Index)
+	if agreed < last {
 		if agreed < r.Commit {
 			panic(fmt.Sprintf("entry %d conflicts with committed entry %d", agreed+1, r.Commit))
 		}
@@ -508,8 +509,9 @@ func (r *node) acknowledged(from ID, i Index) {
 	default:
 		return // the answer has nothing new
 	}
-	// The leader changes to Replicate, unless the server still lacks the snapshot, which ends at the index r.Snapshot.
-	awaitsSnapshot := pr.Snapshot && pr.Match < r.Snapshot
+	// The leader changes to Replicate, unless the server still lacks the snapshot.
+	snapshotEnd := r.Snapshot // the index of its last entry
+	awaitsSnapshot := pr.Snapshot && pr.Match < snapshotEnd
 	if !pr.Replicate && !awaitsSnapshot {
 		pr.Replicate, pr.Snapshot, pr.Paused = true, false, false // becomeReplicate
 		pr.Next = pr.Match + 1

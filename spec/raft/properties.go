@@ -51,6 +51,7 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 		model.Reachable("Reelected", func(s *State) bool {
 			return servers.Any(func(id ID) bool {
 				n := &s.Server[id]
+				// A second leader has a term above 1, and an entry of each leader makes at least two entries.
 				return n.Role == Leader && n.Term > 1 && n.Commit > 1
 			})
 		}).Doc("after a change of leaders, entries of both can be committed"),

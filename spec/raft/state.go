@@ -92,7 +92,8 @@ func (r *rules) settle(s *State, n *node) {
 	}
 }
 
-// sendAll empties the outbox of a server into the network, and returns its messages to itself.
+// sendAll empties the outbox of the server n. It puts the messages for other servers into the network, and returns the
+// messages that n has addressed to itself.
 func (r *rules) sendAll(s *State, n *node) (own model.Seq[Message, [4]Message]) {
 	for i := range n.outbox.Len() {
 		m := n.outbox.At(i)
@@ -127,10 +128,12 @@ func (s *State) appliedUpTo(n *node, upTo Index) Index {
 	return upTo
 }
 
-// unapplied returns the first membership change up to an entry that a server has to apply.
+// unapplied returns the first membership change in the log of n that n has not applied yet. It ignores the entries
+// after the index upTo.
 func (s *State) unapplied(n *node, upTo Index) (Change, bool) {
 	for c := range s.Changes.All() {
-		// Changes has the changes in all logs. One is in this log if the terms at its index agree.
+		// s.Changes lists the changes of all servers. An index and a term identify an entry, so c is in the log of n if
+		// the terms agree.
 		if n.Applied < c.Index && c.Index <= upTo && n.log.term(c.Index) == c.Term {
 			return c, true
 		}

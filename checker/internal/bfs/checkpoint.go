@@ -79,8 +79,8 @@ const recheckedStates = 1 << 16
 // as when they were saved. They can differ even for the same program and settings, because the functions of a spec may
 // have captured other input, such as a limit from a file.
 //
-// If the search is stopped meanwhile, states are skipped, so a difference means nothing. No property holds then
-// anyway.
+// If the search is stopped meanwhile, it skips states, so a difference means nothing and the result is true. That is
+// safe, because a stopped search never reports that a property holds.
 func (s *search) specUnchanged() bool {
 	states := 0
 	for level := range s.levels() {
@@ -108,7 +108,7 @@ func (s *search) levelAgrees(level int) bool {
 	found := make([]atomic.Bool, len(possible))
 	var unknownSuccessor atomic.Bool
 	s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
-		defer w.Clear()
+		defer w.Clear() // discards the successors that w generates below
 		if expanded && slices.Contains(w.lookUp(state, allSuccessors), seen.Missing) {
 			unknownSuccessor.Store(true)
 		}

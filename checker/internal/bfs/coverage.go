@@ -27,15 +27,14 @@ type coverage struct {
 	reached []memory.Bits     // by action: the states it leads to; shared by all workers
 }
 
-// addCoverage expands all states again and adds the coverage to r. After the context has ended, it goes on for a
-// limited time, and then gives up. That time is a tenth of the time of the search, or all of it if coverage was
-// requested.
+// addCoverage expands all states again and adds the coverage to r: statistics on the actions and on the values of the
+// fields. If the context ends, it goes on for a grace period, and then gives up.
 func (s *search) addCoverage(r *result.Run) {
-	budget := time.Since(s.started)
+	grace := time.Since(s.started) // as long as the search has taken
 	if !s.options.Coverage {
-		budget /= 10
+		grace /= 10 // the user has not asked for coverage, and should not wait long for it
 	}
-	graceCtx, release := supervise.Prolong(s.ctx, budget)
+	graceCtx, release := supervise.Prolong(s.ctx, grace)
 	defer release()
 	// For each action, reached has a bit for each state that the action leads to. All workers share these sets.
 	names, reached := s.m.FieldNames(), make([]memory.Bits, len(s.m.Actions))

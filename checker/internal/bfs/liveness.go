@@ -53,19 +53,19 @@ func (s *search) checkLiveness() {
 	s.checkOnGraph(properties, concurrent)
 }
 
-// checkOnGraph looks for a lasso that violates each of the temporal properties, and records the results. Their
-// predicates must have been evaluated. It checks up to concurrent properties at once.
-func (s *search) checkOnGraph(properties []*liveness.Property, concurrent int) {
+// checkOnGraph searches the state graph for a counterexample to each temporal property, and records the results.
+// properties[i] is s.temporal[i] with the values of its predicates in all states. Up to atOnce are checked in parallel.
+func (s *search) checkOnGraph(properties []*liveness.Property, atOnce int) {
 	// Some states have no edges if the search ended early, or if the spec's bound has cut them off.
 	s.graph.Partial = !s.exhausted || s.summary.Cut > 0
-	// Add the fairness conditions for single elements of collections, which are known only now.
+	// An action may be fair for each element of a collection, such as each message. Only now are all elements known.
 	err := s.graph.SplitByElement(s.ctx)
 	if err != nil {
 		s.incomplete = cmp.Or(s.incomplete, err)
 		return
 	}
 	results, errs := make([]*result.Result, len(properties)), make([]error, len(properties))
-	supervise.Each(s.workers[:concurrent], len(properties), func(_ *worker, i int) {
+	supervise.Each(s.workers[:atOnce], len(properties), func(_ *worker, i int) {
 		results[i], errs[i] = s.graph.Check(s.ctx, properties[i], s.exhausted)
 	})
 	for i, p := range s.temporal { // in their order, so that the number of workers changes no result
@@ -116,9 +116,10 @@ func (s *search) planLiveness() (concurrent int) {
 	return concurrent
 }
 
-// evaluatePredicates evaluates the predicates of the temporal properties in all states. If the context ends, the
-// values for the remaining states are missing. That is safe because Graph.Check then decides no property to hold, and
-// addTemporalResult verifies each counterexample.
+// evaluatePredicates returns the temporal properties, each with the values of its predicates in all states.
+//
+// If the context ends, some values are missing. They cannot cause a wrong verdict: after that, Graph.Check never
+// reports that a property holds, and addTemporalResult verifies each counterexample.
 func (s *search) evaluatePredicates() (all []*liveness.Property) {
 	for _, p := range s.temporal {
 		all = append(all, s.graph.NewProperty(p))
@@ -131,8 +132,7 @@ func (s *search) evaluatePredicates() (all []*liveness.Property) {
 			for i, property := range s.temporal {
 				v, fault := w.Evaluator.Values(property, state)
 				if fault != nil {
-					// Only the level is recorded; the report finds the fault there again. checkLiveness then checks no
-					// property, so the invalid v does no harm.
+					// The predicate has failed, as by a panic. v is invalid, but a fault cancels the liveness check.
 					w.RecordFault(level)
 				}
 				all[i].Add(r, v)

@@ -28,8 +28,8 @@ func (s *search) watchOverflow() {
 	level := s.lastLevel() - 1
 	var overflowed atomic.Bool
 	s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
-		defer w.Clear()                                    // discards the successors: only the fault matters
-		_, fault := w.Evaluator.Successors(state, w.Batch) // a state outside the bound has no steps
+		defer w.Clear() // discards the successors: only the fault matters
+		_, fault := w.Evaluator.Successors(state, w.Batch)
 		if fault != nil && fault.Kind == machine.Overflow {
 			w.RecordFault(level)
 			overflowed.Store(true)
@@ -54,10 +54,13 @@ func (s *search) enableOverflowCheck() {
 // noteMayOverflow sets w.mayOverflow if a new state has an integer near the end of its range. After the level, that
 // makes the search start to check steps for integer overflow.
 func (w *worker) noteMayOverflow() {
-	for _, i := range w.newStates {
-		if w.search.checksOverflow || w.mayOverflow { // the check is on already, or will be
+	if w.search.checksOverflow || w.mayOverflow { // the check is on already, or will be
+		return
+	}
+	for _, i := range w.newStates { // positions in w.Batch
+		if w.Evaluator.MayOverflow(w.Batch.State(i)) {
+			w.mayOverflow = true
 			return
 		}
-		w.mayOverflow = w.Evaluator.MayOverflow(w.Batch.State(i))
 	}
 }

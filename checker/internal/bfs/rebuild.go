@@ -35,19 +35,29 @@ func (s *search) rebuildBehaviours() {
 			wanted = append(wanted, &s.summary.Found[i])
 		}
 	}
-	// Each discovery in a pass needs trailBytes of memory. One pass serves as many as fit. The search has left room for
-	// one.
-	perPass := max(1, len(wanted))
-	for perPass > 1 && !s.fits(s.set.Bytes()+s.levelBytes()+int64(perPass)*s.trailBytes()) {
-		perPass--
-	}
-	for group := range slices.Chunk(wanted, perPass) {
-		// Update the peak memory for the report, which adds s.extraBytes to the seen set and the liveness graph. The
-		// graph is released by now, so a pass raises the peak only if it needs more memory than the graph had.
-		passBytes := int64(len(group)) * s.trailBytes()
-		s.extraBytes = max(s.extraBytes, passBytes-s.graphBytes())
+	for group := range slices.Chunk(wanted, s.behavioursPerPass(len(wanted))) {
+		s.countPassMemory(len(group))
 		s.rebuild(group)
 	}
+}
+
+// behavioursPerPass returns how many of the wanted behaviours one pass over the states can rebuild within the memory
+// limit. It returns at least 1, since the search has left room for one.
+func (s *search) behavioursPerPass(wanted int) int {
+	n := max(1, wanted)
+	for n > 1 && !s.fits(s.set.Bytes()+s.levelBytes()+int64(n)*s.trailBytes()) {
+		n--
+	}
+	return n
+}
+
+// countPassMemory makes the reported peak memory include a pass that rebuilds n behaviours.
+//
+// That peak is the sum of the seen set, the liveness graph and s.extraBytes. The graph is released before the pass, so
+// only what the pass needs beyond the size of the graph is extra.
+func (s *search) countPassMemory(n int) {
+	passBytes := int64(n) * s.trailBytes()
+	s.extraBytes = max(s.extraBytes, passBytes-s.graphBytes())
 }
 
 // rebuild adds the behaviours to some discoveries, with at most one pass over the states. For each, it marks the
@@ -147,15 +157,12 @@ type filter = memory.Bits
 // maxFilterWords is the maximum size of a filter: 256 KiB.
 const maxFilterWords = 1 << 15
 
-// markLevel is one step of the backward pass that finds the shortest behaviours to discoveries, such as violations. A
-// trail is a discovery with marks on the states that lead to it. For each trail, markLevel marks the states of a level
-// that exhibit its discovery or have a marked successor in the next level.
+// markLevel marks the states of a level that lead to a discovery, such as a violation. Each discovery has its own
+// marks, in a trail. A state leads to the discovery if it exhibits it, or has a marked successor in the next level. So
+// the caller goes through the levels backwards.
 //
-// A filter has a bit for the hash of each marked state of a level, which saves looking up most unmarked successors.
-// markLevel takes the filter of the next level, or nil for the deepest one, and returns the filter of this level.
-//
-// Once the context has ended, it stops as soon as each trail has a mark. Every marked state leads to the discovery, so
-// the behaviour is still a shortest one, but perhaps not the first.
+// The result is a filter: a bit for the hash of each marked state. next is the filter of the next level, or nil for the
+// deepest one. It saves looking up most unmarked successors.
 func (s *search) markLevel(trails []trail, level int, next filter) filter {
 	current := make(filter, min(maxFilterWords, s.levelSize(level)+1)) // a word for each state, and never empty
 	bit := func(f filter, state []byte) uint64 { return s.set.Hash(memory.Words(state)) % uint64(len(f)*64) }
@@ -167,6 +174,7 @@ func (s *search) markLevel(trails []trail, level int, next filter) filter {
 		}
 	}
 	s.visitLevel(level, func(w *worker, r seen.Ref, state []byte) {
+		// After an interrupt, save time: one mark for each trail is enough to find a shortest behaviour.
 		if withoutMark.Load() == 0 && s.ctxEnded.Load() {
 			return
 		}
@@ -223,8 +231,9 @@ func (w *worker) lookUp(state []byte, wanted func(successor []byte) bool) []seen
 // allSuccessors is the argument of lookUp that selects all successors.
 var allSuccessors func(successor []byte) bool
 
-// diagnose returns the fault of the spec that explains why a behaviour could be rebuilt only up to b: the spec is not
-// symmetric or not deterministic. If there is none, the error is in mc, and diagnose panics.
+// diagnose explains why rebuilding a counterexample or witness failed with the error why, after the part b. It returns
+// a fault of the spec: the spec is not symmetric or not deterministic. If there is none, mc has a bug, and diagnose
+// panics.
 func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 	// The search itself may have noticed the reason already.
 	if d := s.summary.Discovery(engine.SpecFault); d != nil && d.Fault != nil {

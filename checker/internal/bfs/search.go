@@ -297,6 +297,7 @@ func (s *search) endLevel() {
 // each writer. The current counts end this level, and are the start of the next.
 func (s *search) addLevel() {
 	next := make([]int, len(s.workers))
+	// A sequence finds a writer's states by their numbers. Replace the old ones, which may lack the new states.
 	s.sequences = s.sequences[:0]
 	for i, w := range s.workers {
 		next[i] = w.writer.Len()

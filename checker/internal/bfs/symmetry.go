@@ -145,8 +145,7 @@ func (w *worker) stopTrying(tried int) bool {
 // state, a worker tries the members of the symmetric sets in different orders.
 func (s *search) mostOrdersTried() (most int) {
 	for _, w := range s.workers {
-		forLatestState, forEarlierStates := w.tried, w.mostTried
-		most = max(most, forLatestState, forEarlierStates)
+		most = max(most, w.mostTried, w.tried) // w.mostTried does not yet include w.tried, the count of the last state
 	}
 	return most
 }

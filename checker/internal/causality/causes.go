@@ -241,9 +241,11 @@ func (c *analysis) sameStep(i int, trial []byte) bool {
 	return true
 }
 
-// endProbes returns the probes for the outcome of the behaviour, such as a violation. A probe names a state of the
-// behaviour, and its function same reports whether a changed copy of that state (trial) still gives the outcome.
-// endProbes sets needed for the steps that belong to the outcome itself, counted from 1.
+// endProbes returns tests (probes) of whether the outcome of the behaviour, such as a violation, survives a change of
+// its final states. A probe has the index of a state, and a function same. That gets a changed copy of the state
+// (trial), and reports whether it still gives the outcome.
+//
+// If a step is itself part of the outcome, endProbes sets needed[n] for its number n, counted from 1.
 func (c *analysis) endProbes(needed []bool) []probe {
 	last := c.behaviour.Steps()
 	if c.goal.SpecFault {

@@ -41,7 +41,8 @@ func AddTraces(ctx context.Context, r *result.Run, mostSteps int) {
 // addTrace sets res.Trace to the behaviour of res as text, with explanations. res is a result of r. A long behaviour is
 // cut to about its last mostSteps steps, unless mostSteps is 0.
 //
-// The explanations call the spec's code. Those that run supervised are left out if a call hangs.
+// Some explanations call the spec's code in states that the search has not seen, where it may hang. The function
+// supervised then gives up, and the trace lacks that explanation.
 func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps int) {
 	m, b := r.Machine, res.Behaviour
 	property := m.Property(res.Property)
@@ -56,8 +57,9 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 		// The spec's own explanation, if it has one, of why nothing ends the violation.
 		t.Lasts = describe.Lasts(m, property, b.States[b.Steps()])
 		p := &m.Properties[property]
-		specExplains, isRefinement := p.Violated != "", p.Refines != nil
-		if !specExplains || isRefinement { // derive what is wrong from the behaviour
+		// p.Violated is a text that states what is wrong. That of a refinement is generic, and not by the author.
+		authorExplains := p.Violated != "" && p.Refines == nil
+		if !authorExplains { // derive what is wrong from the behaviour
 			t.Why = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Why(w, property, b) })
 		}
 	}

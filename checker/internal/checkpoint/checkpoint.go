@@ -256,7 +256,7 @@ func (f *File) write(kind byte, content []byte) {
 	var head [headBytes]byte
 	kindAndSize := uint32(len(content))<<8 | uint32(kind) // the low byte is written first
 	binary.LittleEndian.PutUint32(head[:], kindAndSize)
-	f.sum = frameSum(f.sum, head[:4], content)
+	f.sum = frameSum(f.sum, head[:4], content) // each checksum continues that of the frame before
 	binary.LittleEndian.PutUint32(head[4:], f.sum)
 	_, _ = f.out.Write(head[:])
 	_, _ = f.out.Write(content)

@@ -99,11 +99,10 @@ func (s *Search) claimDirectory() error {
 	if _, err := os.Stat(s.path(markerName)); errors.Is(err, fs.ErrNotExist) && len(entries) > 0 {
 		return fmt.Errorf("%s has files that are not those of a search", s.dir)
 	}
-	return cmp.Or(
-		os.MkdirAll(s.dir, 0o777),
-		os.WriteFile(s.path(markerName), nil, 0o666),
-		os.RemoveAll(s.path(indexName)), // an earlier search may have left the index of its states
-	)
+	dirErr := os.MkdirAll(s.dir, 0o777)
+	markerErr := os.WriteFile(s.path(markerName), nil, 0o666)
+	indexErr := os.RemoveAll(s.path(indexName)) // an earlier search may have left the index of its states
+	return cmp.Or(dirErr, markerErr, indexErr)
 }
 
 // findMask sets the first mask for packing states: the bits in which some state of the checkpoint differs from the base
@@ -201,14 +200,15 @@ func (s *Search) writeInitialCandidates(w *worker) error {
 	w.expander.AddInitial() // puts the initial states into w.expander.Batch
 	// Their counts wait in s.Pending until their level is complete.
 	s.Pending.MoveFrom(&w.expander.Summary)
-	// A mask selects the bits of a state that are stored on disk. It must have those in which the initial states vary.
+	// To save space, a codec stores only the bits of a state that its mask selects. Extend the first mask by the bits
+	// in which the initial states vary.
 	s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words())
 	// The first call empties the batch. So the first file gets all states, and the others stay empty.
 	drainBatch := func() error {
 		defer w.expander.Clear()
 		return w.outbox.add(w.expander.Batch.Words())
 	}
-	partitions := len(s.Offsets[0])
+	partitions := len(s.Offsets[0]) // a level has one offset for each partition
 	for partition := range partitions {
 		if err := s.writeCandidates(w, partition, drainBatch); err != nil {
 			return err
@@ -222,7 +222,7 @@ func (s *Search) writeInitialCandidates(w *worker) error {
 // worker.
 func (s *Search) writeCandidates(w *worker, partition int, produce func() error) error {
 	name := fmt.Sprintf(candidatesName, s.Depth(), partition)
-	// The first result is a file that was kept in memory. It is nil here, since a new worker writes all files to disk.
+	// collect can keep a small file in memory and return it. A new worker writes all files, so the result is nil.
 	_, err := w.outbox.collect(name, produce)
 	return err
 }

@@ -106,9 +106,9 @@ func (o *outbox) add(states []uint64) error {
 	return nil
 }
 
-// endSection packs the states that were collected for a partition, and appends them to the file as a section.
+// endSection compresses the states that were collected for a partition, and appends them to the file as a section.
 //
-// A section is a header, the mask of the bits that vary, and the states reduced to these bits.
+// A section has a header, a mask of the bits in which states differ, and only these bits of each state.
 func (o *outbox) endSection(partition int) error {
 	states, start := o.sections[partition], len(o.unwritten)
 	pack := func() (fit bool) {
@@ -127,6 +127,8 @@ func (o *outbox) endSection(partition int) error {
 	// which a reader finds the section in the file.
 	o.spans[partition] = o.endBlock(start, sectionTag, o.spans[partition])
 	o.sections[partition] = states[:0]
+
+	// Write to the disk only in large pieces. A file of up to keepWords stays in memory.
 	mayStayInMemory := len(o.unwritten) <= o.keepWords
 	worthAWrite := len(o.unwritten) > sequentialWords
 	if mayStayInMemory || !worthAWrite {

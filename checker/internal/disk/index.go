@@ -108,8 +108,9 @@ func (s *Search) openRuns(partition int, end int64) (runs []*run) {
 		if r.end <= covered {
 			_ = os.Remove(s.path(r.name)) // it was merged into a larger run, but not yet removed
 		}
-		if r.begin != covered {
-			continue // it overlaps the opened runs, as a removed one does, or would leave a gap after them
+		adjoins := r.begin == covered // false for a run that was just removed
+		if !adjoins {
+			continue
 		}
 		f, err := os.Open(s.path(r.name))
 		// An error is harmless: another process that works on this partition may have merged and removed the run just

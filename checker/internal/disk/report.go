@@ -20,6 +20,7 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
 	if s.savedDepth != s.Depth() {
 		unsaved = s.save()
 	}
+	// A resumed search first builds the checkpoint's last level again. Report that level even if it did not get so far.
 	s.includeRestoredLevel()
 	r, err := s.report(ctx)
 	if err != nil {
@@ -69,7 +70,8 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 	}
 	r = s.plan.Report(&s.Summary, s.Sizes)
 	if s.exhausted() {
-		// exists reports whether some state passes a test. It sets err if it cannot read them.
+		// All states are expanded, so Conclude can decide the remaining properties. It calls exists to find implications
+		// that hold vacuously. exists reports whether some state passes a test, and sets err if it cannot read them.
 		exists := func(test func(*machine.Evaluator, []byte) bool) (found bool) {
 			for level := 0; level < s.Depth() && !found && err == nil; level++ {
 				err = w.readLevel(level, func(state []byte) (more bool) {
@@ -88,9 +90,12 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 	return r, err
 }
 
-// rebuild returns the first of all shortest behaviours to a discovery. Going back level by level, it marks the states
-// that lead to the discovery. Then it follows the marks from an initial state. If the memory cannot hold all marks, or
-// ctx ends, it returns another shortest behaviour.
+// rebuild returns a shortest behaviour to d, which records the level at which the search found a violation, a witness
+// or a fault. The search stores no parents, so rebuild goes back level by level and marks the states that lead to d.
+// Then it follows the marks from an initial state.
+//
+// Of several shortest behaviours it returns the one whose steps are declared first, unless the memory cannot hold all
+// marks or ctx ends.
 func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Behaviour, error) {
 	const (
 		mapEntryBytes = 48 // about the memory for a key in a map, without its text
@@ -101,7 +106,7 @@ func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Beh
 	// By level: the states from which the discovery can be reached by going one level further with each step.
 	marked := make([]map[string]bool, d.Level+1)
 	for level := d.Level; level >= 0; level-- {
-		// In the discovery's own level, a state must show it. In earlier ones, it must have a marked successor.
+		// In the last level, mark the states in which d occurs. In earlier ones, mark those with a marked successor.
 		leads := func(state []byte) bool { return w.expander.Exhibits(d, state) }
 		if level < d.Level {
 			leads = func(state []byte) bool { return w.hasSuccessorIn(marked[level+1], state) }
@@ -122,7 +127,8 @@ func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Beh
 	if err == nil {
 		return b, nil
 	}
-	// A spec that is not deterministic or not symmetric explains why the behaviour cannot be replayed.
+	// The marks do not form a behaviour. If the search has found a fault of the spec, such as a step that is not
+	// deterministic, report that as the cause.
 	if known := w.s.Summary.Discovery(engine.SpecFault); known != nil && known.Fault != nil {
 		return engine.FaultWithoutPath(m, known.Fault), nil
 	}

@@ -131,8 +131,8 @@ func (w *stateWriter) endBlock() error {
 	withHeader := append(w.blocks, 0)
 	blocks, fit := w.codec.Pack(withHeader, w.partial)
 	if !fit {
-		// The previous level has widened the mask to cover all successors that it found. So it must have been repeated
-		// since, as after a crash, and have found other successors.
+		// The mask covers all successors that the previous level has found. A state can only fail to fit if that level
+		// was expanded again, as after a crash, with a different result.
 		return errors.New("a repeated step has found other states: the spec is not deterministic")
 	}
 	packedWords := len(blocks) - start - headerWords
@@ -277,7 +277,7 @@ func (f filter) place(fingerprint uint32) (word *uint64, bits uint64) {
 	return &f[scaled(fingerprint, len(f))], 1<<(x>>58) | 1<<(x>>52%64) | 1<<(x>>46%64)
 }
 
-// add adds a fingerprint. It does nothing for a nil filter.
+// add sets the bits of the Bloom filter that stand for the fingerprint of a state. It does nothing for a nil filter.
 func (f filter) add(fingerprint uint32) {
 	if f != nil {
 		word, bits := f.place(fingerprint)

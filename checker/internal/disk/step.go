@@ -96,9 +96,10 @@ func (s *Search) newWorker() *worker {
 	return w
 }
 
-// close releases the memory of the worker.
+// close releases the memory of the worker, unless a function of the spec hangs in it. That function cannot be stopped,
+// and may still read a state from this memory.
 func (w *worker) close() {
-	if !w.hangs { // otherwise the call may still read its state from this memory
+	if !w.hangs {
 		memory.Release(w.allocated)
 	}
 }
@@ -107,33 +108,42 @@ func (w *worker) close() {
 // spec's code does not return, the error is a *machine.Fault. After an error, the worker and the partition can only
 // be closed.
 func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
-	s, e := w.s, w.expander
-	// Take the undecided properties from the complete levels only. So all steps of a level check the same properties,
-	// in whatever order they run.
-	e.Undecided = s.plan.Undecided(s.allDiscoveries())
-	// The search verifies symmetry fully only for a limited number of states, so e needs the count of all workers.
-	verifiedByAll := s.Summary.Orbits + s.Pending.Orbits
-	e.Verified = max(e.Verified, verifiedByAll)
-	e.Canonizer.StopWhen(func(int) bool { return ctx.Err() != nil })
+	s := w.s
+	w.prepareExpander(ctx)
 	w.result = stepResult{}
 	// Write after the complete levels, over anything that a killed attempt has left.
 	w.writer.reset(s, p.number, p.file, s.completeEnd(p.number))
 
 	var err error
-	fault := supervise.Run(s.plan.Machine, []*machine.Worker{e.Evaluator.Worker}, s.o.StepTimeout, func() {
-		successors := fmt.Sprintf(candidatesName, s.Depth()+1, p.number) // this step finds level s.Depth()
+	fault := supervise.Run(s.plan.Machine, []*machine.Worker{w.expander.Evaluator.Worker}, s.o.StepTimeout, func() {
+		successorLevel := s.Depth() + 1 // the new states form level s.Depth(), since levels count from 0
+		fileName := fmt.Sprintf(candidatesName, successorLevel, p.number)
 		// admitAll does the work: it stores, checks and expands the new states. The outbox collects their successors
 		// in a file. kept is that file if it is small enough to stay in memory, and otherwise nil.
-		w.result.kept, err = w.outbox.collect(successors, func() error { return w.admitAll(ctx, p) })
+		w.result.kept, err = w.outbox.collect(fileName, func() error { return w.admitAll(ctx, p) })
 	})
 	if fault != nil {
 		// An endless call may still read the worker's memory, so close must not release that.
 		w.hangs = fault.Kind == machine.Endless
 		return stepResult{}, fault
 	}
-	// Where the level ends in the partition's file, and the bits that vary in its successors.
-	w.result.End, w.result.Mask = w.writer.end, w.outbox.codec.Mask()
+	w.result.End = w.writer.end           // where the level ends in the partition's file
+	w.result.Mask = w.outbox.codec.Mask() // the bits that vary in the successors; files store only those
 	return w.result, err
+}
+
+// prepareExpander sets up w.expander, which checks states and generates their successors, for the next level.
+func (w *worker) prepareExpander(ctx context.Context) {
+	s, e := w.s, w.expander
+	// Take the undecided properties from the complete levels only. So all steps of a level check the same properties,
+	// in whatever order they run.
+	e.Undecided = s.plan.Undecided(s.allDiscoveries())
+	// The search fully verifies the symmetry of only a limited number of states, so e needs the count of all workers.
+	// Orbits is that count: Pending has it for the expansion of the last level, and Summary for the levels before.
+	verifiedByAll := s.Summary.Orbits + s.Pending.Orbits
+	e.Verified = max(e.Verified, verifiedByAll)
+	// With symmetry, the canonizer may try very many renamings of one state, so it must be interruptible.
+	e.Canonizer.StopWhen(func(_ int) bool { return ctx.Err() != nil })
 }
 
 // admitAll stores, checks and expands the new states among the candidates for p. Candidates are the successors of the

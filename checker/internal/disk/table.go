@@ -139,17 +139,18 @@ func (t *table) markKnown(states []uint64) {
 	}
 }
 
-// findSuspects sets t.suspects to the numbers of the states in the table (candidates) that must be looked up on disk:
-// they are not marked as known yet, but the Bloom filter of the partition may have them.
+// findSuspects sets t.suspects to the numbers of those states in the table (candidates) that must be looked up on disk.
+// These are not marked as known yet, but may be in the partition according to its Bloom filter.
 //
-// They are in the order of the hash slots, and so nearly sorted by fingerprint, which makes the lookup fast.
+// The suspects are in the order of the hash slots, and so nearly sorted by fingerprint, which makes the lookup fast.
 func (t *table) findSuspects(partition filter) {
 	t.suspects = t.suspects[:0]
 	for _, entry := range t.slots {
 		if entry == emptySlot {
 			continue
 		}
-		if i := candidateIn(entry); t.known[i] == 0 && partition.mayHave(t.fingerprints[i]) {
+		i := candidateIn(entry)
+		if t.known[i] == 0 && partition.mayHave(t.fingerprints[i]) {
 			t.suspects = append(t.suspects, i)
 		}
 	}

@@ -113,9 +113,9 @@ func (e *Expander) Exhibits(d *Discovery, state []byte) bool {
 		return false // do not call the spec to find out: it might hang or exit again
 	case d.SpecFault:
 		return e.faultAt(state) != nil
-	// A step invariant: the behaviour has one step more than it takes to reach the state.
+	// d is in a step from the state, since its behaviour is longer than the d.Level steps that lead to the state.
 	case d.Steps > d.Level:
-		return e.stepTo(d.Goal, state) >= 0
+		return e.stepTo(d.Goal, state) >= 0 // negative if no step from the state shows d
 	}
 	reached, _ := e.Evaluator.Reaches(d.Goal, nil, state) // nil: no previous state; a fault does not count as d
 	return reached

@@ -39,15 +39,15 @@ func (p *place) slot(element []byte) *recentElement {
 	return &p.recent[h>>(32-recentBits)]
 }
 
-// SplitByElement must be called after the search and before [Graph.Check]. It adds a fairness condition for each
-// element that an action with FairEach takes from a collection.
+// SplitByElement prepares the fairness of actions that take an element from a collection, such as a message from a
+// queue, and are fair for each element (FairEach). It must be called after the search and before [Graph.Check].
 //
-// The label of such a step names a place in the collection, and the same element can be at other places in other
-// states. Fairness is about the element, and the elements are known only now. So the edges are written again, with a
-// class for each element instead of each place.
+// The search labels such a step with the element's place in the collection, which differs from state to state. Fairness
+// is about the element itself, and all elements are known only now. So SplitByElement rewrites the edges to name
+// elements, and adds a fairness condition for each element.
 func (g *Graph) SplitByElement(ctx context.Context) error {
 	// Nothing to do without such an action, or without any state.
-	if !g.byPlace || len(g.m.Init) == 0 {
+	if !g.needsSplit || len(g.m.Init) == 0 {
 		return nil
 	}
 	s := newSplitter(g)
@@ -60,7 +60,7 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 		return strings.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
 	})
 	// No edge names a place any more, and the conditions now include one for each element that was met.
-	g.byPlace, g.declared = false, g.m.Conditions(moves...)
+	g.needsSplit, g.declared = false, g.m.Conditions(moves...)
 	return nil
 }
 

@@ -41,6 +41,15 @@ func (g *Graph) explain(
 	return e
 }
 
+// withRemedy returns the declared fairness conditions followed by those of a remedy, and the names of the latter.
+func withRemedy(declared []machine.Condition, remedy []neglect) (all []machine.Condition, names []string) {
+	all, names = slices.Clone(declared), []string{}
+	for _, n := range remedy {
+		all, names = append(all, n.remedy), append(names, n.remedy.Name)
+	}
+	return all, names
+}
+
 // findRemedy searches for a smallest remedy: fairness conditions that make p hold if they are added to the declared
 // ones. It stores the outcome in e. *effort is the remaining budget for shortening lassos.
 //
@@ -53,10 +62,7 @@ func (g *Graph) findRemedy(
 	tried := map[string]bool{}
 	for queue := extendRemedy(nil, neglected); len(queue) > 0 && e.Tried < maxTries; queue = queue[1:] {
 		remedy := queue[0]
-		all, names := slices.Clone(declared), []string{}
-		for _, n := range remedy {
-			all, names = append(all, n.remedy), append(names, n.remedy.Name)
-		}
+		all, names := withRemedy(declared, remedy)
 		// Remedies are sorted, so the same conditions give the same key in whatever order they were added.
 		key := strings.Join(names, " ")
 		if tried[key] {
@@ -162,6 +168,7 @@ func (g *Graph) neglectedActions(
 func (g *Graph) neglectedConditions(
 	declared []machine.Condition, loop []machine.LoopState, listed map[int]bool,
 ) (all []neglect) {
+	// A condition names its steps by labels, or by moves if they must act on a certain element of a collection.
 	labelListed := func(l machine.Label) bool { return listed[g.m.ActionOf(l)] }
 	moveListed := func(move machine.Move) bool { return labelListed(move.Label) }
 	for i, c := range declared {

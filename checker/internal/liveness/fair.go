@@ -48,7 +48,7 @@ func (g *groups) empty() bool { return len(g.nodes) == 0 }
 // appended no node, it does nothing, since lists must not be empty.
 func (g *groups) endList(start int) {
 	if len(g.nodes) > start {
-		g.nodes[len(g.nodes)-1] |= endsGroup
+		g.nodes[len(g.nodes)-1] |= endsGroup // the highest bit marks the last node of a list
 	}
 }
 
@@ -81,9 +81,15 @@ func (p *Property) hasFairComponent(ctx context.Context, conditions *conditionSe
 // states. The property would then hold only because the bound cuts off every behaviour that matters.
 func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditionSet) bool {
 	hasRoots := false
+	for range p.roots(ctx) {
+		hasRoots = true
+		break
+	}
+	if !hasRoots {
+		return true
+	}
 	rootStates := func(yield func(uint32) bool) {
 		for n := range p.roots(ctx) {
-			hasRoots = true
 			if !yield(p.state(n)) {
 				return
 			}
@@ -92,9 +98,7 @@ func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditio
 	// hasFairComponent looks for a fair behaviour that stays in the graph and violates a property. Any fair behaviour
 	// will do here, so use a property that all of them violate.
 	anyBehaviour := &Property{g: g, monitor: anything, stateLimit: p.stateLimit, beginsAnywhere: true}
-	// This iterates over rootStates, and so sets hasRoots.
-	stays := anyBehaviour.hasFairComponent(ctx, conditions, rootStates)
-	return stays || !hasRoots
+	return anyBehaviour.hasFairComponent(ctx, conditions, rootStates)
 }
 
 // anything is a monitor that recognizes every behaviour as a violation.

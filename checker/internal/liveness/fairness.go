@@ -17,18 +17,20 @@ type conditionSet struct {
 	ofClass      [][]int  // by class: the conditions that contain its labels
 }
 
-// newConditionSet prepares the given fairness conditions for checking p. For each class of edges, the result lists the
-// conditions that such an edge takes. A class groups the labels that have the same action and belong to the same
-// conditions of the spec.
+// newConditionSet indexes fairness conditions for checking p, so that the conditions that a step takes are quick to
+// look up.
 //
-// A condition must not split a class. So it must have the steps of a whole action, or of a condition of the spec.
+// An edge of the graph records only the class of its step. Steps are in the same class if they have the same action and
+// belong to the same fairness conditions of the spec. Each given condition must contain all steps of a class, or none.
 func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
-	// A bit set of conditions has one bit for each, and one for each promise (see below).
+	// A promise is something that a loop must do at least once to violate p. A bit set of conditions has a bit for each
+	// condition, followed by one for each promise.
 	const bitsPerWord = 64
-	words := (len(all)+p.monitor.Promises)/bitsPerWord + 1 // the 1 is for the remainder
+	words := (len(all)+p.monitor.Promises)/bitsPerWord + 1 // the division rounds down
 	s := &conditionSet{all: all, anyFairness: len(all) > 0, words: words, ofClass: make([][]int, len(p.g.classes))}
 	s.weak, s.strong = s.emptySet(), s.emptySet()
-	// A condition lists labels or, if it is about an element of a collection, moves: labels with their element.
+	// A condition lists its steps as labels (an action with its arguments). If it is about an element of a collection,
+	// it lists moves instead: labels with their element.
 	byLabel, byMove := map[machine.Label][]int{}, map[machine.Move][]int{}
 	for i, c := range all {
 		if c.Strength == machine.Weak {
@@ -47,8 +49,8 @@ func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
 	for i, c := range p.g.classes {
 		s.ofClass[i] = slices.Concat(byLabel[c.move.Label], byMove[c.move])
 	}
-	// A promise is something that a loop must do in some node to violate the property. It is treated as a weak
-	// condition that no step takes, and that is disabled where the promise is kept. So a fair loop keeps all promises.
+	// Treat each promise as a weak condition that no step takes, and that is disabled only where the promise is kept.
+	// A loop is then fair only if it keeps all promises.
 	for i := range p.monitor.Promises {
 		setBit(s.weak, len(all)+i)
 	}
@@ -92,8 +94,8 @@ func (s *conditionSet) enabled(g *Graph, state uint32, bits []uint64) {
 // mustLeave reports whether some fairness condition is enabled in a state. Then no fair behaviour stays there forever.
 func (s *conditionSet) mustLeave(g *Graph, state uint32) bool {
 	for _, class := range g.edges(state) {
-		// Edges of one class have the same action and the same fairness conditions.
-		if len(s.ofClass[class]) > 0 {
+		// The graph groups edges with the same action and the same fairness conditions into a class.
+		if conditions := s.ofClass[class]; len(conditions) > 0 {
 			return true
 		}
 	}

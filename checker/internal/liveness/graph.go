@@ -33,16 +33,16 @@ type Graph struct {
 	// search ended before.
 	Partial bool
 
-	m         *machine.Machine
-	set       *seen.Set
-	edgesAt   []uint64 // by node: position of its edges plus 1, or 0 if it was not expanded
-	streams   []*stream
-	declared  []machine.Condition
-	byElement bool // some action is fair for each element
-	byPlace   bool // some edges still have a class for a place in a collection: see SplitByElement
-	classes   []class
-	classOf   []uint32     // by label
-	usedBytes atomic.Int64 // bytes of edges and positions
+	m          *machine.Machine
+	set        *seen.Set
+	edgesAt    []uint64 // by node: position of its edges plus 1, or 0 if it was not expanded
+	streams    []*stream
+	declared   []machine.Condition
+	byElement  bool // some action is fair for each element
+	needsSplit bool // some edges still have a class for a place in a collection: see SplitByElement
+	classes    []class
+	classOf    []uint32     // by label
+	usedBytes  atomic.Int64 // bytes of edges and positions
 }
 
 // class is a set of labels with the same action and the same fairness conditions.
@@ -82,10 +82,10 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 	for range workers {
 		g.streams = append(g.streams, &stream{})
 	}
-	g.addClasses() // groups the labels that fairness need not distinguish
-	// addClasses has set g.byPlace if some action is fair for each element of a collection. SplitByElement will clear
-	// that flag, so g.byElement keeps the fact.
-	g.byElement = g.byPlace
+	g.addClasses() // groups the labels that fairness need not distinguish, and sets g.byElement
+	// An action may be fair for each element of a collection, such as each message in a queue. Its edges must then be
+	// split by element after the search.
+	g.needsSplit = g.byElement
 	return g
 }
 
@@ -107,7 +107,7 @@ func (g *Graph) addClasses() {
 		label := machine.Label(l)
 		action := g.m.ActionOf(label)
 		c := class{move: machine.Move{Label: label}, label: label, byPlace: g.m.FairByElement(action)}
-		g.byPlace = g.byPlace || c.byPlace
+		g.byElement = g.byElement || c.byPlace
 		key := fmt.Sprint(action, conditions)
 		if _, ok := classByKey[key]; !ok || c.byPlace {
 			classByKey[key] = uint32(len(g.classes))

@@ -142,13 +142,13 @@ func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoS
 // noParent is the previous key of an initial state.
 const noParent = outside
 
-// arrive enqueues the ways to go on from a state that the search reaches before a violation has begun: the violation
-// begins here, or later. from is the previous key.
-//
-// A key is a position in the search. Once the violation has begun, it is a node: the state paired with a state of the
-// monitor, the automaton that recognizes violations. Until then it is a waiting key, which stands for the state alone.
+// arrive enqueues the keys (vertices of the search) for a state that is reached before a violation has begun. from is
+// the previous key. There are two cases:
+//   - The violation begins here. The key is a node: the state paired with a start state of the monitor, the automaton
+//     that recognizes violations.
+//   - It begins later. The key is a waiting key, which stands for the state alone.
 func (l *lassoSearch) arrive(state, from uint32) {
-	// If a violation can begin anywhere, the waiting key also stands for the nodes, so they are not enqueued.
+	// If a violation can begin in every state, one key is enough: nodeOf derives the node from the waiting key.
 	if !l.p.beginsAnywhere {
 		firstMonitors := l.p.begins(state)                       // a bit set of monitor states
 		for rest := firstMonitors; rest != 0; rest &= rest - 1 { // for each bit
@@ -289,11 +289,11 @@ func (l *lassoSearch) nextPath(ctx context.Context, at, start uint32, progress [
 		isStart := func(n uint32) bool { return n == start }
 		return l.nearest(ctx, at, noStep, isStart)
 	}
-	missing := l.emptySet() // the bit set of the violated conditions
-	for i := range missing {
-		missing[i] = l.missing(progress, i)
+	missing := l.emptySet() // the bit set of the conditions that the loop still violates
+	for word := range missing {
+		missing[word] = l.missing(progress, word)
 	}
-	// A step satisfies the conditions that it takes. l.ofClass lists them for each class of steps.
+	// A step satisfies the conditions that it takes. All steps of a class take the same ones: l.ofClass[class].
 	takesMissing := func(class uint32) bool {
 		return slices.ContainsFunc(l.ofClass[class], func(c int) bool { return hasBit(missing, c) })
 	}
@@ -301,8 +301,8 @@ func (l *lassoSearch) nextPath(ctx context.Context, at, start uint32, progress [
 	enabled := l.emptySet()
 	disablesMissing := func(n uint32) bool {
 		l.enabledAt(n, enabled)
-		for i := range missing {
-			if missing[i]&l.weak[i]&^enabled[i] != 0 {
+		for word := range missing {
+			if missing[word]&l.weak[word]&^enabled[word] != 0 {
 				return true
 			}
 		}
@@ -385,10 +385,9 @@ func (l *lassoSearch) takenBy(from, to uint32, bits []uint64) {
 // repeats the search with a growing width until it drops none, which makes the result exact.
 func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *lasso {
 	loops := newLoopSearch(l, effort)
-	// nearby and firstShortest each take half of the remaining *effort. endSeries gives back what the last call has
-	// not used.
+	// Each search below reserves a part of *effort. endSeries returns the unused rest of the last one to *effort.
 	defer loops.endSeries()
-	// A cheap improvement first: a shorter lasso limits the searches below.
+	// First try a cheap search near best: a shorter lasso limits the searches below.
 	best = l.nearby(ctx, best, loops)
 	for width := narrow; width <= widest; width *= widening {
 		// Allow the same length: among equally short lassos, the first in breadth-first order wins.
@@ -523,8 +522,10 @@ func fold(states []uint32, loop int) ([]uint32, int) {
 			break
 		}
 	}
-	// While the loop ends with the same step as the prefix, it can begin one step earlier.
-	for loop > 0 && len(states) > loop+1 && states[loop-1] == states[len(states)-2] {
+	// The prefix and the loop both end in states[loop]. While they also come from the same state, the loop can begin
+	// one step earlier.
+	loopHasSteps := len(states) > loop+1
+	for loopHasSteps && loop > 0 && states[loop-1] == states[len(states)-2] {
 		loop, states = loop-1, states[:len(states)-1]
 	}
 	return states, loop

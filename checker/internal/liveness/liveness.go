@@ -28,10 +28,11 @@ import (
 // searched.
 var ErrLeaves = errors.New("nothing to check: every fair behaviour that could violate a temporal property leaves the bound")
 
-// Check checks a property. If not all states within the bound were expanded, exhausted is false, and
-// the property is incomplete unless it is violated. The result is nil if ctx ended or memory
-// ran out first. The error is the reason why the result or a part of it is missing, such
-// as the behaviour of a violated property.
+// Check checks a temporal property on the graph. exhausted is true if the search has expanded all states within the
+// bound. Otherwise the verdict can only be violated or incomplete.
+//
+// The result is nil if ctx ended or memory ran out first. The error explains why the result or a part of it is missing,
+// such as the behaviour of a violated property.
 //
 // [Graph.SplitByElement] must have succeeded. Several goroutines may check different properties at once.
 func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *result.Result, err error) {
@@ -41,15 +42,16 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		}
 	}()
 	property := &g.m.Properties[p.index]
-	// The search for a counterexample numbers each pair of a state and a monitor state, and each state once more. These
-	// numbers must fit into 31 bits.
+	// The monitor is an automaton that recognizes violations of p. The search for a counterexample needs a 31-bit key
+	// for each state combined with each monitor state, or with none (the +1).
 	if keys := uint64(p.monitor.States()+1) * uint64(p.stateLimit); keys > MaxNodes {
 		return new(result.New(property, result.Incomplete)), errors.New("too many states for " + property.Name)
 	}
 	conditions := p.newConditionSet(g.declared)
-	// g.byElement is set if an action is fair for each element of a collection. Such a spec has fairness even if
-	// g.declared is empty, since that has conditions only for the elements that the search has met.
-	conditions.anyFairness = conditions.anyFairness || g.byElement
+	if g.byElement { // an action is fair for each element of a collection
+		// g.declared has conditions only for the elements that the search has met, and so may be empty.
+		conditions.anyFairness = true
+	}
 	b := g.refutation(ctx, p, conditions) // a counterexample that needs no loop
 	if b != nil {
 		r = new(result.New(property, result.Violated))
@@ -66,13 +68,14 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 
 // withViolation returns the result for a violated property, with a lasso (a path that ends in a loop) and its
 // explanation. found has the strongly connected components in which a fair loop violates the property. withViolation
-// calls found.close. If time runs out before there is a lasso, it returns the result without one, and an error.
+// releases found. If time runs out before there is a lasso, it returns the result without one, and an error.
 func (g *Graph) withViolation(
 	ctx context.Context, p *Property, conditions *conditionSet, found groups,
 ) (*result.Result, error) {
 	property := &g.m.Properties[p.index]
 	r := new(result.New(property, result.Violated))
-	// g.lasso builds some lasso and then shortens it. Shortening ends with ctx, but building gets a little more time.
+	// g.lasso builds some lasso, shortens it, and releases found. Shortening ends with ctx. Building gets a little more
+	// time, since a long counterexample is better than none.
 	buildCtx, release := supervise.Prolong(ctx, lassoGrace)
 	defer release()
 	effort := g.Effort // a budget of work, which the lasso and its explanation share

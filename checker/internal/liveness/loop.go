@@ -16,16 +16,19 @@ import (
 // More bits are better. If two unfinished loops have reached the same node, and the progress of one has all bits of
 // the other, then the other one can be dropped.
 
-// newProgress returns the progress of a loop that has only visited n. A progress is two bit sets of fairness conditions
-// in one slice: those that the loop satisfies, and those that it does not owe. A loop owes a strong condition that was
-// enabled in it, but not taken.
+// newProgress returns the progress towards fairness of a loop that has only visited its first node, n.
+//
+// A progress is two bit sets of fairness conditions in one slice: those that the loop satisfies, and those that it does
+// not owe. A loop owes a strong condition that was enabled in it, but not taken.
 func (l *lassoSearch) newProgress(n uint32) []uint64 {
 	// Before the visit, the loop satisfies no condition and owes none.
-	satisfied, notOwed := l.emptySet(), slices.Repeat([]uint64{^uint64(0)}, l.words)
+	const allBits = ^uint64(0)
+	satisfied, notOwed := l.emptySet(), slices.Repeat([]uint64{allBits}, l.words)
 	progress := append(satisfied, notOwed...)
-	// The visit of n takes no step, so only the conditions that are enabled there change the progress.
-	taken, enabled := l.emptySet(), l.enabledAt(n, l.emptySet())
-	l.enter(progress, progress, taken, enabled) // the destination is also the source
+	// Record the visit as a step into n that takes no condition.
+	taken, enabled := l.emptySet(), l.emptySet()
+	l.enabledAt(n, enabled)
+	l.enter(progress, progress, taken, enabled) // updates progress in place
 	return progress
 }
 
@@ -186,11 +189,11 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 	if l.effort <= 0 {
 		return nil, false
 	}
-	start := l.index(from)
-	// l.pairs is the queue. reach enqueues the pair of a node and l.progress, here without a predecessor.
+	// The queue, l.pairs, begins with the pair of from and the progress of a loop without steps.
+	start := l.index(from) // its index in l.nodes
 	l.pairs = l.pairs[:0]
 	copy(l.progress, l.newProgress(from))
-	l.reach(start, noPair)
+	l.reach(start, noPair) // enqueues start with l.progress, and no predecessor
 	defer l.forgetProgress()
 	exact = true
 	begin := 0 // of the last level in l.pairs

@@ -64,7 +64,7 @@ func canBeginAnywhere(m *temporal.Monitor) bool {
 func (g *Graph) BytesFor(properties []int) (shared, each int64) {
 	// If an action is fair for each element of a collection, the edges name these elements only by their place in it.
 	// SplitByElement then rewrites the edges, which takes a copy of them all.
-	if g.byPlace {
+	if g.needsSplit {
 		shared = g.Bytes()
 	}
 	states, mostMonitorStates := int64(g.set.Refs()), 0

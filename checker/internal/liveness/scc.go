@@ -149,22 +149,22 @@ func (c *components) savedProgress() (bytesLeft int, edgesLeft uint32) {
 	return int(packed >> 32), uint32(packed)
 }
 
-// stepsAfter returns a reader for the steps from the node v, the top of the stack, that come after its step to w. The
-// depth-first search calls it on returning from w.
+// stepsAfter returns a reader for the steps from the node v that come after its step to w. The depth-first search calls
+// it on returning from w to v, the top of the stack.
 //
 // A node pairs a state of the spec with a state of the monitor, the automaton that tracks the property. So one edge
 // between states of the spec gives several steps, one for each monitor state that can follow, in ascending order.
 func (c *components) stepsAfter(v, w uint32) stepReader {
 	r := c.p.read(v)
-	state, monitor := c.p.split(w)
-	// Skip the edges up to the one that leads to w. The next target is encoded as a difference to w's state.
+	wState, wMonitor := c.p.split(w)
+	// Continue after the edge to w. The search saved that position before it descended to w.
 	bytesLeft, edgesLeft := c.savedProgress()
 	unread := r.edges.rest[len(r.edges.rest)-bytesLeft:]
-	r.edges = edgeReader{rest: unread, left: edgesLeft, lastTarget: state}
-	// The edge to w may have more steps. Sets of monitor states have a bit for each.
-	possible := c.p.after(int(r.monitor), state)
-	tried := uint32(2)<<monitor - 1 // bits 0 to monitor
-	r.monitorsLeft = possible &^ tried
+	r.edges = edgeReader{rest: unread, left: edgesLeft, lastTarget: wState} // a target is stored relative to the last
+	// The edge to w itself still has the steps to higher monitor states. These sets have a bit for each monitor state.
+	possible := c.p.after(int(r.monitor), wState)
+	taken := uint32(2)<<wMonitor - 1 // bits 0 to wMonitor
+	r.monitorsLeft = possible &^ taken
 	return r
 }
 

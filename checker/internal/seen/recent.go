@@ -17,15 +17,16 @@ type recent struct {
 // recentWords is the size of the cache. It fits into the fastest cache of a processor.
 const recentWords = 1 << 11
 
-// reset empties the cache and adapts it to p, another way to pack states into fewer words.
+// reset empties the cache, and prepares it for states that the packing p has compressed.
 //
-// The state p.base must be in the set already. It packs to all zeros, like an empty place, so the cache reports it as
-// known.
+// The state p.base must be in the seen set already. It packs to all zeros, like an empty place of the cache, so the
+// cache always reports it as known.
 func (r *recent) reset(p *packing) {
 	r.stride = len(p.used) // a packed state has one word for each element of p.used
 	r.layoutID = p.layoutID
-	// The number of places is the largest power of two that fits, but at least 2: r.shift must stay below 64.
-	placeBits := max(1, bits.Len(uint(recentWords/r.stride))-1)
+	// The highest placeBits of a hash select the place of a state, so the number of places is a power of two.
+	statesThatFit := recentWords / r.stride
+	placeBits := max(1, bits.Len(uint(statesThatFit))-1) // log₂, but at least 1 to keep r.shift below 64
 	r.shift = 64 - placeBits
 	r.states = make([]uint64, r.stride<<placeBits)
 }

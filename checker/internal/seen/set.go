@@ -99,11 +99,11 @@ func New(base []byte, writers int) *Set {
 	return s
 }
 
-// SkipKnown gives each writer a cache of recent states, so that Prepare drops most known states from a Query. The Refs
-// of dropped states are undefined.
+// SkipKnown makes lookups faster for a caller that needs only the new states. Each writer gets a cache of recent
+// states. Prepare drops a state from a Query if it is in that cache, and leaves its Ref undefined.
 //
-// The caller must first insert the base state, the one that it passed to New. States are stored as their difference
-// from the base, so the base is all zeros, like an unused place in the cache. Prepare may therefore drop it as known.
+// An empty cache seems to contain the base state, the one that was passed to New, since both are stored as zeros. So
+// the caller must insert the base state before it calls SkipKnown.
 func (s *Set) SkipKnown() {
 	for _, w := range s.writers {
 		w.recent = &recent{}
@@ -234,7 +234,8 @@ func (s *Set) Grow() {
 }
 
 // rebuild replaces the hash table by one with the given number of homes (slots where probing can start), and inserts
-// all states again. It may first convert them to the proposed packing (the format of stored states).
+// all states again. On the way, it converts the states to the proposed packing (the compressed format in which they are
+// stored) if that is necessary or faster.
 func (s *Set) rebuild(homes int, proposed *packing) {
 	slots, current := memory.Allocate(homes+tailSlots), s.packing.Load()
 	needsMoreBits := s.wider.Load() != nil // states that wait to be inserted do not fit the current packing

@@ -22,11 +22,11 @@ const (
 	// A table grows by a factor of 3/2 before more than 5/8 of its slots are used. So
 	// it takes 12.8 to 19.2 bytes per state. Smaller tables grow faster, because
 	// growing takes time and their size matters less.
-	loadNum, loadDen = 5, 8
-	growNum, growDen = 3, 2
-	smallHomes       = 1 << 19 // 4 MiB: by 8
-	mediumHomes      = 1 << 20 // 8 MiB: by 4
-	largeHomes       = 1 << 24 // 128 MiB: by 2
+	loadNum, loadDen                   = 5, 8
+	growthNumerator, growthDenominator = 3, 2
+	smallHomes                         = 1 << 19 // 4 MiB: by 8
+	mediumHomes                        = 1 << 20 // 8 MiB: by 4
+	largeHomes                         = 1 << 24 // 128 MiB: by 2
 	// A table with at least this many slots grows in place. A smaller one is cheap to rebuild.
 	minSlotsInPlace = 1 << 20
 
@@ -130,8 +130,8 @@ func (t *table) nextHomes() int {
 	case n < largeHomes:
 		return n * 2
 	}
-	oldSlots := int(t.homes) + tailSlots     // probing can go on past the last home, into the tail
-	newSlots := oldSlots / growDen * growNum // times 3/2
+	oldSlots := int(t.homes) + tailSlots // probing can go on past the last home, into the tail
+	newSlots := oldSlots / growthDenominator * growthNumerator
 	roundedUp := (newSlots + hugePage - 1) / hugePage * hugePage
 	return roundedUp - tailSlots
 }
@@ -163,7 +163,8 @@ func (t *table) hashAt(slot int, entry uint64) uint64 {
 	tag := entry &^ refMask  // the low bits of an entry refer to its state
 	middle := tag >> topBits // the tag, at its place in the hash
 	const maxTop = 1<<topBits - 1
-	// Homes are proportional to hashes, so slot/homes gives an estimate. It is rounded up, and the loop lowers it.
+	// Find the largest top bits for which the home is not after the slot. Homes are proportional to hashes, so
+	// slot/homes gives an estimate. Start just above it and count down.
 	top := min(uint64(slot)<<topBits/t.homes+1, maxTop)
 	for {
 		if h := top<<(64-topBits) | middle; t.home(h) <= slot {

@@ -79,7 +79,8 @@ func (w *Writer) Prepare(q *Query, states []uint64) {
 		p = w.set.packing.Load()
 		fit = w.start(q, p, states)
 	}
-	if w.recent != nil && fit { // the cache compares packed states, which are meaningless if they do not fit
+	// w.recent caches the states that the writer has seen last. It compares packed states, so they must fit.
+	if w.recent != nil && fit {
 		if w.recent.layoutID != q.layoutID { // the cached states were packed differently
 			w.recent.reset(p)
 		}
@@ -130,8 +131,8 @@ func (w *Writer) hashAndPrefetch(q *Query) {
 	prefetch(&s.slots[0], q.homes)
 }
 
-// Insert adds the next states of a query to the set, at most MaxBatch. It appends the
-// positions of new states to fresh and returns it. Different writers can insert
+// Insert adds the next states of q, a list of states from [Writer.Prepare], to the set: at most MaxBatch. For each one
+// that is new, it appends its position in the list to fresh, and returns fresh. Different writers can insert
 // concurrently.
 func (w *Writer) Insert(q *Query, fresh []int) []int {
 	// The set may have changed how it compresses states since the query was prepared.

@@ -21,12 +21,12 @@ const maxRetries = 1 << 20
 //     Failure-Inducing Input", 2002). Steps that are no longer enabled then are
 //     removed too.
 //
-// It stops trying once it has executed maxSteps steps. If they suffice, no single step of the result can be removed.
-// The result is not always a shortest behaviour.
+// It stops trying once it has executed maxSteps steps. If it finishes before that, no single step of the result can be
+// removed. Even then, a shorter behaviour may exist.
 func (w *walker) shorten(h hit, maxSteps int) *machine.Behaviour {
 	m := w.sim.m
 	whole := w.retrace(h.path) // repeats the walk, as far as it can
-	// A hit carries its fault only if that may not occur again. Then no shorter behaviour can be tested.
+	// h.Fault is set only for a fault that may not be reproducible. A shorter behaviour cannot be tested for it.
 	if h.Fault != nil {
 		return withFault(m, whole, h.Fault)
 	}
@@ -42,14 +42,16 @@ func (w *walker) shorten(h hit, maxSteps int) *machine.Behaviour {
 	if h.Goal.SpecFault { // the hit is a reproducible fault, so evaluate the new last state to get it
 		b.Fault = w.Evaluator.Fault(b.States[b.Steps()])
 	}
-	if err := m.Verify(b, h.Goal); err != nil {
-		// Either the spec is not deterministic, which diagnose returns as a behaviour with a fault, or mc has a bug.
-		b = cmp.Or(w.diagnose(b), w.diagnose(whole))
-		if b == nil {
-			panic(engine.ReplayError(err))
-		}
+	err := m.Verify(b, h.Goal)
+	if err == nil {
+		return b
 	}
-	return b
+	// The shortened behaviour does not reach the goal again. Report the spec as not deterministic if a state proves it.
+	faulty := cmp.Or(w.diagnose(b), w.diagnose(whole))
+	if faulty == nil {
+		panic(engine.ReplayError(err)) // a bug in mc
+	}
+	return faulty
 }
 
 // retrace takes the steps of a path again, as far as it can.

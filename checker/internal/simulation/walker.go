@@ -109,9 +109,10 @@ func (w *walker) expandHere() {
 // checking their properties in this walk.
 func (w *walker) keepHits() {
 	for _, f := range w.Found {
-		// A discovery in the current state needs only the walk so far. One in a step from that state, or in a
-		// successor, also needs that step, f.By. f.Steps is the right length in each case.
-		labels := append(slices.Clone(w.labels), f.By)[:f.Steps]
+		// The path to f has f.Steps steps: the walk so far, and perhaps one more, f.By. That step is needed if f is
+		// about a step from the current state, or about a successor.
+		labels := append(slices.Clone(w.labels), f.By)
+		labels = labels[:f.Steps]
 		w.hits = append(w.hits, hit{Discovery: f, path: path{number: w.number, initial: w.initial, labels: labels}})
 		w.Undecided.Remove(func(p int) bool { return p == f.Property })
 	}

@@ -84,13 +84,76 @@ type State struct {
 var Entry = model.Define("peterson", "Peterson's lock for n processes", build)
 
 // build returns the filter lock for n processes. A process passes the levels 1 to n-1 to enter the critical section.
-// On each level it takes three steps: it rises to the level, yields by writing its name to Last, and waits.
-//
-// At[p] is the program counter of p. The steps have consecutive lines, so most of them just increment it. Last has
-// for each level the name of the process that came last, or 0 for nobody.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 3, 2, maxProcs, "processes that share the lock")
+	return &model.Spec[State]{
+		Init:       []State{{}},
+		Actions:    actions(n),
+		Properties: properties(n),
+		Questions:  questions(n), // checked only when the user names them
+		Symmetry: []model.Symmetry[State]{
+			model.Interchangeable("proc", n, func(s *State, r *model.Renaming[Proc]) {
+				model.Move(r, s.At[:])
+				for i, name := range s.Last {
+					if name != 0 { // 0 is nobody
+						s.Last[i] = nameOf(r.To(name.proc()))
+					}
+				}
+			}),
+		},
+	}
+}
+
+// actions returns the steps of n processes. On each level a process takes three steps: it rises to the level, yields by
+// writing its name to Last, and waits.
+//
+// At[p] is the program counter of p. The steps have consecutive lines, so most of them just increment it. Last has
+// for each level the name of the process that came last.
+func actions(n int) []model.Action[State] {
 	procs := model.Below[Proc]("proc", n)
+	return []model.Action[State]{
+		model.Act1("Request", procs,
+			func(s *State, p Proc) bool { return s.At[p] == Noncritical },
+			func(s *State, p Proc) { s.At[p]++ }),
+		model.Act1("Rise", procs,
+			func(s *State, p Proc) bool { return s.At[p].is(rise) },
+			func(s *State, p Proc) { s.At[p]++ }).FairEach(model.Weak).
+			Doc("level[p] := l"),
+		model.Act1("Yield", procs,
+			func(s *State, p Proc) bool { return s.At[p].is(yield) },
+			func(s *State, p Proc) {
+				s.Last[s.At[p].level()-1] = nameOf(p) // levels start at 1
+				s.At[p]++
+			}).FairEach(model.Weak).
+			Doc("last[l] := p"),
+		model.Act1("Pass", procs,
+			func(s *State, p Proc) bool {
+				if !s.At[p].is(wait) {
+					return false
+				}
+				level := s.At[p].level()
+				if s.Last[level-1] != nameOf(p) {
+					return true // another process has come later
+				}
+				return procs.Every(func(q Proc) bool { return s.At[q].level() < level || q == p })
+			},
+			func(s *State, p Proc) {
+				if s.At[p].level() == n-1 { // the last level
+					s.At[p] = Critical
+				} else {
+					s.At[p]++
+				}
+			}).FairEach(model.Weak).
+			Doc("waits while last[l] = p and some other process has level >= l"),
+		model.Act1("Leave", procs,
+			func(s *State, p Proc) bool { return s.At[p] == Critical },
+			func(s *State, p Proc) { s.At[p] = Noncritical }).FairEach(model.Weak).
+			Doc("level[p] := 0"),
+	}
+}
+
+// properties returns the properties that are checked by default, for n processes. At has their program counters.
+func properties(n int) []model.Property[State] {
 	countCritical := func(s *State) (count int) {
 		for _, at := range s.At[:n] {
 			if at == Critical {
@@ -100,87 +163,39 @@ func build(c *model.Config) *model.Spec[State] {
 		return count
 	}
 
-	return &model.Spec[State]{
-		Init: []State{{}},
-		Actions: []model.Action[State]{
-			model.Act1("Request", procs,
-				func(s *State, p Proc) bool { return s.At[p] == Noncritical },
-				func(s *State, p Proc) { s.At[p]++ }),
-			model.Act1("Rise", procs,
-				func(s *State, p Proc) bool { return s.At[p].is(rise) },
-				func(s *State, p Proc) { s.At[p]++ }).FairEach(model.Weak).
-				Doc("level[p] := l"),
-			model.Act1("Yield", procs,
-				func(s *State, p Proc) bool { return s.At[p].is(yield) },
-				func(s *State, p Proc) {
-					s.Last[s.At[p].level()-1] = nameOf(p) // levels start at 1
-					s.At[p]++
-				}).FairEach(model.Weak).
-				Doc("last[l] := p"),
-			model.Act1("Pass", procs,
-				func(s *State, p Proc) bool {
-					if !s.At[p].is(wait) {
-						return false
-					}
-					level := s.At[p].level()
-					if s.Last[level-1] != nameOf(p) {
-						return true // another process has come later
-					}
-					return procs.Every(func(q Proc) bool { return s.At[q].level() < level || q == p })
-				},
-				func(s *State, p Proc) {
-					if s.At[p].level() == n-1 { // the last level
-						s.At[p] = Critical
-					} else {
-						s.At[p]++
-					}
-				}).FairEach(model.Weak).
-				Doc("waits while last[l] = p and some other process has level >= l"),
-			model.Act1("Leave", procs,
-				func(s *State, p Proc) bool { return s.At[p] == Critical },
-				func(s *State, p Proc) { s.At[p] = Noncritical }).FairEach(model.Weak).
-				Doc("level[p] := 0"),
-		},
-		Properties: []model.Property[State]{
-			model.Always("MutualExclusion", func(s *State) bool { return countCritical(s) <= 1 }).
-				Doc("no two processes are in the critical section"),
-			model.DeadlockFree[State]("NoDeadlock").
-				Doc("some process can always take a step"),
-			model.Reachable("Contended", func(s *State) bool {
-				return countCritical(s) == 1 && !slices.Contains(s.At[:n], Noncritical)
-			}).Doc("one process is in the critical section while all others wait for it"),
-		},
-		// Questions are further properties, which are checked only when the user names them.
-		Questions: []model.Property[State]{
-			model.Always("EachLevelHoldsOneBack", func(s *State) bool {
-				for level := 1; level < n; level++ {
-					past := 0
-					for _, at := range s.At[:n] {
-						if at > lastLineOf(level) {
-							past++
-						}
-					}
-					if past > n-level {
-						return false
+	return []model.Property[State]{
+		model.Always("MutualExclusion", func(s *State) bool { return countCritical(s) <= 1 }).
+			Doc("no two processes are in the critical section"),
+		model.DeadlockFree[State]("NoDeadlock").
+			Doc("some process can always take a step"),
+		model.Reachable("Contended", func(s *State) bool {
+			return countCritical(s) == 1 && !slices.Contains(s.At[:n], Noncritical)
+		}).Doc("one process is in the critical section while all others wait for it"),
+	}
+}
+
+// questions returns the properties that are checked only when the user names them, for n processes. At has their
+// program counters, which grow with the level.
+func questions(n int) []model.Property[State] {
+	return []model.Property[State]{
+		model.Always("EachLevelHoldsOneBack", func(s *State) bool {
+			for level := 1; level < n; level++ {
+				past := 0
+				for _, at := range s.At[:n] {
+					if at > lastLineOf(level) {
+						past++
 					}
 				}
-				return true
-			}).Doc("at most n-l processes are past level l; mutual exclusion follows from this"),
-			// All processes are alike, so process 0 stands for any of them.
-			model.LeadsTo("NoStarvation",
-				func(s *State) bool { return s.At[0] != Noncritical },
-				func(s *State) bool { return s.At[0] == Critical }).
-				Doc("a process that requests the lock gets it"),
-		},
-		Symmetry: []model.Symmetry[State]{
-			model.Interchangeable("proc", n, func(s *State, r *model.Renaming[Proc]) {
-				model.Move(r, s.At[:])
-				for i, name := range s.Last {
-					if name != 0 {
-						s.Last[i] = nameOf(r.To(name.proc()))
-					}
+				if past > n-level {
+					return false
 				}
-			}),
-		},
+			}
+			return true
+		}).Doc("at most n-l processes are past level l; mutual exclusion follows from this"),
+		// All processes are alike, so process 0 stands for any of them.
+		model.LeadsTo("NoStarvation",
+			func(s *State) bool { return s.At[0] != Noncritical },
+			func(s *State) bool { return s.At[0] == Critical }).
+			Doc("a process that requests the lock gets it"),
 	}
 }

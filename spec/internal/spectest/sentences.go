@@ -216,8 +216,10 @@ func machines(t *testing.T, e *model.Entry, random *rand.Rand, more []machine.Se
 			continue
 		}
 		for i := range m.Config.Settings {
-			values := vet.Values(m, i)
-			all = append(all, build(t, e, vet.Changed(m, c.Selection, i, values[random.IntN(len(values))])))
+			values := vet.Values(m, i) // the values of setting i that are worth trying
+			value := values[random.IntN(len(values))]
+			withValue := vet.Changed(m, c.Selection, i, value)
+			all = append(all, build(t, e, withValue))
 		}
 	}
 	for _, sel := range more {

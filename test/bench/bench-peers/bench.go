@@ -162,7 +162,7 @@ func (b *bench) runRounds(
 	return mine, others, nil
 }
 
-// alone runs only mc.
+// alone measures mc on a model, without a peer to compare it with. It runs the command once per round.
 func (b *bench) alone(m benchModel, command []string) (own []sample, err error) {
 	for round := range b.rounds {
 		b.note("%v: mc, round %d of %d", m, round+1, b.rounds)

@@ -85,7 +85,8 @@ func chooseModels(all []benchModel, pattern string) (chosen []benchModel, err er
 	return chosen, nil
 }
 
-// choosePeers returns the peers in a list with commas, or all if it is empty.
+// choosePeers returns the peers, the other model checkers that mc is compared with. names selects them, separated by
+// commas; an empty string selects all.
 func choosePeers(names string) (chosen []peer, err error) {
 	if names == "" {
 		return peers, nil

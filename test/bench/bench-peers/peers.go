@@ -101,6 +101,7 @@ func buildSPIN(w *workspace, m benchModel) ([]string, error) {
 	if _, err := w.runTool(folder, "spin", fmt.Sprint("-DN=", m.size), "-a", filepath.Join(w.bench, m.file+".pml")); err != nil {
 		return nil, err
 	}
+	// SAFETY leaves out the detection of cycles, and MEMLIM is the memory limit in megabytes.
 	_, err = w.runTool(folder, "gcc", "-O3", "-march=native", "-DBFS", "-DNOREDUCE", "-DSAFETY", "-DMEMLIM=16384", "-o", "pan", "pan.c")
 	return []string{filepath.Join(folder, "pan")}, err
 }
