@@ -50,9 +50,13 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 		})).Doc("no two servers apply different entries at the same index"),
 		model.Reachable("Reelected", func(s *State) bool {
 			return servers.Any(func(id ID) bool {
-				n := &s.Server[id]
-				// A second leader has a term above 1, and an entry of each leader makes at least two entries.
-				return n.Role == Leader && n.Term > 1 && n.Commit > 1
+				n, entries := &s.Server[id], Log(s.Log[id][:])
+				if n.Role != Leader || n.Commit == 0 {
+					return false
+				}
+				// The leader has committed an entry of its own term, after a first entry of another server.
+				authorOfFirst := s.Leader[entries.term(1)]
+				return entries.term(n.Commit) == n.Term && authorOfFirst != id
 			})
 		}).Doc("after a change of leaders, entries of both can be committed"),
 		model.Reachable("AllCommitted", func(s *State) bool {
