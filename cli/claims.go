@@ -185,7 +185,7 @@ func (c *claimsCmd) planCase(e *model.Entry, sel machine.Selection, sc *scenario
 		if n, ok := errors.AsType[*machine.NameError](one); ok {
 			errs = append(errs, unknownName("", string(n.Kind), n.Name, n.Have))
 		} else {
-			errs = append(errs, errors.Unwrap(one)) // the wrapper only adds the name of the spec
+			errs = append(errs, errors.Unwrap(one)) // removes the SelectionError, which only adds the name of the spec
 		}
 	}
 	if t.machine == nil { // the spec could not be built; after an unknown property, t is still usable

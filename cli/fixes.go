@@ -182,12 +182,14 @@ func (f *fixesCmd) findMinimalSets() error {
 			if f.containsMinimalSet(set) {
 				continue
 			}
+			// If bounded is true, the answer holds only for the states within the spec's bound.
 			repairs, bounded, err := f.repairsEverything(set)
-			if err != nil || f.worst != asExpected { // a search has not completed
+			searchIncomplete := f.worst != asExpected
+			if err != nil || searchIncomplete {
 				return err
 			}
 			if repairs {
-				f.minimal = append(f.minimal, fixSet{set, bounded})
+				f.minimal = append(f.minimal, fixSet{names: set, bounded: bounded})
 			} else {
 				larger = append(larger, f.extensions(set)...)
 			}

@@ -161,8 +161,8 @@ const noCounterexample = "not written, because there is no counterexample; to dr
 func (c *checkCmd) writeOutput(o output) error {
 	options := c.report
 	options.Text.Color = c.color && o.stdout != nil
-	// A known gap is a violation that the spec expects. It is shown if there is no other counterexample, except in
-	// the text format, which must match the usual report on standard output.
+	// If there is no other counterexample, show that of a known gap (a violation that the spec expects). The text
+	// format does not, because it must match the usual report on standard output.
 	options.KnownGaps = o.Name != "text"
 	if o.file == nil && o.stdout == nil { // a directory
 		return c.writePictures(o.path, c.doc.ProblemTraces(options))

@@ -17,10 +17,10 @@ func (c *checkCmd) printSummary() error {
 	for _, run := range c.doc.Runs {
 		c.record(reasonOfRun(&run)) // the worst reason determines the exit code
 	}
-	text := c.setExitCode()
+	worstResult := c.setExitCode() // the description of the exit code
 	c.doc.Exit = c.exitCode
 	// A success must not hide vacuous verdicts or known gaps. If there are any, print their counts instead.
-	counts := statusCounts(c.doc.Runs)
+	text, counts := worstResult, statusCounts(c.doc.Runs)
 	if c.exitCode == 0 && counts != "" {
 		text = counts
 	}

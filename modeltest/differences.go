@@ -100,8 +100,9 @@ func (s *space) lastEdge(b *behaviour) *edge {
 	if !known || len(b.steps) == 0 {
 		return nil
 	}
+	failedStep := b.steps[len(b.steps)-1]
 	for i, e := range s.steps[at] {
-		if e.label == b.steps[len(b.steps)-1] {
+		if e.label == failedStep {
 			return &s.steps[at][i]
 		}
 	}

@@ -194,19 +194,22 @@ func swapSteps(m *machine.Machine, b *machine.Behaviour, i int) *machine.Behavio
 // pause there is no step. In between, b may have internal steps, which the system takes on its own.
 func (x *counterexample) explains(b *machine.Behaviour) bool {
 	at := 0 // index of the current state in b; b.Labels[at] is the step from it
+	internalStepIsNext := func() bool { return at < b.Steps() && !x.performs(b.Labels[at]) }
 	for _, o := range x.observed[:len(x.observed)-1] {
 		if o.Steps != nil { // go to the state after the next step of the test
-			for at < b.Steps() && !x.performs(b.Labels[at]) {
+			for internalStepIsNext() {
 				at++
 			}
-			// Pass that step, unless b has ended.
-			at = min(at+1, b.Steps())
+			if at < b.Steps() {
+				at++ // the step of the test
+			}
 		}
 		// Only internal steps may come before the state that was read.
-		for ; !o.Fits(b.States[at]); at++ {
-			if at == b.Steps() || x.performs(b.Labels[at]) {
+		for !o.Fits(b.States[at]) {
+			if !internalStepIsNext() {
 				return false
 			}
+			at++
 		}
 	}
 	return true

@@ -209,7 +209,8 @@ func (r *trial) callAndCheck(step request) *violation {
 		return v
 	}
 	if err != nil { // the violation is final: waiting for the system cannot help
-		return &violation{what: step.String() + " " + string(refuses), why: []string{err.Error()}, final: true}
+		what := step.String() + " " + string(refuses) // "returns an error, but the spec allows the step"
+		return &violation{what: what, why: []string{err.Error()}, final: true}
 	}
 	var noState snapshot // the system's state is not read after a sequential call
 	v = r.follow(r.observation(noState, taken))
@@ -443,19 +444,19 @@ func (r *trial) checkCached(key []byte, operations []operation, state snapshot) 
 	if cacheable && r.linearizable[string(key)] {
 		return nil
 	}
-	f := r.checkLinearizable(r.allowed, operations, r.observation(state))
-	if f == nil {
+	v := r.checkLinearizable(r.allowed, operations, r.observation(state))
+	if v == nil {
 		if cacheable {
 			r.linearizable[string(key)] = true
 		}
 		return nil
 	}
-	f.operations = operations
-	// The violation is final, so that waiting is useless, unless an internal step or a running call could still change
-	// the outcome. A call that has not returned has the end 0.
-	running := func(a operation) bool { return a.end == 0 }
-	f.final = len(r.internal) == 0 && !slices.ContainsFunc(operations, running)
-	return f
+	v.operations = operations
+	// Waiting can resolve the violation only if the system may still change: by an internal step, or by a running call.
+	running := func(a operation) bool { return a.end == 0 } // end is set when the call returns
+	mayChange := len(r.internal) > 0 || slices.ContainsFunc(operations, running)
+	v.final = !mayChange
+	return v
 }
 
 // operation is what a call has done so far.

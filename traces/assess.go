@@ -216,8 +216,8 @@ func (a *Assessment) has(v OutcomeVerdict) bool {
 }
 
 // Summary returns the verdict on the whole bug in a few words, such as "closed, but 1 other problem
-// remains". The mark is ✗ if an outcome is reachable, ! if only other problems are, ? if something
-// is undecided, and otherwise ✓.
+// remains". An outcome is a harm that the bug report describes. The mark is ✗ if an outcome is reachable, ! if only
+// other problems are, ? if something is undecided, and otherwise ✓.
 func (a *Assessment) Summary() (mark, text string) {
 	if a.outcomeProblems() != nil {
 		return markBad, a.reachableText()
@@ -225,6 +225,7 @@ func (a *Assessment) Summary() (mark, text string) {
 	if a.has(Unknown) {
 		return markUnknown, string(Unknown)
 	}
+	// No outcome is reachable. The bug counts as closed only if some outcome was reachable without the fixes.
 	text = string(NotReached)
 	if a.has(Closed) {
 		text = string(Closed)

@@ -31,37 +31,39 @@ func newFairness(conditions []machine.Condition) *fairness {
 	return index
 }
 
-// Due returns the internal steps (those without the test) that are due: fairness forces the system to take one. The
-// starting point is the states that fit the last reading, the test's last look at the system's state. If the system may
-// stay in these states forever, Due returns no steps. Otherwise it returns the steps that are due in the first of them.
+// Due reports whether fairness forces the system to leave the states that fit the last reading, the test's last look at
+// its state. If so, Due returns the internal steps (those that need no call from the test) that the test may wait for.
+// If the system may stay in these states forever, it returns no steps.
 //
-// If gone is true, the system must leave these states for good. If it is false, the system may return to them, so a
-// later reading may look the same.
+// gone is true if the system must leave them for good. Otherwise it may return, so a later reading may look the same.
 func (f *Follower) Due() (steps []machine.Label, gone bool) {
-	// The possible states include all that internal steps lead to. If there is only one, no such step changes it.
-	if f.Possible() == 1 || len(f.internalActions) == 0 || f.current.err != nil {
-		return nil, false // no internal step leads anywhere, or the possible states are not all known
-	}
-	// The graph numbers the possible states. Those that fit the last reading come first, and fitting is their count.
-	g, fitting := f.graph(), f.Fitting()
-	// g.recurrent(n) marks the states that a fair behaviour of internal steps can visit again and again, if it stays
-	// within the first n states.
-	if mayStay := slices.Contains(g.recurrent(fitting), true); mayStay {
+	// The possible states are those that fit, followed by all others that internal steps lead to.
+	fitting, possible := f.Fitting(), f.Possible()
+	cannotMove := possible == 1 || len(f.internalActions) == 0
+	statesMissing := f.current.err != nil
+	if cannotMove || statesMissing {
 		return nil, false
 	}
-	// The system must leave. A step is due if it satisfies an owed fairness condition: one that no step of the test can
-	// satisfy in this state.
-	const first = 0
-	owed := func(condition int) bool { return slices.Contains(g.owes[first], condition) }
-	for _, s := range g.steps[first] {
+	// g.recurrent(n) marks the states that a fair behaviour can visit forever, if it stays within the first n states.
+	g := f.graph()
+	mayStay := slices.Contains(g.recurrent(fitting), true)
+	if mayStay {
+		return nil, false
+	}
+	mayReturn := slices.Contains(g.recurrent(possible)[:fitting], true)
+	return g.owedSteps(0), !mayReturn // the first state that fits stands for all of them
+}
+
+// owedSteps returns the internal steps from a state that the system owes: each satisfies a fairness condition that no
+// step of the test can satisfy there.
+func (g *graph) owedSteps(state int) (steps []machine.Label) {
+	owed := func(condition int) bool { return slices.Contains(g.owes[state], condition) }
+	for _, s := range g.steps[state] {
 		if slices.ContainsFunc(s.satisfies, owed) {
 			steps = append(steps, s.by)
 		}
 	}
-	// Now allow behaviours through all possible states, and see whether one of them keeps coming back.
-	recurrent := g.recurrent(f.Possible())
-	mayReturn := slices.Contains(recurrent[:fitting], true)
-	return steps, !mayReturn
+	return steps
 }
 
 // Rest follows a system that has had the time for all steps that fairness demands. Only those states

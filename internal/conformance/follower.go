@@ -225,28 +225,16 @@ func (f *Follower) take(state []byte, steps []machine.Instance, out *machine.Bat
 	return nil
 }
 
-// Labels returns the instances that a step of an event can stand for in a state.
+// Labels returns the instances of an action that step, which was observed in the system, can stand for in a state.
+// There may be several, since step may leave out arguments.
 func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.Label) {
 	action := f.m.Action(step.Action)
 	if action < 0 {
 		return nil
 	}
 	a := &f.m.Actions[action]
-	// matches reports whether the i-th argument of the instance at is the one that the event gives as text.
-	matches := func(i int, at machine.ArgIndices, text string) bool {
-		if !a.IsElement(i) {
-			return a.Params[i].Values[at[i]] == text
-		}
-		// The parameter ranges over a collection in the state. Compare the element by value if the event has one, and
-		// otherwise by its text.
-		element := f.m.Move(state, a.Label(at)).Element
-		if step.Element != nil {
-			return element == step.Element
-		}
-		return prints(element, text)
-	}
-	// add tries the values of the i-th parameter and of those after it. The list args has the arguments of the
-	// event that are left, in the order of the parameters. A parameter without one can have any value.
+	// add tries the values of the i-th parameter and of those after it. The list args has the arguments of
+	// step that are left, in the order of the parameters. A parameter without one can have any value.
 	var add func(i int, at machine.ArgIndices, args []machine.Arg)
 	add = func(i int, at machine.ArgIndices, args []machine.Arg) {
 		if i == len(a.Params) {
@@ -258,7 +246,7 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 			at[i] = value
 			if !given {
 				add(i+1, at, args)
-			} else if matches(i, at, args[0].Value) {
+			} else if f.argumentIs(state, a, at, i, args[0].Value, step.Element) {
 				add(i+1, at, args[1:])
 			}
 		}
@@ -267,8 +255,24 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 	return all
 }
 
-// prints reports whether traces or package record print a value as text.
-func prints(value any, text string) bool {
+// argumentIs reports whether the i-th argument of an instance of a is the one that an event gives. at identifies the
+// instance, by the index of each argument. The event gives the argument as text, and perhaps also as a value, element.
+func (f *Follower) argumentIs(
+	state []byte, a *machine.Action, at machine.ArgIndices, i int, text string, element any,
+) bool {
+	if !a.IsElement(i) {
+		return a.Params[i].Values[at[i]] == text
+	}
+	// The parameter ranges over a collection in the state, such as the messages in a network.
+	actual := f.m.Move(state, a.Label(at)).Element
+	if element != nil {
+		return actual == element
+	}
+	return printsAs(actual, text)
+}
+
+// printsAs reports whether traces or package record print a value as text.
+func printsAs(value any, text string) bool {
 	return value != nil && (machine.Text(value) == text || fmt.Sprint(value) == text)
 }
 

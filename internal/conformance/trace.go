@@ -283,7 +283,7 @@ func spelling(p machine.Domain, text string) string {
 	}
 	for n := range p.Typed.Len() {
 		value := p.Typed.Index(n).Interface() // the Go value whose text in traces is p.Values[n]
-		if prints(value, text) {
+		if printsAs(value, text) {
 			return p.Values[n]
 		}
 	}

@@ -111,7 +111,8 @@ func (x *actors) ofStep(s, t []byte, l machine.Label) string {
 	move := x.m.Move(s, l)
 	// A step that takes a message out of a collection belongs to its argument with a name such as "to" or "dest".
 	for i, p := range x.m.Actions[x.m.ActionOf(l)].Params {
-		if kind := x.byName[p.Name]; kind != "" && destination.MatchString(p.Name) && x.takesMessage(s, t) {
+		kind := x.byName[p.Name] // of the actors that p ranges over, such as "client"; "" if its values are no actors
+		if kind != "" && destination.MatchString(p.Name) && x.takesMessage(s, t) {
 			return actorName(kind, machine.Text(x.m.Argument(move, i)))
 		}
 	}

@@ -206,7 +206,7 @@ func (rep *Replay) followLane(m *machine.Machine, b *machine.Behaviour, blockedS
 		}
 		b.States, b.Labels = append(b.States, lastState(next)), append(b.Labels, next.Labels[0])
 	}
-	// If another step has replaced the blocked one, the traces differ there.
+	// b had blockedStep-1 steps. If it has grown, another step has replaced the blocked one: the traces differ there.
 	replaced, differsEarlier := b.Steps() >= blockedStep, rep.FirstDifference >= 0
 	if replaced && !differsEarlier {
 		rep.FirstDifference = blockedStep

@@ -334,8 +334,8 @@ func validateName(what, name string) error {
 	return nil
 }
 
-// NamePart returns text as a part of a name: {0, 1} becomes {0-1}, and Serve(client=0) becomes
-// Serve-client-0.
+// NamePart converts text so that it can be part of a generated name, such as that of a property for one value. It
+// replaces spaces and separators by hyphens: {0, 1} becomes {0-1}, and Serve(client=0) becomes Serve-client-0.
 func NamePart(text string) string {
 	return strings.NewReplacer(
 		", ", "-", ": ", "-", ",", "-", " ", "-", "\t", "-", "\n", "-", "=", "-", "(", "-",

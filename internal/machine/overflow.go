@@ -198,11 +198,13 @@ func (e *experiment) sumWraps(a, b uint64) bool {
 	added, subtracted := (b-a)&most, (a-b)&most // modulo the size of the type
 	switch {
 	case added < subtracted && b < a: // an addition has lowered the integer
-		// If the step really adds that much, it leads from most-added to most.
-		return e.confirmsOperand(added, most-added, most)
+		// Test the guess where it cannot wrap: a step that really adds that much leads from nearTop to the top.
+		nearTop := most - added
+		return e.confirmsOperand(added, nearTop, most)
 	case subtracted < added && b > a: // a subtraction has raised it
-		// If the step really subtracts that much, it leads from the rank subtracted to 0.
-		return e.confirmsOperand(subtracted, subtracted, 0)
+		// Likewise, a step that really subtracts that much leads from nearBottom to 0.
+		nearBottom := subtracted
+		return e.confirmsOperand(subtracted, nearBottom, 0)
 	}
 	return false
 }

@@ -150,8 +150,9 @@ func (m *Machine) ConditionsOn(loop []LoopState) []Condition {
 // Loop returns the states that the lasso visits forever. If it stays in one state, no
 // instance is taken there.
 func (e *Evaluator) Loop(b *Behaviour) (loop []LoopState, _ *Fault) {
-	end := b.Steps()   // leaves out the last state, which repeats the one at b.Loop
-	if end <= b.Loop { // the lasso stays in its last state
+	stutters := b.Loop >= b.Steps() // the lasso stays in its last state
+	end := b.Steps()                // leaves out the last state, which repeats the one at b.Loop
+	if stutters {
 		end = b.Loop + 1
 	}
 	for i := b.Loop; i < end; i++ {
@@ -162,7 +163,7 @@ func (e *Evaluator) Loop(b *Behaviour) (loop []LoopState, _ *Fault) {
 		s := LoopState{Enabled: e.Machine.Moves(b.States[i], steps.Labels)}
 		// As in TLA+, a step is a pair of states. So every instance that leads to the next state counts as taken.
 		for n := range steps.Labels {
-			if i < b.Steps() && bytes.Equal(steps.State(n), b.States[i+1]) {
+			if !stutters && bytes.Equal(steps.State(n), b.States[i+1]) {
 				s.Taken = append(s.Taken, s.Enabled[n])
 			}
 		}

@@ -40,9 +40,9 @@ func (o *Obstacle) Values(m *machine.Machine, state []byte) (values []describe.N
 	if o.Enough == nil {
 		return nil
 	}
-	is, would := describe.Fields(m, state), describe.Fields(m, o.Enough)
+	present, needed := describe.Fields(m, state), describe.Fields(m, o.Enough)
 	for _, f := range o.Fields {
-		values = append(values, describe.Needed{Name: is[f].Name, Is: is[f].Value, Would: would[f].Value})
+		values = append(values, describe.Needed{Name: present[f].Name, Is: present[f].Value, Would: needed[f].Value})
 	}
 	return values
 }

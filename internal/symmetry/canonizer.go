@@ -226,8 +226,8 @@ func (c *Canonizer) permute(index, from int) bool {
 		}
 		triedGroups |= 1 << groupOf[i]
 		c.swap(r.set, from, i)
-		done := c.permute(index, from+1)
-		if !done {
+		stopped := !c.permute(index, from+1)
+		if stopped {
 			return false
 		}
 		c.swap(r.set, from, i)

@@ -322,6 +322,22 @@ func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
 	}
 }
 
+// compareStepInvariants returns a fault if a step invariant has different results for the step from x.state to
+// successor and for its renaming, the step from other to otherSuccessor.
+func (x *comparison) compareStepInvariants(successor, other, otherSuccessor []byte) *machine.Fault {
+	for _, p := range x.properties {
+		if x.m.Properties[p].Kind.Scope() != machine.OnSteps {
+			continue
+		}
+		violated, fault := x.worker.CheckStep(x.state, successor, []int{p})
+		otherViolated, otherFault := x.worker.CheckStep(other, otherSuccessor, []int{p})
+		if violated != otherViolated || (fault == nil) != (otherFault == nil) {
+			return x.asymmetryFault(&machine.Call{Kind: machine.CallProperty, Property: p})
+		}
+	}
+	return nil
+}
+
 // compareSteps compares the steps from x.state with those from other, which is its renaming by rename. The renamed
 // successors of the state must be the successors of other, and step invariants must have the same values.
 func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machine.Fault) *machine.Fault {
@@ -336,15 +352,8 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 		if fault := rename(renamedSuccessor); fault != nil {
 			return fault
 		}
-		for _, p := range x.properties {
-			if x.m.Properties[p].Kind.Scope() != machine.OnSteps {
-				continue
-			}
-			violated, fault := x.worker.CheckStep(x.state, x.steps.State(i), []int{p})
-			otherViolated, otherFault := x.worker.CheckStep(other, renamedSuccessor, []int{p})
-			if violated != otherViolated || (fault == nil) != (otherFault == nil) {
-				return x.asymmetryFault(&machine.Call{Kind: machine.CallProperty, Property: p})
-			}
+		if fault := x.compareStepInvariants(x.steps.State(i), other, renamedSuccessor); fault != nil {
+			return fault
 		}
 	}
 	// A quick test first: these sums of hashes do not depend on the order of the steps.

@@ -23,7 +23,7 @@ type sortKeys struct {
 	canonizer    *Canonizer
 	containers   []container
 	fields       []string        // by byte: the field that it belongs to, without indices, if it has keys
-	ones         []uint64        // a state with 1 in each byte of the fields outside containers
+	plainBytes   []uint64        // a state with 1 in each byte of the fields outside containers
 	weightedBits []uint64        // by word: the bits outside containers that have weights
 	ofBit        [][]weight      // by bit
 	orbits       map[role]uint64 // results of orbitHash
@@ -66,7 +66,7 @@ func newSortKeys(c *Canonizer) *sortKeys {
 	k := &sortKeys{
 		canonizer:    c,
 		fields:       make([]string, c.m.StateBytes),
-		ones:         make([]uint64, stateWords),
+		plainBytes:   make([]uint64, stateWords),
 		weightedBits: make([]uint64, stateWords),
 		ofBit:        make([][]weight, 64*stateWords),
 		orbits:       map[role]uint64{},
@@ -120,8 +120,8 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 }
 
 // addScalar records a number or bool of the state that is outside any container, given its type, its name and its
-// offset in bytes. k.ones marks the bytes of all such values. k.fields names only those that contribute to the sort
-// keys, which order the members of a symmetric set.
+// offset in bytes. k.plainBytes marks the bytes of all such values. k.fields names only those that contribute to the
+// sort keys, which order the members of a symmetric set.
 func (k *sortKeys) addScalar(t reflect.Type, field string, offset int) {
 	// A field that holds a member of a symmetric set does not contribute. Keys are computed from the bits that are 1,
 	// so the member 0 would look like a field that is not set. Only a named type shows that a field holds a member,
@@ -131,7 +131,7 @@ func (k *sortKeys) addScalar(t reflect.Type, field string, offset int) {
 	holdsMember := isNamed && slices.ContainsFunc(k.canonizer.sets, hasThisType)
 	contributes := !holdsMember && !k.ignores(field)
 	for i := range int(t.Size()) {
-		machine.Bytes(k.ones)[offset+i] = 1
+		machine.Bytes(k.plainBytes)[offset+i] = 1
 		if contributes {
 			k.fields[offset+i] = field
 		}
@@ -181,9 +181,8 @@ func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 func (k *sortKeys) keysIn(field string, state []uint64) [][machine.MaxMembers]uint64 {
 	only := slices.Clone(state)
 	// Clear the other fields: first the plain ones, byte by byte, and then the containers (Seq, Bag and Optional).
-	plainBytes := machine.Bytes(k.ones) // by offset in a state: 1 if the byte belongs to a plain field
 	for offset, owner := range k.fields {
-		isPlain := plainBytes[offset] == 1
+		isPlain := machine.Bytes(k.plainBytes)[offset] == 1
 		if isPlain && owner != field {
 			machine.Bytes(only)[offset] = 0
 		}
@@ -403,7 +402,7 @@ func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
 	for fill := range uint64(fills) {
 		// Set the bytes of the fields to fill, by multiplying words that have a 1 in each such byte. A Seq, Bag or
 		// Optional has zeros there, and stays empty.
-		for i, ones := range k.ones {
+		for i, ones := range k.plainBytes {
 			with[i], without[i] = fill*ones, fill*ones
 		}
 		with[a.index/64] |= 1 << (a.index % 64)

@@ -59,9 +59,11 @@ func (m *Monitor) Satisfied(b Lasso) []bool { return m.evaluate(m.formula, b) }
 func (m *Monitor) evaluate(f *Formula, b Lasso) []bool {
 	is := make([]bool, len(b.States))
 	switch f.op {
-	case now, notNow:
+	case now, notNow: // a predicate of one state, or its negation
+		negated := f.op == notNow
 		for i := range is {
-			is[i] = b.States[i].Has(m.predicateIndex[f.predicate]) == (f.op == now)
+			holds := b.States[i].Has(m.predicateIndex[f.predicate]) // a state is the set of its true predicates
+			is[i] = holds != negated
 		}
 	case and:
 		x, y := m.evaluate(f.parts[0], b), m.evaluate(f.parts[1], b)

@@ -60,9 +60,11 @@ var errTooComplicated = errors.New("the formula is too complicated; split it int
 func NewMonitor(f *Formula) (*Monitor, error) {
 	m := &Monitor{formula: f, violation: f.Not(), predicateIndex: map[*func(unsafe.Pointer) bool]int{}}
 	// Decide in which states of a behaviour a violation can begin.
-	if m.violation.op == eventually {
-		m.violation = m.violation.parts[0] // f is []g, so look for ~g, beginning in any state
-	} else if !m.violation.ignoresPrefix() { // for formulas such as []<>g, any beginning gives the same result
+	switch {
+	case m.violation.op == eventually: // f is "always g", so look for "not g", beginning in any state
+		m.violation = m.violation.parts[0]
+	case m.violation.ignoresPrefix(): // as in "always eventually g", any beginning gives the same result
+	default:
 		m.Initially = true // only in the initial state
 	}
 	c := &compiler{m: m, dutyByText: map[string]int{}, dutyOf: map[*Formula]int{}}
@@ -74,14 +76,7 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 	if len(c.duties) > maxDuties {
 		return nil, errTooComplicated
 	}
-	// Fill two tables, which have an entry for each combination of truth values of the predicates.
-	for v := range m.allValues() {
-		// The premise of "p leads to q" is p. If it never holds, f is vacuous.
-		m.premise = append(m.premise, c.premisesHold(m.violation, v))
-		// A violation that begins with these values leaves one of these sets of duties for the rest of the behaviour.
-		alternatives := c.satisfy(m.violation, v)
-		m.begin = append(m.begin, c.states(alternatives))
-	}
+	c.addBeginnings()
 	// c.known has the states of the monitor found so far. Expanding one adds its transitions, and may find more.
 	for i := 0; i < len(c.known) && len(c.known) <= maxStates; i++ {
 		c.expand(c.known[i])
@@ -93,6 +88,18 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 		return nil, errTooComplicated
 	}
 	return m, nil
+}
+
+// addBeginnings computes the states in which the monitor can begin, for each combination of truth values of the
+// predicates. It also records whether the premise of the formula holds there, such as p in "p leads to q".
+func (c *compiler) addBeginnings() {
+	m := c.m
+	for v := range m.allValues() {
+		m.premise = append(m.premise, c.premisesHold(m.violation, v))
+		// A violation that begins with these values leaves one of these sets of duties for the rest of the behaviour.
+		alternatives := c.satisfy(m.violation, v)
+		m.begin = append(m.begin, c.states(alternatives))
+	}
 }
 
 // allValues yields all values that the predicates can have.

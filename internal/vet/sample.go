@@ -42,7 +42,7 @@ func (v *vetting) samples() {
 		x.canonizer.StopWhen(func(tried int) bool { return tried > maxOrders })
 		x.safety = x.m.Safety(nil) // the safety properties that are checked by default
 		// A state is evaluated twice, to compare the results.
-		x.first, x.second = newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
+		x.current, x.repeated = newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
 		x.checkParameterTexts()
 		x.sample(v.opts.Budget)
 	}
@@ -51,14 +51,15 @@ func (v *vetting) samples() {
 // sampler checks states of one machine.
 type sampler struct {
 	*vetting
-	m             *machine.Machine
-	w             *machine.Worker
-	canonizer     *symmetry.Canonizer
-	random        *rand.Rand
-	drawn         map[machine.Label]int
-	safety        []int         // those that a search with symmetry checks
-	first, second *evaluation   // of the current state
-	earlier       []*evaluation // of some states before
+	m         *machine.Machine
+	w         *machine.Worker
+	canonizer *symmetry.Canonizer
+	random    *rand.Rand
+	drawn     map[machine.Label]int
+	safety    []int         // those that a search with symmetry checks
+	current   *evaluation   // of the current state
+	repeated  *evaluation   // scratch space to evaluate a state again
+	earlier   []*evaluation // of some states before
 }
 
 // sample checks the first b.States states of a breadth-first search, and then the states of b.Walks random walks of up
@@ -89,8 +90,8 @@ func (x *sampler) sample(b Budget) {
 
 // check looks for errors of the spec in the state s and in the steps from it. It returns these steps.
 func (x *sampler) check(s []byte) *machine.Batch {
-	// Call all functions of the spec in s. The results, e, are in the reusable buffer x.first.
-	e := x.first.evaluate(s)
+	// Call all functions of the spec in s. The results, e, are in the reusable buffer x.current.
+	e := x.current.evaluate(s)
 	for _, f := range e.faults {
 		x.fault(x.m, *f, "")
 	}
@@ -119,7 +120,7 @@ func (x *sampler) check(s []byte) *machine.Batch {
 	x.compareArguments(x.m, e.steps)
 	if x.random.IntN(4) == 0 { // keep a quarter of the evaluations, to repeat them at the end
 		// The kept evaluation must not be overwritten, so take a new buffer.
-		x.earlier, x.first = append(x.earlier, e), newEvaluation(x.m, x.w)
+		x.earlier, x.current = append(x.earlier, e), newEvaluation(x.m, x.w)
 	}
 	return e.steps
 }
@@ -137,7 +138,7 @@ func (x *sampler) checkSymmetry(s []byte) {
 // repeat evaluates the state of an earlier evaluation again, and reports whether the steps and the values of the
 // properties are the same. It records a difference as a finding: the spec is not deterministic.
 func (x *sampler) repeat(was *evaluation) bool {
-	is := x.second.evaluate(was.state) // x.second is scratch space for the results
+	is := x.repeated.evaluate(was.state)
 	const fromFirstStep = 0
 	if l, differs := machine.FirstDifference(was.steps, fromFirstStep, is.steps); differs {
 		x.reportNondeterministic(l)

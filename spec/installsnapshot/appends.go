@@ -53,8 +53,9 @@ func (r *rules) canAccept(s *State) bool {
 
 // successPending reports whether the leader still has to receive a SUCCESS reply from the follower, sent or not.
 func (s *State) successPending() bool {
+	// The follower replies to an accepted append when it has flushed the entries.
 	for a := range s.AcceptedAppends.All() {
-		if a.Current { // its reply will go to the current leader after the flush
+		if a.Current { // false if the reply can no longer reach the current leader
 			return true
 		}
 	}

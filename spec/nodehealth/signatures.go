@@ -431,19 +431,21 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 // The caller has found no heartbeat soon after it. If the logs show indirectly that Recon got one, life is the
 // evidence. died is the index of the earlier event that shows the datanode as DEAD, or none.
 func (h *history) silenceAfter(i, died int) (silent bool, life *logs.Event) {
-	// Recon logs only the first heartbeat after a silence, which it answers with a ReregisterCommand. Once it has sent
-	// that command, its quiet log proves nothing.
-	askedForThis := h.askedByRecon(i) // the registration answers such a command
-	askedSinceDeath := h.recon && died != none && h.previous(i, msgReregister) > died
-	if !askedForThis && !askedSinceDeath {
-		return h.logsOutlast(i, died), nil // a heartbeat would be in the logs, if they go on for long enough
+	// Recon logs only the first heartbeat after a silence, which it answers with a ReregisterCommand. If it has sent
+	// that command already, later heartbeats leave no line in its log.
+	requestedByRecon := h.askedByRecon(i) // this registration answers such a command
+	commandSinceDeath := h.recon && died != none && h.previous(i, msgReregister) > died
+	logsWouldShowHeartbeat := !requestedByRecon && !commandSinceDeath
+	if logsWouldShowHeartbeat {
+		return h.logsOutlast(i, died), nil // the silence is proven if the logs go on for long enough
 	}
+	// Recon's quiet log proves nothing, so look for indirect evidence: first of a heartbeat, then of another death.
 	life = h.signOfLifeInRecon(i)
 	if life != nil {
 		return false, life
 	}
 	// SCM's log can confirm the silence, but only counts for a registration that Recon has asked for.
-	return askedForThis && h.diedInSCM(i), nil
+	return requestedByRecon && h.diedInSCM(i), nil
 }
 
 // diagnoseSilence returns the diagnosis, if any, of a registration (the i-th event) that no sign of life follows.
@@ -471,28 +473,29 @@ func (h *history) diagnoseSilence(i, lastHealth int, silent bool) []logs.Diagnos
 	return []logs.Diagnosis{d}
 }
 
-// heartbeatsHidden reports whether SCM may have received a heartbeat that no log shows. SCM has two logs that can show
-// one: its audit log and its main log. Neither helps if the audit log is configured to leave heartbeats out
-// (ozone.audit.log.debug.cmd.list.scmaudit), and the main log ends before the other logs do.
+// heartbeatsHidden reports whether SCM may have received a heartbeat that no log shows. That needs two things: SCM's
+// audit log is configured to leave heartbeats out (ozone.audit.log.debug.cmd.list.scmaudit), and its main log, which
+// would show their effects, ends before the other logs do.
 func (h *history) heartbeatsHidden() bool {
+	if h.recon { // this is only about SCM's logs
+		return false
+	}
 	first := func(p *logs.Pattern) int {
 		return slices.IndexFunc(h.in.Events, func(e *logs.Event) bool { return e.Is(p) })
 	}
 	auditHasHeartbeats := first(msgSCMHeartbeat) != none
-	if h.recon || auditHasHeartbeats {
-		return false
-	}
 	// A datanode becomes HEALTHY_READONLY only after a heartbeat, so that message in the main log proves one.
 	firstReadOnly := first(msgReadOnly)
-	if firstReadOnly == none {
+	if auditHasHeartbeats || firstReadOnly == none {
 		return false
 	}
 	proof := h.in.Events[firstReadOnly]
-	// If the audit log covers that moment, it has left this heartbeat out.
+	// The audit log has no heartbeat at all. If it covers the time of this one, it must be leaving them out.
 	auditOmitsHeartbeats := h.auditCovers(proof.Time)
 	const allServers = ""
-	mainLogEndsEarly := !h.in.SameLog(proof, h.in.End(allServers)) // the log with proof does not reach that time
-	return auditOmitsHeartbeats && mainLogEndsEarly
+	endOfAllLogs := h.in.End(allServers)
+	mainLogReachesEnd := h.in.SameLog(proof, endOfAllLogs)
+	return auditOmitsHeartbeats && !mainLogReachesEnd
 }
 
 // signOfLifeInRecon returns an event that shows a heartbeat after the registration in the i-th event, or nil. Recon

@@ -53,10 +53,12 @@ func (l Log) replace(i Index, m Log) {
 	}
 }
 
-// agreed returns the last index up to which l and m have the same entries.
+// agreed returns the last index up to which l and m have the same entries. It compares, term by term, the index at
+// which that term ends.
 func (l Log) agreed(m Log) Index {
 	for term := range l {
-		if endInL, endInM := l[term], m[term]; endInL != endInM {
+		endInL, endInM := l[term], m[term]
+		if endInL != endInM {
 			// The term ends earlier in one log, so the logs differ from the next entry on.
 			return min(endInL, endInM)
 		}

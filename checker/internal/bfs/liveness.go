@@ -23,8 +23,8 @@ func (s *search) checkLiveness() {
 	if s.graph == nil {
 		return
 	}
-	defer s.graph.Close() // to have memory for the behaviours
-	defer func() {
+	defer s.graph.Close() // frees memory for building the counterexamples afterwards
+	defer func() {        // a failed allocation panics; it only makes the run incomplete
 		if err := memory.Recovered(recover()); err != nil {
 			s.incomplete = err
 		}
@@ -45,9 +45,10 @@ func (s *search) checkLiveness() {
 	for _, p := range properties {
 		defer p.Close()
 	}
-	s.collect()               // the faults that evaluatePredicates has recorded
-	if s.summary.HasFault() { // in a predicate
-		s.incomplete, s.exhausted = engine.ErrSpecFault, false
+	s.collect() // moves the faults of the predicates, if any, from the workers to s.summary
+	if s.summary.HasFault() {
+		s.incomplete = engine.ErrSpecFault
+		s.exhausted = false // otherwise the report would conclude that the remaining properties hold
 		return
 	}
 	s.checkOnGraph(properties, concurrent)

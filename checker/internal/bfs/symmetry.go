@@ -128,9 +128,9 @@ func (w *worker) stopTrying(tried int) bool {
 		// any explored one cannot be in it.
 		return tried > w.search.mostOrdersTried()
 	}
-	// Keep the counts for mostOrdersTried: w.tried for the current state, and w.mostTried for all earlier ones.
-	// The count grows from call to call for one state. If it has not grown, the canonizer has begun another state.
-	if tried <= w.tried {
+	// The search is still running. Record the counts from which mostOrdersTried later computes that limit.
+	beganAnotherState := tried <= w.tried // for one state, the count grows from call to call
+	if beganAnotherState {
 		w.mostTried = max(w.mostTried, w.tried)
 	}
 	if w.search.stopped() {

@@ -203,8 +203,8 @@ func (f *File) rollBack(ctx context.Context, summary any) error {
 //
 // States are packed: only the bits of a mask are stored, those in which some state differs from a base state.
 func (f *File) Add(states []uint64) {
-	// A commit is a summary in the file, at which a restarted search can continue. It must directly follow the end of
-	// its level, so it is now too late to commit the previous level.
+	// Discard the summary of the previous level if it is not written yet. A restarted search continues after the last
+	// summary in the file, so no states may come between a level and its summary.
 	f.uncommitted = nil
 	if f.codec == nil {
 		f.useMask(make([]uint64, len(f.base))) // no bit differs from the base yet

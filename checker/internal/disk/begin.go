@@ -230,7 +230,10 @@ func (s *Search) writeCandidates(w *worker, partition int, produce func() error)
 // Recheck searches the first states again in memory, and returns an error if the files disagree with that. This detects
 // changes of the spec that the hash in the checkpoint misses, such as of a limit that the spec reads from a file.
 func (s *Search) Recheck(ctx context.Context) error {
-	const maxStates, leastMemory = 1 << 16, 8 << 20
+	const (
+		maxStates   = 1 << 16 // keeps the search short
+		leastMemory = 8 << 20 // a search on disk may have a limit that is too low for a search in memory
+	)
 	hasFault := s.Summary.HasFault() || s.Pending.HasFault() // in the complete levels, or in expanding the last one
 	if s.Depth() == 0 || hasFault {
 		return nil // nothing to compare, or a fault of the spec may have cut a level short

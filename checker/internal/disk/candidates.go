@@ -59,12 +59,7 @@ type outbox struct {
 // which must pass the states to o.add. If the file is small enough to stay in memory, collect returns it instead of
 // writing it.
 func (o *outbox) collect(name string, produce func() error) (kept *candidateFile, err error) {
-	// Reset the outbox for the new file. The seed is the initial value of its checksums, and the codec packs states.
-	o.name, o.seed, o.codec = name, o.s.seed(name), o.s.lastCodec()
-	o.draft, o.unwritten, o.size = nil, o.unwritten[:0], 0
-	for i := range o.sections { // each partition has a buffer of states, and a list of their places in the file
-		o.sections[i], o.spans[i] = o.sections[i][:0], o.spans[i][:0]
-	}
+	o.reset(name)
 	err = produce()
 	// Append the states that still wait in the buffer of each partition, and then the table of contents.
 	for i := range o.sections {
@@ -86,6 +81,17 @@ func (o *outbox) collect(name string, produce func() error) (kept *candidateFile
 		err = o.draft.finish(err)
 	}
 	return nil, err
+}
+
+// reset empties the outbox for a new file with the given name.
+func (o *outbox) reset(name string) {
+	o.name = name
+	o.seed = o.s.seed(name) // the initial value of the file's checksums
+	o.codec = o.s.lastCodec()
+	o.draft, o.unwritten, o.size = nil, o.unwritten[:0], 0
+	for i := range o.sections { // each partition has a buffer of states, and a list of their places in the file
+		o.sections[i], o.spans[i] = o.sections[i][:0], o.spans[i][:0]
+	}
 }
 
 // add adds states, which lie one after the other in the slice, to the current file. The hash of a state assigns it to

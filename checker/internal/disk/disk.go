@@ -326,8 +326,9 @@ func (s *Search) completeLevel(results []stepResult) {
 	// This closes only the files of candidates; s remains usable.
 	s.Close()
 	clear(s.candidates)
-	// Keep the files if the last saved record is for this level: a restarted search would need them.
-	if s.Depth() != s.savedDepth {
+	// A restarted search would continue from the last saved record, and read the candidates of that level again.
+	neededForRestart := s.Depth() == s.savedDepth
+	if !neededForRestart {
 		_ = os.RemoveAll(s.path(fmt.Sprintf(levelName, s.Depth()))) // if it fails, save tries again
 	}
 
@@ -349,7 +350,7 @@ func (s *Search) completeLevel(results []stepResult) {
 	s.addLevel(ends, size)
 	// A search that continues from a checkpoint begins by repeating its last level, s.Restored. That is done now.
 	s.Restored = nil
-	s.widenMask(results)
+	s.widenMask(results) // files store only the bits that vary between states; add those that vary in the successors
 }
 
 // widenMask makes sure that the files can store the successors in results. The files store only the bits of a state

@@ -303,7 +303,8 @@ func takeLeast(sources []*cursor) (uint64, error) {
 // computes from the fingerprint, or in a later one if that was full.
 func (w *worker) findBlocks(r *run, fingerprints iter.Seq[uint32], n int) ([]uint32, error) {
 	runWords := int64(r.homePages()) * pageWords
-	w.pages.reset(w.s, r.name, r.seed, r.file, aheadWords(n, runWords, pageWords))
+	readAhead := aheadWords(n, runWords, pageWords) // many pages at once if the lookups are dense, otherwise one
+	w.pages.reset(w.s, r.name, r.seed, r.file, readAhead)
 	blocks := w.blocks[:0]
 	var entries []uint64
 	loaded := -1 // the page that entries is from; none yet

@@ -64,11 +64,11 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 	return nil
 }
 
-// newSplitter returns a splitter for g.
+// newSplitter returns a splitter for g, which is needed for actions that are fair for each element of a collection.
 //
-// The edges of g are grouped into classes by their labels. Some labels name a place in a collection, as in "receive
-// the second message". For each class with such a label, newSplitter notes the action and its arguments, with which
-// the splitter later reads the element in that place from a state.
+// The edges of g are grouped into classes by their labels. The label of such an action names a place, as in "receive
+// the second message", but fairness is about the message itself. So the splitter splits each of these classes into one
+// class for each element. newSplitter notes the action and the arguments with which it can find the element in a state.
 func newSplitter(g *Graph) *splitter {
 	s := &splitter{g: g, places: make([]place, len(g.classes)), labels: map[machine.Move]machine.Label{}}
 	for i, c := range g.classes {

@@ -111,18 +111,20 @@ var anything, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { r
 // begins in a node called a root. It must then keep each promise of the monitor, such as "eventually g", again and
 // again.
 func (g *Graph) violatedWithoutFairness(ctx context.Context, p *Property) bool {
-	// The simplest violation stops in its root.
+	// The simplest violation stays forever in a root that keeps all promises.
 	for root := range p.roots(ctx) {
 		if p.brokenPromises(root) == 0 {
 			return true
 		}
 	}
-	// Other violations go on to further nodes. There are none if all nodes are roots, since the loop has tried them.
-	// Nor are there any if the monitor is trivial: without promises, the loop would have returned at the first root.
-	trivialMonitor := p.monitor.States() <= 1 && p.monitor.Promises == 0
-	if p.beginsAnywhere || trivialMonitor {
+	// Any other violation must reach a node that is not a root. Two cases rule that out without a search.
+	allNodesAreRoots := p.beginsAnywhere
+	// A monitor with one state and no promises lets the loop return at the first root. It has not, so there is none.
+	noRoots := p.monitor.States() <= 1 && p.monitor.Promises == 0
+	if allNodesAreRoots || noRoots {
 		return ctx.Err() != nil
 	}
+	// Without fairness conditions, a component of the graph is fair if a loop in it keeps all promises.
 	noFairness := p.newConditionSet(nil)
 	return p.hasFairComponent(ctx, noFairness, p.roots(ctx)) || ctx.Err() != nil
 }
@@ -197,6 +199,7 @@ func (f *fairSearch) searchLastList() {
 	for _, n := range lists.nodes[from:to] {
 		f.scc.rank[n&^endsGroup] = unvisited
 	}
+	// The search may append new lists, for components that must be searched yet again.
 	for _, n := range lists.nodes[from:to] {
 		f.scc.searchFrom(n &^ endsGroup)
 	}

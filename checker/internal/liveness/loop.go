@@ -59,7 +59,7 @@ func (s *conditionSet) missing(progress []uint64, i int) uint64 {
 // each strong one that it enables. progress is the record of these facts for the loop, as computed by enter.
 func (s *conditionSet) fair(progress []uint64) bool {
 	for i := range s.words {
-		if s.missing(progress, i) != 0 {
+		if s.missing(progress, i) != 0 { // word i of the bit set of the violated conditions
 			return false
 		}
 	}

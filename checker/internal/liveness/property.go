@@ -82,10 +82,10 @@ func (g *Graph) BytesFor(properties []int) (shared, each int64) {
 
 // Add records the values of the property's predicates in a state.
 func (p *Property) Add(state seen.Ref, v temporal.Values) {
-	// Record whether the premise, such as p in "p leads to q", ever holds; otherwise the property is vacuous. If a
-	// violation can only begin in an initial state, premiseOccurs looks at those states instead.
-	recorded := p.premise.Load() // saves most writes to shared memory
-	if !recorded && !p.monitor.Initially && p.monitor.Premise(v) {
+	// Record whether the premise, such as p in "p leads to q", ever holds; otherwise the property is vacuous.
+	recorded := p.premise.Load()                  // saves most writes to shared memory
+	onlyInitialStatesCount := p.monitor.Initially // then premiseOccurs tests those states itself
+	if !recorded && !onlyInitialStatesCount && p.monitor.Premise(v) {
 		p.premise.Store(true)
 	}
 	// p.values has, for each predicate, the set of states in which it is true.

@@ -64,14 +64,16 @@ func newComponents(ctx context.Context, p *Property, visit func(nodes []uint32, 
 	return c
 }
 
-// markOutside gives the rank outside to each number that stands for no node, so that the search skips it. A node is a
-// pair of a state of the spec and a state of the property's monitor, but not every pair occurs.
+// markOutside marks the numbers that stand for no node, so that the search skips them: it sets their rank to the
+// constant outside. A node is a pair of a state of the spec and a state of the property's monitor. Every pair has a
+// number, but not every pair occurs.
 func (c *components) markOutside() {
 	const nodesPerCore = 1 << 16
 	p, nodes := c.p, len(c.rank)
 	// Use several cores if there are many nodes. supervise.Each runs one goroutine for each element of cores.
 	cores := make([]struct{}, min(runtime.GOMAXPROCS(0), nodes/nodesPerCore+1))
-	blocks := nodes/checkContextEvery + 1 // the last one is partial
+	// The nodes are divided into blocks, and the context is checked before each. The last block is partial.
+	blocks := nodes/checkContextEvery + 1
 	supervise.Each(cores, blocks, func(_ struct{}, block int) {
 		if c.ctx.Err() != nil {
 			return // the ranks no longer matter: searchFrom ends at once

@@ -247,17 +247,16 @@ func moveBits(to, from unsafe.Pointer, n, packedBytes, stateBytes int, base, mas
 	}
 }
 
-// unpack restores a state from its packed words. It starts with the base, and undoes each move: a packed bit that is
-// set flips its bit in the state.
+// unpack restores a state from its packed words, which have a 1 for each bit in which the state differs from p.base.
 func (p *packing) unpack(packed, state []uint64) {
 	copy(state, p.base)
-	from, to := unsafe.Pointer(&packed[0]), unsafe.Pointer(&state[0])
+	packedStart, stateStart := unsafe.Pointer(&packed[0]), unsafe.Pointer(&state[0]) // pointers avoid bounds checks
 	for i := range p.moves {
-		// The move has rotated the bits of its mask from state[fromWord] into packed[toWord]. Pointers save the checks
-		// of the indices.
+		// Packing has rotated the bits of m.mask from state[m.fromWord] into packed[m.toWord]. Rotate them back.
 		m := &p.moves[i]
-		word := (*uint64)(unsafe.Add(to, m.fromWord*wordBytes))
-		*word ^= bits.RotateLeft64(*(*uint64)(unsafe.Add(from, m.toWord*wordBytes)), -m.rotation) & m.mask
+		stateWord := (*uint64)(unsafe.Add(stateStart, m.fromWord*wordBytes))
+		packedWord := *(*uint64)(unsafe.Add(packedStart, m.toWord*wordBytes))
+		*stateWord ^= bits.RotateLeft64(packedWord, -m.rotation) & m.mask
 	}
 }
 

@@ -210,13 +210,14 @@ func (s *Set) ChunkBytes() int64 {
 	return int64(chunkStates*stride) * wordBytes
 }
 
-// Grow enlarges the table, or the packed states if there are more varying bits than before.
-// It must not be called concurrently with methods that read or insert states. If there is
-// not enough memory, it panics and changes nothing.
+// Grow makes room in a set that is Full. It must not be called concurrently with methods that read or insert states.
+// If there is not enough memory, it panics and changes nothing.
+//
+// The set stores states packed: a packing keeps only the bits in which states differ. If a new state does not fit the
+// packing, Grow switches to a wider one. Otherwise it gives the hash table more homes, the slots where probing starts.
 func (s *Set) Grow() {
 	// Record the memory that is in use while growing, for Peak.
 	s.peak = max(s.peak, s.Bytes()+s.GrowBytes())
-	// A packing compresses states to the bits that vary. s.wider is set if it has no room for the bits of a new state.
 	wider, current := s.wider.Load(), s.packing.Load()
 	switch {
 	case wider != nil:
@@ -226,7 +227,8 @@ func (s *Set) Grow() {
 		s.wider.Store(nil)
 	case s.canGrowInPlace():
 		s.enlarge(s.nextHomes(), len(s.writers))
-	default: // all states are read anyway, so try a packing made from scratch, which may be cheaper
+	default:
+		// Rebuilding reads all states anyway, so also compute the packing anew. The new one may be faster.
 		s.rebuild(s.nextHomes(), newPacking(current.base, current.varies))
 	}
 	// The number of states at which the set is Full again.

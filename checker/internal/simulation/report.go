@@ -106,8 +106,8 @@ func (s *simulation) reportStuck(fault *machine.Fault) *result.Run {
 	return r
 }
 
-// stuckPath returns the path of a stuck worker. It is marked norace because the worker
-// never synchronizes again.
+// stuckPath returns a copy of the path of a worker that hangs in a function of the spec. The worker no longer changes
+// its path, but it never synchronizes again either. So the race detector would report the reads, and is turned off.
 //
 //go:norace
 func stuckPath(w *walker) path {

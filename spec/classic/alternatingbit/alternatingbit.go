@@ -101,8 +101,9 @@ func (e *Ends) ready() bool { return e.Acked == e.Sending.Bit }
 // send makes v the value that is being sent, and flips the bit to mark it as new.
 func (e *Ends) send(v Value) { e.Sending = Packet{1 - e.Sending.Bit, v} }
 
-// transfer returns the abstract protocol: the receiver sees the packet of the sender, and the sender
-// sees the bit of the receiver.
+// transfer returns the abstract protocol, which has no channels: the receiver reads the packet of the sender directly,
+// and the sender reads the bit of the receiver. The sender flips the bit of its packet for each new value. It is ready
+// for the next value when it has read the same bit back.
 func transfer(values model.Param[Value]) *model.Spec[Ends] {
 	spec := &model.Spec[Ends]{Actions: []model.Action[Ends]{
 		model.Act1("Send", values, func(e *Ends, _ Value) bool { return e.ready() }, (*Ends).send),

@@ -68,6 +68,32 @@ type State struct {
 	Channel [maxProcs]Channel `index:"proc"`
 }
 
+// predecessor returns the place before p on a ring of n processes. p receives from the channel of that process.
+func predecessor(p Proc, n int) int { return (int(p) + n - 1) % n }
+
+// leaders returns how many of the n processes are leaders.
+func (s *State) leaders(n int) (count int) {
+	for _, r := range s.Role[:n] {
+		if r == Leader {
+			count++
+		}
+	}
+	return count
+}
+
+// allKnowLeader reports whether each of the n processes knows a leader. The number 0 stands for none.
+func (s *State) allKnowLeader(n int) bool { return !slices.Contains(s.Leader[:n], 0) }
+
+// quiet reports whether the channels of all n processes are empty.
+func (s *State) quiet(n int) bool {
+	for p := range n {
+		if !s.Channel[p].Empty() {
+			return false
+		}
+	}
+	return true
+}
+
 // Entry is the spec.
 var Entry = model.Define("election", "election of a leader on a ring by Chang and Roberts", build)
 
@@ -77,15 +103,14 @@ func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	procs := model.Below[Proc]("proc", n)
 
-	// A process receives from the channel of its predecessor on the ring, which has the index (p+n-1)%n.
 	// peek returns the message that a process receives next, or 0.
 	peek := func(s *State, p Proc) Message {
-		if in := &s.Channel[(int(p)+n-1)%n]; !in.Empty() {
+		if in := &s.Channel[predecessor(p, n)]; !in.Empty() {
 			return in.First()
 		}
 		return 0
 	}
-	receive := func(s *State, p Proc) Message { return s.Channel[(int(p)+n-1)%n].Pop() }
+	receive := func(s *State, p Proc) Message { return s.Channel[predecessor(p, n)].Pop() }
 	// offered returns the number of the candidate that a process receives next, or 0.
 	offered := func(s *State, p Proc) Number {
 		if m := peek(s, p); m&announcement == 0 {
@@ -93,16 +118,6 @@ func build(c *model.Config) *model.Spec[State] {
 		}
 		return 0
 	}
-	leaders := func(s *State) (count int) {
-		for _, r := range s.Role[:n] {
-			if r == Leader {
-				count++
-			}
-		}
-		return count
-	}
-	allKnow := func(s *State) bool { return !slices.Contains(s.Leader[:n], 0) }
-	quiet := func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Channel[p].Empty() }) }
 
 	return &model.Spec[State]{
 		Init: rings(n),
@@ -146,7 +161,7 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("the process learns the leader and passes the announcement on"),
 		},
 		Properties: []model.Property[State]{
-			model.Always("OneLeader", func(s *State) bool { return leaders(s) <= 1 }).
+			model.Always("OneLeader", func(s *State) bool { return s.leaders(n) <= 1 }).
 				Doc("there is at most one leader"),
 			model.Always("LargestLeads", func(s *State) bool {
 				return procs.Every(func(p Proc) bool { return s.Leader[p] == 0 || s.Leader[p] == Number(n) })
@@ -156,15 +171,16 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Reachable("AllStart", func(s *State) bool {
 				return !slices.Contains(s.Role[:n], Asleep) && !slices.Contains(s.Role[:n], Relay)
 			}).Doc("every process can be a candidate"),
-			model.Reachable("AllKnow", allKnow).Doc("all processes can learn the leader"),
+			model.Reachable("AllKnow", func(s *State) bool { return s.allKnowLeader(n) }).
+				Doc("all processes can learn the leader"),
 		},
-		Questions: []model.Property[State]{
-			model.Eventually("Elected", func(s *State) bool { return leaders(s) == 1 }).
+		Questions: []model.Property[State]{ // properties that are checked only when named
+			model.Eventually("Elected", func(s *State) bool { return s.leaders(n) == 1 }).
 				Doc("some process becomes the leader"),
-			model.EventuallyAlways("Settled", func(s *State) bool { return allKnow(s) && quiet(s) }).
+			model.EventuallyAlways("Settled", func(s *State) bool { return s.allKnowLeader(n) && s.quiet(n) }).
 				Doc("all processes learn the leader, and no more messages are sent"),
 		},
-		Terminal: func(s *State) bool { return allKnow(s) && quiet(s) },
+		Terminal: func(s *State) bool { return s.allKnowLeader(n) && s.quiet(n) },
 	}
 }
 

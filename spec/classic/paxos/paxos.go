@@ -14,7 +14,11 @@ import (
 	"mc/model"
 )
 
-const maxAcceptors = 3
+const (
+	maxAcceptors = 3
+	maxBallot    = 3
+	maxValues    = 2
+)
 
 // Acceptor votes. Value can be chosen. Ballot is the number of a ballot, or 0 for none.
 type (
@@ -53,6 +57,27 @@ type State struct {
 	Sent  model.Bag[Message, [24]Message]
 }
 
+// safe reports whether the leader of ballot b may propose v. All members of some quorum must have promised to ignore
+// earlier ballots. If any of them has voted, the latest of these votes must be for v.
+func (s *State) safe(quorums []model.Set[Acceptor, uint8], b Ballot, v Value) bool {
+	for _, q := range quorums {
+		promises, latest := 0, Message{} // latest is the promise that reports the latest vote
+		for m := range s.Sent.All() {
+			if m.Kind == Promise && m.Ballot == b && q.Has(m.Acceptor) {
+				promises++
+				if m.Last > latest.Last {
+					latest = m
+				}
+			}
+		}
+		noneHasVoted := latest.Last == 0
+		if promises == q.Len() && (noneHasVoted || latest.Value == v) {
+			return true
+		}
+	}
+	return false
+}
+
 // Choice is the state of the abstract spec.
 type Choice struct{ Chosen model.Set[Value, uint8] }
 
@@ -64,36 +89,20 @@ var Entry = model.Define("paxos", "consensus by Paxos, with a set of messages", 
 // vote (Last, Voted). A promise reports that vote; Last is 0 if there was none.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors")
-	values := model.Below[Value]("value", c.Int("values", 2, 1, 2, "values to choose from"))
-	lastBallot := c.Int("ballots", 2, 1, 3, "ballots")
+	values := model.Below[Value]("value", c.Int("values", 2, 1, maxValues, "values to choose from"))
+	lastBallot := c.Int("ballots", 2, 1, maxBallot, "ballots")
 	quorumSize := c.Int("quorum", 2, 1, maxAcceptors, "acceptors that choose a value")
 	acceptors := model.Below[Acceptor]("acceptor", n)
 	ballots := model.Between[Ballot]("ballot", 1, lastBallot)
 	quorums := slices.DeleteFunc(model.Subsets[Acceptor, uint8]("", n).Values,
 		func(q model.Set[Acceptor, uint8]) bool { return q.Len() != quorumSize })
 
-	// safe reports whether a leader may propose v: a quorum has promised to ignore earlier ballots, and
-	// the latest vote of its members was for v, if there is one.
-	safe := func(s *State, b Ballot, v Value) bool {
-		return slices.ContainsFunc(quorums, func(q model.Set[Acceptor, uint8]) bool {
-			promises, latest := 0, Message{}
-			for m := range s.Sent.All() {
-				if m.Kind == Promise && m.Ballot == b && q.Has(m.Acceptor) {
-					promises++
-					if m.Last > latest.Last {
-						latest = m
-					}
-				}
-			}
-			return promises == quorumSize && (latest.Last == 0 || latest.Value == v)
-		})
-	}
 	proposed := func(s *State, b Ballot) bool {
 		return s.Sent.Any(func(m Message) bool { return m.Kind == Propose && m.Ballot == b })
 	}
 	// choice returns the state of the abstract spec: the values for which a quorum has voted in one ballot.
 	choice := func(s *State) (c Choice) {
-		var votes [4][2]int // by ballot, from 1 to 3, and by value
+		var votes [maxBallot + 1][maxValues]int // ballots begin at 1
 		for m := range s.Sent.All() {
 			if m.Kind == Vote {
 				votes[m.Ballot][m.Value]++
@@ -122,7 +131,7 @@ func build(c *model.Config) *model.Spec[State] {
 					})
 				}),
 			model.Act2("Propose", ballots, values,
-				func(s *State, b Ballot, v Value) bool { return !proposed(s, b) && safe(s, b, v) },
+				func(s *State, b Ballot, v Value) bool { return !proposed(s, b) && s.safe(quorums, b, v) },
 				func(s *State, b Ballot, v Value) { s.Sent.Include(Message{Kind: Propose, Ballot: b, Value: v}) }),
 			model.ActOn2("Vote", acceptors, sent,
 				func(s *State, a Acceptor, m Message) bool { return m.Kind == Propose && m.Ballot >= s.Heard[a] },
@@ -136,7 +145,7 @@ func build(c *model.Config) *model.Spec[State] {
 			{Name: "propose", Strength: model.Weak, Actions: []string{fmt.Sprintf("Propose(ballot=%d)", lastBallot)}},
 			{Name: "acceptor", Strength: model.Weak, Actions: []string{"Promise", "Vote"}, Per: "acceptor"},
 		},
-		Terminal: func(*State) bool { return true }, // the ballots are limited
+		Terminal: func(*State) bool { return true }, // running out of ballots is no deadlock
 		Properties: []model.Property[State]{
 			model.Refines("Consensus", &model.Spec[Choice]{
 				Init: []Choice{{}},

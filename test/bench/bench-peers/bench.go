@@ -130,7 +130,8 @@ func (b *bench) model(m benchModel, present []peer) []row {
 }
 
 // runRounds runs mc and a peer (another model checker) once in each round, and returns the measurements of each. It
-// returns an error if their numbers of distinct states differ.
+// returns an error if their numbers of distinct states differ. With any error, it still returns the measurements of mc
+// so far, since these count for mc's own row.
 func (b *bench) runRounds(
 	m benchModel, ownCommand []string, p peer, peerCommand []string,
 ) (mine, others []sample, err error) {
