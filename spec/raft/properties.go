@@ -49,21 +49,24 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 			return log(s, a).agreed(log(s, b)) >= min(s.Server[a].Commit, s.Server[b].Commit)
 		})).Doc("no two servers apply different entries at the same index"),
 		model.Reachable("Reelected", func(s *State) bool {
-			return servers.Any(func(id ID) bool {
-				n, entries := &s.Server[id], Log(s.Log[id][:])
-				if n.Role != Leader || n.Commit == 0 {
-					return false
-				}
-				// The leader has committed an entry of its own term, after a first entry of another server.
-				authorOfFirst := s.Leader[entries.term(1)]
-				return entries.term(n.Commit) == n.Term && authorOfFirst != id
-			})
+			return servers.Any(s.committedAfterOtherLeader)
 		}).Doc("after a change of leaders, entries of both can be committed"),
 		model.Reachable("AllCommitted", func(s *State) bool {
 			// The spare servers, which come last, need not join.
 			return servers.Every(func(id ID) bool { return int(id) >= r.servers || s.Server[id].Commit > 0 })
 		}).Doc("an entry can be committed on all servers"),
 	}
+}
+
+// committedAfterOtherLeader reports whether a server is a leader that has committed an entry of its own term, in a log
+// whose first entry is from another server.
+func (s *State) committedAfterOtherLeader(id ID) bool {
+	n, log := &s.Server[id], Log(s.Log[id][:])
+	if n.Role != Leader || n.Commit == 0 {
+		return false
+	}
+	authorOfFirst := s.Leader[log.term(1)] // s.Leader has the leader of each term, and indices start at 1
+	return log.term(n.Commit) == n.Term && authorOfFirst != id
 }
 
 // optionalProperties returns the properties that are checked only when they are named.

@@ -10,6 +10,28 @@ import (
 
 func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }
 
+// TestReelected checks that the witness needs two different leaders, and not just a second term.
+func TestReelected(t *testing.T) {
+	leaderOfTerm2 := func(firstLeader ID, log Entries) *State {
+		s := &State{Leader: [maxTerms + 1]ID{None, firstLeader, 0}}
+		s.Server[0], s.Log[0] = Server{Role: Leader, Term: 2, Commit: 2}, log
+		return s
+	}
+	both, onlyOwn := Entries{0, 1, 2, 2, 2}, Entries{0, 0, 2, 2, 2} // the terms [1 2] and [2 2]
+	for name, c := range map[string]struct {
+		state *State
+		want  bool
+	}{
+		"after another leader": {leaderOfTerm2(1, both), true},
+		"the first leader":     {leaderOfTerm2(None, onlyOwn), false},
+		"the same leader":      {leaderOfTerm2(0, both), false},
+	} {
+		if got := c.state.committedAfterOtherLeader(0); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
 // TestScenarios searches the state spaces with the fix. All properties hold.
 func TestScenarios(t *testing.T) {
 	for _, search := range []spectest.Search{
