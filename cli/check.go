@@ -134,11 +134,12 @@ func (c *checkCmd) plan(fs *pflag.FlagSet) error {
 func (c *checkCmd) planOptions() {
 	o := &c.options
 	o.AllSteps = c.report.Text.Full
-	// Coverage statistics can be forced on or off. If neither option is set, only small searches collect them.
+	// Coverage statistics cost another pass over the states.
 	switch {
-	case c.report.Text.Coverage:
+	case c.report.Text.Coverage: // the user has asked for them, so collect them at any cost
 		o.Coverage = true
-	case !c.writesFiles(): // neither the text nor a file would show them
+	case c.writesFiles(): // a file may show them, so keep the default: only small searches collect them
+	default: // nothing would show them
 		o.NoCoverage = true
 	}
 	if configure := c.extension.Configure; configure != nil {

@@ -323,7 +323,7 @@ func (f *fixesCmd) printMinimalSets() {
 // setText returns a set of fixes as a value for --fix. It adds a note if the set equals what --fix complete selects,
 // and another if the searches that confirmed it were cut by the spec's bound.
 func (f *fixesCmd) setText(set fixSet) string {
-	t := f.scenarios[0]
+	t := f.scenarios[0] // the fixes belong to the spec, so any scenario will do
 	// The values "on" and "complete" of --fix each stand for several fixes. Abbreviate the list with "on" if possible.
 	names := explore.ShortestFixes(t.entry, t.selection, set.names, "on")
 	text := strings.Join(names, ", ")
@@ -343,7 +343,8 @@ func (f *fixesCmd) setText(set fixSet) string {
 func (f *fixesCmd) printScope(jobs []*job) {
 	const indent = 2
 	out := textWriter{f.stdout}
-	smallestUndecided := f.decidedSizes // the sizes 0 to decidedSizes-1 are decided
+	// The command tries the sets of fixes by size, from the empty set on. It may have stopped before the largest.
+	smallestUndecided := f.decidedSizes
 	if smallestUndecided <= len(f.fixes) {
 		out.text(indent, "incomplete: not all sets of "+plain.Count(smallestUndecided, "fix")+" or more were tried")
 	}
@@ -401,7 +402,8 @@ func effectOn(property string, unfixed, fixed []*job) fixEffect {
 		if before == nil || after == nil {
 			continue
 		}
-		e.bounded = e.bounded || after.Bound > 0 // the spec's bound has cut off states
+		cutOff := after.Bound > 0 // the spec's bound has cut off states, so the verdict covers only the others
+		e.bounded = e.bounded || cutOff
 		switch {
 		case before.Fails() && after.Holds():
 			e.repairs = true

@@ -48,12 +48,22 @@ func (j *job) newRun() *result.Run {
 // processBytes is about the memory of mc without any state. It counts for at most a third of a limit.
 const processBytes = 13 << 20
 
-// search searches with the given options. The run has a result for every property of the job, also if
-// the search fails. It uses a goroutine of its own, so that neither a panic of mc nor a call of
-// runtime.Goexit by a String method of the spec affects other searches.
+// search searches with the given options. The run has a result for every property of the job, also if the search fails.
 func (j *job) search(ctx context.Context, o checker.Options) *result.Run {
 	o.Properties = j.propertyIndices()
 	o.OtherMemory = min(processBytes, o.MaxMemory/3) // for mc itself; most of a small limit is left to the search
+	found := j.checkIsolated(ctx, o)
+
+	// Begin with every property incomplete, and take from found the verdicts that it has, and all other fields.
+	run := j.newRun()
+	run.Settle(found)
+	run.Bug, run.Location = j.entry.Bug, catalog.Location(j.entry) // a search does not know these
+	return run
+}
+
+// checkIsolated calls check on a goroutine of its own, so that neither a panic of mc nor a call of runtime.Goexit by a
+// String method of the spec affects other searches. In these cases, the Crash of the run has the reason.
+func (j *job) checkIsolated(ctx context.Context, o checker.Options) *result.Run {
 	found := j.newRun()
 	found.Crash = "the spec ended its goroutine while its trace was written" // unless check returns or panics
 	done := make(chan struct{})
@@ -67,12 +77,7 @@ func (j *job) search(ctx context.Context, o checker.Options) *result.Run {
 		found = j.check(ctx, o)
 	}()
 	<-done
-	// found may lack results, so merge it into a run that lists every property as incomplete. Settle overwrites all
-	// other fields of that run, so first give found the two that a search does not set.
-	run := j.newRun()
-	found.Bug, found.Location = run.Bug, run.Location
-	run.Settle(found)
-	return run
+	return found
 }
 
 // check calls checker.Check. Its error becomes the reason why the run is incomplete.

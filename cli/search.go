@@ -60,8 +60,8 @@ func (s *searcher) start(jobs []*job) {
 func (s *searcher) verdictJob(t target) *job {
 	o := s.options
 	o.Behaviours = []int{} // nil would mean all
-	o.Coverage = false     // do not force a coverage pass
-	o.NoCoverage = true    // and skip the one that a small state space gets by default
+	// The coverage pass has three modes: forced (Coverage), off (NoCoverage), and by default only for small searches.
+	o.Coverage, o.NoCoverage = false, true
 	o.Checkpoint = ""
 	return &job{target: t, options: o}
 }

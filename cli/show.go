@@ -95,12 +95,12 @@ func (s *section) add(term string, parts ...string) {
 
 // print prints the title and the definitions, unless there are none.
 func (s section) print(out textWriter) {
-	const column = 24
+	const termIndent, descriptionColumn = 2, 24
 	if len(s.items) > 0 {
 		out.heading(s.title)
 	}
 	for _, item := range s.items {
-		out.definition(2, column, item.term, item.parts...)
+		out.definition(termIndent, descriptionColumn, item.term, item.parts...)
 	}
 }
 
@@ -303,6 +303,8 @@ func actionSection(m *machine.Machine) section {
 	return s
 }
 
+// fairnessSection lists the fairness conditions as in TLA+: WF for weak fairness, and SF for strong fairness. A
+// condition applies to its actions as a whole, to each of their instances, or to each value of the parameter f.Per.
 func fairnessSection(m *machine.Machine) section {
 	s := section{title: "Fairness conditions"}
 	for _, f := range m.Fairness {

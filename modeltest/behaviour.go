@@ -210,7 +210,7 @@ func (b *behaviour) takeStep(t *systemT, sys reflect.Value, l machine.Label) {
 	b.unchanged = false // what the last pause has shown is out of date after a call
 	// The spec may allow several states here. Take the arguments of the call from the first one.
 	r := b.request(b.allowed.State(0), l)
-	taken := r.Instance // perform adds what the system returned
+	taken := r.Instance // the action with its arguments; perform adds what the system returned
 	b.attempt(t, r.String(), func() (err error) {
 		taken, err = r.perform(sys)
 		return err
@@ -258,12 +258,16 @@ func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 	}
 }
 
-// chargePause subtracts a pause from the time that the test may spend on pauses. In a bubble of testing/synctest the
-// clock is simulated, and time costs nothing. There only a pause in which nothing happens is charged, at a flat rate.
+// chargePause subtracts a pause, in which the test has waited for the system to act by itself, from the budget for such
+// pauses.
 func (b *behaviour) chargePause(passed time.Duration) {
-	if b.bubble == "" {
+	clockSimulated := b.bubble != "" // by testing/synctest
+	if !clockSimulated {
 		b.pauseBudget -= passed
-	} else if b.unchanged {
+		return
+	}
+	// Simulated time is free, so the budget limits only the number of useless pauses. Each counts as one short wait.
+	if b.unchanged {
 		b.pauseBudget -= b.shortWait
 	}
 }

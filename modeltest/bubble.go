@@ -21,7 +21,8 @@ func bubbleOf() string {
 
 var bubbleName = regexp.MustCompile(`synctest bubble \d+`)
 
-// outside starts f on a goroutine that belongs to no bubble.
+// outside starts f on a goroutine that belongs to no testing/synctest bubble, and so uses the real clock. A go
+// statement would not do: its goroutine joins the bubble of the caller.
 func outside(f func()) {
 	// Only cleanup functions are certain to run outside of all bubbles. So attach one to an object that is
 	// garbage at once, and is too large to share its memory block with others.
@@ -40,13 +41,14 @@ var patience = 2 * time.Second
 func (d *driver) watch() (stop func()) {
 	var stopped atomic.Bool
 	outside(func() {
-		// Numbers of polls in a row during which no call into the system has finished.
+		// A poll is idle if no call into the system has finished since the last one. These count idle polls in a row.
 		const (
-			suspicious = 4               // patience has passed, so begin to inspect the goroutines
-			hopeless   = 30 * suspicious // even a running goroutine counts as stuck
+			suspicious = 4               // from here on, inspect the goroutines
+			hopeless   = 30 * suspicious // from here on, even a running goroutine counts as stuck
 		)
+		interval := patience / suspicious // so the inspection begins after the duration patience
 		lastCalls, idlePolls, lastStacks := int64(0), 0, ""
-		for ; !stopped.Load(); time.Sleep(patience / suspicious) {
+		for ; !stopped.Load(); time.Sleep(interval) {
 			if calls := d.callsMade.Load(); calls != lastCalls {
 				lastCalls, idlePolls, lastStacks = calls, 0, ""
 				continue
@@ -70,13 +72,16 @@ func (d *driver) watch() (stop func()) {
 // frozen returns the stacks of the goroutines that stop the simulated clock of a testing/synctest bubble. That clock
 // advances only when all goroutines of the bubble are "durably" blocked, and waiting for a lock does not count.
 //
-// A goroutine that waits for no lock may only be slow. If there is one, frozen returns "", unless late is true: then
-// the caller has waited long enough.
-func (d *driver) frozen(late bool) string {
+// If one of these goroutines waits for no lock, it may just be slow. frozen then returns "", unless the caller has
+// given up waiting.
+func (d *driver) frozen(givenUp bool) string {
 	inBubble := regexp.MustCompile(d.bubble + `\b`)
-	stacks := goroutines(func(head string) bool { return inBubble.MatchString(head) && !strings.Contains(head, "durable") })
-	mayGoOn := func(stack string) bool { return !strings.Contains(stack, " [sync.") } // such as [sync.Mutex.Lock]
-	if !late && slices.ContainsFunc(stacks, mayGoOn) {
+	// head is the first line of a stack, which has the goroutine's status and bubble.
+	stopsClock := func(head string) bool { return inBubble.MatchString(head) && !strings.Contains(head, "durable") }
+	stacks := goroutines(stopsClock)
+	// The status of a goroutine that waits for a lock looks like [sync.Mutex.Lock].
+	mayGoOn := func(stack string) bool { return !strings.Contains(stack, " [sync.") }
+	if !givenUp && slices.ContainsFunc(stacks, mayGoOn) {
 		return ""
 	}
 	return strings.Join(stacks, "\n\n")

@@ -212,17 +212,17 @@ func (c *concurrent) shrink(groups []*group, first *trial, found *violation) (*t
 		return slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return size(g) >= size(than) })
 	}
 	// To save time, each round gets only a part of the runs, of the total time and of the timeout for calls.
-	runs, patience, limit := c.wantedRuns/4, defaultTimeLimit/6, c.timeout/20
+	runs, roundTime, callTimeout := c.wantedRuns/4, defaultTimeLimit/6, c.timeout/20
 	best, bestViolation := first, found
 	for {
-		next, failure := c.stress(smaller(best.group), runs, patience, limit)
+		next, failure := c.stress(smaller(best.group), runs, roundTime, callTimeout)
 		if failure == nil {
 			break
 		}
 		best, bestViolation = next, failure
 	}
-	// A violation that is not final, such as a blocked call, may be due to the short timeout. Give the calls the whole
-	// timeout.
+	// A violation is final if waiting cannot change it. Any other, such as a blocked call, may be due to the short
+	// timeout. So wait for the calls again, with the whole timeout.
 	if best != first && !bestViolation.final {
 		bestViolation = best.await(c.timeout)
 	}

@@ -40,13 +40,13 @@ func (d *driver) playPlanned(s *space) {
 	d.t.Helper()
 	maxCalls := int64(callsPerState * d.budget.States)
 	for d.callsMade.Load() < maxCalls {
-		initial, found := s.start()
+		initial, found := s.start() // plans a path from an initial state to such an edge
 		if !found {
 			return
 		}
 		triesBefore := s.tries
-		d.playAndCount(s, initial, s.next)
-		if s.tries == triesBefore { // the behaviour has tried no edge, so do not start from this state again
+		d.playAndCount(s, initial, s.next) // s.next chooses the steps, and counts its attempts at edges in s.tries
+		if s.tries == triesBefore {        // the behaviour has tried no edge, so do not start from this state again
 			s.exhausted[initial] = true
 		}
 	}
@@ -330,7 +330,8 @@ func (s *space) sendAhead() {
 	isTarget := func(e *edge) bool { return s.open(e) && !planned[e] }
 	avoid := s.exhausted // the states from which no open edge can be reached
 	for len(s.plan) < maxSteps {
-		last := s.plan[len(s.plan)-1] // an open edge; the caller has made a plan that ends with one
+		// The plan always ends with the open edge that it leads to. Go on from there to the nearest other one.
+		last := s.plan[len(s.plan)-1]
 		planned[last] = true
 		path := s.search(isTarget, avoid, last.to)
 		if path == nil {

@@ -227,8 +227,8 @@ func (s *space) coverage() Coverage {
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
 		for _, e := range s.steps[queue[0]] {
-			// An edge that was declined once, but taken another time, can be passed.
-			if !reached[e.to] && !e.differs && (e.taken || e.declined == nil) {
+			alwaysDeclined := e.declined != nil && !e.taken
+			if !reached[e.to] && !e.differs && !alwaysDeclined {
 				reached[e.to] = true
 				queue = append(queue, e.to)
 			}
@@ -245,7 +245,7 @@ func (s *space) coverage() Coverage {
 			case e.declined != nil:
 				c.Declined++
 			case !reached[e.from]:
-				c.Behind++ // it could not be tried, since such a transition is in the way
+				c.Behind++ // every way to it has a transition that differs or was declined
 			default:
 				c.Left++ // the test could have got there, but has not taken it
 			}

@@ -119,7 +119,8 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 	}
 	d.read = r.read
 	for _, action := range d.m.Actions {
-		// The test chooses the values of all parameters. Only with an Adapter can the system choose some.
+		// A performer makes the system take an action. chosen is the number of parameters whose values the test
+		// chooses: here all of them, since a program under test cannot return any.
 		p := performer{chosen: len(action.Params)}
 		if !slices.Contains(a.Internal, action.Name) && !slices.Contains(a.Skip, action.Name) {
 			p.remote = r // the test performs this action, by a request to the program

@@ -126,20 +126,24 @@ func (r *trial) callAlone(name string, f func()) *violation {
 // violationOf checks a task that has ended. It returns a violation if the task has ended without returning, as by a
 // panic, or if the system has failed the test. Otherwise it returns nil.
 func (r *trial) violationOf(k *task) *violation {
-	what, why := k.failure, ""
-	if r.systemT.Failed() {
-		what, why = "the system fails the test", r.systemT.text()
-	} else if k.stack != "" {
-		why = "the stack was\n" + k.stack
-	}
-	if what == "" {
+	var headline string
+	var details []string
+	switch {
+	case r.systemT.Failed(): // systemT is the testing.TB that the system was given
+		headline = "the system fails the test"
+		if text := r.systemT.text(); text != "" {
+			details = []string{text}
+		}
+	case k.failure != "": // the task has not returned
+		headline = k.failure
+		if k.stack != "" {
+			details = []string{"the stack was\n" + k.stack}
+		}
+	default:
 		return nil
 	}
-	f := &violation{what: what, operations: r.operations(), final: true} // final: waiting longer cannot help
-	if why != "" {
-		f.why = []string{why}
-	}
-	return f
+	// The violation is final: waiting longer cannot help.
+	return &violation{what: headline, why: details, operations: r.operations(), final: true}
 }
 
 // run makes the group's concurrent calls once, on a new system, and returns the violation, if any. After a violation,
@@ -267,7 +271,8 @@ func (r *trial) ready() bool {
 func (r *trial) waitUntil(condition func() bool) (bool, *violation) {
 	for nap := time.Microsecond; !condition(); nap *= 4 {
 		canObserve := r.read != nil
-		canChange := r.allowed.Possible() != 1 // an internal step would add a second possible state
+		// r.allowed includes the states after internal steps. If it has only one state, there is no such step.
+		canChange := r.allowed.Possible() != 1
 		if !canObserve || !canChange || nap > r.shortWait {
 			return false, nil
 		}

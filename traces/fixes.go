@@ -55,8 +55,8 @@ func fixItems(runs []Run, short bool) []item {
 	return items
 }
 
-// withSuffixes lists groups of properties. The key of a group is a suffix that names the scenarios in which its
-// properties are violated.
+// withSuffixes lists groups of properties, each followed by its key. The key names the scenarios in which the
+// properties are violated, such as " in a, b", or is "" for all scenarios.
 func withSuffixes(gs groups) string {
 	var texts []string
 	for _, g := range gs {

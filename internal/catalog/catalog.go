@@ -20,8 +20,8 @@ type Case struct {
 	Default bool // whether it is a scenario that is checked when none is named
 }
 
-// Cases returns the configurations of a spec, each once: its scenarios without the fix, then with
-// it, then those of its claims. The first one is the first default scenario.
+// Cases returns the configurations of a spec, each once. It lists the scenarios without the fix, then the scenarios
+// with the fix, and then the configurations that the spec's claims check. The first case is the first default scenario.
 func Cases(e *model.Entry) (all []Case) {
 	seen := map[string]bool{}
 	add := func(c Case) {

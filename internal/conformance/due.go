@@ -54,8 +54,8 @@ func (f *Follower) Due() (steps []machine.Label, gone bool) {
 	return g.owedSteps(0), !mayReturn // the first state that fits stands for all of them
 }
 
-// owedSteps returns the internal steps from a state that the system owes: each satisfies a fairness condition that no
-// step of the test can satisfy there.
+// owedSteps returns the internal steps from a state that satisfy a fairness condition that the system owes. The system
+// owes a condition if only an internal step can satisfy it there, and no call of the test can.
 func (g *graph) owedSteps(state int) (steps []machine.Label) {
 	owed := func(condition int) bool { return slices.Contains(g.owes[state], condition) }
 	for _, s := range g.steps[state] {
@@ -96,7 +96,8 @@ func (f *Follower) graph() *graph {
 	n := f.current.Len()
 	g := &graph{fairness: f.fairness, steps: make([][]step, n), owes: make([][]int, n)}
 	// An action may have a fairness condition for each element of a collection, such as each message that it receives.
-	// addSteps needs all conditions, so first collect every move (an action with its arguments) on such an element.
+	// f.fairness lacks these, because the elements depend on the state. So collect the moves (actions with their
+	// arguments) that pick an element, and if there are any, compute the conditions anew with them.
 	steps, elementMoves := make([]*machine.Batch, n), map[machine.Move]bool{}
 	for i := range n {
 		steps[i] = f.m.NewBatch(4)                     // only the initial capacity
@@ -203,7 +204,8 @@ func (g *graph) fairStates(part []int) (fair []int) {
 }
 
 // components returns the strongly connected components of some states (Tarjan, "Depth-First Search and
-// Linear Graph Algorithms", 1972).
+// Linear Graph Algorithms", 1972). The search numbers the states as it visits them. The low-link of a state is the
+// least number that it is known to reach among the states that have no component yet.
 func (g *graph) components(states []int) (all [][]int) {
 	const complete = math.MaxInt          // the low-link of a state whose component is known, so that it lowers no other
 	low := make(map[int]int, len(states)) // the low-link of each state; 0 if not visited
@@ -220,12 +222,13 @@ func (g *graph) components(states []int) (all [][]int) {
 		low[s] = number
 		for _, t := range g.steps[s] {
 			link, included := low[t.to]
-			if included && link == 0 {
+			if !included { // the step leaves the given states
+				continue
+			}
+			if link == 0 {
 				link = visit(t.to)
 			}
-			if included {
-				low[s] = min(low[s], link)
-			}
+			low[s] = min(low[s], link)
 		}
 		if low[s] == number { // s is the root of a component
 			all = append(all, slices.Clone(stack[base:]))

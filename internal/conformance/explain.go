@@ -37,7 +37,7 @@ func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, re
 				closest, reasons = next.behaviour(i), d
 			}
 		}
-		hints = f.alternatives(e, name)
+		hints = f.alternatives(e, name) // other steps, or no step at all, that would lead to the observed state
 	}
 	if f.Possible() > 1 {
 		hints = append(hints, fmt.Sprintf("none of the %d states that were possible before the step fits", f.Possible()))

@@ -91,7 +91,8 @@ func New(m *machine.Machine, internal []string) (*Follower, error) {
 // not be used at the same time.
 func (f *Follower) Restart(states ...[]byte) *Follower {
 	restarted := *f
-	// A layer has the states that are possible after an event, including those that internal steps lead to.
+	// A Follower keeps a chain of layers, each with the states that are possible after one event. Begin a new chain.
+	// enter adds the states that internal steps lead to from the given ones.
 	var noEarlierLayer *layer
 	restarted.current = f.enter(noEarlierLayer, f.m.NewTree(states...))
 	return &restarted

@@ -152,10 +152,12 @@ func (o *order) tryPending(m moment, next *machine.Batch) {
 	}
 }
 
-// searchAll continues the search for an order of the calls from each of the given states. The moment m has the progress
-// of the calls. fault is the fault of the spec, if any, from computing the states; recording it ends the search.
+// searchAll continues the search for an order of the calls from each of the given states of the spec. m records which
+// calls have begun and which have taken effect. If the spec has failed while it computed the states, fault is not nil,
+// and becomes the result of the search unless that has one already.
 func (o *order) searchAll(m moment, states *machine.Batch, fault *machine.Fault) {
-	if fault != nil && !o.found && o.err == nil { // otherwise the search has its result already
+	hasResult := o.found || o.err != nil
+	if fault != nil && !hasResult {
 		o.err = fault
 	}
 	for i := range states.Len() {

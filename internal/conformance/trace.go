@@ -243,11 +243,11 @@ func (r *reader) translate(recorded record.Event) (e Event, _ error) {
 		}
 		state.values = append(state.values, fieldValue{at, fmt.Sprint(value)})
 	}
+	// recorded.State is a map, so restore the order of the spec's fields.
+	slices.SortFunc(state.values, func(f, g fieldValue) int { return f.at - g.at })
 	if len(state.values) > 0 {
 		e.Reading = state // what was observed of the state after the step
 	}
-	// recorded.State is a map, so restore the order of the spec's fields.
-	slices.SortFunc(state.values, func(f, g fieldValue) int { return f.at - g.at })
 	return e, nil
 }
 

@@ -146,6 +146,7 @@ func (x *actors) kindOf(l machine.Label) string {
 		return ""
 	}
 	paramType := first.Typed.Type().Elem() // Typed is the slice of its values
+	// A parameter identifies an actor by its name, or else by its type.
 	return cmp.Or(x.byName[first.Name], x.byType[paramType])
 }
 
@@ -209,11 +210,13 @@ func (x *actors) owner(s, t []byte) string {
 	return ""
 }
 
-// ofField returns the actor that a field belongs to, or "". For a channel, that is its receiver.
+// ofField returns the actor (the process) that a field of the state belongs to, or "". The field's lane tag can name
+// the actor, or the two ends of a channel; a channel belongs to its receiver.
 func (x *actors) ofField(f *machine.StateField) string {
 	if f.Lane != "" {
 		return f.Lane[strings.LastIndex(f.Lane, ">")+1:] // "server" for both "server" and "client>server"
 	}
+	// If an array is indexed by actors, such as clients, each element belongs to its index. f.Owner is that index.
 	if kind := x.byName[f.Owner.Name]; kind != "" {
 		return actorName(kind, f.Owner.Value)
 	}

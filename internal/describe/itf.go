@@ -108,12 +108,13 @@ func isModelType(t reflect.Type) bool {
 	return machine.CollectionOf(t) != machine.NoCollection || machine.IsOptional(t)
 }
 
-// itfOf converts any value. It returns nil for nil.
+// itfOf converts a value to the JSON form of the Informal Trace Format (ITF). It returns nil for nil.
 func itfOf(m *machine.Machine, value any) any {
 	if value == nil {
 		return nil
 	}
-	return itfValue(m, machine.Addressable(value), "")
+	const noIndexTag = "" // only a field of a struct can have one
+	return itfValue(m, machine.Addressable(value), noIndexTag)
 }
 
 // itfValue converts an addressable value to the JSON form of the Informal Trace Format: see [ITF]. For an array, index

@@ -102,9 +102,11 @@ func draw(m *machine.Machine, s, t []byte, by machine.Label) (d machine.Drawing,
 			fault = machine.FaultOf(r, "Draw")
 		}
 	}()
-	action, at := m.Locate(by)
-	d = m.Spec.Draw(m.Actions[action].Name, at, m.Move(s, by).Element, m.Scratch(s), m.Scratch(t))
-	// The texts come from the spec, and may contain control characters.
+	action, argIndices := m.Locate(by)
+	element := m.Move(s, by).Element            // what the step picks from a collection, such as a message, or nil
+	before, after := m.Scratch(s), m.Scratch(t) // copies, in case Draw writes to them
+	d = m.Spec.Draw(m.Actions[action].Name, argIndices, element, before, after)
+	// The texts come from the spec, and may not be valid UTF-8.
 	d.Text = machine.Escape(d.Text)
 	for i := range d.Messages {
 		msg := &d.Messages[i]

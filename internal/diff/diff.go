@@ -118,7 +118,8 @@ func changeOf(before, after result.Field) Change {
 // IsRecord reports whether an element of a collection is printed in braces.
 func IsRecord(element string) bool { return strings.HasPrefix(element, "{") }
 
-// signedSet returns elements in braces after a sign, or "" if there are none. Records have their own braces.
+// signedSet formats the elements that a set has gained or lost, such as +{a, b}, or returns "" if there are none.
+// Records have braces already, so each gets its own sign instead.
 func signedSet(sign string, elements []string) string {
 	switch {
 	case len(elements) == 0:
@@ -191,7 +192,7 @@ func JoinElements(changes []Change) []Change {
 	var joined []Change
 	groups := map[groupKey]*group{}
 	for _, c := range changes {
-		array, index, suffix, isElement := machine.SplitElement(c.Name)
+		array, index, suffix, isElement := machine.SplitElement(c.Name) // Jobs[3].Done gives Jobs, 3 and .Done
 		key := groupKey{array, suffix, c.Old, c.New, c.Kind}
 		if g := groups[key]; isElement && g != nil {
 			g.indices = append(g.indices, index)

@@ -91,7 +91,7 @@ func (p *Page) Write(w io.Writer) error {
 	if program == nil {
 		program, connectTo = &Program{}, "'self'"
 	}
-	// The name of the first spec to show, and the responses for the first screens.
+	// The JSON form of a Page has the name of the first spec to show, and the responses for the first screens.
 	precomputed, err := plain.JSON(*p)
 	if err != nil {
 		return err

@@ -122,8 +122,9 @@ func confirms(m *machine.Machine, b *machine.Behaviour, property int, anyPrefix 
 	return m.Verify(b, goal) == nil
 }
 
-// adaptPath returns the path to follow on m. If it was found in another configuration, adaptPath also
-// returns its trace there, and the path begins in the most similar initial state of m.
+// adaptPath returns the path to follow on m. The requested path may come from another configuration, r.Original, whose
+// initial states may differ. Then adaptPath lets it begin in the most similar initial state of m, and also returns the
+// trace that it has in that other configuration.
 func (r *Request) adaptPath(e *model.Entry, m *machine.Machine) (*Path, *result.Trace, error) {
 	if r.Original == nil {
 		return &r.Path, nil, nil

@@ -222,7 +222,7 @@ func (r *reader) cover(at time.Time, text string) {
 	if m := r.writer.FindStringSubmatch(text); m != nil { // the pattern captures the name of a server
 		server := m[1]
 		r.fromSystem = true
-		// A log that has only warnings does not show what else its server did.
+		// Only a line other than a warning counts as covering the server: a log may be filtered to show only warnings.
 		if !strings.Contains(text, "WARN") {
 			r.part.servers[server] = true
 		}

@@ -22,16 +22,17 @@ func (c Configuration) Fixes() []string {
 	return on
 }
 
-// Fixed reports whether the spec has a real fix, all parts of it are on, and all alternatives to it are off. Each part
-// and each alternative is a setting with Fix set; a part also has Part set.
+// Fixed reports whether c turns on exactly the real fix of the spec's bug: all of its parts, and no alternative fix. It
+// returns false if the spec has no real fix.
 func (c Configuration) Fixed() bool {
 	parts := 0
 	for _, s := range c.Settings {
 		if s.Part {
 			parts++
 		}
-		on, shouldBeOn := s.Value == "on", s.Part
-		if s.Fix && on != shouldBeOn {
+		on := s.Value == "on"
+		isPart, isAlternative := s.Fix && s.Part, s.Fix && !s.Part
+		if isPart && !on || isAlternative && on {
 			return false
 		}
 	}

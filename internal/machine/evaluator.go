@@ -39,25 +39,28 @@ type Goal struct {
 	SpecFault bool // whether it is a fault of the spec; if so, Property is 0
 }
 
-// Reaches reports whether the state to, or for a step invariant the step to it, reaches the goal.
-// The state from is nil if to is the first state. For temporal properties, see [Machine.Verify].
+// Reaches reports whether the state to reaches the goal: it violates the goal's property, satisfies its witness, or
+// makes the spec fail. For a step invariant, Reaches checks the step between from and to; from is nil if to is the
+// first state. For temporal properties, see [Machine.Verify].
 func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *Fault) {
-	if goal.SpecFault { // the goal is an error of the spec, and no property
+	if goal.SpecFault {
 		return e.Fault(to) != nil, nil
 	}
+	properties := []int{goal.Property}
+	// CheckState and CheckStep return the position of a property that is reached, or -1.
 	switch e.Machine.Properties[goal.Property].Kind.Scope() {
 	case OnStates:
-		from = nil // makes AppendReached check the state instead of the step
+		position, fault := e.CheckState(to, properties)
+		return position >= 0, fault
 	case OnSteps:
 		if from == nil || bytes.Equal(from, to) {
 			return false, nil // there is no step, or it stutters
 		}
-	default: // OnEnds: freedom from deadlock
+		position, fault := e.CheckStep(from, to, properties)
+		return position >= 0, fault
+	default: // the property is freedom from deadlock
 		return e.deadlock(to)
 	}
-	// To reach a property means to violate it, or to satisfy it if it is a witness.
-	reached, fault := e.AppendReached(from, to, []int{goal.Property}, nil)
-	return len(reached) > 0, fault
 }
 
 // AppendReached appends to reached the properties that are violated and the witnesses that are true.
@@ -80,8 +83,9 @@ func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([
 	return reached, nil
 }
 
-// AppendDeadlocks checks a state without a step to a different state. If it is a deadlock, it
-// appends the properties to reached. They must have the scope OnEnds.
+// AppendDeadlocks checks a state that has no step to a different state. That is a deadlock, unless the spec declares
+// the state terminal. A deadlock violates all the given properties, so AppendDeadlocks then appends them to reached.
+// They must be properties of freedom from deadlock (scope OnEnds).
 func (e *Evaluator) AppendDeadlocks(state []byte, properties, reached []int) ([]int, *Fault) {
 	terminal, fault := e.Terminal(state)
 	if terminal || fault != nil {

@@ -191,12 +191,12 @@ func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, subject 
 // instancesNamed parses a name such as "Receive" or "Receive(fate=taken)". It returns the action, and those of its
 // instances that have the given arguments.
 func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err error) {
-	action, args, closed := name, "", true
-	if m.Action(name) < 0 { // the name may have arguments
+	action, args, wellFormed := name, "", true
+	if m.Action(name) < 0 { // no action has the whole name, so expect the form action(args)
 		action, args, _ = strings.Cut(name, "(")
-		args, closed = strings.CutSuffix(args, ")")
+		args, wellFormed = strings.CutSuffix(args, ")")
 	}
-	if !closed || m.Action(action) < 0 {
+	if !wellFormed || m.Action(action) < 0 {
 		return nil, nil, fmt.Errorf("no action %s", name)
 	}
 	a = &m.Actions[m.Action(action)]
@@ -215,7 +215,7 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 			labels = append(labels, l)
 		}
 	}
-	if labels == nil && a.Instances > 0 {
+	if labels == nil && a.Instances > 0 { // an action without any instances is no error
 		err = fmt.Errorf("no instance %s; want the form %s", name, withoutElement(a.First))
 	}
 	return a, labels, err

@@ -96,7 +96,8 @@ func (l *layout) findIntegers(t reflect.Type) {
 		// inWord moves bits of the integer to the place that the integer has in its word.
 		inWord := func(value uint64) uint64 { return wordWith(t, offset, value) }
 		n := integer{mask: inWord(math.MaxUint64), offset: offset}
-		// A search tests the two highest bits first, to skip integers that are too small to be near an overflow.
+		// The two highest bits show whether an integer is large enough to be near an overflow. word.signed and
+		// word.unsigned collect these bits, so that a search can test all integers of a word at once.
 		twoHighestBits := inWord(0b11 << (width - 2))
 		if signed := reflect.Zero(t).CanInt(); signed {
 			n.sign = 1 << (width - 1)
@@ -149,8 +150,8 @@ func (e *experiment) result(rank uint64) uint64 {
 // enabled reports whether the guard of the step is still true if the integer has another value before the step. rank is
 // that value minus the smallest value of the integer's type.
 func (e *experiment) enabled(rank uint64) bool {
-	e.load(rank) // writes the changed state to e.w.probe
-	action, args := e.w.Machine.Locate(e.by)
+	e.load(rank)                             // writes the changed state to e.w.probe
+	action, args := e.w.Machine.Locate(e.by) // e.by is the label of the step
 	firstFalse := e.w.Machine.Actions[action].falseConjunct(Pointer(e.w.probe), args)
 	return firstFalse < 0 // no conjunct of the guard is false
 }

@@ -44,9 +44,9 @@ func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refineme
 
 // Fairness returns a property for each weak fairness condition of the abstract machine.
 //
-// The property for an action A is "A is disabled again and again". That equals weak fairness if each step of A disables
-// A, because an action that is taken again and again is then also disabled again and again. The property panics with a
-// *Fault if a step of A leaves A enabled.
+// Weak fairness of an action A demands that A is taken or disabled again and again. The property checks only that A is
+// disabled again and again. This is the same if each step of A disables A. If a step leaves A enabled, the property
+// panics with a *Fault.
 func (r *Refinement) Fairness() (all []Property) {
 	for _, c := range r.Abstract.Conditions() {
 		all = append(all, Property{
@@ -109,25 +109,27 @@ func (r *Refinement) allowsInitial(s []byte) bool {
 	return slices.ContainsFunc(r.Abstract.Init, func(a []byte) bool { return string(a) == string(mapped) })
 }
 
-// setRefinementPredicate sets the kind and predicate of a property with a refinement. Usually it becomes a step
-// invariant. But if an initial state maps to no abstract initial state, that state alone is the shortest
-// counterexample. Then the property becomes an invariant that is false only in such states.
+// setRefinementPredicate sets the kind and predicate of p, which claims that m refines a more abstract spec: the
+// abstract spec must allow each initial state and each step of m.
+//
+// The initial states are checked here. If they all pass, p becomes a step invariant. Otherwise p is violated without
+// any step, so it becomes an invariant that is false in the initial states that have failed.
 func (m *Machine) setRefinementPredicate(p *Property) {
 	r := p.Refines
 	p.Kind, p.Step = StepInvariant, r.allowsStep
 	if p.Violated == "" {
 		p.Violated = "the last step is not a step of the abstract spec"
 	}
-	var bad []string
+	var badInitial []string
 	for _, s := range m.Init {
 		if !r.allowsInitial(s) {
-			bad = append(bad, string(s))
+			badInitial = append(badInitial, string(s))
 		}
 	}
-	if bad != nil {
+	if badInitial != nil {
 		p.Kind, p.Step = Invariant, nil
 		p.P = func(s unsafe.Pointer) bool {
-			return !slices.Contains(bad, string(unsafe.Slice((*byte)(s), m.StateBytes)))
+			return !slices.Contains(badInitial, string(unsafe.Slice((*byte)(s), m.StateBytes)))
 		}
 		p.Violated = "the initial state is not one of the abstract spec"
 	}

@@ -18,7 +18,8 @@ func (m *Machine) Verify(b *Behaviour, goal Goal) error {
 	if err := m.Replay(b); err != nil {
 		return err
 	}
-	return m.NewEvaluator(nil).VerifyPrefix(b, b.Steps(), goal)
+	evaluator := m.NewEvaluator(nil)                  // for all properties
+	return evaluator.VerifyPrefix(b, b.Steps(), goal) // the prefix is the whole behaviour
 }
 
 // StepsToGoal returns the number of steps after which the behaviour first reaches the

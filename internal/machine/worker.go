@@ -352,9 +352,9 @@ func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, fault 
 	return found, nil
 }
 
-// SkipPassingSteps is the fast path of [Worker.CheckStep]. The successors of from have the positions
-// first to end-1 in b. It returns the position of the first one whose step may violate a property
-// or cause a fault, or end if there is none.
+// SkipPassingSteps quickly checks step invariants on the steps from the state from to its successors, which have the
+// positions first to end-1 in b. It returns a position before which all steps pass, or end if all do. The caller must
+// check the remaining steps with the slower [Worker.CheckStep], which reports the violation or fault, if any.
 func (w *Worker) SkipPassingSteps(from []byte, b *Batch, first, end int, properties []int) (passed int) {
 	passed = first   // also when a property panics or writes
 	var fault *Fault // ignored: CheckStep finds it again

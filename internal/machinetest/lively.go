@@ -91,8 +91,8 @@ func randomGroupFairness(r *rand.Rand, names []string) (all []model.Fairness) {
 	return all
 }
 
-// Lively returns a random machine. If properties are given, it has these. It has few strong
-// conditions, because the naive checker tries all subsets of them.
+// Lively returns a random machine for tests of liveness checking. Given properties replace its random ones. It has few
+// strong fairness conditions, because the naive checker that tests compare with tries all subsets of them.
 func Lively(t *testing.T, seed uint64, properties ...model.Property[Random]) *machine.Machine {
 	// Draw specs until one has few enough strong conditions. The 2 is an arbitrary second half of the seed.
 	for r := rand.New(rand.NewPCG(seed, 2)); ; {

@@ -36,8 +36,8 @@ func Limit(bytes int64) int64 {
 	if bits.UintSize == 32 {
 		room = min(room, 2<<30) // 2 GiB: the system may keep the rest of the address space
 	}
-	fits := bytes > 0 && bytes < room/2
-	if room == unlimited || fits {
+	belowCap := bytes > 0 && bytes < room/2
+	if room == unlimited || belowCap {
 		return bytes
 	}
 	return max(1, room/2) // not 0, which would mean no limit

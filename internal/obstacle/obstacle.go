@@ -58,9 +58,9 @@ func NewFinder(m *machine.Machine, state []byte, others [][]byte) *Finder {
 	o := &Finder{m: m, eval: m.NewWorker(), state: state, parts: m.Parts(), others: others}
 	var nearby [][]byte
 	// The searches call the spec, which may hang. So they run on a copy of o, with a timeout.
-	returned := o.run(func(clone Finder) { nearby = clone.nearby() })
-	if returned {
-		o.others = nearby // begins with the given ones
+	inTime := o.run(func(clone Finder) { nearby = clone.nearby() })
+	if inTime {
+		o.others = nearby // includes the given others
 	}
 	return o
 }

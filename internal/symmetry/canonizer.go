@@ -192,7 +192,7 @@ func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 // A run is a range of members that sorting could not tell apart.
 func (c *Canonizer) tryOrders(index int) bool {
 	if index < len(c.runs) {
-		return c.permute(index, c.runs[index].from)
+		return c.permute(index, c.runs[index].from) // calls tryOrders(index+1) for each order of this run
 	}
 	// All runs have an order now, and c.work is the state with these orders.
 	if slices.Compare(c.work, c.best) < 0 {

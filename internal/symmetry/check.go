@@ -167,10 +167,11 @@ func (x *comparison) numbered(number uint64) func(state []byte) *machine.Fault {
 	return func(state []byte) *machine.Fault { return x.Rename(state, number) }
 }
 
-// blameSet finds the symmetric set that causes a fault. The fault has occurred when x.state was compared with the
-// renaming with the given number, which permutes the members of all sets at once. blameSet applies these permutations
-// one after the other, and compares the states before and after each. It returns the first fault, with the name of its
-// set in Fault.Set. If there is none, it returns the given fault and names the last set.
+// blameSet finds the symmetric set that causes a fault, and returns a fault with the name of that set in Fault.Set.
+//
+// The given fault comes from comparing x.state with a renaming that permutes the members of all sets at once. number
+// identifies that renaming. blameSet permutes one set at a time instead, and compares the states before and after each.
+// It returns the first fault that it finds. If there is none, it returns the given fault and blames the last set.
 func (x *comparison) blameSet(number uint64, fault *machine.Fault) *machine.Fault {
 	// The search was interrupted, which is no fault of any set.
 	if fault == Stopped {
@@ -179,7 +180,8 @@ func (x *comparison) blameSet(number uint64, fault *machine.Fault) *machine.Faul
 	state := slices.Clone(x.state) // with the permutations so far
 	placeValue := uint64(1)
 	for _, set := range x.m.Symmetry {
-		// The number has one digit for each set, lowest first. The digit 0 leaves a set unchanged.
+		// The number is in mixed radix, with one digit for each set, lowest first. A digit selects a permutation of its
+		// set, and 0 changes nothing. So keep the digit of this set in its place, and make all others 0.
 		base := renamingsOf(set)
 		digit := number % base
 		renameOnlySet := x.numbered(digit * placeValue)

@@ -389,8 +389,8 @@ func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 	return b, elements == 1
 }
 
-// renamedBit returns the bit b to which the canonizer's current renaming of a set moves the bit a of a state. The
-// index of such an atom is the position of the bit in the state.
+// renamedBit returns the bit b to which the canonizer's current renaming of a set moves the bit a of a state. a.index
+// and b.index are positions in the state, counted in bits.
 //
 // The spec's renaming function is opaque, so renamedBit experiments: it renames pairs of states that differ only in the
 // bit a. The result ok is true if each pair then differs only in the bit b.
@@ -400,8 +400,7 @@ func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
 	with, without := c.work, c.best
 	// The bit must move to the same place whatever the other fields contain, so try a few values for them.
 	for fill := range uint64(fills) {
-		// Set the bytes of the fields to fill, by multiplying words that have a 1 in each such byte. A Seq, Bag or
-		// Optional has zeros there, and stays empty.
+		// Set each byte of the plain fields to fill, as in 3 * 0x0101 = 0x0303. Each Seq, Bag and Optional stays empty.
 		for i, ones := range k.plainBytes {
 			with[i], without[i] = fill*ones, fill*ones
 		}

@@ -68,12 +68,15 @@ func (f *Formula) temporal() bool {
 // That is so for []<>g and <>[]g, and for formulas that are built from these.
 func (f *Formula) ignoresPrefix() bool {
 	switch f.op {
-	case now, notNow:
+	case now, notNow: // a predicate of the first state
 		return false
-	case always, eventually:
-		return f.parts[0].op == dual[f.op] || f.parts[0].ignoresPrefix()
+	case always:
+		return f.parts[0].op == eventually || f.parts[0].ignoresPrefix()
+	case eventually:
+		return f.parts[0].op == always || f.parts[0].ignoresPrefix()
+	default: // and, or
+		return f.parts[0].ignoresPrefix() && f.parts[1].ignoresPrefix()
 	}
-	return f.parts[0].ignoresPrefix() && f.parts[1].ignoresPrefix()
 }
 
 // recurs returns g if f is []<>g and g only depends on the first state. Otherwise it returns nil.

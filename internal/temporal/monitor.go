@@ -294,14 +294,15 @@ func (c *compiler) states(sets []duties) (states uint32) {
 	return states
 }
 
-// expand adds one state of the monitor, an automaton, to its transition tables c.m.next and c.m.broken. Each table gets
-// a row with one entry for each combination of values of the predicates.
+// expand adds the transitions from one state to the monitor, a Büchi automaton. There is one transition for each
+// combination of values of the predicates. c.m.next gets its successor states, and c.m.broken gets the acceptance
+// conditions that it does not meet. Both are bit sets.
 func (c *compiler) expand(state duties) {
 	var next, broken []uint32
 	for v := range c.m.allValues() {
-		successors, unkept := c.transition(state, v)
-		next = append(next, c.states(successors)) // as a bit set of state numbers
-		broken = append(broken, unkept)
+		successors, unmet := c.transition(state, v)
+		next = append(next, c.states(successors))
+		broken = append(broken, unmet)
 	}
 	c.m.next, c.m.broken = append(c.m.next, next), append(c.m.broken, broken)
 }

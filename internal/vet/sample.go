@@ -246,7 +246,8 @@ func (e *evaluation) evaluate(s []byte) *evaluation {
 		if m.Properties[p].Step == nil {
 			continue
 		}
-		// p is a step invariant. Hash which steps violate it, so that two evaluations can be compared.
+		// p is a step invariant, so it has a value for each step. Evaluations are only compared for equality, so a hash
+		// of these values is enough.
 		const hashBase = 31
 		for i := range e.steps.Len() {
 			violatedProperty, fault := w.CheckStep(s, e.steps.State(i), []int{p}) // negative if there is none

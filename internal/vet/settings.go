@@ -48,7 +48,7 @@ func (v *vetting) settingFaults() {
 
 // unusedSettings reports settings without effect.
 func (v *vetting) unusedSettings() {
-	m := v.trials[0].m
+	m := v.trials[0].m // the spec in its first configuration, which supplies the list of settings
 	for i, s := range m.Config.Settings {
 		v.opts.Progress("setting " + s.Name)
 		what := "setting"

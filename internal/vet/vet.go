@@ -297,7 +297,8 @@ type occurrence struct {
 // add records which actions were taken in a search and changed a state, which witnesses were reached, and
 // which antecedents were true.
 func (o occurrences) add(r *result.Run) {
-	// The finding f is reported in the end only if occurred was false in all searches.
+	// Each finding claims that something never happens. note records whether it has happened, in this search or an
+	// earlier one. In the end, only the findings for which it has not are reported.
 	note := func(f Finding, occurred bool) { o[f.Text] = occurrence{f, occurred || o[f.Text].occurred} }
 	for _, c := range r.Actions {
 		at := r.Machine.Actions[r.Machine.Action(c.Action)].Location()

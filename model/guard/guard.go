@@ -55,10 +55,10 @@ func For2[A, B, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S,
 	return all
 }
 
-// Act is [model.Act] with named conditions.
+// Act is [model.Act] with a guard that is a list of named conditions. Tools can then report which one is false.
 func Act[S any](name string, guard Conjuncts[func(*S) bool], effect func(*S)) model.Action[S] {
-	// A search tests the leading conditions that need no arguments once per state; withConjuncts arranges that.
-	// conditions has the remaining ones.
+	// The guard is tested in two parts. withConjuncts adds the test of the leading conditions that read only the state.
+	// perInstance returns the others, which become the guard of model.Act.
 	conditions := perInstance[S](guard)
 	all := func(s *S) bool { return hold(conditions, s) }
 	if len(conditions) == 1 {

@@ -366,12 +366,13 @@ func (p Reply) text() string {
 	return fmt.Sprintf("SUCCESS(%d)", p.At)
 }
 
-// String returns the reply, what it waits for before it is sent, and the state of its request in pendingRequests.
+// String describes a reply that the follower has yet to send: its content, what it waits for, and whether the leader
+// still has its request in pendingRequests.
 func (o UnsentReply) String() string {
 	var waits string
 	switch o.Need { // the entry that must be flushed before the reply is sent
-	case 0: // none
-	case Never: // its write was dropped
+	case 0: // none: the reply can be sent at once
+	case Never: // a snapshot installation has dropped the write of that entry
 		waits = ",never"
 	default:
 		waits = ",awaits-flush"

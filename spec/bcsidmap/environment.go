@@ -110,7 +110,7 @@ func (r *rules) snapshotHasAll(s *State) bool {
 }
 
 // leave takes the datanode out of the pipeline, its Raft group. The datanode quasi-closes the open containers in
-// container2BCSIDMap. Containers that this map lacks stay open.
+// container2BCSIDMap: it closes its replicas without Raft. Containers that this map lacks stay open.
 func (r *rules) leave(s *State) {
 	s.Group = Removed
 	for c := range s.BCSIDMap.All() {

@@ -110,7 +110,8 @@ func (r *rules) optionalWitnesses() []model.Property[State] {
 	return []model.Property[State]{
 		model.Reachable("PutBlockBeforeStreamEntry", func(s *State) bool {
 			for _, w := range r.writers.Values {
-				// Index is -1 for an entry that is not in the log.
+				// A stream can put two entries into the log: a PutBlock in the middle of the block, and the entry for
+				// the stream itself. Index is -1 for an entry that is not there.
 				put := s.Log.Index(LogEntry{Op: MidPutBlock, Of: uint8(w)})
 				if put >= 0 && put < s.Log.Index(LogEntry{Op: StreamEntry, Of: uint8(w)}) {
 					return true

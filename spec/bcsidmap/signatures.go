@@ -32,7 +32,8 @@ var (
 )
 
 // findFailedUpdates searches a datanode's logs for the bug: updateBCSID throws an exception, because container2BCSIDMap
-// lacks the container. The first such exception is a hit. Without one, each other failure gets a diagnosis.
+// lacks the container. The first such exception is a hit. Without one, each other failure gets a diagnosis. If nothing
+// has failed since a pipeline started, the diagnosis is that the bug was not hit.
 func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 	patterns := patternsByMessage(in)
 	lastStart := map[string]*logs.Event{} // by log: the last start of a pipeline
@@ -41,6 +42,9 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 	for _, e := range in.Events {
 		// A message can match several patterns, such as an error and a line of its stack trace. e is one such match.
 		messageMatches := func(p *logs.Pattern) bool { return slices.Contains(patterns[messageID{e.File, e.Line}], p) }
+		// A datanode refuses writes after a failure. If the log has neither a failure with a known cause nor a start so
+		// far, the first failure can be in an earlier log.
+		beginsTooLate := !hasOtherCause[e.Log] && lastStart[e.Log] == nil
 		d := logs.Diagnosis{Evidence: logs.Sorted(lastStart[e.Log], e)}
 		switch {
 		case e.Is(msgSnapshotLoaded): // a pipeline loads its snapshot when it starts
@@ -48,8 +52,7 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 		case e.Is(msgUpdateBCSID) && messageMatches(msgIllegalArgument):
 			return []logs.Diagnosis{d.Conclude(logs.Hit,
 				"a datanode could not commit a block at %s, because container2BCSIDMap lacks its container.", logs.Clock(e.Time))}
-		// A datanode refuses writes after a failure. This log begins too late: it has neither that failure nor a start.
-		case e.Is(msgWriteRefused) && !hasOtherCause[e.Log] && lastStart[e.Log] == nil:
+		case e.Is(msgWriteRefused) && beginsTooLate:
 			d.Missing = "the earlier log of this datanode, with the first error"
 			found = append(found, d.Conclude(logs.CannotTell,
 				"a write was refused at %s, because an earlier one had failed.", logs.Clock(e.Time)))
@@ -59,16 +62,16 @@ func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
 			hasOtherCause[e.Log] = true
 			found = append(found, d.Conclude(logs.NotHit,
 				"a transaction failed at %s, but for another reason: see its stack trace.", logs.Clock(e.Time)))
-		default:
+		default: // a transaction has failed, and the log lacks its stack trace
 			d.Missing = "the whole stack trace of this error"
 			found = append(found, d.Conclude(logs.CannotTell, "a transaction failed at %s.", logs.Clock(e.Time)))
 		}
 	}
 	if found == nil && lastStartOfAll != nil {
 		d := logs.Diagnosis{Evidence: logs.Sorted(lastStartOfAll)}
-		endOfAllLogs := in.End("")
+		const allServers = ""
 		found = append(found, d.Conclude(logs.NotHit, "no PutBlock failed in updateBCSID from the start of the pipeline at %s until %s.",
-			logs.Clock(lastStartOfAll.Time), logs.Clock(endOfAllLogs)))
+			logs.Clock(lastStartOfAll.Time), logs.Clock(in.End(allServers))))
 	}
 	return found
 }

@@ -63,9 +63,9 @@ func (s *State) successPending() bool {
 	return inTransit
 }
 
-// dropQueued fails the appends that are not in the log yet.
+// dropQueued drops the AppendEntries requests that the follower has accepted, but not yet written to its log.
 func (s *State) dropQueued() {
-	for i := s.AcceptedAppends.Len() - 1; i >= 0; i-- {
+	for i := s.AcceptedAppends.Len() - 1; i >= 0; i-- { // backwards, since Remove shifts the later ones
 		if s.AcceptedAppends.At(i).Stage == Queued {
 			s.AcceptedAppends.Remove(i)
 		}

@@ -187,6 +187,7 @@ func describeDuringInstall(s, t *State) string {
 // drawRejection draws the arrival of an INCONSISTENCY reply, in which the follower asks for the entry next. The leader
 // may continue at another entry; t is the state after it has chosen.
 func drawRejection(d *story.Drawing, t *State, next Index) {
+	// Call draws an arrow within this step, here from the follower's Ratis server to the leader.
 	d.On(serverLane).Call(t.Leader.String(), fmt.Sprintf("INCONSISTENCY, nextIndex %d", next))
 	if t.NextIndex == next {
 		d.Describe("replies INCONSISTENCY with nextIndex %d", next)
@@ -252,8 +253,7 @@ func (r *rules) drawFlush(d *story.Drawing, s, t *State) {
 }
 
 // drawInstall draws a step from s to t of the InstallSnapshotThread in the OM of the follower F. The thread downloads a
-// checkpoint, replaces the DB with it, and completes a future that Ratis reads later. The phase in t is the outcome of
-// the step; Null means that the future holds null in place of an index.
+// checkpoint, replaces the DB with it, and completes a future that Ratis reads later.
 func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 	if s.Phase == Requested { // the thread's first step ends the arrow of the notification
 		d.Receive(installMsg)
@@ -262,33 +262,55 @@ func (r *rules) drawInstall(d *story.Drawing, s, t *State) {
 	if s.LeaderMoved { // since the notification
 		source = source.other()
 	}
-	switch {
-	case t.Phase == Downloading:
+	switch t.Phase { // the outcome of the step
+	case Downloading:
 		d.Describe("downloads a checkpoint at index %d from %v", t.CheckpointIndex, source).
 			Call(source.String(), fmt.Sprintf("checkpoint at %d", t.CheckpointIndex))
-	case t.Phase == Null && d.Action == "TakeCheckpoint":
+	case Swapped:
+		if t.DBIndex == s.DBIndex {
+			d.Describe("keeps its DB, which is as new as the checkpoint")
+		} else {
+			d.Describe("replaces its DB with the checkpoint")
+		}
+	case Null:
+		drawNullResult(d, source)
+	case Done: // the future has the checkpoint's index; the settings decide when F reloads its state machine
+		switch {
+		case r.callbackReloads: // before RATIS-1481
+			d.Describe("completes the future; F reloads, but stays in progress")
+		case r.readResultOnAppend: // with the fix
+			d.Describe("completes the future; the reload waits for any request")
+		default:
+			d.Describe("completes the future; the reload waits for a notification")
+		}
+	default:
+		r.drawAbortedInstall(d, s)
+	}
+}
+
+// drawNullResult draws a step in which a snapshot installation fails: OM returns null to Ratis in place of the index of
+// a checkpoint. source is the peer that serves the download.
+func drawNullResult(d *story.Drawing, source Peer) {
+	switch d.Action {
+	case "TakeCheckpoint": // the peer answers the HTTP request with an error status
 		d.Describe("gets no checkpoint from %v, which no longer leads; returns null", source).
 			Call(source.String(), "download").Reply("503")
-	case t.Phase == Swapped && t.DBIndex == s.DBIndex:
-		d.Describe("keeps its DB, which is as new as the checkpoint")
-	case t.Phase == Swapped:
-		d.Describe("replaces its DB with the checkpoint")
-	case t.Phase == Null && d.Action == "DownloadFails":
+	case "DownloadFails":
 		d.Describe("fails to download the checkpoint; returns null")
-	case t.Phase == Null:
+	default:
 		d.Describe("drops the checkpoint, which is not newer; returns null")
-	// The future has the checkpoint's index. The cases differ in when F then reloads its state machine.
-	case t.Phase == Done && r.callbackReloads: // before RATIS-1481
-		d.Describe("completes the future; F reloads, but stays in progress")
-	case t.Phase == Done && r.readResultOnAppend: // with the fix
-		d.Describe("completes the future; the reload waits for any request")
-	case t.Phase == Done:
-		d.Describe("completes the future; the reload waits for a notification")
-	// In the remaining cases an alternative fix has aborted the installation, because it is obsolete.
+	}
+}
+
+// drawAbortedInstall draws a step from s in which an alternative fix aborts an obsolete snapshot installation. Either
+// the follower F has meanwhile received the entry that the leader's notification named, or the leader has changed.
+func (r *rules) drawAbortedInstall(d *story.Drawing, s *State) {
+	notifiedIndex := s.InProgressIndex
+	switch {
 	case d.Action == "SwapDb":
-		d.Describe("gives up before it replaces its DB: F's log now has entry %d", s.InProgressIndex)
+		d.Describe("gives up before it replaces its DB: F's log now has entry %d", notifiedIndex)
 	case r.checkLogAfterSwap && s.logReachedNotifiedIndex():
-		d.Describe("fails the future: F's log now has entry %d", s.InProgressIndex)
+		d.Describe("fails the future: F's log now has entry %d", notifiedIndex)
 	default:
 		d.Describe("fails the future: the leader has changed")
 	}

@@ -38,8 +38,9 @@ func (r *rules) mayTransfer(s *State) bool {
 	if r.transferAfterAllAccepted && s.lastAccepted() != s.LastIndex { // F has yet to accept some entries
 		return false
 	}
-	// The setting leader-purged limits how much of its log a leader has purged. That applies to the new leader too.
-	return r.leaderLogMayStart(s, s.FirstIndex[s.Leader.other()])
+	// The setting leader-purged limits where the log of a leader may start. The new leader must meet that limit too.
+	newLeader := s.Leader.other()
+	return r.leaderLogMayStart(s, s.FirstIndex[newLeader])
 }
 
 // leaderLogMayStart reports whether the log of F's leader may start at first. See the setting leader-purged.
@@ -51,7 +52,8 @@ func (r *rules) leaderLogMayStart(s *State, first Index) bool {
 // make it wait until all accepted appends are flushed.
 func (r *rules) stallOver(s *State) bool { return !r.stallEndsBeforeSwap || s.AcceptedAppends.Empty() }
 
-// environment returns the actions that only some scenarios and claims need: client writes and faults.
+// environment returns the actions that only some scenarios and claims need: client writes and faults. The group has
+// three servers: the follower that installs a snapshot, and two peers, one of which is the leader.
 func (r *rules) environment() []model.Action[State] {
 	return []model.Action[State]{
 		guard.Act("Write", guard.All(
@@ -95,7 +97,7 @@ func (r *rules) environment() []model.Action[State] {
 }
 
 // reset models GrpcLogAppender.resetClient: the gRPC stream from the leader to the follower breaks, and the replies on
-// it are lost. If entryLost is true, the leader has just sent an entry that never arrives.
+// it are lost. If entryLost is true, the step also includes the sending of one more entry, which never arrives.
 func (r *rules) reset(s *State, entryLost bool) {
 	s.Used.Resets++ // counts against the bound on resets
 	s.dropReplies()

@@ -163,7 +163,8 @@ func (i *installation) add(e *logs.Event) {
 	}
 }
 
-// diagnose decides whether the follower has kept rejecting requests after the result of the installation.
+// diagnose decides from the logs whether a snapshot installation has hit the bug: the follower kept rejecting requests
+// although the installation had a result. An event of i is nil if the logs lack it.
 func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 	until := in.End(i.follower)
 	if i.end != nil {
@@ -171,14 +172,19 @@ func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 	}
 	evidence := logs.Sorted(i.notified, i.begin, i.result, i.rejections.Last, i.replied, i.end)
 	d := logs.Diagnosis{Server: i.follower, Evidence: evidence}
-	const minRejections = 2
-	keptRejecting := i.rejections.Lasts(minRejections, messages.StuckAfter)
-	// It has ended, with neither a long pause in the leader's notifications nor a long series of rejections.
-	endsInTime := i.end != nil && !i.leaderPaused && !keptRejecting
 	if i.result != nil {
 		return i.diagnoseResult(d, until)
 	}
-	// The logs do not show the result of the installation, but perhaps its beginning or its end.
+	return i.diagnoseWithoutResult(d, until)
+}
+
+// diagnoseWithoutResult completes the diagnosis d if the logs do not show the result of the installation. They may
+// still show that it began (i.begin) or ended (i.end). until is the time of that end, or else the end of the log.
+func (i *installation) diagnoseWithoutResult(d logs.Diagnosis, until time.Time) logs.Diagnosis {
+	const minRejections = 2 // the fewest that span a time
+	keptRejecting := i.rejections.Lasts(minRejections, messages.StuckAfter)
+	// It has ended, with neither a long pause in the leader's notifications nor a long series of rejections.
+	endsInTime := i.end != nil && !i.leaderPaused && !keptRejecting
 	switch {
 	case i.begin == nil && i.rejections.Last != nil: // the follower's log begins during the installation
 		d.Missing = fmt.Sprintf("the log of %s before %s, which shows whether the installation had finished",

@@ -44,7 +44,7 @@ type omProgress struct {
 // installingAt reports whether the OM is installing a checkpoint at the time of e. The installation counts as running
 // until shortly after the reload, because OM writes a transaction to its DB a moment after Ratis has applied it.
 func (o *omProgress) installingAt(e *logs.Event) bool {
-	started := o.began != nil || o.replaced != nil
+	started := o.began != nil || o.replaced != nil // the log may lack the message about the beginning
 	over := o.reload != nil && e.Time.Sub(o.reload.Time) >= messages.StuckAfter
 	return started && !over
 }
@@ -126,6 +126,18 @@ type chainHistory struct {
 	failures     logs.Series // of requests, since failedAppend
 }
 
+// addFailure records e, a log line about a failed append or a failed AppendEntries request.
+func (c *chainHistory) addFailure(e *logs.Event) {
+	switch {
+	case e.Repeated(): // the line only sums up earlier ones
+	case !e.Contains(doesNotFit): // the failure has another cause
+	case e.Is(messages.AppendFailure):
+		c.failedAppend, c.failures = e, logs.Series{} // count the failed requests from here
+	default:
+		c.failures.Add(e)
+	}
+}
+
 // diagnose decides whether one failed append has made all later ones fail. That happens because each append in Ratis's
 // append chain waits for the one before. The history ended with the event end, or with the logs if end is nil.
 func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis {
@@ -165,7 +177,8 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 		c := cmp.Or(chains[follower], &chainHistory{})
 		switch {
 		case e.Is(messages.SegmentStart, messages.FollowerStart):
-			// The log takes entries again, or the follower has restarted. Only the Raft group that has reloaded counts.
+			// The failures end when the follower restarts, or when it starts a log segment and so takes entries again.
+			// An event of another Raft group than the one that has reloaded proves nothing.
 			otherGroup := c.reload != nil && c.reload.Get("group") != e.Get("group")
 			if !otherGroup {
 				end(follower, e)
@@ -178,13 +191,8 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 			// Report the reload as harmless. If an append fails later, the caller prefers that diagnosis.
 			d := logs.Diagnosis{Server: follower}
 			found = append(found, d.Conclude(logs.NotHit, "no append of %s failed after its reload at %s.", follower, logs.Clock(e.Time)))
-		// All other events are failures, of an append or of a request.
-		case e.Repeated() || !e.Contains(doesNotFit):
-			// Ignore a line that only sums up earlier ones, and a failure with another exception.
-		case e.Is(messages.AppendFailure):
-			c.failedAppend, c.failures = e, logs.Series{} // the append that did not fit; count the failures from here
-		default: // a request has failed with the exception of that append
-			c.failures.Add(e)
+		default: // the signature's other patterns are failures
+			c.addFailure(e)
 		}
 		chains[follower] = c
 	}

@@ -350,11 +350,10 @@ func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
 	if stale > registered { // it has gone away again
 		return false
 	}
-	// If another run has ended since the registration, this run is for a later absence. The exception is a run soon
-	// after the registration, which handles a second event of the same absence.
-	otherRunEnded := h.previous(end, msgHandlerEnd) > registered
-	soonAfter := h.between(registered, end) <= heartbeatDelay
-	if otherRunEnded && !soonAfter {
+	// One absence can cause two runs. A second run soon after the registration (within heartbeatDelay) is still for the
+	// old absence. A later one means that the datanode has gone away again.
+	isSecondRun := h.previous(end, msgHandlerEnd) > registered
+	if isSecondRun && h.between(registered, end) > heartbeatDelay {
 		return false
 	}
 	if start == none {
@@ -362,7 +361,9 @@ func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
 	} else if registered > start {
 		return true // the datanode registered during the run
 	}
-	staleLogged := stale != none // for the absence before the registration
+	// It registered before the run. The lack of a STALE message since then is evidence only if the logs have such
+	// messages at all.
+	staleLogged := stale != none
 	return h.stayedUntilRun(registered, start, staleLogged)
 }
 

@@ -467,8 +467,8 @@ func (r *node) stepLeader(m Message) {
 		return
 	}
 	pr := &r.progress[m.From]
-	// The leader sends snapshots only to servers that have answered. Without log compaction it sends none, so the spec
-	// does not record the answer, which saves states.
+	// Active records that the server has answered. The leader needs that only to send a snapshot. Without log compaction
+	// it sends none, so the spec leaves Active false, which saves states.
 	if r.compacts {
 		pr.Active = true
 	}
@@ -480,12 +480,13 @@ func (r *node) stepLeader(m Message) {
 			r.maybeSendAppend(m.From, sendIfEmpty)
 		}
 	case m.Type == MsgAppResp && m.Reject:
-		hint := m.RejectHint
+		hint := m.RejectHint // the last entry that may match, according to the follower
 		if m.LogTerm > 0 {
 			// The follower's entry at hint has the term LogTerm, so entries of later terms cannot match.
 			hint, _ = r.findConflictByTerm(hint, m.LogTerm) // the term of the new hint is not needed
 		}
-		if pr.maybeDecrTo(m.Index, hint) {
+		steppedBack := pr.maybeDecrTo(m.Index, hint) // lowers pr.Next, unless the rejection is stale
+		if steppedBack {
 			r.maybeSendAppend(m.From, sendIfEmpty)
 		}
 	case m.Type == MsgAppResp:

@@ -48,7 +48,8 @@ type Packet struct {
 
 func (p Packet) String() string { return fmt.Sprintf("%v to %v: %v", p.From, p.To, p.Message) }
 
-// compare defines an order of all packets.
+// compare orders packets, so that Send can keep the network sorted. It ignores Reject and Log: a packet that differs
+// from one in the network only in these counts as a duplicate, and is lost.
 func (p *Packet) compare(q *Packet) int {
 	return cmp.Or(cmp.Compare(p.To, q.To), cmp.Compare(p.From, q.From), cmp.Compare(p.Term, q.Term),
 		cmp.Compare(p.Type, q.Type), cmp.Compare(p.Index, q.Index), cmp.Compare(p.Entries, q.Entries),

@@ -111,8 +111,9 @@ func (s *search) planLiveness() (concurrent int) {
 	s.extraBytes = shared + int64(concurrent)*perProperty
 	// A limit of 0 means none. OtherMemory is the part of the limit that is used outside this search.
 	if limit := s.options.MaxMemory; limit > 0 {
-		share := (limit - s.options.OtherMemory - used) / int64(concurrent)
-		s.graph.LoopBytes = max(leastLoopBytes, share-perProperty)
+		available := limit - s.options.OtherMemory - used
+		sparePerProperty := available/int64(concurrent) - perProperty
+		s.graph.LoopBytes = max(leastLoopBytes, sparePerProperty)
 	}
 	return concurrent
 }

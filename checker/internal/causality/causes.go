@@ -151,8 +151,8 @@ func (c *Causality) markNeeded(needed []bool) {
 	}
 }
 
-// causesOf returns the steps on which a result in one state of the behaviour depends. test.state is the index of that
-// state, and test.same reports whether a changed copy of it still gives the result.
+// causesOf returns the steps that cause a result, such as the value of a predicate, in one state of the behaviour.
+// test.state is the index of that state. test.same reports whether a changed copy of the state gives the same result.
 //
 // causesOf undoes the writes to each part of the state, latest first, as long as the result is the same. The step whose
 // write cannot be undone is a cause.
@@ -356,8 +356,11 @@ func (c *analysis) reproducesWith(needed []bool) bool {
 		// The same move can have another label here, if its argument is at another place in a collection.
 		state := short.States[short.Steps()]
 		label, exists := c.m.Label(state, c.m.Move(c.behaviour.States[i], original))
+		if !exists { // the collection lacks the argument here
+			return false
+		}
 		next, blocked, fault := c.evaluator.Step(state, label)
-		if !exists || blocked != nil || fault != nil {
+		if blocked != nil || fault != nil {
 			return false
 		}
 		short.States, short.Labels = append(short.States, slices.Clone(next)), append(short.Labels, label)

@@ -105,8 +105,8 @@ func (s *Search) claimDirectory() error {
 	return cmp.Or(dirErr, markerErr, indexErr)
 }
 
-// findMask sets the first mask for packing states: the bits in which some state of the checkpoint differs from the base
-// state. Only these bits are stored on disk.
+// findMask reads the states of a checkpoint, and sets the first of s.Masks. To save space, the disk stores only the
+// bits in which states may differ from one fixed state, the base. A mask is the set of these bits.
 func (s *Search) findMask(ctx context.Context, file *checkpoint.File) error {
 	mask := make([]uint64, s.stateWords)
 	// The mask is still empty, so MaskFor of this codec returns exactly the bits in which states differ from the base.
@@ -256,7 +256,7 @@ func (s *Search) Recheck(ctx context.Context) error {
 // agreesWith reports whether s, a saved search, agrees with r, a short new search of the current spec. They must have
 // the same number of states in each level that both have completed, and s must have every violation and witness of r.
 func (s *Search) agreesWith(r *result.Run) bool {
-	// The caller has made sure that s has no fault, so one in r is a difference.
+	// A fault is an error in the spec's code. The caller has made sure that s has none, so one in r is a difference.
 	if r.Fault != nil {
 		return false
 	}

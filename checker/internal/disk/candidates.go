@@ -154,7 +154,7 @@ func (o *outbox) appendContents() {
 		// Reserve a word for the header, which endBlock fills in with a checksum and the partition.
 		withHeader := append(o.unwritten, 0)
 		o.unwritten = append(withHeader, spans...)
-		listSpans = o.endBlock(start, uint32(partition), listSpans)
+		listSpans = o.endBlock(start, uint32(partition), listSpans) // appends the span of this list
 	}
 	o.unwritten = append(o.unwritten, listSpans...)
 	o.size += int64(len(listSpans)) // endBlock has already added the lists to the size of the file

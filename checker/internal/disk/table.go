@@ -93,7 +93,8 @@ func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
 		if i == len(t.slots) {
 			i = 0
 		}
-		entry := t.slots[i] // candidateIn converts it to the index of one of the table's states
+		// A used slot refers to one of the table's states, which are called candidates. candidateIn returns its index.
+		entry := t.slots[i]
 		if entry == emptySlot || t.equals(int(candidateIn(entry)), fingerprint, state) {
 			return &t.slots[i]
 		}
@@ -171,8 +172,8 @@ func (t *table) suspectFingerprints(yield func(uint32) bool) {
 	}
 }
 
-// takeNew returns the states of the table that are not marked as known, in the order of insertion. It adds their
-// fingerprints to the Bloom filter of a partition. Afterwards the table must be reset.
+// takeNew returns the states of the table that the search has not visited before, in the order of insertion. It adds
+// their fingerprints to the Bloom filter of a partition's visited states. Afterwards the table must be reset.
 func (t *table) takeNew(partition filter) []uint64 {
 	// The states move to the front of t.states. That overwrites only those that the loop has passed.
 	fresh := t.states[:0]

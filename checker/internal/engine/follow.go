@@ -57,12 +57,11 @@ func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) boo
 // verify it. stored is the last state as the search has stored it: with symmetry, its representative.
 func (e *Expander) complete(d *Discovery, b *machine.Behaviour, stored []byte) error {
 	last := b.States[d.Level]
-	// Evaluating a state again does not reproduce every fault. The search records such a fault in d.Fault and its state
-	// in d.State, which is otherwise nil.
-	faultRecorded := bytes.Equal(stored, d.State)
+	// Some faults cannot be reproduced, so d has a record of the fault and of the state in which it occurred.
+	endsInRecordedFault := bytes.Equal(stored, d.State)
 	violatedByStep := d.Steps > d.Level // a step invariant: one more step follows the last state
 	switch {
-	case faultRecorded:
+	case endsInRecordedFault:
 		b.Fault = d.Fault
 	case !e.Exhibits(d, last):
 		return errors.New("the last state does not show it")

@@ -95,7 +95,7 @@ func (s *splitter) rewriteEdges(ctx context.Context) error {
 		}
 		g.set.Read(seen.Ref(node), state)
 		targets, labels = targets[:0], labels[:0]
-		for target, class := range g.edges(node) {
+		for target, class := range g.edges(node) { // the class of an edge stands for its old label
 			targets = append(targets, seen.Ref(target))
 			labels = append(labels, s.newLabel(state, class))
 		}
@@ -106,8 +106,9 @@ func (s *splitter) rewriteEdges(ctx context.Context) error {
 			return Unchecked(context.Cause(ctx))
 		}
 		const worker = 0 // each worker has its own stream of edges, and any will do
+		// Write replaces the edges of the node, but counts them as additional ones. Undo that count.
 		g.Write(worker, seen.Ref(node), targets, labels)
-		g.streams[worker].edges -= uint64(len(targets)) // Write has counted these edges a second time
+		g.streams[worker].edges -= uint64(len(targets))
 	}
 	return nil
 }
@@ -131,7 +132,8 @@ func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	}
 	place := &s.places[class]
 	element := place.action.ElementBytes(unsafe.Pointer(&state[0]), place.arguments)
-	// Finding the label is slow, so each place has a small cache. No new label is 0, so that marks an empty slot.
+	// Finding the label is slow, so each place caches the labels of recent elements. An empty slot has the label 0,
+	// which no element gets.
 	cached := place.slot(element)
 	if empty := cached.label == 0; empty || cached.element != string(element) {
 		*cached = recentElement{string(element), s.labelOf(s.g.m.Move(state, old.label))}

@@ -130,8 +130,9 @@ func extendRemedy(remedy, neglected []neglect) (longer [][]neglect) {
 // conditions of the other actions. Each comes with a remedy: a fairness condition that would rule this loop out.
 func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) []neglect {
 	loop, _ := g.m.NewEvaluator(nil).Loop(b) // after a fault, the loop is empty, and nothing is neglected
-	actions, listed := g.neglectedActions(declared, loop)
-	return append(actions, g.neglectedConditions(declared, loop, listed)...)
+	actions, isNeglectedAction := g.neglectedActions(declared, loop)
+	conditions := g.neglectedConditions(declared, loop, isNeglectedAction) // skips the conditions of those actions
+	return append(actions, conditions...)
 }
 
 // neglectedActions returns the actions that are enabled somewhere in a loop but never taken, and the set of their

@@ -62,8 +62,8 @@ func (g *Graph) lasso(
 	search, searchMemory := g.newLassoSearch(p, conditions)
 	defer memory.Release(searchMemory)
 	search.numberComponents(found)
-	// An entrance is a node of a fair component, and its candidate is a lasso that has only the prefix to it. Complete
-	// the lasso of the first entrance, which is the nearest.
+	// An entrance is a node where a loop can begin, and its candidate is a lasso that has only the prefix to it. The
+	// nearest entrance comes first, and is the only one used: each has a fair loop.
 	for entrance, candidate := range search.entrances(buildCtx) {
 		loop, ok := search.simpleLoop(buildCtx, entrance) // fails only if buildCtx ends
 		if ok {
@@ -208,13 +208,16 @@ func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 	}
 }
 
-// nodeOf returns the node (a state of the spec during a violation) that a key stands for. It returns false for a key at
-// which the violation has not begun yet, a waiting key.
+// nodeOf returns the node that a key stands for, or false if there is none.
+//
+// A key is a position in the search for the prefix of a lasso. Before the violation of the property begins, it is a
+// "waiting" key, which encodes only a state of the spec. From then on it is a node: a state of the spec together with a
+// state of the property's automaton.
 func (l *lassoSearch) nodeOf(key uint32) (node uint32, ok bool) {
 	state, waiting := l.waitingState(key)
 	if l.p.beginsAnywhere {
-		// A violation can begin in any state, so the search enqueues only waiting keys, and each also stands for the
-		// node of its state. Such a property has one node per state, with the same number.
+		// The violation may begin in any state, so the search uses only waiting keys. Such a property has one node for
+		// each state, with the same number as the state.
 		return state, true
 	}
 	return key, !waiting
@@ -373,7 +376,7 @@ func (l *lassoSearch) takenBy(from, to uint32, bits []uint64) {
 	clear(bits)
 	for t, class := range l.p.steps(from) {
 		if t == to {
-			l.add(class, bits)
+			l.add(class, bits) // sets the bits of the conditions that this class of edges satisfies
 		}
 	}
 }
@@ -459,14 +462,15 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 // behaviour converts a lasso to states and labels. Each step has the first label, in
 // order of declaration, that leads to the next state.
 func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
-	// The lasso stores only the last node of its prefix (found.key) and its length (found.prefix). Look up the rest.
-	prefix := l.pathTo(found.key)
+	// A lasso has three parts: a prefix from an initial state into a strongly connected component, a path inside that
+	// component, and the loop. Of the prefix it stores only the last node and the number of steps.
+	prefix, prefixSteps := l.pathTo(found.key), found.prefix
 	// A node is a pair of a state and a state of the monitor, the automaton for the property. Keep only the states.
 	var states []uint32 // their references in the seen set
 	for _, node := range slices.Concat(prefix, found.path, found.loop) {
 		states = append(states, l.p.state(node))
 	}
-	stepsBeforeLoop := found.prefix + len(found.path)
+	stepsBeforeLoop := prefixSteps + len(found.path)
 	b := &machine.Behaviour{Loop: stepsBeforeLoop}
 	// With different states of the monitor, a loop may go around the same states several times. fold keeps one round.
 	if l.p.monitor.States() > 1 && len(found.loop) > 0 {

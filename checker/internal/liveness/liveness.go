@@ -94,14 +94,15 @@ func (g *Graph) withViolation(
 }
 
 // withoutViolation returns the result for a property for which the graph has no violating fair loop. exhausted reports
-// whether the search has expanded all states within the spec's bound. If not, the result is incomplete.
+// whether the search has expanded all states within the spec's bound. If not, the result is incomplete. An error is a
+// further reason why the property is undecided: ctx has ended, or the bound hides all relevant behaviours (ErrLeaves).
 func (g *Graph) withoutViolation(ctx context.Context, p *Property, conditions *conditionSet, exhausted bool) (*result.Result, error) {
 	property := &g.m.Properties[p.index]
 	// In a partial graph, the spec's bound has cut off states. It may have cut off every fair behaviour in which a
 	// violation could occur, and then finding none proves nothing.
 	allLeaveBound := exhausted && g.Partial && !g.canDecide(ctx, p, conditions)
 	switch {
-	case ctx.Err() != nil: // the search for components may have ended early
+	case ctx.Err() != nil: // the search for loops may have ended early, so the property counts as unchecked
 		return nil, Unchecked(context.Cause(ctx))
 	case allLeaveBound:
 		return new(result.New(property, result.Incomplete)), ErrLeaves

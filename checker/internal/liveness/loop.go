@@ -237,13 +237,15 @@ func (l *loopSearch) forgetProgress() {
 // in l.nodes. If mayContinue is false, it queues nothing, and only looks for a step back to start. It stops early when
 // l.effort, the budget of work, is used up.
 //
-// A pair is an unfinished loop: its last node, and its progress, a bit set of the fairness conditions met so far.
+// A pair is an unfinished loop: its last node, and its progress towards fairness. A progress is two sets of fairness
+// conditions: those that the loop has satisfied, and those that it does not owe. It owes a strong condition that it has
+// enabled but not taken.
 func (l *loopSearch) expand(i int, start uint32, mayContinue bool) bool {
 	p := l.pairs[i]
 	// Copy the node's edges from the graph, if this is the first visit.
 	l.read(p.node)
 	node := &l.nodes[p.node]
-	// The bit sets lie one after the other in flat slices. A set of conditions has l.words words, a progress twice that.
+	// The bit sets lie one after the other in flat slices. A set of conditions has l.words words.
 	words, progressWords := l.words, 2*l.words
 	progress := node.progresses[int(p.progress)*progressWords:][:progressWords]
 	for edge := node.firstEdge; edge < node.endEdge && l.effort > 0; edge++ {

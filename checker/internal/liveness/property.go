@@ -152,9 +152,11 @@ func (p *Property) valuesAt(state uint32) (v temporal.Values) {
 // begins returns the bit set of the monitor states with which a violation can begin in a state.
 func (p *Property) begins(state uint32) uint32 { return p.monitor.Begin(p.valuesAt(state)) }
 
-// exists reports whether a behaviour can be in a node, which pairs a state of the spec with a state of the monitor (the
-// automaton that recognizes violations). A behaviour may repeat any state (stutter). So the node exists only if the
-// monitor can read the spec's state again and stay where it is.
+// exists reports whether a node is part of the graph that is searched. A node pairs a state of the spec with a state of
+// the monitor, the automaton that recognizes violations.
+//
+// A behaviour may repeat any state (stutter). So a node exists only if the monitor can stay in its own state when it
+// reads the spec's state again.
 func (p *Property) exists(node uint32) bool {
 	state, monitorState := p.split(node)
 	successors := p.monitor.Next(monitorState, p.valuesAt(state)) // a bit set

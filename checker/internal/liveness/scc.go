@@ -174,10 +174,11 @@ func (c *components) stepsAfter(v, w uint32) stepReader {
 // connected component is not complete yet. If the node is the root of its component, the first visited node of it, the
 // component is now complete. Then pop takes it out of c.open, numbers it, and passes it to c.visit.
 func (c *components) pop() {
-	v := c.stack[c.top] // has the bit notRoot unless it is a root
-	c.top++             // the stack grows downwards
-	c.open = append(c.open, v&^notRoot)
-	if v&notRoot != 0 {
+	entry := c.stack[c.top] // a node, and the flag notRoot
+	c.top++                 // the stack grows downwards
+	v, isRoot := entry&^notRoot, entry&notRoot == 0
+	c.open = append(c.open, v)
+	if !isRoot {
 		return
 	}
 	// The component has the root and the open nodes that were visited after it, whose ranks are not lower. They are at

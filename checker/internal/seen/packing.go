@@ -171,7 +171,7 @@ func (p *packing) addVarying(varies, states []uint64) {
 	}
 }
 
-// fits reports whether a state differs from base only in known varying bits.
+// fits reports whether p can pack a state without loss: the state differs from p.base only in bits that p stores.
 func (p *packing) fits(state []uint64) bool {
 	for i, word := range state {
 		if (word^p.base[i])&^p.varies[i] != 0 {

@@ -86,9 +86,8 @@ func New(base []byte, writers int) *Set {
 	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(packedWords)}
 	noVaryingBits := make([]uint64, len(base)/wordBytes)
 	s.packing.Store(newPacking(slices.Clone(memory.Words(base)), noVaryingBits))
-	// A home is a slot of the hash table at which probing can start. The table grows when 5/8 of its homes are used,
-	// but only between batches. So the other 3/8 must have room for one more batch of each writer. With homesPerWriter,
-	// they have room for three.
+	// A home is a slot of the hash table at which probing can start. The table grows only between batches of states.
+	// So at its load limit it must still have room for one batch from each writer. homesPerWriter leaves room for three.
 	const fewestHomes, homesPerWriter = 1 << 13, 8 * MaxBatch
 	homes := max(fewestHomes, homesPerWriter*writers)
 	s.table.use(memory.Allocate(homes + tailSlots)) // the tail takes the entries that probe past the last home

@@ -187,7 +187,9 @@ func build(c *model.Config) *model.Spec[State] {
 // rings returns the initial states: process 0 has the number 1, and the others have the numbers 2 to n in any order.
 // Fixing the place of the number 1 leaves out rings that are mere rotations of others.
 func rings(n int) (all []State) {
-	for _, order := range model.Permutations[[maxProcs - 1]Number](model.Between[Number]("", 2, n).Values...) {
+	const unnamed = "" // the range is not a parameter of an action
+	otherNumbers := model.Between[Number](unnamed, 2, n).Values
+	for _, order := range model.Permutations[[maxProcs - 1]Number](otherNumbers...) {
 		s := State{}
 		s.Number[0] = 1
 		copy(s.Number[1:], order[:])

@@ -56,8 +56,11 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("lamport", "a lock without a server, by Lamport", build)
 
-// build returns the lock for n processes. Clocks start at 1, because the time 0 stands for no request. Knows[p][q] is
-// the time of q's request as far as p knows. A message is an Ack, a Release, or else the time of a request.
+// build returns the spec of Lamport's distributed lock. A process broadcasts a request with the time of its logical
+// clock. It gets the lock when all have acknowledged the request and it knows no older one.
+//
+// Clocks start at 1, because the time 0 stands for no request. Knows[p][q] is the time of q's request as far as p
+// knows. Net[p][q] is the channel from p to q. A message is an Ack, a Release, or else the time of a request.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 2, 1, maxProcs, "processes")
 	maxClock := uint8(c.Int("clocks", 6, 1, 100, "largest time looked at"))

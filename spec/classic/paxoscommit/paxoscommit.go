@@ -79,6 +79,7 @@ var Entry = model.Define("paxos-commit", "Paxos commit of Gray and Lamport", bui
 // ballot 0, which needs no promises.
 func build(c *model.Config) *model.Spec[State] {
 	const noProposal = Working // the initial value of Proposed[b]
+	const ownBallot = 0        // the ballot in which the resource manager proposes
 	n := c.Int("rms", 1, 1, maxRMs, "resource managers")
 	acceptors := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors; more than half are a quorum")
 	lastBallot := c.Int("ballots", 1, 0, maxBallots-1, "ballots beyond 0")
@@ -89,6 +90,7 @@ func build(c *model.Config) *model.Spec[State] {
 	laterBallot := model.Between[Ballot]("ballot", 1, lastBallot)
 	acceptor := model.Below[Acceptor]("acceptor", acceptors)
 	quorum := model.Subsets[Acceptor, uint8]("quorum", acceptors)
+	// Only the smallest majorities are quorums: each larger one contains one of them.
 	quorum.Values = slices.DeleteFunc(quorum.Values, func(q Acceptors) bool { return q.Len() != majority })
 
 	// decided reports whether a majority has voted for v in some ballot.
@@ -122,9 +124,9 @@ func build(c *model.Config) *model.Spec[State] {
 		Init: []State{{}},
 		Actions: []model.Action[State]{
 			model.Act1("RMPrepare", rm, working,
-				func(s *State, r RM) { s.Phase[r], s.Instance[r].Proposed[0] = Prepared, Prepared }),
+				func(s *State, r RM) { s.Phase[r], s.Instance[r].Proposed[ownBallot] = Prepared, Prepared }),
 			model.Act1("RMChooseToAbort", rm, working,
-				func(s *State, r RM) { s.Phase[r], s.Instance[r].Proposed[0] = Aborted, Aborted }),
+				func(s *State, r RM) { s.Phase[r], s.Instance[r].Proposed[ownBallot] = Aborted, Aborted }),
 			model.Act1("RMRcvCommitMsg", rm,
 				func(s *State, _ RM) bool { return s.Commit },
 				func(s *State, r RM) { s.Phase[r] = Committed }).FairEach(model.Weak),

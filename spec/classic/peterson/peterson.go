@@ -174,8 +174,8 @@ func properties(n int) []model.Property[State] {
 	}
 }
 
-// questions returns the properties that are checked only when the user names them, for n processes. At has their
-// program counters, which grow with the level.
+// questions returns the properties that are checked only when the user names them. Each of the n processes must pass
+// the levels 1 to n-1 to get the lock, and each level holds one process back. s.At has their program counters.
 func questions(n int) []model.Property[State] {
 	return []model.Property[State]{
 		model.Always("EachLevelHoldsOneBack", func(s *State) bool {
