@@ -42,9 +42,9 @@ func (a *arrow) inFlight() bool { return len(a.receivers) == 0 && !a.call }
 
 // inFlightText describes a message that is still in flight after the last step of the trace. If the trace ends in a
 // loop, the step a.nextLoop may receive the message when the loop repeats.
-func (a *arrow) inFlightText() string {
+func (c *chart) inFlightText(a *arrow) string {
 	if a.nextLoop > 0 {
-		return fmt.Sprintf("received by step %d in the next iteration", a.nextLoop)
+		return fmt.Sprintf("received by step %d in the next iteration", c.trace.Skipped+a.nextLoop)
 	}
 	return "in flight"
 }
@@ -232,7 +232,7 @@ func (c *chart) describe(i int) (text, details string) {
 }
 
 // messageText describes what the i-th step of the trace does with its j-th message: it calls, sends, loses or receives.
-// The message's arrow names steps by their index, such as a.sender.
+// The message's arrow names steps by their index. The printed numbers also count the steps that a long trace omits.
 func (c *chart) messageText(i, j int) string {
 	a := c.arrowOf[i][j]
 	to := c.lanes[a.toLane]
@@ -242,7 +242,7 @@ func (c *chart) messageText(i, j int) string {
 	case a.call:
 		return plain.Join(": ", "calls "+to, a.text)
 	case a.sender == i && a.inFlight():
-		return "sends " + a.text + " to " + to + " (" + a.inFlightText() + ")"
+		return "sends " + a.text + " to " + to + " (" + c.inFlightText(a) + ")"
 	case a.sender == i:
 		return "sends " + a.text + " to " + to
 	case a.lostBy == i:
@@ -250,5 +250,5 @@ func (c *chart) messageText(i, j int) string {
 	case a.sender < 0: // no step of the trace has sent it
 		return "receives " + a.text + ", in flight from the start"
 	}
-	return fmt.Sprintf("receives %s from %s, step %d", a.text, c.stepLane(a.sender), a.sender)
+	return fmt.Sprintf("receives %s from %s, step %d", a.text, c.stepLane(a.sender), c.trace.Skipped+a.sender)
 }

@@ -48,7 +48,7 @@ func (c *chart) arrowStrings() (ss []string) {
 			s += fmt.Sprint(" ", n)
 		}
 		if a.inFlight() {
-			s += " " + a.inFlightText()
+			s += " " + c.inFlightText(a)
 		}
 		ss = append(ss, s)
 	}

@@ -75,7 +75,7 @@ func (m *mermaidWriter) step(i int) {
 		if a.sender < 0 { // it was sent before the trace starts, so no lane can be its origin
 			note = append(note, m.messageText(i, j))
 		} else if a.sender < i { // in Mermaid, -) is the arrow of an asynchronous message
-			m.linef("  p%d-)p%d: %s (sent in step %d)", m.laneOf[a.sender], lane, mermaidLabel(a.text), a.sender)
+			m.linef("  p%d-)p%d: %s (sent in step %d)", m.laneOf[a.sender], lane, mermaidLabel(a.text), t.Skipped+a.sender)
 		}
 	}
 	noteWidth := max(mermaidLabelWidth, mermaidWidth/len(m.lanes))
@@ -97,7 +97,7 @@ func (m *mermaidWriter) sent(lane int, a *arrow) {
 			m.linef("  p%d-->>p%d: %s", a.toLane, lane, mermaidLabel(a.reply))
 		}
 	case a.inFlight():
-		m.linef("  p%d--)p%d: %s (%s)", lane, a.toLane, mermaidLabel(a.text), a.inFlightText())
+		m.linef("  p%d--)p%d: %s (%s)", lane, a.toLane, mermaidLabel(a.text), m.inFlightText(a))
 	}
 }
 
