@@ -32,13 +32,24 @@ func TestReelected(t *testing.T) {
 	}
 }
 
+func TestRejectionIsNoDuplicate(t *testing.T) {
+	const room = 3
+	var s State
+	for _, reject := range []bool{true, false, true} {
+		s.Send(Packet{Message: Message{Type: MsgAppResp, From: 1, Term: 1, Index: 1, Reject: reject}}, room)
+	}
+	if got := s.Network.Len(); got != 2 {
+		t.Errorf("got %d messages, want an acceptance and a rejection", got)
+	}
+}
+
 // TestScenarios searches the state spaces with the fix. All properties hold.
 func TestScenarios(t *testing.T) {
 	for _, search := range []spectest.Search{
 		{Scenario: "elections", Fix: "on", Distinct: 346058, Generated: 961511, Depth: 33},
 		{Scenario: "replication", Fix: "on", Distinct: 167799, Generated: 413278, Depth: 32},
 		{Scenario: "heartbeats", Fix: "on", Distinct: 112159, Generated: 382575, Depth: 41},
-		{Scenario: "snapshots", Fix: "on", Distinct: 194363, Generated: 874684, Depth: 37},
+		{Scenario: "snapshots", Fix: "on", Distinct: 193883, Generated: 873628, Depth: 37},
 		{Scenario: "single", Fix: "on", Distinct: 118469, Generated: 265719, Depth: 40},
 		{Scenario: "membership", Fix: "on", Distinct: 79418, Generated: 207951, Depth: 37},
 		{Scenario: "joining", Fix: "on", Distinct: 8950, Generated: 19167, Depth: 31},

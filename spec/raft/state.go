@@ -48,12 +48,19 @@ type Packet struct {
 
 func (p Packet) String() string { return fmt.Sprintf("%v to %v: %v", p.From, p.To, p.Message) }
 
-// compare orders packets, so that Send can keep the network sorted. It ignores Reject and Log: a packet that differs
-// from one in the network only in these counts as a duplicate, and is lost.
+// compare orders packets, so that Send can keep the network sorted. It returns 0 only for equal messages. Log needs no
+// comparison: a leader only appends to its log, so the sender, the term and the last entry determine it.
 func (p *Packet) compare(q *Packet) int {
-	return cmp.Or(cmp.Compare(p.To, q.To), cmp.Compare(p.From, q.From), cmp.Compare(p.Term, q.Term),
+	order := cmp.Or(cmp.Compare(p.To, q.To), cmp.Compare(p.From, q.From), cmp.Compare(p.Term, q.Term),
 		cmp.Compare(p.Type, q.Type), cmp.Compare(p.Index, q.Index), cmp.Compare(p.Entries, q.Entries),
 		cmp.Compare(p.Commit, q.Commit), cmp.Compare(p.RejectHint, q.RejectHint), cmp.Compare(p.LogTerm, q.LogTerm))
+	switch {
+	case order != 0 || p.Reject == q.Reject:
+		return order
+	case p.Reject: // a rejection comes after the acceptance
+		return 1
+	}
+	return -1
 }
 
 // node returns the server with the given id as a node, whose methods change that server in s. The caller lets the node
