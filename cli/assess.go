@@ -14,8 +14,8 @@ import (
 // happen. It does nothing if the spec lists no outcomes, or if only some properties were checked.
 func (c *checkCmd) assess(jobs []*job, runs []result.Run) {
 	first := jobs[0] // all jobs have the same spec and the same --fix
-	withFixes := first.selection.Fixes()
-	a := traces.Assess(first.entry.Outcomes, runs, withFixes)
+	fixIsOn := first.selection.Fixes()
+	a := traces.Assess(first.entry.Outcomes, runs, fixIsOn)
 	if len(a.Outcomes) == 0 || len(c.sel.properties) > 0 {
 		return
 	}
@@ -24,7 +24,7 @@ func (c *checkCmd) assess(jobs []*job, runs []result.Run) {
 	}
 	complete := !a.Undecided // otherwise there may be more problems than those that were found
 	switch {
-	case !withFixes:
+	case !fixIsOn:
 		a.WithFix = c.assessWithFix(jobs, runs) // what the fix would change
 	case len(a.Problems()) > 0 && complete:
 		a.Needed = c.neededFixes(jobs) // further fixes that solve the remaining problems

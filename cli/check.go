@@ -345,7 +345,8 @@ func (c *checkCmd) awaitResults(j *job, run *result.Run) {
 	}
 }
 
-// searchFlagsText returns the flags that a command needs to repeat a search, apart from its selection.
+// searchFlagsText returns the flags that a command needs to find the same traces again, apart from those that select
+// the spec and its settings. --max-depth matters only in a simulation, where it sets the length of the random walks.
 func (c *checkCmd) searchFlagsText() string {
 	o := c.options
 	switch {

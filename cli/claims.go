@@ -353,8 +353,8 @@ func (c *claimsCmd) compareClaim(cl *claim) (table string, comparisons []compari
 	for _, sc := range cl.cases {
 		run := c.runOf(sc)
 		textWriter{&b}.text(2, sc.heading(run))
-		// If the spec has an error, a step hangs or mc crashes, the verdicts do not show why. Print the whole report.
-		if run != nil && reasonOfEnding(run) >= specError {
+		// If the search has broken down, the verdicts do not show why. Print the whole report.
+		if run != nil && slices.Contains([]exitReason{specError, stepHangs, crashed}, reasonOfEnding(run)) {
 			c.record(reasonOfEnding(run))                               // for the exit code
 			_ = traces.Report(&b, []result.Run{*run}, traces.Options{}) // b returns no errors
 		}

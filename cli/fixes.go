@@ -63,7 +63,7 @@ code, and which properties it repairs by itself.`,
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		sel.addSpecs(a, args)
 		e := a.requiredEntry(sel.specs)
-		f.scenarios, _ = sel.targets(a)
+		f.scenarios, _ = sel.targets(a) // one search for each selected scenario
 		// The calls above record their errors in a.
 		if err := a.usageError(); err != nil {
 			return err
@@ -253,8 +253,10 @@ func lacksProperty(run *result.Run, unfixed target) bool {
 	requested := unfixed.machine.Requested(unfixed.propertyIndices())
 	return slices.ContainsFunc(requested, func(i int) bool {
 		p := &unfixed.machine.Properties[i]
-		// Every spec is checked for deadlocks, so that property can only have changed its name.
-		return run.Result(p.Name) == nil && p.Kind != machine.NoDeadlock
+		if p.Kind == machine.NoDeadlock {
+			return false // a fix can rename the deadlock check, but not remove it: mc adds one by default
+		}
+		return run.Result(p.Name) == nil
 	})
 }
 

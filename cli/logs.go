@@ -66,7 +66,7 @@ The exit code is 12 if the logs show a bug or the spec does not allow the trace,
 func (a *app) diagnoseLogs(files []string) error {
 	bugsBySystem := logs.Of(a.specs) // for each real system, the bugs that its logs can show
 	switch {
-	case len(bugsBySystem) == 0:
+	case len(bugsBySystem) == 0: // no spec can diagnose logs; the command can only validate a trace, with --spec
 		a.errorf("missing --spec")
 	case len(files) == 0:
 		a.errorf("want log files")

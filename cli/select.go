@@ -175,9 +175,9 @@ func nameErrors(err error) []*machine.NameError {
 	return all
 }
 
-// unknownToAll returns the error for a command line that none of n specs accepts, because each lacks some name in it,
-// such as that of a scenario. missing has one error for each such spec and name. The result reports the names that all
-// specs lack, with the valid alternatives.
+// unknownToAll returns the error for a command line that none of n specs accepts. Each spec lacks some name in it, such
+// as that of a scenario, and missing has an error for each spec and name. The result lists the names that all n specs
+// lack, and suggests the names that they have.
 func unknownToAll(missing []*machine.NameError, n int) error {
 	var err error
 	lackedBy := map[nameKey]int{}

@@ -166,7 +166,8 @@ func (s *space) initials() (all []int) {
 // start plans a new behaviour. It returns the first initial state from which an open edge (one that the test has yet to
 // take) can be reached, and sets s.plan to the path there. It returns false if there is none.
 func (s *space) start() (initial int, found bool) {
-	s.tried = nil // otherwise the new behaviour could mark the last attempt of the previous one as taken
+	// Forget the edge that the previous behaviour tried last, or the new one might count it as taken.
+	s.tried = nil
 	for i := range s.m.Init {
 		s.plan = s.pathToOpen(i)
 		if s.plan != nil {

@@ -161,8 +161,8 @@ func (s *space) reportDifferences(complete bool) {
 	}
 }
 
-// counterexampleFor returns a short behaviour in which s.remote, the external process under test, differs from the spec
-// in the way k.
+// counterexampleFor returns a short behaviour that shows k, a kind of difference between the spec and s.remote, the
+// external process under test.
 func (s *space) counterexampleFor(k difference) counterexample {
 	if s.remote.broken != nil { // it has violated the protocol, so no shorter behaviour can be replayed on it
 		return counterexample{behaviour: s.example[k]}
@@ -255,8 +255,7 @@ func (s *space) coverage() Coverage {
 }
 
 // notAgreedText lists the transitions that are not known to agree with the system, as in "2 differ, 5 behind those".
-// A transition is behind if the only ways to it lead through those that differ or that the system has declined. It is
-// left if it was not taken for another reason. Counts of 0 are omitted, so the text is "" if all transitions agree.
+// It omits counts of 0, so the text is "" if all transitions agree.
 func (c Coverage) notAgreedText() string {
 	var parts []string
 	for _, part := range []struct {

@@ -324,7 +324,8 @@ func signature(sys reflect.Type, a *machine.Action) string {
 	return "func(" + strings.Join(types, ", ") + ") error"
 }
 
-// performerOf returns a performer that calls f, or the zero performer if the type of f does not fit.
+// performerOf returns a performer that takes the action a on the system under test by calling f. f must have the form
+// func(sys, some parameters of a) (the other parameters, an optional error). Otherwise the result is zero.
 func performerOf(f any, sys reflect.Type, a *machine.Action) (p performer) {
 	v := reflect.ValueOf(f)
 	if !v.IsValid() || v.Kind() != reflect.Func || v.IsNil() {

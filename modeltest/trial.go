@@ -357,14 +357,14 @@ func (r *trial) await(limit time.Duration) *violation {
 	slept := time.Duration(0)
 	longestNap := limit / 16 // so that the wait exceeds the limit only a little
 	for nap := 10 * time.Microsecond; ; nap = min(2*nap, longestNap) {
-		f := r.check(limit)
+		f := r.check(limit)                  // limit is also the timeout for reading the state of the system
 		readTimedOut := r.pendingRead != nil // the call of Adapter.Read is still running
 		if f == nil || f.final || readTimedOut || slept > limit {
 			return f
 		}
 		time.Sleep(nap)
 		slept += nap
-		r.slept += nap
+		r.slept += nap // the total of the whole test, which has a time budget too
 	}
 }
 

@@ -95,15 +95,16 @@ func (c *chart) send(step int, m machine.Message, latest map[string]*arrow) *arr
 // recent arrow for each message ID.
 func (c *chart) receive(step int, m machine.Message, latest map[string]*arrow) *arrow {
 	a := latest[m.ID]
-	if a == nil { // the message was sent before the trace starts
-		a = &arrow{text: m.ID, sender: -1}
+	if a == nil {
+		const beforeTrace = -1 // no step of the trace has sent the message
+		a = &arrow{text: m.ID, sender: beforeTrace}
 		c.arrows = append(c.arrows, a)
 		latest[m.ID] = a
 	}
 	a.receivers = append(a.receivers, step)
 	if m.Lost {
 		a.lostBy = step
-	} else if m.Copy {
+	} else if m.Copy { // the step receives a duplicate
 		a.redelivered = append(a.redelivered, step)
 	}
 	return a

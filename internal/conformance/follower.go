@@ -286,14 +286,18 @@ func (f *Follower) Behaviour() *machine.Behaviour { return f.current.behaviour(0
 // internal steps reach from them.
 func (l *layer) behaviour(at int) *machine.Behaviour {
 	b := &machine.Behaviour{Loop: machine.NoLoop}
-	// Go backwards. The first l.entered states of a layer have their predecessor in the layer before, and the
-	// others in the same layer. In the first layer, they have none: the behaviour begins there.
-	for l.before != nil || at >= l.entered {
+	// Go backwards until one of the first l.entered states of the first layer. These have no predecessor.
+	for {
+		entered := at < l.entered // its predecessor is in the layer before, not in this one
+		if entered && l.before == nil {
+			break
+		}
 		by, from := l.Step(at)
-		if by != stay { // a state that was only copied is no step
+		// The label stay marks a state that was taken over unchanged from the layer before. That is no step.
+		if by != stay {
 			b.States, b.Labels = append(b.States, l.State(at)), append(b.Labels, by)
 		}
-		if at < l.entered {
+		if entered {
 			l = l.before
 		}
 		at = from

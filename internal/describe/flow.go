@@ -219,8 +219,7 @@ func appendNew(list []*transit, p *transit) []*transit {
 }
 
 // onlyRemoves reports whether the step from s to t changes only the bags and sequences that held the removed elements.
-// Such a step looks like the loss of a message. It reports false for a removal from a set, since a set often holds
-// data other than messages.
+// Such a step looks like the loss of a message. It reports false for a removal from a set.
 func (x *flows) onlyRemoves(removed []*transit, s, t []byte) bool {
 	for i, f := range x.m.Fields {
 		wasInField := func(p *transit) bool { return p.field == i }

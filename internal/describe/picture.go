@@ -9,7 +9,8 @@ import (
 	"mc/internal/result"
 )
 
-// Picture returns the spec's picture of a state, or nil if it draws none.
+// Picture returns the spec's picture of a state, or nil if it draws none. If the spec's function fails, the picture is
+// a single box with the error.
 func Picture(m *machine.Machine, state []byte) []machine.Row {
 	rows, fault := picture(m, state)
 	if fault != nil {

@@ -153,7 +153,8 @@ func (p *Path) draw(ctx context.Context, e *model.Entry, m *machine.Machine) (*D
 		return nil, err
 	}
 	t := checker.Explain(ctx, m, b, m.Property(p.Property))
-	if t.Property != "" { // the path does violate or reach the property, so mc check can find such a trace
+	// Explain names the property only if the path violates or reaches it. Then mc check can find such a trace.
+	if t.Property != "" {
 		t.Command = Command(ProgramName(), e, m.Config, []string{p.Property})
 	}
 	t.Bug = e.Bug

@@ -250,7 +250,7 @@ func (r *reader) continued(prefix, line string) *message {
 func (r *reader) finish(m *message) {
 	for _, p := range r.patterns {
 		if e := p.match(*m); e != nil {
-			e.Log, e.age = r.log, r.age
+			e.Log, e.age = r.log, r.age // to order events with the same time
 			r.Events = append(r.Events, e)
 			r.fromSystem = true // a match shows that the file is a log of the system under diagnosis
 		}

@@ -37,8 +37,8 @@ type Visit struct {
 	To     []int  // the number of the state after each step
 }
 
-// Successors replaces the contents of out by the successors of a state. There are none outside the bound of the
-// spec, or if there is a fault.
+// Successors replaces the contents of out by the successors of a state. within reports whether the state satisfies the
+// spec's bound, the predicate that limits a search. If it does not, or the predicate has a fault, out is empty.
 func (w *Worker) Successors(state []byte, out *Batch) (within bool, fault *Fault) {
 	out.Truncate(0)
 	within, fault = w.Within(state)

@@ -25,9 +25,9 @@ func Reflow(s string, width int) []string {
 	return Wrap(strings.Join(words, " "), width)
 }
 
-// Break splits escaped text into lines: at spaces, or inside words that are longer than a line. The
-// first line has at most firstWidth columns and the others width, without the space at their end.
-// Joined, the lines are s.
+// Break splits s, which has no control characters, into lines: at spaces, or inside words that are longer than a line.
+// The first line has at most firstWidth columns, and the others at most width. A line keeps the space at which it was
+// broken, which does not count, so the concatenation of the lines is s.
 func Break(s string, firstWidth, width int) []string {
 	var lines []string
 	start, end := 0, 0 // s[start:end] is the current line

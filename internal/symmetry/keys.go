@@ -119,14 +119,13 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 	}
 }
 
-// addScalar records a number or bool of the state that is outside any container, given its type, its name and its
-// offset in bytes. k.plainBytes marks the bytes of all such values. k.fields names only those that contribute to the
-// sort keys, which order the members of a symmetric set.
+// addScalar records a number or bool of the state that is outside any Seq, Bag or Optional, given its type, its name
+// and its offset in bytes. It marks the bytes in k.plainBytes. If the field contributes to the sort keys, which
+// order the members of a symmetric set, it also records the name in k.fields.
 func (k *sortKeys) addScalar(t reflect.Type, field string, offset int) {
-	// A field that holds a member of a symmetric set does not contribute. Keys are computed from the bits that are 1,
-	// so the member 0 would look like a field that is not set. Only a named type shows that a field holds a member,
-	// since a plain integer may hold anything.
-	isNamed := t.PkgPath() != ""
+	// A field that holds a member of a symmetric set does not contribute: keys see only the bits that are 1, so they
+	// would miss member 0.
+	isNamed := t.PkgPath() != "" // a plain uint8 may hold anything, even if members have that type too
 	hasThisType := func(set machine.Symmetry) bool { return set.Member == t }
 	holdsMember := isNamed && slices.ContainsFunc(k.canonizer.sets, hasThisType)
 	contributes := !holdsMember && !k.ignores(field)

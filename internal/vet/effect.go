@@ -192,7 +192,7 @@ func Changed(m *machine.Machine, sel machine.Selection, i int, value string) mac
 		if sel.Set == nil {
 			sel.Set = map[string]any{}
 		}
-		delete(sel.Set, s.Key) // a value under its key in the real system would override the one under its name
+		delete(sel.Set, s.Key) // its other name, the key in the real system; giving both is an error
 		sel.Set[s.Name] = value
 		return sel
 	}

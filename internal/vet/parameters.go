@@ -39,10 +39,10 @@ func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
 func (v *vetting) unusedParameters() {
 	// Sampling has given v.matters an entry for each parameter whose values it could compare.
 	for p := range v.matters {
-		a := v.searchForEffect(p) // may set v.matters[p]; returns the action of p if some search was complete
+		a := v.searchForEffect(p) // the action of p; the search sets v.matters[p] if it finds an effect
 		switch {
 		case v.matters[p] || v.ctx.Err() != nil: // nothing to report
-		case a == nil:
+		case a == nil: // no search was complete
 			v.incomplete("parameters of action %s were not checked: all scenarios have more than %d states; add a smaller one",
 				p.action, trialStates)
 		default:

@@ -25,19 +25,22 @@ func settingsOf(m *machine.Machine) string {
 // settingFaults looks for faults of the spec that only other settings reveal. It changes one setting of the first
 // configuration at a time, searches briefly, and reports the first fault.
 func (v *vetting) settingFaults() {
-	// A trial is a configuration of the spec with its machine.
-	t, o := v.trials[0], v.options()
+	base := v.trials[0] // the first configuration, with its machine
+	o := v.options()
 	o.MaxStates, o.Properties = min(trialStates, v.opts.MaxStates), []int{} // no properties: only faults matter
-	for i, s := range t.m.Config.Settings {
+	for i, s := range base.m.Config.Settings {
 		v.opts.Progress("values of " + s.Name)
-		for _, value := range Values(t.m, i) {
-			withValue := Changed(t.m, t.Selection, i, value) // the selection of t, but setting i has this value
+		valuesToTry := Values(base.m, i)
+		for _, value := range valuesToTry {
+			withValue := Changed(base.m, base.Selection, i, value) // as base, but setting i has this value
 			m, err := v.entry.Machine(withValue)
 			if err != nil || value == s.Value { // the other settings forbid the value, or nothing changes
 				continue
 			}
-			if r, err := checker.Check(v.ctx, m, o); err == nil && r.Fault != nil {
-				v.fault(m, *r.Fault.Fault, ", with "+settingsOf(m))
+			r, err := checker.Check(v.ctx, m, o)
+			if err == nil && r.Fault != nil {
+				pathToFault := r.Fault
+				v.fault(m, *pathToFault.Fault, ", with "+settingsOf(m))
 				// If the fault is a call that never returns, the remaining checks are skipped.
 				v.result.Hangs = !r.SpecReturns()
 				return

@@ -319,7 +319,7 @@ func (o occurrences) add(r *result.Run) {
 // coverageOptions returns the options of a search that checks no property, and only measures coverage.
 func (v *vetting) coverageOptions() checker.Options {
 	o := v.baseOptions()
-	o.Properties = []int{} // none; nil would mean all
+	o.Properties = []int{} // none; nil would mean the default ones
 	o.Coverage = true
 	return o
 }

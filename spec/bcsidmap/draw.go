@@ -123,7 +123,8 @@ func drawAppend(d *story.Drawing, t *State) {
 
 // drawDatanode draws a step of the datanode's process or disk.
 func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
-	lacking := "" // a clause about a container on disk that the snapshot lacks
+	// A snapshot saves container2BCSIDMap. If it lacks a container that is on disk, the description points that out.
+	lacking := ""
 	for _, c := range r.containers.Values {
 		if s.exists(c) && !t.SnapshotMap.Has(c) {
 			lacking = fmt.Sprintf(", which lacks %v", c)
@@ -175,9 +176,10 @@ func (r *rules) drawDatanode(d *story.Drawing, s, t *State) {
 	}
 }
 
-// drawApply draws a step from s to t of the thread that applies the Raft log. An entry takes up to three steps:
-// ApplyBegin starts it, ApplyPut adds its container to container2BCSIDMap if needed, and ApplyUpdate stores the new
-// BCSID (block commit sequence ID) there after a block was written.
+// drawApply draws a step from s to t of the thread that applies the Raft log. An entry takes up to four steps:
+// ApplyBegin starts it, and usually runs its handler. If its container must first be added to container2BCSIDMap
+// (ApplyPut) or created, ApplyBody runs the handler. After a block was written, ApplyUpdate stores the new BCSID (block
+// commit sequence ID) in the map.
 func (r *rules) drawApply(d *story.Drawing, s, t *State) {
 	e, index := s.nextEntry(), int(s.Applied)+1
 	entry := fmt.Sprintf("%v %d", e.Op, index)

@@ -58,7 +58,9 @@ func (r *rules) propertiesOfSettings() []model.Property[State] {
 	return all
 }
 
-// optionalInvariants returns the optional invariants and step invariants that exist with all settings.
+// optionalInvariants returns invariants and step invariants that exist with all settings, but need not hold with
+// all. A container's BCSID is the log index of its last committed block. The datanode keeps a copy of it in
+// container2BCSIDMap, which it saves in each snapshot.
 func (r *rules) optionalInvariants() []model.Property[State] {
 	return []model.Property[State]{
 		model.EveryStep("MapComesFromSnapshot", func(s, t *State) bool {
@@ -67,11 +69,12 @@ func (r *rules) optionalInvariants() []model.Property[State] {
 		}).Doc("a restart fills container2BCSIDMap from the last snapshot alone",
 			story.Violated("after a restart container2BCSIDMap differs from the last snapshot")),
 		model.EveryStep("NoWriteAfterFailure", func(s, t *State) bool {
+			putBlockFailed := !s.Ghost.Fails.Empty()
 			for _, w := range r.writers.Values {
-				// A PutBlock fails in updateBCSID if container2BCSIDMap lacks its container.
-				afterFailure := !s.Ghost.Fails.Empty() && s.mapLacks(r.containerOf[w])
-				writesBlock := t.Block[w] > s.Block[w] // the records are ordered: NoRecord, Mid, Final
-				if afterFailure && writesBlock {
+				// A PutBlock fails if container2BCSIDMap lacks its container, so only such containers matter.
+				affected := s.mapLacks(r.containerOf[w])
+				writesBlock := t.Block[w] > s.Block[w] // the block's record on disk goes from none to partial to final
+				if putBlockFailed && affected && writesBlock {
 					return false
 				}
 			}

@@ -94,7 +94,10 @@ func (r Rejection) status() requestStatus {
 // dropReplies drops all replies of the follower F to the leader: those in transit, and those that F will send once it
 // has flushed the appends that it has accepted.
 func (s *State) dropReplies() {
-	s.EntryReply, s.SuccessReply, s.InstallReply = Rejection{}, 0, 0
+	// At most one reply of each kind is in transit, and the zero value stands for none.
+	s.EntryReply = Rejection{} // INCONSISTENCY
+	s.SuccessReply = 0         // SUCCESS
+	s.InstallReply = 0         // SNAPSHOT_INSTALLED or ALREADY_INSTALLED
 	for i, a := range s.AcceptedAppends.Indexed() {
 		a.Current = false // F still performs the append, but its reply goes nowhere
 		s.AcceptedAppends.Put(i, a)

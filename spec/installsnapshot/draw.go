@@ -142,7 +142,7 @@ func drawHeartbeat(d *story.Drawing, s, t *State) {
 	// A heartbeat names the entry before nextIndex. A rejection asks for the entry that F needs next.
 	previous, next := s.NextIndex-1, t.next()
 	// InProgressIndex is 0 unless F is installing a snapshot.
-	wasInstalling, isInstalling := s.InProgressIndex != 0, t.InProgressIndex != 0 // 0 means no installation
+	wasInstalling, isInstalling := s.InProgressIndex != 0, t.InProgressIndex != 0
 	switch {
 	case isInstalling:
 		d.Describe("heartbeat; F rejects: installation in progress, nextIndex %d", next)

@@ -46,8 +46,8 @@ func (r *rules) deadEvent(s *State, n Node, cause Cause) Event {
 	return Event{Node: n, Info: s.DN[n].Info, Cause: cause}
 }
 
-// removesNext reports whether c is the lowest container that is left. DeadNodeHandler takes the
-// containers in a fixed order, and their numbers stand for it.
+// removesNext reports whether c is the next container from which DeadNodeHandler removes the dead datanode's replica.
+// The handler goes through the containers in a fixed order, which the spec models as ascending.
 func (h *Handler) removesNext(c Container) bool {
 	for lowest := range h.Todo.All() { // in ascending order, so only the first element matters
 		return c == lowest

@@ -165,7 +165,8 @@ func (r *node) campaign() {
 // promotable reports whether the server may become a leader.
 func (r *node) promotable() bool { return r.Role != Leader && r.Voters.Has(r.id) }
 
-// becomeLeader starts to probe all other servers, and appends an empty entry.
+// becomeLeader makes the server the leader of its term, and appends an empty entry. It does not know yet how far the
+// logs of the others match its own, so it guesses that each needs the entry after its last one.
 func (r *node) becomeLeader() {
 	r.reset(r.Term)
 	r.Lead, r.Role = r.id, Leader

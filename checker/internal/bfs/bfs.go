@@ -32,7 +32,7 @@ func checkOnce(ctx context.Context, m *machine.Machine, o engine.Options) *resul
 		o.Properties = m.Safety(requested) // temporal properties need the steps, which a checkpoint does not have
 	}
 	r := newSearch(m, o).checkSupervised(ctx)
-	engine.LeaveOutTemporal(r, requested)
+	engine.LeaveOutTemporal(r, requested) // does nothing if all requested properties were checked
 	return r
 }
 

@@ -10,10 +10,11 @@ import (
 // describeGrowth names the field and action that keep an incomplete search growing, or returns "".
 // This finds counters without a bound.
 //
-// It samples early states, from the first three quarters of the levels, and late states, from the last level. It names
-// the field with the most values that occur only in late states, and the action that changes this field most often.
+// It compares samples of early states with late states, those of the last level. It names the field that most often
+// has a new value in the late states, and the action that changes this field most often.
 func (s *search) describeGrowth(lastLevel int) string {
 	var early [][]byte
+	// Leave out the last quarter of the levels, in which a counter can reach values that no early state has.
 	// There may be millions of levels, so the gaps between the sampled ones grow.
 	for level := 0; 4*level <= 3*lastLevel; level += level/4 + 1 {
 		early = append(early, s.sample(level)...)

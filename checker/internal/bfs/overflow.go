@@ -28,8 +28,9 @@ func (s *search) watchOverflow() {
 	level := s.lastLevel() - 1
 	var overflowed atomic.Bool
 	s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
-		defer w.Clear() // discards the successors: only the fault matters
-		_, fault := w.Evaluator.Successors(state, w.Batch)
+		// Discard the successors: only the fault matters.
+		defer w.Clear()
+		_, fault := w.Evaluator.Successors(state, w.Batch) // a state outside the bound has no steps
 		if fault != nil && fault.Kind == machine.Overflow {
 			w.RecordFault(level)
 			overflowed.Store(true)

@@ -113,8 +113,8 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 func (s *search) newWorker(index int, writer *seen.Writer) *worker {
 	w := &worker{
 		Expander: *s.plan.NewExpander(), search: s, index: index, writer: writer,
-		// The worker swaps held with Expander.Batch. Both have spare room, since the successors of the last state may
-		// exceed BatchStates.
+		// The worker fills one batch while it holds the previous one. A batch needs spare room, since the successors
+		// of its last state may take it beyond BatchStates.
 		held:    s.m.NewBatch(2 * engine.BatchStates),
 		visited: make([]uint64, visitedStates*s.m.StateBytes/memory.WordBytes), // for states read from the set
 	}

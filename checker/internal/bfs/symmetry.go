@@ -53,10 +53,13 @@ type reduction struct {
 // symmetryFault returns the fault that has ended a run if a symmetric set is its cause, or else nil.
 func symmetryFault(r *result.Run) *machine.Fault {
 	behaviour := r.Fault // the steps that lead to the fault
-	if behaviour == nil || behaviour.Fault.Set == "" {
+	if behaviour == nil {
 		return nil
 	}
-	return behaviour.Fault
+	if causedBySet := behaviour.Fault.Set != ""; causedBySet {
+		return behaviour.Fault
+	}
+	return nil
 }
 
 // narrow gives up the part of the symmetry reduction that has caused a fault, so that the search can be repeated
@@ -100,7 +103,7 @@ func (r *reduction) whyLeftOut(property int) *result.LeftOut {
 // checkInitialRefinements returns the results of the refinements that an initial state violates, by property.
 //
 // A refinement requires that the spec implement an abstract spec, so each initial state must map to an initial state of
-// that spec. Violations of this are found without symmetry, since a renaming of an initial state need not be initial.
+// that spec. This check does not use symmetry, since a renaming of an initial state need not be initial.
 func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.Options, properties []int) map[int]*result.Result {
 	results := map[int]*result.Result{}
 	for _, p := range properties {
@@ -112,7 +115,8 @@ func checkInitialRefinements(ctx context.Context, m *machine.Machine, o engine.O
 		}
 		// A search of only the first level finds the violation, and builds its result as usual.
 		initialOnly := engine.Options{
-			Properties: []int{p}, Behaviours: o.Behaviours, MaxDepth: 1, NoCoverage: true, StepTimeout: o.StepTimeout,
+			Properties: []int{p}, MaxDepth: 1, NoCoverage: true, StepTimeout: o.StepTimeout,
+			Behaviours: o.Behaviours, // the properties for which the caller wants a counterexample
 		}
 		results[p] = &newSearch(m, initialOnly).checkSupervised(ctx).Results[0]
 	}

@@ -57,9 +57,9 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 		// The spec's own explanation, if it has one, of why nothing ends the violation.
 		t.Lasts = describe.Lasts(m, property, b.States[b.Steps()])
 		p := &m.Properties[property]
-		// p.Violated is a text that states what is wrong. That of a refinement is generic, and not by the author.
-		authorExplains := p.Violated != "" && p.Refines == nil
-		if !authorExplains { // derive what is wrong from the behaviour
+		// p.Violated is a text that states what is wrong. That of a refinement may be a generic one from mc.
+		textSuffices := p.Violated != "" && p.Refines == nil
+		if !textSuffices { // derive what is wrong from the behaviour
 			t.Why = supervised(ctx, m, func(w *machine.Worker) []string { return describe.Why(w, property, b) })
 		}
 	}

@@ -123,8 +123,7 @@ func (s *Search) findMask(ctx context.Context, file *checkpoint.File) error {
 }
 
 // divide reads the levels of the checkpoint, and appends each state to the file of its partition, which its hash
-// selects. It records the size of each level, and where it ends in each file. The checkpoint's counts and discoveries
-// go to s.Pending; they are reported once the next level is completed on disk.
+// selects. It records the size of each level, and where it ends in each file.
 func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 	writers := make([]*stateWriter, s.Partitions())
 	for i := range writers {
@@ -155,6 +154,7 @@ func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 		s.addLevel(ends, size)
 		size = 0
 	}
+	// The counts and discoveries of the checkpoint wait in s.Pending until the next level is complete.
 	err := file.Read(ctx, &s.Pending, add, endLevel)
 	return cmp.Or(err, failed)
 }

@@ -247,13 +247,14 @@ func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(sta
 	return nil
 }
 
-// readList starts reading the states of one partition from a file of successor states. The states are in several
-// sections of the file, and each partition has a list of the spans (offset and size) of its sections. readList finds
-// that list, and stores it in in.spans.
+// readList finds out where a file of successor states has those of one partition, and stores the result in in.spans.
+//
+// A span is the offset and size of a part of the file. The file has three parts: sections of states; for each partition
+// a list with the spans of its sections; and a directory with the span of each list.
 func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
 	const noReadAhead = 0 // what follows belongs to other partitions
 	in.reset(s, f.name, f.seed, f, noReadAhead)
-	// The file ends with the span of each partition's list, in the order of the partitions.
+	// The directory is at the end of the file, in the order of the partitions.
 	spanOffset := f.sizeWords - int64(spanWords*(s.Partitions()-partition))
 	if spanOffset < 0 {
 		return s.errDamaged(f.name)
@@ -262,8 +263,7 @@ func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
 	if err != nil {
 		return err
 	}
-	// This span has no checksum, so check that it is not empty and lies before spanOffset. If it is wrong in another
-	// way, it does not lead to a block with the right checksum and with the partition as its tag.
+	// The directory has no checksum, so check the bounds of the span. The list's checksum and tag reveal other damage.
 	offset, size := span[0], span[1]
 	if offset > uint64(spanOffset) || size == 0 || size > uint64(spanOffset)-offset {
 		return s.errDamaged(f.name)
@@ -272,7 +272,7 @@ func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
 	if err != nil {
 		return err
 	}
-	if tagOf(list) != uint32(partition) {
+	if tagOf(list) != uint32(partition) { // the header of a list names its partition
 		return s.errDamaged(f.name)
 	}
 	in.spans = append(in.spans[:0], list[headerWords:]...)

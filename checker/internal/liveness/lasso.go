@@ -100,7 +100,7 @@ func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditi
 	l, searchMemory := g.newLassoSearch(p, conditions)
 	defer memory.Release(searchMemory)
 	// A key encodes a state and the monitor's state there. Keys come in breadth-first order, so the first one that is
-	// Lost has a shortest path.
+	// Lost has a shortest path. If no violation has begun, split gives a monitor state beyond all real ones.
 	for key := range l.keys(ctx) {
 		if _, monitor := p.split(key); monitor == p.monitor.Lost {
 			b := l.behaviour(&lasso{key: key}) // only the path to key
@@ -148,7 +148,7 @@ const noParent = outside
 //     that recognizes violations.
 //   - It begins later. The key is a waiting key, which stands for the state alone.
 func (l *lassoSearch) arrive(state, from uint32) {
-	// If a violation can begin in every state, one key is enough: nodeOf derives the node from the waiting key.
+	// If a violation can begin in every node, one key is enough: nodeOf derives the node from the waiting key.
 	if !l.p.beginsAnywhere {
 		firstMonitors := l.p.begins(state)                       // a bit set of monitor states
 		for rest := firstMonitors; rest != 0; rest &= rest - 1 { // for each bit
@@ -216,7 +216,7 @@ func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 func (l *lassoSearch) nodeOf(key uint32) (node uint32, ok bool) {
 	state, waiting := l.waitingState(key)
 	if l.p.beginsAnywhere {
-		// The violation may begin in any state, so the search uses only waiting keys. Such a property has one node for
+		// The violation may begin in any node, so the search uses only waiting keys. Such a property has one node for
 		// each state, with the same number as the state.
 		return state, true
 	}
@@ -327,6 +327,8 @@ func (l *lassoSearch) advance(progress []uint64, at uint32, path []uint32) {
 
 // nearest returns a shortest path inside the component of from. It ends with an edge for which wantsEdge is true, or
 // at a node for which wantsNode is true. The path does not include from. It is nil if ctx ends.
+//
+// wantsEdge gets the class of an edge, which determines the fairness conditions that the edge satisfies.
 func (l *lassoSearch) nearest(
 	ctx context.Context, from uint32, wantsEdge func(class uint32) bool, wantsNode func(uint32) bool,
 ) []uint32 {
@@ -434,13 +436,13 @@ func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch
 // It visits the nodes where a loop can begin, nearest first, and searches breadth-first for a loop from each. These
 // searches keep at most width unfinished loops per level, and share a budget of work, loops.effort.
 func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, width int) (best *lasso, all bool) {
-	loops.beginSeries()          // sets loops.effort
-	firstCall := width <= narrow // shorten calls this with growing widths, of which narrow is the first
+	loops.beginSeries() // sets loops.effort
+	// A lasso that stays at a node forever costs no effort to find, so the first call looks for one at all nodes, even
+	// when the budget is spent. Later calls, which have larger widths, need not repeat that.
+	isRepeat := width > narrow
 	all = true
 	for node, found := range l.entrances(ctx) { // found has only the prefix so far
-		// The first call goes on when the budget is spent, since loops.shortest needs none to find a behaviour that
-		// stays at the node forever. Later calls would only find the same ones.
-		if loops.effort <= 0 && !firstCall {
+		if loops.effort <= 0 && isRepeat {
 			return best, false
 		}
 		loop, exact := loops.shortest(node, l.maxSteps-found.prefix, width)
@@ -448,8 +450,8 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 			found.loop = loop
 			best, l.maxSteps = &found, found.steps()-1 // from now on, only shorter ones count
 		}
-		// After an exact search, no loop through the node improves on best. That also holds for later prefixes, which
-		// are at least as long. Closing the node makes their searches avoid it.
+		// The search was exact if neither width nor budget cut it short. Then no other loop through the node improves
+		// on best, since later prefixes are at least as long. Close the node, so that later searches avoid it.
 		if exact {
 			i := loops.index(node) // may grow loops.nodes
 			loops.nodes[i].closed = true

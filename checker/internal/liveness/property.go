@@ -136,7 +136,7 @@ func (p *Property) premiseOccurs() bool {
 	if p.monitor.Initially { // the formula is about initial states only
 		return slices.ContainsFunc(p.g.initial(), func(state uint32) bool { return p.monitor.Premise(p.valuesAt(state)) })
 	}
-	return p.premise.Load() // Add has recorded this during the search
+	return p.premise.Load() // Add has recorded this
 }
 
 // valuesAt returns the values of the predicates in a state.

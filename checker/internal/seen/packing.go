@@ -148,8 +148,9 @@ const (
 	openWords = 32
 )
 
-// extended returns a copy of p that stores all bits of varies, or nil if the packed words have no room for the
-// additional ones. The old bits keep their places, so states that were packed with p remain valid.
+// extended returns a copy of p that also stores the bits that are set in varies, a mask for each word of a state. It
+// returns nil if the packed words have no room for them. The old bits keep their places, so states that were packed
+// with p remain valid.
 func (p *packing) extended(varies []uint64) *packing {
 	e := *p
 	e.varies, e.moves, e.used = slices.Clone(p.varies), slices.Clone(p.moves), slices.Clone(p.used)

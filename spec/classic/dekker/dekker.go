@@ -37,9 +37,10 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("dekker", "two polite processes that may give way to each other forever", build)
 
-// build returns the two processes, with or without the fix. The other process of p is 1-p.
+// build returns two processes that compete for a critical section. Each raises its flag, and enters if the flag of the
+// other process, 1-p, is down. Otherwise it gives way: it lowers its flag and retries. With the fix, they take turns.
 func build(c *model.Config) *model.Spec[State] {
-	turns := c.Fix("turn", "only the process whose turn it is not gives way, until the other one leaves")
+	takeTurns := c.Fix("turn", "only the process whose turn it is not gives way, until the other one leaves")
 	procs := model.Below[Proc]("proc", 2)
 	at := func(l Line) func(*State, Proc) bool {
 		return func(s *State, p Proc) bool { return s.Line[p] == l }
@@ -51,23 +52,22 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act1("Request", procs, at(Idle), raise),
 			model.Act1("Look", procs, at(Looking), func(s *State, p Proc) {
-				// If the other flag is up and it is its own turn, the process keeps looking.
 				switch {
 				case !s.Flag[1-p]:
 					s.Line[p] = Critical
-				// Without the fix, both processes give way, and may do so forever.
-				case !turns || s.Turn != p:
+				case takeTurns && s.Turn == p: // it keeps looking until the other process gives way
+				default: // without the fix, both processes may give way forever
 					s.Line[p] = Yielding
 				}
 			}).FairEach(model.Weak),
 			model.Act1("GiveWay", procs, at(Yielding),
 				func(s *State, p Proc) { s.Flag[p], s.Line[p] = false, Waiting }).FairEach(model.Weak),
 			model.Act1("Retry", procs,
-				func(s *State, p Proc) bool { return s.Line[p] == Waiting && (!turns || s.Turn == p) },
+				func(s *State, p Proc) bool { return s.Line[p] == Waiting && (!takeTurns || s.Turn == p) },
 				raise).FairEach(model.Weak),
 			model.Act1("Leave", procs, at(Critical), func(s *State, p Proc) {
 				s.Flag[p], s.Line[p] = false, Idle
-				if turns {
+				if takeTurns {
 					s.Turn = 1 - p
 				}
 			}).FairEach(model.Weak),
@@ -76,8 +76,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Always("MutualExclusion", func(s *State) bool { return s.Line != [2]Line{Critical, Critical} }).
 				Doc("at most one process is in its critical section"),
 			model.LeadsTo("Progress",
-				// The zero Line is Idle, so this says that some process is not idle.
-				func(s *State) bool { return s.Line != [2]Line{} },
+				func(s *State) bool { return s.Line != [2]Line{Idle, Idle} },
 				func(s *State) bool { return s.Line[0] == Critical || s.Line[1] == Critical }).
 				Doc("if a process wants to enter, some process enters"),
 			model.Reachable("Enters", func(s *State) bool { return s.Line[0] == Critical }).Doc("a process can enter"),

@@ -104,11 +104,11 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// actions returns the steps of n processes. On each level a process takes three steps: it rises to the level, yields by
-// writing its name to Last, and waits.
+// actions returns the steps of n processes. A process passes the levels 1 to n-1 to enter the critical section. On each
+// level it takes three steps: it rises to the level, yields by recording itself as the last to arrive, and waits.
 //
-// At[p] is the program counter of p. The steps have consecutive lines, so most of them just increment it. Last has
-// for each level the name of the process that came last.
+// At[p] is the program counter of p. Its values are consecutive, so most steps just increment it. At[p].is tests which
+// of the three steps comes next. Last[l-1] is the process that came last to level l, encoded by nameOf.
 func actions(n int) []model.Action[State] {
 	procs := model.Below[Proc]("proc", n)
 	return []model.Action[State]{

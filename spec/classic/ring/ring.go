@@ -98,12 +98,12 @@ var Entry = model.Define("ring", "election of a leader on a ring by Dolev, Klawe
 		{Name: "small-steps", Set: story.Settings{"small-steps": true}},
 	}})
 
-// build returns the election on a ring of n processes, which have the numbers 1 to n in any order. Processes pass
-// numbers on and adopt larger ones. The process whose number goes round the whole ring becomes the leader.
+// build returns the election on a ring of n processes, which have the numbers 1 to n in any order. The election has
+// rounds, each of which a process opens by sending its number in a message of the kind First. Processes adopt larger
+// numbers or drop out, and the one whose number goes round the whole ring becomes the leader.
 //
-// Each process starts by sending its number to the next one. Then it repeats three steps: it receives a message into
-// its Hand, decides which message replaces it there, if any, and sends that one. It has Ended when it knows that there
-// is a leader.
+// After its start, a process repeats three steps: receive, decide and send. Its Hand is a buffer for one message: the
+// received one before it decides, and the one to send afterwards. It has Ended when it knows that there is a leader.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	small := c.Bool("small-steps", false, "a process receives, decides and sends in three steps")
@@ -133,7 +133,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act1("Start", procs, nextIs(Start),
 				func(s *State, p Proc) {
-					s.Process[p].Hand = Message{Kind: First, Number: s.Process[p].Number} // the first message of a round
+					s.Process[p].Hand = Message{Kind: First, Number: s.Process[p].Number}
 					send(s, p)
 				}),
 			model.Act1("Handle", procs, receives,

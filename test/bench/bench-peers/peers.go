@@ -115,9 +115,9 @@ func readSPIN(output string) (counts, error) { return parseCounts(spinCounts, ou
 
 var murphiSize = regexp.MustCompile(`(?m)^  N: \d+;`)
 
-// buildRumur compiles with the fastest options: states are not packed, and the first
-// table is large. Deadlock detection is off, since rumur reports a completed protocol
-// as a deadlock.
+// buildRumur compiles the twin of a spec, its translation to the Murphi language, with the model checker Rumur. It
+// returns the command that runs the check. It uses the fastest options: states are not packed, and the first table is
+// large. Deadlock detection is off, since Rumur reports a completed protocol as a deadlock.
 func buildRumur(w *workspace, m benchModel) ([]string, error) {
 	folder, err := os.MkdirTemp(w.folder, "rumur-")
 	if err != nil {
