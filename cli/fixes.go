@@ -277,7 +277,7 @@ func counterexamplesOf(run *result.Run) []counterexample {
 // which only costs a search.
 func (c *counterexample) appliesTo(m *machine.Machine) bool {
 	property := m.Property(c.property)
-	// A search of m would not check a property that m lacks, or one that is checked only on request (a Question).
+	// A search of m does not check a property that m lacks, and checks a Question only on request.
 	if property < 0 || m.Properties[property].Question {
 		return false
 	}

@@ -55,7 +55,7 @@ func (p *progress) erase() {
 
 // update prints new violations, and a line if one is due.
 func (p *progress) update(now checker.Progress) {
-	// A check may search twice, as for temporal properties. The second search counts time and violations from zero.
+	// With symmetry or on disk, some properties need a second search. It counts time and violations from zero.
 	secondSearch := now.Elapsed < p.elapsed || len(now.Found) < p.reported
 	if secondSearch {
 		p.erase()

@@ -131,7 +131,7 @@ func (s *selection) targetsOf(e *model.Entry, settings story.Settings) ([]target
 }
 
 // scenariosOf returns the scenarios to search. A name that is no scenario of the spec may stand for several: "all" for
-// all of them, and a prefix such as "ozone-2.1" for "ozone-2.1.1" and the other versions that begin so. Other unknown
+// all of them, and a prefix such as "ozone-2.1" for "ozone-2.1.0" and the other versions that begin so. Other unknown
 // names are kept, so that they are reported.
 func (s *selection) scenariosOf(e *model.Entry) []string {
 	if len(s.scenarios) == 0 {

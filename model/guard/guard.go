@@ -57,9 +57,7 @@ func For2[A, B, S any](parts ...Conjunct[func(*S) bool]) (all Conjuncts[func(*S,
 
 // Act is [model.Act] with a guard that is a list of named conditions. Tools can then report which one is false.
 func Act[S any](name string, guard Conjuncts[func(*S) bool], effect func(*S)) model.Action[S] {
-	// The guard is tested in two parts. withConjuncts adds the test of the leading conditions that read only the state.
-	// perInstance returns the others, which become the guard of model.Act.
-	conditions := perInstance[S](guard)
+	conditions := perInstance[S](guard) // all of them, since only For1 and For2 make conditions that it leaves out
 	all := func(s *S) bool { return hold(conditions, s) }
 	if len(conditions) == 1 {
 		all = conditions[0] // saves a call

@@ -186,8 +186,8 @@ func entries(first, last Index) string {
 
 // drawRecvLog draws how the follower receives the next AppendEntries request, and accepts or rejects its entries.
 //
-// Accepted entries usually enter the log at once. With the append chain, an option of Ratis, each append first waits
-// until the previous one is flushed.
+// Without the append chain, accepted entries enter the log at once. With it (since Ratis 3.1.3), each append first
+// waits until the previous one is flushed.
 func (r *rules) drawRecvLog(d *story.Drawing, s, t *State) {
 	request := s.Requests.First()
 	d.Receive(request.id())
@@ -287,7 +287,7 @@ func (s *State) countDropped() (n int) {
 }
 
 // drawWorker draws the step from s to t of the follower's log worker. That thread runs queued tasks: a WriteLog writes
-// an entry, and a PurgeLog deletes old segments. The worker flushes only after a WriteLog.
+// an entry, and a PurgeLog deletes old segments. Of these two, only a WriteLog can end with a flush.
 func (r *rules) drawWorker(d *story.Drawing, s, t *State) {
 	switch {
 	case d.Action == "WorkerSticks":

@@ -267,8 +267,8 @@ func diagnoseWithoutTimeouts(in *logs.Logs) logs.Diagnosis {
 // diagnoseProgress returns the diagnosis for logs that show no timeout, but begin after the election of the leader. A
 // follower may still hang, because of a timeout before the logs begin.
 //
-// A server logs a message for each new segment of its Raft log, which shows its last entry. The leader's first such
-// message sets a target. A follower that later reaches this entry does not hang.
+// A server logs a message for each new segment of its Raft log, which shows the last entry before that segment. The
+// leader's first such message sets a target. A follower that later reaches this entry does not hang.
 func diagnoseProgress(in *logs.Logs, leader string) logs.Diagnosis {
 	var d logs.Diagnosis
 	var leaderSegment *logs.Event                                                         // the leader's first new segment

@@ -49,7 +49,7 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 		key := messages.Follower(e)
 		r := last[key]
 		switch {
-		case e.Is(msgFlushIndex): // the first line of a reload
+		case e.Is(msgFlushIndex): // the log worker's first line in a reload
 			last[key] = &reloadHistory{follower: e.Get("follower"), flushIndexSet: e}
 			all = append(all, last[key])
 		case r == nil: // no reload of this follower so far
@@ -85,7 +85,7 @@ func unexplainedTimeouts(in *logs.Logs) (found []logs.Diagnosis) {
 	for _, e := range in.Events {
 		key := messages.Follower(e)
 		switch {
-		// msgFlushIndex is the first line of a reload.
+		// A reload logs msgFlushIndex.
 		case e.Is(messages.FollowerStart, msgFlushIndex):
 			logSuffices[key] = true
 			delete(lastTimeout, key)

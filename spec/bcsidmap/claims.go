@@ -156,7 +156,7 @@ var claims = []story.Claim{
 				Holds: names{"NothingLostUndetected"}}}},
 	{ID: "22", Source: report,
 		Text: "If the disk loses a container that is not in container2BCSIDMap, a restart does not detect it.",
-		Refuted: "It does since HDDS-11650, which added a table of all containers that have ever existed. Before " +
+		Refuted: "It does since HDDS-11650, which added a table of the containers that should be on disk. Before " +
 			"that, the report would be right.",
 		Cases: []story.Case{
 			{Scenarios: names{withoutRaft}, Set: set{"crashes": 2, "lose-container": true}, Holds: names{"NothingLostUndetected"}},

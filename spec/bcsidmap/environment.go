@@ -148,8 +148,8 @@ func (s *State) applyWithoutContainer(e LogEntry, c Container, raftStream bool) 
 		s.BCSIDMap.PutIfAbsent(c, noBCSID)
 		s.advance() // the entry writes no block, so it has succeeded
 	case e.Op == StreamEntry, e.Op == PutSmallFile:
-		// HddsDispatcher creates the container, and then asserts that the request is one of the two kinds above. The
-		// assertion fails, so the map is not updated.
+		// HddsDispatcher creates the container, and then checks a precondition that these entries do not meet. It
+		// throws before it updates the map.
 		s.create(c)
 		s.throw(c) // an exception: the state machine becomes unhealthy
 	default:

@@ -83,15 +83,15 @@ func (r *rules) optionalInvariants() []model.Property[State] {
 			story.Violated("a container takes another block after a PutBlock has failed")),
 		model.Always("AnyEntryTrackedAfterReplay", r.inMapAfterReplay(func(s *State, c Container) bool {
 			return r.logged(s, c, func(e LogEntry) bool { return e.Op != CloseContainer })
-		})).Doc("after replay, every open container with any entry in the log is in container2BCSIDMap, even if it "+
-			"is only a stream's entry",
+		})).Doc("after a successful replay, every open container with any entry in the log is in container2BCSIDMap, "+
+			"even if it is only a stream's entry",
 			story.Violated("container2BCSIDMap lacks an open container with an entry in the log"),
 			story.Lasts(r.whyNotInMap)),
 		model.Always("SnapshotsCoverContainers", func(s *State) bool { return !s.Ghost.SnapshotMissed }).
 			Doc("every snapshot contains all containers on disk",
 				story.Violated("a snapshot lacks a container that is on disk")),
 		model.Always("NothingLostUndetected", func(s *State) bool { return !s.Ghost.Undetected }).
-			Doc("a restart detects containers that are lost or whose BCSID has decreased",
+			Doc("a restart detects a decreased BCSID, and the loss of a container with a write up to the last snapshot",
 				story.Violated("a restart does not notice that a container is lost or has a lower BCSID")),
 		model.Always("GroupRemoveClosesUsed", r.allContainers(func(s *State, c Container) bool {
 			inPipeline := s.Group == Member

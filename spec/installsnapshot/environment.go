@@ -26,7 +26,8 @@ func (r *rules) mayPurge(s *State, p Peer, first Index) bool {
 	case s.PeerDown: // p, the peer that is not the leader, is down
 		return false
 	}
-	return r.purgeUpToSnapshot || first <= initiallyInF+1 // only the leader learns what else F has
+	// In Ratis, the leader also passes on F's commit index to p. The spec leaves that out.
+	return r.purgeUpToSnapshot || first <= initiallyInF+1
 }
 
 // mayTransfer reports whether the settings let the other peer become the leader.

@@ -118,7 +118,7 @@ func (r *rules) stuckWitnesses() []model.Property[State] {
 		model.Reachable("CommitsWhileStuck", func(s *State) bool {
 			hasCheckpoint := s.CheckpointIndex > 0 // a failed download leaves none
 			return r.stuck(s) && hasCheckpoint && s.LeaderCommit > s.CheckpointIndex
-		}).Doc("the cluster commits entries beyond the checkpoint while F is stuck"),
+		}).Doc("F is stuck, and the cluster has committed entries beyond the checkpoint"),
 		model.Reachable("StuckAsObserved", func(s *State) bool {
 			return r.stuck(s) && s.FirstIndex[s.Leader] < s.next() && s.next() < s.CheckpointIndex
 		}).Doc("F is stuck, and its nextIndex lies between the leader's first index and the checkpoint"),

@@ -109,8 +109,8 @@ func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
 // isAudit reports whether an event is from SCM's audit log.
 func isAudit(e *logs.Event) bool { return e.Is(msgSCMRegister, msgSCMHeartbeat) }
 
-// isFromTableLoad reports whether e is a registration that no datanode has requested. Recon logs one for each datanode
-// while it loads its table of known datanodes. loadEnds has the lines that end these loads.
+// isFromTableLoad reports whether e is a registration that no datanode has requested. While Recon loads its table of
+// datanodes, it logs one for each that is registered already. loadEnds has the lines that end these loads.
 func isFromTableLoad(e *logs.Event, loadEnds []*logs.Event) bool {
 	// Such a registration is in the same file as the end of a load, and at most a few seconds before it.
 	return e.Is(msgReconRegister) && slices.ContainsFunc(loadEnds, func(end *logs.Event) bool {
@@ -306,7 +306,7 @@ func (h *history) diagnoseRemoval(i int) logs.Diagnosis {
 // The arguments are indices of events: the registration, the start of the run (or none), and the end of the run, i.
 func (h *history) diagnoseRemovalAfterReturn(registered, start, i int) logs.Diagnosis {
 	end := h.events[i]
-	// The change to HEALTHY_READONLY (msgReadOnly) also proves a heartbeat.
+	// The change to HEALTHY_READONLY (msgReadOnly) is also taken as a sign of a heartbeat.
 	signOfLife := h.next(registered, msgSCMHeartbeat, msgReadOnly)
 	nextRegistration := h.next(i, msgSCMRegister, msgReconRegister) // the first registration after the removal
 	if nextRegistration != none && signOfLife > nextRegistration {
@@ -374,7 +374,7 @@ func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
 // The caller has found no STALE message after the registration. That rules out a new absence only if the logs record
 // such messages at all, which staleLogged reports.
 func (h *history) stayedUntilRun(registered, start int, staleLogged bool) bool {
-	// The change to HEALTHY_READONLY (msgReadOnly) also proves a heartbeat.
+	// The change to HEALTHY_READONLY (msgReadOnly) is also taken as a sign of a heartbeat.
 	lastHeartbeat := h.previous(start, msgSCMHeartbeat, msgReadOnly)
 	if lastHeartbeat > registered {
 		// With the default intervals, the datanode cannot be DEAD again so soon. With shorter ones it can, but the
@@ -405,8 +405,8 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 	if !healthUnknown && h.events[lastHealth].Pattern != msgHandlerEnd {
 		return nil
 	}
-	// Each of these messages needs a request from the datanode, or a health other than DEAD. If one follows soon, the
-	// datanode has stayed up.
+	// If one of these messages follows soon, assume that the datanode has stayed up. They normally need a request from
+	// it, or a health other than DEAD. But a change of its operational state also starts DeadNodeHandler again.
 	next := h.next(i, msgInfoReplaced, msgStale, msgHandlerStart, msgReadOnly, msgSCMHeartbeat, msgSCMRegister, msgReconRegister, msgReregister)
 	if next != none && h.between(i, next) < h.maxSilence(i) {
 		askedToRegisterAgain := h.events[next].Pattern == msgReregister // that registration gets its own diagnosis
@@ -485,7 +485,8 @@ func (h *history) heartbeatsHidden() bool {
 		return slices.IndexFunc(h.in.Events, func(e *logs.Event) bool { return e.Is(p) })
 	}
 	auditHasHeartbeats := first(msgSCMHeartbeat) != none
-	// A datanode becomes HEALTHY_READONLY only after a heartbeat, so that message in the main log proves one.
+	// A STALE or DEAD datanode becomes HEALTHY_READONLY after a heartbeat, so take that message in the main log as a
+	// sign of one. This ignores that the finalization of an upgrade causes the message too.
 	firstReadOnly := first(msgReadOnly)
 	if auditHasHeartbeats || firstReadOnly == none {
 		return false

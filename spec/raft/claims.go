@@ -37,7 +37,7 @@ var claims = []story.Claim{
 			Scenarios: names{"joining", "elections", "replication", "heartbeats", "snapshots", "single", "membership"},
 			Fix:       names{"on"}, Holds: paper,
 		}, {
-			Scenarios: names{"snapshots"}, Reachable: names{"SnapshotInstalled"},
+			Scenarios: names{"snapshots"}, Reachable: names{"SnapshotNeeded"},
 		}}},
 	{ID: "two-leaders", Source: "etcd-io/etcd#12133",
 		Text: "a term can have two leaders if a server starts an election while it has to apply a membership change",

@@ -72,17 +72,16 @@ func (s *State) committedAfterOtherLeader(id ID) bool {
 // optionalProperties returns the properties that are checked only when they are named.
 func (r *rules) optionalProperties() []model.Property[State] {
 	return []model.Property[State]{
-		model.Reachable("SnapshotInstalled", func(s *State) bool {
-			for id := range r.servers {
-				n := &s.Server[id]
-				followsOther := n.Lead < ID(r.servers) && n.Lead != ID(id) // None is larger than all servers
-				// The server has a snapshot, and its leader is waiting for it to install one.
-				if followsOther && n.Snapshot > 0 && s.Progress[n.Lead][id].Snapshot {
+		model.Reachable("SnapshotNeeded", func(s *State) bool {
+			for p := range s.Network.All() {
+				// The receiver ignores a snapshot whose last entry it has already.
+				lacksLastEntry := Log(s.Log[p.To][:]).term(p.Index) != p.LogTerm
+				if p.Type == MsgSnap && p.Index > s.Server[p.To].Commit && lacksLastEntry {
 					return true
 				}
 			}
 			return false
-		}).Doc("a server can install a snapshot of its leader"),
+		}).Doc("a leader can send a snapshot with entries that the follower lacks"),
 	}
 }
 

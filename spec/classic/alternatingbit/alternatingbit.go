@@ -80,7 +80,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.ForEach(values, func(v Value) model.Property[State] {
 				return model.LeadsTo("Arrives",
 					func(s *State) bool { return !s.ready() && s.Sending.Value == v },
-					func(s *State) bool { return s.Received.Value == v })
+					func(s *State) bool { return s.Received == s.Sending }) // the packet before may have had v too
 			}).Doc("every value that is sent is received"),
 			model.Reachable("Overtaken", func(s *State) bool {
 				// The acknowledgement of the current packet and a copy of that packet are both on their way.

@@ -152,7 +152,7 @@ func build(c *model.Config) *model.Spec[State] {
 				Actions: []model.Action[Choice]{model.Act1("Choose", values,
 					func(c *Choice, _ Value) bool { return c.Chosen.Empty() },
 					func(c *Choice, v Value) { c.Chosen.Add(v) })},
-			}, choice).Doc("one value is chosen, and it stays"),
+			}, choice).Doc("at most one value is chosen, and it stays"),
 			model.Reachable("Chosen", chosen).Doc("a value can be chosen"),
 		},
 		Questions: []model.Property[State]{ // properties that are checked only when named

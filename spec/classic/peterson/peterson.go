@@ -170,7 +170,7 @@ func properties(n int) []model.Property[State] {
 			Doc("some process can always take a step"),
 		model.Reachable("Contended", func(s *State) bool {
 			return countCritical(s) == 1 && !slices.Contains(s.At[:n], Noncritical)
-		}).Doc("one process is in the critical section while all others wait for it"),
+		}).Doc("one process is in the critical section while all others have requested the lock"),
 	}
 }
 

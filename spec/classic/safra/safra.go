@@ -101,8 +101,8 @@ func build(c *model.Config) *model.Spec[State] {
 		Fairness: []model.Fairness{{Name: "token", Strength: model.Weak, Actions: []string{"Probe", "Pass"}}},
 		Properties: []model.Property[State]{
 			model.Refines("Implements", detection(nodes, to), (*State).work).
-				Doc("the algorithm detects termination, and nothing else"),
-			model.Reachable("Done", func(s *State) bool { return s.work().Detected }).Doc("the work can end"),
+				Doc("termination is detected only when all work is done"),
+			model.Reachable("Done", func(s *State) bool { return s.work().Detected }).Doc("termination can be detected"),
 		},
 		Terminal: func(s *State) bool { return s.work().Detected },
 		Within: func(s *State) bool {
