@@ -272,20 +272,22 @@ func (b *behaviour) chargePause(passed time.Duration) {
 	}
 }
 
-// waitLimit returns how long to wait for the system to change. due is true if fairness demands an internal step.
+// waitLimit returns how long to wait for an internal step, one that the system takes by itself. due is true if the
+// spec's fairness demands such a step.
 func (b *behaviour) waitLimit(due bool) time.Duration {
 	switch {
-	case b.scripted: // Replay waits for the internal steps in its list, whether or not they are due
+	case b.scripted: // the test has listed this step, so it is expected even if it is not due
 		return b.timeout
 	case !due: // the system may change, but does not have to
 		return b.shortWait
 	}
-	// The system may pass through several states of the spec that look the same to the test. Each gets one timeout.
-	lookAlike := b.allowed.Possible() // all of them, if the test cannot read the system's state
-	if b.read != nil {
-		lookAlike = b.allowed.Fitting() // those that match what the test has read last
+	// Before the test sees a change, the system may pass through several states of the spec that the test cannot
+	// distinguish. Allow one timeout for each.
+	indistinguishable := b.allowed.Possible() // the number of states in which the system may be
+	if canReadState := b.read != nil; canReadState {
+		indistinguishable = b.allowed.Fitting() // only those that match what the test has read last
 	}
-	return b.timeout * time.Duration(lookAlike)
+	return b.timeout * time.Duration(indistinguishable)
 }
 
 // pollUntilChange reads the state at growing intervals, until it differs from the last observation, a call
@@ -319,13 +321,16 @@ func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Du
 // mayPause reports whether it makes sense to pause, that is, to wait for the system to take an internal step. A pause
 // must either have an effect that the test can read, or cost no real time.
 func (b *behaviour) mayPause() bool {
-	// b.allowed has the states of the spec in which the system may be: those that fit what the test has last read from
-	// it, and those to which internal steps lead from there.
-	statesAfterInternalSteps := b.allowed.Possible() - b.allowed.Fitting()
-	lastPauseInVain := b.unchanged
+	// The system may be in a state of the spec that fits the test's last reading, or in one that internal steps lead to
+	// from there. Without states of the second kind, there is nothing to wait for.
+	mayChange := b.allowed.Possible() > b.allowed.Fitting()
+	justPausedInVain := b.unchanged
+	if !mayChange || justPausedInVain || b.pauseBudget <= 0 {
+		return false
+	}
 	canReadState := b.read != nil
 	clockSimulated := b.bubble != "" // by testing/synctest
-	return statesAfterInternalSteps > 0 && !lastPauseInVain && b.pauseBudget > 0 && (canReadState || clockSimulated)
+	return canReadState || clockSimulated
 }
 
 // possible reports whether the test can take a step now, whichever state the system is in.

@@ -390,33 +390,40 @@ func (s *space) count(b *behaviour) {
 	}
 }
 
-// neverTaken lists the actions that never explained a step. It also lists "A before B" if the test never
-// managed to take A while the internal action B was enabled.
-//
-// Such a pair is a race that the test has not covered.
+// neverTaken lists what the test has not covered: the actions that the system never took, and then the missed races.
+// It leaves out actions that the settings exclude or the test skips.
 func (s *space) neverTaken() (never []string) {
 	for i, a := range s.m.Actions {
 		if !s.actionsTaken[i] && !a.Excluded && !slices.Contains(s.skip, a.Name) {
 			never = append(never, a.Name)
 		}
 	}
-	taken := map[string]bool{} // by "A before B": whether A was taken in a state that also has a step of B
-	for _, e := range slices.Concat(s.steps...) {
-		for _, other := range s.steps[e.from] {
-			a, b := s.m.ActionOf(e.label), s.m.ActionOf(other.label)
-			// Actions that were never taken at all are already listed above.
-			if !e.internal && other.internal && s.actionsTaken[a] && s.actionsTaken[b] {
-				pair := s.m.Actions[a].Name + " before " + s.m.Actions[b].Name
-				taken[pair] = taken[pair] || e.taken
+	return append(never, s.missedRaces()...)
+}
+
+// missedRaces lists the races that the test has not covered, each as "A before B". In a race, a state enables both an
+// action A that the test performs, and an internal action B, which the system takes by itself. The race is covered if
+// the test has taken A in such a state.
+func (s *space) missedRaces() (missed []string) {
+	covered := map[string]bool{}    // has a key for each race
+	for _, edges := range s.steps { // the edges from one state
+		for _, e := range edges {
+			for _, rival := range edges {
+				a, b := s.m.ActionOf(e.label), s.m.ActionOf(rival.label)
+				isRace := !e.internal && rival.internal
+				if isRace && s.actionsTaken[a] && s.actionsTaken[b] { // otherwise neverTaken lists the action itself
+					race := s.m.Actions[a].Name + " before " + s.m.Actions[b].Name
+					covered[race] = covered[race] || e.taken
+				}
 			}
 		}
 	}
-	for _, pair := range slices.Sorted(maps.Keys(taken)) {
-		if !taken[pair] {
-			never = append(never, pair)
+	for _, race := range slices.Sorted(maps.Keys(covered)) {
+		if !covered[race] {
+			missed = append(missed, race)
 		}
 	}
-	return never
+	return missed
 }
 
 // summary describes what was covered.

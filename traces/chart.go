@@ -197,12 +197,12 @@ func (c *chart) laneIndex(lane string) int { return slices.Index(c.lanes, laneNa
 // stepLane returns the name of the lane of Steps[i].
 func (c *chart) stepLane(i int) string { return c.lanes[c.laneOf[i]] }
 
-// lanePrefix returns what precedes the text of Steps[i] in a picture: its lane (the actor that takes it) and a colon.
-// It returns "" if there is only one lane, or if the spec does not draw its steps. In that case the lane was derived
-// from an argument of the step, which the text already contains.
+// lanePrefix returns the name of the actor (lane) that takes Steps[i], with a colon, to precede the step's text in a
+// picture. It returns "" if the name would add nothing.
 func (c *chart) lanePrefix(i int) string {
-	laneIsDerived := c.trace.Steps[i].Flow != nil // only steps that the spec does not draw have a Flow
-	if len(c.lanes) < 2 || laneIsDerived {
+	// If the spec assigns no lanes, each step has a Flow, which derives the lane from an argument in the step's text.
+	laneIsInText := c.trace.Steps[i].Flow != nil
+	if len(c.lanes) < 2 || laneIsInText {
 		return ""
 	}
 	return c.stepLane(i) + ": "

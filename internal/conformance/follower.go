@@ -212,14 +212,15 @@ func layerError(states *machine.Tree, fault *machine.Fault) error {
 // take empties out, and fills it with the successors that the given steps have in a state. It skips disabled steps.
 func (f *Follower) take(state []byte, steps []machine.Instance, out *machine.Batch) *machine.Fault {
 	out.Truncate(0)
-	for _, s := range steps {
-		for _, l := range f.Labels(state, s) {
-			next, blocked, fault := f.eval.Step(state, l)
+	for _, step := range steps {
+		// A step may leave out arguments. Each label stands for its action with one choice of all arguments.
+		for _, label := range f.Labels(state, step) {
+			next, whyDisabled, fault := f.eval.Step(state, label)
 			if fault != nil {
 				return fault
 			}
-			if blocked == nil {
-				out.Next(next, l) // appends a copy of next, with the label l
+			if whyDisabled == nil {
+				out.Next(next, label) // appends a copy of next
 			}
 		}
 	}
@@ -286,21 +287,20 @@ func (f *Follower) Behaviour() *machine.Behaviour { return f.current.behaviour(0
 // internal steps reach from them.
 func (l *layer) behaviour(at int) *machine.Behaviour {
 	b := &machine.Behaviour{Loop: machine.NoLoop}
-	// Go backwards until one of the first l.entered states of the first layer. These have no predecessor.
+	// Follow the predecessors back to the beginning, and reverse the result.
 	for {
-		entered := at < l.entered // its predecessor is in the layer before, not in this one
-		if entered && l.before == nil {
-			break
+		beginsLayer := at < l.entered // no internal step led to this state, so its predecessor is in the layer before
+		if beginsLayer && l.before == nil {
+			break // the behaviour begins in this state
 		}
-		by, from := l.Step(at)
-		// The label stay marks a state that was taken over unchanged from the layer before. That is no step.
-		if by != stay {
-			b.States, b.Labels = append(b.States, l.State(at)), append(b.Labels, by)
+		label, predecessor := l.Step(at)
+		if label != stay { // stay is no step: the state was copied from the layer before
+			b.States, b.Labels = append(b.States, l.State(at)), append(b.Labels, label)
 		}
-		if entered {
+		if beginsLayer {
 			l = l.before
 		}
-		at = from
+		at = predecessor
 	}
 	b.States = append(b.States, l.State(at))
 	slices.Reverse(b.States)

@@ -154,11 +154,13 @@ func (o *order) tryPending(m moment, next *machine.Batch) {
 
 // searchAll continues the search for an order of the calls from each of the given states of the spec. m records which
 // calls have begun and which have taken effect. If the spec has failed while it computed the states, fault is not nil,
-// and becomes the result of the search unless that has one already.
+// and ends the search.
 func (o *order) searchAll(m moment, states *machine.Batch, fault *machine.Fault) {
-	hasResult := o.found || o.err != nil
-	if fault != nil && !hasResult {
-		o.err = fault
+	if fault != nil {
+		if !o.found && o.err == nil { // an earlier result stands
+			o.err = fault
+		}
+		return
 	}
 	for i := range states.Len() {
 		m.state = states.State(i)

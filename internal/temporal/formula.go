@@ -79,8 +79,8 @@ func (f *Formula) ignoresPrefix() bool {
 	}
 }
 
-// recurs returns g if f is []<>g and g only depends on the first state. Otherwise it returns nil.
-func (f *Formula) recurs() *Formula {
+// recurringPart returns g if f is "always eventually g" and g depends on only one state. Otherwise it returns nil.
+func (f *Formula) recurringPart() *Formula {
 	if f.op == always && f.parts[0].op == eventually && !f.parts[0].parts[0].temporal() {
 		return f.parts[0].parts[0]
 	}

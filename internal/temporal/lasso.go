@@ -136,7 +136,7 @@ func (n *needs) add(f *Formula, state int) {
 	n.done[need{f, state}] = true
 	// The states from now on begin at the index first. Inside the loop, the earlier states of the loop come again.
 	first := min(state, n.b.Loop)
-	if f.recurs() != nil {
+	if f.recurringPart() != nil {
 		// f is []<>g, "always eventually g". One state of the loop with g makes it true, so look for g only there.
 		eventuallyG := f.parts[0]
 		f, first = eventuallyG, n.b.Loop

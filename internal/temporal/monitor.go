@@ -145,48 +145,57 @@ const noPromise = -1
 // duties is a set of formulas, by their indices in compiler.duties.
 type duties uint32
 
-// register adds the predicates of f to the monitor, and the duties of f to c.duties, each once. A duty is a part of the
-// form []g or <>g: it may remain to be satisfied in later states.
+// register walks the formula f, and gives a number to each of its predicates and duties. A duty is a part of the form
+// "always g" or "eventually g", which one state may leave for later states to satisfy.
 //
-// It returns a text that is the same for equal formulas, by which it recognises a duty that occurs twice.
+// It returns a text that is the same for equal formulas, so that a duty that occurs twice gets only one number.
 func (c *compiler) register(f *Formula) string {
 	if f.predicate != nil { // a predicate or its negation
-		i, ok := c.m.predicateIndex[f.predicate]
-		if !ok {
-			i = len(c.m.Predicates)
-			c.m.predicateIndex[f.predicate] = i
-			c.m.Predicates = append(c.m.Predicates, *f.predicate)
-		}
-		return fmt.Sprint(f.op, i)
+		return fmt.Sprint(f.op, c.registerPredicate(f.predicate))
 	}
 	text, parts := fmt.Sprint(f.op, "("), f.parts
-	// []<>g counts as one operator, so that its inner <>g does not become a duty of its own.
-	if g := f.recurs(); g != nil {
+	// "Always eventually g" counts as one operator, so that its inner "eventually g" is no duty of its own.
+	if g := f.recurringPart(); g != nil {
 		text, parts = "recurs(", []*Formula{g}
 	}
 	for _, part := range parts {
 		text += c.register(part) + ","
 	}
 	text += ")"
-	if f.op == and || f.op == or {
-		return text // no duty
+	if f.op == always || f.op == eventually {
+		c.dutyOf[f] = c.registerDuty(f, text)
 	}
-	i, ok := c.dutyByText[text]
-	if !ok {
-		i = len(c.duties)
-		c.dutyByText[text] = i
-		c.duties = append(c.duties, f)
-		// A duty that waits for g must not wait forever. It gets a promise: a numbered acceptance condition that the
-		// monitor must meet again and again.
-		p := noPromise
-		if f.op == eventually || f.recurs() != nil {
-			p = c.m.Promises
-			c.m.Promises++
-		}
-		c.promise = append(c.promise, p)
-	}
-	c.dutyOf[f] = i
 	return text
+}
+
+// registerPredicate returns the index of a predicate in the monitor. It adds the predicate if it is new.
+func (c *compiler) registerPredicate(predicate *func(unsafe.Pointer) bool) int {
+	i, known := c.m.predicateIndex[predicate]
+	if !known {
+		i = len(c.m.Predicates)
+		c.m.predicateIndex[predicate] = i
+		c.m.Predicates = append(c.m.Predicates, *predicate)
+	}
+	return i
+}
+
+// registerDuty returns the index in c.duties of f, a formula "always g" or "eventually g". It adds f unless an equal
+// formula, one with the same text, is there already.
+func (c *compiler) registerDuty(f *Formula, text string) int {
+	if i, known := c.dutyByText[text]; known {
+		return i
+	}
+	// "Eventually g" and "always eventually g" wait for g, and must not wait forever. Each such duty gets a number, its
+	// promise, by which the monitor reports that it is still waiting.
+	promise := noPromise
+	if f.op == eventually || f.recurringPart() != nil {
+		promise = c.m.Promises
+		c.m.Promises++
+	}
+	i := len(c.duties)
+	c.dutyByText[text] = i
+	c.duties, c.promise = append(c.duties, f), append(c.promise, promise)
+	return i
 }
 
 // satisfy returns the smallest sets of duties with which a behaviour satisfies f after a state with the
@@ -209,7 +218,7 @@ func (c *compiler) satisfy(f *Formula, at Values) []duties {
 	// What remains is []g or <>g, which can itself be left as a duty for later.
 	later := []duties{1 << c.dutyOf[f]}
 	// One state never decides []<>g. The monitor checks separately that g is true again and again.
-	if f.recurs() != nil {
+	if f.recurringPart() != nil {
 		return later
 	}
 	if f.op == always { // []g is g now and []g later
@@ -324,7 +333,7 @@ func (c *compiler) transition(state duties, v Values) (successors []duties, unke
 			continue
 		}
 		// The duty []<>g keeps its promise where g is true. The duty <>g keeps it only by no longer being in the state.
-		g := duty.recurs() // nil unless duty is []<>g
+		g := duty.recurringPart() // nil unless duty is []<>g
 		kept := g != nil && len(c.satisfy(g, v)) > 0
 		if !kept {
 			unkept |= 1 << c.promise[i]

@@ -135,15 +135,16 @@ func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 	return NoEffect
 }
 
-// outline returns the initial states, the fairness, and the names of the actions and properties as text, so that two
-// configurations can be compared.
+// outline returns a text with what is known of a configuration without taking a step: its initial states, fairness,
+// actions and properties. The text is only compared with that of another configuration, and never printed.
 func outline(m *machine.Machine) string {
 	text := fmt.Sprint(m.Init, m.Fairness)
 	for _, a := range m.Actions {
 		text += " " + a.Name
 	}
 	for _, p := range m.Properties {
-		text += fmt.Sprint(" ", p.Name, p.Kind, p.Question) // Question: it is checked only when named
+		checkedOnlyOnRequest := p.Question
+		text += fmt.Sprint(" ", p.Name, p.Kind, checkedOnlyOnRequest)
 	}
 	return text
 }

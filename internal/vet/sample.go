@@ -93,9 +93,10 @@ func (x *sampler) check(s []byte) *machine.Batch {
 	// Call all functions of the spec in s. The results, e, are in the reusable buffer x.current.
 	e := x.current.evaluate(s)
 	for _, f := range e.faults {
-		x.fault(x.m, *f, "")
+		const noExtraText = ""
+		x.fault(x.m, *f, noExtraText)
 	}
-	if err := describe.PictureError(x.m, s); err != nil {
+	if err := describe.PictureError(x.m, s); err != nil { // the spec's function that draws a state has failed
 		x.fail(catalog.Location(x.entry), "%v", err)
 	}
 	if len(e.faults) > 0 {
@@ -106,23 +107,29 @@ func (x *sampler) check(s []byte) *machine.Batch {
 		return e.steps
 	}
 	for i, l := range e.steps.Labels {
-		// A step taken alone must have the same result as within the expansion of the state.
-		if alone, _, _ := x.w.Step(s, l); !slices.Equal(alone, e.steps.State(i)) {
-			x.reportNondeterministic(l)
-		}
-		x.drawn[l]++
-		if x.drawn[l] <= maxDrawings { // check the diagram only for the first few steps of each instance
-			x.checkDrawing(s, e.steps.State(i), l)
-		}
+		x.checkStep(s, e.steps.State(i), l)
 	}
 	x.checkSymmetry(s)
 	// Note which parameters affect the steps, for the report of unused ones.
 	x.compareArguments(x.m, e.steps)
-	if x.random.IntN(4) == 0 { // keep a quarter of the evaluations, to repeat them at the end
-		// The kept evaluation must not be overwritten, so take a new buffer.
-		x.earlier, x.current = append(x.earlier, e), newEvaluation(x.m, x.w)
+	if x.random.IntN(4) == 0 { // keep a quarter of the evaluations, which sample repeats at its end
+		x.earlier = append(x.earlier, e)
+		x.current = newEvaluation(x.m, x.w) // a new buffer, so that the next call does not overwrite e
 	}
 	return e.steps
+}
+
+// checkStep checks the step from s to t, which was computed together with all other steps from s. Its label l
+// identifies an instance: an action with its arguments.
+func (x *sampler) checkStep(s, t []byte, l machine.Label) {
+	// The step must have the same result if it is taken alone.
+	if alone, _, _ := x.w.Step(s, l); !slices.Equal(alone, t) {
+		x.reportNondeterministic(l)
+	}
+	x.drawn[l]++
+	if x.drawn[l] <= maxDrawings { // check the diagram only for the first few steps of each instance
+		x.checkDrawing(s, t, l)
+	}
 }
 
 // checkSymmetry tests that a random renaming of the members of symmetric sets changes neither the steps from the state
@@ -234,29 +241,33 @@ func (e *evaluation) evaluate(s []byte) *evaluation {
 	note(fault)
 	e.steps.DropAllStuttering(s) // removes the steps that change nothing
 	if within {                  // s is within the bound of the spec
-		terminal, fault := w.Terminal(s)
+		e.within = true
+		mayEndHere, fault := w.Terminal(s)
 		note(fault)
-		// Terminal only excuses a deadlock, so it matters only in a state without steps.
-		e.within, e.terminal = true, terminal && e.steps.Len() == 0
+		e.terminal = mayEndHere && e.steps.Len() == 0 // it only excuses a deadlock, so it matters only without steps
 	}
 	for p := range m.Properties {
-		values, fault := w.Values(p, s)
+		values, fault := w.Values(p, s) // a bit for each predicate of the property
 		note(fault)
 		e.propertyValues[p] = uint64(values)
-		if m.Properties[p].Step == nil {
-			continue
-		}
-		// p is a step invariant, so it has a value for each step. Evaluations are only compared for equality, so a hash
-		// of these values is enough.
-		const hashBase = 31
-		for i := range e.steps.Len() {
-			violatedProperty, fault := w.CheckStep(s, e.steps.State(i), []int{p}) // negative if there is none
-			note(fault)
-			e.propertyValues[p] *= hashBase
-			if violatedProperty >= 0 {
-				e.propertyValues[p]++
-			}
+		if isStepInvariant := m.Properties[p].Step != nil; isStepInvariant {
+			e.hashViolations(p, note)
 		}
 	}
 	return e
+}
+
+// hashViolations checks the step invariant with the index p on each step of e, and mixes the results into
+// e.propertyValues[p]. A hash is enough, since evaluations are only compared for equality. It passes the fault of each
+// check, or nil, to note.
+func (e *evaluation) hashViolations(p int, note func(*machine.Fault)) {
+	const hashBase = 31
+	for i := range e.steps.Len() {
+		violatedProperty, fault := e.w.CheckStep(e.state, e.steps.State(i), []int{p}) // negative if there is none
+		note(fault)
+		e.propertyValues[p] *= hashBase
+		if violatedProperty >= 0 {
+			e.propertyValues[p]++
+		}
+	}
 }

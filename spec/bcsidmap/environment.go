@@ -132,16 +132,16 @@ func (r *rules) loseContainer(s *State, c Container) {
 }
 
 // applyWithoutContainer applies a log entry whose container c is not on disk. HddsDispatcher creates the container for
-// some kinds of entry, and the others fail. raftStream is true if the PutBlocks of the writer go through Raft.
+// some kinds of entry, and the others fail.
 //
 // A new container enters container2BCSIDMap with BCSID 0 (noBCSID), since it has no block yet.
-func (s *State) applyWithoutContainer(e LogEntry, c Container, raftStream bool) {
+func (r *rules) applyWithoutContainer(s *State, e LogEntry, c Container) {
 	switch {
 	case e.putsBlock():
 		s.create(c)
 		s.BCSIDMap.PutIfAbsent(c, noBCSID)
 		s.ApplyPC = Body // the entry is not finished: applyBody runs again, and writes the block
-	case e.Op == StreamEntry && raftStream:
+	case e.Op == StreamEntry && r.mode[e.Of] == Raft: // its writer, e.Of, sends all PutBlocks through the log
 		// The entry repeats the stream's StreamInit request. The state machine passes container2BCSIDMap to
 		// HddsDispatcher with it, so the new container enters the map.
 		s.create(c)

@@ -69,20 +69,23 @@ func (r *rules) optionalInvariants() []model.Property[State] {
 		}).Doc("a restart fills container2BCSIDMap from the last snapshot alone",
 			story.Violated("after a restart container2BCSIDMap differs from the last snapshot")),
 		model.EveryStep("NoWriteAfterFailure", func(s, t *State) bool {
-			putBlockFailed := !s.Ghost.Fails.Empty()
+			anyPutBlockFailed := !s.Ghost.Fails.Empty() // in any container; the spec does not record in which
 			for _, w := range r.writers.Values {
 				// A PutBlock fails if container2BCSIDMap lacks its container, so only such containers matter.
-				affected := s.mapLacks(r.containerOf[w])
+				notInMap := s.mapLacks(r.containerOf[w])
 				writesBlock := t.Block[w] > s.Block[w] // the block's record on disk goes from none to partial to final
-				if putBlockFailed && affected && writesBlock {
+				if anyPutBlockFailed && notInMap && writesBlock {
 					return false
 				}
 			}
 			return true
-		}).Doc("after a PutBlock has failed, no other block is written to the container",
-			story.Violated("a container takes another block after a PutBlock has failed")),
+		}).Doc("after a PutBlock has failed, no block is written to a container that container2BCSIDMap lacks",
+			story.Violated("a container not in container2BCSIDMap takes a block after a PutBlock failed")),
+		// Once a healthy datanode has applied the whole log, the map must have each open container for which the log
+		// has an entry from a writer.
 		model.Always("AnyEntryTrackedAfterReplay", r.inMapAfterReplay(func(s *State, c Container) bool {
-			return r.logged(s, c, func(e LogEntry) bool { return e.Op != CloseContainer })
+			fromWriter := func(e LogEntry) bool { return e.Op != CloseContainer } // writers send all other entries for c
+			return r.logged(s, c, fromWriter)
 		})).Doc("after a successful replay, every open container with any entry in the log is in container2BCSIDMap, "+
 			"even if it is only a stream's entry",
 			story.Violated("container2BCSIDMap lacks an open container with an entry in the log"),

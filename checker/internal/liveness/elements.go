@@ -17,26 +17,30 @@ var errTooManyElements = fmt.Errorf("fairness for each element needs more than %
 // place is a position in a collection from which an action that is fair for each element takes its argument.
 type place struct {
 	action    *machine.Action
-	arguments [3]int                          // the index of each parameter's value
-	recent    *[1 << recentBits]recentElement // a cache of the elements that were there, by their hashes
+	arguments [3]int // the index of each parameter's value
+	cache     *labelCache
 }
 
-const recentBits = 6
+// labelCache holds the labels of some elements that a place has had recently. splitter.labels has the labels of all
+// elements, but a lookup there is slower.
+type labelCache [1 << cacheBits]cacheEntry
 
-// recentElement is the label that the edges for an element get.
-type recentElement struct {
+const cacheBits = 6
+
+// cacheEntry is an element with the label that its edges get.
+type cacheEntry struct {
 	element string
 	label   machine.Label // 0 in an empty slot
 }
 
-// slot returns the slot for an element of a collection in p.recent, a direct-mapped cache with 1<<recentBits slots.
+// slot returns the slot for an element of a collection in p.cache, a direct-mapped cache with 1<<cacheBits slots.
 // The slot may hold another element.
-func (p *place) slot(element []byte) *recentElement {
+func (p *place) slot(element []byte) *cacheEntry {
 	var h uint32
 	for _, b := range element {
 		h = (h + uint32(b)) * 0x9e3779b1 // Fibonacci hashing: the highest bits are mixed best
 	}
-	return &p.recent[h>>(32-recentBits)]
+	return &p.cache[h>>(32-cacheBits)]
 }
 
 // SplitByElement prepares the fairness of actions that take an element from a collection, such as a message from a
@@ -64,18 +68,17 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 	return nil
 }
 
-// newSplitter returns a splitter for g, which is needed for actions that are fair for each element of a collection.
+// newSplitter returns a splitter for g.
 //
-// The edges of g are grouped into classes by their labels. The label of such an action names a place, as in "receive
-// the second message", but fairness is about the message itself. So the splitter splits each of these classes into one
-// class for each element. newSplitter notes the action and the arguments with which it can find the element in a state.
+// Some actions take an element from a collection, such as a message from a queue. Their edges record only the position,
+// as in "receive the second message". The splitter must find out which message that is in each state. So newSplitter
+// prepares a place, the description of such a position, for each class (group of edges) that records one.
 func newSplitter(g *Graph) *splitter {
 	s := &splitter{g: g, places: make([]place, len(g.classes)), labels: map[machine.Move]machine.Label{}}
 	for i, c := range g.classes {
 		if c.byPlace {
-			action, arguments := g.m.Locate(c.label)
-			emptyCache := new([1 << recentBits]recentElement) // for the labels of the elements that are found there
-			s.places[i] = place{action: &g.m.Actions[action], arguments: arguments, recent: emptyCache}
+			action, arguments := g.m.Locate(c.label) // decodes the label; one of the arguments is the position
+			s.places[i] = place{action: &g.m.Actions[action], arguments: arguments, cache: new(labelCache)}
 		}
 	}
 	return s
@@ -116,8 +119,8 @@ func (s *splitter) rewriteEdges(ctx context.Context) error {
 // splitter gives each element a class, and a label that the machine does not use.
 type splitter struct {
 	g      *Graph
-	places []place // by class
-	labels map[machine.Move]machine.Label
+	places []place                        // by class
+	labels map[machine.Move]machine.Label // all new labels so far
 }
 
 // newLabel returns the label that an edge gets in SplitByElement, given its source state and its class (the group of
@@ -136,7 +139,7 @@ func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	// which no element gets.
 	cached := place.slot(element)
 	if empty := cached.label == 0; empty || cached.element != string(element) {
-		*cached = recentElement{string(element), s.labelOf(s.g.m.Move(state, old.label))}
+		*cached = cacheEntry{string(element), s.labelOf(s.g.m.Move(state, old.label))}
 	}
 	return cached.label
 }

@@ -79,15 +79,18 @@ type Set struct {
 	_      memory.Padding
 }
 
-// New returns an empty set that stores states without the bits in which all of them are equal to
-// base. Each goroutine that inserts states needs one of the writers.
+// New returns an empty set with the given number of writers. Each goroutine that inserts states needs its own.
+//
+// base is a state with which the set compares all others. To save memory, the set stores only the bits that vary: those
+// in which some state has differed from base.
 func New(base []byte, writers int) *Set {
 	const packedWords = 1 // the minimum, since no bit varies yet
 	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(packedWords)}
 	noVaryingBits := make([]uint64, len(base)/wordBytes)
 	s.packing.Store(newPacking(slices.Clone(memory.Words(base)), noVaryingBits))
-	// A home is a slot of the hash table at which probing can start. The table grows only between batches of states.
-	// So at its load limit it must still have room for one batch from each writer. homesPerWriter leaves room for three.
+	// A home is a slot of the hash table at which probing can start. The table should grow when 5/8 of the homes are
+	// used, but each writer may first insert another batch of MaxBatch states. With 8*MaxBatch homes for each writer,
+	// the free 3/8 hold 3*MaxBatch states for each, which is more than enough.
 	const fewestHomes, homesPerWriter = 1 << 13, 8 * MaxBatch
 	homes := max(fewestHomes, homesPerWriter*writers)
 	s.table.use(memory.Allocate(homes + tailSlots)) // the tail takes the entries that probe past the last home
@@ -185,9 +188,12 @@ func (s *Set) Full() bool { return s.wider.Load() != nil || s.states.Load() > s.
 func (s *Set) GrowBytes() int64 {
 	// s.wider is set if some states need more bits than the packed states have.
 	if next := s.wider.Load(); next != nil {
-		// Grow builds a second table of the same size, and each state gets longer.
+		// Grow builds a second hash table of the same size, and makes each stored state longer.
+		secondTableWords := len(s.slots)
 		oldWords, newWords := s.stride, len(next.used) // of a packed state
-		return int64(len(s.slots)+s.Refs()*(newWords-oldWords)) * wordBytes
+		stateCapacity := s.Refs()                      // the number of states for which memory is allocated
+		longerStatesWords := stateCapacity * (newWords - oldWords)
+		return int64(secondTableWords+longerStatesWords) * wordBytes
 	}
 	// Otherwise Grow enlarges the table.
 	more := int64(s.nextHomes()) + tailSlots
@@ -234,18 +240,21 @@ func (s *Set) Grow() {
 	s.limit.Store(s.table.loadLimit())
 }
 
-// rebuild replaces the hash table by one with the given number of homes (slots where probing can start), and inserts
-// all states again. On the way, it converts the states to the proposed packing (the compressed format in which they are
-// stored) if that is necessary or faster.
+// rebuild replaces the hash table by one with the given number of homes (slots where probing can start).
+//
+// proposed is another packing, a compressed format for the stored states. rebuild converts the states to it if the
+// current packing is too narrow or slower.
 func (s *Set) rebuild(homes int, proposed *packing) {
-	slots, current := memory.Allocate(homes+tailSlots), s.packing.Load()
-	needsMoreBits := s.wider.Load() != nil // states that wait to be inserted do not fit the current packing
-	if needsMoreBits || proposed.cost() < current.cost() {
-		s.repack(current, proposed, slots) // it releases slots if it runs out of memory
+	// Allocate first, so that nothing has changed if there is not enough memory.
+	newSlots := memory.Allocate(homes + tailSlots)
+	current := s.packing.Load()
+	tooNarrow := s.wider.Load() != nil // states that wait to be inserted do not fit the current packing
+	if tooNarrow || proposed.cost() < current.cost() {
+		s.repack(current, proposed, newSlots) // it needs newSlots only to release them if it runs out of memory
 	}
 	oldSlots := s.slots
-	s.table.use(slots)
-	s.fill()
+	s.table.use(newSlots)
+	s.fill() // enters all stored states into the new table
 	memory.Release(oldSlots)
 }
 
