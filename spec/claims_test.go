@@ -28,7 +28,7 @@ func TestClaims(t *testing.T) {
 			continue
 		}
 		t.Run(e.Name, func(t *testing.T) {
-			path := filepath.Join(strings.ReplaceAll(e.Name, "-", ""), "testdata", "claims.golden")
+			path := filepath.Join(folderOf(e), "testdata", "claims.golden")
 			c := &claimChecker{t: t, entry: e, pinned: readGolden(t, path)}
 			for _, claim := range e.Claims {
 				c.checkClaim(claim)
@@ -38,6 +38,15 @@ func TestClaims(t *testing.T) {
 			}
 		})
 	}
+}
+
+// folderOf returns the folder of a spec's package, relative to this one.
+func folderOf(e *model.Entry) string {
+	pkg := strings.ReplaceAll(e.Name, "-", "")
+	if _, err := os.Stat(pkg); err == nil {
+		return pkg
+	}
+	return filepath.Join("classic", pkg)
 }
 
 // A claimChecker checks the claims of one spec.

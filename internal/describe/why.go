@@ -69,7 +69,7 @@ func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []strin
 func holdsIn(w *machine.Worker, property int, before, state []byte) (holds bool) {
 	m, p := w.Machine, &w.Machine.Properties[property]
 	_ = w.Protect(machine.CallProperty, property, state, func() {
-		if p.Kind == machine.Invariant {
+		if p.Kind.Scope() == machine.OnStates {
 			holds = p.P(m.Scratch(state)) // Scratch makes a copy, in case the predicate writes
 		} else {
 			// AnyStep is the predicate of a step invariant, without its limit to the steps of some actions.
