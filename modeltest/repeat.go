@@ -93,7 +93,7 @@ func (d *driver) parse(text string, concurrent bool) (s script) {
 	return s
 }
 
-// stepKinds says what a list may have besides the steps that the test performs.
+// stepKinds are the kinds of entries that a list of steps may have, besides the steps that the test performs.
 type stepKinds struct{ internal, pauses bool }
 
 // parseSteps parses labels that are separated by commas. Internal steps and pauses, written as -, are
