@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/testenv"
 	"mc/model"
+	"mc/model/result"
 )
 
 // letter is a message with padding.

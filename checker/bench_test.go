@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/result"
 	"mc/model"
+	"mc/model/result"
 )
 
 // BenchmarkLivenessAgainstSafety searches a space of a million states twice in turn:

@@ -10,9 +10,9 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/testenv"
 	"mc/model"
+	"mc/model/result"
 )
 
 // naiveCoverage computes the coverage of a machine with maps.

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
+	"mc/model/result"
 )
 
 type (

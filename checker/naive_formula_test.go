@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
+	"mc/model/result"
 )
 
 // naiveFormula is a temporal formula. The naive checker guesses in each state which temporal parts are

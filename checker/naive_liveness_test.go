@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"mc/internal/machine"
-	"mc/internal/result"
 	"mc/model"
+	"mc/model/result"
 )
 
 // naiveGraph is the product of a machine and a monitor for one temporal property. It

@@ -2,7 +2,7 @@ package checker
 
 import (
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // naive is the result of the naive checker: a map and a queue, without any

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/result"
 	"mc/model"
+	"mc/model/result"
 	"mc/model/story"
 )
 

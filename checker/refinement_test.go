@@ -9,9 +9,9 @@ import (
 	"unsafe"
 
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/testenv"
 	"mc/model"
+	"mc/model/result"
 )
 
 // abstracted is the state of an abstract machine.

@@ -3,7 +3,7 @@ package checker
 import (
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // Run is the outcome of one call of [Check]. Its JSON is the format of saved results. The main fields are:

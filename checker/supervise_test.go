@@ -8,10 +8,10 @@ import (
 	"unsafe"
 
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
+	"mc/model/result"
 )
 
 // TestWatchdog checks that a search ends if a function hangs. It must report the

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"mc/checker"
-	"mc/internal/machinetest"
+	"mc/internal/test/machinetest"
 	"mc/model"
 )
 

@@ -3,7 +3,7 @@ package cli
 import (
 	"slices"
 
-	"mc/internal/result"
+	"mc/model/result"
 	"mc/traces"
 )
 

@@ -14,7 +14,7 @@ import (
 	"mc/internal/catalog"
 	"mc/internal/explore"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 	"mc/traces"
 )
 

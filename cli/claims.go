@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"mc/internal/catalog"
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
-	"mc/internal/result"
 	"mc/model"
+	"mc/model/result"
 	"mc/model/story"
 	"mc/traces"
 )

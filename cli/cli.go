@@ -20,8 +20,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/checker"
+	"mc/internal/describe/plain"
 	"mc/internal/explore"
-	"mc/internal/plain"
 	"mc/model"
 )
 

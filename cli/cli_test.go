@@ -14,7 +14,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 	"mc/traces"
 )
 

@@ -9,9 +9,9 @@ import (
 	"github.com/agnivade/levenshtein"
 
 	"mc/checker"
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
-	"mc/internal/supervise"
+	"mc/internal/machine/supervise"
 )
 
 // addError records the errors that are joined in err, which may be nil, as errors in the command line.

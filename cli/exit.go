@@ -7,7 +7,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // exitReason is the reason for the exit code of a command. If several apply, the greatest one counts.

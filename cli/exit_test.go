@@ -6,7 +6,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 func TestReasonOfRun(t *testing.T) {

@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"mc/checker"
+	"mc/internal/describe/plain"
 	"mc/internal/explore"
 	"mc/internal/machine"
-	"mc/internal/plain"
-	"mc/internal/result"
+	"mc/model/result"
 	"mc/traces"
 )
 

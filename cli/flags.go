@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"mc/internal/plain"
+	"mc/internal/describe/plain"
 )
 
 // addFlag adds a flag whose value is passed to parse. An error of parse is recorded and does not end the

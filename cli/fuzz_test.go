@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"mc/internal/plain"
+	"mc/internal/describe/plain"
 	"mc/model"
 	"mc/model/story"
 )

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 
+	"mc/cli/internal/stategraph"
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/stategraph"
+	"mc/model/result"
 	"mc/traces"
 )
 

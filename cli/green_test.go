@@ -15,9 +15,9 @@ import (
 
 	"mc/internal/explore"
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/testenv"
 	"mc/model"
+	"mc/model/result"
 	"mc/model/story"
 	"mc/modeltest"
 	"mc/traces"

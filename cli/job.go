@@ -9,8 +9,8 @@ import (
 
 	"mc/checker"
 	"mc/internal/catalog"
-	"mc/internal/result"
-	"mc/internal/supervise"
+	"mc/internal/machine/supervise"
+	"mc/model/result"
 )
 
 // job is a search that runs at most once to its end, and keeps its result.

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/internal/conformance"
+	"mc/internal/describe/plain"
 	"mc/internal/logs"
 	"mc/internal/machine"
-	"mc/internal/plain"
 )
 
 func logsCommand(a *app) *cobra.Command {
@@ -31,7 +31,7 @@ compressed, rotated, or written by docker, kubectl or journald; - is standard
 input.
 
 With --spec, logs does trace validation: FILE is a trace that a Go program has
-written with package modeltest/record, and {mc} checks whether the spec allows
+written with package model/record, and {mc} checks whether the spec allows
 its events.
 
 The exit code is 12 if the logs show a bug or the spec does not allow the trace,

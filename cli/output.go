@@ -15,8 +15,8 @@ import (
 	"strings"
 	"unicode"
 
-	"mc/internal/plain"
-	"mc/internal/result"
+	"mc/internal/describe/plain"
+	"mc/model/result"
 	"mc/traces"
 )
 

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/term"
 
 	"mc/checker"
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
 )
 
 // eraseLine is the escape sequence that erases the current line of a terminal.

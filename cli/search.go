@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/checker"
-	"mc/internal/result"
 	"mc/model"
+	"mc/model/result"
 )
 
 // searcher is the part of a command that runs searches within the limits of its flags, and derives

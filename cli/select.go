@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/internal/catalog"
+	"mc/internal/describe/plain"
 	"mc/internal/explore"
 	"mc/internal/machine"
-	"mc/internal/plain"
 	"mc/internal/vet"
 	"mc/model"
 	"mc/model/story"

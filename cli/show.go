@@ -10,8 +10,8 @@ import (
 
 	"mc/internal/catalog"
 	"mc/internal/describe"
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
 	"mc/model"
 	"mc/model/story"
 )

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/term"
 
-	"mc/internal/plain"
+	"mc/internal/describe/plain"
 )
 
 // columns is the width of the output. It is fixed, so that the output is the same in every terminal.

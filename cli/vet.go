@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
 	"mc/internal/vet"
 	"mc/model"
 )

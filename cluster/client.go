@@ -14,7 +14,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
-	"mc/internal/program"
+	"mc/internal/machine/program"
 )
 
 // task describes a search to workers.

@@ -14,7 +14,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
+	"mc/internal/test/machinetest"
 	"mc/model"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
-	"mc/internal/program"
+	"mc/internal/machine/program"
 	"mc/model"
 )
 

@@ -2,7 +2,7 @@ package model
 
 import (
 	"mc/internal/machine"
-	"mc/internal/temporal"
+	"mc/internal/machine/temporal"
 )
 
 // Formula is a temporal formula for [Temporal]. It is built from [Now] and the operators of TLA+.

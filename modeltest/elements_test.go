@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 
 	"mc/model"
-	"mc/modeltest/record"
+	"mc/model/record"
 )
 
 type letter struct{ From, To uint8 }

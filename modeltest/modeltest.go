@@ -12,7 +12,7 @@
 //     Go with an [Adapter] and in any other language with a [ProcessAdapter]. [Replay] does so for one
 //     behaviour, such as a counterexample.
 //   - Linearizability: [Concurrent] makes several calls at once, with the same adapter.
-//   - Trace validation: [Accepts] checks the events that a program has written with [mc/modeltest/record].
+//   - Trace validation: [Accepts] checks the events that a program has written with [mc/model/record].
 //
 // No function returns an error. All of them end the test with [testing.TB.Fatal] if the spec cannot be
 // built in the selected configuration, or if its code panics.
@@ -29,9 +29,9 @@ import (
 	"mc/internal/catalog"
 	"mc/internal/conformance"
 	"mc/internal/machine"
-	"mc/internal/result"
 	"mc/internal/vet"
 	"mc/model"
+	"mc/model/result"
 	"mc/traces"
 )
 
@@ -120,7 +120,7 @@ func report(r *checker.Run) string {
 	return text.String()
 }
 
-// Accepts validates a trace: the events that a program has written with [mc/modeltest/record], one JSON object
+// Accepts validates a trace: the events that a program has written with [mc/model/record], one JSON object
 // per line. It fails the test unless a behaviour of the spec explains them, and names the first event that
 // does not fit. It also fails if a line is no event, or if the events leave too many states possible. The
 // time is linear in the number of events if few states are possible at a time.

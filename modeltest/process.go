@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"mc/internal/child"
 	"mc/internal/machine"
+	"mc/internal/test/child"
 )
 
 // Process is a program in any language that performs the actions of a spec on a system. A [ProcessAdapter]

@@ -8,9 +8,9 @@ import (
 
 	"mc/internal/conformance"
 	"mc/internal/describe"
+	"mc/internal/describe/picture"
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/picture"
-	"mc/internal/plain"
 	"mc/internal/vet"
 	"mc/traces"
 )

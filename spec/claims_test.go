@@ -10,9 +10,9 @@ import (
 
 	"mc/checker"
 	"mc/internal/catalog"
-	"mc/internal/checkertest"
 	"mc/internal/machine"
-	"mc/internal/testenv"
+	"mc/internal/test/checkertest"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/story"
 )

@@ -7,11 +7,11 @@ import (
 
 	"mc/checker"
 	"mc/internal/catalog"
-	"mc/internal/checkertest"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/internal/test/checkertest"
 	"mc/internal/vet"
 	"mc/model"
+	"mc/model/result"
 	"mc/model/story"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/testenv"
+	"mc/internal/test/testenv"
 	"mc/model/story"
 )
 

@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"mc/checker"
-	"mc/internal/checkertest"
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/checkertest"
+	"mc/internal/test/testenv"
+	"mc/model/result"
 	"mc/model/story"
 )
 

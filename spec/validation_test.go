@@ -8,8 +8,8 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/model/record"
 	"mc/modeltest"
-	"mc/modeltest/record"
 )
 
 // TestTraceValidation records a random walk of each spec within its bound, with all arguments and some

@@ -3,7 +3,7 @@ package spec
 import (
 	"testing"
 
-	"mc/internal/testenv"
+	"mc/internal/test/testenv"
 	"mc/internal/vet"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"mc/internal/plain"
-	"mc/internal/result"
+	"mc/internal/describe/plain"
+	"mc/model/result"
 	"mc/model/story"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 	"mc/model/story"
 )
 

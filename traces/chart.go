@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"mc/internal/diff"
+	"mc/internal/describe/diff"
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
 )
 
 // chart is a trace as a message sequence chart: each step is on the lane of a component, and arrows

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // events returns a trace with steps written as "lane: message, …". A message is "id>lane"

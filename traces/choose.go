@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // This file chooses which traces of a document are written.

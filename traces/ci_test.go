@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // ciFormats are the formats for CI systems. They are the extensions of their golden files.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/emicklei/dot"
 
-	"mc/internal/diff"
-	"mc/internal/plain"
-	"mc/internal/result"
+	"mc/internal/describe/diff"
+	"mc/internal/describe/plain"
+	"mc/model/result"
 )
 
 // This file draws the dot graphs of specs that have no pictures: each state is a table of its fields.

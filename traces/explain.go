@@ -6,9 +6,9 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"mc/internal/diff"
-	"mc/internal/plain"
-	"mc/internal/result"
+	"mc/internal/describe/diff"
+	"mc/internal/describe/plain"
+	"mc/model/result"
 )
 
 // explanationLines explains why the lasso that violates a liveness property is fair, and which fairness

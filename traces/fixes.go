@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // conclusions returns the lines of a report on what the fixes change. If there is an assessment, they are about the

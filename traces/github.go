@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"mc/internal/plain"
+	"mc/internal/describe/plain"
 )
 
 // Limits of an annotation in bytes.

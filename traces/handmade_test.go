@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // handmade returns a trace of a small replicated store with all kinds of messages:

@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
-	"mc/internal/picture"
-	"mc/internal/plain"
+	"mc/internal/describe/picture"
+	"mc/internal/describe/plain"
 )
 
 // jiraWriter collects text in the markup of Jira, which shows Markdown as plain text.

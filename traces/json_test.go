@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/plain"
+	"mc/internal/describe/plain"
 )
 
 func encoded(t *testing.T, d *Document) string {

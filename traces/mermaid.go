@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"mc/internal/diff"
-	"mc/internal/plain"
+	"mc/internal/describe/diff"
+	"mc/internal/describe/plain"
 )
 
 // Sizes of a Mermaid diagram, in characters and lines. Mermaid scales wide diagrams down until they are unreadable.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mc/internal/plain"
+	"mc/internal/describe/plain"
 )
 
 // TextOptions control the text format. The zero value is what mc check prints by default.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"mc/internal/diff"
-	"mc/internal/plain"
-	"mc/internal/result"
+	"mc/internal/describe/diff"
+	"mc/internal/describe/plain"
+	"mc/model/result"
 )
 
 // This file has what all formats need to know about the steps and states of a trace.

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // testCase is a result as a CI system sees it. JUnit and GitHub annotations are made of these.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"io"
 
-	"mc/internal/plain"
-	"mc/internal/result"
+	"mc/internal/describe/plain"
+	"mc/model/result"
 )
 
 // writeVerdicts writes the command of each search, and below it a line for its size and one for each

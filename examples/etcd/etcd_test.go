@@ -16,7 +16,7 @@ import (
 
 	"mc/internal/conformance"
 	"mc/model"
-	"mc/modeltest/record"
+	"mc/model/record"
 )
 
 type Value int8

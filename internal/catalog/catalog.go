@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"mc/internal/machine"
-	"mc/internal/result"
 	"mc/model"
+	"mc/model/result"
 	"mc/model/story"
 )
 

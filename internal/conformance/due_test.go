@@ -9,9 +9,9 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/result"
+	"mc/internal/test/machinetest"
 	"mc/model"
+	"mc/model/result"
 )
 
 type place struct{ N uint8 }

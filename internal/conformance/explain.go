@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/conformance/obstacle"
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/obstacle"
 )
 
 const (

@@ -12,10 +12,10 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/result"
+	"mc/internal/test/machinetest"
 	"mc/model"
-	"mc/modeltest/record"
+	"mc/model/record"
+	"mc/model/result"
 )
 
 var seed = flag.Uint64("seed", 1, "seed of random machines and traces")

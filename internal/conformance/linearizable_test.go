@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machinetest"
+	"mc/internal/test/machinetest"
 	"mc/model"
-	"mc/modeltest/record"
+	"mc/model/record"
 )
 
 // TestOrder compares ValidateTrace with a search over all orders, for random machines and calls that overlap, in two

@@ -15,7 +15,7 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/modeltest/record"
+	"mc/model/record"
 )
 
 // Rejection is the error for a trace that no behaviour of the spec explains.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // Fields returns the visible fields of a state as text, in order of declaration. The fields of the

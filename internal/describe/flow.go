@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // Limits of [Flows]. A longer chart cannot be read anyway.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // Picture returns the spec's picture of a state, or nil if it draws none. If the spec's function fails, the picture is

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // maxTraceFields is the maximum number of fields in all states of a trace. They take

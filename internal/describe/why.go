@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // Limits of [Why].

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"mc/internal/catalog"
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
 	"mc/model"
 )
 

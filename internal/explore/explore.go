@@ -20,9 +20,9 @@ import (
 	"time"
 
 	"mc/internal/describe"
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
-	"mc/internal/supervise"
+	"mc/internal/machine/supervise"
 	"mc/model"
 	"mc/model/story"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"mc/internal/result"
 	"mc/model"
 	"mc/model/guard"
+	"mc/model/result"
 )
 
 type client uint8

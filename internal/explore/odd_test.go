@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"mc/internal/plain"
+	"mc/internal/describe/plain"
 	"mc/model"
 	"mc/model/story"
 )

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"text/template"
 
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
 	"mc/model"
 )
 

@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"mc/internal/describe"
-	"mc/internal/diff"
+	"mc/internal/describe/diff"
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
-	"mc/internal/result"
 	"mc/model"
+	"mc/model/result"
 )
 
 // Replay is the response to [OpReplay]. Step 0 stands for the initial state.

@@ -10,8 +10,8 @@ import (
 	"mc/checker"
 	"mc/internal/catalog"
 	"mc/internal/machine"
-	"mc/internal/result"
 	"mc/model"
+	"mc/model/result"
 	"mc/traces"
 )
 

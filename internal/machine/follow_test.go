@@ -9,9 +9,9 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/result"
 	"mc/model"
 	"mc/model/guard"
+	"mc/model/result"
 )
 
 // jar is a state with a hidden field.

@@ -21,7 +21,7 @@ import (
 	"strings"
 	"unsafe"
 
-	"mc/internal/temporal"
+	"mc/internal/machine/temporal"
 )
 
 // Spec is a spec without its state type, as created by package model. Its functions

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"unsafe"
 
-	"mc/internal/temporal"
+	"mc/internal/machine/temporal"
 )
 
 // Refinement compares the steps of a machine with those of an abstract one.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"mc/internal/temporal"
+	"mc/internal/machine/temporal"
 )
 
 // Verify returns nil if b is a behaviour of the spec that reaches the goal, such as the violation of a property.

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"unsafe"
 
-	"mc/internal/temporal"
+	"mc/internal/machine/temporal"
 )
 
 // Worker evaluates a machine for one goroutine. States are slices of Machine.StateBytes

@@ -9,7 +9,7 @@ import (
 	"mc/internal/catalog"
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/symmetry"
+	"mc/internal/machine/symmetry"
 )
 
 // Budget limits the sample states of each configuration.

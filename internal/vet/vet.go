@@ -19,8 +19,8 @@ import (
 	"mc/checker"
 	"mc/internal/catalog"
 	"mc/internal/machine"
-	"mc/internal/result"
 	"mc/model"
+	"mc/model/result"
 )
 
 // Options limit the work. The zero value selects the defaults.

@@ -3,7 +3,7 @@ package raft
 import (
 	"testing"
 
-	"mc/internal/testenv"
+	"mc/internal/test/testenv"
 	"mc/modeltest"
 	"mc/spec/internal/spectest"
 )

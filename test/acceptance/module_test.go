@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/testenv"
+	"mc/internal/test/testenv"
 )
 
 // TestNoNetwork checks that only mc explore can use the network. The linker removes functions that
@@ -127,7 +127,7 @@ func TestPinned(t *testing.T) {
 	for name, text := range map[string]string{
 		"go.mod": fmt.Sprintf("module user\n\ngo 1.26.0\n\nrequire (\n\t%s\n\t%s v0.0.0\n)\n\nreplace %[2]s => %s\n", pin, module, repository),
 		"user_test.go": fmt.Sprintf("package user\n\nimport (\n\t_ %q\n\t_ %q\n\t_ %q\n)\n",
-			"golang.org/x/sync/errgroup", module+"/modeltest", module+"/modeltest/record"),
+			"golang.org/x/sync/errgroup", module+"/modeltest", module+"/model/record"),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
 			t.Fatal(err)

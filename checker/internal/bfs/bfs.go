@@ -7,7 +7,7 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // Search runs a breadth-first search and checks the requested properties. Some properties, such as temporal ones,

@@ -11,7 +11,7 @@ import (
 	"mc/checker/internal/engine"
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // With Options.Checkpoint, a search appends each complete level to a file. If the file has levels

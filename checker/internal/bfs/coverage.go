@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"mc/checker/internal/seen"
-	"mc/internal/memory"
-	"mc/internal/result"
-	"mc/internal/supervise"
+	"mc/internal/machine/memory"
+	"mc/internal/machine/supervise"
+	"mc/model/result"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // describeGrowth names the field and action that keep an incomplete search growing, or returns "".

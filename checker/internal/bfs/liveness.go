@@ -9,9 +9,9 @@ import (
 	"mc/checker/internal/liveness"
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/memory"
-	"mc/internal/result"
-	"mc/internal/supervise"
+	"mc/internal/machine/memory"
+	"mc/internal/machine/supervise"
+	"mc/model/result"
 )
 
 // checkLiveness checks the temporal properties, if any, on the explored graph, and then releases the graph. If the

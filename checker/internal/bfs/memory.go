@@ -2,7 +2,7 @@ package bfs
 
 import (
 	"mc/checker/internal/engine"
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // grow enlarges the seen set while no worker uses it. It returns false if the memory limit is reached.

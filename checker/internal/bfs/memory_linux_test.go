@@ -11,10 +11,10 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
+	"mc/model/result"
 )
 
 // TestNoMemoryForBehaviours removes the available memory after the search.

@@ -8,7 +8,7 @@ import (
 	"mc/checker/internal/engine"
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // trail has the states on the shortest behaviours to a discovery: see engine.Expander.Follow.

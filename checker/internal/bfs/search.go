@@ -12,9 +12,9 @@ import (
 	"mc/checker/internal/liveness"
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/memory"
-	"mc/internal/result"
-	"mc/internal/supervise"
+	"mc/internal/machine/memory"
+	"mc/internal/machine/supervise"
+	"mc/model/result"
 )
 
 // search is a breadth-first search. It completes each level before it expands the next one. So everything is found

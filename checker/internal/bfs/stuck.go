@@ -8,8 +8,8 @@ import (
 	"mc/checker/internal/engine"
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/supervise"
+	"mc/internal/machine/supervise"
+	"mc/model/result"
 )
 
 // checkSupervised runs the search and watches for calls of the spec that do not return. A call may loop forever, or

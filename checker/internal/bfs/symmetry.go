@@ -7,8 +7,8 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/symmetry"
+	"mc/internal/machine/symmetry"
+	"mc/model/result"
 )
 
 // checkSymmetric searches with symmetry. If the spec turns out not to be as symmetric as it declares, it narrows the

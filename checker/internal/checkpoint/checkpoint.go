@@ -32,7 +32,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"mc/checker/internal/seen"
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // The kinds of frames.

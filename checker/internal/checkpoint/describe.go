@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"mc/internal/machine"
-	"mc/internal/memory"
-	"mc/internal/program"
+	"mc/internal/machine/memory"
+	"mc/internal/machine/program"
 )
 
 // Search is what a checkpoint must know about its search.

@@ -14,7 +14,7 @@ import (
 	"mc/checker/internal/checkpoint"
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // minPartitions is the default number of partitions, unless there are more workers. Tests lower it.

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"mc/checker/internal/seen"
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // A step writes the successors of its states to one file of candidates, sorted by their partitions:

@@ -37,8 +37,8 @@ import (
 	"mc/checker/internal/engine"
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/memory"
-	"mc/internal/supervise"
+	"mc/internal/machine/memory"
+	"mc/internal/machine/supervise"
 )
 
 // Search is a search in a directory.

@@ -19,10 +19,10 @@ import (
 	"mc/checker/internal/disk"
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
+	"mc/model/result"
 	"mc/spec"
 )
 

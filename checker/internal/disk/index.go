@@ -9,7 +9,7 @@ import (
 	"os"
 	"slices"
 
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // The index of a partition has an entry for each state: its fingerprint, and the block of states that contains it.

@@ -8,7 +8,7 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // Finish saves the complete levels and returns their results, with the requested behaviours. ended is the error that

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"mc/checker/internal/seen"
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // The file of a partition has its states in the order in which they were found:

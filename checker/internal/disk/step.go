@@ -7,8 +7,8 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/memory"
-	"mc/internal/supervise"
+	"mc/internal/machine/memory"
+	"mc/internal/machine/supervise"
 )
 
 // The shares of the memory, in sixteenths. The rest is left for buffers on the Go heap.

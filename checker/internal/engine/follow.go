@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // Behaviours are rebuilt after the search. A search does not store the parent of each

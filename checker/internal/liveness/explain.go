@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"unsafe"
 
 	"mc/checker/internal/seen"
-	"mc/internal/memory"
-	"mc/internal/temporal"
+	"mc/internal/machine/memory"
+	"mc/internal/machine/temporal"
 )
 
 // fairSearch looks for fair components that violate a property.

@@ -8,7 +8,7 @@ import (
 
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // Graph contains the steps between different states. The states themselves are in the

@@ -10,7 +10,7 @@ import (
 
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // A counterexample to a temporal property is a lasso: a prefix that leads to a fair

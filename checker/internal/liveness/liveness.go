@@ -19,9 +19,9 @@ import (
 	"fmt"
 	"time"
 
-	"mc/internal/memory"
-	"mc/internal/result"
-	"mc/internal/supervise"
+	"mc/internal/machine/memory"
+	"mc/internal/machine/supervise"
+	"mc/model/result"
 )
 
 // ErrLeaves is the reason why a property is incomplete although all states within the bound were

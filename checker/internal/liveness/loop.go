@@ -5,7 +5,7 @@ import (
 	mathbits "math/bits"
 	"slices"
 
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // The progress of an unfinished loop is two sets of conditions, one after the other in a []uint64:

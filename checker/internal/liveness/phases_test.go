@@ -8,8 +8,8 @@ import (
 
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
+	"mc/internal/test/machinetest"
 	"mc/model"
 	"mc/spec"
 )

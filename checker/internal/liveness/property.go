@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 
 	"mc/checker/internal/seen"
-	"mc/internal/memory"
-	"mc/internal/temporal"
+	"mc/internal/machine/memory"
+	"mc/internal/machine/temporal"
 )
 
 // Property is a temporal property and the values of its predicates in the states of a graph. The search

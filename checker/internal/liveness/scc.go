@@ -5,8 +5,8 @@ import (
 	"runtime"
 
 	"mc/checker/internal/seen"
-	"mc/internal/memory"
-	"mc/internal/supervise"
+	"mc/internal/machine/memory"
+	"mc/internal/machine/supervise"
 )
 
 // components finds the strongly connected components that are reachable from given roots.

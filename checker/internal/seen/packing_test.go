@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"mc/internal/testenv"
+	"mc/internal/test/testenv"
 )
 
 // TestPacking packs random states with more and more varying bits. Unpacking must return the

@@ -41,7 +41,7 @@ import (
 	"sync/atomic"
 	"unsafe"
 
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 const (

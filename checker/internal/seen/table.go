@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 const (

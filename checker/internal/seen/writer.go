@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"unsafe"
 
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // Writer inserts states for one goroutine. It numbers the states that it inserts 0, 1,

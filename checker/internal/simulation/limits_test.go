@@ -11,9 +11,9 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/result"
+	"mc/internal/test/machinetest"
 	"mc/model"
+	"mc/model/result"
 )
 
 func TestWalksProveNothing(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/supervise"
+	"mc/internal/machine/supervise"
+	"mc/model/result"
 )
 
 // maxHitsPerGoal is the number of hits per goal that are kept and shortened. The

@@ -16,8 +16,8 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/supervise"
+	"mc/internal/machine/supervise"
+	"mc/model/result"
 )
 
 // Options configure random walks. The zero value checks all guarantees of the machine

@@ -11,9 +11,9 @@ import (
 	"mc/checker/internal/bfs"
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
+	"mc/model/result"
 	"mc/spec"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"mc/checker/internal/engine"
 	"mc/internal/describe"
-	"mc/internal/machinetest"
+	"mc/internal/test/machinetest"
 )
 
 func TestWatchdogOfWalks(t *testing.T) {

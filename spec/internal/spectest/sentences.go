@@ -11,9 +11,9 @@ import (
 
 	"mc/checker"
 	"mc/internal/catalog"
-	"mc/internal/checkertest"
 	"mc/internal/describe"
 	"mc/internal/machine"
+	"mc/internal/test/checkertest"
 	"mc/internal/vet"
 	"mc/model"
 )

@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"mc/checker"
-	"mc/internal/checkertest"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/internal/test/checkertest"
 	"mc/model"
+	"mc/model/result"
 	"mc/modeltest"
 )
 

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"mc/internal/describe"
 	"mc/internal/machine"
 )
 
@@ -97,12 +96,12 @@ func faultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, pre
 // fieldsText returns the fields of a state that are not zero.
 func fieldsText(m *machine.Machine, state []byte) string {
 	var parts []string
-	// Concrete leaves out the refinement mappings. They are code of the spec, which may not return in this state.
-	for _, f := range describe.Fields(m.Concrete(), state) {
-		switch f.Value {
+	aligned := m.Clone(state)
+	for i, f := range m.Fields {
+		switch value := m.FieldText(i, aligned); value {
 		case "", "0", "false", "{}", "[]":
 		default:
-			parts = append(parts, f.Name+"="+f.Value)
+			parts = append(parts, f.Name+"="+value)
 		}
 	}
 	if parts == nil {

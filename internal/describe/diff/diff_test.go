@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 func TestSequenceChange(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"unsafe"
 
-	"mc/internal/testenv"
+	"mc/internal/test/testenv"
 )
 
 // randomFormula returns a formula of up to the given depth.

@@ -1,6 +1,6 @@
-// Package causality explains behaviours. It turns them into traces, and finds the earlier steps that each
+// Package explain explains behaviours. It turns them into traces, and finds the earlier steps that each
 // step depends on.
-package causality
+package explain
 
 import (
 	"cmp"
@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"mc/internal/machine"
-	"mc/internal/supervise"
+	"mc/internal/machine/supervise"
 )
 
 // Causality lists, for each step of a behaviour and for its outcome, the earlier steps

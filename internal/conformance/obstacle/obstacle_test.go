@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machinetest"
+	"mc/internal/test/machinetest"
 	"mc/model"
 	"mc/model/guard"
 )

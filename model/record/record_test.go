@@ -3,7 +3,7 @@ package record_test
 import (
 	"os"
 
-	"mc/modeltest/record"
+	"mc/model/record"
 )
 
 type client uint8

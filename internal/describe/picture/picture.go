@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
 )
 
 // Layout is what pictures of the same system share, so that their boxes align. Widths are in characters.

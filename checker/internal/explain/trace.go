@@ -1,4 +1,4 @@
-package causality
+package explain
 
 import (
 	"context"
@@ -6,8 +6,8 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/result"
-	"mc/internal/supervise"
+	"mc/internal/machine/supervise"
+	"mc/model/result"
 )
 
 // grace is the time that explanations get after the context has ended.

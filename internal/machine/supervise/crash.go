@@ -7,7 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // Crash is a panic that was passed on to another goroutine.

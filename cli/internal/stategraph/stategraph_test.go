@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machinetest"
+	"mc/internal/test/machinetest"
 	"mc/model"
 	"mc/spec"
 )

@@ -12,7 +12,7 @@ import (
 	"unsafe"
 
 	"mc/internal/machine"
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // Canonizer finds the representative of a state. Among the renamings of the state in

@@ -7,9 +7,9 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/symmetry"
-	"mc/internal/testenv"
+	"mc/internal/machine/symmetry"
+	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
 )
 

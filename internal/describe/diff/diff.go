@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/describe/plain"
 	"mc/internal/machine"
-	"mc/internal/plain"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // Kind is how a field changes.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/memory"
+	"mc/internal/machine/memory"
 )
 
 // TestCaughtNamesThePlace checks that a crash names the function that panicked, also if others have

@@ -6,7 +6,7 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/supervise"
+	"mc/internal/machine/supervise"
 )
 
 // Finder finds out why instances are not enabled in a state. The result is the first

@@ -1,12 +1,12 @@
-package causality
+package explain
 
 import (
 	"runtime"
 	"testing"
 
+	"mc/internal/conformance/obstacle"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/obstacle"
+	"mc/internal/test/machinetest"
 	"mc/model"
 )
 

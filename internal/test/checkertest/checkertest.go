@@ -7,7 +7,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
-	"mc/internal/result"
+	"mc/model/result"
 )
 
 // Check calls checker.Check and fails the test if it returns an error.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
-	"mc/internal/machinetest"
+	"mc/internal/test/machinetest"
 )
 
 // TestReach compares Worker.Reach on random machines with a search that takes one instance at a time and

@@ -1,4 +1,4 @@
-package causality
+package explain
 
 import (
 	"fmt"
@@ -11,10 +11,10 @@ import (
 	"mc/checker/internal/engine"
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/machinetest"
-	"mc/internal/result"
-	"mc/internal/testenv"
+	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
+	"mc/model/result"
 	"mc/spec"
 )
 
