@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"mc/internal/machine"
 	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/result"
@@ -112,9 +111,9 @@ func TestBags(t *testing.T) {
 	violated, largest := 0, uint64(0)
 	for seed := range uint64(machines) {
 		bags, counts := mailEntries(rand.New(rand.NewPCG(seed, 5)))
-		m := machineOf(t, bags, machine.Selection{})
+		m := machineOf(t, bags, model.Selection{})
 		agree(t, fmt.Sprint("seed ", seed), m, 1, 2)
-		got, want := naiveCheck(m, allProperties(m)), naiveCheck(machineOf(t, counts, machine.Selection{}), allProperties(m))
+		got, want := naiveCheck(m, allProperties(m)), naiveCheck(machineOf(t, counts, model.Selection{}), allProperties(m))
 		if got.distinct != want.distinct || got.generated != want.generated || got.depth != want.depth {
 			t.Fatalf("seed %d: got %d distinct, %d generated, depth %d, want %d, %d, %d", seed,
 				got.distinct, got.generated, got.depth, want.distinct, want.generated, want.depth)

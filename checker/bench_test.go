@@ -15,14 +15,14 @@ import (
 // reports the ratio of the medians and the bytes per edge.
 func BenchmarkLivenessAgainstSafety(b *testing.B) {
 	twoPhase := func(rms string) *machine.Machine {
-		return machineOf(b, entry(b, "two-phase"), machine.Selection{Set: map[string]any{"rms": rms}})
+		return machineOf(b, entry(b, "two-phase"), model.Selection{Set: map[string]any{"rms": rms}})
 	}
 	for name, m := range map[string]*machine.Machine{
 		"grid": machineOf(b, gridEntry(31, func(s *model.Spec[grid]) {
 			s.Actions[0] = s.Actions[0].FairEach(model.Weak)
 			s.Questions = []model.Property[grid]{model.LeadsTo("Ends",
 				func(s *grid) bool { return s.N[0] == 3 }, func(s *grid) bool { return s.N[0] == 31 })}
-		}), machine.Selection{}),
+		}), model.Selection{}),
 		"two-phase-8": twoPhase("8"),
 	} {
 		b.Run(name, func(b *testing.B) {
@@ -58,7 +58,7 @@ func BenchmarkWork(b *testing.B) {
 		{"two-phase", "rms", "7"}, {"paxos-commit", "rms", "1"}, {"peterson", "procs", "5"}, {"election", "procs", "6"},
 	} {
 		b.Run(c.spec+"-"+c.value, func(b *testing.B) {
-			m := machineOf(b, entry(b, c.spec), machine.Selection{Set: map[string]any{c.setting: c.value}})
+			m := machineOf(b, entry(b, c.spec), model.Selection{Set: map[string]any{c.setting: c.value}})
 			var r *result.Run
 			for b.Loop() {
 				r = mustCheck(b.Context(), m, Options{Workers: 1, NoCoverage: true, Behaviours: []int{}})

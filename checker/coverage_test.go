@@ -83,7 +83,7 @@ func TestCoverageAgreesWithNaiveCoverage(t *testing.T) {
 		if seed == 0 {
 			e = entry(t, "bcsid-map")
 		}
-		m := machineOf(t, e, machine.Selection{})
+		m := machineOf(t, e, model.Selection{})
 		if len(m.Init) == 0 {
 			continue
 		}
@@ -123,7 +123,7 @@ func TestGrowthIsNamed(t *testing.T) {
 				model.Act("Count", func(*state) bool { return true }, func(s *state) { s.Large++ }),
 			},
 		}
-	}), machine.Selection{})
+	}), model.Selection{})
 	r := mustCheck(context.Background(), m, Options{MaxStates: 5000, MaxDepth: 1000})
 	if want := "field Large and action Count"; r.Growth != want {
 		t.Errorf("got %q, want %q", r.Growth, want)
@@ -166,7 +166,7 @@ func TestGrowthOfLargeSearches(t *testing.T) {
 			},
 			Properties: []model.Property[state]{model.Always("Any", func(*state) bool { return true })},
 		}
-	}), machine.Selection{})
+	}), model.Selection{})
 	for _, o := range []Options{
 		{MaxStates: 200_000}, {MaxDepth: 70},
 	} {
@@ -207,7 +207,7 @@ func TestCoverageEndsWithTheContext(t *testing.T) {
 				}
 				return false
 			}, func(*grid) {}))
-		}), machine.Selection{})
+		}), model.Selection{})
 		r := mustCheck(ctx, m, Options{Workers: 1, Coverage: asked})
 		if r.Growth == "" || r.Fields != nil {
 			t.Errorf("asked %v: got growth %q, fields %v, want growth only", asked, r.Growth, r.Fields)

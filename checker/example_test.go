@@ -8,6 +8,7 @@ import (
 
 	"mc/checker"
 	"mc/model"
+	"mc/model/result"
 )
 
 type account struct{ Balance int8 }
@@ -42,7 +43,7 @@ func ExampleCheck() {
 	fmt.Println(run.Distinct, "states")
 	for _, r := range run.Results {
 		fmt.Println(r.Property, r.Verdict)
-		if r.Status() == checker.Failed {
+		if r.Status() == result.Failed {
 			for _, step := range r.Trace.Steps[1:] {
 				fmt.Println("  ", step.Action)
 			}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"testing"
 
-	"mc/internal/machine"
 	"mc/model"
 	"mc/model/result"
 	"mc/model/story"
@@ -21,7 +20,7 @@ func BenchmarkExpand(b *testing.B) {
 		{"node-health", nil}, {"bcsid-map", nil},
 	} {
 		b.Run(c.spec, func(b *testing.B) {
-			m := machineOf(b, entry(b, c.spec), machine.Selection{Set: c.set})
+			m := machineOf(b, entry(b, c.spec), model.Selection{Set: c.set})
 			w, batch := m.NewWorker(), m.NewBatch(1024)
 			var states [][]byte // those of a random walk
 			here := m.Init[0]
@@ -72,7 +71,7 @@ func searchWide[P any](b *testing.B) {
 			},
 		}
 	})
-	m := machineOf(b, e, machine.Selection{})
+	m := machineOf(b, e, model.Selection{})
 	var r *result.Run
 	b.ResetTimer()
 	for range b.N {

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"unsafe"
 
-	"mc/internal/machine"
 	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/result"
@@ -73,7 +72,7 @@ func TestRefinement(t *testing.T) {
 	}
 	got := map[string]int{}
 	for seed := range uint64(machines) {
-		m := machineOf(t, refinementEntry(rand.New(rand.NewPCG(seed, 6))), machine.Selection{})
+		m := machineOf(t, refinementEntry(rand.New(rand.NewPCG(seed, 6))), model.Selection{})
 		agree(t, fmt.Sprint("seed ", seed), m, 1, 3)
 		naive := naiveCheck(m, allProperties(m))
 		want := 1
@@ -144,7 +143,7 @@ func TestRefinementWithFairness(t *testing.T) {
 					Fair([]model.Strength{model.Unfair, model.Weak, model.Weak, model.Strong}[r.IntN(4)]))
 			}
 			return spec
-		}), machine.Selection{})
+		}), model.Selection{})
 		p := m.Property("R-Go")
 		g := newNaiveGraph(m, p, nil)
 		of := func(node int) int { return int(image[*(*uint16)(unsafe.Pointer(&aligned(g.nodes[node].state)[0]))]) }

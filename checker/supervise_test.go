@@ -7,7 +7,6 @@ import (
 	"time"
 	"unsafe"
 
-	"mc/internal/machine"
 	"mc/internal/test/machinetest"
 	"mc/internal/test/testenv"
 	"mc/model"
@@ -112,7 +111,7 @@ func TestWatchdogIsPatient(t *testing.T) {
 			},
 		}
 	})
-	m, err := e.Machine(machine.Selection{})
+	m, err := e.Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}

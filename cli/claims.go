@@ -146,7 +146,7 @@ func (c *claimsCmd) plan() error {
 // verdicts, and gets a search for each of its scenarios. An invalid claim is recorded as an error of the spec.
 func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 	errorf := func(format string, args ...any) {
-		c.addError(&machine.SpecError{Spec: e.Name, Err: fmt.Errorf("claim %s: %s", stated.ID, fmt.Sprintf(format, args...))})
+		c.addError(&model.SpecError{Spec: e.Name, Err: fmt.Errorf("claim %s: %s", stated.ID, fmt.Sprintf(format, args...))})
 	}
 	if hasCases, hasReason := len(stated.Cases) > 0, stated.NotModelled != ""; hasCases == hasReason {
 		errorf("want either cases or a reason why it is not modelled")
@@ -178,7 +178,7 @@ func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 
 // planCase sets sc.job to the search that decides a case, which is one scenario of a claim. A long case gets no search
 // unless c.long is set. planCase returns the errors in the case, such as unknown settings or properties.
-func (c *claimsCmd) planCase(e *model.Entry, sel machine.Selection, sc *scenarioCase) []error {
+func (c *claimsCmd) planCase(e *model.Entry, sel model.Selection, sc *scenarioCase) []error {
 	var errs []error
 	t, err := newTarget(e, sel, sc.Properties())
 	for _, one := range splitErrors(err) {
@@ -227,7 +227,7 @@ func (sc *scenarioCase) validate(m *machine.Machine) []error {
 // sharedJob returns the job that searches the configuration of a target, and adds the target's properties to it.
 // Claims about the same configuration share a job, so that it is searched only once.
 func (c *claimsCmd) sharedJob(t target) *job {
-	key := fmt.Sprint(t.entry.Name, t.machine.Config.Selection())
+	key := fmt.Sprint(t.entry.Name, model.SelectionOf(t.machine))
 	j := c.jobByConfig[key]
 	if j == nil {
 		j = c.verdictJob(t)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"mc/internal/machine"
 	"mc/model"
 	"mc/spec"
 )
@@ -64,7 +63,7 @@ func TestCommandQuotes(t *testing.T) {
 	for value, want := range map[string]string{
 		"so": "mc check --spec s", "it's so": `mc check --spec s --set 'how=it'\''s so'`, "$(x)": "mc check --spec s --set 'how=$(x)'",
 	} {
-		m, err := e.Machine(machine.Selection{Set: map[string]any{"how": value}})
+		m, err := e.Machine(model.Selection{Set: map[string]any{"how": value}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,6 +12,7 @@ import (
 	"mc/internal/describe/plain"
 	"mc/internal/machine"
 	"mc/internal/machine/supervise"
+	"mc/model"
 )
 
 // addError records the errors that are joined in err, which may be nil, as errors in the command line.
@@ -55,7 +56,7 @@ func isError[E error](err error) bool {
 func errorLines(err error) []string {
 	var lines []string
 	for _, one := range splitErrors(err) {
-		if isError[*machine.SpecError](one) { // it has a line for each error in the spec
+		if isError[*model.SpecError](one) { // it has a line for each error in the spec
 			lines = appendNew(lines, strings.Split(one.Error(), "\n")...)
 		} else {
 			lines = appendNew(lines, one.Error())
@@ -152,7 +153,7 @@ var flagOfKind = map[machine.NameKind]string{
 // It returns other errors, and nil, unchanged.
 func withFlagName(err error) error {
 	switch e := err.(type) {
-	case *machine.SelectionError:
+	case *model.SelectionError:
 		return fmt.Errorf("%s: %w", e.Spec, withFlagName(e.Err))
 	case *machine.NameError:
 		return unknownName(flagOfKind[e.Kind], string(e.Kind), e.Name, e.Have)

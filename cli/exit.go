@@ -7,6 +7,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/model"
 	"mc/model/result"
 )
 
@@ -114,7 +115,7 @@ func exitCodeOfError(err error) int {
 		switch {
 		case isError[ioError](one):
 			code = exitIO
-		case !isError[*machine.SpecError](one): // any other error is one in the command line
+		case !isError[*model.SpecError](one): // any other error is one in the command line
 			return exitUsage
 		}
 	}

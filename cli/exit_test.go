@@ -6,6 +6,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/model"
 	"mc/model/result"
 )
 
@@ -36,7 +37,7 @@ func TestReasonOfRun(t *testing.T) {
 	if got := reasonOfEnding(&result.Run{Incomplete: "limit"}); got != incomplete {
 		t.Errorf("a search that has ended early: got %q", got)
 	}
-	spec, file := &machine.SpecError{Err: errors.New("spec")}, ioError{errors.New("file")}
+	spec, file := &model.SpecError{Err: errors.New("spec")}, ioError{errors.New("file")}
 	for want, err := range map[int]error{14: spec, 74: errors.Join(spec, file), 2: errors.Join(file, errors.New("flag")), 70: errInternal} {
 		if got := exitCodeOfError(err); got != want {
 			t.Errorf("%v: got exit code %d, want %d", err, got, want)

@@ -266,7 +266,7 @@ func (x *greenTrial) compareOtherDoors(code int) {
 	}
 	if !x.excused {
 		f := &failures{TB: x.T}
-		modeltest.Holds(f, x.specs[0], machine.Selection{Fix: []string{"on"}})
+		modeltest.Holds(f, x.specs[0], model.Selection{Fix: []string{"on"}})
 		if f.failed != (code != 0) {
 			x.Errorf("modeltest.Holds: got failed=%v with exit code %d", f.failed, code)
 		}

@@ -115,7 +115,7 @@ func (s *selection) targetsOf(e *model.Entry, settings story.Settings) ([]target
 	var errs []error
 	scenarios := s.scenariosOf(e)
 	for _, scenario := range scenarios {
-		t, err := newTarget(e, machine.Selection{Scenario: scenario, Set: settings, Fix: s.fixes}, s.properties)
+		t, err := newTarget(e, model.Selection{Scenario: scenario, Set: settings, Fix: s.fixes}, s.properties)
 		if err != nil {
 			errs = append(errs, err)
 		} else {
@@ -252,14 +252,14 @@ func specNames(specs []*model.Entry) []string {
 // target is a configuration of a spec and the properties to check in it.
 type target struct {
 	entry      *model.Entry
-	selection  machine.Selection
+	selection  model.Selection
 	machine    *machine.Machine
 	properties []string // names of properties or families, or "all"; none for those that must hold
 }
 
 // newTarget builds a spec in the selected configuration, and checks that it has the named properties. If it lacks some,
 // newTarget returns both a usable target and an error.
-func newTarget(e *model.Entry, sel machine.Selection, properties []string) (target, error) {
+func newTarget(e *model.Entry, sel model.Selection, properties []string) (target, error) {
 	m, err := e.Machine(sel)
 	if err != nil {
 		return target{}, err
@@ -268,7 +268,7 @@ func newTarget(e *model.Entry, sel machine.Selection, properties []string) (targ
 	for _, name := range properties {
 		if name != "all" && m.Named(name) == nil {
 			unknown := &machine.NameError{Kind: machine.PropertyName, Name: name, Have: known}
-			err = errors.Join(err, &machine.SelectionError{Spec: e.Name, Err: unknown})
+			err = errors.Join(err, &model.SelectionError{Spec: e.Name, Err: unknown})
 		}
 	}
 	return target{e, sel, m, properties}, err

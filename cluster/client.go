@@ -15,12 +15,13 @@ import (
 	"mc/checker"
 	"mc/internal/machine"
 	"mc/internal/machine/program"
+	"mc/model"
 )
 
 // task describes a search to workers.
 type task struct {
 	Spec      string
-	Selection machine.Selection
+	Selection model.Selection
 	Options   checker.Options // Checkpoint is an absolute path. A worker has its own Workers and MaxMemory.
 	Program   string          // the hash of the program that has begun it
 }
@@ -31,7 +32,7 @@ func newTask(m *machine.Machine, o checker.Options) task {
 	if path, err := filepath.Abs(o.Checkpoint); err == nil {
 		o.Checkpoint = path
 	}
-	return task{Spec: m.Name, Selection: m.Config.Selection(), Options: o, Program: program.Hash()}
+	return task{Spec: m.Name, Selection: model.SelectionOf(m), Options: o, Program: program.Hash()}
 }
 
 // distribute lets the workers of a server continue a search until it ends, a worker fails, the server is lost, or

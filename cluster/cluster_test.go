@@ -13,7 +13,6 @@ import (
 	"go.temporal.io/sdk/testsuite"
 
 	"mc/checker"
-	"mc/internal/machine"
 	"mc/internal/test/machinetest"
 	"mc/model"
 )
@@ -48,7 +47,7 @@ func TestWorkflow(t *testing.T) {
 	for seed := range uint64(40) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		e := machinetest.RandomEntry(r)
-		m := machinetest.New(t, e, machine.Selection{})
+		m := machinetest.New(t, e, model.Selection{})
 		if len(m.Init) == 0 {
 			continue
 		}

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"mc/checker"
-	"mc/internal/machine"
 	"mc/model"
 )
 
@@ -80,7 +79,7 @@ func BenchmarkBag(b *testing.B) {
 		}),
 	} {
 		b.Run(e.Name, func(b *testing.B) {
-			m, err := e.Machine(machine.Selection{})
+			m, err := e.Machine(model.Selection{})
 			if err != nil {
 				b.Fatal(err)
 			}

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/machine"
 	"mc/model/story"
 )
 
@@ -26,9 +25,9 @@ func FuzzSelection(f *testing.F) {
 		f.Add(s[0], s[1], s[2], s[3])
 	}
 	f.Fuzz(func(t *testing.T, scenario, name, value, fixes string) {
-		m, err := e.Machine(machine.Selection{Scenario: scenario, Set: map[string]any{name: value}, Fix: strings.Fields(fixes)})
+		m, err := e.Machine(Selection{Scenario: scenario, Set: map[string]any{name: value}, Fix: strings.Fields(fixes)})
 		if err != nil {
-			var spec *machine.SpecError
+			var spec *SpecError
 			if errors.As(err, &spec) || !strings.HasPrefix(err.Error(), "e: ") {
 				t.Errorf("got %q", err)
 			}
@@ -40,7 +39,7 @@ func FuzzSelection(f *testing.F) {
 				set[s.Name] = s.Value
 			}
 		}
-		again, err := e.Machine(machine.Selection{Scenario: m.Config.Scenario, Set: set, Fix: m.Config.Fixes()})
+		again, err := e.Machine(Selection{Scenario: m.Config.Scenario, Set: set, Fix: m.Config.Fixes()})
 		if err != nil || !slices.Equal(again.Config.Settings, m.Config.Settings) {
 			t.Errorf("got %v, %v, want %v", again, err, m.Config.Settings)
 		}

@@ -86,7 +86,7 @@ func Holds(t testing.TB, e *model.Entry, on model.Selection, properties ...strin
 
 // Search searches a spec like [Holds] and returns the result, whatever the verdicts are. It fails the
 // test only if the spec has an error or lacks a named property.
-func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...string) *checker.Run {
+func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...string) *result.Run {
 	t.Helper()
 	m := machineOf(t, e, on)
 	o := checker.Options{Traces: true}
@@ -112,7 +112,7 @@ func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...stri
 }
 
 // report returns the output of mc check.
-func report(r *checker.Run) string {
+func report(r *result.Run) string {
 	var text strings.Builder
 	if err := traces.Report(&text, []result.Run{*r}, traces.Options{}); err != nil {
 		return err.Error()

@@ -10,7 +10,6 @@ import (
 
 	"mc/checker"
 	"mc/internal/catalog"
-	"mc/internal/machine"
 	"mc/internal/test/checkertest"
 	"mc/internal/test/testenv"
 	"mc/model"
@@ -88,7 +87,7 @@ func (c *claimChecker) checkClaim(claim story.Claim) {
 
 // checkCase searches one configuration with 2 workers, and compares the outcome with the golden file. It searches
 // a small one again with 1 or 8 workers.
-func (c *claimChecker) checkCase(id string, one *story.Case, sel machine.Selection) outcome {
+func (c *claimChecker) checkCase(id string, one *story.Case, sel model.Selection) outcome {
 	const small = 50_000 // distinct states
 	key := strings.Join([]string{id, sel.Scenario, one.Set.String(), strings.Join(one.Fix, ",")}, separator)
 	got := runCase(c.t, c.entry, id, one, sel, 2)
@@ -136,7 +135,7 @@ func writeGolden(t *testing.T, path string, lines []string) {
 }
 
 // runCase searches a case in one scenario. It checks the verdicts, and replays the counterexamples.
-func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel machine.Selection, workers int) outcome {
+func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel model.Selection, workers int) outcome {
 	t.Helper()
 	m, err := e.Machine(sel)
 	if err != nil {

@@ -7,7 +7,6 @@ import (
 
 	"mc/checker"
 	"mc/internal/catalog"
-	"mc/internal/machine"
 	"mc/internal/test/checkertest"
 	"mc/internal/vet"
 	"mc/model"
@@ -18,7 +17,7 @@ import (
 // TestSameRequiredProperties checks that a bug has the same required properties in all configurations. Otherwise one
 // could disappear where the fix fails.
 func TestSameRequiredProperties(t *testing.T) {
-	required := func(e *model.Entry, sel machine.Selection) (names []string) {
+	required := func(e *model.Entry, sel model.Selection) (names []string) {
 		m, err := e.Machine(sel)
 		if err != nil {
 			t.Fatal(err)
@@ -32,12 +31,12 @@ func TestSameRequiredProperties(t *testing.T) {
 		if e.Bug == "" {
 			continue
 		}
-		want := required(e, machine.Selection{})
-		m, _ := e.Machine(machine.Selection{})
+		want := required(e, model.Selection{})
+		m, _ := e.Machine(model.Selection{})
 		all := catalog.Cases(e)
 		for i := range m.Config.Settings {
 			for _, value := range vet.Values(m, i) {
-				all = append(all, catalog.Case{Selection: vet.Changed(m, machine.Selection{}, i, value)})
+				all = append(all, catalog.Case{Selection: vet.Changed(m, model.Selection{}, i, value)})
 			}
 		}
 		for _, sel := range all {
@@ -57,7 +56,7 @@ func TestSameRequiredProperties(t *testing.T) {
 func TestGaps(t *testing.T) {
 	for _, e := range All {
 		for _, s := range e.Scenarios {
-			m, err := e.Machine(machine.Selection{Scenario: s.Name, Fix: []string{"on"}})
+			m, err := e.Machine(model.Selection{Scenario: s.Name, Fix: []string{"on"}})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -8,6 +8,7 @@ import (
 	"mc/internal/machine"
 	"mc/internal/test/checkertest"
 	"mc/internal/test/testenv"
+	"mc/model"
 	"mc/model/result"
 	"mc/model/story"
 )
@@ -122,7 +123,7 @@ func machineOf(t *testing.T, name string, set story.Settings) *machine.Machine {
 	t.Helper()
 	for _, e := range All {
 		if e.Name == name {
-			m, err := e.Machine(machine.Selection{Set: set})
+			m, err := e.Machine(model.Selection{Set: set})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"mc/internal/describe"
-	"mc/internal/machine"
+	"mc/model"
 	"mc/model/record"
 	"mc/modeltest"
 )
@@ -17,7 +17,7 @@ import (
 func TestTraceValidation(t *testing.T) {
 	for _, e := range All {
 		t.Run(e.Name, func(t *testing.T) {
-			m, err := e.Machine(machine.Selection{})
+			m, err := e.Machine(model.Selection{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -52,7 +52,7 @@ func TestTraceValidation(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			modeltest.Accepts(t, e, machine.Selection{}, &file)
+			modeltest.Accepts(t, e, model.Selection{}, &file)
 		})
 	}
 }

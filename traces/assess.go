@@ -58,8 +58,8 @@ type Problem struct {
 	Window      string `json:"window,omitempty"`  // why the fix does not prevent it, if that is a known gap
 	Command     string `json:"command,omitempty"` // prints its counterexample; [Assess] leaves it empty
 
-	Run    *Run    `json:"-"` // an element of the runs that were assessed
-	Result *Result `json:"-"` // an element of Run.Results
+	Run    *result.Run    `json:"-"` // an element of the runs that were assessed
+	Result *result.Result `json:"-"` // an element of Run.Results
 }
 
 // Assess returns a verdict on each outcome (a harm that a bug report describes), and lists the failures that belong to
@@ -69,9 +69,9 @@ type Problem struct {
 //
 // A run is relevant to an outcome if its scenario belongs to that outcome or to none. An outcome without relevant runs
 // is left out. It is [Unknown] if they check none of its properties.
-func Assess(outcomes []story.Outcome, runs []Run, fixed bool) *Assessment {
+func Assess(outcomes []story.Outcome, runs []result.Run, fixed bool) *Assessment {
 	a := &Assessment{Spec: runs[0].Spec, Fixed: fixed}
-	inOutcome := map[*Result]bool{}
+	inOutcome := map[*result.Result]bool{}
 	for _, o := range outcomes {
 		relevant := relevantRuns(o, outcomes, runs)
 		if relevant == nil {
@@ -106,7 +106,7 @@ func (a *Assessment) addOther(p Problem) {
 
 // newProblem describes the result r of a run, a property that fails. The consequence is the spec's own sentence
 // (r.Meaning) if that describes the failure, and otherwise the verdict.
-func newProblem(run *Run, r *Result) Problem {
+func newProblem(run *result.Run, r *result.Result) Problem {
 	p := Problem{Property: r.Property, Scenario: run.Config.Scenario, Window: r.Gap, Run: run, Result: r}
 	describesFailure := r.Meaning != "" && !r.Expected // with Expected, the sentence states what should hold
 	if describesFailure {
@@ -120,10 +120,10 @@ func newProblem(run *Run, r *Result) Problem {
 // relevantRuns returns the runs that decide the outcome o, a harm that a bug report describes. These are the runs of
 // o's scenarios, in o's order, and then the runs of scenarios that belong to no outcome, since they may show any of
 // them. If o names no scenario, every run is relevant. all has every outcome of the spec.
-func relevantRuns(o story.Outcome, all []story.Outcome, runs []Run) []*Run {
-	var relevant []*Run
+func relevantRuns(o story.Outcome, all []story.Outcome, runs []result.Run) []*result.Run {
+	var relevant []*result.Run
 	for _, scenario := range o.Scenarios {
-		if i := slices.IndexFunc(runs, func(r Run) bool { return r.Config.Scenario == scenario }); i >= 0 {
+		if i := slices.IndexFunc(runs, func(r result.Run) bool { return r.Config.Scenario == scenario }); i >= 0 {
 			relevant = append(relevant, &runs[i])
 		}
 	}
@@ -141,7 +141,7 @@ func relevantRuns(o story.Outcome, all []story.Outcome, runs []Run) []*Run {
 
 // evidenceFor returns the results of an outcome's properties, whether they fail or not, ordered by
 // property and then by run.
-func evidenceFor(o story.Outcome, runs []*Run) []Problem {
+func evidenceFor(o story.Outcome, runs []*result.Run) []Problem {
 	var evidence []Problem
 	for _, property := range o.Properties {
 		for _, run := range runs {
@@ -320,7 +320,7 @@ func (a *Assessment) briefLines() []string {
 
 // Bounds returns a line with the range of each bound in the given runs of a spec, such as "bounds: log entries 5,
 // crashes 1 to 2". A bound is a setting that limits the state space. Bounds returns "" if the spec marks none.
-func Bounds(runs ...Run) string {
+func Bounds(runs ...result.Run) string {
 	var values groups // by bound
 	for _, run := range runs {
 		for _, s := range run.Config.Settings {

@@ -13,11 +13,11 @@ import (
 
 // runsOf returns searches written as "scenario: A=xv B=v; ...". The letters are the verdicts without and with the
 // fix: v holds, x is violated, ? is incomplete. A single letter was not compared.
-func runsOf(text string) (runs []Run) {
+func runsOf(text string) (runs []result.Run) {
 	verdicts := map[byte]result.Verdict{'v': result.Holds, 'x': result.Violated, '?': result.Incomplete}
 	for part := range strings.SplitSeq(text, "; ") {
 		scenario, results, _ := strings.Cut(part, ":")
-		r := Run{Spec: "s", Config: machine.Configuration{Scenario: scenario}}
+		r := result.Run{Spec: "s", Config: machine.Configuration{Scenario: scenario}}
 		for _, word := range strings.Fields(results) {
 			name, letters, _ := strings.Cut(word, "=")
 			switch name {
@@ -28,7 +28,7 @@ func runsOf(text string) (runs []Run) {
 			case "crash":
 				r.Crash = "crash"
 			default:
-				res := Result{Property: name, Verdict: verdicts[letters[len(letters)-1]], Meaning: "bad " + name, Expected: name == "Y"}
+				res := result.Result{Property: name, Verdict: verdicts[letters[len(letters)-1]], Meaning: "bad " + name, Expected: name == "Y"}
 				if len(letters) == 2 {
 					res.Compared = &result.Compared{Verdict: verdicts[letters[0]]}
 				}
@@ -123,14 +123,14 @@ func TestAssessmentText(t *testing.T) {
 }
 
 func TestBounds(t *testing.T) {
-	config := func(crashes string) Run {
+	config := func(crashes string) result.Run {
 		settings := []machine.Setting{{Value: "x"}, {Value: crashes, Bound: "crashes"}, {Value: "3", Bound: "entries"}}
-		return Run{Config: machine.Configuration{Settings: settings}}
+		return result.Run{Config: machine.Configuration{Settings: settings}}
 	}
 	if got, want := Bounds(config("10"), config("9")), "bounds: crashes 9 to 10, entries 3"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if got := Bounds(Run{}); got != "" {
+	if got := Bounds(result.Run{}); got != "" {
 		t.Errorf("got %q without bounds", got)
 	}
 }

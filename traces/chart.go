@@ -9,13 +9,14 @@ import (
 	"mc/internal/describe/diff"
 	"mc/internal/describe/plain"
 	"mc/internal/machine"
+	"mc/model/result"
 )
 
 // chart is a trace as a message sequence chart: each step is on the lane of a component, and arrows
 // connect the steps that send and receive a message. All formats are based on it. Steps are indices
 // of trace.Steps, and lanes are indices of lanes.
 type chart struct {
-	trace   *Trace
+	trace   *result.Trace
 	lanes   []string // those with at least one step or message
 	laneOf  []int    // the lane of each step; -1 for Steps[0]
 	arrows  []*arrow
@@ -53,7 +54,7 @@ func (c *chart) inFlightText(a *arrow) string {
 func isSent(m machine.Message) bool { return m.To != "" || m.Call }
 
 // newChart matches the messages that the steps of a trace send and receive.
-func newChart(t *Trace) *chart {
+func newChart(t *result.Trace) *chart {
 	c := &chart{trace: t, lanes: usedLanes(t), laneOf: make([]int, len(t.Steps)), arrowOf: make([][]*arrow, len(t.Steps))}
 	c.laneOf[0] = -1              // Steps[0] is the initial state, which has no lane
 	latest := map[string]*arrow{} // by the ID of the message
@@ -133,7 +134,7 @@ func (c *chart) matchAcrossLoop(latest map[string]*arrow) {
 // withDerivedLanes returns a copy of a trace whose lanes and messages are those that were derived from the
 // parameters and collections of its spec. It returns t itself if the spec draws its own steps, or if
 // there would be too many lanes.
-func withDerivedLanes(t *Trace) *Trace {
+func withDerivedLanes(t *result.Trace) *result.Trace {
 	const maxLanes = 12
 	derived := *t
 	derived.Steps, derived.Lanes = slices.Clone(t.Steps), nil
@@ -171,7 +172,7 @@ func sortLanes(lanes []string) {
 }
 
 // usedLanes returns the lanes with steps or messages, in the order of the spec. Undeclared lanes come last.
-func usedLanes(t *Trace) []string {
+func usedLanes(t *result.Trace) []string {
 	var used, ordered []string
 	for _, s := range t.Steps[1:] { // Steps[0] is the initial state
 		used = append(used, laneName(s.Lane))

@@ -7,13 +7,14 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/model"
 	"mc/model/result"
 )
 
 // events returns a trace with steps written as "lane: message, …". A message is "id>lane"
 // if sent, "id" if received, and "!lane" for a call.
-func events(loop int, steps ...string) *Trace {
-	t := &Trace{Lanes: []string{"a", "b", "c", "d"}, Loop: loop, Steps: []result.TraceStep{{}}}
+func events(loop int, steps ...string) *result.Trace {
+	t := &result.Trace{Lanes: []string{"a", "b", "c", "d"}, Loop: loop, Steps: []result.TraceStep{{}}}
 	for i, s := range steps {
 		lane, rest, _ := strings.Cut(s, ":")
 		step := result.TraceStep{Lane: lane, Instance: machine.Instance{Action: fmt.Sprint("Step", i+1)}}
@@ -58,7 +59,7 @@ func (c *chart) arrowStrings() (ss []string) {
 func TestChart(t *testing.T) {
 	for _, test := range []struct {
 		name  string
-		trace *Trace
+		trace *result.Trace
 		lanes string
 		want  []string
 	}{
@@ -105,7 +106,7 @@ func TestDerivedArrows(t *testing.T) {
 		{"lamport", "Held", "proc 0, proc 1", "1-2 2-3"},
 		{"die-hard", "Solved", "die-hard", ""},
 	} {
-		chart := newChart(withDerivedLanes(search(t, machineOf(t, c.spec, machine.Selection{}), c.property)))
+		chart := newChart(withDerivedLanes(search(t, machineOf(t, c.spec, model.Selection{}), c.property)))
 		var arrows []string
 		for _, a := range chart.arrows {
 			for _, receiver := range a.receivers {

@@ -13,9 +13,9 @@ import (
 
 // behaviour is a trace with the results that it proves.
 type behaviour struct {
-	*Trace
-	result *Result   // nil for a spec error
-	also   []*Result // results of other properties with the same trace
+	*result.Trace
+	result *result.Result   // nil for a spec error
+	also   []*result.Result // results of other properties with the same trace
 }
 
 // alsoText names the other properties that the trace violates or reaches, or returns "".
@@ -36,8 +36,8 @@ func (b *behaviour) alsoText() string {
 }
 
 // FirstTraces returns the first trace that [WriteText] prints for each spec that has one.
-func (d *Document) FirstTraces(o Options) []*Trace {
-	var all []*Trace
+func (d *Document) FirstTraces(o Options) []*result.Trace {
+	var all []*result.Trace
 	for _, s := range d.specs() {
 		if chosen, _ := s.choose(o); len(chosen) > 0 {
 			all = append(all, chosen[0].Trace)
@@ -49,9 +49,9 @@ func (d *Document) FirstTraces(o Options) []*Trace {
 // ProblemTraces returns the traces that deserve a picture each, without duplicates. These are the traces that
 // [WriteText] prints, and one for each reachable outcome (a harm that the bug report describes). Other failures get a
 // trace only if the runs have fixes or no outcome is reachable, since most of them just follow from the bug.
-func (d *Document) ProblemTraces(o Options) []*Trace {
-	var all []*Trace
-	add := func(t *Trace) {
+func (d *Document) ProblemTraces(o Options) []*result.Trace {
+	var all []*result.Trace
+	add := func(t *result.Trace) {
 		if t != nil && !slices.Contains(all, t) {
 			all = append(all, t)
 		}
@@ -70,7 +70,7 @@ func (d *Document) ProblemTraces(o Options) []*Trace {
 
 // problemsToDraw returns the failures in the runs of a spec that deserve a picture. The assessment a assigns them to
 // the outcomes of the bug report. If a is nil, there are no outcomes, and each distinct failure deserves one.
-func problemsToDraw(a *Assessment, runs []Run) []*Problem {
+func problemsToDraw(a *Assessment, runs []result.Run) []*Problem {
 	switch {
 	case a == nil:
 		const fixed = true // affects only the verdicts on outcomes, and there are none
@@ -82,7 +82,7 @@ func problemsToDraw(a *Assessment, runs []Run) []*Problem {
 }
 
 // selects reports whether the trace of a result is a candidate for printing.
-func (o Options) selects(r *Result) bool {
+func (o Options) selects(r *result.Result) bool {
 	named := slices.Contains(o.Properties, r.Property)
 	switch {
 	case r.Status() == result.Failed, named:
@@ -103,7 +103,7 @@ func (o Options) selects(r *Result) bool {
 func (s specResults) choose(o Options) (chosen []behaviour, others int) {
 	candidates := behaviours(s.runs, o.selects)
 	if candidates == nil && o.KnownGaps { // fall back to the violations that the spec lists as known
-		candidates = behaviours(s.runs, (*Result).Fails)
+		candidates = behaviours(s.runs, (*result.Result).Fails)
 	}
 	// Begin with the counterexample of the first problem that the assessment reports.
 	if s.assessment != nil && len(s.assessment.Problems()) > 0 {
@@ -138,7 +138,7 @@ type slot struct {
 
 // slotOf returns the slot of t. The output shows only the best trace of each slot. A scenario or property that the user
 // has named gets a slot of its own; all other traces share the zero slot.
-func (o Options) slotOf(t *Trace) slot {
+func (o Options) slotOf(t *result.Trace) slot {
 	var s slot
 	if slices.Contains(o.Scenarios, t.Config.Scenario) {
 		s.scenario = t.Config.Scenario
@@ -163,7 +163,7 @@ func (s specResults) preferable(b, earlier behaviour) bool {
 
 // moveToFront moves the behaviour that proves r to the front of all. One behaviour may prove several results: a main
 // one, which its headline names, and others (also). moveToFront makes r the main one.
-func moveToFront(all []behaviour, r *Result) []behaviour {
+func moveToFront(all []behaviour, r *result.Result) []behaviour {
 	for i, b := range all {
 		if j := slices.Index(b.also, r); j >= 0 {
 			b.result, b.also[j] = r, b.result
@@ -178,7 +178,7 @@ func moveToFront(all []behaviour, r *Result) []behaviour {
 
 // behaviours returns the traces to show for some runs: those that lead to a spec error, and those of the results for
 // which selected is true. If several results of a run have the same steps, they share one behaviour.
-func behaviours(runs []Run, selected func(*Result) bool) []behaviour {
+func behaviours(runs []result.Run, selected func(*result.Result) bool) []behaviour {
 	var all []behaviour
 	for _, run := range runs {
 		if run.FaultTrace != nil {
@@ -202,4 +202,6 @@ func behaviours(runs []Run, selected func(*Result) bool) []behaviour {
 	return all
 }
 
-func sameSteps(a, b *Trace) bool { return a.Loop == b.Loop && reflect.DeepEqual(a.Steps, b.Steps) }
+func sameSteps(a, b *result.Trace) bool {
+	return a.Loop == b.Loop && reflect.DeepEqual(a.Steps, b.Steps)
+}

@@ -36,11 +36,11 @@ func located() *Document {
 		}
 	}
 	d.Runs[0].Results[0].Trace.Steps[6].Idle = true
-	early := Run{Spec: "clock", Incomplete: "time limit of 1m", Counts: result.Counts{Distinct: 7}, Results: []Result{
+	early := result.Run{Spec: "clock", Incomplete: "time limit of 1m", Counts: result.Counts{Distinct: 7}, Results: []result.Result{
 		{Property: "Ticks", Kind: machine.AlwaysEventually, Verdict: result.Incomplete,
 			Location: machine.Location{File: "spec/clock, new/a:b.go", Line: 3}},
 	}}
-	gap := Run{Spec: "lock", Counts: result.Counts{Distinct: 12, Exhausted: true}, Results: []Result{
+	gap := result.Run{Spec: "lock", Counts: result.Counts{Distinct: 12, Exhausted: true}, Results: []result.Result{
 		{Property: "FirstIsServed", Kind: machine.LeadsTo, Verdict: result.Violated,
 			Gap: "clients may starve", Trace: d.Runs[1].Results[0].Trace, Steps: 5},
 		{Property: "Exclusion", Kind: machine.Invariant, Verdict: result.Holds},
@@ -189,7 +189,7 @@ func TestClip(t *testing.T) {
 	}
 }
 
-func checkJUnit(t *testing.T, _ *Trace, got, harmless string) {
+func checkJUnit(t *testing.T, _ *result.Trace, got, harmless string) {
 	status := func(text string) (all []string) {
 		for _, line := range junitTests(t, text) {
 			fields := strings.Split(line, " | ")
@@ -205,7 +205,7 @@ func checkJUnit(t *testing.T, _ *Trace, got, harmless string) {
 	}
 }
 
-func checkGitHub(t *testing.T, _ *Trace, got, harmless string) {
+func checkGitHub(t *testing.T, _ *result.Trace, got, harmless string) {
 	all := annotations(t, got)
 	if want := annotations(t, harmless); len(all) != len(want) {
 		t.Errorf("got %d annotations, want %d", len(all), len(want))

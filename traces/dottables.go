@@ -24,7 +24,7 @@ const (
 
 // addTableNodes adds the states of a trace from top to bottom, with the steps on the edges. It returns
 // the node of each state.
-func addTableNodes(g *dot.Graph, t *Trace, prefix string) []dot.Node {
+func addTableNodes(g *dot.Graph, t *result.Trace, prefix string) []dot.Node {
 	c, relevant := newChart(t), relevantFields(t)
 	nodes := make([]dot.Node, len(t.Steps))
 	for i, step := range t.Steps {
@@ -45,7 +45,7 @@ func addTableNodes(g *dot.Graph, t *Trace, prefix string) []dot.Node {
 }
 
 // relevantFields returns the names of the fields that change in a trace, or that its property reads.
-func relevantFields(t *Trace) map[string]bool {
+func relevantFields(t *result.Trace) map[string]bool {
 	relevant := map[string]bool{}
 	for _, name := range t.Reads {
 		relevant[name] = true
@@ -62,7 +62,7 @@ func relevantFields(t *Trace) map[string]bool {
 
 // tableRows returns the indices of the fields to draw in the table of the state Steps[i]. These are the relevant
 // fields, and in the first state also those that are not zero. A trace of a single state shows all fields.
-func tableRows(t *Trace, i int, relevant map[string]bool) []int {
+func tableRows(t *result.Trace, i int, relevant map[string]bool) []int {
 	fields, last := diff.Step(t, i), len(t.Steps)-1
 	var rows []int
 	for j, f := range fields {
@@ -79,7 +79,7 @@ func tableRows(t *Trace, i int, relevant map[string]bool) []int {
 
 // stateTable returns the Graphviz label of the state after Steps[i]: a table with a row for each field worth showing.
 // Changed fields are highlighted. relevant has the fields that change in the trace, or that its property reads.
-func stateTable(t *Trace, i int, relevant map[string]bool) dot.HTML {
+func stateTable(t *result.Trace, i int, relevant map[string]bool) dot.HTML {
 	const maxNameLines = 2
 	heading, colour := fmt.Sprint("state ", t.Skipped+i), grey // a long trace omits t.Skipped steps at its start
 	if c := conclusion(t); i == len(t.Steps)-1 && c.text != "" {

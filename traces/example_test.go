@@ -9,13 +9,14 @@ import (
 
 	"mc/checker"
 	"mc/model"
+	"mc/model/result"
 	"mc/traces"
 )
 
 type counter struct{ N uint8 }
 
 // check searches a counter that must stay below 2, but does not.
-func check() *traces.Run {
+func check() *result.Run {
 	entry := model.Define("counter", "counts", func(*model.Config) *model.Spec[counter] {
 		return &model.Spec[counter]{
 			Init:       []counter{{}},
@@ -52,7 +53,7 @@ func ExampleDot() {
 }
 
 func ExampleFormat() {
-	doc := &traces.Document{Runs: []traces.Run{*check()}}
+	doc := &traces.Document{Runs: []result.Run{*check()}}
 	for _, format := range traces.Formats {
 		if format.Name != "verdicts" {
 			continue

@@ -13,7 +13,7 @@ import (
 
 // explanationLines explains why the lasso that violates a liveness property is fair, and which fairness
 // conditions would exclude it, if that is known. The result may be nil.
-func explanationLines(r *Result) []string {
+func explanationLines(r *result.Result) []string {
 	if r == nil || r.Explanation == nil {
 		return nil
 	}

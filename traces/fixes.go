@@ -20,7 +20,7 @@ func (s specResults) conclusions() []item {
 // fixItems returns up to three lines of a report on what a fix changes: the properties that it repairs, those that it
 // does not repair, and those that are violated only with it. It returns none unless the runs were compared with
 // searches that differ in the fix. If short is set, more than two repaired properties are only counted.
-func fixItems(runs []Run, short bool) []item {
+func fixItems(runs []result.Run, short bool) []item {
 	var repaired []string
 	var unrepaired, broken groups // by the scenarios in which they are violated
 	subject := "the fix"
@@ -83,7 +83,7 @@ func (e fixEffect) scenarioSuffix() string {
 }
 
 // fixEffectOn compares the verdicts on a property with and without the fix.
-func fixEffectOn(runs []Run, property string) fixEffect {
+func fixEffectOn(runs []result.Run, property string) fixEffect {
 	var e fixEffect
 	for _, run := range runs {
 		r := run.Result(property)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mc/internal/describe/plain"
+	"mc/model/result"
 )
 
 // Limits of an annotation in bytes.
@@ -32,7 +33,7 @@ func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 
 // annotation returns the line "::severity properties::message" that makes GitHub Actions show the test case as an error
 // or a warning, at its place in the source if that is known.
-func (t *testCase) annotation(run *Run) string {
+func (t *testCase) annotation(run *result.Run) string {
 	severity := "warning"
 	if t.status == failed || t.trace != nil { // a fault of the spec does not have the status failed, but has a trace
 		severity = "error"

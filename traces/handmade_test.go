@@ -10,8 +10,8 @@ import (
 
 // handmade returns a trace of a small replicated store with all kinds of messages:
 // received soon, late or twice, by the same or another lane, in flight, and calls.
-func handmade() *Trace {
-	t := &Trace{
+func handmade() *result.Trace {
+	t := &result.Trace{
 		Spec: "store", Property: "ReplicasAgree", Kind: machine.Invariant, Shortest: true, Verdict: result.Violated, Loop: -1,
 		Meaning: "whatever the leader has acknowledged is on every replica that is up",
 		Lanes:   []string{"client", "unused", "leader", "log", "replica"},
@@ -79,8 +79,8 @@ func handmade() *Trace {
 
 // lasso returns a behaviour in which one client is served repeatedly and the other one
 // never.
-func lasso() *Trace {
-	t := &Trace{
+func lasso() *result.Trace {
+	t := &result.Trace{
 		Spec: "lock", Property: "FirstIsServed", Meaning: "a client that waits is served", Verdict: result.Violated,
 		Lanes: []string{"client 0", "client 1", "server"}, Loop: 2,
 	}
@@ -104,14 +104,14 @@ func lasso() *Trace {
 }
 
 // stutter returns a behaviour that stops.
-func stutter() *Trace {
+func stutter() *result.Trace {
 	t := lasso()
 	t.Steps = t.Steps[:3]
 	return t
 }
 
 // faulty returns a trace that ends in a spec error.
-func faulty() *Trace {
+func faulty() *result.Trace {
 	t := handmade()
 	t.Property, t.Meaning, t.Verdict = "", "", ""
 	t.Steps = t.Steps[:3]
@@ -120,7 +120,7 @@ func faulty() *Trace {
 }
 
 // hostile returns a trace with labels that could affect terminals, graphs or layouts.
-func hostile() *Trace {
+func hostile() *result.Trace {
 	t := handmade()
 	evil := []string{
 		"\x1b[31mred\x1b[0m", "a\nb\tc\r", "\u202egnp.exe\u2066", "\"><b>&amp;</b>\\N\\\"", "]]>{}|<x>", "\xff\xfe", "\u009b31m",
@@ -160,7 +160,7 @@ func hostile() *Trace {
 }
 
 // causal returns a trace with causes and an unnecessary step.
-func causal() *Trace {
+func causal() *result.Trace {
 	t := handmade()
 	t.Steps[3].Because = []result.Cause{{Step: 1, Fields: []string{"log"}}}
 	t.Steps[4].Because = []result.Cause{{Step: 2, Fields: []string{"log"}}, {Step: 3, Fields: []string{"value[a]", "value[b]", "log"}}}
@@ -171,7 +171,7 @@ func causal() *Trace {
 }
 
 // initialOnly returns a counterexample without steps.
-func initialOnly() *Trace {
+func initialOnly() *result.Trace {
 	t := handmade()
 	t.Steps = t.Steps[:1]
 	return t
@@ -179,8 +179,8 @@ func initialOnly() *Trace {
 
 // document returns a document with a run for each way in which a search can end.
 func document() *Document {
-	newResult := func(property string, kind machine.Kind, v result.Verdict, t *Trace) Result {
-		r := Result{Property: property, Kind: kind, Verdict: v, Trace: t}
+	newResult := func(property string, kind machine.Kind, v result.Verdict, t *result.Trace) result.Result {
+		r := result.Result{Property: property, Kind: kind, Verdict: v, Trace: t}
 		if t != nil {
 			t.Property, t.Kind, t.Verdict = property, kind, v
 			r.Meaning, r.Steps = t.Meaning, len(t.Steps)-1
@@ -194,10 +194,10 @@ func document() *Document {
 	}
 	bounded := newResult("NothingLost", machine.Invariant, result.Holds, nil)
 	bounded.Bound, bounded.Meaning = 1204, "no write disappears"
-	return &Document{Version: jsonVersion, Exit: 12, Runs: []Run{
+	return &Document{Version: jsonVersion, Exit: 12, Runs: []result.Run{
 		{
 			Spec: "store", Bug: "STORE-17", Config: handmade().Config,
-			Results: []Result{
+			Results: []result.Result{
 				newResult("ReplicasAgree", machine.Invariant, result.Violated, handmade()), bounded,
 				newResult("Answered", machine.Witness, result.Reachable, reached),
 				newResult("Impossible", machine.Witness, result.Unreachable, nil),
@@ -210,19 +210,19 @@ func document() *Document {
 			Growth: "field acked (7 new values in the last level) and action Write (9 of its states)",
 		},
 		{
-			Spec: "lock", Results: []Result{explained(newResult("FirstIsServed", machine.LeadsTo, result.Violated, lasso()))},
+			Spec: "lock", Results: []result.Result{explained(newResult("FirstIsServed", machine.LeadsTo, result.Violated, lasso()))},
 			Counts: result.Counts{Distinct: 12, Generated: 40, Depth: 5}, Seconds: 61.5,
 		},
 		{
 			Spec: "store", Config: handmade().Config, FaultTrace: faulty(), Incomplete: "the memory of 1 GB is full",
-			Results: []Result{newResult("ReplicasAgree", machine.Invariant, result.Incomplete, nil)},
+			Results: []result.Result{newResult("ReplicasAgree", machine.Invariant, result.Incomplete, nil)},
 			Counts:  result.Counts{Distinct: 1, Generated: 1, Depth: 1},
 		},
 	}}
 }
 
 // explained adds an explanation to a lasso.
-func explained(r Result) Result {
+func explained(r result.Result) result.Result {
 	r.Explanation = &result.Explanation{
 		Neglected: []result.Neglect{
 			{Action: "Grant", Enabled: 2, States: 4, Conditions: []string{"WF(Grant)"}},

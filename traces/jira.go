@@ -8,6 +8,7 @@ import (
 
 	"mc/internal/describe/picture"
 	"mc/internal/describe/plain"
+	"mc/model/result"
 )
 
 // jiraWriter collects text in the markup of Jira, which shows Markdown as plain text.
@@ -43,7 +44,7 @@ func writeJira(w io.Writer, d *Document, o Options) error {
 
 // trace writes a section about a trace: its steps, a picture of the last state, why that violates the property, and the
 // command that shows the trace again. The heading is what the verdict means, or else the verdict itself.
-func (j *jiraWriter) trace(t *Trace) {
+func (j *jiraWriter) trace(t *result.Trace) {
 	j.heading(cmp.Or(strings.TrimSpace(meaningText(t.Meaning, t.Expected)), headline(t)))
 	j.paragraph(headline(t) + " in " + configText(t.Spec, t.Bug, t.Config) + "; " + lengthText(t))
 	j.stepTable(t)
@@ -60,7 +61,7 @@ func (j *jiraWriter) trace(t *Trace) {
 
 // stepTable writes a table with a row for each step of a trace. Consecutive steps in which only time passes are folded
 // into one row. Extra rows mark where the loop begins, and that the behaviour stops.
-func (j *jiraWriter) stepTable(t *Trace) {
+func (j *jiraWriter) stepTable(t *result.Trace) {
 	c := newChart(t)
 	j.row("||", "", "component", "step", "code")
 	for i, step := range t.Steps {

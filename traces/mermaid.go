@@ -7,6 +7,7 @@ import (
 
 	"mc/internal/describe/diff"
 	"mc/internal/describe/plain"
+	"mc/model/result"
 )
 
 // Sizes of a Mermaid diagram, in characters and lines. Mermaid scales wide diagrams down until they are unreadable.
@@ -27,7 +28,7 @@ type mermaidWriter struct {
 
 // mermaid returns a trace as a sequence diagram. A message is drawn when it is received, or when it
 // is sent if no step receives it.
-func mermaid(t *Trace) string {
+func mermaid(t *result.Trace) string {
 	t = withDerivedLanes(t)
 	m := &mermaidWriter{chart: newChart(t)}
 	m.linef("sequenceDiagram")

@@ -22,7 +22,7 @@ const (
 )
 
 // endingOf returns how the behaviour of t goes on. t.Loop is the step to whose state it returns, or -1 for no loop.
-func endingOf(t *Trace) ending {
+func endingOf(t *result.Trace) ending {
 	last := len(t.Steps) - 1
 	switch {
 	case t.Loop < 0 || t.Loop > last:
@@ -33,17 +33,17 @@ func endingOf(t *Trace) ending {
 	return looping
 }
 
-func lastStep(t *Trace) *result.TraceStep { return &t.Steps[len(t.Steps)-1] }
+func lastStep(t *result.Trace) *result.TraceStep { return &t.Steps[len(t.Steps)-1] }
 
 // isFolded reports whether Steps[i] is printed together with the next step, because only time passes in
 // both. A loop never begins between them.
-func isFolded(t *Trace, i int) bool {
+func isFolded(t *result.Trace, i int) bool {
 	return i+1 < len(t.Steps) && t.Steps[i].OnlyTime && t.Steps[i+1].OnlyTime && i != t.Loop
 }
 
 // firstFolded returns the index of the first step in the group that ends with Steps[i]. Consecutive steps in which only
 // time passes are folded into a group, which is printed as one step.
-func firstFolded(t *Trace, i int) int {
+func firstFolded(t *result.Trace, i int) int {
 	for i > 0 && isFolded(t, i-1) {
 		i--
 	}
@@ -53,7 +53,7 @@ func firstFolded(t *Trace, i int) int {
 // stepNumber returns the number to print for Steps[i]. Consecutive steps in which only time passes are folded into one
 // line, which gets a range such as 3-5. The numbers count the t.Skipped steps that a very long trace omits at its
 // start.
-func stepNumber(t *Trace, i int) string {
+func stepNumber(t *result.Trace, i int) string {
 	if first := firstFolded(t, i); first < i {
 		return fmt.Sprint(t.Skipped+first, "-", t.Skipped+i)
 	}
@@ -61,13 +61,13 @@ func stepNumber(t *Trace, i int) string {
 }
 
 // actionText returns the action of Steps[i] with the fields that it changes.
-func actionText(t *Trace, i int) string {
+func actionText(t *result.Trace, i int) string {
 	changes := diff.Texts(diff.Changed(t.Steps[i-1].Fields, t.Steps[i].Fields))
 	return plain.Join(": ", t.Steps[i].String(), strings.Join(changes, "; "))
 }
 
 // firstStateText returns the fields of the first state that are not zero, and the number of the others.
-func firstStateText(t *Trace) string {
+func firstStateText(t *result.Trace) string {
 	fields, omitted := diff.NonZero(t.Steps[0].Fields)
 	parts := diff.Texts(fields)
 	if omitted > 0 {
@@ -78,7 +78,7 @@ func firstStateText(t *Trace) string {
 
 // lastFields returns the fields of the last state: those that the property of the trace reads, and the others.
 // Elements of an array that have the same value share an entry.
-func lastFields(t *Trace) (read, others []diff.Change) {
+func lastFields(t *result.Trace) (read, others []diff.Change) {
 	// Distinct compares two states. Without an earlier one, it only lists the names and values. It omits the duplicates
 	// that a refinement property adds: abstract fields that equal a field of the spec.
 	var noEarlierState []result.Field

@@ -16,8 +16,8 @@ type testCase struct {
 	message  string // one line; describes the problem, if any
 	kind     string // kind of problem or property
 	location machine.Location
-	result   *Result // nil if the test is about the search as a whole
-	trace    *Trace  // may be nil
+	result   *result.Result // nil if the test is about the search as a whole
+	trace    *result.Trace  // may be nil
 }
 
 type testStatus uint8
@@ -31,7 +31,7 @@ const (
 
 // testCases returns a test for each property of a search. It adds one for the search itself if that has
 // ended abnormally and no other test has an error, so that CI never takes such a search for a success.
-func testCases(run *Run) []testCase {
+func testCases(run *result.Run) []testCase {
 	var tests []testCase
 	for i := range run.Results {
 		tests = append(tests, propertyTest(run, &run.Results[i]))
@@ -53,7 +53,7 @@ func testCases(run *Run) []testCase {
 }
 
 // propertyTest returns the test for a result of a run.
-func propertyTest(run *Run, r *Result) testCase {
+func propertyTest(run *result.Run, r *result.Result) testCase {
 	t := testCase{name: r.Property, kind: string(r.Kind), location: r.Location, result: r, trace: r.Trace}
 	t.message = r.Property + ": " + resultText(r)
 	if reason := cmp.Or(r.Reason, endReason(run)); reason != "" && r.Status() == result.Undecided {
@@ -80,7 +80,7 @@ func propertyTest(run *Run, r *Result) testCase {
 }
 
 // details returns the trace of a test and the command that repeats its search.
-func (t *testCase) details(run *Run) string {
+func (t *testCase) details(run *result.Run) string {
 	var text string
 	if t.trace != nil {
 		text = "\n" + behaviour{Trace: t.trace, result: t.result}.text(TextOptions{})

@@ -28,10 +28,10 @@ func writeVerdicts(w io.Writer, d *Document, _ Options) error {
 
 // isQualified reports whether a verdict means less than its word: it is vacuous, assumes symmetry, or
 // applies only up to a bound.
-func isQualified(r *Result) bool { return r.Vacuous || r.AssumesSymmetry || r.Bound > 0 }
+func isQualified(r *result.Result) bool { return r.Vacuous || r.AssumesSymmetry || r.Bound > 0 }
 
 // verdictText returns a verdict with its qualifications.
-func verdictText(r *Result) string {
+func verdictText(r *result.Result) string {
 	text := string(r.Verdict)
 	if r.Vacuous {
 		text += " vacuously"
@@ -47,7 +47,7 @@ func verdictText(r *Result) string {
 
 // resultText returns the verdict in words, such as "violated, 5 steps". The length appears if a behaviour of known
 // length proves the verdict.
-func resultText(r *Result) string {
+func resultText(r *result.Result) string {
 	text := verdictText(r)
 	if hasLength(r) {
 		steps := max(r.Steps, 0) // a search never sets a negative length, but callers can build any Result
@@ -59,7 +59,7 @@ func resultText(r *Result) string {
 	return text
 }
 
-func vacuousText(r *Result) string {
+func vacuousText(r *result.Result) string {
 	return r.Property + " holds vacuously: its antecedent is never true"
 }
 
@@ -76,7 +76,7 @@ func verdictMark(v result.Verdict) span {
 
 // verdictCell returns the short form of a result for tables, such as "✗ 5": a mark for the verdict, the length of the
 // behaviour that proves it, if that is known, and any caveats.
-func verdictCell(r *Result) span {
+func verdictCell(r *result.Result) span {
 	cell := verdictMark(r.Verdict)
 	if hasLength(r) {
 		cell.text += " " + plain.Number(r.Steps)
@@ -98,7 +98,7 @@ func verdictCell(r *Result) span {
 
 // hasLength reports whether a behaviour of known length proves the verdict. The length of a lasso
 // is not known if the search stopped before building it.
-func hasLength(r *Result) bool {
+func hasLength(r *result.Result) bool {
 	proven := r.Verdict == result.Violated || r.Verdict == result.Reachable
 	return proven && (r.Trace != nil || r.Steps > 0 || !r.Kind.Temporal())
 }

@@ -8,7 +8,7 @@ import (
 	lib "go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
-	"mc/internal/machine"
+	"mc/model"
 	"mc/modeltest"
 	"mc/spec/raft"
 )
@@ -30,7 +30,7 @@ func TestDrive(t *testing.T) {
 		{"joining", map[string]any{"late-changes": false}},
 	} {
 		t.Run(row.scenario, func(t *testing.T) {
-			on := machine.Selection{Scenario: row.scenario, Set: row.set, Fix: []string{"on"}}
+			on := model.Selection{Scenario: row.scenario, Set: row.set, Fix: []string{"on"}}
 			m, err := raft.Entry.Machine(on)
 			if err != nil {
 				t.Fatal(err)

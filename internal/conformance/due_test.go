@@ -65,7 +65,7 @@ func TestDue(t *testing.T) {
 					s.Actions = append(s.Actions, a.When(!alone || slices.Contains(internal, fmt.Sprint("A", i))))
 				}
 				return s
-			}), machine.Selection{})
+			}), model.Selection{})
 		}
 		search, err := checker.Check(t.Context(), build(true), checker.Options{})
 		if err != nil {
@@ -117,7 +117,7 @@ func TestDueTogether(t *testing.T) {
 			},
 			Fairness: []model.Fairness{{Name: "any", Strength: model.Weak, Actions: []string{"Open", "Unlock"}}},
 		}
-	}), machine.Selection{})
+	}), model.Selection{})
 	for i, want := range []string{"Open", ""} {
 		f, err := New(m, []string{"Open"})
 		if err != nil {

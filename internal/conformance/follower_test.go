@@ -26,7 +26,7 @@ func TestNaive(t *testing.T) {
 	accepted, rejected, late := 0, 0, 0
 	for n := range uint64(1500) {
 		r := rand.New(rand.NewPCG(*seed, n))
-		m := machinetest.New(t, machinetest.RandomEntry(r), machine.Selection{})
+		m := machinetest.New(t, machinetest.RandomEntry(r), model.Selection{})
 		if len(m.Init) == 0 {
 			continue
 		}
@@ -202,7 +202,7 @@ func TestHistory(t *testing.T) {
 	internalSteps := 0
 	for n := range uint64(500) {
 		r := rand.New(rand.NewPCG(*seed, n))
-		m := machinetest.New(t, machinetest.RandomEntry(r), machine.Selection{})
+		m := machinetest.New(t, machinetest.RandomEntry(r), model.Selection{})
 		if len(m.Init) == 0 {
 			continue
 		}
@@ -252,7 +252,7 @@ var doors = model.Define("door", "", func(*model.Config) *model.Spec[door] {
 })
 
 func TestRejections(t *testing.T) {
-	m := machinetest.New(t, doors, machine.Selection{})
+	m := machinetest.New(t, doors, model.Selection{})
 	for _, c := range []struct{ name, trace, want string }{
 		{"accepted", `{"action":"Push","args":{"hands":1}}` + "\n\n" + `{"state":{"Open":false}}`, ""},
 		{"blocked", `{"action":"Push"}` + "\n" + `{"action":"Lock"}`, `line 2: door does not allow {"action":"Lock"}
@@ -296,7 +296,7 @@ func TestRejections(t *testing.T) {
 }
 
 func TestNoInitialState(t *testing.T) {
-	m := machinetest.New(t, doors, machine.Selection{})
+	m := machinetest.New(t, doors, model.Selection{})
 	m.Init = nil
 	if _, err := New(m, nil); err == nil {
 		t.Error("got no error")
@@ -305,7 +305,7 @@ func TestNoInitialState(t *testing.T) {
 
 // BenchmarkValidateTrace reports the time for each event of a trace.
 func BenchmarkValidateTrace(b *testing.B) {
-	m := machinetest.New(b, doors, machine.Selection{})
+	m := machinetest.New(b, doors, model.Selection{})
 	round := written(b, []record.Event{
 		{Action: "Push", Args: record.Values{"hands": 1}, State: record.Values{"Open": true}},
 		{Action: "Close"}, {Action: "Lock"}, {Action: "Unlock", State: record.Values{"Locked": false}},

@@ -19,7 +19,7 @@ func TestOrder(t *testing.T) {
 	accepted, rejected := 0, 0
 	for n := range uint64(1000) {
 		r := rand.New(rand.NewPCG(*seed, n))
-		m := machinetest.New(t, machinetest.RandomEntry(r), machine.Selection{})
+		m := machinetest.New(t, machinetest.RandomEntry(r), model.Selection{})
 		if len(m.Init) == 0 {
 			continue
 		}
@@ -139,7 +139,7 @@ func TestManyOpenCalls(t *testing.T) {
 			model.Act1("End", i, func(s *flags, i uint8) bool { return s.Done[i] }, func(s *flags, i uint8) { s.Begun[i], s.Done[i] = false, false }),
 		}}
 	})
-	m := machinetest.New(t, e, machine.Selection{})
+	m := machinetest.New(t, e, model.Selection{})
 	var events []record.Event
 	for _, action := range []string{"Begin", "End"} {
 		for i := range 20 {

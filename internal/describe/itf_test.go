@@ -41,7 +41,7 @@ func TestITF(t *testing.T) {
 			}),
 		}}
 	})
-	m, err := e.Machine(machine.Selection{})
+	m, err := e.Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}

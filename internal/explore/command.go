@@ -36,8 +36,8 @@ func Flag(name string, values ...string) string {
 // shortestSelection returns a short selection (the values of --scenario, --set and --fix) for the configuration c,
 // which lists the values of all settings. It always names a scenario, the spec's first one if c has none, because mc
 // check would otherwise search all default scenarios.
-func shortestSelection(e *model.Entry, c machine.Configuration) machine.Selection {
-	sel := machine.Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
+func shortestSelection(e *model.Entry, c machine.Configuration) model.Selection {
+	sel := model.Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
 	if sel.Scenario == "" {
 		sel.Scenario = catalog.Cases(e)[0].Scenario
 	}
@@ -59,7 +59,7 @@ func shortestSelection(e *model.Entry, c machine.Configuration) machine.Selectio
 
 // differingSettings returns the settings that must be added to sel.Set, so that sel selects the configuration want of
 // the spec e. It leaves out those that sel.Set has already, and the fixes, which belong in sel.Fix.
-func differingSettings(e *model.Entry, sel machine.Selection, want machine.Configuration) []machine.Setting {
+func differingSettings(e *model.Entry, sel model.Selection, want machine.Configuration) []machine.Setting {
 	var differing []machine.Setting
 	var got []machine.Setting // in the same order as want.Settings; empty if sel is invalid, so that all differ
 	if m, err := e.Machine(sel); err == nil {
@@ -79,7 +79,7 @@ func differingSettings(e *model.Entry, sel machine.Selection, want machine.Confi
 //
 // A group is a name for several fixes: "on" or "complete". If "on" stands for a and b, then the fixes a, b, c become
 // on, c. The result also leaves out the fixes that the selection switches on by itself.
-func ShortestFixes(e *model.Entry, sel machine.Selection, fixes []string, groups ...string) []string {
+func ShortestFixes(e *model.Entry, sel model.Selection, fixes []string, groups ...string) []string {
 	prefixes := [][]string{nil} // even without a group, the scenario may switch on fixes
 	for _, group := range groups {
 		prefixes = append(prefixes, []string{group})

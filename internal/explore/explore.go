@@ -43,12 +43,12 @@ const (
 
 // Request is a request about a configuration of a spec.
 type Request struct {
-	Op        Op                `json:"ask"`
-	Spec      string            `json:"spec"`
-	Selection machine.Selection `json:"selection"`
-	Path      Path              `json:"path"`
+	Op        Op              `json:"ask"`
+	Spec      string          `json:"spec"`
+	Selection model.Selection `json:"selection"`
+	Path      Path            `json:"path"`
 	// Original, if not nil, is the selection in which the path was found. A [Replay] then compares the two.
-	Original *machine.Selection `json:"original"`
+	Original *model.Selection `json:"original"`
 }
 
 // Spec is an element of the response to [OpSpecs].

@@ -61,8 +61,8 @@ func NewPage(ctx context.Context, specs []*model.Entry, start string) *Page {
 			continue
 		}
 		// The page opens a spec with its first scenario.
-		unfixed := machine.Selection{Scenario: s.Scenarios[0].Name}
-		fixed := machine.Selection{Scenario: unfixed.Scenario, Fix: []string{"on"}}
+		unfixed := model.Selection{Scenario: s.Scenarios[0].Name}
+		fixed := model.Selection{Scenario: unfixed.Scenario, Fix: []string{"on"}}
 		c, ok := precompute(Request{Op: OpCheck, Spec: s.Name, Selection: unfixed}).(*CheckResult)
 		if !ok {
 			continue

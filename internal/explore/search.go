@@ -174,7 +174,7 @@ func firstPath(e *model.Entry, run *result.Run) *Path {
 // bug report describes) the fixes prevent.
 //
 // If sel names a default scenario, assess searches all default scenarios, since a fix must prevent an outcome in each.
-func assess(ctx context.Context, e *model.Entry, sel machine.Selection, o checker.Options) (*traces.Assessment, error) {
+func assess(ctx context.Context, e *model.Entry, sel model.Selection, o checker.Options) (*traces.Assessment, error) {
 	scenarios := catalog.DefaultScenarios(e)
 	if !slices.Contains(scenarios, sel.Scenario) {
 		scenarios = []string{sel.Scenario}
@@ -182,7 +182,7 @@ func assess(ctx context.Context, e *model.Entry, sel machine.Selection, o checke
 	// Verdicts suffice, so ask for the counterexample of no property.
 	o.Behaviours = []int{}
 	searchWith := func(scenario string, fix []string) (*result.Run, error) {
-		m, err := e.Machine(machine.Selection{Scenario: scenario, Set: sel.Set, Fix: fix})
+		m, err := e.Machine(model.Selection{Scenario: scenario, Set: sel.Set, Fix: fix})
 		if err != nil {
 			return nil, err
 		}

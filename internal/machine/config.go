@@ -39,18 +39,6 @@ func (c Configuration) Fixed() bool {
 	return parts > 0
 }
 
-// Selection returns a selection that reproduces c. It names the scenario, the fixes that are on, and the value of
-// every setting that is not a fix.
-func (c Configuration) Selection() Selection {
-	sel := Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
-	for _, s := range c.Settings {
-		if !s.Fix {
-			sel.Set[s.Name] = s.Value
-		}
-	}
-	return sel
-}
-
 // Setting is a declared setting and its value.
 type Setting struct {
 	Name    string `json:"name"`

@@ -44,7 +44,7 @@ func jarMachine(t *testing.T, change func(*model.Spec[jar])) *machine.Machine {
 		}
 		change(s)
 		return s
-	}).Machine(machine.Selection{})
+	}).Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -228,7 +228,7 @@ func TestFollowSaved(t *testing.T) {
 			Actions: []model.Action[state]{model.Act1("Put", model.Values[raw]("v", 0xfe, 0xff),
 				func(s *state, v raw) bool { return s.V != v }, func(s *state, v raw) { s.V = v })},
 		}
-	}).Machine(machine.Selection{})
+	}).Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}

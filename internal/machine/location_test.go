@@ -65,7 +65,7 @@ func TestLocations(t *testing.T) {
 			t.Errorf("%s: got line %d, %q, want one with %s", name, l.Line, line, made)
 		}
 	}
-	m := mustMachine(t, e, machine.Selection{})
+	m := mustMachine(t, e, model.Selection{})
 	check("spec", "Define(", catalog.Location(e))
 	for _, a := range m.Actions {
 		check(a.Name, fmt.Sprintf("%s(%q,", a.Name, a.Name), a.Location())
@@ -107,7 +107,7 @@ func TestSettingLocations(t *testing.T) {
 		c.Alternative(line("alternative"), "")
 		return &model.Spec[located]{Init: []located{{}}}
 	})
-	m, err := e.Machine(machine.Selection{})
+	m, err := e.Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}

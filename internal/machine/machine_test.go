@@ -66,7 +66,7 @@ func lockEntry(change func(*model.Spec[lock])) *model.Entry {
 	}})
 }
 
-func mustMachine(t *testing.T, e *model.Entry, sel machine.Selection) *machine.Machine {
+func mustMachine(t *testing.T, e *model.Entry, sel model.Selection) *machine.Machine {
 	t.Helper()
 	m, err := e.Machine(sel)
 	if err != nil {
@@ -76,7 +76,7 @@ func mustMachine(t *testing.T, e *model.Entry, sel machine.Selection) *machine.M
 }
 
 func TestLabels(t *testing.T) {
-	m := mustMachine(t, lockEntry(nil), machine.Selection{})
+	m := mustMachine(t, lockEntry(nil), model.Selection{})
 	var got []string
 	for l := range m.Instances {
 		got = append(got, m.Instance(nil, machine.Label(l)).String())
@@ -97,7 +97,7 @@ func TestUnfairActions(t *testing.T) {
 	m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
 		s.Actions[0], s.Actions[1] = s.Actions[0].FairEach(model.Unfair), s.Actions[1].Fair(model.Unfair)
 		s.Fairness = nil
-	}), machine.Selection{})
+	}), model.Selection{})
 	if got := m.Conditions(); len(got) > 0 {
 		t.Errorf("got conditions %v, want none", got)
 	}
@@ -115,7 +115,7 @@ func TestFairnessOfInstances(t *testing.T) {
 	} {
 		m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
 			s.Fairness = []model.Fairness{{Name: "some", Strength: model.Weak, Actions: []string{name}}}
-		}), machine.Selection{})
+		}), model.Selection{})
 		var got []string
 		for _, l := range m.Conditions()[len(m.Conditions())-1].Labels {
 			got = append(got, m.Instance(nil, l).String())
@@ -129,7 +129,7 @@ func TestFairnessOfInstances(t *testing.T) {
 // TestStepAgreesWithExpand compares Step with Expand in some states: the successors of
 // enabled instances, and the guards of the others.
 func TestStepAgreesWithExpand(t *testing.T) {
-	m := mustMachine(t, lockEntry(nil), machine.Selection{})
+	m := mustMachine(t, lockEntry(nil), model.Selection{})
 	w, b := m.NewWorker(), m.NewBatch(1)
 	blocked := map[string]bool{}
 	s := m.Init[0]
@@ -166,21 +166,21 @@ func TestStepAgreesWithExpand(t *testing.T) {
 func TestSelectionErrors(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		sel  machine.Selection
+		sel  model.Selection
 		want string
 	}{
-		{"out of range", machine.Selection{Set: map[string]any{"clients": 9}}, "lock: clients=9: want 1 to 3"},
-		{"out of range by key", machine.Selection{Set: map[string]any{"lock.clients.max": 9}}, "lock: lock.clients.max=9: want 1 to 3"},
-		{"name and key", machine.Selection{Set: map[string]any{"clients": 2, "lock.clients.max": 2}},
+		{"out of range", model.Selection{Set: map[string]any{"clients": 9}}, "lock: clients=9: want 1 to 3"},
+		{"out of range by key", model.Selection{Set: map[string]any{"lock.clients.max": 9}}, "lock: lock.clients.max=9: want 1 to 3"},
+		{"name and key", model.Selection{Set: map[string]any{"clients": 2, "lock.clients.max": 2}},
 			"lock: lock.clients.max=2: clients is the same setting"},
-		{"no number", machine.Selection{Set: map[string]any{"clients": "two"}}, "lock: clients=two: want 1 to 3"},
-		{"no such choice", machine.Selection{Set: map[string]any{"paint": "blue"}}, "lock: paint=blue: want red|green"},
-		{"no such fix", machine.Selection{Fix: []string{"durabel"}}, "lock: no such fix: durabel; have on, off, complete, durable, slow"},
-		{"off and more", machine.Selection{Fix: []string{"off", "slow"}}, "lock: off: want it alone"},
-		{"a fix is no setting", machine.Selection{Set: map[string]any{"slow": "on"}}, "lock: no such setting: slow; have clients, fast, paint"},
-		{"no such scenario", machine.Selection{Scenario: "four"}, "lock: no such scenario: four; have three, wrong"},
-		{"wrong scenario", machine.Selection{Scenario: "wrong", Fix: []string{"on"}}, "lock: scenario wrong: clients=7: want 1 to 3"},
-		{"all at once", machine.Selection{Set: map[string]any{"clients": "0", "fats": "1"}, Fix: []string{"x"}},
+		{"no number", model.Selection{Set: map[string]any{"clients": "two"}}, "lock: clients=two: want 1 to 3"},
+		{"no such choice", model.Selection{Set: map[string]any{"paint": "blue"}}, "lock: paint=blue: want red|green"},
+		{"no such fix", model.Selection{Fix: []string{"durabel"}}, "lock: no such fix: durabel; have on, off, complete, durable, slow"},
+		{"off and more", model.Selection{Fix: []string{"off", "slow"}}, "lock: off: want it alone"},
+		{"a fix is no setting", model.Selection{Set: map[string]any{"slow": "on"}}, "lock: no such setting: slow; have clients, fast, paint"},
+		{"no such scenario", model.Selection{Scenario: "four"}, "lock: no such scenario: four; have three, wrong"},
+		{"wrong scenario", model.Selection{Scenario: "wrong", Fix: []string{"on"}}, "lock: scenario wrong: clients=7: want 1 to 3"},
+		{"all at once", model.Selection{Set: map[string]any{"clients": "0", "fats": "1"}, Fix: []string{"x"}},
 			"lock: clients=0: want 1 to 3\n" +
 				"lock: no such setting: fats; have clients, fast, paint\n" +
 				"lock: no such fix: x; have on, off, complete, durable, slow"},
@@ -196,7 +196,7 @@ func TestSelectionErrors(t *testing.T) {
 
 // TestKey sets a setting by its configuration key, which replaces the value of the scenario.
 func TestKey(t *testing.T) {
-	m, err := lockEntry(nil).Machine(machine.Selection{Scenario: "three", Set: map[string]any{"lock.clients.max": 1}})
+	m, err := lockEntry(nil).Machine(model.Selection{Scenario: "three", Set: map[string]any{"lock.clients.max": 1}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -296,8 +296,8 @@ func TestSpecErrors(t *testing.T) {
 		{"panic", func(s *model.Spec[lock]) { panic("boom") }, "lock: build: boom"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := lockEntry(c.change).Machine(machine.Selection{})
-			var spec *machine.SpecError
+			_, err := lockEntry(c.change).Machine(model.Selection{})
+			var spec *model.SpecError
 			if !errors.As(err, &spec) || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("got %v, want a SpecError with %s", err, c.want)
 			}
@@ -306,7 +306,7 @@ func TestSpecErrors(t *testing.T) {
 }
 
 func TestSettings(t *testing.T) {
-	m := mustMachine(t, lockEntry(nil), machine.Selection{Scenario: "three", Set: map[string]any{"paint": "green"}, Fix: []string{"on", "slow"}})
+	m := mustMachine(t, lockEntry(nil), model.Selection{Scenario: "three", Set: map[string]any{"paint": "green"}, Fix: []string{"on", "slow"}})
 	var got []string
 	for _, s := range m.Config.Settings {
 		got = append(got, s.Name+"="+s.Value)
@@ -314,7 +314,7 @@ func TestSettings(t *testing.T) {
 	if want := "clients=3 fast=true paint=green durable=on slow=on"; strings.Join(got, " ") != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
-	on := mustMachine(t, lockEntry(nil), machine.Selection{Fix: []string{"on"}})
+	on := mustMachine(t, lockEntry(nil), model.Selection{Fix: []string{"on"}})
 	if got := fmt.Sprint(on.Config.Fixes()); got != "[durable]" {
 		t.Errorf("--fix on: got %s, want [durable]", got)
 	}
@@ -333,14 +333,14 @@ func TestElementsAreNamed(t *testing.T) {
 		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{
 			act("Second", model.Between[colour]("ballot", 1, 1)), act("Both", model.Below[colour]("ballot", 2)),
 		}}
-	}), machine.Selection{})
+	}), model.Selection{})
 	if got := fmt.Sprint(m.FieldNames()); got != "[At[red] At[green]]" {
 		t.Errorf("got %s", got)
 	}
 }
 
 func TestTrace(t *testing.T) {
-	m := mustMachine(t, lockEntry(nil), machine.Selection{})
+	m := mustMachine(t, lockEntry(nil), model.Selection{})
 	b := &machine.Behaviour{States: [][]byte{m.Init[0]}, Loop: -1}
 	w := m.NewWorker()
 	for _, l := range []machine.Label{1, 2, 0} {
@@ -406,7 +406,7 @@ func TestFaults(t *testing.T) {
 			m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
 				s.Actions, s.Fairness, s.Story.Draw = []model.Action[lock]{c.action}, nil, nil
 				noIndex(s)
-			}), machine.Selection{})
+			}), model.Selection{})
 			b := m.NewBatch(1)
 			f := m.NewWorker().Expand(m.Init[0], b)
 			if f == nil || f.Kind != c.kind || !strings.Contains(f.Error(), c.want) || b.Len() != 0 {
@@ -424,7 +424,7 @@ func noIndex(s *model.Spec[lock]) {
 
 // TestExpandAllocatesNothing checks that Expand does not allocate memory.
 func TestExpandAllocatesNothing(t *testing.T) {
-	m := mustMachine(t, lockEntry(nil), machine.Selection{})
+	m := mustMachine(t, lockEntry(nil), model.Selection{})
 	w, b := m.NewWorker(), m.NewBatch(64)
 	s := m.Init[0]
 	properties := []int{0, 1}

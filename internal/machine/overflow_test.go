@@ -68,7 +68,7 @@ func TestWrap(t *testing.T) {
 			}),
 		}}
 	})
-	m, err := e.Machine(machine.Selection{})
+	m, err := e.Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,7 +126,7 @@ func TestWrapNamesTheField(t *testing.T) {
 			model.Act1("Elect", model.Below[uint8]("by", 2), func(*State, uint8) bool { return true }, func(s *State, _ uint8) { s.Log[1].Term++ }),
 		}}
 	})
-	m, err := e.Machine(machine.Selection{})
+	m, err := e.Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}

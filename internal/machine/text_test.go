@@ -21,7 +21,7 @@ func TestZerosArePrinted(t *testing.T) {
 	}
 	m, err := model.Define("votes", "", func(*model.Config) *model.Spec[vote] {
 		return &model.Spec[vote]{Init: []vote{{}}, Actions: []model.Action[vote]{model.Do("Stay", func(*vote) {})}}
-	}).Machine(machine.Selection{})
+	}).Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func TestTruncatedParameter(t *testing.T) {
 			Init: []state{{}}, Actions: []model.Action[state]{model.Do("Stay", func(*state) {})},
 			Properties: []model.Property[state]{model.Always("Low", low)},
 		}
-	}).Machine(machine.Selection{})
+	}).Machine(model.Selection{})
 	if err == nil || !strings.Contains(err.Error(), "the values 0 to 299 do not fit uint8") {
 		t.Errorf("got %v, want an error", err)
 	}

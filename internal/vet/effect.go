@@ -30,7 +30,7 @@ const comparedStates = 10_000
 // EffectOf compares the values of a setting or fix in a configuration, step by step from the
 // initial states. It stops at the first difference, which is usually found after a few states.
 // It calls the spec's code, which may not return; when ctx ends, the effect is Unknown.
-func EffectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name string) Effect {
+func EffectOf(ctx context.Context, e *model.Entry, sel model.Selection, name string) Effect {
 	found := make(chan Effect, 1)
 	go func() {
 		effect := Unknown // also if the spec's code ends this goroutine
@@ -45,17 +45,17 @@ func EffectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name s
 	}
 }
 
-// CheckSettings returns a machine.SelectionError for each setting in set that has no effect in any of the
+// CheckSettings returns a model.SelectionError for each setting in set that has no effect in any of the
 // scenarios, neither with the fixes nor without. It is no error to give a setting the value that it has anyway. The
 // scenario "" stands for the defaults.
 func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set story.Settings, fixes []string) error {
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(set)) {
 		// mayHaveEffect is also true if the effect is unknown.
-		mayHaveEffect := func(sel machine.Selection) bool { return EffectOf(ctx, e, sel, name) != NoEffect }
+		mayHaveEffect := func(sel model.Selection) bool { return EffectOf(ctx, e, sel, name) != NoEffect }
 		accepted := func(scenario string) bool {
-			withFixes := machine.Selection{Scenario: scenario, Set: set, Fix: fixes}
-			withoutFixes := machine.Selection{Scenario: scenario, Set: set}
+			withFixes := model.Selection{Scenario: scenario, Set: set, Fix: fixes}
+			withoutFixes := model.Selection{Scenario: scenario, Set: set}
 			return isDefault(e, withFixes, name) || mayHaveEffect(withFixes) ||
 				len(fixes) > 0 && mayHaveEffect(withoutFixes)
 		}
@@ -68,7 +68,7 @@ func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set 
 		} else if scenarios[0] != "" {
 			problem += " in scenario " + scenarios[0]
 		}
-		errs = append(errs, &machine.SelectionError{Spec: e.Name, Err: &machine.ValueError{
+		errs = append(errs, &model.SelectionError{Spec: e.Name, Err: &machine.ValueError{
 			Kind: machine.SettingName, Value: fmt.Sprint(name, "=", set[name]), Problem: problem,
 		}})
 	}
@@ -77,7 +77,7 @@ func CheckSettings(ctx context.Context, e *model.Entry, scenarios []string, set 
 
 // isDefault reports whether sel gives a setting its default, or the value that the scenario gives it anyway. name is
 // the setting's name, or its key in the real system.
-func isDefault(e *model.Entry, sel machine.Selection, name string) bool {
+func isDefault(e *model.Entry, sel model.Selection, name string) bool {
 	with, err := e.Machine(sel)
 	if err != nil {
 		return false
@@ -97,7 +97,7 @@ func isDefault(e *model.Entry, sel machine.Selection, name string) bool {
 
 // effectOf reports whether the named setting makes a difference in a selection. It builds the spec with other values of
 // the setting, and compares the steps and properties state by state. It is [EffectOf] on the goroutine of the caller.
-func effectOf(ctx context.Context, e *model.Entry, sel machine.Selection, name string) Effect {
+func effectOf(ctx context.Context, e *model.Entry, sel model.Selection, name string) Effect {
 	m, err := e.Machine(sel)
 	if err != nil {
 		return Unknown
@@ -186,7 +186,7 @@ func Values(m *machine.Machine, i int) []string {
 
 // Changed returns a copy of sel, the selection that created m, in which the i-th setting of m has the given value. A
 // setting that is a fix is selected in sel.Fix, and any other one in sel.Set.
-func Changed(m *machine.Machine, sel machine.Selection, i int, value string) machine.Selection {
+func Changed(m *machine.Machine, sel model.Selection, i int, value string) model.Selection {
 	s := m.Config.Settings[i]
 	if !s.Fix {
 		sel.Set = maps.Clone(sel.Set)

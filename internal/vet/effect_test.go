@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"mc/internal/machine"
 	"mc/internal/vet"
 	"mc/model"
 	"mc/model/story"
@@ -83,7 +82,7 @@ func TestEffectOf(t *testing.T) {
 		{"unused", story.Settings{"fault": "exits"}, vet.Unknown},
 		{"no-such-setting", nil, vet.Unknown},
 	} {
-		if got := vet.EffectOf(t.Context(), filling, machine.Selection{Set: c.set}, c.setting); got != c.want {
+		if got := vet.EffectOf(t.Context(), filling, model.Selection{Set: c.set}, c.setting); got != c.want {
 			t.Errorf("%s, with %v: got %v, want %v", c.setting, c.set, got, c.want)
 		}
 	}
@@ -115,7 +114,7 @@ func TestCheckSettings(t *testing.T) {
 func TestEffectOfSpecThatHangs(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
-	sel := machine.Selection{Set: story.Settings{"fault": "hangs"}}
+	sel := model.Selection{Set: story.Settings{"fault": "hangs"}}
 	if got := vet.EffectOf(ctx, filling, sel, "unused"); got != vet.Unknown {
 		t.Errorf("got %v, want %v", got, vet.Unknown)
 	}

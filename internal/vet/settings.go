@@ -6,6 +6,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/machine"
+	"mc/model"
 )
 
 // trialStates is the maximum number of states in searches for trying settings and parameters.
@@ -81,8 +82,8 @@ func (v *vetting) unusedSettings() {
 // variants yields configurations in which to look for an effect of the i-th setting. First come the trials: the
 // configurations that the spec names. Many settings only matter together with another one, so variants then yields each
 // default scenario with one setting other than the i-th changed.
-func (v *vetting) variants(i int) iter.Seq[machine.Selection] {
-	return func(yield func(machine.Selection) bool) {
+func (v *vetting) variants(i int) iter.Seq[model.Selection] {
+	return func(yield func(model.Selection) bool) {
 		for _, t := range v.trials {
 			if !yield(t.Selection) {
 				return

@@ -18,8 +18,8 @@ type Run struct {
 	// Fault is a shortest behaviour that ends with a fault of the spec, or nil. The
 	// search ends after the level with the first fault. FaultTrace is the same as text,
 	// added with checker.Options.Traces.
-	Fault      *machine.Behaviour `json:"-"`
-	FaultTrace *Trace             `json:"fault,omitempty"`
+	Fault      *Behaviour `json:"-"`
+	FaultTrace *Trace     `json:"fault,omitempty"`
 	// Incomplete is the reason why the search ended early. It is empty if all states
 	// were searched or all properties were decided.
 	Incomplete string `json:"incomplete,omitempty"`
@@ -144,9 +144,9 @@ type Values struct {
 
 // Result is the result of a search for one property. Commands add Required and Compared.
 type Result struct {
-	Property string       `json:"property"`
-	Kind     machine.Kind `json:"kind"`
-	Meaning  string       `json:"meaning,omitempty"`
+	Property string `json:"property"`
+	Kind     Kind   `json:"kind"`
+	Meaning  string `json:"meaning,omitempty"`
 	// Expected reports whether Meaning says what should be true, although the verdict is that it is not.
 	Expected bool    `json:"expected,omitempty"`
 	Verdict  Verdict `json:"verdict"`
@@ -173,8 +173,8 @@ type Result struct {
 	//
 	// For a temporal property it is a lasso. It is a shortest one if that can be found
 	// with bounded effort, and nil if the context ended first.
-	Behaviour *machine.Behaviour `json:"-"`
-	Trace     *Trace             `json:"trace,omitempty"`
+	Behaviour *Behaviour `json:"-"`
+	Trace     *Trace     `json:"trace,omitempty"`
 
 	// Explanation describes why the lasso is possible.
 	Explanation *Explanation `json:"explanation,omitempty"`

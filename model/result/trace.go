@@ -16,7 +16,7 @@ type Trace struct {
 	Property string                `json:"property"` // the violated property or reached witness
 	Meaning  string                `json:"meaning,omitempty"`
 	Expected bool                  `json:"expected,omitempty"` // see Result
-	Kind     machine.Kind          `json:"kind,omitempty"`
+	Kind     Kind                  `json:"kind,omitempty"`
 	Verdict  Verdict               `json:"verdict"`
 	// Shortest reports whether no shorter behaviour proves the same verdict.
 	Shortest bool        `json:"shortest,omitempty"`
@@ -39,8 +39,8 @@ type Trace struct {
 	Reads []string `json:"reads,omitempty"`
 
 	// Machine and Behaviour are what the trace was made from, or nil if it was read from a file.
-	Machine   *machine.Machine   `json:"-"`
-	Behaviour *machine.Behaviour `json:"-"`
+	Machine   *machine.Machine `json:"-"`
+	Behaviour *Behaviour       `json:"-"`
 }
 
 // TraceStep is a step and the state it leads to.

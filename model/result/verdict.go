@@ -19,7 +19,7 @@ const (
 
 // IfFound returns the verdict for a property of the kind k if a search finds a behaviour for it. That behaviour is an
 // example for a witness, and a counterexample for any other kind.
-func IfFound(k machine.Kind) Verdict {
+func IfFound(k Kind) Verdict {
 	if k == machine.Witness {
 		return Reachable
 	}
@@ -28,7 +28,7 @@ func IfFound(k machine.Kind) Verdict {
 
 // IfNotFound returns the verdict on a property of kind k after a complete search has found nothing: no state that
 // satisfies a witness, or no counterexample to any other property.
-func IfNotFound(k machine.Kind) Verdict {
+func IfNotFound(k Kind) Verdict {
 	if k == machine.Witness {
 		return Unreachable
 	}

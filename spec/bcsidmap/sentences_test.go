@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/model"
 	"mc/spec/internal/spectest"
 )
 
@@ -64,7 +65,7 @@ func TestFacts(t *testing.T) {
 		`changes nothing`: func(x sentence) bool {
 			return x.From.BCSIDMap == x.To.BCSIDMap && x.From.ContainerState == x.To.ContainerState && x.From.Block == x.To.Block
 		},
-	}, machine.Selection{Scenario: ordinary, Set: lost})
+	}, model.Selection{Scenario: ordinary, Set: lost})
 }
 
 // failsAfterRestart returns the log entry that makes the state machine unhealthy after a restart, or 0.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/machine"
+	"mc/model"
 	"mc/spec/internal/spectest"
 )
 
@@ -93,5 +93,5 @@ func TestFacts(t *testing.T) {
 		`^removes (dn\d) from the network topology`: func(x sentence) bool {
 			return !from(x, 1).OutsideTopology && to(x, 1).OutsideTopology
 		},
-	}, machine.Selection{Scenario: "ozone-2.1.0", Set: set{"changed-address": "always", "queue-delay": 2}})
+	}, model.Selection{Scenario: "ozone-2.1.0", Set: set{"changed-address": "always", "queue-delay": 2}})
 }

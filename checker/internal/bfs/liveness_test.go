@@ -22,7 +22,7 @@ func toggle(t *testing.T, properties ...model.Property[bit]) *machine.Machine {
 		Init: []bit{{}}, Properties: properties,
 		Actions: []model.Action[bit]{model.Do("Toggle", func(s *bit) { s.On = !s.On }).Fair(model.Weak)},
 	}
-	return machinetest.New(t, model.Define("toggle", "", func(*model.Config) *model.Spec[bit] { return spec }), machine.Selection{})
+	return machinetest.New(t, model.Define("toggle", "", func(*model.Config) *model.Spec[bit] { return spec }), model.Selection{})
 }
 
 // TestLassosWithLittleEffort limits the search for short lassos, so that it ends early

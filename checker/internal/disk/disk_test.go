@@ -85,7 +85,7 @@ func TestRandomMachines(t *testing.T) {
 	}
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 0))
-		m := machinetest.New(t, machinetest.RandomEntry(r), machine.Selection{})
+		m := machinetest.New(t, machinetest.RandomEntry(r), model.Selection{})
 		if len(m.Init) == 0 {
 			continue
 		}
@@ -119,7 +119,7 @@ func TestInterruptions(t *testing.T) {
 			}
 			return true
 		}
-	}), machine.Selection{})
+	}), model.Selection{})
 	want, log := inMemory(t, m, checker.Options{}), filepath.Join(t.TempDir(), "log")
 	for round := range int64(100) {
 		var ctx context.Context
@@ -146,7 +146,7 @@ func TestInterruptions(t *testing.T) {
 }
 
 func TestBeyondMemory(t *testing.T) {
-	m := machinetest.New(t, machinetest.Find(t, spec.All, "two-phase"), machine.Selection{Set: map[string]any{"rms": 6}})
+	m := machinetest.New(t, machinetest.Find(t, spec.All, "two-phase"), model.Selection{Set: map[string]any{"rms": 6}})
 	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: 500_000, Workers: 2, Behaviours: []int{}}
 	got, err := checker.Check(t.Context(), m, o)
 	if _, missing := checker.OpenDiskSearch(m, o); err != nil || missing != nil {
@@ -172,7 +172,7 @@ func TestFaults(t *testing.T) {
 					s.N[r.To(uint8(i))] = n
 				}
 			})}
-		}), machine.Selection{})
+		}), model.Selection{})
 	}
 	var calls atomic.Uint32
 	for kind, m := range map[machine.FaultKind]*machine.Machine{
@@ -196,7 +196,7 @@ func corner(t *testing.T) *machine.Machine {
 		s.Properties = append(s.Properties,
 			model.Always("Early", func(s *machinetest.Grid) bool { return s.N[0] < 2 }),
 			model.Always("Late", func(s *machinetest.Grid) bool { return s.N != [4]uint8{6, 6, 6, 6} }))
-	}), machine.Selection{})
+	}), model.Selection{})
 }
 
 // TestDamage changes a file between two runs. The second one must say so, and keep the early violation
@@ -306,7 +306,7 @@ func TestCapturedValue(t *testing.T) {
 		m := machinetest.New(t, machinetest.GridEntry(9, func(s *model.Spec[machinetest.Grid]) {
 			s.Terminal = func(*machinetest.Grid) bool { return true }
 			s.Within = func(g *machinetest.Grid) bool { return !narrow || *g == machinetest.Grid{} }
-		}), machine.Selection{})
+		}), model.Selection{})
 		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxDepth: 4}
 		inFiles(t.Context(), t, m, o)
 		narrow, o.MaxDepth = changed, 0
@@ -332,7 +332,7 @@ func torus(t *testing.T, n uint16) *machine.Machine {
 			model.Act1("Turn", model.Below[uint8]("dial", 3), nil, func(s *dials, i uint8) { s.Dial[i].At = (s.Dial[i].At + 1) % n }),
 		},
 	}
-	return machinetest.New(t, model.Define("torus", "", func(*model.Config) *model.Spec[dials] { return spec }), machine.Selection{})
+	return machinetest.New(t, model.Define("torus", "", func(*model.Config) *model.Spec[dials] { return spec }), model.Selection{})
 }
 
 // TestStepsBack uses blocks of the real size. With little memory the filter is useless, and with more it is not.

@@ -206,7 +206,7 @@ type desk struct {
 // causes, "end: …", and the idle steps.
 func causesOf(t *testing.T, spec *model.Spec[desk], take string, loop int) string {
 	t.Helper()
-	m, err := model.Define("desk", "", func(*model.Config) *model.Spec[desk] { return spec }).Machine(machine.Selection{})
+	m, err := model.Define("desk", "", func(*model.Config) *model.Spec[desk] { return spec }).Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -350,7 +350,7 @@ func TestCausesOfTheBugs(t *testing.T) {
 			if !sc.Default {
 				continue
 			}
-			m := machinetest.New(t, e, machine.Selection{Scenario: sc.Name})
+			m := machinetest.New(t, e, model.Selection{Scenario: sc.Name})
 			for _, res := range search(t, m, engine.Options{}).Results {
 				b := res.Behaviour
 				if b == nil {

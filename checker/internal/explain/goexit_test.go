@@ -34,7 +34,7 @@ func newExiting(t *testing.T) (*machine.Machine, *machine.Behaviour) {
 				model.Always("Good", func(s *exitState) bool { return s.A+s.B+s.C < 4 }),
 			},
 		}
-	}), machine.Selection{})
+	}), model.Selection{})
 	b, misfit := m.Follow(m.Init[0], []machine.Instance{{Action: "A"}, {Action: "B"}, {Action: "C"}})
 	if misfit != nil {
 		t.Fatal(misfit)

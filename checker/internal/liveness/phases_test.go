@@ -68,7 +68,7 @@ func ringOf(t *testing.T, n uint16, property model.Property[ring]) *machine.Mach
 			},
 			Properties: []model.Property[ring]{property},
 		}
-	}), machine.Selection{})
+	}), model.Selection{})
 }
 
 // countdown is a context that counts the calls of Err.
@@ -125,7 +125,7 @@ func TestNoTimeForALasso(t *testing.T) {
 // BenchmarkEdges writes and reads the edges of a graph.
 func BenchmarkEdges(b *testing.B) {
 	const nodes, fan = 1 << 16, 8
-	m := machinetest.New(b, machinetest.Find(b, spec.All, "two-phase"), machine.Selection{})
+	m := machinetest.New(b, machinetest.Find(b, spec.All, "two-phase"), model.Selection{})
 	set := seen.New(make([]byte, 8), 1)
 	defer set.Close()
 	for i := range uint64(nodes) {

@@ -23,7 +23,7 @@ func TestWalksProveNothing(t *testing.T) {
 			model.DeadlockFree[machinetest.Grid]("D"),
 			model.Eventually("Ends", func(s *machinetest.Grid) bool { return s.N[0] == 2 }))
 		s.Terminal = func(*machinetest.Grid) bool { return true }
-	}), machine.Selection{})
+	}), model.Selection{})
 	r := Run(context.Background(), m, Options{Seed: 7, Walks: 1000})
 	for _, x := range r.Results {
 		if x.Verdict != result.Incomplete {
@@ -71,7 +71,7 @@ func TestWalksEnd(t *testing.T) {
 		}, Options{Walks: 10}, "simulation: 10 behaviours of up to 100 steps, seed 0", 10, 5},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := Run(c.ctx, machinetest.New(t, machinetest.GridEntry(40, c.change), machine.Selection{}), c.o)
+			r := Run(c.ctx, machinetest.New(t, machinetest.GridEntry(40, c.change), model.Selection{}), c.o)
 			if r.Incomplete != c.want || r.Simulation.Walks != c.walks || r.Depth != c.depth {
 				t.Errorf("got %q, %d walks, depth %d, want %q, %d, %d", r.Incomplete, r.Simulation.Walks, r.Depth, c.want, c.walks, c.depth)
 			}
@@ -126,7 +126,7 @@ func TestWalksFindFaults(t *testing.T) {
 		}, "Terminal: panic: boom", 12},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m := machinetest.New(t, machinetest.GridEntry(3, c.change), machine.Selection{})
+			m := machinetest.New(t, machinetest.GridEntry(3, c.change), model.Selection{})
 			r := sameForAll(t, c.name, m, Options{Walks: 5000})
 			if r.Fault == nil || !strings.HasPrefix(r.Fault.Fault.Error(), c.want) || r.Fault.Steps() != c.steps {
 				t.Fatalf("got fault %+v, want %q after %d steps", r.Fault, c.want, c.steps)
@@ -146,7 +146,7 @@ func TestWalksBlameLots(t *testing.T) {
 				func(s *machinetest.Grid) bool { return s.N[0] < 8 },
 				func(s *machinetest.Grid) { s.N[0] += uint8(rand.IntN(2)) }))
 			s.Properties[0] = model.Always("InRange", func(s *machinetest.Grid) bool { return s.N[0] < 7 || s.N[3] < 7 })
-		}), machine.Selection{})
+		}), model.Selection{})
 		r := Run(context.Background(), m, Options{Workers: 2, Walks: 100})
 		if r.Fault == nil || r.Fault.Fault.Kind != machine.Nondeterministic || r.Fault.Fault.Where != "Lots" {
 			t.Fatalf("got %v", r.Fault)
@@ -156,7 +156,7 @@ func TestWalksBlameLots(t *testing.T) {
 
 func TestWalksTellProgress(t *testing.T) {
 	var told []engine.Progress
-	Run(context.Background(), machinetest.New(t, machinetest.GridEntry(20, nil), machine.Selection{}), Options{
+	Run(context.Background(), machinetest.New(t, machinetest.GridEntry(20, nil), model.Selection{}), Options{
 		ProgressEvery: time.Microsecond, Walks: 4 * roundWalks,
 		Progress: func(p engine.Progress) { told = append(told, p) },
 	})
@@ -173,7 +173,7 @@ func TestWalksTellProgress(t *testing.T) {
 // TestWalksAllocateNothingPerStep compares the allocations of walks with those of walks
 // that are 50 times as long.
 func TestWalksAllocateNothingPerStep(t *testing.T) {
-	m := machinetest.New(t, machinetest.GridEntry(200, nil), machine.Selection{})
+	m := machinetest.New(t, machinetest.GridEntry(200, nil), model.Selection{})
 	allocs := func(depth int) float64 {
 		return testing.AllocsPerRun(1, func() {
 			Run(context.Background(), m, Options{Workers: 1, Walks: 100, Depth: depth})
@@ -198,7 +198,7 @@ func TestGuardsMustBeFunctions(t *testing.T) {
 						func(s *machinetest.Grid) bool { return (calls.Add(1) <= after) == first },
 						func(s *machinetest.Grid) { s.N[0] = 2 })
 					s.Actions = [][]model.Action[machinetest.Grid]{{fickle}, {s.Actions[0], fickle}, {fickle, s.Actions[0]}}[others]
-				}), machine.Selection{})
+				}), model.Selection{})
 				r := Run(context.Background(), m, Options{Workers: 1, Walks: 10})
 				if r.Fault == nil {
 					continue

@@ -13,6 +13,7 @@ import (
 	"mc/internal/machine"
 	"mc/internal/test/machinetest"
 	"mc/internal/test/testenv"
+	"mc/model"
 	"mc/model/result"
 	"mc/spec"
 )
@@ -59,7 +60,7 @@ func TestWalksFindWhatTheSearchFinds(t *testing.T) {
 		{"die-hard", "", 0}, {"two-phase", "", 0}, {"bcsid-map", "putblock-with-raft", 0},
 		{"bcsid-map", "putblock-without-raft", 0}, {"bcsid-map", "both-modes", 1},
 	} {
-		m := machinetest.New(t, machinetest.Find(t, spec.All, c.spec), machine.Selection{Scenario: c.scenario})
+		m := machinetest.New(t, machinetest.Find(t, spec.All, c.spec), model.Selection{Scenario: c.scenario})
 		o := Options{Properties: machinetest.Safety(m), Seed: 7, Walks: 3000}
 		r := sameForAll(t, c.spec+c.scenario, m, o)
 		longer := againstSearch(t, c.spec+c.scenario, m, r)
@@ -177,7 +178,7 @@ func TestWalksAgreeOnRandomMachines(t *testing.T) {
 	longer, found := 0, 0
 	for seed := range uint64(seeds) {
 		name := fmt.Sprint("seed ", seed)
-		m := machinetest.New(t, machinetest.RandomEntry(rand.New(rand.NewPCG(seed, 3))), machine.Selection{})
+		m := machinetest.New(t, machinetest.RandomEntry(rand.New(rand.NewPCG(seed, 3))), model.Selection{})
 		r := sameForAll(t, name, m, Options{Properties: machinetest.Safety(m), Seed: seed, Walks: 300, Depth: 20})
 		longer += againstSearch(t, name, m, r)
 		for _, x := range r.Results {
@@ -191,7 +192,7 @@ func TestWalksAgreeOnRandomMachines(t *testing.T) {
 
 // TestWalksFindTheBug checks that one round of walks finds the bug in bcsid-map.
 func TestWalksFindTheBug(t *testing.T) {
-	m := machinetest.New(t, machinetest.Find(t, spec.All, "bcsid-map"), machine.Selection{Scenario: "putblock-with-raft"})
+	m := machinetest.New(t, machinetest.Find(t, spec.All, "bcsid-map"), model.Selection{Scenario: "putblock-with-raft"})
 	p := m.Property("NoUpdateBcsidFailure")
 	for seed := range uint64(20) {
 		r := Run(context.Background(), m, Options{Properties: []int{p}, Seed: seed})

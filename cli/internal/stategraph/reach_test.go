@@ -7,6 +7,7 @@ import (
 
 	"mc/internal/machine"
 	"mc/internal/test/machinetest"
+	"mc/model"
 )
 
 // TestReach compares Worker.Reach on random machines with a search that takes one instance at a time and
@@ -14,7 +15,7 @@ import (
 func TestReach(t *testing.T) {
 	all, cut := 0, 0
 	for n := range uint64(500) {
-		m := machinetest.New(t, machinetest.RandomEntry(rand.New(rand.NewPCG(1, n))), machine.Selection{})
+		m := machinetest.New(t, machinetest.RandomEntry(rand.New(rand.NewPCG(1, n))), model.Selection{})
 		w, tree, states, visits := m.NewWorker(), m.NewTree(m.Init...), slices.Clone(m.Init), 0
 		for v := range m.NewWorker().Search(tree) {
 			var labels []machine.Label

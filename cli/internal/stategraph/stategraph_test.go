@@ -83,7 +83,7 @@ func TestBuildAgrees(t *testing.T) {
 // TestBuildMerges checks that merged nodes represent all states, and arcs all steps
 // that leave a node.
 func TestBuildMerges(t *testing.T) {
-	m := machinetest.New(t, machinetest.Find(t, spec.All, "bcsid-map"), machine.Selection{Scenario: "putblock-with-raft", Fix: []string{"on"}})
+	m := machinetest.New(t, machinetest.Find(t, spec.All, "bcsid-map"), model.Selection{Scenario: "putblock-with-raft", Fix: []string{"on"}})
 	whole := explore(t, m, Options{})
 	up := slices.Index(m.FieldNames(), "Up")
 	merged := explore(t, m, Options{Group: func(s []byte) string { return string(m.FieldBytes(up, s)) }})
@@ -131,7 +131,7 @@ func TestBuildMarks(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.spec.Init, c.spec.Actions = []desk{{}}, []model.Action[desk]{inc}
-			m, err := model.Define("desk", "", func(*model.Config) *model.Spec[desk] { return &c.spec }).Machine(machine.Selection{})
+			m, err := model.Define("desk", "", func(*model.Config) *model.Spec[desk] { return &c.spec }).Machine(model.Selection{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -149,7 +149,7 @@ func TestBuildMergesMarks(t *testing.T) {
 			model.Act("End", func(s *desk) bool { return s.A == 0 && s.C == 0 }, func(s *desk) { s.C = 1 }),
 			model.Act("Inc", func(s *desk) bool { return s.A < 3 && s.C == 0 }, func(s *desk) { s.A++ }),
 		}}
-	}).Machine(machine.Selection{})
+	}).Machine(model.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -160,7 +160,7 @@ func TestBuildMergesMarks(t *testing.T) {
 }
 
 func TestBuildEnds(t *testing.T) {
-	m := machinetest.New(t, machinetest.Find(t, spec.All, "die-hard"), machine.Selection{})
+	m := machinetest.New(t, machinetest.Find(t, spec.All, "die-hard"), model.Selection{})
 	for _, c := range []struct {
 		nodes, states, limit int
 	}{{16, 16, 0}, {15, 99, 15}, {99, 15, 15}} {

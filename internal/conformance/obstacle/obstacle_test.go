@@ -61,7 +61,7 @@ func TestObstacles(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			m, err := model.Define("desk", "", func(*model.Config) *model.Spec[desk] {
 				return &model.Spec[desk]{Init: []desk{{}}, Actions: append(slices.Clone(incs), c.try)}
-			}).Machine(machine.Selection{})
+			}).Machine(model.Selection{})
 			if err != nil {
 				t.Fatal(err)
 			}

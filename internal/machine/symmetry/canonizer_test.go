@@ -136,7 +136,7 @@ func TestRepresentatives(t *testing.T) {
 		n := 2 + r.IntN(5)
 		m := machinetest.New(t, model.Define("crowd", "", func(*model.Config) *model.Spec[crowd] {
 			return &model.Spec[crowd]{Init: []crowd{randomCrowd(r, n)}, Symmetry: []model.Symmetry[crowd]{model.Interchangeable("m", n, renameCrowd)}}
-		}), machine.Selection{})
+		}), model.Selection{})
 		w := symmetry.NewCanonizer(m.NewWorker())
 		rename := func(by uint64) string {
 			s := slices.Clone(m.Init[0])
@@ -196,7 +196,7 @@ func circleOf(t *testing.T, counts bool) (m *machine.Machine, renamings *int) {
 	}
 	return machinetest.New(t, model.Define("circle", "", func(*model.Config) *model.Spec[circle] {
 		return &model.Spec[circle]{Init: []circle{s}, Symmetry: []model.Symmetry[circle]{model.Interchangeable("m", machine.MaxMembers, rename)}}
-	}), machine.Selection{}), renamings
+	}), model.Selection{}), renamings
 }
 
 // TestManyMembers finds the representatives of states with 16 members that differ in a
@@ -248,7 +248,7 @@ func TestRenamings(t *testing.T) {
 			model.Interchangeable("a", 3, func(s *pair, r *model.Renaming[uint8]) { model.Move(r, s.A[:]) }),
 			model.Interchangeable("b", 2, func(s *pair, r *model.Renaming[uint8]) { model.Move(r, s.B[:]) }),
 		}}
-	}), machine.Selection{})
+	}), model.Selection{})
 	if symmetry.Renamings(m) != 12 {
 		t.Fatalf("got %d renamings, want 12", symmetry.Renamings(m))
 	}

@@ -75,7 +75,7 @@ func NewDice(t testing.TB, r *rand.Rand) (m *machine.Machine, actions []*DiceAct
 		spec.Actions = append(spec.Actions, model.Act(fmt.Sprintf("A%d", i), func(d *Dice) bool { return a.Guard.Of(d) != 0 },
 			func(d *Dice) { d.F[a.Writes] = a.Effect.Of(d) }))
 	}
-	m = New(t, model.Define("dice", "", func(*model.Config) *model.Spec[Dice] { return spec }), machine.Selection{})
+	m = New(t, model.Define("dice", "", func(*model.Config) *model.Spec[Dice] { return spec }), model.Selection{})
 	return m, actions, bad
 }
 

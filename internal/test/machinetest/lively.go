@@ -101,7 +101,7 @@ func Lively(t *testing.T, seed uint64, properties ...model.Property[Random]) *ma
 			spec.Properties = properties
 		}
 		e := model.Define("lively", "a machine made by chance", func(*model.Config) *model.Spec[Random] { return spec })
-		m, strong := New(t, e, machine.Selection{}), 0
+		m, strong := New(t, e, model.Selection{}), 0
 		for _, c := range m.Conditions() {
 			if c.Strength == model.Strong {
 				strong++

@@ -13,7 +13,7 @@ import (
 )
 
 // New returns the machine for a selection.
-func New(t testing.TB, e *model.Entry, sel machine.Selection) *machine.Machine {
+func New(t testing.TB, e *model.Entry, sel model.Selection) *machine.Machine {
 	t.Helper()
 	m, err := e.Machine(sel)
 	if err != nil {

@@ -59,5 +59,5 @@ func unreturning(t testing.TB, where string, leave func()) *machine.Machine {
 		},
 		Within: func(s *Spinning) bool { return at("bound", s) },
 	}
-	return New(t, model.Define("stuck", "", func(*model.Config) *model.Spec[Spinning] { return spec }), machine.Selection{})
+	return New(t, model.Define("stuck", "", func(*model.Config) *model.Spec[Spinning] { return spec }), model.Selection{})
 }

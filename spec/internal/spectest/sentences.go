@@ -59,7 +59,7 @@ const (
 // property a headline for its violation. A fact is a regular expression with a predicate, which must be true for each
 // step whose sentence matches. Every fact must match some sentence. more adds configurations for sentences that no
 // scenario or claim reaches.
-func CheckSentences[S any](t *testing.T, e *model.Entry, facts Facts[S], more ...machine.Selection) {
+func CheckSentences[S any](t *testing.T, e *model.Entry, facts Facts[S], more ...model.Selection) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("takes some seconds")
@@ -75,7 +75,7 @@ func CheckSentences[S any](t *testing.T, e *model.Entry, facts Facts[S], more ..
 		checkHeadlines(t, m)
 	}
 	for _, s := range e.Scenarios {
-		c.followCounterexamples(build(t, e, machine.Selection{Scenario: s.Name}))
+		c.followCounterexamples(build(t, e, model.Selection{Scenario: s.Name}))
 	}
 	for range maxRounds {
 		for _, m := range configurations {
@@ -207,7 +207,7 @@ func (c *factChecker[S]) report(x *Sentence[S], what string) {
 
 // machines returns the configurations to check. These are those of the scenarios and claims, and those in more. For
 // each default scenario and each setting, it adds one with a random value of that setting.
-func machines(t *testing.T, e *model.Entry, random *rand.Rand, more []machine.Selection) (all []*machine.Machine) {
+func machines(t *testing.T, e *model.Entry, random *rand.Rand, more []model.Selection) (all []*machine.Machine) {
 	t.Helper()
 	for _, c := range catalog.Cases(e) {
 		m := build(t, e, c.Selection)
@@ -229,7 +229,7 @@ func machines(t *testing.T, e *model.Entry, random *rand.Rand, more []machine.Se
 }
 
 // build returns the machine of a configuration, or ends the test.
-func build(t *testing.T, e *model.Entry, sel machine.Selection) *machine.Machine {
+func build(t *testing.T, e *model.Entry, sel model.Selection) *machine.Machine {
 	t.Helper()
 	m, err := e.Machine(sel)
 	if err != nil {

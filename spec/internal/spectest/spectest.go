@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"mc/checker"
-	"mc/internal/machine"
 	"mc/internal/test/checkertest"
 	"mc/model"
 	"mc/model/result"
@@ -27,7 +26,7 @@ type Search struct {
 func CheckSearches(t *testing.T, e *model.Entry, searches []Search) {
 	t.Helper()
 	for _, want := range searches {
-		r := modeltest.Search(t, e, machine.Selection{Scenario: want.Scenario, Fix: []string{want.Fix}})
+		r := modeltest.Search(t, e, model.Selection{Scenario: want.Scenario, Fix: []string{want.Fix}})
 		var failed []string // the properties that are violated, unreachable or undecided
 		for _, res := range r.Results {
 			if res.Verdict != result.Holds && res.Verdict != result.Reachable {
@@ -44,7 +43,7 @@ func CheckSearches(t *testing.T, e *model.Entry, searches []Search) {
 
 // Counterexample returns the steps that violate a property, after it has replayed them. steps[loop:] repeat
 // forever; loop is -1 if there is no loop. It ends the test if there is no counterexample.
-func Counterexample(t *testing.T, e *model.Entry, on machine.Selection, property string) (steps []string, loop int) {
+func Counterexample(t *testing.T, e *model.Entry, on model.Selection, property string) (steps []string, loop int) {
 	t.Helper()
 	r := modeltest.Search(t, e, on, property)
 	b := r.Results[0].Behaviour
@@ -66,7 +65,7 @@ func Counterexample(t *testing.T, e *model.Entry, on machine.Selection, property
 // CheckSymmetry searches a configuration with two interchangeable members, with and without symmetry. The verdicts of
 // the safety properties must be the same. With symmetry, the search must find between 50 percent and maxPercent of the
 // states.
-func CheckSymmetry(t *testing.T, e *model.Entry, on machine.Selection, maxPercent uint64) {
+func CheckSymmetry(t *testing.T, e *model.Entry, on model.Selection, maxPercent uint64) {
 	t.Helper()
 	m := build(t, e, on)
 	var o checker.Options

@@ -1,0 +1,48 @@
+package model
+
+import "strings"
+
+// Selection selects a configuration of a spec: a scenario, settings that replace
+// the scenario's, and fixes. The zero value selects the defaults, without fixes.
+type Selection struct {
+	Scenario string         `json:"scenario"` // the name of a scenario; empty for the defaults of the settings
+	Set      map[string]any `json:"set"`      // values as fmt.Sprint prints them: 3 and "3" are the same
+	Fix      []string       `json:"fix"`      // names of fixes; "on" for all parts of the real fix, "complete", or "off"
+}
+
+// Fixes reports whether the selection switches on some fix. In a valid selection, "off" stands alone.
+func (s Selection) Fixes() bool { return len(s.Fix) > 0 && s.Fix[0] != "off" }
+
+// SelectionError reports a Selection that does not fit a spec. Err names the unknown
+// scenario, setting or fix, or the invalid value.
+type SelectionError struct {
+	Spec string
+	Err  error
+}
+
+func (e *SelectionError) Error() string { return e.Spec + ": " + e.Err.Error() }
+func (e *SelectionError) Unwrap() error { return e.Err }
+
+// SpecError reports a spec that cannot be used because of an error in its code, such as a state field of the
+// type string. Err has a line for each error.
+type SpecError struct {
+	Spec string
+	Err  error
+}
+
+func (e *SpecError) Error() string {
+	return e.Spec + ": " + strings.ReplaceAll(e.Err.Error(), "\n", "\n"+e.Spec+": ")
+}
+func (e *SpecError) Unwrap() error { return e.Err }
+
+// SelectionOf returns the selection that builds m again. It names the scenario, the fixes that are on, and the value of
+// every other setting.
+func SelectionOf(m *Machine) Selection {
+	sel := Selection{Scenario: m.Config.Scenario, Set: map[string]any{}, Fix: m.Config.Fixes()}
+	for _, s := range m.Config.Settings {
+		if !s.Fix {
+			sel.Set[s.Name] = s.Value
+		}
+	}
+	return sel
+}
