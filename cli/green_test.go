@@ -123,7 +123,7 @@ func (x *greenTrial) read(name string) string {
 // run runs the command line and checks everything that it writes.
 func (x *greenTrial) run() (code int, printed string) {
 	args := slices.Clone(x.args)
-	for _, format := range []string{"json", "junit", "verdicts", "markdown", "jira", "github"} {
+	for _, format := range []string{"json", "junit", "verdicts", "markdown", "github"} {
 		args = append(args, "--out", format+"="+filepath.Join(x.dir, format))
 	}
 	code, printed = runCommand(x.specs, args...)
@@ -226,7 +226,7 @@ func (x *greenTrial) compareFormats(code int, printed string, results []result.R
 		}
 	}
 	texts := map[string]string{"text": printed, "verdicts": verdicts,
-		"markdown": x.read("markdown"), "jira": x.read("jira"), "github": x.read("github")}
+		"markdown": x.read("markdown"), "github": x.read("github")}
 	for format, text := range texts {
 		text = strings.Join(strings.Fields(text), " ")
 		if strings.Contains(text, "vacuous") != has[result.Vacuous] {

@@ -13,7 +13,7 @@ import (
 	"mc/model/story"
 )
 
-// Assessment is what some searches of a spec prove about its bug report. Text, Markdown, Jira, JSON
+// Assessment is what some searches of a spec prove about its bug report. Text, Markdown, JSON
 // and the page all print it, so that they cannot disagree about what a fix closes.
 type Assessment struct {
 	Spec     string    `json:"spec"`
