@@ -20,7 +20,7 @@ func BenchmarkLivenessAgainstSafety(b *testing.B) {
 	for name, m := range map[string]*machine.Machine{
 		"grid": machineOf(b, gridEntry(31, func(s *model.Spec[grid]) {
 			s.Actions[0] = s.Actions[0].FairEach(model.Weak)
-			s.Questions = []model.Property[grid]{model.LeadsTo("Ends",
+			s.Optional = []model.Property[grid]{model.LeadsTo("Ends",
 				func(s *grid) bool { return s.N[0] == 3 }, func(s *grid) bool { return s.N[0] == 31 })}
 		}), model.Selection{}),
 		"two-phase-8": twoPhase("8"),

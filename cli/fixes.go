@@ -278,7 +278,7 @@ func counterexamplesOf(run *result.Run) []counterexample {
 func (c *counterexample) appliesTo(m *machine.Machine) bool {
 	property := m.Property(c.property)
 	// A search of m does not check a property that m lacks, and checks a Question only on request.
-	if property < 0 || m.Properties[property].Question {
+	if property < 0 || m.Properties[property].Optional {
 		return false
 	}
 	if len(m.Init) == 0 || len(c.initial) != m.StateBytes { // c.initial cannot be an initial state of m

@@ -68,7 +68,7 @@ var edgeSpecs = []*model.Entry{
 		bad := uint8(c.Int("bad", 9, 1, 9, ""))
 		c.Fix("nothing", "")
 		if !c.Alternative("remove", "") {
-			s.Questions = append(s.Questions, never("Good", bad))
+			s.Optional = append(s.Optional, never("Good", bad))
 		}
 	}),
 	counting("bug", story.About{

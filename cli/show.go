@@ -235,12 +235,12 @@ func settingSections(m *machine.Machine) (settings, fixes section) {
 }
 
 // propertySections returns two lists of a spec's properties: those that are checked by default, and the optional ones,
-// which the spec lists as Questions.
+// which are optional.
 func propertySections(m *machine.Machine) (required, optional section) {
 	required.title, optional.title = "Properties (checked by default)", "Optional properties (checked if named with --property)"
 	for _, p := range m.Properties {
 		doc := plain.Join(": ", string(p.Kind), p.Doc)
-		if p.Question {
+		if p.Optional {
 			optional.add(p.Name, doc)
 		} else {
 			required.add(p.Name, doc)
@@ -252,7 +252,7 @@ func propertySections(m *machine.Machine) (required, optional section) {
 func scenarioSection(e *model.Entry) section {
 	s := section{title: "Scenarios (--scenario name)"}
 	for _, scenario := range e.Scenarios {
-		settings := scenario.Set.String()
+		settings := scenario.Schedule.With(scenario.Set).String()
 		if scenario.Default {
 			settings = plain.Join("; ", settings, "default")
 		}

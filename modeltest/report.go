@@ -225,8 +225,7 @@ func (x *counterexample) invariantHints(state snapshot) (hints []string) {
 	}
 	w := x.m.NewWorker()
 	for i, p := range x.m.Properties {
-		// A question is a property that the spec does not claim to hold.
-		if p.Kind != machine.Invariant || p.Question {
+		if p.Kind != machine.Invariant || p.Optional {
 			continue
 		}
 		truthBits, fault := w.Values(i, r.state) // a bit for each predicate of the property

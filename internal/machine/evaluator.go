@@ -192,7 +192,7 @@ func (m *Machine) Requested(properties []int) []int {
 	if properties == nil {
 		asked = []int{}
 		for i, p := range m.Properties {
-			if !p.Question { // a question is a property that is checked only if the user names it
+			if !p.Optional {
 				asked = append(asked, i)
 			}
 		}

@@ -44,7 +44,7 @@ func TestLocations(t *testing.T) {
 				model.LeadsTo("LeadsTo", yes, yes),
 				model.Eventually("Eventually", yes),
 			},
-			Questions: []model.Property[located]{
+			Optional: []model.Property[located]{
 				model.EventuallyAlways("EventuallyAlways", yes),
 				model.AlwaysEventually("AlwaysEventually", yes),
 			},

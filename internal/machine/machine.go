@@ -31,7 +31,7 @@ type Spec struct {
 	State      reflect.Type
 	Init       []unsafe.Pointer
 	Actions    []Action
-	Properties []Property // guarantees first, then questions
+	Properties []Property // the optional ones come last
 	Fairness   []Fairness // in addition to that of the actions
 	Symmetry   []Symmetry
 	Within     func(s unsafe.Pointer) bool // nil if there is no bound
@@ -50,7 +50,7 @@ type Machine struct {
 	StateBytes int      // bytes of a state, a multiple of 8
 	Init       [][]byte // initial states in order of declaration, without duplicates
 	Actions    []Action
-	Properties []Property // guarantees first, then questions
+	Properties []Property // the optional ones come last
 	Fairness   []Fairness // conditions declared by actions first
 	Symmetry   []Symmetry
 	Lanes      []string
@@ -114,7 +114,7 @@ type Property struct {
 	Lasts    func(s any) string
 	Kind     Kind
 	Family   string // the name that ForEach has made it from, or ""
-	Question bool   // checked only if requested by name
+	Optional bool   // checked only if requested by name
 	Gap      string // why the fix leaves the property violated, if the spec lists that as known
 	// Default marks the property that no state is a deadlock, which a machine has if its spec
 	// declares none of this kind. A search does not go on for its sake after a violation.

@@ -46,7 +46,7 @@ func lockEntry(change func(*model.Spec[lock])) *model.Entry {
 					func(s *lock, c uint8, how colour, x bool) { s.Inner.Hops = c + uint8(how) + 1 }),
 			},
 			Properties: []model.Property[lock]{model.Always("Mutex", func(s *lock) bool { return !(s.Holder[0] && s.Holder[1]) })},
-			Questions:  []model.Property[lock]{model.Reachable("Both", func(s *lock) bool { return s.Holder[0] && s.Holder[1] })},
+			Optional:   []model.Property[lock]{model.Reachable("Both", func(s *lock) bool { return s.Holder[0] && s.Holder[1] })},
 			Fairness:   []model.Fairness{{Name: "clients", Strength: model.Weak, Actions: []string{"Grant", "Swap"}, Per: "client"}},
 			Story: story.Story[lock]{Lanes: []string{"client", "server"}, Draw: func(d *story.Drawing, s, t *lock) {
 				d.On("server")
@@ -214,7 +214,7 @@ func TestSpecErrors(t *testing.T) {
 		want   string
 	}{
 		{"action twice", func(s *model.Spec[lock]) { s.Actions = append(s.Actions, s.Actions[1]) }, "action Restart is declared twice"},
-		{"property twice", func(s *model.Spec[lock]) { s.Questions = s.Properties }, "property Mutex is declared twice"},
+		{"property twice", func(s *model.Spec[lock]) { s.Optional = s.Properties }, "property Mutex is declared twice"},
 		{"bad name", func(s *model.Spec[lock]) {
 			s.Actions[1] = model.Act("a b", func(*lock) bool { return true }, func(*lock) {})
 		}, `action name "a b": want a word`},

@@ -143,7 +143,7 @@ func outline(m *machine.Machine) string {
 		text += " " + a.Name
 	}
 	for _, p := range m.Properties {
-		checkedOnlyOnRequest := p.Question
+		checkedOnlyOnRequest := p.Optional
 		text += fmt.Sprint(" ", p.Name, p.Kind, checkedOnlyOnRequest)
 	}
 	return text

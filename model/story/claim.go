@@ -28,7 +28,7 @@ func (s Settings) String() string {
 	return strings.Join(all, ", ")
 }
 
-// Ours is the Source of a claim that no bug report makes.
+// Ours is the Source of a claim or a bug that is in no report.
 const Ours = "ours"
 
 // Claim is a statement about the system that can be checked in each of its cases.

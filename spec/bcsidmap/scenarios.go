@@ -2,7 +2,6 @@ package bcsidmap
 
 import (
 	"mc/model/story"
-	"mc/spec/internal/release"
 	"mc/spec/internal/terms"
 )
 
@@ -44,59 +43,11 @@ var scenarios = append([]story.Scenario{
 		Doc: "a stream with PutBlock through Raft, and an ordinary write to another container"},
 	{Name: smallFile, Set: set{"writer-1": NoRaft, "writer-2": SmallFile}, Default: true,
 		Doc: "a stream with PutBlock without Raft, and a PutSmallFile"},
+	{Name: "create-race", Set: set{"writer-2": Raft, "fine-create": true, "crashes": 0},
+		Doc: "two streams with PutBlock through Raft create the same container, and nothing crashes"},
+	{Name: "close-no-crash", Set: set{"writer-1": Close, "crashes": 0},
+		Doc: "one stream of which only the last PutBlock bypasses Raft, and nothing crashes"},
 }, releases()...)
-
-// releases returns a scenario for each release. The table of witnessed containers (HDDS-11650) exists since Ozone
-// 2.1.0.
-func releases() (all []story.Scenario) {
-	for _, r := range release.All {
-		s := story.Scenario{Name: r.Scenario(), Set: set{"writer-1": Raft, "writer-2": Raft}, Doc: "two streams in Ozone " + r.Ozone}
-		if r.Ozone < "2.1.0" { // each part of a version is one digit, so the strings compare like versions
-			s.Set["no-witnessed-table"] = true
-		}
-		if r.Ozone == "2.1.2" {
-			s.Doc += ", assumed to be like 2.1.1"
-		}
-		all = append(all, s)
-	}
-	return all
-}
-
-var outcomes = []story.Outcome{
-	{Text: "PutBlock through Raft: replay fails and the pipeline is closed",
-		Properties: names{"NoPipelineCloseAsked", "NoApplyFailure", "StateMachineStaysHealthy", "ReplicaRecovers"},
-		Scenarios:  names{withRaft, bothModes}},
-	{Text: "PutBlock without Raft: every later write to the container fails",
-		Properties: names{"NoStreamFailure", "WritesEventuallySucceed"},
-		Scenarios:  names{withoutRaft, "retry", bothModes}},
-}
-
-// gaps are the container that stays out of the map after a restart, and the problems of streams of
-// which only the last PutBlock bypasses Raft.
-var gaps = []story.Gap{
-	{Property: "UsedTrackedAfterReplay",
-		Scenarios: names{oneWithoutRaft, withoutRaft, "retry", onClose, twoOnClose, bothModes, smallFile},
-		Reason: "with PutBlock without Raft, the fix adds the container only at its next PutBlock; until then " +
-			"snapshots omit it and notifyGroupRemove does not quasi-close it"},
-	{Property: "PersistedStaysPersisted", Scenarios: names{onClose, twoOnClose}, Reason: overtaken},
-	{Property: "ReplicaCompleteWhenCaughtUp", Scenarios: names{onClose, twoOnClose}, Reason: overtaken},
-	{Property: "DiskBcsidNeverGoesBackwards", Scenarios: names{twoOnClose}, Reason: reused},
-	{Property: "MapNotAheadOfDisk", Scenarios: names{twoOnClose}, Reason: reused},
-	{Property: "NoFalseUnhealthy", Scenarios: names{twoOnClose}, Reason: marked},
-	{Property: "StateMachineStaysHealthy", Scenarios: names{twoOnClose}, Reason: marked},
-	{Property: "NoPipelineCloseAsked", Scenarios: names{twoOnClose}, Reason: marked},
-	{Property: "ReplicaRecovers", Scenarios: names{twoOnClose}, Reason: marked},
-}
-
-// The reasons of several gaps.
-const (
-	overtaken = "a PutBlock in the log can be applied after the last one of its stream, which bypasses Raft, and " +
-		"replaces the final record; the fix does not order them"
-	reused = "the last PutBlock of a stream sets the BCSID of the container to that of its block, which may be " +
-		"lower; the fix does not change this"
-	marked = "the last PutBlock of a stream can decrease the BCSID of the container, and a restart then marks the " +
-		"container UNHEALTHY; the fix does not change this"
-)
 
 var glossary = []story.Term{
 	terms.SCM, terms.Datanode, terms.Container, terms.Pipeline,

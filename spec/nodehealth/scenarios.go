@@ -2,8 +2,6 @@ package nodehealth
 
 import (
 	"mc/model/story"
-	"mc/spec/internal/ratis"
-	"mc/spec/internal/release"
 	"mc/spec/internal/terms"
 )
 
@@ -31,47 +29,15 @@ var scenarios = append([]story.Scenario{
 		Doc: "Recon with its network topology, and a datanode that restarts"},
 	{Name: "scm-upgrade", Set: set{"topology": true, "changed-version": true},
 		Doc: "SCM with its network topology, and a datanode that restarts with a new version"},
+	{Name: "upgrade", Set: set{"topology": true, "changed-version": true, "register-after-handler": true},
+		Doc: "the same, but the datanode registers only after DeadNodeHandler has run"},
+	{Name: "recon-returns", Set: set{"variant": Recon, "topology": true, "register-after-handler": true},
+		Doc: "Recon with its network topology, and a datanode that registers after DeadNodeHandler has run"},
+	{Name: "scm-sync", Set: set{"snapshot-sync": 1},
+		Doc: "an SCM follower that installs a DB snapshot, and a datanode that restarts"},
+	{Name: "slow-queue", Set: set{"queue-delay": 4},
+		Doc: "SCM, a datanode that restarts, and a container report that is queued for longer than the dead interval"},
 }, releases()...)
-
-// releases returns a scenario for each release. Ozone 2.1.2 is taken to be like 2.1.1.
-func releases() (all []story.Scenario) {
-	for _, r := range release.All {
-		s := story.Scenario{Name: r.Scenario(), Set: set{"variant": Recon}, Doc: "Recon of Ozone " + r.Ozone}
-		olderThan := func(version string) bool { return ratis.Before(r.Ozone, version) } // it compares any versions
-		// DeadNodeHandler checks the health only since HDDS-14834.
-		if olderThan("2.2.0") {
-			s.Set["handler-checks-health"] = false
-		}
-		// When a known datanode registers, the server compares its address, and since HDDS-11196 also its version.
-		if olderThan("2.0.0") {
-			s.Set["register-compares"] = Address
-		}
-		if r.Ozone == "2.1.2" {
-			s.Doc += ", assumed to be like 2.1.1"
-		}
-		s.Doc += "; for SCM add variant=scm"
-		all = append(all, s)
-	}
-	return all
-}
-
-var outcomes = []story.Outcome{
-	{Text: "a DEAD datanode registers and stops: its replicas stay forever",
-		Properties: names{"HealthyContainerHasReachableCopy", stranded, "DeadNodeEventuallyForgotten", "FullReplicationIsReal"}},
-	{Text: "a STALE datanode registers, is marked DEAD, loses its replicas",
-		Properties: names{outcome2}},
-	{Text: "DeadNodeHandler removes the replicas of a datanode that is back",
-		Properties: names{"NoEraseOutsideCheckWindow", "NoEraseAfterResurrection", "NoEraseInCheckWindow"}},
-}
-
-var gaps = []story.Gap{
-	{Property: "NoEraseInCheckWindow",
-		Reason: "a datanode stays DEAD from its registration to the next checkNodesHealth (3 s), and a " +
-			"DeadNodeHandler that rechecks in this window still removes its replicas"},
-	{Property: "NoEraseOutsideCheckWindow", Scenarios: names{"scm-upgrade"},
-		Reason: "a new version replaces the DatanodeInfo, so the container report does not wait for a DeadNodeHandler " +
-			"that has locked the old one"},
-}
 
 var glossary = []story.Term{
 	terms.SCM, terms.Datanode, terms.Container, terms.Pipeline,

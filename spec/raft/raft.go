@@ -63,7 +63,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Init:       []State{r.init()},
 		Actions:    r.actions(servers),
 		Properties: r.properties(servers),
-		Questions:  r.optionalProperties(), // checked only when the user names them
+		Optional:   r.optionalProperties(), // checked only when the user names them
 		// No state counts as a deadlock: terms, messages and crashes are limited, so the system may run out of steps.
 		Terminal: func(*State) bool { return true },
 		// How to show a counterexample. Its sequence chart has one lane for each server.

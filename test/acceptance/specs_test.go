@@ -52,7 +52,7 @@ var specs = []*model.Entry{
 			below("NotAbove", most+1).Doc("it is not above the bound"),
 			model.Reachable("Two", func(s *Small) bool { return s.N == 2 }).Doc("counting gets somewhere"),
 		}
-		s.Questions = []model.Property[Small]{below("StaysBelowTwo", 2).Doc("does it stay small?")}
+		s.Optional = []model.Property[Small]{below("StaysBelowTwo", 2).Doc("does it stay small?")}
 		s.Story.Draw = func(d *story.Drawing, _, _ *Small) { d.On("bug") }
 	}).With(story.About{
 		Bug: "TEST-1",
@@ -107,7 +107,7 @@ type Small struct {
 		}
 		is := func(n uint8) func(*Small) bool { return func(s *Small) bool { return s.N == n } }
 		s.Properties = []model.Property[Small]{model.LeadsTo("ThreeComes", is(0), is(3)).Doc("from nothing to three")}
-		s.Questions = []model.Property[Small]{
+		s.Optional = []model.Property[Small]{
 			model.LeadsTo("NineGoes", is(9), is(0)),
 			model.LeadsTo("TwoIsTwo", is(2), is(2)),
 			model.Eventually("FiveComes", is(5)),
@@ -155,7 +155,7 @@ var seats = model.Define("seats", "three seats, one as good as the other", func(
 		Properties: []model.Property[Seats]{
 			model.Always("Fits", func(s *Seats) bool { return s.Taken.Len() <= 3 }),
 		},
-		Questions: []model.Property[Seats]{
+		Optional: []model.Property[Seats]{
 			model.Always("FirstSitsFirst", func(s *Seats) bool { return s.Taken.Len() != 1 || s.Taken.Has(0) }),
 		},
 		Symmetry: []model.Symmetry[Seats]{
@@ -188,7 +188,7 @@ var endless = model.Define("endless", "a grid without an end", func(*model.Confi
 		Properties: []model.Property[Grid]{
 			model.Always("Inside", func(s *Grid) bool { return s.X < 1e9 }),
 		},
-		Questions: []model.Property[Grid]{
+		Optional: []model.Property[Grid]{
 			model.Always("Short", func(s *Grid) bool { return s.X+s.Y < 2 }),
 		},
 	}

@@ -174,7 +174,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Reachable("AllKnow", func(s *State) bool { return s.allKnowLeader(n) }).
 				Doc("all processes can learn the leader"),
 		},
-		Questions: []model.Property[State]{ // properties that are checked only when named
+		Optional: []model.Property[State]{ // properties that are checked only when named
 			model.Eventually("Elected", func(s *State) bool { return s.leaders(n) == 1 }).
 				Doc("some process becomes the leader"),
 			model.EventuallyAlways("Settled", func(s *State) bool { return s.allKnowLeader(n) && s.quiet(n) }).

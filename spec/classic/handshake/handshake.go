@@ -133,7 +133,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Reachable("Connected", func(s *State) bool { return s.Client.Phase == Established && s.Server.Phase == Established }).
 				Doc("both ends can establish a connection"),
 		},
-		Questions: []model.Property[State]{
+		Optional: []model.Property[State]{
 			model.Reachable("SurvivesLoss", func(s *State) bool {
 				// The client has made more attempts than the server has accepted, and none is still on its way.
 				return s.Faults > 0 && s.Net.Empty() && s.Client.Phase == Established && s.Client.Own > s.Server.Own

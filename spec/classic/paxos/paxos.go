@@ -155,7 +155,7 @@ func build(c *model.Config) *model.Spec[State] {
 			}, choice).Doc("at most one value is chosen, and it stays"),
 			model.Reachable("Chosen", chosen).Doc("a value can be chosen"),
 		},
-		Questions: []model.Property[State]{ // properties that are checked only when named
+		Optional: []model.Property[State]{ // properties that are checked only when named
 			model.Eventually("Ends", chosen).Doc("a value is chosen if the last ballot is not given up"),
 		},
 	}

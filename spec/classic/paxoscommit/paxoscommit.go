@@ -183,7 +183,7 @@ func build(c *model.Config) *model.Spec[State] {
 				return rm.Every(func(r RM) bool { return s.Phase[r] == Committed })
 			}).Doc("the transaction can commit"),
 		},
-		Questions: []model.Property[State]{ // properties that are checked only when the user names them
+		Optional: []model.Property[State]{ // properties that are checked only when the user names them
 			model.Eventually("NonBlocking", func(s *State) bool { return s.Commit || s.Abort }).
 				Doc("a decision is reached even if resource managers stop; this needs a ballot beyond 0"),
 			model.LeadsTo("DecisionReachesAll", func(s *State) bool { return s.Commit || s.Abort }, ended).

@@ -90,7 +90,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Init:       []State{{}},
 		Actions:    actions(n),
 		Properties: properties(n),
-		Questions:  questions(n), // checked only when the user names them
+		Optional:   optional(n), // checked only when the user names them
 		Symmetry: []model.Symmetry[State]{
 			model.Interchangeable("proc", n, func(s *State, r *model.Renaming[Proc]) {
 				model.Move(r, s.At[:])
@@ -174,9 +174,9 @@ func properties(n int) []model.Property[State] {
 	}
 }
 
-// questions returns the properties that are checked only when the user names them. Each of the n processes must pass
+// optional returns the properties that are checked only when the user names them. Each of the n processes must pass
 // the levels 1 to n-1 to get the lock, and each level holds one process back. s.At has their program counters.
-func questions(n int) []model.Property[State] {
+func optional(n int) []model.Property[State] {
 	return []model.Property[State]{
 		model.Always("EachLevelHoldsOneBack", func(s *State) bool {
 			for level := 1; level < n; level++ {

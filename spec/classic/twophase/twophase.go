@@ -92,7 +92,7 @@ func build(c *model.Config) *model.Spec[State] {
 				return ended(s) && !anyIn(s, Aborted)
 			}).Doc("the transaction can commit"),
 		},
-		Questions: []model.Property[State]{
+		Optional: []model.Property[State]{
 			model.LeadsTo("DecisionReachesAll", func(s *State) bool { return s.Decision != Working }, ended).
 				Doc("after the manager's decision every resource manager commits or aborts"),
 		},

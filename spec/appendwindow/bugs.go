@@ -1,0 +1,72 @@
+package appendwindow
+
+import (
+	"mc/model/story"
+	"mc/spec/internal/ratis"
+	"mc/spec/internal/release"
+)
+
+// bugs lists the known bugs of the code that this spec models, those of the report first.
+var bugs = []story.Bug{{
+	ID:         "RATIS-2145",
+	Title:      "timed-out requests fill pendingRequests",
+	Source:     "RATIS-2145",
+	Scenarios:  names{"stall-1", "stall-2", "lost-1"},
+	Properties: names{"NoPermanentHang"},
+	Fix:        names{"on"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "RATIS-2116",
+	Title:      "the follower skips a flush before a purge",
+	Source:     "RATIS-2116",
+	Scenarios:  names{"stall-1", "stall-2"},
+	Properties: names{"LeaderLearns"},
+	After:      names{"on"},
+	Fix:        names{"flush-before-non-write"},
+	Evidence:   story.Sources,
+}, {
+	ID:         "finding-3",
+	Title:      "a follower takes no more entries after a slow write",
+	Source:     story.Ours,
+	Scenarios:  names{"dropped-write", "dropped-write-unchained"},
+	Properties: names{"FollowerCatchesUp"},
+	Fix:        names{"complete-dropped-writes"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "finding-5",
+	Title:      "an acknowledged entry is not on disk",
+	Source:     story.Ours,
+	Scenarios:  names{"resent"},
+	Properties: names{"AckedIsDurable"},
+	Fix:        names{"ack-after-flush"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "finding-8",
+	Title:      "a leader does not learn that its last entry arrived",
+	Source:     "RATIS-976",
+	Scenarios:  names{"broken-stream"},
+	Properties: names{"LeaderLearns"},
+	Fix:        names{"match-on-heartbeat"},
+	Evidence:   story.Servers,
+}}
+
+// releases returns a scenario for each release of Ozone, with the settings and fixes of its version of Ratis.
+func releases() (all []story.Scenario) {
+	for _, r := range release.All {
+		// RATIS-2235 has added the append chain: on a follower, each append waits for the one before.
+		chain := !ratis.Before(r.Ratis, "3.1.3")
+		s := story.Scenario{Name: r.Scenario(), Doc: r.String(), Release: true,
+			Set:      set{"orphan-on-install": true, "append-chain": chain},
+			Schedule: set{"window": 2, "follower-purges": true},
+		}
+		if !ratis.Before(r.Ratis, "3.1.1") {
+			s.Fixes = names{"remove-on-timeout", "flush-before-non-write"}
+			s.Doc += ", which has the fixes of RATIS-2145 and RATIS-2116"
+		}
+		if r.Ozone == "2.1.2" {
+			s.Doc += "; assumed to be like 2.1.1, not checked"
+		}
+		all = append(all, s)
+	}
+	return all
+}

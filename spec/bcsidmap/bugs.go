@@ -1,0 +1,75 @@
+package bcsidmap
+
+import (
+	"mc/model/story"
+	"mc/spec/internal/ratis"
+	"mc/spec/internal/release"
+)
+
+// bugs lists the known bugs of the code that this spec models, those of the report first.
+var bugs = []story.Bug{{
+	ID:         "HDDS-17430.1",
+	Title:      "replay of a PutBlock fails, and the pipeline closes",
+	Source:     "HDDS-17430",
+	Scenarios:  names{"putblock-with-raft", "both-modes"},
+	Properties: names{"NoPipelineCloseAsked", "ReplicaRecovers"},
+	Fix:        names{"on"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "HDDS-17430.2",
+	Title:      "without Raft, each later write to a container fails",
+	Source:     "HDDS-17430",
+	Scenarios:  names{"putblock-without-raft", "retry", "putsmallfile"},
+	Properties: names{"NoStreamFailure", "NoApplyFailure", "WritesEventuallySucceed"},
+	Fix:        names{"on"},
+	Evidence:   story.Classes,
+}, {
+	ID:         "HDDS-17430.3",
+	Title:      "the map lacks a container until its next PutBlock",
+	Source:     "HDDS-17430",
+	Scenarios:  names{"putblock-without-raft"},
+	Properties: names{"UsedTrackedAfterReplay"},
+	After:      names{"on"},
+	Fix:        names{"readd-on-start"},
+	Evidence:   story.Classes,
+}, {
+	ID:         "finding-6",
+	Title:      "a new container is not yet in container2BCSIDMap",
+	Source:     story.Ours,
+	Scenarios:  names{"create-race"},
+	Properties: names{"NoUpdateBcsidFailure"},
+	Fix:        names{"on"},
+	Evidence:   story.Classes,
+}, {
+	ID:         "finding-9",
+	Title:      "a replica loses the end of a block",
+	Source:     story.Ours,
+	Scenarios:  names{"close-no-crash"},
+	Properties: names{"ReplicaCompleteWhenCaughtUp"},
+	Fix:        names{"keep-final-block"},
+	Evidence:   story.Sources,
+}, {
+	ID:         "finding-10",
+	Title:      "an intact container becomes UNHEALTHY",
+	Source:     story.Ours,
+	Scenarios:  names{"two-streams-on-close"},
+	Properties: names{"NoFalseUnhealthy"},
+	Fix:        names{"only-raise-bcsid"},
+	Evidence:   story.Sources,
+}}
+
+// releases returns a scenario for each release of Ozone. In all of them, the PutBlocks of streams go through Raft.
+func releases() (all []story.Scenario) {
+	for _, r := range release.All {
+		s := story.Scenario{Name: r.Scenario(), Doc: "two streams in Ozone " + r.Ozone, Release: true,
+			Set: set{"writer-1": Raft, "writer-2": Raft}}
+		if ratis.Before(r.Ozone, "2.1.0") { // HDDS-11650 has added the table of witnessed containers
+			s.Set["no-witnessed-table"] = true
+		}
+		if r.Ozone == "2.1.2" {
+			s.Doc += ", assumed to be like 2.1.1"
+		}
+		all = append(all, s)
+	}
+	return all
+}

@@ -1,0 +1,66 @@
+package installsnapshot
+
+import (
+	"mc/model/story"
+	"mc/spec/internal/ratis"
+	"mc/spec/internal/release"
+)
+
+// bugs lists the known bugs of the code that this spec models, those of the report first.
+var bugs = []story.Bug{{
+	ID:         "HDDS-17573",
+	Title:      "a follower never reloads an installed snapshot",
+	Source:     "HDDS-17573",
+	Scenarios:  names{"stall-ends", "slow-disk", "leader-moves"},
+	Properties: names{"NeverStuckInstalled", "FinishedInstallIsUsed"},
+	Fix:        names{"on"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "finding-1",
+	Title:      "OM terminates while it installs a snapshot",
+	Source:     story.Ours,
+	Scenarios:  names{"unapplied", "slow-disk"},
+	Properties: names{"NoDoubleApply"},
+	Fix:        names{"hold-apply"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "finding-2",
+	Title:      "a follower takes no more entries after a snapshot",
+	Source:     story.Ours,
+	Scenarios:  names{"slow-disk"},
+	Properties: names{"AppendChainAlive"},
+	Fix:        names{"cancel-stale-appends"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "RATIS-2507",
+	Title:      "a restart leaves a gap in the follower's log",
+	Source:     "RATIS-2507",
+	Scenarios:  names{"restart"},
+	Properties: names{"RestartLeavesNoGap"},
+	Fix:        names{"drop-stale-segment"},
+	Evidence:   story.Servers,
+}}
+
+// releases returns a scenario for each release of Ozone. Each switches off what that release, or its Ratis, lacks.
+func releases() (all []story.Scenario) {
+	for _, r := range release.All {
+		s := story.Scenario{Name: r.Scenario(), Doc: r.String(), Release: true,
+			Set:      set{"om-waits-for-applied": false}, // no release waits for all committed entries before it replaces its DB
+			Schedule: set{"stable-leader": false},
+		}
+		if ratis.Before(r.Ratis, "3.1.3") { // an accepted append does not wait for the previous one
+			s.Set["append-compose"] = false
+		}
+		if ratis.Before(r.Ratis, "3.2.0") { // the appender restarts if it lacks the entry before nextIndex
+			s.Set["missing-previous"] = RestartAppender
+		}
+		if ratis.Before(r.Ozone, "2.2.0") { // an OM serves a checkpoint even if it no longer leads
+			s.Set["download-needs-leader"] = false
+		}
+		if r.Ozone == "2.1.2" {
+			s.Doc += "; assumed to be like 2.1.1, not checked"
+		}
+		all = append(all, s)
+	}
+	return all
+}

@@ -1,0 +1,104 @@
+package nodehealth
+
+import (
+	"mc/model/story"
+	"mc/spec/internal/ratis"
+	"mc/spec/internal/release"
+)
+
+// bugs lists the known bugs of the code that this spec models, those of the report first.
+var bugs = []story.Bug{{
+	ID:         "HDDS-17067.1",
+	Title:      "a DEAD datanode keeps its replicas forever",
+	Source:     "HDDS-17067",
+	Scenarios:  names{"recon", "recon-network", "recon-sync", "scm"},
+	Properties: names{"HealthyContainerHasReachableCopy", "DeadNodeEventuallyForgotten"},
+	Fix:        names{"on"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "HDDS-17067.2",
+	Title:      "a STALE datanode returns, but loses its replicas",
+	Source:     "HDDS-17067",
+	Scenarios:  names{"recon", "scm"},
+	Properties: names{"NoEraseByLateDeadline"},
+	Fix:        names{"on"},
+	Evidence:   story.Classes,
+}, {
+	ID:         "HDDS-17067.3",
+	Title:      "a datanode that is back loses its replicas",
+	Source:     "HDDS-17067",
+	Scenarios:  names{"recon", "scm"},
+	Properties: names{"NoEraseOutsideCheckWindow"},
+	Fix:        names{"on"},
+	Evidence:   story.Classes,
+}, {
+	ID:         "HDDS-17067.4",
+	Title:      "a datanode loses its replicas before the next check",
+	Source:     "HDDS-17067",
+	Scenarios:  names{"recon", "scm"},
+	Properties: names{"NoEraseInCheckWindow"},
+	After:      names{"on"},
+	Fix:        names{"recheck-heartbeat-age"},
+	Evidence:   story.Classes,
+}, {
+	ID:         "HDDS-17067.5",
+	Title:      "a report that was queued long strands replicas",
+	Source:     "HDDS-17067",
+	Scenarios:  names{"slow-queue"},
+	Properties: names{"HealthyContainerHasReachableCopy"},
+	After:      names{"on"},
+	Evidence:   story.Model,
+}, {
+	ID:         "finding-4",
+	Title:      "SCM and Recon forget all replicas",
+	Source:     story.Ours,
+	Scenarios:  names{"scm-sync", "recon-sync"},
+	Properties: names{"NoEraseBySync"},
+	Fix:        names{"keep-replicas-on-reload"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "finding-7",
+	Title:      "a datanode never returns to Recon's topology",
+	Source:     story.Ours,
+	Scenarios:  names{"recon-returns"},
+	Properties: names{"LiveNodeInTopology"},
+	Fix:        names{"rejoin-topology-in-recon"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "finding-11",
+	Title:      "a datanode with a new version loses its rack",
+	Source:     story.Ours,
+	Scenarios:  names{"upgrade"},
+	Properties: names{"LiveNodeHasRack"},
+	Fix:        names{"update-topology-on-register"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "finding-12",
+	Title:      "a new DatanodeInfo escapes the lock of the patch",
+	Source:     story.Ours,
+	Scenarios:  names{"scm-upgrade"},
+	Properties: names{"NoEraseOutsideCheckWindow"},
+	After:      names{"on"},
+	Evidence:   story.Model,
+}}
+
+// releases returns a scenario for each release of Ozone.
+func releases() (all []story.Scenario) {
+	for _, r := range release.All {
+		s := story.Scenario{Name: r.Scenario(), Doc: "Recon of Ozone " + r.Ozone, Release: true,
+			Set: set{}, Schedule: set{"variant": Recon}}
+		if ratis.Before(r.Ozone, "2.2.0") { // DeadNodeHandler checks the health only since HDDS-14834
+			s.Set["handler-checks-health"] = false
+		}
+		// When a known datanode registers, the server compares its address, and since HDDS-11196 also its version.
+		if ratis.Before(r.Ozone, "2.0.0") {
+			s.Set["register-compares"] = Address
+		}
+		if r.Ozone == "2.1.2" {
+			s.Doc += ", assumed to be like 2.1.1"
+		}
+		s.Doc += "; for SCM add variant=scm"
+		all = append(all, s)
+	}
+	return all
+}
