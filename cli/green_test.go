@@ -202,7 +202,7 @@ func (x *greenTrial) compareFormats(code int, printed string, results []result.R
 	red, at, has := false, 0, map[result.Status]bool{}
 	for _, c := range junit.Cases {
 		red = red || c.Failure != nil || c.Error != nil
-		if at == len(results) || c.Name != results[at].Property {
+		if at == len(results) || !strings.HasPrefix(c.Name, results[at].Property+" (") {
 			continue // a test for the whole search
 		}
 		status := results[at].Status()

@@ -106,7 +106,7 @@ func TestNoFalsePass(t *testing.T) {
 		{"check gap --fix on --stop-at-first", 11, "NoDeadlock is violated"},
 		{"check gap --fix on --set may-end=false", 11, "a known gap"},
 		{"check gap --fix on --set may-end=true", 12, "NotOne is violated"},
-		{"check premise", 0, `1 vacuous .*name="Guarded"[^/]*/[^>]*> <skipped message="Guarded holds vacuously`},
+		{"check premise", 0, `1 vacuous .*name="Guarded \(premise[^/]*/[^>]*> <skipped message="Guarded holds vacuously`},
 		{"check premise --set unused=2", 0, ""},
 		{"check premise --set unused=3", 2, "has no effect"},
 		{"check slow premise --workers 1 --timeout 50ms", 20, `<error message="Guarded: incomplete, since not searched: time limit`},

@@ -112,18 +112,19 @@ func junitTests(t *testing.T, text string) (found []string) {
 }
 
 func TestJUnitResults(t *testing.T) {
+	const config = " · scenario crash · fix sync · crashes=1"
 	text := inFormat(t, "junit", located())
 	want := []string{
-		"store (STORE-17) · scenario crash · fix sync · crashes=1 | store | ReplicasAgree | failed | 50",
-		"store (STORE-17) · scenario crash · fix sync · crashes=1 | store | NothingLost | passed | 51",
-		"store (STORE-17) · scenario crash · fix sync · crashes=1 | store | Answered | passed | 52",
-		"store (STORE-17) · scenario crash · fix sync · crashes=1 | store | Impossible | failed | 53",
-		"lock | lock | FirstIsServed | failed | 60",
-		"store · scenario crash · fix sync · crashes=1 | store | ReplicasAgree | error | ",
-		"store · scenario crash · fix sync · crashes=1 | store | spec error | error | 12",
-		"clock | clock | Ticks | error | 3",
-		"lock | lock | FirstIsServed | skipped | ",
-		"lock | lock | Exclusion | passed | ",
+		"store (STORE-17)" + config + " | store | ReplicasAgree (store" + config + ") | failed | 50",
+		"store (STORE-17)" + config + " | store | NothingLost (store" + config + ") | passed | 51",
+		"store (STORE-17)" + config + " | store | Answered (store" + config + ") | passed | 52",
+		"store (STORE-17)" + config + " | store | Impossible (store" + config + ") | failed | 53",
+		"lock | lock | FirstIsServed (lock) | failed | 60",
+		"store" + config + " | store | ReplicasAgree (store" + config + ") #2 | error | ",
+		"store" + config + " | store | spec error (store" + config + ") | error | 12",
+		"clock | clock | Ticks (clock) | error | 3",
+		"lock | lock | FirstIsServed (lock) #2 | skipped | ",
+		"lock | lock | Exclusion (lock) | passed | ",
 	}
 	if got := junitTests(t, text); !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -132,6 +133,33 @@ func TestJUnitResults(t *testing.T) {
 		if !strings.Contains(text, part) {
 			t.Errorf("got %s, want in it %q", text, part)
 		}
+	}
+}
+
+// TestJUnitNamesAreUnique checks that a name says what was searched, so that it does not depend on the other runs.
+func TestJUnitNamesAreUnique(t *testing.T) {
+	run := func(spec, scenario string, settings ...machine.Setting) result.Run {
+		return result.Run{
+			Spec: spec, Config: machine.Configuration{Scenario: scenario, Settings: settings},
+			Results: []result.Result{{Property: "Safe", Kind: machine.Invariant, Verdict: result.Holds}},
+		}
+	}
+	fix := machine.Setting{Name: "sync", Fix: true, Value: "on", Default: "off"}
+	three := machine.Setting{Name: "clients", Value: "3", Default: "2"}
+	d := &Document{Runs: []result.Run{
+		run("a", ""), run("a", "crash"), run("a", "crash", fix), run("a", "crash", three), run("a", ""), run("a", ""),
+		run("b", ""),
+	}}
+	var got []string
+	for _, line := range junitTests(t, inFormat(t, "junit", d)) {
+		got = append(got, strings.Split(line, " | ")[2])
+	}
+	want := []string{
+		"Safe (a)", "Safe (a · scenario crash)", "Safe (a · scenario crash · fix sync)",
+		"Safe (a · scenario crash · clients=3)", "Safe (a) #2", "Safe (a) #3", "Safe (b)",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
