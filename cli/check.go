@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/checker"
+	"mc/cli/internal/explore"
 	"mc/internal/catalog"
-	"mc/internal/explore"
 	"mc/internal/machine"
 	"mc/model/result"
 	"mc/traces"

@@ -20,8 +20,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"mc/checker"
+	"mc/cli/internal/explore"
 	"mc/internal/describe/plain"
-	"mc/internal/explore"
 	"mc/model"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
-	"mc/internal/explore"
+	"mc/cli/internal/explore"
 )
 
 func exploreCommand(a *app) *cobra.Command {

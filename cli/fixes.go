@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"mc/checker"
+	"mc/cli/internal/explore"
 	"mc/internal/describe/plain"
-	"mc/internal/explore"
 	"mc/internal/machine"
 	"mc/model/result"
 	"mc/traces"

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"mc/internal/explore"
+	"mc/cli/internal/explore"
 	"mc/internal/machine"
 	"mc/internal/test/testenv"
 	"mc/model"

@@ -3,7 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"mc/internal/explore"
+	"mc/cli/internal/explore"
 	"mc/model"
 )
 

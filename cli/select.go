@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mc/cli/internal/explore"
 	"mc/internal/catalog"
 	"mc/internal/describe/plain"
-	"mc/internal/explore"
 	"mc/internal/machine"
 	"mc/internal/vet"
 	"mc/model"

@@ -12,7 +12,7 @@ import (
 	"net/url"
 	"time"
 
-	"mc/internal/explore"
+	"mc/cli/internal/explore"
 )
 
 // This is the only file of the package that uses the network. TestNoNetwork builds mc without it.

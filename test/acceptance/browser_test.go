@@ -1,14 +1,14 @@
 package acceptance
 
 import (
-	"bytes"
+	"bufio"
 	"context"
+	"errors"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -19,10 +19,8 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"mc/internal/explore"
 	"mc/model"
 	"mc/model/story"
-	"mc/spec"
 )
 
 // patience is the maximum time for the page to react on a busy machine.
@@ -139,27 +137,30 @@ func explorer(t *testing.T) string {
 	return "file://" + filepath.Join(bin, "page.html")
 }
 
-// buildPages writes a page, and the same page without the model checker.
+// checkerInPage matches the size of the model checker in a page, and its code. The groups are the text around them.
+var checkerInPage = regexp.MustCompile(`(?s)(id="worker" data-size=")\d+(.*id="module">).*(</script>)`)
+
+// buildPages writes a page with mc explore, and the same page without the model checker.
 var buildPages = sync.OnceValue(func() error {
-	program, err := explore.Build(module + "/cmd/mc")
+	if err := buildProgram(); err != nil {
+		return err
+	}
+	file := filepath.Join(bin, "page.html")
+	if _, err := output(repository, filepath.Join(bin, "mc"), "explore", "--out", file); err != nil {
+		return err
+	}
+	page, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
-	page := explore.NewPage(context.Background(), spec.All, "")
-	for name, program := range map[string]*explore.Program{"page.html": program, "first.html": nil} {
-		page.Program = program
-		var text bytes.Buffer
-		if err := page.Write(&text); err != nil {
-			return err
-		}
-		if text.Len() > 4_500_000 {
-			return fmt.Errorf("the page has %d bytes, want at most 4,500,000", text.Len())
-		}
-		if err := os.WriteFile(filepath.Join(bin, name), text.Bytes(), 0o666); err != nil {
-			return err
-		}
+	if len(page) > 4_500_000 {
+		return fmt.Errorf("the page has %d bytes, want at most 4,500,000", len(page))
 	}
-	return nil
+	first := checkerInPage.ReplaceAll(page, []byte("${1}0${2}${3}"))
+	if len(first) > len(page)/2 {
+		return errors.New("found no model checker in the page")
+	}
+	return os.WriteFile(filepath.Join(bin, "first.html"), first, 0o666)
 })
 
 // bugs are the specs of the bugs.
@@ -266,7 +267,7 @@ func TestOtherWays(t *testing.T) {
 // TestNarrowed checks that the page calls an outcome narrowed where mc check does, and leads to what remains.
 func TestNarrowed(t *testing.T) {
 	b := browser(t)
-	b.open(serve(t, spec.All)+"#spec=node-health&property=NoEraseAfterResurrection", 1400)
+	b.open(serve(t, "all")+"#spec=node-health&property=NoEraseAfterResurrection", 1400)
 	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#steps abbr")?.title.length > 10`)
 	b.click("#fix")
 	b.until(`document.querySelector("#verdict.bad")?.textContent.includes("narrowed, not closed")`)
@@ -277,7 +278,7 @@ func TestNarrowed(t *testing.T) {
 // TestAuthor uses the page as the author of a spec without drawing code does.
 func TestAuthor(t *testing.T) {
 	b := browser(t)
-	url := serve(t, spec.All)
+	url := serve(t, "all")
 	b.open(url+"#spec=handshake", 1400)
 	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#chart img")?.naturalWidth > 0`)
 	b.until(`decodeURIComponent(document.querySelector("#chart a[download$='.svg']").href).includes("a duplicate")`)
@@ -337,23 +338,29 @@ func TestStop(t *testing.T) {
 	b.until(stop + `document.querySelector("#again")`)
 }
 
-// serve serves the page for some specs and returns its URL.
-func serve(t *testing.T, specs []*model.Entry) string {
+// serve runs mc explore until the test ends, and returns the URL that it prints. The set is a key of specSets.
+func serve(t *testing.T, set string) string {
 	t.Helper()
-	var handler http.Handler
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { handler.ServeHTTP(w, r) }))
-	t.Cleanup(server.Close)
-	var err error
-	handler, err = explore.Handler(specs, server.Listener.Addr().String(), "token")
+	cmd := exec.CommandContext(t.Context(), "mc", "explore") // see TestMain
+	cmd.Env = append(os.Environ(), "SPECS="+set)
+	cmd.Stderr = t.Output()
+	stdout, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return server.URL + "/token/"
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() }) // the end of the context has killed it
+	url, err := bufio.NewReader(stdout).ReadString('\n')
+	if err != nil {
+		t.Fatalf("mc explore printed no address: %v", err)
+	}
+	return strings.TrimSpace(url)
 }
 
-// TestOddSpecs opens specs that lack something or have errors.
-func TestOddSpecs(t *testing.T) {
-	b := browser(t)
+// oddSpecs returns specs that lack something or have errors.
+func oddSpecs() []*model.Entry {
 	odd := []*model.Entry{
 		counting("no-actions", "", func(_ *model.Config, s *model.Spec[Small]) { s.Actions = nil }),
 		counting("at-once", "", func(_ *model.Config, s *model.Spec[Small]) { s.Properties = []model.Property[Small]{below("Never", 0)} }),
@@ -372,8 +379,13 @@ func TestOddSpecs(t *testing.T) {
 			odd = append(odd, e)
 		}
 	}
-	url := serve(t, odd)
-	for _, e := range odd {
+	return odd
+}
+
+func TestOddSpecs(t *testing.T) {
+	b := browser(t)
+	url := serve(t, "odd")
+	for _, e := range oddSpecs() {
 		b.open(url+"#spec="+e.Name, 390)
 		if e.Name == "no-start" {
 			b.until(`document.querySelector("#alert")?.textContent.includes("The spec has no initial state")`)
@@ -392,28 +404,35 @@ func TestOddSpecs(t *testing.T) {
 // lamp is the state of the specs in TestHostile.
 type lamp struct{ On, Used bool }
 
+// hostileLabels contain syntax of HTML, JavaScript, URLs and templates.
+var hostileLabels = []string{
+	`</script><script>alert(1)</script>`, `<img src=x onerror=alert(1)>`, `"><b onmouseover='x'>`, "&lt;&amp;&#60;", "<!--", "&step=x#=%41+",
+	strings.Repeat("x", 500), "__proto__", "\u2028x", "{{.}}", "${x}",
+}
+
+// hostileSpec returns a spec whose names and texts are the label.
+func hostileSpec(label string) *model.Entry {
+	build := func(c *model.Config) *model.Spec[lamp] {
+		forget := !c.Fix("fix", label)
+		return &model.Spec[lamp]{
+			Init: []lamp{{}},
+			Actions: []model.Action[lamp]{model.Act1("<script>", model.Values("by", label),
+				func(s *lamp, _ string) bool { return !s.On }, func(s *lamp, _ string) { s.On = forget; s.Used = true })},
+			Properties: []model.Property[lamp]{model.Always("<img>", func(s *lamp) bool { return !s.On })},
+			Story:      story.Story[lamp]{Lanes: []string{label}, Draw: func(d *story.Drawing, _, _ *lamp) { d.On(label).Describe("%s", label) }},
+		}
+	}
+	return model.Define(label, label, build).With(story.About{
+		Bug: label, Scenarios: []story.Scenario{{Name: label, Doc: label, Default: true}},
+	})
+}
+
 // TestHostile checks that strings of a spec are shown as text and do not widen the page. It
 // uses the server, so it also tests the other way to send requests.
 func TestHostile(t *testing.T) {
 	b := browser(t)
-	for _, label := range []string{
-		`</script><script>alert(1)</script>`, `<img src=x onerror=alert(1)>`, `"><b onmouseover='x'>`, "&lt;&amp;&#60;", "<!--", "&step=x#=%41+",
-		strings.Repeat("x", 500), "__proto__", "\u2028x", "{{.}}", "${x}",
-	} {
-		build := func(c *model.Config) *model.Spec[lamp] {
-			forget := !c.Fix("fix", label)
-			return &model.Spec[lamp]{
-				Init: []lamp{{}},
-				Actions: []model.Action[lamp]{model.Act1("<script>", model.Values("by", label),
-					func(s *lamp, _ string) bool { return !s.On }, func(s *lamp, _ string) { s.On = forget; s.Used = true })},
-				Properties: []model.Property[lamp]{model.Always("<img>", func(s *lamp) bool { return !s.On })},
-				Story:      story.Story[lamp]{Lanes: []string{label}, Draw: func(d *story.Drawing, _, _ *lamp) { d.On(label).Describe("%s", label) }},
-			}
-		}
-		specs := []*model.Entry{model.Define(label, label, build).With(story.About{
-			Bug: label, Scenarios: []story.Scenario{{Name: label, Doc: label, Default: true}},
-		})}
-		b.open(serve(t, specs), 400)
+	for i, label := range hostileLabels {
+		b.open(serve(t, fmt.Sprint("hostile-", i)), 400)
 		b.until(`document.querySelector("#verdict.bad") && document.querySelector("#table a.bad")`)
 		b.fits()
 		b.click("#fix")

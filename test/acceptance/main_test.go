@@ -23,13 +23,24 @@ import (
 
 var update = flag.Bool("update", false, "update the expected output of commands, and the pictures of specs")
 
-// TestMain makes this program available to scripts and shells as mc. Its specs are those of
-// specs_test.go that the environment variable SPECS names.
+// TestMain makes this program available to scripts and shells as mc. Its specs are the set
+// that the environment variable SPECS names.
 func TestMain(m *testing.M) {
-	sets := map[string][]*model.Entry{"": specs, "bad": badSpecs, "logs": logging, "exiting": {exiting}, "nil": {nil}, "all": spec.All}
 	testscript.Main(tests{m}, map[string]func(){
-		"mc": func() { os.Exit(cli.Main(sets[os.Getenv("SPECS")])) },
+		"mc": func() { os.Exit(cli.Main(specSets()[os.Getenv("SPECS")])) },
 	})
+}
+
+// specSets returns the specs for each value of SPECS.
+func specSets() map[string][]*model.Entry {
+	sets := map[string][]*model.Entry{
+		"": specs, "bad": badSpecs, "logs": logging, "exiting": {exiting}, "nil": {nil}, "all": spec.All,
+		"odd": oddSpecs(),
+	}
+	for i, label := range hostileLabels {
+		sets[fmt.Sprint("hostile-", i)] = []*model.Entry{hostileSpec(label)}
+	}
+	return sets
 }
 
 // tests runs all tests and removes the program that they have built.

@@ -32,8 +32,8 @@ func TestNoNetwork(t *testing.T) {
 		return file
 	}
 	for file, text := range map[string]string{
-		"cli/serve.go":               "package cli\n\nfunc (a *app) serveExplorer(map[string][]string, int) error { return nil }\n",
-		"internal/explore/server.go": "package explore\n",
+		"cli/serve.go":                   "package cli\n\nfunc (a *app) serveExplorer(map[string][]string, int) error { return nil }\n",
+		"cli/internal/explore/server.go": "package explore\n",
 	} {
 		replace[filepath.Join(repository, file)] = write(filepath.Base(file), text)
 	}
