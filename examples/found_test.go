@@ -10,10 +10,8 @@ import (
 	"testing"
 )
 
-// libraries lists what Drive finds, and the releases with a fix. TestRates has what Concurrent finds.
+// libraries lists what Drive finds, and the releases with a fix.
 var libraries = []struct{ dir, finds, fixed string }{
-	{"semaphore", "", "golang.org/x/sync@v0.23.0"},
-	{"puddle", "", "github.com/jackc/puddle@v1.3.0"},
 	{"grpc", "Connections[0] is IDLE, and TRANSIENT_FAILURE would do\n", "google.golang.org/grpc@v1.49.0"},
 	{"lru", "✗ Lost: the system has 1, the spec has 0\n", ""},
 	{"radix", "✗ Watched: the system has {1}, the spec has {}\n", ""},
@@ -21,9 +19,6 @@ var libraries = []struct{ dir, finds, fixed string }{
 
 func TestFound(t *testing.T) {
 	for _, l := range libraries {
-		if l.finds == "" {
-			continue
-		}
 		out, err := exec.Command("go", "test", "./"+l.dir).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), l.finds) {
 			t.Errorf("%s: want %q, got\n%s", l.dir, l.finds, out)
@@ -46,21 +41,17 @@ func TestFixed(t *testing.T) {
 		t.Fatal(err)
 	}
 	edit := []string{"mod", "edit", "-replace=mc=" + root}
-	test, withYields := []string{"test"}, []string{"test", toolexec(t, "."), "-trimpath", "-vet=off"}
+	test := []string{"test"}
 	for _, l := range libraries {
 		if l.fixed == "" {
 			continue
 		}
 		path, _, _ := strings.Cut(l.fixed, "@")
 		edit = append(edit, "-replace="+path+"="+l.fixed)
-		if l.finds == "" {
-			withYields = append(withYields, "./"+l.dir)
-		} else {
-			test = append(test, "./"+l.dir)
-		}
+		test = append(test, "./"+l.dir)
 	}
 	t.Setenv("GOFLAGS", "-mod=mod -modfile="+mod)
-	for _, args := range [][]string{append(edit, mod), test, withYields} {
+	for _, args := range [][]string{append(edit, mod), test} {
 		if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
 			t.Errorf("go %s: %v\n%s", strings.Join(args, " "), err, out)
 		}

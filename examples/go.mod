@@ -3,14 +3,10 @@ module mc/examples
 go 1.26.0
 
 require (
-	github.com/alitto/pond/v2 v2.3.1
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/hashicorp/go-immutable-radix/v2 v2.1.0
 	github.com/hashicorp/golang-lru/v2 v2.0.7
-	github.com/jackc/puddle v1.1.3
-	github.com/jellydator/ttlcache/v3 v3.4.0
 	go.etcd.io/raft/v3 v3.7.0
-	golang.org/x/sync v0.23.0
 	google.golang.org/grpc v1.47.0
 	google.golang.org/protobuf v1.36.11
 	mc v0.0.0
@@ -26,6 +22,3 @@ require (
 )
 
 replace mc => ..
-
-// The version with the bug, whatever other modules require.
-replace golang.org/x/sync => golang.org/x/sync v0.0.0-20190911185100-cd5d95a43a6e

@@ -1,7 +1,6 @@
 package modeltest
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -32,7 +31,7 @@ import (
 type Steps map[string]any
 
 // Adapter connects a system with a spec. Sys is the type of the system, and S the state type of
-// the spec. [Drive], [Replay] and [Concurrent] fail the test with a list of what does not fit the spec.
+// the spec. [Drive] and [Replay] fail the test with a list of what does not fit the spec.
 type Adapter[Sys, S any] struct {
 	On model.Selection // the configuration of the spec
 
@@ -48,17 +47,6 @@ type Adapter[Sys, S any] struct {
 	Internal []string
 	// Skip lists actions that the test leaves out. The log of the test names them.
 	Skip []string
-	// Waits lists the actions whose functions wait until the spec allows the step, such as receiving
-	// from an empty queue. Concurrent also calls them before.
-	Waits []string
-	// AtOnce is the largest number of calls that Concurrent makes at once. 0 means 3.
-	AtOnce int
-	// Runs is the number of runs of Concurrent. 0 means 20,000, or fewer if they take 30 seconds, or if the
-	// test has waited 5 seconds for blocked calls.
-	Runs int
-	// Caller is the name of a parameter that says who calls, such as "client". Nobody makes two calls at
-	// once. It may be empty.
-	Caller string
 	// Wait is called whenever Drive has waited, before it reads the state. It may be nil. A system with
 	// a simulated clock or network can use it to let time pass there.
 	Wait func(Sys)
@@ -104,7 +92,7 @@ func Drive(t testing.TB, e *model.Entry, system System) Coverage {
 	leave := d.enter() // within synctest, this starts a watchdog for a clock that stands still
 	defer leave()
 	if text := os.Getenv(repeatVariable); text != "" { // MODELTEST has the steps of one behaviour to repeat
-		d.repeat(d.parse(text, forDrive))
+		d.repeat(d.parse(text))
 		return Coverage{}
 	}
 	return d.cover()
@@ -121,8 +109,6 @@ type System interface {
 func (a Adapter[Sys, S]) newDriver(t testing.TB, e *model.Entry) *driver {
 	t.Helper()
 	d := newDriver(t, e, a.On, a.Internal, a.Skip, a.Budget)
-	const defaultAtOnce = 3 // concurrent calls
-	d.atOnce, d.callerParam = cmp.Or(a.AtOnce, defaultAtOnce), a.Caller
 	d.timeout = 10 * time.Second
 	d.bubble = bubbleOf()
 	if d.bubble != "" {
@@ -142,9 +128,9 @@ func (a Adapter[Sys, S]) newDriver(t testing.TB, e *model.Entry) *driver {
 func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip []string, budget Budget) *driver {
 	t.Helper()
 	m := machineOf(t, e, on)
-	// Find the line of the test that calls Drive, Replay or Concurrent.
+	// Find the line of the test that calls Drive or Replay.
 	var caller [1]uintptr
-	const ownFrames = 4 // Callers, this function, the adapter's method newDriver, and Drive, Replay or Concurrent
+	const ownFrames = 4 // Callers, this function, the adapter's method newDriver, and Drive or Replay
 	runtime.Callers(ownFrames, caller[:])
 	// internal names the actions that the system takes by itself. Ignore unknown names here: the adapter reports them
 	// later, together with its other errors.
@@ -175,16 +161,14 @@ func (d *driver) enter() (leave func()) {
 
 // driver is an Adapter without its types.
 type driver struct {
-	t           testing.TB
-	entry       *model.Entry
-	on          model.Selection
-	m           *machine.Machine
-	internal    []string
-	skip        []string
-	atOnce      int
-	callerParam string // Adapter.Caller
-	budget      vet.Budget
-	caller      machine.Site
+	t        testing.TB
+	entry    *model.Entry
+	on       model.Selection
+	m        *machine.Machine
+	internal []string
+	skip     []string
+	budget   vet.Budget
+	caller   machine.Site
 
 	start     func(t testing.TB, initial []byte) (reflect.Value, error)
 	afterWait func(sys reflect.Value)                   // nil without Adapter.Wait
@@ -210,7 +194,6 @@ type performer struct {
 	call   reflect.Value // the function of an Adapter, or invalid
 	remote *remote       // the process that performs the action, or nil
 	chosen int           // number of arguments; the system returns the other parameters
-	waits  bool          // whether the call waits until the step is possible
 }
 
 // performed reports whether the test performs the action.
@@ -255,7 +238,7 @@ func (a *Adapter[Sys, S]) bind(d *driver) error {
 		d.actions = append(d.actions, a.performerFor(&d.m.Actions[i], &bad))
 	}
 	// Every name in the adapter must be an action of the spec.
-	bad.checkActions(d.m, slices.Concat(a.Internal, a.Waits, a.Skip, slices.Sorted(maps.Keys(a.Do))))
+	bad.checkActions(d.m, slices.Concat(a.Internal, a.Skip, slices.Sorted(maps.Keys(a.Do))))
 	return errors.Join(bad...)
 }
 
@@ -304,11 +287,6 @@ func (a *Adapter[Sys, S]) performerFor(action *machine.Action, bad *mismatches) 
 		if !p.performed() {
 			bad.add("%s has a %T; want %s", name, f, signature(sys, action))
 		}
-	}
-	// A call of an action in Waits may block until the spec allows its step.
-	p.waits = slices.Contains(a.Waits, name)
-	if p.waits && !has {
-		bad.add("%s waits, but has no function", name)
 	}
 	return p
 }

@@ -65,15 +65,15 @@ func (b *mailbox) read() (s mail) {
 // should take the step on its own.
 func TestElements(t *testing.T) {
 	for name, c := range map[string]struct {
-		take          any
-		drive, atOnce string
+		take any
+		want string
 	}{
-		"argument":    {(*mailbox).take, "took 12 of 12 steps", "no failure in"},
-		"result":      {(*mailbox).first, "mail: took", "groups of up to 3 calls"},
-		"another one": {func(b *mailbox, _ letter) { b.first() }, "in the spec, Take(letter={From: ", "groups of up to 3 calls"},
+		"argument":    {(*mailbox).take, "took 12 of 12 steps"},
+		"result":      {(*mailbox).first, "mail: took"},
+		"another one": {func(b *mailbox, _ letter) { b.first() }, "in the spec, Take(letter={From: "},
 		"wrong result": {func(b *mailbox) letter { b.first(); return letter{3, 3} },
-			"Take(letter={From: 3, To: 3}) is not possible: there is no such", "is impossible; the spec allows Take(letter={From: "},
-		"never happens": {nil, "the system should take Take(letter={From: 1, To: 2})", "the system waits forever"},
+			"Take(letter={From: 3, To: 3}) is not possible: there is no such"},
+		"never happens": {nil, "the system should take Take(letter={From: 1, To: 2})"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := Adapter[*mailbox, mail]{
@@ -86,13 +86,10 @@ func TestElements(t *testing.T) {
 				a.Internal = []string{"Take"}
 			}
 			synctest.Test(t, func(t *testing.T) {
-				if got := driven(t, mailEntry, a).text.String(); !strings.Contains(got, c.drive) {
-					t.Errorf("got %s\nwant %s", got, c.drive)
+				if got := driven(t, mailEntry, a).text.String(); !strings.Contains(got, c.want) {
+					t.Errorf("got %s\nwant %s", got, c.want)
 				}
 			})
-			if got := atOnce(t, mailEntry, a).text.String(); !strings.Contains(got, c.atOnce) {
-				t.Errorf("at once: got %s\nwant %s", got, c.atOnce)
-			}
 		})
 	}
 }

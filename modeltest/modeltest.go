@@ -6,13 +6,15 @@
 //	func TestSpec(t *testing.T)  { modeltest.Run(t, lock.Entry) }
 //	func TestHolds(t *testing.T) { modeltest.Holds(t, lock.Entry, model.Selection{}) }
 //
-// There are three ways to test whether a real system conforms to its spec:
+// There are two ways to test whether a real system conforms to its spec:
 //
 //   - Model-based testing: [Drive] takes the steps of the spec on the system and compares the states, in
 //     Go with an [Adapter] and in any other language with a [ProcessAdapter]. [Replay] does so for one
 //     behaviour, such as a counterexample.
-//   - Linearizability: [Concurrent] makes several calls at once, with the same adapter.
 //   - Trace validation: [Accepts] checks the events that a program has written with [mc/model/record].
+//
+// Drive makes one call at a time. To test calls that overlap, use go test -race -count=1000, or a
+// linearizability checker such as Porcupine.
 //
 // No function returns an error. All of them end the test with [testing.TB.Fatal] if the spec cannot be
 // built in the selected configuration, or if its code panics.
@@ -35,7 +37,7 @@ import (
 	"mc/traces"
 )
 
-// Budget limits the work of [Drive] and [Concurrent]. The zero value selects the defaults.
+// Budget limits the work of [Drive]. The zero value selects the defaults.
 type Budget struct {
 	States int    // states of the spec, in breadth-first order, whose steps are covered; 0 means 2,000
 	Walks  int    // random walks that follow; 0 means 20

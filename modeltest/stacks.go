@@ -46,6 +46,6 @@ func frames(stack string) string {
 var (
 	// harness matches the functions of Go and of this package through which the system is called.
 	harness = regexp.MustCompile(`^(runtime|panic\(|testing\.|reflect\.|internal/|sync\.runtime_)` +
-		`|/modeltest\.(\(\*)?(behaviour|driver|trial|request|Adapter|spawn|yield|newYieldHook)\b|\.yield(After)?_`)
+		`|/modeltest\.(\(\*)?(behaviour|driver|request|Adapter)\b`)
 	addresses = regexp.MustCompile(`\([^()]*\)$| \+0x[0-9a-f]+$`)
 )

@@ -21,28 +21,19 @@ type Call struct {
 // Never is the end of a call that has not returned. It may have taken its step.
 const Never = math.MaxInt
 
-// maxOrders is the maximum number of states in which Linearizable looks for the next step.
+// maxOrders is the maximum number of states in which searchOrder looks for the next step.
 const maxOrders = 1 << 20
 
 var errTooLong = errors.New("too many orders of the calls are possible; the events must say more about the state")
 
-// Linearizable reports whether the calls can take their steps in some order, beginning in a state of f. Unless fits
-// is nil, it must accept the state at the end.
+// searchOrder searches for an order in which the calls can take their steps, beginning in a state of f, and returns
+// the finished search.
 //
 // It is a depth-first search that remembers which steps were taken and the state after them (Wing and Gong,
 // "Testing and Verifying Concurrent Objects", 1993; Lowe, "Testing for Linearizability", 2017). Internal steps are
 // taken only if there is no other way.
-func (f *Follower) Linearizable(calls []Call, fits func(state []byte) bool) bool {
-	return f.searchOrder(calls, fits).found
-}
-
-// searchOrder searches for an order in which the spec can take the steps of concurrent calls, and returns the finished
-// search. Unless fits is nil, it must accept the state at the end.
-//
-// Each call comes from a log. Within a log, a call that ends before another one begins must take its step first. The
-// calls of different logs can have any order.
-func (f *Follower) searchOrder(calls []Call, fits func(state []byte) bool) *order {
-	o := &order{Follower: f, calls: calls, fits: fits, seen: map[string]bool{}}
+func (f *Follower) searchOrder(calls []Call) *order {
+	o := &order{Follower: f, calls: calls, seen: map[string]bool{}}
 	// Group the calls by log.
 	for i, c := range calls {
 		for len(o.logs) <= c.Log {
@@ -70,7 +61,6 @@ type order struct {
 	*Follower
 	calls []Call
 	logs  [][]int // the calls of each log, by beginning
-	fits  func(state []byte) bool
 	seen  map[string]bool
 
 	found    bool
@@ -119,8 +109,7 @@ func (o *order) search(m moment) {
 	next := o.m.NewBatch(1) // a buffer for successors, which grows as needed
 	if m.unchecked == noCall {
 		// Calls that never return come last in pending, and need not take their step.
-		allExplained := len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
-		o.found = allExplained && (o.fits == nil || o.fits(m.state)) // fits is an optional test of the final state
+		o.found = len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
 		if o.found {
 			return
 		}

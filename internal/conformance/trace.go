@@ -65,7 +65,7 @@ func (f *Follower) linearize(entries []entry) error {
 	for i, e := range entries {
 		calls[i] = Call{Event: e.Event, Log: e.log, Begin: e.begin, End: e.end}
 	}
-	search := f.searchOrder(calls, nil) // nil: the order may end in any state
+	search := f.searchOrder(calls)
 	if search.found || search.err != nil {
 		return search.err
 	}

@@ -91,7 +91,7 @@ func TestRename(t *testing.T) {
 		string(command[1]),
 		"go mod vendor",
 		"go vet -mod=vendor ./...",
-		"go test -mod=vendor ./cmd/mc ./modeltest/yields",
+		"go test -mod=vendor ./cmd/mc",
 		"go test -C test/acceptance -run 'TestPages/README|TestPinned' .", // README.md has a program that imports the module
 	} {
 		if _, err := output(dir, "sh", "-c", line); err != nil {
