@@ -1,4 +1,4 @@
-package etcdraft
+package main
 
 import (
 	"math"
@@ -8,7 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 
-	"mc/spec/raft"
+	"mc/examples/etcdraft/raft"
 )
 
 // cluster runs servers of the library over a network in memory. Its state has what the library

@@ -1,4 +1,4 @@
-package etcdraft
+package main
 
 import (
 	"errors"
@@ -8,9 +8,9 @@ import (
 	lib "go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
+	"mc/examples/etcdraft/raft"
 	"mc/model"
 	"mc/modeltest"
-	"mc/spec/raft"
 )
 
 // TestDrive takes the steps of the spec on servers of the library. After each step, the logs,

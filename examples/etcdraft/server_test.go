@@ -1,4 +1,4 @@
-package etcdraft
+package main
 
 import (
 	"io"
@@ -9,7 +9,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"mc/spec/raft"
+	"mc/examples/etcdraft/raft"
 )
 
 // server is a server of the library with its application and disk. The server with the ID 0 in the

@@ -32,7 +32,7 @@ var paper = names{"ElectionSafety", "LeaderAppendOnly", "LogMatching", "LeaderCo
 
 var claims = []story.Claim{
 	{ID: "safe", Source: "Ongaro and Ousterhout, figure 3",
-		Text: "the library has the five safety properties of Raft",
+		Text: "the model has the five safety properties of Raft",
 		Cases: []story.Case{{
 			Scenarios: names{"joining", "elections", "replication", "heartbeats", "snapshots", "single", "membership"},
 			Fix:       names{"on"}, Holds: paper,

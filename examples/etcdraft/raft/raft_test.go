@@ -3,9 +3,9 @@ package raft
 import (
 	"testing"
 
-	"mc/internal/test/testenv"
+	"mc/model"
+	"mc/model/result"
 	"mc/modeltest"
-	"mc/spec/internal/spectest"
 )
 
 func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }
@@ -45,20 +45,35 @@ func TestRejectionIsNoDuplicate(t *testing.T) {
 
 // TestScenarios searches the state spaces with the fix. All properties hold.
 func TestScenarios(t *testing.T) {
-	for _, search := range []spectest.Search{
-		{Scenario: "elections", Fix: "on", Distinct: 346058, Generated: 961511, Depth: 33},
-		{Scenario: "replication", Fix: "on", Distinct: 167799, Generated: 413278, Depth: 32},
-		{Scenario: "heartbeats", Fix: "on", Distinct: 112159, Generated: 382575, Depth: 41},
-		{Scenario: "snapshots", Fix: "on", Distinct: 193883, Generated: 873628, Depth: 37},
-		{Scenario: "single", Fix: "on", Distinct: 118469, Generated: 265719, Depth: 40},
-		{Scenario: "membership", Fix: "on", Distinct: 79418, Generated: 207951, Depth: 37},
-		{Scenario: "joining", Fix: "on", Distinct: 8950, Generated: 19167, Depth: 31},
+	for _, want := range []struct {
+		scenario            string
+		distinct, generated uint64
+		depth               int
+	}{
+		{"elections", 346058, 961511, 33},
+		{"replication", 167799, 413278, 32},
+		{"heartbeats", 112159, 382575, 41},
+		{"snapshots", 193883, 873628, 37},
+		{"single", 118469, 265719, 40},
+		{"membership", 79418, 207951, 37},
+		{"joining", 8950, 19167, 31},
 	} {
-		t.Run(search.Scenario, func(t *testing.T) {
-			if testenv.Short() && search.Distinct > 100_000 {
-				t.Skip("large")
+		t.Run(want.scenario, func(t *testing.T) {
+			r := modeltest.Search(t, Entry, model.Selection{Scenario: want.scenario, Fix: []string{"on"}})
+			if !r.Passed() || !r.Exhausted || r.Cut > 0 {
+				t.Errorf("got passed %v, exhausted %v and %d states cut, want a complete pass", r.Passed(), r.Exhausted, r.Cut)
 			}
-			spectest.CheckSearches(t, Entry, []spectest.Search{search})
+			if r.Distinct != want.distinct || r.Generated != want.generated || r.Depth != want.depth {
+				t.Errorf("got %d distinct, %d generated, depth %d, want %+v", r.Distinct, r.Generated, r.Depth, want)
+			}
 		})
+	}
+}
+
+// TestTwoLeaders searches without the fix.
+func TestTwoLeaders(t *testing.T) {
+	r := modeltest.Search(t, Entry, model.Selection{Scenario: "membership"}, "ElectionSafety")
+	if got := r.Results[0]; got.Verdict != result.Violated || got.Steps != 21 {
+		t.Errorf("got %s after %d steps, want a violation after 21", got.Verdict, got.Steps)
 	}
 }

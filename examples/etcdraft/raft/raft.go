@@ -5,12 +5,11 @@ import (
 	"slices"
 
 	"mc/model"
-	"mc/model/guard"
 	"mc/model/story"
 )
 
 // Entry is the spec raft.
-var Entry = model.Define("raft", "go.etcd.io/raft, the Raft library of etcd", build).
+var Entry = model.Define("raft", "a model of go.etcd.io/raft, the Raft library of etcd", build).
 	With(story.About{Scenarios: scenarios, Claims: claims, Source: source})
 
 //go:embed *.go
@@ -79,20 +78,35 @@ func (r *rules) actions(servers model.Param[ID]) []model.Action[State] {
 // leads reports whether a server is a leader that has not been removed from its own voters.
 func leads(s *State, id ID) bool { return s.Server[id].Role == Leader && s.Server[id].Voters.Has(id) }
 
+// mayCampaign reports whether a server may start an election.
+func (r *rules) mayCampaign(s *State, id ID) bool {
+	// Each election begins a new term. The limit keeps the state space finite.
+	if int(s.Server[id].Term) >= r.terms {
+		return false
+	}
+	// FIX: no election until all committed entries, and so all membership changes, are applied.
+	if r.finishChanges && s.Server[id].Applied != s.Server[id].Commit {
+		return false
+	}
+	n := r.node(s, id)
+	return n.promotable()
+}
+
+// mayProposeChange reports whether a server accepts a change that adds or removes member.
+func (r *rules) mayProposeChange(s *State, id, member ID) bool {
+	if !leads(s, id) || s.Changes.Len() >= r.changes {
+		return false
+	}
+	n := r.node(s, id)
+	removesLastVoter := n.Voters.Has(member) && n.Voters.Len() == 1
+	return n.mayChange() && !removesLastVoter
+}
+
 // timeouts returns the actions in which a timer of a server expires. In each effect, a node (the model of the raft
 // library) handles the input, and settle sends the resulting messages and applies the committed entries.
 func (r *rules) timeouts(servers model.Param[ID]) []model.Action[State] {
 	return []model.Action[State]{
-		guard.Act1("Campaign", servers, guard.All(
-			// Each election begins a new term. The limit keeps the state space finite.
-			guard.If("not in the last term", func(s *State, id ID) bool { return int(s.Server[id].Term) < r.terms }),
-			// Promotable is the library's term for a server that may become the leader.
-			guard.If("promotable", func(s *State, id ID) bool {
-				n := r.node(s, id)
-				return n.promotable()
-			}),
-			// The fix: no election until all committed entries, and so all membership changes, are applied.
-			guard.If("changes applied", func(s *State, id ID) bool { return !r.finishChanges || s.Server[id].Applied == s.Server[id].Commit })),
+		model.Act1("Campaign", servers, r.mayCampaign,
 			func(s *State, id ID) {
 				n := r.node(s, id)
 				n.campaign()
@@ -112,25 +126,14 @@ func (r *rules) timeouts(servers model.Param[ID]) []model.Action[State] {
 // committed entries.
 func (r *rules) proposals(servers model.Param[ID]) []model.Action[State] {
 	return []model.Action[State]{
-		guard.Act1("Propose", servers, guard.All(
-			guard.If("leader", leads),
-			guard.If("room", func(s *State, id ID) bool { return Log(s.Log[id][:]).last() < r.entries })),
+		model.Act1("Propose", servers,
+			func(s *State, id ID) bool { return leads(s, id) && Log(s.Log[id][:]).last() < r.entries },
 			func(s *State, id ID) {
 				n := r.node(s, id)
 				n.propose()
 				r.settle(s, &n)
 			}).When(r.entries > 0).Doc("a client adds an entry: stepLeader with MsgProp"),
-		guard.Act2("ProposeConfChange", servers, model.Below[ID]("member", len(servers.Values)), guard.All(
-			guard.If("leader", func(s *State, id, _ ID) bool { return leads(s, id) }),
-			guard.If("changes left", func(s *State, _, _ ID) bool { return s.Changes.Len() < r.changes }),
-			guard.If("no change pending", func(s *State, id, _ ID) bool {
-				n := r.node(s, id)
-				return n.mayChange()
-			}),
-			// The last voter is never removed.
-			guard.If("somebody stays", func(s *State, id, member ID) bool {
-				return !s.Server[id].Voters.Has(member) || s.Server[id].Voters.Len() > 1
-			})),
+		model.Act2("ProposeConfChange", servers, model.Below[ID]("member", len(servers.Values)), r.mayProposeChange,
 			func(s *State, id, member ID) {
 				n := r.node(s, id)
 				// The change removes member if it is a voter, and otherwise adds it.
