@@ -55,7 +55,7 @@ type Options struct {
 	// Behaviours lists the properties for which a counterexample or a path to the witness is rebuilt. nil means all.
 	// Rebuilding can take as long as the search.
 	Behaviours []int
-	// Traces adds a [Trace] to each result with a behaviour: its steps as text, with their causes. Package traces
+	// Traces adds a [Trace] to each result with a behaviour: its steps as text. Package traces
 	// needs it. Explanations that are not ready shortly after the context has ended are left out, but no trace is.
 	// Of a long behaviour, a trace has the last steps that fit into a tenth of MaxMemory (at least 1,000, at most
 	// 100,000), unless AllSteps is set.

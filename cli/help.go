@@ -45,7 +45,7 @@ func (a *app) expandHelp(text string) string {
 }
 
 // firstAdvancedFlag is the flag that begins the second part of the help of mc check.
-const firstAdvancedFlag = "causes"
+const firstAdvancedFlag = "coverage"
 
 // flagsHelp returns the wrapped descriptions of the basic or of the advanced flags in a set. The advanced ones are
 // firstAdvancedFlag and all that follow it, except --help.

@@ -69,9 +69,6 @@
 //
 //   - index:"client" on an array: its indices are the values of an action's
 //     parameter named client. Traces print these, and hide other elements.
-//   - lane:"server" puts the steps that change the field on that lane of a
-//     sequence chart. On a channel, write lane:"client>server". Without the tag,
-//     the lane is the first argument of a step, or the field To of its message.
 //   - show:"-" hides the field in traces.
 //   - wrap:"ok" lets its integers overflow. Otherwise that is an error, but mc
 //     cannot notice it in the elements of a collection.

@@ -20,7 +20,10 @@ type SelectionError struct {
 	Err  error
 }
 
+// Error returns the spec and the error in one line.
 func (e *SelectionError) Error() string { return e.Spec + ": " + e.Err.Error() }
+
+// Unwrap returns the error e.Err.
 func (e *SelectionError) Unwrap() error { return e.Err }
 
 // SpecError reports a spec that cannot be used because of an error in its code, such as a state field of the
@@ -30,9 +33,12 @@ type SpecError struct {
 	Err  error
 }
 
+// Error returns a line for each error, with the name of the spec.
 func (e *SpecError) Error() string {
 	return e.Spec + ": " + strings.ReplaceAll(e.Err.Error(), "\n", "\n"+e.Spec+": ")
 }
+
+// Unwrap returns the error e.Err.
 func (e *SpecError) Unwrap() error { return e.Err }
 
 // SelectionOf returns the selection that builds m again. It names the scenario, the fixes that are on, and the value of

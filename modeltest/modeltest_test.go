@@ -68,10 +68,12 @@ func TestProblems(t *testing.T) {
 			s.Properties = nil
 		}, "Last: panic: boom"},
 		{"no lane", func(s *model.Spec[state]) {
-			s.Story.Lanes, s.Story.Draw = []string{"a"}, func(d *story.Drawing, _, _ *state) { d.On("b") }
+			s.Story.Lanes = []string{"a"}
+			s.Actions = append(s.Actions, model.Do("Talk", func(s *state) { s.N = 1; story.Say(s, "b", "talks") }))
 		}, `lane "b"; have a`},
 		{"message to nowhere", func(s *model.Spec[state]) {
-			s.Story.Lanes, s.Story.Draw = []string{"a"}, func(d *story.Drawing, _, _ *state) { d.On("a").Send(1, "c", "x") }
+			s.Story.Lanes = []string{"a"}
+			s.Actions = append(s.Actions, model.Do("Talk", func(s *state) { s.N = 1; story.Send(s, "c", "x") }))
 		}, `sends to lane "c"`},
 		{"panic of a picture", func(s *model.Spec[state]) {
 			s.Story.Picture = func(p *story.Picture, s *state) { p.Row("n").Range(story.Solid, 1, int(s.N)/(2-int(s.N))) }

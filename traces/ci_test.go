@@ -35,7 +35,6 @@ func located() *Document {
 			}
 		}
 	}
-	d.Runs[0].Results[0].Trace.Steps[6].Idle = true
 	early := result.Run{Spec: "clock", Incomplete: "time limit of 1m", Counts: result.Counts{Distinct: 7}, Results: []result.Result{
 		{Property: "Ticks", Kind: machine.AlwaysEventually, Verdict: result.Incomplete,
 			Location: machine.Location{File: "spec/clock, new/a:b.go", Line: 3}},
@@ -199,7 +198,7 @@ func TestGitHubCommands(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
-	if !strings.Contains(all[0][4], "\n     3  leader   Append(key=a): log [CONF] → [CONF a=1]\n") ||
+	if !strings.Contains(all[0][4], "\n     3  leader   appends a=1; log has it in memory\n") ||
 		!strings.HasSuffix(all[0][4], "\nrepeat: mc check --spec store") {
 		t.Errorf("got %s", all[0][4])
 	}

@@ -25,48 +25,46 @@ const (
 // addTableNodes adds the states of a trace from top to bottom, with the steps on the edges. It returns
 // the node of each state.
 func addTableNodes(g *dot.Graph, t *result.Trace, prefix string) []dot.Node {
-	c, relevant := newChart(t), relevantFields(t)
+	changing := changingFields(t)
 	nodes := make([]dot.Node, len(t.Steps))
 	for i, step := range t.Steps {
-		nodes[i] = addStateNode(g, prefix, i, stateTable(t, i, relevant))
+		nodes[i] = addStateNode(g, prefix, i, stateTable(t, i, changing))
 		nodes[i].Attrs("margin", "0.04", "group", prefix+"states") // a group is drawn in a straight line
 		if i == 0 {
 			continue
 		}
-		text := step.String()
+		label := edgeLabel(wrapLabel(fmt.Sprint(t.Skipped+i, " ", step.String()), edgeColumns), "  ", blue)
 		if step.Text != "" {
-			text = c.lanePrefix(i) + step.Text
+			label += edgeLabel(plain.Wrap(lanePrefix(t, i)+step.Text, edgeColumns), "  ", black)
 		}
-		number := t.Skipped + i // a very long trace omits its first t.Skipped steps
-		label := edgeLabel(wrapLabel(fmt.Sprint(number, " ", text), edgeColumns), "  ", blue)
+		if mark := faultyText(&step); mark != "" {
+			label += edgeLabel([]string{mark}, "  ", red)
+		}
 		g.Edge(nodes[i-1], nodes[i]).Attrs("color", grey, "fontname", dotFont, "fontsize", fontSize, "label", label)
 	}
 	return nodes
 }
 
-// relevantFields returns the names of the fields that change in a trace, or that its property reads.
-func relevantFields(t *result.Trace) map[string]bool {
-	relevant := map[string]bool{}
-	for _, name := range t.Reads {
-		relevant[name] = true
-	}
+// changingFields returns the names of the fields that change in a trace.
+func changingFields(t *result.Trace) map[string]bool {
+	changing := map[string]bool{}
 	for i := range t.Steps {
 		for _, f := range diff.Step(t, i) {
 			if f.Kind != diff.Unchanged {
-				relevant[f.Name] = true
+				changing[f.Name] = true
 			}
 		}
 	}
-	return relevant
+	return changing
 }
 
-// tableRows returns the indices of the fields to draw in the table of the state Steps[i]. These are the relevant
-// fields, and in the first state also those that are not zero. A trace of a single state shows all fields.
-func tableRows(t *result.Trace, i int, relevant map[string]bool) []int {
+// tableRows returns the indices of the fields to draw in the table of the state Steps[i]. These are the changing
+// fields, and in the first and the last state also those that are not zero. A trace of a single state shows all fields.
+func tableRows(t *result.Trace, i int, changing map[string]bool) []int {
 	fields, last := diff.Step(t, i), len(t.Steps)-1
 	var rows []int
 	for j, f := range fields {
-		if relevant[f.Name] || i == 0 && !f.Zero || last == 0 {
+		if changing[f.Name] || (i == 0 || i == last) && !t.Steps[i].Fields[j].Zero || last == 0 {
 			rows = append(rows, j)
 		}
 	}
@@ -78,8 +76,8 @@ func tableRows(t *result.Trace, i int, relevant map[string]bool) []int {
 }
 
 // stateTable returns the Graphviz label of the state after Steps[i]: a table with a row for each field worth showing.
-// Changed fields are highlighted. relevant has the fields that change in the trace, or that its property reads.
-func stateTable(t *result.Trace, i int, relevant map[string]bool) dot.HTML {
+// Changed fields are highlighted.
+func stateTable(t *result.Trace, i int, changing map[string]bool) dot.HTML {
 	const maxNameLines = 2
 	heading, colour := fmt.Sprint("state ", t.Skipped+i), grey // a long trace omits t.Skipped steps at its start
 	if c := conclusion(t); i == len(t.Steps)-1 && c.text != "" {
@@ -88,7 +86,7 @@ func stateTable(t *result.Trace, i int, relevant map[string]bool) dot.HTML {
 	var m markup
 	m.printf(`<TABLE BORDER="0" CELLSPACING="0" CELLPADDING="2">`)
 	m.printf(`<TR><TD ALIGN="LEFT" COLSPAN="2">%s</TD></TR>`, dotLines(wrapLabel(heading, valueColumns), colour))
-	for _, j := range tableRows(t, i, relevant) {
+	for _, j := range tableRows(t, i, changing) {
 		before, after := t.Steps[max(0, i-1)].Fields[j], t.Steps[i].Fields[j] // equal in the first state
 		attributes := `ALIGN="LEFT" BALIGN="LEFT" VALIGN="TOP"`
 		if before.Value != after.Value {
@@ -111,26 +109,30 @@ func valueLines(before, after result.Field) string {
 			m.printf(format+`<BR ALIGN="LEFT"/>`, escapeDot(plain.NonEmpty(line)))
 		}
 	}
-	removed, added := before.Compare(after)
-	hasRecords := slices.ContainsFunc(slices.Concat(removed, after.Elements), diff.IsRecord)
+	elements := diff.Align(before.Elements, after.Elements, after.Ordered)
+	short := plain.Width(before.Value)+plain.Width(after.Value) < valueColumns/2
+	hasRecords := len(elements) > 0 && diff.IsRecord(elements[0].Value)
 	switch {
-	case hasRecords && len(after.Elements) <= maxValueLines:
-		for _, record := range removed {
-			add(struckOut, "- "+record)
-		}
-		for _, record := range after.Elements {
-			if i := slices.Index(added, record); i >= 0 {
-				added = slices.Delete(added, i, i+1) // a bag may have further copies, which are old
-				add(changed, "+ "+record)
-			} else {
-				add(unchanged, "  "+record)
+	case before.Value == after.Value && (!hasRecords || len(elements) > maxValueLines):
+		add(unchanged, after.Value)
+	case hasRecords || !short && elements != nil:
+		for _, e := range elements {
+			switch {
+			case e.Removed:
+				add(struckOut, "- "+e.Value)
+			case e.Added:
+				add(changed, "+ "+e.Value)
+			case len(elements) <= maxValueLines:
+				add(unchanged, "  "+e.Value)
 			}
 		}
-	case before.Value == after.Value:
-		add(unchanged, after.Value)
-	case plain.Width(before.Value)+plain.Width(after.Value) < valueColumns/2: // short enough to show both values
+		if len(elements) > maxValueLines {
+			add(unchanged, "  and the unchanged elements")
+		}
+	case short:
 		add(changed, plain.NonEmpty(before.Value)+" → "+plain.NonEmpty(after.Value))
 	default:
+		add(struckOut, before.Value)
 		add(changed, after.Value)
 	}
 	return m.String()

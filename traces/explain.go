@@ -6,7 +6,6 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"mc/internal/describe/diff"
 	"mc/internal/describe/plain"
 	"mc/model/result"
 )
@@ -87,30 +86,4 @@ func moreFairnessText(e *result.Explanation) string {
 		return "fairness of whole actions would not help: tried " + plain.Count(e.Tried, "set") + " of conditions"
 	}
 	return ""
-}
-
-// causes prints the earlier steps that a step depends on, with the fields that they wrote, if p.Causes is set.
-func (p *printer) causes(indent int, causes []result.Cause) {
-	if !p.Causes || len(causes) == 0 {
-		return
-	}
-	var steps []string
-	for _, c := range causes {
-		steps = append(steps, fmt.Sprintf("%d (%s)", c.Step, fieldList(c.Fields)))
-	}
-	text := "because of " + english.PluralWord(len(steps), "step", "") + " " + english.WordSeries(steps, "and")
-	p.para(indent, indent+2, span{faint, text})
-}
-
-// fieldList lists names of fields, with the elements of an array joined: "Status[w1, w2], Owner".
-func fieldList(names []string) string {
-	var fields []diff.Change
-	for _, name := range names {
-		fields = append(fields, diff.Change{Name: name})
-	}
-	var joined []string
-	for _, f := range diff.JoinElements(fields) {
-		joined = append(joined, f.Name)
-	}
-	return strings.Join(joined, ", ")
 }

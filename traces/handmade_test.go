@@ -8,13 +8,22 @@ import (
 	"mc/model/result"
 )
 
-// handmade returns a trace of a small replicated store with all kinds of messages:
-// received soon, late or twice, by the same or another lane, in flight, and calls.
+// handmade returns a trace of a small replicated store with all kinds of arrows: said or derived, within a step,
+// received twice or never, and by the same or another lane.
 func handmade() *result.Trace {
 	t := &result.Trace{
 		Spec: "store", Property: "ReplicasAgree", Kind: machine.Invariant, Shortest: true, Verdict: result.Violated, Loop: -1,
 		Meaning: "whatever the leader has acknowledged is on every replica that is up",
-		Lanes:   []string{"client", "unused", "leader", "log", "replica"},
+		Lanes:   []string{"client", "leader", "log", "replica"},
+		Arrows: []result.Arrow{
+			{Text: "put a=1", From: "client", To: "leader", Sent: 1, Received: 3},
+			{Text: "put b=2", From: "client", To: "leader", Sent: 2, Received: 4, Derived: true},
+			{From: "leader", To: "log", Sent: 3, Received: 3},
+			{Text: "append a=1", From: "leader", To: "replica", Sent: 3, Received: 5},
+			{Text: "timer", From: "leader", To: "leader", Sent: 4, Received: 7},
+			{Text: "gone", From: "replica", To: "client", Sent: 6},
+			{Text: "append a=1", From: "leader", To: "replica", Sent: 3, Received: 8},
+		},
 		Config: machine.Configuration{Scenario: "crash", Settings: []machine.Setting{
 			{Name: "crashes", Value: "1", Default: "0", Want: "0 to 3"},
 			{Name: "ack-early", Value: "off", Default: "off", Fix: true},
@@ -38,41 +47,38 @@ func handmade() *result.Trace {
 	put([4]string{"[CONF]", "0", "", ""}, result.TraceStep{})
 	put([4]string{"[CONF]", "0", "", ""}, result.TraceStep{
 		Instance: step("Write", "key", "a", "value", "1"), Doc: "Client.put", Lane: "client",
-		Messages: []machine.Message{{ID: "1", To: "leader", Text: "put a=1"}},
 	})
 	put([4]string{"[CONF]", "0", "", ""}, result.TraceStep{
 		Instance: step("Write", "key", "b", "value", "2"), Doc: "Client.put", Lane: "client",
-		Messages: []machine.Message{{ID: "2", To: "leader", Text: "put b=2"}},
 	})
 	put([4]string{"[CONF a=1]", "0", "", ""}, result.TraceStep{
-		Instance: step("Append", "key", "a"), Doc: "Leader.submit", Lane: "leader",
-		Messages: []machine.Message{
-			{ID: "1"}, {ID: "e1", To: "replica", Text: "append a=1 with a long explanation on its arrow"},
-			{ID: "r1", To: "client", Text: "ok"}, {To: "log", Text: "fsync", Call: true},
+		Instance: step("Append", "key", "a"), Doc: "Leader.submit", Lane: "leader", Text: "appends a=1; log has it in memory",
+		Clauses: []machine.Clause{
+			{Lane: "leader", Text: "appends a=1", Location: machine.Location{File: "spec/store/store.go", Line: 12}},
+			{Lane: "log", Text: "has it in memory", Location: machine.Location{File: "spec/store/log.go", Line: 7}},
 		},
+		Faulty: []machine.FaultyBranch{{Bug: "STORE-17", Location: machine.Location{File: "spec/store/log.go", Line: 8}}},
 	})
 	put([4]string{"[CONF a=1 b=2]", "1", "", ""}, result.TraceStep{
 		Instance: step("Append", "key", "b"), Doc: "Leader.submit", Lane: "leader",
-		Messages: []machine.Message{{ID: "2"}, {ID: "e2", To: "replica", Text: "append b=2"}, {ID: "t", To: "leader", Text: "timer"}},
 	})
 	put([4]string{"[CONF a=1 b=2]", "1", "1", ""}, result.TraceStep{
 		Instance: step("Apply", "index", "1"), Lane: "replica",
-		Messages: []machine.Message{{ID: "e1"}, {ID: "a1", To: "leader", Text: "applied 1"}},
 	})
 	put([4]string{"[CONF a=1 b=2]", "1", "", ""}, result.TraceStep{
-		Instance: step("Crash"), Lane: "replica", Messages: []machine.Message{{ID: "x", To: "client", Text: "gone"}},
+		Instance: step("Crash"), Lane: "replica",
 	})
 	put([4]string{"[CONF a=1 b=2]", "2", "", ""}, result.TraceStep{
-		Instance: step("Tick"), Lane: "leader", Messages: []machine.Message{{ID: "t"}, {ID: "a1"}, {ID: "0"}},
+		Instance: step("Tick"), Lane: "leader",
 	})
 	put([4]string{"[CONF a=1 b=2]", "2", "1", ""}, result.TraceStep{
-		Instance: step("Apply", "index", "1", "replayed", "true"), Lane: "replica", Messages: []machine.Message{{ID: "e1"}},
+		Instance: step("Apply", "index", "1", "replayed", "true"), Lane: "replica",
 	})
 	put([4]string{"[CONF a=1 b=2]", "2", "1", "2"}, result.TraceStep{
-		Instance: step("Apply", "index", "2"), Lane: "replica", Messages: []machine.Message{{ID: "e2"}},
+		Instance: step("Apply", "index", "2"), Lane: "replica",
 	})
 	put([4]string{"[CONF a=1 b=2]", "2", "1", "3"}, result.TraceStep{
-		Instance: step("Answer"), Lane: "client", Messages: []machine.Message{{ID: "r1"}},
+		Instance: step("Answer"), Lane: "client",
 	})
 	return t
 }
@@ -83,9 +89,10 @@ func lasso() *result.Trace {
 	t := &result.Trace{
 		Spec: "lock", Property: "FirstIsServed", Meaning: "a client that waits is served", Verdict: result.Violated,
 		Lanes: []string{"client 0", "client 1", "server"}, Loop: 2,
+		Arrows: []result.Arrow{{Text: "1", From: "client 1", To: "server", Sent: 2, Received: 3, Derived: true}},
 	}
-	add := func(lane, action, client string, waiting, holding string, ms ...machine.Message) {
-		s := result.TraceStep{Lane: lane, Messages: ms, Fields: []result.Field{
+	add := func(lane, action, client string, waiting, holding string) {
+		s := result.TraceStep{Lane: lane, Fields: []result.Field{
 			{Name: "waiting", Value: waiting, Zero: waiting == "{}"}, {Name: "holding", Value: holding, Zero: holding == "{}"},
 		}}
 		s.Action = action
@@ -95,18 +102,18 @@ func lasso() *result.Trace {
 		t.Steps = append(t.Steps, s)
 	}
 	add("", "", "", "{}", "{}")
-	add("client 0", "Ask", "0", "{0}", "{}", machine.Message{ID: "ask 0", To: "server"})
-	add("client 1", "Ask", "1", "{0, 1}", "{}", machine.Message{ID: "ask 1", To: "server"})
-	add("server", "Grant", "1", "{0}", "{1}", machine.Message{ID: "ask 1"}, machine.Message{ID: "grant 1", To: "client 1", Text: "granted"})
-	add("client 1", "Release", "1", "{0}", "{}", machine.Message{ID: "grant 1"}, machine.Message{To: "server", Text: "release", Call: true})
-	add("client 1", "Ask", "1", "{0, 1}", "{}", machine.Message{ID: "ask 1", To: "server"})
+	add("client 0", "Ask", "0", "{0}", "{}")
+	add("client 1", "Ask", "1", "{0, 1}", "{}")
+	add("server", "Grant", "1", "{0}", "{1}")
+	add("client 1", "Release", "1", "{0}", "{}")
+	add("client 1", "Ask", "1", "{0, 1}", "{}")
 	return t
 }
 
 // stutter returns a behaviour that stops.
 func stutter() *result.Trace {
 	t := lasso()
-	t.Steps = t.Steps[:3]
+	t.Steps, t.Arrows = t.Steps[:3], nil
 	return t
 }
 
@@ -114,7 +121,7 @@ func stutter() *result.Trace {
 func faulty() *result.Trace {
 	t := handmade()
 	t.Property, t.Meaning, t.Verdict = "", "", ""
-	t.Steps = t.Steps[:3]
+	t.Steps, t.Arrows = t.Steps[:3], nil
 	t.Fault = "action Append(key=c): sequence is full: the bound is 3 at store.go:17"
 	return t
 }
@@ -137,6 +144,9 @@ func hostile() *result.Trace {
 		t.Lanes[i] = next(l)
 		names[l] = t.Lanes[i]
 	}
+	for i, a := range t.Arrows {
+		t.Arrows[i].From, t.Arrows[i].To, t.Arrows[i].Text = names[a.From], names[a.To], next(a.Text)
+	}
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		if i > 0 {
@@ -145,12 +155,11 @@ func hostile() *result.Trace {
 		for j := range s.Args {
 			s.Args[j] = machine.Arg{Name: next(s.Args[j].Name), Value: next(s.Args[j].Value)}
 		}
-		for j := range s.Messages {
-			m := &s.Messages[j]
-			m.To = names[m.To]
-			if isSent(*m) {
-				m.Text = next(m.Text)
-			}
+		for j := range s.Clauses {
+			s.Text, s.Clauses[j].Text = next(s.Text), next(s.Clauses[j].Text)
+		}
+		for j := range s.Faulty {
+			s.Faulty[j].Bug = next(s.Faulty[j].Bug)
 		}
 		for j := range s.Fields {
 			s.Fields[j] = result.Field{Name: evil[j%len(evil)] + s.Fields[j].Name, Value: next(s.Fields[j].Value)}
@@ -159,21 +168,10 @@ func hostile() *result.Trace {
 	return t
 }
 
-// causal returns a trace with causes and an unnecessary step.
-func causal() *result.Trace {
-	t := handmade()
-	t.Steps[3].Because = []result.Cause{{Step: 1, Fields: []string{"log"}}}
-	t.Steps[4].Because = []result.Cause{{Step: 2, Fields: []string{"log"}}, {Step: 3, Fields: []string{"value[a]", "value[b]", "log"}}}
-	t.Steps[6].Idle = true
-	t.Because = []result.Cause{{Step: 4, Fields: []string{"acked"}},
-		{Step: 8, Fields: []string{"value[a]"}}, {Step: 10, Fields: []string{"value[b]"}}}
-	return t
-}
-
 // initialOnly returns a counterexample without steps.
 func initialOnly() *result.Trace {
 	t := handmade()
-	t.Steps = t.Steps[:1]
+	t.Steps, t.Lanes, t.Arrows = t.Steps[:1], nil, nil
 	return t
 }
 

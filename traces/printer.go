@@ -10,9 +10,8 @@ import (
 
 // TextOptions control the text format. The zero value is what mc check prints by default.
 type TextOptions struct {
-	Full     bool // print the code, messages and changed fields of each step, and all properties
+	Full     bool // print the source lines, messages and changed fields of each step, and all properties
 	Coverage bool // print statistics about actions, fields and levels
-	Causes   bool // print which earlier steps each step depends on
 	Color    bool // use ANSI escape sequences for colours
 	Width    int  // in columns, at least 30; 0 means 80
 }

@@ -2,7 +2,6 @@ package traces
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"mc/internal/describe/diff"
@@ -66,9 +65,9 @@ func actionText(t *result.Trace, i int) string {
 	return plain.Join(": ", t.Steps[i].String(), strings.Join(changes, "; "))
 }
 
-// firstStateText returns the fields of the first state that are not zero, and the number of the others.
-func firstStateText(t *result.Trace) string {
-	fields, omitted := diff.NonZero(t.Steps[0].Fields)
+// stateText returns the fields of a state that are not zero, and the number of the others.
+func stateText(state []result.Field) string {
+	fields, omitted := diff.NonZero(state)
 	parts := diff.Texts(fields)
 	if omitted > 0 {
 		parts = append(parts, zeroFieldsText(len(fields), omitted))
@@ -76,20 +75,9 @@ func firstStateText(t *result.Trace) string {
 	return strings.Join(parts, "; ")
 }
 
-// lastFields returns the fields of the last state: those that the property of the trace reads, and the others.
-// Elements of an array that have the same value share an entry.
-func lastFields(t *result.Trace) (read, others []diff.Change) {
-	// Distinct compares two states. Without an earlier one, it only lists the names and values. It omits the duplicates
-	// that a refinement property adds: abstract fields that equal a field of the spec.
-	var noEarlierState []result.Field
-	for _, f := range diff.Distinct(noEarlierState, lastStep(t).Fields) {
-		if slices.Contains(t.Reads, f.Name) {
-			read = append(read, f)
-		} else {
-			others = append(others, f)
-		}
-	}
-	return diff.JoinElements(read), diff.JoinElements(others)
+// lastFields returns the fields of the last state. Elements of an array that have the same value share an entry.
+func lastFields(t *result.Trace) []diff.Change {
+	return diff.JoinElements(diff.Distinct(nil, lastStep(t).Fields))
 }
 
 // breakAfterRecords splits a long value into lines, one for each record in it.

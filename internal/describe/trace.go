@@ -1,6 +1,6 @@
 // Package describe turns states and behaviours into text and pictures for people: the fields of a
-// state, a [Trace] with the spec's sentences, a sequence chart ([Flows]), and the reason for a
-// violation ([Why]). It is slow and uses reflection, so searches call it only for their results.
+// state, a [Trace] with the spec's sentences, and the reason why a refinement is
+// violated ([Why]). It is slow and uses reflection, so searches call it only for their results.
 package describe
 
 import (
@@ -23,21 +23,26 @@ const maxTraceFields = 1 << 21
 func Trace(m *machine.Machine, b *machine.Behaviour) *result.Trace {
 	visible := lastChanged(m, b, maxTraceFields/len(b.States))
 	t := &result.Trace{
-		Spec: m.Name, Config: m.Config, Lanes: m.Lanes, Loop: b.Loop, Omitted: len(m.Fields) - len(visible),
+		Spec: m.Name, Config: m.Config, Loop: b.Loop, Omitted: len(m.Fields) - len(visible),
 		Machine: m, Behaviour: b,
 	}
 	if b.Fault != nil {
 		t.Fault = b.Fault.Error()
 	}
+	chart := chartBuilder{t, m, b}
 	for i, state := range b.States {
-		var step result.TraceStep
-		if i > 0 {
-			step = stepOf(m, b.States[i-1], state, b.Labels[i-1])
+		t.Steps = append(t.Steps, result.TraceStep{Fields: fieldsOf(m, visible, state), Picture: Picture(m, state)})
+		if i == 0 {
+			continue
 		}
-		step.Fields = fieldsOf(m, visible, state)
-		step.Picture = Picture(m, state)
-		t.Steps = append(t.Steps, step)
+		step, from, by := &t.Steps[i], b.States[i-1], b.Labels[i-1]
+		action := &m.Actions[m.ActionOf(by)]
+		step.Instance, step.Doc, step.Location = m.Instance(from, by), action.Doc, action.Location()
+		said, _ := m.Narrate(from, state, by) // after a fault the step only lacks its sentence, and mc vet reports it
+		step.Clauses, step.Faulty, step.OnlyTime = said.Clauses, said.Faulty, said.OnlyTime
+		chart.add(i, said)
 	}
+	t.Lanes = chart.usedLanes()
 	return t
 }
 
@@ -58,17 +63,6 @@ func TraceOfEnd(m *machine.Machine, b *machine.Behaviour, mostSteps int) *result
 	t := Trace(m, end)
 	t.Skipped, t.Behaviour = skipped, b
 	return t
-}
-
-// stepOf describes the step from s to t, without the state t.
-func stepOf(m *machine.Machine, s, t []byte, by machine.Label) result.TraceStep {
-	a := &m.Actions[m.ActionOf(by)]
-	// If the spec's Draw function panics, the step only lacks its drawing. mc vet reports that fault.
-	d, _ := draw(m, s, t, by)
-	return result.TraceStep{
-		Instance: m.Instance(s, by), Doc: a.Doc, Location: a.Location(),
-		Lane: d.Lane, Text: d.Text, Messages: d.Messages, OnlyTime: d.OnlyTime,
-	}
 }
 
 // lastChanged returns all fields if there are at most limit, and otherwise up to limit fields that
@@ -92,43 +86,13 @@ func lastChanged(m *machine.Machine, b *machine.Behaviour, limit int) []machine.
 	return fields
 }
 
-// draw returns the lane, sentence and messages of a step. They are missing if the spec's Draw panics.
-func draw(m *machine.Machine, s, t []byte, by machine.Label) (d machine.Drawing, fault *machine.Fault) {
-	if m.Spec.Draw == nil { // all steps are on the first lane
-		return machine.Drawing{Lane: m.Lanes[0]}, nil
-	}
-	defer func() {
-		if r := recover(); r != nil {
-			fault = machine.FaultOf(r, "Draw")
-		}
-	}()
-	action, argIndices := m.Locate(by)
-	element := m.Move(s, by).Element            // what the step picks from a collection, such as a message, or nil
-	before, after := m.Scratch(s), m.Scratch(t) // copies, in case Draw writes to them
-	d = m.Spec.Draw(m.Actions[action].Name, argIndices, element, before, after)
-	// The texts come from the spec, and may not be valid UTF-8.
-	d.Text = machine.Escape(d.Text)
-	for i := range d.Messages {
-		msg := &d.Messages[i]
-		msg.ID, msg.Text, msg.Reply = machine.Escape(msg.ID), machine.Escape(msg.Text), machine.Escape(msg.Reply)
-	}
-	return d, nil
-}
-
-// DrawFault returns the fault if the spec's Draw panics on the step from s to t, or nil.
-func DrawFault(m *machine.Machine, s, t []byte, by machine.Label) *machine.Fault {
-	_, fault := draw(m, s, t, by)
-	return fault
-}
-
 // Sentence returns the spec's sentence about the step from s to t, or "".
 func Sentence(m *machine.Machine, s, t []byte, by machine.Label) string {
-	d, _ := draw(m, s, t, by)
-	return d.Text
+	return Trace(m, &machine.Behaviour{States: [][]byte{s, t}, Labels: []machine.Label{by}, Loop: machine.NoLoop}).Steps[1].Text
 }
 
-// Lasts returns the spec's explanation of why the violation of a property lasts in a state: why no step ends it. It
-// returns "" if the property has no function for that, or if the function panics.
+// Lasts returns the spec's text on how long the violation of a property lasts in a state. It returns "" if the
+// property has no function for that, or if the function panics.
 func Lasts(m *machine.Machine, property int, state []byte) string {
 	p := &m.Properties[property]
 	if p.Lasts == nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 	"strconv"
@@ -16,16 +15,12 @@ import (
 // unless they have a String method.
 //
 // The tag index:"param" on an array names a parameter. Its values become the names of the elements
-// with the same number. Elements without a value are hidden. The tag show:"-" hides a field. The tag
-// lane:"server" puts steps that change the field on that lane of a sequence chart; on a channel,
-// it is lane:"client>server".
+// with the same number. Elements without a value are hidden. The tag show:"-" hides a field.
 type StateField struct {
 	Name   string  // such as Jobs[3].Done
 	Origin string  // the struct type and field that declare it, such as State.Locked
 	Offset uintptr // in the state, in bytes
 	Type   reflect.Type
-	Owner  Arg    // the parameter and value of the outermost index tag, if any
-	Lane   string // the innermost lane tag
 }
 
 // Value returns the value of the field in a state that is aligned to 8 bytes.
@@ -64,24 +59,6 @@ func (m *Machine) FieldText(i int, state []byte) string { return TextOf(m.Fields
 func (m *Machine) FieldLists(i int, state []byte, text string) bool {
 	f := &m.Fields[i]
 	return f.Collection() == Seq && fmt.Sprint(f.Elements(state)) == text
-}
-
-// SameChange reports whether the i-th field is a Bag that loses and gains the same elements from s to t as
-// from u to v.
-func (m *Machine) SameChange(i int, s, t, u, v []byte) bool {
-	f := &m.Fields[i]
-	if f.Collection() != Bag {
-		return false
-	}
-	sum := func(a, b []byte) map[any]int {
-		counts := map[any]int{}
-		for _, e := range append(f.Elements(a), f.Elements(b)...) {
-			counts[e]++
-		}
-		return counts
-	}
-	// The changes are equal if t - s = v - u. A bag has no negative counts, so test t + u = v + s instead.
-	return maps.Equal(sum(t, u), sum(v, s))
 }
 
 // Concrete returns a copy of m whose properties have no refinement mappings, so that traces show no abstract
@@ -160,11 +137,6 @@ func (m *Machine) addArrayFields(array StateField, index string) error {
 		element.Name = JoinElement(array.Name, name, "")
 		element.Type = array.Type.Elem()
 		element.Offset += uintptr(i) * element.Type.Size()
-		// The owner is the process to which a field belongs in charts, such as client=c1. The outermost index tag
-		// determines it.
-		if index != "" && array.Owner.Name == "" {
-			element.Owner = Arg{index, name}
-		}
 		errs = append(errs, m.addFields(element, ""))
 	}
 	return errors.Join(errs...)
@@ -177,11 +149,8 @@ func (m *Machine) addStructFields(outer StateField) error {
 		if f.Name == "_" || f.Tag.Get("show") == "-" {
 			continue
 		}
-		// Origin identifies the declaration, for finding its comment. Owner and Lane say to which process the field
-		// belongs in charts, and are inherited.
 		inner := StateField{
 			Name: f.Name, Origin: outer.Type.Name() + "." + f.Name, Offset: outer.Offset + f.Offset, Type: f.Type,
-			Owner: outer.Owner, Lane: cmp.Or(f.Tag.Get("lane"), outer.Lane),
 		}
 		if f.Anonymous { // an embedded struct adds nothing to the names of its fields
 			inner.Name = outer.Name

@@ -2,9 +2,11 @@ package machine
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"sort"
 	"strings"
+	"unsafe"
 )
 
 // Label identifies a step from a given state. Labels are numbered from 0 in order of
@@ -107,6 +109,31 @@ func (m *Machine) Move(state []byte, l Label) (move Move) {
 		move.Label = l - Label(place)
 	}
 	return move
+}
+
+// CopiesOfElement takes a step of an action on a collection. It returns a function that counts the step's element
+// in that collection of any reachable state. If the collection is a part of the state, it is the same part in all
+// states, although the spec may select another one there.
+func (m *Machine) CopiesOfElement(state []byte, l Label) func(state []byte) int {
+	action, at := m.Locate(l)
+	of, element := m.Actions[action].Collection, m.Move(state, l).Element
+	s := m.Scratch(state)
+	if p := reflect.ValueOf(of(s, at)); p.Kind() == reflect.Pointer {
+		if offset := p.Pointer() - uintptr(s); offset < uintptr(m.StateBytes) {
+			of = func(s unsafe.Pointer, _ ArgIndices) any {
+				return reflect.NewAt(p.Type().Elem(), unsafe.Add(s, offset)).Interface()
+			}
+		}
+	}
+	return func(state []byte) (n int) {
+		c := reflect.Indirect(reflect.ValueOf(of(m.Scratch(state), at)))
+		for _, e := range Elements(Addressable(c.Interface())) {
+			if e == element {
+				n++
+			}
+		}
+		return n
+	}
 }
 
 // Moves returns the Move of each label.

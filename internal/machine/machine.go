@@ -38,7 +38,7 @@ type Spec struct {
 	Terminal   func(s unsafe.Pointer) bool // nil if no behaviour may end
 	Lanes      []string
 	// Draw describes the step from s to t. It may be nil.
-	Draw func(action string, at ArgIndices, element any, s, t unsafe.Pointer) Drawing
+	Draw func(action string, at ArgIndices, element any, s, t unsafe.Pointer) Narration
 	// Picture returns a picture of a state. It may be nil.
 	Picture func(s unsafe.Pointer) []Row
 }
@@ -53,7 +53,7 @@ type Machine struct {
 	Properties []Property // the optional ones come last
 	Fairness   []Fairness // conditions declared by actions first
 	Symmetry   []Symmetry
-	Lanes      []string
+	Lanes      []string     // in the order of charts; nil if the spec declares none
 	Instances  int          // of all actions
 	Ranges     []Range      // of Config.Settings
 	Fields     []StateField // the visible ones, in order of declaration
@@ -91,6 +91,8 @@ type Action struct {
 	Element func(s unsafe.Pointer, at ArgIndices) any
 	// ElementBytes returns the bytes of the element at a place that is in use, without copying them.
 	ElementBytes func(s unsafe.Pointer, at ArgIndices) []byte
+	// Collection returns the collection of such an action, or a pointer to it.
+	Collection func(s unsafe.Pointer, at ArgIndices) any
 
 	blockers []Blocker // for each conjunct of the guard
 }
@@ -110,7 +112,7 @@ type Property struct {
 	Name     string
 	Doc      string // what the property promises
 	Violated string // what is wrong if it does not hold
-	// Lasts explains why nothing ends a violation in a decoded state. It may be nil.
+	// Lasts says how long the harm of a violation lasts in a decoded state. It may be nil.
 	Lasts    func(s any) string
 	Kind     Kind
 	Family   string // the name that ForEach has made it from, or ""
@@ -199,9 +201,6 @@ func New(spec *Spec, config Configuration) (*Machine, error) {
 	m := &Machine{
 		Name: spec.Name, Config: config, StateBytes: l.stride, layout: l, Spec: spec,
 		Lanes: spec.Lanes, Properties: spec.Properties, Symmetry: spec.Symmetry,
-	}
-	if len(m.Lanes) == 0 {
-		m.Lanes = []string{spec.Name}
 	}
 	errs := m.addActions(spec.Actions)
 	errs = append(errs, m.validatePropertyNames(), m.addDeadlockProperty())

@@ -48,14 +48,7 @@ func lockEntry(change func(*model.Spec[lock])) *model.Entry {
 			Properties: []model.Property[lock]{model.Always("Mutex", func(s *lock) bool { return !(s.Holder[0] && s.Holder[1]) })},
 			Optional:   []model.Property[lock]{model.Reachable("Both", func(s *lock) bool { return s.Holder[0] && s.Holder[1] })},
 			Fairness:   []model.Fairness{{Name: "clients", Strength: model.Weak, Actions: []string{"Grant", "Swap"}, Per: "client"}},
-			Story: story.Story[lock]{Lanes: []string{"client", "server"}, Draw: func(d *story.Drawing, s, t *lock) {
-				d.On("server")
-				if d.Action == "Grant" {
-					d.Send(d.Arg(0), "client", "granted").Call("client", "now")
-				} else {
-					d.Receive(0)
-				}
-			}},
+			Story:      story.Story[lock]{Lanes: []string{"client", "server"}},
 		}
 		if change != nil {
 			change(s)
@@ -360,8 +353,7 @@ func TestTrace(t *testing.T) {
 	if got, want := strings.Join(fields, " "), "Holder[0]=truefalse Holder[1]=truefalse Granted=truefalse Inner.Hops=0true"; got != want {
 		t.Errorf("got fields %s, want %s", got, want)
 	}
-	if got := fmt.Sprint(last.String(), last.Lane,
-		last.Messages); got != "Grant(client=0)server[{0 client granted false  false false} { client now true  false false}]" {
+	if got := last.String(); got != "Grant(client=0)" {
 		t.Errorf("got step %s", got)
 	}
 
@@ -404,7 +396,7 @@ func TestFaults(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
-				s.Actions, s.Fairness, s.Story.Draw = []model.Action[lock]{c.action}, nil, nil
+				s.Actions, s.Fairness = []model.Action[lock]{c.action}, nil
 				noIndex(s)
 			}), model.Selection{})
 			b := m.NewBatch(1)

@@ -185,25 +185,35 @@ func (x *sampler) checkParameterTexts() {
 // checkDrawing checks the drawing of a step and the text of its states.
 func (x *sampler) checkDrawing(s, t []byte, l machine.Label) {
 	a := &x.m.Actions[x.m.ActionOf(l)]
-	if f := describe.DrawFault(x.m, s, t, l); f != nil {
+	said, f := x.m.Narrate(s, t, l)
+	if f != nil {
 		x.fail(a.Location(), "%s: %s", a.Name, f)
 		return
 	}
 	trace := describe.Trace(x.m, &machine.Behaviour{States: [][]byte{s, t}, Labels: []machine.Label{l}, Loop: machine.NoLoop})
 	step := trace.Steps[1] // entry 0 is the state s
-	have := strings.Join(x.m.Lanes, ", ")
-	if !slices.Contains(x.m.Lanes, step.Lane) {
-		x.fail(a.Location(), "%s is drawn on lane %q; have %s", step.Action, step.Lane, have)
+	for _, c := range said.Clauses {
+		x.checkLane(c.Location, a.Name+" is drawn on", c.Lane)
+		if showsPanic(c.Text) {
+			x.fail(c.Location, "%s: a String method panics: %s", a.Name, c.Text)
+		}
 	}
-	for _, msg := range step.Messages {
-		if msg.To != "" && !slices.Contains(x.m.Lanes, msg.To) {
-			x.fail(a.Location(), "%s sends to lane %q; have %s", step.Action, msg.To, have)
+	for _, msg := range said.Messages {
+		if msg.To != "" {
+			x.checkLane(a.Location(), a.Name+" sends to", msg.To)
 		}
 	}
 	for _, f := range step.Fields {
 		if showsPanic(f.Value) {
 			x.fail(catalog.Location(x.entry), "field %s: its String method panics: %s", f.Name, f.Value)
 		}
+	}
+}
+
+// checkLane reports a lane that is missing in Story.Lanes, if the spec declares any.
+func (x *sampler) checkLane(at machine.Location, use, lane string) {
+	if x.m.Lanes != nil && !slices.Contains(x.m.Lanes, lane) {
+		x.fail(at, "%s lane %q; have %s", use, lane, strings.Join(x.m.Lanes, ", "))
 	}
 }
 

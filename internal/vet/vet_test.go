@@ -71,7 +71,7 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Finding {
 			Symmetry: []model.Symmetry[S]{
 				model.Interchangeable("client", 2, func(s *S, r *model.Renaming[Client]) { s.In = s.In.Renamed(r) }),
 			},
-			Story: story.Story[S]{Lanes: []string{"server"}, Draw: func(d *story.Drawing, _, _ *S) { d.On("server") }},
+			Story: story.Story[S]{Lanes: []string{"server"}},
 		}
 		spoil(spec{s, c})
 		return s
@@ -243,14 +243,13 @@ var specErrors = []struct {
 		_ = l.here() && s.act(model.Act1("Enter", model.Values("number", values...),
 			func(s *S, n Number) bool { return s.N == 0 }, func(s *S, n Number) { s.N = n % 4 }))
 	}},
-	{"Draw that panics", "Rise: Draw: panic: no pen at vet_test.go", func(s spec, bad bool, l *line) {
-		s.Story.Draw = func(d *story.Drawing, _, _ *S) {
-			d.On("server")
-			if bad && d.Action == "Rise" {
-				panic("no pen")
+	{"sentence with a pointer", "Rise: story.Say: panic: cannot print a *", func(s spec, bad bool, l *line) {
+		_ = l.here() && s.act(model.Act("Rise", up, func(s *S) {
+			s.N = 2
+			if bad {
+				story.Say(s, "server", "rises to %v", s)
 			}
-		}
-		_ = l.here() && s.act(model.Act("Rise", up, func(s *S) { s.N = 2 }))
+		}))
 	}},
 	{"guard that panics", "Rise: panic: boom at vet_test.go", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act("Rise", func(s *S) bool {

@@ -20,3 +20,7 @@ type Arg = machine.Arg
 // Fault is an error in the code of a spec, such as a panic, an integer overflow, or a step that is not deterministic.
 // A *Fault is an error whose text names the action or property.
 type Fault = machine.Fault
+
+// Row is a line in the picture of a state: a Label and its Boxes. A box has a Text, a Look, and a Column from 1 on, or
+// 0 if it follows the columns.
+type Row = machine.Row

@@ -20,8 +20,10 @@ type Trace struct {
 	Verdict  Verdict               `json:"verdict"`
 	// Shortest reports whether no shorter behaviour proves the same verdict.
 	Shortest bool        `json:"shortest,omitempty"`
-	Lanes    []string    `json:"lanes"`
 	Steps    []TraceStep `json:"steps"` // Steps[0] is the initial state
+	// Lanes and Arrows make the steps a sequence chart. Each lane has a step or an arrow.
+	Lanes  []string `json:"lanes"`
+	Arrows []Arrow  `json:"arrows,omitempty"`
 	// Skipped is the number of steps before Steps[0] that are left out because there are too many. Then Steps[0] is
 	// no initial state, and Steps[i] is step Skipped+i of the behaviour.
 	Skipped int `json:"skipped,omitempty"`
@@ -29,14 +31,10 @@ type Trace struct {
 	Omitted int    `json:"omitted,omitempty"`
 	Loop    int    `json:"loop"` // the last state equals that of Steps[Loop]; -1 if there is no loop
 	Fault   string `json:"fault,omitempty"`
-	// Lasts explains why nothing ends the violation.
+	// Lasts is the spec's text on how long the harm lasts, and what ends it.
 	Lasts string `json:"lasts,omitempty"`
-	// Why explains which values make the property false. See describe.Why.
+	// Why describes the abstract steps that are nearest to one that violates a refinement.
 	Why []string `json:"why,omitempty"`
-	// Because lists the steps that are needed for the last state.
-	Because []Cause `json:"because,omitempty"`
-	// Reads names the fields on which the property depends. See describe.Reads.
-	Reads []string `json:"reads,omitempty"`
 
 	// Machine and Behaviour are what the trace was made from, or nil if it was read from a file.
 	Machine   *machine.Machine `json:"-"`
@@ -45,31 +43,34 @@ type Trace struct {
 
 // TraceStep is a step and the state it leads to.
 type TraceStep struct {
-	machine.Instance
-	Doc string `json:"doc,omitempty"`
-	// Text is a sentence about the step. Its subject is the lane, if there are lanes.
-	Text     string            `json:"text,omitempty"`
-	Lane     string            `json:"lane,omitempty"`
-	Messages []machine.Message `json:"messages,omitempty"`
-	Fields   []Field           `json:"fields"`
-	Picture  []machine.Row     `json:"picture,omitempty"` // if the spec draws its states
-	Flow     *Flow             `json:"flow,omitempty"`    // if the spec does not draw its steps
+	machine.Instance        // its Action and Args; String returns text such as Grant(client=1)
+	Doc              string `json:"doc,omitempty"`
+	// Lane is the subject of the first clause. Without one, it is the first argument, or else the action.
+	Lane string `json:"lane,omitempty"`
+	// Text is the sentence about the step, or "" if its effect says nothing. Clauses are its parts: each has a
+	// Lane, a Text and the Location of the branch that says it.
+	Text    string           `json:"text,omitempty"`
+	Clauses []machine.Clause `json:"clauses,omitempty"`
+	// Faulty lists the faulty branches that the step takes: each has a Bug and a Location.
+	Faulty  []machine.FaultyBranch `json:"faulty,omitempty"`
+	Fields  []Field                `json:"fields"`
+	Picture []Row                  `json:"picture,omitempty"` // if the spec draws its states
 	// OnlyTime reports whether nothing happens in the step except that time passes.
 	OnlyTime bool `json:"onlyTime,omitempty"`
-	// Because lists the earlier steps that are needed for this one to be possible and
-	// have the same effect. Idle reports whether the outcome of the trace does not
-	// depend on this step.
-	Because []Cause `json:"because,omitempty"`
-	Idle    bool    `json:"idle,omitempty"`
 	// Location is where the spec declares the action.
 	Location machine.Location `json:"location,omitzero"`
 }
 
-// Cause is an earlier step of a trace and the fields written by it that a later step
-// needs.
-type Cause struct {
-	Step   int      `json:"step"`
-	Fields []string `json:"fields"`
+// Arrow leads from one lane of a sequence chart to another. Sent and Received are indices of Trace.Steps.
+type Arrow struct {
+	Text     string `json:"text,omitempty"` // the message; "" between two clauses of one step
+	From     string `json:"from"`
+	To       string `json:"to"`
+	Sent     int    `json:"sent"`
+	Received int    `json:"received,omitempty"` // 0 if no step of the trace receives the message
+	// Derived reports whether the spec has not said this. Then Text is the element on which step Received acts, and
+	// step Sent is the last one that added it to that collection.
+	Derived bool `json:"derived,omitempty"`
 }
 
 // Field is a part of a state and its value.
@@ -83,23 +84,6 @@ type Field struct {
 	// Elements are the elements of a Set, Bag or Seq as text. Changes are printed without the other ones.
 	Elements []string `json:"elements,omitempty"`
 	Ordered  bool     `json:"ordered,omitempty"` // whether it is a Seq
-}
-
-// Compare compares an old value f of a collection with a new one, g. It returns the elements that only f has, and those
-// that only g has. Duplicates count separately, and a result without elements is nil.
-func (f Field) Compare(g Field) (removed, added []string) {
-	rest := slices.Clone(f.Elements)
-	for _, e := range g.Elements {
-		if i := slices.Index(rest, e); i >= 0 {
-			rest = slices.Delete(rest, i, i+1)
-		} else {
-			added = append(added, e)
-		}
-	}
-	if len(rest) == 0 {
-		return nil, added
-	}
-	return rest, added
 }
 
 // Length returns the number of steps of the behaviour, including skipped ones.
@@ -118,11 +102,9 @@ func (t *Trace) Visible(state []Field) []Field {
 	return slices.DeleteFunc(slices.Clone(state), func(f Field) bool { return !has[f.Name] })
 }
 
-// Flow is what a sequence chart shows of a step if the spec has no Draw: who takes it, and which elements
-// of collections it adds or acts on.
-type Flow struct {
-	Actor    string            `json:"actor"`
-	Messages []machine.Message `json:"messages,omitempty"`
+// Narrated reports whether some step has a sentence.
+func (t *Trace) Narrated() bool {
+	return slices.ContainsFunc(t.Steps, func(s TraceStep) bool { return s.Text != "" })
 }
 
 // Instances returns the action and the arguments of each step of the trace. It skips Steps[0], which is only the first

@@ -9,22 +9,19 @@ import (
 	"mc/model/story"
 )
 
-// A story replaces the names of actions in a counterexample by sentences.
+// What an effect says replaces the name of its action in a counterexample.
 func Example() {
 	type tank struct{ Litres uint8 }
 	spec := model.Define("tank", "", func(*model.Config) *model.Spec[tank] {
 		return &model.Spec[tank]{
-			Init:    []tank{{}},
-			Actions: []model.Action[tank]{model.Do("Fill", func(s *tank) { s.Litres += 3 })},
+			Init: []tank{{}},
+			Actions: []model.Action[tank]{model.Do("Fill", func(s *tank) {
+				s.Litres += 3
+				story.Say(s, "pump", "fills the tank to %d litres", s.Litres)
+			})},
 			Properties: []model.Property[tank]{
 				model.Always("Fits", func(s *tank) bool { return s.Litres <= 5 }).
 					Doc("the tank holds 5 litres", story.Violated("the tank overflows")),
-			},
-			Story: story.Story[tank]{
-				Lanes: []string{"pump"},
-				Draw: func(d *story.Drawing, s, t *tank) {
-					d.On("pump").Describe("fills the tank to %d litres", t.Litres)
-				},
 			},
 		}
 	})

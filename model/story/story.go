@@ -1,5 +1,5 @@
-// Package story helps a spec to report a bug to people who do not read specs. A [Story] turns steps
-// into sentences ([Drawing]) and states into pictures ([Picture]), and a [Note] explains a violation.
+// Package story helps a spec to report a bug to people who do not read specs. With [Say], an effect
+// says what it does. A [Story] turns states into pictures ([Picture]), and a [Note] explains a violation.
 // [About] lists the scenarios of a bug report, its claims, and the gaps of its fix.
 //
 // None of this is needed to check a spec. See spec/installsnapshot for an example.
@@ -9,9 +9,9 @@ import (
 	"mc/internal/machine"
 )
 
-// Story describes the steps and states of a spec to readers. All fields may be nil.
+// Story is how traces of a spec are drawn. All fields may be nil.
 type Story[S any] struct {
-	Lanes   []string                  // the components of the system, in order
+	Lanes   []string                  // in the order of charts; mc vet reports others
 	Draw    func(d *Drawing, s, t *S) // describes the step from s to t
 	Picture func(p *Picture, s *S)    // draws a state; by default, pictures show its fields
 }
@@ -33,9 +33,9 @@ func Violated(text string) Note {
 	return noteOf(func(p *machine.Property) { p.Violated = text })
 }
 
-// Lasts returns a note that explains why a violation persists. The function why gets the last state of a
-// counterexample, and its text is printed after that state. The text should name what would end the violation, and why
-// that does not happen in this state.
+// Lasts returns a note that says how long the harm of a violation lasts, and what ends it. The function why gets the
+// last state of a counterexample, and returns whole sentences, which are printed after that state. No search checks
+// them.
 func Lasts[S any](why func(*S) string) Note {
 	return noteOf(func(p *machine.Property) {
 		p.Lasts = func(s any) string { return why(s.(*S)) }

@@ -417,9 +417,13 @@ func hostileSpec(label string) *model.Entry {
 		return &model.Spec[lamp]{
 			Init: []lamp{{}},
 			Actions: []model.Action[lamp]{model.Act1("<script>", model.Values("by", label),
-				func(s *lamp, _ string) bool { return !s.On }, func(s *lamp, _ string) { s.On = forget; s.Used = true })},
+				func(s *lamp, _ string) bool { return !s.On }, func(s *lamp, _ string) {
+					s.On, s.Used = forget, true
+					story.Say(s, label, "%s", label)
+					story.Faulty(s, label)
+				})},
 			Properties: []model.Property[lamp]{model.Always("<img>", func(s *lamp) bool { return !s.On })},
-			Story:      story.Story[lamp]{Lanes: []string{label}, Draw: func(d *story.Drawing, _, _ *lamp) { d.On(label).Describe("%s", label) }},
+			Story:      story.Story[lamp]{Lanes: []string{label}},
 		}
 	}
 	return model.Define(label, label, build).With(story.About{

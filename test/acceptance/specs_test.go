@@ -53,7 +53,6 @@ var specs = []*model.Entry{
 			model.Reachable("Two", func(s *Small) bool { return s.N == 2 }).Doc("counting gets somewhere"),
 		}
 		s.Optional = []model.Property[Small]{below("StaysBelowTwo", 2).Doc("does it stay small?")}
-		s.Story.Draw = func(d *story.Drawing, _, _ *Small) { d.On("bug") }
 	}).With(story.About{
 		Bug: "TEST-1",
 		Source: fstest.MapFS{"bug.go": {Data: []byte(`// Package bug counts.

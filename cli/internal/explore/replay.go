@@ -6,6 +6,7 @@ import (
 
 	"mc/internal/describe"
 	"mc/internal/describe/diff"
+	"mc/internal/describe/picture"
 	"mc/internal/describe/plain"
 	"mc/internal/machine"
 	"mc/model"
@@ -14,10 +15,10 @@ import (
 
 // Replay is the response to [OpReplay]. Step 0 stands for the initial state.
 type Replay struct {
-	Path     *Path           `json:"path"` // the steps that were taken
-	Lanes    []string        `json:"lanes"`
+	Path     *Path           `json:"path"`  // the steps that were taken
+	Lanes    []string        `json:"lanes"` // all that the spec declares, and those of a path with sentences
 	Steps    []Step          `json:"steps"`
-	Pictures [][]machine.Row `json:"pictures"` // of the state after each step
+	Pictures [][]machine.Row `json:"pictures"` // of the state after each step, with its changes
 	Stopped  *Stop           `json:"stopped"`  // the first step that is not possible, if any
 
 	// These compare the path with that in [Request.Original]. FirstDifference is the first step that
@@ -26,11 +27,21 @@ type Replay struct {
 	FirstDifference int          `json:"firstDifference"`
 	Differences     []Difference `json:"differences"`
 
+	// Violated is the first violation of a safety property on a path that names no property, or nil.
+	Violated *Violation `json:"violated,omitempty"`
+
 	// These are about the property of the path, if it has one.
 	Confirmed bool   `json:"confirmed"` // whether the path violates it or, if it is a witness, reaches it
 	Witness   bool   `json:"witness"`
 	Meaning   string `json:"meaning"` // of the violation or witness
-	Lasts     string `json:"lasts"`   // why nothing ends the violation
+	Lasts     string `json:"lasts"`   // how long the harm lasts
+}
+
+// Violation is a property that the first Steps steps of a path violate.
+type Violation struct {
+	Property string `json:"property"`
+	Meaning  string `json:"meaning"`
+	Steps    int    `json:"steps"`
 }
 
 // Step is a step that was taken or is possible.
@@ -39,6 +50,9 @@ type Step struct {
 	Lane  string `json:"lane"`
 	Text  string `json:"text"`  // a sentence about it, if the spec has one
 	Fault string `json:"fault"` // an error in the spec
+	// Clauses are the parts of Text, and Faulty the faulty branches that the step takes, with their source lines.
+	Clauses []machine.Clause       `json:"clauses,omitempty"`
+	Faulty  []machine.FaultyBranch `json:"faulty,omitempty"`
 	// Fields are those that the step changes, or all in the initial state. They are only set in [Replay.Steps].
 	Fields []Field `json:"fields,omitempty"`
 }
@@ -82,13 +96,15 @@ func (r *Request) replay(e *model.Entry, m *machine.Machine) (*Replay, error) {
 		return nil, err
 	}
 
-	rep := &Replay{Lanes: m.Lanes, FirstDifference: -1}
+	rep := &Replay{FirstDifference: -1}
 	if original != nil {
 		rep.compare(m, b, original)
 	}
 	if property >= 0 { // the path claims to violate or witness this property
 		anyPrefix := original != nil // in this configuration, that may happen before the end of the path
 		rep.Confirmed = confirms(m, b, property, anyPrefix)
+	} else {
+		rep.Violated = firstViolation(m, b)
 	}
 	if stopped != nil {
 		rep.stop(m, b, stopped)
@@ -96,19 +112,40 @@ func (r *Request) replay(e *model.Entry, m *machine.Machine) (*Replay, error) {
 
 	t := describe.Trace(m, b)
 	rep.Path, rep.Steps, rep.Pictures = newPath(m, b, r.Path.Property), stepsOf(t), describe.Pictures(t)
-	for i := range rep.Steps {
+	for i := len(rep.Steps) - 1; i >= 0; i-- { // backwards, since a picture is compared with the one before
 		rep.Steps[i].Fields = fieldsOf(t, i)
+		rep.Pictures[i] = picture.Changes(rep.Pictures[max(0, i-1)], rep.Pictures[i])
+	}
+	rep.Lanes = append([]string{}, m.Lanes...)
+	for _, lane := range t.Lanes {
+		if t.Narrated() && !slices.Contains(rep.Lanes, lane) {
+			rep.Lanes = append(rep.Lanes, lane)
+		}
 	}
 	if property >= 0 {
 		p := &m.Properties[property]
 		// The meaning is a sentence for the verdict that such a path proves.
 		rep.Meaning, rep.Witness = meaning(p, result.IfFound(p.Kind)), p.Kind == machine.Witness
 		if rep.Confirmed && !rep.Witness {
-			// Add the spec's explanation, if it has one, of why nothing ends the violation.
 			rep.Lasts = describe.Lasts(m, property, lastState(b))
 		}
 	}
 	return rep, nil
+}
+
+// firstViolation returns the safety property that the shortest prefix of b violates, or nil. It considers those that
+// are checked by default.
+func firstViolation(m *machine.Machine, b *machine.Behaviour) (first *Violation) {
+	for _, i := range m.Safety(nil) {
+		p := &m.Properties[i]
+		if p.Kind == machine.Witness {
+			continue
+		}
+		if steps, err := m.StepsToGoal(b, machine.Goal{Property: i}); err == nil && (first == nil || steps < first.Steps) {
+			first = &Violation{Property: p.Name, Meaning: meaning(p, result.Violated), Steps: steps}
+		}
+	}
+	return first
 }
 
 // confirms reports whether b violates the property, or reaches it if it is a witness. If anyPrefix is set, it is enough
@@ -230,7 +267,7 @@ func onlyStepOnLane(m *machine.Machine, state []byte, lane string) *machine.Beha
 func stepsOf(t *result.Trace) []Step {
 	var steps []Step
 	for _, s := range t.Steps {
-		steps = append(steps, Step{Name: s.String(), Lane: s.Lane, Text: s.Text})
+		steps = append(steps, Step{Name: s.String(), Lane: s.Lane, Text: s.Text, Clauses: s.Clauses, Faulty: s.Faulty})
 	}
 	return steps
 }

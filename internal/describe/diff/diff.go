@@ -106,7 +106,14 @@ func changeOf(before, after result.Field) Change {
 	if after.Ordered {
 		elements = sequenceChange(before.Elements, after.Elements)
 	} else {
-		removed, added := before.Compare(after)
+		var removed, added []string
+		for _, e := range Align(before.Elements, after.Elements, false) {
+			if e.Removed {
+				removed = append(removed, e.Value)
+			} else if e.Added {
+				added = append(added, e.Value)
+			}
+		}
 		elements = plain.Join(" ", signedSet("-", removed), signedSet("+", added))
 	}
 	if elements == "" {
@@ -136,30 +143,11 @@ func sequenceChange(before, after []string) string {
 	if slices.Equal(before, after) {
 		return ""
 	}
-	shorter := min(len(before), len(after))
-
-	// Either the sequence has changed in the middle, between a common prefix and suffix,
-	prefix, suffix := 0, 0
-	for prefix < shorter && before[prefix] == after[prefix] {
-		prefix++
+	old, now := changedRanges(before, after, true)
+	if old.to-old.from == len(before) {
+		return ""
 	}
-	for prefix+suffix < shorter && before[len(before)-1-suffix] == after[len(after)-1-suffix] {
-		suffix++
-	}
-	// or it is a queue, whose old tail is its new head.
-	overlap := shorter
-	for !slices.Equal(before[len(before)-overlap:], after[:overlap]) {
-		overlap--
-	}
-
-	// The explanation that keeps more elements wins. In a tie, queues are more common.
-	switch {
-	case overlap > 0 && overlap >= prefix+suffix:
-		return plain.Join(" ", signedRange("-", before, 0, len(before)-overlap), signedRange("+", after, overlap, len(after)))
-	case prefix+suffix > 0:
-		return plain.Join(" ", signedRange("-", before, prefix, len(before)-suffix), signedRange("+", after, prefix, len(after)-suffix))
-	}
-	return ""
+	return plain.Join(" ", signedRange("-", before, old.from, old.to), signedRange("+", after, now.from, now.to))
 }
 
 // signedRange formats sequence[from:to] as a part of a diff, such as "+[…, c, d]". The sign is "+" or "-", and an

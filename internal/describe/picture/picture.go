@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"mc/internal/describe/diff"
 	"mc/internal/describe/plain"
 	"mc/internal/machine"
 )
@@ -106,4 +107,69 @@ func Compare(system, spec []machine.Row, all bool) []string {
 		}
 	}
 	return lines
+}
+
+// Changes returns the picture after a step, in which the boxes that are new or have another look are Added. It also
+// has the boxes that the step has Removed, unless another box has taken their column.
+func Changes(before, after []machine.Row) []machine.Row {
+	rows := slices.Clone(after)
+	for _, row := range before {
+		if !slices.ContainsFunc(after, func(r machine.Row) bool { return r.Label == row.Label }) {
+			rows = append(rows, machine.Row{Label: row.Label})
+		}
+	}
+	for i, row := range rows {
+		oldPlaced, oldFree := splitBoxes(Boxes(before, row.Label))
+		placed, free := splitBoxes(row.Boxes)
+		for j, box := range placed {
+			placed[j].Added = !slices.Contains(oldPlaced, box)
+		}
+		for _, box := range oldPlaced {
+			if !slices.ContainsFunc(placed, func(b machine.Box) bool { return b.Column == box.Column }) {
+				box.Removed = true
+				placed = append(placed, box)
+			}
+		}
+		rows[i].Boxes = append(placed, freeChanges(oldFree, free)...)
+	}
+	return rows
+}
+
+// splitBoxes separates the boxes that have a column from those that follow the columns.
+func splitBoxes(boxes []machine.Box) (placed, free []machine.Box) {
+	for _, box := range boxes {
+		if box.Column > 0 {
+			placed = append(placed, box)
+		} else {
+			free = append(free, box)
+		}
+	}
+	return placed, free
+}
+
+// freeChanges merges boxes without columns by their texts.
+func freeChanges(before, after []machine.Box) (merged []machine.Box) {
+	texts := func(boxes []machine.Box) (all []string) {
+		for _, box := range boxes {
+			all = append(all, box.Text)
+		}
+		return all
+	}
+	for _, e := range diff.Align(texts(before), texts(after), true) {
+		var box machine.Box
+		switch {
+		case e.Removed:
+			box, before = before[0], before[1:]
+			box.Removed = true
+		case e.Added:
+			box, after = after[0], after[1:]
+			box.Added = true
+		default:
+			box = after[0]
+			box.Added = box != before[0]
+			before, after = before[1:], after[1:]
+		}
+		merged = append(merged, box)
+	}
+	return merged
 }

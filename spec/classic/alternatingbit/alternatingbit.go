@@ -27,16 +27,16 @@ const maxMessages = 4 // messages in a channel
 
 // Ends are the variables of the sender and the receiver, and the state of the abstract protocol.
 type Ends struct {
-	Sending  Packet `lane:"sender"`
-	Acked    Bit    `lane:"sender"` // the last one that came back; equal to that of Sending if the sender is ready
-	Received Packet `lane:"receiver"`
+	Sending  Packet
+	Acked    Bit // the last one that came back; equal to that of Sending if the sender is ready
+	Received Packet
 }
 
 // State adds the channels.
 type State struct {
 	Ends
-	Data model.Seq[Packet, [maxMessages]Packet] `lane:"sender>receiver"`
-	Acks model.Seq[Bit, [maxMessages]Bit]       `lane:"receiver>sender"`
+	Data model.Seq[Packet, [maxMessages]Packet]
+	Acks model.Seq[Bit, [maxMessages]Bit]
 }
 
 // Entry is the spec.

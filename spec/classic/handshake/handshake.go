@@ -4,11 +4,14 @@
 // With two segments, the server takes a delayed duplicate of a SYN for a new connection, which no client wants.
 // With the fix, it waits until the client acknowledges the server's own sequence number.
 //
-// The spec teaches how to model an unreliable network by a bag, and how the tag lane names the two ends in a
-// sequence chart.
+// The spec teaches how to model an unreliable network by a bag, and how effects say what they do, which gives
+// traces their sentences and charts their lanes. The arrows follow from ActOn.
 package handshake
 
-import "mc/model"
+import (
+	"mc/model"
+	"mc/model/story"
+)
 
 // Kind is the control bits of a segment.
 type Kind uint8
@@ -52,8 +55,8 @@ type End struct {
 
 // State is both ends and the network.
 type State struct {
-	Client End `lane:"client"`
-	Server End `lane:"server"`
+	Client End
+	Server End
 	Net    Net
 	Faults uint8 // of the network so far
 }
@@ -82,6 +85,7 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Client.Phase = Opening
 					s.Client.Own++
 					s.Net.Add(Segment{Kind: Syn, Client: s.Client.Own})
+					story.Say(s, "client", "sends SYN %d", s.Client.Own)
 				}),
 			model.ActOn("Accept", net,
 				func(s *State, m Segment) bool { return m.Kind == Syn && s.Server.Phase == Closed },
@@ -90,8 +94,10 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Server.Phase, s.Server.Peer = Opening, m.Client
 					s.Server.Own++
 					s.Net.Add(Segment{Kind: SynAck, Client: m.Client, Server: s.Server.Own})
+					story.Say(s, "server", "answers SYN %d with SYN-ACK %d", m.Client, s.Server.Own)
 					if !threeWay {
 						s.Server.establish()
+						story.Say(s, "server", "establishes connection %d", s.Server.Opened)
 					}
 				}),
 			model.ActOn("Confirm", net,
@@ -102,8 +108,10 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Net.Remove(m)
 					s.Client.Peer = m.Server
 					s.Client.establish()
+					story.Say(s, "client", "receives SYN-ACK %d, and establishes its connection", m.Server)
 					if threeWay {
 						s.Net.Add(Segment{Kind: Ack, Client: m.Client, Server: m.Server})
+						story.Say(s, "client", "sends ACK %d", m.Server)
 					}
 				}),
 			model.ActOn("Establish", net,
@@ -113,18 +121,29 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, m Segment) {
 					s.Net.Remove(m)
 					s.Server.establish()
+					story.Say(s, "server", "receives ACK %d, and establishes connection %d", m.Server, s.Server.Opened)
 				}).When(threeWay),
 			model.Act("ServerCloses",
-				func(s *State) bool { return s.Server.Phase != Closed }, func(s *State) { s.Server.Phase = Closed }),
+				func(s *State) bool { return s.Server.Phase != Closed },
+				func(s *State) {
+					s.Server.Phase = Closed
+					story.Say(s, "server", "closes")
+				}),
 			model.Act("ClientCloses",
-				func(s *State) bool { return s.Client.Phase == Established }, func(s *State) { s.Client.Phase = Closed }),
+				func(s *State) bool { return s.Client.Phase == Established },
+				func(s *State) {
+					s.Client.Phase = Closed
+					story.Say(s, "client", "closes")
+				}),
 			model.ActOn("Lose", net, faultsLeft, func(s *State, m Segment) {
 				s.Faults++
 				s.Net.Remove(m)
+				story.Say(s, "network", "loses the %v of attempt %d", m.Kind, m.Client)
 			}),
 			model.ActOn("Duplicate", net, faultsLeft, func(s *State, m Segment) {
 				s.Faults++
 				s.Net.Add(m)
+				story.Say(s, "network", "duplicates the %v of attempt %d", m.Kind, m.Client)
 			}),
 		},
 		Properties: []model.Property[State]{

@@ -84,7 +84,13 @@ async function renderVerdict() {
 	if (property && replay.confirmed) {
 		const unhelpful = fixChanged && view.selection.fix.length > 0 && "The fix does not change this. ";
 		const [look, mark] = replay.witness ? ["good", "✓"] : ["bad", "✗"];
-		setVerdict(look, `${mark} ${capitalize(replay.meaning)}.`, unhelpful, replay.lasts && `Nothing ends this: ${replay.lasts}`);
+		setVerdict(look, `${mark} ${capitalize(replay.meaning)}.`, unhelpful, replay.lasts);
+		return;
+	}
+	if (replay.violated) {
+		const {property, meaning, steps} = replay.violated;
+		const where = steps === 0 ? "The initial state violates" : `Step ${steps} of your own path violates`;
+		setVerdict("bad", `✗ ${capitalize(meaning)}.`, `${where} ${property}. `, backLink());
 		return;
 	}
 	if (property && !fixChanged) {

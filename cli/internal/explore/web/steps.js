@@ -22,7 +22,8 @@ function renderSteps() {
 	for (let i = 0; i <= last || i < replay.originalSteps.length; i++) {
 		const steps = i <= last ? replay.steps : replay.originalSteps;
 		const button = make("button", {class: "step", "data-step": i, disabled: i > last, onclick: () => moveTo(i)},
-			make("span", null, String(i)), laneLabel(steps[i]), make("span", null, stepText(steps, i)));
+			make("span", null, String(i)), laneLabel(steps[i]),
+			make("span", null, stepText(steps, i), steps[i].faulty && make("b", {class: "faulty"}, ` ← BUG ${steps[i].faulty[0].bug}`)));
 		if (i === replay.firstDifference) button.classList.add("differs", view.selection.fix.length > 0 ? "good" : "bad");
 		items.push(button);
 	}
@@ -66,11 +67,22 @@ function renderStage() {
 	fill("stage",
 		lastStep() > 0 && controls(),
 		make("p", {class: "say"}, laneLabel(replay.steps[selected]), " ", stepText(replay.steps, selected)),
+		branches(replay.steps[selected]),
 		originalStep(),
 		picture(replay.pictures, selected),
 		make("details", {id: "fields", open: $("fields")?.open},
 			make("summary", null, "All fields of this state"), fieldTable(fieldsAfter(selected))),
 		make("details", {id: "more", open: successorsOpen, ontoggle: listSuccessors}, make("summary", null, successorsTitle)));
+}
+
+// branches lists the action of a step with a sentence, and the source line of each branch that it takes.
+function branches(step) {
+	if (!step.clauses && !step.faulty) return null;
+	const item = ({location}, text) => make("li", null, location && make("code", null, `${location.file}:${location.line}`), " ", text);
+	return make("ul", {class: "branches"},
+		make("li", null, make("code", null, step.name)),
+		(step.clauses ?? []).map((clause) => item(clause, `${clause.lane} ${clause.text}`)),
+		(step.faulty ?? []).map((branch) => item(branch, make("b", {class: "faulty"}, `BUG ${branch.bug}`))));
 }
 
 // controls returns the buttons that select other steps.
@@ -106,35 +118,31 @@ function picture(pictures, step) {
 	const boxesOf = (rows, label) => rows.find((row) => row.label === label)?.boxes ?? [];
 
 	const table = make("table", {class: "picture"}, pictures[step].map(({label, boxes}) => {
-		const before = step > 0 ? boxesOf(pictures[step - 1], label) : boxes;
 		const hasColumns = pictures.some((rows) => boxesOf(rows, label).some((box) => box.column));
 		const cells = [];
 		for (let column = firstColumn; hasColumns && column <= lastColumn; column++) {
 			const box = boxes.find((b) => b.column === column);
-			cells.push(box ? drawBox(box, before) : drawEmptyColumn(before.find((b) => b.column === column)));
+			cells.push(box ? drawBox(box) : make("span", {class: "box placed none", "aria-hidden": "true"}, "·"));
 		}
-		const others = boxes.filter((box) => !box.column).map((box) => drawBox(box, before));
+		const others = boxes.filter((box) => !box.column).map(drawBox);
 		return make("tr", null, make("th", {scope: "row"}, label), make("td", null, cells, others));
 	}));
 	table.style.setProperty("--width", `${Math.max(...inColumns.map((box) => box.text.length))}ch`);
 	return table;
 }
 
-// drawBox draws a box. It is marked as new unless it is among the boxes before the step.
-function drawBox(box, before) {
-	const isNew = !before.some((old) => equal(old, box));
-	const classes = present(["box", box.look, box.column > 0 && "placed", isNew && "new"]);
+// drawBox draws a box, which is marked if the step has added or removed it.
+function drawBox(box) {
+	if (box.removed) {
+		const classes = present(["box", "gone", box.column > 0 && "placed"]);
+		return make("span", {class: classes.join(" ")}, make("s", null, box.text), forScreenReaders(" (removed), "));
+	}
+	const classes = present(["box", box.look, box.column > 0 && "placed", box.added && "new"]);
 	return make("span", {class: classes.join(" ")}, box.text,
 		box.look === "open" && box.column > 0 && forScreenReaders(" (not yet)"),
 		box.look === "bad" && forScreenReaders(" (wrong)"),
-		isNew && forScreenReaders(" (new)"),
+		box.added && forScreenReaders(" (new)"),
 		forScreenReaders(", "));
-}
-
-// drawEmptyColumn draws a column without a box. Removed is the box that was there before the step, if any.
-function drawEmptyColumn(removed) {
-	if (!removed) return make("span", {class: "box placed none", "aria-hidden": "true"}, "·");
-	return make("span", {class: "box placed gone"}, make("s", null, removed.text), forScreenReaders(" (removed), "));
 }
 
 // fieldsAfter returns all fields after a step, since each step lists only those that it changes.

@@ -1,4 +1,4 @@
-package explain
+package obstacle_test
 
 import (
 	"runtime"
@@ -13,9 +13,8 @@ import (
 type exitState struct{ A, B, C uint8 }
 
 // newExiting returns a machine that calls runtime.Goexit in the unreachable states with
-// B=1 and A<2, and in the reachable states with C=1 and A=0. Its invariant is violated
-// after the steps A, B, C.
-func newExiting(t *testing.T) (*machine.Machine, *machine.Behaviour) {
+// B=1 and A<2, and in the reachable states with C=1 and A=0.
+func newExiting(t *testing.T) *machine.Machine {
 	exit := func(s *exitState) bool {
 		if s.B == 1 && s.A < 2 || s.C == 1 && s.A == 0 {
 			runtime.Goexit()
@@ -35,23 +34,16 @@ func newExiting(t *testing.T) (*machine.Machine, *machine.Behaviour) {
 			},
 		}
 	}), model.Selection{})
-	b, misfit := m.Follow(m.Init[0], []machine.Instance{{Action: "A"}, {Action: "B"}, {Action: "C"}})
-	if misfit != nil {
-		t.Fatal(misfit)
-	}
-	return m, b
+	return m
 }
 
 // TestGoexit checks that explanations end if the spec calls runtime.Goexit in a state
 // that only they evaluate.
 func TestGoexit(t *testing.T) {
-	m, b := newExiting(t)
-	if c := Causes(t.Context(), m, machine.Goal{}, b); c != nil {
-		t.Errorf("got causes %v, want none", c)
-	}
+	m := newExiting(t)
 	// The guard of B is true in this state. Comparing it with the initial one ends the
 	// goroutine.
-	b, _ = m.Follow(m.Init[0], []machine.Instance{{Action: "A"}, {Action: "C"}})
+	b, _ := m.Follow(m.Init[0], []machine.Instance{{Action: "A"}, {Action: "C"}})
 	for _, others := range [][][]byte{nil, b.States[2:]} {
 		obstacles := obstacle.NewFinder(m, m.Init[0], others)
 		for range 2 { // the second call needs a new worker

@@ -1,0 +1,122 @@
+package describe_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"mc/checker"
+	"mc/internal/describe"
+	"mc/internal/machine"
+	"mc/internal/test/checkertest"
+	"mc/internal/test/machinetest"
+	"mc/model"
+	"mc/model/result"
+	"mc/model/story"
+	"mc/spec/classic/diehard"
+	"mc/spec/classic/handshake"
+	"mc/spec/classic/paxos"
+)
+
+// chartText returns the lanes of a trace, and its arrows in the form 1a>b2: from lane a of step 1 to lane b of step 2.
+func chartText(t *result.Trace) string {
+	var arrows []string
+	for _, a := range t.Arrows {
+		arrows = append(arrows, fmt.Sprintf("%d%s>%s%d", a.Sent, a.From, a.To, a.Received))
+	}
+	return strings.Join(t.Lanes, ",") + ": " + strings.Join(arrows, " ")
+}
+
+type post struct {
+	Step  uint8
+	Boxes [2]model.Bag[uint8, [3]uint8]
+	Open  uint8
+}
+
+// traceOf returns the trace that takes the first enabled step of each action in turn.
+func traceOf(t *testing.T, lanes []string, actions ...model.Action[post]) *result.Trace {
+	t.Helper()
+	m := machinetest.New(t, model.Define("post", "", func(*model.Config) *model.Spec[post] {
+		return &model.Spec[post]{Init: []post{{}}, Actions: actions, Story: story.Story[post]{Lanes: lanes}}
+	}), model.Selection{})
+	b := &machine.Behaviour{States: m.Init[:1:1], Loop: machine.NoLoop}
+	for _, a := range m.Actions {
+		next, blocked, fault := m.NewWorker().Step(b.States[b.Steps()], a.First)
+		if blocked != nil || fault != nil {
+			t.Fatal(a.Name, blocked, fault)
+		}
+		b.States, b.Labels = append(b.States, m.Clone(next)), append(b.Labels, a.First)
+	}
+	return describe.Trace(m, b)
+}
+
+func TestArrowsThatEffectsSay(t *testing.T) {
+	// A step is a list of calls: "a" is a clause of lane a, ">b" sends the message to b, and "<" receives it.
+	for steps, want := range map[string]string{
+		"a >c | c <":               "a,c: 1a>c2",
+		"a >b | < b | c <":         "a,b,c: 1a>b2 1a>c3",
+		"a >b | a >b | b <":        "a,b: 1a>b3 2a>b0",
+		"a >b | b >a < | a <":      "a,b: 1a>b2 2b>a3",
+		"a >b | lost <":            "a,lost: 1a>lost2",
+		"b < | b <":                "b: ",
+		"b a a b":                  "a,b: 1b>a1 1a>b1",
+		"a b >c | a c <":           "a,b,c: 1a>b1 1b>c2 2a>c2",
+		"n10 | z | n9 | c | >a | ": "a,c,n9,n10,z,S4,S5: 5S4>a0",
+	} {
+		var actions []model.Action[post]
+		for i, calls := range strings.Split(steps, "|") {
+			actions = append(actions, model.Do(fmt.Sprint("S", i), func(s *post) {
+				s.Step++
+				for call := range strings.FieldsSeq(calls) {
+					if to, ok := strings.CutPrefix(call, ">"); ok {
+						story.Send(s, to, "message")
+					} else if call == "<" {
+						story.Receive(s, "message")
+					} else {
+						story.Say(s, call, "acts")
+					}
+				}
+			}))
+		}
+		if got := chartText(traceOf(t, []string{"a", "b", "c"}, actions...)); got != want {
+			t.Errorf("%s: got %s, want %s", steps, got, want)
+		}
+	}
+}
+
+func TestDerivedArrows(t *testing.T) {
+	put := func(name string, box int) model.Action[post] {
+		return model.Do(name, func(s *post) { s.Boxes[box].Add(7) })
+	}
+	open := model.Do("Open", func(s *post) { s.Open = 1 })
+	take := model.ActOn("Take", func(s *post) *model.Bag[uint8, [3]uint8] { return &s.Boxes[s.Open] }, nil,
+		func(s *post, _ uint8) { s.Step++ })
+	byIndex := model.Do("Read", func(s *post) { s.Boxes[0].Remove(7) })
+	for want, actions := range map[string][]model.Action[post]{
+		"A,B,Take: 1A>Take3":      {put("A", 0), put("B", 1), take}, // not from another collection
+		"A,B,Take: 2B>Take3":      {put("A", 0), put("B", 0), take},
+		"A,B,Open,Take: 1A>Take4": {put("A", 1), put("B", 0), open, take}, // not from the step that selects it
+		"A,Read: ":                {put("A", 0), byIndex},                 // nothing is drawn as in flight
+	} {
+		if got := chartText(traceOf(t, nil, actions...)); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestChartsOfClassicSpecs(t *testing.T) {
+	for _, c := range []struct {
+		spec           *model.Entry
+		property, want string
+	}{
+		{paxos.Entry, "Chosen", "ballot 1,acceptor 0,acceptor 1: " +
+			"1ballot 1>acceptor 02 1ballot 1>acceptor 13 4ballot 1>acceptor 05 4ballot 1>acceptor 16"},
+		{handshake.Entry, "NoGhostConnection", "client,network,server: 1client>network2 2network>server3 2network>server5"},
+		{diehard.Entry, "Solved", "FillBig,BigToSmall,EmptySmall: "},
+	} {
+		run := checkertest.Check(t, machinetest.New(t, c.spec, model.Selection{}), checker.Options{Traces: true})
+		if got := chartText(run.Result(c.property).Trace); got != c.want {
+			t.Errorf("%s: got %s, want %s", c.spec.Name, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,102 @@
+package machine
+
+import (
+	"bytes"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"unsafe"
+)
+
+// Narration is what the effect of a step says about itself, with the functions of package story.
+type Narration struct {
+	Clauses  []Clause
+	Messages []Message
+	Faulty   []FaultyBranch
+	OnlyTime bool // nothing happens except that time passes
+
+	state []byte // the copy on which the effect runs
+}
+
+// Clause is a part of the sentence about a step. Its subject is the lane.
+type Clause struct {
+	Lane     string   `json:"lane"`
+	Text     string   `json:"text"`
+	Location Location `json:"location,omitzero"` // of the branch that says it
+}
+
+// Message is sent or received by a step. Its text identifies it.
+type Message struct {
+	Text string
+	Lane string // of the preceding clause, or "" if there is none
+	To   string // the lane that it is sent to, or "" if the step receives it
+}
+
+// FaultyBranch is a branch of an effect that the spec marks as the cause of a bug.
+type FaultyBranch struct {
+	Bug      string   `json:"bug"`
+	Location Location `json:"location,omitzero"`
+}
+
+// narrations has those in progress. An effect finds its own by the address of its state, so searches
+// and other narrations may run at the same time. Writers replace the list, and hold narrationsLock.
+var (
+	narrations     atomic.Pointer[[]*Narration]
+	narrationsLock sync.Mutex
+)
+
+// Narrating is the number of narrations in progress. An effect reads only this during a search. It is
+// accessed atomically, but is no atomic.Int32: a method call would keep story.Say from being inlined.
+var Narrating int32
+
+// NarrationAt returns the narration in progress whose state contains the address, or nil.
+func NarrationAt(address unsafe.Pointer) *Narration {
+	all := narrations.Load()
+	if all == nil {
+		return nil
+	}
+	for _, n := range *all {
+		if offset := uintptr(address) - uintptr(unsafe.Pointer(&n.state[0])); offset < uintptr(len(n.state)) {
+			return n
+		}
+	}
+	return nil
+}
+
+// setNarrating adds a narration to those in progress, or removes it.
+func setNarrating(n *Narration, inProgress bool) {
+	narrationsLock.Lock()
+	defer narrationsLock.Unlock()
+	var all []*Narration
+	if old := narrations.Load(); old != nil {
+		all = slices.DeleteFunc(slices.Clone(*old), func(other *Narration) bool { return other == n })
+	}
+	if inProgress {
+		all = append(all, n)
+	}
+	narrations.Store(&all)
+	atomic.StoreInt32(&Narrating, int32(len(all)))
+}
+
+// Narrate repeats the effect of the step from s to t, and returns what it says. If the effect panics, Narrate
+// returns the fault and an empty narration. The narration is also empty if the effect does not lead to t, since
+// it would describe another step.
+func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, fault *Fault) {
+	action, at := m.Locate(by)
+	if m.Spec.Draw != nil {
+		return m.Spec.Draw(m.Actions[action].Name, at, m.Move(s, by).Element, m.Scratch(s), m.Scratch(t)), nil
+	}
+	n := &Narration{state: m.Clone(s)}
+	setNarrating(n, true)
+	defer func() {
+		setNarrating(n, false)
+		if r := recover(); r != nil {
+			fault = FaultOf(r, "story.Say")
+		}
+	}()
+	m.Actions[action].Apply(Pointer(Words(n.state)), at)
+	if !bytes.Equal(m.Clone(n.state), t) {
+		return Narration{}, nil
+	}
+	return *n, nil
+}
