@@ -27,16 +27,17 @@ import (
 // Spec is a spec without its state type, as created by package model. Its functions
 // take pointers to values of type State.
 type Spec struct {
-	Name       string
-	State      reflect.Type
-	Init       []unsafe.Pointer
-	Actions    []Action
-	Properties []Property // the optional ones come last
-	Fairness   []Fairness // in addition to that of the actions
-	Symmetry   []Symmetry
-	Within     func(s unsafe.Pointer) bool // nil if there is no bound
-	Terminal   func(s unsafe.Pointer) bool // nil if no behaviour may end
-	Lanes      []string
+	Name            string
+	State           reflect.Type
+	Init            []unsafe.Pointer
+	Actions         []Action
+	Properties      []Property // the optional ones come last
+	Fairness        []Fairness // in addition to that of the actions
+	Symmetry        []Symmetry
+	Within          func(s unsafe.Pointer) bool // nil if there is no bound
+	Terminal        func(s unsafe.Pointer) bool // nil if no behaviour may end
+	IgnoreDeadlocks bool
+	Lanes           []string
 	// Draw describes the step from s to t. It may be nil.
 	Draw func(action string, at ArgIndices, element any, s, t unsafe.Pointer) Narration
 	// Picture returns a picture of a state. It may be nil.
@@ -241,11 +242,14 @@ func (m *Machine) validatePropertyNames() error {
 	return errors.Join(errs...)
 }
 
-// addDeadlockProperty adds the property NoDeadlock, unless the spec declares one of that kind. A spec without actions
-// does not get it either, since each of its states would be a deadlock.
+// addDeadlockProperty adds the property NoDeadlock, unless the spec declares one of that kind or ignores deadlocks.
+// A spec without actions does not get it either, since each of its states would be a deadlock.
 func (m *Machine) addDeadlockProperty() error {
 	declared := slices.ContainsFunc(m.Properties, func(p Property) bool { return p.Kind == NoDeadlock })
-	if declared || len(m.Actions) == 0 {
+	if declared && m.Spec.IgnoreDeadlocks {
+		return errors.New("the spec has both IgnoreDeadlocks and a property from DeadlockFree; want one of them")
+	}
+	if declared || m.Spec.IgnoreDeadlocks || len(m.Actions) == 0 {
 		return nil
 	}
 	if m.Property("NoDeadlock") >= 0 {

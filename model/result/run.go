@@ -33,6 +33,8 @@ type Run struct {
 	Unsaved  string           `json:"unsaved,omitempty"`
 	Location machine.Location `json:"location,omitzero"`  // definition of the spec
 	Symmetry []string         `json:"symmetry,omitempty"` // symmetric sets; if present, states are orbits
+	// IgnoresDeadlocks reports whether the spec has turned off the check for deadlocks.
+	IgnoresDeadlocks bool `json:"ignoresDeadlocks,omitempty"`
 	// LeftOut lists the symmetric sets that the search did not use, and the properties that it
 	// did not check because of its options. Second has the counts of the search that checked these
 	// properties without the options, if there was one.
@@ -62,7 +64,7 @@ type Run struct {
 // NewRun returns the run of a search that has not begun: all counts are 0, and each of the given properties has the
 // verdict Incomplete. If properties is nil, it takes those that are checked by default.
 func NewRun(m *machine.Machine, properties []int) *Run {
-	r := &Run{Machine: m, Spec: m.Name, Config: m.Config, Counts: Counts{StateBytes: m.StateBytes}}
+	r := &Run{Machine: m, Spec: m.Name, Config: m.Config, IgnoresDeadlocks: m.Spec.IgnoreDeadlocks, Counts: Counts{StateBytes: m.StateBytes}}
 	for _, p := range m.Requested(properties) {
 		r.Results = append(r.Results, New(&m.Properties[p], Incomplete))
 	}

@@ -64,7 +64,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Properties: r.properties(servers),
 		Optional:   r.optionalProperties(), // checked only when the user names them
 		// No state counts as a deadlock: terms, messages and crashes are limited, so the system may run out of steps.
-		Terminal: func(*State) bool { return true },
+		IgnoreDeadlocks: true,
 		// How to show a counterexample. Its sequence chart has one lane for each server.
 		Story: story.Story[State]{Lanes: lanes[:all], Draw: r.draw, Picture: r.picture},
 	}

@@ -92,7 +92,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Fairness: []model.Fairness{
 			{Name: "correct", Strength: model.Weak, Actions: []string{"Echo(lies=false)", "Accept(lies=false)"}},
 		},
-		Terminal: func(*State) bool { return true }, // the broadcast may stop anywhere, so no state is a deadlock
+		IgnoreDeadlocks: true, // the broadcast may stop anywhere, so no state is a deadlock
 		Properties: []model.Property[State]{
 			model.EveryStep("Unforged", func(s, next *State) bool {
 				if !reached(s, Echoed).Empty() {

@@ -145,7 +145,7 @@ func build(c *model.Config) *model.Spec[State] {
 			{Name: "propose", Strength: model.Weak, Actions: []string{fmt.Sprintf("Propose(ballot=%d)", lastBallot)}},
 			{Name: "acceptor", Strength: model.Weak, Actions: []string{"Promise", "Vote"}, Per: "acceptor"},
 		},
-		Terminal: func(*State) bool { return true }, // running out of ballots is no deadlock
+		IgnoreDeadlocks: true, // running out of ballots is no deadlock
 		Properties: []model.Property[State]{
 			model.Refines("Consensus", &model.Spec[Choice]{
 				Init: []Choice{{}},
