@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 
 	"mc/checker/internal/disk"
@@ -49,7 +50,9 @@ func (s *DiskSearch) Done() bool {
 // an error if ctx ends, or if a file is damaged or cannot be written. The error is a [*Fault] if a call of the spec's
 // code does not return.
 func (s *DiskSearch) Step(ctx context.Context, partition int) error {
-	return s.search.Step(ctx, partition)
+	var err error
+	refused := s.Machine.Use(ctx, func() { err = s.search.Step(ctx, partition) })
+	return cmp.Or(refused, err)
 }
 
 // CompleteLevel adds the level whose steps have all succeeded, and waits until it is safely on disk. It returns an

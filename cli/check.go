@@ -222,14 +222,8 @@ func (c *checkCmd) addJob(t target) {
 	case c.options.Simulate > 0: // it cannot show that a property holds, so there is nothing to compare
 	case onlyBriefReport: // it shows no behaviours, and compares only if a fix is on
 		j = c.verdictJob(t)
-		if t.selection.Fixes() {
-			c.addOpposite(j, t)
-		}
 	case !namesProperties && !hasOutFlag: // the text report shows the behaviour of a witness only if the user names it
 		j.options.Behaviours = exceptWitnesses(t.machine)
-		c.addOpposite(j, t)
-	default:
-		c.addOpposite(j, t)
 	}
 	obligations := j.newRun()
 	if c.strict || namesProperties {
@@ -280,7 +274,7 @@ func exceptWitnesses(m *machine.Machine) []int {
 // run runs the searches, and prints the results of each spec when they are complete. It returns only
 // internal errors.
 func (c *checkCmd) run() error {
-	c.start(c.jobsToRunAhead()) // tries them in the background, so that small ones are ready early
+	c.start()
 	var errs []error
 	var skipped []string
 	first := 0 // the first job of the current spec
@@ -303,22 +297,6 @@ func (c *checkCmd) run() error {
 	return errors.Join(errs...)
 }
 
-// jobsToRunAhead returns the searches to try in the background, on one core each: all jobs, each followed by its
-// opposite, the same search with the fix toggled. It returns none if there is only one job, which then gets all cores.
-func (c *checkCmd) jobsToRunAhead() []*job {
-	if len(c.jobs) == 1 {
-		return nil
-	}
-	var jobs []*job
-	for _, j := range c.jobs {
-		jobs = append(jobs, j)
-		if other := c.opposite[j]; other != nil {
-			jobs = append(jobs, other)
-		}
-	}
-	return jobs
-}
-
 // awaitResults waits for the search of a job, and fills run with its results and with the commands that repeat it.
 //
 // A job may have an opposite: the same search with the fix toggled. After a small search, run also gets the verdicts of
@@ -336,6 +314,9 @@ func (c *checkCmd) awaitResults(j *job, run *result.Run) {
 	if run.FaultTrace != nil { // the spec's code has failed, so a comparison is of no use
 		run.FaultTrace.Bug, run.FaultTrace.Command = run.Bug, run.Command
 		return
+	}
+	if c.options.Simulate == 0 && (c.report.BriefWidth == 0 || c.writesFiles() || j.selection.Fixes()) {
+		c.addOpposite(j, j.target)
 	}
 	if opposite := c.opposite[j]; opposite != nil && run.Distinct <= smallSearch {
 		if other := opposite.await(c.ctx); other != nil {

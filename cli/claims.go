@@ -27,7 +27,6 @@ type claimsCmd struct {
 	long, full bool
 
 	claims      []*claim
-	jobs        []*job
 	jobByConfig map[string]*job // cases with the same configuration share a search
 
 	claimCounts   map[claimStatus]int
@@ -117,6 +116,9 @@ func (c *claimsCmd) plan() error {
 	for _, e := range c.entries(c.sel.specs, c.specs) {
 		if len(c.sel.specs) > 0 && len(e.Claims) == 0 {
 			c.errorf("%s: the spec has no claims", e.Name)
+		}
+		if len(e.Claims) > 0 {
+			buildDefaults(e)
 		}
 		var ofReport, ours []*claim // the claims of the bug report are listed before those of the spec's authors
 		for _, stated := range e.Claims {
@@ -234,7 +236,7 @@ func (c *claimsCmd) sharedJob(t target) *job {
 		if c.full {
 			j.options.Behaviours = nil // --full prints counterexamples; nil requests them for all properties
 		}
-		c.jobByConfig[key], c.jobs = j, append(c.jobs, j)
+		c.jobByConfig[key] = j
 	}
 	j.properties = appendNew(j.properties, t.properties...)
 	return j
@@ -242,7 +244,7 @@ func (c *claimsCmd) sharedJob(t target) *job {
 
 // run runs the searches and prints each claim with its status, then the verdicts that differ, then the counts.
 func (c *claimsCmd) run() error {
-	c.start(c.jobs)
+	c.start()
 	out := textWriter{c.stdout}
 	var differences strings.Builder
 	for i, cl := range c.claims {
@@ -258,7 +260,7 @@ func (c *claimsCmd) run() error {
 		out.definition(indent, textColumn, claimMarks[status]+" "+cl.ID, cl.Text, explanation)
 		if c.full {
 			fmt.Fprint(c.stdout, table)
-		} else if status == notAsExpected {
+		} else if status == notAsExpected || c.hasBrokenSearch(cl) {
 			textWriter{&differences}.blank()
 			textWriter{&differences}.text(0, cl.ID+" "+cl.Text)
 			differences.WriteString(table)
@@ -272,6 +274,13 @@ func (c *claimsCmd) run() error {
 	out.text(0, countsText(c.claimCounts, "claim", confirmed, refined, refuted, undecided, notModelled, notAsExpected))
 	verdicts := countsText(c.verdictCounts, "verdict", verdictAgrees, verdictDiffers, verdictIncomplete, verdictSkipped)
 	return c.printLastLine(verdicts + "; " + c.setExitCode())
+}
+
+// hasBrokenSearch reports whether a search of a claim has ended with an error of the spec or of mc.
+func (c *claimsCmd) hasBrokenSearch(cl *claim) bool {
+	return slices.ContainsFunc(cl.cases, func(sc *scenarioCase) bool {
+		return sc.job != nil && sc.job.run != nil && reasonOfEnding(sc.job.run) >= specError
+	})
 }
 
 // count adds a claim and its verdicts to the counts, and records what they mean for the exit code.

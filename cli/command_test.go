@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -23,7 +24,7 @@ func TestCommand(t *testing.T) {
 	if err := r.plan(); err != nil {
 		t.Fatal(err)
 	}
-	targets = slices.Concat(targets, fixed, mapSlice(r.jobs, func(j *job) target { return j.target }))
+	targets = slices.Concat(targets, fixed, mapSlice(slices.Collect(maps.Values(r.jobByConfig)), func(j *job) target { return j.target }))
 	none := 0
 	for _, want := range targets {
 		line := want.command()

@@ -93,7 +93,7 @@ func (f *fixesCmd) run() error {
 		alone[fix.Name] = mapSlice(targets, f.verdictJob)
 		all = append(all, alone[fix.Name]...)
 	}
-	f.start(all)
+	f.start()
 	for _, j := range all {
 		if f.completeRun(j) == nil { // the search was not completed, and completeRun has logged why
 			return f.giveUp()
@@ -224,7 +224,11 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 	}
 	// First replay the counterexamples of other sets of fixes, which is much faster than a search.
 	for i, t := range targets {
-		if slices.ContainsFunc(f.counterexamples[i], func(c counterexample) bool { return c.appliesTo(t.machine) }) {
+		applies := false // also if Use fails; the search then reports that
+		_ = t.machine.Use(f.ctx, func() {
+			applies = slices.ContainsFunc(f.counterexamples[i], func(c counterexample) bool { return c.appliesTo(t.machine) })
+		})
+		if applies {
 			return false, false, nil
 		}
 	}

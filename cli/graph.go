@@ -31,8 +31,11 @@ func writeGraph(w io.Writer, d *traces.Document, _ traces.Options) error {
 		return errors.New("there are no states to draw")
 	}
 	run, property := propertyToGraph(d.Runs)
-	g, err := stateGraph(run.Machine, run.Machine.Property(property))
-	if err != nil {
+	var g *traces.StateGraph
+	var err error
+	m := run.Machine
+	refused := m.Use(context.Background(), func() { g, err = stateGraph(m, m.Property(property)) })
+	if err := cmp.Or(refused, err); err != nil {
 		return err
 	}
 	g.Run = run

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"runtime"
 	"time"
 
 	"mc/checker"
@@ -19,17 +18,12 @@ type job struct {
 	options  checker.Options
 	progress func(checker.Progress) // may be nil
 
-	triedAhead chan struct{} // closed when runAhead is done with the job; nil if it does not try it
-	run        *result.Run   // nil until the search has ended
+	run *result.Run // nil until the search has ended
 }
 
 // await returns the result of the job, and runs the search if there is none yet. It returns nil if ctx ends before the
 // search starts.
 func (j *job) await(ctx context.Context) *result.Run {
-	// runAhead may be trying the job in the background. Wait for that attempt, which sets j.run if it finishes.
-	if j.triedAhead != nil {
-		<-j.triedAhead
-	}
 	if j.run == nil && ctx.Err() == nil {
 		o := j.options
 		o.Progress, o.ProgressEvery = j.progress, time.Second/4
@@ -99,52 +93,11 @@ func (j *job) check(ctx context.Context, o checker.Options) *result.Run {
 	return run
 }
 
-// smallSearch is the maximum number of states of a search that runs ahead, or only for a comparison.
+// smallSearch is the maximum number of states of a search that runs only for a comparison.
 const smallSearch = 1 << 18
 
 // limitToSmall returns options that end a search when it is no longer small.
 func limitToSmall(o checker.Options) checker.Options {
 	o.MaxStates = min(cmp.Or(o.MaxStates, smallSearch), smallSearch)
 	return o
-}
-
-// runAhead starts the jobs in the background before their turn, each on one core. Small searches finish sooner this
-// way; a large one gives up, and is repeated in its turn. runAhead does nothing for simulations, or if the user has
-// chosen the number of workers.
-func runAhead(ctx context.Context, jobs []*job) {
-	cores := min(runtime.GOMAXPROCS(0), len(jobs))
-	if cores < 2 || jobs[0].options.Simulate > 0 || jobs[0].options.Workers > 0 {
-		return
-	}
-	queue := make(chan *job, len(jobs))
-	for _, j := range jobs {
-		j.triedAhead = make(chan struct{})
-		queue <- j
-	}
-	close(queue)
-	for range cores {
-		go func() {
-			for j := range queue {
-				j.tryAhead(ctx, int64(cores))
-			}
-		}()
-	}
-}
-
-// tryAhead tries the job before its turn, in parallel with other jobs. The search gets one of the cores, that core's
-// share of the memory, and a low limit on states. If it ends normally, tryAhead keeps the run, since no result depends
-// on the number of workers. Otherwise await searches again, without these limits.
-func (j *job) tryAhead(ctx context.Context, cores int64) {
-	defer close(j.triedAhead)
-	if ctx.Err() != nil {
-		return
-	}
-	o := limitToSmall(j.options)
-	o.Workers = 1
-	if o.MaxMemory > 0 {
-		o.MaxMemory = max(1, o.MaxMemory/cores) // 0 would mean no limit
-	}
-	if run := j.search(ctx, o); reasonOfEnding(run) == asExpected {
-		j.run = run
-	}
 }

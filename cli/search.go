@@ -44,16 +44,14 @@ func newSearcher(a *app, fs *pflag.FlagSet) *searcher {
 	return s
 }
 
-// start sets s.ctx, which ends at the time limit or with a signal. It also begins to try the jobs in the background, so
-// that the results of small ones are ready when the command awaits them.
-func (s *searcher) start(jobs []*job) {
+// start sets s.ctx, which ends at the time limit or with a signal.
+func (s *searcher) start() {
 	s.ctx, s.cancel = s.untilSignal()
 	if s.timeout > 0 {
 		var stopTimer func()
 		s.ctx, stopTimer = context.WithTimeoutCause(s.ctx, s.timeout, fmt.Errorf("time limit of %s", s.timeout))
 		context.AfterFunc(s.ctx, stopTimer) // not deferred, since the context outlives this call
 	}
-	runAhead(s.ctx, jobs)
 }
 
 // verdictJob returns a job that finds only verdicts: no behaviours, coverage or checkpoint.

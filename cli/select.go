@@ -80,6 +80,9 @@ func (s *selection) targets(a *app) (targets []target, skipped []string) {
 			skipped, missing = append(skipped, e.Name), append(missing, names...)
 			continue
 		}
+		if len(entries) > 1 && found != nil {
+			found[len(found)-1].machine.Remember() // the next spec may change a variable that this one reads
+		}
 		targets = append(targets, found...)
 		for _, one := range splitErrors(err) {
 			a.addError(withFlagName(one))
@@ -114,6 +117,9 @@ func (s *selection) targetsOf(e *model.Entry, settings story.Settings) ([]target
 	var targets []target
 	var errs []error
 	scenarios := s.scenariosOf(e)
+	if len(scenarios) > 1 || len(settings) > 0 {
+		buildDefaults(e)
+	}
 	for _, scenario := range scenarios {
 		t, err := newTarget(e, model.Selection{Scenario: scenario, Set: settings, Fix: s.fixes}, s.properties)
 		if err != nil {
@@ -128,6 +134,12 @@ func (s *selection) targetsOf(e *model.Entry, settings story.Settings) ([]target
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second) // the spec's code may not return
 	defer cancel()
 	return targets, vet.CheckSettings(ctx, e, scenarios, settings, s.fixes)
+}
+
+// buildDefaults builds a spec without settings and fixes, before a command builds several configurations. If one of
+// them sets a variable for good, mc can then see that the defaults behave differently.
+func buildDefaults(e *model.Entry) {
+	_, _ = e.Machine(model.Selection{}) // the defaults need not be valid
 }
 
 // scenariosOf returns the scenarios to search. A name that is no scenario of the spec may stand for several: "all" for

@@ -55,7 +55,7 @@ Without SPEC, it checks all specs. The exit code is 14 if there are errors, and
 
 // vetAll prints the errors and hints of specs in the format of compilers, and sets the exit code.
 func vetAll(s *searcher, entries []*model.Entry) error {
-	s.start(nil)
+	s.start()
 	vetted, errs, hints := 0, 0, 0
 	for _, e := range entries {
 		if s.ctx.Err() != nil {

@@ -63,6 +63,7 @@ type Machine struct {
 	IgnoredKeys []string
 
 	layout layout
+	build  *build // nil if it does not come from Builds.Build
 }
 
 // Action is a named disjunct of the next-state relation.

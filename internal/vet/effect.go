@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"maps"
 	"slices"
 	"strconv"
@@ -31,18 +32,86 @@ const comparedStates = 10_000
 // initial states. It stops at the first difference, which is usually found after a few states.
 // It calls the spec's code, which may not return; when ctx ends, the effect is Unknown.
 func EffectOf(ctx context.Context, e *model.Entry, sel model.Selection, name string) Effect {
-	found := make(chan Effect, 1)
-	go func() {
-		effect := Unknown // also if the spec's code ends this goroutine
-		defer func() { found <- effect }()
-		effect = effectOf(ctx, e, sel, name)
-	}()
-	select {
-	case effect := <-found:
-		return effect
-	case <-ctx.Done():
+	m, err := e.Machine(sel)
+	if err != nil {
 		return Unknown
 	}
+	i := slices.IndexFunc(m.Config.Settings, func(s machine.Setting) bool { return s.Name == name || s.Key == name })
+	if i < 0 {
+		return Unknown
+	}
+	var others []*machine.Machine // with the other values of the setting
+	for _, value := range Values(m, i) {
+		if value == m.Config.Settings[i].Value {
+			continue
+		}
+		other, err := e.Machine(Changed(m, sel, i, value))
+		// A value has an effect if the other settings do not allow it, or if it changes the outline: the initial
+		// states, the fairness, or the names of actions and properties.
+		if err != nil || outline(other) != outline(m) {
+			return HasEffect
+		}
+		others = append(others, other)
+	}
+	// Compare the machines in each reachable state of m. They cannot be used side by side, so they take turns, each
+	// with as many states as there were before.
+	states := m.NewTree(m.Init...)
+	for first, end := 0, 0; first < states.Len(); first = end {
+		if states.Len() > comparedStates {
+			return Unknown
+		}
+		own, ok := hashStates(ctx, m, func(hash func([]byte) *machine.Batch) {
+			for ; end < min(states.Len(), 2*first+16); end++ {
+				steps := hash(states.State(end))
+				for i, by := range steps.Labels {
+					states.Add(steps.State(i), by, end)
+				}
+			}
+		})
+		if !ok {
+			return Unknown
+		}
+		for _, other := range others {
+			sum, ok := hashStates(ctx, other, func(hash func([]byte) *machine.Batch) {
+				for i := first; i < end; i++ {
+					hash(states.State(i))
+				}
+			})
+			if !ok {
+				return Unknown
+			}
+			if sum != own {
+				return HasEffect
+			}
+		}
+	}
+	return NoEffect
+}
+
+var hashSeed = maphash.MakeSeed()
+
+// hashStates returns a hash of the behaviour of m in the states that visit passes to hash, which returns their steps.
+// It reports false if ctx ends first, or if m cannot be used.
+func hashStates(ctx context.Context, m *machine.Machine, visit func(hash func([]byte) *machine.Batch)) (sum uint64, ok bool) {
+	_ = m.Use(ctx, func() {
+		done := make(chan uint64, 1)
+		go func() {
+			defer close(done) // the spec's code may end this goroutine
+			var h maphash.Hash
+			h.SetSeed(hashSeed)
+			w, steps := m.NewWorker(), m.NewBatch(1)
+			visit(func(state []byte) *machine.Batch {
+				w.HashState(&h, state, steps)
+				return steps
+			})
+			done <- h.Sum64()
+		}()
+		select {
+		case sum, ok = <-done:
+		case <-ctx.Done():
+		}
+	})
+	return sum, ok && ctx.Err() == nil
 }
 
 // CheckSettings returns a model.SelectionError for each setting in set that has no effect in any of the
@@ -93,46 +162,6 @@ func isDefault(e *model.Entry, sel model.Selection, name string) bool {
 	without, err := e.Machine(sel)
 	sameAsScenario := err == nil && slices.Contains(without.Config.Settings, given)
 	return given.Value == given.Default || sameAsScenario
-}
-
-// effectOf reports whether the named setting makes a difference in a selection. It builds the spec with other values of
-// the setting, and compares the steps and properties state by state. It is [EffectOf] on the goroutine of the caller.
-func effectOf(ctx context.Context, e *model.Entry, sel model.Selection, name string) Effect {
-	m, err := e.Machine(sel)
-	if err != nil {
-		return Unknown
-	}
-	i := slices.IndexFunc(m.Config.Settings, func(s machine.Setting) bool { return s.Name == name || s.Key == name })
-	if i < 0 {
-		return Unknown
-	}
-	var others []*evaluation // of the machines with the other values of the setting
-	for _, value := range Values(m, i) {
-		if value == m.Config.Settings[i].Value {
-			continue
-		}
-		other, err := e.Machine(Changed(m, sel, i, value))
-		// A value has an effect if the other settings do not allow it, or if it changes the outline: the initial
-		// states, the fairness, or the names of actions and properties.
-		if err != nil || outline(other) != outline(m) {
-			return HasEffect
-		}
-		others = append(others, newEvaluation(other, other.NewWorker()))
-	}
-	// Compare the machines in each reachable state of m.
-	own, states := newEvaluation(m, m.NewWorker()), m.NewTree(m.Init...)
-	for v := range own.w.Search(states) {
-		own.evaluate(v.State)
-		for _, other := range others {
-			if !own.equal(other.evaluate(v.State)) {
-				return HasEffect
-			}
-		}
-		if states.Len() > comparedStates || ctx.Err() != nil {
-			return Unknown
-		}
-	}
-	return NoEffect
 }
 
 // outline returns a text with what is known of a configuration without taking a step: its initial states, fairness,

@@ -43,8 +43,10 @@ func (v *vetting) samples() {
 		x.safety = x.m.Safety(nil) // the safety properties that are checked by default
 		// A state is evaluated twice, to compare the results.
 		x.current, x.repeated = newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
-		x.checkParameterTexts()
-		x.sample(v.opts.Budget)
+		v.use(t.m, func() {
+			x.checkParameterTexts()
+			x.sample(v.opts.Budget)
+		})
 	}
 }
 

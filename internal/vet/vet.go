@@ -171,6 +171,13 @@ func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
 	}
 }
 
+// use calls f, which calls the spec's code of m, unless vetting is interrupted or the spec's build function is at fault.
+func (v *vetting) use(m *machine.Machine, f func()) {
+	if fault, ok := errors.AsType[*machine.Fault](m.Use(v.ctx, f)); ok {
+		v.fault(m, *fault, "")
+	}
+}
+
 // incomplete notes a check that was not completed, with the reason.
 func (v *vetting) incomplete(format string, a ...any) {
 	v.result.Incomplete = append(v.result.Incomplete, fmt.Sprintf(format, a...))

@@ -80,6 +80,9 @@ func differingSettings(e *model.Entry, sel model.Selection, want machine.Configu
 // A group is a name for several fixes: "on" or "complete". If "on" stands for a and b, then the fixes a, b, c become
 // on, c. The result also leaves out the fixes that the selection switches on by itself.
 func ShortestFixes(e *model.Entry, sel model.Selection, fixes []string, groups ...string) []string {
+	if len(fixes) == 0 {
+		return nil
+	}
 	prefixes := [][]string{nil} // even without a group, the scenario may switch on fixes
 	for _, group := range groups {
 		prefixes = append(prefixes, []string{group})

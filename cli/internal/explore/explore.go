@@ -6,6 +6,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -119,38 +120,44 @@ func (r *Request) respond(ctx context.Context, specs []*model.Entry, progress fu
 	case OpCheck:
 		return r.check(ctx, e, m, progress)
 	case OpReplay:
-		return withStepTimeout(func() (any, error) { return r.replay(e, m) })
+		return r.replay(ctx, e, m)
 	case OpSuccessors:
-		return withStepTimeout(func() (any, error) { return r.Path.successors(m) })
+		return takeSteps(ctx, m, func() ([]Step, error) { return r.Path.successors(m) })
 	case OpDraw:
-		return withStepTimeout(func() (any, error) { return r.Path.draw(ctx, e, m) })
+		return r.Path.draw(ctx, e, m)
 	case OpExtend:
 		return r.Path.extend(ctx, m, progress)
 	}
 	return nil, fmt.Errorf("op %q: want specs, describe, check, replay, successors, draw or extend", r.Op)
 }
 
-// withStepTimeout returns the result of f, which takes some steps of a spec outside a search. It returns
-// an error if f panics, ends its goroutine, or takes longer than stepTimeout.
-func withStepTimeout(f func() (any, error)) (any, error) {
-	var response any
-	err := errors.New("the spec has ended its goroutine") // unless f returns or panics
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		defer func() {
-			if p := recover(); p != nil {
-				err = supervise.Recovered(p)
-			}
-		}()
-		response, err = f()
-	}()
-	select {
-	case <-done:
-		return response, err
-	case <-time.After(stepTimeout):
-		return nil, fmt.Errorf("a step of the spec does not return within %v", stepTimeout)
+// takeSteps returns the result of f, which takes some steps of m outside a search and must not build a machine. It
+// returns an error if f panics, ends its goroutine, or takes longer than stepTimeout.
+func takeSteps[T any](ctx context.Context, m *machine.Machine, f func() (T, error)) (T, error) {
+	type outcome struct {
+		response T
+		err      error
 	}
+	var got outcome
+	refused := m.Use(ctx, func() {
+		done := make(chan outcome, 1)
+		go func() {
+			o := outcome{err: errors.New("the spec has ended its goroutine")} // unless f returns or panics
+			defer func() {
+				if p := recover(); p != nil {
+					o.err = supervise.Recovered(p)
+				}
+				done <- o
+			}()
+			o.response, o.err = f()
+		}()
+		select {
+		case got = <-done:
+		case <-time.After(stepTimeout):
+			got.err = fmt.Errorf("a step of the spec does not return within %v", stepTimeout)
+		}
+	})
+	return got.response, cmp.Or(refused, got.err)
 }
 
 // listSpecs returns the specs, first those that model a bug.

@@ -10,6 +10,7 @@ import (
 	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/model"
+	"mc/model/result"
 	"mc/traces"
 )
 
@@ -148,11 +149,16 @@ type Drawings struct {
 
 // draw returns the response to [OpDraw]: it takes the steps of the path in m, and draws the resulting trace.
 func (p *Path) draw(ctx context.Context, e *model.Entry, m *machine.Machine) (*Drawings, error) {
-	b, err := p.followAll(m)
+	t, err := takeSteps(ctx, m, func() (*result.Trace, error) {
+		b, err := p.followAll(m)
+		if err != nil {
+			return nil, err
+		}
+		return checker.Explain(ctx, m, b, m.Property(p.Property)), nil
+	})
 	if err != nil {
 		return nil, err
 	}
-	t := checker.Explain(ctx, m, b, m.Property(p.Property))
 	// Explain names the property only if the path violates or reaches it. Then mc check can find such a trace.
 	if t.Property != "" {
 		t.Command = Command(ProgramName(), e, m.Config, []string{p.Property})

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"context"
 	"math"
 	"slices"
 
@@ -82,14 +83,36 @@ type Difference struct {
 
 // replay returns the response to [OpReplay]: the steps of the requested path on m, as far as they are possible. If the
 // path comes from another configuration, the response compares it with the original trace there.
-func (r *Request) replay(e *model.Entry, m *machine.Machine) (*Replay, error) {
+func (r *Request) replay(ctx context.Context, e *model.Entry, m *machine.Machine) (*Replay, error) {
+	var original *result.Trace
+	if r.Original != nil {
+		other, err := e.Machine(*r.Original)
+		if err != nil {
+			return nil, err
+		}
+		original, err = takeSteps(ctx, other, func() (*result.Trace, error) {
+			b, _, err := r.Path.follow(other)
+			if err != nil {
+				return nil, err
+			}
+			return describe.Trace(other, b), nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return takeSteps(ctx, m, func() (*Replay, error) { return r.replayAgainst(m, original) })
+}
+
+// replayAgainst is replay with the trace that the path has in its original configuration, or nil.
+func (r *Request) replayAgainst(m *machine.Machine, original *result.Trace) (*Replay, error) {
 	property, err := r.Path.propertyIndex(m)
 	if err != nil {
 		return nil, err
 	}
-	path, original, err := r.adaptPath(e, m)
-	if err != nil {
-		return nil, err
+	path := &r.Path
+	if original != nil {
+		path = r.adaptPath(m, original)
 	}
 	b, stopped, err := path.follow(m)
 	if err != nil {
@@ -159,22 +182,10 @@ func confirms(m *machine.Machine, b *machine.Behaviour, property int, anyPrefix 
 	return m.Verify(b, goal) == nil
 }
 
-// adaptPath returns the path to follow on m. The requested path may come from another configuration, r.Original, whose
-// initial states may differ. Then adaptPath lets it begin in the most similar initial state of m, and also returns the
-// trace that it has in that other configuration.
-func (r *Request) adaptPath(e *model.Entry, m *machine.Machine) (*Path, *result.Trace, error) {
-	if r.Original == nil {
-		return &r.Path, nil, nil
-	}
-	other, err := e.Machine(*r.Original)
-	if err != nil {
-		return nil, nil, err
-	}
-	b, _, err := r.Path.follow(other)
-	if err != nil {
-		return nil, nil, err
-	}
-	original := describe.Trace(other, b)
+// adaptPath returns the path to follow on m. The original trace comes from another configuration, whose initial states
+// may differ, so the path begins in the most similar initial state of m.
+func (r *Request) adaptPath(m *machine.Machine, original *result.Trace) *Path {
+	b := original.Behaviour
 	// Keep only the steps that were possible in the other configuration.
 	path := &Path{Initial: r.Path.Initial, Steps: r.Path.Steps[:b.Steps()], Loop: b.Loop, Property: r.Path.Property}
 	// Choose the initial state with the fewest visible fields that differ from the first state of the original.
@@ -187,7 +198,7 @@ func (r *Request) adaptPath(e *model.Entry, m *machine.Machine) (*Path, *result.
 			path.Initial, fewest = i, n
 		}
 	}
-	return path, original, nil
+	return path
 }
 
 // differencesAt compares the state after a step of the original trace with a state of m. It ignores the fields that the

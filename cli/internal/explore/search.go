@@ -208,7 +208,7 @@ func assess(ctx context.Context, e *model.Entry, sel model.Selection, o checker.
 // extend returns the response to [OpExtend]: the path, continued to the nearest violation of a safety property. It is
 // nil if no violation is reachable, and an error if the search was incomplete.
 func (p *Path) extend(ctx context.Context, m *machine.Machine, progress func(uint64)) (*Path, error) {
-	b, err := p.followAll(m)
+	b, err := takeSteps(ctx, m, func() (*machine.Behaviour, error) { return p.followAll(m) })
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,89 @@
+package machine
+
+import (
+	"fmt"
+	"hash/maphash"
+	"time"
+)
+
+// The limits of a digest.
+const (
+	digestStates   = 512
+	digestPictures = 16 // of these states
+	digestTime     = time.Second
+)
+
+var digestSeed = maphash.MakeSeed()
+
+// digest returns a hash of what the spec's functions return in a sample of the reachable states. It returns 0 if one of
+// them does not return; that call then goes on in the background.
+func (m *Machine) digest() uint64 {
+	done := make(chan uint64, 1)
+	go func() {
+		defer close(done)
+		defer func() { _ = recover() }() // a picture may panic
+		done <- m.hashSample()
+	}()
+	select {
+	case sum := <-done:
+		return sum
+	case <-time.After(digestTime):
+		return 0
+	}
+}
+
+// hashSample takes the oldest and the newest state that it has found in turn, so that the sample is both broad and deep.
+func (m *Machine) hashSample() uint64 {
+	var h maphash.Hash
+	h.SetSeed(digestSeed)
+	w, steps, states := m.NewWorker(), m.NewBatch(1), m.NewTree(m.Init...)
+	var open [][]byte
+	open = append(open, m.Init...)
+	for n := 0; n < digestStates && len(open) > 0; n++ {
+		var state []byte
+		if last := len(open) - 1; n%2 == 0 {
+			state, open = open[0], open[1:]
+		} else {
+			state, open = open[last], open[:last]
+		}
+		w.HashState(&h, state, steps)
+		if m.Spec.Picture != nil && n%(digestStates/digestPictures) < 2 {
+			fmt.Fprint(&h, m.Spec.Picture(m.Scratch(state)))
+		}
+		for i, by := range steps.Labels {
+			if known := states.Len(); states.Add(steps.State(i), by, noParent) == known {
+				open = append(open, states.State(known))
+			}
+		}
+	}
+	return h.Sum64()
+}
+
+// HashState writes to h what a search can learn about a state: its steps to other states, with which it fills steps,
+// the values of all predicates, and the faults. It writes actions instead of labels, which depend on the settings.
+func (w *Worker) HashState(h *maphash.Hash, state []byte, steps *Batch) {
+	write := func(value any, fault *Fault) {
+		maphash.WriteComparable(h, value)
+		if fault != nil {
+			h.WriteString(fault.Error())
+		}
+	}
+	within, fault := w.Successors(state, steps)
+	write(within, fault)
+	steps.DropAllStuttering(state)
+	if within && steps.Len() == 0 { // only then does it matter
+		write(w.Terminal(state))
+	}
+	for i, by := range steps.Labels {
+		maphash.WriteComparable(h, w.Machine.ActionOf(by))
+		h.Write(steps.State(i))
+	}
+	for p := range w.Machine.Properties {
+		write(w.Values(p, state))
+		if w.Machine.Properties[p].Step != nil {
+			for i := range steps.Len() {
+				write(w.CheckStep(state, steps.State(i), []int{p}))
+			}
+		}
+	}
+}
