@@ -9,7 +9,7 @@ import (
 // bugs lists the known bugs of the code that this spec models, those of the report first.
 var bugs = []story.Bug{{
 	ID:         "RATIS-2145",
-	Title:      "timed-out requests fill pendingRequests",
+	Title:      "pendingRequests stays full, and a follower gets no entries",
 	Source:     "RATIS-2145",
 	Scenarios:  names{"stall-1", "stall-2", "lost-1"},
 	Properties: names{"NoPermanentHang"},
@@ -17,7 +17,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Servers,
 }, {
 	ID:         "RATIS-2116",
-	Title:      "the follower skips a flush before a purge",
+	Title:      "a follower skips a flush before a purge",
 	Source:     "RATIS-2116",
 	Scenarios:  names{"stall-1", "stall-2"},
 	Properties: names{"LeaderLearns"},
@@ -26,7 +26,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Sources,
 }, {
 	ID:         "finding-3",
-	Title:      "a follower takes no more entries after a slow write",
+	Title:      "a follower stalls after a slow write",
 	Source:     story.Ours,
 	Scenarios:  names{"dropped-write", "dropped-write-unchained"},
 	Properties: names{"FollowerCatchesUp"},
@@ -42,7 +42,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Servers,
 }, {
 	ID:         "finding-8",
-	Title:      "a leader does not learn that its last entry arrived",
+	Title:      "a leader misses that its last entry arrived",
 	Source:     "RATIS-976",
 	Scenarios:  names{"broken-stream"},
 	Properties: names{"LeaderLearns"},

@@ -25,7 +25,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Classes,
 }, {
 	ID:         "HDDS-17430.3",
-	Title:      "the map lacks a container until its next PutBlock",
+	Title:      "the map lacks a container until a PutBlock",
 	Source:     "HDDS-17430",
 	Scenarios:  names{"putblock-without-raft"},
 	Properties: names{"UsedTrackedAfterReplay"},

@@ -9,7 +9,7 @@ import (
 // bugs lists the known bugs of the code that this spec models, those of the report first.
 var bugs = []story.Bug{{
 	ID:         "HDDS-17573",
-	Title:      "a follower never reloads an installed snapshot",
+	Title:      "a follower never reloads a snapshot, and rejects all entries",
 	Source:     "HDDS-17573",
 	Scenarios:  names{"stall-ends", "slow-disk", "leader-moves"},
 	Properties: names{"NeverStuckInstalled", "FinishedInstallIsUsed"},
@@ -25,7 +25,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Servers,
 }, {
 	ID:         "finding-2",
-	Title:      "a follower takes no more entries after a snapshot",
+	Title:      "a follower stalls after a snapshot install",
 	Source:     story.Ours,
 	Scenarios:  names{"slow-disk"},
 	Properties: names{"AppendChainAlive"},

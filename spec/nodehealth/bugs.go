@@ -33,7 +33,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Classes,
 }, {
 	ID:         "HDDS-17067.4",
-	Title:      "a datanode loses its replicas before the next check",
+	Title:      "replicas vanish just after a registration",
 	Source:     "HDDS-17067",
 	Scenarios:  names{"recon", "scm"},
 	Properties: names{"NoEraseInCheckWindow"},
@@ -58,7 +58,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Servers,
 }, {
 	ID:         "finding-7",
-	Title:      "a datanode never returns to Recon's topology",
+	Title:      "Recon's topology lacks a live datanode",
 	Source:     story.Ours,
 	Scenarios:  names{"recon-returns"},
 	Properties: names{"LiveNodeInTopology"},
@@ -66,7 +66,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Servers,
 }, {
 	ID:         "finding-11",
-	Title:      "a datanode with a new version loses its rack",
+	Title:      "an upgraded datanode loses its rack",
 	Source:     story.Ours,
 	Scenarios:  names{"upgrade"},
 	Properties: names{"LiveNodeHasRack"},
