@@ -21,6 +21,8 @@ type chartBuilder struct {
 	trace *result.Trace
 	m     *machine.Machine
 	b     *machine.Behaviour
+
+	inFlight []int // the indices of the arrows whose messages are neither received nor lost
 }
 
 // add sets the lane and the sentence of Steps[i], and adds the arrows that begin or end there.
@@ -37,17 +39,18 @@ func (c *chartBuilder) add(i int, said machine.Narration) {
 			c.trace.Arrows = append(c.trace.Arrows, result.Arrow{From: previous.Lane, To: clause.Lane, Sent: i, Received: i})
 		}
 	}
-	// A step that receives and sends the same text receives the message of an earlier step.
 	receives := false
 	for _, m := range said.Messages {
-		if m.To == "" {
-			c.receive(i, cmp.Or(m.Lane, step.Lane), m.Text)
+		lane := cmp.Or(m.Lane, step.Lane)
+		switch {
+		case m.To != "":
+			c.inFlight = append(c.inFlight, len(c.trace.Arrows))
+			c.trace.Arrows = append(c.trace.Arrows, result.Arrow{Text: m.Text, From: lane, To: m.To, Sent: i})
+		case m.Lost:
+			c.takeInFlight(m.Text)
+		default:
+			c.receive(i, lane, m.Text)
 			receives = true
-		}
-	}
-	for _, m := range said.Messages {
-		if m.To != "" {
-			c.trace.Arrows = append(c.trace.Arrows, result.Arrow{Text: m.Text, From: cmp.Or(m.Lane, step.Lane), To: m.To, Sent: i})
 		}
 	}
 	if !receives && c.b.Steps() <= maxDerivedSteps {
@@ -63,25 +66,31 @@ func (c *chartBuilder) derivedLane(i int) string {
 	return step.Args[0].Name + " " + step.Args[0].Value
 }
 
+// takeInFlight returns the arrow of the oldest message in flight with the text, or nil. The message is then no longer
+// in flight.
+func (c *chartBuilder) takeInFlight(text string) *result.Arrow {
+	for i, arrow := range c.inFlight {
+		if a := &c.trace.Arrows[arrow]; a.Text == text {
+			c.inFlight = slices.Delete(c.inFlight, i, i+1)
+			return a
+		}
+	}
+	return nil
+}
+
 // receive ends an arrow on a lane of Steps[i], by the rule of story.Receive. It draws nothing if no step has sent the
 // message.
 func (c *chartBuilder) receive(i int, lane, text string) {
-	var last *result.Arrow
-	for j := range c.trace.Arrows {
-		a := &c.trace.Arrows[j]
-		if a.Text != text || a.Derived || a.Sent == i {
-			continue
-		}
-		if a.Received == 0 {
+	if a := c.takeInFlight(text); a != nil {
+		a.To, a.Received = lane, i
+		return
+	}
+	for _, a := range slices.Backward(c.trace.Arrows) {
+		if a.Text == text && a.Received != 0 && !a.Derived {
 			a.To, a.Received = lane, i
+			c.trace.Arrows = append(c.trace.Arrows, a)
 			return
 		}
-		if a.Received != a.Sent && (last == nil || a.Sent > last.Sent) {
-			last = a
-		}
-	}
-	if last != nil {
-		c.trace.Arrows = append(c.trace.Arrows, result.Arrow{Text: text, From: last.From, To: lane, Sent: last.Sent, Received: i})
 	}
 }
 

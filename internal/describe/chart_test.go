@@ -51,13 +51,15 @@ func traceOf(t *testing.T, lanes []string, actions ...model.Action[post]) *resul
 }
 
 func TestArrowsThatEffectsSay(t *testing.T) {
-	// A step is a list of calls: "a" is a clause of lane a, ">b" sends the message to b, and "<" receives it.
+	// A step is a list of calls: "a" is a clause of lane a, ">b" sends the message to b, "<" receives it, and "x" loses it.
 	for steps, want := range map[string]string{
 		"a >c | c <":               "a,c: 1a>c2",
 		"a >b | < b | c <":         "a,b,c: 1a>b2 1a>c3",
 		"a >b | a >b | b <":        "a,b: 1a>b3 2a>b0",
-		"a >b | b >a < | a <":      "a,b: 1a>b2 2b>a3",
+		"a >b | b < >a | a <":      "a,b: 1a>b2 2b>a3",
 		"a >b | lost <":            "a,lost: 1a>lost2",
+		"a >b | a x >b | b <":      "a,b: 1a>b0 2a>b3",
+		"a >b <":                   "a: 1a>a1",
 		"b < | b <":                "b: ",
 		"b a a b":                  "a,b: 1b>a1 1a>b1",
 		"a b >c | a c <":           "a,b,c: 1a>b1 1b>c2 2a>c2",
@@ -68,11 +70,14 @@ func TestArrowsThatEffectsSay(t *testing.T) {
 			actions = append(actions, model.Do(fmt.Sprint("S", i), func(s *post) {
 				s.Step++
 				for call := range strings.FieldsSeq(calls) {
-					if to, ok := strings.CutPrefix(call, ">"); ok {
-						story.Send(s, to, "message")
-					} else if call == "<" {
+					switch call[0] {
+					case '>':
+						story.Send(s, call[1:], "message")
+					case '<':
 						story.Receive(s, "message")
-					} else {
+					case 'x':
+						story.Lose(s, "message")
+					default:
 						story.Say(s, call, "acts")
 					}
 				}

@@ -29,7 +29,7 @@ func Trace(m *machine.Machine, b *machine.Behaviour) *result.Trace {
 	if b.Fault != nil {
 		t.Fault = b.Fault.Error()
 	}
-	chart := chartBuilder{t, m, b}
+	chart := chartBuilder{trace: t, m: m, b: b}
 	for i, state := range b.States {
 		t.Steps = append(t.Steps, result.TraceStep{Fields: fieldsOf(m, visible, state), Picture: Picture(m, state)})
 		if i == 0 {

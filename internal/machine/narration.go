@@ -25,11 +25,12 @@ type Clause struct {
 	Location Location `json:"location,omitzero"` // of the branch that says it
 }
 
-// Message is sent or received by a step. Its text identifies it.
+// Message is sent, received or lost by a step. Its text identifies it.
 type Message struct {
 	Text string
 	Lane string // of the preceding clause, or "" if there is none
-	To   string // the lane that it is sent to, or "" if the step receives it
+	To   string // the lane that it is sent to, or "" if the step receives or loses it
+	Lost bool
 }
 
 // FaultyBranch is a branch of an effect that the spec marks as the cause of a bug.

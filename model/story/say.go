@@ -29,10 +29,10 @@ func Say[S any](s *S, lane any, format string, args ...any) {
 }
 
 // Send starts an arrow from the lane of the last clause of [Say] to another lane. The text names the message. The
-// arrow ends in a later step that calls [Receive] with the same text.
+// arrow ends in the step that calls [Receive] with the same text.
 func Send[S any](s *S, to any, format string, args ...any) {
 	if atomic.LoadInt32(&machine.Narrating) != 0 {
-		addMessage(unsafe.Pointer(s), to, format, args...)
+		addMessage(unsafe.Pointer(s), to, false, format, args...)
 	}
 }
 
@@ -40,7 +40,15 @@ func Send[S any](s *S, to any, format string, args ...any) {
 // have been, it draws another arrow from the last of them.
 func Receive[S any](s *S, format string, args ...any) {
 	if atomic.LoadInt32(&machine.Narrating) != 0 {
-		addMessage(unsafe.Pointer(s), "", format, args...)
+		addMessage(unsafe.Pointer(s), "", false, format, args...)
+	}
+}
+
+// Lose is like [Receive] for a message that will never arrive. Its arrow stays dashed, and is not taken for that of a
+// later message with the same text. Lose does nothing if there is no such message.
+func Lose[S any](s *S, format string, args ...any) {
+	if atomic.LoadInt32(&machine.Narrating) != 0 {
+		addMessage(unsafe.Pointer(s), "", true, format, args...)
 	}
 }
 
@@ -67,12 +75,12 @@ func say(s unsafe.Pointer, lane any, format string, args ...any) {
 	}
 }
 
-func addMessage(s unsafe.Pointer, to any, format string, args ...any) {
+func addMessage(s unsafe.Pointer, to any, lost bool, format string, args ...any) {
 	n := machine.NarrationAt(s)
 	if n == nil {
 		return
 	}
-	m := machine.Message{Text: sprintf(format, args...), To: laneName(to)}
+	m := machine.Message{Text: sprintf(format, args...), To: laneName(to), Lost: lost}
 	if len(n.Clauses) > 0 {
 		m.Lane = n.Clauses[len(n.Clauses)-1].Lane
 	}
