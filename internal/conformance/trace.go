@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 
@@ -130,7 +129,10 @@ type line struct {
 	text string
 }
 
-// lineScanner reads lines of any length.
+// maxLineBytes limits the memory for a file that is no trace.
+const maxLineBytes = 16 << 20
+
+// lineScanner reads lines of up to maxLineBytes.
 type lineScanner struct {
 	*bufio.Scanner
 	incomplete bool // whether the current line is the last one and lacks its newline
@@ -138,7 +140,7 @@ type lineScanner struct {
 
 func newLineScanner(r io.Reader) *lineScanner {
 	s := &lineScanner{Scanner: bufio.NewScanner(r)}
-	s.Buffer(make([]byte, 1<<16), math.MaxInt)
+	s.Buffer(make([]byte, 1<<16), maxLineBytes)
 	s.Split(func(data []byte, atEOF bool) (int, []byte, error) {
 		s.incomplete = atEOF && bytes.IndexByte(data, '\n') < 0
 		return bufio.ScanLines(data, atEOF)
@@ -151,7 +153,8 @@ func newLineScanner(r io.Reader) *lineScanner {
 func (r *reader) read(log int, trace io.Reader) error {
 	open := map[uint64]int{} // by Event.Call: the index in r.entries of each call that has not ended
 	lines := newLineScanner(trace)
-	for number := 1; lines.Scan(); number++ {
+	number := 1
+	for ; lines.Scan(); number++ {
 		text := bytes.TrimSpace(lines.Bytes())
 		// Equal lines are common, so each is translated only once.
 		if l := r.known[string(text)]; l != nil {
@@ -186,6 +189,9 @@ func (r *reader) read(log int, trace io.Reader) error {
 			r.known[l.text] = l
 			r.entries = append(r.entries, entry{line: l, log: log, begin: number, end: number})
 		}
+	}
+	if errors.Is(lines.Err(), bufio.ErrTooLong) {
+		return fmt.Errorf("line %d: longer than %d MiB", number, maxLineBytes>>20)
 	}
 	return lines.Err()
 }

@@ -96,7 +96,8 @@ func parseJSON(line string) (time.Time, string) {
 		return at, text
 	}
 	unix, err := strconv.ParseFloat(when, 64)
-	if err != nil {
+	const maxUnix = 1e20                                             // in nanoseconds, the year 5000
+	if isTime := err == nil && 0 < unix && unix < maxUnix; !isTime { // false for NaN too
 		return time.Time{}, text
 	}
 	for unix > 1e11 { // as seconds this would be after the year 5000, so the unit is smaller

@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -150,5 +151,37 @@ func TestPasted(t *testing.T) {
 	}
 	if in.Covers("s1", at(3600), at(7200)) {
 		t.Error("no log covers the time in between")
+	}
+}
+
+func TestNumbersThatAreNoTimes(t *testing.T) {
+	for _, number := range []string{`"Inf"`, `"-Inf"`, `"NaN"`, `"1e999"`, `1e300`, `-1e300`, `-5`, `0`} {
+		if at, _, text := parse(`{"msg":"x","time":` + number + `}`); !at.IsZero() || text != "x" {
+			t.Errorf("%s: got %v and %q, want no time", number, at, text)
+		}
+	}
+}
+
+// TestUTF16 has pairs of surrogates at both alignments, so that one lies across the end of a buffer.
+func TestUTF16(t *testing.T) {
+	pairs := strings.Repeat("😀", maxLineBytes)
+	text := "ä" + pairs + "€" + pairs
+	file := strings.NewReader(wide(text))
+	in, err := decode(file)
+	if err != nil || file.Len() == 0 {
+		t.Fatalf("got %v and %d unread bytes, want most of the file to be unread", err, file.Len())
+	}
+	if got, err := io.ReadAll(in); err != nil || string(got) != text {
+		t.Errorf("got %.20q (%d bytes) and %v, want %.20q (%d bytes)", got, len(got), err, text, len(text))
+	}
+}
+
+func TestNestedCompression(t *testing.T) {
+	text := "x"
+	for times := range maxCompressions + 2 {
+		if _, err := decode(strings.NewReader(text)); (err != nil) != (times > maxCompressions) {
+			t.Errorf("compressed %d times: got %v", times, err)
+		}
+		text = zipped(text)
 	}
 }

@@ -2,9 +2,9 @@ package logs
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"compress/gzip"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -16,11 +16,13 @@ import (
 	"strings"
 	"time"
 	"unicode/utf16"
+	"unicode/utf8"
 )
 
 const (
 	maxLineBytes    = 1 << 16 // the rest of a line is ignored
 	maxMessageBytes = 1 << 14 // the rest of a stack trace is ignored
+	maxCompressions = 4       // a gzip file can contain itself
 	maxPrefixes     = 1000    // with more, the text before the time is not the name of a source
 )
 
@@ -136,7 +138,7 @@ func (r *reader) readFile() error {
 		}
 		defer file.Close()
 	}
-	in, err := decode(bufio.NewReaderSize(file, maxLineBytes))
+	in, err := decode(file)
 	if err != nil {
 		return fmt.Errorf("%s: %w", r.name, err)
 	}
@@ -156,24 +158,66 @@ func (r *reader) readFile() error {
 }
 
 // decode returns the text of a file that may be compressed, or in UTF-16 as PowerShell writes it.
-func decode(in *bufio.Reader) (*bufio.Reader, error) {
-	magic, _ := in.Peek(2) // a shorter file is plain text, and a read error recurs later
-	switch {
-	case bytes.Equal(magic, []byte{0x1f, 0x8b}): // gzip
-		z, err := gzip.NewReader(in)
-		if err != nil {
-			return nil, err
+func decode(file io.Reader) (*bufio.Reader, error) {
+	for range maxCompressions + 1 {
+		in := bufio.NewReaderSize(file, maxLineBytes)
+		magic, _ := in.Peek(2) // a shorter file is plain text, and a read error recurs later
+		switch string(magic) {
+		case "\x1f\x8b": // gzip
+			var err error
+			if file, err = gzip.NewReader(in); err != nil {
+				return nil, err
+			}
+		case "\xff\xfe": // the byte order mark of little-endian UTF-16
+			_, err := in.Discard(len(magic))
+			return bufio.NewReaderSize(&utf16Reader{in: in}, maxLineBytes), err
+		default:
+			return in, nil
 		}
-		return decode(bufio.NewReaderSize(z, maxLineBytes)) // the content may be in UTF-16
-	case bytes.Equal(magic, []byte{0xff, 0xfe}): // the byte order mark of little-endian UTF-16
-		raw, err := io.ReadAll(in)
-		units := make([]uint16, len(raw)/2)
-		for i := range units {
-			units[i] = uint16(raw[2*i]) | uint16(raw[2*i+1])<<8
-		}
-		return bufio.NewReader(strings.NewReader(string(utf16.Decode(units)))), err
 	}
-	return in, nil
+	return nil, fmt.Errorf("compressed more than %d times", maxCompressions)
+}
+
+// utf16Reader converts little-endian UTF-16 to UTF-8.
+type utf16Reader struct {
+	in     *bufio.Reader
+	text   []byte // converted, but not read yet
+	buffer []byte // for text
+}
+
+func (r *utf16Reader) Read(p []byte) (n int, err error) {
+	if len(r.text) == 0 {
+		err = r.convert()
+	}
+	n = copy(p, r.text)
+	r.text = r.text[n:]
+	return n, err
+}
+
+// convert sets r.text to the next part of the input, or returns an error if there is none.
+func (r *utf16Reader) convert() error {
+	const unitBytes = 2
+	raw, err := r.in.Peek(r.in.Size())
+	if len(raw) < unitBytes {
+		return err
+	}
+	text, at := r.buffer[:0], 0
+	for ; at+unitBytes <= len(raw); at += unitBytes {
+		c := rune(binary.LittleEndian.Uint16(raw[at:]))
+		if utf16.IsSurrogate(c) {
+			if at+2*unitBytes <= len(raw) {
+				if pair := utf16.DecodeRune(c, rune(binary.LittleEndian.Uint16(raw[at+unitBytes:]))); pair != utf8.RuneError {
+					c, at = pair, at+unitBytes
+				}
+			} else if err == nil {
+				break // its second half comes with the next part
+			}
+		}
+		text = utf8.AppendRune(text, c)
+	}
+	r.text, r.buffer = text, text
+	_, err = r.in.Discard(at)
+	return err
 }
 
 // readLine returns the next line, or its first part if it is too long.

@@ -1,0 +1,25 @@
+package conformance
+
+import (
+	"fmt"
+	"testing"
+
+	"mc/internal/test/machinetest"
+	"mc/model"
+)
+
+// endless is a file that consists of one line without an end.
+type endless struct{}
+
+func (endless) Read(p []byte) (int, error) {
+	clear(p)
+	return len(p), nil
+}
+
+func TestEndlessLine(t *testing.T) {
+	m := machinetest.New(t, machinetest.GridEntry(2, nil), model.Selection{})
+	const want = "line 1: longer than 16 MiB"
+	if _, err := ValidateTrace(m, nil, endless{}); fmt.Sprint(err) != want {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
