@@ -165,7 +165,7 @@ func isDefault(e *model.Entry, sel model.Selection, name string) bool {
 }
 
 // outline returns a text with what is known of a configuration without taking a step: its initial states, fairness,
-// actions and properties. The text is only compared with that of another configuration, and never printed.
+// actions, properties and symmetric sets. The text is only compared with that of another configuration.
 func outline(m *machine.Machine) string {
 	text := fmt.Sprint(m.Init, m.Fairness)
 	for _, a := range m.Actions {
@@ -173,7 +173,13 @@ func outline(m *machine.Machine) string {
 	}
 	for _, p := range m.Properties {
 		checkedOnlyOnRequest := p.Optional
-		text += fmt.Sprint(" ", p.Name, p.Kind, checkedOnlyOnRequest)
+		text += fmt.Sprint(" ", p.Name, p.Kind, checkedOnlyOnRequest, p.Of)
+		if p.Formula != nil {
+			text += p.Formula.Shape()
+		}
+	}
+	for _, set := range m.Symmetry {
+		text += fmt.Sprint(" ", set.Name, set.Members)
 	}
 	return text
 }

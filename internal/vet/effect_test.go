@@ -119,3 +119,33 @@ func TestEffectOfSpecThatHangs(t *testing.T) {
 		t.Errorf("got %v, want %v", got, vet.Unknown)
 	}
 }
+
+func TestEffectOnOperators(t *testing.T) {
+	type formula = model.Formula[jar]
+	empty, spilt := model.Now(func(s *jar) bool { return s.Cups == 0 }), model.Now(func(s *jar) bool { return s.Spilt > 0 })
+	for name, c := range map[string]struct {
+		off, on formula
+		want    vet.Effect
+	}{
+		"same":      {empty.Eventually(), empty.Eventually(), vet.NoEffect},
+		"always":    {empty.Eventually(), empty.Always().Eventually(), vet.HasEffect},
+		"not":       {empty.Eventually(), empty.Not().Eventually(), vet.HasEffect},
+		"or":        {empty.And(spilt), empty.Or(spilt), vet.HasEffect},
+		"predicate": {empty.And(spilt).Or(empty), empty.And(spilt).Or(spilt), vet.HasEffect},
+	} {
+		e := model.Define("formula", "", func(config *model.Config) *model.Spec[jar] {
+			f := c.off
+			if config.Bool("other", false, "") {
+				f = c.on
+			}
+			return &model.Spec[jar]{
+				Init:       []jar{{}},
+				Actions:    []model.Action[jar]{model.Do("Fill", func(s *jar) { s.Cups = 1 })},
+				Properties: []model.Property[jar]{model.Temporal("Formula", f)},
+			}
+		})
+		if got := vet.EffectOf(t.Context(), e, model.Selection{}, "other"); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

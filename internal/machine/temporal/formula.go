@@ -5,7 +5,10 @@
 // whether the behaviour violates the formula.
 package temporal
 
-import "unsafe"
+import (
+	"fmt"
+	"unsafe"
+)
 
 // Formula is a temporal formula in which only predicates are negated.
 type Formula struct {
@@ -53,6 +56,23 @@ func (f *Formula) Always() *Formula { return &Formula{op: always, parts: []*Form
 
 // Eventually returns the formula that f is true from some state on. It is TLA+'s <>f.
 func (f *Formula) Eventually() *Formula { return &Formula{op: eventually, parts: []*Formula{f}} }
+
+// Shape returns a text that is equal for two formulas if they differ at most in the functions of their predicates.
+func (f *Formula) Shape() string {
+	numbers := map[*func(unsafe.Pointer) bool]int{} // in the order of their first occurrence
+	var shape func(f *Formula) string
+	shape = func(f *Formula) string {
+		if _, known := numbers[f.predicate]; !known {
+			numbers[f.predicate] = len(numbers)
+		}
+		text := fmt.Sprint("(", f.op, numbers[f.predicate])
+		for _, part := range f.parts {
+			text += shape(part)
+		}
+		return text + ")"
+	}
+	return shape(f)
+}
 
 // temporal reports whether f depends on more than the first state.
 func (f *Formula) temporal() bool {
