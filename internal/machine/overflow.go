@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/bits"
 	"reflect"
+	"strconv"
 	"strings"
 	"unsafe"
 )
@@ -161,30 +162,23 @@ func (e *experiment) enabled(rank uint64) bool {
 //
 // The two ranks do not show whether the effect of the step assigns to the integer, adds to it or multiplies it. To find
 // out, wraps applies the effect again with a neighbour of a.
-func (e *experiment) wraps(a, b uint64) (wraps bool) {
+func (e *experiment) wraps(a, b uint64) bool {
 	most := e.most() // also a mask: x&most is x modulo the size of the type
 	if b == a+1 && a < most || b == a-1 && a > 0 {
 		return false // it counts up or down within the type
 	}
-	endToEnd := a == 0 && b == most || a == most && b == 0 // such as from 255 to 0
-	defer func() {
-		// The effect may panic in the changed states, which may be unreachable. Then only a and b are known.
-		if recover() != nil {
-			wraps = endToEnd
-		}
-	}()
+	// The effect may panic in the changed states, which may be unreachable. Then nothing is known.
+	defer func() { _ = recover() }()
 	neighbour := a ^ 1 // a+1 or a-1, and always within the type
 	// Suppose that the effect computes factor*x + offset. Then factor is the change of the result if x grows by 1.
 	factor := (e.result(neighbour) - b) & most
 	if neighbour < a { // the integer shrank by 1, so the change has the opposite sign
 		factor = -factor & most
 	}
-	switch {
-	case factor == 0:
+	switch factor {
+	case 0:
 		return false // an assignment, even from end to end: 255 is a common value for "none"
-	case endToEnd:
-		return true
-	case factor == 1:
+	case 1:
 		return e.sumWraps(a, b)
 	}
 	return e.productWraps(a, b, factor)
@@ -201,11 +195,11 @@ func (e *experiment) sumWraps(a, b uint64) bool {
 	case added < subtracted && b < a: // an addition has lowered the integer
 		// Test the guess where it cannot wrap: a step that really adds that much leads from nearTop to the top.
 		nearTop := most - added
-		return e.confirmsOperand(added, nearTop, most)
+		return e.confirmsOperand(added, nearTop, most) && !e.hasOperand(subtracted, b)
 	case subtracted < added && b > a: // a subtraction has raised it
 		// Likewise, a step that really subtracts that much leads from nearBottom to 0.
 		nearBottom := subtracted
-		return e.confirmsOperand(subtracted, nearBottom, 0)
+		return e.confirmsOperand(subtracted, nearBottom, 0) && !e.hasOperand(added, b)
 	}
 	return false
 }
@@ -214,18 +208,50 @@ func (e *experiment) sumWraps(a, b uint64) bool {
 // nearEnd, from where the guessed operation leads exactly to end, the highest or lowest value of the type. For adding
 // 10 to a uint8, these are 245 and 255. Both are given as ranks: values minus the smallest value of the type.
 func (e *experiment) confirmsOperand(operand, nearEnd, end uint64) bool {
-	if after := e.result(nearEnd); after != end {
+	inwards := uint64(1) // away from end
+	if end > 0 {
+		inwards = -inwards
+	}
+	if e.result(nearEnd) != end || e.result(nearEnd+inwards) != end+inwards {
 		return false // the effect is no plain sum; it may be (x+1)%10, which returns to 0 before the type ends
 	}
-	// The direction may still be wrong: for a byte, adding 10 looks like subtracting 246. Specs rarely use operands like
-	// 246, so a guess with a small operand is accepted.
-	maxSmallOperand := e.most() / 8 // 31 for a byte
-	if operand <= maxSmallOperand {
+	// The direction may still be wrong: a step that seems to add 100 to a byte may subtract 156. Its guard should then be
+	// false at nearEnd, 155, since 155-156 would wrap around. So a guard that is true there confirms the guess.
+	if operand == 1 || e.enabled(nearEnd) {
 		return true
 	}
-	// Otherwise the guard decides. A step that seems to add 100 may really subtract 156. Its guard should then be false
-	// at nearEnd, 155, since 155-156 would wrap around. So a guard that is true there confirms the guess.
-	return e.enabled(nearEnd)
+	// Specs rarely subtract 246. So adding 10 is believed, unless the guard begins just where that becomes possible.
+	return e.small(operand) && !e.enabled(nearEnd-inwards)
+}
+
+// small reports whether an operand is much more likely than its complement: up to 31 for a byte.
+func (n *integer) small(operand uint64) bool { return operand <= n.most()/8 }
+
+// hasOperand reports whether the step, which leads to the rank b, gets the given operand from a parameter or from
+// another unsigned field. Then it does add 230 to a byte, for example, although it seems to subtract 26.
+func (e *experiment) hasOperand(operand, b uint64) bool {
+	m := e.w.Machine
+	action, args := m.Locate(e.by)
+	for i, p := range m.Actions[action].Params {
+		if p.Values[args[i]] == strconv.FormatUint(operand, 10) {
+			return true
+		}
+	}
+	for _, word := range m.layout.integers {
+		for _, other := range word.integers {
+			if other.sign != 0 || other.offset == e.offset || other.rank(e.from[word.word]) != operand {
+				continue
+			}
+			// Change the other field by 1, and see whether the result follows.
+			copy(e.w.probe, e.from)
+			e.w.probe[word.word] ^= other.mask & -other.mask
+			m.Actions[action].Apply(Pointer(e.w.probe), args)
+			if change := (e.rank(e.w.probe[e.word]) - b) & e.most(); change == 1 || change == e.most() {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // productWraps reports whether a step overflows when it multiplies an integer, as in x = factor*x + offset. It returns
@@ -234,7 +260,7 @@ func (e *experiment) confirmsOperand(operand, nearEnd, end uint64) bool {
 // a and b are the ranks of the integer before and after the step. A rank is a value minus the smallest value of its
 // type, so it is never negative.
 func (e *experiment) productWraps(a, b, factor uint64) bool {
-	offset, ok := e.findOffset(a, factor)
+	offset, ok := e.findOffset(a, b, factor)
 	if !ok {
 		return false
 	}
@@ -243,40 +269,38 @@ func (e *experiment) productWraps(a, b, factor uint64) bool {
 	rankOfZero := e.sign      // 128 for an int8, and 0 for an unsigned type
 	value := func(rank uint64) float64 { return float64(rank) - float64(rankOfZero) }
 
-	// The factor and the offset are known only modulo size. One in the upper half may stand for a negative number: for
-	// a byte, 254 may be -2.
-	signedFactor := float64(factor)
-	if factor > most/2 {
-		magnitude := most - factor + 1
-		signedFactor = -float64(magnitude)
-	}
-	offsetMayBeNegative := offset > most/2
+	// fits computes the result with floats, which do not wrap around. After an overflow, the real result differs from it
+	// by a multiple of size. Floats round, so the comparison allows an error of size/2.
+	fits := func(factor, offset float64) bool { return math.Abs(factor*value(a)+offset-value(b)) < size/2 }
 
-	// Compute the result with floats, which do not wrap around. After an overflow, the real result differs from it by
-	// a multiple of size. Floats round, so the comparisons allow an error of size/2.
-	exact := signedFactor*value(a) + float64(offset)
-	lost := exact - value(b)
-	lostIfNegative := lost - size // the negative offset is less by size
-	if offsetMayBeNegative && math.Abs(lostIfNegative) < size/2 {
-		return false
+	// The factor and the offset are known only modulo size: for a byte, 254 may be -2. The step is correct if some
+	// plausible reading of them gives its result.
+	factors := []float64{float64(factor), -float64(most - factor + 1)}
+	for _, f := range factors {
+		if fits(f, float64(offset)) {
+			return false
+		}
+		// 2*(x-100) looks like 2*x + 56, but needs a guard that excludes 1.
+		if fits(f, float64(offset)-size) && (offset > most/2 || !e.small(offset) && !e.enabled(rankOfZero+1)) {
+			return false
+		}
 	}
-	return math.Abs(lost) > size/2
+	return true
 }
 
 // findOffset tests the guess that the step changes the integer from x to factor·x + offset, modulo the size of its
 // type. It returns the offset, or false if the formula fails for one of a few samples.
 //
 // To treat signed and unsigned types alike, the experiment works with ranks. The rank of a value is its distance from
-// the smallest value of the type. a is the rank of the integer before the real step.
-func (e *experiment) findOffset(a, factor uint64) (offset uint64, ok bool) {
+// the smallest value of the type. The real step changes the rank from a to b.
+func (e *experiment) findOffset(a, b, factor uint64) (offset uint64, ok bool) {
 	most := e.most()     // the highest rank, 255 for a byte; x&most is x modulo the size of the type
 	rankOfZero := e.sign // 128 for an int8, and 0 for an unsigned type
 	value := func(rank uint64) uint64 { return (rank - rankOfZero) & most }
 
-	// e.result repeats the step from the given rank, and returns the new rank. For x = 0, only the offset remains.
-	offset = value(e.result(rankOfZero))
-	nearA := a ^ 2                                // a+2 or a-2, and always within the type
-	samples := [...]uint64{a, nearA, a / 2, most} // apart from a, the choice is arbitrary
+	offset = (value(b) - factor*value(a)) & most
+	nearA := a ^ 2                                                   // a+2 or a-2, and always within the type
+	samples := [...]uint64{rankOfZero, nearA, a / 2, most, most / 3} // the choice is arbitrary
 	for _, rank := range samples {
 		predicted := (factor*value(rank) + offset) & most
 		if value(e.result(rank)) != predicted {
