@@ -32,6 +32,7 @@ type Canonizer struct {
 	renamers   []func(s unsafe.Pointer, to *[machine.MaxMembers]uint8) // by set: the spec's function
 	best       []uint64                                                // the smallest renaming so far
 	work       []uint64                                                // the renaming that is being tried
+	unsorted   []uint64                                                // scratch for sort
 	rotated    []byte                                                  // scratch for CheckRotations
 	keys       [][machine.MaxMembers]uint64                            // by set and place, ascending
 	runs       []run                                                   // members with the same key whose order matters
@@ -42,6 +43,7 @@ type Canonizer struct {
 
 	sortKeys *sortKeys // nil before the first state
 	current  int       // the set whose function was called last
+	lossy    int       // a set whose renaming could not be undone in the current state, or -1
 }
 
 // run is a range of members in one set: from to to-1.
@@ -58,7 +60,7 @@ func NewCanonizer(w *machine.Worker) *Canonizer {
 	words, sets := m.StateBytes/wordBytes, len(m.Symmetry)
 	c := &Canonizer{
 		worker: w, m: m, sets: m.Symmetry, best: make([]uint64, words), work: make([]uint64, words),
-		rotated: memory.Bytes(make([]uint64, words)),
+		unsorted: make([]uint64, words), rotated: memory.Bytes(make([]uint64, words)),
 		keys:    make([][machine.MaxMembers]uint64, sets),
 		groupOf: make([][machine.MaxMembers]uint8, sets), renamingOf: make([][machine.MaxMembers]uint8, sets),
 	}
@@ -115,8 +117,25 @@ func (c *Canonizer) canonize(words []uint64) bool {
 	c.tried = 0
 	const firstRun = 0
 	done := c.tryOrders(firstRun)
+	if done && !slices.Equal(c.work, words) { // each exchange was undone
+		c.blameLoss(words)
+	}
 	copy(words, c.best)
 	return done
+}
+
+// blameLoss sets c.lossy to the first set for which exchanging two members of a run twice changes a state. If there is
+// none, it blames the set of the last run.
+func (c *Canonizer) blameLoss(words []uint64) {
+	for _, r := range c.runs {
+		c.lossy = r.set
+		copy(c.work, words)
+		c.exchange(r.set, r.from, r.to-1, c.work)
+		c.exchange(r.set, r.from, r.to-1, c.work)
+		if !slices.Equal(c.work, words) {
+			return
+		}
+	}
 }
 
 // sort renames the members of a set in a state so that their keys ascend, and sorts c.keys[set] to match.
@@ -135,7 +154,15 @@ func (c *Canonizer) sort(set int, words []uint64) {
 		c.renamingOf[set][member] = uint8(place)
 		c.keys[set][place] = keys[member]
 	}
+	copy(c.unsorted, words)
 	c.rename(set, words)
+
+	copy(c.work, words)
+	c.renamingOf[set] = order // the inverse
+	c.rename(set, c.work)
+	if !slices.Equal(c.work, c.unsorted) {
+		c.lossy = set
+	}
 }
 
 // findRuns finds the ties that sorting the members of each symmetric set by their keys has left. It sets c.runs to the
@@ -260,16 +287,28 @@ func (c *Canonizer) protect(state []byte, f func()) *machine.Fault {
 
 // Canonize replaces state by the representative of its orbit. All renamings of a state have the same
 // representative. Canonize returns [Stopped] if the function passed to [Canonizer.StopWhen] stops it.
+//
+// It returns a fault if renaming the state back does not restore it. No later check could notice that: the
+// representative lacks the part that the renaming has lost.
 func (c *Canonizer) Canonize(state []byte) *machine.Fault {
 	if len(c.sets) == 0 {
 		return nil
 	}
 	done := false
+	c.lossy = -1
 	fault := c.protect(state, func() { done = c.canonize(machine.Words(state)) })
-	if fault == nil && !done {
+	switch {
+	case fault != nil:
+		return fault
+	case !done:
 		return Stopped
+	case c.lossy >= 0:
+		return &machine.Fault{
+			Kind: machine.Asymmetric, Where: machine.WhereRename, Set: c.sets[c.lossy].Name,
+			What: "renaming a state and renaming it back gives another state",
+		}
 	}
-	return fault
+	return nil
 }
 
 // StopWhen makes Canonize call stop regularly with the number of orders tried. Canonize
