@@ -10,10 +10,14 @@ import (
 	"sync"
 )
 
-// Hash returns a hash of the program's file, or a random text if it cannot be read.
+// Hash returns a hash of the program's file, or a random text if it cannot be read. Except on Linux, the first call
+// must come before another build can replace the file.
 var Hash = sync.OnceValue(func() string {
-	path, _ := os.Executable()
-	f, err := os.Open(path)
+	f, err := os.Open("/proc/self/exe") // the file that is running, even if its name now belongs to another one
+	if err != nil {
+		path, _ := os.Executable()
+		f, err = os.Open(path)
+	}
 	if err != nil {
 		return rand.Text()
 	}
