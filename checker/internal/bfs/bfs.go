@@ -89,11 +89,7 @@ func (s *search) wantsCoverage(states uint64) bool {
 
 // report returns the results of the search. It adds coverage and growth, for which it reads the states again.
 func (s *search) report() *result.Run {
-	var sizes []uint64
-	for level := range s.levels() {
-		sizes = append(sizes, uint64(s.levelSize(level)))
-	}
-	r := s.plan.Report(&s.summary, sizes)
+	r := s.plan.Report(&s.summary, s.levelSizes())
 	engine.SetIncomplete(r, s.incomplete)
 	// The reasons, if any, why counterexamples could not be built and why the checkpoint could not be written.
 	r.NoTraces, r.Unsaved = s.noTraces, s.unsaved

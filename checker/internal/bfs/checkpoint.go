@@ -2,15 +2,12 @@ package bfs
 
 import (
 	"cmp"
-	"errors"
-	"slices"
+	"context"
 	"sync"
-	"sync/atomic"
 
 	"mc/checker/internal/checkpoint"
 	"mc/checker/internal/engine"
 	"mc/checker/internal/seen"
-	"mc/internal/machine"
 	"mc/internal/machine/memory"
 )
 
@@ -62,92 +59,29 @@ func (s *search) restore() {
 	s.collect()
 }
 
-// restoreSummary adopts the saved counts and discoveries. If the spec has changed since they were saved, it drops them
-// and stops the search.
+// restoreSummary adopts the saved counts and discoveries if the spec still agrees with them. Otherwise it stops the
+// search.
 func (s *search) restoreSummary(saved engine.Summary) {
-	s.summary = saved
-	if !s.specUnchanged() { // it evaluates the first levels again, and compares them with s.summary
-		s.summary = engine.Summary{}
-		s.stop(errors.New(s.options.Checkpoint + " is the checkpoint of a spec with other steps or properties"))
-	}
-}
-
-// recheckedStates is the number of restored states that are evaluated again.
-const recheckedStates = 1 << 16
-
-// specUnchanged evaluates the first restored levels again, and reports whether they have the same steps and discoveries
-// as when they were saved. They can differ even for the same program and settings, because the functions of a spec may
-// have captured other input, such as a limit from a file.
-//
-// If the search is stopped meanwhile, it skips states, so a difference means nothing and the result is true. That is
-// safe, because a stopped search never reports that a property holds.
-func (s *search) specUnchanged() bool {
-	states := 0
-	for level := range s.levels() {
-		states += s.levelSize(level)
-		// Rechecking everything would take as long as the saved search, so later levels are trusted.
-		if states > recheckedStates {
-			return true
-		}
-		if !s.levelAgrees(level) && !s.stopped() {
-			return false
-		}
-	}
-	// All levels were small enough to recheck. So the saved counts of steps, which are totals over all levels, can be
-	// compared too. compareSteps returns nil if they agree.
-	return s.compareSteps() == nil || s.stopped()
-}
-
-// levelAgrees reports whether all successors of a level are known, and the level has exactly the saved discoveries.
-//
-// It evaluates a level from a checkpoint again, to notice a changed spec. A discovery is a violation or witness of a
-// property; a state exhibits it if the state, or a step from it, is such a violation or witness.
-func (s *search) levelAgrees(level int) bool {
-	expanded := level < s.lastLevel() // the successors of the last level are not saved
-	possible := s.possibleDiscoveries(level, expanded)
-	found := make([]atomic.Bool, len(possible))
-	var unknownSuccessor atomic.Bool
-	s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
-		defer w.Clear() // discards the successors that w generates below
-		if expanded && slices.Contains(w.lookUp(state, allSuccessors), seen.Missing) {
-			unknownSuccessor.Store(true)
-		}
-		for i := range possible {
-			if w.Exhibits(&possible[i], state) {
-				found[i].Store(true)
+	w := s.workers[0]
+	visitLevel := func(level int, visit func(state []byte)) error {
+		for owner, states := range s.sequences {
+			first, end := s.levelStarts[level][owner], s.levelStarts[level+1][owner]
+			for from := first; from < end && s.ctx.Err() == nil; from += blockStates {
+				w.visitBlock(states, from, min(from+blockStates, end), func(_ *worker, _ seen.Ref, state []byte) {
+					visit(state)
+				})
 			}
 		}
+		return context.Cause(s.ctx)
+	}
+	agrees, err := w.Agrees(engine.Saved{
+		Summary: &saved, Sizes: s.levelSizes(), Expanded: s.lastLevel(), Visit: visitLevel,
 	})
-	for i, d := range possible {
-		saved := s.summary.Discovery(d.Goal)
-		savedHere := saved != nil && saved.Level == level
-		if found[i].Load() != savedHere {
-			return false
-		}
+	if !agrees {
+		s.stop(cmp.Or(err, engine.SpecChanged(s.options.Checkpoint)))
+		return
 	}
-	return !unknownSuccessor.Load()
-}
-
-// possibleDiscoveries returns the discoveries (violations or witnesses) that the search in the checkpoint could have
-// made in a level: one for each property that it has checked there. expanded reports whether that search has generated
-// the successors of the level.
-func (s *search) possibleDiscoveries(level int, expanded bool) (all []engine.Discovery) {
-	for _, p := range s.options.Properties {
-		d := engine.Discovery{Goal: machine.Goal{Property: p}, Level: level, Steps: level}
-		if saved := s.summary.Discovery(d.Goal); saved != nil && saved.Level < level {
-			continue // it was already decided
-		}
-		scope := s.m.Properties[p].Kind.Scope()
-		if scope == machine.OnSteps {
-			d.Steps++ // the behaviour includes the violating step
-		}
-		// Properties of states are checked in every level. Those of steps and deadlocks are checked only when the level
-		// is expanded. Temporal ones (OnBehaviours) are not checked level by level.
-		if scope == machine.OnStates || expanded && scope != machine.OnBehaviours {
-			all = append(all, d)
-		}
-	}
-	return all
+	s.summary = saved
 }
 
 // writeLevel appends the last level to the checkpoint file, if there is one. If that fails, the search continues

@@ -264,8 +264,7 @@ func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 // compareSteps expands again all states that the search has expanded: those of all levels but the last. It returns a
 // fault if an instance has more or fewer successors than before, or leads to a state that the search has not seen.
 //
-// Either shows that the spec is not deterministic, or has changed since a checkpoint. An instance is an action with
-// values for its parameters; its label is the index of its counts.
+// Either shows that the spec is not deterministic, or has changed since a checkpoint.
 func (s *search) compareSteps() *machine.Fault {
 	if s.stopped() {
 		return nil // the last level was not expanded completely

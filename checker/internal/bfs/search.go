@@ -193,6 +193,7 @@ func (s *search) expandLevel() {
 	// Tell each worker what all of them have achieved so far.
 	for _, w := range s.workers {
 		w.Undecided = undecided
+		w.HashesSteps = s.checkpoint != nil && engine.Rechecked(s.statesBefore(last))
 		// With symmetry, workers verify that the spec treats all renamings of a state (its orbit) alike, up to a limit
 		// on the states verified in the whole search. summary.Orbits is the number of those states so far.
 		w.Verified = s.summary.Orbits
@@ -333,6 +334,22 @@ func (s *search) levelSize(level int) (n int) {
 	starts, ends := s.levelStarts[level], s.levelStarts[level+1]
 	for worker := range starts {
 		n += ends[worker] - starts[worker]
+	}
+	return n
+}
+
+// levelSizes returns the number of states in each level.
+func (s *search) levelSizes() (sizes []uint64) {
+	for level := range s.levels() {
+		sizes = append(sizes, uint64(s.levelSize(level)))
+	}
+	return sizes
+}
+
+// statesBefore returns the number of states in the levels before the given one.
+func (s *search) statesBefore(level int) (n uint64) {
+	for _, start := range s.levelStarts[level] {
+		n += uint64(start)
 	}
 	return n
 }

@@ -9,12 +9,11 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
+	"strings"
 
-	"mc/checker/internal/bfs"
 	"mc/checker/internal/checkpoint"
 	"mc/checker/internal/engine"
 	"mc/internal/machine"
-	"mc/model/result"
 )
 
 // minPartitions is the default number of partitions, unless there are more workers. Tests lower it.
@@ -49,7 +48,7 @@ func (s *Search) resume(ctx context.Context) error {
 	}
 	w := s.newWorker()
 	defer w.close()
-	for partition, end := range s.Offsets[s.Depth()] {
+	for partition, end := range s.Offsets {
 		const begin = 0
 		err := w.readPartition(partition, begin, end, func([]uint64) error { return ctx.Err() }) // reading verifies
 		if ctx.Err() != nil {
@@ -63,7 +62,23 @@ func (s *Search) resume(ctx context.Context) error {
 	}
 	// The index finds stored states by fingerprint. It is never synced, so a crash of the machine may have damaged it.
 	// The search builds it again.
-	return os.RemoveAll(s.path(indexName))
+	return s.discardIndex()
+}
+
+// discardIndex removes the index. Workers of a cluster may still add files to it for a check that was killed, and then
+// it cannot be emptied. So it is renamed first, which is atomic.
+func (s *Search) discardIndex() error {
+	err := os.Rename(s.path(indexName), s.path(fmt.Sprintf("%s%x", oldIndexPrefix, rand.Uint64())))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	entries, _ := os.ReadDir(s.dir)
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), oldIndexPrefix) {
+			_ = os.RemoveAll(s.path(e.Name())) // if it fails, the next search tries again
+		}
+	}
+	return nil
 }
 
 // create begins a search on disk from the checkpoint of a search in memory. It distributes the checkpoint's states over
@@ -75,7 +90,7 @@ func (s *Search) create(ctx context.Context, file *checkpoint.File) error {
 	// All checksums depend on the ID, so that files of another search are rejected.
 	s.ID = rand.Uint64()
 	partitions := cmp.Or(s.o.Partitions, max(minPartitions, s.o.Workers))
-	s.Offsets = [][]int64{make([]int64, partitions)} // the first level begins at 0 in each file
+	s.Offsets = make([]int64, partitions)
 	// Read the checkpoint twice. First find the mask: the bits that vary between states, since only those are stored.
 	// Then distribute the states.
 	if err := s.findMask(ctx, file); err != nil {
@@ -101,7 +116,7 @@ func (s *Search) claimDirectory() error {
 	}
 	dirErr := os.MkdirAll(s.dir, 0o777)
 	markerErr := os.WriteFile(s.path(markerName), nil, 0o666)
-	indexErr := os.RemoveAll(s.path(indexName)) // an earlier search may have left the index of its states
+	indexErr := s.discardIndex() // an earlier search may have left the index of its states
 	return cmp.Or(dirErr, markerErr, indexErr)
 }
 
@@ -151,6 +166,7 @@ func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 			failed = cmp.Or(failed, w.endLevel())
 			ends = append(ends, w.end)
 		}
+		failed = cmp.Or(failed, s.writeEnds(ends))
 		s.addLevel(ends, size)
 		size = 0
 	}
@@ -168,10 +184,11 @@ func (s *Search) writeFirstCandidates() error {
 	if s.Depth() == 0 {
 		return s.writeInitialCandidates(w)
 	}
-	lastLevel := s.Depth() - 1
-	begins, ends := s.Offsets[lastLevel], s.Offsets[lastLevel+1] // of that level, in the file of each partition
-	// The level no longer counts as complete, so the search repeats it.
-	s.reopenLastLevel()
+	begins, ends, err := s.levelRange(s.Depth() - 1)
+	if err != nil {
+		return err
+	}
+	s.reopenLastLevel(begins)
 	for partition, begin := range begins {
 		end := ends[partition]
 		readStates := func() error { return w.readPartition(partition, begin, end, w.outbox.add) }
@@ -182,15 +199,15 @@ func (s *Search) writeFirstCandidates() error {
 	return nil
 }
 
-// reopenLastLevel removes the last level from the complete levels, so that the search repeats it.
+// reopenLastLevel removes the last level from the complete levels, so that the search repeats it. The level
+// begins at the given offsets.
 //
 // Its states stay in the partitions' files. The search overwrites them with the same bytes, so they are readable even
 // if it ends halfway. s.Restored records their number and where they end, so that Finish can still report them.
-func (s *Search) reopenLastLevel() {
+func (s *Search) reopenLastLevel(begins []int64) {
 	last := s.Depth() - 1
-	s.Restored = &restoredLevel{Ends: s.Offsets[last+1], Size: s.Sizes[last]}
-	// Offsets[last], the start of the level, remains: the search writes there next.
-	s.Offsets, s.Sizes = s.Offsets[:last+1], s.Sizes[:last]
+	s.Restored = &restoredLevel{Ends: s.Offsets, Size: s.Sizes[last]}
+	s.Offsets, s.Sizes = begins, s.Sizes[:last]
 	s.Distinct -= s.Restored.Size
 }
 
@@ -208,8 +225,7 @@ func (s *Search) writeInitialCandidates(w *worker) error {
 		defer w.expander.Clear()
 		return w.outbox.add(w.expander.Batch.Words())
 	}
-	partitions := len(s.Offsets[0]) // a level has one offset for each partition
-	for partition := range partitions {
+	for partition := range s.Partitions() {
 		if err := s.writeCandidates(w, partition, drainBatch); err != nil {
 			return err
 		}
@@ -227,58 +243,35 @@ func (s *Search) writeCandidates(w *worker, partition int, produce func() error)
 	return err
 }
 
-// Recheck searches the first states again in memory, and returns an error if the files disagree with that. This detects
-// changes of the spec that the hash in the checkpoint misses, such as of a limit that the spec reads from a file.
+// Recheck returns an error unless the spec still agrees with the first levels: see [engine.Expander.Agrees]. If ctx
+// ends before that is known, the error is its cause.
 func (s *Search) Recheck(ctx context.Context) error {
-	const (
-		maxStates   = 1 << 16 // keeps the search short
-		leastMemory = 8 << 20 // a search on disk may have a limit that is too low for a search in memory
-	)
-	hasFault := s.Summary.HasFault() || s.Pending.HasFault() // in the complete levels, or in expanding the last one
-	if s.Depth() == 0 || hasFault {
-		return nil // nothing to compare, or a fault of the spec may have cut a level short
+	saved := engine.Saved{Summary: s.allDiscoveries(), Sizes: s.Sizes, Expanded: s.Depth()}
+	if saved.Summary.HasFault() {
+		return nil // it may have cut a level short, and the search ends with it anyway
 	}
-	r := bfs.Search(ctx, s.plan.Machine, engine.Options{
-		Behaviours: []int{}, // build no counterexamples; nil would build all
-		Properties: s.plan.Properties, Symmetry: s.o.Symmetry, NoCoverage: true,
-		Workers: s.o.Workers, StepTimeout: s.o.StepTimeout,
-		MaxStates: maxStates, MaxDepth: s.Depth(), MaxMemory: max(s.o.MaxMemory, leastMemory),
-	})
-	if r.LeftOut != nil {
-		return nil // r had to leave out a symmetric set or a property, so the counts cannot be compared
+	saved.Summary.StepHash = s.Summary.StepHash + s.Pending.StepHash
+	if s.Restored != nil {
+		saved.Sizes = append(slices.Clip(s.Sizes), s.Restored.Size)
 	}
-	if !s.agreesWith(r) {
-		return errors.New(s.o.Checkpoint + " is the checkpoint of a spec with other steps or properties")
+	w := s.newWorker()
+	defer w.close()
+	saved.Visit = func(level int, visit func(state []byte)) error {
+		err := w.readLevel(level, func(state []byte) (more bool) {
+			visit(state)
+			return ctx.Err() == nil
+		})
+		return cmp.Or(err, context.Cause(ctx))
+	}
+	var agrees bool
+	var err error
+	if fault := w.supervised(func() { agrees, err = w.expander.Agrees(saved) }); fault != nil {
+		return fmt.Errorf("%w: %v", engine.SpecChanged(s.o.Checkpoint), fault)
+	}
+	if !agrees {
+		return cmp.Or(err, engine.SpecChanged(s.o.Checkpoint))
 	}
 	return nil
-}
-
-// agreesWith reports whether s, a saved search, agrees with r, a short new search of the current spec. They must have
-// the same number of states in each level that both have completed, and s must have every violation and witness of r.
-func (s *Search) agreesWith(r *result.Run) bool {
-	// A fault is an error in the spec's code. The caller has made sure that s has none, so one in r is a difference.
-	if r.Fault != nil {
-		return false
-	}
-	sizes := r.Levels
-	if r.Exhausted { // r has found all states, so the next level of s must be empty
-		sizes = append(slices.Clone(sizes), 0)
-	} else if len(sizes) > 0 {
-		sizes = sizes[:len(sizes)-1] // the last level may be incomplete
-	}
-	common := min(len(sizes), s.Depth())
-	if !slices.Equal(sizes[:common], s.Sizes[:common]) {
-		return false
-	}
-	saved := s.allDiscoveries()
-	for _, res := range r.Results {
-		goal := machine.Goal{Property: s.plan.Machine.Property(res.Property)}
-		foundInR := res.Verdict == result.IfFound(res.Kind) // the property is violated, or its witness is reached
-		if foundInR && saved.Discovery(goal) == nil {
-			return false
-		}
-	}
-	return true
 }
 
 // allDiscoveries returns the discoveries of the complete levels, including those from expanding the last one.

@@ -8,6 +8,7 @@
 // Verifier", 1998). It appends the others to the partition, checks them, and writes their successors.
 //
 //	states-P              the states of partition P, level after level: see states.go
+//	ends                  where each level ends in these files: see ends.go
 //	index/P/*             which blocks of these may have a state with a given fingerprint: see index.go
 //	level-L/candidates-P  the candidates for level L that partition P has generated: see candidates.go
 //	level-L/result-P      what that step has counted and found, if several processes work together
@@ -61,9 +62,8 @@ type Search struct {
 // record is what is known between two levels. It is saved as JSON.
 type record struct {
 	// ID is random. All checksums depend on it, so that no file of another search can stand in for one of this.
-	ID uint64
-	// Offsets[L][P] is where level L begins in the file of partition P, in words. The last row is for the next level.
-	Offsets [][]int64
+	ID      uint64
+	Offsets []int64  // by partition: where the complete levels end in its file, in words
 	Sizes   []uint64 // states of each complete level
 	// Masks are those of the codecs in the files of states. Each includes the one before, and the last one fits all
 	// candidates for the next level.
@@ -84,7 +84,7 @@ type restoredLevel struct {
 
 // addLevel adds a complete level that ends at the given offsets.
 func (r *record) addLevel(ends []int64, size uint64) {
-	r.Offsets, r.Sizes = append(r.Offsets, ends), append(r.Sizes, size)
+	r.Offsets, r.Sizes = ends, append(r.Sizes, size)
 	r.Distinct += size
 }
 
@@ -95,7 +95,7 @@ func (r *record) frontier() uint64 { return r.Sizes[len(r.Sizes)-1] }
 func (r *record) Depth() int { return len(r.Sizes) }
 
 // Partitions returns the number of partitions.
-func (r *record) Partitions() int { return len(r.Offsets[0]) }
+func (r *record) Partitions() int { return len(r.Offsets) }
 
 // defaultMemory is used if the options have no limit.
 const defaultMemory = 1 << 30
@@ -140,6 +140,9 @@ func (s *Search) Reload() error {
 	var r record
 	name := fmt.Sprintf(recordName, depth)
 	if err := s.readJSON(name, s.recordSeed(name), &r); err != nil {
+		if latest, _ := lastRecord(s.dir); latest > depth { // another process has just replaced the record
+			return s.Reload()
+		}
 		return err
 	}
 	// The open files belong to the old level. Close closes only these, so s remains usable.
@@ -267,7 +270,9 @@ func (s *Search) runLevels(ctx context.Context, workers []*worker, partitions []
 		if err != nil {
 			return err
 		}
-		s.completeLevel(results)
+		if err := s.completeLevel(results); err != nil {
+			return err
+		}
 		if time.Since(lastSave) > checkpoint.Interval {
 			if err := s.save(); err != nil {
 				return err
@@ -313,7 +318,9 @@ func (s *Search) CompleteLevel() error {
 			return err
 		}
 	}
-	s.completeLevel(results)
+	if err := s.completeLevel(results); err != nil {
+		return err
+	}
 	return s.save()
 }
 
@@ -322,7 +329,14 @@ func (s *Search) CompleteLevel() error {
 //
 // A step is the work of one partition for one level. It reads candidates (the successors of the level before), checks
 // the new states among them, and expands those. The record is the progress that is saved for a restart.
-func (s *Search) completeLevel(results []stepResult) {
+func (s *Search) completeLevel(results []stepResult) error {
+	ends := make([]int64, len(results))
+	for partition := range results {
+		ends[partition] = results[partition].End
+	}
+	if err := s.writeEnds(ends); err != nil {
+		return err
+	}
 	// This closes only the files of candidates; s remains usable.
 	s.Close()
 	clear(s.candidates)
@@ -335,11 +349,9 @@ func (s *Search) completeLevel(results []stepResult) {
 	// The results of expanding a level wait in s.Pending, and count only with the next level. That gives the same
 	// counts as the search in memory, which does not expand the level at which it stops.
 	s.Summary.MoveFrom(&s.Pending)
-	var ends []int64
 	var size uint64
 	for partition := range results {
 		r := &results[partition]
-		ends = append(ends, r.End)
 		size += r.States
 		s.Summary.MoveFrom(&r.Checked)
 		s.Pending.MoveFrom(&r.Expanded)
@@ -351,6 +363,7 @@ func (s *Search) completeLevel(results []stepResult) {
 	// A search that continues from a checkpoint begins by repeating its last level, s.Restored. That is done now.
 	s.Restored = nil
 	s.widenMask(results) // files store only the bits that vary between states; add those that vary in the successors
+	return nil
 }
 
 // widenMask makes sure that the files can store the successors in results. The files store only the bits of a state
@@ -389,6 +402,11 @@ func (s *Search) save() error {
 		states := fmt.Sprintf(statesName, i)
 		err := cmp.Or(syncFile(s.path(states)), syncFile(s.path(candidates)))
 		if err != nil {
+			return err
+		}
+	}
+	if depth > 0 || s.Restored != nil {
+		if err := syncFile(s.path(endsName)); err != nil {
 			return err
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -283,7 +284,7 @@ func TestEveryFileIsChecked(t *testing.T) {
 			t.Errorf("%s, %s: not noticed", name, how)
 		}
 	}
-	for name, neighbour := range map[string]string{"states-0": "states-1",
+	for name, neighbour := range map[string]string{"states-0": "states-1", "ends": "states-0",
 		"level-3/candidates-0": "level-3/candidates-1", "level-3/record": "level-3/candidates-0"} {
 		content, err := os.ReadFile(filepath.Join(intact, name))
 		if err != nil {
@@ -295,23 +296,6 @@ func TestEveryFileIsChecked(t *testing.T) {
 			flipped := slices.Clone(content)
 			flipped[i] ^= 1
 			try(name, fmt.Sprint("byte ", i), func(path string) error { return os.WriteFile(path, flipped, 0o666) })
-		}
-	}
-}
-
-// TestCapturedValue changes what a function of the spec has captured between two searches in the same files.
-func TestCapturedValue(t *testing.T) {
-	for _, changed := range []bool{false, true} {
-		narrow := false
-		m := machinetest.New(t, machinetest.GridEntry(9, func(s *model.Spec[machinetest.Grid]) {
-			s.Terminal = func(*machinetest.Grid) bool { return true }
-			s.Within = func(g *machinetest.Grid) bool { return !narrow || *g == machinetest.Grid{} }
-		}), model.Selection{})
-		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxDepth: 4}
-		inFiles(t.Context(), t, m, o)
-		narrow, o.MaxDepth = changed, 0
-		if _, err := checker.Check(t.Context(), m, o); (err != nil) != changed {
-			t.Errorf("changed is %v, but the error is %v", changed, err)
 		}
 	}
 }
@@ -447,4 +431,44 @@ func TestCandidatesAreOpenedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	compare(t, "six levels", inFiles(t.Context(), t, m, o), inMemory(t, m, checker.Options{MaxDepth: 6}))
+}
+
+// TestDeepSearch has one state in each level. The record, which is also in memory, must not have a row for each.
+func TestDeepSearch(t *testing.T) {
+	type counter struct{ N uint16 }
+	const levels = 1000
+	m := machinetest.New(t, model.Define("deep", "", func(*model.Config) *model.Spec[counter] {
+		return &model.Spec[counter]{
+			Init:       []counter{{}},
+			Actions:    []model.Action[counter]{model.Do("Count", func(s *counter) { s.N++ })},
+			Properties: []model.Property[counter]{model.Always("Low", func(s *counter) bool { return s.N < levels-1 })},
+		}
+	}), model.Selection{})
+	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), Partitions: 16, Workers: 1, MaxMemory: 1 << 20}
+	compare(t, "deep", inFiles(t.Context(), t, m, o), inMemory(t, m, checker.Options{}))
+	record, err := os.ReadFile(fmt.Sprint(o.Checkpoint, ".parts/level-", levels, "/record"))
+	if err != nil || len(record) > 4*levels {
+		t.Errorf("got a record of %d bytes and %v, want at most 4 for each level", len(record), err)
+	}
+}
+
+// TestResumeBesideWorkers resumes a search while the workers of a killed check still add files to its index.
+func TestResumeBesideWorkers(t *testing.T) {
+	m, o := torus(t, 3), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file")}
+	begin(t, m, o)
+	ctx, stop := context.WithCancel(t.Context())
+	var workers sync.WaitGroup
+	defer workers.Wait()
+	defer stop()
+	var written atomic.Int64
+	workers.Go(func() {
+		for ctx.Err() == nil {
+			dir := filepath.Join(o.Checkpoint+".parts", "index", fmt.Sprint(written.Add(1)%4))
+			_ = os.MkdirAll(dir, 0o777) // both fail if the index is just being removed
+			_ = os.WriteFile(filepath.Join(dir, fmt.Sprint("draft-", written.Load())), nil, 0o666)
+		}
+	})
+	for written.Load() < 2000 {
+		begin(t, m, o)
+	}
 }

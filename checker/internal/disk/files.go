@@ -23,7 +23,9 @@ const dirSuffix = ".parts"
 const (
 	markerName     = "made-by-mc"
 	statesName     = "states-%d"
+	endsName       = "ends"
 	indexName      = "index"
+	oldIndexPrefix = "old-index-"
 	levelName      = "level-%d"
 	candidatesName = levelName + "/candidates-%d"
 	resultName     = levelName + "/result-%d"
@@ -32,7 +34,7 @@ const (
 
 func (s *Search) path(name string) string { return filepath.Join(s.dir, name) }
 
-// levelsIn returns the levels that have a directory in dir.
+// levelsIn returns the levels that have a directory in dir, in ascending order.
 func levelsIn(dir string) (levels []int) {
 	entries, _ := os.ReadDir(dir) // none before the search begins
 	for _, e := range entries {
@@ -41,15 +43,22 @@ func levelsIn(dir string) (levels []int) {
 			levels = append(levels, level)
 		}
 	}
+	slices.Sort(levels)
 	return levels
 }
 
 // lastRecord returns the highest level in dir that has a record, the file from which a search can be resumed.
 func lastRecord(dir string) (depth int, found bool) {
-	for _, level := range levelsIn(dir) {
-		if _, err := os.Stat(filepath.Join(dir, fmt.Sprintf(recordName, level))); err == nil {
-			depth, found = max(depth, level), true
+	// Another process may write a record and then remove the one before. Looking in the same order finds one of them,
+	// unless the list of levels is outdated.
+	var tried []int
+	for levels := levelsIn(dir); !found && !slices.Equal(levels, tried); levels = levelsIn(dir) {
+		for _, level := range levels {
+			if _, err := os.Stat(filepath.Join(dir, fmt.Sprintf(recordName, level))); err == nil {
+				depth, found = level, true
+			}
 		}
+		tried = levels
 	}
 	return depth, found
 }

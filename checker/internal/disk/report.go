@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sort"
 	"time"
 
 	"mc/checker/internal/engine"
@@ -98,13 +99,13 @@ func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
 // marks or ctx ends.
 func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Behaviour, error) {
 	const (
-		mapEntryBytes = 48 // about the memory for a key in a map, without its text
-		leastMarks    = 64 // for each level
+		markBytes  = 48 // at most the memory for a mark, without its state
+		leastMarks = 64 // for each level
 	)
 	m := w.s.plan.Machine
-	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+mapEntryBytes)) // the marks that fit into half of the memory
-	// By level: the states from which the discovery can be reached by going one level further with each step.
-	marked := make([]map[string]bool, d.Level+1)
+	room := int(w.s.o.MaxMemory / 2 / int64(m.StateBytes+markBytes)) // the marks that fit into half of the memory
+	// By level: the states from which the discovery can be reached by going one level further with each step, sorted.
+	marked := make([][]string, d.Level+1)
 	for level := d.Level; level >= 0; level-- {
 		// In the last level, mark the states in which d occurs. In earlier ones, mark those with a marked successor.
 		leads := func(state []byte) bool { return w.expander.Exhibits(d, state) }
@@ -117,13 +118,10 @@ func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Beh
 		if err != nil {
 			return nil, err
 		}
-		marked[level] = map[string]bool{}
-		for _, state := range states {
-			marked[level][state] = true
-		}
+		marked[level] = states
 		room -= len(states)
 	}
-	b, err := w.expander.Follow(d, func(level int, state []byte) bool { return marked[level][string(state)] })
+	b, err := w.expander.Follow(d, func(level int, state []byte) bool { return has(marked[level], state) })
 	if err == nil {
 		return b, nil
 	}
@@ -135,14 +133,20 @@ func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Beh
 	return nil, engine.ReplayError(err)
 }
 
-// hasSuccessorIn reports whether a state has a successor in a set.
-func (w *worker) hasSuccessorIn(set map[string]bool, state []byte) bool {
+// has reports whether sorted states include a state.
+func has(sorted []string, state []byte) bool {
+	i := sort.Search(len(sorted), func(i int) bool { return sorted[i] >= string(state) })
+	return i < len(sorted) && sorted[i] == string(state)
+}
+
+// hasSuccessorIn reports whether a state has a successor among sorted states.
+func (w *worker) hasSuccessorIn(sorted []string, state []byte) bool {
 	// Successors computes the successors into a buffer of the expander. Representatives returns them in the form in
 	// which the search stores states, which differs only with symmetry.
 	w.expander.Successors(state)
 	successors := w.expander.Representatives()
 	for i := range successors.Len() {
-		if set[string(successors.State(i))] {
+		if has(sorted, successors.State(i)) {
 			return true
 		}
 	}

@@ -60,7 +60,7 @@ func (s *Search) openPartition(number int) (*partition, error) {
 }
 
 // completeEnd returns the offset at which the complete levels end in the file of a partition.
-func (s *Search) completeEnd(partition int) int64 { return s.Offsets[s.Depth()][partition] }
+func (s *Search) completeEnd(partition int) int64 { return s.Offsets[partition] }
 
 // openStates opens the file with the states of a partition, but not the files of its index. The flag is that of
 // os.OpenFile.
@@ -241,9 +241,15 @@ func (w *worker) readPartition(number int, begin, end int64, visit func(states [
 
 // readLevel calls visit for the states of a complete level, until it returns false.
 func (w *worker) readLevel(level int, visit func(state []byte) (more bool)) error {
-	// Offsets[level] has, for each partition, where the level begins in its file.
-	for partition, begin := range w.s.Offsets[level] {
-		end := w.s.Offsets[level+1][partition]
+	begins, ends, err := w.s.levelRange(level)
+	if err != nil {
+		return err
+	}
+	for partition, begin := range begins {
+		end := ends[partition]
+		if begin == end {
+			continue
+		}
 		err := w.readPartition(partition, begin, end, func(states []uint64) error {
 			for state := range slices.Chunk(states, w.s.stateWords) {
 				if !visit(memory.Bytes(state)) {

@@ -115,7 +115,7 @@ func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 	w.writer.reset(s, p.number, p.file, s.completeEnd(p.number))
 
 	var err error
-	fault := supervise.Run(s.plan.Machine, []*machine.Worker{w.expander.Evaluator.Worker}, s.o.StepTimeout, func() {
+	fault := w.supervised(func() {
 		successorLevel := s.Depth() + 1 // the new states form level s.Depth(), since levels count from 0
 		fileName := fmt.Sprintf(candidatesName, successorLevel, p.number)
 		// admitAll does the work: it stores, checks and expands the new states. The outbox collects their successors
@@ -123,13 +123,20 @@ func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 		w.result.kept, err = w.outbox.collect(fileName, func() error { return w.admitAll(ctx, p) })
 	})
 	if fault != nil {
-		// An endless call may still read the worker's memory, so close must not release that.
-		w.hangs = fault.Kind == machine.Endless
 		return stepResult{}, fault
 	}
 	w.result.End = w.writer.end           // where the level ends in the partition's file
 	w.result.Mask = w.outbox.codec.Mask() // the bits that vary in the successors; files store only those
 	return w.result, err
+}
+
+// supervised calls f, and returns a fault if f calls a function of the spec that does not return.
+func (w *worker) supervised(f func()) *machine.Fault {
+	fault := supervise.Run(w.s.plan.Machine, []*machine.Worker{w.expander.Evaluator.Worker}, w.s.o.StepTimeout, f)
+	if fault != nil && fault.Kind == machine.Endless {
+		w.hangs = true
+	}
+	return fault
 }
 
 // prepareExpander sets up w.expander, which checks states and generates their successors, for the next level.
@@ -138,6 +145,7 @@ func (w *worker) prepareExpander(ctx context.Context) {
 	// Take the undecided properties from the complete levels only. So all steps of a level check the same properties,
 	// in whatever order they run.
 	e.Undecided = s.plan.Undecided(s.allDiscoveries())
+	e.HashesSteps = engine.Rechecked(s.Distinct)
 	// The search fully verifies the symmetry of only a limited number of states, so e needs the count of all workers.
 	// Orbits is that count: Pending has it for the expansion of the last level, and Summary for the levels before.
 	verifiedByAll := s.Summary.Orbits + s.Pending.Orbits

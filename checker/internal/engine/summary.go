@@ -10,6 +10,7 @@ import (
 type Summary struct {
 	Generated, Cut uint64
 	Orbits         uint64      // states in the orbits whose symmetry was verified; beyond VerifiedStates, some were not
+	StepHash       uint64      // of the steps from the first levels: see [Expander.Agrees]
 	Steps          []uint64    // by label
 	Found          []Discovery // at most one for each goal
 }
@@ -74,6 +75,7 @@ func (s *Summary) MoveFrom(from *Summary) {
 	s.Generated += from.Generated
 	s.Cut += from.Cut
 	s.Orbits += from.Orbits
+	s.StepHash += from.StepHash
 	if s.Steps == nil {
 		s.Steps = slices.Clone(from.Steps)
 	} else {

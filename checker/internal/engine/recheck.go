@@ -1,0 +1,85 @@
+package engine
+
+import (
+	"fmt"
+	"maps"
+
+	"mc/internal/machine"
+)
+
+// Rechecked reports whether a resumed search evaluates a level again, given the number of states in the levels before
+// it. These are the levels with the first 65,536 states. Evaluating all would take as long as the saved search.
+func Rechecked(statesBefore uint64) bool { return statesBefore < 1<<16 }
+
+// SpecChanged returns the error for a checkpoint for which [Expander.Agrees] is false.
+func SpecChanged(checkpoint string) error {
+	return fmt.Errorf("%s is the checkpoint of a spec with other steps or properties", checkpoint)
+}
+
+// Saved is a search as a checkpoint has it.
+type Saved struct {
+	Summary  *Summary // without a fault
+	Sizes    []uint64 // the number of states in each level
+	Expanded int      // the number of levels whose steps Summary includes
+	// Visit calls visit for each state of a level.
+	Visit func(level int, visit func(state []byte)) error
+}
+
+// Agrees evaluates the first levels of a saved search again, and reports whether they have the same steps and the same
+// discoveries. These can differ even for the same program and settings, because the functions of a spec may have
+// captured other input, such as a limit from a file. It returns the first error of saved.Visit.
+func (e *Expander) Agrees(saved Saved) (bool, error) {
+	plan := *e.plan
+	plan.Symmetry = false // the saved states are representatives already, and StepHash has successors before renaming
+	again := plan.NewExpander()
+	again.Evaluator = e.Evaluator // the caller watches this one for calls that do not return
+	again.HashesSteps = true
+	level, states := 0, uint64(0)
+	for ; level < len(saved.Sizes) && Rechecked(states); level++ {
+		const noLabel, noRef = 0, 0
+		again.Undecided = plan.Undecided(&again.Summary)
+		err := saved.Visit(level, func(state []byte) {
+			again.CheckState(level, noLabel, state)
+			if level < saved.Expanded {
+				again.Expand(level, noRef, state)
+				again.CheckSteps(level)
+				again.Clear()
+			}
+		})
+		if err != nil {
+			return false, err
+		}
+		states += saved.Sizes[level]
+	}
+	sameDiscoveries := maps.Equal(again.foundBefore(level), saved.Summary.foundBefore(level))
+	return sameDiscoveries && again.StepHash == saved.Summary.StepHash, nil
+}
+
+// foundBefore returns the first level of each goal that was reached before the given level.
+func (s *Summary) foundBefore(level int) map[machine.Goal]int {
+	levels := map[machine.Goal]int{}
+	for _, d := range s.Found {
+		if d.Level < level {
+			levels[d.Goal] = d.Level
+		}
+	}
+	return levels
+}
+
+// hashSteps returns a hash of a state and its steps, which are those of the batch from the position first on. It is the
+// same in all processes.
+func hashSteps(state []byte, b *machine.Batch, first int) uint64 {
+	hash := uint64(1)
+	mix := func(words ...uint64) {
+		for _, word := range words {
+			hash = (hash ^ word) * 0x9e3779b97f4a7c15
+			hash ^= hash >> 32
+		}
+	}
+	mix(machine.Words(state)...)
+	for i := first; i < b.Len(); i++ {
+		mix(uint64(b.Labels[i]))
+		mix(machine.Words(b.State(i))...)
+	}
+	return hash
+}
