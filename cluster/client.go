@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	enums "go.temporal.io/api/enums/v1"
+	workflowpb "go.temporal.io/api/workflow/v1"
 	"go.temporal.io/sdk/client"
 	"go.temporal.io/sdk/temporal"
 
@@ -17,6 +19,9 @@ import (
 	"mc/internal/machine/program"
 	"mc/model"
 )
+
+// latestRun selects the current run of a workflow.
+const latestRun = ""
 
 // task describes a search to workers.
 type task struct {
@@ -61,26 +66,12 @@ func distribute(ctx context.Context, server string, s *checker.DiskSearch, t tas
 	if ended != nil {
 		stopping, cancel := context.WithTimeout(context.Background(), time.Second/2) // ctx may have ended
 		defer cancel()
-		const latestRun = ""
 		_ = c.TerminateWorkflow(stopping, run.GetID(), latestRun, ended.Error()) // it may have ended, or the server may be gone
 	}
-	if err := reload(s); err != nil {
+	if err := s.Reload(); err != nil {
 		return err
 	}
 	return ended
-}
-
-// reload moves s to its last complete level. It tries several times, since a worker may just be replacing the file that
-// describes that level.
-func reload(s *checker.DiskSearch) (err error) {
-	for range 10 {
-		err = s.Reload()
-		if err == nil {
-			return nil
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
-	return err
 }
 
 // await reports the progress of a workflow until it ends, and returns its error.
@@ -89,14 +80,12 @@ func await(ctx context.Context, c client.Client, run client.WorkflowRun, s *chec
 	defer cancel(nil)
 	done := make(chan error, 1)
 	go func() { done <- run.Get(ctx, nil) }()
-	go watchServer(ctx, c, cancel) // cancels ctx if the Temporal server stops answering
+	go watchServer(ctx, c, run.GetID(), cancel) // cancels ctx if the Temporal server stops answering
 	tick := time.Tick(time.Second / 2)
 	for {
 		select {
 		case <-tick:
-			// Reload reads the workers' latest level and reports the progress. An error is ignored: a worker may be
-			// replacing the file just now.
-			_ = s.Reload()
+			_ = s.Reload() // reports the progress; distribute returns the error if it lasts
 		case err := <-done:
 			if err != nil && ctx.Err() != nil {
 				return context.Cause(ctx) // the reason for the cancellation is more useful than err
@@ -107,9 +96,10 @@ func await(ctx context.Context, c client.Client, run client.WorkflowRun, s *chec
 }
 
 // watchServer polls the server until ctx ends. It calls cancel if the server stays silent, and prints one warning if
-// it has no workers.
-func watchServer(ctx context.Context, c client.Client, cancel context.CancelCauseFunc) {
-	lastAnswer, warned := time.Now(), false
+// no worker takes the tasks of the workflow.
+func watchServer(ctx context.Context, c client.Client, workflowID string, cancel context.CancelCauseFunc) {
+	lastAnswer, lastWork, warned := time.Now(), time.Now(), false
+	var events int64 // in the history of the workflow
 	tick := time.Tick(workerTimeout / 4)
 	for {
 		select {
@@ -119,11 +109,18 @@ func watchServer(ctx context.Context, c client.Client, cancel context.CancelCaus
 		}
 		request, stop := context.WithTimeout(ctx, workerTimeout)
 		taskQueue, err := c.DescribeTaskQueue(request, queue, enums.TASK_QUEUE_TYPE_ACTIVITY)
+		workflow, workflowErr := c.DescribeWorkflowExecution(request, workflowID, latestRun)
 		stop()
 		switch {
-		case err == nil:
+		case err == nil && workflowErr == nil:
 			lastAnswer = time.Now()
-			if len(taskQueue.Pollers) == 0 && !warned {
+			length := workflow.GetWorkflowExecutionInfo().GetHistoryLength()
+			if length != events || slices.ContainsFunc(workflow.PendingActivities, isRunning) {
+				events, lastWork = length, lastAnswer
+			}
+			// The server lists a worker for minutes after it has stopped, so an empty list is not the only sign.
+			idle := time.Since(lastWork) > workerTimeout*5/8
+			if (len(taskQueue.Pollers) == 0 || idle) && !warned {
 				warned = true
 				fmt.Fprintf(os.Stderr, "%s: waiting for workers; start them with: %[1]s worker\n", filepath.Base(os.Args[0]))
 			}
@@ -132,6 +129,10 @@ func watchServer(ctx context.Context, c client.Client, cancel context.CancelCaus
 			cancel(errors.New("the Temporal server no longer answers"))
 		}
 	}
+}
+
+func isRunning(a *workflowpb.PendingActivityInfo) bool {
+	return a.State == enums.PENDING_ACTIVITY_STATE_STARTED
 }
 
 // unwrapActivityError returns the error of an activity without the layers that Temporal has added.

@@ -30,6 +30,7 @@ import (
 
 	"mc/checker"
 	"mc/cli"
+	"mc/internal/machine/program"
 	"mc/model"
 )
 
@@ -40,6 +41,7 @@ const maxPartitions = 2000
 // os.Args and returns the exit code. If the server or a worker fails, check prints the reason and returns 20, as for
 // any incomplete search. The command worker returns 74 if it finds no server.
 func Main(specs []*model.Entry) int {
+	program.Hash() // read the file now: by the time of a search, another build may have replaced it
 	var server string
 	partitions := countFlag{most: maxPartitions}
 	return cli.Extension{

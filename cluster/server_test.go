@@ -1,7 +1,9 @@
 package cluster
 
 import (
+	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -187,5 +189,67 @@ func startWorkers(t *testing.T, program, server string, n, kills int) (stop func
 	return func() {
 		cancel()
 		workers.Wait()
+	}
+}
+
+// TestReplacedProgram replaces the file of a running worker by the build that check runs.
+func TestReplacedProgram(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("the file of a running program cannot be replaced")
+	}
+	server, _ := startServer(t)
+	old := otherBuild(t)
+	worker := command(t.Context(), old, server, "worker --max-memory 64MiB")
+	defer startUntil(t, worker, "working for")()
+	if err := errors.Join(os.Remove(old), os.Symlink(os.Args[0], old)); err != nil {
+		t.Fatal(err)
+	}
+	wantIn(t, check(t, server, "two-phase"+onDisk(t), 20), "another build of the program")
+}
+
+// TestStoppedWorkers hands a search over while the server still lists a worker that was killed.
+func TestStoppedWorkers(t *testing.T) {
+	server, _ := startServer(t)
+	stop := startWorkers(t, os.Args[0], server, 1, 0)
+	check(t, server, "two-phase --max-depth 2"+onDisk(t), 20)
+	stop()
+	waiting := command(t.Context(), os.Args[0], server, "check -q two-phase --timeout 1m"+onDisk(t))
+	startUntil(t, waiting, "waiting for workers")()
+}
+
+// TestKilledCheck kills check while the workers search, and starts it again at once.
+func TestKilledCheck(t *testing.T) {
+	const spec = "two-phase --set rms=4"
+	server, _ := startServer(t)
+	defer startWorkers(t, os.Args[0], server, 2, 0)()
+	search := spec + onDisk(t)
+	for range 4 {
+		life, kill := context.WithTimeout(t.Context(), time.Second/4+rand.N(time.Second/2))
+		cmd := command(life, os.Args[0], server, "check -q "+search)
+		if out, _ := cmd.CombinedOutput(); life.Err() == nil && !cmd.ProcessState.Success() {
+			t.Errorf("got %s", out)
+		}
+		kill()
+	}
+	if got, want := check(t, server, search, 0), check(t, nowhere, spec, 0); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+// startUntil starts a command, and waits until a line of its standard error contains a text.
+func startUntil(t *testing.T, cmd *exec.Cmd, text string) (kill func()) {
+	t.Helper()
+	stderr, err := cmd.StderrPipe()
+	if err := errors.Join(err, cmd.Start()); err != nil {
+		t.Fatal(err)
+	}
+	for lines := bufio.NewScanner(stderr); !strings.Contains(lines.Text(), text); {
+		if !lines.Scan() {
+			t.Fatalf("%v has ended without printing %q", cmd.Args, text)
+		}
+	}
+	return func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
 	}
 }

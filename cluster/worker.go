@@ -212,7 +212,7 @@ func (a *activities) Step(ctx context.Context, t task, depth, partition int) err
 		if search.depth > depth {
 			return nil // a late attempt: the level is complete already
 		}
-		return search.Step(ctx, partition)
+		return a.unlessOvertaken(t, depth, search.Step(ctx, partition))
 	})
 }
 
@@ -222,7 +222,10 @@ func (a *activities) CompleteLevel(ctx context.Context, t task, depth int) (at p
 	err = withHeartbeats(ctx, func() error {
 		s, err := a.openUnshared(t, depth)
 		if err == nil && positionOf(s).Depth == depth { // otherwise an earlier attempt has completed it
-			err = s.CompleteLevel()
+			err = a.unlessOvertaken(t, depth, s.CompleteLevel())
+		}
+		if err == nil && positionOf(s).Depth == depth {
+			err = s.Reload()
 		}
 		if err != nil {
 			return err
@@ -231,6 +234,18 @@ func (a *activities) CompleteLevel(ctx context.Context, t task, depth int) (at p
 		return nil
 	})
 	return at, err
+}
+
+// unlessOvertaken returns err, the result of work on the level after depth, or nil if that level is complete by now.
+// An activity of a killed check may complete it at any time, and removes the files that the work needs.
+func (a *activities) unlessOvertaken(t task, depth int, err error) error {
+	if err == nil {
+		return nil
+	}
+	if _, incomplete := a.openUnshared(t, depth+1); incomplete == nil {
+		return nil
+	}
+	return err
 }
 
 // withHeartbeats calls work, and meanwhile reports to the server that this worker is alive. It marks an error of work
