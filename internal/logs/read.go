@@ -206,7 +206,8 @@ func (r *utf16Reader) convert() error {
 		c := rune(binary.LittleEndian.Uint16(raw[at:]))
 		if utf16.IsSurrogate(c) {
 			if at+2*unitBytes <= len(raw) {
-				if pair := utf16.DecodeRune(c, rune(binary.LittleEndian.Uint16(raw[at+unitBytes:]))); pair != utf8.RuneError {
+				second := rune(binary.LittleEndian.Uint16(raw[at+unitBytes:]))
+				if pair := utf16.DecodeRune(c, second); pair != utf8.RuneError {
 					c, at = pair, at+unitBytes
 				}
 			} else if err == nil {

@@ -215,8 +215,8 @@ func (e *experiment) confirmsOperand(operand, nearEnd, end uint64) bool {
 	if e.result(nearEnd) != end || e.result(nearEnd+inwards) != end+inwards {
 		return false // the effect is no plain sum; it may be (x+1)%10, which returns to 0 before the type ends
 	}
-	// The direction may still be wrong: a step that seems to add 100 to a byte may subtract 156. Its guard should then be
-	// false at nearEnd, 155, since 155-156 would wrap around. So a guard that is true there confirms the guess.
+	// The direction may still be wrong: a step that seems to add 100 to a byte may subtract 156. Its guard should then
+	// be false at nearEnd, 155, since 155-156 would wrap around. So a guard that is true there confirms the guess.
 	if operand == 1 || e.enabled(nearEnd) {
 		return true
 	}

@@ -122,7 +122,8 @@ func TestEffectOfSpecThatHangs(t *testing.T) {
 
 func TestEffectOnOperators(t *testing.T) {
 	type formula = model.Formula[jar]
-	empty, spilt := model.Now(func(s *jar) bool { return s.Cups == 0 }), model.Now(func(s *jar) bool { return s.Spilt > 0 })
+	empty := model.Now(func(s *jar) bool { return s.Cups == 0 })
+	spilt := model.Now(func(s *jar) bool { return s.Spilt > 0 })
 	for name, c := range map[string]struct {
 		off, on formula
 		want    vet.Effect

@@ -27,7 +27,8 @@ func TestSecondBuild(t *testing.T) {
 	write := func(name, text string) {
 		t.Helper()
 		path := filepath.Join(repo, name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o777), os.WriteFile(path, []byte(text), 0o666)); err != nil {
+		err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o777), os.WriteFile(path, []byte(text), 0o666))
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
