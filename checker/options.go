@@ -16,7 +16,7 @@ type Options struct {
 	Properties []int
 	// Workers is the number of goroutines. 0 means one per core.
 	Workers int
-	// StopAtFirst ends the search after the first level with a violation. Witnesses and known gaps do not count.
+	// StopAtFirst ends the search after the first level with a violation. Witnesses do not count.
 	StopAtFirst bool
 
 	// Symmetry stores one representative of each orbit: a set of states that are equal up to renaming members of

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -14,12 +15,13 @@ import (
 	"mc/cli/internal/explore"
 	"mc/internal/catalog"
 	"mc/internal/machine"
+	"mc/model"
 	"mc/model/result"
 	"mc/traces"
 )
 
-// checkCmd is one run of mc check. It plans the searches, runs them, assesses what they prove about each
-// bug (assess.go), prints a summary (summary.go), and writes files (output.go).
+// checkCmd is one run of mc check. It plans the searches, runs them and those for known bugs (bugs.go), prints a
+// summary (summary.go), and writes files (output.go).
 type checkCmd struct {
 	*searcher
 	sel        selection
@@ -30,9 +32,12 @@ type checkCmd struct {
 
 	outputs []output
 	jobs    []*job
-	// opposite has the same search without the fixes of a job, or with the fix if the job has none. A job
-	// is missing if that makes no difference, or if nothing would print the comparison.
-	opposite map[*job]*job
+
+	bugIDs         map[*model.Entry][]string // that the user has named
+	queries        []bugQuery
+	defaultTargets map[*model.Entry][]target // of the specs in queries
+	searched       map[string]*result.Run    // see searchOnce
+
 	// doc.Runs[i] lists the obligations of jobs[i]. It is filled before any search, and all output and the
 	// exit code are derived from it.
 	doc traces.Document
@@ -40,21 +45,25 @@ type checkCmd struct {
 
 // checkCommand returns the command mc check.
 func checkCommand(a *app) *cobra.Command {
-	c := &checkCmd{opposite: map[*job]*job{}} // plan fills the map: for a search, the same one with the fix toggled
+	c := &checkCmd{defaultTargets: map[*model.Entry][]target{}, searched: map[string]*result.Run{}}
 	cmd := &cobra.Command{
-		Use:   "check [SPEC...]",
+		Use:   "check [SPEC... | BUG...]",
 		Short: "search specs for violations of their properties",
 		Long: `Check searches all states that a spec can reach. It checks the spec's safety
 properties (invariants), its liveness properties under fairness, and its freedom
 from deadlock. For each spec, it prints one counterexample.
 
-Without a SPEC, it checks every spec that models a bug, in the spec's default
-scenarios and without fixes. It skips specs that lack a name given with --fix,
---scenario, --set or --property.
+Without a SPEC, it checks every spec that models a bug report. It skips specs
+that lack a name given with --fix, --scenario, --set or --property.
 
---fix on switches on the fix of the bug report. A violation that the spec lists
-as remaining is a known gap: it is printed, but the exit code is 0 unless you
-name the property or give --strict. --fix complete adds what closes the gaps.
+If a spec lists known bugs, check searches for each of them. Name the ID of one
+to see its counterexample, or give --scenario a release to list its bugs. With
+--set, --property or another scenario, check judges only properties.
+
+--fix on switches on the patch of the report, and --fix complete all known
+fixes. These must close the bugs of the report, and each bug whose own fix is
+on. Other known bugs fail the check only if you name them or give --strict.
+Check then adds their fixes, and searches for violations that are not known.
 
 With --property, check checks only the named properties, also optional ones, and
 shows how a witness is reached.
@@ -68,12 +77,16 @@ random behaviours, which find violations of safety but prove nothing.`,
   {mc} check --fix complete --strict -o results.xml`,
 		ValidArgsFunction: a.completeSpecs(),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c.sel.addSpecs(a, args)
+			c.sel.addSpecs(a, c.takeBugIDs(args))
 			if err := c.plan(cmd.Flags()); err != nil {
 				return err
 			}
+			err := c.run()
+			if isError[*model.SpecError](err) || isError[*model.SelectionError](err) {
+				return err
+			}
 			// The summary and the files are written even if printing a result has failed.
-			return errors.Join(c.run(), c.printSummary(), c.writeOutputs())
+			return errors.Join(err, c.printSummary(), c.writeOutputs())
 		},
 	}
 	c.addFlags(a, cmd.Flags())
@@ -87,7 +100,8 @@ func (c *checkCmd) addFlags(a *app, fs *pflag.FlagSet) {
 	o, text := &c.options, &c.report.Text
 
 	c.sel.addFlags(a, fs, "spec", "fix", "scenario", "set", "property")
-	fs.BoolVar(&c.strict, "strict", false, "fail for known gaps too")
+	fs.BoolVar(&c.strict, "strict", false, "fail for every known bug, also if its fix is not on")
+	fs.BoolVar(&c.report.AllBugs, "all-bugs", false, "list all known bugs, with their evidence and their fixes")
 	fs.StringArrayVarP(&c.outFlags, "out", "o", nil, "also write `FILE`, such as f.dot, or DIR/ for all graphs; see "+program+" help formats")
 	fs.BoolVar(&c.report.All, "all-traces", false, "print every counterexample, not only one")
 	fs.BoolVar(&text.Full, "full", false, "print the source lines, messages and changed fields of each step, and every property")
@@ -107,7 +121,10 @@ func (c *checkCmd) addFlags(a *app, fs *pflag.FlagSet) {
 // plan adds a job for each target: a scenario of a spec that the command line selects. Unless the user names specs, it
 // skips those that lack a selected name, such as that of a property. It returns all errors in the command line.
 func (c *checkCmd) plan(fs *pflag.FlagSet) error {
-	targets, skipped := c.sel.targets(c.app)
+	targets, skipped := c.sel.uncheckedTargets(c.app)
+	if len(targets) > 1 || len(c.usageErrors) > 0 { // otherwise run does it
+		c.sel.checkAllSettings(c.app, targets)
+	}
 	c.planOptions()
 	// These three calls record their errors, and usageError returns them.
 	checkpoint := c.planCheckpoint(len(targets))
@@ -124,7 +141,17 @@ func (c *checkCmd) plan(fs *pflag.FlagSet) error {
 	}
 	c.planReport(targets)
 	for _, t := range targets {
-		c.addJob(t)
+		switch {
+		case !c.searchesBugs(t.entry):
+			c.addJob(t)
+			continue
+		case c.defaultTargets[t.entry] == nil:
+			c.planBugs(t.entry)
+		}
+		c.defaultTargets[t.entry] = append(c.defaultTargets[t.entry], t)
+	}
+	if c.report.AllBugs && len(c.queries) == 0 {
+		return errors.New("--all-bugs: want a spec with known bugs, no --set or --property, and no scenario but a release")
 	}
 	return nil
 }
@@ -203,6 +230,8 @@ func (c *checkCmd) planReport(targets []target) {
 		r.BriefWidth = longestName // any width but 0 selects the report with one line for each spec
 	}
 	r.Text.Color, r.ExploreCommand = c.color, c.commandToExplore
+	r.AllBugsCommand = strings.Join(slices.Concat([]string{program, "check"}, c.sel.specs, []string{"--all-bugs"}), " ")
+	r.Tables = map[string][]result.Run{}
 	r.OthersHint = "with --property" // as in "2 other counterexamples with --property"
 }
 
@@ -210,53 +239,17 @@ func (c *checkCmd) planReport(targets []target) {
 func (c *checkCmd) writesFiles() bool { return len(c.outFlags) > 0 || inGitHubActions() }
 
 // addJob plans the search of a target, and adds a run with its obligations: the verdicts that the search must deliver.
-// It may also plan the opposite search, so that the report can show what the fix changes. To save time, the searches
-// skip what no output would show.
+// To save time, the search skips what no output would show.
 func (c *checkCmd) addJob(t target) {
-	onlyBriefReport := c.report.BriefWidth > 0 && !c.writesFiles() // a line for each spec and problem
-	namesProperties := len(t.properties) > 0                       // the user has chosen them
-	hasOutFlag := len(c.outFlags) > 0
-
 	j := &job{target: t, options: c.options}
 	switch {
-	case c.options.Simulate > 0: // it cannot show that a property holds, so there is nothing to compare
-	case onlyBriefReport: // it shows no behaviours, and compares only if a fix is on
+	case c.options.Simulate > 0:
+	case c.report.BriefWidth > 0 && !c.writesFiles(): // a line for each spec
 		j = c.verdictJob(t)
-	case !namesProperties && !hasOutFlag: // the text report shows the behaviour of a witness only if the user names it
+	case len(t.properties) == 0 && len(c.outFlags) == 0: // the text shows a witness only if the user names it
 		j.options.Behaviours = exceptWitnesses(t.machine)
 	}
-	obligations := j.newRun()
-	if c.strict || namesProperties {
-		obligations.Require() // even a violation that the spec lists as known counts as a failure
-	}
-	c.jobs, c.doc.Runs = append(c.jobs, j), append(c.doc.Runs, *obligations)
-}
-
-// addOpposite plans the opposite of j, the search of t: without fixes if t has some, and with the fix otherwise. It
-// does nothing if the spec has no such search.
-func (c *checkCmd) addOpposite(j *job, t target) {
-	fix := "on"
-	if t.selection.Fixes() {
-		fix = "off"
-	}
-	if other := c.comparisonJob(t, fix); other != nil {
-		c.opposite[j] = other
-	}
-}
-
-// comparisonJob returns a search of a target with the given fixes in place of its own, so that the report can compare
-// the verdicts. The search gives up if it has many states. The result is nil if these fixes do not exist, or are those
-// of the target.
-func (c *checkCmd) comparisonJob(t target, fixes ...string) *job {
-	other, err := t.withFixes(fixes...)
-	if err != nil || slices.Equal(other.enabledFixes(), t.enabledFixes()) {
-		return nil
-	}
-	j := c.verdictJob(other)
-	j.options = limitToSmall(j.options)
-	j.options.StopAtFirst = false // the comparison needs a verdict for every property
-	j.options.Simulate = 0        // only a search of all states shows that a property holds
-	return j
+	c.jobs, c.doc.Runs = append(c.jobs, j), append(c.doc.Runs, *j.newRun())
 }
 
 // exceptWitnesses returns the indices of all properties but the witnesses, for Options.Behaviours. By default a report
@@ -271,57 +264,72 @@ func exceptWitnesses(m *machine.Machine) []int {
 	return indices
 }
 
-// run runs the searches, and prints the results of each spec when they are complete. It returns only
-// internal errors.
+// run runs the searches, and prints the results of each spec when they are complete. It returns internal errors, and
+// those in a list of known bugs.
 func (c *checkCmd) run() error {
 	c.start()
+	if c.timeout > 0 && len(c.jobs) > 1 && c.options.Simulate == 0 {
+		c.runSmallJobs()
+	}
 	var errs []error
 	var skipped []string
 	first := 0 // the first job of the current spec
 	for i, j := range c.jobs {
-		c.awaitResults(j, &c.doc.Runs[i])
+		run := &c.doc.Runs[i]
+		run.Settle(c.awaitOrSkip(j))
 		if j.run == nil {
 			skipped = append(skipped, j.String())
 		}
+		// This builds other configurations, which must not come before the search: see model.Define.
+		if len(c.jobs) == 1 {
+			if err := c.sel.checkSettings(j.entry, j.selection.Set); err != nil {
+				return errors.Join(mapSlice(splitErrors(err), withFlagName)...)
+			}
+		}
 		end := i + 1
-		lastOfSpec := end == len(c.jobs) || c.jobs[end].entry != j.entry
-		if lastOfSpec {
-			c.assess(c.jobs[first:end], c.doc.Runs[first:end])
-			errs = append(errs, c.printSpec(j.entry.Name))
+		if lastOfSpec := end == len(c.jobs) || c.jobs[end].entry != j.entry; lastOfSpec {
+			for k := first; k < end; k++ {
+				c.addCommands(j.entry, &c.doc.Runs[k], j.properties)
+			}
+			errs = append(errs, c.print(&traces.Document{Runs: c.doc.Runs[first:end]}))
 			first = end
 		}
 	}
 	if skipped != nil {
 		c.recordSkipped("not searched", skipped)
 	}
-	return errors.Join(errs...)
+	for _, q := range c.queries {
+		if err := c.findBugs(q); err != nil {
+			return err
+		}
+	}
+	return errors.Join(append(errs, c.print(&traces.Document{Bugs: c.doc.Bugs}))...)
 }
 
-// awaitResults waits for the search of a job, and fills run with its results and with the commands that repeat it.
-//
-// A job may have an opposite: the same search with the fix toggled. After a small search, run also gets the verdicts of
-// the opposite, so that the report can show what the fix changes.
-func (c *checkCmd) awaitResults(j *job, run *result.Run) {
-	searched := c.awaitOrSkip(j) // incomplete if the command was stopped before the job began
-	run.Settle(searched)         // copies the results for the properties that run lists
-	run.Command = j.command() + c.searchFlagsText()
+// runSmallJobs tries each job with few states, so that a large search does not use up the time of small ones.
+func (c *checkCmd) runSmallJobs() {
+	const smallSearch = 1 << 18 // states
+	for _, j := range c.jobs {
+		small := *j
+		small.options.MaxStates = min(cmp.Or(j.options.MaxStates, smallSearch), smallSearch)
+		if run := c.await(&small); run != nil && (reasonOfEnding(run) != incomplete || c.ctx.Err() != nil) {
+			j.run = run
+		}
+	}
+}
+
+// addCommands adds to a run and its traces the commands that repeat them. The user has named the properties.
+func (c *checkCmd) addCommands(e *model.Entry, run *result.Run, properties []string) {
+	command := explore.Command(program, e, run.Config, nil)
+	run.Command = command + explore.Flag("property", properties...) + c.searchFlagsText()
 	for _, r := range run.Results {
 		if r.Trace != nil {
 			r.Trace.Bug = run.Bug
-			r.Trace.Command = explore.Command(program, j.entry, run.Config, []string{r.Property}) + c.searchFlagsText()
+			r.Trace.Command = command + explore.Flag("property", r.Property) + c.searchFlagsText()
 		}
 	}
-	if run.FaultTrace != nil { // the spec's code has failed, so a comparison is of no use
+	if run.FaultTrace != nil {
 		run.FaultTrace.Bug, run.FaultTrace.Command = run.Bug, run.Command
-		return
-	}
-	if c.options.Simulate == 0 && (c.report.BriefWidth == 0 || c.writesFiles() || j.selection.Fixes()) {
-		c.addOpposite(j, j.target)
-	}
-	if opposite := c.opposite[j]; opposite != nil && run.Distinct <= smallSearch {
-		if other := opposite.await(c.ctx); other != nil {
-			run.Compare(other)
-		}
 	}
 }
 
@@ -340,30 +348,31 @@ func (c *checkCmd) searchFlagsText() string {
 	return ""
 }
 
-// commandToExplore returns the command that opens a trace in a browser. It leaves out what the page
-// chooses anyway: the first default scenario, and its first failure.
+// commandToExplore returns the command that opens a trace in a browser. It leaves out what the page chooses anyway: the
+// first default scenario, and there the first known bug or else the first failure.
 func (c *checkCmd) commandToExplore(t *result.Trace) string {
-	sel := selection{set: c.sel.set, fixes: c.sel.fixes}
 	spec := c.optionalEntry([]string{t.Spec}) // looks up the name; not nil, since the spec has just been searched
+	sel := selection{set: c.sel.set, fixes: c.sel.fixes}
+	if c.searchesBugs(spec) { // the search may have had further settings and fixes
+		sel.set, sel.fixes = explore.ShortestFlags(spec, t.Config)
+	}
 	if t.Config.Scenario != catalog.DefaultScenarios(spec)[0] {
 		sel.scenarios = []string{t.Config.Scenario}
 	}
-	firstRun := c.doc.Only(t.Spec).Runs[0]
-	failures := filter(firstRun.Results, func(r result.Result) bool { return r.Status() == result.Failed })
-	isFirstFailure := len(failures) > 0 && failures[0].Trace == t
-	// If the user has selected properties, the page might find another failure first, so name the property then too.
-	if !isFirstFailure || len(c.sel.properties) > 0 {
+	runs := filter(c.doc.AllRuns(), func(r result.Run) bool { return r.Spec == t.Spec })
+	// If the user has selected something, the page might find another failure first.
+	if first := explore.FirstFailure(spec, &runs[0]); first == nil || first.Property != t.Property || sel.scenarios != nil || len(c.sel.properties)+len(c.bugIDs) > 0 {
 		sel.properties = []string{t.Property}
 	}
 	return program + " explore " + t.Spec + sel.flagsText()
 }
 
-// printSpec prints the results of one spec. It returns an error only after a panic. A write error must not prevent the
+// print prints a part of the results. It returns an error only after a panic. A write error must not prevent the
 // output files, so c.stdout remembers it, and the command reports it at the end.
-func (c *checkCmd) printSpec(name string) error {
+func (c *checkCmd) print(part *traces.Document) error {
 	defer c.stdout.Flush()
 	return catchPanic(func() error {
-		_ = traces.WriteText(c.stdout, c.doc.Only(name), c.report)
+		_ = traces.WriteText(c.stdout, part, c.report)
 		return nil
 	})
 }

@@ -38,10 +38,27 @@ type claim struct {
 	story.Claim
 	entry *model.Entry
 	cases []*scenarioCase
+	ofBug bool // whether it comes from the list of known bugs
 }
 
-// beyondReport reports whether the claim is made by the spec's authors, not by the bug report.
-func (c *claim) beyondReport() bool { return c.Source == story.Ours }
+// claimGroup is a part of the claims of a spec. They are printed in this order.
+type claimGroup int
+
+const (
+	ofReport claimGroup = iota
+	beyondReport
+	ofBugs
+)
+
+func (c *claim) group() claimGroup {
+	switch {
+	case c.ofBug:
+		return ofBugs
+	case c.Source == story.Ours:
+		return beyondReport
+	}
+	return ofReport
+}
 
 // scenarioCase is a case of a claim in one of its scenarios.
 type scenarioCase struct {
@@ -83,7 +100,8 @@ func claimsCommand(a *app) *cobra.Command {
 		Long: `A claim states which verdicts a spec should have in which configurations, and
 names its source. Claims searches these configurations and prints each claim
 with its result. Claims of a bug report are confirmed, refined (true in part)
-or refuted. The claims of the spec's authors follow.
+or refuted. The claims of the spec's authors follow, and two claims for each
+known bug: it is found, and its own fix alone closes it.
 
 The last part lists the verdicts that are not as expected. Then the exit code
 is 12. With --full, each claim is followed by its verdicts.
@@ -114,26 +132,23 @@ Without a SPEC, it checks the claims of all specs.`,
 func (c *claimsCmd) plan() error {
 	var knownIDs []string
 	for _, e := range c.entries(c.sel.specs, c.specs) {
-		if len(c.sel.specs) > 0 && len(e.Claims) == 0 {
+		all := slices.Concat(e.Claims, catalog.BugClaims(e))
+		if len(all) > 0 {
+			buildDefaults(e)
+		} else if len(c.sel.specs) > 0 {
 			c.errorf("%s: the spec has no claims", e.Name)
 		}
-		if len(e.Claims) > 0 {
-			buildDefaults(e)
-		}
-		var ofReport, ours []*claim // the claims of the bug report are listed before those of the spec's authors
-		for _, stated := range e.Claims {
+		var planned []*claim
+		for i, stated := range all {
 			knownIDs = append(knownIDs, stated.ID)
-			if len(c.ids) > 0 && !slices.Contains(c.ids, stated.ID) {
-				continue
-			}
-			planned := c.planClaim(e, stated)
-			if planned.beyondReport() {
-				ours = append(ours, planned)
-			} else {
-				ofReport = append(ofReport, planned)
+			if len(c.ids) == 0 || slices.Contains(c.ids, stated.ID) {
+				cl := c.planClaim(e, stated)
+				cl.ofBug = i >= len(e.Claims)
+				planned = append(planned, cl)
 			}
 		}
-		c.claims = slices.Concat(c.claims, ofReport, ours)
+		slices.SortStableFunc(planned, func(a, b *claim) int { return cmp.Compare(a.group(), b.group()) })
+		c.claims = append(c.claims, planned...)
 	}
 	if len(knownIDs) == 0 {
 		return cmp.Or(c.usageError(), errors.New("claims: no spec has claims"))
@@ -256,7 +271,11 @@ func (c *claimsCmd) run() error {
 		table, comparisons := c.compareClaim(cl) // expected and actual verdicts, as text and as values
 		status, explanation := cl.evaluate(comparisons)
 		c.count(status, comparisons)
-		const indent, textColumn = 2, 9
+		const indent = 2
+		textColumn := 9
+		if cl.ofBug {
+			textColumn = 22 // their IDs are longer
+		}
 		out.definition(indent, textColumn, claimMarks[status]+" "+cl.ID, cl.Text, explanation)
 		if c.full {
 			fmt.Fprint(c.stdout, table)
@@ -310,12 +329,11 @@ func countsText[K ~string](counts map[K]int, noun string, order ...K) string {
 	return plain.Join(": ", plain.Count(sum, noun), strings.Join(parts, ", "))
 }
 
-// printHeadings prints the headings above c.claims[i]. Each spec begins with its title. Its claims form two groups,
-// each with a heading: those that its bug report makes, and those that the spec's authors have added.
+// printHeadings prints the headings above c.claims[i]. Each spec begins with its title.
 func (c *claimsCmd) printHeadings(i int) {
 	cl, out := c.claims[i], textWriter{c.stdout}
 	firstOfSpec := i == 0 || c.claims[i-1].entry != cl.entry
-	firstOfGroup := firstOfSpec || c.claims[i-1].beyondReport() != cl.beyondReport()
+	firstOfGroup := firstOfSpec || c.claims[i-1].group() != cl.group()
 	if firstOfSpec {
 		if i > 0 {
 			out.blank()
@@ -323,7 +341,9 @@ func (c *claimsCmd) printHeadings(i int) {
 		fmt.Fprintln(c.stdout, specTitle(cl.entry))
 	}
 	switch {
-	case firstOfGroup && !cl.beyondReport():
+	case firstOfGroup && cl.ofBug:
+		out.heading("Known bugs:")
+	case firstOfGroup && cl.group() == ofReport:
 		out.heading("The report:")
 	case firstOfGroup && hasBug(cl.entry): // a spec that models no bug has no report to go beyond
 		out.heading("Beyond the report:")

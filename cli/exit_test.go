@@ -19,7 +19,7 @@ func TestReasonOfRun(t *testing.T) {
 		noInitialState:     {{Results: holds, Incomplete: "x", Stopped: checker.ErrNoInitialState}},
 		witnessUnreachable: {{Results: []result.Result{{Kind: machine.Witness, Verdict: result.Unreachable}}}},
 		temporalViolated: {
-			{Results: []result.Result{failed(machine.LeadsTo), {Kind: machine.Invariant, Verdict: result.Violated, Gap: "known"}}},
+			{Results: []result.Result{failed(machine.LeadsTo)}},
 		},
 		deadlock:              {{Results: []result.Result{failed(machine.LeadsTo), failed(machine.NoDeadlock)}, Incomplete: "limit"}},
 		stepInvariantViolated: {{Results: []result.Result{failed(machine.StepInvariant), failed(machine.NoDeadlock)}}},

@@ -94,7 +94,7 @@ func (s *selection) pageParameters(a *app) url.Values {
 	if t.selection.Fixes() { // some fix is switched on
 		params["fix"] = t.selection.Fix
 	}
-	if properties := t.propertyIndices(); len(properties) == 1 { // the URL can name only one
+	if properties := t.propertyIndices(); len(t.properties) > 0 && len(properties) == 1 { // the URL can name only one
 		params.Set("property", t.machine.Properties[properties[0]].Name)
 	}
 	return params

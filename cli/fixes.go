@@ -20,8 +20,10 @@ import (
 // fixesCmd is one run of mc fixes.
 type fixesCmd struct {
 	*searcher
-	scenarios []target          // without fixes
+	scenarios []target          // without the fixes to try
 	fixes     []machine.Setting // in the order of the spec
+
+	maxSize int // of the sets to try
 
 	minimal []fixSet // the minimal sets that repair everything, smallest first
 	// decidedSizes is how many sizes of sets, from 0 on, are decided. It is len(fixes)+1 if all sets are.
@@ -49,11 +51,14 @@ type counterexample struct {
 func fixesCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fixes [SPEC]",
-		Short: "find the sets of fixes that repair everything",
+		Short: "find the smallest sets of fixes that suffice",
 		Long: `Fixes searches a spec with combinations of its fixes, including those that --fix
 on leaves out. It prints the minimal sets with which every property holds: no
 fix can be left out of them. Then it describes each fix: what it changes in the
-code, and which properties it repairs by itself.`,
+code, and which properties it repairs by itself.
+
+If the spec lists known bugs, fixes prints the minimal sets for each bug, unless
+--scenario, --set or --property selects something else.`,
 		Example:           `  {mc} fixes {spec}`,
 		ValidArgsFunction: a.completeSpecs(),
 	}
@@ -73,7 +78,10 @@ code, and which properties it repairs by itself.`,
 		if f.fixes == nil {
 			return fmt.Errorf("%s: the spec has no fixes", e.Name)
 		}
-		f.counterexamples = make([][]counterexample, len(f.scenarios))
+		if sel.leavesBugsAlone(e) && len(sel.scenarios) == 0 {
+			return f.runForBugs(e)
+		}
+		f.maxSize = len(f.fixes)
 		return f.run()
 	}
 	return cmd
@@ -125,21 +133,24 @@ func (f *fixesCmd) printEachFix(unfixed []*job, alone map[string][]*job) {
 	out := textWriter{f.stdout}
 	out.heading("Each fix by itself")
 	for _, fix := range f.fixes {
-		name := fix.Name
-		if fix.Part {
-			name += " (part of --fix on)"
-		}
 		const nameIndent, textIndent = 2, 6
 		description := append([]string{fix.Doc}, effectLines(unfixed, alone[fix.Name])...)
-		out.definition(nameIndent, textIndent, name, description...)
+		out.definition(nameIndent, textIndent, fixTitle(fix), description...)
 	}
+}
+
+func fixTitle(fix machine.Setting) string {
+	if fix.Part {
+		return fix.Name + " (part of --fix on)"
+	}
+	return fix.Name
 }
 
 // scenariosWith returns the target of each scenario with the given fixes.
 func (f *fixesCmd) scenariosWith(fixes ...string) ([]target, error) {
 	var targets []target
 	for _, scenario := range f.scenarios {
-		t, err := scenario.withFixes(fixes...)
+		t, err := scenario.withMoreFixes(fixes)
 		if err != nil {
 			return nil, err
 		}
@@ -171,7 +182,11 @@ const maxFixSets = 1 << 14
 func (f *fixesCmd) findMinimalSets() error {
 	sets := [][]string{nil} // the sets of the current size; at first only the empty set
 	total := 0              // the number of sets of all sizes so far
+	f.counterexamples = make([][]counterexample, len(f.scenarios))
 	for len(sets) > 0 {
+		if f.decidedSizes > f.maxSize {
+			return nil
+		}
 		total += len(sets)
 		if total > maxFixSets {
 			f.record(incomplete)
@@ -218,21 +233,31 @@ func (f *fixesCmd) containsMinimalSet(set []string) bool {
 // repairsEverything reports whether every property holds in every scenario with a set of fixes, and
 // whether that is only known up to a bound.
 func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err error) {
-	targets, err := f.scenariosWith(fixes...)
-	if err != nil {
-		return false, false, err
-	}
 	// First replay the counterexamples of other sets of fixes, which is much faster than a search.
-	for i, t := range targets {
+	for i, scenario := range f.scenarios {
+		if len(f.counterexamples[i]) == 0 {
+			continue
+		}
+		t, err := scenario.withMoreFixes(fixes)
+		if err != nil {
+			return false, false, err
+		}
 		applies := false // also if Use fails; the search then reports that
 		_ = t.machine.Use(f.ctx, func() {
-			applies = slices.ContainsFunc(f.counterexamples[i], func(c counterexample) bool { return c.appliesTo(t.machine) })
+			applies = slices.ContainsFunc(f.counterexamples[i], func(c counterexample) bool { return c.appliesTo(t) })
 		})
 		if applies {
 			return false, false, nil
 		}
 	}
-	for i, t := range targets {
+	for i, scenario := range f.scenarios {
+		t, err := scenario.withMoreFixes(fixes)
+		if err != nil {
+			return false, false, err
+		}
+		if lacksProperty(t, scenario) {
+			return false, false, nil
+		}
 		j := f.verdictJob(t)
 		j.options.Behaviours = exceptWitnesses(t.machine) // build counterexamples, for later calls to replay
 		j.options.StopAtFirst = true
@@ -241,9 +266,7 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 			return false, false, nil
 		}
 		f.counterexamples[i] = append(f.counterexamples[i], counterexamplesOf(run)...)
-		// A fix that removes a property from the spec has not repaired it.
-		unfixed := f.scenarios[i]
-		if !allHold(run) || lacksProperty(run, unfixed) {
+		if !run.Passed() {
 			return false, false, nil
 		}
 		bounded = bounded || run.Cut > 0 // Cut counts the states beyond the bound
@@ -251,16 +274,16 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 	return true, bounded, nil
 }
 
-// lacksProperty reports whether a run with a fix has no result for a property that the spec has without the fix. A fix
+// lacksProperty reports whether a search with a fix lacks a property that the spec has without the fix. A fix
 // that removes a property has not repaired it.
-func lacksProperty(run *result.Run, unfixed target) bool {
+func lacksProperty(fixed, unfixed target) bool {
 	requested := unfixed.machine.Requested(unfixed.propertyIndices())
 	return slices.ContainsFunc(requested, func(i int) bool {
 		p := &unfixed.machine.Properties[i]
-		if p.Kind == machine.NoDeadlock {
+		if p.Kind == machine.NoDeadlock && len(unfixed.properties) == 0 {
 			return false // a fix can rename the deadlock check, but not remove it: mc adds one by default
 		}
-		return run.Result(p.Name) == nil
+		return !slices.Contains(fixed.propertyIndices(), fixed.machine.Property(p.Name))
 	})
 }
 
@@ -277,12 +300,12 @@ func counterexamplesOf(run *result.Run) []counterexample {
 	return all
 }
 
-// appliesTo reports whether the steps of c are a counterexample on m too. If in doubt it returns false,
+// appliesTo reports whether the steps of c are a counterexample for t too. If in doubt it returns false,
 // which only costs a search.
-func (c *counterexample) appliesTo(m *machine.Machine) bool {
+func (c *counterexample) appliesTo(t target) bool {
+	m := t.machine
 	property := m.Property(c.property)
-	// A search of m does not check a property that m lacks, and checks a Question only on request.
-	if property < 0 || m.Properties[property].Optional {
+	if !slices.Contains(t.propertyIndices(), property) { // a search would not check it
 		return false
 	}
 	if len(m.Init) == 0 || len(c.initial) != m.StateBytes { // c.initial cannot be an initial state of m
@@ -308,16 +331,16 @@ func (f *fixesCmd) printMinimalSets() {
 	allSetsDecided := f.decidedSizes > len(f.fixes) // the sizes go from 0 to len(f.fixes)
 	switch {
 	case len(f.minimal) == 0 && allSetsDecided:
-		out.text(0, title+": no set of fixes repairs everything")
+		out.text(0, title+": no set of fixes makes all checked properties hold")
 	case len(f.minimal) == 0:
-		out.text(0, title+": no set of fixes that repairs everything was found so far")
+		out.text(0, title+": no set of fixes with which all checked properties hold was found so far")
 	case len(f.minimal[0].names) == 0: // the empty set suffices
-		out.text(0, title+": every property holds without a fix")
+		out.text(0, title+": all checked properties hold without a fix")
 		if f.minimal[0].bounded {
 			out.text(2, "bounded: some states were cut")
 		}
 	default:
-		out.text(0, title+": minimal sets of fixes that repair everything")
+		out.text(0, title+": minimal sets of fixes with which all checked properties hold")
 		out.blank()
 		for _, set := range f.minimal {
 			out.text(2, "✓ "+f.setText(set))
@@ -334,7 +357,7 @@ func (f *fixesCmd) setText(set fixSet) string {
 	names := explore.ShortestFixes(t.entry, t.selection, set.names, "on")
 	text := strings.Join(names, ", ")
 	complete, err := t.withFixes("complete")
-	declaresComplete := t.entry.Complete != nil
+	declaresComplete := len(t.entry.Bugs) > 0
 	if err == nil && declaresComplete && slices.Equal(complete.enabledFixes(), set.names) {
 		text += " (--fix complete)"
 	}

@@ -26,11 +26,12 @@ var graphFormat = traces.Format{
 
 // writeGraph writes the state graph of the first search that has found a violation, or else of the first search.
 func writeGraph(w io.Writer, d *traces.Document, _ traces.Options) error {
+	runs := d.AllRuns()
 	// The graph needs a search, an initial state, and a property whose violations it marks.
-	if len(d.Runs) == 0 || len(d.Runs[0].Machine.Init) == 0 || len(d.Runs[0].Results) == 0 {
+	if len(runs) == 0 || len(runs[0].Machine.Init) == 0 || len(runs[0].Results) == 0 {
 		return errors.New("there are no states to draw")
 	}
-	run, property := propertyToGraph(d.Runs)
+	run, property := propertyToGraph(runs)
 	var g *traces.StateGraph
 	var err error
 	m := run.Machine
@@ -43,15 +44,12 @@ func writeGraph(w io.Writer, d *traces.Document, _ traces.Options) error {
 	return err
 }
 
-// propertyToGraph returns the first violated safety property, or else the first property. It prefers an unexpected
-// violation to a known gap, one that the spec lists as not covered by the fix.
+// propertyToGraph returns the first violated safety property, or else the first property.
 func propertyToGraph(runs []result.Run) (run *result.Run, property string) {
-	for _, status := range []result.Status{result.Failed, result.KnownGap} {
-		for i := range runs {
-			for _, r := range runs[i].Results {
-				if r.Status() == status && r.Verdict == result.Violated && !r.Kind.Temporal() {
-					return &runs[i], r.Property
-				}
+	for i := range runs {
+		for _, r := range runs[i].Results {
+			if r.Verdict == result.Violated && !r.Kind.Temporal() {
+				return &runs[i], r.Property
 			}
 		}
 	}

@@ -18,7 +18,6 @@ import (
 	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/result"
-	"mc/model/story"
 	"mc/modeltest"
 	"mc/traces"
 )
@@ -41,11 +40,10 @@ type greenTrial struct {
 	args    []string
 	named   []string // properties
 	limited bool     // whether the options may end a search early
-	excused bool     // whether known gaps do not count
 }
 
 // TestGreenMeansChecked runs mc check on random specs with random combinations of options. Exit code 0 must
-// imply that the reference checker finds nothing but known gaps, every verdict must be that of the
+// imply that the reference checker finds nothing, every verdict must be that of the
 // reference, and all formats must agree. Without limits, mc must also decide everything.
 func TestGreenMeansChecked(t *testing.T) {
 	t.Setenv("GITHUB_ACTIONS", "")
@@ -88,13 +86,13 @@ func newGreenTrial(t *testing.T, r *rand.Rand) *greenTrial {
 		return chosen
 	}
 	limit := func(oneIn int, args ...string) { x.limited = sometimes(oneIn, args...) || x.limited }
-	x.excused = sometimes(2, "--fix", "on")
-	x.excused = !sometimes(6, "--strict") && x.excused
+	sometimes(2, "--fix", "on")
+	sometimes(6, "--strict")
 	sometimes(2, "--workers", fmt.Sprint(1+r.IntN(4)))
 	limit(8, "--stop-at-first")
 	limit(10, "--timeout", fmt.Sprint(1+r.IntN(1000), "us"))
 	if properties := x.graphs["spec0"].properties; len(properties) > 0 && len(x.specs) == 1 && r.IntN(6) == 0 {
-		x.named, x.excused = []string{properties[r.IntN(len(properties))].name}, false
+		x.named = []string{properties[r.IntN(len(properties))].name}
 		x.args = append(x.args, "--property", x.named[0])
 	}
 	if sometimes(20, "--simulate", "20") {
@@ -154,7 +152,7 @@ func (x *greenTrial) run() (code int, printed string) {
 	return code, printed
 }
 
-// compare compares a run with the reference, and returns how many of the reference's failures count.
+// compare compares a run with the reference, and returns the number of the reference's failures.
 func (x *greenTrial) compare(run *result.Run) (failures int) {
 	g := x.graphs[run.Spec]
 	obligations := append(slices.Clone(g.properties), claimed{name: "NoDeadlock", kind: machine.NoDeadlock})
@@ -164,8 +162,7 @@ func (x *greenTrial) compare(run *result.Run) (failures int) {
 	}
 	for _, c := range obligations {
 		fails, res := g.fails(c), run.Result(c.name)
-		known := x.excused && slices.ContainsFunc(g.gaps, func(gap story.Gap) bool { return gap.Property == c.name })
-		if fails && !known {
+		if fails {
 			failures++
 		}
 		vacuous := c.kind == machine.Invariant && c.q != nil && len(subset(g.all, c.p)) == 0
@@ -177,8 +174,8 @@ func (x *greenTrial) compare(run *result.Run) (failures int) {
 				x.Errorf("%s: %s is incomplete without a reason", run.Spec, c.name)
 			}
 		case res.Fails() && c.kind.Temporal() && len(g.cut) > 0: // a behaviour may stop in a state that was cut
-		case res.Fails() != fails, fails && known != (res.Status() == result.KnownGap), vacuous && !res.Vacuous:
-			x.Errorf("%s: %s: got %s, %s; want fails=%v known=%v vacuous=%v", run.Spec, c.name, res.Verdict, res.Status(), fails, known, vacuous)
+		case res.Fails() != fails, vacuous && !res.Vacuous:
+			x.Errorf("%s: %s: got %s, %s; want fails=%v vacuous=%v", run.Spec, c.name, res.Verdict, res.Status(), fails, vacuous)
 		case res.Verdict == result.Holds && (res.Bound > 0) != (len(g.cut) > 0):
 			x.Errorf("%s: %s holds with %d states cut, want %d", run.Spec, c.name, res.Bound, len(g.cut))
 		}
@@ -256,19 +253,14 @@ func (x *greenTrial) compareOtherDoors(code int) {
 		return
 	}
 	q := explore.Request{Op: explore.OpCheck, Spec: "spec0"}
-	if x.excused {
-		q.Selection.Fix = []string{"on"}
-	}
 	request, _ := json.Marshal(q)
 	var page explore.CheckResult
 	if err := json.Unmarshal(explore.Respond(x.Context(), x.specs, request, func(uint64) {}), &page); err != nil || page.Passed != (code == 0) {
 		x.Errorf("the page: got passed=%v, %v, with exit code %d", page.Passed, err, code)
 	}
-	if !x.excused {
-		f := &failures{TB: x.T}
-		modeltest.Holds(f, x.specs[0], model.Selection{Fix: []string{"on"}})
-		if f.failed != (code != 0) {
-			x.Errorf("modeltest.Holds: got failed=%v with exit code %d", f.failed, code)
-		}
+	f := &failures{TB: x.T}
+	modeltest.Holds(f, x.specs[0], model.Selection{Fix: []string{"on"}})
+	if f.failed != (code != 0) {
+		x.Errorf("modeltest.Holds: got failed=%v with exit code %d", f.failed, code)
 	}
 }

@@ -92,12 +92,3 @@ func (j *job) check(ctx context.Context, o checker.Options) *result.Run {
 	run.MemoryBytes = cmp.Or(peakMemory(), run.MemoryBytes) // prefer the peak of the process, if it is known
 	return run
 }
-
-// smallSearch is the maximum number of states of a search that runs only for a comparison.
-const smallSearch = 1 << 18
-
-// limitToSmall returns options that end a search when it is no longer small.
-func limitToSmall(o checker.Options) checker.Options {
-	o.MaxStates = min(cmp.Or(o.MaxStates, smallSearch), smallSearch)
-	return o
-}

@@ -161,9 +161,7 @@ const noCounterexample = "not written, because there is no counterexample; to dr
 func (c *checkCmd) writeOutput(o output) error {
 	options := c.report
 	options.Text.Color = c.color && o.stdout != nil
-	// If there is no other counterexample, show that of a known gap (a violation that the spec expects). The text
-	// format does not, because it must match the usual report on standard output.
-	options.KnownGaps = o.Name != "text"
+	options.Excused = o.Name != "text"    // the text must match the usual report on standard output
 	if o.file == nil && o.stdout == nil { // a directory
 		return c.writePictures(o.path, c.doc.ProblemTraces(options))
 	}
@@ -196,26 +194,50 @@ func traceTitle(t *result.Trace) string {
 	return plain.Join(" ", t.Spec, t.Config.Scenario) + ": " + subject
 }
 
-// writePictures writes a graph and a sequence chart of each trace into a directory.
+// writePictures writes a graph and a sequence chart of each trace into a directory. Those of a known bug have its ID as
+// their name.
 func (c *checkCmd) writePictures(dir string, all []*result.Trace) error {
 	if all == nil {
 		c.logf("--out %s: %s", dir, noCounterexample)
 	}
+	bugNames := map[*result.Trace]string{}
+	for _, l := range c.doc.Bugs {
+		for _, b := range l.Bugs {
+			if _, r := b.Violation(); r != nil {
+				bugNames[r.Trace] = b.ID
+			}
+		}
+	}
 	var errs []error
+	var written []string
 	used := map[string]bool{}
 	for _, t := range all {
 		name := fileName(cmp.Or(t.Bug, t.Spec), cmp.Or(t.Property, "error")) // a spec error has no property
+		if id, isBug := bugNames[t]; isBug {
+			name = fileName(id)
+			if used[name] && len(c.sel.scenarios) > 0 { // an earlier release has the bug too
+				continue
+			}
+		}
 		// Another spec or scenario may have a trace for the same bug and property.
 		if used[name] {
 			name = fileName(name, t.Spec, t.Config.Scenario)
 		}
 		used[name] = true
 		base := filepath.Join(dir, name)
-		if err := errors.Join(writePicture(base+".dot", t), writePicture(base+".svg", t)); err != nil {
+		if err := errors.Join(writePicture(base+".dot", t), writePicture(base+"-chart.svg", t)); err != nil {
 			errs = append(errs, err)
 		} else {
-			c.logf("wrote %s.dot and .svg", base)
+			written = append(written, base)
 		}
+	}
+	const maxListed = 4
+	if len(written) > maxListed {
+		c.logf("wrote %d graphs and charts, such as %[2]s.dot and %[3]s-chart.svg", len(written), written[0], filepath.Base(written[0]))
+		written = nil
+	}
+	for _, base := range written {
+		c.logf("wrote %s.dot and %s-chart.svg", base, filepath.Base(base))
 	}
 	return errors.Join(errs...)
 }
@@ -311,8 +333,8 @@ repeated. FORMAT= may be omitted if FILE has one of the extensions below. The
 file - is standard output; then nothing else is printed there.
 
 ` + list.String() + `
---out DIR/ writes a dot graph and a sequence chart for each outcome of each bug,
-or for each violated property. With a fix, it writes them for what remains.
+--out DIR/ writes a dot graph NAME.dot and a sequence chart NAME-chart.svg for
+each known bug that is found, named by its ID, or for each violated property.
 
 svg and dot contain the first counterexample of each spec. Choose it with
 --scenario and --property. Graphviz renders dot and graph if FILE ends with

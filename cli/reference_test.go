@@ -44,7 +44,7 @@ type randomSpec struct {
 	members          int
 	rules            []rule
 	properties       []claimed
-	gaps             []story.Gap
+	bugs             []story.Bug      // some of the properties; entry leaves them out
 	within, terminal func(*club) bool // may be nil
 }
 
@@ -67,7 +67,7 @@ func newRandomSpec(r *rand.Rand) *randomSpec {
 		}
 		x.properties = append(x.properties, c)
 		if c.kind != machine.Witness && r.IntN(3) == 0 {
-			x.gaps = append(x.gaps, story.Gap{Property: c.name, Reason: "it is known"})
+			x.bugs = append(x.bugs, story.Bug{ID: "bug-" + c.name, Source: story.Ours, Properties: []string{c.name}})
 		}
 	}
 	if r.IntN(4) == 0 {
@@ -126,7 +126,7 @@ func (x *randomSpec) newRule(r *rand.Rand, name string) rule {
 	return a
 }
 
-// entry returns the spec for mc. Its fix changes nothing, but makes the gaps known.
+// entry returns the spec for mc. Its fix changes nothing.
 func (x *randomSpec) entry(name string) *model.Entry {
 	return model.Define(name, "a random spec", func(c *model.Config) *model.Spec[club] {
 		c.Fix("fix", "changes nothing")
@@ -136,7 +136,7 @@ func (x *randomSpec) entry(name string) *model.Entry {
 			model.Move(r, s.Phase[:])
 		}))
 		return s
-	}).With(story.About{Gaps: x.gaps})
+	})
 }
 
 func (x *randomSpec) action(a rule) model.Action[club] {

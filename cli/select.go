@@ -71,6 +71,33 @@ func (s *selection) addSpecs(a *app, args []string) {
 // targets returns the selected searches, one for each scenario of each spec, and records the errors in the
 // selection. If no spec is named, it skips the specs that lack a selected name, and returns their names.
 func (s *selection) targets(a *app) (targets []target, skipped []string) {
+	targets, skipped = s.uncheckedTargets(a)
+	s.checkAllSettings(a, targets)
+	return targets, skipped
+}
+
+// checkAllSettings records an error for each setting without effect on a spec whose scenarios are all valid.
+func (s *selection) checkAllSettings(a *app, targets []target) {
+	counts := map[*model.Entry]int{}
+	for _, t := range targets {
+		counts[t.entry]++
+		if counts[t.entry] == len(s.scenariosOf(t.entry)) {
+			for _, one := range splitErrors(s.checkSettings(t.entry, t.selection.Set)) {
+				a.addError(withFlagName(one))
+			}
+		}
+	}
+}
+
+// checkSettings returns an error for each setting that has no effect on a spec in the selected scenarios.
+func (s *selection) checkSettings(e *model.Entry, settings story.Settings) error {
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second) // the spec's code may not return
+	defer cancel()
+	return vet.CheckSettings(ctx, e, s.scenariosOf(e), settings, s.fixes)
+}
+
+// uncheckedTargets is like targets, but accepts settings without effect.
+func (s *selection) uncheckedTargets(a *app) (targets []target, skipped []string) {
 	settings := s.settings(a)
 	entries := a.entries(s.specs, a.defaultEntries())
 	var missing []*machine.NameError // in the skipped specs
@@ -111,8 +138,7 @@ func (s *selection) settings(a *app) story.Settings {
 	return settings
 }
 
-// targetsOf returns the valid searches of one spec, and the errors of the others. A setting without
-// effect is an error too.
+// targetsOf returns the valid searches of one spec, and the errors of the others.
 func (s *selection) targetsOf(e *model.Entry, settings story.Settings) ([]target, error) {
 	var targets []target
 	var errs []error
@@ -128,12 +154,7 @@ func (s *selection) targetsOf(e *model.Entry, settings story.Settings) ([]target
 			targets = append(targets, t)
 		}
 	}
-	if len(settings) == 0 || errs != nil {
-		return targets, errors.Join(errs...)
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second) // the spec's code may not return
-	defer cancel()
-	return targets, vet.CheckSettings(ctx, e, scenarios, settings, s.fixes)
+	return targets, errors.Join(errs...)
 }
 
 // buildDefaults builds a spec without settings and fixes, before a command builds several configurations. If one of
@@ -290,8 +311,11 @@ func newTarget(e *model.Entry, sel model.Selection, properties []string) (target
 func (t target) String() string { return plain.Join(" ", t.entry.Name, t.machine.Config.Scenario) }
 
 // propertyIndices returns the indices of the properties that t names, for checker.Options. If t names none, it returns
-// nil, which selects the properties that must hold.
+// the default ones.
 func (t target) propertyIndices() []int {
+	if len(t.properties) == 0 {
+		return catalog.DefaultProperties(t.entry, t.machine)
+	}
 	var named []string // the name of a family of properties stands for all its members
 	for _, name := range t.properties {
 		named = append(named, t.machine.Named(name)...)
@@ -309,6 +333,15 @@ func (t target) propertyIndices() []int {
 func (t target) withFixes(fixes ...string) (target, error) {
 	t.selection.Fix = fixes
 	return newTarget(t.entry, t.selection, t.properties)
+}
+
+// withMoreFixes returns the same search with further fixes. They may remove properties that t names.
+func (t target) withMoreFixes(fixes []string) (target, error) {
+	more, err := t.withFixes(slices.Concat(t.selection.Fix, fixes)...)
+	if more.machine != nil {
+		return more, nil
+	}
+	return more, err
 }
 
 // enabledFixes returns the name of each fix that is on, without groups such as "on".

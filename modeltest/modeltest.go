@@ -68,14 +68,11 @@ func Run(t testing.TB, e *model.Entry) {
 }
 
 // Holds searches all states of a spec in one configuration. It fails the test, and prints the counterexample, unless
-// the named properties hold and the named witnesses are reachable. Without names, it checks the same properties as
-// mc check. If a property holds only vacuously or up to the spec's bound, Holds logs that.
-//
-// A violation fails the test even if the spec declares it as a known gap, as with mc check --strict.
+// the named properties hold and the named witnesses are reachable. Without names, it checks all that are not
+// optional. If a property holds only vacuously or up to the spec's bound, Holds logs that.
 func Holds(t testing.TB, e *model.Entry, on model.Selection, properties ...string) {
 	t.Helper()
 	r := Search(t, e, on, properties...)
-	r.Require() // makes every property mandatory, so that Passed is false for a known gap too
 	switch {
 	case len(r.Results) == 0:
 		t.Errorf("%s has no property", e.Name)

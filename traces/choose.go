@@ -43,12 +43,16 @@ func (d *Document) FirstTraces(o Options) []*result.Trace {
 			all = append(all, chosen[0].Trace)
 		}
 	}
+	for _, l := range d.Bugs {
+		if chosen := chooseBugTraces(l, o); len(chosen) > 0 {
+			all = append(all, chosen[0].Trace)
+		}
+	}
 	return all
 }
 
-// ProblemTraces returns the traces that deserve a picture each, without duplicates. These are the traces that
-// [WriteText] prints, and one for each reachable outcome (a harm that the bug report describes). Other failures get a
-// trace only if the runs have fixes or no outcome is reachable, since most of them just follow from the bug.
+// ProblemTraces returns the traces that deserve a picture each, without duplicates: those that [WriteText] prints, one
+// for each other consequence of a failure, and one for each known bug that was found.
 func (d *Document) ProblemTraces(o Options) []*result.Trace {
 	var all []*result.Trace
 	add := func(t *result.Trace) {
@@ -56,29 +60,37 @@ func (d *Document) ProblemTraces(o Options) []*result.Trace {
 			all = append(all, t)
 		}
 	}
+	addFailures := func(runs []result.Run) {
+		var seen []string
+		for _, run := range runs {
+			add(run.FaultTrace)
+			for _, r := range run.Results {
+				if r.Fails() && !slices.Contains(seen, consequence(&r)) {
+					seen = append(seen, consequence(&r))
+					add(r.Trace)
+				}
+			}
+		}
+	}
 	for _, s := range d.specs() {
 		chosen, _ := s.choose(o)
 		for _, b := range chosen {
 			add(b.Trace)
 		}
-		for _, p := range problemsToDraw(s.assessment, s.runs) {
-			add(p.Result.Trace)
+		addFailures(s.runs)
+	}
+	for _, l := range d.Bugs {
+		for _, b := range l.Bugs {
+			if _, r := b.Violation(); r != nil {
+				add(r.Trace)
+			}
+			for _, run := range b.Runs {
+				add(run.FaultTrace)
+			}
 		}
+		addFailures(l.Sweep)
 	}
 	return all
-}
-
-// problemsToDraw returns the failures in the runs of a spec that deserve a picture. The assessment a assigns them to
-// the outcomes of the bug report. If a is nil, there are no outcomes, and each distinct failure deserves one.
-func problemsToDraw(a *Assessment, runs []result.Run) []*Problem {
-	switch {
-	case a == nil:
-		const fixed = true // affects only the verdicts on outcomes, and there are none
-		return Assess(nil, runs, fixed).Problems()
-	case a.listsOthers():
-		return a.Problems() // one for each reachable outcome, and the failures that belong to no outcome
-	}
-	return a.outcomeProblems()
 }
 
 // selects reports whether the trace of a result is a candidate for printing.
@@ -87,8 +99,6 @@ func (o Options) selects(r *result.Result) bool {
 	switch {
 	case r.Status() == result.Failed, named:
 		return true
-	case r.Status() == result.KnownGap: // a violation that the spec expects
-		return o.All
 	default:
 		// The trace is no counterexample but, for example, a witness. o.All alone asks only for all counterexamples.
 		// It includes the other traces if the user has also selected the properties with the word "all".
@@ -102,13 +112,6 @@ func (o Options) selects(r *result.Result) bool {
 // Each scenario and property that the user has named in o has its own slot. All other behaviours share one.
 func (s specResults) choose(o Options) (chosen []behaviour, others int) {
 	candidates := behaviours(s.runs, o.selects)
-	if candidates == nil && o.KnownGaps { // fall back to the violations that the spec lists as known
-		candidates = behaviours(s.runs, (*result.Result).Fails)
-	}
-	// Begin with the counterexample of the first problem that the assessment reports.
-	if s.assessment != nil && len(s.assessment.Problems()) > 0 {
-		candidates = moveToFront(candidates, s.assessment.Problems()[0].Result)
-	}
 	if o.All {
 		return candidates, 0
 	}
@@ -159,21 +162,6 @@ func (s specResults) preferable(b, earlier behaviour) bool {
 		return false // keep the earlier one: the author lists the scenario and the property of the bug first
 	}
 	return b.Length() < earlier.Length()
-}
-
-// moveToFront moves the behaviour that proves r to the front of all. One behaviour may prove several results: a main
-// one, which its headline names, and others (also). moveToFront makes r the main one.
-func moveToFront(all []behaviour, r *result.Result) []behaviour {
-	for i, b := range all {
-		if j := slices.Index(b.also, r); j >= 0 {
-			b.result, b.also[j] = r, b.result
-			b.Trace = r.Trace // the same steps, but with the name and the explanations of r's property
-		}
-		if b.result == r {
-			return slices.Insert(slices.Delete(all, i, i+1), 0, b)
-		}
-	}
-	return all
 }
 
 // behaviours returns the traces to show for some runs: those that lead to a spec error, and those of the results for

@@ -16,7 +16,7 @@ import (
 // ciFormats are the formats for CI systems. They are the extensions of their golden files.
 var ciFormats = []string{"junit", "github"}
 
-// located returns a document with source locations, an incomplete search, and a known gap.
+// located returns a document with source locations, an incomplete search, and an excused bug.
 func located() *Document {
 	d := document()
 	place := func(line int) machine.Location { return machine.Location{File: "spec/store/store.go", Line: line} }
@@ -39,12 +39,14 @@ func located() *Document {
 		{Property: "Ticks", Kind: machine.AlwaysEventually, Verdict: result.Incomplete,
 			Location: machine.Location{File: "spec/clock, new/a:b.go", Line: 3}},
 	}}
-	gap := result.Run{Spec: "lock", Counts: result.Counts{Distinct: 12, Exhausted: true}, Results: []result.Result{
-		{Property: "FirstIsServed", Kind: machine.LeadsTo, Verdict: result.Violated,
-			Gap: "clients may starve", Trace: d.Runs[1].Results[0].Trace, Steps: 5},
-		{Property: "Exclusion", Kind: machine.Invariant, Verdict: result.Holds},
+	d.Runs = append(d.Runs, early)
+	starves := result.Run{Spec: "lock", Counts: result.Counts{Distinct: 12, Exhausted: true}, Results: []result.Result{
+		{Property: "FirstIsServed", Kind: machine.LeadsTo, Verdict: result.Violated, Trace: d.Runs[1].Results[0].Trace, Steps: 5},
 	}}
-	d.Runs = append(d.Runs, early, gap)
+	d.Bugs = []*result.BugList{{Spec: "lock", Fixes: []string{"on"}, Bugs: []result.Bug{{
+		ID: "finding-1", Title: "clients may starve", Verdict: result.Found, Excused: true,
+		Runs: []result.Run{starves}, Property: "FirstIsServed",
+	}}}}
 	return d
 }
 
@@ -122,8 +124,7 @@ func TestJUnitResults(t *testing.T) {
 		"store" + config + " | store | ReplicasAgree (store" + config + ") #2 | error | ",
 		"store" + config + " | store | spec error (store" + config + ") | error | 12",
 		"clock | clock | Ticks (clock) | error | 3",
-		"lock | lock | FirstIsServed (lock) #2 | skipped | ",
-		"lock | lock | Exclusion (lock) | passed | ",
+		"lock · fix on | lock | finding-1 (lock · fix on) | skipped | ",
 	}
 	if got := junitTests(t, text); !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

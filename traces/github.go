@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"mc/internal/describe/plain"
-	"mc/model/result"
 )
 
 // Limits of an annotation in bytes.
@@ -20,11 +19,11 @@ const (
 // It returns the error of w.
 func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 	var b strings.Builder
-	for _, run := range d.Runs {
-		for _, t := range testCases(&run) {
+	for _, s := range d.testSuites() {
+		for _, t := range s.tests {
 			doubtful := t.result != nil && (t.result.Vacuous || t.result.AssumesSymmetry)
 			if t.status == failed || t.status == errored || doubtful {
-				b.WriteString(t.annotation(&run))
+				b.WriteString(t.annotation(s.spec))
 			}
 		}
 	}
@@ -33,20 +32,20 @@ func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 
 // annotation returns the line "::severity properties::message" that makes GitHub Actions show the test case as an error
 // or a warning, at its place in the source if that is known.
-func (t *testCase) annotation(run *result.Run) string {
+func (t *testCase) annotation(spec string) string {
 	severity := "warning"
 	if t.status == failed || t.trace != nil { // a fault of the spec does not have the status failed, but has a trace
 		severity = "error"
 	}
 	title := t.name
-	if t.trace != nil && t.trace.Fault == "" {
+	if t.trace != nil && t.trace.Fault == "" && t.name == t.trace.Property {
 		title = headline(t.trace)
 	}
-	properties := "title=" + githubPropertyEscapes.Replace(clip(plain.Escape(run.Spec+": "+title), maxGitHubTitle))
+	properties := "title=" + githubPropertyEscapes.Replace(clip(plain.Escape(spec+": "+title), maxGitHubTitle))
 	if at := t.location; at.File != "" {
 		properties = fmt.Sprintf("file=%s,line=%d,%s", githubPropertyEscapes.Replace(at.File), at.Line, properties)
 	}
-	message := clip(strings.TrimSpace(plain.Escape(t.message)+"\n"+t.details(run)), maxGitHubMessage)
+	message := clip(strings.TrimSpace(plain.Escape(t.message)+"\n"+t.details()), maxGitHubMessage)
 	return fmt.Sprintf("::%s %s::%s\n", severity, properties, githubMessageEscapes.Replace(message))
 }
 

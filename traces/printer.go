@@ -64,6 +64,7 @@ func markSpan(mark string) span {
 type printer struct {
 	TextOptions
 	buf    strings.Builder
+	grids  bool   // whether runs share tables even with Full
 	margin string // printed before every line
 	title  string // of the report; empty if a trace is printed on its own
 }

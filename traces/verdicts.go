@@ -14,16 +14,31 @@ import (
 func writeVerdicts(w io.Writer, d *Document, _ Options) error {
 	var m markup
 	for _, run := range d.Runs {
-		m.linef("%s", plain.Escape(cmp.Or(run.Command, run.Spec)))
-		m.linef("  %d states, %d generated, depth %d", run.Distinct, run.Generated, run.Depth)
-		if reason := endReason(&run); reason != "" {
-			m.linef("  incomplete: %s", plain.Escape(reason))
+		writeRun(&m, cmp.Or(run.Command, run.Spec), &run)
+	}
+	for _, l := range d.Bugs {
+		for _, b := range l.Bugs {
+			m.linef("%s", plain.Escape(b.ID+" "+string(b.Verdict)+" in "+listTitle(l)))
+			for _, run := range b.Runs {
+				writeRun(&m, b.ID+" in scenario "+cmp.Or(run.Config.Scenario, "default"), &run)
+			}
 		}
-		for _, r := range run.Results {
-			m.linef("  %s %s", plain.Escape(r.Property), resultText(&r))
+		for _, run := range l.Sweep {
+			writeRun(&m, cmp.Or(run.Command, run.Spec), &run)
 		}
 	}
 	return write(w, m.String())
+}
+
+func writeRun(m *markup, heading string, run *result.Run) {
+	m.linef("%s", plain.Escape(heading))
+	m.linef("  %d states, %d generated, depth %d", run.Distinct, run.Generated, run.Depth)
+	if reason := endReason(run); reason != "" {
+		m.linef("  incomplete: %s", plain.Escape(reason))
+	}
+	for _, r := range run.Results {
+		m.linef("  %s %s", plain.Escape(r.Property), resultText(&r))
+	}
 }
 
 // isQualified reports whether a verdict means less than its word: it is vacuous, assumes symmetry, or
@@ -52,9 +67,6 @@ func resultText(r *result.Result) string {
 	if hasLength(r) {
 		steps := max(r.Steps, 0) // a search never sets a negative length, but callers can build any Result
 		text += ", " + plain.Count(steps, "step")
-	}
-	if r.Gap != "" { // the spec lists this violation as known, and Gap is its explanation
-		text += ", a known gap"
 	}
 	return text
 }
@@ -89,9 +101,6 @@ func verdictCell(r *result.Result) span {
 	}
 	if r.Bound > 0 { // the number of states that the spec's bound has cut off
 		cell.text += " bounded"
-	}
-	if r.Status() == result.KnownGap { // a violation that the spec lists as known
-		cell.text = "(" + cell.text + ")"
 	}
 	return cell
 }

@@ -1,9 +1,12 @@
-// Package catalog lists the configurations that a spec names in its scenarios and claims.
+// Package catalog lists the configurations that a spec names in its scenarios, known bugs and claims, and decides
+// which searches give the verdicts on the bugs.
 package catalog
 
 import (
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"mc/internal/machine"
 	"mc/model"
@@ -39,7 +42,7 @@ func Cases(e *model.Entry) (all []Case) {
 			add(Case{model.Selection{Scenario: s.Name, Fix: []string{fix}}, s.Default})
 		}
 	}
-	for _, claim := range e.Claims {
+	for _, claim := range slices.Concat(e.Claims, BugClaims(e)) {
 		for i := range claim.Cases {
 			for _, sel := range Selections(&claim.Cases[i]) {
 				add(Case{Selection: sel})
@@ -49,17 +52,21 @@ func Cases(e *model.Entry) (all []Case) {
 	return all
 }
 
-// DefaultScenarios returns the scenarios that are checked if none is named: those that the spec marks as Default, and
-// those that show an outcome (a failure that the bug report describes). If the spec marks none, the list begins with
-// the empty name, which stands for the defaults of all settings.
+// DefaultScenarios returns the scenarios that are checked if none is named, beginning with that of the first known bug
+// if it is one of them. If the spec marks none as Default, it returns the empty name, which stands for the defaults of
+// all settings.
 func DefaultScenarios(e *model.Entry) (names []string) {
-	if !slices.ContainsFunc(e.Scenarios, func(s story.Scenario) bool { return s.Default }) {
-		names = []string{""}
-	}
 	for _, s := range e.Scenarios {
-		inOutcome := slices.ContainsFunc(e.Outcomes, func(o story.Outcome) bool { return slices.Contains(o.Scenarios, s.Name) })
-		if s.Default || inOutcome {
+		if s.Default {
 			names = append(names, s.Name)
+		}
+	}
+	if names == nil {
+		return []string{""}
+	}
+	if len(e.Bugs) > 0 {
+		if first := ScenariosOf(e.Bugs[0])[0]; slices.Contains(names, first) {
+			return union([]string{first}, names)
 		}
 	}
 	return names
@@ -89,4 +96,22 @@ func Expected(c *story.Case) map[string]result.Verdict {
 		}
 	}
 	return want
+}
+
+// WithoutSpecName returns the text of an error of Entry.Machine without the name of the spec.
+func WithoutSpecName(err error) string {
+	if all, ok := err.(interface{ Unwrap() []error }); ok {
+		var texts []string
+		for _, one := range all.Unwrap() {
+			texts = append(texts, WithoutSpecName(one))
+		}
+		return strings.Join(texts, "; ")
+	}
+	if spec, ok := errors.AsType[*model.SpecError](err); ok {
+		return WithoutSpecName(spec.Err)
+	}
+	if selection, ok := errors.AsType[*model.SelectionError](err); ok {
+		return WithoutSpecName(selection.Err)
+	}
+	return err.Error()
 }

@@ -22,23 +22,6 @@ func (c Configuration) Fixes() []string {
 	return on
 }
 
-// Fixed reports whether c turns on exactly the real fix of the spec's bug: all of its parts, and no alternative fix. It
-// returns false if the spec has no real fix.
-func (c Configuration) Fixed() bool {
-	parts := 0
-	for _, s := range c.Settings {
-		if s.Part {
-			parts++
-		}
-		on := s.Value == "on"
-		isPart, isAlternative := s.Fix && s.Part, s.Fix && !s.Part
-		if isPart && !on || isAlternative && on {
-			return false
-		}
-	}
-	return parts > 0
-}
-
 // Setting is a declared setting and its value.
 type Setting struct {
 	Name    string `json:"name"`

@@ -119,7 +119,6 @@ type Property struct {
 	Kind     Kind
 	Family   string // the name that ForEach has made it from, or ""
 	Optional bool   // checked only if requested by name
-	Gap      string // why the fix leaves the property violated, if the spec lists that as known
 	// Default marks the property that no state is a deadlock, which a machine has if its spec
 	// declares none of this kind. A search does not go on for its sake after a violation.
 	Default bool

@@ -195,7 +195,7 @@ func (v *vetting) build() {
 		}
 		switch {
 		case err != nil:
-			v.fail(catalog.Location(v.entry), "%s", withoutSpecName(err))
+			v.fail(catalog.Location(v.entry), "%s", catalog.WithoutSpecName(err))
 		case len(m.Init) == 0:
 			v.fail(catalog.Location(v.entry), "no initial state")
 		case !slices.ContainsFunc(v.trials, makesRedundant):
@@ -204,30 +204,12 @@ func (v *vetting) build() {
 	}
 }
 
-// withoutSpecName returns the text of an error of Entry.Machine without the name of the spec.
-func withoutSpecName(err error) string {
-	if all, ok := err.(interface{ Unwrap() []error }); ok {
-		var texts []string
-		for _, one := range all.Unwrap() {
-			texts = append(texts, withoutSpecName(one))
-		}
-		return strings.Join(texts, "; ")
-	}
-	if spec, ok := errors.AsType[*model.SpecError](err); ok {
-		return withoutSpecName(spec.Err)
-	}
-	if selection, ok := errors.AsType[*model.SelectionError](err); ok {
-		return withoutSpecName(selection.Err)
-	}
-	return err.Error()
-}
-
 // claims reports claims about properties that do not exist, and fixes that no claim uses.
 //
 // A claim states the expected verdicts for some scenarios and fixes.
 func (v *vetting) claims() {
 	var fixes []string
-	for _, claim := range v.entry.Claims {
+	for _, claim := range slices.Concat(v.entry.Claims, catalog.BugClaims(v.entry)) {
 		for _, c := range claim.Cases {
 			fixes = append(fixes, c.Fix...)
 			for _, sel := range catalog.Selections(&c) {

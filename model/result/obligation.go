@@ -15,22 +15,17 @@ import (
 // Status is what a [Result] means for whoever asked for it.
 type Status string
 
-// The statuses. Only the first three allow exit code 0.
+// The statuses. Only the first two allow exit code 0.
 const (
 	Passed    Status = "passed"     // it holds, or the witness is reachable
 	Vacuous   Status = "vacuous"    // it holds, but only because its antecedent is never true
-	KnownGap  Status = "known gap"  // it is violated, the spec says so, and it is not Required
 	Undecided Status = "incomplete" // no search has decided it
 	Failed    Status = "failed"     // it is violated, or the witness is unreachable
 )
 
 // Status returns what the verdict means for whoever asked for the property.
 func (r *Result) Status() Status {
-	// A gap is a violation that the spec lists as known. It is no failure, unless the user requires the property.
-	excused := r.Gap != "" && !r.Required
 	switch {
-	case r.Verdict == Violated && excused:
-		return KnownGap
 	case r.Verdict == Violated, r.Verdict == Unreachable:
 		return Failed
 	case r.Verdict == Holds && r.Vacuous:
@@ -41,8 +36,8 @@ func (r *Result) Status() Status {
 	return Undecided
 }
 
-// Fails reports whether the property is violated or the witness unreachable, be that a known gap or not.
-func (r *Result) Fails() bool { return r.Status() == Failed || r.Status() == KnownGap }
+// Fails reports whether the property is violated or the witness unreachable.
+func (r *Result) Fails() bool { return r.Status() == Failed }
 
 // Holds reports whether the property holds, perhaps vacuously, or the witness is reachable.
 func (r *Result) Holds() bool { return r.Status() == Passed || r.Status() == Vacuous }
@@ -59,20 +54,12 @@ func (r *Run) Passed() bool {
 	return ended && len(r.Results) > 0 && !r.Has(Failed) && !r.Has(Undecided)
 }
 
-// Require makes the known gaps of r count as failures.
-func (r *Run) Require() {
-	for i := range r.Results {
-		r.Results[i].Required = true
-	}
-}
-
 // Decide copies results into r for the properties that are still Incomplete there. It ignores results that are
 // Incomplete themselves, and those for properties that r lacks.
 func (r *Run) Decide(results []Result) {
 	for _, found := range results {
 		own := r.Result(found.Property)
 		if own != nil && own.Verdict == Incomplete && found.Verdict != Incomplete {
-			found.Required = own.Required // it comes from Run.Require, not from a search
 			*own = found
 		}
 	}

@@ -15,11 +15,8 @@ func TestStatus(t *testing.T) {
 		{Result{Verdict: Holds}, Passed, true, false},
 		{Result{Verdict: Reachable}, Passed, true, false},
 		{Result{Verdict: Holds, Vacuous: true}, Vacuous, true, false},
-		{Result{Verdict: Holds, Gap: "known"}, Passed, true, false},
 		{Result{Verdict: Violated}, Failed, false, true},
-		{Result{Verdict: Violated, Gap: "known"}, KnownGap, false, true},
-		{Result{Verdict: Violated, Gap: "known", Required: true}, Failed, false, true},
-		{Result{Verdict: Unreachable, Gap: "known"}, Failed, false, true},
+		{Result{Verdict: Unreachable}, Failed, false, true},
 		{Result{Verdict: Incomplete, Vacuous: true}, Undecided, false, false},
 		{Result{}, Undecided, false, false},
 	} {
@@ -30,9 +27,9 @@ func TestStatus(t *testing.T) {
 }
 
 func TestPassed(t *testing.T) {
-	fine := []Result{{Verdict: Holds}, {Verdict: Violated, Gap: "known"}}
+	fine := []Result{{Verdict: Holds}, {Verdict: Reachable}}
 	if r := (Run{Results: fine}); !r.Passed() {
-		t.Error("a run with a known gap has not passed")
+		t.Error("a run without a failure has not passed")
 	}
 	for _, r := range []Run{
 		{},
@@ -53,7 +50,7 @@ func TestPassed(t *testing.T) {
 func TestSettle(t *testing.T) {
 	obligations := func() *Run {
 		return &Run{Results: []Result{
-			{Property: "A", Verdict: Incomplete, Required: true}, {Property: "B", Verdict: Incomplete}, {Property: "C", Verdict: Holds},
+			{Property: "A", Verdict: Incomplete}, {Property: "B", Verdict: Incomplete}, {Property: "C", Verdict: Holds},
 		}}
 	}
 	holds := Result{Property: "A", Verdict: Holds}
@@ -63,7 +60,7 @@ func TestSettle(t *testing.T) {
 			LeftOut: []LeftOut{{Property: "D", Reason: "other"}, {Property: "B", Reason: "temporal"}}},
 		"limit":                           {Results: []Result{holds, {Property: "C", Verdict: Incomplete}}, Incomplete: "limit"},
 		"crash":                           {Results: []Result{holds}, Incomplete: "limit", Crash: "crash"},
-		"the search ended at a violation": {Results: []Result{{Property: "A", Verdict: Violated, Gap: "known"}}},
+		"the search ended at a violation": {Results: []Result{{Property: "A", Verdict: Violated}}},
 	} {
 		r := obligations()
 		r.Settle(search)
@@ -71,7 +68,7 @@ func TestSettle(t *testing.T) {
 			t.Fatalf("%s: got %+v", reason, r.Results)
 		}
 		a, b, c := r.Results[0], r.Results[1], r.Results[2]
-		if a.Verdict != search.Results[0].Verdict || !a.Required || a.Reason != "" || b.Reason != reason || c.Verdict != Holds {
+		if a.Verdict != search.Results[0].Verdict || a.Reason != "" || b.Reason != reason || c.Verdict != Holds {
 			t.Errorf("%s: got %+v", reason, r.Results)
 		}
 	}

@@ -144,7 +144,7 @@ type Values struct {
 	More   bool   `json:"more,omitempty"`
 }
 
-// Result is the result of a search for one property. Commands add Required and Compared.
+// Result is the result of a search for one property.
 type Result struct {
 	Property string `json:"property"`
 	Kind     Kind   `json:"kind"`
@@ -152,16 +152,10 @@ type Result struct {
 	// Expected reports whether Meaning says what should be true, although the verdict is that it is not.
 	Expected bool    `json:"expected,omitempty"`
 	Verdict  Verdict `json:"verdict"`
-	// Gap explains why the property stays violated with the fix, if the spec lists this
-	// violation as known. Then it does not affect the exit code, unless it is Required.
-	Gap      string `json:"gap,omitempty"`
-	Required bool   `json:"required,omitempty"`
 	// Reason is why the verdict is incomplete. [Run.Settle] sets it.
 	Reason string `json:"reason,omitempty"`
 	// Abandoned reports whether the reason is that the search ended normally at the violation of another property.
 	Abandoned bool `json:"abandoned,omitempty"`
-	// Compared is the result with the opposite fixes, if known.
-	Compared *Compared `json:"compared,omitempty"`
 	// Location is where the spec defines the property.
 	Location machine.Location `json:"location,omitzero"`
 	// Bound is the number of states that were cut. It is 0 if this does not affect the
@@ -187,24 +181,6 @@ type Result struct {
 	// fairness.
 	Vacuous         bool `json:"vacuous,omitempty"`
 	NeedsNoFairness bool `json:"needsNoFairness,omitempty"`
-}
-
-// Compare adds the known verdicts of a search with other fixes to the results of r.
-func (r *Run) Compare(other *Run) {
-	for i := range r.Results {
-		res := &r.Results[i]
-		if c := other.Result(res.Property); c != nil && c.Verdict != Incomplete {
-			res.Compared = &Compared{Fixes: other.Config.Fixes(), Verdict: c.Verdict, Steps: c.Steps}
-		}
-	}
-}
-
-// Compared is the result for the same property without the fixes or, if the search had none,
-// with the fix of the spec.
-type Compared struct {
-	Fixes   []string `json:"fixes"`
-	Verdict Verdict  `json:"verdict"`
-	Steps   int      `json:"steps"` // length of the trace, if any
 }
 
 // Explanation describes which actions a lasso neglects, and which fairness conditions

@@ -38,9 +38,6 @@ func IfNotFound(k Kind) Verdict {
 // New returns the result for a property with the given verdict, without a trace.
 func New(p *machine.Property, v Verdict) Result {
 	r := Result{Property: p.Name, Kind: p.Kind, Meaning: Meaning(p, v), Verdict: v, Location: p.Location()}
-	if v == Violated {
-		r.Gap = p.Gap // why the fix leaves it violated, if the spec lists that as known
-	}
 	// A report needs to know if r.Meaning describes what should have been true, rather than what the search has found.
 	// That is so for an unreachable witness, and for a violation for which the spec has no text (p.Violated).
 	describesExpectation := v == Unreachable || v == Violated && p.Violated == ""

@@ -41,13 +41,16 @@ var bugs = []story.Bug{{
 	Fix:        names{"recheck-heartbeat-age"},
 	Evidence:   story.Classes,
 }, {
-	ID:         "HDDS-17067.5",
-	Title:      "a report that was queued long strands replicas",
-	Source:     "HDDS-17067",
-	Scenarios:  names{"slow-queue"},
-	Properties: names{"HealthyContainerHasReachableCopy"},
-	After:      names{"on"},
-	Evidence:   story.Model,
+	ID:        "HDDS-17067.5",
+	Title:     "a report that was queued long strands replicas",
+	Source:    "HDDS-17067",
+	Scenarios: names{"slow-queue"},
+	Properties: names{
+		"HealthyContainerHasReachableCopy", "NoStrandedReplicaOnDeadNode", "DeadNodeEventuallyForgotten",
+		"FullReplicationIsReal",
+	},
+	After:    names{"on"},
+	Evidence: story.Model,
 }, {
 	ID:         "finding-4",
 	Title:      "SCM and Recon forget all replicas",
@@ -77,7 +80,7 @@ var bugs = []story.Bug{{
 	Title:      "a new DatanodeInfo escapes the lock of the patch",
 	Source:     story.Ours,
 	Scenarios:  names{"scm-upgrade"},
-	Properties: names{"NoEraseOutsideCheckWindow"},
+	Properties: names{"NoEraseOutsideCheckWindow", "LiveNodeLeavesDead"},
 	After:      names{"on"},
 	Evidence:   story.Model,
 }}

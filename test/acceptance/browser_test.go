@@ -264,14 +264,15 @@ func TestOtherWays(t *testing.T) {
 	b.until(`document.querySelector("#alert a")`)
 }
 
-// TestNarrowed checks that the page calls an outcome narrowed where mc check does, and leads to what remains.
-func TestNarrowed(t *testing.T) {
+// TestKnownBugs checks that the page lists the known bugs, and leads to what the patch leaves open.
+func TestKnownBugs(t *testing.T) {
 	b := browser(t)
-	b.open(serve(t, "all")+"#spec=node-health&property=NoEraseAfterResurrection", 1400)
+	b.open(serve(t, "all")+"#spec=node-health", 1400)
 	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#steps abbr")?.title.length > 10`)
+	b.until(`document.querySelector("#known")?.textContent.includes("finding-4") && document.querySelector("#known .good")`)
 	b.click("#fix")
-	b.until(`document.querySelector("#verdict.bad")?.textContent.includes("narrowed, not closed")`)
-	b.click("#answer a")
+	b.until(`document.querySelector("#verdict.good") && document.querySelector("#remains a")`)
+	b.click("#remains a")
 	b.until(`location.hash.includes("property=NoEraseInCheckWindow") && location.hash.includes("step=")`)
 }
 

@@ -1,17 +1,23 @@
 package acceptance
 
 import (
+	"cmp"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"mc/model"
+	"mc/model/result"
 	"mc/model/story"
 	"mc/spec"
+	"mc/traces"
 )
 
 // TestMaintainer runs the commands of a maintainer on the four bugs. Each pattern must match the output, in
@@ -25,21 +31,22 @@ func TestMaintainer(t *testing.T) {
 	}{
 		{"check --spec install-snapshot", 12, []string{"snapshot", "purges", "nextIndex",
 			"checkpoint", "reload", "Do not restart F", "-o graphs/", "mc explore"}},
-		{"check node-health", 12, []string{"DeadNodeHandler", ` 2-4 dn1 `, "(✗ reachable: .* mc check node-health --property .*){3}"}},
-		{"check bcsid-map", 12, []string{"BCSID", "(✗ reachable: .* mc check bcsid-map --property .*){2}"}},
+		{"check node-health", 12, []string{"DeadNodeHandler", "✗ HDDS-17067.1 .* In no report: ✗ finding-4", "!recon-network"}},
+		{"check node-health --full", 12, []string{"recon +recon-network"}},
+		{"check", 12, []string{"(✗ [a-z-]+ [A-Z]+-[0-9]+ [^✗]*found[^✗]*){4}17 other known bugs .* --all-bugs", "!finding-"}},
 		{"check --fix=true", 0, []string{
-			"!✓", "HDDS-17067 narrowed, not closed", "OM terminates", "bounds: log entries",
-			"install-snapshot --fix on,cancel-stale-appends,hold-apply node-health --fix on,recheck-heartbeat-age",
+			"(✓ closed: .*){7}", "open, as the report says", "Other known bugs .* ✗ finding-1 OM terminates", "bounds: log entries",
+			"No other violation", "!every",
 		}},
-		{"check --fix on --strict", 12, nil},
+		{"check install-snapshot --fix on --strict", 12, nil},
 		{"check install-snapshot --fix on --property FollowerCatchesUp", 13, nil},
-		{"check install-snapshot --fix on --set restarts=0", 0, []string{"known gaps"}},
-		{"check --fix complete --strict", 0, []string{"(✓ [^✓]* closed [^✓]*bounds: [^✓]*){4}", "!gap"}},
-		{"check --scenario ozone-1.4", 12, []string{"!mc: skipped", `RATIS-2145.*NoPermanentHang is violated`}},
-		{"check --scenario ozone-2.1.2,ozone-2.2.1 --fix complete --strict", 0, []string{"!mc: skipped"}},
+		{"check HDDS-17573", 12, []string{"scenario stall-ends"}},
+		{"check finding-1 --fix on", 12, []string{"NoDoubleApply is violated", "--fix hold-apply"}},
+		{"check --scenario ozone-1.4.0", 12, []string{"!mc: skipped", "✗ RATIS-2145"}},
+		{"check --scenario ozone-2.2", 12, []string{"✗ finding-3 ", "✓ RATIS-2145", "- finding-9", "!properties hold"}},
+		{"check --scenario ozone-2.2.1 --fix complete", 0, []string{"!mc: skipped", "No other violation"}},
 		{"check bcsid-map --scenario all --max-states 1000", 12, []string{"ozone-2.2.1"}},
-		{"fixes install-snapshot", 0, []string{"✓ on, cancel-stale-appends, hold-apply", `hold-apply \w+\.\w+: `}},
-		{"fixes node-health", 0, []string{"✓ refresh-on-register, skip-known-on-reload, recheck-heartbeat-age"}},
+		{"fixes bcsid-map", 0, []string{"finding-6 [^✓]* ✓ readd-putblock-apply finding-9", "!everything"}},
 	} {
 		cmd := exec.Command(mc(t), append(strings.Fields(c.args), "-q")...)
 		out, _ := cmd.CombinedOutput()
@@ -59,8 +66,8 @@ func TestMaintainer(t *testing.T) {
 func TestRemainingGraph(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	for fix, want := range map[string]string{"on": "HDDS-17067: NoEraseInCheckWindow is violated", "complete": ""} {
-		if _, err := output(dir, mc(t), "check", "node-health", "--fix", fix, "-o", fix+".dot"); err != nil {
+	for fix, want := range map[string]string{"on": "HDDS-17430.3: UsedTrackedAfterReplay is violated", "complete": ""} {
+		if _, err := output(dir, mc(t), "check", "bcsid-map", "--fix", fix, "-o", fix+".dot"); err != nil {
 			t.Fatal(err)
 		}
 		got, err := os.ReadFile(filepath.Join(dir, fix+".dot"))
@@ -118,7 +125,7 @@ func TestPictures(t *testing.T) {
 		if e.Bug == "" {
 			continue
 		}
-		name := "traces/examples/" + e.Bug + "-" + e.Outcomes[0].Properties[0]
+		name := "traces/examples/" + e.Bug + "-" + e.Bugs[0].Properties[0]
 		graph := written(t, "dot", "graph.dot", e.Name)
 		current(t, name+".dot", graph)
 		currentGraph(t, name+".svg", "dot", e.Name, graph)
@@ -126,6 +133,83 @@ func TestPictures(t *testing.T) {
 	}
 	currentGraph(t, "docs/states.svg", "graph", "install-snapshot", written(t, "graph", "graph.dot", "install-snapshot"))
 	current(t, "docs/paxos.svg", written(t, "svg", "chart.svg", "paxos --set quorum=1"))
+}
+
+// TestBugTable checks that the table in docs/bugs.md has the known bugs of the specs, and the releases in whose models
+// mc finds them.
+func TestBugTable(t *testing.T) {
+	t.Parallel()
+	const file, head = "docs/bugs.md", "| bug | what goes wrong | found in the model of Ozone | evidence | `--fix` |\n"
+	var releases []string
+	for _, s := range spec.All[slices.IndexFunc(spec.All, func(e *model.Entry) bool { return e.Bugs != nil })].Scenarios {
+		if s.Release {
+			releases = append(releases, s.Name)
+		}
+	}
+	var d traces.Document
+	if err := json.Unmarshal(written(t, "json", "bugs.json", "--scenario "+strings.Join(releases, ",")), &d); err != nil {
+		t.Fatal(err)
+	}
+	foundIn := map[string][]string{} // for each bug and release: "", the version, or that with a note
+	for _, l := range d.Bugs {
+		for _, b := range l.Bugs {
+			version := strings.TrimPrefix(l.Release, "ozone-")
+			switch {
+			case b.Verdict != result.Found:
+				version = ""
+			case len(b.Assumed) > 0:
+				version += withPatch
+			}
+			foundIn[b.ID] = append(foundIn[b.ID], version)
+		}
+	}
+	old, err := os.ReadFile(filepath.Join(repository, file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, rest, _ := strings.Cut(string(old), head)
+	_, after, _ := strings.Cut(rest, "\n\n")
+	table := head + "| --- | --- | --- | --- | --- |\n"
+	for _, e := range spec.All {
+		for _, b := range e.Bugs {
+			fix := "none known"
+			if b.Fix != nil {
+				fix = "`" + strings.Join(b.Fix, ",") + "`"
+			}
+			table += fmt.Sprintf("| %s | %s | %s | %s | %s |\n", linkToFinding(after, b.ID), b.Title, ranges(foundIn[b.ID]), b.Evidence, fix)
+		}
+	}
+	current(t, file, []byte(before+table+"\n"+after))
+}
+
+const withPatch = " with the patch"
+
+// ranges joins consecutive versions, such as "1.4.0 to 2.0.0". An empty version ends a range.
+func ranges(versions []string) string {
+	var parts []string
+	for i := 0; i < len(versions); i++ {
+		first, patched := strings.CutSuffix(versions[i], withPatch)
+		if first == "" {
+			continue
+		}
+		text := versions[i]
+		for i+1 < len(versions) && versions[i+1] != "" && strings.HasSuffix(versions[i+1], withPatch) == patched {
+			i++
+			text = first + " to " + versions[i]
+		}
+		parts = append(parts, text)
+	}
+	return cmp.Or(strings.Join(parts, "; "), "no release")
+}
+
+// linkToFinding returns the ID of a bug, as a link if the text has a section such as "### 3. Title" for finding-3.
+func linkToFinding(text, id string) string {
+	heading := regexp.MustCompile(`(?m)^### (` + regexp.QuoteMeta(strings.TrimPrefix(id, "finding-")) + `\. .*)`).FindStringSubmatch(text)
+	if heading == nil {
+		return id
+	}
+	anchor := regexp.MustCompile(`[^a-z0-9 -]`).ReplaceAllString(strings.ToLower(heading[1]), "")
+	return "[" + id + "](#" + strings.ReplaceAll(anchor, " ", "-") + ")"
 }
 
 // TestGlossary checks that the end of docs/glossary.md has the terms of the specs.

@@ -13,15 +13,29 @@ import (
 // Command returns the shortest command line that checks the named properties in a configuration of a
 // spec. Without names, it checks those that mc check checks by default.
 func Command(program string, e *model.Entry, c machine.Configuration, properties []string) string {
+	set, fixes := ShortestFlags(e, c)
+	return program + " check" + Flag("spec", e.Name) + Flag("scenario", scenarioFor(e, c)) +
+		Flag("set", set...) + Flag("fix", fixes...) + Flag("property", properties...)
+}
+
+// ShortestFlags returns the values of --set and --fix that turn the scenario of c into c.
+func ShortestFlags(e *model.Entry, c machine.Configuration) (set, fixes []string) {
 	sel := shortestSelection(e, c)
-	var set []string
 	for _, s := range c.Settings {
 		if _, ok := sel.Set[s.Name]; ok {
 			set = append(set, s.Name+"="+s.Value)
 		}
 	}
-	return program + " check" + Flag("spec", e.Name) + Flag("scenario", sel.Scenario) +
-		Flag("set", set...) + Flag("fix", sel.Fix...) + Flag("property", properties...)
+	return set, sel.Fix
+}
+
+// scenarioFor returns the scenario of c. If c has none, it returns the spec's first one, because mc check would
+// otherwise search all default scenarios.
+func scenarioFor(e *model.Entry, c machine.Configuration) string {
+	if c.Scenario == "" {
+		return catalog.Cases(e)[0].Scenario
+	}
+	return c.Scenario
 }
 
 // Flag returns " --name a,b", quoted for a shell, or "" if there is no value.
@@ -34,13 +48,9 @@ func Flag(name string, values ...string) string {
 }
 
 // shortestSelection returns a short selection (the values of --scenario, --set and --fix) for the configuration c,
-// which lists the values of all settings. It always names a scenario, the spec's first one if c has none, because mc
-// check would otherwise search all default scenarios.
+// which lists the values of all settings.
 func shortestSelection(e *model.Entry, c machine.Configuration) model.Selection {
-	sel := model.Selection{Scenario: c.Scenario, Set: map[string]any{}, Fix: c.Fixes()}
-	if sel.Scenario == "" {
-		sel.Scenario = catalog.Cases(e)[0].Scenario
-	}
+	sel := model.Selection{Scenario: scenarioFor(e, c), Set: map[string]any{}, Fix: c.Fixes()}
 	// Add the settings that differ from c. Repeat that, since a new value can change the default of another setting.
 	for {
 		differing := differingSettings(e, sel, c)
@@ -51,8 +61,6 @@ func shortestSelection(e *model.Entry, c machine.Configuration) model.Selection 
 			sel.Set[s.Name] = s.Value
 		}
 	}
-	// Abbreviate the list of fixes: "on" stands for all parts of the real fix, and "complete" for the fixes that
-	// together leave no gap.
 	sel.Fix = ShortestFixes(e, sel, c.Fixes(), "on", "complete")
 	return sel
 }

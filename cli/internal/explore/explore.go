@@ -20,11 +20,13 @@ import (
 	"strings"
 	"time"
 
+	"mc/internal/catalog"
 	"mc/internal/describe"
 	"mc/internal/describe/plain"
 	"mc/internal/machine"
 	"mc/internal/machine/supervise"
 	"mc/model"
+	"mc/model/result"
 	"mc/model/story"
 )
 
@@ -60,6 +62,13 @@ type Spec struct {
 	Doc       string       `json:"doc"`
 	Scenarios []Scenario   `json:"scenarios"` // at least one; those to check by default come first
 	Terms     []story.Term `json:"terms"`
+	Bugs      []Bug        `json:"bugs"` // before any search
+}
+
+// Bug is a known bug, and the search that shows it: the one that has found it, or else its first one.
+type Bug struct {
+	result.Bug
+	Selection model.Selection `json:"selection"`
 }
 
 // Scenario is a named set of settings. The empty name stands for the defaults.
@@ -165,6 +174,13 @@ func listSpecs(entries []*model.Entry) []Spec {
 	var bugs, others []Spec
 	for _, e := range entries {
 		s := Spec{Name: e.Name, Bug: e.Bug, URL: e.URL, Doc: e.Doc, Scenarios: listScenarios(e), Terms: e.Terms}
+		for _, b := range e.Bugs {
+			first := Bug{catalog.Describe(e, b), model.Selection{Scenario: catalog.ScenariosOf(b)[0], Fix: b.After}}
+			if len(b.Properties) > 0 {
+				first.Property = b.Properties[0]
+			}
+			s.Bugs = append(s.Bugs, first)
+		}
 		if e.Bug != "" {
 			bugs = append(bugs, s)
 		} else {
@@ -177,18 +193,18 @@ func listSpecs(entries []*model.Entry) []Spec {
 // listScenarios returns the scenarios of a spec, the default ones first. If none is a default, the list begins with an
 // unnamed scenario that stands for the default settings.
 func listScenarios(e *model.Entry) []Scenario {
-	var defaults, others []Scenario
+	var all []Scenario
+	for _, name := range catalog.DefaultScenarios(e) {
+		all = append(all, Scenario{Name: name, Doc: "default settings"})
+	}
 	for _, s := range e.Scenarios {
-		if s.Default {
-			defaults = append(defaults, Scenario{s.Name, s.Doc})
+		if i := slices.IndexFunc(all, func(d Scenario) bool { return d.Name == s.Name }); i >= 0 {
+			all[i].Doc = s.Doc
 		} else {
-			others = append(others, Scenario{s.Name, s.Doc})
+			all = append(all, Scenario{s.Name, s.Doc})
 		}
 	}
-	if defaults == nil {
-		defaults = []Scenario{{Doc: "default settings"}}
-	}
-	return append(defaults, others...)
+	return all
 }
 
 // newDescription describes the spec e in the configuration of m: its story from the comments in its source, the command

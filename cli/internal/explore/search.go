@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -26,10 +25,9 @@ type CheckResult struct {
 	Bounds     string           `json:"bounds"`     // see [traces.Bounds]
 	Results    []PropertyResult `json:"results"`
 	First      *Path            `json:"first"` // the path to show first; see firstPath
-	// Assessment is the verdict on the outcomes of a bug report, as mc check prints it, and Summary is its
-	// first line. They are only set for a spec with outcomes, and with a fix.
-	Assessment *traces.Assessment `json:"assessment,omitempty"`
-	Summary    string             `json:"summary"`
+	// Bugs has the verdicts on the known bugs, as mc check prints them. It is set only if the selection has fixes or
+	// is a release, and changes no setting.
+	Bugs []Bug `json:"bugs"`
 }
 
 // PropertyResult is the verdict on a property, with its counterexample or witness.
@@ -38,7 +36,6 @@ type PropertyResult struct {
 	Meaning  string         `json:"meaning"`
 	Verdict  result.Verdict `json:"verdict"`
 	Status   result.Status  `json:"status"`
-	Gap      string         `json:"gap"` // why the fix leaves the property violated, if that is known
 	Path     *Path          `json:"path"`
 }
 
@@ -94,6 +91,7 @@ func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine,
 	if err != nil {
 		return nil, err
 	}
+	o.Properties = catalog.DefaultProperties(e, m)
 	if property >= 0 {
 		o.Properties = []int{property}
 	}
@@ -103,20 +101,44 @@ func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine,
 	}
 	c := newCheckResult(run)
 	c.First = firstPath(e, run) // the most interesting counterexample or witness
-	// The assessment says which outcomes of the bug report the fixes prevent. It needs such a report, some fix, and a
-	// complete search for all properties.
-	if e.Outcomes == nil || !r.Selection.Fixes() || property >= 0 || run.Incomplete != "" {
+	q := catalog.Query{}
+	if r.Selection.Fixes() {
+		q.Fixes = r.Selection.Fix
+	}
+	if catalog.IsRelease(e, r.Selection.Scenario) {
+		q.Release = r.Selection.Scenario
+	}
+	if q.Fixes == nil && q.Release == "" || len(r.Selection.Set) > 0 || property >= 0 || run.Incomplete != "" {
 		return c, nil
 	}
-	a, err := assess(ctx, e, r.Selection, o)
+	c.Bugs, err = findBugs(ctx, e, q, o)
+	return c, err
+}
+
+// findBugs returns the verdicts on the known bugs of a spec, without their searches.
+func findBugs(ctx context.Context, e *model.Entry, q catalog.Query, o checker.Options) ([]Bug, error) {
+	o.Behaviours = []int{} // verdicts suffice
+	list, err := catalog.FindBugs(e, q, func(m *machine.Machine, properties []int) *result.Run {
+		o.Properties = properties
+		run, err := search(ctx, m, o)
+		if err != nil {
+			run = result.NewRun(m, properties)
+		}
+		return run
+	})
 	if err != nil {
 		return nil, err
 	}
-	if a.Outcomes != nil { // the searches cover some outcome
-		mark, text := a.Summary()
-		c.Assessment, c.Summary = a, mark+" "+text
+	var bugs []Bug
+	for _, b := range list.Bugs {
+		var sel model.Selection
+		if run, _ := b.Violation(); run != nil {
+			sel = shortestSelection(e, run.Config)
+		}
+		b.Runs = nil
+		bugs = append(bugs, Bug{b, sel})
 	}
-	return c, nil
+	return bugs, nil
 }
 
 // newCheckResult converts the result of a search into the form that the page shows, with a path for each counterexample
@@ -131,7 +153,7 @@ func newCheckResult(run *result.Run) *CheckResult {
 		c.Fault = run.Fault.Fault.Error()
 	}
 	for _, r := range run.Results {
-		res := PropertyResult{Property: r.Property, Verdict: r.Verdict, Status: r.Status(), Gap: r.Gap}
+		res := PropertyResult{Property: r.Property, Verdict: r.Verdict, Status: r.Status()}
 		res.Meaning = meaning(&m.Properties[m.Property(r.Property)], r.Verdict)
 		if r.Behaviour != nil {
 			res.Path = newPath(m, r.Behaviour, r.Property)
@@ -141,68 +163,41 @@ func newCheckResult(run *result.Run) *CheckResult {
 	return c
 }
 
-// firstPath returns the most interesting path of a run, or nil if it has none. In this order, it looks for
-// a problem of the bug report, a violation that is no known gap, a spec error, a known gap, and a witness.
-//
-// A known gap is a property that the fix is documented to leave violated.
-func firstPath(e *model.Entry, run *result.Run) *Path {
-	if e.Outcomes != nil {
-		const withFixes = false // it affects only the verdicts on the outcomes, not the list of problems
-		for _, p := range traces.Assess(e.Outcomes, []result.Run{*run}, withFixes).Problems() {
-			if p.Result.Behaviour != nil {
-				return newPath(run.Machine, p.Result.Behaviour, p.Property)
-			}
+// FirstFailure returns the counterexample of a run that the page shows first, or nil if it has none: that of the first
+// known bug with this scenario, or else the first one.
+func FirstFailure(e *model.Entry, run *result.Run) *result.Result {
+	var names []string
+	for _, b := range e.Bugs {
+		if slices.Contains(catalog.ScenariosOf(b), run.Config.Scenario) {
+			names = append(names, b.Properties...)
 		}
 	}
-	first := func(status result.Status) *Path {
-		for _, r := range run.Results {
-			if r.Behaviour != nil && r.Status() == status {
-				return newPath(run.Machine, r.Behaviour, r.Property)
-			}
+	for _, r := range run.Results {
+		names = append(names, r.Property)
+	}
+	for _, name := range names {
+		if r := run.Result(name); r != nil && r.Fails() && r.Behaviour != nil {
+			return r
 		}
-		return nil
 	}
-	var specError *Path
-	if run.Fault != nil {
-		specError = newPath(run.Machine, run.Fault, "") // it belongs to no property
-	}
-	witness := first(result.Passed) // among passed properties, only witnesses have a behaviour
-	return cmp.Or(first(result.Failed), specError, first(result.KnownGap), witness)
+	return nil
 }
 
-// assess returns the assessment that mc check prints for a selection with fixes: which outcomes (the failures that the
-// bug report describes) the fixes prevent.
-//
-// If sel names a default scenario, assess searches all default scenarios, since a fix must prevent an outcome in each.
-func assess(ctx context.Context, e *model.Entry, sel model.Selection, o checker.Options) (*traces.Assessment, error) {
-	scenarios := catalog.DefaultScenarios(e)
-	if !slices.Contains(scenarios, sel.Scenario) {
-		scenarios = []string{sel.Scenario}
+// firstPath returns the most interesting path of a run, or nil if it has none: a counterexample, a spec error, or a
+// witness.
+func firstPath(e *model.Entry, run *result.Run) *Path {
+	if r := FirstFailure(e, run); r != nil {
+		return newPath(run.Machine, r.Behaviour, r.Property)
 	}
-	// Verdicts suffice, so ask for the counterexample of no property.
-	o.Behaviours = []int{}
-	searchWith := func(scenario string, fix []string) (*result.Run, error) {
-		m, err := e.Machine(model.Selection{Scenario: scenario, Set: sel.Set, Fix: fix})
-		if err != nil {
-			return nil, err
-		}
-		return search(ctx, m, o)
+	if run.Fault != nil {
+		return newPath(run.Machine, run.Fault, "") // it belongs to no property
 	}
-	var runs []result.Run
-	for _, scenario := range scenarios {
-		fixed, err := searchWith(scenario, sel.Fix)
-		if err != nil {
-			return nil, err
+	for _, r := range run.Results {
+		if r.Behaviour != nil {
+			return newPath(run.Machine, r.Behaviour, r.Property)
 		}
-		unfixed, err := searchWith(scenario, nil)
-		if err != nil {
-			return nil, err
-		}
-		fixed.Compare(unfixed) // records in fixed what the verdicts are without the fixes
-		runs = append(runs, *fixed)
 	}
-	const withFixes = true
-	return traces.Assess(e.Outcomes, runs, withFixes), nil
+	return nil
 }
 
 // extend returns the response to [OpExtend]: the path, continued to the nearest violation of a safety property. It is

@@ -37,10 +37,7 @@ function progressLine() {
 }
 
 // fails reports whether a result, which may be missing, is a violation or an unreachable witness.
-const fails = (result) => result?.status === "failed" || result?.status === "known gap";
-
-// outcomeOf returns the outcome of the bug report that a property belongs to, if it was assessed.
-const outcomeOf = (search, property) => search.assessment?.outcomes.find((o) => o.properties.includes(property));
+const fails = (result) => result?.status === "failed";
 
 // fixParts returns the settings that make up the fix of the bug report.
 const fixParts = () => description.settings.filter((s) => s.part);
@@ -69,10 +66,9 @@ function vacuityWarnings(search) {
 	return vacuous.map((r) => `${r.property} holds vacuously: its antecedent is never true.`);
 }
 
-// problemLink returns a link to the counterexample of a problem in an assessment.
-function problemLink(problem, text, fix = view.selection.fix) {
-	const start = startView(view.spec, {...view.selection, fix, scenario: problem.scenario});
-	return linkTo({...start, property: problem.property}, text);
+// bugLink returns a link to the counterexample of a known bug.
+function bugLink(bug) {
+	return linkTo({...startView(view.spec, bug.selection), property: bug.property}, bug.title);
 }
 
 const backLink = () => linkTo({...view, path: null, property: ""}, "Back to the shortest counterexample");
@@ -116,33 +112,31 @@ function differenceText() {
 // setVerdictAfterFix shows the verdict on a property whose counterexample no longer works with the current fixes.
 function setVerdictAfterFix(search, property) {
 	const result = search.results.find((r) => r.property === property);
-	const outcome = outcomeOf(search, property);
 	const withFix = capitalize(fixLabel(view.selection.fix)), meaning = `${capitalize(replay.meaning)}.`;
 	if (fails(result)) {
 		const others = result.path && paragraph(`${withFix}, these steps no longer lead there, but others do: `,
 			linkTo(viewOfPath(result.path), plural(result.path.steps.length, "step")));
 		setVerdict("bad", `✗ ${meaning}`, others);
-	} else if (outcome?.problem) { // the property holds, but another one of the same outcome does not
-		const why = capitalize(outcome.problem.window || outcome.problem.consequence);
-		setVerdict("bad", `✗ ${withFix}, this is ${outcome.verdict}.`, paragraph(`${why}. `, problemLink(outcome.problem, "See how")));
-	} else if (result?.verdict === "holds" && outcome?.verdict !== "incomplete") {
+	} else if (result?.verdict === "holds") {
 		let how = "can no longer happen";
 		if (result.status === "vacuous") how = "holds only vacuously";
 		else if (search.cut > 0) how = "does not happen within the bounds of the model";
 		const details = paragraph(make("s", null, meaning), " ", differenceText(), extentText(search));
-		setVerdict("good", `✓ ${withFix}, this ${how}.`, details, remainingProblems(search.assessment));
+		setVerdict("good", `✓ ${withFix}, this ${how}.`, details, remainingBugs(search.bugs));
 	} else {
 		setVerdict("", noLongerText(), differenceText() + extentText(search));
 	}
 }
 
-// remainingProblems returns a paragraph with links to the problems of an assessment, or null if there are none.
-function remainingProblems(assessment) {
-	if (!assessment) return null;
-	const problems = present([assessment.outcomes.map((o) => o.problem), assessment.others]);
-	if (problems.length === 0) return null;
-	const links = problems.flatMap((problem, i) => [i > 0 && "; ", problemLink(problem, problem.consequence)]);
-	return make("p", {id: "remains"}, make("b", {class: "bad"}, "What remains: "), links);
+// remainingBugs returns a paragraph with links to the bugs of the report that are still found, and the number of the
+// others. It returns null if there are none.
+function remainingBugs(bugs) {
+	const found = bugs.filter((b) => b.verdict === "found");
+	if (found.length === 0) return null;
+	const ofReport = found.filter((b) => b.origin === "reported" || b.origin === "left open");
+	const others = found.length - ofReport.length;
+	const parts = present([ofReport.map(bugLink), others > 0 && `${plural(others, "other known bug")}, listed below`]);
+	return make("p", {id: "remains"}, make("b", {class: "bad"}, "What remains: "), parts.flatMap((part, i) => [i > 0 && "; ", part]));
 }
 
 // setVerdictOfOwnPath shows the verdict on the whole model, since the path is about no property.
@@ -226,12 +220,12 @@ async function renderResults() {
 	const holdingTitle = plural(holding.length, `${others}property holds`, `${others}properties hold`);
 	fill("table",
 		heading(),
-		columns.flatMap(outcomeList),
 		failing.length > 0 && failureTable(columns, failing),
 		unrepaired > 0 && paragraph(`The fix does not help against the last ${unrepaired === 1 ? "one" : unrepaired}.`),
 		parts.length > 1 && foldedList(`The fix has ${parts.length} parts`, parts.map((s) => capitalize(s.doc))),
 		holding.length > 0 && foldedList(holdingTitle, holding.map((row) => capitalize(row[0].meaning))),
 		undecided.length > 0 && paragraph(`Incomplete: ${undecided.map((row) => row.find(Boolean).property).join(", ")}.`),
+		bugList(columns),
 		searchNotes(columns));
 }
 
@@ -248,22 +242,40 @@ function groupResults(columns) {
 	};
 }
 
-// outcomeList returns the elements that list the verdicts on the outcomes of the bug report in a column.
-function outcomeList({fix, label, search}) {
-	if (!search.assessment) return [];
-	const items = search.assessment.outcomes.map((o) => {
-		const verdict = o.problem ? problemLink(o.problem, o.verdict, fix) : make("b", null, o.verdict);
-		return make("li", null, `${capitalize(o.text)}: `, verdict, make("small", null, o.problem?.window));
+const origins = {
+	"reported": (bug) => `reported${bug.source && ` in ${bug.source}`}`,
+	"left open": () => "left open by the patch, as the report says",
+	"other report": (bug) => `reported in ${bug.source}`,
+	"ours": () => "in no report",
+};
+
+// bugList returns the elements that list the known bugs of the spec, with their verdicts in the columns that have some.
+function bugList(columns) {
+	const bugs = specs.find((s) => s.name === view.spec).bugs;
+	if (bugs.length === 0) return null;
+	const searched = columns.filter((c) => c.search.bugs?.length > 0);
+	const head = searched.length > 0 && make("tr", null, make("td"), searched.map((c) => make("th", {scope: "col"}, c.label)));
+	const rows = bugs.map((bug, i) => {
+		const fix = bug.fix.length > 0 ? `fix: ${bug.fix.join(", ")}` : "no known fix";
+		const about = make("small", null, [origins[bug.origin](bug), bug.evidence, fix].join("; "));
+		const title = make("th", {scope: "row"}, `${bug.id}: `, bugLink(bug), about);
+		return make("tr", null, title, searched.map((c) => make("td", null, bugCell(c.search.bugs[i]))));
 	});
-	return [paragraph(make("b", null, `${label}: `), search.summary), make("ul", {class: "outcomes"}, items)];
+	return [make("h2", null, "Known bugs"), make("table", {class: "results", id: "known"}, head, rows)];
+}
+
+// bugCell returns the content of the cell for the verdict on a known bug.
+function bugCell(bug) {
+	if (bug.verdict === "found") return make("a", {class: "bad", href: bugLink(bug).getAttribute("href")}, "✗ found");
+	if (bug.verdict !== "not found") return bug.verdict;
+	return make("span", {class: "good"}, bug.fixIsOn ? "✓ closed" : "✓ not found");
 }
 
 // failureTable returns the table of the properties that fail in some column.
 function failureTable(columns, rows) {
 	const head = columns.length > 1 && make("tr", null, make("td"), columns.map((c) => make("th", {scope: "col"}, c.label)));
 	return make("table", {class: "results"}, head, rows.map((row) => {
-		const gap = row.find((r) => r?.gap)?.gap;
-		const title = make("th", {scope: "row"}, capitalize(row.find(fails).meaning), make("small", null, gap));
+		const title = make("th", {scope: "row"}, capitalize(row.find(fails).meaning));
 		return make("tr", null, title, row.map((result, i) => make("td", null, resultCell(result, columns[i]))));
 	}));
 }
@@ -276,7 +288,6 @@ function resultCell(result, {fix, search}) {
 		return make("a", {class: "bad", href: urlOf(viewOfPath(result.path, fix))}, `✗ ${plural(result.path.steps.length, "step")}`);
 	}
 	if (result.verdict !== "holds") return result.verdict;
-	if (outcomeOf(search, result.property)?.problem) return "not this way, but see above";
 	if (result.status === "vacuous") return make("span", {class: "good"}, "✓ vacuously");
 	return make("span", {class: "good"}, search.cut > 0 ? "✓ not within the bounds" : "✓ never");
 }

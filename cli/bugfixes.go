@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mc/cli/internal/explore"
+	"mc/internal/catalog"
+	"mc/internal/describe/plain"
+	"mc/internal/machine"
+	"mc/model"
+	"mc/model/story"
+)
+
+// runForBugs prints the minimal sets of fixes that close each known bug of a spec, and then each fix.
+func (f *fixesCmd) runForBugs(e *model.Entry) error {
+	f.start()
+	out := textWriter{f.stdout}
+	out.text(0, specTitle(e)+": minimal sets of fixes that close each known bug")
+	out.blank()
+	column := plain.MaxWidth(mapSlice(e.Bugs, func(b story.Bug) string { return b.ID })) + 2
+	closes := map[string][]string{} // the bugs that each fix closes by itself
+	for _, b := range e.Bugs {
+		sets, err := f.searchFor(e, b)
+		if err != nil {
+			return err
+		}
+		out.definition(0, column, b.ID, append([]string{b.Title}, sets.bugLines()...)...)
+		_ = f.stdout.Flush() // the caller returns the error
+		for _, set := range sets.minimal {
+			if len(set.names) == 1 && len(b.After) == 0 {
+				closes[set.names[0]] = append(closes[set.names[0]], b.ID)
+			}
+		}
+		if f.worst != asExpected {
+			return f.giveUp()
+		}
+	}
+	out.blank()
+	out.text(0, "Each set was checked only for its bug, within the bounds of that bug's scenarios. "+
+		"Sets larger than both a pair and the bug's own fix were not tried.")
+	fmt.Fprintf(f.stdout, "To check a set for all bugs: %s check %s --fix NAMES\n", program, e.Name)
+
+	out.heading("The fixes")
+	for _, fix := range f.fixes {
+		description := []string{fix.Doc}
+		if ids := closes[fix.Name]; ids != nil {
+			description = append(description, "✓ closes "+strings.Join(ids, ", "))
+		}
+		const nameIndent, textIndent = 2, 6
+		out.definition(nameIndent, textIndent, fixTitle(fix), description...)
+	}
+	return nil
+}
+
+// searchFor returns a command that has found the minimal sets for one bug. The sets are added to b.After.
+func (f *fixesCmd) searchFor(e *model.Entry, b story.Bug) (*fixesCmd, error) {
+	sets := &fixesCmd{searcher: f.searcher}
+	for _, scenario := range catalog.ScenariosOf(b) {
+		m, _, err := catalog.Query{}.Machine(e, b, scenario)
+		if err != nil {
+			return nil, err
+		}
+		sel := model.Selection{Scenario: scenario, Fix: b.After}
+		sets.scenarios = append(sets.scenarios, target{e, sel, m, b.Properties})
+	}
+	first := sets.scenarios[0]
+	sets.fixes = filter(f.fixes, func(s machine.Setting) bool { return !slices.Contains(first.enabledFixes(), s.Name) })
+	own, err := first.withMoreFixes(b.Fix)
+	if err != nil {
+		return nil, err
+	}
+	sets.maxSize = max(2, len(without(own.enabledFixes(), first.enabledFixes())))
+	return sets, sets.findMinimalSets()
+}
+
+// bugLines returns a line for each minimal set that closes a bug, as a value of --fix.
+func (f *fixesCmd) bugLines() (lines []string) {
+	t := f.scenarios[0]
+	for _, set := range f.minimal {
+		names := explore.ShortestFixes(t.entry, t.selection, slices.Concat(t.enabledFixes(), set.names), "on")
+		line := "✓ " + strings.Join(names, ", ")
+		if len(set.names) == 0 {
+			line = "✓ it is not found without a further fix"
+		}
+		if set.bounded {
+			line += " (bounded: some states were cut)"
+		}
+		lines = append(lines, line)
+	}
+	switch {
+	case f.worst != asExpected:
+		lines = append(lines, "? incomplete")
+	case lines == nil:
+		lines = append(lines, "✗ no set that was tried closes it")
+	}
+	return lines
+}

@@ -1,0 +1,218 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mc/cli/internal/explore"
+	"mc/internal/catalog"
+	"mc/internal/machine"
+	"mc/model"
+	"mc/model/result"
+)
+
+// This file has the part of mc check that searches for the known bugs of a spec.
+
+// bugQuery is a spec whose known bugs are searched.
+type bugQuery struct {
+	entry *model.Entry
+	catalog.Query
+}
+
+// takeBugIDs replaces each argument that is the ID of a known bug by its spec, and records the ID. The key of a report
+// can be both an ID and a name of its spec. It names the spec if the rest of the command line needs that.
+func (c *checkCmd) takeBugIDs(args []string) []string {
+	namesSpec := len(c.sel.specs) > 0 || slices.ContainsFunc(args, func(arg string) bool {
+		e, _ := c.bugWithID(arg)
+		return e == nil
+	})
+	c.bugIDs = map[*model.Entry][]string{}
+	specs := slices.Clone(args)
+	for i, arg := range args {
+		e, id := c.bugWithID(arg)
+		if e == nil {
+			continue
+		}
+		specs[i] = e.Name
+		switch {
+		case !namesSpec && c.searchesBugs(e):
+			c.bugIDs[e] = appendNew(c.bugIDs[e], id)
+		case id == e.Bug:
+		case namesSpec:
+			c.errorf("%s: want either bugs or specs, not both", arg)
+		default:
+			c.errorf("%s: a bug has its own searches; for these flags, name the spec %s", arg, e.Name)
+		}
+	}
+	return specs
+}
+
+// bugWithID returns the spec that lists a bug, and the ID as it is spelled there. It returns nil if there is no such
+// bug, or if a spec has this name.
+func (a *app) bugWithID(name string) (e *model.Entry, id string) {
+	if slices.Contains(specNames(a.specs), name) {
+		return nil, ""
+	}
+	for _, e := range a.specs {
+		for _, b := range e.Bugs {
+			if strings.EqualFold(b.ID, name) {
+				return e, b.ID
+			}
+		}
+	}
+	return nil, ""
+}
+
+// searchesBugs reports whether the command searches for the known bugs of a spec, instead of checking its properties in
+// the scenarios that the flags select.
+func (c *checkCmd) searchesBugs(e *model.Entry) bool {
+	oneSearch := c.options.Simulate > 0 || c.checkpoint != "" || c.report.Text.Coverage
+	return !oneSearch && c.sel.leavesBugsAlone(e) && (len(c.sel.scenarios) == 0 || c.sel.releasesOf(e) != nil)
+}
+
+// leavesBugsAlone reports whether a spec has known bugs, and the flags change neither settings nor properties.
+func (s *selection) leavesBugsAlone(e *model.Entry) bool {
+	return len(e.Bugs) > 0 && len(s.set) == 0 && len(s.properties) == 0
+}
+
+// releasesOf returns the scenarios that the flags select, or nil unless all of them are releases.
+func (s *selection) releasesOf(e *model.Entry) []string {
+	names := s.scenariosOf(e)
+	if len(s.scenarios) == 0 || slices.ContainsFunc(names, func(name string) bool { return !catalog.IsRelease(e, name) }) {
+		return nil
+	}
+	return names
+}
+
+// planBugs adds a query for each selected release of a spec, or one without a release.
+func (c *checkCmd) planBugs(e *model.Entry) {
+	releases := c.sel.releasesOf(e)
+	if releases == nil {
+		releases = []string{""}
+	}
+	for _, release := range releases {
+		q := catalog.Query{IDs: c.bugIDs[e], Release: release, Fixes: without(c.sel.fixes, []string{"off"}), Strict: c.strict}
+		c.queries = append(c.queries, bugQuery{e, q})
+	}
+	c.report.Bugs = append(c.report.Bugs, c.bugIDs[e]...)
+}
+
+// findBugs adds the answer to a query to the document. It returns an error if the list of bugs does not fit the spec.
+func (c *checkCmd) findBugs(q bugQuery) error {
+	search := func(m *machine.Machine, properties []int) *result.Run { return c.searchOnce(q.entry, m, properties) }
+	list, err := catalog.FindBugs(q.entry, q.Query, search)
+	if err == nil && q.IDs == nil {
+		err = catalog.Sweep(q.entry, list, search)
+	}
+	if err != nil {
+		return err
+	}
+	for i := range list.Bugs {
+		b := &list.Bugs[i]
+		command := program + " check " + b.ID + explore.Flag("scenario", q.Release) + explore.Flag("fix", q.Fixes...)
+		for j := range b.Runs {
+			b.Runs[j].Command = command + c.searchFlagsText()
+		}
+		if run, r := b.Violation(); r != nil && r.Trace != nil {
+			own := *r.Trace // another release may share the search
+			own.Bug, own.Command = b.ID, run.Command
+			r.Trace = &own
+		}
+	}
+	for i := range list.Sweep {
+		c.addCommands(q.entry, &list.Sweep[i], nil)
+	}
+	if c.report.Text.Full && q.IDs == nil && q.Release == "" && list.Sweep == nil {
+		for _, t := range c.defaultTargets[q.entry] {
+			run := search(t.machine, catalog.DefaultProperties(q.entry, t.machine))
+			c.report.Tables[t.entry.Name] = append(c.report.Tables[t.entry.Name], *run)
+		}
+	}
+	c.doc.Bugs = append(c.doc.Bugs, list)
+	return nil
+}
+
+// searchOnce checks some properties of a machine, unless an earlier call has done the same. Releases often have the
+// same code.
+func (c *checkCmd) searchOnce(e *model.Entry, m *machine.Machine, properties []int) *result.Run {
+	key := fmt.Sprint(e.Name, model.SelectionOf(m), properties)
+	if c.searched[key] == nil {
+		t := target{entry: e, machine: m}
+		for _, i := range properties {
+			t.properties = append(t.properties, m.Properties[i].Name)
+		}
+		j := &job{target: t, options: c.options}
+		j.options.Behaviours = exceptWitnesses(m)
+		c.searched[key] = c.awaitOrSkip(j)
+	}
+	run := *c.searched[key]
+	run.Results = slices.Clone(run.Results)
+	return &run
+}
+
+// reasonOfBugs returns the exit reason for a list of known bugs.
+func reasonOfBugs(l *result.BugList) exitReason {
+	worst := asExpected
+	for _, b := range l.Bugs {
+		for _, run := range b.Runs {
+			// A limit does not matter once the bug is found.
+			if reason := reasonOfEnding(&run); reason > incomplete {
+				worst = max(worst, reason)
+			}
+		}
+		if run, _ := b.Violation(); b.Fails() {
+			worst = max(worst, reasonOfRun(run))
+		} else if b.Verdict == result.NotDecided {
+			worst = max(worst, incomplete)
+		}
+	}
+	for _, run := range l.Sweep {
+		worst = max(worst, reasonOfRun(&run))
+	}
+	return worst
+}
+
+// printBugHints prints the commands that show more about the known bugs.
+func (c *checkCmd) printBugHints() {
+	var first, example *result.Bug // the first one that was found, and one whose trace was not printed
+	var excused, fixable, patched bool
+	printedTrace := c.report.BriefWidth == 0 && !c.report.AllBugs && len(c.sel.scenarios) == 0
+	for _, l := range c.doc.Bugs {
+		for i := range l.Bugs {
+			b := &l.Bugs[i]
+			if b.Verdict != result.Found {
+				continue
+			}
+			if example == nil && (first != nil || !printedTrace || b.Excused) {
+				example = b
+			}
+			if first == nil {
+				first = b
+			}
+			excused = excused || b.Excused
+			fixable = fixable || len(b.Fix) > 0 && !b.FixIsOn
+			patched = patched || slices.Contains(b.Fix, "on")
+		}
+	}
+	if first == nil || c.report.Bugs != nil {
+		return
+	}
+	check := strings.Join(append([]string{program, "check"}, c.sel.specs...), " ") + explore.Flag("scenario", c.sel.scenarios...)
+	if example != nil && !c.report.All {
+		fmt.Fprintf(c.stdout, "To see a counterexample: %s check %s%s\n", program, example.ID, c.sel.flagsText())
+	}
+	fixes := c.doc.Bugs[0].Fixes
+	if len(c.outFlags) == 0 && !printedTrace && len(fixes) == 0 {
+		fmt.Fprintf(c.stdout, "To get the graphs: %s -o graphs/\n", check)
+	}
+	switch {
+	case len(fixes) == 0 && patched:
+		fmt.Fprintf(c.stdout, "To see what the fixes close: %s --fix on\n", check)
+	case fixable:
+		fmt.Fprintf(c.stdout, "To switch on all known fixes: %s --fix complete\n", check)
+	}
+	if excused {
+		fmt.Fprintln(c.stdout, "Bugs that these fixes are not meant to close fail the check only with --strict.")
+	}
+}

@@ -1,0 +1,299 @@
+package catalog
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+	"mc/model"
+	"mc/model/result"
+	"mc/model/story"
+)
+
+// Query says which known bugs of a spec to search for, and in which code.
+type Query struct {
+	IDs     []string // none for all bugs
+	Release string   // a scenario with Release, or ""
+	Fixes   []string // as in model.Selection, without "off"
+	Strict  bool     // excuse no bug
+}
+
+// Search checks some properties of a machine. The run has a result for each of them, also if it fails.
+type Search func(m *machine.Machine, properties []int) *result.Run
+
+// FindBugs searches the scenarios of each known bug until it is found. It returns a [*model.SpecError] if a bug names
+// something that the spec lacks, also if it is a fix that removes it.
+func FindBugs(e *model.Entry, q Query, search Search) (*result.BugList, error) {
+	list := &result.BugList{Spec: e.Name, Report: e.Bug, Release: q.Release, Fixes: q.Fixes}
+	for i, declared := range e.Bugs {
+		if slices.IndexFunc(e.Bugs, func(b story.Bug) bool { return strings.EqualFold(b.ID, declared.ID) }) < i {
+			return nil, bugError(e, declared, "it is declared twice")
+		}
+		if q.IDs != nil && !slices.Contains(q.IDs, declared.ID) {
+			continue
+		}
+		b, err := q.find(e, declared, search)
+		if err != nil {
+			return nil, err
+		}
+		// The fixes of the user must close the bugs of the report, and those whose own fix is among them.
+		mayRemain := len(q.Fixes) > 0 && b.Origin != result.Reported && !b.FixIsOn
+		b.Excused = b.Verdict == result.Found && mayRemain && q.IDs == nil && !q.Strict
+		list.Bugs = append(list.Bugs, b)
+	}
+	return list, nil
+}
+
+// Describe returns a bug before any search.
+func Describe(e *model.Entry, b story.Bug) result.Bug {
+	origin := result.Reported
+	switch {
+	case b.Source == story.Ours:
+		origin = result.Ours
+	case b.Source != e.Bug && b.Source != "":
+		origin = result.Elsewhere
+	case len(b.After) > 0:
+		origin = result.LeftOpen
+	}
+	return result.Bug{
+		ID: b.ID, Title: b.Title, Source: b.Source, Origin: origin, Evidence: b.Evidence, Fix: b.Fix,
+		Verdict: result.NotDecided,
+	}
+}
+
+func (q Query) find(e *model.Entry, declared story.Bug, search Search) (result.Bug, error) {
+	b := Describe(e, declared)
+	b.Verdict = result.NotApplicable
+	for _, scenario := range ScenariosOf(declared) {
+		m, properties, err := q.Machine(e, declared, scenario)
+		if err != nil {
+			return b, err
+		}
+		if m == nil {
+			continue
+		}
+		chosen := enabled(m, slices.Concat(expand(e, q.Fixes), scenarioOf(e, scenario).Fixes, scenarioOf(e, q.Release).Fixes))
+		b.FixIsOn = len(b.Fix) > 0 && missing(enabled(m, b.Fix), chosen) == nil
+		b.Assumed = slices.DeleteFunc(slices.Clone(declared.After), func(fix string) bool {
+			return missing(enabled(m, []string{fix}), chosen) == nil
+		})
+
+		run := search(m, properties)
+		b.Runs = append(b.Runs, *run)
+		for _, name := range declared.Properties {
+			if run.Result(name).Verdict == result.Violated {
+				b.Verdict, b.Property = result.Found, name
+				return b, nil
+			}
+		}
+		if !run.Passed() {
+			b.Verdict = result.NotDecided
+		} else if b.Verdict == result.NotApplicable {
+			b.Verdict = result.NotFound
+		}
+	}
+	return b, nil
+}
+
+// Machine returns the configuration in which to search for a bug in one of its scenarios, and the indices of its
+// properties. The machine is nil if the release contradicts the scenario.
+func (q Query) Machine(e *model.Entry, b story.Bug, scenario string) (*machine.Machine, []int, error) {
+	if b.ID == "" || len(b.Properties) == 0 {
+		return nil, nil, bugError(e, b, "want an ID and a property")
+	}
+	sel, applies := q.selection(e, scenario, b.After)
+	if !applies {
+		return nil, nil, nil
+	}
+	m, err := e.Machine(sel)
+	if err != nil {
+		return nil, nil, bugError(e, b, "%s", WithoutSpecName(err))
+	}
+	for _, fix := range b.Fix {
+		if len(enabled(m, []string{fix})) == 0 {
+			return nil, nil, bugError(e, b, "there is no fix %s", fix)
+		}
+	}
+	var properties []int
+	for _, name := range b.Properties {
+		i := m.Property(name)
+		switch {
+		case i < 0:
+			return nil, nil, bugError(e, b, "there is no property %s%s", name, inConfiguration(sel))
+		case m.Properties[i].Kind == machine.Witness:
+			return nil, nil, bugError(e, b, "%s is a witness; want a property that can be violated", name)
+		}
+		properties = append(properties, i)
+	}
+	return m, properties, nil
+}
+
+// selection adds the release and the fixes to a scenario. It reports false if the release sets other values.
+func (q Query) selection(e *model.Entry, scenario string, moreFixes []string) (model.Selection, bool) {
+	release, own := scenarioOf(e, q.Release), scenarioOf(e, scenario).Set
+	for name, value := range release.Set {
+		if other, isSet := own[name]; isSet && fmt.Sprint(other) != fmt.Sprint(value) {
+			return model.Selection{}, false
+		}
+	}
+	return model.Selection{Scenario: scenario, Set: release.Set, Fix: slices.Concat(q.Fixes, moreFixes, release.Fixes)}, true
+}
+
+// Sweep searches for violations that belong to no bug of a list from [FindBugs], and stores the searches there. It
+// checks the default properties in the default scenarios, those of the bugs, and the release.
+//
+// A bug that was found would hide others behind its consequences, so the sweep adds its fix. If it has none, the sweep
+// leaves out its properties in its scenarios. It does nothing if the list fails already because of a bug that was found
+// without any fixes, or although its own fix is on.
+func Sweep(e *model.Entry, list *result.BugList, search Search) error {
+	scenarios := DefaultScenarios(e)
+	unfixable := map[string][]string{} // properties by scenario
+	var added []string
+	for i, declared := range e.Bugs {
+		scenarios = union(scenarios, ScenariosOf(declared))
+		switch b := list.Bugs[i]; {
+		case b.Verdict != result.Found:
+		case len(list.Fixes) == 0 || b.FixIsOn:
+			return nil
+		case len(b.Fix) > 0:
+			added = union(added, slices.Concat(b.Assumed, b.Fix))
+		default:
+			for _, scenario := range ScenariosOf(declared) {
+				unfixable[scenario] = union(unfixable[scenario], declared.Properties)
+			}
+		}
+	}
+	if list.Release != "" {
+		scenarios = union(scenarios, []string{list.Release})
+	}
+	list.Added = added
+	q := Query{Release: list.Release, Fixes: list.Fixes}
+	for _, scenario := range scenarios {
+		sel, applies := q.selection(e, scenario, added)
+		if !applies {
+			continue
+		}
+		m, err := e.Machine(sel)
+		if err != nil {
+			return &model.SpecError{Spec: e.Name, Err: fmt.Errorf("%s%s", WithoutSpecName(err), inConfiguration(sel))}
+		}
+		properties := slices.DeleteFunc(DefaultProperties(e, m), func(i int) bool {
+			return slices.Contains(unfixable[scenario], m.Properties[i].Name)
+		})
+		if len(properties) > 0 {
+			list.Sweep = append(list.Sweep, *search(m, properties))
+		}
+	}
+	dropReachedElsewhere(list.Sweep)
+	return nil
+}
+
+// dropReachedElsewhere removes the results of unreachable witnesses that another run reaches. The scenario of a bug is
+// narrow, and need not show everything that the spec can do.
+func dropReachedElsewhere(runs []result.Run) {
+	reached := map[string]bool{}
+	for _, run := range runs {
+		for _, r := range run.Results {
+			reached[r.Property] = reached[r.Property] || r.Verdict == result.Reachable
+		}
+	}
+	for i := range runs {
+		runs[i].Results = slices.DeleteFunc(slices.Clone(runs[i].Results), func(r result.Result) bool {
+			return r.Verdict == result.Unreachable && reached[r.Property]
+		})
+	}
+}
+
+// DefaultProperties returns the indices of the properties that are checked if none is named: those that are not
+// optional, and those of the bugs that list the scenario of m.
+func DefaultProperties(e *model.Entry, m *machine.Machine) []int {
+	properties := m.Requested(nil)
+	for _, b := range e.Bugs {
+		for _, name := range b.Properties {
+			if i := m.Property(name); i >= 0 && slices.Contains(ScenariosOf(b), m.Config.Scenario) {
+				properties = append(properties, i)
+			}
+		}
+	}
+	return m.Requested(properties)
+}
+
+// BugClaims returns two claims for each known bug: it is found, and its own fix alone closes it. A bug without a fix
+// has only the first.
+func BugClaims(e *model.Entry) (claims []story.Claim) {
+	for _, b := range e.Bugs {
+		found := story.Case{Scenarios: ScenariosOf(b)[:1], Fix: b.After, Violated: b.Properties[:min(1, len(b.Properties))]}
+		claims = append(claims, story.Claim{ID: b.ID, Text: "found: " + b.Title, Source: b.Source, Cases: []story.Case{found}})
+		if len(b.Fix) > 0 {
+			closed := story.Case{Scenarios: b.Scenarios, Fix: union(b.After, b.Fix), Holds: b.Properties}
+			text := "closed by --fix " + strings.Join(closed.Fix, ",")
+			claims = append(claims, story.Claim{ID: b.ID + "-fix", Text: text, Source: b.Source, Cases: []story.Case{closed}})
+		}
+	}
+	return claims
+}
+
+// ScenariosOf returns the scenarios of a bug. The empty name stands for the defaults of the settings.
+func ScenariosOf(b story.Bug) []string {
+	if len(b.Scenarios) == 0 {
+		return []string{""}
+	}
+	return b.Scenarios
+}
+
+// IsRelease reports whether a spec has a release with the name.
+func IsRelease(e *model.Entry, name string) bool { return scenarioOf(e, name).Release }
+
+// scenarioOf returns the scenario with the name, or the zero value.
+func scenarioOf(e *model.Entry, name string) story.Scenario {
+	if i := slices.IndexFunc(e.Scenarios, func(s story.Scenario) bool { return s.Name == name }); i >= 0 {
+		return e.Scenarios[i]
+	}
+	return story.Scenario{}
+}
+
+// expand adds to a list of fixes those that "complete" stands for.
+func expand(e *model.Entry, fixes []string) []string {
+	if slices.Contains(fixes, "complete") {
+		return slices.Concat(fixes, e.CompleteFix())
+	}
+	return fixes
+}
+
+// enabled returns the fixes of m that some names switch on: "on" stands for all parts of the patch.
+func enabled(m *machine.Machine, names []string) (fixes []string) {
+	for _, s := range m.Config.Settings {
+		if s.Fix && slices.Contains(names, s.Name) || s.Part && slices.Contains(names, "on") {
+			fixes = append(fixes, s.Name)
+		}
+	}
+	return fixes
+}
+
+// missing returns the names in want that are not in have, each once.
+func missing(want, have []string) (names []string) {
+	for _, name := range want {
+		if !slices.Contains(have, name) && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func union(a, b []string) []string { return slices.Concat(a, missing(b, a)) }
+
+// inConfiguration returns a phrase such as " in scenario a with --fix on", or "" for the defaults.
+func inConfiguration(sel model.Selection) (text string) {
+	if sel.Scenario != "" {
+		text = " in scenario " + sel.Scenario
+	}
+	if len(sel.Fix) > 0 {
+		text += " with --fix " + strings.Join(union(nil, sel.Fix), ",")
+	}
+	return text
+}
+
+func bugError(e *model.Entry, b story.Bug, format string, args ...any) error {
+	return &model.SpecError{Spec: e.Name, Err: fmt.Errorf("bug %s: %s", b.ID, fmt.Sprintf(format, args...))}
+}

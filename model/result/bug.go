@@ -1,0 +1,90 @@
+package result
+
+import (
+	"slices"
+
+	"mc/model/story"
+)
+
+// BugList is what the searches of one spec show about its known bugs, which [mc/model/story.Bug] declares.
+type BugList struct {
+	Spec    string   `json:"spec"`
+	Report  string   `json:"report,omitempty"`  // the bug report that the spec models
+	Release string   `json:"release,omitempty"` // the scenario that was added to each search
+	Fixes   []string `json:"fixes"`             // as the user has named them
+	Bugs    []Bug    `json:"bugs"`
+
+	// Sweep has the searches for violations that belong to no known bug. They have the fixes in Added too, which are
+	// those of the bugs that were found. There are none if only some bugs were asked for, or if a bug was found that
+	// no further fix would close.
+	Sweep []Run    `json:"sweep"`
+	Added []string `json:"added,omitempty"`
+}
+
+// Bug is the verdict on a known bug.
+type Bug struct {
+	ID       string         `json:"id"`
+	Title    string         `json:"title"`
+	Source   string         `json:"source"`
+	Origin   Origin         `json:"origin"`
+	Evidence story.Evidence `json:"evidence"`
+	Fix      []string       `json:"fix"` // empty if none is known
+
+	Verdict BugVerdict `json:"verdict"`
+	FixIsOn bool       `json:"fixIsOn,omitempty"`
+	// Assumed names the fixes that leave the bug open, and were switched on only to search for it.
+	Assumed []string `json:"assumed,omitempty"`
+	// Excused reports whether it was found, but is no failure because the chosen fixes are not meant to close it.
+	Excused bool `json:"excused,omitempty"`
+
+	Runs     []Run  `json:"runs"`               // they end with the one that has found it
+	Property string `json:"property,omitempty"` // that is violated in the last run, if it was found
+}
+
+// Origin says who has described a [Bug] first.
+type Origin string
+
+// The origins.
+const (
+	Reported  Origin = "reported"     // the report that the spec models
+	LeftOpen  Origin = "left open"    // the same report, which says that its patch does not close the bug
+	Elsewhere Origin = "other report" // another report
+	Ours      Origin = "ours"         // the authors of the spec
+)
+
+// BugVerdict says whether the searches have found a [Bug].
+type BugVerdict string
+
+// The verdicts on bugs.
+const (
+	Found         BugVerdict = "found"          // one of its properties is violated in one of its scenarios
+	NotFound      BugVerdict = "not found"      // all hold in all of them
+	NotDecided    BugVerdict = "incomplete"     // none is violated, but a search is incomplete
+	NotApplicable BugVerdict = "not applicable" // the release contradicts all its scenarios
+)
+
+// Violation returns the search that has found the bug and its result, or nil if the verdict is not Found.
+func (b *Bug) Violation() (*Run, *Result) {
+	if b.Verdict != Found {
+		return nil, nil
+	}
+	run := &b.Runs[len(b.Runs)-1]
+	return run, run.Result(b.Property)
+}
+
+// Fails reports whether the bug was found and is not excused.
+func (b *Bug) Fails() bool { return b.Verdict == Found && !b.Excused }
+
+// Has reports whether some bug has the verdict.
+func (l *BugList) Has(v BugVerdict) bool {
+	return slices.ContainsFunc(l.Bugs, func(b Bug) bool { return b.Verdict == v })
+}
+
+// Runs returns all searches: those of the bugs, and then the sweep.
+func (l *BugList) Runs() []Run {
+	var runs []Run
+	for _, b := range l.Bugs {
+		runs = append(runs, b.Runs...)
+	}
+	return append(runs, l.Sweep...)
+}
