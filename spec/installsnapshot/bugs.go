@@ -45,7 +45,7 @@ var bugs = []story.Bug{{
 func releases() (all []story.Scenario) {
 	for _, r := range release.All {
 		s := story.Scenario{Name: r.Scenario(), Doc: r.String(), Release: true,
-			Set:      set{"om-waits-for-applied": false}, // no release waits for all committed entries before it replaces its DB
+			Set:      set{"om-waits-for-applied": false},
 			Schedule: set{"stable-leader": false},
 		}
 		if ratis.Before(r.Ratis, "3.1.3") { // an accepted append does not wait for the previous one

@@ -1,4 +1,6 @@
-package installsnapshot
+// Package claims lists what the report of HDDS-17573 states, with the verdicts of install-snapshot that
+// confirm or refute it.
+package claims
 
 import (
 	"mc/model/story"
@@ -30,23 +32,27 @@ var small = set{"last": 4, "indices": 5, "entries": 2, "needs-previous": false}
 // peerDown is the configuration of claim 27.
 var peerDown = small.With(set{"peer-down": true, "writes": true, "indices": 6})
 
-// claims lists the statements of the report and our own that support docs/bugs.md. The IDs are stable, so they have gaps.
-var claims = []story.Claim{
+// All lists the statements of the report and our own that support docs/bugs.md.
+// The IDs are stable, so they have gaps.
+var All = []story.Claim{
 	{ID: "1", Source: report,
-		Text: "An installation can finish and remain unused forever, although the leader does not change and never stops sending.",
+		Text: "An installation can finish and remain unused forever, although the leader does not change and " +
+			"never stops sending.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"},
 			Violated: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "1a", Source: report,
 		Text: "F rejects AppendEntries during an installation. Only a notification reads the result, " +
 			"and the leader sends one only if it no longer has the entry that F needs next.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Holds: names{"InstallBlocksAppends", "OnlyNotificationEndsInstall"}}}},
+		Cases: []story.Case{{Scenarios: names{"slow-disk"},
+			Holds: names{"InstallBlocksAppends", "OnlyNotificationEndsInstall"}}}},
 	{ID: "1b", Source: report,
 		Text: "The observed indices are in this order: the first index of the leader, the nextIndex of F, " +
 			"the index of the checkpoint.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"},
 			Reachable: names{"StuckAsObserved"}}}},
 	{ID: "2", Source: report,
-		Text: "A flush that stalls is sufficient: the append behind it is written to the log after the notification.",
+		Text: "A flush that stalls is sufficient: the append behind it is written to the log after the " +
+			"notification.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: flushStall,
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "3", Source: report,
@@ -54,26 +60,29 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"stall-ends"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "3a", Source: report,
-		Text: "The trigger: F has not accepted the last entries of the old leader, so it rejects the first request of the new one.",
-		Refined: "This is necessary with the append chain. Without it, F also rejects the request if it has accepted " +
-			"the last entries, but not written them to its log.",
+		Text: "The trigger: F has not accepted the last entries of the old leader, so it rejects the first " +
+			"request of the new one.",
+		Refined: "This is necessary with the append chain. Without it, F also rejects the request if it has " +
+			"accepted the last entries, but not written them to its log.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Set: set{"f-accepts-all": true}, Holds: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"}, Set: set{"f-accepts-all": true, "append-compose": false},
 				Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "3b", Source: report,
-		Text:    "The new leader has purged entries beyond the end of F's log, but not all that F has accepted.",
-		Refined: "What counts is the end of the log that F has reported to the new leader. The log itself may have grown since.",
+		Text: "The new leader has purged entries beyond the end of F's log, but not all that F has accepted.",
+		Refined: "What counts is the end of the log that F has reported to the new leader. The log itself may " +
+			"have grown since.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-purged": "accepted"}, Holds: names{"NeverStuckInstalled"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"leader-purged": "in-log"}, Violated: names{"NeverStuckInstalled"}}}},
+			{Scenarios: names{"slow-disk"}, Set: set{"leader-purged": "in-log"},
+				Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "3c", Source: ours,
-		Text: "In Ratis 3.2.0 and 3.2.1, F recovers if nextIndex is ever exactly the leader's first index. The previous entry " +
-			"is missing, so the appender restarts, and its successor notifies F until F has reloaded. " +
-			"In Ratis 3.3.0, F can be stuck in this case too.",
+		Text: "In Ratis 3.2.0 and 3.2.1, F recovers if nextIndex is ever exactly the leader's first index. The " +
+			"previous entry is missing, so the appender restarts, and its successor notifies F until F has " +
+			"reloaded. In Ratis 3.3.0, F can be stuck in this case too.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Set: boundary, Holds: names{"NeverStuckInstalled"}},
-			{Scenarios: names{"slow-disk"}, Set: boundary.With(set{"missing-previous": Notify}),
+			{Scenarios: names{"slow-disk"}, Set: boundary.With(set{"missing-previous": "notify"}),
 				Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "4", Source: report,
 		Text: "OM's installer assumes that the commitIndex does not change during the installation. This is wrong: " +
@@ -82,25 +91,28 @@ var claims = []story.Claim{
 			{Scenarios: names{"slow-disk"}, Violated: names{"CommitIndexFixedDuringInstall"}},
 			{Scenarios: names{"slow-disk"}, Set: atomic, Violated: names{"CommitIndexFixedDuringInstall"}}}},
 	{ID: "5", Source: report,
-		Text: "OM has the bug that HDDS-16932 found in SCM: on a fast disk, a new leader during the download is sufficient.",
+		Text: "OM has the bug that HDDS-16932 found in SCM: on a fast disk, a new leader during the download is " +
+			"sufficient.",
 		Cases: []story.Case{{Scenarios: names{"leader-moves"},
 			Violated: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "5b", Source: ours,
-		Text: "In Ozone 2.2, an OM that no longer leads refuses the download. If the leader changes before the download, " +
-			"F is therefore stuck with a null result, and otherwise with an installed checkpoint.",
+		Text: "In Ozone 2.2, an OM that no longer leads refuses the download. If the leader changes before the " +
+			"download, F is therefore stuck with a null result, and otherwise with an installed checkpoint.",
 		Cases: []story.Case{
 			{Scenarios: names{"leader-moves"}, Violated: names{"NeverStuckNull", "NeverStuckCheckpoint"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"download-needs-leader": false}, Holds: names{"NeverStuckNull"}}}},
+			{Scenarios: names{"leader-moves"}, Set: set{"download-needs-leader": false},
+				Holds: names{"NeverStuckNull"}}}},
 	{ID: "5a", Source: report,
 		Text: "HDDS-16932 itself: SCM gets stuck if the leader changes during the download.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": SCM},
+		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": "scm"},
 			Violated: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "6", Source: report,
 		Text: "A failed installation that returned null can remain unused in the same way.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk", "leader-moves"}, Set: set{"null-return": true},
 			Violated: names{"NeverStuckNull"}}}},
 	{ID: "7", Source: report,
-		Text: "With the fix, appends use the result, and a slow disk under one leader leaves no unused installation.",
+		Text: "With the fix, appends use the result, and a slow disk under one leader leaves no unused " +
+			"installation.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk", "stall-ends"}, Fix: names{"on"},
 				Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}},
@@ -108,15 +120,17 @@ var claims = []story.Claim{
 				Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "8", Source: report,
 		Text: "New leaders and null results leave none either.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"null-return": true, "purges": 2}, Fix: names{"on"},
+		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"null-return": true, "purges": 2},
+			Fix:   names{"on"},
 			Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "8a", Source: report,
 		Text: "The fix also solves HDDS-16932 in SCM: nothing remains unused, and F catches up.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": SCM}, Fix: names{"on"},
+		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": "scm"}, Fix: names{"on"},
 			Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed", "FollowerCatchesUp"}}}},
 	{ID: "9", Source: report,
 		Text: "With the fix, F catches up permanently if the stall has ended when the DB is replaced.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"stable-leader": false, "resets": 1}, Fix: names{"on"},
+		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"stable-leader": false, "resets": 1},
+			Fix:   names{"on"},
 			Holds: names{"FollowerCatchesUp", "NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "10", Source: report,
 		Text: "Checking the log before the DB is replaced does no harm, and it helps if the stall ends in time.",
@@ -131,15 +145,16 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Fix: names{"om-check-preswap"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "13", Source: report,
-		Text: "After the DB is replaced it is too late to give up: Ratis continues from its old index with a DB that " +
-			"is newer. Without this check the same schedules are harmless.",
+		Text: "After the DB is replaced it is too late to give up: Ratis continues from its old index with a DB " +
+			"that is newer. Without this check the same schedules are harmless.",
 		Cases: []story.Case{
 			{Scenarios: names{"stall-ends"}, Set: set{"lag": true}, Holds: names{"NoDoubleApply", "AppendChainAlive"}},
 			{Scenarios: names{"stall-ends"}, Set: set{"lag": true}, Fix: names{"om-check-postswap"},
 				Violated: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "14", Source: report,
-		Text: "SCM may give up at completion if the leader has changed, because its DB is replaced only in the reload.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": SCM, "lag": true},
+		Text: "SCM may give up at completion if the leader has changed, because its DB is replaced only in the " +
+			"reload.",
+		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": "scm", "lag": true},
 			Fix:   names{"leader-check-complete"},
 			Holds: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "15", Source: report,
@@ -160,18 +175,22 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"append-compose": false},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "19", Source: report,
-		Text: "Switching off the append chain, which is possible since Ratis 3.2.2, does not help against new leaders.",
+		Text: "Switching off the append chain, which is possible since Ratis 3.2.2, does not help against new " +
+			"leaders.",
 		Cases: []story.Case{{Scenarios: names{"leader-moves"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "20", Source: report,
-		Text: "If purges wait for the slowest member, nothing is ever installed. The bug needs the default configuration.",
-		Refuted: "If the leader's log begins with F's next entry, the previous entry is missing, and the leader notifies F. " +
-			"F then gets stuck if the leader changes during the installation, and in Ratis 3.3.0 also on a slow disk.",
+		Text: "If purges wait for the slowest member, nothing is ever installed. The bug needs the default " +
+			"configuration.",
+		Refuted: "If the leader's log begins with F's next entry, the previous entry is missing, and the leader " +
+			"notifies F. F then gets stuck if the leader changes during the installation, and in Ratis 3.3.0 also " +
+			"on a slow disk.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false},
 				Holds: names{"NeverStuckInstalled"}, Reachable: names{"InstallFinishes"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"purge-upto-snapshot": false}, Violated: names{"NeverStuckInstalled"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false, "missing-previous": Notify},
+			{Scenarios: names{"leader-moves"}, Set: set{"purge-upto-snapshot": false},
+				Violated: names{"NeverStuckInstalled"}},
+			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false, "missing-previous": "notify"},
 				Violated: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"},
 				Set:         set{"purge-upto-snapshot": false, "resets": 1, "stable-leader": false, "needs-previous": false},
@@ -179,20 +198,24 @@ var claims = []story.Claim{
 	{ID: "20a", Source: report,
 		Text: "F must lack about a million transactions, because a purge removes at least that many " +
 			"(ozone.om.ratis.log.purge.gap).",
-		Refined: "A purge removes that many, but F may lack fewer. It is sufficient that the purge goes beyond the end of F's log.",
+		Refined: "A purge removes that many, but F may lack fewer. It is sufficient that the purge goes beyond " +
+			"the end of F's log.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"},
 			Set:      set{"purge-gap": 3, "last": 6, "indices": 7, "leader-changes": 0, "resets": 1},
 			Violated: names{"NeverStuckInstalled"}, Reachable: names{"StuckWithinPurgeGap"}}}},
 	{ID: "21", Source: report,
 		Text: "Workaround: restart F, which then forgets the installation.",
-		Refuted: "F forgets the installation, but keeps its open log segment, which ends below the checkpoint. The next entry " +
-			"leaves a gap (RATIS-2507), and F takes no entries. This was seen on Ozone 2.2.0 (Ratis 3.2.1) and on Ratis 3.3.0; " +
-			"the report speaks of Ratis 3.3.1. A restart helps only if the DB is not ahead of the log, as after a failed download.",
+		Refuted: "F forgets the installation, but keeps its open log segment, which ends below the checkpoint. " +
+			"The next entry leaves a gap (RATIS-2507), and F takes no entries. This was seen on Ozone 2.2.0 (Ratis " +
+			"3.2.1) and on Ratis 3.3.0; the report speaks of Ratis 3.3.1. A restart helps only if the DB is not " +
+			"ahead of the log, as after a failed download.",
 		Cases: []story.Case{
-			{Scenarios: names{"restart"}, Holds: names{"RestartEndsInstall"}, Violated: names{"RestartLeavesNoGap", "EscapeWorks"}},
+			{Scenarios: names{"restart"},
+				Holds: names{"RestartEndsInstall"}, Violated: names{"RestartLeavesNoGap", "EscapeWorks"}},
 			{Scenarios: names{"leader-moves"}, Set: set{"restarts": 1}, Reachable: names{"EscapeByRestart"}}}},
 	{ID: "21a", Source: ours,
-		Text: "A restart helps if Ratis drops an open segment that ends below the snapshot index when it loads the log.",
+		Text: "A restart helps if Ratis drops an open segment that ends below the snapshot index when it loads " +
+			"the log.",
 		Cases: []story.Case{{Scenarios: names{"restart"}, Fix: names{"drop-stale-segment"},
 			Holds: names{"RestartLeavesNoGap", "EscapeWorks"}, Reachable: names{"EscapeByRestart"}}}},
 	{ID: "22", Source: report,
@@ -206,14 +229,15 @@ var claims = []story.Claim{
 			Reachable: names{"EscapeByLeader"}}}},
 	{ID: "24", Source: report,
 		Text: "Each of these three events brings F back.",
-		Refuted: "A restart does not (claim 21). A purge or a new leader does not if the leader's first index is still below " +
-			"that of F's first notification: F then throws at every notification.",
+		Refuted: "A restart does not (claim 21). A purge or a new leader does not if the leader's first index is " +
+			"still below that of F's first notification: F then throws at every notification.",
 		Cases: []story.Case{
 			{Scenarios: names{"restart"}, Violated: names{"EscapeWorks"}},
 			{Scenarios: names{"leader-moves"}, Set: set{"leader-changes": 2, "purges": 2, "last": 4},
 				Violated: names{"EscapeWorks"}}}},
 	{ID: "24a", Source: ours,
-		Text: "A purge or a new leader brings F back if the leader's log does not begin below the index of F's first notification.",
+		Text: "A purge or a new leader brings F back if the leader's log does not begin below the index of F's " +
+			"first notification.",
 		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"leader-changes": 2, "purges": 2, "last": 4},
 			Holds: names{"EscapeAboveInstallWorks"}}}},
 	{ID: "25", Source: report,
@@ -225,9 +249,9 @@ var claims = []story.Claim{
 				Set:   small.With(set{"writes": true, "resets": 1, "null-return": true, "purges": 2, "stable-leader": false}),
 				Holds: names{"StuckIsAbsorbing"}}}},
 	{ID: "25a", Source: ours,
-		Text: "The definition of the stuck state is complete: every finished installation is used or becomes stuck. " +
-			"If the leader notifies F only after F has rejected an entry, this requires that the rejection eventually " +
-			"arrives before a heartbeat overtakes it.",
+		Text: "The definition of the stuck state is complete: every finished installation is used or becomes " +
+			"stuck. If the leader notifies F only after F has rejected an entry, this requires that the rejection " +
+			"eventually arrives before a heartbeat overtakes it.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk", "stall-ends", "leader-moves"}, Set: set{"null-return": true, "resets": 1},
 			Holds: names{"NotStuckIsUsed"}}}},
 	{ID: "26", Source: report,
@@ -243,51 +267,17 @@ var claims = []story.Claim{
 		Refuted: "The leader need not change. A broken stream that loses one append is sufficient.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0}, Holds: names{"NeverStuckInstalled"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0, "resets": 1}, Violated: names{"NeverStuckInstalled"}}}},
-	{ID: "33", Source: ours,
-		Text: "Related: an append that is written to the log while the DB is replaced is applied a second time, " +
-			"and one that is written after the reload breaks the chain. The fix does not help with either, " +
-			"and no new leader is needed.",
-		Cases: []story.Case{
-			{Scenarios: names{"slow-disk"}, Violated: names{"NoDoubleApply", "AppendChainAlive"}},
-			{Scenarios: names{"slow-disk"}, Fix: names{"on"},
-				Violated: names{"NoDoubleApply", "AppendChainAlive", "FollowerCatchesUp"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0, "purges": 2, "writes": true},
-				Violated: names{"NoDoubleApply", "AppendChainAlive"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0, "purges": 2, "writes": true}, Fix: names{"on"},
-				Violated: names{"NoDoubleApply", "AppendChainAlive", "FollowerCatchesUp"}}}},
-	{ID: "34", Source: ours,
-		Text: "Together with two more changes the fix solves all problems: the reload cancels waiting appends, " +
-			"and no entries are applied between the replacement of the DB and the reload.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"stable-leader": false},
-			Fix:   names{"on", "cancel-stale-appends", "hold-apply"},
-			Holds: names{"NeverStuckInstalled", "NoDoubleApply", "AppendChainAlive", "FollowerCatchesUp"}}}},
-	{ID: "34a", Source: ours,
-		Text: "If F may restart between the replacement of the DB and the reload, Ratis must also drop the stale open segment.",
-		Cases: []story.Case{
-			{Scenarios: names{"restart"}, Fix: names{"on", "cancel-stale-appends", "hold-apply"},
-				Violated: names{"FollowerCatchesUp"}},
-			{Scenarios: names{"restart"}, Fix: names{"complete"},
-				Holds: names{"NeverStuckInstalled", "NoDoubleApply", "AppendChainAlive", "FollowerCatchesUp"}}}},
+			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0, "resets": 1},
+				Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "34b", Source: ours,
 		Text: "Related: in Ratis 3.3.0 the leader notifies F forever if its log begins right after F's snapshot. " +
 			"This is RATIS-2500. " +
 			"Neither Ratis 3.2.1 nor a release with that fix has the loop.",
 		Cases: []story.Case{
-			{Scenarios: names{"restart"}, Set: set{"missing-previous": Notify}, Fix: names{"complete"},
+			{Scenarios: names{"restart"}, Set: set{"missing-previous": "notify"}, Fix: names{"complete"},
 				Violated: names{"FollowerCatchesUp"}},
-			{Scenarios: names{"restart"}, Set: set{"missing-previous": NotifyOnce}, Fix: names{"complete"},
+			{Scenarios: names{"restart"}, Set: set{"missing-previous": "notify-once"}, Fix: names{"complete"},
 				Holds: names{"FollowerCatchesUp"}}}},
-	{ID: "37", Source: ours,
-		Text: "Related: no release waits until all entries that F knows to be committed are applied before OM " +
-			"replaces its DB. They are then applied again, and since Ozone 2.0.0 OM terminates. " +
-			"This needs neither a slow disk nor a new leader, and the fix does not help.",
-		Cases: []story.Case{
-			{Scenarios: names{"ozone-1.4.0", "ozone-2.0.0", "ozone-2.1.0", "ozone-2.2.0"}, Violated: names{"NoDoubleApply"}},
-			{Scenarios: names{"ozone-2.2.0"}, Fix: names{"on"}, Violated: names{"NoDoubleApply"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"om-waits-for-applied": false, "leader-changes": 0},
-				Violated: names{"NoDoubleApply"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"leader-changes": 0}, Holds: names{"NoDoubleApply"}}}},
 	{ID: "38", Source: report,
 		Text: "Before RATIS-1481, the callback of the future reloaded but did not end the installation. " +
 			"F then gets stuck as soon as a heartbeat tells the leader the new nextIndex.",

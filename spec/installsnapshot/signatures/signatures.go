@@ -1,13 +1,19 @@
-package installsnapshot
+// Package signatures recognises the bugs of install-snapshot in log files, for mc logs.
+package signatures
 
 import (
 	"cmp"
 	"fmt"
-	"mc/internal/logs"
-	"mc/spec/internal/messages"
 	"strings"
 	"time"
+
+	"mc/internal/logs"
+	"mc/model/story"
+	"mc/spec/internal/messages"
 )
+
+// All has a signature for each bug.
+var All = []story.Signature{signature, doubleApplySignature, failedChainSignature, segmentGapSignature}
 
 // signature recognises HDDS-17573.
 //

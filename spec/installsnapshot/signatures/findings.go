@@ -1,10 +1,11 @@
-package installsnapshot
+package signatures
 
 import (
 	"cmp"
+	"slices"
+
 	"mc/internal/logs"
 	"mc/spec/internal/messages"
-	"slices"
 )
 
 // This file has what else can go wrong around a snapshot installation: the findings 1 and 2 of docs/bugs.md,

@@ -1,0 +1,284 @@
+package installsnapshot
+
+import (
+	"mc/model"
+	"mc/model/story"
+)
+
+// Peer is L1 or L2.
+type Peer uint8
+
+// The peers.
+const (
+	L1 Peer = iota
+	L2
+)
+
+func (p Peer) String() string { return [...]string{"L1", "L2"}[p] }
+
+func (p Peer) other() Peer { return 1 - p }
+
+// Rejection is an INCONSISTENCY reply.
+type Rejection struct {
+	Next  Index // the entry that F asks for
+	First Index // the first entry of the request; 0 if it had none, or is no longer in pendingRequests
+}
+
+// pendingRequest is whether the leader still has a rejected request in pendingRequests.
+type pendingRequest bool
+
+func (p pendingRequest) String() string {
+	if p {
+		return "known"
+	}
+	return "forgotten"
+}
+
+// peers returns the actions of L1 and L2 that do not involve F. An action that is Fair is taken in the end if it stays
+// possible. The others may never happen.
+func (r *rules) peers() []model.Action[State] {
+	peer, first := model.Values("peer", L1, L2), model.Between[Index]("first", 2, int(r.highestIndex))
+	return []model.Action[State]{
+		model.Act("CommitPair", func(s *State) bool { return !s.PeerDown }, (*State).updateCommit).Fair(model.Weak),
+		model.Act2("SnapshotAndPurge", peer, first, r.canPurge, r.takeSnapshot).When(r.most.Purges > 0),
+		model.Act("TransferLeadership", r.canTransfer, r.changeToLeader).When(r.most.LeaderChanges > 0),
+	}
+}
+
+// updateCommit models LeaderStateImpl.updateCommit: the two peers have the entries, and are a majority.
+func (s *State) updateCommit() {
+	s.LeaderCommit = s.LastIndex
+	story.Say(s, s.Leader, "commits up to index %d with %v", s.LastIndex, s.Leader.other())
+}
+
+// canPurge reports whether the log of p may begin at first after a purge. The last committed entry stays in it.
+func (r *rules) canPurge(s *State, p Peer, first Index) bool {
+	isUp := p == s.Leader || !s.PeerDown
+	return s.Used.Purges < r.most.Purges && isUp && s.FirstIndex[p] < first && first <= s.LeaderCommit &&
+		r.whatIf.allowsPurge(s, p, first)
+}
+
+// takeSnapshot models StateMachineUpdater.takeSnapshot, which purges the log even if F lacks the entries.
+func (r *rules) takeSnapshot(s *State, p Peer, first Index) {
+	if p == s.Leader {
+		r.recordEscape(s, Purge, first > s.getNextIndex())
+	}
+	s.Used.Purges++
+	s.FirstIndex[p] = first
+	story.Say(s, p, "takes a snapshot and purges its log; its first index is %d", first)
+}
+
+func (r *rules) canTransfer(s *State) bool {
+	inBounds := s.Used.LeaderChanges < r.most.LeaderChanges && s.LastIndex < r.highestIndex
+	return inBounds && !s.PeerDown && s.LeaderCommit == s.LastIndex && (!r.stableLeader || s.InProgressIndex == 0) &&
+		r.whatIf.allowsTransfer(s)
+}
+
+// changeToLeader models RaftServerImpl.changeToLeader on the other peer, after an election or a transfer. A new
+// leader assumes that F has all its entries, and sends its configuration entry first.
+func (r *rules) changeToLeader(s *State) {
+	r.recordEscape(s, NewLeader, s.FirstIndex[s.Leader.other()] > s.getNextIndex())
+	s.Used.LeaderChanges++
+	s.Leader = s.Leader.other()
+	s.LeaderMoved = s.InProgressIndex != 0 && !s.LeaderMoved // a second change returns to the peer that has notified F
+	s.LastIndex++
+	s.newAppender(s.LastIndex)
+	story.Say(s, s.Leader, "becomes the leader; appends configuration entry %d", s.LastIndex)
+}
+
+func (s *State) newAppender(next Index) {
+	s.NextIndex, s.MatchIndex, s.FollowerSnapshotIndex, s.Bootstrapping = next, 0, 0, false
+	s.dropReplies()
+}
+
+// appender returns the actions of the leader's GrpcLogAppender for F.
+func (r *rules) appender() []model.Action[State] {
+	sizes := model.Between[Index]("entries", 1, r.whatIf.mostEntries)
+	onRejection := model.Act1("ReceiveEntryReply", model.Values[pendingRequest]("request", true, false),
+		(*State).canReceiveRejection, (*State).onInconsistency)
+
+	// Without the fix, F depends on a notification, which heartbeats can postpone again and again: their rejections
+	// overtake other replies and change nextIndex. Strong fairness excludes such schedules. The fix must do without it.
+	notifying := model.Weak
+	if r.fix {
+		onRejection = onRejection.Fair(model.Weak)
+	} else {
+		notifying, onRejection = model.Strong, onRejection.FairEach(model.Strong)
+	}
+	return []model.Action[State]{
+		model.Act1("SendEntry", sizes, r.canSendEntries, r.sendEntries).Fair(model.Weak),
+		model.Act("SendHeartbeat", (*State).appenderReady, r.sendHeartbeat).Fair(model.Weak),
+		model.Act("NotifyInstall", r.canNotify, r.notifyInstallSnapshot).Fair(notifying),
+		model.Act("AppenderRestart", r.appenderThrows, r.restartAppender).Fair(notifying).
+			When(r.missingPrevious < Notify && r.whatIf.needsPrevious && r.most.Purges > 0),
+		onRejection,
+		model.Act("ReceiveAck", func(s *State) bool { return s.SuccessReply != 0 }, (*State).onSuccess).
+			Fair(model.Weak),
+		model.Act("ReceiveInstallReply", func(s *State) bool { return s.InstallReply != 0 }, (*State).onInstalled).
+			Fair(model.Weak),
+	}
+}
+
+// appenderReady reports whether the appender can send. After a notification it waits for the reply.
+func (s *State) appenderReady() bool { return s.InstallReply == 0 }
+
+// hasPrevious models LogAppenderBase.getPrevious. A request names the entry before its first one, so the leader must
+// know the term of that entry. If it is the last purged one, the leader does so only if its snapshot ends there.
+func (r *rules) hasPrevious(s *State, next Index) bool {
+	first := s.FirstIndex[s.Leader]
+	return next > first || next == first && (first == 1 || !r.whatIf.needsPrevious)
+}
+
+// lacksPrevious reports whether the leader has the entry next, but cannot send it without the one before. It needs
+// none if F has reported a snapshot that ends there, except in Ratis 3.3.0 (RATIS-2500).
+func (r *rules) lacksPrevious(s *State, next Index) bool {
+	followsSnapshot := next == s.FollowerSnapshotIndex+1 && r.missingPrevious != Notify
+	return next == s.FirstIndex[s.Leader] && !r.hasPrevious(s, next) && !followsSnapshot
+}
+
+// shouldNotifyToInstallSnapshot models the method of GrpcLogAppender, for the nextIndex next.
+func (r *rules) shouldNotifyToInstallSnapshot(s *State, next Index) bool {
+	return s.Bootstrapping || next < s.FirstIndex[s.Leader] || r.missingPrevious >= Notify && r.lacksPrevious(s, next)
+}
+
+// needsSnapshot reports whether the nextIndex next leads to a notification, at once or after the appender has thrown.
+func (r *rules) needsSnapshot(s *State, next Index) bool {
+	return r.shouldNotifyToInstallSnapshot(s, next) || r.lacksPrevious(s, next)
+}
+
+// canSendEntries reports whether the leader can send n entries. Their number matters only if F queues them, so other
+// requests have one entry.
+func (r *rules) canSendEntries(s *State, n Index) bool {
+	first := s.NextIndex
+	if !s.appenderReady() || first+n-1 > s.LastIndex || s.EntryReply.Next != 0 || r.needsSnapshot(s, first) {
+		return false
+	}
+	trial := *s // the check may change the state, and a guard must not
+	if r.checkInconsistentAppendEntries(&trial, first-1, first) == 0 && s.findAppend(first) < 0 && first > s.LogEnd {
+		return r.canQueue(s)
+	}
+	return n == 1
+}
+
+// sendEntries models GrpcLogAppender.appendLog with entries. The leader advances nextIndex without waiting for a reply.
+func (r *rules) sendEntries(s *State, n Index) {
+	entries := Entries{From: s.NextIndex, To: s.NextIndex + n - 1}
+	story.Say(s, s.Leader, "sends AppendEntries %v", entries)
+	if next := r.checkInconsistentAppendEntries(s, entries.From-1, entries.From); next != 0 {
+		s.EntryReply = Rejection{Next: next, First: entries.From}
+		story.Send(s, s.Leader, "INCONSISTENCY")
+		s.NextIndex = entries.To + 1
+		return
+	}
+	s.NextIndex = r.appendEntriesAsync(s, entries) + 1
+}
+
+// sendHeartbeat models GrpcLogAppender.appendLog without entries, and the reply, which has a channel of its own. A
+// heartbeat names the previous entry only if no request is pending. F commits only what it has flushed.
+func (r *rules) sendHeartbeat(s *State) {
+	var previous Index
+	if !s.successPending() && s.EntryReply.Next == 0 && r.hasPrevious(s, s.NextIndex) {
+		previous = s.NextIndex - 1
+	}
+	story.Say(s, s.Leader, "sends a heartbeat")
+	if next := r.checkInconsistentAppendEntries(s, previous, 0); next != 0 {
+		s.updateNextIndex(Rejection{Next: next})
+		return
+	}
+	s.FollowerCommit = max(s.FollowerCommit, min(s.LeaderCommit, previous, s.flushed()))
+	story.Say(s, follower, "has commitIndex %d", s.FollowerCommit)
+}
+
+func (r *rules) canNotify(s *State) bool {
+	return s.appenderReady() && r.shouldNotifyToInstallSnapshot(s, s.NextIndex)
+}
+
+// notifyInstallSnapshot models GrpcLogAppender.notifyInstallSnapshot.
+func (r *rules) notifyInstallSnapshot(s *State) {
+	first, wasIdle := s.FirstIndex[s.Leader], s.Phase == Idle
+	story.Say(s, s.Leader, "has nextIndex %d and first index %d: sends an install notification", s.NextIndex, first)
+	r.notifyStateMachineToInstallSnapshot(s, first)
+	if wasIdle && s.Phase != Idle {
+		s.Ghost.Escape = NoEscape
+	}
+}
+
+func (r *rules) appenderThrows(s *State) bool {
+	return s.appenderReady() && r.lacksPrevious(s, s.NextIndex) && !r.shouldNotifyToInstallSnapshot(s, s.NextIndex)
+}
+
+// restartAppender models LeaderStateImpl.restart, after LogAppenderBase.assertProtos has thrown.
+func (r *rules) restartAppender(s *State) {
+	story.Say(s, s.Leader, "has purged previous entry %d: restarts its GrpcLogAppender", s.NextIndex-1)
+	s.newAppender(0)
+	s.Bootstrapping = r.missingPrevious == Bootstrap
+}
+
+// canReceiveRejection reports whether the INCONSISTENCY reply is the next one on the stream. The state determines the
+// argument, which only gives each of the two cases its own fairness.
+func (s *State) canReceiveRejection(pending pendingRequest) bool {
+	return s.EntryReply.Next != 0 && pending == (s.EntryReply.First != 0) && !s.successPending()
+}
+
+// onInconsistency models AppendLogResponseHandler.onNext for INCONSISTENCY.
+func (s *State) onInconsistency(pendingRequest) {
+	story.Receive(s, "INCONSISTENCY")
+	story.Say(s, s.Leader, "receives INCONSISTENCY with nextIndex %d", s.EntryReply.Next)
+	s.updateNextIndex(s.EntryReply)
+	s.EntryReply = Rejection{}
+}
+
+// updateNextIndex models GrpcLogAppender.updateNextIndex, which also clears pendingRequests.
+func (s *State) updateNextIndex(reply Rejection) {
+	s.NextIndex = s.getNextIndexForInconsistency(reply)
+	s.EntryReply.First = 0
+	story.Say(s, s.Leader, "sets nextIndex to %d", s.NextIndex)
+}
+
+// getNextIndexForInconsistency models the method of LogAppenderBase.
+func (s *State) getNextIndexForInconsistency(reply Rejection) Index {
+	next := reply.Next
+	if s.MatchIndex+1 > next && s.MatchIndex+1 != reply.First {
+		next = s.MatchIndex + 1 // skip what F has acknowledged, unless F has just rejected the entry after it
+	}
+	if next == reply.First && next > 1 {
+		next-- // do not send the same first entry again
+	}
+	return next
+}
+
+// onSuccess models AppendLogResponseHandler.onNext for SUCCESS. The leader and F are a majority, so it also commits.
+func (s *State) onSuccess() {
+	story.Receive(s, "SUCCESS")
+	story.Say(s, s.Leader, "receives SUCCESS with matchIndex %d", s.SuccessReply)
+	s.MatchIndex = max(s.MatchIndex, s.SuccessReply)
+	s.NextIndex = max(s.NextIndex, s.SuccessReply+1)
+	s.LeaderCommit = max(s.LeaderCommit, s.SuccessReply)
+	s.SuccessReply = 0
+}
+
+// onInstalled models InstallSnapshotResponseHandler.onNext for SNAPSHOT_INSTALLED and ALREADY_INSTALLED.
+func (s *State) onInstalled() {
+	installed := s.InstallReply
+	s.MatchIndex, s.FollowerSnapshotIndex, s.NextIndex = installed, installed, installed+1
+	s.InstallReply, s.Bootstrapping = 0, false
+	story.Receive(s, "the installed index")
+	story.Say(s, s.Leader, "receives F's snapshot index %d; sets nextIndex to %d", installed, s.NextIndex)
+}
+
+// successPending reports whether the leader has yet to receive a SUCCESS reply, which F may not have sent yet.
+func (s *State) successPending() bool {
+	return s.SuccessReply != 0 || s.AcceptedAppends.Any(func(a Append) bool { return a.Current })
+}
+
+// dropReplies drops F's replies in transit, and those that it will send after its flushes.
+func (s *State) dropReplies() {
+	s.EntryReply, s.SuccessReply, s.InstallReply = Rejection{}, 0, 0
+	story.Lose(s, "INCONSISTENCY")
+	story.Lose(s, "SUCCESS")
+	story.Lose(s, "the installed index")
+	for i, a := range s.AcceptedAppends.Indexed() {
+		a.Current = false
+		s.AcceptedAppends.Put(i, a)
+	}
+}

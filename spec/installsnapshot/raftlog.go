@@ -1,0 +1,168 @@
+package installsnapshot
+
+import (
+	"fmt"
+
+	"mc/model"
+	"mc/model/story"
+)
+
+// maxAppends is the number of requests that F may have accepted, but not flushed.
+const maxAppends = 2
+
+// Entries is the log entries From to To.
+type Entries struct{ From, To Index }
+
+func (e Entries) String() string {
+	if e.From == e.To {
+		return fmt.Sprint(e.From)
+	}
+	return fmt.Sprintf("%d..%d", e.From, e.To)
+}
+
+// Append is an AppendEntries request that F has accepted. It is queued, then in the log, and gone after its flush.
+type Append struct {
+	Entries
+	Commit  Index // the leader's commitIndex in the request
+	Current bool  // its reply can still reach the leader
+	InLog   bool
+}
+
+func (a Append) String() string {
+	text := fmt.Sprintf("%v queued, commit %d", a.Entries, a.Commit)
+	if a.InLog {
+		text = fmt.Sprintf("%v in the log, commit %d", a.Entries, a.Commit)
+	}
+	if !a.Current {
+		text += ", no reply"
+	}
+	return text
+}
+
+// logThreads returns the actions of F's threads for accepted and committed entries. None of them checks whether an
+// installation is in progress.
+func (r *rules) logThreads() []model.Action[State] {
+	return []model.Action[State]{
+		model.Act("LandQueued", r.canAppendLog, r.appendLog).Fair(model.Weak).When(!r.atomicAppend),
+		model.Act("Flush", func(s *State) bool { return s.written() > 0 }, r.flushIfNecessary).Fair(model.Weak),
+		model.Act("Apply", r.canApply, (*State).applyLog).Fair(model.Weak),
+	}
+}
+
+// canQueue reports whether F can take another request. Without the append chain, the thread that appends a request
+// also reads the next one.
+func (r *rules) canQueue(s *State) bool {
+	return !s.ChainFailed && s.AcceptedAppends.Len() < maxAppends && (r.appendChain || s.queued() == 0)
+}
+
+// canAppendLog reports whether a queued request can enter the log. In the append chain, it waits for the flush of the
+// one before.
+func (r *rules) canAppendLog(s *State) bool {
+	return s.queued() > 0 && (!r.appendChain || s.written() == 0)
+}
+
+// appendLog models RaftServerImpl.appendLog for the first queued request. RaftLogBase.validateLogEntry throws unless
+// the entries follow the snapshot and leave no gap.
+func (r *rules) appendLog(s *State) {
+	at := s.written()
+	a := s.AcceptedAppends.At(at)
+	if a.From <= s.SnapshotIndex || a.From > s.getNextIndex() || s.StaleSegment {
+		story.Say(s, raftLog, "cannot append %v", a.Entries)
+		story.Receive(s, "entries %v", a.Entries)
+		s.dropQueued()
+		if r.appendChain { // BUG, finding-2: each later append waits for this future, and fails with it
+			s.ChainFailed = true
+			story.Say(s, raftLog, "the append chain fails")
+			if !s.StaleSegment {
+				story.Faulty(s, "finding-2")
+			}
+		}
+		return
+	}
+	a.InLog = true
+	s.AcceptedAppends.Put(at, a)
+	s.LogEnd = max(s.LogEnd, a.To)
+	story.Say(s, raftLog, "appends %v; F's nextIndex is now %d", a.Entries, s.getNextIndex())
+	story.Receive(s, "entries %v", a.Entries)
+}
+
+// flushIfNecessary models the method of SegmentedRaftLogWorker for the oldest request. F then takes over the leader's
+// commitIndex, as far as it has the entries, and replies.
+func (r *rules) flushIfNecessary(s *State) {
+	a := s.AcceptedAppends.Pop()
+	s.FollowerCommit = max(s.FollowerCommit, min(a.Commit, a.To))
+	story.Say(s, raftLog, "flushes %v; F's commitIndex is %d", a.Entries, s.FollowerCommit)
+	if a.Current {
+		s.replySuccess(a.To)
+	}
+	if r.atomicAppend && s.queued() > 0 {
+		r.appendLog(s)
+	}
+}
+
+// replySuccess acknowledges the entries up to last. Of several such replies in transit, only the highest matters.
+func (s *State) replySuccess(last Index) {
+	if s.SuccessReply == 0 {
+		story.Send(s, s.Leader, "SUCCESS")
+	}
+	s.SuccessReply = max(s.SuccessReply, last)
+}
+
+// canApply reports whether the entry after appliedIndex is committed, and in the log.
+func (r *rules) canApply(s *State) bool {
+	if r.holdApply && (s.Phase == Swapped || s.Phase == Done) { // FIX of finding-1: wait for the reload
+		return false
+	}
+	return s.SnapshotIndex <= s.AppliedIndex && s.AppliedIndex < min(s.FollowerCommit, s.LogEnd)
+}
+
+// applyLog models StateMachineUpdater.applyLog. OM does not pause this thread when it replaces its DB, and
+// appliedIndex keeps its old value until the reload.
+func (s *State) applyLog() {
+	s.AppliedIndex++
+	story.Say(s, follower, "applies transaction %d", s.AppliedIndex)
+	if s.AppliedIndex <= s.DBIndex { // BUG, finding-1
+		s.Ghost.DoubleApplied = true
+		story.Say(s, om, "has its DB at index %d already", s.DBIndex)
+		story.Faulty(s, "finding-1")
+		return
+	}
+	s.DBIndex = s.AppliedIndex
+}
+
+// written returns the number of accepted requests that are in the log. They precede the queued ones.
+func (s *State) written() (n int) {
+	for n < s.AcceptedAppends.Len() && s.AcceptedAppends.At(n).InLog {
+		n++
+	}
+	return n
+}
+
+func (s *State) queued() int { return s.AcceptedAppends.Len() - s.written() }
+
+// flushed returns the last entry of F's log on disk.
+func (s *State) flushed() Index {
+	if s.written() > 0 {
+		return s.AcceptedAppends.First().From - 1
+	}
+	return s.LogEnd
+}
+
+// findAppend returns the position of the accepted request that has entry i, or -1.
+func (s *State) findAppend(i Index) int {
+	for at, a := range s.AcceptedAppends.Indexed() {
+		if a.From <= i && i <= a.To {
+			return at
+		}
+	}
+	return -1
+}
+
+// dropQueued drops the accepted requests that are not in the log.
+func (s *State) dropQueued() {
+	written := s.written()
+	for at := written; at < s.AcceptedAppends.Len(); at++ {
+		story.Lose(s, "entries %v", s.AcceptedAppends.At(at).Entries)
+	}
+	s.AcceptedAppends.Truncate(written)
+}
