@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -206,7 +207,7 @@ func printFullSpec(out textWriter, e *model.Entry, m *machine.Machine) {
 		terms.add(t.Name, t.Doc)
 	}
 	for _, s := range []section{
-		settings, fixes, scenarioSection(e), stateSection(m, comments), actionSection(m), fairnessSection(m),
+		settings, fixes, scenarioSection(e), stateSection(m, comments), actionSection(m, comments), fairnessSection(m),
 		symmetry, properties, optional, claims, terms,
 	} {
 		s.print(out)
@@ -279,7 +280,7 @@ func stateSection(m *machine.Machine, comments *describe.Comments) section {
 }
 
 // actionSection returns the section that lists the actions, each with its parameters and the conjuncts of its guard.
-func actionSection(m *machine.Machine) section {
+func actionSection(m *machine.Machine, comments *describe.Comments) section {
 	s := section{title: "Actions"}
 	for _, action := range m.Actions {
 		var parameters []string
@@ -298,7 +299,8 @@ func actionSection(m *machine.Machine) section {
 			// Join omits the separator if there is no scenario.
 			excluded = plain.Join(" of scenario ", "excluded by the settings", m.Config.Scenario)
 		}
-		s.add(action.Name, action.Doc, strings.Join(parameters, "; "), guard, excluded)
+		doc := cmp.Or(action.Doc, comments.Functions[machine.FunctionName(action.Effect)])
+		s.add(action.Name, doc, strings.Join(parameters, "; "), guard, excluded)
 	}
 	return s
 }

@@ -54,7 +54,8 @@ func handmade() *result.Trace {
 	put([4]string{"[CONF a=1]", "0", "", ""}, result.TraceStep{
 		Instance: step("Append", "key", "a"), Doc: "Leader.submit", Lane: "leader", Text: "appends a=1; log has it in memory",
 		Clauses: []machine.Clause{
-			{Lane: "leader", Text: "appends a=1", Location: machine.Location{File: "spec/store/store.go", Line: 12}},
+			{Lane: "leader", Text: "appends a=1", Function: "submit",
+				Location: machine.Location{File: "spec/store/store.go", Line: 12}},
 			{Lane: "log", Text: "has it in memory", Location: machine.Location{File: "spec/store/log.go", Line: 7}},
 		},
 		Faulty: []machine.FaultyBranch{{Bug: "STORE-17", Location: machine.Location{File: "spec/store/log.go", Line: 8}}},

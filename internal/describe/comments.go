@@ -11,13 +11,14 @@ import (
 
 // Comments are the comments in the source of a spec that readers of its results need.
 type Comments struct {
-	Story  string            // the package comment without its first paragraph
-	Fields map[string]string // by type and field, such as State.Locked
+	Story     string            // the package comment without its first paragraph
+	Fields    map[string]string // by type and field, such as State.Locked
+	Functions map[string]string // by name, without a receiver; "" if several have the name
 }
 
 // CommentsIn returns the comments in the Go files of a package. They are empty if source is nil.
 func CommentsIn(source fs.FS) *Comments {
-	c := &Comments{Fields: map[string]string{}}
+	c := &Comments{Fields: map[string]string{}, Functions: map[string]string{}}
 	if source == nil {
 		return c
 	}
@@ -35,13 +36,20 @@ func CommentsIn(source fs.FS) *Comments {
 	return c
 }
 
-// read adds the package comment of a file, and the comments of the fields of its struct types.
+// read adds the package comment of a file, and the comments of its functions and of the fields of its struct types.
 func (c *Comments) read(f *ast.File) {
 	// The story is the package comment without its first paragraph. Parsing and printing it gives plain text.
 	if _, story, ok := strings.Cut(f.Doc.Text(), "\n\n"); ok {
 		c.Story = string(new(comment.Printer).Text(new(comment.Parser).Parse(story)))
 	}
 	ast.Inspect(f, func(n ast.Node) bool {
+		if fn, ok := n.(*ast.FuncDecl); ok {
+			text := strings.Join(strings.Fields(fn.Doc.Text()), " ")
+			if _, ambiguous := c.Functions[fn.Name.Name]; ambiguous {
+				text = ""
+			}
+			c.Functions[fn.Name.Name] = text
+		}
 		t, ok := n.(*ast.TypeSpec)
 		if !ok {
 			return true

@@ -2,6 +2,8 @@ package machine
 
 import (
 	"path"
+	"reflect"
+	"regexp"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -34,6 +36,30 @@ func (s Site) Location() Location {
 	}
 	f, _ := runtime.CallersFrames([]uintptr{uintptr(s)}).Next()
 	return Location{fileOf(f.Function, f.File), f.Line}
+}
+
+// Function returns the name of the function or method that contains s, or "" if that is a function literal.
+func (s Site) Function() string {
+	f, _ := runtime.CallersFrames([]uintptr{uintptr(s)}).Next()
+	return shortName(f.Function)
+}
+
+// FunctionName returns the name of the function or method f, or "" if f is nil or a function literal.
+func FunctionName(f any) string {
+	return shortName(runtime.FuncForPC(reflect.ValueOf(f).Pointer()).Name())
+}
+
+// literal matches the last part of the name of a function literal, or of the body of a loop over a function.
+var literal = regexp.MustCompile(`^(func)?\d|-range\d`)
+
+// shortName returns apply for the names mc/spec/lock.apply, and mc/spec/lock.(*rules).apply-fm of a method value.
+func shortName(function string) string {
+	function = strings.TrimSuffix(strings.TrimSuffix(function, "-fm"), "[...]")
+	name := function[strings.LastIndexByte(function, '.')+1:]
+	if literal.MatchString(name) {
+		return ""
+	}
+	return name
 }
 
 // Package returns the import path of the package that contains s.

@@ -70,6 +70,7 @@ type Machine struct {
 type Action struct {
 	Name      string
 	Doc       string
+	Effect    any // the spec's function, for its name
 	Params    []Domain
 	Conjuncts []string // names of the guard's conjuncts, if any
 	Fair      Strength

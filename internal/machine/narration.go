@@ -22,7 +22,8 @@ type Narration struct {
 type Clause struct {
 	Lane     string   `json:"lane"`
 	Text     string   `json:"text"`
-	Location Location `json:"location,omitzero"` // of the branch that says it
+	Location Location `json:"location,omitzero"`  // of the branch that says it
+	Function string   `json:"function,omitempty"` // that has this branch; "" for a function literal
 }
 
 // Message is sent, received or lost by a step. Its text identifies it.

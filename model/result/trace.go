@@ -48,7 +48,7 @@ type TraceStep struct {
 	// Lane is the subject of the first clause. Without one, it is the first argument, or else the action.
 	Lane string `json:"lane,omitempty"`
 	// Text is the sentence about the step, or "" if its effect says nothing. Clauses are its parts: each has a
-	// Lane, a Text and the Location of the branch that says it.
+	// Lane, a Text, and the Location and Function of the branch that says it.
 	Text    string           `json:"text,omitempty"`
 	Clauses []machine.Clause `json:"clauses,omitempty"`
 	// Faulty lists the faulty branches that the step takes: each has a Bug and a Location.

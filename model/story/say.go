@@ -71,7 +71,9 @@ func TimePasses[S any](s *S) {
 func say(s unsafe.Pointer, lane any, format string, args ...any) {
 	if n := machine.NarrationAt(s); n != nil {
 		effect := machine.Caller(2)
-		n.Clauses = append(n.Clauses, machine.Clause{Lane: laneName(lane), Text: sprintf(format, args...), Location: effect.Location()})
+		n.Clauses = append(n.Clauses, machine.Clause{
+			Lane: laneName(lane), Text: sprintf(format, args...), Location: effect.Location(), Function: effect.Function(),
+		})
 	}
 }
 

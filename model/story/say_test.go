@@ -55,6 +55,9 @@ func TestSay(t *testing.T) {
 	if got := step.Lane + ": " + step.Text; got != want || !step.OnlyTime {
 		t.Errorf("got %s (only time: %v), want %s", got, step.OnlyTime, want)
 	}
+	if got := step.Clauses[0].Function; got != "fill" {
+		t.Errorf("got the function %s, want fill", got)
+	}
 }
 
 func TestSayDoesNotAllocate(t *testing.T) {
@@ -74,7 +77,7 @@ func TestSourceLines(t *testing.T) {
 		story.Say(&other, "a", "speaks for a copy")
 	})
 	got := fmt.Sprint(step.Clauses, step.Faulty)
-	want := fmt.Sprintf("[{a speaks for a part of the state {model/story/say_test.go %d}}] [{P-1 {model/story/say_test.go %d}}]", line+3, line+4)
+	want := fmt.Sprintf("[{a speaks for a part of the state {model/story/say_test.go %d} }] [{P-1 {model/story/say_test.go %d}}]", line+3, line+4)
 	if got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
