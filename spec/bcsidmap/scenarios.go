@@ -5,43 +5,36 @@ import (
 	"mc/spec/internal/terms"
 )
 
-// The names of the scenarios.
-const (
-	withRaft       = "putblock-with-raft"
-	twoWithRaft    = "two-streams-with-raft"
-	withoutRaft    = "putblock-without-raft"
-	oneWithoutRaft = "one-stream-without-raft"
-	onClose        = "putblock-on-close"
-	twoOnClose     = "two-streams-on-close"
-	bothModes      = "both-modes"
-	ordinary       = "writechunk"
-	twoContainers  = "two-containers"
-	smallFile      = "putsmallfile"
+// Short names for the tables of scenarios and bugs.
+type (
+	names = []string
+	set   = story.Settings
 )
 
 // scenarios differ in the clients. All but one of them have a single container.
 var scenarios = append([]story.Scenario{
-	{Name: withRaft, Set: set{"writer-1": Raft}, Default: true,
+	{Name: "putblock-with-raft", Set: set{"writer-1": Raft}, Default: true,
 		Doc: "one stream whose PutBlocks go through Raft"},
-	{Name: twoWithRaft, Set: set{"writer-1": Raft, "writer-2": Raft},
+	{Name: "two-streams-with-raft", Set: set{"writer-1": Raft, "writer-2": Raft},
 		Doc: "two streams whose PutBlocks go through Raft"},
-	{Name: withoutRaft, Set: set{"writer-1": NoRaft, "writer-2": NoRaft}, Default: true,
+	{Name: "putblock-without-raft", Set: set{"writer-1": NoRaft, "writer-2": NoRaft}, Default: true,
 		Doc: "two streams with PutBlock without Raft"},
-	{Name: oneWithoutRaft, Set: set{"writer-1": NoRaft},
+	{Name: "one-stream-without-raft", Set: set{"writer-1": NoRaft},
 		Doc: "one stream with PutBlock without Raft"},
-	{Name: "retry", Set: set{"writer-1": NoRaft, "writer-2": NoRaft, "retry": true, "log": 9, "snapshots": 0}, Default: true,
+	{Name: "retry", Default: true,
+		Set: set{"writer-1": NoRaft, "writer-2": NoRaft, "retry": true, "log": 9, "snapshots": 0},
 		Doc: "two streams with PutBlock without Raft, whose clients retry after failures"},
-	{Name: onClose, Set: set{"writer-1": Close},
+	{Name: "putblock-on-close", Set: set{"writer-1": Close},
 		Doc: "one stream of which only the last PutBlock bypasses Raft (HDDS-15758)"},
-	{Name: twoOnClose, Set: set{"writer-1": Close, "writer-2": Close},
+	{Name: "two-streams-on-close", Set: set{"writer-1": Close, "writer-2": Close},
 		Doc: "two streams of which only the last PutBlock bypasses Raft"},
-	{Name: ordinary, Set: set{"writer-1": WriteChunk, "writer-2": WriteChunk},
-		Doc: "two ordinary writes: WriteChunk, then PutBlock"},
-	{Name: bothModes, Set: set{"writer-1": Raft, "writer-2": NoRaft, "log": 4}, Default: true,
+	{Name: "writechunk", Set: set{"writer-1": Chunks, "writer-2": Chunks},
+		Doc: "two ordinary writes: Chunks, then PutBlock"},
+	{Name: "both-modes", Set: set{"writer-1": Raft, "writer-2": NoRaft, "log": 4}, Default: true,
 		Doc: "one stream with PutBlock through Raft and one without"},
-	{Name: twoContainers, Set: set{"writer-1": Raft, "writer-2": WriteChunk, "container-2": "c2"},
+	{Name: "two-containers", Set: set{"writer-1": Raft, "writer-2": Chunks, "container-2": "c2"},
 		Doc: "a stream with PutBlock through Raft, and an ordinary write to another container"},
-	{Name: smallFile, Set: set{"writer-1": NoRaft, "writer-2": SmallFile}, Default: true,
+	{Name: "putsmallfile", Set: set{"writer-1": NoRaft, "writer-2": SmallFile}, Default: true,
 		Doc: "a stream with PutBlock without Raft, and a PutSmallFile"},
 	{Name: "create-race", Set: set{"writer-2": Raft, "fine-create": true, "crashes": 0},
 		Doc: "two streams with PutBlock through Raft create the same container, and nothing crashes"},
@@ -51,21 +44,29 @@ var scenarios = append([]story.Scenario{
 
 var glossary = []story.Term{
 	terms.SCM, terms.Datanode, terms.Container, terms.Pipeline,
-	{Name: "BCSID", Doc: "Block commit sequence ID: the Raft index of the PutBlock that committed a block. A " +
-		"container has the BCSID of its last block."},
+	{Name: "BCSID",
+		Doc: "Block commit sequence ID: the Raft index of the PutBlock that committed a block. A " +
+			"container has the BCSID of its last block."},
 	{Name: "container2BCSIDMap", Doc: "The containers of a pipeline with their BCSIDs, in the memory of " +
 		"ContainerStateMachine. A Ratis snapshot of a datanode holds only this map."},
-	{Name: "ContainerStateMachine", Doc: "The Ratis state machine of a datanode, one for each pipeline. After a " +
-		"failed write it is unhealthy, and takes no more snapshots."},
-	{Name: "applyTransaction", Doc: "The method that applies a committed log entry. After a restart, it replays all " +
-		"entries since the last snapshot."},
-	{Name: "updateBCSID", Doc: "The method of HddsDispatcher that copies the BCSID of a container to " +
-		"container2BCSIDMap after a PutBlock. It throws if the map lacks the container."},
-	{Name: "PutBlock", Doc: "The command that commits a block, or the part of it that has been written so far."},
+	{Name: "ContainerStateMachine",
+		Doc: "The Ratis state machine of a datanode, one for each pipeline. After a " +
+			"failed write it is unhealthy, and takes no more snapshots."},
+	{Name: "applyTransaction",
+		Doc: "The method that applies a committed log entry. After a restart, it replays all " +
+			"entries since the last snapshot."},
+	{Name: "updateBCSID",
+		Doc: "The method of HddsDispatcher that copies the BCSID of a container to " +
+			"container2BCSIDMap after a PutBlock. It throws if the map lacks the container."},
+	{Name: "PutBlock",
+		Doc: "The command that commits a block, or the part of it that has been written so far."},
 	{Name: "PutSmallFile", Doc: "The command that writes and commits a small block at once."},
-	{Name: "WriteChunk", Doc: "The command that writes data of a block without a stream. It is a log entry."},
-	{Name: "StreamInit", Doc: "The first command of a Ratis data stream. It creates the container if necessary, and " +
-		"does not go through the Raft log."},
+	{Name: "WriteChunk",
+		Doc: "The command that writes data of a block without a stream. It is a log entry."},
+	{Name: "StreamInit",
+		Doc: "The first command of a Ratis data stream. It creates the container if necessary, and " +
+			"does not go through the Raft log."},
 	{Name: "stream entry", Doc: "The log entry that Ratis appends when a data stream is closed."},
-	{Name: "quasi-close", Doc: "To close a replica without Raft, as a datanode does when its pipeline is removed."},
+	{Name: "quasi-close",
+		Doc: "To close a replica without Raft, as a datanode does when its pipeline is removed."},
 }

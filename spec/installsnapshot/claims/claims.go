@@ -193,7 +193,8 @@ var All = []story.Claim{
 			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false, "missing-previous": "notify"},
 				Violated: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"},
-				Set:         set{"purge-upto-snapshot": false, "resets": 1, "stable-leader": false, "needs-previous": false},
+				Set: set{"purge-upto-snapshot": false, "resets": 1, "stable-leader": false,
+					"needs-previous": false},
 				Unreachable: names{"InstallFinishes"}}}},
 	{ID: "20a", Source: report,
 		Text: "F must lack about a million transactions, because a purge removes at least that many " +
@@ -246,13 +247,15 @@ var All = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Holds: names{"StuckIsAbsorbing"}},
 			{Scenarios: names{"slow-disk"},
-				Set:   small.With(set{"writes": true, "resets": 1, "null-return": true, "purges": 2, "stable-leader": false}),
+				Set: small.With(set{"writes": true, "resets": 1, "null-return": true, "purges": 2,
+					"stable-leader": false}),
 				Holds: names{"StuckIsAbsorbing"}}}},
 	{ID: "25a", Source: ours,
 		Text: "The definition of the stuck state is complete: every finished installation is used or becomes " +
 			"stuck. If the leader notifies F only after F has rejected an entry, this requires that the rejection " +
 			"eventually arrives before a heartbeat overtakes it.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk", "stall-ends", "leader-moves"}, Set: set{"null-return": true, "resets": 1},
+		Cases: []story.Case{{Scenarios: names{"slow-disk", "stall-ends", "leader-moves"},
+			Set:   set{"null-return": true, "resets": 1},
 			Holds: names{"NotStuckIsUsed"}}}},
 	{ID: "26", Source: report,
 		Text: "The other two members continue to commit entries.",
@@ -281,7 +284,8 @@ var All = []story.Claim{
 	{ID: "38", Source: report,
 		Text: "Before RATIS-1481, the callback of the future reloaded but did not end the installation. " +
 			"F then gets stuck as soon as a heartbeat tells the leader the new nextIndex.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"pre-ratis-1481": true, "check-append-atomic": true},
+		Cases: []story.Case{{Scenarios: names{"stall-ends"},
+			Set:      set{"pre-ratis-1481": true, "check-append-atomic": true},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "40", Source: report,
 		Text:        "How rare the bug is, and what it costs to switch off the append chain.",

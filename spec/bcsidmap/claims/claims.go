@@ -1,4 +1,5 @@
-package bcsidmap
+// Package claims lists what the report of HDDS-17430 states, with the verdicts of bcsid-map that confirm or refute it.
+package claims
 
 import (
 	"mc/model/story"
@@ -15,14 +16,30 @@ const (
 	ours   = story.Ours
 )
 
-// claims lists the statements of the report and our own that support docs/bugs.md. The IDs are stable, so they have gaps.
-var claims = []story.Claim{
+// The names of the scenarios.
+const (
+	withRaft       = "putblock-with-raft"
+	twoWithRaft    = "two-streams-with-raft"
+	withoutRaft    = "putblock-without-raft"
+	oneWithoutRaft = "one-stream-without-raft"
+	onClose        = "putblock-on-close"
+	bothModes      = "both-modes"
+	ordinary       = "writechunk"
+	smallFile      = "putsmallfile"
+)
+
+// All lists the statements of the report and our own that support docs/bugs.md.
+// The IDs are stable, so they have gaps.
+var All = []story.Claim{
 	{ID: "1", Source: report,
-		Text: "If PutBlocks go through Raft, a restart that replays the first PutBlock of a stream makes the state machine unhealthy.",
+		Text: "If PutBlocks go through Raft, a restart that replays the first PutBlock of a stream makes the " +
+			"state machine unhealthy.",
 		Cases: []story.Case{{Scenarios: names{withRaft},
-			Violated: names{"NoUpdateBcsidFailure", "StateMachineStaysHealthy", "NoStuckMissing"}, Reachable: names{"ReachReplayFails"}}}},
+			Violated:  names{"NoUpdateBcsidFailure", "StateMachineStaysHealthy"},
+			Reachable: names{"ReachReplayFails"}}}},
 	{ID: "1a", Source: report,
-		Text: "A restart fills container2BCSIDMap from the last snapshot alone, which may lack containers that are on disk.",
+		Text: "A restart fills container2BCSIDMap from the last snapshot alone, which may lack containers that " +
+			"are on disk.",
 		Cases: []story.Case{{Scenarios: names{withRaft, withoutRaft}, Holds: names{"MapComesFromSnapshot"},
 			Reachable: names{"ReachMissingAfterReplay"}}}},
 	{ID: "2", Source: report,
@@ -30,13 +47,16 @@ var claims = []story.Claim{
 		Refined: "The datanode asks when it applies another log entry for the container. If there is none, the " +
 			"unhealthy replica stays in the pipeline.",
 		Cases: []story.Case{
-			{Scenarios: names{withRaft}, Violated: names{"NoPipelineCloseAsked"}, Reachable: names{"ReachUnhealthyWithoutClose"}},
-			{Scenarios: names{withRaft}, Set: set{"remove-group": "on-request"}, Holds: names{"PipelineClosesOnRequest"},
+			{Scenarios: names{withRaft},
+				Violated: names{"NoPipelineCloseAsked"}, Reachable: names{"ReachUnhealthyWithoutClose"}},
+			{Scenarios: names{withRaft}, Set: set{"remove-group": "on-request"},
+				Holds:    names{"PipelineClosesOnRequest"},
 				Violated: names{"UnhealthyReplicaLeaves"}}}},
 	{ID: "3", Source: report,
 		Text: "An unhealthy replica does not recover, whatever clients do. With the fix it recovers.",
 		Cases: []story.Case{
-			{Scenarios: names{withRaft}, Set: set{"retry": true, "log": 9, "snapshots": 0}, Violated: names{"ReplicaRecovers"}},
+			{Scenarios: names{withRaft}, Set: set{"retry": true, "log": 9, "snapshots": 0},
+				Violated: names{"ReplicaRecovers"}},
 			{Scenarios: names{withRaft}, Set: set{"retry": true, "log": 9, "snapshots": 0}, Fix: names{"on"},
 				Holds: names{"ReplicaRecovers"}}}},
 	{ID: "4", Source: report,
@@ -55,7 +75,7 @@ var claims = []story.Claim{
 		Text: "In this case later PutBlocks of streams fail, both in the middle and at the end of a block. Each of " +
 			"them has already written its block, and the block stays on disk.",
 		Cases: []story.Case{
-			{Scenarios: names{withoutRaft}, Violated: names{"NoStreamFailure", "NoStuckMissing"},
+			{Scenarios: names{withoutRaft}, Violated: names{"NoStreamFailure"},
 				Reachable: names{"ReachMidFails", "ReachCloseFails", "ReachAbortedBlockStays"}},
 			{Scenarios: names{"retry"}, Violated: names{"NoWriteAfterFailure"}}}},
 	{ID: "7", Source: report,
@@ -64,11 +84,14 @@ var claims = []story.Claim{
 		Refined: "It stays out of container2BCSIDMap even when it is closed. But then clients are refused before " +
 			"they write, and continue with another container.",
 		Cases: []story.Case{
-			{Scenarios: names{"retry"}, Holds: names{"StaysOutOfMap"}, Violated: names{"WritesEventuallySucceed", "WritersMoveOn"}},
-			{Scenarios: names{"retry"}, Set: set{"close-container": true}, Holds: names{"StaysOutOfMap", "WritersMoveOn"}},
+			{Scenarios: names{"retry"},
+				Holds: names{"StaysOutOfMap"}, Violated: names{"WritesEventuallySucceed", "WritersMoveOn"}},
+			{Scenarios: names{"retry"}, Set: set{"close-container": true},
+				Holds: names{"StaysOutOfMap", "WritersMoveOn"}},
 			{Scenarios: names{"retry"}, Fix: names{"on"}, Holds: names{"WritesEventuallySucceed"}}}},
 	{ID: "8", Source: report,
-		Text: "Checking container2BCSIDMap before each PutBlock and adding existing containers again fixes both modes.",
+		Text: "Checking container2BCSIDMap before each PutBlock and adding existing containers again fixes both " +
+			"modes.",
 		Cases: []story.Case{
 			{Scenarios: names{withRaft, twoWithRaft}, Fix: names{"on"},
 				Holds: names{"NoUpdateBcsidFailure", "NoPipelineCloseAsked", "ReplicaCompleteWhenCaughtUp"}},
@@ -78,16 +101,18 @@ var claims = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{bothModes}, Set: set{"log": 5, "crashes": 0}, Holds: names{"NoUpdateBcsidFailure"}},
 			{Scenarios: names{bothModes}, Set: set{"log": 5, "crashes": 0}, Fix: names{"on"},
-				Holds: names{"NoUpdateBcsidFailure"}, SameStates: true}}},
+				Holds: names{"NoUpdateBcsidFailure"}, Unreachable: names{"ReachReadd"}}}},
 	{ID: "10", Source: report,
 		Text: "A snapshot that is taken after the container was created hides the bug.",
-		Cases: []story.Case{{Scenarios: names{twoWithRaft, withoutRaft}, Set: set{"snapshots": 2, "crash-if-snapshot-has-all": true},
+		Cases: []story.Case{{Scenarios: names{twoWithRaft, withoutRaft},
+			Set:   set{"snapshots": 2, "crash-if-snapshot-has-all": true},
 			Holds: names{"NoUpdateBcsidFailure", "SnapshotHides"}}}},
 	{ID: "11", Source: report,
 		Text:    "A graceful stop hides the bug, because it takes a snapshot.",
 		Refined: "It takes none if nothing was applied since the last one, and then the bug occurs.",
 		Cases: []story.Case{
-			{Scenarios: names{twoWithRaft, withoutRaft}, Set: set{"snapshot-on-stop-always": true, "crashes": 0, "stops": 2},
+			{Scenarios: names{twoWithRaft, withoutRaft},
+				Set:   set{"snapshot-on-stop-always": true, "crashes": 0, "stops": 2},
 				Holds: names{"NoUpdateBcsidFailure"}},
 			{Scenarios: names{twoWithRaft, withoutRaft}, Set: set{"crashes": 0, "stops": 2, "snapshots": 0},
 				Violated: names{"NoUpdateBcsidFailure"}}}},
@@ -95,7 +120,8 @@ var claims = []story.Claim{
 		Text: "Containers created by a WriteChunk are not affected. The reason is HDDS-1843.",
 		Cases: []story.Case{
 			{Scenarios: names{ordinary}, Holds: names{"NoUpdateBcsidFailure"}},
-			{Scenarios: names{ordinary}, Set: set{"no-readd-writechunk": true}, Violated: names{"NoUpdateBcsidFailure"}}}},
+			{Scenarios: names{ordinary}, Set: set{"no-readd-writechunk": true},
+				Violated: names{"NoUpdateBcsidFailure"}}}},
 	{ID: "13", Source: report,
 		Text: "Adding the container with put could overwrite a newer BCSID. putIfAbsent cannot.",
 		Cases: []story.Case{
@@ -112,9 +138,11 @@ var claims = []story.Claim{
 		Text: "Each half of the fix repairs one mode and not the other.",
 		Cases: []story.Case{
 			{Scenarios: names{twoWithRaft}, Fix: names{"readd-putblock-apply"}, Holds: names{"NoUpdateBcsidFailure"}},
-			{Scenarios: names{withoutRaft}, Fix: names{"readd-putblock-apply"}, Violated: names{"NoUpdateBcsidFailure"}},
+			{Scenarios: names{withoutRaft},
+				Fix: names{"readd-putblock-apply"}, Violated: names{"NoUpdateBcsidFailure"}},
 			{Scenarios: names{withRaft}, Fix: names{"readd-putblock-stream"}, Violated: names{"NoUpdateBcsidFailure"}},
-			{Scenarios: names{withoutRaft}, Fix: names{"readd-putblock-stream"}, Holds: names{"NoUpdateBcsidFailure"}}}},
+			{Scenarios: names{withoutRaft},
+				Fix: names{"readd-putblock-stream"}, Holds: names{"NoUpdateBcsidFailure"}}}},
 	{ID: "17", Source: report,
 		Text: "PutSmallFile has the same bug and needs the same fix.",
 		Cases: []story.Case{
@@ -129,29 +157,32 @@ var claims = []story.Claim{
 			Reachable: names{"ReachMissingAfterReplay"}, Violated: names{"UsedTrackedAfterReplay"}}}},
 	{ID: "18c", Source: ours,
 		Text: "Adding the pipeline's containers from disk when the state machine starts closes this gap. It also " +
-			"repairs the bug by itself, but not the race of claim 25.",
+			"repairs the bug by itself, but not the race of finding-6.",
 		Cases: []story.Case{
 			{Scenarios: names{withRaft, withoutRaft, bothModes, smallFile}, Fix: names{"readd-on-start"},
-				Holds: names{"UsedTrackedAfterReplay", "AnyEntryTrackedAfterReplay", "SnapshotsCoverContainers", "NoUpdateBcsidFailure"}},
+				Holds: names{"UsedTrackedAfterReplay", "SnapshotsCoverContainers", "NoUpdateBcsidFailure"}},
 			{Scenarios: names{withoutRaft}, Set: set{"remove-group": "any-time"}, Fix: names{"readd-on-start"},
 				Holds: names{"GroupRemoveClosesAll"}},
 			{Scenarios: names{twoWithRaft}, Set: set{"fine-create": true, "crashes": 0}, Fix: names{"readd-on-start"},
 				Violated: names{"NoUpdateBcsidFailure"}}}},
 	{ID: "19", Source: report,
-		Text:  "The bug does not lose data that is on disk.",
-		Cases: []story.Case{{Scenarios: names{withRaft, withoutRaft, bothModes}, Holds: names{"PersistedStaysPersisted"}}}},
+		Text: "The bug does not lose data that is on disk.",
+		Cases: []story.Case{{Scenarios: names{withRaft, withoutRaft, bothModes},
+			Holds: names{"PersistedStaysPersisted"}}}},
 	{ID: "20", Source: report,
 		Text: "Snapshots taken after the restart lack the container too, so the next restart misses it again.",
 		Cases: []story.Case{
 			{Scenarios: names{withoutRaft}, Violated: names{"SnapshotsCoverContainers"}},
-			{Scenarios: names{withoutRaft}, Set: set{"stops": 1, "snapshots": 0}, Reachable: names{"ReachMissingAgain"}}}},
+			{Scenarios: names{withoutRaft}, Set: set{"stops": 1, "snapshots": 0},
+				Reachable: names{"ReachMissingAgain"}}}},
 	{ID: "21", Source: report,
 		Text: "A restart cannot check the BCSID of a container that is missing from container2BCSIDMap.",
 		Refined: "For an open container this is harmless, because its BCSID is 0. For a closed one it is not: a " +
 			"decreased BCSID is not detected.",
 		Cases: []story.Case{
 			{Scenarios: names{withRaft}, Set: corrupt, Holds: names{"NothingLostUndetected", "MissingHasNoBcsid"}},
-			{Scenarios: names{withRaft}, Set: corrupt.With(set{"close-container": true}), Violated: names{"NothingLostUndetected"}},
+			{Scenarios: names{withRaft}, Set: corrupt.With(set{"close-container": true}),
+				Violated: names{"NothingLostUndetected"}},
 			{Scenarios: names{withRaft}, Set: corrupt.With(set{"close-container": true}), Fix: names{"on"},
 				Holds: names{"NothingLostUndetected"}}}},
 	{ID: "22", Source: report,
@@ -159,7 +190,8 @@ var claims = []story.Claim{
 		Refuted: "It does since HDDS-11650, which added a table of the containers that should be on disk. Before " +
 			"that, the report would be right.",
 		Cases: []story.Case{
-			{Scenarios: names{withoutRaft}, Set: set{"crashes": 2, "lose-container": true}, Holds: names{"NothingLostUndetected"}},
+			{Scenarios: names{withoutRaft}, Set: set{"crashes": 2, "lose-container": true},
+				Holds: names{"NothingLostUndetected"}},
 			{Scenarios: names{oneWithoutRaft, withRaft}, Set: lost, Violated: names{"NothingLostUndetected"}}}},
 	{ID: "23", Source: report,
 		Text: "When the datanode leaves the pipeline, it quasi-closes only the containers in container2BCSIDMap, so " +
@@ -173,36 +205,10 @@ var claims = []story.Claim{
 				Holds: names{"GroupRemoveClosesUsed"}, Violated: names{"GroupRemoveClosesAll"}},
 			{Scenarios: names{withoutRaft}, Set: set{"remove-group": "any-time"}, Fix: names{"on"},
 				Violated: names{"GroupRemoveClosesUsed", "GroupRemoveClosesAll"}}}},
-	{ID: "24a", Source: ours,
-		Text: "Related: if only the last PutBlock bypasses Raft, a PutBlock in the middle of a block can be applied " +
-			"after the last one and replace the final record of the block.",
-		Cases: []story.Case{{Scenarios: names{onClose}, Set: set{"crashes": 0}, Fix: names{"on"},
-			Violated: names{"PersistedStaysPersisted", "ReplicaCompleteWhenCaughtUp"}}}},
-	{ID: "24b", Source: ours,
-		Text: "Related: if only the last PutBlock bypasses Raft, it reuses an old BCSID and can decrease the BCSID " +
-			"of the container, below the value in the snapshot. A restart then marks the intact container UNHEALTHY.",
-		Cases: []story.Case{
-			{Scenarios: names{twoOnClose}, Fix: names{"on"}, Violated: names{"DiskBcsidNeverGoesBackwards", "NoFalseUnhealthy"}}}},
-	{ID: "24c", Source: ours,
-		Text: "Two changes in persistPutBlock repair these: it keeps the chunks of a longer block, and never lowers " +
-			"the BCSID of the container.",
-		Cases: []story.Case{
-			{Scenarios: names{onClose}, Fix: names{"on", "keep-final-block"},
-				Holds: names{"PersistedStaysPersisted", "ReplicaCompleteWhenCaughtUp"}},
-			{Scenarios: names{twoOnClose}, Fix: names{"on", "keep-final-block"}, Holds: names{"PersistedStaysPersisted"}},
-			{Scenarios: names{twoOnClose}, Fix: names{"on", "only-raise-bcsid"},
-				Holds: names{"DiskBcsidNeverGoesBackwards", "MapNotAheadOfDisk", "NoFalseUnhealthy", "NoPipelineCloseAsked"}}}},
-	{ID: "25", Source: ours,
-		Text: "Related: the bug occurs without a restart if the stream that creates the container stalls before " +
-			"container2BCSIDMap has it, and another stream overtakes it.",
-		Cases: []story.Case{
-			{Scenarios: names{withoutRaft, twoWithRaft}, Set: set{"fine-create": true, "crashes": 0},
-				Violated: names{"NoUpdateBcsidFailure"}},
-			{Scenarios: names{withoutRaft, twoWithRaft}, Set: set{"fine-create": true, "crashes": 0}, Fix: names{"on"},
-				Holds: names{"NoUpdateBcsidFailure"}}}},
 	{ID: "26", Source: report,
-		Text:        "What clients of three datanodes observe, and when a process is killed.",
-		NotModelled: "the spec models one replica; the other datanodes and the time of a kill belong to the environment"},
+		Text: "What clients of three datanodes observe, and when a process is killed.",
+		NotModelled: "the spec models one replica; the other datanodes and the time of a kill belong to the " +
+			"environment"},
 }
 
 // Configurations of the claims 21 and 22.

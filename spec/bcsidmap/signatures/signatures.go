@@ -1,10 +1,16 @@
-package bcsidmap
+// Package signatures recognises the bug of bcsid-map in log files, for mc logs.
+package signatures
 
 import (
-	"mc/internal/logs"
-	"mc/spec/internal/messages"
 	"slices"
+
+	"mc/internal/logs"
+	"mc/model/story"
+	"mc/spec/internal/messages"
 )
+
+// All has the signature of the bug.
+var All = []story.Signature{signature}
 
 // signature recognises HDDS-17430.
 //

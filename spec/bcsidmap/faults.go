@@ -1,0 +1,140 @@
+package bcsidmap
+
+import (
+	"mc/model"
+	"mc/model/story"
+)
+
+// Used counts the events whose number is limited.
+type Used struct {
+	Crashes   uint8 // kills of the process
+	Stops     uint8 // graceful ones
+	Snapshots uint8 // apart from those of a stop
+}
+
+// restarts returns the actions by which the datanode takes a snapshot, goes down, and comes back. An action that is
+// Fair is taken in the end if it stays possible. The others may never happen.
+func (r *rules) restarts() []model.Action[State] {
+	canSnapshot := func(s *State) bool { return s.serving() && s.Used.Snapshots < r.most.Snapshots && s.canSnapshot() }
+	canCrash := func(s *State) bool { return s.serving() && s.Used.Crashes < r.most.Crashes && r.whatIf.allowsCrash(s) }
+	canStop := func(s *State) bool {
+		return s.serving() && s.Used.Stops < r.most.Stops && s.Applier.Next == Ready && int(s.Applied) == s.Log.Len()
+	}
+	return []model.Action[State]{
+		model.Act("Snapshot", canSnapshot, r.checkAndTakeSnapshot).When(r.most.Snapshots > 0),
+		model.Act("Crash", canCrash, r.kill).When(r.most.Crashes > 0),
+		model.Act("Stop", canStop, r.stopAndJoin).When(r.most.Stops > 0),
+		model.Act("Restart", func(s *State) bool { return !s.Up }, r.loadSnapshot).Fair(model.Weak).
+			When(r.most.Crashes+r.most.Stops > 0),
+	}
+}
+
+// checkAndTakeSnapshot models the method of StateMachineUpdater, which calls ContainerStateMachine.takeSnapshot.
+func (r *rules) checkAndTakeSnapshot(s *State) {
+	s.Used.Snapshots++
+	r.takeSnapshot(s)
+}
+
+// kill ends the process without a snapshot.
+func (r *rules) kill(s *State) {
+	s.Used.Crashes++
+	story.Say(s, datanode, "is killed")
+	r.goDown(s)
+}
+
+// stopAndJoin models StateMachineUpdater.stopAndJoin, which takes a snapshot only if something was applied since the
+// last one.
+func (r *rules) stopAndJoin(s *State) {
+	s.Used.Stops++
+	if s.canSnapshot() || s.Healthy && r.whatIf.alwaysSnapshotOnStop {
+		r.takeSnapshot(s)
+	}
+	story.Say(s, datanode, "stops gracefully")
+	r.goDown(s)
+}
+
+// goDown drops all that is in memory. The next start creates a healthy state machine.
+func (r *rules) goDown(s *State) {
+	s.Up, s.Healthy = false, true
+	s.Applier, s.Applied, s.LastApplied = Thread{}, 0, 0
+	for c := range s.Containers {
+		k := &s.Containers[c]
+		k.InMap, k.Refused, k.Missing = model.Optional[Index]{}, false, false
+	}
+	r.breakStreams(s)
+}
+
+// faults returns the actions of SCM and of the disk, which the trigger of the report does not need.
+func (r *rules) faults() []model.Action[State] {
+	leave := model.Act("GroupRemove", r.canLeave, r.notifyGroupRemove).When(r.whatIf.mayLeave)
+	if r.whatIf.leaveOnRequest {
+		leave = leave.Fair(model.Weak) // SCM closes a pipeline if it is asked to
+	}
+	return []model.Action[State]{
+		model.Act1("AppendCloseContainer", r.containers, r.canClose, (*State).closeContainer).Fair(model.Weak).
+			When(r.whatIf.mayClose),
+		leave,
+		model.Act1("Lose", r.containers, (*State).canLose, r.loseContainer).When(r.whatIf.mayLose),
+		model.Act1("Corrupt", r.containers, (*State).canCorrupt, (*State).corruptBCSID).When(r.whatIf.mayCorrupt),
+	}
+}
+
+func (r *rules) canClose(s *State, c ContainerID) bool {
+	return s.serving() && s.Containers[c].State != Absent && s.Log.Len() < r.logEntries &&
+		s.Log.Index(LogEntry{Op: CloseContainer, Of: uint8(c)}) < 0
+}
+
+// closeContainer models CloseContainerCommandHandler, which closes a container through the log at SCM's command.
+func (s *State) closeContainer(c ContainerID) {
+	s.Log.Push(LogEntry{Op: CloseContainer, Of: uint8(c)})
+	story.Say(s, datanode, "commits a CloseContainer of %v at index %d", c, s.Log.Len())
+	story.Send(s, applier, "entry %d", s.Log.Len())
+}
+
+func (r *rules) canLeave(s *State) bool {
+	return s.caughtUp() && (s.CloseAsked || !r.whatIf.leaveOnRequest)
+}
+
+// notifyGroupRemove models the method of ContainerStateMachine, after SCM has closed the pipeline. It quasi-closes the
+// containers in the map.
+func (r *rules) notifyGroupRemove(s *State) {
+	s.Removed = true
+	story.Say(s, datanode, "leaves the pipeline")
+	for _, c := range r.containers.Values {
+		if k := &s.Containers[c]; k.State == Open && k.InMap.None() {
+			story.Say(s, datanode, "leaves %v OPEN, since container2BCSIDMap lacks it", c)
+		} else if k.State == Open {
+			k.State = QuasiClosed
+			story.Say(s, datanode, "quasi-closes %v", c)
+		}
+	}
+}
+
+// canLose reports whether the disk can lose c: once, while the datanode is down.
+func (s *State) canLose(c ContainerID) bool {
+	return !s.Up && s.Containers[c].State != Absent && !s.anyLost()
+}
+
+// loseContainer removes a container and its blocks from the disk.
+func (r *rules) loseContainer(s *State, c ContainerID) {
+	k := &s.Containers[c]
+	k.State, k.BCSID, k.Ghost.Lost = Absent, 0, true
+	for _, w := range r.writers.Values {
+		if r.container[w] == c {
+			s.Writers[w].Block, s.Writers[w].BlockBCSID = NoRecord, 0
+		}
+	}
+	story.Say(s, datanode, "loses %v from its disk", c)
+}
+
+// canCorrupt is like canLose. The snapshot must cover the BCSID, since the replay would restore a later one.
+func (s *State) canCorrupt(c ContainerID) bool {
+	bcsid := s.Containers[c].BCSID
+	return !s.Up && 0 < bcsid && bcsid <= s.SnapshotIndex && !s.anyCorrupted()
+}
+
+// corruptBCSID sets the BCSID in the DB of a container to 0.
+func (s *State) corruptBCSID(c ContainerID) {
+	s.Containers[c].BCSID, s.Containers[c].Ghost.Corrupted = 0, true
+	story.Say(s, datanode, "loses the BCSID of %v on its disk", c)
+}
