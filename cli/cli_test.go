@@ -131,7 +131,7 @@ func TestPanicInFormat(t *testing.T) {
 
 func TestFormatOf(t *testing.T) {
 	for file, want := range map[string]string{
-		"a.svg": "svg", "a.SVG": "svg", "a.json": "json", "dir.svg/a.md": "markdown", "a.gv": "dot",
+		"a.svg": "dot", "a-chart.SVG": "chart", "a.json": "json", "dir.svg/a.md": "markdown", "a.gv": "dot",
 		"svg": "", "a": "", "": "", "a.svgz": "",
 	} {
 		o, _ := parseOutput(file)

@@ -51,7 +51,7 @@ func inLines(t *testing.T, stderr string) {
 func FuzzFlags(f *testing.F) {
 	for _, text := range []string{"1", "2GiB", "1e9", "8EiB", "-1", "NaN",
 		"18446744073709551615", "9007199254740993", "5m", "1h30m", "2562047h", "-5s", "1ns", "0",
-		"most=2,how=so", "on,off", "json=x", "svg=-", "html", "", "usual", ",", "most=1,most=2", "=", "\xff", "a\nb", "0x10", "+3", "Bounded"} {
+		"most=2,how=so", "on,off", "json=x", "chart=-", "html", "", "usual", ",", "most=1,most=2", "=", "\xff", "a\nb", "0x10", "+3", "Bounded"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

@@ -336,9 +336,9 @@ file - is standard output; then nothing else is printed there.
 --out DIR/ writes a dot graph NAME.dot and a sequence chart NAME-chart.svg for
 each known bug that is found, named by its ID, or for each violated property.
 
-svg and dot contain the first counterexample of each spec. Choose it with
+chart and dot contain the first counterexample of each spec. Choose it with
 --scenario and --property. Graphviz renders dot and graph if FILE ends with
-.png, .pdf or .svg: --out dot=steps.svg.
+.png, .pdf or .svg. So X.svg is the picture of X.dot, and X-chart.svg the chart.
 
 In GitHub Actions, check writes the format github to standard error, and the
 format markdown to the summary of the step.`

@@ -125,14 +125,14 @@ func TestPictures(t *testing.T) {
 		if e.Bug == "" {
 			continue
 		}
-		name := "traces/examples/" + e.Bug + "-" + e.Bugs[0].Properties[0]
+		name := "traces/examples/" + e.Bugs[0].ID
 		graph := written(t, "dot", "graph.dot", e.Name)
 		current(t, name+".dot", graph)
 		currentGraph(t, name+".svg", "dot", e.Name, graph)
-		current(t, name+"-chart.svg", written(t, "svg", "chart.svg", e.Name))
+		current(t, name+"-chart.svg", written(t, "chart", "chart.svg", e.Name))
 	}
 	currentGraph(t, "docs/states.svg", "graph", "install-snapshot", written(t, "graph", "graph.dot", "install-snapshot"))
-	current(t, "docs/paxos.svg", written(t, "svg", "chart.svg", "paxos --set quorum=1"))
+	current(t, "docs/paxos-chart.svg", written(t, "chart", "chart.svg", "paxos --set quorum=1"))
 }
 
 // TestBugTable checks that the table in docs/bugs.md has the known bugs of the specs, and the releases in whose models

@@ -238,7 +238,7 @@ function renderDrawings(spec) {
 	fill("drawings",
 		part("chart", "Sequence chart of these steps", !spec.bug, ({chart}) => {
 			const url = dataURL("image/svg+xml", chart);
-			return [downloadLink(url, `${fileName}.svg`), make("img", {src: url, alt: "Sequence chart"})];
+			return [downloadLink(url, `${fileName}-chart.svg`), make("img", {src: url, alt: "Sequence chart"})];
 		}),
 		part("graph", "Graph of these steps", false, ({dot}) => [downloadLink(dataURL("text/vnd.graphviz", dot), `${fileName}.dot`), graph()]));
 }
