@@ -9,7 +9,7 @@ import (
 // bugs lists the known bugs of the code that this spec models, those of the report first.
 var bugs = []story.Bug{{
 	ID:         "HDDS-17067.1",
-	Title:      "a DEAD datanode keeps its replicas forever",
+	Title:      "replicas on a DEAD datanode count forever",
 	Source:     "HDDS-17067",
 	Scenarios:  names{"recon", "recon-network", "recon-sync", "scm"},
 	Properties: names{"HealthyContainerHasReachableCopy", "DeadNodeEventuallyForgotten"},
@@ -17,7 +17,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Servers,
 }, {
 	ID:         "HDDS-17067.2",
-	Title:      "a STALE datanode returns, but loses its replicas",
+	Title:      "a STALE datanode returns; its replica records are removed",
 	Source:     "HDDS-17067",
 	Scenarios:  names{"recon", "scm"},
 	Properties: names{"NoEraseByLateDeadline"},
@@ -25,7 +25,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Classes,
 }, {
 	ID:         "HDDS-17067.3",
-	Title:      "a datanode that is back loses its replicas",
+	Title:      "replica records of a datanode that is back are removed",
 	Source:     "HDDS-17067",
 	Scenarios:  names{"recon", "scm"},
 	Properties: names{"NoEraseOutsideCheckWindow"},
@@ -33,7 +33,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Classes,
 }, {
 	ID:         "HDDS-17067.4",
-	Title:      "replicas vanish just after a registration",
+	Title:      "replica records vanish after registration",
 	Source:     "HDDS-17067",
 	Scenarios:  names{"recon", "scm"},
 	Properties: names{"NoEraseInCheckWindow"},
@@ -41,16 +41,13 @@ var bugs = []story.Bug{{
 	Fix:        names{"recheck-heartbeat-age"},
 	Evidence:   story.Classes,
 }, {
-	ID:        "HDDS-17067.5",
-	Title:     "a report that was queued long strands replicas",
-	Source:    "HDDS-17067",
-	Scenarios: names{"slow-queue"},
-	Properties: names{
-		"HealthyContainerHasReachableCopy", "NoStrandedReplicaOnDeadNode", "DeadNodeEventuallyForgotten",
-		"FullReplicationIsReal",
-	},
-	After:    names{"on"},
-	Evidence: story.Model,
+	ID:         "HDDS-17067.5",
+	Title:      "a late report adds records of a DEAD datanode",
+	Source:     "HDDS-17067",
+	Scenarios:  names{"slow-queue"},
+	Properties: names{"HealthyContainerHasReachableCopy", "NoStrandedReplicaOnDeadNode", "DeadNodeEventuallyForgotten"},
+	After:      names{"on"},
+	Evidence:   story.Model,
 }, {
 	ID:         "finding-4",
 	Title:      "SCM and Recon forget all replicas",
@@ -77,7 +74,7 @@ var bugs = []story.Bug{{
 	Evidence:   story.Servers,
 }, {
 	ID:         "finding-12",
-	Title:      "a new DatanodeInfo escapes the lock of the patch",
+	Title:      "a new DatanodeInfo escapes the patch's lock",
 	Source:     story.Ours,
 	Scenarios:  names{"scm-upgrade"},
 	Properties: names{"NoEraseOutsideCheckWindow", "LiveNodeLeavesDead"},
@@ -89,13 +86,13 @@ var bugs = []story.Bug{{
 func releases() (all []story.Scenario) {
 	for _, r := range release.All {
 		s := story.Scenario{Name: r.Scenario(), Doc: "Recon of Ozone " + r.Ozone, Release: true,
-			Set: set{}, Schedule: set{"variant": Recon}}
+			Set: set{}, Schedule: set{"variant": "recon"}}
 		if ratis.Before(r.Ozone, "2.2.0") { // DeadNodeHandler checks the health only since HDDS-14834
 			s.Set["handler-checks-health"] = false
 		}
 		// When a known datanode registers, the server compares its address, and since HDDS-11196 also its version.
 		if ratis.Before(r.Ozone, "2.0.0") {
-			s.Set["register-compares"] = Address
+			s.Set["register-compares"] = "address"
 		}
 		if r.Ozone == "2.1.2" {
 			s.Doc += ", assumed to be like 2.1.1"

@@ -5,53 +5,64 @@ import (
 	"mc/spec/internal/terms"
 )
 
+// Short names for the tables of scenarios and bugs.
+type (
+	names = []string
+	set   = story.Settings
+)
+
 // scenarios differ in the server and in the way in which a datanode returns.
 var scenarios = append([]story.Scenario{
-	{Name: "recon", Set: set{"variant": Recon}, Default: true,
+	{Name: "recon", Set: set{"variant": "recon"}, Default: true,
 		Doc: "Recon and a datanode that restarts"},
-	{Name: "recon-network", Set: set{"variant": Recon, "return": Reconnect}, Default: true,
+	{Name: "recon-network", Set: set{"variant": "recon", "return": "reconnect"}, Default: true,
 		Doc: "Recon and a datanode that only loses its network: it gets a ReregisterCommand"},
-	{Name: "recon-sync", Set: set{"variant": Recon, "snapshot-sync": 1}, Default: true,
+	{Name: "recon-sync", Set: set{"variant": "recon", "snapshot-sync": 1}, Default: true,
 		Doc: "Recon, which also installs a DB snapshot of SCM, and a datanode that restarts"},
 	{Name: "scm", Default: true,
 		Doc: "SCM and a datanode that restarts"},
 	{Name: "scm-pair", Set: set{"bystander": true},
 		Doc: "SCM, a datanode that restarts and one that never stops"},
-	{Name: "scm-network", Set: set{"return": Reconnect},
-		Doc: "SCM and a datanode that only loses its network: SCM accepts its next heartbeat, and no full report follows"},
-	{Name: "recon-pair", Set: set{"variant": Recon, "bystander": true},
+	{Name: "scm-network", Set: set{"return": "reconnect"},
+		Doc: "SCM and a datanode that only loses its network: SCM accepts its next heartbeat, and no full report " +
+			"follows"},
+	{Name: "recon-pair", Set: set{"variant": "recon", "bystander": true},
 		Doc: "Recon, a datanode that restarts and one that never stops"},
 	{Name: "scm-two", Set: set{"faulty": 2},
 		Doc: "SCM and two datanodes that restart"},
 	{Name: "scm-topology", Set: set{"topology": true},
 		Doc: "SCM with its network topology, and a datanode that restarts"},
-	{Name: "recon-topology", Set: set{"variant": Recon, "topology": true},
+	{Name: "recon-topology", Set: set{"variant": "recon", "topology": true},
 		Doc: "Recon with its network topology, and a datanode that restarts"},
 	{Name: "scm-upgrade", Set: set{"topology": true, "changed-version": true},
 		Doc: "SCM with its network topology, and a datanode that restarts with a new version"},
 	{Name: "upgrade", Set: set{"topology": true, "changed-version": true, "register-after-handler": true},
 		Doc: "the same, but the datanode registers only after DeadNodeHandler has run"},
-	{Name: "recon-returns", Set: set{"variant": Recon, "topology": true, "register-after-handler": true},
+	{Name: "recon-returns", Set: set{"variant": "recon", "topology": true, "register-after-handler": true},
 		Doc: "Recon with its network topology, and a datanode that registers after DeadNodeHandler has run"},
 	{Name: "scm-sync", Set: set{"snapshot-sync": 1},
 		Doc: "an SCM follower that installs a DB snapshot, and a datanode that restarts"},
 	{Name: "slow-queue", Set: set{"queue-delay": 4},
-		Doc: "SCM, a datanode that restarts, and a container report that is queued for longer than the dead interval"},
+		Doc: "SCM, a datanode that restarts, and a container report that may be queued for the dead interval"},
 }, releases()...)
 
 var glossary = []story.Term{
 	terms.SCM, terms.Datanode, terms.Container, terms.Pipeline,
-	{Name: "Recon", Doc: "The monitoring server of Ozone. It embeds the classes of SCM, and datanodes report to it too."},
-	{Name: "replica", Doc: "The copy of a container on one datanode. SCM and Recon keep their lists of replicas in memory only."},
+	{Name: "Recon", Doc: "The monitoring server of Ozone. It embeds the classes of SCM, and datanodes report to " +
+		"it too."},
+	{Name: "replica", Doc: "The copy of a container on one datanode. SCM and Recon keep a record of each, in memory " +
+		"only. Removing the record does not delete the replica."},
 	{Name: "container report", Doc: "A list of replicas that a datanode sends. A full one (FCR) comes with each " +
 		"registration, and every hour or two."},
 	{Name: "ICR", Doc: "An incremental container report. It names only replicas that have changed."},
 	{Name: "ContainerReportHandler", Doc: "The thread that applies full container reports. It does not look at the " +
 		"health of the datanode."},
-	{Name: "DatanodeInfo", Doc: "The server's object for a datanode, with its health, its lastHeartbeatTime and its rack."},
+	{Name: "DatanodeInfo", Doc: "The server's object for a datanode, with its health, its lastHeartbeatTime and " +
+		"its rack."},
 	{Name: "lastHeartbeatTime", Doc: "When the server last accepted a heartbeat of a datanode. The health of the " +
 		"datanode follows from it."},
-	{Name: "NodeStateManager", Doc: "The class that keeps the health of the datanodes, and fires an event when it changes."},
+	{Name: "NodeStateManager", Doc: "The class that keeps the health of the datanodes, and fires an event when " +
+		"it changes."},
 	{Name: "checkNodesHealth", Doc: "The method of NodeStateManager that compares each lastHeartbeatTime with the " +
 		"stale and dead intervals, every 3 s."},
 	{Name: "STALE", Doc: "The health of a datanode without a heartbeat for ozone.scm.stale.node.interval (5 minutes)."},
@@ -61,10 +72,10 @@ var glossary = []story.Term{
 	{Name: "DEAD_NODE", Doc: "The event that fires when a datanode becomes DEAD, " +
 		"or when the operational state of a DEAD one changes."},
 	{Name: "DeadNodeHandler", Doc: "The thread that handles DEAD_NODE: it closes the containers of the datanode, " +
-		"destroys its pipelines and removes its replicas."},
+		"destroys its pipelines and removes the records of its replicas."},
 	{Name: "HealthyReadOnlyNodeHandler", Doc: "The thread of SCM that adds a datanode to the network topology when " +
 		"it becomes HEALTHY_READONLY."},
-	{Name: "MISSING", Doc: "A container without any replica in the server's list."},
+	{Name: "MISSING", Doc: "A container of which the server has no record of any replica."},
 	{Name: "ReregisterCommand", Doc: "A reply to a heartbeat that makes the datanode register again. Recon sends it " +
 		"after a long silence."},
 	{Name: "network topology", Doc: "The tree of racks and datanodes (NetworkTopology). Placement policies choose " +

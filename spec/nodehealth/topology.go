@@ -2,101 +2,136 @@ package nodehealth
 
 import (
 	"mc/model"
-	"mc/model/guard"
+	"mc/model/story"
 )
 
-// NetworkTopology has a leaf for each datanode, which placement policies choose from. The rack of a
-// datanode is the parent of its DatanodeInfo. NetworkTopology.add and remove change the leaf and the
-// parent of the object that they are given, and contains looks only at that parent. The two disagree
-// when a registration replaces the DatanodeInfo.
-
-// topologyActions returns the actions that remove a datanode from the network topology, and add it again. The removal
-// is the last part of DeadNodeHandler, and takes up to three steps. The guard at(pc) holds if that handler's next step
-// is pc.
-func (r *rules) topologyActions() []model.Action[State] {
-	return []model.Action[State]{
-		guard.Act("RereadStatus", guard.All(at(Reread)), r.rereadHealth).
-			Doc("DeadNodeHandler.onMessage reads the health again and returns unless it is DEAD (HDDS-14834)").
-			When(r.withTopology && r.handlerChecksHealth),
-		guard.Act("CheckTopology", guard.All(at(Contains)), checkTopology).
-			Doc("DeadNodeHandler.onMessage: NetworkTopology.contains, which tests the parent of the DatanodeInfo in the event").
-			When(r.withTopology),
-		guard.Act("LeaveTopology", guard.All(at(Leave)), leaveTopology).
-			Doc("DeadNodeHandler.onMessage: NetworkTopology.remove").
-			When(r.withTopology),
-		// When a datanode becomes HEALTHY_READONLY, the server queues an event in ReadOnlyEvents. Its handler adds the
-		// datanode again.
-		guard.Act1("JoinTopology", r.nodes, guard.All(
-			nodeIs("event queued", func(d *DN) bool { return !d.ReadOnlyEvents.Empty() })), r.joinTopology).
-			Doc("HealthyReadOnlyNodeHandler.onMessage, on another thread: NetworkTopology.add. Recon does not register this handler").
-			FairEach(model.Weak).
-			When(r.rejoinsTopology),
-	}
+// Topology is the place of a datanode in NetworkTopology, the tree from which placement policies choose. The tree has a
+// leaf for each datanode, and the rack of a datanode is the parent of its DatanodeInfo. NetworkTopology.add and remove
+// change the leaf and the parent of the object that they are given, but contains looks only at that parent. The two
+// disagree when a registration replaces the DatanodeInfo.
+type Topology struct {
+	Outside        bool                             // the tree has no leaf for the datanode
+	WithoutRack    model.Set[Info, uint8]           // its DatanodeInfo objects whose parent is null
+	ReadOnlyEvents model.Seq[Info, [maxEvents]Info] // the payloads of its queued HEALTHY_READONLY_NODE events
 }
 
-// checkTopology lets DeadNodeHandler ask whether the network topology contains the dead datanode.
-// NetworkTopology.contains tests only whether the DatanodeInfo object in the handler's event has a parent, its rack.
-func checkTopology(s *State) {
-	if s.DN[s.Handler.Node].WithoutRack.Has(s.Handler.Info) {
-		s.Handler = Handler{} // there is nothing to remove, so the handler becomes idle
-	} else {
-		s.Handler.PC = Leave // its next step calls NetworkTopology.remove
-	}
+// HasRack reports whether the current DatanodeInfo has a rack.
+func (d *DN) HasRack() bool { return !d.Topology.WithoutRack.Has(d.Info) }
+
+// updateThrows reports whether NetworkTopology.update fails. It takes a DatanodeInfo with a rack to be in the tree, and
+// throws if it then finds no leaf to remove.
+func (d *DN) updateThrows() bool { return d.HasRack() && d.Topology.Outside }
+
+// updatesTopology reports whether SCMNodeManager.register calls NetworkTopology.update before updateNode.
+func (r *rules) updatesTopology(change Change) bool {
+	return change == NewAddress || r.updateTopologyOnRegister // FIX of finding-11: the second condition
 }
 
-// leaveTopology is the last step of DeadNodeHandler. It removes the dead datanode from the network topology, the tree
-// of racks and their datanodes. If the datanode is not in it, InnerNodeImpl.remove throws and the tree stays as it is.
-func leaveTopology(s *State) {
-	if d := &s.DN[s.Handler.Node]; !d.OutsideTopology {
-		d.OutsideTopology = true
-		// The removal also sets the parent (the rack) of a DatanodeInfo object to null. It is the object in the
-		// DEAD_NODE event, which a registration may have replaced with a new one since.
-		d.WithoutRack.Add(s.Handler.Info)
-	}
-	s.Handler = Handler{} // the handler is idle again
-}
-
-// joinTopology handles the next HEALTHY_READONLY_NODE event of n: it adds the datanode to the network topology, the
-// tree of racks and datanodes. Before HDDS-14834 it did so only if the datanode seemed to be missing from the tree.
-func (r *rules) joinTopology(s *State, n Node) {
+// updateNode models NodeStateManager.updateNode, which replaces the DatanodeInfo. The new one is HEALTHY without any
+// event, and has no containers in NodeStateMap.
+func (r *rules) updateNode(s *State, n Node, change Change) {
 	d := &s.DN[n]
-	info := d.ReadOnlyEvents.Pop() // the DatanodeInfo object in the event
-	// The old check does not search the tree. It tests only whether the object has a rack as its parent.
-	seemsMissing := d.WithoutRack.Has(info)
-	addsAlways := r.handlerChecksHealth // this setting stands for all of HDDS-14834
-	if addsAlways || seemsMissing {
-		d.OutsideTopology = false
-		d.WithoutRack.Remove(info) // the topology makes the rack the parent of the object
-	}
-}
-
-// hasRack reports whether the current DatanodeInfo has a rack, which is its parent in the network topology.
-func (d *DN) hasRack() bool { return !d.WithoutRack.Has(d.Info) }
-
-// updateThrows reports whether NetworkTopology.update fails. It takes a DatanodeInfo with a rack to be in the
-// topology, and throws if it then finds no leaf to remove.
-func (d *DN) updateThrows() bool { return d.hasRack() && d.OutsideTopology }
-
-// afterRemoval chooses the next step (PC) of DeadNodeHandler, which has just removed the replicas of a dead datanode or
-// has skipped that. What remains is to remove the datanode from the network topology, the tree of racks and datanodes.
-func (r *rules) afterRemoval(s *State) {
-	event := s.Handler.Event // the DEAD_NODE event; the other fields of the handler are no longer needed
+	old := d.Info
+	d.Info++
+	d.Health, d.HeartbeatAge = Healthy, 0
+	d.NodeContainers.Clear()
+	story.Say(s, r.server, "gives %v a new, HEALTHY DatanodeInfo", n)
 	switch {
-	case !r.withTopology: // the spec leaves the topology out, so the handler is idle again
-		s.Handler = Handler{}
-	case r.handlerChecksHealth: // it first checks that the datanode is still DEAD
-		s.Handler = Handler{PC: Reread, Event: event}
-	default: // it asks at once whether the topology contains the datanode
-		s.Handler = Handler{PC: Contains, Event: event}
+	case !r.topology:
+	case r.updatesTopology(change):
+		d.Topology.Outside = false
+		d.Topology.WithoutRack.Add(old)
+		story.Say(s, r.server, "puts it into the topology")
+	default: // BUG
+		d.Topology.WithoutRack.Add(d.Info)
+		story.Say(s, r.server, "leaves it without a rack")
+		story.Faulty(s, "finding-11")
 	}
 }
 
-// rereadHealth lets DeadNodeHandler read the health of its datanode again, before it removes the datanode from the
-// network topology. If the datanode has come back in the meantime, the handler returns.
-func (r *rules) rereadHealth(s *State) {
-	if s.DN[s.Handler.Node].Health == Dead {
-		s.Handler.PC = Contains // its next step calls NetworkTopology.contains
+// endRemoval ends removeContainerReplicas and releases the monitor. DeadNodeHandler.onMessage goes on with the
+// topology, also if the records were kept.
+func (r *rules) endRemoval(s *State) {
+	switch {
+	case !r.topology:
+		s.Handler = Handler{}
+	case r.handlerChecksHealth:
+		s.Handler = Handler{PC: Reread, Event: s.Handler.Event}
+	default:
+		s.Handler = Handler{PC: Contains, Event: s.Handler.Event}
+	}
+}
+
+// getNodeStatus models the second call of NodeManager.getNodeStatus in DeadNodeHandler.onMessage (HDDS-14834).
+func getNodeStatus(s *State) {
+	n := s.Handler.Node
+	story.Say(s, deadHandler, "reads the health again: %v is %v", n, s.DN[n].Health)
+	if s.DN[n].Health == Dead {
+		s.Handler.PC = Contains
 	} else {
-		s.Handler = Handler{} // idle
+		s.Handler = Handler{}
+		story.Say(s, deadHandler, "returns")
+	}
+}
+
+// topologyContains models NetworkTopology.contains, for the DatanodeInfo in the event of DeadNodeHandler.
+func topologyContains(s *State) {
+	n := s.Handler.Node
+	if s.DN[n].Topology.WithoutRack.Has(s.Handler.Info) {
+		s.Handler = Handler{}
+		story.Say(s, deadHandler, "returns: its DatanodeInfo of %v has no rack", n)
+	} else {
+		s.Handler.PC = Leave
+		story.Say(s, deadHandler, "sees that its DatanodeInfo of %v has a rack", n)
+	}
+}
+
+// topologyRemove models NetworkTopology.remove, the last call of DeadNodeHandler.onMessage.
+func topologyRemove(s *State) {
+	n := s.Handler.Node
+	if t := &s.DN[n].Topology; t.Outside { // InnerNodeImpl.remove throws
+		story.Say(s, deadHandler, "does not find %v in the topology", n)
+	} else {
+		t.Outside = true
+		t.WithoutRack.Add(s.Handler.Info)
+		story.Say(s, deadHandler, "removes %v from the topology", n)
+	}
+	s.Handler = Handler{}
+}
+
+// rejoins reports whether the server has a HealthyReadOnlyNodeHandler. ReconStorageContainerManagerFacade registers
+// none.
+func (r *rules) rejoins() bool {
+	return r.topology && (!r.recon || r.rejoinTopologyInRecon) // FIX of finding-7: the last condition
+}
+
+// fireReadOnlyNode queues a HEALTHY_READONLY_NODE event of n, if a handler takes it.
+func (r *rules) fireReadOnlyNode(s *State, n Node) {
+	d := &s.DN[n]
+	switch {
+	case r.rejoins():
+		d.Topology.ReadOnlyEvents.Push(d.Info)
+		story.Say(s, stateManager, "fires HEALTHY_READONLY_NODE")
+		story.Send(s, readOnlyHandler, "HEALTHY_READONLY_NODE %v", n)
+	case d.Topology.Outside: // BUG
+		story.Say(s, stateManager, "fires HEALTHY_READONLY_NODE, for which Recon has no handler")
+		story.Faulty(s, "finding-7")
+	}
+}
+
+func hasReadOnlyEvent(s *State, n Node) bool { return !s.DN[n].Topology.ReadOnlyEvents.Empty() }
+
+// onReadOnlyNode models HealthyReadOnlyNodeHandler.onMessage, which has a thread of its own. Before HDDS-14834, it
+// added the datanode only if NetworkTopology.contains was false.
+func (r *rules) onReadOnlyNode(s *State, n Node) {
+	t := &s.DN[n].Topology
+	info := t.ReadOnlyEvents.Pop()
+	story.Receive(s, "HEALTHY_READONLY_NODE %v", n)
+	if r.handlerChecksHealth || t.WithoutRack.Has(info) {
+		t.Outside = false
+		t.WithoutRack.Remove(info)
+		story.Say(s, readOnlyHandler, "adds %v to the topology", n)
+	} else {
+		story.Say(s, readOnlyHandler, "returns: its DatanodeInfo of %v has a rack", n)
 	}
 }

@@ -1,4 +1,5 @@
-package nodehealth
+// Package claims lists the statements of HDDS-17067, with the verdicts of the spec node-health that they imply.
+package claims
 
 import (
 	"slices"
@@ -22,17 +23,14 @@ const (
 	missing  = "NoMissingReplicaOnRegisteredNode"
 
 	report = "HDDS-17067"
-	ours   = story.Ours
 )
 
 var (
 	// wider has intervals that are long enough to tell the time windows of SCM and Recon apart.
-	wider = set{"stale": 4, "dead": 8, "gap": 3, "heartbeat-interval": 2, "initial-interval": 1, "measure-windows": true}
+	wider = set{"stale": 4, "dead": 8, "gap": 3, "heartbeat-interval": 2, "initial-interval": 1,
+		"measure-windows": true}
 
 	afterHandler = set{"register-after-handler": true}
-
-	inTopology = names{"LiveNodeInTopology", "LiveNodeHasRack"}
-	topology   = slices.Concat(inTopology, names{"DeadNodeLeavesTopology"})
 
 	leaves   = names{"RegisteredNodeLeavesStaleAtNextCheck", "RegisteredNodeLeavesDeadAtNextCheck"}
 	forgets  = names{stranded, "DeadNodeEventuallyForgotten"}
@@ -44,18 +42,20 @@ var (
 	fixed = slices.Concat(outcome1, names{outcome2, "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"})
 )
 
-// claims lists the statements of the report and our own that support docs/bugs.md. The IDs are stable, so they have gaps.
-var claims = []story.Claim{
+// All lists the claims. The IDs are stable, so they have gaps.
+var All = []story.Claim{
 	{ID: "1", Source: report,
-		Text: "First outcome: a DEAD datanode registers, its full report restores its replicas, and it stops again. " +
-			"The replicas stay forever, because the datanode was DEAD all the time and no new event is fired.",
+		Text: "First outcome: a DEAD datanode registers, its full report adds the records of its replicas, and " +
+			"it stops again. The records stay forever, because the datanode was DEAD all the time and no new " +
+			"event is fired.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon", "recon-network"},
 			Violated: outcome1}}},
 	{ID: "1a", Source: report,
 		Text: "As a result, Recon can show a container as HEALTHY although its only replica is on a dead datanode.",
 		Cases: []story.Case{
 			{Scenarios: names{"recon", "recon-network"}, Violated: names{"HealthyContainerHasReachableCopy"}},
-			{Scenarios: names{"recon", "recon-network"}, Fix: names{"on"}, Holds: names{"HealthyContainerHasReachableCopy"}}}},
+			{Scenarios: names{"recon", "recon-network"}, Fix: names{"on"},
+				Holds: names{"HealthyContainerHasReachableCopy"}}}},
 	{ID: "2", Source: report,
 		Text: "The datanode has to stop twice for this.",
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"stops": 1},
@@ -66,18 +66,20 @@ var claims = []story.Claim{
 			"datanode does not register, and none of the three outcomes occurs. The third one does if a full report " +
 			"comes with a heartbeat.",
 		Cases: []story.Case{
-			{Scenarios: names{"recon", "recon-network", "scm"}, Violated: slices.Concat(outcome1, names{outcome2}, outcome3)},
+			{Scenarios: names{"recon", "recon-network", "scm"},
+				Violated: slices.Concat(outcome1, names{outcome2}, outcome3)},
 			{Scenarios: names{"scm-network"}, Holds: slices.Concat(outcome1, names{outcome2}, outcome3)},
-			{Scenarios: names{"scm-network"}, Set: set{"report-on-heartbeat": Full}, Holds: slices.Concat(outcome1, names{outcome2}),
+			{Scenarios: names{"scm-network"}, Set: set{"report-on-heartbeat": "full"},
+				Holds:    slices.Concat(outcome1, names{outcome2}),
 				Violated: outcome3}}},
 	{ID: "3", Source: report,
 		Text: "Second outcome: a STALE datanode registers shortly before the end of the dead interval. It is marked " +
-			"DEAD anyway, and its replicas are removed although it is alive.",
+			"DEAD anyway, and the records of its replicas are removed although it is alive.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Violated: names{outcome2}}}},
 	{ID: "4", Source: report,
 		Text: "Third outcome: the datanode returns while the event of its earlier failure is waiting or being " +
-			"handled, and DeadNodeHandler removes its replicas.",
+			"handled, and DeadNodeHandler removes the records of its replicas.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Violated: outcome3}}},
 	{ID: "4a", Source: report,
@@ -93,14 +95,15 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh},
 			Holds: slices.Concat(outcome1, names{outcome2})}}},
 	{ID: "7", Source: report,
-		Text: "It does not prevent the third one: even a datanode that is HEALTHY again loses its replicas.",
+		Text: "It does not prevent the third one: even the records of a datanode that is HEALTHY again are removed.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh},
 			Violated: outcome3}}},
 	{ID: "8", Source: report,
 		Text: "A second check of the health alone prevents none of the three outcomes, because the datanode still " +
 			"looks DEAD until its first heartbeat.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{recheck},
-			Violated: slices.Concat(forgets, names{outcome2, "NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"})}}},
+			Violated: slices.Concat(forgets,
+				names{outcome2, "NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"})}}},
 	{ID: "9", Source: report,
 		Text: "The second check only protects a datanode that is no longer DEAD.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{recheck},
@@ -127,11 +130,6 @@ var claims = []story.Claim{
 			"checkNodesHealth, when the datanode still counts as DEAD.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"on"},
 			Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseInCheckWindow", missing}}}},
-	{ID: "14", Source: ours,
-		Text: "Checking lastHeartbeatTime as well closes this window.",
-		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{refresh, "recheck-heartbeat-age"},
-			Holds: slices.Concat(outcome1, names{outcome2}, outcome3,
-				names{"NoEraseInCheckWindow", "NoEraseOfReturnedNode", missing})}}},
 	{ID: "15", Source: report,
 		Text: "Not covered by the fix: a report that waits in the queue for the dead interval or longer.",
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 4}, Fix: names{"on"},
@@ -141,7 +139,7 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"queue-delay": 3}, Fix: names{"on"},
 			Holds: names{stranded, outcome2, "NoEraseOutsideCheckWindow"}}}},
 	{ID: "19", Source: report,
-		Text: "Rejected: ignoring the full report of a DEAD datanode prevents the first outcome, but loses replicas " +
+		Text: "Rejected: ignoring the full report of a DEAD datanode prevents the first outcome, but loses records " +
 			"even if no DeadNodeHandler is running.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Fix: names{"ignore-dead-reports"},
 			Holds: names{stranded}, Violated: names{missing, "NoLostRegistrationReport"}}}},
@@ -161,7 +159,8 @@ var claims = []story.Claim{
 		Cases: []story.Case{{Scenarios: names{"recon-sync"}, Fix: names{refresh, recheck},
 			Violated: names{"NoResurrectionWithoutContact"}}}},
 	{ID: "23", Source: report,
-		Text: "Without the fix these registrations change nothing, because the table contains what the datanodes registered with.",
+		Text: "Without the fix these registrations change nothing, because the table contains what the datanodes " +
+			"registered with.",
 		Refined: "Recon stores the address that a datanode sends when it registers again, but works with the address " +
 			"of the connection. If they differ, a registration from the table counts as a changed address, and dead " +
 			"datanodes look alive even without the fix.",
@@ -177,43 +176,30 @@ var claims = []story.Claim{
 				Holds: names{"NoResurrectionWithoutContact"}}}},
 	{ID: "24", Source: report,
 		Text: "A dead datanode that looks alive for some time is still forgotten, only later.",
-		Refined: "Nothing is left to forget, because Recon drops all replicas when it installs the snapshot. " +
-			"Replicas that an old report adds afterwards are removed when the datanode is marked DEAD again.",
+		Refined: "Nothing is left to forget, because Recon drops all records when it installs the snapshot. " +
+			"Records that an old report adds afterwards are removed when the datanode is marked DEAD again.",
 		Cases: []story.Case{{Scenarios: names{"recon-sync"}, Fix: names{refresh, recheck},
 			Holds: forgets}}},
-	{ID: "24a", Source: ours,
-		Text: "When Recon installs a DB snapshot of SCM, it drops the replicas of all datanodes. Every container is " +
-			"MISSING until the next full reports, with and without the fix. This needs no failure. An SCM that " +
-			"installs a DB snapshot of its leader drops them too.",
-		Cases: []story.Case{
-			{Scenarios: names{"recon-sync"}, Violated: names{"NoEraseBySync", missing}},
-			{Scenarios: names{"recon-sync"}, Fix: names{"on"}, Violated: names{"NoEraseBySync", missing}},
-			{Scenarios: names{"scm"}, Set: set{"snapshot-sync": 1}, Fix: names{"on"}, Violated: names{"NoEraseBySync", missing}},
-			{Scenarios: names{"recon-pair"}, Set: set{"snapshot-sync": 1}, Fix: names{"on"}, Violated: names{"BystanderUntouched"}},
-			{Scenarios: names{"recon-sync"}, Set: set{"report-on-heartbeat": FullFair}, Fix: names{"on"},
-				Holds: names{"MissingReplicaEventuallyRestored"}}}},
-	{ID: "24b", Source: ours,
-		Text: "If reinitialize keeps the replicas, a DB snapshot does no harm.",
-		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Set: set{"snapshot-sync": 1},
-			Fix:   names{"on", "recheck-heartbeat-age", "keep-replicas-on-reload"},
-			Holds: slices.Concat(fixed, names{"NoEraseBySync", missing})}}},
 	{ID: "25", Source: report,
-		Text: "The next full report restores what a live datanode has lost. Without a full report nothing does.",
+		Text: "The next full report restores the records of a live datanode. Without a full report nothing does.",
 		Cases: []story.Case{
-			{Scenarios: names{"scm", "recon"}, Set: set{"report-on-heartbeat": FullFair},
+			{Scenarios: names{"scm", "recon"}, Set: set{"report-on-heartbeat": "full-fair"},
 				Holds: names{"MissingReplicaEventuallyRestored"}},
 			{Scenarios: names{"scm", "recon"}, Violated: names{"MissingReplicaEventuallyRestored"}}}},
 	{ID: "26", Source: report,
 		Text: "An incremental report restores the container that it names.",
-		Cases: []story.Case{{Scenarios: names{"scm", "recon"}, Set: set{"containers": 2, "report-on-heartbeat": Incremental},
+		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
+			Set:       set{"containers": 2, "report-on-heartbeat": "incremental"},
 			Reachable: names{"HealedByIncrementalReport"}}}},
 	{ID: "27", Source: report,
-		Text: "DEAD_NODE is fired only when a datanode becomes DEAD and when the operational state of a DEAD datanode changes.",
+		Text: "DEAD_NODE is fired only when a datanode becomes DEAD and when the operational state of a DEAD " +
+			"datanode changes.",
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"op-changes": 1},
 			Holds: names{"DeadEventOnlyOnTransition"}}}},
 	{ID: "28", Source: report,
-		Text: "Workaround for the first outcome: a change of the operational state fires the event again, and the replicas are removed.",
-		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"op-changes": Fair},
+		Text: "Workaround for the first outcome: a change of the operational state fires the event again, and the " +
+			"records are removed.",
+		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"op-changes": "fair"},
 			Holds: names{"DeadNodeEventuallyForgotten"}}}},
 	{ID: "29", Source: report,
 		Text: "If a datanode returns with another address, other ports or another version, its lastHeartbeatTime " +
@@ -225,13 +211,14 @@ var claims = []story.Claim{
 			{Scenarios: names{"scm", "recon"}, Set: set{"changed-version": true}, Holds: firstTwo},
 			{Scenarios: names{"ozone-1.4.1"}, Set: set{"changed-version": true}, Violated: firstTwo},
 			{Scenarios: names{"scm", "ozone-2.2.0"}, Set: set{"changed-ports": true}, Violated: firstTwo},
-			{Scenarios: names{"scm"}, Set: set{"changed-ports": true, "register-compares": Ports}, Holds: firstTwo}}},
+			{Scenarios: names{"scm"}, Set: set{"changed-ports": true, "register-compares": "ports"}, Holds: firstTwo}}},
 	{ID: "30", Source: report,
 		Text: "The third outcome still occurs, because a running DeadNodeHandler does not stop.",
 		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"changed-address": "always"},
 			Violated: outcome3}}},
 	{ID: "31", Source: report,
-		Text: "Without the fix, a registered datanode stays STALE or DEAD until its first heartbeat that updates lastHeartbeatTime.",
+		Text: "Without the fix, a registered datanode stays STALE or DEAD until its first heartbeat that updates " +
+			"lastHeartbeatTime.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon"},
 			Holds: names{"LiveNodeLeavesDead"}, Violated: leaves}}},
 	{ID: "32", Source: report,
@@ -259,7 +246,8 @@ var claims = []story.Claim{
 		Text: "With the fix the first two outcomes never occur.",
 		Cases: []story.Case{{Scenarios: names{"scm", "recon-network", "recon"}, Set: wider, Fix: names{"on"},
 			Unreachable: names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2", "StrandedAfter3", "StrandedAfter4",
-				"DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter3", "DeclaredDeadAfter4"}}}},
+				"DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter3",
+				"DeclaredDeadAfter4"}}}},
 	{ID: "35", Source: report,
 		Text: "After the first outcome, SCM counts a replica that cannot be read and does not create another one.",
 		Cases: []story.Case{
@@ -273,51 +261,8 @@ var claims = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{"scm-pair", "recon-pair"}, Holds: names{"BystanderUntouched"}},
 			{Scenarios: names{"scm-pair", "recon-pair"}, Fix: names{"on"}, Holds: names{"BystanderUntouched"}}}},
-	{ID: "37", Source: ours,
-		Text: "Recon may receive a full report with the same heartbeat that it answers with a ReregisterCommand. It " +
-			"applies the report but does not update lastHeartbeatTime. If the datanode stops before it registers, " +
-			"the first outcome occurs even with the complete fix.",
-		Cases: []story.Case{{Scenarios: names{"recon-network"}, Set: set{"report-on-heartbeat": Full}, Fix: names{"complete"},
-			Violated: slices.Concat(names{stranded}, impact)}}},
-	{ID: "39", Source: ours,
-		Text: "A changed address creates a new DatanodeInfo with a new monitor. A report can then be applied during " +
-			"a removal that holds the old monitor, even with the complete fix.",
-		Cases: []story.Case{{Scenarios: names{"scm"}, Set: set{"changed-address": "always"}, Fix: names{"complete"},
-			Violated: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}}}},
-	{ID: "42", Source: ours,
-		Text: "HDDS-14834 checks the health before the datanode is removed from the network topology. The check is " +
-			"too early: the datanode can return before it is removed. The fix does not change this.",
-		Cases: []story.Case{
-			{Scenarios: names{"scm-topology"}, Violated: names{"LiveNodeInTopology"}},
-			{Scenarios: names{"scm-topology"}, Set: set{"handler-checks-health": false}, Violated: names{"LiveNodeInTopology"}},
-			{Scenarios: names{"scm-topology"}, Fix: names{"on"}, Violated: names{"LiveNodeInTopology"}}}},
-	{ID: "42a", Source: ours,
-		Text: "In Recon no race is needed. ReconDeadNodeHandler.onMessage removes a dead datanode from the topology " +
-			"like SCM does. But HealthyReadOnlyNodeHandler, which adds it again when it returns, is registered " +
-			"only in SCM.",
-		Cases: []story.Case{
-			{Scenarios: names{"recon-topology"}, Set: afterHandler, Violated: names{"LiveNodeInTopology"}},
-			{Scenarios: names{"recon-topology"}, Set: afterHandler, Fix: names{"on"}, Violated: names{"LiveNodeInTopology"}},
-			{Scenarios: names{"scm-topology"}, Set: afterHandler, Fix: names{"on"}, Holds: names{"LiveNodeInTopology"}}}},
-	{ID: "42b", Source: ours,
-		Text: "If Recon handles HEALTHY_READONLY_NODE as SCM does, a datanode that returns after DeadNodeHandler has " +
-			"finished is in its topology again.",
-		Cases: []story.Case{{Scenarios: names{"recon-topology"}, Set: afterHandler, Fix: names{"rejoin-topology-in-recon"},
-			Holds: inTopology}}},
-	{ID: "42c", Source: ours,
-		Text: "Since Ozone 2.0.0, a new version replaces the DatanodeInfo but not the node in the topology. A DEAD " +
-			"datanode becomes HEALTHY and stays outside. A live one loses its rack, and is not removed when it dies. " +
-			"This needs no race, and the fix does not change it.",
-		Cases: []story.Case{
-			{Scenarios: names{"scm-upgrade"}, Set: afterHandler, Violated: topology},
-			{Scenarios: names{"scm-upgrade"}, Set: afterHandler, Fix: names{"on"}, Violated: topology},
-			{Scenarios: names{"scm-upgrade"}, Set: afterHandler.With(set{"register-compares": Address}),
-				Holds: inTopology}}},
-	{ID: "42d", Source: ours,
-		Text: "Calling NetworkTopology.update for a new version, as for a new address, repairs this.",
-		Cases: []story.Case{{Scenarios: names{"scm-upgrade"}, Set: afterHandler, Fix: names{"update-topology-on-register"},
-			Holds: topology}}},
 	{ID: "44", Source: report,
-		Text:        "How long a full report can take to arrive, and rejected registrations.",
-		NotModelled: "the time of one or two hours follows from a datanode's timers; a rejected registration changes nothing"},
+		Text: "How long a full report can take to arrive, and rejected registrations.",
+		NotModelled: "the time of one or two hours follows from a datanode's timers; a rejected registration " +
+			"changes nothing"},
 }

@@ -1,12 +1,18 @@
-package nodehealth
+// Package signatures recognises HDDS-17067 in log files.
+package signatures
 
 import (
 	"fmt"
-	"mc/internal/logs"
-	"mc/spec/internal/messages"
 	"slices"
 	"time"
+
+	"mc/internal/logs"
+	"mc/model/story"
+	"mc/spec/internal/messages"
 )
+
+// All lists the signatures of the spec node-health.
+var All = []story.Signature{signature}
 
 // signature recognises HDDS-17067.
 //

@@ -1,0 +1,93 @@
+package nodehealth
+
+import "fmt"
+
+// History records what has happened to a datanode. Ozone has no such data, and no step depends on it. The properties
+// need it, because a record may rightly be missing: the datanode was gone, and has not reported the replica since.
+type History struct {
+	Registered  bool    // it is up, and has registered since it returned
+	Accepted    bool    // it is up, and the server has accepted a registration or a heartbeat since it returned
+	Reported    bool    // a report was applied after that
+	Erased      Erasure // how the server has removed records after that; zero once it has all of them again
+	Contact     bool    // it has sent a request since it was last marked DEAD
+	HealedByICR bool    // an incremental report has restored some of its erased records
+	Window      Window  // only with the setting measure-windows
+}
+
+// Erasure is the removal of the record of a replica that a live datanode has reported. The zero value is none.
+type Erasure struct {
+	Cause    Cause    // why the server removed it
+	Observed Observed // zero for a DB snapshot
+}
+
+func (e Erasure) String() string {
+	if e == (Erasure{}) {
+		return "none"
+	}
+	return fmt.Sprintf("%v, %v", e.Cause, e.Observed)
+}
+
+// Cause is the cause of a DEAD_NODE event or of an Erasure.
+type Cause uint8
+
+// The causes.
+const (
+	DiedBeforeReturn      Cause = iota + 1 // the datanode was marked DEAD before it had returned and registered
+	DiedAfterRegistration                  // it was marked DEAD after that
+	OpStateChanged                         // the operational state of a DEAD datanode changed
+	DBSnapshot                             // no event: the server installed a DB snapshot
+)
+
+func (c Cause) String() string {
+	return [...]string{"-", "died", "died after registering", "operational state", "DB snapshot"}[c]
+}
+
+// Observed is what DeadNodeHandler could have seen of a datanode when it began to remove its records.
+type Observed uint8
+
+// The observations.
+const (
+	DeadAndOld   Observed = iota + 1 // DEAD with an old lastHeartbeatTime
+	DeadButFresh                     // the check window: DEAD with a fresh lastHeartbeatTime, until the next check
+	NotDead                          // no longer DEAD
+)
+
+func (o Observed) String() string {
+	return [...]string{"-", "DEAD", "DEAD with a fresh heartbeat", "not DEAD"}[o]
+}
+
+func (r *rules) observe(d *DN) Observed {
+	switch {
+	case d.Health != Dead:
+		return NotDead
+	case d.HeartbeatAge < r.staleInterval:
+		return DeadButFresh
+	}
+	return DeadAndOld
+}
+
+func (h *History) registered() { h.Registered, h.Accepted, h.Contact = true, true, true }
+
+func (h *History) stopped() {
+	h.Registered, h.Accepted, h.Reported, h.Erased = false, false, false, Erasure{}
+}
+
+// applied records that a report adds the listed containers to those that the server has recorded.
+func (h *History) applied(recorded, listed, all Containers) {
+	h.Reported = h.Accepted
+	if recorded.Union(listed) == all {
+		h.Erased = Erasure{}
+	} else if h.Erased != (Erasure{}) && recorded.Empty() {
+		h.HealedByICR = true
+	}
+}
+
+// markedDead records the transition to DEAD, and returns the cause of its event.
+func (r *rules) markedDead(h *History) Cause {
+	h.Contact = false
+	if !h.Registered {
+		return DiedBeforeReturn
+	}
+	r.measureDeath(&h.Window)
+	return DiedAfterRegistration
+}

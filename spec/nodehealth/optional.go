@@ -1,0 +1,112 @@
+package nodehealth
+
+import (
+	"fmt"
+
+	"mc/model"
+	"mc/model/story"
+)
+
+// findingProperties returns the optional properties that findings 4, 7 and 11 violate.
+func (r *rules) findingProperties() []model.Property[State] {
+	inTopology := func(s *State, n Node) bool { return !s.DN[n].Topology.Outside }
+	hasRack := func(s *State, n Node) bool { return s.DN[n].HasRack() }
+	return []model.Property[State]{
+		model.Always("NoEraseBySync", r.noErasure(func(e Erasure) bool { return e.Cause == DBSnapshot })).
+			Doc(keepsRecords+"when it installs a DB snapshot",
+				story.Violated("the server installs a DB snapshot, and forgets the replicas of live datanodes"),
+				story.Lasts(r.missingLasts)),
+		model.Implies("LiveNodeInTopology", r.some(r.quietAndHealthy), r.implies(r.quietAndHealthy, inTopology)).
+			Doc("a HEALTHY datanode without waiting events is in the network topology",
+				story.Violated("a datanode is HEALTHY, but not in the network topology"),
+				story.Lasts(r.outsideLasts)),
+		model.Implies("LiveNodeHasRack", r.some(r.quietAndHealthy), r.implies(r.quietAndHealthy, hasRack)).
+			Doc("the DatanodeInfo of a HEALTHY datanode without waiting events has a rack",
+				story.Violated("a HEALTHY datanode has no rack, so containers can count as mis-replicated"),
+				story.Lasts(r.outsideLasts)),
+	}
+}
+
+// claimProperties returns the optional properties that only claims need.
+func (r *rules) claimProperties() []model.Property[State] {
+	untouched := func(s *State, n Node) bool {
+		return int(n) < r.faultyNodes || s.DN[n].Health == Healthy && r.allRecorded(s, n)
+	}
+	healed := func(s *State, n Node) bool { return s.DN[n].History.HealedByICR }
+	anyStranded := r.some(r.stranded)
+	return []model.Property[State]{
+		model.Always("FullReplicationIsReal", func(s *State) bool {
+			return r.fullyReplicated(s).Empty() || !anyStranded(s)
+		}).Doc("a container that counts as fully replicated has no replica that is stranded on a DEAD datanode",
+			story.Violated("a container counts as fully replicated, but a replica is on a DEAD datanode"),
+			story.Lasts(r.strandedLasts)),
+		model.Always("NoEraseAfterResurrection", r.noErasure(func(e Erasure) bool { return e.Observed == NotDead })).
+			Doc(keepsRecords+"in a removal that began when it was no longer DEAD",
+				story.Violated("DeadNodeHandler removes the records of replicas on a datanode that is no longer DEAD"),
+				story.Lasts(r.missingLasts)),
+		model.Always("NoEraseByEarlierDeadEvent", r.noErasure(func(e Erasure) bool {
+			return e.Cause == DiedBeforeReturn
+		})).Doc(keepsRecords+"for a DEAD_NODE event from before its return",
+			story.Violated("a datanode returns, and an earlier DEAD_NODE event removes the records of its replicas"),
+			story.Lasts(r.missingLasts)),
+		model.Implies("NoMissingReplicaOnRegisteredNode", r.some(registeredHealthy),
+			r.implies(registeredHealthy, r.allRecorded)).
+			Doc("the server counts all replicas of a registered and HEALTHY datanode",
+				story.Violated("ContainerManager has no record of a replica on a HEALTHY datanode"),
+				story.Lasts(r.missingLasts)),
+		model.LeadsTo("MissingReplicaEventuallyRestored",
+			func(s *State) bool { return r.lacksRecords(s, 0) },
+			func(s *State) bool { return !s.DN[0].Up || r.allRecorded(s, 0) }).
+			Doc("if records of the first datanode are missing, they return or it stops",
+				story.Violated("the records of a live datanode stay missing while no report lists its replicas"),
+				story.Lasts(r.missingLasts)),
+		model.Always("BystanderUntouched", r.each(untouched)).
+			Doc("a datanode that never stops is HEALTHY, and all its replicas count",
+				story.Violated("a datanode has never stopped, but is not HEALTHY or lacks records")),
+		model.EveryStep("DeadEventOnlyOnTransition", deadEventOnlyOnTransition).
+			Doc("DEAD_NODE fires only when a datanode becomes DEAD, or when the operational state of a DEAD one "+
+				"changes",
+				story.Violated("DEAD_NODE fires, although no datanode has become DEAD")),
+		r.leavesAtNextCheck("RegisteredNodeLeavesStaleAtNextCheck", Stale),
+		r.leavesAtNextCheck("RegisteredNodeLeavesDeadAtNextCheck", Dead),
+		model.Reachable("HealedByIncrementalReport", r.some(healed)).
+			Doc("an incremental report restores one of two removed records"),
+	}
+}
+
+// quietAndHealthy reports whether n is settled and HEALTHY, and no event is about to change its place in the topology.
+func (r *rules) quietAndHealthy(s *State, n Node) bool {
+	pending := hasReadOnlyEvent(s, n) || s.handling(n) || s.queued(n)
+	return r.topology && s.DN[n].settled() && s.DN[n].Health == Healthy && !pending
+}
+
+func (r *rules) outsideLasts(*State) string {
+	if r.rejoins() {
+		return "Waiting does not end this: HealthyReadOnlyNodeHandler adds a datanode to the topology only when it " +
+			"becomes HEALTHY_READONLY, after it was STALE or DEAD. A restart of the server builds the topology anew."
+	}
+	return "Waiting does not end this: Recon has no HealthyReadOnlyNodeHandler, which adds a datanode to the " +
+		"topology in SCM. By the sources, a restart of Recon builds the topology anew."
+}
+
+// leavesAtNextCheck returns the property that a registered datanode leaves a health at the first check after a tick.
+func (r *rules) leavesAtNextCheck(name string, health Health) model.Property[State] {
+	return model.EveryStep(name, func(s, t *State) bool {
+		checked := s.CheckDue && !t.CheckDue
+		return !checked || r.nodes.Every(func(n Node) bool {
+			return !s.DN[n].History.Registered || s.DN[n].Health != health || t.DN[n].Health == ReadOnly
+		})
+	}).Doc(fmt.Sprintf("a registered datanode is no longer %v after the next checkNodesHealth", health),
+		story.Violated(fmt.Sprintf("a %v datanode has registered, but the next check does not revive it", health)))
+}
+
+func deadEventOnlyOnTransition(s, t *State) bool {
+	for i := s.DeadNodeEvents.Len(); i < t.DeadNodeEvents.Len(); i++ { // the events that the step has fired
+		e := t.DeadNodeEvents.At(i)
+		died := s.DN[e.Node].Health != Dead && t.DN[e.Node].Health == Dead
+		if !died && e.Cause != OpStateChanged {
+			return false
+		}
+	}
+	return true
+}
