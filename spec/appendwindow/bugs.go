@@ -9,7 +9,7 @@ import (
 // bugs lists the known bugs of the code that this spec models, those of the report first.
 var bugs = []story.Bug{{
 	ID:         "RATIS-2145",
-	Title:      "pendingRequests stays full, and a follower gets no entries",
+	Title:      "a follower gets no entries until the leader's next purge",
 	Source:     "RATIS-2145",
 	Scenarios:  names{"stall-1", "stall-2", "lost-1"},
 	Properties: names{"NoPermanentHang"},

@@ -1,12 +1,13 @@
-package appendwindow
+package signatures
 
 import (
 	"cmp"
 	"maps"
-	"mc/internal/logs"
-	"mc/spec/internal/messages"
 	"slices"
 	"time"
+
+	"mc/internal/logs"
+	"mc/spec/internal/messages"
 )
 
 // droppedWritesSignature recognises finding 3 of docs/bugs.md.

@@ -1,12 +1,18 @@
-package appendwindow
+// Package signatures recognises the bugs of append-window in log files, for mc logs.
+package signatures
 
 import (
 	"fmt"
-	"mc/internal/logs"
-	"mc/spec/internal/messages"
 	"slices"
 	"time"
+
+	"mc/internal/logs"
+	"mc/model/story"
+	"mc/spec/internal/messages"
 )
+
+// All has the signatures of RATIS-2145 and finding-3.
+var All = []story.Signature{signature, droppedWritesSignature}
 
 // signature recognises RATIS-2145.
 //

@@ -1,0 +1,98 @@
+// Package claims lists what the report of RATIS-2145 states, with the verdicts of append-window that confirm or
+// refute it.
+package claims
+
+import "mc/model/story"
+
+// Short names for the table below.
+type (
+	names = []string
+	set   = story.Settings
+)
+
+const report = "RATIS-2145"
+
+// In these configurations the leader sends entries again, and requests of a broken stream still arrive.
+var (
+	// Two requests are in transit, of up to two entries each.
+	oldStreamTwo = set{"window": 2, "entries": 2, "batch": 2, "early-timeouts": 1, "resets": 1, "old-stream": 2}
+	// One request is in transit, of one entry.
+	oldStreamOne = set{"window": 1, "entries": 3, "wires": 1, "early-timeouts": 1, "resets": 1, "old-stream": 1}
+	// The leader's purge makes the follower install a snapshot, which purges the follower's log.
+	purged = set{"window": 1, "entries": 2, "wires": 1, "resets": 1, "old-stream": 1, "leader-purges": 1}
+)
+
+// All lists the claims. The IDs are stable, so they have gaps.
+var All = []story.Claim{
+	{ID: "1", Source: report,
+		Text: "A follower can stop receiving entries, although the leader has more of them.",
+		Cases: []story.Case{
+			{Scenarios: names{"stall-1", "stall-2"}, Violated: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
+	{ID: "1b", Source: report,
+		Text: "This happens when the follower takes a snapshot.",
+		Cases: []story.Case{
+			{Scenarios: names{"stall-1", "stall-2"}, Violated: names{"NoPermanentHang"}},
+			{Scenarios: names{"stall-1", "stall-2"}, Set: set{"follower-purges": false},
+				Holds: names{"NoPermanentHang"}}}},
+	{ID: "3", Source: report,
+		Text: "Heartbeats succeed all the time.",
+		Cases: []story.Case{
+			{Scenarios: names{"stall-1", "stall-2"}, Holds: names{"HeartbeatsFlow"}}}},
+	{ID: "4", Source: report,
+		Text: "Because heartbeats succeed, the follower does not start an election.",
+		Refined: "It does not start one, but heartbeats are the reason only if replies were lost. " +
+			"A follower that waits for a flush does not start an election even if its leader is dead.",
+		Cases: []story.Case{
+			{Scenarios: names{"leader-dies"}, Holds: names{"NoElectionWhileLed"}, Violated: names{"OrphanElects"}},
+			{Scenarios: names{"lost-1"}, Set: set{"leader-may-die": true},
+				Holds: names{"NoElectionWhileLed", "OrphanElects"}}}},
+	{ID: "5", Source: report,
+		Text: "The last request that timed out ends just before nextIndex. The follower has all entries of the " +
+			"window, and pendingRequests has exactly as many requests as the window allows.",
+		Cases: []story.Case{
+			{Scenarios: names{"stall-1", "stall-2", "stall-3"}, Holds: names{"StuckShape", "WindowRespected"}}}},
+	{ID: "5b", Source: report,
+		Text: "The follower's commitIndex stands still, below the end of its log.",
+		Refined: "It stands still in every hang. If a flush is missing, it is below the end of the log. " +
+			"If replies were lost, it can have reached the end.",
+		Cases: []story.Case{
+			{Scenarios: names{"stall-1", "stall-2", "stall-3"}, Holds: names{"CommitStandsStill", "CommitBelowLogEnd"}},
+			{Scenarios: names{"lost-1", "lost-2"},
+				Holds: names{"CommitStandsStill"}, Violated: names{"CommitBelowLogEnd"}}}},
+	{ID: "14", Source: report,
+		Text: "It is sufficient to remove a request from pendingRequests when it times out. " +
+			"Then the follower gets all entries, whether a purge skips a flush, replies are lost, " +
+			"or the log worker is stuck.",
+		Cases: []story.Case{
+			{Scenarios: names{"stall-1"}, Set: set{"entries": 2}, Fix: names{"on"},
+				Holds: names{"NoPermanentHang", "FollowerCatchesUp"}},
+			{Scenarios: names{"stall-2"}, Set: set{"entries": 3}, Fix: names{"on"},
+				Holds: names{"NoPermanentHang", "FollowerCatchesUp"}},
+			{Scenarios: names{"stall-1"}, Unreachable: names{"SendsAfterTimeout"}},
+			{Scenarios: names{"stall-1"}, Fix: names{"on"}, Reachable: names{"SendsAfterTimeout"}},
+			{Scenarios: names{"stall-3"}, Set: set{"entries": 4}, Fix: names{"on"}, Holds: names{"NoPermanentHang"}},
+			{Scenarios: names{"lost-1", "lost-2", "stuck-worker"}, Fix: names{"on"},
+				Holds: names{"NoPermanentHang", "FollowerCatchesUp"}}}},
+	{ID: "17", Source: report,
+		Text: "Perhaps the follower's purge of its log has a hidden defect. It has: RATIS-2116.",
+		Cases: []story.Case{
+			{Scenarios: names{"stall-1", "stall-2"}, Violated: names{"NoPermanentHang"}},
+			{Scenarios: names{"stall-1", "stall-2"}, Fix: names{"flush-before-non-write"},
+				Holds: names{"NoPermanentHang"}}}},
+	{ID: "19", Source: report,
+		Text: "Without a reset or restart, the hang ends if and only if the leader purges its log beyond nextIndex. " +
+			"Then the follower gets all entries.",
+		Cases: []story.Case{
+			{Scenarios: names{"purge-escape"}, Holds: names{"ExitOnlyByPurge", "PurgeFrees", "PurgeRestores"},
+				Reachable: names{"HungAndPurged"}}}},
+	{ID: "26", Source: report,
+		Text: "After a timeout it is safe to send more requests, because the follower checks each of them. " +
+			"It appends no entry after a gap and none that it has purged.",
+		Cases: []story.Case{
+			{Set: oldStreamTwo, Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: oldStreamOne, Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: purged, Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: oldStreamTwo, Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: oldStreamOne.With(set{"owed": 5}), Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: purged, Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}}}},
+}

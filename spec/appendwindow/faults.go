@@ -1,0 +1,93 @@
+package appendwindow
+
+import (
+	"mc/model"
+	"mc/model/story"
+)
+
+// Used counts the events that have a bound. rules.most has the bounds.
+type Used struct {
+	LeaderPurges  uint8 // snapshots of the leader, each with a purge
+	LostReplies   uint8 // replies lost from a stream that continues
+	Resets        uint8 // broken streams
+	EarlyTimeouts uint8 // timeouts of requests that have not reached the follower
+}
+
+// ResetKind is the way in which a stream ends.
+type ResetKind uint8
+
+// The kinds.
+const (
+	Error    ResetKind = iota // AppendLogResponseHandler.onError
+	Complete                  // AppendLogResponseHandler.onCompleted
+)
+
+func (k ResetKind) String() string { return [...]string{"error", "complete"}[k] }
+
+// faultActions returns the faults of the network. The trigger of the report needs none of them.
+func (r *rules) faultActions() []model.Action[State] {
+	kind, survive := model.Values("kind", r.resetKinds...), model.Between[uint8]("survive", 0, r.mostSurvivors)
+	hasOldRequest := func(s *State) bool { return !s.OldRequests.Empty() }
+	canLose := func(s *State) bool { return s.hasReply() && s.Used.LostReplies < r.most.LostReplies }
+	resets := r.most.Resets > 0
+	return []model.Action[State]{
+		model.Act("RecvOldLog", hasOldRequest, r.onOldRequest).Fair(model.Weak).When(resets && r.mostSurvivors > 0),
+		model.Act2("StreamReset", kind, survive, r.canReset, (*State).resetClient).When(resets),
+		model.Act("LoseReply", canLose, (*State).loseReply).When(r.most.LostReplies > 0),
+	}
+}
+
+func (r *rules) canReset(s *State, _ ResetKind, survive uint8) bool {
+	return s.LeaderAlive && s.Used.Resets < r.most.Resets &&
+		int(survive) <= min(s.Requests.Len(), maxOld-s.OldRequests.Len())
+}
+
+// resetClient models GrpcLogAppender.resetClient after the stream has ended. The oldest requests in transit, survive
+// in number, still reach the follower.
+func (s *State) resetClient(kind ResetKind, survive uint8) {
+	s.Used.Resets++
+	s.clearPendingRequests()
+	for range survive {
+		s.OldRequests.Push(s.Requests.Pop())
+	}
+	if kind == Complete { // Ratis counts this as a reply
+		s.FirstReplyReceived = true
+		s.NextIndex = s.MatchIndex + 1
+		story.Say(s, appender, "stream completes: clears pendingRequests; nextIndex is %d", s.NextIndex)
+	} else {
+		s.FirstReplyReceived = false
+		story.Say(s, appender, "stream fails: clears pendingRequests, keeps nextIndex %d", s.NextIndex)
+	}
+	s.closeStreams()
+}
+
+// closeStreams drops the messages of the streams for entries and for heartbeats, and with them pendingRequests.
+func (s *State) closeStreams() {
+	for !s.Requests.Empty() {
+		request := s.Requests.Pop()
+		story.Lose(s, "AppendEntries %v", request.Entries)
+	}
+	for !s.Replies.Empty() {
+		reply := s.Replies.Pop()
+		story.Lose(s, "%v %d", reply.Result, reply.Index)
+	}
+	story.Lose(s, "heartbeat")
+	story.Lose(s, "heartbeat reply")
+	s.UnsentReplies.Clear()
+	s.LostPending, s.LostTimedOut, s.Heartbeat = 0, 0, Heartbeat{}
+}
+
+// onOldRequest models RaftServerImpl.appendEntriesAsync for a request whose stream is broken. Nobody gets the reply.
+func (r *rules) onOldRequest(s *State) {
+	story.Say(s, follower, "reads the old stream")
+	r.appendEntriesAsync(s, s.OldRequests.Pop())
+}
+
+// loseReply models the loss of a reply from a stream that continues. It stands for any cause of a missing reply.
+func (s *State) loseReply() {
+	s.Used.LostReplies++
+	reply := s.Replies.Pop()
+	s.countLost(reply.Status)
+	story.Say(s, appender, "misses the reply %v %d, which is lost", reply.Result, reply.Index)
+	story.Lose(s, "%v %d", reply.Result, reply.Index)
+}

@@ -1,0 +1,71 @@
+package appendwindow
+
+import (
+	"mc/model"
+	"mc/model/story"
+)
+
+// optionalProperties returns the properties that only claims check: what a hang looks like, and what ends it.
+func (r *rules) optionalProperties() []model.Property[State] {
+	purgedInHang := func(s *State) bool { return s.shouldNotifyToInstallSnapshot() && r.hangs(s) }
+	all := []model.Property[State]{
+		model.Always("WindowRespected", func(s *State) bool { return s.logRequestsSize() <= r.window }).
+			Doc("pendingRequests never has more requests with entries than its limit, the window",
+				story.Violated("pendingRequests exceeds its limit")),
+		model.Always("StuckShape", func(s *State) bool {
+			hasAllSent := s.NextIndex == s.LastAccepted+1 && s.MatchIndex < s.LastAccepted
+			return !r.stuck(s) || s.logRequestsSize() == r.window && hasAllSent
+		}).Doc("in a hang pendingRequests is exactly full, and the follower has all entries that were sent",
+			story.Violated("the follower does not have all entries that the leader has sent")),
+		model.EveryStep("CommitStandsStill", func(s, t *State) bool {
+			return !r.stuck(s) || !r.stuck(t) || t.FollowerCommit == s.FollowerCommit
+		}).Doc("during a hang the follower's commitIndex does not change",
+			story.Violated("the follower commits entries although it hangs")),
+		model.Always("CommitBelowLogEnd", func(s *State) bool {
+			return !r.stuck(s) || s.FollowerCommit < s.LastAccepted
+		}).Doc("in a hang the follower's commitIndex is below the end of its log",
+			story.Violated("the follower hangs, but has committed its whole log"),
+			story.Lasts(r.whyBehind)),
+
+		model.EveryStep("ExitOnlyByPurge", func(s, t *State) bool {
+			purgesNextEntry := t.FirstIndex > s.FirstIndex && t.FirstIndex > t.NextIndex
+			return !r.stuck(s) || r.stuck(t) || purgesNextEntry
+		}).Doc("a hang ends only by a purge of the leader's log beyond nextIndex",
+			story.Violated("a hang ends without a purge of the leader's log")),
+		model.LeadsTo("PurgeFrees", purgedInHang, func(s *State) bool { return !r.hangs(s) }).
+			Doc("a purge beyond nextIndex ends the hang",
+				story.Violated("the hang continues after a purge beyond nextIndex"),
+				story.Lasts(r.whyBehind)),
+		model.LeadsTo("PurgeRestores", purgedInHang, r.caughtUp).
+			Doc("after a purge beyond nextIndex the follower gets all entries",
+				story.Violated("after a purge beyond nextIndex the follower's log still stays behind"),
+				story.Lasts(r.whyBehind)),
+		model.Reachable("HungAndPurged", purgedInHang).
+			Doc("the appender hangs, and the leader has purged beyond nextIndex"),
+		model.Reachable("SendsAfterTimeout", func(s *State) bool {
+			skippedFlush := r.queueIsEmpty(s) && s.FlushIndex < s.LastWritten
+			return skippedFlush && s.UnsentReplies.Len() >= r.window && !s.Requests.Empty()
+		}).Doc("the appender sends an entry although a window of replies waits for a skipped flush: the fix at work"),
+
+		model.Always("NoElectionWhileLed", func(s *State) bool { return !s.Candidate || !s.LeaderAlive }).
+			Doc("the follower is not a candidate while the leader is alive",
+				story.Violated("the follower starts an election although its leader is alive")),
+		model.LeadsTo("OrphanElects",
+			func(s *State) bool { return !s.LeaderAlive }, func(s *State) bool { return s.Candidate }).
+			Doc("after the death of the leader the follower becomes a candidate",
+				story.Violated("the leader is dead, but the follower starts no election"),
+				story.Lasts(whyNoElection)),
+	}
+	if r.whatIf.workerMayStick {
+		all = append(all, r.leaderLearns())
+	}
+	return all
+}
+
+func whyNoElection(s *State) string {
+	if !s.hasOutstandingOp() {
+		return ""
+	}
+	return "The follower starts no election while a request waits for a flush. This lasts until it flushes or " +
+		"is restarted."
+}
