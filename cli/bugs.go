@@ -79,7 +79,8 @@ func (s *selection) leavesBugsAlone(e *model.Entry) bool {
 // releasesOf returns the scenarios that the flags select, or nil unless all of them are releases.
 func (s *selection) releasesOf(e *model.Entry) []string {
 	names := s.scenariosOf(e)
-	if len(s.scenarios) == 0 || slices.ContainsFunc(names, func(name string) bool { return !catalog.IsRelease(e, name) }) {
+	isOther := func(name string) bool { return !catalog.IsRelease(e, name) }
+	if len(s.scenarios) == 0 || slices.ContainsFunc(names, isOther) {
 		return nil
 	}
 	return names
@@ -91,8 +92,9 @@ func (c *checkCmd) planBugs(e *model.Entry) {
 	if releases == nil {
 		releases = []string{""}
 	}
+	fixes := without(c.sel.fixes, []string{"off"})
 	for _, release := range releases {
-		q := catalog.Query{IDs: c.bugIDs[e], Release: release, Fixes: without(c.sel.fixes, []string{"off"}), Strict: c.strict}
+		q := catalog.Query{IDs: c.bugIDs[e], Release: release, Fixes: fixes, Strict: c.strict}
 		c.queries = append(c.queries, bugQuery{e, q})
 	}
 	c.report.Bugs = append(c.report.Bugs, c.bugIDs[e]...)
@@ -198,7 +200,7 @@ func (c *checkCmd) printBugHints() {
 	if first == nil || c.report.Bugs != nil {
 		return
 	}
-	check := strings.Join(append([]string{program, "check"}, c.sel.specs...), " ") + explore.Flag("scenario", c.sel.scenarios...)
+	check := c.checkSpecs() + explore.Flag("scenario", c.sel.scenarios...)
 	if example != nil && !c.report.All {
 		fmt.Fprintf(c.stdout, "To see a counterexample: %s check %s%s\n", program, example.ID, c.sel.flagsText())
 	}

@@ -151,7 +151,7 @@ func (c *checkCmd) plan(fs *pflag.FlagSet) error {
 		c.defaultTargets[t.entry] = append(c.defaultTargets[t.entry], t)
 	}
 	if c.report.AllBugs && len(c.queries) == 0 {
-		return errors.New("--all-bugs: want a spec with known bugs, no --set or --property, and no scenario but a release")
+		return errors.New("--all-bugs: want known bugs, without --set, --property or a scenario that is no release")
 	}
 	return nil
 }
@@ -230,7 +230,7 @@ func (c *checkCmd) planReport(targets []target) {
 		r.BriefWidth = longestName // any width but 0 selects the report with one line for each spec
 	}
 	r.Text.Color, r.ExploreCommand = c.color, c.commandToExplore
-	r.AllBugsCommand = strings.Join(slices.Concat([]string{program, "check"}, c.sel.specs, []string{"--all-bugs"}), " ")
+	r.AllBugsCommand = c.checkSpecs() + " --all-bugs"
 	r.Tables = map[string][]result.Run{}
 	r.OthersHint = "with --property" // as in "2 other counterexamples with --property"
 }
@@ -360,8 +360,10 @@ func (c *checkCmd) commandToExplore(t *result.Trace) string {
 		sel.scenarios = []string{t.Config.Scenario}
 	}
 	runs := filter(c.doc.AllRuns(), func(r result.Run) bool { return r.Spec == t.Spec })
+	first := explore.FirstFailure(spec, &runs[0])
 	// If the user has selected something, the page might find another failure first.
-	if first := explore.FirstFailure(spec, &runs[0]); first == nil || first.Property != t.Property || sel.scenarios != nil || len(c.sel.properties)+len(c.bugIDs) > 0 {
+	selected := sel.scenarios != nil || len(c.sel.properties) > 0 || len(c.bugIDs) > 0
+	if selected || first == nil || first.Property != t.Property {
 		sel.properties = []string{t.Property}
 	}
 	return program + " explore " + t.Spec + sel.flagsText()

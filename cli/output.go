@@ -233,7 +233,7 @@ func (c *checkCmd) writePictures(dir string, all []*result.Trace) error {
 	}
 	const maxListed = 4
 	if len(written) > maxListed {
-		c.logf("wrote %d graphs and charts, such as %[2]s.dot and %[3]s-chart.svg", len(written), written[0], filepath.Base(written[0]))
+		c.logf("wrote %d graphs with their charts, such as %s.dot", len(written), written[0])
 		written = nil
 	}
 	for _, base := range written {

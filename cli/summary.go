@@ -65,7 +65,8 @@ func statusCounts(runs []result.Run) string {
 	if counts[result.Vacuous] == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s as expected, %d vacuous", plain.Count(counts[result.Passed], "verdict"), counts[result.Vacuous])
+	passed := plain.Count(counts[result.Passed], "verdict")
+	return fmt.Sprintf("%s as expected, %d vacuous", passed, counts[result.Vacuous])
 }
 
 // printNextCommands prints the commands that show more than the brief results do.
@@ -78,7 +79,11 @@ func (c *checkCmd) printNextCommands() {
 	flags := c.sel.flagsText()
 	fmt.Fprintf(c.stdout, "To see a counterexample: %s check %s%s\n", program, c.doc.Runs[failed].Spec, flags)
 	if len(c.outFlags) == 0 {
-		checkAll := strings.Join(append([]string{program, "check"}, c.sel.specs...), " ")
-		fmt.Fprintf(c.stdout, "To get the graphs: %s%s -o graphs/\n", checkAll, flags)
+		fmt.Fprintf(c.stdout, "To get the graphs: %s%s -o graphs/\n", c.checkSpecs(), flags)
 	}
+}
+
+// checkSpecs returns the command that checks the same specs, without flags.
+func (c *checkCmd) checkSpecs() string {
+	return strings.Join(append([]string{program, "check"}, c.sel.specs...), " ")
 }

@@ -14,6 +14,9 @@ import (
 
 // This file prints the verdicts on known bugs in the text format.
 
+// bugVerdicts has the verdicts in the order in which they are printed.
+var bugVerdicts = []result.BugVerdict{result.Found, result.NotDecided, result.NotFound, result.NotApplicable}
+
 // bugReport prints the lists of a document in the layout that the options and the lists ask for.
 func (p *printer) bugReport(lists []*result.BugList, o Options) {
 	switch {
@@ -237,7 +240,7 @@ func (p *printer) bugGroups(lists []*result.BugList) {
 // groupOrder returns the position of a bug's group: by verdict, those that need no patch first, and the strongest
 // evidence first.
 func groupOrder(b *result.Bug) []int {
-	verdict := slices.Index([]result.BugVerdict{result.Found, result.NotDecided, result.NotFound, result.NotApplicable}, b.Verdict)
+	verdict := slices.Index(bugVerdicts, b.Verdict)
 	if b.Verdict != result.Found {
 		return []int{verdict}
 	}
@@ -368,7 +371,8 @@ func sweepItems(lists []*result.BugList) (items []item) {
 			for _, r := range run.Results {
 				if r.Fails() && !slices.Contains(reported, r.Property) {
 					reported = append(reported, r.Property)
-					items = append(items, item{markBad, "Not a known bug of " + l.Spec + ": " + consequence(&r), run.Command})
+					text := "Not a known bug of " + l.Spec + ": " + consequence(&r)
+					items = append(items, item{markBad, text, run.Command})
 				}
 			}
 		}
@@ -481,7 +485,7 @@ func listsOf(lists []*result.BugList, release string) []*result.BugList {
 
 func verdictCounts(bugs []*result.Bug) string {
 	var byVerdict groups
-	for _, v := range []result.BugVerdict{result.Found, result.NotDecided, result.NotFound, result.NotApplicable} {
+	for _, v := range bugVerdicts {
 		for _, b := range bugs {
 			if b.Verdict == v {
 				byVerdict.add(string(v), b.ID)

@@ -73,7 +73,8 @@ func (q Query) find(e *model.Entry, declared story.Bug, search Search) (result.B
 		if m == nil {
 			continue
 		}
-		chosen := enabled(m, slices.Concat(expand(e, q.Fixes), scenarioOf(e, scenario).Fixes, scenarioOf(e, q.Release).Fixes))
+		builtIn := slices.Concat(scenarioOf(e, scenario).Fixes, scenarioOf(e, q.Release).Fixes)
+		chosen := enabled(m, slices.Concat(expand(e, q.Fixes), builtIn))
 		b.FixIsOn = len(b.Fix) > 0 && missing(enabled(m, b.Fix), chosen) == nil
 		b.Assumed = slices.DeleteFunc(slices.Clone(declared.After), func(fix string) bool {
 			return missing(enabled(m, []string{fix}), chosen) == nil
@@ -137,7 +138,8 @@ func (q Query) selection(e *model.Entry, scenario string, moreFixes []string) (m
 			return model.Selection{}, false
 		}
 	}
-	return model.Selection{Scenario: scenario, Set: release.Set, Fix: slices.Concat(q.Fixes, moreFixes, release.Fixes)}, true
+	fixes := slices.Concat(q.Fixes, moreFixes, release.Fixes)
+	return model.Selection{Scenario: scenario, Set: release.Set, Fix: fixes}, true
 }
 
 // Sweep searches for violations that belong to no bug of a list from [FindBugs], and stores the searches there. It
@@ -223,12 +225,14 @@ func DefaultProperties(e *model.Entry, m *machine.Machine) []int {
 // has only the first.
 func BugClaims(e *model.Entry) (claims []story.Claim) {
 	for _, b := range e.Bugs {
-		found := story.Case{Scenarios: ScenariosOf(b)[:1], Fix: b.After, Violated: b.Properties[:min(1, len(b.Properties))]}
-		claims = append(claims, story.Claim{ID: b.ID, Text: "found: " + b.Title, Source: b.Source, Cases: []story.Case{found}})
-		if len(b.Fix) > 0 {
-			closed := story.Case{Scenarios: b.Scenarios, Fix: union(b.After, b.Fix), Holds: b.Properties}
-			text := "closed by --fix " + strings.Join(closed.Fix, ",")
-			claims = append(claims, story.Claim{ID: b.ID + "-fix", Text: text, Source: b.Source, Cases: []story.Case{closed}})
+		add := func(id, text string, c story.Case) {
+			claims = append(claims, story.Claim{ID: id, Text: text, Source: b.Source, Cases: []story.Case{c}})
+		}
+		first := b.Properties[:min(1, len(b.Properties))]
+		add(b.ID, "found: "+b.Title, story.Case{Scenarios: ScenariosOf(b)[:1], Fix: b.After, Violated: first})
+		if fixes := union(b.After, b.Fix); len(b.Fix) > 0 {
+			closed := story.Case{Scenarios: b.Scenarios, Fix: fixes, Holds: b.Properties}
+			add(b.ID+"-fix", "closed by --fix "+strings.Join(fixes, ","), closed)
 		}
 	}
 	return claims

@@ -165,7 +165,7 @@ func (m *Machine) restore() {
 		return
 	}
 	if _, err := m.build.run(); err != nil {
-		m.build.of.fault = m.stickyFault()
+		m.build.of.fault = stickyFault()
 	}
 }
 
@@ -185,15 +185,16 @@ func (m *Machine) verify() {
 		now := m.digest()
 		// If the digest changes even without a build, the spec is not deterministic, which a search reports.
 		if now != 0 && now != b.digest && now == m.digest() {
-			b.of.fault = m.stickyFault()
+			b.of.fault = stickyFault()
 		}
 	}
 	process.verified = true
 }
 
-func (m *Machine) stickyFault() *Fault {
-	return &Fault{Kind: Sticky, Where: "build", What: "a configuration behaves differently since another one was built; " +
-		"keep settings in local variables, or assign each package variable in every call"}
+func stickyFault() *Fault {
+	const what = "a configuration behaves differently since another one was built; " +
+		"keep settings in local variables, or assign each package variable in every call"
+	return &Fault{Kind: Sticky, Where: "build", What: what}
 }
 
 // awaitTurn waits until no build runs, and either no machine is in use or canShare reports that the caller can use the

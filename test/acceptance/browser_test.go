@@ -222,17 +222,17 @@ func TestKeyboard(t *testing.T) {
 	b.press(kb.Tab, "#fix")
 	b.press(" ", "#fix")
 	b.until(`document.activeElement.matches("#fix[aria-checked=true]")`)
-	b.until(`document.querySelector("#verdict.good") && document.querySelector(".step[aria-current]").dataset.step === "10"`)
+	b.until(`document.querySelector("#verdict.good") && document.querySelector(".step[aria-current]").dataset.step === "14"`)
 	b.press(kb.ArrowLeft, "#fix")
-	b.until(`document.querySelector(".step[aria-current]").dataset.step === "9"`)
+	b.until(`document.querySelector(".step[aria-current]").dataset.step === "13"`)
 	b.press(kb.Tab, "#more summary")
 	b.press(kb.Enter, "#more[open] summary")
 	b.until(`document.querySelector("#possible button")`)
 	b.press(kb.Tab, "#possible li:last-child button")
 	b.press(kb.Enter, "body")
-	b.until(`document.querySelectorAll(".step").length === 11 && !document.querySelector("#stage .was")`)
+	b.until(`document.querySelectorAll(".step").length === 15 && !document.querySelector("#stage .was")`)
 	b.press(kb.Tab, ".step")
-	b.press(kb.ArrowUp, `.step[data-step="9"][aria-current]`)
+	b.press(kb.ArrowUp, `.step[data-step="13"][aria-current]`)
 }
 
 // visible checks that elements begin in the window, without scrolling.

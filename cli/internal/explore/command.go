@@ -91,9 +91,14 @@ func ShortestFixes(e *model.Entry, sel model.Selection, fixes []string, groups .
 	if len(fixes) == 0 {
 		return nil
 	}
-	prefixes := [][]string{nil} // even without a group, the scenario may switch on fixes
+	var prefixes [][]string
+	if sel.Scenario != "" { // even without a group, it may switch on fixes
+		prefixes = append(prefixes, nil)
+	}
 	for _, group := range groups {
-		prefixes = append(prefixes, []string{group})
+		if group != "complete" || len(e.Bugs) > 0 { // otherwise it is the same as "on"
+			prefixes = append(prefixes, []string{group})
+		}
 	}
 	best, abbreviated := fixes, false
 	for _, prefix := range prefixes {

@@ -135,8 +135,9 @@ function remainingBugs(bugs) {
 	if (found.length === 0) return null;
 	const ofReport = found.filter((b) => b.origin === "reported" || b.origin === "left open");
 	const others = found.length - ofReport.length;
-	const parts = present([ofReport.map(bugLink), others > 0 && `${plural(others, "other known bug")}, listed below`]);
-	return make("p", {id: "remains"}, make("b", {class: "bad"}, "What remains: "), parts.flatMap((part, i) => [i > 0 && "; ", part]));
+	const parts = present([ofReport.map(bugLink), others > 0 && plural(others, "other known bug")]);
+	const list = parts.flatMap((part, i) => [i > 0 && "; ", part]);
+	return make("p", {id: "remains"}, make("b", {class: "bad"}, "What remains: "), list);
 }
 
 // setVerdictOfOwnPath shows the verdict on the whole model, since the path is about no property.
