@@ -279,7 +279,7 @@ func stateSection(m *machine.Machine, comments *describe.Comments) section {
 	return s
 }
 
-// actionSection returns the section that lists the actions, each with its parameters and the conjuncts of its guard.
+// actionSection returns the section that lists the actions, each with its parameters.
 func actionSection(m *machine.Machine, comments *describe.Comments) section {
 	s := section{title: "Actions"}
 	for _, action := range m.Actions {
@@ -291,16 +291,13 @@ func actionSection(m *machine.Machine, comments *describe.Comments) section {
 			}
 			parameters = append(parameters, p.Name+": "+values)
 		}
-		var guard, excluded string
-		if len(action.Conjuncts) > 0 {
-			guard = "when " + strings.Join(action.Conjuncts, "; ")
-		}
+		var excluded string
 		if action.Excluded {
 			// Join omits the separator if there is no scenario.
 			excluded = plain.Join(" of scenario ", "excluded by the settings", m.Config.Scenario)
 		}
 		doc := cmp.Or(action.Doc, comments.Functions[machine.FunctionName(action.Effect)])
-		s.add(action.Name, doc, strings.Join(parameters, "; "), guard, excluded)
+		s.add(action.Name, doc, strings.Join(parameters, "; "), excluded)
 	}
 	return s
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // public lists the packages that users import, apart from the specs.
-var public = []string{"checker", "cli", "cluster", "model", "model/guard", "model/story", "modeltest", "model/record", "traces"}
+var public = []string{"checker", "cli", "cluster", "model", "model/story", "modeltest", "model/record", "traces"}
 
 // TestPublicAPI checks that the API is small, that its signatures have no types of internal packages, that
 // each function which returns an error says when, and that each package has an example that go test runs.

@@ -89,7 +89,7 @@ func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 		labels := slices.DeleteFunc(f.Labels(state, step), func(l machine.Label) bool { return f.lacksElement(state, l) })
 		room := maxExplained - len(lines) // limits the work if the event matches many instances
 		for _, l := range labels[:min(len(labels), room)] {
-			o, _ := obstacles.Of(l) // the part of the guard that is false
+			o, _ := obstacles.Of(l)
 			if o == nil {
 				continue // the instance is enabled, or it has a fault
 			}

@@ -86,11 +86,6 @@ func lastChanged(m *machine.Machine, b *machine.Behaviour, limit int) []machine.
 	return fields
 }
 
-// Sentence returns the spec's sentence about the step from s to t, or "".
-func Sentence(m *machine.Machine, s, t []byte, by machine.Label) string {
-	return Trace(m, &machine.Behaviour{States: [][]byte{s, t}, Labels: []machine.Label{by}, Loop: machine.NoLoop}).Steps[1].Text
-}
-
 // Lasts returns the spec's text on how long the violation of a property lasts in a state. It returns "" if the
 // property has no function for that, or if the function panics.
 func Lasts(m *machine.Machine, property int, state []byte) string {

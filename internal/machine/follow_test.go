@@ -10,7 +10,6 @@ import (
 	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/model"
-	"mc/model/guard"
 	"mc/model/result"
 )
 
@@ -27,9 +26,8 @@ func jarMachine(t *testing.T, change func(*model.Spec[jar])) *machine.Machine {
 		s := &model.Spec[jar]{
 			Init: []jar{{}, {N: 4}, {N: 4, Hidden: 1}},
 			Actions: []model.Action[jar]{
-				guard.Act1("Add", by,
-					guard.All(guard.If("room", func(s *jar, n uint8) bool { return s.N+n <= 5 }),
-						guard.If("closed", func(s *jar, _ uint8) bool { return s.Hidden < 2 })),
+				model.Act1("Add", by,
+					func(s *jar, n uint8) bool { return s.N+n <= 5 && s.Hidden < 2 },
 					func(s *jar, n uint8) { s.N += n }),
 				model.Act("Empty", func(s *jar) bool { return s.N > 0 }, func(s *jar) { s.N = 0 }),
 				model.Act("Peek", func(s *jar) bool { return s.Hidden == 1 }, func(s *jar) { s.M = 7 }),
@@ -95,10 +93,10 @@ func TestMisfit(t *testing.T) {
 		{name: "fits", take: "Add by=2; Empty", change: plain, steps: 2},
 		{name: "no step", change: plain, steps: 0},
 		{name: "hidden", take: "Peek", from: 2, change: plain, steps: 1},
-		{name: "conjunct", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) {
-			s.Actions[0] = guard.Act1("Add", model.Param[uint8]{Name: "by", Values: []uint8{1, 2}},
-				guard.All(guard.If("one by one", func(_ *jar, n uint8) bool { return n == 1 })), func(s *jar, n uint8) { s.N += n })
-		}, steps: 0, want: `step 1, Add(by=2), is not possible: "one by one" is false`},
+		{name: "parameter", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) {
+			s.Actions[0] = model.Act1("Add", model.Param[uint8]{Name: "by", Values: []uint8{1, 2}},
+				func(_ *jar, n uint8) bool { return n == 1 }, func(s *jar, n uint8) { s.N += n })
+		}, steps: 0, want: `step 1, Add(by=2), is not possible: its guard is false`},
 		{name: "guard", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) {
 			s.Actions[1] = model.Act("Empty", func(s *jar) bool { return s.N > 2 }, func(s *jar) { s.N = 0 })
 		}, steps: 1, want: `step 2, Empty, is not possible: its guard is false`},

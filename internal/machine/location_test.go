@@ -11,7 +11,6 @@ import (
 	"mc/internal/catalog"
 	"mc/internal/machine"
 	"mc/model"
-	"mc/model/guard"
 )
 
 type located struct{ N uint8 }
@@ -29,7 +28,8 @@ func TestLocations(t *testing.T) {
 				model.Act1("Act1", params,
 					func(*located, uint8) bool { return true },
 					func(*located, uint8) {}).Fair(model.Weak).Doc("on several lines"),
-				guard.Act2("Act2", params, params, guard.All(guard.If("no", func(*located, uint8, uint8) bool { return false })),
+				model.Act2("Act2", params, params,
+					func(*located, uint8, uint8) bool { return false },
 					func(*located, uint8, uint8) {}),
 				model.Act3("Act3", params, params, params, func(*located, uint8, uint8, uint8) bool {
 					return true

@@ -38,8 +38,6 @@ type Spec struct {
 	Terminal        func(s unsafe.Pointer) bool // nil if no behaviour may end
 	IgnoreDeadlocks bool
 	Lanes           []string
-	// Draw describes the step from s to t. It may be nil.
-	Draw func(action string, at ArgIndices, element any, s, t unsafe.Pointer) Narration
 	// Picture returns a picture of a state. It may be nil.
 	Picture func(s unsafe.Pointer) []Row
 }
@@ -72,7 +70,6 @@ type Action struct {
 	Doc       string
 	Effect    any // the spec's function, for its name
 	Params    []Domain
-	Conjuncts []string // names of the guard's conjuncts, if any
 	Fair      Strength
 	FairEach  bool  // each instance has its own fairness condition
 	First     Label // the instances are First, …, First+Instances-1
@@ -84,9 +81,8 @@ type Action struct {
 	// Expand adds the successors by all instances. The first instance has the label
 	// base.
 	Expand func(x *Expansion, base Label)
-	// Holds evaluates a conjunct of the guard. A guard without names is one conjunct. The values
-	// of the parameters have the indices at.
-	Holds func(conjunct int, s unsafe.Pointer, at ArgIndices) bool
+	// Enabled evaluates the guard. The values of the parameters have the indices at.
+	Enabled func(s unsafe.Pointer, at ArgIndices) bool
 	// Apply turns t, a copy of a state, into its successor.
 	Apply func(t unsafe.Pointer, at ArgIndices)
 	// Element is nil unless the last parameter is a place in a collection of the state. It returns
@@ -96,18 +92,6 @@ type Action struct {
 	ElementBytes func(s unsafe.Pointer, at ArgIndices) []byte
 	// Collection returns the collection of such an action, or a pointer to it.
 	Collection func(s unsafe.Pointer, at ArgIndices) any
-
-	blockers []Blocker // for each conjunct of the guard
-}
-
-// falseConjunct returns the index of the guard's first false conjunct, or -1.
-func (a *Action) falseConjunct(s unsafe.Pointer, at ArgIndices) int {
-	for c := range max(1, len(a.Conjuncts)) { // a guard without names is one conjunct
-		if !a.Holds(c, s, at) {
-			return c
-		}
-	}
-	return -1
 }
 
 // Property is a statement about the behaviours of a machine.
@@ -313,8 +297,6 @@ func (m *Machine) addActions(actions []Action) (errs []error) {
 		}
 		errs = append(errs, a.Err, validateName("action", a.Name))
 		m.Instances += a.Instances
-		// Prepare for each conjunct of the guard the explanation that Step returns if it is false.
-		a.blockers = blockersOf(a.Conjuncts)
 		m.Actions = append(m.Actions, a)
 		if a.Fair != Unfair {
 			f := Fairness{Name: a.Name, Strength: a.Fair, Actions: []string{a.Name}}

@@ -10,7 +10,6 @@ import (
 	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/model"
-	"mc/model/guard"
 	"mc/model/story"
 )
 
@@ -36,9 +35,8 @@ func lockEntry(change func(*model.Spec[lock])) *model.Entry {
 		s := &model.Spec[lock]{
 			Init: []lock{{}},
 			Actions: []model.Action[lock]{
-				guard.Act1("Grant", clients,
-					guard.All(guard.If("free", func(s *lock, _ uint8) bool { return !s.Granted }),
-						guard.If("not holding", func(s *lock, c uint8) bool { return !s.Holder[c] })),
+				model.Act1("Grant", clients,
+					func(s *lock, c uint8) bool { return !s.Granted && !s.Holder[c] },
 					func(s *lock, c uint8) { s.Holder[c], s.Granted = true, true }).FairEach(model.Strong),
 				model.Act("Restart", func(s *lock) bool { return s.Granted }, func(s *lock) { s.Granted = durable }).Fair(model.Weak),
 				model.Act3("Swap", clients, model.Values("how", colour(0), colour(1)), model.Values("x", true),
@@ -149,10 +147,8 @@ func TestStepAgreesWithExpand(t *testing.T) {
 		}
 		s = append([]byte(nil), b.State(i%b.Len())...)
 	}
-	for _, want := range []string{`"free" is false`, "its guard is false"} {
-		if !blocked[want] {
-			t.Errorf("no step was blocked by %q: %v", want, blocked)
-		}
+	if !blocked["its guard is false"] {
+		t.Errorf("no step was blocked by its guard: %v", blocked)
 	}
 }
 
@@ -358,7 +354,7 @@ func TestTrace(t *testing.T) {
 	}
 
 	b.Labels[2] = 1
-	if err := m.Replay(b); err == nil || err.Error() != `step 3: Grant(client=1): "not holding" is false` {
+	if err := m.Replay(b); err == nil || err.Error() != `step 3: Grant(client=1): its guard is false` {
 		t.Errorf("replay with a wrong label: got %v", err)
 	}
 	b.Labels[2] = 0

@@ -85,9 +85,6 @@ func setNarrating(n *Narration, inProgress bool) {
 // it would describe another step.
 func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, fault *Fault) {
 	action, at := m.Locate(by)
-	if m.Spec.Draw != nil {
-		return m.Spec.Draw(m.Actions[action].Name, at, m.Move(s, by).Element, m.Scratch(s), m.Scratch(t)), nil
-	}
 	n := &Narration{state: m.Clone(s)}
 	setNarrating(n, true)
 	defer func() {

@@ -153,8 +153,7 @@ func (e *experiment) result(rank uint64) uint64 {
 func (e *experiment) enabled(rank uint64) bool {
 	e.load(rank)                             // writes the changed state to e.w.probe
 	action, args := e.w.Machine.Locate(e.by) // e.by is the label of the step
-	firstFalse := e.w.Machine.Actions[action].falseConjunct(Pointer(e.w.probe), args)
-	return firstFalse < 0 // no conjunct of the guard is false
+	return e.w.Machine.Actions[action].Enabled(Pointer(e.w.probe), args)
 }
 
 // wraps reports whether the integer overflows in the step, which changes its rank from a to b. A rank is a value minus

@@ -1,7 +1,6 @@
 package machine
 
 import (
-	"strconv"
 	"unsafe"
 
 	"mc/internal/machine/temporal"
@@ -161,8 +160,8 @@ func (w *Worker) findWriter(state []byte) *Fault {
 		}
 		for n := range a.Instances {
 			w.call.begin(CallStep, int(a.First)+n)
-			w.load(state)                                     // copies it to w.from
-			a.falseConjunct(Pointer(w.from), a.argIndices(n)) // runs the guard; the result does not matter
+			w.load(state) // copies it to w.from
+			a.Enabled(Pointer(w.from), a.argIndices(n))
 			w.call.end()
 			if !equalWords(w.from, Words(state)) {
 				l := a.First + Label(n)
@@ -177,28 +176,15 @@ func (w *Worker) findWriter(state []byte) *Fault {
 
 // Blocker is the reason why a step is not enabled. Workers share blockers, so they must not be changed.
 type Blocker struct {
-	Conjunct int    // the index of the guard's first false conjunct, or -1 if the guard was not evaluated
-	Reason   string // a clause, such as "its guard is false"
+	Reason string // a clause, such as "its guard is false"
 }
 
-// The reasons for which a guard is not evaluated.
+// The reasons.
 var (
-	actionExcluded = &Blocker{Conjunct: -1, Reason: "it is excluded by the settings"}
-	elementMissing = &Blocker{Conjunct: -1, Reason: "its element is not there"}
+	guardFalse     = &Blocker{Reason: "its guard is false"}
+	actionExcluded = &Blocker{Reason: "it is excluded by the settings"}
+	elementMissing = &Blocker{Reason: "its element is not there"}
 )
-
-// blockersOf takes the names of a guard's conjuncts. For each it returns a Blocker, the reason to report if that
-// conjunct disables a step. A guard without names counts as one conjunct.
-func blockersOf(conjuncts []string) []Blocker {
-	if len(conjuncts) == 0 {
-		return []Blocker{{Reason: "its guard is false"}}
-	}
-	blockers := make([]Blocker, len(conjuncts))
-	for i, name := range conjuncts {
-		blockers[i] = Blocker{Conjunct: i, Reason: strconv.Quote(name) + " is false"}
-	}
-	return blockers
-}
 
 // Step returns the successor of state by one instance, or else why the instance is not enabled.
 // The successor is valid until the next call.
@@ -212,9 +198,9 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 	// Record that code of the spec runs, so that a panic or a hang can be attributed.
 	w.call.begin(CallStep, int(by))
 	w.load(state) // copies it to w.from, to which w.expansion.From points
-	if c := a.falseConjunct(w.expansion.From, at); c >= 0 {
+	if !a.Enabled(w.expansion.From, at) {
 		w.call.end()
-		return nil, &a.blockers[c], nil
+		return nil, guardFalse, nil
 	}
 	copyWords(w.step, w.from)
 	a.Apply(Pointer(w.step), at)

@@ -12,7 +12,6 @@ import (
 
 	"mc/internal/vet"
 	"mc/model"
-	"mc/model/guard"
 	"mc/model/story"
 )
 
@@ -56,9 +55,8 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Finding {
 		s := &model.Spec[S]{
 			Init: []S{{}},
 			Actions: []model.Action[S]{
-				guard.Act1("Come", clients, guard.All(
-					guard.If("out", func(s *S, c Client) bool { return !s.In.Has(c) }),
-					guard.If("limit", func(s *S, _ Client) bool { return s.N < limit && (!fixed || s.In.Empty()) })),
+				model.Act1("Come", clients,
+					func(s *S, c Client) bool { return !s.In.Has(c) && s.N < limit && (!fixed || s.In.Empty()) },
 					func(s *S, c Client) { s.In.Add(c); s.N++ }),
 				model.Act1("Go", clients, func(s *S, c Client) bool { return s.In.Has(c) }, func(s *S, c Client) { s.In.Remove(c) }),
 			},

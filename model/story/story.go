@@ -11,9 +11,8 @@ import (
 
 // Story is how traces of a spec are drawn. All fields may be nil.
 type Story[S any] struct {
-	Lanes   []string                  // in the order of charts; mc vet reports others
-	Draw    func(d *Drawing, s, t *S) // describes the step from s to t
-	Picture func(p *Picture, s *S)    // draws a state; by default, pictures show its fields
+	Lanes   []string               // in the order of charts; mc vet reports others
+	Picture func(p *Picture, s *S) // draws a state; by default, pictures show its fields
 }
 
 // Note explains the violation of a property. Make one with [Violated] or [Lasts], and pass it to

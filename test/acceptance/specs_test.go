@@ -7,7 +7,6 @@ import (
 	"testing/fstest"
 
 	"mc/model"
-	"mc/model/guard"
 	"mc/model/story"
 	"mc/spec/classic/diehard"
 	"mc/spec/classic/twophase"
@@ -43,8 +42,8 @@ var specs = []*model.Entry{
 		most := uint8(c.Int("most", 2, 1, 3, "the number to stop at"))
 		fixed := c.Fix("stop", "counting stops in time")
 		c.Alternative("never-start", "nothing is counted")
-		s.Actions[0] = guard.Act("Inc", guard.All(
-			guard.If("not at the end", func(s *Small) bool { return s.N < 3 && (!fixed || s.N < most) })),
+		s.Actions[0] = model.Act("Inc",
+			func(s *Small) bool { return s.N < 3 && (!fixed || s.N < most) },
 			func(s *Small) { s.N++ }).Doc("adds one").Fair(model.Weak)
 		s.Terminal = func(s *Small) bool { return fixed && s.N == most }
 		s.Properties = []model.Property[Small]{

@@ -23,7 +23,7 @@ type Search struct {
 func Identify(m *machine.Machine, properties []int, symmetry bool) Search {
 	all := []any{m.Config, properties, symmetry, m.StateBytes, m.FieldNames(), m.Init, m.Fairness}
 	for _, a := range m.Actions {
-		all = append(all, a.Name, a.Excluded, a.Conjuncts, a.Params)
+		all = append(all, a.Name, a.Excluded, a.Params)
 		for _, p := range a.Params {
 			// The JSON of a parameter omits this field.
 			all = append(all, p.Elements)

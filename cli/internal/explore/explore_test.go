@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"mc/model"
-	"mc/model/guard"
 	"mc/model/result"
 )
 
@@ -24,7 +23,8 @@ var lock = model.Define("lock", "a lock server", func(c *model.Config) *model.Sp
 	return &model.Spec[state]{
 		Init: []state{{}},
 		Actions: []model.Action[state]{
-			guard.Act1("Grant", clients, guard.For1[client](guard.If("free", func(s *state) bool { return !s.Granted })),
+			model.Act1("Grant", clients,
+				func(s *state, _ client) bool { return !s.Granted },
 				func(s *state, c client) { s.Holding.Add(c); s.Granted = true }),
 			model.Act("Restart", func(s *state) bool { return s.Granted }, func(s *state) { s.Granted = durable }),
 		},

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mc/model"
+	"mc/model/story"
 )
 
 // ID is the number of a server, from 0.
@@ -152,6 +153,7 @@ func (r *node) becomeFollower(term Term, lead ID) {
 func (r *node) campaign() {
 	r.reset(r.Term + 1)
 	r.Vote, r.Role = r.id, Candidate
+	story.Say(r.Server, r.id, "starts an election for term %d", r.Term)
 	for id := range r.Voters.All() {
 		if id == r.id {
 			r.send(Message{Type: MsgVoteResp, To: id})
@@ -170,6 +172,7 @@ func (r *node) promotable() bool { return r.Role != Leader && r.Voters.Has(r.id)
 func (r *node) becomeLeader() {
 	r.reset(r.Term)
 	r.Lead, r.Role = r.id, Leader
+	story.Say(r.Server, r.id, "becomes the leader of term %d", r.Term)
 	last := r.log.last()
 	for id := range r.Voters.All() {
 		r.progress[id] = Progress{Next: last + 1}
@@ -224,6 +227,7 @@ func (r *node) applyConfChange(c Change) {
 			r.progress[c.Server] = Progress{Next: max(r.log.last(), 1), Active: r.compacts}
 		}
 	}
+	story.Say(r.Server, r.id, "applies entry %d; its configuration is %v", c.Index, r.Voters)
 	if r.Role != Leader || !r.Voters.Has(r.id) {
 		return
 	}
@@ -254,6 +258,7 @@ func (r *node) maybeCommit() bool {
 		return false
 	}
 	r.Commit = at
+	story.Say(r.Server, r.id, "commits up to entry %d", at)
 	return true
 }
 
@@ -388,6 +393,7 @@ func (r *node) handleVote(m Message) {
 	r.send(Message{Type: MsgVoteResp, To: m.From, Reject: !free || !upToDate})
 	if free && upToDate {
 		r.Vote = m.From
+		story.Say(r.Server, r.id, "votes for %v in term %d", m.From, r.Term)
 	}
 }
 

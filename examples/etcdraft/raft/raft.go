@@ -66,7 +66,7 @@ func build(c *model.Config) *model.Spec[State] {
 		// No state counts as a deadlock: terms, messages and crashes are limited, so the system may run out of steps.
 		IgnoreDeadlocks: true,
 		// How to show a counterexample. Its sequence chart has one lane for each server.
-		Story: story.Story[State]{Lanes: lanes[:all], Draw: r.draw, Picture: r.picture},
+		Story: story.Story[State]{Lanes: lanes[:all], Picture: r.picture},
 	}
 }
 
@@ -115,6 +115,7 @@ func (r *rules) timeouts(servers model.Param[ID]) []model.Action[State] {
 		model.Act1("Heartbeat", servers, leads,
 			func(s *State, id ID) {
 				n := r.node(s, id)
+				story.Say(s, id, "sends heartbeats")
 				n.bcastHeartbeat()
 				r.settle(s, &n)
 			}).When(r.heartbeats).Doc("the heartbeat timeout has passed: bcastHeartbeat"),
@@ -131,6 +132,7 @@ func (r *rules) proposals(servers model.Param[ID]) []model.Action[State] {
 			func(s *State, id ID) {
 				n := r.node(s, id)
 				n.propose()
+				story.Say(s, id, "adds entry %d for a client", n.log.last())
 				r.settle(s, &n)
 			}).When(r.entries > 0).Doc("a client adds an entry: stepLeader with MsgProp"),
 		model.Act2("ProposeConfChange", servers, model.Below[ID]("member", len(servers.Values)), r.mayProposeChange,
@@ -138,6 +140,11 @@ func (r *rules) proposals(servers model.Param[ID]) []model.Action[State] {
 				n := r.node(s, id)
 				// The change removes member if it is a voter, and otherwise adds it.
 				change := n.proposeChange(member, n.Voters.Has(member))
+				if change.Remove {
+					story.Say(s, id, "adds entry %d, which removes %v", change.Index, member)
+				} else {
+					story.Say(s, id, "adds entry %d, which adds %v", change.Index, member)
+				}
 				s.Changes.Push(change)
 				r.settle(s, &n)
 			}).When(r.changes > 0).Doc("an operator adds or removes a server: stepLeader with MsgProp"),
@@ -165,6 +172,7 @@ func (r *rules) environment(servers model.Param[ID]) []model.Action[State] {
 			func(s *State, p Packet) {
 				s.Network.Remove(s.Network.Index(p))
 				n := r.node(s, p.To)
+				story.Say(s, p.To, "gets %v from %v", p.Message, p.From)
 				// The library ignores the answers of servers outside the configuration.
 				if !p.Type.response() || n.Voters.Has(p.From) {
 					n.step(p.Message, p.Log[:])
@@ -173,13 +181,17 @@ func (r *rules) environment(servers model.Param[ID]) []model.Action[State] {
 			}).Doc("a message arrives: RawNode.Step"),
 		model.Act1("Compact", servers,
 			func(s *State, id ID) bool { return s.Server[id].Snapshot < s.Server[id].Applied },
-			func(s *State, id ID) { s.Server[id].Snapshot = s.Server[id].Applied }).
+			func(s *State, id ID) {
+				s.Server[id].Snapshot = s.Server[id].Applied
+				story.Say(s, id, "takes a snapshot and removes the entries up to %d from its log", s.Server[id].Snapshot)
+			}).
 			When(r.snapshots && r.changes == 0). // the spec does not model snapshots together with membership changes
 			Doc("the application takes a snapshot and removes its entries from the log: MemoryStorage.Compact"),
 		model.Act1("Restart", servers,
 			func(s *State, id ID) bool { return s.Crashes < r.crashes },
 			func(s *State, id ID) {
 				n := r.node(s, id)
+				story.Say(s, id, "crashes and starts again")
 				// The term, the vote and the log are on disk, so the server only loses its role and its leader.
 				n.becomeFollower(n.Term, None)
 				r.settle(s, &n)

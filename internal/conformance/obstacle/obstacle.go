@@ -9,16 +9,12 @@ import (
 	"mc/internal/machine/supervise"
 )
 
-// Finder finds out why instances are not enabled in a state. The result is the first
-// conjunct of the guard that is false, and the fields whose values make it false.
+// Finder finds the fields that keep the guard of an instance false in a state.
 //
-// To find the fields, it compares the state with others in which this conjunct and all
-// previous ones are true. Of the fields that differ, it sets as many as possible to the
-// values in the state, as long as the conjunct stays true. The remaining ones are the
-// obstacle. The result is the smallest obstacle for any of the other states. These are
-// the states given to NewFinder, some near the state, and some near the initial
-// states. If the conjunct is not true in any of them, there are no fields in the
-// result.
+// It compares the state with others in which the guard is true: those given to NewFinder, some near the state, and some
+// near the initial states. Of the fields that differ, it sets as many as possible to their values in the state, as long
+// as the guard stays true. The remaining ones are the obstacle, and the result is the smallest for any of the other
+// states. It has no fields if the guard is true in none of them.
 type Finder struct {
 	m      *machine.Machine
 	eval   *machine.Worker
@@ -99,8 +95,8 @@ func (o *Finder) nearby() (all [][]byte) {
 	return all
 }
 
-// Of returns why an instance of an action is not enabled: the false conjunct of its guard, and the fields of the state
-// that make it false. It returns nil if the instance is enabled, and the fault if evaluating it fails.
+// Of returns why an instance of an action is not enabled.
+// It returns nil if the instance is enabled, and the fault if evaluating it fails.
 func (o *Finder) Of(l machine.Label) (*Obstacle, *machine.Fault) {
 	_, blocked, fault := o.eval.Step(o.state, l) // the successor does not matter
 	if blocked == nil || fault != nil {
@@ -110,16 +106,12 @@ func (o *Finder) Of(l machine.Label) (*Obstacle, *machine.Fault) {
 	// find evaluates the guard in made-up states, where the spec's code may hang. So it runs with a timeout.
 	inTime := o.run(func(o Finder) { found = o.find(l, blocked) })
 	if !inTime {
-		return &Obstacle{Reason: blocked.Reason}, nil // the conjunct, without the fields
+		return &Obstacle{Reason: blocked.Reason}, nil
 	}
 	return found, nil
 }
 
-// find returns the smallest obstacle for an instance with the given false conjunct. It tries the first few other
-// states in which the conjunct is true.
-//
-// An obstacle is a set of fields that keep the conjunct of the guard false in o.state. Its Enough is a state that
-// differs only in these fields and makes the conjunct true, or nil if none was found.
+// find returns the smallest obstacle for a blocked instance. It tries the first few other states that enable it.
 func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
 	found := &Obstacle{Reason: blocked.Reason}
 	tried := 0
@@ -127,11 +119,11 @@ func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
 		if tried == mostCompared {
 			break
 		}
-		if !o.passes(s, l, blocked.Conjunct) {
+		if !o.passes(s, l) {
 			continue
 		}
 		tried++
-		fields, enough := o.minimize(s, l, blocked.Conjunct)
+		fields, enough := o.minimize(s, l)
 		if enough != nil && (found.Enough == nil || len(fields) < len(found.Fields)) {
 			found.Fields, found.Enough = fields, enough
 		}
@@ -139,28 +131,21 @@ func (o *Finder) find(l machine.Label, blocked *machine.Blocker) *Obstacle {
 	return found
 }
 
-// passes reports whether, in s, the guard of an action instance is true up to and including the conjunct with the given
-// index. If the index is negative, the whole guard must be true. l is the label of the instance in o.state.
-func (o *Finder) passes(s []byte, l machine.Label, conjunct int) bool {
+// passes reports whether the instance that has the label l in o.state is enabled in s.
+func (o *Finder) passes(s []byte, l machine.Label) bool {
 	l, exists := o.m.Label(s, o.m.Move(o.state, l)) // the same move can have another label in s
 	if !exists {
 		return false // the move acts on an element of a collection, and s lacks that element
 	}
 	_, blocked, fault := o.eval.Step(s, l)
-	// Any fault counts as a false guard, since Step does not report whether the guard or the effect has caused it.
-	if fault != nil {
-		return false
-	}
-	// blocked is the first false conjunct, or nil if the guard is true.
-	return blocked == nil || conjunct >= 0 && blocked.Conjunct > conjunct
+	return blocked == nil && fault == nil // Step does not report whether the guard or the effect has caused a fault
 }
 
-// minimize finds the fields of o.state that have to change so that the guard of the instance l passes: it is true up to
-// and including the conjunct with the given index. The guard must pass in s.
+// minimize finds the fields of o.state that have to change to enable the instance l, which s enables.
 //
 // It resets as many parts of s as possible to their values in o.state, while the guard still passes. It returns the
 // fields that still differ, and the resulting state. Both are nil if a hidden part must differ.
-func (o *Finder) minimize(s []byte, l machine.Label, conjunct int) (fields []int, enough []byte) {
+func (o *Finder) minimize(s []byte, l machine.Label) (fields []int, enough []byte) {
 	trial := slices.Clone(s)
 	for i := range o.parts {
 		p := &o.parts[i]
@@ -168,7 +153,7 @@ func (o *Finder) minimize(s []byte, l machine.Label, conjunct int) (fields []int
 			continue
 		}
 		p.Copy(trial, o.state)
-		if o.passes(trial, l, conjunct) {
+		if o.passes(trial, l) {
 			continue
 		}
 		p.Copy(trial, s)               // the guard needs this part as it is in s, so restore it

@@ -8,7 +8,6 @@ import (
 	"mc/internal/machine"
 	"mc/internal/test/machinetest"
 	"mc/model"
-	"mc/model/guard"
 )
 
 type desk struct {
@@ -17,9 +16,9 @@ type desk struct {
 }
 
 func TestObstacles(t *testing.T) {
-	yes := func(*desk) bool { return true }
-	act := func(ready guard.Conjuncts[func(*desk) bool]) model.Action[desk] {
-		return guard.Act("Try", ready, func(s *desk) { s.D = 1 })
+	const isFalse = "its guard is false"
+	act := func(guard func(*desk) bool) model.Action[desk] {
+		return model.Act("Try", guard, func(s *desk) { s.D = 1 })
 	}
 	inc := func(name string, p func(*desk) *uint8) model.Action[desk] {
 		return model.Act(name, func(s *desk) bool { return *p(s) < 2 }, func(s *desk) { *p(s)++ })
@@ -34,29 +33,14 @@ func TestObstacles(t *testing.T) {
 		reason string // empty if it is enabled
 		fields []string
 	}{
-		{"enabled", act(guard.All(guard.If("any", yes))), "", nil},
-		{"one field", act(guard.All(guard.If("any", yes), guard.If("a", func(s *desk) bool { return s.A == 2 }))),
-			`"a" is false`, []string{"A"}},
-		{"two fields", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B == 4 }))),
-			`"sum" is false`, []string{"A", "B"}},
-		{"either of two", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B > 0 }))),
-			`"sum" is false`, []string{"A"}},
-		{"the fewest fields", act(guard.All(guard.If("sum", func(s *desk) bool { return s.A+s.B == 2 }))),
-			`"sum" is false`, []string{"A"}},
-		{"the first that is false",
-			act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("a", func(s *desk) bool { return s.A == 1 }))),
-			`"b" is false`, []string{"B"}},
-		{"later ones do not count",
-			act(guard.All(guard.If("b", func(s *desk) bool { return s.B == 1 }), guard.If("no", func(*desk) bool { return false }))),
-			`"b" is false`, []string{"B"}},
-		{"a plain guard", model.Act("Try", func(s *desk) bool { return s.A > 0 }, func(s *desk) { s.D = 1 }),
-			"its guard is false", []string{"A"}},
-		{"true nowhere", act(guard.All(guard.If("no", func(*desk) bool { return false }))),
-			`"no" is false`, nil},
-		{"hidden", act(guard.All(guard.If("secret", func(s *desk) bool { return s.Secret == 1 }))),
-			`"secret" is false`, nil},
-		{"excluded", act(guard.All(guard.If("a", func(s *desk) bool { return s.A == 2 }))).When(false),
-			"it is excluded by the settings", nil},
+		{"enabled", act(nil), "", nil},
+		{"one field", act(func(s *desk) bool { return s.A == 2 }), isFalse, []string{"A"}},
+		{"two fields", act(func(s *desk) bool { return s.A+s.B == 4 }), isFalse, []string{"A", "B"}},
+		{"either of two", act(func(s *desk) bool { return s.A+s.B > 0 }), isFalse, []string{"A"}},
+		{"the fewest fields", act(func(s *desk) bool { return s.A+s.B == 2 }), isFalse, []string{"A"}},
+		{"true nowhere", act(func(*desk) bool { return false }), isFalse, nil},
+		{"hidden", act(func(s *desk) bool { return s.Secret == 1 }), isFalse, nil},
+		{"excluded", act(func(s *desk) bool { return s.A == 2 }).When(false), "it is excluded by the settings", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m, err := model.Define("desk", "", func(*model.Config) *model.Spec[desk] {

@@ -9,7 +9,6 @@ import (
 
 	"mc/internal/machine"
 	"mc/model"
-	"mc/model/guard"
 )
 
 // New returns the machine for a selection.
@@ -145,10 +144,8 @@ func randomActions(r *rand.Rand, states int) (actions []model.Action[Random]) {
 			model.Act1(fmt.Sprint("B", i), param,
 				func(s *Random, k uint16) bool { return on2[(s.N*k)%uint16(states)] },
 				func(s *Random, k uint16) { setRandom(s, (to2[s.N]+k)%uint16(states)) }),
-			guard.Act2(fmt.Sprint("C", i), param, model.Values("v", true, false),
-				guard.All(
-					guard.If("a", func(s *Random, k uint16, v bool) bool { return on[(s.N+k)%uint16(states)] }),
-					guard.If("b", func(s *Random, k uint16, v bool) bool { return on2[s.N] == v })),
+			model.Act2(fmt.Sprint("C", i), param, model.Values("v", true, false),
+				func(s *Random, k uint16, v bool) bool { return on[(s.N+k)%uint16(states)] && on2[s.N] == v },
 				func(s *Random, k uint16, v bool) { setRandom(s, to[(s.N+k)%uint16(states)]) }))
 	}
 	return actions

@@ -1,5 +1,5 @@
-// Package spectest has what the tests of several specs share: it pins state counts and counterexamples, compares
-// searches with and without symmetry, and checks that the sentences of a spec agree with its states.
+// Package spectest has what the tests of several specs share: it pins state counts and counterexamples, and
+// compares searches with and without symmetry.
 package spectest
 
 import (
@@ -9,6 +9,7 @@ import (
 
 	"mc/checker"
 	"mc/internal/test/checkertest"
+	"mc/internal/test/machinetest"
 	"mc/model"
 	"mc/model/result"
 	"mc/modeltest"
@@ -67,7 +68,7 @@ func Counterexample(t *testing.T, e *model.Entry, on model.Selection, property s
 // states.
 func CheckSymmetry(t *testing.T, e *model.Entry, on model.Selection, maxPercent uint64) {
 	t.Helper()
-	m := build(t, e, on)
+	m := machinetest.New(t, e, on)
 	var o checker.Options
 	for _, p := range m.Requested(nil) { // the properties that are checked by default
 		if !m.Properties[p].Kind.Temporal() {
