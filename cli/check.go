@@ -268,7 +268,7 @@ func exceptWitnesses(m *machine.Machine) []int {
 // those in a list of known bugs.
 func (c *checkCmd) run() error {
 	c.start()
-	if c.timeout > 0 && len(c.jobs) > 1 && c.options.Simulate == 0 {
+	if c.timeout > 0 && len(c.jobs) > 1 && c.options.Simulate == 0 && c.options.Workers == 0 {
 		c.runSmallJobs()
 	}
 	var errs []error
