@@ -42,11 +42,12 @@ var bugs = []story.Bug{{
 	Evidence:   story.Classes,
 }, {
 	ID:         "HDDS-17067.5",
-	Title:      "a late report adds records of a DEAD datanode",
+	Title:      "a late report adds a DEAD node's records",
 	Source:     "HDDS-17067",
 	Scenarios:  names{"slow-queue"},
 	Properties: names{"HealthyContainerHasReachableCopy", "NoStrandedReplicaOnDeadNode", "DeadNodeEventuallyForgotten"},
 	After:      names{"on"},
+	Fix:        names{"refire-on-dead-report"},
 	Evidence:   story.Model,
 }, {
 	ID:         "finding-4",
@@ -74,11 +75,12 @@ var bugs = []story.Bug{{
 	Evidence:   story.Servers,
 }, {
 	ID:         "finding-12",
-	Title:      "a new DatanodeInfo escapes the patch's lock",
+	Title:      "a new DatanodeInfo escapes the lock",
 	Source:     story.Ours,
 	Scenarios:  names{"scm-upgrade"},
-	Properties: names{"NoEraseOutsideCheckWindow", "LiveNodeLeavesDead"},
+	Properties: names{"NoEraseOutsideCheckWindow"},
 	After:      names{"on"},
+	Fix:        names{"replace-under-monitor"},
 	Evidence:   story.Model,
 }}
 

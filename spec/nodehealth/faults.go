@@ -109,7 +109,7 @@ func (r *rules) setNodeOperationalState(s *State, n Node) {
 	}
 	switch d.Health {
 	case Dead:
-		r.fireDeadNode(s, n, OpStateChanged)
+		r.fireDeadNode(s, stateManager, n, OpStateChanged)
 	case ReadOnly:
 		r.fireReadOnlyNode(s, n)
 	}

@@ -35,11 +35,12 @@ const (
 	DiedBeforeReturn      Cause = iota + 1 // the datanode was marked DEAD before it had returned and registered
 	DiedAfterRegistration                  // it was marked DEAD after that
 	OpStateChanged                         // the operational state of a DEAD datanode changed
+	LateReport                             // a report of a DEAD datanode was applied, with refire-on-dead-report
 	DBSnapshot                             // no event: the server installed a DB snapshot
 )
 
 func (c Cause) String() string {
-	return [...]string{"-", "died", "died after registering", "operational state", "DB snapshot"}[c]
+	return [...]string{"-", "died", "died after registering", "operational state", "late report", "DB snapshot"}[c]
 }
 
 // Observed is what DeadNodeHandler could have seen of a datanode when it began to remove its records.

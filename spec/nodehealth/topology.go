@@ -62,8 +62,18 @@ func (r *rules) endRemoval(s *State) {
 	}
 }
 
+// lockForTopology is the second part of replace-under-monitor. Without it, register can put a new DatanodeInfo into the
+// tree just before DeadNodeHandler removes the leaf, and each later NetworkTopology.update of that datanode throws.
+func (r *rules) lockForTopology(s *State) {
+	if h := &s.Handler; r.replaceUnderMonitor && h.Locked.None() { // FIX of finding-12
+		h.Locked = model.Some(s.DN[h.Node].Info)
+		story.Say(s, deadHandler, "locks the DatanodeInfo")
+	}
+}
+
 // getNodeStatus models the second call of NodeManager.getNodeStatus in DeadNodeHandler.onMessage (HDDS-14834).
-func getNodeStatus(s *State) {
+func (r *rules) getNodeStatus(s *State) {
+	r.lockForTopology(s)
 	n := s.Handler.Node
 	story.Say(s, deadHandler, "reads the health again: %v is %v", n, s.DN[n].Health)
 	if s.DN[n].Health == Dead {
@@ -75,7 +85,8 @@ func getNodeStatus(s *State) {
 }
 
 // topologyContains models NetworkTopology.contains, for the DatanodeInfo in the event of DeadNodeHandler.
-func topologyContains(s *State) {
+func (r *rules) topologyContains(s *State) {
+	r.lockForTopology(s)
 	n := s.Handler.Node
 	if s.DN[n].Topology.WithoutRack.Has(s.Handler.Info) {
 		s.Handler = Handler{}

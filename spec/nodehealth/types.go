@@ -11,7 +11,7 @@ import (
 const (
 	maxNodes      = 3 // two that may stop, and a bystander
 	maxContainers = 2
-	maxEvents     = 6 // queued events of one kind
+	maxEvents     = 8 // queued events of one kind
 	maxICRs       = 2 // queued incremental reports of one datanode
 )
 
@@ -108,18 +108,23 @@ func removesNext(s *State, c Container) bool {
 // handling reports whether DeadNodeHandler is working on n.
 func (s *State) handling(n Node) bool { return s.Handler.PC != Idle && s.Handler.Node == n }
 
+// locked reports whether DeadNodeHandler holds the monitor of the current DatanodeInfo of n.
+func (s *State) locked(n Node) bool {
+	return s.handling(n) && s.Handler.Locked == model.Some(s.DN[n].Info)
+}
+
 // queued reports whether a DEAD_NODE event of n waits.
 func (s *State) queued(n Node) bool {
 	return s.DeadNodeEvents.Any(func(e Event) bool { return e.Node == n })
 }
 
 // fireDeadNode queues a DEAD_NODE event of n. Only the topology reads its payload, so otherwise that is left out.
-func (r *rules) fireDeadNode(s *State, n Node, cause Cause) {
+func (r *rules) fireDeadNode(s *State, lane string, n Node, cause Cause) {
 	e := Event{Node: n, Cause: cause}
 	if r.topology {
 		e.Info = s.DN[n].Info
 	}
 	s.DeadNodeEvents.Push(e)
-	story.Say(s, stateManager, "fires DEAD_NODE")
+	story.Say(s, lane, "fires DEAD_NODE")
 	story.Send(s, deadHandler, "DEAD_NODE %v", n)
 }
