@@ -78,6 +78,7 @@ random behaviours, which find violations of safety but prove nothing.`,
 		ValidArgsFunction: a.completeSpecs(),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c.sel.addSpecs(a, c.takeBugIDs(args))
+			c.ctx, c.cancel = a.untilSignal() // planning can already take steps of a spec
 			if err := c.plan(cmd.Flags()); err != nil {
 				return err
 			}

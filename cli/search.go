@@ -46,7 +46,9 @@ func newSearcher(a *app, fs *pflag.FlagSet) *searcher {
 
 // start sets s.ctx, which ends at the time limit or with a signal.
 func (s *searcher) start() {
-	s.ctx, s.cancel = s.untilSignal()
+	if s.ctx == nil {
+		s.ctx, s.cancel = s.untilSignal()
+	}
 	if s.timeout > 0 {
 		var stopTimer func()
 		s.ctx, stopTimer = context.WithTimeoutCause(s.ctx, s.timeout, fmt.Errorf("time limit of %s", s.timeout))
