@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mc/internal/catalog"
+	"mc/internal/machine"
 	"mc/internal/vet"
 	"mc/model"
 )
@@ -23,6 +24,7 @@ func TestSameRequiredProperties(t *testing.T) {
 		}
 		return names
 	}
+	includesTopology := func(s machine.Setting) bool { return s.Name == "topology" && s.Value == "true" }
 	for _, e := range All {
 		if e.Bug == "" {
 			continue
@@ -40,6 +42,9 @@ func TestSameRequiredProperties(t *testing.T) {
 			stuckWorker := sel.Scenario == "stuck-worker" || fmt.Sprint(sel.Set["stuck-worker"]) == "true"
 			if stuckWorker { // Ratis does not promise LeaderLearns then
 				want = slices.DeleteFunc(slices.Clone(want), func(name string) bool { return name == "LeaderLearns" })
+			}
+			if m, _ := e.Machine(sel.Selection); slices.ContainsFunc(m.Config.Settings, includesTopology) {
+				want = slices.Concat(want, []string{"LiveNodeInTopology", "LiveNodeHasRack"})
 			}
 			if got := required(e, sel.Selection); !slices.Equal(got, want) {
 				t.Errorf("%s %+v: got %q, want %q", e.Name, sel, got, want)

@@ -82,6 +82,30 @@ var bugs = []story.Bug{{
 	After:      names{"on"},
 	Fix:        names{"replace-under-monitor"},
 	Evidence:   story.Model,
+}, {
+	ID:         "finding-16",
+	Title:      "SCM lacks a reconnected datanode's replicas",
+	Source:     story.Ours,
+	Scenarios:  names{"scm-reconnects"},
+	Properties: names{"NoMissingReplicaOnRegisteredNode", "RecordsEventuallyTrue"},
+	Fix:        names{"reregister-dead"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "finding-17",
+	Title:      "a returning datanode leaves the topology",
+	Source:     story.Ours,
+	Scenarios:  names{"scm-topology"},
+	Properties: names{"LiveNodeInTopology"},
+	Fix:        names{"join-under-monitor"},
+	Evidence:   story.Model,
+}, {
+	ID:         "finding-18",
+	Title:      "a deleted replica counts forever",
+	Source:     story.Ours,
+	Scenarios:  names{"scm-new-address"},
+	Properties: names{"NoRecordOfDeletedReplica", "RecordsEventuallyTrue"},
+	Fix:        names{"keep-containers-on-update"},
+	Evidence:   story.Classes,
 }}
 
 // releases returns a scenario for each release of Ozone.
@@ -91,6 +115,9 @@ func releases() (all []story.Scenario) {
 			Set: set{}, Schedule: set{"variant": "recon"}}
 		if ratis.Before(r.Ozone, "2.2.0") { // DeadNodeHandler checks the health only since HDDS-14834
 			s.Set["handler-checks-health"] = false
+		}
+		if ratis.Before(r.Ozone, "2.1.0") { // NodeStateMap has the containers in a map of their own
+			s.Set["update-drops-containers"] = false
 		}
 		// When a known datanode registers, the server compares its address, and since HDDS-11196 also its version.
 		if ratis.Before(r.Ozone, "2.0.0") {

@@ -12,12 +12,14 @@ func (r *rules) canStop(s *State, n Node) bool {
 // stop models the end of a datanode's process, or the failure of its network. The server does not notice it.
 func (r *rules) stop(s *State, n Node) {
 	d := &s.DN[n]
-	d.Up, d.NextRequest, d.Due = false, Heartbeat, 0
+	d.Up, d.Due = false, 0
 	d.Stops++
 	d.History.stopped()
 	if r.reconnects {
 		story.Say(s, n, "loses its network")
 	} else {
+		d.NextRequest = Heartbeat
+		d.UnsentICRs.Clear()
 		story.Say(s, n, "stops")
 	}
 }
@@ -25,11 +27,14 @@ func (r *rules) stop(s *State, n Node) {
 func (r *rules) canReturn(s *State, n Node) bool {
 	d := &s.DN[n]
 	mayRace := d.HeartbeatAge >= r.staleInterval && d.Health != Dead // it could be marked DEAD after it has registered
+	if r.reconnects {                                                // it returns with a heartbeat
+		mayRace = mayRace || s.queued(n) || s.handling(n)
+	}
 	return !d.Up && !(r.registerAfterHandler && mayRace)
 }
 
 // comeBack models DatanodeStateMachine just before its first request. After a start that is a registration, and after a
-// failure of the network a heartbeat.
+// failure of the network the request that was due.
 func (r *rules) comeBack(s *State, n Node) {
 	d := &s.DN[n]
 	d.Up = true
@@ -55,7 +60,7 @@ func (r *rules) reinitialize(s *State) {
 		story.Say(s, r.server, "drops all its records of replicas")
 		for _, n := range r.nodes.Values {
 			d := &s.DN[n]
-			if d.History.Reported && !d.Replicas.Empty() {
+			if d.History.Back && d.Replicas.Any(d.Disk.Has) {
 				d.History.Erased = Erasure{Cause: DBSnapshot}
 				story.Faulty(s, "finding-4")
 			}
@@ -101,10 +106,10 @@ func (r *rules) setNodeOperationalState(s *State, n Node) {
 	case !r.maintenance:
 		story.Say(s, operator, "changes the operational state of %v", n)
 	case d.InMaintenance:
-		d.InMaintenance = false
+		d.InMaintenance, d.History.Protected = false, false
 		story.Say(s, operator, "ends the maintenance of %v", n)
 	default:
-		d.InMaintenance = true
+		d.InMaintenance, d.History.Protected = true, !s.queued(n) && !s.handling(n)
 		story.Say(s, operator, "begins the maintenance of %v", n)
 	}
 	switch d.Health {

@@ -7,14 +7,15 @@ import "fmt"
 type History struct {
 	Registered  bool    // it is up, and has registered since it returned
 	Accepted    bool    // it is up, and the server has accepted a registration or a heartbeat since it returned
-	Reported    bool    // a report was applied after that
+	Back        bool    // a report was applied after that, or it has resumed its heartbeats without registering
 	Erased      Erasure // how the server has removed records after that; zero once it has all of them again
 	Contact     bool    // it has sent a request since it was last marked DEAD
 	HealedByICR bool    // an incremental report has restored some of its erased records
+	Protected   bool    // it is in maintenance, which began while no DEAD_NODE event of it was pending
 	Window      Window  // only with the setting measure-windows
 }
 
-// Erasure is the removal of the record of a replica that a live datanode has reported. The zero value is none.
+// Erasure is the removal of the record of a replica on a datanode that is back. The zero value is none.
 type Erasure struct {
 	Cause    Cause    // why the server removed it
 	Observed Observed // zero for a DB snapshot
@@ -70,15 +71,21 @@ func (r *rules) observe(d *DN) Observed {
 func (h *History) registered() { h.Registered, h.Accepted, h.Contact = true, true, true }
 
 func (h *History) stopped() {
-	h.Registered, h.Accepted, h.Reported, h.Erased = false, false, false, Erasure{}
+	h.Registered, h.Accepted, h.Back, h.Erased = false, false, false, Erasure{}
 }
 
-// applied records that a report adds the listed containers to those that the server has recorded.
-func (h *History) applied(recorded, listed, all Containers) {
-	h.Reported = h.Accepted
-	if recorded.Union(listed) == all {
+func (h *History) heartbeatAccepted(next Request) {
+	h.Accepted = true
+	h.Back = h.Back || !h.Registered && next == Heartbeat
+}
+
+// reportApplied updates the History after a report. before has the server's earlier records.
+func (d *DN) reportApplied(before Containers) {
+	h := &d.History
+	h.Back = h.Accepted
+	if d.Replicas.Contains(d.Disk) {
 		h.Erased = Erasure{}
-	} else if h.Erased != (Erasure{}) && recorded.Empty() {
+	} else if h.Erased != (Erasure{}) && before.Empty() && !d.Replicas.Empty() {
 		h.HealedByICR = true
 	}
 }

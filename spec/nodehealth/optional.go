@@ -7,23 +7,23 @@ import (
 	"mc/model/story"
 )
 
-// findingProperties returns the optional properties that findings 4, 7 and 11 violate.
+// findingProperties returns the optional properties that findings 4, 16 and 18 violate.
 func (r *rules) findingProperties() []model.Property[State] {
-	inTopology := func(s *State, n Node) bool { return !s.DN[n].Topology.Outside }
-	hasRack := func(s *State, n Node) bool { return s.DN[n].HasRack() }
+	onlyReal := func(s *State, n Node) bool { return s.DN[n].Disk.Contains(s.DN[n].Replicas) }
 	return []model.Property[State]{
 		model.Always("NoEraseBySync", r.noErasure(func(e Erasure) bool { return e.Cause == DBSnapshot })).
 			Doc(keepsRecords+"when it installs a DB snapshot",
 				story.Violated("the server installs a DB snapshot, and forgets the replicas of live datanodes"),
 				story.Lasts(r.missingLasts)),
-		model.Implies("LiveNodeInTopology", r.some(r.quietAndHealthy), r.implies(r.quietAndHealthy, inTopology)).
-			Doc("a HEALTHY datanode without waiting events is in the network topology",
-				story.Violated("a datanode is HEALTHY, but not in the network topology"),
-				story.Lasts(r.outsideLasts)),
-		model.Implies("LiveNodeHasRack", r.some(r.quietAndHealthy), r.implies(r.quietAndHealthy, hasRack)).
-			Doc("the DatanodeInfo of a HEALTHY datanode without waiting events has a rack",
-				story.Violated("a HEALTHY datanode has no rack, so containers can count as mis-replicated"),
-				story.Lasts(r.outsideLasts)),
+		model.Implies("NoMissingReplicaOnRegisteredNode", r.some(settledHealthy),
+			r.implies(settledHealthy, r.allRecorded)).
+			Doc("the server counts all replicas of a HEALTHY datanode whose reports are all applied",
+				story.Violated("ContainerManager has no record of a replica on a HEALTHY datanode"),
+				story.Lasts(r.missingLasts)),
+		model.Implies("NoRecordOfDeletedReplica", r.some(settledHealthy), r.implies(settledHealthy, onlyReal)).
+			Doc("the server counts no replica that a HEALTHY datanode lacks, once its reports are all applied",
+				story.Violated("ContainerManager has a record of a replica that a HEALTHY datanode has deleted"),
+				story.Lasts(r.wrongLasts)),
 	}
 }
 
@@ -49,11 +49,6 @@ func (r *rules) claimProperties() []model.Property[State] {
 		})).Doc(keepsRecords+"for a DEAD_NODE event from before its return",
 			story.Violated("a datanode returns, and an earlier DEAD_NODE event removes the records of its replicas"),
 			story.Lasts(r.missingLasts)),
-		model.Implies("NoMissingReplicaOnRegisteredNode", r.some(registeredHealthy),
-			r.implies(registeredHealthy, r.allRecorded)).
-			Doc("the server counts all replicas of a registered and HEALTHY datanode",
-				story.Violated("ContainerManager has no record of a replica on a HEALTHY datanode"),
-				story.Lasts(r.missingLasts)),
 		model.LeadsTo("MissingReplicaEventuallyRestored",
 			func(s *State) bool { return r.lacksRecords(s, 0) },
 			func(s *State) bool { return !s.DN[0].Up || r.allRecorded(s, 0) }).
@@ -72,21 +67,6 @@ func (r *rules) claimProperties() []model.Property[State] {
 		model.Reachable("HealedByIncrementalReport", r.some(healed)).
 			Doc("an incremental report restores one of two removed records"),
 	}
-}
-
-// quietAndHealthy reports whether n is settled and HEALTHY, and no event is about to change its place in the topology.
-func (r *rules) quietAndHealthy(s *State, n Node) bool {
-	pending := hasReadOnlyEvent(s, n) || s.handling(n) || s.queued(n)
-	return r.topology && s.DN[n].settled() && s.DN[n].Health == Healthy && !pending
-}
-
-func (r *rules) outsideLasts(*State) string {
-	if r.rejoins() {
-		return "Waiting does not end this: HealthyReadOnlyNodeHandler adds a datanode to the topology only when it " +
-			"becomes HEALTHY_READONLY, after it was STALE or DEAD. A restart of the server builds the topology anew."
-	}
-	return "Waiting does not end this: Recon has no HealthyReadOnlyNodeHandler, which adds a datanode to the " +
-		"topology in SCM. By the sources, a restart of Recon builds the topology anew."
 }
 
 // leavesAtNextCheck returns the property that a registered datanode leaves a health at the first check after a tick.

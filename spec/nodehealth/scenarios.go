@@ -23,7 +23,7 @@ var scenarios = append([]story.Scenario{
 		Doc: "SCM and a datanode that restarts"},
 	{Name: "scm-pair", Set: set{"bystander": true},
 		Doc: "SCM, a datanode that restarts and one that never stops"},
-	{Name: "scm-network", Set: set{"return": "reconnect"},
+	{Name: "scm-network", Set: set{"return": "reconnect"}, Default: true,
 		Doc: "SCM and a datanode that only loses its network: SCM accepts its next heartbeat, and no full report " +
 			"follows"},
 	{Name: "recon-pair", Set: set{"variant": "recon", "bystander": true},
@@ -44,6 +44,22 @@ var scenarios = append([]story.Scenario{
 		Doc: "an SCM follower that installs a DB snapshot, and a datanode that restarts"},
 	{Name: "slow-queue", Set: set{"queue-delay": 4},
 		Doc: "SCM, a datanode that restarts, and a container report that may be queued for the dead interval"},
+	{Name: "scm-reconnects", Set: set{"return": "reconnect", "register-after-handler": true},
+		Doc: "SCM and a datanode whose network is back only after DeadNodeHandler has run"},
+	{Name: "scm-new-address",
+		Set: set{"containers": 2, "disk-changes": 1, "stops": 1, "changed-address": "always", "topology": true,
+			"register-after-handler": true, "report-on-heartbeat": "full-fair"},
+		Doc: "SCM and a datanode that creates or deletes a replica, and restarts with a new address"},
+	{Name: "scm-reports", Default: true,
+		Set: set{"disk-changes": 2, "stops": 1, "report-on-heartbeat": "full"},
+		Doc: "SCM and a datanode that creates and deletes a replica, sends full reports, and restarts"},
+	{Name: "recon-reports", Default: true,
+		Set: set{"variant": "recon", "return": "reconnect", "disk-changes": 2, "stops": 1,
+			"report-on-heartbeat": "incremental"},
+		Doc: "Recon and a datanode that creates, changes and deletes a replica, and loses its network"},
+	{Name: "scm-maintenance", Default: true,
+		Set: set{"maintenance": true, "op-changes": 2, "stops": 1, "topology": true},
+		Doc: "SCM with its network topology, and a datanode that restarts, and enters and leaves maintenance"},
 }, releases()...)
 
 var glossary = []story.Term{

@@ -28,14 +28,17 @@ func (r *rules) updatesTopology(change Change) bool {
 }
 
 // updateNode models NodeStateManager.updateNode, which replaces the DatanodeInfo. The new one is HEALTHY without any
-// event, and has no containers in NodeStateMap.
+// event.
 func (r *rules) updateNode(s *State, n Node, change Change) {
 	d := &s.DN[n]
 	old := d.Info
 	d.Info++
 	d.Health, d.HeartbeatAge = Healthy, 0
-	d.NodeContainers.Clear()
 	story.Say(s, r.server, "gives %v a new, HEALTHY DatanodeInfo", n)
+	if r.updateDropsContainers && !r.keepContainersOnUpdate { // BUG of finding-18; the second condition is its FIX
+		d.NodeContainers.Clear()
+		story.Say(s, r.server, "drops its containers from NodeStateMap")
+	}
 	switch {
 	case !r.topology:
 	case r.updatesTopology(change):
@@ -62,10 +65,11 @@ func (r *rules) endRemoval(s *State) {
 	}
 }
 
-// lockForTopology is the second part of replace-under-monitor. Without it, register can put a new DatanodeInfo into the
-// tree just before DeadNodeHandler removes the leaf, and each later NetworkTopology.update of that datanode throws.
+// lockForTopology is a part of two fixes. Without it, register or HealthyReadOnlyNodeHandler can put the datanode into
+// the tree just before DeadNodeHandler removes the leaf.
 func (r *rules) lockForTopology(s *State) {
-	if h := &s.Handler; r.replaceUnderMonitor && h.Locked.None() { // FIX of finding-12
+	fixed := r.replaceUnderMonitor || r.joinUnderMonitor // FIX of finding-12 and finding-17
+	if h := &s.Handler; fixed && h.Locked.None() {
 		h.Locked = model.Some(s.DN[h.Node].Info)
 		story.Say(s, deadHandler, "locks the DatanodeInfo")
 	}
@@ -106,6 +110,10 @@ func topologyRemove(s *State) {
 		t.Outside = true
 		t.WithoutRack.Add(s.Handler.Info)
 		story.Say(s, deadHandler, "removes %v from the topology", n)
+		if health := s.DN[n].Health; health <= ReadOnly && !hasReadOnlyEvent(s, n) { // BUG: it has returned
+			story.Say(s, deadHandler, "%v is %v", n, health)
+			story.Faulty(s, "finding-17")
+		}
 	}
 	s.Handler = Handler{}
 }
@@ -131,6 +139,13 @@ func (r *rules) fireReadOnlyNode(s *State, n Node) {
 }
 
 func hasReadOnlyEvent(s *State, n Node) bool { return !s.DN[n].Topology.ReadOnlyEvents.Empty() }
+
+func (r *rules) canJoin(s *State, n Node) bool {
+	if r.joinUnderMonitor && s.locked(n) { // FIX of finding-17: the handler waits for the DatanodeInfo
+		return false
+	}
+	return hasReadOnlyEvent(s, n)
+}
 
 // onReadOnlyNode models HealthyReadOnlyNodeHandler.onMessage, which has a thread of its own. Before HDDS-14834, it
 // added the datanode only if NetworkTopology.contains was false.

@@ -12,7 +12,9 @@ const (
 	maxNodes      = 3 // two that may stop, and a bystander
 	maxContainers = 2
 	maxEvents     = 8 // queued events of one kind
-	maxICRs       = 2 // queued incremental reports of one datanode
+	maxChanges    = 2 // replicas that are created or deleted
+	maxICRs       = 2 // queued incremental reports of one datanode, apart from those of such changes
+	maxReports    = 1 + maxICRs + maxChanges
 )
 
 // The lanes of the server's threads. The lane of its RPC threads is rules.server.

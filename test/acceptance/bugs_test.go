@@ -33,7 +33,7 @@ func TestMaintainer(t *testing.T) {
 			"checkpoint", "reload", "Do not restart F", "-o graphs/", "mc explore"}},
 		{"check node-health", 12, []string{"DeadNodeHandler", "✗ HDDS-17067.1 .* In no report: ✗ finding-4", "!recon-network"}},
 		{"check node-health --full", 12, []string{"recon +recon-network"}},
-		{"check", 12, []string{"(✗ [a-z-]+ [A-Z]+-[0-9]+ [^✗]*found[^✗]*){4}17 other known bugs .* --all-bugs", "!finding-"}},
+		{"check", 12, []string{"(✗ [a-z-]+ [A-Z]+-[0-9]+ [^✗]*found[^✗]*){4}[0-9]+ other known bugs .* --all-bugs", "!finding-"}},
 		{"check --fix=true", 0, []string{
 			"(✓ closed: .*){7}", "open, as the report says", "Other known bugs .* ✗ finding-1 OM terminates", "bounds: log entries",
 			"No other violation", "!every",

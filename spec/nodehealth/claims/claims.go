@@ -63,15 +63,13 @@ var All = []story.Claim{
 	{ID: "2a", Source: report,
 		Text: "The datanode restarts or loses its network.",
 		Refined: "In Recon either is enough. SCM accepts the first heartbeat after a network failure, so the " +
-			"datanode does not register, and none of the three outcomes occurs. The third one does if a full report " +
-			"comes with a heartbeat.",
+			"datanode does not register, and the first two outcomes do not occur. The third one does. SCM also lacks " +
+			"the records if the datanode returns after DeadNodeHandler has run, which is finding-16.",
 		Cases: []story.Case{
 			{Scenarios: names{"recon", "recon-network", "scm"},
 				Violated: slices.Concat(outcome1, names{outcome2}, outcome3)},
-			{Scenarios: names{"scm-network"}, Holds: slices.Concat(outcome1, names{outcome2}, outcome3)},
-			{Scenarios: names{"scm-network"}, Set: set{"report-on-heartbeat": "full"},
-				Holds:    slices.Concat(outcome1, names{outcome2}),
-				Violated: outcome3}}},
+			{Scenarios: names{"scm-network"}, Holds: slices.Concat(outcome1, names{outcome2}), Violated: outcome3},
+			{Scenarios: names{"scm-reconnects"}, Holds: outcome3, Violated: names{missing}}}},
 	{ID: "3", Source: report,
 		Text: "Second outcome: a STALE datanode registers shortly before the end of the dead interval. It is marked " +
 			"DEAD anyway, and the records of its replicas are removed although it is alive.",
@@ -229,6 +227,8 @@ var All = []story.Claim{
 		Text: "The first two outcomes can occur until the first heartbeat that updates lastHeartbeatTime. In SCM " +
 			"this is the initial interval after the registration. Recon first asks for another registration, so it " +
 			"takes a whole heartbeat interval, and after a restart both intervals.",
+		Refined: "In Recon it takes two heartbeat intervals if the network fails again between the " +
+			"ReregisterCommand and the registration.",
 		Cases: []story.Case{
 			{Scenarios: names{"scm"}, Set: wider,
 				Reachable: names{"StrandedAfter0", "StrandedAfter1", "DeclaredDeadAfter0", "DeclaredDeadAfter1"},
@@ -236,8 +236,10 @@ var All = []story.Claim{
 					"DeclaredDeadAfter2", "DeclaredDeadAfter3", "DeclaredDeadAfter4"}},
 			{Scenarios: names{"recon-network"}, Set: wider,
 				Reachable: names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2",
-					"DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2"},
-				Unreachable: names{"StrandedAfter3", "StrandedAfter4", "DeclaredDeadAfter3", "DeclaredDeadAfter4"}},
+					"DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter4"},
+				Unreachable: names{"StrandedAfter3", "StrandedAfter4"}},
+			{Scenarios: names{"recon-network"}, Set: wider.With(set{"stops": 1}),
+				Reachable: names{"DeclaredDeadAfter2"}, Unreachable: names{"DeclaredDeadAfter3", "DeclaredDeadAfter4"}},
 			{Scenarios: names{"recon"}, Set: wider,
 				Reachable: names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2", "StrandedAfter3",
 					"DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter3"},
@@ -265,4 +267,16 @@ var All = []story.Claim{
 		Text: "How long a full report can take to arrive, and rejected registrations.",
 		NotModelled: "the time of one or two hours follows from a datanode's timers; a rejected registration " +
 			"changes nothing"},
+	{ID: "45", Source: story.Ours,
+		Text: "The fix of finding-17 needs the second check of the health, which HDDS-14834 has added in Ozone 2.2.0.",
+		Cases: []story.Case{{Scenarios: names{"scm-topology"}, Set: set{"handler-checks-health": false, "stops": 1},
+			Fix: names{"join-under-monitor"}, Violated: names{"LiveNodeInTopology"}, Holds: names{"LiveNodeLeavesDead"}}}},
+	{ID: "46", Source: story.Ours,
+		Text: "If DeadNodeHandler removes the leaf of a datanode that has just registered with a new address, the " +
+			"datanode cannot register with yet another one. The fix of finding-12 prevents this.",
+		Cases: []story.Case{
+			{Scenarios: names{"scm-topology"}, Set: set{"changed-address": "always"}, Fix: names{"on"},
+				Violated: names{"LiveNodeLeavesDead"}},
+			{Scenarios: names{"scm-topology"}, Set: set{"changed-address": "always"},
+				Fix: names{"on", "replace-under-monitor"}, Holds: names{"LiveNodeLeavesDead"}}}},
 }
