@@ -16,6 +16,7 @@ import (
 	"mc/internal/describe/plain"
 	"mc/internal/logs"
 	"mc/internal/machine"
+	"mc/model"
 )
 
 func logsCommand(a *app) *cobra.Command {
@@ -28,8 +29,9 @@ do not suffice, it names those that are missing.
 
 Give the logs of all servers for the same time, in any order. They may be
 compressed, rotated, or written by docker, kubectl or journald; - is standard
-input.
-
+input. Each server is diagnosed from its own logs. If it has several, such as
+an audit log, give them similar names or a directory of their own.
+` + knownReleases(a.specs) + `
 With --spec, logs does trace validation: FILE is a trace that a Go program has
 written with package model/record, and {mc} checks whether the spec allows
 its events.
@@ -60,6 +62,16 @@ The exit code is 12 if the logs show a bug or the spec does not allow the trace,
 		return a.diagnoseLogs(files)
 	}
 	return cmd
+}
+
+// knownReleases returns a paragraph of the help for each system that has signatures.
+func knownReleases(specs []*model.Entry) (text string) {
+	for _, bugs := range logs.Of(specs) {
+		if releases := bugs.System.Releases; releases != "" {
+			text += "\n{mc} knows the messages of " + releases + ".\nIt may miss those of other releases.\n"
+		}
+	}
+	return text
 }
 
 // diagnoseLogs looks for the bugs of all specs in log files, and sets the exit code.
@@ -136,7 +148,7 @@ func printBugs(out textWriter, bugs *logs.Bugs, in *logs.Logs) exitReason {
 	return answers[diagnosed[0].diagnoses[0].Answer].reason
 }
 
-// printDiagnoses prints the diagnoses of one bug with their evidence, and the remedy if the first one is a hit.
+// printDiagnoses prints the diagnoses of one bug with their evidence, and the remedy if a hit is not over.
 func printDiagnoses(out textWriter, s *logs.Signature, diagnoses []logs.Diagnosis) {
 	const (
 		indent, quoteIndent = 2, 4 // of the details of a diagnosis, and of a log line below its time and place
@@ -160,7 +172,12 @@ func printDiagnoses(out textWriter, s *logs.Signature, diagnoses []logs.Diagnosi
 		if s.Fixed != "" {
 			release = "Fixed in " + s.Fixed
 		}
-		out.text(indent, fmt.Sprintf("%s. Until then: %s", release, s.Remedy))
+		if !diagnoses[0].Over {
+			release += ". Until then: " + s.Remedy
+		} else {
+			release += "."
+		}
+		out.text(indent, release)
 	}
 	out.blank()
 }

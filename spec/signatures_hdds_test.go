@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -69,6 +70,7 @@ var nodeMessages = map[string]string{
 	"readonly":    "Datanode d1(host/192.0.2.1) moved to HEALTHY READONLY state.",
 	"upgraded":    "Updated datanode d1(host/192.0.2.1) IN_SERVICE(no expiry)-DEAD to d1(host/192.0.2.1) IN_SERVICE(no expiry)-HEALTHY",
 	"maintenance": "Starting Maintenance for node d1(host/192.0.2.1)",
+	"start":       "STARTUP_MSG: Starting StorageContainerManager",
 	"idle":        "nothing of interest",
 	"monitor":     "Replication Monitor Thread took 1 milliseconds for processing 2 containers.",
 	"stored":      "Updated nodes db table for d1(host/192.0.2.1)",
@@ -107,6 +109,12 @@ func TestLogsOfNodeHealth(t *testing.T) {
 		{"old event before HDDS-14834", stale + "610 register 612 heartbeat 614 readonly 672 heartbeat 680 dead cleared", logs.Hit},
 		{"network fails long after a restart", stale + "400 register 402 heartbeat 404 readonly 5000 heartbeat " +
 			"5300 stale 5600 dead cleared 5700 heartbeat 5703 readonly", logs.NotHit},
+		{"stranded, and decommissioned soon", dead + "700 register 790 dead cleared 1000 other", logs.Hit},
+		{"stranded in a crash loop", dead + "700 register 760 register 820 register 880 register 882 heartbeat", logs.Hit},
+		{"reconnects while the handler runs", stale + "600 dead 620 heartbeat 622 readonly 720 cleared 740 heartbeat", logs.Hit},
+		{"registers, is gone, and reconnects later", stale + "599 register 600 dead cleared 900 idle 2000 heartbeat", logs.NotHit},
+		{"the audit log ends early", dead + "700 other 5000 monitor", logs.CannotTell},
+		{"no audit log", "0 monitor 300 monitor", logs.CannotTell},
 
 		{"Recon: stranded", recon + "700 stored 1000 idle", logs.Hit},
 		{"Recon 2.0.0: stranded", recon + "700 stored-2.0 1000 idle", logs.Hit},
@@ -116,29 +124,106 @@ func TestLogsOfNodeHealth(t *testing.T) {
 		{"Recon: marked DEAD after registering", "300 stale 580 ask stored 600 dead cleared 900 idle", logs.Hit},
 		{"Recon: the second registration repairs it", "300 stale 599 stored 600 dead cleared 601 ask stored 2000 stale", logs.NotHit},
 	} {
-		texts := map[string]string{}
+		files := writeLogs(t, map[string]string{"scm": row.lines})
+		if d, ok := diagnose(t, files...)["HDDS-17067"]; !ok || d.Answer != row.want {
+			t.Errorf("%s: got %s, want %s: %s", row.name, d.Answer, row.want, d.Text)
+		}
+	}
+}
+
+// writeLogs writes a log and an audit log for each server, from lines as in TestLogsOfNodeHealth. It returns the files.
+func writeLogs(t *testing.T, servers map[string]string) (files []string) {
+	texts := map[string]string{}
+	for server, lines := range servers {
 		var at time.Time
-		for word := range strings.FieldsSeq(row.lines) {
+		for word := range strings.FieldsSeq(lines) {
 			if d, err := time.ParseDuration(word + "s"); err == nil {
 				at = time.Date(2026, 3, 2, 11, 0, 0, 0, time.UTC).Add(d)
 				continue
 			}
-			file, text := "server.log", "[main] INFO org.apache.hadoop.hdds.scm.node.Handler: "+nodeMessages[word]
+			file, text := server+".log", "[main] INFO org.apache.hadoop.hdds.scm.node.Handler: "+nodeMessages[word]
 			if strings.HasPrefix(nodeMessages[word], "|") {
-				file, text = "audit.log", nodeMessages[word]
+				file, text = server+"-audit.log", nodeMessages[word]
 			}
 			at = at.Add(time.Millisecond)
 			texts[file] += fmt.Sprintln(at.Format("2006-01-02 15:04:05,000"), text)
 		}
-		var files []string
-		for name, text := range texts {
-			files = append(files, filepath.Join(t.TempDir(), name))
-			if err := os.WriteFile(files[len(files)-1], []byte(text), 0o600); err != nil {
-				t.Fatal(err)
+	}
+	dir := t.TempDir()
+	for name, text := range texts {
+		files = append(files, filepath.Join(dir, name))
+		if err := os.WriteFile(files[len(files)-1], []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return files
+}
+
+// TestLogsOfSeveralSCMs checks that the logs of one SCM neither cause nor hide a hit in another.
+func TestLogsOfSeveralSCMs(t *testing.T) {
+	const (
+		cutOff    = "0 heartbeat 300 stale 600 dead cleared 1000 other"
+		stranded  = "0 heartbeat 300 stale 600 dead cleared 700 register 1000 other"
+		restarted = "420 register 440 heartbeat 590 heartbeat 620 heartbeat 710 heartbeat"
+	)
+	type servers = map[string]string
+	for _, row := range []struct {
+		name    string
+		servers servers
+		want    logs.Answer
+	}{
+		{"one is cut off", servers{"scm1": cutOff, "scm2": "400 monitor " + restarted}, logs.NotHit},
+		{"only one gets heartbeats", servers{"scm1": stranded, "scm2": "400 monitor " + restarted}, logs.Hit},
+		{"one lacks its log", servers{"scm1": cutOff, "scm2": restarted}, logs.CannotTell},
+		{"the log of one, the audit log of another", servers{"scm1": "300 stale 600 dead cleared", "scm2": restarted},
+			logs.CannotTell},
+	} {
+		files := writeLogs(t, row.servers)
+		if d := diagnose(t, files...)["HDDS-17067"]; d.Answer != row.want || d.Text == "" {
+			t.Errorf("%s: got %s, want %s: %s", row.name, d.Answer, row.want, d.Text)
+		}
+
+		// The same lines in one file, as docker compose prints them.
+		var lines []string
+		for _, file := range files {
+			server := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(file), ".log"), "-audit")
+			for _, line := range linesOf(t, file) {
+				lines = append(lines, server+"  | "+line)
 			}
 		}
-		if d, ok := diagnose(t, files...)["HDDS-17067"]; !ok || d.Answer != row.want {
-			t.Errorf("%s: got %s, want %s: %s", row.name, d.Answer, row.want, d.Text)
+		slices.SortFunc(lines, func(a, b string) int { return strings.Compare(a[len("scm1"):], b[len("scm1"):]) })
+		file := filepath.Join(t.TempDir(), "compose")
+		if err := os.WriteFile(file, []byte(strings.Join(lines, "")), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if d := diagnose(t, file)["HDDS-17067"]; d.Answer != row.want || d.Text == "" {
+			t.Errorf("%s, in one file: got %s, want %s: %s", row.name, d.Answer, row.want, d.Text)
+		}
+	}
+}
+
+// TestLogsShowTheEnd checks that a hit is over exactly if a later line ends it.
+func TestLogsShowTheEnd(t *testing.T) {
+	const (
+		dead     = "0 heartbeat 300 stale 600 dead cleared "
+		stranded = dead + "700 register 1000 other "
+	)
+	for _, row := range []struct {
+		bug, lines, text string
+		over             bool
+	}{
+		{"HDDS-17067", stranded, "still count", false},
+		{"HDDS-17067", stranded + "1100 register 1102 heartbeat", "until it was back at 11:18:22", true},
+		{"HDDS-17067", stranded + "1100 dead cleared", "until DeadNodeHandler ran again", true},
+		{"HDDS-17067", stranded + "1100 start", "until SCM restarted", true},
+		{"HDDS-17067", stranded + "1100 dead cleared 1400 register 1700 other", "at 11:23:20", false},
+		{"finding-16", dead + "700 heartbeat 703 readonly", "without a registration", false},
+		{"finding-16", dead + "700 heartbeat 703 readonly 900 register", "ended this", true},
+	} {
+		d := diagnose(t, writeLogs(t, map[string]string{"scm": row.lines})...)[row.bug]
+		if d.Answer != logs.Hit || d.Over != row.over || !strings.Contains(d.Text, row.text) {
+			t.Errorf("%s: got %s, over %v: %s; want a hit, over %v: %s", row.lines, d.Answer, d.Over, d.Text,
+				row.over, row.text)
 		}
 	}
 }

@@ -67,7 +67,7 @@ func wanted(t *testing.T, dir string) (bug string, hit bool) {
 		t.Fatal(err)
 	}
 	answer, bug, _ := strings.Cut(strings.TrimSpace(string(text)), " ")
-	return strings.Replace(bug, "finding-", "finding ", 1), answer == "hit"
+	return bug, answer == "hit"
 }
 
 // TestLogsRotated splits each log into files as log4j does. That must not change an answer.
@@ -102,7 +102,7 @@ func TestLogsRotated(t *testing.T) {
 
 // TestLogsWithOnlyTimeouts has only the leader's log of finding 3, which shows that something is wrong, but not what.
 func TestLogsWithOnlyTimeouts(t *testing.T) {
-	if d := diagnose(t, "testdata/logs/released/ratis-finding3/node-3.log.gz")["finding 3"]; d.Answer != logs.CannotTell {
+	if d := diagnose(t, "testdata/logs/released/ratis-finding3/node-3.log.gz")["finding-3"]; d.Answer != logs.CannotTell {
 		t.Errorf("got %s: %s", d.Answer, d.Text)
 	}
 }

@@ -24,8 +24,9 @@ import (
 
 // A System is the software that writes the logs.
 type System struct {
-	Name   string         // such as "Ozone or Ratis"
-	Writer *regexp.Regexp // its first group is the name of the server that wrote a line
+	Name     string         // such as "Ozone or Ratis"
+	Releases string         // those whose wording the signatures know
+	Writer   *regexp.Regexp // its first group is the name of the server that wrote a line
 }
 
 // Bugs are the known bugs of a system.
@@ -80,13 +81,20 @@ type Signature struct {
 func (s *Signature) BugName() string { return s.Bug }
 
 // Diagnose runs Find on the events of this signature. It returns only the diagnoses with the most important answer, at
-// most one for each server and the longest outage first. It returns nil if the needed logs are not there.
+// most one for each server. Outages that are not over come first, and of those the longest.
+// It returns nil if the needed logs are not there.
 func (s *Signature) Diagnose(in *Logs) []Diagnosis {
 	own := *in
 	own.Events = slices.DeleteFunc(slices.Clone(in.Events), func(e *Event) bool { return !e.Is(s.Patterns...) })
 	found := s.Find(&own)
 	// A larger Answer is more important, and For is the duration of the outage. Both are sorted in descending order.
 	slices.SortStableFunc(found, func(a, b Diagnosis) int {
+		if a.Answer == b.Answer && a.Over != b.Over {
+			if a.Over {
+				return 1
+			}
+			return -1
+		}
 		return cmp.Or(cmp.Compare(b.Answer, a.Answer), cmp.Compare(b.For, a.For), cmp.Compare(a.Server, b.Server))
 	})
 	var worst []Diagnosis
@@ -117,6 +125,7 @@ type Diagnosis struct {
 	Answer
 	Server   string
 	For      time.Duration // how long the server was stuck
+	Over     bool          // the logs show the end of a hit, so it needs no remedy
 	Text     string        // sentences that describe what happened
 	Evidence []*Event      // in order of time
 	Missing  string        // what would decide the answer, if it is CannotTell
@@ -141,6 +150,9 @@ type Event struct {
 	File    string
 	Line    int
 	Log     string // File without the suffixes of rotation and compression, as om.log for om.log.2.gz
+	// Source is Log, with a suffix if the file has the logs of several processes: pasted together, or interleaved
+	// by docker compose or kubectl.
+	Source string
 
 	age  int            // how often File was rotated
 	text string         // the whole message, with the lines of a stack trace

@@ -32,6 +32,8 @@ type message struct {
 	file string
 	line int
 	text string
+
+	source string // as in Event
 }
 
 // reader reads one file.
@@ -44,6 +46,7 @@ type reader struct {
 	log        string              // name without the suffixes of rotation and compression
 	age        int                 // how often the file was rotated, or unknownAge
 	part       *part               // the run of lines that is being read; nil before the first message
+	pasted     int                 // how often the time has jumped back in this file
 	open       map[string]*message // the last message of each prefix, such as the name of a container
 	last       *message            // the last message of all
 	fromSystem bool                // the system has written some line of the file
@@ -250,6 +253,21 @@ func (r *reader) add(n int, line string) {
 	r.last = &message{time: at, file: r.name, line: n, text: text}
 	r.open[prefix] = r.last
 	r.cover(at, text) // the log is now known to reach this time
+	r.last.source = r.source(prefix)
+}
+
+// processPrefix matches the name of a container, as docker compose and kubectl put it before each line.
+var processPrefix = regexp.MustCompile(`^(?:([\w.-]+) +\| |\[(pod/[^\]]+)\] )`)
+
+// source returns the Source of the current line, given its text before the time.
+func (r *reader) source(prefix string) string {
+	if m := processPrefix.FindStringSubmatch(prefix); m != nil {
+		return r.log + " " + m[1] + m[2]
+	}
+	if r.pasted > 0 {
+		return fmt.Sprintf("%s, part %d", r.log, r.pasted+1)
+	}
+	return r.log
 }
 
 // cover extends the current part to the time of a message, and records which server has written it. A part is a stretch
@@ -258,6 +276,9 @@ func (r *reader) cover(at time.Time, text string) {
 	// If the time jumps back by more than a minute, another log has been pasted here. Threads that log concurrently
 	// cause smaller jumps.
 	if r.part == nil || at.Before(r.part.to.Add(-time.Minute)) {
+		if r.part != nil {
+			r.pasted++
+		}
 		r.part = &part{log: r.log, age: r.age, from: at, to: at, servers: map[string]bool{}}
 		r.parts = append(r.parts, r.part)
 	}
@@ -295,6 +316,7 @@ func (r *reader) continued(prefix, line string) *message {
 func (r *reader) finish(m *message) {
 	for _, p := range r.patterns {
 		if e := p.match(*m); e != nil {
+			e.Source = m.source
 			e.Log, e.age = r.log, r.age // to order events with the same time
 			r.Events = append(r.Events, e)
 			r.fromSystem = true // a match shows that the file is a log of the system under diagnosis

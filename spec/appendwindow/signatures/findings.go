@@ -16,7 +16,7 @@ import (
 // Ratis 3.1.3 all later appends wait for them. Nothing is logged but the leader's timeouts.
 var droppedWritesSignature = &logs.Signature{
 	System: messages.Ozone,
-	Bug:    "finding 3",
+	Bug:    "finding-3",
 	Remedy: "restart the follower. That is safe here, because it has reloaded. See finding 3 in docs/bugs.md.",
 	Patterns: []*logs.Pattern{
 		msgFlushIndex, msgCloseSegment, messages.Reload, msgPurge,

@@ -17,7 +17,7 @@ import (
 // closed DB, or that is older than the checkpoint.
 var doubleApplySignature = &logs.Signature{
 	System: messages.Ozone,
-	Bug:    "finding 1",
+	Bug:    "finding-1",
 	Remedy: "no remedy has been tried. The index in the OM DB may now be too low; see finding 1 in docs/bugs.md.",
 	Patterns: []*logs.Pattern{
 		msgInstallStart, msgCheckpoint, msgDBReplaced, messages.Reload, messages.FollowerStart, msgTermination, msgIndexDecrease,
@@ -106,7 +106,7 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 // later appends wait for it, and fail with its exception.
 var failedChainSignature = &logs.Signature{
 	System:   messages.Ozone,
-	Bug:      "finding 2",
+	Bug:      "finding-2",
 	Remedy:   "restart the follower. That is safe here, because it has reloaded. See finding 2 in docs/bugs.md.",
 	Patterns: []*logs.Pattern{messages.Reload, messages.AppendFailure, msgRequestFailure, messages.SegmentStart, messages.FollowerStart},
 	Find:     findFailedChain,

@@ -1,5 +1,4 @@
-// Package messages holds what the log signatures of several specs share. The messages are those of
-// Ozone 1.4 to 2.2 and Ratis 3.0 to 3.3.
+// Package messages holds what the log signatures of several specs share.
 package messages
 
 import (
@@ -11,7 +10,11 @@ import (
 
 // Ozone is the system of all signatures. Ratis begins its messages with the server that writes them,
 // such as om1@group-4F53D3317400.
-var Ozone = &logs.System{Name: "Ozone or Ratis", Writer: regexp.MustCompile(`([\w.-]+)@group-[0-9A-F]{12}`)}
+var Ozone = &logs.System{
+	Name:     "Ozone or Ratis",
+	Releases: "Ozone 1.4 to 2.2 and Ratis 3.0 to 3.3",
+	Writer:   regexp.MustCompile(`([\w.-]+)@group-[0-9A-F]{12}`),
+}
 
 // StuckAfter is how long a server must get nothing before it counts as stuck. Requests time out after 3 s.
 const StuckAfter = 10 * time.Second

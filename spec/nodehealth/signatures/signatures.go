@@ -1,4 +1,4 @@
-// Package signatures recognises HDDS-17067 in log files.
+// Package signatures recognises HDDS-17067 and finding-16 in log files.
 package signatures
 
 import (
@@ -12,7 +12,7 @@ import (
 )
 
 // All lists the signatures of the spec node-health.
-var All = []story.Signature{signature}
+var All = []story.Signature{signature, reconnection}
 
 // signature recognises HDDS-17067.
 //
@@ -24,13 +24,23 @@ var signature = &logs.Signature{
 	Bug:    "HDDS-17067",
 	Remedy: "restart a live datanode, or wait for its next full container report (1 to 2 hours). " +
 		"For one that is gone, change its operational state, which fires DEAD_NODE again.",
-	Needs: "the log and the audit log of SCM, or the log of Recon",
-	Patterns: []*logs.Pattern{
-		msgSCMRegister, msgSCMHeartbeat, msgReconRegister, msgReregister,
-		msgNodeTableLoaded, msgPipelineReport, msgReconHandler,
-		msgNewNode, msgInfoReplaced, msgStale, msgHandlerStart, msgHandlerEnd, msgReadOnly, msgMaintenance, msgMonitor,
-	},
-	Find: findWrongReplicas,
+	Needs:    "the log and the audit log of SCM, or the log of Recon",
+	Patterns: patterns,
+	Find:     findWrongReplicas,
+}
+
+var reconnection = &logs.Signature{
+	System:   messages.Ozone,
+	Bug:      "finding-16",
+	Remedy:   "restart the datanode, or wait for its next full container report (1 to 2 hours).",
+	Patterns: patterns,
+	Find:     findReconnections,
+}
+
+var patterns = []*logs.Pattern{
+	msgSCMRegister, msgSCMHeartbeat, msgReconRegister, msgReregister,
+	msgNodeTableLoaded, msgPipelineReport, msgReconHandler, msgSCMStart,
+	msgNewNode, msgInfoReplaced, msgStale, msgHandlerStart, msgHandlerEnd, msgReadOnly, msgMaintenance, msgMonitor,
 }
 
 var (
@@ -38,6 +48,8 @@ var (
 	msgSCMRegister = logs.Message(`| op=REGISTER {"datanodeDetails":"<datanode>(*ret=SUCCESS`,
 		`| op=REGISTER {datanodeDetails=<datanode>(*ret=SUCCESS`)
 	msgSCMHeartbeat = logs.Message(`| op=SEND_HEARTBEAT {*"datanodeUUID":"<datanode>"`, `| op=SEND_HEARTBEAT {*datanodeUUID=<datanode>,`)
+
+	msgSCMStart = logs.Message("STARTUP_MSG: Starting StorageContainerManager")
 
 	// Recon's log. Before Ozone 2.1 it names a datanode by its host.
 	msgReconRegister   = logs.Message("Updated nodes db table for <datanode>(", "Updating nodeDB for <datanode>")
@@ -71,45 +83,110 @@ const (
 // none is the index of an event that the logs do not have. It is less than all other indices.
 const none = -1
 
-// A history is what one kind of server has logged about one datanode.
+// A history is what one server has logged about one datanode.
 type history struct {
-	in     *logs.Logs    // all logs
+	*server
 	name   string        // of the datanode
-	recon  bool          // the server is Recon, not SCM
 	events []*logs.Event // in order of time; methods refer to them by index
-	scm    *history      // for Recon: what SCM has logged about the datanode, or nil
+	scm    *history      // for Recon: what all SCMs together have logged about the datanode, or nil
 }
 
-// findWrongReplicas returns a diagnosis for each run of DeadNodeHandler, and for each registration of a DEAD datanode.
-// If there is neither, it returns one diagnosis for the logs as a whole, or nil if they have no events.
+// findWrongReplicas returns a diagnosis for each run of DeadNodeHandler, for each registration of a DEAD datanode, and
+// for each server whose logs have neither or do not suffice. It returns nil if the logs have no events.
 func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
-	for _, h := range histories(in) {
-		for i, e := range h.events {
-			switch e.Pattern {
-			case msgHandlerEnd:
-				found = append(found, h.diagnoseRemoval(i))
-			case msgHandlerStart:
-				// A run whose end is logged is diagnosed there, in the case above.
-				if h.next(i, msgHandlerEnd) == none {
-					found = append(found, h.diagnoseUnfinished(e))
+	servers, strayAudits := serversOf(in)
+	scm := mergedSCMs(in)
+	for _, s := range servers {
+		var own []logs.Diagnosis
+		for _, h := range s.histories(scm) {
+			own = append(own, h.diagnose()...)
+		}
+		found = append(append(found, own...), s.diagnoseRest(own)...)
+	}
+	for _, audit := range strayAudits {
+		d := logs.Diagnosis{Server: audit.name, Missing: "the log of that SCM, which shows when datanodes are DEAD. " +
+			"Put the logs of each SCM into a directory of their own"}
+		found = append(found, d.Conclude(logs.CannotTell, "no log of SCM is known to belong to the audit log %s.",
+			audit.name))
+	}
+	return found
+}
+
+func (h *history) diagnose() (found []logs.Diagnosis) {
+	for i, e := range h.events {
+		switch e.Pattern {
+		case msgHandlerEnd:
+			found = append(found, h.diagnoseRemoval(i))
+		case msgHandlerStart:
+			// A run whose end is logged is diagnosed there, in the case above.
+			if h.next(i, msgHandlerEnd) == none {
+				found = append(found, h.diagnoseUnfinished(e))
+			}
+		case msgSCMRegister, msgReconRegister:
+			found = append(found, h.diagnoseRegistration(i)...)
+		}
+	}
+	return found
+}
+
+// diagnoseRest returns what is left to say about a server after the diagnoses of its datanodes.
+func (s *server) diagnoseRest(own []logs.Diagnosis) []logs.Diagnosis {
+	if slices.ContainsFunc(own, func(d logs.Diagnosis) bool { return d.Answer != logs.NotHit }) {
+		return nil
+	}
+	d := logs.Diagnosis{Server: s.title}
+	switch {
+	case !s.recon && !s.auditReachesEnd():
+		d.Missing = "the audit log of SCM until the end of its log, which shows when datanodes register"
+		return []logs.Diagnosis{d.Conclude(logs.CannotTell, "a DEAD datanode may have registered in %s.", s.title)}
+	case len(own) == 0:
+		return []logs.Diagnosis{d.Conclude(logs.NotHit, "%s found no dead datanode until %s.", s.title,
+			logs.Clock(s.last.Time))}
+	}
+	return nil
+}
+
+// findReconnections returns a hit of finding-16 for each datanode whose first request after a run of DeadNodeHandler is
+// a heartbeat.
+func findReconnections(in *logs.Logs) (found []logs.Diagnosis) {
+	servers, _ := serversOf(in)
+	for _, s := range servers {
+		for _, h := range s.histories(nil) {
+			for i, e := range h.events {
+				next := none
+				if e.Is(msgHandlerEnd) {
+					next = h.next(i, msgSCMHeartbeat, msgSCMRegister, msgHandlerEnd)
 				}
-			case msgSCMRegister, msgReconRegister:
-				found = append(found, h.diagnoseRegistration(i)...)
+				if next != none && h.events[next].Is(msgSCMHeartbeat) && h.goneSinceStale(i, h.events[next]) {
+					d := h.diagnosis(e, h.events[next])
+					ending := h.restored(&d, next)
+					found = append(found, d.Conclude(logs.Hit, "%s removed the replicas of %s at %s. Its heartbeats "+
+						"resumed at %s without a registration.%s", h.title, h.name, logs.Clock(e.Time),
+						logs.Clock(h.events[next].Time), ending))
+				}
 			}
 		}
 	}
-	onlyAudit := !slices.ContainsFunc(in.Events, func(e *logs.Event) bool { return !isAudit(e) })
-	switch {
-	case len(in.Events) == 0:
-		return nil
-	case onlyAudit:
-		d := logs.Diagnosis{Missing: "the log of SCM, which shows when datanodes are DEAD"}
-		return []logs.Diagnosis{d.Conclude(logs.CannotTell, "there is only the audit log.")}
-	case len(found) == 0:
-		var d logs.Diagnosis
-		return []logs.Diagnosis{d.Conclude(logs.NotHit, "no datanode was marked DEAD until %s.", logs.Clock(in.End("")))}
-	}
 	return found
+}
+
+// goneSinceStale reports whether the audit log that has a later event shows no request of the datanode from STALE to
+// the i-th event, and it was not in maintenance.
+func (h *history) goneSinceStale(i int, audit *logs.Event) bool {
+	stale := h.previous(i, msgStale)
+	return stale > h.previous(i, msgSCMRegister, msgSCMHeartbeat) && h.in.SameLog(audit, h.events[stale].Time) &&
+		h.previous(i, msgMaintenance) == none
+}
+
+// restored marks d as over if a registration after the i-th event has added the records again, and returns a sentence
+// about that.
+func (h *history) restored(d *logs.Diagnosis, i int) string {
+	again := h.at(h.next(i, msgSCMRegister, msgReconRegister))
+	if again == nil {
+		return ""
+	}
+	d.Over, d.Evidence = true, append(d.Evidence, again)
+	return fmt.Sprintf(" Its registration at %s ended this.", logs.Clock(again.Time))
 }
 
 // isAudit reports whether an event is from SCM's audit log.
@@ -124,18 +201,6 @@ func isFromTableLoad(e *logs.Event, loadEnds []*logs.Event) bool {
 	})
 }
 
-// reconLogs returns the set of logs that Recon has written. It recognizes them by messages that SCM does not write.
-func reconLogs(in *logs.Logs) map[string]bool {
-	ofRecon := map[string]bool{}
-	for _, e := range in.Events {
-		switch e.Pattern {
-		case msgNodeTableLoaded, msgReconRegister, msgReregister, msgPipelineReport, msgReconHandler:
-			ofRecon[e.Log] = true
-		}
-	}
-	return ofRecon
-}
-
 // datanodesByHost returns the ID of the datanode on each host, from the messages that name both.
 func datanodesByHost(in *logs.Logs) map[string]string {
 	ids := map[string]string{}
@@ -148,40 +213,30 @@ func datanodesByHost(in *logs.Logs) map[string]string {
 	return ids
 }
 
-// histories groups the events into one history for each datanode and kind of server: SCM or Recon.
-func histories(in *logs.Logs) (all []*history) {
-	ofRecon, ids := reconLogs(in), datanodesByHost(in)
+// histories returns a history for each datanode that a server has logged. scm has the histories of SCM by datanode.
+func (s *server) histories(scm map[string]*history) (all []*history) {
+	ids := datanodesByHost(s.all)
 	var tableLoads []*logs.Event // the lines with which Recon ends the loading of its table of known datanodes
-	for _, e := range in.Events {
+	for _, e := range s.in.Events {
 		if e.Pattern == msgNodeTableLoaded {
 			tableLoads = append(tableLoads, e)
 		}
 	}
-	type key struct {
-		name  string
-		recon bool
-	}
-	byKey := map[key]*history{}
-	for _, e := range in.Events {
-		k := key{name: e.Get("datanode"), recon: ofRecon[e.Log]}
-		if k.name == "" || isFromTableLoad(e, tableLoads) { // no datanode is named, or it has sent nothing
+	byName := map[string]*history{}
+	for _, e := range s.in.Events {
+		name := e.Get("datanode")
+		if name == "" || isFromTableLoad(e, tableLoads) { // no datanode is named, or it has sent nothing
 			continue
 		}
 		// Before Ozone 2.1, Recon names a datanode by its host.
-		if id, isHost := ids[k.name]; isHost {
-			k.name = id
+		if id, isHost := ids[name]; isHost {
+			name = id
 		}
-		if byKey[k] == nil {
-			byKey[k] = &history{in: in, name: k.name, recon: k.recon}
-			all = append(all, byKey[k])
+		if byName[name] == nil {
+			byName[name] = &history{server: s, name: name, scm: scm[name]}
+			all = append(all, byName[name])
 		}
-		byKey[k].events = append(byKey[k].events, e)
-	}
-	// Link each of Recon's histories to SCM's history of the same datanode, if there is one.
-	for _, h := range all {
-		if h.recon {
-			h.scm = byKey[key{name: h.name, recon: false}]
-		}
+		byName[name].events = append(byName[name].events, e)
 	}
 	return all
 }
@@ -219,15 +274,7 @@ func (h *history) between(i, j int) time.Duration { return h.events[j].Time.Sub(
 
 // diagnosis returns a diagnosis of the datanode with this evidence, and no answer yet. Nil events are left out.
 func (h *history) diagnosis(evidence ...*logs.Event) logs.Diagnosis {
-	return logs.Diagnosis{Server: h.name, Evidence: logs.Sorted(evidence...)}
-}
-
-// server returns the name of the server that has logged the history.
-func (h *history) server() string {
-	if h.recon {
-		return "Recon"
-	}
-	return "SCM"
+	return logs.Diagnosis{Server: h.name + " in " + h.title, Evidence: logs.Sorted(evidence...)}
 }
 
 // maxSilence returns an upper bound on the time between two requests of a live datanode, around the i-th event.
@@ -296,18 +343,55 @@ func (h *history) diagnoseRemoval(i int) logs.Diagnosis {
 	if registered != none && h.returnedBeforeRemoval(registered, start, i) {
 		return h.diagnoseRemovalAfterReturn(registered, start, i)
 	}
+	if back := h.resumedBefore(start, i); back != none {
+		return h.diagnoseRemovalAfterHeartbeat(back, start, i)
+	}
 	// The logs show no return. That proves something only if they would show a registration.
 	d := h.diagnosis(h.at(start), end)
 	if h.showsRegistrationsAt(end.Time) {
-		return d.Conclude(logs.NotHit, "%s removed the replicas of %s at %s, when it was gone.", h.server(), h.name, logs.Clock(end.Time))
+		return d.Conclude(logs.NotHit, "%s removed the replicas of %s at %s, when it was gone.", h.title, h.name, logs.Clock(end.Time))
 	}
 	d.Missing = fmt.Sprintf("the audit log of SCM at %s, which shows when datanodes register", logs.Clock(end.Time))
 	return d.Conclude(logs.CannotTell, "%s was DEAD at %s.", h.name, logs.Clock(end.Time))
 }
 
+// resumedBefore returns the index of an event that shows a heartbeat during a run of DeadNodeHandler, or shortly before
+// it and after the datanode was STALE. start and end are the indices of the run. It returns none if there is no such
+// event.
+func (h *history) resumedBefore(start, end int) int {
+	back, stale := h.previous(end, msgSCMHeartbeat, msgReadOnly), h.previous(end, msgStale)
+	if start == none {
+		start = end
+	}
+	if back > start || stale != none && back > stale && h.between(back, start) < heartbeatDelay {
+		return back
+	}
+	return none
+}
+
+// diagnoseRemovalAfterHeartbeat diagnoses a run of DeadNodeHandler, from the event start to the i-th, before whose end
+// the event back shows a heartbeat. The logs have no registration for it.
+func (h *history) diagnoseRemovalAfterHeartbeat(back, start, i int) logs.Diagnosis {
+	end := h.events[i]
+	d := h.diagnosis(h.at(start), h.events[back], end)
+	what := fmt.Sprintf("%s was sending heartbeats again at %s, and DeadNodeHandler removed its replicas in %s at %s",
+		h.name, logs.Clock(h.events[back].Time), h.title, logs.Clock(end.Time))
+	switch {
+	case h.previous(i, msgMaintenance) != none:
+		d.Missing = checkReplicas
+		return d.Conclude(logs.CannotTell, "%s, unless it was in maintenance.", what)
+	case !h.showsRegistrationsAt(end.Time):
+		d.Missing = "the audit log of SCM, which shows whether and when it registered"
+		return d.Conclude(logs.CannotTell, "%s.", what)
+	}
+	ending := h.restored(&d, i)
+	return d.Conclude(logs.Hit, "%s.%s", what, ending)
+}
+
+const checkReplicas = "whether its containers lack their replicas on it (ozone admin container info)"
+
 // diagnoseRemovalAfterReturn diagnoses a run of DeadNodeHandler that has removed the replicas of a datanode after it
-// had registered again. That is a hit if the datanode stayed up and did not soon register once more, since a
-// registration reports all replicas anew. Soon means within h.maxSilence, the longest pause of a live datanode.
+// had registered again. That is a hit if the datanode stayed up.
 //
 // The arguments are indices of events: the registration, the start of the run (or none), and the end of the run, i.
 func (h *history) diagnoseRemovalAfterReturn(registered, start, i int) logs.Diagnosis {
@@ -318,18 +402,20 @@ func (h *history) diagnoseRemovalAfterReturn(registered, start, i int) logs.Diag
 	if nextRegistration != none && signOfLife > nextRegistration {
 		signOfLife = none // it belongs to the later registration
 	}
+	if signOfLife != none && h.between(i, signOfLife) > h.maxSilence(i) {
+		signOfLife = none // it belongs to a later return
+	}
 	d := h.diagnosis(h.events[registered], h.at(start), end, h.at(signOfLife))
 	what := fmt.Sprintf("%s registered at %s, and DeadNodeHandler removed its replicas in %s at %s",
-		h.name, logs.Clock(h.events[registered].Time), h.server(), logs.Clock(end.Time))
+		h.name, logs.Clock(h.events[registered].Time), h.title, logs.Clock(end.Time))
 	registeredAgainSoon := nextRegistration != none && h.between(i, nextRegistration) < h.maxSilence(i)
 	// A registration that Recon has asked for is a sign of life too, since only a running datanode answers.
 	seenAlive := signOfLife != none || h.askedByRecon(registered)
 	// The container report of a registration during the run may still have been in its queue at the removal.
 	registeredDuringRun := start == none || registered > start // assume it if the logs lack the start
 	reportMayBeQueued := registeredDuringRun && h.between(registered, i) < reportDelay
-	const checkReplicas = "whether its containers lack their replicas on it (ozone admin container info)"
 	switch {
-	case registeredAgainSoon:
+	case registeredAgainSoon && !seenAlive:
 		return d.Conclude(logs.NotHit, "%s. Its next registration restored them at %s.", what, logs.Clock(h.events[nextRegistration].Time))
 	// The handler keeps the replicas of a datanode in maintenance, and the logs do not show whether that had ended.
 	case h.previous(i, msgMaintenance) != none:
@@ -345,7 +431,8 @@ func (h *history) diagnoseRemovalAfterReturn(registered, start, i int) logs.Diag
 		d.Missing = checkReplicas
 		return d.Conclude(logs.CannotTell, "%s. No line says whether its container report was applied before or after that.", what)
 	}
-	return d.Conclude(logs.Hit, "%s, although it was back.", what)
+	ending := h.restored(&d, i)
+	return d.Conclude(logs.Hit, "%s, although it was back.%s", what, ending)
 }
 
 // returnedBeforeRemoval reports whether a datanode was back when a run of DeadNodeHandler removed its replicas: it had
@@ -411,9 +498,9 @@ func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
 	if !healthUnknown && h.events[lastHealth].Pattern != msgHandlerEnd {
 		return nil
 	}
-	// If one of these messages follows soon, assume that the datanode has stayed up. They normally need a request from
-	// it, or a health other than DEAD. But a change of its operational state also starts DeadNodeHandler again.
-	next := h.next(i, msgInfoReplaced, msgStale, msgHandlerStart, msgReadOnly, msgSCMHeartbeat, msgSCMRegister, msgReconRegister, msgReregister)
+	// These messages need a heartbeat, or a health other than DEAD. Another registration or another run of
+	// DeadNodeHandler is no sign of life.
+	next := h.next(i, msgInfoReplaced, msgStale, msgReadOnly, msgSCMHeartbeat, msgReregister)
 	if next != none && h.between(i, next) < h.maxSilence(i) {
 		askedToRegisterAgain := h.events[next].Pattern == msgReregister // that registration gets its own diagnosis
 		if healthUnknown || askedToRegisterAgain {
@@ -461,7 +548,7 @@ func (h *history) silenceAfter(i, died int) (silent bool, life *logs.Event) {
 func (h *history) diagnoseSilence(i, lastHealth int, silent bool) []logs.Diagnosis {
 	registration, healthUnknown := h.events[i], lastHealth == none
 	d := h.diagnosis(h.at(lastHealth), registration)
-	what := fmt.Sprintf("%s registered at %s while it was DEAD in %s", h.name, logs.Clock(registration.Time), h.server())
+	what := fmt.Sprintf("%s registered at %s while it was DEAD in %s", h.name, logs.Clock(registration.Time), h.title)
 	silentInSCM := silent && !h.recon // the history is from the logs of either SCM or Recon
 	switch {
 	case healthUnknown && !silentInSCM:
@@ -470,14 +557,38 @@ func (h *history) diagnoseSilence(i, lastHealth int, silent bool) []logs.Diagnos
 		d.Missing = "the earlier log of SCM, which shows whether this datanode was DEAD"
 		d = d.Conclude(logs.CannotTell, "%s registered at %s, and sent no heartbeat.", h.name, logs.Clock(registration.Time))
 	case silent:
-		d = d.Conclude(logs.Hit, "%s, and stopped again before a heartbeat counted. "+
-			"Its replicas still count, and nothing removes them.", what)
+		ending := "Its replicas still count, and no line shows an end of this."
+		if end, how := h.endOfStranding(i); end != nil {
+			d.Over, d.Evidence = true, append(d.Evidence, end)
+			ending = fmt.Sprintf("Its replicas counted until %s at %s, which ended this.", how, logs.Clock(end.Time))
+		}
+		d = d.Conclude(logs.Hit, "%s, and stopped again before a heartbeat counted. %s", what, ending)
 	default:
 		d.Missing = "the health of this datanode (ozone admin datanode list, or Recon's page). " +
 			"If it is still DEAD, this is the bug: its replicas count, although it is gone"
 		d = d.Conclude(logs.CannotTell, "%s, and no line says whether it has sent a heartbeat since.", what)
 	}
 	return []logs.Diagnosis{d}
+}
+
+// endOfStranding returns the first event after the i-th that ends the first outcome, and what it means, or nil.
+func (h *history) endOfStranding(i int) (end *logs.Event, how string) {
+	for j, e := range h.events {
+		if j > i && e.Is(msgSCMHeartbeat, msgReadOnly, msgInfoReplaced, msgStale) {
+			end, how = e, "it was back"
+			break
+		}
+		if j > i && e.Is(msgHandlerEnd) && h.previous(j, msgMaintenance) == none {
+			end, how = e, "DeadNodeHandler ran again"
+			break
+		}
+	}
+	for _, e := range h.in.Events { // the records are in memory only
+		if e.Is(msgSCMStart) && e.Time.After(h.events[i].Time) && (end == nil || e.Time.Before(end.Time)) {
+			return e, "SCM restarted"
+		}
+	}
+	return end, how
 }
 
 // heartbeatsHidden reports whether SCM may have received a heartbeat that no log shows. That needs two things: SCM's
