@@ -20,17 +20,21 @@ func (f *fixesCmd) runForBugs(e *model.Entry) error {
 	out.text(0, specTitle(e)+": minimal sets of fixes that close each known bug")
 	out.blank()
 	column := plain.MaxWidth(mapSlice(e.Bugs, func(b story.Bug) string { return b.ID })) + 2
-	closes := map[string][]string{} // the bugs that each fix closes by itself
+	closes := map[string][]string{} // the bugs that each fix closes without another one, except those in After
 	for _, b := range e.Bugs {
 		sets, err := f.searchFor(e, b)
 		if err != nil {
 			return err
 		}
-		out.definition(0, column, b.ID, append([]string{b.Title}, sets.bugLines()...)...)
+		out.definition(0, column, b.ID, append([]string{b.Title}, sets.bugLines(b)...)...)
 		_ = f.stdout.Flush() // the caller returns the error
 		for _, set := range sets.minimal {
-			if len(set.names) == 1 && len(b.After) == 0 {
-				closes[set.names[0]] = append(closes[set.names[0]], b.ID)
+			text := b.ID
+			if len(b.After) > 0 && !set.alone {
+				text += afterText(b, set)
+			}
+			if len(set.names) == 1 {
+				closes[set.names[0]] = append(closes[set.names[0]], text)
 			}
 		}
 		if f.worst != asExpected {
@@ -72,15 +76,55 @@ func (f *fixesCmd) searchFor(e *model.Entry, b story.Bug) (*fixesCmd, error) {
 		return nil, err
 	}
 	sets.maxSize = max(2, len(without(own.enabledFixes(), first.enabledFixes())))
-	return sets, sets.findMinimalSets()
+	if err := sets.findMinimalSets(); err != nil || len(b.After) == 0 {
+		return sets, err
+	}
+	return sets, sets.tryAlone()
 }
 
-// bugLines returns a line for each minimal set that closes a bug, as a value of --fix.
-func (f *fixesCmd) bugLines() (lines []string) {
+// tryAlone sets alone in the minimal sets that suffice without the fixes to which they were added.
+func (f *fixesCmd) tryAlone() error {
+	unpatched := &fixesCmd{searcher: f.searcher, counterexamples: make([][]counterexample, len(f.scenarios))}
+	for _, scenario := range f.scenarios {
+		t, err := scenario.withFixes()
+		if nameErrors(err) != nil { // the property exists only with these fixes
+			return nil
+		} else if err != nil {
+			return err
+		}
+		unpatched.scenarios = append(unpatched.scenarios, t)
+	}
+	for i := range f.minimal {
+		set := &f.minimal[i]
+		repairs, bounded, err := unpatched.repairsEverything(set.names)
+		if err != nil {
+			return err
+		}
+		set.alone, set.bounded = repairs, set.bounded || bounded
+	}
+	return nil
+}
+
+// afterText says whether a set was shown to close a bug only together with the fixes in its After.
+func afterText(b story.Bug, set fixSet) string {
+	switch {
+	case len(b.After) == 0:
+		return ""
+	case set.alone:
+		return " (with or without --fix " + strings.Join(b.After, ",") + ")"
+	}
+	return " (if added to --fix " + strings.Join(b.After, ",") + ")"
+}
+
+// bugLines returns a line for each minimal set that closes a bug.
+func (f *fixesCmd) bugLines(b story.Bug) (lines []string) {
 	t := f.scenarios[0]
 	for _, set := range f.minimal {
-		names := explore.ShortestFixes(t.entry, t.selection, slices.Concat(t.enabledFixes(), set.names), "on")
-		line := "✓ " + strings.Join(names, ", ")
+		names := set.names
+		if len(b.After) == 0 {
+			names = explore.ShortestFixes(t.entry, t.selection, slices.Concat(t.enabledFixes(), set.names), "on")
+		}
+		line := "✓ " + strings.Join(names, " + ") + afterText(b, set)
 		if len(set.names) == 0 {
 			line = "✓ it is not found without a further fix"
 		}

@@ -20,48 +20,47 @@ type bugQuery struct {
 	catalog.Query
 }
 
-// takeBugIDs replaces each argument that is the ID of a known bug by its spec, and records the ID. The key of a report
-// can be both an ID and a name of its spec. It names the spec if the rest of the command line needs that.
-func (c *checkCmd) takeBugIDs(args []string) []string {
-	namesSpec := len(c.sel.specs) > 0 || slices.ContainsFunc(args, func(arg string) bool {
-		e, _ := c.bugWithID(arg)
-		return e == nil
-	})
+// takeBugIDs replaces each argument that is the ID of a known bug by the specs that list it, and records the ID. The key
+// of a report can be both an ID and a name of its spec. It names the spec if the rest of the command line needs that.
+func (c *checkCmd) takeBugIDs(args []string) (specs []string) {
+	isSpec := func(arg string) bool {
+		lists := func(e *model.Entry) bool { return bugID(e, arg) != "" }
+		return slices.Contains(specNames(c.specs), arg) || !slices.ContainsFunc(c.specs, lists)
+	}
+	namesSpec := len(c.sel.specs) > 0 || slices.ContainsFunc(args, isSpec)
 	c.bugIDs = map[*model.Entry][]string{}
-	specs := slices.Clone(args)
-	for i, arg := range args {
-		e, id := c.bugWithID(arg)
-		if e == nil {
+	for _, arg := range args {
+		if isSpec(arg) {
+			specs = append(specs, arg)
 			continue
 		}
-		specs[i] = e.Name
-		switch {
-		case !namesSpec && c.searchesBugs(e):
-			c.bugIDs[e] = appendNew(c.bugIDs[e], id)
-		case id == e.Bug:
-		case namesSpec:
-			c.errorf("%s: want either bugs or specs, not both", arg)
-		default:
-			c.errorf("%s: a bug has its own searches; for these flags, name the spec %s", arg, e.Name)
+		for _, e := range c.specs {
+			id := bugID(e, arg)
+			switch {
+			case id == "" && !modelsReport(e, arg):
+				continue
+			case id != "" && !namesSpec && c.searchesBugs(e):
+				c.bugIDs[e] = appendNew(c.bugIDs[e], id)
+			case modelsReport(e, arg):
+			case namesSpec:
+				c.errorf("%s: want either bugs or specs, not both", arg)
+			default:
+				c.errorf("%s: a bug has its own searches; for these flags, name the spec %s", arg, e.Name)
+			}
+			specs = append(specs, e.Name)
 		}
 	}
 	return specs
 }
 
-// bugWithID returns the spec that lists a bug, and the ID as it is spelled there. It returns nil if there is no such
-// bug, or if a spec has this name.
-func (a *app) bugWithID(name string) (e *model.Entry, id string) {
-	if slices.Contains(specNames(a.specs), name) {
-		return nil, ""
-	}
-	for _, e := range a.specs {
-		for _, b := range e.Bugs {
-			if strings.EqualFold(b.ID, name) {
-				return e, b.ID
-			}
+// bugID returns the ID of a known bug as a spec spells it, or "" if the spec does not list it.
+func bugID(e *model.Entry, name string) string {
+	for _, b := range e.Bugs {
+		if strings.EqualFold(b.ID, name) {
+			return b.ID
 		}
 	}
-	return nil, ""
+	return ""
 }
 
 // searchesBugs reports whether the command searches for the known bugs of a spec, instead of checking its properties in
@@ -104,8 +103,8 @@ func (c *checkCmd) planBugs(e *model.Entry) {
 func (c *checkCmd) findBugs(q bugQuery) error {
 	search := func(m *machine.Machine, properties []int) *result.Run { return c.searchOnce(q.entry, m, properties) }
 	list, err := catalog.FindBugs(q.entry, q.Query, search)
-	if err == nil && q.IDs == nil {
-		err = catalog.Sweep(q.entry, list, search)
+	if err == nil {
+		err = catalog.Sweep(q.entry, q.Query, list, search)
 	}
 	if err != nil {
 		return err

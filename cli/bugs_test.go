@@ -12,8 +12,10 @@ import (
 	"testing"
 
 	"mc/cli/internal/explore"
+	"mc/internal/catalog"
 	"mc/internal/machine"
 	"mc/model"
+	"mc/model/result"
 	"mc/model/story"
 )
 
@@ -84,6 +86,27 @@ func TestKnownBugs(t *testing.T) {
 		"property": skipping("s", withList(func(a *story.About) { a.Bugs[2].Properties = []string{"Nope"} })),
 		"fix":      skipping("s", withList(func(a *story.About) { a.Bugs[2].Fix = []string{"nope"} })),
 		"twice":    skipping("s", withList(func(a *story.About) { a.Bugs[2].ID = "TEST-1" })),
+		"after":    skipping("s", withList(func(a *story.About) { a.Bugs = a.Bugs[1:] })),
+		"pair": skipping("s", withList(func(a *story.About) {
+			a.Bugs[1].Properties, a.Bugs[2].Properties = []string{"NotOne", "NotTwo"}, []string{"NotTwo", "NotThree"}
+		})),
+		"releases": skipping("s", withList(func(a *story.About) {
+			a.Scenarios = append(a.Scenarios, story.Scenario{Name: "v1.1", Release: true, Set: story.Settings{"last": 4}})
+		})),
+		"reportless": skipping("s", withList(func(a *story.About) { a.Bug, a.Bugs[2].Source = "", "OTHER-1" })),
+		"sources": skipping("s", withList(func(a *story.About) {
+			a.Bugs[2].Source, a.Claims = "OTHER-1", []story.Claim{{ID: "1", Source: "OTHER-2", Text: "As in OTHER-3."}}
+		})),
+		"repaired": skipping("s", withSpec(func(_ *model.Config, s *model.Spec[counter]) {
+			s.Properties[len(s.Properties)-2] = never("NotOne", 9)
+		})),
+		// Without the patch, another violation has taken the place of TEST-1.
+		"botched": skipping("s", withSpec(func(c *model.Config, s *model.Spec[counter]) {
+			if !c.Fix("rest", "") {
+				s.Properties[len(s.Properties)-2] = never("NotOne", 9)
+				s.Properties = append(s.Properties, never("NotFour", 4))
+			}
+		})),
 		"unlisted": skipping("s", withSpec(func(_ *model.Config, s *model.Spec[counter]) {
 			s.Properties = append(s.Properties, never("NotFour", 4))
 		})),
@@ -122,14 +145,34 @@ func TestKnownBugs(t *testing.T) {
 		{"right", "check FINDING-1 --fix skip-3", 0, "finding-1 closed"},
 		{"right", "check finding-1 --set last=4", 2, "name the spec s"},
 		{"right", "check TEST-1 --set last=4", 12, "1 search"},
-		{"right", "check --all-bugs", 12, "real servers: --fix ✗ TEST-1 it is 1 on .* ✗ finding-1 it is 3 skip-3"},
-		{"right", "check --scenario v1", 12, "Found after a patch .* TEST-1.2 .* Not applicable .* - finding-1"},
-		{"right", "check --scenario v2", 12, "model only: --fix ✗ TEST-1.2 .* Not found .* ✓ TEST-1 "},
+		{"right", "check --all-bugs", 12, "real servers: ✗ TEST-1 it is 1 --fix on .* ✗ finding-1 it is 3 --fix skip-3"},
+		{"right", "check --scenario v1", 12, "Remains with the patch; .* TEST-1.2 .* Not applicable .* - finding-1"},
+		{"right", "check --scenario v2", 12, "model only: ✗ TEST-1.2 .* Not found .* ✓ TEST-1 "},
 		{"right", "check --scenario long --fix on,skip-2", 12, "NotThree is violated"},
 		{"right", "claims", 0, "6 claims: 6 confirmed"},
-		{"right", "fixes", 0, "TEST-1 it is 1 ✓ on TEST-1.2 it is 2 ✓ on, skip-2 finding-1 it is 3 ✓ skip-3 Each"},
-		{"unfixed", "check --fix complete", 0, `✗ finding-1 it is 3 \(no known fix\)`},
-		{"unfixed", "check --fix complete --strict", 12, "NotThree is violated"},
+		{"right", "fixes", 0, `TEST-1 it is 1 ✓ on TEST-1.2 it is 2 ✓ skip-2 \(with or without --fix on\) ` +
+			"finding-1 it is 3 ✓ skip-3 Each .* skip-2 ✓ closes TEST-1.2 skip-3"},
+		{"pair", "fixes", 0, `✓ skip-2 \(if added to --fix on\) finding-1 it is 3 ✓ skip-2 \+ skip-3 ` +
+			`Each .* closes TEST-1.2 \(if added to --fix on\)`},
+		{"right", "check", 12, "it is 3 TEST-1.2 was searched with --fix on. "},
+		{"after", "check", 12, "no fix TEST-1.2 was searched with --fix on. .*NotTwo is violated"},
+		{"right", "check TEST-1.2 --fix skip-2", 0, "✓ TEST-1.2 closed.* searched with --fix on too no violation"},
+		{"right", "check TEST-1 --fix on", 0, "✓ TEST-1 closed.* No other violation in 1 scenario, with the fixes of the other"},
+		{"releases", "check finding-1 --scenario v1", 0, "^In v1.0, v1.1 - finding-1 not applicable: [^:]* 1 known bug"},
+		{"repaired", "check TEST-1", 0, "✓ TEST-1 not found.* No other violation"},
+		{"repaired", "check", 12, "✓ TEST-1 .* ✗ finding-1 .* No other violation"},
+		{"botched", "check TEST-1", 12, "^! TEST-1 not found, but NotFour is violated.* Not a known bug of s: NotFour"},
+		{"botched", "check", 12, "! TEST-1 it is 1 .not found, but NotFour is violated.* Not a known bug of s: NotFour"},
+		{"botched", "check --scenario v1", 12, "! TEST-1 .* Not a known bug of s: NotFour"},
+		{"botched", "check --fix skip-3", 12, "! TEST-1 .* Not a known bug of s: NotFour"},
+		{"botched", "check TEST-1 --fix on", 0, "✓ TEST-1 closed"},
+		{"unlisted", "check TEST-1 --fix on", 12, "^! TEST-1 not found, but NotFour is violated"},
+		{"reportless", "check --fix on", 12, "Reported: .* ✗ finding-1"},
+		{"sources", "check OTHER-1", 2, `for its bug, see \S+ check finding-1`},
+		{"sources", "check other-2", 2, `for claims about it, see \S+ claims s`},
+		{"sources", "check OTHER-3", 2, `for claims about it, see \S+ claims s`},
+		{"unfixed", "check --fix on", 0, "No other violation .* left out: the properties of finding-1"},
+		{"unfixed", "check --fix complete", 12, `✗ finding-1 it is 3 \(no known fix\)`},
 		{"unfixed", "claims", 0, "5 claims"},
 		{"useless", "check --fix complete", 12, "NotThree is violated"},
 		{"useless", "claims", 12, "! finding-1-fix"},
@@ -155,6 +198,43 @@ func TestKnownBugs(t *testing.T) {
 		}
 		if junit, err := os.ReadFile(results); err == nil && isRed(string(junit)) != (code != 0) {
 			t.Errorf("%s: %s: got exit code %d with:\n%s", c.spec, c.args, code, junit)
+		}
+	}
+}
+
+// TestUndecidedBug checks that the sweep does not take a bug whose own search is incomplete for an unknown one.
+func TestUndecidedBug(t *testing.T) {
+	e := skipping("s", withList(func(a *story.About) { a.Bugs = a.Bugs[:2] }))
+	var swept [][]string
+	search := func(m *machine.Machine, _ []int) *result.Run {
+		swept = append(swept, m.Config.Fixes())
+		return &result.Run{Config: m.Config}
+	}
+	list := &result.BugList{Bugs: []result.Bug{catalog.Describe(e, e.Bugs[0]), catalog.Describe(e, e.Bugs[1])}}
+	if err := catalog.Sweep(e, catalog.Query{Fixes: []string{"on"}}, list, search); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := fmt.Sprint(swept), "[[skip-1 skip-2]]"; got != want {
+		t.Errorf("got searches with the fixes %s, want %s", got, want)
+	}
+}
+
+func TestBugInTwoSpecs(t *testing.T) {
+	specs := []*model.Entry{skipping("a", nil), skipping("b", withList(func(a *story.About) {
+		a.Bugs[0].Properties, a.Bugs[2].Properties = []string{"NotTwo"}, []string{"NotTwo"}
+	}))}
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"check finding-1 --fix skip-3", 12, "In a ✓ finding-1 closed.* In b ✗ finding-1 found"},
+		{"check --spec TEST-1 --fix on", 12, "! a .* ✗ b "},
+		{"fixes TEST-1", 2, "want one of a, b"},
+	} {
+		code, text := runCommand(specs, strings.Fields(c.args)...)
+		if code != c.code || !regexp.MustCompile(c.want).MatchString(strings.Join(strings.Fields(text), " ")) {
+			t.Errorf("%s: got exit code %d, want %d and %q in:\n%s", c.args, code, c.code, c.want, text)
 		}
 	}
 }

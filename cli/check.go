@@ -60,10 +60,11 @@ If a spec lists known bugs, check searches for each of them. Name the ID of one
 to see its counterexample, or give --scenario a release to list its bugs. With
 --set, --property or another scenario, check judges only properties.
 
---fix on switches on the patch of the report, and --fix complete all known
-fixes. These must close the bugs of the report, and each bug whose own fix is
-on. Other known bugs fail the check only if you name them or give --strict.
-Check then adds their fixes, and searches for violations that are not known.
+--fix on switches on the patch of the report. It must close the bugs of the
+report, and each bug whose own fix is on. Other known bugs fail the check only
+if you name them, or give --strict or --fix complete: all known fixes. Check
+then adds their fixes, and searches for violations that are not known. It also
+does that if a change to the spec has made a bug disappear.
 
 With --property, check checks only the named properties, also optional ones, and
 shows how a witness is reached.

@@ -37,6 +37,7 @@ type fixesCmd struct {
 type fixSet struct {
 	names   []string
 	bounded bool // whether Within has cut off some states
+	alone   bool // whether it closes a known bug also without the fixes in its After
 }
 
 // counterexample is a violation in a form that can be replayed with other fixes.
@@ -325,7 +326,7 @@ func (c *counterexample) appliesTo(t target) bool {
 	return m.Verify(b, machine.Goal{Property: property}) == nil
 }
 
-// printMinimalSets prints the minimal sets of fixes that repair everything, each as a value of --fix.
+// printMinimalSets prints the minimal sets of fixes that repair everything.
 func (f *fixesCmd) printMinimalSets() {
 	out, title := textWriter{f.stdout}, specTitle(f.scenarios[0].entry)
 	allSetsDecided := f.decidedSizes > len(f.fixes) // the sizes go from 0 to len(f.fixes)
@@ -349,13 +350,13 @@ func (f *fixesCmd) printMinimalSets() {
 	}
 }
 
-// setText returns a set of fixes as a value for --fix. It adds a note if the set equals what --fix complete selects,
+// setText returns the names of a set of fixes. It adds a note if the set equals what --fix complete selects,
 // and another if the searches that confirmed it were cut by the spec's bound.
 func (f *fixesCmd) setText(set fixSet) string {
 	t := f.scenarios[0] // the fixes belong to the spec, so any scenario will do
 	// The values "on" and "complete" of --fix each stand for several fixes. Abbreviate the list with "on" if possible.
 	names := explore.ShortestFixes(t.entry, t.selection, set.names, "on")
-	text := strings.Join(names, ", ")
+	text := strings.Join(names, " + ")
 	complete, err := t.withFixes("complete")
 	declaresComplete := len(t.entry.Bugs) > 0
 	if err == nil && declaresComplete && slices.Equal(complete.enabledFixes(), set.names) {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -242,16 +244,42 @@ func (a *app) entries(names []string, defaults []*model.Entry) []*model.Entry {
 	}
 	var found []*model.Entry
 	for _, name := range names {
-		i := slices.IndexFunc(a.specs, func(e *model.Entry) bool {
-			return e.Name == name || hasBug(e) && strings.EqualFold(e.Bug, name)
-		})
-		if i < 0 {
-			a.addError(unknownName("", "spec", plain.NonEmpty(name), specNames(a.specs)))
-		} else {
-			found = appendNew(found, a.specs[i])
+		named := filter(a.specs, func(e *model.Entry) bool { return e.Name == name })
+		if named == nil {
+			named = filter(a.specs, func(e *model.Entry) bool { return modelsReport(e, name) })
 		}
+		if named == nil {
+			a.addError(a.unknownSpec(name))
+		}
+		found = appendNew(found, named...)
 	}
 	return found
+}
+
+// reportKey matches the key of a bug report, such as HDDS-16932.
+var reportKey = regexp.MustCompile(`\b[A-Z][A-Z0-9]*-[0-9]+\b`)
+
+// unknownSpec returns the error for a name that is no spec. If a spec knows it as a report, the error says where.
+func (a *app) unknownSpec(name string) error {
+	isName := func(key string) bool { return key != "" && key != story.Ours && strings.EqualFold(key, name) }
+	pointTo := func(what, command, arg string) error {
+		return &argError{"", name, fmt.Errorf("no such spec; for %s, see %s %s %s", what, program, command, arg)}
+	}
+	for _, e := range a.specs {
+		for _, b := range e.Bugs {
+			if isName(b.Source) {
+				return pointTo("its bug", "check", b.ID)
+			}
+		}
+	}
+	for _, e := range a.specs {
+		for _, c := range e.Claims {
+			if isName(c.Source) || slices.ContainsFunc(reportKey.FindAllString(c.Source+" "+c.Text, -1), isName) {
+				return pointTo("claims about it", "claims", e.Name)
+			}
+		}
+	}
+	return unknownName("", "spec", plain.NonEmpty(name), specNames(a.specs))
 }
 
 // optionalEntry returns the one spec that is named, or else the only one of the program, or nil. It records
@@ -260,8 +288,11 @@ func (a *app) optionalEntry(names []string) *model.Entry {
 	if len(names) > 1 {
 		a.errorf("want one spec name; see %s show", program)
 	}
-	if found := a.entries(names, a.specs); len(found) == 1 {
+	switch found := a.entries(names, a.specs); {
+	case len(found) == 1:
 		return found[0]
+	case len(found) > 1 && len(names) == 1:
+		a.errorf("%s: several specs model it; want one of %s", names[0], strings.Join(specNames(found), ", "))
 	}
 	return nil
 }
@@ -277,6 +308,8 @@ func (a *app) requiredEntry(names []string) *model.Entry {
 }
 
 func hasBug(e *model.Entry) bool { return e.Bug != "" }
+
+func modelsReport(e *model.Entry, key string) bool { return hasBug(e) && strings.EqualFold(e.Bug, key) }
 
 func specNames(specs []*model.Entry) []string {
 	return mapSlice(specs, func(e *model.Entry) string { return e.Name })

@@ -1,7 +1,6 @@
 package traces
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,11 +21,7 @@ func (p *printer) bugReport(lists []*result.BugList, o Options) {
 	switch {
 	case len(lists) == 0:
 	case o.Bugs != nil:
-		for _, l := range lists {
-			for i := range l.Bugs {
-				p.oneBug(l, &l.Bugs[i], o)
-			}
-		}
+		p.namedBugs(lists, o)
 	case o.AllBugs || lists[0].Release != "":
 		p.allBugs(lists, o)
 	case o.BriefWidth > 0:
@@ -38,12 +33,41 @@ func (p *printer) bugReport(lists []*result.BugList, o Options) {
 	}
 }
 
+// namedBugs prints the bugs that the user has named. Releases with the same text share it.
+func (p *printer) namedBugs(lists []*result.BugList, o Options) {
+	var places groups
+	for _, l := range lists {
+		part := newPrinter(p.TextOptions)
+		for i := range l.Bugs {
+			part.oneBug(l, &l.Bugs[i], o)
+		}
+		part.title = ""
+		part.bugTraces(&result.BugList{Sweep: l.Sweep}, o)
+		if part.sweep([]*result.BugList{l}); l.Sweep != nil {
+			part.blank()
+		}
+		place := l.Release
+		if slices.ContainsFunc(lists, func(other *result.BugList) bool { return other.Spec != l.Spec }) {
+			place = plain.Join(" of ", l.Release, l.Spec)
+		}
+		places.add(part.buf.String(), place)
+	}
+	for _, g := range places {
+		if g.list() != "" {
+			p.heading("In " + g.list())
+		}
+		p.buf.WriteString(g.key)
+	}
+}
+
 // oneBug prints a bug that the user has named: its verdict, what is known of it, and its counterexample.
 func (p *printer) oneBug(l *result.BugList, b *result.Bug, o Options) {
 	p.para(0, 2, bugMark(b), span{strong, " " + b.ID + " " + bugVerdictText(b)}, span{normal, ": " + b.Title})
 	p.note(normal, plain.Join("; ", originText(b), b.Evidence.String(), fixText(b)))
-	if len(b.Assumed) > 0 {
-		p.note(normal, "searched with --fix "+strings.Join(b.Assumed, ",")+", which leaves it open")
+	if len(b.Assumed) > 0 && b.Verdict == result.Found {
+		p.note(normal, assumedText(b)+", which leaves it open")
+	} else if len(b.Assumed) > 0 {
+		p.note(normal, assumedText(b)+" too")
 	}
 	one := &result.BugList{Bugs: []result.Bug{*b}}
 	if b.Verdict == result.NotFound {
@@ -55,6 +79,7 @@ func (p *printer) oneBug(l *result.BugList, b *result.Bug, o Options) {
 	if chosen := chooseBugTraces(one, o); len(chosen) > 0 {
 		p.title = configText(l.Spec, "", chosen[0].Config)
 		p.heading(p.title)
+		one.Bugs[0].Assumed = nil // said above
 		p.bugTraces(one, o)
 	}
 }
@@ -79,9 +104,10 @@ func (p *printer) bugsOfSpec(l *result.BugList, o Options) {
 			p.para(0, 2, span{strong, headings[origin]})
 		}
 		for _, b := range bugs {
-			p.bugLine(b, idWidth(l), "")
+			p.bugLine(b, idWidth(l))
 		}
 	}
+	p.assumed(0, bugsWith([]*result.BugList{l}, func(*result.Bug) bool { return true }))
 	p.blank()
 	before := p.buf.Len()
 	p.sweep([]*result.BugList{l})
@@ -90,6 +116,21 @@ func (p *printer) bugsOfSpec(l *result.BugList, o Options) {
 		p.blank()
 	}
 }
+
+// assumed prints which of some bugs were searched with more fixes than the user has chosen.
+func (p *printer) assumed(indent int, bugs []*result.Bug) {
+	var byFixes groups
+	for _, b := range bugs {
+		if len(b.Assumed) > 0 {
+			byFixes.add(assumedText(b), b.ID)
+		}
+	}
+	for _, g := range byFixes {
+		p.para(indent, indent+2, span{normal, g.list() + english.PluralWord(len(g.members), " was ", " were ") + g.key + "."})
+	}
+}
+
+func assumedText(b *result.Bug) string { return "searched with --fix " + strings.Join(b.Assumed, ",") }
 
 // tables prints the verdicts of all properties in all scenarios in which they were checked.
 func (p *printer) tables(l *result.BugList, o Options) {
@@ -118,18 +159,23 @@ func (p *printer) reportedBugs(lists []*result.BugList, o Options) {
 			others = append(others, bugsWith([]*result.BugList{l}, func(b *result.Bug) bool { return !isShown(b) })...)
 		}
 		mark, text := reportVerdict(shown)
+		if (mark == markGood || mark == markWarning) && slices.ContainsFunc(l.Sweep, hasFailure) {
+			mark, text = markBad, "not found, but something else fails"
+		}
 		p.briefLine(mark, l.Spec, o.BriefWidth, l.Report, text)
 		for _, b := range shown {
 			p.outcome(b, fixed)
 		}
+		p.assumed(4, shown)
 		p.limits(l)
 	}
 	p.blank()
 	if len(others) > 0 && fixed {
 		p.para(0, 2, span{strong, "Other known bugs in the same code, which these reports do not describe:"})
 		for _, b := range others {
-			p.bugLine(b, idWidth(lists...), "")
+			p.bugLine(b, idWidth(lists...))
 		}
+		p.assumed(0, others)
 		p.blank()
 	} else if len(others) > 0 {
 		text := plain.Count(len(others), "other known bug") + ": " + verdictCounts(others) + "."
@@ -141,6 +187,8 @@ func (p *printer) reportedBugs(lists []*result.BugList, o Options) {
 	}
 	p.afterList(lists, o)
 }
+
+func hasFailure(run result.Run) bool { return run.Has(result.Failed) || run.FaultTrace != nil }
 
 // outcome prints a bug of a report in words, without its ID.
 func (p *printer) outcome(b *result.Bug, fixed bool) {
@@ -190,7 +238,7 @@ func reportVerdict(bugs []*result.Bug) (mark, text string) {
 	return markGood, text
 }
 
-// allBugs prints a line for each bug with its fix, grouped by verdict and evidence. Each release gets a list of its own,
+// allBugs prints each bug with its fix, grouped by verdict and evidence. Each release gets a list of its own,
 // unless it would be the same as that of another.
 func (p *printer) allBugs(lists []*result.BugList, o Options) {
 	var releases groups // the names of those with the same text
@@ -224,10 +272,14 @@ func (p *printer) bugGroups(lists []*result.BugList) {
 			if i > 0 {
 				p.blank()
 			}
-			p.twoColumns(0, []span{{strong, heading}}, "--fix")
+			p.para(0, 2, span{strong, heading})
 		}
-		p.bugLine(b, idWidth(lists...), cmp.Or(strings.Join(b.Fix, ","), "none"))
+		column := p.bugLine(b, idWidth(lists...))
+		if len(b.Fix) > 0 && b.Verdict != result.NotApplicable {
+			p.para(column, column, span{faint, "--fix " + strings.Join(b.Fix, ",")})
+		}
 	}
+	p.assumed(0, bugsWith(lists, func(b *result.Bug) bool { return b.Verdict != result.Found })) // else the heading says it
 	p.blank()
 	for _, l := range lists {
 		p.limitsOf(l, l.Spec+": ", 0)
@@ -256,7 +308,7 @@ func groupHeading(b *result.Bug) string {
 	case b.Verdict == result.NotApplicable:
 		return "Not applicable to the code of the release:"
 	case len(b.Assumed) > 0:
-		return "Found after a patch that leaves it open; " + b.Evidence.String() + ":"
+		return "Remains with the patch; " + b.Evidence.String() + ":"
 	}
 	return "Found; " + b.Evidence.String() + ":"
 }
@@ -276,37 +328,25 @@ func (p *printer) afterList(lists []*result.BugList, o Options) {
 	}
 }
 
-// bugLine prints the mark, the ID and the title of a bug, and a text at the right edge.
-func (p *printer) bugLine(b *result.Bug, idWidth int, right string) {
-	title := b.Title
-	if right == "" {
-		title += unfixableText(b)
+// bugLine prints the mark, the ID and the title of a bug, and returns the column of the title.
+func (p *printer) bugLine(b *result.Bug, idWidth int) (column int) {
+	title := b.Title + unfixableText(b)
+	if len(b.Instead) > 0 {
+		title += " (" + bugVerdictText(b) + ")"
 	}
-	line := []span{bugMark(b), {normal, " " + plain.PadRight(b.ID, idWidth+columnGap) + title}}
-	p.twoColumns(plain.Width(markBad+" ")+idWidth+columnGap, line, right)
-}
-
-// twoColumns prints a paragraph, and a text that ends at the right edge: in the same line if there is room.
-func (p *printer) twoColumns(hang int, left []span, right string) {
-	room := p.Width - plain.Width(plain.Escape(right))
-	for _, s := range left {
-		room -= plain.Width(plain.Escape(s.text))
-	}
-	switch {
-	case right == "":
-		p.para(0, hang, left...)
-	case room >= columnGap:
-		p.para(0, hang, append(left, span{faint, strings.Repeat(" ", room) + right})...)
-	default:
-		p.para(0, hang, left...)
-		p.para(max(hang, p.Width-plain.Width(right)), hang, span{faint, right})
-	}
+	column = plain.Width(markBad+" ") + idWidth + columnGap
+	p.para(0, column, bugMark(b), span{normal, " " + plain.PadRight(b.ID, idWidth+columnGap) + title})
+	return column
 }
 
 // bugTraces prints the counterexamples that o selects from a list.
 func (p *printer) bugTraces(l *result.BugList, o Options) {
 	chosen := chooseBugTraces(l, o)
 	for _, b := range chosen {
+		p.assumed(2, bugsWith([]*result.BugList{l}, func(bug *result.Bug) bool {
+			_, r := bug.Violation()
+			return r != nil && r == b.result
+		}))
 		p.behaviour(b)
 		p.blank()
 	}
@@ -359,20 +399,25 @@ type item struct{ mark, text, command string }
 // sweepItems returns an item for each property that fails in a sweep. If none does, one item sums up the sweeps.
 func sweepItems(lists []*result.BugList) (items []item) {
 	var runs []result.Run
-	var added bool
-	var unswept []string
+	var added string
+	var unswept, open []string
 	for _, l := range lists {
 		if l.Sweep == nil && !slices.Contains(unswept, l.Spec) {
 			unswept = append(unswept, l.Spec)
 		}
-		runs, added = append(runs, l.Sweep...), added || len(l.Added) > 0
+		runs, open = append(runs, l.Sweep...), append(open, l.Open...)
+		if len(l.Added) > 0 && l.Narrow {
+			added = ", with the fixes of the other bugs added"
+		} else if len(l.Added) > 0 {
+			added = ", with the fixes of the open bugs added"
+		}
+		subject := plain.Join(", unless it follows from ", "Not a known bug of "+l.Spec, strings.Join(l.Open, " or "))
 		var reported []string
 		for _, run := range l.Sweep {
 			for _, r := range run.Results {
 				if r.Fails() && !slices.Contains(reported, r.Property) {
 					reported = append(reported, r.Property)
-					text := "Not a known bug of " + l.Spec + ": " + consequence(&r)
-					items = append(items, item{markBad, text, run.Command})
+					items = append(items, item{markBad, subject + ": " + consequence(&r), run.Command})
 				}
 			}
 		}
@@ -383,10 +428,9 @@ func sweepItems(lists []*result.BugList) (items []item) {
 	case slices.ContainsFunc(runs, func(r result.Run) bool { return !r.Passed() }):
 		return []item{{mark: markUnknown, text: "The search for other violations is incomplete."}}
 	}
-	text := "No other violation in " + plain.Count(len(runs), "scenario")
-	if added {
-		text += ", with the fixes of the open bugs added"
-	}
+	text := "No other violation in " + plain.Count(len(runs), "scenario") + added
+	slices.Sort(open) // several releases may have the same
+	text = plain.Join("; left out: the properties of ", text, strings.Join(slices.Compact(open), ", "))
 	return []item{{mark: markGood, text: plain.Join("; not searched: ", text, strings.Join(unswept, ", ")) + "."}}
 }
 
@@ -523,6 +567,9 @@ func bugMark(b *result.Bug) span {
 	case result.Found:
 		return markSpan(markBad)
 	case result.NotFound:
+		if len(b.Instead) > 0 {
+			return markSpan(markWarning)
+		}
 		return markSpan(markGood)
 	case result.NotApplicable:
 		return span{faint, "-"}
@@ -530,8 +577,12 @@ func bugMark(b *result.Bug) span {
 	return markSpan(markUnknown)
 }
 
-// bugVerdictText returns the verdict, or "closed" if a bug is not found and its fix is on.
+// bugVerdictText returns the verdict, or "closed" if a bug is not found, its fix is on, and nothing else is violated in
+// its scenarios.
 func bugVerdictText(b *result.Bug) string {
+	if n := len(b.Instead); n > 0 {
+		return "not found, but " + strings.Join(b.Instead, ", ") + english.PluralWord(n, " is", " are") + " violated"
+	}
 	if b.Verdict == result.NotFound && b.FixIsOn {
 		return "closed"
 	}

@@ -12,7 +12,7 @@ import (
 
 // explanationLines explains why the lasso that violates a liveness property is fair, and which fairness
 // conditions would exclude it, if that is known. The result may be nil.
-func explanationLines(r *result.Result) []string {
+func explanationLines(r *result.Result, full bool) []string {
 	if r == nil || r.Explanation == nil {
 		return nil
 	}
@@ -23,7 +23,7 @@ func explanationLines(r *result.Result) []string {
 	} else {
 		lines = neglectLines(neglected)
 	}
-	if text := moreFairnessText(r.Explanation); text != "" {
+	if text := moreFairnessText(r.Explanation, full); text != "" {
 		lines = append(lines, text)
 	}
 	return lines
@@ -71,8 +71,8 @@ func neglectLines(neglected []result.Neglect) []string {
 
 // moreFairnessText returns whether additional fairness conditions would make the property hold, or "" if
 // none were tried. e.Remedy lists conditions that do. The "searched part" is the states that were checked, if those
-// are not all states of the spec (e.Part).
-func moreFairnessText(e *result.Explanation) string {
+// are not all states of the spec (e.Part). Only a full report says that none would help.
+func moreFairnessText(e *result.Explanation, full bool) string {
 	switch {
 	case len(e.Remedy) > 0 && e.Part:
 		return "would hold in the searched part with these additional fairness conditions: " + strings.Join(e.Remedy, ", ")
@@ -82,7 +82,7 @@ func moreFairnessText(e *result.Explanation) string {
 		return "it is unknown whether more fairness would help, because the search for conditions was cut short"
 	case e.Leaves: // some conditions rule out the loop, but only by forcing steps to states that were not checked
 		return "whether more fairness would help is unknown: with it, all behaviours leave the searched part"
-	case e.Tried > 0:
+	case e.Tried > 0 && full:
 		return "fairness of whole actions would not help: tried " + plain.Count(e.Tried, "set") + " of conditions"
 	}
 	return ""

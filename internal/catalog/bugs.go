@@ -39,7 +39,8 @@ func FindBugs(e *model.Entry, q Query, search Search) (*result.BugList, error) {
 		}
 		// The fixes of the user must close the bugs of the report, and those whose own fix is among them.
 		mayRemain := len(q.Fixes) > 0 && b.Origin != result.Reported && !b.FixIsOn
-		b.Excused = b.Verdict == result.Found && mayRemain && q.IDs == nil && !q.Strict
+		strict := q.Strict || q.IDs != nil || slices.Contains(q.Fixes, "complete")
+		b.Excused = b.Verdict == result.Found && mayRemain && !strict
 		list.Bugs = append(list.Bugs, b)
 	}
 	return list, nil
@@ -51,7 +52,7 @@ func Describe(e *model.Entry, b story.Bug) result.Bug {
 	switch {
 	case b.Source == story.Ours:
 		origin = result.Ours
-	case b.Source != e.Bug && b.Source != "":
+	case b.Source != e.Bug && b.Source != "" && e.Bug != "":
 		origin = result.Elsewhere
 	case len(b.After) > 0:
 		origin = result.LeftOpen
@@ -74,10 +75,10 @@ func (q Query) find(e *model.Entry, declared story.Bug, search Search) (result.B
 			continue
 		}
 		builtIn := slices.Concat(scenarioOf(e, scenario).Fixes, scenarioOf(e, q.Release).Fixes)
-		chosen := enabled(m, slices.Concat(expand(e, q.Fixes), builtIn))
-		b.FixIsOn = len(b.Fix) > 0 && missing(enabled(m, b.Fix), chosen) == nil
+		chosen := enabled(m.Config, slices.Concat(expand(e, q.Fixes), builtIn))
+		b.FixIsOn = len(b.Fix) > 0 && missing(enabled(m.Config, b.Fix), chosen) == nil
 		b.Assumed = slices.DeleteFunc(slices.Clone(declared.After), func(fix string) bool {
-			return missing(enabled(m, []string{fix}), chosen) == nil
+			return missing(enabled(m.Config, []string{fix}), chosen) == nil
 		})
 
 		run := search(m, properties)
@@ -112,7 +113,7 @@ func (q Query) Machine(e *model.Entry, b story.Bug, scenario string) (*machine.M
 		return nil, nil, bugError(e, b, "%s", WithoutSpecName(err))
 	}
 	for _, fix := range b.Fix {
-		if len(enabled(m, []string{fix})) == 0 {
+		if len(enabled(m.Config, []string{fix})) == 0 {
 			return nil, nil, bugError(e, b, "there is no fix %s", fix)
 		}
 	}
@@ -140,71 +141,6 @@ func (q Query) selection(e *model.Entry, scenario string, moreFixes []string) (m
 	}
 	fixes := slices.Concat(q.Fixes, moreFixes, release.Fixes)
 	return model.Selection{Scenario: scenario, Set: release.Set, Fix: fixes}, true
-}
-
-// Sweep searches for violations that belong to no bug of a list from [FindBugs], and stores the searches there. It
-// checks the default properties in the default scenarios, those of the bugs, and the release.
-//
-// A bug that was found would hide others behind its consequences, so the sweep adds its fix. If it has none, the sweep
-// leaves out its properties in its scenarios. It does nothing if the list fails already because of a bug that was found
-// without any fixes, or although its own fix is on.
-func Sweep(e *model.Entry, list *result.BugList, search Search) error {
-	scenarios := DefaultScenarios(e)
-	unfixable := map[string][]string{} // properties by scenario
-	var added []string
-	for i, declared := range e.Bugs {
-		scenarios = union(scenarios, ScenariosOf(declared))
-		switch b := list.Bugs[i]; {
-		case b.Verdict != result.Found:
-		case len(list.Fixes) == 0 || b.FixIsOn:
-			return nil
-		case len(b.Fix) > 0:
-			added = union(added, slices.Concat(b.Assumed, b.Fix))
-		default:
-			for _, scenario := range ScenariosOf(declared) {
-				unfixable[scenario] = union(unfixable[scenario], declared.Properties)
-			}
-		}
-	}
-	if list.Release != "" {
-		scenarios = union(scenarios, []string{list.Release})
-	}
-	list.Added = added
-	q := Query{Release: list.Release, Fixes: list.Fixes}
-	for _, scenario := range scenarios {
-		sel, applies := q.selection(e, scenario, added)
-		if !applies {
-			continue
-		}
-		m, err := e.Machine(sel)
-		if err != nil {
-			return &model.SpecError{Spec: e.Name, Err: fmt.Errorf("%s%s", WithoutSpecName(err), inConfiguration(sel))}
-		}
-		properties := slices.DeleteFunc(DefaultProperties(e, m), func(i int) bool {
-			return slices.Contains(unfixable[scenario], m.Properties[i].Name)
-		})
-		if len(properties) > 0 {
-			list.Sweep = append(list.Sweep, *search(m, properties))
-		}
-	}
-	dropReachedElsewhere(list.Sweep)
-	return nil
-}
-
-// dropReachedElsewhere removes the results of unreachable witnesses that another run reaches. The scenario of a bug is
-// narrow, and need not show everything that the spec can do.
-func dropReachedElsewhere(runs []result.Run) {
-	reached := map[string]bool{}
-	for _, run := range runs {
-		for _, r := range run.Results {
-			reached[r.Property] = reached[r.Property] || r.Verdict == result.Reachable
-		}
-	}
-	for i := range runs {
-		runs[i].Results = slices.DeleteFunc(slices.Clone(runs[i].Results), func(r result.Result) bool {
-			return r.Verdict == result.Unreachable && reached[r.Property]
-		})
-	}
 }
 
 // DefaultProperties returns the indices of the properties that are checked if none is named: those that are not
@@ -265,9 +201,9 @@ func expand(e *model.Entry, fixes []string) []string {
 	return fixes
 }
 
-// enabled returns the fixes of m that some names switch on: "on" stands for all parts of the patch.
-func enabled(m *machine.Machine, names []string) (fixes []string) {
-	for _, s := range m.Config.Settings {
+// enabled returns the fixes of c that some names switch on: "on" stands for all parts of the patch.
+func enabled(c machine.Configuration, names []string) (fixes []string) {
+	for _, s := range c.Settings {
 		if s.Fix && slices.Contains(names, s.Name) || s.Part && slices.Contains(names, "on") {
 			fixes = append(fixes, s.Name)
 		}

@@ -15,10 +15,13 @@ type BugList struct {
 	Bugs    []Bug    `json:"bugs"`
 
 	// Sweep has the searches for violations that belong to no known bug. They have the fixes in Added too, which are
-	// those of the bugs that were found. There are none if only some bugs were asked for, or if a bug was found that
-	// no further fix would close.
+	// those of the bugs that may be open. There may be none if the list fails anyway.
 	Sweep []Run    `json:"sweep"`
 	Added []string `json:"added,omitempty"`
+	// Open has the IDs of the bugs that no added fix closes. The sweep leaves out their properties.
+	Open []string `json:"open,omitempty"`
+	// Narrow reports whether the sweep has only the scenarios of the bugs that were not found, and no witnesses.
+	Narrow bool `json:"narrow,omitempty"`
 }
 
 // Bug is the verdict on a known bug.
@@ -36,6 +39,8 @@ type Bug struct {
 	Assumed []string `json:"assumed,omitempty"`
 	// Excused reports whether it was found, but is no failure because the chosen fixes are not meant to close it.
 	Excused bool `json:"excused,omitempty"`
+	// Instead names the properties that the sweep finds violated in its scenarios, if it was not found.
+	Instead []string `json:"instead,omitempty"`
 
 	Runs     []Run  `json:"runs"`               // they end with the one that has found it
 	Property string `json:"property,omitempty"` // that is violated in the last run, if it was found

@@ -182,7 +182,7 @@ func TestBugTable(t *testing.T) {
 	current(t, file, []byte(before+table+"\n"+after))
 }
 
-const withPatch = " with the patch"
+const withPatch = " (remains with the patch)"
 
 // ranges joins consecutive versions, such as "1.4.0 to 2.0.0". An empty version ends a range.
 func ranges(versions []string) string {
