@@ -22,7 +22,13 @@ type chartBuilder struct {
 	m     *machine.Machine
 	b     *machine.Behaviour
 
-	inFlight []int // the indices of the arrows whose messages are neither received nor lost
+	messages []*message // those of story.Send so far
+}
+
+type message struct {
+	arrow    int    // its index in Arrows
+	to       string // the lane that it was sent to
+	inFlight bool   // it is neither received nor lost
 }
 
 // add sets the lane and the sentence of Steps[i], and adds the arrows that begin or end there.
@@ -44,10 +50,10 @@ func (c *chartBuilder) add(i int, said machine.Narration) {
 		lane := cmp.Or(m.Lane, step.Lane)
 		switch {
 		case m.To != "":
-			c.inFlight = append(c.inFlight, len(c.trace.Arrows))
+			c.messages = append(c.messages, &message{arrow: len(c.trace.Arrows), to: m.To, inFlight: true})
 			c.trace.Arrows = append(c.trace.Arrows, result.Arrow{Text: m.Text, From: lane, To: m.To, Sent: i})
 		case m.Lost:
-			c.takeInFlight(m.Text)
+			c.takeInFlight(lane, m.Text)
 		default:
 			c.receive(i, lane, m.Text)
 			receives = true
@@ -66,13 +72,30 @@ func (c *chartBuilder) derivedLane(i int) string {
 	return step.Args[0].Name + " " + step.Args[0].Value
 }
 
-// takeInFlight returns the arrow of the oldest message in flight with the text, or nil. The message is then no longer
-// in flight.
-func (c *chartBuilder) takeInFlight(text string) *result.Arrow {
-	for i, arrow := range c.inFlight {
-		if a := &c.trace.Arrows[arrow]; a.Text == text {
-			c.inFlight = slices.Delete(c.inFlight, i, i+1)
-			return a
+// candidates returns the messages with a text that a step on lane may mean: those that were sent to the lane, or all if
+// there are none.
+func (c *chartBuilder) candidates(lane, text string) []*message {
+	var all, addressed []*message
+	for _, m := range c.messages {
+		if c.trace.Arrows[m.arrow].Text == text {
+			all = append(all, m)
+			if m.to == lane {
+				addressed = append(addressed, m)
+			}
+		}
+	}
+	if len(addressed) > 0 {
+		return addressed
+	}
+	return all
+}
+
+// takeInFlight returns the arrow of the oldest candidate in flight, or nil. The message is then no longer in flight.
+func (c *chartBuilder) takeInFlight(lane, text string) *result.Arrow {
+	for _, m := range c.candidates(lane, text) {
+		if m.inFlight {
+			m.inFlight = false
+			return &c.trace.Arrows[m.arrow]
 		}
 	}
 	return nil
@@ -81,12 +104,12 @@ func (c *chartBuilder) takeInFlight(text string) *result.Arrow {
 // receive ends an arrow on a lane of Steps[i], by the rule of story.Receive. It draws nothing if no step has sent the
 // message.
 func (c *chartBuilder) receive(i int, lane, text string) {
-	if a := c.takeInFlight(text); a != nil {
+	if a := c.takeInFlight(lane, text); a != nil {
 		a.To, a.Received = lane, i
 		return
 	}
-	for _, a := range slices.Backward(c.trace.Arrows) {
-		if a.Text == text && a.Received != 0 && !a.Derived {
+	for _, m := range slices.Backward(c.candidates(lane, text)) {
+		if a := c.trace.Arrows[m.arrow]; a.Received != 0 {
 			a.To, a.Received = lane, i
 			c.trace.Arrows = append(c.trace.Arrows, a)
 			return

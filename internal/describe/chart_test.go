@@ -59,6 +59,9 @@ func TestArrowsThatEffectsSay(t *testing.T) {
 		"a >b | b < >a | a <":      "a,b: 1a>b2 2b>a3",
 		"a >b | lost <":            "a,lost: 1a>lost2",
 		"a >b | a x >b | b <":      "a,b: 1a>b0 2a>b3",
+		"a >b | c >d | d <":        "a,b,c,d: 1a>b0 2c>d3",
+		"a >b >c | c < | c <":      "a,b,c: 1a>b0 1a>c2 1a>c3",
+		"a >b >c | c x | b <":      "a,b,c: 1a>b3 1a>c0",
 		"a >b <":                   "a: 1a>a1",
 		"b < | b <":                "b: ",
 		"b a a b":                  "a,b: 1b>a1 1a>b1",
@@ -86,6 +89,17 @@ func TestArrowsThatEffectsSay(t *testing.T) {
 		if got := chartText(traceOf(t, []string{"a", "b", "c"}, actions...)); got != want {
 			t.Errorf("%s: got %s, want %s", steps, got, want)
 		}
+	}
+}
+
+func TestTimeHidesNoMark(t *testing.T) {
+	tick := func(name string, also func(*post)) model.Action[post] {
+		return model.Do(name, func(s *post) { s.Step++; story.TimePasses(s); also(s) })
+	}
+	steps := traceOf(t, nil, tick("Plain", func(*post) {}), tick("Bug", func(s *post) { story.Faulty(s, "X-1") }),
+		tick("Send", func(s *post) { story.Send(s, "b", "ping") })).Steps
+	if !steps[1].OnlyTime || steps[2].OnlyTime || steps[3].OnlyTime {
+		t.Errorf("only time passes in the first step alone; got %v", steps[1:])
 	}
 }
 

@@ -39,7 +39,8 @@ func Trace(m *machine.Machine, b *machine.Behaviour) *result.Trace {
 		action := &m.Actions[m.ActionOf(by)]
 		step.Instance, step.Doc, step.Location = m.Instance(from, by), action.Doc, action.Location()
 		said, _ := m.Narrate(from, state, by) // after a fault the step only lacks its sentence, and mc vet reports it
-		step.Clauses, step.Faulty, step.OnlyTime = said.Clauses, said.Faulty, said.OnlyTime
+		step.Clauses, step.Faulty = said.Clauses, said.Faulty
+		step.OnlyTime = said.OnlyTime && len(said.Faulty) == 0 && len(said.Messages) == 0
 		chart.add(i, said)
 	}
 	t.Lanes = chart.usedLanes()

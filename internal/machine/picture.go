@@ -26,7 +26,7 @@ type Look string
 // The meanings of boxes.
 const (
 	Solid Look = ""     // it is there
-	Open  Look = "open" // it is not there yet, or not in use
+	Open  Look = "open" // it is absent, inactive or overdue
 	Right Look = "good"
 	Wrong Look = "bad"
 )

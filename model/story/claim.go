@@ -52,9 +52,7 @@ type Case struct {
 
 	Holds, Violated, Reachable, Unreachable []string // names of properties, by expected verdict
 
-	// SameStates requires as many distinct and generated states as in the case before.
-	SameStates bool
-	Long       bool // takes more than about 10 seconds
+	Long bool // takes more than about 10 seconds
 }
 
 // Properties returns the names of the properties, in the order of the fields.

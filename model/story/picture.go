@@ -24,7 +24,7 @@ type Look = machine.Look
 // The meanings of boxes.
 const (
 	Solid = machine.Solid // it is there
-	Open  = machine.Open  // it is not there yet, or not in use
+	Open  = machine.Open  // it is absent, inactive or overdue
 	Right = machine.Right // it is as it should be
 	Wrong = machine.Wrong // it is not
 )

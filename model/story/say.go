@@ -37,7 +37,8 @@ func Send[S any](s *S, to any, format string, args ...any) {
 }
 
 // Receive ends the arrow of the oldest message of [Send] that has this text and has not been received. If all
-// have been, it draws another arrow from the last of them.
+// have been, it draws another arrow from the last of them. If messages with this text were sent to the lane of the last
+// clause, only these count.
 func Receive[S any](s *S, format string, args ...any) {
 	if atomic.LoadInt32(&machine.Narrating) != 0 {
 		addMessage(unsafe.Pointer(s), "", false, format, args...)
@@ -61,7 +62,8 @@ func Faulty[S any](s *S, bug string) {
 }
 
 // TimePasses marks a step in which nothing happens except that time passes. Consecutive steps of
-// this kind are shown as one, with the sentence of the last, so describe the state that results.
+// this kind are shown as one, with the sentence of the last, so describe the state that results. The mark has no effect
+// on a step with a message or a faulty branch.
 func TimePasses[S any](s *S) {
 	if n := machine.NarrationAt(unsafe.Pointer(s)); n != nil {
 		n.OnlyTime = true
