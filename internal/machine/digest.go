@@ -16,13 +16,16 @@ const (
 var digestSeed = maphash.MakeSeed()
 
 // digest returns a hash of what the spec's functions return in a sample of the reachable states. It returns 0 if one of
-// them does not return; that call then goes on in the background.
+// them does not return; that call then goes on in the background. It also returns 0 if they are plainly not
+// deterministic, which a search reports.
 func (m *Machine) digest() uint64 {
 	done := make(chan uint64, 1)
 	go func() {
 		defer close(done)
 		defer func() { _ = recover() }() // a picture may panic
-		done <- m.hashSample()
+		if m.repeatsFirstSteps() {
+			done <- m.hashSample()
+		}
 	}()
 	select {
 	case sum := <-done:
@@ -86,4 +89,20 @@ func (w *Worker) HashState(h *maphash.Hash, state []byte, steps *Batch) {
 			}
 		}
 	}
+}
+
+// repeatsFirstSteps reports whether the spec's functions return the same for the first initial state twice.
+func (m *Machine) repeatsFirstSteps() bool {
+	if len(m.Init) == 0 {
+		return true
+	}
+	w, steps := m.NewWorker(), m.NewBatch(1)
+	hash := func() uint64 {
+		var h maphash.Hash
+		h.SetSeed(digestSeed)
+		w.HashState(&h, m.Init[0], steps)
+		return h.Sum64()
+	}
+	first := hash()
+	return hash() == first
 }
