@@ -90,6 +90,31 @@ func (d *DN) reportApplied(before Containers) {
 	}
 }
 
+// watched returns an effect of DeadNodeHandler that also records in the History what it erases. So the properties see
+// a removal wherever it is in the effect.
+func watched(effect func(*State)) func(*State) {
+	return func(s *State) {
+		h, before := s.Handler, s.DN[s.Handler.Node].Replicas
+		effect(s)
+		s.DN[h.Node].handlerStepped(&h, before)
+	}
+}
+
+// watchedEach is watched for an effect with a container.
+func watchedEach(effect func(*State, Container)) func(*State, Container) {
+	return func(s *State, c Container) {
+		h, before := s.Handler, s.DN[s.Handler.Node].Replicas
+		effect(s, c)
+		s.DN[h.Node].handlerStepped(&h, before)
+	}
+}
+
+func (d *DN) handlerStepped(h *Handler, before Containers) {
+	if d.History.Back && !d.Replicas.Contains(before.Intersect(d.Disk)) {
+		d.History.Erased = Erasure{h.Cause, h.Observed}
+	}
+}
+
 // markedDead records the transition to DEAD, and returns the cause of its event.
 func (r *rules) markedDead(h *History) Cause {
 	h.Contact = false
