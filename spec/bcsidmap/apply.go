@@ -76,6 +76,10 @@ func (r *rules) handleEntry(s *State) {
 		k.State = Closed
 		story.Say(s, applier, "closes %v", c)
 		s.advance()
+	case s.DiskError && index > k.BCSID: // otherwise persistPutBlock writes nothing
+		s.failWrite(applier, c, index)
+		s.markContainerUnhealthy(applier, c)
+		s.handleApplyTransactionFailure(c)
 	default:
 		r.persistPutBlock(s, &s.Applier, e, index)
 	}

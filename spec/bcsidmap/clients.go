@@ -108,8 +108,15 @@ func (r *rules) stream(s *State, w WriterID) {
 // write models ContainerStateMachine.write: a WriteChunk in the stage WRITE_DATA, before its entry is committed.
 func (r *rules) write(s *State, w WriterID) {
 	story.Say(s, clientLanes[w], "sends the data of a WriteChunk")
-	k := &s.Containers[r.container[w]]
-	if !s.Healthy || k.Missing || k.State == Unhealthy {
+	c := r.container[w]
+	k := &s.Containers[c]
+	fails := !s.Healthy || k.Missing || k.State == Unhealthy
+	if !fails && s.DiskError && k.State == Open {
+		fails = true
+		s.failWrite(datanode, c, 0)
+		s.markContainerUnhealthy(datanode, c)
+	}
+	if fails {
 		s.Writers[w].Status = Refused
 		s.Healthy, k.Refused, s.CloseAsked = false, true, true
 		story.Say(s, datanode, "refuses it, and asks SCM to close the pipeline")
@@ -244,6 +251,12 @@ func (r *rules) handlePutBlock(s *State, w WriterID) {
 	if k.State != Open || k.Missing {
 		x.Status, x.Thread, x.Handling = Refused, Thread{}, NoRecord
 		story.Say(s, streamLanes[w], "refuses a PutBlock: %v is not open", r.container[w])
+		return
+	}
+	if s.DiskError { // the state machine does not hear of it
+		s.failWrite(streamLanes[w], r.container[w], 0)
+		s.markContainerUnhealthy(streamLanes[w], r.container[w])
+		x.Status, x.Thread, x.Handling = Refused, Thread{}, NoRecord
 		return
 	}
 	r.persistPutBlock(s, &x.Thread, LogEntry{Op: x.Handling.putBlock(), Of: uint8(w), Attempt: x.Attempt}, 0)

@@ -10,6 +10,7 @@ type Used struct {
 	Crashes   uint8 // kills of the process
 	Stops     uint8 // graceful ones
 	Snapshots uint8 // apart from those of a stop
+	IOErrors  uint8
 }
 
 // restarts returns the actions by which the datanode takes a snapshot, goes down, and comes back. An action that is
@@ -74,6 +75,7 @@ func (r *rules) faults() []model.Action[State] {
 		model.Act1("AppendCloseContainer", r.containers, r.canClose, (*State).closeContainer).Fair(model.Weak).
 			When(r.whatIf.mayClose),
 		leave,
+		model.Act("BreakDisk", r.canBreakDisk, (*State).breakDisk).When(r.most.IOErrors > 0),
 		model.Act1("Lose", r.containers, (*State).canLose, r.loseContainer).When(r.whatIf.mayLose),
 		model.Act1("Corrupt", r.containers, (*State).canCorrupt, (*State).corruptBCSID).When(r.whatIf.mayCorrupt),
 	}
@@ -108,6 +110,30 @@ func (r *rules) notifyGroupRemove(s *State) {
 			story.Say(s, datanode, "quasi-closes %v", c)
 		}
 	}
+}
+
+func (r *rules) canBreakDisk(s *State) bool { return s.serving() && s.Used.IOErrors < r.most.IOErrors }
+
+// breakDisk makes one write fail. Later ones succeed, so only the datanode's reaction keeps a gap from going unnoticed.
+func (s *State) breakDisk() {
+	s.Used.IOErrors++
+	s.DiskError = true
+	story.Say(s, datanode, "its disk will fail the next write")
+}
+
+// failWrite is the IOException in a handler, which turns it into an error response. The index is that of the entry
+// that is being applied, or 0.
+func (s *State) failWrite(lane string, c ContainerID, index Index) {
+	s.DiskError = false
+	s.Containers[c].Ghost.WriteFailed, s.Ghost.FailedEntry = true, index
+	story.Say(s, lane, "a write to %v fails with an IOException", c)
+}
+
+// markContainerUnhealthy models the method of KeyValueHandler, which HddsDispatcher.dispatchRequest calls after a write
+// has failed. It persists the state, and reports it to SCM.
+func (s *State) markContainerUnhealthy(lane string, c ContainerID) {
+	s.Containers[c].State = Unhealthy
+	story.Say(s, lane, "marks %v UNHEALTHY, and reports that to SCM", c)
 }
 
 // canLose reports whether the disk can lose c: once, while the datanode is down.

@@ -6,6 +6,7 @@ import "mc/model"
 type Ghost struct {
 	Fails          model.Set[Failure, uint8] // the situations in which updateBCSID has thrown
 	ReplayEnd      Index                     // the length of the log at the last restart
+	FailedEntry    Index                     // the entry that an I/O error has kept from being applied, or 0
 	SnapshotMissed bool                      // a snapshot has lacked a container that was on disk
 	Undetected     bool                      // a restart has not detected a loss or a corruption
 }
@@ -15,6 +16,8 @@ type ContainerGhost struct {
 	Covered   bool // the last snapshot covers a write to it, which no replay restores
 	Lost      bool // the disk has lost it
 	Corrupted bool // the disk has lost its BCSID
+
+	WriteFailed bool // an I/O error has hit a write to it
 }
 
 // Failure is a situation in which updateBCSID throws.
@@ -96,5 +99,7 @@ func (s *State) anyCorrupted() bool {
 	return s.anyContainer(func(k Container) bool { return k.Ghost.Corrupted })
 }
 
-// diskFaulty reports whether the disk has lost something. Some properties then demand nothing.
-func (s *State) diskFaulty() bool { return s.anyLost() || s.anyCorrupted() }
+// diskFaulty reports whether the disk has lost something, or failed a write. Then it is right to give up the replica.
+func (s *State) diskFaulty() bool {
+	return s.anyContainer(func(k Container) bool { return k.Ghost.Lost || k.Ghost.Corrupted || k.Ghost.WriteFailed })
+}

@@ -192,7 +192,8 @@ var All = []story.Claim{
 		Cases: []story.Case{
 			{Scenarios: names{withoutRaft}, Set: set{"crashes": 2, "lose-container": true},
 				Holds: names{"NothingLostUndetected"}},
-			{Scenarios: names{oneWithoutRaft, withRaft}, Set: lost, Violated: names{"NothingLostUndetected"}}}},
+			{Scenarios: names{oneWithoutRaft, withRaft}, Set: lost, Violated: names{"NothingLostUndetected"}},
+			{Scenarios: names{withRaft}, Set: lost.With(set{"writer-1": "wc"}), Holds: names{"NothingLostUndetected"}}}},
 	{ID: "23", Source: report,
 		Text: "When the datanode leaves the pipeline, it quasi-closes only the containers in container2BCSIDMap, so " +
 			"this container stays open. The fix solves this if PutBlocks are in the log.",
