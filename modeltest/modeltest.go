@@ -1,7 +1,7 @@
 // Package modeltest tests specs, and Go code against its spec.
 //
 // Every spec should have a test with [Run], which finds errors in its functions, and one with [Holds],
-// which searches all states for violated properties:
+// which searches all states for violated properties. [Violated] expects a violation:
 //
 //	func TestSpec(t *testing.T)  { modeltest.Run(t, lock.Entry) }
 //	func TestHolds(t *testing.T) { modeltest.Holds(t, lock.Entry, model.Selection{}) }
@@ -80,6 +80,18 @@ func Holds(t testing.TB, e *model.Entry, on model.Selection, properties ...strin
 		t.Error(report(r))
 	case r.Has(result.Vacuous) || r.Cut > 0: // Cut counts the states beyond the spec's bound
 		t.Log(report(r))
+	}
+}
+
+// Violated searches a spec in one configuration, and fails the test unless each named property is violated. Use it for
+// a bug that must stay visible without its fix. A search that ends before it has a counterexample fails the test too.
+func Violated(t testing.TB, e *model.Entry, on model.Selection, property string, more ...string) {
+	t.Helper()
+	r := Search(t, e, on, append([]string{property}, more...)...)
+	for _, res := range r.Results {
+		if res.Verdict != result.Violated {
+			t.Errorf("%s: got the verdict %s, want violated\n%s", res.Property, res.Verdict, report(r))
+		}
 	}
 }
 

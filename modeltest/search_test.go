@@ -1,6 +1,7 @@
 package modeltest
 
 import (
+	"context"
 	"strings"
 	"testing"
 
@@ -24,6 +25,39 @@ func TestHolds(t *testing.T) {
 			t.Errorf("fix %s, %s: got\n%s\nwant %q", c.fix, c.properties, text, c.want)
 		}
 	}
+}
+
+func TestViolated(t *testing.T) {
+	for fix, want := range map[string]string{"off": "", "tight": "Dry: got the verdict holds, want violated"} {
+		got := reported(t, func(t testing.TB) { Violated(t, cup, model.Selection{Fix: []string{fix}}, "Dry") })
+		if text := got.text.String(); got.failed != (want != "") || !strings.Contains(text, want) {
+			t.Errorf("fix %s: got\n%s\nwant %q", fix, text, want)
+		}
+	}
+}
+
+func TestViolatedFailsIfIncomplete(t *testing.T) {
+	type counter struct{ N uint64 }
+	endless := model.Define("endless", "counts", func(*model.Config) *model.Spec[counter] {
+		return &model.Spec[counter]{
+			Init:       []counter{{}},
+			Actions:    []model.Action[counter]{model.Act("Count", nil, func(s *counter) { s.N++ })},
+			Properties: []model.Property[counter]{model.Always("Small", func(s *counter) bool { return s.N < 1<<60 })},
+		}
+	})
+	got := reported(t, func(t testing.TB) { Violated(cancelled{t}, endless, model.Selection{}, "Small") })
+	if text := got.text.String(); !got.failed || !strings.Contains(text, "got the verdict incomplete, want violated") {
+		t.Errorf("got\n%s", text)
+	}
+}
+
+// cancelled is a test whose context has ended.
+type cancelled struct{ testing.TB }
+
+func (c cancelled) Context() context.Context {
+	ctx, cancel := context.WithCancel(c.TB.Context())
+	cancel()
+	return ctx
 }
 
 func TestAccepts(t *testing.T) {
