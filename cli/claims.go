@@ -27,7 +27,8 @@ type claimsCmd struct {
 	long, full bool
 
 	claims      []*claim
-	jobByConfig map[string]*job // cases with the same configuration share a search
+	jobByConfig map[string]*job    // cases with the same configuration share a search
+	explained   map[[2]string]bool // the specs and properties whose traces were printed
 
 	claimCounts   map[claimStatus]int
 	verdictCounts map[comparison]int
@@ -63,9 +64,8 @@ func (c *claim) group() claimGroup {
 // scenarioCase is a case of a claim in one of its scenarios.
 type scenarioCase struct {
 	*story.Case
-	scenario   string
-	job        *job          // nil if the case is skipped
-	sameSizeAs *scenarioCase // if not nil, both must have the same number of states
+	scenario string
+	job      *job // nil if the case is skipped
 }
 
 // comparison is the result of comparing a verdict with the expected one. Its text follows their number.
@@ -93,7 +93,10 @@ const (
 var claimMarks = map[claimStatus]string{confirmed: "✓", refined: "≈", refuted: "✗", undecided: "?", notModelled: "–", notAsExpected: "!"}
 
 func claimsCommand(a *app) *cobra.Command {
-	c := &claimsCmd{jobByConfig: map[string]*job{}, claimCounts: map[claimStatus]int{}, verdictCounts: map[comparison]int{}}
+	c := &claimsCmd{
+		jobByConfig: map[string]*job{}, explained: map[[2]string]bool{},
+		claimCounts: map[claimStatus]int{}, verdictCounts: map[comparison]int{},
+	}
 	cmd := &cobra.Command{
 		Use:   "claims [SPEC...]",
 		Short: "compare the verdicts of a spec with its claims",
@@ -103,8 +106,9 @@ with its result. Claims of a bug report are confirmed, refined (true in part)
 or refuted. The claims of the spec's authors follow, and two claims for each
 known bug: it is found, and its own fix alone closes it.
 
-The last part lists the verdicts that are not as expected. Then the exit code
-is 12. With --full, each claim is followed by its verdicts.
+The last part lists the verdicts that are not as expected, with their
+counterexamples and the commands that repeat them. Then the exit code is 12.
+With --full, each claim is followed by its verdicts.
 
 Without a SPEC, it checks the claims of all specs.`,
 		Example: `  {mc} claims {spec}
@@ -122,7 +126,7 @@ Without a SPEC, it checks the claims of all specs.`,
 	c.sel.addFlags(a, fs, "spec")
 	a.addFlag(fs, "id", "check only the claims `IDS`", listParser(&c.ids, "names"))
 	fs.BoolVar(&c.long, "long", false, "include cases that take more than about 10 seconds")
-	fs.BoolVar(&c.full, "full", false, "print the verdicts of each claim, and counterexamples if they differ")
+	fs.BoolVar(&c.full, "full", false, "print the verdicts of each claim, and counterexamples in full")
 	c.searcher = newSearcher(a, fs)
 	return cmd
 }
@@ -169,26 +173,15 @@ func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 		errorf("want either cases or a reason why it is not modelled")
 	}
 	planned := &claim{Claim: stated, entry: e}
-	var previous []*scenarioCase // those of the previous case
 	for i := range stated.Cases {
 		statedCase := &stated.Cases[i]
-		var current []*scenarioCase
 		for _, sel := range catalog.Selections(statedCase) {
 			sc := &scenarioCase{Case: statedCase, scenario: sel.Scenario}
 			for _, err := range c.planCase(e, sel, sc) {
 				errorf("case %d: %v", i+1, err)
 			}
-			current = append(current, sc)
+			planned.cases = append(planned.cases, sc)
 		}
-		// With SameStates, each search must find as many states as its counterpart in the previous case.
-		if statedCase.SameStates && len(previous) != len(current) {
-			errorf("case %d: want as many scenarios as in the previous case, to compare their states", i+1)
-		} else if statedCase.SameStates {
-			for j, sc := range current {
-				sc.sameSizeAs = previous[j]
-			}
-		}
-		planned.cases, previous = append(planned.cases, current...), current
 	}
 	return planned
 }
@@ -248,9 +241,6 @@ func (c *claimsCmd) sharedJob(t target) *job {
 	j := c.jobByConfig[key]
 	if j == nil {
 		j = c.verdictJob(t)
-		if c.full {
-			j.options.Behaviours = nil // --full prints counterexamples; nil requests them for all properties
-		}
 		c.jobByConfig[key] = j
 	}
 	j.properties = appendNew(j.properties, t.properties...)
@@ -390,18 +380,13 @@ func (c *claimsCmd) compareClaim(cl *claim) (table string, comparisons []compari
 		for _, property := range sc.Properties() {
 			comparisons = append(comparisons, c.compareVerdict(&b, sc, run, property))
 		}
-		// A case may also claim to have as many states as another. Only complete searches can show that.
-		previous := c.runOf(sc.sameSizeAs)
-		if previous != nil && run != nil && previous.Incomplete == "" && run.Incomplete == "" {
-			comparisons = append(comparisons, compareSizes(&b, previous, run))
-		}
 	}
 	return b.String(), comparisons
 }
 
-// runOf returns the run of a case. It returns nil if the case is nil or skipped, or if c.ctx has ended.
+// runOf returns the run of a case. It returns nil if the case is skipped, or if c.ctx has ended.
 func (c *claimsCmd) runOf(sc *scenarioCase) *result.Run {
-	if sc == nil || sc.job == nil {
+	if sc.job == nil {
 		return nil
 	}
 	return c.await(sc.job)
@@ -443,10 +428,27 @@ func (c *claimsCmd) compareVerdict(w io.Writer, sc *scenarioCase, run *result.Ru
 	}
 	row.mark = "!"
 	row.print(w)
-	if r.Trace != nil {
-		fmt.Fprintf(w, "\n%s\n", traces.Text(r, traces.TextOptions{Full: true, Color: c.color}))
-	}
+	c.explainDifference(w, sc.job.target, r)
 	return verdictDiffers
+}
+
+// explainDifference prints the command that repeats an unexpected verdict. If that has a counterexample or witness, it
+// searches again and prints the trace: for the first such verdict of each property, or with --full for each.
+func (c *claimsCmd) explainDifference(w io.Writer, t target, r *result.Result) {
+	t.properties = []string{r.Property}
+	for _, line := range plain.WrapCommand(t.command(), 74) {
+		fmt.Fprintln(w, "      "+line)
+	}
+	key := [2]string{t.entry.Name, r.Property}
+	if r.Verdict != result.IfFound(r.Kind) || c.explained[key] && !c.full {
+		return
+	}
+	c.explained[key] = true
+	j := c.verdictJob(t)
+	j.options.Behaviours = nil // all
+	if run := c.await(j); run != nil && run.Result(r.Property).Trace != nil {
+		fmt.Fprintf(w, "\n%s\n", traces.Text(run.Result(r.Property), traces.TextOptions{Full: c.full, Color: c.color}))
+	}
 }
 
 // verdictRow is a line in the table of a claim's verdicts.
@@ -455,18 +457,4 @@ type verdictRow struct{ mark, property, want, got, states, steps string }
 func (r verdictRow) print(w io.Writer) {
 	line := fmt.Sprintf("  %1s %-31s %-11s  %-14s %10s  %5s", r.mark, plain.Escape(r.property), r.want, r.got, r.states, r.steps)
 	fmt.Fprintln(w, strings.TrimRight(line, " "))
-}
-
-// compareSizes prints whether two searches have the same numbers of distinct and generated states, and
-// returns how they compare.
-func compareSizes(w io.Writer, previous, run *result.Run) comparison {
-	size := func(r *result.Run) string {
-		return plain.Number(r.Distinct) + ", " + plain.Number(r.Generated) + " generated"
-	}
-	if previous.Distinct != run.Distinct || previous.Generated != run.Generated {
-		fmt.Fprintf(w, "  ! want as many states as the previous case: %s;\n    got %s\n", size(previous), size(run))
-		return verdictDiffers
-	}
-	fmt.Fprintf(w, "    same number of states as the previous case: %s\n", size(run))
-	return verdictAgrees
 }

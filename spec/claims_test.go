@@ -59,35 +59,27 @@ type claimChecker struct {
 
 // An outcome is the result of a case in one scenario.
 type outcome struct {
-	distinct, generated uint64
-	summary             string // the counts and verdicts, for the golden file
+	distinct uint64
+	agrees   bool   // with the verdicts of the claim
+	summary  string // the counts and verdicts, for the golden file
 }
 
 func (c *claimChecker) checkClaim(claim story.Claim) {
-	previous := map[string]outcome{} // of the case before, by scenario
 	for i := range claim.Cases {
 		one := &claim.Cases[i]
-		current := map[string]outcome{}
 		for _, sel := range catalog.Selections(one) {
 			sampled := !one.Long && c.runs%20 == 0
 			c.runs++
-			if testenv.Short() && !*update && !sampled {
-				continue
-			}
-			got := c.checkCase(claim.ID, one, sel)
-			current[sel.Scenario] = got
-			want, ok := previous[sel.Scenario]
-			if one.SameStates && ok && (got.distinct != want.distinct || got.generated != want.generated) {
-				c.t.Errorf("claim %s: got %s, want as many states as in %s", claim.ID, got.summary, want.summary)
+			if !testenv.Short() || *update || sampled {
+				c.checkCase(claim.ID, one, sel)
 			}
 		}
-		previous = current
 	}
 }
 
 // checkCase searches one configuration with 2 workers, and compares the outcome with the golden file. It searches
 // a small one again with 1 or 8 workers.
-func (c *claimChecker) checkCase(id string, one *story.Case, sel model.Selection) outcome {
+func (c *claimChecker) checkCase(id string, one *story.Case, sel model.Selection) {
 	const small = 50_000 // distinct states
 	key := strings.Join([]string{id, sel.Scenario, one.Set.String(), strings.Join(one.Fix, ",")}, separator)
 	got := runCase(c.t, c.entry, id, one, sel, 2)
@@ -98,10 +90,9 @@ func (c *claimChecker) checkCase(id string, one *story.Case, sel model.Selection
 		}
 	}
 	c.lines = append(c.lines, key+separator+got.summary)
-	if !*update && got.summary != c.pinned[key] {
-		c.t.Errorf("%s:\ngot  %s\nwant %s\nif the change is meant, run go test ./spec -update", key, got.summary, c.pinned[key])
+	if !*update && got.agrees && got.summary != c.pinned[key] {
+		c.t.Errorf("%s: only counts have changed:\ngot  %s\nwant %s\n%s", key, got.summary, c.pinned[key], howToAccept)
 	}
-	return got
 }
 
 // separator separates the columns of a golden file.
@@ -154,11 +145,12 @@ func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel model.S
 		t.Errorf("claim %s: %v", id, r.Fault.Fault)
 	}
 	figures := []string{fmt.Sprint(r.Distinct), fmt.Sprint(r.Generated), fmt.Sprint(r.Depth)}
-	want := catalog.Expected(c)
+	want, agrees := catalog.Expected(c), true
 	for _, res := range r.Results {
 		name := res.Property
 		if res.Verdict != want[name] {
-			t.Errorf("claim %s, %s %s, fix %q: %s: got %s, want %s", id, sel.Scenario, c.Set, c.Fix, name, res.Verdict, want[name])
+			agrees = false
+			t.Errorf("claim %s: %s: got %s, want %s; mc claims %s --id %[1]s shows why", id, name, res.Verdict, want[name], e.Name)
 		}
 		figures = append(figures, name+" "+string(res.Verdict))
 		if b := res.Behaviour; b != nil {
@@ -168,5 +160,5 @@ func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel model.S
 			}
 		}
 	}
-	return outcome{r.Distinct, r.Generated, strings.Join(figures, ", ")}
+	return outcome{r.Distinct, agrees, strings.Join(figures, ", ")}
 }

@@ -14,11 +14,11 @@ import (
 
 // namesLanes reports whether steps are printed with their lanes. A lane that the spec has not named only repeats
 // the action or its first argument.
-func namesLanes(t *result.Trace) bool { return len(t.Lanes) > 1 && t.Narrated() }
+func namesLanes(t *result.Trace) bool { return t.Narrated() }
 
 // lanePrefix returns the lane of Steps[i] with a colon, to precede its sentence, or "".
 func lanePrefix(t *result.Trace, i int) string {
-	if t.Steps[i].Text == "" || len(t.Lanes) < 2 {
+	if t.Steps[i].Text == "" {
 		return ""
 	}
 	return t.Steps[i].Lane + ": "

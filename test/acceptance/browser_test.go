@@ -282,7 +282,7 @@ func TestAuthor(t *testing.T) {
 	url := serve(t, "all")
 	b.open(url+"#spec=handshake", 1400)
 	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#chart img")?.naturalWidth > 0`)
-	b.until(`decodeURIComponent(document.querySelector("#chart a[download$='.svg']").href).includes("a duplicate")`)
+	b.until(`decodeURIComponent(document.querySelector("#chart a[download$='.svg']").href).includes("SYN")`)
 	b.click("#fields summary")
 	b.until(`document.querySelector("#fields .changed").textContent.includes("closed → established")`)
 	b.click("#graph summary")

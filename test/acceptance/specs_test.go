@@ -74,7 +74,7 @@ type Small struct {
 			{ID: "C1", Text: "The counter passes its bound, and the fix stops that.", Source: "TEST-1", Cases: []story.Case{
 				{Scenarios: []string{"usual", "small"}, Violated: []string{"Bounded"}, Reachable: []string{"Two"}},
 				{Scenarios: []string{"usual"}, Fix: []string{"on"}, Holds: []string{"Bounded", "NotAbove"}},
-				{Scenarios: []string{"usual"}, Fix: []string{"stop", "never-start"}, Holds: []string{"Bounded"}, SameStates: true},
+				{Scenarios: []string{"usual"}, Fix: []string{"stop", "never-start"}, Holds: []string{"Bounded"}},
 				{Scenarios: []string{"usual"}, Holds: []string{"StaysBelowTwo"}, Fix: []string{"stop"}, Set: story.Settings{"most": 1}, Long: true},
 			}},
 			{ID: "C2", Text: "The counter is pretty.", Source: "ours", NotModelled: "beauty is no property"},
@@ -218,7 +218,7 @@ var badSpecs = []*model.Entry{
 			{Scenarios: []string{"usual"}, Holds: []string{"Low"}},
 			{Fix: []string{"on", "all"}, Set: story.Settings{"x": 1}, Holds: []string{"Low"}},
 			{Holds: []string{"Lo", "High"}, Violated: []string{"Low"}},
-			{SameStates: true, Reachable: []string{"High"}, Unreachable: []string{"High"}},
+			{Reachable: []string{"High"}, Unreachable: []string{"High"}},
 			{},
 		}},
 	}}),

@@ -11,7 +11,7 @@ const stepText = (steps, i) => i === 0 ? "the system starts" : steps[i].text || 
 // laneLabel returns the component that takes a step, in its colour.
 function laneLabel(step) {
 	const firstHue = 210, goldenAngle = 137; // degrees; neighbours get very different colours
-	const label = make("b", {class: "lane"}, replay.lanes.length > 1 && step.lane);
+	const label = make("b", {class: "lane"}, replay.lanes.length > 0 && step.lane);
 	label.style.setProperty("--hue", (firstHue + replay.lanes.indexOf(step.lane) * goldenAngle) % 360);
 	return label;
 }
