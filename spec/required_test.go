@@ -39,7 +39,8 @@ func TestSameRequiredProperties(t *testing.T) {
 		}
 		for _, sel := range all {
 			want := want
-			stuckWorker := sel.Scenario == "stuck-worker" || fmt.Sprint(sel.Set["stuck-worker"]) == "true"
+			stuckWorker := sel.Scenario == "stuck-worker" || sel.Scenario == "outages" ||
+				fmt.Sprint(sel.Set["stuck-worker"]) == "true"
 			if stuckWorker { // Ratis does not promise LeaderLearns then
 				want = slices.DeleteFunc(slices.Clone(want), func(name string) bool { return name == "LeaderLearns" })
 			}

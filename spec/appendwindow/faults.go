@@ -3,6 +3,7 @@ package appendwindow
 import (
 	"mc/model"
 	"mc/model/story"
+	"mc/spec/internal/ratis"
 )
 
 // Used counts the events that have a bound. rules.most has the bounds.
@@ -12,17 +13,6 @@ type Used struct {
 	Resets        uint8 // broken streams
 	EarlyTimeouts uint8 // timeouts of requests that have not reached the follower
 }
-
-// ResetKind is the way in which a stream ends.
-type ResetKind uint8
-
-// The kinds.
-const (
-	Error    ResetKind = iota // AppendLogResponseHandler.onError
-	Complete                  // AppendLogResponseHandler.onCompleted
-)
-
-func (k ResetKind) String() string { return [...]string{"error", "complete"}[k] }
 
 // faultActions returns the faults of the network. The trigger of the report needs none of them.
 func (r *rules) faultActions() []model.Action[State] {
@@ -37,27 +27,22 @@ func (r *rules) faultActions() []model.Action[State] {
 	}
 }
 
-func (r *rules) canReset(s *State, _ ResetKind, survive uint8) bool {
+func (r *rules) canReset(s *State, _ ratis.ResetKind, survive uint8) bool {
 	return s.LeaderAlive && s.Used.Resets < r.most.Resets &&
 		int(survive) <= min(s.Requests.Len(), maxOld-s.OldRequests.Len())
 }
 
 // resetClient models GrpcLogAppender.resetClient after the stream has ended. The oldest requests in transit, survive
 // in number, still reach the follower.
-func (s *State) resetClient(kind ResetKind, survive uint8) {
+func (s *State) resetClient(kind ratis.ResetKind, survive uint8) {
 	s.Used.Resets++
 	s.clearPendingRequests()
 	for range survive {
 		s.OldRequests.Push(s.Requests.Pop())
 	}
-	if kind == Complete { // Ratis counts this as a reply
-		s.FirstReplyReceived = true
-		s.NextIndex = s.MatchIndex + 1
-		story.Say(s, appender, "stream completes: clears pendingRequests; nextIndex is %d", s.NextIndex)
-	} else {
-		s.FirstReplyReceived = false
-		story.Say(s, appender, "stream fails: clears pendingRequests, keeps nextIndex %d", s.NextIndex)
-	}
+	s.FirstReplyReceived = kind == ratis.Complete // Ratis counts that as a reply
+	s.NextIndex = ratis.NextIndexAfterReset(kind, s.NextIndex, s.MatchIndex)
+	story.Say(s, appender, "stream ends (%v): clears pendingRequests; nextIndex is %d", kind, s.NextIndex)
 	s.closeStreams()
 }
 

@@ -54,7 +54,8 @@ func (r *rules) appendEntriesAsync(s *State, request Request) UnsentReply {
 	if wanted := r.checkInconsistentAppendEntries(s, request.Previous, request.First); wanted != 0 {
 		return UnsentReply{Reply: Reply{Result: Inconsistency, Index: wanted, First: request.First}}
 	}
-	if request.First > s.LastAccepted+1 || request.First < s.FollowerFirstIndex {
+	gap, purged := request.First > s.LastAccepted+1, request.First < s.FollowerFirstIndex
+	if gap || purged { // unreachable: the check has rejected such a request, as NoBadAppend confirms
 		s.BadAppend = true
 	}
 	reply := UnsentReply{Reply: Reply{Result: Success, Index: request.Last}, Commit: request.Commit}
@@ -81,6 +82,9 @@ func (r *rules) appendEntriesAsync(s *State, request Request) UnsentReply {
 func (r *rules) checkInconsistentAppendEntries(s *State, previous, first Index) Index {
 	if s.InProgressIndex != 0 {
 		story.Say(s, follower, "rejects: installation in progress")
+		if s.InstalledIndex != 0 && r.reloadOnAppend { // FIX of HDDS-17573, which install-snapshot explains
+			r.reloadStateMachine(s)
+		}
 		return r.logEnd(s) + 1
 	}
 	if committed := max(s.SnapshotIndex, s.FollowerCommit); first != 0 && first <= committed {

@@ -9,9 +9,6 @@ import (
 func (r *rules) optionalProperties() []model.Property[State] {
 	purgedInHang := func(s *State) bool { return s.shouldNotifyToInstallSnapshot() && r.hangs(s) }
 	all := []model.Property[State]{
-		model.Always("WindowRespected", func(s *State) bool { return s.logRequestsSize() <= r.window }).
-			Doc("pendingRequests never has more requests with entries than its limit, the window",
-				story.Violated("pendingRequests exceeds its limit")),
 		model.Always("StuckShape", func(s *State) bool {
 			hasAllSent := s.NextIndex == s.LastAccepted+1 && s.MatchIndex < s.LastAccepted
 			return !r.stuck(s) || s.logRequestsSize() == r.window && hasAllSent

@@ -11,7 +11,7 @@ var bugs = []story.Bug{{
 	ID:         "HDDS-17573",
 	Title:      "a follower never reloads a snapshot, and rejects all entries",
 	Source:     "HDDS-17573",
-	Scenarios:  names{"stall-ends", "slow-disk", "leader-moves"},
+	Scenarios:  names{"stall-ends", "slow-disk", "leader-moves", "broken-stream"},
 	Properties: names{"NeverStuckInstalled", "FinishedInstallIsUsed"},
 	Fix:        names{"on"},
 	Evidence:   story.Servers,
@@ -38,6 +38,22 @@ var bugs = []story.Bug{{
 	Scenarios:  names{"restart"},
 	Properties: names{"RestartLeavesNoGap"},
 	Fix:        names{"drop-stale-segment"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "finding-13",
+	Title:      "a late reply causes a needless installation",
+	Source:     story.Ours,
+	Scenarios:  names{"broken-stream"},
+	Properties: names{"NoNeedlessInstall"},
+	Fix:        names{"keep-next-index"},
+	Evidence:   story.Servers,
+}, {
+	ID:         "finding-14",
+	Title:      "an emptied follower waits for the next write",
+	Source:     story.Ours,
+	Scenarios:  names{"new-disk"},
+	Properties: names{"FollowerCatchesUp"},
+	Fix:        names{"heed-heartbeat"},
 	Evidence:   story.Servers,
 }}
 

@@ -3,6 +3,7 @@ package installsnapshot
 import (
 	"mc/model"
 	"mc/model/story"
+	"mc/spec/internal/ratis"
 )
 
 // Used counts the events whose number is limited.
@@ -10,23 +11,28 @@ type Used struct {
 	LeaderChanges uint8 // elections and transfers
 	Purges        uint8 // of L1's or L2's log
 	Resets        uint8 // of the gRPC stream to F
+	LateReplies   uint8 // to heartbeats
 	Restarts      uint8 // of F
 }
 
 // faults returns the actions that the trigger of the report does not need: client writes, and failures.
 func (r *rules) faults() []model.Action[State] {
+	kind, lost := model.Values("kind", r.resetKinds...), model.Values("lost", false, true)
+	hasLateReply := func(s *State) bool { return s.HeartbeatReply.Next != 0 }
+	canRestart := func(s *State) bool { return s.Used.Restarts < r.most.Restarts }
+	downloads := func(s *State) bool { return s.Phase == Requested || s.Phase == Downloading }
 	return []model.Action[State]{
 		model.Act("Write", func(s *State) bool { return s.LastIndex < r.highestIndex }, (*State).appendTransaction).
 			When(r.writes),
-		model.Act("PeerDown", func(s *State) bool { return !s.PeerDown }, (*State).stopPeer).
-			When(r.whatIf.peerMayBeDown),
-		model.Act("PeerUp", func(s *State) bool { return s.PeerDown }, (*State).startPeer).When(r.whatIf.peerMayBeDown),
-		model.Act1("StreamReset", model.Values("lost", false, true), r.canReset, (*State).resetClient).
-			When(r.most.Resets > 0),
-		model.Act("RestartFollower", func(s *State) bool { return s.Used.Restarts < r.most.Restarts }, r.restart).
-			When(r.most.Restarts > 0),
-		model.Act("DownloadFails", func(s *State) bool { return s.Phase == Requested || s.Phase == Downloading },
-			(*State).failDownload).When(r.whatIf.downloadMayFail),
+		model.Act("PeerDown", func(s *State) bool { return !s.PeerDown }, (*State).stopPeer).When(r.peerMayBeDown),
+		model.Act("PeerUp", func(s *State) bool { return s.PeerDown }, (*State).startPeer).When(r.peerMayBeDown),
+		model.Act2("StreamReset", kind, lost, r.canReset, r.resetClient).When(r.most.Resets > 0),
+		model.Act("SendSlowHeartbeat", r.canDelayRejection, r.sendSlowHeartbeat).When(r.most.LateReplies > 0),
+		model.Act("ReceiveHeartbeatReply", hasLateReply, r.onLateReply).Fair(model.Weak).When(r.most.LateReplies > 0),
+		model.Act("RestartFollower", canRestart, r.restart).When(r.most.Restarts > 0),
+		model.Act("RestartEmpty", canRestart, r.restartEmpty).When(r.most.Restarts > 0 && r.mayLoseStorage),
+		model.Act("DownloadFails", downloads, (*State).failDownload).When(r.downloadMayFail),
+		model.Act("FutureFails", downloads, (*State).failFuture).When(r.futureMayFail),
 	}
 }
 
@@ -49,20 +55,44 @@ func (s *State) startPeer() {
 }
 
 // canReset reports whether the stream can break. A request can be lost with it if the leader has one to send.
-func (r *rules) canReset(s *State, requestLost bool) bool {
+func (r *rules) canReset(s *State, _ ratis.ResetKind, requestLost bool) bool {
 	hasRequest := s.NextIndex <= s.LastIndex && !r.needsSnapshot(s, s.NextIndex)
 	return s.Used.Resets < r.most.Resets && (!requestLost || hasRequest)
 }
 
-// resetClient models GrpcLogAppender.resetClient. The leader keeps the nextIndex that it raised for a lost request.
-func (s *State) resetClient(requestLost bool) {
+// resetClient models GrpcLogAppender.resetClient. The leader has raised nextIndex for a request that is lost.
+func (r *rules) resetClient(s *State, kind ratis.ResetKind, requestLost bool) {
 	s.Used.Resets++
 	s.dropReplies()
-	story.Say(s, s.Leader, "loses its gRPC stream to F")
 	if requestLost {
-		story.Say(s, s.Leader, "AppendEntries %d is lost", s.NextIndex)
+		story.Say(s, s.Leader, "sends AppendEntries %d, which is lost", s.NextIndex)
 		s.NextIndex++
 	}
+	if kind == ratis.Error || !r.keepNextIndex { // FIX of finding-13: onCompleted keeps nextIndex too
+		s.NextIndex = ratis.NextIndexAfterReset(kind, s.NextIndex, s.MatchIndex)
+	}
+	story.Say(s, s.Leader, "its gRPC stream to F ends (%v); nextIndex is %d", kind, s.NextIndex)
+}
+
+// canDelayRejection reports whether F would reject a heartbeat. A late SUCCESS would change nothing.
+func (r *rules) canDelayRejection(s *State) bool {
+	trial := *s
+	return s.Used.LateReplies < r.most.LateReplies && s.canSendHeartbeat() && r.heartbeat(&trial).Next != 0
+}
+
+// sendSlowHeartbeat models GrpcLogAppender.appendLog for a heartbeat whose reply is overtaken by other steps.
+func (r *rules) sendSlowHeartbeat(s *State) {
+	s.Used.LateReplies++
+	s.HeartbeatReply = r.heartbeat(s)
+	story.Send(s, s.Leader, "late INCONSISTENCY")
+}
+
+// onLateReply models AppendLogResponseHandler.onNext for the reply to that heartbeat.
+func (r *rules) onLateReply(s *State) {
+	story.Receive(s, "late INCONSISTENCY")
+	story.Say(s, s.Leader, "receives the heartbeat's INCONSISTENCY with nextIndex %d", s.HeartbeatReply.Next)
+	r.updateNextIndex(s, s.HeartbeatReply)
+	s.HeartbeatReply = Rejection{}
 }
 
 // restartLeavesGap reports whether F would start with an open log segment that ends below its DB. Ratis purges only
@@ -94,6 +124,16 @@ func (r *rules) restart(s *State) {
 	s.dropReplies()
 }
 
+// restartEmpty models RaftServerImpl.start after an operator has replaced F's disk. The leader keeps its matchIndex.
+func (r *rules) restartEmpty(s *State) {
+	story.Say(s, follower, "loses its log and its DB")
+	s.dropQueued()
+	s.AcceptedAppends.Clear()
+	s.LogEnd, s.SnapshotIndex, s.DBIndex, s.StaleSegment = 0, 0, 0, false
+	r.restart(s)
+	s.Ghost.LostStorage = true
+}
+
 // failDownload models OzoneManager.installSnapshotFromLeader if the download fails.
 func (s *State) failDownload() {
 	if s.Phase == Requested {
@@ -101,4 +141,15 @@ func (s *State) failDownload() {
 	}
 	s.Phase, s.CheckpointIndex = Null, 0
 	story.Say(s, om, "fails to download the checkpoint; returns null")
+}
+
+// failFuture models the callback of notifyInstallSnapshotFromLeader if the state machine has thrown. There is no
+// result to read, so the callback ends the installation itself.
+func (s *State) failFuture() {
+	if s.Phase == Requested {
+		story.Receive(s, "notifyInstallSnapshotFromLeader")
+	}
+	story.Say(s, om, "throws before it has a checkpoint")
+	s.resetInstall()
+	story.Say(s, follower, "ends the installation")
 }

@@ -18,26 +18,10 @@ func (p Peer) String() string { return [...]string{"L1", "L2"}[p] }
 
 func (p Peer) other() Peer { return 1 - p }
 
-// Rejection is an INCONSISTENCY reply.
-type Rejection struct {
-	Next  Index // the entry that F asks for
-	First Index // the first entry of the request; 0 if it had none, or is no longer in pendingRequests
-}
-
-// pendingRequest is whether the leader still has a rejected request in pendingRequests.
-type pendingRequest bool
-
-func (p pendingRequest) String() string {
-	if p {
-		return "known"
-	}
-	return "forgotten"
-}
-
 // peers returns the actions of L1 and L2 that do not involve F. An action that is Fair is taken in the end if it stays
 // possible. The others may never happen.
 func (r *rules) peers() []model.Action[State] {
-	peer, first := model.Values("peer", L1, L2), model.Between[Index]("first", 2, int(r.highestIndex))
+	peer, first := model.Values("peer", L1, L2), model.Between[Index]("first", 2, int(r.highestIndex)+1)
 	return []model.Action[State]{
 		model.Act("CommitPair", func(s *State) bool { return !s.PeerDown }, (*State).updateCommit).Fair(model.Weak),
 		model.Act2("SnapshotAndPurge", peer, first, r.canPurge, r.takeSnapshot).When(r.most.Purges > 0),
@@ -51,10 +35,12 @@ func (s *State) updateCommit() {
 	story.Say(s, s.Leader, "commits up to index %d with %v", s.LastIndex, s.Leader.other())
 }
 
-// canPurge reports whether the log of p may begin at first after a purge. The last committed entry stays in it.
+// canPurge reports whether the log of p may begin at first after a purge. The last committed entry stays in it,
+// unless its segment is closed. Then the log can become empty.
 func (r *rules) canPurge(s *State, p Peer, first Index) bool {
 	isUp := p == s.Leader || !s.PeerDown
-	return s.Used.Purges < r.most.Purges && isUp && s.FirstIndex[p] < first && first <= s.LeaderCommit &&
+	covered := first <= s.LeaderCommit || r.purgesAll && first == s.LeaderCommit+1
+	return s.Used.Purges < r.most.Purges && isUp && s.FirstIndex[p] < first && covered &&
 		r.whatIf.allowsPurge(s, p, first)
 }
 
@@ -66,7 +52,12 @@ func (r *rules) takeSnapshot(s *State, p Peer, first Index) {
 	s.Used.Purges++
 	s.FirstIndex[p] = first
 	story.Say(s, p, "takes a snapshot and purges its log; its first index is %d", first)
+	if s.logIsEmpty(p) {
+		story.Say(s, p, "its log is empty")
+	}
 }
+
+func (s *State) logIsEmpty(p Peer) bool { return s.FirstIndex[p] > s.LastIndex }
 
 func (r *rules) canTransfer(s *State) bool {
 	inBounds := s.Used.LeaderChanges < r.most.LeaderChanges && s.LastIndex < r.highestIndex
@@ -88,6 +79,7 @@ func (r *rules) changeToLeader(s *State) {
 
 func (s *State) newAppender(next Index) {
 	s.NextIndex, s.MatchIndex, s.FollowerSnapshotIndex, s.Bootstrapping = next, 0, 0, false
+	s.Ghost.Known = next
 	s.dropReplies()
 }
 
@@ -95,7 +87,7 @@ func (s *State) newAppender(next Index) {
 func (r *rules) appender() []model.Action[State] {
 	sizes := model.Between[Index]("entries", 1, r.whatIf.mostEntries)
 	onRejection := model.Act1("ReceiveEntryReply", model.Values[pendingRequest]("request", true, false),
-		(*State).canReceiveRejection, (*State).onInconsistency)
+		(*State).canReceiveRejection, r.onInconsistency)
 
 	// Without the fix, F depends on a notification, which heartbeats can postpone again and again: their rejections
 	// overtake other replies and change nextIndex. Strong fairness excludes such schedules. The fix must do without it.
@@ -107,7 +99,7 @@ func (r *rules) appender() []model.Action[State] {
 	}
 	return []model.Action[State]{
 		model.Act1("SendEntry", sizes, r.canSendEntries, r.sendEntries).Fair(model.Weak),
-		model.Act("SendHeartbeat", (*State).appenderReady, r.sendHeartbeat).Fair(model.Weak),
+		model.Act("SendHeartbeat", (*State).canSendHeartbeat, r.sendHeartbeat).Fair(model.Weak),
 		model.Act("NotifyInstall", r.canNotify, r.notifyInstallSnapshot).Fair(notifying),
 		model.Act("AppenderRestart", r.appenderThrows, r.restartAppender).Fair(notifying).
 			When(r.missingPrevious < Notify && r.whatIf.needsPrevious && r.most.Purges > 0),
@@ -124,9 +116,10 @@ func (s *State) appenderReady() bool { return s.InstallReply == 0 }
 
 // hasPrevious models LogAppenderBase.getPrevious. A request names the entry before its first one, so the leader must
 // know the term of that entry. If it is the last purged one, the leader does so only if its snapshot ends there.
+// That is certain if no later entry is committed.
 func (r *rules) hasPrevious(s *State, next Index) bool {
 	first := s.FirstIndex[s.Leader]
-	return next > first || next == first && (first == 1 || !r.whatIf.needsPrevious)
+	return next > first || next == first && (first == 1 || first > s.LeaderCommit || !r.whatIf.needsPrevious)
 }
 
 // lacksPrevious reports whether the leader has the entry next, but cannot send it without the one before. It needs
@@ -138,7 +131,14 @@ func (r *rules) lacksPrevious(s *State, next Index) bool {
 
 // shouldNotifyToInstallSnapshot models the method of GrpcLogAppender, for the nextIndex next.
 func (r *rules) shouldNotifyToInstallSnapshot(s *State, next Index) bool {
-	return s.Bootstrapping || next < s.FirstIndex[s.Leader] || r.missingPrevious >= Notify && r.lacksPrevious(s, next)
+	if s.Bootstrapping {
+		return true
+	}
+	if next > s.LastIndex { // F needs nothing, even if the leader's log is empty
+		return false
+	}
+	return next < s.FirstIndex[s.Leader] || s.logIsEmpty(s.Leader) ||
+		r.missingPrevious >= Notify && r.lacksPrevious(s, next)
 }
 
 // needsSnapshot reports whether the nextIndex next leads to a notification, at once or after the appender has thrown.
@@ -171,22 +171,41 @@ func (r *rules) sendEntries(s *State, n Index) {
 		return
 	}
 	s.NextIndex = r.appendEntriesAsync(s, entries) + 1
+	s.Ghost.Known = s.NextIndex
 }
 
-// sendHeartbeat models GrpcLogAppender.appendLog without entries, and the reply, which has a channel of its own. A
-// heartbeat names the previous entry only if no request is pending. F commits only what it has flushed.
+// canSendHeartbeat reports whether a heartbeat can get its reply at once. It cannot overtake a late one.
+func (s *State) canSendHeartbeat() bool { return s.appenderReady() && s.HeartbeatReply.Next == 0 }
+
+// sendHeartbeat models GrpcLogAppender.appendLog without entries, and the reply, which has a stream of its own.
 func (r *rules) sendHeartbeat(s *State) {
+	if reply := r.heartbeat(s); reply.Next != 0 {
+		r.updateNextIndex(s, reply)
+	}
+}
+
+// heartbeat sends a heartbeat, and returns F's rejection, if any. A heartbeat names the previous entry only if no
+// request is pending. F commits only what it has flushed.
+func (r *rules) heartbeat(s *State) Rejection {
 	var previous Index
 	if !s.successPending() && s.EntryReply.Next == 0 && r.hasPrevious(s, s.NextIndex) {
 		previous = s.NextIndex - 1
 	}
 	story.Say(s, s.Leader, "sends a heartbeat")
-	if next := r.checkInconsistentAppendEntries(s, previous, 0); next != 0 {
-		s.updateNextIndex(Rejection{Next: next})
-		return
+	next := r.checkInconsistentAppendEntries(s, previous, 0)
+	if next == 0 {
+		s.FollowerCommit = max(s.FollowerCommit, min(s.LeaderCommit, previous, s.flushed()))
+		story.Say(s, follower, "has commitIndex %d", s.FollowerCommit)
+		return Rejection{}
 	}
-	s.FollowerCommit = max(s.FollowerCommit, min(s.LeaderCommit, previous, s.flushed()))
-	story.Say(s, follower, "has commitIndex %d", s.FollowerCommit)
+	// The reply also has F's commitIndex, which tells a lost entry from one that F has purged.
+	if previous == s.MatchIndex && next <= previous && s.FollowerCommit < previous {
+		if r.heedHeartbeat { // FIX of finding-14: as if F had rejected the entry after matchIndex
+			return Rejection{Next: next, First: previous + 1}
+		}
+		story.Faulty(s, "finding-14") // BUG: without a first entry, nextIndex stays above matchIndex
+	}
+	return Rejection{Next: next}
 }
 
 func (r *rules) canNotify(s *State) bool {
@@ -212,73 +231,4 @@ func (r *rules) restartAppender(s *State) {
 	story.Say(s, s.Leader, "has purged previous entry %d: restarts its GrpcLogAppender", s.NextIndex-1)
 	s.newAppender(0)
 	s.Bootstrapping = r.missingPrevious == Bootstrap
-}
-
-// canReceiveRejection reports whether the INCONSISTENCY reply is the next one on the stream. The state determines the
-// argument, which only gives each of the two cases its own fairness.
-func (s *State) canReceiveRejection(pending pendingRequest) bool {
-	return s.EntryReply.Next != 0 && pending == (s.EntryReply.First != 0) && !s.successPending()
-}
-
-// onInconsistency models AppendLogResponseHandler.onNext for INCONSISTENCY.
-func (s *State) onInconsistency(pendingRequest) {
-	story.Receive(s, "INCONSISTENCY")
-	story.Say(s, s.Leader, "receives INCONSISTENCY with nextIndex %d", s.EntryReply.Next)
-	s.updateNextIndex(s.EntryReply)
-	s.EntryReply = Rejection{}
-}
-
-// updateNextIndex models GrpcLogAppender.updateNextIndex, which also clears pendingRequests.
-func (s *State) updateNextIndex(reply Rejection) {
-	s.NextIndex = s.getNextIndexForInconsistency(reply)
-	s.EntryReply.First = 0
-	story.Say(s, s.Leader, "sets nextIndex to %d", s.NextIndex)
-}
-
-// getNextIndexForInconsistency models the method of LogAppenderBase.
-func (s *State) getNextIndexForInconsistency(reply Rejection) Index {
-	next := reply.Next
-	if s.MatchIndex+1 > next && s.MatchIndex+1 != reply.First {
-		next = s.MatchIndex + 1 // skip what F has acknowledged, unless F has just rejected the entry after it
-	}
-	if next == reply.First && next > 1 {
-		next-- // do not send the same first entry again
-	}
-	return next
-}
-
-// onSuccess models AppendLogResponseHandler.onNext for SUCCESS. The leader and F are a majority, so it also commits.
-func (s *State) onSuccess() {
-	story.Receive(s, "SUCCESS")
-	story.Say(s, s.Leader, "receives SUCCESS with matchIndex %d", s.SuccessReply)
-	s.MatchIndex = max(s.MatchIndex, s.SuccessReply)
-	s.NextIndex = max(s.NextIndex, s.SuccessReply+1)
-	s.LeaderCommit = max(s.LeaderCommit, s.SuccessReply)
-	s.SuccessReply = 0
-}
-
-// onInstalled models InstallSnapshotResponseHandler.onNext for SNAPSHOT_INSTALLED and ALREADY_INSTALLED.
-func (s *State) onInstalled() {
-	installed := s.InstallReply
-	s.MatchIndex, s.FollowerSnapshotIndex, s.NextIndex = installed, installed, installed+1
-	s.InstallReply, s.Bootstrapping = 0, false
-	story.Receive(s, "the installed index")
-	story.Say(s, s.Leader, "receives F's snapshot index %d; sets nextIndex to %d", installed, s.NextIndex)
-}
-
-// successPending reports whether the leader has yet to receive a SUCCESS reply, which F may not have sent yet.
-func (s *State) successPending() bool {
-	return s.SuccessReply != 0 || s.AcceptedAppends.Any(func(a Append) bool { return a.Current })
-}
-
-// dropReplies drops F's replies in transit, and those that it will send after its flushes.
-func (s *State) dropReplies() {
-	s.EntryReply, s.SuccessReply, s.InstallReply = Rejection{}, 0, 0
-	story.Lose(s, "INCONSISTENCY")
-	story.Lose(s, "SUCCESS")
-	story.Lose(s, "the installed index")
-	for i, a := range s.AcceptedAppends.Indexed() {
-		a.Current = false
-		s.AcceptedAppends.Put(i, a)
-	}
 }

@@ -9,7 +9,7 @@ import (
 // Ratis, so any other step can come between them.
 func (r *rules) installSnapshotThread() []model.Action[State] {
 	fair := model.Weak
-	if r.whatIf.downloadMayFail {
+	if r.downloadMayFail || r.futureMayFail {
 		fair = model.Strong // it does not fail every time
 	}
 	requested := func(s *State) bool { return s.Phase == Requested }
@@ -52,7 +52,7 @@ func (r *rules) installCheckpoint(s *State) {
 	case r.whatIf.checkLogBeforeSwap && s.hasNotifiedEntry():
 		story.Say(s, om, "gives up before it replaces its DB: F's log now has entry %d", s.InProgressIndex)
 		s.resetInstall()
-	case s.CheckpointIndex < s.DBIndex:
+	case s.CheckpointIndex < s.DBIndex: // unreachable: the peers have one commitIndex, which F's DB cannot be ahead of
 		s.Phase, s.CheckpointIndex = Null, 0
 		story.Say(s, om, "drops the checkpoint, which is older than its DB; returns null")
 	case s.CheckpointIndex == s.DBIndex:

@@ -35,8 +35,8 @@ func (r *rules) triggerProperties() []model.Property[State] {
 			Doc("F is never stuck with a null result",
 				story.Violated("F's installation has failed, but stays in progress"), story.Lasts(r.whyStuck)),
 		model.LeadsTo("NotStuckIsUsed", (*State).finished,
-			func(s *State) bool { return s.InProgressIndex == 0 || r.stuck(s) }).
-			Doc("a finished installation is used or becomes stuck, so the function stuck misses no case",
+			func(s *State) bool { return s.InProgressIndex == 0 || r.stuck(s) || s.LogEnd == s.LastIndex }).
+			Doc("a finished installation is used or becomes stuck, unless F lacks nothing and so waits for a write",
 				story.Violated("F does not use a finished installation, although its leader would notify it")),
 		model.Reachable("InstallFinishes", func(s *State) bool { return s.Phase == Done || s.hasReloaded() }).
 			Doc("a snapshot installation finishes"),

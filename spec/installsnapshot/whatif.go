@@ -13,9 +13,9 @@ type whatIf struct {
 	scm, callbackReloads, needsPrevious, purgeUpToSnapshot bool
 	purgeGap                                               Index
 
-	peerMayBeDown, downloadMayFail, lag, transferAfterAllAccepted bool
-	purgesOnlyInLog, purgesAllAccepted                            bool
-	mostEntries                                                   int
+	lag, transferAfterAllAccepted      bool
+	purgesOnlyInLog, purgesAllAccepted bool
+	mostEntries                        int
 }
 
 func readWhatIf(c *model.Config) whatIf {
@@ -41,9 +41,7 @@ func readWhatIf(c *model.Config) whatIf {
 		purgeGap: Index(c.Key("ozone.om.ratis.log.purge.gap").Int("purge-gap", 1, 1, 4,
 			"number of entries that a purge removes at least")),
 
-		peerMayBeDown:   c.Bool("peer-down", false, "the peer that does not lead may be down"),
-		downloadMayFail: c.Bool("null-return", false, "the download may fail, and then OM returns null"),
-		lag:             c.Bool("lag", false, "only entry 1 is committed at the start"),
+		lag: c.Bool("lag", false, "only entry 1 is committed at the start"),
 		transferAfterAllAccepted: c.Bool("f-accepts-all", false,
 			"the leader changes only after F has accepted all of its entries"),
 		purgesOnlyInLog:   purged == "in-log",

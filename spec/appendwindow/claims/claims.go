@@ -92,7 +92,19 @@ var All = []story.Claim{
 			{Set: oldStreamTwo, Holds: names{"NoBadAppend", "CommitWithinLog"}},
 			{Set: oldStreamOne, Holds: names{"NoBadAppend", "CommitWithinLog"}},
 			{Set: purged, Holds: names{"NoBadAppend", "CommitWithinLog"}},
-			{Set: oldStreamTwo, Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}},
-			{Set: oldStreamOne.With(set{"owed": 5}), Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}},
-			{Set: purged, Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}}}},
+			{Set: oldStreamTwo.With(set{"owed": 3}), Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: oldStreamOne.With(set{"entries": 2, "owed": 3}), Fix: names{"on"},
+				Holds: names{"NoBadAppend", "CommitWithinLog"}},
+			{Set: purged.With(set{"owed": 3}), Fix: names{"on"}, Holds: names{"NoBadAppend", "CommitWithinLog"}}}},
+	{ID: "27", Source: story.Ours,
+		Text: "Related: one broken stream of either kind and a purge on the leader cause HDDS-17573, as in " +
+			"install-snapshot. With the fix of that report the follower catches up.",
+		Cases: []story.Case{
+			{Scenarios: names{"reset-and-purge"}, Set: set{"reset-kinds": "error"}, Fix: names{"complete"},
+				Violated: names{"FollowerCatchesUp"}},
+			{Scenarios: names{"reset-and-purge"}, Set: set{"reset-kinds": "complete"}, Fix: names{"complete"},
+				Violated: names{"FollowerCatchesUp"}},
+			{Scenarios: names{"reset-and-purge"}, Fix: names{"complete", "ratis-append-path"},
+				Holds: names{"FollowerCatchesUp", "LeaderLearns", "NotificationsEnd", "NextIndexAboveMatch",
+					"AckedIsDurable"}}}},
 }

@@ -29,8 +29,20 @@ var flushStall = set{"check-append-atomic": true, "last": 6, "indices": 7}
 // small shows the bug with fewer states, because the leader needs no previous entry.
 var small = set{"last": 4, "indices": 5, "entries": 2, "needs-previous": false}
 
+// lagging is small, and lets a checkpoint end before the log does.
+var lagging = small.With(set{"lag": true})
+
+// lostAppend lets a stream fail, but no reply is late.
+var lostAppend = set{"resets": 1, "reset-kinds": "error", "late-replies": 0}
+
+// tiny is the smallest log with which a new leader shows the bug.
+var tiny = set{"last": 3, "indices": 4}
+
+// twoLeaders lets each peer purge, and lead after the other.
+var twoLeaders = set{"leader-changes": 2, "purges": 2, "last": 4, "entries": 1}
+
 // peerDown is the configuration of claim 27.
-var peerDown = small.With(set{"peer-down": true, "writes": true, "indices": 6})
+var peerDown = tiny.With(set{"peer-down": true})
 
 // All lists the statements of the report and our own that support docs/bugs.md.
 // The IDs are stable, so they have gaps.
@@ -120,21 +132,25 @@ var All = []story.Claim{
 				Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "8", Source: report,
 		Text: "New leaders and null results leave none either.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"null-return": true, "purges": 2},
+		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: tiny.With(set{"null-return": true, "purges": 2}),
 			Fix:   names{"on"},
 			Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "8a", Source: report,
 		Text: "The fix also solves HDDS-16932 in SCM: nothing remains unused, and F catches up.",
 		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": "scm"}, Fix: names{"on"},
 			Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed", "FollowerCatchesUp"}}}},
+	{ID: "8b", Source: ours,
+		Text: "In the model, the fix leaves a loop in an idle SCM. A restarted appender notifies F until F reports a " +
+			"result. SCM returns null if it needs no checkpoint, and each time a heartbeat may read that result first.",
+		Cases: []story.Case{{Scenarios: names{"broken-stream"}, Set: set{"state-machine": "scm"}, Fix: names{"on"},
+			Holds: names{"NeverStuckInstalled"}, Violated: names{"NotificationsEnd"}}}},
 	{ID: "9", Source: report,
 		Text: "With the fix, F catches up permanently if the stall has ended when the DB is replaced.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"stable-leader": false, "resets": 1},
-			Fix:   names{"on"},
+		Cases: []story.Case{{Scenarios: names{"stall-ends", "broken-stream", "leader-moves"}, Fix: names{"on"},
 			Holds: names{"FollowerCatchesUp", "NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "10", Source: report,
 		Text: "Checking the log before the DB is replaced does no harm, and it helps if the stall ends in time.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"lag": true}, Fix: names{"om-check-preswap"},
+		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: lagging, Fix: names{"om-check-preswap"},
 			Holds: names{"NeverStuckInstalled", "NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "11", Source: report,
 		Text: "If the stall does not end in time, the append is written to the log after the check.",
@@ -148,8 +164,8 @@ var All = []story.Claim{
 		Text: "After the DB is replaced it is too late to give up: Ratis continues from its old index with a DB " +
 			"that is newer. Without this check the same schedules are harmless.",
 		Cases: []story.Case{
-			{Scenarios: names{"stall-ends"}, Set: set{"lag": true}, Holds: names{"NoDoubleApply", "AppendChainAlive"}},
-			{Scenarios: names{"stall-ends"}, Set: set{"lag": true}, Fix: names{"om-check-postswap"},
+			{Scenarios: names{"stall-ends"}, Set: lagging, Holds: names{"NoDoubleApply", "AppendChainAlive"}},
+			{Scenarios: names{"stall-ends"}, Set: lagging, Fix: names{"om-check-postswap"},
 				Violated: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "14", Source: report,
 		Text: "SCM may give up at completion if the leader has changed, because its DB is replaced only in the " +
@@ -159,16 +175,30 @@ var All = []story.Claim{
 			Holds: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "15", Source: report,
 		Text: "OM must not do this, because its DB has already been replaced.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: set{"stable-leader": false, "lag": true},
+		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: lagging.With(set{"stable-leader": false}),
 			Fix:      names{"leader-check-complete"},
 			Violated: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "16", Source: report,
 		Text: "Without the append chain (append-entries.compose.enabled=false), " +
 			"and if an accepted append is written to the log immediately, the bug needs a new leader.",
-		Refined: "The key exists only since Ratis 3.2.2, which no release of Ozone up to 2.2 contains. " +
-			"Ratis up to 3.1.2, in Ozone up to 2.0, has no chain.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: atomic,
-			Holds: names{"NeverStuckInstalled"}}}},
+		Refuted: "One broken stream is sufficient, if the leader purges while it sends the lost entries again: a " +
+			"late INCONSISTENCY sets nextIndex back (finding-13). This was seen on Ratis 3.1.2, which has no chain. " +
+			"The key exists only since Ratis 3.2.2, which no release of Ozone up to 2.2 contains.",
+		Cases: []story.Case{
+			{Scenarios: names{"slow-disk"}, Set: atomic, Holds: names{"NeverStuckInstalled"}},
+			{Scenarios: names{"broken-stream"}, Set: atomic, Violated: names{"NeverStuckInstalled"}}}},
+	{ID: "16a", Source: ours,
+		Text: "On a fast disk and under one leader, the bug needs a late reply, or a stream that ends with " +
+			"onCompleted. The fix of the report closes both ways, and so does that of finding-13.",
+		Cases: []story.Case{
+			{Scenarios: names{"broken-stream"}, Set: atomic.With(set{"late-replies": 0}),
+				Holds: names{"NeverStuckInstalled"}},
+			{Scenarios: names{"broken-stream"}, Set: atomic.With(set{"late-replies": 0, "reset-kinds": "complete"}),
+				Violated: names{"NeverStuckInstalled", "NoNeedlessInstall"}},
+			{Scenarios: names{"broken-stream"}, Set: atomic.With(set{"reset-kinds": "both"}), Fix: names{"on"},
+				Holds: names{"NeverStuckInstalled", "FollowerCatchesUp"}},
+			{Scenarios: names{"broken-stream"}, Set: atomic.With(set{"reset-kinds": "both"}),
+				Fix: names{"keep-next-index"}, Holds: names{"NeverStuckInstalled", "FollowerCatchesUp"}}}},
 	{ID: "17", Source: report,
 		Text: "Without the append chain (before Ratis 3.1.3, or switched off since 3.2.2) there is still a gap " +
 			"between checking and writing an append. This gap is sufficient for the bug.",
@@ -193,8 +223,8 @@ var All = []story.Claim{
 			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false, "missing-previous": "notify"},
 				Violated: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"},
-				Set: set{"purge-upto-snapshot": false, "resets": 1, "stable-leader": false,
-					"needs-previous": false},
+				Set: tiny.With(lostAppend).With(
+					set{"purge-upto-snapshot": false, "stable-leader": false, "needs-previous": false}),
 				Unreachable: names{"InstallFinishes"}}}},
 	{ID: "20a", Source: report,
 		Text: "F must lack about a million transactions, because a purge removes at least that many " +
@@ -202,7 +232,7 @@ var All = []story.Claim{
 		Refined: "A purge removes that many, but F may lack fewer. It is sufficient that the purge goes beyond " +
 			"the end of F's log.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"},
-			Set:      set{"purge-gap": 3, "last": 6, "indices": 7, "leader-changes": 0, "resets": 1},
+			Set:      set{"purge-gap": 3, "last": 6, "indices": 7, "leader-changes": 0}.With(lostAppend),
 			Violated: names{"NeverStuckInstalled"}, Reachable: names{"StuckWithinPurgeGap"}}}},
 	{ID: "21", Source: report,
 		Text: "Workaround: restart F, which then forgets the installation.",
@@ -211,76 +241,77 @@ var All = []story.Claim{
 			"3.2.1) and on Ratis 3.3.0; the report speaks of Ratis 3.3.1. A restart helps only if the DB is not " +
 			"ahead of the log, as after a failed download.",
 		Cases: []story.Case{
-			{Scenarios: names{"restart"},
+			{Scenarios: names{"restart"}, Set: small,
 				Holds: names{"RestartEndsInstall"}, Violated: names{"RestartLeavesNoGap", "EscapeWorks"}},
 			{Scenarios: names{"leader-moves"}, Set: set{"restarts": 1}, Reachable: names{"EscapeByRestart"}}}},
 	{ID: "21a", Source: ours,
 		Text: "A restart helps if Ratis drops an open segment that ends below the snapshot index when it loads " +
 			"the log.",
-		Cases: []story.Case{{Scenarios: names{"restart"}, Fix: names{"drop-stale-segment"},
+		Cases: []story.Case{{Scenarios: names{"restart"}, Set: small, Fix: names{"drop-stale-segment"},
 			Holds: names{"RestartLeavesNoGap", "EscapeWorks"}, Reachable: names{"EscapeByRestart"}}}},
 	{ID: "22", Source: report,
 		Text: "Workaround: the leader purges the entry that F asks for next, and therefore has to notify F.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"purges": 2, "writes": true},
+		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: small.With(set{"purges": 2, "writes": true}),
 			Reachable: names{"EscapeByPurge"}}}},
 	{ID: "23", Source: report,
 		Text: "Workaround: change to a leader whose log begins at a higher index.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"},
-			Set:       set{"leader-changes": 2, "purges": 2, "indices": 7, "stable-leader": false},
+			Set:       twoLeaders.With(set{"stable-leader": false}),
 			Reachable: names{"EscapeByLeader"}}}},
 	{ID: "24", Source: report,
 		Text: "Each of these three events brings F back.",
 		Refuted: "A restart does not (claim 21). A purge or a new leader does not if the leader's first index is " +
 			"still below that of F's first notification: F then throws at every notification.",
 		Cases: []story.Case{
-			{Scenarios: names{"restart"}, Violated: names{"EscapeWorks"}},
-			{Scenarios: names{"leader-moves"}, Set: set{"leader-changes": 2, "purges": 2, "last": 4},
+			{Scenarios: names{"restart"}, Set: small, Violated: names{"EscapeWorks"}},
+			{Scenarios: names{"leader-moves"}, Set: twoLeaders,
 				Violated: names{"EscapeWorks"}}}},
 	{ID: "24a", Source: ours,
 		Text: "A purge or a new leader brings F back if the leader's log does not begin below the index of F's " +
 			"first notification.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"leader-changes": 2, "purges": 2, "last": 4},
+		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: twoLeaders,
 			Holds: names{"EscapeAboveInstallWorks"}}}},
 	{ID: "25", Source: report,
 		Text: "Nothing else ends the stuck state: neither waiting in an idle cluster nor client writes, " +
 			"broken streams or failed installations.",
+		Refined: "A stream that fails does not. One that ends with onCompleted sets nextIndex back to matchIndex+1, " +
+			"and the leader notifies F if it has purged that entry.",
 		Cases: []story.Case{
-			{Scenarios: names{"slow-disk"}, Holds: names{"StuckIsAbsorbing"}},
-			{Scenarios: names{"slow-disk"},
-				Set: small.With(set{"writes": true, "resets": 1, "null-return": true, "purges": 2,
-					"stable-leader": false}),
+			{Scenarios: names{"slow-disk", "broken-stream"}, Holds: names{"StuckIsAbsorbing"}},
+			{Scenarios: names{"leader-moves"}, Set: tiny.With(set{"writes": true, "resets": 1, "null-return": true}),
 				Holds: names{"StuckIsAbsorbing"}}}},
 	{ID: "25a", Source: ours,
 		Text: "The definition of the stuck state is complete: every finished installation is used or becomes " +
-			"stuck. If the leader notifies F only after F has rejected an entry, this requires that the rejection " +
-			"eventually arrives before a heartbeat overtakes it.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk", "stall-ends", "leader-moves"},
-			Set:   set{"null-return": true, "resets": 1},
-			Holds: names{"NotStuckIsUsed"}}}},
+			"stuck. If the leader notifies F only after F has rejected an entry, this requires that there is such " +
+			"an entry, and that the rejection eventually arrives before a heartbeat overtakes it.",
+		Cases: []story.Case{
+			{Scenarios: names{"slow-disk", "broken-stream"}, Holds: names{"NotStuckIsUsed"}},
+			{Scenarios: names{"leader-moves"}, Set: tiny.With(set{"null-return": true, "resets": 1}),
+				Holds: names{"NotStuckIsUsed"}}}},
 	{ID: "26", Source: report,
 		Text: "The other two members continue to commit entries.",
 		Cases: []story.Case{{Scenarios: names{"slow-disk"},
 			Reachable: names{"CommitsWhileStuck"}}}},
 	{ID: "27", Source: report,
 		Text: "But they have no redundancy: if one of them fails, nothing is committed.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: peerDown,
+		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: peerDown,
 			Reachable: names{"StuckWithNoMargin"}, Violated: names{"CommitsWithPeerDown"}}}},
 	{ID: "28", Source: report,
 		Text:    "The bug needs a stall that spans a change of the leader.",
 		Refuted: "The leader need not change. A broken stream that loses one append is sufficient.",
 		Cases: []story.Case{
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0}, Holds: names{"NeverStuckInstalled"}},
-			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0, "resets": 1},
+			{Scenarios: names{"slow-disk"}, Set: lostAppend.With(set{"leader-changes": 0}),
 				Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "34b", Source: ours,
 		Text: "Related: in Ratis 3.3.0 the leader notifies F forever if its log begins right after F's snapshot. " +
 			"This is RATIS-2500. " +
 			"Neither Ratis 3.2.1 nor a release with that fix has the loop.",
 		Cases: []story.Case{
-			{Scenarios: names{"restart"}, Set: set{"missing-previous": "notify"}, Fix: names{"complete"},
-				Violated: names{"FollowerCatchesUp"}},
-			{Scenarios: names{"restart"}, Set: set{"missing-previous": "notify-once"}, Fix: names{"complete"},
-				Holds: names{"FollowerCatchesUp"}}}},
+			{Scenarios: names{"restart"}, Set: tiny.With(set{"missing-previous": "notify"}), Fix: names{"complete"},
+				Violated: names{"FollowerCatchesUp", "NotificationsEnd"}},
+			{Scenarios: names{"restart"}, Set: tiny.With(set{"missing-previous": "notify-once"}),
+				Fix: names{"complete"}, Holds: names{"FollowerCatchesUp", "NotificationsEnd"}}}},
 	{ID: "38", Source: report,
 		Text: "Before RATIS-1481, the callback of the future reloaded but did not end the installation. " +
 			"F then gets stuck as soon as a heartbeat tells the leader the new nextIndex.",
