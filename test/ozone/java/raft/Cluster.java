@@ -37,6 +37,11 @@ abstract class Cluster {
     throw new UnsupportedOperationException("this cluster cannot break connections");
   }
 
+  /** Deletes all files of a stopped server. */
+  void erase(String id) throws Exception {
+    throw new UnsupportedOperationException("this cluster cannot erase a server");
+  }
+
   RaftLog log(String id) throws Exception {
     return server(id).getRaftLog();
   }

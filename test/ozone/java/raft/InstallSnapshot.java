@@ -19,6 +19,8 @@ final class InstallSnapshot extends Replay {
   private final Gate append = new Gate("RaftLog.append");
   private final Queue<Long> unflushed = new ConcurrentLinkedQueue<>(); // the last index of each append in the log
   private volatile long mayFlush, mayApply; // real indices
+  private final Gate lateReply = new Gate("a late reply"), lostRequest = new Gate("a request that will be lost");
+  private volatile boolean delaysReply, delaysSuccess, losesRequest;
 
   InstallSnapshot(Cluster cluster, Properties settings) {
     super(cluster, settings);
@@ -62,6 +64,16 @@ final class InstallSnapshot extends Replay {
       return method.equals("getLastCommittedIndex") && held ? Math.min((Long) result, mayApply) : result;
     });
 
+    // A reply waits on the leader's thread for its stream, before it takes effect.
+    Logs.at(l1, f + "-AppendLogResponseHandler: received", message -> {
+      if (message.contains("INCONSISTENCY") && delaysReply) {
+        delaysReply = false;
+        lateReply.pass();
+      } else if (message.contains("SUCCESS") && !message.contains("matchIndex=-1")) {
+        Gate.block(() -> holding && delaysSuccess);
+      }
+    });
+
     int last = Integer.parseInt(settings.getProperty("last"));
     for (int i = 2; i <= last; i++) {
       cluster.write();
@@ -82,27 +94,59 @@ final class InstallSnapshot extends Replay {
       }
       case "NotifyInstall" -> appender().sendNotification().get(2, TimeUnit.MINUTES);
       case "LandQueued" -> append.step();
-      case "Flush" -> mayFlush = unflushed.remove();
+      case "Flush" -> {
+        delaysSuccess = !settings.getProperty("late-replies").equals("0");
+        mayFlush = unflushed.remove();
+      }
+      case "ReceiveAck" -> delaysSuccess = false;
+      case "StreamReset" -> reset(args[0], Boolean.parseBoolean(args[1]));
+      case "SendSlowHeartbeat" -> {
+        delaysReply = true;
+        appender().sendHeartbeat();
+        Gate.await("the rejection of the heartbeat", lateReply::holds);
+      }
+      case "ReceiveHeartbeatReply" -> {
+        long before = appender().wakeUps.get();
+        lateReply.step();
+        Gate.await("the leader to handle the reply", () -> appender().wakeUps.get() > before);
+      }
+      case "RestartFollower", "RestartEmpty" -> restartStep(action.equals("RestartEmpty"));
       case "Apply" -> mayApply = cluster.applied(f) + 1;
       case "TakeCheckpoint" -> download.step();
       case "SwapDb" -> replace.step();
       case "CompleteFuture" -> finish.step();
-      case "CommitPair", "ReceiveAck", "ReceiveEntryReply", "ReceiveInstallReply" -> { } // the servers do not wait for these
+      case "CommitPair", "ReceiveEntryReply", "ReceiveInstallReply" -> { } // the servers do not wait for these
       default -> throw new UnsupportedOperationException(action + " cannot be controlled");
     }
+  }
+
+  private void reset(String kind, boolean lost) throws Exception {
+    if (lost) {
+      losesRequest = true;
+      appender().sendEntries(1);
+      Gate.await("F to receive the request", lostRequest::holds);
+    }
+    breakStreams(kind);
+    lostRequest.open();
   }
 
   @Override
   public void perform(String action, String[] args) throws Exception {
     if (action.equals("Run")) {
       append.open();
+      lateReply.open();
     }
     super.perform(action, args);
   }
 
-  /** Stands for the fix of the report: a request makes F read the result of its installation, as a notification does. */
   @Override
   void received(AppendEntriesRequestProto request) throws Exception {
+    if (losesRequest) {
+      losesRequest = false;
+      lostRequest.pass();
+      throw new IllegalStateException("the request is lost with its stream");
+    }
+    // This stands for the fix of the report: a request makes F read the result of its installation, as a notification does.
     if (patches.contains("ratis-append-path") && List.of("done", "null").contains(phase())) {
       TermIndex first = TermIndex.valueOf(request.getLeaderTerm(), inProgressIndex());
       ((RaftServerProtocol) cluster.server(f)).installSnapshot(InstallSnapshotRequestProto.newBuilder()

@@ -25,7 +25,7 @@ final class Logs {
   private static final List<Hook> hooks = new CopyOnWriteArrayList<>();
   private static final ThreadLocal<String> current = ThreadLocal.withInitial(() -> "other");
 
-  /** Must be called before anything logs. The files have level INFO; hooks also see DEBUG of two classes. */
+  /** Must be called before anything logs. The files have level INFO; hooks also see DEBUG of three classes. */
   static void install() {
     // Not an appender: log4j calls those under a lock, so one waiting thread would stop all servers.
     Hierarchy loggers = new Hierarchy(new RootLogger(Level.INFO)) {
@@ -41,6 +41,7 @@ final class Logs {
     };
     loggers.getLogger("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker").setLevel(Level.DEBUG);
     loggers.getLogger("org.apache.ratis.server.RaftServer$Division").setLevel(Level.DEBUG);
+    loggers.getLogger("org.apache.ratis.grpc.server.GrpcLogAppender").setLevel(Level.DEBUG);
     LogManager.setRepositorySelector(() -> loggers, null);
   }
 

@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.TimeDuration;
 
 /** Three Ratis servers, configured like Ozone Manager, with a {@link Database} as their state machine. */
@@ -64,6 +65,12 @@ final class RatisCluster extends Cluster {
   @Override
   void halt(String id) throws IOException {
     servers.get(id).close();
+  }
+
+  @Override
+  void erase(String id) throws IOException {
+    FileUtils.deleteFully(Path.of(id));
+    FileUtils.deleteFully(Path.of(id + ".db"));
   }
 
   @Override
