@@ -31,7 +31,7 @@ func (r *rules) applyTransaction(s *State) {
 	story.Receive(s, "entry %d", index)
 	if e.Op == Conf {
 		story.Say(s, applier, "skips index %d, a configuration entry", index)
-		s.advance()
+		s.Applied, s.LastApplied = index, index // notifyTermIndexUpdated does not look at the health
 		return
 	}
 	c := r.containerOf(e)

@@ -118,7 +118,7 @@ func (r *rules) canBreakDisk(s *State) bool { return s.serving() && s.Used.IOErr
 func (s *State) breakDisk() {
 	s.Used.IOErrors++
 	s.DiskError = true
-	story.Say(s, datanode, "its disk will fail the next write")
+	story.Say(s, datanode, "gets a disk fault, which will fail the next write")
 }
 
 // failWrite is the IOException in a handler, which turns it into an error response. The index is that of the entry
@@ -126,7 +126,7 @@ func (s *State) breakDisk() {
 func (s *State) failWrite(lane string, c ContainerID, index Index) {
 	s.DiskError = false
 	s.Containers[c].Ghost.WriteFailed, s.Ghost.FailedEntry = true, index
-	story.Say(s, lane, "a write to %v fails with an IOException", c)
+	story.Say(s, lane, "fails a write to %v with an IOException", c)
 }
 
 // markContainerUnhealthy models the method of KeyValueHandler, which HddsDispatcher.dispatchRequest calls after a write
