@@ -276,6 +276,17 @@ func TestKnownBugs(t *testing.T) {
 	b.until(`location.hash.includes("property=NoEraseInCheckWindow") && location.hash.includes("step=")`)
 }
 
+// TestOwnPath checks that the page names a violation when the user's own step reaches it, and not before.
+func TestOwnPath(t *testing.T) {
+	b := browser(t)
+	steps := "&step=StreamInit(writer=w1)&step=AppendMidPutBlock(writer=w1)&step=Crash&step=Restart&step=ApplyBegin&step=ApplyBegin"
+	b.open(explorer(t)+"#spec=bcsid-map&scenario=putblock-with-raft&initial=0"+steps, 1400)
+	b.until(`document.querySelectorAll(".step").length === 7 && !document.querySelector("#verdict.bad")`)
+	b.click("#more summary")
+	b.until(`([...document.querySelectorAll("#possible button")].find(e => e.textContent.includes("updateBCSID"))?.click(),
+		document.querySelector("#verdict.bad")?.textContent.includes("Step 7 of your own path violates NoApplyFailure"))`)
+}
+
 // TestAuthor uses the page as the author of a spec without drawing code does.
 func TestAuthor(t *testing.T) {
 	b := browser(t)

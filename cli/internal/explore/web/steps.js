@@ -67,9 +67,9 @@ function renderStage() {
 	fill("stage",
 		lastStep() > 0 && controls(),
 		make("p", {class: "say"}, laneLabel(replay.steps[selected]), " ", stepText(replay.steps, selected)),
-		branches(replay.steps[selected]),
 		originalStep(),
 		picture(replay.pictures, selected),
+		branches(replay.steps[selected]),
 		make("details", {id: "fields", open: $("fields")?.open},
 			make("summary", null, "All fields of this state"), fieldTable(fieldsAfter(selected))),
 		make("details", {id: "more", open: successorsOpen, ontoggle: listSuccessors}, make("summary", null, successorsTitle)));
