@@ -60,8 +60,9 @@ func sticky(height uint32) *model.Entry {
 }
 
 const (
-	shallow, deep = 2, 3000 // heights; the second is beyond the states that mc compares between builds
-	stickyError   = "keeps a value from an earlier call"
+	// Heights: mc compares the first two between builds, the second only because the states are small.
+	shallow, middle, deep = 2, 3000, 9000
+	stickyError           = "keeps a value from an earlier call"
 )
 
 func TestSettingsInVariables(t *testing.T) {
@@ -90,6 +91,7 @@ func TestSettingsInVariables(t *testing.T) {
 		run("deep", c.code, c.want, assigning("a", deep, new(uint32)))
 		if c.stickyFail {
 			run("sticky", 14, stickyError, sticky(shallow))
+			run("sticky, middle", 14, stickyError, sticky(middle))
 		} else {
 			run("sticky", c.code, c.want, sticky(deep))
 		}

@@ -343,7 +343,7 @@ func (p *printer) bugLine(b *result.Bug, idWidth int) (column int) {
 func (p *printer) bugTraces(l *result.BugList, o Options) {
 	chosen := chooseBugTraces(l, o)
 	for _, b := range chosen {
-		p.assumed(2, bugsWith([]*result.BugList{l}, func(bug *result.Bug) bool {
+		p.assumed(0, bugsWith([]*result.BugList{l}, func(bug *result.Bug) bool {
 			_, r := bug.Violation()
 			return r != nil && r == b.result
 		}))

@@ -6,11 +6,13 @@ import (
 	"time"
 )
 
-// The limits of a digest.
+// The limits of a digest. Small states are cheap, so it takes more of them, until their successors fill digestBytes.
 const (
-	digestStates   = 512
-	digestPictures = 16 // of these states
-	digestTime     = time.Second
+	digestStates    = 512
+	digestPictures  = 16 // of these states
+	digestMaxStates = 8192
+	digestBytes     = 128 << 10
+	digestTime      = time.Second
 )
 
 var digestSeed = maphash.MakeSeed()
@@ -42,7 +44,8 @@ func (m *Machine) hashSample() uint64 {
 	w, steps, states := m.NewWorker(), m.NewBatch(1), m.NewTree(m.Init...)
 	var open [][]byte
 	open = append(open, m.Init...)
-	for n := 0; n < digestStates && len(open) > 0; n++ {
+	bytes := 0
+	for n := 0; len(open) > 0 && (n < digestStates || n < digestMaxStates && bytes < digestBytes); n++ {
 		var state []byte
 		if last := len(open) - 1; n%2 == 0 {
 			state, open = open[0], open[1:]
@@ -50,7 +53,8 @@ func (m *Machine) hashSample() uint64 {
 			state, open = open[last], open[:last]
 		}
 		w.HashState(&h, state, steps)
-		if m.Spec.Picture != nil && n%(digestStates/digestPictures) < 2 {
+		bytes += steps.Len() * m.StateBytes
+		if m.Spec.Picture != nil && n < digestStates && n%(digestStates/digestPictures) < 2 {
 			fmt.Fprint(&h, m.Spec.Picture(m.Scratch(state)))
 		}
 		for i, by := range steps.Labels {
