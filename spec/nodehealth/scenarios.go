@@ -34,7 +34,7 @@ var scenarios = append([]story.Scenario{
 		Doc: "SCM with its network topology, and a datanode that restarts"},
 	{Name: "recon-topology", Set: set{"variant": "recon", "topology": true},
 		Doc: "Recon with its network topology, and a datanode that restarts"},
-	{Name: "scm-upgrade", Set: set{"topology": true, "changed-version": true},
+	{Name: "scm-upgrade", Set: set{"topology": true, "changed-version": true}, Default: true,
 		Doc: "SCM with its network topology, and a datanode that restarts with a new version"},
 	{Name: "upgrade", Set: set{"topology": true, "changed-version": true, "register-after-handler": true},
 		Doc: "the same, but the datanode registers only after DeadNodeHandler has run"},
@@ -42,11 +42,11 @@ var scenarios = append([]story.Scenario{
 		Doc: "Recon with its network topology, and a datanode that registers after DeadNodeHandler has run"},
 	{Name: "scm-sync", Set: set{"snapshot-sync": 1},
 		Doc: "an SCM follower that installs a DB snapshot, and a datanode that restarts"},
-	{Name: "slow-queue", Set: set{"queue-delay": 4},
+	{Name: "slow-queue", Set: set{"queue-delay": 4}, Default: true,
 		Doc: "SCM, a datanode that restarts, and a container report that may be queued for the dead interval"},
 	{Name: "scm-reconnects", Set: set{"return": "reconnect", "register-after-handler": true},
 		Doc: "SCM and a datanode whose network is back only after DeadNodeHandler has run"},
-	{Name: "scm-new-address",
+	{Name: "scm-new-address", Default: true,
 		Set: set{"containers": 2, "disk-changes": 1, "stops": 1, "changed-address": "always", "topology": true,
 			"register-after-handler": true, "report-on-heartbeat": "full-fair"},
 		Doc: "SCM and a datanode that creates or deletes a replica, and restarts with a new address"},
@@ -60,6 +60,8 @@ var scenarios = append([]story.Scenario{
 	{Name: "scm-maintenance", Default: true,
 		Set: set{"maintenance": true, "op-changes": 2, "stops": 1, "topology": true},
 		Doc: "SCM with its network topology, and a datanode that restarts, and enters and leaves maintenance"},
+	{Name: "scm-two-once", Set: set{"faulty": 2, "stops": 1}, Default: true,
+		Doc: "SCM and two datanodes that restart once"},
 }, releases()...)
 
 var glossary = []story.Term{

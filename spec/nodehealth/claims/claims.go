@@ -270,7 +270,8 @@ var All = []story.Claim{
 	{ID: "45", Source: story.Ours,
 		Text: "The fix of finding-17 needs the second check of the health, which HDDS-14834 has added in Ozone 2.2.0.",
 		Cases: []story.Case{{Scenarios: names{"scm-topology"}, Set: set{"handler-checks-health": false, "stops": 1},
-			Fix: names{"join-under-monitor"}, Violated: names{"LiveNodeInTopology"}, Holds: names{"LiveNodeLeavesDead"}}}},
+			Fix:      names{"join-under-monitor"},
+			Violated: names{"LiveNodeInTopology"}, Holds: names{"LiveNodeLeavesDead"}}}},
 	{ID: "46", Source: story.Ours,
 		Text: "If DeadNodeHandler removes the leaf of a datanode that has just registered with a new address, the " +
 			"datanode cannot register with yet another one. The fix of finding-12 prevents this.",

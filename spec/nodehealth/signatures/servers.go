@@ -39,12 +39,13 @@ func serversOf(in *logs.Logs) (servers []*server, strayAudits []*source) {
 		}
 	}
 	for _, main := range mains {
-		s := &server{title: "SCM", all: in, last: main.events[len(main.events)-1], in: only(in, func(e *logs.Event) bool {
+		s := &server{title: "SCM", all: in, last: main.events[len(main.events)-1]}
+		s.in = only(in, func(e *logs.Event) bool {
 			if isAudit(e) {
 				return owners[e.Source] == main
 			}
 			return e.Source == main.name
-		})}
+		})
 		alike := len(scms)
 		if main.isRecon() {
 			s.title, s.recon, alike = "Recon", true, len(mains)-len(scms)
