@@ -105,7 +105,7 @@ var bugs = []story.Bug{{
 	Scenarios:  names{"scm-new-address"},
 	Properties: names{"NoRecordOfDeletedReplica", "RecordsEventuallyTrue"},
 	Fix:        names{"keep-containers-on-update"},
-	Evidence:   story.Classes,
+	Evidence:   story.Servers,
 }}
 
 // releases returns a scenario for each release of Ozone.
