@@ -174,6 +174,7 @@ func TestLogsOfSeveralSCMs(t *testing.T) {
 	}{
 		{"one is cut off", servers{"scm1": cutOff, "scm2": "400 monitor " + restarted}, logs.NotHit},
 		{"only one gets heartbeats", servers{"scm1": stranded, "scm2": "400 monitor " + restarted}, logs.Hit},
+		{"Recon has an audit log", servers{"scm1": cutOff, "recon": "0 loaded " + restarted}, logs.NotHit},
 		{"one lacks its log", servers{"scm1": cutOff, "scm2": restarted}, logs.CannotTell},
 		{"the log of one, the audit log of another", servers{"scm1": "300 stale 600 dead cleared", "scm2": restarted},
 			logs.CannotTell},
@@ -188,10 +189,10 @@ func TestLogsOfSeveralSCMs(t *testing.T) {
 		for _, file := range files {
 			server := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(file), ".log"), "-audit")
 			for _, line := range linesOf(t, file) {
-				lines = append(lines, server+"  | "+line)
+				lines = append(lines, fmt.Sprintf("%-5s | %s", server, line))
 			}
 		}
-		slices.SortFunc(lines, func(a, b string) int { return strings.Compare(a[len("scm1"):], b[len("scm1"):]) })
+		slices.SortFunc(lines, func(a, b string) int { return strings.Compare(a[len("recon"):], b[len("recon"):]) })
 		file := filepath.Join(t.TempDir(), "compose")
 		if err := os.WriteFile(file, []byte(strings.Join(lines, "")), 0o600); err != nil {
 			t.Fatal(err)

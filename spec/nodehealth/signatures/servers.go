@@ -32,6 +32,11 @@ type source struct {
 func serversOf(in *logs.Logs) (servers []*server, strayAudits []*source) {
 	mains, audits := sourcesOf(in, false), sourcesOf(in, true)
 	scms := slices.DeleteFunc(slices.Clone(mains), (*source).isRecon)
+	// Recon embeds the class that writes SCM's audit log, so it may have one too. Its own log suffices for it.
+	audits = slices.DeleteFunc(audits, func(audit *source) bool {
+		inReconLog := slices.ContainsFunc(mains, func(main *source) bool { return main.name == audit.name && main.isRecon() })
+		return inReconLog || strings.Contains(filepath.Base(audit.name), "recon")
+	})
 	owners := map[string]*source{} // by the name of the audit log
 	for _, audit := range audits {
 		if owners[audit.name] = owner(audit, audits, scms); owners[audit.name] == nil {
