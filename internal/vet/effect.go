@@ -184,19 +184,6 @@ func outline(m *machine.Machine) string {
 	return text
 }
 
-// equal reports whether a spec gave the same results in one state under two different settings. The settings change how
-// steps are numbered (their labels), so it compares only the action and the successor of each step.
-func (e *evaluation) equal(o *evaluation) bool {
-	sameAction := func(a, b machine.Label) bool { return e.m.ActionOf(a) == o.m.ActionOf(b) }
-	sameFault := func(f, g *machine.Fault) bool { return f.Kind == g.Kind && f.Where == g.Where && f.What == g.What }
-	samePredicates := e.within == o.within && e.terminal == o.terminal &&
-		slices.Equal(e.propertyValues, o.propertyValues)
-	sameSuccessors := slices.Equal(e.steps.Words(), o.steps.Words())
-	return samePredicates && sameSuccessors &&
-		slices.EqualFunc(e.steps.Labels, o.steps.Labels, sameAction) &&
-		slices.EqualFunc(e.faults, o.faults, sameFault)
-}
-
 // Values returns the values to try for the i-th setting of m, beginning with the default: all if
 // they are listed, otherwise the limits of the range and some neighbours.
 func Values(m *machine.Machine, i int) []string {

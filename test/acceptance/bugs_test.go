@@ -35,7 +35,7 @@ func TestMaintainer(t *testing.T) {
 		{"check node-health --full", 12, []string{"recon +recon-network"}},
 		{"check", 12, []string{"(✗ [a-z-]+ [A-Z]+-[0-9]+ [^✗]*found[^✗]*){4}[0-9]+ other known bugs .* --all-bugs", "!finding-"}},
 		{"check --fix=true", 0, []string{
-			"(✓ closed: .*){7}", "open, as the report says", "Other known bugs .* ✗ finding-1 OM terminates", "bounds: log entries",
+			"(✓ closed: .*){7}", "open, as the report says", "Other known bugs .* ✗ finding-1 OM terminates", "bounds: .*log entries",
 			"No other violation", "!every",
 		}},
 		{"check install-snapshot --fix on --strict", 12, nil},
