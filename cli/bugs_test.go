@@ -145,7 +145,7 @@ func TestKnownBugs(t *testing.T) {
 		{"right", "check FINDING-1 --fix skip-3", 0, "finding-1 closed"},
 		{"right", "check finding-1 --set last=4", 2, "name the spec s"},
 		{"right", "check TEST-1 --set last=4", 12, "1 search"},
-		{"right", "check --all-bugs", 12, "real servers: ✗ TEST-1 it is 1 --fix on .* ✗ finding-1 it is 3 --fix skip-3"},
+		{"right", "check --all-bugs", 12, "real servers: --fix ✗ TEST-1 it is 1 on .* ✗ finding-1 it is 3 skip-3"},
 		{"right", "check --scenario v1", 12, "Remains with the patch; .* TEST-1.2 .* Not applicable .* - finding-1"},
 		{"right", "check --scenario v2", 12, "model only: ✗ TEST-1.2 .* Not found .* ✓ TEST-1 "},
 		{"right", "check --scenario long --fix on,skip-2", 12, "NotThree is violated"},

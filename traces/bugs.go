@@ -104,7 +104,7 @@ func (p *printer) bugsOfSpec(l *result.BugList, o Options) {
 			p.para(0, 2, span{strong, headings[origin]})
 		}
 		for _, b := range bugs {
-			p.bugLine(b, idWidth(l))
+			p.bugLine(b, idWidth(l), "")
 		}
 	}
 	p.assumed(0, bugsWith([]*result.BugList{l}, func(*result.Bug) bool { return true }))
@@ -173,7 +173,7 @@ func (p *printer) reportedBugs(lists []*result.BugList, o Options) {
 	if len(others) > 0 && fixed {
 		p.para(0, 2, span{strong, "Other known bugs in the same code, which these reports do not describe:"})
 		for _, b := range others {
-			p.bugLine(b, idWidth(lists...))
+			p.bugLine(b, idWidth(lists...), "")
 		}
 		p.assumed(0, others)
 		p.blank()
@@ -238,7 +238,7 @@ func reportVerdict(bugs []*result.Bug) (mark, text string) {
 	return markGood, text
 }
 
-// allBugs prints each bug with its fix, grouped by verdict and evidence. Each release gets a list of its own,
+// allBugs prints a line for each bug with its fix, grouped by verdict and evidence. Each release gets a list of its own,
 // unless it would be the same as that of another.
 func (p *printer) allBugs(lists []*result.BugList, o Options) {
 	var releases groups // the names of those with the same text
@@ -272,12 +272,9 @@ func (p *printer) bugGroups(lists []*result.BugList) {
 			if i > 0 {
 				p.blank()
 			}
-			p.para(0, 2, span{strong, heading})
+			p.twoColumns(2, []span{{strong, heading}}, "--fix")
 		}
-		column := p.bugLine(b, idWidth(lists...))
-		if len(b.Fix) > 0 && b.Verdict != result.NotApplicable {
-			p.para(column, column, span{faint, "--fix " + strings.Join(b.Fix, ",")})
-		}
+		p.bugLine(b, idWidth(lists...), strings.Join(b.Fix, ","))
 	}
 	p.assumed(0, bugsWith(lists, func(b *result.Bug) bool { return b.Verdict != result.Found })) // else the heading says it
 	p.blank()
@@ -328,15 +325,31 @@ func (p *printer) afterList(lists []*result.BugList, o Options) {
 	}
 }
 
-// bugLine prints the mark, the ID and the title of a bug, and returns the column of the title.
-func (p *printer) bugLine(b *result.Bug, idWidth int) (column int) {
+// bugLine prints the mark, the ID and the title of a bug, and a text at the right edge.
+func (p *printer) bugLine(b *result.Bug, idWidth int, right string) {
 	title := b.Title + unfixableText(b)
 	if len(b.Instead) > 0 {
 		title += " (" + bugVerdictText(b) + ")"
 	}
-	column = plain.Width(markBad+" ") + idWidth + columnGap
-	p.para(0, column, bugMark(b), span{normal, " " + plain.PadRight(b.ID, idWidth+columnGap) + title})
-	return column
+	line := []span{bugMark(b), {normal, " " + plain.PadRight(b.ID, idWidth+columnGap) + title}}
+	p.twoColumns(plain.Width(markBad+" ")+idWidth+columnGap, line, right)
+}
+
+// twoColumns prints a paragraph, and a text that ends at the right edge: in the same line if there is room.
+func (p *printer) twoColumns(hang int, left []span, right string) {
+	room := p.Width - plain.Width(plain.Escape(right))
+	for _, s := range left {
+		room -= plain.Width(plain.Escape(s.text))
+	}
+	switch {
+	case right == "":
+		p.para(0, hang, left...)
+	case room >= columnGap:
+		p.para(0, hang, append(left, span{faint, strings.Repeat(" ", room) + right})...)
+	default:
+		p.para(0, hang, left...)
+		p.para(max(hang, p.Width-plain.Width(right)), hang, span{faint, right})
+	}
 }
 
 // bugTraces prints the counterexamples that o selects from a list.
