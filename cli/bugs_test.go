@@ -147,7 +147,7 @@ func TestKnownBugs(t *testing.T) {
 		{"right", "check TEST-1 --set last=4", 12, "1 search"},
 		{"right", "check --all-bugs", 12, "real servers: --fix ✗ TEST-1 it is 1 on .* ✗ finding-1 it is 3 skip-3"},
 		{"right", "check --scenario v1", 12, "Remains with the patch; .* TEST-1.2 .* Not applicable .* - finding-1"},
-		{"right", "check --scenario v2", 12, "model only: ✗ TEST-1.2 .* Not found .* ✓ TEST-1 "},
+		{"right", "check --scenario v2", 12, "model only: --fix ✗ TEST-1.2 .* Not found .* ✓ TEST-1 "},
 		{"right", "check --scenario long --fix on,skip-2", 12, "NotThree is violated"},
 		{"right", "claims", 0, "6 claims: 6 confirmed"},
 		{"right", "fixes", 0, `TEST-1 it is 1 ✓ on TEST-1.2 it is 2 ✓ skip-2 \(with or without --fix on\) ` +

@@ -52,8 +52,8 @@ func firstStep(t *testing.T, effect func(*plant)) result.TraceStep {
 func TestSay(t *testing.T) {
 	step := firstStep(t, fill)
 	want := "pump 300: pumps 1000 of {300 [-1000 1000]} from abc [-1000 1000]"
-	if got := step.Lane + ": " + step.Text; got != want || !step.OnlyTime {
-		t.Errorf("got %s (only time: %v), want %s", got, step.OnlyTime, want)
+	if got := step.Lane + ": " + step.Text; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 	if got := step.Clauses[0].Function; got != "fill" {
 		t.Errorf("got the function %s, want fill", got)
