@@ -105,7 +105,7 @@ func (f *fixesCmd) tryAlone() error {
 	return nil
 }
 
-// afterText says whether a set was shown to close a bug only together with the fixes in its After.
+// afterText returns a remark on whether a set was shown to close a bug only together with the fixes in its After.
 func afterText(b story.Bug, set fixSet) string {
 	switch {
 	case len(b.After) == 0:

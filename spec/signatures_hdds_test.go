@@ -218,8 +218,8 @@ func TestLogsShowTheEnd(t *testing.T) {
 		{"HDDS-17067", stranded + "1100 dead cleared", "until DeadNodeHandler ran again", true},
 		{"HDDS-17067", stranded + "1100 start", "until SCM restarted", true},
 		{"HDDS-17067", stranded + "1100 dead cleared 1400 register 1700 other", "at 11:23:20", false},
-		{"finding-16", dead + "700 heartbeat 703 readonly", "without a registration", false},
-		{"finding-16", dead + "700 heartbeat 703 readonly 900 register", "ended this", true},
+		{"finding-15", dead + "700 heartbeat 703 readonly", "without a registration", false},
+		{"finding-15", dead + "700 heartbeat 703 readonly 900 register", "ended this", true},
 	} {
 		d := diagnose(t, writeLogs(t, map[string]string{"scm": row.lines})...)[row.bug]
 		if d.Answer != logs.Hit || d.Over != row.over || !strings.Contains(d.Text, row.text) {

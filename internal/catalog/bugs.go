@@ -11,7 +11,7 @@ import (
 	"mc/model/story"
 )
 
-// Query says which known bugs of a spec to search for, and in which code.
+// Query selects the known bugs of a spec to search for, and the code to search in.
 type Query struct {
 	IDs     []string // none for all bugs
 	Release string   // a scenario with Release, or ""

@@ -46,7 +46,7 @@ type Bug struct {
 	Property string `json:"property,omitempty"` // that is violated in the last run, if it was found
 }
 
-// Origin says who has described a [Bug] first.
+// Origin is where a [Bug] was first described.
 type Origin string
 
 // The origins.
@@ -57,7 +57,7 @@ const (
 	Ours      Origin = "ours"         // the authors of the spec
 )
 
-// BugVerdict says whether the searches have found a [Bug].
+// BugVerdict is the result of the searches for a [Bug].
 type BugVerdict string
 
 // The verdicts on bugs.

@@ -83,7 +83,7 @@ var bugs = []story.Bug{{
 	Fix:        names{"replace-under-monitor"},
 	Evidence:   story.Model,
 }, {
-	ID:         "finding-16",
+	ID:         "finding-15",
 	Title:      "SCM lacks a reconnected datanode's replicas",
 	Source:     story.Ours,
 	Scenarios:  names{"scm-reconnects"},
@@ -91,7 +91,7 @@ var bugs = []story.Bug{{
 	Fix:        names{"reregister-dead"},
 	Evidence:   story.Servers,
 }, {
-	ID:         "finding-17",
+	ID:         "finding-16",
 	Title:      "a returning datanode leaves the topology",
 	Source:     story.Ours,
 	Scenarios:  names{"scm-topology"},
@@ -99,7 +99,7 @@ var bugs = []story.Bug{{
 	Fix:        names{"join-under-monitor"},
 	Evidence:   story.Model,
 }, {
-	ID:         "finding-18",
+	ID:         "finding-17",
 	Title:      "a deleted replica counts forever",
 	Source:     story.Ours,
 	Scenarios:  names{"scm-new-address"},

@@ -7,7 +7,7 @@ import (
 	"mc/model/story"
 )
 
-// findingProperties returns the optional properties that findings 4, 16 and 18 violate.
+// findingProperties returns the optional properties that findings 4, 15 and 17 violate.
 func (r *rules) findingProperties() []model.Property[State] {
 	onlyReal := func(s *State, n Node) bool { return s.DN[n].Disk.Contains(s.DN[n].Replicas) }
 	return []model.Property[State]{

@@ -115,9 +115,9 @@ func processReplicas(s *State, n Node, report Report) {
 	if removed := before.Minus(d.Replicas); !removed.Empty() {
 		story.Say(s, reportHandler, "removes its records of %v", removed)
 	}
-	if kept := d.Replicas.Minus(report.Of); report.Kind != ICR && !kept.Empty() { // BUG of finding-18; see updateNode
+	if kept := d.Replicas.Minus(report.Of); report.Kind != ICR && !kept.Empty() { // BUG of finding-17; see updateNode
 		story.Say(s, reportHandler, "keeps its records of %v, which NodeStateMap lacks", kept)
-		story.Faulty(s, "finding-18")
+		story.Faulty(s, "finding-17")
 	}
 	d.reportApplied(before)
 }

@@ -35,7 +35,7 @@ func (r *rules) updateNode(s *State, n Node, change Change) {
 	d.Info++
 	d.Health, d.HeartbeatAge = Healthy, 0
 	story.Say(s, r.server, "gives %v a new, HEALTHY DatanodeInfo", n)
-	if r.updateDropsContainers && !r.keepContainersOnUpdate { // BUG of finding-18; the second condition is its FIX
+	if r.updateDropsContainers && !r.keepContainersOnUpdate { // BUG of finding-17; the second condition is its FIX
 		d.NodeContainers.Clear()
 		story.Say(s, r.server, "drops its containers from NodeStateMap")
 	}
@@ -68,7 +68,7 @@ func (r *rules) endRemoval(s *State) {
 // lockForTopology is a part of two fixes. Without it, register or HealthyReadOnlyNodeHandler can put the datanode into
 // the tree just before DeadNodeHandler removes the leaf.
 func (r *rules) lockForTopology(s *State) {
-	fixed := r.replaceUnderMonitor || r.joinUnderMonitor // FIX of finding-12 and finding-17
+	fixed := r.replaceUnderMonitor || r.joinUnderMonitor // FIX of finding-12 and finding-16
 	if h := &s.Handler; fixed && h.Locked.None() {
 		h.Locked = model.Some(s.DN[h.Node].Info)
 		story.Say(s, deadHandler, "locks the DatanodeInfo")
@@ -112,7 +112,7 @@ func topologyRemove(s *State) {
 		story.Say(s, deadHandler, "removes %v from the topology", n)
 		if health := s.DN[n].Health; health <= ReadOnly && !hasReadOnlyEvent(s, n) { // BUG: it has returned
 			story.Say(s, deadHandler, "%v is %v", n, health)
-			story.Faulty(s, "finding-17")
+			story.Faulty(s, "finding-16")
 		}
 	}
 	s.Handler = Handler{}
@@ -141,7 +141,7 @@ func (r *rules) fireReadOnlyNode(s *State, n Node) {
 func hasReadOnlyEvent(s *State, n Node) bool { return !s.DN[n].Topology.ReadOnlyEvents.Empty() }
 
 func (r *rules) canJoin(s *State, n Node) bool {
-	if r.joinUnderMonitor && s.locked(n) { // FIX of finding-17: the handler waits for the DatanodeInfo
+	if r.joinUnderMonitor && s.locked(n) { // FIX of finding-16: the handler waits for the DatanodeInfo
 		return false
 	}
 	return hasReadOnlyEvent(s, n)

@@ -64,7 +64,7 @@ var All = []story.Claim{
 		Text: "The datanode restarts or loses its network.",
 		Refined: "In Recon either is enough. SCM accepts the first heartbeat after a network failure, so the " +
 			"datanode does not register, and the first two outcomes do not occur. The third one does. SCM also lacks " +
-			"the records if the datanode returns after DeadNodeHandler has run, which is finding-16.",
+			"the records if the datanode returns after DeadNodeHandler has run, which is finding-15.",
 		Cases: []story.Case{
 			{Scenarios: names{"recon", "recon-network", "scm"},
 				Violated: slices.Concat(outcome1, names{outcome2}, outcome3)},
@@ -268,7 +268,7 @@ var All = []story.Claim{
 		NotModelled: "the time of one or two hours follows from a datanode's timers; a rejected registration " +
 			"changes nothing"},
 	{ID: "45", Source: story.Ours,
-		Text: "The fix of finding-17 needs the second check of the health, which HDDS-14834 has added in Ozone 2.2.0.",
+		Text: "The fix of finding-16 needs the second check of the health, which HDDS-14834 has added in Ozone 2.2.0.",
 		Cases: []story.Case{{Scenarios: names{"scm-topology"}, Set: set{"handler-checks-health": false, "stops": 1},
 			Fix:      names{"join-under-monitor"},
 			Violated: names{"LiveNodeInTopology"}, Holds: names{"LiveNodeLeavesDead"}}}},

@@ -1,4 +1,4 @@
-// Package signatures recognises HDDS-17067 and finding-16 in log files.
+// Package signatures recognises HDDS-17067 and finding-15 in log files.
 package signatures
 
 import (
@@ -31,7 +31,7 @@ var signature = &logs.Signature{
 
 var reconnection = &logs.Signature{
 	System:   messages.Ozone,
-	Bug:      "finding-16",
+	Bug:      "finding-15",
 	Remedy:   "restart the datanode, or wait for its next full container report (1 to 2 hours).",
 	Patterns: patterns,
 	Find:     findReconnections,
@@ -146,7 +146,7 @@ func (s *server) diagnoseRest(own []logs.Diagnosis) []logs.Diagnosis {
 	return nil
 }
 
-// findReconnections returns a hit of finding-16 for each datanode whose first request after a run of DeadNodeHandler is
+// findReconnections returns a hit of finding-15 for each datanode whose first request after a run of DeadNodeHandler is
 // a heartbeat.
 func findReconnections(in *logs.Logs) (found []logs.Diagnosis) {
 	servers, _ := serversOf(in)
