@@ -26,7 +26,7 @@ type plant struct {
 	Order order
 }
 
-// fill says things that would each be allocated if they escaped.
+// fill calls Say with arguments that would be allocated if they escaped.
 func fill(s *plant) {
 	s.Level += 1000
 	s.Order = order{300, [2]int32{-1000, int32(s.Level)}}
