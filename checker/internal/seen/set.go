@@ -4,14 +4,13 @@
 // # Layout
 //
 // States are stored in an arena of large chunks, in the order in which each Writer
-// inserted them. They are packed: see type packing. A hash table with open addressing and
-// linear probing has a slot of 8 bytes for each state. It contains a 28-bit tag of the hash
-// and a 36-bit reference into the arena:
-//
-//	slot = tag<<36 | reference+1, or 0 if empty
+// inserted them. They are packed: see type packing. A hash table has a slot for each state,
+// with its reference and a tag, which is a part of its hash. Slots have 4 bytes up to about 200
+// million states, and then 8: see type shape.
 //
 // If the tag matches, a lookup compares the whole packed state. So hits are exact, and hash
-// collisions cannot hide a state.
+// collisions cannot hide a state. The table has nothing that the arena lacks, so it grows
+// by being released and filled anew, and is never in memory twice.
 //
 // # Concurrency
 //
@@ -42,6 +41,7 @@ import (
 	"unsafe"
 
 	"mc/internal/machine/memory"
+	"mc/internal/machine/supervise"
 )
 
 const (
@@ -66,7 +66,8 @@ type Set struct {
 	Hasher
 	limit   atomic.Int64 // number of states at which the table must grow
 	writers []*Writer
-	peak    int64 // maximum of Bytes while the table was growing
+
+	narrowRefBits int // the constant; tests lower it
 
 	packing atomic.Pointer[packing]
 	wider   atomic.Pointer[packing] // set if packing has no room for some varying bits: Grow then changes to this one
@@ -85,16 +86,14 @@ type Set struct {
 // in which some state has differed from base.
 func New(base []byte, writers int) *Set {
 	const packedWords = 1 // the minimum, since no bit varies yet
-	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(packedWords)}
+	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(packedWords), narrowRefBits: narrowRefBits}
 	noVaryingBits := make([]uint64, len(base)/wordBytes)
 	s.packing.Store(newPacking(slices.Clone(memory.Words(base)), noVaryingBits))
-	// A home is a slot of the hash table at which probing can start. The table should grow when 5/8 of the homes are
-	// used, but each writer may first insert another batch of MaxBatch states. With 8*MaxBatch homes for each writer,
-	// the free 3/8 hold 3*MaxBatch states for each, which is more than enough.
-	const fewestHomes, homesPerWriter = 1 << 13, 8 * MaxBatch
-	homes := max(fewestHomes, homesPerWriter*writers)
-	s.table.use(memory.Allocate(homes + tailSlots)) // the tail takes the entries that probe past the last home
-	s.limit.Store(s.table.loadLimit())
+	// When the table is full, each writer may still insert a batch. The free quarter has room for two.
+	const fewestSlots, slotsPerWriter = 1 << 13, 8 * MaxBatch
+	first := newShape(max(fewestSlots, slotsPerWriter*writers), writers, s.narrowRefBits)
+	s.use(first, memory.Allocate(first.words()))
+	s.limit.Store(s.loadLimit())
 	for i := range writers {
 		s.writers = append(s.writers, &Writer{set: s, index: i})
 	}
@@ -132,9 +131,6 @@ func (s *Set) Known() int { return int(s.states.Load()) }
 // Bytes returns the memory in use. It includes only the chunks assigned to writers, not
 // all memory reserved from the system. It can be called at any time.
 func (s *Set) Bytes() int64 { return s.table.bytes.Load() + s.arena.bytes.Load() }
-
-// Peak returns the maximum of Bytes so far.
-func (s *Set) Peak() int64 { return max(s.peak, s.Bytes()) }
 
 // Refs returns an upper bound for references: every Ref is less than it.
 func (s *Set) Refs() int { return s.chunks() * chunkStates }
@@ -186,23 +182,15 @@ func (s *Set) Full() bool { return s.wider.Load() != nil || s.states.Load() > s.
 
 // GrowBytes returns the additional memory that Grow needs.
 func (s *Set) GrowBytes() int64 {
-	// s.wider is set if some states need more bits than the packed states have.
-	if next := s.wider.Load(); next != nil {
-		// Grow builds a second hash table of the same size, and makes each stored state longer.
-		secondTableWords := len(s.slots)
-		oldWords, newWords := s.stride, len(next.used) // of a packed state
-		stateCapacity := s.Refs()                      // the number of states for which memory is allocated
-		longerStatesWords := stateCapacity * (newWords - oldWords)
-		return int64(secondTableWords+longerStatesWords) * wordBytes
+	if wider := s.wider.Load(); wider != nil {
+		return int64(s.Refs()) * int64(len(wider.used)-s.stride) * wordBytes
 	}
-	// Otherwise Grow enlarges the table.
-	more := int64(s.nextHomes()) + tailSlots
-	// memory.Extends reports whether this system can enlarge an allocation without a copy.
-	if s.canGrowInPlace() && memory.Extends {
-		more -= int64(len(s.slots)) // the old slots become part of the new table
-	}
-	return more * wordBytes
+	next := s.nextShape()
+	return int64(next.words()-s.words()) * wordBytes
 }
+
+// nextShape returns the shape of the table after it has grown.
+func (s *Set) nextShape() shape { return newShape(s.nextSlots(), len(s.writers), s.narrowRefBits) }
 
 // ChunkBytes returns the maximum memory that a writer allocates at once. It must not be called
 // concurrently with Grow.
@@ -217,59 +205,35 @@ func (s *Set) ChunkBytes() int64 {
 
 // Grow makes room in a set that is Full. It must not be called concurrently with methods that read or insert states.
 // If there is not enough memory, it panics and changes nothing.
-//
-// The set stores states packed: a packing keeps only the bits in which states differ. If a new state does not fit the
-// packing, Grow switches to a wider one. Otherwise it gives the hash table more homes, the slots where probing starts.
 func (s *Set) Grow() {
-	// Record the memory that is in use while growing, for Peak.
-	s.peak = max(s.peak, s.Bytes()+s.GrowBytes())
-	wider, current := s.wider.Load(), s.packing.Load()
-	switch {
-	case wider != nil:
-		// The table must be filled again, since hashes are computed from packed states.
-		sameSize := int(s.homes)
-		s.rebuild(sameSize, wider)
-		s.wider.Store(nil)
-	case s.canGrowInPlace():
-		s.enlarge(s.nextHomes(), len(s.writers))
-	default:
-		// Rebuilding reads all states anyway, so also compute the packing anew. The new one may be faster.
-		s.rebuild(s.nextHomes(), newPacking(current.base, current.varies))
+	current, next, shape := s.packing.Load(), s.wider.Load(), s.shape
+	mustRepack := next != nil
+	if !mustRepack {
+		// All states are read anyway, so look for a better packing. It must not take more memory than GrowBytes.
+		next, shape = newPacking(current.base, current.varies), s.nextShape()
 	}
-	// The number of states at which the set is Full again.
-	s.limit.Store(s.table.loadLimit())
-}
-
-// rebuild replaces the hash table by one with the given number of homes (slots where probing can start).
-//
-// proposed is another packing, a compressed format for the stored states. rebuild converts the states to it if the
-// current packing is too narrow or slower.
-func (s *Set) rebuild(homes int, proposed *packing) {
-	// Allocate first, so that nothing has changed if there is not enough memory.
-	newSlots := memory.Allocate(homes + tailSlots)
-	current := s.packing.Load()
-	tooNarrow := s.wider.Load() != nil // states that wait to be inserted do not fit the current packing
-	if tooNarrow || proposed.cost() < current.cost() {
-		s.repack(current, proposed, newSlots) // it needs newSlots only to release them if it runs out of memory
+	buckets := memory.Allocate(shape.words()) // first, so that nothing has changed if it fails; no page is in use yet
+	if mustRepack || next.cost() < current.cost() && len(next.used) <= s.stride {
+		s.repack(current, next, buckets)
 	}
-	oldSlots := s.slots
-	s.table.use(newSlots)
-	s.fill() // enters all stored states into the new table
-	memory.Release(oldSlots)
+	s.use(shape, buckets)
+	s.fill()
+	s.wider.Store(nil)
+	s.limit.Store(s.loadLimit())
 }
 
 // repack moves all states to a new arena, and converts them from one packing to another. They keep their references.
-// If there is not enough memory, it releases newSlots, which the caller has allocated for the next table, and panics.
+// If there is not enough memory, it releases buckets, which the caller has allocated for the next table, and panics.
 //
 // An arena stores states in chunks, each filled by one writer. Chunks are cut from larger allocations, the pieces.
-func (s *Set) repack(from, to *packing, newSlots []uint64) {
+func (s *Set) repack(from, to *packing, buckets []uint64) {
 	old, fresh := s.arena, newArena(len(to.used))
 	// Allocate all new chunks first. That may panic, which must happen before any old piece is released.
 	reserved := false
 	defer func() {
 		if !reserved {
 			fresh.close()
-			memory.Release(newSlots)
+			memory.Release(buckets)
 		}
 	}()
 	lastChunks := make([][]uint64, len(s.writers)) // by writer: the chunk that it is filling
@@ -278,6 +242,7 @@ func (s *Set) repack(from, to *packing, newSlots []uint64) {
 		_, lastChunks[owner.writer] = fresh.newChunk(owner.writer, owner.first)
 	}
 	reserved = true
+	s.table.close() // makes room for a piece
 
 	// Convert and release one piece at a time, so that the states are never all in memory twice.
 	firstChunk := 0
@@ -326,23 +291,36 @@ func (s *Set) extend(states []uint64) {
 // are no comparisons, because all states are different.
 func (s *Set) fill() {
 	s.eachChunk(0, s.chunks(), func(c, states int) {
-		var hashes [MaxBatch]uint64
+		var hashes [fillBatch]uint64
+		var homes [fillBatch]int
 		words, firstRef := s.chunk(c), c*chunkStates
-		for from := 0; from < states; from += MaxBatch {
-			to := min(from+MaxBatch, states)
-			s.HashAll(words[from*s.stride:to*s.stride], s.stride, hashes[:to-from])
-			for i := from; i < to; i++ {
-				s.put(hashes[i-from], Ref(firstRef+i))
+		for from := 0; from < states; from += fillBatch {
+			n := min(fillBatch, states-from)
+			s.hashAndPrefetch(words[from*s.stride:], hashes[:n], homes[:n])
+			for i, hash := range hashes[:n] {
+				s.put(homes[i], hash, Ref(firstRef+from+i))
 			}
 		}
 	})
 }
 
+// fillBatch is the number of states whose buckets fill prefetches at once.
+const fillBatch = 128
+
+// hashAndPrefetch sets the hashes and the homes of the first len(hashes) packed states, and prefetches these buckets.
+func (s *Set) hashAndPrefetch(packed, hashes []uint64, homes []int) {
+	s.HashAll(packed, s.stride, hashes)
+	for i, hash := range hashes {
+		homes[i] = home(hash, len(s.buckets))
+	}
+	prefetch(&s.buckets[0], homes)
+}
+
 // eachChunk calls do for the chunks first to end-1, with the number of states in each. It uses as many goroutines as
 // there are writers.
 func (s *Set) eachChunk(first, end int, do func(chunk, states int)) {
-	const chunksPerCall = 1
-	parallel(len(s.writers), first, end, chunksPerCall, func(chunk, _ int) {
+	supervise.Each(s.writers, end-first, func(_ *Writer, i int) {
+		chunk := first + i
 		owner := s.owners[chunk]
 		// The writer that owns the chunk has inserted this many states since it began the chunk.
 		sinceFirst := s.writers[owner.writer].inserted - owner.first

@@ -1,7 +1,6 @@
 package seen
 
 import (
-	"math/bits"
 	"slices"
 	"sync/atomic"
 	"unsafe"
@@ -56,7 +55,7 @@ type Query struct {
 	packed    []uint64 // those that are to be looked up, packed
 	positions []int32  // by packed state: its position in unpacked
 	hashes    []uint64 // by packed state
-	homes     []int    // by packed state: the slot where probing starts
+	homes     []int    // by packed state
 	next      int      // the first packed state that is not inserted yet
 	layoutID  uint64   // of the packing that was used, or noLayout if not all states fit into it
 }
@@ -118,17 +117,10 @@ func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
 	return fit
 }
 
-// hashAndPrefetch computes the hashes of the packed states, and prefetches their homes: the slots where probing
-// starts.
+// hashAndPrefetch computes the hashes of the packed states of q, and prefetches their buckets.
 func (w *Writer) hashAndPrefetch(q *Query) {
-	s := w.set
-	states := len(q.positions) // the number of packed states
-	q.hashes, q.homes = q.hashes[:states], q.homes[:states]
-	s.HashAll(q.packed, s.stride, q.hashes)
-	for i, h := range q.hashes {
-		q.homes[i] = s.home(h)
-	}
-	prefetch(&s.slots[0], q.homes)
+	n := len(q.positions)
+	w.set.hashAndPrefetch(q.packed, q.hashes[:n], q.homes[:n])
 }
 
 // Insert adds the next states of q, a list of states from [Writer.Prepare], to the set: at most MaxBatch. For each one
@@ -144,8 +136,7 @@ func (w *Writer) Insert(q *Query, fresh []int) []int {
 	q.next = end
 	// Updating the shared count of states is slow, so a writer does it rarely. Together, the writers leave at most a
 	// thousandth of the table's size unreported. The table grows early enough to have room for that.
-	tableSize := w.set.homes
-	unreported, allowed := w.inserted-w.reported, int(tableSize/1024)/len(w.set.writers)
+	unreported, allowed := w.inserted-w.reported, w.set.slots/1024/len(w.set.writers)
 	if unreported > allowed {
 		w.set.states.Add(int64(unreported))
 		w.reported = w.inserted
@@ -196,46 +187,46 @@ const addMissing, onlyFind = true, false
 // lookUp sets the references of the states from to to-1 of a query. If insert is true, it adds the missing ones, and
 // appends their positions to fresh. It is the innermost loop of a search.
 //
-// No state is added twice: slots are only ever filled, and all writers probe the same slots in the same order for the
+// No state is added twice: slots are only ever filled, and all writers probe the same buckets in the same order for the
 // same state. So they compete for the same empty slot, and the loser then finds the state there.
 func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int {
 	s := w.set
-	stride, slots, homes, bases := s.stride, s.slots, s.homes, *s.bases.Load()
+	stride, buckets, bases := s.stride, s.buckets, *s.bases.Load()
 	for i := from; i < to; i++ {
 		hash, state := q.hashes[i], unsafe.Pointer(&q.packed[i*stride])
-		// The home is the slot where probing starts. Compute it again, since the table may have grown since Prepare.
-		// This is table.home, inlined: it scales the hash, without the lowest bits that the table ignores, to the size.
-		home, _ := bits.Mul64(hash>>lostBits<<lostBits, homes)
-		slot, tag, r := int(home), tagOf(hash), Missing
+		at, tag, r := home(hash, len(buckets)), s.tag(hash), Missing // not q.homes[i], since the table may have grown
+	probing:
 		for {
-			entry := atomic.LoadUint64(&slots[slot])
-			if entry == 0 && !insert { // an empty slot ends the probing: the state is missing
-				break
-			}
-			if entry == 0 {
-				r = w.add(slot, hash, (*uint64)(state))
-				if r == Missing {
-					continue // read the same slot again: it may now have this state
+			bucket := atomic.LoadUint64(&buckets[at])
+			for slots := bucket; slots != 0; slots >>= s.slotBits {
+				if slots&s.tagMask != tag {
+					continue
 				}
-				fresh = append(fresh, int(q.positions[i]))
-				break
-			}
-			// An entry has some bits of the hash (the tag) and a reference. With the same tag, compare the states.
-			if entry&^refMask == tag {
-				candidate := refOf(entry)
+				candidate := Ref(slots&s.refMask - 1)
 				chunk := int(candidate >> chunkBits)
-				if chunk >= len(bases) { // another writer has added this chunk since bases was loaded
+				if chunk >= len(bases) { // another writer has added it meanwhile
 					bases = *s.bases.Load()
 				}
 				stored := unsafe.Add(bases[chunk], int(candidate&(chunkStates-1))*stride*wordBytes)
 				if same(stored, state, stride) {
 					r = candidate
-					break
+					break probing
 				}
 			}
-			slot++
-			if slot == len(slots) {
-				slot = 0
+			if !s.hasRoom(bucket) {
+				at++
+				if at == len(buckets) {
+					at = 0
+				}
+				continue
+			}
+			if !insert {
+				break
+			}
+			// If this fails, the bucket is read again: it may now have this state.
+			if r = w.add(at, bucket, hash, (*uint64)(state)); r != Missing {
+				fresh = append(fresh, int(q.positions[i]))
+				break
 			}
 		}
 		q.Refs[q.positions[i]] = r
@@ -243,9 +234,8 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 	return fresh
 }
 
-// add stores a new state, and claims an empty slot of the hash table for it. It returns the state's reference, or
-// Missing if another writer has claimed the slot meanwhile.
-func (w *Writer) add(slot int, hash uint64, state *uint64) Ref {
+// add stores a new state, and claims a slot for it as table.claim does. It returns Missing if that fails.
+func (w *Writer) add(at int, bucket, hash uint64, state *uint64) Ref {
 	s := w.set
 	// A writer stores its states in chunks of chunkStates, a power of two. This is the place in the last one.
 	offset := w.inserted & (chunkStates - 1)
@@ -256,7 +246,7 @@ func (w *Writer) add(slot int, hash uint64, state *uint64) Ref {
 	// The state is complete before the slot refers to it. If the claim fails, the next state overwrites it.
 	copy(w.lastChunk[offset*s.stride:], unsafe.Slice(state, s.stride))
 	mine := w.Ref(w.inserted)
-	if !s.claim(slot, hash, mine) {
+	if !s.claim(at, bucket, hash, mine) {
 		return Missing
 	}
 	w.inserted++
