@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"runtime/debug"
 	"strings"
 
@@ -13,7 +14,7 @@ func addHelp(root *cobra.Command) {
 	root.AddCommand(
 		&cobra.Command{Use: "exit-codes", Short: "list of exit codes", Long: exitCodesHelp()},
 		&cobra.Command{Use: "formats", Short: "output formats of --out", Long: formatsHelp()})
-	root.SetUsageTemplate(usageTemplate(root.UsageTemplate()))
+	root.SetUsageFunc(writeUsage)
 	// Cobra adds its help command only when root runs. Add it now, so that it can get a check of its arguments.
 	root.InitDefaultHelpCmd()
 	help, _, _ := root.Find([]string{"help"})
@@ -62,16 +63,48 @@ func flagsHelp(all *pflag.FlagSet, advanced bool) string {
 	return strings.TrimRight(part.FlagUsagesWrapped(columns), "\n")
 }
 
-// usageTemplate changes cobra's template so that it prints the flags in two sections: the basic ones (flagsHelp with
-// false) and the advanced ones (with true).
-func usageTemplate(original string) string {
-	const flags = `{{flagsHelp .LocalFlags false}}{{with flagsHelp .LocalFlags true}}
-
-Flags for details, limits and large state spaces:
-{{.}}{{end}}`
-	cobra.AddTemplateFunc("flagsHelp", flagsHelp)
-	return strings.NewReplacer(
-		"{{.LocalFlags.FlagUsages | trimTrailingWhitespaces}}", flags,
-		"Additional Commands:", "Others:",
-	).Replace(original)
+// writeUsage writes the usage of a command in cobra's layout, but with the flags in two sections.
+//
+// It is not a template: if a program can execute one, the linker must keep every exported method of every type.
+func writeUsage(c *cobra.Command) error {
+	var b strings.Builder
+	section := func(title, text string) {
+		if text = strings.TrimRight(text, " \n"); text != "" {
+			fmt.Fprintf(&b, "\n\n%s\n%s", title, text)
+		}
+	}
+	b.WriteString("Usage:")
+	if c.Runnable() {
+		b.WriteString("\n  " + c.UseLine())
+	}
+	if c.HasAvailableSubCommands() {
+		b.WriteString("\n  " + c.CommandPath() + " [command]")
+	}
+	if len(c.Aliases) > 0 {
+		section("Aliases:", "  "+c.NameAndAliases())
+	}
+	section("Examples:", c.Example)
+	commands, topics := map[string]string{}, "" // the lines for each group of commands, and for the help topics
+	for _, sub := range c.Commands() {
+		if sub.IsAvailableCommand() || sub.Name() == "help" {
+			commands[sub.GroupID] += fmt.Sprintf("  %-*s %s\n", sub.NamePadding(), sub.Name(), sub.Short)
+		} else if sub.IsAdditionalHelpTopicCommand() {
+			topics += fmt.Sprintf("  %-*s %s\n", sub.CommandPathPadding(), sub.CommandPath(), sub.Short)
+		}
+	}
+	ungrouped := "Available Commands:"
+	for _, group := range c.Groups() {
+		section(group.Title, commands[group.ID])
+		ungrouped = "Others:"
+	}
+	section(ungrouped, commands[""])
+	section("Flags:", flagsHelp(c.LocalFlags(), false))
+	section("Flags for details, limits and large state spaces:", flagsHelp(c.LocalFlags(), true))
+	section("Global Flags:", c.InheritedFlags().FlagUsages())
+	section("Additional help topics:", topics)
+	if c.HasAvailableSubCommands() {
+		fmt.Fprintf(&b, "\n\nUse \"%s [command] --help\" for more information about a command.", c.CommandPath())
+	}
+	_, err := fmt.Fprintln(c.OutOrStderr(), b.String())
+	return err
 }

@@ -8,8 +8,8 @@ import (
 	"embed"
 	"encoding/base64"
 	"io"
+	"strconv"
 	"strings"
-	"text/template"
 
 	"mc/internal/describe/plain"
 	"mc/internal/machine"
@@ -108,15 +108,17 @@ func (p *Page) Write(w io.Writer) error {
 		"base-uri 'none'",
 		"form-action 'none'",
 	}
-	return template.Must(template.New("page").Parse(readWeb("page.html"))).Execute(w, map[string]any{
-		"Policy":      strings.Join(policy, "; "),
-		"Style":       style,
-		"Script":      script,
-		"Worker":      program.wasmExec + readWeb("worker.js"),
-		"Precomputed": strings.ReplaceAll(string(precomputed), "<", `\u003c`), // so that it cannot end its element
-		"Module":      encode7Bit(program.gzippedWasm),
-		"Size":        len(program.gzippedWasm),
-	})
+	// This is not text/template, which would make the linker keep every exported method of every type.
+	_, err = strings.NewReplacer(
+		"{{.Policy}}", strings.Join(policy, "; "),
+		"{{.Style}}", style,
+		"{{.Script}}", script,
+		"{{.Worker}}", program.wasmExec+readWeb("worker.js"),
+		"{{.Precomputed}}", strings.ReplaceAll(string(precomputed), "<", `\u003c`), // so that it cannot end its element
+		"{{.Module}}", encode7Bit(program.gzippedWasm),
+		"{{.Size}}", strconv.Itoa(len(program.gzippedWasm)),
+	).WriteString(w, readWeb("page.html"))
+	return err
 }
 
 // readWeb returns the joined contents of files in the folder web.
