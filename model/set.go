@@ -28,9 +28,19 @@ type Set[E integer, W unsigned] struct {
 // bit returns the mask of e, and panics if there is no room for it.
 func (s Set[E, W]) bit(e E) W {
 	if width := unsafe.Sizeof(s.bits) * 8; uint64(e) >= uint64(width) {
-		panic(fmt.Sprintf("set member %v: want 0 to %d", e, width-1))
+		panic(memberError[E]{e, width})
 	}
 	return 1 << uint64(e)
+}
+
+// memberError is the panic of Set.bit, which would not be inlined if it made the text itself.
+type memberError[E any] struct {
+	member E
+	width  uintptr
+}
+
+func (e memberError[E]) Error() string {
+	return fmt.Sprintf("set member %v: want 0 to %d", e.member, e.width-1)
 }
 
 // Has reports whether e is a member.

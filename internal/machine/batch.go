@@ -63,17 +63,17 @@ func (b *Batch) grow() {
 // order, to the positions that begin at to, and returns the position after the last one.
 func (b *Batch) DropStuttering(to, first, end int, state []byte) int {
 	source := Words(state)
-	if len(source) == 2 {
-		// The fast path for states of two words has no branch, since the processor cannot predict which steps
-		// stutter. It copies every successor, but advances only past those that differ.
-		w := b.words
+	if n := len(source); n <= 3 {
+		// The fast path for short states has no branch, since the processor cannot predict which steps stutter. It
+		// copies every successor, but advances only past those that differ. Its three words may be the same ones.
+		w, middle, last := b.words, n/2, n-1
+		x0, y0, z0 := source[0], source[middle], source[last]
 		for i := first; i < end; i++ {
-			x, y := w[2*i], w[2*i+1]
-			w[2*to], w[2*to+1] = x, y
+			x, y, z := w[n*i], w[n*i+middle], w[n*i+last]
+			w[n*to], w[n*to+middle], w[n*to+last] = x, y, z
 			b.Labels[to] = b.Labels[i]
-			diff := (x ^ source[0]) | (y ^ source[1])
-			// Add 1 unless diff is 0: for any other number, it or its negation has the highest bit set.
-			to += int((diff | -diff) >> 63)
+			diff := (x ^ x0) | (y ^ y0) | (z ^ z0)
+			to += int((diff | -diff) >> 63) // 1 unless diff is 0
 		}
 		return to
 	}
