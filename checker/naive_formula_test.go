@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -78,35 +79,32 @@ func (f *naiveFormula) of(state string, truth int) bool {
 	return truth>>f.index&1 != 0
 }
 
-// after returns the truths that can follow a node, as a set of bits.
-func (f *naiveFormula) after(n naiveNode) int {
-	if f == nil {
-		return -1
-	}
-	allowed := 0
-	for truth := range 1 << len(f.all) {
-		fits := true
+// after returns the truths that can follow a node, as a predicate.
+func (f *naiveFormula) after(n naiveNode) func(truth int) bool {
+	return func(truth int) bool {
 		for i, p := range f.all {
 			is, next, here := n.truth>>i&1 != 0, truth>>i&1 != 0, p.parts[0].of(n.state, n.truth)
-			fits = fits && is == (p.op == "always" && here && next || p.op == "eventually" && (here || next))
+			if is != (p.op == "always" && here && next || p.op == "eventually" && (here || next)) {
+				return false
+			}
 		}
-		if fits {
-			allowed |= 1 << truth
-		}
+		return true
 	}
-	return allowed
 }
 
+func anyTruth(int) bool { return true }
+
 // truths returns those of the allowed truths that are possible in a state.
-func (f *naiveFormula) truths(state string, allowed int) (all []int) {
+func (f *naiveFormula) truths(state string, allowed func(int) bool) (all []int) {
 	if f == nil {
 		return []int{0}
 	}
 	for truth := range 1 << len(f.all) {
-		fits := allowed>>truth&1 != 0
-		for i, p := range f.all {
+		fits := allowed(truth)
+		for i := 0; fits && i < len(f.all); i++ {
+			p := f.all[i]
 			is, here := truth>>i&1 != 0, p.parts[0].of(state, truth)
-			fits = fits && (here || !is || p.op == "eventually") && (!here || is || p.op == "always")
+			fits = (here || !is || p.op == "eventually") && (!here || is || p.op == "always")
 		}
 		if fits {
 			all = append(all, truth)
@@ -137,7 +135,7 @@ func (f *naiveFormula) refuted(m *machine.Machine) bool {
 		return len(guesses) == 0
 	}
 	for _, s := range m.Init {
-		if meet(string(s), slices.DeleteFunc(f.truths(string(s), -1), func(t int) bool { return !f.of(string(s), t) })) {
+		if meet(string(s), slices.DeleteFunc(f.truths(string(s), anyTruth), func(t int) bool { return !f.of(string(s), t) })) {
 			return true
 		}
 	}
@@ -177,7 +175,7 @@ func (f *naiveFormula) mayFail(state string, initial bool) bool {
 	if g.op == "always" && !value || g.op == "eventually" && value {
 		g, initial = g.parts[0], true
 	}
-	return initial && slices.ContainsFunc(f.truths(state, -1), func(t int) bool { return g.of(state, t) == value })
+	return initial && slices.ContainsFunc(f.truths(state, anyTruth), func(t int) bool { return g.of(state, t) == value })
 }
 
 // kept reports whether a behaviour that visits some nodes forever proves that the temporal parts are as
@@ -199,6 +197,37 @@ func (f *naiveFormula) kept(nodes []naiveNode, in func(int) bool) bool {
 	return true
 }
 
+// agreeOnFormula checks a formula on a random machine, and compares the result with the naive one for f, which must be
+// equivalent. It returns nil if the machine has no states.
+func agreeOnFormula(t *testing.T, seed uint64, f *naiveFormula, formula model.Formula[random]) *result.Result {
+	m := machinetest.Lively(t, seed, model.Temporal("F", formula))
+	if len(m.Init) == 0 {
+		return nil
+	}
+	want := naiveVerdict(m, 0, f, m.Conditions())
+	res := mustCheck(context.Background(), m, Options{Workers: 1}).Results[0]
+	if res.Verdict != want {
+		t.Fatalf("seed %d: got %s, want %s", seed, res.Verdict, want)
+	}
+	if other := mustCheck(context.Background(), m, Options{Workers: 3}).Results[0]; !reflect.DeepEqual(res, other) {
+		t.Fatalf("seed %d: got %+v with 3 workers, and %+v with one", seed, other, res)
+	}
+	if b := res.Behaviour; res.Verdict == result.Violated {
+		if b.Loop > 0 && b.Steps() > b.Loop && slices.Equal(b.States[b.Loop-1], b.States[b.Steps()-1]) &&
+			!m.Properties[0].Monitor.Simple {
+			t.Fatalf("seed %d: the loop begins later than necessary", seed)
+		}
+		if err := m.Verify(b, machine.Goal{}); err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+	}
+	none := res.Verdict == result.Holds && !res.Vacuous && len(m.Conditions()) > 0 && !newNaiveGraph(m, 0, f).violated(nil)
+	if res.NeedsNoFairness != none {
+		t.Fatalf("seed %d: needs no fairness: got %v, want %v", seed, res.NeedsNoFairness, none)
+	}
+	return &res
+}
+
 // TestNaiveCheckerAgreesOnFormulas checks random temporal formulas on random machines.
 func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
 	seeds := 6000
@@ -210,43 +239,95 @@ func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		f := randomNaiveFormula(r, 2+r.IntN(4))
 		f.number(&f.all)
-		if len(f.all) > 4 {
+		if len(f.all) > 5 {
 			continue
 		}
-		m := machinetest.Lively(t, seed, model.Temporal("F", f.formula()))
-		if len(m.Init) == 0 {
-			continue
-		}
-		g := newNaiveGraph(m, 0, f)
-		want := naiveVerdict(m, 0, f, m.Conditions())
-		if want == result.Violated {
+		if res := agreeOnFormula(t, seed, f, f.formula()); res != nil && res.Verdict == result.Violated {
 			violated++
-		}
-		for _, workers := range []int{1, 3} {
-			res := mustCheck(context.Background(), m, Options{Workers: workers}).Results[0]
-			if res.Verdict != want {
-				t.Fatalf("seed %d: got %s, want %s", seed, res.Verdict, want)
-			}
-			if res.Verdict == result.Violated {
-				longest = max(longest, res.Steps)
-				if res.Behaviour.Loop < 0 {
-					lost++
-				}
-				if b := res.Behaviour; b.Loop > 0 && b.Steps() > b.Loop && slices.Equal(b.States[b.Loop-1], b.States[b.Steps()-1]) &&
-					m.Properties[0].Monitor.States() > 1 {
-					t.Fatalf("seed %d: the loop begins later than necessary", seed)
-				}
-				if err := m.Verify(res.Behaviour, machine.Goal{}); err != nil {
-					t.Fatalf("seed %d: %v", seed, err)
-				}
-			}
-			if none := res.Verdict == result.Holds && !res.Vacuous && len(m.Conditions()) > 0 && !g.violated(nil); res.NeedsNoFairness != none {
-				t.Fatalf("seed %d: needs no fairness: got %v, want %v", seed, res.NeedsNoFairness, none)
+			longest = max(longest, res.Steps)
+			if res.Behaviour.Loop < 0 {
+				lost++
 			}
 		}
 	}
 	t.Logf("%d of %d formulas are violated, %d whatever follows; the longest counterexample has %d steps", violated, seeds, lost, longest)
 	if violated < seeds/4 || violated > seeds*3/4 || longest < 5 || lost < seeds/100 {
 		t.Error("the formulas are too similar")
+	}
+}
+
+func naiveOp(op string, parts ...*naiveFormula) *naiveFormula {
+	return &naiveFormula{op: op, parts: parts}
+}
+
+func naiveImplies(f, g *naiveFormula) *naiveFormula {
+	return naiveOp("not", naiveOp("and", f, naiveOp("not", g)))
+}
+
+// memberShapes is the number of the usual formulas about one process.
+const memberShapes = 10
+
+// member returns one of the usual formulas about the predicates p and q of a process.
+func member(shape int, p, q *naiveFormula) *naiveFormula {
+	always := func(f *naiveFormula) *naiveFormula { return naiveOp("always", f) }
+	eventually := func(f *naiveFormula) *naiveFormula { return naiveOp("eventually", f) }
+	return [memberShapes]*naiveFormula{
+		eventually(p), always(p), always(eventually(p)), eventually(always(p)), always(naiveImplies(p, eventually(q))),
+		naiveImplies(always(eventually(p)), always(eventually(q))), naiveImplies(eventually(always(p)), always(eventually(q))),
+		naiveImplies(always(eventually(p)), eventually(always(q))), naiveImplies(eventually(p), eventually(q)),
+		always(naiveImplies(p, always(q))),
+	}[shape]
+}
+
+// randomFamily returns a conjunction or disjunction of 12 members, and an equivalent one that is small enough for the
+// naive checker: only n of the members differ.
+func randomFamily(r *rand.Rand, n int) (small, large *naiveFormula) {
+	predicate := func() *naiveFormula { return &naiveFormula{op: "now", is: uint16(r.Uint32())} }
+	shape, negateMembers, negateAll := r.IntN(memberShapes), r.IntN(2) == 0, r.IntN(2) == 0
+	members := make([]*naiveFormula, n)
+	for i := range members {
+		members[i] = member(shape, predicate(), predicate())
+		if negateMembers {
+			members[i] = naiveOp("not", members[i])
+		}
+	}
+	join := func(count int) *naiveFormula {
+		f := members[0]
+		for i := 1; i < count; i++ {
+			f = naiveOp("and", f, members[i%n])
+		}
+		if negateAll {
+			return naiveOp("not", f)
+		}
+		return f
+	}
+	return join(n), join(12)
+}
+
+// TestNaiveCheckerAgreesOnFamilies checks formulas about 12 processes, with and without an assumption about them.
+func TestNaiveCheckerAgreesOnFamilies(t *testing.T) {
+	seeds, mostParts := 8000, 8
+	if testenv.Short() {
+		seeds, mostParts = 400, 6
+	}
+	got := map[result.Verdict]int{}
+	for seed := range uint64(seeds) {
+		r := rand.New(rand.NewPCG(seed, 4))
+		small, large := randomFamily(r, 2+r.IntN(2))
+		if r.IntN(2) == 0 {
+			smallGoal, largeGoal := randomFamily(r, 1+r.IntN(2))
+			small, large = naiveImplies(small, smallGoal), naiveImplies(large, largeGoal)
+		}
+		small.number(&small.all)
+		if len(small.all) > mostParts {
+			continue
+		}
+		if res := agreeOnFormula(t, seed, small, large.formula()); res != nil {
+			got[res.Verdict]++
+		}
+	}
+	t.Log(got)
+	if got[result.Holds] < seeds/10 || got[result.Violated] < seeds/10 || got[result.Incomplete] == 0 {
+		t.Errorf("got %v: the formulas are too similar", got)
 	}
 }

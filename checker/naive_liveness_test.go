@@ -73,7 +73,7 @@ func newNaiveGraphOf(m *machine.Machine, kind machine.Kind, property int, f *nai
 		return i
 	}
 	for _, s := range m.Init {
-		for _, truth := range f.truths(string(s), -1) {
+		for _, truth := range f.truths(string(s), anyTruth) {
 			if f == nil || !f.of(string(s), truth) {
 				meet(g.kind == machine.Eventually, truth, string(s), -1)
 			}

@@ -30,8 +30,10 @@ func (f Formula[S]) Or(g Formula[S]) Formula[S] { return Formula[S]{f.untyped.Or
 func (f Formula[S]) Implies(g Formula[S]) Formula[S] { return f.Not().Or(g) }
 
 // Temporal returns the property that f is true at the start of each behaviour:
-// Now(closed).Implies(Now(quiet).Always()). A formula with more than 8
-// results of [Now], or one that is too large for the monitor, is a [*SpecError].
+// Now(closed).Implies(Now(quiet).Always()). To check g under an assumption, use assumption.Implies(g).
+//
+// A formula with more than 64 different results of [Now], or more than 64 temporal operators, is a [*SpecError]. The
+// pairs []<> and <>[] count as one operator.
 func Temporal[S any](name string, f Formula[S]) Property[S] {
 	return temporalOf(name, machine.Formula, f)
 }

@@ -277,11 +277,19 @@ func TestSpecErrors(t *testing.T) {
 		}, `state field Holder: index:"client" must name the parameter of an action whose values are the indices; parameters: from, to`},
 		{"formula of too many predicates", func(s *model.Spec[lock]) {
 			f := model.Now(func(*lock) bool { return true })
-			for range 8 {
+			for range 64 {
 				f = f.And(model.Now(func(*lock) bool { return true }))
 			}
 			s.Properties[0] = model.Temporal("All", f.Always())
-		}, "property All: the formula has 9 predicates, more than 8"},
+		}, "property All: the formula has 65 results of Now, more than 64; make each part"},
+		{"formula of too many operators", func(s *model.Spec[lock]) {
+			p := model.Now(func(*lock) bool { return true })
+			f := p.Always()
+			for range 64 {
+				f = f.Or(p.Eventually().Always())
+			}
+			s.Properties[0] = model.Temporal("All", f)
+		}, "property All: the formula has 65 temporal operators, more than 64; make each part"},
 		{"panic", func(s *model.Spec[lock]) { panic("boom") }, "lock: build: boom"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

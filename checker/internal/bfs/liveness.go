@@ -3,6 +3,7 @@ package bfs
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"mc/checker/internal/engine"
@@ -70,6 +71,9 @@ func (s *search) checkOnGraph(properties []*liveness.Property, atOnce int) {
 		results[i], errs[i] = s.graph.Check(s.ctx, properties[i], s.exhausted)
 	})
 	for i, p := range s.temporal { // in their order, so that the number of workers changes no result
+		if errors.Is(errs[i], liveness.ErrProductTooLarge) && s.options.MaxMemory > 0 {
+			errs[i] = fmt.Errorf("%w: %w", engine.MemoryLimit(s.options.MaxMemory), errs[i])
+		}
 		s.incomplete = cmp.Or(s.incomplete, errs[i])
 		s.addTemporalResult(p, results[i])
 	}

@@ -3,7 +3,6 @@ package liveness
 import (
 	"context"
 	"iter"
-	"math/bits"
 	"unsafe"
 
 	"mc/checker/internal/seen"
@@ -24,6 +23,9 @@ type fairSearch struct {
 	found         groups // fair components
 	toSearchAgain groups // parts of components that remain after removing nodes
 	scc           *components
+
+	guess temporal.Guess
+	open  temporal.Duties // those about which some component needs a further guess
 }
 
 // groups is a list of node lists, none of them empty, in memory outside the Go heap. The last node of each list has
@@ -62,8 +64,8 @@ func (g *groups) lastStart() int {
 	return i
 }
 
-// fairComponents returns all maximal fair components that violate the property and can
-// be entered. If ctx ends, it returns those found so far. The caller must close them.
+// fairComponents returns maximal fair components that violate the property and can be entered: all of them,
+// unless that takes a guess. If ctx ends, it returns those found so far. The caller must close them.
 func (g *Graph) fairComponents(ctx context.Context, p *Property, conditions *conditionSet) groups {
 	return p.fairFrom(ctx, conditions, p.roots(ctx))
 }
@@ -81,24 +83,17 @@ func (p *Property) hasFairComponent(ctx context.Context, conditions *conditionSe
 // states. The property would then hold only because the bound cuts off every behaviour that matters.
 func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditionSet) bool {
 	hasRoots := false
-	for range p.roots(ctx) {
+	for range p.rootStates(ctx) {
 		hasRoots = true
 		break
 	}
 	if !hasRoots {
 		return true
 	}
-	rootStates := func(yield func(uint32) bool) {
-		for n := range p.roots(ctx) {
-			if !yield(p.state(n)) {
-				return
-			}
-		}
-	}
 	// hasFairComponent looks for a fair behaviour that stays in the graph and violates a property. Any fair behaviour
 	// will do here, so use a property that all of them violate.
-	anyBehaviour := &Property{g: g, monitor: anything, stateLimit: p.stateLimit, beginsAnywhere: true}
-	return anyBehaviour.hasFairComponent(ctx, conditions, rootStates)
+	anyBehaviour := &Property{g: g, edges: g, monitor: anything, stateLimit: p.stateLimit, beginsAnywhere: true}
+	return anyBehaviour.hasFairComponent(ctx, conditions, p.rootStates(ctx))
 }
 
 // anything is a monitor that recognizes every behaviour as a violation.
@@ -113,15 +108,12 @@ var anything, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { r
 func (g *Graph) violatedWithoutFairness(ctx context.Context, p *Property) bool {
 	// The simplest violation stays forever in a root that keeps all promises.
 	for root := range p.roots(ctx) {
-		if p.brokenPromises(root) == 0 {
+		if p.violatedByStaying(root) {
 			return true
 		}
 	}
-	// Any other violation must reach a node that is not a root. Two cases rule that out without a search.
-	allNodesAreRoots := p.beginsAnywhere
-	// A monitor with one state and no promises lets the loop return at the first root. It has not, so there is none.
-	noRoots := p.monitor.States() <= 1 && p.monitor.Promises == 0
-	if allNodesAreRoots || noRoots {
+	// Any other violation must reach a node that is not a root.
+	if p.beginsAnywhere {
 		return ctx.Err() != nil
 	}
 	// Without fairness conditions, a component of the graph is fair if a loop in it keeps all promises.
@@ -129,25 +121,23 @@ func (g *Graph) violatedWithoutFairness(ctx context.Context, p *Property) bool {
 	return p.hasFairComponent(ctx, noFairness, p.roots(ctx)) || ctx.Err() != nil
 }
 
-// roots yields the nodes in which a violation begins. It ends with ctx.
-//
-// A node is a state together with a state of the property's monitor, the automaton that recognizes violations.
+// roots yields the nodes from which all violations can be reached. It ends with ctx.
 func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
+	if p.product == nil {
+		return p.rootStates(ctx)
+	}
 	return func(yield func(uint32) bool) {
-		yieldNodes := func(state uint32) bool {
-			monitors := p.begins(state) // the bit set of the monitor states with which a violation begins here
-			for monitors != 0 {
-				node := p.firstNode(state, monitors) // pairs state with the lowest of them
-				if !yield(node) {
-					return false
-				}
-				monitors &= monitors - 1 // removes the lowest
-			}
-			return true
+		for n := uint32(0); n < p.product.roots && yield(n); n++ {
 		}
-		if p.monitor.Initially { // the formula is about initial states only
+	}
+}
+
+// rootStates yields the states in which a violation can begin. It ends with ctx.
+func (p *Property) rootStates(ctx context.Context) iter.Seq[uint32] {
+	return func(yield func(uint32) bool) {
+		if p.monitor.Initially {
 			for _, state := range p.g.initial() {
-				if !yieldNodes(state) {
+				if p.begins(state) && !yield(state) {
 					return
 				}
 			}
@@ -158,7 +148,7 @@ func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 				return
 			}
 			// Not every number below the limit refers to a state.
-			if p.g.set.Exists(seen.Ref(state)) && !yieldNodes(state) {
+			if p.g.set.Exists(seen.Ref(state)) && p.begins(state) && !yield(state) {
 				return
 			}
 		}
@@ -167,8 +157,31 @@ func (p *Property) roots(ctx context.Context) iter.Seq[uint32] {
 
 // fairFrom returns the fair components that violate the property and can be reached from the roots.
 func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq[uint32]) groups {
+	for guesses := []temporal.Guess{{}}; ; {
+		last := len(guesses) - 1
+		guess := guesses[last]
+		found, open := p.fairUnder(ctx, c, roots, guess)
+		guesses = guesses[:last]
+		if duty := open & -open; duty != 0 {
+			yes, no := guess, guess
+			yes.Satisfied |= duty
+			no.Unsatisfied |= duty
+			guesses = append(guesses, no, yes)
+		}
+		if !found.empty() || len(guesses) == 0 || ctx.Err() != nil {
+			return found
+		}
+		found.close()
+	}
+}
+
+// fairUnder is like fairFrom, but may miss components that do not agree with the guess, or that need a guess about one of
+// the open duties. Only a product has such duties.
+func (p *Property) fairUnder(
+	ctx context.Context, c *conditionSet, roots iter.Seq[uint32], guess temporal.Guess,
+) (_ groups, open temporal.Duties) {
 	f := &fairSearch{
-		ctx: ctx, p: p, conditions: c,
+		ctx: ctx, p: p, conditions: c, guess: guess,
 		taken: c.emptySet(), starved: c.emptySet(),
 		enabledSomewhere: c.emptySet(), enabledEverywhere: c.emptySet(), enabledHere: c.emptySet(),
 	}
@@ -186,7 +199,7 @@ func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq
 	for !f.toSearchAgain.empty() && ctx.Err() == nil {
 		f.searchLastList()
 	}
-	return f.found
+	return f.found, f.open
 }
 
 // searchLastList looks for components among the nodes of the last list in f.toSearchAgain, and removes that list. Only
@@ -220,12 +233,17 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	}
 	// The property's monitor has promises: conditions that a violating behaviour must meet again and again. This is the
 	// bit set of those that no node of the component meets.
-	neverKept := ^uint32(0)
+	var neverKept uint64
+	if f.p.product == nil {
+		neverKept = ^neverKept
+	}
 	for _, n := range nodes {
 		if !f.p.g.expanded(f.p.state(n)) && f.conditions.anyFairness {
 			return // its edges are missing, so stopping there would look fair although conditions may be enabled
 		}
-		neverKept &= f.p.brokenPromises(n)
+		if neverKept != 0 {
+			neverKept &= f.p.brokenPromises(n)
+		}
 	}
 	if neverKept != 0 {
 		return // no behaviour that stays here violates the property
@@ -249,6 +267,9 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 		f.reduce(nodes)
 		return
 	}
+	if f.p.product != nil && !f.accepts(nodes) {
+		return
+	}
 	start := len(f.found.nodes)
 	f.found.nodes = append(f.found.nodes, nodes...)
 	f.found.endList(start)
@@ -258,8 +279,7 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 // inside it, those that are enabled in some of its states, and those that are enabled in all. It returns false if the
 // search is stopped.
 //
-// All nodes of the component, and no others, have the given number in f.scc.rank. A node is a state together with a
-// state of the property's monitor, so one edge between states can lead to several nodes.
+// All nodes of the component, and no others, have the given number in f.scc.rank.
 func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 	clear(f.taken)
 	clear(f.enabledSomewhere)
@@ -271,17 +291,15 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 			return false
 		}
 		clear(f.enabledHere)
-		state, monitor := f.p.split(n)
-		for to, class := range f.p.g.edges(state) {
+		for to, class := range f.p.steps(n) {
 			// The class of an edge determines its conditions. They are enabled even if the edge leaves the component.
 			f.conditions.add(class, f.enabledHere)
-			nextMonitors := f.p.after(monitor, to)                  // a bit set of monitor states
-			for rest := nextMonitors; rest != 0; rest &= rest - 1 { // for each bit
-				target := f.p.join(to, bits.TrailingZeros32(rest))
-				if f.scc.rank[target] == number { // the edge stays inside
-					f.conditions.add(class, f.taken)
-				}
+			if f.scc.rank[to] == number {
+				f.conditions.add(class, f.taken)
 			}
+		}
+		if f.p.edges != f.p.g { // a derived graph lacks the steps that end a violation
+			f.conditions.enabled(f.p.g, f.p.state(n), f.enabledHere)
 		}
 		for i, b := range f.enabledHere {
 			f.enabledSomewhere[i] |= b
@@ -295,15 +313,20 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 // condition is a strong one that no edge inside the component takes. So a fair behaviour that stays in the component
 // visits the nodes that enable it only finitely often.
 func (f *fairSearch) reduce(nodes []uint32) {
-	start := len(f.toSearchAgain.nodes)
-	// Mark the end of the nodes that are appended below, which makes them one list.
-	defer f.toSearchAgain.endList(start)
+	f.searchAgain(nodes, func(n uint32) bool {
+		f.conditions.enabled(f.p.g, f.p.state(n), f.enabledHere)
+		return !overlap(f.enabledHere, f.starved)
+	})
+}
+
+// searchAgain adds the nodes for which keep is true to f.toSearchAgain, as one list.
+func (f *fairSearch) searchAgain(nodes []uint32, keep func(node uint32) bool) {
+	defer f.toSearchAgain.endList(len(f.toSearchAgain.nodes))
 	for _, n := range nodes {
 		if f.ctx.Err() != nil {
 			return
 		}
-		f.conditions.enabled(f.p.g, f.p.state(n), f.enabledHere)
-		if !overlap(f.enabledHere, f.starved) {
+		if keep(n) {
 			f.toSearchAgain.nodes = append(f.toSearchAgain.nodes, n)
 		}
 	}

@@ -27,7 +27,7 @@ type Graph struct {
 	// compared words in the progress of loops. With defaultEffort, the result is a shortest lasso for
 	// most specs.
 	Effort int
-	// LoopBytes limits the memory on the Go heap for the same search, in bytes; 0 for no limit.
+	// LoopBytes limits the memory for the same search and the product of the property, in bytes; 0 for no limit.
 	LoopBytes int64
 	// Partial reports whether some states were not expanded, because they are outside the bound or the
 	// search ended before.

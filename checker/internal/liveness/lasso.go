@@ -5,12 +5,12 @@ import (
 	"context"
 	"iter"
 	"math"
-	"math/bits"
 	"slices"
 
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
 	"mc/internal/machine/memory"
+	"mc/internal/machine/temporal"
 )
 
 // A counterexample to a temporal property is a lasso: a prefix that leads to a fair
@@ -94,15 +94,14 @@ func (l *lassoSearch) numberComponents(components groups) {
 //
 // The property's monitor, the automaton that recognizes violations, is in the state Lost after such a behaviour.
 func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditionSet) *machine.Behaviour {
-	if p.monitor.Lost < 0 { // the monitor has no state in which the violation is certain
+	if p.product == nil || !p.product.lost {
 		return nil
 	}
 	l, searchMemory := g.newLassoSearch(p, conditions)
 	defer memory.Release(searchMemory)
-	// A key encodes a state and the monitor's state there. Keys come in breadth-first order, so the first one that is
-	// Lost has a shortest path. If no violation has begun, split gives a monitor state beyond all real ones.
+	// Keys come in breadth-first order, so the first one that is Lost has a shortest path.
 	for key := range l.keys(ctx) {
-		if _, monitor := p.split(key); monitor == p.monitor.Lost {
+		if _, s := p.product.split(key); s == temporal.Lost {
 			b := l.behaviour(&lasso{key: key}) // only the path to key
 			b.Loop = machine.NoLoop
 			return b
@@ -131,8 +130,14 @@ func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoS
 		g: g, p: p, conditionSet: conditions, maxSteps: math.MaxInt,
 		component: take(nodes), nearestQueue: take(nodes)[:0], parent: take(keys), queue: take(keys)[:0],
 	}
-	for _, state := range g.initial() {
-		l.arrive(state, noParent)
+	if p.product != nil { // its automaton does the waiting itself
+		for root := range p.product.roots {
+			l.enqueue(root, noParent)
+		}
+	} else {
+		for _, state := range g.initial() {
+			l.arrive(state, noParent)
+		}
 	}
 	// The keys of the initial states are the first level.
 	l.levelEnds = []int{len(l.queue)}
@@ -144,17 +149,12 @@ const noParent = outside
 
 // arrive enqueues the keys (vertices of the search) for a state that is reached before a violation has begun. from is
 // the previous key. There are two cases:
-//   - The violation begins here. The key is a node: the state paired with a start state of the monitor, the automaton
-//     that recognizes violations.
+//   - The violation begins here. The key is the node of the state, since the monitor is simple.
 //   - It begins later. The key is a waiting key, which stands for the state alone.
 func (l *lassoSearch) arrive(state, from uint32) {
 	// If a violation can begin in every node, one key is enough: nodeOf derives the node from the waiting key.
-	if !l.p.beginsAnywhere {
-		firstMonitors := l.p.begins(state)                       // a bit set of monitor states
-		for rest := firstMonitors; rest != 0; rest &= rest - 1 { // for each bit
-			node := l.p.join(state, bits.TrailingZeros32(rest))
-			l.enqueue(node, from)
-		}
+	if !l.p.beginsAnywhere && l.p.begins(state) {
+		l.enqueue(state, from)
 	}
 	// Unless the formula is about the initial state only, a violation can also begin later.
 	if !l.p.monitor.Initially {
@@ -469,13 +469,17 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 	prefix, prefixSteps := l.pathTo(found.key), found.prefix
 	// A node is a pair of a state and a state of the monitor, the automaton for the property. Keep only the states.
 	var states []uint32 // their references in the seen set
-	for _, node := range slices.Concat(prefix, found.path, found.loop) {
-		states = append(states, l.p.state(node))
+	for _, key := range slices.Concat(prefix, found.path, found.loop) {
+		state, waiting := l.waitingState(key)
+		if !waiting {
+			state = l.p.state(key)
+		}
+		states = append(states, state)
 	}
 	stepsBeforeLoop := prefixSteps + len(found.path)
 	b := &machine.Behaviour{Loop: stepsBeforeLoop}
 	// With different states of the monitor, a loop may go around the same states several times. fold keeps one round.
-	if l.p.monitor.States() > 1 && len(found.loop) > 0 {
+	if l.p.product != nil && len(found.loop) > 0 {
 		states, b.Loop = fold(states, b.Loop)
 	}
 	evaluator := l.g.m.NewEvaluator(nil)

@@ -42,9 +42,14 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		}
 	}()
 	property := &g.m.Properties[p.index]
-	// The monitor is an automaton that recognizes violations of p. The search for a counterexample needs a 31-bit key
-	// for each state combined with each monitor state, or with none (the +1).
-	if keys := uint64(p.monitor.States()+1) * uint64(p.stateLimit); keys > MaxNodes {
+	defer p.closeNodes()
+	if !p.monitor.Simple {
+		err = p.buildProduct(ctx)
+	}
+	if err != nil {
+		return new(result.New(property, result.Incomplete)), fmt.Errorf("the formula of %s %w", property.Name, err)
+	}
+	if uint64(p.nodes())+uint64(p.stateLimit) > MaxNodes { // the number of keys in the search for a lasso
 		return new(result.New(property, result.Incomplete)), errors.New("too many states for " + property.Name)
 	}
 	conditions := p.newConditionSet(g.declared)

@@ -74,7 +74,7 @@ func (s *conditionSet) fair(progress []uint64) bool {
 func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
 	l.enabled(l.g, l.p.state(n), bits)
 	for rest := l.p.brokenPromises(n); rest != 0; rest &= rest - 1 { // each promise in the bit set
-		setBit(bits, len(l.all)+mathbits.TrailingZeros32(rest))
+		setBit(bits, len(l.all)+mathbits.TrailingZeros64(rest))
 	}
 	return bits
 }
@@ -172,7 +172,7 @@ func (l *loopSearch) endSeries() {
 // mayStayAt reports whether staying at a node forever is a fair violation of the property. No fairness condition may
 // force a step there, and the node must keep all promises: the things that a violation must do again and again.
 func (l *loopSearch) mayStayAt(node uint32) bool {
-	return l.p.brokenPromises(node) == 0 && !l.mustLeave(l.g, l.p.state(node))
+	return !l.mustLeave(l.g, l.p.state(node)) && l.p.violatedByStaying(node)
 }
 
 // shortest returns the first shortest fair loop of up to maxSteps steps from a node, as the list of following nodes.
@@ -200,7 +200,7 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 	for steps := 1; steps <= maxSteps && begin < len(l.pairs); steps++ {
 		end := len(l.pairs)
 		for i := begin; i < end; i++ {
-			if limit := l.g.LoopBytes; limit > 0 && l.bytes() > limit {
+			if limit := l.g.LoopBytes; limit > 0 && l.bytes()+l.p.bytes() > limit {
 				l.effort, *l.effortLeft = 0, 0 // out of memory: give up later searches too
 				return nil, false
 			}

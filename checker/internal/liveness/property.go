@@ -2,7 +2,6 @@ package liveness
 
 import (
 	"iter"
-	"math/bits"
 	"slices"
 	"sync/atomic"
 
@@ -14,9 +13,8 @@ import (
 // Property is a temporal property and the values of its predicates in the states of a graph. The search
 // calls Add for each state. Add is safe for concurrent use.
 //
-// The property is checked on a graph whose nodes are pairs of a state and a state of the property's
-// monitor. The node monitor*states+state is the pair of these two. Most monitors have only one state. Then
-// a node is a state, and a step is possible if it leads to a node that exists.
+// The property is checked on a graph of nodes. If the monitor is simple, as most are, a node is a state, and a step is
+// possible if it leads to a node that exists. Otherwise the nodes are those of a [product].
 type Property struct {
 	g          *Graph
 	index      int // into Machine.Properties
@@ -27,58 +25,41 @@ type Property struct {
 	// beginsAnywhere is set if a violation can begin in each node. Then it does not matter how a behaviour gets
 	// there.
 	beginsAnywhere bool
+	edges          *Graph   // between the nodes; g unless Check has derived another graph
+	product        *product // nil if the monitor is simple
 }
 
 // NewProperty returns the Property with the given index in Machine.Properties. It has no values of predicates yet.
 func (g *Graph) NewProperty(index int) *Property {
 	m := g.m.Properties[index].Monitor
-	p := &Property{g: g, index: index, monitor: m, stateLimit: uint32(g.set.Refs())}
+	p := &Property{g: g, edges: g, index: index, monitor: m, stateLimit: uint32(g.set.Refs())}
 	for range m.Predicates {
 		p.values = append(p.values, memory.NewBits(int(p.stateLimit)))
 	}
-	p.beginsAnywhere = canBeginAnywhere(m)
+	p.beginsAnywhere = m.BeginsAnywhere()
 	return p
 }
 
-// canBeginAnywhere reports whether a violation can begin in every state in which one can continue. The steps that lead
-// to such a state then do not matter. The monitor m is the automaton that recognizes the violations.
-func canBeginAnywhere(m *temporal.Monitor) bool {
-	if m.Initially { // a violation must begin in an initial state
-		return false
-	}
-	if m.States() != 1 { // the monitor remembers something about earlier steps
-		return false
-	}
-	const onlyState = 0
-	for v := range 1 << len(m.Predicates) { // each combination of truth values of the predicates
-		if m.Begin(temporal.Values(v)) != m.Next(onlyState, temporal.Values(v)) {
-			return false
-		}
-	}
-	return true
-}
-
 // BytesFor returns the memory in bytes that checking the given properties needs besides the graph. The amount shared
-// is needed once, and the amount each for every property that is checked at the same time. The search for short loops
-// has its own limit: see Graph.LoopBytes.
+// is needed once, and the amount each for every property that is checked at the same time. A product and the search for
+// short loops have their own limit: see Graph.LoopBytes.
 func (g *Graph) BytesFor(properties []int) (shared, each int64) {
 	// If an action is fair for each element of a collection, the edges name these elements only by their place in it.
 	// SplitByElement then rewrites the edges, which takes a copy of them all.
 	if g.needsSplit {
 		shared = g.Bytes()
 	}
-	states, mostMonitorStates := int64(g.set.Refs()), 0
+	states := int64(g.set.Refs())
 	for _, p := range properties {
 		m := g.m.Properties[p].Monitor
 		shared += int64(len(m.Predicates)) * states / 8 // a bit for each predicate and state
-		mostMonitorStates = max(mostMonitorStates, m.States())
 	}
-	// A node is a state with a monitor state. Finding fair components takes 7 numbers of 32 bits for each: 4 for the
-	// depth-first search, and 3 for the lists of its results. Building a lasso afterwards takes 5 for each node and 2
-	// for each state, which is not more.
-	const numbersPerNode, numberBytes = 7, 4
-	return shared, numberBytes * numbersPerNode * states * int64(mostMonitorStates)
+	return shared, nodeBytes * states
 }
+
+// Finding fair components takes 7 numbers of 32 bits for each node: 4 for the depth-first search, and 3 for the lists
+// of its results. Building a lasso afterwards takes 5 for each node and 2 for each state, which is not more.
+const nodeBytes = 7 * 4
 
 // Add records the values of the property's predicates in a state.
 func (p *Property) Add(state seen.Ref, v temporal.Values) {
@@ -103,31 +84,31 @@ func (p *Property) Close() {
 	}
 }
 
-// nodes returns an upper bound for the node numbers.
-func (p *Property) nodes() uint32 { return uint32(p.monitor.States()) * p.stateLimit }
-
-// split returns the two parts of a node: a state of the spec, and a state of the property's monitor. The node is
-// monitor*p.stateLimit + state.
-func (p *Property) split(node uint32) (state uint32, monitor int) {
-	if node < p.stateLimit { // the common case needs no division
-		return node, 0
+// closeNodes releases the memory that Check has allocated for the nodes of p and their edges.
+func (p *Property) closeNodes() {
+	if p.edges != p.g {
+		p.edges.Close()
 	}
-	return node % p.stateLimit, int(node / p.stateLimit)
+	if p.product != nil {
+		p.product.close()
+	}
+	p.edges, p.product = p.g, nil
+}
+
+// nodes returns an upper bound for the node numbers.
+func (p *Property) nodes() uint32 {
+	if p.product != nil {
+		return p.product.nodes
+	}
+	return p.stateLimit
 }
 
 func (p *Property) state(node uint32) uint32 {
-	state, _ := p.split(node)
+	if p.product == nil {
+		return node
+	}
+	state, _ := p.product.split(node)
 	return state
-}
-
-// join returns the node of a state and a monitor state. It is the inverse of split.
-func (p *Property) join(state uint32, monitor int) uint32 {
-	return uint32(monitor)*p.stateLimit + state
-}
-
-// firstNode returns the node of a state and the lowest monitor state in monitors, a bit set that is not empty.
-func (p *Property) firstNode(state uint32, monitors uint32) uint32 {
-	return p.join(state, bits.TrailingZeros32(monitors))
 }
 
 // premiseOccurs reports whether the premise of the formula, such as p in p ~> q, holds in a state where a violation
@@ -149,92 +130,31 @@ func (p *Property) valuesAt(state uint32) (v temporal.Values) {
 	return v
 }
 
-// begins returns the bit set of the monitor states with which a violation can begin in a state.
-func (p *Property) begins(state uint32) uint32 { return p.monitor.Begin(p.valuesAt(state)) }
+// begins reports whether a violation can begin in a state.
+func (p *Property) begins(state uint32) bool { return p.monitor.Begins(p.valuesAt(state)) }
 
-// exists reports whether a node is part of the graph that is searched. A node pairs a state of the spec with a state of
-// the monitor, the automaton that recognizes violations.
-//
-// A behaviour may repeat any state (stutter). So a node exists only if the monitor can stay in its own state when it
-// reads the spec's state again.
+// exists reports whether a node is part of the graph that is searched: whether a violation can go on in it.
 func (p *Property) exists(node uint32) bool {
-	state, monitorState := p.split(node)
-	successors := p.monitor.Next(monitorState, p.valuesAt(state)) // a bit set
-	canStay := (successors>>monitorState)&1 != 0
-	return canStay
+	return p.product != nil || p.monitor.Continues(p.valuesAt(node))
 }
 
-// brokenPromises returns the bit set of the promises that are not kept in a node. A node is a state of the spec with a
-// state of the monitor, the automaton that accepts the violations of the property. A promise is a condition that an
-// accepted behaviour must meet again and again.
-func (p *Property) brokenPromises(node uint32) uint32 {
-	if p.monitor.Promises == 0 {
-		return 0
+// brokenPromises returns the bit set of the promises that are not kept in a node. In a product, the node must be in a
+// fair component that the last search has found.
+func (p *Property) brokenPromises(node uint32) uint64 {
+	if p.product != nil {
+		return p.product.broken[node]
 	}
-	state, monitor := p.split(node)
-	return p.monitor.Broken(monitor, p.valuesAt(state))
+	return uint64(p.monitor.Broken(p.valuesAt(node)))
 }
 
-// after returns the bit set of the monitor states that can follow monitor in a step to the given state. The monitor is
-// the automaton that recognizes violations of the property.
-//
-// A monitor with only one state is common, so this method does not evaluate it, and allows every step. That is safe:
-// the search has nodes only for the states that such a monitor allows, and callers skip a step that leads to no node.
-func (p *Property) after(monitor int, state uint32) uint32 {
-	if p.monitor.States() == 1 {
-		return 1 << 0 // the only state
+// violatedByStaying reports whether a violation that has reached a node can stay there forever, if that is fair.
+func (p *Property) violatedByStaying(node uint32) bool {
+	if p.product == nil {
+		return p.brokenPromises(node) == 0
 	}
-	return p.monitor.Next(monitor, p.valuesAt(state))
+	loop := p.product.loopThrough(node)
+	return loop.Accepted()
 }
 
-// steps yields the target node and the class of each step from a node. The class determines the fairness conditions
-// that the step satisfies.
-func (p *Property) steps(node uint32) iter.Seq2[uint32, uint32] {
-	return func(yield func(target, class uint32) bool) {
-		r := p.read(node)
-		for {
-			target, class, ok := p.next(&r)
-			if !ok || !yield(target, class) {
-				return
-			}
-		}
-	}
-}
-
-// stepReader reads the steps from a node.
-type stepReader struct {
-	edges        edgeReader
-	monitor      uint32 // the monitor state of the node
-	class        uint32 // of the last edge
-	monitorsLeft uint32 // bit set of the monitor states for the last edge that are not returned yet
-}
-
-// read returns a reader for the steps from a node.
-func (p *Property) read(node uint32) stepReader {
-	state, monitor := p.split(node)
-	return stepReader{edges: p.g.read(state), monitor: uint32(monitor)}
-}
-
-// next returns the target node and the class of the next step; the class determines the fairness conditions that the
-// step satisfies. ok is false after the last step.
-//
-// A node is a state together with a state of the monitor, the automaton that recognizes violations of the property. So
-// each edge of the graph gives one step for each monitor state that can follow.
-func (p *Property) next(r *stepReader) (target, class uint32, ok bool) {
-	if p.monitor.States() == 1 { // nodes are states
-		return r.edges.next()
-	}
-	// monitorsLeft is the bit set of the monitor states that are still to be returned for the current edge.
-	for r.monitorsLeft == 0 {
-		to, class, ok := r.edges.next()
-		if !ok {
-			return 0, 0, false
-		}
-		r.class = class
-		r.monitorsLeft = p.after(int(r.monitor), to) // empty if the monitor cannot follow this edge
-	}
-	// Pair the target state of the edge with the lowest monitor state that is left.
-	target = p.firstNode(r.edges.lastTarget, r.monitorsLeft)
-	r.monitorsLeft &= r.monitorsLeft - 1 // without its lowest bit
-	return target, r.class, true
-}
+// steps yields the target node and the class of each step from a node. The target may not exist.
+func (p *Property) steps(node uint32) iter.Seq2[uint32, uint32] { return p.edges.edges(node) }

@@ -103,8 +103,8 @@ func (c *components) searchFrom(root uint32) {
 	}
 	node, steps := root, c.push(root)
 	for c.ctx.Err() == nil {
-		target, _, more := c.p.next(&steps) // the class of the step does not matter
-		if more && c.rank[target] == 0 {    // descend to the new node
+		target, _, more := steps.next()  // the class of the step does not matter
+		if more && c.rank[target] == 0 { // descend to the new node
 			c.saveProgress(&steps)
 			node, steps = target, c.push(target)
 			continue
@@ -130,18 +130,18 @@ func (c *components) searchFrom(root uint32) {
 
 // push visits a new node: it gives the node the next rank and appends it to the path of the search. It returns a reader
 // for the steps from the node.
-func (c *components) push(v uint32) stepReader {
+func (c *components) push(v uint32) edgeReader {
 	c.rank[v] = c.nextRank
 	c.nextRank++
 	c.top-- // the stack grows downwards
 	c.stack[c.top] = v
-	return c.p.read(v)
+	return c.p.edges.read(v)
 }
 
 // saveProgress records how far steps has read the edges of the node on top of the stack, so that stepsAfter can
 // continue there.
-func (c *components) saveProgress(steps *stepReader) {
-	bytesLeft, edgesLeft := len(steps.edges.rest), steps.edges.left
+func (c *components) saveProgress(steps *edgeReader) {
+	bytesLeft, edgesLeft := len(steps.rest), steps.left
 	c.resume[c.top] = uint64(bytesLeft)<<32 | uint64(edgesLeft)
 }
 
@@ -153,21 +153,10 @@ func (c *components) savedProgress() (bytesLeft int, edgesLeft uint32) {
 
 // stepsAfter returns a reader for the steps from the node v that come after its step to w. The depth-first search calls
 // it on returning from w to v, the top of the stack.
-//
-// A node pairs a state of the spec with a state of the monitor, the automaton that tracks the property. So one edge
-// between states of the spec gives several steps, one for each monitor state that can follow, in ascending order.
-func (c *components) stepsAfter(v, w uint32) stepReader {
-	r := c.p.read(v)
-	wState, wMonitor := c.p.split(w)
-	// Continue after the edge to w. The search saved that position before it descended to w.
+func (c *components) stepsAfter(v, w uint32) edgeReader {
+	all := c.p.edges.read(v).rest
 	bytesLeft, edgesLeft := c.savedProgress()
-	unread := r.edges.rest[len(r.edges.rest)-bytesLeft:]
-	r.edges = edgeReader{rest: unread, left: edgesLeft, lastTarget: wState} // a target is stored relative to the last
-	// The edge to w itself still has the steps to higher monitor states. These sets have a bit for each monitor state.
-	possible := c.p.after(int(r.monitor), wState)
-	taken := uint32(2)<<wMonitor - 1 // bits 0 to wMonitor
-	r.monitorsLeft = possible &^ taken
-	return r
+	return edgeReader{rest: all[len(all)-bytesLeft:], left: edgesLeft, lastTarget: w} // a target is stored relative to the last
 }
 
 // pop removes the last node from the path of the search, and adds it to c.open: the finished nodes whose strongly

@@ -98,11 +98,3 @@ func (f *Formula) ignoresPrefix() bool {
 		return f.parts[0].ignoresPrefix() && f.parts[1].ignoresPrefix()
 	}
 }
-
-// recurringPart returns g if f is "always eventually g" and g depends on only one state. Otherwise it returns nil.
-func (f *Formula) recurringPart() *Formula {
-	if f.op == always && f.parts[0].op == eventually && !f.parts[0].parts[0].temporal() {
-		return f.parts[0].parts[0]
-	}
-	return nil
-}

@@ -2,6 +2,7 @@ package temporal
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"unsafe"
 
@@ -34,157 +35,155 @@ func predicates(n int) (all []*Formula) {
 	return all
 }
 
-// accepts runs the monitor along the lasso. It tries all cycles of states and monitor states.
-func (m *Monitor) accepts(b Lasso) bool {
-	type node struct{ at, state int }
-	after := func(at int) int {
-		if at == len(b.States)-1 {
-			return b.Loop
+// loops returns the loop in which each case of the automaton ends on a lasso.
+func loops(m *Monitor, b Lasso) (all []Loop) {
+	a := m.NewAutomaton()
+	for _, s := range a.Begin(b.States[0]) {
+		for _, v := range b.States {
+			s = a.Next(s, v)
 		}
-		return at + 1
+		all = append(all, a.Loop(s, b.States[b.Loop:]))
 	}
-	// reach returns the nodes that can follow the given ones, and the promises kept on the way.
-	reach := func(from []node, keep func(node) bool) map[node]bool {
-		known := map[node]bool{}
-		for len(from) > 0 {
-			n := from[0]
-			from = from[1:]
-			to := after(n.at)
-			for s := range m.States() {
-				if next := (node{to, s}); m.Next(n.state, b.States[to])>>s&1 != 0 && !known[next] && keep(next) {
-					known[next] = true
-					from = append(from, next)
-				}
-			}
-		}
-		return known
+	return all
+}
+
+// acceptsSimply runs a simple monitor along the lasso.
+func acceptsSimply(m *Monitor, b Lasso) bool {
+	neverKept := ^Duties(0)
+	for _, v := range b.States[b.Loop:] {
+		neverKept &= m.Broken(v)
 	}
-	all := func(node) bool { return true }
-	var first []node
-	for at := range b.States {
-		for s := range m.States() {
-			if m.Begin(b.States[at])>>s&1 != 0 && (at == 0 || !m.Initially) {
-				first = append(first, node{at, s})
-			}
-		}
-	}
-	for n := range reach(first, all) {
-		if n.at < b.Loop {
-			continue
-		}
-		around := reach([]node{n}, all)
-		if !around[n] {
-			continue
-		}
-		broken := ^uint32(0)
-		for x := range around {
-			if reach([]node{x}, all)[n] {
-				broken &= m.Broken(x.state, b.States[x.at])
-			}
-		}
-		if broken == 0 {
-			return true
+	ends := func(v Values) bool { return !m.Continues(v) }
+	for i, v := range b.States {
+		if m.Begins(v) && (i == 0 || !m.Initially) && !slices.ContainsFunc(b.States[min(i, b.Loop):], ends) {
+			return neverKept == 0
 		}
 	}
 	return false
 }
 
+// hasAcceptedPart searches as the checker does, in a graph that has all steps between the values of l.
+func hasAcceptedPart(l Loop, g Guess) bool {
+	if len(l.values) == 0 || l.Accepted() {
+		return len(l.values) > 0
+	}
+	keep, open := l.Narrow(g)
+	if keep == nil {
+		return hasAcceptedPart(l, Guess{g.Satisfied | open, g.Unsatisfied}) ||
+			hasAcceptedPart(l, Guess{g.Satisfied, g.Unsatisfied | open})
+	}
+	l.values = slices.DeleteFunc(slices.Clone(l.values), func(v Values) bool { return !keep(v) })
+	return hasAcceptedPart(l, g)
+}
+
+// checkParts compares Narrow and Broken with trying all parts of a loop.
+func checkParts(t *testing.T, seed uint64, l Loop) {
+	some := false
+	for subset := 1; subset < 1<<len(l.values); subset++ {
+		part := l
+		part.values = nil
+		for i, v := range l.values {
+			if subset>>i&1 != 0 {
+				part.values = append(part.values, v)
+			}
+		}
+		some = some || part.Accepted()
+		if l.Accepted() {
+			broken, neverKept := l.Broken(), ^Duties(0)
+			for _, v := range part.values {
+				neverKept &= broken(v)
+			}
+			if neverKept == 0 && !part.Accepted() || neverKept != 0 && len(part.values) == len(l.values) {
+				t.Fatalf("seed %d: %v of %v never keeps %b", seed, part.values, l.values, neverKept)
+			}
+		}
+	}
+	if got := hasAcceptedPart(l, Guess{}); got != some {
+		t.Fatalf("seed %d: some part of %v is accepted: got %v, want %v", seed, l.values, got, some)
+	}
+}
+
 // TestMonitorsAgreeWithFormulas compares what monitors accept with the values of random formulas, for
 // random behaviours.
 func TestMonitorsAgreeWithFormulas(t *testing.T) {
-	formulas := 20000
+	formulas := 100000
 	if testenv.Short() {
-		formulas = 2000
+		formulas = 3000
 	}
-	violated, satisfied, refuted, most, rejected := 0, 0, 0, 0, 0
+	violated, satisfied, refuted, simple := 0, 0, 0, 0
 	for seed := range uint64(formulas) {
 		r := rand.New(rand.NewPCG(seed, 1))
-		f := randomFormula(r, predicates(1+r.IntN(3)), 1+r.IntN(5))
+		f := randomFormula(r, predicates(1+r.IntN(4)), 1+r.IntN(7))
 		m, err := NewMonitor(f)
 		if err != nil {
-			rejected++
-			continue
+			t.Fatal(err)
 		}
-		most = max(most, m.States())
-		for v := range Values(1 << len(m.Predicates)) {
-			for s := range m.States() {
-				reached := m.Begin(v)
-				for from := range m.States() {
-					reached |= m.Next(from, v)
-				}
-				if reached>>s&1 != 0 && m.Next(s, v)>>s&1 == 0 {
-					t.Fatalf("seed %d: monitor state %d does not stay with the values %b", seed, s, v)
-				}
-			}
-		}
+		randomValues := func() Values { return Values(r.IntN(1 << len(m.Predicates))) }
 		for range 5 {
-			b := Lasso{States: make([]Values, 1+r.IntN(5))}
+			b := Lasso{States: make([]Values, 1+r.IntN(6))}
 			b.Loop = r.IntN(len(b.States))
 			for i := range b.States {
-				b.States[i] = Values(r.IntN(1 << len(m.Predicates)))
+				b.States[i] = randomValues()
 			}
-			begin, is := m.Violation(b), m.Satisfied(b)[0]
-			if is != (begin < 0) || is == m.accepts(b) {
-				t.Fatalf("seed %d: %v: satisfied %v, violated from %d, accepted %v", seed, b, is, begin, m.accepts(b))
+			is, accepted := m.evaluate(f, b)[0], false
+			for _, l := range loops(m, b) {
+				accepted = accepted || l.Accepted()
+				checkParts(t, seed, l)
+			}
+			if begin := m.Violation(b); is != (begin < 0) || is == accepted || m.Simple && is == acceptsSimply(m, b) {
+				t.Fatalf("seed %d: %v: satisfied %v, violated from %d, accepted %v", seed, b, is, begin, accepted)
 			}
 			if at := m.Refuted(b.States); at >= 0 {
 				refuted++
-				other := Lasso{States: append(append([]Values(nil), b.States[:at]...),
-					Values(r.IntN(1<<len(m.Predicates))), Values(r.IntN(1<<len(m.Predicates)))), Loop: at}
-				if m.Satisfied(other)[0] {
+				other := Lasso{States: append(slices.Clone(b.States[:at]), randomValues(), randomValues()), Loop: at}
+				if m.evaluate(f, other)[0] {
 					t.Fatalf("seed %d: %v satisfies the formula, although its first %d states refute it", seed, other, at)
 				}
 			}
 			if is {
 				satisfied++
-				continue
+			} else {
+				violated++
 			}
-			violated++
-			needed, changed := m.Needed(b, begin), Lasso{append([]Values(nil), b.States...), b.Loop}
-			for i := range changed.States {
-				changed.States[i] ^= Values(r.IntN(1<<len(m.Predicates))) &^ needed[i]
-			}
-			if !m.evaluate(m.violation, changed)[begin] {
-				t.Fatalf("seed %d: %v violates the formula from %d with %b, but %v does not", seed, b, begin, needed, changed)
+			if m.Simple {
+				simple++
 			}
 		}
 	}
-	t.Logf("%d behaviours violate their formula, %d of them whatever follows, %d do not; monitors have up to %d states, %d were too large",
-		violated, refuted, satisfied, most, rejected)
-	if violated < formulas || satisfied < formulas || refuted < formulas || most < 5 || rejected > formulas/100 {
+	t.Logf("%d behaviours violate their formula, %d of them whatever follows, %d do not; %d have simple monitors",
+		violated, refuted, satisfied, simple)
+	if min(violated, satisfied, refuted, 2*simple) < formulas {
 		t.Error("the formulas are too similar")
 	}
 }
 
-// TestSmallMonitors checks that common formulas need only one state. Then the search has as many nodes as
+// TestSimpleMonitors checks that common formulas need no automaton. Then the search has as many nodes as
 // there are states.
-func TestSmallMonitors(t *testing.T) {
+func TestSimpleMonitors(t *testing.T) {
 	x := predicates(2)
 	p, q := x[0], x[1]
 	for _, c := range []struct {
-		name             string
-		f                *Formula
-		states, promises int
-		initially        bool
-		premise          string // by the values of q and p
+		name              string
+		f                 *Formula
+		simple, initially bool
+		premise           string // by the values of q and p
 	}{
-		{"p ~> q", p.Not().Or(q.Eventually()).Always(), 1, 0, false, "0101"},
-		{"<>p", p.Eventually(), 1, 0, true, "11"},
-		{"<>[]p", p.Always().Eventually(), 1, 1, false, "11"},
-		{"[]<>p", p.Eventually().Always(), 1, 0, false, "11"},
-		{"p => []q", p.Not().Or(q.Always()), 2, 1, true, "0101"},
-		{"p => <>q", p.Not().Or(q.Eventually()), 1, 0, true, "0101"},
-		{"[]<>p => []<>q", p.Eventually().Always().Not().Or(q.Eventually().Always()), 2, 2, false, "1111"},
-		{"[]p", p.Always(), 1, 0, false, "11"},
-		{"[](p /\\ (q => []p))", p.And(q.Not().Or(p.Always())).Always(), 2, 1, false, "1111"},
+		{"p ~> q", p.Not().Or(q.Eventually()).Always(), true, false, "0101"},
+		{"<>p", p.Eventually(), true, true, "11"},
+		{"<>[]p", p.Always().Eventually(), true, false, "11"},
+		{"[]<>p", p.Eventually().Always(), true, false, "11"},
+		{"p => []q", p.Not().Or(q.Always()), false, true, "0101"},
+		{"p => <>q", p.Not().Or(q.Eventually()), true, true, "0101"},
+		{"[]<>p => []<>q", p.Eventually().Always().Not().Or(q.Eventually().Always()), false, false, "1111"},
+		{"[]p", p.Always(), false, false, "11"},
+		{"[](p /\\ (q => []p))", p.And(q.Not().Or(p.Always())).Always(), false, false, "1111"},
 	} {
 		m, err := NewMonitor(c.f)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if m.States() != c.states || m.Promises != c.promises || m.Initially != c.initially {
-			t.Errorf("%s: got %d states, %d promises, initially %v; want %d, %d, %v",
-				c.name, m.States(), m.Promises, m.Initially, c.states, c.promises, c.initially)
+		if m.Simple != c.simple || m.Initially != c.initially {
+			t.Errorf("%s: got simple %v, initially %v; want %v, %v", c.name, m.Simple, m.Initially, c.simple, c.initially)
 		}
 		premise := ""
 		for v := range Values(1 << len(m.Predicates)) {

@@ -1,0 +1,172 @@
+package temporal
+
+import "unsafe"
+
+// Automaton is a deterministic automaton for each case of a monitor. It creates only the states that its caller
+// reaches, and is not safe for concurrent use.
+//
+// It follows Křetínský and Esparza, "Deterministic Automata for the (F,G)-fragment of LTL", 2012. A state is what
+// remains to be satisfied for a violation: a combination of duties by "and" and "or". Whether a loop is accepted depends
+// only on that, and on the set of values in the loop: see [Loop]. So []<>g and <>[]g need no states. Reading the same
+// values twice is the same as reading them once, since formulas have no next operator.
+type Automaton struct {
+	m       *Monitor
+	states  []decision
+	stateOf map[decision]State
+	alone   []State // by the id of a duty: the state in which only that remains
+	cache   []cached
+	misses  int // since the cache has grown
+}
+
+// State is a state of an [Automaton].
+type State uint32
+
+const (
+	// Safe is the state in which no violation is possible any more.
+	Safe State = iota
+	// Lost is the state in which the formula is violated whatever follows.
+	Lost
+)
+
+// decision is the state "without, or duty and with". It is a node of a reduced ordered binary decision diagram (Bryant,
+// 1986), so equivalent combinations are the same state. Invariants: without implies with, and both decide only on
+// duties with lower numbers.
+type decision struct {
+	duty          *term
+	without, with State
+	predicates    Values // those that occur in its duties
+	duties        Duties // its duties, and those that occur in them
+}
+
+// cached is the result of combine, or with the operator now that of Next.
+type cached struct {
+	op     operator
+	s      State
+	other  uint64
+	result State
+}
+
+// The cache is direct-mapped, and grows with its use.
+const leastCache, mostCache = 1 << 4, 1 << 18
+
+// NewAutomaton returns an automaton for the violations of m, which reads behaviours from their initial state.
+func (m *Monitor) NewAutomaton() *Automaton {
+	return &Automaton{
+		m: m, states: []decision{Safe: {}, Lost: {}}, stateOf: map[decision]State{},
+		alone: make([]State, m.duties), cache: make([]cached, leastCache),
+	}
+}
+
+// Bytes estimates the memory of a.
+func (a *Automaton) Bytes() int64 {
+	const copies = 6 // in the slice and the map, which both grow by doubling, and as garbage
+	return int64(len(a.states))*copies*int64(unsafe.Sizeof(decision{})) + int64(len(a.cache))*int64(unsafe.Sizeof(cached{}))
+}
+
+// Begin returns the state of each case after an initial state with the values v.
+func (a *Automaton) Begin(v Values) (all []State) {
+	for _, c := range a.m.cases {
+		all = append(all, a.after(c, v))
+	}
+	return all
+}
+
+// Next returns the state that follows s if the next state of the behaviour has the values v.
+func (a *Automaton) Next(s State, v Values) State {
+	if s == Safe || s == Lost {
+		return s
+	}
+	d := a.states[s]
+	key := cached{op: now, s: s, other: uint64(v & d.predicates)}
+	if a.recall(&key) {
+		return key.result
+	}
+	with := a.combine(and, a.after(d.duty, v), a.Next(d.with, v))
+	return a.remember(key, a.combine(or, a.Next(d.without, v), with))
+}
+
+// after returns what remains of t after a state with the values v.
+func (a *Automaton) after(t *term, v Values) State {
+	switch {
+	case t.duties == 0 && t.holds(v, 0):
+		return Lost
+	case t.duties == 0:
+		return Safe
+	case t.op == and, t.op == or:
+		return a.combine(t.op, a.after(t.parts[0], v), a.after(t.parts[1], v))
+	}
+	later := &a.alone[t.id]
+	if *later == Safe {
+		*later = a.decide(t, Safe, Lost)
+	}
+	switch {
+	case t.double: // no finite number of states matters
+		return *later
+	case t.op == always:
+		return a.combine(and, a.after(t.parts[0], v), *later)
+	}
+	return a.combine(or, a.after(t.parts[0], v), *later)
+}
+
+// combine returns "s and t" or "s or t".
+func (a *Automaton) combine(op operator, s, t State) State {
+	s, t = min(s, t), max(s, t)
+	switch {
+	case s == t, s == Safe && op == or, s == Lost && op == and:
+		return t
+	case s == Safe, s == Lost:
+		return s
+	}
+	key := cached{op: op, s: s, other: uint64(t)}
+	if a.recall(&key) {
+		return key.result
+	}
+	x, y := a.states[s], a.states[t]
+	switch {
+	case x.duty.bit < y.duty.bit:
+		x = decision{duty: y.duty, without: s, with: s}
+	case x.duty.bit > y.duty.bit:
+		y = decision{without: t, with: t}
+	}
+	return a.remember(key, a.decide(x.duty, a.combine(op, x.without, y.without), a.combine(op, x.with, y.with)))
+}
+
+// decide returns the state for a decision.
+func (a *Automaton) decide(duty *term, without, with State) State {
+	if without == with {
+		return with
+	}
+	x, y := &a.states[without], &a.states[with]
+	d := decision{duty, without, with, duty.predicates | x.predicates | y.predicates, duty.duties | x.duties | y.duties}
+	s, known := a.stateOf[d]
+	if !known {
+		s = State(len(a.states))
+		a.states, a.stateOf[d] = append(a.states, d), s
+	}
+	return s
+}
+
+func (a *Automaton) slot(key *cached) *cached {
+	const golden = 0x9e3779b97f4a7c15
+	h := (uint64(key.s)<<2|uint64(key.op))*golden ^ key.other
+	h = (h ^ h>>32) * golden
+	return &a.cache[h>>40&uint64(len(a.cache)-1)]
+}
+
+// recall sets key.result if it is in the cache.
+func (a *Automaton) recall(key *cached) bool {
+	c := a.slot(key)
+	key.result = c.result
+	return *c == *key
+}
+
+// remember adds a result to the cache, and returns it.
+func (a *Automaton) remember(key cached, result State) State {
+	a.misses++
+	if a.misses > len(a.cache) && len(a.cache) < mostCache {
+		a.cache, a.misses = make([]cached, 4*len(a.cache)), 0
+	}
+	key.result = result
+	*a.slot(&key) = key
+	return result
+}

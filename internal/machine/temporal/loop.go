@@ -1,0 +1,125 @@
+package temporal
+
+import (
+	"iter"
+	"math/bits"
+	"slices"
+)
+
+// Loop is the end of a behaviour, which repeats a set of values forever. From there on, each duty is either satisfied
+// from all states or from none: []g and <>[]g if g is true for all of the values, <>g and []<>g if it is for one.
+//
+// So a loop that is not accepted may have a part that is, because it satisfies more duties []g. [Loop.Narrow] looks for
+// it, as in Baier and others, "Generic Emptiness Check for Fun and Profit", 2019.
+type Loop struct {
+	a      *Automaton
+	state  State
+	values []Values
+	duties []*term // those of the case, by number
+}
+
+// Loop returns the loop with the given values, which it does not copy. s is any of the states that a has in it.
+func (a *Automaton) Loop(s State, values []Values) Loop {
+	l := Loop{a: a, state: s, values: values}
+	if d := a.states[s].duty; d != nil {
+		l.duties = *d.siblings
+	}
+	return l
+}
+
+// each yields the duties of a set, inner ones first.
+func (l *Loop) each(set Duties) iter.Seq[*term] {
+	return func(yield func(*term) bool) {
+		for ; set != 0 && yield(l.duties[bits.TrailingZeros64(uint64(set))]); set &= set - 1 {
+		}
+	}
+}
+
+// suffice reports whether satisfying the given duties violates the formula.
+func (l *Loop) suffice(satisfied Duties) bool {
+	s := l.state
+	for s != Safe && s != Lost {
+		d := &l.a.states[s]
+		s = d.without
+		if satisfied&d.duty.bit != 0 {
+			s = d.with
+		}
+	}
+	return s == Lost
+}
+
+// prune returns set without the duties among doubtful that the loop does not satisfy, given only the other duties in
+// set. If inPart is true, it keeps those that a part of the loop might satisfy.
+func (l *Loop) prune(set, doubtful Duties, inPart bool) Duties {
+	for d := range l.each(set & doubtful) {
+		forAll := d.op == always && !inPart
+		isExample := func(v Values) bool { return d.parts[0].holds(v, set) != forAll }
+		if slices.ContainsFunc(l.values, isExample) == forAll {
+			set &^= d.bit
+		}
+	}
+	return set
+}
+
+func (l *Loop) satisfied() Duties {
+	all := l.a.states[l.state].duties
+	return l.prune(all, all, false)
+}
+
+// Accepted reports whether the loop violates the formula.
+func (l *Loop) Accepted() bool { return l.suffice(l.satisfied()) }
+
+// Broken returns a function that gives the promises that a state of an accepted loop does not keep. Each part of the
+// loop that keeps every promise somewhere is accepted too.
+func (l *Loop) Broken() func(Values) Duties {
+	needed := l.satisfied()
+	for d := range l.each(needed) {
+		if fewer := l.prune(needed&^d.bit, d.outer, false); d.op == eventually && l.suffice(fewer) {
+			needed = fewer
+		}
+	}
+	return func(v Values) (broken Duties) {
+		for d := range l.each(needed) {
+			if !d.parts[0].holds(v, needed) {
+				broken |= d.bit
+			}
+		}
+		return broken
+	}
+}
+
+// Guess restricts a search to the loops that satisfy some duties, and do not satisfy others.
+type Guess struct{ Satisfied, Unsatisfied Duties }
+
+// Narrow is for a loop that is not accepted, and looks for an accepted part that agrees with the guess. It returns a
+// function that reports whether such a part might have given values. If that is true of all values in the loop, it
+// returns nil and a duty instead, and the caller must try both guesses about that duty.
+func (l *Loop) Narrow(g Guess) (keep func(Values) bool, open Duties) {
+	all := l.a.states[l.state].duties
+	possible := l.prune(all&^g.Unsatisfied, all, true)
+	agrees := func(set Duties) bool { return g.Satisfied&^set == 0 && l.suffice(set) }
+	keep = func(v Values) bool {
+		set := possible
+		for d := range l.each(possible) {
+			if d.op == always && !d.parts[0].holds(v, set) {
+				set &^= d.bit
+			}
+		}
+		return agrees(set)
+	}
+	if slices.ContainsFunc(l.values, func(v Values) bool { return !keep(v) }) {
+		return keep, 0
+	}
+	// Some duty []g is possible, but neither satisfied nor guessed, or else the loop would be accepted. Prefer one that
+	// matters even if the others are not satisfied, since each needless guess doubles the work.
+	for d := range l.each(possible &^ l.satisfied() &^ g.Satisfied) {
+		if d.op != always {
+			continue
+		}
+		open, possible = d.bit, l.prune(possible&^d.bit, d.outer, true)
+		if !agrees(possible) {
+			break
+		}
+	}
+	return nil, open
+}
