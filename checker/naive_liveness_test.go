@@ -164,6 +164,10 @@ func naiveVerdict(m *machine.Machine, property int, f *naiveFormula, conditions 
 	if newNaiveGraph(m, property, f).violated(conditions) || f.refuted(m) {
 		return result.Violated
 	}
+	return naiveVerdictWithoutViolation(m, property, f, conditions)
+}
+
+func naiveVerdictWithoutViolation(m *machine.Machine, property int, f *naiveFormula, conditions []machine.Condition) result.Verdict {
 	all := newNaiveGraphOf(m, machine.Formula, property, nil) // its nodes are the states
 	if !slices.Contains(all.cut, true) {
 		return result.Holds

@@ -6,8 +6,9 @@ import (
 	"reflect"
 	"slices"
 	"testing"
-	"unsafe"
 
+	"mc/internal/machine"
+	"mc/internal/test/machinetest"
 	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/result"
@@ -92,79 +93,98 @@ func TestRefinement(t *testing.T) {
 	}
 }
 
-// TestRefinementWithFairness compares the fairness of random abstract machines with its definition: the
-// naive checker looks for a fair loop in which the abstract action is always enabled and never taken.
+// TestRefinementWithFairness compares the fairness of random abstract machines with its definition: the naive checker
+// looks for a fair loop that never takes the abstract action, although that is enabled always (weak) or somewhere
+// (strong).
 func TestRefinementWithFairness(t *testing.T) {
-	machines := 5000
+	machines := 10000
 	if testenv.Short() {
 		machines = 500
 	}
-	got := map[result.Verdict]int{}
+	got := map[string]int{}
 	for seed := range uint64(machines) {
 		r := rand.New(rand.NewPCG(seed, 7))
-		n, k := 1+r.IntN(12), 2+r.IntN(4)
-		image := make([]uint32, n)
+		k, density := 2+r.IntN(3), r.Float64()
+		var image [16]int
 		for i := range image {
-			image[i] = uint32(r.IntN(k))
+			image[i] = r.IntN(k)
 		}
-		enabled, goes := make([]bool, k), make([]bool, k*k)
-		for a := range k {
-			enabled[a] = r.IntN(2) == 0
+		goes := make([]bool, k*k)
+		for i := range goes {
+			goes[i] = r.Float64() < density
 		}
-		for a := range k {
-			some := false
-			for b := range k {
-				goes[a*k+b] = enabled[a] && !enabled[b] && r.IntN(3) > 0
-				some = some || goes[a*k+b]
-			}
-			enabled[a] = some
+		action := model.Act1("Go", model.Below[uint32]("to", k),
+			func(a *abstracted, to uint32) bool { return goes[int(a.N)*k+int(to)] },
+			func(a *abstracted, to uint32) { a.N = to })
+		strength, each := []model.Strength{model.Weak, model.Strong}[r.IntN(2)], r.IntN(2) == 0
+		if each {
+			action = action.FairEach(strength)
+		} else {
+			action = action.Fair(strength)
 		}
-		abstract := &model.Spec[abstracted]{Init: []abstracted{{}}, Actions: []model.Action[abstracted]{
-			model.Act1("Go", model.Below[uint32]("to", k),
-				func(a *abstracted, to uint32) bool { return goes[int(a.N)*k+int(to)] },
-				func(a *abstracted, to uint32) { a.N = to }).Fair(model.Weak),
-			model.Act1("Jump", model.Below[uint32]("to", k),
-				func(a *abstracted, to uint32) bool { return true }, func(a *abstracted, to uint32) { a.N = to }),
+		abstract := &model.Spec[abstracted]{Init: []abstracted{{}}, Actions: []model.Action[abstracted]{action,
+			model.Act1("Jump", model.Below[uint32]("to", k), nil, func(a *abstracted, to uint32) { a.N = to }),
 		}}
-		m := machineOf(t, model.Define("fair", "", func(*model.Config) *model.Spec[random] {
-			spec := &model.Spec[random]{
-				Init: []random{{N: uint16(r.IntN(n))}},
-				Properties: []model.Property[random]{
-					model.Refines("R", abstract, func(s *random) abstracted { return abstracted{N: image[s.N]} }),
-				},
-			}
-			for i := range 1 + r.IntN(3) {
-				on, to := make([]bool, n), make([]uint16, n)
-				for s := range n {
-					on[s], to[s] = r.IntN(3) > 0, uint16(r.IntN(n))
-				}
-				spec.Actions = append(spec.Actions, model.Act(fmt.Sprint("A", i),
-					func(s *random) bool { return on[s.N] }, func(s *random) { s.N = to[s.N] }).
-					Fair([]model.Strength{model.Unfair, model.Weak, model.Weak, model.Strong}[r.IntN(4)]))
-			}
-			return spec
-		}), model.Selection{})
-		p := m.Property("R-Go")
-		g := newNaiveGraph(m, p, nil)
-		of := func(node int) int { return int(image[*(*uint16)(unsafe.Pointer(&aligned(g.nodes[node].state)[0]))]) }
+		m := machinetest.Lively(t, seed,
+			model.Refines("R", abstract, func(s *random) abstracted { return abstracted{N: uint32(image[s.N])} }))
+		if len(m.Init) == 0 {
+			continue
+		}
+		p, only := m.Property("R-Go"), r.IntN(k)
+		if each {
+			p = 1 + only
+		}
+		takes := func(a, b int) bool { return a != b && goes[a*k+b] && (!each || b == only) }
+		kind := map[model.Strength]machine.Kind{model.Weak: machine.AlwaysEventually, model.Strong: machine.EventuallyAlways}[strength]
+		g := newNaiveGraphOf(m, kind, p, nil)
+		of := func(node int) int { return image[g.nodes[node].state[0]] }
 		for i := range g.nodes {
-			g.p[i] = !enabled[of(i)]
-			if !g.p[i] {
-				g.edges[i] = slices.DeleteFunc(g.edges[i], func(e naiveEdge) bool { return goes[of(i)*k+of(e.to)] })
+			g.p[i] = true
+			for b := range k {
+				g.p[i] = g.p[i] && !takes(of(i), b)
 			}
 		}
-		want := result.Holds
-		if g.violated(m.Conditions()) {
-			want = result.Violated
+		withoutSteps := g.violated(m.Conditions())
+		for i := range g.nodes {
+			g.edges[i] = slices.DeleteFunc(g.edges[i], func(e naiveEdge) bool { return takes(of(i), of(e.to)) })
 		}
-		res := mustCheck(t.Context(), m, Options{Properties: []int{p}}).Results[0]
-		if res.Verdict != want {
-			t.Fatalf("seed %d: got %s, want %s", seed, res.Verdict, want)
+		want := result.Violated
+		if !g.violated(m.Conditions()) {
+			want = naiveVerdictWithoutViolation(m, p, nil, m.Conditions())
 		}
-		got[want]++
+		for _, workers := range []int{1, 3} {
+			if res := mustCheck(t.Context(), m, Options{Properties: []int{p}, Workers: workers}).Results[0]; res.Verdict != want {
+				t.Fatalf("seed %d: got %s, want %s", seed, res.Verdict, want)
+			}
+		}
+		got[string(want)]++
+		if withoutSteps && want == result.Holds {
+			got["taken, "+strength.String()]++
+		}
 	}
 	t.Log(got)
-	if got[result.Holds] < machines/10 || got[result.Violated] < machines/10 {
+	if min(got["holds"], got["violated"]) < machines/10 || min(got["taken, weak"], got["taken, strong"]) < machines/200 {
 		t.Errorf("got %v: the machines are too similar", got)
+	}
+}
+
+// TestCounterRefinesFairCounter has an abstract action that stays enabled after its steps.
+func TestCounterRefinesFairCounter(t *testing.T) {
+	counter := func(from uint32, fair model.Strength) *model.Spec[abstracted] {
+		return &model.Spec[abstracted]{Init: []abstracted{{N: from}}, IgnoreDeadlocks: true, Actions: []model.Action[abstracted]{
+			model.Act("Next", func(s *abstracted) bool { return s.N < from+3 }, func(s *abstracted) { s.N++ }).Fair(fair),
+		}}
+	}
+	for fair, want := range map[model.Strength]result.Verdict{model.Weak: result.Holds, model.Unfair: result.Violated} {
+		m := machineOf(t, model.Define("counter", "", func(*model.Config) *model.Spec[abstracted] {
+			spec := counter(7, fair)
+			spec.Properties = append(spec.Properties,
+				model.Refines("R", counter(1, model.Weak), func(s *abstracted) abstracted { return abstracted{N: s.N - 6} }))
+			return spec
+		}), model.Selection{})
+		r := mustCheck(t.Context(), m, Options{}).Results
+		if r[0].Verdict != result.Holds || r[1].Verdict != want || r[1].Steps != 0 {
+			t.Errorf("fairness %s: got %+v, want that R holds and R-Next is %s", fair, r, want)
+		}
 	}
 }

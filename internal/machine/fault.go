@@ -22,8 +22,6 @@ const (
 	NamesMember      FaultKind = "depends on a certain member of a symmetric set"
 	Overflow         FaultKind = "integer wraps around"
 	Sticky           FaultKind = "keeps a value from an earlier call"
-	// StaysEnabled is a fault of an abstract fairness condition. See Refinement.Fairness.
-	StaysEnabled FaultKind = "mc cannot check this fairness, since its own steps do not disable it"
 
 	// Calls that do not return.
 	Endless FaultKind = "does not return"

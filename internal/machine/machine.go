@@ -113,7 +113,8 @@ type Property struct {
 	Refines *Refinement
 
 	// P is the predicate of a property of states. Q is the left side of an invariant made by
-	// Implies. Step is the predicate of a step invariant.
+	// Implies. Step is the predicate of a step invariant. A temporal property with a Step also holds
+	// for each behaviour that has infinitely many steps for which Step is false. Its formula must be []<>p or <>[]p.
 	P, Q func(s unsafe.Pointer) bool
 	Step func(s, t unsafe.Pointer) bool
 	// Of names the actions whose steps a step invariant is about, as in Fairness. Nil means all.

@@ -28,11 +28,6 @@ func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refineme
 	if len(m.Init) == 0 {
 		return nil, errors.New("it has no initial state when Refines is called")
 	}
-	for _, c := range m.Conditions() {
-		if c.Strength == Strong {
-			return nil, fmt.Errorf("%s: mc cannot check strong fairness of an abstract spec", c.Name)
-		}
-	}
 	for i, a := range m.Actions {
 		if m.FairByElement(i) {
 			return nil, fmt.Errorf("%s: mc cannot check fairness for each element of an abstract spec; use a parameter", a.Name)
@@ -42,41 +37,49 @@ func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refineme
 	return &Refinement{m, mapping, viewsOf(m)}, nil
 }
 
-// Fairness returns a property for each weak fairness condition of the abstract machine.
-//
-// Weak fairness of an action A demands that A is taken or disabled again and again. The property checks only that A is
-// disabled again and again. This is the same if each step of A disables A. If a step leaves A enabled, the property
-// panics with a *Fault.
+// Fairness returns a property for each fairness condition of the abstract machine: its steps are taken again and again,
+// or else they are disabled again and again (weak) or from some state on (strong). The formula has the second
+// alternative, and Step the first.
 func (r *Refinement) Fairness() (all []Property) {
 	for _, c := range r.Abstract.Conditions() {
-		all = append(all, Property{
-			Name: NamePart(c.Subject),
-			Kind: AlwaysEventually, Doc: c.Name + " of the abstract spec", Violated: "it breaks " + c.Name + " of the abstract spec",
-			Formula: temporal.Now(func(s unsafe.Pointer) bool { return r.disabled(&c, s) }).Eventually().Always(),
-		})
+		labels := make([]bool, r.Abstract.Instances)
+		for _, l := range c.Labels {
+			labels[l] = true
+		}
+		disabled := temporal.Now(func(s unsafe.Pointer) bool { return !r.enabled(labels, s) })
+		p := Property{
+			Name: NamePart(c.Subject), Doc: c.Name + " of the abstract spec", Violated: "it breaks " + c.Name + " of the abstract spec",
+			Kind: AlwaysEventually, Formula: disabled.Eventually().Always(),
+			Step: func(s, t unsafe.Pointer) bool { return !r.takes(labels, s, t) },
+		}
+		if c.Strength == Strong {
+			p.Kind, p.Formula = EventuallyAlways, disabled.Always().Eventually()
+		}
+		all = append(all, p)
 	}
 	return all
 }
 
-// disabled reports whether c, a fairness condition of the abstract spec, is disabled in the abstract state for s: none
-// of its steps leads to a different state.
-//
-// [Refinement.Fairness] assumes that each step of c disables c. disabled checks that too, and panics with a *Fault if
-// c is still enabled after one.
-func (r *Refinement) disabled(c *Condition, s unsafe.Pointer) bool {
-	v := r.views.Get().(*view) // computes the steps of the abstract spec from the state in v.from
+// enabled reports whether one of the selected labels changes the abstract state for s.
+func (r *Refinement) enabled(selected []bool, s unsafe.Pointer) (enabled bool) {
+	v := r.views.Get().(*view)
 	r.mapTo(s, v.from)
-	labels, successors := v.stepsOf(c)
-	for i, next := range successors {
-		copy(v.from, next)
-		if again, _ := v.stepsOf(c); again != nil {
-			r.mapTo(s, v.from) // back to the state before the first step, for the message
-			first, second := r.Abstract.Instance(v.from, labels[i]), r.Abstract.Instance(next, again[0])
-			panic(&Fault{Kind: StaysEnabled, Where: c.Name, What: fmt.Sprintf("%s is enabled after %s", second, first)})
-		}
+	v.expand()
+	for i, l := range v.steps.Labels {
+		enabled = enabled || selected[l] && string(v.steps.State(i)) != string(v.from)
 	}
 	r.views.Put(v)
-	return successors == nil
+	return enabled
+}
+
+// takes reports whether the step from s to t changes the abstract state as one of the selected labels does.
+func (r *Refinement) takes(selected []bool, s, t unsafe.Pointer) bool {
+	v := r.views.Get().(*view)
+	r.mapTo(s, v.from)
+	r.mapTo(t, v.to)
+	takes := string(v.from) != string(v.to) && v.step(selected) != noLabel
+	r.views.Put(v)
+	return takes
 }
 
 // mapTo writes the abstract state for s to a.

@@ -107,7 +107,16 @@ func (e *Evaluator) verifyLasso(b *Behaviour, property int) error {
 	if fault != nil {
 		return fault
 	}
-	if p := &e.Machine.Properties[property]; p.Monitor.Violation(lasso) < 0 { // no violation begins in any state
+	p := &e.Machine.Properties[property]
+	satisfied := p.Monitor.Violation(lasso) < 0
+	for i := b.Loop; p.Step != nil && i < b.Steps(); i++ {
+		found, fault := e.CheckStep(b.States[i], b.States[i+1], []int{property})
+		if fault != nil {
+			return fault
+		}
+		satisfied = satisfied || found >= 0
+	}
+	if satisfied {
 		return fmt.Errorf("the lasso satisfies %s", p.Name)
 	}
 	return nil

@@ -2,7 +2,6 @@ package machine
 
 import (
 	"fmt"
-	"slices"
 	"sync"
 	"unsafe"
 )
@@ -53,22 +52,10 @@ func (v *view) step(only []bool) int {
 	return noLabel
 }
 
-// stepsOf returns the steps of a fairness condition that lead from v.from to a different state.
-func (v *view) stepsOf(c *Condition) (labels []Label, successors [][]byte) {
-	v.expand() // fills v.steps with all steps from v.from
-	for i, l := range v.steps.Labels {
-		if slices.Contains(c.Labels, l) && string(v.steps.State(i)) != string(v.from) {
-			labels = append(labels, l)
-			successors = append(successors, slices.Clone(v.steps.State(i)))
-		}
-	}
-	return labels, successors
-}
-
 // limitToActions makes a step invariant ignore the steps that none of the actions in p.Of takes. As in TLA+, a
 // step is a pair of states, so it counts even if another action takes it too.
 func (m *Machine) limitToActions(p *Property) error {
-	if p.Step == nil {
+	if p.Step == nil || p.Kind.Temporal() {
 		return fmt.Errorf("property %s: Of needs a property from EveryStep", p.Name)
 	}
 	// A name in p.Of selects all instances of an action, or with arguments only some. Each instance has a label.

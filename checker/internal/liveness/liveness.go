@@ -47,7 +47,7 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		err = p.buildProduct(ctx)
 	}
 	if err != nil {
-		return new(result.New(property, result.Incomplete)), fmt.Errorf("the formula of %s %w", property.Name, err)
+		return new(result.New(property, result.Incomplete)), fmt.Errorf("property %s: %w", property.Name, err)
 	}
 	if uint64(p.nodes())+uint64(p.stateLimit) > MaxNodes { // the number of keys in the search for a lasso
 		return new(result.New(property, result.Incomplete)), errors.New("too many states for " + property.Name)
@@ -64,6 +64,13 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *resu
 		return r, nil
 	}
 	found := g.fairComponents(ctx, p, conditions) // the parts of the graph that have a fair, violating loop
+	if !found.empty() && property.Step != nil {   // testing all steps takes time, so it is done only now
+		found.close()
+		if err := p.dropSatisfyingSteps(ctx); err != nil {
+			return new(result.New(property, result.Incomplete)), fmt.Errorf("property %s: %w", property.Name, err)
+		}
+		found = g.fairComponents(ctx, p, conditions)
+	}
 	if found.empty() {
 		found.close()
 		return g.withoutViolation(ctx, p, conditions, exhausted)

@@ -28,7 +28,7 @@ type product struct {
 }
 
 // ErrProductTooLarge is the reason why a property is incomplete if its nodes do not fit into memory.
-var ErrProductTooLarge = errors.New("has too much to remember; check it for fewer processes or in parts")
+var ErrProductTooLarge = errors.New("too large for these states; check it in parts, or for fewer processes")
 
 // buildProduct sets p.product and p.edges. If ctx ends, nodes are missing.
 func (p *Property) buildProduct(ctx context.Context) error {
@@ -63,6 +63,36 @@ func (p *Property) buildProduct(ctx context.Context) error {
 		}
 	}
 	x.broken = memory.Allocate(int(x.nodes))
+	return nil
+}
+
+// dropSatisfyingSteps sets p.edges to the edges that a violation may repeat forever: see Step in [machine.Property]. The
+// prefix of a lasso may still take the others, since such a violation begins anywhere. If ctx ends, edges are missing.
+func (p *Property) dropSatisfyingSteps(ctx context.Context) error {
+	g := p.g
+	p.edges = g.derive()
+	w, only := g.m.NewWorker(), []int{p.index}
+	from, to := g.m.Clone(g.m.Init[0]), g.m.Clone(g.m.Init[0])
+	var targets []seen.Ref
+	var labels []machine.Label
+	for state := range p.rootStates(ctx) {
+		g.set.Read(seen.Ref(state), from)
+		targets, labels = targets[:0], labels[:0]
+		for target, class := range g.edges(state) {
+			g.set.Read(seen.Ref(target), to)
+			found, fault := w.CheckStep(from, to, only)
+			if fault != nil {
+				return fault
+			}
+			if found < 0 {
+				targets, labels = append(targets, seen.Ref(target)), append(labels, g.classes[class].label)
+			}
+		}
+		p.edges.append(state, targets, labels)
+		if !p.fits() {
+			return ErrProductTooLarge
+		}
+	}
 	return nil
 }
 
