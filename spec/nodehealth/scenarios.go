@@ -62,6 +62,12 @@ var scenarios = append([]story.Scenario{
 		Doc: "SCM with its network topology, and a datanode that restarts, and enters and leaves maintenance"},
 	{Name: "scm-two-once", Set: set{"faulty": 2, "stops": 1}, Default: true,
 		Doc: "SCM and two datanodes that restart once"},
+	{Name: "scm-new-ports", Default: true,
+		Set: set{"changed-ports": true, "register-compares": "ports", "stops": 1, "topology": true},
+		Doc: "SCM, which compares ports (HDDS-12991), and a datanode that restarts with new ones"},
+	{Name: "recon-old-address", Default: true,
+		Set: set{"variant": "recon", "snapshot-sync": 1, "sync-changed-address": true, "stops": 1},
+		Doc: "Recon, which installs a DB snapshot and has another address of the datanode in its node table"},
 }, releases()...)
 
 var glossary = []story.Term{
