@@ -25,7 +25,8 @@ func logsCommand(a *app) *cobra.Command {
 		Short: "look for the bugs in log files, or validate a trace",
 		Long: `Logs looks for all known bugs in the log files of a system. For each bug, it
 reports what happened and when, and prints the lines that prove it. If the logs
-do not suffice, it names those that are missing.
+do not suffice, it names what is missing. Any log may have gaps, so one without
+a sign of a bug gives "Cannot tell".
 
 Give the logs of all servers for the same time, in any order. They may be
 compressed, rotated, or written by docker, kubectl or journald; - is standard

@@ -15,8 +15,8 @@ import (
 // TestLogsOfHDDSReleases checks the logs of SCM, Recon and datanodes in testdata/logs/released. The file want says "hit BUG" or
 // "no BUG". Leaving out a file or cutting the logs short must not make the answer wrong.
 func TestLogsOfHDDSReleases(t *testing.T) {
-	// The container report was applied a second after the registration, but no line says so.
-	const undecidable = "scm-report-after-handler"
+	// This audit log has no heartbeat at all, so it may be one that leaves them out.
+	const unproven = "scm-stranded"
 	var dirs []string
 	for _, kind := range []string{"scm", "recon", "datanode"} {
 		found, _ := filepath.Glob("testdata/logs/released/" + kind + "-*")
@@ -27,11 +27,9 @@ func TestLogsOfHDDSReleases(t *testing.T) {
 	}
 	for _, dir := range dirs {
 		bug, hit := wanted(t, dir)
-		want := logs.NotHit
-		if hit {
+		want := logs.CannotTell
+		if hit && filepath.Base(dir) != unproven {
 			want = logs.Hit
-		} else if filepath.Base(dir) == undecidable {
-			want = logs.CannotTell
 		}
 		files, _ := filepath.Glob(dir + "/*.gz")
 		all := diagnose(t, files...)
@@ -71,6 +69,7 @@ var nodeMessages = map[string]string{
 	"upgraded":    "Updated datanode d1(host/192.0.2.1) IN_SERVICE(no expiry)-DEAD to d1(host/192.0.2.1) IN_SERVICE(no expiry)-HEALTHY",
 	"maintenance": "Starting Maintenance for node d1(host/192.0.2.1)",
 	"start":       "STARTUP_MSG: Starting StorageContainerManager",
+	"new":         "Registered datanode: d1{ip: 192.0.2.1}",
 	"idle":        "nothing of interest",
 	"monitor":     "Replication Monitor Thread took 1 milliseconds for processing 2 containers.",
 	"stored":      "Updated nodes db table for d1(host/192.0.2.1)",
@@ -79,55 +78,69 @@ var nodeMessages = map[string]string{
 	"loaded":      "Loaded 1 nodes from node DB.",
 }
 
-// TestLogsOfNodeHealth checks histories with the default intervals. A number is the time in seconds of the lines after it.
+// TestLogsOfNodeHealth checks histories with the default intervals, whole and with gaps. A number is the time in seconds
+// of the lines after it.
 func TestLogsOfNodeHealth(t *testing.T) {
 	const (
 		stale = "0 heartbeat 300 stale "
 		dead  = stale + "600 dead cleared "
-		recon = "300 stale 600 dead cleared "
+		recon = "0 loaded 300 stale 600 dead cleared "
 	)
-	for _, row := range []struct {
-		name, lines string
-		want        logs.Answer
-	}{
-		{"gone", dead + "900 other", logs.NotHit},
-		{"returns", dead + "700 register 702 heartbeat 704 readonly 1000 other", logs.NotHit},
-		{"returns with a new version", dead + "700 upgraded register 1000 other", logs.NotHit},
-		{"refused", dead + "700 refused 1000 other", logs.NotHit},
-		{"stranded", dead + "700 register 1000 other", logs.Hit},
-		{"stranded in an idle cluster", dead + "700 register 1000 monitor", logs.Hit},
-		{"stranded for an hour", dead + "700 register 4300 register 4302 heartbeat 4304 readonly", logs.Hit},
-		{"logs end at the registration", dead + "700 register 701 other", logs.CannotTell},
-		{"logs begin after the death", "0 monitor 700 register 1000 other", logs.CannotTell},
-		{"dies again later", dead + "700 register 702 heartbeat 704 readonly 1002 stale 1302 dead cleared 1400 other", logs.NotHit},
-		{"marked DEAD after registering", stale + "599 register 600 dead cleared 601 heartbeat 603 readonly", logs.Hit},
-		{"registers and is gone", stale + "599 register 600 dead cleared 900 other idle", logs.NotHit},
-		{"returns in time", stale + "590 register 592 heartbeat 594 readonly 900 other", logs.NotHit},
-		{"slow handler", stale + "600 dead 610 register 612 heartbeat 614 readonly 700 cleared", logs.Hit},
-		{"slow handler in maintenance", "0 maintenance " + stale + "600 dead 610 register 612 heartbeat 700 cleared", logs.CannotTell},
-		{"handler still runs", stale + "600 dead 610 register 612 heartbeat", logs.CannotTell},
-		{"old event before HDDS-14834", stale + "610 register 612 heartbeat 614 readonly 672 heartbeat 680 dead cleared", logs.Hit},
+	// Whether the bug has happened, and whether the lines prove it.
+	const no, unproven, proven = "no", "unproven", "proven"
+	for _, row := range []struct{ name, lines, bug string }{
+		{"gone", dead + "900 other", no},
+		{"returns", dead + "700 register 702 heartbeat 704 readonly 900 monitor 1000 other", no},
+		{"returns with a new version", dead + "700 upgraded register 702 heartbeat 900 monitor 1000 other", no},
+		{"refused", dead + "700 refused 900 monitor 1000 other", no},
+		{"stranded", dead + "700 register 900 monitor 1000 other", proven},
+		{"stranded in an idle cluster", dead + "700 register 900 monitor", proven},
+		{"stranded for an hour", dead + "700 register 900 monitor 4300 register 4302 heartbeat 4304 readonly", proven},
+		{"stranded, and the log of SCM ends", dead + "700 register 1000 other", unproven},
+		{"stranded, and the log of SCM has a gap", dead + "1300 register 1500 monitor 1600 other", unproven},
+		{"stranded, and heartbeats are not audited", "300 stale 600 dead cleared 700 register 900 monitor", unproven},
+		{"logs end at the registration", dead + "610 register 611 other", unproven},
+		{"logs begin after the death", "0 monitor 700 register 1000 other", unproven},
+		{"SCM restarts, and it registers as new", dead + "650 start 700 new register 900 monitor 1000 stale other", no},
+		{"SCM restarts, and it stays", dead + "650 start 700 new register 702 heartbeat 900 monitor 1000 other", no},
+		{"dies again later", dead + "700 register 702 heartbeat 704 readonly 900 monitor 1002 stale 1302 dead cleared 1400 other", no},
+		{"dies again with short intervals", "0 heartbeat 30 stale 60 dead cleared 70 register 72 heartbeat 74 readonly " +
+			"104 stale 134 dead cleared 140 heartbeat 142 readonly", no},
+		{"marked DEAD after registering", stale + "599 register 600 dead cleared 601 heartbeat 603 readonly", proven},
+		{"marked DEAD long after registering", stale + "450 register 600 dead cleared 601 heartbeat 603 readonly", proven},
+		{"registers and is gone", stale + "599 register 600 dead cleared 900 other idle", no},
+		{"returns in time", stale + "590 register 592 heartbeat 594 readonly 900 other", no},
+		{"slow handler", stale + "600 dead 610 register 612 heartbeat 614 readonly 642 heartbeat 672 heartbeat 700 cleared", proven},
+		{"the report may come after the handler", stale + "600 dead 610 register 612 heartbeat 614 readonly cleared", no},
+		{"slow handler in maintenance", "0 maintenance " + stale + "600 dead 610 register 672 heartbeat 700 cleared", unproven},
+		{"handler still runs", stale + "600 dead 610 register 612 heartbeat", unproven},
+		{"old event before HDDS-14834", stale + "610 register 612 heartbeat 614 readonly 672 heartbeat 680 dead cleared", proven},
 		{"network fails long after a restart", stale + "400 register 402 heartbeat 404 readonly 5000 heartbeat " +
-			"5300 stale 5600 dead cleared 5700 heartbeat 5703 readonly", logs.NotHit},
-		{"stranded, and decommissioned soon", dead + "700 register 790 dead cleared 1000 other", logs.Hit},
-		{"stranded in a crash loop", dead + "700 register 760 register 820 register 880 register 882 heartbeat", logs.Hit},
-		{"reconnects while the handler runs", stale + "600 dead 620 heartbeat 622 readonly 720 cleared 740 heartbeat", logs.Hit},
-		{"registers, is gone, and reconnects later", stale + "599 register 600 dead cleared 900 idle 2000 heartbeat", logs.NotHit},
-		{"the audit log ends early", dead + "700 other 5000 monitor", logs.CannotTell},
-		{"no audit log", "0 monitor 300 monitor", logs.CannotTell},
+			"5300 stale 5600 dead cleared 5700 heartbeat 5703 readonly", no},
+		{"stranded, and decommissioned soon", dead + "700 register 790 dead cleared 1000 other", proven},
+		{"stranded in a crash loop", dead + "700 register 760 register 820 register 880 register 882 heartbeat 884 readonly", proven},
+		{"reconnects while the handler runs", stale + "600 dead 620 heartbeat 622 readonly 680 heartbeat 720 cleared", proven},
+		{"registers, is gone, and reconnects later", stale + "599 register 600 dead cleared 900 idle 2000 heartbeat", no},
+		{"the audit log ends early", dead + "700 other 5000 monitor", no},
+		{"no audit log", "0 monitor 300 monitor", no},
 
-		{"Recon: stranded", recon + "700 stored 1000 idle", logs.Hit},
-		{"Recon 2.0.0: stranded", recon + "700 stored-2.0 1000 idle", logs.Hit},
-		{"Recon: reloads its node table", recon + "700 stored loaded 1000 idle", logs.NotHit},
-		{"Recon: nothing after the second registration", recon + "700 stored 702 ask stored 1000 idle", logs.CannotTell},
-		{"Recon: back, and gone again", recon + "700 stored 702 ask stored 2000 stale", logs.NotHit},
-		{"Recon: marked DEAD after registering", "300 stale 580 ask stored 600 dead cleared 900 idle", logs.Hit},
-		{"Recon: the second registration repairs it", "300 stale 599 stored 600 dead cleared 601 ask stored 2000 stale", logs.NotHit},
+		{"Recon: stranded", recon + "700 stored 1000 idle", unproven},
+		{"Recon 2.0.0: stranded", recon + "700 stored-2.0 1000 idle", unproven},
+		{"Recon: reloads its node table", recon + "700 stored loaded 1000 idle", no},
+		{"Recon: back, and gone again", recon + "700 stored 702 ask stored 2000 stale", no},
+		{"Recon: marked DEAD after registering", "300 stale 580 ask stored 600 dead cleared 900 idle", proven},
+		{"Recon: the second registration repairs it", "300 stale 599 stored 600 dead cleared 601 ask stored 2000 stale", no},
 	} {
 		files := writeLogs(t, map[string]string{"scm": row.lines})
-		if d, ok := diagnose(t, files...)["HDDS-17067"]; !ok || d.Answer != row.want {
-			t.Errorf("%s: got %s, want %s: %s", row.name, d.Answer, row.want, d.Text)
+		want := logs.CannotTell
+		if row.bug == proven {
+			want = logs.Hit
 		}
+		if d, ok := diagnose(t, files...)["HDDS-17067"]; !ok || d.Answer != want {
+			t.Errorf("%s: got %s, want %s: %s", row.name, d.Answer, want, d.Text)
+		}
+		checkGaps(t, row.name, files, "HDDS-17067", row.bug != no)
+		checkGaps(t, row.name, files, "finding-15", false)
 	}
 }
 
@@ -163,7 +176,7 @@ func writeLogs(t *testing.T, servers map[string]string) (files []string) {
 func TestLogsOfSeveralSCMs(t *testing.T) {
 	const (
 		cutOff    = "0 heartbeat 300 stale 600 dead cleared 1000 other"
-		stranded  = "0 heartbeat 300 stale 600 dead cleared 700 register 1000 other"
+		stranded  = "0 heartbeat 300 stale 600 dead cleared 700 register 900 monitor 1000 other"
 		restarted = "420 register 440 heartbeat 590 heartbeat 620 heartbeat 710 heartbeat"
 	)
 	type servers = map[string]string
@@ -172,9 +185,9 @@ func TestLogsOfSeveralSCMs(t *testing.T) {
 		servers servers
 		want    logs.Answer
 	}{
-		{"one is cut off", servers{"scm1": cutOff, "scm2": "400 monitor " + restarted}, logs.NotHit},
+		{"one is cut off", servers{"scm1": cutOff, "scm2": "400 monitor " + restarted}, logs.CannotTell},
 		{"only one gets heartbeats", servers{"scm1": stranded, "scm2": "400 monitor " + restarted}, logs.Hit},
-		{"Recon has an audit log", servers{"scm1": cutOff, "recon": "0 loaded " + restarted}, logs.NotHit},
+		{"Recon has an audit log", servers{"scm1": cutOff, "recon": "0 loaded " + restarted}, logs.CannotTell},
 		{"one lacks its log", servers{"scm1": cutOff, "scm2": restarted}, logs.CannotTell},
 		{"the log of one, the audit log of another", servers{"scm1": "300 stale 600 dead cleared", "scm2": restarted},
 			logs.CannotTell},
@@ -203,11 +216,11 @@ func TestLogsOfSeveralSCMs(t *testing.T) {
 	}
 }
 
-// TestLogsShowTheEnd checks that a hit is over exactly if a later line ends it.
+// TestLogsShowTheEnd checks that the harm is over exactly if a later line ends it.
 func TestLogsShowTheEnd(t *testing.T) {
 	const (
 		dead     = "0 heartbeat 300 stale 600 dead cleared "
-		stranded = dead + "700 register 1000 other "
+		stranded = dead + "700 register 900 monitor 1000 other "
 	)
 	for _, row := range []struct {
 		bug, lines, text string
@@ -217,13 +230,13 @@ func TestLogsShowTheEnd(t *testing.T) {
 		{"HDDS-17067", stranded + "1100 register 1102 heartbeat", "until it was back at 11:18:22", true},
 		{"HDDS-17067", stranded + "1100 dead cleared", "until DeadNodeHandler ran again", true},
 		{"HDDS-17067", stranded + "1100 start", "until SCM restarted", true},
-		{"HDDS-17067", stranded + "1100 dead cleared 1400 register 1700 other", "at 11:23:20", false},
-		{"finding-15", dead + "700 heartbeat 703 readonly", "without a registration", false},
+		{"HDDS-17067", stranded + "1100 dead cleared 1400 register monitor 1700 other", "at 11:23:20", false},
+		{"finding-15", dead + "700 heartbeat 703 readonly", "no line shows a registration", false},
 		{"finding-15", dead + "700 heartbeat 703 readonly 900 register", "ended this", true},
 	} {
 		d := diagnose(t, writeLogs(t, map[string]string{"scm": row.lines})...)[row.bug]
-		if d.Answer != logs.Hit || d.Over != row.over || !strings.Contains(d.Text, row.text) {
-			t.Errorf("%s: got %s, over %v: %s; want a hit, over %v: %s", row.lines, d.Answer, d.Over, d.Text,
+		if (d.Answer == logs.Hit) != (row.bug == "HDDS-17067") || d.Over != row.over || !strings.Contains(d.Text, row.text) {
+			t.Errorf("%s: got %s, over %v: %s; want over %v: %s", row.lines, d.Answer, d.Over, d.Text,
 				row.over, row.text)
 		}
 	}

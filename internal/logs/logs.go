@@ -4,8 +4,8 @@
 // function that turns their occurrences into a [Diagnosis] for each server. [Of] collects the signatures
 // of some specs, and [Bugs.Read] reads the files once for all of them.
 //
-// The absence of a message proves nothing, unless a file covers the time at which it would have been
-// written. So [Logs] also records which server's log covers which times.
+// Any part of a log may be missing, so the absence of a message excludes nothing. [Logs] records when each
+// server's log begins and ends, but not whether it has gaps.
 package logs
 
 import (
@@ -113,7 +113,7 @@ type Answer int
 
 // Answers, from the least to the most important.
 const (
-	NotHit Answer = iota
+	NotHit Answer = iota // lines show that an occasion for the bug has passed without it, or that the release has the fix
 	CannotTell
 	Hit
 )
@@ -264,14 +264,9 @@ func (l *Logs) End(server string) time.Time {
 	return end
 }
 
-// SameLog reports whether the log that contains e also covers the time at, without a gap between the two.
+// SameLog reports whether the log that contains e also covers the time at, with no rotated file missing between the two.
 func (l *Logs) SameLog(e *Event, at time.Time) bool {
 	return slices.ContainsFunc(l.parts, func(p *part) bool {
 		return p.log == e.Log && p.overlaps(at, at) && p.overlaps(e.Time, e.Time)
 	})
-}
-
-// Lasts reports whether the log of some known server covers at least the duration d without a gap.
-func (l *Logs) Lasts(d time.Duration) bool {
-	return slices.ContainsFunc(l.parts, func(p *part) bool { return len(p.servers) > 0 && p.to.Sub(p.from) >= d })
 }

@@ -41,8 +41,10 @@ type reloadHistory struct {
 	timeouts      logs.Series // of entries after the snapshot
 }
 
-// findDroppedWrites returns a diagnosis for each reload, and for timeouts that may follow one that the logs lack. When
-// a follower reloads from a snapshot, it can drop queued writes, and appends then wait for them forever.
+// findDroppedWrites returns a diagnosis for each reload that closes a segment or is followed by timeouts, and for
+// timeouts that may follow one that the logs lack.
+//
+// When a follower reloads from a snapshot, it can drop queued writes, and appends then wait for them forever.
 func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 	var all []*reloadHistory
 	last := map[string]*reloadHistory{} // by follower
@@ -70,7 +72,8 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 		}
 	}
 	for _, r := range all {
-		if r.reloaded != nil { // otherwise it was no reload: a truncation and a start also log msgFlushIndex
+		// A truncation and a start also log msgFlushIndex.
+		if r.reloaded != nil && (r.segmentClosed != nil || r.timeouts.Count > 0) {
 			found = append(found, r.diagnose())
 		}
 	}
@@ -116,18 +119,6 @@ func (r *reloadHistory) provesUnflushed() bool {
 	return r.segmentClosed != nil && r.segmentClosed.Int("index") > r.flushIndexSet.Int("flushed")
 }
 
-// seemsFlushed reports whether the follower had written all its Raft log entries to disk when it reloaded its state
-// from a snapshot, as far as the server logs show.
-func (r *reloadHistory) seemsFlushed() bool {
-	lastEntryKnown := r.segmentClosed != nil // the message about the closed segment names it
-	if lastEntryKnown {
-		return !r.provesUnflushed() // it compares that entry with the flushIndex
-	}
-	// An unflushed entry can make later appends hang. Without a sign of that, assume that there was none.
-	seemsToHang := r.appended == nil && r.timeouts.Count > 0
-	return !seemsToHang
-}
-
 // diagnose decides whether a follower's reload from a snapshot has dropped a queued write, for which later appends wait
 // forever. It is a hit if writes were outstanding, nothing was appended since, and requests time out although the log
 // worker is idle.
@@ -141,8 +132,12 @@ func (r *reloadHistory) diagnose() logs.Diagnosis {
 	const soon = messages.StuckAfter / 2 // 5 s, well above the 3 s of a timeout
 	appendsInTime := r.appended != nil && (r.timeouts.Count == 0 || r.timeouts.First.Time.Sub(r.appended.Time) >= soon)
 	switch {
-	case r.seemsFlushed():
+	case r.segmentClosed != nil && !r.provesUnflushed():
 		return d.Conclude(logs.NotHit, "%s had flushed its log when it reloaded at %s.", r.follower, at)
+	case r.appended != nil && r.appended.Time.Sub(r.reloaded.Time) >= messages.StuckAfter:
+		d.Missing = "whether it was restarted in between"
+		return d.Conclude(logs.CannotTell, "%s reloaded at %s, perhaps with writes outstanding, and appended only at %s.",
+			r.follower, at, logs.Clock(r.appended.Time))
 	// An append that fails has not waited either.
 	case appendsInTime, r.appended != nil && r.appended.Is(messages.AppendFailure):
 		return d.Conclude(logs.NotHit, "no append of %s waited for a dropped write after its reload at %s.", r.follower, at)
@@ -159,6 +154,6 @@ func (r *reloadHistory) diagnose() logs.Diagnosis {
 			r.follower, at, r.segmentClosed.Int("index"), logs.Clock(r.timeouts.Last.Time))
 	}
 	d.Missing = "the logs of " + r.follower + " and its leader for a minute in which clients write"
-	return d.Conclude(logs.CannotTell, "%s reloaded at %s, perhaps with writes outstanding, and has appended nothing since.",
+	return d.Conclude(logs.CannotTell, "%s reloaded at %s, perhaps with writes outstanding, and no line shows an append since.",
 		r.follower, at)
 }

@@ -2,6 +2,7 @@
 package signatures
 
 import (
+	"cmp"
 	"slices"
 
 	"mc/internal/logs"
@@ -22,7 +23,7 @@ var signature = &logs.Signature{
 	Remedy: "stop datanodes gracefully instead of killing them. " +
 		"The datanode asks SCM to close the pipeline at the next write to the container.",
 	Needs:    "the log of a datanode, from its last start on",
-	Patterns: []*logs.Pattern{msgUpdateBCSID, msgIllegalArgument, msgStackTrace, msgApplyFailure, msgWriteRefused, msgSnapshotLoaded},
+	Patterns: []*logs.Pattern{msgUpdateBCSID, msgIllegalArgument, msgApplyFailure, msgWriteRefused, msgSnapshotLoaded},
 	Find:     findFailedUpdates,
 }
 
@@ -34,52 +35,36 @@ var (
 	// Stack traces. The line before them differs between commands that go through Raft and others.
 	msgUpdateBCSID     = logs.Message("HddsDispatcher.updateBCSID(")
 	msgIllegalArgument = logs.Message("java.lang.IllegalArgumentException")
-	msgStackTrace      = logs.Message("pplyTransaction*\tat *HddsDispatcher.", "pplyTransaction*Exception: *\tat ")
 )
 
 // findFailedUpdates searches a datanode's logs for the bug: updateBCSID throws an exception, because container2BCSIDMap
-// lacks the container. The first such exception is a hit. Without one, each other failure gets a diagnosis. If nothing
-// has failed since a pipeline started, the diagnosis is that the bug was not hit.
-func findFailedUpdates(in *logs.Logs) (found []logs.Diagnosis) {
+// lacks the container. The first such exception is a hit. No line excludes the bug, since it leaves no other sign.
+func findFailedUpdates(in *logs.Logs) []logs.Diagnosis {
 	patterns := patternsByMessage(in)
-	lastStart := map[string]*logs.Event{} // by log: the last start of a pipeline
-	hasOtherCause := map[string]bool{}    // by log: a stack trace shows a failure that is not the bug
-	var lastStartOfAll *logs.Event        // the last start in any log
+	lastStart := map[string]*logs.Event{} // by log: a pipeline loads its snapshot when it starts
+	var failure *logs.Event               // the first one
 	for _, e := range in.Events {
-		// A message can match several patterns, such as an error and a line of its stack trace. e is one such match.
-		messageMatches := func(p *logs.Pattern) bool { return slices.Contains(patterns[messageID{e.File, e.Line}], p) }
-		// A datanode refuses writes after a failure. If the log has neither a failure with a known cause nor a start so
-		// far, the first failure can be in an earlier log.
-		beginsTooLate := !hasOtherCause[e.Log] && lastStart[e.Log] == nil
-		d := logs.Diagnosis{Evidence: logs.Sorted(lastStart[e.Log], e)}
 		switch {
-		case e.Is(msgSnapshotLoaded): // a pipeline loads its snapshot when it starts
-			lastStart[e.Log], lastStartOfAll = e, e
-		case e.Is(msgUpdateBCSID) && messageMatches(msgIllegalArgument):
+		case e.Is(msgSnapshotLoaded):
+			lastStart[e.Log] = e
+		case e.Is(msgUpdateBCSID) && slices.Contains(patterns[messageID{e.File, e.Line}], msgIllegalArgument):
+			d := logs.Diagnosis{Evidence: logs.Sorted(lastStart[e.Log], e)}
 			return []logs.Diagnosis{d.Conclude(logs.Hit,
 				"a datanode could not commit a block at %s, because container2BCSIDMap lacks its container.", logs.Clock(e.Time))}
-		case e.Is(msgWriteRefused) && beginsTooLate:
-			d.Missing = "the earlier log of this datanode, with the first error"
-			found = append(found, d.Conclude(logs.CannotTell,
-				"a write was refused at %s, because an earlier one had failed.", logs.Clock(e.Time)))
-		case !e.Is(msgApplyFailure) || messageMatches(msgWriteRefused):
-			// Ignore other messages, and transactions that failed only because of an earlier failure.
-		case messageMatches(msgStackTrace): // the stack trace is there, but it is not that of the bug
-			hasOtherCause[e.Log] = true
-			found = append(found, d.Conclude(logs.NotHit,
-				"a transaction failed at %s, but for another reason: see its stack trace.", logs.Clock(e.Time)))
-		default: // a transaction has failed, and the log lacks its stack trace
-			d.Missing = "the whole stack trace of this error"
-			found = append(found, d.Conclude(logs.CannotTell, "a transaction failed at %s.", logs.Clock(e.Time)))
+		case e.Is(msgApplyFailure, msgWriteRefused):
+			failure = cmp.Or(failure, e)
 		}
 	}
-	if found == nil && lastStartOfAll != nil {
-		d := logs.Diagnosis{Evidence: logs.Sorted(lastStartOfAll)}
-		const allServers = ""
-		found = append(found, d.Conclude(logs.NotHit, "no PutBlock failed in updateBCSID from the start of the pipeline at %s until %s.",
-			logs.Clock(lastStartOfAll.Time), logs.Clock(in.End(allServers))))
+	switch {
+	case failure != nil:
+		d := logs.Diagnosis{Evidence: logs.Sorted(failure), Missing: "the whole stack trace of the first error of this datanode"}
+		return []logs.Diagnosis{d.Conclude(logs.CannotTell, "a write failed at %s, and no line shows updateBCSID as the cause.",
+			logs.Clock(failure.Time))}
+	case len(lastStart) > 0:
+		d := logs.Diagnosis{Missing: "whether the log of the datanode is complete. If so, no write has failed because of it"}
+		return []logs.Diagnosis{d.Conclude(logs.CannotTell, "no line shows it, and none can exclude it.")}
 	}
-	return found
+	return nil
 }
 
 // messageID identifies a log message by its place in the logs.

@@ -51,7 +51,7 @@ func (o *omProgress) installingAt(e *logs.Event) bool {
 }
 
 // findDoubleApply looks for an Ozone Manager (OM) that terminates because Ratis applies a transaction while or after a
-// checkpoint replaces its DB. It follows each OM through its installations, and returns a diagnosis for each reload and
+// checkpoint replaces its DB. It follows each OM through its installations, and returns a diagnosis for each
 // termination.
 func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 	oms := map[string]*omProgress{} // by log
@@ -71,10 +71,6 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 		case e.Is(msgDBReplaced):
 			o.replaced = e
 		case e.Is(messages.Reload):
-			if o.began != nil && o.reload == nil {
-				found = append(found, d.Conclude(logs.NotHit, "%s did not terminate while it installed a checkpoint at %s.",
-					o.name, logs.Clock(o.began.Time)))
-			}
 			o.reload = e
 		case o.dead: // already diagnosed
 		case e.Is(msgTermination) && e.Contains("< oldTermIndex"):
@@ -153,7 +149,8 @@ func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis
 		return d.Conclude(logs.Hit, "an append of %s failed at %s, because the log had moved on to a snapshot. "+
 			"All later AppendEntries failed with it, until %s (%s).",
 			follower, at, logs.Clock(c.failures.Last.Time), logs.Elapsed(d.For))
-	case end != nil && end.Is(messages.SegmentStart): // a new log segment shows that the log takes entries again
+	// A new log segment shows that the log takes entries again. A late one may follow a restart that the logs lack.
+	case end != nil && end.Is(messages.SegmentStart) && end.Time.Sub(firstFailure.Time) < minDuration:
 		return d.Conclude(logs.NotHit, "an append of %s failed at %s, but later ones succeeded.", follower, at)
 	}
 	d.Missing = "the log of " + follower + " for a minute in which clients write"
@@ -162,7 +159,7 @@ func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis
 
 // findFailedChain looks for a follower whose appends all fail. After it has reloaded its state machine from a snapshot,
 // an append that it accepted before may no longer fit into its log. Each append waits for the one before, so all later
-// ones then fail too. The function returns a diagnosis for each reload, and for each series of such failures.
+// ones then fail too. The function returns a diagnosis for each series of such failures.
 func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 	chains := map[string]*chainHistory{} // by follower alone, because one of the messages names no Raft group
 	// end closes the history of a follower, and diagnoses it if anything has failed.
@@ -189,9 +186,6 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 			if c.reload == nil { // keep the first one
 				c.reload = e
 			}
-			// Report the reload as harmless. If an append fails later, the caller prefers that diagnosis.
-			d := logs.Diagnosis{Server: follower}
-			found = append(found, d.Conclude(logs.NotHit, "no append of %s failed after its reload at %s.", follower, logs.Clock(e.Time)))
 		default: // the signature's other patterns are failures
 			c.addFailure(e)
 		}

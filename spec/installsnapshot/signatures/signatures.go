@@ -64,20 +64,20 @@ var (
 // An installation begins with the leader's first notification, and ends when the follower reads its result.
 // An event is nil if the logs lack it.
 type installation struct {
-	follower     string
-	notified     *logs.Event // the last notification, in the leader's log
-	leaderPaused bool        // the leader has sent no notification for a long time
-	begin        *logs.Event // the follower has asked its state machine to install a snapshot
-	result       *logs.Event // the state machine has installed it, or has failed
-	rejections   logs.Series // rejected AppendEntries; only those since the result, if there is one
-	replied      *logs.Event // the follower's last INCONSISTENCY reply
-	end          *logs.Event // the result is read, or the follower is restarted
+	follower   string
+	notified   *logs.Event // the last notification, in the leader's log
+	begin      *logs.Event // the follower has asked its state machine to install a snapshot
+	result     *logs.Event // the state machine has installed it, or has failed
+	rejections logs.Series // rejected AppendEntries; only those since the result, if there is one
+	replied    *logs.Event // the follower's last INCONSISTENCY reply
+	end        *logs.Event // the result is read, or the follower is restarted
 }
 
 // installations groups the events by the snapshot installation that they belong to. A follower has at most one open
 // installation at a time.
 func installations(in *logs.Logs) (all []*installation) {
 	open := map[string]*installation{} // by follower
+	ended := map[string]time.Time{}    // by follower: when its last installation ended
 	for _, e := range in.Events {
 		if e.Repeated() { // it sums up earlier messages, so its time is misleading
 			continue
@@ -94,14 +94,18 @@ func installations(in *logs.Logs) (all []*installation) {
 		key := messages.Follower(e)
 		install := open[key]
 		// If the open installation has started already, the logs lack its end. A new start ends it and begins the next.
+		// So does a rejection because of another snapshot.
 		startedAlready := install != nil && install.begin != nil
-		if startedAlready && e.Is(msgInstallStart) {
+		if startedAlready && (e.Is(msgInstallStart) || e.Is(msgAppendRejected) && e.Get("first") != install.begin.Get("first")) {
 			install.end = e
 			install = nil
 		}
 		if install == nil {
 			if e.Is(msgInconsistencySent, messages.Reload, msgNoSnapshot, msgCaughtUp, messages.FollowerStart) {
 				continue // these events do not show that an installation is in progress
+			}
+			if e.Is(messages.InstallNotification, msgInProgress) && e.Time.Sub(ended[key]) < messages.StuckAfter {
+				continue // the leader has not heard of the end yet
 			}
 			install = &installation{follower: e.Get("follower")}
 			open[key] = install
@@ -110,6 +114,7 @@ func installations(in *logs.Logs) (all []*installation) {
 		install.add(e)
 		if install.end != nil {
 			delete(open, key)
+			ended[key] = e.Time
 		}
 	}
 	return all
@@ -123,15 +128,11 @@ func findUnreadResults(in *logs.Logs) (found []logs.Diagnosis) {
 		found = append(found, install.diagnose(in))
 	}
 	found = append(found, unexplainedRejections(in)...)
-	servers := strings.Join(in.Servers(), ", ")
-	switch {
-	case len(found) > 0 || servers == "":
-		return found
-	case !in.Lasts(messages.StuckAfter): // no log is long enough to show that a follower keeps rejecting requests
-		d := logs.Diagnosis{Missing: "logs of a longer time"}
-		return []logs.Diagnosis{d.Conclude(logs.CannotTell, "the logs of %s are too short.", servers)}
+	if servers := strings.Join(in.Servers(), ", "); len(found) == 0 && servers != "" {
+		d := logs.Diagnosis{Missing: "whether the logs of all followers are complete. If so, it has not happened in their time"}
+		return []logs.Diagnosis{d.Conclude(logs.CannotTell, "no line of %s shows a snapshot installation.", servers)}
 	}
-	return []logs.Diagnosis{logs.Diagnosis{}.Conclude(logs.NotHit, "no snapshot was installed in the logs of %s.", servers)}
+	return found
 }
 
 // addFailureIfOwn records a log message about a failed installation as the result of i. It does nothing if i has a
@@ -149,10 +150,6 @@ func (i *installation) addFailureIfOwn(failure *logs.Event) {
 func (i *installation) add(e *logs.Event) {
 	switch e.Pattern {
 	case messages.InstallNotification, msgInProgress:
-		// Remember a long pause between two notifications: the follower may have been stuck during it.
-		if i.notified != nil && e.Time.Sub(i.notified.Time) >= messages.StuckAfter {
-			i.leaderPaused = true
-		}
 		i.notified = e
 	case msgInstallStart:
 		i.begin = e
@@ -184,22 +181,21 @@ func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 	return i.diagnoseWithoutResult(d, until)
 }
 
+// endsSoonAfter reports whether the follower has read the result so soon after an event that it was not stuck.
+func (i *installation) endsSoonAfter(e *logs.Event) bool {
+	return i.end != nil && !i.end.Is(messages.FollowerStart) && i.end.Time.Sub(e.Time) < messages.StuckAfter
+}
+
 // diagnoseWithoutResult completes the diagnosis d if the logs do not show the result of the installation. They may
 // still show that it began (i.begin) or ended (i.end). until is the time of that end, or else the end of the log.
 func (i *installation) diagnoseWithoutResult(d logs.Diagnosis, until time.Time) logs.Diagnosis {
-	const minRejections = 2 // the fewest that span a time
-	keptRejecting := i.rejections.Lasts(minRejections, messages.StuckAfter)
-	// It has ended, with neither a long pause in the leader's notifications nor a long series of rejections.
-	endsInTime := i.end != nil && !i.leaderPaused && !keptRejecting
 	switch {
 	case i.begin == nil && i.rejections.Last != nil: // the follower's log begins during the installation
 		d.Missing = fmt.Sprintf("the log of %s before %s, which shows whether the installation had finished",
 			i.follower, logs.Clock(i.rejections.First.Time))
 		return d.Conclude(logs.CannotTell, "%s rejected all AppendEntries until %s, because an installation was in progress.",
 			i.follower, logs.Clock(i.rejections.Last.Time))
-	case endsInTime && i.end.Is(msgCaughtUp):
-		return d.Conclude(logs.NotHit, "%s installed a snapshot, and reloaded by %s, as its leader says.", i.follower, logs.Clock(until))
-	case endsInTime:
+	case i.begin != nil && i.endsSoonAfter(i.begin):
 		return d.Conclude(logs.NotHit, "the snapshot installation of %s ended at %s.", i.follower, logs.Clock(until))
 	case i.begin != nil && i.end != nil:
 		d.Missing = "the messages of its state machine, which show when the download ended"
@@ -212,7 +208,7 @@ func (i *installation) diagnoseWithoutResult(d logs.Diagnosis, until time.Time) 
 	}
 	// Only the leader's notification is in the logs.
 	d.Missing = fmt.Sprintf("the log of %s around %s", i.follower, logs.Clock(i.notified.Time))
-	return d.Conclude(logs.CannotTell, "the leader sent %s an install notification at %s, and no log shows what it did.",
+	return d.Conclude(logs.CannotTell, "the leader sent %s an install notification at %s, and no log shows when it began to install.",
 		i.follower, logs.Clock(i.notified.Time))
 }
 
@@ -240,8 +236,10 @@ func (i *installation) diagnoseResult(d logs.Diagnosis, until time.Time) logs.Di
 	case i.end == nil:
 		d.Missing = "the next minute of the log of " + i.follower
 		return d.Conclude(logs.CannotTell, "%s %s at %s, and its log ends %s later.", i.follower, what, at, logs.Elapsed(d.For))
-	case i.end.Is(messages.FollowerStart) && i.rejections.Count > 0:
-		return d.Conclude(logs.CannotTell, "%s %s at %s, and was restarted before a notification was overdue.", i.follower, what, at)
+	case !i.endsSoonAfter(i.result):
+		d.Missing = "the log of " + i.follower + " in between, which shows whether it rejected AppendEntries"
+		return d.Conclude(logs.CannotTell, "%s %s at %s, and no line shows that it read the result before %s.",
+			i.follower, what, at, logs.Clock(until))
 	case i.end.Is(messages.Reload) || i.end.Is(msgCaughtUp):
 		return d.Conclude(logs.NotHit, "%s %s at %s, and reloaded at %s.", i.follower, what, at, logs.Clock(until))
 	}

@@ -19,7 +19,6 @@ type server struct {
 	recon bool
 	in    *logs.Logs // with the events of this server only
 	all   *logs.Logs
-	last  *logs.Event // in its log, not its audit log
 }
 
 // A source has the events of one process: those of its log, or those of its audit log.
@@ -44,7 +43,7 @@ func serversOf(in *logs.Logs) (servers []*server, strayAudits []*source) {
 		}
 	}
 	for _, main := range mains {
-		s := &server{title: "SCM", all: in, last: main.events[len(main.events)-1]}
+		s := &server{title: "SCM", all: in}
 		s.in = only(in, func(e *logs.Event) bool {
 			if isAudit(e) {
 				return owners[e.Source] == main
@@ -61,20 +60,6 @@ func serversOf(in *logs.Logs) (servers []*server, strayAudits []*source) {
 		servers = append(servers, s)
 	}
 	return servers, strayAudits
-}
-
-// mergedSCMs returns, for each datanode, a history with the events of all SCMs. It shows when the datanode was running.
-func mergedSCMs(in *logs.Logs) map[string]*history {
-	ofRecon := map[string]bool{}
-	for _, main := range sourcesOf(in, false) {
-		ofRecon[main.name] = main.isRecon()
-	}
-	merged := &server{all: in, in: only(in, func(e *logs.Event) bool { return isAudit(e) || !ofRecon[e.Source] })}
-	byName := map[string]*history{}
-	for _, h := range merged.histories(nil) {
-		byName[h.name] = h
-	}
-	return byName
 }
 
 // only returns the logs with the events for which keep is true.
@@ -170,20 +155,4 @@ func contradicts(audit, scm *source) bool {
 		}
 	}
 	return false
-}
-
-// auditReachesEnd reports whether an SCM has an audit log that ends at most a few minutes before its log.
-func (s *server) auditReachesEnd() bool {
-	const slack = 5 * time.Minute
-	var lastAudit *logs.Event
-	for _, e := range s.in.Events {
-		if isAudit(e) {
-			lastAudit = e
-		}
-	}
-	if lastAudit == nil {
-		return false
-	}
-	needed := s.last.Time.Add(-slack)
-	return lastAudit.Time.After(needed) || s.in.SameLog(lastAudit, needed)
 }

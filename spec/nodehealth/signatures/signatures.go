@@ -18,7 +18,8 @@ var All = []story.Signature{signature, reconnection}
 //
 // DeadNodeHandler removes the replicas of a datanode just before it logs that it clears the command
 // queue. No line says when a container report is applied, so the signature works from the order of
-// registrations, heartbeats and changes of health.
+// registrations, heartbeats and changes of health. No line excludes the bug: a DEAD datanode that registers leaves a
+// single line, which may be the one that is missing.
 var signature = &logs.Signature{
 	System: messages.Ozone,
 	Bug:    "HDDS-17067",
@@ -29,17 +30,17 @@ var signature = &logs.Signature{
 	Find:     findWrongReplicas,
 }
 
+// reconnection points to finding-15. Its sign is a registration that is not in the log, so no line proves it.
 var reconnection = &logs.Signature{
 	System:   messages.Ozone,
 	Bug:      "finding-15",
-	Remedy:   "restart the datanode, or wait for its next full container report (1 to 2 hours).",
 	Patterns: patterns,
 	Find:     findReconnections,
 }
 
 var patterns = []*logs.Pattern{
 	msgSCMRegister, msgSCMHeartbeat, msgReconRegister, msgReregister,
-	msgNodeTableLoaded, msgPipelineReport, msgReconHandler, msgSCMStart,
+	msgNodeTableLoaded, msgPipelineReport, msgReconHandler, msgServerStart,
 	msgNewNode, msgInfoReplaced, msgStale, msgHandlerStart, msgHandlerEnd, msgReadOnly, msgMaintenance, msgMonitor,
 }
 
@@ -49,18 +50,16 @@ var (
 		`| op=REGISTER {datanodeDetails=<datanode>(*ret=SUCCESS`)
 	msgSCMHeartbeat = logs.Message(`| op=SEND_HEARTBEAT {*"datanodeUUID":"<datanode>"`, `| op=SEND_HEARTBEAT {*datanodeUUID=<datanode>,`)
 
-	msgSCMStart = logs.Message("STARTUP_MSG: Starting StorageContainerManager")
-
 	// Recon's log. Before Ozone 2.1 it names a datanode by its host.
 	msgReconRegister   = logs.Message("Updated nodes db table for <datanode>(", "Updating nodeDB for <datanode>")
 	msgReregister      = logs.Message("Sending ReregisterCommand() for <datanode>")
 	msgNodeTableLoaded = logs.Message("Loaded {count} nodes from node DB.")
 	msgReconHandler    = logs.Message("ForReconDeadNodeHandler]*A dead datanode")
-	// Pipeline reports come with heartbeats and with registrations.
-	msgPipelineReport = logs.Message("ReconPipelineReportHandler]*reported by datanode <datanode>(",
+	msgPipelineReport  = logs.Message("ReconPipelineReportHandler]*reported by datanode <datanode>(",
 		"RATIS/ONE, State:OPEN, leaderId:<datanode>,*verified from SCM")
 
 	// The logs of both.
+	msgServerStart  = logs.Message("STARTUP_MSG: Starting StorageContainerManager", "STARTUP_MSG: Starting ReconServer")
 	msgNewNode      = logs.Message("Registered datanode: <datanode>{ip", "Registered Data node : <datanode>{ip")
 	msgInfoReplaced = logs.Message("Updated datanode <datanode>(*-HEALTHY", "updating node <datanode> from ")
 	msgStale        = logs.Message("Datanode <datanode>(<host>/*) moved to stale state")
@@ -74,34 +73,51 @@ var (
 const (
 	// reportDelay is more than a container report waits in its queue.
 	reportDelay = 10 * time.Second
-	// heartbeatDelay is more than a live datanode lets pass between two requests, with the default intervals.
-	heartbeatDelay = 2 * time.Minute
+	// heartbeatDelay is more than the default heartbeat interval, and less than any usual dead interval.
+	heartbeatDelay = 45 * time.Second
 	// sameRequest is more than the lines about one request are apart.
 	sameRequest = 5 * time.Second
+	// monitorDelay is more than the default time between two runs of SCM's Replication Monitor.
+	monitorDelay = 5*time.Minute + 30*time.Second
+	// restartDelay is less than SCM takes to stop, start and accept a registration.
+	restartDelay = 30 * time.Second
 )
+
+const checkReplicas = "whether a DEAD datanode has replicas, or a live one lacks them (ozone admin container info)"
 
 // none is the index of an event that the logs do not have. It is less than all other indices.
 const none = -1
 
-// A history is what one server has logged about one datanode.
+// A history is what one server has logged about one datanode, and the starts of that server.
 type history struct {
 	*server
 	name   string        // of the datanode
 	events []*logs.Event // in order of time; methods refer to them by index
-	scm    *history      // for Recon: what all SCMs together have logged about the datanode, or nil
 }
 
-// findWrongReplicas returns a diagnosis for each run of DeadNodeHandler, for each registration of a DEAD datanode, and
-// for each server whose logs have neither or do not suffice. It returns nil if the logs have no events.
+// findWrongReplicas returns a diagnosis for each datanode that may have returned at the wrong moment, and for each
+// server that has none. It returns nil if the logs have no events.
 func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
 	servers, strayAudits := serversOf(in)
-	scm := mergedSCMs(in)
 	for _, s := range servers {
-		var own []logs.Diagnosis
-		for _, h := range s.histories(scm) {
-			own = append(own, h.diagnose()...)
+		before := len(found)
+		for _, h := range s.histories() {
+			for i, e := range h.events {
+				switch e.Pattern {
+				case msgHandlerEnd:
+					found = append(found, h.diagnoseRemoval(i)...)
+				case msgSCMRegister, msgReconRegister:
+					found = append(found, h.diagnoseRegistration(i)...)
+				}
+			}
 		}
-		found = append(append(found, own...), s.diagnoseRest(own)...)
+		if len(found) == before {
+			d := logs.Diagnosis{Server: s.title, Missing: checkReplicas}
+			if !s.recon && !slices.ContainsFunc(s.in.Events, isAudit) {
+				d.Missing = "the audit log of SCM, which shows when datanodes register"
+			}
+			found = append(found, d.Conclude(logs.CannotTell, "no line of %s shows it, and none can exclude it.", s.title))
+		}
 	}
 	for _, audit := range strayAudits {
 		d := logs.Diagnosis{Server: audit.name, Missing: "the log of that SCM, which shows when datanodes are DEAD. " +
@@ -112,81 +128,31 @@ func findWrongReplicas(in *logs.Logs) (found []logs.Diagnosis) {
 	return found
 }
 
-func (h *history) diagnose() (found []logs.Diagnosis) {
-	for i, e := range h.events {
-		switch e.Pattern {
-		case msgHandlerEnd:
-			found = append(found, h.diagnoseRemoval(i))
-		case msgHandlerStart:
-			// A run whose end is logged is diagnosed there, in the case above.
-			if h.next(i, msgHandlerEnd) == none {
-				found = append(found, h.diagnoseUnfinished(e))
-			}
-		case msgSCMRegister, msgReconRegister:
-			found = append(found, h.diagnoseRegistration(i)...)
-		}
-	}
-	return found
-}
-
-// diagnoseRest returns what is left to say about a server after the diagnoses of its datanodes.
-func (s *server) diagnoseRest(own []logs.Diagnosis) []logs.Diagnosis {
-	if slices.ContainsFunc(own, func(d logs.Diagnosis) bool { return d.Answer != logs.NotHit }) {
-		return nil
-	}
-	d := logs.Diagnosis{Server: s.title}
-	switch {
-	case !s.recon && !s.auditReachesEnd():
-		d.Missing = "the audit log of SCM until the end of its log, which shows when datanodes register"
-		return []logs.Diagnosis{d.Conclude(logs.CannotTell, "a DEAD datanode may have registered in %s.", s.title)}
-	case len(own) == 0:
-		return []logs.Diagnosis{d.Conclude(logs.NotHit, "%s found no dead datanode until %s.", s.title,
-			logs.Clock(s.last.Time))}
-	}
-	return nil
-}
-
-// findReconnections returns a hit of finding-15 for each datanode whose first request after a run of DeadNodeHandler is
-// a heartbeat.
+// findReconnections returns a diagnosis for each datanode whose first request after a run of DeadNodeHandler is a
+// heartbeat.
 func findReconnections(in *logs.Logs) (found []logs.Diagnosis) {
 	servers, _ := serversOf(in)
 	for _, s := range servers {
-		for _, h := range s.histories(nil) {
+		for _, h := range s.histories() {
 			for i, e := range h.events {
-				next := none
-				if e.Is(msgHandlerEnd) {
-					next = h.next(i, msgSCMHeartbeat, msgSCMRegister, msgHandlerEnd)
+				if !e.Is(msgHandlerEnd) || h.requestsBefore(i) != nil {
+					continue
 				}
-				if next != none && h.events[next].Is(msgSCMHeartbeat) && h.goneSinceStale(i, h.events[next]) {
-					d := h.diagnosis(e, h.events[next])
-					ending := h.restored(&d, next)
-					found = append(found, d.Conclude(logs.Hit, "%s removed the replicas of %s at %s. Its heartbeats "+
-						"resumed at %s without a registration.%s", h.title, h.name, logs.Clock(e.Time),
-						logs.Clock(h.events[next].Time), ending))
+				next := h.next(i, msgSCMHeartbeat, msgSCMRegister, msgHandlerEnd, msgServerStart, msgNewNode)
+				if next == none || !h.events[next].Is(msgSCMHeartbeat) {
+					continue
 				}
+				d := h.diagnosis(e, h.events[next])
+				d.Missing = "whether the datanode has restarted in between. If not, this is the bug: its replicas are " +
+					"missing until it registers, or sends a full container report (1 to 2 hours)"
+				ending := h.restored(&d, next)
+				found = append(found, d.Conclude(logs.CannotTell, "%s removed the replicas of %s at %s. Its heartbeats "+
+					"resumed at %s, and no line shows a registration before.%s", h.title, h.name, logs.Clock(e.Time),
+					logs.Clock(h.events[next].Time), ending))
 			}
 		}
 	}
 	return found
-}
-
-// goneSinceStale reports whether the audit log that has a later event shows no request of the datanode from STALE to
-// the i-th event, and it was not in maintenance.
-func (h *history) goneSinceStale(i int, audit *logs.Event) bool {
-	stale := h.previous(i, msgStale)
-	return stale > h.previous(i, msgSCMRegister, msgSCMHeartbeat) && h.in.SameLog(audit, h.events[stale].Time) &&
-		h.previous(i, msgMaintenance) == none
-}
-
-// restored marks d as over if a registration after the i-th event has added the records again, and returns a sentence
-// about that.
-func (h *history) restored(d *logs.Diagnosis, i int) string {
-	again := h.at(h.next(i, msgSCMRegister, msgReconRegister))
-	if again == nil {
-		return ""
-	}
-	d.Over, d.Evidence = true, append(d.Evidence, again)
-	return fmt.Sprintf(" Its registration at %s ended this.", logs.Clock(again.Time))
 }
 
 // isAudit reports whether an event is from SCM's audit log.
@@ -213,8 +179,8 @@ func datanodesByHost(in *logs.Logs) map[string]string {
 	return ids
 }
 
-// histories returns a history for each datanode that a server has logged. scm has the histories of SCM by datanode.
-func (s *server) histories(scm map[string]*history) (all []*history) {
+// histories returns a history for each datanode that a server has logged.
+func (s *server) histories() (all []*history) {
 	ids := datanodesByHost(s.all)
 	var tableLoads []*logs.Event // the lines with which Recon ends the loading of its table of known datanodes
 	for _, e := range s.in.Events {
@@ -224,6 +190,11 @@ func (s *server) histories(scm map[string]*history) (all []*history) {
 	}
 	byName := map[string]*history{}
 	for _, e := range s.in.Events {
+		if e.Is(msgServerStart) {
+			for _, h := range all {
+				h.events = append(h.events, e)
+			}
+		}
 		name := e.Get("datanode")
 		if name == "" || isFromTableLoad(e, tableLoads) { // no datanode is named, or it has sent nothing
 			continue
@@ -233,7 +204,7 @@ func (s *server) histories(scm map[string]*history) (all []*history) {
 			name = id
 		}
 		if byName[name] == nil {
-			byName[name] = &history{server: s, name: name, scm: scm[name]}
+			byName[name] = &history{server: s, name: name}
 			all = append(all, byName[name])
 		}
 		byName[name].events = append(byName[name].events, e)
@@ -277,390 +248,166 @@ func (h *history) diagnosis(evidence ...*logs.Event) logs.Diagnosis {
 	return logs.Diagnosis{Server: h.name + " in " + h.title, Evidence: logs.Sorted(evidence...)}
 }
 
-// maxSilence returns an upper bound on the time between two requests of a live datanode, around the i-th event.
-//
-// heartbeatDelay is such a bound for the default heartbeat interval. A cluster may use a shorter interval, which the
-// log does not state. But the time that a silent datanode takes from STALE to DEAD is longer than that interval, so
-// the last such time in the log is a bound too. The result is the smaller of the two, but at least reportDelay, the
-// time that a report may wait in its queue.
-func (h *history) maxSilence(i int) time.Duration {
-	// DeadNodeHandler starts when the datanode is DEAD. i+1 includes the i-th event itself.
-	dead := h.previous(i+1, msgHandlerStart)
-	if stale := h.previous(dead, msgStale); stale != none {
-		staleToDead := h.between(stale, dead)
-		return min(heartbeatDelay, max(staleToDead, reportDelay))
+// restored marks d as over if a registration after the i-th event has added the records again, and returns a sentence
+// about that.
+func (h *history) restored(d *logs.Diagnosis, i int) string {
+	again := h.at(h.next(i, msgSCMRegister, msgReconRegister))
+	if again == nil {
+		return ""
 	}
-	return heartbeatDelay
+	d.Over, d.Evidence = true, append(d.Evidence, again)
+	return fmt.Sprintf(" Its registration at %s ended this.", logs.Clock(again.Time))
 }
 
-// logsOutlast reports whether the logs go on long enough to show a heartbeat after the i-th event, the registration of
-// a datanode. Either of two logs will do: the audit log shows the heartbeat itself, and the server's log shows its
-// effect on the datanode's health. lastHealth is the index of an earlier event from the server's log, or none.
-func (h *history) logsOutlast(i, lastHealth int) bool {
-	registration := h.events[i]
-	deadline := registration.Time.Add(h.maxSilence(i)) // a live datanode sends a heartbeat by then
-	// SameLog reports whether the log of an event continues without a gap until a time. The audit log is of no use if
-	// it is configured to hide heartbeats.
-	auditGoesOn := h.in.SameLog(registration, deadline) && !h.heartbeatsHidden()
-	serverLogGoesOn := lastHealth != none && h.in.SameLog(h.events[lastHealth], deadline)
-	return auditGoesOn || serverLogGoesOn
-}
-
-// askedByRecon reports whether Recon has asked for the registration in the i-th event: it has sent a ReregisterCommand
-// since the datanode last registered or became STALE.
-func (h *history) askedByRecon(i int) bool {
-	return h.previous(i, msgReregister) > h.previous(i, msgReconRegister, msgStale)
-}
-
-// showsRegistrationsAt reports whether the logs would show a registration at a time. Recon's log always does. For SCM,
-// its audit log must cover the time.
-func (h *history) showsRegistrationsAt(at time.Time) bool {
-	return h.recon || h.auditCovers(at)
-}
-
-// auditCovers reports whether SCM's audit log covers a time.
-func (h *history) auditCovers(at time.Time) bool {
-	return slices.ContainsFunc(h.in.Events, func(e *logs.Event) bool { return isAudit(e) && h.in.SameLog(e, at) })
-}
-
-// diagnoseUnfinished returns the diagnosis for a run of DeadNodeHandler whose start is in the logs, but not its end.
-// The logs cannot decide whether the bug occurred, so the diagnosis names what is missing.
-func (h *history) diagnoseUnfinished(start *logs.Event) logs.Diagnosis {
-	d := h.diagnosis(start)
-	d.Missing = "the log until DeadNodeHandler clears the command queue of this datanode"
-	if !h.showsRegistrationsAt(start.Time) { // SCM records registrations in a separate audit log
-		d.Missing += ", and the audit log of SCM"
+// requestsBefore returns the indices of the registrations and heartbeats that show the datanode as running just before
+// the i-th event. They are too recent for it to be DEAD again, whichever lines are missing.
+func (h *history) requestsBefore(i int) (requests []int) {
+	// If it has taken the default time from STALE to DEAD, the dead interval is twice that.
+	const staleToDead = 5 * time.Minute
+	recent := heartbeatDelay
+	if stale := h.previous(i, msgStale); stale != none && (h.between(stale, i)-staleToDead).Abs() < heartbeatDelay {
+		recent = 2 * staleToDead
 	}
-	return d.Conclude(logs.CannotTell, "DeadNodeHandler took %s at %s.", h.name, logs.Clock(start.Time))
+	for j := i - 1; j >= 0 && h.between(j, i) <= recent; j-- {
+		if h.events[j].Is(msgStale, msgServerStart) {
+			break
+		}
+		if h.events[j].Is(msgSCMRegister, msgReconRegister, msgSCMHeartbeat, msgReadOnly) {
+			requests = append(requests, j)
+		}
+	}
+	slices.Reverse(requests)
+	return requests
 }
 
 // diagnoseRemoval decides whether the run of DeadNodeHandler that ends with the i-th event has removed the replicas of
-// a datanode that had returned.
-func (h *history) diagnoseRemoval(i int) logs.Diagnosis {
-	end := h.events[i]
-	// These are indices of events, or none: the start of the run, and the last registration before its end.
+// a datanode that had returned. It returns nil if no line shows a return.
+func (h *history) diagnoseRemoval(i int) []logs.Diagnosis {
+	requests := h.requestsBefore(i)
+	if requests == nil {
+		return nil
+	}
+	first, last := requests[0], requests[len(requests)-1]
 	start, registered := h.previous(i, msgHandlerStart), h.previous(i, msgSCMRegister, msgReconRegister)
-	if registered != none && h.returnedBeforeRemoval(registered, start, i) {
-		return h.diagnoseRemovalAfterReturn(registered, start, i)
-	}
-	if back := h.resumedBefore(start, i); back != none {
-		return h.diagnoseRemovalAfterHeartbeat(back, start, i)
-	}
-	// The logs show no return. That proves something only if they would show a registration.
-	d := h.diagnosis(h.at(start), end)
-	if h.showsRegistrationsAt(end.Time) {
-		return d.Conclude(logs.NotHit, "%s removed the replicas of %s at %s, when it was gone.", h.title, h.name, logs.Clock(end.Time))
-	}
-	d.Missing = fmt.Sprintf("the audit log of SCM at %s, which shows when datanodes register", logs.Clock(end.Time))
-	return d.Conclude(logs.CannotTell, "%s was DEAD at %s.", h.name, logs.Clock(end.Time))
-}
 
-// resumedBefore returns the index of an event that shows a heartbeat during a run of DeadNodeHandler, or shortly before
-// it and after the datanode was STALE. start and end are the indices of the run. It returns none if there is no such
-// event.
-func (h *history) resumedBefore(start, end int) int {
-	back, stale := h.previous(end, msgSCMHeartbeat, msgReadOnly), h.previous(end, msgStale)
-	if start == none {
-		start = end
+	// A datanode that only registers may be gone again. It is back if it sends a heartbeat, or if it has answered
+	// Recon's reply to one.
+	heartbeat := last
+	if last == registered {
+		heartbeat = h.next(last, msgSCMHeartbeat, msgReadOnly, msgSCMRegister, msgReconRegister, msgServerStart)
 	}
-	if back > start || stale != none && back > stale && h.between(back, start) < heartbeatDelay {
-		return back
+	if heartbeat != none && (!h.events[heartbeat].Is(msgSCMHeartbeat, msgReadOnly) || h.between(i, heartbeat) > heartbeatDelay) {
+		heartbeat = none
 	}
-	return none
-}
+	asked := h.previous(last, msgReregister)
+	answersRecon := asked > h.previous(last, msgReconRegister, msgStale, msgServerStart) && h.between(asked, last) <= heartbeatDelay
 
-// diagnoseRemovalAfterHeartbeat diagnoses a run of DeadNodeHandler, from the event start to the i-th, before whose end
-// the event back shows a heartbeat. The logs have no registration for it.
-func (h *history) diagnoseRemovalAfterHeartbeat(back, start, i int) logs.Diagnosis {
-	end := h.events[i]
-	d := h.diagnosis(h.at(start), h.events[back], end)
-	what := fmt.Sprintf("%s was sending heartbeats again at %s, and DeadNodeHandler removed its replicas in %s at %s",
-		h.name, logs.Clock(h.events[back].Time), h.title, logs.Clock(end.Time))
+	// The first request stands for a registration that the logs may lack.
+	returned := max(first, registered)
+	reportMayBeQueued := returned > start && h.between(returned, i) < reportDelay
+
+	d := h.diagnosis(h.events[returned], h.at(start), h.events[i], h.at(heartbeat))
+	what := fmt.Sprintf("%s reached %s at %s, and DeadNodeHandler removed its replicas at %s",
+		h.name, h.title, logs.Clock(h.events[returned].Time), logs.Clock(h.events[i].Time))
+	var doubt string
 	switch {
-	case h.previous(i, msgMaintenance) != none:
-		d.Missing = checkReplicas
-		return d.Conclude(logs.CannotTell, "%s, unless it was in maintenance.", what)
-	case !h.showsRegistrationsAt(end.Time):
-		d.Missing = "the audit log of SCM, which shows whether and when it registered"
-		return d.Conclude(logs.CannotTell, "%s.", what)
-	}
-	ending := h.restored(&d, i)
-	return d.Conclude(logs.Hit, "%s.%s", what, ending)
-}
-
-const checkReplicas = "whether its containers lack their replicas on it (ozone admin container info)"
-
-// diagnoseRemovalAfterReturn diagnoses a run of DeadNodeHandler that has removed the replicas of a datanode after it
-// had registered again. That is a hit if the datanode stayed up.
-//
-// The arguments are indices of events: the registration, the start of the run (or none), and the end of the run, i.
-func (h *history) diagnoseRemovalAfterReturn(registered, start, i int) logs.Diagnosis {
-	end := h.events[i]
-	// The change to HEALTHY_READONLY (msgReadOnly) is also taken as a sign of a heartbeat.
-	signOfLife := h.next(registered, msgSCMHeartbeat, msgReadOnly)
-	nextRegistration := h.next(i, msgSCMRegister, msgReconRegister) // the first registration after the removal
-	if nextRegistration != none && signOfLife > nextRegistration {
-		signOfLife = none // it belongs to the later registration
-	}
-	if signOfLife != none && h.between(i, signOfLife) > h.maxSilence(i) {
-		signOfLife = none // it belongs to a later return
-	}
-	d := h.diagnosis(h.events[registered], h.at(start), end, h.at(signOfLife))
-	what := fmt.Sprintf("%s registered at %s, and DeadNodeHandler removed its replicas in %s at %s",
-		h.name, logs.Clock(h.events[registered].Time), h.title, logs.Clock(end.Time))
-	registeredAgainSoon := nextRegistration != none && h.between(i, nextRegistration) < h.maxSilence(i)
-	// A registration that Recon has asked for is a sign of life too, since only a running datanode answers.
-	seenAlive := signOfLife != none || h.askedByRecon(registered)
-	// The container report of a registration during the run may still have been in its queue at the removal.
-	registeredDuringRun := start == none || registered > start // assume it if the logs lack the start
-	reportMayBeQueued := registeredDuringRun && h.between(registered, i) < reportDelay
-	switch {
-	case registeredAgainSoon && !seenAlive:
-		return d.Conclude(logs.NotHit, "%s. Its next registration restored them at %s.", what, logs.Clock(h.events[nextRegistration].Time))
-	// The handler keeps the replicas of a datanode in maintenance, and the logs do not show whether that had ended.
-	case h.previous(i, msgMaintenance) != none:
-		d.Missing = checkReplicas
-		return d.Conclude(logs.CannotTell, "%s, unless it was in maintenance.", what)
-	case !seenAlive:
-		if h.in.SameLog(end, end.Time.Add(h.maxSilence(i))) { // the log goes on long enough to show a heartbeat
-			return d.Conclude(logs.NotHit, "%s. It sent no heartbeat, so it was gone.", what)
-		}
-		d.Missing = "the logs of the next two minutes, which show whether it sent heartbeats"
-		return d.Conclude(logs.CannotTell, "%s.", what)
+	case h.previous(i, msgMaintenance) != none: // the logs do not show whether that had ended
+		doubt = ", unless it was in maintenance."
+	case heartbeat == none && !answersRecon:
+		doubt = ". No line shows that it stayed."
 	case reportMayBeQueued:
-		d.Missing = checkReplicas
-		return d.Conclude(logs.CannotTell, "%s. No line says whether its container report was applied before or after that.", what)
+		doubt = ". No line says whether its container report was applied before or after that."
+	default:
+		ending := h.restored(&d, i)
+		return []logs.Diagnosis{d.Conclude(logs.Hit, "%s, although it was back.%s", what, ending)}
 	}
-	ending := h.restored(&d, i)
-	return d.Conclude(logs.Hit, "%s, although it was back.%s", what, ending)
-}
-
-// returnedBeforeRemoval reports whether a datanode was back when a run of DeadNodeHandler removed its replicas: it had
-// registered again, and had not gone away since. The arguments are the indices of its last registration and of the
-// first and last event of the run; start is none if the logs lack it.
-func (h *history) returnedBeforeRemoval(registered, start, end int) bool {
-	stale := h.previous(end, msgStale)
-	if stale > registered { // it has gone away again
-		return false
-	}
-	// One absence can cause two runs. A second run soon after the registration (within heartbeatDelay) is still for the
-	// old absence. A later one means that the datanode has gone away again.
-	isSecondRun := h.previous(end, msgHandlerEnd) > registered
-	if isSecondRun && h.between(registered, end) > heartbeatDelay {
-		return false
-	}
-	if start == none {
-		start = end // the best estimate
-	} else if registered > start {
-		return true // the datanode registered during the run
-	}
-	// It registered before the run. The lack of a STALE message since then is evidence only if the logs have such
-	// messages at all.
-	staleLogged := stale != none
-	return h.stayedUntilRun(registered, start, staleLogged)
-}
-
-// stayedUntilRun reports whether a datanode that had registered again was still there when a run of DeadNodeHandler
-// started. If so, the run handled the DEAD_NODE event of the old absence, which was possible before HDDS-14834.
-// registered and start are indices of events.
-//
-// The caller has found no STALE message after the registration. That rules out a new absence only if the logs record
-// such messages at all, which staleLogged reports.
-func (h *history) stayedUntilRun(registered, start int, staleLogged bool) bool {
-	// The change to HEALTHY_READONLY (msgReadOnly) is also taken as a sign of a heartbeat.
-	lastHeartbeat := h.previous(start, msgSCMHeartbeat, msgReadOnly)
-	if lastHeartbeat > registered {
-		// With the default intervals, the datanode cannot be DEAD again so soon. With shorter ones it can, but the
-		// logs would show it as STALE first.
-		recent := h.between(lastHeartbeat, start) < heartbeatDelay
-		return recent && staleLogged
-	}
-	// No heartbeat is logged, so the time decides. A run right after the registration is for the old absence.
-	wait := h.between(registered, start)
-	if wait < time.Minute {
-		return true
-	}
-	// By default a STALE datanode becomes DEAD after 5 minutes. It was STALE before it registered, so a later run is
-	// not attributed to the old absence.
-	const staleToDead = 5 * time.Minute
-	return staleLogged && wait < staleToDead
+	d.Missing = checkReplicas
+	return []logs.Diagnosis{d.Conclude(logs.CannotTell, "%s%s", what, doubt)}
 }
 
 // diagnoseRegistration decides whether the registration in the i-th event has left replicas on a datanode that is DEAD
 // and gone. That happens if a DEAD datanode registers, which adds its replicas, and stops before a heartbeat: it stays
-// DEAD, so no new event removes them. The result has one diagnosis, or none if the datanode was not DEAD.
+// DEAD, so no new event removes them. It returns nil unless the lines suggest both.
 func (h *history) diagnoseRegistration(i int) []logs.Diagnosis {
-	registration := h.events[i]
-	// The datanode was DEAD if the last event about its health is the end of DeadNodeHandler. Without any such event,
-	// its health is unknown.
-	lastHealth := h.previous(i, msgNewNode, msgInfoReplaced, msgStale, msgHandlerStart, msgHandlerEnd, msgReadOnly, msgSCMHeartbeat)
-	healthUnknown := lastHealth == none
-	if !healthUnknown && h.events[lastHealth].Pattern != msgHandlerEnd {
+	// A server that has restarted knows no datanode, and takes it for a new, HEALTHY one.
+	died := h.previous(i, msgServerStart, msgNewNode, msgInfoReplaced, msgStale, msgHandlerStart, msgHandlerEnd, msgReadOnly,
+		msgSCMHeartbeat)
+	if died == none || !h.events[died].Is(msgHandlerEnd) {
 		return nil
 	}
-	// These messages need a heartbeat, or a health other than DEAD. Another registration or another run of
-	// DeadNodeHandler is no sign of life.
-	next := h.next(i, msgInfoReplaced, msgStale, msgReadOnly, msgSCMHeartbeat, msgReregister)
-	if next != none && h.between(i, next) < h.maxSilence(i) {
-		askedToRegisterAgain := h.events[next].Pattern == msgReregister // that registration gets its own diagnosis
-		if healthUnknown || askedToRegisterAgain {
-			return nil
-		}
-		d := h.diagnosis(h.at(lastHealth), registration, h.events[next])
-		return []logs.Diagnosis{d.Conclude(logs.NotHit, "%s was DEAD, registered at %s, and was back at %s.",
-			h.name, logs.Clock(registration.Time), logs.Clock(h.events[next].Time))}
+	registration := h.events[i]
+	next := h.next(i, msgServerStart, msgNewNode, msgInfoReplaced, msgStale, msgReadOnly, msgSCMHeartbeat, msgReregister)
+	if next != none && h.between(i, next) < h.maxSilence(died) {
+		return nil
 	}
+	d := h.diagnosis(h.events[died], registration)
+	deadline := registration.Time.Add(h.maxSilence(died))
 
-	// No such message follows soon. Recon logs few heartbeats, so its log may still have an indirect sign of life.
-	provenSilent, signOfLife := h.silenceAfter(i, lastHealth)
-	if signOfLife != nil {
-		d := h.diagnosis(h.at(lastHealth), registration, signOfLife)
-		return []logs.Diagnosis{d.Conclude(logs.NotHit, "%s registered in Recon at %s, and was alive at %s.",
-			h.name, logs.Clock(registration.Time), logs.Clock(signOfLife.Time))}
-	}
-	return h.diagnoseSilence(i, lastHealth, provenSilent)
-}
-
-// silenceAfter reports whether the logs prove that a datanode fell silent after its registration in the i-th event.
-// The caller has found no heartbeat soon after it. If the logs show indirectly that Recon got one, life is the
-// evidence. died is the index of the earlier event that shows the datanode as DEAD, or none.
-func (h *history) silenceAfter(i, died int) (silent bool, life *logs.Event) {
-	// Recon logs only the first heartbeat after a silence, which it answers with a ReregisterCommand. If it has sent
-	// that command already, later heartbeats leave no line in its log.
-	requestedByRecon := h.askedByRecon(i) // this registration answers such a command
-	commandSinceDeath := h.recon && died != none && h.previous(i, msgReregister) > died
-	logsWouldShowHeartbeat := !requestedByRecon && !commandSinceDeath
-	if logsWouldShowHeartbeat {
-		return h.logsOutlast(i, died), nil // the silence is proven if the logs go on for long enough
-	}
-	// Recon's quiet log proves nothing, so look for indirect evidence: first of a heartbeat, then of another death.
-	life = h.signOfLifeInRecon(i)
-	if life != nil {
-		return false, life
-	}
-	// SCM's log can confirm the silence, but only counts for a registration that Recon has asked for.
-	return requestedByRecon && h.diedInSCM(i), nil
-}
-
-// diagnoseSilence returns the diagnosis, if any, of a registration (the i-th event) that no sign of life follows.
-// lastHealth is the index of the event that shows the datanode as DEAD before, or none if its health is unknown. silent
-// reports whether the logs prove that it sent no heartbeat.
-func (h *history) diagnoseSilence(i, lastHealth int, silent bool) []logs.Diagnosis {
-	registration, healthUnknown := h.events[i], lastHealth == none
-	d := h.diagnosis(h.at(lastHealth), registration)
-	what := fmt.Sprintf("%s registered at %s while it was DEAD in %s", h.name, logs.Clock(registration.Time), h.title)
-	silentInSCM := silent && !h.recon // the history is from the logs of either SCM or Recon
+	// A silence is proven only if two logs would show its end: the audit log has the heartbeat, and the log of SCM its
+	// effect. Recon has one log, and an audit log can be configured to leave heartbeats out.
+	var doubt string
 	switch {
-	case healthUnknown && !silentInSCM:
-		return nil // neither a DEAD datanode nor silence in SCM is proven, so nothing suggests the bug
-	case healthUnknown:
-		d.Missing = "the earlier log of SCM, which shows whether this datanode was DEAD"
-		d = d.Conclude(logs.CannotTell, "%s registered at %s, and sent no heartbeat.", h.name, logs.Clock(registration.Time))
-	case silent:
+	case next != none && h.events[next].Is(msgStale):
+		doubt = "It became STALE later, so lines are missing"
+	case h.recon:
+		doubt = "No line shows a heartbeat after that, but Recon logs few of them"
+	case !slices.ContainsFunc(h.in.Events, func(e *logs.Event) bool { return e.Is(msgSCMHeartbeat) }):
+		doubt = "The audit log has no heartbeat of any datanode"
+	case !h.in.SameLog(registration, deadline) && !h.in.SameLog(h.events[died], deadline):
+		doubt = "The logs end before a heartbeat was due"
+	case !h.ranThroughout(h.events[died].Time, registration.Time):
+		doubt = "The log of SCM does not cover the time in between, in which it may have restarted"
+	default:
 		ending := "Its replicas still count, and no line shows an end of this."
 		if end, how := h.endOfStranding(i); end != nil {
 			d.Over, d.Evidence = true, append(d.Evidence, end)
 			ending = fmt.Sprintf("Its replicas counted until %s at %s, which ended this.", how, logs.Clock(end.Time))
 		}
-		d = d.Conclude(logs.Hit, "%s, and stopped again before a heartbeat counted. %s", what, ending)
-	default:
-		d.Missing = "the health of this datanode (ozone admin datanode list, or Recon's page). " +
-			"If it is still DEAD, this is the bug: its replicas count, although it is gone"
-		d = d.Conclude(logs.CannotTell, "%s, and no line says whether it has sent a heartbeat since.", what)
+		return []logs.Diagnosis{d.Conclude(logs.Hit, "%s registered at %s while it was DEAD in %s, and stopped again before "+
+			"a heartbeat counted. %s", h.name, logs.Clock(registration.Time), h.title, ending)}
 	}
-	return []logs.Diagnosis{d}
+	d.Missing = "the health of this datanode (ozone admin datanode list, or Recon's page). " +
+		"If it is still DEAD, this is the bug: its replicas count, although it is gone"
+	return []logs.Diagnosis{d.Conclude(logs.CannotTell, "%s was DEAD in %s at %s, and registered at %s. %s.",
+		h.name, h.title, logs.Clock(h.events[died].Time), logs.Clock(registration.Time), doubt)}
+}
+
+// maxSilence returns an upper bound on the time between two requests of a live datanode. The i-th event is the end of
+// a run of DeadNodeHandler.
+//
+// The logs do not state the heartbeat interval. The bound is four times its default, or the time that the datanode has
+// taken from STALE to DEAD, which is also longer than the interval.
+func (h *history) maxSilence(i int) time.Duration {
+	const most = 2 * time.Minute
+	dead := h.previous(i, msgHandlerStart)
+	if stale := h.previous(dead, msgStale); stale != none {
+		return min(most, max(h.between(stale, dead), reportDelay))
+	}
+	return most
+}
+
+// ranThroughout reports whether the log of SCM covers a period: it lacks no run of the Replication Monitor, and does
+// not end so early that SCM can have restarted.
+func (s *server) ranThroughout(from, to time.Time) bool {
+	for _, e := range s.in.Events {
+		if !isAudit(e) && e.Time.After(from) && e.Time.Sub(from) <= monitorDelay {
+			from = e.Time
+		}
+	}
+	return to.Sub(from) < restartDelay
 }
 
 // endOfStranding returns the first event after the i-th that ends the first outcome, and what it means, or nil.
 func (h *history) endOfStranding(i int) (end *logs.Event, how string) {
-	for j, e := range h.events {
-		if j > i && e.Is(msgSCMHeartbeat, msgReadOnly, msgInfoReplaced, msgStale) {
-			end, how = e, "it was back"
-			break
-		}
-		if j > i && e.Is(msgHandlerEnd) && h.previous(j, msgMaintenance) == none {
-			end, how = e, "DeadNodeHandler ran again"
-			break
-		}
-	}
-	for _, e := range h.in.Events { // the records are in memory only
-		if e.Is(msgSCMStart) && e.Time.After(h.events[i].Time) && (end == nil || e.Time.Before(end.Time)) {
+	for j := i + 1; j < len(h.events); j++ {
+		switch e := h.events[j]; {
+		case e.Is(msgServerStart, msgNewNode): // the records are in memory only
 			return e, "SCM restarted"
+		case e.Is(msgSCMHeartbeat, msgReadOnly, msgInfoReplaced):
+			return e, "it was back"
+		case e.Is(msgHandlerEnd) && h.previous(j, msgMaintenance) == none:
+			return e, "DeadNodeHandler ran again"
 		}
 	}
-	return end, how
-}
-
-// heartbeatsHidden reports whether SCM may have received a heartbeat that no log shows. That needs two things: SCM's
-// audit log is configured to leave heartbeats out (ozone.audit.log.debug.cmd.list.scmaudit), and its main log, which
-// would show their effects, ends before the other logs do.
-func (h *history) heartbeatsHidden() bool {
-	if h.recon { // this is only about SCM's logs
-		return false
-	}
-	first := func(p *logs.Pattern) int {
-		return slices.IndexFunc(h.in.Events, func(e *logs.Event) bool { return e.Is(p) })
-	}
-	auditHasHeartbeats := first(msgSCMHeartbeat) != none
-	// A STALE or DEAD datanode becomes HEALTHY_READONLY after a heartbeat, so take that message in the main log as a
-	// sign of one. This ignores that the finalization of an upgrade causes the message too.
-	firstReadOnly := first(msgReadOnly)
-	if auditHasHeartbeats || firstReadOnly == none {
-		return false
-	}
-	proof := h.in.Events[firstReadOnly]
-	// The audit log has no heartbeat at all. If it covers the time of this one, it must be leaving them out.
-	auditOmitsHeartbeats := h.auditCovers(proof.Time)
-	const allServers = ""
-	endOfAllLogs := h.in.End(allServers)
-	mainLogReachesEnd := h.in.SameLog(proof, endOfAllLogs)
-	return auditOmitsHeartbeats && !mainLogReachesEnd
-}
-
-// signOfLifeInRecon returns an event that shows a heartbeat after the registration in the i-th event, or nil. Recon
-// does not log the heartbeats that it accepts, so the evidence is indirect.
-func (h *history) signOfLifeInRecon(i int) *logs.Event {
-	since := h.events[i].Time
-	for _, e := range h.events[i+1:] {
-		// What follows a ReregisterCommand belongs to the next registration.
-		if e.Is(msgReregister) {
-			break
-		}
-		// Only a datanode that was HEALTHY again can become STALE. A pipeline report counts if it is too late to have
-		// come with the registration.
-		if e.Is(msgStale) || e.Is(msgPipelineReport) && e.Time.Sub(since) > sameRequest {
-			return e
-		}
-	}
-	if h.scm == nil {
-		return nil
-	}
-	// Otherwise use SCM's audit log. maxSilence bounds the time between two heartbeats of a live datanode. One that
-	// still sends heartbeats to SCM after that time has also had time to send one to Recon.
-	for _, e := range h.scm.events {
-		after := e.Time.Sub(since)
-		// The upper limit leaves out heartbeats so late that they may follow another absence.
-		if e.Is(msgSCMHeartbeat) && after > h.maxSilence(i) && after < 2*h.maxSilence(i) {
-			return e
-		}
-	}
-	return nil
-}
-
-// diedInSCM reports whether the datanode died again after it registered with Recon, and only SCM has noticed. Both
-// servers track the health of datanodes on their own. h is Recon's history, and its i-th event is the registration.
-func (h *history) diedInSCM(i int) bool {
-	if h.scm == nil {
-		return false // SCM has logged nothing about the datanode
-	}
-	if h.next(i, msgStale, msgReregister) != none {
-		return false // Recon has later noticed a silence itself (STALE), or has answered a heartbeat (ReregisterCommand)
-	}
-	registered := h.events[i]
-	return slices.ContainsFunc(h.scm.events, func(e *logs.Event) bool {
-		declaredDead := e.Is(msgHandlerStart) // SCM starts its DeadNodeHandler
-		// It is a new death only if a live datanode would have sent a heartbeat since the registration.
-		diedAgain := declaredDead && e.Time.Sub(registered.Time) > h.maxSilence(i)
-		return diedAgain && h.in.SameLog(registered, e.Time) // Recon's log reaches that time without a gap
-	})
+	return nil, ""
 }
