@@ -80,6 +80,8 @@ type Options struct {
 	// Progress, if not nil, is called about every ProgressEvery (default: one second). Calls do not overlap.
 	Progress      func(Progress) `json:"-"`
 	ProgressEvery time.Duration
+
+	viewVerified bool // set by Check
 }
 
 // Progress describes a running search.
@@ -99,7 +101,7 @@ type Progress struct {
 func (o *Options) forSearch() engine.Options {
 	return engine.Options{
 		Properties: o.Properties, Behaviours: o.Behaviours, Workers: o.Workers,
-		StopAtFirst: o.StopAtFirst, Symmetry: o.Symmetry,
+		StopAtFirst: o.StopAtFirst, Symmetry: o.Symmetry, ViewVerified: o.viewVerified,
 		// There are three choices for the coverage pass: always (Coverage), never (only NoCoverage), or for small state
 		// spaces (neither).
 		Coverage: o.Coverage, NoCoverage: o.NoCoverage,

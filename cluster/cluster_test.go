@@ -46,7 +46,12 @@ func TestWorkflow(t *testing.T) {
 	lost, behaviours := 0, 0
 	for seed := range uint64(40) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		e := machinetest.RandomEntry(r)
+		spec := machinetest.RandomSpec(r)
+		if seed%2 == 1 { // nothing reads these fields
+			spec.View = func(s *machinetest.Random) { s.B, s.L = 0, 1 }
+			spec.Actions = append(spec.Actions, model.Do("Tick", func(s *machinetest.Random) { s.B ^= 1 }))
+		}
+		e := model.Define("random", "", func(*model.Config) *model.Spec[machinetest.Random] { return spec })
 		m := machinetest.New(t, e, model.Selection{})
 		if len(m.Init) == 0 {
 			continue

@@ -15,14 +15,14 @@ const (
 )
 
 // WriteGitHub writes a workflow command for each unexpected result: a violation that is not excused, an error, and a
-// verdict that is incomplete, vacuous or assumes symmetry. It ignores the options. GitHub Actions shows the commands as
+// verdict that is incomplete, vacuous or assumes a reduction. It ignores the options. GitHub Actions shows the commands as
 // annotations next to the lines of the spec.
 // It returns the error of w.
 func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 	var b strings.Builder
 	for _, s := range d.testSuites() {
 		for _, t := range s.tests {
-			doubtful := t.result != nil && (t.result.Vacuous || t.result.AssumesSymmetry)
+			doubtful := t.result != nil && (t.result.Vacuous || assumption(t.result) != "")
 			if t.status == failed || t.status == errored || doubtful {
 				b.WriteString(t.annotation(s.spec))
 			}

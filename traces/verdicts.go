@@ -41,9 +41,22 @@ func writeRun(m *markup, heading string, run *result.Run) {
 	}
 }
 
-// isQualified reports whether a verdict means less than its word: it is vacuous, assumes symmetry, or
+// isQualified reports whether a verdict means less than its word: it is vacuous, assumes a reduction, or
 // applies only up to a bound.
-func isQualified(r *result.Result) bool { return r.Vacuous || r.AssumesSymmetry || r.Bound > 0 }
+func isQualified(r *result.Result) bool { return r.Vacuous || assumption(r) != "" || r.Bound > 0 }
+
+// assumption returns the reductions that a verdict rests on although they were only sampled, or "".
+func assumption(r *result.Result) string {
+	switch {
+	case r.AssumesSymmetry && r.AssumesView:
+		return "assuming symmetry and the view"
+	case r.AssumesSymmetry:
+		return "assuming symmetry"
+	case r.AssumesView:
+		return "assuming the view"
+	}
+	return ""
+}
 
 // verdictText returns a verdict with its qualifications.
 func verdictText(r *result.Result) string {
@@ -51,8 +64,8 @@ func verdictText(r *result.Result) string {
 	if r.Vacuous {
 		text += " vacuously"
 	}
-	if r.AssumesSymmetry {
-		text += ", assuming symmetry"
+	if assumed := assumption(r); assumed != "" {
+		text += ", " + assumed
 	}
 	if statesCut := r.Bound; statesCut > 0 { // the search has not gone on from states outside the spec's bound
 		text += " (bounded: " + plain.Count(statesCut, "state") + " cut)"
@@ -96,8 +109,8 @@ func verdictCell(r *result.Result) span {
 	if r.Vacuous {
 		cell.text += " vacuous"
 	}
-	if r.AssumesSymmetry {
-		cell.text += " assuming symmetry"
+	if assumed := assumption(r); assumed != "" {
+		cell.text += " " + assumed
 	}
 	if r.Bound > 0 { // the number of states that the spec's bound has cut off
 		cell.text += " bounded"

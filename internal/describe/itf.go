@@ -15,7 +15,8 @@ import (
 // String method. A Set is a #set, a Seq a list, a Bag a #map to counts, and an Optional the variant Some or
 // None. An array is a list, or a #map if it has an index tag. As with quint run --mbt, mbt::actionTaken is the
 // action that has led to a state, and mbt::nondetPicks has an option for each parameter of the spec. In a lasso,
-// the last state equals that at the index loop.
+// the last state equals that at the index loop. ITF has no loop that closes only up to the view, so
+// the index of such a one is loopUpToView in #meta.
 func ITF(m *machine.Machine, b *machine.Behaviour, description string) map[string]any {
 	const action, picks = "mbt::actionTaken", "mbt::nondetPicks"
 	var states []any
@@ -31,12 +32,15 @@ func ITF(m *machine.Machine, b *machine.Behaviour, description string) map[strin
 		}
 		states = append(states, state)
 	}
+	meta := map[string]any{"format": "ITF", "source": m.Name, "description": description}
 	trace := map[string]any{
-		"#meta":  map[string]any{"format": "ITF", "source": m.Name, "description": description},
+		"#meta":  meta,
 		"vars":   append(variables, action, picks),
 		"states": states,
 	}
-	if b.Loop != machine.NoLoop {
+	if b.Drifts() {
+		meta["loopUpToView"] = b.Loop
+	} else if b.Loop != machine.NoLoop {
 		trace["loop"] = b.Loop
 	}
 	return trace

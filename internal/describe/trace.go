@@ -23,7 +23,7 @@ const maxTraceFields = 1 << 21
 func Trace(m *machine.Machine, b *machine.Behaviour) *result.Trace {
 	visible := lastChanged(m, b, maxTraceFields/len(b.States))
 	t := &result.Trace{
-		Spec: m.Name, Config: m.Config, Loop: b.Loop, Omitted: len(m.Fields) - len(visible),
+		Spec: m.Name, Config: m.Config, Loop: b.Loop, Drifts: b.Drifts(), Omitted: len(m.Fields) - len(visible),
 		Machine: m, Behaviour: b,
 	}
 	if b.Fault != nil {

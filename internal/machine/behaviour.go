@@ -10,7 +10,7 @@ import (
 type Behaviour struct {
 	States [][]byte // States[0] is initial
 	Labels []Label  // Labels[i] leads from States[i] to States[i+1]
-	// Loop is NoLoop for a prefix. In a lasso the last state equals States[Loop], and the
+	// Loop is NoLoop for a prefix. In a lasso the last state equals States[Loop] up to the spec's view, and the
 	// steps between them repeat forever. If Loop is the last index, the behaviour stays
 	// in that state.
 	Loop int
@@ -23,6 +23,11 @@ const NoLoop = -1
 
 // Steps returns the number of steps.
 func (b *Behaviour) Steps() int { return len(b.Labels) }
+
+// Drifts reports whether b is a lasso whose loop closes only up to the view, so that each round has other states.
+func (b *Behaviour) Drifts() bool {
+	return b.Loop != NoLoop && b.Loop < b.Steps() && !bytes.Equal(b.States[b.Loop], b.States[b.Steps()])
+}
 
 // Replay checks that the first state of b is initial and that each step is enabled and
 // leads to the next state. The error describes the first step that is not.

@@ -22,6 +22,7 @@ const (
 	CallWithin                   // Spec.Within
 	CallTerminal                 // Spec.Terminal
 	CallProperty                 // a property's predicate
+	CallView                     // Spec.View
 	CallRename                   // a renaming of symmetric members
 )
 
@@ -36,6 +37,8 @@ func (m *Machine) Where(c *Call) string {
 		return whereWithin
 	case CallTerminal:
 		return whereTerminal
+	case CallView:
+		return "View"
 	case CallProperty:
 		return "property " + m.Properties[c.Property].Name
 	}

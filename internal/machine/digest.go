@@ -75,6 +75,11 @@ func (w *Worker) HashState(h *maphash.Hash, state []byte, steps *Batch) {
 			h.WriteString(fault.Error())
 		}
 	}
+	if w.Machine.Spec.View != nil {
+		normal := w.Machine.Clone(state)
+		write(nil, w.Normalize(normal))
+		h.Write(normal)
+	}
 	within, fault := w.Successors(state, steps)
 	write(within, fault)
 	steps.DropAllStuttering(state)

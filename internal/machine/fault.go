@@ -20,6 +20,8 @@ const (
 	Nondeterministic FaultKind = "not deterministic"
 	Asymmetric       FaultKind = "members of a symmetric set are not interchangeable"
 	NamesMember      FaultKind = "depends on a certain member of a symmetric set"
+	NeedsHidden      FaultKind = "depends on what the view hides"
+	NotIdempotent    FaultKind = "not idempotent"
 	Overflow         FaultKind = "integer wraps around"
 	Sticky           FaultKind = "keeps a value from an earlier call"
 

@@ -36,6 +36,7 @@ type Spec struct {
 	Symmetry        []Symmetry
 	Within          func(s unsafe.Pointer) bool // nil if there is no bound
 	Terminal        func(s unsafe.Pointer) bool // nil if no behaviour may end
+	View            func(s unsafe.Pointer)      // turns a state into its normal form; may be nil
 	IgnoreDeadlocks bool
 	Lanes           []string
 	// Picture returns a picture of a state. It may be nil.

@@ -40,8 +40,11 @@ type integer struct {
 func (w *integerWord) large(word uint64) uint64 { return word&w.unsigned | (word^word<<1)&w.signed }
 
 // AllowOverflow sets whether Expand accepts steps that wrap an integer. Such a step is only noticed if it starts or
-// ends in a state for which MayOverflow returns true.
-func (w *Worker) AllowOverflow(allow bool) { w.allowOverflow = allow }
+// ends in a state for which MayOverflow returns true. AllowOverflow returns the previous setting.
+func (w *Worker) AllowOverflow(allow bool) (before bool) {
+	before, w.allowOverflow = w.allowOverflow, allow
+	return before
+}
 
 // MayOverflow reports whether a state has an integer near the end of its type's range, so that a step may make it wrap
 // around. It considers only the integers for which that is an error.

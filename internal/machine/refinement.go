@@ -123,16 +123,23 @@ func (m *Machine) setRefinementPredicate(p *Property) {
 	if p.Violated == "" {
 		p.Violated = "the last step is not a step of the abstract spec"
 	}
-	var badInitial []string
+	bad := map[string]bool{} // the normal forms, in which a search evaluates the invariant
 	for _, s := range m.Init {
 		if !r.allowsInitial(s) {
-			badInitial = append(badInitial, string(s))
+			bad[string(m.Normal(s))] = true
 		}
 	}
-	if badInitial != nil {
+	if len(bad) > 0 {
+		good := map[string]bool{} // others with one of these normal forms, which show that the view is wrong
+		for _, s := range m.Init {
+			if bad[string(m.Normal(s))] && r.allowsInitial(s) {
+				good[string(s)] = true
+			}
+		}
 		p.Kind, p.Step = Invariant, nil
 		p.P = func(s unsafe.Pointer) bool {
-			return !slices.Contains(badInitial, string(unsafe.Slice((*byte)(s), m.StateBytes)))
+			state := unsafe.Slice((*byte)(s), m.StateBytes)
+			return !bad[string(m.Normal(state))] || good[string(state)]
 		}
 		p.Violated = "the initial state is not one of the abstract spec"
 	}

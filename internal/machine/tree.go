@@ -63,7 +63,8 @@ func (m *Machine) Only(keep func(action string) bool) *Machine {
 type Tree struct {
 	states Batch
 	from   []int
-	index  map[string]int // all states but the first, since many trees have only one
+	index  map[string]int            // all states but the first, since many trees have only one
+	normal func(state []byte) []byte // if not nil, index has the normal forms of all states
 }
 
 // noParent is the state from which a root of a Tree was reached.
@@ -79,6 +80,16 @@ func (m *Machine) NewTree(roots ...[]byte) *Tree {
 	return t
 }
 
+// NewViewTree returns a tree with the initial states that keeps only the first of the states with the same normal form.
+func (m *Machine) NewViewTree() *Tree {
+	t := m.NewTree()
+	t.normal, t.index = m.Normal, map[string]int{}
+	for _, s := range m.Init {
+		t.Add(s, 0, noParent)
+	}
+	return t
+}
+
 // Len returns the number of states.
 func (t *Tree) Len() int { return len(t.from) }
 
@@ -88,8 +99,23 @@ func (t *Tree) State(i int) []byte { return t.states.State(i) }
 // Step returns the step that first led to the i-th state. For a root, from is -1.
 func (t *Tree) Step(i int) (by Label, from int) { return t.states.Labels[i], t.from[i] }
 
+// PathTo returns the steps from a root to the i-th state.
+func (t *Tree) PathTo(i int) *Behaviour {
+	b := &Behaviour{States: [][]byte{t.State(i)}, Loop: NoLoop}
+	for by, from := t.Step(i); from != noParent; by, from = t.Step(from) {
+		b.States, b.Labels = append(b.States, t.State(from)), append(b.Labels, by)
+	}
+	slices.Reverse(b.States)
+	slices.Reverse(b.Labels)
+	return b
+}
+
 // Index returns the number of a state, and whether t has it.
 func (t *Tree) Index(state []byte) (int, bool) {
+	if t.normal != nil {
+		i, has := t.index[string(t.normal(state))]
+		return i, has
+	}
 	i, has := t.index[string(state)]
 	if has {
 		return i, true
@@ -105,7 +131,9 @@ func (t *Tree) Add(state []byte, by Label, from int) int {
 	}
 	i := t.Len()
 	// Many trees have only one state. They need no map, because Index compares the first state directly.
-	if i > 0 {
+	if t.normal != nil {
+		t.index[string(t.normal(state))] = i
+	} else if i > 0 {
 		if i == 1 {
 			t.index = map[string]int{}
 		}

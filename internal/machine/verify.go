@@ -91,7 +91,7 @@ func (e *Evaluator) verifyRefuted(b *Behaviour, property int) error {
 // verifyLasso returns nil if the behaviour is a closed, fair lasso that violates the
 // temporal property.
 func (e *Evaluator) verifyLasso(b *Behaviour, property int) error {
-	if !bytes.Equal(b.States[b.Steps()], b.States[b.Loop]) {
+	if m := e.Machine; !bytes.Equal(m.Normal(b.States[b.Steps()]), m.Normal(b.States[b.Loop])) {
 		return errors.New("the loop does not close")
 	}
 	loop, fault := e.Loop(b)

@@ -13,7 +13,7 @@ type Worker struct {
 	_       [64]byte // keeps other cores' data off this cache line
 	Machine *Machine
 	// record describes the current call. It is followed in memory by from and next, the
-	// states that are passed to the spec's functions. Only step invariants use next.
+	// states that are passed to the spec's functions. Only step invariants and the view use next.
 	record        []uint64
 	from          []uint64
 	next          []uint64

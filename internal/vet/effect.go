@@ -167,7 +167,7 @@ func isDefault(e *model.Entry, sel model.Selection, name string) bool {
 // outline returns a text with what is known of a configuration without taking a step: its initial states, fairness,
 // actions, properties and symmetric sets. The text is only compared with that of another configuration.
 func outline(m *machine.Machine) string {
-	text := fmt.Sprint(m.Init, m.Fairness)
+	text := fmt.Sprint(m.Init, m.Fairness, m.Spec.View != nil)
 	for _, a := range m.Actions {
 		text += " " + a.Name
 	}

@@ -95,6 +95,9 @@ func (x *sampler) check(s []byte) *machine.Batch {
 	// Call all functions of the spec in s. The results, e, are in the reusable buffer x.current.
 	e := x.current.evaluate(s)
 	for _, f := range e.faults {
+		if f.Kind == machine.Overflow && x.m.Spec.View != nil {
+			continue // a hidden clock may run out; the search finds the others
+		}
 		const noExtraText = ""
 		x.fault(x.m, *f, noExtraText)
 	}

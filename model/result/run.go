@@ -33,6 +33,8 @@ type Run struct {
 	Unsaved  string           `json:"unsaved,omitempty"`
 	Location machine.Location `json:"location,omitzero"`  // definition of the spec
 	Symmetry []string         `json:"symmetry,omitempty"` // symmetric sets; if present, states are orbits
+	// View reports whether the search has used the spec's view; if so, states are normal forms.
+	View bool `json:"view,omitempty"`
 	// IgnoresDeadlocks reports whether the spec has turned off the check for deadlocks.
 	IgnoresDeadlocks bool `json:"ignoresDeadlocks,omitempty"`
 	// LeftOut lists the symmetric sets that the search did not use, and the properties that it
@@ -176,6 +178,8 @@ type Result struct {
 	Explanation *Explanation `json:"explanation,omitempty"`
 	// AssumesSymmetry reports whether the verdict rests on symmetric sets that were only checked with samples.
 	AssumesSymmetry bool `json:"assumesSymmetry,omitempty"`
+	// AssumesView is the same for the spec's view.
+	AssumesView bool `json:"assumesView,omitempty"`
 	// Vacuous reports whether the property holds only because its antecedent is never true.
 	// NeedsNoFairness reports whether the property also holds without the declared
 	// fairness.

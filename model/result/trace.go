@@ -31,6 +31,8 @@ type Trace struct {
 	Omitted int    `json:"omitted,omitempty"`
 	Loop    int    `json:"loop"` // the last state equals that of Steps[Loop]; -1 if there is no loop
 	Fault   string `json:"fault,omitempty"`
+	// Drifts reports whether the last state equals that of Steps[Loop] only up to the spec's view.
+	Drifts bool `json:"drifts,omitempty"`
 	// Lasts is the spec's text on how long the harm lasts, and what ends it.
 	Lasts string `json:"lasts,omitempty"`
 	// Why describes the abstract steps that are nearest to one that violates a refinement.

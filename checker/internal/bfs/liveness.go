@@ -89,7 +89,13 @@ func (s *search) addTemporalResult(property int, r *result.Result) {
 	}
 	goal := machine.Goal{Property: property}
 	if err := s.m.Verify(r.Behaviour, goal); err != nil {
-		panic(engine.ReplayError(err))
+		blamed := s.workers[0].BlameView(r.Behaviour)
+		if blamed == nil {
+			panic(engine.ReplayError(err))
+		}
+		s.summary.Record(engine.Discovery{Goal: engine.SpecFault, Behaviour: blamed})
+		s.temporalResults[property], s.incomplete = nil, engine.ErrSpecFault
+		return
 	}
 	if !s.plan.WantsBehaviour(goal) {
 		r.Behaviour = nil // only its length was requested

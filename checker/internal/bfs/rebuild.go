@@ -31,7 +31,7 @@ func (s *search) rebuildBehaviours() {
 	defer release()
 	var wanted []*engine.Discovery
 	for i, d := range s.summary.Found {
-		if s.plan.WantsBehaviour(d.Goal) {
+		if s.plan.WantsBehaviour(d.Goal) && d.Behaviour == nil {
 			wanted = append(wanted, &s.summary.Found[i])
 		}
 	}
@@ -100,8 +100,8 @@ func (s *search) rebuild(discoveries []*engine.Discovery) {
 // It searches depth-first, which is quick if many states lead to the discovery. That is when the alternative,
 // markLevel, is slow. After at most 1/64 of the states it gives up, and returns false without any marks.
 func (s *search) markDepthFirst(t trail) bool {
-	if s.options.Symmetry {
-		// The set stores one renaming of each state. Its steps come in another order, so the search would not find the
+	if s.plan.Reduces() {
+		// The set stores a representative of each state. Its steps may come in another order, so the search would not find the
 		// first behaviour.
 		return false
 	}

@@ -66,7 +66,7 @@ const retraceStates = 1 << 20
 func (s *search) searchTo(fault *machine.Fault) *result.Run {
 	o, call := s.options, fault.Call
 	// Without the call, its state is unknown.
-	if call == nil {
+	if call == nil || call.Kind == machine.CallView { // finding the state would repeat the call
 		return nil
 	}
 	// If the call is still running, the first search keeps its memory, and the second one gets only the rest.
@@ -81,11 +81,8 @@ func (s *search) searchTo(fault *machine.Fault) *result.Run {
 	second := newSearch(s.m, o)
 	defer second.close()
 	target := slices.Clone(call.State)
-	if o.Symmetry { // the set has only representatives
-		failed := second.workers[0].Canonizer.Canonize(target)
-		if failed != nil {
-			return nil
-		}
+	if failed := second.workers[0].Represent(target); failed != nil {
+		return nil
 	}
 	second.ctx = context.Background() // the caller, reportStuck, stops waiting after a timeout
 	second.insertInit()

@@ -21,7 +21,7 @@ type Search struct {
 // Identify returns the identity of a search. It hashes all that can be seen of a machine without calling the spec. The
 // code of the spec is covered by a hash of the program.
 func Identify(m *machine.Machine, properties []int, symmetry bool) Search {
-	all := []any{m.Config, properties, symmetry, m.StateBytes, m.FieldNames(), m.Init, m.Fairness}
+	all := []any{m.Config, properties, symmetry, m.StateBytes, m.FieldNames(), m.Init, m.Fairness, m.Spec.View != nil}
 	for _, a := range m.Actions {
 		all = append(all, a.Name, a.Excluded, a.Params)
 		for _, p := range a.Params {

@@ -87,6 +87,9 @@ func TestRandomMachines(t *testing.T) {
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 0))
 		m := machinetest.New(t, machinetest.RandomEntry(r), model.Selection{})
+		if seed%4 == 3 {
+			m, _, _ = machinetest.Viewed(t, seed)
+		}
 		if len(m.Init) == 0 {
 			continue
 		}

@@ -22,7 +22,18 @@ import (
 //
 // The function marked reports whether a stored state is on such a behaviour. Among the steps to marked states, Follow
 // always takes the first in order of declaration, so the result is the same for any number of workers.
+// If the view is to blame for an error, the behaviour ends with that fault instead.
 func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
+	b, err := e.follow(d, marked)
+	if err != nil || b.Fault != nil && b.Fault.Kind == machine.NeedsHidden {
+		if blamed := e.BlameView(b); blamed != nil {
+			return blamed, nil
+		}
+	}
+	return b, err
+}
+
+func (e *Expander) follow(d *Discovery, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
 	b := &machine.Behaviour{Loop: machine.NoLoop}
 	// The batch always has the states to choose from: first the initial ones, then the successors of the last choice.
 	e.Clear()
@@ -30,8 +41,8 @@ func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) boo
 		e.Batch.Append(state)
 	}
 	for level := 0; ; level++ {
-		// With symmetry, the search has stored state i of the batch under other names, as state i of stored. The
-		// behaviour takes the original, so that members keep their names from step to step.
+		// The search has stored state i of the batch as state i of stored. The behaviour takes the original, so that
+		// members keep their names from step to step, and fields that the view hides have their values.
 		stored, i := e.Representatives(), 0
 		for i < stored.Len() && !marked(level, stored.State(i)) {
 			i++
@@ -54,7 +65,7 @@ func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) boo
 
 // complete finishes b, the path to the state in which the search has discovered a violation, a witness or a fault of
 // the spec. It checks that the last state shows the discovery, adds the violating step or the fault, and replays b to
-// verify it. stored is the last state as the search has stored it: with symmetry, its representative.
+// verify it. stored is the last state as the search has stored it.
 func (e *Expander) complete(d *Discovery, b *machine.Behaviour, stored []byte) error {
 	last := b.States[d.Level]
 	// Some faults cannot be reproduced, so d has a record of the fault and of the state in which it occurred.
@@ -86,16 +97,16 @@ func (e *Expander) Successors(state []byte) *machine.Batch {
 	return e.Batch
 }
 
-// Representatives returns the states of the batch as the search stores them. With symmetry, that is a second batch with
-// one canonical renaming of each state, valid until the next call.
+// Representatives returns the states of the batch as the search stores them. With symmetry or a view, that is a
+// second batch, valid until the next call.
 func (e *Expander) Representatives() *machine.Batch {
-	if !e.plan.Symmetry {
+	if !e.plan.Reduces() {
 		return e.Batch
 	}
 	e.renamed.Truncate(0)
 	for i := range e.Batch.Len() {
 		e.renamed.Append(e.Batch.State(i))
-		_ = e.Canonizer.Canonize(e.renamed.State(i)) // the search has recorded faults
+		_ = e.Represent(e.renamed.State(i)) // the search has recorded faults
 	}
 	return e.renamed
 }
@@ -132,14 +143,14 @@ func (e *Expander) stepTo(goal machine.Goal, state []byte) int {
 	return -1
 }
 
-// faultAt returns the fault that checking or expanding a state causes, or nil. With symmetry, that includes finding
+// faultAt returns the fault that checking or expanding a state causes, or nil. That includes finding
 // the representatives of its successors.
 func (e *Expander) faultAt(state []byte) *machine.Fault {
-	if fault := e.Evaluator.Fault(state); fault != nil || !e.plan.Symmetry {
+	if fault := e.Evaluator.Fault(state); fault != nil || !e.plan.Reduces() {
 		return fault
 	}
 	for i := range e.Successors(state).Len() {
-		if fault := e.Canonizer.Canonize(e.Batch.State(i)); fault != nil {
+		if fault := e.Represent(e.Batch.State(i)); fault != nil {
 			return fault
 		}
 	}

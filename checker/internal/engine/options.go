@@ -11,6 +11,7 @@ type Options struct {
 	Properties, Behaviours []int
 	Workers                int
 	StopAtFirst, Symmetry  bool
+	ViewVerified           bool // see [VerifyView]
 	Coverage, NoCoverage   bool
 	Checkpoint             string
 	Partitions             int
@@ -26,7 +27,7 @@ type Options struct {
 func (o *Options) Plan(m *machine.Machine, properties []int) Plan {
 	return Plan{
 		Machine: m, Properties: properties, Behaviours: o.Behaviours,
-		Symmetry: o.Symmetry, StopAtFirst: o.StopAtFirst, MaxDepth: o.MaxDepth,
+		Symmetry: o.Symmetry, ViewVerified: o.ViewVerified, StopAtFirst: o.StopAtFirst, MaxDepth: o.MaxDepth,
 	}
 }
 

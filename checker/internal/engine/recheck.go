@@ -68,7 +68,7 @@ func (s *Summary) foundBefore(level int) map[machine.Goal]int {
 
 // hashSteps returns a hash of a state and its steps, which are those of the batch from the position first on. It is the
 // same in all processes.
-func hashSteps(state []byte, b *machine.Batch, first int) uint64 {
+func hashSteps(m *machine.Machine, state []byte, b *machine.Batch, first int) uint64 {
 	hash := uint64(1)
 	mix := func(words ...uint64) {
 		for _, word := range words {
@@ -79,7 +79,7 @@ func hashSteps(state []byte, b *machine.Batch, first int) uint64 {
 	mix(machine.Words(state)...)
 	for i := first; i < b.Len(); i++ {
 		mix(uint64(b.Labels[i]))
-		mix(machine.Words(b.State(i))...)
+		mix(machine.Words(m.Normal(b.State(i)))...)
 	}
 	return hash
 }

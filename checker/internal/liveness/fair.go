@@ -227,8 +227,8 @@ func (f *fairSearch) searchLastList() {
 // or else is disabled: a weak one in some node, a strong one in all nodes.
 func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	// Most components are single nodes, where a behaviour can only stutter. That takes no condition, so it is fair only
-	// if none is enabled.
-	if len(nodes) == 1 && f.conditions.mustLeave(f.p.g, f.p.state(nodes[0])) {
+	// if none is enabled. But with a view, a node may have edges to itself.
+	if len(nodes) == 1 && f.p.g.m.Spec.View == nil && f.conditions.mustLeave(f.p.g, f.p.state(nodes[0])) {
 		return
 	}
 	// The property's monitor has promises: conditions that a violating behaviour must meet again and again. This is the

@@ -12,7 +12,7 @@ import (
 )
 
 // Graph contains the steps between different states. The states themselves are in the
-// seen set.
+// seen set. With a view, a step that changes only what it hides is an edge from a node to itself.
 //
 // The nodes are the references of the states. The worker that expands a node writes its
 // edges to its own stream, in the order of their labels:
@@ -143,7 +143,7 @@ func (g *Graph) MakeRoom() {
 // before it had inserted all of them.
 func (g *Graph) initial() (all []uint32) {
 	for _, state := range g.m.Init {
-		if r := g.set.Ref(state); r != seen.Missing {
+		if r := g.set.Ref(g.m.Normal(state)); r != seen.Missing {
 			all = append(all, uint32(r))
 		}
 	}

@@ -1,7 +1,6 @@
 package liveness
 
 import (
-	"bytes"
 	"context"
 	"iter"
 	"math"
@@ -461,8 +460,7 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 	return best, all && ctx.Err() == nil
 }
 
-// behaviour converts a lasso to states and labels. Each step has the first label, in
-// order of declaration, that leads to the next state.
+// behaviour converts a lasso to states and labels.
 func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 	// A lasso has three parts: a prefix from an initial state into a strongly connected component, a path inside that
 	// component, and the loop. Of the prefix it stores only the last node and the number of steps.
@@ -476,32 +474,17 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 		}
 		states = append(states, state)
 	}
-	stepsBeforeLoop := prefixSteps + len(found.path)
-	b := &machine.Behaviour{Loop: stepsBeforeLoop}
+	loop := prefixSteps + len(found.path)
 	// With different states of the monitor, a loop may go around the same states several times. fold keeps one round.
 	if l.p.product != nil && len(found.loop) > 0 {
-		states, b.Loop = fold(states, b.Loop)
+		states, loop = fold(states, loop)
 	}
-	evaluator := l.g.m.NewEvaluator(nil)
-	state := memory.Bytes(make([]uint64, l.g.m.StateBytes/memory.WordBytes))
+	stored := make([][]byte, len(states))
 	for i, ref := range states {
-		l.g.set.Read(seen.Ref(ref), state)
-		if i > 0 {
-			b.Labels = append(b.Labels, firstLabel(evaluator, b.States[i-1], state))
-		}
-		b.States = append(b.States, slices.Clone(state))
+		stored[i] = memory.Bytes(make([]uint64, l.g.m.StateBytes/memory.WordBytes))
+		l.g.set.Read(seen.Ref(ref), stored[i])
 	}
-	return b
-}
-
-// firstLabel returns the first label that leads from one state to another. The search must have found such a step.
-func firstLabel(e *machine.Evaluator, from, to []byte) machine.Label {
-	steps, _ := e.Steps(from) // no fault: the search has expanded the state
-	i := 0
-	for !bytes.Equal(steps.State(i), to) {
-		i++
-	}
-	return steps.Labels[i]
+	return l.g.m.BehaviourThrough(stored, loop)
 }
 
 // pathTo returns the keys on the path from an initial state to the given key. A key is a vertex of the breadth-first

@@ -32,7 +32,8 @@ type Replay struct {
 	Violated *Violation `json:"violated,omitempty"`
 
 	// These are about the property of the path, if it has one.
-	Confirmed bool   `json:"confirmed"` // whether the path violates it or, if it is a witness, reaches it
+	Confirmed bool   `json:"confirmed"`        // whether the path violates it or, if it is a witness, reaches it
+	Drifts    bool   `json:"drifts,omitempty"` // see [result.Trace]
 	Witness   bool   `json:"witness"`
 	Meaning   string `json:"meaning"` // of the violation or witness
 	Lasts     string `json:"lasts"`   // how long the harm lasts
@@ -139,6 +140,7 @@ func (r *Request) replayAgainst(m *machine.Machine, original *result.Trace) (*Re
 		rep.Steps[i].Fields = fieldsOf(t, i)
 		rep.Pictures[i] = picture.Changes(rep.Pictures[max(0, i-1)], rep.Pictures[i])
 	}
+	rep.Drifts = t.Drifts
 	rep.Lanes = append([]string{}, m.Lanes...)
 	for _, lane := range t.Lanes {
 		if t.Narrated() && !slices.Contains(rep.Lanes, lane) {

@@ -53,14 +53,15 @@ type TooLarge struct {
 
 func (e *TooLarge) Error() string { return fmt.Sprintf("more than %d %s", e.Limit, e.Of) }
 
-// Build returns the graph of a state space. The error wraps TooLarge if the graph is
+// Build returns the graph of a state space. Of the states that are equal up to the spec's view, it has the first.
+// The error wraps TooLarge if the graph is
 // too large, or a machine.Fault if the spec fails.
 func Build(ctx context.Context, m *machine.Machine, o Options) (*Graph, error) {
 	properties := m.Requested(o.Properties)
-	tree := m.NewTree(m.Init...) // the search below adds each state that it finds
+	tree := m.NewViewTree() // the search below adds each state that it finds
 	b := &builder{
 		m: m, o: o, evaluator: m.NewEvaluator(properties), agenda: m.Agenda(properties),
-		groups: map[string]int{}, arcs: map[ends]*Arc{},
+		groups: map[string]int{}, arcs: map[ends]*Arc{}, initial: tree.Len(),
 	}
 	for visit := range b.evaluator.Search(tree) {
 		for b.States < tree.Len() { // add the states that the search has found since the last visit
@@ -94,6 +95,7 @@ type builder struct {
 	o         Options
 	evaluator *machine.Evaluator
 	agenda    machine.Agenda
+	initial   int            // the number of initial states
 	nodeOf    []int          // by state
 	groups    map[string]int // the node of each group
 	arcs      map[ends]*Arc
@@ -116,7 +118,7 @@ func (b *builder) addState(state []byte) error {
 	}
 	if _, ok := b.groups[key]; !ok {
 		b.groups[key] = len(b.Nodes)
-		b.Nodes = append(b.Nodes, Node{State: state, Initial: b.States < len(b.m.Init)}) // initial states come first
+		b.Nodes = append(b.Nodes, Node{State: state, Initial: b.States < b.initial}) // initial states come first
 	}
 	b.nodeOf = append(b.nodeOf, b.groups[key])
 	node := &b.Nodes[b.groups[key]]
@@ -141,7 +143,10 @@ func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 	node := &b.Nodes[from]
 	// A node is cut if one of its states is beyond the bound of the spec, so that its steps are not explored.
 	node.Cut = node.Cut || !v.Within
-	leadsElsewhere := slices.ContainsFunc(v.To, func(to int) bool { return to != v.At })
+	leadsElsewhere := false
+	for i := range v.To { // to the same number, if the step changes only what the view hides
+		leadsElsewhere = leadsElsewhere || string(v.Steps.State(i)) != string(v.State)
+	}
 	if v.Within && !leadsElsewhere { // a deadlock, unless the spec may end here
 		terminal, fault := b.evaluator.Terminal(v.State)
 		node.Deadlock = node.Deadlock || !terminal

@@ -3,6 +3,9 @@
 // sound only if the spec treats all members alike, so the canonizer also tests that: see
 // [Canonizer.Verify].
 //
+// A spec's view is a reduction of the same kind, and a [ViewChecker] tests it. With both, the representative of a
+// state is that of its normal form.
+//
 // The method is that of Ip and Dill, "Better verification through symmetry", 1996. Their scalarsets
 // are types; here the spec has a function that renames the members, and sort keys are derived from it.
 package symmetry

@@ -354,6 +354,9 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 		if fault := rename(renamedSuccessor); fault != nil {
 			return fault
 		}
+		if fault := x.compareViews(x.steps.State(i), renamedSuccessor, rename); fault != nil {
+			return fault
+		}
 		if fault := x.compareStepInvariants(x.steps.State(i), other, renamedSuccessor); fault != nil {
 			return fault
 		}

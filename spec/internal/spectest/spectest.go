@@ -3,7 +3,6 @@
 package spectest
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -54,7 +53,7 @@ func Counterexample(t *testing.T, e *model.Entry, on model.Selection, property s
 	if err := r.Machine.Replay(b); err != nil {
 		t.Errorf("%+v: %s: %v", on, property, err)
 	}
-	if b.Loop >= 0 && !slices.Equal(b.States[b.Loop], b.States[b.Steps()]) {
+	if b.Loop >= 0 && b.Drifts() {
 		t.Errorf("%+v: %s: the loop does not return to state %d", on, property, b.Loop)
 	}
 	for _, l := range b.Labels {

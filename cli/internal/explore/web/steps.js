@@ -3,6 +3,7 @@
 
 let selected = 0; // the selected step
 const lastStep = () => replay.steps.length - 1;
+const upToView = () => replay.drifts ? ", up to what the view hides" : "";
 const pathToSelected = () => ({...emptyPath(), initial: replay.path.initial, steps: replay.path.steps.slice(0, selected)});
 
 // stepText returns the sentence of steps[i], or else its action.
@@ -28,7 +29,7 @@ function renderSteps() {
 		items.push(button);
 	}
 	if (loop >= 0 && replay.confirmed) {
-		items.push(quietParagraph(loop === last ? "From here on, nothing more happens." : `Steps ${loop + 1} to ${last} repeat forever.`));
+		items.push(quietParagraph(loop === last ? "From here on, nothing more happens." : `Steps ${loop + 1} to ${last} repeat forever${upToView()}.`));
 	}
 	fill("steps", items.map((item) => make("li", null, item)));
 }
@@ -256,6 +257,6 @@ function graph() {
 	});
 	const loop = replay.confirmed ? replay.path.loop : -1;
 	if (loop < 0) return make("div", {class: "graph"}, parts.flat());
-	const backEdge = make("p", {class: "edge"}, `↺ back to the state after step ${loop}, forever`);
+	const backEdge = make("p", {class: "edge"}, `↺ back to the state after step ${loop}${upToView()}, forever`);
 	return make("div", {class: "graph"}, parts.slice(0, loop + 1).flat(), make("div", {class: "loop"}, parts.slice(loop + 1).flat(), backEdge));
 }

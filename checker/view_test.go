@@ -1,0 +1,290 @@
+package checker
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"mc/internal/describe"
+	"mc/internal/machine"
+	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
+	"mc/model"
+	"mc/model/result"
+)
+
+// unroll repeats the loop of a lasso until it returns to the very same state.
+func unroll(t *testing.T, m *machine.Machine, b *machine.Behaviour) *machine.Behaviour {
+	t.Helper()
+	long, w := &machine.Behaviour{States: slices.Clone(b.States), Labels: slices.Clone(b.Labels), Loop: b.Loop}, m.NewWorker()
+	for starts := map[string]int{string(b.States[b.Loop]): b.Loop}; ; {
+		last := string(long.States[long.Steps()])
+		if at, known := starts[last]; known {
+			long.Loop = at
+			return long
+		}
+		starts[last] = long.Steps()
+		for _, l := range b.Labels[b.Loop:] {
+			next, blocked, fault := w.Step(long.States[long.Steps()], l)
+			if blocked != nil || fault != nil {
+				t.Fatalf("the loop cannot be repeated: %v, %v", blocked, fault)
+			}
+			long.States, long.Labels = append(long.States, slices.Clone(next)), append(long.Labels, l)
+		}
+	}
+}
+
+// normalForms counts those of the reachable states.
+func normalForms(m *machine.Machine) uint64 {
+	forms := map[string]bool{}
+	for v := range m.NewWorker().Search(m.NewTree(m.Init...)) {
+		forms[string(m.Normal(v.State))] = true
+	}
+	return uint64(len(forms))
+}
+
+// TestViewAgreesWithTheWholeSpace compares searches with and without a view. A wrong one must be an error, or harmless.
+func TestViewAgreesWithTheWholeSpace(t *testing.T) {
+	seeds := uint64(6000)
+	if testenv.Short() {
+		seeds = 150
+	}
+	seen := map[string]int{}
+	for seed := range seeds {
+		m, plain, right := machinetest.Viewed(t, seed)
+		r := rand.New(rand.NewPCG(seed, 5))
+		o := Options{Workers: 1 + r.IntN(3), Symmetry: len(m.Symmetry) > 0 && r.IntN(4) > 0, NoCoverage: r.IntN(4) > 0}
+		if r.IntN(2) == 0 { // a wrong view may be right for one property
+			o.Properties = []int{r.IntN(len(m.Properties))}
+		}
+		want := mustCheck(t.Context(), plain, Options{Properties: o.Properties, Workers: 1, NoCoverage: true})
+		if !o.Symmetry && r.IntN(8) == 0 {
+			o.Checkpoint, o.MaxDepth = filepath.Join(t.TempDir(), "log"), 1+r.IntN(3)
+			mustCheck(t.Context(), m, o)
+			o.MaxDepth = 0
+		}
+		got := mustCheck(t.Context(), m, o)
+		if got.Fault != nil {
+			if err := plain.Replay(got.Fault); right || err != nil || got.Has(result.Passed) {
+				t.Fatalf("seed %d: got %v, %v, %+v; the view is right: %v", seed, got.Fault.Fault, err, got.Results, right)
+			}
+			seen["errors"]++
+			continue
+		}
+		if got.Exhausted && !o.Symmetry && got.Distinct != normalForms(m) {
+			t.Fatalf("seed %d: got %d states, want %d", seed, got.Distinct, normalForms(m))
+		}
+		if len(got.Symmetry) > 0 {
+			seen["searches with symmetry"]++
+		}
+		for i, res := range got.Results {
+			name, wanted := fmt.Sprintf("seed %d: %s", seed, res.Property), want.Results[i]
+			// After a violation there is no second search, and the default check for deadlocks ends with the others.
+			skipped := res.Verdict == result.Incomplete && got.Has(result.Failed) && len(got.LeftOut) > 0
+			byDefault := m.Properties[m.Property(res.Property)].Default && (res.Abandoned || wanted.Abandoned)
+			if skipped || byDefault || res.Verdict == result.Incomplete && len(got.LeftOut) > 0 && got.Second == nil {
+				continue
+			}
+			if res.Verdict != wanted.Verdict || res.Vacuous != wanted.Vacuous || res.AssumesView {
+				t.Fatalf("%s: got %+v, want %+v", name, res, wanted)
+			}
+			b := res.Behaviour
+			if b == nil {
+				continue
+			}
+			if !res.Kind.Temporal() && res.Steps != wanted.Steps {
+				t.Fatalf("%s: got %d steps, want %d", name, res.Steps, wanted.Steps)
+			}
+			if b.Drifts() {
+				if seen["loops up to the view"]++; !right { // other labels may lead around the loop next time
+					continue
+				}
+				b = unroll(t, plain, b)
+			}
+			if err := plain.Verify(b, machine.Goal{Property: m.Property(res.Property)}); err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+		}
+	}
+	t.Log(seen)
+	for _, kind := range []string{"errors", "searches with symmetry", "loops up to the view"} {
+		if seen[kind] < int(seeds/50) {
+			t.Errorf("got %d %s in %d machines", seen[kind], kind, seeds)
+		}
+	}
+}
+
+// lease is granted for three ticks of a clock without a bound.
+type lease[T uint8 | uint32] struct {
+	Now, End T
+	Held     bool
+	Wide     uint16
+}
+
+// leaseMachine returns a machine in which a lease expires, but need not be granted.
+func leaseMachine[T uint8 | uint32](t *testing.T, change func(*model.Spec[lease[T]])) *machine.Machine {
+	held := func(s *lease[T]) bool { return s.Held }
+	free := func(s *lease[T]) bool { return !s.Held }
+	spec := &model.Spec[lease[T]]{
+		Init: []lease[T]{{Now: 5}},
+		Actions: []model.Action[lease[T]]{
+			model.Act("Grant", free, func(s *lease[T]) { s.Held, s.End = true, s.Now+3 }),
+			model.Act("Tick", func(s *lease[T]) bool { return !s.Held || s.Now < s.End }, func(s *lease[T]) { s.Now++ }).Fair(model.Weak),
+			model.Act("Expire", func(s *lease[T]) bool { return s.Held && s.Now >= s.End },
+				func(s *lease[T]) { s.Held, s.End = false, 0 }).Fair(model.Weak),
+		},
+		Properties: []model.Property[lease[T]]{model.LeadsTo("Expires", held, free), model.AlwaysEventually("Granted", held)},
+		View: func(s *lease[T]) {
+			if s.Held {
+				s.End -= s.Now
+			}
+			s.Now = 0
+		},
+	}
+	if change != nil {
+		change(spec)
+	}
+	return machineOf(t, model.Define("lease", "", func(*model.Config) *model.Spec[lease[T]] { return spec }), model.Selection{})
+}
+
+// TestViewOfAClock has a clock that wraps around during the verification of the view, and one that does not.
+func TestViewOfAClock(t *testing.T) {
+	for _, m := range []*machine.Machine{leaseMachine[uint8](t, nil), leaseMachine[uint32](t, nil)} {
+		r := mustCheck(t.Context(), m, Options{Traces: true})
+		expires, granted := r.Result("Expires"), r.Result("Granted")
+		if r.Fault != nil || r.Distinct != 5 || expires.Verdict != result.Holds || !expires.AssumesView {
+			t.Fatalf("got %d states, %v, %+v", r.Distinct, r.FaultTrace, expires)
+		}
+		if trace := granted.Trace; !granted.AssumesView || !trace.Drifts || trace.Length() != 1 || trace.Steps[1].Fields[0].Value != "6" {
+			t.Errorf("got %+v, want a tick from 5 to 6 that repeats", trace)
+		}
+		if itf := describe.ITF(m, granted.Behaviour, ""); itf["loop"] != nil || itf["#meta"].(map[string]any)["loopUpToView"] != 0 {
+			t.Errorf("got the ITF %v, want no exact loop", itf)
+		}
+		if r := mustCheck(t.Context(), m, Options{Simulate: 10}); r.Fault != nil || r.View {
+			t.Errorf("simulation: got %v, with view %v", r.Fault, r.View)
+		}
+	}
+}
+
+func TestWrongViews(t *testing.T) {
+	type (
+		state = lease[uint32]
+		spec  = model.Spec[state]
+	)
+	// widen adds so many states that the verification ends before Wide is 3,000.
+	widen := func(s *spec, effect func(*state)) {
+		s.Actions = append(s.Actions, model.Act("Widen", func(s *state) bool { return s.Wide < 3000 }, func(s *state) { s.Wide++ }),
+			model.Act("Late", func(s *state) bool { return s.Wide == 3000 && !s.Held }, effect))
+	}
+	hang := make(chan struct{})
+	defer close(hang)
+	for _, c := range []struct {
+		want   string
+		steps  int
+		change func(*spec)
+	}{
+		{"bound Within: depends on what the view hides: its value differs when the view changes Now from 9 to 0", 4,
+			func(s *spec) { s.Within = func(s *state) bool { return s.Now < 9 } }},
+		{"Reset: depends on what the view hides: its guard differs", 95, func(s *spec) {
+			s.Actions = append(s.Actions, model.Act("Reset", func(s *state) bool { return s.Now == 100 }, func(s *state) { s.Wide = 1 }))
+		}},
+		{"Grant: depends on what the view hides: its successor differs", 0, func(s *spec) { s.View = func(s *state) { s.Now = min(s.Now, 1) } }},
+		{"View: not idempotent: applied a second time, it changes Now from 4 to 3", 0, func(s *spec) { s.View = func(s *state) { s.Now-- } }},
+		{"View: panic: late", 1, func(s *spec) {
+			s.View = func(s *state) {
+				if s.Held {
+					panic("late")
+				}
+			}
+		}},
+		{"View: does not return", 0, func(s *spec) { s.View = func(*state) { <-hang } }},
+		{"property Slow: depends on what the view hides: its value for the step Tick differs", 2, func(s *spec) {
+			s.Properties = append(s.Properties, model.EveryStep("Slow", func(s, t *state) bool { return t.Now < 8 || s.Now == t.Now }))
+		}},
+		{"Reset: depends on what the view hides: it is fair, and whether it changes the state differs", 0, func(s *spec) {
+			s.Actions = append(s.Actions, model.Act("Reset", func(s *state) bool { return !s.Held }, func(s *state) { s.Now = 0 }).Fair(model.Weak))
+		}},
+		{"Reset: depends on what the view hides: whether it changes the state, and so prevents a deadlock, differs", 0, func(s *spec) {
+			s.Actions = []model.Action[state]{model.Do("Reset", func(s *state) { s.Now = 0 })}
+		}},
+		// Beyond the verified states: a violation that the view hides, one that it invents, and a lasso that it invents.
+		{"property Early: depends on what the view hides", 3001, func(s *spec) {
+			widen(s, func(s *state) { s.Now = 1 << 20 })
+			s.Properties = []model.Property[state]{model.Always("Early", func(s *state) bool { return s.Now < 1<<20 })}
+		}},
+		{"property Late: depends on what the view hides", 3000, func(s *spec) {
+			widen(s, func(*state) {})
+			s.Properties = []model.Property[state]{model.Always("Late", func(s *state) bool { return s.Wide < 3000 || s.Now > 3 })}
+		}},
+		{"property Late: depends on what the view hides", 3000, func(s *spec) {
+			widen(s, func(*state) {})
+			s.Properties = []model.Property[state]{model.AlwaysEventually("Late", func(s *state) bool { return s.Wide < 3000 || s.Now > 3 })}
+		}},
+	} {
+		m := leaseMachine(t, c.change)
+		// Little memory makes the verification short.
+		r := mustCheck(t.Context(), m, Options{StepTimeout: time.Second / 2, Workers: 1, MaxMemory: 8 << 20, Traces: c.steps < 100})
+		if r.Fault == nil || r.Has(result.Passed) || r.Has(result.Failed) {
+			t.Errorf("got %+v, want %q", r.Results, c.want)
+			continue
+		}
+		if got := r.Fault.Fault.Error(); !strings.HasPrefix(got, c.want) || r.Fault.Steps() != c.steps || m.Replay(r.Fault) != nil {
+			t.Errorf("got %q after %d steps, want %q after %d", got, r.Fault.Steps(), c.want, c.steps)
+		}
+	}
+}
+
+// TestViewAndElements has messages with a deadline. Fairness for each message needs their identity, which a view that
+// shifts the deadline takes away.
+func TestViewAndElements(t *testing.T) {
+	type state struct {
+		Now uint32
+		Net model.Bag[uint32, [1]uint32]
+	}
+	for _, each := range []bool{false, true} {
+		receive := model.ActOn("Receive", func(s *state) *model.Bag[uint32, [1]uint32] { return &s.Net }, nil,
+			func(s *state, due uint32) { s.Net.Remove(due) })
+		if receive = receive.Fair(model.Weak); each {
+			receive = receive.FairEach(model.Weak)
+		}
+		empty := func(s *state) bool { return s.Net.Empty() }
+		spec := &model.Spec[state]{
+			Init: []state{{}},
+			Actions: []model.Action[state]{
+				receive, model.Act("Send", empty, func(s *state) { s.Net.Add(s.Now + 2) }),
+				model.Act("Tick", func(s *state) bool { return s.Now < 1<<30 && !s.Net.Has(s.Now) }, func(s *state) { s.Now++ }),
+			},
+			Properties: []model.Property[state]{model.AlwaysEventually("Delivered", empty)},
+			View: func(s *state) {
+				shifted := state{}
+				for due := range s.Net.All() {
+					shifted.Net.Add(due - s.Now)
+				}
+				*s = shifted
+			},
+		}
+		m := machineOf(t, model.Define("mail", "", func(*model.Config) *model.Spec[state] { return spec }), model.Selection{})
+		if r := mustCheck(t.Context(), m, Options{MaxMemory: 8 << 20}); r.Passed() == each || (r.Fault != nil) != each {
+			t.Errorf("fair for each: %v: got %+v, %v", each, r.Results, r.Fault)
+		}
+	}
+}
+
+// TestViewAndRefinement has an initial state that the abstract spec lacks, although it has its normal form.
+func TestViewAndRefinement(t *testing.T) {
+	type clock struct{ Now uint32 }
+	for first, want := range map[uint32]result.Verdict{5: result.Holds, 0: result.Violated} {
+		abstract := &model.Spec[clock]{Init: []clock{{first}}, Actions: []model.Action[clock]{model.Do("Tick", func(s *clock) { s.Now++ })}}
+		m := leaseMachine(t, func(s *model.Spec[lease[uint8]]) {
+			s.Properties = []model.Property[lease[uint8]]{model.Refines("Clock", abstract, func(s *lease[uint8]) clock { return clock{uint32(s.Now)} })}
+		})
+		if r := mustCheck(t.Context(), m, Options{}); r.Fault != nil || r.Result("Clock").Verdict != want {
+			t.Errorf("from %d: got %+v, %v, want %s", first, r.Results, r.Fault, want)
+		}
+	}
+}

@@ -1,0 +1,121 @@
+package machine
+
+import (
+	"bytes"
+	"slices"
+)
+
+// The view of a spec (Spec.View) maps each state to its normal form. A search stores and expands only normal forms,
+// which need not be reachable themselves. That is sound if each reachable state behaves like its normal form, which
+// package symmetry tests. Behaviours always consist of reachable states.
+
+// Normalize replaces a state by its normal form. After a fault, the state is unchanged.
+func (w *Worker) Normalize(state []byte) (fault *Fault) {
+	view := w.Machine.Spec.View
+	if view == nil {
+		return nil
+	}
+	defer w.recoverFault(&fault)
+	w.call.begin(CallView, 0)
+	w.load(state) // stays as it is, for Calling
+	copyWords(w.next, w.from)
+	view(Pointer(w.next))
+	w.call.end()
+	w.Machine.ClearPadding(w.next)
+	copyWords(Words(state), w.next)
+	return nil
+}
+
+// Normal returns the normal form of a state, or the state itself if there is no view or it panics.
+func (m *Machine) Normal(state []byte) (normal []byte) {
+	normal = state
+	if m.Spec.View != nil {
+		defer func() { _ = recover() }()
+		s := m.Scratch(state)
+		m.Spec.View(s)
+		normal = m.stateAt(s)
+	}
+	return normal
+}
+
+// HiddenNearLimit reports whether an integer in which a state differs from its normal form is in the last eighth
+// of its range, where a sum such as Now+timeout may wrap around unnoticed.
+func (m *Machine) HiddenNearLimit(state []byte) bool {
+	words, normal := Words(state), Words(m.Normal(state))
+	for _, group := range m.layout.integers {
+		for _, n := range group.integers {
+			if rank := n.rank(words[group.word]); rank != n.rank(normal[group.word]) && rank >= n.most()-n.most()/8 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// BehaviourThrough returns a lasso whose states have the given normal forms. The last one equals that at the index
+// loop. Each step has the first label that fits, unless fairness needs another.
+//
+// Steps that a search sees as one may differ in what the view hides, and then each counts only for its own fairness
+// conditions. So the result may go around the loop several times.
+//
+// If the view is wrong or an integer overflows, the result may end early or be unfair: see [Machine.Verify].
+func (m *Machine) BehaviourThrough(normal [][]byte, loop int) *Behaviour {
+	e := m.NewEvaluator(nil)
+	first := slices.IndexFunc(m.Init, func(s []byte) bool { return bytes.Equal(m.Normal(s), normal[0]) })
+	b := &Behaviour{States: [][]byte{m.Init[max(first, 0)]}}
+	var owed []Condition
+	if m.Spec.View != nil {
+		owed = m.Conditions()
+	}
+	complete := e.extend(b, normal[1:loop+1], nil) && e.extend(b, normal[loop+1:], owed)
+	b.Loop = loop
+	// Each round satisfies at least one more condition.
+	for before := MaxConditions + 1; complete && m.Spec.View != nil && loop < b.Steps(); before = len(owed) {
+		states, _ := e.Loop(b) // after a fault it is empty, and nothing is owed
+		for i := range states {
+			// Other steps may have the same successor only in this round.
+			if move := m.Move(b.States[loop+i], b.Labels[loop+i]); b.Drifts() {
+				states[i].Taken = slices.DeleteFunc(states[i].Taken, func(other Move) bool { return other != move })
+			}
+		}
+		owed = slices.DeleteFunc(m.ConditionsOn(states), func(c Condition) bool { return len(states) == 0 || c.satisfiedBy(states) })
+		if len(owed) == 0 || len(owed) >= before {
+			break
+		}
+		complete = e.extend(b, normal[loop+1:], slices.Clone(owed))
+	}
+	if !complete {
+		b.Loop = b.Steps()
+	}
+	return b
+}
+
+// extend adds to b a step to each of the normal forms, and reports whether there was one each time. It prefers steps
+// that count for one of the owed conditions, which it overwrites.
+func (e *Evaluator) extend(b *Behaviour, normal [][]byte, owed []Condition) bool {
+	m := e.Machine
+	for _, target := range normal {
+		from, steps := b.States[b.Steps()], e.steps
+		steps.Truncate(0)
+		_ = e.Expand(from, steps) // after a fault there are no steps
+		best := -1
+		for i, l := range steps.Labels {
+			if !bytes.Equal(m.Normal(steps.State(i)), target) {
+				continue
+			}
+			move, stutters := m.Move(from, l), bytes.Equal(steps.State(i), from)
+			if !stutters && slices.ContainsFunc(owed, func(c Condition) bool { return c.Has(move) }) {
+				best, owed = i, slices.DeleteFunc(owed, func(c Condition) bool { return c.Has(move) })
+				break
+			}
+			if best < 0 {
+				best = i
+			}
+		}
+		if best < 0 {
+			return false
+		}
+		b.States, b.Labels = append(b.States, slices.Clone(steps.State(best))), append(b.Labels, steps.Labels[best])
+	}
+	return true
+}

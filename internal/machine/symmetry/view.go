@@ -1,0 +1,225 @@
+package symmetry
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mc/internal/machine"
+)
+
+// ViewChecker tests that the spec treats a state and its normal form alike. If it does so for all reachable states,
+// the view is a bisimulation, and a search of the normal forms has the same verdicts as one of all states.
+type ViewChecker struct {
+	real, normal comparison
+	stepChecks   []int // the step invariants among the properties
+	deadlocks    bool  // whether the properties include freedom from deadlock
+	temporal     bool  // whether they include a temporal one, so that fairness matters
+	conditions   []machine.Condition
+	fairness     map[machine.Label]string // caches conditionsOf
+}
+
+// NewViewChecker returns a checker that compares the given properties. It shares the worker of c.
+func (c *Canonizer) NewViewChecker(properties []int) *ViewChecker {
+	x := comparison{Canonizer: c, properties: properties, skipRepresentatives: true}
+	agenda := c.m.Agenda(properties)
+	v := &ViewChecker{
+		real: x, normal: x, stepChecks: agenda[machine.OnSteps], fairness: map[machine.Label]string{},
+		deadlocks: len(agenda[machine.OnEnds]) > 0, temporal: len(agenda[machine.OnBehaviours]) > 0,
+	}
+	if v.temporal {
+		v.conditions = c.m.Conditions()
+	}
+	return v
+}
+
+// Check returns a fault if the view is not idempotent in a state, or changes the spec's bound, a property, a guard or
+// the normal form of a successor. If the spec fails in the state but not in its normal form, it returns that fault.
+func (v *ViewChecker) Check(state []byte) *machine.Fault {
+	x, y := &v.real, &v.normal
+	x.state, y.state = state, x.m.Clone(state)
+	if fault := x.worker.Normalize(y.state); fault != nil || bytes.Equal(state, y.state) {
+		return fault
+	}
+	again := x.m.Clone(y.state)
+	if fault := x.worker.Normalize(again); fault != nil {
+		return fault
+	}
+	if !bytes.Equal(again, y.state) {
+		what := "applied a second time, it changes " + changes(x.m, y.state, again)
+		return x.m.FaultIn(&machine.Call{Kind: machine.CallView}, machine.NotIdempotent, what)
+	}
+	if fault := x.compareProperties(y.state); fault != nil {
+		return v.fault(fault.Call, "its value differs")
+	}
+	fault, normalFault := x.expand(), y.expand()
+	switch {
+	case fault != nil && normalFault != nil:
+		return nil // the search reports it
+	case fault != nil:
+		return fault
+	case normalFault != nil:
+		return v.fault(normalFault.Call, fmt.Sprintf("it fails (%s)", normalFault.Kind))
+	case x.within != y.within:
+		return v.fault(&machine.Call{Kind: machine.CallWithin}, "its value differs")
+	}
+	return v.compareSteps()
+}
+
+// step is all that a search can learn from a step.
+type step struct {
+	action  int
+	target  string // the normal form of the successor
+	verdict string // of each step invariant
+	// The rest is set only for a step that counts for a fairness condition.
+	conditions string
+	element    any // if the action is fair for each element
+	stutters   bool
+}
+
+// compareSteps compares the steps from the state with those from its normal form, as sets.
+//
+// A step that changes only what the view hides is a real step, which prevents a deadlock and counts for fairness. The
+// same step may stutter in the normal form, or the other way round. That is an error only where a verdict depends on it.
+func (v *ViewChecker) compareSteps() *machine.Fault {
+	x, y := &v.real, &v.normal
+	steps, normalSteps := v.stepsOf(x), v.stepsOf(y)
+	if !slices.Equal(steps, normalSteps) {
+		if fault := v.findMissing(x, steps, normalSteps); fault != nil {
+			return fault
+		}
+		if fault := v.findMissing(y, normalSteps, steps); fault != nil {
+			return fault
+		}
+	}
+	x.steps.DropAllStuttering(x.state)
+	y.steps.DropAllStuttering(y.state)
+	if v.deadlocks && (x.steps.Len() == 0) != (y.steps.Len() == 0) {
+		if terminal, _ := x.worker.Terminal(x.state); !terminal {
+			by := slices.Concat(x.steps.Labels, y.steps.Labels)[0]
+			return v.fault(&machine.Call{Label: by}, "whether it changes the state, and so prevents a deadlock, differs")
+		}
+	}
+	return nil
+}
+
+// stepsOf describes each of x.steps.
+func (v *ViewChecker) stepsOf(x *comparison) []step {
+	m := x.m
+	all := make([]step, x.steps.Len())
+	target := m.Clone(x.state)
+	for i, l := range x.steps.Labels {
+		s, next := &all[i], x.steps.State(i)
+		copy(target, next)
+		_ = x.worker.Normalize(target) // checking the successor reports the fault
+		s.action, s.target = m.ActionOf(l), string(target)
+		stutters := bytes.Equal(next, x.state)
+		for at := range v.stepChecks {
+			verdict := "+"
+			if !stutters {
+				if violated, fault := x.worker.CheckStep(x.state, next, v.stepChecks[at:at+1]); fault != nil {
+					verdict = "?"
+				} else if violated >= 0 {
+					verdict = "-"
+				}
+			}
+			s.verdict += verdict
+		}
+		if !v.temporal {
+			continue
+		}
+		if s.conditions = v.conditionsOf(l); m.FairByElement(s.action) {
+			move := m.Move(x.state, l)
+			s.conditions, s.element = fmt.Sprint(s.conditions, move.Label), move.Element
+		}
+		s.stutters = stutters && s.conditions != ""
+	}
+	return all
+}
+
+// conditionsOf returns a text that identifies the fairness conditions for which a label counts in every state.
+func (v *ViewChecker) conditionsOf(l machine.Label) string {
+	text, known := v.fairness[l]
+	if !known {
+		for i, c := range v.conditions {
+			if slices.Contains(c.Labels, l) {
+				text += fmt.Sprint(i, " ")
+			}
+		}
+		v.fairness[l] = text
+	}
+	return text
+}
+
+// findMissing returns a fault for the first of the steps of x that is not among the others.
+func (v *ViewChecker) findMissing(x *comparison, steps, others []step) *machine.Fault {
+	for i, s := range steps {
+		if slices.Contains(others, s) {
+			continue
+		}
+		call := &machine.Call{Label: x.steps.Labels[i]}
+		similar := slices.IndexFunc(others, func(o step) bool { return o.action == s.action && o.target == s.target })
+		switch {
+		case !slices.Contains(v.real.steps.Labels, call.Label) || !slices.Contains(v.normal.steps.Labels, call.Label):
+			return v.fault(call, "its guard differs")
+		case similar < 0:
+			return v.fault(call, "its successor differs")
+		case others[similar].verdict != s.verdict:
+			at := 0
+			for others[similar].verdict[at] == s.verdict[at] {
+				at++
+			}
+			what := "its value for the step " + x.m.Instance(x.state, call.Label).String() + " differs"
+			return v.fault(&machine.Call{Kind: machine.CallProperty, Property: v.stepChecks[at]}, what)
+		case others[similar].stutters != s.stutters:
+			return v.fault(call, "it is fair, and whether it changes the state differs")
+		}
+		return v.fault(call, "the fairness condition that it counts for differs")
+	}
+	return nil
+}
+
+// fault returns the fault of a function that behaves differently in the state and its normal form. call may be nil.
+func (v *ViewChecker) fault(call *machine.Call, difference string) *machine.Fault {
+	m := v.real.m
+	if call == nil {
+		call = &machine.Call{Kind: machine.CallView}
+	}
+	inState := *call
+	inState.State = v.real.state // names the element of a step
+	what := difference + " when the view changes " + changes(m, v.real.state, v.normal.state)
+	return &machine.Fault{Kind: machine.NeedsHidden, Where: m.Where(&inState), What: what, Call: call}
+}
+
+// changes lists the first fields in which two states differ.
+func changes(m *machine.Machine, from, to []byte) string {
+	const most = 3
+	var list []string
+	for i, f := range m.Fields {
+		if m.FieldDiffers(i, from, to) {
+			list = append(list, f.Name+" from "+m.FieldText(i, from)+" to "+m.FieldText(i, to))
+		}
+	}
+	switch {
+	case len(list) == 0:
+		return "a field that traces omit"
+	case len(list) > most:
+		list = append(list[:most], "…")
+	}
+	return strings.Join(list, ", ")
+}
+
+// compareViews returns a fault unless renaming a successor of x.state and then normalizing it gives the same state as
+// the other order. Only then is a renamed normal form the normal form of a renamed state.
+func (x *comparison) compareViews(successor, renamed []byte, rename func(state []byte) *machine.Fault) *machine.Fault {
+	if x.m.Spec.View == nil {
+		return nil
+	}
+	normal, other := x.m.Clone(successor), x.m.Clone(renamed)
+	_, _ = x.worker.Normalize(normal), x.worker.Normalize(other) // the search reports a fault
+	if fault := rename(normal); fault != nil || bytes.Equal(normal, other) {
+		return fault
+	}
+	return x.m.FaultIn(&machine.Call{Kind: machine.CallView}, machine.Asymmetric, "it treats members differently")
+}
