@@ -4,19 +4,18 @@ import (
 	"iter"
 	"slices"
 	"unsafe"
-
-	"mc/internal/machine"
 )
 
 // Bag is a collection of records without an order, such as a network.
-// Bag[Message, [6]Message] has room for 6 messages. Adding another one panics,
-// which mc reports as a spec error. The zero value is empty, and == compares bags.
-type Bag[T comparable, A array[T]] struct {
+// Bag[Message, [6]Message] has room for 6 messages; the room may be 1 to 64.
+// Adding another one panics, which mc reports as a spec error.
+// The zero value is empty, and == compares bags.
+type Bag[T comparable, A arrayOfLength1To64[T]] struct {
 	sorted Seq[T, A] // so that equal bags have equal bytes
 }
 
 // BagOf returns a bag with the given elements: BagOf[[6]Message](m, n).
-func BagOf[A array[T], T comparable](elements ...T) (b Bag[T, A]) {
+func BagOf[A arrayOfLength1To64[T], T comparable](elements ...T) (b Bag[T, A]) {
 	for _, v := range elements {
 		b.Add(v)
 	}
@@ -45,7 +44,7 @@ func (b *Bag[T, A]) insert(v T, allowDuplicate bool) {
 		return
 	}
 	if len(all) == cap(all) {
-		panic(machine.Full{Bound: len(all)})
+		panic(fullAt(b, len(all)))
 	}
 	all = all[:len(all)+1]
 	copy(all[at+1:], all[at:])

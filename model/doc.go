@@ -58,7 +58,7 @@
 //
 // [Set] holds identifiers, [Bag] holds records, and [Seq] keeps an order. They are
 // values: zero is empty, = copies, and == compares. Their arrays have a length
-// of 1 to 32, 48 or 64, and exceeding it is reported as an error of the spec.
+// of 1 to 64, and exceeding it is reported as an error of the spec.
 // There are three ways to range over them:
 //
 //	s.Net.Every(func(m Message) bool { … })  // \A m \in net: …

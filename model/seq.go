@@ -3,6 +3,7 @@ package model
 import (
 	"fmt"
 	"iter"
+	"reflect"
 	"slices"
 	"strings"
 	"unsafe"
@@ -10,25 +11,28 @@ import (
 	"mc/internal/machine"
 )
 
-// array is the storage of a Seq or Bag: an array of up to 32 elements, or of 48 or 64.
-type array[T any] interface {
+// arrayOfLength1To64 is the storage of a Seq or Bag. Its name is the compiler's explanation for any other type.
+type arrayOfLength1To64[T any] interface {
 	[1]T | [2]T | [3]T | [4]T | [5]T | [6]T | [7]T | [8]T |
 		[9]T | [10]T | [11]T | [12]T | [13]T | [14]T | [15]T | [16]T |
 		[17]T | [18]T | [19]T | [20]T | [21]T | [22]T | [23]T | [24]T |
 		[25]T | [26]T | [27]T | [28]T | [29]T | [30]T | [31]T | [32]T |
-		[48]T | [64]T
+		[33]T | [34]T | [35]T | [36]T | [37]T | [38]T | [39]T | [40]T |
+		[41]T | [42]T | [43]T | [44]T | [45]T | [46]T | [47]T | [48]T |
+		[49]T | [50]T | [51]T | [52]T | [53]T | [54]T | [55]T | [56]T |
+		[57]T | [58]T | [59]T | [60]T | [61]T | [62]T | [63]T | [64]T
 }
 
-// Seq is a log, queue or channel. Seq[Entry, [6]Entry] has room for 6 entries.
+// Seq is a log, queue or channel. Seq[Entry, [6]Entry] has room for 6 entries; the room may be 1 to 64.
 // The zero value is empty, and == compares sequences. Indices begin at 0. An index out of
 // range or adding to a full sequence panics, which mc reports as a spec error.
-type Seq[T comparable, A array[T]] struct {
+type Seq[T comparable, A arrayOfLength1To64[T]] struct {
 	n    uint8 // 0 ≤ n ≤ len(data), and data[i] is zero for n ≤ i
 	data A     `wrap:"ok"` // places are filled with whatever comes next
 }
 
 // SeqOf returns a sequence with the given elements: SeqOf[[6]Entry](e, f).
-func SeqOf[A array[T], T comparable](elements ...T) (q Seq[T, A]) {
+func SeqOf[A arrayOfLength1To64[T], T comparable](elements ...T) (q Seq[T, A]) {
 	for _, v := range elements {
 		q.Push(v)
 	}
@@ -57,6 +61,13 @@ func (q *Seq[T, A]) Put(i int, v T) {
 	q.data[i] = v
 }
 
+// Ptr returns a pointer to the element at index i, to change it in place: s.Jobs.Ptr(i).Done = true. It panics unless
+// 0 ≤ i < Len. The pointer must not be used after elements are inserted or removed.
+func (q *Seq[T, A]) Ptr(i int) *T {
+	q.check(i)
+	return &q.data[i]
+}
+
 // First returns the first element. It panics if there is none.
 func (q *Seq[T, A]) First() T { return q.At(0) }
 
@@ -69,7 +80,7 @@ func (q *Seq[T, A]) Push(v T) { q.Insert(int(q.n), v) }
 // Insert inserts v before the element at index i, 0 ≤ i ≤ Len. It panics if the sequence is full.
 func (q *Seq[T, A]) Insert(i int, v T) {
 	if int(q.n) == len(q.data) {
-		panic(machine.Full{Bound: len(q.data)})
+		panic(fullAt(q, len(q.data)))
 	}
 	q.n++
 	q.check(i) // against the new length, since i may equal the old one
@@ -108,6 +119,9 @@ func (q *Seq[T, A]) Truncate(n int) {
 // Index returns the index of the first element equal to v, or -1.
 func (q *Seq[T, A]) Index(v T) int { return slices.Index(q.slice(), v) }
 
+// IndexFunc returns the index of the first element for which p is true, or -1.
+func (q *Seq[T, A]) IndexFunc(p func(T) bool) int { return slices.IndexFunc(q.slice(), p) }
+
 // Indexed yields the indices and elements from first to last.
 func (q *Seq[T, A]) Indexed() iter.Seq2[int, T] { return slices.All(q.slice()) }
 
@@ -142,6 +156,11 @@ func (q *Seq[T, A]) places([]T) ([]T, uint64) { return q.slice(), 1<<q.n - 1 }
 
 // repeats reports whether the element at index i also occurs before it.
 func (q *Seq[T, A]) repeats(i int) bool { return slices.Contains(q.slice()[:i], q.data[i]) }
+
+// fullAt returns the panic value for a full collection. It keeps no pointer, so that local collections stay on the stack.
+func fullAt[C any](c *C, bound int) machine.Full {
+	return machine.Full{Bound: bound, Type: reflect.TypeFor[C](), Address: uintptr(unsafe.Pointer(c))}
+}
 
 // every reports whether p is true for all values.
 func every[T any](values []T, p func(T) bool) bool {

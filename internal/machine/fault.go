@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"reflect"
@@ -31,10 +32,35 @@ const (
 )
 
 // Full is the panic value of a sequence that would exceed its bound.
-type Full struct{ Bound int } // maximum number of elements
+type Full struct {
+	Bound   int          // maximum number of elements
+	Type    reflect.Type // of the Seq or Bag
+	Address uintptr
+	name    string // set by the worker that recovers it
+}
 
 func (f Full) Error() string {
-	return fmt.Sprintf("the bound is %d", f.Bound)
+	return fmt.Sprintf("the bound of %s is %d", cmp.Or(f.name, "a local variable"), f.Bound)
+}
+
+// nameOf returns the name of the field that is full. For a collection outside the states that w has passed to the spec,
+// it names the first field of the same type, or returns "".
+func (w *Worker) nameOf(full Full) (name string) {
+	m, x := w.Machine, &w.expansion
+	states := []uintptr{uintptr(x.From), uintptr(Pointer(w.next)), uintptr(Pointer(w.step))}
+	if x.count > 0 {
+		states = append(states, uintptr(x.states)+uintptr((x.count-1)*x.stateBytes)) // the successor that is being made
+	}
+	// The visible fields come first, since their names have the values of index tags.
+	for _, outer := range append(slices.Clip(m.Fields), StateField{Type: m.Spec.State}) {
+		for _, f := range outer.partsOfType(full.Type) {
+			if slices.Contains(states, full.Address-f.Offset) {
+				return f.Name
+			}
+			name = cmp.Or(name, "a local variable like "+f.Name)
+		}
+	}
+	return name
 }
 
 // Fault is an error in the spec's own code, found while evaluating it.

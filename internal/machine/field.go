@@ -34,6 +34,28 @@ func (f *StateField) Collection() Collection { return CollectionOf(f.Type) }
 // Elements returns the elements of the field in an aligned state, or nil if it is no collection.
 func (f *StateField) Elements(state []byte) []any { return Elements(f.Value(state)) }
 
+// partsOfType returns the parts of f that have the type t, including hidden ones and the elements of collections.
+func (f StateField) partsOfType(t reflect.Type) (all []StateField) {
+	switch {
+	case f.Type == t:
+		return []StateField{f}
+	case f.Type.Kind() == reflect.Array:
+		for i, e := 0, f.Type.Elem(); i < f.Type.Len(); i++ {
+			part := StateField{Name: JoinElement(f.Name, strconv.Itoa(i), ""), Offset: f.Offset + uintptr(i)*e.Size(), Type: e}
+			all = append(all, part.partsOfType(t)...)
+		}
+	case f.Type.Kind() == reflect.Struct:
+		for inner := range f.Type.Fields() {
+			part := StateField{Name: f.Name, Offset: f.Offset + inner.Offset, Type: inner.Type}
+			if f.Collection() == NoCollection {
+				part.Name = strings.TrimPrefix(f.Name+"."+inner.Name, ".")
+			}
+			all = append(all, part.partsOfType(t)...)
+		}
+	}
+	return all
+}
+
 // FieldAt returns the offset and size of the i-th field in bytes.
 func (m *Machine) FieldAt(i int) (offset, bytes int) {
 	f := &m.Fields[i]

@@ -376,6 +376,45 @@ func TestTrace(t *testing.T) {
 	}
 }
 
+func TestFullCollectionIsNamed(t *testing.T) {
+	type server uint8
+	type queue = model.Seq[uint8, [1]uint8]
+	type job struct{ Acks queue }
+	type state struct {
+		Log    [2]queue `index:"server"`
+		Net    model.Bag[uint8, [1]uint8]
+		Jobs   model.Seq[job, [33]job]
+		Hidden struct{ Old queue } `show:"-"`
+	}
+	full := model.SeqOf[[1]uint8](uint8(1))
+	first := state{Log: [2]queue{full, full}, Net: model.BagOf[[1]uint8](uint8(1)), Jobs: model.SeqOf[[33]job](job{}, job{full})}
+	first.Hidden.Old = full
+	for want, effect := range map[string]func(*state){
+		"Log[1]":     func(s *state) { s.Log[1].Push(2) },
+		"Net":        func(s *state) { s.Net.Add(2) },
+		"Hidden.Old": func(s *state) { s.Hidden.Old.Insert(0, 2) },
+		"Jobs[1].Acks": func(s *state) {
+			s.Jobs.Ptr(s.Jobs.IndexFunc(func(j job) bool { return !j.Acks.Empty() })).Acks.Push(2)
+		},
+		"a local variable like Net": func(s *state) { net := s.Net; net.Add(2) },
+	} {
+		m, err := model.Define("full", "", func(*model.Config) *model.Spec[state] {
+			return &model.Spec[state]{Init: []state{first}, Actions: []model.Action[state]{
+				model.Act1("Stay", model.Below[server]("server", 2), nil, func(*state, server) {}), model.Do("Fill", effect),
+			}}
+		}).Machine(model.Selection{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, _, ofStep := m.NewWorker().Step(m.Init[0], m.Actions[1].First)
+		for _, fault := range []*machine.Fault{ofStep, m.NewWorker().Expand(m.Init[0], m.NewBatch(1))} {
+			if !strings.Contains(fmt.Sprint(fault), "is full: the bound of "+want+" is 1") {
+				t.Errorf("got %v, want the name %s", fault, want)
+			}
+		}
+	}
+}
+
 func TestFaults(t *testing.T) {
 	full := func(s *lock) {
 		var q model.Seq[uint8, [1]uint8]
@@ -394,7 +433,7 @@ func TestFaults(t *testing.T) {
 		{"panicking guard", model.Act("A", func(s *lock) bool { panic("boom") }, full), machine.Panicked, "A: panic: boom"},
 		{"index out of range", model.Act1("A", model.Values("c", 7), func(s *lock, c int) bool { return s.Holder[c] }, func(*lock, int) {}),
 			machine.Panicked, "A(c=7): panic: index out of range [7] with length 3"},
-		{"full sequence", model.Act("A", yes, full), machine.SequenceFull, "A: Seq or Bag is full: the bound is 1"},
+		{"full sequence", model.Act("A", yes, full), machine.SequenceFull, "A: Seq or Bag is full: the bound of a local variable is 1"},
 		{"writing guard", model.Act("A", func(s *lock) bool { s.Granted = true; return true }, full), machine.SequenceFull, "A"},
 		{"writing guard alone", model.Act("A", func(s *lock) bool { s.Ghost++; return false }, full), machine.Writes, "guard of A"},
 	} {

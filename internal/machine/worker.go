@@ -418,6 +418,10 @@ func (w *Worker) recoverFault(fault **Fault) {
 	if c == nil {
 		panic(r) // not caused by the spec
 	}
+	if full, ok := r.(Full); ok {
+		full.name = w.nameOf(full)
+		r = full
+	}
 	*fault = FaultOf(r, w.Machine.Where(c))
 	(*fault).Label, (*fault).InStep, (*fault).Call = c.Label, c.Kind == CallStep, c
 	w.call.end()
