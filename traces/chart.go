@@ -35,7 +35,7 @@ func stepTexts(t *result.Trace, i int) (text, details string) {
 		return step.Text, step.String()
 	}
 	before := t.Steps[firstFolded(t, i)-1].Fields
-	return step.String(), strings.Join(diff.Texts(diff.Changed(before, step.Fields)), "; ")
+	return step.String(), strings.Join(diff.Texts(diff.ChangedBy(step.Args, before, step.Fields)), "; ")
 }
 
 // faultyText returns the mark of a step that takes a faulty branch, such as "BUG HDDS-17573", or "".

@@ -83,6 +83,11 @@ func (p *printer) blank() { p.line(0, "") }
 
 // para prints a paragraph. Its first line is indented by indent columns, the others by hang.
 func (p *printer) para(indent, hang int, spans ...span) {
+	p.brokenPara(plain.Break, indent, hang, spans)
+}
+
+// brokenPara is like para with another way to break lines.
+func (p *printer) brokenPara(lines func(s string, firstWidth, width int) []string, indent, hang int, spans []span) {
 	width := p.Width - plain.Width(p.margin)
 	maxIndent := max(0, width-minTextWidth)
 	indent, hang = min(indent, maxIndent), min(hang, maxIndent)
@@ -95,7 +100,7 @@ func (p *printer) para(indent, hang int, spans ...span) {
 			styles = append(styles, s.style)
 		}
 	}
-	for _, line := range plain.Break(text, width-indent, width-hang) {
+	for _, line := range lines(text, width-indent, width-hang) {
 		p.line(indent, p.paintRuns(strings.TrimRight(line, " "), styles))
 		styles, indent = styles[len(line):], hang
 	}

@@ -61,7 +61,7 @@ func stepNumber(t *result.Trace, i int) string {
 
 // actionText returns the action of Steps[i] with the fields that it changes.
 func actionText(t *result.Trace, i int) string {
-	changes := diff.Texts(diff.Changed(t.Steps[i-1].Fields, t.Steps[i].Fields))
+	changes := diff.Texts(diff.ChangedBy(t.Steps[i].Args, t.Steps[i-1].Fields, t.Steps[i].Fields))
 	return plain.Join(": ", t.Steps[i].String(), strings.Join(changes, "; "))
 }
 

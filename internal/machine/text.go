@@ -9,8 +9,7 @@ import (
 
 var stringer = reflect.TypeFor[fmt.Stringer]()
 
-// Text returns a value as traces print it. A record without a String method is printed as
-// {From: 0, To: 1, Granted: false}, with all fields that lack the tag show:"-".
+// Text is like [TextOf] for any value.
 func Text(value any) string {
 	if value == nil {
 		return "nil"
@@ -26,7 +25,8 @@ func Addressable(value any) reflect.Value {
 }
 
 // TextOf returns a value as traces print it: [1, 2] for an array, and {From: 0, To: 1} for a struct, unless the type
-// has a String method. Fields with the tag show:"-" are left out. v must be addressable.
+// has a String method. It leaves out the fields with the tag show:"-", and the blank ones except the first. v must be
+// addressable.
 func TextOf(v reflect.Value) string {
 	// v.Interface panics for an unexported field, but not for a new Value at the same address.
 	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem()
@@ -39,14 +39,42 @@ func TextOf(v reflect.Value) string {
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
 	case v.Kind() == reflect.Struct:
-		for f, field := range v.Fields() {
-			if f.Name != "_" && f.Tag.Get("show") != "-" {
-				parts = append(parts, f.Name+": "+TextOf(field))
-			}
-		}
-		return "{" + strings.Join(parts, ", ") + "}"
+		return "{" + strings.Join(appendFields(nil, v), ", ") + "}"
 	}
 	return Escape(fmt.Sprint(v.Interface()))
+}
+
+// appendFields appends the texts of the fields of a struct. Those of an embedded struct count as its own.
+func appendFields(texts []string, v reflect.Value) []string {
+	for f, field := range v.Fields() {
+		switch {
+		case f.Name == "_" || f.Tag.Get("show") == "-":
+		case f.Anonymous && f.Type.Kind() == reflect.Struct && !f.Type.Implements(stringer):
+			texts = appendFields(texts, field)
+		case texts == nil || !blank(field):
+			texts = append(texts, f.Name+": "+TextOf(field))
+		}
+	}
+	return texts
+}
+
+// blank reports whether v is zero, false or empty, so that a reader does not miss it. The 0 of a named integer type is
+// an identifier or a constant like any other, so a value that contains one is not blank.
+func blank(v reflect.Value) bool { return v.IsZero() && !zeroHasName(v.Type()) }
+
+func zeroHasName(t reflect.Type) bool {
+	switch {
+	case CollectionOf(t) != NoCollection, IsOptional(t):
+	case t.Kind() == reflect.Array:
+		return zeroHasName(t.Elem())
+	case t.Kind() == reflect.Struct:
+		for f := range t.Fields() {
+			if f.Tag.Get("show") != "-" && zeroHasName(f.Type) {
+				return true
+			}
+		}
+	}
+	return IsInteger(t) && t.PkgPath() != ""
 }
 
 // Escape replaces bytes that are not valid UTF-8 by escapes such as \xff. JSON cannot

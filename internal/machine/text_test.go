@@ -9,14 +9,28 @@ import (
 	"mc/model"
 )
 
-func TestZerosArePrinted(t *testing.T) {
+func TestZeroIdentifiersArePrinted(t *testing.T) {
 	type client uint8
 	type vote struct {
 		Voter, Candidate client
 		Term             uint8
 		Granted          bool
 	}
-	if got, want := machine.Text(vote{Voter: 1}), "{Voter: 1, Candidate: 0, Term: 0, Granted: false}"; got != want {
+	if got, want := machine.Text(vote{Voter: 1}), "{Voter: 1, Candidate: 0}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	type message struct {
+		Kind, Size uint8
+		vote
+		Best   vote
+		Route  [2]client
+		Sizes  [2]uint8
+		Acks   model.Seq[client, [2]client]
+		Leader model.Optional[client]
+		Last   model.Optional[client]
+	}
+	want := "{Kind: 0, Voter: 0, Candidate: 0, Best: {Voter: 0, Candidate: 0}, Route: [0, 0], Last: 0}"
+	if got := machine.Text(message{Last: model.Some[client](0)}); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	m, err := model.Define("votes", "", func(*model.Config) *model.Spec[vote] {

@@ -92,6 +92,36 @@ func Changed(before, after []result.Field) []Change {
 	return JoinElements(slices.DeleteFunc(Distinct(before, after), func(c Change) bool { return c.Kind == Unchanged }))
 }
 
+// ChangedBy is like [Changed] for a step that is printed with its arguments. It writes the name of a parameter in place
+// of an element or a field that repeats a long argument, such as a message: Net -{msg}.
+func ChangedBy(args []machine.Arg, before, after []result.Field) []Change {
+	nameOf := func(value string) string {
+		for _, a := range args {
+			// Primes distinguish arguments that have the same text.
+			if strings.TrimRight(a.Value, "'") == value && isLong(value) {
+				return a.Name
+			}
+		}
+		return value
+	}
+	shorten := func(fields []result.Field) []result.Field {
+		fields = slices.Clone(fields)
+		for i, f := range fields {
+			short := make([]string, len(f.Elements))
+			for j, e := range f.Elements {
+				short[j] = nameOf(e)
+			}
+			fields[i].Elements = short
+			fields[i].Value = nameOf(strings.Replace(f.Value, strings.Join(f.Elements, ", "), strings.Join(short, ", "), 1))
+		}
+		return fields
+	}
+	return Changed(shorten(before), shorten(after))
+}
+
+// isLong reports whether a value has several parts, as a message does.
+func isLong(value string) bool { return strings.ContainsAny(value, " (") && len(value) > len("{a, b}") }
+
 // NonZero returns the fields of a state that are not zero, false or empty, with array elements
 // joined, and the number of fields that it leaves out.
 func NonZero(fields []result.Field) (changes []Change, omitted int) {
@@ -131,7 +161,7 @@ func signedSet(sign string, elements []string) string {
 	switch {
 	case len(elements) == 0:
 		return ""
-	case IsRecord(elements[0]):
+	case slices.ContainsFunc(elements, IsRecord):
 		return sign + strings.Join(elements, " "+sign)
 	}
 	return sign + "{" + strings.Join(elements, ", ") + "}"

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"mc/internal/machine"
 	"mc/model/result"
 )
 
@@ -91,5 +92,19 @@ func TestElements(t *testing.T) {
 		if text := got.Old + got.New; text != c[2] {
 			t.Errorf("from %q to %q: got %s, want %s", c[0], c[1], text, c[2])
 		}
+	}
+}
+
+func TestArgumentIsNotRepeated(t *testing.T) {
+	const m, n = "{To: 1, Ack: true}", "{To: 2}"
+	field := func(name, brackets string, elements ...string) result.Field {
+		value := brackets[:1] + strings.Join(elements, ", ") + brackets[1:]
+		return result.Field{Name: name, Value: value, Elements: elements, Ordered: brackets == "[]"}
+	}
+	before := []result.Field{field("Net", "{}", m), field("In", "[]", m), field("Log", "[]", n), field("Up", "{}"), {Name: "Last", Value: n}}
+	after := []result.Field{field("Net", "{}", n), field("In", "[]"), field("Log", "[]", n, m), field("Up", "{}", "1"), {Name: "Last", Value: m}}
+	got := strings.Join(Texts(ChangedBy([]machine.Arg{{Name: "node", Value: "1"}, {Name: "msg", Value: m + "'"}}, before, after)), "; ")
+	if want := "Net -{msg} +{To: 2}; In [msg] → []; Log +[…, msg]; Up +{1}; Last {To: 2} → msg"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

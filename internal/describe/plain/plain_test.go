@@ -75,3 +75,17 @@ func TestWrapCommand(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestBreakKeepsFieldsTogether(t *testing.T) {
+	const step = "Get(m={To: 1, Ack: true}): Got 0 → 1; Net -{m} +{To: 2, Id: {N: 1, By: 0}}"
+	for width, want := range map[int]string{
+		50: "Get(m={To: 1, Ack: true}): Got 0 → 1; |Net -{m} +{To: 2, Id: {N: 1, By: 0}}",
+		32: "Get(m={To: 1, Ack: true}): |Got 0 → 1; Net -{m} |+{To: 2, Id: {N: 1, By: 0}}",
+		20: "Get(m={To: 1, |Ack: true}): |Got 0 → 1; Net -{m} |+{To: 2, |Id: {N: 1, By: 0}}",
+		14: "Get(m={To: 1, |Ack: true}): |Got 0 → 1; |Net -{m} |+{To: 2, |Id: {N: 1, |By: 0}}",
+	} {
+		if got := strings.Join(BreakList(step, width, width), "|"); got != want {
+			t.Errorf("width %d: got %q, want %q", width, got, want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"math"
 	"strings"
 
 	"github.com/rivo/uniseg"
@@ -28,7 +29,66 @@ func Reflow(s string, width int) []string {
 // Break splits s, which has no control characters, into lines: at spaces, or inside words that are longer than a line.
 // The first line has at most firstWidth columns, and the others at most width. A line keeps the space at which it was
 // broken, which does not count, so the concatenation of the lines is s.
+//
+// It breaks inside braces only if their contents do not fit on a line, and then after a comma if possible.
 func Break(s string, firstWidth, width int) []string {
+	return breakRanked(s, ranks(s, false), firstWidth, width)
+}
+
+// BreakList is like [Break] for a step and its changes, as in "A(x=1): a 0 → 1; b 2 → 3". It keeps each of these on one
+// line if possible.
+func BreakList(s string, firstWidth, width int) []string {
+	return breakRanked(s, ranks(s, true), firstWidth, width)
+}
+
+// ranks returns for each byte of s how bad it is to break there, if it is a space.
+func ranks(s string, isList bool) []int {
+	const perBrace = 3
+	rank, depth := make([]int, len(s)), 0
+	for i := 1; i < len(s); i++ {
+		before := s[i-1]
+		if before == '{' {
+			depth++
+		} else if before == '}' {
+			depth = max(0, depth-1)
+		}
+		switch {
+		case depth > 0 && before == ',':
+			rank[i] = perBrace * depth
+		case depth > 0: // inside a field, which is worse than between the fields of an inner record
+			rank[i] = perBrace * (len(s) - depth)
+		case !isList, before == ';', strings.HasSuffix(s[:i], "):"):
+		case before == '}' || before == ',':
+			rank[i] = 1
+		default:
+			rank[i] = 2
+		}
+	}
+	return rank
+}
+
+// phrases splits s at its spaces with the lowest rank. It splits the parts further until they fit on a line, or are
+// single words. The first part has room for firstWidth columns.
+func phrases(s string, rank []int, firstWidth, width int) (all []string) {
+	lowest := math.MaxInt
+	for i := range len(s) {
+		if s[i] == ' ' {
+			lowest = min(lowest, rank[i])
+		}
+	}
+	if lowest == math.MaxInt || uniseg.StringWidth(s) <= firstWidth {
+		return []string{s}
+	}
+	for start, end := 0, 0; end <= len(s); end++ {
+		if end == len(s) || s[end] == ' ' && rank[end] == lowest {
+			all = append(all, phrases(s[start:end], rank[start:end], firstWidth, width)...)
+			start, firstWidth = end+1, width
+		}
+	}
+	return all
+}
+
+func breakRanked(s string, rank []int, firstWidth, width int) []string {
 	var lines []string
 	start, end := 0, 0 // s[start:end] is the current line
 	room := firstWidth
@@ -36,7 +96,7 @@ func Break(s string, firstWidth, width int) []string {
 		lines = append(lines, s[start:end])
 		start, room = end, width
 	}
-	for i, word := range strings.Split(s, " ") {
+	for i, word := range phrases(s, rank, firstWidth, width) {
 		if i > 0 { // the space before the word
 			end++
 			room--
