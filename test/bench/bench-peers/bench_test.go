@@ -109,7 +109,7 @@ func TestPairs(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			var log strings.Builder
 			b := bench{workspace: &workspace{ctx: context.Background(), folder: t.TempDir()}, rounds: 2, log: &log}
-			text := b.measure([]benchModel{twoPhase(4)}, c.peers)
+			text := b.measure(quickModels[:1], c.peers)
 			var rows []string
 			for line := range strings.Lines(text) {
 				if cells := strings.Split(line, " | "); strings.HasPrefix(line, "| two-phase") {
@@ -137,7 +137,7 @@ func TestTwins(t *testing.T) {
 	}
 	defer w.close()
 	b := bench{workspace: w}
-	for _, m := range []benchModel{twoPhase(3), paxosCommit(1), peterson(3)} {
+	for _, m := range quickModels {
 		command, err := mc.build(w, m)
 		if err != nil {
 			t.Fatal(err)

@@ -5,7 +5,7 @@
 //
 //	go run -C test/bench ./bench-peers              everything installed, 5 rounds
 //	go run -C test/bench ./bench-peers -quick       small models, one round
-//	go run -C test/bench ./bench-peers -peers spin -models 'peterson 6'
+//	go run -C test/bench ./bench-peers -peers spin-dfs -models 'peterson 6'
 package main
 
 import (

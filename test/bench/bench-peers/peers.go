@@ -35,12 +35,13 @@ var errNoModel = errors.New("it does not have the model")
 // noModelStatus is the exit status of an external command that does not have the model.
 const noModelStatus = 77
 
-// mc is the checker that the peers are compared with. The first peer is mc with two workers.
+// mc is the checker that the peers are compared with. The first peer is mc on all cores.
 var mc = peer{"mc", always, []string{"go", "version"}, mcCommand("--workers", "1"), readMC}
 
 var peers = []peer{
-	{"mc-2-workers", always, nil, mcCommand("--workers", "2"), readMC},
-	{"spin", installed("spin", "gcc"), []string{"spin", "-V"}, buildSPIN, readSPIN},
+	{"mc-all-cores", always, nil, mcCommand(), readMC},
+	{"spin-bfs", installed("spin", "gcc"), []string{"spin", "-V"}, buildBreadthFirstSPIN, readSPIN},
+	{"spin-dfs", installed("spin", "gcc"), nil, buildDepthFirstSPIN, readSPIN},
 	{"rumur", installed("rumur", "gcc"), []string{"rumur", "--version"}, buildRumur, readRumur},
 	{"tlc", inEnvironment("BENCH_TLC"), nil, external("BENCH_TLC"), readTLC},
 	{"stateright", inEnvironment("BENCH_STATERIGHT"), nil, external("BENCH_STATERIGHT"), readStateright},
@@ -91,9 +92,20 @@ var mcCounts = regexp.MustCompile(`(?P<distinct>[\d,]+) distinct states, (?P<gen
 
 func readMC(output string) (counts, error) { return parseCounts(mcCounts, output) }
 
-// buildSPIN compiles a breadth-first search that stores complete states, without partial-order reduction, and returns
-// its command line. SPIN generates the source pan.c of that search from the Promela model.
-func buildSPIN(w *workspace, m benchModel) ([]string, error) {
+// buildBreadthFirstSPIN builds the search of SPIN that finds shortest traces, as mc does.
+func buildBreadthFirstSPIN(w *workspace, m benchModel) ([]string, error) {
+	return buildSPIN(w, m, "-O3", "-DBFS", "-DMEMLIM=16384")
+}
+
+// buildDepthFirstSPIN builds the fastest search of SPIN, with a table and a stack that are just large enough.
+func buildDepthFirstSPIN(w *workspace, m benchModel) ([]string, error) {
+	command, err := buildSPIN(w, m, "-O2", "-DNOBOUNDCHECK", "-DNOFAIR", "-DNOCOMP")
+	return append(command, "-E", "-n", fmt.Sprint("-w", m.tableBits), fmt.Sprint("-m", m.depth)), err
+}
+
+// buildSPIN compiles a search for safety that stores complete states, without partial-order reduction, and returns
+// its command line.
+func buildSPIN(w *workspace, m benchModel, gccFlags ...string) ([]string, error) {
 	folder, err := os.MkdirTemp(w.folder, "spin-")
 	if err != nil {
 		return nil, err
@@ -101,8 +113,7 @@ func buildSPIN(w *workspace, m benchModel) ([]string, error) {
 	if _, err := w.runTool(folder, "spin", fmt.Sprint("-DN=", m.size), "-a", filepath.Join(w.bench, m.file+".pml")); err != nil {
 		return nil, err
 	}
-	// SAFETY leaves out the detection of cycles, and MEMLIM is the memory limit in megabytes.
-	_, err = w.runTool(folder, "gcc", "-O3", "-march=native", "-DBFS", "-DNOREDUCE", "-DSAFETY", "-DMEMLIM=16384", "-o", "pan", "pan.c")
+	_, err = w.runTool(folder, "gcc", append(gccFlags, "-march=native", "-DNOREDUCE", "-DSAFETY", "-o", "pan", "pan.c")...)
 	return []string{filepath.Join(folder, "pan")}, err
 }
 
