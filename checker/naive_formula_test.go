@@ -209,7 +209,7 @@ func agreeOnFormula(t *testing.T, seed uint64, f *naiveFormula, formula model.Fo
 	if res.Verdict != want {
 		t.Fatalf("seed %d: got %s, want %s", seed, res.Verdict, want)
 	}
-	if other := mustCheck(context.Background(), m, Options{Workers: 3}).Results[0]; !reflect.DeepEqual(res, other) {
+	if other := mustCheck(context.Background(), m, Options{Workers: 3, MaxMemory: tooLittleForEdges}).Results[0]; !reflect.DeepEqual(res, other) {
 		t.Fatalf("seed %d: got %+v with 3 workers, and %+v with one", seed, other, res)
 	}
 	if b := res.Behaviour; res.Verdict == result.Violated {

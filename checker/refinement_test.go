@@ -152,8 +152,9 @@ func TestRefinementWithFairness(t *testing.T) {
 		if !g.violated(m.Conditions()) {
 			want = naiveVerdictWithoutViolation(m, p, nil, m.Conditions())
 		}
-		for _, workers := range []int{1, 3} {
-			if res := mustCheck(t.Context(), m, Options{Properties: []int{p}, Workers: workers}).Results[0]; res.Verdict != want {
+		for _, o := range []Options{{Workers: 1}, {Workers: 3, MaxMemory: tooLittleForEdges}} {
+			o.Properties = []int{p}
+			if res := mustCheck(t.Context(), m, o).Results[0]; res.Verdict != want {
 				t.Fatalf("seed %d: got %s, want %s", seed, res.Verdict, want)
 			}
 		}

@@ -67,6 +67,9 @@ func TestViewAgreesWithTheWholeSpace(t *testing.T) {
 			mustCheck(t.Context(), m, o)
 			o.MaxDepth = 0
 		}
+		if o.Checkpoint == "" && r.IntN(3) == 0 {
+			o.MaxMemory = tooLittleForEdges
+		}
 		got := mustCheck(t.Context(), m, o)
 		if got.Fault != nil {
 			if err := plain.Replay(got.Fault); right || err != nil || got.Has(result.Passed) {

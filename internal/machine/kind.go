@@ -14,6 +14,7 @@ const (
 	EventuallyAlways Kind = "eventually always" // from some state on, p in all states
 	AlwaysEventually Kind = "always eventually" // p infinitely often
 	Formula          Kind = "formula"           // any temporal formula
+	AlwaysPossible   Kind = "always possible"   // from every state, some path leads to p
 )
 
 // Scope determines where a property is checked.
@@ -24,7 +25,7 @@ const (
 	OnStates     Scope = iota // in every state
 	OnSteps                   // for every step to a different state
 	OnEnds                    // in the states without such a step
-	OnBehaviours              // for infinite behaviours: the property is temporal
+	OnBehaviours              // on the graph of all steps: the property is temporal
 )
 
 // Scope returns the scope of properties of this kind. Searches distinguish properties only by their scope.
@@ -34,11 +35,11 @@ func (k Kind) Scope() Scope {
 		return OnSteps
 	case NoDeadlock:
 		return OnEnds
-	case LeadsTo, Eventually, EventuallyAlways, AlwaysEventually, Formula:
+	case LeadsTo, Eventually, EventuallyAlways, AlwaysEventually, Formula, AlwaysPossible:
 		return OnBehaviours
 	}
 	return OnStates
 }
 
-// Temporal reports whether properties of this kind are checked on infinite behaviours.
+// Temporal reports whether properties of this kind are checked on the graph of all steps.
 func (k Kind) Temporal() bool { return k.Scope() == OnBehaviours }

@@ -272,7 +272,7 @@ func (m *Machine) compile(p *Property) error {
 	if p.Refines != nil { // it demands that the spec implement an abstract one
 		m.setRefinementPredicate(p)
 	}
-	if p.Kind.Temporal() {
+	if p.Kind.Temporal() && p.Kind != AlwaysPossible {
 		monitor, err := temporal.NewMonitor(p.Formula)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("property %s: %w", p.Name, err))

@@ -13,7 +13,8 @@ import (
 // independently.
 //
 // The last state or the last step must reach the goal. For a temporal property, the loop must reach it; if there is no
-// loop, every continuation of b must violate the property.
+// loop, every continuation of b must violate the property. "Always possible" takes a search from the last state, which
+// may end with [ErrTooManyStates].
 func (m *Machine) Verify(b *Behaviour, goal Goal) error {
 	if err := m.Replay(b); err != nil {
 		return err
@@ -29,7 +30,7 @@ func (m *Machine) StepsToGoal(b *Behaviour, goal Goal) (steps int, err error) {
 		return b.Steps(), err
 	}
 	e := m.NewEvaluator(nil)
-	needsLasso := !goal.SpecFault && b.Loop != NoLoop && m.Properties[goal.Property].Kind.Temporal()
+	needsLasso := !goal.SpecFault && b.Loop != NoLoop && m.Properties[goal.Property].Monitor != nil
 	if !needsLasso {
 		for n := range b.Labels { // try the first n steps, from 0 to all but one
 			if e.VerifyPrefix(b, n, goal) == nil {
@@ -54,6 +55,9 @@ func (e *Evaluator) VerifyPrefix(b *Behaviour, n int, goal Goal) error {
 		return nil
 	}
 	p := &e.Machine.Properties[goal.Property]
+	if p.Kind == AlwaysPossible {
+		return e.verifyDeadEnd(b.States[n], goal.Property)
+	}
 	if p.Kind.Temporal() {
 		if b.Loop != NoLoop { // a lasso is infinite, so it is checked as a whole
 			return e.verifyLasso(b, goal.Property)
@@ -73,6 +77,39 @@ func (e *Evaluator) VerifyPrefix(b *Behaviour, n int, goal Goal) error {
 		return fmt.Errorf("%s is not reached in the last state", p.Name)
 	}
 	return fmt.Errorf("%s holds in the last state", p.Name)
+}
+
+// ErrTooManyStates is the error of Verify if it can neither confirm nor refute that a state is a dead end.
+var ErrTooManyStates = errors.New("too many states follow the last one")
+
+// verifyDeadEnd returns nil if no path leads from a state to one with the predicate of a property.
+func (e *Evaluator) verifyDeadEnd(from []byte, property int) error {
+	const mostBytes, bytesPerState = 4 << 20, 64 // the latter is in addition to the state, which a Tree has twice
+	m := e.Machine
+	name, states, steps := m.Properties[property].Name, m.NewTree(m.Normal(from)), m.NewBatch(1)
+	for at := 0; at < states.Len(); at++ {
+		if states.Len() > mostBytes/(2*m.StateBytes+bytesPerState) {
+			return ErrTooManyStates
+		}
+		values, fault := e.Values(property, states.State(at))
+		if fault != nil {
+			return fault
+		}
+		if values.Has(0) {
+			return fmt.Errorf("%s is still possible in the last state", name)
+		}
+		within, fault := e.Successors(states.State(at), steps)
+		if fault != nil {
+			return fault
+		}
+		if !within {
+			return fmt.Errorf("%s may be possible beyond the bound", name)
+		}
+		for i, by := range steps.Labels {
+			states.Add(m.Normal(steps.State(i)), by, at)
+		}
+	}
+	return nil
 }
 
 // verifyRefuted returns nil if a finite behaviour violates a temporal property, whatever follows it.

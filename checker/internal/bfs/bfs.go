@@ -93,7 +93,7 @@ func (s *search) report() *result.Run {
 	engine.SetIncomplete(r, s.incomplete)
 	// The reasons, if any, why counterexamples could not be built and why the checkpoint could not be written.
 	r.NoTraces, r.Unsaved = s.noTraces, s.unsaved
-	r.MemoryBytes = s.set.Bytes() + s.graphBytes() + s.extraBytes
+	r.MemoryBytes = max(s.peakBytes, s.bytes())
 	// All states were expanded, so the properties without a violation or witness are decided too.
 	if s.exhausted {
 		s.plan.Conclude(r, &s.summary, s.exists)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"mc/checker/internal/engine"
 	"mc/checker/internal/liveness"
@@ -37,10 +38,12 @@ func (s *search) checkLiveness() {
 		s.incomplete = cmp.Or(s.incomplete, liveness.Unchecked(context.Cause(s.ctx)))
 		return
 	}
-	concurrent := s.planLiveness() // how many properties fit into memory at once
-	if concurrent == 0 {
-		s.incomplete = liveness.Unchecked(engine.MemoryLimit(s.options.MaxMemory))
-		return
+	shared := s.graph.BytesFor(s.temporal)
+	for !s.fits(s.bytes() + s.levelBytes() + shared + s.graph.SplitBytes()) {
+		if !s.economize() {
+			s.incomplete = liveness.Unchecked(engine.MemoryLimit(s.options.MaxMemory))
+			return
+		}
 	}
 	properties := s.evaluatePredicates()
 	for _, p := range properties {
@@ -52,43 +55,94 @@ func (s *search) checkLiveness() {
 		s.exhausted = false // otherwise the report would conclude that the remaining properties hold
 		return
 	}
-	s.checkOnGraph(properties, concurrent)
+	s.checkOnGraph(properties, shared)
 }
 
-// checkOnGraph searches the state graph for a counterexample to each temporal property, and records the results.
-// properties[i] is s.temporal[i] with the values of its predicates in all states. Up to atOnce are checked in parallel.
-func (s *search) checkOnGraph(properties []*liveness.Property, atOnce int) {
-	// Some states have no edges if the search ended early, or if the spec's bound has cut them off.
-	s.graph.Partial = !s.exhausted || s.summary.Cut > 0
-	// An action may be fair for each element of a collection, such as each message. Only now are all elements known.
-	err := s.graph.SplitByElement(s.ctx)
-	if err != nil {
+// checkOnGraph checks the temporal properties, and records the results. properties[i] is s.temporal[i] with the values
+// of its predicates, which take valueBytes together.
+//
+// Those that run short of memory are checked again after economizing, and then one at a time. So the results are the
+// same for any number of workers.
+func (s *search) checkOnGraph(properties []*liveness.Property, valueBytes int64) {
+	defer s.recoverRecomputing()
+	g := s.graph
+	g.Partial = !s.exhausted || s.summary.Cut > 0
+	if err := g.SplitByElement(s.ctx); err != nil {
 		s.incomplete = cmp.Or(s.incomplete, err)
 		return
 	}
-	results, errs := make([]*result.Result, len(properties)), make([]error, len(properties))
-	supervise.Each(s.workers[:atOnce], len(properties), func(_ *worker, i int) {
-		results[i], errs[i] = s.graph.Check(s.ctx, properties[i], s.exhausted)
-	})
-	for i, p := range s.temporal { // in their order, so that the number of workers changes no result
-		if errors.Is(errs[i], liveness.ErrProductTooLarge) && s.options.MaxMemory > 0 {
-			errs[i] = fmt.Errorf("%w: %w", engine.MemoryLimit(s.options.MaxMemory), errs[i])
+	results, errs := make([]result.Result, len(properties)), make([]error, len(properties))
+	short := slices.Repeat([]bool{true}, len(properties))
+	for {
+		workers := 1
+		if g.StoresEdges() {
+			workers = min(len(s.workers), len(properties))
 		}
+		used := s.bytes() + valueBytes
+		g.Budget = liveness.Budget{Limit: s.spareBytes(used + s.levelBytes()), Exceeded: engine.MemoryLimit(s.options.MaxMemory)}
+		supervise.Each(s.workers[:workers], len(properties), func(_ *worker, i int) {
+			if !short[i] {
+				return
+			}
+			r, isShort, err := g.Check(s.ctx, properties[i], s.exhausted)
+			decidedBefore := results[i].Verdict == result.Violated || results[i].Verdict == result.Holds
+			if s.ctx.Err() == nil || !decidedBefore {
+				results[i], short[i], errs[i] = r, isShort, err
+			}
+		})
+		s.peakBytes = max(s.peakBytes, used+g.Budget.Peak())
+		if !slices.Contains(short, true) || s.ctx.Err() != nil || !s.economize() {
+			break
+		}
+	}
+	for i, p := range s.temporal {
 		s.incomplete = cmp.Or(s.incomplete, errs[i])
-		s.addTemporalResult(p, results[i])
+		s.addTemporalResult(p, &results[i])
 	}
 }
 
-// addTemporalResult stores the result r, which may be nil, for a temporal property. As a check of the search itself, it
+// stepsAgain is the [liveness.StepsFunc] of a search that has ended. It panics if the state has new successors.
+func (w *worker) stepsAgain(state []byte) ([]seen.Ref, []machine.Label) {
+	w.Batch.Truncate(0)
+	if fault := w.Evaluator.Expand(state, w.Batch); fault != nil {
+		panic(fault)
+	}
+	w.Batch.DropAllStuttering(state)
+	w.writer.Find(&w.query, w.Representatives().Words())
+	if slices.Contains(w.query.Refs, seen.Missing) {
+		panic("a state has a successor that the search has not seen")
+	}
+	return w.query.Refs, w.Batch.Labels
+}
+
+// recoverRecomputing turns a panic into a spec error if the edges were computed again, and the spec is found not to be
+// deterministic. Then the graph has changed while it was checked. It must be deferred.
+func (s *search) recoverRecomputing() {
+	if s.graph.StoresEdges() {
+		return
+	}
+	r := recover()
+	if _, outOfMemory := r.(memory.Exhausted); outOfMemory {
+		panic(r)
+	}
+	if r != nil {
+		fault := s.diagnose(&machine.Behaviour{}, fmt.Errorf("%v", r))
+		s.summary.Record(engine.Discovery{Goal: engine.SpecFault, Behaviour: engine.FaultWithoutPath(s.m, fault)})
+		s.incomplete, s.exhausted = engine.ErrSpecFault, false
+		clear(s.temporalResults)
+	}
+}
+
+// addTemporalResult stores the result r for a temporal property. As a check of the search itself, it
 // replays a counterexample on the spec, and panics if that does not violate the property. It keeps the counterexample
 // only if the options ask for it.
 func (s *search) addTemporalResult(property int, r *result.Result) {
 	s.temporalResults[property] = r
-	if r == nil || r.Behaviour == nil {
+	if r.Behaviour == nil {
 		return
 	}
 	goal := machine.Goal{Property: property}
-	if err := s.m.Verify(r.Behaviour, goal); err != nil {
+	if err := s.m.Verify(r.Behaviour, goal); err != nil && !errors.Is(err, machine.ErrTooManyStates) {
 		blamed := s.workers[0].BlameView(r.Behaviour)
 		if blamed == nil {
 			panic(engine.ReplayError(err))
@@ -100,32 +154,6 @@ func (s *search) addTemporalResult(property int, r *result.Result) {
 	if !s.plan.WantsBehaviour(goal) {
 		r.Behaviour = nil // only its length was requested
 	}
-}
-
-// planLiveness returns how many temporal properties fit into memory at the same time, perhaps 0. It divides the rest
-// of the memory among their searches for short loops.
-func (s *search) planLiveness() (concurrent int) {
-	// The search for a short loop in a counterexample gets this much even if nothing is left.
-	const leastLoopBytes = 1 << 20
-	// shared is needed once, and perProperty for each property that is being checked.
-	shared, perProperty := s.graph.BytesFor(s.temporal)
-	used := s.bytes() + s.levelBytes() + shared
-	concurrent = min(len(s.workers), len(s.temporal))
-	for concurrent > 0 && !s.fits(used+int64(concurrent)*perProperty) {
-		concurrent--
-	}
-	if concurrent == 0 {
-		return 0
-	}
-	// Remember the amount for the report of the memory used.
-	s.extraBytes = shared + int64(concurrent)*perProperty
-	// A limit of 0 means none. OtherMemory is the part of the limit that is used outside this search.
-	if limit := s.options.MaxMemory; limit > 0 {
-		available := limit - s.options.OtherMemory - used
-		sparePerProperty := available/int64(concurrent) - perProperty
-		s.graph.LoopBytes = max(leastLoopBytes, sparePerProperty)
-	}
-	return concurrent
 }
 
 // evaluatePredicates returns the temporal properties, each with the values of its predicates in all states.
@@ -173,15 +201,17 @@ func (s *search) growGraph() {
 		s.stop(fmt.Errorf("%w where temporal properties are asked", engine.StateLimit(liveness.MaxNodes)))
 		return
 	}
-	hasRoom := s.requireRoom(s.graph.RoomBytes())
-	if hasRoom {
-		s.graph.MakeRoom()
+	if s.requireRoom(func() int64 { return s.graph.RoomBytes(s.set.Refs()) }) {
+		s.graph.MakeRoom(s.set.Refs())
 	}
 }
 
 // reportLiveness adds the results of checkLiveness to r.
 func (s *search) reportLiveness(r *result.Run) {
-	r.Edges, r.EdgeBytes = s.graph.Edges(), s.graph.Bytes()
+	r.Edges = s.graph.Edges()
+	if s.graph.StoresEdges() {
+		r.EdgeBytes = s.graph.Bytes()
+	}
 	for i, p := range s.options.Properties {
 		// There is no result if the property is not temporal, or was not checked. It then stays as it is in r.
 		res := s.temporalResults[p]

@@ -82,33 +82,3 @@ func TestNoLasso(t *testing.T) {
 		t.Errorf("got %s with behaviour %v, want violated without one", r.Verdict, r.Behaviour)
 	}
 }
-
-// TestPlanTemporal checks how many properties are checked at once under a limit of memory.
-func TestPlanTemporal(t *testing.T) {
-	m := toggle(t, model.Eventually("P", always), model.Eventually("Q", always), model.Eventually("R", always))
-	s := newSearch(m, engine.Options{Workers: 4})
-	defer s.close()
-	s.ctx = t.Context()
-	for s.insertInit(); !s.ends(); {
-		s.expandLevel()
-	}
-	shared, each := s.graph.BytesFor(s.temporal)
-	used := s.bytes() + s.levelBytes() + shared
-	const spare = 5 << 20
-	for _, c := range []struct {
-		limit, loopBytes int64
-		together         int
-	}{
-		{0, 0, 3}, {used + each - 1, 0, 0}, {used + each, 1 << 20, 1}, {used + 2*each - 1, 1 << 20, 1}, {used + 2*each, 1 << 20, 2},
-		{used + 3*each + 3*spare, spare, 3},
-	} {
-		s.options.MaxMemory, s.graph.LoopBytes, s.extraBytes = c.limit, 0, 0
-		together := s.planLiveness()
-		if together != c.together || s.graph.LoopBytes != c.loopBytes {
-			t.Errorf("%+v: got %d at once with %d bytes for loops", c, together, s.graph.LoopBytes)
-		}
-		if want := shared + int64(together)*each; together > 0 && s.extraBytes != want {
-			t.Errorf("%+v: got %d bytes, want %d", c, s.extraBytes, want)
-		}
-	}
-}

@@ -5,40 +5,62 @@ import (
 	"mc/internal/machine/memory"
 )
 
-// grow enlarges the seen set while no worker uses it. It returns false if the memory limit is reached.
+// makeRoom makes room for another batch while no worker uses the set or the graph. It returns false if the memory limit
+// is reached.
 //
-// Each worker holds a lock, its gate, while it uses the set, so grow takes all gates. The caller must not hold its own.
-// Then this cannot deadlock: a worker that uses the set waits for no other gate, and s.growing lets only one worker at
-// a time collect them.
-func (s *search) grow() bool {
+// It takes the gates of all workers, so the caller must not hold its own. This cannot deadlock: a worker that holds its
+// gate waits for no other, and s.growing lets only one worker at a time collect them.
+func (s *search) makeRoom() bool {
 	s.growing.Lock()
 	defer s.growing.Unlock()
 	for _, w := range s.workers {
 		w.gate.Lock()
 		defer w.gate.Unlock()
 	}
-	if !s.set.Full() {
-		return true // another worker was faster
+	hasRoom := s.requireRoom(s.set.GrowBytes)
+	if hasRoom && s.set.Full() {
+		s.set.Grow()
 	}
-	hasRoom := s.requireRoom(s.set.GrowBytes())
-	if !hasRoom {
-		return false
+	return hasRoom
+}
+
+// requireRoom reports whether the search has room for some more bytes, and stops it if not. It economizes if that is
+// necessary, so no worker may use the set or the graph meanwhile.
+func (s *search) requireRoom(more func() int64) bool {
+	for !s.hasRoom(more()) {
+		if !s.economize() {
+			s.stop(engine.MemoryLimit(s.options.MaxMemory))
+			return false
+		}
 	}
-	s.set.Grow()
 	return true
 }
 
-// requireRoom reports whether the search stays within the memory limit with this many additional bytes, and still has
-// room to rebuild a behaviour. If not, it stops the search.
-func (s *search) requireRoom(extra int64) bool {
-	nextChunks := s.set.ChunkBytes() * int64(len(s.workers)) // each worker may allocate one before the next check
-	inUse := s.bytes() + s.levelBytes()                      // states and graph, and the bookkeeping of the levels
-	forBehaviour := s.trailBytes()
-	if s.fits(inUse + forBehaviour + nextChunks + extra) {
+// economize takes the next measure that saves memory at the cost of time, and returns false if none is left. First the
+// graph computes its edges instead of storing them, and then the set packs its states tightly.
+func (s *search) economize() bool {
+	s.peakBytes = max(s.peakBytes, s.bytes())
+	if s.graph != nil && s.graph.StoresEdges() {
+		s.graph.DropEdges(s.workers[0].stepsAgain)
 		return true
 	}
-	s.stop(engine.MemoryLimit(s.options.MaxMemory))
-	return false
+	return s.set.Tighten()
+}
+
+// hasRoom reports whether the memory limit allows this many more bytes, another batch of each worker, and rebuilding a
+// behaviour.
+func (s *search) hasRoom(more int64) bool {
+	nextChunks := s.set.ChunkBytes() * int64(len(s.workers))
+	return s.fits(s.bytes() + s.levelBytes() + s.trailBytes() + nextChunks + more)
+}
+
+// spareBytes returns what the memory limit leaves if the search uses this many bytes. That is at least 1, or 0 without
+// a limit.
+func (s *search) spareBytes(used int64) int64 {
+	if s.options.MaxMemory <= 0 {
+		return 0
+	}
+	return max(1, s.options.MaxMemory-s.options.OtherMemory-used)
 }
 
 // fits reports whether the search may use this many bytes in total. OtherMemory counts against the limit too; a

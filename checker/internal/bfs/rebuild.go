@@ -36,7 +36,7 @@ func (s *search) rebuildBehaviours() {
 		}
 	}
 	for group := range slices.Chunk(wanted, s.behavioursPerPass(len(wanted))) {
-		s.countPassMemory(len(group))
+		s.peakBytes = max(s.peakBytes, s.set.Bytes()+int64(len(group))*s.trailBytes())
 		s.rebuild(group)
 	}
 }
@@ -49,15 +49,6 @@ func (s *search) behavioursPerPass(wanted int) int {
 		n--
 	}
 	return n
-}
-
-// countPassMemory makes the reported peak memory include a pass that rebuilds n behaviours.
-//
-// That peak is the sum of the seen set, the liveness graph and s.extraBytes. The graph is released before the pass, so
-// only what the pass needs beyond the size of the graph is extra.
-func (s *search) countPassMemory(n int) {
-	passBytes := int64(n) * s.trailBytes()
-	s.extraBytes = max(s.extraBytes, passBytes-s.graphBytes())
 }
 
 // rebuild adds the behaviours to some discoveries, with at most one pass over the states. For each, it marks the

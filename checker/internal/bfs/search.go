@@ -51,7 +51,7 @@ type search struct {
 	temporal        []int                  // the temporal properties
 	graph           *liveness.Graph        // nil without them
 	temporalResults map[int]*result.Result // by property
-	extraBytes      int64                  // used after explore, for liveness and behaviours
+	peakBytes       int64                  // the most that was in use when s.bytes was not at its last value
 }
 
 // worker expands states and inserts their successors into the seen set.
@@ -61,7 +61,7 @@ type worker struct {
 	search *search
 	index  int
 	writer *seen.Writer
-	// gate is held while the worker uses the set. Only search.grow contends for it, and it is taken once for many states.
+	// gate is held while the worker uses the set. Only search.makeRoom contends for it, and it is taken once for many states.
 	gate sync.Mutex
 
 	visited   []uint64   // states that visitBlock has read
@@ -137,12 +137,11 @@ func (s *search) explore(ctx context.Context) {
 	if s.levels() == 0 { // nothing was restored
 		s.insertInit()
 	}
-	// SkipKnown saves time by not looking up successors that were seen recently. That is impossible with a graph for
-	// liveness, which needs the reference of every successor for its edges.
-	if s.graph == nil {
-		s.set.SkipKnown()
-	}
 	for !s.ends() {
+		// Edges need the reference of every successor.
+		if s.graph == nil || !s.graph.StoresEdges() {
+			s.set.SkipKnown()
+		}
 		s.expandLevel()
 	}
 	s.explored = true
@@ -245,38 +244,37 @@ func (w *worker) insert() {
 	defer s.recoverMemory()
 	newLevel := s.lastLevel() + 1
 	for w.query.Pending() {
-		inserted := w.insertPart()
-		if !inserted { // the search is stopped
+		if !w.insertPart() {
 			break
 		}
 		w.noteMayOverflow()
-		// insertPart has set w.newStates to the positions in the batch of the states that were new.
 		w.CheckStates(newLevel, w.newStates)
 	}
 	// After stop, some references may be missing. The parents then count as not expanded, which liveness allows for.
 	if s.graph != nil && !s.stopped() {
+		w.gate.Lock()
+		defer w.gate.Unlock()
 		for _, p := range w.Parents {
 			s.graph.Write(w.index, p.Ref, w.query.Refs[p.First:p.End], w.Batch.Labels[p.First:p.End])
 		}
 	}
 }
 
-// insertPart inserts the next part of w.query, a batch of successors, into the seen set. It sets w.newStates to the
-// positions of the states that were new. If the memory limit is reached, it stops the search and returns false.
+// insertPart inserts the next part of w.query, and sets w.newStates. At the memory limit it stops the search, and
+// returns false.
 func (w *worker) insertPart() bool {
-	if w.search.set.Full() {
-		grown := w.search.grow()
-		if !grown {
+	for !w.insertIfRoom() {
+		if !w.search.makeRoom() {
 			return false
 		}
 	}
-	// While a worker holds its gate, no other worker can grow the set.
+	return true
+}
+
+func (w *worker) insertIfRoom() bool {
 	w.gate.Lock()
 	defer w.gate.Unlock()
-	// requireRoom already counts the memory that one call of Insert can allocate, so ask for nothing more.
-	const extraBytes = 0
-	hasRoom := w.search.requireRoom(extraBytes)
-	if !hasRoom {
+	if s := w.search; s.set.Full() || !s.hasRoom(0) {
 		return false
 	}
 	w.newStates = w.writer.Insert(&w.query, w.newStates[:0])

@@ -44,6 +44,9 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 	t := newTrace(r, b, mostSteps)
 	t.Property, t.Meaning, t.Kind = res.Property, res.Meaning, res.Kind
 	t.Verdict, t.Expected = res.Verdict, res.Expected
+	if res.Kind == machine.AlwaysPossible && (!r.Exhausted || r.Cut > 0 || r.Incomplete != "") {
+		t.Shortest = false // a state with a path to one that was not expanded may be a dead end too
+	}
 	res.Trace = t
 	if res.Verdict != result.Violated || !r.SpecReturns() {
 		return

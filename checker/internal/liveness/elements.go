@@ -51,7 +51,7 @@ func (p *place) slot(element []byte) *cacheEntry {
 // elements, and adds a fairness condition for each element.
 func (g *Graph) SplitByElement(ctx context.Context) error {
 	// Nothing to do without such an action, or without any state.
-	if !g.needsSplit || len(g.m.Init) == 0 {
+	if !g.byElement || len(g.m.Init) == 0 {
 		return nil
 	}
 	s := newSplitter(g)
@@ -64,8 +64,19 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 		return strings.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
 	})
 	// No edge names a place any more, and the conditions now include one for each element that was met.
-	g.needsSplit, g.declared = false, g.m.Conditions(moves...)
+	g.splitter, g.declared = s, g.m.Conditions(moves...)
+	if g.dropped != nil {
+		clear(g.dropped.recent)
+	}
 	return nil
+}
+
+// SplitBytes returns the most memory that SplitByElement allocates: it writes stored edges a second time.
+func (g *Graph) SplitBytes() int64 {
+	if !g.byElement || g.dropped != nil {
+		return 0
+	}
+	return g.Bytes()
 }
 
 // newSplitter returns a splitter for g.
@@ -92,7 +103,7 @@ func (s *splitter) rewriteEdges(ctx context.Context) error {
 	state := slices.Clone(g.m.Init[0]) // a buffer of the right size
 	var targets []seen.Ref
 	var labels []machine.Label
-	for node := range uint32(len(g.edgesAt)) {
+	for node := range uint32(g.set.Refs()) {
 		if !g.expanded(node) {
 			continue
 		}
@@ -108,10 +119,9 @@ func (s *splitter) rewriteEdges(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return Unchecked(context.Cause(ctx))
 		}
-		const worker = 0 // each worker has its own stream of edges, and any will do
-		// Write replaces the edges of the node, but counts them as additional ones. Undo that count.
-		g.Write(worker, seen.Ref(node), targets, labels)
-		g.streams[worker].edges -= uint64(len(targets))
+		if g.dropped == nil {
+			g.store(0, seen.Ref(node), targets, labels)
+		}
 	}
 	return nil
 }

@@ -37,7 +37,9 @@ func (g *Graph) explain(
 	if e.Neglected == nil {
 		e.Neglected = g.starved(declared, lasso)
 	}
-	g.findRemedy(ctx, e, p, declared, neglected, effort)
+	if p.memory.try(func() { g.findRemedy(ctx, e, p, declared, neglected, effort) }) != nil {
+		e.CutShort = true
+	}
 	return e
 }
 
@@ -104,14 +106,14 @@ func (g *Graph) recheck(
 ) (holds bool, _ *machine.Behaviour) {
 	// These are the strongly connected components in which a fair behaviour can stay forever and violate p.
 	violating := g.fairComponents(ctx, p, conditions)
-	holds = violating.empty()
+	holds = violating == nil
 	if holds || !wantLasso {
-		violating.close()
+		p.memory.release(violating)
 		return holds, nil
 	}
 	// lasso takes one context for shortening the counterexample and one for building it. This counterexample is not
 	// reported to the user, so both may be given up when ctx ends.
-	return false, g.lasso(ctx, ctx, p, conditions, violating, effort) // closes violating
+	return false, g.lasso(ctx, ctx, p, conditions, violating, effort) // releases violating
 }
 
 // extendRemedy returns all ways to extend a remedy by one of the neglected items, each sorted by rank. A neglected item

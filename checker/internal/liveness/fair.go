@@ -3,6 +3,7 @@ package liveness
 import (
 	"context"
 	"iter"
+	"slices"
 	"unsafe"
 
 	"mc/checker/internal/seen"
@@ -20,62 +21,67 @@ type fairSearch struct {
 	taken, enabledSomewhere, enabledEverywhere, enabledHere []uint64
 	starved                                                 []uint64 // strong conditions that are enabled somewhere but never taken
 
-	found         groups // fair components
-	toSearchAgain groups // parts of components that remain after removing nodes
 	scc           *components
+	toSearchAgain []uint32 // lists of nodes: the parts of components that may be fair; the last of each has endsList
 
 	guess temporal.Guess
 	open  temporal.Duties // those about which some component needs a further guess
 }
 
-// groups is a list of node lists, none of them empty, in memory outside the Go heap. The last node of each list has
-// the bit endsGroup. Its owner must close it.
-type groups struct {
-	nodes []uint32
-	words []uint64 // the memory of nodes
-}
-
-const endsGroup = 1 << 31
-
-// newGroups returns an empty list with room for n nodes.
-func newGroups(n int) groups {
-	words := memory.Allocate((n + 1) / 2) // two nodes per word, rounded up
-	return groups{memory.Halves(words)[:0], words}
-}
-
-func (g *groups) close()      { memory.Release(g.words) }
-func (g *groups) empty() bool { return len(g.nodes) == 0 }
-
-// endList completes the list that the caller has appended to g.nodes, beginning at the index start. If the caller has
-// appended no node, it does nothing, since lists must not be empty.
-func (g *groups) endList(start int) {
-	if len(g.nodes) > start {
-		g.nodes[len(g.nodes)-1] |= endsGroup // the highest bit marks the last node of a list
-	}
-}
-
-// lastStart returns the index in g.nodes at which the last list begins. It scans back to the last node of the list
-// before it, which has the bit endsGroup.
-func (g *groups) lastStart() int {
-	i := len(g.nodes) - 1
-	for i > 0 && g.nodes[i-1]&endsGroup == 0 {
-		i--
-	}
-	return i
-}
+const endsList = 1 << 31
 
 // fairComponents returns maximal fair components that violate the property and can be entered: all of them,
-// unless that takes a guess. If ctx ends, it returns those found so far. The caller must close them.
-func (g *Graph) fairComponents(ctx context.Context, p *Property, conditions *conditionSet) groups {
+// unless that takes a guess. If ctx ends, it returns those found so far.
+func (g *Graph) fairComponents(ctx context.Context, p *Property, conditions *conditionSet) found {
+	if g.lasting != nil && p.product == nil {
+		anywhere := p.fairAmong(ctx, conditions, g.lasting)
+		if anywhere == nil || p.beginsAnywhere {
+			return anywhere
+		}
+		p.memory.release(anywhere)
+	}
 	return p.fairFrom(ctx, conditions, p.roots(ctx))
+}
+
+// fairAmong returns the fair components that violate p, whose monitor is simple, whether or not a violation can get
+// there. It looks only at the given states, or at all if that is nil.
+func (p *Property) fairAmong(ctx context.Context, conditions *conditionSet, states memory.Bits) found {
+	part := &Property{g: p.g, edges: p.edges, monitor: p.monitor, stateLimit: p.stateLimit, values: p.values, memory: p.memory, only: states}
+	return part.fairFrom(ctx, conditions, func(yield func(uint32) bool) {
+		for state := range p.stateLimit { // searchFrom skips those that do not exist
+			if state%checkContextEvery == 0 && ctx.Err() != nil || !yield(state) {
+				return
+			}
+		}
+	})
+}
+
+// findLasting sets g.lasting to the states that a fair behaviour can visit infinitely often, unless memory or time
+// run out. The loop of every counterexample lies within them, also with more fairness, and most specs have few. So
+// one pass over dropped edges serves all properties. With stored edges it would not pay.
+func (g *Graph) findLasting(ctx context.Context) {
+	p := &Property{g: g, edges: g, monitor: anything, stateLimit: uint32(g.set.Refs()), memory: &account{budget: &g.Budget}}
+	defer p.memory.close()
+	_ = p.memory.try(func() {
+		components := p.fairAmong(ctx, p.declaredConditions(), nil)
+		if ctx.Err() != nil || p.memory.short {
+			return // some are missing
+		}
+		g.lasting = memory.NewBits(int(p.stateLimit))
+		for state, number := range components {
+			if number != 0 {
+				g.lasting.Add(uint64(state))
+			}
+		}
+	})
 }
 
 // hasFairComponent reports whether the roots can reach a strongly connected component in which a fair behaviour can
 // stay forever and violate the property.
 func (p *Property) hasFairComponent(ctx context.Context, conditions *conditionSet, roots iter.Seq[uint32]) bool {
 	found := p.fairFrom(ctx, conditions, roots)
-	defer found.close()
-	return !found.empty()
+	p.memory.release(found)
+	return found != nil
 }
 
 // canDecide reports whether a graph that a bound has cut off can decide the property. A root is a state in which a
@@ -92,7 +98,7 @@ func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditio
 	}
 	// hasFairComponent looks for a fair behaviour that stays in the graph and violates a property. Any fair behaviour
 	// will do here, so use a property that all of them violate.
-	anyBehaviour := &Property{g: g, edges: g, monitor: anything, stateLimit: p.stateLimit, beginsAnywhere: true}
+	anyBehaviour := &Property{g: g, edges: g, monitor: anything, stateLimit: p.stateLimit, beginsAnywhere: true, memory: p.memory}
 	return anyBehaviour.hasFairComponent(ctx, conditions, p.rootStates(ctx))
 }
 
@@ -156,7 +162,7 @@ func (p *Property) rootStates(ctx context.Context) iter.Seq[uint32] {
 }
 
 // fairFrom returns the fair components that violate the property and can be reached from the roots.
-func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq[uint32]) groups {
+func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq[uint32]) found {
 	for guesses := []temporal.Guess{{}}; ; {
 		last := len(guesses) - 1
 		guess := guesses[last]
@@ -168,10 +174,9 @@ func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq
 			no.Unsatisfied |= duty
 			guesses = append(guesses, no, yes)
 		}
-		if !found.empty() || len(guesses) == 0 || ctx.Err() != nil {
+		if found != nil || len(guesses) == 0 || ctx.Err() != nil {
 			return found
 		}
-		found.close()
 	}
 }
 
@@ -179,57 +184,52 @@ func (p *Property) fairFrom(ctx context.Context, c *conditionSet, roots iter.Seq
 // the open duties. Only a product has such duties.
 func (p *Property) fairUnder(
 	ctx context.Context, c *conditionSet, roots iter.Seq[uint32], guess temporal.Guess,
-) (_ groups, open temporal.Duties) {
+) (_ found, open temporal.Duties) {
 	f := &fairSearch{
 		ctx: ctx, p: p, conditions: c, guess: guess,
 		taken: c.emptySet(), starved: c.emptySet(),
 		enabledSomewhere: c.emptySet(), enabledEverywhere: c.emptySet(), enabledHere: c.emptySet(),
 	}
 	f.scc = newComponents(ctx, p, f.checkComponent)
-	defer f.scc.close()
-	// If a component violates only strong fairness conditions, f.checkComponent drops the nodes that enable them, and
-	// appends the other nodes to f.toSearchAgain as one list. A node is in at most two lists at a time: the one that is
-	// being searched, and a part of it that this search has appended.
-	f.toSearchAgain = newGroups(2 * int(p.nodes()))
-	defer f.toSearchAgain.close()
-	f.found = newGroups(int(p.nodes())) // maximal fair components are disjoint
-	for n := range roots {
-		f.scc.searchFrom(n)
-	}
-	for !f.toSearchAgain.empty() && ctx.Err() == nil {
-		f.searchLastList()
-	}
-	return f.found, f.open
+	found := f.scc.all(func() {
+		for n := range roots {
+			f.scc.searchFrom(n)
+		}
+		for len(f.toSearchAgain) > 0 && ctx.Err() == nil {
+			f.searchLastList()
+		}
+	})
+	p.memory.release(f.toSearchAgain)
+	return found, f.open
 }
 
 // searchLastList looks for components among the nodes of the last list in f.toSearchAgain, and removes that list. Only
-// its nodes become unvisited again. All others that they can reach count as visited, so the search stays inside it.
+// its nodes become unvisited again, so the search stays inside it.
 func (f *fairSearch) searchLastList() {
-	const unvisited = 0
-	lists := &f.toSearchAgain
-	from, to := lists.lastStart(), len(lists.nodes)
-	// The bit endsGroup marks the last node of a list, and is not part of the node's number.
-	for _, n := range lists.nodes[from:to] {
-		f.scc.rank[n&^endsGroup] = unvisited
+	end := len(f.toSearchAgain)
+	start := end - 1
+	for start > 0 && f.toSearchAgain[start-1]&endsList == 0 {
+		start--
 	}
-	// The search may append new lists, for components that must be searched yet again.
-	for _, n := range lists.nodes[from:to] {
-		f.scc.searchFrom(n &^ endsGroup)
+	for _, n := range f.toSearchAgain[start:end] {
+		f.scc.rank[n&^endsList] = unvisited
 	}
-	// Remove the list, but keep those that the search has appended.
-	lists.nodes = append(lists.nodes[:from], lists.nodes[to:]...)
+	for i := start; i < end; i++ { // the search may append lists, which moves the memory
+		f.scc.searchFrom(f.toSearchAgain[i] &^ endsList)
+	}
+	f.toSearchAgain = slices.Delete(f.toSearchAgain, start, end)
 }
 
-// checkComponent examines the strongly connected component with the given nodes and number. It adds it to f.found if
-// it is fair and violates the property. If only a part of it can be fair, it adds that part to f.toSearchAgain.
+// checkComponent reports whether a component is fair and violates the property. If only a part of it can be fair, it
+// adds that part to f.toSearchAgain.
 //
 // A behaviour can take all edges of a component again and again. That is fair if each condition is taken by some edge,
 // or else is disabled: a weak one in some node, a strong one in all nodes.
-func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
+func (f *fairSearch) checkComponent(nodes []uint32) bool {
 	// Most components are single nodes, where a behaviour can only stutter. That takes no condition, so it is fair only
 	// if none is enabled. But with a view, a node may have edges to itself.
 	if len(nodes) == 1 && f.p.g.m.Spec.View == nil && f.conditions.mustLeave(f.p.g, f.p.state(nodes[0])) {
-		return
+		return false
 	}
 	// The property's monitor has promises: conditions that a violating behaviour must meet again and again. This is the
 	// bit set of those that no node of the component meets.
@@ -239,18 +239,18 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	}
 	for _, n := range nodes {
 		if !f.p.g.expanded(f.p.state(n)) && f.conditions.anyFairness {
-			return // its edges are missing, so stopping there would look fair although conditions may be enabled
+			return false // its edges are missing, so stopping there would look fair although conditions may be enabled
 		}
 		if neverKept != 0 {
 			neverKept &= f.p.brokenPromises(n)
 		}
 	}
 	if neverKept != 0 {
-		return // no behaviour that stays here violates the property
+		return false // no behaviour that stays here violates the property
 	}
 	// collect sets f.taken, f.enabledSomewhere and f.enabledEverywhere. These are bit sets of conditions.
-	if !f.collect(nodes, number) {
-		return // stopped
+	if !f.collect(nodes) {
+		return false // stopped
 	}
 	// A strong condition starves if it is enabled somewhere but never taken. The part of the component where it is
 	// disabled may still be fair.
@@ -258,29 +258,22 @@ func (f *fairSearch) checkComponent(nodes []uint32, number uint32) {
 	for i, taken := range f.taken {
 		if f.conditions.weak[i]&f.enabledEverywhere[i]&^taken != 0 {
 			// A weak condition is always enabled and never taken. That is so in each part too, so none is fair.
-			return
+			return false
 		}
 		f.starved[i] = f.conditions.strong[i] & f.enabledSomewhere[i] &^ taken
 		starves = starves || f.starved[i] != 0
 	}
 	if starves {
 		f.reduce(nodes)
-		return
+		return false
 	}
-	if f.p.product != nil && !f.accepts(nodes) {
-		return
-	}
-	start := len(f.found.nodes)
-	f.found.nodes = append(f.found.nodes, nodes...)
-	f.found.endList(start)
+	return f.p.product == nil || f.accepts(nodes)
 }
 
 // collect computes three bit sets of fairness conditions for a strongly connected component: those that are taken
 // inside it, those that are enabled in some of its states, and those that are enabled in all. It returns false if the
 // search is stopped.
-//
-// All nodes of the component, and no others, have the given number in f.scc.rank.
-func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
+func (f *fairSearch) collect(nodes []uint32) bool {
 	clear(f.taken)
 	clear(f.enabledSomewhere)
 	for i := range f.enabledEverywhere {
@@ -294,7 +287,7 @@ func (f *fairSearch) collect(nodes []uint32, number uint32) bool {
 		for to, class := range f.p.steps(n) {
 			// The class of an edge determines its conditions. They are enabled even if the edge leaves the component.
 			f.conditions.add(class, f.enabledHere)
-			if f.scc.rank[to] == number {
+			if f.scc.rank[to] == visiting {
 				f.conditions.add(class, f.taken)
 			}
 		}
@@ -321,13 +314,13 @@ func (f *fairSearch) reduce(nodes []uint32) {
 
 // searchAgain adds the nodes for which keep is true to f.toSearchAgain, as one list.
 func (f *fairSearch) searchAgain(nodes []uint32, keep func(node uint32) bool) {
-	defer f.toSearchAgain.endList(len(f.toSearchAgain.nodes))
+	start := len(f.toSearchAgain)
 	for _, n := range nodes {
-		if f.ctx.Err() != nil {
-			return
+		if f.ctx.Err() == nil && keep(n) {
+			f.toSearchAgain = f.p.memory.push(f.toSearchAgain, n)
 		}
-		if keep(n) {
-			f.toSearchAgain.nodes = append(f.toSearchAgain.nodes, n)
-		}
+	}
+	if end := len(f.toSearchAgain); end > start {
+		f.toSearchAgain[end-1] |= endsList
 	}
 }

@@ -57,6 +57,14 @@ func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
 	return s
 }
 
+// declaredConditions returns the fairness conditions of the spec.
+func (p *Property) declaredConditions() *conditionSet {
+	s := p.newConditionSet(p.g.declared)
+	// There are conditions only for the elements that the search has met, which may be none.
+	s.anyFairness = s.anyFairness || p.g.byElement
+	return s
+}
+
 // emptySet returns an empty set of conditions.
 func (s *conditionSet) emptySet() []uint64 { return make([]uint64, s.words) }
 

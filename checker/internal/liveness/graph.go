@@ -17,29 +17,35 @@ import (
 // The nodes are the references of the states. The worker that expands a node writes its
 // edges to its own stream, in the order of their labels:
 //
-//	number of edges, then for each: target - previous target, class
+//	for each edge: class + 1, target - previous target; then 0
 //
 // as varints. For the first edge, the node itself takes the place of the previous
 // target. Edges have a class instead of a label, since fairness depends only on the
 // class.
+//
+// Edges often take more memory than the states. After [Graph.DropEdges] they are computed whenever they are read.
 type Graph struct {
 	// Effort limits the search for short lassos of one property. It is the number of
 	// compared words in the progress of loops. With defaultEffort, the result is a shortest lasso for
 	// most specs.
 	Effort int
-	// LoopBytes limits the memory for the same search and the product of the property, in bytes; 0 for no limit.
-	LoopBytes int64
+	// Budget limits the memory of the checks.
+	Budget Budget
 	// Partial reports whether some states were not expanded, because they are outside the bound or the
 	// search ended before.
 	Partial bool
 
 	m          *machine.Machine
 	set        *seen.Set
-	edgesAt    []uint64 // by node: position of its edges plus 1, or 0 if it was not expanded
+	isExpanded memory.Bits // by node
+	edgesAt    []uint64    // by node: position of its edges
+	dropped    *recomputer // nil while the edges are stored
+	lasting    memory.Bits // by node, or nil: see findLasting
+	chunkBytes int
 	streams    []*stream
 	declared   []machine.Condition
-	byElement  bool // some action is fair for each element
-	needsSplit bool // some edges still have a class for a place in a collection: see SplitByElement
+	byElement  bool      // some action is fair for each element
+	splitter   *splitter // set by SplitByElement
 	classes    []class
 	classOf    []uint32     // by label
 	usedBytes  atomic.Int64 // bytes of edges and positions
@@ -56,7 +62,6 @@ const (
 	streamShift = 52 // a position is worker<<52 | chunk<<24 | offset
 	chunkShift  = 24
 	maxStreams  = 1<<(64-streamShift) - 1
-	chunkBytes  = 1 << 20
 )
 
 // MaxNodes is the maximum reference of a state in a graph. Creating a lasso needs twice
@@ -78,14 +83,14 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 	if workers > maxStreams {
 		panic(fmt.Sprintf("checker: %d workers; want at most %d", workers, maxStreams))
 	}
-	g := &Graph{Effort: defaultEffort, m: m, set: set, declared: m.Conditions(), classOf: make([]uint32, m.Instances)}
+	g := &Graph{
+		Effort: defaultEffort, m: m, set: set, chunkBytes: 1 << 20, declared: m.Conditions(),
+		classOf: make([]uint32, m.Instances),
+	}
 	for range workers {
 		g.streams = append(g.streams, &stream{})
 	}
 	g.addClasses() // groups the labels that fairness need not distinguish, and sets g.byElement
-	// An action may be fair for each element of a collection, such as each message in a queue. Its edges must then be
-	// split by element after the search.
-	g.needsSplit = g.byElement
 	return g
 }
 
@@ -117,25 +122,33 @@ func (g *Graph) addClasses() {
 	}
 }
 
-// RoomBytes returns the memory by which MakeRoom would enlarge g.edgesAt, which needs a word for each state reference.
-func (g *Graph) RoomBytes() int64 {
-	missing := g.set.Refs() - len(g.edgesAt)
-	if missing <= 0 {
-		return 0
+// RoomBytes returns the memory that MakeRoom would allocate.
+func (g *Graph) RoomBytes(nodes int) int64 {
+	words := g.wordsFor(nodes) - len(g.isExpanded)
+	if g.dropped == nil {
+		words += 64 * words
 	}
-	added := max(missing, len(g.edgesAt)) // the slice at least doubles, so that it is rarely copied
-	return int64(added) * memory.WordBytes
+	return int64(words) * memory.WordBytes
 }
 
-// MakeRoom enlarges g.edgesAt, the index from a node to its edges, so that it has an entry for each state in the seen
-// set. It must not be called concurrently with Write.
-func (g *Graph) MakeRoom() {
-	if more := g.RoomBytes(); more > 0 {
-		old := g.edgesAt
-		g.edgesAt = memory.Allocate(len(old) + int(more/memory.WordBytes))
+// wordsFor returns the length that g.isExpanded should have. It grows by at least an eighth, so that it rarely does.
+func (g *Graph) wordsFor(nodes int) int {
+	words := len(g.isExpanded)
+	if nodes <= 64*words {
+		return words
+	}
+	return max(nodes/64+1, words+words/8)
+}
+
+// MakeRoom makes room for the nodes below the given number. It must not be called concurrently with Write.
+func (g *Graph) MakeRoom(nodes int) {
+	if more := g.RoomBytes(nodes); more > 0 {
+		words := g.wordsFor(nodes)
+		if g.dropped == nil {
+			g.edgesAt = memory.Extend(g.edgesAt, 64*words)
+		}
+		g.isExpanded = memory.Extend(g.isExpanded, words)
 		g.usedBytes.Add(more)
-		copy(g.edgesAt, old)
-		memory.Release(old)
 	}
 }
 
@@ -163,6 +176,13 @@ func (g *Graph) Edges() (n uint64) {
 
 // Close releases the memory of the graph. It does not change the results of [Graph.Edges] and [Graph.Bytes].
 func (g *Graph) Close() {
+	g.releaseEdges()
+	g.isExpanded.Close()
+	g.lasting.Close()
+	g.isExpanded, g.lasting = nil, nil
+}
+
+func (g *Graph) releaseEdges() {
 	for _, s := range g.streams {
 		for _, c := range s.chunks {
 			memory.Release(memory.Words(c))
@@ -176,41 +196,45 @@ func (g *Graph) Close() {
 // maxEdgeBytes is the maximum size of an encoded edge: two varints of 40 and 32 bits.
 const maxEdgeBytes = 6 + 5
 
-// Write adds the steps from a state to different states, in the encoding described at [Graph]. The step to targets[i]
-// has labels[i]. Different workers may call it concurrently.
+// Write adds the steps from a state to different states. The step to targets[i] has labels[i]. Different workers may
+// call it concurrently. If the edges are dropped, it only counts them.
 func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []machine.Label) {
-	// Each worker appends to a stream of its own, which is a list of chunks of memory.
 	s := g.streams[worker]
-	need := binary.MaxVarintLen64 + len(targets)*maxEdgeBytes
-	// A position has the worker, the chunk and the offset in one word. The offset has only chunkShift bits.
-	const offsetLimit = 1 << chunkShift
-	hasRoom := len(s.chunks) > 0 && s.used < offsetLimit && s.used+need <= len(s.chunks[len(s.chunks)-1])
+	if g.dropped == nil {
+		g.store(worker, node, targets, labels)
+	}
+	g.isExpanded.Add(uint64(node))
+	s.edges += uint64(len(labels))
+}
+
+// store appends the edges of a node to the stream of a worker.
+func (g *Graph) store(worker int, node seen.Ref, targets []seen.Ref, labels []machine.Label) {
+	s, need := g.streams[worker], len(targets)*maxEdgeBytes+1
+	hasRoom := len(s.chunks) > 0 && s.used < 1<<chunkShift && s.used+need <= len(s.chunks[len(s.chunks)-1])
 	if !hasRoom {
-		words := (max(chunkBytes, need) + memory.WordBytes - 1) / memory.WordBytes
+		words := (max(g.chunkBytes, need) + memory.WordBytes - 1) / memory.WordBytes
 		s.chunks = append(s.chunks, memory.Bytes(memory.Allocate(words)))
 		s.used = 0
 		g.usedBytes.Add(int64(words) * memory.WordBytes)
 	}
-	buf := s.chunks[len(s.chunks)-1]
-	position := uint64(worker)<<streamShift | uint64(len(s.chunks)-1)<<chunkShift | uint64(s.used)
-	g.edgesAt[node] = position + 1 // 0 means not expanded
-	// Write the number of edges. For each, write its target as the difference from the previous one, and its class,
-	// which is all that fairness needs to know of the label.
-	i := s.used
-	i += binary.PutUvarint(buf[i:], uint64(len(targets)))
-	last := int64(node)
-	for n, t := range targets {
-		i += binary.PutVarint(buf[i:], int64(t)-last)
-		last = int64(t)
-		i += binary.PutUvarint(buf[i:], uint64(g.classOf[labels[n]]))
+	chunk := len(s.chunks) - 1
+	g.edgesAt[node] = uint64(worker)<<streamShift | uint64(chunk)<<chunkShift | uint64(s.used)
+	s.used += g.encode(s.chunks[chunk][s.used:], node, targets, labels)
+}
+
+// encode writes the edges of a node to buf, and returns their size.
+func (g *Graph) encode(buf []byte, node seen.Ref, targets []seen.Ref, labels []machine.Label) (size int) {
+	last := node
+	for i, target := range targets {
+		size += binary.PutUvarint(buf[size:], uint64(g.classOf[labels[i]])+1)
+		size += binary.PutVarint(buf[size:], int64(target-last))
+		last = target
 	}
-	s.used = i
-	s.edges += uint64(len(targets))
+	buf[size] = 0
+	return size + 1
 }
 
 // edges yields the target and the class of each edge of a node.
-//
-// The class stands for the labels that have the same action and the same fairness conditions.
 func (g *Graph) edges(node uint32) iter.Seq2[uint32, uint32] {
 	return func(yield func(target, class uint32) bool) {
 		e := g.read(node)
@@ -225,45 +249,44 @@ func (g *Graph) edges(node uint32) iter.Seq2[uint32, uint32] {
 
 // edgeReader reads the edges of one node.
 type edgeReader struct {
-	rest       []byte // from the next edge to the end of the chunk
-	left       uint32 // number of edges that are not read yet
-	lastTarget uint32 // target of the previous edge, or at first the node itself
+	encoded    []byte
+	offset     int    // of the next edge
+	lastTarget uint32 // of the previous edge, or at first the node itself
 }
 
-// expanded reports whether the edges of a node were written. There is no room for those of the
-// last nodes if the search was stopped.
-func (g *Graph) expanded(node uint32) bool { return int(node) < len(g.edgesAt) && g.edgesAt[node] != 0 }
+// expanded reports whether the edges of a node were written. There is no room for the last nodes if the search was
+// stopped.
+func (g *Graph) expanded(node uint32) bool {
+	return int(node/64) < len(g.isExpanded) && g.isExpanded.Has(uint64(node))
+}
+
+var noEdges = []byte{0}
 
 // read returns a reader for the edges of a node. A node that was not expanded has none.
 func (g *Graph) read(node uint32) edgeReader {
-	if !g.expanded(node) {
-		return edgeReader{}
+	switch {
+	case !g.expanded(node):
+		return edgeReader{encoded: noEdges}
+	case g.dropped != nil:
+		return edgeReader{encoded: g.recompute(node), lastTarget: node}
 	}
-	// The position is stored plus 1, since 0 means not expanded. From the highest bits down, it has the stream of the
-	// worker that wrote the edges, the chunk in that stream, and the offset in that chunk.
-	position := g.edgesAt[node] - 1
+	position := g.edgesAt[node]
 	worker, inStream := position>>streamShift, position%(1<<streamShift)
 	chunk, offset := inStream>>chunkShift, inStream%(1<<chunkShift)
-	buf := g.streams[worker].chunks[chunk][offset:]
-	// The number of edges comes first. The first target is stored relative to the node itself.
-	n, size := binary.Uvarint(buf)
-	return edgeReader{rest: buf[size:], left: uint32(n), lastTarget: node}
+	return edgeReader{encoded: g.streams[worker].chunks[chunk][offset:], lastTarget: node}
 }
 
 // next returns the next edge. ok is false after the last one.
-//
-// An edge is two varints: the signed distance from the previous target, and the class, which determines its fairness
-// conditions.
 func (e *edgeReader) next() (target, class uint32, ok bool) {
-	if e.left == 0 {
+	classPlus1, i := uvarint(e.encoded, e.offset)
+	if classPlus1 == 0 {
 		return 0, 0, false
 	}
-	distance, i := uvarint(e.rest, 0)
-	classNumber, i := uvarint(e.rest, i)
+	distance, i := uvarint(e.encoded, i)
 	// Undo the zigzag encoding of binary.PutVarint: the lowest bit is the sign, and if it is set, the rest is inverted.
 	e.lastTarget += uint32(distance>>1) ^ -uint32(distance&1)
-	e.rest, e.left = e.rest[i:], e.left-1
-	return e.lastTarget, uint32(classNumber), true
+	e.offset = i
+	return e.lastTarget, uint32(classPlus1 - 1), true
 }
 
 // uvarint decodes the varint at position i, and returns the position after it. Each byte has 7 bits of the number, and

@@ -27,13 +27,14 @@ type lassoSearch struct {
 	p *Property
 	*conditionSet
 
-	component    []uint32 // by node: the number of its fair component, from 1, or 0
-	nearestQueue []uint32 // memory for the queue of nearest
-	maxSteps     int      // maximum length of a lasso
+	component    found
+	nearestQueue []uint32
+	maxSteps     int // maximum length of a lasso
 
 	// A breadth-first search finds the nodes where a loop can begin. It visits keys. Once the violation has begun,
 	// the key is the node. Before, the monitor waits, and the key is p.nodes() plus the state.
-	parent    []uint32 // by key: the previous key plus 1; for initial states, the key itself plus 1
+	firstKey  uint32
+	parent    []uint32 // by key-firstKey: the previous key plus 1; for initial states, the key itself plus 1
 	queue     []uint32 // keys
 	levelEnds []int    // by number of steps: index in queue of the first key that takes more
 	expanded  int      // number of keys in queue that have been expanded
@@ -50,85 +51,59 @@ type lasso struct {
 
 func (l *lasso) steps() int { return l.prefix + len(l.path) + len(l.loop) }
 
-// lasso returns a short counterexample that ends in one of the fair components in found, and closes found.
+// lasso returns a short counterexample that ends in one of the fair components, and releases them.
 //
-// It has two phases, each with its own context. First it builds any lasso; if buildCtx ends before, it returns nil.
-// Then it looks for shorter ones until shortenCtx ends or *effort, from which it subtracts its work, is used up.
+// First it builds any lasso; if buildCtx ends before, it returns nil. Then it looks for shorter ones until shortenCtx
+// ends, memory runs out, or *effort, from which it subtracts its work, is used up.
 func (g *Graph) lasso(
-	shortenCtx, buildCtx context.Context, p *Property, conditions *conditionSet, found groups, effort *int,
+	shortenCtx, buildCtx context.Context, p *Property, conditions *conditionSet, components found, effort *int,
 ) *machine.Behaviour {
-	defer found.close()
-	search, searchMemory := g.newLassoSearch(p, conditions)
-	defer memory.Release(searchMemory)
-	search.numberComponents(found)
-	// An entrance is a node where a loop can begin, and its candidate is a lasso that has only the prefix to it. The
-	// nearest entrance comes first, and is the only one used: each has a fair loop.
-	for entrance, candidate := range search.entrances(buildCtx) {
-		loop, ok := search.simpleLoop(buildCtx, entrance) // fails only if buildCtx ends
+	l := p.newLassoSearch(conditions, components)
+	defer l.close()
+	for entrance, candidate := range l.entrances(buildCtx) { // each has a fair loop, so only the nearest is used
+		loop, ok := l.simpleLoop(buildCtx, entrance)
 		if ok {
 			candidate.loop = loop
-			shortest := search.shorten(shortenCtx, &candidate, effort)
-			return search.behaviour(shortest)
+			best := &candidate
+			_ = p.memory.try(func() { best = l.shorten(shortenCtx, best, effort) })
+			return l.behaviour(best)
 		}
 	}
 	return nil
 }
 
-// numberComponents sets l.component for the nodes of the given components.
-//
-// components is one list of all their nodes, in which the last node of each component has the bit endsGroup.
-func (l *lassoSearch) numberComponents(components groups) {
-	number := uint32(1) // 0 is for nodes in none of them
-	for _, entry := range components.nodes {
-		node, isLast := entry&^endsGroup, entry&endsGroup != 0
-		l.component[node] = number
-		if isLast {
-			number++
-		}
-	}
-}
-
-// refutation returns a shortest behaviour after which the property is violated whatever follows, or nil if there is
-// none or ctx ends. It needs no loop, since each behaviour can continue so that it is fair.
-//
-// The property's monitor, the automaton that recognizes violations, is in the state Lost after such a behaviour.
-func (g *Graph) refutation(ctx context.Context, p *Property, conditions *conditionSet) *machine.Behaviour {
-	if p.product == nil || !p.product.lost {
-		return nil
-	}
-	l, searchMemory := g.newLassoSearch(p, conditions)
-	defer memory.Release(searchMemory)
-	// Keys come in breadth-first order, so the first one that is Lost has a shortest path.
+// refutation returns a shortest behaviour after which the property is violated whatever follows, or nil if ctx ends.
+// It needs no loop, since each behaviour can continue so that it is fair. The product must have a lost node.
+func (p *Property) refutation(ctx context.Context) *machine.Behaviour {
+	l := p.newLassoSearch(nil, nil)
+	defer l.close()
 	for key := range l.keys(ctx) {
 		if _, s := p.product.split(key); s == temporal.Lost {
-			b := l.behaviour(&lasso{key: key}) // only the path to key
-			b.Loop = machine.NoLoop
-			return b
+			return l.prefixOf(&lasso{key: key})
 		}
 	}
 	return nil
 }
 
-// newLassoSearch returns a breadth-first search for a counterexample, with the initial states in its queue. The caller
-// must release words, the memory of the search.
-//
-// The search visits keys, of which there are two kinds. Before a violation has begun, a key stands for a state.
-// Afterwards it is a node: a state paired with a state of the monitor, the automaton that recognizes violations.
-func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoSearch, words []uint64) {
-	nodes, states := int(p.nodes()), int(p.stateLimit)
-	keys := nodes + states
-	// One allocation is cut into four slices of 32-bit numbers: two with an element per node, and two with one per key.
-	words = memory.Allocate(nodes + keys)
-	free := memory.Halves(words)
-	take := func(n int) []uint32 {
-		taken := free[:n:n]
-		free = free[n:]
-		return taken
+// prefixOf converts a lasso that has only a prefix to a finite behaviour.
+func (l *lassoSearch) prefixOf(found *lasso) *machine.Behaviour {
+	b := l.behaviour(found)
+	b.Loop = machine.NoLoop
+	return b
+}
+
+// newLassoSearch returns a search with the initial states in its queue. The caller must close it, which releases the
+// components too.
+func (p *Property) newLassoSearch(conditions *conditionSet, components found) *lassoSearch {
+	g := p.g
+	l := &lassoSearch{g: g, p: p, conditionSet: conditions, component: components, maxSteps: math.MaxInt}
+	endKey := p.nodes() + p.stateLimit
+	if p.product != nil || p.monitor.Initially {
+		endKey = p.nodes()
+	} else if p.beginsAnywhere {
+		l.firstKey = p.nodes()
 	}
-	l := &lassoSearch{
-		g: g, p: p, conditionSet: conditions, maxSteps: math.MaxInt,
-		component: take(nodes), nearestQueue: take(nodes)[:0], parent: take(keys), queue: take(keys)[:0],
-	}
+	l.parent = p.memory.numbers(int(endKey - l.firstKey))
 	if p.product != nil { // its automaton does the waiting itself
 		for root := range p.product.roots {
 			l.enqueue(root, noParent)
@@ -140,7 +115,13 @@ func (g *Graph) newLassoSearch(p *Property, conditions *conditionSet) (_ *lassoS
 	}
 	// The keys of the initial states are the first level.
 	l.levelEnds = []int{len(l.queue)}
-	return l, words
+	return l
+}
+
+func (l *lassoSearch) close() {
+	for _, numbers := range [][]uint32{l.component, l.nearestQueue, l.parent, l.queue} {
+		l.p.memory.release(numbers)
+	}
 }
 
 // noParent is the previous key of an initial state.
@@ -167,14 +148,14 @@ func (l *lassoSearch) arrive(state, from uint32) {
 // A key is a position in the breadth-first search for the prefix of a counterexample. For an initial one, from is
 // noParent.
 func (l *lassoSearch) enqueue(key, from uint32) {
-	if l.parent[key] != 0 {
+	if l.parent[key-l.firstKey] != 0 {
 		return
 	}
 	if from == noParent {
 		from = key
 	}
-	l.parent[key] = from + 1 // 0 means not reached
-	l.queue = append(l.queue, key)
+	l.parent[key-l.firstKey] = from + 1 // 0 means not reached
+	l.queue = l.p.memory.push(l.queue, key)
 }
 
 // waitingState reports whether a key stands for a state before the violation has begun. If so, it returns that state.
@@ -335,13 +316,13 @@ func (l *lassoSearch) nearest(
 	// number of a visited node by the bit visited plus the node's parent. The deferred function restores the numbers.
 	const visited = 1 << 31
 	inside := l.component[from]
-	// nearestQueue is empty, and only provides the memory.
-	queue := append(l.nearestQueue, from)
+	queue := l.p.memory.push(l.nearestQueue[:0], from)
 	l.component[from] = visited
 	defer func() {
 		for _, n := range queue {
 			l.component[n] = inside
 		}
+		l.nearestQueue = queue
 	}()
 	for i := 0; i < len(queue) && ctx.Err() == nil; i++ {
 		for n, class := range l.p.steps(queue[i]) {
@@ -352,7 +333,7 @@ func (l *lassoSearch) nearest(
 			}
 			if isNew {
 				l.component[n] = visited | queue[i]
-				queue = append(queue, n)
+				queue = l.p.memory.push(queue, n)
 			}
 			// A wanted edge may lead to a visited node. But a node itself is tested only on the first visit.
 			if wantsEdge(class) || isNew && wantsNode(n) {
@@ -391,6 +372,7 @@ func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *la
 	loops := newLoopSearch(l, effort)
 	// Each search below reserves a part of *effort. endSeries returns the unused rest of the last one to *effort.
 	defer loops.endSeries()
+	defer l.p.memory.resize(&loops.charged, 0)
 	// First try a cheap search near best: a shorter lasso limits the searches below.
 	best = l.nearby(ctx, best, loops)
 	for width := narrow; width <= widest; width *= widening {
@@ -491,8 +473,8 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 // search for the prefix of a counterexample, and that search must have reached it.
 func (l *lassoSearch) pathTo(key uint32) []uint32 {
 	path := []uint32{key}
-	parentOf := func(key uint32) uint32 { return l.parent[key] - 1 } // stored plus 1, since 0 means not reached
-	for parentOf(key) != key {                                       // an initial key is its own parent
+	parentOf := func(key uint32) uint32 { return l.parent[key-l.firstKey] - 1 } // stored plus 1, since 0 means not reached
+	for parentOf(key) != key {                                                  // an initial key is its own parent
 		key = parentOf(key)
 		path = append(path, key)
 	}

@@ -14,12 +14,13 @@
 package liveness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"time"
 
-	"mc/internal/machine/memory"
+	"mc/internal/machine"
 	"mc/internal/machine/supervise"
 	"mc/model/result"
 )
@@ -31,108 +32,118 @@ var ErrLeaves = errors.New("nothing to check: every fair behaviour that could vi
 // Check checks a temporal property on the graph. exhausted is true if the search has expanded all states within the
 // bound. Otherwise the verdict can only be violated or incomplete.
 //
-// The result is nil if ctx ended or memory ran out first. The error explains why the result or a part of it is missing,
-// such as the behaviour of a violated property.
+// The error explains why the verdict is incomplete, or why a violation lacks its behaviour. short reports whether the
+// budget has refused memory, so that more of it may give a better result.
 //
-// [Graph.SplitByElement] must have succeeded. Several goroutines may check different properties at once.
-func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r *result.Result, err error) {
-	defer func() {
-		if out := memory.Recovered(recover()); out != nil {
-			err = out
-		}
-	}()
+// [Graph.SplitByElement] must have succeeded. Several goroutines may check different properties at once, unless the
+// edges are dropped.
+func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r result.Result, short bool, err error) {
 	property := &g.m.Properties[p.index]
+	r = result.New(property, result.Incomplete)
+	p.memory = &account{budget: &g.Budget}
 	defer p.closeNodes()
+	// Each step records what it knows in r, so that running out of memory loses nothing.
+	outOfMemory := p.memory.try(func() {
+		if property.Kind == machine.AlwaysPossible {
+			err = p.checkPossible(ctx, exhausted, &r)
+		} else {
+			err = p.checkFormula(ctx, exhausted, &r)
+		}
+	})
+	switch {
+	case r.Behaviour != nil:
+		r.Steps = r.Behaviour.Steps()
+	case r.Verdict == result.Violated && (outOfMemory != nil || ctx.Err() != nil):
+		err = fmt.Errorf("%w, before a counterexample was built", cmp.Or(outOfMemory, context.Cause(ctx)))
+	case r.Verdict == result.Violated:
+		// The search has ended early, and has stored the states of the violation but not the steps to them.
+		r = result.New(property, result.Incomplete)
+	case r.Verdict == result.Holds:
+	case outOfMemory != nil && p.product != nil:
+		err = fmt.Errorf("%w: property %s: %w", outOfMemory, property.Name, errProductTooLarge)
+	case outOfMemory != nil || ctx.Err() != nil:
+		err = Unchecked(cmp.Or(outOfMemory, context.Cause(ctx)))
+	}
+	return r, p.memory.short, err
+}
+
+// checkFormula is Check for a property of behaviours.
+func (p *Property) checkFormula(ctx context.Context, exhausted bool, r *result.Result) error {
+	g, property := p.g, &p.g.m.Properties[p.index]
 	if !p.monitor.Simple {
-		err = p.buildProduct(ctx)
-	}
-	if err != nil {
-		return new(result.New(property, result.Incomplete)), fmt.Errorf("property %s: %w", property.Name, err)
-	}
-	if uint64(p.nodes())+uint64(p.stateLimit) > MaxNodes { // the number of keys in the search for a lasso
-		return new(result.New(property, result.Incomplete)), errors.New("too many states for " + property.Name)
-	}
-	conditions := p.newConditionSet(g.declared)
-	if g.byElement { // an action is fair for each element of a collection
-		// g.declared has conditions only for the elements that the search has met, and so may be empty.
-		conditions.anyFairness = true
-	}
-	b := g.refutation(ctx, p, conditions) // a counterexample that needs no loop
-	if b != nil {
-		r = new(result.New(property, result.Violated))
-		r.Behaviour, r.Steps = b, b.Steps()
-		return r, nil
-	}
-	found := g.fairComponents(ctx, p, conditions) // the parts of the graph that have a fair, violating loop
-	if !found.empty() && property.Step != nil {   // testing all steps takes time, so it is done only now
-		found.close()
-		if err := p.dropSatisfyingSteps(ctx); err != nil {
-			return new(result.New(property, result.Incomplete)), fmt.Errorf("property %s: %w", property.Name, err)
+		if err := p.buildProduct(ctx); err != nil {
+			return fmt.Errorf("property %s: %w", property.Name, err)
 		}
-		found = g.fairComponents(ctx, p, conditions)
 	}
-	if found.empty() {
-		found.close()
-		return g.withoutViolation(ctx, p, conditions, exhausted)
+	if !p.hasKeys() {
+		return errors.New("too many states for " + property.Name)
 	}
-	return g.withViolation(ctx, p, conditions, found)
-}
-
-// withViolation returns the result for a violated property, with a lasso (a path that ends in a loop) and its
-// explanation. found has the strongly connected components in which a fair loop violates the property. withViolation
-// releases found. If time runs out before there is a lasso, it returns the result without one, and an error.
-func (g *Graph) withViolation(
-	ctx context.Context, p *Property, conditions *conditionSet, found groups,
-) (*result.Result, error) {
-	property := &g.m.Properties[p.index]
-	r := new(result.New(property, result.Violated))
-	// g.lasso builds some lasso, shortens it, and releases found. Shortening ends with ctx. Building gets a little more
-	// time, since a long counterexample is better than none.
-	buildCtx, release := supervise.Prolong(ctx, lassoGrace)
+	buildCtx, release := supervise.Prolong(ctx, traceGrace)
 	defer release()
-	effort := g.Effort // a budget of work, which the lasso and its explanation share
-	r.Behaviour = g.lasso(ctx, buildCtx, p, conditions, found, &effort)
-	if r.Behaviour == nil {
-		if buildCtx.Err() != nil {
-			return r, fmt.Errorf("%w, before a counterexample was built", context.Cause(ctx))
-		}
-		// No path leads to the components. The search has ended early, and has stored their states but not the steps
-		// to them.
-		return new(result.New(property, result.Incomplete)), nil
+	if p.product != nil && p.product.lost {
+		*r = result.New(property, result.Violated)
+		r.Behaviour = p.refutation(buildCtx)
+		return nil
 	}
-	r.Steps = r.Behaviour.Steps()
-	r.Explanation = g.explain(ctx, p, conditions.all, r.Behaviour, &effort)
-	return r, nil
-}
-
-// withoutViolation returns the result for a property for which the graph has no violating fair loop. exhausted reports
-// whether the search has expanded all states within the spec's bound. If not, the result is incomplete. An error is a
-// further reason why the property is undecided: ctx has ended, or the bound hides all relevant behaviours (ErrLeaves).
-func (g *Graph) withoutViolation(ctx context.Context, p *Property, conditions *conditionSet, exhausted bool) (*result.Result, error) {
-	property := &g.m.Properties[p.index]
-	// In a partial graph, the spec's bound has cut off states. It may have cut off every fair behaviour in which a
-	// violation could occur, and then finding none proves nothing.
+	conditions := p.declaredConditions()
+	if g.dropped != nil && p.product == nil && len(conditions.all) > 0 {
+		g.dropped.lastingOnce.Do(func() { g.findLasting(ctx) })
+	}
+	components := g.fairComponents(ctx, p, conditions)
+	if components != nil && property.Step != nil { // testing all steps takes time, so it is done only now
+		p.memory.release(components)
+		if err := p.dropSatisfyingSteps(ctx); err != nil {
+			return fmt.Errorf("property %s: %w", property.Name, err)
+		}
+		components = g.fairComponents(ctx, p, conditions)
+	}
+	if components != nil {
+		*r = result.New(property, result.Violated)
+		effort := g.Effort
+		if r.Behaviour = g.lasso(ctx, buildCtx, p, conditions, components, &effort); r.Behaviour != nil {
+			r.Explanation = g.explain(ctx, p, conditions.all, r.Behaviour, &effort)
+		}
+		return nil
+	}
+	// The bound may have cut off every fair behaviour in which a violation could occur. Then finding none proves nothing.
 	allLeaveBound := exhausted && g.Partial && !g.canDecide(ctx, p, conditions)
 	switch {
-	case ctx.Err() != nil: // the search for loops may have ended early, so the property counts as unchecked
-		return nil, Unchecked(context.Cause(ctx))
+	case ctx.Err() != nil || !exhausted:
+		return nil
 	case allLeaveBound:
-		return new(result.New(property, result.Incomplete)), ErrLeaves
-	case !exhausted:
-		return new(result.New(property, result.Incomplete)), nil
+		return ErrLeaves
 	}
-	r := result.New(property, result.Holds)
-	// The property holds vacuously if its premise, such as p in "p leads to q", is never true.
+	*r = result.New(property, result.Holds)
 	r.Vacuous = !p.premiseOccurs()
-	// Tell the user if the spec declares fairness, but the property would hold without it.
 	r.NeedsNoFairness = len(conditions.all) > 0 && !r.Vacuous && !g.violatedWithoutFairness(ctx, p)
-	return &r, nil
+	return nil
+}
+
+// checkPossible is Check for "always possible".
+func (p *Property) checkPossible(ctx context.Context, exhausted bool, r *result.Result) error {
+	property := &p.g.m.Properties[p.index]
+	if !p.hasKeys() {
+		return errors.New("too many states for " + property.Name)
+	}
+	deadEnds, undecided := p.deadEnds(ctx)
+	switch {
+	case deadEnds != nil:
+		*r = result.New(property, result.Violated)
+		buildCtx, release := supervise.Prolong(ctx, traceGrace)
+		defer release()
+		r.Behaviour = p.pathInto(buildCtx, deadEnds)
+	case ctx.Err() != nil || !exhausted:
+	case undecided:
+		return fmt.Errorf("%s: %w", property.Name, errPossibleBeyond)
+	default:
+		*r = result.New(property, result.Holds)
+	}
+	return nil
 }
 
 // Unchecked returns the reason why a search is incomplete if something has ended it before the temporal properties
 // were checked.
 func Unchecked(cause error) error { return fmt.Errorf("%w, before temporal properties", cause) }
 
-// lassoGrace is the time left to create a lasso after the context has ended, if the
-// property is known to be violated.
-const lassoGrace = 100 * time.Millisecond
+// traceGrace is the time that is left to build a counterexample after the context has ended.
+const traceGrace = 100 * time.Millisecond

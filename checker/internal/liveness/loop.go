@@ -89,8 +89,9 @@ func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
 // component from the graph.
 type loopSearch struct {
 	*lassoSearch
-	effort     int  // number of words of progress that may still be compared
-	effortLeft *int // effort that is left for later searches
+	effort     int   // number of words of progress that may still be compared
+	effortLeft *int  // effort that is left for later searches
+	charged    int64 // bytes in the account of the property
 
 	nodes   []loopNode
 	indexOf map[uint32]uint32 // by node of the graph: its index in nodes
@@ -121,6 +122,9 @@ type pair struct {
 
 // noPair is the predecessor of the first pair of a search.
 const noPair = -1
+
+// freeLoopBytes is the memory that the search for loops may use even if the budget is spent.
+const freeLoopBytes = 1 << 20
 
 // edgeEffort is the effort for reading or following an edge.
 const edgeEffort = 16
@@ -200,7 +204,7 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 	for steps := 1; steps <= maxSteps && begin < len(l.pairs); steps++ {
 		end := len(l.pairs)
 		for i := begin; i < end; i++ {
-			if limit := l.g.LoopBytes; limit > 0 && l.bytes()+l.p.bytes() > limit {
+			if !l.p.memory.resize(&l.charged, max(0, l.bytes()-freeLoopBytes)) {
 				l.effort, *l.effortLeft = 0, 0 // out of memory: give up later searches too
 				return nil, false
 			}

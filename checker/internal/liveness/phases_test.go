@@ -45,14 +45,15 @@ func explored(t *testing.T, m *machine.Machine) (*Graph, *Property) {
 		}
 	}
 	g := NewGraph(m, set, 1)
-	g.MakeRoom()
+	g.MakeRoom(set.Refs())
 	p := g.NewProperty(0)
+	p.memory = &account{budget: &g.Budget}
 	for i, r := range refs {
 		g.Write(0, r, targets[i], labels[i])
 		v, _ := evaluator.Values(0, states[i])
 		p.Add(r, v)
 	}
-	t.Cleanup(func() { p.Close(); g.Close(); set.Close() })
+	t.Cleanup(func() { p.closeNodes(); p.Close(); g.Close(); set.Close() })
 	return g, p
 }
 
@@ -85,15 +86,19 @@ func TestEachPhaseLooksAtItsContext(t *testing.T) {
 	const n = 10000
 	g, p := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
 	conditions, effort := p.newConditionSet(g.m.Conditions()), g.Effort
-	var found groups
+	components := func() found { return g.fairComponents(t.Context(), p, conditions) }
 	for _, phase := range []struct {
 		name   string
 		do     func(ctx context.Context)
 		visits int64 // number of visits per state
 	}{
-		{"components", func(ctx context.Context) { found = g.fairComponents(ctx, p, conditions) }, 2},
-		{"plain lasso", func(ctx context.Context) { g.lasso(context.Background(), ctx, p, conditions, found, &effort) }, 1},
-		{"shorter lasso", func(ctx context.Context) { g.lasso(ctx, context.Background(), p, conditions, found, &effort) }, 1},
+		{"components", func(ctx context.Context) { g.fairComponents(ctx, p, conditions) }, 2},
+		{"plain lasso", func(ctx context.Context) {
+			g.lasso(context.Background(), ctx, p, conditions, components(), &effort)
+		}, 1},
+		{"shorter lasso", func(ctx context.Context) {
+			g.lasso(ctx, context.Background(), p, conditions, components(), &effort)
+		}, 1},
 	} {
 		ctx := &countdown{Context: context.Background()}
 		phase.do(ctx)
@@ -111,12 +116,13 @@ func TestNoTimeForALasso(t *testing.T) {
 	cancel()
 	conditions, effort := p.newConditionSet(g.m.Conditions()), g.Effort
 	found := g.fairComponents(context.Background(), p, conditions)
-	if found.empty() || found.lastStart() != 0 {
+	if slices.Max(found) != 1 {
 		t.Fatal("got no or several fair components, want 1")
 	}
 	if b := g.lasso(ended, context.Background(), p, conditions, found, &effort); b == nil || b.Steps() != 2 {
 		t.Errorf("with time for a plain lasso: got %v, want one of 2 steps", b)
 	}
+	found = g.fairComponents(context.Background(), p, conditions)
 	if b := g.lasso(ended, ended, p, conditions, found, &effort); b != nil {
 		t.Errorf("without time: got %v, want none", b)
 	}
@@ -143,7 +149,7 @@ func BenchmarkEdges(b *testing.B) {
 	var write, read, bytes float64
 	for range b.N {
 		g := NewGraph(m, set, 1)
-		g.MakeRoom()
+		g.MakeRoom(set.Refs())
 		b.ResetTimer()
 		for n := range seen.Ref(nodes) {
 			for i := range targets {
@@ -152,7 +158,7 @@ func BenchmarkEdges(b *testing.B) {
 			g.Write(0, n, targets, labels)
 		}
 		write += float64(b.Elapsed().Nanoseconds())
-		bytes = float64(g.streams[0].used+(len(g.streams[0].chunks)-1)*chunkBytes) / float64(g.Edges())
+		bytes = float64(g.streams[0].used+(len(g.streams[0].chunks)-1)*g.chunkBytes) / float64(g.Edges())
 		b.ResetTimer()
 		edges := uint64(0)
 		for n := range uint32(nodes) {

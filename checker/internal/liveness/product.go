@@ -17,6 +17,7 @@ import (
 // not matter.
 type product struct {
 	automaton *temporal.Automaton
+	memory    *account
 	nodes     uint32
 	roots     uint32   // the nodes below it are those of the initial states
 	lost      bool     // some node has the state temporal.Lost
@@ -27,14 +28,14 @@ type product struct {
 	loop      []temporal.Values
 }
 
-// ErrProductTooLarge is the reason why a property is incomplete if its nodes do not fit into memory.
-var ErrProductTooLarge = errors.New("too large for these states; check it in parts, or for fewer processes")
+// errProductTooLarge is the reason why a property is incomplete if its product has too many nodes.
+var errProductTooLarge = errors.New("too large for these states; check it in parts, or for fewer processes")
 
 // buildProduct sets p.product and p.edges. If ctx ends, nodes are missing.
 func (p *Property) buildProduct(ctx context.Context) error {
-	g, x := p.g, &product{automaton: p.monitor.NewAutomaton()}
+	g, x := p.g, &product{automaton: p.monitor.NewAutomaton(), memory: p.memory}
 	p.product, p.edges = x, g.derive()
-	x.values = memory.Allocate(int(p.stateLimit))
+	x.values = p.memory.extend(nil, int(p.stateLimit))
 	for state := range p.stateLimit {
 		x.values[state] = uint64(p.valuesAt(state))
 	}
@@ -48,6 +49,7 @@ func (p *Property) buildProduct(ctx context.Context) error {
 	x.roots = x.nodes
 	var targets []seen.Ref
 	var labels []machine.Label
+	var charged int64
 	// The first lost node gives a shortest counterexample, so no others are needed.
 	for n := uint32(0); n < x.nodes && !x.lost && ctx.Err() == nil; n++ {
 		state, s := x.split(n)
@@ -58,11 +60,13 @@ func (p *Property) buildProduct(ctx context.Context) error {
 			}
 		}
 		p.edges.append(n, targets, labels)
-		if !p.fits() {
-			return ErrProductTooLarge
+		const loopBytes = 2 * memory.WordBytes // for each node in x.loop, which is on the heap and counts twice
+		p.memory.require(&charged, p.edges.Bytes()+x.automaton.Bytes()+loopBytes*int64(x.nodes))
+		if !p.hasKeys() {
+			return errProductTooLarge
 		}
 	}
-	x.broken = memory.Allocate(int(x.nodes))
+	x.broken = p.memory.extend(nil, int(x.nodes))
 	return nil
 }
 
@@ -75,6 +79,7 @@ func (p *Property) dropSatisfyingSteps(ctx context.Context) error {
 	from, to := g.m.Clone(g.m.Init[0]), g.m.Clone(g.m.Init[0])
 	var targets []seen.Ref
 	var labels []machine.Label
+	var charged int64
 	for state := range p.rootStates(ctx) {
 		g.set.Read(seen.Ref(state), from)
 		targets, labels = targets[:0], labels[:0]
@@ -89,55 +94,20 @@ func (p *Property) dropSatisfyingSteps(ctx context.Context) error {
 			}
 		}
 		p.edges.append(state, targets, labels)
-		if !p.fits() {
-			return ErrProductTooLarge
-		}
+		p.memory.require(&charged, p.edges.Bytes())
 	}
 	return nil
 }
 
-// bytes returns the memory that checking p takes beyond what [Graph.BytesFor] has counted.
-func (p *Property) bytes() (n int64) {
-	if p.edges != p.g {
-		n = p.edges.Bytes()
-	}
-	if x := p.product; x != nil {
-		// For each node, broken and loop take a word. The latter is on the heap, and counts twice.
-		words := int64(len(x.pairs)+len(x.index)+len(x.values)) + 3*int64(x.nodes)
-		n += x.automaton.Bytes() + words*memory.WordBytes + nodeBytes*max(0, int64(x.nodes)-int64(p.stateLimit))
-	}
-	return n
-}
-
-// fits reports whether p is within the limits on memory and on the keys of a [lassoSearch].
-func (p *Property) fits() bool {
-	return uint64(p.nodes())+uint64(p.stateLimit) <= MaxNodes && (p.g.LoopBytes == 0 || p.bytes() <= p.g.LoopBytes)
-}
-
 // derive returns a graph without edges that has the classes of g. Its edges are written with append.
-func (g *Graph) derive() *Graph { return &Graph{classOf: g.classOf, streams: []*stream{{}}} }
+func (g *Graph) derive() *Graph {
+	return &Graph{classOf: g.classOf, chunkBytes: 1 << 17, streams: []*stream{{}}}
+}
 
 // append writes the edges of a node in a derived graph, and makes room for it.
 func (g *Graph) append(node uint32, targets []seen.Ref, labels []machine.Label) {
-	if before := len(g.edgesAt); int(node) >= before {
-		g.edgesAt = enlarged(g.edgesAt, 2*int(node)+1)
-		g.usedBytes.Add(int64(len(g.edgesAt)-before) * memory.WordBytes)
-	}
+	g.MakeRoom(int(node) + 1)
 	g.Write(0, seen.Ref(node), targets, labels)
-}
-
-// enlarged returns a longer copy of old, and releases old.
-func enlarged(old []uint64, words int) []uint64 {
-	w := memory.Allocate(words)
-	copy(w, old)
-	memory.Release(old)
-	return w
-}
-
-func (x *product) close() {
-	for _, words := range [][]uint64{x.pairs, x.index, x.values, x.broken} {
-		memory.Release(words)
-	}
 }
 
 func (x *product) split(node uint32) (state uint32, _ temporal.State) {
@@ -147,8 +117,8 @@ func (x *product) split(node uint32) (state uint32, _ temporal.State) {
 // node returns the node of a pair, and adds it if it is new.
 func (x *product) node(state uint32, s temporal.State) uint32 {
 	if int(x.nodes) == len(x.pairs) {
-		x.pairs = enlarged(x.pairs, max(1<<9, 2*len(x.pairs)))
-		x.index = enlarged(x.index, len(x.pairs))
+		x.pairs = x.memory.extend(x.pairs, max(1<<9, 2*len(x.pairs)))
+		x.index = x.memory.extend(x.index, len(x.pairs))
 		clear(x.index)
 		for n := range x.nodes {
 			*x.slot(x.pairs[n]) = n + 1

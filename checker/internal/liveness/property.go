@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"mc/checker/internal/seen"
+	"mc/internal/machine"
 	"mc/internal/machine/memory"
 	"mc/internal/machine/temporal"
 )
@@ -25,13 +26,15 @@ type Property struct {
 	// beginsAnywhere is set if a violation can begin in each node. Then it does not matter how a behaviour gets
 	// there.
 	beginsAnywhere bool
-	edges          *Graph   // between the nodes; g unless Check has derived another graph
-	product        *product // nil if the monitor is simple
+	edges          *Graph      // between the nodes; g unless Check has derived another graph
+	product        *product    // nil if the monitor is simple
+	memory         *account    // for Check
+	only           memory.Bits // if it is not nil, other states are no nodes
 }
 
 // NewProperty returns the Property with the given index in Machine.Properties. It has no values of predicates yet.
 func (g *Graph) NewProperty(index int) *Property {
-	m := g.m.Properties[index].Monitor
+	m := g.monitorOf(index)
 	p := &Property{g: g, edges: g, index: index, monitor: m, stateLimit: uint32(g.set.Refs())}
 	for range m.Predicates {
 		p.values = append(p.values, memory.NewBits(int(p.stateLimit)))
@@ -40,26 +43,22 @@ func (g *Graph) NewProperty(index int) *Property {
 	return p
 }
 
-// BytesFor returns the memory in bytes that checking the given properties needs besides the graph. The amount shared
-// is needed once, and the amount each for every property that is checked at the same time. A product and the search for
-// short loops have their own limit: see Graph.LoopBytes.
-func (g *Graph) BytesFor(properties []int) (shared, each int64) {
-	// If an action is fair for each element of a collection, the edges name these elements only by their place in it.
-	// SplitByElement then rewrites the edges, which takes a copy of them all.
-	if g.needsSplit {
-		shared = g.Bytes()
-	}
-	states := int64(g.set.Refs())
+// BytesFor returns the memory that checking the given properties takes outside the budget: a bit for each state and
+// predicate, and one for findLasting.
+func (g *Graph) BytesFor(properties []int) (bytes int64) {
+	bytes = int64(g.set.Refs()) / 8
 	for _, p := range properties {
-		m := g.m.Properties[p].Monitor
-		shared += int64(len(m.Predicates)) * states / 8 // a bit for each predicate and state
+		bytes += int64(len(g.monitorOf(p).Predicates)) * int64(g.set.Refs()) / 8
 	}
-	return shared, nodeBytes * states
+	return bytes
 }
 
-// Finding fair components takes 7 numbers of 32 bits for each node: 4 for the depth-first search, and 3 for the lists
-// of its results. Building a lasso afterwards takes 5 for each node and 2 for each state, which is not more.
-const nodeBytes = 7 * 4
+func (g *Graph) monitorOf(property int) *temporal.Monitor {
+	if p := &g.m.Properties[property]; p.Kind != machine.AlwaysPossible {
+		return p.Monitor
+	}
+	return avoids
+}
 
 // Add records the values of the property's predicates in a state.
 func (p *Property) Add(state seen.Ref, v temporal.Values) {
@@ -89,9 +88,7 @@ func (p *Property) closeNodes() {
 	if p.edges != p.g {
 		p.edges.Close()
 	}
-	if p.product != nil {
-		p.product.close()
-	}
+	p.memory.close()
 	p.edges, p.product = p.g, nil
 }
 
@@ -102,6 +99,9 @@ func (p *Property) nodes() uint32 {
 	}
 	return p.stateLimit
 }
+
+// hasKeys reports whether the keys of a [lassoSearch] fit into 31 bits.
+func (p *Property) hasKeys() bool { return uint64(p.nodes())+uint64(p.stateLimit) <= MaxNodes }
 
 func (p *Property) state(node uint32) uint32 {
 	if p.product == nil {
@@ -135,6 +135,9 @@ func (p *Property) begins(state uint32) bool { return p.monitor.Begins(p.valuesA
 
 // exists reports whether a node is part of the graph that is searched: whether a violation can go on in it.
 func (p *Property) exists(node uint32) bool {
+	if p.only != nil && !p.only.Has(uint64(node)) {
+		return false
+	}
 	return p.product != nil || p.monitor.Continues(p.valuesAt(node))
 }
 

@@ -34,6 +34,7 @@
 package seen
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -67,7 +68,8 @@ type Set struct {
 	limit   atomic.Int64 // number of states at which the table must grow
 	writers []*Writer
 
-	narrowRefBits int // the constant; tests lower it
+	tight         bool // see Tighten
+	narrowRefBits int  // the constant; tests lower it
 
 	packing atomic.Pointer[packing]
 	wider   atomic.Pointer[packing] // set if packing has no room for some varying bits: Grow then changes to this one
@@ -107,7 +109,9 @@ func New(base []byte, writers int) *Set {
 // the caller must insert the base state before it calls SkipKnown.
 func (s *Set) SkipKnown() {
 	for _, w := range s.writers {
-		w.recent = &recent{}
+		if w.recent == nil {
+			w.recent = &recent{}
+		}
 	}
 }
 
@@ -180,8 +184,11 @@ func same(a, b unsafe.Pointer, words int) bool {
 // reached its load limit.
 func (s *Set) Full() bool { return s.wider.Load() != nil || s.states.Load() > s.limit.Load() }
 
-// GrowBytes returns the additional memory that Grow needs.
+// GrowBytes returns the additional memory that Grow needs, or 0 if the set is not full.
 func (s *Set) GrowBytes() int64 {
+	if !s.Full() {
+		return 0
+	}
 	if wider := s.wider.Load(); wider != nil {
 		return int64(s.Refs()) * int64(len(wider.used)-s.stride) * wordBytes
 	}
@@ -210,7 +217,7 @@ func (s *Set) Grow() {
 	mustRepack := next != nil
 	if !mustRepack {
 		// All states are read anyway, so look for a better packing. It must not take more memory than GrowBytes.
-		next, shape = newPacking(current.base, current.varies), s.nextShape()
+		next, shape = s.packingFor(current.varies), s.nextShape()
 	}
 	buckets := memory.Allocate(shape.words()) // first, so that nothing has changed if it fails; no page is in use yet
 	if mustRepack || next.cost() < current.cost() && len(next.used) <= s.stride {
@@ -220,6 +227,32 @@ func (s *Set) Grow() {
 	s.fill()
 	s.wider.Store(nil)
 	s.limit.Store(s.loadLimit())
+}
+
+// Tighten makes the set pack its states into as few words as possible from now on, even if that is slower. It returns
+// false if it does so already. It must not be called concurrently with methods that read or insert states.
+func (s *Set) Tighten() bool {
+	if s.tight {
+		return false
+	}
+	s.tight = true
+	next := s.packingFor(cmp.Or(s.wider.Load(), s.packing.Load()).varies)
+	if len(next.used) < s.stride {
+		s.wider.Store(next)
+		s.Grow()
+	} else if s.wider.Load() != nil {
+		s.wider.Store(next)
+	}
+	return true
+}
+
+// packingFor returns a new packing that stores the given bits.
+func (s *Set) packingFor(varies []uint64) *packing {
+	base := s.packing.Load().base
+	if s.tight {
+		return packWords(base, varies, 64) // a move for each bit, if need be
+	}
+	return newPacking(base, varies)
 }
 
 // repack moves all states to a new arena, and converts them from one packing to another. They keep their references.
@@ -284,7 +317,7 @@ func (s *Set) extend(states []uint64) {
 			return
 		}
 	}
-	s.wider.Store(newPacking(current.base, varies))
+	s.wider.Store(s.packingFor(varies))
 }
 
 // fill inserts all states into an empty table. It reads the arena once, in order. There

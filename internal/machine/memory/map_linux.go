@@ -16,5 +16,8 @@ func extend(w []uint64, words int) ([]uint64, error) {
 		return allocate(words)
 	}
 	b, err := unix.Mremap(Bytes(w), words*WordBytes, unix.MREMAP_MAYMOVE)
+	if len(b) >= hugeBytes {
+		preferHuge(b)
+	}
 	return Words(b), err
 }

@@ -15,6 +15,9 @@ type Exhausted struct{ Err error }
 
 func (e Exhausted) Error() string { return "out of memory: " + e.Err.Error() }
 
+// Unwrap returns e.Err.
+func (e Exhausted) Unwrap() error { return e.Err }
+
 // Recovered returns the error if r is a recovered Exhausted, and nil if r is nil. It
 // panics with any other value.
 func Recovered(r any) error {
@@ -80,6 +83,11 @@ func Bytes(w []uint64) []byte {
 // Halves returns the words as 32-bit numbers, without copying.
 func Halves(w []uint64) []uint32 {
 	return unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(w))), len(w)*2)
+}
+
+// Wholes is the inverse of Halves.
+func Wholes(h []uint32) []uint64 {
+	return unsafe.Slice((*uint64)(unsafe.Pointer(unsafe.SliceData(h))), len(h)/2)
 }
 
 // Words returns the bytes as words, without copying. They must be aligned to 8 bytes.

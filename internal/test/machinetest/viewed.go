@@ -61,6 +61,8 @@ func Viewed(t *testing.T, seed uint64) (with, without *machine.Machine, right bo
 	if r.IntN(2) == 0 {
 		spec.Properties = append(spec.Properties, model.Temporal("Formula", viewedFormula(r, 3, rarely)))
 	}
+	goal := uint16(r.IntN(4))
+	spec.Properties = append(spec.Properties, model.AlwaysPossible("Possible", func(s *viewed) bool { return s.N == goal }))
 	typed := New(t, model.Define("viewed", "", func(*model.Config) *model.Spec[viewed] { return spec }), model.Selection{})
 
 	// The functions of base work on these states too, since they begin with its state.

@@ -1,0 +1,127 @@
+package liveness
+
+import (
+	"errors"
+	"slices"
+	"sync/atomic"
+
+	"mc/internal/machine/memory"
+)
+
+// Budget is the memory that the checks on a graph share, beyond its edges. What a check needs is known only as it
+// goes on: from 4 bytes for each state if the property holds, to about 20 for a counterexample.
+type Budget struct {
+	Limit    int64 // in bytes; 0 for none
+	Exceeded error // the reason why a property is incomplete if Limit is too low
+
+	used, peak atomic.Int64
+}
+
+// Peak returns the most bytes that were in use at once.
+func (b *Budget) Peak() int64 { return b.peak.Load() }
+
+// account is the part of a budget that one goroutine uses. Running out of memory panics, so the account keeps all
+// arrays, and close releases those that are left.
+type account struct {
+	budget *Budget
+	bytes  int64
+	arrays [][]uint64
+	short  bool // some request was refused
+}
+
+// charge adds bytes, which may be negative, to the account. It returns false and adds nothing if they do not fit.
+func (a *account) charge(bytes int64) bool {
+	b := a.budget
+	used := b.used.Add(bytes)
+	if bytes > 0 && b.Limit > 0 && used > b.Limit {
+		b.used.Add(-bytes)
+		a.short = true
+		return false
+	}
+	a.bytes += bytes
+	for peak := b.peak.Load(); used > peak && !b.peak.CompareAndSwap(peak, used); {
+		peak = b.peak.Load()
+	}
+	return true
+}
+
+// resize charges for memory that was allocated elsewhere, and has changed its size from *charged to bytes.
+func (a *account) resize(charged *int64, bytes int64) bool {
+	fits := a.charge(bytes - *charged)
+	if fits {
+		*charged = bytes
+	}
+	return fits
+}
+
+// require is like resize, but panics if the budget is spent.
+func (a *account) require(charged *int64, bytes int64) {
+	if !a.resize(charged, bytes) {
+		panic(memory.Exhausted{Err: a.budget.Exceeded})
+	}
+}
+
+// extend is like [memory.Extend] for an array of the account, which may be nil. It also panics if the budget is spent.
+func (a *account) extend(array []uint64, words int) []uint64 {
+	a.require(new(int64(len(array))*memory.WordBytes), int64(words)*memory.WordBytes)
+	if len(array) == 0 {
+		a.arrays = append(a.arrays, memory.Allocate(words))
+		return a.arrays[len(a.arrays)-1]
+	}
+	i := a.index(array)
+	a.arrays[i] = memory.Extend(array, words)
+	return a.arrays[i]
+}
+
+// numbers returns n zeros.
+func (a *account) numbers(n int) []uint32 { return memory.Halves(a.extend(nil, (n+1)/2))[:n] }
+
+// bits returns an empty set for numbers below n.
+func (a *account) bits(n uint32) memory.Bits { return a.extend(nil, int(n/64)+1) }
+
+// push is like append for numbers of the account, which may be nil. It may invalidate all other slices of them.
+func (a *account) push(numbers []uint32, n uint32) []uint32 {
+	if len(numbers) == cap(numbers) {
+		const leastWords = 1 << 9
+		words := wordsOf(numbers)
+		numbers = memory.Halves(a.extend(words, max(leastWords, len(words)+len(words)/4)))[:len(numbers)]
+	}
+	return append(numbers, n)
+}
+
+// release frees a result of numbers or push.
+func (a *account) release(numbers []uint32) {
+	if array := wordsOf(numbers); len(array) > 0 {
+		i := a.index(array)
+		a.arrays = slices.Delete(a.arrays, i, i+1)
+		a.charge(-int64(len(array)) * memory.WordBytes)
+		memory.Release(array)
+	}
+}
+
+func (a *account) index(array []uint64) int {
+	return slices.IndexFunc(a.arrays, func(other []uint64) bool { return len(other) > 0 && &other[0] == &array[0] })
+}
+
+func wordsOf(numbers []uint32) []uint64 { return memory.Wholes(numbers[:cap(numbers)]) }
+
+func (a *account) close() {
+	for _, array := range a.arrays {
+		memory.Release(array)
+	}
+	a.charge(-a.bytes)
+	a.arrays = nil
+}
+
+// try calls f, and returns an error if the budget or the system runs out of memory in it.
+func (a *account) try(f func()) (err error) {
+	defer func() {
+		err = memory.Recovered(recover())
+		a.short = a.short || err != nil
+		if errors.Is(err, a.budget.Exceeded) {
+			err = a.budget.Exceeded // without the words "out of memory"
+		}
+	}()
+	f()
+	return nil
+}

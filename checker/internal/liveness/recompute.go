@@ -1,0 +1,66 @@
+package liveness
+
+import (
+	"sync"
+
+	"mc/checker/internal/seen"
+	"mc/internal/machine"
+	"mc/internal/machine/memory"
+)
+
+// StepsFunc returns what a search has passed to [Graph.Write] for a state. The caller may change the results, which
+// are valid until the next call.
+type StepsFunc func(state []byte) (targets []seen.Ref, labels []machine.Label)
+
+// recomputer stands in for the stored edges of a graph.
+type recomputer struct {
+	steps StepsFunc
+	state []byte
+	// recent is a direct-mapped cache, since a depth-first search reads the edges of a node again whenever it returns
+	// to it. They are on the heap, because a reader may outlive its entry.
+	recent []recentEdges
+	free   []byte // for the next edges
+
+	lastingOnce sync.Once // for findLasting
+}
+
+type recentEdges struct {
+	node    uint32
+	encoded []byte
+}
+
+const recentNodes, pieceBytes = 1 << 12, 1 << 10
+
+// DropEdges releases the edges. From now on g stores none, and calls steps to read them. It must not be called
+// concurrently with other methods than Bytes.
+func (g *Graph) DropEdges(steps StepsFunc) {
+	g.releaseEdges()
+	g.usedBytes.Store(int64(len(g.isExpanded)) * memory.WordBytes)
+	state := memory.Bytes(make([]uint64, g.m.StateBytes/memory.WordBytes))
+	g.dropped = &recomputer{steps: steps, state: state, recent: make([]recentEdges, recentNodes)}
+}
+
+// StoresEdges reports whether DropEdges was not called.
+func (g *Graph) StoresEdges() bool { return g.dropped == nil }
+
+// recompute returns the encoded edges of an expanded node.
+func (g *Graph) recompute(node uint32) []byte {
+	r := g.dropped
+	cached := &r.recent[node%recentNodes]
+	if cached.encoded != nil && cached.node == node {
+		return cached.encoded
+	}
+	g.set.Read(seen.Ref(node), r.state)
+	targets, labels := r.steps(r.state)
+	if g.splitter != nil {
+		for i, l := range labels {
+			labels[i] = g.splitter.newLabel(r.state, g.classOf[l])
+		}
+	}
+	if need := len(targets)*maxEdgeBytes + 1; len(r.free) < need {
+		r.free = make([]byte, max(need, pieceBytes))
+	}
+	size := g.encode(r.free, seen.Ref(node), targets, labels)
+	*cached, r.free = recentEdges{node, r.free[:size]}, r.free[size:]
+	return cached.encoded
+}
