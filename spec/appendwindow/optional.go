@@ -29,6 +29,12 @@ func (r *rules) optionalProperties() []model.Property[State] {
 			return !r.stuck(s) || r.stuck(t) || purgesNextEntry
 		}).Doc("a hang ends only by a purge of the leader's log beyond nextIndex",
 			story.Violated("a hang ends without a purge of the leader's log")),
+		model.AlwaysPossible("FollowerCanCatchUp", r.caughtUp).
+			Doc("the follower can always get all entries",
+				story.Violated("no sequence of steps gives the follower all entries"), story.Lasts(r.whyBehind)),
+		model.AlwaysPossible("HangIsOnlyDeadEnd", func(s *State) bool { return r.caughtUp(s) || r.stuck(s) }).
+			Doc("if the follower cannot get all entries, that can lead to a state that the function stuck recognizes",
+				story.Violated("the follower cannot get all entries, so the function stuck predicts too little")),
 		model.LeadsTo("PurgeFrees", purgedInHang, func(s *State) bool { return !r.hangs(s) }).
 			Doc("a purge beyond nextIndex ends the hang",
 				story.Violated("the hang continues after a purge beyond nextIndex"),

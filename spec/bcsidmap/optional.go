@@ -66,6 +66,11 @@ func (r *rules) failureProperties() []model.Property[State] {
 			return !s.Up || !s.Containers[c].notInMap() || t.Containers[c].InMap.None()
 		})).Doc("without the fix, a container that container2BCSIDMap lacks never returns to it",
 			story.Violated("a container returns to container2BCSIDMap")),
+		model.AlwaysPossible("CanReturnToMap", r.everyWriter(func(s *State, w *Writer, k *Container) bool {
+			return s.Up && (w.Block == NoRecord || k.State != Open || !k.notInMap())
+		})).Doc("every open container with blocks can always return to container2BCSIDMap",
+			story.Violated("no sequence of steps adds a container with blocks to container2BCSIDMap"),
+			story.Lasts(r.howLong)),
 		model.Eventually("WritersMoveOn", r.everyWriter(func(_ *State, w *Writer, _ *Container) bool {
 			return w.Status == Done || w.Status == Refused
 		})).Doc("with retries, each writer succeeds eventually, or is refused and uses another container",

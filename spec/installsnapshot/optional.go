@@ -38,6 +38,13 @@ func (r *rules) triggerProperties() []model.Property[State] {
 			func(s *State) bool { return s.InProgressIndex == 0 || r.stuck(s) || s.LogEnd == s.LastIndex }).
 			Doc("a finished installation is used or becomes stuck, unless F lacks nothing and so waits for a write",
 				story.Violated("F does not use a finished installation, although its leader would notify it")),
+		model.AlwaysPossible("InstallCanEnd", func(s *State) bool { return s.InProgressIndex == 0 || s.LogEnd == s.LastIndex }).
+			Doc("an installation can always end, unless F lacks nothing and so waits for a write",
+				story.Violated("no sequence of steps ends F's installation"), story.Lasts(r.whyStuck)),
+		model.AlwaysPossible("StuckIsOnlyDeadEnd",
+			func(s *State) bool { return s.InProgressIndex == 0 || s.LogEnd == s.LastIndex || r.stuck(s) }).
+			Doc("an installation that cannot end can lead to a state that the function stuck recognizes",
+				story.Violated("an installation cannot end, so the function stuck predicts too little")),
 		model.Reachable("InstallFinishes", func(s *State) bool { return s.Phase == Done || s.hasReloaded() }).
 			Doc("a snapshot installation finishes"),
 		model.Reachable("StuckAsObserved", func(s *State) bool {

@@ -30,7 +30,8 @@ func (r *rules) canReturn(s *State, n Node) bool {
 	if r.reconnects {                                                // it returns with a heartbeat
 		mayRace = mayRace || s.queued(n) || s.handling(n)
 	}
-	return !d.Up && !(r.registerAfterHandler && mayRace)
+	gone := r.whatIf.lastStopIsFinal && d.Stops == r.maxStops
+	return !d.Up && !gone && !(r.registerAfterHandler && mayRace)
 }
 
 // comeBack models DatanodeStateMachine just before its first request. After a start that is a registration, and after a

@@ -40,6 +40,18 @@ func (r *rules) claimProperties() []model.Property[State] {
 		}).Doc("a container that counts as fully replicated has no replica that is stranded on a DEAD datanode",
 			story.Violated("a container counts as fully replicated, but a replica is on a DEAD datanode"),
 			story.Lasts(r.strandedLasts)),
+		model.EveryStep("StrandedIsAbsorbing", func(s, t *State) bool {
+			return r.nodes.Every(func(n Node) bool { return !r.stranded(s, n) || r.stranded(t, n) || t.DN[n].Up })
+		}).Doc("replicas stay stranded until their datanode starts",
+			story.Violated("records are removed after all, so the function stranded predicts too much")),
+		model.AlwaysPossible("CanForget", r.each(forgottenOrUp)).
+			Doc("the server can always forget the replicas of a datanode that is down, or the datanode can start",
+				story.Violated("no sequence of steps removes the records of a datanode that is gone"),
+				story.Lasts(r.strandedLasts)),
+		model.AlwaysPossible("StrandedIsOnlyDeadEnd",
+			r.each(func(s *State, n Node) bool { return forgottenOrUp(s, n) || r.stranded(s, n) })).
+			Doc("if the server cannot forget replicas, that can lead to a state that the function stranded recognizes",
+				story.Violated("the server cannot forget replicas, so the function stranded predicts too little")),
 		model.Always("NoEraseAfterResurrection", r.noErasure(func(e Erasure) bool { return e.Observed == NotDead })).
 			Doc(keepsRecords+"in a removal that began when it was no longer DEAD",
 				story.Violated("DeadNodeHandler removes the records of replicas on a datanode that is no longer DEAD"),

@@ -10,7 +10,7 @@ import (
 // whatIf holds the settings that only claims need: fixes that the report rejects, and measurements.
 type whatIf struct {
 	recheckWithoutMonitor, monitorWithoutRecheck, ignoreDeadReports bool
-	syncChangedAddress, measureWindows                              bool
+	syncChangedAddress, measureWindows, lastStopIsFinal             bool
 }
 
 func readWhatIf(c *model.Config) whatIf {
@@ -23,6 +23,7 @@ func readWhatIf(c *model.Config) whatIf {
 			"ContainerReportHandler.onMessage: drops the report of a registration if the datanode is DEAD"),
 		syncChangedAddress: c.Bool("sync-changed-address", false,
 			"Recon: its node table has other addresses than the datanodes' connections"),
+		lastStopIsFinal: c.Bool("last-stop-final", false, "a datanode does not return after its last stop"),
 		measureWindows: c.Bool("measure-windows", false,
 			"count the ticks since a registration, to measure how long the bug can occur"),
 	}

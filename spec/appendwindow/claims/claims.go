@@ -107,4 +107,11 @@ var All = []story.Claim{
 			{Scenarios: names{"reset-and-purge"}, Fix: names{"complete", "ratis-append-path"},
 				Holds: names{"FollowerCatchesUp", "LeaderLearns", "NotificationsEnd", "NextIndexAboveMatch",
 					"AckedIsDurable"}}}},
+	{ID: "35", Source: story.Ours,
+		Text: "NoPermanentHang predicts correctly. A hang does not end by itself, a follower that cannot catch up can " +
+			"get into one, and with the fix it can always catch up.",
+		Cases: []story.Case{
+			{Scenarios: names{"stall-1", "stall-2", "lost-1"},
+				Violated: names{"FollowerCanCatchUp"}, Holds: names{"ExitOnlyByPurge", "HangIsOnlyDeadEnd"}},
+			{Scenarios: names{"stall-1", "lost-1"}, Fix: names{"on"}, Holds: names{"FollowerCanCatchUp"}}}},
 }

@@ -210,6 +210,15 @@ var All = []story.Claim{
 		Text: "What clients of three datanodes observe, and when a process is killed.",
 		NotModelled: "the spec models one replica; the other datanodes and the time of a kill belong to the " +
 			"environment"},
+	{ID: "27", Source: ours,
+		Text: "UsedTrackedAfterReplay predicts correctly that a container stays out of container2BCSIDMap. Without " +
+			"Raft, the report's fix helps only if another PutBlock comes. With readd-on-start the container can " +
+			"always return.",
+		Cases: []story.Case{
+			{Scenarios: names{withRaft, withoutRaft}, Violated: names{"CanReturnToMap"}, Holds: names{"StaysOutOfMap"}},
+			{Scenarios: names{withRaft}, Fix: names{"on"}, Holds: names{"CanReturnToMap"}},
+			{Scenarios: names{withoutRaft}, Fix: names{"on"}, Violated: names{"CanReturnToMap"}},
+			{Scenarios: names{withRaft, withoutRaft}, Fix: names{"readd-on-start"}, Holds: names{"CanReturnToMap"}}}},
 }
 
 // Configurations of the claims 21 and 22.

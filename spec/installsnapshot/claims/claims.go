@@ -321,4 +321,11 @@ var All = []story.Claim{
 	{ID: "40", Source: report,
 		Text:        "How rare the bug is, and what it costs to switch off the append chain.",
 		NotModelled: "the spec has neither frequencies nor times"},
+	{ID: "41", Source: ours,
+		Text: "NeverStuckInstalled predicts correctly. A stuck F stays stuck, every installation that cannot end can " +
+			"get stuck, and with the fix each one can end.",
+		Cases: []story.Case{
+			{Scenarios: names{"slow-disk", "leader-moves"},
+				Violated: names{"InstallCanEnd"}, Holds: names{"StuckIsAbsorbing", "StuckIsOnlyDeadEnd"}},
+			{Scenarios: names{"slow-disk", "leader-moves"}, Fix: names{"on"}, Holds: names{"InstallCanEnd"}}}},
 }

@@ -280,4 +280,12 @@ var All = []story.Claim{
 				Violated: names{"LiveNodeLeavesDead"}},
 			{Scenarios: names{"scm-topology"}, Set: set{"changed-address": "always"},
 				Fix: names{"on", "replace-under-monitor"}, Holds: names{"LiveNodeLeavesDead"}}}},
+	{ID: "47", Source: story.Ours,
+		Text: "NoStrandedReplicaOnDeadNode predicts correctly. Stranded replicas stay so while the datanode is down, " +
+			"records that cannot be removed can get stranded, and with the fix they can always be removed.",
+		Cases: []story.Case{
+			{Scenarios: names{"scm", "recon"}, Set: set{"last-stop-final": true},
+				Violated: names{"CanForget"}, Holds: names{"StrandedIsAbsorbing", "StrandedIsOnlyDeadEnd"}},
+			{Scenarios: names{"scm", "recon"}, Set: set{"last-stop-final": true}, Fix: names{"on"},
+				Holds: names{"CanForget"}}}},
 }
