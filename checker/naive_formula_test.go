@@ -2,6 +2,7 @@ package checker
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"reflect"
@@ -329,5 +330,77 @@ func TestNaiveCheckerAgreesOnFamilies(t *testing.T) {
 	t.Log(got)
 	if got[result.Holds] < seeds/10 || got[result.Violated] < seeds/10 || got[result.Incomplete] == 0 {
 		t.Errorf("got %v: the formulas are too similar", got)
+	}
+}
+
+// TestTwelveProcesses has members that all differ. A token goes around a ring, and may leave out the last process.
+func TestTwelveProcesses(t *testing.T) {
+	const n = 12
+	type formula = model.Formula[random]
+	join := func(op func(f, g formula) formula, member func(has, passed formula) formula) (f formula) {
+		for i := range uint16(n) {
+			g := member(model.Now(func(s *random) bool { return s.N == i }), model.Now(func(s *random) bool { return s.N == (i+1)%n }))
+			if i > 0 {
+				g = op(f, g)
+			}
+			f = g
+		}
+		return f
+	}
+	once := func(p, _ formula) formula { return p.Eventually() }
+	never := func(p, _ formula) formula { return p.Eventually().Not() }
+	recurs := func(p, _ formula) formula { return p.Eventually().Always() }
+	leadsTo := func(p, q formula) formula { return p.Implies(q.Eventually()).Always() }
+	strong := func(p, q formula) formula { return recurs(p, p).Implies(recurs(q, q)) }
+	for name, c := range map[string]struct {
+		f     formula
+		steps int // of the counterexample; 0 if it holds
+	}{
+		"all once":                  {join(formula.And, once), n - 1},
+		"one never":                 {join(formula.Or, never), n - 1},
+		"one recurs":                {join(formula.Or, recurs), 0},
+		"all pass":                  {join(formula.And, leadsTo), n - 1},
+		"all once, so all recur":    {join(formula.And, once).Implies(join(formula.And, recurs)), 2*n - 1},
+		"all pass, so all recur":    {join(formula.And, leadsTo).Implies(join(formula.And, recurs)), 0},
+		"all are fair, so all pass": {join(formula.And, strong).Implies(join(formula.And, leadsTo)), 0},
+	} {
+		m := machineOf(t, model.Define("ring", "", func(*model.Config) *model.Spec[random] {
+			return &model.Spec[random]{
+				Init: []random{{}},
+				Actions: []model.Action[random]{
+					model.Do("Pass", func(s *random) { s.N = (s.N + 1) % n }).Fair(model.Weak),
+					model.Act("Skip", func(s *random) bool { return s.N == n-2 }, func(s *random) { s.N = 0 }),
+				},
+				Properties: []model.Property[random]{model.Temporal("F", c.f)},
+			}
+		}), model.Selection{})
+		r := mustCheck(t.Context(), m, Options{})
+		if res := r.Results[0]; r.Passed() != (c.steps == 0) || res.Steps != c.steps {
+			t.Errorf("%s: got %s in %d steps, want %d steps", name, res.Verdict, res.Steps, c.steps)
+		}
+	}
+}
+
+// TestFormulaExceedsMemory has 2^12 states, but 3^12 pairs of a state and the bits that have been set.
+func TestFormulaExceedsMemory(t *testing.T) {
+	never := func(i int) model.Formula[random] {
+		return model.Now(func(s *random) bool { return s.N>>i&1 == 0 }).Always()
+	}
+	f := never(0)
+	for i := range 12 {
+		f = f.Or(never(i))
+	}
+	m := machineOf(t, model.Define("bits", "", func(*model.Config) *model.Spec[random] {
+		return &model.Spec[random]{
+			Init: []random{{}},
+			Actions: []model.Action[random]{model.Act1("Flip", model.Below[uint8]("i", 12), nil, func(s *random, i uint8) {
+				s.N ^= 1 << i
+			})},
+			Properties: []model.Property[random]{model.Temporal("F", f.Or(model.Now(func(*random) bool { return false }).Eventually()))},
+		}
+	}), model.Selection{})
+	r := mustCheck(t.Context(), m, Options{MaxMemory: 12 << 20, Workers: 1})
+	if r.Results[0].Verdict != result.Incomplete || !errors.Is(r.Stopped, ErrMemoryLimit) || !strings.Contains(r.Incomplete, "in parts") {
+		t.Errorf("got %s, %v, want the memory limit", r.Results[0].Verdict, r.Stopped)
 	}
 }

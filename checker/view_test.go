@@ -291,3 +291,26 @@ func TestViewAndRefinement(t *testing.T) {
 		}
 	}
 }
+
+// TestViewAndAbstractFairness maps to a fair counter what the view keeps, or what it hides.
+func TestViewAndAbstractFairness(t *testing.T) {
+	type counter struct{ N uint32 }
+	for _, hidden := range []bool{false, true} {
+		next, mapping := func(s *counter) { s.N = (s.N + 1) % 2 }, func(s *lease[uint32]) counter { return counter{uint32(s.Wide)} }
+		if hidden {
+			mapping = func(s *lease[uint32]) counter { return counter{(s.Now + 1) % 2} }
+		}
+		abstract := &model.Spec[counter]{Init: []counter{{}}, Actions: []model.Action[counter]{model.Do("Next", next).Fair(model.Weak)}}
+		m := leaseMachine(t, func(s *model.Spec[lease[uint32]]) {
+			s.Actions = []model.Action[lease[uint32]]{
+				model.Do("Tick", func(s *lease[uint32]) { s.Now, s.Wide = s.Now+1, 1-s.Wide }).Fair(model.Weak),
+			}
+			s.Properties = []model.Property[lease[uint32]]{model.Refines("R", abstract, mapping)}
+		})
+		r := mustCheck(t.Context(), m, Options{MaxMemory: 16 << 20})
+		const want = "property R-Next: depends on what the view hides: the abstract state differs"
+		if hidden && (r.Fault == nil || !strings.HasPrefix(r.Fault.Fault.Error(), want)) || r.Passed() == hidden {
+			t.Errorf("hidden: %v: got %+v, %v, %v", hidden, r.Results, r.Fault, r.Stopped)
+		}
+	}
+}

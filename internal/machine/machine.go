@@ -112,6 +112,8 @@ type Property struct {
 	// Refines is set if the property says that the machine implements an abstract one. New then
 	// sets Kind and the predicates.
 	Refines *Refinement
+	// FairnessOf is set if the property is a fairness condition of an abstract machine.
+	FairnessOf *Refinement
 
 	// P is the predicate of a property of states. Q is the left side of an invariant made by
 	// Implies. Step is the predicate of a step invariant. A temporal property with a Step also holds

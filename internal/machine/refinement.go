@@ -50,7 +50,7 @@ func (r *Refinement) Fairness() (all []Property) {
 		p := Property{
 			Name: NamePart(c.Subject), Doc: c.Name + " of the abstract spec", Violated: "it breaks " + c.Name + " of the abstract spec",
 			Kind: AlwaysEventually, Formula: disabled.Eventually().Always(),
-			Step: func(s, t unsafe.Pointer) bool { return !r.takes(labels, s, t) },
+			FairnessOf: r, Step: func(s, t unsafe.Pointer) bool { return !r.takes(labels, s, t) },
 		}
 		if c.Strength == Strong {
 			p.Kind, p.Formula = EventuallyAlways, disabled.Always().Eventually()

@@ -53,6 +53,9 @@ func (v *ViewChecker) Check(state []byte) *machine.Fault {
 	if fault := x.compareProperties(y.state); fault != nil {
 		return v.fault(fault.Call, "its value differs")
 	}
+	if fault := v.compareAbstractStates(); fault != nil {
+		return fault
+	}
 	fault, normalFault := x.expand(), y.expand()
 	switch {
 	case fault != nil && normalFault != nil:
@@ -65,6 +68,26 @@ func (v *ViewChecker) Check(state []byte) *machine.Fault {
 		return v.fault(&machine.Call{Kind: machine.CallWithin}, "its value differs")
 	}
 	return v.compareSteps()
+}
+
+// compareAbstractStates returns a fault if the view changes the state of an abstract spec whose fairness is checked.
+// That check looks for abstract steps between normal forms.
+func (v *ViewChecker) compareAbstractStates() *machine.Fault {
+	x := &v.real
+	for _, p := range x.properties {
+		r := x.m.Properties[p].FairnessOf
+		if r == nil {
+			continue
+		}
+		same := true // a panic of the mapping is a fault of the property, which the search reports
+		_ = x.worker.Protect(machine.CallProperty, p, x.state, func() {
+			same = bytes.Equal(r.Map(x.m, x.state), r.Map(x.m, v.normal.state))
+		})
+		if !same {
+			return v.fault(&machine.Call{Kind: machine.CallProperty, Property: p}, "the abstract state differs")
+		}
+	}
+	return nil
 }
 
 // step is all that a search can learn from a step.
