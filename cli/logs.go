@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -12,17 +13,20 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"mc/internal/catalog"
 	"mc/internal/conformance"
 	"mc/internal/describe/plain"
 	"mc/internal/logs"
 	"mc/internal/machine"
 	"mc/model"
+	"mc/model/result"
+	"mc/traces"
 )
 
 func logsCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "logs FILE...",
-		Short: "look for the bugs in log files, or validate a trace",
+		Short: "look for the bugs in log files, or check a given run",
 		Long: `Logs looks for all known bugs in the log files of a system. For each bug, it
 reports what happened and when, and prints the lines that prove it. If the logs
 do not suffice, it names what is missing. Any log may have gaps, so one without
@@ -33,25 +37,33 @@ compressed, rotated, or written by docker, kubectl or journald; - is standard
 input. Each server is diagnosed from its own logs. If it has several, such as
 an audit log, give them similar names or a directory of their own.
 ` + knownReleases(a.specs) + `
-With --spec, logs does trace validation: FILE is a trace that a Go program has
-written with package model/record, and {mc} checks whether the spec allows
-its events.
+With --spec, logs checks a given run: whether the spec allows its events, and
+whether they violate a safety property. It prints the trace. FILE has a line of
+JSON for each event, as package model/record writes it:
 
-The exit code is 12 if the logs show a bug or the spec does not allow the trace,
-20 if the logs do not suffice, and otherwise 0.`,
+    {"action":"Grant","args":{"client":"1"},"state":{"Granted":"true"}}
+
+Each process may have a file of its own. FILE may also be a trace that check has
+written with -o FILE.itf.json; give the same scenario, settings and fixes.
+
+The exit code is 12 if the logs show a bug or the spec does not allow the run.
+It is 20 if the logs do not suffice, or if only some of the behaviours that
+match the run violate a property. The other codes are those of check.`,
 		Example: `  {mc} logs om1.log om2.log.gz om3.log
   {mc} logs --spec {spec} trace.jsonl`,
 	}
-	var sel selection
+	c := &checkCmd{searcher: &searcher{app: a}} // for --out
+	sel := &c.sel
 	var internalActions []string
 	fs := cmd.Flags()
-	sel.addFlags(a, fs, "spec", "fix", "scenario", "set")
-	fs.Lookup("spec").Usage = "validate a trace against the spec `NAME`"
+	sel.addFlags(a, fs, "spec", "fix", "scenario", "set", "property")
+	fs.Lookup("spec").Usage = "check a given run against the spec `NAME`"
 	fs.Lookup("scenario").Usage = "use the scenario `NAME` (default the first one)"
 	a.addFlag(fs, "internal", "the actions `NAMES` write no events", listParser(&internalActions, "names"))
+	fs.StringArrayVarP(&c.outFlags, "out", "o", nil, "also write `FILE`, such as f.dot; see "+program+" help formats")
 	cmd.RunE = func(_ *cobra.Command, files []string) error {
 		if len(sel.specs) > 0 {
-			return a.validateTrace(&sel, internalActions, files)
+			return c.checkGivenRun(internalActions, files)
 		}
 		// Without --spec, only the inherited, global flags are allowed. errorf records an error for each other flag
 		// that was set, and diagnoseLogs returns these errors together with its own.
@@ -183,56 +195,74 @@ func printDiagnoses(out textWriter, s *logs.Signature, diagnoses []logs.Diagnosi
 	out.blank()
 }
 
-// validateTrace checks whether a spec allows the events that a program has recorded, and sets the exit code.
-func (a *app) validateTrace(sel *selection, internalActions, files []string) error {
-	if len(files) != 1 {
-		a.errorf("want one trace")
+// checkGivenRun checks the run in some files, prints and writes the results, and sets the exit code.
+func (c *checkCmd) checkGivenRun(internalActions, names []string) error {
+	t := c.planGivenRun(internalActions, names)
+	var files []conformance.File
+	for _, name := range names {
+		in := os.Stdin
+		if name != "-" {
+			var err error
+			if in, err = os.Open(name); err != nil {
+				c.addError(fileError(name, err))
+				continue
+			}
+			defer in.Close()
+		}
+		files = append(files, conformance.File{Name: name, Reader: in})
 	}
-	m := a.machineForTrace(sel, internalActions)
-	if err := a.usageError(); err != nil {
+	if err := c.usageError(); err != nil {
 		return err
 	}
-	name, in := files[0], os.Stdin
-	if name != "-" {
-		f, err := os.Open(name)
-		if err != nil {
-			return fileError(name, err)
-		}
-		defer f.Close()
-		in = f
+	var run *result.Run
+	var err error
+	refused := t.machine.Use(context.Background(), func() {
+		run, err = conformance.CheckRun(t.machine, internalActions, t.propertyIndices(), files...)
+	})
+	if err := cmp.Or(refused, err); isError[*machine.Fault](err) {
+		return &model.SpecError{Spec: t.entry.Name, Err: err}
+	} else if err != nil {
+		return err
 	}
-	events, err := conformance.ValidateTrace(m, internalActions, in)
-	if rejection, ok := errors.AsType[*conformance.Rejection](err); ok {
-		a.exitCode = invariantViolated.code()
-		lines := mapSlice(strings.Split(rejection.Error(), "\n"), plain.Escape) // they contain texts of the file
-		fmt.Fprintf(a.stdout, "No match: %s\n\n", strings.Join(lines, "\n"))
-		fmt.Fprintf(a.stdout, "%s explained (exit code %d)\n", plain.Count(events, "event"), a.exitCode)
-		return nil
+	run.Bug, run.Location = t.entry.Bug, catalog.Location(t.entry)
+	if len(t.properties) > 0 && !slices.Contains(t.properties, "all") && run.LeftOut != nil {
+		run.Incomplete = cmp.Or(run.Incomplete, "a property that --property names cannot be checked on this run")
 	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
+	reason := reasonOfRun(run)
+	c.exitCode = reason.code()
+	c.doc = traces.Document{Exit: c.exitCode, Runs: []result.Run{*run}}
+	c.report.Text.Color = c.color
+
+	text := reason.String()
+	switch {
+	case run.Result(conformance.Match).Fails() && reason == invariantViolated:
+		text = "the spec does not allow the run"
+	case reason == asExpected:
+		text = "the spec allows the run, and it violates no checked property"
 	}
-	if events == 0 {
-		return fmt.Errorf("%s: no events", name)
-	}
-	fmt.Fprintf(a.stdout, "Match: %s explained by %s (exit code 0)\n", plain.Count(events, "event"), m.Name)
-	return nil
+	return errors.Join(c.print(&c.doc), c.printLastLine(text), c.writeOutputs())
 }
 
-// machineForTrace returns the machine against which a trace is validated. It records the errors in the
-// selection and in the names of the internal actions; then it may return nil.
-func (a *app) machineForTrace(sel *selection, internalActions []string) *machine.Machine {
-	if len(sel.specs) > 1 || len(sel.scenarios) > 1 {
-		a.errorf("want one spec and scenario")
+// planGivenRun returns the target against which a run is checked. It records the errors in the command line; then the
+// target may be empty.
+func (c *checkCmd) planGivenRun(internalActions, files []string) target {
+	if len(files) == 0 {
+		c.errorf("want a file with the run")
 	}
-	targets, _ := sel.targets(a)
+	c.planOutputs(nil)
+	if slices.ContainsFunc(c.outputs, func(o output) bool { return o.Name == graphFormat.Name }) {
+		c.argErrorf("--out", graphFormat.Name, "shows all states, not a run; want another format, such as dot")
+	}
+	targets, _ := c.sel.targets(c.app)
+	if len(c.sel.specs) > 1 || len(c.sel.scenarios) > 0 && len(targets) > 1 {
+		c.errorf("want one spec and scenario")
+	}
 	if len(targets) == 0 {
-		return nil
+		return target{}
 	}
-	m := targets[0].machine
-	known := mapSlice(m.Actions, func(action machine.Action) string { return action.Name })
+	known := mapSlice(targets[0].machine.Actions, func(action machine.Action) string { return action.Name })
 	for _, name := range without(internalActions, known) {
-		a.addError(unknownName("--internal", "action", name, known))
+		c.addError(unknownName("--internal", "action", name, known))
 	}
-	return m
+	return targets[0]
 }

@@ -187,7 +187,7 @@ func (c *checkCmd) writeOutput(o output) error {
 
 // traceTitle returns the spec, the scenario and the property of a trace.
 func traceTitle(t *result.Trace) string {
-	subject := t.Property
+	subject := cmp.Or(t.Property, "the run")
 	if t.Fault != "" {
 		subject = "spec error"
 	}
@@ -212,7 +212,11 @@ func (c *checkCmd) writePictures(dir string, all []*result.Trace) error {
 	var written []string
 	used := map[string]bool{}
 	for _, t := range all {
-		name := fileName(cmp.Or(t.Bug, t.Spec), cmp.Or(t.Property, "error")) // a spec error has no property
+		subject := cmp.Or(t.Property, "run")
+		if t.Fault != "" {
+			subject = "error"
+		}
+		name := fileName(cmp.Or(t.Bug, t.Spec), subject)
 		if id, isBug := bugNames[t]; isBug {
 			name = fileName(id)
 			if used[name] && len(c.sel.scenarios) > 0 { // an earlier release has the bug too
@@ -328,9 +332,9 @@ func formatsHelp() string {
 		}
 		textWriter{&list}.definition(indent, docColumn, f.Name, doc)
 	}
-	return `The flag --out FORMAT=FILE of check writes the results to a file. It may be
-repeated. FORMAT= may be omitted if FILE has one of the extensions below. The
-file - is standard output; then nothing else is printed there.
+	return `The flag --out FORMAT=FILE of check and logs writes the results to a file. It
+may be repeated. FORMAT= may be omitted if FILE has one of the extensions below.
+The file - is standard output; then nothing else is printed there.
 
 ` + list.String() + `
 --out DIR/ writes a dot graph NAME.dot and a sequence chart NAME-chart.svg for

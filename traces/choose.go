@@ -112,6 +112,13 @@ func (o Options) selects(r *result.Result) bool {
 // Each scenario and property that the user has named in o has its own slot. All other behaviours share one.
 func (s specResults) choose(o Options) (chosen []behaviour, others int) {
 	candidates := behaviours(s.runs, o.selects)
+	// A given run is shown as a whole: as a counterexample if it ends with a violation.
+	if given := s.runs[0].Given; given != nil && given.Trace != nil {
+		if i := slices.IndexFunc(candidates, func(b behaviour) bool { return sameSteps(b.Trace, given.Trace) }); i >= 0 {
+			return candidates[i : i+1], 0
+		}
+		return []behaviour{{Trace: given.Trace}}, 0
+	}
 	if o.All {
 		return candidates, 0
 	}

@@ -32,7 +32,9 @@ func writeVerdicts(w io.Writer, d *Document, _ Options) error {
 
 func writeRun(m *markup, heading string, run *result.Run) {
 	m.linef("%s", plain.Escape(heading))
-	m.linef("  %d states, %d generated, depth %d", run.Distinct, run.Generated, run.Depth)
+	if run.Given == nil {
+		m.linef("  %d states, %d generated, depth %d", run.Distinct, run.Generated, run.Depth)
+	}
 	if reason := endReason(run); reason != "" {
 		m.linef("  incomplete: %s", plain.Escape(reason))
 	}
@@ -91,7 +93,7 @@ func vacuousText(r *result.Result) string {
 // verdictMark returns the mark of a verdict in its style.
 func verdictMark(v result.Verdict) span {
 	switch v {
-	case result.Holds, result.Reachable:
+	case result.Holds, result.Reachable, result.NotViolated:
 		return markSpan(markGood)
 	case result.Violated, result.Unreachable:
 		return markSpan(markBad)

@@ -5,7 +5,7 @@
 // that fit the event. If there are none, no behaviour of the spec explains the events. Usually one
 // state is possible, so the time is linear in the number of events. Model-based tests
 // (modeltest.Drive), trace validation ([ValidateTrace]) and the check of linearizability
-// ([Follower.Linearizable]) share this code.
+// ([Follower.Linearizable]) share this code. [CheckRun] also checks properties along the way.
 package conformance
 
 import (
@@ -70,6 +70,15 @@ const stay = ^machine.Label(0)
 // happen at any time without an event, within the bound of the spec. It returns an error if the spec
 // has no initial state or lacks one of these actions.
 func New(m *machine.Machine, internal []string) (*Follower, error) {
+	f, err := newFollower(m, internal)
+	if err != nil {
+		return nil, err
+	}
+	return f.Restart(m.Init...), nil
+}
+
+// newFollower returns a Follower that has no possible states yet.
+func newFollower(m *machine.Machine, internal []string) (*Follower, error) {
 	if len(m.Init) == 0 {
 		return nil, fmt.Errorf("%s has no initial state", m.Name)
 	}
@@ -83,8 +92,7 @@ func New(m *machine.Machine, internal []string) (*Follower, error) {
 		fairness: newFairness(m.Conditions()), scratch: m.NewBatch(initialCapacity),
 	}
 	f.internalWorker = m.Only(func(action string) bool { return slices.Contains(internal, action) }).NewWorker()
-	// f has no possible states yet. Restart returns a copy that has the given ones.
-	return f.Restart(m.Init...), nil
+	return f, nil
 }
 
 // Restart returns a Follower for a system that is in one of the given states. It shares memory with f, so they must

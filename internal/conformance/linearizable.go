@@ -33,25 +33,27 @@ var errTooLong = errors.New("too many orders of the calls are possible; the even
 // "Testing and Verifying Concurrent Objects", 1993; Lowe, "Testing for Linearizability", 2017). Internal steps are
 // taken only if there is no other way.
 func (f *Follower) searchOrder(calls []Call) *order {
+	o := f.newOrder(calls)
+	start := o.start()
+	// The first f.Fitting() states of f fit the last observation. The others follow from them by internal steps, which
+	// the search takes itself.
+	for i := range f.Fitting() {
+		start.state = f.State(i)
+		o.search(start)
+	}
+	return o
+}
+
+func (f *Follower) newOrder(calls []Call) *order {
 	o := &order{Follower: f, calls: calls, seen: map[string]bool{}}
-	// Group the calls by log.
 	for i, c := range calls {
 		for len(o.logs) <= c.Log {
 			o.logs = append(o.logs, nil)
 		}
 		o.logs[c.Log] = append(o.logs[c.Log], i)
 	}
-	// A moment is a node of the search. At the start, no call has begun, and no call's observation awaits its check.
-	start := moment{begun: make([]int, len(o.logs)), unchecked: noCall}
-	for log := range o.logs {
-		slices.SortStableFunc(o.logs[log], func(i, j int) int { return cmp.Compare(calls[i].Begin, calls[j].Begin) })
-		o.begin(&start, log) // makes the first calls of the log candidates for the next step
-	}
-	// The first f.Fitting() states of f fit the last observation. The others follow from them by internal steps, which
-	// the search takes itself.
-	for i := range f.Fitting() {
-		start.state = f.State(i)
-		o.search(start)
+	for _, log := range o.logs {
+		slices.SortStableFunc(log, func(i, j int) int { return cmp.Compare(calls[i].Begin, calls[j].Begin) })
 	}
 	return o
 }
@@ -78,6 +80,39 @@ type moment struct {
 }
 
 const noCall = -1
+
+// start returns the moment before any call has taken its step, without a state.
+func (o *order) start() moment {
+	m := moment{begun: make([]int, len(o.logs)), unchecked: noCall}
+	for log := range o.logs {
+		o.begin(&m, log)
+	}
+	return m
+}
+
+// after returns the moment after the i-th pending call of m has taken its step, without a state.
+func (o *order) after(m moment, i int) moment {
+	call, others := m.pending[i], slices.Concat(m.pending[:i], m.pending[i+1:])
+	next := moment{begun: slices.Clone(m.begun), pending: others, taken: m.taken + 1, unchecked: call}
+	o.begin(&next, o.calls[call].Log)
+	return next
+}
+
+// finished reports whether no call is left that must take its step. Those that never return come last in pending.
+func (o *order) finished(m moment) bool {
+	return len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
+}
+
+// key identifies a moment.
+func (m *moment) key() string {
+	key := append(make([]byte, 0, 128), m.state...)
+	for _, numbers := range [][]int{{m.unchecked}, m.begun, m.pending} {
+		for _, n := range numbers {
+			key = binary.AppendVarint(key, int64(n))
+		}
+	}
+	return string(key)
+}
 
 // begin adds to m.pending the next calls of a log that may take effect now. m is a state of the search for an order of
 // the calls, and m.pending has the calls that may come next in that order. A call cannot come next if it began after
@@ -108,8 +143,7 @@ func (o *order) search(m moment) {
 	}
 	next := o.m.NewBatch(1) // a buffer for successors, which grows as needed
 	if m.unchecked == noCall {
-		// Calls that never return come last in pending, and need not take their step.
-		o.found = len(m.pending) == 0 || o.calls[m.pending[0]].End == Never
+		o.found = o.finished(m)
 		if o.found {
 			return
 		}
@@ -133,11 +167,7 @@ func (o *order) tryPending(m moment, next *machine.Batch) {
 		if fault == nil && next.Len() == 0 {
 			continue // its step is not enabled
 		}
-		others := slices.Concat(m.pending[:i], m.pending[i+1:])
-		after := moment{begun: slices.Clone(m.begun), pending: others, taken: m.taken + 1}
-		after.unchecked = call             // the new state must still be compared with what the call has observed
-		o.begin(&after, o.calls[call].Log) // later calls from the same log may now become pending
-		o.searchAll(after, next, fault)    // a fault of the spec ends the search there
+		o.searchAll(o.after(m, i), next, fault)
 	}
 }
 
@@ -160,18 +190,11 @@ func (o *order) searchAll(m moment, states *machine.Batch, fault *machine.Fault)
 // visit adds a moment, a state of the search for an order of the calls, to o.seen. It reports whether the caller should
 // explore it: the moment is new, and the search has neither succeeded nor failed.
 func (o *order) visit(m moment) bool {
-	// The key has the state of the spec and the progress of the calls: the call whose reading of the system's state is
-	// still to be checked, how many calls of each log have begun, and which of them have yet to take their step.
-	key := append(make([]byte, 0, 128), m.state...)
-	for _, numbers := range [][]int{{m.unchecked}, m.begun, m.pending} {
-		for _, n := range numbers {
-			key = binary.AppendVarint(key, int64(n))
-		}
-	}
-	if o.found || o.err != nil || o.seen[string(key)] {
+	key := m.key()
+	if o.found || o.err != nil || o.seen[key] {
 		return false
 	}
-	o.seen[string(key)] = true
+	o.seen[key] = true
 	if len(o.seen) > maxOrders {
 		o.err = errTooLong
 	}

@@ -37,7 +37,7 @@ func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (
 	if err != nil {
 		return 0, err
 	}
-	r := &reader{m: m, fields: m.FieldNames(), known: map[string]*line{}}
+	r := newReader(m)
 	var readErr error // the entries before the invalid line are still there
 	for i := 0; i < len(traces) && readErr == nil; i++ {
 		readErr = r.read(i, traces[i])
@@ -60,11 +60,7 @@ func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (
 // linearize returns nil if the spec allows the entries in some order. If it allows none, the error rejects an
 // entry that could not follow the longest order that was found.
 func (f *Follower) linearize(entries []entry) error {
-	calls := make([]Call, len(entries))
-	for i, e := range entries {
-		calls[i] = Call{Event: e.Event, Log: e.log, Begin: e.begin, End: e.end}
-	}
-	search := f.searchOrder(calls)
+	search := f.searchOrder(callsOf(entries))
 	if search.found || search.err != nil {
 		return search.err
 	}
@@ -73,6 +69,14 @@ func (f *Follower) linearize(entries []entry) error {
 	endsFirst := entries[stuck.pending[0]] // pending is sorted by end
 	inStuckState := f.Restart(stuck.state) // a copy of f in that state, to explain the rejection
 	return inStuckState.reject(endsFirst)
+}
+
+func callsOf(entries []entry) []Call {
+	calls := make([]Call, len(entries))
+	for i, e := range entries {
+		calls[i] = Call{Event: e.Event, Log: e.log, Begin: e.begin, End: e.end}
+	}
+	return calls
 }
 
 // follow takes the steps of the recorded events in r.entries in order, and returns how many the spec allows. If it does
@@ -114,6 +118,10 @@ type reader struct {
 	known    map[string]*line // programs write the same lines again and again
 	entries  []entry
 	hasCalls bool // whether some lines begin calls, which may overlap
+}
+
+func newReader(m *machine.Machine) *reader {
+	return &reader{m: m, fields: m.FieldNames(), known: map[string]*line{}}
 }
 
 // entry is a step, or a call that begins and ends in different lines.

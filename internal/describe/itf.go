@@ -18,24 +18,21 @@ import (
 // the last state equals that at the index loop. ITF has no loop that closes only up to the view, so
 // the index of such a one is loopUpToView in #meta.
 func ITF(m *machine.Machine, b *machine.Behaviour, description string) map[string]any {
-	const action, picks = "mbt::actionTaken", "mbt::nondetPicks"
 	var states []any
-	var variables []string
 	for i, s := range b.States {
-		state := map[string]any{}
-		variables = addRecord(m, state, reflect.ValueOf(m.Decode(s)).Elem()) // the same for all states
-		state["#meta"] = map[string]any{"index": i}
-		state[action], state[picks] = "init", nondetPicks(m, nil)
+		var move *machine.Move
 		if i > 0 {
-			move := m.Move(b.States[i-1], b.Labels[i-1])
-			state[action], state[picks] = m.Actions[m.ActionOf(move.Label)].Name, nondetPicks(m, &move)
+			move = new(m.Move(b.States[i-1], b.Labels[i-1]))
 		}
+		state := ITFState(m, s, move)
+		state["#meta"] = map[string]any{"index": i}
 		states = append(states, state)
 	}
+	variables := addRecord(m, map[string]any{}, reflect.ValueOf(m.Decode(b.States[0])).Elem())
 	meta := map[string]any{"format": "ITF", "source": m.Name, "description": description}
 	trace := map[string]any{
 		"#meta":  meta,
-		"vars":   append(variables, action, picks),
+		"vars":   append(variables, ITFAction, ITFPicks),
 		"states": states,
 	}
 	if b.Drifts() {
@@ -44,6 +41,22 @@ func ITF(m *machine.Machine, b *machine.Behaviour, description string) map[strin
 		trace["loop"] = b.Loop
 	}
 	return trace
+}
+
+// The variables of [ITF] that describe the step to a state.
+const (
+	ITFAction = "mbt::actionTaken"
+	ITFPicks  = "mbt::nondetPicks"
+)
+
+// ITFState returns the variables of a state of [ITF]. move has led to it, or is nil for an initial state.
+func ITFState(m *machine.Machine, state []byte, move *machine.Move) map[string]any {
+	values := map[string]any{ITFAction: "init", ITFPicks: nondetPicks(m, move)}
+	if move != nil {
+		values[ITFAction] = m.Actions[m.ActionOf(move.Label)].Name
+	}
+	addRecord(m, values, reflect.ValueOf(m.Decode(state)).Elem())
+	return values
 }
 
 // nondetPicks returns the arguments of a move as a record of the Informal Trace Format (ITF). The record has a field

@@ -30,7 +30,7 @@ func (r *Result) Status() Status {
 		return Failed
 	case r.Verdict == Holds && r.Vacuous:
 		return Vacuous
-	case r.Verdict == Holds, r.Verdict == Reachable:
+	case r.Verdict == Holds, r.Verdict == Reachable, r.Verdict == NotViolated:
 		return Passed
 	}
 	return Undecided

@@ -1,0 +1,413 @@
+package conformance
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"mc/internal/describe"
+	"mc/internal/describe/plain"
+	"mc/internal/machine"
+	"mc/internal/machine/supervise"
+	"mc/model/result"
+)
+
+// Match is the name of the result of [CheckRun] that is violated if the spec does not allow the run.
+const Match = "trace validation"
+
+const (
+	maxShown    = 1000 // steps at the end of a trace
+	stepTimeout = 10 * time.Second
+)
+
+// A File has the events of one process as package record writes them, or a behaviour in the Informal Trace Format.
+type File struct {
+	Name string
+	io.Reader
+}
+
+// CheckRun checks a given run: whether a behaviour of m matches the files, as in [ValidateTrace], and whether the
+// matching behaviours violate the properties. If none matches all events, it checks those that match the most.
+//
+// The first result is [Match]. A property is Violated if all these behaviours violate it, NotViolated if none does, and
+// otherwise Incomplete. Invariants, step invariants and freedom from deadlock are checked, and temporal properties if
+// the run is a lasso. The others are in LeftOut. The error is about the contents of the files.
+func CheckRun(m *machine.Machine, internal []string, properties []int, files ...File) (*result.Run, error) {
+	f, err := newFollower(m, internal)
+	if err != nil {
+		return nil, err
+	}
+	g := &givenRun{reader: newReader(m), files: files, loop: machine.NoLoop}
+	if err := g.readFiles(len(internal) > 0); err != nil {
+		return nil, err
+	}
+	g.order = f.newOrder(callsOf(g.entries))
+
+	run := result.NewRun(m, []int{})
+	run.Given = &result.Given{Events: len(g.entries)}
+	for _, i := range properties {
+		switch p := &m.Properties[i]; {
+		case p.Kind == machine.Invariant, p.Kind == machine.StepInvariant, p.Kind == machine.NoDeadlock:
+			g.safety = append(g.safety, i)
+		case p.Formula != nil && g.loop != machine.NoLoop:
+			g.temporal = append(g.temporal, i)
+		default:
+			run.LeftOut = append(run.LeftOut, result.LeftOut{Property: p.Name, Reason: "not a safety property"})
+		}
+	}
+	g.evaluator = m.NewEvaluator(g.safety)
+	workers := []*machine.Worker{f.eval, f.internalWorker, g.evaluator.Worker}
+	checked := *run // after a hang, the goroutine may still write to it
+	if fault := supervise.Run(m, workers, stepTimeout, func() { g.check(&checked) }); fault != nil {
+		return nil, fault
+	}
+	return &checked, nil
+}
+
+// givenRun is one call of [CheckRun].
+type givenRun struct {
+	*reader
+	order   *order
+	files   []File
+	initial Event      // its reading is that of the first state
+	loop    int        // as in machine.Behaviour
+	unknown *Rejection // the first line that names something that the spec lacks; its file is read up to there
+	inFile  int        // the file with that line
+
+	safety, temporal []int
+	evaluator        *machine.Evaluator
+	fault            *machine.Behaviour // leads to the first fault of the spec
+	err              error              // why the search has ended early
+}
+
+// A prefix is a finite behaviour that matches some events. It stands for all that end in the same moment and violate the
+// same properties.
+type prefix struct {
+	moment
+	violated string // a byte for each safety property: 1 if it is violated, and otherwise 0
+	several  bool   // whether it was reached in more than one way
+	before   *prefix
+	by       machine.Label
+}
+
+// readFiles reads all files. It returns an error if one is invalid, or if they have no events.
+func (g *givenRun) readFiles(hasInternal bool) error {
+	for i, file := range g.files {
+		in := bufio.NewReader(file)
+		if isITF(in) {
+			if hasInternal || len(g.files) > 1 {
+				return fmt.Errorf("%s: has all steps of a behaviour; want no other file and no internal actions", file.Name)
+			}
+			if err := g.readITF(in); err != nil {
+				return fmt.Errorf("%s: %w", file.Name, err)
+			}
+			return nil
+		}
+		err := g.read(i, in)
+		if unknown, ok := errors.AsType[*Rejection](err); ok && g.unknown == nil {
+			g.unknown, g.inFile = unknown, i
+		} else if !ok && err != nil {
+			return fmt.Errorf("%s: %w", file.Name, err)
+		}
+	}
+	if len(g.entries) == 0 && g.unknown == nil {
+		return fmt.Errorf("%s: no events", g.files[0].Name)
+	}
+	return nil
+}
+
+// search returns the prefixes that match all events, or else those that match the most. After an error, every matching
+// behaviour begins with one of those that it returns.
+//
+// It is a breadth-first search in which a level has the prefixes with the same number of events. Unlike searchOrder, it
+// cannot stop at the first match.
+func (g *givenRun) search() (ends []*prefix, matches bool) {
+	var next level
+	start := g.order.start()
+	for _, state := range g.m.Init {
+		if start.state = state; g.initial.Fits(state) {
+			g.add(&next, &prefix{moment: start})
+		}
+	}
+	var last []*prefix // those of the last complete level whose reading has been checked
+	steps := g.m.NewBatch(1)
+	for len(next.prefixes) > 0 {
+		current := next
+		g.addInternalSteps(&current, steps)
+		checked := slices.DeleteFunc(current.prefixes, func(p *prefix) bool { return p.unchecked != noCall })
+		if g.err != nil || len(checked) == 0 {
+			break
+		}
+		last, next = checked, level{}
+		for _, p := range last {
+			if g.order.finished(p.moment) {
+				ends = append(ends, p)
+			}
+			g.addEvents(&next, p, steps)
+		}
+	}
+	if g.err != nil || ends == nil {
+		return append(ends, last...), ends != nil
+	}
+	return ends, true
+}
+
+// level is a set of prefixes, in the order in which they were found.
+type level struct {
+	prefixes []*prefix
+	byKey    map[string]*prefix
+}
+
+// addInternalSteps adds to l all prefixes that internal steps lead to. It uses steps as scratch space.
+func (g *givenRun) addInternalSteps(l *level, steps *machine.Batch) {
+	for i := 0; i < len(l.prefixes) && g.err == nil && len(g.order.internalActions) > 0; i++ {
+		p := l.prefixes[i]
+		if _, fault := g.order.internalWorker.Successors(p.state, steps); fault != nil {
+			g.err = g.noteFault(p, fault)
+			return
+		}
+		steps.DropAllStuttering(p.state)
+		for n, by := range steps.Labels {
+			after := p.moment
+			after.state = g.m.Clone(steps.State(n))
+			g.add(l, &prefix{moment: after, before: p, by: by})
+		}
+	}
+}
+
+// addEvents adds to l the prefixes that extend p by the step of an event. It uses steps as scratch space.
+func (g *givenRun) addEvents(l *level, p *prefix, steps *machine.Batch) {
+	for i := 0; i < len(p.pending) && g.err == nil; i++ {
+		e := g.entries[p.pending[i]]
+		if fault := g.order.take(p.state, e.Steps, steps); fault != nil {
+			g.err = g.noteFault(p, fault)
+			return
+		}
+		after := g.order.after(p.moment, i)
+		for n, by := range steps.Labels {
+			if itf, ok := e.Reading.(*itfState); !ok || itf.picks(p.state, by) {
+				after.state = g.m.Clone(steps.State(n))
+				g.add(l, &prefix{moment: after, before: p, by: by})
+			}
+		}
+	}
+}
+
+// add checks the last step and state of a new prefix, and adds it to l unless that has an equivalent one.
+func (g *givenRun) add(l *level, p *prefix) {
+	if p.unchecked != noCall {
+		if g.entries[p.unchecked].Fits(p.state) {
+			p.unchecked = noCall
+		} else if len(g.order.internalActions) == 0 {
+			return
+		}
+	}
+	violated := make([]byte, len(g.safety))
+	var from []byte
+	if p.before != nil {
+		from = p.before.state
+		copy(violated, p.before.violated)
+	}
+	for i, property := range g.safety {
+		// A fault in a property leaves the behaviours as they are, so the other properties can still be checked.
+		if reached, fault := g.evaluator.Reaches(machine.Goal{Property: property}, from, p.state); fault != nil {
+			_ = g.noteFault(p, fault)
+		} else if reached {
+			violated[i] = 1
+		}
+	}
+	p.violated = string(violated)
+
+	key := p.violated + p.key()
+	if same := l.byKey[key]; same != nil {
+		same.several = true
+		return
+	}
+	if l.byKey == nil {
+		l.byKey = map[string]*prefix{}
+	}
+	l.byKey[key], l.prefixes = p, append(l.prefixes, p)
+	if len(l.prefixes) > maxPossible {
+		g.err = errTooMany
+	}
+}
+
+// noteFault records a fault of the spec at the end of p, unless there is an earlier one. It returns the fault.
+func (g *givenRun) noteFault(p *prefix, fault *machine.Fault) error {
+	if g.fault == nil {
+		g.fault = p.behaviour()
+		g.fault.Fault = fault
+	}
+	return fault
+}
+
+func (p *prefix) behaviour() *machine.Behaviour {
+	b := &machine.Behaviour{States: [][]byte{p.state}, Loop: machine.NoLoop}
+	for ; p.before != nil; p = p.before {
+		b.States, b.Labels = append(b.States, p.before.state), append(b.Labels, p.by)
+	}
+	slices.Reverse(b.States)
+	slices.Reverse(b.Labels)
+	return b
+}
+
+// check searches, and fills run with the outcome.
+func (g *givenRun) check(run *result.Run) {
+	ends, matches := g.search()
+	var shown *prefix
+	if ends != nil {
+		// Show the first behaviour that violates the most properties, so that a possible violation is seen.
+		violations := func(p *prefix) int { return strings.Count(p.violated, "\x01") }
+		shown = slices.MaxFunc(ends, func(p, q *prefix) int { return violations(p) - violations(q) })
+		run.Given.Matched = ends[len(ends)-1].taken
+		run.Given.Several = len(ends) > 1
+		for p := shown; p != nil; p = p.before {
+			run.Given.Several = run.Given.Several || p.several
+		}
+	}
+	match := g.matchResult(ends, matches)
+	if match.Verdict == result.NotViolated && g.err == nil {
+		run.Given.Matched = run.Given.Events
+	} else if match.Verdict == result.Violated && shown != nil {
+		match.Steps = run.Given.Matched + 1
+	}
+	run.Results = []result.Result{match}
+	for i := range g.safety {
+		run.Results = append(run.Results, g.safetyResult(i, ends, shown))
+	}
+
+	var b *machine.Behaviour
+	if shown != nil {
+		b = shown.behaviour()
+		if match.Verdict == result.NotViolated && g.loop != machine.NoLoop && bytes.Equal(b.States[g.loop], shown.state) {
+			b.Loop = g.loop
+		}
+	}
+	for _, property := range g.temporal {
+		run.Results = append(run.Results, g.temporalResult(property, b, run.Given.Several))
+	}
+	switch {
+	case g.fault != nil:
+		run.Fault, run.FaultTrace = g.fault, describe.TraceOfEnd(g.m, g.fault, maxShown)
+	case g.err != nil:
+		run.Incomplete = g.err.Error()
+	}
+	if b != nil && g.fault == nil {
+		run.Given.Trace = describe.TraceOfEnd(g.m, b, maxShown)
+	}
+}
+
+// matchResult returns the result named Match, given the results of search.
+func (g *givenRun) matchResult(ends []*prefix, matches bool) result.Result {
+	r := result.Result{Property: Match, Kind: machine.Invariant, Verdict: result.Violated}
+	var refusal *Rejection
+	file := g.inFile
+	if errors.Is(g.err, errTooMany) && !matches && g.initial.Reading == nil {
+		matches = g.order.Restart(g.m.Init...).linearize(g.entries) == nil // a depth-first search may still find a match
+	}
+	switch {
+	case g.err != nil && !matches:
+		r.Verdict = result.Incomplete
+		return r
+	case ends == nil && !matches:
+		differences := g.initial.Differences(g.m.Init[0])
+		r.Meaning = "the first state is not an initial state; " + abbreviated(differences, "; ")
+		return r
+	// An event of another file may be refused only because one after the unknown line is missing.
+	case g.unknown != nil && (matches || len(g.files) > 1):
+		refusal = g.unknown
+	case matches:
+		r.Verdict = result.NotViolated
+		return r
+	default:
+		e := g.entries[ends[0].pending[0]] // of those that are left, it ends first
+		var states [][]byte
+		for _, p := range ends {
+			if slices.Equal(p.begun, ends[0].begun) && slices.Equal(p.pending, ends[0].pending) {
+				states = append(states, p.state)
+			}
+		}
+		f := g.order.Restart(states...)
+		refusal, file = f.reject(e), e.log
+		if allowed, _ := f.Step(e.Event); allowed { // then only the arguments in an ITF file can be wrong
+			refusal.Reasons = []string{"it leads to this state only with other arguments"}
+		}
+	}
+	place := fmt.Sprintf("%s:%d", g.files[file].Name, refusal.Line)
+	if g.initial.Reading != nil { // the file is in ITF
+		place = fmt.Sprint("step ", refusal.Line)
+	}
+	r.Meaning = fmt.Sprintf("%s: the spec does not allow %s: %s", place, refusal.Event, strings.Join(refusal.Reasons, "; "))
+	return r
+}
+
+// safetyResult returns the result for the i-th safety property. shown is one of the ends, or nil if there are none.
+func (g *givenRun) safetyResult(i int, ends []*prefix, shown *prefix) result.Result {
+	violates := func(p *prefix) bool { return p != nil && p.violated[i] == 1 }
+	some := slices.ContainsFunc(ends, violates)
+	all := some && !slices.ContainsFunc(ends, func(p *prefix) bool { return !violates(p) })
+	first := shown // the shortest part of it that violates the property
+	for violates(first) && violates(first.before) {
+		first = first.before
+	}
+	uncertain := "some matching behaviours violate it, and others do not"
+	if g.err != nil || g.fault != nil { // later events may exclude either kind
+		uncertain = "some behaviours that match the events so far violate it"
+	}
+	switch {
+	case all:
+		return g.violation(g.safety[i], first.behaviour())
+	case violates(shown):
+		return g.undecided(g.safety[i], fmt.Sprintf("%s; the one shown does after %s", uncertain,
+			plain.Count(first.behaviour().Steps(), "step")))
+	case some:
+		return g.undecided(g.safety[i], uncertain+"; check it alone to see one that does")
+	case ends == nil || g.err != nil || g.fault != nil:
+		return g.undecided(g.safety[i], "it was not checked on the whole run")
+	}
+	return g.notViolated(g.safety[i])
+}
+
+// temporalResult returns the result for a temporal property on b, which may be nil. A lasso that is not fair violates
+// nothing.
+func (g *givenRun) temporalResult(property int, b *machine.Behaviour, several bool) result.Result {
+	if b == nil || b.Loop == machine.NoLoop || several || g.fault != nil {
+		return g.undecided(property, "the run does not match exactly one lasso")
+	}
+	err := g.evaluator.VerifyPrefix(b, b.Steps(), machine.Goal{Property: property})
+	if fault, ok := errors.AsType[*machine.Fault](err); ok {
+		g.fault = &machine.Behaviour{States: b.States, Labels: b.Labels, Loop: machine.NoLoop, Fault: fault}
+		return g.undecided(property, "the spec has an error")
+	}
+	if err != nil {
+		return g.notViolated(property)
+	}
+	return g.violation(property, b)
+}
+
+func (g *givenRun) violation(property int, b *machine.Behaviour) result.Result {
+	r := result.New(&g.m.Properties[property], result.Violated)
+	t := describe.TraceOfEnd(g.m, b, maxShown)
+	t.Property, t.Meaning, t.Kind, t.Verdict, t.Expected = r.Property, r.Meaning, r.Kind, r.Verdict, r.Expected
+	t.Lasts = describe.Lasts(g.m, property, b.States[b.Steps()])
+	r.Behaviour, r.Trace, r.Steps = b, t, b.Steps()
+	return r
+}
+
+func (g *givenRun) undecided(property int, reason string) result.Result {
+	r := result.New(&g.m.Properties[property], result.Incomplete)
+	r.Meaning, r.Reason = "", reason
+	return r
+}
+
+// notViolated leaves out the meaning of the property, since that is a statement about all behaviours.
+func (g *givenRun) notViolated(property int) result.Result {
+	r := result.New(&g.m.Properties[property], result.NotViolated)
+	r.Meaning = ""
+	return r
+}
