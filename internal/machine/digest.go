@@ -41,9 +41,11 @@ func (m *Machine) digest() uint64 {
 func (m *Machine) hashSample() uint64 {
 	var h maphash.Hash
 	h.SetSeed(digestSeed)
-	w, steps, states := m.NewWorker(), m.NewBatch(1), m.NewTree(m.Init...)
 	var open [][]byte
-	open = append(open, m.Init...)
+	for i := 0; i < len(m.Init); i += len(m.Init)/digestStates + 1 {
+		open = append(open, m.Init[i])
+	}
+	w, steps, states := m.NewWorker(), m.NewBatch(1), m.NewTree(open...)
 	bytes := 0
 	for n := 0; len(open) > 0 && (n < digestStates || n < digestMaxStates && bytes < digestBytes); n++ {
 		var state []byte

@@ -29,7 +29,8 @@ import (
 type Spec struct {
 	Name            string
 	State           reflect.Type
-	Init            []unsafe.Pointer
+	Init            unsafe.Pointer // an array of Inits states
+	Inits           int
 	Actions         []Action
 	Properties      []Property // the optional ones come last
 	Fairness        []Fairness // in addition to that of the actions
@@ -61,8 +62,9 @@ type Machine struct {
 	// IgnoredKeys names the fields from which package symmetry derives no sort keys.
 	IgnoredKeys []string
 
-	layout layout
-	build  *build // nil if it does not come from Builds.Build
+	layout  layout
+	initial initialStates
+	build   *build // nil if it does not come from Builds.Build
 }
 
 // Action is a named disjunct of the next-state relation.
@@ -182,8 +184,8 @@ func (m *Machine) Action(name string) int {
 const MaxInstances = 1 << 22
 
 // New returns the machine of a spec. The error lists all problems of the spec. The machine is nil
-// only if the state type is invalid.
-func New(spec *Spec, config Configuration) (*Machine, error) {
+// only if the state type is invalid. It may share memory with the earlier machines of the spec, which may be nil.
+func New(spec *Spec, config Configuration, earlier ...*Machine) (*Machine, error) {
 	l, err := layoutOf(spec.State)
 	if err != nil {
 		return nil, err
@@ -212,7 +214,7 @@ func New(spec *Spec, config Configuration) (*Machine, error) {
 			errs = append(errs, fmt.Errorf("symmetric set %s has %d members; want 1 to %d", y.Name, y.Members, MaxMembers))
 		}
 	}
-	m.addInitialStates(spec.Init)
+	m.addInitialStates(earlier)
 	for i := range m.Properties {
 		errs = append(errs, m.compile(&m.Properties[i]))
 	}
@@ -249,18 +251,6 @@ func (m *Machine) addDeadlockProperty() error {
 		Violated: "no step is possible; if the system may end here, say so in Terminal",
 	})
 	return nil
-}
-
-// addInitialStates adds a copy of each different state to m.Init.
-func (m *Machine) addInitialStates(states []unsafe.Pointer) {
-	known := map[string]bool{}
-	for _, s := range states {
-		state := m.stateAt(s)
-		if !known[string(state)] {
-			known[string(state)] = true
-			m.Init = append(m.Init, state)
-		}
-	}
 }
 
 // compile sets the parts of a property that depend on the machine's actions and initial states.

@@ -3,7 +3,6 @@ package machine
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"unsafe"
 
@@ -16,6 +15,7 @@ type Refinement struct {
 	// mapping writes the abstract state for s to a, which is zero.
 	mapping func(s, a unsafe.Pointer)
 	views   *sync.Pool
+	initial *Tree // the initial states of Abstract
 }
 
 // NewRefinement returns a refinement of the abstract spec. The mapping writes the abstract state for s to a. It
@@ -34,7 +34,7 @@ func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refineme
 		}
 	}
 	// The views are a pool of buffers with which concurrent workers take steps of the abstract machine.
-	return &Refinement{m, mapping, viewsOf(m)}, nil
+	return &Refinement{m, mapping, viewsOf(m), m.NewTree(m.Init...)}, nil
 }
 
 // Fairness returns a property for each fairness condition of the abstract machine: its steps are taken again and again,
@@ -109,7 +109,8 @@ func (r *Refinement) allowsInitial(s []byte) bool {
 	defer r.views.Put(v)
 	mapped := v.from
 	r.mapTo(unsafe.Pointer(unsafe.SliceData(s)), mapped)
-	return slices.ContainsFunc(r.Abstract.Init, func(a []byte) bool { return string(a) == string(mapped) })
+	_, has := r.initial.Index(mapped)
+	return has
 }
 
 // setRefinementPredicate sets the kind and predicate of p, which claims that m refines a more abstract spec: the

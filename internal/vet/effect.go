@@ -2,6 +2,7 @@ package vet
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -55,6 +56,9 @@ func EffectOf(ctx context.Context, e *model.Entry, sel model.Selection, name str
 	}
 	// Compare the machines in each reachable state of m. They cannot be used side by side, so they take turns, each
 	// with as many states as there were before.
+	if len(m.Init) > comparedStates {
+		return Unknown
+	}
 	states := m.NewTree(m.Init...)
 	for first, end := 0, 0; first < states.Len(); first = end {
 		if states.Len() > comparedStates {
@@ -167,7 +171,11 @@ func isDefault(e *model.Entry, sel model.Selection, name string) bool {
 // outline returns a text with what is known of a configuration without taking a step: its initial states, fairness,
 // actions, properties and symmetric sets. The text is only compared with that of another configuration.
 func outline(m *machine.Machine) string {
-	text := fmt.Sprint(m.Init, m.Fairness, m.Spec.View != nil)
+	initial := sha256.New()
+	for _, state := range m.Init {
+		initial.Write(state)
+	}
+	text := fmt.Sprint(initial.Sum(nil), m.Fairness, m.Spec.View != nil)
 	for _, a := range m.Actions {
 		text += " " + a.Name
 	}

@@ -74,7 +74,13 @@ func (s *search) rebuild(discoveries []*engine.Discovery) {
 		next = s.markLevel(unmarked, level, next)
 	}
 	for _, t := range trails {
-		marked := func(level int, state []byte) bool { return s.marked(t, level, s.set.Ref(state)) }
+		filtered := slices.ContainsFunc(unmarked, func(u trail) bool { return u.Discovery == t.Discovery })
+		marked := func(level int, state []byte) bool {
+			if level == 0 && filtered && !next.Has(s.bitOf(next, state)) { // there may be many initial states
+				return false
+			}
+			return s.marked(t, level, s.workers[0].ref(state))
+		}
 		b, err := s.workers[0].Follow(t.Discovery, marked)
 		if err != nil {
 			// The marks lead nowhere, so the spec behaves differently than in the search. Report that fault instead.
@@ -101,10 +107,10 @@ func (s *search) markDepthFirst(t trail) bool {
 	// path[level] begins with the state that the search is at in that level. The rest are its siblings that are not
 	// tried yet.
 	path := [][]seen.Ref{nil}
-	for _, initial := range s.m.Init {
-		path[0] = append(path[0], s.set.Ref(initial))
-	}
 	budget := min(s.set.Known()/64, maxDepthFirstStates)
+	for _, initial := range s.m.Init[:min(budget, len(s.m.Init))] {
+		path[0] = append(path[0], w.ref(initial))
+	}
 	for len(visited) < budget && len(path) > 0 {
 		level := len(path) - 1
 		if len(path[level]) == 0 {
@@ -145,6 +151,11 @@ func (s *search) trailBytes() int64 {
 // nearly all unmarked successors before they are looked up.
 type filter = memory.Bits
 
+// bitOf returns the bit of a state in a filter.
+func (s *search) bitOf(f filter, state []byte) uint64 {
+	return s.set.Hash(memory.Words(state)) % uint64(len(f)*64)
+}
+
 // maxFilterWords is the maximum size of a filter: 256 KiB.
 const maxFilterWords = 1 << 15
 
@@ -156,9 +167,8 @@ const maxFilterWords = 1 << 15
 // deepest one. It saves looking up most unmarked successors.
 func (s *search) markLevel(trails []trail, level int, next filter) filter {
 	current := make(filter, min(maxFilterWords, s.levelSize(level)+1)) // a word for each state, and never empty
-	bit := func(f filter, state []byte) uint64 { return s.set.Hash(memory.Words(state)) % uint64(len(f)*64) }
-	hasMark := make([]atomic.Bool, len(trails)) // in this level
-	var withoutMark atomic.Int64                // number of trails that pass through this level and have no mark in it yet
+	hasMark := make([]atomic.Bool, len(trails))                        // in this level
+	var withoutMark atomic.Int64                                       // number of trails that pass through this level and have no mark in it yet
 	for _, t := range trails {
 		if t.Level >= level {
 			withoutMark.Add(1)
@@ -171,13 +181,13 @@ func (s *search) markLevel(trails []trail, level int, next filter) filter {
 		}
 		var successors []seen.Ref
 		if next != nil {
-			successors = w.lookUp(state, func(successor []byte) bool { return next.Has(bit(next, successor)) })
+			successors = w.lookUp(state, func(successor []byte) bool { return next.Has(s.bitOf(next, successor)) })
 		}
 		for i, t := range trails {
 			leadsToMark := slices.ContainsFunc(successors, func(r seen.Ref) bool { return s.marked(t, level+1, r) })
 			if leadsToMark || t.Level == level && w.Exhibits(t.Discovery, state) {
 				t.marks.Add(uint64(r))
-				current.Add(bit(current, state))
+				current.Add(s.bitOf(current, state))
 				isFirstMark := !hasMark[i].Load() && !hasMark[i].Swap(true) // Load avoids most writes
 				if isFirstMark {
 					withoutMark.Add(-1)
@@ -217,6 +227,12 @@ func (w *worker) lookUp(state []byte, wanted func(successor []byte) bool) []seen
 	}
 	w.writer.Find(&w.query, w.sought)
 	return w.query.Refs
+}
+
+// ref is like seen.Set.Ref, but does not allocate. It overwrites the result of lookUp.
+func (w *worker) ref(state []byte) seen.Ref {
+	w.writer.Find(&w.query, memory.Words(state))
+	return w.query.Refs[0]
 }
 
 // allSuccessors is the argument of lookUp that selects all successors.

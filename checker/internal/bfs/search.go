@@ -175,9 +175,13 @@ func (s *search) stopped() bool { return s.stopReason.Load() != nil }
 // insertInit makes the first level from the initial states.
 func (s *search) insertInit() {
 	w := s.workers[0]
-	w.AddInitial()                              // to w.Batch
-	w.writer.Prepare(&w.query, w.Batch.Words()) // insert needs a prepared lookup of the batch in the seen set
-	w.insert()
+	for batch := range w.InitialBatches {
+		w.writer.Prepare(&w.query, batch.Words())
+		w.insert()
+		if w.checkStateLimit(); s.stopped() {
+			break
+		}
+	}
 	s.endLevel()
 }
 
@@ -229,6 +233,11 @@ func (w *worker) flush() {
 	w.insert()
 	// Progress reports run on another goroutine, so they read an atomic copy of the count.
 	w.publishedGenerated.Store(w.Generated)
+	w.checkStateLimit()
+}
+
+// checkStateLimit stops the search if it has more than Options.MaxStates states.
+func (w *worker) checkStateLimit() {
 	if limit := w.search.options.MaxStates; limit > 0 && uint64(w.search.set.Known()) > limit {
 		w.search.stop(engine.StateLimit(limit))
 	}

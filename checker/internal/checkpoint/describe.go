@@ -21,7 +21,7 @@ type Search struct {
 // Identify returns the identity of a search. It hashes all that can be seen of a machine without calling the spec. The
 // code of the spec is covered by a hash of the program.
 func Identify(m *machine.Machine, properties []int, symmetry bool) Search {
-	all := []any{m.Config, properties, symmetry, m.StateBytes, m.FieldNames(), m.Init, m.Fairness, m.Spec.View != nil}
+	all := []any{m.Config, properties, symmetry, m.StateBytes, m.FieldNames(), len(m.Init), m.Fairness, m.Spec.View != nil}
 	for _, a := range m.Actions {
 		all = append(all, a.Name, a.Excluded, a.Params)
 		for _, p := range a.Params {
@@ -39,6 +39,9 @@ func Identify(m *machine.Machine, properties []int, symmetry bool) Search {
 	err := json.NewEncoder(h).Encode(all)
 	if err != nil {
 		panic(err) // texts and numbers cannot fail
+	}
+	for _, state := range m.Init {
+		h.Write(state)
 	}
 	// States are stored as their differences from this base: the first initial state, if there is one.
 	base := make([]uint64, m.StateBytes/memory.WordBytes)

@@ -214,22 +214,24 @@ func (s *Search) reopenLastLevel(begins []int64) {
 // writeInitialCandidates writes the initial states to disk as the candidates of level 0. Candidates are the states that
 // join a level unless they were seen before. A level reads them from one file per partition, so all files must exist.
 func (s *Search) writeInitialCandidates(w *worker) error {
-	w.expander.AddInitial() // puts the initial states into w.expander.Batch
-	// Their counts wait in s.Pending until their level is complete.
-	s.Pending.MoveFrom(&w.expander.Summary)
-	// To save space, a codec stores only the bits of a state that its mask selects. Extend the first mask by the bits
-	// in which the initial states vary.
-	s.Masks[0] = s.lastCodec().MaskFor(w.expander.Batch.Words())
-	// The first call empties the batch. So the first file gets all states, and the others stay empty.
-	drainBatch := func() error {
-		defer w.expander.Clear()
-		return w.outbox.add(w.expander.Batch.Words())
+	produce := func() error {
+		for batch := range w.expander.InitialBatches {
+			// A codec stores only the bits that its mask selects. Extend the first one by those that vary here.
+			s.Masks[0] = s.lastCodec().MaskFor(batch.Words())
+			if err := w.outbox.add(batch.Words()); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
 	for partition := range s.Partitions() {
-		if err := s.writeCandidates(w, partition, drainBatch); err != nil {
+		if err := s.writeCandidates(w, partition, produce); err != nil {
 			return err
 		}
+		produce = func() error { return nil } // the first file has all states
 	}
+	// Their counts wait in s.Pending until their level is complete.
+	s.Pending.MoveFrom(&w.expander.Summary)
 	return nil
 }
 

@@ -35,19 +35,17 @@ func (e *Expander) Follow(d *Discovery, marked func(level int, state []byte) boo
 
 func (e *Expander) follow(d *Discovery, marked func(level int, state []byte) bool) (*machine.Behaviour, error) {
 	b := &machine.Behaviour{Loop: machine.NoLoop}
-	// The batch always has the states to choose from: first the initial ones, then the successors of the last choice.
-	e.Clear()
-	for _, state := range e.plan.Machine.Init {
-		e.Batch.Append(state)
+	// The batch always has the states to choose from: first some initial ones, then the successors of the last choice.
+	for states := range slices.Chunk(e.plan.Machine.Init, BatchStates) {
+		if e.load(states); e.firstMarked(0, marked) >= 0 {
+			break
+		}
 	}
 	for level := 0; ; level++ {
-		// The search has stored state i of the batch as state i of stored. The behaviour takes the original, so that
+		// The search has stored a representative of state i of the batch. The behaviour takes the original, so that
 		// members keep their names from step to step, and fields that the view hides have their values.
-		stored, i := e.Representatives(), 0
-		for i < stored.Len() && !marked(level, stored.State(i)) {
-			i++
-		}
-		if i == stored.Len() {
+		i := e.firstMarked(level, marked)
+		if i < 0 {
 			return b, fmt.Errorf("step %d is missing", level)
 		}
 		b.States = append(b.States, slices.Clone(e.Batch.State(i)))
@@ -57,10 +55,21 @@ func (e *Expander) follow(d *Discovery, marked func(level int, state []byte) boo
 		}
 		if level == d.Level {
 			// complete adds the violating step or the fault, if any, and replays the behaviour.
-			return b, e.complete(d, b, stored.State(i))
+			return b, e.complete(d, b, e.Representatives().State(i))
 		}
 		e.Successors(b.States[level])
 	}
+}
+
+// firstMarked returns the position of the first state of the batch whose representative is marked, or -1.
+func (e *Expander) firstMarked(level int, marked func(level int, state []byte) bool) int {
+	stored := e.Representatives()
+	for i := range stored.Len() {
+		if marked(level, stored.State(i)) {
+			return i
+		}
+	}
+	return -1
 }
 
 // complete finishes b, the path to the state in which the search has discovered a violation, a witness or a fault of

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"iter"
+	"sync"
 	"sync/atomic"
 
 	"mc/checker/internal/seen"
@@ -49,6 +50,9 @@ type Graph struct {
 	classes    []class
 	classOf    []uint32     // by label
 	usedBytes  atomic.Int64 // bytes of edges and positions
+
+	findInitial sync.Once
+	initialRefs []uint32
 }
 
 // class is a set of labels with the same action and the same fairness conditions.
@@ -154,13 +158,17 @@ func (g *Graph) MakeRoom(nodes int) {
 
 // initial returns the references of the initial states. Some are missing if the search has ended
 // before it had inserted all of them.
-func (g *Graph) initial() (all []uint32) {
-	for _, state := range g.m.Init {
-		if r := g.set.Ref(g.m.Normal(state)); r != seen.Missing {
-			all = append(all, uint32(r))
+func (g *Graph) initial() []uint32 {
+	g.findInitial.Do(func() {
+		var q seen.Query
+		g.initialRefs = make([]uint32, 0, len(g.m.Init))
+		for _, state := range g.m.Init {
+			if g.set.Writers()[0].Find(&q, memory.Words(g.m.Normal(state))); q.Refs[0] != seen.Missing {
+				g.initialRefs = append(g.initialRefs, uint32(q.Refs[0]))
+			}
 		}
-	}
-	return all
+	})
+	return g.initialRefs
 }
 
 // Bytes returns the memory used for steps.

@@ -1,0 +1,123 @@
+package checker
+
+import (
+	"errors"
+	"math/rand/v2"
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"slices"
+	"testing"
+
+	"mc/internal/machine"
+	"mc/internal/test/testenv"
+	"mc/model"
+	"mc/model/result"
+)
+
+// manyInitial returns a grid of which n random states are initial, some of them twice.
+func manyInitial(r *rand.Rand, side uint8, n int, change func(*model.Spec[grid])) (*model.Entry, []grid) {
+	initial := make([]grid, n)
+	for i := range initial {
+		for j := range initial[i].N {
+			initial[i].N[j] = uint8(r.IntN(int(side) + 1))
+		}
+	}
+	return gridEntry(side, func(s *model.Spec[grid]) {
+		s.Init, s.IgnoreDeadlocks = initial, true
+		s.Symmetry = []model.Symmetry[grid]{
+			model.Interchangeable("i", 4, func(s *grid, r *model.Renaming[uint8]) { model.Move(r, s.N[:]) }),
+		}
+		change(s)
+	}), initial
+}
+
+// TestManyInitialStates has more of them than fit into a batch. A counterexample must begin in the first one that has a
+// shortest one.
+func TestManyInitialStates(t *testing.T) {
+	seeds := uint64(1000)
+	if testenv.Short() {
+		seeds = 20
+	}
+	for seed := range seeds {
+		r := rand.New(rand.NewPCG(seed, 6))
+		const side = 5
+		sum := func(s *grid) int { return int(s.N[0] + s.N[1] + s.N[2] + s.N[3]) }
+		limit := 4*side - r.IntN(3)
+		e, initial := manyInitial(r, side, 1+r.IntN(700), func(s *model.Spec[grid]) {
+			s.Properties = []model.Property[grid]{model.Always("Low", func(s *grid) bool { return sum(s) < limit })}
+		})
+		var distinct []grid
+		first := initial[0]
+		for _, s := range initial {
+			if !slices.Contains(distinct, s) {
+				distinct = append(distinct, s)
+			}
+			if min(sum(&s), limit) > sum(&first) {
+				first = s
+			}
+		}
+		machineOf(t, e, model.Selection{})
+		if seed%2 == 0 { // the next machine must not keep the states of that one
+			last := &initial[len(initial)-1]
+			initial, *last = append(initial[:len(initial)-1:len(initial)-1], *last), grid{N: [4]uint8{side + 1}}
+			if m := machineOf(t, e, model.Selection{}); *m.Decode(m.Init[len(m.Init)-1]).(*grid) != *last {
+				t.Fatalf("seed %d: got the initial states of an earlier build", seed)
+			}
+			*last = initial[len(initial)-1]
+		}
+		m := machineOf(t, e, model.Selection{})
+		if !slices.EqualFunc(m.Init, distinct, func(s []byte, want grid) bool { return *m.Decode(s).(*grid) == want }) {
+			t.Fatalf("seed %d: got %d initial states, want the %d different ones in their order", seed, len(m.Init), len(distinct))
+		}
+		var want *machine.Behaviour
+		options := []Options{{}, {Symmetry: true}}
+		if seed%10 == 0 {
+			options = append(options, Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: 1, Partitions: 2})
+		}
+		for _, o := range options {
+			run := mustCheck(t.Context(), m, o)
+			b := run.Results[0].Behaviour
+			if b == nil || b.Steps() != max(0, limit-sum(&first)) || !o.Symmetry && run.Levels[0] != uint64(len(distinct)) {
+				t.Fatalf("seed %d, %+v: got %+v and the levels %v", seed, o, run.Results[0], run.Levels)
+			}
+			if want == nil {
+				want = b
+			}
+			// On disk, little memory may select another counterexample.
+			if o.Checkpoint == "" && (*m.Decode(b.States[0]).(*grid) != first || !reflect.DeepEqual(b, want)) {
+				t.Fatalf("seed %d, %+v: got %v, want it to begin in %v", seed, o, b, first)
+			}
+		}
+	}
+}
+
+// TestCostOfInitialStates checks that neither building nor searching allocates for each initial state, and that the
+// limits count them.
+func TestCostOfInitialStates(t *testing.T) {
+	const n, side = 100_000, 20
+	e, _ := manyInitial(rand.New(rand.NewPCG(0, 0)), side, n, func(s *model.Spec[grid]) {
+		s.Properties = []model.Property[grid]{
+			model.Always("Low", func(s *grid) bool { return s.N != [4]uint8{side, side, side, side} }),
+			model.Eventually("Zero", func(s *grid) bool { return s.N[0] == 0 }),
+		}
+	})
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	machineOf(t, e, model.Selection{})
+	m := machineOf(t, e, model.Selection{})
+	r := mustCheck(t.Context(), m, Options{Workers: 1})
+	runtime.ReadMemStats(&after)
+	if objects, bytes := after.Mallocs-before.Mallocs, after.TotalAlloc-before.TotalAlloc; objects > n/10 || int64(bytes) > m.InitialBytes() {
+		t.Errorf("got %d allocations with %d bytes, want few and at most %d", objects, bytes, m.InitialBytes())
+	}
+	if r.Results[0].Verdict != result.Violated || r.Results[1].Verdict != result.Violated {
+		t.Errorf("got %+v, want two violations", r.Results)
+	}
+	if r := mustCheck(t.Context(), m, Options{Workers: 1, MaxMemory: m.InitialBytes()}); !errors.Is(r.Stopped, ErrMemoryLimit) || r.Distinct > 0 {
+		t.Errorf("got %d states and %v, want the memory limit", r.Distinct, r.Stopped)
+	}
+	if r := mustCheck(t.Context(), m, Options{Workers: 1, MaxStates: 100}); r.Distinct > 1000 || r.Incomplete == "" {
+		t.Errorf("got %d states and %q, want the limit of 100", r.Distinct, r.Incomplete)
+	}
+}
