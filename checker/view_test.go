@@ -38,6 +38,22 @@ func unroll(t *testing.T, m *machine.Machine, b *machine.Behaviour) *machine.Beh
 	}
 }
 
+// withFairness returns m with further conditions, such as WF(Tick), on its actions or its declared groups.
+func withFairness(m *machine.Machine, conditions []string) *machine.Machine {
+	fairer := *m
+	for _, c := range conditions {
+		f := machine.Fairness{Name: c[3 : len(c)-1], Strength: machine.Weak}
+		if f.Actions = []string{f.Name}; c[0] == 'S' {
+			f.Strength = machine.Strong
+		}
+		if i := slices.IndexFunc(m.Fairness, func(g machine.Fairness) bool { return g.Name == f.Name }); i >= 0 {
+			f.Actions = m.Fairness[i].Actions
+		}
+		fairer.Fairness = append(slices.Clip(fairer.Fairness), f)
+	}
+	return &fairer
+}
+
 // normalForms counts those of the reachable states.
 func normalForms(m *machine.Machine) uint64 {
 	forms := map[string]bool{}
@@ -101,6 +117,12 @@ func TestViewAgreesWithTheWholeSpace(t *testing.T) {
 			}
 			if !res.Kind.Temporal() && res.Steps != wanted.Steps {
 				t.Fatalf("%s: got %d steps, want %d", name, res.Steps, wanted.Steps)
+			}
+			if e := res.Explanation; e != nil && e.Remedy != nil {
+				again := mustCheck(t.Context(), withFairness(plain, e.Remedy), Options{Properties: []int{m.Property(res.Property)}})
+				if v := again.Results[0].Verdict; v != result.Holds {
+					t.Errorf("%s: got %s with the remedy %v", name, v, e.Remedy)
+				}
 			}
 			if b.Drifts() {
 				if seen["loops up to the view"]++; !right { // other labels may lead around the loop next time
