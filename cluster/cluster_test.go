@@ -13,6 +13,7 @@ import (
 	"go.temporal.io/sdk/testsuite"
 
 	"mc/checker"
+	"mc/internal/machine"
 	"mc/internal/test/machinetest"
 	"mc/model"
 )
@@ -43,7 +44,7 @@ func (f *flaky) lose(ctx context.Context, err error) error {
 // TestWorkflow runs searches in Temporal's test environment and compares their results with those
 // of a search in memory.
 func TestWorkflow(t *testing.T) {
-	lost, behaviours := 0, 0
+	lost, behaviours, views := 0, 0, 0
 	for seed := range uint64(40) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		spec := machinetest.RandomSpec(r)
@@ -67,6 +68,12 @@ func TestWorkflow(t *testing.T) {
 			return errors.Join(env.GetWorkflowError(), s.Reload())
 		}
 		got, err := checker.Check(t.Context(), m, o)
+		if err == nil && got.Fault != nil && got.Fault.Fault.Kind == machine.NeedsHidden && !env.IsWorkflowCompleted() {
+			continue // a step that only resets the hidden fields decides a property, so no search began
+		}
+		if got != nil && got.View {
+			views++
+		}
 		if err != nil || !env.IsWorkflowCompleted() || env.GetWorkflowError() != nil {
 			t.Fatal(seed, err, env.GetWorkflowError())
 		}
@@ -82,6 +89,9 @@ func TestWorkflow(t *testing.T) {
 				behaviours++
 			}
 		}
+	}
+	if views == 0 {
+		t.Error("no search has used a view")
 	}
 	t.Log(lost, "results lost,", behaviours, "behaviours")
 }
