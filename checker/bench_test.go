@@ -36,7 +36,7 @@ func BenchmarkLivenessAgainstSafety(b *testing.B) {
 				}
 			}
 			var safety, both []float64
-			var last *result.Run
+			var last *result.Search
 			for b.Loop() {
 				safety = append(safety, mustCheck(context.Background(), m, Options{Properties: invariants}).Seconds)
 				last = mustCheck(context.Background(), m, Options{Properties: all})
@@ -59,7 +59,7 @@ func BenchmarkWork(b *testing.B) {
 	} {
 		b.Run(c.spec+"-"+c.value, func(b *testing.B) {
 			m := machineOf(b, entry(b, c.spec), model.Selection{Set: map[string]any{c.setting: c.value}})
-			var r *result.Run
+			var r *result.Search
 			for b.Loop() {
 				r = mustCheck(b.Context(), m, Options{Workers: 1, NoCoverage: true, Behaviours: []int{}})
 			}

@@ -36,12 +36,12 @@ func newAccount() *model.Machine {
 }
 
 func ExampleCheck() {
-	run, err := checker.Check(context.Background(), newAccount(), checker.Options{Traces: true})
+	search, err := checker.Check(context.Background(), newAccount(), checker.Options{Traces: true})
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(run.Distinct, "states")
-	for _, r := range run.Results {
+	fmt.Println(search.Distinct, "states")
+	for _, r := range search.Results {
 		fmt.Println(r.Property, r.Verdict)
 		if r.Status() == result.Failed {
 			for _, step := range r.Trace.Steps[1:] {
@@ -60,18 +60,18 @@ func ExampleCheck() {
 
 // A simulation finds violations, but no property holds.
 func ExampleCheck_simulation() {
-	run, err := checker.Check(context.Background(), newAccount(), checker.Options{Simulate: 100, Seed: 1})
+	search, err := checker.Check(context.Background(), newAccount(), checker.Options{Simulate: 100, Seed: 1})
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(run.Result("Covered").Verdict, run.Result("Limited").Verdict)
+	fmt.Println(search.Result("Covered").Verdict, search.Result("Limited").Verdict)
 	// Output: violated incomplete
 }
 
 // A limit is no error. It leaves the run incomplete.
 func ExampleCheck_limit() {
-	run, err := checker.Check(context.Background(), newAccount(), checker.Options{MaxMemory: 1})
-	fmt.Println(err, run.Passed(), errors.Is(run.Stopped, checker.ErrMemoryLimit))
+	search, err := checker.Check(context.Background(), newAccount(), checker.Options{MaxMemory: 1})
+	fmt.Println(err, search.Passed(), errors.Is(search.Stopped, checker.ErrMemoryLimit))
 	// Output: <nil> false true
 }
 

@@ -32,14 +32,14 @@ func allProperties(m *machine.Machine) []int {
 }
 
 // figures returns the parts of a run that must not depend on the number of workers.
-func figures(r *result.Run) result.Run {
+func figures(r *result.Search) result.Search {
 	f := *r
 	f.Seconds, f.MemoryBytes, f.Results = 0, 0, slices.Clone(r.Results)
 	return f
 }
 
 // copyCoverage makes runs comparable of which one has no coverage.
-func copyCoverage(to, from *result.Run) {
+func copyCoverage(to, from *result.Search) {
 	to.Fields = from.Fields
 	for i, c := range from.Actions {
 		to.Actions[i].Enabled, to.Actions[i].Distinct = c.Enabled, c.Distinct
@@ -47,7 +47,7 @@ func copyCoverage(to, from *result.Run) {
 }
 
 // mustCheck calls Check and panics if the options cannot be combined.
-func mustCheck(ctx context.Context, m *machine.Machine, o Options) *result.Run {
+func mustCheck(ctx context.Context, m *machine.Machine, o Options) *result.Search {
 	r, err := Check(ctx, m, o)
 	if err != nil {
 		panic(err)

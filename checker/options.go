@@ -21,7 +21,7 @@ type Options struct {
 
 	// Symmetry stores one representative of each orbit: a set of states that are equal up to renaming members of
 	// the spec's symmetric sets. A set whose members turn out not to be interchangeable is not used, and a property
-	// that distinguishes members gets a second search without symmetry: see Run.LeftOut. With Checkpoint, both are
+	// that distinguishes members gets a second search without symmetry: see Search.LeftOut. With Checkpoint, both are
 	// errors of the spec.
 	//
 	// That members are interchangeable is verified for up to 32,768 states before the reduction. Beyond that there
@@ -74,7 +74,7 @@ type Options struct {
 	OtherMemory int64
 
 	// StepTimeout is the time limit for a single call of a guard, effect or property; 0 means none. A call that
-	// exceeds it is an error of the spec. Its goroutine keeps running: see Run.Hangs.
+	// exceeds it is an error of the spec. Its goroutine keeps running: see Search.Hangs.
 	StepTimeout time.Duration
 
 	// Progress, if not nil, is called about every ProgressEvery (default: one second). Calls do not overlap.

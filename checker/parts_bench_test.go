@@ -72,7 +72,7 @@ func searchWide[P any](b *testing.B) {
 		}
 	})
 	m := machineOf(b, e, model.Selection{})
-	var r *result.Run
+	var r *result.Search
 	b.ResetTimer()
 	for range b.N {
 		r = mustCheck(context.Background(), m, Options{Workers: 1})

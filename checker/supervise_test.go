@@ -71,7 +71,7 @@ func TestGoexit(t *testing.T) {
 	} {
 		m := machinetest.Exits(t, where)
 		want += ": ends its goroutine, like runtime.Goexit and t.FailNow: in the state N=5, M=7"
-		check := func(r *result.Run) {
+		check := func(r *result.Search) {
 			t.Helper()
 			if r.Fault == nil || r.Fault.Fault.Error() != want || !errors.Is(r.Stopped, ErrSpecFault) || r.SpecReturns() {
 				t.Fatalf("%s: got %v, incomplete %q, want %s", where, r.Fault, r.Incomplete, want)

@@ -101,7 +101,7 @@ func (c *checkCmd) planBugs(e *model.Entry) {
 
 // findBugs adds the answer to a query to the document. It returns an error if the list of bugs does not fit the spec.
 func (c *checkCmd) findBugs(q bugQuery) error {
-	search := func(m *machine.Machine, properties []int) *result.Run { return c.searchOnce(q.entry, m, properties) }
+	search := func(m *machine.Machine, properties []int) *result.Search { return c.searchOnce(q.entry, m, properties) }
 	list, err := catalog.FindBugs(q.entry, q.Query, search)
 	if err == nil {
 		err = catalog.Sweep(q.entry, q.Query, list, search)
@@ -112,12 +112,12 @@ func (c *checkCmd) findBugs(q bugQuery) error {
 	for i := range list.Bugs {
 		b := &list.Bugs[i]
 		command := program + " check " + b.ID + explore.Flag("scenario", q.Release) + explore.Flag("fix", q.Fixes...)
-		for j := range b.Runs {
-			b.Runs[j].Command = command + c.searchFlagsText()
+		for j := range b.Searches {
+			b.Searches[j].Command = command + c.searchFlagsText()
 		}
-		if run, r := b.Violation(); r != nil && r.Trace != nil {
+		if s, r := b.Violation(); r != nil && r.Trace != nil {
 			own := *r.Trace // another release may share the search
-			own.Bug, own.Command = b.ID, run.Command
+			own.Bug, own.Command = b.ID, s.Command
 			r.Trace = &own
 		}
 	}
@@ -126,8 +126,8 @@ func (c *checkCmd) findBugs(q bugQuery) error {
 	}
 	if c.report.Text.Full && q.IDs == nil && q.Release == "" && list.Sweep == nil {
 		for _, t := range c.defaultTargets[q.entry] {
-			run := search(t.machine, catalog.DefaultProperties(q.entry, t.machine))
-			c.report.Tables[t.entry.Name] = append(c.report.Tables[t.entry.Name], *run)
+			s := search(t.machine, catalog.DefaultProperties(q.entry, t.machine))
+			c.report.Tables[t.entry.Name] = append(c.report.Tables[t.entry.Name], *s)
 		}
 	}
 	c.doc.Bugs = append(c.doc.Bugs, list)
@@ -136,7 +136,7 @@ func (c *checkCmd) findBugs(q bugQuery) error {
 
 // searchOnce checks some properties of a machine, unless an earlier call has done the same. Releases often have the
 // same code.
-func (c *checkCmd) searchOnce(e *model.Entry, m *machine.Machine, properties []int) *result.Run {
+func (c *checkCmd) searchOnce(e *model.Entry, m *machine.Machine, properties []int) *result.Search {
 	key := fmt.Sprint(e.Name, model.SelectionOf(m), properties)
 	if c.searched[key] == nil {
 		t := target{entry: e, machine: m}
@@ -147,29 +147,29 @@ func (c *checkCmd) searchOnce(e *model.Entry, m *machine.Machine, properties []i
 		j.options.Behaviours = exceptWitnesses(m)
 		c.searched[key] = c.awaitOrSkip(j)
 	}
-	run := *c.searched[key]
-	run.Results = slices.Clone(run.Results)
-	return &run
+	search := *c.searched[key]
+	search.Results = slices.Clone(search.Results)
+	return &search
 }
 
 // reasonOfBugs returns the exit reason for a list of known bugs.
 func reasonOfBugs(l *result.BugList) exitReason {
 	worst := asExpected
 	for _, b := range l.Bugs {
-		for _, run := range b.Runs {
+		for _, search := range b.Searches {
 			// A limit does not matter once the bug is found.
-			if reason := reasonOfEnding(&run); reason > incomplete {
+			if reason := reasonOfEnding(&search); reason > incomplete {
 				worst = max(worst, reason)
 			}
 		}
-		if run, _ := b.Violation(); b.Fails() {
-			worst = max(worst, reasonOfRun(run))
+		if search, _ := b.Violation(); b.Fails() {
+			worst = max(worst, reasonOfSearch(search))
 		} else if b.Verdict == result.NotDecided {
 			worst = max(worst, incomplete)
 		}
 	}
-	for _, run := range l.Sweep {
-		worst = max(worst, reasonOfRun(&run))
+	for _, search := range l.Sweep {
+		worst = max(worst, reasonOfSearch(&search))
 	}
 	return worst
 }

@@ -206,9 +206,9 @@ func TestKnownBugs(t *testing.T) {
 func TestUndecidedBug(t *testing.T) {
 	e := skipping("s", withList(func(a *story.About) { a.Bugs = a.Bugs[:2] }))
 	var swept [][]string
-	search := func(m *machine.Machine, _ []int) *result.Run {
+	search := func(m *machine.Machine, _ []int) *result.Search {
 		swept = append(swept, m.Config.Fixes())
-		return &result.Run{Config: m.Config}
+		return &result.Search{Config: m.Config}
 	}
 	list := &result.BugList{Bugs: []result.Bug{catalog.Describe(e, e.Bugs[0]), catalog.Describe(e, e.Bugs[1])}}
 	if err := catalog.Sweep(e, catalog.Query{Fixes: []string{"on"}}, list, search); err != nil {

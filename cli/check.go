@@ -36,7 +36,7 @@ type checkCmd struct {
 	bugIDs         map[*model.Entry][]string // that the user has named
 	queries        []bugQuery
 	defaultTargets map[*model.Entry][]target // of the specs in queries
-	searched       map[string]*result.Run    // see searchOnce
+	searched       map[string]*result.Search // see searchOnce
 
 	// doc.Runs[i] lists the obligations of jobs[i]. It is filled before any search, and all output and the
 	// exit code are derived from it.
@@ -45,7 +45,7 @@ type checkCmd struct {
 
 // checkCommand returns the command mc check.
 func checkCommand(a *app) *cobra.Command {
-	c := &checkCmd{defaultTargets: map[*model.Entry][]target{}, searched: map[string]*result.Run{}}
+	c := &checkCmd{defaultTargets: map[*model.Entry][]target{}, searched: map[string]*result.Search{}}
 	cmd := &cobra.Command{
 		Use:   "check [SPEC... | BUG...]",
 		Short: "search specs for violations of their properties",
@@ -233,7 +233,7 @@ func (c *checkCmd) planReport(targets []target) {
 	}
 	r.Text.Color, r.ExploreCommand = c.color, c.commandToExplore
 	r.AllBugsCommand = c.checkSpecs() + " --all-bugs"
-	r.Tables = map[string][]result.Run{}
+	r.Tables = map[string][]result.Search{}
 	r.OthersHint = "with --property" // as in "2 other counterexamples with --property"
 }
 
@@ -251,7 +251,7 @@ func (c *checkCmd) addJob(t target) {
 	case len(t.properties) == 0 && len(c.outFlags) == 0: // the text shows a witness only if the user names it
 		j.options.Behaviours = exceptWitnesses(t.machine)
 	}
-	c.jobs, c.doc.Runs = append(c.jobs, j), append(c.doc.Runs, *j.newRun())
+	c.jobs, c.doc.Searches = append(c.jobs, j), append(c.doc.Searches, *j.newResult())
 }
 
 // exceptWitnesses returns the indices of all properties but the witnesses, for Options.Behaviours. By default a report
@@ -277,9 +277,9 @@ func (c *checkCmd) run() error {
 	var skipped []string
 	first := 0 // the first job of the current spec
 	for i, j := range c.jobs {
-		run := &c.doc.Runs[i]
-		run.Settle(c.awaitOrSkip(j))
-		if j.run == nil {
+		search := &c.doc.Searches[i]
+		search.Settle(c.awaitOrSkip(j))
+		if j.result == nil {
 			skipped = append(skipped, j.String())
 		}
 		// This builds other configurations, which must not come before the search: see model.Define.
@@ -291,9 +291,9 @@ func (c *checkCmd) run() error {
 		end := i + 1
 		if lastOfSpec := end == len(c.jobs) || c.jobs[end].entry != j.entry; lastOfSpec {
 			for k := first; k < end; k++ {
-				c.addCommands(j.entry, &c.doc.Runs[k], j.properties)
+				c.addCommands(j.entry, &c.doc.Searches[k], j.properties)
 			}
-			errs = append(errs, c.print(&traces.Document{Runs: c.doc.Runs[first:end]}))
+			errs = append(errs, c.print(&traces.Document{Searches: c.doc.Searches[first:end]}))
 			first = end
 		}
 	}
@@ -314,24 +314,24 @@ func (c *checkCmd) runSmallJobs() {
 	for _, j := range c.jobs {
 		small := *j
 		small.options.MaxStates = min(cmp.Or(j.options.MaxStates, smallSearch), smallSearch)
-		if run := c.await(&small); run != nil && (reasonOfEnding(run) != incomplete || c.ctx.Err() != nil) {
-			j.run = run
+		if search := c.await(&small); search != nil && (reasonOfEnding(search) != incomplete || c.ctx.Err() != nil) {
+			j.result = search
 		}
 	}
 }
 
 // addCommands adds to a run and its traces the commands that repeat them. The user has named the properties.
-func (c *checkCmd) addCommands(e *model.Entry, run *result.Run, properties []string) {
-	command := explore.Command(program, e, run.Config, nil)
-	run.Command = command + explore.Flag("property", properties...) + c.searchFlagsText()
-	for _, r := range run.Results {
+func (c *checkCmd) addCommands(e *model.Entry, search *result.Search, properties []string) {
+	command := explore.Command(program, e, search.Config, nil)
+	search.Command = command + explore.Flag("property", properties...) + c.searchFlagsText()
+	for _, r := range search.Results {
 		if r.Trace != nil {
-			r.Trace.Bug = run.Bug
+			r.Trace.Bug = search.Bug
 			r.Trace.Command = command + explore.Flag("property", r.Property) + c.searchFlagsText()
 		}
 	}
-	if run.FaultTrace != nil {
-		run.FaultTrace.Bug, run.FaultTrace.Command = run.Bug, run.Command
+	if search.FaultTrace != nil {
+		search.FaultTrace.Bug, search.FaultTrace.Command = search.Bug, search.Command
 	}
 }
 
@@ -361,8 +361,8 @@ func (c *checkCmd) commandToExplore(t *result.Trace) string {
 	if t.Config.Scenario != catalog.DefaultScenarios(spec)[0] {
 		sel.scenarios = []string{t.Config.Scenario}
 	}
-	runs := filter(c.doc.AllRuns(), func(r result.Run) bool { return r.Spec == t.Spec })
-	first := explore.FirstFailure(spec, &runs[0])
+	searches := filter(c.doc.AllSearches(), func(r result.Search) bool { return r.Spec == t.Spec })
+	first := explore.FirstFailure(spec, &searches[0])
 	// If the user has selected something, the page might find another failure first.
 	selected := sel.scenarios != nil || len(c.sel.properties) > 0 || len(c.bugIDs) > 0
 	if selected || first == nil || first.Property != t.Property {

@@ -63,7 +63,7 @@ func (c *claim) group() claimGroup {
 
 // scenarioCase is a case of a claim in one of its scenarios.
 type scenarioCase struct {
-	*story.Case
+	*story.Verdicts
 	scenario string
 	job      *job // nil if the case is skipped
 }
@@ -169,14 +169,14 @@ func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 	errorf := func(format string, args ...any) {
 		c.addError(&model.SpecError{Spec: e.Name, Err: fmt.Errorf("claim %s: %s", stated.ID, fmt.Sprintf(format, args...))})
 	}
-	if hasCases, hasReason := len(stated.Cases) > 0, stated.NotModelled != ""; hasCases == hasReason {
+	if hasCases, hasReason := len(stated.Verdicts) > 0, stated.NotModelled != ""; hasCases == hasReason {
 		errorf("want either cases or a reason why it is not modelled")
 	}
 	planned := &claim{Claim: stated, entry: e}
-	for i := range stated.Cases {
-		statedCase := &stated.Cases[i]
+	for i := range stated.Verdicts {
+		statedCase := &stated.Verdicts[i]
 		for _, sel := range catalog.Selections(statedCase) {
-			sc := &scenarioCase{Case: statedCase, scenario: sel.Scenario}
+			sc := &scenarioCase{Verdicts: statedCase, scenario: sel.Scenario}
 			for _, err := range c.planCase(e, sel, sc) {
 				errorf("case %d: %v", i+1, err)
 			}
@@ -213,7 +213,7 @@ func (sc *scenarioCase) validate(m *machine.Machine) []error {
 	for _, p := range m.Properties {
 		// A property has two possible verdicts: a search finds a counterexample or witness, or it does not.
 		found, notFound := result.IfFound(p.Kind), result.IfNotFound(p.Kind)
-		if v, ok := catalog.Expected(sc.Case)[p.Name]; ok && v != found && v != notFound {
+		if v, ok := catalog.Expected(sc.Verdicts)[p.Name]; ok && v != found && v != notFound {
 			errs = append(errs, fmt.Errorf("%s: want the verdict %s or %s", p.Name, found, notFound))
 		}
 	}
@@ -288,7 +288,7 @@ func (c *claimsCmd) run() error {
 // hasBrokenSearch reports whether a search of a claim has ended with an error of the spec or of mc.
 func (c *claimsCmd) hasBrokenSearch(cl *claim) bool {
 	return slices.ContainsFunc(cl.cases, func(sc *scenarioCase) bool {
-		return sc.job != nil && sc.job.run != nil && reasonOfEnding(sc.job.run) >= specError
+		return sc.job != nil && sc.job.result != nil && reasonOfEnding(sc.job.result) >= specError
 	})
 }
 
@@ -370,22 +370,22 @@ func (c *claimsCmd) compareClaim(cl *claim) (table string, comparisons []compari
 		verdictRow{want: "expected", got: "found", states: "states", steps: "steps"}.print(&b)
 	}
 	for _, sc := range cl.cases {
-		run := c.runOf(sc)
-		textWriter{&b}.text(2, sc.heading(run))
+		search := c.resultOf(sc)
+		textWriter{&b}.text(2, sc.heading(search))
 		// If the search has broken down, the verdicts do not show why. Print the whole report.
-		if run != nil && slices.Contains([]exitReason{specError, stepHangs, crashed}, reasonOfEnding(run)) {
-			c.record(reasonOfEnding(run))                               // for the exit code
-			_ = traces.Report(&b, []result.Run{*run}, traces.Options{}) // b returns no errors
+		if search != nil && slices.Contains([]exitReason{specError, stepHangs, crashed}, reasonOfEnding(search)) {
+			c.record(reasonOfEnding(search))                                  // for the exit code
+			_ = traces.Report(&b, []result.Search{*search}, traces.Options{}) // b returns no errors
 		}
 		for _, property := range sc.Properties() {
-			comparisons = append(comparisons, c.compareVerdict(&b, sc, run, property))
+			comparisons = append(comparisons, c.compareVerdict(&b, sc, search, property))
 		}
 	}
 	return b.String(), comparisons
 }
 
 // runOf returns the run of a case. It returns nil if the case is skipped, or if c.ctx has ended.
-func (c *claimsCmd) runOf(sc *scenarioCase) *result.Run {
+func (c *claimsCmd) resultOf(sc *scenarioCase) *result.Search {
 	if sc.job == nil {
 		return nil
 	}
@@ -394,20 +394,20 @@ func (c *claimsCmd) runOf(sc *scenarioCase) *result.Run {
 
 // heading returns the configuration of a case as a line of text. It adds how many states the spec's bound has cut off
 // in the run, which may be nil.
-func (sc *scenarioCase) heading(run *result.Run) string {
+func (sc *scenarioCase) heading(search *result.Search) string {
 	var bounded string
-	if run != nil && run.Cut > 0 {
-		bounded = "bounded: " + plain.Count(run.Cut, "state") + " cut"
+	if search != nil && search.Cut > 0 {
+		bounded = "bounded: " + plain.Count(search.Cut, "state") + " cut"
 	}
 	return plain.Join("; ", sc.scenario, "fix "+cmp.Or(strings.Join(sc.Fix, ","), "off"), sc.Set.String(), bounded)
 }
 
 // compareVerdict prints the expected and the actual verdict on a property, and returns how they compare.
 // The run may be nil.
-func (c *claimsCmd) compareVerdict(w io.Writer, sc *scenarioCase, run *result.Run, property string) comparison {
-	want := catalog.Expected(sc.Case)[property]
+func (c *claimsCmd) compareVerdict(w io.Writer, sc *scenarioCase, search *result.Search, property string) comparison {
+	want := catalog.Expected(sc.Verdicts)[property]
 	row := verdictRow{property: property, want: string(want)}
-	if run == nil || run.Result(property).Verdict == result.Incomplete {
+	if search == nil || search.Result(property).Verdict == result.Incomplete {
 		comp := verdictIncomplete
 		if sc.job == nil { // no search was started for this case
 			comp = verdictSkipped
@@ -416,8 +416,8 @@ func (c *claimsCmd) compareVerdict(w io.Writer, sc *scenarioCase, run *result.Ru
 		row.print(w)
 		return comp
 	}
-	r := run.Result(property)
-	row.got, row.states = string(r.Verdict), plain.Number(run.Distinct)
+	r := search.Result(property)
+	row.got, row.states = string(r.Verdict), plain.Number(search.Distinct)
 	foundBehaviour := r.Verdict == result.IfFound(r.Kind) // Reachable for a witness, and otherwise Violated
 	if foundBehaviour {
 		row.steps = fmt.Sprint(r.Steps)
@@ -446,8 +446,8 @@ func (c *claimsCmd) explainDifference(w io.Writer, t target, r *result.Result) {
 	c.explained[key] = true
 	j := c.verdictJob(t)
 	j.options.Behaviours = nil // all
-	if run := c.await(j); run != nil && run.Result(r.Property).Trace != nil {
-		fmt.Fprintf(w, "\n%s\n", traces.Text(run.Result(r.Property), traces.TextOptions{Full: c.full, Color: c.color}))
+	if search := c.await(j); search != nil && search.Result(r.Property).Trace != nil {
+		fmt.Fprintf(w, "\n%s\n", traces.Text(search.Result(r.Property), traces.TextOptions{Full: c.full, Color: c.color}))
 	}
 }
 

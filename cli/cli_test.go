@@ -48,24 +48,24 @@ func TestExitOf(t *testing.T) {
 	witness := resultOf(machine.Witness, result.Unreachable)
 	open := resultOf(machine.Invariant, result.Incomplete)
 	for name, c := range map[string]struct {
-		run  result.Run
-		want int
+		search result.Search
+		want   int
 	}{
-		"as expected": {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{
+		"as expected": {result.Search{Counts: result.Counts{Distinct: 1}, Results: []result.Result{
 			resultOf(machine.Invariant, result.Holds), resultOf(machine.Witness, result.Reachable), resultOf(machine.LeadsTo, result.Holds),
 		}}, 0},
-		"invariant": {result.Run{Counts: result.Counts{Distinct: 1},
+		"invariant": {result.Search{Counts: result.Counts{Distinct: 1},
 			Results: []result.Result{witness, deadlock, step, invariant}, Incomplete: "x"}, 12},
-		"step invariant":   {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{deadlock, lasso, step}}, 12},
-		"deadlock":         {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{lasso, deadlock}}, 11},
-		"liveness":         {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{witness, lasso}}, 13},
-		"witness":          {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{open, witness}}, 10},
-		"fault":            {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{invariant}, FaultTrace: &result.Trace{}}, 14},
-		"no initial state": {result.Run{Incomplete: "x", Stopped: checker.ErrNoInitialState, Results: []result.Result{open}}, 10},
-		"incomplete":       {result.Run{Counts: result.Counts{Distinct: 1}, Incomplete: "x"}, 20},
-		"undecided":        {result.Run{Counts: result.Counts{Distinct: 1}, Results: []result.Result{open}}, 20},
+		"step invariant":   {result.Search{Counts: result.Counts{Distinct: 1}, Results: []result.Result{deadlock, lasso, step}}, 12},
+		"deadlock":         {result.Search{Counts: result.Counts{Distinct: 1}, Results: []result.Result{lasso, deadlock}}, 11},
+		"liveness":         {result.Search{Counts: result.Counts{Distinct: 1}, Results: []result.Result{witness, lasso}}, 13},
+		"witness":          {result.Search{Counts: result.Counts{Distinct: 1}, Results: []result.Result{open, witness}}, 10},
+		"fault":            {result.Search{Counts: result.Counts{Distinct: 1}, Results: []result.Result{invariant}, FaultTrace: &result.Trace{}}, 14},
+		"no initial state": {result.Search{Incomplete: "x", Stopped: checker.ErrNoInitialState, Results: []result.Result{open}}, 10},
+		"incomplete":       {result.Search{Counts: result.Counts{Distinct: 1}, Incomplete: "x"}, 20},
+		"undecided":        {result.Search{Counts: result.Counts{Distinct: 1}, Results: []result.Result{open}}, 20},
 	} {
-		if got := reasonOfRun(&c.run).code(); got != c.want {
+		if got := reasonOfSearch(&c.search).code(); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
 		}
 	}

@@ -60,17 +60,17 @@ const (
 )
 
 // reasonOfEnding returns the exit reason for how a search has ended, whatever its verdicts are.
-func reasonOfEnding(run *result.Run) exitReason {
+func reasonOfEnding(search *result.Search) exitReason {
 	switch {
-	case run.Crash != "":
+	case search.Crash != "":
 		return crashed
-	case errors.Is(run.Stopped, checker.ErrStepTimeout):
+	case errors.Is(search.Stopped, checker.ErrStepTimeout):
 		return stepHangs
-	case run.FaultTrace != nil:
+	case search.FaultTrace != nil:
 		return specError
-	case errors.Is(run.Stopped, checker.ErrNoInitialState):
+	case errors.Is(search.Stopped, checker.ErrNoInitialState):
 		return noInitialState
-	case run.Incomplete != "":
+	case search.Incomplete != "":
 		return incomplete
 	}
 	return asExpected
@@ -86,14 +86,14 @@ var reasonOfViolation = map[machine.Scope]exitReason{
 
 // reasonOfRun returns the exit reason for a search and its verdicts. Reasons are ordered by severity, and the worst one
 // counts.
-func reasonOfRun(run *result.Run) exitReason {
-	if run.Passed() {
+func reasonOfSearch(search *result.Search) exitReason {
+	if search.Passed() {
 		return asExpected
 	}
 	// The way in which the search has ended may be a failure itself. Even if it is none, a run that has not passed must
 	// not exit with 0, so it is at least incomplete, the mildest failure.
-	worst := max(incomplete, reasonOfEnding(run))
-	for _, r := range run.Results {
+	worst := max(incomplete, reasonOfEnding(search))
+	for _, r := range search.Results {
 		switch {
 		case r.Verdict == result.Unreachable:
 			worst = max(worst, witnessUnreachable)

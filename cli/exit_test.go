@@ -13,7 +13,7 @@ import (
 func TestReasonOfRun(t *testing.T) {
 	holds := []result.Result{{Verdict: result.Holds}}
 	failed := func(kind machine.Kind) result.Result { return result.Result{Kind: kind, Verdict: result.Violated} }
-	for want, runs := range map[exitReason][]result.Run{
+	for want, searches := range map[exitReason][]result.Search{
 		asExpected:         {{Results: holds}},
 		incomplete:         {{}, {Results: holds, Incomplete: "limit"}, {Results: []result.Result{{Verdict: result.Incomplete}}}},
 		noInitialState:     {{Results: holds, Incomplete: "x", Stopped: checker.ErrNoInitialState}},
@@ -28,13 +28,13 @@ func TestReasonOfRun(t *testing.T) {
 		stepHangs:             {{Results: holds, FaultTrace: &result.Trace{}, Incomplete: "x", Stopped: checker.ErrStepTimeout}},
 		crashed:               {{Results: holds, Crash: "crash"}},
 	} {
-		for _, r := range runs {
-			if got := reasonOfRun(&r); got != want {
+		for _, r := range searches {
+			if got := reasonOfSearch(&r); got != want {
 				t.Errorf("%+v: got %q, want %q", r, got, want)
 			}
 		}
 	}
-	if got := reasonOfEnding(&result.Run{Incomplete: "limit"}); got != incomplete {
+	if got := reasonOfEnding(&result.Search{Incomplete: "limit"}); got != incomplete {
 		t.Errorf("a search that has ended early: got %q", got)
 	}
 	spec, file := &model.SpecError{Err: errors.New("spec")}, ioError{errors.New("file")}

@@ -104,7 +104,7 @@ func (f *fixesCmd) run() error {
 	}
 	f.start()
 	for _, j := range all {
-		if f.completeRun(j) == nil { // the search was not completed, and completeRun has logged why
+		if f.completeResult(j) == nil { // the search was not completed, and completeRun has logged why
 			return f.giveUp()
 		}
 	}
@@ -162,15 +162,15 @@ func (f *fixesCmd) scenariosWith(fixes ...string) ([]target, error) {
 
 // completeRun waits for a job, and returns its run if the search ran to its end or stopped at the first violation.
 // Otherwise it logs the reason, records it for the exit code, and returns nil.
-func (f *fixesCmd) completeRun(j *job) *result.Run {
-	run := f.awaitOrSkip(j)
-	reason := reasonOfEnding(run)
+func (f *fixesCmd) completeResult(j *job) *result.Search {
+	search := f.awaitOrSkip(j)
+	reason := reasonOfEnding(search)
 	ranToEnd := reason == asExpected // no crash, spec error or limit has ended it; it may have found violations
-	if ranToEnd || errors.Is(run.Stopped, checker.ErrStoppedAtFirst) {
-		return run
+	if ranToEnd || errors.Is(search.Stopped, checker.ErrStoppedAtFirst) {
+		return search
 	}
 	f.record(reason)
-	f.logf("%s --fix %s: %s", j, cmp.Or(strings.Join(j.selection.Fix, ","), "off"), cmp.Or(run.Crash, run.Incomplete))
+	f.logf("%s --fix %s: %s", j, cmp.Or(strings.Join(j.selection.Fix, ","), "off"), cmp.Or(search.Crash, search.Incomplete))
 	return nil
 }
 
@@ -262,15 +262,15 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 		j := f.verdictJob(t)
 		j.options.Behaviours = exceptWitnesses(t.machine) // build counterexamples, for later calls to replay
 		j.options.StopAtFirst = true
-		run := f.completeRun(j)
-		if run == nil {
+		search := f.completeResult(j)
+		if search == nil {
 			return false, false, nil
 		}
-		f.counterexamples[i] = append(f.counterexamples[i], counterexamplesOf(run)...)
-		if !run.Passed() {
+		f.counterexamples[i] = append(f.counterexamples[i], counterexamplesOf(search)...)
+		if !search.Passed() {
 			return false, false, nil
 		}
-		bounded = bounded || run.Cut > 0 // Cut counts the states beyond the bound
+		bounded = bounded || search.Cut > 0 // Cut counts the states beyond the bound
 	}
 	return true, bounded, nil
 }
@@ -289,9 +289,9 @@ func lacksProperty(fixed, unfixed target) bool {
 }
 
 // counterexamplesOf returns the violations of a run, in a form that can be replayed with other fixes.
-func counterexamplesOf(run *result.Run) []counterexample {
+func counterexamplesOf(search *result.Search) []counterexample {
 	var all []counterexample
-	for _, r := range run.Results {
+	for _, r := range search.Results {
 		if r.Verdict == result.Violated && r.Trace != nil {
 			all = append(all, counterexample{
 				property: r.Property, initial: r.Behaviour.States[0], steps: r.Trace.Instances(), loop: r.Behaviour.Loop,
@@ -382,14 +382,14 @@ func (f *fixesCmd) printScope(jobs []*job) {
 	if names[0] != "" { // "" stands for no scenario
 		out.text(indent, "scenarios: "+strings.Join(names, ", "))
 	}
-	out.text(indent, traces.Bounds(mapSlice(jobs, func(j *job) result.Run { return *j.run })...))
+	out.text(indent, traces.Bounds(mapSlice(jobs, func(j *job) result.Search { return *j.result })...))
 }
 
 // effectLines describes how a fix changes the verdicts. Both lists have a finished job for each scenario.
 func effectLines(unfixed, fixed []*job) []string {
 	var properties, repaired, partlyRepaired, broken []string
 	for _, j := range unfixed {
-		properties = appendNew(properties, mapSlice(j.run.Results, func(r result.Result) string { return r.Property })...)
+		properties = appendNew(properties, mapSlice(j.result.Results, func(r result.Result) string { return r.Property })...)
 	}
 	for _, property := range properties {
 		e, name := effectOn(property, unfixed, fixed), property
@@ -428,7 +428,7 @@ type fixEffect struct{ repairs, leavesOpen, breaks, bounded bool }
 func effectOn(property string, unfixed, fixed []*job) fixEffect {
 	var e fixEffect
 	for i := range fixed {
-		before, after := unfixed[i].run.Result(property), fixed[i].run.Result(property)
+		before, after := unfixed[i].result.Result(property), fixed[i].result.Result(property)
 		if before == nil || after == nil {
 			continue
 		}

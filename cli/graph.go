@@ -26,34 +26,34 @@ var graphFormat = traces.Format{
 
 // writeGraph writes the state graph of the first search that has found a violation, or else of the first search.
 func writeGraph(w io.Writer, d *traces.Document, _ traces.Options) error {
-	runs := d.AllRuns()
+	searches := d.AllSearches()
 	// The graph needs a search, an initial state, and a property whose violations it marks.
-	if len(runs) == 0 || len(runs[0].Machine.Init) == 0 || len(runs[0].Results) == 0 {
+	if len(searches) == 0 || len(searches[0].Machine.Init) == 0 || len(searches[0].Results) == 0 {
 		return errors.New("there are no states to draw")
 	}
-	run, property := propertyToGraph(runs)
+	search, property := propertyToGraph(searches)
 	var g *traces.StateGraph
 	var err error
-	m := run.Machine
+	m := search.Machine
 	refused := m.Use(context.Background(), func() { g, err = stateGraph(m, m.Property(property)) })
 	if err := cmp.Or(refused, err); err != nil {
 		return err
 	}
-	g.Run = run
+	g.Search = search
 	_, err = io.WriteString(w, g.Dot())
 	return err
 }
 
 // propertyToGraph returns the first violated safety property, or else the first property.
-func propertyToGraph(runs []result.Run) (run *result.Run, property string) {
-	for i := range runs {
-		for _, r := range runs[i].Results {
+func propertyToGraph(searches []result.Search) (search *result.Search, property string) {
+	for i := range searches {
+		for _, r := range searches[i].Results {
 			if r.Verdict == result.Violated && !r.Kind.Temporal() {
-				return &runs[i], r.Property
+				return &searches[i], r.Property
 			}
 		}
 	}
-	return &runs[0], runs[0].Results[0].Property
+	return &searches[0], searches[0].Results[0].Property
 }
 
 // phaseOf returns the part of a state's picture that names its phase. A graph draws all states of a phase as one node.

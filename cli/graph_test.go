@@ -17,7 +17,7 @@ func TestStateGraph(t *testing.T) {
 			continue
 		}
 		for _, fix := range []string{"off", "on"} {
-			m, err := e.Machine(model.Selection{Scenario: catalog.Cases(e)[0].Scenario, Fix: []string{fix}})
+			m, err := e.Machine(model.Selection{Scenario: catalog.Scenarios(e)[0].Scenario, Fix: []string{fix}})
 			if err != nil {
 				t.Fatal(err)
 			}

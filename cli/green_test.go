@@ -126,15 +126,15 @@ func (x *greenTrial) run() (code int, printed string) {
 	}
 	code, printed = runCommand(x.specs, args...)
 	var d traces.Document
-	if err := json.Unmarshal([]byte(x.read("json")), &d); err != nil || d.Exit != code || len(d.Runs) != len(x.specs) {
-		x.Errorf("got exit code %d, and JSON with exit code %d and %d runs: %v", code, d.Exit, len(d.Runs), err)
+	if err := json.Unmarshal([]byte(x.read("json")), &d); err != nil || d.Exit != code || len(d.Searches) != len(x.specs) {
+		x.Errorf("got exit code %d, and JSON with exit code %d and %d runs: %v", code, d.Exit, len(d.Searches), err)
 		return code, printed
 	}
 	failures, cut := 0, false
 	var results []result.Result
-	for _, run := range d.Runs {
-		failures += x.compare(&run)
-		results, cut = append(results, run.Results...), cut || len(x.graphs[run.Spec].cut) > 0
+	for _, search := range d.Searches {
+		failures += x.compare(&search)
+		results, cut = append(results, search.Results...), cut || len(x.graphs[search.Spec].cut) > 0
 	}
 	brokenSymmetry := strings.Contains(strings.Join(strings.Fields(printed), " "), "without --symmetry or without --checkpoint")
 	switch {
@@ -153,31 +153,31 @@ func (x *greenTrial) run() (code int, printed string) {
 }
 
 // compare compares a run with the reference, and returns the number of the reference's failures.
-func (x *greenTrial) compare(run *result.Run) (failures int) {
-	g := x.graphs[run.Spec]
+func (x *greenTrial) compare(search *result.Search) (failures int) {
+	g := x.graphs[search.Spec]
 	obligations := append(slices.Clone(g.properties), claimed{name: "NoDeadlock", kind: machine.NoDeadlock})
 	obligations = slices.DeleteFunc(obligations, func(c claimed) bool { return x.named != nil && !slices.Contains(x.named, c.name) })
-	if len(run.Results) != len(obligations) {
-		x.Errorf("%s: got %d results, want %d", run.Spec, len(run.Results), len(obligations))
+	if len(search.Results) != len(obligations) {
+		x.Errorf("%s: got %d results, want %d", search.Spec, len(search.Results), len(obligations))
 	}
 	for _, c := range obligations {
-		fails, res := g.fails(c), run.Result(c.name)
+		fails, res := g.fails(c), search.Result(c.name)
 		if fails {
 			failures++
 		}
 		vacuous := c.kind == machine.Invariant && c.q != nil && len(subset(g.all, c.p)) == 0
 		switch {
 		case res == nil:
-			x.Errorf("%s: %s has no result", run.Spec, c.name)
+			x.Errorf("%s: %s has no result", search.Spec, c.name)
 		case res.Verdict == result.Incomplete:
 			if res.Reason == "" {
-				x.Errorf("%s: %s is incomplete without a reason", run.Spec, c.name)
+				x.Errorf("%s: %s is incomplete without a reason", search.Spec, c.name)
 			}
 		case res.Fails() && c.kind.Temporal() && len(g.cut) > 0: // a behaviour may stop in a state that was cut
 		case res.Fails() != fails, vacuous && !res.Vacuous:
-			x.Errorf("%s: %s: got %s, %s; want fails=%v vacuous=%v", run.Spec, c.name, res.Verdict, res.Status(), fails, vacuous)
+			x.Errorf("%s: %s: got %s, %s; want fails=%v vacuous=%v", search.Spec, c.name, res.Verdict, res.Status(), fails, vacuous)
 		case res.Verdict == result.Holds && (res.Bound > 0) != (len(g.cut) > 0):
-			x.Errorf("%s: %s holds with %d states cut, want %d", run.Spec, c.name, res.Bound, len(g.cut))
+			x.Errorf("%s: %s holds with %d states cut, want %d", search.Spec, c.name, res.Bound, len(g.cut))
 		}
 	}
 	return failures

@@ -214,28 +214,28 @@ func (c *checkCmd) checkGivenRun(internalActions, names []string) error {
 	if err := c.usageError(); err != nil {
 		return err
 	}
-	var run *result.Run
+	var search *result.Search
 	var err error
 	refused := t.machine.Use(context.Background(), func() {
-		run, err = conformance.CheckRun(t.machine, internalActions, t.propertyIndices(), files...)
+		search, err = conformance.CheckRun(t.machine, internalActions, t.propertyIndices(), files...)
 	})
 	if err := cmp.Or(refused, err); isError[*machine.Fault](err) {
 		return &model.SpecError{Spec: t.entry.Name, Err: err}
 	} else if err != nil {
 		return err
 	}
-	run.Bug, run.Location = t.entry.Bug, catalog.Location(t.entry)
-	if len(t.properties) > 0 && !slices.Contains(t.properties, "all") && run.LeftOut != nil {
-		run.Incomplete = cmp.Or(run.Incomplete, "a property that --property names cannot be checked on this run")
+	search.Bug, search.Location = t.entry.Bug, catalog.Location(t.entry)
+	if len(t.properties) > 0 && !slices.Contains(t.properties, "all") && search.LeftOut != nil {
+		search.Incomplete = cmp.Or(search.Incomplete, "a property that --property names cannot be checked on this run")
 	}
-	reason := reasonOfRun(run)
+	reason := reasonOfSearch(search)
 	c.exitCode = reason.code()
-	c.doc = traces.Document{Exit: c.exitCode, Runs: []result.Run{*run}}
+	c.doc = traces.Document{Exit: c.exitCode, Searches: []result.Search{*search}}
 	c.report.Text.Color = c.color
 
 	text := reason.String()
 	switch {
-	case run.Result(conformance.Match).Fails() && reason == invariantViolated:
+	case search.Result(conformance.Match).Fails() && reason == invariantViolated:
 		text = "the spec does not allow the run"
 	case reason == asExpected:
 		text = "the spec allows the run, and it violates no checked property"

@@ -163,7 +163,7 @@ func (c *checkCmd) writeOutput(o output) error {
 	options.Text.Color = c.color && o.stdout != nil
 	options.Excused = o.Name != "text"    // the text must match the usual report on standard output
 	if o.file == nil && o.stdout == nil { // a directory
-		return c.writePictures(o.path, c.doc.ProblemTraces(options))
+		return c.writePictures(o.path, c.doc.TracesToDraw(options))
 	}
 	if o.Write != nil { // the format writes whole documents
 		return o.emit(func(w io.Writer) error { return o.Write(w, &c.doc, options) })

@@ -67,30 +67,30 @@ func (s *searcher) verdictJob(t target) *job {
 }
 
 // await returns the run of a job, and prints its progress. It returns nil if s.ctx ends before the job starts.
-func (s *searcher) await(j *job) *result.Run {
+func (s *searcher) await(j *job) *result.Search {
 	p := newProgress(j.target, s.stderr)
 	if !s.quiet {
 		j.progress = p.update
 	}
-	run := j.await(s.ctx)
+	search := j.await(s.ctx)
 	p.erase()
 	// If a call of the spec's code does not return, cancel the remaining searches, unless that has been done already.
-	if run != nil && run.Hangs() && s.ctx.Err() == nil {
-		s.logf("%s: %s", run.Spec, run.FaultTrace.Fault)
+	if search != nil && search.Hangs() && s.ctx.Err() == nil {
+		s.logf("%s: %s", search.Spec, search.FaultTrace.Fault)
 		s.cancelAfterHang(j.entry)
 	}
-	return run
+	return search
 }
 
 // awaitOrSkip waits for a job and returns its run. If s.ctx has ended before the job could begin, it returns an
 // incomplete run with the reason.
-func (s *searcher) awaitOrSkip(j *job) *result.Run {
-	if run := s.await(j); run != nil {
-		return run
+func (s *searcher) awaitOrSkip(j *job) *result.Search {
+	if search := s.await(j); search != nil {
+		return search
 	}
-	run := j.newRun()
-	run.Incomplete = fmt.Sprint("not searched: ", context.Cause(s.ctx))
-	return run
+	search := j.newResult()
+	search.Incomplete = fmt.Sprint("not searched: ", context.Cause(s.ctx))
+	return search
 }
 
 // cancelAfterHang cancels the following searches, because a step of e uses a core until the process ends.

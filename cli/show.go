@@ -45,7 +45,7 @@ condition, property and claim, and explains the terms.`,
 			printSpecList(out, a.specs)
 			return nil
 		}
-		defaultCase := catalog.Cases(e)[0]
+		defaultCase := catalog.Scenarios(e)[0]
 		m, err := e.Machine(defaultCase.Selection)
 		if err != nil {
 			return err

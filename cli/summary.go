@@ -13,8 +13,8 @@ import (
 
 // printSummary sets the exit code of mc check, and prints what to do next and the last line.
 func (c *checkCmd) printSummary() error {
-	for _, run := range c.doc.Runs {
-		c.record(reasonOfRun(&run)) // the worst reason determines the exit code
+	for _, search := range c.doc.Searches {
+		c.record(reasonOfSearch(&search)) // the worst reason determines the exit code
 	}
 	for _, l := range c.doc.Bugs {
 		c.record(reasonOfBugs(l))
@@ -22,7 +22,7 @@ func (c *checkCmd) printSummary() error {
 	text := c.setExitCode() // the description of the exit code
 	c.doc.Exit = c.exitCode
 	// A success must not hide vacuous verdicts. If there are any, print their count instead.
-	if counts := statusCounts(c.doc.Runs); c.exitCode == 0 && counts != "" {
+	if counts := statusCounts(c.doc.Searches); c.exitCode == 0 && counts != "" {
 		text = counts
 	}
 	switch searches := english.Plural(len(c.jobs), "search", "searches") + ": " + text; {
@@ -55,10 +55,10 @@ func (c *checkCmd) someBugFails() bool {
 }
 
 // statusCounts returns how many verdicts are as expected and vacuous, or "" if none is vacuous.
-func statusCounts(runs []result.Run) string {
+func statusCounts(searches []result.Search) string {
 	counts := map[result.Status]int{}
-	for _, run := range runs {
-		for _, r := range run.Results {
+	for _, search := range searches {
+		for _, r := range search.Results {
 			counts[r.Status()]++
 		}
 	}
@@ -72,12 +72,12 @@ func statusCounts(runs []result.Run) string {
 // printNextCommands prints the commands that show more than the brief results do.
 func (c *checkCmd) printNextCommands() {
 	fmt.Fprintln(c.stdout)
-	failed := slices.IndexFunc(c.doc.Runs, func(run result.Run) bool { return run.Has(result.Failed) })
+	failed := slices.IndexFunc(c.doc.Searches, func(search result.Search) bool { return search.Has(result.Failed) })
 	if failed < 0 {
 		return
 	}
 	flags := c.sel.flagsText()
-	fmt.Fprintf(c.stdout, "To see a counterexample: %s check %s%s\n", program, c.doc.Runs[failed].Spec, flags)
+	fmt.Fprintf(c.stdout, "To see a counterexample: %s check %s%s\n", program, c.doc.Searches[failed].Spec, flags)
 	if len(c.outFlags) == 0 {
 		fmt.Fprintf(c.stdout, "To get the graphs: %s%s -o graphs/\n", c.checkSpecs(), flags)
 	}

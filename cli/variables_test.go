@@ -33,7 +33,7 @@ func climbing(name string, height uint32, limit *uint32, assign func(stops bool)
 		Scenarios: []story.Scenario{
 			{Name: "usual", Default: true}, {Name: "careful", Set: story.Settings{"careful": true}},
 		},
-		Claims: []story.Claim{{ID: "1", Text: "the fix helps", Source: story.Ours, Cases: []story.Case{
+		Claims: []story.Claim{{ID: "1", Text: "the fix helps", Source: story.Ours, Verdicts: []story.Verdicts{
 			{Fix: []string{"on"}, Holds: []string{"Low"}}, {Violated: []string{"Low"}},
 		}}},
 	})
@@ -123,8 +123,8 @@ func TestVariablesInParallelSearches(t *testing.T) {
 				t.Error(err)
 				return
 			}
-			if run, err := checker.Check(t.Context(), m, checker.Options{}); err != nil || run.Passed() != (fix == "on") {
-				t.Errorf("fix %s: got %+v, %v", fix, run, err)
+			if search, err := checker.Check(t.Context(), m, checker.Options{}); err != nil || search.Passed() != (fix == "on") {
+				t.Errorf("fix %s: got %+v, %v", fix, search, err)
 			}
 		})
 	}

@@ -84,11 +84,11 @@ func BenchmarkBag(b *testing.B) {
 				b.Fatal(err)
 			}
 			for b.Loop() {
-				run, err := checker.Check(context.Background(), m, checker.Options{Workers: 1})
+				search, err := checker.Check(context.Background(), m, checker.Options{Workers: 1})
 				if err != nil {
 					b.Fatal(err)
 				}
-				b.ReportMetric(float64(run.Generated), "steps")
+				b.ReportMetric(float64(search.Generated), "steps")
 			}
 		})
 	}

@@ -1,6 +1,6 @@
 // Package modeltest tests specs, and Go code against its spec.
 //
-// Every spec should have a test with [Run], which finds errors in its functions, and one with [Holds],
+// Every spec should have a test with [Search], which finds errors in its functions, and one with [Holds],
 // which searches all states for violated properties. [Violated] expects a violation:
 //
 //	func TestSpec(t *testing.T)  { modeltest.Run(t, lock.Entry) }
@@ -97,7 +97,7 @@ func Violated(t testing.TB, e *model.Entry, on model.Selection, property string,
 
 // Search searches a spec like [Holds] and returns the result, whatever the verdicts are. It fails the
 // test only if the spec has an error or lacks a named property.
-func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...string) *result.Run {
+func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...string) *result.Search {
 	t.Helper()
 	m := machineOf(t, e, on)
 	o := checker.Options{Traces: true}
@@ -109,7 +109,7 @@ func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...stri
 			o.Properties = append(o.Properties, m.Property(member))
 		}
 	}
-	r := result.NewRun(m, o.Properties) // lists the properties, all still undecided
+	r := result.NewSearch(m, o.Properties) // lists the properties, all still undecided
 	found, err := checker.Check(t.Context(), m, o)
 	if err != nil {
 		t.Fatal(err)
@@ -123,9 +123,9 @@ func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...stri
 }
 
 // report returns the output of mc check.
-func report(r *result.Run) string {
+func report(r *result.Search) string {
 	var text strings.Builder
-	if err := traces.Report(&text, []result.Run{*r}, traces.Options{}); err != nil {
+	if err := traces.Report(&text, []result.Search{*r}, traces.Options{}); err != nil {
 		return err.Error()
 	}
 	return text.String()

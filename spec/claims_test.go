@@ -65,8 +65,8 @@ type outcome struct {
 }
 
 func (c *claimChecker) checkClaim(claim story.Claim) {
-	for i := range claim.Cases {
-		one := &claim.Cases[i]
+	for i := range claim.Verdicts {
+		one := &claim.Verdicts[i]
 		for _, sel := range catalog.Selections(one) {
 			sampled := !one.Long && c.runs%20 == 0
 			c.runs++
@@ -79,7 +79,7 @@ func (c *claimChecker) checkClaim(claim story.Claim) {
 
 // checkCase searches one configuration with 2 workers, and compares the outcome with the golden file. It searches
 // a small one again with 1 or 8 workers.
-func (c *claimChecker) checkCase(id string, one *story.Case, sel model.Selection) {
+func (c *claimChecker) checkCase(id string, one *story.Verdicts, sel model.Selection) {
 	const small = 50_000 // distinct states
 	key := strings.Join([]string{id, sel.Scenario, one.Set.String(), strings.Join(one.Fix, ",")}, separator)
 	got := runCase(c.t, c.entry, id, one, sel, 2)
@@ -126,7 +126,7 @@ func writeGolden(t *testing.T, path string, lines []string) {
 }
 
 // runCase searches a case in one scenario. It checks the verdicts, and replays the counterexamples.
-func runCase(t *testing.T, e *model.Entry, id string, c *story.Case, sel model.Selection, workers int) outcome {
+func runCase(t *testing.T, e *model.Entry, id string, c *story.Verdicts, sel model.Selection, workers int) outcome {
 	t.Helper()
 	m, err := e.Machine(sel)
 	if err != nil {

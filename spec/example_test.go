@@ -19,12 +19,12 @@ func Example() {
 		if err != nil {
 			log.Fatal(err)
 		}
-		run, err := checker.Check(context.Background(), m, checker.Options{})
+		search, err := checker.Check(context.Background(), m, checker.Options{})
 		if err != nil {
 			log.Fatal(err)
 		}
-		first := run.Results[0]
-		fmt.Printf("fix %s: %s: %s, %d states\n", fix, first.Property, first.Verdict, run.Distinct)
+		first := search.Results[0]
+		fmt.Printf("fix %s: %s: %s, %d states\n", fix, first.Property, first.Verdict, search.Distinct)
 	}
 	// Output:
 	// fix off: NoPermanentHang: violated, 1302 states

@@ -40,16 +40,16 @@ func TestITFRoundTrip(t *testing.T) {
 					continue
 				}
 				file := conformance.File{Name: "f", Reader: strings.NewReader(itf.Draw(want.Trace))}
-				run, err := conformance.CheckRun(m, nil, []int{m.Property(want.Property)}, file)
-				if err != nil || run.Result(conformance.Match).Verdict != result.NotViolated {
-					t.Fatalf("%s, %s: got %v, %+v", e.Name, want.Property, err, run)
+				search, err := conformance.CheckRun(m, nil, []int{m.Property(want.Property)}, file)
+				if err != nil || search.Result(conformance.Match).Verdict != result.NotViolated {
+					t.Fatalf("%s, %s: got %v, %+v", e.Name, want.Property, err, search)
 				}
-				if got := run.Given.Trace.Behaviour; !sameBehaviour(got, want.Behaviour) || run.Given.Several {
+				if got := search.Given.Trace.Behaviour; !sameBehaviour(got, want.Behaviour) || search.Given.Several {
 					t.Errorf("%s, %s: got another behaviour, or several", e.Name, want.Property)
 				}
-				got := run.Result(want.Property)
+				got := search.Result(want.Property)
 				if want.Kind == machine.AlwaysPossible || want.Kind == machine.Witness { // one run cannot violate them
-					if got != nil || len(run.LeftOut) != 1 {
+					if got != nil || len(search.LeftOut) != 1 {
 						t.Errorf("%s, %s: got %+v, want it left out", e.Name, want.Property, got)
 					}
 				} else if want.Fails() && (got == nil || !got.Fails() || got.Steps != want.Steps) {

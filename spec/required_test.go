@@ -31,10 +31,10 @@ func TestSameRequiredProperties(t *testing.T) {
 		}
 		want := required(e, model.Selection{})
 		m, _ := e.Machine(model.Selection{})
-		all := catalog.Cases(e)
+		all := catalog.Scenarios(e)
 		for i := range m.Config.Settings {
 			for _, value := range vet.Values(m, i) {
-				all = append(all, catalog.Case{Selection: vet.Changed(m, model.Selection{}, i, value)})
+				all = append(all, catalog.NamedScenario{Selection: vet.Changed(m, model.Selection{}, i, value)})
 			}
 		}
 		for _, sel := range all {

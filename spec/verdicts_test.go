@@ -37,12 +37,12 @@ func TestVerdicts(t *testing.T) {
 		}
 		for _, scenario := range catalog.DefaultScenarios(e) {
 			m := machinetest.New(t, e, model.Selection{Scenario: scenario, Fix: []string{"on"}})
-			run := checkertest.Check(t, m, checker.Options{Properties: catalog.DefaultProperties(e, m), Traces: true})
+			search := checkertest.Check(t, m, checker.Options{Properties: catalog.DefaultProperties(e, m), Traces: true})
 			command := "mc check " + e.Name + " --scenario " + scenario + " --fix on"
-			lines := verdictLines(t, run)
+			lines := verdictLines(t, search)
 			all.WriteString(command + "\n" + lines + "\n")
 			if !*update && lines != pinned[command] {
-				reportChange(t, command, run, lines, pinned[command])
+				reportChange(t, command, search, lines, pinned[command])
 			}
 		}
 	}
@@ -54,10 +54,10 @@ func TestVerdicts(t *testing.T) {
 }
 
 // verdictLines returns a run in the format verdicts, without its heading.
-func verdictLines(t *testing.T, run *result.Run) string {
+func verdictLines(t *testing.T, search *result.Search) string {
 	format := traces.Formats[slices.IndexFunc(traces.Formats, func(f traces.Format) bool { return f.Name == "verdicts" })]
 	var text strings.Builder
-	if err := format.Write(&text, &traces.Document{Runs: []result.Run{*run}}, traces.Options{}); err != nil {
+	if err := format.Write(&text, &traces.Document{Searches: []result.Search{*search}}, traces.Options{}); err != nil {
 		t.Fatal(err)
 	}
 	_, lines, _ := strings.Cut(text.String(), "\n")
@@ -65,11 +65,11 @@ func verdictLines(t *testing.T, run *result.Run) string {
 }
 
 // reportChange fails the test with each new verdict and its trace, or else with the new counts.
-func reportChange(t *testing.T, command string, run *result.Run, got, want string) {
+func reportChange(t *testing.T, command string, search *result.Search, got, want string) {
 	t.Helper()
 	const accept = "if the change is meant, run go test ./spec -run Verdicts -update"
 	changed := false
-	for _, r := range run.Results {
+	for _, r := range search.Results {
 		if !strings.Contains(want, "  "+r.Property+" "+string(r.Verdict)) {
 			changed = true
 			t.Errorf("%s has the new verdict %s\n%s\nto repeat it: %s --property %[1]s\n%[5]s",

@@ -71,8 +71,8 @@ func (p *printer) oneBug(l *result.BugList, b *result.Bug, o Options) {
 	}
 	one := &result.BugList{Bugs: []result.Bug{*b}}
 	if b.Verdict == result.NotFound {
-		properties, scenarios := strings.Join(propertyNames(b.Runs), ", "), strings.Join(newTable(b.Runs).heads, ", ")
-		p.note(normal, "no violation of "+properties+" in "+english.PluralWord(len(b.Runs), "scenario", "")+" "+scenarios)
+		properties, scenarios := strings.Join(propertyNames(b.Searches), ", "), strings.Join(newTable(b.Searches).heads, ", ")
+		p.note(normal, "no violation of "+properties+" in "+english.PluralWord(len(b.Searches), "scenario", "")+" "+scenarios)
 	}
 	p.limitsOf(one, "", 2)
 	p.blank()
@@ -134,13 +134,13 @@ func assumedText(b *result.Bug) string { return "searched with --fix " + strings
 
 // tables prints the verdicts of all properties in all scenarios in which they were checked.
 func (p *printer) tables(l *result.BugList, o Options) {
-	runs := l.Sweep
-	if runs == nil {
-		runs = o.Tables[l.Spec]
+	searches := l.Sweep
+	if searches == nil {
+		searches = o.Tables[l.Spec]
 	}
-	if runs != nil {
+	if searches != nil {
 		p.grids = true
-		p.summary(runs, false)
+		p.summary(searches, false)
 		p.grids = false
 		p.blank()
 	}
@@ -188,7 +188,9 @@ func (p *printer) reportedBugs(lists []*result.BugList, o Options) {
 	p.afterList(lists, o)
 }
 
-func hasFailure(run result.Run) bool { return run.Has(result.Failed) || run.FaultTrace != nil }
+func hasFailure(search result.Search) bool {
+	return search.Has(result.Failed) || search.FaultTrace != nil
+}
 
 // outcome prints a bug of a report in words, without its ID.
 func (p *printer) outcome(b *result.Bug, fixed bool) {
@@ -313,7 +315,7 @@ func groupHeading(b *result.Bug) string {
 // afterList prints the traces that a list of several specs must not hide, and the result of the sweeps.
 func (p *printer) afterList(lists []*result.BugList, o Options) {
 	for _, l := range lists {
-		if o.All || slices.ContainsFunc(l.Runs(), func(r result.Run) bool { return r.FaultTrace != nil }) {
+		if o.All || slices.ContainsFunc(l.Searches(), func(r result.Search) bool { return r.FaultTrace != nil }) {
 			p.title = ""
 			p.bugTraces(l, o)
 		}
@@ -371,7 +373,7 @@ func (p *printer) bugTraces(l *result.BugList, o Options) {
 // chooseBugTraces returns the first trace of a list that is a failure, or all traces if o asks for that. Errors of the
 // spec come first.
 func chooseBugTraces(l *result.BugList, o Options) []behaviour {
-	failures := behaviours(l.Runs(), func(*result.Result) bool { return false })
+	failures := behaviours(l.Searches(), func(*result.Result) bool { return false })
 	var excused []behaviour
 	for _, b := range l.Bugs {
 		switch _, r := b.Violation(); {
@@ -411,14 +413,14 @@ type item struct{ mark, text, command string }
 
 // sweepItems returns an item for each property that fails in a sweep. If none does, one item sums up the sweeps.
 func sweepItems(lists []*result.BugList) (items []item) {
-	var runs []result.Run
+	var searches []result.Search
 	var added string
 	var unswept, open []string
 	for _, l := range lists {
 		if l.Sweep == nil && !slices.Contains(unswept, l.Spec) {
 			unswept = append(unswept, l.Spec)
 		}
-		runs, open = append(runs, l.Sweep...), append(open, l.Open...)
+		searches, open = append(searches, l.Sweep...), append(open, l.Open...)
 		if len(l.Added) > 0 && l.Narrow {
 			added = ", with the fixes of the other bugs added"
 		} else if len(l.Added) > 0 {
@@ -426,22 +428,22 @@ func sweepItems(lists []*result.BugList) (items []item) {
 		}
 		subject := plain.Join(", unless it follows from ", "Not a known bug of "+l.Spec, strings.Join(l.Open, " or "))
 		var reported []string
-		for _, run := range l.Sweep {
-			for _, r := range run.Results {
+		for _, search := range l.Sweep {
+			for _, r := range search.Results {
 				if r.Fails() && !slices.Contains(reported, r.Property) {
 					reported = append(reported, r.Property)
-					items = append(items, item{markBad, subject + ": " + consequence(&r), run.Command})
+					items = append(items, item{markBad, subject + ": " + consequence(&r), search.Command})
 				}
 			}
 		}
 	}
 	switch {
-	case runs == nil || items != nil:
+	case searches == nil || items != nil:
 		return items
-	case slices.ContainsFunc(runs, func(r result.Run) bool { return !r.Passed() }):
+	case slices.ContainsFunc(searches, func(r result.Search) bool { return !r.Passed() }):
 		return []item{{mark: markUnknown, text: "The search for other violations is incomplete."}}
 	}
-	text := "No other violation in " + plain.Count(len(runs), "scenario") + added
+	text := "No other violation in " + plain.Count(len(searches), "scenario") + added
 	slices.Sort(open) // several releases may have the same
 	text = plain.Join("; left out: the properties of ", text, strings.Join(slices.Compact(open), ", "))
 	return []item{{mark: markGood, text: plain.Join("; not searched: ", text, strings.Join(unswept, ", ")) + "."}}
@@ -461,42 +463,42 @@ func hasBounds(l *result.BugList) bool { return limitLines(l) != nil }
 // limitLines returns the caveats and the bounds of the searches of a list. A bug that was found is real whatever they
 // are, so its searches do not count.
 func limitLines(l *result.BugList) (lines []span) {
-	var ofBugs []result.Run
+	var ofBugs []result.Search
 	for _, b := range l.Bugs {
 		if b.Verdict != result.Found {
-			ofBugs = append(ofBugs, b.Runs...)
+			ofBugs = append(ofBugs, b.Searches...)
 		}
 	}
-	runs := slices.Concat(ofBugs, withoutLocalVacuity(l.Sweep))
-	for _, text := range caveats(runs) {
+	searches := slices.Concat(ofBugs, withoutLocalVacuity(l.Sweep))
+	for _, text := range caveats(searches) {
 		lines = append(lines, span{strong, text})
 	}
-	if slices.ContainsFunc(runs, func(r result.Run) bool { return r.Cut > 0 }) {
+	if slices.ContainsFunc(searches, func(r result.Search) bool { return r.Cut > 0 }) {
 		lines = append(lines, span{strong, "bounded: some states were cut, and their successors not searched"})
 	}
-	if bounds := Bounds(runs...); bounds != "" {
+	if bounds := Bounds(searches...); bounds != "" {
 		lines = append(lines, span{faint, bounds})
 	}
 	return lines
 }
 
 // withoutLocalVacuity returns copies of runs in which a property is vacuous only if it is so in all of them.
-func withoutLocalVacuity(runs []result.Run) []result.Run {
+func withoutLocalVacuity(searches []result.Search) []result.Search {
 	tested := map[string]bool{}
-	for _, run := range runs {
-		for _, r := range run.Results {
+	for _, search := range searches {
+		for _, r := range search.Results {
 			tested[r.Property] = tested[r.Property] || r.Status() == result.Passed
 		}
 	}
-	runs = slices.Clone(runs)
-	for i := range runs {
-		runs[i].Results = slices.Clone(runs[i].Results)
-		for j := range runs[i].Results {
-			r := &runs[i].Results[j]
+	searches = slices.Clone(searches)
+	for i := range searches {
+		searches[i].Results = slices.Clone(searches[i].Results)
+		for j := range searches[i].Results {
+			r := &searches[i].Results[j]
 			r.Vacuous = r.Vacuous && !tested[r.Property]
 		}
 	}
-	return runs
+	return searches
 }
 
 // bugsWith returns the bugs of some lists for which keep is true.

@@ -51,20 +51,20 @@ func (d *Document) FirstTraces(o Options) []*result.Trace {
 	return all
 }
 
-// ProblemTraces returns the traces that deserve a picture each, without duplicates: those that [WriteText] prints, one
+// TracesToDraw returns the traces that deserve a picture each, without duplicates: those that [WriteText] prints, one
 // for each other consequence of a failure, and one for each known bug that was found.
-func (d *Document) ProblemTraces(o Options) []*result.Trace {
+func (d *Document) TracesToDraw(o Options) []*result.Trace {
 	var all []*result.Trace
 	add := func(t *result.Trace) {
 		if t != nil && !slices.Contains(all, t) {
 			all = append(all, t)
 		}
 	}
-	addFailures := func(runs []result.Run) {
+	addFailures := func(searches []result.Search) {
 		var seen []string
-		for _, run := range runs {
-			add(run.FaultTrace)
-			for _, r := range run.Results {
+		for _, search := range searches {
+			add(search.FaultTrace)
+			for _, r := range search.Results {
 				if r.Fails() && !slices.Contains(seen, consequence(&r)) {
 					seen = append(seen, consequence(&r))
 					add(r.Trace)
@@ -77,15 +77,15 @@ func (d *Document) ProblemTraces(o Options) []*result.Trace {
 		for _, b := range chosen {
 			add(b.Trace)
 		}
-		addFailures(s.runs)
+		addFailures(s.searches)
 	}
 	for _, l := range d.Bugs {
 		for _, b := range l.Bugs {
 			if _, r := b.Violation(); r != nil {
 				add(r.Trace)
 			}
-			for _, run := range b.Runs {
-				add(run.FaultTrace)
+			for _, search := range b.Searches {
+				add(search.FaultTrace)
 			}
 		}
 		addFailures(l.Sweep)
@@ -111,9 +111,9 @@ func (o Options) selects(r *result.Result) bool {
 // Unless o asks for all, the behaviours compete for slots (places in the output), and the best one wins each slot.
 // Each scenario and property that the user has named in o has its own slot. All other behaviours share one.
 func (s specResults) choose(o Options) (chosen []behaviour, others int) {
-	candidates := behaviours(s.runs, o.selects)
+	candidates := behaviours(s.searches, o.selects)
 	// A given run is shown as a whole: as a counterexample if it ends with a violation.
-	if given := s.runs[0].Given; given != nil && given.Trace != nil {
+	if given := s.searches[0].Given; given != nil && given.Trace != nil {
 		if i := slices.IndexFunc(candidates, func(b behaviour) bool { return sameSteps(b.Trace, given.Trace) }); i >= 0 {
 			return candidates[i : i+1], 0
 		}
@@ -165,7 +165,7 @@ func (s specResults) preferable(b, earlier behaviour) bool {
 	if (b.Fault == "") != (earlier.Fault == "") {
 		return b.Fault == ""
 	}
-	if s.runs[0].Bug != "" {
+	if s.searches[0].Bug != "" {
 		return false // keep the earlier one: the author lists the scenario and the property of the bug first
 	}
 	return b.Length() < earlier.Length()
@@ -173,15 +173,15 @@ func (s specResults) preferable(b, earlier behaviour) bool {
 
 // behaviours returns the traces to show for some runs: those that lead to a spec error, and those of the results for
 // which selected is true. If several results of a run have the same steps, they share one behaviour.
-func behaviours(runs []result.Run, selected func(*result.Result) bool) []behaviour {
+func behaviours(searches []result.Search, selected func(*result.Result) bool) []behaviour {
 	var all []behaviour
-	for _, run := range runs {
-		if run.FaultTrace != nil {
-			all = append(all, behaviour{Trace: run.FaultTrace})
+	for _, search := range searches {
+		if search.FaultTrace != nil {
+			all = append(all, behaviour{Trace: search.FaultTrace})
 		}
 		var ofRun []behaviour
-		for i := range run.Results {
-			r := &run.Results[i]
+		for i := range search.Results {
+			r := &search.Results[i]
 			if r.Trace == nil || !selected(r) {
 				continue
 			}

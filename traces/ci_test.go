@@ -20,8 +20,8 @@ var ciFormats = []string{"junit", "github"}
 func located() *Document {
 	d := document()
 	place := func(line int) machine.Location { return machine.Location{File: "spec/store/store.go", Line: line} }
-	for i := range d.Runs {
-		r := &d.Runs[i]
+	for i := range d.Searches {
+		r := &d.Searches[i]
 		r.Location, r.Command = place(10+i), "mc check --spec "+r.Spec
 		if i == 2 { // the location of this spec is unknown
 			continue
@@ -35,17 +35,17 @@ func located() *Document {
 			}
 		}
 	}
-	early := result.Run{Spec: "clock", Incomplete: "time limit of 1m", Counts: result.Counts{Distinct: 7}, Results: []result.Result{
+	early := result.Search{Spec: "clock", Incomplete: "time limit of 1m", Counts: result.Counts{Distinct: 7}, Results: []result.Result{
 		{Property: "Ticks", Kind: machine.AlwaysEventually, Verdict: result.Incomplete,
 			Location: machine.Location{File: "spec/clock, new/a:b.go", Line: 3}},
 	}}
-	d.Runs = append(d.Runs, early)
-	starves := result.Run{Spec: "lock", Counts: result.Counts{Distinct: 12, Exhausted: true}, Results: []result.Result{
-		{Property: "FirstIsServed", Kind: machine.LeadsTo, Verdict: result.Violated, Trace: d.Runs[1].Results[0].Trace, Steps: 5},
+	d.Searches = append(d.Searches, early)
+	starves := result.Search{Spec: "lock", Counts: result.Counts{Distinct: 12, Exhausted: true}, Results: []result.Result{
+		{Property: "FirstIsServed", Kind: machine.LeadsTo, Verdict: result.Violated, Trace: d.Searches[1].Results[0].Trace, Steps: 5},
 	}}
 	d.Bugs = []*result.BugList{{Spec: "lock", Fixes: []string{"on"}, Bugs: []result.Bug{{
 		ID: "finding-1", Title: "clients may starve", Verdict: result.Found, Excused: true,
-		Runs: []result.Run{starves}, Property: "FirstIsServed",
+		Searches: []result.Search{starves}, Property: "FirstIsServed",
 	}}}}
 	return d
 }
@@ -138,15 +138,15 @@ func TestJUnitResults(t *testing.T) {
 
 // TestJUnitNamesAreUnique checks that a name says what was searched, so that it does not depend on the other runs.
 func TestJUnitNamesAreUnique(t *testing.T) {
-	run := func(spec, scenario string, settings ...machine.Setting) result.Run {
-		return result.Run{
+	run := func(spec, scenario string, settings ...machine.Setting) result.Search {
+		return result.Search{
 			Spec: spec, Config: machine.Configuration{Scenario: scenario, Settings: settings},
 			Results: []result.Result{{Property: "Safe", Kind: machine.Invariant, Verdict: result.Holds}},
 		}
 	}
 	fix := machine.Setting{Name: "sync", Fix: true, Value: "on", Default: "off"}
 	three := machine.Setting{Name: "clients", Value: "3", Default: "2"}
-	d := &Document{Runs: []result.Run{
+	d := &Document{Searches: []result.Search{
 		run("a", ""), run("a", "crash"), run("a", "crash", fix), run("a", "crash", three), run("a", ""), run("a", ""),
 		run("b", ""),
 	}}

@@ -16,7 +16,7 @@ import (
 type counter struct{ N uint8 }
 
 // check searches a counter that must stay below 2, but does not.
-func check() *result.Run {
+func check() *result.Search {
 	entry := model.Define("counter", "counts", func(*model.Config) *model.Spec[counter] {
 		return &model.Spec[counter]{
 			Init:       []counter{{}},
@@ -28,11 +28,11 @@ func check() *result.Run {
 	if err != nil {
 		log.Fatal(err)
 	}
-	run, err := checker.Check(context.Background(), m, checker.Options{Traces: true})
+	search, err := checker.Check(context.Background(), m, checker.Options{Traces: true})
 	if err != nil {
 		log.Fatal(err)
 	}
-	return run
+	return search
 }
 
 // This example prints the steps of a counterexample.
@@ -53,7 +53,7 @@ func ExampleDot() {
 }
 
 func ExampleFormat() {
-	doc := &traces.Document{Runs: []result.Run{*check()}}
+	doc := &traces.Document{Searches: []result.Search{*check()}}
 	for _, format := range traces.Formats {
 		if format.Name != "verdicts" {
 			continue

@@ -193,7 +193,7 @@ func document() *Document {
 	}
 	bounded := newResult("NothingLost", machine.Invariant, result.Holds, nil)
 	bounded.Bound, bounded.Meaning = 1204, "no write disappears"
-	return &Document{Version: jsonVersion, Exit: 12, Runs: []result.Run{
+	return &Document{Version: jsonVersion, Exit: 12, Searches: []result.Search{
 		{
 			Spec: "store", Bug: "STORE-17", Config: handmade().Config,
 			Results: []result.Result{

@@ -13,32 +13,32 @@ import (
 // diff.
 func writeVerdicts(w io.Writer, d *Document, _ Options) error {
 	var m markup
-	for _, run := range d.Runs {
-		writeRun(&m, cmp.Or(run.Command, run.Spec), &run)
+	for _, search := range d.Searches {
+		writeRun(&m, cmp.Or(search.Command, search.Spec), &search)
 	}
 	for _, l := range d.Bugs {
 		for _, b := range l.Bugs {
 			m.linef("%s", plain.Escape(b.ID+" "+string(b.Verdict)+" in "+listTitle(l)))
-			for _, run := range b.Runs {
-				writeRun(&m, b.ID+" in scenario "+cmp.Or(run.Config.Scenario, "default"), &run)
+			for _, search := range b.Searches {
+				writeRun(&m, b.ID+" in scenario "+cmp.Or(search.Config.Scenario, "default"), &search)
 			}
 		}
-		for _, run := range l.Sweep {
-			writeRun(&m, cmp.Or(run.Command, run.Spec), &run)
+		for _, search := range l.Sweep {
+			writeRun(&m, cmp.Or(search.Command, search.Spec), &search)
 		}
 	}
 	return write(w, m.String())
 }
 
-func writeRun(m *markup, heading string, run *result.Run) {
+func writeRun(m *markup, heading string, search *result.Search) {
 	m.linef("%s", plain.Escape(heading))
-	if run.Given == nil {
-		m.linef("  %d states, %d generated, depth %d", run.Distinct, run.Generated, run.Depth)
+	if search.Given == nil {
+		m.linef("  %d states, %d generated, depth %d", search.Distinct, search.Generated, search.Depth)
 	}
-	if reason := endReason(run); reason != "" {
+	if reason := endReason(search); reason != "" {
 		m.linef("  incomplete: %s", plain.Escape(reason))
 	}
-	for _, r := range run.Results {
+	for _, r := range search.Results {
 		m.linef("  %s %s", plain.Escape(r.Property), resultText(&r))
 	}
 }

@@ -20,7 +20,7 @@ type Query struct {
 }
 
 // Search checks some properties of a machine. The run has a result for each of them, also if it fails.
-type Search func(m *machine.Machine, properties []int) *result.Run
+type Search func(m *machine.Machine, properties []int) *result.Search
 
 // FindBugs searches the scenarios of each known bug until it is found. It returns a [*model.SpecError] if a bug names
 // something that the spec lacks, also if it is a fix that removes it.
@@ -81,15 +81,15 @@ func (q Query) find(e *model.Entry, declared story.Bug, search Search) (result.B
 			return missing(enabled(m.Config, []string{fix}), chosen) == nil
 		})
 
-		run := search(m, properties)
-		b.Runs = append(b.Runs, *run)
+		s := search(m, properties)
+		b.Searches = append(b.Searches, *s)
 		for _, name := range declared.Properties {
-			if run.Result(name).Verdict == result.Violated {
+			if s.Result(name).Verdict == result.Violated {
 				b.Verdict, b.Property = result.Found, name
 				return b, nil
 			}
 		}
-		if !run.Passed() {
+		if !s.Passed() {
 			b.Verdict = result.NotDecided
 		} else if b.Verdict == result.NotApplicable {
 			b.Verdict = result.NotFound
@@ -161,13 +161,13 @@ func DefaultProperties(e *model.Entry, m *machine.Machine) []int {
 // has only the first.
 func BugClaims(e *model.Entry) (claims []story.Claim) {
 	for _, b := range e.Bugs {
-		add := func(id, text string, c story.Case) {
-			claims = append(claims, story.Claim{ID: id, Text: text, Source: b.Source, Cases: []story.Case{c}})
+		add := func(id, text string, c story.Verdicts) {
+			claims = append(claims, story.Claim{ID: id, Text: text, Source: b.Source, Verdicts: []story.Verdicts{c}})
 		}
 		first := b.Properties[:min(1, len(b.Properties))]
-		add(b.ID, "found: "+b.Title, story.Case{Scenarios: ScenariosOf(b)[:1], Fix: b.After, Violated: first})
+		add(b.ID, "found: "+b.Title, story.Verdicts{Scenarios: ScenariosOf(b)[:1], Fix: b.After, Violated: first})
 		if fixes := union(b.After, b.Fix); len(b.Fix) > 0 {
-			closed := story.Case{Scenarios: b.Scenarios, Fix: fixes, Holds: b.Properties}
+			closed := story.Verdicts{Scenarios: b.Scenarios, Fix: fixes, Holds: b.Properties}
 			add(b.ID+"-fix", "closed by --fix "+strings.Join(fixes, ","), closed)
 		}
 	}

@@ -17,17 +17,17 @@ import (
 // Location returns the line where a spec is defined.
 func Location(e *model.Entry) machine.Location { return machine.Inside(e).Location() }
 
-// Case is a configuration that a spec names, as a scenario or in a claim.
-type Case struct {
+// NamedScenario is a configuration that a spec names, as a scenario or in a claim.
+type NamedScenario struct {
 	model.Selection
 	Default bool // whether it is a scenario that is checked when none is named
 }
 
-// Cases returns the configurations of a spec, each once. It lists the scenarios without the fix, then the scenarios
+// Scenarios returns the configurations of a spec, each once. It lists the scenarios without the fix, then the scenarios
 // with the fix, and then the configurations that the spec's claims check. The first case is the first default scenario.
-func Cases(e *model.Entry) (all []Case) {
+func Scenarios(e *model.Entry) (all []NamedScenario) {
 	seen := map[string]bool{}
-	add := func(c Case) {
+	add := func(c NamedScenario) {
 		if key := fmt.Sprint(c.Selection); !seen[key] {
 			seen[key] = true
 			all = append(all, c)
@@ -39,13 +39,13 @@ func Cases(e *model.Entry) (all []Case) {
 	for _, fix := range []string{"off", "on"} {
 		// The default scenarios come first. They occur again in e.Scenarios, where add ignores them.
 		for _, s := range slices.Concat(defaults, unnamed, e.Scenarios) {
-			add(Case{model.Selection{Scenario: s.Name, Fix: []string{fix}}, s.Default})
+			add(NamedScenario{model.Selection{Scenario: s.Name, Fix: []string{fix}}, s.Default})
 		}
 	}
 	for _, claim := range slices.Concat(e.Claims, BugClaims(e)) {
-		for i := range claim.Cases {
-			for _, sel := range Selections(&claim.Cases[i]) {
-				add(Case{Selection: sel})
+		for i := range claim.Verdicts {
+			for _, sel := range Selections(&claim.Verdicts[i]) {
+				add(NamedScenario{Selection: sel})
 			}
 		}
 	}
@@ -73,7 +73,7 @@ func DefaultScenarios(e *model.Entry) (names []string) {
 }
 
 // Selections returns the configurations of a claim's case, one for each scenario.
-func Selections(c *story.Case) (all []model.Selection) {
+func Selections(c *story.Verdicts) (all []model.Selection) {
 	scenarios := c.Scenarios
 	if len(scenarios) == 0 {
 		scenarios = []string{""} // one configuration, which names no scenario
@@ -85,7 +85,7 @@ func Selections(c *story.Case) (all []model.Selection) {
 }
 
 // Expected returns the expected verdict of each property that a claim's case names.
-func Expected(c *story.Case) map[string]result.Verdict {
+func Expected(c *story.Verdicts) map[string]result.Verdict {
 	lists := map[result.Verdict][]string{
 		result.Holds: c.Holds, result.Violated: c.Violated, result.Reachable: c.Reachable, result.Unreachable: c.Unreachable,
 	}

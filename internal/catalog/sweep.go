@@ -105,7 +105,7 @@ func (s *sweep) verdictOn(declared story.Bug) (result.Bug, error) {
 // replacesChange reports whether a fix switches on some of the fix of a bug that has vanished.
 func (s *sweep) replacesChange(fix string) bool {
 	return slices.ContainsFunc(s.vanished, func(b *result.Bug) bool {
-		config := b.Runs[0].Config
+		config := b.Searches[0].Config
 		own := enabled(config, b.Fix)
 		return slices.ContainsFunc(enabled(config, []string{fix}), func(f string) bool { return slices.Contains(own, f) })
 	})
@@ -187,9 +187,9 @@ func (s *sweep) noteOtherViolations() {
 		if b == nil || b.Verdict != result.NotFound {
 			continue
 		}
-		for _, run := range s.list.Sweep {
-			for _, r := range run.Results {
-				if r.Verdict == result.Violated && slices.Contains(ScenariosOf(declared), run.Config.Scenario) {
+		for _, search := range s.list.Sweep {
+			for _, r := range search.Results {
+				if r.Verdict == result.Violated && slices.Contains(ScenariosOf(declared), search.Config.Scenario) {
 					b.Instead = union(b.Instead, []string{r.Property})
 				}
 			}
@@ -199,15 +199,15 @@ func (s *sweep) noteOtherViolations() {
 
 // dropReachedElsewhere removes the results of unreachable witnesses that another run reaches. The scenario of a bug is
 // narrow, and need not show everything that the spec can do.
-func dropReachedElsewhere(runs []result.Run) {
+func dropReachedElsewhere(searches []result.Search) {
 	reached := map[string]bool{}
-	for _, run := range runs {
-		for _, r := range run.Results {
+	for _, search := range searches {
+		for _, r := range search.Results {
 			reached[r.Property] = reached[r.Property] || r.Verdict == result.Reachable
 		}
 	}
-	for i := range runs {
-		runs[i].Results = slices.DeleteFunc(slices.Clone(runs[i].Results), func(r result.Result) bool {
+	for i := range searches {
+		searches[i].Results = slices.DeleteFunc(slices.Clone(searches[i].Results), func(r result.Result) bool {
 			return r.Verdict == result.Unreachable && reached[r.Property]
 		})
 	}

@@ -37,7 +37,7 @@ type File struct {
 // The first result is [Match]. A property is Violated if all these behaviours violate it, NotViolated if none does, and
 // otherwise Incomplete. Invariants, step invariants and freedom from deadlock are checked, and temporal properties if
 // the run is a lasso. The others are in LeftOut. The error is about the contents of the files.
-func CheckRun(m *machine.Machine, internal []string, properties []int, files ...File) (*result.Run, error) {
+func CheckRun(m *machine.Machine, internal []string, properties []int, files ...File) (*result.Search, error) {
 	f, err := newFollower(m, internal)
 	if err != nil {
 		return nil, err
@@ -48,8 +48,8 @@ func CheckRun(m *machine.Machine, internal []string, properties []int, files ...
 	}
 	g.order = f.newOrder(callsOf(g.entries))
 
-	run := result.NewRun(m, []int{})
-	run.Given = &result.Given{Events: len(g.entries)}
+	search := result.NewSearch(m, []int{})
+	search.Given = &result.Given{Events: len(g.entries)}
 	for _, i := range properties {
 		switch p := &m.Properties[i]; {
 		case p.Kind == machine.Invariant, p.Kind == machine.StepInvariant, p.Kind == machine.NoDeadlock:
@@ -57,12 +57,12 @@ func CheckRun(m *machine.Machine, internal []string, properties []int, files ...
 		case p.Formula != nil && g.loop != machine.NoLoop:
 			g.temporal = append(g.temporal, i)
 		default:
-			run.LeftOut = append(run.LeftOut, result.LeftOut{Property: p.Name, Reason: "not a safety property"})
+			search.LeftOut = append(search.LeftOut, result.LeftOut{Property: p.Name, Reason: "not a safety property"})
 		}
 	}
 	g.evaluator = m.NewEvaluator(g.safety)
 	workers := []*machine.Worker{f.eval, f.internalWorker, g.evaluator.Worker}
-	checked := *run // after a hang, the goroutine may still write to it
+	checked := *search // after a hang, the goroutine may still write to it
 	if fault := supervise.Run(m, workers, stepTimeout, func() { g.check(&checked) }); fault != nil {
 		return nil, fault
 	}
@@ -257,28 +257,28 @@ func (p *prefix) behaviour() *machine.Behaviour {
 }
 
 // check searches, and fills run with the outcome.
-func (g *givenRun) check(run *result.Run) {
+func (g *givenRun) check(search *result.Search) {
 	ends, matches := g.search()
 	var shown *prefix
 	if ends != nil {
 		// Show the first behaviour that violates the most properties, so that a possible violation is seen.
 		violations := func(p *prefix) int { return strings.Count(p.violated, "\x01") }
 		shown = slices.MaxFunc(ends, func(p, q *prefix) int { return violations(p) - violations(q) })
-		run.Given.Matched = ends[len(ends)-1].taken
-		run.Given.Several = len(ends) > 1
+		search.Given.Matched = ends[len(ends)-1].taken
+		search.Given.Several = len(ends) > 1
 		for p := shown; p != nil; p = p.before {
-			run.Given.Several = run.Given.Several || p.several
+			search.Given.Several = search.Given.Several || p.several
 		}
 	}
 	match := g.matchResult(ends, matches)
 	if match.Verdict == result.NotViolated && g.err == nil {
-		run.Given.Matched = run.Given.Events
+		search.Given.Matched = search.Given.Events
 	} else if match.Verdict == result.Violated && shown != nil {
-		match.Steps = run.Given.Matched + 1
+		match.Steps = search.Given.Matched + 1
 	}
-	run.Results = []result.Result{match}
+	search.Results = []result.Result{match}
 	for i := range g.safety {
-		run.Results = append(run.Results, g.safetyResult(i, ends, shown))
+		search.Results = append(search.Results, g.safetyResult(i, ends, shown))
 	}
 
 	var b *machine.Behaviour
@@ -289,16 +289,16 @@ func (g *givenRun) check(run *result.Run) {
 		}
 	}
 	for _, property := range g.temporal {
-		run.Results = append(run.Results, g.temporalResult(property, b, run.Given.Several))
+		search.Results = append(search.Results, g.temporalResult(property, b, search.Given.Several))
 	}
 	switch {
 	case g.fault != nil:
-		run.Fault, run.FaultTrace = g.fault, describe.TraceOfEnd(g.m, g.fault, maxShown)
+		search.Fault, search.FaultTrace = g.fault, describe.TraceOfEnd(g.m, g.fault, maxShown)
 	case g.err != nil:
-		run.Incomplete = g.err.Error()
+		search.Incomplete = g.err.Error()
 	}
 	if b != nil && g.fault == nil {
-		run.Given.Trace = describe.TraceOfEnd(g.m, b, maxShown)
+		search.Given.Trace = describe.TraceOfEnd(g.m, b, maxShown)
 	}
 }
 

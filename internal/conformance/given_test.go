@@ -44,15 +44,15 @@ func TestGivenRunNaive(t *testing.T) {
 		if last := len(logs[1]) - 1; last >= 0 && r.IntN(2) == 0 {
 			logs[1][last].Call = 1
 		}
-		run, err := CheckRun(m, internal, m.Requested(nil), File{"a", written(t, logs[0])}, File{"b", written(t, logs[1])})
+		search, err := CheckRun(m, internal, m.Requested(nil), File{"a", written(t, logs[0])}, File{"b", written(t, logs[1])})
 		if err != nil {
 			t.Fatalf("-seed %d, machine %d: %v", *seed, n, err)
 		}
-		for _, got := range run.Results[1:] {
+		for _, got := range search.Results[1:] {
 			want, matches := naiveVerdict(m, logs, internal, &m.Properties[m.Property(got.Property)])
-			if got.Verdict != want || run.Result(Match).Fails() == matches {
+			if got.Verdict != want || search.Result(Match).Fails() == matches {
 				t.Fatalf("-seed %d, machine %d, %s: got %s and %s, want %s and match %v", *seed, n, got.Property,
-					got.Verdict, run.Result(Match).Verdict, want, matches)
+					got.Verdict, search.Result(Match).Verdict, want, matches)
 			}
 			if want == result.Violated {
 				goal := machine.Goal{Property: m.Property(got.Property)}
@@ -186,15 +186,15 @@ func TestGivenRun(t *testing.T) {
 		{`{"states":[null],"loop":1}`, "f: loop 1: "},
 		{`{"states":[{"M":1}]}`, "f: state 0: counter has no variable M"},
 	} {
-		run, err := CheckRun(m, nil, m.Requested(nil), File{"f", strings.NewReader(c.file)})
+		search, err := CheckRun(m, nil, m.Requested(nil), File{"f", strings.NewReader(c.file)})
 		got := fmt.Sprint(err)
 		if err == nil {
-			got = fmt.Sprintf("%s, %s: %s", run.Results[0].Verdict, run.Result("Small").Verdict, run.Results[0].Meaning)
-			if run.FaultTrace != nil {
+			got = fmt.Sprintf("%s, %s: %s", search.Results[0].Verdict, search.Result("Small").Verdict, search.Results[0].Meaning)
+			if search.FaultTrace != nil {
 				got += "fault"
 			}
-			if len(run.LeftOut) != 1 || run.Result("Seen") != nil {
-				t.Errorf("%s: got %v left out, want the witness", c.file, run.LeftOut)
+			if len(search.LeftOut) != 1 || search.Result("Seen") != nil {
+				t.Errorf("%s: got %v left out, want the witness", c.file, search.LeftOut)
 			}
 		}
 		if !strings.HasPrefix(got, c.want) {
@@ -211,8 +211,8 @@ func TestGivenRunTooMany(t *testing.T) {
 			model.Do("Tick", func(s *state) { s.Clock++ }), model.Do("Reset", func(s *state) { s.Clock = 0 }),
 		}}
 	}), model.Selection{})
-	run, err := CheckRun(m, []string{"Tick"}, m.Requested(nil), File{"f", strings.NewReader(`{"action":"Reset"}`)})
-	if err != nil || run.Incomplete == "" || run.Results[0].Verdict != result.NotViolated || run.Results[1].Verdict != result.Incomplete {
-		t.Errorf("got %+v, %v; want a match and an incomplete property", run, err)
+	search, err := CheckRun(m, []string{"Tick"}, m.Requested(nil), File{"f", strings.NewReader(`{"action":"Reset"}`)})
+	if err != nil || search.Incomplete == "" || search.Results[0].Verdict != result.NotViolated || search.Results[1].Verdict != result.Incomplete {
+		t.Errorf("got %+v, %v; want a match and an incomplete property", search, err)
 	}
 }

@@ -133,8 +133,8 @@ func TestChartsOfClassicSpecs(t *testing.T) {
 		{handshake.Entry, "NoGhostConnection", "client,network,server: 1client>network2 2network>server3 2network>server5"},
 		{diehard.Entry, "Solved", "FillBig,BigToSmall,EmptySmall: "},
 	} {
-		run := checkertest.Check(t, machinetest.New(t, c.spec, model.Selection{}), checker.Options{Traces: true})
-		if got := chartText(run.Result(c.property).Trace); got != c.want {
+		search := checkertest.Check(t, machinetest.New(t, c.spec, model.Selection{}), checker.Options{Traces: true})
+		if got := chartText(search.Result(c.property).Trace); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.spec.Name, got, c.want)
 		}
 	}

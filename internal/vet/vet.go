@@ -37,8 +37,8 @@ type Options struct {
 	Progress func(what string)
 }
 
-// Finding is an error at a line of the spec.
-type Finding struct {
+// Diagnostic is an error at a line of the spec.
+type Diagnostic struct {
 	machine.Location
 	Text string `json:"text"`           // one sentence
 	Hint bool   `json:"hint,omitempty"` // it may be as intended
@@ -46,7 +46,7 @@ type Finding struct {
 
 // Result is the result of vetting one spec.
 type Result struct {
-	Findings []Finding // sorted by location, then text
+	Findings []Diagnostic // sorted by location, then text
 	// Incomplete lists the checks that were not completed, with the reason.
 	Incomplete []string
 	// Hangs reports whether a call of the spec's code did not return. It may still be running.
@@ -61,7 +61,7 @@ func Spec(ctx context.Context, e *model.Entry, o Options) *Result {
 	}
 	v := &vetting{
 		ctx: ctx, entry: e, opts: o,
-		found: map[Finding]bool{}, nondeterministic: map[machine.Location]Finding{}, matters: map[parameter]bool{},
+		found: map[Diagnostic]bool{}, nondeterministic: map[machine.Location]Diagnostic{}, matters: map[parameter]bool{},
 	}
 	v.run()
 	for f := range v.found {
@@ -70,7 +70,7 @@ func Spec(ctx context.Context, e *model.Entry, o Options) *Result {
 			v.result.Findings = append(v.result.Findings, f)
 		}
 	}
-	slices.SortFunc(v.result.Findings, func(a, b Finding) int {
+	slices.SortFunc(v.result.Findings, func(a, b Diagnostic) int {
 		return cmp.Or(strings.Compare(a.File, b.File), a.Line-b.Line, strings.Compare(a.Text, b.Text))
 	})
 	return &v.result
@@ -84,16 +84,16 @@ type vetting struct {
 	trials []trial
 
 	result Result
-	found  map[Finding]bool
+	found  map[Diagnostic]bool
 	faulty bool // whether the code of the spec fails
 	// nondeterministic has the findings about code that is not deterministic. Others at the same place are consequences.
-	nondeterministic map[machine.Location]Finding
+	nondeterministic map[machine.Location]Diagnostic
 	matters          map[parameter]bool // for actions that were enabled: whether the value has made a difference
 }
 
 // trial is a configuration that the spec mentions.
 type trial struct {
-	catalog.Case
+	catalog.NamedScenario
 	m *machine.Machine
 }
 
@@ -139,7 +139,7 @@ func (v *vetting) whyInterrupted() string {
 
 // report adds a finding.
 func (v *vetting) report(at machine.Location, format string, a ...any) {
-	v.found[Finding{Location: at, Text: fmt.Sprintf(format, a...)}] = true
+	v.found[Diagnostic{Location: at, Text: fmt.Sprintf(format, a...)}] = true
 }
 
 // fail adds a finding about code that fails.
@@ -163,7 +163,7 @@ func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
 			f.Where = "guard of " + a.Name
 		}
 	}
-	found := Finding{Location: at, Text: f.Error() + suffix}
+	found := Diagnostic{Location: at, Text: f.Error() + suffix}
 	v.found[found] = true
 	v.faulty = true
 	if f.Kind == machine.Nondeterministic { // other findings at this place are then consequences, and are dropped
@@ -186,7 +186,7 @@ func (v *vetting) incomplete(format string, a ...any) {
 // build adds each configuration that the spec names to v.trials, with its machine. It skips duplicates, and reports the
 // configurations that cannot be built.
 func (v *vetting) build() {
-	for _, c := range catalog.Cases(v.entry) {
+	for _, c := range catalog.Scenarios(v.entry) {
 		m, err := v.entry.Machine(c.Selection)
 		// An earlier trial with the same settings makes c redundant. But vet searches only the default scenarios, so one
 		// of these is redundant only after another one.
@@ -210,7 +210,7 @@ func (v *vetting) build() {
 func (v *vetting) claims() {
 	var fixes []string
 	for _, claim := range slices.Concat(v.entry.Claims, catalog.BugClaims(v.entry)) {
-		for _, c := range claim.Cases {
+		for _, c := range claim.Verdicts {
 			fixes = append(fixes, c.Fix...)
 			for _, sel := range catalog.Selections(&c) {
 				m, err := v.entry.Machine(sel) // v.build has already reported an error here
@@ -263,7 +263,7 @@ func (v *vetting) searches() {
 	}
 	if !hasWitness && len(trials) > 0 {
 		const text = "add a Reachable property, to see that the interesting states occur"
-		v.found[Finding{Location: catalog.Location(v.entry), Text: text, Hint: true}] = true
+		v.found[Diagnostic{Location: catalog.Location(v.entry), Text: text, Hint: true}] = true
 	}
 	for _, o := range seen {
 		if complete && !o.occurred {
@@ -279,29 +279,29 @@ func (v *vetting) searches() {
 type occurrences map[string]occurrence
 
 type occurrence struct {
-	finding  Finding // to report unless it has occurred
+	finding  Diagnostic // to report unless it has occurred
 	occurred bool
 }
 
 // add records which actions were taken in a search and changed a state, which witnesses were reached, and
 // which antecedents were true.
-func (o occurrences) add(r *result.Run) {
+func (o occurrences) add(r *result.Search) {
 	// Each finding claims that something never happens. note records whether it has happened, in this search or an
 	// earlier one. In the end, only the findings for which it has not are reported.
-	note := func(f Finding, occurred bool) { o[f.Text] = occurrence{f, occurred || o[f.Text].occurred} }
+	note := func(f Diagnostic, occurred bool) { o[f.Text] = occurrence{f, occurred || o[f.Text].occurred} }
 	for _, c := range r.Actions {
 		at := r.Machine.Actions[r.Machine.Action(c.Action)].Location()
-		note(Finding{Location: at, Text: "action " + c.Action + " is never enabled"}, c.Steps > 0)
+		note(Diagnostic{Location: at, Text: "action " + c.Action + " is never enabled"}, c.Steps > 0)
 		// Enabled counts the states in which the action leads to a different state. An action that models a
 		// read changes nothing on purpose, so this is only a hint.
 		if c.Steps > 0 {
-			note(Finding{Location: at, Text: "action " + c.Action + " changes no state", Hint: true}, c.Enabled > 0)
+			note(Diagnostic{Location: at, Text: "action " + c.Action + " changes no state", Hint: true}, c.Enabled > 0)
 		}
 	}
 	for _, res := range r.Results {
-		note(Finding{Location: res.Location, Text: res.Property + " is never reached"}, res.Verdict != result.Unreachable)
+		note(Diagnostic{Location: res.Location, Text: res.Property + " is never reached"}, res.Verdict != result.Unreachable)
 		vacuous := "property " + res.Property + " holds vacuously: its antecedent is never true"
-		note(Finding{Location: res.Location, Text: vacuous}, !res.Vacuous)
+		note(Diagnostic{Location: res.Location, Text: vacuous}, !res.Vacuous)
 	}
 }
 
@@ -329,7 +329,7 @@ func (v *vetting) baseOptions() checker.Options {
 }
 
 // search returns the result of a search. If that is not complete, it reports the reason and returns nil.
-func (v *vetting) search(t trial, o checker.Options) *result.Run {
+func (v *vetting) search(t trial, o checker.Options) *result.Search {
 	r, err := checker.Check(v.ctx, t.m, o)
 	switch {
 	case err != nil:

@@ -47,7 +47,7 @@ func (l *line) here() bool {
 }
 
 // vetted returns the findings for a spec that spoil has changed.
-func vetted(t *testing.T, spoil func(s spec)) []vet.Finding {
+func vetted(t *testing.T, spoil func(s spec)) []vet.Diagnostic {
 	t.Helper()
 	e := model.Define("s", "", func(c *model.Config) *model.Spec[S] {
 		limit := Number(c.Int("limit", 2, 1, 3, "comings"))
@@ -73,7 +73,7 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Finding {
 		}
 		spoil(spec{s, c})
 		return s
-	}).With(story.About{Claims: []story.Claim{{ID: "1", Text: "", Cases: []story.Case{{Fix: []string{"on"}, Holds: []string{"OneByOne"}}}}}})
+	}).With(story.About{Claims: []story.Claim{{ID: "1", Text: "", Verdicts: []story.Verdicts{{Fix: []string{"on"}, Holds: []string{"OneByOne"}}}}}})
 	timeout := time.Minute // never reached, even on a busy machine
 	if strings.Contains(t.Name(), "does_not_end") {
 		timeout = 50 * time.Millisecond

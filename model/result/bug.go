@@ -16,7 +16,7 @@ type BugList struct {
 
 	// Sweep has the searches for violations that belong to no known bug. They have the fixes in Added too, which are
 	// those of the bugs that may be open. There may be none if the list fails anyway.
-	Sweep []Run    `json:"sweep"`
+	Sweep []Search `json:"sweep"`
 	Added []string `json:"added,omitempty"`
 	// Open has the IDs of the bugs that no added fix closes. The sweep leaves out their properties.
 	Open []string `json:"open,omitempty"`
@@ -42,8 +42,8 @@ type Bug struct {
 	// Instead names the properties that the sweep finds violated in its scenarios, if it was not found.
 	Instead []string `json:"instead,omitempty"`
 
-	Runs     []Run  `json:"runs"`               // they end with the one that has found it
-	Property string `json:"property,omitempty"` // that is violated in the last run, if it was found
+	Searches []Search `json:"searches"`           // they end with the one that has found it
+	Property string   `json:"property,omitempty"` // that is violated in the last run, if it was found
 }
 
 // Origin is where a [Bug] was first described.
@@ -69,12 +69,12 @@ const (
 )
 
 // Violation returns the search that has found the bug and its result, or nil if the verdict is not Found.
-func (b *Bug) Violation() (*Run, *Result) {
+func (b *Bug) Violation() (*Search, *Result) {
 	if b.Verdict != Found {
 		return nil, nil
 	}
-	run := &b.Runs[len(b.Runs)-1]
-	return run, run.Result(b.Property)
+	search := &b.Searches[len(b.Searches)-1]
+	return search, search.Result(b.Property)
 }
 
 // Fails reports whether the bug was found and is not excused.
@@ -85,11 +85,11 @@ func (l *BugList) Has(v BugVerdict) bool {
 	return slices.ContainsFunc(l.Bugs, func(b Bug) bool { return b.Verdict == v })
 }
 
-// Runs returns all searches: those of the bugs, and then the sweep.
-func (l *BugList) Runs() []Run {
-	var runs []Run
+// Searches returns all searches: those of the bugs, and then the sweep.
+func (l *BugList) Searches() []Search {
+	var searches []Search
 	for _, b := range l.Bugs {
-		runs = append(runs, b.Runs...)
+		searches = append(searches, b.Searches...)
 	}
-	return append(runs, l.Sweep...)
+	return append(searches, l.Sweep...)
 }

@@ -6,11 +6,11 @@ import (
 )
 
 // An obligation is one property of one configuration that somebody has asked mc to check. Freedom
-// from deadlock is a property like any other. [NewRun] lists the obligations before any
-// search, each as an incomplete [Result]. After that, the list only changes by [Run.Decide], which
+// from deadlock is a property like any other. [NewSearch] lists the obligations before any
+// search, each as an incomplete [Result]. After that, the list only changes by [Search.Decide], which
 // can neither add nor remove an entry. So an engine that skips a property, is never started, or
 // crashes leaves its obligations incomplete. Exit codes, all formats, the page and package modeltest
-// read nothing but [Result.Status] and [Run.Passed].
+// read nothing but [Result.Status] and [Search.Passed].
 
 // Status is what a [Result] means for whoever asked for it.
 type Status string
@@ -43,20 +43,20 @@ func (r *Result) Fails() bool { return r.Status() == Failed }
 func (r *Result) Holds() bool { return r.Status() == Passed || r.Status() == Vacuous }
 
 // Has reports whether some result has the status.
-func (r *Run) Has(s Status) bool {
+func (r *Search) Has(s Status) bool {
 	return slices.ContainsFunc(r.Results, func(res Result) bool { return res.Status() == s })
 }
 
 // Passed reports whether the search has ended normally, had something to check, and has left no
 // obligation failed or undecided.
-func (r *Run) Passed() bool {
+func (r *Search) Passed() bool {
 	ended := r.Crash == "" && r.Incomplete == "" && r.Fault == nil && r.FaultTrace == nil
 	return ended && len(r.Results) > 0 && !r.Has(Failed) && !r.Has(Undecided)
 }
 
 // Decide copies results into r for the properties that are still Incomplete there. It ignores results that are
 // Incomplete themselves, and those for properties that r lacks.
-func (r *Run) Decide(results []Result) {
+func (r *Search) Decide(results []Result) {
 	for _, found := range results {
 		own := r.Result(found.Property)
 		if own != nil && own.Verdict == Incomplete && found.Verdict != Incomplete {
@@ -68,7 +68,7 @@ func (r *Run) Decide(results []Result) {
 // Settle fills r with the outcome of a search. Before the call, r.Results lists the properties to decide. Settle keeps
 // that list, and copies all other fields from search. Each incomplete result then takes the verdict of the search, or
 // gets a Reason if the search has not decided it either.
-func (r *Run) Settle(search *Run) {
+func (r *Search) Settle(search *Search) {
 	obligations := r.Results
 	*r = *search
 	r.Results = obligations
@@ -82,7 +82,7 @@ func (r *Run) Settle(search *Run) {
 
 // explainUndecided sets the Reason of an incomplete result of r. It marks the result as Abandoned if the search ended
 // normally at the violation of another property.
-func (r *Run) explainUndecided(res *Result) {
+func (r *Search) explainUndecided(res *Result) {
 	endedEarly := cmp.Or(r.Crash, r.Incomplete) // the reason, or "" if the search ended normally
 	// r.LeftOut lists the properties that the search could not check, each with a reason.
 	leftOut := slices.IndexFunc(r.LeftOut, func(l LeftOut) bool { return l.Property == res.Property })
@@ -101,7 +101,7 @@ func (r *Run) explainUndecided(res *Result) {
 
 // LeaveOut gives r a result for each requested property, in their order. Those that the search did
 // not check are incomplete, and are added to r.LeftOut with the reason that why returns.
-func (r *Run) LeaveOut(requested []int, why func(property int) LeftOut) {
+func (r *Search) LeaveOut(requested []int, why func(property int) LeftOut) {
 	checked := r.Results
 	for _, p := range requested {
 		if r.Result(r.Machine.Properties[p].Name) == nil {
@@ -109,6 +109,6 @@ func (r *Run) LeaveOut(requested []int, why func(property int) LeftOut) {
 		}
 	}
 	// Start from an incomplete result for each requested property, and copy the verdicts of the search over them.
-	r.Results = NewRun(r.Machine, requested).Results
+	r.Results = NewSearch(r.Machine, requested).Results
 	r.Decide(checked)
 }

@@ -28,10 +28,10 @@ func TestStatus(t *testing.T) {
 
 func TestPassed(t *testing.T) {
 	fine := []Result{{Verdict: Holds}, {Verdict: Reachable}}
-	if r := (Run{Results: fine}); !r.Passed() {
+	if r := (Search{Results: fine}); !r.Passed() {
 		t.Error("a run without a failure has not passed")
 	}
-	for _, r := range []Run{
+	for _, r := range []Search{
 		{},
 		{Results: fine, Crash: "crash"},
 		{Results: fine, Incomplete: "limit"},
@@ -48,13 +48,13 @@ func TestPassed(t *testing.T) {
 
 // TestSettle checks that a search can decide obligations, but neither add, remove nor reopen one.
 func TestSettle(t *testing.T) {
-	obligations := func() *Run {
-		return &Run{Results: []Result{
+	obligations := func() *Search {
+		return &Search{Results: []Result{
 			{Property: "A", Verdict: Incomplete}, {Property: "B", Verdict: Incomplete}, {Property: "C", Verdict: Holds},
 		}}
 	}
 	holds := Result{Property: "A", Verdict: Holds}
-	for reason, search := range map[string]*Run{
+	for reason, search := range map[string]*Search{
 		"the search did not check it": {Results: []Result{holds, {Property: "C", Verdict: Violated}, {Property: "D", Verdict: Holds}}},
 		"temporal": {Results: []Result{holds},
 			LeftOut: []LeftOut{{Property: "D", Reason: "other"}, {Property: "B", Reason: "temporal"}}},

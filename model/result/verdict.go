@@ -1,4 +1,4 @@
-// Package result holds what searches return: a [Run], which has a [Result] for each property, and a
+// Package result holds what searches return: a [Search], which has a [Result] for each property, and a
 // [Trace] for each counterexample. It also decides what a verdict means for the exit code: see [Status].
 // Package checker has aliases of its types for users.
 package result

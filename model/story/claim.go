@@ -33,10 +33,10 @@ const Ours = "ours"
 
 // Claim is a statement about the system that can be checked in each of its cases.
 type Claim struct {
-	ID     string
-	Text   string
-	Source string // the bug report that makes the claim, or Ours
-	Cases  []Case
+	ID       string
+	Text     string
+	Source   string // the bug report that makes the claim, or Ours
+	Verdicts []Verdicts
 	// Refined explains what is true if a claim of a report is true only in part, and
 	// Refuted what is true instead if it is false. A claim without either is confirmed.
 	Refined, Refuted string
@@ -44,8 +44,8 @@ type Claim struct {
 	NotModelled string
 }
 
-// Case lists the verdicts that a claim expects in one configuration.
-type Case struct {
+// Verdicts lists the verdicts that a claim expects in one configuration.
+type Verdicts struct {
 	Scenarios []string // the case is checked in each of them; none stands for the defaults
 	Set       Settings // replace those of the scenario
 	Fix       []string // names of fixes, or "on"
@@ -56,6 +56,6 @@ type Case struct {
 }
 
 // Properties returns the names of the properties, in the order of the fields.
-func (c *Case) Properties() []string {
+func (c *Verdicts) Properties() []string {
 	return slices.Concat(c.Holds, c.Violated, c.Reachable, c.Unreachable)
 }

@@ -29,11 +29,11 @@ func Example() {
 	if err != nil {
 		panic(err)
 	}
-	run, err := checker.Check(context.Background(), m, checker.Options{Traces: true})
+	search, err := checker.Check(context.Background(), m, checker.Options{Traces: true})
 	if err != nil {
 		panic(err)
 	}
-	fits := run.Result("Fits")
+	fits := search.Result("Fits")
 	for _, step := range fits.Trace.Steps[1:] {
 		fmt.Println(step.Lane, step.Text)
 	}

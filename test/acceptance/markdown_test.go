@@ -33,9 +33,9 @@ func TestMarkdown(t *testing.T) {
 				*s = label + *s + label
 			}
 		}
-		for i := range d.Runs {
-			for j := range d.Runs[i].Results {
-				r := &d.Runs[i].Results[j]
+		for i := range d.Searches {
+			for j := range d.Searches[i].Results {
+				r := &d.Searches[i].Results[j]
 				put(&r.Property, &r.Meaning)
 				if r.Trace == nil {
 					continue

@@ -71,7 +71,7 @@ type Small struct {
 			{Name: "small", Doc: "with a bound of one", Set: story.Settings{"most": 1}},
 		},
 		Claims: []story.Claim{
-			{ID: "C1", Text: "The counter passes its bound, and the fix stops that.", Source: "TEST-1", Cases: []story.Case{
+			{ID: "C1", Text: "The counter passes its bound, and the fix stops that.", Source: "TEST-1", Verdicts: []story.Verdicts{
 				{Scenarios: []string{"usual", "small"}, Violated: []string{"Bounded"}, Reachable: []string{"Two"}},
 				{Scenarios: []string{"usual"}, Fix: []string{"on"}, Holds: []string{"Bounded", "NotAbove"}},
 				{Scenarios: []string{"usual"}, Fix: []string{"stop", "never-start"}, Holds: []string{"Bounded"}},
@@ -214,7 +214,7 @@ var badSpecs = []*model.Entry{
 		}}
 	}).With(story.About{Claims: []story.Claim{
 		{ID: "A", Text: "no cases"},
-		{ID: "B", Text: "wrong names", Cases: []story.Case{
+		{ID: "B", Text: "wrong names", Verdicts: []story.Verdicts{
 			{Scenarios: []string{"usual"}, Holds: []string{"Low"}},
 			{Fix: []string{"on", "all"}, Set: story.Settings{"x": 1}, Holds: []string{"Low"}},
 			{Holds: []string{"Lo", "High"}, Violated: []string{"Low"}},
@@ -230,7 +230,7 @@ var badSpecs = []*model.Entry{
 	model.Define("bad-words", "claims what is not so", func(*model.Config) *model.Spec[Small] {
 		return &model.Spec[Small]{Init: []Small{{}}, Properties: []model.Property[Small]{below("Low", 1), below("Zero", 0)}}
 	}).With(story.About{Claims: []story.Claim{
-		{ID: "D", Text: "One row differs.", Source: "ours", Cases: []story.Case{{Holds: []string{"Low", "Zero"}}}},
+		{ID: "D", Text: "One row differs.", Source: "ours", Verdicts: []story.Verdicts{{Holds: []string{"Low", "Zero"}}}},
 	}}),
 	model.Define("bad-texts", "::error::\x1b[31mred ##[error]", func(*model.Config) *model.Spec[Texts] {
 		return &model.Spec[Texts]{

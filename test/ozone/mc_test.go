@@ -65,10 +65,10 @@ func counterexample(t *testing.T, e *model.Entry, on model.Selection, property s
 	if err == nil {
 		err = json.Unmarshal(data, &d)
 	}
-	if err != nil || len(d.Runs) != 1 {
-		t.Fatalf("got %d searches (%v), want 1; name a scenario\n%s", len(d.Runs), err, out)
+	if err != nil || len(d.Searches) != 1 {
+		t.Fatalf("got %d searches (%v), want 1; name a scenario\n%s", len(d.Searches), err, out)
 	}
-	r := d.Runs[0].Result(property)
+	r := d.Searches[0].Result(property)
 	if r == nil || r.Trace == nil {
 		t.Fatalf("mc prints no trace for %s\n%s", property, out)
 	}

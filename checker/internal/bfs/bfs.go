@@ -11,9 +11,9 @@ import (
 )
 
 // Search runs a breadth-first search and checks the requested properties. Some properties, such as temporal ones,
-// cannot be checked with symmetry or with a checkpoint. Search lists these in Run.LeftOut, for [CheckLeftOut].
-func Search(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
-	var r *result.Run
+// cannot be checked with symmetry or with a checkpoint. Search lists these in Search.LeftOut, for [CheckLeftOut].
+func Search(ctx context.Context, m *machine.Machine, o engine.Options) *result.Search {
+	var r *result.Search
 	// checkSymmetric may start again with less symmetry, which the levels in a checkpoint would not allow.
 	if o.Symmetry && o.Checkpoint == "" {
 		r = checkSymmetric(ctx, m, o)
@@ -26,7 +26,7 @@ func Search(ctx context.Context, m *machine.Machine, o engine.Options) *result.R
 }
 
 // checkOnce runs a single search. With a checkpoint it lists the temporal properties as left out.
-func checkOnce(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
+func checkOnce(ctx context.Context, m *machine.Machine, o engine.Options) *result.Search {
 	requested := m.Requested(o.Properties)
 	if o.Checkpoint != "" {
 		o.Properties = m.Safety(requested) // temporal properties need the steps, which a checkpoint does not have
@@ -41,7 +41,7 @@ func checkOnce(ctx context.Context, m *machine.Machine, o engine.Options) *resul
 //
 // It does nothing if r has failed or is incomplete: the second search is at least as large as the first, and
 // would only delay its answer.
-func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
+func CheckLeftOut(ctx context.Context, r *result.Search, o engine.Options) {
 	m := r.Machine
 	o.Properties = nil
 	for _, l := range r.LeftOut {
@@ -67,7 +67,7 @@ func CheckLeftOut(ctx context.Context, r *result.Run, o engine.Options) {
 }
 
 // check runs all phases of a search, and releases its memory.
-func (s *search) check(ctx context.Context) *result.Run {
+func (s *search) check(ctx context.Context) *result.Search {
 	defer s.close()
 	s.explore(ctx)
 	s.checkLiveness()
@@ -88,7 +88,7 @@ func (s *search) wantsCoverage(states uint64) bool {
 }
 
 // report returns the results of the search. It adds coverage and growth, for which it reads the states again.
-func (s *search) report() *result.Run {
+func (s *search) report() *result.Search {
 	r := s.plan.Report(&s.summary, s.levelSizes())
 	engine.SetIncomplete(r, s.incomplete)
 	// The reasons, if any, why counterexamples could not be built and why the checkpoint could not be written.

@@ -29,7 +29,7 @@ type coverage struct {
 
 // addCoverage expands all states again and adds the coverage to r: statistics on the actions and on the values of the
 // fields. If the context ends, it goes on for a grace period, and then gives up.
-func (s *search) addCoverage(r *result.Run) {
+func (s *search) addCoverage(r *result.Search) {
 	grace := time.Since(s.started) // as long as the search has taken
 	if !s.options.Coverage {
 		grace /= 10 // the user has not asked for coverage, and should not wait long for it
@@ -65,7 +65,7 @@ func (s *search) addCoverage(r *result.Run) {
 
 // mergeCoverage adds what all workers have seen to r: the number of values of each field, and for each action the
 // number of states in which it is enabled and to which it leads.
-func (s *search) mergeCoverage(r *result.Run, all []coverage) {
+func (s *search) mergeCoverage(r *result.Search, all []coverage) {
 	for i, name := range s.m.FieldNames() {
 		values := all[0].values[i]
 		for _, c := range all[1:] {

@@ -207,7 +207,7 @@ func (s *search) growGraph() {
 }
 
 // reportLiveness adds the results of checkLiveness to r.
-func (s *search) reportLiveness(r *result.Run) {
+func (s *search) reportLiveness(r *result.Search) {
 	r.Edges = s.graph.Edges()
 	if s.graph.StoresEdges() {
 		r.EdgeBytes = s.graph.Bytes()

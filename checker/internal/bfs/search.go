@@ -45,8 +45,8 @@ type search struct {
 	exhausted  bool        // all states within the bound were expanded
 	incomplete error       // why the search has ended early, or nil
 	ctxEnded   atomic.Bool // ctx has ended while behaviours are rebuilt
-	unsaved    string      // see result.Run.Unsaved
-	noTraces   string      // see result.Run.NoTraces
+	unsaved    string      // see result.Search.Unsaved
+	noTraces   string      // see result.Search.NoTraces
 
 	temporal        []int                  // the temporal properties
 	graph           *liveness.Graph        // nil without them

@@ -14,14 +14,14 @@ import (
 
 // checkSupervised runs the search and watches for calls of the spec that do not return. A call may loop forever, or
 // call runtime.Goexit (as t.FailNow does). It is reported as a fault, if possible with a behaviour that leads to it.
-func (s *search) checkSupervised(ctx context.Context) *result.Run {
+func (s *search) checkSupervised(ctx context.Context) *result.Search {
 	var callers []*machine.Worker
 	for _, w := range s.workers {
 		callers = append(callers, w.Evaluator.Worker)
 	}
 	stopProgress := s.watchProgress()
 	defer stopProgress()
-	var r *result.Run
+	var r *result.Search
 	fault := supervise.Run(s.m, callers, s.options.StepTimeout, func() { r = s.check(ctx) })
 	if fault == nil {
 		return r
@@ -33,15 +33,15 @@ func (s *search) checkSupervised(ctx context.Context) *result.Run {
 // reportStuck returns the results of a search in which a call of the spec's code did not return. It runs a second
 // search for a behaviour that leads to the call. If that fails or takes too long, it returns only the counts of a
 // progress report: the goroutines of s may still run, so nothing else is safe to read.
-func (s *search) reportStuck(fault *machine.Fault) *result.Run {
-	found := make(chan *result.Run, 1)
+func (s *search) reportStuck(fault *machine.Fault) *result.Search {
+	found := make(chan *result.Search, 1)
 	go func() {
 		defer close(found)
 		// Other code of the spec may panic in the second search. Then found is closed, and r stays nil.
 		defer func() { _ = recover() }()
 		found <- s.searchTo(fault)
 	}()
-	var r *result.Run
+	var r *result.Search
 	select {
 	case r = <-found:
 	// The same states should take about the same time; twice that and a second allows for variation.
@@ -63,7 +63,7 @@ const retraceStates = 1 << 20
 // searchTo finds a behaviour for a fault in which a function of the spec did not return. It runs a second search, which
 // stops at the state of that call without repeating the call. It returns a run that has the fault with the behaviour,
 // or nil if it does not find the state.
-func (s *search) searchTo(fault *machine.Fault) *result.Run {
+func (s *search) searchTo(fault *machine.Fault) *result.Search {
 	o, call := s.options, fault.Call
 	// Without the call, its state is unknown.
 	if call == nil || call.Kind == machine.CallView { // finding the state would repeat the call

@@ -14,7 +14,7 @@ import (
 // checkSymmetric searches with symmetry. If the spec turns out not to be as symmetric as it declares, it narrows the
 // reduction and searches again. The results of the earlier attempt are discarded, since it may have merged states
 // that differ.
-func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *result.Run {
+func checkSymmetric(ctx context.Context, m *machine.Machine, o engine.Options) *result.Search {
 	requested := m.Requested(o.Properties)
 	// Refinements that fail in an initial state are decided beforehand, without symmetry.
 	decided := checkInitialRefinements(ctx, m, o, requested)
@@ -51,7 +51,7 @@ type reduction struct {
 }
 
 // symmetryFault returns the fault that has ended a run if a symmetric set is its cause, or else nil.
-func symmetryFault(r *result.Run) *machine.Fault {
+func symmetryFault(r *result.Search) *machine.Fault {
 	behaviour := r.Fault // the steps that lead to the fault
 	if behaviour == nil {
 		return nil

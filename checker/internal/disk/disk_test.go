@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func inMemory(t *testing.T, m *machine.Machine, o checker.Options) *result.Run {
+func inMemory(t *testing.T, m *machine.Machine, o checker.Options) *result.Search {
 	t.Helper()
 	o.NoCoverage = true
 	r, err := checker.Check(t.Context(), m, o)
@@ -56,7 +56,7 @@ func begin(t *testing.T, m *machine.Machine, o checker.Options) {
 }
 
 // inFiles continues the search in files, even if there is enough memory.
-func inFiles(ctx context.Context, t *testing.T, m *machine.Machine, o checker.Options) *result.Run {
+func inFiles(ctx context.Context, t *testing.T, m *machine.Machine, o checker.Options) *result.Search {
 	t.Helper()
 	if o.Checkpoint == "" {
 		o.Checkpoint = filepath.Join(t.TempDir(), "log")
@@ -69,7 +69,7 @@ func inFiles(ctx context.Context, t *testing.T, m *machine.Machine, o checker.Op
 	return r
 }
 
-func compare(t *testing.T, name any, got, want *result.Run) {
+func compare(t *testing.T, name any, got, want *result.Search) {
 	t.Helper()
 	got.Seconds, got.MemoryBytes, got.Growth = want.Seconds, want.MemoryBytes, want.Growth
 	if !reflect.DeepEqual(got, want) {
@@ -101,7 +101,7 @@ func TestRandomMachines(t *testing.T) {
 			if depth > 0 {
 				inMemory(t, m, o)
 			}
-			var got *result.Run
+			var got *result.Search
 			for _, o.MaxDepth = range []int{depth + r.IntN(3), 0} {
 				o.Workers, o.MaxMemory = 1+r.IntN(4), 1+r.Int64N(1000)
 				got = inFiles(t.Context(), t, m, o)

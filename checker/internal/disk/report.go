@@ -15,7 +15,7 @@ import (
 // Finish saves the complete levels and returns their results, with the requested behaviours. ended is the error that
 // has ended the search, or nil. It becomes the reason why the run is incomplete; a *machine.Fault is reported as an
 // error of the spec. Afterwards s must not be used.
-func (s *Search) Finish(ctx context.Context, ended error) (*result.Run, error) {
+func (s *Search) Finish(ctx context.Context, ended error) (*result.Search, error) {
 	s.Close() // closes only the files of successor states, so s can still be saved and reported
 	var unsaved error
 	if s.savedDepth != s.Depth() {
@@ -55,7 +55,7 @@ func (s *Search) includeRestoredLevel() {
 }
 
 // report returns the results of the complete levels.
-func (s *Search) report(ctx context.Context) (r *result.Run, err error) {
+func (s *Search) report(ctx context.Context) (r *result.Search, err error) {
 	w, m := s.newWorker(), s.plan.Machine
 	defer w.close()
 	for i := range s.Summary.Found {

@@ -178,7 +178,7 @@ func ReplayError(why error) error {
 
 // EndWithFault marks a run as ended by a call of the spec's code that did not return: it has timed out, or it has ended
 // its goroutine, for example with runtime.Goexit.
-func EndWithFault(r *result.Run, fault *machine.Fault) {
+func EndWithFault(r *result.Search, fault *machine.Fault) {
 	why := ErrSpecFault
 	if timedOut := fault.Kind == machine.Endless; timedOut {
 		why = ErrStepTimeout

@@ -21,7 +21,7 @@ const lateSteps = 2000
 // mostSteps steps of each, or all if that is 0. A step takes about 2 KB.
 //
 // The explanation of a violated refinement is left out if it is not ready shortly after ctx has ended.
-func AddTraces(ctx context.Context, r *result.Run, mostSteps int) {
+func AddTraces(ctx context.Context, r *result.Search, mostSteps int) {
 	// The user is waiting for an interrupted run to end, so long traces are cut to fewer steps.
 	if ctx.Err() != nil && (mostSteps == 0 || mostSteps > lateSteps) {
 		mostSteps = lateSteps
@@ -39,7 +39,7 @@ func AddTraces(ctx context.Context, r *result.Run, mostSteps int) {
 }
 
 // addTrace sets the Trace of a result of r.
-func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps int) {
+func addTrace(ctx context.Context, r *result.Search, res *result.Result, mostSteps int) {
 	m, b := r.Machine, res.Behaviour
 	t := newTrace(r, b, mostSteps)
 	t.Property, t.Meaning, t.Kind = res.Property, res.Meaning, res.Kind
@@ -59,7 +59,7 @@ func addTrace(ctx context.Context, r *result.Run, res *result.Result, mostSteps 
 }
 
 // newTrace returns the steps of a behaviour of r as text.
-func newTrace(r *result.Run, b *machine.Behaviour, mostSteps int) *result.Trace {
+func newTrace(r *result.Search, b *machine.Behaviour, mostSteps int) *result.Trace {
 	m := r.Machine
 	if !r.SpecReturns() {
 		m = m.Concrete()
@@ -103,12 +103,12 @@ func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, prop
 		return describe.Trace(m, b)
 	}
 	// AddTraces works on a run, so make one as if a search had found b.
-	p, run := &m.Properties[property], result.NewRun(m, []int{property})
-	run.Results[0] = result.New(p, result.IfFound(p.Kind))
-	run.Results[0].Behaviour = b
+	p, search := &m.Properties[property], result.NewSearch(m, []int{property})
+	search.Results[0] = result.New(p, result.IfFound(p.Kind))
+	search.Results[0].Behaviour = b
 	const allSteps = 0
-	AddTraces(ctx, run, allSteps)
-	t := run.Results[0].Trace
+	AddTraces(ctx, search, allSteps)
+	t := search.Results[0].Trace
 	t.Shortest = false // b does not come from a search
 	return t
 }

@@ -47,7 +47,7 @@ func (s *simulation) collect() {
 //
 // A hit is a walk that has reached a goal: a violation, a witness or a fault. The workers shorten each hit, and may
 // execute stepBudget steps for each. If a goal has several hits, the report shows the shortest.
-func (s *simulation) report(workers []*walker, stepBudget int) *result.Run {
+func (s *simulation) report(workers []*walker, stepBudget int) *result.Search {
 	hits, summary := s.done.hits, s.done.Summary
 	shortened := make([]*machine.Behaviour, len(hits))
 	supervise.Each(workers, len(hits), func(w *walker, i int) { shortened[i] = w.shorten(hits[i], stepBudget) })
@@ -79,7 +79,7 @@ func betterToShow(a, b *machine.Behaviour) bool {
 // reportStuck returns the report of a simulation in which a function of the spec does not return. The report has the
 // results of the complete rounds, and the walk to the stuck call. reportStuck only repeats steps that a walk has taken,
 // since a new step may get stuck too.
-func (s *simulation) reportStuck(fault *machine.Fault) *result.Run {
+func (s *simulation) reportStuck(fault *machine.Fault) *result.Search {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()
 	// The other walkers may still be running, so a new one does the work. It gets no budget for shortening, which would

@@ -61,13 +61,13 @@ const roundWalks = 256
 // The counts describe the walks, not the state space. Generated and Actions count all generated
 // successors. Depth is the number of states in the longest walk. Cut is the number of
 // times that a walk turned back at the spec's bound.
-func Run(ctx context.Context, m *machine.Machine, o Options) *result.Run {
+func Run(ctx context.Context, m *machine.Machine, o Options) *result.Search {
 	s := newSimulation(m, o)
 	var workers []*machine.Worker
 	for _, w := range s.workers {
 		workers = append(workers, w.Evaluator.Worker)
 	}
-	var r *result.Run
+	var r *result.Search
 	fault := supervise.Run(m, workers, o.StepTimeout, func() {
 		why := s.run(ctx)
 		r = s.report(s.workers, maxRetries) // also shortens the behaviours, which calls the spec's code

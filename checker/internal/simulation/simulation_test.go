@@ -19,16 +19,16 @@ import (
 )
 
 // figures returns the parts of a report that must not depend on the number of workers.
-func figures(r *result.Run) result.Run {
+func figures(r *result.Search) result.Search {
 	f := *r
 	f.Seconds = 0
 	return f
 }
 
 // sameForAll checks that the report is the same for different numbers of workers.
-func sameForAll(t *testing.T, name string, m *machine.Machine, o Options) *result.Run {
+func sameForAll(t *testing.T, name string, m *machine.Machine, o Options) *result.Search {
 	t.Helper()
-	var first *result.Run
+	var first *result.Search
 	workers := []int{1, 2, 3, 8}
 	if testenv.Short() {
 		workers = []int{1, 3}
@@ -83,7 +83,7 @@ func TestWalksFindWhatTheSearchFinds(t *testing.T) {
 
 // againstSearch compares a report of walks with a complete search and checks each
 // behaviour. It returns the total number of steps beyond the shortest behaviours.
-func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Run) (longer int) {
+func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Search) (longer int) {
 	t.Helper()
 	want := search(t, m, engine.Options{Properties: machinetest.Safety(m)})
 	stuck := map[result.Verdict]bool{} // verdicts of deadlock properties, which must be the same
@@ -204,7 +204,7 @@ func TestWalksFindTheBug(t *testing.T) {
 }
 
 // search returns the result of an exhaustive search.
-func search(t *testing.T, m *machine.Machine, o engine.Options) *result.Run {
+func search(t *testing.T, m *machine.Machine, o engine.Options) *result.Search {
 	r := bfs.Search(t.Context(), m, o)
 	return r
 }

@@ -33,7 +33,7 @@ func ShortestFlags(e *model.Entry, c machine.Configuration) (set, fixes []string
 // otherwise search all default scenarios.
 func scenarioFor(e *model.Entry, c machine.Configuration) string {
 	if c.Scenario == "" {
-		return catalog.Cases(e)[0].Scenario
+		return catalog.Scenarios(e)[0].Scenario
 	}
 	return c.Scenario
 }

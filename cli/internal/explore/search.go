@@ -21,7 +21,7 @@ type CheckResult struct {
 	Exhausted  bool             `json:"exhausted"`  // all others were searched, not only until each property was decided
 	Incomplete string           `json:"incomplete"` // why the search ended early
 	Fault      string           `json:"fault"`      // an error in the spec
-	Passed     bool             `json:"passed"`     // see [result.Run.Passed]
+	Passed     bool             `json:"passed"`     // see [result.Search.Passed]
 	Bounds     string           `json:"bounds"`     // see [traces.Bounds]
 	Results    []PropertyResult `json:"results"`
 	First      *Path            `json:"first"` // the path to show first; see firstPath
@@ -73,14 +73,14 @@ func searchOptions(progress func(uint64)) checker.Options {
 
 // search checks m, and returns a run with a result for every requested property. A property that the search has not
 // decided is Incomplete, and has a reason.
-func search(ctx context.Context, m *machine.Machine, o checker.Options) (*result.Run, error) {
+func search(ctx context.Context, m *machine.Machine, o checker.Options) (*result.Search, error) {
 	found, err := checker.Check(ctx, m, o)
 	if err != nil {
 		return nil, err
 	}
-	run := result.NewRun(m, o.Properties)
-	run.Settle(found) // fills in the counts and verdicts of the search
-	return run, nil
+	search := result.NewSearch(m, o.Properties)
+	search.Settle(found) // fills in the counts and verdicts of the search
+	return search, nil
 }
 
 // check returns the response to [OpCheck]: the verdict of the property that the request names, or of the default
@@ -95,12 +95,12 @@ func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine,
 	if property >= 0 {
 		o.Properties = []int{property}
 	}
-	run, err := search(ctx, m, o)
+	s, err := search(ctx, m, o)
 	if err != nil {
 		return nil, err
 	}
-	c := newCheckResult(run)
-	c.First = firstPath(e, run) // the most interesting counterexample or witness
+	c := newCheckResult(s)
+	c.First = firstPath(e, s) // the most interesting counterexample or witness
 	q := catalog.Query{}
 	if r.Selection.Fixes() {
 		q.Fixes = r.Selection.Fix
@@ -108,7 +108,7 @@ func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine,
 	if catalog.IsRelease(e, r.Selection.Scenario) {
 		q.Release = r.Selection.Scenario
 	}
-	if q.Fixes == nil && q.Release == "" || len(r.Selection.Set) > 0 || property >= 0 || run.Incomplete != "" {
+	if q.Fixes == nil && q.Release == "" || len(r.Selection.Set) > 0 || property >= 0 || s.Incomplete != "" {
 		return c, nil
 	}
 	c.Bugs, err = findBugs(ctx, e, q, o)
@@ -118,13 +118,13 @@ func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine,
 // findBugs returns the verdicts on the known bugs of a spec, without their searches.
 func findBugs(ctx context.Context, e *model.Entry, q catalog.Query, o checker.Options) ([]Bug, error) {
 	o.Behaviours = []int{} // verdicts suffice
-	list, err := catalog.FindBugs(e, q, func(m *machine.Machine, properties []int) *result.Run {
+	list, err := catalog.FindBugs(e, q, func(m *machine.Machine, properties []int) *result.Search {
 		o.Properties = properties
-		run, err := search(ctx, m, o)
+		s, err := search(ctx, m, o)
 		if err != nil {
-			run = result.NewRun(m, properties)
+			s = result.NewSearch(m, properties)
 		}
-		return run
+		return s
 	})
 	if err != nil {
 		return nil, err
@@ -132,10 +132,10 @@ func findBugs(ctx context.Context, e *model.Entry, q catalog.Query, o checker.Op
 	var bugs []Bug
 	for _, b := range list.Bugs {
 		var sel model.Selection
-		if run, _ := b.Violation(); run != nil {
-			sel = shortestSelection(e, run.Config)
+		if s, _ := b.Violation(); s != nil {
+			sel = shortestSelection(e, s.Config)
 		}
-		b.Runs = nil
+		b.Searches = nil
 		bugs = append(bugs, Bug{b, sel})
 	}
 	return bugs, nil
@@ -143,16 +143,16 @@ func findBugs(ctx context.Context, e *model.Entry, q catalog.Query, o checker.Op
 
 // newCheckResult converts the result of a search into the form that the page shows, with a path for each counterexample
 // and witness.
-func newCheckResult(run *result.Run) *CheckResult {
-	m := run.Machine
+func newCheckResult(search *result.Search) *CheckResult {
+	m := search.Machine
 	c := &CheckResult{
-		States: run.Distinct, Cut: run.Cut, Exhausted: run.Exhausted, Incomplete: run.Incomplete,
-		Passed: run.Passed(), Bounds: traces.Bounds(*run),
+		States: search.Distinct, Cut: search.Cut, Exhausted: search.Exhausted, Incomplete: search.Incomplete,
+		Passed: search.Passed(), Bounds: traces.Bounds(*search),
 	}
-	if run.Fault != nil { // a spec error, with the behaviour that leads to it; the page gets only the error
-		c.Fault = run.Fault.Fault.Error()
+	if search.Fault != nil { // a spec error, with the behaviour that leads to it; the page gets only the error
+		c.Fault = search.Fault.Fault.Error()
 	}
-	for _, r := range run.Results {
+	for _, r := range search.Results {
 		res := PropertyResult{Property: r.Property, Verdict: r.Verdict, Status: r.Status()}
 		res.Meaning = meaning(&m.Properties[m.Property(r.Property)], r.Verdict)
 		if r.Behaviour != nil {
@@ -165,18 +165,18 @@ func newCheckResult(run *result.Run) *CheckResult {
 
 // FirstFailure returns the counterexample of a run that the page shows first, or nil if it has none: that of the first
 // known bug with this scenario, or else the first one.
-func FirstFailure(e *model.Entry, run *result.Run) *result.Result {
+func FirstFailure(e *model.Entry, search *result.Search) *result.Result {
 	var names []string
 	for _, b := range e.Bugs {
-		if slices.Contains(catalog.ScenariosOf(b), run.Config.Scenario) {
+		if slices.Contains(catalog.ScenariosOf(b), search.Config.Scenario) {
 			names = append(names, b.Properties...)
 		}
 	}
-	for _, r := range run.Results {
+	for _, r := range search.Results {
 		names = append(names, r.Property)
 	}
 	for _, name := range names {
-		if r := run.Result(name); r != nil && r.Fails() && r.Behaviour != nil {
+		if r := search.Result(name); r != nil && r.Fails() && r.Behaviour != nil {
 			return r
 		}
 	}
@@ -185,16 +185,16 @@ func FirstFailure(e *model.Entry, run *result.Run) *result.Result {
 
 // firstPath returns the most interesting path of a run, or nil if it has none: a counterexample, a spec error, or a
 // witness.
-func firstPath(e *model.Entry, run *result.Run) *Path {
-	if r := FirstFailure(e, run); r != nil {
-		return newPath(run.Machine, r.Behaviour, r.Property)
+func firstPath(e *model.Entry, search *result.Search) *Path {
+	if r := FirstFailure(e, search); r != nil {
+		return newPath(search.Machine, r.Behaviour, r.Property)
 	}
-	if run.Fault != nil {
-		return newPath(run.Machine, run.Fault, "") // it belongs to no property
+	if search.Fault != nil {
+		return newPath(search.Machine, search.Fault, "") // it belongs to no property
 	}
-	for _, r := range run.Results {
+	for _, r := range search.Results {
 		if r.Behaviour != nil {
-			return newPath(run.Machine, r.Behaviour, r.Property)
+			return newPath(search.Machine, r.Behaviour, r.Property)
 		}
 	}
 	return nil
@@ -218,18 +218,18 @@ func (p *Path) extend(ctx context.Context, m *machine.Machine, progress func(uin
 		kind := m.Properties[i].Kind
 		return kind.Temporal() || kind == machine.Witness
 	})
-	run, err := checker.Check(ctx, &fromEnd, o)
+	search, err := checker.Check(ctx, &fromEnd, o)
 	if err != nil {
 		return nil, err
 	}
-	for _, r := range run.Results {
+	for _, r := range search.Results {
 		if r.Behaviour != nil {
 			steps := slices.Concat(p.Steps, newPath(m, r.Behaviour, r.Property).Steps)
 			return &Path{Initial: p.Initial, Steps: steps, Loop: machine.NoLoop, Property: r.Property}, nil
 		}
 	}
-	if run.Incomplete != "" {
-		return nil, errors.New(run.Incomplete)
+	if search.Incomplete != "" {
+		return nil, errors.New(search.Incomplete)
 	}
 	return nil, nil
 }

@@ -33,7 +33,7 @@ var paper = names{"ElectionSafety", "LeaderAppendOnly", "LogMatching", "LeaderCo
 var claims = []story.Claim{
 	{ID: "safe", Source: "Ongaro and Ousterhout, figure 3",
 		Text: "the model has the five safety properties of Raft",
-		Cases: []story.Case{{
+		Verdicts: []story.Verdicts{{
 			Scenarios: names{"joining", "elections", "replication", "heartbeats", "snapshots", "single", "membership"},
 			Fix:       names{"on"}, Holds: paper,
 		}, {
@@ -41,7 +41,7 @@ var claims = []story.Claim{
 		}}},
 	{ID: "two-leaders", Source: "etcd-io/etcd#12133",
 		Text: "a term can have two leaders if a server starts an election while it has to apply a membership change",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"membership"}, Violated: names{"ElectionSafety"}},
 			{Scenarios: names{"membership"}, Fix: names{"on"}, Holds: names{"ElectionSafety"}},
 		}},

@@ -11,7 +11,7 @@ import (
 )
 
 // Check calls checker.Check and fails the test if it returns an error.
-func Check(t testing.TB, m *machine.Machine, o checker.Options) *result.Run {
+func Check(t testing.TB, m *machine.Machine, o checker.Options) *result.Search {
 	t.Helper()
 	r, err := checker.Check(t.Context(), m, o)
 	if err != nil {

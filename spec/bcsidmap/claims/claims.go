@@ -34,19 +34,19 @@ var All = []story.Claim{
 	{ID: "1", Source: report,
 		Text: "If PutBlocks go through Raft, a restart that replays the first PutBlock of a stream makes the " +
 			"state machine unhealthy.",
-		Cases: []story.Case{{Scenarios: names{withRaft},
+		Verdicts: []story.Verdicts{{Scenarios: names{withRaft},
 			Violated:  names{"NoUpdateBcsidFailure", "StateMachineStaysHealthy"},
 			Reachable: names{"ReachReplayFails"}}}},
 	{ID: "1a", Source: report,
 		Text: "A restart fills container2BCSIDMap from the last snapshot alone, which may lack containers that " +
 			"are on disk.",
-		Cases: []story.Case{{Scenarios: names{withRaft, withoutRaft}, Holds: names{"MapComesFromSnapshot"},
+		Verdicts: []story.Verdicts{{Scenarios: names{withRaft, withoutRaft}, Holds: names{"MapComesFromSnapshot"},
 			Reachable: names{"ReachMissingAfterReplay"}}}},
 	{ID: "2", Source: report,
 		Text: "The datanode then asks SCM to close the pipeline, and SCM closes it.",
 		Refined: "The datanode asks when it applies another log entry for the container. If there is none, the " +
 			"unhealthy replica stays in the pipeline.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{withRaft},
 				Violated: names{"NoPipelineCloseAsked"}, Reachable: names{"ReachUnhealthyWithoutClose"}},
 			{Scenarios: names{withRaft}, Set: set{"remove-group": "on-request"},
@@ -54,27 +54,27 @@ var All = []story.Claim{
 				Violated: names{"UnhealthyReplicaLeaves"}}}},
 	{ID: "3", Source: report,
 		Text: "An unhealthy replica does not recover, whatever clients do. With the fix it recovers.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{withRaft}, Set: set{"retry": true, "log": 9, "snapshots": 0},
 				Violated: names{"ReplicaRecovers"}},
 			{Scenarios: names{withRaft}, Set: set{"retry": true, "log": 9, "snapshots": 0}, Fix: names{"on"},
 				Holds: names{"ReplicaRecovers"}}}},
 	{ID: "4", Source: report,
-		Text:  "The first PutBlock after the restart fails, whether it was in the log before or is new.",
-		Cases: []story.Case{{Scenarios: names{twoWithRaft}, Reachable: names{"ReachLiveFails"}}}},
+		Text:     "The first PutBlock after the restart fails, whether it was in the log before or is new.",
+		Verdicts: []story.Verdicts{{Scenarios: names{twoWithRaft}, Reachable: names{"ReachLiveFails"}}}},
 	{ID: "4a", Source: report,
 		Text:    "If PutBlocks go through Raft, every PutBlock to the container is applied and then fails.",
 		Refuted: "Only the first one is applied. The state machine refuses later ones before their handler runs.",
-		Cases: []story.Case{{Scenarios: names{withRaft, twoWithRaft},
+		Verdicts: []story.Verdicts{{Scenarios: names{withRaft, twoWithRaft},
 			Holds: names{"NoWriteAfterFailure"}, Violated: names{"NoUpdateBcsidFailure", "NoPipelineCloseAsked"}}}},
 	{ID: "5", Source: report,
 		Text: "If PutBlocks bypass Raft, replay succeeds and the state machine stays healthy.",
-		Cases: []story.Case{{Scenarios: names{withoutRaft},
+		Verdicts: []story.Verdicts{{Scenarios: names{withoutRaft},
 			Holds: names{"NoApplyFailure", "StateMachineStaysHealthy", "NoPipelineCloseAsked"}}}},
 	{ID: "6", Source: report,
 		Text: "In this case later PutBlocks of streams fail, both in the middle and at the end of a block. Each of " +
 			"them has already written its block, and the block stays on disk.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{withoutRaft}, Violated: names{"NoStreamFailure"},
 				Reachable: names{"ReachMidFails", "ReachCloseFails", "ReachAbortedBlockStays"}},
 			{Scenarios: names{"retry"}, Violated: names{"NoWriteAfterFailure"}}}},
@@ -83,7 +83,7 @@ var All = []story.Claim{
 			"it, however often they try. With the fix they succeed.",
 		Refined: "It stays out of container2BCSIDMap even when it is closed. But then clients are refused before " +
 			"they write, and continue with another container.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"retry"},
 				Holds: names{"StaysOutOfMap"}, Violated: names{"WritesEventuallySucceed", "WritersMoveOn"}},
 			{Scenarios: names{"retry"}, Set: set{"close-container": true},
@@ -92,25 +92,25 @@ var All = []story.Claim{
 	{ID: "8", Source: report,
 		Text: "Checking container2BCSIDMap before each PutBlock and adding existing containers again fixes both " +
 			"modes.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{withRaft, twoWithRaft}, Fix: names{"on"},
 				Holds: names{"NoUpdateBcsidFailure", "NoPipelineCloseAsked", "ReplicaCompleteWhenCaughtUp"}},
 			{Scenarios: names{withoutRaft, bothModes}, Fix: names{"on"}, Holds: names{"NoUpdateBcsidFailure"}}}},
 	{ID: "9", Source: report,
 		Text: "Without a restart the bug does not occur, and the fix does not change the behaviour at all.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{bothModes}, Set: set{"log": 5, "crashes": 0}, Holds: names{"NoUpdateBcsidFailure"}},
 			{Scenarios: names{bothModes}, Set: set{"log": 5, "crashes": 0}, Fix: names{"on"},
 				Holds: names{"NoUpdateBcsidFailure"}, Unreachable: names{"ReachReadd"}}}},
 	{ID: "10", Source: report,
 		Text: "A snapshot that is taken after the container was created hides the bug.",
-		Cases: []story.Case{{Scenarios: names{twoWithRaft, withoutRaft},
+		Verdicts: []story.Verdicts{{Scenarios: names{twoWithRaft, withoutRaft},
 			Set:   set{"snapshots": 2, "crash-if-snapshot-has-all": true},
 			Holds: names{"NoUpdateBcsidFailure", "SnapshotHides"}}}},
 	{ID: "11", Source: report,
 		Text:    "A graceful stop hides the bug, because it takes a snapshot.",
 		Refined: "It takes none if nothing was applied since the last one, and then the bug occurs.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{twoWithRaft, withoutRaft},
 				Set:   set{"snapshot-on-stop-always": true, "crashes": 0, "stops": 2},
 				Holds: names{"NoUpdateBcsidFailure"}},
@@ -118,25 +118,25 @@ var All = []story.Claim{
 				Violated: names{"NoUpdateBcsidFailure"}}}},
 	{ID: "12", Source: report,
 		Text: "Containers created by a WriteChunk are not affected. The reason is HDDS-1843.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{ordinary}, Holds: names{"NoUpdateBcsidFailure"}},
 			{Scenarios: names{ordinary}, Set: set{"no-readd-writechunk": true},
 				Violated: names{"NoUpdateBcsidFailure"}}}},
 	{ID: "13", Source: report,
 		Text: "Adding the container with put could overwrite a newer BCSID. putIfAbsent cannot.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{bothModes}, Fix: names{"on", "readd-put"}, Violated: names{"ReaddOnlyFillsHoles"}},
 			{Scenarios: names{bothModes}, Fix: names{"on"}, Holds: names{"ReaddOnlyFillsHoles"}}}},
 	{ID: "15", Source: report,
-		Text:  "A stream's PutBlocks can precede its entry in the log.",
-		Cases: []story.Case{{Scenarios: names{withRaft, onClose}, Reachable: names{"PutBlockBeforeStreamEntry"}}}},
+		Text:     "A stream's PutBlocks can precede its entry in the log.",
+		Verdicts: []story.Verdicts{{Scenarios: names{withRaft, onClose}, Reachable: names{"PutBlockBeforeStreamEntry"}}}},
 	{ID: "15a", Source: report,
 		Text: "Adding the container when the stream's entry is applied is therefore too late.",
-		Cases: []story.Case{{Scenarios: names{withRaft, withoutRaft}, Fix: names{"readd-stream-entry"},
+		Verdicts: []story.Verdicts{{Scenarios: names{withRaft, withoutRaft}, Fix: names{"readd-stream-entry"},
 			Violated: names{"NoUpdateBcsidFailure"}}}},
 	{ID: "16", Source: report,
 		Text: "Each half of the fix repairs one mode and not the other.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{twoWithRaft}, Fix: names{"readd-putblock-apply"}, Holds: names{"NoUpdateBcsidFailure"}},
 			{Scenarios: names{withoutRaft},
 				Fix: names{"readd-putblock-apply"}, Violated: names{"NoUpdateBcsidFailure"}},
@@ -145,7 +145,7 @@ var All = []story.Claim{
 				Fix: names{"readd-putblock-stream"}, Holds: names{"NoUpdateBcsidFailure"}}}},
 	{ID: "17", Source: report,
 		Text: "PutSmallFile has the same bug and needs the same fix.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{smallFile}, Reachable: names{"ReachPsfFails"}},
 			{Scenarios: names{smallFile}, Fix: names{"readd-putblock-apply", "readd-putblock-stream"},
 				Reachable: names{"ReachPsfFails"}},
@@ -153,12 +153,12 @@ var All = []story.Claim{
 	{ID: "18", Source: report,
 		Text: "A remaining problem: if PutBlocks bypass Raft, the container stays out of container2BCSIDMap until " +
 			"the next stream writes to it.",
-		Cases: []story.Case{{Scenarios: names{withoutRaft}, Fix: names{"on"},
+		Verdicts: []story.Verdicts{{Scenarios: names{withoutRaft}, Fix: names{"on"},
 			Reachable: names{"ReachMissingAfterReplay"}, Violated: names{"UsedTrackedAfterReplay"}}}},
 	{ID: "18c", Source: ours,
 		Text: "Adding the pipeline's containers from disk when the state machine starts closes this gap. It also " +
 			"repairs the bug by itself, but not the race of finding-6.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{withRaft, withoutRaft, bothModes, smallFile}, Fix: names{"readd-on-start"},
 				Holds: names{"UsedTrackedAfterReplay", "SnapshotsCoverContainers", "NoUpdateBcsidFailure"}},
 			{Scenarios: names{withoutRaft}, Set: set{"remove-group": "any-time"}, Fix: names{"readd-on-start"},
@@ -167,11 +167,11 @@ var All = []story.Claim{
 				Violated: names{"NoUpdateBcsidFailure"}}}},
 	{ID: "19", Source: report,
 		Text: "The bug does not lose data that is on disk.",
-		Cases: []story.Case{{Scenarios: names{withRaft, withoutRaft, bothModes},
+		Verdicts: []story.Verdicts{{Scenarios: names{withRaft, withoutRaft, bothModes},
 			Holds: names{"PersistedStaysPersisted"}}}},
 	{ID: "20", Source: report,
 		Text: "Snapshots taken after the restart lack the container too, so the next restart misses it again.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{withoutRaft}, Violated: names{"SnapshotsCoverContainers"}},
 			{Scenarios: names{withoutRaft}, Set: set{"stops": 1, "snapshots": 0},
 				Reachable: names{"ReachMissingAgain"}}}},
@@ -179,7 +179,7 @@ var All = []story.Claim{
 		Text: "A restart cannot check the BCSID of a container that is missing from container2BCSIDMap.",
 		Refined: "For an open container this is harmless, because its BCSID is 0. For a closed one it is not: a " +
 			"decreased BCSID is not detected.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{withRaft}, Set: corrupt, Holds: names{"NothingLostUndetected", "MissingHasNoBcsid"}},
 			{Scenarios: names{withRaft}, Set: corrupt.With(set{"close-container": true}),
 				Violated: names{"NothingLostUndetected"}},
@@ -189,7 +189,7 @@ var All = []story.Claim{
 		Text: "If the disk loses a container that is not in container2BCSIDMap, a restart does not detect it.",
 		Refuted: "It does since HDDS-11650, which added a table of the containers that should be on disk. Before " +
 			"that, the report would be right.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{withoutRaft}, Set: set{"crashes": 2, "lose-container": true},
 				Holds: names{"NothingLostUndetected"}},
 			{Scenarios: names{oneWithoutRaft, withRaft}, Set: lost, Violated: names{"NothingLostUndetected"}},
@@ -197,7 +197,7 @@ var All = []story.Claim{
 	{ID: "23", Source: report,
 		Text: "When the datanode leaves the pipeline, it quasi-closes only the containers in container2BCSIDMap, so " +
 			"this container stays open. The fix solves this if PutBlocks are in the log.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{withRaft}, Set: set{"remove-group": "any-time", "log": 4},
 				Violated: names{"GroupRemoveClosesUsed", "GroupRemoveClosesAll"}},
 			{Scenarios: names{withoutRaft}, Set: set{"remove-group": "any-time"},
@@ -214,7 +214,7 @@ var All = []story.Claim{
 		Text: "UsedTrackedAfterReplay predicts correctly that a container stays out of container2BCSIDMap. Without " +
 			"Raft, the report's fix helps only if another PutBlock comes. With readd-on-start the container can " +
 			"always return.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{withRaft, withoutRaft}, Violated: names{"CanReturnToMap"}, Holds: names{"StaysOutOfMap"}},
 			{Scenarios: names{withRaft}, Fix: names{"on"}, Holds: names{"CanReturnToMap"}},
 			{Scenarios: names{withoutRaft}, Fix: names{"on"}, Violated: names{"CanReturnToMap"}},

@@ -50,33 +50,33 @@ var All = []story.Claim{
 	{ID: "1", Source: report,
 		Text: "An installation can finish and remain unused forever, although the leader does not change and " +
 			"never stops sending.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk"},
 			Violated: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "1a", Source: report,
 		Text: "F rejects AppendEntries during an installation. Only a notification reads the result, " +
 			"and the leader sends one only if it no longer has the entry that F needs next.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk"},
 			Holds: names{"InstallBlocksAppends", "OnlyNotificationEndsInstall"}}}},
 	{ID: "1b", Source: report,
 		Text: "The observed indices are in this order: the first index of the leader, the nextIndex of F, " +
 			"the index of the checkpoint.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk"},
 			Reachable: names{"StuckAsObserved"}}}},
 	{ID: "2", Source: report,
 		Text: "A flush that stalls is sufficient: the append behind it is written to the log after the " +
 			"notification.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: flushStall,
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk"}, Set: flushStall,
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "3", Source: report,
 		Text: "The stall may end while OM is still downloading. The bug was reproduced in this way.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"stall-ends"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "3a", Source: report,
 		Text: "The trigger: F has not accepted the last entries of the old leader, so it rejects the first " +
 			"request of the new one.",
 		Refined: "This is necessary with the append chain. Without it, F also rejects the request if it has " +
 			"accepted the last entries, but not written them to its log.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk"}, Set: set{"f-accepts-all": true}, Holds: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"}, Set: set{"f-accepts-all": true, "append-compose": false},
 				Violated: names{"NeverStuckInstalled"}}}},
@@ -84,7 +84,7 @@ var All = []story.Claim{
 		Text: "The new leader has purged entries beyond the end of F's log, but not all that F has accepted.",
 		Refined: "What counts is the end of the log that F has reported to the new leader. The log itself may " +
 			"have grown since.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-purged": "accepted"}, Holds: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-purged": "in-log"},
 				Violated: names{"NeverStuckInstalled"}}}},
@@ -92,90 +92,90 @@ var All = []story.Claim{
 		Text: "In Ratis 3.2.0 and 3.2.1, F recovers if nextIndex is ever exactly the leader's first index. The " +
 			"previous entry is missing, so the appender restarts, and its successor notifies F until F has " +
 			"reloaded. In Ratis 3.3.0, F can be stuck in this case too.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk"}, Set: boundary, Holds: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"}, Set: boundary.With(set{"missing-previous": "notify"}),
 				Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "4", Source: report,
 		Text: "OM's installer assumes that the commitIndex does not change during the installation. This is wrong: " +
 			"flushes increase it, with and without the append chain.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk"}, Violated: names{"CommitIndexFixedDuringInstall"}},
 			{Scenarios: names{"slow-disk"}, Set: atomic, Violated: names{"CommitIndexFixedDuringInstall"}}}},
 	{ID: "5", Source: report,
 		Text: "OM has the bug that HDDS-16932 found in SCM: on a fast disk, a new leader during the download is " +
 			"sufficient.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"leader-moves"},
 			Violated: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "5b", Source: ours,
 		Text: "In Ozone 2.2, an OM that no longer leads refuses the download. If the leader changes before the " +
 			"download, F is therefore stuck with a null result, and otherwise with an installed checkpoint.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"leader-moves"}, Violated: names{"NeverStuckNull", "NeverStuckCheckpoint"}},
 			{Scenarios: names{"leader-moves"}, Set: set{"download-needs-leader": false},
 				Holds: names{"NeverStuckNull"}}}},
 	{ID: "5a", Source: report,
 		Text: "HDDS-16932 itself: SCM gets stuck if the leader changes during the download.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": "scm"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": "scm"},
 			Violated: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "6", Source: report,
 		Text: "A failed installation that returned null can remain unused in the same way.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk", "leader-moves"}, Set: set{"null-return": true},
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk", "leader-moves"}, Set: set{"null-return": true},
 			Violated: names{"NeverStuckNull"}}}},
 	{ID: "7", Source: report,
 		Text: "With the fix, appends use the result, and a slow disk under one leader leaves no unused " +
 			"installation.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk", "stall-ends"}, Fix: names{"on"},
 				Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}},
 			{Scenarios: names{"slow-disk"}, Set: flushStall, Fix: names{"on"},
 				Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "8", Source: report,
 		Text: "New leaders and null results leave none either.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: tiny.With(set{"null-return": true, "purges": 2}),
+		Verdicts: []story.Verdicts{{Scenarios: names{"leader-moves"}, Set: tiny.With(set{"null-return": true, "purges": 2}),
 			Fix:   names{"on"},
 			Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed"}}}},
 	{ID: "8a", Source: report,
 		Text: "The fix also solves HDDS-16932 in SCM: nothing remains unused, and F catches up.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": "scm"}, Fix: names{"on"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": "scm"}, Fix: names{"on"},
 			Holds: names{"NeverStuckInstalled", "FinishedInstallIsUsed", "FollowerCatchesUp"}}}},
 	{ID: "8b", Source: ours,
 		Text: "In the model, the fix leaves a loop in an idle SCM. A restarted appender notifies F until F reports a " +
 			"result. SCM returns null if it needs no checkpoint, and each time a heartbeat may read that result first.",
-		Cases: []story.Case{{Scenarios: names{"broken-stream"}, Set: set{"state-machine": "scm"}, Fix: names{"on"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"broken-stream"}, Set: set{"state-machine": "scm"}, Fix: names{"on"},
 			Holds: names{"NeverStuckInstalled"}, Violated: names{"NotificationsEnd"}}}},
 	{ID: "9", Source: report,
 		Text: "With the fix, F catches up permanently if the stall has ended when the DB is replaced.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends", "broken-stream", "leader-moves"}, Fix: names{"on"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"stall-ends", "broken-stream", "leader-moves"}, Fix: names{"on"},
 			Holds: names{"FollowerCatchesUp", "NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "10", Source: report,
 		Text: "Checking the log before the DB is replaced does no harm, and it helps if the stall ends in time.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: lagging, Fix: names{"om-check-preswap"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"stall-ends"}, Set: lagging, Fix: names{"om-check-preswap"},
 			Holds: names{"NeverStuckInstalled", "NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "11", Source: report,
 		Text: "If the stall does not end in time, the append is written to the log after the check.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Fix: names{"om-check-preswap"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk"}, Fix: names{"om-check-preswap"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "12", Source: report,
 		Text: "The check does not detect a new leader.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Fix: names{"om-check-preswap"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"leader-moves"}, Fix: names{"om-check-preswap"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "13", Source: report,
 		Text: "After the DB is replaced it is too late to give up: Ratis continues from its old index with a DB " +
 			"that is newer. Without this check the same schedules are harmless.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"stall-ends"}, Set: lagging, Holds: names{"NoDoubleApply", "AppendChainAlive"}},
 			{Scenarios: names{"stall-ends"}, Set: lagging, Fix: names{"om-check-postswap"},
 				Violated: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "14", Source: report,
 		Text: "SCM may give up at completion if the leader has changed, because its DB is replaced only in the " +
 			"reload.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": "scm", "lag": true},
+		Verdicts: []story.Verdicts{{Scenarios: names{"leader-moves"}, Set: set{"state-machine": "scm", "lag": true},
 			Fix:   names{"leader-check-complete"},
 			Holds: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "15", Source: report,
 		Text: "OM must not do this, because its DB has already been replaced.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"}, Set: lagging.With(set{"stable-leader": false}),
+		Verdicts: []story.Verdicts{{Scenarios: names{"stall-ends"}, Set: lagging.With(set{"stable-leader": false}),
 			Fix:      names{"leader-check-complete"},
 			Violated: names{"NoDoubleApply", "AppendChainAlive"}}}},
 	{ID: "16", Source: report,
@@ -184,13 +184,13 @@ var All = []story.Claim{
 		Refuted: "One broken stream is sufficient, if the leader purges while it sends the lost entries again: a " +
 			"late INCONSISTENCY sets nextIndex back (finding-13). This was seen on Ratis 3.1.2, which has no chain. " +
 			"The key exists only since Ratis 3.2.2, which no release of Ozone up to 2.2 contains.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk"}, Set: atomic, Holds: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"broken-stream"}, Set: atomic, Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "16a", Source: ours,
 		Text: "On a fast disk and under one leader, the bug needs a late reply, or a stream that ends with " +
 			"onCompleted. The fix of the report closes both ways, and so does that of finding-13.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"broken-stream"}, Set: atomic.With(set{"late-replies": 0}),
 				Holds: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"broken-stream"}, Set: atomic.With(set{"late-replies": 0, "reset-kinds": "complete"}),
@@ -202,12 +202,12 @@ var All = []story.Claim{
 	{ID: "17", Source: report,
 		Text: "Without the append chain (before Ratis 3.1.3, or switched off since 3.2.2) there is still a gap " +
 			"between checking and writing an append. This gap is sufficient for the bug.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: set{"append-compose": false},
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk"}, Set: set{"append-compose": false},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "19", Source: report,
 		Text: "Switching off the append chain, which is possible since Ratis 3.2.2, does not help against new " +
 			"leaders.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"leader-moves"},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "20", Source: report,
 		Text: "If purges wait for the slowest member, nothing is ever installed. The bug needs the default " +
@@ -215,7 +215,7 @@ var All = []story.Claim{
 		Refuted: "If the leader's log begins with F's next entry, the previous entry is missing, and the leader " +
 			"notifies F. F then gets stuck if the leader changes during the installation, and in Ratis 3.3.0 also " +
 			"on a slow disk.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk"}, Set: set{"purge-upto-snapshot": false},
 				Holds: names{"NeverStuckInstalled"}, Reachable: names{"InstallFinishes"}},
 			{Scenarios: names{"leader-moves"}, Set: set{"purge-upto-snapshot": false},
@@ -231,7 +231,7 @@ var All = []story.Claim{
 			"(ozone.om.ratis.log.purge.gap).",
 		Refined: "A purge removes that many, but F may lack fewer. It is sufficient that the purge goes beyond " +
 			"the end of F's log.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk"},
 			Set:      set{"purge-gap": 3, "last": 6, "indices": 7, "leader-changes": 0}.With(lostAppend),
 			Violated: names{"NeverStuckInstalled"}, Reachable: names{"StuckWithinPurgeGap"}}}},
 	{ID: "21", Source: report,
@@ -240,43 +240,43 @@ var All = []story.Claim{
 			"The next entry leaves a gap (RATIS-2507), and F takes no entries. This was seen on Ozone 2.2.0 (Ratis " +
 			"3.2.1) and on Ratis 3.3.0; the report speaks of Ratis 3.3.1. A restart helps only if the DB is not " +
 			"ahead of the log, as after a failed download.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"restart"}, Set: small,
 				Holds: names{"RestartEndsInstall"}, Violated: names{"RestartLeavesNoGap", "EscapeWorks"}},
 			{Scenarios: names{"leader-moves"}, Set: set{"restarts": 1}, Reachable: names{"EscapeByRestart"}}}},
 	{ID: "21a", Source: ours,
 		Text: "A restart helps if Ratis drops an open segment that ends below the snapshot index when it loads " +
 			"the log.",
-		Cases: []story.Case{{Scenarios: names{"restart"}, Set: small, Fix: names{"drop-stale-segment"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"restart"}, Set: small, Fix: names{"drop-stale-segment"},
 			Holds: names{"RestartLeavesNoGap", "EscapeWorks"}, Reachable: names{"EscapeByRestart"}}}},
 	{ID: "22", Source: report,
 		Text: "Workaround: the leader purges the entry that F asks for next, and therefore has to notify F.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"}, Set: small.With(set{"purges": 2, "writes": true}),
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk"}, Set: small.With(set{"purges": 2, "writes": true}),
 			Reachable: names{"EscapeByPurge"}}}},
 	{ID: "23", Source: report,
 		Text: "Workaround: change to a leader whose log begins at a higher index.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk"},
 			Set:       twoLeaders.With(set{"stable-leader": false}),
 			Reachable: names{"EscapeByLeader"}}}},
 	{ID: "24", Source: report,
 		Text: "Each of these three events brings F back.",
 		Refuted: "A restart does not (claim 21). A purge or a new leader does not if the leader's first index is " +
 			"still below that of F's first notification: F then throws at every notification.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"restart"}, Set: small, Violated: names{"EscapeWorks"}},
 			{Scenarios: names{"leader-moves"}, Set: twoLeaders,
 				Violated: names{"EscapeWorks"}}}},
 	{ID: "24a", Source: ours,
 		Text: "A purge or a new leader brings F back if the leader's log does not begin below the index of F's " +
 			"first notification.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: twoLeaders,
+		Verdicts: []story.Verdicts{{Scenarios: names{"leader-moves"}, Set: twoLeaders,
 			Holds: names{"EscapeAboveInstallWorks"}}}},
 	{ID: "25", Source: report,
 		Text: "Nothing else ends the stuck state: neither waiting in an idle cluster nor client writes, " +
 			"broken streams or failed installations.",
 		Refined: "A stream that fails does not. One that ends with onCompleted sets nextIndex back to matchIndex+1, " +
 			"and the leader notifies F if it has purged that entry.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk", "broken-stream"}, Holds: names{"StuckIsAbsorbing"}},
 			{Scenarios: names{"leader-moves"}, Set: tiny.With(set{"writes": true, "resets": 1, "null-return": true}),
 				Holds: names{"StuckIsAbsorbing"}}}},
@@ -284,22 +284,22 @@ var All = []story.Claim{
 		Text: "The definition of the stuck state is complete: every finished installation is used or becomes " +
 			"stuck. If the leader notifies F only after F has rejected an entry, this requires that there is such " +
 			"an entry, and that the rejection eventually arrives before a heartbeat overtakes it.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk", "broken-stream"}, Holds: names{"NotStuckIsUsed"}},
 			{Scenarios: names{"leader-moves"}, Set: tiny.With(set{"null-return": true, "resets": 1}),
 				Holds: names{"NotStuckIsUsed"}}}},
 	{ID: "26", Source: report,
 		Text: "The other two members continue to commit entries.",
-		Cases: []story.Case{{Scenarios: names{"slow-disk"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"slow-disk"},
 			Reachable: names{"CommitsWhileStuck"}}}},
 	{ID: "27", Source: report,
 		Text: "But they have no redundancy: if one of them fails, nothing is committed.",
-		Cases: []story.Case{{Scenarios: names{"leader-moves"}, Set: peerDown,
+		Verdicts: []story.Verdicts{{Scenarios: names{"leader-moves"}, Set: peerDown,
 			Reachable: names{"StuckWithNoMargin"}, Violated: names{"CommitsWithPeerDown"}}}},
 	{ID: "28", Source: report,
 		Text:    "The bug needs a stall that spans a change of the leader.",
 		Refuted: "The leader need not change. A broken stream that loses one append is sufficient.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk"}, Set: set{"leader-changes": 0}, Holds: names{"NeverStuckInstalled"}},
 			{Scenarios: names{"slow-disk"}, Set: lostAppend.With(set{"leader-changes": 0}),
 				Violated: names{"NeverStuckInstalled"}}}},
@@ -307,7 +307,7 @@ var All = []story.Claim{
 		Text: "Related: in Ratis 3.3.0 the leader notifies F forever if its log begins right after F's snapshot. " +
 			"This is RATIS-2500. " +
 			"Neither Ratis 3.2.1 nor a release with that fix has the loop.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"restart"}, Set: tiny.With(set{"missing-previous": "notify"}), Fix: names{"complete"},
 				Violated: names{"FollowerCatchesUp", "NotificationsEnd"}},
 			{Scenarios: names{"restart"}, Set: tiny.With(set{"missing-previous": "notify-once"}),
@@ -315,7 +315,7 @@ var All = []story.Claim{
 	{ID: "38", Source: report,
 		Text: "Before RATIS-1481, the callback of the future reloaded but did not end the installation. " +
 			"F then gets stuck as soon as a heartbeat tells the leader the new nextIndex.",
-		Cases: []story.Case{{Scenarios: names{"stall-ends"},
+		Verdicts: []story.Verdicts{{Scenarios: names{"stall-ends"},
 			Set:      set{"pre-ratis-1481": true, "check-append-atomic": true},
 			Violated: names{"NeverStuckInstalled"}}}},
 	{ID: "40", Source: report,
@@ -324,7 +324,7 @@ var All = []story.Claim{
 	{ID: "41", Source: ours,
 		Text: "NeverStuckInstalled predicts correctly. A stuck F stays stuck, every installation that cannot end can " +
 			"get stuck, and with the fix each one can end.",
-		Cases: []story.Case{
+		Verdicts: []story.Verdicts{
 			{Scenarios: names{"slow-disk", "leader-moves"},
 				Violated: names{"InstallCanEnd"}, Holds: names{"StuckIsAbsorbing", "StuckIsOnlyDeadEnd"}},
 			{Scenarios: names{"slow-disk", "leader-moves"}, Fix: names{"on"}, Holds: names{"InstallCanEnd"}}}},

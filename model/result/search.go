@@ -9,7 +9,7 @@ import (
 // Run contains the results of one search. Package traces prints it, also as JSON.
 //
 // Commands add Bug, Location and Command.
-type Run struct {
+type Search struct {
 	Machine *machine.Machine      `json:"-"`
 	Spec    string                `json:"spec"`
 	Bug     string                `json:"bug,omitempty"`
@@ -65,10 +65,10 @@ type Run struct {
 	Command string `json:"command,omitempty"`
 }
 
-// NewRun returns the run of a search that has not begun: all counts are 0, and each of the given properties has the
+// NewSearch returns the run of a search that has not begun: all counts are 0, and each of the given properties has the
 // verdict Incomplete. If properties is nil, it takes those that are checked by default.
-func NewRun(m *machine.Machine, properties []int) *Run {
-	r := &Run{Machine: m, Spec: m.Name, Config: m.Config, IgnoresDeadlocks: m.Spec.IgnoreDeadlocks, Counts: Counts{StateBytes: m.StateBytes}}
+func NewSearch(m *machine.Machine, properties []int) *Search {
+	r := &Search{Machine: m, Spec: m.Name, Config: m.Config, IgnoresDeadlocks: m.Spec.IgnoreDeadlocks, Counts: Counts{StateBytes: m.StateBytes}}
 	for _, p := range m.Requested(properties) {
 		r.Results = append(r.Results, New(&m.Properties[p], Incomplete))
 	}
@@ -82,7 +82,7 @@ func NewRun(m *machine.Machine, properties []int) *Run {
 
 // AddSteps adds steps to the counts in Actions, and updates NeverTaken. steps[l] is the number of steps
 // by the instance with the label l.
-func (r *Run) AddSteps(steps []uint64) {
+func (r *Search) AddSteps(steps []uint64) {
 	r.NeverTaken = nil
 	for i := range r.Actions {
 		c := &r.Actions[i]
@@ -97,7 +97,7 @@ func (r *Run) AddSteps(steps []uint64) {
 }
 
 // Result returns the result for a property, or nil.
-func (r *Run) Result(property string) *Result {
+func (r *Search) Result(property string) *Result {
 	i := slices.IndexFunc(r.Results, func(res Result) bool { return res.Property == property })
 	if i < 0 {
 		return nil
@@ -108,11 +108,11 @@ func (r *Run) Result(property string) *Result {
 // Hangs reports whether the search ended because a call of the spec's code does not end.
 // That call keeps using a core and the memory of the search is not released, so the
 // process should exit soon.
-func (r *Run) Hangs() bool { return r.Fault != nil && r.Fault.Fault.Kind == machine.Endless }
+func (r *Search) Hangs() bool { return r.Fault != nil && r.Fault.Fault.Kind == machine.Endless }
 
 // SpecReturns reports whether the spec's code can safely be called again for the states in
 // the behaviours. It is false if a call in one of them did not return.
-func (r *Run) SpecReturns() bool {
+func (r *Search) SpecReturns() bool {
 	exits := r.Fault != nil && r.Fault.Fault.Kind == machine.Exits
 	return !exits && !r.Hangs()
 }
@@ -165,7 +165,7 @@ type Result struct {
 	// Expected reports whether Meaning says what should be true, although the verdict is that it is not.
 	Expected bool    `json:"expected,omitempty"`
 	Verdict  Verdict `json:"verdict"`
-	// Reason is why the verdict is incomplete. [Run.Settle] sets it.
+	// Reason is why the verdict is incomplete. [Search.Settle] sets it.
 	Reason string `json:"reason,omitempty"`
 	// Abandoned reports whether the reason is that the search ended normally at the violation of another property.
 	Abandoned bool `json:"abandoned,omitempty"`
@@ -229,7 +229,7 @@ type Neglect struct {
 // It marks such a property as vacuous if its actions are never taken. It also relabels the last step of a
 // counterexample with one of these actions: several actions may lead to the same state, and the search has recorded the
 // first.
-func (r *Run) AttributeSteps() *Run {
+func (r *Search) AttributeSteps() *Search {
 	for i := range r.Results {
 		res := &r.Results[i]
 		p := &r.Machine.Properties[r.Machine.Property(res.Property)]
