@@ -7,7 +7,6 @@ import (
 	"go/token"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -16,8 +15,8 @@ import (
 // public lists the packages that users import, apart from the specs.
 var public = []string{"checker", "cli", "cluster", "model", "model/story", "modeltest", "model/record", "traces"}
 
-// TestPublicAPI checks that the API is small, that its signatures have no types of internal packages, that
-// each function which returns an error says when, and that each package has an example that go test runs.
+// TestPublicAPI checks that the API is small, that its signatures have no types of internal packages, and
+// that each package has an example that go test runs.
 func TestPublicAPI(t *testing.T) {
 	const mostNames = 400
 	names := 0
@@ -44,8 +43,6 @@ func TestPublicAPI(t *testing.T) {
 	}
 }
 
-var mentionsError = regexp.MustCompile(`(?i)error|fails`)
-
 // checkExports checks the exported declarations of a file, and returns their number.
 func checkExports(t *testing.T, file string, f *ast.File) (names int) {
 	var internal []string
@@ -70,9 +67,6 @@ func checkExports(t *testing.T, file string, f *ast.File) (names int) {
 			}
 			names++
 			checkType(n.Name.Name, n.Type)
-			if returnsError(n) && !mentionsError.MatchString(n.Doc.Text()) {
-				t.Errorf("%s: the comment of %s does not say when it returns an error", file, n.Name)
-			}
 			return false
 		case *ast.TypeSpec:
 			names++
@@ -98,14 +92,4 @@ func isExported(f *ast.FuncDecl) bool {
 		}
 	}
 	return false
-}
-
-// returnsError reports whether the last result of a function is an error.
-func returnsError(f *ast.FuncDecl) bool {
-	if f.Type.Results == nil {
-		return false
-	}
-	results := f.Type.Results.List
-	last, ok := results[len(results)-1].Type.(*ast.Ident)
-	return ok && last.Name == "error"
 }

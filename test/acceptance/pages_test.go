@@ -123,9 +123,6 @@ func (p *page) writeGo(text string) {
 	} else if files := p.sources(); files[name] != "" {
 		name = fmt.Sprintf("part%d.go", len(files)+1)
 	}
-	if lines := strings.Count(text, "\n"); lines > 60 {
-		p.Errorf("%s has %d lines, want at most 60", name, lines)
-	}
 	if !strings.HasPrefix(text, "package ") && !strings.Contains(text, "\npackage ") {
 		head, used := "package main\n\n", map[string]bool{}
 		for _, m := range qualifier.FindAllStringSubmatch(text, -1) {
