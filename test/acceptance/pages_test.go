@@ -29,7 +29,7 @@ func TestPages(t *testing.T) {
 			}
 			p := newPage(t)
 			for _, m := range block.FindAllStringSubmatch(string(text), -1) {
-				if m[1] == "go" && !testFile.MatchString(m[2]) {
+				if m[1] == "go" && !testFile.MatchString(m[2]) && !excerpt.MatchString(m[2]) {
 					p.writeGo(m[2])
 				}
 			}
@@ -53,6 +53,7 @@ func TestPages(t *testing.T) {
 // line of a block names the file, such as "// lock.go". Missing package clauses and imports are
 // added. Then it processes the other blocks from top to bottom:
 //   - a test is written to its file, so that go test runs only those above it;
+//   - an excerpt, whose first line names a file of a spec, must occur in it;
 //   - a diff changes one of these files;
 //   - a console block contains commands and their output; the commands of a CI job must succeed;
 //   - in tables whose last column is named mc, the code in that column must occur in the Go code.
@@ -66,6 +67,7 @@ var (
 	block     = regexp.MustCompile("(?sm)^```(\\w+)\n(.*?)^```$")
 	fileName  = regexp.MustCompile(`^// (\w+\.go)\n\n?`)
 	testFile  = regexp.MustCompile(`^// \w+_test\.go\n`)
+	excerpt   = regexp.MustCompile(`(?s)^// (spec/\S+\.go)\n(.*)`)
 	builder   = regexp.MustCompile(`\nfunc (\w+)\(\w* ?\*model\.Config\)`) // names the file of a spec without a file name
 	qualifier = regexp.MustCompile(`\b(\w+)\.[A-Z]`)
 	runLine   = regexp.MustCompile(`(?m)^ *- run: (.*)$`)
@@ -96,6 +98,12 @@ func (p *page) block(language, text string) string {
 	case "go":
 		if testFile.MatchString(text) {
 			p.writeGo(text)
+		} else if m := excerpt.FindStringSubmatch(text); m != nil {
+			source, err := os.ReadFile(filepath.Join(repository, m[1]))
+			words := func(s string) string { return strings.Join(strings.Fields(s), " ") }
+			if err != nil || !strings.Contains(words(string(source)), words(m[2])) {
+				p.Errorf("%s lacks these lines (%v):\n%s", m[1], err, m[2])
+			}
 		}
 	case "diff":
 		p.diff(text)
