@@ -39,6 +39,7 @@ func (s *search) requireRoom(more func() int64) bool {
 // economize takes the next measure that saves memory at the cost of time, and returns false if none is left. First the
 // graph computes its edges instead of storing them, and then the set packs its states tightly.
 func (s *search) economize() bool {
+	defer memory.Trim()
 	s.peakBytes = max(s.peakBytes, s.bytes())
 	if s.graph != nil && s.graph.StoresEdges() {
 		s.graph.DropEdges(s.workers[0].stepsAgain)

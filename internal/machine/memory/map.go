@@ -76,9 +76,25 @@ func allocate(words int) ([]uint64, error) {
 
 // Release frees all words of one Allocate call.
 func Release(w []uint64) {
-	if len(w) == 0 || keepForReuse(w) {
-		return
+	if len(w) > 0 && !keepForReuse(w) {
+		unmap(w)
 	}
+}
+
+// Trim returns the words that Release has kept for reuse to the system.
+func Trim() {
+	spare.Lock()
+	defer spare.Unlock()
+	for _, free := range spare.words {
+		for _, w := range free {
+			unmap(w)
+		}
+	}
+	clear(spare.words)
+	spare.bytes = 0
+}
+
+func unmap(w []uint64) {
 	if err := unix.Munmap(Bytes(w)); err != nil {
 		panic("memory: " + err.Error())
 	}
