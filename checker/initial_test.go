@@ -108,8 +108,9 @@ func TestCostOfInitialStates(t *testing.T) {
 	m := machineOf(t, e, model.Selection{})
 	r := mustCheck(t.Context(), m, Options{Workers: 1})
 	runtime.ReadMemStats(&after)
-	if objects, bytes := after.Mallocs-before.Mallocs, after.TotalAlloc-before.TotalAlloc; objects > n/10 || int64(bytes) > m.InitialBytes() {
-		t.Errorf("got %d allocations with %d bytes, want few and at most %d", objects, bytes, m.InitialBytes())
+	most := m.InitialBytes() + 1<<20 // the search needs about that much for any spec
+	if objects, bytes := after.Mallocs-before.Mallocs, after.TotalAlloc-before.TotalAlloc; objects > n/10 || int64(bytes) > most {
+		t.Errorf("got %d allocations with %d bytes, want few and at most %d", objects, bytes, most)
 	}
 	if r.Results[0].Verdict != result.Violated || r.Results[1].Verdict != result.Violated {
 		t.Errorf("got %+v, want two violations", r.Results)

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
@@ -217,6 +218,10 @@ func TestWrongViews(t *testing.T) {
 			func(s *spec) { s.Within = func(s *state) bool { return s.Now < 9 } }},
 		{"Reset: depends on what the view hides: its guard differs", 95, func(s *spec) {
 			s.Actions = append(s.Actions, model.Act("Reset", func(s *state) bool { return s.Now == 100 }, func(s *state) { s.Wide = 1 }))
+		}},
+		{"Never: depends on what the view hides: its guard differs", 0, func(s *spec) {
+			s.Init[0].Now = math.MaxUint32 // no clock has risen to this
+			s.Actions = []model.Action[state]{model.Act("Never", func(s *state) bool { return s.Now > 0 }, func(s *state) { s.Held = true })}
 		}},
 		{"Grant: depends on what the view hides: its successor differs", 0, func(s *spec) { s.View = func(s *state) { s.Now = min(s.Now, 1) } }},
 		{"View: not idempotent: applied a second time, it changes Now from 4 to 3", 0, func(s *spec) { s.View = func(s *state) { s.Now-- } }},

@@ -40,7 +40,7 @@ func (j *job) newResult() *result.Search {
 }
 
 // processBytes is about the memory of mc without any state. It counts for at most a third of a limit.
-const processBytes = 13 << 20
+const processBytes = 18 << 20
 
 // search searches with the given options. The run has a result for every property of the job, also if the search fails.
 func (j *job) search(ctx context.Context, o checker.Options) *result.Search {

@@ -10,6 +10,7 @@ package conformance
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -281,9 +282,23 @@ func (f *Follower) argumentIs(
 	return printsAs(actual, text)
 }
 
-// printsAs reports whether traces or package record print a value as text.
+// printsAs reports whether traces or package record print a value as text. The text may also have the blank fields
+// that they leave out.
 func printsAs(value any, text string) bool {
-	return value != nil && (machine.Text(value) == text || fmt.Sprint(value) == text)
+	if value == nil {
+		return false
+	}
+	short := machine.Text(value)
+	return short == text || fmt.Sprint(value) == text || len(text) > len(short) && withoutBlanks(text) == withoutBlanks(short)
+}
+
+var blankField = regexp.MustCompile(`, [\w.]+: (0|false|none|\{\}|\[(0(, 0)*)?\])([,}])`)
+
+func withoutBlanks(text string) string {
+	for blankField.MatchString(text) {
+		text = blankField.ReplaceAllString(text, "$4")
+	}
+	return text
 }
 
 // Behaviour returns a behaviour that explains all events so far.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -35,8 +36,9 @@ type File struct {
 // matching behaviours violate the properties. If none matches all events, it checks those that match the most.
 //
 // The first result is [Match]. A property is Violated if all these behaviours violate it, NotViolated if none does, and
-// otherwise Incomplete. Invariants, step invariants and freedom from deadlock are checked, and temporal properties if
-// the run is a lasso. The others are in LeftOut. The error is about the contents of the files.
+// otherwise Incomplete. Invariants, step invariants and freedom from deadlock are checked. So are temporal properties if
+// the run is a lasso, or violates them whatever follows. The others are in LeftOut. The error is about the contents of
+// the files.
 func CheckRun(m *machine.Machine, internal []string, properties []int, files ...File) (*result.Search, error) {
 	f, err := newFollower(m, internal)
 	if err != nil {
@@ -54,14 +56,14 @@ func CheckRun(m *machine.Machine, internal []string, properties []int, files ...
 		switch p := &m.Properties[i]; {
 		case p.Kind == machine.Invariant, p.Kind == machine.StepInvariant, p.Kind == machine.NoDeadlock:
 			g.safety = append(g.safety, i)
-		case p.Formula != nil && g.loop != machine.NoLoop:
+		case p.Kind.Temporal():
 			g.temporal = append(g.temporal, i)
 		default:
 			search.LeftOut = append(search.LeftOut, result.LeftOut{Property: p.Name, Reason: "not a safety property"})
 		}
 	}
-	g.evaluator = m.NewEvaluator(g.safety)
-	workers := []*machine.Worker{f.eval, f.internalWorker, g.evaluator.Worker}
+	g.evaluator, g.stepEvaluator = m.NewEvaluator(g.safety), m.WithStepsOfRefinements().NewEvaluator(g.safety)
+	workers := []*machine.Worker{f.eval, f.internalWorker, g.evaluator.Worker, g.stepEvaluator.Worker}
 	checked := *search // after a hang, the goroutine may still write to it
 	if fault := supervise.Run(m, workers, stepTimeout, func() { g.check(&checked) }); fault != nil {
 		return nil, fault
@@ -81,6 +83,8 @@ type givenRun struct {
 
 	safety, temporal []int
 	evaluator        *machine.Evaluator
+	stepEvaluator    *machine.Evaluator // for the states after the first
+	cut              []*prefix          // those outside the bound of the spec, whose internal steps are not followed
 	fault            *machine.Behaviour // leads to the first fault of the spec
 	err              error              // why the search has ended early
 }
@@ -167,11 +171,22 @@ type level struct {
 func (g *givenRun) addInternalSteps(l *level, steps *machine.Batch) {
 	for i := 0; i < len(l.prefixes) && g.err == nil && len(g.order.internalActions) > 0; i++ {
 		p := l.prefixes[i]
-		if _, fault := g.order.internalWorker.Successors(p.state, steps); fault != nil {
+		w := g.order.internalWorker
+		within, fault := w.Successors(p.state, steps)
+		if !within && fault == nil {
+			fault = w.Expand(p.state, steps)
+		}
+		if fault != nil {
 			g.err = g.noteFault(p, fault)
 			return
 		}
 		steps.DropAllStuttering(p.state)
+		if !within { // there may be no end to them
+			if steps.Len() > 0 {
+				g.cut = append(g.cut, p)
+			}
+			continue
+		}
 		for n, by := range steps.Labels {
 			after := p.moment
 			after.state = g.m.Clone(steps.State(n))
@@ -209,13 +224,14 @@ func (g *givenRun) add(l *level, p *prefix) {
 	}
 	violated := make([]byte, len(g.safety))
 	var from []byte
+	evaluator := g.evaluator
 	if p.before != nil {
-		from = p.before.state
+		from, evaluator = p.before.state, g.stepEvaluator
 		copy(violated, p.before.violated)
 	}
 	for i, property := range g.safety {
 		// A fault in a property leaves the behaviours as they are, so the other properties can still be checked.
-		if reached, fault := g.evaluator.Reaches(machine.Goal{Property: property}, from, p.state); fault != nil {
+		if reached, fault := evaluator.Reaches(machine.Goal{Property: property}, from, p.state); fault != nil {
 			_ = g.noteFault(p, fault)
 		} else if reached {
 			violated[i] = 1
@@ -259,6 +275,9 @@ func (p *prefix) behaviour() *machine.Behaviour {
 // check searches, and fills run with the outcome.
 func (g *givenRun) check(search *result.Search) {
 	ends, matches := g.search()
+	if g.cut != nil && g.err == nil {
+		g.err = errors.New("internal steps leave the bound of the spec")
+	}
 	var shown *prefix
 	if ends != nil {
 		// Show the first behaviour that violates the most properties, so that a possible violation is seen.
@@ -278,7 +297,7 @@ func (g *givenRun) check(search *result.Search) {
 	}
 	search.Results = []result.Result{match}
 	for i := range g.safety {
-		search.Results = append(search.Results, g.safetyResult(i, ends, shown))
+		search.Results = append(search.Results, g.safetyResult(i, slices.Concat(ends, g.cut), shown))
 	}
 
 	var b *machine.Behaviour
@@ -289,7 +308,14 @@ func (g *givenRun) check(search *result.Search) {
 		}
 	}
 	for _, property := range g.temporal {
-		search.Results = append(search.Results, g.temporalResult(property, b, search.Given.Several))
+		p := &g.m.Properties[property]
+		if g.loop != machine.NoLoop && p.Formula != nil {
+			search.Results = append(search.Results, g.temporalResult(property, b, search.Given.Several))
+		} else if r, refuted := g.refutation(property, b, search.Given.Several); refuted {
+			search.Results = append(search.Results, r)
+		} else {
+			search.LeftOut = append(search.LeftOut, result.LeftOut{Property: p.Name, Reason: "the steps shown do not decide it"})
+		}
 	}
 	switch {
 	case g.fault != nil:
@@ -390,8 +416,32 @@ func (g *givenRun) temporalResult(property int, b *machine.Behaviour, several bo
 	return g.violation(property, b)
 }
 
+// refutation returns the result for a temporal property that b, which may be nil, violates whatever follows.
+func (g *givenRun) refutation(property int, b *machine.Behaviour, several bool) (_ result.Result, refuted bool) {
+	if b == nil || g.fault != nil {
+		return result.Result{}, false
+	}
+	first := func(steps int) *machine.Behaviour {
+		return &machine.Behaviour{States: b.States[:steps+1], Labels: b.Labels[:steps], Loop: machine.NoLoop}
+	}
+	refutes := func(steps int) bool {
+		return g.evaluator.VerifyPrefix(first(steps), steps, machine.Goal{Property: property}) == nil
+	}
+	switch {
+	case !refutes(b.Steps()):
+		return result.Result{}, false
+	case several || g.err != nil:
+		return g.undecided(property, "the behaviour shown violates it, but others may match"), true
+	}
+	return g.violation(property, first(sort.Search(b.Steps(), refutes))), true
+}
+
 func (g *givenRun) violation(property int, b *machine.Behaviour) result.Result {
-	r := result.New(&g.m.Properties[property], result.Violated)
+	p := &g.m.Properties[property]
+	if b.Steps() > 0 {
+		p = &g.stepEvaluator.Machine.Properties[property]
+	}
+	r := result.New(p, result.Violated)
 	t := describe.TraceOfEnd(g.m, b, maxShown)
 	t.Property, t.Meaning, t.Kind, t.Verdict, t.Expected = r.Property, r.Meaning, r.Kind, r.Verdict, r.Expected
 	t.Lasts = describe.Lasts(g.m, property, b.States[b.Steps()])

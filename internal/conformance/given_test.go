@@ -50,7 +50,11 @@ func TestGivenRunNaive(t *testing.T) {
 		}
 		for _, got := range search.Results[1:] {
 			want, matches := naiveVerdict(m, logs, internal, &m.Properties[m.Property(got.Property)])
-			if got.Verdict != want || search.Result(Match).Fails() == matches {
+			cut := strings.Contains(search.Incomplete, "bound")
+			if cut && got.Verdict == result.Incomplete {
+				continue
+			}
+			if got.Verdict != want || search.Result(Match).Fails() == matches && (matches || !cut) {
 				t.Fatalf("-seed %d, machine %d, %s: got %s and %s, want %s and match %v", *seed, n, got.Property,
 					got.Verdict, search.Result(Match).Verdict, want, matches)
 			}
@@ -106,7 +110,7 @@ func naiveVerdict(m *machine.Machine, logs [2][]record.Event, internal []string,
 		for l, to := range steps {
 			in := m.Instance(nil, l)
 			violated := a.violated || p.Kind == machine.StepInvariant && to != a.state && !p.Step(m.Scratch(state), m.Scratch(aligned(m, to)))
-			if within && slices.Contains(internal, in.Action) {
+			if slices.Contains(internal, in.Action) {
 				follow(at{to, a.taken, a.unread, violated})
 			}
 			for i, log := range logs {
@@ -214,5 +218,62 @@ func TestGivenRunTooMany(t *testing.T) {
 	search, err := CheckRun(m, []string{"Tick"}, m.Requested(nil), File{"f", strings.NewReader(`{"action":"Reset"}`)})
 	if err != nil || search.Incomplete == "" || search.Results[0].Verdict != result.NotViolated || search.Results[1].Verdict != result.Incomplete {
 		t.Errorf("got %+v, %v; want a match and an incomplete property", search, err)
+	}
+}
+
+// TestGivenRunKinds has a refinement that does not allow one initial state, properties that a finite run can refute, a
+// bound on internal steps, and a message with blank fields.
+func TestGivenRunKinds(t *testing.T) {
+	type message struct{ Kind, From, To uint8 }
+	type state struct {
+		N   uint8
+		Net model.Bag[message, [1]message]
+	}
+	type counter struct{ N uint8 }
+	abstract := &model.Spec[counter]{Init: []counter{{}}, Actions: []model.Action[counter]{model.Do("Inc", func(c *counter) { c.N++ })}}
+	var first state
+	first.Net.Add(message{Kind: 1, To: 1})
+	below := func(n uint8) func(*state) bool { return func(s *state) bool { return s.N < n } }
+	m := machinetest.New(t, model.Define("kinds", "a test", func(*model.Config) *model.Spec[state] {
+		return &model.Spec[state]{
+			Init: []state{first, {N: 1}},
+			Actions: []model.Action[state]{
+				model.Act("Inc", below(9), func(s *state) { s.N++ }),
+				model.Do("Jump", func(s *state) { s.N = 5 }),
+				model.ActOn("Take", func(s *state) *model.Bag[message, [1]message] { return &s.Net }, nil,
+					func(s *state, m message) { s.Net.Remove(m) }),
+			},
+			Properties: []model.Property[state]{
+				model.Refines("Abstract", abstract, func(s *state) counter { return counter{s.N} }),
+				model.Temporal("StaysLow", model.Now(below(1)).Implies(model.Now(below(5)).Always())),
+				model.AlwaysPossible("Low", below(2)),
+			},
+			Within:          func(s *state) bool { return s.N != 3 },
+			IgnoreDeadlocks: true,
+		}
+	}), model.Selection{})
+	parameter := m.Actions[2].Params[0].Name
+	take := `{"action":"Take","args":{"` + parameter + `":"{Kind: 1, From: 0, To: 1}"}}` + "\n"
+	for _, c := range []struct {
+		file     string
+		internal []string
+		want     string
+	}{
+		{take + `{"action":"Inc"}`, nil, "not violated 0, not violated 0, "},
+		{take + `{"action":"Jump"}` + "\n" + `{"action":"Inc"}`, nil, "not violated 0, violated 2, violated 2, violated 2, "},
+		{`{"action":"Inc","state":{"N":"2"}}`, nil, "not violated 0, violated 0, "},
+		{take, []string{"Inc"}, "not violated 0, incomplete 0, "},
+	} {
+		search, err := CheckRun(m, c.internal, m.Requested(nil), File{"f", strings.NewReader(c.file)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		for _, r := range search.Results {
+			got += fmt.Sprint(r.Verdict, " ", r.Steps, ", ")
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.file, got, c.want)
+		}
 	}
 }

@@ -3,6 +3,7 @@ package machine
 import (
 	"hash/maphash"
 	"math/bits"
+	"slices"
 	"unsafe"
 )
 
@@ -11,6 +12,29 @@ import (
 type initialStates struct {
 	declared []byte   // one after the other
 	distinct [][]byte // parts of declared
+	// slots is a hash table with linear probing. A slot is 0, or has an index into distinct plus 1 in the bits of
+	// indexMask, and bits of the hash in the others.
+	slots     []uint32
+	indexMask uint32
+}
+
+// find returns the slot that has a state, or else the empty one for it, and the bits of the hash for that slot.
+func (s *initialStates) find(state []byte) (slot *uint32, tag uint32) {
+	hash := maphash.Bytes(digestSeed, state)
+	tag = uint32(hash) &^ s.indexMask
+	at, _ := bits.Mul64(hash, uint64(len(s.slots)))
+	for ; ; at = (at + 1) % uint64(len(s.slots)) {
+		slot = &s.slots[at]
+		if *slot == 0 || *slot&^s.indexMask == tag && string(s.distinct[*slot&s.indexMask-1]) == string(state) {
+			return slot, tag
+		}
+	}
+}
+
+// isInitial reports whether a state is initial.
+func (m *Machine) isInitial(state []byte) bool {
+	slot, _ := m.initial.find(state)
+	return *slot != 0
 }
 
 // addInitialStates sets m.Init. It takes the states from one of the earlier machines if that has the same.
@@ -22,30 +46,19 @@ func (m *Machine) addInitialStates(earlier []*Machine) {
 		}
 	}
 	n, size := m.Spec.Inits, m.StateBytes
-	declared, distinct := Bytes(make([]uint64, n*size/wordBytes)), make([][]byte, 0, n)
-	// A hash table with linear probing finds the duplicates. A slot is 0, or has an index into distinct plus 1 in its low
-	// bits, and bits of the hash in the others.
-	slots, indexMask := make([]uint32, n+n/2+1), uint32(1)<<bits.Len(uint(n))-1
-next:
+	s := &m.initial
+	s.declared, s.distinct = Bytes(make([]uint64, n*size/wordBytes)), make([][]byte, 0, n)
+	s.slots, s.indexMask = make([]uint32, n+n/2+1), uint32(1)<<bits.Len(uint(n))-1
 	for i := range n {
-		state := declared[i*size:][:size:size]
+		state := s.declared[i*size:][:size:size]
 		m.copyInitial(state, i)
-		hash := maphash.Bytes(digestSeed, state)
-		tag := uint32(hash) &^ indexMask
-		at, _ := bits.Mul64(hash, uint64(len(slots)))
-		for slots[at] != 0 {
-			if slots[at]&^indexMask == tag && string(distinct[slots[at]&indexMask-1]) == string(state) {
-				continue next
-			}
-			if at++; at == uint64(len(slots)) {
-				at = 0
-			}
+		if slot, tag := s.find(state); *slot == 0 {
+			s.distinct = append(s.distinct, state)
+			*slot = tag | uint32(len(s.distinct))
 		}
-		distinct = append(distinct, state)
-		slots[at] = tag | uint32(len(distinct))
 	}
-	m.Init = distinct[:len(distinct):len(distinct)]
-	m.initial = initialStates{declared, m.Init}
+	s.distinct = slices.Clip(s.distinct)
+	m.Init = s.distinct
 }
 
 // copyInitial copies the i-th initial state of the spec.
@@ -64,9 +77,15 @@ func (m *Machine) declares(states []byte) bool {
 	return same
 }
 
-// InitialBytes returns the most memory that the initial states take on the Go heap, in the spec and in m.
+// InitialBytes returns the memory that the initial states take on the Go heap: in the spec, in m, and in the abstract
+// machines that it refines.
 func (m *Machine) InitialBytes() int64 {
-	const sliceBytes, slotBytes = 24, 8
-	const slack = 2 // the heap doubles between two garbage collections
-	return slack * int64(m.Spec.Inits) * int64(int(m.layout.size)+m.StateBytes+sliceBytes+slotBytes)
+	const sliceBytes, slotBytes = 24, 6
+	bytes := int64(m.Spec.Inits) * int64(int(m.layout.size)+m.StateBytes+sliceBytes+slotBytes)
+	for _, p := range m.Properties {
+		if p.Refines != nil {
+			bytes += p.Refines.Abstract.InitialBytes()
+		}
+	}
+	return bytes
 }

@@ -38,13 +38,24 @@ func (m *Machine) Normal(state []byte) (normal []byte) {
 	return normal
 }
 
-// HiddenNearLimit reports whether an integer in which a state differs from its normal form is in the last eighth
-// of its range, where a sum such as Now+timeout may wrap around unnoticed.
-func (m *Machine) HiddenNearLimit(state []byte) bool {
-	words, normal := Words(state), Words(m.Normal(state))
+// ClockNearLimit reports whether a behaviour ends with an integer that the view changes, that is in the last eighth of
+// its range, and that has risen to there in many steps. A sum such as Now+timeout may then wrap around unnoticed. A
+// large value that was assigned at once, such as 255 for nobody, is no clock.
+func (m *Machine) ClockNearLimit(b *Behaviour) bool {
+	const leastRises = 8
+	last, normal := Words(b.States[b.Steps()]), Words(m.Normal(b.States[b.Steps()]))
 	for _, group := range m.layout.integers {
 		for _, n := range group.integers {
-			if rank := n.rank(words[group.word]); rank != n.rank(normal[group.word]) && rank >= n.most()-n.most()/8 {
+			if rank := n.rank(last[group.word]); rank == n.rank(normal[group.word]) || rank < n.most()-n.most()/8 {
+				continue
+			}
+			rises, highest := 0, n.rank(Words(b.States[0])[group.word])
+			for _, state := range b.States {
+				if rank := n.rank(Words(state)[group.word]); rank > highest {
+					rises, highest = rises+1, rank
+				}
+			}
+			if rises >= leastRises {
 				return true
 			}
 		}

@@ -3,6 +3,7 @@ package machine
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"unsafe"
 
@@ -15,7 +16,6 @@ type Refinement struct {
 	// mapping writes the abstract state for s to a, which is zero.
 	mapping func(s, a unsafe.Pointer)
 	views   *sync.Pool
-	initial *Tree // the initial states of Abstract
 }
 
 // NewRefinement returns a refinement of the abstract spec. The mapping writes the abstract state for s to a. It
@@ -34,7 +34,7 @@ func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refineme
 		}
 	}
 	// The views are a pool of buffers with which concurrent workers take steps of the abstract machine.
-	return &Refinement{m, mapping, viewsOf(m), m.NewTree(m.Init...)}, nil
+	return &Refinement{m, mapping, viewsOf(m)}, nil
 }
 
 // Fairness returns a property for each fairness condition of the abstract machine: its steps are taken again and again,
@@ -109,8 +109,7 @@ func (r *Refinement) allowsInitial(s []byte) bool {
 	defer r.views.Put(v)
 	mapped := v.from
 	r.mapTo(unsafe.Pointer(unsafe.SliceData(s)), mapped)
-	_, has := r.initial.Index(mapped)
-	return has
+	return r.Abstract.isInitial(mapped)
 }
 
 // setRefinementPredicate sets the kind and predicate of p, which claims that m refines a more abstract spec: the
@@ -122,29 +121,41 @@ func (m *Machine) setRefinementPredicate(p *Property) {
 	r := p.Refines
 	p.Kind, p.Step = StepInvariant, r.allowsStep
 	if p.Violated == "" {
-		p.Violated = "the last step is not a step of the abstract spec"
+		p.Violated = notAbstractStep
 	}
-	bad := map[string]bool{} // the normal forms, in which a search evaluates the invariant
+	if !slices.ContainsFunc(m.Init, func(s []byte) bool { return !r.allowsInitial(s) }) {
+		return
+	}
+	badForms := map[string]bool{} // the search evaluates the invariant in normal forms, which need not be initial
 	for _, s := range m.Init {
-		if !r.allowsInitial(s) {
-			bad[string(m.Normal(s))] = true
+		if m.Spec.View != nil && !r.allowsInitial(s) {
+			badForms[string(m.Normal(s))] = true
 		}
 	}
-	if len(bad) > 0 {
-		good := map[string]bool{} // others with one of these normal forms, which show that the view is wrong
-		for _, s := range m.Init {
-			if bad[string(m.Normal(s))] && r.allowsInitial(s) {
-				good[string(s)] = true
-			}
+	p.Kind, p.Step, p.Violated = Invariant, nil, "the initial state is not one of the abstract spec"
+	p.P = func(s unsafe.Pointer) bool {
+		state := unsafe.Slice((*byte)(s), m.StateBytes)
+		if m.isInitial(state) {
+			return r.allowsInitial(state)
 		}
-		p.Kind, p.Step = Invariant, nil
-		p.P = func(s unsafe.Pointer) bool {
-			state := unsafe.Slice((*byte)(s), m.StateBytes)
-			return !bad[string(m.Normal(state))] || good[string(state)]
-		}
-		p.Violated = "the initial state is not one of the abstract spec"
+		return !badForms[string(m.Normal(state))]
 	}
 }
+
+// WithStepsOfRefinements returns a copy of m in which each refinement is a step invariant, even if it does not allow
+// some initial state.
+func (m *Machine) WithStepsOfRefinements() *Machine {
+	n := *m
+	n.Properties = slices.Clone(m.Properties)
+	for i := range n.Properties {
+		if p := &n.Properties[i]; p.Refines != nil && p.Kind == Invariant {
+			p.Kind, p.Step, p.P, p.Violated = StepInvariant, p.Refines.allowsStep, nil, notAbstractStep
+		}
+	}
+	return &n
+}
+
+const notAbstractStep = "the last step is not a step of the abstract spec"
 
 // Map returns the abstract state for a state of m. It panics if the spec's mapping does.
 func (r *Refinement) Map(m *Machine, state []byte) []byte {

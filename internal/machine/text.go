@@ -39,26 +39,31 @@ func TextOf(v reflect.Value) string {
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
 	case v.Kind() == reflect.Struct:
-		return "{" + strings.Join(appendFields(nil, v), ", ") + "}"
+		return "{" + strings.Join(appendFields(nil, v.Type(), "", v), ", ") + "}"
 	}
 	return Escape(fmt.Sprint(v.Interface()))
 }
 
-// appendFields appends the texts of the fields of a struct. Those of an embedded struct count as its own.
-func appendFields(texts []string, v reflect.Value) []string {
+// appendFields appends the texts of the fields of v, which is a struct of the type outer, or is embedded in one under
+// the given path. Embedded fields have their path only if their name alone is ambiguous.
+func appendFields(texts []string, outer reflect.Type, path string, v reflect.Value) []string {
 	for f, field := range v.Fields() {
 		switch {
 		case f.Name == "_" || f.Tag.Get("show") == "-":
 		case f.Anonymous && f.Type.Kind() == reflect.Struct && !f.Type.Implements(stringer):
-			texts = appendFields(texts, field)
+			texts = appendFields(texts, outer, path+f.Name+".", field)
 		case texts == nil || !blank(field):
-			texts = append(texts, f.Name+": "+TextOf(field))
+			name := f.Name
+			if promoted, ok := outer.FieldByName(name); !ok || len(promoted.Index) != strings.Count(path, ".")+1 {
+				name = path + name
+			}
+			texts = append(texts, name+": "+TextOf(field))
 		}
 	}
 	return texts
 }
 
-// blank reports whether v is zero, false or empty, so that a reader does not miss it. The 0 of a named integer type is
+// blank reports whether v is zero, false or empty, so that a reader does not miss it. The zero of a named type is
 // an identifier or a constant like any other, so a value that contains one is not blank.
 func blank(v reflect.Value) bool { return v.IsZero() && !zeroHasName(v.Type()) }
 
@@ -74,7 +79,7 @@ func zeroHasName(t reflect.Type) bool {
 			}
 		}
 	}
-	return IsInteger(t) && t.PkgPath() != ""
+	return (IsInteger(t) || t.Kind() == reflect.Bool) && t.PkgPath() != ""
 }
 
 // Escape replaces bytes that are not valid UTF-8 by escapes such as \xff. JSON cannot

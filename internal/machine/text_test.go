@@ -59,3 +59,19 @@ func TestTruncatedParameter(t *testing.T) {
 		t.Errorf("got %v, want an error", err)
 	}
 }
+
+func TestTextOfAmbiguousFields(t *testing.T) {
+	type Request struct{ Term, Index uint8 }
+	type Reply struct{ Term uint8 }
+	type vote bool
+	type message struct {
+		To uint8
+		Request
+		Reply
+		Vote vote
+	}
+	got := machine.Text(message{Request: Request{Index: 2}, Reply: Reply{Term: 1}})
+	if want := "{To: 0, Index: 2, Reply.Term: 1, Vote: false}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

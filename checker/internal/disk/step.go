@@ -20,9 +20,10 @@ const (
 	keptCandidatesShare = 1 // for two levels
 )
 
-// budget returns a number of sixteenths of the memory in words, for all workers together.
+// budget returns a number of sixteenths of the memory in words, for all workers together. The search takes a
+// quarter of the limit even if many initial states have spent it, or it would hardly advance.
 func (s *Search) budget(sixteenths int) int {
-	return int(max(0, s.o.MaxMemory-s.o.OtherMemory) / memory.WordBytes / 16 * int64(sixteenths))
+	return int(max(s.o.MaxMemory/4, s.o.MaxMemory-s.o.OtherMemory) / memory.WordBytes / 16 * int64(sixteenths))
 }
 
 const (

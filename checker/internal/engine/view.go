@@ -119,7 +119,7 @@ func (v *viewSearch) visit(states *machine.Tree, at int) *machine.Fault {
 	state := states.State(at)
 	if fault := v.checker.Check(state); fault != nil {
 		changesBound := fault.Call != nil && fault.Call.Kind == machine.CallWithin
-		if fault.Kind != machine.Overflow && (changesBound || !v.Machine.HiddenNearLimit(state)) {
+		if fault.Kind != machine.Overflow && (changesBound || !v.Machine.ClockNearLimit(states.PathTo(at))) {
 			return fault
 		}
 		v.complete = false
