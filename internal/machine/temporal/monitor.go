@@ -142,7 +142,14 @@ func (f *Formula) cases() []*Formula {
 // casesOfConjunction is like cases. The numbers of cases multiply, so it splits the conjuncts only where that pays: those
 // that need states and have more than two cases, and only if there are at most two, such as an assumption and a goal.
 func casesOfConjunction(conjuncts []*Formula) []*Formula {
-	isWide := func(f *Formula) bool { return !f.ignoresPrefix() && len(f.cases()) > 2 }
+	// A disjunction that ignores the prefix adds no states, but guesses. Beside a duty such as [](p => <>q), n
+	// conjunctions such as []<>p /\ <>[]~q would take 2^n of them.
+	remembers := slices.ContainsFunc(conjuncts, func(f *Formula) bool { return f.temporal() && !f.ignoresPrefix() })
+	isWide := func(f *Formula) bool {
+		cases := f.cases()
+		manyGuesses := remembers && slices.ContainsFunc(cases, func(c *Formula) bool { return c.op == and })
+		return len(cases) > 2 && (!f.ignoresPrefix() || manyGuesses)
+	}
 	var wide []*Formula
 	for _, f := range conjuncts {
 		if isWide(f) {
