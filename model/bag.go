@@ -23,20 +23,13 @@ func BagOf[A arrayOfLength1To64[T], T comparable](elements ...T) (b Bag[T, A]) {
 }
 
 // Add adds v, even if the bag contains it. It panics if the bag is full.
-func (b *Bag[T, A]) Add(v T) { b.insert(v, evenIfPresent) }
+func (b *Bag[T, A]) Add(v T) { b.insert(v, true) }
 
 // Include adds v unless the bag contains it. This makes the bag a set. It panics if v is new
 // and the bag is full.
-func (b *Bag[T, A]) Include(v T) { b.insert(v, onlyIfAbsent) }
+func (b *Bag[T, A]) Include(v T) { b.insert(v, false) }
 
-// The values of the argument again of insert.
-const (
-	evenIfPresent = true
-	onlyIfAbsent  = false
-)
-
-// insert adds v at its place in the sorted elements. If the bag already contains v, it adds another copy only if
-// allowDuplicate is set. It panics if there is no room.
+// X
 func (b *Bag[T, A]) insert(v T, allowDuplicate bool) {
 	all := b.sorted.slice()
 	at, found := orderOf[T]().search(unsafe.Pointer(&b.sorted.data), len(all), unsafe.Pointer(&v))

@@ -29,6 +29,12 @@
 // Run it with "go run . check". To begin a spec, copy the module examples/template.
 // docs/specs.md translates each construct of TLA+.
 //
+// A spec is built for one scenario, which gives each of its settings a value. A
+// fix is a setting that switches on a change of the modelled code. A search
+// checks one scenario, and gives a verdict on each property. A trace has the
+// steps that prove a verdict. Package [mc/model/result] has these results, and
+// [mc/model/story] lets a spec explain its traces and list its known bugs.
+//
 // # Map of the package
 //
 //   - [Define] names a [Spec], which reads its settings from a [Config].
@@ -49,7 +55,7 @@
 //     fields: {From: 0, To: 1, Granted: false}.
 //   - A guard only reads the state; a nil guard is always true. An effect only
 //     writes it, always succeeds, and is deterministic. If a step can have
-//     several outcomes, make the outcome a parameter.
+//     several results, choose among them with a parameter.
 //   - The values of a parameter do not depend on the state; the guard excludes
 //     some. [ActOn] chooses an element of the state, such as a message.
 //   - Temporal properties need fairness: see [Action.Fair].

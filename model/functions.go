@@ -5,18 +5,15 @@ package model
 // so name their type too: Functions[[3]uint8, uint8](3, 0, 1). It panics if n exceeds
 // the length of the array.
 func Functions[A arrayOfLength1To64[T], T any](n int, values ...T) []A {
-	const once = false // values may repeat
-	return arrays[A](n, values, once)
+	return arrays[A](n, values, false)
 }
 
 // Permutations returns all orders of the values, as arrays. See [Functions].
 func Permutations[A arrayOfLength1To64[T], T any](values ...T) []A {
-	const once = true // no value repeats
-	return arrays[A](len(values), values, once)
+	return arrays[A](len(values), values, true)
 }
 
-// arrays returns all arrays whose first n elements are given values, each of them at most
-// once if once is true.
+// arrays returns all arrays whose first n elements are among the values. With once, no value repeats.
 func arrays[A arrayOfLength1To64[T], T any](n int, values []T, once bool) (all []A) {
 	used := make([]bool, len(values))
 	var a A

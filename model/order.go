@@ -7,7 +7,8 @@ import (
 	"unsafe"
 )
 
-// order sorts the values of a type by their first field, then by the next one. It ignores padding.
+// order sorts the values of a type by their first field, then by the next one. It ignores padding. Values are compared
+// digit by digit.
 type order struct {
 	of     any     // a nil pointer to the type
 	size   uintptr // of a value, in bytes
@@ -18,14 +19,12 @@ type order struct {
 // digit is a byte of a value.
 type digit struct {
 	offset uintptr
-	sign   uint8 // the sign bit, in the highest byte of a signed integer
+	sign   uint8 // the sign bit in the top byte of a signed integer; flipping it puts negative numbers first
 }
 
 // orders lists the orders of all types in bags. There are few, so a list is faster than a map.
 var orders atomic.Pointer[order]
 
-// orderOf returns the order by which values of T are sorted. It computes it on first use, and caches it in the linked
-// list orders.
 func orderOf[T any]() *order {
 	for o := orders.Load(); o != nil; o = o.next {
 		if _, ok := o.of.(*T); ok {
@@ -34,16 +33,13 @@ func orderOf[T any]() *order {
 	}
 	t := reflect.TypeFor[T]()
 	o := &order{of: (*T)(nil), size: t.Size(), next: orders.Load()}
-	o.add(t, 0) // collect the parts to compare, in the whole value from offset 0
-	// Put o at the head of the list. If another goroutine was faster, o is not cached, and the next call tries again.
+	o.add(t, 0)
+	// If another goroutine was faster, o is not cached, and the next call tries again.
 	orders.CompareAndSwap(o.next, o)
 	return o
 }
 
-// add appends the digits of the part of a value that has the type t and the given offset. The bytes of an integer
-// become digits from the most significant one down.
-//
-// A digit is one byte of the value. Values are ordered by comparing their digits in turn.
+// add appends the digits of the part of a value that has the type t and the given offset.
 func (o *order) add(t reflect.Type, offset uintptr) {
 	switch t.Kind() {
 	case reflect.Struct:
@@ -65,25 +61,19 @@ func (o *order) add(t reflect.Type, offset uintptr) {
 				d.offset = offset + t.Size() - 1 - i
 			}
 			if i == 0 && signed {
-				d.sign = 0x80 // the sign bit; comparisons flip it, so that negative numbers come first
+				d.sign = 0x80
 			}
 			o.digits = append(o.digits, d)
 		}
 	}
 }
 
-// search returns the index of the first of n sorted values that is not less than v, and whether it
-// equals v.
-//
-// The values are in memory, o.size bytes apart. They are compared byte by byte, in the order of o.digits: the most
-// significant byte first.
+// search returns the index of the first of n sorted values that is not less than v, and whether it equals v.
 func (o *order) search(sorted unsafe.Pointer, n int, v unsafe.Pointer) (at int, found bool) {
 values:
 	for ; at < n; at++ {
 		e := unsafe.Add(sorted, uintptr(at)*o.size)
 		for _, d := range o.digits {
-			// The mask d.sign is the sign bit in the top byte of a signed integer, and otherwise 0. With that bit
-			// flipped, signed integers compare like unsigned ones.
 			x := *(*uint8)(unsafe.Add(e, d.offset)) ^ d.sign
 			y := *(*uint8)(unsafe.Add(v, d.offset)) ^ d.sign
 			if x < y {

@@ -8,7 +8,7 @@ import (
 	"mc/internal/machine"
 )
 
-// Param is a choice that an action makes. Traces show it: Send(outcome=lost).
+// Param is a choice that an action makes. Traces show it: Send(delivery=lost).
 type Param[A any] struct {
 	Name   string
 	Values []A
@@ -23,7 +23,7 @@ func Between[A integer](name string, lo, hi int) Param[A] {
 	p := Param[A]{Name: name}
 	for i := lo; i <= hi; i++ {
 		a := A(i)
-		if int(a) != i || (a < 0) != (i < 0) { // the conversion has lost bits or changed the sign
+		if int(a) != i || (a < 0) != (i < 0) {
 			panic(fmt.Sprintf("parameter %s: the values %d to %d do not fit %s", name, lo, hi, width[A]()))
 		}
 		p.add(a)
@@ -37,7 +37,6 @@ func width[A integer]() string {
 	return fmt.Sprintf("%v, which has %d bits", t, t.Bits())
 }
 
-// add appends a value.
 func (p *Param[A]) add(a A) {
 	if len(p.Values) == machine.MaxInstances {
 		panic(fmt.Sprintf("parameter %s has more than %d values", p.Name, machine.MaxInstances))
@@ -66,8 +65,7 @@ func (p Param[A]) Every(f func(A) bool) bool { return every(p.Values, f) }
 // Any reports whether f is true for some value: \E v \in P: f(v).
 func (p Param[A]) Any(f func(A) bool) bool { return slices.ContainsFunc(p.Values, f) }
 
-// domain returns the parameter in the untyped form that the checker uses. Each value has a text and an array index. If
-// an array in the state is indexed by the parameter, that text names the element at that index.
+// domain returns p without its type. Each value has a text, which also names its element in the arrays that p indexes.
 func (p Param[A]) domain() machine.Domain {
 	d := machine.Domain{Name: p.Name, Typed: reflect.ValueOf(p.Values)}
 	for i, v := range p.Values {

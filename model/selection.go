@@ -2,12 +2,12 @@ package model
 
 import "strings"
 
-// Selection selects a configuration of a spec: a scenario, settings that replace
-// the scenario's, and fixes. The zero value selects the defaults, without fixes.
+// Selection selects what a search checks: a named scenario, settings that replace the scenario's, and fixes. The
+// zero value selects the defaults, without fixes.
 type Selection struct {
 	Scenario string         `json:"scenario"` // the name of a scenario; empty for the defaults of the settings
 	Set      map[string]any `json:"set"`      // values as fmt.Sprint prints them: 3 and "3" are the same
-	Fix      []string       `json:"fix"`      // names of fixes; "on" for all parts of the real fix, "complete", or "off"
+	Fix      []string       `json:"fix"`      // names of fixes; "on" for the report's patch, "complete", or "off"
 }
 
 // Fixes reports whether the selection switches on some fix. In a valid selection, "off" stands alone.

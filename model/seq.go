@@ -42,7 +42,6 @@ func SeqOf[A arrayOfLength1To64[T], T comparable](elements ...T) (q Seq[T, A]) {
 // slice returns the elements, without copying them. Its capacity is that of the sequence.
 func (q *Seq[T, A]) slice() []T { return unsafe.Slice(&q.data[0], len(q.data))[:q.n] }
 
-// check panics unless i is the index of an element.
 func (q *Seq[T, A]) check(i int) {
 	if uint(i) >= uint(q.n) { // also if i is negative
 		panic(fmt.Sprintf("sequence index %d: want 0 to %d", i, int(q.n)-1))
@@ -148,13 +147,10 @@ func (q Seq[T, A]) String() string { return "[" + joined(q.All()) + "]" }
 
 // These methods implement collection, for ActOn.
 
-// domain returns a zero value for each place; only their number matters.
 func (q *Seq[T, A]) domain() []T { return make([]T, len(q.data)) }
 
-// places returns the elements, and a word whose lowest Len bits are set: the places in use.
 func (q *Seq[T, A]) places([]T) ([]T, uint64) { return q.slice(), 1<<q.n - 1 }
 
-// repeats reports whether the element at index i also occurs before it.
 func (q *Seq[T, A]) repeats(i int) bool { return slices.Contains(q.slice()[:i], q.data[i]) }
 
 // fullAt returns the panic value for a full collection. It keeps no pointer, so that local collections stay on the stack.
@@ -162,7 +158,6 @@ func fullAt[C any](c *C, bound int) machine.Full {
 	return machine.Full{Bound: bound, Type: reflect.TypeFor[C](), Address: uintptr(unsafe.Pointer(c))}
 }
 
-// every reports whether p is true for all values.
 func every[T any](values []T, p func(T) bool) bool {
 	for _, v := range values {
 		if !p(v) {
@@ -172,7 +167,6 @@ func every[T any](values []T, p func(T) bool) bool {
 	return true
 }
 
-// joined returns the values as text, separated by commas.
 func joined[T any](values iter.Seq[T]) string {
 	var texts []string
 	for v := range values {

@@ -100,7 +100,7 @@ func (s Set[E, W]) String() string { return "{" + joined(s.All()) + "}" }
 // All yields the elements in ascending order.
 func (s Set[E, W]) All() iter.Seq[E] {
 	return func(yield func(E) bool) {
-		for b := uint64(s.bits); b != 0; b &= b - 1 { // clears the lowest bit
+		for b := uint64(s.bits); b != 0; b &= b - 1 {
 			if !yield(E(bits.TrailingZeros64(b))) {
 				return
 			}
@@ -120,11 +120,8 @@ func (s Set[E, W]) Every(p func(E) bool) bool {
 
 // These methods implement collection, for ActOn.
 
-// domain returns all identifiers for which the set has room. Each of them is a place.
 func (s Set[E, W]) domain() []E { return slices.Collect(Set[E, W]{^W(0)}.All()) }
 
-// places returns the identifier at each place, and a bit for each one that is a member.
 func (s Set[E, W]) places(domain []E) ([]E, uint64) { return domain, uint64(s.bits) }
 
-// repeats returns false, since a set has no duplicates.
 func (s Set[E, W]) repeats(int) bool { return false }

@@ -71,8 +71,7 @@ func (w *Writer) Begin(e Event) (end func(Event) error) {
 	}
 }
 
-// Write writes an event as one line of JSON. A nil Writer discards the event.
-// Write returns the error of the encoding or of the underlying writer.
+// Write writes an event as one line of JSON. It returns the error of the encoding or of the underlying writer.
 func (w *Writer) Write(e Event) error {
 	if w == nil {
 		return nil

@@ -43,7 +43,7 @@ type Bug struct {
 	Instead []string `json:"instead,omitempty"`
 
 	Searches []Search `json:"searches"`           // they end with the one that has found it
-	Property string   `json:"property,omitempty"` // that is violated in the last run, if it was found
+	Property string   `json:"property,omitempty"` // that is violated in the last search, if it was found
 }
 
 // Origin is where a [Bug] was first described.

@@ -6,7 +6,7 @@ import (
 	"mc/internal/machine"
 )
 
-// Run contains the results of one search. Package traces prints it, also as JSON.
+// Search contains the results of checking one scenario once. Package traces prints it, also as JSON.
 //
 // Commands add Bug, Location and Command.
 type Search struct {
@@ -65,7 +65,7 @@ type Search struct {
 	Command string `json:"command,omitempty"`
 }
 
-// NewSearch returns the run of a search that has not begun: all counts are 0, and each of the given properties has the
+// NewSearch returns a search that has not begun: all counts are 0, and each of the given properties has the
 // verdict Incomplete. If properties is nil, it takes those that are checked by default.
 func NewSearch(m *machine.Machine, properties []int) *Search {
 	r := &Search{Machine: m, Spec: m.Name, Config: m.Config, IgnoresDeadlocks: m.Spec.IgnoreDeadlocks, Counts: Counts{StateBytes: m.StateBytes}}
@@ -73,7 +73,7 @@ func NewSearch(m *machine.Machine, properties []int) *Search {
 		r.Results = append(r.Results, New(&m.Properties[p], Incomplete))
 	}
 	for _, a := range m.Actions {
-		if !a.Excluded { // by the settings
+		if !a.Excluded {
 			r.Actions = append(r.Actions, Count{Action: a.Name})
 		}
 	}
@@ -87,7 +87,7 @@ func (r *Search) AddSteps(steps []uint64) {
 	for i := range r.Actions {
 		c := &r.Actions[i]
 		a := r.Machine.Actions[r.Machine.Action(c.Action)]
-		for _, n := range steps[a.First:][:a.Instances] { // the labels of an action are consecutive
+		for _, n := range steps[a.First:][:a.Instances] {
 			c.Steps += n
 		}
 		if c.Steps == 0 {
@@ -157,7 +157,7 @@ type Values struct {
 	More   bool   `json:"more,omitempty"`
 }
 
-// Result is the result of a search for one property.
+// Result is the verdict of a search on one property, with its proof.
 type Result struct {
 	Property string `json:"property"`
 	Kind     Kind   `json:"kind"`

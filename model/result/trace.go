@@ -6,8 +6,8 @@ import (
 	"mc/internal/machine"
 )
 
-// Trace is a behaviour as text. It contains everything that is printed, so it can be
-// shown without the spec.
+// Trace has the steps that prove a verdict: a [Behaviour] as text. It contains everything that is printed, so it can
+// be shown without the spec.
 type Trace struct {
 	Spec     string                `json:"spec"`
 	Bug      string                `json:"bug,omitempty"`     // the key of the bug report that the spec models
@@ -109,8 +109,7 @@ func (t *Trace) Narrated() bool {
 	return slices.ContainsFunc(t.Steps, func(s TraceStep) bool { return s.Text != "" })
 }
 
-// Instances returns the action and the arguments of each step of the trace. It skips Steps[0], which is only the first
-// state.
+// Instances returns the action and the arguments of each step after Steps[0].
 func (t *Trace) Instances() []machine.Instance {
 	all := make([]machine.Instance, len(t.Steps)-1)
 	for i := range all {

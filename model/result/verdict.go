@@ -1,11 +1,14 @@
-// Package result holds what searches return: a [Search], which has a [Result] for each property, and a
-// [Trace] for each counterexample. It also decides what a verdict means for the exit code: see [Status].
-// Package checker has aliases of its types for users.
+// Package result holds what searches return: a [Search], which has a [Result] for each property, and a [Trace] for
+// each counterexample or witness. A [BugList] has the searches for the known bugs of a spec.
+//
+// A property passes only if a search has decided it. [NewSearch] lists the requested properties beforehand, each as
+// [Incomplete], and [Search.Decide] can neither add nor remove one. So an engine that skips a property, is never
+// started, or crashes leaves it incomplete. [Result.Status] and [Search.Passed] say what the verdicts amount to.
 package result
 
 import "mc/internal/machine"
 
-// Verdict is the result of a search for one property.
+// Verdict is what a search says about a property.
 type Verdict string
 
 // The verdicts. Incomplete means that the search ended before the property was decided.
@@ -28,8 +31,7 @@ func IfFound(k Kind) Verdict {
 	return Violated
 }
 
-// IfNotFound returns the verdict on a property of kind k after a complete search has found nothing: no state that
-// satisfies a witness, or no counterexample to any other property.
+// IfNotFound returns the verdict for a property of the kind k if a complete search finds no behaviour for it.
 func IfNotFound(k Kind) Verdict {
 	if k == machine.Witness {
 		return Unreachable
@@ -40,15 +42,12 @@ func IfNotFound(k Kind) Verdict {
 // New returns the result for a property with the given verdict, without a trace.
 func New(p *machine.Property, v Verdict) Result {
 	r := Result{Property: p.Name, Kind: p.Kind, Meaning: Meaning(p, v), Verdict: v, Location: p.Location()}
-	// A report needs to know if r.Meaning describes what should have been true, rather than what the search has found.
-	// That is so for an unreachable witness, and for a violation for which the spec has no text (p.Violated).
-	describesExpectation := v == Unreachable || v == Violated && p.Violated == ""
-	r.Expected = describesExpectation && r.Meaning != ""
+	r.Expected = (v == Unreachable || v == Violated && p.Violated == "") && r.Meaning != ""
 	return r
 }
 
-// Meaning returns the text that explains a verdict. For a violation, that is p.Violated, the spec's description of what
-// is wrong. Otherwise, or if the spec has none, it is p.Doc, which describes what the property promises.
+// Meaning returns the text that explains a verdict: p.Violated for a violation if the spec has one, and otherwise
+// p.Doc.
 func Meaning(p *machine.Property, v Verdict) string {
 	if v == Violated && p.Violated != "" {
 		return p.Violated

@@ -31,7 +31,7 @@ func (s Settings) String() string {
 // Ours is the Source of a claim or a bug that is in no report.
 const Ours = "ours"
 
-// Claim is a statement about the system that can be checked in each of its cases.
+// Claim is a statement about the system, and the verdicts that it expects.
 type Claim struct {
 	ID       string
 	Text     string
@@ -40,13 +40,13 @@ type Claim struct {
 	// Refined explains what is true if a claim of a report is true only in part, and
 	// Refuted what is true instead if it is false. A claim without either is confirmed.
 	Refined, Refuted string
-	// NotModelled explains why a claim of the report has no cases.
+	// NotModelled explains why a claim of the report has no verdicts.
 	NotModelled string
 }
 
-// Verdicts lists the verdicts that a claim expects in one configuration.
+// Verdicts lists the verdicts that a claim expects with some settings and fixes.
 type Verdicts struct {
-	Scenarios []string // the case is checked in each of them; none stands for the defaults
+	Scenarios []string // each of them is searched; none stands for the defaults
 	Set       Settings // replace those of the scenario
 	Fix       []string // names of fixes, or "on"
 

@@ -32,7 +32,7 @@ const (
 // Row begins a row, which shows one part of the system. The label identifies that part: it must be unique in the
 // picture, and the same in all states.
 func (p *Picture) Row(label string) *Picture {
-	rows := machine.Inside(p) // the hidden contents of p
+	rows := machine.Inside(p)
 	*rows = append(*rows, machine.Row{Label: label})
 	return p
 }

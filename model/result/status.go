@@ -5,14 +5,7 @@ import (
 	"slices"
 )
 
-// An obligation is one property of one configuration that somebody has asked mc to check. Freedom
-// from deadlock is a property like any other. [NewSearch] lists the obligations before any
-// search, each as an incomplete [Result]. After that, the list only changes by [Search.Decide], which
-// can neither add nor remove an entry. So an engine that skips a property, is never started, or
-// crashes leaves its obligations incomplete. Exit codes, all formats, the page and package modeltest
-// read nothing but [Result.Status] and [Search.Passed].
-
-// Status is what a [Result] means for whoever asked for it.
+// Status is what a verdict means for whoever asked for it, and so for the exit code.
 type Status string
 
 // The statuses. Only the first two allow exit code 0.
@@ -23,7 +16,7 @@ const (
 	Failed    Status = "failed"     // it is violated, or the witness is unreachable
 )
 
-// Status returns what the verdict means for whoever asked for the property.
+// Status returns the status of the verdict.
 func (r *Result) Status() Status {
 	switch {
 	case r.Verdict == Violated, r.Verdict == Unreachable:
@@ -48,7 +41,7 @@ func (r *Search) Has(s Status) bool {
 }
 
 // Passed reports whether the search has ended normally, had something to check, and has left no
-// obligation failed or undecided.
+// property failed or undecided.
 func (r *Search) Passed() bool {
 	ended := r.Crash == "" && r.Incomplete == "" && r.Fault == nil && r.FaultTrace == nil
 	return ended && len(r.Results) > 0 && !r.Has(Failed) && !r.Has(Undecided)
@@ -65,13 +58,12 @@ func (r *Search) Decide(results []Result) {
 	}
 }
 
-// Settle fills r with the outcome of a search. Before the call, r.Results lists the properties to decide. Settle keeps
-// that list, and copies all other fields from search. Each incomplete result then takes the verdict of the search, or
-// gets a Reason if the search has not decided it either.
+// Settle fills r with what an engine has returned. It keeps the properties that r.Results lists, and copies all other
+// fields from search. Each incomplete result takes the verdict of search, or else gets a Reason.
 func (r *Search) Settle(search *Search) {
-	obligations := r.Results
+	requested := r.Results
 	*r = *search
-	r.Results = obligations
+	r.Results = requested
 	r.Decide(search.Results)
 	for i := range r.Results {
 		if res := &r.Results[i]; res.Verdict == Incomplete {
@@ -80,11 +72,9 @@ func (r *Search) Settle(search *Search) {
 	}
 }
 
-// explainUndecided sets the Reason of an incomplete result of r. It marks the result as Abandoned if the search ended
-// normally at the violation of another property.
+// explainUndecided sets Reason and Abandoned of an incomplete result.
 func (r *Search) explainUndecided(res *Result) {
-	endedEarly := cmp.Or(r.Crash, r.Incomplete) // the reason, or "" if the search ended normally
-	// r.LeftOut lists the properties that the search could not check, each with a reason.
+	endedEarly := cmp.Or(r.Crash, r.Incomplete)
 	leftOut := slices.IndexFunc(r.LeftOut, func(l LeftOut) bool { return l.Property == res.Property })
 	res.Abandoned = endedEarly == "" && r.Has(Failed)
 	switch {
@@ -108,7 +98,6 @@ func (r *Search) LeaveOut(requested []int, why func(property int) LeftOut) {
 			r.LeftOut = append(r.LeftOut, why(p))
 		}
 	}
-	// Start from an incomplete result for each requested property, and copy the verdicts of the search over them.
 	r.Results = NewSearch(r.Machine, requested).Results
 	r.Decide(checked)
 }
