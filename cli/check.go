@@ -198,7 +198,7 @@ func (c *checkCmd) validate(fs *pflag.FlagSet, targets []target) {
 	anySymmetric := slices.ContainsFunc(targets, func(t target) bool { return len(t.machine.Symmetry) > 0 })
 	for _, t := range targets {
 		if c.options.Symmetry && !anySymmetric {
-			c.errorf("%s: --symmetry: the spec has no symmetric sets in this configuration", t.entry.Name)
+			c.errorf("%s: --symmetry: the spec has no symmetric sets in this scenario", t.entry.Name)
 		}
 		o := c.options
 		o.Properties = t.propertyIndices()

@@ -100,9 +100,9 @@ func claimsCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "claims [SPEC...]",
 		Short: "compare the verdicts of a spec with its claims",
-		Long: `A claim states which verdicts a spec should have in which configurations, and
-names its source. Claims searches these configurations and prints each claim
-with its result. Claims of a bug report are confirmed, refined (true in part)
+		Long: `A claim states which verdicts a spec should have in which scenarios, and
+names its source. Claims searches these scenarios and prints each claim with
+its result. Claims of a bug report are confirmed, refined (true in part)
 or refuted. The claims of the spec's authors follow, and two claims for each
 known bug: it is found, and its own fix alone closes it.
 
@@ -125,7 +125,7 @@ Without a SPEC, it checks the claims of all specs.`,
 	fs := cmd.Flags()
 	c.sel.addFlags(a, fs, "spec")
 	a.addFlag(fs, "id", "check only the claims `IDS`", listParser(&c.ids, "names"))
-	fs.BoolVar(&c.long, "long", false, "include cases that take more than about 10 seconds")
+	fs.BoolVar(&c.long, "long", false, "include searches that take more than about 10 seconds")
 	fs.BoolVar(&c.full, "full", false, "print the verdicts of each claim, and counterexamples in full")
 	c.searcher = newSearcher(a, fs)
 	return cmd
@@ -170,7 +170,7 @@ func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 		c.addError(&model.SpecError{Spec: e.Name, Err: fmt.Errorf("claim %s: %s", stated.ID, fmt.Sprintf(format, args...))})
 	}
 	if hasCases, hasReason := len(stated.Verdicts) > 0, stated.NotModelled != ""; hasCases == hasReason {
-		errorf("want either cases or a reason why it is not modelled")
+		errorf("want either verdicts or a reason why it is not modelled")
 	}
 	planned := &claim{Claim: stated, entry: e}
 	for i := range stated.Verdicts {
@@ -178,7 +178,7 @@ func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 		for _, sel := range catalog.Selections(statedCase) {
 			sc := &scenarioCase{Verdicts: statedCase, scenario: sel.Scenario}
 			for _, err := range c.planCase(e, sel, sc) {
-				errorf("case %d: %v", i+1, err)
+				errorf("Verdicts[%d]: %v", i, err)
 			}
 			planned.cases = append(planned.cases, sc)
 		}
@@ -254,7 +254,7 @@ func (c *claimsCmd) run() error {
 	var differences strings.Builder
 	for i, cl := range c.claims {
 		if c.ctx.Err() != nil {
-			c.recordSkipped("not run", mapSlice(c.claims[i:], func(cl *claim) string { return cl.ID }))
+			c.recordSkipped("not checked", mapSlice(c.claims[i:], func(cl *claim) string { return cl.ID }))
 			break
 		}
 		c.printHeadings(i)

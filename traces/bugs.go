@@ -231,7 +231,7 @@ func reportVerdict(bugs []*result.Bug) (mark, text string) {
 	case found == 1 && len(bugs) == 1:
 		return markBad, "found"
 	case found > 0:
-		return markBad, english.Plural(found, "outcome is", "outcomes are") + " found"
+		return markBad, english.Plural(found, "bug is", "bugs are") + " found"
 	case undecided > 0:
 		return markUnknown, "incomplete"
 	case leftOpen > 0:
