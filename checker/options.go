@@ -27,7 +27,7 @@ type Options struct {
 	// That members are interchangeable is verified for up to 32,768 states before the reduction. Beyond that there
 	// are only samples, and a result that holds has AssumesSymmetry set. An invariant or witness that names one member
 	// is still noticed. If the spec treats members differently in another way, such a result can be wrong, and whether
-	// a sample reveals that can differ from run to run.
+	// a sample reveals that can differ from one search to the next.
 	//
 	// Temporal properties get the second search too. A loop of representatives may end in a renaming of its first
 	// state, so it need not be a loop of the system, and fairness conditions of different members cannot be
@@ -45,7 +45,7 @@ type Options struct {
 	Partitions int
 	// Cluster, if not nil, is called to do the search on disk in place of this process. It returns when
 	// [DiskSearch.Done] or when it gives up, with s at the last complete level. Its error becomes the reason why the
-	// run is incomplete. Package cluster provides such a function.
+	// search is incomplete. Package cluster provides such a function.
 	Cluster func(ctx context.Context, s *DiskSearch) error `json:"-"`
 
 	// Simulate, if positive, is the number of random walks to take instead of searching all states. Each has up to
@@ -102,8 +102,6 @@ func (o *Options) forSearch() engine.Options {
 	return engine.Options{
 		Properties: o.Properties, Behaviours: o.Behaviours, Workers: o.Workers,
 		StopAtFirst: o.StopAtFirst, Symmetry: o.Symmetry, ViewVerified: o.viewVerified,
-		// There are three choices for the coverage pass: always (Coverage), never (only NoCoverage), or for small state
-		// spaces (neither).
 		Coverage: o.Coverage, NoCoverage: o.NoCoverage,
 		Checkpoint: o.Checkpoint, Partitions: o.Partitions,
 		MaxStates: o.MaxStates, MaxDepth: o.MaxDepth, MaxMemory: o.MaxMemory, OtherMemory: o.OtherMemory,
@@ -119,7 +117,6 @@ func (o *Options) forSimulation() simulation.Options {
 	}
 }
 
-// progressFunc adapts o.Progress to the engine's type for progress. It returns nil if o.Progress is nil.
 func (o *Options) progressFunc() func(engine.Progress) {
 	report := o.Progress
 	if report == nil {
@@ -130,7 +127,7 @@ func (o *Options) progressFunc() func(engine.Progress) {
 
 // maxTraceSteps returns how many steps of a behaviour become text, or 0 for all.
 func (o *Options) maxTraceSteps() int {
-	// The text of a step takes about stepBytes. A trace may use a tenth of the memory limit, within these bounds.
+	// A trace may use a tenth of the memory limit.
 	const stepBytes, least, most = 2 << 10, 1000, 100_000
 	switch {
 	case o.AllSteps:

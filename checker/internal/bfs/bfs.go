@@ -1,4 +1,6 @@
-// Package bfs is the breadth-first search in memory. [Search] is its entrance, and search.check lists its phases.
+// Package bfs is the breadth-first search in memory. [Search] is its entrance, and search.check lists its phases:
+// explore the states level by level, check temporal properties on their graph, rebuild the behaviours to the
+// discoveries, and report. Package engine explains the terms.
 package bfs
 
 import (
@@ -10,8 +12,8 @@ import (
 	"mc/model/result"
 )
 
-// Search runs a breadth-first search and checks the requested properties. Some properties, such as temporal ones,
-// cannot be checked with symmetry or with a checkpoint. Search lists these in Search.LeftOut, for [CheckLeftOut].
+// Search checks the requested properties of m. Those that it cannot check with symmetry or a checkpoint are in
+// LeftOut of the result, for [CheckLeftOut].
 func Search(ctx context.Context, m *machine.Machine, o engine.Options) *result.Search {
 	var r *result.Search
 	// checkSymmetric may start again with less symmetry, which the levels in a checkpoint would not allow.
@@ -20,8 +22,6 @@ func Search(ctx context.Context, m *machine.Machine, o engine.Options) *result.S
 	} else {
 		r = checkOnce(ctx, m, o)
 	}
-	// A step invariant may apply only to some actions. Make its counterexample end with one of them, or mark it as
-	// vacuous if none was taken.
 	return r.AttributeSteps()
 }
 
@@ -32,12 +32,12 @@ func checkOnce(ctx context.Context, m *machine.Machine, o engine.Options) *resul
 		o.Properties = m.Safety(requested) // temporal properties need the steps, which a checkpoint does not have
 	}
 	r := newSearch(m, o).checkSupervised(ctx)
-	engine.LeaveOutTemporal(r, requested) // does nothing if all requested properties were checked
+	engine.LeaveOutTemporal(r, requested)
 	return r
 }
 
-// CheckLeftOut checks the properties that a first search, r, could not check because it used symmetry or a checkpoint.
-// It searches again with the options o, but without those two, and adds the verdicts to r.
+// CheckLeftOut searches again, without symmetry and checkpoint, for the properties that r has left out, and adds
+// their verdicts to r.
 //
 // It does nothing if r has failed or is incomplete: the second search is at least as large as the first, and
 // would only delay its answer.
@@ -55,11 +55,9 @@ func CheckLeftOut(ctx context.Context, r *result.Search, o engine.Options) {
 	o.Symmetry, o.Checkpoint = false, ""
 	o.DisableCoverage() // the first search has measured it
 	second := newSearch(m, o).checkSupervised(ctx)
-	second.AttributeSteps()  // completes the results of step invariants that apply only to some actions
-	r.Decide(second.Results) // copies the verdicts that r lacks
-	// The counts of r remain those of the first search; the second one's are reported beside them.
+	second.AttributeSteps()
+	r.Decide(second.Results)
 	r.Second = &second.Counts
-	// Report the problems of the second search: a fault, the reason for missing traces, and an early stop.
 	r.Fault, r.NoTraces = second.Fault, second.NoTraces
 	engine.SetIncomplete(r, second.Stopped)
 	r.Seconds += second.Seconds
@@ -75,8 +73,6 @@ func (s *search) check(ctx context.Context) *result.Search {
 	return s.report()
 }
 
-// wantsCoverage reports whether a search that has found this many states should compute coverage. The options can force
-// it on or off, and on wins. By default only a small search computes it, since it takes another pass over the states.
 func (s *search) wantsCoverage(states uint64) bool {
 	switch {
 	case s.options.Coverage:
@@ -87,14 +83,12 @@ func (s *search) wantsCoverage(states uint64) bool {
 	return states <= coverageStates
 }
 
-// report returns the results of the search. It adds coverage and growth, for which it reads the states again.
+// report reads the states again for coverage and growth.
 func (s *search) report() *result.Search {
 	r := s.plan.Report(&s.summary, s.levelSizes())
 	engine.SetIncomplete(r, s.incomplete)
-	// The reasons, if any, why counterexamples could not be built and why the checkpoint could not be written.
 	r.NoTraces, r.Unsaved = s.noTraces, s.unsaved
 	r.MemoryBytes = max(s.peakBytes, s.bytes())
-	// All states were expanded, so the properties without a violation or witness are decided too.
 	if s.exhausted {
 		s.plan.Conclude(r, &s.summary, s.exists)
 	}
@@ -106,10 +100,8 @@ func (s *search) report() *result.Search {
 	if canExpand && s.wantsCoverage(r.Distinct) {
 		s.addCoverage(r)
 	}
-	// A limit has ended the search. Name the field that keeps it growing, such as a counter without a bound.
 	if canExpand && !r.Exhausted && s.incomplete != nil {
-		lastNonEmptyLevel := r.Depth - 1 // Depth counts the levels with states, and the first is level 0
-		r.Growth = s.describeGrowth(lastNonEmptyLevel)
+		r.Growth = s.describeGrowth(r.Depth - 1)
 	}
 	r.Seconds = time.Since(s.started).Seconds()
 	return r

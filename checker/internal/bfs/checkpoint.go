@@ -11,9 +11,8 @@ import (
 	"mc/internal/machine/memory"
 )
 
-// With Options.Checkpoint, a search appends each complete level to a file. If the file has levels
-// already, the search reads them and continues with the next one. All else is as without the
-// file: the states are in memory.
+// With Options.Checkpoint, a search appends each complete level to a file, and begins with the levels that the file
+// already has. All states are still in memory.
 
 // levelSummary is what a search knows after a level, except for its states.
 type levelSummary struct {
@@ -29,33 +28,28 @@ func (s *search) restore() {
 		return
 	}
 	s.checkpoint = file
-	// allFit becomes false if the memory limit is reached; insertPart has then stopped the search.
 	w, allFit := s.workers[0], true
-	insert := func(states []uint64) { // into the seen set; w.query holds the states that are still to be inserted
+	insert := func(states []uint64) {
 		w.writer.Prepare(&w.query, states)
 		for allFit && w.query.Pending() {
 			allFit = w.insertPart()
 		}
 	}
-	// Read calls insert for the states of each level and then s.addLevel. saved gets the summary of the last level.
 	var saved levelSummary
 	err = file.Read(s.ctx, &saved, insert, s.addLevel)
 	if err != nil {
 		s.stop(err)
 	}
-	if s.levels() == 0 { // nothing was saved
+	if s.levels() == 0 {
 		return
 	}
-	// The saved search had begun to check steps for integer overflow, so this one must go on with that.
 	if saved.ChecksOverflow {
 		s.enableOverflowCheck()
 	}
-	// If states are missing, the search is stopped. The saved discoveries are not used then, since the states on the
-	// way to them may be among the missing ones.
+	// If states are missing, the search is stopped, and the behaviours to the saved discoveries may be cut.
 	if allFit && err == nil {
 		s.restoreSummary(saved.Summary)
 	}
-	// Publish the restored counts as the progress.
 	s.collect()
 }
 
@@ -91,7 +85,6 @@ func (s *search) writeLevel() {
 	if s.checkpoint == nil || s.summary.HasFault() || s.stopped() {
 		return
 	}
-	// The workers collect states in buffers of their own, and take turns to write them.
 	var writing sync.Mutex
 	write := func(w *worker) {
 		writing.Lock()
@@ -108,7 +101,7 @@ func (s *search) writeLevel() {
 	if s.stopped() {
 		return // visitLevel may have skipped states, so the level must not count
 	}
-	for _, w := range busy { // write what is left in their buffers
+	for _, w := range busy {
 		write(w)
 	}
 	err := s.checkpoint.EndLevel(levelSummary{Summary: s.summary, ChecksOverflow: s.checksOverflow})
@@ -117,8 +110,7 @@ func (s *search) writeLevel() {
 	}
 }
 
-// closeCheckpoint closes the checkpoint file, if it is open. err is the error that has ended the writing, or nil. It
-// records err, or else an error of closing, so that the report can explain why the search is not saved.
+// closeCheckpoint closes the file, if it is open. err is the error that has ended the writing, or nil.
 func (s *search) closeCheckpoint(err error) {
 	if s.checkpoint == nil {
 		return

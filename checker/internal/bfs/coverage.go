@@ -27,8 +27,8 @@ type coverage struct {
 	reached []memory.Bits     // by action: the states it leads to; shared by all workers
 }
 
-// addCoverage expands all states again and adds the coverage to r: statistics on the actions and on the values of the
-// fields. If the context ends, it goes on for a grace period, and then gives up.
+// addCoverage expands all states again to count the values of each field and the steps of each action. If the
+// context ends, it goes on for a grace period, and then gives up.
 func (s *search) addCoverage(r *result.Search) {
 	grace := time.Since(s.started) // as long as the search has taken
 	if !s.options.Coverage {
@@ -36,7 +36,6 @@ func (s *search) addCoverage(r *result.Search) {
 	}
 	graceCtx, release := supervise.Prolong(s.ctx, grace)
 	defer release()
-	// For each action, reached has a bit for each state that the action leads to. All workers share these sets.
 	names, reached := s.m.FieldNames(), make([]memory.Bits, len(s.m.Actions))
 	for i := range reached {
 		reached[i] = memory.NewBits(s.set.Refs())
@@ -44,7 +43,6 @@ func (s *search) addCoverage(r *result.Search) {
 	}
 	byWorker := make([]coverage, len(s.workers))
 	for i := range byWorker {
-		// Each worker counts for itself where each action is enabled, and collects the values of each field.
 		byWorker[i] = coverage{enabled: make([]uint64, len(reached)), reached: reached}
 		for range names {
 			byWorker[i].values = append(byWorker[i].values, map[string]bool{})
@@ -63,15 +61,12 @@ func (s *search) addCoverage(r *result.Search) {
 	s.mergeCoverage(r, byWorker)
 }
 
-// mergeCoverage adds what all workers have seen to r: the number of values of each field, and for each action the
-// number of states in which it is enabled and to which it leads.
 func (s *search) mergeCoverage(r *result.Search, all []coverage) {
 	for i, name := range s.m.FieldNames() {
 		values := all[0].values[i]
 		for _, c := range all[1:] {
 			maps.Copy(values, c.values[i])
 		}
-		// Workers stop collecting just beyond maxValues, so a larger count only means "more than that".
 		r.Fields = append(r.Fields, result.Values{Field: name, Values: min(len(values), maxValues), More: len(values) > maxValues})
 	}
 	for i := range r.Actions {
@@ -80,28 +75,24 @@ func (s *search) mergeCoverage(r *result.Search, all []coverage) {
 		for _, c := range all {
 			count.Enabled += c.enabled[action]
 		}
-		count.Distinct = all[0].reached[action].Count() // reached is shared, so any worker has the total
+		count.Distinct = all[0].reached[action].Count() // all workers share reached
 	}
 }
 
-// add adds a state to the coverage: the values of its fields, the actions that are enabled in it, and the states that
-// each of them leads to.
 func (c *coverage) add(w *worker, state []byte) {
 	m := w.search.m
 	for i, values := range c.values {
 		value := m.FieldBytes(i, state)
-		// Most fields are as in the previous state, whose values are recorded already. That saves the lookup.
 		changed := c.before == nil || !bytes.Equal(value, m.FieldBytes(i, c.before))
-		// Collect up to maxValues+1 values: the last one shows that there are more. The lookup comes first because,
-		// unlike the assignment, it does not allocate the key.
+		// One value beyond maxValues shows that there are more. The lookup, unlike the assignment, allocates no key.
 		if changed && len(values) <= maxValues && !values[string(value)] {
 			values[string(value)] = true
 		}
 	}
 	c.before = append(c.before[:0], state...)
 	// An action counts as enabled once per state. Labels are ordered by action, so its steps are consecutive.
-	previousAction := -1 // none yet
-	for i, r := range w.lookUp(state, allSuccessors) {
+	previousAction := -1
+	for i, r := range w.lookUp(state, nil) {
 		if bytes.Equal(w.Batch.State(i), state) {
 			continue // stuttering
 		}

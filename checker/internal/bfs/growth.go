@@ -30,8 +30,7 @@ func (s *search) describeGrowth(lastLevel int) string {
 		return ""
 	}
 	text := "field " + s.m.FieldNames()[field]
-	// To count which action changes the field, expand the deepest of the early samples. Steps may be slow, so take only
-	// 1/64 as many states as the search has found, plus a few.
+	// Steps may be slow, so expand only the deepest of the early samples.
 	const fraction, atLeast = 64, 16
 	expanded := min(len(early), s.set.Len()/fraction+atLeast)
 	changes := s.countChanges(early[len(early)-expanded:], field)
@@ -57,14 +56,12 @@ func (s *search) countNewValues(field int, early, late [][]byte) (n int) {
 
 // sample returns evenly spaced states of a level. If states are large or have many fields, it returns fewer.
 func (s *search) sample(level int) (states [][]byte) {
-	// The caller keeps the samples of many levels and compares each field. So a sample is limited in its states, and in
-	// their total of fields and bytes. The limits are rough.
+	// The caller keeps the samples of many levels, and compares each field.
 	const leastStates, mostStates, mostFields, mostBytes = 16, 1 << 10, 1 << 15, 1 << 18
 	byFields := mostFields / (len(s.m.FieldNames()) + 1) // there may be no fields
 	byBytes := mostBytes / s.m.StateBytes
 	size := max(leastStates, min(mostStates, byFields, byBytes))
-	step := s.levelSize(level)/size + 1 // never 0
-	// Each writer of the seen set numbers the states that it inserts. A level has a range of numbers from each writer.
+	step := s.levelSize(level)/size + 1
 	for writer, first := range s.levelStarts[level] {
 		end := s.levelStarts[level+1][writer]
 		for n := first; n < end; n += step {

@@ -16,8 +16,8 @@ import (
 	"mc/model/result"
 )
 
-// checkLiveness checks the temporal properties, if any, on the explored graph, and then releases the graph. If the
-// search was incomplete, it can still find a lasso in the explored part.
+// checkLiveness checks the temporal properties, if any, and then releases the graph. If the search was incomplete, it
+// can still find a lasso in the explored part.
 //
 // If the context ends, properties that are still undecided remain incomplete. A property that is already known to be
 // violated remains violated, even without a lasso.
@@ -25,8 +25,8 @@ func (s *search) checkLiveness() {
 	if s.graph == nil {
 		return
 	}
-	defer s.graph.Close() // frees memory for building the counterexamples afterwards
-	defer func() {        // a failed allocation panics; it only makes the run incomplete
+	defer s.graph.Close() // makes room for rebuilding behaviours
+	defer func() {
 		if err := memory.Recovered(recover()); err != nil {
 			s.incomplete = err
 		}
@@ -49,7 +49,7 @@ func (s *search) checkLiveness() {
 	for _, p := range properties {
 		defer p.Close()
 	}
-	s.collect() // moves the faults of the predicates, if any, from the workers to s.summary
+	s.collect()
 	if s.summary.HasFault() {
 		s.incomplete = engine.ErrSpecFault
 		s.exhausted = false // otherwise the report would conclude that the remaining properties hold
@@ -133,9 +133,8 @@ func (s *search) recoverRecomputing() {
 	}
 }
 
-// addTemporalResult stores the result r for a temporal property. As a check of the search itself, it
-// replays a counterexample on the spec, and panics if that does not violate the property. It keeps the counterexample
-// only if the options ask for it.
+// addTemporalResult stores the result of a temporal property. As a check of the search itself, it replays the
+// counterexample, and panics if that does not violate the property and the view is not to blame.
 func (s *search) addTemporalResult(property int, r *result.Result) {
 	s.temporalResults[property] = r
 	if r.Behaviour == nil {
@@ -172,7 +171,7 @@ func (s *search) evaluatePredicates() (all []*liveness.Property) {
 			for i, property := range s.temporal {
 				v, fault := w.Evaluator.Values(property, state)
 				if fault != nil {
-					// The predicate has failed, as by a panic. v is invalid, but a fault cancels the liveness check.
+					// v is invalid, but a fault cancels the check.
 					w.RecordFault(level)
 				}
 				all[i].Add(r, v)
@@ -182,7 +181,6 @@ func (s *search) evaluatePredicates() (all []*liveness.Property) {
 	return all
 }
 
-// graphBytes returns the memory of the state graph for liveness checking, if the search keeps one.
 func (s *search) graphBytes() int64 {
 	if s.graph == nil {
 		return 0
@@ -190,14 +188,13 @@ func (s *search) graphBytes() int64 {
 	return s.graph.Bytes()
 }
 
-// growGraph makes room in s.graph for the edges of all known states. That graph exists only if the search checks
-// liveness. growGraph is called between levels. It stops the search if there are too many states or too little memory.
+// growGraph makes room in the graph, if any, for the edges of all known states, or stops the search.
 func (s *search) growGraph() {
-	defer s.recoverMemory() // MakeRoom panics if it cannot allocate
+	defer s.recoverMemory()
 	if s.graph == nil || s.stopped() {
 		return
 	}
-	if s.set.Refs() > liveness.MaxNodes { // the graph numbers the states by their references, all below Refs
+	if s.set.Refs() > liveness.MaxNodes {
 		s.stop(fmt.Errorf("%w where temporal properties are asked", engine.StateLimit(liveness.MaxNodes)))
 		return
 	}
@@ -213,7 +210,6 @@ func (s *search) reportLiveness(r *result.Search) {
 		r.EdgeBytes = s.graph.Bytes()
 	}
 	for i, p := range s.options.Properties {
-		// There is no result if the property is not temporal, or was not checked. It then stays as it is in r.
 		res := s.temporalResults[p]
 		if res == nil {
 			continue
@@ -221,11 +217,10 @@ func (s *search) reportLiveness(r *result.Search) {
 		if res.Verdict == result.Violated {
 			r.Results[i] = *res
 		}
-		// The property holds only if the spec has no fault. A fault can appear after the liveness check: rebuilding a
-		// behaviour may show that the spec is not deterministic, and then the graph proves nothing.
+		// Rebuilding a behaviour may have shown since that the spec is not deterministic. Then the graph proves nothing.
 		if res.Verdict == result.Holds && r.Fault == nil {
 			r.Results[i] = *res
-			r.Results[i].Bound = r.Cut // the number of states cut off by the spec's bound, which limits the verdict
+			r.Results[i].Bound = r.Cut
 		}
 	}
 }

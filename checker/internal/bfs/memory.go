@@ -64,8 +64,7 @@ func (s *search) spareBytes(used int64) int64 {
 	return max(1, s.options.MaxMemory-s.options.OtherMemory-used)
 }
 
-// fits reports whether the search may use this many bytes in total. OtherMemory counts against the limit too; a
-// MaxMemory of 0 means no limit.
+// fits reports whether the search may use this many bytes in total.
 func (s *search) fits(bytes int64) bool {
 	return s.options.MaxMemory <= 0 || bytes+s.options.OtherMemory <= s.options.MaxMemory
 }
@@ -73,9 +72,8 @@ func (s *search) fits(bytes int64) bool {
 // bytes returns the number of bytes currently used outside the Go heap.
 func (s *search) bytes() int64 { return s.set.Bytes() + s.graphBytes() }
 
-// levelBytes estimates the bytes on the Go heap for the bookkeeping of all levels. Each level has a word for each
-// worker, and a few more. This matters for a spec with an unbounded counter, whose many tiny levels take more memory
-// than its states.
+// levelBytes estimates the bytes on the Go heap for the bookkeeping of all levels. With an unbounded counter, the
+// many tiny levels take more memory than their states.
 func (s *search) levelBytes() int64 {
 	const (
 		extraWords = 8 // for the slice of a level, and for its size in the report

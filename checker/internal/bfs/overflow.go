@@ -14,13 +14,10 @@ import (
 // The check takes time, and a step can only overflow if it starts or ends in a state with an integer near the end of
 // its range. So the check is off until a worker finds the first such state and sets mayOverflow. That state is in the
 // last level, so only the steps into this level can have overflowed unnoticed. They are repeated with the check.
-//
-// It is called after each level, before the workers' discoveries are collected.
 func (s *search) watchOverflow() {
 	if s.checksOverflow || !slices.ContainsFunc(s.workers, func(w *worker) bool { return w.mayOverflow }) {
 		return
 	}
-	// Turn the check on for all steps from now on, including those that are repeated below.
 	s.enableOverflowCheck()
 	if s.lastLevel() == 0 { // there were no steps yet
 		return
@@ -28,9 +25,8 @@ func (s *search) watchOverflow() {
 	level := s.lastLevel() - 1
 	var overflowed atomic.Bool
 	s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
-		// Discard the successors: only the fault matters.
 		defer w.Clear()
-		_, fault := w.Evaluator.Successors(state, w.Batch) // a state outside the bound has no steps
+		_, fault := w.Evaluator.Successors(state, w.Batch)
 		if fault != nil && fault.Kind == machine.Overflow {
 			w.RecordFault(level)
 			overflowed.Store(true)
@@ -44,7 +40,6 @@ func (s *search) watchOverflow() {
 	}
 }
 
-// enableOverflowCheck makes the workers check every step for integer overflow from now on.
 func (s *search) enableOverflowCheck() {
 	s.checksOverflow = true
 	for _, w := range s.workers {
@@ -52,13 +47,11 @@ func (s *search) enableOverflowCheck() {
 	}
 }
 
-// noteMayOverflow sets w.mayOverflow if a new state has an integer near the end of its range. After the level, that
-// makes the search start to check steps for integer overflow.
 func (w *worker) noteMayOverflow() {
-	if w.search.checksOverflow || w.mayOverflow { // the check is on already, or will be
+	if w.search.checksOverflow || w.mayOverflow {
 		return
 	}
-	for _, i := range w.newStates { // positions in w.Batch
+	for _, i := range w.newStates {
 		if w.Evaluator.MayOverflow(w.Batch.State(i)) {
 			w.mayOverflow = true
 			return

@@ -32,7 +32,7 @@ func (s *search) currentProgress() engine.Progress {
 	p := *s.progress.Load()
 	p.Distinct, p.Memory, p.Elapsed = uint64(s.set.Known()), s.bytes(), time.Since(s.started)
 	for _, w := range s.workers {
-		p.Generated += w.publishedGenerated.Load() // what it has generated in the current level
+		p.Generated += w.publishedGenerated.Load()
 	}
 	return p
 }

@@ -11,22 +11,23 @@ import (
 	"mc/internal/machine/memory"
 )
 
-// trail has the states on the shortest behaviours to a discovery: see engine.Expander.Follow.
+// trail has the states on the shortest behaviours to a discovery. The search stores no parents: that would take
+// memory, and the first parent found depends on timing. So these states are marked afterwards: those that exhibit the
+// discovery, and in each earlier level those with a marked successor in the next one.
 type trail struct {
 	*engine.Discovery
 	marks memory.Bits // by reference
 }
 
-// rebuildBehaviours adds the requested behaviours to the discoveries (violations, witnesses and faults). The search
-// stores no parents, so this takes passes over the states. If the system is out of memory, it sets s.noTraces to the
-// reason.
+// rebuildBehaviours adds the requested behaviours to the discoveries. If the system is out of memory, it sets
+// s.noTraces.
 func (s *search) rebuildBehaviours() {
 	defer func() {
 		if err := memory.Recovered(recover()); err != nil {
 			s.noTraces = err.Error()
 		}
 	}()
-	// markLevel stops early once the context has ended. It tests that for every state, and a flag is faster to read.
+	// markLevel tests for every state whether the context has ended, and a flag is faster to read.
 	release := context.AfterFunc(s.ctx, func() { s.ctxEnded.Store(true) })
 	defer release()
 	var wanted []*engine.Discovery
@@ -54,21 +55,17 @@ func (s *search) behavioursPerPass(wanted int) int {
 // rebuild adds the behaviours to some discoveries, with at most one pass over the states. For each, it marks the
 // states on shortest behaviours to it, and then follows the marks from an initial state.
 func (s *search) rebuild(discoveries []*engine.Discovery) {
-	// A trail is a discovery with its marks. A quick depth-first search marks some of them. The others are marked
-	// together, in one pass from the deepest level back to the initial states.
 	var trails, unmarked []trail
-	deepest := -1 // the last level of an unmarked trail; -1 skips the pass if there is none
+	deepest := -1 // the last level of an unmarked trail
 	for _, d := range discoveries {
 		t := trail{Discovery: d, marks: memory.NewBits(s.set.Refs())}
 		defer t.marks.Close()
 		trails = append(trails, t)
-		done := s.markDepthFirst(t)
-		if !done {
+		if !s.markDepthFirst(t) {
 			unmarked = append(unmarked, t)
 			deepest = max(deepest, d.Level)
 		}
 	}
-	// The hashes of the marked states in the level after the current one; nil at first.
 	var next filter
 	for level := deepest; level >= 0; level-- {
 		next = s.markLevel(unmarked, level, next)
@@ -90,22 +87,17 @@ func (s *search) rebuild(discoveries []*engine.Discovery) {
 	}
 }
 
-// markDepthFirst tries to find a shortest behaviour to t.Discovery (a violation, witness or fault), and adds its states
-// to t.marks. The caller builds the counterexample from them. Of several shortest behaviours, it finds the first in the
-// order of the steps, so the counterexample is the same in every run.
-//
-// It searches depth-first, which is quick if many states lead to the discovery. That is when the alternative,
-// markLevel, is slow. After at most 1/64 of the states it gives up, and returns false without any marks.
+// markDepthFirst tries to mark the first shortest behaviour of t, in the order of the steps. That is quick if many
+// states lead to the discovery, which is when markLevel is slow. After at most 1/64 of the states it gives up, and
+// returns false without any marks.
 func (s *search) markDepthFirst(t trail) bool {
 	if s.plan.Reduces() {
-		// The set stores a representative of each state. Its steps may come in another order, so the search would not find the
-		// first behaviour.
+		// The steps of a representative may come in another order, so this would not find the first behaviour.
 		return false
 	}
 	w, visited := s.workers[0], map[seen.Ref]bool{}
 	state := memory.Bytes(make([]uint64, s.m.StateBytes/memory.WordBytes))
-	// path[level] begins with the state that the search is at in that level. The rest are its siblings that are not
-	// tried yet.
+	// path[level] has the current state of that level, and then its siblings that are not tried yet.
 	path := [][]seen.Ref{nil}
 	budget := min(s.set.Known()/64, maxDepthFirstStates)
 	for _, initial := range s.m.Init[:min(budget, len(s.m.Init))] {
@@ -114,7 +106,7 @@ func (s *search) markDepthFirst(t trail) bool {
 	for len(visited) < budget && len(path) > 0 {
 		level := len(path) - 1
 		if len(path[level]) == 0 {
-			path = path[:level] // back to the parent, which is visited now and so is dropped next
+			path = path[:level]
 			continue
 		}
 		r := path[level][0]
@@ -126,11 +118,11 @@ func (s *search) markDepthFirst(t trail) bool {
 		visited[r] = true
 		s.set.Read(r, state)
 		if level < t.Level {
-			successors := slices.Clone(w.lookUp(state, allSuccessors)) // the next lookUp overwrites its result
+			successors := slices.Clone(w.lookUp(state, nil))
 			path = append(path, successors)
 		} else if w.Exhibits(t.Discovery, state) {
 			for _, inLevel := range path {
-				t.marks.Add(uint64(inLevel[0])) // the state that the search is at
+				t.marks.Add(uint64(inLevel[0]))
 			}
 			return true
 		}
@@ -151,7 +143,6 @@ func (s *search) trailBytes() int64 {
 // nearly all unmarked successors before they are looked up.
 type filter = memory.Bits
 
-// bitOf returns the bit of a state in a filter.
 func (s *search) bitOf(f filter, state []byte) uint64 {
 	return s.set.Hash(memory.Words(state)) % uint64(len(f)*64)
 }
@@ -159,16 +150,12 @@ func (s *search) bitOf(f filter, state []byte) uint64 {
 // maxFilterWords is the maximum size of a filter: 256 KiB.
 const maxFilterWords = 1 << 15
 
-// markLevel marks the states of a level that lead to a discovery, such as a violation. Each discovery has its own
-// marks, in a trail. A state leads to the discovery if it exhibits it, or has a marked successor in the next level. So
-// the caller goes through the levels backwards.
-//
-// The result is a filter: a bit for the hash of each marked state. next is the filter of the next level, or nil for the
-// deepest one. It saves looking up most unmarked successors.
+// markLevel marks the states of a level for all trails, and returns their filter. next is the filter of the next
+// level, or nil for the deepest one.
 func (s *search) markLevel(trails []trail, level int, next filter) filter {
-	current := make(filter, min(maxFilterWords, s.levelSize(level)+1)) // a word for each state, and never empty
-	hasMark := make([]atomic.Bool, len(trails))                        // in this level
-	var withoutMark atomic.Int64                                       // number of trails that pass through this level and have no mark in it yet
+	current := make(filter, min(maxFilterWords, s.levelSize(level)+1))
+	hasMark := make([]atomic.Bool, len(trails))
+	var withoutMark atomic.Int64 // number of trails that pass through this level and have no mark in it yet
 	for _, t := range trails {
 		if t.Level >= level {
 			withoutMark.Add(1)
@@ -188,8 +175,7 @@ func (s *search) markLevel(trails []trail, level int, next filter) filter {
 			if leadsToMark || t.Level == level && w.Exhibits(t.Discovery, state) {
 				t.marks.Add(uint64(r))
 				current.Add(s.bitOf(current, state))
-				isFirstMark := !hasMark[i].Load() && !hasMark[i].Swap(true) // Load avoids most writes
-				if isFirstMark {
+				if !hasMark[i].Load() && !hasMark[i].Swap(true) { // Load avoids most writes
 					withoutMark.Add(-1)
 				}
 			}
@@ -214,7 +200,6 @@ func (s *search) inLevel(level int, r seen.Ref) bool {
 // query of w.
 func (w *worker) lookUp(state []byte, wanted func(successor []byte) bool) []seen.Ref {
 	w.Successors(state)
-	// With symmetry, the set has only one representative for all renamings of a state.
 	stored := w.Representatives()
 	w.sought = w.sought[:0]
 	for i := range stored.Len() {
@@ -235,12 +220,8 @@ func (w *worker) ref(state []byte) seen.Ref {
 	return w.query.Refs[0]
 }
 
-// allSuccessors is the argument of lookUp that selects all successors.
-var allSuccessors func(successor []byte) bool
-
-// diagnose explains why rebuilding a counterexample or witness failed with the error why, after the part b. It returns
-// a fault of the spec: the spec is not symmetric or not deterministic. If there is none, mc has a bug, and diagnose
-// panics.
+// diagnose returns the fault of the spec because of which rebuilding has failed after b: the spec is not symmetric
+// or not deterministic. If there is none, mc has a bug, and diagnose panics with why.
 func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 	// The search itself may have noticed the reason already.
 	if d := s.summary.Discovery(engine.SpecFault); d != nil && d.Fault != nil {
@@ -251,14 +232,11 @@ func (s *search) diagnose(b *machine.Behaviour, why error) *machine.Fault {
 			return fault
 		}
 	}
-	// Expand the searched states again, and compare their steps with those that the search has counted.
 	if fault := s.compareSteps(); fault != nil {
 		return fault
 	}
-	// Finally, look for any state that gives different results when it is evaluated several times.
 	var found atomic.Pointer[machine.Fault]
 	varies := s.exists(func(e *machine.Evaluator, state []byte) bool {
-		// RecheckOften returns nil for a state without differences. Of several faults, the first is kept.
 		found.CompareAndSwap(nil, e.RecheckOften(state))
 		return found.Load() != nil
 	})
@@ -280,7 +258,7 @@ func (s *search) compareSteps() *machine.Fault {
 	for level := range s.lastLevel() {
 		s.visitLevel(level, func(w *worker, _ seen.Ref, state []byte) {
 			defer w.Clear()
-			for i, r := range w.lookUp(state, allSuccessors) {
+			for i, r := range w.lookUp(state, nil) {
 				steps[w.Batch.Labels[i]].Add(1)
 				if r == seen.Missing {
 					leadsOutside[w.Batch.Labels[i]].Store(true)

@@ -19,6 +19,9 @@ import (
 
 // search is a breadth-first search. It completes each level before it expands the next one. So everything is found
 // at its minimum depth, and the counts after each level do not depend on the number of workers.
+//
+// The seen set is also the queue. Each worker inserts states with its own writer, which numbers them, so a level is
+// one range of numbers for each writer: from levelStarts[level][writer] up to levelStarts[level+1][writer].
 type search struct {
 	ctx     context.Context // see explore
 	m       *machine.Machine
@@ -27,15 +30,13 @@ type search struct {
 	workers []*worker
 	started time.Time
 
-	// The seen set is also the queue. Each worker inserts states with a writer of its own, which numbers them. Level L
-	// consists of the states levelStarts[L][w] to levelStarts[L+1][w]-1 of each writer w. The following three fields
-	// change only between levels, while no worker runs.
+	// levelStarts, sequences and summary change only between levels, while no worker runs.
 	set         *seen.Set
 	levelStarts [][]int
 	sequences   []seen.Sequence // by writer: the states of all complete levels
 	summary     engine.Summary  // of all complete levels
 
-	growing        sync.Mutex                      // held to grow the set, together with the gates of all workers
+	growing        sync.Mutex                      // see makeRoom
 	stopReason     atomic.Pointer[error]           // see stop
 	progress       atomic.Pointer[engine.Progress] // after the last level
 	checksOverflow bool                            // see watchOverflow
@@ -61,20 +62,20 @@ type worker struct {
 	search *search
 	index  int
 	writer *seen.Writer
-	// gate is held while the worker uses the set. Only search.makeRoom contends for it, and it is taken once for many states.
+	// gate keeps the set and the graph from changing shape while the worker uses them. Only makeRoom contends for it.
 	gate sync.Mutex
 
 	visited   []uint64   // states that visitBlock has read
 	query     seen.Query // for the batch
-	newStates []int      // their positions in the batch
-	// The previous batch. It waits while the processor prefetches the memory for its query.
+	newStates []int      // positions in the batch of the states that insertPart found new
+	// The previous batch: see flush.
 	held        *machine.Batch
 	heldQuery   seen.Query
 	heldParents []engine.Parent
 
-	publishedGenerated atomic.Uint64 // copy of Generated after the last batch
+	publishedGenerated atomic.Uint64 // Generated after the last batch, for progress reports
 	mayOverflow        bool          // some new state has an integer near the end of its range
-	tried, mostTried   int           // orders of members tried for the current state, and the maximum for any: see stopTrying
+	tried, mostTried   int           // see stopTrying
 	sought             []uint64      // states for lookUp
 	unwritten          []uint64      // states for the checkpoint
 	_                  memory.Padding
@@ -91,14 +92,12 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	if len(m.Init) > 0 {
 		base = m.Init[0]
 	}
-	temporal := m.Agenda(o.Properties)[machine.OnBehaviours] // the properties that are checked on whole behaviours
-	firstLevelStart := make([]int, o.Workers)                // for each worker, the first level starts at its state 0
+	temporal := m.Agenda(o.Properties)[machine.OnBehaviours]
 	s := &search{
 		m: m, options: o, plan: o.Plan(m, o.Properties), started: time.Now(),
-		set: seen.New(base, o.Workers), levelStarts: [][]int{firstLevelStart},
+		set: seen.New(base, o.Workers), levelStarts: [][]int{make([]int, o.Workers)},
 		temporal: temporal, temporalResults: map[int]*result.Result{},
 	}
-	// Until the first level is complete, progress reports show that it is being searched.
 	s.progress.Store(&engine.Progress{Depth: 1})
 	if len(s.temporal) > 0 {
 		s.graph = liveness.NewGraph(m, s.set, o.Workers)
@@ -109,18 +108,15 @@ func newSearch(m *machine.Machine, o engine.Options) *search {
 	return s
 }
 
-// newWorker returns the worker with the given index. It inserts states into the seen set with a writer of its own.
 func (s *search) newWorker(index int, writer *seen.Writer) *worker {
 	w := &worker{
 		Expander: *s.plan.NewExpander(), search: s, index: index, writer: writer,
-		// The worker fills one batch while it holds the previous one. A batch needs spare room, since the successors
-		// of its last state may take it beyond BatchStates.
+		// The successors of the last state may take a batch beyond BatchStates.
 		held:    s.m.NewBatch(2 * engine.BatchStates),
-		visited: make([]uint64, visitedStates*s.m.StateBytes/memory.WordBytes), // for states read from the set
+		visited: make([]uint64, visitedStates*s.m.StateBytes/memory.WordBytes),
 	}
-	// Checking steps for integer overflow takes time, so it is off until watchOverflow sees a need.
-	w.Evaluator.AllowOverflow(true)
-	// With symmetry, finding the representative of one state can take so long that it must be interruptible.
+	w.Evaluator.AllowOverflow(true) // see watchOverflow
+	// Finding the representative of a single state can take very long.
 	w.Canonizer.StopWhen(w.stopTrying)
 	return w
 }
@@ -134,7 +130,7 @@ func (s *search) explore(ctx context.Context) {
 	if s.options.Checkpoint != "" {
 		s.restore()
 	}
-	if s.levels() == 0 { // nothing was restored
+	if s.levels() == 0 {
 		s.insertInit()
 	}
 	for !s.ends() {
@@ -145,7 +141,7 @@ func (s *search) explore(ctx context.Context) {
 		s.expandLevel()
 	}
 	s.explored = true
-	s.closeCheckpoint(nil) // nil: no write has failed
+	s.closeCheckpoint(nil)
 }
 
 // ends reports whether the search ends with the last level, and sets s.incomplete or s.exhausted.
@@ -169,7 +165,6 @@ func (s *search) ends() (ends bool) {
 // must call stop first, unless the search is already stopped. That ensures that no property is reported to hold.
 func (s *search) stop(why error) { s.stopReason.CompareAndSwap(nil, &why) }
 
-// stopped reports whether stop was called.
 func (s *search) stopped() bool { return s.stopReason.Load() != nil }
 
 // insertInit makes the first level from the initial states.
@@ -193,45 +188,35 @@ func (s *search) insertInit() {
 // level, even after a violation, so the results do not depend on the order of states either.
 func (s *search) expandLevel() {
 	last, undecided := s.lastLevel(), s.plan.Undecided(&s.summary)
-	// Tell each worker what all of them have achieved so far.
 	for _, w := range s.workers {
 		w.Undecided = undecided
 		w.HashesSteps = s.checkpoint != nil && engine.Rechecked(s.statesBefore(last))
-		// With symmetry, workers verify that the spec treats all renamings of a state (its orbit) alike, up to a limit
-		// on the states verified in the whole search. summary.Orbits is the number of those states so far.
-		w.Verified = s.summary.Orbits
+		w.Verified = s.summary.Orbits // the limit on verifying symmetry is for the whole search
 	}
 	busy := s.visitLevel(last, func(w *worker, r seen.Ref, state []byte) {
-		full := w.Expand(last, r, state)
-		if full {
+		if w.Expand(last, r, state) {
 			w.flush()
 		}
 	})
-	// flush works one batch behind: it holds the current batch of successors back, and inserts the one that it held
-	// before. So it takes two calls to insert everything.
 	for _, w := range busy {
-		w.flush() // inserts the held batch, and holds the last one
-		w.flush() // inserts the last one
+		w.flush()
+		w.flush() // flush is one batch behind
 	}
 	s.endLevel()
 }
 
-// flush passes the current batch of successors on to the seen set, with a delay of one call. It prepares the lookup
-// (query) of this batch, which makes the processor prefetch memory, and holds the batch back. Meanwhile it inserts the
-// batch that the previous call has held back.
+// flush prepares the lookup of the current batch and inserts the previous one. The delay gives the processor time to
+// prefetch the memory that the lookup needs.
 func (w *worker) flush() {
 	// This comes first because it changes the batch: it drops stuttering steps, and applies symmetry.
 	w.CheckSteps(w.search.lastLevel())
-	// The gate keeps other workers from growing the set during Prepare.
 	w.gate.Lock()
 	w.writer.Prepare(&w.query, w.Batch.Words())
 	w.gate.Unlock()
-	// Hold this batch back, and make the previous one current.
 	w.Batch, w.held = w.held, w.Batch
 	w.query, w.heldQuery = w.heldQuery, w.query
 	w.Parents, w.heldParents = w.heldParents, w.Parents
 	w.insert()
-	// Progress reports run on another goroutine, so they read an atomic copy of the count.
 	w.publishedGenerated.Store(w.Generated)
 	w.checkStateLimit()
 }
@@ -243,10 +228,7 @@ func (w *worker) checkStateLimit() {
 	}
 }
 
-// insert inserts the batch into the seen set and checks the new states.
-//
-// The lookup of the batch, w.query, must be prepared. If there is a graph for liveness, insert also adds the steps from
-// the expanded states (the parents) to their successors in the batch.
+// insert inserts the batch, checks its new states, and adds its steps to the graph. w.query must be prepared.
 func (w *worker) insert() {
 	s := w.search
 	defer w.Clear()
@@ -293,19 +275,15 @@ func (w *worker) insertIfRoom() bool {
 // endLevel completes the level that has just been inserted.
 func (s *search) endLevel() {
 	s.addLevel()
-	s.watchOverflow() // precedes collect: if an integer has overflowed, it drops the workers' other discoveries
-	s.collect()       // moves the workers' counts and discoveries to s.summary
-	s.growGraph()     // for temporal properties
-	s.writeLevel()    // to the checkpoint file, with s.summary
+	s.watchOverflow() // before collect: an overflow discards the workers' other discoveries
+	s.collect()
+	s.growGraph()
+	s.writeLevel()
 }
 
 // addLevel makes a level of the states that have been inserted since the last one.
-//
-// It copies no states. Each worker's writer numbers the states that it inserts, so a level is a range of numbers for
-// each writer. The current counts end this level, and are the start of the next.
 func (s *search) addLevel() {
 	next := make([]int, len(s.workers))
-	// A sequence finds a writer's states by their numbers. Replace the old ones, which may lack the new states.
 	s.sequences = s.sequences[:0]
 	for i, w := range s.workers {
 		next[i] = w.writer.Len()
@@ -315,13 +293,10 @@ func (s *search) addLevel() {
 }
 
 // collect moves the counts and discoveries of the workers to s.summary, and publishes the progress.
-//
-// It is called between two levels. The frontier is the states that are expanded next.
 func (s *search) collect() {
 	for _, w := range s.workers {
 		s.summary.MoveFrom(&w.Summary)
-		// A progress report adds publishedGenerated to the total. Reset it, or these states would count twice.
-		w.publishedGenerated.Store(0)
+		w.publishedGenerated.Store(0) // or progress would count these states twice
 	}
 	last := s.lastLevel()
 	s.progress.Store(&engine.Progress{
@@ -329,15 +304,13 @@ func (s *search) collect() {
 	})
 }
 
-// levels returns the number of complete levels. s.levelStarts also has the start of the next one.
+// levels returns the number of complete levels.
 func (s *search) levels() int { return len(s.levelStarts) - 1 }
 
 // lastLevel returns the index of the last complete level, or -1 if there is none yet.
 func (s *search) lastLevel() int { return s.levels() - 1 }
 
-// levelSize returns the number of states in a level.
 func (s *search) levelSize(level int) (n int) {
-	// Each worker numbers the states that it inserts, so a level is one range of numbers for each worker.
 	starts, ends := s.levelStarts[level], s.levelStarts[level+1]
 	for worker := range starts {
 		n += ends[worker] - starts[worker]
@@ -345,7 +318,6 @@ func (s *search) levelSize(level int) (n int) {
 	return n
 }
 
-// levelSizes returns the number of states in each level.
 func (s *search) levelSizes() (sizes []uint64) {
 	for level := range s.levels() {
 		sizes = append(sizes, uint64(s.levelSize(level)))
@@ -366,24 +338,19 @@ const (
 	visitedStates = 16  // number of states that it reads from the set at a time
 )
 
-// visitLevel calls visit for every state of a level, in parallel, and returns the workers that took part.
-//
-// Each writer of the seen set has a sequence of the states that it has inserted, and a level is a range of each
-// sequence. The workers take blocks of these ranges; any worker may take any block.
+// visitLevel calls visit for every state of a level, in parallel, and returns the workers that took part. Any worker
+// may take a block of any writer's range.
 func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (busy []*worker) {
 	busy = s.workers
-	// So few states are not worth starting goroutines.
-	if s.levelSize(level) <= 2*blockStates {
+	if s.levelSize(level) <= 2*blockStates { // not worth starting goroutines
 		busy = busy[:1]
 	}
 	taken := make([]atomic.Int64, len(s.sequences)) // number of blocks, by writer
 	supervise.Together(busy, func(w *worker) {
 		for owner, states := range s.sequences {
 			first, end := s.levelStarts[level][owner], s.levelStarts[level+1][owner]
-			// Stopping the search skips the remaining blocks only while it still explores. Later passes, such as for
-			// counterexamples, need all states.
 			for s.explored || !s.stopped() {
-				block := int(taken[owner].Add(1) - 1) // the count before adding
+				block := int(taken[owner].Add(1) - 1)
 				from := first + block*blockStates
 				if from >= end {
 					break
@@ -395,10 +362,8 @@ func (s *search) visitLevel(level int, visit func(*worker, seen.Ref, []byte)) (b
 	return busy
 }
 
-// visitBlock calls visit for the states numbered from to to-1 among those that one writer has inserted.
-//
-// Reading the seen set requires w.gate, the lock that keeps the set from growing. But visit may have to grow the set.
-// So visitBlock copies a few states under the lock, and visits the copies without it.
+// visitBlock calls visit for the states numbered from to to-1. It visits copies, without the gate, because visit may
+// grow the set.
 func (w *worker) visitBlock(states seen.Sequence, from, to int, visit func(*worker, seen.Ref, []byte)) {
 	visited, size := memory.Bytes(w.visited), w.search.m.StateBytes
 	for ; from < to; from += visitedStates {
@@ -427,10 +392,9 @@ func (s *search) exists(test func(*machine.Evaluator, []byte) bool) bool {
 	return found.Load()
 }
 
-// close frees the seen set and the graph, and closes the checkpoint file.
 func (s *search) close() {
 	s.set.Close()
-	s.closeCheckpoint(nil) // nil: no write has failed
+	s.closeCheckpoint(nil)
 	if s.graph != nil {
 		s.graph.Close()
 	}

@@ -26,7 +26,7 @@ func (s *search) checkSupervised(ctx context.Context) *result.Search {
 	if fault == nil {
 		return r
 	}
-	s.stop(engine.ErrSpecFault) // stops the other workers
+	s.stop(engine.ErrSpecFault)
 	return s.reportStuck(fault)
 }
 
@@ -49,7 +49,7 @@ func (s *search) reportStuck(fault *machine.Fault) *result.Search {
 	}
 	if r == nil {
 		p := s.currentProgress()
-		r = s.plan.Report(&engine.Summary{Generated: p.Generated}, nil) // without the sizes of the levels
+		r = s.plan.Report(&engine.Summary{Generated: p.Generated}, nil)
 		r.Distinct, r.Depth, r.MemoryBytes = p.Distinct, p.Depth, p.Memory
 	}
 	engine.EndWithFault(r, fault)
@@ -60,12 +60,10 @@ func (s *search) reportStuck(fault *machine.Fault) *result.Search {
 // retraceStates is the maximum number of states in a search for the state of a call.
 const retraceStates = 1 << 20
 
-// searchTo finds a behaviour for a fault in which a function of the spec did not return. It runs a second search, which
-// stops at the state of that call without repeating the call. It returns a run that has the fault with the behaviour,
-// or nil if it does not find the state.
+// searchTo runs a second search, which stops at the state of a call that did not return. It returns the fault with
+// its behaviour, or nil if it does not find the state.
 func (s *search) searchTo(fault *machine.Fault) *result.Search {
 	o, call := s.options, fault.Call
-	// Without the call, its state is unknown.
 	if call == nil || call.Kind == machine.CallView { // finding the state would repeat the call
 		return nil
 	}
@@ -73,7 +71,7 @@ func (s *search) searchTo(fault *machine.Fault) *result.Search {
 	if fault.Kind == machine.Endless && o.MaxMemory > 0 {
 		o.MaxMemory = max(1, o.MaxMemory-s.bytes()) // not 0, which would mean no limit
 	}
-	o.MaxStates = retraceStates // give up if the state is not among the first ones
+	o.MaxStates = retraceStates
 	// Skip temporal properties, and the property that is stuck, if any.
 	o.Properties = slices.DeleteFunc(s.m.Safety(o.Properties), func(p int) bool {
 		return call.Kind == machine.CallProperty && call.Property == p
@@ -84,7 +82,7 @@ func (s *search) searchTo(fault *machine.Fault) *result.Search {
 	if failed := second.workers[0].Represent(target); failed != nil {
 		return nil
 	}
-	second.ctx = context.Background() // the caller, reportStuck, stops waiting after a timeout
+	second.ctx = context.Background()
 	second.insertInit()
 	for !second.stopped() && !second.summary.HasFault() && second.levelSize(second.lastLevel()) > 0 {
 		// The target is found before its level is expanded, so the call is not repeated.

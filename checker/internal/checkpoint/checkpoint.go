@@ -158,8 +158,6 @@ func (f *File) Read(ctx context.Context, summary any, add func(states []uint64),
 			return err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		// States are packed: the file has only the bits that a mask selects, and the others are those of f.base. A mask
-		// frame applies to the states after it, and always precedes the first ones.
 		case kind == maskFrame:
 			codec = seen.NewCodec(f.base, memory.Words(content))
 		case kind == statesFrame:
@@ -200,32 +198,28 @@ func (f *File) rollBack(ctx context.Context, summary any) error {
 }
 
 // Add appends states of a new level. The next call of EndLevel or Close returns the error, if there is one.
-//
-// States are packed: only the bits of a mask are stored, those in which some state differs from a base state.
 func (f *File) Add(states []uint64) {
-	// Discard the summary of the previous level if it is not written yet. A restarted search continues after the last
-	// summary in the file, so no states may come between a level and its summary.
+	// A search continues after the last summary in the file, so no states may come between a level and its summary.
 	f.uncommitted = nil
 	if f.codec == nil {
-		f.useMask(make([]uint64, len(f.base))) // no bit differs from the base yet
+		f.useMask(make([]uint64, len(f.base)))
 	}
 	packed, fit := f.codec.Pack(f.packed[:0], states)
 	if !fit { // some bits differ from the base for the first time
 		f.useMask(f.codec.MaskFor(states))
-		packed, _ = f.codec.Pack(packed, states) // now they fit
+		packed, _ = f.codec.Pack(packed, states)
 	}
 	f.packed = packed
 	f.write(statesFrame, memory.Bytes(packed))
 }
 
-// useMask makes the following states be packed with a mask of varying bits, and writes it to the file.
 func (f *File) useMask(mask []uint64) {
 	f.codec = seen.NewCodec(f.base, mask)
 	f.write(maskFrame, memory.Bytes(mask))
 }
 
-// EndLevel marks the end of a level of the search in the file, and keeps the summary of the results so far for the next
-// commit. A commit syncs the file, so EndLevel makes one only if the last one is at least Interval old.
+// EndLevel ends a level, and keeps the summary for the next commit. It commits if the last commit is at least
+// Interval old.
 func (f *File) EndLevel(summary any) (err error) {
 	f.write(endFrame, nil)
 	f.uncommitted, err = json.Marshal(summary)
@@ -235,8 +229,7 @@ func (f *File) EndLevel(summary any) (err error) {
 	return f.commit()
 }
 
-// commit writes the summary of the last level, if that is still unwritten, and syncs the file. A restarted search
-// continues at the last such commit, so the levels are then safe, even if the machine stops.
+// commit writes the summary of the last level, if that is still unwritten, and syncs the file.
 func (f *File) commit() error {
 	if f.uncommitted == nil {
 		return nil
@@ -250,13 +243,12 @@ func (f *File) commit() error {
 // Close commits the last level, and closes and unlocks the file.
 func (f *File) Close() error { return errors.Join(f.commit(), f.file.Close(), f.lock.Close()) }
 
-// write appends a frame: the kind in 1 byte, the size of the content in 3, the checksum in 4, and the content. If
-// writing fails, the next Flush returns the error.
+// write appends a frame. If that fails, the next Flush returns the error.
 func (f *File) write(kind byte, content []byte) {
 	var head [headBytes]byte
-	kindAndSize := uint32(len(content))<<8 | uint32(kind) // the low byte is written first
+	kindAndSize := uint32(len(content))<<8 | uint32(kind)
 	binary.LittleEndian.PutUint32(head[:], kindAndSize)
-	f.sum = frameSum(f.sum, head[:4], content) // each checksum continues that of the frame before
+	f.sum = frameSum(f.sum, head[:4], content)
 	binary.LittleEndian.PutUint32(head[4:], f.sum)
 	_, _ = f.out.Write(head[:])
 	_, _ = f.out.Write(content)
@@ -284,16 +276,12 @@ func (f *File) newReader() *frameReader {
 }
 
 // next returns the next frame, or io.EOF. The content is valid until the next call.
-//
-// A frame is a head of 8 bytes and its content. The head has the kind in 1 byte, the size of the content in 3, and a
-// checksum in 4. The checksum continues that of the previous frame.
 func (r *frameReader) next() (kind byte, content []byte, err error) {
 	var head [headBytes]byte
 	if _, err := io.ReadFull(r.in, head[:]); err != nil {
 		return 0, nil, err
 	}
-	size := int(binary.LittleEndian.Uint32(head[:]) >> 8) // without the kind
-	// The buffer consists of words, so that the content is aligned. One more covers a partial word.
+	size := int(binary.LittleEndian.Uint32(head[:]) >> 8)
 	words := size/memory.WordBytes + 1
 	r.buffer = slices.Grow(r.buffer[:0], words)[:words]
 	content = memory.Bytes(r.buffer)[:size]

@@ -43,7 +43,6 @@ func Identify(m *machine.Machine, properties []int, symmetry bool) Search {
 	for _, state := range m.Init {
 		h.Write(state)
 	}
-	// States are stored as their differences from this base: the first initial state, if there is one.
 	base := make([]uint64, m.StateBytes/memory.WordBytes)
 	if len(m.Init) > 0 {
 		copy(memory.Bytes(base), m.Init[0])

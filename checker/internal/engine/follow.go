@@ -10,15 +10,8 @@ import (
 	"mc/model/result"
 )
 
-// Behaviours are rebuilt after the search. A search does not store the parent of each
-// state: that would take memory, and the first parent found depends on timing.
-//
-// Instead, it expands the levels again, from a discovery back to the initial states, and marks
-// the states on a shortest behaviour: the states that exhibit the discovery, and in each earlier
-// level the states with a marked successor in the next one.
-
-// Follow returns a shortest behaviour from an initial state to the discovery d, such as a violation. With an error, it
-// returns the part that it has found.
+// Follow returns a shortest behaviour from an initial state to a discovery. With an error, it returns the part that
+// it has found.
 //
 // The function marked reports whether a stored state is on such a behaviour. Among the steps to marked states, Follow
 // always takes the first in order of declaration, so the result is the same for any number of workers.
@@ -42,19 +35,17 @@ func (e *Expander) follow(d *Discovery, marked func(level int, state []byte) boo
 		}
 	}
 	for level := 0; ; level++ {
-		// The search has stored a representative of state i of the batch. The behaviour takes the original, so that
-		// members keep their names from step to step, and fields that the view hides have their values.
+		// The behaviour takes the state itself, not its representative, so that members keep their names from step to
+		// step, and fields that the view hides have their values.
 		i := e.firstMarked(level, marked)
 		if i < 0 {
 			return b, fmt.Errorf("step %d is missing", level)
 		}
 		b.States = append(b.States, slices.Clone(e.Batch.State(i)))
-		// No step leads to the initial state.
 		if level > 0 {
 			b.Labels = append(b.Labels, e.Batch.Labels[i])
 		}
 		if level == d.Level {
-			// complete adds the violating step or the fault, if any, and replays the behaviour.
 			return b, e.complete(d, b, e.Representatives().State(i))
 		}
 		e.Successors(b.States[level])
@@ -72,23 +63,18 @@ func (e *Expander) firstMarked(level int, marked func(level int, state []byte) b
 	return -1
 }
 
-// complete finishes b, the path to the state in which the search has discovered a violation, a witness or a fault of
-// the spec. It checks that the last state shows the discovery, adds the violating step or the fault, and replays b to
-// verify it. stored is the last state as the search has stored it.
+// complete adds the violating step or the fault of d, if any, to b, which ends in the level of d, and replays b.
+// stored is the representative of its last state.
 func (e *Expander) complete(d *Discovery, b *machine.Behaviour, stored []byte) error {
 	last := b.States[d.Level]
-	// Some faults cannot be reproduced, so d has a record of the fault and of the state in which it occurred.
-	endsInRecordedFault := bytes.Equal(stored, d.State)
-	violatedByStep := d.Steps > d.Level // a step invariant: one more step follows the last state
 	switch {
-	case endsInRecordedFault:
+	case bytes.Equal(stored, d.State):
 		b.Fault = d.Fault
 	case !e.Exhibits(d, last):
 		return errors.New("the last state does not show it")
 	case d.SpecFault:
 		b.Fault = e.faultAt(last)
-	case violatedByStep:
-		// stepTo leaves the successors in e.Batch, and returns the position of the violating one.
+	case d.Steps > d.Level:
 		i := e.stepTo(d.Goal, last)
 		if i < 0 {
 			return errors.New("the last step is missing")
@@ -120,23 +106,20 @@ func (e *Expander) Representatives() *machine.Batch {
 	return e.renamed
 }
 
-// Exhibits reports whether a state shows the discovery d: a violation, a witness or a fault of the spec that the search
-// has found in the level of this state. A violation or witness may also be in a step from the state. Exhibits
-// overwrites the batch.
+// Exhibits reports whether a state of the level of d, or a step from it, shows that discovery. It overwrites the
+// batch.
 func (e *Expander) Exhibits(d *Discovery, state []byte) bool {
 	switch {
-	// d.State is set only for a fault that may not be reproducible. It is the state in which that occurred.
 	case bytes.Equal(state, d.State):
 		return true
 	case d.Fault != nil && (d.Fault.Kind == machine.Endless || d.Fault.Kind == machine.Exits):
 		return false // do not call the spec to find out: it might hang or exit again
 	case d.SpecFault:
 		return e.faultAt(state) != nil
-	// d is in a step from the state, since its behaviour is longer than the d.Level steps that lead to the state.
 	case d.Steps > d.Level:
-		return e.stepTo(d.Goal, state) >= 0 // negative if no step from the state shows d
+		return e.stepTo(d.Goal, state) >= 0
 	}
-	reached, _ := e.Evaluator.Reaches(d.Goal, nil, state) // nil: no previous state; a fault does not count as d
+	reached, _ := e.Evaluator.Reaches(d.Goal, nil, state)
 	return reached
 }
 
@@ -144,7 +127,7 @@ func (e *Expander) Exhibits(d *Discovery, state []byte) bool {
 // whose step reaches the goal, or -1.
 func (e *Expander) stepTo(goal machine.Goal, state []byte) int {
 	for i := range e.Successors(state).Len() {
-		reached, _ := e.Evaluator.Reaches(goal, state, e.Batch.State(i)) // a step that fails does not reach this goal
+		reached, _ := e.Evaluator.Reaches(goal, state, e.Batch.State(i))
 		if reached {
 			return i
 		}
@@ -176,16 +159,14 @@ func ReplayError(why error) error {
 	return fmt.Errorf("cannot replay the counterexample: %w; this is an error in mc, or the spec has variables outside its state", why)
 }
 
-// EndWithFault marks a run as ended by a call of the spec's code that did not return: it has timed out, or it has ended
-// its goroutine, for example with runtime.Goexit.
+// EndWithFault marks a search as ended by a fault, and adds the fault without a path if r has none.
 func EndWithFault(r *result.Search, fault *machine.Fault) {
 	why := ErrSpecFault
-	if timedOut := fault.Kind == machine.Endless; timedOut {
+	if fault.Kind == machine.Endless {
 		why = ErrStepTimeout
 	}
 	SetIncomplete(r, why)
 	r.NeverTaken = nil // the search did not get far enough to know
-	// r.Fault is the behaviour that leads to the fault. If the caller has found none, report the fault alone.
 	if r.Fault == nil {
 		r.Fault = FaultWithoutPath(r.Machine, fault)
 	}

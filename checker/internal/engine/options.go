@@ -45,6 +45,5 @@ type Progress struct {
 // Decision is a property that a behaviour of the given length has decided.
 type Decision = struct{ Property, Steps int }
 
-// DisableCoverage turns off the coverage pass. That takes both options: Coverage forces the pass, and a small search
-// gets it anyway unless NoCoverage is set.
+// DisableCoverage turns off the coverage pass, even for a small search.
 func (o *Options) DisableCoverage() { o.Coverage, o.NoCoverage = false, true }

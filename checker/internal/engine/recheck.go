@@ -36,12 +36,11 @@ func (e *Expander) Agrees(saved Saved) (bool, error) {
 	again.HashesSteps = true
 	level, states := 0, uint64(0)
 	for ; level < len(saved.Sizes) && Rechecked(states); level++ {
-		const noLabel, noRef = 0, 0
 		again.Undecided = plan.Undecided(&again.Summary)
 		err := saved.Visit(level, func(state []byte) {
-			again.CheckState(level, noLabel, state)
+			again.CheckState(level, 0, state)
 			if level < saved.Expanded {
-				again.Expand(level, noRef, state)
+				again.Expand(level, 0, state)
 				again.CheckSteps(level)
 				again.Clear()
 			}

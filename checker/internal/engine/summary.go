@@ -46,8 +46,7 @@ func (s *Summary) Discovery(goal machine.Goal) *Discovery {
 // HasFault reports whether a fault of the spec was found.
 func (s *Summary) HasFault() bool { return s.Discovery(SpecFault) != nil }
 
-// Decided returns the properties for which the search has found a violation or a witness, in the order in which it
-// found them. Faults of the spec's code belong to no property, so they are left out.
+// Decided returns the properties that have a discovery, in the order in which they were found.
 func (s *Summary) Decided() (all []Decision) {
 	for _, d := range s.Found {
 		if !d.SpecFault {
@@ -57,9 +56,8 @@ func (s *Summary) Decided() (all []Decision) {
 	return all
 }
 
-// Record adds a discovery: a level of the search has reached a goal, such as a violation. Of two for the same goal, it
-// keeps that of the earlier level. In the same level, it prefers one that carries a Fault, because evaluating the level
-// again for the report may not reproduce that fault.
+// Record adds a discovery. Of two for the same goal, it keeps that of the earlier level, and in the same level one
+// with a Fault, which evaluating the level again may not reproduce.
 func (s *Summary) Record(d Discovery) {
 	old := s.Discovery(d.Goal)
 	switch {
@@ -87,5 +85,5 @@ func (s *Summary) MoveFrom(from *Summary) {
 		s.Record(d)
 	}
 	clear(from.Steps)
-	*from = Summary{Steps: from.Steps} // keep the zeroed slice for reuse
+	*from = Summary{Steps: from.Steps}
 }

@@ -17,12 +17,12 @@ const grace = 100 * time.Millisecond
 // lateSteps is the most steps of a trace that is made after the context has ended.
 const lateSteps = 2000
 
-// AddTraces turns the behaviours of a run into text, so that package traces can print them. It renders only the last
+// AddTraces turns the behaviours of a search into text, so that package traces can print them. It renders only the last
 // mostSteps steps of each, or all if that is 0. A step takes about 2 KB.
 //
 // The explanation of a violated refinement is left out if it is not ready shortly after ctx has ended.
 func AddTraces(ctx context.Context, r *result.Search, mostSteps int) {
-	// The user is waiting for an interrupted run to end, so long traces are cut to fewer steps.
+	// The user is waiting for an interrupted search to end.
 	if ctx.Err() != nil && (mostSteps == 0 || mostSteps > lateSteps) {
 		mostSteps = lateSteps
 	}
@@ -38,7 +38,6 @@ func AddTraces(ctx context.Context, r *result.Search, mostSteps int) {
 	}
 }
 
-// addTrace sets the Trace of a result of r.
 func addTrace(ctx context.Context, r *result.Search, res *result.Result, mostSteps int) {
 	m, b := r.Machine, res.Behaviour
 	t := newTrace(r, b, mostSteps)
@@ -78,7 +77,7 @@ func why(ctx context.Context, m *machine.Machine, property int, b *machine.Behav
 	done := make(chan []string, 1)
 	go func() {
 		defer close(done)
-		// A panic must not lose the run's results for the sake of an explanation. done is then closed, which gives nil.
+		// A panic in an explanation must not lose the verdicts.
 		defer func() { _ = recover() }()
 		w := m.NewWorker()
 		var results []string
@@ -98,16 +97,13 @@ func why(ctx context.Context, m *machine.Machine, property int, b *machine.Behav
 // Explain returns the trace of any behaviour of m. If the behaviour violates the property with the given index, or
 // reaches that witness, the trace is explained like one from [AddTraces]. The index is -1 for no property.
 func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, property int) *result.Trace {
-	showsProperty := property >= 0 && m.Verify(b, machine.Goal{Property: property}) == nil
-	if !showsProperty {
+	if property < 0 || m.Verify(b, machine.Goal{Property: property}) != nil {
 		return describe.Trace(m, b)
 	}
-	// AddTraces works on a run, so make one as if a search had found b.
 	p, search := &m.Properties[property], result.NewSearch(m, []int{property})
 	search.Results[0] = result.New(p, result.IfFound(p.Kind))
 	search.Results[0].Behaviour = b
-	const allSteps = 0
-	AddTraces(ctx, search, allSteps)
+	AddTraces(ctx, search, 0)
 	t := search.Results[0].Trace
 	t.Shortest = false // b does not come from a search
 	return t

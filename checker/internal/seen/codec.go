@@ -21,10 +21,7 @@ func (c *Codec) Mask() []uint64 { return c.p.varies }
 // Words returns the size of a packed state, which is at least 1.
 func (c *Codec) Words() int { return len(c.p.used) }
 
-// MaskFor returns a mask with which a codec can also pack the given states, which lie one after the other in the slice.
-//
-// A mask has the bits that a packed state stores; all other bits must be as in the codec's base state. So the result is
-// c's mask, plus each bit in which one of the states differs from the base.
+// MaskFor returns the mask of c, plus the bits that are needed to pack the given consecutive states.
 func (c *Codec) MaskFor(states []uint64) []uint64 {
 	mask := slices.Clone(c.p.varies)
 	c.p.addVarying(mask, states)
@@ -47,7 +44,6 @@ func (c *Codec) Unpack(buffer, packed []uint64) []uint64 {
 	stateWords, packedWords := len(c.p.base), c.Words()
 	n := len(packed) / packedWords
 	states := slices.Grow(buffer[:0], n*stateWords)[:n*stateWords]
-	// Unpack as many states at a time as fit into the processor's fastest cache.
 	block := max(1, packedAtOnce/stateWords)
 	for first := 0; first < n; first += block {
 		end := min(first+block, n)
@@ -56,27 +52,21 @@ func (c *Codec) Unpack(buffer, packed []uint64) []uint64 {
 	return states
 }
 
-// unpackBlock restores consecutive states from their packed words. A packed state has only the bits in which it may
-// differ from the base state.
+// unpackBlock restores consecutive states from their packed words.
 func (p *packing) unpackBlock(packed, states []uint64) {
-	stateWords, packedWords := len(p.base), len(p.used) // the size of one state in each form
+	stateWords, packedWords := len(p.base), len(p.used)
 	// Fill the states with the base, doubling the filled part each time.
 	for filled := copy(states, p.base); filled < len(states); filled *= 2 {
 		copy(states[filled:], states[:filled])
 	}
 	for _, m := range p.moves {
-		// Packing has moved bits from fromWord of each state to toWord of its packed form. Here they go back.
 		stateWord, packedWord := unsafe.Pointer(&states[m.fromWord]), unsafe.Pointer(&packed[m.toWord])
 		restoreBits(stateWord, packedWord, len(states)/stateWords, stateWords*wordBytes, packedWords*wordBytes, m)
 	}
 }
 
-// restoreBits unpacks the bits of one move for n consecutive states. Packing has taken the bits of m.mask in which a
-// word of the state differs from the base state, and has rotated them into a packed word. restoreBits rotates them
-// back, and flips them in the word of the state.
-//
-// stateWord points to that word in the first state, and packedWord to its packed word. The words of each further state
-// follow after stateBytes and packedBytes. The function is not inlined, so that its loop has all registers.
+// restoreBits undoes a move for n consecutive states, which are stateBytes apart, and packedBytes when packed. It is
+// not inlined, so that its loop has all registers.
 //
 //go:noinline
 func restoreBits(stateWord, packedWord unsafe.Pointer, n, stateBytes, packedBytes int, m move) {

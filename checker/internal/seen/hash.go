@@ -26,7 +26,7 @@ func NewHasher(seed uint64) Hasher {
 	return Hasher{r.Uint64(), r.Uint64(), r.Uint64() | 1} // the factor k2 must not be 0
 }
 
-// Hash returns the hash of a state. It mixes in two words at a time, then the last one if their number is odd.
+// Hash returns the hash of a state.
 func (k Hasher) Hash(state []uint64) uint64 {
 	h := k.k0
 	for len(state) >= 2 {
@@ -42,7 +42,6 @@ func (k Hasher) Hash(state []uint64) uint64 {
 // HashAll hashes consecutive states of stride words. It is Hash in a loop, inlined for
 // short states, for which a call would take longer than the hash.
 func (k Hasher) HashAll(states []uint64, stride int, hashes []uint64) {
-	// k0 to k2 are the random keys. As in Hash, words are mixed in two at a time, and k2 comes last.
 	switch stride {
 	case 1:
 		for i := range hashes {
@@ -68,11 +67,8 @@ func (k Hasher) HashAll(states []uint64, stride int, hashes []uint64) {
 	}
 }
 
-// hashFour hashes four consecutive states of stride words each, with the same results as Hash. It mixes two words at a
-// time into each hash; k0, k1 and k2 are random keys.
-//
-// Within one hash, each multiplication waits for the one before. Interleaving four hashes keeps the processor busy, so
-// they take little more time than one.
+// hashFour is Hash for four consecutive states. Within one hash, each multiplication waits for the one before, so
+// four interleaved hashes take little more time than one.
 func (k Hasher) hashFour(states []uint64, stride int, hashes *[4]uint64) {
 	a, b, c, d := states[:stride], states[stride:][:stride], states[2*stride:][:stride], states[3*stride:][:stride]
 	ha, hb, hc, hd := k.k0, k.k0, k.k0, k.k0
@@ -80,7 +76,7 @@ func (k Hasher) hashFour(states []uint64, stride int, hashes *[4]uint64) {
 		ha, hb = mix(a[i-1]^ha, a[i]^k.k1), mix(b[i-1]^hb, b[i]^k.k1)
 		hc, hd = mix(c[i-1]^hc, c[i]^k.k1), mix(d[i-1]^hd, d[i]^k.k1)
 	}
-	if last := stride - 1; stride%2 == 1 { // a word without a partner
+	if last := stride - 1; stride%2 == 1 {
 		ha, hb = mix(a[last]^ha, k.k1), mix(b[last]^hb, k.k1)
 		hc, hd = mix(c[last]^hc, k.k1), mix(d[last]^hd, k.k1)
 	}

@@ -43,14 +43,10 @@ var layouts atomic.Uint64
 // noLayout is not the layoutID of any packing.
 const noLayout = 0
 
-// newPacking returns a packing, a way to compress states that differ from base only in the bits of varies. It consists
-// of moves, each of which copies some bits of a word into a packed word.
-//
-// Both moves and packed words take time for every state, so it makes two packings and returns the cheaper one.
+// newPacking returns a packing for states that differ from base only in the bits of varies. Splitting the bits of a
+// word over several moves may save packed words. Both take time for every state, so it tries with and without.
 func newPacking(base, varies []uint64) *packing {
-	// Splitting the bits of a word over several moves may save packed words.
-	const onePiece = 1
-	whole, split := packWords(base, varies, onePiece), packWords(base, varies, mostPieces)
+	whole, split := packWords(base, varies, 1), packWords(base, varies, mostPieces)
 	if split.cost() < whole.cost() {
 		return split
 	}
@@ -63,12 +59,8 @@ func (p *packing) cost() int {
 	return len(p.moves) + movesPerWord*len(p.used)
 }
 
-// packWords returns a packing for states that differ from base in the bits of varies. It places the bits of each word
-// with at most maxMoves moves, and adds packed words as needed.
-//
-// A move rotates some bits of a word of the state into free bits of a packed word.
+// packWords returns a packing that places the bits of a word with at most maxMoves moves before it adds a packed word.
 func packWords(base, varies []uint64, maxMoves int) *packing {
-	// Begin with one empty packed word, and a new ID, since the layout matches no earlier one.
 	p := &packing{
 		base: base, varies: make([]uint64, len(base)), used: make([]uint64, 1), layoutID: layouts.Add(1),
 	}
@@ -82,7 +74,6 @@ func packWords(base, varies []uint64, maxMoves int) *packing {
 	})
 	for _, i := range words {
 		for !p.add(i, varies[i]&^p.varies[i], maxMoves) { // the bits that are not placed yet
-			// There was no room for all of them: add an empty packed word.
 			p.used = append(p.used, 0)
 		}
 	}
@@ -91,8 +82,6 @@ func packWords(base, varies []uint64, maxMoves int) *packing {
 
 // add places more varying bits of a word of the state in the packed words, with at most movesLeft moves. It returns
 // false if there is no room for some of them. The others remain placed.
-//
-// A move rotates the bits of a mask from a word of the state into free bits of a packed word.
 func (p *packing) add(word int, more uint64, movesLeft int) bool {
 	for ; more != 0; movesLeft-- {
 		best := p.bestMove(word, more)
@@ -116,8 +105,6 @@ func (p *packing) add(word int, more uint64, movesLeft int) bool {
 
 // bestMove returns the move that places as many wanted bits of a word as possible in unused bits of one packed word.
 // Its mask is 0 if none fits.
-//
-// A move rotates the bits of its mask from a word of the state into a packed word.
 func (p *packing) bestMove(word int, wanted uint64) (best move) {
 	try := func(to, rotation int) {
 		fit := wanted &^ bits.RotateLeft64(p.used[to], -rotation) // the wanted bits that would land on unused ones
@@ -131,7 +118,6 @@ func (p *packing) bestMove(word int, wanted uint64) (best move) {
 			try(m.toWord, m.rotation)
 		}
 	}
-	// Only the last openWords packed words are tried. Trying all would take seconds for large states.
 	for to := max(0, len(p.used)-openWords); to < len(p.used); to++ {
 		for rotation := range 64 {
 			try(to, rotation)
@@ -148,14 +134,12 @@ const (
 	openWords = 32
 )
 
-// extended returns a copy of p that also stores the bits that are set in varies, a mask for each word of a state. It
-// returns nil if the packed words have no room for them. The old bits keep their places, so states that were packed
-// with p remain valid.
+// extended returns a copy of p that also stores the bits of varies, or nil if the packed words have no room for them.
+// The old bits keep their places, so states that were packed with p remain valid.
 func (p *packing) extended(varies []uint64) *packing {
 	e := *p
 	e.varies, e.moves, e.used = slices.Clone(p.varies), slices.Clone(p.moves), slices.Clone(p.used)
 	for i, all := range varies {
-		// Place the new bits of word i, split into at most mostPieces parts.
 		if !e.add(i, all&^p.varies[i], mostPieces) {
 			return nil
 		}
@@ -185,8 +169,8 @@ func (p *packing) fits(state []uint64) bool {
 // pack writes the packed words of consecutive states to out. It reports whether all states fit: whether they differ
 // from the base only in known varying bits. The packed words of the others are meaningless.
 func (p *packing) pack(states, out []uint64) (fit bool) {
-	words, stride := len(p.base), len(p.used) // the length of a state before and after packing
-	blockStates := max(1, packedAtOnce/words) // so that a block fits into the fastest cache
+	words, stride := len(p.base), len(p.used)
+	blockStates := max(1, packedAtOnce/words)
 	unknownBits := uint64(0)
 	for left := len(states) / words; left > 0; left -= blockStates {
 		count := min(blockStates, left)
@@ -203,16 +187,13 @@ const packedAtOnce = 1 << 11
 // only registers. The result is 0 if all states fit; otherwise it has the bits that vary unexpectedly in some word.
 func (p *packing) packBlock(states, out []uint64) (unknownBits uint64) {
 	words, stride := len(p.base), len(p.used)
-	stateBytes, packedBytes := words*wordBytes, stride*wordBytes // the distances from one state to the next
+	stateBytes, packedBytes := words*wordBytes, stride*wordBytes
 	n := len(states) / words
 	clear(out)
 	for i, base := range p.base {
-		// Collect the bits in which word i of some state differs from the base, although the packing does not store
-		// them.
 		unknownBits |= differ(unsafe.Pointer(&states[i]), n, stateBytes, base, ^p.varies[i])
 	}
 	for i := range p.moves {
-		// A move rotates some bits of one word into a packed word. moveBits applies it to all n states.
 		m := &p.moves[i]
 		to, from := unsafe.Pointer(&out[m.toWord]), unsafe.Pointer(&states[m.fromWord])
 		moveBits(to, from, n, packedBytes, stateBytes, p.base[m.fromWord], m.mask, m.rotation)
@@ -231,11 +212,8 @@ func differ(from unsafe.Pointer, n, stateBytes int, base, mask uint64) (differin
 	return differing & mask
 }
 
-// moveBits packs a part of one word of n consecutive states. For each state, it takes the bits of mask in which the
-// word differs from base, rotates them left, and adds them to a word of the packed state. from and to point to these
-// two words of the first state; those of the next state are stateBytes and packedBytes further.
-//
-// It is not inlined, so that its loop has all registers.
+// moveBits applies a move to n consecutive states, which are stateBytes apart, and packedBytes when packed. It is not
+// inlined, so that its loop has all registers.
 //
 //go:noinline
 func moveBits(to, from unsafe.Pointer, n, packedBytes, stateBytes int, base, mask uint64, rotation int) {
@@ -253,7 +231,6 @@ func (p *packing) unpack(packed, state []uint64) {
 	copy(state, p.base)
 	packedStart, stateStart := unsafe.Pointer(&packed[0]), unsafe.Pointer(&state[0]) // pointers avoid bounds checks
 	for i := range p.moves {
-		// Packing has rotated the bits of m.mask from state[m.fromWord] into packed[m.toWord]. Rotate them back.
 		m := &p.moves[i]
 		stateWord := (*uint64)(unsafe.Add(stateStart, m.fromWord*wordBytes))
 		packedWord := *(*uint64)(unsafe.Add(packedStart, m.toWord*wordBytes))
@@ -263,7 +240,6 @@ func (p *packing) unpack(packed, state []uint64) {
 
 // translate unpacks the first n states of a chunk with one packing, and packs them into out with another.
 func translate(from, to *packing, packed, out []uint64, n int) {
-	// The words of an unpacked state. A packed one has len(used) words, which differs between the packings.
 	words := len(from.base)
 	states := make([]uint64, max(1, packedAtOnce/words)*words) // a block that fits into the cache
 	for n > 0 {

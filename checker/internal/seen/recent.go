@@ -17,14 +17,11 @@ type recent struct {
 // recentWords is the size of the cache. It fits into the fastest cache of a processor.
 const recentWords = 1 << 11
 
-// reset empties the cache, and prepares it for states that the packing p has compressed.
-//
-// The state p.base must be in the seen set already. It packs to all zeros, like an empty place of the cache, so the
-// cache always reports it as known.
+// reset empties the cache, and prepares it for states that p has packed. p.base packs to zeros, like an empty place,
+// so it must be in the set already.
 func (r *recent) reset(p *packing) {
-	r.stride = len(p.used) // a packed state has one word for each element of p.used
+	r.stride = len(p.used)
 	r.layoutID = p.layoutID
-	// The highest placeBits of a hash select the place of a state, so the number of places is a power of two.
 	statesThatFit := recentWords / r.stride
 	placeBits := max(1, bits.Len(uint(statesThatFit))-1) // log₂, but at least 1 to keep r.shift below 64
 	r.shift = 64 - placeBits
@@ -38,11 +35,8 @@ const hashFactor = 0x9e3779b97f4a7c15
 // that are left to the front, writes their former positions to positions, and returns their number. The caller must
 // insert them, or stop the search. So each state in the cache is in the set or about to be.
 func (r *recent) drop(states []uint64, positions []int32) (left int) {
-	// A state has one place in the cache, chosen by the highest bits of a multiplicative hash. (The &63 spares the
-	// compiler a check of the shift count.)
-	//
 	// The processor cannot predict which states are cached, so the loops avoid that branch. They copy each state to
-	// the front, but advance left only if it differs from the one in its place.
+	// the front, but advance left only if it differs from the one in its place. The &63 saves a check of the shift.
 	if r.stride == 1 { // a faster form of the loop below, for states of one word
 		for i, state := range states {
 			place := &r.states[state*hashFactor>>(r.shift&63)]

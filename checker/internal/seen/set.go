@@ -59,8 +59,7 @@ type Ref uint64
 // Missing is the reference of a state that is not in the set.
 const Missing = ^Ref(0)
 
-// Set is a set of states. The package comment describes which methods can be called
-// concurrently.
+// Set is a set of states. The package comment describes which methods can be called concurrently.
 type Set struct {
 	table
 	*arena
@@ -82,10 +81,8 @@ type Set struct {
 	_      memory.Padding
 }
 
-// New returns an empty set with the given number of writers. Each goroutine that inserts states needs its own.
-//
-// base is a state with which the set compares all others. To save memory, the set stores only the bits that vary: those
-// in which some state has differed from base.
+// New returns an empty set with the given number of writers. Each goroutine that inserts states needs its own. base is
+// any state: the set stores only the bits in which some state differs from it.
 func New(base []byte, writers int) *Set {
 	const packedWords = 1 // the minimum, since no bit varies yet
 	s := &Set{Hasher: NewHasher(rand.Uint64()), arena: newArena(packedWords), narrowRefBits: narrowRefBits}
@@ -105,8 +102,7 @@ func New(base []byte, writers int) *Set {
 // SkipKnown makes lookups faster for a caller that needs only the new states. Each writer gets a cache of recent
 // states. Prepare drops a state from a Query if it is in that cache, and leaves its Ref undefined.
 //
-// An empty cache seems to contain the base state, the one that was passed to New, since both are stored as zeros. So
-// the caller must insert the base state before it calls SkipKnown.
+// The caller must have inserted the base state, which an empty cache seems to contain.
 func (s *Set) SkipKnown() {
 	for _, w := range s.writers {
 		if w.recent == nil {
@@ -203,9 +199,8 @@ func (s *Set) nextShape() shape { return newShape(s.nextSlots(), len(s.writers),
 // concurrently with Grow.
 func (s *Set) ChunkBytes() int64 {
 	stride := s.stride
-	// If some states need more bits than the packed states have, Grow will change to a wider packing.
 	if next := s.wider.Load(); next != nil {
-		stride = len(next.used) // the words of a packed state after that
+		stride = len(next.used)
 	}
 	return int64(chunkStates*stride) * wordBytes
 }
@@ -257,8 +252,6 @@ func (s *Set) packingFor(varies []uint64) *packing {
 
 // repack moves all states to a new arena, and converts them from one packing to another. They keep their references.
 // If there is not enough memory, it releases buckets, which the caller has allocated for the next table, and panics.
-//
-// An arena stores states in chunks, each filled by one writer. Chunks are cut from larger allocations, the pieces.
 func (s *Set) repack(from, to *packing, buckets []uint64) {
 	old, fresh := s.arena, newArena(len(to.used))
 	// Allocate all new chunks first. That may panic, which must happen before any old piece is released.
@@ -270,7 +263,7 @@ func (s *Set) repack(from, to *packing, buckets []uint64) {
 		}
 	}()
 	lastChunks := make([][]uint64, len(s.writers)) // by writer: the chunk that it is filling
-	// old.owners describes each old chunk. Allocating in that order gives each new chunk the index of the old one.
+	// In this order, each new chunk gets the index of the old one.
 	for _, owner := range old.owners {
 		_, lastChunks[owner.writer] = fresh.newChunk(owner.writer, owner.first)
 	}
@@ -295,9 +288,8 @@ func (s *Set) repack(from, to *packing, buckets []uint64) {
 	}
 }
 
-// extend makes the packing, which stores only the bits of a state that are known to vary, cover the given states too.
-// Other writers can go on with the old packing meanwhile: the extended one gives the same words for all states that fit
-// both.
+// extend makes the packing cover the given states too. Other writers can go on with the old one meanwhile, since
+// both give the same words for the states that fit both.
 //
 // If the packed words have no room for the new bits, all states must be packed again. extend then only prepares that
 // packing in s.wider, and Grow changes to it.
@@ -311,7 +303,7 @@ func (s *Set) extend(states []uint64) {
 	}
 	current.addVarying(varies, states)
 	if prepared == nil {
-		extended := current.extended(varies) // nil if there is no room
+		extended := current.extended(varies)
 		if extended != nil {
 			s.packing.Store(extended)
 			return
@@ -355,7 +347,6 @@ func (s *Set) eachChunk(first, end int, do func(chunk, states int)) {
 	supervise.Each(s.writers, end-first, func(_ *Writer, i int) {
 		chunk := first + i
 		owner := s.owners[chunk]
-		// The writer that owns the chunk has inserted this many states since it began the chunk.
 		sinceFirst := s.writers[owner.writer].inserted - owner.first
 		do(chunk, min(chunkStates, sinceFirst)) // only the last chunk of a writer is not full
 	})
