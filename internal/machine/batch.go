@@ -42,7 +42,7 @@ func (b *Batch) Next(state []byte, label Label) []byte {
 	return b.State(b.Len() - 1)
 }
 
-// Append appends a state for which the step that leads to it does not matter. Its label is 0, as a placeholder.
+// Append appends a state with the placeholder label 0.
 func (b *Batch) Append(state []byte) {
 	if b.Len() == cap(b.Labels) {
 		b.grow()
@@ -53,7 +53,7 @@ func (b *Batch) Append(state []byte) {
 
 // grow at least doubles the capacity.
 func (b *Batch) grow() {
-	capacity := 2*cap(b.Labels) + 1 // the 1 makes a capacity of 0 grow too
+	capacity := 2*cap(b.Labels) + 1
 	b.Labels = slices.Grow(b.Labels, capacity-len(b.Labels))
 	missingWords := cap(b.Labels)*b.stride - len(b.words)
 	b.words = append(b.words, make([]uint64, missingWords)...)

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Behaviour is a finite prefix of a behaviour, or a lasso.
+// Behaviour is a finite prefix of a behaviour, or a lasso: a prefix and a loop that repeats forever.
 type Behaviour struct {
 	States [][]byte // States[0] is initial
 	Labels []Label  // Labels[i] leads from States[i] to States[i+1]

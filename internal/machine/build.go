@@ -28,19 +28,19 @@ func init() { process.changed.L = &process.Mutex }
 type Builds struct {
 	byKey       map[string]*build
 	first, last *Machine
-	lastIsNew   bool   // whether a configuration was built for the first time since first was compared with its digest
-	fault       *Fault // set once a build has changed another configuration for good
+	lastIsNew   bool   // whether a scenario was built for the first time since first was compared with its digest
+	fault       *Fault // set once a build has changed another scenario for good
 }
 
-// build is the call of a spec's build function for one configuration.
+// build is the call of a spec's build function for one scenario.
 type build struct {
 	of     *Builds
 	call   func() (*Machine, error)
-	digest uint64 // of its machine before another configuration was built; 0 if unknown
+	digest uint64 // of its machine before another scenario was built; 0 if unknown
 }
 
-// Build returns the results of call, which builds the configuration with the given key and must not panic. It waits
-// until no machine is in use, unless that is one of this configuration: then it returns that machine.
+// Build returns the results of call, which builds the scenario with the given key and must not panic. It waits
+// until no machine is in use, unless that is one of this scenario: then it returns that machine.
 func (s *Builds) Build(key string, call func() (*Machine, error)) (*Machine, error) {
 	if insideBuild() {
 		return call() // it is a part of the outer build, and is repeated with it
@@ -99,10 +99,10 @@ func insideBuild() bool {
 }
 
 // Use calls f, which may call the spec's code of m, while the variables that the spec's build function sets have their
-// values for m. It first waits until no machine of another configuration is in use, so f must not build or use one.
+// values for m. It first waits until no machine of another scenario is in use, so f must not build or use one.
 //
 // Instead of calling f, Use returns the cause of ctx if that ends while it waits, or a [*Fault] if building again does
-// not restore the behaviour of a configuration.
+// not restore the behaviour of a scenario.
 func (m *Machine) Use(ctx context.Context, f func()) error {
 	if m.build == nil { // it does not come from a build function, or is a part of an outer build
 		f()
@@ -116,7 +116,7 @@ func (m *Machine) Use(ctx context.Context, f func()) error {
 	return nil
 }
 
-// Pause calls f from within [Machine.Use], and lets other configurations be built and used meanwhile.
+// Pause calls f from within [Machine.Use], and lets other scenarios be built and used meanwhile.
 func (m *Machine) Pause(f func()) {
 	if m.build != nil {
 		release()
@@ -146,8 +146,8 @@ func (m *Machine) acquire(ctx context.Context) error {
 	users := 0
 	defer func() { endBuilding(users) }()
 	s := m.build.of
-	// A variable that an earlier build has set for good would be in the digest of a new configuration from the start.
-	// Only an older configuration can show it.
+	// A variable that an earlier build has set for good would be in the digest of a new scenario from the start.
+	// Only an older scenario can show it.
 	if s.lastIsNew {
 		s.lastIsNew = false
 		s.first.verify()
@@ -195,7 +195,7 @@ func (m *Machine) verify() {
 }
 
 func stickyFault() *Fault {
-	const what = "a configuration behaves differently since another one was built; " +
+	const what = "a scenario behaves differently since another one was built; " +
 		"keep settings in local variables, or assign each package variable in every call"
 	return &Fault{Kind: Sticky, Where: "build", What: what}
 }

@@ -42,7 +42,7 @@ func (m *Machine) Where(c *Call) string {
 	case CallProperty:
 		return "property " + m.Properties[c.Property].Name
 	}
-	return WhereRename // the remaining kind, CallRename
+	return WhereRename
 }
 
 // nameOfStep returns the action and the arguments of a call of the kind CallStep.
@@ -50,10 +50,8 @@ func (m *Machine) Where(c *Call) string {
 // An argument may be an element of a collection in the state. Finding that element calls the spec, and that may be the
 // very call that does not return. So after a second, nameOfStep settles for the element's place in the collection.
 func (m *Machine) nameOfStep(c *Call) string {
-	var noState []byte // makes Instance print the place of an element, without calling the spec
-	takesElement := m.Actions[m.ActionOf(c.Label)].Element != nil
-	if !takesElement {
-		return m.Instance(noState, c.Label).String()
+	if m.Actions[m.ActionOf(c.Label)].Element == nil {
+		return m.Instance(nil, c.Label).String()
 	}
 	withElement := make(chan Instance, 1)
 	go func() { withElement <- m.Instance(c.State, c.Label) }()
@@ -61,7 +59,7 @@ func (m *Machine) nameOfStep(c *Call) string {
 	case in := <-withElement:
 		return in.String()
 	case <-time.After(time.Second):
-		return m.Instance(noState, c.Label).String()
+		return m.Instance(nil, c.Label).String()
 	}
 }
 
@@ -72,8 +70,8 @@ const (
 	WhereRename = "renaming"
 )
 
-// callRecord describes a worker's current call. In memory it is followed by the state
-// passed to the function and, for a step invariant, the successor.
+// callRecord describes a worker's current call of the spec, so that a panic or a hang can be attributed. In memory it
+// is followed by the state passed to the function and, for a step invariant, the successor.
 type callRecord struct {
 	turn  uint64 // odd while a function of the spec runs
 	kind  CallKind
@@ -105,11 +103,10 @@ func (m *Machine) recordSize() int {
 //
 //go:norace
 func (m *Machine) callIn(record []uint64) *Call {
-	// A worker keeps a record of the function of the spec that it runs: a callRecord, followed by the state.
 	r := (*callRecord)(unsafe.Pointer(&record[0]))
 	c := &Call{Kind: r.kind}
 	switch {
-	case r.turn%2 == 0: // turn grows by 1 when a call begins or ends, so none runs
+	case r.turn%2 == 0:
 		return nil
 	case r.kind == CallStep && int(r.index) < m.Instances:
 		c.Label = Label(r.index)
@@ -126,13 +123,11 @@ func (m *Machine) callIn(record []uint64) *Call {
 	return c
 }
 
-// progress reads the callRecord of a worker. It returns a number that changes while the worker makes progress, and
-// whether a function of the spec is running. It is marked norace because the worker writes the record without locks.
+// progress implements Worker.Progress. It is marked norace because the worker writes the record without locks.
 //
 //go:norace
 func progress(record []uint64) (number uint64, calling bool) {
 	r := (*callRecord)(unsafe.Pointer(&record[0]))
-	// turn counts the beginnings and ends of calls, so it is odd during one. The expansion of a state is a single call,
-	// in which only index (the label of the current step) advances. So the number must include index too.
+	// During an expansion, only index advances.
 	return r.turn<<32 | uint64(r.index), r.turn%2 == 1
 }

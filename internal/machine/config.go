@@ -29,7 +29,7 @@ type Setting struct {
 	Default string `json:"default"`
 	Want    string `json:"want"` // the Range as text
 	Doc     string `json:"doc"`
-	Key     string `json:"key,omitempty"` // the configuration key of the real system, which is another name of the setting
+	Key     string `json:"key,omitempty"` // the key in the real system's configuration, which is another name of the setting
 	// Bound is what the setting counts, such as "crashes", if it limits the state space.
 	Bound string `json:"bound,omitempty"`
 	// Fix reports whether the setting is a fix, which Selection.Fix switches on. Part

@@ -25,10 +25,9 @@ func (m *Machine) NewEvaluator(properties []int) *Evaluator {
 			properties = append(properties, i)
 		}
 	}
-	const initialCapacity = 16
 	return &Evaluator{
 		Worker: m.NewWorker(), properties: properties, agenda: m.Agenda(properties),
-		steps: m.NewBatch(initialCapacity), again: m.NewBatch(initialCapacity),
+		steps: m.NewBatch(16), again: m.NewBatch(16),
 	}
 }
 
@@ -39,15 +38,13 @@ type Goal struct {
 	SpecFault bool // whether it is a fault of the spec; if so, Property is 0
 }
 
-// Reaches reports whether the state to reaches the goal: it violates the goal's property, satisfies its witness, or
-// makes the spec fail. For a step invariant, Reaches checks the step between from and to; from is nil if to is the
-// first state. For temporal properties, see [Machine.Verify].
+// Reaches reports whether the state to reaches the goal. For a step invariant, it checks the step between from and to;
+// from is nil if to is the first state. For temporal properties, see [Machine.Verify].
 func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *Fault) {
 	if goal.SpecFault {
 		return e.Fault(to) != nil, nil
 	}
 	properties := []int{goal.Property}
-	// CheckState and CheckStep return the position of a property that is reached, or -1.
 	switch e.Machine.Properties[goal.Property].Kind.Scope() {
 	case OnStates:
 		position, fault := e.CheckState(to, properties)
@@ -58,7 +55,7 @@ func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *Fault) {
 		}
 		position, fault := e.CheckStep(from, to, properties)
 		return position >= 0, fault
-	default: // the property is freedom from deadlock
+	default:
 		return e.deadlock(to)
 	}
 }
@@ -75,7 +72,7 @@ func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([
 		} else {
 			at, fault = e.CheckStep(from, to, properties)
 		}
-		if at < 0 { // none of the remaining properties is reached
+		if at < 0 {
 			return reached, fault
 		}
 		reached, properties = append(reached, properties[at]), properties[at+1:]
@@ -83,9 +80,8 @@ func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([
 	return reached, nil
 }
 
-// AppendDeadlocks checks a state that has no step to a different state. That is a deadlock, unless the spec declares
-// the state terminal. A deadlock violates all the given properties, so AppendDeadlocks then appends them to reached.
-// They must be properties of freedom from deadlock (scope OnEnds).
+// AppendDeadlocks appends the properties, which must have the scope OnEnds, to reached unless the state is terminal.
+// The state must have no step to a different one.
 func (e *Evaluator) AppendDeadlocks(state []byte, properties, reached []int) ([]int, *Fault) {
 	terminal, fault := e.Terminal(state)
 	if terminal || fault != nil {
@@ -132,7 +128,6 @@ func (e *Evaluator) Fault(state []byte) *Fault {
 	if fault != nil {
 		return fault
 	}
-	// Evaluate the step invariants. Only their faults matter here.
 	for i := range steps.Len() {
 		if _, fault := e.AppendReached(state, steps.State(i), e.agenda[OnSteps], nil); fault != nil {
 			return fault
@@ -170,16 +165,14 @@ func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *Fault {
 	return nil
 }
 
-// RecheckOften returns a fault if the spec is not deterministic in a state. It expands the state, and repeats that
-// several times to compare the results, since a spec may differ only now and then. It returns nil if the first
-// expansion has a fault, since there is nothing to compare with then.
+// RecheckOften expands a state and calls Recheck several times, since a spec may differ only now and then. It returns
+// nil if the first expansion has a fault.
 func (e *Evaluator) RecheckOften(state []byte) (fault *Fault) {
 	const repetitions = 16
-	const firstSuccessor = 0 // e.steps has the successors of no other state
 	e.steps.Truncate(0)
 	if e.Expand(state, e.steps) == nil {
 		for i := 0; i < repetitions && fault == nil; i++ {
-			fault = e.Recheck(state, e.steps, firstSuccessor)
+			fault = e.Recheck(state, e.steps, 0)
 		}
 	}
 	return fault
@@ -209,8 +202,7 @@ func (m *Machine) Safety(properties []int) []int {
 // Agenda is a list of properties for each Scope.
 type Agenda [OnBehaviours + 1][]int
 
-// Agenda groups properties, given by their indices, by their scope: whether a search checks them in states, in steps,
-// in states without a successor, or in infinite behaviours.
+// Agenda groups properties by their scope.
 func (m *Machine) Agenda(properties []int) (a Agenda) {
 	for _, p := range properties {
 		s := m.Properties[p].Kind.Scope()
@@ -226,13 +218,11 @@ func (a *Agenda) Remove(decided func(property int) bool) {
 	}
 }
 
-// Open reports whether the agenda has a property for which the search must go on. If the search has already found a
-// violation, Open ignores the check for deadlocks that mc adds by itself (Property.Default).
+// Open reports whether the agenda has a property for which the search must go on: see Property.Default.
 func (a *Agenda) Open(m *Machine, foundViolation bool) bool {
 	for _, properties := range a {
 		for _, p := range properties {
-			dropped := foundViolation && m.Properties[p].Default
-			if !dropped {
+			if !foundViolation || !m.Properties[p].Default {
 				return true
 			}
 		}

@@ -59,10 +59,8 @@ func (c *Condition) Has(move Move) bool {
 // Counts reports whether any of the moves counts for the condition.
 func (c *Condition) Counts(moves []Move) bool { return slices.ContainsFunc(moves, c.Has) }
 
-// Conditions returns the fairness conditions of the machine in order of declaration.
-//
-// An action may be fair for each element of a collection, such as each message in transit. The elements are not known
-// in advance, so it gets conditions only for the given moves (actions with their arguments). Pass all moves that are
+// Conditions returns the fairness conditions of the machine in order of declaration. The elements of collections are
+// not known in advance, so there are conditions for single elements only for the given moves. Pass all moves that are
 // enabled in the states of interest.
 func (m *Machine) Conditions(moves ...Move) (all []Condition) {
 	for _, f := range m.Fairness {
@@ -94,8 +92,7 @@ func namesAction(list []string, action string) bool {
 	return slices.ContainsFunc(list, func(name string) bool { return strings.HasPrefix(name+"(", action+"(") })
 }
 
-// byElement reports whether f has a separate condition for each element on which the action a acts. The element is
-// always the last parameter.
+// byElement reports whether f has a separate condition for each element on which the action a acts.
 func (f *Fairness) byElement(a *Action) bool {
 	return a.Element != nil && (f.Per == PerInstance || f.Per == a.Params[len(a.Params)-1].Name)
 }
@@ -105,7 +102,7 @@ func (f *Fairness) byElement(a *Action) bool {
 func (m *Machine) countConditions() int {
 	perInstance := 0 // a part of the conditions that is cheap to count
 	for _, f := range m.Fairness {
-		if f.Per == PerInstance { // one condition for each choice of arguments
+		if f.Per == PerInstance {
 			action := m.Action(f.Actions[0]) // Action.FairEach has declared f, so it names a single action
 			perInstance += m.Actions[action].Instances
 		}
@@ -120,26 +117,19 @@ func (m *Machine) countConditions() int {
 // spec need not declare it.
 func (m *Machine) ConditionFor(action int, s Strength) Condition {
 	name := m.Actions[action].Name
-	// The declaration is not split by a parameter (Fairness.Per), so it needs no moves and has a single condition.
 	declaration := Fairness{Name: name, Strength: s, Actions: []string{name}}
 	return m.conditionsOf(declaration, nil)[0]
 }
 
 // conditionsOf returns the conditions of one fairness declaration: a single one, or one for each value of the parameter
 // f.Per.
-//
-// A label identifies an instance of an action. If the action also picks an element of a collection in the state, such
-// as a message, the label and the element together are a move. Elements are not known in advance, so a condition for a
-// single element is only made for the given moves.
 func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
-	// Different elements may print alike, so their conditions are told apart by value and not by name.
 	byValue := slices.ContainsFunc(m.actionsOf(&f), f.byElement)
-	operator := "WF" // as TLA+ writes weak and strong fairness
+	operator := "WF" // as in TLA+
 	if f.Strength == Strong {
 		operator = "SF"
 	}
 	index := map[any]int{} // into all, by the result of keyOf
-	// conditionOf returns the condition that a move counts for, and adds it on first use.
 	conditionOf := func(move Move) *Condition {
 		key, name := m.keyOf(&f, move, byValue)
 		if _, known := index[key]; !known {
@@ -151,7 +141,7 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 	for _, name := range f.Actions {
 		a, labels, _ := m.instancesNamed(name) // New has validated the name
 		for _, l := range labels {
-			if !f.byElement(a) { // all moves with this label belong to the same condition
+			if !f.byElement(a) {
 				c := conditionOf(Move{Label: l})
 				c.Labels = append(c.Labels, l)
 				continue
@@ -167,11 +157,8 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 	return all
 }
 
-// keyOf returns the fairness condition of f that a move (an action with its arguments) counts for: a key that
-// identifies it, and its name in reports.
-//
-// Depending on f.Per, f has a single condition, one for each instance, or one for each value of the parameter with that
-// name. byValue must be true if that parameter ranges over the elements of a collection.
+// keyOf returns a key for the condition of f that a move counts for, and its name in reports. byValue must be true if
+// f.Per ranges over the elements of a collection.
 func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, subject string) {
 	in := m.InstanceOf(move)
 	switch f.Per {
@@ -192,7 +179,7 @@ func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, subject 
 // instances that have the given arguments.
 func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err error) {
 	action, args, wellFormed := name, "", true
-	if m.Action(name) < 0 { // no action has the whole name, so expect the form action(args)
+	if m.Action(name) < 0 {
 		action, args, _ = strings.Cut(name, "(")
 		args, wellFormed = strings.CutSuffix(args, ")")
 	}
@@ -200,8 +187,7 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 		return nil, nil, fmt.Errorf("no action %s", name)
 	}
 	a = &m.Actions[m.Action(action)]
-	// The last argument of an action may be an element of a collection in the state, such as a message. A name cannot
-	// select that, so withoutElement leaves it out.
+	// A name cannot select an element of a collection.
 	withoutElement := func(l Label) Instance {
 		in := m.InstanceOf(Move{Label: l})
 		if a.Element != nil {
@@ -224,7 +210,6 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 // hasArguments reports whether in has all arguments of a list such as "node=1, fate=taken". The list may leave out
 // arguments, but must have the others in their order.
 func hasArguments(in Instance, list string) bool {
-	// Remove each argument of in from the front of the list, if it is there. Nothing may be left.
 	for _, arg := range in.Args {
 		text := arg.Name + "=" + arg.Value
 		if list == text {
@@ -235,7 +220,7 @@ func hasArguments(in Instance, list string) bool {
 	return list == ""
 }
 
-// validateFairness returns an error for each problem of a declaration.
+// validateFairness returns all errors of a declaration.
 func (m *Machine) validateFairness(f Fairness) error {
 	var errs []error
 	types := map[reflect.Type]bool{} // of the parameter f.Per in the actions
@@ -248,8 +233,6 @@ func (m *Machine) validateFairness(f Fairness) error {
 			errs = append(errs, fmt.Errorf("fairness %s: %w", f.Name, err))
 			continue
 		}
-		// If Per is not empty, it names a parameter, and each value of that parameter gets a condition of its own.
-		// So each action must have exactly one parameter with this name.
 		per := slices.DeleteFunc(slices.Clone(a.Params), func(p Domain) bool { return p.Name != f.Per })
 		switch found := len(per); {
 		case f.Per != "" && found == 0:
@@ -260,8 +243,7 @@ func (m *Machine) validateFairness(f Fairness) error {
 			types[per[0].Typed.Type()] = true
 		}
 	}
-	// The parameter f.Per may be an element of a collection in the state, such as a message. Elements are compared by
-	// value and not as text, so values of different types would never be equal.
+	// Elements are compared by value and not as text, so values of different types would never be equal.
 	if len(types) > 1 && slices.ContainsFunc(m.actionsOf(&f), f.byElement) {
 		errs = append(errs, fmt.Errorf("fairness %s: the parameters %s have different types; want that of the elements", f.Name, f.Per))
 	}

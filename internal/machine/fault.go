@@ -68,7 +68,7 @@ type Fault struct {
 	Kind  FaultKind
 	Where string // "action Grant(client=1)", "property Mutex"
 	What  string // text of the panic, with file:line if known
-	Label Label  // the instance that failed, if InStep
+	Label Label  // the instance that failed, if InStep; a trace then ends with that step
 	// InStep reports whether a guard or effect failed.
 	InStep bool
 	// Call is the call that failed, without a state; nil if unknown.

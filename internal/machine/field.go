@@ -164,7 +164,6 @@ func (m *Machine) addArrayFields(array StateField, index string) error {
 	return errors.Join(errs...)
 }
 
-// addStructFields calls addFields for each visible field of a struct.
 func (m *Machine) addStructFields(outer StateField) error {
 	var errs []error
 	for f := range outer.Type.Fields() {
@@ -184,8 +183,7 @@ func (m *Machine) addStructFields(outer StateField) error {
 	return errors.Join(errs...)
 }
 
-// indexParameters returns the names of the actions' parameters that an index tag may name, each once. It leaves out
-// those that range over a collection in the state, since they have no fixed values to serve as array indices.
+// indexParameters returns the names of the parameters that an index tag may name, each once.
 func (m *Machine) indexParameters() (names []string) {
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
@@ -197,19 +195,17 @@ func (m *Machine) indexParameters() (names []string) {
 	return names
 }
 
-// nameElements fills in names, the names of the elements of an array with the tag index:"parameter". Each value of
-// that parameter belongs to one array element, and becomes its name. Several actions may have the parameter, with
-// different values; the first name for an element wins. It returns false if no action has the parameter.
+// nameElements fills in the names of the elements of an array with the tag index:"parameter". If several actions have
+// the parameter, the first name for an element wins. It returns false if none has it.
 func (m *Machine) nameElements(parameter string, names []string) (found bool) {
 	for _, a := range m.Actions {
 		for i, p := range a.Params {
-			rangesOverCollection := a.IsElement(i) // then its values come from the state, and cannot serve as names
-			if p.Name != parameter || rangesOverCollection {
+			if p.Name != parameter || a.IsElement(i) {
 				continue
 			}
 			found = true
 			for n, value := range p.Values {
-				index := p.Elements[n] // of the array element that belongs to the value
+				index := p.Elements[n]
 				if index < uint64(len(names)) && names[index] == "" {
 					names[index] = value
 				}

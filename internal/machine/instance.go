@@ -55,7 +55,6 @@ func (i Instance) String() string {
 
 // ActionOf returns the index of the action that l belongs to.
 func (m *Machine) ActionOf(l Label) int {
-	// It is the one before the first action that begins after l.
 	return sort.Search(len(m.Actions), func(i int) bool { return m.Actions[i].First > l }) - 1
 }
 
@@ -75,8 +74,7 @@ func (a *Action) argIndices(n int) (at ArgIndices) {
 	return at
 }
 
-// Label returns the label of the instance of a in which the i-th parameter has its at[i]-th value. The instances are
-// numbered from a.First, with the last parameter changing fastest.
+// Label is the inverse of argIndices, counting from a.First.
 func (a *Action) Label(at ArgIndices) Label {
 	n := 0
 	for i, p := range a.Params {
@@ -88,11 +86,8 @@ func (a *Action) Label(at ArgIndices) Label {
 // IsElement reports whether the i-th parameter is an element of a collection in the state.
 func (a *Action) IsElement(i int) bool { return a.Element != nil && i == len(a.Params)-1 }
 
-// Move returns the action and arguments that the label l stands for in a state.
-//
-// An action on the elements of a collection has one label for each place in the collection. The move has the element
-// at that place instead, so it stays the same if the element shifts. It has no element if the place is empty or state
-// is nil.
+// Move returns the move that the label l stands for in a state. It has no element if the place is empty or state is
+// nil.
 func (m *Machine) Move(state []byte, l Label) (move Move) {
 	move.Label = l
 	action, argIndices := m.Locate(l)
@@ -104,7 +99,7 @@ func (m *Machine) Move(state []byte, l Label) (move Move) {
 	defer func() { _ = recover() }()
 	move.Element = a.Element(m.Scratch(state), argIndices)
 	if move.Element != nil {
-		// The place is the last parameter, so the labels of the places are consecutive. Use the label of place 0.
+		// The labels of the places are consecutive.
 		place := argIndices[len(a.Params)-1]
 		move.Label = l - Label(place)
 	}
@@ -144,15 +139,13 @@ func (m *Machine) Moves(state []byte, labels []Label) (all []Move) {
 	return all
 }
 
-// Label returns the label that stands for a move in a state. It is the inverse of [Machine.Move]. An action on the
-// elements of a collection has consecutive labels, one for each place in the collection, and Label finds the place of
-// the move's element. It returns false if the state lacks that element.
+// Label is the inverse of [Machine.Move]. It returns false if the state lacks the element of the move.
 func (m *Machine) Label(state []byte, move Move) (Label, bool) {
 	if move.Element == nil {
 		return move.Label, true
 	}
 	params := m.Actions[m.ActionOf(move.Label)].Params
-	places := params[len(params)-1].Values // the last parameter is the place in the collection
+	places := params[len(params)-1].Values
 	for place := range places {
 		if l := move.Label + Label(place); m.Move(state, l) == move {
 			return l, true
@@ -165,10 +158,10 @@ func (m *Machine) Label(state []byte, move Move) (Label, bool) {
 func (m *Machine) Argument(move Move, i int) any {
 	action, at := m.Locate(move.Label)
 	a := &m.Actions[action]
-	if a.IsElement(i) { // the parameter ranges over a collection in the state, so only the move has its value
+	if a.IsElement(i) {
 		return move.Element
 	}
-	return a.Params[i].Typed.Index(at[i]).Interface() // at[i] is the index among the parameter's values
+	return a.Params[i].Typed.Index(at[i]).Interface()
 }
 
 // InstanceOf returns the name of a move's action, and its arguments as text.
@@ -180,24 +173,19 @@ func (m *Machine) InstanceOf(move Move) Instance {
 		in.Args = append(in.Args, Arg{p.Name, p.Values[at[i]]})
 	}
 	if move.Element != nil {
-		// The last argument is a place in a collection. Show the element instead.
 		in.Args[len(in.Args)-1].Value = Text(move.Element)
 	}
 	return in
 }
 
-// Instance returns the action and arguments of the step with the label l from a state.
-//
-// An action on a collection has a label for each place in it, and its last argument is the element at that place. If
-// different elements have the same text, primes distinguish them: m, m', and so on. If the state is nil, the argument
-// is the place itself.
+// Instance returns the step with the label l from a state as text. If different elements of a collection have the same
+// text, primes distinguish them: m, m', and so on. If the state is nil, the place stands for the element.
 func (m *Machine) Instance(state []byte, l Label) Instance {
 	move := m.Move(state, l)
 	in := m.InstanceOf(move)
 	if move.Element == nil {
 		return in
 	}
-	// Each earlier element with the same text adds a prime. The places have consecutive labels, from move.Label on.
 	for other := move.Label; other < l; other++ {
 		if e := m.Move(state, other).Element; e != nil && Text(e) == Text(move.Element) {
 			in.Args[len(in.Args)-1].Value += "'"
@@ -221,13 +209,11 @@ func (m *Machine) Find(state []byte, in Instance) (l Label, unknown string) {
 	if !slices.EqualFunc(params, in.Args, func(name string, given Arg) bool { return name == given.Name }) {
 		return 0, fmt.Sprintf("%s has the parameters (%s)", a.Name, strings.Join(params, ", "))
 	}
-	// n numbers the instance within its action. It is a mixed-radix number with a digit for each parameter: the index
-	// of the argument among the parameter's values.
 	n := 0
 	for i, p := range a.Params {
 		n *= len(p.Values)
 		values, hint := p.Values, ", only "+someOf(p.Values)
-		if a.IsElement(i) { // its values are the elements in this state
+		if a.IsElement(i) {
 			values, hint = nil, ""
 			// An element is always the last parameter, so n+place is the number of a complete instance.
 			for place := range p.Values {

@@ -52,7 +52,6 @@ func layoutOf(t reflect.Type) (layout, error) {
 	}
 	words := max(1, (int(t.Size())+wordBytes-1)/wordBytes)
 	l := layout{size: int(t.Size()), stride: words * wordBytes}
-	// Find the padding between fields, which must be cleared after each step. masks has 0 bits there, and 1 elsewhere.
 	masks := make([]uint64, words)
 	used := Bytes(masks)
 	markUsed(t, used)
@@ -60,7 +59,7 @@ func layoutOf(t reflect.Type) (layout, error) {
 		used[i] = 0xff // bytes past the end of the type are always zero, so they need no clearing
 	}
 	for word, mask := range masks {
-		if hasPadding := mask != ^uint64(0); hasPadding {
+		if mask != ^uint64(0) {
 			l.pads = append(l.pads, pad{word, mask})
 		}
 	}

@@ -1,13 +1,20 @@
 // Package machine executes the steps of a spec without knowing its state type. Specs are written
 // with package model, which erases their types into a [Spec].
 //
-// A state is a slice of bytes, and two states are equal if their bytes are equal. A search creates
-// one [Worker] for each goroutine. The worker adds the successors of a state to a [Batch], without
-// allocating memory. Each successor has a [Label], which [Machine.Instance] translates into an
-// action and its arguments. An [Evaluator] checks properties in states, steps and behaviours.
+// A state is a slice of bytes, and two states are equal if their bytes are equal. An instance is an action with values
+// for its parameters. It has a number, its [Label]. If its guard is true in a state, it is enabled there, and its
+// effect makes a step to a successor. A step stutters if the successor equals the state. A [Behaviour] is a sequence of
+// steps from an initial state. The bound of a spec (Spec.Within) limits a search: states outside it are not expanded.
 //
-// A spec's functions run on copies of states. A function that panics, writes to the state when it
-// should only read it, or exceeds the bound of a sequence is reported as a [Fault].
+// A search creates one [Worker] for each goroutine. The worker adds the successors of a state to a [Batch], without
+// allocating memory. An [Evaluator] checks properties in states, steps and behaviours.
+//
+// A spec's functions run on copies of states. An error in them, such as a panic or a write to a state that should only
+// be read, is a [Fault].
+//
+// The view of a spec (Spec.View) maps each state to its normal form. A search stores and expands only normal forms,
+// which need not be reachable themselves. That is sound if each reachable state behaves like its normal form, which
+// package symmetry tests. Behaviours always consist of reachable states.
 //
 // Three packages build on this one: symmetry finds the representatives of states, result holds the
 // verdicts of searches, and describe turns states and behaviours into text for people.
@@ -162,12 +169,10 @@ func (m *Machine) Property(name string) int {
 	return slices.IndexFunc(m.Properties, func(p Property) bool { return p.Name == name })
 }
 
-// Named returns the names of the properties that a name selects: the one with that name, and the members of
-// the family with that name. A family is the properties that model.ForEach makes from one declaration.
+// Named returns the names of the properties that have the given name or Family.
 func (m *Machine) Named(name string) (names []string) {
 	for _, p := range m.Properties {
-		inFamily := p.Family != "" && p.Family == name
-		if p.Name == name || inFamily {
+		if p.Name == name || p.Family != "" && p.Family == name {
 			names = append(names, p.Name)
 		}
 	}
@@ -183,7 +188,7 @@ func (m *Machine) Action(name string) int {
 // for each of them.
 const MaxInstances = 1 << 22
 
-// New returns the machine of a spec. The error lists all problems of the spec. The machine is nil
+// New returns the machine of a spec. The error lists all errors of the spec. The machine is nil
 // only if the state type is invalid. It may share memory with the earlier machines of the spec, which may be nil.
 func New(spec *Spec, config Configuration, earlier ...*Machine) (*Machine, error) {
 	l, err := layoutOf(spec.State)
@@ -207,7 +212,6 @@ func New(spec *Spec, config Configuration, earlier ...*Machine) (*Machine, error
 	if d := firstDuplicate(m.Lanes); d != "" {
 		errs = append(errs, fmt.Errorf("lane %s is declared twice", d))
 	}
-	// List the fields that traces show, beginning with the whole state, which has no index tag.
 	errs = append(errs, m.addFields(StateField{Type: spec.State}, ""))
 	for _, y := range m.Symmetry {
 		if y.Members < 1 || y.Members > MaxMembers {
@@ -225,7 +229,7 @@ func New(spec *Spec, config Configuration, earlier ...*Machine) (*Machine, error
 func (m *Machine) validatePropertyNames() error {
 	var errs []error
 	for i, p := range m.Properties {
-		if m.Property(p.Name) < i { // an earlier property has the name
+		if m.Property(p.Name) < i {
 			errs = append(errs, fmt.Errorf("property %s is declared twice", p.Name))
 		}
 		errs = append(errs, validateName("property", p.Name))
@@ -256,12 +260,12 @@ func (m *Machine) addDeadlockProperty() error {
 // compile sets the parts of a property that depend on the machine's actions and initial states.
 func (m *Machine) compile(p *Property) error {
 	var errs []error
-	// Keep the predicate for all steps, since limitToActions replaces Step with one that ignores other actions.
+	// limitToActions replaces Step.
 	p.AnyStep = p.Step
-	if p.Of != nil { // it is only about the steps of some actions
+	if p.Of != nil {
 		errs = append(errs, m.limitToActions(p))
 	}
-	if p.Refines != nil { // it demands that the spec implement an abstract one
+	if p.Refines != nil {
 		m.setRefinementPredicate(p)
 	}
 	if p.Kind.Temporal() && p.Kind != AlwaysPossible {
@@ -277,7 +281,6 @@ func (m *Machine) compile(p *Property) error {
 // addActions adds the actions and their fairness conditions, and numbers the instances.
 func (m *Machine) addActions(actions []Action) (errs []error) {
 	for _, a := range actions {
-		// An instance is a choice of one value for each parameter. Those of an action get consecutive labels.
 		a.First, a.Instances = Label(m.Instances), 1
 		for i := range a.Params {
 			p := &a.Params[i]

@@ -5,10 +5,6 @@ import (
 	"slices"
 )
 
-// The view of a spec (Spec.View) maps each state to its normal form. A search stores and expands only normal forms,
-// which need not be reachable themselves. That is sound if each reachable state behaves like its normal form, which
-// package symmetry tests. Behaviours always consist of reachable states.
-
 // Normalize replaces a state by its normal form. After a fault, the state is unchanged.
 func (w *Worker) Normalize(state []byte) (fault *Fault) {
 	view := w.Machine.Spec.View

@@ -28,7 +28,8 @@ type integerWord struct {
 	integers []integer
 }
 
-// integer describes the place of an integer in a word.
+// integer describes the place of an integer in a word. Its rank is its value minus the smallest value of its type, so
+// that signed integers can be treated as unsigned.
 type integer struct {
 	mask   uint64  // its bits in the word
 	sign   uint64  // its highest bit after shifting it down, or 0 if it is unsigned
@@ -46,25 +47,22 @@ func (w *Worker) AllowOverflow(allow bool) (before bool) {
 	return before
 }
 
-// MayOverflow reports whether a state has an integer near the end of its type's range, so that a step may make it wrap
-// around. It considers only the integers for which that is an error.
+// MayOverflow reports whether a state has a large integer that must not wrap.
 func (w *Worker) MayOverflow(state []byte) bool {
 	words := Words(state)
 	for i := range w.Machine.layout.integers {
-		group := &w.Machine.layout.integers[i]      // the integers in one word of the state
-		largeBits := group.large(words[group.word]) // has a bit for each one that is far from 0 for its type
-		if largeBits != 0 {
+		group := &w.Machine.layout.integers[i]
+		if group.large(words[group.word]) != 0 {
 			return true
 		}
 	}
 	return false
 }
 
-// most returns the highest rank of the integer, in which all its bits are set: 255 for a byte. See rank.
+// most returns the highest rank: 255 for a byte. So x&most is x modulo the size of the type.
 func (n *integer) most() uint64 { return n.mask >> bits.TrailingZeros64(n.mask) }
 
-// rank returns the value of the integer in a word, minus the smallest value of its type. So ranks begin at 0, also
-// for signed integers. Flipping the sign bit does this subtraction.
+// rank returns the rank of the integer in a word. Flipping the sign bit does the subtraction.
 func (n *integer) rank(word uint64) uint64 { return word&n.mask>>bits.TrailingZeros64(n.mask) ^ n.sign }
 
 // integersOf calls yield for each integer within the type t, except those with the tag wrap:"ok". A value of t has
@@ -87,23 +85,19 @@ func integersOf(t reflect.Type, path string, offset uintptr, yield func(t reflec
 	}
 }
 
-// findIntegers sets l.integers, which a search uses to detect overflow. It lists the integers of the state type t that
-// must not wrap around, grouped by the 64-bit word of the state that contains them.
+// findIntegers sets l.integers for the state type t.
 func (l *layout) findIntegers(t reflect.Type) {
 	integersOf(t, "", 0, func(t reflect.Type, _ string, offset uintptr) {
 		index := int(offset / wordBytes)
-		if len(l.integers) == 0 || l.integers[len(l.integers)-1].word != index { // the first integer in this word
+		if len(l.integers) == 0 || l.integers[len(l.integers)-1].word != index {
 			l.integers = append(l.integers, integerWord{word: index})
 		}
 		word := &l.integers[len(l.integers)-1]
 		width := t.Bits()
-		// inWord moves bits of the integer to the place that the integer has in its word.
 		inWord := func(value uint64) uint64 { return wordWith(t, offset, value) }
 		n := integer{mask: inWord(math.MaxUint64), offset: offset}
-		// The two highest bits show whether an integer is large enough to be near an overflow. word.signed and
-		// word.unsigned collect these bits, so that a search can test all integers of a word at once.
 		twoHighestBits := inWord(0b11 << (width - 2))
-		if signed := reflect.Zero(t).CanInt(); signed {
+		if reflect.Zero(t).CanInt() {
 			n.sign = 1 << (width - 1)
 			word.signed |= twoHighestBits
 		} else {
@@ -113,9 +107,8 @@ func (l *layout) findIntegers(t reflect.Type) {
 	})
 }
 
-// wordWith returns a word of a state in which only one integer is set: the one of type t at the given byte offset in
-// the state. It gets the low bits of value. wordWith stores it through a pointer instead of shifting, so that it works
-// for any byte order.
+// wordWith returns a word that is 0 except for the integer of type t at an offset in the state, which has the low bits
+// of value. It stores through a pointer instead of shifting, so that it works for any byte order.
 func wordWith(t reflect.Type, offset uintptr, value uint64) uint64 {
 	word := make([]uint64, 1)
 	v := reflect.NewAt(t, unsafe.Pointer(&Bytes(word)[offset%wordBytes])).Elem()
@@ -125,47 +118,41 @@ func wordWith(t reflect.Type, offset uintptr, value uint64) uint64 {
 
 // experiment is a step that changes an integer. It can be taken again with other values of the integer.
 type experiment struct {
-	*integer // its methods work with ranks: values minus the smallest value of the type
-	w        *Worker
-	word     int      // the index of the word that contains the integer
-	from     []uint64 // the state before the step
-	by       Label
+	*integer
+	w    *Worker
+	word int      // the index of the word that contains the integer
+	from []uint64 // the state before the step
+	by   Label
 }
 
-// load copies the state before the step to the scratch state w.probe, and changes the integer under test there. rank is
-// its new value minus the smallest value of its type.
+// load sets w.probe to the state before the step, with another rank of the integer.
 func (e *experiment) load(rank uint64) {
 	copy(e.w.probe, e.from)
-	value := rank ^ e.sign                // flipping the sign bit, if the type has one, converts a rank to a value
-	shift := bits.TrailingZeros64(e.mask) // e.mask selects the bits of the integer in its word
+	value := rank ^ e.sign
+	shift := bits.TrailingZeros64(e.mask)
 	otherBits := e.from[e.word] &^ e.mask
 	e.w.probe[e.word] = otherBits | (value<<shift)&e.mask
 }
 
-// result repeats the step with another value of the integer, and returns the integer's value after the step. Both
-// values are ranks: distances from the smallest value of the integer's type.
+// result repeats the step with another rank of the integer, and returns its rank afterwards.
 func (e *experiment) result(rank uint64) uint64 {
-	e.load(rank) // sets e.w.probe to the state before the step, with the other value
+	e.load(rank)
 	action, args := e.w.Machine.Locate(e.by)
 	e.w.Machine.Actions[action].Apply(Pointer(e.w.probe), args)
 	return e.rank(e.w.probe[e.word])
 }
 
-// enabled reports whether the guard of the step is still true if the integer has another value before the step. rank is
-// that value minus the smallest value of the integer's type.
+// enabled reports whether the guard of the step is true with another rank of the integer.
 func (e *experiment) enabled(rank uint64) bool {
-	e.load(rank)                             // writes the changed state to e.w.probe
-	action, args := e.w.Machine.Locate(e.by) // e.by is the label of the step
+	e.load(rank)
+	action, args := e.w.Machine.Locate(e.by)
 	return e.w.Machine.Actions[action].Enabled(Pointer(e.w.probe), args)
 }
 
-// wraps reports whether the integer overflows in the step, which changes its rank from a to b. A rank is a value minus
-// the smallest value of its type, so that signed integers can be treated as unsigned.
-//
-// The two ranks do not show whether the effect of the step assigns to the integer, adds to it or multiplies it. To find
-// out, wraps applies the effect again with a neighbour of a.
+// wraps reports whether the integer overflows in the step, which changes its rank from a to b. The two ranks do not
+// show whether the effect assigns, adds or multiplies. To find out, wraps applies it again with a neighbour of a.
 func (e *experiment) wraps(a, b uint64) bool {
-	most := e.most() // also a mask: x&most is x modulo the size of the type
+	most := e.most()
 	if b == a+1 && a < most || b == a-1 && a > 0 {
 		return false // it counts up or down within the type
 	}
@@ -186,10 +173,8 @@ func (e *experiment) wraps(a, b uint64) bool {
 	return e.productWraps(a, b, factor)
 }
 
-// sumWraps reports whether a step that seems to add to the integer, or to subtract from it, wraps it. The step changes
-// the rank from a to b. A rank is a value minus the smallest value of its type, so ranks go from 0 to most.
-//
-// Adding 200 to a byte has the same result as subtracting 56. sumWraps assumes the operation with the smaller operand.
+// sumWraps is wraps for a step that seems to add or subtract. Adding 200 to a byte has the same result as subtracting
+// 56, so it assumes the operation with the smaller operand.
 func (e *experiment) sumWraps(a, b uint64) bool {
 	most := e.most()
 	added, subtracted := (b-a)&most, (a-b)&most // modulo the size of the type
@@ -206,9 +191,8 @@ func (e *experiment) sumWraps(a, b uint64) bool {
 	return false
 }
 
-// confirmsOperand tests the guess that the step adds or subtracts operand. It repeats the step with the integer at
-// nearEnd, from where the guessed operation leads exactly to end, the highest or lowest value of the type. For adding
-// 10 to a uint8, these are 245 and 255. Both are given as ranks: values minus the smallest value of the type.
+// confirmsOperand tests the guess that the step adds or subtracts operand. It repeats the step from the rank nearEnd,
+// which should lead exactly to end, the highest or lowest one. For adding 10 to a byte, these are 245 and 255.
 func (e *experiment) confirmsOperand(operand, nearEnd, end uint64) bool {
 	inwards := uint64(1) // away from end
 	if end > 0 {
@@ -256,19 +240,15 @@ func (e *experiment) hasOperand(operand, b uint64) bool {
 	return false
 }
 
-// productWraps reports whether a step overflows when it multiplies an integer, as in x = factor*x + offset. It returns
-// false if no offset fits what the step does.
-//
-// a and b are the ranks of the integer before and after the step. A rank is a value minus the smallest value of its
-// type, so it is never negative.
+// productWraps is wraps for a step that seems to compute factor*x + offset. It returns false if no offset fits.
 func (e *experiment) productWraps(a, b, factor uint64) bool {
 	offset, ok := e.findOffset(a, b, factor)
 	if !ok {
 		return false
 	}
-	most := e.most()          // the highest rank: 255 for a byte
-	size := float64(most) + 1 // the number of values of the type
-	rankOfZero := e.sign      // 128 for an int8, and 0 for an unsigned type
+	most := e.most()
+	size := float64(most) + 1
+	rankOfZero := e.sign
 	value := func(rank uint64) float64 { return float64(rank) - float64(rankOfZero) }
 
 	// fits computes the result with floats, which do not wrap around. After an overflow, the real result differs from it
@@ -290,14 +270,11 @@ func (e *experiment) productWraps(a, b, factor uint64) bool {
 	return true
 }
 
-// findOffset tests the guess that the step changes the integer from x to factor·x + offset, modulo the size of its
-// type. It returns the offset, or false if the formula fails for one of a few samples.
-//
-// To treat signed and unsigned types alike, the experiment works with ranks. The rank of a value is its distance from
-// the smallest value of the type. The real step changes the rank from a to b.
+// findOffset tests the guess that the step computes factor*x + offset, modulo the size of the type. It returns the
+// offset, or false if the formula fails for one of a few samples.
 func (e *experiment) findOffset(a, b, factor uint64) (offset uint64, ok bool) {
-	most := e.most()     // the highest rank, 255 for a byte; x&most is x modulo the size of the type
-	rankOfZero := e.sign // 128 for an int8, and 0 for an unsigned type
+	most := e.most()
+	rankOfZero := e.sign
 	value := func(rank uint64) uint64 { return (rank - rankOfZero) & most }
 
 	offset = (value(b) - factor*value(a)) & most
@@ -312,19 +289,15 @@ func (e *experiment) findOffset(a, b, factor uint64) (offset uint64, ok bool) {
 	return offset, true
 }
 
-// wrapped returns the first integer in one word of the state that overflows in a step, or nil. The step has the label
-// by, and leads between the states from and to. Only integers that are large (far from 0 for their type) before or
-// after the step are examined.
+// wrapped returns the first integer in a word that overflows in a step, or nil.
 func (w *Worker) wrapped(word *integerWord, from, to []uint64, by Label) *integer {
 	a, b := from[word.word], to[word.word]
 	large := word.large(a) | word.large(b)
 	for i := range word.integers {
 		n := &word.integers[i]
-		if large&n.mask == 0 || (a^b)&n.mask == 0 { // it is small or unchanged
+		if large&n.mask == 0 || (a^b)&n.mask == 0 {
 			continue
 		}
-		// A uint8 that changes from 255 to 0 may have overflowed, or the step may have assigned 0. To find out, an
-		// experiment repeats the step with a neighbouring value. A rank is a value minus the smallest one of its type.
 		e := experiment{integer: n, w: w, word: word.word, from: from, by: by}
 		if e.wraps(n.rank(a), n.rank(b)) {
 			return n
@@ -333,8 +306,7 @@ func (w *Worker) wrapped(word *integerWord, from, to []uint64, by Label) *intege
 	return nil
 }
 
-// wrapFault returns a fault if an integer overflows in the step with the label by, which leads between the states from
-// and to.
+// wrapFault returns a fault if an integer overflows in a step.
 func (w *Worker) wrapFault(from, to []uint64, by Label) *Fault {
 	m := w.Machine
 	for i := range m.layout.integers {
@@ -344,8 +316,8 @@ func (w *Worker) wrapFault(from, to []uint64, by Label) *Fault {
 		}
 		return &Fault{
 			Kind: Overflow, Where: m.Instance(Bytes(from), by).String(), What: m.overflowText(n.offset, from, to),
-			Label: by, InStep: true, // so that a trace ends with the step
-			Call: &Call{Label: by}, // so that tools find the action in the source
+			Label: by, InStep: true,
+			Call: &Call{Label: by},
 		}
 	}
 	return nil
@@ -353,7 +325,6 @@ func (w *Worker) wrapFault(from, to []uint64, by Label) *Fault {
 
 // overflowText returns the message for an integer that overflows between two states. at is its offset in a state.
 func (m *Machine) overflowText(at uintptr, from, to []uint64) (text string) {
-	// Walk the type of the state to find the integer's type and name.
 	integersOf(m.Spec.State, "", 0, func(t reflect.Type, path string, offset uintptr) {
 		if offset != at {
 			return

@@ -10,12 +10,13 @@ import (
 	"mc/internal/machine/temporal"
 )
 
-// Refinement compares the steps of a machine with those of an abstract one.
+// Refinement compares the steps of a machine with those of an abstract one, which must allow each of them, and each
+// initial state.
 type Refinement struct {
 	Abstract *Machine
 	// mapping writes the abstract state for s to a, which is zero.
 	mapping func(s, a unsafe.Pointer)
-	views   *sync.Pool
+	finders *sync.Pool
 }
 
 // NewRefinement returns a refinement of the abstract spec. The mapping writes the abstract state for s to a. It
@@ -33,8 +34,7 @@ func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refineme
 			return nil, fmt.Errorf("%s: mc cannot check fairness for each element of an abstract spec; use a parameter", a.Name)
 		}
 	}
-	// The views are a pool of buffers with which concurrent workers take steps of the abstract machine.
-	return &Refinement{m, mapping, viewsOf(m)}, nil
+	return &Refinement{m, mapping, findersOf(m)}, nil
 }
 
 // Fairness returns a property for each fairness condition of the abstract machine: its steps are taken again and again,
@@ -62,23 +62,23 @@ func (r *Refinement) Fairness() (all []Property) {
 
 // enabled reports whether one of the selected labels changes the abstract state for s.
 func (r *Refinement) enabled(selected []bool, s unsafe.Pointer) (enabled bool) {
-	v := r.views.Get().(*view)
-	r.mapTo(s, v.from)
-	v.expand()
-	for i, l := range v.steps.Labels {
-		enabled = enabled || selected[l] && string(v.steps.State(i)) != string(v.from)
+	f := r.finders.Get().(*stepFinder)
+	r.mapTo(s, f.from)
+	f.expand()
+	for i, l := range f.steps.Labels {
+		enabled = enabled || selected[l] && string(f.steps.State(i)) != string(f.from)
 	}
-	r.views.Put(v)
+	r.finders.Put(f)
 	return enabled
 }
 
 // takes reports whether the step from s to t changes the abstract state as one of the selected labels does.
 func (r *Refinement) takes(selected []bool, s, t unsafe.Pointer) bool {
-	v := r.views.Get().(*view)
-	r.mapTo(s, v.from)
-	r.mapTo(t, v.to)
-	takes := string(v.from) != string(v.to) && v.step(selected) != noLabel
-	r.views.Put(v)
+	f := r.finders.Get().(*stepFinder)
+	r.mapTo(s, f.from)
+	r.mapTo(t, f.to)
+	takes := string(f.from) != string(f.to) && f.step(selected) != noLabel
+	r.finders.Put(f)
 	return takes
 }
 
@@ -92,28 +92,25 @@ func (r *Refinement) mapTo(s unsafe.Pointer, a []byte) {
 // allowsStep reports whether the step from s to t changes nothing in the abstract state or is a step
 // of the abstract machine. It panics with a *Fault if the abstract machine has one.
 func (r *Refinement) allowsStep(s, t unsafe.Pointer) bool {
-	v := r.views.Get().(*view)
-	r.mapTo(s, v.from)
-	r.mapTo(t, v.to)
-	stutters := string(v.from) == string(v.to)
-	// v.step returns the label of an abstract step from v.from to v.to. With a nil filter, it considers all labels.
-	allowed := stutters || v.step(nil) != noLabel
-	r.views.Put(v)
+	f := r.finders.Get().(*stepFinder)
+	r.mapTo(s, f.from)
+	r.mapTo(t, f.to)
+	stutters := string(f.from) == string(f.to)
+	allowed := stutters || f.step(nil) != noLabel
+	r.finders.Put(f)
 	return allowed
 }
 
 // allowsInitial reports whether s maps to an initial state of the abstract machine.
 func (r *Refinement) allowsInitial(s []byte) bool {
-	// Borrow a buffer for an abstract state from a pool, to avoid an allocation.
-	v := r.views.Get().(*view)
-	defer r.views.Put(v)
-	mapped := v.from
+	f := r.finders.Get().(*stepFinder)
+	defer r.finders.Put(f)
+	mapped := f.from
 	r.mapTo(unsafe.Pointer(unsafe.SliceData(s)), mapped)
 	return r.Abstract.isInitial(mapped)
 }
 
-// setRefinementPredicate sets the kind and predicate of p, which claims that m refines a more abstract spec: the
-// abstract spec must allow each initial state and each step of m.
+// setRefinementPredicate sets the kind and predicate of a refinement.
 //
 // The initial states are checked here. If they all pass, p becomes a step invariant. Otherwise p is violated without
 // any step, so it becomes an invariant that is false in the initial states that have failed.

@@ -12,8 +12,7 @@ import (
 // checker for larger ones.
 func (w *Worker) Search(t *Tree) iter.Seq[*Visit] {
 	return func(yield func(*Visit) bool) {
-		const initialRoom = 4 // for successors; the batch grows as needed
-		v := &Visit{Steps: w.Machine.NewBatch(initialRoom)}
+		v := &Visit{Steps: w.Machine.NewBatch(4)}
 		for ; v.At < t.Len(); v.At++ { // t is the queue, and grows in the loop
 			v.State, v.To = t.State(v.At), v.To[:0]
 			v.Within, v.Fault = w.Successors(v.State, v.Steps)
@@ -37,8 +36,8 @@ type Visit struct {
 	To     []int  // the number of the state after each step
 }
 
-// Successors replaces the contents of out by the successors of a state. within reports whether the state satisfies the
-// spec's bound, the predicate that limits a search. If it does not, or the predicate has a fault, out is empty.
+// Successors replaces the contents of out by the successors of a state. If the state is not within the bound, or there
+// is a fault, out is empty.
 func (w *Worker) Successors(state []byte, out *Batch) (within bool, fault *Fault) {
 	out.Truncate(0)
 	within, fault = w.Within(state)
@@ -63,7 +62,7 @@ func (m *Machine) Only(keep func(action string) bool) *Machine {
 type Tree struct {
 	states Batch
 	from   []int
-	index  map[string]int            // all states but the first, since many trees have only one
+	index  map[string]int            // all states but the first, so that the many trees with only one need no map
 	normal func(state []byte) []byte // if not nil, index has the normal forms of all states
 }
 
@@ -72,10 +71,9 @@ const noParent = -1
 
 // NewTree returns a tree with the given states as its roots.
 func (m *Machine) NewTree(roots ...[]byte) *Tree {
-	const initialCapacity = 1 // the batch grows as needed
-	t := &Tree{states: *m.NewBatch(initialCapacity)}
+	t := &Tree{states: *m.NewBatch(1)}
 	for _, s := range roots {
-		t.Add(s, 0, noParent) // the label of a root is not used
+		t.Add(s, 0, noParent)
 	}
 	return t
 }
@@ -120,7 +118,6 @@ func (t *Tree) Index(state []byte) (int, bool) {
 	if has {
 		return i, true
 	}
-	// State 0 is not in the map, so that the many trees with only one state need no map.
 	return 0, t.Len() > 0 && string(t.State(0)) == string(state)
 }
 
@@ -130,7 +127,6 @@ func (t *Tree) Add(state []byte, by Label, from int) int {
 		return i
 	}
 	i := t.Len()
-	// Many trees have only one state. They need no map, because Index compares the first state directly.
 	if t.normal != nil {
 		t.index[string(t.normal(state))] = i
 	} else if i > 0 {
@@ -139,7 +135,7 @@ func (t *Tree) Add(state []byte, by Label, from int) int {
 		}
 		t.index[string(state)] = i
 	}
-	t.states.Next(state, by) // appends the copy
+	t.states.Next(state, by)
 	t.from = append(t.from, from)
 	return i
 }

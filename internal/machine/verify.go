@@ -8,9 +8,8 @@ import (
 	"mc/internal/machine/temporal"
 )
 
-// Verify returns nil if b is a behaviour of the spec that reaches the goal, such as the violation of a property.
-// Otherwise the error describes what is missing. Verify uses only the behaviour, so it can check the result of a search
-// independently.
+// Verify returns nil if b is a behaviour of the spec that reaches the goal. Otherwise the error describes what is
+// missing. Verify uses only the behaviour, so it can check the result of a search independently.
 //
 // The last state or the last step must reach the goal. For a temporal property, the loop must reach it; if there is no
 // loop, every continuation of b must violate the property. "Always possible" takes a search from the last state, which
@@ -19,8 +18,7 @@ func (m *Machine) Verify(b *Behaviour, goal Goal) error {
 	if err := m.Replay(b); err != nil {
 		return err
 	}
-	evaluator := m.NewEvaluator(nil)                  // for all properties
-	return evaluator.VerifyPrefix(b, b.Steps(), goal) // the prefix is the whole behaviour
+	return m.NewEvaluator(nil).VerifyPrefix(b, b.Steps(), goal)
 }
 
 // StepsToGoal returns the number of steps after which the behaviour first reaches the
@@ -32,7 +30,7 @@ func (m *Machine) StepsToGoal(b *Behaviour, goal Goal) (steps int, err error) {
 	e := m.NewEvaluator(nil)
 	needsLasso := !goal.SpecFault && b.Loop != NoLoop && m.Properties[goal.Property].Monitor != nil
 	if !needsLasso {
-		for n := range b.Labels { // try the first n steps, from 0 to all but one
+		for n := range b.Labels {
 			if e.VerifyPrefix(b, n, goal) == nil {
 				return n, nil
 			}
@@ -41,8 +39,7 @@ func (m *Machine) StepsToGoal(b *Behaviour, goal Goal) (steps int, err error) {
 	return b.Steps(), e.VerifyPrefix(b, b.Steps(), goal)
 }
 
-// VerifyPrefix returns nil if the first n steps of a behaviour reach the goal: they end with a spec error, violate the
-// property, or witness it. Unlike [Machine.Verify], it assumes that the steps are valid.
+// VerifyPrefix is like [Machine.Verify] for the first n steps of b, but assumes that they are valid.
 func (e *Evaluator) VerifyPrefix(b *Behaviour, n int, goal Goal) error {
 	var from []byte
 	if n > 0 {
@@ -59,10 +56,9 @@ func (e *Evaluator) VerifyPrefix(b *Behaviour, n int, goal Goal) error {
 		return e.verifyDeadEnd(b.States[n], goal.Property)
 	}
 	if p.Kind.Temporal() {
-		if b.Loop != NoLoop { // a lasso is infinite, so it is checked as a whole
+		if b.Loop != NoLoop {
 			return e.verifyLasso(b, goal.Property)
 		}
-		// A finite behaviour must violate the property whatever follows.
 		return e.verifyRefuted(&Behaviour{States: b.States[:n+1], Labels: b.Labels[:n], Loop: NoLoop}, goal.Property)
 	}
 	reached, fault := e.Reaches(goal, from, b.States[n])
@@ -118,8 +114,7 @@ func (e *Evaluator) verifyRefuted(b *Behaviour, property int) error {
 	if fault != nil {
 		return fault
 	}
-	refuted := e.Machine.Properties[property].Monitor.Refuted(prefix.States) >= 0
-	if !refuted { // b could still go on and satisfy the property, so as a counterexample it would need a loop
+	if e.Machine.Properties[property].Monitor.Refuted(prefix.States) < 0 {
 		return errors.New("it has no loop")
 	}
 	return nil
@@ -184,8 +179,7 @@ type LoopState struct {
 	Taken   []Move // enabled instances that lead to the next state
 }
 
-// ConditionsOn returns the fairness conditions that a loop must satisfy. They depend on the loop, because an action
-// that is fair for each element of a collection has a condition for each element with an enabled step.
+// ConditionsOn returns the fairness conditions for the moves that are enabled in a loop.
 func (m *Machine) ConditionsOn(loop []LoopState) []Condition {
 	var moves []Move
 	for _, s := range loop {
@@ -222,7 +216,7 @@ func (e *Evaluator) Loop(b *Behaviour) (loop []LoopState, _ *Fault) {
 // Lasso evaluates the predicates of a temporal property in each state of a behaviour. A behaviour without a loop counts
 // as one that stays in its last state forever.
 func (e *Evaluator) Lasso(b *Behaviour, property int) (l temporal.Lasso, _ *Fault) {
-	last := b.Steps() // the index of the last state
+	last := b.Steps()
 	l.Loop = b.Loop
 	if b.Loop == NoLoop {
 		l.Loop = last

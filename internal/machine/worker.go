@@ -51,13 +51,10 @@ type activeAction struct {
 func (m *Machine) NewWorker() *Worker {
 	words := m.StateBytes / wordBytes
 	w := &Worker{Machine: m, step: make([]uint64, words), probe: make([]uint64, words), record: make([]uint64, m.recordSize())}
-	// The record shows which function of the spec the worker is calling, in case it panics or hangs. It consists of a
-	// callRecord and the function's arguments: the states from and next.
 	states := w.record[recordWords:]
 	w.from, w.next = states[:words:words], states[words:2*words:2*words]
 	w.call = (*callRecord)(Pointer(w.record))
-	// An action gets w.expansion when it generates successors. It stores the label of the instance that it is trying in
-	// *Instance, and thus directly in the callRecord.
+	// Actions store their labels directly in the callRecord.
 	w.expansion = Expansion{From: Pointer(w.from), Instance: (*Label)(&w.call.index), stateBytes: m.StateBytes}
 	for i := range m.Actions {
 		if a := &m.Actions[i]; !a.Excluded {
@@ -90,7 +87,7 @@ func (w *Worker) Expand(state []byte, out *Batch) *Fault {
 			return nil
 		}
 		out.Truncate(first)
-		if hadRoom := w.expansion.count < len(w.expansion.labels); hadRoom {
+		if w.expansion.count < len(w.expansion.labels) {
 			return fault
 		}
 		// The batch was full. For speed, Expansion.Next does not test for room, but panics, which looks like a fault.
@@ -99,17 +96,14 @@ func (w *Worker) Expand(state []byte, out *Batch) *Fault {
 	}
 }
 
-// expand appends the successors of a state to out. It does not grow out, and returns a fault if the room runs out.
-//
-// It runs the actions, checks that they did not write to state, clears the padding of the successors, and looks for
-// overflow. These parts are in one function because it runs for every state of a search.
+// expand is Expand without growing out: it returns a fault if the room runs out. Its parts are in one function because
+// it runs for every state of a search.
 func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	defer w.recoverFault(&fault)
-	first := out.Len() // the index in out of the first successor
+	first := out.Len()
 	x := &w.expansion
-	// Record that code of the spec runs, so that a panic or a hang can be attributed. The actions set the label.
 	w.call.begin(CallStep, 0)
-	w.load(state) // the actions read this copy, w.from
+	w.load(state)
 	// The actions write successors and labels directly into the free room of out, and count them in x.count.
 	x.labels, x.states, x.count = out.Labels[:cap(out.Labels)], Pointer(out.words), first
 	for i := range w.actions {
@@ -122,7 +116,6 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	if !equalWords(w.from, words) {
 		return w.findWriter(state)
 	}
-	// Go may leave any bytes in the padding of a struct, but equal states must have equal bytes.
 	for _, p := range w.Machine.layout.pads {
 		for i := first; i < out.Len(); i++ {
 			out.words[i*out.stride+p.word] &= p.mask
@@ -131,10 +124,9 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	if w.allowOverflow {
 		return nil
 	}
-	// Look for overflow, one word of the state at a time. An integer can overflow only if it is large (far from 0 for
-	// its type) before or after the step, so other steps skip the slow test of wrapFault.
+	// Only steps with a large integer need the slow test of wrapFault.
 	for i := range w.Machine.layout.integers {
-		integers := &w.Machine.layout.integers[i] // those in one word
+		integers := &w.Machine.layout.integers[i]
 		from := words[integers.word]
 		for j := first; j < out.Len(); j++ {
 			to := out.words[j*out.stride+integers.word]
@@ -160,13 +152,12 @@ func (w *Worker) findWriter(state []byte) *Fault {
 		}
 		for n := range a.Instances {
 			w.call.begin(CallStep, int(a.First)+n)
-			w.load(state) // copies it to w.from
+			w.load(state)
 			a.Enabled(Pointer(w.from), a.argIndices(n))
 			w.call.end()
 			if !equalWords(w.from, Words(state)) {
 				l := a.First + Label(n)
 				where := "guard of " + w.Machine.Instance(state, l).String()
-				// Label and InStep let a trace end with the step. Call lets tools find the action in the source.
 				return &Fault{Kind: Writes, Where: where, Label: l, InStep: true, Call: &Call{Label: l}}
 			}
 		}
@@ -192,12 +183,11 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 	defer w.recoverFault(&fault)
 	i, at := w.Machine.Locate(by)
 	a := &w.Machine.Actions[i]
-	if a.Excluded { // the configuration disables the action
+	if a.Excluded {
 		return nil, actionExcluded, nil
 	}
-	// Record that code of the spec runs, so that a panic or a hang can be attributed.
 	w.call.begin(CallStep, int(by))
-	w.load(state) // copies it to w.from, to which w.expansion.From points
+	w.load(state)
 	if !a.Enabled(w.expansion.From, at) {
 		w.call.end()
 		return nil, guardFalse, nil
@@ -210,9 +200,7 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 	return Bytes(w.step), nil, w.wrapFault(Words(state), w.step, by)
 }
 
-// StepByMove takes the step of a move (an action with its arguments) from a state. It returns the successor, or what
-// blocks the step, or a fault of the spec. A move that acts on an element of a collection is blocked if the state lacks
-// that element.
+// StepByMove is like Step for a move. It is blocked if the state lacks the element of the move.
 func (w *Worker) StepByMove(state []byte, move Move) (next []byte, blocked *Blocker, fault *Fault) {
 	l, ok := w.Machine.Label(state, move)
 	if !ok {
@@ -224,14 +212,12 @@ func (w *Worker) StepByMove(state []byte, move Move) (next []byte, blocked *Bloc
 // Within reports whether state is within the spec's bound. Only such states have
 // successors.
 func (w *Worker) Within(state []byte) (bool, *Fault) {
-	const withoutBound = true // the result if the spec has no Within
-	return w.evaluate(CallWithin, w.Machine.Spec.Within, withoutBound, state)
+	return w.evaluate(CallWithin, w.Machine.Spec.Within, true, state)
 }
 
 // Terminal reports whether a behaviour may end in state.
 func (w *Worker) Terminal(state []byte) (bool, *Fault) {
-	const withoutTerminal = false // the result if the spec has no Terminal
-	return w.evaluate(CallTerminal, w.Machine.Spec.Terminal, withoutTerminal, state)
+	return w.evaluate(CallTerminal, w.Machine.Spec.Terminal, false, state)
 }
 
 // evaluate evaluates a predicate of the spec, or returns missing if f is nil.
@@ -240,15 +226,14 @@ func (w *Worker) evaluate(kind CallKind, f func(unsafe.Pointer) bool, missing bo
 		return missing, nil
 	}
 	defer w.recoverFault(&fault)
-	w.call.begin(kind, 0) // these calls have no label or property
+	w.call.begin(kind, 0)
 	w.load(state)
 	yes = f(w.expansion.From)
 	w.call.end()
 	return yes, w.writeFault(kind, 0, state)
 }
 
-// writeFault returns a fault if the last call of the spec's code has written to its argument. That argument was w.from,
-// a copy of state. kind and property identify the called function.
+// writeFault returns a fault if the last call has written to w.from, its copy of state.
 func (w *Worker) writeFault(kind CallKind, property int, state []byte) *Fault {
 	if equalWords(w.from, Words(state)) {
 		return nil
@@ -261,15 +246,12 @@ func (w *Worker) writeFault(kind CallKind, property int, state []byte) *Fault {
 func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *Fault) {
 	found = -1 // also when a property panics
 	defer w.recoverFault(&fault)
-	// Record that code of the spec runs, so that a panic or a hang can be attributed. The loop sets the index of the
-	// property.
 	w.call.begin(CallProperty, 0)
-	w.load(state) // copies it to w.from, to which w.expansion.From points
+	w.load(state)
 	for i, n := range properties {
 		w.call.index = uint32(n)
 		p := &w.Machine.Properties[n]
 		matches := p.P(w.expansion.From) == (p.Kind == Witness) // a witness is true, or an invariant is false
-		// A property must not write to the state.
 		if !equalWords(w.from, Words(state)) {
 			w.call.end()
 			return -1, w.writeFault(CallProperty, n, state)
@@ -283,21 +265,19 @@ func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *F
 	return found, nil
 }
 
-// SkipPassingStates is the fast path of [Worker.CheckState]. states lists indices into b. SkipPassingStates drops them
-// from the front as long as there is nothing to report. So rest begins with the first state that may violate a
-// property, reach a witness or cause a fault. The caller passes that state to CheckState.
+// SkipPassingStates is the fast path of [Worker.CheckState]. It drops positions in b from the front of states, so that
+// rest begins with the first state that may violate a property, reach a witness or cause a fault.
 func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []int) {
 	var fault *Fault // ignored: after a panic, rest begins with the state that caused it
 	defer w.recoverFault(&fault)
-	// Record that code of the spec runs, so that a hang can be attributed. The loop sets the index of the property.
 	w.call.begin(CallProperty, 0)
 	for rest = states; len(rest) > 0; rest = rest[1:] {
 		state := Words(b.State(rest[0]))
-		copyWords(w.from, state) // the properties read this copy; w.expansion.From points to it
+		copyWords(w.from, state)
 		for _, n := range properties {
 			w.call.index = uint32(n)
 			p := &w.Machine.Properties[n]
-			reportIf := p.Kind == Witness // report a witness if its predicate P is true, an invariant if it is false
+			reportIf := p.Kind == Witness
 			if p.P(w.expansion.From) == reportIf {
 				w.call.end()
 				return rest
@@ -316,10 +296,7 @@ func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []i
 func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, fault *Fault) {
 	found = -1 // also when a property panics
 	defer w.recoverFault(&fault)
-	// Record that code of the spec runs, so that a panic or a hang can be attributed. The loop sets the index of the
-	// property.
 	w.call.begin(CallProperty, 0)
-	// The properties get copies, w.from (to which w.expansion.From points) and w.next, so that writes can be detected.
 	w.load(from)
 	copyWords(w.next, Words(to))
 	for i, n := range properties {
@@ -338,16 +315,14 @@ func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, fault 
 	return found, nil
 }
 
-// SkipPassingSteps quickly checks step invariants on the steps from the state from to its successors, which have the
-// positions first to end-1 in b. It returns a position before which all steps pass, or end if all do. The caller must
-// check the remaining steps with the slower [Worker.CheckStep], which reports the violation or fault, if any.
+// SkipPassingSteps is the fast path of [Worker.CheckStep], for the steps to the positions first to end-1 in b. It
+// returns a position before which all steps pass.
 func (w *Worker) SkipPassingSteps(from []byte, b *Batch, first, end int, properties []int) (passed int) {
 	passed = first   // also when a property panics or writes
 	var fault *Fault // ignored: CheckStep finds it again
 	defer w.recoverFault(&fault)
-	// Record that code of the spec runs, so that a hang can be attributed. The loop sets the index of the property.
 	w.call.begin(CallProperty, 0)
-	w.load(from) // the properties read this copy, w.from, through w.expansion.From
+	w.load(from)
 	i := first
 steps:
 	for ; i < end; i++ {
@@ -370,16 +345,13 @@ steps:
 	return passed
 }
 
-// Values evaluates the predicates of a property in a state and returns a bit for each.
-//
-// A temporal property has a Monitor, and bit i is the i-th predicate of its formula. For other properties, bit 0 is the
-// predicate P. If the property has the form "Q implies P", bit 1 is Q.
+// Values evaluates the predicates of a property in a state. With a Monitor, bit i is its i-th predicate. Otherwise
+// bit 0 is Property.P, and bit 1 is Property.Q.
 func (w *Worker) Values(property int, state []byte) (v temporal.Values, fault *Fault) {
 	p := &w.Machine.Properties[property]
 	defer w.recoverFault(&fault)
-	// Record that code of the spec runs, so that a panic or a hang can be attributed.
 	w.call.begin(CallProperty, property)
-	w.load(state) // the predicates read this copy through w.expansion.From
+	w.load(state)
 	if p.P != nil && p.P(w.expansion.From) {
 		v |= 1 << 0
 	}
@@ -394,7 +366,6 @@ func (w *Worker) Values(property int, state []byte) (v temporal.Values, fault *F
 		}
 	}
 	w.call.end()
-	// It is a fault if a predicate has changed the copy.
 	return v, w.writeFault(CallProperty, property, state)
 }
 

@@ -40,8 +40,6 @@ func Begin(ctx context.Context, m *machine.Machine, o engine.Options) (s *Search
 }
 
 // resume loads the last record, and verifies the checksums of all states.
-//
-// The record is the file that describes the complete levels, and where they end in each partition's file.
 func (s *Search) resume(ctx context.Context) error {
 	if err := s.Reload(); err != nil {
 		return err
@@ -49,8 +47,7 @@ func (s *Search) resume(ctx context.Context) error {
 	w := s.newWorker()
 	defer w.close()
 	for partition, end := range s.Offsets {
-		const begin = 0
-		err := w.readPartition(partition, begin, end, func([]uint64) error { return ctx.Err() }) // reading verifies
+		err := w.readPartition(partition, 0, end, func([]uint64) error { return ctx.Err() }) // reading verifies
 		if ctx.Err() != nil {
 			// Skipping the rest is safe: with ctx ended, the search adds no level, and the report verifies the blocks
 			// that it reads.
@@ -60,8 +57,7 @@ func (s *Search) resume(ctx context.Context) error {
 			return err
 		}
 	}
-	// The index finds stored states by fingerprint. It is never synced, so a crash of the machine may have damaged it.
-	// The search builds it again.
+	// The index is never synced, so a crash of the machine may have damaged it.
 	return s.discardIndex()
 }
 
@@ -81,25 +77,20 @@ func (s *Search) discardIndex() error {
 	return nil
 }
 
-// create begins a search on disk from the checkpoint of a search in memory. It distributes the checkpoint's states over
-// the files of the partitions, and saves the first record, the file that describes the complete levels.
+// create distributes the states of the checkpoint over the partitions, and saves the first record.
 func (s *Search) create(ctx context.Context, file *checkpoint.File) error {
 	if err := s.claimDirectory(); err != nil {
 		return err
 	}
-	// All checksums depend on the ID, so that files of another search are rejected.
 	s.ID = rand.Uint64()
 	partitions := cmp.Or(s.o.Partitions, max(minPartitions, s.o.Workers))
 	s.Offsets = make([]int64, partitions)
-	// Read the checkpoint twice. First find the mask: the bits that vary between states, since only those are stored.
-	// Then distribute the states.
 	if err := s.findMask(ctx, file); err != nil {
 		return err
 	}
 	if err := s.divide(ctx, file); err != nil {
 		return err
 	}
-	// Each level begins with candidates: states that are stored and expanded if they are new.
 	if err := s.writeFirstCandidates(); err != nil {
 		return err
 	}
@@ -120,25 +111,21 @@ func (s *Search) claimDirectory() error {
 	return cmp.Or(dirErr, markerErr, indexErr)
 }
 
-// findMask reads the states of a checkpoint, and sets the first of s.Masks. To save space, the disk stores only the
-// bits in which states may differ from one fixed state, the base. A mask is the set of these bits.
+// findMask sets s.Masks to one mask that fits the states of a checkpoint.
 func (s *Search) findMask(ctx context.Context, file *checkpoint.File) error {
 	mask := make([]uint64, s.stateWords)
-	// The mask is still empty, so MaskFor of this codec returns exactly the bits in which states differ from the base.
 	emptyCodec := s.codec(mask)
 	addBits := func(states []uint64) {
 		for word, bits := range emptyCodec.MaskFor(states) {
 			mask[word] |= bits
 		}
 	}
-	unusedSummary, ignoreLevels := new(engine.Summary), func() {}
-	err := file.Read(ctx, unusedSummary, addBits, ignoreLevels)
+	err := file.Read(ctx, new(engine.Summary), addBits, func() {})
 	s.Masks = [][]uint64{mask}
 	return err
 }
 
-// divide reads the levels of the checkpoint, and appends each state to the file of its partition, which its hash
-// selects. It records the size of each level, and where it ends in each file.
+// divide appends the levels of the checkpoint to the files of the partitions. Its summary becomes s.Pending.
 func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 	writers := make([]*stateWriter, s.Partitions())
 	for i := range writers {
@@ -148,8 +135,7 @@ func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 		}
 		defer f.Close() // a failed write shows later, when save syncs the file
 		writers[i] = &stateWriter{}
-		const offset = 0
-		writers[i].reset(s, i, f, offset)
+		writers[i].reset(s, i, f, 0)
 	}
 	var failed error // the first error of a writer
 	var size uint64  // states of the current level
@@ -170,14 +156,12 @@ func (s *Search) divide(ctx context.Context, file *checkpoint.File) error {
 		s.addLevel(ends, size)
 		size = 0
 	}
-	// The counts and discoveries of the checkpoint wait in s.Pending until the next level is complete.
 	err := file.Read(ctx, &s.Pending, add, endLevel)
 	return cmp.Or(err, failed)
 }
 
-// writeFirstCandidates writes the input for the first level that is searched on disk. Each level begins with
-// candidates: states that are stored and expanded if they are new. The last level of the checkpoint has not been
-// expanded, so its states become candidates again. If the checkpoint has no level, the initial states do.
+// writeFirstCandidates writes the candidates for the first level that is searched on disk: the last level of the
+// checkpoint, which has not been expanded, or else the initial states.
 func (s *Search) writeFirstCandidates() error {
 	w := s.newWorker()
 	defer w.close()
@@ -211,12 +195,10 @@ func (s *Search) reopenLastLevel(begins []int64) {
 	s.Distinct -= s.Restored.Size
 }
 
-// writeInitialCandidates writes the initial states to disk as the candidates of level 0. Candidates are the states that
-// join a level unless they were seen before. A level reads them from one file per partition, so all files must exist.
+// writeInitialCandidates writes the initial states as the candidates of level 0. Each partition must have a file.
 func (s *Search) writeInitialCandidates(w *worker) error {
 	produce := func() error {
 		for batch := range w.expander.InitialBatches {
-			// A codec stores only the bits that its mask selects. Extend the first one by those that vary here.
 			s.Masks[0] = s.lastCodec().MaskFor(batch.Words())
 			if err := w.outbox.add(batch.Words()); err != nil {
 				return err
@@ -230,17 +212,14 @@ func (s *Search) writeInitialCandidates(w *worker) error {
 		}
 		produce = func() error { return nil } // the first file has all states
 	}
-	// Their counts wait in s.Pending until their level is complete.
 	s.Pending.MoveFrom(&w.expander.Summary)
 	return nil
 }
 
-// writeCandidates writes the file with the candidates that a partition contributes to the next level. A candidate is a
-// state that joins the level unless it was seen before. produce must pass the states to w.outbox.add. w must be a new
-// worker.
+// writeCandidates writes the candidates that a partition contributes to the next level. produce must pass them to
+// w.outbox.add. w must be a new worker, which keeps no file in memory.
 func (s *Search) writeCandidates(w *worker, partition int, produce func() error) error {
 	name := fmt.Sprintf(candidatesName, s.Depth(), partition)
-	// collect can keep a small file in memory and return it. A new worker writes all files, so the result is nil.
 	_, err := w.outbox.collect(name, produce)
 	return err
 }

@@ -55,13 +55,11 @@ type outbox struct {
 	hashes    []uint64    // buffer
 }
 
-// collect writes a file of candidates (successor states for the next level) with the given name. It calls produce,
-// which must pass the states to o.add. If the file is small enough to stay in memory, collect returns it instead of
-// writing it.
+// collect writes a file of the candidates that produce passes to o.add. If the file is small enough to stay in memory,
+// collect returns it instead.
 func (o *outbox) collect(name string, produce func() error) (kept *candidateFile, err error) {
 	o.reset(name)
 	err = produce()
-	// Append the states that still wait in the buffer of each partition, and then the table of contents.
 	for i := range o.sections {
 		if err == nil && len(o.sections[i]) > 0 {
 			err = o.endSection(i)
@@ -69,33 +67,30 @@ func (o *outbox) collect(name string, produce func() error) (kept *candidateFile
 	}
 	if err == nil {
 		o.appendContents()
-		if o.draft == nil && len(o.unwritten) <= o.keepWords { // nothing is on disk yet, and it is small
+		if o.draft == nil && len(o.unwritten) <= o.keepWords {
 			words := slices.Clone(o.unwritten)
 			reader := bytes.NewReader(memory.Bytes(words))
 			return &candidateFile{name: name, seed: o.seed, words: words, ReaderAt: reader, sizeWords: o.size}, nil
 		}
 		err = o.flush()
 	}
-	// The draft is the file under a temporary name. finish renames it, or removes it after an error.
 	if o.draft != nil {
 		err = o.draft.finish(err)
 	}
 	return nil, err
 }
 
-// reset empties the outbox for a new file with the given name.
 func (o *outbox) reset(name string) {
 	o.name = name
-	o.seed = o.s.seed(name) // the initial value of the file's checksums
+	o.seed = o.s.seed(name)
 	o.codec = o.s.lastCodec()
 	o.draft, o.unwritten, o.size = nil, o.unwritten[:0], 0
-	for i := range o.sections { // each partition has a buffer of states, and a list of their places in the file
+	for i := range o.sections {
 		o.sections[i], o.spans[i] = o.sections[i][:0], o.spans[i][:0]
 	}
 }
 
-// add adds states, which lie one after the other in the slice, to the current file. The hash of a state assigns it to
-// a partition. Each partition has a buffer, which is appended to the file as a section when it is full.
+// add adds consecutive states to the current file.
 func (o *outbox) add(states []uint64) error {
 	words := o.s.stateWords
 	o.hashes = hashAll(states, words, o.hashes)
@@ -112,9 +107,7 @@ func (o *outbox) add(states []uint64) error {
 	return nil
 }
 
-// endSection compresses the states that were collected for a partition, and appends them to the file as a section.
-//
-// A section has a header, a mask of the bits in which states differ, and only these bits of each state.
+// endSection appends the states that were collected for a partition to the file.
 func (o *outbox) endSection(partition int) error {
 	states, start := o.sections[partition], len(o.unwritten)
 	pack := func() (fit bool) {
@@ -125,44 +118,33 @@ func (o *outbox) endSection(partition int) error {
 		return fit
 	}
 	fit := pack()
-	if !fit { // some bits vary for the first time: pack again with a wider mask
+	if !fit {
 		o.codec = o.s.codec(o.codec.MaskFor(states))
-		pack() // now they fit
+		pack()
 	}
-	// endBlock fills in the header. It also adds the section's offset and length to the partition's list of spans, by
-	// which a reader finds the section in the file.
 	o.spans[partition] = o.endBlock(start, sectionTag, o.spans[partition])
 	o.sections[partition] = states[:0]
 
-	// Write to the disk only in large pieces. A file of up to keepWords stays in memory.
-	mayStayInMemory := len(o.unwritten) <= o.keepWords
-	worthAWrite := len(o.unwritten) > sequentialWords
-	if mayStayInMemory || !worthAWrite {
+	if len(o.unwritten) <= max(o.keepWords, sequentialWords) {
 		return nil
 	}
 	return o.flush()
 }
 
-// appendContents ends a file of successor states with its table of contents. The states are in sections, each for one
-// partition, and a span is the offset and size of a part of the file. The table has two parts:
-//   - for each partition, a block that lists the spans of its sections
-//   - the spans of these lists, which a reader finds at the end of the file
+// appendContents ends the file with the lists and their spans.
 func (o *outbox) appendContents() {
 	listSpans := make([]uint64, 0, spanWords*len(o.spans))
 	for partition, spans := range o.spans {
 		start := len(o.unwritten)
-		// Reserve a word for the header, which endBlock fills in with a checksum and the partition.
 		withHeader := append(o.unwritten, 0)
 		o.unwritten = append(withHeader, spans...)
-		listSpans = o.endBlock(start, uint32(partition), listSpans) // appends the span of this list
+		listSpans = o.endBlock(start, uint32(partition), listSpans)
 	}
 	o.unwritten = append(o.unwritten, listSpans...)
 	o.size += int64(len(listSpans)) // endBlock has already added the lists to the size of the file
 }
 
-// endBlock completes the block that begins at o.unwritten[start]. It fills in the block's header with a checksum and
-// with tag, a number that identifies the block's content. It appends two words to spans and returns the result: the
-// offset of the block in the file, and its length.
+// endBlock seals the block that begins at o.unwritten[start], and appends its span to spans.
 func (o *outbox) endBlock(start int, tag uint32, spans []uint64) []uint64 {
 	block, offset := o.unwritten[start:], o.size
 	seal(block, tag, o.seed, offset)
@@ -170,8 +152,7 @@ func (o *outbox) endBlock(start int, tag uint32, spans []uint64) []uint64 {
 	return append(spans, uint64(offset), uint64(len(block)))
 }
 
-// flush appends o.unwritten to the draft, which is the current file under a temporary name. It creates the draft if
-// necessary.
+// flush appends o.unwritten to the draft, which it creates if necessary.
 func (o *outbox) flush() (err error) {
 	if o.draft == nil {
 		o.draft, err = o.s.newDraft(o.name)
@@ -184,9 +165,8 @@ func (o *outbox) flush() (err error) {
 	return err
 }
 
-// candidatesFrom returns the file of the successors (candidates for the next level) that a partition has generated.
-// Every partition reads its share from all of these files. They stay open, since otherwise a level would open a file
-// for each pair of partitions.
+// candidatesFrom returns the file of the candidates that a partition has generated. These files stay open, since
+// otherwise a level would open one for each pair of partitions.
 func (s *Search) candidatesFrom(partition int) (*candidateFile, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -204,7 +184,7 @@ func (s *Search) candidatesFrom(partition int) (*candidateFile, error) {
 	}
 	f := &candidateFile{
 		name: name, file: file, ReaderAt: file, sizeWords: info.Size() / memory.WordBytes,
-		seed: s.seed(name), // the initial value of the file's checksums
+		seed: s.seed(name),
 	}
 	s.candidates[partition] = f
 	return f, nil
@@ -218,10 +198,9 @@ type inbox struct {
 	states []uint64
 }
 
-// read calls visit for the candidates of a partition in a file, in the order in which they were added. Candidates are
-// successor states that may be new. They are stored in sections; a span is the offset and size of one.
+// read calls visit for the candidates of a partition in a file, in the order in which they were added.
 func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(states []uint64) error) error {
-	if err := in.readList(s, f, partition); err != nil { // sets in.spans
+	if err := in.readList(s, f, partition); err != nil {
 		return err
 	}
 	for span := range slices.Chunk(in.spans, spanWords) {
@@ -230,7 +209,6 @@ func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(sta
 		if err != nil {
 			return err
 		}
-		// After its header, a section has the mask of the bits that vary, and then the states reduced to these bits.
 		mask, packed := section[headerWords:][:s.stateWords], section[headerWords+s.stateWords:]
 		if in.codec == nil || !slices.Equal(mask, in.codec.Mask()) {
 			in.codec = s.codec(mask)
@@ -247,14 +225,9 @@ func (in *inbox) read(s *Search, f *candidateFile, partition int, visit func(sta
 	return nil
 }
 
-// readList finds out where a file of successor states has those of one partition, and stores the result in in.spans.
-//
-// A span is the offset and size of a part of the file. The file has three parts: sections of states; for each partition
-// a list with the spans of its sections; and a directory with the span of each list.
+// readList sets in.spans to the spans of the sections of a partition.
 func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
-	const noReadAhead = 0 // what follows belongs to other partitions
-	in.reset(s, f.name, f.seed, f, noReadAhead)
-	// The directory is at the end of the file, in the order of the partitions.
+	in.reset(s, f.name, f.seed, f, 0) // what follows a section belongs to other partitions
 	spanOffset := f.sizeWords - int64(spanWords*(s.Partitions()-partition))
 	if spanOffset < 0 {
 		return s.errDamaged(f.name)
@@ -263,7 +236,7 @@ func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
 	if err != nil {
 		return err
 	}
-	// The directory has no checksum, so check the bounds of the span. The list's checksum and tag reveal other damage.
+	// The span has no checksum, so check its bounds. The list's checksum and tag reveal other damage.
 	offset, size := span[0], span[1]
 	if offset > uint64(spanOffset) || size == 0 || size > uint64(spanOffset)-offset {
 		return s.errDamaged(f.name)
@@ -272,7 +245,7 @@ func (in *inbox) readList(s *Search, f *candidateFile, partition int) error {
 	if err != nil {
 		return err
 	}
-	if tagOf(list) != uint32(partition) { // the header of a list names its partition
+	if tagOf(list) != uint32(partition) {
 		return s.errDamaged(f.name)
 	}
 	in.spans = append(in.spans[:0], list[headerWords:]...)

@@ -2,10 +2,11 @@
 // Its verdicts and counts are those of the search in memory. With little memory, a counterexample may be another
 // one of the same length.
 //
-// The states are divided into partitions by their hashes. For each level, there is one step for each partition. It
-// reads the candidates for the partition: the successors of the last level. It drops the duplicates among them all
-// at once (delayed duplicate detection: Stern and Dill, "Using Magnetic Disk instead of Main Memory in the Murphi
-// Verifier", 1998). It appends the others to the partition, checks them, and writes their successors.
+// The states are divided into partitions by their hashes. In this package, a step is the work of one partition for one
+// level. It reads the candidates for the partition: the successors of the last level. It drops the duplicates among
+// them all at once (delayed duplicate detection: Stern and Dill, "Using Magnetic Disk instead of Main Memory in the
+// Murphi Verifier", 1998). It appends the others to the partition, checks them, and writes their successors. All files
+// have states as a seen.Codec packs them.
 //
 //	states-P              the states of partition P, level after level: see states.go
 //	ends                  where each level ends in these files: see ends.go
@@ -106,7 +107,6 @@ func newSearch(m *machine.Machine, o engine.Options) *Search {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
 	o.MaxMemory = memory.Limit(cmp.Or(o.MaxMemory, defaultMemory))
-	// Only safety properties are checked: temporal ones need the steps between states, which are not stored.
 	plan := o.Plan(m, m.Safety(o.Properties))
 	return &Search{
 		Started: time.Now(), o: o, plan: plan, identity: checkpoint.Identify(m, plan.Properties, o.Symmetry),
@@ -145,14 +145,12 @@ func (s *Search) Reload() error {
 		}
 		return err
 	}
-	// The open files belong to the old level. Close closes only these, so s remains usable.
 	s.Close()
 	s.record, s.savedDepth = r, depth
 	return nil
 }
 
-// Close closes the open files of candidates, the successor states that may be new. It must not be called while a step
-// of the search runs. Later steps open the files again.
+// Close closes the open files of candidates. It must not be called during a step. Later steps open them again.
 func (s *Search) Close() {
 	for partition, f := range s.candidates {
 		if f.file != nil { // candidates that are only in memory must stay
@@ -162,9 +160,7 @@ func (s *Search) Close() {
 	}
 }
 
-// codec returns the codec that packs states to the bits of a mask. Codecs are cached, since making one is slow.
-//
-// The mask has the bits in which states may differ from the base state. The others are not stored.
+// codec returns the codec for a mask. Codecs are cached, since making one is slow.
 func (s *Search) codec(mask []uint64) *seen.Codec {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -190,7 +186,6 @@ func (s *Search) Ends() (ends bool, why error) {
 	if s.exhausted() {
 		return true, nil
 	}
-	// States are left, but the search may end early: all properties are decided, say, or the depth limit is reached.
 	ends, why = s.plan.Ends(&s.Summary, s.Depth())
 	if limit := s.o.MaxStates; !ends && limit > 0 && s.Distinct > limit {
 		return true, engine.StateLimit(limit)
@@ -198,16 +193,12 @@ func (s *Search) Ends() (ends bool, why error) {
 	return ends, why
 }
 
-// Run searches in this process until the search ends, or returns the error of a step. A step is the work of one
-// partition for one level.
+// Run searches in this process until the search ends, or returns the error of a step.
 //
 // Unlike steps in different processes, Run keeps the partitions open, and has a Bloom filter of their states in memory.
-// It also passes results and small sets of candidates (successor states) from level to level without files. That is
-// what makes narrow levels cheap.
+// It also passes results and small sets of candidates from level to level without files. That makes narrow levels cheap.
 func (s *Search) Run(ctx context.Context) error {
-	// Each partition keeps a file of candidates for the level that is read, and one for the level that is written.
-	const keptLevels = 2
-	// The size up to which such a file stays in memory.
+	const keptLevels = 2 // the one that is read, and the one that is written
 	keepWords := min(maxKeptWords, s.budget(keptCandidatesShare)/keptLevels/s.Partitions())
 	workers := make([]*worker, s.o.Workers)
 	for i := range workers {
@@ -227,11 +218,7 @@ func (s *Search) Run(ctx context.Context) error {
 	return s.runLevels(ctx, workers, partitions)
 }
 
-// runLevels completes one level after the other until the search ends, and saves a record now and then. In each
-// level, the workers take one step for each partition. It returns the first error of a step.
-//
-// A step finds the new states of one partition, and expands them. A record is the file from which a search can
-// continue.
+// runLevels completes one level after the other until the search ends, and saves a record now and then.
 func (s *Search) runLevels(ctx context.Context, workers []*worker, partitions []*partition) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -247,7 +234,6 @@ func (s *Search) runLevels(ctx context.Context, workers []*worker, partitions []
 		})
 		return context.Cause(ctx)
 	}
-	// Build the Bloom filters of the stored states, which save most lookups on disk.
 	err := forEach(func(w *worker, p *partition) error { return w.loadFilter(ctx, p) })
 	if err != nil {
 		return err
@@ -282,9 +268,8 @@ func (s *Search) runLevels(ctx context.Context, workers []*worker, partitions []
 	}
 }
 
-// Step does one partition's share of the next level: it finds the partition's new states, checks them, and writes their
-// successors. It then writes its result to a file for [Search.CompleteLevel]. If a call of the spec's code does not
-// return, the error is a *machine.Fault.
+// Step takes the step of a partition for the next level, and writes its result to a file for [Search.CompleteLevel]. If
+// a call of the spec's code does not return, the error is a *machine.Fault.
 func (s *Search) Step(ctx context.Context, partition int) error {
 	w := s.newWorker()
 	defer w.close()
@@ -293,13 +278,12 @@ func (s *Search) Step(ctx context.Context, partition int) error {
 		return err
 	}
 	defer p.close()
-	outcome, err := w.step(ctx, p)
+	found, err := w.step(ctx, p)
 	if err != nil {
 		return err
 	}
 	name := s.resultFile(partition)
-	// The seed ties the checksum to this file. No sync is needed: after a crash, the step can be taken again.
-	return s.writeJSON(name, s.seed(name), outcome, noSync)
+	return s.writeJSON(name, s.seed(name), found, noSync) // after a crash, the step can be taken again
 }
 
 // resultFile returns the name of the file with the result of a partition's current step. Like the successors that the
@@ -313,8 +297,7 @@ func (s *Search) CompleteLevel() error {
 	results := make([]stepResult, s.Partitions())
 	for i := range results {
 		name := s.resultFile(i)
-		checksumSeed := s.seed(name)
-		if err := s.readJSON(name, checksumSeed, &results[i]); err != nil {
+		if err := s.readJSON(name, s.seed(name), &results[i]); err != nil {
 			return err
 		}
 	}
@@ -326,9 +309,6 @@ func (s *Search) CompleteLevel() error {
 
 // completeLevel is the barrier between two levels: it discards the candidates that the steps have read, and adds their
 // results, one for each partition, to the record.
-//
-// A step is the work of one partition for one level. It reads candidates (the successors of the level before), checks
-// the new states among them, and expands those. The record is the progress that is saved for a restart.
 func (s *Search) completeLevel(results []stepResult) error {
 	ends := make([]int64, len(results))
 	for partition := range results {
@@ -337,12 +317,10 @@ func (s *Search) completeLevel(results []stepResult) error {
 	if err := s.writeEnds(ends); err != nil {
 		return err
 	}
-	// This closes only the files of candidates; s remains usable.
 	s.Close()
 	clear(s.candidates)
 	// A restarted search would continue from the last saved record, and read the candidates of that level again.
-	neededForRestart := s.Depth() == s.savedDepth
-	if !neededForRestart {
+	if s.Depth() != s.savedDepth {
 		_ = os.RemoveAll(s.path(fmt.Sprintf(levelName, s.Depth()))) // if it fails, save tries again
 	}
 
@@ -355,20 +333,17 @@ func (s *Search) completeLevel(results []stepResult) error {
 		size += r.States
 		s.Summary.MoveFrom(&r.Checked)
 		s.Pending.MoveFrom(&r.Expanded)
-		if r.kept != nil { // its successors are in memory, not in a file
+		if r.kept != nil {
 			s.candidates[partition] = r.kept
 		}
 	}
 	s.addLevel(ends, size)
-	// A search that continues from a checkpoint begins by repeating its last level, s.Restored. That is done now.
 	s.Restored = nil
-	s.widenMask(results) // files store only the bits that vary between states; add those that vary in the successors
+	s.widenMask(results)
 	return nil
 }
 
-// widenMask makes sure that the files can store the successors in results. The files store only the bits of a state
-// that are known to vary, and a mask marks these bits. If further bits vary in the successors, widenMask appends a
-// wider mask to s.Masks.
+// widenMask appends a mask to s.Masks if the last one does not fit the successors in results.
 func (s *Search) widenMask(results []stepResult) {
 	mask := slices.Clone(s.lastCodec().Mask())
 	for partition := range results {
@@ -383,18 +358,15 @@ func (s *Search) widenMask(results []stepResult) {
 	}
 }
 
-// save writes a record: the file with the offsets, counts and discoveries from which a search can continue. Then the
-// complete levels are safe, even if the machine stops.
+// save writes a record. Then the complete levels are safe, even if the machine stops.
 //
-// The record refers to the states, and to the candidates (successor states) for the next level. These are on disk
-// before the record is, and the previous record and its candidates are removed last. So there is a usable record at any
-// moment.
+// The states and candidates are on disk before the record is, and the previous record and its candidates are removed
+// last. So there is a usable record at any moment.
 func (s *Search) save() error {
 	depth := s.Depth()
 	for i := range s.Partitions() {
 		candidates := fmt.Sprintf(candidatesName, depth, i)
 		if f := s.candidates[i]; f != nil && f.file == nil { // they are only in memory
-			// No sync yet: that follows below, also for the files that were written earlier.
 			if err := s.writeFile(candidates, memory.Bytes(f.words), noSync); err != nil {
 				return err
 			}

@@ -19,9 +19,8 @@ func (s *Search) writeEnds(ends []int64) error {
 	for _, end := range ends {
 		row = append(row, uint64(end))
 	}
-	const noTag = 0
 	offset := int64(s.Depth()) * int64(len(row))
-	seal(row, noTag, s.seed(endsName), offset)
+	seal(row, 0, s.seed(endsName), offset)
 	f, err := os.OpenFile(s.path(endsName), os.O_WRONLY|os.O_CREATE, 0o666)
 	if err != nil {
 		return err

@@ -47,7 +47,7 @@ func levelsIn(dir string) (levels []int) {
 	return levels
 }
 
-// lastRecord returns the highest level in dir that has a record, the file from which a search can be resumed.
+// lastRecord returns the highest level in dir that has a record.
 func lastRecord(dir string) (depth int, found bool) {
 	// Another process may write a record and then remove the one before. Looking in the same order finds one of them,
 	// unless the list of levels is outdated.
@@ -70,8 +70,8 @@ type draft struct {
 	path string
 }
 
-// newDraft creates a draft: a temporary file that gets the given name only when it is complete. Its own name is random,
-// so that concurrent writers do not collide. newDraft also creates the directory if necessary.
+// newDraft creates a draft, and its directory if necessary. Its temporary name is random, so that concurrent writers
+// do not collide.
 func (s *Search) newDraft(name string) (*draft, error) {
 	path := s.path(name)
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
@@ -159,8 +159,7 @@ func checksumText(seed uint32, text []byte) []byte {
 	return fmt.Appendf(nil, "%0*x", checksumDigits, crc32.Update(seed, castagnoli, text))
 }
 
-// writeJSON replaces a file atomically. The new content is a checksum that starts from seed, and then value as JSON.
-// If sync is true, the content is on disk before the file gets its name.
+// writeJSON is like writeFile for a checksum that starts from seed, followed by value as JSON.
 func (s *Search) writeJSON(name string, seed uint32, value any, sync bool) error {
 	text, err := json.Marshal(value)
 	if err != nil {
@@ -169,8 +168,7 @@ func (s *Search) writeJSON(name string, seed uint32, value any, sync bool) error
 	return s.writeFile(name, append(checksumText(seed, text), text...), sync)
 }
 
-// readJSON reads a file that writeJSON has written: a checksum, followed by JSON. seed is the initial value of the
-// checksum, and must be the one that the file was written with.
+// readJSON reads a file that writeJSON has written with the same seed.
 func (s *Search) readJSON(name string, seed uint32, value any) error {
 	content, err := os.ReadFile(s.path(name))
 	if err != nil {

@@ -79,7 +79,7 @@ func (r *run) homePages() int { return r.entries/pageLoad + 1 }
 // home returns the first page that may have a fingerprint.
 func (r *run) home(fingerprint uint32) int { return scaled(fingerprint, r.homePages()) }
 
-// listRuns returns the runs (files of the index) on disk that cover only states of a partition before the offset end.
+// listRuns returns the runs on disk that cover only states of a partition before the offset end.
 func (s *Search) listRuns(partition int, end int64) (found []*run) {
 	files, _ := os.ReadDir(s.path(fmt.Sprint(indexName, "/", partition))) // the folder is missing at first
 	for _, f := range files {
@@ -88,8 +88,7 @@ func (s *Search) listRuns(partition int, end int64) (found []*run) {
 		if err != nil {
 			continue // an unfinished file, which has a temporary name
 		}
-		// The work on a level may be repeated, for example after a crash. A run beyond end is from the earlier attempt.
-		// With it, the new states of this level would look as if they had been seen before.
+		// A run beyond end is from an earlier attempt at this step. With it, the new states would seem to be known.
 		if r.end <= end {
 			found = append(found, s.newRun(partition, r.begin, r.end, r.entries))
 		}
@@ -97,8 +96,8 @@ func (s *Search) listRuns(partition int, end int64) (found []*run) {
 	return found
 }
 
-// openRuns opens the runs (files of the index) for a partition's states before the offset end. It chooses the fewest
-// that cover the longest prefix of these states without a gap, and removes those that a larger one has replaced.
+// openRuns opens the fewest runs that cover the longest prefix of a partition's states before the offset end. It
+// removes those that a larger one has replaced.
 func (s *Search) openRuns(partition int, end int64) (runs []*run) {
 	found := s.listRuns(partition, end)
 	// Of the runs that begin at the same offset, the longest comes first.
@@ -108,8 +107,7 @@ func (s *Search) openRuns(partition int, end int64) (runs []*run) {
 		if r.end <= covered {
 			_ = os.Remove(s.path(r.name)) // it was merged into a larger run, but not yet removed
 		}
-		adjoins := r.begin == covered // false for a run that was just removed
-		if !adjoins {
+		if r.begin != covered {
 			continue
 		}
 		f, err := os.Open(s.path(r.name))
@@ -123,8 +121,7 @@ func (s *Search) openRuns(partition int, end int64) (runs []*run) {
 	return runs
 }
 
-// indexed returns the offset at which the indexed part of the partition's states ends. The index consists of runs:
-// files that cover consecutive ranges of the states.
+// indexed returns the offset up to which the runs cover the states.
 func (p *partition) indexed() int64 {
 	if len(p.runs) == 0 {
 		return 0
@@ -132,10 +129,8 @@ func (p *partition) indexed() int64 {
 	return p.runs[len(p.runs)-1].end
 }
 
-// extendIndex makes the index of a partition cover its states up to the offset end. The index consists of runs: sorted
-// files with an entry for each state, made of its fingerprint and the offset of its block.
+// extendIndex makes the index of a partition cover its states up to the offset end, unless only few are missing.
 func (w *worker) extendIndex(ctx context.Context, p *partition, end int64) error {
-	// Scanning a few states is cheaper than building a run for them.
 	if end-p.indexed() < unindexedWords {
 		return nil
 	}
@@ -159,14 +154,12 @@ func (w *worker) extendIndex(ctx context.Context, p *partition, end int64) error
 	return w.addRun(ctx, p, entries, end)
 }
 
-// addRun adds a run (a file of sorted entries) to the index of a partition, for the states from p.indexed() up to end.
-// To keep the runs few, the newest ones are merged into it, until the one before it is more than about mergeRatio times
-// as large.
+// addRun adds a run for the states from p.indexed() up to end. The newest runs are merged into it, until the one
+// before it is about mergeRatio times as large.
 func (w *worker) addRun(ctx context.Context, p *partition, entries []uint64, end int64) error {
 	slices.Sort(entries)
-	// The inputs of the merge: the new entries in memory, and then a cursor for each old run.
 	sources := []*cursor{{entries: entries}}
-	kept := len(p.runs)                       // p.runs[:kept] are not merged
+	kept := len(p.runs)
 	begin, total := p.indexed(), len(entries) // of the merged run: where its states begin, and its number of entries
 	for kept > 0 && p.runs[kept-1].entries/mergeRatio < total {
 		kept--
@@ -177,7 +170,6 @@ func (w *worker) addRun(ctx context.Context, p *partition, entries []uint64, end
 	}
 
 	merged := w.s.newRun(p.number, begin, end, total)
-	// A draft gets its final name only when finish is called without an error.
 	d, err := w.s.newDraft(merged.name)
 	if err != nil {
 		return err
@@ -201,11 +193,7 @@ func (w *worker) addRun(ctx context.Context, p *partition, entries []uint64, end
 // cursorAtStart returns a cursor that reads all entries of r from its file, in order.
 func (w *worker) cursorAtStart(r *run) *cursor {
 	c := &cursor{unread: r.entries}
-	// Read ahead in large pieces, but use a smaller buffer for a small file. The estimate of its size leaves out the
-	// extra pages at the end, which take the entries that do not fit into the regular (home) pages.
-	estimatedFileWords := r.homePages() * pageWords
-	aheadWords := min(sequentialWords, estimatedFileWords)
-	c.pages.reset(w.s, r.name, r.seed, r.file, aheadWords)
+	c.pages.reset(w.s, r.name, r.seed, r.file, min(sequentialWords, r.homePages()*pageWords))
 	return c
 }
 
@@ -217,7 +205,7 @@ type cursor struct {
 	nextPage int
 }
 
-// fill reads pages from the run, a sorted file of the index, until c.entries is not empty or the file has ended.
+// fill reads pages until c.entries is not empty or the run has ended.
 func (c *cursor) fill() (err error) {
 	for len(c.entries) == 0 && c.unread > 0 && err == nil {
 		c.entries, err = readPage(&c.pages, c.nextPage)
@@ -227,33 +215,29 @@ func (c *cursor) fill() (err error) {
 	return err
 }
 
-// readPage returns the entries in a page of a run, which is a file of the index.
+// readPage returns the entries in a page of a run.
 func readPage(run *blockReader, page int) ([]uint64, error) {
 	block, err := run.block(int64(page)*pageWords, pageWords)
 	if err != nil {
 		return nil, err
 	}
-	count := tagOf(block) // the tag in the header of a page is its number of entries
+	count := tagOf(block)
 	return block[headerWords : headerWords+count], nil
 }
 
-// writeRun merges the sorted entries of all sources, and writes them to d as the pages of r, a file of the index.
-//
-// Fingerprints are spread evenly and in order over the first r.homePages() pages, which gives each a home page. An
-// entry goes to its home page or, if that is full, to the next page with room.
+// writeRun merges the entries of all sources, and writes them to d as the pages of r.
 func writeRun(ctx context.Context, d *draft, r *run, sources []*cursor) error {
 	out := bufio.NewWriterSize(d, sequentialWords*memory.WordBytes)
 	block := make([]uint64, pageWords)
 	page, used := 0, 0 // the current page, and its number of entries
 	endPage := func() {
 		clear(block[headerWords+used:])
-		// The header gets the number of entries and a checksum.
 		seal(block, uint32(used), r.seed, int64(page)*pageWords)
 		_, _ = out.Write(memory.Bytes(block)) // Flush returns the error
 		page, used = page+1, 0
 	}
 	for i := range r.entries {
-		if i%sequentialWords == 0 && ctx.Err() != nil { // check it only now and then
+		if i%sequentialWords == 0 && ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
 		entry, err := takeLeast(sources)
@@ -295,15 +279,11 @@ func takeLeast(sources []*cursor) (uint64, error) {
 	return entry, nil
 }
 
-// findBlocks looks up n fingerprints in a run (a sorted file of the index). It returns the blocks that have a state
-// with one of them, as offsets divided by blockAlignment, sorted and without duplicates. It is fast if the fingerprints
-// are nearly sorted.
-//
-// An entry of the run has a fingerprint in its upper half and a block in its lower half. It is in the page that r.home
-// computes from the fingerprint, or in a later one if that was full.
+// findBlocks looks up n fingerprints in a run. It returns the blocks that have a state with one of them, as offsets
+// divided by blockAlignment, sorted and without duplicates. It is fast if the fingerprints are nearly sorted.
 func (w *worker) findBlocks(r *run, fingerprints iter.Seq[uint32], n int) ([]uint32, error) {
 	runWords := int64(r.homePages()) * pageWords
-	readAhead := aheadWords(n, runWords, pageWords) // many pages at once if the lookups are dense, otherwise one
+	readAhead := aheadWords(n, runWords, pageWords)
 	w.pages.reset(w.s, r.name, r.seed, r.file, readAhead)
 	blocks := w.blocks[:0]
 	var entries []uint64
@@ -318,10 +298,9 @@ func (w *worker) findBlocks(r *run, fingerprints iter.Seq[uint32], n int) ([]uin
 				}
 				loaded = page
 			}
-			const firstBlock = 0
-			i, _ := slices.BinarySearch(entries, newEntry(fingerprint, firstBlock)) // its first entry, if any
+			i, _ := slices.BinarySearch(entries, newEntry(fingerprint, 0))
 			for ; i < len(entries) && entryFingerprint(entries[i]) == fingerprint; i++ {
-				blocks = append(blocks, uint32(entries[i])) // the lower half is the block
+				blocks = append(blocks, uint32(entries[i]))
 			}
 			// The next page can have more entries for the fingerprint only if this page is full, and has no larger
 			// fingerprint: entries are sorted across pages.

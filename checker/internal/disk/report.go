@@ -13,15 +13,14 @@ import (
 )
 
 // Finish saves the complete levels and returns their results, with the requested behaviours. ended is the error that
-// has ended the search, or nil. It becomes the reason why the run is incomplete; a *machine.Fault is reported as an
+// has ended the search, or nil. It becomes the reason why it is incomplete; a *machine.Fault is reported as an
 // error of the spec. Afterwards s must not be used.
 func (s *Search) Finish(ctx context.Context, ended error) (*result.Search, error) {
-	s.Close() // closes only the files of successor states, so s can still be saved and reported
+	s.Close()
 	var unsaved error
 	if s.savedDepth != s.Depth() {
 		unsaved = s.save()
 	}
-	// A resumed search first builds the checkpoint's last level again. Report that level even if it did not get so far.
 	s.includeRestoredLevel()
 	r, err := s.report(ctx)
 	if err != nil {
@@ -39,18 +38,15 @@ func (s *Search) Finish(ctx context.Context, ended error) (*result.Search, error
 	if fault, ok := errors.AsType[*machine.Fault](ended); ok {
 		engine.EndWithFault(r, fault)
 	}
-	// AttributeSteps completes the results of step invariants that apply only to some actions.
 	return r.AttributeSteps(), nil
 }
 
-// includeRestoredLevel makes sure that a report covers all levels of the checkpoint that the search has continued.
-//
-// Such a search first builds the checkpoint's last level again. Until that is done, s.Restored describes the level, and
-// s.Pending has its counts and discoveries. If the search ends before that, the level is added from these.
+// includeRestoredLevel adds the last level of the checkpoint if the search has ended before it has completed that
+// level again.
 func (s *Search) includeRestoredLevel() {
 	if s.Restored != nil {
 		s.Summary.MoveFrom(&s.Pending)
-		s.addLevel(s.Restored.Ends, s.Restored.Size) // where it ends in each partition, and its number of states
+		s.addLevel(s.Restored.Ends, s.Restored.Size)
 	}
 }
 
@@ -63,7 +59,6 @@ func (s *Search) report(ctx context.Context) (r *result.Search, err error) {
 		if !s.plan.WantsBehaviour(d.Goal) {
 			continue
 		}
-		// Build the counterexample or witness from the stored levels.
 		d.Behaviour, err = w.rebuild(ctx, d)
 		if err != nil {
 			return nil, err
@@ -71,8 +66,6 @@ func (s *Search) report(ctx context.Context) (r *result.Search, err error) {
 	}
 	r = s.plan.Report(&s.Summary, s.Sizes)
 	if s.exhausted() {
-		// All states are expanded, so Conclude can decide the remaining properties. It calls exists to find implications
-		// that hold vacuously. exists reports whether some state passes a test, and sets err if it cannot read them.
 		exists := func(test func(*machine.Evaluator, []byte) bool) (found bool) {
 			for level := 0; level < s.Depth() && !found && err == nil; level++ {
 				err = w.readLevel(level, func(state []byte) (more bool) {
@@ -86,14 +79,12 @@ func (s *Search) report(ctx context.Context) (r *result.Search, err error) {
 	}
 	// A search on disk divides up its whole limit, so that is reported as its memory.
 	r.MemoryBytes, r.Seconds = s.o.MaxMemory, time.Since(s.Started).Seconds()
-	// Temporal properties cannot be checked on disk. List the requested ones as incomplete.
 	engine.LeaveOutTemporal(r, m.Requested(s.o.Properties))
 	return r, err
 }
 
-// rebuild returns a shortest behaviour to d, which records the level at which the search found a violation, a witness
-// or a fault. The search stores no parents, so rebuild goes back level by level and marks the states that lead to d.
-// Then it follows the marks from an initial state.
+// rebuild returns a shortest behaviour to a discovery. Like the search in memory, it goes back level by level and marks
+// the states that lead to d. Then it follows the marks from an initial state.
 //
 // Of several shortest behaviours it returns the one whose steps are declared first, unless the memory cannot hold all
 // marks or ctx ends.
@@ -107,13 +98,11 @@ func (w *worker) rebuild(ctx context.Context, d *engine.Discovery) (*machine.Beh
 	// By level: the states from which the discovery can be reached by going one level further with each step, sorted.
 	marked := make([][]string, d.Level+1)
 	for level := d.Level; level >= 0; level-- {
-		// In the last level, mark the states in which d occurs. In earlier ones, mark those with a marked successor.
 		leads := func(state []byte) bool { return w.expander.Exhibits(d, state) }
 		if level < d.Level {
 			leads = func(state []byte) bool { return w.hasSuccessorIn(marked[level+1], state) }
 		}
 		levelsLeft := level + 1 // they share the room equally
-		// If not all fit, take the least in byte order, so that the choice does not depend on the partitions.
 		states, err := w.leastStates(ctx, level, max(leastMarks, room/levelsLeft), leads)
 		if err != nil {
 			return nil, err
@@ -141,8 +130,6 @@ func has(sorted []string, state []byte) bool {
 
 // hasSuccessorIn reports whether a state has a successor among sorted states.
 func (w *worker) hasSuccessorIn(sorted []string, state []byte) bool {
-	// Successors computes the successors into a buffer of the expander. Representatives returns them in the form in
-	// which the search stores states, which differs only with symmetry.
 	w.expander.Successors(state)
 	successors := w.expander.Representatives()
 	for i := range successors.Len() {

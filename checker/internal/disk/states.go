@@ -48,8 +48,7 @@ type partition struct {
 	filter filter // nil unless the search runs in one process
 }
 
-// openPartition opens the file with the states of a partition, and the runs (files of its index) for the complete
-// levels.
+// openPartition opens the states of a partition, and the runs for the complete levels.
 func (s *Search) openPartition(number int) (*partition, error) {
 	p, err := s.openStates(number, os.O_RDWR)
 	if err != nil {
@@ -62,8 +61,7 @@ func (s *Search) openPartition(number int) (*partition, error) {
 // completeEnd returns the offset at which the complete levels end in the file of a partition.
 func (s *Search) completeEnd(partition int) int64 { return s.Offsets[partition] }
 
-// openStates opens the file with the states of a partition, but not the files of its index. The flag is that of
-// os.OpenFile.
+// openStates opens the states of a partition without the index. The flag is that of os.OpenFile.
 func (s *Search) openStates(number, flag int) (*partition, error) {
 	name := fmt.Sprintf(statesName, number)
 	f, err := s.open(name, flag)
@@ -94,8 +92,7 @@ type stateWriter struct {
 	end     int64    // the offset after them
 }
 
-// reset makes w write to the file of a partition, from the given offset on. It reuses the buffers of w. The checksums
-// of the blocks are seeded with the file's name, and the states are packed with the newest codec, which fits them all.
+// reset makes w write to the file of a partition, from the given offset on.
 func (w *stateWriter) reset(s *Search, partition int, file *os.File, offset int64) {
 	*w = stateWriter{
 		s: s, file: file, seed: s.seed(fmt.Sprintf(statesName, partition)), codec: s.lastCodec(),
@@ -103,7 +100,7 @@ func (w *stateWriter) reset(s *Search, partition int, file *os.File, offset int6
 	}
 }
 
-// add appends consecutive states. It collects them in w.partial, and makes a block whenever there are enough.
+// add appends consecutive states.
 func (w *stateWriter) add(states []uint64) error {
 	fullWords := w.s.blockStates() * w.s.stateWords
 	for len(states) > 0 {
@@ -119,35 +116,25 @@ func (w *stateWriter) add(states []uint64) error {
 	return nil
 }
 
-// endBlock compresses the states in w.partial into a block of the partition's file, and appends it to the buffer
-// w.blocks. It writes the buffer to the file if that is large.
-//
-// The codec keeps only the bits of a state that are in its mask: those that are known to vary. A block is a header, the
-// packed states, and padding.
+// endBlock appends the states in w.partial to w.blocks as a block, and flushes if there are many.
 func (w *stateWriter) endBlock() error {
 	const bufferedWords = 1 << 12
 	start := len(w.blocks)
-	// Reserve a word for the header, which seal fills in below.
-	withHeader := append(w.blocks, 0)
-	blocks, fit := w.codec.Pack(withHeader, w.partial)
+	blocks, fit := w.codec.Pack(append(w.blocks, 0), w.partial) // after a word for the header
 	if !fit {
 		// The mask covers all successors that the previous level has found. A state can only fail to fit if that level
 		// was expanded again, as after a crash, with a different result.
 		return errors.New("a repeated step has found other states: the spec is not deterministic")
 	}
 	packedWords := len(blocks) - start - headerWords
-	size := blockWords(packedWords) // with the header, and rounded up to the alignment of blocks
+	size := blockWords(packedWords)
 	padding := size - headerWords - packedWords
 	blocks = append(blocks, make([]uint64, padding)...)
-	// The tag in the header tells a reader how to unpack: with which mask (a writer always uses the newest), and how
-	// many states.
 	maskIndex, count := len(w.s.Masks)-1, len(w.partial)/w.s.stateWords
 	tag := maskIndex<<countBits | count
-	// seal writes the tag and a checksum, which also covers the file's seed and the block's offset.
 	seal(blocks[start:], uint32(tag), w.seed, w.end)
 	w.blocks, w.partial = blocks, w.partial[:0]
 	w.end += int64(size)
-	// The index could not refer to a block beyond this offset.
 	if w.end >= maxOffset {
 		return fmt.Errorf("%s has reached 256 GiB; search again with more partitions", w.file.Name())
 	}
@@ -191,14 +178,11 @@ func (r *stateReader) read(offset int64) (states []uint64, next int64, err error
 	if err != nil {
 		return nil, 0, err
 	}
-	// The tag in the header has the number of states, and above it the index of the mask (the set of stored bits) with
-	// which they were packed. The size of the block follows from these. So they are used before the checksum can be
-	// verified, and must be checked for range.
+	// The size of the block follows from its tag, so that is used before the checksum can be verified.
 	maskIndex, count := int(tagOf(header)>>countBits), int(tagOf(header)%(1<<countBits))
 	if maskIndex >= len(r.s.Masks) || count == 0 || count > r.s.blockStates() {
 		return nil, 0, r.s.errDamaged(r.name)
 	}
-	// Neighbouring blocks usually have the same mask, so the codec is kept.
 	if r.codec == nil || maskIndex != r.mask {
 		r.codec, r.mask = r.s.codec(r.s.Masks[maskIndex]), maskIndex
 	}
@@ -283,7 +267,7 @@ func (f filter) place(fingerprint uint32) (word *uint64, bits uint64) {
 	return &f[scaled(fingerprint, len(f))], 1<<(x>>58) | 1<<(x>>52%64) | 1<<(x>>46%64)
 }
 
-// add sets the bits of the Bloom filter that stand for the fingerprint of a state. It does nothing for a nil filter.
+// add does nothing for a nil filter.
 func (f filter) add(fingerprint uint32) {
 	if f != nil {
 		word, bits := f.place(fingerprint)
@@ -300,14 +284,11 @@ func (f filter) mayHave(fingerprint uint32) bool {
 	return *word&bits == bits
 }
 
-// loadFilter gives a partition a Bloom filter with the fingerprints (32-bit hashes) of all its states. The filter
-// recognizes most new states without reading the disk.
+// loadFilter gives a partition a filter with all its states.
 func (w *worker) loadFilter(ctx context.Context, p *partition) error {
 	s := w.s
-	// The partitions divide the filters' share of the memory equally.
 	p.filter = memory.Allocate(max(1, s.budget(filterShare)/s.Partitions()))
-	begin, end := int64(0), s.completeEnd(p.number) // the part of the file with the complete levels
-	return w.scan(p, begin, end, func(_ int64, states []uint64) error {
+	return w.scan(p, 0, s.completeEnd(p.number), func(_ int64, states []uint64) error {
 		w.hashes = hashAll(states, s.stateWords, w.hashes)
 		for _, h := range w.hashes {
 			p.filter.add(fingerprintOf(h))

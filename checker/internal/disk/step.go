@@ -66,13 +66,11 @@ type stepResult struct {
 
 // newWorker returns a worker with its share of the memory. The caller must close it.
 func (s *Search) newWorker() *worker {
-	// The memory is budgeted in sixteenths, and divided equally among the workers.
 	share := func(sixteenths int) int { return s.budget(sixteenths) / s.o.Workers }
-	// The outbox collects successors in one buffer (section) for each partition. Each holds a whole number of states.
 	sectionStates := max(1, min(maxSectionWords, share(outboxShare)/s.Partitions())/s.stateWords)
 	sectionWords := sectionStates * s.stateWords
-	// The table removes duplicates among incoming states, and must hold at least two.
-	wordsPerState := s.stateWords + tableWords // the state and the table's overhead for it
+	// The table must hold at least two states.
+	wordsPerState := s.stateWords + tableWords
 	tableSize := max(share(tableShare), 2*wordsPerState)
 	// The buffer for new entries of the index has one word for each state, and must hold those of one block.
 	entries := max(share(indexShare), s.blockStates())
@@ -83,7 +81,6 @@ func (s *Search) newWorker() *worker {
 		outbox:    outbox{s: s, spans: make([][]uint64, s.Partitions())},
 		allocated: memory.Allocate(tableSize + entries + s.Partitions()*sectionWords),
 	}
-	// Cut the one allocation into these three parts.
 	free := w.allocated
 	take := func(words int) []uint64 {
 		taken := free[:words:words]
@@ -117,17 +114,14 @@ func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 
 	var err error
 	fault := w.supervised(func() {
-		successorLevel := s.Depth() + 1 // the new states form level s.Depth(), since levels count from 0
-		fileName := fmt.Sprintf(candidatesName, successorLevel, p.number)
-		// admitAll does the work: it stores, checks and expands the new states. The outbox collects their successors
-		// in a file. kept is that file if it is small enough to stay in memory, and otherwise nil.
+		fileName := fmt.Sprintf(candidatesName, s.Depth()+1, p.number) // the new states form level s.Depth()
 		w.result.kept, err = w.outbox.collect(fileName, func() error { return w.admitAll(ctx, p) })
 	})
 	if fault != nil {
 		return stepResult{}, fault
 	}
-	w.result.End = w.writer.end           // where the level ends in the partition's file
-	w.result.Mask = w.outbox.codec.Mask() // the bits that vary in the successors; files store only those
+	w.result.End = w.writer.end
+	w.result.Mask = w.outbox.codec.Mask()
 	return w.result, err
 }
 
@@ -140,25 +134,19 @@ func (w *worker) supervised(f func()) *machine.Fault {
 	return fault
 }
 
-// prepareExpander sets up w.expander, which checks states and generates their successors, for the next level.
 func (w *worker) prepareExpander(ctx context.Context) {
 	s, e := w.s, w.expander
 	// Take the undecided properties from the complete levels only. So all steps of a level check the same properties,
 	// in whatever order they run.
 	e.Undecided = s.plan.Undecided(s.allDiscoveries())
 	e.HashesSteps = engine.Rechecked(s.Distinct)
-	// The search fully verifies the symmetry of only a limited number of states, so e needs the count of all workers.
-	// Orbits is that count: Pending has it for the expansion of the last level, and Summary for the levels before.
-	verifiedByAll := s.Summary.Orbits + s.Pending.Orbits
-	e.Verified = max(e.Verified, verifiedByAll)
-	// With symmetry, the canonizer may try very many renamings of one state, so it must be interruptible.
+	e.Verified = max(e.Verified, s.Summary.Orbits+s.Pending.Orbits)
 	e.Canonizer.StopWhen(func(_ int) bool { return ctx.Err() != nil })
 }
 
-// admitAll stores, checks and expands the new states among the candidates for p. Candidates are the successors of the
-// last level whose hashes belong to p. Each partition has written one file with those that it has generated.
+// admitAll stores, checks and expands the new states among the candidates for p.
 //
-// admitAll collects them in the worker's table, and calls admit whenever that is full, and at the end. A new state is
+// It collects them in the worker's table, and calls admit whenever that is full, and at the end. A new state is
 // admitted at its first occurrence, so the size of the table does not affect the order of the new states.
 func (w *worker) admitAll(ctx context.Context, p *partition) error {
 	s := w.s
@@ -196,13 +184,11 @@ func (w *worker) admitAll(ctx context.Context, p *partition) error {
 }
 
 // admit appends the new states in the table to the partition, and checks and expands them.
-//
-// The table has successors from the previous level. Those that the partition has already are marked and left out.
 func (w *worker) admit(ctx context.Context, p *partition) error {
 	if err := w.markKnown(ctx, p); err != nil {
 		return err
 	}
-	fresh := w.table.takeNew(p.filter) // also adds them to the partition's Bloom filter
+	fresh := w.table.takeNew(p.filter)
 	w.result.States += uint64(len(fresh) / w.s.stateWords)
 	if err := w.writer.add(fresh); err != nil {
 		return err
@@ -210,17 +196,13 @@ func (w *worker) admit(ctx context.Context, p *partition) error {
 	return w.expand(ctx, memory.Bytes(fresh))
 }
 
-// markKnown finds the duplicates among the candidates, the successor states in the worker's table. It marks each one
-// that the partition already has, even if the current step has added it.
-//
-// Each state of the partition is in one of three places: in the writer's unfinished block, in the end of the file that
-// is not indexed yet, or in the part that a run (a file of the index) covers. They are searched from the newest to the
-// oldest, since most duplicates are recent.
+// markKnown marks the candidates in the table that the partition already has, even if the current step has added them.
+// It looks in the writer's unfinished block, in the end of the file that is not indexed, and in the runs, in this
+// order, since most duplicates are recent.
 func (w *worker) markKnown(ctx context.Context, p *partition) error {
 	w.table.markKnown(w.writer.partial)
-	// Suspects are the unmarked candidates that the partition's Bloom filter may have.
 	w.table.findSuspects(p.filter)
-	if len(w.table.suspects) == 0 { // the filter shows that all others are new
+	if len(w.table.suspects) == 0 {
 		return nil
 	}
 	// The writer's finished blocks must be in the file before that is read.
@@ -238,7 +220,6 @@ func (w *worker) markKnown(ctx context.Context, p *partition) error {
 		return err
 	}
 	for _, r := range slices.Backward(p.runs) {
-		// Those that are marked by now need no further lookup.
 		w.table.pruneSuspects()
 		if len(w.table.suspects) == 0 {
 			break
@@ -250,23 +231,18 @@ func (w *worker) markKnown(ctx context.Context, p *partition) error {
 	return nil
 }
 
-// markKnownInRun looks for the states of w.table in one part of p's file, and marks those that it finds as known.
-//
-// The run r is an index of that part: it maps fingerprints to blocks of the file. Only the suspects are looked up, the
-// states that the Bloom filter could not rule out.
+// markKnownInRun marks the suspects that are among the states that a run covers.
 func (w *worker) markKnownInRun(ctx context.Context, p *partition, r *run) error {
 	blocks, err := w.findBlocks(r, w.table.suspectFingerprints, len(w.table.suspects))
 	if err != nil || len(blocks) == 0 {
 		return err
 	}
-	// If the blocks are close together, a few large reads are cheaper than one for each. aheadWords decides that from
-	// the range that they span. blocks has their offsets, ascending and in units of blockAlignment words.
 	fullBlockWords := blockWords(w.s.blockStates() * w.writer.codec.Words())
 	rangeWords := int64(blocks[len(blocks)-1]-blocks[0])*blockAlignment + int64(fullBlockWords)
 	readAhead := aheadWords(len(blocks), rangeWords, fullBlockWords)
 	w.reader.reset(w.s, p.name, p.seed, p.file, readAhead)
 	for _, block := range blocks {
-		states, _, err := w.reader.read(int64(block) * blockAlignment) // the offset of the next block is not needed
+		states, _, err := w.reader.read(int64(block) * blockAlignment)
 		if err != nil {
 			return err
 		}
@@ -280,19 +256,15 @@ func (w *worker) markKnownInRun(ctx context.Context, p *partition, r *run) error
 
 // expand checks consecutive new states, and adds their successors to the outbox.
 func (w *worker) expand(ctx context.Context, states []byte) error {
-	const noLabel, noRef = 0, 0 // only simulation and the search in memory use these
 	e, level, stateBytes := w.expander, w.s.Depth(), w.s.plan.Machine.StateBytes
 	for state := range slices.Chunk(states, stateBytes) {
-		e.CheckState(level, noLabel, state)
+		e.CheckState(level, 0, state)
 	}
-	// The expander adds all counts and discoveries to its Summary. Move those from checking out now, and those from
-	// expanding at the end. They are kept apart because the latter are reported one level later, as in the search in
-	// memory.
+	// The results of expanding count one level later than those of checking: see completeLevel.
 	w.result.Checked.MoveFrom(&e.Summary)
 	defer w.result.Expanded.MoveFrom(&e.Summary)
 	for state := range slices.Chunk(states, stateBytes) {
-		full := e.Expand(level, noRef, state)
-		if !full {
+		if !e.Expand(level, 0, state) {
 			continue
 		}
 		if err := w.sendBatch(ctx); err != nil {
@@ -302,17 +274,14 @@ func (w *worker) expand(ctx context.Context, states []byte) error {
 	return w.sendBatch(ctx)
 }
 
-// sendBatch checks the steps in the expander's batch, and moves the successors to the outbox, which writes them to a
-// file for the next level.
+// sendBatch checks the steps in the expander's batch, and moves the successors to the outbox.
 func (w *worker) sendBatch(ctx context.Context) error {
 	e := w.expander
 	defer e.Clear()
-	// The number of complete levels is also the index of the level that is being expanded.
 	e.CheckSteps(w.s.Depth())
 	if err := w.outbox.add(e.Batch.Words()); err != nil {
 		return err
 	}
-	// With symmetry, CheckSteps drops the successors if ctx ends while it computes their representatives. So return an
-	// error if ctx has ended: the partition's work on this level may be incomplete.
+	// With symmetry, CheckSteps may have dropped successors if ctx has ended.
 	return context.Cause(ctx)
 }

@@ -12,10 +12,8 @@ import (
 // fingerprint.
 var hasher = seen.NewHasher(1)
 
-// partitionOf returns the partition of a state, from the upper half of its hash.
 func partitionOf(hash uint64, partitions int) int { return scaled(uint32(hash>>32), partitions) }
 
-// fingerprintOf returns the fingerprint of a state: the lower half of its hash.
 func fingerprintOf(hash uint64) uint32 { return uint32(hash) }
 
 // scaled maps the range of all 32-bit numbers evenly to the numbers below n, and keeps their order.
@@ -39,7 +37,7 @@ type table struct {
 	fingerprints []uint32
 	known        []uint32 // 1 or 0
 
-	slots    []uint32 // open addressing with linear probing: the number of a candidate plus 1, or 0
+	slots    []uint32 // open addressing with linear probing
 	filter   filter   // of the fingerprints; saves probing for nearly all other states
 	suspects []uint32 // the numbers of the candidates that may be known: see findSuspects
 	hashes   []uint64 // buffer
@@ -54,9 +52,7 @@ func candidateIn(entry uint32) uint32 { return entry - 1 }
 // tableWords is the number of words that a table needs for each candidate, in addition to the state.
 const tableWords = 3
 
-// reset empties the table, and divides the given memory among its slices. The table holds candidates: successor states
-// that may be new. Each needs t.stateWords words for its state and 3 more (tableWords) for lookups. The memory must
-// have room for at least two.
+// reset empties the table, and divides the given memory among its slices. It must have room for two candidates.
 func (t *table) reset(words []uint64) {
 	room := len(words) / (t.stateWords + tableWords) // number of candidates
 	take := func(n int) []uint64 {
@@ -77,7 +73,6 @@ func (t *table) reset(words []uint64) {
 
 func (t *table) state(i int) []uint64 { return t.states[i*t.stateWords:][:t.stateWords] }
 
-// equals reports whether the i-th state in the table is equal to state, which has the given fingerprint.
 func (t *table) equals(i int, fingerprint uint32, state []uint64) bool {
 	if t.stateWords == 1 { // as cheap as comparing the fingerprints
 		return t.states[i] == state[0]
@@ -86,14 +81,11 @@ func (t *table) equals(i int, fingerprint uint32, state []uint64) bool {
 }
 
 // slot returns the slot of a state, or the empty one where it belongs. At most half of the slots are used.
-//
-// Probing is linear, from a slot that is proportional to the fingerprint. It ends, because some slot is empty.
 func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
 	for i := scaled(fingerprint, len(t.slots)); ; i++ {
 		if i == len(t.slots) {
 			i = 0
 		}
-		// A used slot refers to one of the table's states, which are called candidates. candidateIn returns its index.
 		entry := t.slots[i]
 		if entry == emptySlot || t.equals(int(candidateIn(entry)), fingerprint, state) {
 			return &t.slots[i]
@@ -101,11 +93,10 @@ func (t *table) slot(fingerprint uint32, state []uint64) *uint32 {
 	}
 }
 
-// add adds consecutive states to the table, except those that it has already. They are candidates: it is not known yet
-// whether they are new. It stops when the table is full, and returns the remaining states.
+// add adds consecutive states, except those that the table has. When it is full, it returns the remaining ones.
 func (t *table) add(states []uint64) (rest []uint64) {
 	t.hashes = hashAll(states, t.stateWords, t.hashes)
-	capacity := len(t.known) // which has an element for each candidate that fits
+	capacity := len(t.known)
 	for _, h := range t.hashes {
 		if t.count == capacity {
 			break
@@ -116,20 +107,18 @@ func (t *table) add(states []uint64) (rest []uint64) {
 			t.fingerprints[t.count] = fingerprint
 			t.filter.add(fingerprint)
 			t.count++
-			*slot = uint32(t.count) // the index of the candidate plus 1, since 0 is emptySlot
+			*slot = uint32(t.count)
 		}
 		states = states[t.stateWords:]
 	}
 	return states
 }
 
-// markKnown takes states that the search has already stored. It marks each candidate that equals one of them as known.
-// A candidate is a successor state in the table, which may or may not be new.
+// markKnown marks each candidate that equals one of the given states.
 func (t *table) markKnown(states []uint64) {
 	t.hashes = hashAll(states, t.stateWords, t.hashes)
 	for i, h := range t.hashes {
 		fingerprint := fingerprintOf(h)
-		// Most stored states are not in the table. Its Bloom filter shows that faster than probing.
 		if !t.filter.mayHave(fingerprint) {
 			continue
 		}
@@ -140,10 +129,8 @@ func (t *table) markKnown(states []uint64) {
 	}
 }
 
-// findSuspects sets t.suspects to the numbers of those states in the table (candidates) that must be looked up on disk.
-// These are not marked as known yet, but may be in the partition according to its Bloom filter.
-//
-// The suspects are in the order of the hash slots, and so nearly sorted by fingerprint, which makes the lookup fast.
+// findSuspects sets t.suspects to the unmarked candidates that the filter of the partition may have. They are in the
+// order of the slots, and so nearly sorted by fingerprint, which makes looking them up fast.
 func (t *table) findSuspects(partition filter) {
 	t.suspects = t.suspects[:0]
 	for _, entry := range t.slots {
@@ -162,8 +149,6 @@ func (t *table) pruneSuspects() {
 	t.suspects = slices.DeleteFunc(t.suspects, func(i uint32) bool { return t.known[i] != 0 })
 }
 
-// suspectFingerprints yields the fingerprints of the suspects: the states in the table that may already be on disk,
-// and must be looked up there.
 func (t *table) suspectFingerprints(yield func(uint32) bool) {
 	for _, i := range t.suspects {
 		if !yield(t.fingerprints[i]) {
@@ -172,8 +157,8 @@ func (t *table) suspectFingerprints(yield func(uint32) bool) {
 	}
 }
 
-// takeNew returns the states of the table that the search has not visited before, in the order of insertion. It adds
-// their fingerprints to the Bloom filter of a partition's visited states. Afterwards the table must be reset.
+// takeNew returns the unmarked candidates in the order of insertion, and adds them to the filter of a partition.
+// Afterwards the table must be reset.
 func (t *table) takeNew(partition filter) []uint64 {
 	// The states move to the front of t.states. That overwrites only those that the loop has passed.
 	fresh := t.states[:0]

@@ -33,8 +33,7 @@ type cacheEntry struct {
 	label   machine.Label // 0 in an empty slot
 }
 
-// slot returns the slot for an element of a collection in p.cache, a direct-mapped cache with 1<<cacheBits slots.
-// The slot may hold another element.
+// slot returns the entry of p.cache for an element. It may hold another one.
 func (p *place) slot(element []byte) *cacheEntry {
 	var h uint32
 	for _, b := range element {
@@ -43,14 +42,13 @@ func (p *place) slot(element []byte) *cacheEntry {
 	return &p.cache[h>>(32-cacheBits)]
 }
 
-// SplitByElement prepares the fairness of actions that take an element from a collection, such as a message from a
-// queue, and are fair for each element (FairEach). It must be called after the search and before [Graph.Check].
+// SplitByElement prepares the fairness of actions that are fair for each element of a collection. It must be called
+// after the search and before [Graph.Check].
 //
-// The search labels such a step with the element's place in the collection, which differs from state to state. Fairness
-// is about the element itself, and all elements are known only now. So SplitByElement rewrites the edges to name
-// elements, and adds a fairness condition for each element.
+// The search labels such a step with the element's place, as in "receive the second message", which differs from state
+// to state. Fairness is about the element itself, and all elements are known only now. So SplitByElement rewrites the
+// edges to name elements, and adds a fairness condition for each.
 func (g *Graph) SplitByElement(ctx context.Context) error {
-	// Nothing to do without such an action, or without any state.
 	if !g.byElement || len(g.m.Init) == 0 {
 		return nil
 	}
@@ -58,12 +56,10 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 	if err := s.rewriteEdges(ctx); err != nil {
 		return err
 	}
-	// A move is an action with its arguments, here with an element. Sort the moves by their text, so that the order of
-	// the conditions is the same in each run.
+	// The order of the conditions must be the same in each search.
 	moves := slices.SortedFunc(maps.Keys(s.labels), func(a, b machine.Move) int {
 		return strings.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
 	})
-	// No edge names a place any more, and the conditions now include one for each element that was met.
 	g.splitter, g.declared = s, g.m.Conditions(moves...)
 	if g.dropped != nil {
 		clear(g.dropped.recent)
@@ -79,28 +75,21 @@ func (g *Graph) SplitBytes() int64 {
 	return g.Bytes()
 }
 
-// newSplitter returns a splitter for g.
-//
-// Some actions take an element from a collection, such as a message from a queue. Their edges record only the position,
-// as in "receive the second message". The splitter must find out which message that is in each state. So newSplitter
-// prepares a place, the description of such a position, for each class (group of edges) that records one.
 func newSplitter(g *Graph) *splitter {
 	s := &splitter{g: g, places: make([]place, len(g.classes)), labels: map[machine.Move]machine.Label{}}
 	for i, c := range g.classes {
 		if c.byPlace {
-			action, arguments := g.m.Locate(c.label) // decodes the label; one of the arguments is the position
+			action, arguments := g.m.Locate(c.label)
 			s.places[i] = place{action: &g.m.Actions[action], arguments: arguments, cache: new(labelCache)}
 		}
 	}
 	return s
 }
 
-// rewriteEdges relabels the edges of the graph, so that fairness can apply to each element of a collection. An old
-// label names a place, such as "receive the second message of the bag". The new one names the element at that place,
-// such as "receive the message m". rewriteEdges collects the new labels in s.labels.
+// rewriteEdges relabels the edges of the graph, and collects the new labels in s.labels.
 func (s *splitter) rewriteEdges(ctx context.Context) error {
 	g := s.g
-	state := slices.Clone(g.m.Init[0]) // a buffer of the right size
+	state := slices.Clone(g.m.Init[0])
 	var targets []seen.Ref
 	var labels []machine.Label
 	for node := range uint32(g.set.Refs()) {
@@ -109,7 +98,7 @@ func (s *splitter) rewriteEdges(ctx context.Context) error {
 		}
 		g.set.Read(seen.Ref(node), state)
 		targets, labels = targets[:0], labels[:0]
-		for target, class := range g.edges(node) { // the class of an edge stands for its old label
+		for target, class := range g.edges(node) {
 			targets = append(targets, seen.Ref(target))
 			labels = append(labels, s.newLabel(state, class))
 		}
@@ -133,11 +122,7 @@ type splitter struct {
 	labels map[machine.Move]machine.Label // all new labels so far
 }
 
-// newLabel returns the label that an edge gets in SplitByElement, given its source state and its class (the group of
-// edges that it belongs to).
-//
-// Most edges keep the label of their class. But if an action is fair for each element of a collection, the class stands
-// for a place, such as "the second message of the bag". The new label stands for the element that the state has there.
+// newLabel returns the label for an edge of a class from a state. It is that of the class, unless that is byPlace.
 func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	old := &s.g.classes[class]
 	if !old.byPlace {
@@ -145,17 +130,14 @@ func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	}
 	place := &s.places[class]
 	element := place.action.ElementBytes(unsafe.Pointer(&state[0]), place.arguments)
-	// Finding the label is slow, so each place caches the labels of recent elements. An empty slot has the label 0,
-	// which no element gets.
 	cached := place.slot(element)
-	if empty := cached.label == 0; empty || cached.element != string(element) {
+	if cached.label == 0 || cached.element != string(element) {
 		*cached = cacheEntry{string(element), s.labelOf(s.g.m.Move(state, old.label))}
 	}
 	return cached.label
 }
 
-// labelOf returns the label of a move: an action with the element of a collection that it takes. A new move gets the
-// next label after those in use, and a class of its own, so that it can have its own fairness condition.
+// labelOf returns the label of a move. A new move gets the next free one, and a class of its own.
 func (s *splitter) labelOf(move machine.Move) machine.Label {
 	label, known := s.labels[move]
 	if !known {

@@ -14,21 +14,20 @@ const (
 	maxTries  = 24 // maximum number of sets tried for one explanation
 )
 
-// neglect is something that a lasso never does although it is possible, and the fairness that
-// would forbid that.
+// neglect is something that the loop of a lasso never does although it could, and the fairness condition that would
+// rule the loop out. A remedy is a list of them whose conditions make a property hold, if they are added to the
+// declared ones.
 type neglect struct {
 	result.Neglect
 	remedy machine.Condition
 	rank   int // in a remedy: declared conditions come first, then actions
 }
 
-// explain explains a lasso that violates p: what it neglects (never does although it could), and a smallest remedy
-// (fairness conditions that make p hold if they are added to the declared ones). *effort is the remaining budget for
-// shortening further lassos.
+// explain returns what a lasso that violates p neglects, and a smallest remedy. effort is as for Graph.lasso.
 func (g *Graph) explain(
 	ctx context.Context, p *Property, declared []machine.Condition, lasso *machine.Behaviour, effort *int,
 ) *result.Explanation {
-	e := &result.Explanation{Part: g.Partial} // whether it rests on only a part of the states
+	e := &result.Explanation{Part: g.Partial}
 	neglected := g.neglected(declared, lasso)
 	for _, n := range neglected {
 		e.Neglected = append(e.Neglected, n.Neglect)
@@ -52,11 +51,8 @@ func withRemedy(declared []machine.Condition, remedy []neglect) (all []machine.C
 	return all, names
 }
 
-// findRemedy searches for a smallest remedy: fairness conditions that make p hold if they are added to the declared
-// ones. It stores the outcome in e. *effort is the remaining budget for shortening lassos.
-//
-// The search is breadth-first. It begins with one condition for each thing that the counterexample neglects (never does
-// although it could). If p is still violated, it adds a condition for something that the new lasso neglects, and so on.
+// findRemedy searches breadth-first for a smallest remedy, and stores it in e. It begins with each thing that the
+// counterexample neglects. If p is still violated, it adds something that the new lasso neglects, and so on.
 func (g *Graph) findRemedy(
 	ctx context.Context, e *result.Explanation, p *Property, declared []machine.Condition, neglected []neglect,
 	effort *int,
@@ -85,7 +81,7 @@ func (g *Graph) findRemedy(
 		}
 		e.Tried++
 		switch {
-		case allLeaveBound: // note that for the report, and try the next remedy
+		case allLeaveBound:
 			e.Leaves = true
 		case holds:
 			e.Remedy = names
@@ -99,26 +95,22 @@ func (g *Graph) findRemedy(
 	}
 }
 
-// recheck reports whether p holds under the given fairness conditions. If it does not and wantLasso is true, recheck
-// also returns a counterexample, unless ctx ends first. *effort is the remaining budget for shortening it.
+// recheck reports whether p holds under the given conditions. If it does not and wantLasso is true, recheck also
+// returns a counterexample, unless ctx ends first.
 func (g *Graph) recheck(
 	ctx context.Context, p *Property, conditions *conditionSet, wantLasso bool, effort *int,
 ) (holds bool, _ *machine.Behaviour) {
-	// These are the strongly connected components in which a fair behaviour can stay forever and violate p.
 	violating := g.fairComponents(ctx, p, conditions)
 	holds = violating == nil
 	if holds || !wantLasso {
 		p.memory.release(violating)
 		return holds, nil
 	}
-	// lasso takes one context for shortening the counterexample and one for building it. This counterexample is not
-	// reported to the user, so both may be given up when ctx ends.
-	return false, g.lasso(ctx, ctx, p, conditions, violating, effort) // releases violating
+	// This counterexample is not reported, so building it may be given up too.
+	return false, g.lasso(ctx, ctx, p, conditions, violating, effort)
 }
 
-// extendRemedy returns all ways to extend a remedy by one of the neglected items, each sorted by rank. A neglected item
-// is something that a counterexample could do but never does. A remedy lists the items that need fairness to rule out
-// the counterexamples.
+// extendRemedy returns all ways to extend a remedy by one of the neglected items, each sorted by rank.
 func extendRemedy(remedy, neglected []neglect) (longer [][]neglect) {
 	for _, n := range neglected {
 		extended := append(slices.Clone(remedy), n)
@@ -128,18 +120,15 @@ func extendRemedy(remedy, neglected []neglect) (longer [][]neglect) {
 	return longer
 }
 
-// neglected returns what the loop of the lasso b could do but never does: first whole actions, then declared fairness
-// conditions of the other actions. Each comes with a remedy: a fairness condition that would rule this loop out.
+// neglected returns what a lasso neglects: first whole actions, then declared conditions of the other actions.
 func (g *Graph) neglected(declared []machine.Condition, b *machine.Behaviour) []neglect {
 	loop, _ := g.m.NewEvaluator(nil).Loop(b) // after a fault, the loop is empty, and nothing is neglected
 	actions, isNeglectedAction := g.neglectedActions(declared, loop)
-	conditions := g.neglectedConditions(declared, loop, isNeglectedAction) // skips the conditions of those actions
+	conditions := g.neglectedConditions(declared, loop, isNeglectedAction)
 	return append(actions, conditions...)
 }
 
-// neglectedActions returns the actions that are enabled somewhere in a loop but never taken, and the set of their
-// indices. Each comes with the declared fairness conditions that include it, and with a remedy: a fairness condition
-// that would rule out the loop.
+// neglectedActions returns the actions that a loop neglects, and the set of their indices.
 func (g *Graph) neglectedActions(
 	declared []machine.Condition, loop []machine.LoopState,
 ) (all []neglect, listed map[int]bool) {
@@ -160,18 +149,16 @@ func (g *Graph) neglectedActions(
 		if states == len(loop) { // weak fairness only forces what stays enabled
 			strength = machine.Weak
 		}
-		rank := len(declared) + i // a list of remedies has the declared conditions first, and then the actions in order
+		rank := len(declared) + i
 		all = append(all, neglect{Neglect: n, remedy: g.m.ConditionFor(i, strength), rank: rank})
 	}
 	return all, listed
 }
 
-// neglectedConditions returns the declared fairness conditions whose steps are enabled somewhere in a fair loop but
-// never taken. It skips the conditions on the listed actions, which the caller reports as a whole.
+// neglectedConditions returns the declared conditions that a fair loop neglects, except those on the listed actions.
 func (g *Graph) neglectedConditions(
 	declared []machine.Condition, loop []machine.LoopState, listed map[int]bool,
 ) (all []neglect) {
-	// A condition names its steps by labels, or by moves if they must act on a certain element of a collection.
 	labelListed := func(l machine.Label) bool { return listed[g.m.ActionOf(l)] }
 	moveListed := func(move machine.Move) bool { return labelListed(move.Label) }
 	for i, c := range declared {
@@ -183,7 +170,6 @@ func (g *Graph) neglectedConditions(
 			// The loop is fair although it never takes c, so c is weak. Strong fairness would rule the loop out.
 			strong := c
 			strong.Name, strong.Strength = "SF("+c.Subject+")", machine.Strong
-			// The rank keeps the suggested conditions in the order in which the spec declares them.
 			all = append(all, neglect{Neglect: n, remedy: strong, rank: i})
 		}
 	}
@@ -232,9 +218,7 @@ func (g *Graph) starved(declared []machine.Condition, b *machine.Behaviour) (all
 	}
 	moves = slices.DeleteFunc(moves, func(move machine.Move) bool { return taken[move] })
 	slices.SortStableFunc(moves, func(a, b machine.Move) int { return enabled[b] - enabled[a] })
-	const maxListed = maxRemedy // the same limit as for the fairness conditions that mc suggests
-	for _, move := range moves[:min(len(moves), maxListed)] {
-		// Report in how many of the loop's states the instance is enabled, and which declared conditions cover it.
+	for _, move := range moves[:min(len(moves), maxRemedy)] {
 		n := result.Neglect{Action: g.m.InstanceOf(move).String(), Enabled: enabled[move], States: len(loop)}
 		for _, c := range declared {
 			if c.Has(move) {

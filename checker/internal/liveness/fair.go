@@ -76,17 +76,15 @@ func (g *Graph) findLasting(ctx context.Context) {
 	})
 }
 
-// hasFairComponent reports whether the roots can reach a strongly connected component in which a fair behaviour can
-// stay forever and violate the property.
+// hasFairComponent reports whether the roots can reach a fair component.
 func (p *Property) hasFairComponent(ctx context.Context, conditions *conditionSet, roots iter.Seq[uint32]) bool {
 	found := p.fairFrom(ctx, conditions, roots)
 	p.memory.release(found)
 	return found != nil
 }
 
-// canDecide reports whether a graph that a bound has cut off can decide the property. A root is a state in which a
-// violation can begin. The graph cannot decide if it has roots, but every fair behaviour from them leaves the expanded
-// states. The property would then hold only because the bound cuts off every behaviour that matters.
+// canDecide reports whether a graph that a bound has cut off can decide the property. It cannot if it has roots, but
+// every fair behaviour from them leaves the expanded states. The property would then hold only because of the bound.
 func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditionSet) bool {
 	hasRoots := false
 	for range p.rootStates(ctx) {
@@ -96,8 +94,7 @@ func (g *Graph) canDecide(ctx context.Context, p *Property, conditions *conditio
 	if !hasRoots {
 		return true
 	}
-	// hasFairComponent looks for a fair behaviour that stays in the graph and violates a property. Any fair behaviour
-	// will do here, so use a property that all of them violate.
+	// Any fair behaviour that stays in the graph will do, so use a property that all of them violate.
 	anyBehaviour := &Property{g: g, edges: g, monitor: anything, stateLimit: p.stateLimit, beginsAnywhere: true, memory: p.memory}
 	return anyBehaviour.hasFairComponent(ctx, conditions, p.rootStates(ctx))
 }
@@ -107,10 +104,6 @@ var anything, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { r
 
 // violatedWithoutFairness reports whether some behaviour violates the property if fairness is ignored, so that a
 // behaviour may stop in any state. If ctx ends, it returns true.
-//
-// A node is a state of the spec with a state of the monitor, the automaton that recognizes violations. A violation
-// begins in a node called a root. It must then keep each promise of the monitor, such as "eventually g", again and
-// again.
 func (g *Graph) violatedWithoutFairness(ctx context.Context, p *Property) bool {
 	// The simplest violation stays forever in a root that keeps all promises.
 	for root := range p.roots(ctx) {
@@ -122,9 +115,7 @@ func (g *Graph) violatedWithoutFairness(ctx context.Context, p *Property) bool {
 	if p.beginsAnywhere {
 		return ctx.Err() != nil
 	}
-	// Without fairness conditions, a component of the graph is fair if a loop in it keeps all promises.
-	noFairness := p.newConditionSet(nil)
-	return p.hasFairComponent(ctx, noFairness, p.roots(ctx)) || ctx.Err() != nil
+	return p.hasFairComponent(ctx, p.newConditionSet(nil), p.roots(ctx)) || ctx.Err() != nil
 }
 
 // roots yields the nodes from which all violations can be reached. It ends with ctx.
@@ -231,9 +222,7 @@ func (f *fairSearch) checkComponent(nodes []uint32) bool {
 	if len(nodes) == 1 && f.p.g.m.Spec.View == nil && f.conditions.mustLeave(f.p.g, f.p.state(nodes[0])) {
 		return false
 	}
-	// The property's monitor has promises: conditions that a violating behaviour must meet again and again. This is the
-	// bit set of those that no node of the component meets.
-	var neverKept uint64
+	var neverKept uint64 // the promises that all nodes break
 	if f.p.product == nil {
 		neverKept = ^neverKept
 	}
@@ -248,12 +237,10 @@ func (f *fairSearch) checkComponent(nodes []uint32) bool {
 	if neverKept != 0 {
 		return false // no behaviour that stays here violates the property
 	}
-	// collect sets f.taken, f.enabledSomewhere and f.enabledEverywhere. These are bit sets of conditions.
 	if !f.collect(nodes) {
 		return false // stopped
 	}
-	// A strong condition starves if it is enabled somewhere but never taken. The part of the component where it is
-	// disabled may still be fair.
+	// The part of the component where the starved conditions are disabled may still be fair.
 	starves := false
 	for i, taken := range f.taken {
 		if f.conditions.weak[i]&f.enabledEverywhere[i]&^taken != 0 {
@@ -270,9 +257,7 @@ func (f *fairSearch) checkComponent(nodes []uint32) bool {
 	return f.p.product == nil || f.accepts(nodes)
 }
 
-// collect computes three bit sets of fairness conditions for a strongly connected component: those that are taken
-// inside it, those that are enabled in some of its states, and those that are enabled in all. It returns false if the
-// search is stopped.
+// collect sets f.taken, f.enabledSomewhere and f.enabledEverywhere for a component. It returns false if ctx ends.
 func (f *fairSearch) collect(nodes []uint32) bool {
 	clear(f.taken)
 	clear(f.enabledSomewhere)
@@ -285,7 +270,7 @@ func (f *fairSearch) collect(nodes []uint32) bool {
 		}
 		clear(f.enabledHere)
 		for to, class := range f.p.steps(n) {
-			// The class of an edge determines its conditions. They are enabled even if the edge leaves the component.
+			// A condition is enabled even if its edge leaves the component.
 			f.conditions.add(class, f.enabledHere)
 			if f.scc.rank[to] == visiting {
 				f.conditions.add(class, f.taken)
@@ -302,9 +287,8 @@ func (f *fairSearch) collect(nodes []uint32) bool {
 	return true
 }
 
-// reduce queues the nodes of a component in which no starved condition is enabled, to be searched again. A starved
-// condition is a strong one that no edge inside the component takes. So a fair behaviour that stays in the component
-// visits the nodes that enable it only finitely often.
+// reduce queues the nodes of a component in which no starved condition is enabled, to be searched again. A fair
+// behaviour that stays in the component visits the others only finitely often.
 func (f *fairSearch) reduce(nodes []uint32) {
 	f.searchAgain(nodes, func(n uint32) bool {
 		f.conditions.enabled(f.p.g, f.p.state(n), f.enabledHere)

@@ -94,18 +94,14 @@ func NewGraph(m *machine.Machine, set *seen.Set, workers int) *Graph {
 	for range workers {
 		g.streams = append(g.streams, &stream{})
 	}
-	g.addClasses() // groups the labels that fairness need not distinguish, and sets g.byElement
+	g.addClasses()
 	return g
 }
 
-// addClasses divides the labels (the instances of actions) into classes, so that an edge needs to store only its
-// class. Labels share a class if they have the same action and the same fairness conditions.
-//
-// The exception is an action that is fair for each element of a collection, such as each message in a network. Its
-// labels stand for places in the collection: the first message, the second, and so on. SplitByElement later needs the
-// place to find the element, so each of these labels gets its own class, marked byPlace.
+// addClasses divides the labels into classes, and sets g.byElement. SplitByElement needs the place of an element, so
+// each label of an action that is fair for each element gets its own class.
 func (g *Graph) addClasses() {
-	conditionsOf := make([][]int, g.m.Instances) // by label: the fairness conditions that cover it
+	conditionsOf := make([][]int, g.m.Instances)
 	for i, condition := range g.declared {
 		for _, l := range condition.Labels {
 			conditionsOf[l] = append(conditionsOf[l], i)
@@ -218,8 +214,7 @@ func (g *Graph) Write(worker int, node seen.Ref, targets []seen.Ref, labels []ma
 // store appends the edges of a node to the stream of a worker.
 func (g *Graph) store(worker int, node seen.Ref, targets []seen.Ref, labels []machine.Label) {
 	s, need := g.streams[worker], len(targets)*maxEdgeBytes+1
-	hasRoom := len(s.chunks) > 0 && s.used < 1<<chunkShift && s.used+need <= len(s.chunks[len(s.chunks)-1])
-	if !hasRoom {
+	if len(s.chunks) == 0 || s.used >= 1<<chunkShift || s.used+need > len(s.chunks[len(s.chunks)-1]) {
 		words := (max(g.chunkBytes, need) + memory.WordBytes - 1) / memory.WordBytes
 		s.chunks = append(s.chunks, memory.Bytes(memory.Allocate(words)))
 		s.used = 0
@@ -297,8 +292,8 @@ func (e *edgeReader) next() (target, class uint32, ok bool) {
 	return e.lastTarget, uint32(classPlus1 - 1), true
 }
 
-// uvarint decodes the varint at position i, and returns the position after it. Each byte has 7 bits of the number, and
-// its highest bit is set if another follows. It is faster than binary.Uvarint, because it checks nothing.
+// uvarint decodes the varint at position i, and returns the position after it. It is faster than binary.Uvarint,
+// because it checks nothing.
 func uvarint(b []byte, i int) (n uint64, end int) {
 	for shift := 0; ; i, shift = i+1, shift+7 {
 		n |= uint64(b[i]&0x7f) << (shift & 63) // the mask spares the compiler a check for large shifts

@@ -32,7 +32,7 @@ type lassoSearch struct {
 	maxSteps     int // maximum length of a lasso
 
 	// A breadth-first search finds the nodes where a loop can begin. It visits keys. Once the violation has begun,
-	// the key is the node. Before, the monitor waits, and the key is p.nodes() plus the state.
+	// the key is the node. Before, it is a waiting key: p.nodes() plus the state.
 	firstKey  uint32
 	parent    []uint32 // by key-firstKey: the previous key plus 1; for initial states, the key itself plus 1
 	queue     []uint32 // keys
@@ -113,7 +113,6 @@ func (p *Property) newLassoSearch(conditions *conditionSet, components found) *l
 			l.arrive(state, noParent)
 		}
 	}
-	// The keys of the initial states are the first level.
 	l.levelEnds = []int{len(l.queue)}
 	return l
 }
@@ -127,26 +126,19 @@ func (l *lassoSearch) close() {
 // noParent is the previous key of an initial state.
 const noParent = outside
 
-// arrive enqueues the keys (vertices of the search) for a state that is reached before a violation has begun. from is
-// the previous key. There are two cases:
-//   - The violation begins here. The key is the node of the state, since the monitor is simple.
-//   - It begins later. The key is a waiting key, which stands for the state alone.
+// arrive enqueues the keys for a state that is reached from the key from, before a violation has begun: it may begin
+// here, or later. The monitor must be simple.
 func (l *lassoSearch) arrive(state, from uint32) {
 	// If a violation can begin in every node, one key is enough: nodeOf derives the node from the waiting key.
 	if !l.p.beginsAnywhere && l.p.begins(state) {
 		l.enqueue(state, from)
 	}
-	// Unless the formula is about the initial state only, a violation can also begin later.
 	if !l.p.monitor.Initially {
-		waitingKey := l.p.nodes() + state // these keys are numbered after all nodes
-		l.enqueue(waitingKey, from)
+		l.enqueue(l.p.nodes()+state, from)
 	}
 }
 
-// enqueue adds a key to the queue if it is new, and records from as its parent. An initial key is its own parent.
-//
-// A key is a position in the breadth-first search for the prefix of a counterexample. For an initial one, from is
-// noParent.
+// enqueue adds a key to the queue if it is new, and records from as its parent.
 func (l *lassoSearch) enqueue(key, from uint32) {
 	if l.parent[key-l.firstKey] != 0 {
 		return
@@ -154,17 +146,16 @@ func (l *lassoSearch) enqueue(key, from uint32) {
 	if from == noParent {
 		from = key
 	}
-	l.parent[key-l.firstKey] = from + 1 // 0 means not reached
+	l.parent[key-l.firstKey] = from + 1
 	l.queue = l.p.memory.push(l.queue, key)
 }
 
-// waitingState reports whether a key stands for a state before the violation has begun. If so, it returns that state.
+// waitingState returns the state of a waiting key.
 func (l *lassoSearch) waitingState(key uint32) (state uint32, waiting bool) {
 	return key - l.p.nodes(), key >= l.p.nodes()
 }
 
-// keys runs the breadth-first search for the prefix of a lasso. It yields each key (a vertex of that search) with the
-// number of steps to it, until ctx ends.
+// keys runs the breadth-first search. It yields each key with the number of steps to it, until ctx ends.
 //
 // The search advances only as far as the caller iterates. Each pass starts at the beginning of the queue, and continues
 // the search when it reaches the keys that no pass has expanded.
@@ -189,15 +180,10 @@ func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 }
 
 // nodeOf returns the node that a key stands for, or false if there is none.
-//
-// A key is a position in the search for the prefix of a lasso. Before the violation of the property begins, it is a
-// "waiting" key, which encodes only a state of the spec. From then on it is a node: a state of the spec together with a
-// state of the property's automaton.
 func (l *lassoSearch) nodeOf(key uint32) (node uint32, ok bool) {
 	state, waiting := l.waitingState(key)
 	if l.p.beginsAnywhere {
-		// The violation may begin in any node, so the search uses only waiting keys. Such a property has one node for
-		// each state, with the same number as the state.
+		// The search has only waiting keys then.
 		return state, true
 	}
 	return key, !waiting
@@ -213,7 +199,7 @@ func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 				return
 			}
 			node, ok := l.nodeOf(key)
-			inFairComponent := ok && l.component[node] != 0 // fair components are numbered from 1
+			inFairComponent := ok && l.component[node] != 0
 			if inFairComponent && !yield(node, lasso{key: key, prefix: steps}) {
 				return
 			}
@@ -221,23 +207,15 @@ func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 	}
 }
 
-// follow enqueues the successors of a key, in the breadth-first search for the prefix of a counterexample.
-//
-// The property's monitor is an automaton that recognizes violations. Before a violation begins, the monitor waits, and
-// a key is just a state. Afterwards a key is a node: a state together with a state of the monitor.
+// follow enqueues the successors of a key.
 func (l *lassoSearch) follow(key uint32) {
 	if state, waiting := l.waitingState(key); waiting {
 		for to := range l.g.edges(state) {
-			// In the next state the violation may begin, or the monitor may go on waiting. arrive enqueues a key for
-			// each possibility.
 			l.arrive(to, key)
 		}
 		return
 	}
-	// The violation has begun, so the monitor follows each step, and each successor is one key.
 	for n := range l.p.steps(key) {
-		// steps may also yield nodes in which the violation cannot go on, such as a state with q for "p leads to q".
-		// These nodes do not exist, and are skipped.
 		if l.p.exists(n) {
 			l.enqueue(n, key)
 		}
@@ -247,8 +225,6 @@ func (l *lassoSearch) follow(key uint32) {
 // simpleLoop returns a fair loop from start, as the list of following nodes. It always goes to the nearest step that
 // satisfies another fairness condition, and finally back to start. ok is false if ctx ends.
 func (l *lassoSearch) simpleLoop(ctx context.Context, start uint32) (loop []uint32, ok bool) {
-	// progress records the fairness conditions that the loop has satisfied so far, and the strong ones that it has
-	// enabled but not taken.
 	progress := l.newProgress(start)
 	// Add paths until the loop is fair and back at start. The way back may enable another strong condition, which needs
 	// a further path. But this ends: a satisfied condition stays so, and in a fair component each can be satisfied.
@@ -272,11 +248,10 @@ func (l *lassoSearch) nextPath(ctx context.Context, at, start uint32, progress [
 		isStart := func(n uint32) bool { return n == start }
 		return l.nearest(ctx, at, noStep, isStart)
 	}
-	missing := l.emptySet() // the bit set of the conditions that the loop still violates
+	missing := l.emptySet()
 	for word := range missing {
 		missing[word] = l.missing(progress, word)
 	}
-	// A step satisfies the conditions that it takes. All steps of a class take the same ones: l.ofClass[class].
 	takesMissing := func(class uint32) bool {
 		return slices.ContainsFunc(l.ofClass[class], func(c int) bool { return hasBit(missing, c) })
 	}
@@ -294,21 +269,19 @@ func (l *lassoSearch) nextPath(ctx context.Context, at, start uint32, progress [
 	return l.nearest(ctx, at, takesMissing, disablesMissing)
 }
 
-// advance updates progress, the record of the fairness conditions that a loop has met, for a path from the node at.
+// advance updates progress for a path from the node at.
 func (l *lassoSearch) advance(progress []uint64, at uint32, path []uint32) {
-	taken, enabled := l.emptySet(), l.emptySet() // bit sets of conditions
+	taken, enabled := l.emptySet(), l.emptySet()
 	for _, next := range path {
 		l.takenBy(at, next, taken)
 		l.enabledAt(next, enabled)
-		l.enter(progress, progress, taken, enabled) // reads the old progress and overwrites it with the new one
+		l.enter(progress, progress, taken, enabled)
 		at = next
 	}
 }
 
 // nearest returns a shortest path inside the component of from. It ends with an edge for which wantsEdge is true, or
 // at a node for which wantsNode is true. The path does not include from. It is nil if ctx ends.
-//
-// wantsEdge gets the class of an edge, which determines the fairness conditions that the edge satisfies.
 func (l *lassoSearch) nearest(
 	ctx context.Context, from uint32, wantsEdge func(class uint32) bool, wantsNode func(uint32) bool,
 ) []uint32 {
@@ -358,19 +331,15 @@ func (l *lassoSearch) takenBy(from, to uint32, bits []uint64) {
 	clear(bits)
 	for t, class := range l.p.steps(from) {
 		if t == to {
-			l.add(class, bits) // sets the bits of the conditions that this class of edges satisfies
+			l.add(class, bits)
 		}
 	}
 }
 
-// shorten improves the lasso best, a counterexample with a prefix and a loop. It returns a shortest lasso, or the best
-// one so far if the effort (a budget of work) runs out.
-//
-// The breadth-first search for loops keeps only a limited number of unfinished loops per level, its width. shorten
-// repeats the search with a growing width until it drops none, which makes the result exact.
+// shorten returns a shortest lasso, or the best one so far if the effort runs out. It repeats the search for loops
+// with a growing width until that is exact.
 func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *lasso {
 	loops := newLoopSearch(l, effort)
-	// Each search below reserves a part of *effort. endSeries returns the unused rest of the last one to *effort.
 	defer loops.endSeries()
 	defer l.p.memory.resize(&loops.charged, 0)
 	// First try a cheap search near best: a shorter lasso limits the searches below.
@@ -392,13 +361,12 @@ func (l *lassoSearch) shorten(ctx context.Context, best *lasso, effort *int) *la
 // The search for loops is repeated with growing widths: see loopSearch.
 const narrow, widening, widest = 16, 64, 1 << 16
 
-// nearby tries to shorten best, a lasso: a counterexample that consists of a prefix and a loop. It follows the loop up
-// to one of its nodes, and looks for a shorter loop from there. It returns the shortest lasso that it finds, or best.
+// nearby returns a shorter lasso than best, or best. It follows the loop up to one of its nodes, and looks for a
+// shorter loop from there.
 func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch) *lasso {
-	loops.beginSeries() // gives the searches below a common budget of work
+	loops.beginSeries()
 	nodes := best.loop
 	for i := len(nodes) - 1; i >= 0 && ctx.Err() == nil; i-- {
-		// The candidate begins like best, and then follows the old loop up to nodes[i], where its own loop begins.
 		candidate := lasso{key: best.key, prefix: best.prefix, path: nodes[:i+1]}
 		maxLoopSteps := best.steps() - candidate.steps() - 1 // it must save at least one step
 		// A narrow search keeps few paths per level, so it may miss the shortest loop. But any shorter one is a gain.
@@ -411,13 +379,10 @@ func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch
 	return best
 }
 
-// firstShortest returns the first shortest lasso (a prefix and a loop) of up to l.maxSteps steps, or nil if it finds
-// none. all reports whether it has considered all lassos.
-//
-// It visits the nodes where a loop can begin, nearest first, and searches breadth-first for a loop from each. These
-// searches keep at most width unfinished loops per level, and share a budget of work, loops.effort.
+// firstShortest returns the first shortest lasso of up to l.maxSteps steps, or nil if it finds none. It looks for a
+// loop from each entrance, in one series. all reports whether it has considered all lassos.
 func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, width int) (best *lasso, all bool) {
-	loops.beginSeries() // sets loops.effort
+	loops.beginSeries()
 	// A lasso that stays at a node forever costs no effort to find, so the first call looks for one at all nodes, even
 	// when the budget is spent. Later calls, which have larger widths, need not repeat that.
 	isRepeat := width > narrow
@@ -444,10 +409,7 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 
 // behaviour converts a lasso to states and labels.
 func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
-	// A lasso has three parts: a prefix from an initial state into a strongly connected component, a path inside that
-	// component, and the loop. Of the prefix it stores only the last node and the number of steps.
 	prefix, prefixSteps := l.pathTo(found.key), found.prefix
-	// A node is a pair of a state and a state of the monitor, the automaton for the property. Keep only the states.
 	var states []uint32 // their references in the seen set
 	for _, key := range slices.Concat(prefix, found.path, found.loop) {
 		state, waiting := l.waitingState(key)
@@ -457,7 +419,6 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 		states = append(states, state)
 	}
 	loop := prefixSteps + len(found.path)
-	// With different states of the monitor, a loop may go around the same states several times. fold keeps one round.
 	if l.p.product != nil && len(found.loop) > 0 {
 		states, loop = fold(states, loop)
 	}
@@ -469,12 +430,11 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 	return l.g.m.BehaviourThrough(stored, loop)
 }
 
-// pathTo returns the keys on the path from an initial state to the given key. A key is a vertex of the breadth-first
-// search for the prefix of a counterexample, and that search must have reached it.
+// pathTo returns the keys on the path from an initial state to a key that the search has reached.
 func (l *lassoSearch) pathTo(key uint32) []uint32 {
 	path := []uint32{key}
-	parentOf := func(key uint32) uint32 { return l.parent[key-l.firstKey] - 1 } // stored plus 1, since 0 means not reached
-	for parentOf(key) != key {                                                  // an initial key is its own parent
+	parentOf := func(key uint32) uint32 { return l.parent[key-l.firstKey] - 1 }
+	for parentOf(key) != key {
 		key = parentOf(key)
 		path = append(path, key)
 	}
@@ -485,14 +445,12 @@ func (l *lassoSearch) pathTo(key uint32) []uint32 {
 // fold returns the same infinite behaviour with fewer steps. In its arguments and results, the loop begins at
 // states[loop], and the last state is that one again.
 //
-// The search finds a loop of pairs: a state of the spec, and a state of the automaton that monitors the property. The
-// spec's states alone may repeat sooner, and their loop may begin earlier.
+// The states of a loop of nodes may repeat sooner than the nodes, and their loop may begin earlier.
 func fold(states []uint32, loop int) ([]uint32, int) {
 	// If the loop repeats a shorter sequence, keep only one repetition: a b a b becomes a b.
 	cycle := states[loop+1:]
 	for period := 1; period < len(cycle); period++ {
-		repeats := len(cycle)%period == 0 && slices.Equal(cycle[period:], cycle[:len(cycle)-period])
-		if repeats {
+		if len(cycle)%period == 0 && slices.Equal(cycle[period:], cycle[:len(cycle)-period]) {
 			states = states[:loop+1+period]
 			break
 		}

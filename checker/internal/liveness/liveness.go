@@ -1,9 +1,10 @@
 // Package liveness checks temporal properties on the explored state graph.
 //
-// A temporal.Monitor follows each behaviour and recognizes whether it violates the property. If a
-// fair behaviour does, there is also one that enters a strongly connected component of the graph of
-// states and monitor states, and stays there forever. The property is violated if there is such a
-// component that is fair and in which the monitor keeps its promises.
+// A temporal.Monitor follows each behaviour and recognizes whether it violates the property. A node is a state
+// together with what the monitor knows there: see [Property]. A root is a node in which a violation can begin. If a fair
+// behaviour violates the property, there is also one that leads from a root into a strongly connected component of
+// nodes, and stays there forever. So the property is violated if a root reaches a fair component: one with a loop
+// that satisfies the fairness conditions and keeps the promises of the monitor.
 //
 // The reduction to components is from Lichtenstein and Pnueli, "Checking That Finite
 // State Concurrent Programs Satisfy Their Linear Specification", 1985. Removing nodes
@@ -42,7 +43,7 @@ func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r resul
 	r = result.New(property, result.Incomplete)
 	p.memory = &account{budget: &g.Budget}
 	defer p.closeNodes()
-	// Each step records what it knows in r, so that running out of memory loses nothing.
+	// The checks record what they know in r, so that running out of memory loses nothing.
 	outOfMemory := p.memory.try(func() {
 		if property.Kind == machine.AlwaysPossible {
 			err = p.checkPossible(ctx, exhausted, &r)

@@ -16,28 +16,20 @@ import (
 // More bits are better. If two unfinished loops have reached the same node, and the progress of one has all bits of
 // the other, then the other one can be dropped.
 
-// newProgress returns the progress towards fairness of a loop that has only visited its first node, n.
-//
-// A progress is two bit sets of fairness conditions in one slice: those that the loop satisfies, and those that it does
-// not owe. A loop owes a strong condition that was enabled in it, but not taken.
+// newProgress returns the progress of a loop that has only visited its first node, n.
 func (l *lassoSearch) newProgress(n uint32) []uint64 {
 	// Before the visit, the loop satisfies no condition and owes none.
-	const allBits = ^uint64(0)
-	satisfied, notOwed := l.emptySet(), slices.Repeat([]uint64{allBits}, l.words)
+	satisfied, notOwed := l.emptySet(), slices.Repeat([]uint64{^uint64(0)}, l.words)
 	progress := append(satisfied, notOwed...)
 	// Record the visit as a step into n that takes no condition.
 	taken, enabled := l.emptySet(), l.emptySet()
 	l.enabledAt(n, enabled)
-	l.enter(progress, progress, taken, enabled) // updates progress in place
+	l.enter(progress, progress, taken, enabled)
 	return progress
 }
 
-// enter computes after, the progress of a loop towards fairness after one more step. before is the progress so far,
-// taken has the conditions that the step takes, and enabled those that are enabled in the node that it enters.
-//
-// A progress is two bit sets of fairness conditions, of s.words words each:
-//   - satisfied: the loop has taken the condition, or the condition is weak and was disabled somewhere.
-//   - not owed: all conditions except the strong ones that were enabled somewhere but are not taken yet.
+// enter computes the progress after a step, given the conditions that it takes, and those that are enabled in the node
+// that it enters. after and before may be the same slice.
 func (s *conditionSet) enter(after, before, taken, enabled []uint64) {
 	for i, weak := range s.weak {
 		wasSatisfied, wasNotOwed := before[i], before[s.words+i]
@@ -55,25 +47,20 @@ func (s *conditionSet) missing(progress []uint64, i int) uint64 {
 	return s.weak[i]&^satisfied | ^notOwed
 }
 
-// fair reports whether a loop is fair: it takes each weak fairness condition or disables it somewhere, and it takes
-// each strong one that it enables. progress is the record of these facts for the loop, as computed by enter.
+// fair reports whether a loop with the given progress is fair.
 func (s *conditionSet) fair(progress []uint64) bool {
 	for i := range s.words {
-		if s.missing(progress, i) != 0 { // word i of the bit set of the violated conditions
+		if s.missing(progress, i) != 0 {
 			return false
 		}
 	}
 	return true
 }
 
-// enabledAt sets bits to the fairness conditions that are enabled at node n, and returns bits.
-//
-// A violating loop must also keep each promise of the property's monitor at some node. So each promise counts as one
-// more weak condition, numbered after the real ones in l.all. It is enabled where the promise is broken, and no step
-// takes it. Thus a loop is fair to it only by visiting a node that keeps the promise.
+// enabledAt sets bits to the conditions that are enabled at a node, including the broken promises, and returns bits.
 func (l *lassoSearch) enabledAt(n uint32, bits []uint64) []uint64 {
 	l.enabled(l.g, l.p.state(n), bits)
-	for rest := l.p.brokenPromises(n); rest != 0; rest &= rest - 1 { // each promise in the bit set
+	for rest := l.p.brokenPromises(n); rest != 0; rest &= rest - 1 {
 		setBit(bits, len(l.all)+mathbits.TrailingZeros64(rest))
 	}
 	return bits
@@ -110,7 +97,7 @@ type loopNode struct {
 	graphNode          uint32   // its number in the graph
 	firstEdge, endEdge int      // its edges are firstEdge to endEdge-1; both are 0 until they are read
 	progresses         []uint64 // those with which it was reached, one after the other
-	closed             bool     // ignore loops through the node
+	closed             bool     // this series has tried all useful loops through it
 }
 
 // pair is a node and its progress, reached from another pair.
@@ -129,39 +116,35 @@ const freeLoopBytes = 1 << 20
 // edgeEffort is the effort for reading or following an edge.
 const edgeEffort = 16
 
-// newLoopSearch returns a search for loops in the fair components of l. Its searches draw their budget of work from
-// *effortLeft.
+// newLoopSearch returns a search for loops in the fair components of l, which draws on *effortLeft.
 func newLoopSearch(l *lassoSearch, effortLeft *int) *loopSearch {
 	return &loopSearch{
 		lassoSearch: l, effortLeft: effortLeft,
 		indexOf: map[uint32]uint32{}, edgeTo: map[uint32]int{},
-		progress: make([]uint64, 2*l.words), // two bit sets of fairness conditions, of l.words each
+		progress: make([]uint64, 2*l.words),
 	}
 }
 
-// bytes estimates the memory of l: the nodes and edges that it has copied from the graph, and its queue of unfinished
-// loops, l.pairs.
+// bytes estimates the memory of l.
 func (l *loopSearch) bytes() int64 {
 	const nodeBytes, edgeBytes, pairBytes = 80, 4, 16 // rough sizes, without the following bit sets
-	setBytes := memory.WordBytes * l.words            // a set of fairness conditions
-	// An unfinished loop records its progress towards fairness in two such sets.
+	setBytes := memory.WordBytes * l.words
 	progressBytes := 2 * setBytes
 
-	nodes := len(l.nodes) * (nodeBytes + setBytes + progressBytes) // the set has the enabled conditions
-	edges := len(l.targets) * (edgeBytes + setBytes)               // the set has the taken conditions
+	nodes := len(l.nodes) * (nodeBytes + setBytes + progressBytes)
+	edges := len(l.targets) * (edgeBytes + setBytes)
 	pairs := cap(l.pairs) * (pairBytes + progressBytes)
 	// Slices and maps double as they grow, and so does the heap between two collections.
 	const slack = 2 * 2
 	return slack * int64(nodes+edges+pairs)
 }
 
-// beginSeries starts a new series of loop searches, which share a budget of work (effort). The series gets half of the
-// remaining budget, so that later ones get some too.
+// beginSeries starts a series of searches that share their effort. It gets half of what is left, so that later ones
+// get some too.
 func (l *loopSearch) beginSeries() {
 	l.endSeries()
 	l.effort = *l.effortLeft / 2
 	*l.effortLeft -= l.effort
-	// A node is closed when a series has tried all useful loops through it. The new series may need it again.
 	for i := range l.nodes {
 		l.nodes[i].closed = false
 	}
@@ -173,18 +156,14 @@ func (l *loopSearch) endSeries() {
 	l.effort = 0
 }
 
-// mayStayAt reports whether staying at a node forever is a fair violation of the property. No fairness condition may
-// force a step there, and the node must keep all promises: the things that a violation must do again and again.
+// mayStayAt reports whether staying at a node forever is a fair violation of the property.
 func (l *loopSearch) mayStayAt(node uint32) bool {
 	return !l.mustLeave(l.g, l.p.state(node)) && l.p.violatedByStaying(node)
 }
 
 // shortest returns the first shortest fair loop of up to maxSteps steps from a node, as the list of following nodes.
 // It returns nil if it finds none, and an empty loop if a behaviour may stay at the node.
-//
-// The search is breadth-first over pairs of a node and the progress (the fairness conditions met so far) with
-// which it is reached. In each level it keeps at most width pairs, those with the most progress. exact reports whether
-// it dropped none and stayed within l.effort, its budget of work.
+// exact reports whether it has stayed within the width and the effort.
 func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, exact bool) {
 	// A negative maxSteps rules out even the empty loop.
 	if maxSteps >= 0 && l.mayStayAt(from) {
@@ -193,11 +172,10 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 	if l.effort <= 0 {
 		return nil, false
 	}
-	// The queue, l.pairs, begins with the pair of from and the progress of a loop without steps.
-	start := l.index(from) // its index in l.nodes
+	start := l.index(from)
 	l.pairs = l.pairs[:0]
 	copy(l.progress, l.newProgress(from))
-	l.reach(start, noPair) // enqueues start with l.progress, and no predecessor
+	l.reach(start, noPair)
 	defer l.forgetProgress()
 	exact = true
 	begin := 0 // of the last level in l.pairs
@@ -208,9 +186,7 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 				l.effort, *l.effortLeft = 0, 0 // out of memory: give up later searches too
 				return nil, false
 			}
-			mayContinue := steps < maxSteps
-			closesLoop := l.expand(i, start, mayContinue)
-			if closesLoop {
+			if l.expand(i, start, steps < maxSteps) {
 				return l.path(i, from), exact
 			}
 			if l.effort <= 0 {
@@ -219,7 +195,6 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 		}
 		if next := l.pairs[end:]; len(next) > width {
 			exact = false
-			// Put the pairs with the most progress first: ones counts the bits that are set in it.
 			slices.SortStableFunc(next, func(a, b pair) int { return cmp.Compare(b.ones, a.ones) })
 			l.pairs = l.pairs[:end+width]
 		}
@@ -228,8 +203,7 @@ func (l *loopSearch) shortest(from uint32, maxSteps, width int) (loop []uint32, 
 	return nil, exact
 }
 
-// forgetProgress prepares the nodes for the next search. It removes their progresses, which record the fairness
-// conditions that each path to a node has satisfied.
+// forgetProgress prepares the nodes for the next search.
 func (l *loopSearch) forgetProgress() {
 	for _, i := range l.touched {
 		l.nodes[i].progresses = l.nodes[i].progresses[:0]
@@ -237,48 +211,36 @@ func (l *loopSearch) forgetProgress() {
 	l.touched = l.touched[:0]
 }
 
-// expand queues the successors of l.pairs[i]. It returns true if one of them completes a fair loop at start, an index
-// in l.nodes. If mayContinue is false, it queues nothing, and only looks for a step back to start. It stops early when
-// l.effort, the budget of work, is used up.
-//
-// A pair is an unfinished loop: its last node, and its progress towards fairness. A progress is two sets of fairness
-// conditions: those that the loop has satisfied, and those that it does not owe. It owes a strong condition that it has
-// enabled but not taken.
+// expand queues the successors of l.pairs[i], if mayContinue. It returns true if one of them completes a fair loop at
+// start, an index in l.nodes. It stops early when the effort is used up.
 func (l *loopSearch) expand(i int, start uint32, mayContinue bool) bool {
 	p := l.pairs[i]
-	// Copy the node's edges from the graph, if this is the first visit.
 	l.read(p.node)
 	node := &l.nodes[p.node]
-	// The bit sets lie one after the other in flat slices. A set of conditions has l.words words.
 	words, progressWords := l.words, 2*l.words
 	progress := node.progresses[int(p.progress)*progressWords:][:progressWords]
 	for edge := node.firstEdge; edge < node.endEdge && l.effort > 0; edge++ {
 		to := l.targets[edge]
 		l.effort -= edgeEffort
-		// The loops through a closed node were all considered by an earlier search.
 		if l.nodes[to].closed || !mayContinue && to != start {
 			continue
 		}
-		taken := l.takes[edge*words:][:words]        // the conditions that the step takes
-		enabled := l.enables[int(to)*words:][:words] // those that are enabled after it
-		// Set l.progress to the progress after this step.
+		taken := l.takes[edge*words:][:words]
+		enabled := l.enables[int(to)*words:][:words]
 		l.enter(l.progress, progress, taken, enabled)
 		if to == start && l.fair(l.progress) {
 			return true
 		}
 		if mayContinue {
-			l.reach(to, i) // queues the pair of to and l.progress
+			l.reach(to, i)
 		}
 	}
 	return false
 }
 
-// reach adds the pair of node and l.progress to the queue, as a successor of l.pairs[from]. A pair stands for an
-// unfinished loop: the node that it has reached, and a bit set of the fairness conditions that it meets so far.
-// reach does nothing if an earlier pair has the same node and meets at least the same conditions.
+// reach queues the pair of node and l.progress as a successor of l.pairs[from], unless an earlier pair covers it.
 func (l *loopSearch) reach(node uint32, from int) {
 	n, words := &l.nodes[node], len(l.progress)
-	// n.progresses has the bit sets of the node's earlier pairs, one after the other.
 	for known := n.progresses; len(known) > 0; known = known[words:] {
 		l.effort -= words
 		if covers(known, l.progress) {
@@ -286,15 +248,13 @@ func (l *loopSearch) reach(node uint32, from int) {
 		}
 	}
 	if len(n.progresses) == 0 {
-		// Note the node, so that its progresses are cleared after this search.
 		l.touched = append(l.touched, node)
 	}
-	// Count the bits that are set. If a level has too many pairs, the search keeps those with the highest counts.
 	ones := 0
 	for _, b := range l.progress {
 		ones += mathbits.OnesCount64(b)
 	}
-	progressIndex := len(n.progresses) / words // of the bit set that is appended below
+	progressIndex := len(n.progresses) / words
 	l.pairs = append(l.pairs, pair{node: node, progress: uint32(progressIndex), from: int32(from), ones: int32(ones)})
 	n.progresses = append(n.progresses, l.progress...)
 }
@@ -309,10 +269,7 @@ func covers(a, b []uint64) bool {
 	return true
 }
 
-// path returns the graph nodes of a loop that the search has found, beginning after start and ending with start.
-//
-// Each entry of the queue l.pairs has a node, and a link to the entry from which the search has reached it. Entry 0 has
-// start, and entry last has the node from which a step leads back to start.
+// path returns the graph nodes of the loop that a step from l.pairs[last] closes, beginning after start.
 func (l *loopSearch) path(last int, start uint32) []uint32 {
 	loop := []uint32{start}
 	for i := last; i > 0; i = int(l.pairs[i].from) {
@@ -329,24 +286,21 @@ func (l *loopSearch) index(n uint32) uint32 {
 		i = uint32(len(l.nodes))
 		l.indexOf[n] = i
 		l.nodes = append(l.nodes, loopNode{graphNode: n})
-		// Store the set of the fairness conditions that are enabled in the node.
 		l.enables = append(l.enables, l.enabledAt(n, l.emptySet())...)
 	}
 	return i
 }
 
-// read copies the edges of l.nodes[index] from the graph, unless that was done before. It leaves out those that leave
-// the node's strongly connected component, since no loop has them. Steps to the same target become one edge that takes
-// the fairness conditions of all. Edges are in the order of their first labels.
+// read copies the edges of l.nodes[index] inside its component from the graph, unless that was done before. Steps to
+// the same target become one edge that takes the conditions of all. Edges are in the order of their first labels.
 func (l *loopSearch) read(index uint32) {
-	// endEdge is 0 until the edges are read.
 	if l.nodes[index].endEdge > 0 {
 		return
 	}
 	node, first := l.nodes[index].graphNode, len(l.targets)
 	clear(l.edgeTo)
-	for target, class := range l.p.steps(node) { // the class of a step determines the conditions that it takes
-		l.effort -= edgeEffort // charge the budget of work
+	for target, class := range l.p.steps(node) {
+		l.effort -= edgeEffort
 		if l.component[target] != l.component[node] {
 			continue
 		}
@@ -357,7 +311,6 @@ func (l *loopSearch) read(index uint32) {
 			l.targets = append(l.targets, l.index(target))
 			l.takes = append(l.takes, l.emptySet()...)
 		}
-		// l.takes has a bit set of l.words words for each edge. Add the conditions of the class to it.
 		l.add(class, l.takes[edge*l.words:])
 	}
 	l.nodes[index].firstEdge, l.nodes[index].endEdge = first, len(l.targets)

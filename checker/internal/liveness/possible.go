@@ -17,8 +17,8 @@ var errPossibleBeyond = errors.New("some state has no path to its goal within th
 var avoids, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { return true }).Eventually().Always())
 
 // deadEnds returns the components from which no path leads to a state with the predicate of p, in CTL's terms those
-// without EF p. undecided reports whether some expanded state has no such path in the graph, but one to a state that was
-// not expanded. If ctx ends, components may be missing.
+// without EF p. undecided reports whether some expanded state has no such path in the graph, but one to a state that
+// was not expanded. If ctx ends, components may be missing.
 //
 // A component is complete after all that it reaches, so one search decides them all.
 func (p *Property) deadEnds(ctx context.Context) (_ found, undecided bool) {

@@ -62,13 +62,10 @@ func (g *Graph) monitorOf(property int) *temporal.Monitor {
 
 // Add records the values of the property's predicates in a state.
 func (p *Property) Add(state seen.Ref, v temporal.Values) {
-	// Record whether the premise, such as p in "p leads to q", ever holds; otherwise the property is vacuous.
-	recorded := p.premise.Load()                  // saves most writes to shared memory
-	onlyInitialStatesCount := p.monitor.Initially // then premiseOccurs tests those states itself
-	if !recorded && !onlyInitialStatesCount && p.monitor.Premise(v) {
+	// Load saves most writes to shared memory. Initial states are tested by premiseOccurs.
+	if !p.premise.Load() && !p.monitor.Initially && p.monitor.Premise(v) {
 		p.premise.Store(true)
 	}
-	// p.values has, for each predicate, the set of states in which it is true.
 	for i, states := range p.values {
 		if v.Has(i) {
 			states.Add(uint64(state))
@@ -114,10 +111,10 @@ func (p *Property) state(node uint32) uint32 {
 // premiseOccurs reports whether the premise of the formula, such as p in p ~> q, holds in a state where a violation
 // may begin. If not, the property holds vacuously.
 func (p *Property) premiseOccurs() bool {
-	if p.monitor.Initially { // the formula is about initial states only
+	if p.monitor.Initially {
 		return slices.ContainsFunc(p.g.initial(), func(state uint32) bool { return p.monitor.Premise(p.valuesAt(state)) })
 	}
-	return p.premise.Load() // Add has recorded this
+	return p.premise.Load()
 }
 
 // valuesAt returns the values of the predicates in a state.

@@ -42,10 +42,7 @@ func (c Sequence) Ref(seq int) Ref {
 	return Ref(chunk<<chunkBits | offset)
 }
 
-// Query is a batch of states to look up. Most lookups cause cache misses, which take
-// longer than anything else that a search does with a state. So a search prepares a
-// query, continues with the next batch, and looks up the states when the processor has
-// fetched their slots.
+// Query is a batch of states to look up: see Performance in the package comment.
 type Query struct {
 	// Refs contains the references of the states that have been looked up. It is
 	// Missing for states that are not in the set.
@@ -68,8 +65,6 @@ func (q *Query) Pending() bool { return q.next < len(q.positions) }
 // be called concurrently with Set.Grow.
 func (w *Writer) Prepare(q *Query, states []uint64) {
 	p := w.set.packing.Load()
-	// A packing keeps only the bits that have varied among the states so far. start packs the states into q, and
-	// reports whether they fit: whether they vary in no other bit.
 	fit := w.start(q, p, states)
 	if !fit {
 		// Add the new bits to the packing, and try again. If it has no room for them, the set becomes Full, and Insert
@@ -78,7 +73,6 @@ func (w *Writer) Prepare(q *Query, states []uint64) {
 		p = w.set.packing.Load()
 		fit = w.start(q, p, states)
 	}
-	// w.recent caches the states that the writer has seen last. It compares packed states, so they must fit.
 	if w.recent != nil && fit {
 		if w.recent.layoutID != q.layoutID { // the cached states were packed differently
 			w.recent.reset(p)
@@ -89,14 +83,13 @@ func (w *Writer) Prepare(q *Query, states []uint64) {
 	w.hashAndPrefetch(q)
 }
 
-// start resets q to a query for all the given states, and packs them with p. Packing keeps only the bits that are known
-// to differ from a base state. start reports whether the states fit, that is, differ in no other bit.
+// start resets q to a query for all the given states, packs them with p, and reports whether they fit.
 func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
 	wordsPerState, wordsPerPackedState := len(p.base), len(p.used)
 	n := len(states) / wordsPerState
 	packedWords := n * wordsPerPackedState
 	q.unpacked = states
-	q.next = 0 // no state is inserted yet
+	q.next = 0
 	q.packed = slices.Grow(q.packed[:0], packedWords)[:packedWords]
 	fit = p.pack(states, q.packed)
 	if fit {
@@ -104,13 +97,12 @@ func (w *Writer) start(q *Query, p *packing, states []uint64) (fit bool) {
 	} else {
 		q.layoutID = noLayout // makes Insert pack the states again
 	}
-	// These four buffers need an entry for each state. Allocate twice as much, so that they rarely grow.
+	// Allocate twice as much, so that the buffers rarely grow.
 	if n > cap(q.positions) {
 		q.positions, q.hashes = make([]int32, 2*n), make([]uint64, 2*n)
 		q.homes, q.Refs = make([]int, 2*n), make([]Ref, 2*n)
 	}
 	q.positions, q.Refs = q.positions[:n], q.Refs[:n]
-	// At first, all states are to be looked up. Prepare may drop some.
 	for i := range q.positions {
 		q.positions[i] = int32(i)
 	}
@@ -123,16 +115,15 @@ func (w *Writer) hashAndPrefetch(q *Query) {
 	w.set.hashAndPrefetch(q.packed, q.hashes[:n], q.homes[:n])
 }
 
-// Insert adds the next states of q, a list of states from [Writer.Prepare], to the set: at most MaxBatch. For each one
-// that is new, it appends its position in the list to fresh, and returns fresh. Different writers can insert
-// concurrently.
+// Insert adds the next states of a prepared query to the set, at most MaxBatch, and appends the positions of the new
+// ones to fresh. Different writers can insert concurrently.
 func (w *Writer) Insert(q *Query, fresh []int) []int {
-	// The set may have changed how it compresses states since the query was prepared.
+	// The packing may have changed since the query was prepared.
 	if p := w.set.packing.Load(); p.layoutID != q.layoutID {
 		w.packAgain(q, p)
 	}
 	end := min(q.next+MaxBatch, len(q.positions))
-	fresh = w.lookUp(q, q.next, end, addMissing, fresh)
+	fresh = w.lookUp(q, q.next, end, true, fresh)
 	q.next = end
 	// Updating the shared count of states is slow, so a writer does it rarely. Together, the writers leave at most a
 	// thousandth of the table's size unreported. The table grows early enough to have room for that.
@@ -144,16 +135,13 @@ func (w *Writer) Insert(q *Query, fresh []int) []int {
 	return fresh
 }
 
-// packAgain packs the states of a query again, after Set.Grow has changed how states are compressed. p is the new
-// packing. Only the states at q.positions are still to be looked up.
+// packAgain packs the states of a query with the packing p that Set.Grow has installed.
 func (w *Writer) packAgain(q *Query, p *packing) {
-	// The words of a state before and after packing.
 	words, stride := len(p.base), len(p.used)
 	q.packed, q.layoutID = make([]uint64, len(q.positions)*stride), p.layoutID
 	for i, at := range q.positions {
 		state := q.unpacked[int(at)*words:][:words]
-		fit := p.pack(state, q.packed[i*stride:])
-		if !fit {
+		if !p.pack(state, q.packed[i*stride:]) {
 			// Prepare has asked for a packing that fits these states, and Grow must have installed it.
 			panic("seen: Insert without Grow")
 		}
@@ -165,12 +153,10 @@ func (w *Writer) packAgain(q *Query, p *packing) {
 // reference of the i-th state, or to Missing.
 func (w *Writer) Find(q *Query, states []uint64) {
 	p := w.set.packing.Load()
-	allFit := w.start(q, p, states) // packs the states into q
+	allFit := w.start(q, p, states)
 	w.hashAndPrefetch(q)
-	from, to := 0, len(q.positions)      // all states of the query
-	w.lookUp(q, from, to, onlyFind, nil) // sets q.Refs; nil is the list of inserted states, which stays empty
-	// Packing keeps only the bits that vary among known states. A state in which another bit varies is new, but without
-	// that bit it may have matched a known one. Correct these results.
+	w.lookUp(q, 0, len(q.positions), false, nil)
+	// A state that does not fit is new, but may have matched a known one without the bits that packing has lost.
 	if !allFit {
 		stateWords := len(p.base)
 		for i := range q.Refs {
@@ -180,9 +166,6 @@ func (w *Writer) Find(q *Query, states []uint64) {
 		}
 	}
 }
-
-// Values for the argument insert of lookUp.
-const addMissing, onlyFind = true, false
 
 // lookUp sets the references of the states from to to-1 of a query. If insert is true, it adds the missing ones, and
 // appends their positions to fresh. It is the innermost loop of a search.
@@ -237,7 +220,6 @@ func (w *Writer) lookUp(q *Query, from, to int, insert bool, fresh []int) []int 
 // add stores a new state, and claims a slot for it as table.claim does. It returns Missing if that fails.
 func (w *Writer) add(at int, bucket, hash uint64, state *uint64) Ref {
 	s := w.set
-	// A writer stores its states in chunks of chunkStates, a power of two. This is the place in the last one.
 	offset := w.inserted & (chunkStates - 1)
 	if w.inserted>>chunkBits == len(w.chunks) { // all its chunks are full
 		index, base := s.newChunk(w.index, w.inserted)

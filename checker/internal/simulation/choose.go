@@ -17,8 +17,8 @@ import (
 // of both. Groce, Zhang, Eide, Chen and Regehr ("Swarm Testing", 2012) exclude some
 // features from each test. A low weight only delays them, so that no walk gets stuck.
 //
-// The variants were compared for 109 discoveries in ten configurations of bcsid-map,
-// two-phase and die-hard, with nine seeds each and 3,000 walks. Of the 981 cases, this
+// The variants were compared for 109 discoveries in ten scenarios of bcsid-map,
+// two-phase and die-hard, with nine seeds each and 3,000 walks. Of the 981 trials, this
 // one missed none. With weights for actions only, walks missed 1; with weights for
 // instances only, 5. Choosing an instance with equal probabilities missed 32, and
 // choosing first an action and then an instance missed 39.
@@ -31,7 +31,7 @@ func (w *walker) choose() int {
 			// If Within has failed, the walk goes there too: expanding the state then records the fault.
 			return position
 		}
-		w.Cut++ // outside the bound: choose another
+		w.Cut++
 		w.choices, w.weights = slices.Delete(w.choices, choice, choice+1), slices.Delete(w.weights, choice, choice+1)
 	}
 	return -1
@@ -51,9 +51,7 @@ func (w *walker) pickWeighted() int {
 	return k
 }
 
-// weigh computes a weight for each choice, that is, for each successor of the current state. The weight is a power of
-// two that is random, but fixed for the walk. It starts at maxWeight, and is halved 0 to 7 times for the action of the
-// step, and 0 to 7 times for its instance (the action with its arguments, which the label identifies).
+// weigh computes the weight of each choice. It is a hash, so that it stays the same throughout the walk.
 func (w *walker) weigh() {
 	const maxHalvings = 7
 	const maxWeight = 1 << (2 * maxHalvings) // so the least weight is 1
@@ -63,11 +61,10 @@ func (w *walker) weigh() {
 	actions, action := w.sim.m.Actions, 0
 	for _, i := range w.choices {
 		label := w.Batch.Labels[i]
-		// Advance to the action whose range of labels contains label. The choices are ordered by action.
+		// The choices are ordered by action.
 		for int(label-actions[action].First) >= actions[action].Instances {
 			action++
 		}
-		// spread is a hash, so its results stay the same throughout the walk.
 		actionHalvings := spread(actionSeed+uint64(action)) % (maxHalvings + 1)
 		instanceHalvings := spread(instanceSeed+uint64(label)) % (maxHalvings + 1)
 		w.weights = append(w.weights, maxWeight>>(actionHalvings+instanceHalvings))

@@ -16,9 +16,8 @@ import (
 // results contain the shortest behaviour, which often comes from a longer walk.
 const maxHitsPerGoal = 4
 
-// collect moves the workers' results of a round of walks to s.done. A hit is a walk that has reached a goal: a
-// violation, a witness or a fault. For each goal, collect keeps the shortest hits. The number of the walk breaks ties,
-// so the choice does not depend on the number of workers.
+// collect moves the workers' results of a round to s.done. For each goal, it keeps the shortest hits. The number of the
+// walk breaks ties, so the choice does not depend on the number of workers.
 func (s *simulation) collect() {
 	s.collecting.Lock()
 	defer s.collecting.Unlock()
@@ -35,7 +34,6 @@ func (s *simulation) collect() {
 	hitsPerGoal := map[machine.Goal]int{}
 	for _, h := range hits {
 		hitsPerGoal[h.Goal]++
-		// Keep several, since a longer walk may turn out to be the shortest after shortening.
 		if hitsPerGoal[h.Goal] <= maxHitsPerGoal {
 			s.done.hits = append(s.done.hits, h)
 			s.done.Record(h.Discovery)
@@ -43,17 +41,14 @@ func (s *simulation) collect() {
 	}
 }
 
-// report returns the results of the simulation. Walks run in rounds, and only the completed rounds (s.done) count.
-//
-// A hit is a walk that has reached a goal: a violation, a witness or a fault. The workers shorten each hit, and may
-// execute stepBudget steps for each. If a goal has several hits, the report shows the shortest.
+// report returns the results of the complete rounds. The workers shorten each hit, with up to stepBudget steps.
 func (s *simulation) report(workers []*walker, stepBudget int) *result.Search {
 	hits, summary := s.done.hits, s.done.Summary
 	shortened := make([]*machine.Behaviour, len(hits))
 	supervise.Each(workers, len(hits), func(w *walker, i int) { shortened[i] = w.shorten(hits[i], stepBudget) })
 	summary.Found = slices.Clone(summary.Found) // s.done must not change
 	for i, b := range shortened {
-		shown := summary.Discovery(hits[i].Goal) // points into summary.Found
+		shown := summary.Discovery(hits[i].Goal)
 		if shown.Behaviour == nil || betterToShow(b, shown.Behaviour) {
 			shown.Behaviour, shown.Steps = b, b.Steps()
 		}
@@ -85,8 +80,7 @@ func (s *simulation) reportStuck(fault *machine.Fault) *result.Search {
 	// The other walkers may still be running, so a new one does the work. It gets no budget for shortening, which would
 	// try new steps.
 	spare := s.newWalker()
-	const noRetries = 0
-	r := s.report([]*walker{spare}, noRetries)
+	r := s.report([]*walker{spare}, 0)
 	r.Simulation.Walks++ // the walk with the fault
 	r.Fault = nil        // the stuck call replaces any other fault
 	engine.EndWithFault(r, fault)
@@ -95,10 +89,8 @@ func (s *simulation) reportStuck(fault *machine.Fault) *result.Search {
 		if call == nil || fault.Call == nil || !bytes.Equal(call.State, fault.Call.State) {
 			continue // not the worker that is stuck
 		}
-		// Repeat the stuck worker's walk. The call may be in a successor of its last state; extend then adds that step.
 		b := spare.retrace(stuckPath(w))
-		leadsToCall := spare.extend(b, fault.Call)
-		if leadsToCall {
+		if spare.extend(b, fault.Call) {
 			b.Fault = fault
 			r.Fault = b
 		}
@@ -125,7 +117,7 @@ func (w *walker) extend(b *machine.Behaviour, call *machine.Call) bool {
 	if bytes.Equal(last, call.State) {
 		return true
 	}
-	if call.Kind == machine.CallStep { // the function that hangs is a guard or an effect
+	if call.Kind == machine.CallStep {
 		return false // computing the successors of last could hang too
 	}
 	for i, l := range w.Successors(last).Labels {

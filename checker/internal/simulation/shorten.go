@@ -12,8 +12,7 @@ import (
 // maxRetries limits the time for one hit to about a quarter of a second.
 const maxRetries = 1 << 20
 
-// shorten returns the behaviour of a hit (a violation, witness or fault that a random walk has found) without
-// unnecessary steps:
+// shorten returns the behaviour of a hit without unnecessary steps:
 //
 //   - It removes loops between two visits of the same state.
 //   - It removes steps, first half of them, finally single ones, if the remaining
@@ -25,21 +24,19 @@ const maxRetries = 1 << 20
 // removed. Even then, a shorter behaviour may exist.
 func (w *walker) shorten(h hit, maxSteps int) *machine.Behaviour {
 	m := w.sim.m
-	whole := w.retrace(h.path) // repeats the walk, as far as it can
-	// h.Fault is set only for a fault that may not be reproducible. A shorter behaviour cannot be tested for it.
-	if h.Fault != nil {
+	whole := w.retrace(h.path)
+	if h.Fault != nil { // it may not be reproducible, so a shorter behaviour cannot be tested for it
 		return withFault(m, whole, h.Fault)
 	}
 	if whole.Steps() < len(h.path.labels) { // a step could not be repeated, so the spec is not deterministic
 		call := &machine.Call{Label: h.path.labels[whole.Steps()]}
 		fault := m.FaultIn(call, machine.Nondeterministic, "a walk took it in a state where it is not enabled any more")
-		// diagnose returns a more precise fault if it finds a state whose evaluation varies.
 		return cmp.Or(w.diagnose(whole), withFault(m, whole, fault))
 	}
 	// The first h.Level steps lead to the state of the hit. A violating step may follow, and must stay.
 	loopFree := withoutLoops(whole, h.Level)
 	b := w.drop(loopFree, h.Goal, maxSteps)
-	if h.Goal.SpecFault { // the hit is a reproducible fault, so evaluate the new last state to get it
+	if h.Goal.SpecFault {
 		b.Fault = w.Evaluator.Fault(b.States[b.Steps()])
 	}
 	err := m.Verify(b, h.Goal)
@@ -92,9 +89,7 @@ func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, budget int) *mach
 	for size := max(1, b.Steps()/2); ; size = max(1, size/2) {
 		before := b.Steps()
 		for at := 0; at+size <= b.Steps() && budget > 0; {
-			// Skip the group of steps that begins with step at, and execute the rest from the state before it.
-			reached := w.leadsTo(goal, b.States[at], b.Labels[at+size:], &budget)
-			if !reached {
+			if !w.leadsTo(goal, b.States[at], b.Labels[at+size:], &budget) {
 				at += size
 				continue
 			}
@@ -115,7 +110,7 @@ func (w *walker) drop(b *machine.Behaviour, goal machine.Goal, budget int) *mach
 //
 // It subtracts the number of steps that it tries from *budget.
 func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label, budget *int) bool {
-	w.Clear() // empties w.Batch
+	w.Clear()
 	for _, l := range labels {
 		*budget--
 		next, blocked, fault := w.Evaluator.Step(state, l)
@@ -125,7 +120,7 @@ func (w *walker) leadsTo(goal machine.Goal, state []byte, labels []machine.Label
 		if blocked != nil || bytes.Equal(next, state) {
 			continue
 		}
-		next = w.Batch.Next(next, l)                         // appends a copy
+		next = w.Batch.Next(next, l)
 		reached, _ := w.Evaluator.Reaches(goal, state, next) // a fault does not count as reaching this goal
 		if reached {
 			return true

@@ -70,15 +70,13 @@ func Run(ctx context.Context, m *machine.Machine, o Options) *result.Search {
 	var r *result.Search
 	fault := supervise.Run(m, workers, o.StepTimeout, func() {
 		why := s.run(ctx)
-		r = s.report(s.workers, maxRetries) // also shortens the behaviours, which calls the spec's code
+		r = s.report(s.workers, maxRetries)
 		if r.Fault != nil {
 			why = engine.ErrSpecFault
 		}
-		engine.SetIncomplete(r, why) // why is nil if all properties are decided
+		engine.SetIncomplete(r, why)
 	})
-	// Both results need AttributeSteps: if a step invariant applies only to some actions, it labels the violating step
-	// with one of them.
-	if fault != nil { // a call of the spec's code did not return
+	if fault != nil {
 		s.stop.Store(true)
 		return s.reportStuck(fault).AttributeSteps()
 	}
@@ -91,7 +89,7 @@ type simulation struct {
 	options      Options
 	plan, safety engine.Plan // with and without the temporal properties
 	workers      []*walker
-	undecided    machine.Agenda // undecided properties
+	undecided    machine.Agenda
 	started      time.Time
 	stop         atomic.Bool
 
@@ -107,14 +105,12 @@ type rounds struct {
 	longest int
 }
 
-// newSimulation returns a simulation with its walkers. Options that are 0 or negative get their defaults.
 func newSimulation(m *machine.Machine, o Options) *simulation {
 	o.Walks = cmp.Or(max(o.Walks, 0), DefaultWalks)
 	o.Depth = cmp.Or(max(o.Depth, 0), DefaultDepth)
 	o.ProgressEvery = cmp.Or(max(o.ProgressEvery, 0), time.Second)
 	s := &simulation{
 		m: m, options: o, started: time.Now(),
-		// plan is for the report. The walkers use safety, which lacks the temporal properties that they cannot check.
 		plan:   engine.Plan{Machine: m, Properties: m.Requested(o.Properties), StopAtFirst: o.StopAtFirst},
 		safety: engine.Plan{Machine: m, Properties: m.Safety(o.Properties)},
 	}
@@ -130,12 +126,10 @@ func (s *simulation) run(ctx context.Context) (why error) {
 	defer release()
 	lastProgress := s.started
 	for firstWalk := 0; ctx.Err() == nil; firstWalk += roundWalks {
-		const levels = 0 // Ends takes the depth of a breadth-first search, which walks do not have
-		if ends, why := s.plan.Ends(&s.done.Summary, levels); ends {
+		if ends, why := s.plan.Ends(&s.done.Summary, 0); ends {
 			return why
 		}
-		// Walks cannot decide temporal properties, so stop if only these are left. s.safety is the plan without them.
-		onlyTemporalLeft, _ := s.safety.Ends(&s.done.Summary, levels)
+		onlyTemporalLeft, _ := s.safety.Ends(&s.done.Summary, 0)
 		if onlyTemporalLeft || firstWalk >= s.options.Walks {
 			return s.whyIncomplete()
 		}
@@ -156,11 +150,11 @@ func (s *simulation) run(ctx context.Context) (why error) {
 	return context.Cause(ctx)
 }
 
-// whyIncomplete returns the reason for an incomplete run whose walks have all been taken.
+// whyIncomplete returns the reason why a simulation that has taken its walks is incomplete.
 func (s *simulation) whyIncomplete() error {
 	walks, steps := humanize.Comma(int64(s.done.walks)), humanize.Comma(int64(s.options.Depth))
 	why := fmt.Errorf("simulation: %s behaviours of up to %s steps, seed %d", walks, steps, s.options.Seed)
-	if len(s.safety.Properties) < len(s.plan.Properties) { // the others are temporal
+	if len(s.safety.Properties) < len(s.plan.Properties) {
 		return fmt.Errorf("%w; it checks no temporal property", why)
 	}
 	return why

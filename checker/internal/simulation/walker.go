@@ -45,15 +45,14 @@ func (s *simulation) newWalker() *walker {
 	return &walker{Expander: *s.safety.NewExpander(), sim: s, pcg: pcg, random: rand.New(pcg)}
 }
 
-// walk takes the walk with the given number, and records in w.hits the violations, witnesses and faults that it finds.
-// It ends after the maximum number of steps, at a fault of the spec, or in a state that has no step to a different
-// state within the spec's bound.
+// walk takes the walk with the given number, and adds to w.hits. It ends after the maximum number of steps, at a fault
+// of the spec, or in a state that has no step to a different state within the spec's bound.
 func (w *walker) walk(number int) {
-	w.begin(number)        // chooses and checks an initial state
+	w.begin(number)
 	faulty := w.HasFault() // must come first, since keepHits clears the discoveries
 	w.keepHits()
 	for !faulty && len(w.labels) < w.sim.options.Depth && !w.sim.stop.Load() {
-		w.expandHere() // generates and checks the successors
+		w.expandHere()
 		faulty = w.HasFault()
 		w.keepHits()
 		if faulty {
@@ -72,9 +71,8 @@ func (w *walker) walk(number int) {
 // begin chooses and checks the first state of a walk.
 func (w *walker) begin(number int) {
 	s := w.sim
-	// pcg is the source of w.random. So the walk depends only on the seed and its number, not on the worker.
+	// The walk depends only on the seed and its number, not on the worker.
 	w.pcg.Seed(s.options.Seed, uint64(number))
-	// This determines which actions the walk prefers.
 	w.weightSeed = w.random.Uint64()
 	initial := w.random.IntN(len(s.m.Init))
 	w.path = path{number: number, initial: initial, labels: w.path.labels[:0]}
@@ -82,35 +80,29 @@ func (w *walker) begin(number int) {
 	for scope, properties := range s.undecided { // a copy, since the walker removes those that it decides
 		w.Undecided[scope] = append(w.Undecided[scope][:0], properties...)
 	}
-	// Count the walk, and its initial state as a generated state.
 	w.walked++
 	w.Generated++
-	const level, noLabel = 0, 0
-	w.CheckState(level, noLabel, w.current)
+	w.CheckState(0, 0, w.current)
 }
 
 // expandHere replaces the batch by the successors of the current state, and makes them all choices for the walk's next
 // step. It checks the properties in these states and in the steps to them.
 func (w *walker) expandHere() {
-	level := len(w.labels) // the number of steps so far
+	level := len(w.labels)
 	w.Clear()
-	const noRef = 0 // walks have no seen set
-	// The result, whether the batch is full, does not matter for a single state.
-	w.Expand(level, noRef, w.current)
+	w.Expand(level, 0, w.current)
 	w.CheckSteps(level)
 	w.choices = w.choices[:0]
 	for i := range w.Batch.Len() {
 		w.choices = append(w.choices, i)
 	}
-	w.CheckStates(level+1, w.choices) // successors are one step further
+	w.CheckStates(level+1, w.choices)
 }
 
-// keepHits moves new discoveries (violations, witnesses and faults) to w.hits, each with the path to it. It stops
-// checking their properties in this walk.
+// keepHits moves new discoveries to w.hits, and stops checking their properties in this walk.
 func (w *walker) keepHits() {
 	for _, f := range w.Found {
-		// The path to f has f.Steps steps: the walk so far, and perhaps one more, f.By. That step is needed if f is
-		// about a step from the current state, or about a successor.
+		// The step f.By is needed if f is about a step from the current state, or about a successor.
 		labels := append(slices.Clone(w.labels), f.By)
 		labels = labels[:f.Steps]
 		w.hits = append(w.hits, hit{Discovery: f, path: path{number: w.number, initial: w.initial, labels: labels}})

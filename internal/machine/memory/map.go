@@ -63,8 +63,7 @@ func allocate(words int) ([]uint64, error) {
 	if w := reuse(words); w != nil {
 		return w, nil
 	}
-	const noFile, offset = -1, 0
-	b, err := unix.Mmap(noFile, offset, words*WordBytes, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
+	b, err := unix.Mmap(-1, 0, words*WordBytes, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
 	if err != nil {
 		return nil, err
 	}

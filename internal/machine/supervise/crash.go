@@ -88,7 +88,7 @@ func Each[W any](workers []W, n int, visit func(w W, i int)) {
 	var next atomic.Int64
 	Together(workers, func(w W) {
 		for {
-			i := int(next.Add(1)) - 1 // the count before adding
+			i := int(next.Add(1)) - 1
 			if i >= n {
 				return
 			}

@@ -59,8 +59,7 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 	// Poll several times per timeout, so that the call is found soon after it. Very frequent polls would waste time.
 	const pollsPerTimeout = 16
 	interval := max(timeout/pollsPerTimeout, time.Millisecond)
-	tick := time.Tick(min(interval, timeout)) // never delivers if the timeout is 0, which means no limit
-	// A worker numbers its calls, so a number that stays the same means that it is still in the same call.
+	tick := time.Tick(min(interval, timeout))  // never delivers if the timeout is 0, which means no limit
 	lastNumber := make([]uint64, len(workers)) // of each worker, at the last poll
 	since := make([]time.Time, len(workers))   // when a poll first saw that number
 	for {
@@ -72,7 +71,7 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 		for i, w := range workers {
 			number, calling := w.Progress()
 			switch {
-			case !calling || number != lastNumber[i] || since[i].IsZero(): // it has made progress, or this is the first poll
+			case !calling || number != lastNumber[i] || since[i].IsZero():
 				lastNumber[i], since[i] = number, time.Now()
 			case time.Since(since[i]) > timeout:
 				// The result is nil if the call has ended just now.
@@ -84,8 +83,7 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 	}
 }
 
-// faultOf returns the fault for a call into the spec that did not return, because it ran too long or exited. The
-// description names the state of the call, after a prefix such as "more than 10s, ".
+// faultOf returns the fault for a call that did not return. Its text names the state, after the prefix.
 func faultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, prefix string) *machine.Fault {
 	return &machine.Fault{
 		Kind: kind, Where: m.Where(call), What: prefix + "in the state " + fieldsText(m, call.State),

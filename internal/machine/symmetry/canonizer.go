@@ -1,7 +1,7 @@
-// Package symmetry reduces a state space by symmetric sets, whose members are interchangeable. A
-// search stores only one representative of each orbit, which a [Canonizer] finds. The reduction is
-// sound only if the spec treats all members alike, so the canonizer also tests that: see
-// [Canonizer.Verify].
+// Package symmetry reduces a state space by symmetric sets, whose members are interchangeable. A renaming permutes the
+// members of each set in a state, and the renamings of a state are its orbit. A search stores only one state of each
+// orbit, the representative, which a [Canonizer] finds. The reduction is sound only if the spec treats all members
+// alike, so the canonizer also tests that: see [Canonizer.Verify].
 //
 // A spec's view is a reduction of the same kind, and a [ViewChecker] tests it. With both, the representative of a
 // state is that of its normal form.
@@ -38,7 +38,7 @@ type Canonizer struct {
 	unsorted   []uint64                                                // scratch for sort
 	rotated    []byte                                                  // scratch for CheckRotations
 	keys       [][machine.MaxMembers]uint64                            // by set and place, ascending
-	runs       []run                                                   // members with the same key whose order matters
+	runs       []run                                                   // those whose order matters
 	groupOf    [][machine.MaxMembers]uint8                             // by set and place: the group of equivalent members
 	renamingOf [][machine.MaxMembers]uint8                             // by set: the renaming to apply
 	tried      int                                                     // orders tried for the current state
@@ -49,18 +49,16 @@ type Canonizer struct {
 	lossy    int       // a set whose renaming could not be undone in the current state, or -1
 }
 
-// run is a range of members in one set: from to to-1.
+// run is a range of members with the same key in one set: from to to-1.
 type run struct{ set, from, to int }
 
 const triesPerStop = 1 << 12 // takes about a millisecond
 
-// NewCanonizer returns a canonizer for the goroutine that uses w, with all its scratch space. A canonizer maps the
-// states that differ only by a renaming to one of them, their representative. If the machine has no symmetric sets,
-// each state is its own representative.
+// NewCanonizer returns a canonizer for the goroutine that uses w. If the machine has no symmetric sets, each state is
+// its own representative.
 func NewCanonizer(w *machine.Worker) *Canonizer {
-	const wordBytes = 8
 	m := w.Machine
-	words, sets := m.StateBytes/wordBytes, len(m.Symmetry)
+	words, sets := m.StateBytes/memory.WordBytes, len(m.Symmetry)
 	c := &Canonizer{
 		worker: w, m: m, sets: m.Symmetry, best: make([]uint64, words), work: make([]uint64, words),
 		unsorted: make([]uint64, words), rotated: memory.Bytes(make([]uint64, words)),
@@ -85,7 +83,7 @@ var identity = func() (to [machine.MaxMembers]uint8) {
 func (c *Canonizer) rename(set int, words []uint64) {
 	c.current = set // so that protect can name the set if the spec's function panics
 	c.renamers[set](machine.Pointer(words), &c.renamingOf[set])
-	c.m.ClearPadding(words) // the spec's function may have written to the padding, and states are compared as bytes
+	c.m.ClearPadding(words)
 }
 
 // exchange renames the members i and j of a set to each other.
@@ -96,11 +94,7 @@ func (c *Canonizer) exchange(set, i, j int, words []uint64) {
 	c.rename(set, words)
 }
 
-// canonize replaces a state by its representative: the one renaming of the state that a search stores.
-//
-// Each member of a symmetric set gets a key, which describes its role in the state without using names. canonize sorts
-// the members by key, and then tries all orders of members with equal keys, to find the smallest state. If it is
-// stopped, it returns false and leaves an arbitrary renaming.
+// canonize replaces a state by its representative. If it is stopped, it returns false and leaves an arbitrary renaming.
 func (c *Canonizer) canonize(words []uint64) bool {
 	if c.sortKeys == nil {
 		c.sortKeys = newSortKeys(c)
@@ -109,17 +103,14 @@ func (c *Canonizer) canonize(words []uint64) bool {
 	for set := range c.sets {
 		c.sort(set, words)
 	}
-	// A run is a range of members with equal keys whose order affects the state.
 	c.findRuns(words)
 	if len(c.runs) == 0 {
 		return true // all sorted renamings are this same state
 	}
 	copy(c.best, words)
 	copy(c.work, words)
-	// tryOrders permutes c.work, keeps the smallest state in c.best, and counts its tries.
 	c.tried = 0
-	const firstRun = 0
-	done := c.tryOrders(firstRun)
+	done := c.tryOrders(0)
 	if done && !slices.Equal(c.work, words) { // each exchange was undone
 		c.blameLoss(words)
 	}
@@ -143,7 +134,7 @@ func (c *Canonizer) blameLoss(words []uint64) {
 
 // sort renames the members of a set in a state so that their keys ascend, and sorts c.keys[set] to match.
 func (c *Canonizer) sort(set int, words []uint64) {
-	keys := c.keys[set]                        // a copy
+	keys := c.keys[set]
 	order := identity                          // order[i] is the member that moves to place i
 	for i := 1; i < c.sets[set].Members; i++ { // insertion sort, since there are few
 		for j := i; j > 0 && keys[order[j]] < keys[order[j-1]]; j-- {
@@ -168,8 +159,7 @@ func (c *Canonizer) sort(set int, words []uint64) {
 	}
 }
 
-// findRuns finds the ties that sorting the members of each symmetric set by their keys has left. It sets c.runs to the
-// ranges of members with equal keys, but omits a range if every order of its members gives the same state.
+// findRuns sets c.runs for a sorted state. It omits a run if every order of its members gives the same state.
 func (c *Canonizer) findRuns(words []uint64) {
 	c.runs = c.runs[:0]
 	for set := range c.sets {
@@ -179,10 +169,7 @@ func (c *Canonizer) findRuns(words []uint64) {
 			for to < n && keys[to] == keys[from] {
 				to++
 			}
-			// group puts two members together if exchanging them leaves the state unchanged. If they all form one
-			// group, their order does not matter.
-			groupCount := c.group(set, from, to, words)
-			if groupCount > 1 {
+			if c.group(set, from, to, words) > 1 {
 				c.runs = append(c.runs, run{set: set, from: from, to: to})
 			}
 			from = to
@@ -207,7 +194,7 @@ func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 				break
 			}
 		}
-		if g == groups { // it fits no group, so it starts a new one
+		if g == groups {
 			first[g] = i
 			groups++
 		}
@@ -218,11 +205,9 @@ func (c *Canonizer) group(set, from, to int, words []uint64) (groups int) {
 
 // tryOrders tries all orders of the members in c.runs[index:], and keeps the smallest resulting state in c.best. It
 // returns false if it was stopped.
-//
-// A run is a range of members that sorting could not tell apart.
 func (c *Canonizer) tryOrders(index int) bool {
 	if index < len(c.runs) {
-		return c.permute(index, c.runs[index].from) // calls tryOrders(index+1) for each order of this run
+		return c.permute(index, c.runs[index].from)
 	}
 	// All runs have an order now, and c.work is the state with these orders.
 	if slices.Compare(c.work, c.best) < 0 {
@@ -232,19 +217,16 @@ func (c *Canonizer) tryOrders(index int) bool {
 	if c.tried%triesPerStop != 0 {
 		return true
 	}
-	// Many tries can take long. Tell the watchdog, so that it does not take them for one call that hangs.
+	// Many tries can take long, and must not be taken for one call that hangs.
 	c.worker.ReportProgress()
 	return c.stop == nil || !c.stop(c.tried)
 }
 
 // permute tries all orders of the members of c.runs[index] from the position from on, and for each, all orders of the
 // later runs. It restores the order afterwards, unless it is stopped and returns false.
-//
-// A run is a range of members that sorting could not tell apart. Within it, members form a group if exchanging them
-// does not change the state.
 func (c *Canonizer) permute(index, from int) bool {
 	r := c.runs[index]
-	if from >= r.to-1 { // only one member is left
+	if from >= r.to-1 {
 		return c.tryOrders(index + 1)
 	}
 	groupOf := &c.groupOf[r.set]
@@ -256,8 +238,7 @@ func (c *Canonizer) permute(index, from int) bool {
 		}
 		triedGroups |= 1 << groupOf[i]
 		c.swap(r.set, from, i)
-		stopped := !c.permute(index, from+1)
-		if stopped {
+		if !c.permute(index, from+1) {
 			return false
 		}
 		c.swap(r.set, from, i)
@@ -265,8 +246,7 @@ func (c *Canonizer) permute(index, from int) bool {
 	return true
 }
 
-// swap exchanges the members at places i and j of a symmetric set in c.work, the renamed state that is being tried.
-// Each member stays in its group of equivalent members, so c.groupOf changes too.
+// swap exchanges the members at places i and j of a set in c.work, together with their groups.
 func (c *Canonizer) swap(set, i, j int) {
 	if i != j {
 		c.exchange(set, i, j, c.work)
@@ -277,11 +257,9 @@ func (c *Canonizer) swap(set, i, j int) {
 // Stopped is returned by a [Canonizer] that was stopped. It is not a fault of the spec.
 var Stopped = &machine.Fault{Kind: "stopped", Where: machine.WhereRename}
 
-// protect calls f, which lets the spec rename the members of symmetric sets in a state. If the spec panics, protect
-// returns a fault that names the set that was being renamed.
+// protect calls f, which renames a state. If the spec panics, protect returns a fault that names the set.
 func (c *Canonizer) protect(state []byte, f func()) *machine.Fault {
-	const unusedIndex = 0 // for other kinds of call, Protect records which step or property is evaluated
-	fault := c.worker.Protect(machine.CallRename, unusedIndex, state, f)
+	fault := c.worker.Protect(machine.CallRename, 0, state, f)
 	if fault != nil {
 		fault.Set = c.sets[c.current].Name
 	}
@@ -322,8 +300,7 @@ func (c *Canonizer) StopWhen(stop func(tried int) bool) { c.stop = stop }
 func (c *Canonizer) Rename(state []byte, number uint64) *machine.Fault {
 	return c.protect(state, func() {
 		for set := range c.sets {
-			// This is the shuffle of Fisher and Yates. It takes each choice as the next digit of number, in the base of
-			// the number of options. rename then applies c.renamingOf[set].
+			// The shuffle of Fisher and Yates. Each choice is the next digit of number, in the base of the number of options.
 			to := &c.renamingOf[set]
 			*to = identity
 			for i := c.sets[set].Members - 1; i > 0; i-- {
@@ -341,7 +318,7 @@ func (c *Canonizer) Rename(state []byte, number uint64) *machine.Fault {
 // rotate renames each of the first n members of a set to the next one, and the last of them to the first. It returns
 // a fault if the code of the spec panics.
 func (c *Canonizer) rotate(state []byte, set, n int) *machine.Fault {
-	to := &c.renamingOf[set] // the new name of each member, which c.rename applies
+	to := &c.renamingOf[set]
 	*to = identity
 	for i := range n {
 		to[i] = uint8((i + 1) % n)

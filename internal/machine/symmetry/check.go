@@ -33,8 +33,8 @@ func renamingsOf(sets ...machine.Symmetry) uint64 {
 	return n
 }
 
-// Check tests that the spec treats a state and its renamings alike. A renaming permutes the members of the symmetric
-// sets. If there are more than limit renamings, Check tries that many random ones.
+// Check tests that the spec treats a state and its renamings alike. If there are more than limit renamings, it tries
+// that many random ones.
 //
 // It returns a fault if a renaming has another representative, other successors, or another value of the spec's bound
 // (Within) or of a property. It also compares the spec's Terminal predicate if a property uses that. Fault.Set is the
@@ -64,7 +64,7 @@ func (c *Canonizer) Check(state []byte, properties []int, limit uint64, r *rand.
 	return nil
 }
 
-// Verify checks that the spec treats all renamings of a state, its orbit, alike. It returns the number of states that
+// Verify checks that the spec treats all states of an orbit alike. It returns the number of states that
 // it has seen, and a fault if two of them differ. It gives up after about limit states. It returns the fault [Stopped]
 // if the function passed to [Canonizer.StopWhen] cancels it.
 //
@@ -78,15 +78,13 @@ func (c *Canonizer) Verify(state []byte, properties []int, limit uint64) (states
 	if len(c.sets) == 0 {
 		return 0, nil
 	}
-	// All states of an orbit should also have the same representative, the renaming that a search stores. Finding it is
-	// slow, so only this many states are tested for that. That is safe: a mismatch only makes the search larger.
+	// Finding a representative is slow, so only this many are compared. That is safe: a mismatch only makes the search
+	// larger.
 	const maxCanonized = 24
 	x := comparison{Canonizer: c, properties: properties}
-	// The tree serves as a queue without duplicates. compareWithImages adds to it.
 	orbit := c.m.NewTree(state)
 	for at := 0; at < orbit.Len() && uint64(at) <= limit; at++ {
-		const ordersTried = 0 // c.stop can limit the work of a running Canonize, but none is running here
-		if c.stop != nil && c.stop(ordersTried) {
+		if c.stop != nil && c.stop(0) {
 			return uint64(at), Stopped
 		}
 		x.state, x.skipRepresentatives = orbit.State(at), at >= maxCanonized
@@ -117,8 +115,7 @@ func (c *Canonizer) CheckRotations(state []byte, properties []int) *machine.Faul
 	return nil
 }
 
-// checkRotationsOf returns a fault if the predicates of a property change their values when the members of a symmetric
-// set are rotated in the state. A rotation renames each member to the next one, and the last to the first.
+// checkRotationsOf is CheckRotations for one set and one property.
 func (c *Canonizer) checkRotationsOf(set int, state []byte, property int) *machine.Fault {
 	values, fault := c.worker.Values(property, state)
 	if fault != nil { // the search has evaluated the property in this state too, and reports the fault
@@ -138,9 +135,8 @@ func (c *Canonizer) checkRotationsOf(set int, state []byte, property int) *machi
 	return nil
 }
 
-// compareWithImages compares x.state with its images under a few basic renamings, the generators. It adds the images to
-// orbit, which collects all renamings of a state; x.state has the position at in it. Calling compareWithImages for each
-// state in orbit completes the orbit, since every renaming is a sequence of generators.
+// compareWithImages compares x.state, which has the position at in orbit, with its images under the generators, and
+// adds them to orbit.
 func (x *comparison) compareWithImages(orbit *machine.Tree, at int) *machine.Fault {
 	for set, symmetric := range x.sets {
 		// The generators are two rotations: of the first two members, which exchanges them, and of all. With at most
@@ -154,9 +150,7 @@ func (x *comparison) compareWithImages(orbit *machine.Tree, at int) *machine.Fau
 				fault.Set = symmetric.Name
 				return fault
 			}
-			const noLabel = 0 // a renaming is no step
-			// compare has left the image in x.states, at the position renamedState.
-			orbit.Add(x.states.State(renamedState), noLabel, at)
+			orbit.Add(x.states.State(renamedState), 0, at)
 		}
 	}
 	return nil
@@ -167,13 +161,10 @@ func (x *comparison) numbered(number uint64) func(state []byte) *machine.Fault {
 	return func(state []byte) *machine.Fault { return x.Rename(state, number) }
 }
 
-// blameSet finds the symmetric set that causes a fault, and returns a fault with the name of that set in Fault.Set.
-//
-// The given fault comes from comparing x.state with a renaming that permutes the members of all sets at once. number
-// identifies that renaming. blameSet permutes one set at a time instead, and compares the states before and after each.
-// It returns the first fault that it finds. If there is none, it returns the given fault and blames the last set.
+// blameSet finds the set that causes a fault in the renaming with the given number, and puts its name into Fault.Set.
+// It permutes one set at a time, and returns the first fault that it finds. If there is none, it returns the given
+// fault and blames the last set.
 func (x *comparison) blameSet(number uint64, fault *machine.Fault) *machine.Fault {
-	// The search was interrupted, which is no fault of any set.
 	if fault == Stopped {
 		return fault
 	}
@@ -188,7 +179,7 @@ func (x *comparison) blameSet(number uint64, fault *machine.Fault) *machine.Faul
 		number, placeValue = number/base, placeValue*base
 
 		oneSet := comparison{Canonizer: x.Canonizer, properties: x.properties, state: state}
-		found := oneSet.expand() // computes the successors, which compare needs
+		found := oneSet.expand()
 		if found == nil {
 			found = oneSet.compare(renameOnlySet)
 		}
@@ -197,7 +188,7 @@ func (x *comparison) blameSet(number uint64, fault *machine.Fault) *machine.Faul
 			found.Set = set.Name
 			return found
 		}
-		state = slices.Clone(oneSet.states.State(renamedState)) // compare has left the renamed state there
+		state = slices.Clone(oneSet.states.State(renamedState))
 	}
 	return fault
 }
@@ -226,8 +217,7 @@ const (
 	stateBuffers // their number
 )
 
-// expand prepares the comparison of x.state with its renamings. It computes whether the state is within the bound
-// (Spec.Within), its steps, and its representative: the one state that a search stores for all its renamings.
+// expand prepares the comparison of x.state: it computes x.within, x.steps and its representative.
 func (x *comparison) expand() (fault *machine.Fault) {
 	if x.steps == nil {
 		const steps = 16 // batches grow if there are more
@@ -237,8 +227,6 @@ func (x *comparison) expand() (fault *machine.Fault) {
 	}
 	x.steps.Truncate(0)
 	x.states.Truncate(0)
-	// x.states holds three scratch states, which begin as copies of x.state. The one at ownRepresentative is canonized
-	// below. The other two are for a renaming and its representative.
 	for range stateBuffers {
 		x.states.Append(x.state)
 	}
@@ -268,10 +256,10 @@ func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.
 	if fault != nil {
 		return fault
 	}
-	if within != x.within { // the bound treats members differently
+	if within != x.within {
 		return x.asymmetryFault(&machine.Call{Kind: machine.CallWithin})
 	}
-	if within { // only states within the bound have steps
+	if within {
 		if fault := x.compareSteps(other, rename); fault != nil {
 			return fault
 		}
@@ -283,7 +271,7 @@ func (x *comparison) compare(rename func(state []byte) *machine.Fault) *machine.
 // only one of them differs too.
 func (x *comparison) compareProperties(other []byte) *machine.Fault {
 	for _, p := range x.properties {
-		if x.m.Properties[p].Kind.Scope() == machine.OnEnds { // a check for deadlocks, which depends on Terminal
+		if x.m.Properties[p].Kind.Scope() == machine.OnEnds {
 			terminal, fault := x.worker.Terminal(x.state)
 			otherTerminal, otherFault := x.worker.Terminal(other)
 			if terminal != otherTerminal || (fault == nil) != (otherFault == nil) {
@@ -299,13 +287,11 @@ func (x *comparison) compareProperties(other []byte) *machine.Fault {
 	return nil
 }
 
-// compareRepresentatives returns a fault unless x.state and other, a renaming of it, have the same representative. That
-// is the one state that a search stores for all renamings. The caller has computed the representative of x.state.
+// compareRepresentatives returns a fault unless x.state and other, a renaming of it, have the same representative.
 func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
-	if x.skipRepresentatives { // finding them is slow, so Verify compares them only for its first few states
+	if x.skipRepresentatives {
 		return nil
 	}
-	// x.states has a buffer for each of the two representatives. Canonize replaces a state by its representative.
 	want, got := x.states.State(ownRepresentative), x.states.State(otherRepresentative)
 	copy(got, other)
 	if fault := x.Canonize(got); fault != nil {
@@ -318,8 +304,6 @@ func (x *comparison) compareRepresentatives(other []byte) *machine.Fault {
 		Kind: machine.Asymmetric, Where: machine.WhereRename,
 		What: "a state and its renaming have different representatives: " +
 			"the renaming function does not compose, or renames an integer that has no identifier type of its own",
-		// Canonize sorts the members of a symmetric set by some fields. A field whose values change in a renaming gives
-		// a wrong order. List such fields, so that the search can start again without sorting by them.
 		Keys: x.sortKeys.misleading(machine.Words(x.state), machine.Words(other)),
 	}
 }
@@ -368,8 +352,7 @@ func (x *comparison) compareSteps(other []byte, rename func(state []byte) *machi
 	// Find the action that differs. Labels change in a renaming, so steps are compared as sets of successors. There may
 	// be no such action: the sums also differ if a successor only occurs more often, which is harmless.
 	for action := range x.m.Actions {
-		const ignoredVariable = "" // compare whole states
-		if !x.sameSuccessorsExcept(action, ignoredVariable) {
+		if !x.sameSuccessorsExcept(action, "") {
 			a := &x.m.Actions[action]
 			return &machine.Fault{
 				Kind: machine.Asymmetric, Where: "action " + a.Name, Call: &machine.Call{Label: a.First}, What: x.diagnose(action),
@@ -398,13 +381,12 @@ func (x *comparison) sameSuccessorsExcept(action int, ignored string) bool {
 		}
 		return set
 	}
-	// compareSteps has filled both: the first by expanding and then renaming, the second the other way round.
 	return maps.Equal(successors(x.renamedSteps), successors(x.otherSteps))
 }
 
 // variableOf returns the name of the array that a field belongs to, or else its own name.
 func (x *comparison) variableOf(field int) string {
-	array, _, _, _ := machine.SplitElement(x.m.Fields[field].Name) // the rest describes the element
+	array, _, _, _ := machine.SplitElement(x.m.Fields[field].Name)
 	return array
 }
 
@@ -415,7 +397,7 @@ func (x *comparison) diagnose(action int) string {
 	var suspects []string
 	renamed := map[string]bool{} // variables that the renaming changes in some successor
 	for j := range x.m.Fields {
-		variable := x.variableOf(j) // several fields, such as the elements of an array, may belong to one variable
+		variable := x.variableOf(j)
 		if !slices.Contains(suspects, variable) && x.sameSuccessorsExcept(action, variable) {
 			suspects = append(suspects, variable)
 		}

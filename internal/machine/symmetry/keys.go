@@ -56,11 +56,7 @@ const (
 	maxElements = 1 << 14 // remembered for each container
 )
 
-// newSortKeys prepares the keys by which the members of a symmetric set, such as interchangeable servers, are sorted.
-//
-// The key of a member is a sum of weights, one for each atom of the state. An atom is an element of a container (Seq,
-// Bag, Optional), or a set bit outside the containers. The weights of the bits depend only on the spec, so newSortKeys
-// computes them in advance.
+// newSortKeys finds the containers of a state, and computes the weights of the bits outside them.
 func newSortKeys(c *Canonizer) *sortKeys {
 	stateWords := len(c.work)
 	k := &sortKeys{
@@ -71,13 +67,10 @@ func newSortKeys(c *Canonizer) *sortKeys {
 		ofBit:        make([][]weight, 64*stateWords),
 		orbits:       map[role]uint64{},
 	}
-	// Walk the type of the whole state. That finds the containers, and sets k.fields for each other byte that
-	// contributes to keys.
-	const offset = 0
-	k.add(c.m.Spec.State, "state", offset)
+	k.add(c.m.Spec.State, "state", 0)
 	for bit := range k.ofBit {
 		if k.fields[bit/8] != "" {
-			k.ofBit[bit] = k.weights(atom{index: bit}) // nil if the bit does not distinguish members
+			k.ofBit[bit] = k.weights(atom{index: bit})
 		}
 		if k.ofBit[bit] != nil {
 			k.weightedBits[bit/64] |= 1 << (bit % 64)
@@ -87,9 +80,6 @@ func newSortKeys(c *Canonizer) *sortKeys {
 }
 
 // add records the layout of a part of the state, given its type, its name and its offset in bytes.
-//
-// Sort keys order the members of a symmetric set by what the state contains about them. The elements of a container (a
-// Seq, Bag or Optional) contribute to the keys as wholes, and all other fields bit by bit.
 func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 	isSeq := machine.CollectionOf(t) == machine.Seq // a Bag is a struct around a Seq
 	switch {
@@ -99,7 +89,6 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 		if isSeq { // its data is an array, while that of an Optional is a single element
 			element = element.Elem()
 		}
-		// A field is ignored if an earlier attempt at the search has found that it gives wrong keys.
 		if size := int(element.Size()); size > 0 && !k.ignores(field) {
 			k.containers = append(k.containers, container{
 				field: field, countOffset: offset, dataOffset: offset + int(data.Offset), elementBytes: size,
@@ -119,9 +108,7 @@ func (k *sortKeys) add(t reflect.Type, field string, offset int) {
 	}
 }
 
-// addScalar records a number or bool of the state that is outside any Seq, Bag or Optional, given its type, its name
-// and its offset in bytes. It marks the bytes in k.plainBytes. If the field contributes to the sort keys, which
-// order the members of a symmetric set, it also records the name in k.fields.
+// addScalar is add for a number or bool outside the containers.
 func (k *sortKeys) addScalar(t reflect.Type, field string, offset int) {
 	// A field that holds a member of a symmetric set does not contribute: keys see only the bits that are 1, so they
 	// would miss member 0.
@@ -145,22 +132,20 @@ func (k *sortKeys) ignores(field string) bool {
 // contributingFields returns the sorted names of the fields from which the keys are computed.
 func (k *sortKeys) contributingFields() []string {
 	var names []string
-	// A plain field contributes if one of its bits adds a weight to the key of some member.
 	for bit, weights := range k.ofBit {
 		if weights != nil {
-			names = append(names, k.fields[bit/8]) // k.fields is indexed by byte
+			names = append(names, k.fields[bit/8])
 		}
 	}
-	for _, container := range k.containers { // a Seq, Bag or Optional
+	for _, container := range k.containers {
 		names = append(names, container.field)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
 }
 
-// misleading returns the fields to blame for wrong sort keys, given a state and a renaming of it. The canonizer sorts
-// the members of a symmetric set by these keys, so a renaming may move a key to another member but must not change it.
-// If no single field changes a key, misleading returns all fields that contribute to keys.
+// misleading returns the fields to blame for wrong keys, given a state and a renaming of it. A renaming may move a key
+// to another member, but must not change it.
 func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 	all := k.contributingFields()
 	for _, field := range all {
@@ -179,7 +164,6 @@ func (k *sortKeys) misleading(state, renamed []uint64) (fields []string) {
 // in ascending order. It computes them from a copy of the state in which all other fields are 0 or empty.
 func (k *sortKeys) keysIn(field string, state []uint64) [][machine.MaxMembers]uint64 {
 	only := slices.Clone(state)
-	// Clear the other fields: first the plain ones, byte by byte, and then the containers (Seq, Bag and Optional).
 	for offset, owner := range k.fields {
 		isPlain := machine.Bytes(k.plainBytes)[offset] == 1
 		if isPlain && owner != field {
@@ -188,7 +172,7 @@ func (k *sortKeys) keysIn(field string, state []uint64) [][machine.MaxMembers]ui
 	}
 	for _, container := range k.containers {
 		if container.field != field {
-			machine.Bytes(only)[container.countOffset] = 0 // a length of 0 empties the container
+			machine.Bytes(only)[container.countOffset] = 0
 		}
 	}
 	keys := make([][machine.MaxMembers]uint64, len(k.canonizer.sets))
@@ -200,19 +184,15 @@ func (k *sortKeys) keysIn(field string, state []uint64) [][machine.MaxMembers]ui
 	return keys
 }
 
-// WithoutKeys returns a copy of m in which the named fields do not contribute to the sort keys, which order the members
-// of a symmetric set. A search restarts with it if a fault blames the keys of these fields ([machine.Fault.Keys]).
+// WithoutKeys returns a copy of m in which the named fields do not contribute to the keys by which members are sorted.
+// A search restarts with it if a fault blames these fields in [machine.Fault.Keys].
 func WithoutKeys(m *machine.Machine, fields []string) *machine.Machine {
 	n := *m
 	n.IgnoredKeys = slices.Concat(m.IgnoredKeys, fields)
 	return &n
 }
 
-// compute sets the sort keys of all members of all sets, for the state in words. A member's key is the sum of its
-// weights in the bits that are 1 and in the elements of containers.
-//
-// Weights are hashes of a member's role, independent of its name. So sorting by key gives all renamings of a state
-// nearly the same order.
+// compute sets the keys of all members of all sets, for the state in words.
 func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 	clear(keys)
 	add := func(weights []weight) {
@@ -221,7 +201,7 @@ func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 		}
 	}
 	for i, word := range words {
-		for rest := word & k.weightedBits[i]; rest != 0; rest &= rest - 1 { // each bit that is 1 and has weights
+		for rest := word & k.weightedBits[i]; rest != 0; rest &= rest - 1 {
 			add(k.ofBit[64*i+bits.TrailingZeros64(rest)])
 		}
 	}
@@ -229,7 +209,6 @@ func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 	for i, container := range k.containers {
 		for n := range int(state[container.countOffset]) {
 			element := state[container.dataOffset+n*container.elementBytes:][:container.elementBytes]
-			// The weights of elements are computed on demand, and kept in a cache of limited size.
 			weights, known := container.weightsOf[string(element)]
 			if !known {
 				if len(container.weightsOf) == maxElements {
@@ -243,16 +222,12 @@ func (k *sortKeys) compute(words []uint64, keys [][machine.MaxMembers]uint64) {
 	}
 }
 
-// weights returns what an atom adds to the sort key of each member of each symmetric set, such as each server. An atom
-// is a smallest piece of a state: a bit, or an element of a container. A member's key is the sum of its weights in all
-// atoms of a state.
-//
-// weights omits weights of 0. It returns nil if some renaming of the members does not turn a into exactly one atom.
+// weights returns the weights of an atom that are not 0. It returns nil if some renaming does not turn a into exactly
+// one atom.
 func (k *sortKeys) weights(a atom) (all []weight) {
 	for set, symmetric := range k.canonizer.sets {
 		values := make([]uint64, symmetric.Members)
 		for member := range values {
-			// The hash describes the member's role in the atom, whatever its name.
 			values[member] = k.orbitHash(a, set, member)
 			if values[member] == noOrbit {
 				return nil
@@ -288,9 +263,7 @@ type role struct {
 	set, member int
 }
 
-// hash returns a hash of the member and its atom. An atom is a smallest part of a state: a bit, or an element of a
-// container such as a bag. The hash has no random seed, because processes that share states through files must agree
-// on it.
+// hash has no random seed, because processes that share states through files must agree on it.
 func (r role) hash() uint64 {
 	h := uint64(r.index*machine.MaxMembers + r.member + 1) // not 0, which multiplying would not change
 	// Each byte is one round of a multiplicative hash, with 2⁶⁴ divided by the golden ratio as the factor.
@@ -301,9 +274,8 @@ func (r role) hash() uint64 {
 	return h ^ h>>32
 }
 
-// orbitHash returns a hash of the role that a member of a set plays in an atom (a bit of the state, or an element of a
-// container). It sums the hashes of all renamings of the atom together with the member: the orbit of the role. So it
-// does not depend on names. It returns noOrbit if a renaming gives no atom, or the orbit is too large.
+// orbitHash returns the sum of the hashes of all renamings of a role, which does not depend on names. It returns noOrbit
+// if a renaming gives no atom, or the orbit is too large.
 func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
 	orbit := []role{{atom: a, set: set, member: member}}
 	if known, ok := k.orbits[orbit[0]]; ok {
@@ -313,7 +285,6 @@ func (k *sortKeys) orbitHash(a atom, set, member int) (sum uint64) {
 	for i := 0; i < len(orbit); i++ {
 		sum += orbit[i].hash()
 		for renamedSet, symmetric := range k.canonizer.sets {
-			// Repeating these few renamings reaches the whole orbit.
 			for _, renaming := range generators(symmetric.Members) {
 				renamed, ok := k.renamed(orbit[i].atom, renamedSet, &renaming)
 				if !ok || len(orbit) > maxOrbit {
@@ -354,9 +325,7 @@ func generators(n int) [2][machine.MaxMembers]uint8 {
 	return [...][machine.MaxMembers]uint8{exchange, rotation}
 }
 
-// renamed returns the atom into which a renaming turns a, or false if there is not exactly one. An atom is a smallest
-// part of a state: a bit, or an element of a container. The renaming gives member i of the symmetric set the name
-// to[i].
+// renamed returns the atom into which a renaming of a set turns a, or false if there is not exactly one.
 func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b atom, ok bool) {
 	// The calls below let the spec rename made-up states. It may panic on those, and then ok is false.
 	defer func() { _ = recover() }()
@@ -367,15 +336,11 @@ func (k *sortKeys) renamed(a atom, set int, to *[machine.MaxMembers]uint8) (b at
 	return k.renamedBit(a, set)
 }
 
-// renamedElement returns the element b that the element a becomes under the current renaming of a symmetric set. Each
-// belongs to a container (a Seq, Bag or Optional): a.index is the number of the container, and a.element has the bytes.
-//
-// The spec's renaming function works only on whole states. So renamedElement builds a state that contains only a,
-// renames it, and reads b from it. ok is false unless the renamed state has exactly one element.
+// renamedElement is renamed for an element. It renames a state that contains only a.
 func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 	state := machine.Bytes(k.canonizer.work)
 	clear(state)
-	state[k.containers[a.index].countOffset] = 1 // the number of elements
+	state[k.containers[a.index].countOffset] = 1
 	copy(state[k.containers[a.index].dataOffset:], a.element)
 	k.canonizer.rename(set, k.canonizer.work)
 	elements := 0
@@ -388,14 +353,10 @@ func (k *sortKeys) renamedElement(a atom, set int) (b atom, ok bool) {
 	return b, elements == 1
 }
 
-// renamedBit returns the bit b to which the canonizer's current renaming of a set moves the bit a of a state. a.index
-// and b.index are positions in the state, counted in bits.
-//
-// The spec's renaming function is opaque, so renamedBit experiments: it renames pairs of states that differ only in the
-// bit a. The result ok is true if each pair then differs only in the bit b.
+// renamedBit is renamed for a bit. It renames pairs of states that differ only in the bit a, each of which must then
+// differ only in the bit b.
 func (k *sortKeys) renamedBit(a atom, set int) (b atom, ok bool) {
 	c := k.canonizer
-	// Two buffers of the canonizer, for the states with and without the bit.
 	with, without := c.work, c.best
 	// The bit must move to the same place whatever the other fields contain, so try a few values for them.
 	for fill := range uint64(fills) {

@@ -1,8 +1,9 @@
 // Package temporal finds the behaviours that violate a temporal formula.
 //
 // A formula is true or false of an infinite behaviour. It consists of predicates of single states and
-// the operators of TLA+. A Monitor reads the states of a behaviour one after the other and recognizes
-// whether the behaviour violates the formula.
+// the operators of TLA+. A [Monitor] reads the states of a behaviour one after the other and recognizes
+// whether the behaviour violates the formula. Most monitors are simple, and need no memory. The others are split into
+// cases, the disjuncts of a violation, and follow them with an [Automaton].
 package temporal
 
 import (
@@ -35,8 +36,7 @@ var dual = [...]operator{now: notNow, notNow: now, and: or, or: and, always: eve
 // have different predicates, even if p is the same.
 func Now(p func(s unsafe.Pointer) bool) *Formula { return &Formula{op: now, predicate: &p} }
 
-// Not returns the negation of f. It moves the negation inward to the predicates, by replacing each operator with its
-// dual: and with or, always with eventually, and so on.
+// Not returns the negation of f.
 func (f *Formula) Not() *Formula {
 	n := &Formula{op: dual[f.op], predicate: f.predicate}
 	for _, part := range f.parts {
@@ -88,7 +88,7 @@ func (f *Formula) temporal() bool {
 // That is so for []<>g and <>[]g, and for formulas that are built from these.
 func (f *Formula) ignoresPrefix() bool {
 	switch f.op {
-	case now, notNow: // a predicate of the first state
+	case now, notNow:
 		return false
 	case always:
 		return f.parts[0].op == eventually || f.parts[0].ignoresPrefix()

@@ -14,7 +14,7 @@ type Lasso struct {
 func (m *Monitor) Violation(b Lasso) int {
 	beginsAt := m.evaluate(m.violation, b)
 	if m.Initially {
-		beginsAt = beginsAt[:1] // only the initial state counts
+		beginsAt = beginsAt[:1]
 	}
 	for i := len(beginsAt) - 1; i >= 0; i-- {
 		if beginsAt[i] {
@@ -44,10 +44,10 @@ func (m *Monitor) Refuted(states []Values) int {
 func (m *Monitor) evaluate(f *Formula, b Lasso) []bool {
 	is := make([]bool, len(b.States))
 	switch f.op {
-	case now, notNow: // a predicate of one state, or its negation
+	case now, notNow:
 		negated := f.op == notNow
 		for i := range is {
-			holds := b.States[i].Has(m.predicateIndex[f.predicate]) // a state is the set of its true predicates
+			holds := b.States[i].Has(m.predicateIndex[f.predicate])
 			is[i] = holds != negated
 		}
 	case and:
