@@ -300,7 +300,7 @@ func (c *Canonizer) StopWhen(stop func(tried int) bool) { c.stop = stop }
 func (c *Canonizer) Rename(state []byte, number uint64) *machine.Fault {
 	return c.protect(state, func() {
 		for set := range c.sets {
-			// The shuffle of Fisher and Yates. Each choice is the next digit of number, in the base of the number of options.
+			// The shuffle of Fisher and Yates, with the mixed-radix digits of number as its choices.
 			to := &c.renamingOf[set]
 			*to = identity
 			for i := c.sets[set].Members - 1; i > 0; i-- {
