@@ -52,8 +52,7 @@ func (f *fixesCmd) runForBugs(e *model.Entry) error {
 		if ids := closes[fix.Name]; ids != nil {
 			description = append(description, "✓ closes "+strings.Join(ids, ", "))
 		}
-		const nameIndent, textIndent = 2, 6
-		out.definition(nameIndent, textIndent, fixTitle(fix), description...)
+		out.definition(2, 6, fixTitle(fix), description...)
 	}
 	return nil
 }
@@ -67,10 +66,10 @@ func (f *fixesCmd) searchFor(e *model.Entry, b story.Bug) (*fixesCmd, error) {
 			return nil, err
 		}
 		sel := model.Selection{Scenario: scenario, Fix: b.After}
-		sets.scenarios = append(sets.scenarios, target{e, sel, m, b.Properties})
+		sets.scenarios = append(sets.scenarios, &search{entry: e, selection: sel, machine: m, properties: b.Properties})
 	}
 	first := sets.scenarios[0]
-	sets.fixes = filter(f.fixes, func(s machine.Setting) bool { return !slices.Contains(first.enabledFixes(), s.Name) })
+	sets.fixes = filter(f.fixes, func(fix machine.Setting) bool { return !slices.Contains(first.enabledFixes(), fix.Name) })
 	own, err := first.withMoreFixes(b.Fix)
 	if err != nil {
 		return nil, err
@@ -86,13 +85,13 @@ func (f *fixesCmd) searchFor(e *model.Entry, b story.Bug) (*fixesCmd, error) {
 func (f *fixesCmd) tryAlone() error {
 	unpatched := &fixesCmd{searcher: f.searcher, counterexamples: make([][]counterexample, len(f.scenarios))}
 	for _, scenario := range f.scenarios {
-		t, err := scenario.withFixes()
+		s, err := scenario.withFixes()
 		if nameErrors(err) != nil { // the property exists only with these fixes
 			return nil
 		} else if err != nil {
 			return err
 		}
-		unpatched.scenarios = append(unpatched.scenarios, t)
+		unpatched.scenarios = append(unpatched.scenarios, s)
 	}
 	for i := range f.minimal {
 		set := &f.minimal[i]
@@ -118,11 +117,11 @@ func afterText(b story.Bug, set fixSet) string {
 
 // bugLines returns a line for each minimal set that closes a bug.
 func (f *fixesCmd) bugLines(b story.Bug) (lines []string) {
-	t := f.scenarios[0]
+	s := f.scenarios[0]
 	for _, set := range f.minimal {
 		names := set.names
 		if len(b.After) == 0 {
-			names = explore.ShortestFixes(t.entry, t.selection, slices.Concat(t.enabledFixes(), set.names), "on")
+			names = explore.ShortestFixes(s.entry, s.selection, slices.Concat(s.enabledFixes(), set.names), "on")
 		}
 		line := "✓ " + strings.Join(names, " + ") + afterText(b, set)
 		if len(set.names) == 0 {

@@ -71,15 +71,15 @@ func (c *checkCmd) searchesBugs(e *model.Entry) bool {
 }
 
 // leavesBugsAlone reports whether a spec has known bugs, and the flags change neither settings nor properties.
-func (s *selection) leavesBugsAlone(e *model.Entry) bool {
-	return len(e.Bugs) > 0 && len(s.set) == 0 && len(s.properties) == 0
+func (sel *selection) leavesBugsAlone(e *model.Entry) bool {
+	return len(e.Bugs) > 0 && len(sel.set) == 0 && len(sel.properties) == 0
 }
 
 // releasesOf returns the scenarios that the flags select, or nil unless all of them are releases.
-func (s *selection) releasesOf(e *model.Entry) []string {
-	names := s.scenariosOf(e)
+func (sel *selection) releasesOf(e *model.Entry) []string {
+	names := sel.scenariosOf(e)
 	isOther := func(name string) bool { return !catalog.IsRelease(e, name) }
-	if len(s.scenarios) == 0 || slices.ContainsFunc(names, isOther) {
+	if len(sel.scenarios) == 0 || slices.ContainsFunc(names, isOther) {
 		return nil
 	}
 	return names
@@ -101,10 +101,10 @@ func (c *checkCmd) planBugs(e *model.Entry) {
 
 // findBugs adds the answer to a query to the document. It returns an error if the list of bugs does not fit the spec.
 func (c *checkCmd) findBugs(q bugQuery) error {
-	search := func(m *machine.Machine, properties []int) *result.Search { return c.searchOnce(q.entry, m, properties) }
-	list, err := catalog.FindBugs(q.entry, q.Query, search)
+	once := func(m *machine.Machine, properties []int) *result.Search { return c.searchOnce(q.entry, m, properties) }
+	list, err := catalog.FindBugs(q.entry, q.Query, once)
 	if err == nil {
-		err = catalog.Sweep(q.entry, q.Query, list, search)
+		err = catalog.Sweep(q.entry, q.Query, list, once)
 	}
 	if err != nil {
 		return err
@@ -125,9 +125,9 @@ func (c *checkCmd) findBugs(q bugQuery) error {
 		c.addCommands(q.entry, &list.Sweep[i], nil)
 	}
 	if c.report.Text.Full && q.IDs == nil && q.Release == "" && list.Sweep == nil {
-		for _, t := range c.defaultTargets[q.entry] {
-			s := search(t.machine, catalog.DefaultProperties(q.entry, t.machine))
-			c.report.Tables[t.entry.Name] = append(c.report.Tables[t.entry.Name], *s)
+		for _, s := range c.defaultSearches[q.entry] {
+			res := once(s.machine, catalog.DefaultProperties(q.entry, s.machine))
+			c.report.Tables[q.entry.Name] = append(c.report.Tables[q.entry.Name], *res)
 		}
 	}
 	c.doc.Bugs = append(c.doc.Bugs, list)
@@ -139,37 +139,35 @@ func (c *checkCmd) findBugs(q bugQuery) error {
 func (c *checkCmd) searchOnce(e *model.Entry, m *machine.Machine, properties []int) *result.Search {
 	key := fmt.Sprint(e.Name, model.SelectionOf(m), properties)
 	if c.searched[key] == nil {
-		t := target{entry: e, machine: m}
+		s := &search{entry: e, machine: m, options: c.options}
 		for _, i := range properties {
-			t.properties = append(t.properties, m.Properties[i].Name)
+			s.properties = append(s.properties, m.Properties[i].Name)
 		}
-		j := &job{target: t, options: c.options}
-		j.options.Behaviours = exceptWitnesses(m)
-		c.searched[key] = c.awaitOrSkip(j)
+		s.options.Behaviours = exceptWitnesses(m)
+		c.searched[key] = c.awaitOrSkip(s)
 	}
-	search := *c.searched[key]
-	search.Results = slices.Clone(search.Results)
-	return &search
+	res := *c.searched[key]
+	res.Results = slices.Clone(res.Results)
+	return &res
 }
 
-// reasonOfBugs returns the exit reason for a list of known bugs.
 func reasonOfBugs(l *result.BugList) exitReason {
 	worst := asExpected
 	for _, b := range l.Bugs {
-		for _, search := range b.Searches {
+		for _, res := range b.Searches {
 			// A limit does not matter once the bug is found.
-			if reason := reasonOfEnding(&search); reason > incomplete {
+			if reason := reasonOfEnding(&res); reason > incomplete {
 				worst = max(worst, reason)
 			}
 		}
-		if search, _ := b.Violation(); b.Fails() {
-			worst = max(worst, reasonOfSearch(search))
+		if res, _ := b.Violation(); b.Fails() {
+			worst = max(worst, reasonOfSearch(res))
 		} else if b.Verdict == result.NotDecided {
 			worst = max(worst, incomplete)
 		}
 	}
-	for _, search := range l.Sweep {
-		worst = max(worst, reasonOfSearch(&search))
+	for _, res := range l.Sweep {
+		worst = max(worst, reasonOfSearch(&res))
 	}
 	return worst
 }

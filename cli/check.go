@@ -20,8 +20,8 @@ import (
 	"mc/traces"
 )
 
-// checkCmd is one run of mc check. It plans the searches, runs them and those for known bugs (bugs.go), prints a
-// summary (summary.go), and writes files (output.go).
+// checkCmd is mc check. It plans the searches, runs them and those for known bugs (bugs.go), prints a summary
+// (summary.go), and writes files (output.go).
 type checkCmd struct {
 	*searcher
 	sel        selection
@@ -30,22 +30,21 @@ type checkCmd struct {
 	checkpoint string
 	strict     bool
 
-	outputs []output
-	jobs    []*job
+	outputs  []output
+	searches []*search
 
-	bugIDs         map[*model.Entry][]string // that the user has named
-	queries        []bugQuery
-	defaultTargets map[*model.Entry][]target // of the specs in queries
-	searched       map[string]*result.Search // see searchOnce
+	bugIDs          map[*model.Entry][]string // that the user has named
+	queries         []bugQuery
+	defaultSearches map[*model.Entry][]*search // of the specs in queries
+	searched        map[string]*result.Search  // see searchOnce
 
-	// doc.Runs[i] lists the obligations of jobs[i]. It is filled before any search, and all output and the
-	// exit code are derived from it.
+	// doc.Searches[i] is the result of searches[i]. It lists the properties before any search begins, so that one
+	// that is never checked stays incomplete. All output and the exit code are derived from doc.
 	doc traces.Document
 }
 
-// checkCommand returns the command mc check.
 func checkCommand(a *app) *cobra.Command {
-	c := &checkCmd{defaultTargets: map[*model.Entry][]target{}, searched: map[string]*result.Search{}}
+	c := &checkCmd{defaultSearches: map[*model.Entry][]*search{}, searched: map[string]*result.Search{}}
 	cmd := &cobra.Command{
 		Use:   "check [SPEC... | BUG...]",
 		Short: "search specs for violations of their properties",
@@ -120,37 +119,36 @@ func (c *checkCmd) addFlags(a *app, fs *pflag.FlagSet) {
 	}
 }
 
-// plan adds a job for each target: a scenario of a spec that the command line selects. Unless the user names specs, it
-// skips those that lack a selected name, such as that of a property. It returns all errors in the command line.
+// plan adds a search for each selected scenario, or a query for the known bugs. It returns all errors in the command
+// line.
 func (c *checkCmd) plan(fs *pflag.FlagSet) error {
-	targets, skipped := c.sel.uncheckedTargets(c.app)
-	if len(targets) > 1 || len(c.usageErrors) > 0 { // otherwise run does it
-		c.sel.checkAllSettings(c.app, targets)
+	searches, skipped := c.sel.uncheckedSearches(c.app)
+	if len(searches) > 1 || len(c.usageErrors) > 0 { // otherwise run does it
+		c.sel.checkAllSettings(c.app, searches)
 	}
 	c.planOptions()
-	// These three calls record their errors, and usageError returns them.
-	checkpoint := c.planCheckpoint(len(targets))
-	c.validate(fs, targets)
-	c.planOutputs(checkpoint) // no output may overwrite the checkpoint file
+	checkpoint := c.planCheckpoint(len(searches))
+	c.validate(fs, searches)
+	c.planOutputs(checkpoint)
 	if err := c.usageError(); err != nil {
 		return err
 	}
-	if len(targets) == 0 {
+	if len(searches) == 0 {
 		return errors.New("check: there are no specs")
 	}
 	if len(skipped) > 0 {
 		c.logf("skipped, because some names are unknown there: %s", strings.Join(skipped, ", "))
 	}
-	c.planReport(targets)
-	for _, t := range targets {
+	c.planReport(searches)
+	for _, s := range searches {
 		switch {
-		case !c.searchesBugs(t.entry):
-			c.addJob(t)
+		case !c.searchesBugs(s.entry):
+			c.addSearch(s)
 			continue
-		case c.defaultTargets[t.entry] == nil:
-			c.planBugs(t.entry)
+		case c.defaultSearches[s.entry] == nil:
+			c.planBugs(s.entry)
 		}
-		c.defaultTargets[t.entry] = append(c.defaultTargets[t.entry], t)
+		c.defaultSearches[s.entry] = append(c.defaultSearches[s.entry], s)
 	}
 	if c.report.AllBugs && len(c.queries) == 0 {
 		return errors.New("--all-bugs: want known bugs, without --set, --property or a scenario that is no release")
@@ -162,12 +160,10 @@ func (c *checkCmd) plan(fs *pflag.FlagSet) error {
 func (c *checkCmd) planOptions() {
 	o := &c.options
 	o.AllSteps = c.report.Text.Full
-	// Coverage statistics cost another pass over the states.
-	switch {
-	case c.report.Text.Coverage: // the user has asked for them, so collect them at any cost
+	// Coverage costs another pass over the states. A file may show it, so then small searches collect it by default.
+	if c.report.Text.Coverage {
 		o.Coverage = true
-	case c.writesFiles(): // a file may show them, so keep the default: only small searches collect them
-	default: // nothing would show them
+	} else if !c.writesFiles() {
 		o.NoCoverage = true
 	}
 	if configure := c.extension.Configure; configure != nil {
@@ -192,18 +188,17 @@ func (c *checkCmd) planCheckpoint(searches int) *outputFile {
 	return file
 }
 
-// validate records errors for flags that cannot be combined, or that a target does not support.
-func (c *checkCmd) validate(fs *pflag.FlagSet, targets []target) {
-	// With several targets, --symmetry is accepted if it applies to at least one.
-	anySymmetric := slices.ContainsFunc(targets, func(t target) bool { return len(t.machine.Symmetry) > 0 })
-	for _, t := range targets {
+// validate records errors for flags that cannot be combined, or that a scenario does not support.
+func (c *checkCmd) validate(fs *pflag.FlagSet, searches []*search) {
+	anySymmetric := slices.ContainsFunc(searches, func(s *search) bool { return len(s.machine.Symmetry) > 0 })
+	for _, s := range searches {
 		if c.options.Symmetry && !anySymmetric {
-			c.errorf("%s: --symmetry: the spec has no symmetric sets in this scenario", t.entry.Name)
+			c.errorf("%s: --symmetry: the spec has no symmetric sets in this scenario", s.entry.Name)
 		}
 		o := c.options
-		o.Properties = t.propertyIndices()
-		o.Simulate = 0 // conflicts with --simulate are reported below, so Validate must not report them too
-		c.addError(withFlagName(checker.Validate(t.machine, o)))
+		o.Properties = s.propertyIndices()
+		o.Simulate = 0 // its conflicts are reported below
+		c.addError(withFlagName(checker.Validate(s.machine, o)))
 	}
 	if fs.Changed("seed") && !fs.Changed("simulate") {
 		c.argErrorf("--seed", "", "only with --simulate")
@@ -216,46 +211,43 @@ func (c *checkCmd) validate(fs *pflag.FlagSet, targets []target) {
 }
 
 // planReport chooses what to print. Several specs get one line each, unless a flag asks for details.
-func (c *checkCmd) planReport(targets []target) {
+func (c *checkCmd) planReport(searches []*search) {
 	r := &c.report
 	r.Scenarios, r.Properties = c.sel.scenarios, slices.Clone(c.sel.properties)
-	// A name may stand for a family of properties, such as one for each client. Add its members.
-	for _, t := range targets {
+	// A name may stand for a family of properties.
+	for _, s := range searches {
 		for _, name := range c.sel.properties {
-			r.Properties = appendNew(r.Properties, t.machine.Named(name)...)
+			r.Properties = appendNew(r.Properties, s.machine.Named(name)...)
 		}
 	}
 	wantsDetails := r.All || r.Text != traces.TextOptions{} || len(r.Scenarios) > 0 || len(r.Properties) > 0
-	severalSpecs := targets[0].entry != targets[len(targets)-1].entry // targets are grouped by spec
+	severalSpecs := searches[0].entry != searches[len(searches)-1].entry // they are grouped by spec
 	if severalSpecs && !wantsDetails {
-		longestName := slices.Max(mapSlice(targets, func(t target) int { return len(t.entry.Name) }))
-		r.BriefWidth = longestName // any width but 0 selects the report with one line for each spec
+		r.BriefWidth = slices.Max(mapSlice(searches, func(s *search) int { return len(s.entry.Name) }))
 	}
 	r.Text.Color, r.ExploreCommand = c.color, c.commandToExplore
 	r.AllBugsCommand = c.checkSpecs() + " --all-bugs"
 	r.Tables = map[string][]result.Search{}
-	r.OthersHint = "with --property" // as in "2 other counterexamples with --property"
+	r.OthersHint = "with --property"
 }
 
 // writesFiles reports whether results are written in other formats too.
 func (c *checkCmd) writesFiles() bool { return len(c.outFlags) > 0 || inGitHubActions() }
 
-// addJob plans the search of a target, and adds a run with its obligations: the verdicts that the search must deliver.
-// To save time, the search skips what no output would show.
-func (c *checkCmd) addJob(t target) {
-	j := &job{target: t, options: c.options}
+// addSearch plans a search, which skips what no output would show.
+func (c *checkCmd) addSearch(s *search) {
+	s.options = c.options
 	switch {
 	case c.options.Simulate > 0:
-	case c.report.BriefWidth > 0 && !c.writesFiles(): // a line for each spec
-		j = c.verdictJob(t)
-	case len(t.properties) == 0 && len(c.outFlags) == 0: // the text shows a witness only if the user names it
-		j.options.Behaviours = exceptWitnesses(t.machine)
+	case c.report.BriefWidth > 0 && !c.writesFiles():
+		s = c.verdictSearch(s)
+	case len(s.properties) == 0 && len(c.outFlags) == 0: // the text shows a witness only if the user names it
+		s.options.Behaviours = exceptWitnesses(s.machine)
 	}
-	c.jobs, c.doc.Searches = append(c.jobs, j), append(c.doc.Searches, *j.newResult())
+	c.searches, c.doc.Searches = append(c.searches, s), append(c.doc.Searches, *s.newResult())
 }
 
-// exceptWitnesses returns the indices of all properties but the witnesses, for Options.Behaviours. By default a report
-// does not print the behaviour of a witness, so the search need not spend time to rebuild it.
+// exceptWitnesses returns the indices of all properties but the witnesses, for Options.Behaviours.
 func exceptWitnesses(m *machine.Machine) []int {
 	indices := []int{} // nil would mean all
 	for i, p := range m.Properties {
@@ -270,28 +262,28 @@ func exceptWitnesses(m *machine.Machine) []int {
 // those in a list of known bugs.
 func (c *checkCmd) run() error {
 	c.start()
-	if c.timeout > 0 && len(c.jobs) > 1 && c.options.Simulate == 0 && c.options.Workers == 0 {
-		c.runSmallJobs()
+	if c.timeout > 0 && len(c.searches) > 1 && c.options.Simulate == 0 && c.options.Workers == 0 {
+		c.runSmallSearches()
 	}
 	var errs []error
 	var skipped []string
-	first := 0 // the first job of the current spec
-	for i, j := range c.jobs {
-		search := &c.doc.Searches[i]
-		search.Settle(c.awaitOrSkip(j))
-		if j.result == nil {
-			skipped = append(skipped, j.String())
+	first := 0 // the first search of the current spec
+	for i, s := range c.searches {
+		res := &c.doc.Searches[i]
+		res.Settle(c.awaitOrSkip(s))
+		if s.result == nil {
+			skipped = append(skipped, s.String())
 		}
-		// This builds other configurations, which must not come before the search: see model.Define.
-		if len(c.jobs) == 1 {
-			if err := c.sel.checkSettings(j.entry, j.selection.Set); err != nil {
+		// This builds other scenarios, which must not come before the search: see model.Define.
+		if len(c.searches) == 1 {
+			if err := c.sel.checkSettings(s.entry, s.selection.Set); err != nil {
 				return errors.Join(mapSlice(splitErrors(err), withFlagName)...)
 			}
 		}
 		end := i + 1
-		if lastOfSpec := end == len(c.jobs) || c.jobs[end].entry != j.entry; lastOfSpec {
+		if lastOfSpec := end == len(c.searches) || c.searches[end].entry != s.entry; lastOfSpec {
 			for k := first; k < end; k++ {
-				c.addCommands(j.entry, &c.doc.Searches[k], j.properties)
+				c.addCommands(s.entry, &c.doc.Searches[k], s.properties)
 			}
 			errs = append(errs, c.print(&traces.Document{Searches: c.doc.Searches[first:end]}))
 			first = end
@@ -308,30 +300,30 @@ func (c *checkCmd) run() error {
 	return errors.Join(append(errs, c.print(&traces.Document{Bugs: c.doc.Bugs}))...)
 }
 
-// runSmallJobs tries each job with few states, so that a large search does not use up the time of small ones.
-func (c *checkCmd) runSmallJobs() {
+// runSmallSearches tries each search with few states, so that a large one does not use up the time of small ones.
+func (c *checkCmd) runSmallSearches() {
 	const smallSearch = 1 << 18 // states
-	for _, j := range c.jobs {
-		small := *j
-		small.options.MaxStates = min(cmp.Or(j.options.MaxStates, smallSearch), smallSearch)
-		if search := c.await(&small); search != nil && (reasonOfEnding(search) != incomplete || c.ctx.Err() != nil) {
-			j.result = search
+	for _, s := range c.searches {
+		small := *s
+		small.options.MaxStates = min(cmp.Or(s.options.MaxStates, smallSearch), smallSearch)
+		if res := c.await(&small); res != nil && (reasonOfEnding(res) != incomplete || c.ctx.Err() != nil) {
+			s.result = res
 		}
 	}
 }
 
-// addCommands adds to a run and its traces the commands that repeat them. The user has named the properties.
-func (c *checkCmd) addCommands(e *model.Entry, search *result.Search, properties []string) {
-	command := explore.Command(program, e, search.Config, nil)
-	search.Command = command + explore.Flag("property", properties...) + c.searchFlagsText()
-	for _, r := range search.Results {
+// addCommands adds to a result and its traces the commands that repeat them. The user has named the properties.
+func (c *checkCmd) addCommands(e *model.Entry, res *result.Search, properties []string) {
+	command := explore.Command(program, e, res.Config, nil)
+	res.Command = command + explore.Flag("property", properties...) + c.searchFlagsText()
+	for _, r := range res.Results {
 		if r.Trace != nil {
-			r.Trace.Bug = search.Bug
+			r.Trace.Bug = res.Bug
 			r.Trace.Command = command + explore.Flag("property", r.Property) + c.searchFlagsText()
 		}
 	}
-	if search.FaultTrace != nil {
-		search.FaultTrace.Bug, search.FaultTrace.Command = search.Bug, search.Command
+	if res.FaultTrace != nil {
+		res.FaultTrace.Bug, res.FaultTrace.Command = res.Bug, res.Command
 	}
 }
 
@@ -353,7 +345,7 @@ func (c *checkCmd) searchFlagsText() string {
 // commandToExplore returns the command that opens a trace in a browser. It leaves out what the page chooses anyway: the
 // first default scenario, and there the first known bug or else the first failure.
 func (c *checkCmd) commandToExplore(t *result.Trace) string {
-	spec := c.optionalEntry([]string{t.Spec}) // looks up the name; not nil, since the spec has just been searched
+	spec := c.optionalEntry([]string{t.Spec})
 	sel := selection{set: c.sel.set, fixes: c.sel.fixes}
 	if c.searchesBugs(spec) { // the search may have had further settings and fixes
 		sel.set, sel.fixes = explore.ShortestFlags(spec, t.Config)

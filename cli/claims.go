@@ -19,27 +19,27 @@ import (
 	"mc/traces"
 )
 
-// claimsCmd is one run of mc claims.
+// claimsCmd is mc claims.
 type claimsCmd struct {
 	*searcher
 	sel        selection
 	ids        []string
 	long, full bool
 
-	claims      []*claim
-	jobByConfig map[string]*job    // cases with the same configuration share a search
-	explained   map[[2]string]bool // the specs and properties whose traces were printed
+	claims    []*claim
+	shared    map[string]*search // by spec and selection: see sharedSearch
+	explained map[[2]string]bool // the specs and properties whose traces were printed
 
 	claimCounts   map[claimStatus]int
-	verdictCounts map[comparison]int
+	verdictCounts map[verdictMatch]int
 }
 
 // claim is a claim with its searches.
 type claim struct {
 	story.Claim
-	entry *model.Entry
-	cases []*scenarioCase
-	ofBug bool // whether it comes from the list of known bugs
+	entry     *model.Entry
+	scenarios []*claimScenario
+	ofBug     bool // whether it comes from the list of known bugs
 }
 
 // claimGroup is a part of the claims of a spec. They are printed in this order.
@@ -61,21 +61,21 @@ func (c *claim) group() claimGroup {
 	return ofReport
 }
 
-// scenarioCase is a case of a claim in one of its scenarios.
-type scenarioCase struct {
+// claimScenario has the verdicts that a claim expects in one scenario.
+type claimScenario struct {
 	*story.Verdicts
 	scenario string
-	job      *job // nil if the case is skipped
+	search   *search // nil if it is skipped because it takes long
 }
 
-// comparison is the result of comparing a verdict with the expected one. Its text follows their number.
-type comparison string
+// verdictMatch is whether a verdict is the expected one. Its text follows their number.
+type verdictMatch string
 
 const (
-	verdictAgrees     comparison = "agree"
-	verdictDiffers    comparison = "differ"
-	verdictIncomplete comparison = "incomplete"
-	verdictSkipped    comparison = "skipped (long)"
+	verdictAgrees     verdictMatch = "agree"
+	verdictDiffers    verdictMatch = "differ"
+	verdictIncomplete verdictMatch = "incomplete"
+	verdictSkipped    verdictMatch = "skipped (long)"
 )
 
 // claimStatus is the result for a whole claim. Its text follows their number.
@@ -94,8 +94,8 @@ var claimMarks = map[claimStatus]string{confirmed: "✓", refined: "≈", refute
 
 func claimsCommand(a *app) *cobra.Command {
 	c := &claimsCmd{
-		jobByConfig: map[string]*job{}, explained: map[[2]string]bool{},
-		claimCounts: map[claimStatus]int{}, verdictCounts: map[comparison]int{},
+		shared: map[string]*search{}, explained: map[[2]string]bool{},
+		claimCounts: map[claimStatus]int{}, verdictCounts: map[verdictMatch]int{},
 	}
 	cmd := &cobra.Command{
 		Use:   "claims [SPEC...]",
@@ -163,34 +163,32 @@ func (c *claimsCmd) plan() error {
 	return c.usageError()
 }
 
-// planClaim plans the searches that check a claim, a statement about a spec. Each case of the claim expects certain
-// verdicts, and gets a search for each of its scenarios. An invalid claim is recorded as an error of the spec.
+// planClaim plans the searches of a claim. An invalid claim is recorded as an error of the spec.
 func (c *claimsCmd) planClaim(e *model.Entry, stated story.Claim) *claim {
 	errorf := func(format string, args ...any) {
 		c.addError(&model.SpecError{Spec: e.Name, Err: fmt.Errorf("claim %s: %s", stated.ID, fmt.Sprintf(format, args...))})
 	}
-	if hasCases, hasReason := len(stated.Verdicts) > 0, stated.NotModelled != ""; hasCases == hasReason {
+	if hasVerdicts, hasReason := len(stated.Verdicts) > 0, stated.NotModelled != ""; hasVerdicts == hasReason {
 		errorf("want either verdicts or a reason why it is not modelled")
 	}
 	planned := &claim{Claim: stated, entry: e}
 	for i := range stated.Verdicts {
-		statedCase := &stated.Verdicts[i]
-		for _, sel := range catalog.Selections(statedCase) {
-			sc := &scenarioCase{Verdicts: statedCase, scenario: sel.Scenario}
-			for _, err := range c.planCase(e, sel, sc) {
+		expected := &stated.Verdicts[i]
+		for _, sel := range catalog.Selections(expected) {
+			sc := &claimScenario{Verdicts: expected, scenario: sel.Scenario}
+			for _, err := range c.planScenario(e, sel, sc) {
 				errorf("Verdicts[%d]: %v", i, err)
 			}
-			planned.cases = append(planned.cases, sc)
+			planned.scenarios = append(planned.scenarios, sc)
 		}
 	}
 	return planned
 }
 
-// planCase sets sc.job to the search that decides a case, which is one scenario of a claim. A long case gets no search
-// unless c.long is set. planCase returns the errors in the case, such as unknown settings or properties.
-func (c *claimsCmd) planCase(e *model.Entry, sel model.Selection, sc *scenarioCase) []error {
+// planScenario sets sc.search, and returns the errors in sc, such as unknown settings or properties.
+func (c *claimsCmd) planScenario(e *model.Entry, sel model.Selection, sc *claimScenario) []error {
 	var errs []error
-	t, err := newTarget(e, sel, sc.Properties())
+	s, err := newSearch(e, sel, sc.Properties())
 	for _, one := range splitErrors(err) {
 		if n, ok := errors.AsType[*machine.NameError](one); ok {
 			errs = append(errs, unknownName("", string(n.Kind), n.Name, n.Have))
@@ -198,20 +196,19 @@ func (c *claimsCmd) planCase(e *model.Entry, sel model.Selection, sc *scenarioCa
 			errs = append(errs, errors.Unwrap(one)) // removes the SelectionError, which only adds the name of the spec
 		}
 	}
-	if t.machine == nil { // the spec could not be built; after an unknown property, t is still usable
+	if s == nil {
 		return errs
 	}
 	if !sc.Long || c.long {
-		sc.job = c.sharedJob(t)
+		sc.search = c.sharedSearch(s)
 	}
-	return append(errs, sc.validate(t.machine)...)
+	return append(errs, sc.validate(s.machine)...)
 }
 
-// validate returns the errors in the expected verdicts of a case.
-func (sc *scenarioCase) validate(m *machine.Machine) []error {
+// validate returns the errors in the expected verdicts.
+func (sc *claimScenario) validate(m *machine.Machine) []error {
 	var errs []error
 	for _, p := range m.Properties {
-		// A property has two possible verdicts: a search finds a counterexample or witness, or it does not.
 		found, notFound := result.IfFound(p.Kind), result.IfNotFound(p.Kind)
 		if v, ok := catalog.Expected(sc.Verdicts)[p.Name]; ok && v != found && v != notFound {
 			errs = append(errs, fmt.Errorf("%s: want the verdict %s or %s", p.Name, found, notFound))
@@ -222,9 +219,7 @@ func (sc *scenarioCase) validate(m *machine.Machine) []error {
 		if slices.Contains(names[:i], name) {
 			errs = append(errs, fmt.Errorf("%s is named twice", name))
 		}
-		// Named also finds the members of a family, a group of properties with a common name.
-		isFamily := m.Named(name) != nil && m.Property(name) < 0
-		if isFamily {
+		if m.Named(name) != nil && m.Property(name) < 0 {
 			errs = append(errs, fmt.Errorf("%s is a family of properties; want its members", name))
 		}
 	}
@@ -234,17 +229,15 @@ func (sc *scenarioCase) validate(m *machine.Machine) []error {
 	return errs
 }
 
-// sharedJob returns the job that searches the configuration of a target, and adds the target's properties to it.
-// Claims about the same configuration share a job, so that it is searched only once.
-func (c *claimsCmd) sharedJob(t target) *job {
-	key := fmt.Sprint(t.entry.Name, model.SelectionOf(t.machine))
-	j := c.jobByConfig[key]
-	if j == nil {
-		j = c.verdictJob(t)
-		c.jobByConfig[key] = j
+// sharedSearch adds the properties of s to the one search that all claims with its settings and fixes share.
+func (c *claimsCmd) sharedSearch(s *search) *search {
+	key := fmt.Sprint(s.entry.Name, model.SelectionOf(s.machine))
+	if c.shared[key] == nil {
+		c.shared[key] = c.verdictSearch(s)
 	}
-	j.properties = appendNew(j.properties, t.properties...)
-	return j
+	shared := c.shared[key]
+	shared.properties = appendNew(shared.properties, s.properties...)
+	return shared
 }
 
 // run runs the searches and prints each claim with its status, then the verdicts that differ, then the counts.
@@ -258,15 +251,14 @@ func (c *claimsCmd) run() error {
 			break
 		}
 		c.printHeadings(i)
-		table, comparisons := c.compareClaim(cl) // expected and actual verdicts, as text and as values
-		status, explanation := cl.evaluate(comparisons)
-		c.count(status, comparisons)
-		const indent = 2
+		table, matches := c.compareClaim(cl)
+		status, explanation := cl.evaluate(matches)
+		c.count(status, matches)
 		textColumn := 9
 		if cl.ofBug {
 			textColumn = 22 // their IDs are longer
 		}
-		out.definition(indent, textColumn, claimMarks[status]+" "+cl.ID, cl.Text, explanation)
+		out.definition(2, textColumn, claimMarks[status]+" "+cl.ID, cl.Text, explanation)
 		if c.full {
 			fmt.Fprint(c.stdout, table)
 		} else if status == notAsExpected || c.hasBrokenSearch(cl) {
@@ -287,17 +279,17 @@ func (c *claimsCmd) run() error {
 
 // hasBrokenSearch reports whether a search of a claim has ended with an error of the spec or of mc.
 func (c *claimsCmd) hasBrokenSearch(cl *claim) bool {
-	return slices.ContainsFunc(cl.cases, func(sc *scenarioCase) bool {
-		return sc.job != nil && sc.job.result != nil && reasonOfEnding(sc.job.result) >= specError
+	return slices.ContainsFunc(cl.scenarios, func(sc *claimScenario) bool {
+		return sc.search != nil && sc.search.result != nil && reasonOfEnding(sc.search.result) >= specError
 	})
 }
 
 // count adds a claim and its verdicts to the counts, and records what they mean for the exit code.
-func (c *claimsCmd) count(status claimStatus, comparisons []comparison) {
+func (c *claimsCmd) count(status claimStatus, matches []verdictMatch) {
 	c.claimCounts[status]++
-	for _, comp := range comparisons {
-		c.verdictCounts[comp]++
-		switch comp {
+	for _, match := range matches {
+		c.verdictCounts[match]++
+		switch match {
 		case verdictDiffers:
 			c.record(claimDiffers)
 		case verdictIncomplete:
@@ -340,86 +332,79 @@ func (c *claimsCmd) printHeadings(i int) {
 	}
 }
 
-// evaluate returns the status of a claim, and an explanation unless it is confirmed. A claim is a statement about the
-// system, with the verdicts that its author expects. Each comparison is that of one such verdict with the actual one.
-func (c *claim) evaluate(comparisons []comparison) (status claimStatus, explanation string) {
+// evaluate returns the status of a claim, and an explanation unless it is confirmed.
+func (c *claim) evaluate(matches []verdictMatch) (status claimStatus, explanation string) {
 	switch {
-	case slices.Contains(comparisons, verdictDiffers):
+	case slices.Contains(matches, verdictDiffers):
 		return notAsExpected, "some verdicts are not as expected"
 	case c.NotModelled != "":
 		return notModelled, "not modelled: " + c.NotModelled
-	case slices.Contains(comparisons, verdictIncomplete):
+	case slices.Contains(matches, verdictIncomplete):
 		return undecided, "incomplete"
-	// The claim's author has noted that the verdicts show it to be false (Refuted), or true only in part (Refined).
 	case c.Refuted != "":
 		return refuted, "refuted: " + c.Refuted
 	case c.Refined != "":
 		return refined, "refined: " + c.Refined
-	case !slices.Contains(comparisons, verdictAgrees): // all searches were skipped
+	case !slices.Contains(matches, verdictAgrees): // all searches were skipped
 		return undecided, "skipped, because it takes long"
 	}
 	return confirmed, ""
 }
 
-// compareClaim compares the verdicts of a claim with the expected ones. A claim is a statement about a bug, and each of
-// its cases lists the verdicts that one search should find. compareClaim returns a table of the verdicts, and the
-// result of each comparison.
-func (c *claimsCmd) compareClaim(cl *claim) (table string, comparisons []comparison) {
+// compareClaim searches for the verdicts of a claim. It returns them as a table, and whether each is as expected.
+func (c *claimsCmd) compareClaim(cl *claim) (table string, matches []verdictMatch) {
 	var b strings.Builder
-	if len(cl.cases) > 0 {
+	if len(cl.scenarios) > 0 {
 		verdictRow{want: "expected", got: "found", states: "states", steps: "steps"}.print(&b)
 	}
-	for _, sc := range cl.cases {
-		search := c.resultOf(sc)
-		textWriter{&b}.text(2, sc.heading(search))
+	for _, sc := range cl.scenarios {
+		res := c.resultOf(sc)
+		textWriter{&b}.text(2, sc.heading(res))
 		// If the search has broken down, the verdicts do not show why. Print the whole report.
-		if search != nil && slices.Contains([]exitReason{specError, stepHangs, crashed}, reasonOfEnding(search)) {
-			c.record(reasonOfEnding(search))                                  // for the exit code
-			_ = traces.Report(&b, []result.Search{*search}, traces.Options{}) // b returns no errors
+		if res != nil && slices.Contains([]exitReason{specError, stepHangs, crashed}, reasonOfEnding(res)) {
+			c.record(reasonOfEnding(res))
+			_ = traces.Report(&b, []result.Search{*res}, traces.Options{})
 		}
 		for _, property := range sc.Properties() {
-			comparisons = append(comparisons, c.compareVerdict(&b, sc, search, property))
+			matches = append(matches, c.compareVerdict(&b, sc, res, property))
 		}
 	}
-	return b.String(), comparisons
+	return b.String(), matches
 }
 
-// runOf returns the run of a case. It returns nil if the case is skipped, or if c.ctx has ended.
-func (c *claimsCmd) resultOf(sc *scenarioCase) *result.Search {
-	if sc.job == nil {
+// resultOf returns nil if the search is skipped, or if c.ctx has ended.
+func (c *claimsCmd) resultOf(sc *claimScenario) *result.Search {
+	if sc.search == nil {
 		return nil
 	}
-	return c.await(sc.job)
+	return c.await(sc.search)
 }
 
-// heading returns the configuration of a case as a line of text. It adds how many states the spec's bound has cut off
-// in the run, which may be nil.
-func (sc *scenarioCase) heading(search *result.Search) string {
+// heading returns the scenario, its fixes and settings, and how many states were cut. res may be nil.
+func (sc *claimScenario) heading(res *result.Search) string {
 	var bounded string
-	if search != nil && search.Cut > 0 {
-		bounded = "bounded: " + plain.Count(search.Cut, "state") + " cut"
+	if res != nil && res.Cut > 0 {
+		bounded = "bounded: " + plain.Count(res.Cut, "state") + " cut"
 	}
 	return plain.Join("; ", sc.scenario, "fix "+cmp.Or(strings.Join(sc.Fix, ","), "off"), sc.Set.String(), bounded)
 }
 
-// compareVerdict prints the expected and the actual verdict on a property, and returns how they compare.
-// The run may be nil.
-func (c *claimsCmd) compareVerdict(w io.Writer, sc *scenarioCase, search *result.Search, property string) comparison {
+// compareVerdict prints the expected and the actual verdict on a property. res may be nil.
+func (c *claimsCmd) compareVerdict(w io.Writer, sc *claimScenario, res *result.Search, property string) verdictMatch {
 	want := catalog.Expected(sc.Verdicts)[property]
 	row := verdictRow{property: property, want: string(want)}
-	if search == nil || search.Result(property).Verdict == result.Incomplete {
-		comp := verdictIncomplete
-		if sc.job == nil { // no search was started for this case
-			comp = verdictSkipped
+	if res == nil || res.Result(property).Verdict == result.Incomplete {
+		match := verdictIncomplete
+		if sc.search == nil {
+			match = verdictSkipped
 		}
-		row.got = string(comp)
+		row.got = string(match)
 		row.print(w)
-		return comp
+		return match
 	}
-	r := search.Result(property)
-	row.got, row.states = string(r.Verdict), plain.Number(search.Distinct)
-	foundBehaviour := r.Verdict == result.IfFound(r.Kind) // Reachable for a witness, and otherwise Violated
-	if foundBehaviour {
+	r := res.Result(property)
+	row.got, row.states = string(r.Verdict), plain.Number(res.Distinct)
+	if r.Verdict == result.IfFound(r.Kind) {
 		row.steps = fmt.Sprint(r.Steps)
 	}
 	if r.Verdict == want {
@@ -428,26 +413,26 @@ func (c *claimsCmd) compareVerdict(w io.Writer, sc *scenarioCase, search *result
 	}
 	row.mark = "!"
 	row.print(w)
-	c.explainDifference(w, sc.job.target, r)
+	c.explainDifference(w, sc.search, r)
 	return verdictDiffers
 }
 
 // explainDifference prints the command that repeats an unexpected verdict. If that has a counterexample or witness, it
 // searches again and prints the trace: for the first such verdict of each property, or with --full for each.
-func (c *claimsCmd) explainDifference(w io.Writer, t target, r *result.Result) {
-	t.properties = []string{r.Property}
-	for _, line := range plain.WrapCommand(t.command(), 74) {
+func (c *claimsCmd) explainDifference(w io.Writer, shared *search, r *result.Result) {
+	s := c.verdictSearch(shared)
+	s.properties = []string{r.Property}
+	for _, line := range plain.WrapCommand(s.command(), 74) {
 		fmt.Fprintln(w, "      "+line)
 	}
-	key := [2]string{t.entry.Name, r.Property}
+	key := [2]string{s.entry.Name, r.Property}
 	if r.Verdict != result.IfFound(r.Kind) || c.explained[key] && !c.full {
 		return
 	}
 	c.explained[key] = true
-	j := c.verdictJob(t)
-	j.options.Behaviours = nil // all
-	if search := c.await(j); search != nil && search.Result(r.Property).Trace != nil {
-		fmt.Fprintf(w, "\n%s\n", traces.Text(search.Result(r.Property), traces.TextOptions{Full: c.full, Color: c.color}))
+	s.options.Behaviours = nil // all
+	if res := c.await(s); res != nil && res.Result(r.Property).Trace != nil {
+		fmt.Fprintf(w, "\n%s\n", traces.Text(res.Result(r.Property), traces.TextOptions{Full: c.full, Color: c.color}))
 	}
 }
 

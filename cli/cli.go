@@ -41,7 +41,7 @@ type Extension struct {
 	Configure func(*checker.Options)
 }
 
-// app is one run of the command line.
+// app is one invocation of the command line.
 type app struct {
 	specs     []*model.Entry
 	args      []string
@@ -61,13 +61,12 @@ func (a *app) run() int {
 	err := catchPanic(func() error {
 		root := a.rootCommand()
 		root.SetArgs(a.args)
-		root.SetOut(a.stdout) // for the help
 		return root.Execute()
 	})
 	// Flush also returns the error of an earlier write, which may be the reason why the command has failed.
 	writeErr := a.stdout.Flush()
 	if err == nil || errors.Is(err, writeErr) {
-		err = stdoutError(writeErr) // nil for a closed pipe
+		err = stdoutError(writeErr)
 	}
 	if err == nil {
 		return a.exitCode
@@ -78,7 +77,6 @@ func (a *app) run() int {
 	return exitCodeOfError(err)
 }
 
-// rootCommand returns the command with all subcommands.
 func (a *app) rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use: program,
@@ -154,14 +152,13 @@ func (a *app) adoptCommand(c *cobra.Command) *cobra.Command {
 	return c
 }
 
-// parseColor sets a.color from the value of --color.
 func (a *app) parseColor(when string) error {
 	switch when {
 	case "always":
 		a.color = true
 	case "never":
 		a.color = false
-	case "auto": // keep the default, which Main has set
+	case "auto":
 	default:
 		return errors.New("want auto, always or never")
 	}
@@ -176,8 +173,8 @@ func (a *app) logf(format string, args ...any) {
 // flush flushes standard output. It is no error if its reader has exited.
 func flush(stdout *bufio.Writer) error { return stdoutError(stdout.Flush()) }
 
-// stdoutError returns the error to report for a write to standard output. It is nil if the write has succeeded, or if
-// the reader of the pipe has exited, as head does.
+// stdoutError returns the error to report for a write to standard output. It is nil if the reader of the pipe has
+// exited, as head does.
 func stdoutError(writeErr error) error {
 	if writeErr == nil || errors.Is(writeErr, syscall.EPIPE) {
 		return nil

@@ -89,7 +89,7 @@ func TestProgress(t *testing.T) {
 	second.Distinct, second.Elapsed = 4_000_000, 20*time.Second
 
 	var out bytes.Buffer
-	p := &progress{target: target{entry: parsed, machine: &machine.Machine{Config: machine.Configuration{Scenario: "usual"}}},
+	p := &progress{search: &search{entry: parsed, machine: &machine.Machine{Config: machine.Configuration{Scenario: "usual"}}},
 		w: &out, memory: func() int64 { return 0 }}
 	p.update(first)
 	p.update(second)

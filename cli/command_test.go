@@ -14,19 +14,19 @@ import (
 	"mc/spec"
 )
 
-// TestCommand checks that the command of a run selects exactly the same search. It covers
+// TestCommand checks that the command of a search selects exactly the same search. It covers
 // all searches of claims and of mc check.
 func TestCommand(t *testing.T) {
 	a := &app{specs: spec.All}
-	targets, _ := (&selection{}).targets(a)
-	fixed, _ := (&selection{fixes: []string{"on"}, properties: []string{"all"}}).targets(a)
-	r := &claimsCmd{searcher: &searcher{app: a}, long: true, jobByConfig: map[string]*job{}}
+	searches, _ := (&selection{}).searches(a)
+	fixed, _ := (&selection{fixes: []string{"on"}, properties: []string{"all"}}).searches(a)
+	r := &claimsCmd{searcher: &searcher{app: a}, long: true, shared: map[string]*search{}}
 	if err := r.plan(); err != nil {
 		t.Fatal(err)
 	}
-	targets = slices.Concat(targets, fixed, mapSlice(slices.Collect(maps.Values(r.jobByConfig)), func(j *job) target { return j.target }))
+	searches = slices.Concat(searches, fixed, slices.Collect(maps.Values(r.shared)))
 	none := 0
-	for _, want := range targets {
+	for _, want := range searches {
 		line := want.command()
 		var s selection
 		f := pflag.NewFlagSet("check", pflag.ContinueOnError)
@@ -34,7 +34,7 @@ func TestCommand(t *testing.T) {
 		if err := f.Parse(strings.Fields(strings.TrimPrefix(line, "mc check "))); err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}
-		got, _ := s.targets(a)
+		got, _ := s.searches(a)
 		a.usageErrors = slices.DeleteFunc(a.usageErrors, func(err error) bool { // a claim may be that a setting has none
 			return strings.Contains(err.Error(), "has no effect")
 		})
@@ -51,8 +51,8 @@ func TestCommand(t *testing.T) {
 			none++
 		}
 	}
-	if len(targets) < 200 || none == 0 {
-		t.Errorf("only %d searches, %d without a scenario", len(targets), none)
+	if len(searches) < 200 || none == 0 {
+		t.Errorf("only %d searches, %d without a scenario", len(searches), none)
 	}
 }
 
@@ -68,7 +68,7 @@ func TestCommandQuotes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := (target{entry: e, machine: m}).command(); got != want {
+		if got := (&search{entry: e, machine: m}).command(); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
@@ -78,8 +78,8 @@ func TestCommandQuotes(t *testing.T) {
 // default that the scenario changes.
 func TestWithFix(t *testing.T) {
 	s := selection{scenarios: []string{"usual"}, set: []string{"most=2"}}
-	targets, _ := s.targets(&app{specs: []*model.Entry{parsed}})
-	fixed, err := targets[0].withFixes("on")
+	searches, _ := s.searches(&app{specs: []*model.Entry{parsed}})
+	fixed, err := searches[0].withFixes("on")
 	if want := "mc check --spec parsed --scenario usual --set most=2 --fix on"; err != nil || fixed.command() != want {
 		t.Errorf("got %s, %v, want %s", fixed.command(), err, want)
 	}

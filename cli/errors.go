@@ -21,7 +21,6 @@ func (a *app) addError(err error) { a.usageErrors = append(a.usageErrors, splitE
 // errorf records an error in the command line.
 func (a *app) errorf(format string, args ...any) { a.addError(fmt.Errorf(format, args...)) }
 
-// argErrorf records an argError.
 func (a *app) argErrorf(arg, value, format string, args ...any) {
 	a.addError(&argError{arg, value, fmt.Errorf(format, args...)})
 }
@@ -105,8 +104,7 @@ func nameHint(kind, name string, known []string) string {
 		return "there are none"
 	}
 	list := "want " + strings.Join(known, ", ")
-	tooLong := len(list) > 2*columns // more than two lines
-	if command := listingCommand[kind]; command != "" && tooLong {
+	if command := listingCommand[kind]; command != "" && len(list) > 2*columns {
 		return "see " + program + " " + command
 	}
 	return list

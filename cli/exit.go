@@ -60,23 +60,22 @@ const (
 )
 
 // reasonOfEnding returns the exit reason for how a search has ended, whatever its verdicts are.
-func reasonOfEnding(search *result.Search) exitReason {
+func reasonOfEnding(res *result.Search) exitReason {
 	switch {
-	case search.Crash != "":
+	case res.Crash != "":
 		return crashed
-	case errors.Is(search.Stopped, checker.ErrStepTimeout):
+	case errors.Is(res.Stopped, checker.ErrStepTimeout):
 		return stepHangs
-	case search.FaultTrace != nil:
+	case res.FaultTrace != nil:
 		return specError
-	case errors.Is(search.Stopped, checker.ErrNoInitialState):
+	case errors.Is(res.Stopped, checker.ErrNoInitialState):
 		return noInitialState
-	case search.Incomplete != "":
+	case res.Incomplete != "":
 		return incomplete
 	}
 	return asExpected
 }
 
-// reasonOfViolation maps the scope of a violated property to the exit reason.
 var reasonOfViolation = map[machine.Scope]exitReason{
 	machine.OnStates:     invariantViolated,
 	machine.OnSteps:      stepInvariantViolated,
@@ -84,16 +83,14 @@ var reasonOfViolation = map[machine.Scope]exitReason{
 	machine.OnBehaviours: temporalViolated,
 }
 
-// reasonOfRun returns the exit reason for a search and its verdicts. Reasons are ordered by severity, and the worst one
-// counts.
-func reasonOfSearch(search *result.Search) exitReason {
-	if search.Passed() {
+// reasonOfSearch returns the exit reason for a search and its verdicts.
+func reasonOfSearch(res *result.Search) exitReason {
+	if res.Passed() {
 		return asExpected
 	}
-	// The way in which the search has ended may be a failure itself. Even if it is none, a run that has not passed must
-	// not exit with 0, so it is at least incomplete, the mildest failure.
-	worst := max(incomplete, reasonOfEnding(search))
-	for _, r := range search.Results {
+	// A search that has not passed must not exit with 0.
+	worst := max(incomplete, reasonOfEnding(res))
+	for _, r := range res.Results {
 		switch {
 		case r.Verdict == result.Unreachable:
 			worst = max(worst, witnessUnreachable)

@@ -41,7 +41,7 @@ that contains the program.`,
 	out := fs.StringP("out", "o", "", "write the page to `FILE`")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		sel.addSpecs(a, args)
-		query := sel.pageParameters(a) // of the URL; it selects what the page opens with
+		query := sel.pageParameters(a)
 		var file *outputFile
 		if fs.Changed("out") {
 			if port != 0 || sel.flagsText() != "" {
@@ -64,15 +64,15 @@ that contains the program.`,
 	return cmd
 }
 
-// pageParameters returns the URL query with which the explorer's page opens the selected spec, scenario, settings and
-// fixes. If several scenarios are selected, the page opens the first one. Invalid flags are recorded as errors in a.
-func (s *selection) pageParameters(a *app) url.Values {
+// pageParameters returns the URL query with which the page opens the selected spec, scenario, settings and fixes. Of
+// several scenarios, it opens the first. Invalid flags are recorded as errors in a.
+func (sel *selection) pageParameters(a *app) url.Values {
 	params := url.Values{}
-	hasFlags := s.flagsText() != "" // other than --spec
-	if len(s.specs) == 0 && !hasFlags {
+	hasFlags := sel.flagsText() != "" // other than --spec
+	if len(sel.specs) == 0 && !hasFlags {
 		return params
 	}
-	e := a.requiredEntry(s.specs)
+	e := a.requiredEntry(sel.specs)
 	if e == nil {
 		return params
 	}
@@ -80,22 +80,22 @@ func (s *selection) pageParameters(a *app) url.Values {
 	if !hasFlags {
 		return params
 	}
-	targets, _ := s.targets(a)
-	if len(targets) == 0 {
+	searches, _ := sel.searches(a)
+	if len(searches) == 0 {
 		return params
 	}
-	t := targets[0]
-	if t.selection.Scenario != "" {
-		params.Set("scenario", t.selection.Scenario)
+	s := searches[0]
+	if s.selection.Scenario != "" {
+		params.Set("scenario", s.selection.Scenario)
 	}
-	for name, value := range t.selection.Set {
+	for name, value := range s.selection.Set {
 		params.Set("set."+name, fmt.Sprint(value))
 	}
-	if t.selection.Fixes() { // some fix is switched on
-		params["fix"] = t.selection.Fix
+	if s.selection.Fixes() {
+		params["fix"] = s.selection.Fix
 	}
-	if properties := t.propertyIndices(); len(t.properties) > 0 && len(properties) == 1 { // the URL can name only one
-		params.Set("property", t.machine.Properties[properties[0]].Name)
+	if properties := s.propertyIndices(); len(s.properties) > 0 && len(properties) == 1 { // the URL can name only one
+		params.Set("property", s.machine.Properties[properties[0]].Name)
 	}
 	return params
 }
@@ -106,9 +106,7 @@ const precomputeTimeout = 20 * time.Second
 // writeExplorer writes the explorer, an HTML page that runs mc in the browser, to a file. The page starts with the
 // named spec, or with all if the name is empty.
 func (a *app) writeExplorer(spec string, file *outputFile) error {
-	// The page contains this very program, compiled to WebAssembly.
-	const ownMainPackage = "" // Build looks up its import path
-	compiled, err := explore.Build(ownMainPackage)
+	compiled, err := explore.Build("")
 	if err != nil {
 		return fmt.Errorf("explore: %w", err)
 	}

@@ -81,13 +81,13 @@ func isStream(f *os.File) bool {
 	return !info.Mode().IsRegular() || os.SameFile(info, stdout) || os.SameFile(info, stderr)
 }
 
+// X
 // createTemporary creates a hidden file with a random name in the directory of f.path. Unlike os.CreateTemp, it uses
 // the default permissions.
 func (f *outputFile) createTemporary() (*os.File, error) {
 	dir, base := filepath.Split(f.path)
 	name := fmt.Sprintf(".%.50s.%08x", base, rand.Uint32()) // base is cut, since a name has at most 255 bytes
-	path := dir + name
-	return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	return os.OpenFile(dir+name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 }
 
 // write writes the file. Its error is an ioError that names the flag.

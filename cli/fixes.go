@@ -17,10 +17,10 @@ import (
 	"mc/traces"
 )
 
-// fixesCmd is one run of mc fixes.
+// fixesCmd is mc fixes.
 type fixesCmd struct {
 	*searcher
-	scenarios []target          // without the fixes to try
+	scenarios []*search         // without the fixes to try
 	fixes     []machine.Setting // in the order of the spec
 
 	maxSize int // of the sets to try
@@ -48,7 +48,6 @@ type counterexample struct {
 	loop     int
 }
 
-// fixesCommand returns the command mc fixes.
 func fixesCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fixes [SPEC]",
@@ -69,13 +68,11 @@ If the spec lists known bugs, fixes prints the minimal sets for each bug, unless
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		sel.addSpecs(a, args)
 		e := a.requiredEntry(sel.specs)
-		f.scenarios, _ = sel.targets(a) // one search for each selected scenario
-		// The calls above record their errors in a.
+		f.scenarios, _ = sel.searches(a)
 		if err := a.usageError(); err != nil {
 			return err
 		}
-		// Fixes are settings of the spec, so the first scenario supplies the list.
-		f.fixes = filter(f.scenarios[0].machine.Config.Settings, func(s machine.Setting) bool { return s.Fix })
+		f.fixes = filter(f.scenarios[0].machine.Config.Settings, func(fix machine.Setting) bool { return fix.Fix })
 		if f.fixes == nil {
 			return fmt.Errorf("%s: the spec has no fixes", e.Name)
 		}
@@ -88,23 +85,22 @@ If the spec lists known bugs, fixes prints the minimal sets for each bug, unless
 	return cmd
 }
 
-// run prints the minimal sets of fixes, and what each fix does by itself. It first searches each scenario without
-// fixes, and with each single fix. A job is one such search.
+// run prints the minimal sets of fixes, and what each fix does by itself.
 func (f *fixesCmd) run() error {
-	unfixed := mapSlice(f.scenarios, f.verdictJob)
+	unfixed := mapSlice(f.scenarios, f.verdictSearch)
 	all := slices.Clone(unfixed)
-	alone := map[string][]*job{} // by fix, a job for each scenario
+	alone := map[string][]*search{} // by fix, a search for each scenario
 	for _, fix := range f.fixes {
-		targets, err := f.scenariosWith(fix.Name)
+		searches, err := f.scenariosWith(fix.Name)
 		if err != nil {
 			return err
 		}
-		alone[fix.Name] = mapSlice(targets, f.verdictJob)
+		alone[fix.Name] = mapSlice(searches, f.verdictSearch)
 		all = append(all, alone[fix.Name]...)
 	}
 	f.start()
-	for _, j := range all {
-		if f.completeResult(j) == nil { // the search was not completed, and completeRun has logged why
+	for _, s := range all {
+		if f.completeResult(s) == nil {
 			return f.giveUp()
 		}
 	}
@@ -124,19 +120,16 @@ func (f *fixesCmd) run() error {
 
 // giveUp ends the command without a full answer. It sets the exit code, and prints the reason as the last line.
 func (f *fixesCmd) giveUp() error {
-	reason := f.setExitCode()
-	return f.printLastLine(reason)
+	return f.printLastLine(f.setExitCode())
 }
 
-// printEachFix prints what each fix changes by itself. unfixed has a search for each scenario without fixes, and alone
-// has, by the name of a fix, the same searches with only that fix.
-func (f *fixesCmd) printEachFix(unfixed []*job, alone map[string][]*job) {
+// printEachFix prints what each fix changes by itself.
+func (f *fixesCmd) printEachFix(unfixed []*search, alone map[string][]*search) {
 	out := textWriter{f.stdout}
 	out.heading("Each fix by itself")
 	for _, fix := range f.fixes {
-		const nameIndent, textIndent = 2, 6
 		description := append([]string{fix.Doc}, effectLines(unfixed, alone[fix.Name])...)
-		out.definition(nameIndent, textIndent, fixTitle(fix), description...)
+		out.definition(2, 6, fixTitle(fix), description...)
 	}
 }
 
@@ -147,30 +140,29 @@ func fixTitle(fix machine.Setting) string {
 	return fix.Name
 }
 
-// scenariosWith returns the target of each scenario with the given fixes.
-func (f *fixesCmd) scenariosWith(fixes ...string) ([]target, error) {
-	var targets []target
+// scenariosWith returns a search of each scenario with the given fixes.
+func (f *fixesCmd) scenariosWith(fixes ...string) ([]*search, error) {
+	var searches []*search
 	for _, scenario := range f.scenarios {
-		t, err := scenario.withMoreFixes(fixes)
+		s, err := scenario.withMoreFixes(fixes)
 		if err != nil {
 			return nil, err
 		}
-		targets = append(targets, t)
+		searches = append(searches, s)
 	}
-	return targets, nil
+	return searches, nil
 }
 
-// completeRun waits for a job, and returns its run if the search ran to its end or stopped at the first violation.
-// Otherwise it logs the reason, records it for the exit code, and returns nil.
-func (f *fixesCmd) completeResult(j *job) *result.Search {
-	search := f.awaitOrSkip(j)
-	reason := reasonOfEnding(search)
-	ranToEnd := reason == asExpected // no crash, spec error or limit has ended it; it may have found violations
-	if ranToEnd || errors.Is(search.Stopped, checker.ErrStoppedAtFirst) {
-		return search
+// completeResult returns the result of a search that ran to its end or stopped at the first violation. Otherwise it
+// logs the reason, records it for the exit code, and returns nil.
+func (f *fixesCmd) completeResult(s *search) *result.Search {
+	res := f.awaitOrSkip(s)
+	reason := reasonOfEnding(res)
+	if reason == asExpected || errors.Is(res.Stopped, checker.ErrStoppedAtFirst) {
+		return res
 	}
 	f.record(reason)
-	f.logf("%s --fix %s: %s", j, cmp.Or(strings.Join(j.selection.Fix, ","), "off"), cmp.Or(search.Crash, search.Incomplete))
+	f.logf("%s --fix %s: %s", s, cmp.Or(strings.Join(s.selection.Fix, ","), "off"), cmp.Or(res.Crash, res.Incomplete))
 	return nil
 }
 
@@ -181,8 +173,8 @@ const maxFixSets = 1 << 14
 // increasing size, and skips only supersets of a minimal set. It cannot start from the full set and remove fixes,
 // because a fix may itself break a property. It stops at the first search that is incomplete.
 func (f *fixesCmd) findMinimalSets() error {
-	sets := [][]string{nil} // the sets of the current size; at first only the empty set
-	total := 0              // the number of sets of all sizes so far
+	sets := [][]string{nil} // of the current size
+	total := 0
 	f.counterexamples = make([][]counterexample, len(f.scenarios))
 	for len(sets) > 0 {
 		if f.decidedSizes > f.maxSize {
@@ -198,10 +190,8 @@ func (f *fixesCmd) findMinimalSets() error {
 			if f.containsMinimalSet(set) {
 				continue
 			}
-			// If bounded is true, the answer holds only for the states within the spec's bound.
 			repairs, bounded, err := f.repairsEverything(set)
-			searchIncomplete := f.worst != asExpected
-			if err != nil || searchIncomplete {
+			if err != nil || f.worst != asExpected {
 				return err
 			}
 			if repairs {
@@ -222,9 +212,9 @@ func (f *fixesCmd) findMinimalSets() error {
 func (f *fixesCmd) extensions(set []string) [][]string {
 	next := 0
 	if len(set) > 0 {
-		next = 1 + slices.IndexFunc(f.fixes, func(s machine.Setting) bool { return s.Name == set[len(set)-1] })
+		next = 1 + slices.IndexFunc(f.fixes, func(fix machine.Setting) bool { return fix.Name == set[len(set)-1] })
 	}
-	return mapSlice(f.fixes[next:], func(s machine.Setting) []string { return append(slices.Clone(set), s.Name) })
+	return mapSlice(f.fixes[next:], func(fix machine.Setting) []string { return append(slices.Clone(set), fix.Name) })
 }
 
 func (f *fixesCmd) containsMinimalSet(set []string) bool {
@@ -239,45 +229,45 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 		if len(f.counterexamples[i]) == 0 {
 			continue
 		}
-		t, err := scenario.withMoreFixes(fixes)
+		s, err := scenario.withMoreFixes(fixes)
 		if err != nil {
 			return false, false, err
 		}
 		applies := false // also if Use fails; the search then reports that
-		_ = t.machine.Use(f.ctx, func() {
-			applies = slices.ContainsFunc(f.counterexamples[i], func(c counterexample) bool { return c.appliesTo(t) })
+		_ = s.machine.Use(f.ctx, func() {
+			applies = slices.ContainsFunc(f.counterexamples[i], func(c counterexample) bool { return c.appliesTo(s) })
 		})
 		if applies {
 			return false, false, nil
 		}
 	}
 	for i, scenario := range f.scenarios {
-		t, err := scenario.withMoreFixes(fixes)
+		s, err := scenario.withMoreFixes(fixes)
 		if err != nil {
 			return false, false, err
 		}
-		if lacksProperty(t, scenario) {
+		if lacksProperty(s, scenario) {
 			return false, false, nil
 		}
-		j := f.verdictJob(t)
-		j.options.Behaviours = exceptWitnesses(t.machine) // build counterexamples, for later calls to replay
-		j.options.StopAtFirst = true
-		search := f.completeResult(j)
-		if search == nil {
+		s = f.verdictSearch(s)
+		s.options.Behaviours = exceptWitnesses(s.machine) // build counterexamples, for later calls to replay
+		s.options.StopAtFirst = true
+		res := f.completeResult(s)
+		if res == nil {
 			return false, false, nil
 		}
-		f.counterexamples[i] = append(f.counterexamples[i], counterexamplesOf(search)...)
-		if !search.Passed() {
+		f.counterexamples[i] = append(f.counterexamples[i], counterexamplesOf(res)...)
+		if !res.Passed() {
 			return false, false, nil
 		}
-		bounded = bounded || search.Cut > 0 // Cut counts the states beyond the bound
+		bounded = bounded || res.Cut > 0
 	}
 	return true, bounded, nil
 }
 
 // lacksProperty reports whether a search with a fix lacks a property that the spec has without the fix. A fix
 // that removes a property has not repaired it.
-func lacksProperty(fixed, unfixed target) bool {
+func lacksProperty(fixed, unfixed *search) bool {
 	requested := unfixed.machine.Requested(unfixed.propertyIndices())
 	return slices.ContainsFunc(requested, func(i int) bool {
 		p := &unfixed.machine.Properties[i]
@@ -288,10 +278,9 @@ func lacksProperty(fixed, unfixed target) bool {
 	})
 }
 
-// counterexamplesOf returns the violations of a run, in a form that can be replayed with other fixes.
-func counterexamplesOf(search *result.Search) []counterexample {
+func counterexamplesOf(res *result.Search) []counterexample {
 	var all []counterexample
-	for _, r := range search.Results {
+	for _, r := range res.Results {
 		if r.Verdict == result.Violated && r.Trace != nil {
 			all = append(all, counterexample{
 				property: r.Property, initial: r.Behaviour.States[0], steps: r.Trace.Instances(), loop: r.Behaviour.Loop,
@@ -303,13 +292,13 @@ func counterexamplesOf(search *result.Search) []counterexample {
 
 // appliesTo reports whether the steps of c are a counterexample for t too. If in doubt it returns false,
 // which only costs a search.
-func (c *counterexample) appliesTo(t target) bool {
-	m := t.machine
+func (c *counterexample) appliesTo(s *search) bool {
+	m := s.machine
 	property := m.Property(c.property)
-	if !slices.Contains(t.propertyIndices(), property) { // a search would not check it
+	if !slices.Contains(s.propertyIndices(), property) { // a search would not check it
 		return false
 	}
-	if len(m.Init) == 0 || len(c.initial) != m.StateBytes { // c.initial cannot be an initial state of m
+	if len(m.Init) == 0 || len(c.initial) != m.StateBytes {
 		return false
 	}
 	b, stopped := m.Follow(c.initial, c.steps)
@@ -326,16 +315,15 @@ func (c *counterexample) appliesTo(t target) bool {
 	return m.Verify(b, machine.Goal{Property: property}) == nil
 }
 
-// printMinimalSets prints the minimal sets of fixes that repair everything.
 func (f *fixesCmd) printMinimalSets() {
 	out, title := textWriter{f.stdout}, specTitle(f.scenarios[0].entry)
-	allSetsDecided := f.decidedSizes > len(f.fixes) // the sizes go from 0 to len(f.fixes)
+	allSetsDecided := f.decidedSizes > len(f.fixes)
 	switch {
 	case len(f.minimal) == 0 && allSetsDecided:
 		out.text(0, title+": no set of fixes makes all checked properties hold")
 	case len(f.minimal) == 0:
 		out.text(0, title+": no set of fixes with which all checked properties hold was found so far")
-	case len(f.minimal[0].names) == 0: // the empty set suffices
+	case len(f.minimal[0].names) == 0:
 		out.text(0, title+": all checked properties hold without a fix")
 		if f.minimal[0].bounded {
 			out.text(2, "bounded: some states were cut")
@@ -353,13 +341,11 @@ func (f *fixesCmd) printMinimalSets() {
 // setText returns the names of a set of fixes. It adds a note if the set equals what --fix complete selects,
 // and another if the searches that confirmed it were cut by the spec's bound.
 func (f *fixesCmd) setText(set fixSet) string {
-	t := f.scenarios[0] // the fixes belong to the spec, so any scenario will do
-	// The values "on" and "complete" of --fix each stand for several fixes. Abbreviate the list with "on" if possible.
-	names := explore.ShortestFixes(t.entry, t.selection, set.names, "on")
+	s := f.scenarios[0]
+	names := explore.ShortestFixes(s.entry, s.selection, set.names, "on")
 	text := strings.Join(names, " + ")
-	complete, err := t.withFixes("complete")
-	declaresComplete := len(t.entry.Bugs) > 0
-	if err == nil && declaresComplete && slices.Equal(complete.enabledFixes(), set.names) {
+	complete, err := s.withFixes("complete")
+	if err == nil && len(s.entry.Bugs) > 0 && slices.Equal(complete.enabledFixes(), set.names) {
 		text += " (--fix complete)"
 	}
 	if set.bounded {
@@ -370,30 +356,28 @@ func (f *fixesCmd) setText(set fixSet) string {
 
 // printScope prints what limits the result: the sets of fixes that were not tried, the scenarios, and the bounds of
 // their searches.
-func (f *fixesCmd) printScope(jobs []*job) {
+func (f *fixesCmd) printScope(searches []*search) {
 	const indent = 2
 	out := textWriter{f.stdout}
-	// The command tries the sets of fixes by size, from the empty set on. It may have stopped before the largest.
-	smallestUndecided := f.decidedSizes
-	if smallestUndecided <= len(f.fixes) {
-		out.text(indent, "incomplete: not all sets of "+plain.Count(smallestUndecided, "fix")+" or more were tried")
+	if f.decidedSizes <= len(f.fixes) {
+		out.text(indent, "incomplete: not all sets of "+plain.Count(f.decidedSizes, "fix")+" or more were tried")
 	}
-	names := mapSlice(jobs, func(j *job) string { return j.selection.Scenario })
-	if names[0] != "" { // "" stands for no scenario
+	names := mapSlice(searches, func(s *search) string { return s.selection.Scenario })
+	if names[0] != "" {
 		out.text(indent, "scenarios: "+strings.Join(names, ", "))
 	}
-	out.text(indent, traces.Bounds(mapSlice(jobs, func(j *job) result.Search { return *j.result })...))
+	out.text(indent, traces.Bounds(mapSlice(searches, func(s *search) result.Search { return *s.result })...))
 }
 
-// effectLines describes how a fix changes the verdicts. Both lists have a finished job for each scenario.
-func effectLines(unfixed, fixed []*job) []string {
+// effectLines describes how a fix changes the verdicts. Both lists have a finished search for each scenario.
+func effectLines(unfixed, fixed []*search) []string {
 	var properties, repaired, partlyRepaired, broken []string
-	for _, j := range unfixed {
-		properties = appendNew(properties, mapSlice(j.result.Results, func(r result.Result) string { return r.Property })...)
+	for _, s := range unfixed {
+		properties = appendNew(properties, mapSlice(s.result.Results, func(r result.Result) string { return r.Property })...)
 	}
 	for _, property := range properties {
 		e, name := effectOn(property, unfixed, fixed), property
-		if e.bounded { // the spec's bound has cut off states, so a repair is proved only within it
+		if e.bounded {
 			name += " (bounded)"
 		}
 		switch {
@@ -423,17 +407,15 @@ func effectLines(unfixed, fixed []*job) []string {
 // fixEffect is what a fix does to a property. Each field is true if it is so in some scenario.
 type fixEffect struct{ repairs, leavesOpen, breaks, bounded bool }
 
-// effectOn compares the verdicts on a property without and with a fix. The jobs unfixed[i] and fixed[i] have searched
-// the same scenario.
-func effectOn(property string, unfixed, fixed []*job) fixEffect {
+// effectOn compares the verdicts on a property without and with a fix, scenario by scenario.
+func effectOn(property string, unfixed, fixed []*search) fixEffect {
 	var e fixEffect
 	for i := range fixed {
 		before, after := unfixed[i].result.Result(property), fixed[i].result.Result(property)
 		if before == nil || after == nil {
 			continue
 		}
-		cutOff := after.Bound > 0 // the spec's bound has cut off states, so the verdict covers only the others
-		e.bounded = e.bounded || cutOff
+		e.bounded = e.bounded || after.Bound > 0
 		switch {
 		case before.Fails() && after.Holds():
 			e.repairs = true

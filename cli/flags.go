@@ -92,10 +92,8 @@ func (a *app) handleFlagError(c *cobra.Command, err error) error {
 		args = slices.Concat(args[:i], args[i+1:])
 		err = c.ParseFlags(args)
 	}
-	// Help topics and cobra's own commands would not report the recorded errors, so return those here. They are the
-	// subcommands that belong to no group of the help.
-	isHelpOrBuiltIn := c.HasParent() && c.GroupID == ""
-	if isHelpOrBuiltIn {
+	// Help topics and cobra's own commands, which belong to no group, would not report the recorded errors.
+	if c.HasParent() && c.GroupID == "" {
 		return a.usageError()
 	}
 	return c.RunE(c, c.Flags().Args())

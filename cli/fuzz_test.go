@@ -88,8 +88,8 @@ func FuzzFlags(f *testing.F) {
 			if len(sel.specs) == 0 {
 				sel.specs = []string{"parsed"}
 			}
-			var found []target
-			if !accepted(func(a *app) { found, _ = sel.targets(a) }) {
+			var found []*search
+			if !accepted(func(a *app) { found, _ = sel.searches(a) }) {
 				continue
 			}
 			if len(found) != max(1, len(sel.scenarios)) {
@@ -103,7 +103,7 @@ func FuzzFlags(f *testing.F) {
 						again.set = append(again.set, s.Name+"="+s.Value)
 					}
 				}
-				if !accepted(func(a *app) { found, _ = again.targets(a) }) || !reflect.DeepEqual(found[0].machine.Config.Settings, c.Settings) {
+				if !accepted(func(a *app) { found, _ = again.searches(a) }) || !reflect.DeepEqual(found[0].machine.Config.Settings, c.Settings) {
 					t.Errorf("%+v: got %v, then %v", sel, c.Settings, found)
 				}
 			}

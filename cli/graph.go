@@ -27,25 +27,24 @@ var graphFormat = traces.Format{
 // writeGraph writes the state graph of the first search that has found a violation, or else of the first search.
 func writeGraph(w io.Writer, d *traces.Document, _ traces.Options) error {
 	searches := d.AllSearches()
-	// The graph needs a search, an initial state, and a property whose violations it marks.
 	if len(searches) == 0 || len(searches[0].Machine.Init) == 0 || len(searches[0].Results) == 0 {
 		return errors.New("there are no states to draw")
 	}
-	search, property := propertyToGraph(searches)
+	res, property := propertyToGraph(searches)
 	var g *traces.StateGraph
 	var err error
-	m := search.Machine
+	m := res.Machine
 	refused := m.Use(context.Background(), func() { g, err = stateGraph(m, m.Property(property)) })
 	if err := cmp.Or(refused, err); err != nil {
 		return err
 	}
-	g.Search = search
+	g.Search = res
 	_, err = io.WriteString(w, g.Dot())
 	return err
 }
 
 // propertyToGraph returns the first violated safety property, or else the first property.
-func propertyToGraph(searches []result.Search) (search *result.Search, property string) {
+func propertyToGraph(searches []result.Search) (res *result.Search, property string) {
 	for i := range searches {
 		for _, r := range searches[i].Results {
 			if r.Verdict == result.Violated && !r.Kind.Temporal() {
@@ -56,8 +55,7 @@ func propertyToGraph(searches []result.Search) (search *result.Search, property 
 	return &searches[0], searches[0].Results[0].Property
 }
 
-// phaseOf returns the part of a state's picture that names its phase. A graph draws all states of a phase as one node.
-// The part consists of the rows that the spec marks with Picture.Phase, and is nil if the spec marks none.
+// phaseOf returns the rows of a state's picture that the spec marks with Picture.Phase, or nil.
 //
 // Boxes at numbered positions, such as the entries of a log, are left out: they would split a phase into many nodes.
 func phaseOf(m *machine.Machine, state []byte) []machine.Row {
@@ -72,16 +70,15 @@ func phaseOf(m *machine.Machine, state []byte) []machine.Row {
 	return rows
 }
 
-// stateGraph returns the graph of all states of m, with the violations of a property marked. A spec may mark rows of
-// its picture of a state as the phase of that state. Then all states with the same phase become one node.
+// stateGraph returns the graph of all states of m, with the violations of a property marked. All states with the same
+// phase become one node.
 func stateGraph(m *machine.Machine, property int) (*traces.StateGraph, error) {
 	o := stategraph.Options{Properties: []int{property}, MaxNodes: maxGraphNodes, MaxStates: maxGraphStates}
 	pictureOf := func(state []byte) []machine.Row {
 		onlyState := &machine.Behaviour{States: [][]byte{state}, Loop: machine.NoLoop}
 		return describe.Pictures(describe.Trace(m, onlyState))[0]
 	}
-	hasPhases := phaseOf(m, m.Init[0]) != nil
-	if hasPhases {
+	if phaseOf(m, m.Init[0]) != nil {
 		pictureOf = func(state []byte) []machine.Row { return phaseOf(m, state) }
 		o.Group = func(state []byte) string { return fmt.Sprint(phaseOf(m, state)) }
 	}
@@ -99,7 +96,7 @@ func stateGraph(m *machine.Machine, property int) (*traces.StateGraph, error) {
 func drawableGraph(
 	m *machine.Machine, space *stategraph.Graph, p *machine.Property, pictureOf func(state []byte) []machine.Row,
 ) *traces.StateGraph {
-	violation := cmp.Or(result.Meaning(p, result.Violated), p.Name+" is violated") // the spec's own words, if it has any
+	violation := cmp.Or(result.Meaning(p, result.Violated), p.Name+" is violated")
 	g := &traces.StateGraph{Violation: violation, States: space.States}
 	for _, n := range space.Nodes {
 		// Shows lists the properties that a node or arc violates, and only p was checked.

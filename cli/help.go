@@ -55,8 +55,7 @@ func flagsHelp(all *pflag.FlagSet, advanced bool) string {
 	inSecondPart := false
 	all.VisitAll(func(f *pflag.Flag) {
 		inSecondPart = inSecondPart || f.Name == firstAdvancedFlag
-		isAdvanced := inSecondPart && f.Name != "help"
-		if isAdvanced == advanced {
+		if advanced == (inSecondPart && f.Name != "help") {
 			part.AddFlag(f)
 		}
 	})

@@ -65,8 +65,7 @@ match the run violate a property. The other codes are those of check.`,
 		if len(sel.specs) > 0 {
 			return c.checkGivenRun(internalActions, files)
 		}
-		// Without --spec, only the inherited, global flags are allowed. errorf records an error for each other flag
-		// that was set, and diagnoseLogs returns these errors together with its own.
+		// Without --spec, only the global flags are allowed.
 		fs.Visit(func(f *pflag.Flag) {
 			if cmd.InheritedFlags().Lookup(f.Name) == nil {
 				a.errorf("--%s needs --spec", f.Name)
@@ -89,9 +88,9 @@ func knownReleases(specs []*model.Entry) (text string) {
 
 // diagnoseLogs looks for the bugs of all specs in log files, and sets the exit code.
 func (a *app) diagnoseLogs(files []string) error {
-	bugsBySystem := logs.Of(a.specs) // for each real system, the bugs that its logs can show
+	bugsBySystem := logs.Of(a.specs)
 	switch {
-	case len(bugsBySystem) == 0: // no spec can diagnose logs; the command can only validate a trace, with --spec
+	case len(bugsBySystem) == 0: // then the command can only check a given run
 		a.errorf("missing --spec")
 	case len(files) == 0:
 		a.errorf("want log files")
@@ -140,7 +139,7 @@ func printBugs(out textWriter, bugs *logs.Bugs, in *logs.Logs) exitReason {
 	for _, s := range bugs.Signatures {
 		if diagnoses := s.Diagnose(in); len(diagnoses) > 0 {
 			diagnosed = append(diagnosed, diagnosedBug{s, diagnoses})
-		} else if s.Needs != "" { // the logs that would show the bug are missing, and Needs names them
+		} else if s.Needs != "" {
 			unmetNeeds = append(unmetNeeds, s.Bug+" needs "+s.Needs)
 		}
 	}
@@ -197,7 +196,7 @@ func printDiagnoses(out textWriter, s *logs.Signature, diagnoses []logs.Diagnosi
 
 // checkGivenRun checks the run in some files, prints and writes the results, and sets the exit code.
 func (c *checkCmd) checkGivenRun(internalActions, names []string) error {
-	t := c.planGivenRun(internalActions, names)
+	s := c.planGivenRun(internalActions, names)
 	var files []conformance.File
 	for _, name := range names {
 		in := os.Stdin
@@ -214,28 +213,28 @@ func (c *checkCmd) checkGivenRun(internalActions, names []string) error {
 	if err := c.usageError(); err != nil {
 		return err
 	}
-	var search *result.Search
+	var res *result.Search
 	var err error
-	refused := t.machine.Use(context.Background(), func() {
-		search, err = conformance.CheckRun(t.machine, internalActions, t.propertyIndices(), files...)
+	refused := s.machine.Use(context.Background(), func() {
+		res, err = conformance.CheckRun(s.machine, internalActions, s.propertyIndices(), files...)
 	})
 	if err := cmp.Or(refused, err); isError[*machine.Fault](err) {
-		return &model.SpecError{Spec: t.entry.Name, Err: err}
+		return &model.SpecError{Spec: s.entry.Name, Err: err}
 	} else if err != nil {
 		return err
 	}
-	search.Bug, search.Location = t.entry.Bug, catalog.Location(t.entry)
-	if len(t.properties) > 0 && !slices.Contains(t.properties, "all") && search.LeftOut != nil {
-		search.Incomplete = cmp.Or(search.Incomplete, "a property that --property names cannot be checked on this run")
+	res.Bug, res.Location = s.entry.Bug, catalog.Location(s.entry)
+	if len(s.properties) > 0 && !slices.Contains(s.properties, "all") && res.LeftOut != nil {
+		res.Incomplete = cmp.Or(res.Incomplete, "a property that --property names cannot be checked on this run")
 	}
-	reason := reasonOfSearch(search)
+	reason := reasonOfSearch(res)
 	c.exitCode = reason.code()
-	c.doc = traces.Document{Exit: c.exitCode, Searches: []result.Search{*search}}
+	c.doc = traces.Document{Exit: c.exitCode, Searches: []result.Search{*res}}
 	c.report.Text.Color = c.color
 
 	text := reason.String()
 	switch {
-	case search.Result(conformance.Match).Fails() && reason == invariantViolated:
+	case res.Result(conformance.Match).Fails() && reason == invariantViolated:
 		text = "the spec does not allow the run"
 	case reason == asExpected:
 		text = "the spec allows the run, and it violates no checked property"
@@ -243,9 +242,9 @@ func (c *checkCmd) checkGivenRun(internalActions, names []string) error {
 	return errors.Join(c.print(&c.doc), c.printLastLine(text), c.writeOutputs())
 }
 
-// planGivenRun returns the target against which a run is checked. It records the errors in the command line; then the
-// target may be empty.
-func (c *checkCmd) planGivenRun(internalActions, files []string) target {
+// planGivenRun returns the scenario and the properties against which a given run is checked. It records the errors in
+// the command line, and may then return nil.
+func (c *checkCmd) planGivenRun(internalActions, files []string) *search {
 	if len(files) == 0 {
 		c.errorf("want a file with the run")
 	}
@@ -253,16 +252,16 @@ func (c *checkCmd) planGivenRun(internalActions, files []string) target {
 	if slices.ContainsFunc(c.outputs, func(o output) bool { return o.Name == graphFormat.Name }) {
 		c.argErrorf("--out", graphFormat.Name, "shows all states, not a run; want another format, such as dot")
 	}
-	targets, _ := c.sel.targets(c.app)
-	if len(c.sel.specs) > 1 || len(c.sel.scenarios) > 0 && len(targets) > 1 {
+	searches, _ := c.sel.searches(c.app)
+	if len(c.sel.specs) > 1 || len(c.sel.scenarios) > 0 && len(searches) > 1 {
 		c.errorf("want one spec and scenario")
 	}
-	if len(targets) == 0 {
-		return target{}
+	if len(searches) == 0 {
+		return nil
 	}
-	known := mapSlice(targets[0].machine.Actions, func(action machine.Action) string { return action.Name })
+	known := mapSlice(searches[0].machine.Actions, func(action machine.Action) string { return action.Name })
 	for _, name := range without(internalActions, known) {
 		c.addError(unknownName("--internal", "action", name, known))
 	}
-	return targets[0]
+	return searches[0]
 }

@@ -26,7 +26,7 @@ func (x Extension) Main(specs []*model.Entry) int {
 	a := &app{extension: x, specs: specs, args: os.Args[1:], stdout: bufio.NewWriter(os.Stdout), stderr: os.Stderr}
 	// See https://no-color.org: any non-empty value disables colours.
 	a.color = isTerminal(os.Stdout) && os.Getenv("NO_COLOR") == ""
-	setPanicOnExit0(true) // a spec that calls os.Exit(0) must not end mc as if everything held
+	setPanicOnExit0(true)
 	defer setPanicOnExit0(false)
 	return a.run()
 }

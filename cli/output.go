@@ -53,8 +53,7 @@ func formatOfFile(path string) (traces.Format, bool) {
 	return traces.Format{}, false
 }
 
-// parseOutput parses a value of --out that is FORMAT=FILE, or a FILE with a known extension. The third form,
-// DIR/, is handled before this call, and appears here only in an error.
+// parseOutput parses a value of --out that is FORMAT=FILE, or a FILE with a known extension.
 func parseOutput(text string) (output, error) {
 	names := mapSlice(formats(), func(f traces.Format) string { return f.Name })
 	name, path, hasFormat := strings.Cut(text, "=")
@@ -79,16 +78,14 @@ func isDirectory(text string) bool {
 		return info.IsDir()
 	}
 	endsInSlash := text != "" && os.IsPathSeparator(text[len(text)-1])
-	namesFormat := strings.Contains(text, "=") // FORMAT=FILE
-	return endsInSlash && !namesFormat
+	return endsInSlash && !strings.Contains(text, "=")
 }
 
 // planOutputs adds an output for each value of --out, and records an error for each invalid one. No output may
 // overwrite the checkpoint file, which is nil if there is none.
 func (c *checkCmd) planOutputs(checkpoint *outputFile) {
 	// After an invalid flag, the command line is parsed again, which repeats the values. So drop duplicates.
-	distinct := appendNew(nil, c.outFlags...)
-	for _, text := range distinct {
+	for _, text := range appendNew(nil, c.outFlags...) {
 		if isDirectory(text) {
 			c.planDirectory(text)
 		} else {
@@ -118,7 +115,6 @@ func (c *checkCmd) planFile(text string, checkpoint *outputFile) {
 	} else {
 		o.file = c.newOutputFile("--out", o.path)
 		used := append(mapSlice(c.outputs, func(other output) *outputFile { return other.file }), checkpoint)
-		// o.file is nil if newOutputFile has recorded an error.
 		if o.file != nil && slices.ContainsFunc(used, o.file.replaces) {
 			c.argErrorf("--out", text, "file is already used; want another one")
 		}
@@ -137,9 +133,8 @@ func (c *checkCmd) planDirectory(path string) {
 		c.addError(fileError("--out "+path, err))
 		return
 	}
-	// The names of the pictures are not known yet, so test with any name. This leaves no file, and records any error.
-	sample := c.newOutputFile("--out", filepath.Join(path, "graph.dot"))
-	if sample != nil {
+	// The names of the pictures are not known yet, so probe with any name.
+	if c.newOutputFile("--out", filepath.Join(path, "graph.dot")) != nil {
 		c.outputs = append(c.outputs, output{path: path})
 	}
 }
@@ -156,8 +151,8 @@ func (c *checkCmd) writeOutputs() error {
 // noCounterexample explains why a picture is not written.
 const noCounterexample = "not written, because there is no counterexample; to draw a witness, name it with --property"
 
-// writeOutput writes the results to one output of --out. A directory gets pictures of the problems. Any other output
-// gets the whole document or, if its format only draws traces, the first trace of each spec.
+// writeOutput writes the results to one output of --out. A format that only draws traces gets the first one of each
+// spec.
 func (c *checkCmd) writeOutput(o output) error {
 	options := c.report
 	options.Text.Color = c.color && o.stdout != nil
@@ -165,7 +160,7 @@ func (c *checkCmd) writeOutput(o output) error {
 	if o.file == nil && o.stdout == nil { // a directory
 		return c.writePictures(o.path, c.doc.TracesToDraw(options))
 	}
-	if o.Write != nil { // the format writes whole documents
+	if o.Write != nil {
 		return o.emit(func(w io.Writer) error { return o.Write(w, &c.doc, options) })
 	}
 	chosen := c.doc.FirstTraces(options)
@@ -173,7 +168,7 @@ func (c *checkCmd) writeOutput(o output) error {
 		c.logf("--out %s: %s", o.path, noCounterexample)
 		return nil
 	}
-	if o.Single { // the format has room for only one trace
+	if o.Single {
 		chosen = chosen[:1]
 	}
 	if err := o.emitTraces(chosen...); err != nil {
@@ -246,8 +241,7 @@ func (c *checkCmd) writePictures(dir string, all []*result.Trace) error {
 	return errors.Join(errs...)
 }
 
-// writePicture writes a trace to a file for the flag --out. The extension of path selects the format, and must be that
-// of a known one, such as .dot or .svg.
+// writePicture writes a trace to a file, whose extension must be that of a format.
 func writePicture(path string, t *result.Trace) error {
 	format, _ := formatOfFile(path)
 	o := output{Format: format, path: path, file: &outputFile{flag: "--out", path: resolveLinks(path)}}
@@ -299,7 +293,6 @@ func (o *output) emit(generate func(io.Writer) error) error {
 	return o.file.write(contents)
 }
 
-// inGitHubActions reports whether mc runs in a workflow of GitHub Actions.
 func inGitHubActions() bool { return os.Getenv("GITHUB_ACTIONS") == "true" }
 
 // writeToGitHub reports the results to GitHub Actions, as annotations and in the summary of the workflow's step. The
@@ -321,7 +314,6 @@ func (c *checkCmd) writeToGitHub() {
 	}
 }
 
-// formatsHelp returns the help text on the output formats of --out.
 func formatsHelp() string {
 	const indent, docColumn = 2, 13
 	var list strings.Builder

@@ -21,7 +21,7 @@ const eraseLine = "\r\x1b[K"
 // progress prints the progress of a search: on a terminal as a line that is updated, otherwise as
 // a line every ten seconds.
 type progress struct {
-	target
+	*search
 	w             io.Writer
 	terminalWidth int           // 0 if w is no terminal
 	interval      time.Duration // between lines
@@ -32,10 +32,8 @@ type progress struct {
 	reported int              // number of elements of Found that were reported
 }
 
-// newProgress returns a printer for the progress of the search of t. On a terminal it updates its line four times a
-// second, and assumes the default number of columns if the width is unknown.
-func newProgress(t target, w io.Writer) *progress {
-	p := &progress{target: t, w: w, interval: 10 * time.Second, memory: peakMemory}
+func newProgress(s *search, w io.Writer) *progress {
+	p := &progress{search: s, w: w, interval: 10 * time.Second, memory: peakMemory}
 	if f, ok := w.(*os.File); ok && isTerminal(f) {
 		p.interval, p.terminalWidth = time.Second/4, columns
 		if width, _, err := term.GetSize(int(f.Fd())); err == nil && width > 0 {
@@ -47,8 +45,7 @@ func newProgress(t target, w io.Writer) *progress {
 
 // erase erases the line on a terminal, if one was printed.
 func (p *progress) erase() {
-	isTerminal, hasPrinted := p.terminalWidth > 0, p.printed.Elapsed > 0
-	if isTerminal && hasPrinted {
+	if p.terminalWidth > 0 && p.printed.Elapsed > 0 {
 		fmt.Fprint(p.w, eraseLine)
 	}
 }
@@ -85,7 +82,7 @@ func (p *progress) reportViolations(now checker.Progress) {
 	for _, found := range now.Found[p.reported:] {
 		if property := &p.machine.Properties[found.Property]; property.Kind != machine.Witness {
 			p.erase()
-			fmt.Fprintf(p.w, "%s: %s: %s: violated, %s; still searching\n", program, p.target, property.Name, plain.Count(found.Steps, "step"))
+			fmt.Fprintf(p.w, "%s: %s: %s: violated, %s; still searching\n", program, p.search, property.Name, plain.Count(found.Steps, "step"))
 		}
 	}
 	p.reported = len(now.Found)
@@ -94,11 +91,11 @@ func (p *progress) reportViolations(now checker.Progress) {
 // line returns the progress line. The rate is that since the last line.
 func (p *progress) line(now checker.Progress) string {
 	if now.Walks > 0 { // a simulation
-		return fmt.Sprintf("%s: %s simulated, %s", p.target, plain.Count(now.Walks, "behaviour"), plain.Count(now.Generated, "step"))
+		return fmt.Sprintf("%s: %s simulated, %s", p.search, plain.Count(now.Walks, "behaviour"), plain.Count(now.Generated, "step"))
 	}
-	interval := max(now.Elapsed-p.printed.Elapsed, time.Nanosecond) // never divide by 0
+	interval := max(now.Elapsed-p.printed.Elapsed, time.Nanosecond)
 	rate := uint64(float64(now.Distinct-p.printed.Distinct) / interval.Seconds())
-	memory := humanize.IBytes(uint64(cmp.Or(p.memory(), now.Memory))) // of the process, or else of the search
+	memory := humanize.IBytes(uint64(cmp.Or(p.memory(), now.Memory)))
 	return fmt.Sprintf("%s: %s states, depth %d, %s/s, frontier %s, %s",
-		p.target, plain.Number(now.Distinct), now.Depth, plain.Number(rate), plain.Number(now.Frontier), memory)
+		p.search, plain.Number(now.Distinct), now.Depth, plain.Number(rate), plain.Number(now.Frontier), memory)
 }

@@ -1,129 +1,150 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"math"
-	"strings"
-	"time"
-
-	"github.com/spf13/pflag"
+	"slices"
 
 	"mc/checker"
+	"mc/cli/internal/explore"
+	"mc/internal/catalog"
+	"mc/internal/describe/plain"
+	"mc/internal/machine"
+	"mc/internal/machine/supervise"
 	"mc/model"
 	"mc/model/result"
 )
 
-// searcher is the part of a command that runs searches within the limits of its flags, and derives
-// the exit code from them.
-type searcher struct {
-	*app
-	options checker.Options
-	timeout time.Duration // of all searches together; 0 for none
-	quiet   bool
+// search is one scenario, checked once.
+type search struct {
+	entry      *model.Entry
+	selection  model.Selection
+	machine    *machine.Machine
+	properties []string // names of properties or families, or "all"; none for the default ones
+	options    checker.Options
 
-	ctx    context.Context // set by start
-	cancel context.CancelCauseFunc
-	worst  exitReason // of all searches so far
+	result *result.Search // nil until the search has ended
 }
 
-// newSearcher adds the flags for limits to a command.
-func newSearcher(a *app, fs *pflag.FlagSet) *searcher {
-	s := &searcher{app: a, options: checker.Options{MaxMemory: DefaultMemory(), StepTimeout: 10 * time.Second, Traces: true}}
-	o := &s.options
-	a.addFlag(fs, "workers", "search with `N` goroutines (default one per core)", numberParser(&o.Workers, 1, 1024))
-	a.addFlag(fs, "max-states", "stop after `N` distinct states", numberParser(&o.MaxStates, 1, math.MaxUint64))
-	a.addFlag(fs, "max-depth", "stop after `N` levels", numberParser(&o.MaxDepth, 1, math.MaxInt32))
-	a.addFlag(fs, "max-memory", "keep at most `SIZE` of states in memory, such as 2GiB (default 80 % of the memory)",
-		sizeParser(&o.MaxMemory))
-	a.addFlag(fs, "timeout", "stop all searches after `TIME`, such as 90s or 5m",
-		durationParser(&s.timeout, time.Nanosecond, "a positive duration, such as 90s, 5m or 1h30m"))
-	a.addFlag(fs, "step-timeout", "stop if one step takes `TIME`; 0 for no limit (default 10s)",
-		durationParser(&o.StepTimeout, 0, "a duration such as 30s or 5m, or 0"))
-	fs.BoolVarP(&s.quiet, "quiet", "q", false, "print no progress")
-	return s
-}
-
-// start sets s.ctx, which ends at the time limit or with a signal.
-func (s *searcher) start() {
-	if s.ctx == nil {
-		s.ctx, s.cancel = s.untilSignal()
+// newSearch builds a spec for a selection. If the spec lacks some of the named properties, it returns both a usable
+// search and an error. The search has no options yet.
+func newSearch(e *model.Entry, sel model.Selection, properties []string) (*search, error) {
+	m, err := e.Machine(sel)
+	if err != nil {
+		return nil, err
 	}
-	if s.timeout > 0 {
-		var stopTimer func()
-		s.ctx, stopTimer = context.WithTimeoutCause(s.ctx, s.timeout, fmt.Errorf("time limit of %s", s.timeout))
-		context.AfterFunc(s.ctx, stopTimer) // not deferred, since the context outlives this call
+	known := mapSlice(m.Properties, func(p machine.Property) string { return p.Name })
+	for _, name := range properties {
+		if name != "all" && m.Named(name) == nil {
+			unknown := &machine.NameError{Kind: machine.PropertyName, Name: name, Have: known}
+			err = errors.Join(err, &model.SelectionError{Spec: e.Name, Err: unknown})
+		}
 	}
+	return &search{entry: e, selection: sel, machine: m, properties: properties}, err
 }
 
-// verdictJob returns a job that finds only verdicts: no behaviours, coverage or checkpoint.
-func (s *searcher) verdictJob(t target) *job {
-	o := s.options
-	o.Behaviours = []int{} // nil would mean all
-	// The coverage pass has three modes: forced (Coverage), off (NoCoverage), and by default only for small searches.
-	o.Coverage, o.NoCoverage = false, true
-	o.Checkpoint = ""
-	return &job{target: t, options: o}
-}
+// String returns the spec and the scenario.
+func (s *search) String() string { return plain.Join(" ", s.entry.Name, s.machine.Config.Scenario) }
 
-// await returns the run of a job, and prints its progress. It returns nil if s.ctx ends before the job starts.
-func (s *searcher) await(j *job) *result.Search {
-	p := newProgress(j.target, s.stderr)
-	if !s.quiet {
-		j.progress = p.update
+// propertyIndices returns the indices of the properties to check, for checker.Options.
+func (s *search) propertyIndices() []int {
+	if len(s.properties) == 0 {
+		return catalog.DefaultProperties(s.entry, s.machine)
 	}
-	search := j.await(s.ctx)
-	p.erase()
-	// If a call of the spec's code does not return, cancel the remaining searches, unless that has been done already.
-	if search != nil && search.Hangs() && s.ctx.Err() == nil {
-		s.logf("%s: %s", search.Spec, search.FaultTrace.Fault)
-		s.cancelAfterHang(j.entry)
+	var named []string
+	for _, name := range s.properties {
+		named = append(named, s.machine.Named(name)...)
 	}
-	return search
-}
-
-// awaitOrSkip waits for a job and returns its run. If s.ctx has ended before the job could begin, it returns an
-// incomplete run with the reason.
-func (s *searcher) awaitOrSkip(j *job) *result.Search {
-	if search := s.await(j); search != nil {
-		return search
+	var indices []int
+	for i, p := range s.machine.Properties {
+		if slices.Contains(s.properties, "all") || slices.Contains(named, p.Name) {
+			indices = append(indices, i)
+		}
 	}
-	search := j.newResult()
-	search.Incomplete = fmt.Sprint("not searched: ", context.Cause(s.ctx))
-	return search
+	return indices
 }
 
-// cancelAfterHang cancels the following searches, because a step of e uses a core until the process ends.
-func (s *searcher) cancelAfterHang(e *model.Entry) {
-	s.cancel(fmt.Errorf("a step of %s does not return", e.Name))
+// withFixes returns a new search of the same scenario and properties, with other fixes.
+func (s *search) withFixes(fixes ...string) (*search, error) {
+	sel := s.selection
+	sel.Fix = fixes
+	return newSearch(s.entry, sel, s.properties)
 }
 
-// record records a reason for the exit code.
-func (s *searcher) record(r exitReason) { s.worst = max(s.worst, r) }
-
-// recordSkipped reports the names of what was not done because s.ctx has ended, and makes the command incomplete.
-func (s *searcher) recordSkipped(what string, names []string) {
-	s.logf("%v; %s: %s", context.Cause(s.ctx), what, strings.Join(abbreviate(names, 20), ", "))
-	s.record(incomplete)
-}
-
-// setExitCode sets the exit code from the worst result of the searches, and returns its description. If a signal has
-// left the searches incomplete, the code is that of the signal. A worse result, such as a violation, takes precedence.
-func (s *searcher) setExitCode() string {
-	if signal, ok := context.Cause(s.ctx).(signalError); ok && s.worst == incomplete {
-		s.exitCode = exitSignal + int(signal)
-		return fmt.Sprintf("interrupted by signal %d", int(signal))
+// withMoreFixes is like withFixes, but adds the fixes. They may remove properties that s names.
+func (s *search) withMoreFixes(fixes []string) (*search, error) {
+	more, err := s.withFixes(slices.Concat(s.selection.Fix, fixes)...)
+	if more == nil {
+		return nil, err
 	}
-	s.exitCode = s.worst.code()
-	return s.worst.String()
+	return more, nil
 }
 
-// printLastLine prints a text with the exit code, and flushes standard output. If that fails, the error
-// contains the text.
-func (s *searcher) printLastLine(text string) error {
-	fmt.Fprintf(s.stdout, "%s (exit code %d)\n", text, s.exitCode)
-	if err := flush(s.stdout); err != nil {
-		return fmt.Errorf("%w; %s", err, text)
+// enabledFixes returns the name of each fix that is on, without groups such as "on".
+func (s *search) enabledFixes() []string { return s.machine.Config.Fixes() }
+
+// command returns the command line that repeats the search.
+func (s *search) command() string {
+	return explore.Command(program, s.entry, s.machine.Config, s.properties)
+}
+
+// newResult returns a result in which every property is incomplete.
+func (s *search) newResult() *result.Search {
+	res := result.NewSearch(s.machine, s.propertyIndices())
+	res.Bug, res.Location = s.entry.Bug, catalog.Location(s.entry)
+	return res
+}
+
+// processBytes is about the memory of mc without any state. It counts for at most a third of a limit.
+const processBytes = 18 << 20
+
+// run searches with the given options. The result has every property of s, also if the search fails.
+func (s *search) run(ctx context.Context, o checker.Options) *result.Search {
+	o.Properties = s.propertyIndices()
+	o.OtherMemory = min(processBytes, o.MaxMemory/3)
+	found := s.checkIsolated(ctx, o)
+	res := s.newResult()
+	res.Settle(found)
+	res.Bug, res.Location = s.entry.Bug, catalog.Location(s.entry) // the checker does not know these
+	return res
+}
+
+// checkIsolated calls check on a goroutine of its own, so that neither a panic of mc nor a call of runtime.Goexit by a
+// String method of the spec affects other searches. The Crash of the result then has the reason.
+func (s *search) checkIsolated(ctx context.Context, o checker.Options) *result.Search {
+	found := s.newResult()
+	found.Crash = "the spec ended its goroutine while its trace was written" // unless check returns or panics
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer func() {
+			if p := recover(); p != nil {
+				found.Crash = supervise.Recovered(p).Error()
+			}
+		}()
+		found = s.check(ctx, o)
+	}()
+	<-done
+	return found
+}
+
+// check calls checker.Check. Its error becomes the reason why the result is incomplete.
+func (s *search) check(ctx context.Context, o checker.Options) *result.Search {
+	res, err := checker.Check(ctx, s.machine, o)
+	if err != nil {
+		res = s.newResult()
+		res.Incomplete = err.Error()
 	}
-	return nil
+	// If the spec treats the members of a symmetric set differently, the checker normally begins again without that
+	// symmetry. With a checkpoint it cannot, because the saved states are reduced by symmetry. That is no error of the
+	// spec, so the search is incomplete.
+	brokenSymmetry := res.Fault != nil && res.Fault.Fault.Set != ""
+	if brokenSymmetry && o.Checkpoint != "" {
+		res.Incomplete = fmt.Sprintf("%v; search without --symmetry or without --checkpoint", res.Fault.Fault)
+		res.Fault, res.FaultTrace = nil, nil
+	}
+	res.MemoryBytes = cmp.Or(peakMemory(), res.MemoryBytes)
+	return res
 }

@@ -28,21 +28,21 @@ type selection struct {
 }
 
 // addFlags adds the named flags to a command.
-func (s *selection) addFlags(a *app, fs *pflag.FlagSet, names ...string) {
+func (sel *selection) addFlags(a *app, fs *pflag.FlagSet, names ...string) {
 	add := func(name, usage string, parse func(string) error) {
 		if slices.Contains(names, name) {
 			a.addFlag(fs, name, usage, parse)
 		}
 	}
-	add("spec", "use only the specs `NAMES`", listParser(&s.specs, "names"))
-	add("fix", "enable fixes: on, off (default), complete or `NAMES`", s.parseFixes)
-	add("scenario", "use the scenarios `NAMES`, or all; ozone-2.2 stands for every ozone-2.2.x", listParser(&s.scenarios, "names"))
-	add("set", "change settings: `k=v,...`", listParser(&s.set, "name=value"))
-	add("property", "check the properties `NAMES`, or all (default those that must hold)", listParser(&s.properties, "names"))
+	add("spec", "use only the specs `NAMES`", listParser(&sel.specs, "names"))
+	add("fix", "enable fixes: on, off (default), complete or `NAMES`", sel.parseFixes)
+	add("scenario", "use the scenarios `NAMES`, or all; ozone-2.2 stands for every ozone-2.2.x", listParser(&sel.scenarios, "names"))
+	add("set", "change settings: `k=v,...`", listParser(&sel.set, "name=value"))
+	add("property", "check the properties `NAMES`, or all (default those that must hold)", listParser(&sel.properties, "names"))
 }
 
 // parseFixes parses a value of --fix. It accepts true and false for on and off.
-func (s *selection) parseFixes(text string) error {
+func (sel *selection) parseFixes(text string) error {
 	on, err := strconv.ParseBool(text)
 	// ParseBool also accepts single characters such as t and 1, but these may be the names of fixes.
 	if err == nil && len(text) > 1 {
@@ -51,40 +51,40 @@ func (s *selection) parseFixes(text string) error {
 			text = "on"
 		}
 	}
-	return listParser(&s.fixes, "names")(text)
+	return listParser(&sel.fixes, "names")(text)
 }
 
 // flagsText returns the flags that were given, except for the specs, each after a space.
-func (s *selection) flagsText() string {
-	return explore.Flag("scenario", s.scenarios...) + explore.Flag("set", s.set...) +
-		explore.Flag("fix", s.fixes...) + explore.Flag("property", s.properties...)
+func (sel *selection) flagsText() string {
+	return explore.Flag("scenario", sel.scenarios...) + explore.Flag("set", sel.set...) +
+		explore.Flag("fix", sel.fixes...) + explore.Flag("property", sel.properties...)
 }
 
 // addSpecs adds the specs that the positional arguments name. If the command line has an unknown flag, it drops the
 // arguments that name no spec: they may be values of that flag, and should not cause a second error.
-func (s *selection) addSpecs(a *app, args []string) {
+func (sel *selection) addSpecs(a *app, args []string) {
 	for _, arg := range args {
 		if !a.hasUnknownFlag || slices.Contains(specNames(a.specs), arg) {
-			s.specs = appendNew(s.specs, arg)
+			sel.specs = appendNew(sel.specs, arg)
 		}
 	}
 }
 
-// targets returns the selected searches, one for each scenario of each spec, and records the errors in the
-// selection. If no spec is named, it skips the specs that lack a selected name, and returns their names.
-func (s *selection) targets(a *app) (targets []target, skipped []string) {
-	targets, skipped = s.uncheckedTargets(a)
-	s.checkAllSettings(a, targets)
-	return targets, skipped
+// searches returns a search for each selected scenario of each spec, and records the errors in the selection. If no
+// spec is named, it skips the specs that lack a selected name, and returns their names.
+func (sel *selection) searches(a *app) (searches []*search, skipped []string) {
+	searches, skipped = sel.uncheckedSearches(a)
+	sel.checkAllSettings(a, searches)
+	return searches, skipped
 }
 
 // checkAllSettings records an error for each setting without effect on a spec whose scenarios are all valid.
-func (s *selection) checkAllSettings(a *app, targets []target) {
+func (sel *selection) checkAllSettings(a *app, searches []*search) {
 	counts := map[*model.Entry]int{}
-	for _, t := range targets {
-		counts[t.entry]++
-		if counts[t.entry] == len(s.scenariosOf(t.entry)) {
-			for _, one := range splitErrors(s.checkSettings(t.entry, t.selection.Set)) {
+	for _, s := range searches {
+		counts[s.entry]++
+		if counts[s.entry] == len(sel.scenariosOf(s.entry)) {
+			for _, one := range splitErrors(sel.checkSettings(s.entry, s.selection.Set)) {
 				a.addError(withFlagName(one))
 			}
 		}
@@ -92,27 +92,27 @@ func (s *selection) checkAllSettings(a *app, targets []target) {
 }
 
 // checkSettings returns an error for each setting that has no effect on a spec in the selected scenarios.
-func (s *selection) checkSettings(e *model.Entry, settings story.Settings) error {
+func (sel *selection) checkSettings(e *model.Entry, settings story.Settings) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second) // the spec's code may not return
 	defer cancel()
-	return vet.CheckSettings(ctx, e, s.scenariosOf(e), settings, s.fixes)
+	return vet.CheckSettings(ctx, e, sel.scenariosOf(e), settings, sel.fixes)
 }
 
-// uncheckedTargets is like targets, but accepts settings without effect.
-func (s *selection) uncheckedTargets(a *app) (targets []target, skipped []string) {
-	settings := s.settings(a)
-	entries := a.entries(s.specs, a.defaultEntries())
+// uncheckedSearches is like searches, but accepts settings without effect.
+func (sel *selection) uncheckedSearches(a *app) (searches []*search, skipped []string) {
+	settings := sel.settings(a)
+	entries := a.entries(sel.specs, a.defaultEntries())
 	var missing []*machine.NameError // in the skipped specs
 	for _, e := range entries {
-		found, err := s.targetsOf(e, settings)
-		if names := nameErrors(err); len(s.specs) == 0 && names != nil {
+		found, err := sel.searchesOf(e, settings)
+		if names := nameErrors(err); len(sel.specs) == 0 && names != nil {
 			skipped, missing = append(skipped, e.Name), append(missing, names...)
 			continue
 		}
 		if len(entries) > 1 && found != nil {
 			found[len(found)-1].machine.Remember() // the next spec may change a variable that this one reads
 		}
-		targets = append(targets, found...)
+		searches = append(searches, found...)
 		for _, one := range splitErrors(err) {
 			a.addError(withFlagName(one))
 		}
@@ -120,13 +120,13 @@ func (s *selection) uncheckedTargets(a *app) (targets []target, skipped []string
 	if len(skipped) > 0 && len(skipped) == len(entries) {
 		a.addError(unknownToAll(missing, len(entries)))
 	}
-	return targets, skipped
+	return searches, skipped
 }
 
 // settings parses the values of --set and records their errors.
-func (s *selection) settings(a *app) story.Settings {
+func (sel *selection) settings(a *app) story.Settings {
 	settings := story.Settings{}
-	for _, assignment := range s.set {
+	for _, assignment := range sel.set {
 		name, value, ok := strings.Cut(assignment, "=")
 		switch {
 		case !ok || name == "":
@@ -140,26 +140,26 @@ func (s *selection) settings(a *app) story.Settings {
 	return settings
 }
 
-// targetsOf returns the valid searches of one spec, and the errors of the others.
-func (s *selection) targetsOf(e *model.Entry, settings story.Settings) ([]target, error) {
-	var targets []target
+// searchesOf returns the valid searches of one spec, and the errors of the others.
+func (sel *selection) searchesOf(e *model.Entry, settings story.Settings) ([]*search, error) {
+	var searches []*search
 	var errs []error
-	scenarios := s.scenariosOf(e)
+	scenarios := sel.scenariosOf(e)
 	if len(scenarios) > 1 || len(settings) > 0 {
 		buildDefaults(e)
 	}
 	for _, scenario := range scenarios {
-		t, err := newTarget(e, model.Selection{Scenario: scenario, Set: settings, Fix: s.fixes}, s.properties)
+		s, err := newSearch(e, model.Selection{Scenario: scenario, Set: settings, Fix: sel.fixes}, sel.properties)
 		if err != nil {
 			errs = append(errs, err)
 		} else {
-			targets = append(targets, t)
+			searches = append(searches, s)
 		}
 	}
-	return targets, errors.Join(errs...)
+	return searches, errors.Join(errs...)
 }
 
-// buildDefaults builds a spec without settings and fixes, before a command builds several configurations. If one of
+// buildDefaults builds a spec without settings and fixes, before a command builds several scenarios. If one of
 // them sets a variable for good, mc can then see that the defaults behave differently.
 func buildDefaults(e *model.Entry) {
 	_, _ = e.Machine(model.Selection{}) // the defaults need not be valid
@@ -168,13 +168,13 @@ func buildDefaults(e *model.Entry) {
 // scenariosOf returns the scenarios to search. A name that is no scenario of the spec may stand for several: "all" for
 // all of them, and a prefix such as "ozone-2.1" for "ozone-2.1.0" and the other versions that begin so. Other unknown
 // names are kept, so that they are reported.
-func (s *selection) scenariosOf(e *model.Entry) []string {
-	if len(s.scenarios) == 0 {
+func (sel *selection) scenariosOf(e *model.Entry) []string {
+	if len(sel.scenarios) == 0 {
 		return catalog.DefaultScenarios(e)
 	}
 	known := mapSlice(e.Scenarios, func(sc story.Scenario) string { return sc.Name })
 	var names []string
-	for _, name := range s.scenarios {
+	for _, name := range sel.scenarios {
 		versions := filter(known, func(k string) bool { return strings.HasPrefix(k, name+".") })
 		switch {
 		case slices.Contains(known, name):
@@ -210,15 +210,14 @@ func nameErrors(err error) []*machine.NameError {
 	return all
 }
 
-// unknownToAll returns the error for a command line that none of n specs accepts. Each spec lacks some name in it, such
-// as that of a scenario, and missing has an error for each spec and name. The result lists the names that all n specs
-// lack, and suggests the names that they have.
+// unknownToAll returns the error for a command line that none of n specs accepts, given the names that each one lacks.
+// It lists the names that all of them lack, and suggests those that they have.
 func unknownToAll(missing []*machine.NameError, n int) error {
 	var err error
 	lackedBy := map[nameKey]int{}
 	known := map[machine.NameKind][]string{} // by kind
 	for _, e := range missing {
-		known[e.Kind] = appendNew(known[e.Kind], e.Have...) // Have lists the names that the spec does have
+		known[e.Kind] = appendNew(known[e.Kind], e.Have...)
 		key := nameKey{e.Kind, e.Name}
 		lackedBy[key]++
 		if lackedBy[key] == n {
@@ -313,74 +312,4 @@ func modelsReport(e *model.Entry, key string) bool { return hasBug(e) && strings
 
 func specNames(specs []*model.Entry) []string {
 	return mapSlice(specs, func(e *model.Entry) string { return e.Name })
-}
-
-// target is a configuration of a spec and the properties to check in it.
-type target struct {
-	entry      *model.Entry
-	selection  model.Selection
-	machine    *machine.Machine
-	properties []string // names of properties or families, or "all"; none for those that must hold
-}
-
-// newTarget builds a spec in the selected configuration, and checks that it has the named properties. If it lacks some,
-// newTarget returns both a usable target and an error.
-func newTarget(e *model.Entry, sel model.Selection, properties []string) (target, error) {
-	m, err := e.Machine(sel)
-	if err != nil {
-		return target{}, err
-	}
-	known := mapSlice(m.Properties, func(p machine.Property) string { return p.Name })
-	for _, name := range properties {
-		if name != "all" && m.Named(name) == nil {
-			unknown := &machine.NameError{Kind: machine.PropertyName, Name: name, Have: known}
-			err = errors.Join(err, &model.SelectionError{Spec: e.Name, Err: unknown})
-		}
-	}
-	return target{e, sel, m, properties}, err
-}
-
-// String returns the spec and the scenario.
-func (t target) String() string { return plain.Join(" ", t.entry.Name, t.machine.Config.Scenario) }
-
-// propertyIndices returns the indices of the properties that t names, for checker.Options. If t names none, it returns
-// the default ones.
-func (t target) propertyIndices() []int {
-	if len(t.properties) == 0 {
-		return catalog.DefaultProperties(t.entry, t.machine)
-	}
-	var named []string // the name of a family of properties stands for all its members
-	for _, name := range t.properties {
-		named = append(named, t.machine.Named(name)...)
-	}
-	var indices []int
-	for i, p := range t.machine.Properties {
-		if slices.Contains(t.properties, "all") || slices.Contains(named, p.Name) {
-			indices = append(indices, i)
-		}
-	}
-	return indices
-}
-
-// withFixes returns the same search with other fixes.
-func (t target) withFixes(fixes ...string) (target, error) {
-	t.selection.Fix = fixes
-	return newTarget(t.entry, t.selection, t.properties)
-}
-
-// withMoreFixes returns the same search with further fixes. They may remove properties that t names.
-func (t target) withMoreFixes(fixes []string) (target, error) {
-	more, err := t.withFixes(slices.Concat(t.selection.Fix, fixes)...)
-	if more.machine != nil {
-		return more, nil
-	}
-	return more, err
-}
-
-// enabledFixes returns the name of each fix that is on, without groups such as "on".
-func (t target) enabledFixes() []string { return t.machine.Config.Fixes() }
-
-// command returns the command line that repeats the search.
-func (t target) command() string {
-	return explore.Command(program, t.entry, t.machine.Config, t.properties)
 }

@@ -45,8 +45,8 @@ condition, property and claim, and explains the terms.`,
 			printSpecList(out, a.specs)
 			return nil
 		}
-		defaultCase := catalog.Scenarios(e)[0]
-		m, err := e.Machine(defaultCase.Selection)
+		first := catalog.Scenarios(e)[0]
+		m, err := e.Machine(first.Selection)
 		if err != nil {
 			return err
 		}
@@ -62,15 +62,14 @@ condition, property and claim, and explains the terms.`,
 
 // printSpecList prints a line for each spec, first those that model a bug.
 func printSpecList(out textWriter, specs []*model.Entry) {
-	const indent, gap = 0, 2
-	docColumn := plain.MaxWidth(specNames(specs)) + gap
+	docColumn := plain.MaxWidth(specNames(specs)) + 2
 	bugs := filter(specs, hasBug)
 	for _, e := range slices.Concat(bugs, without(specs, bugs)) {
-		out.definition(indent, docColumn, e.Name, plain.Join(": ", e.Bug, e.Doc))
+		out.definition(0, docColumn, e.Name, plain.Join(": ", e.Bug, e.Doc))
 	}
 }
 
-// specTitle returns the name of a spec and its bug.
+// specTitle returns the name of a spec and the report that it models.
 func specTitle(e *model.Entry) string {
 	if e.Bug == "" {
 		return e.Name
@@ -114,8 +113,8 @@ func (s section) printTerms(out textWriter) {
 	}
 }
 
-// printOverview describes a spec in its first configuration on one screen. It lists names, and explains
-// them only if they are few.
+// printOverview describes a spec in its first scenario on one screen. It lists names, and explains them only if they
+// are few.
 func printOverview(out textWriter, e *model.Entry, m *machine.Machine) {
 	const maxExplained = 14
 	out.text(0, specTitle(e)+": "+e.Doc)
@@ -135,7 +134,7 @@ func printOverview(out textWriter, e *model.Entry, m *machine.Machine) {
 	} else {
 		out.blank()
 		for _, s := range sections {
-			s.printTerms(out) // only the names
+			s.printTerms(out)
 		}
 	}
 	out.blank()
@@ -150,9 +149,9 @@ func overviewSections(e *model.Entry, m *machine.Machine) (sections []section, o
 	fixParts, otherFixes := section{title: "--fix on"}, section{title: "Other fixes"}
 	for _, s := range m.Config.Settings {
 		switch {
-		case s.Part: // a part of the real fix
+		case s.Part:
 			fixParts.add(s.Name, s.Doc)
-		case s.Fix: // an alternative to the real fix
+		case s.Fix:
 			otherFixes.add(s.Name, s.Doc)
 		case s.Bound != "":
 			bounds.add(s.Name+"="+s.Value, s.Bound)
@@ -183,10 +182,9 @@ func overviewSections(e *model.Entry, m *machine.Machine) (sections []section, o
 	return []section{bounds, settings, defaultScenarios, otherScenarios, fixParts, otherFixes, properties}, omitted
 }
 
-// printFullSpec describes every part of a spec in its first configuration.
+// printFullSpec describes every part of a spec in its first scenario.
 func printFullSpec(out textWriter, e *model.Entry, m *machine.Machine) {
-	textColumn := len(e.Name) + 2 // two spaces after the name
-	out.definition(0, textColumn, e.Name, plain.Join(": ", e.Bug, e.Doc))
+	out.definition(0, len(e.Name)+2, e.Name, plain.Join(": ", e.Bug, e.Doc))
 	comments := describe.CommentsIn(e.Source)
 	if comments.Story != "" {
 		out.blank()
@@ -214,15 +212,13 @@ func printFullSpec(out textWriter, e *model.Entry, m *machine.Machine) {
 	}
 }
 
-// settingSections returns the sections of mc show that list the settings and the fixes of a spec. An item ends with
-// s.Key, the configuration key in the real system, if there is one.
 func settingSections(m *machine.Machine) (settings, fixes section) {
 	settings.title, fixes.title = "Settings (--set name=value)", "Fixes (--fix name)"
 	for i, s := range m.Config.Settings {
 		switch {
-		case s.Part: // a part of the real fix
+		case s.Part:
 			fixes.add(s.Name, s.Doc+" (part of --fix on)", s.Key)
-		case s.Fix: // an alternative to the real fix
+		case s.Fix:
 			fixes.add(s.Name, s.Doc+" (not part of --fix on)", s.Key)
 		default:
 			allowed := m.Ranges[i].String()
@@ -235,8 +231,6 @@ func settingSections(m *machine.Machine) (settings, fixes section) {
 	return settings, fixes
 }
 
-// propertySections returns two lists of a spec's properties: those that are checked by default, and the optional ones,
-// which are optional.
 func propertySections(m *machine.Machine) (required, optional section) {
 	required.title, optional.title = "Properties (checked by default)", "Optional properties (checked if named with --property)"
 	for _, p := range m.Properties {
@@ -279,7 +273,6 @@ func stateSection(m *machine.Machine, comments *describe.Comments) section {
 	return s
 }
 
-// actionSection returns the section that lists the actions, each with its parameters.
 func actionSection(m *machine.Machine, comments *describe.Comments) section {
 	s := section{title: "Actions"}
 	for _, action := range m.Actions {
@@ -293,7 +286,6 @@ func actionSection(m *machine.Machine, comments *describe.Comments) section {
 		}
 		var excluded string
 		if action.Excluded {
-			// Join omits the separator if there is no scenario.
 			excluded = plain.Join(" of scenario ", "excluded by the settings", m.Config.Scenario)
 		}
 		doc := cmp.Or(action.Doc, comments.Functions[machine.FunctionName(action.Effect)])
@@ -302,8 +294,7 @@ func actionSection(m *machine.Machine, comments *describe.Comments) section {
 	return s
 }
 
-// fairnessSection lists the fairness conditions as in TLA+: WF for weak fairness, and SF for strong fairness. A
-// condition applies to its actions as a whole, to each of their instances, or to each value of the parameter f.Per.
+// fairnessSection lists the fairness conditions as in TLA+: WF for weak fairness, and SF for strong fairness.
 func fairnessSection(m *machine.Machine) section {
 	s := section{title: "Fairness conditions"}
 	for _, f := range m.Fairness {

@@ -13,22 +13,22 @@ import (
 
 // printSummary sets the exit code of mc check, and prints what to do next and the last line.
 func (c *checkCmd) printSummary() error {
-	for _, search := range c.doc.Searches {
-		c.record(reasonOfSearch(&search)) // the worst reason determines the exit code
+	for _, res := range c.doc.Searches {
+		c.record(reasonOfSearch(&res))
 	}
 	for _, l := range c.doc.Bugs {
 		c.record(reasonOfBugs(l))
 	}
-	text := c.setExitCode() // the description of the exit code
+	text := c.setExitCode()
 	c.doc.Exit = c.exitCode
 	// A success must not hide vacuous verdicts. If there are any, print their count instead.
 	if counts := statusCounts(c.doc.Searches); c.exitCode == 0 && counts != "" {
 		text = counts
 	}
-	switch searches := english.Plural(len(c.jobs), "search", "searches") + ": " + text; {
+	switch searches := english.Plural(len(c.searches), "search", "searches") + ": " + text; {
 	case len(c.doc.Bugs) == 0:
 		text = searches
-	case len(c.jobs) > 0:
+	case len(c.searches) > 0:
 		text = c.doc.BugCounts() + "; " + searches
 	case c.exitCode == 0 || c.worst < specError && c.worst > incomplete && c.someBugFails(): // the counts explain it
 		text = c.doc.BugCounts()
@@ -38,7 +38,7 @@ func (c *checkCmd) printSummary() error {
 
 	if len(c.doc.Bugs) > 0 {
 		c.printBugHints()
-	} else if c.report.BriefWidth > 0 { // the results were brief, so show how to get the details
+	} else if c.report.BriefWidth > 0 {
 		c.printNextCommands()
 	}
 	// If --out writes to standard output, the text report is discarded. Then log its last line.
@@ -57,8 +57,8 @@ func (c *checkCmd) someBugFails() bool {
 // statusCounts returns how many verdicts are as expected and vacuous, or "" if none is vacuous.
 func statusCounts(searches []result.Search) string {
 	counts := map[result.Status]int{}
-	for _, search := range searches {
-		for _, r := range search.Results {
+	for _, res := range searches {
+		for _, r := range res.Results {
 			counts[r.Status()]++
 		}
 	}
@@ -72,7 +72,7 @@ func statusCounts(searches []result.Search) string {
 // printNextCommands prints the commands that show more than the brief results do.
 func (c *checkCmd) printNextCommands() {
 	fmt.Fprintln(c.stdout)
-	failed := slices.IndexFunc(c.doc.Searches, func(search result.Search) bool { return search.Has(result.Failed) })
+	failed := slices.IndexFunc(c.doc.Searches, func(res result.Search) bool { return res.Has(result.Failed) })
 	if failed < 0 {
 		return
 	}

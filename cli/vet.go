@@ -36,10 +36,10 @@ Without SPEC, it checks all specs. The exit code is 14 if there are errors, and
   {mc} vet {spec}`,
 		ValidArgsFunction: a.completeSpecs(),
 	}
-	s := newSearcher(a, cmd.Flags())
+	c := newSearcher(a, cmd.Flags())
 	cmd.Flag("max-depth").Hidden = true
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		if s.options.MaxDepth > 0 {
+		if c.options.MaxDepth > 0 {
 			a.argErrorf("--max-depth", "", "cannot be used with vet, which needs complete searches")
 		}
 		var sel selection
@@ -48,59 +48,59 @@ Without SPEC, it checks all specs. The exit code is 14 if there are errors, and
 		if err := a.usageError(); err != nil {
 			return err
 		}
-		return vetAll(s, entries)
+		return vetAll(c, entries)
 	}
 	return cmd
 }
 
 // vetAll prints the errors and hints of specs in the format of compilers, and sets the exit code.
-func vetAll(s *searcher, entries []*model.Entry) error {
-	s.start()
+func vetAll(c *searcher, entries []*model.Entry) error {
+	c.start()
 	vetted, errs, hints := 0, 0, 0
 	for _, e := range entries {
-		if s.ctx.Err() != nil {
-			s.recordSkipped("not vetted", specNames(entries[vetted:]))
+		if c.ctx.Err() != nil {
+			c.recordSkipped("not vetted", specNames(entries[vetted:]))
 			break
 		}
-		r := vetSpec(s, e)
+		r := vetSpec(c, e)
 		vetted++
 		for _, f := range r.Findings {
 			if f.Hint {
 				hints++
-				printDiagnostic(s.stdout, f.Location, e.Name+": hint: "+f.Text)
+				printDiagnostic(c.stdout, f.Location, e.Name+": hint: "+f.Text)
 			} else {
 				errs++
-				s.record(specError)
-				printDiagnostic(s.stdout, f.Location, e.Name+": "+f.Text)
+				c.record(specError)
+				printDiagnostic(c.stdout, f.Location, e.Name+": "+f.Text)
 			}
 		}
 		for _, reason := range r.Incomplete {
-			s.logf("%s: incomplete: %s", e.Name, reason)
-			s.record(incomplete)
+			c.logf("%s: incomplete: %s", e.Name, reason)
+			c.record(incomplete)
 		}
 		if r.Hangs {
-			s.record(stepHangs)
-			s.cancelAfterHang(e)
+			c.record(stepHangs)
+			c.cancelAfterHang(e)
 		}
-		_ = s.stdout.Flush() // printLastLine returns the error
+		_ = c.stdout.Flush() // printLastLine returns the error
 	}
-	s.setExitCode()
-	return s.printLastLine(fmt.Sprintf("%s: %s, %s", plain.Count(vetted, "spec"), plain.Count(errs, "error"), plain.Count(hints, "hint")))
+	c.setExitCode()
+	return c.printLastLine(fmt.Sprintf("%s: %s, %s", plain.Count(vetted, "spec"), plain.Count(errs, "error"), plain.Count(hints, "hint")))
 }
 
 // vetSpec vets one spec, and prints its progress on a terminal.
-func vetSpec(s *searcher, e *model.Entry) *vet.Result {
-	limits := s.options
+func vetSpec(c *searcher, e *model.Entry) *vet.Result {
+	limits := c.options
 	o := vet.Options{
 		Workers: limits.Workers, MaxStates: limits.MaxStates, MaxMemory: limits.MaxMemory,
 		StepTimeout: limits.StepTimeout,
-		Settings:    true, // also look for settings without effect
+		Settings:    true,
 	}
-	if f, ok := s.stderr.(*os.File); ok && !s.quiet && isTerminal(f) {
+	if f, ok := c.stderr.(*os.File); ok && !c.quiet && isTerminal(f) {
 		o.Progress = func(activity string) { fmt.Fprintf(f, "%s%s: %s", eraseLine, e.Name, activity) }
 		defer fmt.Fprint(f, eraseLine)
 	}
-	return vet.Spec(s.ctx, e, o)
+	return vet.Spec(c.ctx, e, o)
 }
 
 // printDiagnostic prints a message after its file and line. Further lines are indented.
