@@ -164,7 +164,7 @@ func (p *printer) reportedBugs(lists []*result.BugList, o Options) {
 		}
 		p.briefLine(mark, l.Spec, o.BriefWidth, l.Report, text)
 		for _, b := range shown {
-			p.outcome(b, fixed)
+			p.reportedBug(b, fixed)
 		}
 		p.assumed(4, shown)
 		p.limits(l)
@@ -192,8 +192,8 @@ func hasFailure(search result.Search) bool {
 	return search.Has(result.Failed) || search.FaultTrace != nil
 }
 
-// outcome prints a bug of a report in words, without its ID.
-func (p *printer) outcome(b *result.Bug, fixed bool) {
+// reportedBug prints a bug of a report in words, without its ID.
+func (p *printer) reportedBug(b *result.Bug, fixed bool) {
 	const indent, hang = 4, 6
 	verdict := bugVerdictText(b)
 	switch {
@@ -362,7 +362,7 @@ func (p *printer) bugTraces(l *result.BugList, o Options) {
 			_, r := bug.Violation()
 			return r != nil && r == b.result
 		}))
-		p.behaviour(b)
+		p.printTrace(b)
 		p.blank()
 	}
 	if len(chosen) > 0 && o.ExploreCommand != nil && p.title != "" {
@@ -372,19 +372,19 @@ func (p *printer) bugTraces(l *result.BugList, o Options) {
 
 // chooseBugTraces returns the first trace of a list that is a failure, or all traces if o asks for that. Errors of the
 // spec come first.
-func chooseBugTraces(l *result.BugList, o Options) []behaviour {
-	failures := behaviours(l.Searches(), func(*result.Result) bool { return false })
-	var excused []behaviour
+func chooseBugTraces(l *result.BugList, o Options) []provingTrace {
+	failures := provingTraces(l.Searches(), func(*result.Result) bool { return false })
+	var excused []provingTrace
 	for _, b := range l.Bugs {
 		switch _, r := b.Violation(); {
 		case r == nil || r.Trace == nil:
 		case b.Excused:
-			excused = append(excused, behaviour{Trace: r.Trace, result: r})
+			excused = append(excused, provingTrace{Trace: r.Trace, result: r})
 		default:
-			failures = append(failures, behaviour{Trace: r.Trace, result: r})
+			failures = append(failures, provingTrace{Trace: r.Trace, result: r})
 		}
 	}
-	for _, b := range behaviours(l.Sweep, (*result.Result).Fails) {
+	for _, b := range provingTraces(l.Sweep, (*result.Result).Fails) {
 		if b.Fault == "" {
 			failures = append(failures, b)
 		}
@@ -432,7 +432,7 @@ func sweepItems(lists []*result.BugList) (items []item) {
 			for _, r := range search.Results {
 				if r.Fails() && !slices.Contains(reported, r.Property) {
 					reported = append(reported, r.Property)
-					items = append(items, item{markBad, subject + ": " + consequence(&r), search.Command})
+					items = append(items, item{markBad, subject + ": " + failureText(&r), search.Command})
 				}
 			}
 		}
@@ -482,7 +482,7 @@ func limitLines(l *result.BugList) (lines []span) {
 	return lines
 }
 
-// withoutLocalVacuity returns copies of runs in which a property is vacuous only if it is so in all of them.
+// withoutLocalVacuity returns copies of searches in which a property is vacuous only if it is so in all of them.
 func withoutLocalVacuity(searches []result.Search) []result.Search {
 	tested := map[string]bool{}
 	for _, search := range searches {
@@ -501,7 +501,6 @@ func withoutLocalVacuity(searches []result.Search) []result.Search {
 	return searches
 }
 
-// bugsWith returns the bugs of some lists for which keep is true.
 func bugsWith(lists []*result.BugList, keep func(*result.Bug) bool) (bugs []*result.Bug) {
 	for _, l := range lists {
 		for i := range l.Bugs {

@@ -16,7 +16,7 @@ import (
 // the action or its first argument.
 func namesLanes(t *result.Trace) bool { return t.Narrated() }
 
-// lanePrefix returns the lane of Steps[i] with a colon, to precede its sentence, or "".
+// lanePrefix returns the lane of Steps[i] with a colon, or "" if the step has no sentence.
 func lanePrefix(t *result.Trace, i int) string {
 	if t.Steps[i].Text == "" {
 		return ""

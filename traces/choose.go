@@ -11,15 +11,15 @@ import (
 
 // This file chooses which traces of a document are written.
 
-// behaviour is a trace with the results that it proves.
-type behaviour struct {
+// provingTrace is a trace with the results that it proves.
+type provingTrace struct {
 	*result.Trace
 	result *result.Result   // nil for a spec error
 	also   []*result.Result // results of other properties with the same trace
 }
 
 // alsoText names the other properties that the trace violates or reaches, or returns "".
-func (b *behaviour) alsoText() string {
+func (b *provingTrace) alsoText() string {
 	var byVerb groups
 	for _, r := range b.also {
 		if r.Verdict == result.Reachable {
@@ -52,7 +52,7 @@ func (d *Document) FirstTraces(o Options) []*result.Trace {
 }
 
 // TracesToDraw returns the traces that deserve a picture each, without duplicates: those that [WriteText] prints, one
-// for each other consequence of a failure, and one for each known bug that was found.
+// for each other failure that reads differently, and one for each known bug that was found.
 func (d *Document) TracesToDraw(o Options) []*result.Trace {
 	var all []*result.Trace
 	add := func(t *result.Trace) {
@@ -65,8 +65,8 @@ func (d *Document) TracesToDraw(o Options) []*result.Trace {
 		for _, search := range searches {
 			add(search.FaultTrace)
 			for _, r := range search.Results {
-				if r.Fails() && !slices.Contains(seen, consequence(&r)) {
-					seen = append(seen, consequence(&r))
+				if r.Fails() && !slices.Contains(seen, failureText(&r)) {
+					seen = append(seen, failureText(&r))
 					add(r.Trace)
 				}
 			}
@@ -100,24 +100,21 @@ func (o Options) selects(r *result.Result) bool {
 	case r.Status() == result.Failed, named:
 		return true
 	default:
-		// The trace is no counterexample but, for example, a witness. o.All alone asks only for all counterexamples.
-		// It includes the other traces if the user has also selected the properties with the word "all".
+		// o.All alone asks only for counterexamples, not for witnesses.
 		return o.All && slices.Contains(o.Properties, "all")
 	}
 }
 
-// choose returns the behaviours to print, and the number of those that it leaves out.
-//
-// Unless o asks for all, the behaviours compete for slots (places in the output), and the best one wins each slot.
-// Each scenario and property that the user has named in o has its own slot. All other behaviours share one.
-func (s specResults) choose(o Options) (chosen []behaviour, others int) {
-	candidates := behaviours(s.searches, o.selects)
+// choose returns the traces to print, and the number of those that it leaves out. Unless o asks for all, it takes the
+// best one of each slot.
+func (s specResults) choose(o Options) (chosen []provingTrace, others int) {
+	candidates := provingTraces(s.searches, o.selects)
 	// A given run is shown as a whole: as a counterexample if it ends with a violation.
 	if given := s.searches[0].Given; given != nil && given.Trace != nil {
-		if i := slices.IndexFunc(candidates, func(b behaviour) bool { return sameSteps(b.Trace, given.Trace) }); i >= 0 {
+		if i := slices.IndexFunc(candidates, func(b provingTrace) bool { return sameSteps(b.Trace, given.Trace) }); i >= 0 {
 			return candidates[i : i+1], 0
 		}
-		return []behaviour{{Trace: given.Trace}}, 0
+		return []provingTrace{{Trace: given.Trace}}, 0
 	}
 	if o.All {
 		return candidates, 0
@@ -125,7 +122,7 @@ func (s specResults) choose(o Options) (chosen []behaviour, others int) {
 	best := map[slot]int{} // indices of candidates
 	for i, b := range candidates {
 		slots := []slot{o.slotOf(b.Trace)}
-		for _, r := range b.also { // the results of other properties with the same trace
+		for _, r := range b.also {
 			slots = append(slots, o.slotOf(r.Trace))
 		}
 		for _, slot := range slots {
@@ -135,19 +132,18 @@ func (s specResults) choose(o Options) (chosen []behaviour, others int) {
 			}
 		}
 	}
-	for _, i := range slices.Compact(slices.Sorted(maps.Values(best))) { // one behaviour may win several slots
+	for _, i := range slices.Compact(slices.Sorted(maps.Values(best))) { // one trace may win several slots
 		chosen = append(chosen, candidates[i])
 	}
 	return chosen, len(candidates) - len(chosen)
 }
 
-// slot identifies the traces that compete for one place in the output.
+// slot identifies the traces that compete for one place in the output. A scenario or property that the user has named
+// gets a slot of its own; all other traces share the zero slot.
 type slot struct {
-	scenario, property string // each is "" unless the options name it
+	scenario, property string
 }
 
-// slotOf returns the slot of t. The output shows only the best trace of each slot. A scenario or property that the user
-// has named gets a slot of its own; all other traces share the zero slot.
 func (o Options) slotOf(t *result.Trace) slot {
 	var s slot
 	if slices.Contains(o.Scenarios, t.Config.Scenario) {
@@ -160,8 +156,8 @@ func (o Options) slotOf(t *result.Trace) slot {
 }
 
 // preferable reports whether to print b instead of an earlier candidate. A counterexample beats a spec error. Otherwise
-// the shorter one wins, unless the spec models a known bug.
-func (s specResults) preferable(b, earlier behaviour) bool {
+// the shorter one wins, unless the spec models a report.
+func (s specResults) preferable(b, earlier provingTrace) bool {
 	if (b.Fault == "") != (earlier.Fault == "") {
 		return b.Fault == ""
 	}
@@ -171,28 +167,28 @@ func (s specResults) preferable(b, earlier behaviour) bool {
 	return b.Length() < earlier.Length()
 }
 
-// behaviours returns the traces to show for some runs: those that lead to a spec error, and those of the results for
-// which selected is true. If several results of a run have the same steps, they share one behaviour.
-func behaviours(searches []result.Search, selected func(*result.Result) bool) []behaviour {
-	var all []behaviour
+// provingTraces returns the traces that lead to a spec error, and those of the selected results. Results of one search
+// that have the same steps share a trace.
+func provingTraces(searches []result.Search, selected func(*result.Result) bool) []provingTrace {
+	var all []provingTrace
 	for _, search := range searches {
 		if search.FaultTrace != nil {
-			all = append(all, behaviour{Trace: search.FaultTrace})
+			all = append(all, provingTrace{Trace: search.FaultTrace})
 		}
-		var ofRun []behaviour
+		var ofSearch []provingTrace
 		for i := range search.Results {
 			r := &search.Results[i]
 			if r.Trace == nil || !selected(r) {
 				continue
 			}
-			same := slices.IndexFunc(ofRun, func(b behaviour) bool { return sameSteps(b.Trace, r.Trace) })
+			same := slices.IndexFunc(ofSearch, func(b provingTrace) bool { return sameSteps(b.Trace, r.Trace) })
 			if same >= 0 {
-				ofRun[same].also = append(ofRun[same].also, r)
+				ofSearch[same].also = append(ofSearch[same].also, r)
 			} else {
-				ofRun = append(ofRun, behaviour{Trace: r.Trace, result: r})
+				ofSearch = append(ofSearch, provingTrace{Trace: r.Trace, result: r})
 			}
 		}
-		all = append(all, ofRun...)
+		all = append(all, ofSearch...)
 	}
 	return all
 }

@@ -45,7 +45,6 @@ func addTableNodes(g *dot.Graph, t *result.Trace, prefix string) []dot.Node {
 	return nodes
 }
 
-// changingFields returns the names of the fields that change in a trace.
 func changingFields(t *result.Trace) map[string]bool {
 	changing := map[string]bool{}
 	for i := range t.Steps {
@@ -75,11 +74,10 @@ func tableRows(t *result.Trace, i int, changing map[string]bool) []int {
 	return rows
 }
 
-// stateTable returns the Graphviz label of the state after Steps[i]: a table with a row for each field worth showing.
-// Changed fields are highlighted.
+// stateTable returns the label of the state after Steps[i], with its changed fields highlighted.
 func stateTable(t *result.Trace, i int, changing map[string]bool) dot.HTML {
 	const maxNameLines = 2
-	heading, colour := fmt.Sprint("state ", t.Skipped+i), grey // a long trace omits t.Skipped steps at its start
+	heading, colour := fmt.Sprint("state ", t.Skipped+i), grey
 	if c := conclusion(t); i == len(t.Steps)-1 && c.text != "" {
 		heading, colour = heading+": "+c.text, dotColour(c.style)
 	}

@@ -16,7 +16,7 @@ func explanationLines(r *result.Result, full bool) []string {
 	if r == nil || r.Explanation == nil {
 		return nil
 	}
-	neglected := r.Explanation.Neglected // the actions that are enabled in the loop, but never taken
+	neglected := r.Explanation.Neglected
 	var lines []string
 	if endingOf(r.Trace) == stuttering {
 		lines = []string{stutteringText(neglected)}
@@ -69,9 +69,8 @@ func neglectLines(neglected []result.Neglect) []string {
 	return lines
 }
 
-// moreFairnessText returns whether additional fairness conditions would make the property hold, or "" if
-// none were tried. e.Remedy lists conditions that do. The "searched part" is the states that were checked, if those
-// are not all states of the spec (e.Part). Only a full report says that none would help.
+// moreFairnessText returns whether additional fairness conditions would make the property hold, or "" if none were
+// tried. Only a full report says that none would help.
 func moreFairnessText(e *result.Explanation, full bool) string {
 	switch {
 	case len(e.Remedy) > 0 && e.Part:
@@ -80,7 +79,7 @@ func moreFairnessText(e *result.Explanation, full bool) string {
 		return "would hold with these additional fairness conditions: " + strings.Join(e.Remedy, ", ")
 	case e.CutShort:
 		return "it is unknown whether more fairness would help, because the search for conditions was cut short"
-	case e.Leaves: // some conditions rule out the loop, but only by forcing steps to states that were not checked
+	case e.Leaves:
 		return "whether more fairness would help is unknown: with it, all behaviours leave the searched part"
 	case e.Tried > 0 && full:
 		return "fairness of whole actions would not help: tried " + plain.Count(e.Tried, "set") + " of conditions"

@@ -15,9 +15,8 @@ const (
 )
 
 // WriteGitHub writes a workflow command for each unexpected result: a violation that is not excused, an error, and a
-// verdict that is incomplete, vacuous or assumes a reduction. It ignores the options. GitHub Actions shows the commands as
-// annotations next to the lines of the spec.
-// It returns the error of w.
+// verdict that is incomplete, vacuous or assumes a reduction. GitHub Actions shows the commands as annotations next to
+// the lines of the spec. It ignores the options, and returns the error of w.
 func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 	var b strings.Builder
 	for _, s := range d.testSuites() {
@@ -31,8 +30,7 @@ func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 	return write(w, b.String())
 }
 
-// annotation returns the line "::severity properties::message" that makes GitHub Actions show the test case as an error
-// or a warning, at its place in the source if that is known.
+// annotation returns the workflow command "::severity properties::message" for the test.
 func (t *testCase) annotation(spec string) string {
 	severity := "warning"
 	if t.status == failed || t.trace != nil { // a fault of the spec does not have the status failed, but has a trace

@@ -49,7 +49,6 @@ const (
 	markUnknown = "?"
 )
 
-// markSpan returns a mark in its style.
 func markSpan(mark string) span {
 	switch mark {
 	case markGood:
@@ -64,7 +63,7 @@ func markSpan(mark string) span {
 type printer struct {
 	TextOptions
 	buf    strings.Builder
-	grids  bool   // whether runs share tables even with Full
+	grids  bool   // whether searches share tables even with Full
 	margin string // printed before every line
 	title  string // of the report; empty if a trace is printed on its own
 }
@@ -142,5 +141,4 @@ type markup struct{ strings.Builder }
 
 func (m *markup) printf(format string, args ...any) { fmt.Fprintf(m, format, args...) }
 
-// linef is printf followed by a line break.
 func (m *markup) linef(format string, args ...any) { m.printf(format+"\n", args...) }

@@ -20,7 +20,6 @@ const (
 	looping                  // it repeats the steps after Steps[Loop] forever
 )
 
-// endingOf returns how the behaviour of t goes on. t.Loop is the step to whose state it returns, or -1 for no loop.
 func endingOf(t *result.Trace) ending {
 	last := len(t.Steps) - 1
 	switch {
@@ -40,8 +39,7 @@ func isFolded(t *result.Trace, i int) bool {
 	return i+1 < len(t.Steps) && t.Steps[i].OnlyTime && t.Steps[i+1].OnlyTime && i != t.Loop
 }
 
-// firstFolded returns the index of the first step in the group that ends with Steps[i]. Consecutive steps in which only
-// time passes are folded into a group, which is printed as one step.
+// firstFolded returns the index of the first step that is printed together with Steps[i]: see isFolded.
 func firstFolded(t *result.Trace, i int) int {
 	for i > 0 && isFolded(t, i-1) {
 		i--
@@ -49,9 +47,7 @@ func firstFolded(t *result.Trace, i int) int {
 	return i
 }
 
-// stepNumber returns the number to print for Steps[i]. Consecutive steps in which only time passes are folded into one
-// line, which gets a range such as 3-5. The numbers count the t.Skipped steps that a very long trace omits at its
-// start.
+// stepNumber returns the number to print for Steps[i], or a range such as 3-5 if earlier steps are folded into it.
 func stepNumber(t *result.Trace, i int) string {
 	if first := firstFolded(t, i); first < i {
 		return fmt.Sprint(t.Skipped+first, "-", t.Skipped+i)

@@ -14,23 +14,23 @@ import (
 func writeVerdicts(w io.Writer, d *Document, _ Options) error {
 	var m markup
 	for _, search := range d.Searches {
-		writeRun(&m, cmp.Or(search.Command, search.Spec), &search)
+		writeSearch(&m, cmp.Or(search.Command, search.Spec), &search)
 	}
 	for _, l := range d.Bugs {
 		for _, b := range l.Bugs {
 			m.linef("%s", plain.Escape(b.ID+" "+string(b.Verdict)+" in "+listTitle(l)))
 			for _, search := range b.Searches {
-				writeRun(&m, b.ID+" in scenario "+cmp.Or(search.Config.Scenario, "default"), &search)
+				writeSearch(&m, b.ID+" in scenario "+cmp.Or(search.Config.Scenario, "default"), &search)
 			}
 		}
 		for _, search := range l.Sweep {
-			writeRun(&m, cmp.Or(search.Command, search.Spec), &search)
+			writeSearch(&m, cmp.Or(search.Command, search.Spec), &search)
 		}
 	}
 	return write(w, m.String())
 }
 
-func writeRun(m *markup, heading string, search *result.Search) {
+func writeSearch(m *markup, heading string, search *result.Search) {
 	m.linef("%s", plain.Escape(heading))
 	if search.Given == nil {
 		m.linef("  %d states, %d generated, depth %d", search.Distinct, search.Generated, search.Depth)
@@ -69,14 +69,13 @@ func verdictText(r *result.Result) string {
 	if assumed := assumption(r); assumed != "" {
 		text += ", " + assumed
 	}
-	if statesCut := r.Bound; statesCut > 0 { // the search has not gone on from states outside the spec's bound
-		text += " (bounded: " + plain.Count(statesCut, "state") + " cut)"
+	if r.Bound > 0 {
+		text += " (bounded: " + plain.Count(r.Bound, "state") + " cut)"
 	}
 	return text
 }
 
-// resultText returns the verdict in words, such as "violated, 5 steps". The length appears if a behaviour of known
-// length proves the verdict.
+// resultText returns the verdict in words, such as "violated, 5 steps".
 func resultText(r *result.Result) string {
 	text := verdictText(r)
 	if hasLength(r) {
@@ -90,7 +89,6 @@ func vacuousText(r *result.Result) string {
 	return r.Property + " holds vacuously: its antecedent is never true"
 }
 
-// verdictMark returns the mark of a verdict in its style.
 func verdictMark(v result.Verdict) span {
 	switch v {
 	case result.Holds, result.Reachable, result.NotViolated:
@@ -101,8 +99,7 @@ func verdictMark(v result.Verdict) span {
 	return markSpan(markUnknown)
 }
 
-// verdictCell returns the short form of a result for tables, such as "✗ 5": a mark for the verdict, the length of the
-// behaviour that proves it, if that is known, and any caveats.
+// verdictCell returns the short form of a result for tables, such as "✗ 5".
 func verdictCell(r *result.Result) span {
 	cell := verdictMark(r.Verdict)
 	if hasLength(r) {
@@ -114,7 +111,7 @@ func verdictCell(r *result.Result) span {
 	if assumed := assumption(r); assumed != "" {
 		cell.text += " " + assumed
 	}
-	if r.Bound > 0 { // the number of states that the spec's bound has cut off
+	if r.Bound > 0 {
 		cell.text += " bounded"
 	}
 	return cell

@@ -19,7 +19,7 @@ type Query struct {
 	Strict  bool     // excuse no bug
 }
 
-// Search checks some properties of a machine. The run has a result for each of them, also if it fails.
+// Search checks some properties of a machine. It returns a result for each of them, also if it fails.
 type Search func(m *machine.Machine, properties []int) *result.Search
 
 // FindBugs searches the scenarios of each known bug until it is found. It returns a [*model.SpecError] if a bug names
@@ -98,7 +98,7 @@ func (q Query) find(e *model.Entry, declared story.Bug, search Search) (result.B
 	return b, nil
 }
 
-// Machine returns the configuration in which to search for a bug in one of its scenarios, and the indices of its
+// Machine returns the machine in which to search for a bug in one of its scenarios, and the indices of its
 // properties. The machine is nil if the release contradicts the scenario.
 func (q Query) Machine(e *model.Entry, b story.Bug, scenario string) (*machine.Machine, []int, error) {
 	if b.ID == "" || len(b.Properties) == 0 {
@@ -122,7 +122,7 @@ func (q Query) Machine(e *model.Entry, b story.Bug, scenario string) (*machine.M
 		i := m.Property(name)
 		switch {
 		case i < 0:
-			return nil, nil, bugError(e, b, "there is no property %s%s", name, inConfiguration(sel))
+			return nil, nil, bugError(e, b, "there is no property %s%s", name, inScenario(sel))
 		case m.Properties[i].Kind == machine.Witness:
 			return nil, nil, bugError(e, b, "%s is a witness; want a property that can be violated", name)
 		}
@@ -223,8 +223,8 @@ func missing(want, have []string) (names []string) {
 
 func union(a, b []string) []string { return slices.Concat(a, missing(b, a)) }
 
-// inConfiguration returns a phrase such as " in scenario a with --fix on", or "" for the defaults.
-func inConfiguration(sel model.Selection) (text string) {
+// inScenario returns a phrase such as " in scenario a with --fix on", or "" for the defaults.
+func inScenario(sel model.Selection) (text string) {
 	if sel.Scenario != "" {
 		text = " in scenario " + sel.Scenario
 	}

@@ -1,5 +1,5 @@
-// Package catalog lists the configurations that a spec names in its scenarios, known bugs and claims, and decides
-// which searches give the verdicts on the bugs.
+// Package catalog lists the scenarios that a spec names, also in its known bugs and claims, and decides which searches
+// give the verdicts on the bugs: see [FindBugs] and [Sweep].
 package catalog
 
 import (
@@ -17,14 +17,14 @@ import (
 // Location returns the line where a spec is defined.
 func Location(e *model.Entry) machine.Location { return machine.Inside(e).Location() }
 
-// NamedScenario is a configuration that a spec names, as a scenario or in a claim.
+// NamedScenario is a scenario with fixes and settings, as a spec or one of its claims names it.
 type NamedScenario struct {
 	model.Selection
 	Default bool // whether it is a scenario that is checked when none is named
 }
 
-// Scenarios returns the configurations of a spec, each once. It lists the scenarios without the fix, then the scenarios
-// with the fix, and then the configurations that the spec's claims check. The first case is the first default scenario.
+// Scenarios returns the scenarios of a spec without fixes, then with --fix on, and then those of its claims, each once.
+// The first one is a default scenario.
 func Scenarios(e *model.Entry) (all []NamedScenario) {
 	seen := map[string]bool{}
 	add := func(c NamedScenario) {
@@ -72,11 +72,11 @@ func DefaultScenarios(e *model.Entry) (names []string) {
 	return names
 }
 
-// Selections returns the configurations of a claim's case, one for each scenario.
+// Selections returns a selection for each scenario of c.
 func Selections(c *story.Verdicts) (all []model.Selection) {
 	scenarios := c.Scenarios
 	if len(scenarios) == 0 {
-		scenarios = []string{""} // one configuration, which names no scenario
+		scenarios = []string{""}
 	}
 	for _, s := range scenarios {
 		all = append(all, model.Selection{Scenario: s, Set: c.Set, Fix: c.Fix})
@@ -84,7 +84,7 @@ func Selections(c *story.Verdicts) (all []model.Selection) {
 	return all
 }
 
-// Expected returns the expected verdict of each property that a claim's case names.
+// Expected returns the expected verdict of each property that c names.
 func Expected(c *story.Verdicts) map[string]result.Verdict {
 	lists := map[result.Verdict][]string{
 		result.Holds: c.Holds, result.Violated: c.Violated, result.Reachable: c.Reachable, result.Unreachable: c.Unreachable,

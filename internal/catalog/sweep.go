@@ -14,7 +14,7 @@ import (
 // returned for q. It checks the default properties in the default scenarios, those of the bugs, and the release. If q
 // names bugs, it checks only the scenarios of those that were not found.
 //
-// An open bug would hide others behind its consequences, so the sweep adds the fix of each bug that is not known to be
+// An open bug would hide others behind its violations, so the sweep adds the fix of each bug that is not known to be
 // absent. If it cannot, it leaves out the properties of the bug.
 //
 // A bug has vanished if it is not found even without any fix: somebody has changed the spec, perhaps to try a repair.
@@ -130,7 +130,7 @@ func (s *sweep) avoid(declared story.Bug, b *result.Bug) {
 		omit(ScenariosOf(declared))
 	case b.Verdict == result.Found && b.FixIsOn || !b.FixIsOn && slices.ContainsFunc(b.Fix, s.replacesChange):
 		omit(s.allScenarios())
-		s.list.Narrow = s.list.Narrow || b.Fails() // its consequences would fill the other scenarios
+		s.list.Narrow = s.list.Narrow || b.Fails() // its violations would fill the other scenarios
 	case !b.FixIsOn:
 		add(slices.Concat(b.Assumed, b.Fix))
 	}
@@ -168,7 +168,7 @@ func (s *sweep) check(scenario string) error {
 	}
 	m, err := e.Machine(sel)
 	if err != nil {
-		return &model.SpecError{Spec: e.Name, Err: fmt.Errorf("%s%s", WithoutSpecName(err), inConfiguration(sel))}
+		return &model.SpecError{Spec: e.Name, Err: fmt.Errorf("%s%s", WithoutSpecName(err), inScenario(sel))}
 	}
 	properties := slices.DeleteFunc(DefaultProperties(e, m), func(i int) bool {
 		p := &m.Properties[i]
@@ -197,7 +197,7 @@ func (s *sweep) noteOtherViolations() {
 	}
 }
 
-// dropReachedElsewhere removes the results of unreachable witnesses that another run reaches. The scenario of a bug is
+// dropReachedElsewhere removes the results of unreachable witnesses that another search reaches. The scenario of a bug is
 // narrow, and need not show everything that the spec can do.
 func dropReachedElsewhere(searches []result.Search) {
 	reached := map[string]bool{}

@@ -38,7 +38,7 @@ func CommentsIn(source fs.FS) *Comments {
 
 // read adds the package comment of a file, and the comments of its functions and of the fields of its struct types.
 func (c *Comments) read(f *ast.File) {
-	// The story is the package comment without its first paragraph. Parsing and printing it gives plain text.
+	// Parsing and printing a comment gives plain text.
 	if _, story, ok := strings.Cut(f.Doc.Text(), "\n\n"); ok {
 		c.Story = string(new(comment.Printer).Text(new(comment.Parser).Parse(story)))
 	}

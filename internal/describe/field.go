@@ -12,10 +12,9 @@ import (
 // abstract states of refinements follow.
 func Fields(m *machine.Machine, state []byte) []result.Field { return fieldsOf(m, m.Fields, state) }
 
-// fieldsOf returns the selected fields of a state as text. For each property that claims a refinement of an abstract
-// spec, it appends all fields of the abstract state to which the state maps.
+// fieldsOf is like Fields for the selected fields of the concrete state.
 func fieldsOf(m *machine.Machine, selected []machine.StateField, state []byte) []result.Field {
-	aligned := m.Clone(state) // fieldOf needs a state that is aligned to 8 bytes, which a clone is
+	aligned := m.Clone(state)
 	fields := make([]result.Field, len(selected))
 	for i := range selected {
 		fields[i] = fieldOf(&selected[i], aligned)
@@ -25,14 +24,14 @@ func fieldsOf(m *machine.Machine, selected []machine.StateField, state []byte) [
 			continue
 		}
 		for _, f := range abstractFields(m, p.Refines, state) {
-			f.Name, f.Of = p.Name+"."+f.Name, p.Name // Of is the refinement that the field belongs to
+			f.Name, f.Of = p.Name+"."+f.Name, p.Name
 			fields = append(fields, f)
 		}
 	}
 	return fields
 }
 
-// fieldOf returns one field of an aligned state as text.
+// fieldOf returns one field as text. The state must be aligned to 8 bytes, as a clone is.
 func fieldOf(f *machine.StateField, state []byte) result.Field {
 	v := f.Value(state)
 	// Zero lets readers omit a field. But the 0 of a named integer type is an identifier or a constant like any

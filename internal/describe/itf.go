@@ -59,9 +59,8 @@ func ITFState(m *machine.Machine, state []byte, move *machine.Move) map[string]a
 	return values
 }
 
-// nondetPicks returns the arguments of a move as a record of the Informal Trace Format (ITF). The record has a field
-// for each parameter of every action: Some(argument) for those of the move, and None for the others. If move is nil,
-// all are None.
+// nondetPicks returns a field for each parameter of every action: Some(argument) for those of the move, which may be
+// nil, and None for the others.
 func nondetPicks(m *machine.Machine, move *machine.Move) map[string]any {
 	all := map[string]any{}
 	for _, a := range m.Actions {
@@ -77,8 +76,7 @@ func nondetPicks(m *machine.Machine, move *machine.Move) map[string]any {
 	return all
 }
 
-// itfOption returns an optional value in ITF, a JSON format for traces: the variant Some with value, which is already
-// in ITF, or None if value is nil. A variant without a value carries the empty tuple.
+// itfOption returns the variant Some with a value in ITF, or None for nil.
 func itfOption(value any) map[string]any {
 	if value == nil {
 		return map[string]any{"tag": "None", "value": map[string]any{"#tup": []any{}}}
@@ -113,10 +111,7 @@ func addRecord(m *machine.Machine, record map[string]any, v reflect.Value) (name
 func shadows(outer reflect.Type, embedded reflect.StructField) bool {
 	return slices.ContainsFunc(reflect.VisibleFields(embedded.Type), func(f reflect.StructField) bool {
 		found, ok := outer.FieldByName(f.Name)
-		// Index is the path from outer to the field. It must begin with the embedded struct.
-		reachable := ok && found.Index[0] == embedded.Index[0]
-		isPadding := f.Name == "_"
-		return !reachable && !isPadding
+		return f.Name != "_" && (!ok || found.Index[0] != embedded.Index[0])
 	})
 }
 
@@ -125,17 +120,15 @@ func isModelType(t reflect.Type) bool {
 	return machine.CollectionOf(t) != machine.NoCollection || machine.IsOptional(t)
 }
 
-// itfOf converts a value to the JSON form of the Informal Trace Format (ITF). It returns nil for nil.
+// itfOf converts a value to ITF. It returns nil for nil.
 func itfOf(m *machine.Machine, value any) any {
 	if value == nil {
 		return nil
 	}
-	const noIndexTag = "" // only a field of a struct can have one
-	return itfValue(m, machine.Addressable(value), noIndexTag)
+	return itfValue(m, machine.Addressable(value), "")
 }
 
-// itfValue converts an addressable value to the JSON form of the Informal Trace Format: see [ITF]. For an array, index
-// is the tag of its field, which names the parameter whose values are the indices, or "".
+// itfValue converts an addressable value to ITF. index is the index tag of its field, or "".
 func itfValue(m *machine.Machine, v reflect.Value, index string) any {
 	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem() // it may be an unexported field
 	switch t := v.Type(); {
@@ -168,8 +161,6 @@ func itfValue(m *machine.Machine, v reflect.Value, index string) any {
 	return machine.TextOf(v)
 }
 
-// itfCollection converts the elements of a collection to the JSON of the Informal Trace Format (ITF). A Seq becomes a
-// list, a Set becomes {"#set": list}, and a Bag becomes {"#map": pairs of an element and its count}.
 func itfCollection(m *machine.Machine, kind machine.Collection, elements []any) any {
 	list := []any{}
 	if kind == machine.Bag {
@@ -191,8 +182,7 @@ func itfCollection(m *machine.Machine, kind machine.Collection, elements []any) 
 	return list
 }
 
-// itfMap converts an array that is indexed by the values of a parameter into a map of the Informal Trace Format (ITF),
-// with these values as keys. It leaves out the elements that belong to no value.
+// itfMap converts an array that a parameter indexes. It leaves out the elements that belong to none of its values.
 func itfMap(m *machine.Machine, array reflect.Value, parameter string) any {
 	keys := make([]any, array.Len())
 	for _, a := range m.Actions {
@@ -201,7 +191,6 @@ func itfMap(m *machine.Machine, array reflect.Value, parameter string) any {
 			if p.Name != parameter || a.IsElement(i) {
 				continue
 			}
-			// p.Typed has the values of the parameter, and p.Elements the array index for each of them.
 			for n, index := range p.Elements {
 				if index < uint64(len(keys)) {
 					keys[index] = itfOf(m, p.Typed.Index(n).Interface())

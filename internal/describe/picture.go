@@ -91,7 +91,6 @@ func changingRows(pictures [][]machine.Row) [][]machine.Row {
 // omitted. A value that prints as a list gets a box for each element.
 func rowsOf(fields []result.Field) (rows []machine.Row) {
 	for _, f := range fields {
-		// The label names the array or struct, and part the element or field in it. Part is empty for a plain field.
 		label, part, inStruct := splitName(f.Name)
 		if len(rows) == 0 || rows[len(rows)-1].Label != label {
 			rows = append(rows, machine.Row{Label: label})
@@ -113,7 +112,7 @@ func rowsOf(fields []result.Field) (rows []machine.Row) {
 		case part != "":
 			b.Text = part + ": " + f.Value
 		}
-		if f.Zero { // the look for something that is not there or not in use
+		if f.Zero {
 			b.Look = machine.Open
 		}
 		row.Boxes = append(row.Boxes, b)

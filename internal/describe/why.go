@@ -39,7 +39,6 @@ func nearestSteps(abstract *machine.Machine, from, to []byte) (texts []string) {
 			break
 		}
 	}
-	// Among the enabled steps, find the one whose successor differs least from to.
 	before, after := Fields(abstract, from), Fields(abstract, to)
 	nearest, least := "", math.MaxInt
 	for i, l := range steps.Labels {
@@ -65,7 +64,7 @@ func compareEffects(before, after, other []result.Field) (clauses []string, dist
 	for i, f := range other {
 		was, is := before[i].Value, after[i].Value
 		switch {
-		case f.Value == is: // both steps agree
+		case f.Value == is:
 		case f.Value == was:
 			clauses = append(clauses, fmt.Sprintf("leave %s at %s, not set it to %s", f.Name, was, is))
 			distance += 2

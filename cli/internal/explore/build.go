@@ -75,7 +75,7 @@ func compile(pkg string) ([]byte, error) {
 		args = append(args, "-gcflags="+module+"/"+hot+"=")
 	}
 	if _, err := runGo(append(args, pkg)...); err != nil {
-		// If go list fails too, the problem is not the code: the package cannot be found from this folder.
+		// If go list fails too, the package cannot be found from this folder.
 		if _, notFound := runGo("list", pkg); notFound != nil {
 			return nil, fmt.Errorf("%s cannot be compiled here; run this in a folder of its module", pkg)
 		}

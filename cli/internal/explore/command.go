@@ -10,8 +10,8 @@ import (
 	"mc/model"
 )
 
-// Command returns the shortest command line that checks the named properties in a configuration of a
-// spec. Without names, it checks those that mc check checks by default.
+// Command returns the shortest command line that checks the named properties of a spec with the settings c. Without
+// names, it checks the default ones.
 func Command(program string, e *model.Entry, c machine.Configuration, properties []string) string {
 	set, fixes := ShortestFlags(e, c)
 	return program + " check" + Flag("spec", e.Name) + Flag("scenario", scenarioFor(e, c)) +
@@ -47,8 +47,7 @@ func Flag(name string, values ...string) string {
 	return " --" + name + " " + plain.ShellQuote(text)
 }
 
-// shortestSelection returns a short selection (the values of --scenario, --set and --fix) for the configuration c,
-// which lists the values of all settings.
+// shortestSelection returns a short selection that gives all settings their values in c.
 func shortestSelection(e *model.Entry, c machine.Configuration) model.Selection {
 	sel := model.Selection{Scenario: scenarioFor(e, c), Set: map[string]any{}, Fix: c.Fixes()}
 	// Add the settings that differ from c. Repeat that, since a new value can change the default of another setting.
@@ -65,8 +64,8 @@ func shortestSelection(e *model.Entry, c machine.Configuration) model.Selection 
 	return sel
 }
 
-// differingSettings returns the settings that must be added to sel.Set, so that sel selects the configuration want of
-// the spec e. It leaves out those that sel.Set has already, and the fixes, which belong in sel.Fix.
+// differingSettings returns the settings that must be added to sel.Set to get the values in want. It leaves out the
+// fixes.
 func differingSettings(e *model.Entry, sel model.Selection, want machine.Configuration) []machine.Setting {
 	var differing []machine.Setting
 	var got []machine.Setting // in the same order as want.Settings; empty if sel is invalid, so that all differ

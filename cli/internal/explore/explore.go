@@ -36,7 +36,7 @@ type Op string
 // The operations, with their responses.
 const (
 	OpSpecs      Op = "specs"      // []Spec: all specs
-	OpDescribe   Op = "describe"   // Description of a configuration
+	OpDescribe   Op = "describe"   // Description of the selection
 	OpCheck      Op = "check"      // CheckResult of a search; of Path.Property alone, if that is set
 	OpReplay     Op = "replay"     // Replay of the path
 	OpSuccessors Op = "successors" // []Step: the steps that are possible after the path
@@ -44,7 +44,7 @@ const (
 	OpExtend     Op = "extend"     // Path with the fewest further steps that violate a safety property, or null
 )
 
-// Request is a request about a configuration of a spec.
+// Request is a request about a spec with a selection of its scenario, settings and fixes.
 type Request struct {
 	Op        Op              `json:"ask"`
 	Spec      string          `json:"spec"`
@@ -80,7 +80,7 @@ type Scenario struct {
 // Description is the response to [OpDescribe].
 type Description struct {
 	Story    string            `json:"story"`
-	Command  string            `json:"command"` // searches the configuration in a terminal
+	Command  string            `json:"command"` // runs the search in a terminal
 	Settings []machine.Setting `json:"settings"`
 	Values   [][]string        `json:"values"` // allowed values of each setting
 }
@@ -143,22 +143,22 @@ func (r *Request) respond(ctx context.Context, specs []*model.Entry, progress fu
 // takeSteps returns the result of f, which takes some steps of m outside a search and must not build a machine. It
 // returns an error if f panics, ends its goroutine, or takes longer than stepTimeout.
 func takeSteps[T any](ctx context.Context, m *machine.Machine, f func() (T, error)) (T, error) {
-	type outcome struct {
+	type reply struct {
 		response T
 		err      error
 	}
-	var got outcome
+	var got reply
 	refused := m.Use(ctx, func() {
-		done := make(chan outcome, 1)
+		done := make(chan reply, 1)
 		go func() {
-			o := outcome{err: errors.New("the spec has ended its goroutine")} // unless f returns or panics
+			r := reply{err: errors.New("the spec has ended its goroutine")} // unless f returns or panics
 			defer func() {
 				if p := recover(); p != nil {
-					o.err = supervise.Recovered(p)
+					r.err = supervise.Recovered(p)
 				}
-				done <- o
+				done <- r
 			}()
-			o.response, o.err = f()
+			r.response, r.err = f()
 		}()
 		select {
 		case got = <-done:
@@ -207,8 +207,6 @@ func listScenarios(e *model.Entry) []Scenario {
 	return all
 }
 
-// newDescription describes the spec e in the configuration of m: its story from the comments in its source, the command
-// that searches it, and its settings with the values to choose from.
 func newDescription(e *model.Entry, m *machine.Machine) Description {
 	d := Description{
 		Story:    describe.CommentsIn(e.Source).Story,

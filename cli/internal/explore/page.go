@@ -28,7 +28,7 @@ type Page struct {
 	Program *Program `json:"-"`
 	// Precomputed holds what readers see first, so that they need not wait for the program.
 	Precomputed []Exchange `json:"precomputed"`
-	// Start is the spec to open, in the configuration of its first precomputed request. If it is empty, the
+	// Start is the spec to open, with the selection of its first precomputed request. If it is empty, the
 	// page starts with a list of the specs.
 	Start string `json:"start"`
 }
@@ -48,7 +48,6 @@ func NewPage(ctx context.Context, specs []*model.Entry, start string) *Page {
 	// search is incomplete: the page then repeats it, and shows the error.
 	precompute := func(r Request) any {
 		response, err := r.respond(ctx, specs, func(uint64) {})
-		// Only the response to OpCheck can be incomplete.
 		if c, ok := response.(*CheckResult); err != nil || ok && c.Incomplete != "" {
 			return nil
 		}
@@ -56,7 +55,6 @@ func NewPage(ctx context.Context, specs []*model.Entry, start string) *Page {
 		return response
 	}
 	for _, s := range listSpecs(specs) {
-		// Skip the specs that model no reported bug, except the one that the page starts with.
 		if s.Bug == "" && s.Name != start {
 			continue
 		}
@@ -67,7 +65,6 @@ func NewPage(ctx context.Context, specs []*model.Entry, start string) *Page {
 		if !ok {
 			continue
 		}
-		// It shows the most interesting path of the search, or else only the initial state.
 		path := Path{Loop: machine.NoLoop}
 		if c.First != nil {
 			path = *c.First
@@ -85,13 +82,10 @@ func NewPage(ctx context.Context, specs []*model.Entry, start string) *Page {
 
 // Write writes the page as one HTML file. It returns the error of w.
 func (p *Page) Write(w io.Writer) error {
-	// A page with a program runs the specs in the browser, and needs no network. One without a program sends its
-	// requests to the server that it came from.
 	program, connectTo := p.Program, "'none'"
 	if program == nil {
 		program, connectTo = &Program{}, "'self'"
 	}
-	// The JSON form of a Page has the name of the first spec to show, and the responses for the first screens.
 	precomputed, err := plain.JSON(*p)
 	if err != nil {
 		return err

@@ -14,7 +14,7 @@ import (
 	"mc/traces"
 )
 
-// Path is a behaviour as a link contains it: steps by name, so that it can be followed in any configuration.
+// Path is a behaviour as a link contains it: steps by name, so that it can be followed with other settings and fixes.
 type Path struct {
 	Initial  int      `json:"initial"`  // index of the initial state
 	Steps    []string `json:"steps"`    // instances as text, such as "Grant(client=1)"
@@ -22,8 +22,6 @@ type Path struct {
 	Property string   `json:"property"` // of which it is a counterexample or witness, or ""
 }
 
-// newPath converts a behaviour into a path, which has no states: only the index of the initial state, and the names of
-// the steps. property names the property for which b is a counterexample or witness, or is "".
 func newPath(m *machine.Machine, b *machine.Behaviour, property string) *Path {
 	p := &Path{Loop: b.Loop, Property: property}
 	p.Initial = slices.IndexFunc(m.Init, func(s []byte) bool { return slices.Equal(s, b.States[0]) })
@@ -69,8 +67,7 @@ func (p *Path) follow(m *machine.Machine) (b *machine.Behaviour, stopped *machin
 	return b, stopped, nil
 }
 
-// followAll takes all steps of the path on m and returns the behaviour. It returns an error if the initial state does
-// not exist or a step is not possible.
+// followAll is like follow, but a step that is not possible is an error.
 func (p *Path) followAll(m *machine.Machine) (*machine.Behaviour, error) {
 	b, impossibleStep, err := p.follow(m)
 	if err != nil {
@@ -106,7 +103,7 @@ func parseInstance(m *machine.Machine, text string) machine.Instance {
 	return machine.Instance{Action: text}
 }
 
-// successors returns the steps that are possible at the end of the path, as the response to [OpSuccessors].
+// successors returns the response to [OpSuccessors].
 func (p *Path) successors(m *machine.Machine) ([]Step, error) {
 	b, err := p.followAll(m)
 	if err != nil {
@@ -114,7 +111,7 @@ func (p *Path) successors(m *machine.Machine) ([]Step, error) {
 	}
 	state := lastState(b)
 	var steps []Step
-	for _, next := range nextSteps(m, state) { // each is a behaviour of one step
+	for _, next := range nextSteps(m, state) {
 		if next.Fault != nil {
 			steps = append(steps, Step{Name: m.Instance(state, next.Labels[0]).String(), Fault: next.Fault.Error()})
 		} else {
@@ -147,7 +144,7 @@ type Drawings struct {
 	Dot   string `json:"dot"`
 }
 
-// draw returns the response to [OpDraw]: it takes the steps of the path in m, and draws the resulting trace.
+// draw returns the response to [OpDraw].
 func (p *Path) draw(ctx context.Context, e *model.Entry, m *machine.Machine) (*Drawings, error) {
 	t, err := takeSteps(ctx, m, func() (*result.Trace, error) {
 		b, err := p.followAll(m)

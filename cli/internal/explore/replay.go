@@ -75,15 +75,14 @@ type Stop struct {
 	Why  string `json:"why"`
 }
 
-// Difference is a field with its value in the original configuration and in the current one.
+// Difference is a field with its value in the original selection and in the current one.
 type Difference struct {
 	Name string `json:"name"`
 	From string `json:"from"`
 	To   string `json:"to"`
 }
 
-// replay returns the response to [OpReplay]: the steps of the requested path on m, as far as they are possible. If the
-// path comes from another configuration, the response compares it with the original trace there.
+// replay returns the response to [OpReplay]: the steps of the path on m, as far as they are possible.
 func (r *Request) replay(ctx context.Context, e *model.Entry, m *machine.Machine) (*Replay, error) {
 	var original *result.Trace
 	if r.Original != nil {
@@ -105,7 +104,7 @@ func (r *Request) replay(ctx context.Context, e *model.Entry, m *machine.Machine
 	return takeSteps(ctx, m, func() (*Replay, error) { return r.replayAgainst(m, original) })
 }
 
-// replayAgainst is replay with the trace that the path has in its original configuration, or nil.
+// replayAgainst is replay with the trace that the path has in its original selection, or nil.
 func (r *Request) replayAgainst(m *machine.Machine, original *result.Trace) (*Replay, error) {
 	property, err := r.Path.propertyIndex(m)
 	if err != nil {
@@ -124,9 +123,8 @@ func (r *Request) replayAgainst(m *machine.Machine, original *result.Trace) (*Re
 	if original != nil {
 		rep.compare(m, b, original)
 	}
-	if property >= 0 { // the path claims to violate or witness this property
-		anyPrefix := original != nil // in this configuration, that may happen before the end of the path
-		rep.Confirmed = confirms(m, b, property, anyPrefix)
+	if property >= 0 {
+		rep.Confirmed = confirms(m, b, property, original != nil)
 	} else {
 		rep.Violated = firstViolation(m, b)
 	}
@@ -149,7 +147,6 @@ func (r *Request) replayAgainst(m *machine.Machine, original *result.Trace) (*Re
 	}
 	if property >= 0 {
 		p := &m.Properties[property]
-		// The meaning is a sentence for the verdict that such a path proves.
 		rep.Meaning, rep.Witness = meaning(p, result.IfFound(p.Kind)), p.Kind == machine.Witness
 		if rep.Confirmed && !rep.Witness {
 			rep.Lasts = describe.Lasts(m, property, lastState(b))
@@ -184,19 +181,16 @@ func confirms(m *machine.Machine, b *machine.Behaviour, property int, anyPrefix 
 	return m.Verify(b, goal) == nil
 }
 
-// adaptPath returns the path to follow on m. The original trace comes from another configuration, whose initial states
-// may differ, so the path begins in the most similar initial state of m.
+// adaptPath returns the steps that were possible in the original selection. Its initial states may differ, so the path
+// begins in the one of m with the fewest visible fields that differ.
 func (r *Request) adaptPath(m *machine.Machine, original *result.Trace) *Path {
 	b := original.Behaviour
-	// Keep only the steps that were possible in the other configuration.
 	path := &Path{Initial: r.Path.Initial, Steps: r.Path.Steps[:b.Steps()], Loop: b.Loop, Property: r.Path.Property}
-	// Choose the initial state with the fewest visible fields that differ from the first state of the original.
 	fewest := math.MaxInt
 	for i, state := range m.Init {
 		n := len(differencesAt(original, 0, m, state))
 		// Several states may look the same. Prefer the one that equals the original in its hidden fields too.
-		identical := slices.Equal(state, b.States[0])
-		if n < fewest || identical {
+		if n < fewest || slices.Equal(state, b.States[0]) {
 			path.Initial, fewest = i, n
 		}
 	}
@@ -215,7 +209,7 @@ func differencesAt(original *result.Trace, step int, m *machine.Machine, state [
 	return all
 }
 
-// compare records the first difference between b and its trace in the original configuration.
+// compare records the first difference between b and the original trace.
 func (rep *Replay) compare(m *machine.Machine, b *machine.Behaviour, original *result.Trace) {
 	rep.OriginalSteps = stepsOf(original)
 	for i, state := range b.States {
@@ -226,12 +220,9 @@ func (rep *Replay) compare(m *machine.Machine, b *machine.Behaviour, original *r
 	}
 }
 
-// stop records that the replay cannot take a step. The behaviour b has the steps before that one.
-//
-// If the path was found in another configuration, such as the one without a fix, rep.OriginalSteps has its steps there.
-// Then stop also appends to b what the lane (the process or thread) of the blocked step does instead.
+// stop records that the replay cannot take the step after b. If its guard blocks a step of the original trace, stop
+// appends to b what the lane of that step does instead.
 func (rep *Replay) stop(m *machine.Machine, b *machine.Behaviour, stopped *machine.StepError) {
-	// Exactly one reason is set: the step is unknown, has a fault, or is blocked by its guard.
 	rep.Stopped = &Stop{Step: stopped.Step, Name: stopped.Instance.String(), Why: stopped.Unknown}
 	if stopped.Fault != nil {
 		rep.Stopped.Why = stopped.Fault.Error()
@@ -245,10 +236,9 @@ func (rep *Replay) stop(m *machine.Machine, b *machine.Behaviour, stopped *machi
 	}
 }
 
-// followLane appends to b what a lane (a process or thread) does instead of its step in the original trace. That step
-// is blocked in m, and b has the steps before it. Step 0 stands for the initial state.
+// followLane appends to b the steps that the lane of a blocked step takes as long as it has no choice.
 func (rep *Replay) followLane(m *machine.Machine, b *machine.Behaviour, blockedStep int) {
-	// Follow the lane as long as it has no choice. It may go on forever, so limit the number of steps.
+	// The lane may go on forever.
 	lane, maxSteps := rep.OriginalSteps[blockedStep].Lane, len(rep.OriginalSteps)
 	for range maxSteps {
 		next := onlyStepOnLane(m, lastState(b), lane)
@@ -264,11 +254,10 @@ func (rep *Replay) followLane(m *machine.Machine, b *machine.Behaviour, blockedS
 	}
 }
 
-// onlyStepOnLane returns the step that a lane (an actor of the spec) can take in a state, as a behaviour of one step.
-// It returns nil if the lane has no step or several.
+// onlyStepOnLane returns the step that a lane can take in a state, or nil if it has none or several.
 func onlyStepOnLane(m *machine.Machine, state []byte, lane string) *machine.Behaviour {
 	steps := slices.DeleteFunc(nextSteps(m, state), func(next *machine.Behaviour) bool {
-		return next.Fault != nil || describe.Trace(m, next).Steps[1].Lane != lane // Steps[0] is the state before
+		return next.Fault != nil || describe.Trace(m, next).Steps[1].Lane != lane
 	})
 	if len(steps) != 1 {
 		return nil
@@ -288,11 +277,11 @@ func stepsOf(t *result.Trace) []Step {
 // fieldsOf returns the fields that Steps[i] of a trace changes, or all fields if i is 0.
 func fieldsOf(t *result.Trace, i int) []Field {
 	var fields []Field
-	for j, change := range diff.Step(t, i) { // one for each field, even if it is unchanged
+	for j, change := range diff.Step(t, i) {
 		f := Field{Name: change.Name, Value: plain.NonEmpty(t.Steps[i].Fields[j].Value)}
 		if change.Kind != diff.Unchanged {
 			f.Change = change.Text()
-			f.Elementwise = change.Kind == diff.Elementwise // the text describes single elements of a collection
+			f.Elementwise = change.Kind == diff.Elementwise
 		}
 		if i == 0 || f.Change != "" {
 			fields = append(fields, f)

@@ -50,7 +50,7 @@ func meaning(p *machine.Property, v result.Verdict) string {
 	switch {
 	case r.Meaning == "":
 		return verdict
-	case r.Expected: // the author describes only what should be true, and the search has found the opposite
+	case r.Expected:
 		return verdict + "; expected: " + r.Meaning
 	}
 	return r.Meaning
@@ -62,29 +62,27 @@ var (
 	stepTimeout       = 10 * time.Second // for a call of the spec's code, as in mc check
 )
 
-// searchOptions returns the options for the explorer's searches. They call progress with the number of distinct states.
+// searchOptions returns options that call progress with the number of distinct states.
 func searchOptions(progress func(uint64)) checker.Options {
 	return checker.Options{
-		NoCoverage: true, // the explorer shows no coverage statistics
+		NoCoverage: true,
 		MaxMemory:  maxMemory, StepTimeout: stepTimeout,
 		Progress: func(p checker.Progress) { progress(p.Distinct) },
 	}
 }
 
-// search checks m, and returns a run with a result for every requested property. A property that the search has not
-// decided is Incomplete, and has a reason.
+// search checks m. A property that it has not decided is Incomplete, and has a reason.
 func search(ctx context.Context, m *machine.Machine, o checker.Options) (*result.Search, error) {
 	found, err := checker.Check(ctx, m, o)
 	if err != nil {
 		return nil, err
 	}
 	search := result.NewSearch(m, o.Properties)
-	search.Settle(found) // fills in the counts and verdicts of the search
+	search.Settle(found)
 	return search, nil
 }
 
-// check returns the response to [OpCheck]: the verdict of the property that the request names, or of the default
-// properties if it names none.
+// check returns the response to [OpCheck].
 func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine, progress func(uint64)) (*CheckResult, error) {
 	o := searchOptions(progress)
 	property, err := r.Path.propertyIndex(m)
@@ -100,7 +98,7 @@ func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine,
 		return nil, err
 	}
 	c := newCheckResult(s)
-	c.First = firstPath(e, s) // the most interesting counterexample or witness
+	c.First = firstPath(e, s)
 	q := catalog.Query{}
 	if r.Selection.Fixes() {
 		q.Fixes = r.Selection.Fix
@@ -141,15 +139,13 @@ func findBugs(ctx context.Context, e *model.Entry, q catalog.Query, o checker.Op
 	return bugs, nil
 }
 
-// newCheckResult converts the result of a search into the form that the page shows, with a path for each counterexample
-// and witness.
 func newCheckResult(search *result.Search) *CheckResult {
 	m := search.Machine
 	c := &CheckResult{
 		States: search.Distinct, Cut: search.Cut, Exhausted: search.Exhausted, Incomplete: search.Incomplete,
 		Passed: search.Passed(), Bounds: traces.Bounds(*search),
 	}
-	if search.Fault != nil { // a spec error, with the behaviour that leads to it; the page gets only the error
+	if search.Fault != nil {
 		c.Fault = search.Fault.Fault.Error()
 	}
 	for _, r := range search.Results {
@@ -163,7 +159,7 @@ func newCheckResult(search *result.Search) *CheckResult {
 	return c
 }
 
-// FirstFailure returns the counterexample of a run that the page shows first, or nil if it has none: that of the first
+// FirstFailure returns the counterexample of a search that the page shows first, or nil if it has none: that of the first
 // known bug with this scenario, or else the first one.
 func FirstFailure(e *model.Entry, search *result.Search) *result.Result {
 	var names []string
@@ -183,14 +179,13 @@ func FirstFailure(e *model.Entry, search *result.Search) *result.Result {
 	return nil
 }
 
-// firstPath returns the most interesting path of a run, or nil if it has none: a counterexample, a spec error, or a
-// witness.
+// firstPath returns a counterexample, or else the path to a spec error, or else a witness, or nil.
 func firstPath(e *model.Entry, search *result.Search) *Path {
 	if r := FirstFailure(e, search); r != nil {
 		return newPath(search.Machine, r.Behaviour, r.Property)
 	}
 	if search.Fault != nil {
-		return newPath(search.Machine, search.Fault, "") // it belongs to no property
+		return newPath(search.Machine, search.Fault, "")
 	}
 	for _, r := range search.Results {
 		if r.Behaviour != nil {

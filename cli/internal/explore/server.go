@@ -34,8 +34,7 @@ func Handler(specs []*model.Entry, host, token string) (http.Handler, error) {
 	if err := (&Page{}).Write(&page); err != nil {
 		return nil, err
 	}
-	// The cache holds responses by request, up to cacheBytes. NumCounters is the number of keys whose use it tracks,
-	// and BufferItems has the value that ristretto recommends.
+	// BufferItems has the value that ristretto recommends.
 	cache, err := ristretto.NewCache(&ristretto.Config[string, []byte]{NumCounters: 100_000, MaxCost: cacheBytes, BufferItems: 64})
 	if err != nil {
 		return nil, err

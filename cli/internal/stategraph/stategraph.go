@@ -23,7 +23,7 @@ type Node struct {
 	States int
 	// For merged states, these are true if they are true for one of them.
 	Initial  bool
-	Deadlock bool  // no step to a different state, but no behaviour may end here
+	Deadlock bool  // no step to a different state, and not terminal
 	Cut      bool  // outside the bound, so its steps are missing
 	Shows    []int // violated properties and reached witnesses
 }
@@ -37,7 +37,7 @@ type Arc struct {
 
 // Options configure Build.
 type Options struct {
-	Properties []int // properties to evaluate; nil for the guarantees
+	Properties []int // to evaluate; nil for those that are checked by default
 	// Group returns the same text for similar states. These are merged, except that states which violate
 	// a property share no node with others. If it is nil, no states are merged.
 	Group     func(state []byte) string
@@ -54,11 +54,10 @@ type TooLarge struct {
 func (e *TooLarge) Error() string { return fmt.Sprintf("more than %d %s", e.Limit, e.Of) }
 
 // Build returns the graph of a state space. Of the states that are equal up to the spec's view, it has the first.
-// The error wraps TooLarge if the graph is
-// too large, or a machine.Fault if the spec fails.
+// The error is a [*TooLarge], a *machine.Fault if the spec fails, or the cause of ctx.
 func Build(ctx context.Context, m *machine.Machine, o Options) (*Graph, error) {
 	properties := m.Requested(o.Properties)
-	tree := m.NewViewTree() // the search below adds each state that it finds
+	tree := m.NewViewTree()
 	b := &builder{
 		m: m, o: o, evaluator: m.NewEvaluator(properties), agenda: m.Agenda(properties),
 		groups: map[string]int{}, arcs: map[ends]*Arc{}, initial: tree.Len(),
@@ -102,10 +101,7 @@ type builder struct {
 }
 
 // addState checks the next state and adds it to its node.
-//
-// A node stands for one state, or for all states to which the option Group gives the same key.
 func (b *builder) addState(state []byte) error {
-	// The properties that the state violates or witnesses. These need no previous state.
 	reached, fault := b.evaluator.AppendReached(nil, state, b.agenda[machine.OnStates], nil)
 	if fault != nil {
 		return fault
@@ -113,7 +109,6 @@ func (b *builder) addState(state []byte) error {
 	key := string(state)
 	if b.o.Group != nil {
 		violates := slices.ContainsFunc(reached, func(p int) bool { return b.m.Properties[p].Kind != machine.Witness })
-		// States that violate a property are not merged with states that do not.
 		key = fmt.Sprint(violates, b.o.Group(state))
 	}
 	if _, ok := b.groups[key]; !ok {
@@ -122,7 +117,6 @@ func (b *builder) addState(state []byte) error {
 	}
 	b.nodeOf = append(b.nodeOf, b.groups[key])
 	node := &b.Nodes[b.groups[key]]
-	// The node shows a property if any of its states violates or witnesses it.
 	node.Shows = union(node.Shows, reached...)
 	node.States++
 	b.States++
@@ -135,19 +129,16 @@ func (b *builder) addState(state []byte) error {
 	return nil
 }
 
-// addSteps adds the steps from a visited state to the drawing of the state graph. A node of the drawing may stand for
-// several states, and an arc for all steps between two nodes. addSteps also marks deadlocks and the step invariants
-// that are violated.
+// addSteps adds the steps from a visited state to their arcs. It marks deadlocks and violated step invariants.
 func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 	from := b.nodeOf[v.At]
 	node := &b.Nodes[from]
-	// A node is cut if one of its states is beyond the bound of the spec, so that its steps are not explored.
 	node.Cut = node.Cut || !v.Within
 	leadsElsewhere := false
 	for i := range v.To { // to the same number, if the step changes only what the view hides
 		leadsElsewhere = leadsElsewhere || string(v.Steps.State(i)) != string(v.State)
 	}
-	if v.Within && !leadsElsewhere { // a deadlock, unless the spec may end here
+	if v.Within && !leadsElsewhere {
 		terminal, fault := b.evaluator.Terminal(v.State)
 		node.Deadlock = node.Deadlock || !terminal
 		return fault
@@ -157,12 +148,10 @@ func (b *builder) addSteps(v *machine.Visit) *machine.Fault {
 		if to == from {
 			continue // stuttering, or a step between merged states
 		}
-		stepInvariants := b.agenda[machine.OnSteps]
-		violated, fault := b.evaluator.AppendReached(v.State, v.Steps.State(i), stepInvariants, nil)
+		violated, fault := b.evaluator.AppendReached(v.State, v.Steps.State(i), b.agenda[machine.OnSteps], nil)
 		if fault != nil {
 			return fault
 		}
-		// Find or create the arc. It shows the invariants that any of its steps violates.
 		a := cmp.Or(b.arcs[ends{from, to}], &Arc{From: from, To: to})
 		a.Labels, a.Shows = union(a.Labels, l), union(a.Shows, violated...)
 		b.arcs[ends{from, to}] = a

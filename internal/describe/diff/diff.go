@@ -45,8 +45,8 @@ func Texts(changes []Change) []string {
 	return texts
 }
 
-// Fields compares the fields of two states, and returns a Change for each field of after. A field with the same value
-// in both gets the kind Unchanged, which is the zero Kind. So do all fields if before is nil.
+// Fields compares the fields of two states, and returns a Change for each field of after. If before is nil, all are
+// Unchanged.
 func Fields(before, after []result.Field) []Change {
 	changes := make([]Change, len(after))
 	for i, f := range after {
@@ -65,14 +65,13 @@ func Step(t *result.Trace, i int) []Change {
 	return Fields(t.Steps[max(0, i-1)].Fields, t.Steps[i].Fields)
 }
 
-// Distinct returns a Change for each field of after, as [Fields] does, but without repetitions. A refinement property
-// adds the fields of its abstract state after those of the concrete state. Distinct leaves out such a field if the
-// concrete field with the same name has the same Change.
+// Distinct is like [Fields], but leaves out a field of the abstract state of a refinement if the concrete field with
+// the same name has the same Change.
 func Distinct(before, after []result.Field) []Change {
 	var changes []Change
 	concrete := map[Change]bool{}
 	for i, c := range Fields(before, after) {
-		refinement := after[i].Of // the property to which the field belongs; empty for a concrete field
+		refinement := after[i].Of
 		if refinement == "" {
 			concrete[c] = true
 		} else {
@@ -180,8 +179,7 @@ func sequenceChange(before, after []string) string {
 	return plain.Join(" ", signedRange("-", before, old.from, old.to), signedRange("+", after, now.from, now.to))
 }
 
-// signedRange formats sequence[from:to] as a part of a diff, such as "+[…, c, d]". The sign is "+" or "-", and an
-// ellipsis stands for the elements before or after the range. The result is "" if the range is empty.
+// signedRange formats sequence[from:to] as in sequenceChange, or returns "" if that is empty.
 func signedRange(sign string, sequence []string, from, to int) string {
 	if from == to {
 		return ""

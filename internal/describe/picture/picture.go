@@ -1,6 +1,7 @@
 // Package picture lays out the pictures that specs draw of their states, and prints them as text.
 //
-// A picture is a list of rows. A row has a label, boxes in numbered columns, and further boxes after these.
+// A picture is a list of rows. A row has a label, boxes in numbered columns, which line up with those of other rows,
+// and after these the free boxes, whose Column is 0.
 package picture
 
 import (
@@ -26,7 +27,7 @@ func NewLayout(pictures ...[]machine.Row) Layout {
 	for _, row := range slices.Concat(pictures...) {
 		l.LabelWidth = max(l.LabelWidth, plain.Width(row.Label))
 		for _, box := range row.Boxes {
-			if box.Column > 0 { // the other boxes follow the columns, and need no common width
+			if box.Column > 0 {
 				l.First = min(cmp.Or(l.First, box.Column), box.Column) // l.First is 0 until a column is found
 				l.Last = max(l.Last, box.Column)
 				l.CellWidth = max(l.CellWidth, plain.Width(box.Text))
@@ -55,9 +56,6 @@ func Boxes(rows []machine.Row, label string) []machine.Box {
 }
 
 // line returns a row as text. An open box in a column is in parentheses.
-//
-// The boxes of a row may have a column, counted from 1, so that they line up with those of other rows. Boxes with
-// column 0 follow as a list. The layout uses the columns l.First to l.Last.
 func (l Layout) line(row machine.Row) string {
 	cells := make([]string, l.Last+1) // by column
 	var others []string
@@ -135,7 +133,7 @@ func Changes(before, after []machine.Row) []machine.Row {
 	return rows
 }
 
-// splitBoxes separates the boxes that have a column from those that follow the columns.
+// splitBoxes separates the boxes in columns from the free ones.
 func splitBoxes(boxes []machine.Box) (placed, free []machine.Box) {
 	for _, box := range boxes {
 		if box.Column > 0 {
@@ -147,7 +145,7 @@ func splitBoxes(boxes []machine.Box) (placed, free []machine.Box) {
 	return placed, free
 }
 
-// freeChanges merges boxes without columns by their texts.
+// freeChanges merges free boxes by their texts.
 func freeChanges(before, after []machine.Box) (merged []machine.Box) {
 	texts := func(boxes []machine.Box) (all []string) {
 		for _, box := range boxes {
