@@ -61,6 +61,7 @@ func (a *app) run() int {
 	err := catchPanic(func() error {
 		root := a.rootCommand()
 		root.SetArgs(a.args)
+		root.SetOut(a.stdout)
 		return root.Execute()
 	})
 	// Flush also returns the error of an earlier write, which may be the reason why the command has failed.
