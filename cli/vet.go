@@ -64,7 +64,7 @@ func vetAll(c *searcher, entries []*model.Entry) error {
 		}
 		r := vetSpec(c, e)
 		vetted++
-		for _, f := range r.Findings {
+		for _, f := range r.Diagnostics {
 			if f.Hint {
 				hints++
 				printDiagnostic(c.stdout, f.Location, e.Name+": hint: "+f.Text)

@@ -19,19 +19,19 @@ import (
 	"mc/internal/machine"
 )
 
-// pause stands for a step in which the test waits for internal actions of the system.
+// A pause stands in place of a step: the test waits for the system to take internal steps.
 const pause = ^machine.Label(0)
 
-// behaviour is one run of the system, from New to Cleanup, and the states of the spec that explain it.
+// A behaviour is the life of one system, from New to Cleanup, and the states of the spec that explain it.
 type behaviour struct {
 	*driver
-	script                  // what the test did
-	observed  []observation // what the system did; the first one is its start
-	allowed   *conformance.Follower
-	failure   *failure        // nil if the spec allows all of it
-	options   []machine.Label // of replay: the steps that the test could have taken next
-	scripted  bool            // whether the test, and not fairness, says which internal steps to wait for
-	unchanged bool            // whether the system did not change during the last pause, and nothing followed
+	script                          // what the test did
+	observed  []observation         // what the system did; the first one is its start
+	allowed   *conformance.Follower // the states in which the system may be; a failed step does not advance it
+	failure   *failure              // nil if the spec allows all of it
+	options   []machine.Label       // of replay: the steps that the test could have taken next
+	scripted  bool                  // whether the test, and not fairness, says which internal steps to wait for
+	unchanged bool                  // whether the system did not change during the last pause, and nothing followed
 
 	limit     time.Duration // for each call
 	calling   atomic.Value  // the name of the last call into the system
@@ -39,7 +39,7 @@ type behaviour struct {
 	abandoned bool // whether a call took too long, so that nobody waits for the end
 }
 
-// observation is a step of the system, or none after a pause, and the state after it.
+// An observation is a step and the state after it. At the start and after a pause, there is no step.
 type observation struct {
 	conformance.Event
 	state snapshot // nil if unknown
@@ -51,12 +51,10 @@ type snapshot interface {
 	equal(other snapshot) bool
 }
 
-// observation returns the observation of a step, if one is given, and of the state after it.
 func (d *driver) observation(state snapshot, step ...machine.Instance) observation {
 	return observation{conformance.Event{Steps: step, Reading: state}, state}
 }
 
-// last returns the latest observation.
 func (b *behaviour) last() observation { return b.observed[len(b.observed)-1] }
 
 // took reports whether the step of an observation can be the instance l, taken in the given state.
@@ -84,10 +82,9 @@ func (r *reading) equal(other snapshot) bool {
 	return string(r.state) == string(other.(*reading).state)
 }
 
-// Differences returns the compared fields in which the system differs from a state of the spec. If the states differ
-// although all fields print the same, it returns a placeholder, so that the result is not empty.
+// Differences returns a placeholder if the states differ although all fields print the same.
 func (r *reading) Differences(state []byte) []describe.Difference {
-	want := describe.Fields(r.m, r.viewed(state)) // viewed keeps only the part that is compared
+	want := describe.Fields(r.m, r.viewed(state))
 	got := describe.Fields(r.m, r.state)
 	all := describe.Differences(want, got)
 	if len(all) == 0 && !r.Fits(state) {
@@ -121,16 +118,15 @@ const (
 	specFails  failureKind = "cannot be compared with the spec"
 )
 
-// failureOf returns the failure of a call that returned err, or nil.
 func failureOf(call string, err error) *failure {
 	if err == nil {
 		return nil
 	}
 	f := &failure{kind: refuses, where: call, detail: err.Error()}
 	switch err.(type) {
-	case *protocolError: // a system in another process gave no valid answer
+	case *protocolError:
 		f.kind = noAnswer
-	case declinedError: // the system chooses not to take this step
+	case declinedError:
 		f.kind = declines
 	}
 	return f
@@ -144,14 +140,11 @@ func (k failureKind) slow() bool { return k == hangs || k == waits }
 //
 // The system runs on a goroutine of its own, so that play returns if a call hangs.
 func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)) *behaviour {
-	// A follower tracks the states of the spec in which the system may be. Restart returns a new one, which begins in
-	// the given state.
 	allowed := d.follower.Restart(d.m.Init[initial])
 	b := &behaviour{driver: d, script: script{initial: initial}, allowed: allowed, limit: d.timeout}
 	b.ended = make(chan *failure, 2) // both a timeout and finish may send
 	if d.remote != nil {
-		// The system is another process, whose own timeouts give more precise errors. Let those expire first: one for
-		// the answer, and two for the end of the process and of its output.
+		// The timeouts of a process give more precise errors. Let those expire first: one for
 		b.limit += d.remote.timeout + 2*exitTimeout
 	}
 	d.playing.Store(b)
@@ -165,8 +158,7 @@ func (d *driver) play(initial int, next func(b *behaviour) (machine.Label, bool)
 	return b
 }
 
-// run starts the system and takes steps until one fails or next returns false. The function next chooses each step, or
-// a pause to wait for the steps that the system takes by itself.
+// run starts the system and takes steps until one fails or next returns false.
 func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool)) {
 	sys := b.startSystem(t)
 	for b.failure == nil {
@@ -181,17 +173,14 @@ func (b *behaviour) run(t *systemT, next func(*behaviour) (machine.Label, bool))
 			b.takeStep(t, sys, l)
 		}
 	}
-	// Fairness may demand more steps of the system. Wait for them, unless the test lists its own pauses or cannot see
-	// these steps.
-	seesState := b.read != nil
-	if seesState && !b.scripted {
+	// Fairness may demand more steps of the system.
+	if b.read != nil && !b.scripted {
 		b.waitUntilMayStay(t, sys)
 	}
 }
 
-// startSystem starts the system in the initial state of b, and compares its state with the spec.
+// startSystem starts the system and compares its state with the spec.
 func (b *behaviour) startSystem(t *systemT) (sys reflect.Value) {
-	// The name of the call, for reports. An external process is reset, and not created anew.
 	name := "New"
 	if b.remote != nil {
 		name = resetAction
@@ -200,31 +189,26 @@ func (b *behaviour) startSystem(t *systemT) (sys reflect.Value) {
 		sys, err = b.start(t, b.m.Init[b.initial])
 		return err
 	})
-	state := b.readSettled(t, sys) // may wait for an external process to catch up
-	b.observe(state)               // sets b.failure if the state differs from the spec
+	b.observe(b.readSettled(t, sys))
 	return sys
 }
 
-// takeStep makes the call into the system that a step of the spec stands for, and compares the outcome with the spec.
+// takeStep performs a step on the system, and compares the result with the spec.
 func (b *behaviour) takeStep(t *systemT, sys reflect.Value, l machine.Label) {
-	b.unchanged = false // what the last pause has shown is out of date after a call
-	// The spec may allow several states here. Take the arguments of the call from the first one.
+	b.unchanged = false
 	r := b.request(b.allowed.State(0), l)
-	taken := r.Instance // the action with its arguments; perform adds what the system returned
+	taken := r.Instance
 	b.attempt(t, r.String(), func() (err error) {
 		taken, err = r.perform(sys)
 		return err
 	})
-	state := b.readSettled(t, sys, taken) // it waits for an external process that shows the effect late
-	b.observe(state, taken)               // it sets b.failure if the spec does not allow this outcome
+	b.observe(b.readSettled(t, sys, taken), taken)
 }
 
-// waitUntilMayStay waits for steps that the system takes by itself, as long as the spec's fairness forces the system to
-// leave its current state for good. It sets b.failure if the system does not move on in time.
+// waitUntilMayStay waits as long as fairness forces the system to leave its state for good.
 func (b *behaviour) waitUntilMayStay(t *systemT, sys reflect.Value) {
 	for b.failure == nil {
-		_, mustLeave := b.allowed.Due() // b.allowed tracks the states of the spec in which the system may be
-		if !mustLeave {
+		if _, mustLeave := b.allowed.Due(); !mustLeave {
 			return
 		}
 		b.wait(t, sys)
@@ -234,7 +218,6 @@ func (b *behaviour) waitUntilMayStay(t *systemT, sys reflect.Value) {
 // wait lets time pass until the system changes, and compares its state with the spec. If nothing changes, that is a
 // failure only if fairness demands that the system leave its state for good.
 func (b *behaviour) wait(t *systemT, sys reflect.Value) {
-	// Fairness demands that the system take one of the due steps by itself.
 	due, mustLeave := b.allowed.Due()
 	limit := b.waitLimit(len(due) > 0)
 	state, passed := b.pollUntilChange(t, sys, limit)
@@ -244,10 +227,10 @@ func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 	if b.failure != nil || !b.unchanged {
 		return
 	}
-	if b.scripted { // Replay waits for the steps in its list, and itself reports one that does not happen
+	if b.scripted { // Replay itself reports a step that does not happen
 		return
 	}
-	observable := b.read != nil // the adapter has a Read function
+	observable := b.read != nil
 	switch {
 	case observable && mustLeave:
 		detail := fmt.Sprintf("Nothing changed for %v. If the system is only slow, set Adapter.Timeout.", limit)
@@ -258,11 +241,9 @@ func (b *behaviour) wait(t *systemT, sys reflect.Value) {
 	}
 }
 
-// chargePause subtracts a pause, in which the test has waited for the system to act by itself, from the budget for such
-// pauses.
+// chargePause subtracts a pause from the budget.
 func (b *behaviour) chargePause(passed time.Duration) {
-	clockSimulated := b.bubble != "" // by testing/synctest
-	if !clockSimulated {
+	if b.bubble == "" {
 		b.pauseBudget -= passed
 		return
 	}
@@ -272,20 +253,19 @@ func (b *behaviour) chargePause(passed time.Duration) {
 	}
 }
 
-// waitLimit returns how long to wait for an internal step, one that the system takes by itself. due is true if the
-// spec's fairness demands such a step.
+// waitLimit returns how long a pause may last, depending on whether an internal step is due.
 func (b *behaviour) waitLimit(due bool) time.Duration {
 	switch {
 	case b.scripted: // the test has listed this step, so it is expected even if it is not due
 		return b.timeout
-	case !due: // the system may change, but does not have to
+	case !due:
 		return b.shortWait
 	}
 	// Before the test sees a change, the system may pass through several states of the spec that the test cannot
 	// distinguish. Allow one timeout for each.
-	indistinguishable := b.allowed.Possible() // the number of states in which the system may be
-	if canReadState := b.read != nil; canReadState {
-		indistinguishable = b.allowed.Fitting() // only those that match what the test has read last
+	indistinguishable := b.allowed.Possible()
+	if b.read != nil {
+		indistinguishable = b.allowed.Fitting()
 	}
 	return b.timeout * time.Duration(indistinguishable)
 }
@@ -297,7 +277,7 @@ func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Du
 	// A sleep must stay well below the limit, and below the timeout after which b.call reports a hang.
 	const leastPolls = 16
 	longest := max(shortest, min(limit, b.timeout)/leastPolls)
-	if b.remote != nil { // the system is an external process; it runs in real time, so long sleeps slow the test
+	if b.remote != nil { // it runs in real time, so long sleeps slow the test
 		longest = min(longest, pollInterval)
 	}
 	before := b.last().state
@@ -305,7 +285,6 @@ func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Du
 	for interval := shortest; passed < limit && b.failure == nil; interval = min(2*interval, longest) {
 		// Sleep inside b.call, so that it notices if a goroutine of the system fails the test meanwhile.
 		b.call(t, "a goroutine of the system", func() { time.Sleep(interval) })
-		// afterWait is Adapter.Wait, with which a system can advance a simulated clock.
 		if b.afterWait != nil && b.failure == nil {
 			b.call(t, "Wait", func() { b.afterWait(sys) })
 		}
@@ -318,19 +297,14 @@ func (b *behaviour) pollUntilChange(t *systemT, sys reflect.Value, limit time.Du
 	return state, passed
 }
 
-// mayPause reports whether it makes sense to pause, that is, to wait for the system to take an internal step. A pause
-// must either have an effect that the test can read, or cost no real time.
+// mayPause reports whether a pause makes sense: the system may change, and either the test can read the change or
+// the pause costs no real time.
 func (b *behaviour) mayPause() bool {
-	// The system may be in a state of the spec that fits the test's last reading, or in one that internal steps lead to
-	// from there. Without states of the second kind, there is nothing to wait for.
 	mayChange := b.allowed.Possible() > b.allowed.Fitting()
-	justPausedInVain := b.unchanged
-	if !mayChange || justPausedInVain || b.pauseBudget <= 0 {
+	if !mayChange || b.unchanged || b.pauseBudget <= 0 {
 		return false
 	}
-	canReadState := b.read != nil
-	clockSimulated := b.bubble != "" // by testing/synctest
-	return canReadState || clockSimulated
+	return b.read != nil || b.bubble != ""
 }
 
 // possible reports whether the test can take a step now, whichever state the system is in.
@@ -358,7 +332,7 @@ func (b *behaviour) readState(t *systemT, sys reflect.Value) (state snapshot) {
 // pollInterval is the longest time between two readings of a process while the test waits for it.
 const pollInterval = 50 * time.Millisecond
 
-// readSettled reads the state of the system after a step. An external process may show the effect late, so the read is
+// readSettled reads the state of the system after a step. A process may show the effect late, so the read is
 // repeated until the state fits the spec or ProcessAdapter.Settle has passed.
 func (b *behaviour) readSettled(t *systemT, sys reflect.Value, step ...machine.Instance) snapshot {
 	state := b.readState(t, sys)
@@ -366,7 +340,6 @@ func (b *behaviour) readSettled(t *systemT, sys reflect.Value, step ...machine.I
 		return state
 	}
 	for until := time.Now().Add(b.remote.settle); b.failure == nil && time.Now().Before(until); {
-		// The spec may allow several states after the step. Compare the reading with the most similar one.
 		observed := b.observation(state, step...)
 		closest := b.allowed.Closest(observed.Event)
 		if state.Fits(closest) {
@@ -378,8 +351,7 @@ func (b *behaviour) readSettled(t *systemT, sys reflect.Value, step ...machine.I
 	return state
 }
 
-// attempt runs f, a call into the system under test. It sets b.failure if f returns an error, panics, hangs or fails
-// the test. The argument what names the call in reports.
+// attempt is like call, but an error from f is a failure too.
 func (b *behaviour) attempt(t *systemT, what string, f func() error) {
 	var err error
 	b.call(t, what, func() { err = f() })
@@ -388,8 +360,7 @@ func (b *behaviour) attempt(t *systemT, what string, f func() error) {
 	}
 }
 
-// observe records a step of the system and the state after it, and sets b.failure if the spec does not allow them.
-// There is no step at the start and after a pause. The state is nil if it is unknown.
+// observe records an observation, and sets b.failure if the spec does not allow it.
 func (b *behaviour) observe(state snapshot, step ...machine.Instance) {
 	if b.failure != nil {
 		return
@@ -407,20 +378,17 @@ func (b *behaviour) observe(state snapshot, step ...machine.Instance) {
 	}
 }
 
-// call runs f, a call into the system under test, and records a failure if f panics, hangs or fails the test. The
-// argument what names the call in reports.
-//
-// It runs on the goroutine of the behaviour. The test's goroutine waits in play for the outcome on b.ended, so that it
-// can go on if f never returns.
+// call runs f, a call into the system, and sets b.failure if f panics or fails the test. If f hangs, it makes play
+// return. Reports name the call by what.
 func (b *behaviour) call(t *systemT, what string, f func()) {
-	b.calling.Store(what) // for the report, if the call stops a simulated clock and the timeout cannot fire
+	b.calling.Store(what) // for abort
 	timeout := time.AfterFunc(b.limit, func() {
-		b.ended <- &failure{kind: hangs, where: what, detail: fmt.Sprintf("after %v", b.limit)} // makes play return
+		b.ended <- &failure{kind: hangs, where: what, detail: fmt.Sprintf("after %v", b.limit)}
 	})
 	returned := false
 	defer func() {
 		r := recover()
-		if !timeout.Stop() { // it has already fired
+		if !timeout.Stop() {
 			b.abandoned = true
 		}
 		if b.abandoned { // by this call, or by an earlier one if this is a cleanup
@@ -438,14 +406,14 @@ func (b *behaviour) call(t *systemT, what string, f func()) {
 		}
 	}()
 	f()
-	if b.bubble != "" { // the test runs in a bubble of testing/synctest, with a simulated clock
+	if b.bubble != "" {
 		synctest.Wait() // until all goroutines of the system block, so that equal steps have equal results
 	}
 	returned = true
 }
 
 // finish ends the behaviour as package testing ends a test: it cancels the context, and calls the functions that were
-// passed to Cleanup, the last one first. Then it sends the outcome to b.ended.
+// passed to Cleanup, the last one first. Then it makes play return.
 func (b *behaviour) finish(t *systemT) {
 	defer func() { // deferred, since a cleanup function may end the goroutine
 		if !b.abandoned {
@@ -477,7 +445,6 @@ type systemT struct {
 func (t *systemT) Context() context.Context { return t.ctx }
 func (t *systemT) Cleanup(f func())         { t.cleanups = append(t.cleanups, f) }
 
-// note records a message. If failed is true, it also marks the behaviour as failed.
 func (t *systemT) note(failed bool, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -490,7 +457,6 @@ func (t *systemT) note(failed bool, text string) {
 	}
 }
 
-// text returns the messages of the test.
 func (t *systemT) text() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()

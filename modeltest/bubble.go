@@ -46,7 +46,7 @@ func (d *driver) watch() (stop func()) {
 			suspicious = 4               // from here on, inspect the goroutines
 			hopeless   = 30 * suspicious // from here on, even a running goroutine counts as stuck
 		)
-		interval := patience / suspicious // so the inspection begins after the duration patience
+		interval := patience / suspicious
 		lastCalls, idlePolls, lastStacks := int64(0), 0, ""
 		for ; !stopped.Load(); time.Sleep(interval) {
 			if calls := d.callsMade.Load(); calls != lastCalls {
@@ -58,9 +58,8 @@ func (d *driver) watch() (stop func()) {
 				continue
 			}
 			givenUp := idlePolls >= hopeless
-			stacks := d.frozen(givenUp) // of the goroutines that stop the clock; "" if they may still go on
-			notMoving := stacks == lastStacks
-			if stacks != "" && (notMoving || givenUp) {
+			stacks := d.frozen(givenUp)
+			if stacks != "" && (stacks == lastStacks || givenUp) {
 				d.abort(stacks)
 			}
 			lastStacks = stacks
@@ -76,7 +75,6 @@ func (d *driver) watch() (stop func()) {
 // given up waiting.
 func (d *driver) frozen(givenUp bool) string {
 	inBubble := regexp.MustCompile(d.bubble + `\b`)
-	// head is the first line of a stack, which has the goroutine's status and bubble.
 	stopsClock := func(head string) bool { return inBubble.MatchString(head) && !strings.Contains(head, "durable") }
 	stacks := goroutines(stopsClock)
 	// The status of a goroutine that waits for a lock looks like [sync.Mutex.Lock].
@@ -87,15 +85,13 @@ func (d *driver) frozen(givenUp bool) string {
 	return strings.Join(stacks, "\n\n")
 }
 
-// abort reports the current behaviour as failed and ends the process. It is called if the fake clock of
-// testing/synctest stands still, so that the test cannot end normally. stacks has the stack traces of the goroutines
-// that stop the clock.
+// abort reports the current behaviour as failed, with the stacks that stop the clock, and ends the process.
 func (d *driver) abort(stacks string) {
 	b := d.playing.Load()
-	if b == nil { // no behaviour has begun yet
+	if b == nil {
 		return
 	}
-	lastCall, _ := b.calling.Load().(string) // "" before the first call into the system
+	lastCall, _ := b.calling.Load().(string)
 	const why = "The clock stands still while a goroutine runs, or waits for a sync.Mutex or for I/O. So the test\n" +
 		"cannot go on. If this is only a long wait, test without testing/synctest.\n\n"
 	b.failure = &failure{kind: freezes, where: lastCall, detail: why + stacks}

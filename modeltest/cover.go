@@ -10,8 +10,7 @@ import (
 	"mc/internal/machine"
 )
 
-// cover explores the state graph of the spec, and makes the system under test take each of its steps, up to the budget.
-// Then it walks at random.
+// cover makes the system take each step of the spec, up to the budget. Then it walks at random.
 func (d *driver) cover() Coverage {
 	d.t.Helper()
 	s := d.explore()
@@ -19,12 +18,9 @@ func (d *driver) cover() Coverage {
 	for range d.budget.Walks {
 		d.playAndCount(s, s.random.IntN(len(d.m.Init)), s.walk)
 	}
-	// A Go system ends the test at its first failure. Those of an external process were collected, and are reported
-	// now.
 	if d.remote != nil {
-		s.recordNoChoice()  // adds the states in which the process has declined every choice that the spec offers
-		complete := s.whole // only then is it an error if a known difference has not occurred
-		s.reportDifferences(complete)
+		s.recordNoChoice()
+		s.reportDifferences(s.whole)
 	}
 	c := s.coverage()
 	d.t.Logf("%s: %s", d.entry.Name, s.summary(c))
@@ -34,26 +30,24 @@ func (d *driver) cover() Coverage {
 	return c
 }
 
-// playPlanned plays behaviours that head for the edges of the state graph s that the test has yet to take. It stops
-// when none is left, or the budget of calls is used up.
+// playPlanned plays behaviours that head for open edges, until none is left or the budget of calls is used up.
 func (d *driver) playPlanned(s *space) {
 	d.t.Helper()
 	maxCalls := int64(callsPerState * d.budget.States)
 	for d.callsMade.Load() < maxCalls {
-		initial, found := s.start() // plans a path from an initial state to such an edge
+		initial, found := s.start()
 		if !found {
 			return
 		}
 		triesBefore := s.tries
-		d.playAndCount(s, initial, s.next) // s.next chooses the steps, and counts its attempts at edges in s.tries
-		if s.tries == triesBefore {        // the behaviour has tried no edge, so do not start from this state again
+		d.playAndCount(s, initial, s.next)
+		if s.tries == triesBefore {
 			s.exhausted[initial] = true
 		}
 	}
 }
 
-// playAndCount makes the system play one behaviour from an initial state, and records in s what it has covered. The
-// function next chooses each step, and returns false at the end.
+// playAndCount plays one behaviour, and records in s what it has covered.
 func (d *driver) playAndCount(s *space, initial int, next func(*behaviour) (machine.Label, bool)) {
 	d.t.Helper()
 	b := d.play(initial, next)
@@ -64,18 +58,16 @@ func (d *driver) playAndCount(s *space, initial int, next func(*behaviour) (mach
 	s.count(b)
 }
 
-// handleFailure handles a behaviour that has failed. For a system in Go, it shrinks the behaviour and ends the test.
-// For a system in another process, it records the failure and goes on, so that all kinds of difference from the spec
-// are found. It ends that test only if the process does not answer, or the spec has an error.
+// handleFailure ends the test with a short counterexample, for a system in Go. With a process it goes on, to find all
+// kinds of difference, unless the process does not answer or the spec has an error.
 func (s *space) handleFailure(b *behaviour) {
 	s.t.Helper()
 	switch kind := b.failure.kind; {
-	case s.remote == nil: // a system in Go
+	case s.remote == nil:
 		shrunk := s.driver.shrink(b, s)
 		s.t.Fatal(s.failureMessage(shrunk))
 	case kind == noAnswer || kind == hangs || kind == specFails:
-		const complete = false // the test ends early, so do not report known differences that have not occurred
-		s.reportDifferences(complete)
+		s.reportDifferences(false)
 		s.t.Fatal(s.failureMessage(counterexample{behaviour: b}))
 	default:
 		s.record(b)
@@ -85,7 +77,8 @@ func (s *space) handleFailure(b *behaviour) {
 // callsPerState limits the number of calls that cover a state space: so many for each state.
 const callsPerState = 100
 
-// space is the part of the state space that a test covers.
+// A space is the part of the spec's state graph that a test covers. An edge is open while the test should try to
+// take it.
 type space struct {
 	*driver
 	states *machine.Tree
@@ -96,14 +89,14 @@ type space struct {
 	behaviours   int             // number of behaviours that were played
 	tries        int             // number of attempts to take an edge
 	maxAttempts  int             // maximum number of failed attempts for each edge
-	plan         []*edge         // the next steps to an edge that was not taken
-	tried        *edge           // the last edge of the plan that the test has tried, or nil
+	plan         []*edge         // the rest of a path to an open edge
+	tried        *edge           // the edge that next has just chosen, or nil
 	waited       map[string]bool // steps and states after which the test has waited for a step that was due
 	actionsTaken map[int]bool    // actions of the spec that explained a step
 
 	exhausted []bool  // by state: whether no open edge can be reached from it
-	reachedBy []*edge // by state: how the last search reached it
-	queue     []int   // the states that the last search reached
+	reachedBy []*edge // by state: how the last call of search reached it
+	queue     []int   // the states that it reached
 
 	differences map[difference][]*edge    // with a process: the edges at which each kind of difference occurred
 	example     map[difference]*behaviour // the shortest behaviour so far
@@ -120,13 +113,11 @@ type edge struct {
 	declined *behaviour // in which the system chose otherwise, or nil
 }
 
-// explore builds the state graph of the spec, whose edges the test will try to take on the system. It expands at most
-// d.budget.States states, breadth-first, without the actions in d.skip. It ends the test if the spec has a fault.
+// explore builds the space breadth-first, without the skipped actions. It ends the test if the spec has a fault.
 func (d *driver) explore() *space {
 	d.t.Helper()
-	const secondSeed = 3 // arbitrary
 	s := &space{
-		driver: d, states: d.m.NewTree(d.m.Init...), random: rand.New(rand.NewPCG(d.budget.Seed, secondSeed)),
+		driver: d, states: d.m.NewTree(d.m.Init...), random: rand.New(rand.NewPCG(d.budget.Seed, 3)),
 		maxAttempts: 1, waited: map[string]bool{}, actionsTaken: map[int]bool{},
 		differences: map[difference][]*edge{}, example: map[difference]*behaviour{},
 	}
@@ -139,23 +130,20 @@ func (d *driver) explore() *space {
 		if v.Fault != nil {
 			d.t.Fatal(v.Fault)
 		}
-		// Add an empty list for each state that the search has just found.
 		s.steps = append(s.steps, make([][]edge, s.states.Len()-len(s.steps))...)
-		// The search has expanded the state with the number v.At. Its i-th step leads to the state v.To[i].
 		for i, l := range v.Steps.Labels {
 			s.steps[v.At] = append(s.steps[v.At], edge{label: l, from: v.At, to: v.To[i], internal: !d.performs(l)})
 		}
-		if v.At+1 == d.budget.States { // so many states have been expanded
+		if v.At+1 == d.budget.States {
 			break
 		}
 	}
-	s.whole = s.states.Len() <= d.budget.States // the budget sufficed to expand every state
-	// Allocate the tables for the later searches of paths in this graph.
+	s.whole = s.states.Len() <= d.budget.States
 	s.exhausted, s.reachedBy = make([]bool, len(s.steps)), make([]*edge, len(s.steps))
 	return s
 }
 
-// initials returns the numbers of the initial states. The space numbers its states from 0, and these come first.
+// initials returns the numbers of the initial states, which come first.
 func (s *space) initials() (all []int) {
 	for i := range s.m.Init {
 		all = append(all, i)
@@ -163,8 +151,7 @@ func (s *space) initials() (all []int) {
 	return all
 }
 
-// start plans a new behaviour. It returns the first initial state from which an open edge (one that the test has yet to
-// take) can be reached, and sets s.plan to the path there. It returns false if there is none.
+// start plans a new behaviour, from the first initial state from which an open edge can be reached.
 func (s *space) start() (initial int, found bool) {
 	// Forget the edge that the previous behaviour tried last, or the new one might count it as taken.
 	s.tried = nil
@@ -177,19 +164,16 @@ func (s *space) start() (initial int, found bool) {
 	return 0, false
 }
 
-// open reports whether the test should try to take an edge.
 func (s *space) open(e *edge) bool { return !e.internal && !e.taken && e.failed < s.maxAttempts }
 
-// pathToOpen returns the shortest path from a state that ends with an open edge: one that the test should still try
-// to take. It returns nil if there is none.
+// pathToOpen returns the shortest path from a state that ends with an open edge, or nil.
 func (s *space) pathToOpen(from int) []*edge {
 	if s.exhausted[from] {
 		return nil
 	}
 	path := s.search(s.open, s.exhausted, from)
 	if path == nil {
-		// s.queue has all states that the search has reached, and none of them leads to an open edge. Edges never open
-		// again, so later searches can leave these states out.
+		// Edges never open again, so no state that was reached will ever lead to an open one.
 		for _, state := range s.queue {
 			s.exhausted[state] = true
 		}
@@ -206,7 +190,6 @@ func (s *space) path(found func(*edge) bool, from ...int) []*edge {
 // path that ends with it. It skips edges that have failed too often, and the states to avoid, which may be
 // nil. It leaves the states that it reached in s.queue.
 func (s *space) search(found func(*edge) bool, avoid []bool, from ...int) (path []*edge) {
-	// Clear the marks of the last search.
 	for _, state := range s.queue {
 		s.reachedBy[state] = nil
 	}
@@ -235,12 +218,9 @@ func (s *space) search(found func(*edge) bool, avoid []bool, from ...int) (path 
 	return nil
 }
 
-// mustWait reports whether the test should wait now for an internal step that fairness demands. It waits only once
-// for each pair of last step and state, and records that it did. The last step matters, since a system may hang
-// only after certain steps.
+// mustWait reports whether the test should pause for a step that is due. It does so only once for each pair of last
+// step and state. The last step matters, since a system may hang only after certain steps.
 func (s *space) mustWait(b *behaviour) bool {
-	// b.allowed has the states of the spec that explain the behaviour so far. Due returns the steps that fairness
-	// demands in the first of them.
 	demanded, _ := b.allowed.Due()
 	if len(demanded) == 0 || !b.mayPause() {
 		return false
@@ -252,9 +232,7 @@ func (s *space) mustWait(b *behaviour) bool {
 	return !waitedBefore
 }
 
-// confirmTried checks whether the system has followed s.tried, the edge of the state graph that the test has just
-// tried. If so, it marks the edge as taken. b is the behaviour so far, and at is the index of the state that it has
-// reached.
+// confirmTried marks s.tried as taken if the system has followed it. The system is now in the state at.
 func (s *space) confirmTried(b *behaviour, at int) {
 	e := s.tried
 	if e == nil || e.to != at {
@@ -263,36 +241,33 @@ func (s *space) confirmTried(b *behaviour, at int) {
 	// Another step may lead to the same state, so the last step of b must also match the edge's label. An
 	// internal step cannot be observed, so for that the state has to suffice.
 	if e.internal || s.took(b.last(), s.states.State(e.from), e.label) {
-		e.failed-- // each attempt counts as failed until it is confirmed here
+		e.failed--
 		e.taken = true
 	}
 }
 
-// next returns the next step of a behaviour that covers new edges of the state graph, or false at its end. The step may
-// be a pause, in which the test waits for the system to take an internal step.
+// next returns the next step or pause of a behaviour that heads for open edges, or false at its end.
 func (s *space) next(b *behaviour) (machine.Label, bool) {
-	// b.allowed has the states of the spec in which the system may be now. Any of them will do for planning.
+	// Any of the allowed states will do for planning.
 	at, inGraph := s.states.Index(b.allowed.State(0))
 	if len(s.plan) > 0 && s.plan[0].from != at {
 		s.plan = nil // the system has left the planned path
 	}
-	// s.tried is the edge that the previous call has chosen. It counts as covered only if the system has followed it.
 	if inGraph {
 		s.confirmTried(b, at)
 	}
 	s.tried = nil
-	if s.mustWait(b) { // the spec's fairness demands an internal step here, so test that the system takes it
+	if s.mustWait(b) {
 		return pause, true
 	}
-	if !inGraph { // the system has left the explored part of the spec
+	if !inGraph {
 		return 0, false
 	}
 	return s.followPlan(b, at)
 }
 
-// followPlan returns the next step of s.plan, a path to an edge that is still to be tried. Without a plan, it makes one
-// from the state with the index at. It returns false if no such edge can be reached. The step is pause if the test must
-// wait for the system to act by itself.
+// followPlan returns the step or pause for the next edge of the plan. Without a plan, it makes one from the state at.
+// It returns false if no open edge can be reached.
 func (s *space) followPlan(b *behaviour, at int) (machine.Label, bool) {
 	for {
 		if len(s.plan) == 0 {
@@ -301,8 +276,6 @@ func (s *space) followPlan(b *behaviour, at int) (machine.Label, bool) {
 				return 0, false
 			}
 		}
-		// An external process may accept many steps at once (ProcessAdapter.Ahead), which saves round trips. Send more
-		// when it has answered all earlier ones.
 		if s.remote != nil && s.remote.ahead && len(s.remote.sentAhead) == 0 {
 			s.sendAhead()
 		}
@@ -322,19 +295,16 @@ func (s *space) followPlan(b *behaviour, at int) (machine.Label, bool) {
 	}
 }
 
-// sendAhead sends the next steps to the process under test without waiting for answers, which saves round trips. First
-// it extends the plan with paths to further open edges (those that the test has yet to take), assuming that the system
-// will follow the plan.
+// sendAhead extends the plan to further open edges, and sends its steps to the process without waiting for answers.
 func (s *space) sendAhead() {
 	const maxSteps = 64 // their requests fit into a pipe
 	planned := map[*edge]bool{}
 	isTarget := func(e *edge) bool { return s.open(e) && !planned[e] }
-	avoid := s.exhausted // the states from which no open edge can be reached
 	for len(s.plan) < maxSteps {
 		// The plan always ends with the open edge that it leads to. Go on from there to the nearest other one.
 		last := s.plan[len(s.plan)-1]
 		planned[last] = true
-		path := s.search(isTarget, avoid, last.to)
+		path := s.search(isTarget, s.exhausted, last.to)
 		if path == nil {
 			break
 		}
@@ -342,19 +312,18 @@ func (s *space) sendAhead() {
 	}
 	var requests []string
 	for _, e := range s.plan[:min(len(s.plan), maxSteps)] {
-		call := s.request(s.states.State(e.from), e.label) // makes the system take the edge
+		call := s.request(s.states.State(e.from), e.label)
 		requests = append(requests, stepRequest(call.Instance))
 	}
 	s.remote.sendAhead(requests)
 }
 
-// walk returns the next step of a random walk, or false at its end. The step may be a pause, in which the test waits
-// for the system to take an internal step. Where such a pause makes sense, it is chosen half of the time.
+// walk returns the next step or pause of a random walk, or false at its end.
 func (s *space) walk(b *behaviour) (machine.Label, bool) {
 	if len(b.steps) == b.budget.Steps {
 		return 0, false
 	}
-	if s.mustWait(b) { // for an internal step that fairness demands
+	if s.mustWait(b) {
 		return pause, true
 	}
 	if b.mayPause() && s.random.IntN(2) == 0 {
@@ -374,7 +343,7 @@ func (s *space) walk(b *behaviour) (machine.Label, bool) {
 // count marks the actions and edges of a finished behaviour as covered, including the internal steps that explain
 // it.
 func (s *space) count(b *behaviour) {
-	explanation := b.allowed.Behaviour() // a behaviour of the spec that matches all that the test has observed
+	explanation := b.allowed.Behaviour()
 	for i, l := range explanation.Labels {
 		s.actionsTaken[s.m.ActionOf(l)] = true
 		from, inGraph := s.states.Index(explanation.States[i])
@@ -390,8 +359,7 @@ func (s *space) count(b *behaviour) {
 	}
 }
 
-// neverTaken lists what the test has not covered: the actions that the system never took, and then the missed races.
-// It leaves out actions that the settings exclude or the test skips.
+// neverTaken lists the actions that the system never took although it could have, and then the missed races.
 func (s *space) neverTaken() (never []string) {
 	for i, a := range s.m.Actions {
 		if !s.actionsTaken[i] && !a.Excluded && !slices.Contains(s.skip, a.Name) {
@@ -402,11 +370,10 @@ func (s *space) neverTaken() (never []string) {
 }
 
 // missedRaces lists the races that the test has not covered, each as "A before B". In a race, a state enables both an
-// action A that the test performs, and an internal action B, which the system takes by itself. The race is covered if
-// the test has taken A in such a state.
+// action A that the test performs and an internal action B. It is covered if the test has taken A in such a state.
 func (s *space) missedRaces() (missed []string) {
-	covered := map[string]bool{}    // has a key for each race
-	for _, edges := range s.steps { // the edges from one state
+	covered := map[string]bool{} // has a key for each race
+	for _, edges := range s.steps {
 		for _, e := range edges {
 			for _, rival := range edges {
 				a, b := s.m.ActionOf(e.label), s.m.ActionOf(rival.label)
@@ -433,7 +400,6 @@ func (s *space) summary(c Coverage) string {
 		of = fmt.Sprintf("the first %d states of the spec", s.budget.States)
 	}
 	text := fmt.Sprintf("took %d of %d steps of %s in %d behaviours", c.Agree, c.Transitions, of, s.behaviours)
-	// For an external process, add what happened to the other steps, such as how many differ.
 	if s.remote != nil && c.notAgreedText() != "" {
 		text += "; " + c.notAgreedText()
 	}

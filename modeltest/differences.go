@@ -13,7 +13,7 @@ import (
 // resetAction stands for the start of a system where an action is expected.
 const resetAction = "reset"
 
-// difference is a kind of difference between a spec and a system in another process.
+// difference is a kind of difference between a spec and a process. Each kind is reported once.
 type difference struct {
 	action string
 	fields string // sorted, without their owners, separated by ", "
@@ -21,24 +21,22 @@ type difference struct {
 
 func (k difference) String() string { return k.action + ": " + k.fields }
 
-// difference returns the kind of b's failure: the action of the last step, and the fields that differ after it.
-// Failures of an external process that have the same kind are reported only once.
-//
-// For a Go system it returns the zero kind, since the first failure ends the test.
+// difference returns the kind of b's failure: the last action, and the fields that differ after it. For a system in
+// Go it returns zero, since the first failure ends the test.
 func (b *behaviour) difference() difference {
 	if b.remote == nil {
 		return difference{}
 	}
-	k := difference{action: resetAction} // without any step, the start of the process is what has failed
+	k := difference{action: resetAction}
 	for _, l := range b.steps {
-		if l != pause { // a pause only waits for the system, and has no action
+		if l != pause {
 			k.action = b.m.Actions[b.m.ActionOf(l)].Name
 		}
 	}
 	switch b.failure.kind {
-	case refuses: // the process has answered with an error
+	case refuses:
 		k.fields = "error"
-	case declines: // the process has answered that it does not take this step
+	case declines:
 		k.fields = "declined"
 	case differs:
 		k.fields = strings.Join(b.differingFields(), ", ")
@@ -48,8 +46,7 @@ func (b *behaviour) difference() difference {
 	return k
 }
 
-// differingFields returns the sorted names of the fields in which the system differs from the spec after b's last step.
-// The spec may allow several states there, so it compares with the one that differs least.
+// differingFields returns the sorted names of the fields in which the system differs from the closest allowed state.
 func (b *behaviour) differingFields() []string {
 	closest := b.allowed.Closest(b.last().Event)
 	var names []string
@@ -68,13 +65,10 @@ func (a Accepted) covers(k difference) bool {
 	return a.Action == k.action && !slices.ContainsFunc(strings.Split(k.fields, ", "), other)
 }
 
-// record notes a behaviour that failed. It marks the last transition as declined or different, and uses up its
-// attempts, so that the test does not try it again. For each kind of difference, it keeps the shortest example.
+// record notes a behaviour that failed, and makes sure that the test does not try its last edge again.
 func (s *space) record(b *behaviour) {
-	e := s.lastEdge(b)  // nil if the transition is not known
-	k := b.difference() // the action of the last step, and the fields that differ
-	// For some actions (ProcessAdapter.Choices), the process under test chooses the arguments itself. So it may decline
-	// the test's arguments without differing from the spec.
+	e := s.lastEdge(b)
+	k := b.difference()
 	if b.failure.kind == declines && slices.Contains(s.remote.choices, k.action) {
 		if e != nil {
 			e.declined = b // recordNoChoice reports b if the process declines all other choices too
@@ -86,17 +80,14 @@ func (s *space) record(b *behaviour) {
 		e.differs, e.failed = true, s.maxAttempts
 	}
 	s.differences[k] = append(s.differences[k], e)
-	if len(s.differences[k]) == 1 || len(b.steps) < len(s.example[k].steps) { // the first example, or a shorter one
+	if len(s.differences[k]) == 1 || len(b.steps) < len(s.example[k].steps) {
 		s.example[k] = b
 	}
 }
 
-// lastEdge returns the transition of the spec at which a behaviour failed, or nil if it is not among those of s.
+// lastEdge returns the edge at which a behaviour failed, or nil if it is not among those of s.
 func (s *space) lastEdge(b *behaviour) *edge {
-	// b.allowed tracks the states in which the spec may be. A failed step does not advance it, so it is still before
-	// that step. The test takes its steps from the first of these states.
-	before := b.allowed.State(0)
-	at, known := s.states.Index(before)
+	at, known := s.states.Index(b.allowed.State(0))
 	if !known || len(b.steps) == 0 {
 		return nil
 	}
@@ -109,12 +100,10 @@ func (s *space) lastEdge(b *behaviour) *edge {
 	return nil
 }
 
-// recordNoChoice records a difference for each state in which the system declined all its choices.
-//
-// A choice is an instance of an action in ProcessAdapter.Choices. The process may decline any of them, but must accept
-// at least one.
+// recordNoChoice records a difference for each state in which the system declined all its choices: see
+// ProcessAdapter.Choices.
 func (s *space) recordNoChoice() {
-	for _, edges := range s.steps { // the edges from one state
+	for _, edges := range s.steps {
 		var declinedEdge *edge // any choice that the process has always declined
 		choiceLeft := false    // whether the process has accepted a choice, or still might
 		for i, e := range edges {
@@ -129,18 +118,16 @@ func (s *space) recordNoChoice() {
 		if declinedEdge == nil || choiceLeft {
 			continue
 		}
-		// Report the state once, as a difference at declinedEdge. The report groups differences by kind, and shows the
-		// first example of each.
 		declinedEdge.differs = true
-		example := declinedEdge.declined // the behaviour that ended with the refusal
+		example := declinedEdge.declined
 		kind := example.difference()
 		s.differences[kind] = append(s.differences[kind], declinedEdge)
 		s.example[kind] = cmp.Or(s.example[kind], example)
 	}
 }
 
-// reportDifferences fails the test for each kind of difference between the process and the spec, unless the adapter
-// lists it as accepted. If complete is set, it also fails for accepted differences that did not occur.
+// reportDifferences fails the test for each kind of difference that is not accepted. If complete is set, it also
+// fails for accepted differences that did not occur.
 func (s *space) reportDifferences(complete bool) {
 	s.t.Helper()
 	used := make([]bool, len(s.remote.accept))
@@ -161,18 +148,15 @@ func (s *space) reportDifferences(complete bool) {
 	}
 }
 
-// counterexampleFor returns a short behaviour that shows k, a kind of difference between the spec and s.remote, the
-// external process under test.
+// counterexampleFor returns a short behaviour with the difference k.
 func (s *space) counterexampleFor(k difference) counterexample {
-	if s.remote.broken != nil { // it has violated the protocol, so no shorter behaviour can be replayed on it
+	if s.remote.broken != nil { // nothing can be replayed any more
 		return counterexample{behaviour: s.example[k]}
 	}
-	// Begin with a short path to a transition at which k occurred. shrink searches the state graph s for shortcuts.
-	short := s.nearest(k)
-	return s.driver.shrink(short, s)
+	return s.driver.shrink(s.nearest(k), s)
 }
 
-// nearest returns a short behaviour with the difference k. It replays shortest paths to the transitions at which k
+// nearest returns a short behaviour with the difference k. It replays shortest paths to the edges at which k
 // occurred, the nearest first. If none shows k in fewer steps, it returns the known example.
 func (s *space) nearest(k difference) *behaviour {
 	best, edges := s.example[k], map[*edge]bool{}
@@ -188,7 +172,7 @@ func (s *space) nearest(k difference) *behaviour {
 		}
 		var steps []machine.Label
 		for _, e := range path {
-			if !e.internal { // the system takes internal steps by itself
+			if !e.internal {
 				steps = append(steps, e.label)
 			}
 		}
@@ -196,13 +180,12 @@ func (s *space) nearest(k difference) *behaviour {
 		if b.failure != nil && b.difference() == k {
 			return b
 		}
-		// Try the next nearest transition.
 		delete(edges, path[len(path)-1])
 	}
 	return best
 }
 
-// Coverage counts the transitions of a spec by what [Drive] found out about them.
+// Coverage counts the transitions of a spec, which are the steps from all its states, by what [Drive] found out.
 // Transitions = Agree + Differ + Declined + Behind + Left.
 type Coverage struct {
 	Transitions int  // from the states that were explored, without those of skipped actions
@@ -215,8 +198,6 @@ type Coverage struct {
 	Left     int // not taken for another reason, such as the budget or the timing of internal actions
 }
 
-// coverage counts the transitions of the spec by what happened when the test tried them on the system. A process may
-// decline a transition, if it chooses another one.
 func (s *space) coverage() Coverage {
 	c := Coverage{Whole: s.whole}
 	// Find the states that the system can be led to: those reachable without a transition that differs or was declined.
@@ -245,9 +226,9 @@ func (s *space) coverage() Coverage {
 			case e.declined != nil:
 				c.Declined++
 			case !reached[e.from]:
-				c.Behind++ // every way to it has a transition that differs or was declined
+				c.Behind++
 			default:
-				c.Left++ // the test could have got there, but has not taken it
+				c.Left++
 			}
 		}
 	}

@@ -33,7 +33,7 @@ type Steps map[string]any
 // Adapter connects a system with a spec. Sys is the type of the system, and S the state type of
 // the spec. [Drive] and [Replay] fail the test with a list of what does not fit the spec.
 type Adapter[Sys, S any] struct {
-	On model.Selection // the configuration of the spec
+	On model.Selection // the scenario
 
 	// New starts the system in an initial state of the spec. Each behaviour has a system of its own.
 	// Functions passed to t.Cleanup are called at the end of the behaviour.
@@ -84,14 +84,14 @@ type Adapter[Sys, S any] struct {
 //
 // With a [ProcessAdapter], the system runs in another process, and Drive reports all kinds of difference.
 //
-// The result counts the transitions that were covered. It is zero if the environment variable MODELTEST
+// The result counts the steps that were covered. It is zero if the environment variable MODELTEST
 // selects a single behaviour.
 func Drive(t testing.TB, e *model.Entry, system System) Coverage {
 	t.Helper()
 	d := system.newDriver(t, e)
-	leave := d.enter() // within synctest, this starts a watchdog for a clock that stands still
+	leave := d.enter()
 	defer leave()
-	if text := os.Getenv(repeatVariable); text != "" { // MODELTEST has the steps of one behaviour to repeat
+	if text := os.Getenv(repeatVariable); text != "" {
 		d.repeat(d.parse(text))
 		return Coverage{}
 	}
@@ -104,8 +104,6 @@ type System interface {
 	newDriver(t testing.TB, e *model.Entry) *driver
 }
 
-// newDriver returns a driver that is connected with the adapter's system, with defaults for the options that are not
-// set. It fails the test if the adapter does not fit the spec.
 func (a Adapter[Sys, S]) newDriver(t testing.TB, e *model.Entry) *driver {
 	t.Helper()
 	d := newDriver(t, e, a.On, a.Internal, a.Skip, a.Budget)
@@ -132,34 +130,31 @@ func newDriver(t testing.TB, e *model.Entry, on model.Selection, internal, skip 
 	var caller [1]uintptr
 	const ownFrames = 4 // Callers, this function, the adapter's method newDriver, and Drive or Replay
 	runtime.Callers(ownFrames, caller[:])
-	// internal names the actions that the system takes by itself. Ignore unknown names here: the adapter reports them
-	// later, together with its other errors.
+	// The adapter reports unknown names later, together with its other errors.
 	known := slices.DeleteFunc(slices.Clone(internal), func(name string) bool { return m.Action(name) < 0 })
-	follower, err := conformance.New(m, known) // tracks the states of the spec in which the system may be
+	follower, err := conformance.New(m, known)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return &driver{
 		t: t, entry: e, on: on, m: m, internal: internal, skip: skip,
 		budget: vet.Budget(budget).Filled(), caller: machine.Site(caller[0]), shortWait: 5 * time.Millisecond,
-		// The batch is a buffer for successors, and grows as needed.
 		follower: follower, eval: m.NewWorker(), batch: m.NewBatch(16),
 	}
 }
 
-// enter prepares d for playing behaviours. It sets the total time for pauses, in which the test waits for internal
-// steps of the system. In a bubble of testing/synctest, it also starts a watchdog that ends the process if the
-// simulated clock is stuck. The caller must call leave afterwards.
+// enter prepares d for playing behaviours. The caller must call leave afterwards.
 func (d *driver) enter() (leave func()) {
 	const maxPauses = 400 // the budget suffices for this many short waits in which nothing happens
 	d.pauseBudget = maxPauses * d.shortWait
-	if d.bubble == "" { // the clock is real, so no watchdog is needed
+	if d.bubble == "" {
 		return func() {}
 	}
 	return d.watch()
 }
 
-// driver is an Adapter without its types.
+// A driver is an adapter without its types. It plays behaviours on systems: the test performs some steps, and the
+// system takes the others by itself, which are called internal. An internal step is due if fairness demands it.
 type driver struct {
 	t        testing.TB
 	entry    *model.Entry
@@ -175,12 +170,12 @@ type driver struct {
 	read      func(sys reflect.Value) (snapshot, error) // nil if states are not compared
 	view      func(state []byte) []byte                 // nil if states must be equal
 	actions   []performer                               // by action
-	remote    *remote                                   // nil for a system in Go
+	remote    *remote                                   // nil for a system in Go, as opposed to a process
 
-	bubble      string        // the testing/synctest bubble, or ""
+	bubble      string        // the testing/synctest bubble, whose clock is simulated, or ""
 	timeout     time.Duration // for calls and for internal steps that are due
 	shortWait   time.Duration // for other internal steps
-	pauseBudget time.Duration // left for waiting, except at the end of a behaviour
+	pauseBudget time.Duration // left for pauses, except at the end of a behaviour
 
 	follower  *conformance.Follower // in the initial states
 	eval      *machine.Worker
@@ -206,7 +201,7 @@ func (m *mismatches) add(format string, args ...any) {
 	*m = append(*m, fmt.Errorf("  "+format, args...))
 }
 
-// checkStateType adds a mismatch and returns false unless the states of the machine have the given type.
+// checkStateType reports whether the states of the spec have the given type, and adds a mismatch if not.
 func (m *mismatches) checkStateType(spec *machine.Machine, adapter reflect.Type) bool {
 	if spec.Spec.State != adapter {
 		m.add("the adapter has states of type %v, the spec has %v", adapter, spec.Spec.State)
@@ -223,12 +218,10 @@ func (m *mismatches) checkActions(spec *machine.Machine, names []string) {
 	}
 }
 
-// bind sets up the driver to run the system through the adapter: to read its state, and to perform each action of the
-// spec. The error lists every mismatch between the adapter and the spec.
+// bind connects d with the adapter. The error lists every mismatch.
 func (a *Adapter[Sys, S]) bind(d *driver) error {
 	var bad mismatches
-	typeFits := bad.checkStateType(d.m, reflect.TypeFor[S]())
-	if typeFits {
+	if bad.checkStateType(d.m, reflect.TypeFor[S]()) {
 		a.bindState(d)
 	}
 	if a.New == nil {
@@ -237,13 +230,11 @@ func (a *Adapter[Sys, S]) bind(d *driver) error {
 	for i := range d.m.Actions {
 		d.actions = append(d.actions, a.performerFor(&d.m.Actions[i], &bad))
 	}
-	// Every name in the adapter must be an action of the spec.
 	bad.checkActions(d.m, slices.Concat(a.Internal, a.Skip, slices.Sorted(maps.Keys(a.Do))))
 	return errors.Join(bad...)
 }
 
-// bindState gives d the adapter's functions New, Read, Wait and View. The driver has no type parameters, so each one is
-// wrapped: the system becomes a reflect.Value, and a state becomes bytes.
+// bindState wraps New, Read, Wait and View for d: the system becomes a reflect.Value, and a state becomes bytes.
 func (a *Adapter[Sys, S]) bindState(d *driver) {
 	typed := func(sys reflect.Value) Sys { return *sys.Addr().Interface().(*Sys) }
 	d.start = func(t testing.TB, initial []byte) (reflect.Value, error) {
@@ -253,8 +244,7 @@ func (a *Adapter[Sys, S]) bindState(d *driver) {
 	if a.Read != nil {
 		d.read = func(sys reflect.Value) (snapshot, error) {
 			s := a.Read(typed(sys))
-			compared := d.viewed(d.m.Encode(&s)) // the part of s that a.View keeps, or all of s
-			return &reading{driver: d, state: compared}, nil
+			return &reading{driver: d, state: d.viewed(d.m.Encode(&s))}, nil
 		}
 	}
 	if a.Wait != nil {
@@ -275,7 +265,7 @@ func (a *Adapter[Sys, S]) performerFor(action *machine.Action, bad *mismatches) 
 	f, has := a.Do[name]
 	internal, skipped := slices.Contains(a.Internal, name), slices.Contains(a.Skip, name)
 	switch {
-	// An action that the configuration excludes is never taken, so it needs nothing.
+	// An action that the scenario excludes is never taken, so it needs nothing.
 	case !has && !internal && !skipped && !action.Excluded:
 		bad.add("%s has no function; want %s, or add it to Skip", name, signature(sys, action))
 	case skipped && (has || internal):
@@ -291,19 +281,16 @@ func (a *Adapter[Sys, S]) performerFor(action *machine.Action, bad *mismatches) 
 	return p
 }
 
-// signature returns the type that error messages suggest for the adapter's function for an action. The function takes
-// the system, of type sys, and then the parameters of the action.
+// signature returns the type that error messages suggest for the function of an action.
 func signature(sys reflect.Type, a *machine.Action) string {
 	types := []string{sys.String()}
 	for _, p := range a.Params {
-		paramType := p.Typed.Type().Elem() // Typed is the slice of the parameter's values
-		types = append(types, paramType.String())
+		types = append(types, p.Typed.Type().Elem().String())
 	}
 	return "func(" + strings.Join(types, ", ") + ") error"
 }
 
-// performerOf returns a performer that takes the action a on the system under test by calling f. f must have the form
-// func(sys, some parameters of a) (the other parameters, an optional error). Otherwise the result is zero.
+// performerOf returns a performer that calls f, or zero unless f has one of the types that [Steps] lists.
 func performerOf(f any, sys reflect.Type, a *machine.Action) (p performer) {
 	v := reflect.ValueOf(f)
 	if !v.IsValid() || v.Kind() != reflect.Func || v.IsNil() {
@@ -312,7 +299,7 @@ func performerOf(f any, sys reflect.Type, a *machine.Action) (p performer) {
 	t := v.Type()
 	in, out := slices.Collect(t.Ins()), slices.Collect(t.Outs())
 	if n := len(out); n > 0 && out[n-1] == reflect.TypeFor[error]() {
-		out = out[:n-1] // a final error is no parameter
+		out = out[:n-1]
 	}
 	if t.IsVariadic() || len(in) == 0 || !sys.AssignableTo(in[0]) {
 		return p
@@ -322,7 +309,6 @@ func performerOf(f any, sys reflect.Type, a *machine.Action) (p performer) {
 	if !slices.EqualFunc(append(in[1:], out...), a.Params, fits) {
 		return p
 	}
-	// The test chooses the parameters that f takes, and the system those that f returns.
 	return performer{call: v, chosen: len(in) - 1}
 }
 
@@ -334,15 +320,14 @@ type request struct {
 	machine.Instance
 	*performer
 	values       []reflect.Value  // of the arguments
-	resultParams []machine.Domain // the other parameters: the system chooses their values, and returns them
+	resultParams []machine.Domain // the other parameters, whose values the system returns
 }
 
-// request returns the call that makes the system take the step l from a state. The test chooses the first parameters of
-// the action, and passes them as arguments. The system chooses the others, and returns them as results.
+// request returns the call that makes the system take the step l from a state.
 func (d *driver) request(state []byte, l machine.Label) request {
 	action, move := d.m.ActionOf(l), d.m.Move(state, l)
 	r := request{Instance: d.m.InstanceOf(move), performer: &d.actions[action]}
-	chosen := r.chosen // the number of parameters that the test chooses
+	chosen := r.chosen
 	r.Args, r.resultParams = r.Args[:chosen:chosen], d.m.Actions[action].Params[chosen:]
 	if r.remote != nil {
 		return r // a process gets the arguments as text
@@ -360,7 +345,7 @@ func (d *driver) request(state []byte, l machine.Label) request {
 // perform calls the system. It returns the instance that the system has taken: the request, with the returned
 // values as further arguments. It is an error if the spec does not have such a value.
 func (r request) perform(sys reflect.Value) (machine.Instance, error) {
-	if r.remote != nil { // an external process, which returns no values
+	if r.remote != nil { // a process returns no values
 		return r.Instance, r.remote.send(stepRequest(r.Instance))
 	}
 	results := r.call.Call(append([]reflect.Value{sys}, r.values...))
@@ -370,7 +355,6 @@ func (r request) perform(sys reflect.Value) (machine.Instance, error) {
 	for i, p := range r.resultParams {
 		value := results[i].Interface()
 		text := machine.Text(value)
-		// p.Typed lists the values of the parameter, and p.Values their texts.
 		if p.Typed.Len() == 0 {
 			// The parameter ranges over a collection in the state instead. The value is looked up there later.
 			r.Element = value

@@ -1,6 +1,6 @@
 // Package modeltest tests specs, and Go code against its spec.
 //
-// Every spec should have a test with [Search], which finds errors in its functions, and one with [Holds],
+// Every spec should have a test with [Run], which finds errors in its functions, and one with [Holds],
 // which searches all states for violated properties. [Violated] expects a violation:
 //
 //	func TestSpec(t *testing.T)  { modeltest.Run(t, lock.Entry) }
@@ -17,7 +17,7 @@
 // linearizability checker such as Porcupine.
 //
 // No function returns an error. All of them end the test with [testing.TB.Fatal] if the spec cannot be
-// built in the selected configuration, or if its code panics.
+// built in the selected scenario, or if its code panics.
 package modeltest
 
 import (
@@ -54,7 +54,7 @@ const mostStates = 1 << 17
 func Run(t testing.TB, e *model.Entry) {
 	t.Helper()
 	r := vet.Spec(t.Context(), e, vet.Options{MaxStates: mostStates})
-	for _, f := range r.Findings {
+	for _, f := range r.Diagnostics {
 		text := fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, e.Name, f.Text)
 		if f.Hint {
 			t.Log(text)
@@ -67,7 +67,7 @@ func Run(t testing.TB, e *model.Entry) {
 	}
 }
 
-// Holds searches all states of a spec in one configuration. It fails the test, and prints the counterexample, unless
+// Holds searches all states of a spec in one scenario. It fails the test, and prints the counterexample, unless
 // the named properties hold and the named witnesses are reachable. Without names, it checks all that are not
 // optional. If a property holds only vacuously or up to the spec's bound, Holds logs that.
 func Holds(t testing.TB, e *model.Entry, on model.Selection, properties ...string) {
@@ -78,12 +78,12 @@ func Holds(t testing.TB, e *model.Entry, on model.Selection, properties ...strin
 		t.Errorf("%s has no property", e.Name)
 	case !r.Passed():
 		t.Error(report(r))
-	case r.Has(result.Vacuous) || r.Cut > 0: // Cut counts the states beyond the spec's bound
+	case r.Has(result.Vacuous) || r.Cut > 0:
 		t.Log(report(r))
 	}
 }
 
-// Violated searches a spec in one configuration, and fails the test unless each named property is violated. Use it for
+// Violated searches a spec in one scenario, and fails the test unless each named property is violated. Use it for
 // a bug that must stay visible without its fix. A search that ends before it has a counterexample fails the test too.
 func Violated(t testing.TB, e *model.Entry, on model.Selection, property string, more ...string) {
 	t.Helper()
@@ -109,12 +109,12 @@ func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...stri
 			o.Properties = append(o.Properties, m.Property(member))
 		}
 	}
-	r := result.NewSearch(m, o.Properties) // lists the properties, all still undecided
+	r := result.NewSearch(m, o.Properties)
 	found, err := checker.Check(t.Context(), m, o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Settle(found) // copies the counts and verdicts of the search
+	r.Settle(found)
 	r.Bug, r.Location = e.Bug, catalog.Location(e)
 	if r.Fault != nil {
 		t.Fatal(report(r))
@@ -157,7 +157,6 @@ func AcceptsAll(t testing.TB, e *model.Entry, on model.Selection, events []io.Re
 	t.Logf("%s allows all %d events", e.Name, n)
 }
 
-// machineOf returns a spec in one configuration, or ends the test.
 func machineOf(t testing.TB, e *model.Entry, on model.Selection) *machine.Machine {
 	t.Helper()
 	m, err := e.Machine(on)

@@ -41,7 +41,8 @@ import (
 //
 // Fields is the state after the request; see [Fields] for its values. Error means that the system failed.
 // Declined means that the spec leaves a choice open and the system chooses otherwise; see
-// ProcessAdapter.Choices. After an error or a declined step, the next request is a reset, except with [ProcessAdapter.Ahead].
+// ProcessAdapter.Choices. After an error or a declined step, the next request is a reset, except with
+// ProcessAdapter.Ahead.
 //
 // Everything else that the program prints belongs on its standard error. It should exit at the end of its input.
 type Process struct {
@@ -75,7 +76,6 @@ func StartProcess(t testing.TB, cmd *exec.Cmd) *Process {
 	return p
 }
 
-// startProcess starts cmd with pipes for its input and output, and waits for its end in the background.
 func startProcess(cmd *exec.Cmd) (*Process, error) {
 	p := &Process{name: cmd.Args[0], stderr: new(tail), exited: make(chan struct{})}
 	theirIn, in, err := os.Pipe()
@@ -154,8 +154,7 @@ func (p *Process) Do(t testing.TB, timeout time.Duration, action string, args ..
 // the test unless they arrive within the timeout.
 func (p *Process) Reset(t testing.TB, timeout time.Duration, spec string, settings map[string]string) map[string]string {
 	t.Helper()
-	noInitialFields := map[string]string{}
-	fields, err := p.ask(resetRequest(spec, settings, noInitialFields), timeout)
+	fields, err := p.ask(resetRequest(spec, settings, map[string]string{}), timeout)
 	if err != nil {
 		t.Fatalf("reset: %v", err)
 	}
@@ -164,7 +163,6 @@ func (p *Process) Reset(t testing.TB, timeout time.Duration, spec string, settin
 
 const readRequest = `{"op":"read"}`
 
-// resetRequest returns the JSON line that starts a new system. See [Process].
 func resetRequest(spec string, settings, initial map[string]string) string {
 	if settings == nil {
 		settings = map[string]string{} // {} instead of null
@@ -172,7 +170,6 @@ func resetRequest(spec string, settings, initial map[string]string) string {
 	return fmt.Sprintf(`{"op":"reset","spec":%s,"settings":%s,"initial":%s}`, toJSON(spec), toJSON(settings), toJSON(initial))
 }
 
-// stepRequest returns the JSON line that performs a step. See [Process].
 func stepRequest(step machine.Instance) string {
 	var args []string // a map would lose the order
 	for _, a := range step.Args {

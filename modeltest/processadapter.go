@@ -24,7 +24,7 @@ import (
 // fields that differ after it.
 type ProcessAdapter[S any] struct {
 	Process *Process
-	On      model.Selection   // the configuration of the spec
+	On      model.Selection   // the scenario
 	Options map[string]string // further settings, for the program alone
 
 	// Compare names the fields of the state that are compared, as traces print them. The name of an array or
@@ -73,14 +73,12 @@ type Accepted struct {
 	Reason string // why it is harmless; required
 }
 
-// newDriver returns a driver that is connected with the adapter's process, with defaults for the options that are not
-// set. It fails the test if the adapter does not fit the spec.
 func (a ProcessAdapter[S]) newDriver(t testing.TB, e *model.Entry) *driver {
 	t.Helper()
 	const defaultStates = 1 << 20
 	a.Budget.States = cmp.Or(a.Budget.States, defaultStates)
 	d := newDriver(t, e, a.On, a.Internal, a.Skip, a.Budget)
-	d.timeout = cmp.Or(max(a.Timeout, 0), processTimeout) // a negative timeout counts as not set
+	d.timeout = cmp.Or(max(a.Timeout, 0), processTimeout)
 	d.remote = &remote{Process: a.Process, timeout: d.timeout, settle: a.Settle, choices: a.Choices, accept: a.Accept,
 		ahead: a.Ahead}
 	if err := a.bind(d); err != nil {
@@ -89,15 +87,13 @@ func (a ProcessAdapter[S]) newDriver(t testing.TB, e *model.Entry) *driver {
 	return d
 }
 
-// bind connects d with the adapter. The error lists everything that does not fit.
+// bind connects d with the adapter. The error lists every mismatch.
 func (a *ProcessAdapter[S]) bind(d *driver) error {
 	var bad mismatches
 	a.validate(d.m, &bad)
 	compared := comparedFields(d.m, a.Compare, &bad)
-	r := d.remote // the connection to the program under test
-	// The fields that the program must report for a state of the spec.
+	r := d.remote
 	r.expected = func(state []byte) map[string]string {
-		// These are the fields that View computes, if any, and the fields of the state that Compare names.
 		var view Fields
 		if a.View != nil {
 			view = a.View(d.m.Decode(state).(*S))
@@ -119,11 +115,9 @@ func (a *ProcessAdapter[S]) bind(d *driver) error {
 	}
 	d.read = r.read
 	for _, action := range d.m.Actions {
-		// A performer makes the system take an action. chosen is the number of parameters whose values the test
-		// chooses: here all of them, since a program under test cannot return any.
 		p := performer{chosen: len(action.Params)}
 		if !slices.Contains(a.Internal, action.Name) && !slices.Contains(a.Skip, action.Name) {
-			p.remote = r // the test performs this action, by a request to the program
+			p.remote = r
 		}
 		d.actions = append(d.actions, p)
 	}
@@ -143,8 +137,6 @@ func (a *ProcessAdapter[S]) validate(m *machine.Machine, bad *mismatches) {
 	if len(a.Compare) == 0 && a.View == nil {
 		bad.add("nothing is compared; want Compare or View")
 	}
-	// Collect all names of actions in the adapter, to check that they exist. An accepted difference may also follow
-	// the reset of the process, which is no action of the spec.
 	actions := slices.Concat(a.Internal, a.Skip, a.Choices)
 	for _, known := range a.Accept {
 		if known.Reason == "" {
@@ -157,8 +149,7 @@ func (a *ProcessAdapter[S]) validate(m *machine.Machine, bad *mismatches) {
 	bad.checkActions(m, actions)
 }
 
-// comparedFields returns the indices of the state fields that compare (ProcessAdapter.Compare) names. A name such as
-// Log also selects Log.Last and Log[0]. Names that select nothing are added to bad.
+// comparedFields returns the indices of the state fields that ProcessAdapter.Compare names.
 func comparedFields(m *machine.Machine, compare []string, bad *mismatches) (fields []int) {
 	names := m.FieldNames()
 	for _, want := range compare {
@@ -182,7 +173,7 @@ type remote struct {
 	choices         []string
 	accept          []Accepted
 	ahead           bool
-	expected        func(state []byte) map[string]string
+	expected        func(state []byte) map[string]string // the fields that the program must report in a state
 
 	unread map[string]string // the fields of the last answer, until read has returned them
 }
@@ -193,10 +184,8 @@ func (r *remote) send(request string) (err error) {
 	return err
 }
 
-// read returns the current state of the process, as named fields. Every answer of the process includes its state, so
-// read sends a request only if it has already returned the state of the last answer.
-//
-// Only the read function of a Go system needs the parameter, which is that system.
+// read returns the state of the process. Every answer includes it, so read sends a request only if it has already
+// returned the last answer.
 func (r *remote) read(reflect.Value) (snapshot, error) {
 	if r.unread == nil {
 		if err := r.send(readRequest); err != nil {
@@ -218,8 +207,7 @@ var _ conformance.Reading = (*namedFields)(nil)
 
 func (f *namedFields) Fits(state []byte) bool { return len(f.Differences(state)) == 0 }
 
-// Differences compares the fields that the process has reported with a state of the spec. It returns those that differ
-// or are missing, sorted by name.
+// Differences returns the fields that differ or are missing, sorted by name.
 func (f *namedFields) Differences(state []byte) (all []describe.Difference) {
 	for name, want := range f.expected(state) {
 		if got, has := f.got[name]; !has || got != want {
@@ -232,7 +220,7 @@ func (f *namedFields) Differences(state []byte) (all []describe.Difference) {
 
 func (f *namedFields) equal(other snapshot) bool { return maps.Equal(f.got, other.(*namedFields).got) }
 
-// texts returns the value of each field as text, the form in which the system and the spec are compared.
+// texts applies valueText to each field.
 func (f Fields) texts() map[string]string {
 	all := make(map[string]string, len(f))
 	for name, value := range f {

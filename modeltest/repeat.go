@@ -88,8 +88,7 @@ func (d *driver) parseSteps(list string) ([]machine.Label, error) {
 	return labels, errors.Join(errs...)
 }
 
-// formatSteps returns the numbers of the labels, separated by commas, as parseSteps reads them. A pause, in which the
-// test waits for internal actions of the system, is written as -.
+// formatSteps returns the numbers of the labels, separated by commas. A pause is written as -.
 func formatSteps(labels []machine.Label) string {
 	texts := make([]string, len(labels))
 	for i, l := range labels {

@@ -19,9 +19,8 @@ import (
 func Replay(t testing.TB, e *model.Entry, system System, steps ...string) {
 	t.Helper()
 	d := system.newDriver(t, e)
-	leave := d.enter() // sets the budget for pauses, and watches for a stuck synctest bubble
+	leave := d.enter()
 	defer leave()
-	// Find the behaviour of the spec that has these steps.
 	initial, want, err := d.find(steps)
 	if err != nil {
 		t.Fatalf("%s: %v", e.Name, err)
@@ -40,26 +39,20 @@ type scriptPlayer struct {
 	at    int                // the index of its next step
 }
 
-// next returns the next step of the script p.want for the test to perform in the run b, or false at the end. The test
-// cannot perform internal steps, since the system takes them by itself. For those, next returns pause until the system
-// has taken them.
+// next returns the next step of p.want that the test performs, or false at the end. It returns pause until the system
+// has taken the internal steps before that.
 func (p *scriptPlayer) next(b *behaviour) (machine.Label, bool) {
-	b.scripted = true // a pause waits for the internal steps in p.want, not for those that fairness demands
-
-	// Find the internal steps that come next: those from p.at to end-1.
+	b.scripted = true
 	end := p.at
 	for end < len(p.texts) && !b.performs(p.want.Labels[end]) {
 		end++
 	}
-	systemLags := end > p.at && !b.last().Fits(p.want.States[end]) // b.last is the latest reading of the system
+	systemLags := end > p.at && !b.last().Fits(p.want.States[end])
 	if systemLags {
 		if !b.unchanged {
 			return pause, true
 		}
-		// The test has just paused, and the system did not change.
-		lastInternal := end - 1
-		number := lastInternal + 1 // messages count steps from 1
-		detail := fmt.Sprintf("The system did not take step %d, %s.", number, p.texts[lastInternal])
+		detail := fmt.Sprintf("The system did not take step %d, %s.", end, p.texts[end-1])
 		b.failure = &failure{kind: waits, detail: detail}
 		return 0, false
 	}
@@ -70,8 +63,7 @@ func (p *scriptPlayer) next(b *behaviour) (machine.Label, bool) {
 	// The label of a step on a collection names the place of its element, and the system may have the element in
 	// another place than p.want. So convert the label to a move, which names the element itself, and back.
 	move := b.m.Move(p.want.States[p.at], p.want.Labels[p.at])
-	systemState := b.allowed.State(0)    // the first state of the spec that explains the run so far
-	l, _ := b.m.Label(systemState, move) // if the state lacks the element, this is the label of the first place
+	l, _ := b.m.Label(b.allowed.State(0), move) // if the state lacks the element, this is the label of the first place
 	p.at++
 	return l, true
 }
@@ -82,7 +74,7 @@ func (d *driver) find(steps []string) (int, *machine.Behaviour, error) {
 	var furthestErr error
 	mostSteps := -1
 	for initial, state := range d.m.Init {
-		b, err := d.follow(state, steps) // after an error, b has the steps that were possible
+		b, err := d.follow(state, steps)
 		if err == nil {
 			return initial, b, nil
 		}

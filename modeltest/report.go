@@ -16,15 +16,14 @@ import (
 	"mc/traces"
 )
 
-// repeat runs only the behaviour s, which the user has selected with the environment variable repeatVariable to
-// reproduce a failure. It fails the test if the system differs from the spec.
+// repeat plays only the script that repeatVariable selects.
 func (d *driver) repeat(s script) {
 	d.t.Helper()
 	b := d.replay(s.initial, s.steps)
 	switch {
 	case b.failure != nil:
 		d.t.Fatal(d.failureMessage(counterexample{behaviour: b}))
-	case len(b.steps) < len(s.steps): // the replay has stopped early
+	case len(b.steps) < len(s.steps):
 		d.t.Fatalf("%s: the spec does not allow step %d", repeatVariable, len(b.steps)+1)
 	}
 	d.t.Logf("%s: the behaviour is as the spec allows", d.entry.Name)
@@ -38,7 +37,7 @@ func (d *driver) failureMessage(x counterexample) string {
 // explanation returns the trace of a failure, its reason and hints.
 func (d *driver) explanation(x counterexample) string {
 	var text strings.Builder
-	closest, reason, hints := x.explain() // closest is the behaviour of the spec that is most like that of the system
+	closest, reason, hints := x.explain()
 	fmt.Fprintf(&text, "%s: %s %s\n\n", d.entry.Name, cmp.Or(x.failure.where, "the system"), x.failure.kind)
 	// The reason is printed at the last step. If there are no steps, it gets a section of its own.
 	notes := make([][]string, closest.Steps())
@@ -73,9 +72,8 @@ func (d *driver) explanation(x counterexample) string {
 	return text.String()
 }
 
-// pictures returns lines that compare the last state of the system with the last state of known, a behaviour of the
-// spec. They show both as the spec draws them. It returns nil unless the failure is a difference between the states,
-// the system is in Go and not another process, and its state can be drawn.
+// pictures draws the last state of the system beside that of known, a behaviour of the spec. It returns nil unless
+// the states differ, the system is in Go, and its state can be drawn.
 func (x *counterexample) pictures(known *machine.Behaviour) []string {
 	if x.failure.kind != differs {
 		return nil
@@ -84,11 +82,10 @@ func (x *counterexample) pictures(known *machine.Behaviour) []string {
 	if !inGo || describe.PictureError(x.m, r.state) != nil {
 		return nil
 	}
-	// Adapter.View may reduce states to the part that is compared. The system's state is reduced already.
+	// The view is already applied to the system's state.
 	specState := x.viewed(known.States[known.Steps()])
 	system, spec := describe.Picture(x.m, r.state), describe.Picture(x.m, specState)
-	wholeState := x.view == nil
-	return picture.Compare(system, spec, wholeState)
+	return picture.Compare(system, spec, x.view == nil)
 }
 
 // explain returns the behaviour of the spec that is closest to that of the system, with the step that failed,
@@ -104,40 +101,34 @@ func (x *counterexample) explain() (known *machine.Behaviour, reason, hints []st
 	return known, reason, nil
 }
 
-// explainMismatch explains why the last observation of the system fits no state of the spec. It returns the behaviour
-// of the spec that comes closest, the reason of the failure, and hints on whether the system or the spec is wrong.
+// explainMismatch implements explain if the last observation fits no state of the spec.
 func (x *counterexample) explainMismatch() (closest *machine.Behaviour, reason, hints []string) {
 	observed, stepName := x.last(), "the last step"
-	if observed.Steps != nil { // nil if the test only looked at the state, such as after a pause
+	if observed.Steps != nil {
 		stepName = observed.Steps[0].String()
 	}
-	// x.allowed tracks the states of the spec in which the system may be.
 	closest, reason, hints = x.allowed.Explain(observed.Event, stepName)
-	// The steps that the system takes by itself are shown as late as the observations allow.
 	return x.postponeInternal(closest), reason, slices.Concat(x.invariantHints(observed.state), hints, x.fixHints())
 }
 
-// explainWait implements explain if the system has not taken an internal step that it must take.
+// explainWait implements explain if the system has not taken a step that is due.
 func (x *counterexample) explainWait() (known *machine.Behaviour, reason, hints []string) {
-	// x.allowed tracks the states of the spec in which the system may be.
 	known = x.allowed.Behaviour()
-	due, _ := x.allowed.Due() // the internal steps that fairness demands
+	due, _ := x.allowed.Due()
 	if x.scripted {
-		// The test has given Replay a list of steps, and the failure already names the missing one.
+		// The failure already names the missing step.
 		return known, nil, nil
 	}
 	return known, []string{"the system should take " + x.joinSteps(x.allowed.State(0), due)}, x.fixHints()
 }
 
-// explainFailedCall returns the behaviour of the spec to show after a call into the system has failed, as by a panic or
-// a timeout. If the call was to perform a step that the spec allows, the behaviour ends with that step, and reason is
-// the kind of the failure.
+// explainFailedCall implements explain if a call has failed, as by a panic or a timeout. If the call was to perform a
+// step that the spec allows, the behaviour ends with that step.
 func (x *counterexample) explainFailedCall() (known *machine.Behaviour, reason []string) {
-	known = x.allowed.Behaviour() // leads to a state that fits the observations
+	known = x.allowed.Behaviour()
 	n := len(x.steps)
 	// There is an observation for the start, and one for each completed step.
 	lastCompleted := len(x.observed) > n
-	// In a pause, the test performs no step and only waits for the system.
 	if n == 0 || lastCompleted || x.steps[n-1] == pause {
 		return known, nil
 	}
@@ -159,14 +150,12 @@ func (d *driver) joinSteps(state []byte, steps []machine.Label) string {
 	return strings.Join(names, " or ")
 }
 
-// postponeInternal returns a behaviour with the same steps, in which each internal step comes as late as possible.
-// A step is internal if the system takes it by itself, so that the test does not perform it.
+// postponeInternal returns a behaviour with the same steps, in which each internal step comes as late as the
+// observations allow.
 func (x *counterexample) postponeInternal(b *machine.Behaviour) *machine.Behaviour {
-	// From the end of b backwards, swap each internal step with the steps after it, as long as that still explains
-	// what was observed.
-	for start := b.Steps() - 2; start >= 0; start-- { // the last step has none after it
+	for start := b.Steps() - 2; start >= 0; start-- {
 		for i := start; i < b.Steps()-1 && !x.performs(b.Labels[i]); i++ {
-			swapped := swapSteps(x.m, b, i) // steps i and i+1; nil unless they commute
+			swapped := swapSteps(x.m, b, i)
 			if swapped == nil || !x.explains(swapped) {
 				break
 			}
@@ -189,10 +178,7 @@ func swapSteps(m *machine.Machine, b *machine.Behaviour, i int) *machine.Behavio
 	return swapped
 }
 
-// explains reports whether b, a behaviour of the spec, fits everything that the test observed before its last step.
-//
-// An observation is a step that the test performed, and the state that it read afterwards. At the start and after a
-// pause there is no step. In between, b may have internal steps, which the system takes on its own.
+// explains reports whether b, a behaviour of the spec, fits all observations but the last.
 func (x *counterexample) explains(b *machine.Behaviour) bool {
 	at := 0 // index of the current state in b; b.Labels[at] is the step from it
 	internalStepIsNext := func() bool { return at < b.Steps() && !x.performs(b.Labels[at]) }
@@ -218,20 +204,18 @@ func (x *counterexample) explains(b *machine.Behaviour) bool {
 
 // invariantHints names the invariants of the spec that are false in the state of the system.
 func (x *counterexample) invariantHints(state snapshot) (hints []string) {
-	// Only a system in Go reports a whole state of the spec, and only if no View hides parts of it. A process reports
-	// some fields as text.
+	// Only a system in Go without a View reports a whole state.
 	r, inGo := state.(*reading)
 	if !inGo || x.view != nil {
-		return nil // the state is not known completely
+		return nil
 	}
 	w := x.m.NewWorker()
 	for i, p := range x.m.Properties {
 		if p.Kind != machine.Invariant || p.Optional {
 			continue
 		}
-		truthBits, fault := w.Values(i, r.state) // a bit for each predicate of the property
-		holds := truthBits.Has(0)                // bit 0 is the invariant itself
-		if !holds && fault == nil {
+		values, fault := w.Values(i, r.state)
+		if !values.Has(0) && fault == nil {
 			hints = append(hints, fmt.Sprintf("the state of the system violates %s", p.Name))
 		}
 	}
@@ -249,7 +233,7 @@ func (x *counterexample) fixHints() (hints []string) {
 		if s.Value == "on" {
 			with, opposite = "without", "off"
 		}
-		switched := vet.Changed(x.m, x.on, i, opposite) // the test's selection, x.on, with setting i changed
+		switched := vet.Changed(x.m, x.on, i, opposite)
 		m, err := x.entry.Machine(switched)
 		if err == nil && x.allowedBy(m) {
 			hints = append(hints, fmt.Sprintf("the spec allows this behaviour %s the fix %s", with, s.Name))
@@ -259,15 +243,13 @@ func (x *counterexample) fixHints() (hints []string) {
 	return hints
 }
 
-// allowedBy reports whether m, another configuration of the spec, allows what the system did.
+// allowedBy reports whether m, another scenario of the spec, allows what the system did.
 func (x *counterexample) allowedBy(m *machine.Machine) bool {
-	// A follower tracks the states of m that can explain the observations so far. x.internal names the actions that the
-	// system takes by itself, between two observations.
 	follower, err := conformance.New(m, x.internal)
 	if err != nil || x.initial >= len(m.Init) {
 		return false
 	}
-	follower = follower.Restart(m.Init[x.initial]) // only from the initial state that the test has used
+	follower = follower.Restart(m.Init[x.initial])
 	for _, o := range x.observed {
 		if ok, _ := follower.Step(o.Event); !ok {
 			return false

@@ -14,13 +14,9 @@ type counterexample struct {
 	flaky    bool // whether the failure did not occur again
 }
 
-// replay takes steps on a new system, and returns the behaviour. The spec may allow the system to be in several states.
-// A step is possible only if it is enabled in all of them, and replay ends before the first impossible step.
-// If replay takes all steps, it lists the possible next ones in the behaviour's options.
-//
-// The special step pause waits for internal actions of the system.
+// replay takes steps and pauses on a new system. It ends before the first step that is not possible. If it takes them
+// all, it sets the behaviour's options.
 func (d *driver) replay(initial int, steps []machine.Label) *behaviour {
-	// play calls the function for each next step, until ok is false.
 	return d.play(initial, func(b *behaviour) (next machine.Label, ok bool) {
 		if taken := len(b.steps); taken < len(steps) {
 			next = steps[taken]
@@ -55,12 +51,12 @@ const (
 func (d *driver) shrink(b *behaviour, s *space) counterexample {
 	timeout := d.timeout
 	if b.failure.kind.slow() {
-		d.timeout = min(timeout, max(timeout/10, time.Second)) // a tenth, but not reduced below a second
+		d.timeout = min(timeout, max(timeout/10, time.Second))
 	}
 	x := d.shortened(b, s)
 	reduced := d.timeout < timeout
 	d.timeout = timeout
-	if reduced && !x.flaky { // a flaky failure has not occurred again, so there is nothing to confirm
+	if reduced && !x.flaky {
 		replayed := d.replay(x.initial, x.steps)
 		if replayed.failure == nil { // the system was only slow, so search again with the full timeout
 			return d.shortened(b, s)
@@ -74,7 +70,7 @@ func (d *driver) shrink(b *behaviour, s *space) counterexample {
 // occurs again. Then it tries a shortest path of the spec to the same step, and all shorter behaviours. If there
 // are too many of these, it leaves out steps instead.
 func (d *driver) shortened(b *behaviour, s *space) counterexample {
-	if b.failure.kind == specFails { // an error of the spec, and not of the system
+	if b.failure.kind == specFails {
 		return counterexample{behaviour: b}
 	}
 	const maxAttempts = 3
@@ -86,9 +82,9 @@ func (d *driver) shortened(b *behaviour, s *space) counterexample {
 		return counterexample{behaviour: b, flaky: true}
 	}
 	if path := s.shortcut(x.best); path != nil {
-		x.try(b.initial, path) // replaces x.best if it fails in the same way in fewer steps
+		x.try(b.initial, path)
 	}
-	shortest := x.tryAll() // false if there are too many shorter behaviours to try
+	shortest := x.tryAll()
 	if !shortest {
 		x.dropSteps()
 	}
@@ -121,16 +117,14 @@ func (x *shrinker) exhausted() bool {
 	return x.callsMade.Load() > x.calls || x.bubble == "" && time.Now().After(x.until)
 }
 
-// tryAll searches breadth-first for a failure that is shorter than x.best. It plays each behaviour, and then extends it
-// by every step that the test could take next. A shorter failure replaces x.best, which ends the loop.
-//
-// It reports whether x.best is now the shortest failure. It returns false if the budget runs out first.
+// tryAll plays all behaviours that are shorter than x.best, breadth-first, until one replaces it. It returns false
+// if the budget runs out first.
 func (x *shrinker) tryAll() bool {
 	var queue []script
 	for i := range x.m.Init {
 		queue = append(queue, script{initial: i})
 	}
-	budget := tryCalls // of calls into the system
+	budget := tryCalls
 	if x.remote != nil {
 		budget /= 10 // calls to another process are slower, and such a test may have many failures to shrink
 	}
@@ -153,7 +147,6 @@ func (x *shrinker) tryAll() bool {
 // halves the size of long runs. It tries every size of short runs, since a loop of the spec can have any length.
 func (x *shrinker) dropSteps() {
 	const shortRun = 16 // steps, at most
-	// The budget of calls into the system grows with the length of the behaviour.
 	x.setLimits(dropCalls * len(x.best.steps))
 	for size := len(x.best.steps) / 2; size > 0; {
 		removed := false
@@ -185,9 +178,7 @@ func (d *driver) predictable() bool {
 			continue
 		}
 		p := d.actions[i]
-		internal := !p.performed()             // the system takes it by itself
-		hasResults := p.chosen < len(a.Params) // the test chooses only some arguments, and the system returns the rest
-		if internal || hasResults {
+		if !p.performed() || p.chosen < len(a.Params) {
 			return false
 		}
 	}
@@ -197,7 +188,6 @@ func (d *driver) predictable() bool {
 // shortcut returns the steps of the test on a shortest path of the spec that ends with the step at which b failed.
 // It returns nil unless the state before that step is known for certain.
 func (s *space) shortcut(b *behaviour) (steps []machine.Label) {
-	// b.allowed has the states of the spec in which the system may have been before the failure.
 	before, known := s.states.Index(b.allowed.State(0))
 	if !known || len(b.steps) == 0 || b.allowed.Possible() > 1 {
 		return nil
@@ -205,7 +195,7 @@ func (s *space) shortcut(b *behaviour) (steps []machine.Label) {
 	lastStep := b.steps[len(b.steps)-1]
 	isFailedStep := func(e *edge) bool { return e.from == before && e.label == lastStep }
 	for _, e := range s.path(isFailedStep, b.initial) {
-		if !e.internal { // the system takes internal steps by itself
+		if !e.internal {
 			steps = append(steps, e.label)
 		}
 	}

@@ -22,14 +22,13 @@ func dumpStacks() string {
 	for size := 1 << 20; ; size *= 4 {
 		buf := make([]byte, size)
 		n := runtime.Stack(buf, true)
-		if n < size { // a full buffer means that the stacks were cut off
+		if n < size {
 			return string(buf[:n])
 		}
 	}
 }
 
-// frames returns the frames of a stack trace that belong to the system under test, without addresses. It drops those of
-// the test harness: the Go runtime and this package.
+// frames returns the frames of a stack trace without addresses, and without those of the harness.
 func frames(stack string) string {
 	var lines []string
 	all := strings.Split(stack, "\n")

@@ -16,7 +16,7 @@ func TestVet(t *testing.T) {
 	for _, e := range All {
 		t.Run(e.Name, func(t *testing.T) {
 			r := vet.Spec(t.Context(), e, vet.Options{Settings: true, Budget: vet.Budget{States: 50, Walks: 2, Steps: 20}})
-			for _, f := range r.Findings {
+			for _, f := range r.Diagnostics {
 				t.Errorf("%s:%d: %s", f.File, f.Line, f.Text)
 			}
 			for _, what := range r.Incomplete {

@@ -16,7 +16,7 @@ import (
 	"mc/model/story"
 )
 
-// Effect is the effect of a setting in one configuration.
+// Effect is the effect of a setting in one scenario.
 type Effect uint8
 
 // The effects.
@@ -29,7 +29,7 @@ const (
 // comparedStates is the maximum number of states in which values of a setting are compared.
 const comparedStates = 10_000
 
-// EffectOf compares the values of a setting or fix in a configuration, step by step from the
+// EffectOf compares the values of a setting or fix in a scenario, step by step from the
 // initial states. It stops at the first difference, which is usually found after a few states.
 // It calls the spec's code, which may not return; when ctx ends, the effect is Unknown.
 func EffectOf(ctx context.Context, e *model.Entry, sel model.Selection, name string) Effect {
@@ -47,8 +47,7 @@ func EffectOf(ctx context.Context, e *model.Entry, sel model.Selection, name str
 			continue
 		}
 		other, err := e.Machine(Changed(m, sel, i, value))
-		// A value has an effect if the other settings do not allow it, or if it changes the outline: the initial
-		// states, the fairness, or the names of actions and properties.
+		// A value also has an effect if the other settings do not allow it.
 		if err != nil || outline(other) != outline(m) {
 			return HasEffect
 		}
@@ -168,8 +167,8 @@ func isDefault(e *model.Entry, sel model.Selection, name string) bool {
 	return given.Value == given.Default || sameAsScenario
 }
 
-// outline returns a text with what is known of a configuration without taking a step: its initial states, fairness,
-// actions, properties and symmetric sets. The text is only compared with that of another configuration.
+// outline returns a text with what is known of a scenario without taking a step: its initial states, fairness,
+// actions, properties and symmetric sets. It serves only for comparison.
 func outline(m *machine.Machine) string {
 	initial := sha256.New()
 	for _, state := range m.Init {
@@ -180,8 +179,7 @@ func outline(m *machine.Machine) string {
 		text += " " + a.Name
 	}
 	for _, p := range m.Properties {
-		checkedOnlyOnRequest := p.Optional
-		text += fmt.Sprint(" ", p.Name, p.Kind, checkedOnlyOnRequest, p.Of)
+		text += fmt.Sprint(" ", p.Name, p.Kind, p.Optional, p.Of)
 		if p.Formula != nil {
 			text += p.Formula.Shape()
 		}
@@ -214,8 +212,7 @@ func Values(m *machine.Machine, i int) []string {
 	return all
 }
 
-// Changed returns a copy of sel, the selection that created m, in which the i-th setting of m has the given value. A
-// setting that is a fix is selected in sel.Fix, and any other one in sel.Set.
+// Changed returns a copy of sel, the selection that created m, in which the i-th setting of m has the given value.
 func Changed(m *machine.Machine, sel model.Selection, i int, value string) model.Selection {
 	s := m.Config.Settings[i]
 	if !s.Fix {

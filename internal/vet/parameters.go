@@ -6,23 +6,21 @@ import (
 	"mc/internal/machine"
 )
 
-// parameter identifies a parameter by its action and position.
+// parameter identifies a parameter by its action and position. It matters if another value disables a step, or leads
+// to another state.
 type parameter struct {
 	action string
 	at     int
 }
 
-// compareArguments takes the steps from one state, and records in v.matters which parameters make a difference:
-// another value disables a step, or leads to another state.
+// compareArguments records in v.matters which parameters matter for the steps from one state.
 func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
 	for i, l := range steps.Labels {
 		action, args := m.Locate(l)
 		a := &m.Actions[action]
 		for n, domain := range a.Params {
 			p := parameter{a.Name, n}
-			// A parameter that ranges over the elements of a collection in the state has no fixed values to compare.
-			hasAlternatives := len(domain.Values) > 1 && !a.IsElement(n)
-			if !hasAlternatives || v.matters[p] {
+			if len(domain.Values) <= 1 || a.IsElement(n) || v.matters[p] { // elements have no fixed values to compare
 				continue
 			}
 			// Compare only with the next value, cyclically: if all neighbours have the same effect, all values do.
@@ -34,12 +32,11 @@ func (v *vetting) compareArguments(m *machine.Machine, steps *machine.Batch) {
 	}
 }
 
-// unusedParameters reports the parameters of actions whose value makes no difference, neither in the sampled states nor
-// in a complete search of a small scenario.
+// unusedParameters reports the parameters that matter neither in the sampled states nor in a complete search of a small
+// scenario.
 func (v *vetting) unusedParameters() {
-	// Sampling has given v.matters an entry for each parameter whose values it could compare.
 	for p := range v.matters {
-		a := v.searchForEffect(p) // the action of p; the search sets v.matters[p] if it finds an effect
+		a := v.searchForEffect(p)
 		switch {
 		case v.matters[p] || v.ctx.Err() != nil: // nothing to report
 		case a == nil: // no search was complete
@@ -53,15 +50,12 @@ func (v *vetting) unusedParameters() {
 	slices.Sort(v.result.Incomplete) // the order of the map is random
 }
 
-// searchForEffect looks for a step in which the parameter p matters: another value disables the step or leads to
-// another state. It searches up to trialStates states of each configuration, and sets v.matters[p] if it finds one.
-//
-// Finding none proves something only if a search was complete. In that case searchForEffect returns the action that has
-// p, for the caller's report. Otherwise it returns nil.
+// searchForEffect searches up to trialStates states of each trial, and sets v.matters[p] if p matters in one. Finding
+// none proves something only if a search was complete. In that case it returns the action of p, and otherwise nil.
 func (v *vetting) searchForEffect(p parameter) (complete *machine.Action) {
 	for _, t := range v.trials {
 		i := t.m.Action(p.action)
-		if i < 0 || t.m.Actions[i].Excluded { // this configuration lacks the action, or switches it off
+		if i < 0 || t.m.Actions[i].Excluded {
 			continue
 		}
 		states := t.m.NewTree(t.m.Init...)
@@ -70,7 +64,7 @@ func (v *vetting) searchForEffect(p parameter) (complete *machine.Action) {
 				if v.matters[p] || states.Len() > trialStates || v.ctx.Err() != nil {
 					break
 				}
-				v.compareArguments(t.m, s.Steps) // updates v.matters
+				v.compareArguments(t.m, s.Steps)
 				// The search has expanded the last state that it found, so it is complete.
 				if s.At == states.Len()-1 {
 					complete = &t.m.Actions[i]

@@ -16,7 +16,7 @@ func TestActionThatOnlyReads(t *testing.T) {
 			Properties: []model.Property[cache]{model.Reachable("Full", func(s *cache) bool { return s.Full })},
 		}
 	}), Options{})
-	if len(r.Findings) != 1 || !r.Findings[0].Hint || !strings.HasPrefix(r.Findings[0].Text, "action Get changes no state") {
-		t.Errorf("got %+v, want a hint that Get changes no state", r.Findings)
+	if len(r.Diagnostics) != 1 || !r.Diagnostics[0].Hint || !strings.HasPrefix(r.Diagnostics[0].Text, "action Get changes no state") {
+		t.Errorf("got %+v, want a hint that Get changes no state", r.Diagnostics)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"mc/internal/machine/symmetry"
 )
 
-// Budget limits the sample states of each configuration.
+// Budget limits the sample states of each scenario.
 type Budget struct {
 	States int // states to explore breadth-first; 0 means 2,000
 	Walks  int // random walks; 0 means 20
@@ -30,7 +30,7 @@ const (
 	maxDrawings = 5       // how often the drawing of an instance is checked
 )
 
-// samples checks a sample of the states of each configuration (trial) for errors that a search may miss: code that is
+// samples checks a sample of the states of each trial for errors that a search may miss: code that is
 // not deterministic, actions that treat the members of a symmetric set differently, and drawings that fail.
 func (v *vetting) samples() {
 	v.opts.Progress("single states")
@@ -38,10 +38,8 @@ func (v *vetting) samples() {
 		x := &sampler{vetting: v, m: t.m, w: t.m.NewWorker(), drawn: map[machine.Label]int{}}
 		x.random = rand.New(rand.NewPCG(v.opts.Budget.Seed, 1))
 		x.canonizer = symmetry.NewCanonizer(x.w)
-		// Give up on the symmetry of a state if too many orders of its members must be tried.
 		x.canonizer.StopWhen(func(tried int) bool { return tried > maxOrders })
-		x.safety = x.m.Safety(nil) // the safety properties that are checked by default
-		// A state is evaluated twice, to compare the results.
+		x.safety = x.m.Safety(nil)
 		x.current, x.repeated = newEvaluation(x.m, x.w), newEvaluation(x.m, x.w)
 		v.use(t.m, func() {
 			x.checkParameterTexts()
@@ -64,8 +62,7 @@ type sampler struct {
 	earlier   []*evaluation // of some states before
 }
 
-// sample checks the first b.States states of a breadth-first search, and then the states of b.Walks random walks of up
-// to b.Steps steps.
+// sample checks the first states of a breadth-first search, and then those of random walks.
 func (x *sampler) sample(b Budget) {
 	for v := range x.w.Search(x.m.NewTree(x.m.Init...)) {
 		if v.At == b.States || x.ctx.Err() != nil {
@@ -92,30 +89,26 @@ func (x *sampler) sample(b Budget) {
 
 // check looks for errors of the spec in the state s and in the steps from it. It returns these steps.
 func (x *sampler) check(s []byte) *machine.Batch {
-	// Call all functions of the spec in s. The results, e, are in the reusable buffer x.current.
 	e := x.current.evaluate(s)
 	for _, f := range e.faults {
 		if f.Kind == machine.Overflow && x.m.Spec.View != nil {
 			continue // a hidden clock may run out; the search finds the others
 		}
-		const noExtraText = ""
-		x.fault(x.m, *f, noExtraText)
+		x.fault(x.m, *f, "")
 	}
-	if err := describe.PictureError(x.m, s); err != nil { // the spec's function that draws a state has failed
+	if err := describe.PictureError(x.m, s); err != nil {
 		x.fail(catalog.Location(x.entry), "%v", err)
 	}
 	if len(e.faults) > 0 {
 		return e.steps
 	}
-	deterministic := x.repeat(e)     // evaluates s again, and reports any difference
-	if !deterministic || !e.within { // beyond the spec's bound, s has no steps to check
+	if !x.repeat(e) || !e.within {
 		return e.steps
 	}
 	for i, l := range e.steps.Labels {
 		x.checkStep(s, e.steps.State(i), l)
 	}
 	x.checkSymmetry(s)
-	// Note which parameters affect the steps, for the report of unused ones.
 	x.compareArguments(x.m, e.steps)
 	if x.random.IntN(4) == 0 { // keep a quarter of the evaluations, which sample repeats at its end
 		x.earlier = append(x.earlier, e)
@@ -124,15 +117,14 @@ func (x *sampler) check(s []byte) *machine.Batch {
 	return e.steps
 }
 
-// checkStep checks the step from s to t, which was computed together with all other steps from s. Its label l
-// identifies an instance: an action with its arguments.
+// checkStep checks the step from s to t, which was computed together with all other steps from s.
 func (x *sampler) checkStep(s, t []byte, l machine.Label) {
 	// The step must have the same result if it is taken alone.
 	if alone, _, _ := x.w.Step(s, l); !slices.Equal(alone, t) {
 		x.reportNondeterministic(l)
 	}
 	x.drawn[l]++
-	if x.drawn[l] <= maxDrawings { // check the diagram only for the first few steps of each instance
+	if x.drawn[l] <= maxDrawings {
 		x.checkDrawing(s, t, l)
 	}
 }
@@ -140,19 +132,17 @@ func (x *sampler) checkStep(s, t []byte, l machine.Label) {
 // checkSymmetry tests that a random renaming of the members of symmetric sets changes neither the steps from the state
 // s nor the safety properties.
 func (x *sampler) checkSymmetry(s []byte) {
-	const renamings = 1
-	f := x.canonizer.Check(s, x.safety, renamings, x.random)
-	if f != nil && f != symmetry.Stopped { // Stopped is no fault: there were too many orders of the members to try
+	f := x.canonizer.Check(s, x.safety, 1, x.random)
+	if f != nil && f != symmetry.Stopped { // see maxOrders
 		x.fault(x.m, *f, "")
 	}
 }
 
-// repeat evaluates the state of an earlier evaluation again, and reports whether the steps and the values of the
-// properties are the same. It records a difference as a finding: the spec is not deterministic.
+// repeat evaluates a state again, and reports whether the steps and the values of the properties are the same.
+// If not, it adds a diagnostic.
 func (x *sampler) repeat(was *evaluation) bool {
 	is := x.repeated.evaluate(was.state)
-	const fromFirstStep = 0
-	if l, differs := machine.FirstDifference(was.steps, fromFirstStep, is.steps); differs {
+	if l, differs := machine.FirstDifference(was.steps, 0, is.steps); differs {
 		x.reportNondeterministic(l)
 		return false
 	}
@@ -160,14 +150,12 @@ func (x *sampler) repeat(was *evaluation) bool {
 		if is.propertyValues[p] != was.propertyValues[p] {
 			call := &machine.Call{Kind: machine.CallProperty, Property: p}
 			fault := x.m.FaultIn(call, machine.Nondeterministic, "it was true and false of one state")
-			const noExtraText = ""
-			x.fault(x.m, *fault, noExtraText)
+			x.fault(x.m, *fault, "")
 		}
 	}
 	return slices.Equal(is.propertyValues, was.propertyValues)
 }
 
-// reportNondeterministic reports that an instance is not deterministic.
 func (x *sampler) reportNondeterministic(l machine.Label) {
 	const what = "expanding one state twice gave different successors"
 	x.fault(x.m, machine.Fault{Kind: machine.Nondeterministic, Call: &machine.Call{Label: l}, What: what}, "")
@@ -232,7 +220,7 @@ type evaluation struct {
 	w *machine.Worker
 
 	state          []byte
-	within         bool
+	within         bool           // the bound of the spec
 	terminal       bool           // whether there is no step, and a behaviour may end here
 	steps          *machine.Batch // to other states
 	propertyValues []uint64       // by property: the values of its predicates, or a hash of the steps that violate it
@@ -254,27 +242,26 @@ func (e *evaluation) evaluate(s []byte) *evaluation {
 	}
 	within, fault := w.Successors(s, e.steps)
 	note(fault)
-	e.steps.DropAllStuttering(s) // removes the steps that change nothing
-	if within {                  // s is within the bound of the spec
+	e.steps.DropAllStuttering(s)
+	if within {
 		e.within = true
 		mayEndHere, fault := w.Terminal(s)
 		note(fault)
 		e.terminal = mayEndHere && e.steps.Len() == 0 // it only excuses a deadlock, so it matters only without steps
 	}
 	for p := range m.Properties {
-		values, fault := w.Values(p, s) // a bit for each predicate of the property
+		values, fault := w.Values(p, s)
 		note(fault)
 		e.propertyValues[p] = uint64(values)
-		if isStepInvariant := m.Properties[p].Step != nil; isStepInvariant {
+		if m.Properties[p].Step != nil {
 			e.hashViolations(p, note)
 		}
 	}
 	return e
 }
 
-// hashViolations checks the step invariant with the index p on each step of e, and mixes the results into
-// e.propertyValues[p]. A hash is enough, since evaluations are only compared for equality. It passes the fault of each
-// check, or nil, to note.
+// hashViolations checks the step invariant p on each step of e, and mixes the results into e.propertyValues[p]. A hash
+// is enough, since evaluations are only compared for equality. It passes the fault of each check, or nil, to note.
 func (e *evaluation) hashViolations(p int, note func(*machine.Fault)) {
 	const hashBase = 31
 	for i := range e.steps.Len() {

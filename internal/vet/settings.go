@@ -24,25 +24,21 @@ func settingsOf(m *machine.Machine) string {
 }
 
 // settingFaults looks for faults of the spec that only other settings reveal. It changes one setting of the first
-// configuration at a time, searches briefly, and reports the first fault.
+// trial at a time, searches briefly, and reports the first fault.
 func (v *vetting) settingFaults() {
-	base := v.trials[0] // the first configuration, with its machine
+	base := v.trials[0]
 	o := v.options()
 	o.MaxStates, o.Properties = min(trialStates, v.opts.MaxStates), []int{} // no properties: only faults matter
 	for i, s := range base.m.Config.Settings {
 		v.opts.Progress("values of " + s.Name)
-		valuesToTry := Values(base.m, i)
-		for _, value := range valuesToTry {
-			withValue := Changed(base.m, base.Selection, i, value) // as base, but setting i has this value
-			m, err := v.entry.Machine(withValue)
+		for _, value := range Values(base.m, i) {
+			m, err := v.entry.Machine(Changed(base.m, base.Selection, i, value))
 			if err != nil || value == s.Value { // the other settings forbid the value, or nothing changes
 				continue
 			}
 			r, err := checker.Check(v.ctx, m, o)
 			if err == nil && r.Fault != nil {
-				pathToFault := r.Fault
-				v.fault(m, *pathToFault.Fault, ", with "+settingsOf(m))
-				// If the fault is a call that never returns, the remaining checks are skipped.
+				v.fault(m, *r.Fault.Fault, ", with "+settingsOf(m))
 				v.result.Hangs = !r.SpecReturns()
 				return
 			}
@@ -52,15 +48,14 @@ func (v *vetting) settingFaults() {
 
 // unusedSettings reports settings without effect.
 func (v *vetting) unusedSettings() {
-	m := v.trials[0].m // the spec in its first configuration, which supplies the list of settings
+	m := v.trials[0].m
 	for i, s := range m.Config.Settings {
 		v.opts.Progress("setting " + s.Name)
 		what := "setting"
 		if s.Fix {
 			what = "fix"
 		}
-		tried := map[Effect]bool{} // the results that have occurred
-		// A setting may matter only together with others, so try it in many configurations.
+		tried := map[Effect]bool{}
 		for sel := range v.variants(i) {
 			effect := EffectOf(v.ctx, v.entry, sel, s.Name)
 			tried[effect] = true
@@ -79,9 +74,8 @@ func (v *vetting) unusedSettings() {
 	}
 }
 
-// variants yields configurations in which to look for an effect of the i-th setting. First come the trials: the
-// configurations that the spec names. Many settings only matter together with another one, so variants then yields each
-// default scenario with one setting other than the i-th changed.
+// variants yields scenarios in which to look for an effect of the i-th setting. First come the trials. Many settings
+// only matter together with another one, so then comes each default scenario with one other setting changed.
 func (v *vetting) variants(i int) iter.Seq[model.Selection] {
 	return func(yield func(model.Selection) bool) {
 		for _, t := range v.trials {

@@ -1,10 +1,10 @@
 // Package vet finds errors in specs, for mc vet and modeltest.Run. It searches the default scenarios,
-// evaluates sample states of all configurations (sample.go), and tries the settings (settings.go).
+// evaluates sample states of all scenarios (sample.go), and tries the settings (settings.go).
 //
 // It reports actions that are never enabled, witnesses that are never reached and
 // properties that hold vacuously, but only if the state spaces were searched
 // completely. It reports a setting without effect only after trying its values in all
-// configurations that the spec mentions, and together with changes of another setting.
+// scenarios that the spec mentions, and together with changes of another setting.
 package vet
 
 import (
@@ -46,7 +46,7 @@ type Diagnostic struct {
 
 // Result is the result of vetting one spec.
 type Result struct {
-	Findings []Diagnostic // sorted by location, then text
+	Diagnostics []Diagnostic // sorted by location, then text
 	// Incomplete lists the checks that were not completed, with the reason.
 	Incomplete []string
 	// Hangs reports whether a call of the spec's code did not return. It may still be running.
@@ -65,12 +65,11 @@ func Spec(ctx context.Context, e *model.Entry, o Options) *Result {
 	}
 	v.run()
 	for f := range v.found {
-		// Where code is not deterministic, other findings are only consequences of that.
 		if cause, has := v.nondeterministic[f.Location]; !has || f == cause {
-			v.result.Findings = append(v.result.Findings, f)
+			v.result.Diagnostics = append(v.result.Diagnostics, f)
 		}
 	}
-	slices.SortFunc(v.result.Findings, func(a, b Diagnostic) int {
+	slices.SortFunc(v.result.Diagnostics, func(a, b Diagnostic) int {
 		return cmp.Or(strings.Compare(a.File, b.File), a.Line-b.Line, strings.Compare(a.Text, b.Text))
 	})
 	return &v.result
@@ -86,22 +85,22 @@ type vetting struct {
 	result Result
 	found  map[Diagnostic]bool
 	faulty bool // whether the code of the spec fails
-	// nondeterministic has the findings about code that is not deterministic. Others at the same place are consequences.
+	// nondeterministic has the diagnostics about such code. Others at the same place only follow from it, and are dropped.
 	nondeterministic map[machine.Location]Diagnostic
 	matters          map[parameter]bool // for actions that were enabled: whether the value has made a difference
 }
 
-// trial is a configuration that the spec mentions.
+// A trial is a scenario that the spec mentions, with its machine.
 type trial struct {
 	catalog.NamedScenario
 	m *machine.Machine
 }
 
-// run performs all checks of a spec, from the cheapest to the most expensive. It stops early if it is interrupted, or
-// if the code of the spec fails (v.faulty).
+// run performs the checks, from the cheapest to the most expensive. It stops early if it is interrupted, or if the spec
+// is faulty.
 func (v *vetting) run() {
-	v.build()  // creates the machines that the other checks need
-	v.claims() // checks the list of expected verdicts
+	v.build()
+	v.claims()
 	// The searches come before the samples, because they notice calls that do not return.
 	v.searches()
 	if why := v.whyInterrupted(); why != "" {
@@ -137,12 +136,12 @@ func (v *vetting) whyInterrupted() string {
 	return ""
 }
 
-// report adds a finding.
+// report adds a diagnostic.
 func (v *vetting) report(at machine.Location, format string, a ...any) {
 	v.found[Diagnostic{Location: at, Text: fmt.Sprintf(format, a...)}] = true
 }
 
-// fail adds a finding about code that fails.
+// fail adds a diagnostic about code that fails.
 func (v *vetting) fail(at machine.Location, format string, a ...any) {
 	v.faulty = true
 	v.report(at, format, a...)
@@ -166,7 +165,7 @@ func (v *vetting) fault(m *machine.Machine, f machine.Fault, suffix string) {
 	found := Diagnostic{Location: at, Text: f.Error() + suffix}
 	v.found[found] = true
 	v.faulty = true
-	if f.Kind == machine.Nondeterministic { // other findings at this place are then consequences, and are dropped
+	if f.Kind == machine.Nondeterministic {
 		v.nondeterministic[at] = found
 	}
 }
@@ -183,8 +182,7 @@ func (v *vetting) incomplete(format string, a ...any) {
 	v.result.Incomplete = append(v.result.Incomplete, fmt.Sprintf(format, a...))
 }
 
-// build adds each configuration that the spec names to v.trials, with its machine. It skips duplicates, and reports the
-// configurations that cannot be built.
+// build fills v.trials, without duplicates. It reports the scenarios that cannot be built.
 func (v *vetting) build() {
 	for _, c := range catalog.Scenarios(v.entry) {
 		m, err := v.entry.Machine(c.Selection)
@@ -205,8 +203,6 @@ func (v *vetting) build() {
 }
 
 // claims reports claims about properties that do not exist, and fixes that no claim uses.
-//
-// A claim states the expected verdicts for some scenarios and fixes.
 func (v *vetting) claims() {
 	var fixes []string
 	for _, claim := range slices.Concat(v.entry.Claims, catalog.BugClaims(v.entry)) {
@@ -222,12 +218,12 @@ func (v *vetting) claims() {
 			}
 		}
 	}
-	// A spec need not have claims. v.trials has its valid configurations, and the first one supplies the list of fixes.
+	// A spec need not have claims.
 	if len(v.entry.Claims) == 0 || len(v.trials) == 0 {
 		return
 	}
 	for _, s := range v.trials[0].m.Config.Settings {
-		// s.Part marks the parts of the real fix, as opposed to alternatives. The name "on" selects all parts.
+		// The name "on" selects all fixes that are marked as Part.
 		claimed := slices.Contains(fixes, s.Name) || s.Part && slices.Contains(fixes, "on")
 		if s.Fix && !claimed {
 			v.report(s.Site.Location(), "fix %s is not part of any claim, so its effect is not checked", s.Name)
@@ -238,9 +234,8 @@ func (v *vetting) claims() {
 // searches searches the default scenarios. If all searches are complete, it reports what occurs in none of them,
 // such as an action that is never enabled.
 func (v *vetting) searches() {
-	// A trial is a configuration of the spec, with its machine.
 	trials := slices.DeleteFunc(slices.Clone(v.trials), func(t trial) bool { return !t.Default })
-	seen := occurrences{} // what should occur in some search, and whether it has
+	seen := occurrences{}
 	complete := !v.faulty // a fault of the spec may be the only reason why something does not occur
 	hasWitness := false
 	for _, t := range trials {
@@ -251,13 +246,13 @@ func (v *vetting) searches() {
 		// The search for the properties ends when they are decided, so a second one covers the actions.
 		for _, o := range []checker.Options{v.options(), v.coverageOptions()} {
 			r := v.search(t, o)
-			if r == nil { // the search has failed or is incomplete
+			if r == nil {
 				complete = false
 				break
 			}
 			seen.add(r)
 		}
-		if v.result.Hangs { // a call of the spec has not returned, and may still be running
+		if v.result.Hangs {
 			return
 		}
 	}
@@ -267,27 +262,25 @@ func (v *vetting) searches() {
 	}
 	for _, o := range seen {
 		if complete && !o.occurred {
-			f := o.finding                   // for example, that an action is never enabled
-			f.Text += " " + where(trials...) // names the scenarios that were searched
+			f := o.diagnostic
+			f.Text += " " + where(trials...)
 			v.found[f] = true
 		}
 	}
 }
 
-// occurrences records whether something has occurred in any search. The key is the text of the finding,
+// occurrences records whether something has occurred in any search. The key is the text of the diagnostic,
 // since scenarios may declare the same action in different lines.
 type occurrences map[string]occurrence
 
 type occurrence struct {
-	finding  Diagnostic // to report unless it has occurred
-	occurred bool
+	diagnostic Diagnostic // to report unless it has occurred
+	occurred   bool
 }
 
 // add records which actions were taken in a search and changed a state, which witnesses were reached, and
 // which antecedents were true.
 func (o occurrences) add(r *result.Search) {
-	// Each finding claims that something never happens. note records whether it has happened, in this search or an
-	// earlier one. In the end, only the findings for which it has not are reported.
 	note := func(f Diagnostic, occurred bool) { o[f.Text] = occurrence{f, occurred || o[f.Text].occurred} }
 	for _, c := range r.Actions {
 		at := r.Machine.Actions[r.Machine.Action(c.Action)].Location()
@@ -335,9 +328,8 @@ func (v *vetting) search(t trial, o checker.Options) *result.Search {
 	case err != nil:
 		v.incomplete("%v", err)
 	case r.Fault != nil:
-		const noSuffix = "" // for the text of the finding
-		v.fault(t.m, *r.Fault.Fault, noSuffix)
-		v.result.Hangs = !r.SpecReturns() // the fault may be a call of the spec that never returns
+		v.fault(t.m, *r.Fault.Fault, "")
+		v.result.Hangs = !r.SpecReturns()
 	case r.Incomplete != "":
 		v.incomplete("cannot check what is never enabled, reached or true %s: %s", where(t), r.Incomplete)
 	default:
@@ -346,7 +338,7 @@ func (v *vetting) search(t trial, o checker.Options) *result.Search {
 	return nil
 }
 
-// where names the scenarios of some trials for the text of a finding.
+// where names the scenarios of some trials for a diagnostic.
 func where(trials ...trial) string {
 	var names []string
 	for _, t := range trials {
@@ -356,7 +348,7 @@ func where(trials ...trial) string {
 	}
 	switch len(names) {
 	case 0:
-		return "in the default configuration"
+		return "in the default scenario"
 	case 1:
 		return "in scenario " + names[0]
 	}

@@ -79,10 +79,10 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Diagnostic {
 		timeout = 50 * time.Millisecond
 	}
 	r := vet.Spec(t.Context(), e, vet.Options{StepTimeout: timeout, Settings: true})
-	if len(r.Incomplete) > 0 && len(r.Findings) == 0 {
+	if len(r.Incomplete) > 0 && len(r.Diagnostics) == 0 {
 		t.Errorf("incomplete: %v", r.Incomplete)
 	}
-	return r.Findings
+	return r.Diagnostics
 }
 
 // Variables outside the state, and a guard, for specErrors.
@@ -166,10 +166,10 @@ var specErrors = []struct {
 	{"property that names a member", "property First: depends on a certain member of a symmetric set", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Always("First", func(s *S) bool { return !bad || s.In.Len() != 1 || s.In.Has(0) }))
 	}},
-	{"action that is never enabled", "action Burst is never enabled in the default configuration", func(s spec, bad bool, l *line) {
+	{"action that is never enabled", "action Burst is never enabled in the default scenario", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act("Burst", func(s *S) bool { return s.N == 7 || !bad && s.N == 2 }, func(s *S) { s.N = 3 }))
 	}},
-	{"action that stutters", "action Rest changes no state in the default configuration", func(s spec, bad bool, l *line) {
+	{"action that stutters", "action Rest changes no state in the default scenario", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act("Rest", func(s *S) bool { return s.N == 2 }, func(s *S) {
 			if !bad {
 				s.N = 3
@@ -216,7 +216,7 @@ var specErrors = []struct {
 			s.Init[0].N = 1
 		}
 	}},
-	{"witness that is not reached", "Ten is never reached in the default configuration", func(s spec, bad bool, l *line) {
+	{"witness that is not reached", "Ten is never reached in the default scenario", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Reachable("Ten", func(s *S) bool { return s.N == 10 || !bad }))
 	}},
 	{"implication that is vacuous", "property Ten holds vacuously", func(s spec, bad bool, l *line) {
@@ -339,11 +339,11 @@ func TestLargeScenarios(t *testing.T) {
 	}
 	r := vet.Spec(t.Context(), counting(40_000), vet.Options{MaxStates: 100, Settings: true})
 	want := "setting unused was not tried: all scenarios are too large; add a smaller one"
-	if len(r.Findings) > 0 || !slices.Contains(r.Incomplete, want) {
-		t.Errorf("got %v, %q, want %q", r.Findings, r.Incomplete, want)
+	if len(r.Diagnostics) > 0 || !slices.Contains(r.Incomplete, want) {
+		t.Errorf("got %v, %q, want %q", r.Diagnostics, r.Incomplete, want)
 	}
 	r = vet.Spec(t.Context(), counting(1), vet.Options{MaxStates: 100, Settings: true})
-	if len(r.Findings) != 1 || !strings.HasPrefix(r.Findings[0].Text, "setting unused has no effect") {
-		t.Errorf("got %v, %q, want a finding", r.Findings, r.Incomplete)
+	if len(r.Diagnostics) != 1 || !strings.HasPrefix(r.Diagnostics[0].Text, "setting unused has no effect") {
+		t.Errorf("got %v, %q, want a finding", r.Diagnostics, r.Incomplete)
 	}
 }

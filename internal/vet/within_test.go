@@ -17,7 +17,7 @@ func TestBound(t *testing.T) {
 			Within:     func(s *log) bool { return s.Log.Len() <= 2 },
 		}
 	})
-	if seen := Spec(t.Context(), e, Options{}); len(seen.Findings) > 0 {
+	if seen := Spec(t.Context(), e, Options{}); len(seen.Diagnostics) > 0 {
 		t.Errorf("got %+v", seen)
 	}
 }
