@@ -14,8 +14,7 @@ type fairness struct {
 	satisfiedBy map[machine.Move][]int // the conditions that a step satisfies
 }
 
-// newFairness indexes conditions by the moves that satisfy them. A move is the label of a step together with the
-// element of a collection that the step acts on, such as a message.
+// newFairness indexes conditions by the moves that satisfy them. A move without an element stands for all elements.
 func newFairness(conditions []machine.Condition) *fairness {
 	index := &fairness{satisfiedBy: map[machine.Move][]int{}}
 	for i, c := range conditions {
@@ -23,28 +22,23 @@ func newFairness(conditions []machine.Condition) *fairness {
 			index.satisfiedBy[move] = append(index.satisfiedBy[move], i)
 		}
 		for _, l := range c.Labels {
-			withAnyElement := machine.Move{Label: l}
-			index.satisfiedBy[withAnyElement] = append(index.satisfiedBy[withAnyElement], i)
+			anyElement := machine.Move{Label: l}
+			index.satisfiedBy[anyElement] = append(index.satisfiedBy[anyElement], i)
 		}
 		index.strong = append(index.strong, c.Strength == machine.Strong)
 	}
 	return index
 }
 
-// Due reports whether fairness forces the system to leave the states that fit the last reading, the test's last look at
-// its state. If so, Due returns the internal steps (those that need no call from the test) that the test may wait for.
-// If the system may stay in these states forever, it returns no steps.
+// Due reports whether fairness forces the system to leave the states that fit the last reading. If so, it returns the
+// internal steps that a test may wait for. If the system may stay in these states forever, it returns no steps.
 //
 // gone is true if the system must leave them for good. Otherwise it may return, so a later reading may look the same.
 func (f *Follower) Due() (steps []machine.Label, gone bool) {
-	// The possible states are those that fit, followed by all others that internal steps lead to.
 	fitting, possible := f.Fitting(), f.Possible()
-	cannotMove := possible == 1 || len(f.internalActions) == 0
-	statesMissing := f.current.err != nil
-	if cannotMove || statesMissing {
+	if possible == 1 || len(f.internalActions) == 0 || f.current.err != nil {
 		return nil, false
 	}
-	// g.recurrent(n) marks the states that a fair behaviour can visit forever, if it stays within the first n states.
 	g := f.graph()
 	mayStay := slices.Contains(g.recurrent(fitting), true)
 	if mayStay {
@@ -54,8 +48,7 @@ func (f *Follower) Due() (steps []machine.Label, gone bool) {
 	return g.owedSteps(0), !mayReturn // the first state that fits stands for all of them
 }
 
-// owedSteps returns the internal steps from a state that satisfy a fairness condition that the system owes. The system
-// owes a condition if only an internal step can satisfy it there, and no call of the test can.
+// owedSteps returns the internal steps from a state that satisfy a condition that the system owes.
 func (g *graph) owedSteps(state int) (steps []machine.Label) {
 	owed := func(condition int) bool { return slices.Contains(g.owes[state], condition) }
 	for _, s := range g.steps[state] {
@@ -73,11 +66,12 @@ func (f *Follower) Rest() {
 	f.current = f.filter(f.current, func(i int) bool { return recurrent[i] })
 }
 
-// graph has the possible states and the internal steps between them.
+// A graph has the possible states and the internal steps between them. The system owes a fairness condition in a state
+// if an enabled internal step satisfies it, and no other step does. Only then can a test wait for that step.
 type graph struct {
 	*fairness
 	steps [][]step // by state; without steps that change nothing
-	owes  [][]int  // by state: the conditions for which internal steps are enabled, and no others
+	owes  [][]int  // by state
 }
 
 // step is an internal step to the state with the index to.
@@ -87,20 +81,14 @@ type step struct {
 	satisfies []int
 }
 
-// graph returns the states that the system may be in, with the internal steps between them: those that the system takes
-// on its own, without the test.
-//
-// The graph also lists the fairness conditions that the system owes in each state. It owes a condition if only an
-// internal step can satisfy it there, so that the test may wait for that step.
 func (f *Follower) graph() *graph {
 	n := f.current.Len()
 	g := &graph{fairness: f.fairness, steps: make([][]step, n), owes: make([][]int, n)}
-	// An action may have a fairness condition for each element of a collection, such as each message that it receives.
-	// f.fairness lacks these, because the elements depend on the state. So collect the moves (actions with their
-	// arguments) that pick an element, and if there are any, compute the conditions anew with them.
+	// An action may have a condition for each element of a collection, such as each message that it receives.
+	// f.fairness lacks these, because the elements depend on the state.
 	steps, elementMoves := make([]*machine.Batch, n), map[machine.Move]bool{}
 	for i := range n {
-		steps[i] = f.m.NewBatch(4)                     // only the initial capacity
+		steps[i] = f.m.NewBatch(4)
 		_, _ = f.eval.Successors(f.State(i), steps[i]) // after a fault there are none, so nothing is owed
 		for _, move := range f.m.Moves(f.State(i), steps[i].Labels) {
 			if move.Element != nil {
@@ -117,21 +105,15 @@ func (f *Follower) graph() *graph {
 	return g
 }
 
-// addSteps adds to g the internal steps from the i-th state, and the fairness conditions that the system owes there. An
-// internal step is one that the system takes on its own; the test performs all others.
-//
-// The system owes a condition if an enabled internal step satisfies it and no step of the test does. Then the system
-// must eventually take such a step.
+// addSteps adds to g the internal steps from the i-th state, and the conditions that the system owes there.
 func (f *Follower) addSteps(g *graph, i int, successors *machine.Batch) {
 	var owed, ofTest []int
 	for k, by := range successors.Labels {
-		// f.current has the states that the system may be in. Only a step of the test can lead to an unknown state.
+		// Only a step of the test can lead to an unknown state.
 		to, known := f.current.Index(successors.State(k))
 		if known && to == i {
 			continue // stuttering
 		}
-		// A step may act on an element of a collection, such as a message. A condition can be about that element, or
-		// about the step with any element.
 		withAnyElement, withItsElement := machine.Move{Label: by}, f.m.Move(f.State(i), by)
 		satisfies := slices.Concat(g.satisfiedBy[withAnyElement], g.satisfiedBy[withItsElement])
 		if f.Internal(by) {
@@ -173,8 +155,6 @@ func (g *graph) recurrent(n int) []bool {
 
 // fairStates returns the states of part, a strongly connected component, that a fair behaviour within part may visit
 // again and again. It leaves out each state whose repeated visit would violate a fairness condition.
-//
-// A state owes a condition if the condition is enabled there, and only the system's internal steps can satisfy it.
 func (g *graph) fairStates(part []int) (fair []int) {
 	in := map[int]bool{}    // by state: whether it is in the component
 	taken := map[int]bool{} // by condition: whether a step within the component satisfies it
@@ -208,7 +188,7 @@ func (g *graph) fairStates(part []int) (fair []int) {
 // least number that it is known to reach among the states that have no component yet.
 func (g *graph) components(states []int) (all [][]int) {
 	const complete = math.MaxInt          // the low-link of a state whose component is known, so that it lowers no other
-	low := make(map[int]int, len(states)) // the low-link of each state; 0 if not visited
+	low := make(map[int]int, len(states)) // by state; 0 if not visited
 	for _, s := range states {
 		low[s] = 0
 	}

@@ -25,9 +25,8 @@ const (
 // it ends before the event.
 func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, reasons, hints []string) {
 	closest = f.Behaviour()
-	// next has the states in which the spec can be after the step.
 	next := f.after(e.Steps)
-	if next.Len() == 0 { // the step is not possible in any state
+	if next.Len() == 0 {
 		reasons = f.blocked(f.State(0), e) // the first state serves as an example
 	}
 	if e.Reading != nil {
@@ -37,7 +36,7 @@ func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, re
 				closest, reasons = next.behaviour(i), d
 			}
 		}
-		hints = f.alternatives(e, name) // other steps, or no step at all, that would lead to the observed state
+		hints = f.alternatives(e, name)
 	}
 	if f.Possible() > 1 {
 		hints = append(hints, fmt.Sprintf("none of the %d states that were possible before the step fits", f.Possible()))
@@ -45,9 +44,8 @@ func (f *Follower) Explain(e Event, name string) (closest *machine.Behaviour, re
 	return closest, reasons, hints
 }
 
-// Closest returns the state of the spec that best matches an event: a step of the system, and a reading of its state
-// afterwards. Of the states that the step can lead to, it picks the one with the fewest differences from the reading.
-// It compares at most maxExplained states. If the step is not possible, it returns a state before the step.
+// Closest returns the state after the step of an event that has the fewest differences from its reading. It compares at
+// most maxExplained states. If the step is not possible, it returns a state before the step.
 func (f *Follower) Closest(e Event) []byte {
 	closest, fewest := f.State(0), math.MaxInt
 	next := f.after(e.Steps)
@@ -59,11 +57,9 @@ func (f *Follower) Closest(e Event) []byte {
 	return closest
 }
 
-// Differences returns a line for each field in which e.Reading, the observed state of the system, differs from a state
-// of the spec.
+// Differences returns a line for each field in which e.Reading differs from a state of the spec.
 func (e Event) Differences(state []byte) (lines []string) {
 	for _, d := range e.Reading.Differences(state) {
-		// Got is the system's value, and Want is the spec's. NoGot and NoWant mean that this side lacks the field.
 		var has []string
 		if d.NoGot {
 			has = append(has, "the system has no such field")
@@ -85,7 +81,6 @@ func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 	obstacles := obstacle.NewFinder(f.m, state, nil)
 	changesNeeded := map[string]int{} // by line
 	for _, step := range e.Steps {
-		// Leave out the instances for places of a collection that hold no element.
 		labels := slices.DeleteFunc(f.Labels(state, step), func(l machine.Label) bool { return f.lacksElement(state, l) })
 		room := maxExplained - len(lines) // limits the work if the event matches many instances
 		for _, l := range labels[:min(len(labels), room)] {
@@ -93,7 +88,7 @@ func (f *Follower) blocked(state []byte, e Event) (lines []string) {
 			if o == nil {
 				continue // the instance is enabled, or it has a fault
 			}
-			changes := o.Values(f.m, state) // the values of fields that would make it true
+			changes := o.Values(f.m, state)
 			line := fmt.Sprintf("%s is not possible: %s%s", f.m.Instance(state, l), o.Reason, changesText(changes))
 			lines = append(lines, line)
 			changesNeeded[line] = cmp.Or(len(changes), math.MaxInt) // last if no change is known to help
@@ -123,13 +118,13 @@ func changesText(changes []describe.Needed) (text string) {
 	return text
 }
 
-// alternatives returns hints for an event after which the system is in a state that the spec does not allow. They name
-// what else would lead to that state: no step at all, or another step of the spec. name stands for the event in them.
+// alternatives returns hints on what else would lead to the reading of an event: no step at all, or another step.
+// name stands for the event in them.
 func (f *Follower) alternatives(e Event, name string) []string {
 	var unmoved, others []string
-	for i := range min(f.Possible(), maxExplained) { // the states that the spec may be in before the event
+	for i := range min(f.Possible(), maxExplained) {
 		state := f.State(i)
-		if e.Fits(state) { // it matches what was observed after the event
+		if e.Fits(state) {
 			unmoved = []string{"the system looks as if " + name + " had not happened"}
 		}
 		_, _ = f.eval.Successors(state, f.scratch) // after a fault there are none

@@ -1,11 +1,14 @@
 // Package conformance checks whether a running system conforms to its spec. It answers one question: which
 // states of the spec are possible after these events?
 //
-// A Follower holds the set of possible states. For each event it replaces the set by the successors
+// An event is what is known about a step of the system, perhaps with a reading of the state after it. Internal
+// steps are those that the system takes by itself, at any time and without an event.
+//
+// A [Follower] holds the set of possible states. For each event it replaces the set by the successors
 // that fit the event. If there are none, no behaviour of the spec explains the events. Usually one
 // state is possible, so the time is linear in the number of events. Model-based tests
-// (modeltest.Drive), trace validation ([ValidateTrace]) and the check of linearizability
-// ([Follower.Linearizable]) share this code. [CheckRun] also checks properties along the way.
+// (modeltest.Drive) and trace validation ([ValidateTrace]) share this code. If events can overlap, the order of their
+// steps is searched as in a check of linearizability. [CheckRun] also checks properties along the way.
 package conformance
 
 import (
@@ -29,9 +32,9 @@ type Event struct {
 
 // Reading is what is known about the state of a system.
 type Reading interface {
-	// Fits reports whether the system can be in a state of the model.
+	// Fits reports whether the system can be in a state of the spec.
 	Fits(state []byte) bool
-	// Differences returns how the state of the system (Got) differs from a state of the model (Want).
+	// Differences returns how the state of the system (Got) differs from a state of the spec (Want).
 	Differences(state []byte) []describe.Difference
 }
 
@@ -46,7 +49,7 @@ var errTooMany = fmt.Errorf("more than %d states are possible; the events must s
 // Follower holds the states that are possible after some events.
 type Follower struct {
 	m               *machine.Machine
-	internalActions []string // the internal actions
+	internalActions []string
 	eval            *machine.Worker
 	internalWorker  *machine.Worker // evaluates only the internal actions
 	fairness        *fairness
@@ -55,8 +58,8 @@ type Follower struct {
 	current *layer
 }
 
-// layer is a set of possible states. The first ones were reached from a state of the layer before, and the others
-// by an internal step from another state of this layer.
+// A layer is the set of possible states at one time. The first ones were reached from a state of the layer before,
+// and the others by an internal step from another state of this layer.
 type layer struct {
 	*machine.Tree
 	before  *layer // nil at the beginning
@@ -87,10 +90,9 @@ func newFollower(m *machine.Machine, internal []string) (*Follower, error) {
 	if len(unknown) > 0 {
 		return nil, fmt.Errorf("%s has no action %s", m.Name, strings.Join(unknown, ", "))
 	}
-	const initialCapacity = 16 // in states; a batch grows as needed
 	f := &Follower{
 		m: m, internalActions: internal, eval: m.NewWorker(),
-		fairness: newFairness(m.Conditions()), scratch: m.NewBatch(initialCapacity),
+		fairness: newFairness(m.Conditions()), scratch: m.NewBatch(16),
 	}
 	f.internalWorker = m.Only(func(action string) bool { return slices.Contains(internal, action) }).NewWorker()
 	return f, nil
@@ -100,10 +102,7 @@ func newFollower(m *machine.Machine, internal []string) (*Follower, error) {
 // not be used at the same time.
 func (f *Follower) Restart(states ...[]byte) *Follower {
 	restarted := *f
-	// A Follower keeps a chain of layers, each with the states that are possible after one event. Begin a new chain.
-	// enter adds the states that internal steps lead to from the given ones.
-	var noEarlierLayer *layer
-	restarted.current = f.enter(noEarlierLayer, f.m.NewTree(states...))
+	restarted.current = f.enter(nil, f.m.NewTree(states...))
 	return &restarted
 }
 
@@ -133,8 +132,7 @@ func (f *Follower) Has(state []byte) bool {
 // if too many states are possible.
 func (f *Follower) Step(e Event) (ok bool, err error) {
 	next := f.after(e.Steps)
-	observed := e.Reading != nil // the event has a reading of the system's state after the step
-	if next.err == nil && observed {
+	if next.err == nil && e.Reading != nil {
 		next = f.filter(next, func(i int) bool { return e.Fits(next.State(i)) })
 	}
 	if next.err != nil || next.Len() == 0 {
@@ -147,58 +145,51 @@ func (f *Follower) Step(e Event) (ok bool, err error) {
 // Certain reports whether a step is possible now, whichever of the possible states the system is in.
 func (f *Follower) Certain(step machine.Instance) bool {
 	for i := range f.current.Len() {
-		successors := f.scratch // take replaces its contents
-		fault := f.take(f.State(i), []machine.Instance{step}, successors)
-		if fault != nil || successors.Len() == 0 {
+		fault := f.take(f.State(i), []machine.Instance{step}, f.scratch)
+		if fault != nil || f.scratch.Len() == 0 {
 			return false
 		}
 	}
 	return f.current.err == nil // after an error, some possible states are missing
 }
 
-// after returns the states that the spec may be in after the system has taken one of the given steps. They include
-// the states after further internal steps, which the system takes unobserved. If steps is nil, it returns the current
-// states.
+// after returns the layer after one of the given steps, or the current one if steps is nil.
 func (f *Follower) after(steps []machine.Instance) *layer {
 	if steps == nil || f.current.err != nil {
 		return f.current
 	}
 	states := f.m.NewTree()
 	for i := range f.current.Len() {
-		fault := f.take(f.State(i), steps, f.scratch) // puts the successors of state i into f.scratch
+		fault := f.take(f.State(i), steps, f.scratch)
 		if err := layerError(states, fault); err != nil {
-			// The spec has a fault, or there are too many states. Return those found so far, without internal steps.
 			return &layer{Tree: states, before: f.current, entered: states.Len(), err: err}
 		}
 		for n, label := range f.scratch.Labels {
 			states.Add(f.scratch.State(n), label, i)
 		}
 	}
-	return f.enter(f.current, states) // adds the states after internal steps
+	return f.enter(f.current, states)
 }
 
-// filter narrows down a layer, a set of states in which the spec may be. It returns a new layer that follows l, with
-// each state i of l for which keep(i) is true.
+// filter returns a layer that follows l, with each state i for which keep(i) is true.
 func (f *Follower) filter(l *layer, keep func(i int) bool) *layer {
 	states := f.m.NewTree()
 	for i := range l.Len() {
 		if keep(i) {
-			states.Add(l.State(i), stay, i) // its parent is state i of l; the label stay marks a copy, not a step
+			states.Add(l.State(i), stay, i)
 		}
 	}
-	return f.enter(l, states) // also adds the states that internal steps lead to
+	return f.enter(l, states)
 }
 
-// enter returns the layer that follows before. A layer is the set of states in which the spec may be at one point of
-// an execution. The new one has the given states, and all that internal (unobserved) steps lead to from there.
+// enter returns the layer that follows before. It has the given states, and all that internal steps lead to.
 func (f *Follower) enter(before *layer, states *machine.Tree) *layer {
 	l := &layer{Tree: states, before: before, entered: states.Len()}
 	if len(f.internalActions) == 0 {
 		return l
 	}
-	// The search visits each state, and adds its successors by internal steps to states, and so to the layer.
-	for visit := range f.internalWorker.Search(states) {
-		l.err = layerError(states, visit.Fault) // a fault of the spec, or too many states
+	for visit := range f.internalWorker.Search(states) { // it adds to states
+		l.err = layerError(states, visit.Fault)
 		if l.err != nil {
 			break
 		}
@@ -206,8 +197,7 @@ func (f *Follower) enter(before *layer, states *machine.Tree) *layer {
 	return l
 }
 
-// layerError returns the reason why a layer, the set of states in which the spec may be, cannot be completed: a fault
-// of the spec, or too many states. It returns nil if there is none.
+// layerError returns why a layer cannot be completed, or nil.
 func layerError(states *machine.Tree, fault *machine.Fault) error {
 	switch {
 	case fault != nil:
@@ -222,14 +212,13 @@ func layerError(states *machine.Tree, fault *machine.Fault) error {
 func (f *Follower) take(state []byte, steps []machine.Instance, out *machine.Batch) *machine.Fault {
 	out.Truncate(0)
 	for _, step := range steps {
-		// A step may leave out arguments. Each label stands for its action with one choice of all arguments.
 		for _, label := range f.Labels(state, step) {
 			next, whyDisabled, fault := f.eval.Step(state, label)
 			if fault != nil {
 				return fault
 			}
 			if whyDisabled == nil {
-				out.Next(next, label) // appends a copy of next
+				out.Next(next, label)
 			}
 		}
 	}
@@ -266,15 +255,14 @@ func (f *Follower) Labels(state []byte, step machine.Instance) (all []machine.La
 	return all
 }
 
-// argumentIs reports whether the i-th argument of an instance of a is the one that an event gives. at identifies the
-// instance, by the index of each argument. The event gives the argument as text, and perhaps also as a value, element.
+// argumentIs reports whether the i-th argument of the instance at of a is the one that an event gives as text, and
+// perhaps also as the value element.
 func (f *Follower) argumentIs(
 	state []byte, a *machine.Action, at machine.ArgIndices, i int, text string, element any,
 ) bool {
 	if !a.IsElement(i) {
 		return a.Params[i].Values[at[i]] == text
 	}
-	// The parameter ranges over a collection in the state, such as the messages in a network.
 	actual := f.m.Move(state, a.Label(at)).Element
 	if element != nil {
 		return actual == element
@@ -305,19 +293,15 @@ func withoutBlanks(text string) string {
 func (f *Follower) Behaviour() *machine.Behaviour { return f.current.behaviour(0) }
 
 // behaviour returns the behaviour that leads to the state of l with the index at.
-//
-// A layer holds the states that are possible after one event: first those that the event leads to, then those that
-// internal steps reach from them.
 func (l *layer) behaviour(at int) *machine.Behaviour {
 	b := &machine.Behaviour{Loop: machine.NoLoop}
-	// Follow the predecessors back to the beginning, and reverse the result.
 	for {
-		beginsLayer := at < l.entered // no internal step led to this state, so its predecessor is in the layer before
+		beginsLayer := at < l.entered
 		if beginsLayer && l.before == nil {
-			break // the behaviour begins in this state
+			break
 		}
 		label, predecessor := l.Step(at)
-		if label != stay { // stay is no step: the state was copied from the layer before
+		if label != stay {
 			b.States, b.Labels = append(b.States, l.State(at)), append(b.Labels, label)
 		}
 		if beginsLayer {

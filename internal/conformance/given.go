@@ -272,7 +272,7 @@ func (p *prefix) behaviour() *machine.Behaviour {
 	return b
 }
 
-// check searches, and fills run with the outcome.
+// check searches, and fills in the result.
 func (g *givenRun) check(search *result.Search) {
 	ends, matches := g.search()
 	if g.cut != nil && g.err == nil {

@@ -35,8 +35,7 @@ var errTooLong = errors.New("too many orders of the calls are possible; the even
 func (f *Follower) searchOrder(calls []Call) *order {
 	o := f.newOrder(calls)
 	start := o.start()
-	// The first f.Fitting() states of f fit the last observation. The others follow from them by internal steps, which
-	// the search takes itself.
+	// The search takes internal steps itself.
 	for i := range f.Fitting() {
 		start.state = f.State(i)
 		o.search(start)
@@ -70,7 +69,8 @@ type order struct {
 	furthest moment // the first one with the most steps taken
 }
 
-// moment is a state of the search.
+// A moment is a state of the search for an order. A call is pending if it may take its step next: it has not taken it,
+// and did not begin after the end of another pending call of its log.
 type moment struct {
 	state     []byte
 	begun     []int // for each log, the number of calls that have begun
@@ -114,9 +114,7 @@ func (m *moment) key() string {
 	return string(key)
 }
 
-// begin adds to m.pending the next calls of a log that may take effect now. m is a state of the search for an order of
-// the calls, and m.pending has the calls that may come next in that order. A call cannot come next if it began after
-// a pending call of the same log had ended. Calls of different logs can have any order.
+// begin adds to m.pending the calls of a log that have become pending.
 func (o *order) begin(m *moment, log int) {
 	for _, next := range o.logs[log][m.begun[log]:] {
 		precedes := func(i int) bool { return o.calls[i].Log == log && o.calls[i].End < o.calls[next].Begin }
@@ -126,54 +124,47 @@ func (o *order) begin(m *moment, log int) {
 		m.pending = append(m.pending, next)
 		m.begun[log]++
 	}
-	// Keep m.pending sorted by the ends of the calls.
 	slices.SortFunc(m.pending, func(i, j int) int { return cmp.Or(cmp.Compare(o.calls[i].End, o.calls[j].End), i-j) })
 }
 
-// search looks for an order of the remaining steps from the moment m, and sets o.found if there is one. It tries each
-// pending call next, and then internal steps. A pending call has begun, but not taken its step.
+// search looks for an order of the remaining steps from m, and sets o.found if there is one. It tries each
+// pending call next, and then internal steps.
 func (o *order) search(m moment) {
-	// A call may have a reading: what it observed of the state after its step. Until the state fits that reading, the
-	// call is m.unchecked, and no other call may take its step. Internal steps may get the state there.
+	// Internal steps may be needed before the state fits the reading.
 	if m.unchecked != noCall && o.calls[m.unchecked].Fits(m.state) {
 		m.unchecked = noCall
 	}
-	if !o.visit(m) { // nothing is left to search from this moment
+	if !o.visit(m) {
 		return
 	}
-	next := o.m.NewBatch(1) // a buffer for successors, which grows as needed
+	next := o.m.NewBatch(1)
 	if m.unchecked == noCall {
 		o.found = o.finished(m)
 		if o.found {
 			return
 		}
-		// Remember where the most calls were explained, for the report if no order is found.
 		if o.furthest.state == nil || m.taken > o.furthest.taken {
 			o.furthest = m
 			o.furthest.state = slices.Clone(m.state)
 		}
 		o.tryPending(m, next)
 	}
-	// Try the internal steps: those that the system takes without a call.
 	_, fault := o.internalWorker.Successors(m.state, next)
 	o.searchAll(m, next, fault)
 }
 
-// tryPending tries each pending call of m (one that has begun, but not taken effect) as the next step of the spec, and
-// searches on from there. It uses next as scratch space for the successor states.
+// tryPending searches on after the step of each pending call. It uses next as scratch space.
 func (o *order) tryPending(m moment, next *machine.Batch) {
 	for i, call := range m.pending {
 		fault := o.take(m.state, o.calls[call].Steps, next)
 		if fault == nil && next.Len() == 0 {
-			continue // its step is not enabled
+			continue
 		}
 		o.searchAll(o.after(m, i), next, fault)
 	}
 }
 
-// searchAll continues the search for an order of the calls from each of the given states of the spec. m records which
-// calls have begun and which have taken effect. If the spec has failed while it computed the states, fault is not nil,
-// and ends the search.
+// searchAll searches on from m with each of the given states. A fault ends the search.
 func (o *order) searchAll(m moment, states *machine.Batch, fault *machine.Fault) {
 	if fault != nil {
 		if !o.found && o.err == nil { // an earlier result stands
@@ -187,8 +178,7 @@ func (o *order) searchAll(m moment, states *machine.Batch, fault *machine.Fault)
 	}
 }
 
-// visit adds a moment, a state of the search for an order of the calls, to o.seen. It reports whether the caller should
-// explore it: the moment is new, and the search has neither succeeded nor failed.
+// visit marks a moment as seen. It reports whether the moment is new, and the search has neither succeeded nor failed.
 func (o *order) visit(m moment) bool {
 	key := m.key()
 	if o.found || o.err != nil || o.seen[key] {

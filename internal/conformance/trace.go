@@ -42,9 +42,8 @@ func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (
 	for i := 0; i < len(traces) && readErr == nil; i++ {
 		readErr = r.read(i, traces[i])
 	}
-	if totallyOrdered := len(traces) == 1 && !r.hasCalls; totallyOrdered {
-		// With only one order, it is enough to track the set of possible states from event to event. The Follower f
-		// holds that set. Pass a copy, because linearize below must start from the initial states.
+	if len(traces) == 1 && !r.hasCalls {
+		// There is only one order. Follow it with a copy of f, because linearize must start from the initial states.
 		events, err := r.follow(*f)
 		// If too many states are possible at once, linearize may still succeed: it searches depth-first.
 		if !errors.Is(err, errTooMany) {
@@ -66,9 +65,7 @@ func (f *Follower) linearize(entries []entry) error {
 	}
 	// At the end of the longest order, blame the call that ends first among those that have not taken their step.
 	stuck := search.furthest
-	endsFirst := entries[stuck.pending[0]] // pending is sorted by end
-	inStuckState := f.Restart(stuck.state) // a copy of f in that state, to explain the rejection
-	return inStuckState.reject(endsFirst)
+	return f.Restart(stuck.state).reject(entries[stuck.pending[0]])
 }
 
 func callsOf(entries []entry) []Call {
@@ -79,8 +76,7 @@ func callsOf(entries []entry) []Call {
 	return calls
 }
 
-// follow takes the steps of the recorded events in r.entries in order, and returns how many the spec allows. If it does
-// not allow one, the error is a *Rejection that explains why.
+// follow takes the entries in order, and returns how many the spec allows.
 func (r *reader) follow(f Follower) (int, error) {
 	for i, e := range r.entries {
 		ok, err := f.Step(e.Event)
@@ -90,15 +86,13 @@ func (r *reader) follow(f Follower) (int, error) {
 		if !ok {
 			return i, f.reject(e)
 		}
-		// f.current, the states that are possible now, links to those before the event. Cut the link, so that the
-		// memory does not grow with the trace.
+		// Cut the link, so that the memory does not grow with the trace.
 		f.current.before = nil
 	}
 	return len(r.entries), nil
 }
 
-// reject returns the error for an entry of a trace that the spec does not allow next. The error has the reasons, and
-// shows the first of the states that the system may be in before the entry, without its zero fields.
+// reject returns the error for an entry that the spec does not allow next. It shows the first possible state.
 func (f *Follower) reject(e entry) *Rejection {
 	var fields []string
 	for _, field := range describe.Fields(f.m, f.State(0)) {
@@ -164,7 +158,6 @@ func (r *reader) read(log int, trace io.Reader) error {
 	number := 1
 	for ; lines.Scan(); number++ {
 		text := bytes.TrimSpace(lines.Bytes())
-		// Equal lines are common, so each is translated only once.
 		if l := r.known[string(text)]; l != nil {
 			r.entries = append(r.entries, entry{line: l, log: log, begin: number, end: number})
 			continue
@@ -176,8 +169,7 @@ func (r *reader) read(log int, trace io.Reader) error {
 		if err != nil {
 			return fmt.Errorf("line %d: %w", number, err)
 		}
-		// A call has two lines with the same number in Call. The second line ends the call, and inherits the action
-		// and the arguments of the first.
+		// A call has two lines with the same number in Call.
 		i, ends := open[e.Call]
 		if ends {
 			e = withBeginning(e, r.entries[i].text)
@@ -204,8 +196,8 @@ func (r *reader) read(log int, trace io.Reader) error {
 	return lines.Err()
 }
 
-// withBeginning returns the event that ends a call, completed from the JSON line that began it. A trace has these two
-// lines for a call, and the second need not repeat the action and the arguments of the first.
+// withBeginning returns the event that ends a call, completed from the line that began it. The end need not repeat
+// the action and the arguments.
 func withBeginning(end record.Event, beginLine string) record.Event {
 	begin, _ := decode([]byte(beginLine)) // no error: it was decoded before
 	if end.Action == "" {
@@ -260,7 +252,7 @@ func (r *reader) translate(recorded record.Event) (e Event, _ error) {
 	// recorded.State is a map, so restore the order of the spec's fields.
 	slices.SortFunc(state.values, func(f, g fieldValue) int { return f.at - g.at })
 	if len(state.values) > 0 {
-		e.Reading = state // what was observed of the state after the step
+		e.Reading = state
 	}
 	return e, nil
 }
@@ -276,7 +268,7 @@ func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
 		if !has {
 			continue
 		}
-		text := spelling(p, fmt.Sprint(value)) // the value as traces print it
+		text := spelling(p, fmt.Sprint(value))
 		// The elements of a collection depend on the state, so only other values can be checked here.
 		if !a.IsElement(i) && !slices.Contains(p.Values, text) {
 			return in, fmt.Errorf("%s has no %s %s; it has %s", a.Name, p.Name, text, abbreviated(p.Values, ", "))
@@ -296,8 +288,7 @@ func spelling(p machine.Domain, text string) string {
 		return text
 	}
 	for n := range p.Typed.Len() {
-		value := p.Typed.Index(n).Interface() // the Go value whose text in traces is p.Values[n]
-		if printsAs(value, text) {
+		if printsAs(p.Typed.Index(n).Interface(), text) {
 			return p.Values[n]
 		}
 	}
@@ -317,7 +308,6 @@ type fieldValue struct {
 
 func (r *fieldValues) Fits(state []byte) bool { return r.Differences(state) == nil }
 
-// Differences returns the recorded fields that have another value in state.
 func (r *fieldValues) Differences(state []byte) (all []describe.Difference) {
 	for _, f := range r.values {
 		want := r.m.FieldText(f.at, state)

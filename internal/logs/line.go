@@ -26,20 +26,20 @@ const maxHeadBytes = 120
 // the whole line. It accepts JSON, a date and time, Unix milliseconds, and a time without a year, in this order, and
 // ignores terminal colours.
 func parse(line string) (at time.Time, prefix, text string) {
-	if strings.Contains(line, "\x1b") { // the escape character, which begins a colour code
+	if strings.Contains(line, "\x1b") {
 		line = colour.ReplaceAllString(line, "")
 	}
 	if strings.HasPrefix(line, "{") {
 		at, text = parseJSON(line)
 		return at, "", text
 	}
-	head := line[:min(len(line), maxHeadBytes)] // a date further on belongs to the text of the message
+	head := line[:min(len(line), maxHeadBytes)]
 	if m := dateTime.FindStringSubmatch(head); m != nil {
 		at, err := parseDateTime(m)
 		if err != nil {
 			return time.Time{}, "", line
 		}
-		prefix, text, _ = strings.Cut(line, m[0]) // m[0] is the whole date and time
+		prefix, text, _ = strings.Cut(line, m[0])
 		return at, prefix, text
 	}
 	if m := unixMillis.FindStringSubmatch(line); m != nil {
@@ -57,8 +57,7 @@ func parse(line string) (at time.Time, prefix, text string) {
 	return time.Time{}, "", line
 }
 
-// parseDateTime returns the time, in UTC, for the submatches m of the regular expression dateTime. A time without a
-// zone is taken as UTC.
+// parseDateTime returns the time, in UTC, for the submatches of dateTime. A time without a zone is taken as UTC.
 func parseDateTime(m []string) (time.Time, error) {
 	year, month, day, clock, fractionDigits, zone := m[1], m[2], m[3], m[4], m[5], m[6]
 	layout, text := time.DateTime, year+"-"+month+"-"+day+" "+clock
@@ -96,8 +95,8 @@ func parseJSON(line string) (time.Time, string) {
 		return at, text
 	}
 	unix, err := strconv.ParseFloat(when, 64)
-	const maxUnix = 1e20                                             // in nanoseconds, the year 5000
-	if isTime := err == nil && 0 < unix && unix < maxUnix; !isTime { // false for NaN too
+	const maxUnix = 1e20                             // in nanoseconds, the year 5000
+	if err != nil || !(0 < unix && unix < maxUnix) { // also NaN
 		return time.Time{}, text
 	}
 	for unix > 1e11 { // as seconds this would be after the year 5000, so the unit is smaller

@@ -35,13 +35,13 @@ type Bugs struct {
 	Signatures []*Signature
 }
 
-// Of returns the signatures of the specs, grouped by system. A signature recognizes a bug in logs. A spec may have
-// signatures for its main bug (Entry.Bug) and for others. In each group, those for main bugs come first.
+// Of returns the signatures of the specs, grouped by system. In each group, those for the main bug of a spec
+// (Entry.Bug) come first.
 func Of(specs []*model.Entry) []*Bugs {
 	var forMainBugs, others []*Signature
 	for _, e := range specs {
 		for _, listed := range e.Signatures {
-			s, ok := listed.(*Signature) // the list has a more general type; other elements are ignored
+			s, ok := listed.(*Signature)
 			switch {
 			case ok && s.Bug == e.Bug:
 				forMainBugs = append(forMainBugs, s)
@@ -87,7 +87,6 @@ func (s *Signature) Diagnose(in *Logs) []Diagnosis {
 	own := *in
 	own.Events = slices.DeleteFunc(slices.Clone(in.Events), func(e *Event) bool { return !e.Is(s.Patterns...) })
 	found := s.Find(&own)
-	// A larger Answer is more important, and For is the duration of the outage. Both are sorted in descending order.
 	slices.SortStableFunc(found, func(a, b Diagnosis) int {
 		if a.Answer == b.Answer && a.Over != b.Over {
 			if a.Over {
@@ -165,7 +164,7 @@ func (e *Event) Is(patterns ...*Pattern) bool { return slices.Contains(patterns,
 
 // Get returns an argument of the message, or "" if it has none with this name.
 func (e *Event) Get(name string) string {
-	group := e.form.SubexpIndex(name) // each argument is a named group of the regular expression
+	group := e.form.SubexpIndex(name)
 	if group < 0 {
 		return ""
 	}
@@ -183,8 +182,7 @@ func (e *Event) Place() string { return fmt.Sprintf("%s:%d", filepath.Base(e.Fil
 
 // String returns the part of the message that the pattern describes, on one line and with single spaces.
 func (e *Event) String() string {
-	match := e.args[0]
-	return strings.Join(strings.Fields(match), " ")
+	return strings.Join(strings.Fields(e.args[0]), " ")
 }
 
 // Contains reports whether the whole message, with its stack trace, contains a text.
@@ -224,7 +222,7 @@ type Logs struct {
 	parts   []*part
 }
 
-// A part is a run of lines in order of time. A file has several if someone has pasted logs together. A
+// A part is a sequence of lines in order of time. A file has several if someone has pasted logs together. A
 // part continues in the next file of a rotated log.
 type part struct {
 	log      string // as in Event

@@ -26,8 +26,7 @@ func Message(texts ...string) *Pattern {
 	return p
 }
 
-// compile translates a text with placeholders into a regular expression. It also notes the longest literal part, for a
-// quick test before the expression.
+// compile translates a text with placeholders into a form.
 func compile(text string) form {
 	var f form
 	expr := "(?s)" // a dot also matches the newlines of a stack trace
@@ -45,23 +44,21 @@ func compile(text string) form {
 	return f
 }
 
-// expand returns the regular expression for a placeholder in a pattern. <name> and {name} become groups with that
-// name. The placeholder * matches any text.
+// expand returns the regular expression for a placeholder. <name> and {name} become groups with that name.
 func expand(arg string) string {
 	name := strings.Trim(arg, "<>{}")
 	switch arg[0] {
 	case '<': // a word, which ends at a space or at the punctuation that follows names in logs
 		return `(?P<` + name + `>[^\s@>:,"(\[]+)`
-	case '{': // a number
+	case '{':
 		return `(?P<` + name + `>\d+)`
 	}
 	return `.*`
 }
 
-// match returns the message as an event if it has one of the wordings (forms) of the pattern, and otherwise nil.
+// match returns the message as an event if it has one of the forms of the pattern, and otherwise nil.
 func (p *Pattern) match(m message) *Event {
 	for _, f := range p.forms {
-		// Looking for a fixed part of the wording is much faster than the regular expression.
 		if !strings.Contains(m.text, f.literal) {
 			continue
 		}

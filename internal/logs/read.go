@@ -36,7 +36,8 @@ type message struct {
 	source string // as in Event
 }
 
-// reader reads one file.
+// A reader reads one file. The lines of several sources, such as containers, may be interleaved. Their prefix, which is
+// the text before the time, tells them apart.
 type reader struct {
 	*Logs
 	writer   *regexp.Regexp // its first group is the server that wrote a line
@@ -45,9 +46,9 @@ type reader struct {
 	name       string              // of the file
 	log        string              // name without the suffixes of rotation and compression
 	age        int                 // how often the file was rotated, or unknownAge
-	part       *part               // the run of lines that is being read; nil before the first message
+	part       *part               // the one that is being read; nil before the first message
 	pasted     int                 // how often the time has jumped back in this file
-	open       map[string]*message // the last message of each prefix, such as the name of a container
+	open       map[string]*message // the last message of each prefix
 	last       *message            // the last message of all
 	fromSystem bool                // the system has written some line of the file
 }
@@ -66,11 +67,11 @@ func (b *Bugs) Read(names ...string) (*Logs, error) {
 	all := &Logs{}
 	for _, name := range names {
 		r := &reader{Logs: all, writer: b.System.Writer, patterns: patterns, name: name, open: map[string]*message{}}
-		r.log, r.age = rotation(name) // om.log.2 is the log om.log, rotated twice
+		r.log, r.age = rotation(name)
 		if err := r.readFile(); err != nil {
 			return nil, err
 		}
-		if !r.fromSystem { // no line of the file names a server of this system
+		if !r.fromSystem {
 			all.Skipped = append(all.Skipped, name)
 		}
 	}
@@ -79,7 +80,7 @@ func (b *Bugs) Read(names ...string) (*Logs, error) {
 		return cmp.Or(x.Time.Compare(y.Time), cmp.Compare(x.Log, y.Log), cmp.Compare(y.age, x.age),
 			cmp.Compare(x.File, y.File), cmp.Compare(x.Line, y.Line))
 	})
-	all.joinRotated() // so that the files of one log count as one stretch of time
+	all.joinRotated()
 	return all, nil
 }
 
@@ -104,8 +105,7 @@ func rotation(file string) (log string, age int) {
 	return log, age
 }
 
-// joinRotated joins the parts that log rotation has split. A part is a stretch of time that a log covers without a gap.
-// Its age is the number of its file: om.log.2 has age 2, and om.log.1 continues it.
+// joinRotated joins the parts that log rotation has split.
 func (l *Logs) joinRotated() {
 	// By log, and the oldest file of each first.
 	slices.SortStableFunc(l.parts, func(x, y *part) int { return cmp.Or(cmp.Compare(x.log, y.log), cmp.Compare(y.age, x.age)) })
@@ -129,8 +129,7 @@ func (p *part) continues(older *part) bool {
 	return nextFile && !p.from.Before(older.to.Add(-time.Second))
 }
 
-// readFile reads the file r.name, or standard input for "-". It adds the matching messages as events, and records the
-// stretches of time that the file covers.
+// readFile adds the events and parts of the file.
 func (r *reader) readFile() error {
 	file := os.Stdin
 	if r.name != "-" {
@@ -151,7 +150,7 @@ func (r *reader) readFile() error {
 			r.add(n, line)
 		}
 		if err == io.EOF {
-			r.finishAll() // the last messages can get no more lines
+			r.finishAll()
 			return nil
 		}
 		if err != nil {
@@ -243,8 +242,7 @@ func (r *reader) add(n int, line string) {
 		}
 		return
 	}
-	// Lines of several sources may be interleaved; the text before the time tells them apart. A new message completes
-	// the previous one of its source. With too many sources, complete all, to bound the memory.
+	// A new message completes the previous one of its source. With too many sources, complete all, to bound the memory.
 	if m := r.open[prefix]; m != nil {
 		r.finish(m)
 	} else if len(r.open) >= maxPrefixes {
@@ -252,7 +250,7 @@ func (r *reader) add(n int, line string) {
 	}
 	r.last = &message{time: at, file: r.name, line: n, text: text}
 	r.open[prefix] = r.last
-	r.cover(at, text) // the log is now known to reach this time
+	r.cover(at, text)
 	r.last.source = r.source(prefix)
 }
 
@@ -270,8 +268,7 @@ func (r *reader) source(prefix string) string {
 	return r.log
 }
 
-// cover extends the current part to the time of a message, and records which server has written it. A part is a stretch
-// of time that a log covers without a gap. The absence of a message proves something only within a part.
+// cover extends the current part to the time of a message, and records which server has written it.
 func (r *reader) cover(at time.Time, text string) {
 	// If the time jumps back by more than a minute, another log has been pasted here. Threads that log concurrently
 	// cause smaller jumps.
@@ -285,7 +282,7 @@ func (r *reader) cover(at time.Time, text string) {
 	if at.After(r.part.to) {
 		r.part.to = at
 	}
-	if m := r.writer.FindStringSubmatch(text); m != nil { // the pattern captures the name of a server
+	if m := r.writer.FindStringSubmatch(text); m != nil {
 		server := m[1]
 		r.fromSystem = true
 		// Only a line other than a warning counts as covering the server: a log may be filtered to show only warnings.
@@ -295,9 +292,8 @@ func (r *reader) cover(at time.Time, text string) {
 	}
 }
 
-// continued returns the message that a line of a stack trace, or one without a time, continues. A file may interleave
-// several sources, such as containers, which the prefix before the time tells apart. It returns the last message of the
-// same source, and otherwise the last message of all, which is nil at the start of a file.
+// continued returns the message that a line of a stack trace, or one without a time, continues: the last one of the
+// same source, or else the last one of all, which is nil at the start of a file.
 func (r *reader) continued(prefix, line string) *message {
 	// An empty prefix identifies no source.
 	if m := r.open[prefix]; m != nil && prefix != "" {
@@ -317,9 +313,9 @@ func (r *reader) finish(m *message) {
 	for _, p := range r.patterns {
 		if e := p.match(*m); e != nil {
 			e.Source = m.source
-			e.Log, e.age = r.log, r.age // to order events with the same time
+			e.Log, e.age = r.log, r.age
 			r.Events = append(r.Events, e)
-			r.fromSystem = true // a match shows that the file is a log of the system under diagnosis
+			r.fromSystem = true
 		}
 	}
 }

@@ -48,14 +48,11 @@ const (
 	mostCompared = 8    // maximum number of states to compare with
 )
 
-// NewFinder returns a Finder that explains why instances are not enabled in a state. The Finder compares that state
-// with the given other states, and with nearby ones, which NewFinder finds by short searches.
+// NewFinder returns a Finder for a state. It finds the nearby states by short searches.
 func NewFinder(m *machine.Machine, state []byte, others [][]byte) *Finder {
 	o := &Finder{m: m, eval: m.NewWorker(), state: state, parts: m.Parts(), others: others}
 	var nearby [][]byte
-	// The searches call the spec, which may hang. So they run on a copy of o, with a timeout.
-	inTime := o.run(func(clone Finder) { nearby = clone.nearby() })
-	if inTime {
+	if o.run(func(clone Finder) { nearby = clone.nearby() }) {
 		o.others = nearby // includes the given others
 	}
 	return o
@@ -85,8 +82,7 @@ func (o *Finder) nearby() (all [][]byte) {
 			}
 		}
 		for i := range near.Len() {
-			const noLabel, noParent = 0, -1 // the tree only serves to remove duplicates
-			known.Add(near.State(i), noLabel, noParent)
+			known.Add(near.State(i), 0, -1) // the tree only serves to remove duplicates
 		}
 	}
 	for i := range known.Len() {
@@ -98,14 +94,13 @@ func (o *Finder) nearby() (all [][]byte) {
 // Of returns why an instance of an action is not enabled.
 // It returns nil if the instance is enabled, and the fault if evaluating it fails.
 func (o *Finder) Of(l machine.Label) (*Obstacle, *machine.Fault) {
-	_, blocked, fault := o.eval.Step(o.state, l) // the successor does not matter
+	_, blocked, fault := o.eval.Step(o.state, l)
 	if blocked == nil || fault != nil {
 		return nil, fault
 	}
 	var found *Obstacle
-	// find evaluates the guard in made-up states, where the spec's code may hang. So it runs with a timeout.
-	inTime := o.run(func(o Finder) { found = o.find(l, blocked) })
-	if !inTime {
+	// In made-up states, the spec's code may hang.
+	if !o.run(func(o Finder) { found = o.find(l, blocked) }) {
 		return &Obstacle{Reason: blocked.Reason}, nil
 	}
 	return found, nil
@@ -156,7 +151,7 @@ func (o *Finder) minimize(s []byte, l machine.Label) (fields []int, enough []byt
 		if o.passes(trial, l) {
 			continue
 		}
-		p.Copy(trial, s)               // the guard needs this part as it is in s, so restore it
+		p.Copy(trial, s)
 		if p.Field == machine.Hidden { // traces do not show it, so it cannot serve as an explanation
 			return nil, nil
 		}
