@@ -43,8 +43,6 @@ type reloadHistory struct {
 
 // findDroppedWrites returns a diagnosis for each reload that closes a segment or is followed by timeouts, and for
 // timeouts that may follow one that the logs lack.
-//
-// When a follower reloads from a snapshot, it can drop queued writes, and appends then wait for them forever.
 func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 	var all []*reloadHistory
 	last := map[string]*reloadHistory{} // by follower
@@ -63,7 +61,7 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 		case e.Is(messages.Reload):
 			r.reloaded = e
 		case e.Is(msgPurge):
-			r.purged = cmp.Or(r.purged, e) // keep the first
+			r.purged = cmp.Or(r.purged, e)
 		case e.Is(messages.AppendFailure, messages.SegmentStart):
 			r.appended = cmp.Or(r.appended, e)
 		// The only pattern left is msgTimeout. Count the timeouts of entries after the snapshot.
@@ -80,9 +78,8 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 	return append(found, unexplainedTimeouts(in)...)
 }
 
-// unexplainedTimeouts finds followers that may hang since a reload from an installed snapshot, although
-// the logs do not show one. The leader's requests to such a follower time out until the leader's log ends, and the
-// follower's own log is missing or begins too late to show why.
+// unexplainedTimeouts finds followers that may hang since a reload that the logs do not show: the leader's requests
+// time out until its log ends, and the follower's own log is missing or begins too late.
 func unexplainedTimeouts(in *logs.Logs) (found []logs.Diagnosis) {
 	logSuffices := map[string]bool{}        // by follower: its own log goes back to a reload or a start
 	lastTimeout := map[string]*logs.Event{} // by follower
@@ -119,8 +116,7 @@ func (r *reloadHistory) provesUnflushed() bool {
 	return r.segmentClosed != nil && r.segmentClosed.Int("index") > r.flushIndexSet.Int("flushed")
 }
 
-// diagnose decides whether a follower's reload from a snapshot has dropped a queued write, for which later appends wait
-// forever. It is a hit if writes were outstanding, nothing was appended since, and requests time out although the log
+// diagnose finds a hit if writes were outstanding, nothing was appended since, and requests time out although the log
 // worker is idle.
 func (r *reloadHistory) diagnose() logs.Diagnosis {
 	d := logs.Diagnosis{Server: r.follower, Evidence: logs.Sorted(r.flushIndexSet, r.segmentClosed, r.reloaded, r.purged, r.timeouts.Last)}
@@ -141,8 +137,7 @@ func (r *reloadHistory) diagnose() logs.Diagnosis {
 	// An append that fails has not waited either.
 	case appendsInTime, r.appended != nil && r.appended.Is(messages.AppendFailure):
 		return d.Conclude(logs.NotHit, "no append of %s waited for a dropped write after its reload at %s.", r.follower, at)
-	// Appends wait for a dropped write only with the append chain (Ratis 3.1.3 and later), where each waits for the
-	// flush of the one before. d.Missing names the evidence that would decide the case.
+		// Appends wait for a dropped write only with the append chain (Ratis 3.1.3 and later).
 	case r.appended != nil:
 		d.Missing = "the leader's matchIndex for it: without the append chain, a dropped write blocks only the replies"
 		return d.Conclude(logs.CannotTell, "%s reloaded at %s with writes outstanding. It appends entries, but its replies time out.",

@@ -65,7 +65,8 @@ func lastEntry(e *logs.Event) int {
 	return e.Int("index")
 }
 
-// An appenderHistory is what the logs show of the GrpcLogAppender for one follower.
+// An appenderHistory is what the logs show of the GrpcLogAppender for one follower: the leader's thread that sends it
+// entries. A hang begins with a series of timeouts of its requests.
 type appenderHistory struct {
 	leader, group, follower string
 
@@ -75,13 +76,9 @@ type appenderHistory struct {
 	purge          *logs.Event // the last purge of the follower's log
 }
 
-// timingOut reports whether the appender is in a series of timeouts.
 func (a *appenderHistory) timingOut() bool { return a.first != nil }
 
-// findHang searches the logs of Ratis servers for an appender that hangs. The appender is the leader's thread that
-// sends entries to one follower, and a hang begins with a series of timeouts of its requests.
-//
-// findHang returns a diagnosis for each series that may be one, or else one for the logs as a whole.
+// findHang returns a diagnosis for each series of timeouts that may be a hang, or else one for the logs as a whole.
 func findHang(in *logs.Logs) []logs.Diagnosis {
 	var found []logs.Diagnosis
 	appenders := map[string]*appenderHistory{} // by follower
@@ -109,8 +106,7 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 		case msgPurge:
 			a.purge = e
 		case msgRoll, msgNewSegment:
-			// The server member has begun a new log segment. That counts as progress only if the member has all entries
-			// that have timed out, up to a.index.
+			// A new segment counts as progress only if the member has all entries that have timed out.
 			for _, a := range appenders {
 				if a.group != group || !a.timingOut() || lastEntry(e) < a.index {
 					continue
@@ -142,16 +138,15 @@ func findHang(in *logs.Logs) []logs.Diagnosis {
 	return found
 }
 
-// addTimeout adds e, the leader's message that an AppendEntries request has timed out, to the current series of
-// timeouts, or begins a series with it.
+// addTimeout adds e to the current series, or begins one with it.
 func (a *appenderHistory) addTimeout(e *logs.Event) {
 	if a.first == nil {
 		a.first, a.index = e, 0
 	}
 	a.leader = e.Get("leader")
 	a.last = e
-	a.index = max(a.index, e.Int("index")) // the highest log index in the requests of this series
-	a.leaderProgress = nil                 // only progress after the last timeout counts
+	a.index = max(a.index, e.Int("index"))
+	a.leaderProgress = nil // only progress after the last timeout counts
 }
 
 // mayHaveHung reports whether a series of timeouts with this end deserves a diagnosis. It does not if the end comes
@@ -160,12 +155,10 @@ func (a *appenderHistory) mayHaveHung(end *logs.Event) bool {
 	return end == nil || end.Time.Sub(a.last.Time) >= messages.StuckAfter && !end.Is(msgRoll, msgNewSegment, msgTimeout)
 }
 
-// diagnose decides whether a series of timeouts was the bug: the leader stops sending entries to a follower because
-// timed-out requests fill its window, the limit on unanswered requests. end is the event that ends the series, or
-// nil if it lasts to the end of the logs.
+// diagnose decides whether a series of timeouts was the bug. end is the event that ends the series, or nil if it lasts
+// to the end of the logs.
 func (a *appenderHistory) diagnose(in *logs.Logs, end *logs.Event) logs.Diagnosis {
-	const anyServer = ""
-	until := in.End(anyServer)
+	until := in.End("")
 	if end != nil {
 		until = end.Time
 	}

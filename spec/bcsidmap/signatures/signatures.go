@@ -37,8 +37,8 @@ var (
 	msgIllegalArgument = logs.Message("java.lang.IllegalArgumentException")
 )
 
-// findFailedUpdates searches a datanode's logs for the bug: updateBCSID throws an exception, because container2BCSIDMap
-// lacks the container. The first such exception is a hit. No line excludes the bug, since it leaves no other sign.
+// findFailedUpdates finds a hit in the first exception of updateBCSID. No line excludes the bug, since it leaves no
+// other sign.
 func findFailedUpdates(in *logs.Logs) []logs.Diagnosis {
 	patterns := patternsByMessage(in)
 	lastStart := map[string]*logs.Event{} // by log: a pipeline loads its snapshot when it starts

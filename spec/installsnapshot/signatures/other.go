@@ -50,9 +50,7 @@ func (o *omProgress) installingAt(e *logs.Event) bool {
 	return started && !over
 }
 
-// findDoubleApply looks for an Ozone Manager (OM) that terminates because Ratis applies a transaction while or after a
-// checkpoint replaces its DB. It follows each OM through its installations, and returns a diagnosis for each
-// termination.
+// findDoubleApply follows each OM through its installations, and returns a diagnosis for each termination.
 func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 	oms := map[string]*omProgress{} // by log
 	for _, e := range in.Events {
@@ -65,14 +63,14 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 		installing := o.installingAt(e)
 		switch {
 		case e.Is(msgInstallStart, messages.FollowerStart):
-			*o = omProgress{name: e.Get("follower")} // a new installation or a restart: forget the earlier one
+			*o = omProgress{name: e.Get("follower")}
 		case e.Is(msgCheckpoint):
 			o.began, o.replaced, o.reload = e, nil, nil
 		case e.Is(msgDBReplaced):
 			o.replaced = e
 		case e.Is(messages.Reload):
 			o.reload = e
-		case o.dead: // already diagnosed
+		case o.dead:
 		case e.Is(msgTermination) && e.Contains("< oldTermIndex"):
 			// This line also produces an event msgIndexDecrease, which the next two cases diagnose.
 		case e.Is(msgIndexDecrease) && o.replaced != nil && e.Int("old") == o.replaced.Int("index"):
@@ -129,14 +127,14 @@ func (c *chainHistory) addFailure(e *logs.Event) {
 	case e.Repeated(): // the line only sums up earlier ones
 	case !e.Contains(doesNotFit): // the failure has another cause
 	case e.Is(messages.AppendFailure):
-		c.failedAppend, c.failures = e, logs.Series{} // count the failed requests from here
+		c.failedAppend, c.failures = e, logs.Series{}
 	default:
 		c.failures.Add(e)
 	}
 }
 
-// diagnose decides whether one failed append has made all later ones fail. That happens because each append in Ratis's
-// append chain waits for the one before. The history ended with the event end, or with the logs if end is nil.
+// diagnose decides whether one failed append has made all later ones fail. The history ended with the event end, or
+// with the logs if end is nil.
 func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis {
 	d := logs.Diagnosis{Server: follower, Evidence: logs.Sorted(c.reload, c.failedAppend, c.failures.Last, end)}
 	firstFailure := cmp.Or(c.failedAppend, c.failures.First) // the logs may have only the failed requests
@@ -157,9 +155,7 @@ func (c *chainHistory) diagnose(follower string, end *logs.Event) logs.Diagnosis
 	return d.Conclude(logs.CannotTell, "an append of %s failed at %s, and no line shows what became of later ones.", follower, at)
 }
 
-// findFailedChain looks for a follower whose appends all fail. After it has reloaded its state machine from a snapshot,
-// an append that it accepted before may no longer fit into its log. Each append waits for the one before, so all later
-// ones then fail too. The function returns a diagnosis for each series of such failures.
+// findFailedChain returns a diagnosis for each series of failed appends.
 func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 	chains := map[string]*chainHistory{} // by follower alone, because one of the messages names no Raft group
 	// end closes the history of a follower, and diagnoses it if anything has failed.
@@ -183,7 +179,7 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 			}
 			continue
 		case e.Is(messages.Reload):
-			if c.reload == nil { // keep the first one
+			if c.reload == nil {
 				c.reload = e
 			}
 		default: // the signature's other patterns are failures
@@ -194,7 +190,7 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 	for follower := range chains {
 		end(follower, nil)
 	}
-	// Put the latest diagnosis first: of several with the same outcome for a server, the caller shows only the first.
+	// Put the latest diagnosis first: of several equal ones for a server, the caller shows only the first.
 	slices.Reverse(found)
 	return found
 }
@@ -228,16 +224,15 @@ func findSegmentGap(in *logs.Logs) (found []logs.Diagnosis) {
 			names[e.Log] = e.Get("follower")
 		case e.Is(msgLogBehind):
 			behind[e.Log] = e
-		default: // msgGap: Ratis reports the gap. The events include only these three messages.
+		default: // msgGap
 			found = append(found, diagnoseGap(cmp.Or(names[e.Log], "a follower"), behind[e.Log], e))
 		}
 	}
 	return found
 }
 
-// diagnoseGap decides whether the bug has caused gap, a server's error message that a new entry leaves a gap in a log
-// segment. The answer is logs.Hit if the server started with its Raft log behind its snapshot, and the entry is the
-// first after that snapshot. start is the server's last message about such a start, or nil.
+// diagnoseGap finds a hit if the server started with its Raft log behind its snapshot, and the entry that leaves the
+// gap is the first after that snapshot. start is the server's last message about such a start, or nil.
 func diagnoseGap(server string, start, gap *logs.Event) logs.Diagnosis {
 	d := logs.Diagnosis{Server: server, Evidence: logs.Sorted(start, gap)}
 	entry := gap.Int("index")

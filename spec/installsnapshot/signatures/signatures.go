@@ -68,7 +68,7 @@ type installation struct {
 	notified   *logs.Event // the last notification, in the leader's log
 	begin      *logs.Event // the follower has asked its state machine to install a snapshot
 	result     *logs.Event // the state machine has installed it, or has failed
-	rejections logs.Series // rejected AppendEntries; only those since the result, if there is one
+	rejections logs.Series // of AppendEntries; they are normal until the result, so that begins a new series
 	replied    *logs.Event // the follower's last INCONSISTENCY reply
 	end        *logs.Event // the result is read, or the follower is restarted
 }
@@ -120,8 +120,7 @@ func installations(in *logs.Logs) (all []*installation) {
 	return all
 }
 
-// findUnreadResults searches server logs for the bug: a follower that never reads the result of a snapshot
-// installation. It returns a diagnosis for each installation, and for each follower that rejects requests for an
+// findUnreadResults returns a diagnosis for each installation, and for each follower that rejects requests for an
 // unknown reason. If there is neither, it returns one for the logs as a whole, or nil if they name no server.
 func findUnreadResults(in *logs.Logs) (found []logs.Diagnosis) {
 	for _, install := range installations(in) {
@@ -142,11 +141,11 @@ func (i *installation) addFailureIfOwn(failure *logs.Event) {
 	byFollower := cmp.Or(i.rejections.Last, i.begin)
 	if byFollower != nil && byFollower.Log == failure.Log && i.result == nil {
 		i.result = failure
-		i.rejections = logs.Series{} // rejections are normal until the result; only later ones show the bug
+		i.rejections = logs.Series{}
 	}
 }
 
-// add records a log message about the snapshot installation, from the leader or the follower.
+// add records a message of the leader or the follower.
 func (i *installation) add(e *logs.Event) {
 	switch e.Pattern {
 	case messages.InstallNotification, msgInProgress:
@@ -155,7 +154,6 @@ func (i *installation) add(e *logs.Event) {
 		i.begin = e
 	case msgInstalled:
 		i.result = e
-		// Rejections are normal during the installation. Only those after its result show the bug, so count anew.
 		i.rejections = logs.Series{}
 	case msgAppendRejected:
 		i.rejections.Add(e)
@@ -166,8 +164,7 @@ func (i *installation) add(e *logs.Event) {
 	}
 }
 
-// diagnose decides from the logs whether a snapshot installation has hit the bug: the follower kept rejecting requests
-// although the installation had a result. An event of i is nil if the logs lack it.
+// diagnose decides whether the follower kept rejecting requests although the installation had a result.
 func (i *installation) diagnose(in *logs.Logs) logs.Diagnosis {
 	until := in.End(i.follower)
 	if i.end != nil {
@@ -186,8 +183,8 @@ func (i *installation) endsSoonAfter(e *logs.Event) bool {
 	return i.end != nil && !i.end.Is(messages.FollowerStart) && i.end.Time.Sub(e.Time) < messages.StuckAfter
 }
 
-// diagnoseWithoutResult completes the diagnosis d if the logs do not show the result of the installation. They may
-// still show that it began (i.begin) or ended (i.end). until is the time of that end, or else the end of the log.
+// diagnoseWithoutResult completes d if the logs do not show the result. until is the end of the installation, or of
+// the follower's log.
 func (i *installation) diagnoseWithoutResult(d logs.Diagnosis, until time.Time) logs.Diagnosis {
 	switch {
 	case i.begin == nil && i.rejections.Last != nil: // the follower's log begins during the installation
@@ -212,11 +209,8 @@ func (i *installation) diagnoseWithoutResult(d logs.Diagnosis, until time.Time) 
 		i.follower, logs.Clock(i.notified.Time))
 }
 
-// diagnoseResult decides from the logs whether the bug has occurred (a hit) after a snapshot installation succeeded or
-// failed. It adds the verdict to d. until is the end of the installation, or of the follower's log.
-//
-// The follower rejects AppendEntries until the leader's next install notification makes it read the result. Normally
-// that notification comes before the next heartbeat, so only a few requests are rejected. With the bug, many are.
+// diagnoseResult is like diagnoseWithoutResult for an installation that has succeeded or failed. Normally the next
+// notification comes before the next heartbeat, so only a few requests are rejected. With the bug, many are.
 func (i *installation) diagnoseResult(d logs.Diagnosis, until time.Time) logs.Diagnosis {
 	what, missedStep := "installed a snapshot", "reload"
 	if i.result.Is(msgInstallFailure) {

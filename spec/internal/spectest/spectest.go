@@ -27,14 +27,13 @@ func CheckSearches(t *testing.T, e *model.Entry, searches []Search) {
 	t.Helper()
 	for _, want := range searches {
 		r := modeltest.Search(t, e, model.Selection{Scenario: want.Scenario, Fix: []string{want.Fix}})
-		var failed []string // the properties that are violated, unreachable or undecided
+		var failed []string
 		for _, res := range r.Results {
 			if res.Verdict != result.Holds && res.Verdict != result.Reachable {
 				failed = append(failed, res.Property)
 			}
 		}
 		got := Search{want.Scenario, want.Fix, r.Distinct, r.Generated, r.Depth, strings.Join(failed, " ")}
-		// The search must also have seen all states: Cut counts those that a bound of the spec has left out.
 		if got != want || !r.Exhausted || r.Cut > 0 {
 			t.Errorf("got %+v (exhausted %v, %d cut), want %+v", got, r.Exhausted, r.Cut, want)
 		}
@@ -62,7 +61,7 @@ func Counterexample(t *testing.T, e *model.Entry, on model.Selection, property s
 	return steps, b.Loop
 }
 
-// CheckSymmetry searches a configuration with two interchangeable members, with and without symmetry. The verdicts of
+// CheckSymmetry searches a scenario with two interchangeable members, with and without symmetry. The verdicts of
 // the safety properties must be the same. With symmetry, the search must find between 50 percent and maxPercent of the
 // states.
 func CheckSymmetry(t *testing.T, e *model.Entry, on model.Selection, maxPercent uint64) {

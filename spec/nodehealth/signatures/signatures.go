@@ -182,7 +182,7 @@ func datanodesByHost(in *logs.Logs) map[string]string {
 // histories returns a history for each datanode that a server has logged.
 func (s *server) histories() (all []*history) {
 	ids := datanodesByHost(s.all)
-	var tableLoads []*logs.Event // the lines with which Recon ends the loading of its table of known datanodes
+	var tableLoads []*logs.Event
 	for _, e := range s.in.Events {
 		if e.Pattern == msgNodeTableLoaded {
 			tableLoads = append(tableLoads, e)
@@ -199,7 +199,6 @@ func (s *server) histories() (all []*history) {
 		if name == "" || isFromTableLoad(e, tableLoads) { // no datanode is named, or it has sent nothing
 			continue
 		}
-		// Before Ozone 2.1, Recon names a datanode by its host.
 		if id, isHost := ids[name]; isHost {
 			name = id
 		}
@@ -232,7 +231,7 @@ func (h *history) next(i int, patterns ...*logs.Pattern) int {
 	return none
 }
 
-// at returns the i-th event, or nil if i is none, the index of an event that the logs lack.
+// at returns the i-th event, or nil if i is none.
 func (h *history) at(i int) *logs.Event {
 	if i == none {
 		return nil
@@ -397,7 +396,8 @@ func (s *server) ranThroughout(from, to time.Time) bool {
 	return to.Sub(from) < restartDelay
 }
 
-// endOfStranding returns the first event after the i-th that ends the first outcome, and what it means, or nil.
+// endOfStranding returns the first event after the i-th that ends what diagnoseRegistration has found, and what it
+// means, or nil.
 func (h *history) endOfStranding(i int) (end *logs.Event, how string) {
 	for j := i + 1; j < len(h.events); j++ {
 		switch e := h.events[j]; {
