@@ -80,7 +80,7 @@ func await(ctx context.Context, c client.Client, run client.WorkflowRun, s *chec
 	defer cancel(nil)
 	done := make(chan error, 1)
 	go func() { done <- run.Get(ctx, nil) }()
-	go watchServer(ctx, c, run.GetID(), cancel) // cancels ctx if the Temporal server stops answering
+	go watchServer(ctx, c, run.GetID(), cancel)
 	tick := time.Tick(time.Second / 2)
 	for {
 		select {
@@ -141,10 +141,9 @@ func unwrapActivityError(err error) error {
 	if !ok {
 		return err
 	}
-	if failed.Type() == faultType { // a fault of the spec, which is encoded in the details of the error
+	if failed.Type() == faultType {
 		var fault machine.Fault
-		decodeErr := failed.Details(&fault)
-		if decodeErr == nil {
+		if failed.Details(&fault) == nil {
 			return &fault
 		}
 	}

@@ -60,13 +60,11 @@ func Main(specs []*model.Entry) int {
 	}.Main(specs)
 }
 
-// serverFlag adds the flag --server to fs, and stores its value in *address.
 func serverFlag(fs *pflag.FlagSet, address *string) {
 	byDefault := cmp.Or(os.Getenv("TEMPORAL_ADDRESS"), "127.0.0.1:7233")
 	fs.StringVar(address, "server", byDefault, "the Temporal server at `HOST:PORT`, or in TEMPORAL_ADDRESS")
 }
 
-// workerCommand returns the command worker, which works for the searches of the given specs.
 func workerCommand(specs []*model.Entry) *cobra.Command {
 	var server string
 	cores, memory := countFlag{most: 1024}, sizeFlag(0)

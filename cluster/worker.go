@@ -134,16 +134,15 @@ func (a *activities) open(t task, depth int) (*checker.DiskSearch, error) {
 	return s, err
 }
 
-// openUnshared opens the search of a task, which must have at least depth levels. Only the caller uses the result; it
-// is not kept in a.current for other activities.
+// openUnshared is like open, but takes a.mu.
 func (a *activities) openUnshared(t task, depth int) (*checker.DiskSearch, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.open(t, depth)
 }
 
-// openShared returns the open search for a call of Step, which searches one partition of the level at the given depth.
-// All calls for the same level and run of the workflow share one search, a.current. The caller must release it.
+// openShared returns the level for a call of Step, which must release it. All calls for the same depth and run of the
+// workflow share one.
 func (a *activities) openShared(t task, workflow string, depth int) (*level, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -183,12 +182,11 @@ func (a *activities) release(l *level) {
 	})
 }
 
-// Position is the activity that opens the search of a task and returns how far it has come.
+// Position returns how far a search has come.
 func (a *activities) Position(ctx context.Context, t task) (at position, err error) {
 	err = withHeartbeats(ctx, func() error {
-		const minDepth = 0 // accept the search at any depth
 		// s needs no Close, since only steps leave files open.
-		s, err := a.openUnshared(t, minDepth)
+		s, err := a.openUnshared(t, 0)
 		if err == nil {
 			at = positionOf(s)
 		}
@@ -197,12 +195,9 @@ func (a *activities) Position(ctx context.Context, t task) (at position, err err
 	return at, err
 }
 
-// Step finds the states of one partition in a level.
-//
-// It is an activity of Temporal, which may run it again. depth is the number of complete levels before the step.
+// Step finds the states of one partition in the next level of a search that has depth complete levels.
 func (a *activities) Step(ctx context.Context, t task, depth, partition int) error {
 	return withHeartbeats(ctx, func() error {
-		// The steps of one level in one run of the workflow share an open search.
 		runID := activity.GetInfo(ctx).WorkflowExecution.RunID
 		search, err := a.openShared(t, runID, depth)
 		if err != nil {
@@ -217,7 +212,7 @@ func (a *activities) Step(ctx context.Context, t task, depth, partition int) err
 }
 
 // CompleteLevel completes the next level of a search that has depth complete levels, and returns the new position. All
-// steps of that level must have succeeded. Like any activity, it may be retried.
+// steps of that level must have succeeded.
 func (a *activities) CompleteLevel(ctx context.Context, t task, depth int) (at position, err error) {
 	err = withHeartbeats(ctx, func() error {
 		s, err := a.openUnshared(t, depth)
@@ -269,11 +264,9 @@ func withHeartbeats(ctx context.Context, work func() error) error {
 	if err == nil || ctx.Err() != nil {
 		return err
 	}
-	const noType = ""
-	var noCause error
 	// A fault of the spec travels as the details of the error, so that the client can report it in full.
 	if fault, ok := errors.AsType[*machine.Fault](err); ok {
-		return temporal.NewNonRetryableApplicationError(err.Error(), faultType, noCause, fault)
+		return temporal.NewNonRetryableApplicationError(err.Error(), faultType, nil, fault)
 	}
-	return temporal.NewNonRetryableApplicationError(workerName()+": "+err.Error(), noType, noCause)
+	return temporal.NewNonRetryableApplicationError(workerName()+": "+err.Error(), "", nil)
 }

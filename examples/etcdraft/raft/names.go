@@ -6,8 +6,7 @@ import (
 
 var lanes = []string{"A", "B", "C", "D"}
 
-// String describes the message in a few words. In a MsgApp, Index is the entry before the new ones, and Entries is
-// their number.
+// String describes the message in a few words.
 func (m Message) String() string {
 	switch {
 	case m.Type == MsgApp && m.Entries == 0:

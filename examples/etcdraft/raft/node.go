@@ -70,7 +70,7 @@ type Message struct {
 	Term       Term
 	LogTerm    Term
 	Reject     bool
-	Index      Index
+	Index      Index // in a MsgApp, the entry before the new ones
 	Entries    Index // number of entries
 	Commit     Index
 	RejectHint Index
@@ -91,7 +91,8 @@ type Server struct {
 	Snapshot Index   // entries up to this one are no longer in the log, but in a snapshot
 }
 
-// Progress is what a leader knows about the log of a server.
+// Progress is what a leader knows about the log of a server. The leader is in one of three modes. It probes for the
+// point where the logs agree, one message at a time, or replicates, or waits until a snapshot is installed.
 type Progress struct {
 	Match      Index // the last entry that both logs are known to share
 	Next       Index // the next entry to send
@@ -99,7 +100,7 @@ type Progress struct {
 	Replicate  bool  // send entries before the last ones are acknowledged; otherwise probe
 	Paused     bool  // wait for an answer to the last probe
 	Snapshot   bool  // wait until a snapshot is installed
-	Active     bool  // has answered; only recorded if there are snapshots
+	Active     bool  // has answered; only snapshots need it, so without them it stays false, which leaves fewer states
 }
 
 // Change is an entry that adds a server to the configuration or removes it.
@@ -142,7 +143,7 @@ func (r *node) reset(term Term) {
 	clear(r.progress)
 }
 
-// becomeFollower makes the server a follower in a term. lead is the leader of this term, or None if it is unknown.
+// becomeFollower makes the server a follower in a term. lead is None if the leader is unknown.
 func (r *node) becomeFollower(term Term, lead ID) {
 	r.reset(term)
 	r.Lead, r.Role = lead, Follower
@@ -158,7 +159,6 @@ func (r *node) campaign() {
 		if id == r.id {
 			r.send(Message{Type: MsgVoteResp, To: id})
 		} else {
-			// With the last entry, to show how new the log is.
 			r.send(Message{Type: MsgVote, To: id, Index: r.log.last(), LogTerm: r.log.term(r.log.last())})
 		}
 	}
@@ -177,11 +177,8 @@ func (r *node) becomeLeader() {
 	for id := range r.Voters.All() {
 		r.progress[id] = Progress{Next: last + 1}
 	}
-	// The leader has its whole log. Active (the server has answered) matters only for sending snapshots, so it stays
-	// false unless logs are compacted, which leaves fewer states.
 	r.progress[r.id] = Progress{Match: last, Next: last + 1, Replicate: true, Active: r.compacts}
-	// Any entry of the log may be a membership change. Pending makes the leader refuse another one until it has applied
-	// the log up to there.
+	// Any entry of the log may be a membership change.
 	r.Pending = last
 	r.appendEntry()
 }
@@ -199,15 +196,13 @@ func (r *node) propose() {
 	r.bcastAppend()
 }
 
-// mayChange reports whether the leader accepts a membership change: it has applied the entry Pending, the last one
-// that may be such a change.
+// mayChange reports whether the leader accepts a membership change.
 func (r *node) mayChange() bool { return r.Pending <= r.Applied }
 
-// proposeChange appends an entry that adds or removes a server, and returns it. The leader accepts no other membership
-// change until it has applied this entry, whose index it keeps in Pending.
+// proposeChange appends an entry that adds or removes a server, and returns it.
 func (r *node) proposeChange(id ID, remove bool) Change {
-	r.Pending = r.log.last() + 1 // the index of the new entry
-	r.appendEntry()              // the log stores only its term, so the result describes its content
+	r.Pending = r.log.last() + 1
+	r.appendEntry() // the log stores only its term, so the result describes its content
 	r.bcastAppend()
 	return Change{Index: r.log.last(), Term: r.Term, Server: id, Remove: remove}
 }
@@ -223,7 +218,7 @@ func (r *node) applyConfChange(c Change) {
 		r.Voters.Add(c.Server)
 		if r.Role == Leader {
 			// As in the library, the leader first tries to send its last entry (at least entry 1), and assumes that the
-			// new server is active. Active matters only for sending snapshots, so it stays false without compaction.
+			// new server is active.
 			r.progress[c.Server] = Progress{Next: max(r.log.last(), 1), Active: r.compacts}
 		}
 	}
@@ -294,17 +289,17 @@ const (
 // log. It sends nothing while it waits for an answer of the server. It reports whether it has sent a message.
 func (r *node) maybeSendAppend(to ID, evenIfEmpty bool) bool {
 	pr := &r.progress[to]
-	count := r.log.last() + 1 - pr.Next // the entries from Next on
-	if pr.Paused || pr.Snapshot {       // a probe is unanswered, or a snapshot is on its way
+	count := r.log.last() + 1 - pr.Next
+	if pr.Paused || pr.Snapshot {
 		return false
 	}
-	if pr.Next <= r.Snapshot { // r.Snapshot is the last entry that was removed from the log
+	if pr.Next <= r.Snapshot {
 		return r.maybeSendSnapshot(to)
 	}
 	if count == 0 && !evenIfEmpty {
 		return false
 	}
-	if r.single { // a setting allows only one entry in a message
+	if r.single {
 		count = min(count, 1)
 	}
 	prev := pr.Next - 1
@@ -325,9 +320,9 @@ func (r *node) maybeSendSnapshot(to ID) bool {
 	if !pr.Active {
 		return false
 	}
-	pr.Snapshot = true                     // send no entries until the server has installed it
-	pr.Replicate, pr.Paused = false, false // stop replicating, and no longer wait for the answer to a probe
-	last := r.Snapshot                     // the index of the last entry in the snapshot
+	pr.Snapshot = true
+	pr.Replicate, pr.Paused = false, false
+	last := r.Snapshot
 	pr.Next = last + 1
 	pr.SentCommit = last // a snapshot has only committed entries, so it also carries a commit index
 	r.send(Message{Type: MsgSnap, To: to, Index: last, LogTerm: r.log.term(last)})
@@ -418,8 +413,7 @@ func (r *node) poll(from ID, granted bool) {
 }
 
 // handleAppendEntries appends the entries of a MsgApp if the log has the one before them. Otherwise it rejects the
-// message with a hint. entries is the sender's log up to the last entry of the message. m.Index is the entry before the
-// new ones, and m.Entries is their number.
+// message with a hint.
 func (r *node) handleAppendEntries(m Message, entries Log) {
 	if m.Index < r.Commit { // an old message: ask for what follows the committed entries
 		r.send(Message{Type: MsgAppResp, To: m.From, Index: r.Commit})
@@ -451,7 +445,7 @@ func (r *node) handleAppendEntries(m Message, entries Log) {
 func (r *node) handleSnapshot(m Message, entries Log) {
 	if m.Index > r.Commit { // otherwise the snapshot has nothing new
 		if r.log.term(m.Index) != m.LogTerm {
-			r.log.replace(0, entries) // keeps none of the old entries
+			r.log.replace(0, entries)
 			r.Snapshot = m.Index
 		}
 		r.Commit = m.Index
@@ -467,15 +461,12 @@ func (r *node) commitTo(i Index) {
 	r.Commit = max(r.Commit, i)
 }
 
-// stepLeader handles the answers that a leader receives. Until the leader knows where a server's log matches its own,
-// it probes: it sends one append at a time, and pauses until the answer arrives.
+// stepLeader handles the answers that a leader receives.
 func (r *node) stepLeader(m Message) {
 	if !r.Voters.Has(m.From) {
 		return
 	}
 	pr := &r.progress[m.From]
-	// Active records that the server has answered. The leader needs that only to send a snapshot. Without log compaction
-	// it sends none, so the spec leaves Active false, which saves states.
 	if r.compacts {
 		pr.Active = true
 	}
@@ -483,17 +474,16 @@ func (r *node) stepLeader(m Message) {
 	case m.Type == MsgHeartbeatResp:
 		// The server is alive, so a probe that may be lost can be sent again.
 		pr.Paused = false
-		if pr.Match < r.log.last() || !pr.Replicate { // it lacks entries, or the leader is still probing its log
+		if pr.Match < r.log.last() || !pr.Replicate {
 			r.maybeSendAppend(m.From, sendIfEmpty)
 		}
 	case m.Type == MsgAppResp && m.Reject:
-		hint := m.RejectHint // the last entry that may match, according to the follower
+		hint := m.RejectHint
 		if m.LogTerm > 0 {
 			// The follower's entry at hint has the term LogTerm, so entries of later terms cannot match.
-			hint, _ = r.findConflictByTerm(hint, m.LogTerm) // the term of the new hint is not needed
+			hint, _ = r.findConflictByTerm(hint, m.LogTerm)
 		}
-		steppedBack := pr.maybeDecrTo(m.Index, hint) // lowers pr.Next, unless the rejection is stale
-		if steppedBack {
+		if pr.maybeDecrTo(m.Index, hint) {
 			r.maybeSendAppend(m.From, sendIfEmpty)
 		}
 	case m.Type == MsgAppResp:
@@ -502,9 +492,6 @@ func (r *node) stepLeader(m Message) {
 }
 
 // acknowledged handles the answer of a server whose log agrees with the leader's up to i.
-//
-// The leader is in one of three modes for each server. It probes for the point where the logs agree, or sends entries
-// without waiting for answers (Replicate), or waits until the server has installed a snapshot (Snapshot).
 func (r *node) acknowledged(from ID, i Index) {
 	pr := &r.progress[from]
 	probing := !pr.Replicate && !pr.Snapshot
@@ -512,14 +499,12 @@ func (r *node) acknowledged(from ID, i Index) {
 	case i > pr.Match:
 		pr.Match = i
 		pr.Next = max(pr.Next, i+1)
-		pr.Paused = false // the leader no longer waits for an answer
+		pr.Paused = false
 	case i == pr.Match && probing: // no new entry, but the probe has found where the logs agree
 	default:
 		return // the answer has nothing new
 	}
-	// The leader changes to Replicate, unless the server still lacks the snapshot.
-	snapshotEnd := r.Snapshot // the index of its last entry
-	awaitsSnapshot := pr.Snapshot && pr.Match < snapshotEnd
+	awaitsSnapshot := pr.Snapshot && pr.Match < r.Snapshot
 	if !pr.Replicate && !awaitsSnapshot {
 		pr.Replicate, pr.Snapshot, pr.Paused = true, false, false // becomeReplicate
 		pr.Next = pr.Match + 1
@@ -540,7 +525,7 @@ func (r *node) acknowledged(from ID, i Index) {
 // maybeDecrTo lowers Next after a server has rejected the message whose previous entry is rejected. hint is the last
 // entry that may match. It reports whether it has acted: it ignores a stale rejection.
 func (pr *Progress) maybeDecrTo(rejected, hint Index) bool {
-	if pr.Replicate { // the leader was sending without waiting for answers
+	if pr.Replicate {
 		if rejected <= pr.Match { // acknowledged since
 			return false
 		}
@@ -552,6 +537,6 @@ func (pr *Progress) maybeDecrTo(rejected, hint Index) bool {
 		pr.Next = max(min(rejected, hint+1), pr.Match+1) // step back, but not into what is acknowledged
 	}
 	pr.SentCommit = min(pr.SentCommit, pr.Next-1) // the server cannot have committed entries that it lacks
-	pr.Paused = false                             // the next probe may be sent
+	pr.Paused = false
 	return true
 }

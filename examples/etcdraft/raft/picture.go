@@ -13,7 +13,7 @@ func (r *rules) picture(p *story.Picture, s *State) {
 		switch {
 		case n.Role != Leader:
 			p.Box(story.Solid, "%v in term %d", n.Role, n.Term)
-		case s.Leader[n.Term] != id: // s.Leader has the first leader of each term
+		case s.Leader[n.Term] != id:
 			p.Box(story.Wrong, "second leader of term %d", n.Term)
 		default:
 			p.Box(story.Right, "leader of term %d", n.Term)

@@ -5,8 +5,7 @@ import (
 	"mc/model/story"
 )
 
-// properties returns the five safety properties of the Raft paper, and two witnesses. For two logs, l.agreed(m) is the
-// last index up to which they are equal.
+// properties returns the five safety properties of the Raft paper, and two witnesses.
 func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	log := func(s *State, id int) Log { return s.Log[id][:] }
 	// pairs returns a predicate that holds if f does for all pairs of different servers.
@@ -24,7 +23,6 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	}
 	return []model.Property[State]{
 		model.Always("ElectionSafety", func(s *State) bool {
-			// s.Leader has the first leader of each term.
 			return servers.Every(func(id ID) bool { return s.Server[id].Role != Leader || s.Leader[s.Server[id].Term] == id })
 		}).Doc("a term has at most one leader", story.Violated("a term has two leaders")),
 		model.EveryStep("LeaderAppendOnly", func(s, t *State) bool {
@@ -65,11 +63,10 @@ func (s *State) committedAfterOtherLeader(id ID) bool {
 	if n.Role != Leader || n.Commit == 0 {
 		return false
 	}
-	authorOfFirst := s.Leader[log.term(1)] // s.Leader has the leader of each term, and indices start at 1
+	authorOfFirst := s.Leader[log.term(1)]
 	return log.term(n.Commit) == n.Term && authorOfFirst != id
 }
 
-// optionalProperties returns the properties that are checked only when they are named.
 func (r *rules) optionalProperties() []model.Property[State] {
 	return []model.Property[State]{
 		model.Reachable("SnapshotNeeded", func(s *State) bool {
@@ -88,8 +85,7 @@ func (r *rules) optionalProperties() []model.Property[State] {
 // logsMatch reports whether the logs of the servers a and b are equal up to each index where their terms match.
 func logsMatch(s *State, a, b int) bool {
 	l, m := Log(s.Log[a][:]), Log(s.Log[b][:])
-	agreed := l.agreed(m) // the last index up to which they are equal
-	// A Log is indexed by term: the entries of term t are those after the index l[t-1], up to l[t].
+	agreed := l.agreed(m)
 	for t := 1; t < len(l); t++ {
 		// Both logs have the term t at the indices in (after, upTo]. None of these may lie beyond agreed.
 		after, upTo := max(l[t-1], m[t-1]), min(l[t], m[t])

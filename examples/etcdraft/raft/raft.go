@@ -31,8 +31,7 @@ type rules struct {
 	snapshots     bool  // servers take snapshots
 }
 
-// read declares all settings in c and returns their values. The three numbers of each Int are the default, the
-// minimum and the maximum.
+// read declares all settings in c and returns their values.
 func read(c *model.Config) *rules {
 	return &rules{
 		servers:    c.Int("servers", 3, 1, maxServers-1, "servers in the cluster at the start"),
@@ -52,21 +51,19 @@ func read(c *model.Config) *rules {
 	}
 }
 
-// build returns the spec for the settings in c.
 func build(c *model.Config) *model.Spec[State] {
 	r := read(c)
-	all := r.servers + r.spares // spares are servers that are not voters at first
+	all := r.servers + r.spares
 	servers := model.Below[ID]("server", all)
 
 	return &model.Spec[State]{
 		Init:       []State{r.init()},
 		Actions:    r.actions(servers),
 		Properties: r.properties(servers),
-		Optional:   r.optionalProperties(), // checked only when the user names them
+		Optional:   r.optionalProperties(),
 		// No state counts as a deadlock: terms, messages and crashes are limited, so the system may run out of steps.
 		IgnoreDeadlocks: true,
-		// How to show a counterexample. Its sequence chart has one lane for each server.
-		Story: story.Story[State]{Lanes: lanes[:all], Picture: r.picture},
+		Story:           story.Story[State]{Lanes: lanes[:all], Picture: r.picture},
 	}
 }
 
@@ -80,7 +77,6 @@ func leads(s *State, id ID) bool { return s.Server[id].Role == Leader && s.Serve
 
 // mayCampaign reports whether a server may start an election.
 func (r *rules) mayCampaign(s *State, id ID) bool {
-	// Each election begins a new term. The limit keeps the state space finite.
 	if int(s.Server[id].Term) >= r.terms {
 		return false
 	}
@@ -102,8 +98,7 @@ func (r *rules) mayProposeChange(s *State, id, member ID) bool {
 	return n.mayChange() && !removesLastVoter
 }
 
-// timeouts returns the actions in which a timer of a server expires. In each effect, a node (the model of the raft
-// library) handles the input, and settle sends the resulting messages and applies the committed entries.
+// timeouts returns the actions in which a timer of a server expires.
 func (r *rules) timeouts(servers model.Param[ID]) []model.Action[State] {
 	return []model.Action[State]{
 		model.Act1("Campaign", servers, r.mayCampaign,
@@ -122,9 +117,7 @@ func (r *rules) timeouts(servers model.Param[ID]) []model.Action[State] {
 	}
 }
 
-// proposals returns the actions that propose entries and membership changes, and apply the latter. In each effect, a
-// node (the model of the raft library) handles the input, and settle sends the resulting messages and applies the
-// committed entries.
+// proposals returns the actions that propose entries and membership changes, and apply the latter.
 func (r *rules) proposals(servers model.Param[ID]) []model.Action[State] {
 	return []model.Action[State]{
 		model.Act1("Propose", servers,
@@ -162,12 +155,9 @@ func (r *rules) proposals(servers model.Param[ID]) []model.Action[State] {
 	}
 }
 
-// environment returns the actions in which a message arrives, or a server compacts its log or restarts. A node (the
-// model of the raft library) handles an input, and settle sends the resulting messages and applies the committed
-// entries.
+// environment returns the actions in which a message arrives, or a server compacts its log or restarts.
 func (r *rules) environment(servers model.Param[ID]) []model.Action[State] {
 	return []model.Action[State]{
-		// One instance for each packet in the network, without a guard.
 		model.ActOn("Receive", func(s *State) *model.Seq[Packet, [maxMessages]Packet] { return &s.Network }, nil,
 			func(s *State, p Packet) {
 				s.Network.Remove(s.Network.Index(p))
@@ -185,7 +175,7 @@ func (r *rules) environment(servers model.Param[ID]) []model.Action[State] {
 				s.Server[id].Snapshot = s.Server[id].Applied
 				story.Say(s, id, "takes a snapshot and removes the entries up to %d from its log", s.Server[id].Snapshot)
 			}).
-			When(r.snapshots && r.changes == 0). // the spec does not model snapshots together with membership changes
+			When(r.snapshots && r.changes == 0).
 			Doc("the application takes a snapshot and removes its entries from the log: MemoryStorage.Compact"),
 		model.Act1("Restart", servers,
 			func(s *State, id ID) bool { return s.Crashes < r.crashes },
@@ -211,7 +201,6 @@ func (r *rules) init() (s State) {
 			}
 		}
 	}
-	// No term has had a leader yet.
 	for t := range s.Leader {
 		s.Leader[t] = None
 	}

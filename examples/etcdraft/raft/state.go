@@ -34,7 +34,7 @@ type Entries [maxTerms + 1]Index
 func (e Entries) String() string {
 	var terms []string
 	for i := range Log(e[:]).last() {
-		terms = append(terms, fmt.Sprint(Log(e[:]).term(i+1))) // indices start at 1
+		terms = append(terms, fmt.Sprint(Log(e[:]).term(i+1)))
 	}
 	return "[" + strings.Join(terms, " ") + "]"
 }
@@ -93,8 +93,7 @@ func (r *rules) settle(s *State, n *node) {
 			break
 		}
 	}
-	s.Forget() // drops the messages that no longer make a difference
-	// Record the first leader of each term for ElectionSafety.
+	s.Forget()
 	if n.Role == Leader && s.Leader[n.Term] == None {
 		s.Leader[n.Term] = n.id
 	}
@@ -154,8 +153,7 @@ func (r *rules) send(s *State, n *node, m *Message) {
 	p := Packet{Message: *m}
 	if m.Type == MsgApp || m.Type == MsgSnap {
 		copy(p.Log[:], n.log)
-		lastSent := m.Index + m.Entries // the entries of the message follow m.Index
-		Log(p.Log[:]).truncate(lastSent)
+		Log(p.Log[:]).truncate(m.Index + m.Entries)
 	}
 	s.Send(p, r.messages)
 }

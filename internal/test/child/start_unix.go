@@ -7,7 +7,6 @@ import (
 	"syscall"
 )
 
-// start implements [Start] on Unix: it runs cmd in a new process group, and returns a function that kills the group.
 func start(cmd *exec.Cmd) (kill func(), err error) {
 	// The leader of the group is a shell that kills the group at the end of its input. Only this process has the
 	// other end of the pipe, and the kernel closes that however the process ends.

@@ -47,18 +47,14 @@ type DiceAction struct {
 // Take returns the state after the action, and whether the action is enabled in d. It does not use package model, so
 // tests can compare a machine with it.
 func (a *DiceAction) Take(d Dice) (Dice, bool) {
-	// The guard and the effect are tables that map a state to a number.
-	enabled := a.Guard.Of(&d) != 0
-	if !enabled {
+	if a.Guard.Of(&d) == 0 {
 		return d, false
 	}
-	newValue := a.Effect.Of(&d)
-	d.F[a.Writes] = newValue
+	d.F[a.Writes] = a.Effect.Of(&d)
 	return d, true
 }
 
-// NewDice returns a random machine for tests, with its 3 to 6 actions and the table of its invariant. A table is a
-// random function of two fields of the state.
+// NewDice returns a random machine, with its 3 to 6 actions and the table of its invariant.
 //
 // The tables of the guards and of the invariant have the values 0 to 2. A guard is false at 0 and the invariant at 2,
 // so each holds in about two thirds of the states.

@@ -94,7 +94,6 @@ func randomGroupFairness(r *rand.Rand, names []string) (all []model.Fairness) {
 // Lively returns a random machine for tests of liveness checking. Given properties replace its random ones. It has few
 // strong fairness conditions, because the naive checker that tests compare with tries all subsets of them.
 func Lively(t *testing.T, seed uint64, properties ...model.Property[Random]) *machine.Machine {
-	// Draw specs until one has few enough strong conditions. The 2 is an arbitrary second half of the seed.
 	for r := rand.New(rand.NewPCG(seed, 2)); ; {
 		spec := randomLively(r)
 		if properties != nil {

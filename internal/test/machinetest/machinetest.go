@@ -119,8 +119,7 @@ func randomSet(r *rand.Rand, states int, p float64) []bool {
 	return b
 }
 
-// randomActions returns the actions of a [RandomSpec] with the given number of states. Their guards and effects look up
-// the state number s.N in random tables. The arithmetic on it is arbitrary; it only makes the parameters matter.
+// randomActions returns the actions of a [RandomSpec]. The arithmetic on the state only makes the parameters matter.
 func randomActions(r *rand.Rand, states int) (actions []model.Action[Random]) {
 	density := r.Float64() * r.Float64() // the probability that a guard is true, mostly low
 	// randomStep returns a guard and a successor for each state.
@@ -151,8 +150,7 @@ func randomActions(r *rand.Rand, states int) (actions []model.Action[Random]) {
 	return actions
 }
 
-// randomProperties returns the properties of a [RandomSpec] with the given number of states, in a random order. Their
-// predicates look up the state number s.N in random tables.
+// randomProperties returns the properties of a [RandomSpec], in a random order.
 func randomProperties(r *rand.Rand, states int) (all []model.Property[Random]) {
 	// add adds up to three properties of one kind.
 	add := func(name string, make func(name string) model.Property[Random]) {

@@ -24,8 +24,7 @@ func Exits(t testing.TB, where string) *machine.Machine { return unreturning(t, 
 // "property", a "step" invariant, the "bound", or only "once" in a guard. With "initial", a property
 // calls it in the initial state.
 //
-// Tests pass a function leave that blocks or ends the goroutine, to see whether a search names the right place. The
-// properties Left and Above are decided before the chosen state is reached.
+// The properties Left and Above are decided before that state is reached.
 func unreturning(t testing.TB, where string, leave func()) *machine.Machine {
 	var left atomic.Bool
 	// at is called at each place, and always returns true. It calls leave if this is the chosen place and state.

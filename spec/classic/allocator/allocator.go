@@ -34,7 +34,6 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("allocator", "an allocator of resources that serves all clients", build)
 
-// build returns the allocator, with or without a schedule, and checks it against the simple one.
 func build(c *model.Config) *model.Spec[State] {
 	scheduled := c.Bool("schedule", true, "clients are served in an order")
 	resources := c.Int("resources", 2, 1, 4, "resources")
@@ -57,9 +56,8 @@ func build(c *model.Config) *model.Spec[State] {
 				return false
 			}
 		}
-		return at >= 0 // Index is -1 for a client that is not in the schedule
+		return at >= 0
 	}
-	// unscheduled reports whether c needs resources, but is not in the schedule yet.
 	unscheduled := func(s *State, c Client) bool { return !s.Needs[c].Empty() && s.Schedule.Index(c) < 0 }
 
 	return &model.Spec[State]{
@@ -116,28 +114,21 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// held returns the resources that some client has.
 func (h *Held) held() Resources { return h.Has[0].Union(h.Has[1]).Union(h.Has[2]) }
 
-// free reports whether no client has any of the resources r.
 func (h *Held) free(r Resources) bool { return h.held().Intersect(r).Empty() }
 
-// mayRequest reports whether c may ask for resources: it neither needs nor has any.
 func (h *Held) mayRequest(c Client, _ Resources) bool { return h.Needs[c].Empty() && h.Has[c].Empty() }
 
-// mayAllocate reports whether c needs all of r, and they are free.
 func (h *Held) mayAllocate(c Client, r Resources) bool { return h.Needs[c].Contains(r) && h.free(r) }
 
-// mayReturn reports whether c has all of r.
 func (h *Held) mayReturn(c Client, r Resources) bool { return h.Has[c].Contains(r) }
 
-// allocate gives the resources r to c, which then no longer needs them.
 func (h *Held) allocate(c Client, r Resources) {
 	h.Needs[c], h.Has[c] = h.Needs[c].Minus(r), h.Has[c].Union(r)
 }
 
-// simple returns the abstract spec that the scheduling allocator must refine. It has no schedule: clients request
-// resources, get them in any order, and return them.
+// simple returns the abstract spec, in which clients get their resources in any order.
 func simple(who model.Param[Client], what model.Param[Resources]) *model.Spec[Held] {
 	return &model.Spec[Held]{
 		Init: []Held{{}},

@@ -42,8 +42,6 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("alternating-bit", "the alternating-bit protocol over channels that lose messages", build)
 
-// build returns the protocol with its two lossy channels. It starts in the initial states of the abstract protocol,
-// with empty channels. The sender is ready when its last packet is acknowledged. Until then it repeats the packet.
 func build(c *model.Config) *model.Spec[State] {
 	// A channel has room for one message more than the limit, so that Within can cut the step that exceeds it.
 	limit := c.Int("messages", 2, 1, maxMessages-1, "messages in a channel at most")
@@ -101,9 +99,8 @@ func (e *Ends) ready() bool { return e.Acked == e.Sending.Bit }
 // send makes v the value that is being sent, and flips the bit to mark it as new.
 func (e *Ends) send(v Value) { e.Sending = Packet{1 - e.Sending.Bit, v} }
 
-// transfer returns the abstract protocol, which has no channels: the receiver reads the packet of the sender directly,
-// and the sender reads the bit of the receiver. The sender flips the bit of its packet for each new value. It is ready
-// for the next value when it has read the same bit back.
+// transfer returns the abstract protocol: the receiver reads the packet of the sender directly, and the sender reads
+// the bit of the receiver.
 func transfer(values model.Param[Value]) *model.Spec[Ends] {
 	spec := &model.Spec[Ends]{Actions: []model.Action[Ends]{
 		model.Act1("Send", values, func(e *Ends, _ Value) bool { return e.ready() }, (*Ends).send),

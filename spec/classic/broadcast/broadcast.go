@@ -21,7 +21,7 @@ type (
 // Phase is how far a process is.
 type Phase uint8
 
-// The phases.
+// The phases, in their order.
 const (
 	Idle Phase = iota
 	Told       // has heard the broadcaster
@@ -41,9 +41,8 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("broadcast", "a broadcast among processes that may lie", build)
 
-// build returns the broadcast among n processes. The algorithm tolerates t faulty ones. Initially any f processes are
-// faulty, and the broadcaster has reached any subset of the processes. The phases of a process are ordered: Idle, Told
-// (by the broadcaster), Echoed (it has sent an echo to all), Accepted.
+// build returns the broadcast. Initially any f processes are faulty, and the broadcaster has reached any subset of
+// the processes.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 1, maxProcs, "processes")
 	t := c.Int("tolerated", 1, 0, maxProcs, "faulty processes that the algorithm is made for")
@@ -92,7 +91,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Fairness: []model.Fairness{
 			{Name: "correct", Strength: model.Weak, Actions: []string{"Echo(lies=false)", "Accept(lies=false)"}},
 		},
-		IgnoreDeadlocks: true, // the broadcast may stop anywhere, so no state is a deadlock
+		IgnoreDeadlocks: true, // the broadcast may stop anywhere
 		Properties: []model.Property[State]{
 			model.EveryStep("Unforged", func(s, next *State) bool {
 				if !reached(s, Echoed).Empty() {
@@ -109,7 +108,6 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 	}
 	for _, faulty := range echoes.Values { // all sets of processes
-		// All ways to make each process Idle or Told.
 		for _, phases := range model.Functions[[maxProcs]Phase](n, Idle, Told) {
 			if faulty.Len() == f {
 				spec.Init = append(spec.Init, State{Faulty: faulty, Phase: phases})

@@ -47,8 +47,6 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("chandy-lamport", "a snapshot of a running system by Chandy and Lamport", build)
 
-// build returns the snapshot algorithm. Initially process 0 has all tokens. Markers[p] has the processes whose marker p
-// has received, and p itself once it has recorded its tokens. Net is indexed by sender and receiver.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 2, 2, maxProcs, "processes")
 	tokens := uint8(c.Int("tokens", 2, 1, maxProcs, "tokens"))
@@ -100,8 +98,6 @@ func build(c *model.Config) *model.Spec[State] {
 				}).FairEach(model.Weak),
 		},
 		Properties: []model.Property[State]{
-			// system is a second spec, which only passes tokens. cut maps a state to a state of that spec: the one that
-			// the snapshot would show if all remaining processes recorded now.
 			model.Refines("Possible", system(procs, to, from, tokens), cut).
 				Doc("the system can reach the state in the snapshot"),
 			model.Implies("Complete", ended, func(s *State) bool { return s.Snapshot.sum() == tokens }).
@@ -116,8 +112,7 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// cut returns where the snapshot would show the tokens if all remaining processes recorded theirs now. It leaves out
-// what a process has done after recording. A process that has recorded has its own marker, and has sent it to all.
+// cut returns where the snapshot would show the tokens if all remaining processes recorded theirs now.
 func cut(s *State) System {
 	c := s.Snapshot
 	for p := range Proc(maxProcs) {
@@ -139,14 +134,13 @@ func cut(s *State) System {
 // sum returns the number of all tokens.
 func (s *System) sum() (n uint8) {
 	for p, has := range s.Has {
-		sent := &s.Moving[p] // the tokens on their way from p to each of the three processes
+		sent := &s.Moving[p]
 		n += has + sent[0] + sent[1] + sent[2]
 	}
 	return n
 }
 
-// system returns the spec of the system without snapshots: processes pass tokens to each other. Has counts the tokens
-// of each process, and Moving those in transit, by sender and receiver. The first process starts with all tokens.
+// system returns the spec of the system without snapshots.
 func system(procs, to, from model.Param[Proc], tokens uint8) *model.Spec[System] {
 	return &model.Spec[System]{
 		Init: []System{{Has: [maxProcs]uint8{tokens}}},

@@ -37,15 +37,12 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("dekker", "two polite processes that may give way to each other forever", build)
 
-// build returns two processes that compete for a critical section. Each raises its flag, and enters if the flag of the
-// other process, 1-p, is down. Otherwise it gives way: it lowers its flag and retries. With the fix, they take turns.
 func build(c *model.Config) *model.Spec[State] {
 	takeTurns := c.Fix("turn", "only the process whose turn it is not gives way, until the other one leaves")
 	procs := model.Below[Proc]("proc", 2)
 	at := func(l Line) func(*State, Proc) bool {
 		return func(s *State, p Proc) bool { return s.Line[p] == l }
 	}
-	// raise sets the flag with which p announces that it wants to enter. It then looks at the other flag.
 	raise := func(s *State, p Proc) { s.Flag[p], s.Line[p] = true, Looking }
 	return &model.Spec[State]{
 		Init: []State{{}},

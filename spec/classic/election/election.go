@@ -46,10 +46,8 @@ type Message uint8
 // announcement is the bit that is set in the announcement of a leader. The other bits are the number.
 const announcement Message = 1 << 7
 
-// number returns the number in the message.
 func (m Message) number() Number { return Number(m &^ announcement) }
 
-// String returns a text like "leader 3" if the message announces a leader, and otherwise the number of the candidate.
 func (m Message) String() string {
 	if m&announcement != 0 {
 		return fmt.Sprintf("leader %d", m.number())
@@ -71,7 +69,6 @@ type State struct {
 // predecessor returns the place before p on a ring of n processes. p receives from the channel of that process.
 func predecessor(p Proc, n int) int { return (int(p) + n - 1) % n }
 
-// leaders returns how many of the n processes are leaders.
 func (s *State) leaders(n int) (count int) {
 	for _, r := range s.Role[:n] {
 		if r == Leader {
@@ -81,10 +78,8 @@ func (s *State) leaders(n int) (count int) {
 	return count
 }
 
-// allKnowLeader reports whether each of the n processes knows a leader. The number 0 stands for none.
 func (s *State) allKnowLeader(n int) bool { return !slices.Contains(s.Leader[:n], 0) }
 
-// quiet reports whether the channels of all n processes are empty.
 func (s *State) quiet(n int) bool {
 	for p := range n {
 		if !s.Channel[p].Empty() {
@@ -97,8 +92,6 @@ func (s *State) quiet(n int) bool {
 // Entry is the spec.
 var Entry = model.Define("election", "election of a leader on a ring by Chang and Roberts", build)
 
-// build returns the election on a ring of n processes. Each process has a number from 1 to n, so 0 stands for none. A
-// message is the number of a candidate, or with the bit announcement that of the winner.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	procs := model.Below[Proc]("proc", n)
@@ -174,7 +167,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Reachable("AllKnow", func(s *State) bool { return s.allKnowLeader(n) }).
 				Doc("all processes can learn the leader"),
 		},
-		Optional: []model.Property[State]{ // properties that are checked only when named
+		Optional: []model.Property[State]{
 			model.Eventually("Elected", func(s *State) bool { return s.leaders(n) == 1 }).
 				Doc("some process becomes the leader"),
 			model.EventuallyAlways("Settled", func(s *State) bool { return s.allKnowLeader(n) && s.quiet(n) }).
@@ -184,11 +177,9 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// rings returns the initial states: process 0 has the number 1, and the others have the numbers 2 to n in any order.
-// Fixing the place of the number 1 leaves out rings that are mere rotations of others.
+// rings returns the initial states.
 func rings(n int) (all []State) {
-	const unnamed = "" // the range is not a parameter of an action
-	otherNumbers := model.Between[Number](unnamed, 2, n).Values
+	otherNumbers := model.Between[Number]("", 2, n).Values
 	for _, order := range model.Permutations[[maxProcs - 1]Number](otherNumbers...) {
 		s := State{}
 		s.Number[0] = 1

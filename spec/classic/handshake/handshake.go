@@ -46,7 +46,8 @@ const (
 
 func (p Phase) String() string { return [...]string{"closed", "opening", "established"}[p] }
 
-// End is the client or the server.
+// End is the client or the server. Each uses 1, 2, … as its initial sequence numbers, so the client's Own also counts
+// its attempts.
 type End struct {
 	Phase     Phase
 	Own, Peer uint8 // the initial sequence numbers of its last connection
@@ -64,11 +65,6 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("handshake", "a connection opened with two segments, or with three", build)
 
-// build returns the spec of a two-way handshake (SYN, SYN-ACK). The fix adds the third segment, the ACK.
-//
-// Own is the current sequence number of an end, and Peer that of the other end. Each end uses 1, 2, … as its initial
-// sequence numbers, so the client's Own also counts its attempts. Opened counts the connections that an end has
-// established. A segment carries the sequence numbers of the Client and the Server, as far as its sender knows them.
 func build(c *model.Config) *model.Spec[State] {
 	threeWay := c.Fix("three-way", "the server waits for an ACK of its own sequence number")
 	attempts := uint8(c.Bound("attempts").Int("attempts", 2, 1, 3, "connections that the client tries to open"))
@@ -163,7 +159,6 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// establish marks the connection as established at this end, and counts it.
 func (e *End) establish() {
 	e.Phase = Established
 	e.Opened++

@@ -30,7 +30,6 @@ const (
 	Release Message = 255
 )
 
-// String returns the kind of the message. Any value other than Ack and Release is the time of a request.
 func (m Message) String() string {
 	switch m {
 	case Ack:
@@ -46,8 +45,8 @@ type Channel = model.Seq[Message, [maxMessages]Message]
 
 // State holds the processes and the channels between them.
 type State struct {
-	Clock [maxProcs]uint8                  `index:"proc"`
-	Knows [maxProcs][maxProcs]uint8        `index:"proc"` // times of the requests that a process knows, or 0
+	Clock [maxProcs]uint8                  `index:"proc"` // from 1
+	Knows [maxProcs][maxProcs]uint8        `index:"proc"` // [p][q]: the time of q's request as far as p knows, or 0
 	Acks  [maxProcs]model.Set[Proc, uint8] `index:"proc"`
 	Holds model.Set[Proc, uint8]
 	Net   [maxProcs][maxProcs]Channel `index:"proc"` // by sender and receiver
@@ -56,11 +55,6 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("lamport", "a lock without a server, by Lamport", build)
 
-// build returns the spec of Lamport's distributed lock. A process broadcasts a request with the time of its logical
-// clock. It gets the lock when all have acknowledged the request and it knows no older one.
-//
-// Clocks start at 1, because the time 0 stands for no request. Knows[p][q] is the time of q's request as far as p
-// knows. Net[p][q] is the channel from p to q. A message is an Ack, a Release, or else the time of a request.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 2, 1, maxProcs, "processes")
 	maxClock := uint8(c.Int("clocks", 6, 1, 100, "largest time looked at"))
@@ -132,7 +126,6 @@ func build(c *model.Config) *model.Spec[State] {
 			model.DeadlockFree[State]("NoDeadlock").Doc("some process can always go on"),
 			model.Reachable("Held", func(s *State) bool { return s.Holds.Len() == 1 }).Doc("a process can get the lock"),
 		},
-		// The clocks grow forever, so the search is cut here.
 		Within: func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Clock[p] <= maxClock }) },
 	}
 }

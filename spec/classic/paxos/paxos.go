@@ -49,7 +49,7 @@ type Message struct {
 	Value    Value
 }
 
-// State holds the acceptors and the messages.
+// State holds the acceptors and the messages. Leaders have no state: the messages determine what they may do.
 type State struct {
 	Heard [maxAcceptors]Ballot `index:"acceptor"` // the latest ballot that an acceptor knows
 	Last  [maxAcceptors]Ballot `index:"acceptor"` // in which it has voted
@@ -70,8 +70,7 @@ func (s *State) safe(quorums []model.Set[Acceptor, uint8], b Ballot, v Value) bo
 				}
 			}
 		}
-		noneHasVoted := latest.Last == 0
-		if promises == q.Len() && (noneHasVoted || latest.Value == v) {
+		if promises == q.Len() && (latest.Last == 0 || latest.Value == v) {
 			return true
 		}
 	}
@@ -84,9 +83,6 @@ type Choice struct{ Chosen model.Set[Value, uint8] }
 // Entry is the spec.
 var Entry = model.Define("paxos", "consensus by Paxos, with a set of messages", build)
 
-// build returns Paxos with a limited number of ballots. Leaders have no state: the messages that were sent determine
-// what they may do. An acceptor keeps the latest ballot that it knows (Heard), and the ballot and value of its last
-// vote (Last, Voted). A promise reports that vote; Last is 0 if there was none.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors")
 	values := model.Below[Value]("value", c.Int("values", 2, 1, maxValues, "values to choose from"))
@@ -155,7 +151,7 @@ func build(c *model.Config) *model.Spec[State] {
 			}, choice).Doc("at most one value is chosen, and it stays"),
 			model.Reachable("Chosen", chosen).Doc("a value can be chosen"),
 		},
-		Optional: []model.Property[State]{ // properties that are checked only when named
+		Optional: []model.Property[State]{
 			model.Eventually("Ends", chosen).Doc("a value is chosen if the last ballot is not given up"),
 		},
 	}

@@ -74,12 +74,10 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("paxos-commit", "Paxos commit of Gray and Lamport", build)
 
-// build returns Paxos commit, with one instance of Paxos for each resource manager. The actions have the names of the
-// paper. Each instance agrees on whether its resource manager is Prepared or Aborted. The manager itself proposes in
-// ballot 0, which needs no promises.
+// build returns Paxos commit. The actions have the names of the paper.
 func build(c *model.Config) *model.Spec[State] {
 	const noProposal = Working // the initial value of Proposed[b]
-	const ownBallot = 0        // the ballot in which the resource manager proposes
+	const ownBallot = 0        // of the resource manager; it needs no promises
 	n := c.Int("rms", 1, 1, maxRMs, "resource managers")
 	acceptors := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors; more than half are a quorum")
 	lastBallot := c.Int("ballots", 1, 0, maxBallots-1, "ballots beyond 0")
@@ -183,7 +181,7 @@ func build(c *model.Config) *model.Spec[State] {
 				return rm.Every(func(r RM) bool { return s.Phase[r] == Committed })
 			}).Doc("the transaction can commit"),
 		},
-		Optional: []model.Property[State]{ // properties that are checked only when the user names them
+		Optional: []model.Property[State]{
 			model.Eventually("NonBlocking", func(s *State) bool { return s.Commit || s.Abort }).
 				Doc("a decision is reached even if resource managers stop; this needs a ballot beyond 0"),
 			model.LeadsTo("DecisionReachesAll", func(s *State) bool { return s.Commit || s.Abort }, ended).
@@ -194,8 +192,7 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// symmetry declares that the resource managers are interchangeable, and so are the acceptors. Each function applies a
-// renaming of the members to a state.
+// symmetry declares that the resource managers are interchangeable, and so are the acceptors.
 func symmetry(rms, acceptors int) []model.Symmetry[State] {
 	return []model.Symmetry[State]{
 		model.Interchangeable("rm", rms, func(s *State, r *model.Renaming[RM]) {

@@ -43,8 +43,6 @@ func (l Line) is(step Line) bool { return l%3 == step && l != Noncritical && l !
 // lastLineOf returns the last of the three lines of a level, at which a process waits.
 func lastLineOf(level int) Line { return Line(3 * level) }
 
-// String describes the line at which a process is. Each level has three consecutive lines, one for each of the steps
-// rise, yield and wait, so the line modulo 3 is the step.
 func (l Line) String() string {
 	switch {
 	case l == Noncritical:
@@ -60,13 +58,11 @@ func (l Line) String() string {
 // Name is the number of a process plus one, or 0 for nobody.
 type Name uint8
 
-// nameOf returns the name of process p.
 func nameOf(p Proc) Name { return Name(p + 1) }
 
 // proc returns the process with this name, which must not be 0.
 func (n Name) proc() Proc { return Proc(n - 1) }
 
-// String returns the process as text, or "nobody" for the zero Name.
 func (n Name) String() string {
 	if n == 0 {
 		return "nobody"
@@ -83,19 +79,18 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("peterson", "Peterson's lock for n processes", build)
 
-// build returns the filter lock for n processes. A process passes the levels 1 to n-1 to enter the critical section.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 3, 2, maxProcs, "processes that share the lock")
 	return &model.Spec[State]{
 		Init:       []State{{}},
 		Actions:    actions(n),
 		Properties: properties(n),
-		Optional:   optional(n), // checked only when the user names them
+		Optional:   optional(n),
 		Symmetry: []model.Symmetry[State]{
 			model.Interchangeable("proc", n, func(s *State, r *model.Renaming[Proc]) {
 				model.Move(r, s.At[:])
 				for i, name := range s.Last {
-					if name != 0 { // 0 is nobody
+					if name != 0 {
 						s.Last[i] = nameOf(r.To(name.proc()))
 					}
 				}
@@ -104,11 +99,6 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// actions returns the steps of n processes. A process passes the levels 1 to n-1 to enter the critical section. On each
-// level it takes three steps: it rises to the level, yields by recording itself as the last to arrive, and waits.
-//
-// At[p] is the program counter of p. Its values are consecutive, so most steps just increment it. At[p].is tests which
-// of the three steps comes next. Last[l-1] is the process that came last to level l, encoded by nameOf.
 func actions(n int) []model.Action[State] {
 	procs := model.Below[Proc]("proc", n)
 	return []model.Action[State]{
@@ -122,7 +112,7 @@ func actions(n int) []model.Action[State] {
 		model.Act1("Yield", procs,
 			func(s *State, p Proc) bool { return s.At[p].is(yield) },
 			func(s *State, p Proc) {
-				s.Last[s.At[p].level()-1] = nameOf(p) // levels start at 1
+				s.Last[s.At[p].level()-1] = nameOf(p)
 				s.At[p]++
 			}).FairEach(model.Weak).
 			Doc("last[l] := p"),
@@ -152,7 +142,6 @@ func actions(n int) []model.Action[State] {
 	}
 }
 
-// properties returns the properties that are checked by default, for n processes. At has their program counters.
 func properties(n int) []model.Property[State] {
 	countCritical := func(s *State) (count int) {
 		for _, at := range s.At[:n] {
@@ -174,8 +163,6 @@ func properties(n int) []model.Property[State] {
 	}
 }
 
-// optional returns the properties that are checked only when the user names them. Each of the n processes must pass
-// the levels 1 to n-1 to get the lock, and each level holds one process back. s.At has their program counters.
 func optional(n int) []model.Property[State] {
 	return []model.Property[State]{
 		model.Always("EachLevelHoldsOneBack", func(s *State) bool {

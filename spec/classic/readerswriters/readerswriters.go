@@ -39,7 +39,6 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("readers-writers", "readers and writers that wait in a queue", build)
 
-// build returns the readers and writers. With overtake, a request may begin before earlier ones in the queue.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("actors", 2, 1, maxActors, "actors that read and write")
 	overtake := c.Bool("overtake", false, "requests can overtake others in the queue")
@@ -63,7 +62,6 @@ func build(c *model.Config) *model.Spec[State] {
 				},
 				func(s *State, r Request) {
 					s.Queue.Remove(s.Queue.Index(r))
-					// Put adds the actor to a set or removes it, so it ends up in exactly one of the two.
 					s.Reading.Put(r.Who, r.Kind == Read)
 					s.Writing.Put(r.Who, r.Kind == Write)
 				}).FairEach(strength),

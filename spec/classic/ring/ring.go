@@ -53,10 +53,10 @@ func (s Step) String() string { return [...]string{"start", "receive", "decide",
 // Process is the memory of a process.
 type Process struct {
 	Next                  Step
-	Hand                  Message // received or to be sent
+	Hand                  Message // the received one before the process decides, and the one to send afterwards
 	Number                uint8   // its own, or one that it has adopted
 	Before                uint8   // the number of the active process before it
-	Passive, Leads, Ended bool
+	Passive, Leads, Ended bool    // Ended: it knows that there is a leader
 }
 
 // State holds the processes and the channel from each one to the next.
@@ -65,10 +65,7 @@ type State struct {
 	Channel [maxProcs]model.Seq[Message, [2 * maxProcs]Message] `index:"proc"`
 }
 
-// decide handles a received message. Hand holds that message before the call, and afterwards the one to send, if any.
-//
-// In each round, an active process learns the numbers of its two nearest active predecessors, from a First and a Second
-// message. It stays active only if the nearer one has the largest of the three numbers, and then adopts that number.
+// decide handles the message in Hand.
 func (p *Process) decide() {
 	m := p.Hand
 	p.Hand = Message{}
@@ -78,7 +75,7 @@ func (p *Process) decide() {
 		if !p.Leads { // pass it on, until it returns to the leader
 			p.Hand = m
 		}
-	case p.Passive: // it only passes messages on
+	case p.Passive:
 		p.Hand = m
 	case m.Kind == First && m.Number == p.Number: // its number has gone round the ring
 		p.Leads, p.Hand = true, Message{Elected, m.Number}
@@ -98,12 +95,6 @@ var Entry = model.Define("ring", "election of a leader on a ring by Dolev, Klawe
 		{Name: "small-steps", Set: story.Settings{"small-steps": true}},
 	}})
 
-// build returns the election on a ring of n processes, which have the numbers 1 to n in any order. The election has
-// rounds, each of which a process opens by sending its number in a message of the kind First. Processes adopt larger
-// numbers or drop out, and the one whose number goes round the whole ring becomes the leader.
-//
-// After its start, a process repeats three steps: receive, decide and send. Its Hand is a buffer for one message: the
-// received one before it decides, and the one to send afterwards. It has Ended when it knows that there is a leader.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 2, maxProcs, "processes on the ring")
 	small := c.Bool("small-steps", false, "a process receives, decides and sends in three steps")

@@ -49,11 +49,6 @@ func (s *State) work() Work {
 // Entry is the spec.
 var Entry = model.Define("safra", "termination detection on a ring by Safra (EWD 998)", build)
 
-// build returns Safra's algorithm on a ring of n nodes. Node 0 sends a token round the ring to learn whether all work
-// has ended.
-//
-// Each node counts the messages that it has sent, minus those that it has received, and the token sums up these counts.
-// Receiving a message makes a node black, and a black node makes the token black: its sum is then unreliable.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("nodes", 2, 1, maxNodes, "nodes on the ring")
 	limit := int8(c.Int("messages", 1, 1, 9, "messages counted or on their way, by node"))
@@ -92,7 +87,7 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Pending[i]--
 					s.Count[i]--
 					s.Active[i] = true
-					s.Black[i] = colours // true in the real algorithm; the setting can break it on purpose
+					s.Black[i] = colours
 				}),
 			model.Act1("Finish", nodes,
 				func(s *State, i Node) bool { return s.Active[i] },

@@ -2,6 +2,8 @@
 // Commit" (2006). A transaction manager and its resource managers agree on whether to
 // commit. Messages are never lost, so the spec keeps them in a set that only grows.
 //
+// The actions have the names of the paper: TM is the transaction manager, and RM a resource manager.
+//
 // The number of distinct states is published for 3, 5, 6, 7 and 8 resource managers: 288,
 // 8,832, 50,816, 296,448 and 1,745,408.
 package twophase
@@ -45,9 +47,7 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("two-phase", "two-phase commit of Gray and Lamport", build)
 
-// build returns two-phase commit. The actions have the names of the paper: TM is the transaction manager, and RM a
-// resource manager. Messages are never removed: Prepared has the RMs that have sent that message, and Heard those whose
-// message the TM has received. The TM's Decision is Working until it decides.
+// build returns two-phase commit.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("rms", 3, 1, maxRMs, "resource managers")
 	rms := model.Below[RM]("rm", n)

@@ -86,8 +86,7 @@ func (b *bench) conditions(present []peer) string {
 
 var cpuName = regexp.MustCompile(`model name\s*: (.*)`)
 
-// model measures one model and returns its rows of the table: first mc, then each peer (another model checker) that
-// has the model.
+// model measures one model and returns its rows of the table: first mc, then each peer that has the model.
 func (b *bench) model(m benchModel, present []peer) []row {
 	ownCommand, err := mc.build(b.workspace, m)
 	if err != nil {
@@ -129,9 +128,8 @@ func (b *bench) model(m benchModel, present []peer) []row {
 	return append([]row{mcRow}, rows...)
 }
 
-// runRounds runs mc and a peer (another model checker) once in each round, and returns the measurements of each. It
-// returns an error if their numbers of distinct states differ. With any error, it still returns the measurements of mc
-// so far, since these count for mc's own row.
+// runRounds runs mc and a peer once in each round. It returns an error if their numbers of distinct states differ.
+// With any error, it still returns the samples of mc so far, since these count for mc's own row.
 func (b *bench) runRounds(
 	m benchModel, ownCommand []string, p peer, peerCommand []string,
 ) (mine, others []sample, err error) {
@@ -163,7 +161,7 @@ func (b *bench) runRounds(
 	return mine, others, nil
 }
 
-// alone measures mc on a model, without a peer to compare it with. It runs the command once per round.
+// alone measures mc on a model, without a peer to compare it with.
 func (b *bench) alone(m benchModel, command []string) (own []sample, err error) {
 	for round := range b.rounds {
 		b.note("%v: mc, round %d of %d", m, round+1, b.rounds)
@@ -176,7 +174,6 @@ func (b *bench) alone(m benchModel, command []string) (own []sample, err error) 
 	return own, nil
 }
 
-// run runs a command and returns its measurements.
 func (b *bench) run(p peer, command []string) (sample, error) {
 	c := exec.CommandContext(b.ctx, command[0], command[1:]...)
 	c.Dir = b.folder // the checker may create files
@@ -207,7 +204,6 @@ func (b *bench) fail(format string, a ...any) {
 	b.note(format, a...)
 }
 
-// medianOf returns the median of the numbers.
 func medianOf(numbers []float64) float64 {
 	s := slices.Sorted(slices.Values(numbers))
 	n := len(s)

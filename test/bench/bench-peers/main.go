@@ -1,4 +1,4 @@
-// Command bench-peers compares the performance of mc and other model checkers. They
+// Command bench-peers compares the performance of mc and its peers, other model checkers. They
 // search the same state graphs with one thread each, alternately on the same machine.
 // It prints the medians as a Markdown table, which is explained in the README of the
 // parent directory.
@@ -85,8 +85,7 @@ func chooseModels(all []benchModel, pattern string) (chosen []benchModel, err er
 	return chosen, nil
 }
 
-// choosePeers returns the peers, the other model checkers that mc is compared with. names selects them, separated by
-// commas; an empty string selects all.
+// choosePeers returns the peers with the given names, which are separated by commas. An empty string selects all.
 func choosePeers(names string) (chosen []peer, err error) {
 	if names == "" {
 		return peers, nil

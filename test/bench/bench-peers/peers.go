@@ -79,8 +79,7 @@ func inEnvironment(name string) func(*workspace) error {
 	}
 }
 
-// mcCommand returns a value for the field peer.build. It compiles nothing, and returns the command line with which mc
-// checks a model, with the given flags.
+// mcCommand returns a peer.build that runs mc with the given flags.
 func mcCommand(flags ...string) func(*workspace, benchModel) ([]string, error) {
 	return func(w *workspace, m benchModel) ([]string, error) {
 		set := fmt.Sprintf("%s=%d", m.setting, m.size)
@@ -138,7 +137,7 @@ func buildRumur(w *workspace, m benchModel) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	text = murphiSize.ReplaceAll(text, fmt.Appendf(nil, "  N: %d;", m.size)) // set the size of the model
+	text = murphiSize.ReplaceAll(text, fmt.Appendf(nil, "  N: %d;", m.size))
 	if err := os.WriteFile(filepath.Join(folder, "twin.m"), text, 0o644); err != nil {
 		return nil, err
 	}
@@ -152,7 +151,6 @@ func buildRumur(w *workspace, m benchModel) ([]string, error) {
 
 var rumurCounts = regexp.MustCompile(`(?s)No error found\..*?(?P<distinct>\d+) states, (?P<generated>\d+) rules fired in`)
 
-// readRumur returns the numbers of states in the output of the model checker Rumur.
 func readRumur(output string) (counts, error) {
 	c, err := parseCounts(rumurCounts, output)
 	c.generated++ // Rumur counts the rules fired, whereas mc also counts the initial state
