@@ -26,7 +26,11 @@ func (f *fixesCmd) runForBugs(e *model.Entry) error {
 		if err != nil {
 			return err
 		}
-		out.definition(0, column, b.ID, append([]string{b.Title}, sets.bugLines(b)...)...)
+		lines := append([]string{b.Title}, sets.bugLines(b)...)
+		if sets.assumesView {
+			lines = append(lines, sampledView)
+		}
+		out.definition(0, column, b.ID, lines...)
 		_ = f.stdout.Flush() // the caller returns the error
 		for _, set := range sets.minimal {
 			text := b.ID

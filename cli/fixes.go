@@ -31,7 +31,10 @@ type fixesCmd struct {
 	// counterexamples[i] were found in scenarios[i] with some sets of fixes. Most other sets allow
 	// them too, and need no search.
 	counterexamples [][]counterexample
+	assumesView     bool // whether some verdict so far does
 }
+
+const sampledView = "assuming the view, which was only sampled"
 
 // fixSet is a set of fixes with which every property holds.
 type fixSet struct {
@@ -157,6 +160,7 @@ func (f *fixesCmd) scenariosWith(fixes ...string) ([]*search, error) {
 // logs the reason, records it for the exit code, and returns nil.
 func (f *fixesCmd) completeResult(s *search) *result.Search {
 	res := f.awaitOrSkip(s)
+	f.assumesView = f.assumesView || res.AssumesView()
 	reason := reasonOfEnding(res)
 	if reason == asExpected || errors.Is(res.Stopped, checker.ErrStoppedAtFirst) {
 		return res
@@ -361,6 +365,9 @@ func (f *fixesCmd) printScope(searches []*search) {
 	out := textWriter{f.stdout}
 	if f.decidedSizes <= len(f.fixes) {
 		out.text(indent, "incomplete: not all sets of "+plain.Count(f.decidedSizes, "fix")+" or more were tried")
+	}
+	if f.assumesView {
+		out.text(indent, sampledView)
 	}
 	names := mapSlice(searches, func(s *search) string { return s.selection.Scenario })
 	if names[0] != "" {

@@ -164,3 +164,17 @@ func TestBuildInBuild(t *testing.T) {
 		t.Errorf("got exit code %d for:\n%s", code, text)
 	}
 }
+
+func TestFixesSayThatTheViewIsAssumed(t *testing.T) {
+	e := model.Define("clock", "ticks", func(c *model.Config) *model.Spec[climber] {
+		c.Fix("unneeded", "changes nothing")
+		return &model.Spec[climber]{
+			Init:    []climber{{}},
+			Actions: []model.Action[climber]{model.Do("Tick", func(s *climber) { s.N++ })},
+			View:    func(s *climber) { s.N = 0 },
+		}
+	})
+	if code, printed := runCommand([]*model.Entry{e}, "fixes", "clock"); code != 0 || !strings.Contains(printed, sampledView) {
+		t.Errorf("got the exit code %d and\n%s\nwant 0 and %q", code, printed, sampledView)
+	}
+}

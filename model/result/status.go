@@ -40,6 +40,11 @@ func (r *Search) Has(s Status) bool {
 	return slices.ContainsFunc(r.Results, func(res Result) bool { return res.Status() == s })
 }
 
+// AssumesView reports whether some verdict does.
+func (r *Search) AssumesView() bool {
+	return slices.ContainsFunc(r.Results, func(res Result) bool { return res.AssumesView })
+}
+
 // Passed reports whether the search has ended normally, had something to check, and has left no
 // property failed or undecided.
 func (r *Search) Passed() bool {

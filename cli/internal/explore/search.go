@@ -16,15 +16,16 @@ import (
 
 // CheckResult is the response to [OpCheck].
 type CheckResult struct {
-	States     uint64           `json:"states"`
-	Cut        uint64           `json:"cut"`        // states outside the spec's bound, which were not expanded
-	Exhausted  bool             `json:"exhausted"`  // all others were searched, not only until each property was decided
-	Incomplete string           `json:"incomplete"` // why the search ended early
-	Fault      string           `json:"fault"`      // an error in the spec
-	Passed     bool             `json:"passed"`     // see [result.Search.Passed]
-	Bounds     string           `json:"bounds"`     // see [traces.Bounds]
-	Results    []PropertyResult `json:"results"`
-	First      *Path            `json:"first"` // the path to show first; see firstPath
+	States      uint64           `json:"states"`
+	Cut         uint64           `json:"cut"`        // states outside the spec's bound, which were not expanded
+	Exhausted   bool             `json:"exhausted"`  // all others were searched, not only until each property was decided
+	Incomplete  string           `json:"incomplete"` // why the search ended early
+	Fault       string           `json:"fault"`      // an error in the spec
+	Passed      bool             `json:"passed"`     // see [result.Search.Passed]
+	AssumesView bool             `json:"assumesView,omitempty"`
+	Bounds      string           `json:"bounds"` // see [traces.Bounds]
+	Results     []PropertyResult `json:"results"`
+	First       *Path            `json:"first"` // the path to show first; see firstPath
 	// Bugs has the verdicts on the known bugs, as mc check prints them. It is set only if the selection has fixes or
 	// is a release, and changes no setting.
 	Bugs []Bug `json:"bugs"`
@@ -143,7 +144,7 @@ func newCheckResult(search *result.Search) *CheckResult {
 	m := search.Machine
 	c := &CheckResult{
 		States: search.Distinct, Cut: search.Cut, Exhausted: search.Exhausted, Incomplete: search.Incomplete,
-		Passed: search.Passed(), Bounds: traces.Bounds(*search),
+		Passed: search.Passed(), AssumesView: search.AssumesView(), Bounds: traces.Bounds(*search),
 	}
 	if search.Fault != nil {
 		c.Fault = search.Fault.Fault.Error()

@@ -51,6 +51,10 @@ function fixLabel(fix) {
 
 // extentText describes how much of the state space a search has covered.
 function extentText(search) {
+	return statesText(search) + (search.assumesView ? " This assumes the view, which was only sampled." : "");
+}
+
+function statesText(search) {
 	if (search.fault) return `The model has an error: ${search.fault}.`;
 	if (search.incomplete) return `The search ended early: ${search.incomplete}.`;
 	const bounds = search.bounds ? ` (${search.bounds})` : "";
