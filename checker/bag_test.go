@@ -104,10 +104,7 @@ func mailEntries(r *rand.Rand) (bags, counts *model.Entry) {
 // TestBags compares random networks in bags with networks in counters: the search of the
 // former with the naive checker on the latter.
 func TestBags(t *testing.T) {
-	machines := 3000
-	if testenv.Short() {
-		machines = 300
-	}
+	machines := testenv.Size(300, 3000)
 	violated, largest := 0, uint64(0)
 	for seed := range uint64(machines) {
 		bags, counts := mailEntries(rand.New(rand.NewPCG(seed, 5)))

@@ -231,10 +231,7 @@ func agreeOnFormula(t *testing.T, seed uint64, f *naiveFormula, formula model.Fo
 
 // TestNaiveCheckerAgreesOnFormulas checks random temporal formulas on random machines.
 func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
-	seeds := 6000
-	if testenv.Short() {
-		seeds = 600
-	}
+	seeds := testenv.Size(600, 6000)
 	violated, longest, lost := 0, 0, 0
 	for seed := range uint64(seeds) {
 		r := rand.New(rand.NewPCG(seed, 3))

@@ -67,10 +67,7 @@ func refinementEntry(r *rand.Rand) *model.Entry {
 // TestRefinement compares Refines with the same statement as a step invariant and an invariant, which
 // the naive checker checks.
 func TestRefinement(t *testing.T) {
-	machines := 5000
-	if testenv.Short() {
-		machines = 500
-	}
+	machines := testenv.Size(150, 5000)
 	got := map[string]int{}
 	for seed := range uint64(machines) {
 		m := machineOf(t, refinementEntry(rand.New(rand.NewPCG(seed, 6))), model.Selection{})
@@ -97,10 +94,7 @@ func TestRefinement(t *testing.T) {
 // looks for a fair loop that never takes the abstract action, although that is enabled always (weak) or somewhere
 // (strong).
 func TestRefinementWithFairness(t *testing.T) {
-	machines := 10000
-	if testenv.Short() {
-		machines = 500
-	}
+	machines := testenv.Size(200, 10000)
 	got := map[string]int{}
 	for seed := range uint64(machines) {
 		r := rand.New(rand.NewPCG(seed, 7))

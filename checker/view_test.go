@@ -66,10 +66,7 @@ func normalForms(m *machine.Machine) uint64 {
 
 // TestViewAgreesWithTheWholeSpace compares searches with and without a view. A wrong one must be an error, or harmless.
 func TestViewAgreesWithTheWholeSpace(t *testing.T) {
-	seeds := uint64(6000)
-	if testenv.Short() {
-		seeds = 150
-	}
+	seeds := testenv.Size[uint64](150, 6000)
 	seen := map[string]int{}
 	for seed := range seeds {
 		m, plain, right := machinetest.Viewed(t, seed)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"mc/internal/catalog"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/spec"
 )
@@ -12,10 +13,7 @@ import (
 // unless its fix is on.
 func TestStateGraph(t *testing.T) {
 	const most = 12
-	for _, e := range spec.All {
-		if e.Bug == "" {
-			continue
-		}
+	for _, e := range testenv.Sample(3, filter(spec.All, func(e *model.Entry) bool { return e.Bug != "" })) {
 		for _, fix := range []string{"off", "on"} {
 			m, err := e.Machine(model.Selection{Scenario: catalog.Scenarios(e)[0].Scenario, Fix: []string{fix}})
 			if err != nil {

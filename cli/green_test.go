@@ -47,10 +47,7 @@ type greenTrial struct {
 // reference, and all formats must agree. Without limits, mc must also decide everything.
 func TestGreenMeansChecked(t *testing.T) {
 	t.Setenv("GITHUB_ACTIONS", "")
-	seeds, codes := 1000, map[int]int{}
-	if !testenv.Short() {
-		seeds = 5000
-	}
+	seeds, codes := testenv.Size(200, 5000), map[int]int{}
 	for seed := range seeds {
 		if *onlySeed >= 0 {
 			seed = *onlySeed

@@ -9,6 +9,7 @@ import (
 
 	"mc/checker"
 	"mc/cli/internal/explore"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/story"
 )
@@ -66,7 +67,7 @@ const (
 )
 
 func TestSettingsInVariables(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Sample(3, []struct {
 		args       string
 		code       int
 		want       string
@@ -80,7 +81,7 @@ func TestSettingsInVariables(t *testing.T) {
 		{"fixes a", 0, "✓ on", true},
 		{"claims a", 0, "2 agree", true},
 		{"vet a", 0, "", true},
-	} {
+	}) {
 		run := func(kind string, code int, want string, e *model.Entry) {
 			got, text := runCommand([]*model.Entry{e}, strings.Fields(c.args)...)
 			if got != code || !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
@@ -115,7 +116,7 @@ func TestSpecsShareVariable(t *testing.T) {
 func TestVariablesInParallelSearches(t *testing.T) {
 	e := assigning("a", deep, new(uint32))
 	var searches sync.WaitGroup
-	for i := range 16 {
+	for i := range testenv.Size(6, 16) {
 		fix := []string{"off", "on"}[i%2]
 		searches.Go(func() {
 			m, err := e.Machine(model.Selection{Fix: []string{fix}})

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mc/internal/test/testenv"
 	"mc/model"
 )
 
@@ -223,7 +224,8 @@ func TestInternalSteps(t *testing.T) { synctest.Test(t, testInternalSteps) }
 
 func testInternalSteps(t *testing.T) {
 	found, missed := 0, 0
-	for n := range uint64(300) {
+	machines := testenv.Size(100, 300)
+	for n := range uint64(machines) {
 		r := rand.New(rand.NewPCG(*seed, n))
 		spec := randomTable(r)
 		system := spec
@@ -264,8 +266,8 @@ func testInternalSteps(t *testing.T) {
 		}
 	}
 	t.Logf("%d changes found, %d missed", found, missed)
-	if found < 15 {
-		t.Error("want at least 15 found")
+	if found < machines/20 {
+		t.Errorf("want at least %d found", machines/20)
 	}
 }
 

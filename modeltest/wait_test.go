@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mc/internal/test/testenv"
 	"mc/model"
 )
 
@@ -74,7 +75,8 @@ func TestHangs(t *testing.T) { synctest.Test(t, testHangs) }
 
 func testHangs(t *testing.T) {
 	hung := 0
-	for n := range uint64(200) {
+	machines := testenv.Size(80, 200)
+	for n := range uint64(machines) {
 		r := rand.New(rand.NewPCG(*seed, n))
 		x := randomTable(r)
 		system := lazy{table: &x, delay: []time.Duration{time.Second, 5 * time.Hour}[r.IntN(2)], k: r.IntN(2), hang: r.IntN(len(x.to[0]))}
@@ -102,8 +104,8 @@ func testHangs(t *testing.T) {
 			hung++
 		}
 	}
-	if hung < 5 {
-		t.Errorf("%d systems hang, want at least 5", hung)
+	if hung < machines/40 {
+		t.Errorf("%d systems hang, want at least %d", hung, machines/40)
 	}
 }
 

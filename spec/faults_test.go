@@ -25,6 +25,7 @@ func TestFaultsAreSwept(t *testing.T) {
 		},
 		"node-health": {
 			"bystander",       // a datanode without faults
+			"last-stop-final", // fewer behaviours
 			"measure-windows", // a history variable
 		},
 	}

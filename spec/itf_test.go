@@ -22,10 +22,7 @@ import (
 // behaviour, and the same violation.
 func TestITFRoundTrip(t *testing.T) {
 	itf := traces.Formats[slices.IndexFunc(traces.Formats, func(f traces.Format) bool { return f.Name == "itf" })]
-	maxStates := uint64(300_000)
-	if testenv.Short() {
-		maxStates = 3000
-	}
+	maxStates := testenv.Size[uint64](3000, 300_000)
 	seen := map[string]bool{}
 	for _, e := range All {
 		m := machinetest.New(t, e, model.Selection{Scenario: catalog.DefaultScenarios(e)[0]})

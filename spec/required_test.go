@@ -7,6 +7,7 @@ import (
 
 	"mc/internal/catalog"
 	"mc/internal/machine"
+	"mc/internal/test/testenv"
 	"mc/internal/vet"
 	"mc/model"
 )
@@ -37,7 +38,7 @@ func TestSameRequiredProperties(t *testing.T) {
 				all = append(all, catalog.NamedScenario{Selection: vet.Changed(m, model.Selection{}, i, value)})
 			}
 		}
-		for _, sel := range all {
+		for _, sel := range testenv.Sample(15, all) {
 			want := want
 			stuckWorker := sel.Scenario == "stuck-worker" || sel.Scenario == "outages" ||
 				fmt.Sprint(sel.Set["stuck-worker"]) == "true"

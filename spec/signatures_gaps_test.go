@@ -4,7 +4,6 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"mc/internal/logs"
@@ -27,7 +26,7 @@ func TestLogsWithGaps(t *testing.T) {
 		happened[sample{"released/" + filepath.Base(dir) + "/*.gz", bug}] = hit
 	}
 	for s, hit := range happened {
-		if large := strings.HasPrefix(s.files, "released/om-") || s.files == "slow-*"; large && testenv.Short() {
+		if testenv.Short() && isLarge(s.files) {
 			continue
 		}
 		files, _ := filepath.Glob("testdata/logs/" + s.files)
@@ -72,10 +71,7 @@ func cutsOf(events []*logs.Event, file string) []int {
 			lines[e.Pattern] = append(lines[e.Pattern], e.Line)
 		}
 	}
-	perPattern := 1
-	if !testenv.Short() {
-		perPattern = 12
-	}
+	perPattern := testenv.Size(1, 12)
 	cuts := map[int]bool{}
 	for _, of := range lines {
 		for i, line := range of {

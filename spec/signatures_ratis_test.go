@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"mc/internal/logs"
+	"mc/internal/test/testenv"
 )
 
 // TestLogsOfRatisReleases checks the logs of OM and Ratis in testdata/logs/released. The file want says "hit BUG" or "no BUG".
@@ -35,7 +36,7 @@ func TestLogsOfRatisReleases(t *testing.T) {
 // must not become wrong.
 func TestLogsWithoutAServer(t *testing.T) {
 	t.Parallel()
-	for _, dir := range releasedSets(t) {
+	for _, dir := range testenv.Sample(4, releasedSets(t)) {
 		bug, stuck := wanted(t, dir)
 		files, _ := filepath.Glob(dir + "/*.gz")
 		for i, missing := range files {

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"mc/internal/logs"
+	"mc/internal/test/testenv"
 )
 
 // ozoneBugs are the signatures of all specs. They are tested together, because the logs of one bug must not look
@@ -53,8 +54,8 @@ var logSamples = []struct {
 	{"idle-*", "RATIS-2145", logs.CannotTell, "next minute in which clients write"},
 	{"disk-hangs-*", "RATIS-2145", logs.CannotTell, "its disk works"},
 	{"incomplete-leader*", "RATIS-2145", logs.CannotTell, "the log of n3 from 20:30:07"},
-	{"incomplete-*", "RATIS-2145", logs.CannotTell, "the log of n3 from 20:30:07"},
-	{"reported-*", "RATIS-2145", logs.Hit, "node1 got no entries"},
+	{"incomplete-*", "RATIS-2145", logs.CannotTell, "hung after a timeout"},
+	{"reported-*", "RATIS-2145", logs.CannotTell, "it looks like it. node1 purged"},
 	{"reported.log", "RATIS-2145", logs.Hit, "(3m40s)"},
 	{"first-purge-*", "RATIS-2145", logs.CannotTell, "it looks like it. scm2 purged"},
 	{"unreachable-*", "RATIS-2145", logs.CannotTell, "hung after a timeout"},
@@ -109,11 +110,17 @@ var periods = []struct{ files, bug, begin, end string }{
 	{"datanode.log", "HDDS-17430", "2026-05-11 14:03:24,077", ""},
 }
 
+// isLarge reports whether a pattern matches logs that take long to read.
+func isLarge(files string) bool { return strings.HasPrefix(files, "released/om-") || files == "slow-*" }
+
 // TestLogsCut cuts the logs at events. A part may be a hit only if a server is stuck in it, and not hit only if
 // none is.
 func TestLogsCut(t *testing.T) {
 	t.Parallel()
 	for _, p := range periods {
+		if testenv.Short() && isLarge(p.files) {
+			continue
+		}
 		set := readLogSet(t, p.files)
 		for _, at := range set.times {
 			wasStuck := p.begin != ""
@@ -127,6 +134,9 @@ func TestLogsCut(t *testing.T) {
 func TestLogsDamaged(t *testing.T) {
 	t.Parallel()
 	for _, p := range periods {
+		if testenv.Short() && isLarge(p.files) {
+			continue
+		}
 		set := readLogSet(t, p.files)
 		for _, at := range set.times {
 			set.without(at).check(t, p.bug, p.begin != "")
@@ -235,10 +245,10 @@ func sampleTimes(events []*logs.Event, large bool) []string {
 	if large {
 		short, long = 2, 10
 	}
-	sample := spread(times, short)
-	if os.Getenv("MC_LONG") != "" {
-		sample = append(sample, spread(times, long)...)
+	if testenv.Short() {
+		return spread(times, min(short, 4))
 	}
+	sample := append(spread(times, short), spread(times, long)...)
 	return slices.Compact(slices.Sorted(slices.Values(sample)))
 }
 

@@ -5,10 +5,19 @@ import (
 
 	"mc/internal/test/testenv"
 	"mc/internal/vet"
+	"mc/modeltest"
 )
 
-// TestVet runs mc vet on all specs. A few sample states are enough, since the test of each
-// spec inspects more.
+// TestSpecs looks for errors in the code of the specs; in that of the four large ones only with MC_LONG=1.
+func TestSpecs(t *testing.T) {
+	for _, e := range All {
+		if e.Bug == "" || !testenv.Short() {
+			t.Run(e.Name, func(t *testing.T) { modeltest.Run(t, e) })
+		}
+	}
+}
+
+// TestVet runs mc vet on all specs. A few sample states are enough, since TestSpecs inspects more.
 func TestVet(t *testing.T) {
 	if testenv.Short() {
 		t.Skip("searches each scenario, and tries each setting")

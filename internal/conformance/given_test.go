@@ -19,10 +19,7 @@ import (
 // TestGivenRunNaive compares CheckRun with a search for each property on its own, for random machines and runs in one or
 // two files. The last event of the second file may be a call that does not return.
 func TestGivenRunNaive(t *testing.T) {
-	machines := uint64(10000)
-	if testenv.Short() {
-		machines = 500
-	}
+	machines := testenv.Size[uint64](500, 10000)
 	seen := map[string]int{}
 	for n := range machines {
 		r := rand.New(rand.NewPCG(*seed, n))

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"mc/internal/test/testenv"
 	"mc/internal/vet"
 	"mc/model"
 	"mc/model/story"
@@ -325,6 +326,9 @@ func TestUnbuilt(t *testing.T) {
 // TestLargeScenarios checks that vet asks for a smaller scenario to try a setting, unless another
 // setting can make the state space small.
 func TestLargeScenarios(t *testing.T) {
+	if testenv.Short() {
+		t.Skip("long")
+	}
 	type counter struct{ N uint16 }
 	counting := func(least int) *model.Entry {
 		return model.Define("counter", "", func(c *model.Config) *model.Spec[counter] {

@@ -80,10 +80,7 @@ func compare(t *testing.T, name any, got, want *result.Search) {
 // TestRandomMachines compares the results with those of the search in memory, from the start and
 // from a level where the search in memory ended. Tables have room for only a few states.
 func TestRandomMachines(t *testing.T) {
-	seeds := uint64(400)
-	if testenv.Short() {
-		seeds = 100
-	}
+	seeds := testenv.Size[uint64](24, 400)
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 0))
 		m := machinetest.New(t, machinetest.RandomEntry(r), model.Selection{})
@@ -150,8 +147,8 @@ func TestInterruptions(t *testing.T) {
 }
 
 func TestBeyondMemory(t *testing.T) {
-	m := machinetest.New(t, machinetest.Find(t, spec.All, "two-phase"), model.Selection{Set: map[string]any{"rms": 6}})
-	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: 500_000, Workers: 2, Behaviours: []int{}}
+	m := machinetest.New(t, machinetest.Find(t, spec.All, "two-phase"), model.Selection{Set: map[string]any{"rms": testenv.Size(5, 6)}})
+	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: testenv.Size[int64](90_000, 500_000), Workers: 2, Behaviours: []int{}}
 	got, err := checker.Check(t.Context(), m, o)
 	if _, missing := checker.OpenDiskSearch(m, o); err != nil || missing != nil {
 		t.Fatal(err, missing)
@@ -273,10 +270,7 @@ func TestEveryFileIsChecked(t *testing.T) {
 	}
 	o.MaxDepth = 4
 	want := inFiles(t.Context(), t, m, o)
-	stride := 1
-	if testenv.Short() {
-		stride = 23
-	}
+	stride := testenv.Size(23, 1)
 	try := func(name, how string, change func(path string) error) {
 		t.Helper()
 		if err := errors.Join(os.RemoveAll(dir), os.CopyFS(dir, os.DirFS(intact)), change(filepath.Join(dir, name))); err != nil {
@@ -325,7 +319,7 @@ func torus(t *testing.T, n uint16) *machine.Machine {
 // TestStepsBack uses blocks of the real size. With little memory the filter is useless, and with more it is not.
 func TestStepsBack(t *testing.T) {
 	disk.UseRealBlocks(t)
-	m := torus(t, 40)
+	m := torus(t, testenv.Size[uint16](24, 40))
 	want := inMemory(t, m, checker.Options{})
 	for _, bytes := range []int64{20 << 10, 4 << 20} {
 		o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), MaxMemory: bytes, Workers: 2}

@@ -106,10 +106,7 @@ func checkParts(t *testing.T, seed uint64, l Loop) {
 // TestMonitorsAgreeWithFormulas compares what monitors accept with the values of random formulas, for
 // random behaviours.
 func TestMonitorsAgreeWithFormulas(t *testing.T) {
-	formulas := 100000
-	if testenv.Short() {
-		formulas = 3000
-	}
+	formulas := testenv.Size(3000, 100000)
 	violated, satisfied, refuted, simple := 0, 0, 0, 0
 	for seed := range uint64(formulas) {
 		r := rand.New(rand.NewPCG(seed, 1))

@@ -7,8 +7,6 @@ import (
 	"mc/modeltest"
 )
 
-func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }
-
 // TestNeverThere finds a snapshot of a state that the system has never been in: process 0 has a token,
 // and the other one is on its way to it. The search continues only from other states.
 func TestNeverThere(t *testing.T) {

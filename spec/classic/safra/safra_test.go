@@ -8,8 +8,6 @@ import (
 	"mc/modeltest"
 )
 
-func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }
-
 // TestAbstractSpec compares the state count of the abstract spec with that of
 // AsyncTerminationDetection.tla, for 4 nodes and up to 3 messages to each.
 func TestAbstractSpec(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"mc/checker"
 	"mc/internal/test/checkertest"
 	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/result"
 	"mc/modeltest"
@@ -22,10 +23,11 @@ type Search struct {
 	Failed              string // the violated properties and unreachable witnesses, separated by spaces
 }
 
-// CheckSearches runs each search, and reports an error if its result differs or a bound cuts it.
+// CheckSearches runs the searches, without MC_LONG=1 every third, and reports an error if a result differs or a bound
+// cuts a search.
 func CheckSearches(t *testing.T, e *model.Entry, searches []Search) {
 	t.Helper()
-	for _, want := range searches {
+	for _, want := range testenv.Sample(3, searches) {
 		r := modeltest.Search(t, e, model.Selection{Scenario: want.Scenario, Fix: []string{want.Fix}})
 		var failed []string
 		for _, res := range r.Results {

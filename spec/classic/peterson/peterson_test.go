@@ -1,9 +1,0 @@
-package peterson
-
-import (
-	"testing"
-
-	"mc/modeltest"
-)
-
-func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }
