@@ -10,11 +10,12 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/spec"
 )
 
-// TestCommand checks that the command of a search selects exactly the same search. It covers
+// TestCommand checks that the command of a search selects exactly the same search. With MC_LONG=1 it covers
 // all searches of claims and of mc check.
 func TestCommand(t *testing.T) {
 	a := &app{specs: spec.All}
@@ -24,9 +25,13 @@ func TestCommand(t *testing.T) {
 	if err := r.plan(); err != nil {
 		t.Fatal(err)
 	}
-	searches = slices.Concat(searches, fixed, slices.Collect(maps.Values(r.shared)))
+	claimed := mapSlice(slices.Sorted(maps.Keys(r.shared)), func(key string) *search { return r.shared[key] })
+	searches = slices.Concat(searches, fixed, claimed)
 	none := 0
-	for _, want := range searches {
+	for i, want := range searches {
+		if testenv.Short() && i%10 != 0 && want.machine.Config.Scenario != "" {
+			continue
+		}
 		line := want.command()
 		var s selection
 		f := pflag.NewFlagSet("check", pflag.ContinueOnError)
@@ -34,10 +39,7 @@ func TestCommand(t *testing.T) {
 		if err := f.Parse(strings.Fields(strings.TrimPrefix(line, "mc check "))); err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}
-		got, _ := s.searches(a)
-		a.usageErrors = slices.DeleteFunc(a.usageErrors, func(err error) bool { // a claim may be that a setting has none
-			return strings.Contains(err.Error(), "has no effect")
-		})
+		got, _ := s.uncheckedSearches(a) // a claim may be that a setting has no effect
 		if len(a.usageErrors) > 0 || len(got) != 1 {
 			t.Fatalf("%s: %d searches, errors %v", line, len(got), a.usageErrors)
 		}

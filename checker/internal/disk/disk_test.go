@@ -148,7 +148,8 @@ func TestInterruptions(t *testing.T) {
 
 func TestBeyondMemory(t *testing.T) {
 	m := machinetest.New(t, machinetest.Find(t, spec.All, "two-phase"), model.Selection{Set: map[string]any{"rms": testenv.Size(5, 6)}})
-	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: testenv.Size[int64](90_000, 500_000), Workers: 2, Behaviours: []int{}}
+	bytes := testenv.Size[int64](90_000, 500_000)
+	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: bytes, Workers: 2, Behaviours: []int{}}
 	got, err := checker.Check(t.Context(), m, o)
 	if _, missing := checker.OpenDiskSearch(m, o); err != nil || missing != nil {
 		t.Fatal(err, missing)
