@@ -45,7 +45,8 @@ func TestITFRoundTrip(t *testing.T) {
 					t.Errorf("%s, %s: got another behaviour, or several", e.Name, want.Property)
 				}
 				got := search.Result(want.Property)
-				if want.Kind == machine.AlwaysPossible || want.Kind == machine.Witness { // one run cannot violate them
+				// One run cannot violate a witness, and may leave open whether something stays possible.
+				if want.Kind == machine.Witness || want.Kind == machine.AlwaysPossible && got == nil {
 					if got != nil || len(search.LeftOut) != 1 {
 						t.Errorf("%s, %s: got %+v, want it left out", e.Name, want.Property, got)
 					}
