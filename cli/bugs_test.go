@@ -134,7 +134,7 @@ func TestKnownBugs(t *testing.T) {
 		want       string // a pattern for the output with single spaces
 	}{
 		{"right", "check", 12, "NotOne is violated.* Reported in TEST-1: ✗ TEST-1 it is 1 Left open .* ✗ TEST-1.2 it is 2 " +
-			"In no report: ✗ finding-1 it is 3 .* 3 known bugs: 3 found"},
+			"Found with mc: ✗ finding-1 it is 3 .* 3 known bugs: 3 found"},
 		{"right", "check --full", 12, "NotTwo +violated"},
 		{"right", "check --fix on", 0, "✓ TEST-1 .* ✗ TEST-1.2 .* No other violation in 2 scenarios, with the fixes of the open"},
 		{"right", "check --fix on --strict", 12, "NotTwo is violated"},

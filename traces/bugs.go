@@ -96,7 +96,7 @@ func (p *printer) bugsOfSpec(l *result.BugList, o Options) {
 		result.Reported:  plain.Join(" ", "Reported", inReport(l)) + ":",
 		result.LeftOpen:  "Left open by its patch, as the report says:",
 		result.Elsewhere: "In other reports:",
-		result.Ours:      "In no report:",
+		result.Ours:      "Found with mc:",
 	}
 	for _, origin := range []result.Origin{result.Reported, result.LeftOpen, result.Elsewhere, result.Ours} {
 		bugs := bugsWith([]*result.BugList{l}, func(b *result.Bug) bool { return b.Origin == origin })

@@ -28,7 +28,7 @@ const (
 	OnBehaviours              // on the graph of all steps: the property is temporal
 )
 
-// Scope returns the scope of properties of this kind. Searches distinguish properties only by their scope.
+// Scope returns the scope of properties of this kind.
 func (k Kind) Scope() Scope {
 	switch k {
 	case StepInvariant:

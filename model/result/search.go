@@ -15,8 +15,9 @@ type Search struct {
 	Bug     string                `json:"bug,omitempty"`
 	Config  machine.Configuration `json:"config"`
 	Results []Result              `json:"results"` // one for each requested property, in the order of the machine
-	// Fault is a shortest behaviour that ends with a fault of the spec, or nil. The
-	// search ends after the level with the first fault. FaultTrace is the same as text,
+	// Fault is a behaviour that ends with a fault of the spec, or nil. A breadth-first
+	// search ends after the level with the first fault, so it is a shortest one.
+	// FaultTrace is the same as text,
 	// added with checker.Options.Traces.
 	Fault      *Behaviour `json:"-"`
 	FaultTrace *Trace     `json:"fault,omitempty"`

@@ -47,7 +47,7 @@ func (r *rules) changeInNodeTable(d *DN) Change {
 	return Unchanged
 }
 
-// Window measures how long after a registration the first two outcomes can occur.
+// Window measures how long after a registration the first two bugs can occur.
 type Window struct {
 	Ticks  Ticks                 // from its first registration after it returned until it stopped, up to maxWindow
 	DeadAt model.Optional[Ticks] // the value of Ticks when it was marked DEAD

@@ -31,7 +31,7 @@ func TestMaintainer(t *testing.T) {
 	}{
 		{"check --spec install-snapshot", 12, []string{"snapshot", "purges", "nextIndex",
 			"checkpoint", "reload", "Do not restart F", "-o graphs/", "mc explore"}},
-		{"check node-health", 12, []string{"DeadNodeHandler", "✗ HDDS-17067.1 .* In no report: ✗ finding-4", "!recon-network"}},
+		{"check node-health", 12, []string{"DeadNodeHandler", "✗ HDDS-17067.1 .* Found with mc: ✗ finding-4", "!recon-network"}},
 		{"check node-health --full", 12, []string{"recon +recon-network"}},
 		{"check", 12, []string{"(✗ [a-z-]+ [A-Z]+-[0-9]+ [^✗]*found[^✗]*){4}[0-9]+ other known bugs .* --all-bugs", "!finding-"}},
 		{"check --fix=true", 0, []string{

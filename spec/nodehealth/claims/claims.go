@@ -19,7 +19,7 @@ const (
 	recheck = "recheck-before-remove"
 
 	stranded = "NoStrandedReplicaOnDeadNode"
-	outcome2 = "NoEraseByLateDeadline"
+	bug2 = "NoEraseByLateDeadline"
 	missing  = "NoMissingReplicaOnRegisteredNode"
 
 	report = "HDDS-17067"
@@ -35,21 +35,21 @@ var (
 	leaves   = names{"RegisteredNodeLeavesStaleAtNextCheck", "RegisteredNodeLeavesDeadAtNextCheck"}
 	forgets  = names{stranded, "DeadNodeEventuallyForgotten"}
 	impact   = names{"HealthyContainerHasReachableCopy", "FullReplicationIsReal"}
-	outcome1 = slices.Concat(forgets, impact)
-	outcome3 = names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"}
-	firstTwo = slices.Concat(names{stranded}, impact, names{outcome2})
+	bug1 = slices.Concat(forgets, impact)
+	bug3 = names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"}
+	firstTwo = slices.Concat(names{stranded}, impact, names{bug2})
 	// fixed lists the properties that the fix guarantees.
-	fixed = slices.Concat(outcome1, names{outcome2, "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"})
+	fixed = slices.Concat(bug1, names{bug2, "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"})
 )
 
 // All lists the claims. The IDs are stable, so they have gaps.
 var All = []story.Claim{
 	{ID: "1", Source: report,
-		Text: "First outcome: a DEAD datanode registers, its full report adds the records of its replicas, and " +
+		Text: "First bug: a DEAD datanode registers, its full report adds the records of its replicas, and " +
 			"it stops again. The records stay forever, because the datanode was DEAD all the time and no new " +
 			"event is fired.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon", "recon-network"},
-			Violated: outcome1}}},
+			Violated: bug1}}},
 	{ID: "1a", Source: report,
 		Text: "As a result, Recon can show a container as HEALTHY although its only replica is on a dead datanode.",
 		Verdicts: []story.Verdicts{
@@ -63,25 +63,25 @@ var All = []story.Claim{
 	{ID: "2a", Source: report,
 		Text: "The datanode restarts or loses its network.",
 		Refined: "In Recon either is enough. SCM accepts the first heartbeat after a network failure, so the " +
-			"datanode does not register, and the first two outcomes do not occur. The third one does. SCM also lacks " +
+			"datanode does not register, and the first two bugs do not occur. The third one does. SCM also lacks " +
 			"the records if the datanode returns after DeadNodeHandler has run, which is finding-15.",
 		Verdicts: []story.Verdicts{
 			{Scenarios: names{"recon", "recon-network", "scm"},
-				Violated: slices.Concat(outcome1, names{outcome2}, outcome3)},
-			{Scenarios: names{"scm-network"}, Holds: slices.Concat(outcome1, names{outcome2}), Violated: outcome3},
-			{Scenarios: names{"scm-reconnects"}, Holds: outcome3, Violated: names{missing}}}},
+				Violated: slices.Concat(bug1, names{bug2}, bug3)},
+			{Scenarios: names{"scm-network"}, Holds: slices.Concat(bug1, names{bug2}), Violated: bug3},
+			{Scenarios: names{"scm-reconnects"}, Holds: bug3, Violated: names{missing}}}},
 	{ID: "3", Source: report,
-		Text: "Second outcome: a STALE datanode registers shortly before the end of the dead interval. It is marked " +
+		Text: "Second bug: a STALE datanode registers shortly before the end of the dead interval. It is marked " +
 			"DEAD anyway, and the records of its replicas are removed although it is alive.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon"},
-			Violated: names{outcome2}}}},
+			Violated: names{bug2}}}},
 	{ID: "4", Source: report,
-		Text: "Third outcome: the datanode returns while the event of its earlier failure is waiting or being " +
+		Text: "Third bug: the datanode returns while the event of its earlier failure is waiting or being " +
 			"handled, and DeadNodeHandler removes the records of its replicas.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon"},
-			Violated: outcome3}}},
+			Violated: bug3}}},
 	{ID: "4a", Source: report,
-		Text: "The third outcome does not occur if the event has been handled before the datanode registers.",
+		Text: "The third bug does not occur if the event has been handled before the datanode registers.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon"}, Set: afterHandler,
 			Holds: names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"}}}},
 	{ID: "5", Source: report,
@@ -89,25 +89,25 @@ var All = []story.Claim{
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon"},
 			Violated: names{missing}}}},
 	{ID: "6", Source: report,
-		Text: "Updating lastHeartbeatTime at registration prevents the first two outcomes.",
+		Text: "Updating lastHeartbeatTime at registration prevents the first two bugs.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon"}, Fix: names{refresh},
-			Holds: slices.Concat(outcome1, names{outcome2})}}},
+			Holds: slices.Concat(bug1, names{bug2})}}},
 	{ID: "7", Source: report,
 		Text: "It does not prevent the third one: even the records of a datanode that is HEALTHY again are removed.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon"}, Fix: names{refresh},
-			Violated: outcome3}}},
+			Violated: bug3}}},
 	{ID: "8", Source: report,
-		Text: "A second check of the health alone prevents none of the three outcomes, because the datanode still " +
+		Text: "A second check of the health alone prevents none of the three bugs, because the datanode still " +
 			"looks DEAD until its first heartbeat.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon"}, Fix: names{recheck},
 			Violated: slices.Concat(forgets,
-				names{outcome2, "NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"})}}},
+				names{bug2, "NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow"})}}},
 	{ID: "9", Source: report,
 		Text: "The second check only protects a datanode that is no longer DEAD.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon"}, Fix: names{recheck},
 			Holds: names{"NoEraseAfterResurrection"}}}},
 	{ID: "10", Source: report,
-		Text: "Together, the two changes prevent the first two outcomes. They also prevent the third one, except in " +
+		Text: "Together, the two changes prevent the first two bugs. They also prevent the third one, except in " +
 			"a time window that the report mentions.",
 		Verdicts: []story.Verdicts{
 			{Scenarios: names{"scm", "recon"}, Fix: names{"on"}, Holds: fixed},
@@ -135,17 +135,17 @@ var All = []story.Claim{
 	{ID: "16", Source: report,
 		Text: "A shorter wait is harmless.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm"}, Set: set{"queue-delay": 3}, Fix: names{"on"},
-			Holds: names{stranded, outcome2, "NoEraseOutsideCheckWindow"}}}},
+			Holds: names{stranded, bug2, "NoEraseOutsideCheckWindow"}}}},
 	{ID: "19", Source: report,
-		Text: "Rejected: ignoring the full report of a DEAD datanode prevents the first outcome, but loses records " +
+		Text: "Rejected: ignoring the full report of a DEAD datanode prevents the first bug, but loses records " +
 			"even if no DeadNodeHandler is running.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon"}, Fix: names{"ignore-dead-reports"},
 			Holds: names{stranded}, Violated: names{missing, "NoLostRegistrationReport"}}}},
 	{ID: "20", Source: report,
 		Text: "It does not help a datanode that returns while it is STALE either.",
 		Verdicts: []story.Verdicts{
-			{Scenarios: names{"scm"}, Fix: names{"ignore-dead-reports"}, Violated: names{outcome2}},
-			{Scenarios: names{"scm"}, Fix: names{"ignore-dead-reports", recheck}, Violated: names{outcome2}}}},
+			{Scenarios: names{"scm"}, Fix: names{"ignore-dead-reports"}, Violated: names{bug2}},
+			{Scenarios: names{"scm"}, Fix: names{"ignore-dead-reports", recheck}, Violated: names{bug2}}}},
 	{ID: "21", Source: report,
 		Text: "No report of a registration is lost, with and without the fix.",
 		Verdicts: []story.Verdicts{
@@ -195,13 +195,13 @@ var All = []story.Claim{
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm"}, Set: set{"op-changes": 1},
 			Holds: names{"DeadEventOnlyOnTransition"}}}},
 	{ID: "28", Source: report,
-		Text: "Workaround for the first outcome: a change of the operational state fires the event again, and the " +
+		Text: "Workaround for the first bug: a change of the operational state fires the event again, and the " +
 			"records are removed.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm"}, Set: set{"op-changes": "fair"},
 			Holds: names{"DeadNodeEventuallyForgotten"}}}},
 	{ID: "29", Source: report,
 		Text: "If a datanode returns with another address, other ports or another version, its lastHeartbeatTime " +
-			"is updated even without the fix, so the first two outcomes do not occur.",
+			"is updated even without the fix, so the first two bugs do not occur.",
 		Refined: "This is true of the address, and since Ozone 2.0.0 of the version. New ports update nothing in any " +
 			"release up to 2.2.1; HDDS-12991 adds that.",
 		Verdicts: []story.Verdicts{
@@ -211,9 +211,9 @@ var All = []story.Claim{
 			{Scenarios: names{"scm", "ozone-2.2.0"}, Set: set{"changed-ports": true}, Violated: firstTwo},
 			{Scenarios: names{"scm"}, Set: set{"changed-ports": true, "register-compares": "ports"}, Holds: firstTwo}}},
 	{ID: "30", Source: report,
-		Text: "The third outcome still occurs, because a running DeadNodeHandler does not stop.",
+		Text: "The third bug still occurs, because a running DeadNodeHandler does not stop.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm"}, Set: set{"changed-address": "always"},
-			Violated: outcome3}}},
+			Violated: bug3}}},
 	{ID: "31", Source: report,
 		Text: "Without the fix, a registered datanode stays STALE or DEAD until its first heartbeat that updates " +
 			"lastHeartbeatTime.",
@@ -224,7 +224,7 @@ var All = []story.Claim{
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon"}, Fix: names{"on"},
 			Holds: slices.Concat(names{"LiveNodeLeavesDead"}, leaves)}}},
 	{ID: "33", Source: report,
-		Text: "The first two outcomes can occur until the first heartbeat that updates lastHeartbeatTime. In SCM " +
+		Text: "The first two bugs can occur until the first heartbeat that updates lastHeartbeatTime. In SCM " +
 			"this is the initial interval after the registration. Recon first asks for another registration, so it " +
 			"takes a whole heartbeat interval, and after a restart both intervals.",
 		Refined: "In Recon it takes two heartbeat intervals if the network fails again between the " +
@@ -245,18 +245,18 @@ var All = []story.Claim{
 					"DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter3"},
 				Unreachable: names{"StrandedAfter4", "DeclaredDeadAfter4"}}}},
 	{ID: "34", Source: report,
-		Text: "With the fix the first two outcomes never occur.",
+		Text: "With the fix the first two bugs never occur.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm", "recon-network", "recon"}, Set: wider, Fix: names{"on"},
 			Unreachable: names{"StrandedAfter0", "StrandedAfter1", "StrandedAfter2", "StrandedAfter3", "StrandedAfter4",
 				"DeclaredDeadAfter0", "DeclaredDeadAfter1", "DeclaredDeadAfter2", "DeclaredDeadAfter3",
 				"DeclaredDeadAfter4"}}}},
 	{ID: "35", Source: report,
-		Text: "After the first outcome, SCM counts a replica that cannot be read and does not create another one.",
+		Text: "After the first bug, SCM counts a replica that cannot be read and does not create another one.",
 		Verdicts: []story.Verdicts{
 			{Scenarios: names{"scm-pair"}, Violated: names{"FullReplicationIsReal"}},
 			{Scenarios: names{"scm-pair"}, Fix: names{"on"}, Holds: names{"FullReplicationIsReal"}}}},
 	{ID: "35a", Source: report,
-		Text:     "After the other two outcomes, SCM replicates a container that has all its replicas.",
+		Text:     "After the other two bugs, SCM replicates a container that has all its replicas.",
 		Verdicts: []story.Verdicts{{Scenarios: names{"scm-pair"}, Violated: names{missing}}}},
 	{ID: "36", Source: report,
 		Text: "Other datanodes are not affected.",
