@@ -308,7 +308,8 @@ func TestViewAndRefinement(t *testing.T) {
 	for first, want := range map[uint32]result.Verdict{5: result.Holds, 0: result.Violated} {
 		abstract := &model.Spec[clock]{Init: []clock{{first}}, Actions: []model.Action[clock]{model.Do("Tick", func(s *clock) { s.Now++ })}}
 		m := leaseMachine(t, func(s *model.Spec[lease[uint8]]) {
-			s.Properties = []model.Property[lease[uint8]]{model.Refines("Clock", abstract, func(s *lease[uint8]) clock { return clock{uint32(s.Now)} })}
+			now := func(s *lease[uint8]) clock { return clock{uint32(s.Now)} }
+			s.Properties = []model.Property[lease[uint8]]{model.Refines("Clock", abstract, now)}
 		})
 		if r := mustCheck(t.Context(), m, Options{}); r.Fault != nil || r.Result("Clock").Verdict != want {
 			t.Errorf("from %d: got %+v, %v, want %s", first, r.Results, r.Fault, want)

@@ -96,7 +96,8 @@ func TestProblems(t *testing.T) {
 
 func TestClaimsMustName(t *testing.T) {
 	e := entry(func(*model.Spec[state]) {}).With(story.About{Claims: []story.Claim{{
-		ID: "1", Verdicts: []story.Verdicts{{Holds: []string{"Small"}}, {Holds: []string{"Tall"}}, {Scenarios: []string{"big"}, Holds: []string{"Small"}}},
+		ID:       "1",
+		Verdicts: []story.Verdicts{{Holds: []string{"Small"}}, {Holds: []string{"Tall"}}, {Scenarios: []string{"big"}, Holds: []string{"Small"}}},
 	}}})
 	text := reported(t, func(t testing.TB) { Run(t, e) }).text
 	got := text.String()

@@ -13,8 +13,7 @@ import (
 
 type bit struct{ On bool }
 
-func always(*bit) bool { return true }
-func never(*bit) bool  { return false }
+func never(*bit) bool { return false }
 
 // toggle returns a machine that alternates between two states.
 func toggle(t *testing.T, properties ...model.Property[bit]) *machine.Machine {

@@ -19,7 +19,7 @@ const (
 	recheck = "recheck-before-remove"
 
 	stranded = "NoStrandedReplicaOnDeadNode"
-	bug2 = "NoEraseByLateDeadline"
+	bug2     = "NoEraseByLateDeadline"
 	missing  = "NoMissingReplicaOnRegisteredNode"
 
 	report = "HDDS-17067"
@@ -35,8 +35,8 @@ var (
 	leaves   = names{"RegisteredNodeLeavesStaleAtNextCheck", "RegisteredNodeLeavesDeadAtNextCheck"}
 	forgets  = names{stranded, "DeadNodeEventuallyForgotten"}
 	impact   = names{"HealthyContainerHasReachableCopy", "FullReplicationIsReal"}
-	bug1 = slices.Concat(forgets, impact)
-	bug3 = names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"}
+	bug1     = slices.Concat(forgets, impact)
+	bug3     = names{"NoEraseByEarlierDeadEvent", "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"}
 	firstTwo = slices.Concat(names{stranded}, impact, names{bug2})
 	// fixed lists the properties that the fix guarantees.
 	fixed = slices.Concat(bug1, names{bug2, "NoEraseOutsideCheckWindow", "NoEraseAfterResurrection"})
