@@ -104,6 +104,8 @@ func TestDyingWorkers(t *testing.T) {
 		got, want := check(t, server, args+onDisk(t), code), check(t, nowhere, args, code)
 		// With so little memory, there is no search that compares the fixes.
 		want = strings.Replace(want, " ✓ the fix three-way repairs NoGhostConnection", "", 1)
+		// On a busy machine, the first worker may start after the search.
+		got = regexp.MustCompile(`\S+ waiting for workers;? start them with: \S+ worker `).ReplaceAllString(got, "")
 		if got != want {
 			t.Errorf("%s:\ngot  %s\nwant %s", args, got, want)
 		}
