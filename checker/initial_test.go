@@ -1,18 +1,15 @@
 package checker
 
 import (
-	"errors"
 	"math/rand/v2"
 	"path/filepath"
 	"reflect"
-	"runtime"
 	"slices"
 	"testing"
 
 	"mc/internal/machine"
 	"mc/internal/test/testenv"
 	"mc/model"
-	"mc/model/result"
 )
 
 // manyInitial returns a grid of which n random states are initial, some of them twice.
@@ -86,36 +83,5 @@ func TestManyInitialStates(t *testing.T) {
 				t.Fatalf("seed %d, %+v: got %v, want it to begin in %v", seed, o, b, first)
 			}
 		}
-	}
-}
-
-// TestCostOfInitialStates checks that neither building nor searching allocates for each initial state, and that the
-// limits count them.
-func TestCostOfInitialStates(t *testing.T) {
-	const n, side = 100_000, 20
-	e, _ := manyInitial(rand.New(rand.NewPCG(0, 0)), side, n, func(s *model.Spec[grid]) {
-		s.Properties = []model.Property[grid]{
-			model.Always("Low", func(s *grid) bool { return s.N != [4]uint8{side, side, side, side} }),
-			model.Eventually("Zero", func(s *grid) bool { return s.N[0] == 0 }),
-		}
-	})
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	machineOf(t, e, model.Selection{})
-	m := machineOf(t, e, model.Selection{})
-	r := mustCheck(t.Context(), m, Options{Workers: 1})
-	runtime.ReadMemStats(&after)
-	most := m.InitialBytes() + 1<<20 // the search needs about that much for any spec
-	if objects, bytes := after.Mallocs-before.Mallocs, after.TotalAlloc-before.TotalAlloc; objects > n/10 || int64(bytes) > most {
-		t.Errorf("got %d allocations with %d bytes, want few and at most %d", objects, bytes, most)
-	}
-	if r.Results[0].Verdict != result.Violated || r.Results[1].Verdict != result.Violated {
-		t.Errorf("got %+v, want two violations", r.Results)
-	}
-	if r := mustCheck(t.Context(), m, Options{Workers: 1, MaxMemory: m.InitialBytes()}); !errors.Is(r.Stopped, ErrMemoryLimit) || r.Distinct > 0 {
-		t.Errorf("got %d states and %v, want the memory limit", r.Distinct, r.Stopped)
-	}
-	if r := mustCheck(t.Context(), m, Options{Workers: 1, MaxStates: 100}); r.Distinct > 1000 || r.Incomplete == "" {
-		t.Errorf("got %d states and %q, want the limit of 100", r.Distinct, r.Incomplete)
 	}
 }

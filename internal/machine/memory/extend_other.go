@@ -2,9 +2,6 @@
 
 package memory
 
-// Extends reports whether Extend works without a second copy.
-const Extends = false
-
 // extend copies w to a new allocation of the given number of words, and releases w.
 func extend(w []uint64, words int) ([]uint64, error) {
 	longer, err := allocate(words)

@@ -7,9 +7,6 @@ import "golang.org/x/sys/unix"
 // preferHuge requests huge pages. It ignores errors.
 func preferHuge(b []byte) { _ = unix.Madvise(b, unix.MADV_HUGEPAGE) }
 
-// Extends reports whether Extend works without a second copy.
-const Extends = true
-
 // extend grows w to the given number of words. The system may move its pages to a new address, but does not copy them.
 func extend(w []uint64, words int) ([]uint64, error) {
 	if len(w) == 0 {
