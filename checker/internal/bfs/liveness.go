@@ -66,7 +66,7 @@ func (s *search) checkLiveness() {
 func (s *search) checkOnGraph(properties []*liveness.Property, valueBytes int64) {
 	defer s.recoverRecomputing()
 	g := s.graph
-	g.Partial = !s.exhausted || s.summary.Cut > 0
+	g.Partial, g.Checks = !s.exhausted || s.summary.Cut > 0, len(properties)
 	if err := g.SplitByElement(s.ctx); err != nil {
 		s.incomplete = cmp.Or(s.incomplete, err)
 		return

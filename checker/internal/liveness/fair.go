@@ -33,7 +33,7 @@ const endsList = 1 << 31
 // fairComponents returns maximal fair components that violate the property and can be entered: all of them,
 // unless that takes a guess. If ctx ends, it returns those found so far.
 func (g *Graph) fairComponents(ctx context.Context, p *Property, conditions *conditionSet) found {
-	if g.lasting != nil && p.product == nil {
+	if p.product == nil && g.lasting != nil {
 		anywhere := p.fairAmong(ctx, conditions, g.lasting)
 		if anywhere == nil || p.beginsAnywhere {
 			return anywhere
@@ -58,7 +58,7 @@ func (p *Property) fairAmong(ctx context.Context, conditions *conditionSet, stat
 
 // findLasting sets g.lasting to the states that a fair behaviour can visit infinitely often, unless memory or time
 // run out. The loop of every counterexample lies within them, also with more fairness, and most specs have few. So
-// one pass over dropped edges serves all properties. With stored edges it would not pay.
+// one pass serves all properties. With stored edges, that pays only for three or more.
 func (g *Graph) findLasting(ctx context.Context) {
 	p := &Property{g: g, edges: g, monitor: anything, stateLimit: uint32(g.set.Refs()), memory: &account{budget: &g.Budget}}
 	defer p.memory.close()

@@ -32,24 +32,27 @@ type Graph struct {
 	Effort int
 	// Budget limits the memory of the checks.
 	Budget Budget
+	// Checks is the number of properties that will be checked.
+	Checks int
 	// Partial reports whether some states were not expanded, because they are outside the bound or the
 	// search ended before.
 	Partial bool
 
-	m          *machine.Machine
-	set        *seen.Set
-	isExpanded memory.Bits // by node
-	edgesAt    []uint64    // by node: position of its edges
-	dropped    *recomputer // nil while the edges are stored
-	lasting    memory.Bits // by node, or nil: see findLasting
-	chunkBytes int
-	streams    []*stream
-	declared   []machine.Condition
-	byElement  bool      // some action is fair for each element
-	splitter   *splitter // set by SplitByElement
-	classes    []class
-	classOf    []uint32     // by label
-	usedBytes  atomic.Int64 // bytes of edges and positions
+	m           *machine.Machine
+	set         *seen.Set
+	isExpanded  memory.Bits // by node
+	edgesAt     []uint64    // by node: position of its edges
+	dropped     *recomputer // nil while the edges are stored
+	lasting     memory.Bits // by node, or nil: see findLasting
+	lastingOnce sync.Once
+	chunkBytes  int
+	streams     []*stream
+	declared    []machine.Condition
+	byElement   bool      // some action is fair for each element
+	splitter    *splitter // set by SplitByElement
+	classes     []class
+	classOf     []uint32     // by label
+	usedBytes   atomic.Int64 // bytes of edges and positions
 
 	findInitial sync.Once
 	initialRefs []uint32

@@ -87,8 +87,8 @@ func (p *Property) checkFormula(ctx context.Context, exhausted bool, r *result.R
 		return nil
 	}
 	conditions := p.declaredConditions()
-	if g.dropped != nil && p.product == nil && len(conditions.all) > 0 {
-		g.dropped.lastingOnce.Do(func() { g.findLasting(ctx) })
+	if (g.dropped != nil || g.Checks > 2) && p.product == nil && len(conditions.all) > 0 {
+		g.lastingOnce.Do(func() { g.findLasting(ctx) })
 	}
 	components := g.fairComponents(ctx, p, conditions)
 	if components != nil && property.Step != nil { // testing all steps takes time, so it is done only now

@@ -20,8 +20,6 @@ type recomputer struct {
 	// to it. They are on the heap, because a reader may outlive its entry.
 	recent []recentEdges
 	free   []byte // for the next edges
-
-	lastingOnce sync.Once // for findLasting
 }
 
 type recentEdges struct {
@@ -35,6 +33,9 @@ const recentNodes, pieceBytes = 1 << 12, 1 << 10
 // concurrently with other methods than Bytes.
 func (g *Graph) DropEdges(steps StepsFunc) {
 	g.releaseEdges()
+	if g.lasting == nil {
+		g.lastingOnce = sync.Once{} // there may be room for findLasting now
+	}
 	g.usedBytes.Store(int64(len(g.isExpanded)) * memory.WordBytes)
 	state := memory.Bytes(make([]uint64, g.m.StateBytes/memory.WordBytes))
 	g.dropped = &recomputer{steps: steps, state: state, recent: make([]recentEdges, recentNodes)}
