@@ -185,9 +185,8 @@ func (m *Machine) remember() {
 func (m *Machine) verify() {
 	m.restore()
 	if b := m.build; b.digest != 0 && !process.verified && b.of.fault == nil {
-		now := m.digest()
 		// If the digest changes even without a build, the spec is not deterministic, which a search reports.
-		if now != 0 && now != b.digest && now == m.digest() {
+		if now := m.digest(); now != 0 && now != b.digest && m.keepsDigest(now) {
 			b.of.fault = stickyFault()
 		}
 	}

@@ -37,6 +37,21 @@ func (m *Machine) digest() uint64 {
 	}
 }
 
+// keepsDigest reports whether the digest of m is sum again and again. A few repetitions would not do: a range over a
+// small map begins with the same key in up to 7 of 8 cases.
+func (m *Machine) keepsDigest(sum uint64) bool {
+	end := time.Now().Add(digestTime)
+	for range 256 {
+		if m.digest() != sum {
+			return false
+		}
+		if time.Now().After(end) {
+			break
+		}
+	}
+	return true
+}
+
 // hashSample takes the oldest and the newest state that it has found in turn, so that the sample is both broad and deep.
 func (m *Machine) hashSample() uint64 {
 	var h maphash.Hash

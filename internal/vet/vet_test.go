@@ -351,3 +351,21 @@ func TestLargeScenarios(t *testing.T) {
 		t.Errorf("got %v, %q, want a finding", r.Diagnostics, r.Incomplete)
 	}
 }
+
+// The order of a small map is often the same several times in a row. That must not look like a build function that
+// keeps a value.
+func TestMapOrderIsNotBlamedOnBuild(t *testing.T) {
+	two := map[Number]bool{2: true, 3: true}
+	for range testenv.Size(40, 1000) {
+		found := vetted(t, func(s spec) {
+			s.act(model.Act("Rise", up, func(s *S) {
+				for s.N = range two {
+					break
+				}
+			}))
+		})
+		if len(found) != 1 || !strings.Contains(found[0].Text, "Rise: not deterministic") {
+			t.Fatalf("got %v", found)
+		}
+	}
+}
