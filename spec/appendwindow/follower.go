@@ -67,7 +67,7 @@ func (r *rules) appendEntriesAsync(s *State, request Request) UnsentReply {
 	case r.appendChain || r.ackAfterFlush: // FIX of finding-5; the append chain has the same effect
 		reply.Awaits = s.LastAccepted
 		story.Say(s, follower, "has it already; will reply once %d is flushed", reply.Awaits)
-	default: // BUG: without new entries, appendImpl returns no future to wait for
+	default: // BUG, finding-5: without new entries, appendImpl returns no future to wait for
 		story.Say(s, follower, "has it already; waits for no flush")
 		if request.Last > s.FlushIndex {
 			story.Faulty(s, "finding-5")

@@ -81,7 +81,7 @@ func (r *rules) answerHeartbeat(s *State) {
 			s.Heartbeat.Index = match
 			story.Say(s, follower, "acknowledges %d", match)
 		} else if match > s.MatchIndex && s.UnsentReplies.Empty() && s.Replies.Empty() {
-			// BUG: the reply has no matchIndex, and no other reply is on its way
+			// BUG, finding-8: the reply has no matchIndex, and no other reply is on its way
 			story.Say(s, follower, "does not acknowledge %d", match)
 			story.Faulty(s, "finding-8")
 		}

@@ -5,7 +5,7 @@ import (
 	"mc/model/story"
 )
 
-// leaderActions returns the leader's purge, and what it can do to the appender.
+// leaderActions returns the leader's purge, and the restart of the appender that it can cause.
 func (r *rules) leaderActions() []model.Action[State] {
 	start := model.Between[Index]("start", 1, int(r.highestIndex))
 	lacksPrevious := func(s *State) bool { return r.wantsToSend(s) && !s.knowsPrevious() }

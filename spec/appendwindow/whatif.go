@@ -5,8 +5,8 @@ import (
 	"mc/model/story"
 )
 
-// whatIf holds the settings that only claims need. With their defaults, a request has one entry and arrives before
-// its timeout, and neither the leader nor the log worker stops.
+// whatIf holds the settings that the report's trigger does not need. With their defaults, a request has one entry and
+// arrives before its timeout, and neither the leader nor the log worker stops.
 type whatIf struct {
 	batch                        Index
 	mostEarlyTimeouts            uint8

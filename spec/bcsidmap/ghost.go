@@ -11,7 +11,7 @@ type Ghost struct {
 	Undetected     bool                      // a restart has not detected a loss or a corruption
 }
 
-// ContainerGhost records what has happened to a container.
+// ContainerGhost records what has happened to a container. Properties read it, and so do the guards of disk faults.
 type ContainerGhost struct {
 	Covered   bool // the last snapshot covers a write to it, which no replay restores
 	Lost      bool // the disk has lost it

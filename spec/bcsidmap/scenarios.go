@@ -5,13 +5,12 @@ import (
 	"mc/spec/internal/terms"
 )
 
-// Short names for the tables of scenarios and bugs.
 type (
 	names = []string
 	set   = story.Settings
 )
 
-// scenarios differ in the clients. All but one of them have a single container.
+// scenarios differ in the clients and the faults. All but one of them have a single container.
 var scenarios = append([]story.Scenario{
 	{Name: "putblock-with-raft", Set: set{"writer-1": Raft}, Default: true,
 		Doc: "one stream whose PutBlocks go through Raft"},

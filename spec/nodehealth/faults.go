@@ -57,7 +57,7 @@ func (r *rules) reinitialize(s *State) {
 	story.Say(s, r.server, "installs a DB snapshot")
 	if r.keepReplicasOnReload { // FIX of finding-4
 		story.Say(s, r.server, "keeps its records of replicas")
-	} else { // BUG
+	} else { // BUG of finding-4
 		story.Say(s, r.server, "drops all its records of replicas")
 		for _, n := range r.nodes.Values {
 			d := &s.DN[n]
@@ -76,7 +76,7 @@ func (r *rules) reinitialize(s *State) {
 // loadExistingNodes models ReconNodeManager.loadExistingNodes, which calls register for each datanode in Recon's node
 // table. Once register updates lastHeartbeatTime, that makes dead datanodes look alive.
 func (r *rules) loadExistingNodes(s *State) {
-	if r.skipKnownOnReload { // FIX
+	if r.skipKnownOnReload { // FIX: the third part of the patch
 		return
 	}
 	for _, n := range r.nodes.Values {

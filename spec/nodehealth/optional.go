@@ -7,7 +7,7 @@ import (
 	"mc/model/story"
 )
 
-// findingProperties returns the optional properties that findings 4, 15 and 17 violate.
+// findingProperties returns the optional properties that finding-4, finding-15 and finding-17 violate.
 func (r *rules) findingProperties() []model.Property[State] {
 	onlyReal := func(s *State, n Node) bool { return s.DN[n].Disk.Contains(s.DN[n].Replicas) }
 	return []model.Property[State]{

@@ -7,7 +7,7 @@ import (
 	"mc/model/story"
 )
 
-// This file has the way of a replica from the disk of a datanode to the server's records.
+// This file follows a replica from the disk of a datanode to the server's records.
 
 func (r *rules) canCreate(s *State, n Node, c Container) bool {
 	return s.DiskChanges < r.maxDiskChanges && s.DN[n].Up && !s.DN[n].Disk.Has(c)

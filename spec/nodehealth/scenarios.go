@@ -5,7 +5,6 @@ import (
 	"mc/spec/internal/terms"
 )
 
-// Short names for the tables of scenarios and bugs.
 type (
 	names = []string
 	set   = story.Settings

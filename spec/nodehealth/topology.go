@@ -45,7 +45,7 @@ func (r *rules) updateNode(s *State, n Node, change Change) {
 		d.Topology.Outside = false
 		d.Topology.WithoutRack.Add(old)
 		story.Say(s, r.server, "puts it into the topology")
-	default: // BUG
+	default: // BUG of finding-11
 		d.Topology.WithoutRack.Add(d.Info)
 		story.Say(s, r.server, "leaves it without a rack")
 		story.Faulty(s, "finding-11")
@@ -110,7 +110,7 @@ func topologyRemove(s *State) {
 		t.Outside = true
 		t.WithoutRack.Add(s.Handler.Info)
 		story.Say(s, deadHandler, "removes %v from the topology", n)
-		if health := s.DN[n].Health; health <= ReadOnly && !hasReadOnlyEvent(s, n) { // BUG: it has returned
+		if health := s.DN[n].Health; health <= ReadOnly && !hasReadOnlyEvent(s, n) { // BUG of finding-16: it is back
 			story.Say(s, deadHandler, "%v is %v", n, health)
 			story.Faulty(s, "finding-16")
 		}
@@ -132,7 +132,7 @@ func (r *rules) fireReadOnlyNode(s *State, n Node) {
 		d.Topology.ReadOnlyEvents.Push(d.Info)
 		story.Say(s, stateManager, "fires HEALTHY_READONLY_NODE")
 		story.Send(s, readOnlyHandler, "HEALTHY_READONLY_NODE %v", n)
-	case d.Topology.Outside: // BUG
+	case d.Topology.Outside: // BUG of finding-7
 		story.Say(s, stateManager, "fires HEALTHY_READONLY_NODE, for which Recon has no handler")
 		story.Faulty(s, "finding-7")
 	}

@@ -7,7 +7,7 @@ import (
 	"mc/model/story"
 )
 
-// whatIf holds the settings that only claims need: fixes that the report rejects, and measurements.
+// whatIf holds the settings that the report's trigger does not need: rejected fixes, rare events and measurements.
 type whatIf struct {
 	recheckWithoutMonitor, monitorWithoutRecheck, ignoreDeadReports bool
 	syncChangedAddress, measureWindows, lastStopIsFinal             bool

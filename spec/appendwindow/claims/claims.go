@@ -4,7 +4,6 @@ package claims
 
 import "mc/model/story"
 
-// Short names for the table below.
 type (
 	names = []string
 	set   = story.Settings
@@ -12,7 +11,7 @@ type (
 
 const report = "RATIS-2145"
 
-// In these configurations the leader sends entries again, and requests of a broken stream still arrive.
+// With these settings the leader sends entries again, and requests of a broken stream still arrive.
 var (
 	// Two requests are in transit, of up to two entries each.
 	oldStreamTwo = set{"window": 2, "entries": 2, "batch": 2, "early-timeouts": 1, "resets": 1, "old-stream": 2}

@@ -10,7 +10,7 @@ import (
 	"mc/spec/internal/messages"
 )
 
-// droppedWritesSignature recognises finding 3 of docs/bugs.md.
+// droppedWritesSignature recognises finding-3.
 //
 // A reload clears the queue of the log worker. The futures of the dropped writes never complete, and since
 // Ratis 3.1.3 all later appends wait for them. Nothing is logged but the leader's timeouts.
@@ -45,7 +45,7 @@ type reloadHistory struct {
 // timeouts that may follow one that the logs lack.
 func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 	var all []*reloadHistory
-	last := map[string]*reloadHistory{} // by follower
+	last := map[string]*reloadHistory{}
 	for _, e := range in.Events {
 		key := messages.Follower(e)
 		r := last[key]
@@ -53,7 +53,7 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 		case e.Is(msgFlushIndex): // the log worker's first line in a reload
 			last[key] = &reloadHistory{follower: e.Get("follower"), flushIndexSet: e}
 			all = append(all, last[key])
-		case r == nil: // no reload of this follower so far
+		case r == nil:
 		case e.Is(messages.FollowerStart):
 			delete(last, key) // what follows a restart is not due to the reload
 		case e.Is(msgCloseSegment):
@@ -64,7 +64,7 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 			r.purged = cmp.Or(r.purged, e)
 		case e.Is(messages.AppendFailure, messages.SegmentStart):
 			r.appended = cmp.Or(r.appended, e)
-		// The only pattern left is msgTimeout. Count the timeouts of entries after the snapshot.
+			// msgTimeout, of an entry after the snapshot.
 		case e.Int("index") > r.flushIndexSet.Int("index"):
 			r.timeouts.Add(e)
 		}
@@ -81,12 +81,12 @@ func findDroppedWrites(in *logs.Logs) (found []logs.Diagnosis) {
 // unexplainedTimeouts finds followers that may hang since a reload that the logs do not show: the leader's requests
 // time out until its log ends, and the follower's own log is missing or begins too late.
 func unexplainedTimeouts(in *logs.Logs) (found []logs.Diagnosis) {
-	logSuffices := map[string]bool{}        // by follower: its own log goes back to a reload or a start
-	lastTimeout := map[string]*logs.Event{} // by follower
+	// Both maps are by follower. Its own log suffices if that goes back to a start or a reload.
+	logSuffices := map[string]bool{}
+	lastTimeout := map[string]*logs.Event{}
 	for _, e := range in.Events {
 		key := messages.Follower(e)
 		switch {
-		// A reload logs msgFlushIndex.
 		case e.Is(messages.FollowerStart, msgFlushIndex):
 			logSuffices[key] = true
 			delete(lastTimeout, key)

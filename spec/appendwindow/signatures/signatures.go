@@ -65,8 +65,8 @@ func lastEntry(e *logs.Event) int {
 	return e.Int("index")
 }
 
-// An appenderHistory is what the logs show of the GrpcLogAppender for one follower: the leader's thread that sends it
-// entries. A hang begins with a series of timeouts of its requests.
+// An appenderHistory is what the logs show of the GrpcLogAppender for one follower. A hang begins with a series of
+// timeouts of its requests.
 type appenderHistory struct {
 	leader, group, follower string
 
@@ -81,7 +81,7 @@ func (a *appenderHistory) timingOut() bool { return a.first != nil }
 // findHang returns a diagnosis for each series of timeouts that may be a hang, or else one for the logs as a whole.
 func findHang(in *logs.Logs) []logs.Diagnosis {
 	var found []logs.Diagnosis
-	appenders := map[string]*appenderHistory{} // by follower
+	appenders := map[string]*appenderHistory{}
 	// endSeries ends the appender's series of timeouts, if it has one. end is nil if the logs end first.
 	endSeries := func(a *appenderHistory, end *logs.Event) {
 		if a.timingOut() && a.mayHaveHung(end) {

@@ -5,7 +5,6 @@ import (
 	"mc/model/story"
 )
 
-// Short names for the tables below.
 type (
 	names = []string
 	set   = story.Settings
@@ -16,7 +15,6 @@ const (
 	ours   = story.Ours
 )
 
-// The names of the scenarios.
 const (
 	withRaft       = "putblock-with-raft"
 	twoWithRaft    = "two-streams-with-raft"
@@ -221,7 +219,7 @@ var All = []story.Claim{
 			{Scenarios: names{withRaft, withoutRaft}, Fix: names{"readd-on-start"}, Holds: names{"CanReturnToMap"}}}},
 }
 
-// Configurations of the claims 21 and 22.
+// The settings of the claims 21 and 22.
 var (
 	corrupt = set{"crashes": 2, "log": 4, "corrupt-bcsid": true}
 	lost    = set{"crashes": 2, "log": 4, "lose-container": true, "no-witnessed-table": true}

@@ -42,7 +42,7 @@ var (
 func findFailedUpdates(in *logs.Logs) []logs.Diagnosis {
 	patterns := patternsByMessage(in)
 	lastStart := map[string]*logs.Event{} // by log: a pipeline loads its snapshot when it starts
-	var failure *logs.Event               // the first one
+	var failure *logs.Event
 	for _, e := range in.Events {
 		switch {
 		case e.Is(msgSnapshotLoaded):
@@ -73,8 +73,8 @@ type messageID struct {
 	line int
 }
 
-// patternsByMessage returns all patterns that each log message matches. A message can match several, such as an error
-// and a line of its stack trace, and in.Events then has a separate event for each.
+// patternsByMessage returns the patterns that each message matches. An error and a line of its stack trace are one
+// message, but two events.
 func patternsByMessage(in *logs.Logs) map[messageID][]*logs.Pattern {
 	patterns := map[messageID][]*logs.Pattern{}
 	for _, e := range in.Events {

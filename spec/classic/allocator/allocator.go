@@ -99,7 +99,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Fairness: []model.Fairness{{Name: "client", Strength: strength, Actions: []string{"Allocate"}, Per: "client"}},
 		Properties: []model.Property[State]{
 			model.Always("Exclusive", func(s *State) bool {
-				// The sizes of the three clients' sets add up to that of their union only if the sets are disjoint.
+				// The sizes add up to that of the union only if the sets are disjoint.
 				return s.held().Len() == s.Has[0].Len()+s.Has[1].Len()+s.Has[2].Len()
 			}).Doc("no resource is held by two clients"),
 			model.ForEach(who, func(c Client) model.Property[State] {

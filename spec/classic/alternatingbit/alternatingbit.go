@@ -111,7 +111,7 @@ func transfer(values model.Param[Value]) *model.Spec[Ends] {
 	}}
 	// At the start all three bits agree, and the sender and the receiver each have any value.
 	for _, bit := range []Bit{0, 1} {
-		for _, v := range model.Functions[[2]Value](2, values.Values...) { // all pairs of values
+		for _, v := range model.Functions[[2]Value](2, values.Values...) {
 			spec.Init = append(spec.Init, Ends{Sending: Packet{bit, v[0]}, Acked: bit, Received: Packet{bit, v[1]}})
 		}
 	}

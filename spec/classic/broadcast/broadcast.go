@@ -95,7 +95,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Properties: []model.Property[State]{
 			model.EveryStep("Unforged", func(s, next *State) bool {
 				if !reached(s, Echoed).Empty() {
-					return true // the broadcast has started already
+					return true
 				}
 				// The first correct process that sends an echo must have heard the broadcaster.
 				return reached(s, Told).Contains(reached(next, Echoed))

@@ -61,7 +61,7 @@ type State struct {
 // earlier ballots. If any of them has voted, the latest of these votes must be for v.
 func (s *State) safe(quorums []model.Set[Acceptor, uint8], b Ballot, v Value) bool {
 	for _, q := range quorums {
-		promises, latest := 0, Message{} // latest is the promise that reports the latest vote
+		promises, latest := 0, Message{}
 		for m := range s.Sent.All() {
 			if m.Kind == Promise && m.Ballot == b && q.Has(m.Acceptor) {
 				promises++

@@ -76,8 +76,8 @@ var Entry = model.Define("paxos-commit", "Paxos commit of Gray and Lamport", bui
 
 // build returns Paxos commit. The actions have the names of the paper.
 func build(c *model.Config) *model.Spec[State] {
-	const noProposal = Working // the initial value of Proposed[b]
-	const ownBallot = 0        // of the resource manager; it needs no promises
+	const noProposal = Working
+	const ownBallot = 0 // of the resource manager; it needs no promises
 	n := c.Int("rms", 1, 1, maxRMs, "resource managers")
 	acceptors := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors; more than half are a quorum")
 	lastBallot := c.Int("ballots", 1, 0, maxBallots-1, "ballots beyond 0")

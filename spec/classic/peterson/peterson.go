@@ -51,7 +51,7 @@ func (l Line) String() string {
 		return "critical"
 	}
 	step := [...]string{rise: "goes to", yield: "names itself on", wait: "waits on"}[l%3]
-	level := (l + 2) / 3 // the lines 1 to 3 belong to level 1, and so on
+	level := (l + 2) / 3
 	return fmt.Sprintf("%s level %d", step, level)
 }
 
@@ -128,7 +128,7 @@ func actions(n int) []model.Action[State] {
 				return procs.Every(func(q Proc) bool { return s.At[q].level() < level || q == p })
 			},
 			func(s *State, p Proc) {
-				if s.At[p].level() == n-1 { // the last level
+				if s.At[p].level() == n-1 {
 					s.At[p] = Critical
 				} else {
 					s.At[p]++

@@ -5,7 +5,7 @@
 // is black: then the sum may be wrong, and another round is needed.
 //
 // The spec teaches refinement. An abstract spec says what termination detection is, without ring,
-// token or colours. Implements checks that every step of the algorithm is allowed there.
+// token or colours. The property Implements says that every step of the algorithm is allowed there.
 package safra
 
 import "mc/model"

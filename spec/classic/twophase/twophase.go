@@ -47,7 +47,7 @@ type State struct {
 // Entry is the spec.
 var Entry = model.Define("two-phase", "two-phase commit of Gray and Lamport", build)
 
-// build returns two-phase commit.
+// build returns the spec. At the start all managers are working, and nothing is sent.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("rms", 3, 1, maxRMs, "resource managers")
 	rms := model.Below[RM]("rm", n)

@@ -6,7 +6,6 @@ import (
 	"mc/model/story"
 )
 
-// Short names for the tables below.
 type (
 	names = []string
 	set   = story.Settings
@@ -41,7 +40,6 @@ var tiny = set{"last": 3, "indices": 4}
 // twoLeaders lets each peer purge, and lead after the other.
 var twoLeaders = set{"leader-changes": 2, "purges": 2, "last": 4, "entries": 1}
 
-// peerDown is the configuration of claim 27.
 var peerDown = tiny.With(set{"peer-down": true})
 
 // All lists the statements of the report and our own that support docs/bugs.md.

@@ -8,10 +8,7 @@ import (
 	"mc/spec/internal/messages"
 )
 
-// This file has what else can go wrong around a snapshot installation: the findings 1 and 2 of docs/bugs.md,
-// and RATIS-2507.
-
-// doubleApplySignature recognises finding 1.
+// doubleApplySignature recognises finding-1.
 //
 // OM replaces its DB while Ratis still applies entries. It terminates at the first transaction that meets the
 // closed DB, or that is older than the checkpoint.
@@ -33,7 +30,7 @@ var (
 	msgIndexDecrease = logs.Message("newTermIndex = (t:{term}, i:{index}) < oldTermIndex = (t:{oldTerm}, i:{old})")
 )
 
-// omProgress is how far an Ozone Manager (OM) has come in its last installation of a checkpoint, according to its log.
+// omProgress is how far an OM has come in its last installation of a checkpoint, according to its log.
 type omProgress struct {
 	name     string
 	began    *logs.Event // it has begun to install a checkpoint
@@ -94,7 +91,7 @@ func findDoubleApply(in *logs.Logs) (found []logs.Diagnosis) {
 	return found
 }
 
-// failedChainSignature recognises finding 2.
+// failedChainSignature recognises finding-2.
 //
 // An append that the follower accepted before an installation fails after the reload. Since Ratis 3.1.3, all
 // later appends wait for it, and fail with its exception.
@@ -121,7 +118,7 @@ type chainHistory struct {
 	failures     logs.Series // of requests, since failedAppend
 }
 
-// addFailure records e, a log line about a failed append or a failed AppendEntries request.
+// addFailure records e, a message about a failed append or a failed AppendEntries request.
 func (c *chainHistory) addFailure(e *logs.Event) {
 	switch {
 	case e.Repeated(): // the line only sums up earlier ones
@@ -182,7 +179,7 @@ func findFailedChain(in *logs.Logs) (found []logs.Diagnosis) {
 			if c.reload == nil {
 				c.reload = e
 			}
-		default: // the signature's other patterns are failures
+		default: // the other patterns are failures
 			c.addFailure(e)
 		}
 		chains[follower] = c

@@ -12,7 +12,7 @@ import (
 	"mc/spec/internal/messages"
 )
 
-// All has a signature for each bug.
+// All has the signatures of HDDS-17573, finding-1, finding-2 and RATIS-2507.
 var All = []story.Signature{signature, doubleApplySignature, failedChainSignature, segmentGapSignature}
 
 // signature recognises HDDS-17573.
@@ -134,8 +134,8 @@ func findUnreadResults(in *logs.Logs) (found []logs.Diagnosis) {
 	return found
 }
 
-// addFailureIfOwn records a log message about a failed installation as the result of i. It does nothing if i has a
-// result already, or if the message is not from the log of i's follower.
+// addFailureIfOwn records a failed installation as the result of i, if i has none and the message is from the log of
+// its follower.
 func (i *installation) addFailureIfOwn(failure *logs.Event) {
 	// Only the follower logs rejected AppendEntries and the start of the installation, so either identifies its log.
 	byFollower := cmp.Or(i.rejections.Last, i.begin)

@@ -2,9 +2,6 @@ package ratis
 
 import "mc/model"
 
-// This file has the rules of the leader's appender that both specs need, so that a change reaches both. In all of them,
-// the log begins with entry 1, and index 0 means none.
-
 type index interface{ ~int8 | ~uint8 }
 
 // NextIndexForInconsistency models LogAppenderBase.getNextIndexForInconsistency. The follower asks for the entry

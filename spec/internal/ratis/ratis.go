@@ -1,4 +1,5 @@
-// Package ratis holds what the specs of Apache Ratis share: its terms and the order of its releases.
+// Package ratis holds what the specs of Apache Ratis share: its terms, the order of its releases, and the rules by
+// which the leader's appender sets nextIndex. In those, the log begins with entry 1, and index 0 means none.
 package ratis
 
 import (
@@ -8,8 +9,7 @@ import (
 	"mc/spec/internal/release"
 )
 
-// Before reports whether release a is older than release b. Both have three numbers, such as "3.1.3". They compare
-// like versions of Go, so it uses go/version.
+// Before reports whether release a is older than release b. Both have three numbers, such as "3.1.3".
 func Before(a, b string) bool { return version.Compare("go"+a, "go"+b) < 0 }
 
 // Since returns the scenarios of the releases of Ozone that contain this release of Ratis or a later one.

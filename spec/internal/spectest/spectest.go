@@ -70,7 +70,7 @@ func CheckSymmetry(t *testing.T, e *model.Entry, on model.Selection, maxPercent 
 	t.Helper()
 	m := machinetest.New(t, e, on)
 	var o checker.Options
-	for _, p := range m.Requested(nil) { // the properties that are checked by default
+	for _, p := range m.Requested(nil) {
 		if !m.Properties[p].Kind.Temporal() {
 			o.Properties = append(o.Properties, p)
 		}

@@ -7,7 +7,6 @@ import (
 	"mc/model/story"
 )
 
-// Short names for the tables below.
 type (
 	names = []string
 	set   = story.Settings

@@ -62,7 +62,6 @@ func serversOf(in *logs.Logs) (servers []*server, strayAudits []*source) {
 	return servers, strayAudits
 }
 
-// only returns the logs with the events for which keep is true.
 func only(in *logs.Logs, keep func(*logs.Event) bool) *logs.Logs {
 	part := *in
 	part.Events = slices.DeleteFunc(slices.Clone(in.Events), func(e *logs.Event) bool { return !keep(e) })

@@ -1,4 +1,4 @@
-// Package signatures recognises HDDS-17067 and finding-15 in log files.
+// Package signatures recognises the bugs of node-health in log files, for mc logs.
 package signatures
 
 import (
@@ -11,7 +11,7 @@ import (
 	"mc/spec/internal/messages"
 )
 
-// All lists the signatures of the spec node-health.
+// All has the signatures of HDDS-17067 and finding-15.
 var All = []story.Signature{signature, reconnection}
 
 // signature recognises HDDS-17067.
@@ -155,13 +155,11 @@ func findReconnections(in *logs.Logs) (found []logs.Diagnosis) {
 	return found
 }
 
-// isAudit reports whether an event is from SCM's audit log.
 func isAudit(e *logs.Event) bool { return e.Is(msgSCMRegister, msgSCMHeartbeat) }
 
 // isFromTableLoad reports whether e is a registration that no datanode has requested. While Recon loads its table of
-// datanodes, it logs one for each that is registered already. loadEnds has the lines that end these loads.
+// datanodes, it logs one for each that is registered already, in the same file as one of loadEnds and just before it.
 func isFromTableLoad(e *logs.Event, loadEnds []*logs.Event) bool {
-	// Such a registration is in the same file as the end of a load, and at most a few seconds before it.
 	return e.Is(msgReconRegister) && slices.ContainsFunc(loadEnds, func(end *logs.Event) bool {
 		return end.File == e.File && end.Line > e.Line && end.Time.Sub(e.Time) < sameRequest
 	})
@@ -196,7 +194,7 @@ func (s *server) histories() (all []*history) {
 			}
 		}
 		name := e.Get("datanode")
-		if name == "" || isFromTableLoad(e, tableLoads) { // no datanode is named, or it has sent nothing
+		if name == "" || isFromTableLoad(e, tableLoads) {
 			continue
 		}
 		if id, isHost := ids[name]; isHost {
@@ -239,7 +237,6 @@ func (h *history) at(i int) *logs.Event {
 	return h.events[i]
 }
 
-// between returns the time from the i-th event to the j-th.
 func (h *history) between(i, j int) time.Duration { return h.events[j].Time.Sub(h.events[i].Time) }
 
 // diagnosis returns a diagnosis of the datanode with this evidence, and no answer yet. Nil events are left out.
