@@ -68,7 +68,7 @@ func ExampleCheck_simulation() {
 	// Output: violated incomplete
 }
 
-// A limit is no error. It leaves the run incomplete.
+// A limit is no error. It leaves the search incomplete.
 func ExampleCheck_limit() {
 	search, err := checker.Check(context.Background(), newAccount(), checker.Options{MaxMemory: 1})
 	fmt.Println(err, search.Passed(), errors.Is(search.Stopped, checker.ErrMemoryLimit))

@@ -31,14 +31,14 @@ func allProperties(m *machine.Machine) []int {
 	return all
 }
 
-// figures returns the parts of a run that must not depend on the number of workers.
+// figures returns the parts of a search that must not depend on the number of workers.
 func figures(r *result.Search) result.Search {
 	f := *r
 	f.Seconds, f.MemoryBytes, f.Results = 0, 0, slices.Clone(r.Results)
 	return f
 }
 
-// copyCoverage makes runs comparable of which one has no coverage.
+// copyCoverage lets a test compare two searches of which only one has coverage.
 func copyCoverage(to, from *result.Search) {
 	to.Fields = from.Fields
 	for i, c := range from.Actions {
@@ -46,7 +46,7 @@ func copyCoverage(to, from *result.Search) {
 	}
 }
 
-// mustCheck calls Check and panics if the options cannot be combined.
+// mustCheck calls Check and panics if it returns an error.
 func mustCheck(ctx context.Context, m *machine.Machine, o Options) *result.Search {
 	r, err := Check(ctx, m, o)
 	if err != nil {

@@ -41,7 +41,6 @@ func randomNaiveFormula(r *rand.Rand, depth int) *naiveFormula {
 	return f
 }
 
-// number numbers the temporal parts of f.
 func (f *naiveFormula) number(all *[]*naiveFormula) {
 	for _, p := range f.parts {
 		p.number(all)
@@ -52,7 +51,6 @@ func (f *naiveFormula) number(all *[]*naiveFormula) {
 	}
 }
 
-// formula translates f for package model.
 func (f *naiveFormula) formula() model.Formula[random] {
 	switch f.op {
 	case "now":
@@ -95,7 +93,7 @@ func (f *naiveFormula) after(n naiveNode) func(truth int) bool {
 
 func anyTruth(int) bool { return true }
 
-// truths returns those of the allowed truths that are possible in a state.
+// truths returns the allowed truths that are possible in a state.
 func (f *naiveFormula) truths(state string, allowed func(int) bool) (all []int) {
 	if f == nil {
 		return []int{0}
@@ -229,7 +227,6 @@ func agreeOnFormula(t *testing.T, seed uint64, f *naiveFormula, formula model.Fo
 	return &res
 }
 
-// TestNaiveCheckerAgreesOnFormulas checks random temporal formulas on random machines.
 func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
 	seeds := testenv.Size(600, 6000)
 	violated, longest, lost := 0, 0, 0
@@ -262,7 +259,6 @@ func naiveImplies(f, g *naiveFormula) *naiveFormula {
 	return naiveOp("not", naiveOp("and", f, naiveOp("not", g)))
 }
 
-// memberShapes is the number of the usual formulas about one process.
 const memberShapes = 10
 
 // member returns one of the usual formulas about the predicates p and q of a process.

@@ -14,7 +14,6 @@ import (
 	"mc/model/result"
 )
 
-// abstracted is the state of an abstract machine.
 type abstracted struct {
 	Small bool
 	N     uint32

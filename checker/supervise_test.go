@@ -13,8 +13,8 @@ import (
 	"mc/model/result"
 )
 
-// TestWatchdog checks that a search ends if a function hangs. It must report the
-// function, the state and the earlier discoveries.
+// TestWatchdog checks that a search ends if a function hangs. It must report the function, the state and the earlier
+// verdicts.
 func TestWatchdog(t *testing.T) {
 	for _, c := range []struct {
 		name  string

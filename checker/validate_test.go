@@ -11,7 +11,6 @@ import (
 	"mc/model"
 )
 
-// wantOptionError fails the test unless Check rejects an option.
 func wantOptionError(t *testing.T, m *model.Machine, o checker.Options, option string) {
 	t.Helper()
 	_, err := checker.Check(t.Context(), m, o)

@@ -55,7 +55,7 @@ func withFairness(m *machine.Machine, conditions []string) *machine.Machine {
 	return &fairer
 }
 
-// normalForms counts those of the reachable states.
+// normalForms returns the number of normal forms of the reachable states.
 func normalForms(m *machine.Machine) uint64 {
 	forms := map[string]bool{}
 	for v := range m.NewWorker().Search(m.NewTree(m.Init...)) {

@@ -149,7 +149,7 @@ func (x *greenTrial) run() (code int, printed string) {
 	return code, printed
 }
 
-// compare compares a run with the reference, and returns the number of the reference's failures.
+// compare compares a search with the reference, and returns the number of the reference's failures.
 func (x *greenTrial) compare(search *result.Search) (failures int) {
 	g := x.graphs[search.Spec]
 	obligations := append(slices.Clone(g.properties), claimed{name: "NoDeadlock", kind: machine.NoDeadlock})

@@ -26,7 +26,6 @@ func TestShareOfSmallest(t *testing.T) {
 	}
 }
 
-// TestDefaultMemory checks that searches have a memory limit by default.
 func TestDefaultMemory(t *testing.T) {
 	fs := &pflag.FlagSet{}
 	s := newSearcher(&app{}, fs)

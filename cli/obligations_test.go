@@ -67,7 +67,7 @@ var edgeSpecs = []*model.Entry{
 	}),
 }
 
-// TestNoFalsePass has a case for each way in which an obligation was once lost, or a fix looked better than it is.
+// TestNoFalsePass has a case for each way in which a property was once lost, or a fix looked better than it is.
 func TestNoFalsePass(t *testing.T) {
 	t.Setenv("GITHUB_ACTIONS", "")
 	for _, c := range []struct {

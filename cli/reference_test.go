@@ -32,7 +32,6 @@ type rule struct {
 	each   bool // the fairness applies to each value of the parameter
 }
 
-// claimed is a property of a random spec.
 type claimed struct {
 	name string
 	kind machine.Kind
@@ -228,7 +227,6 @@ func (x *randomSpec) transitions(s club) (all []transition) {
 	return all
 }
 
-// subset returns the states of a set for which p is true.
 func subset(in states, p func(*club) bool) states {
 	found := maps.Clone(in)
 	maps.DeleteFunc(found, func(s club, _ bool) bool { return !p(&s) })

@@ -38,7 +38,7 @@ func command(ctx context.Context, program, server, args string) *exec.Cmd {
 	return cmd
 }
 
-// costs matches the partitions of the output that differ from run to run, in text with single spaces.
+// costs matches the parts of the output that differ from run to run, in text with single spaces.
 var costs = regexp.MustCompile(`, \d+ s;|;| [\d.]+ s, .*? of memory(, .*? per state of \d+ bytes)?`)
 
 // check runs mc-cluster check, and compares the exit code. It returns the output with single spaces.

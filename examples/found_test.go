@@ -26,7 +26,6 @@ func TestFound(t *testing.T) {
 	}
 }
 
-// TestFixed tests the releases that have a fix.
 func TestFixed(t *testing.T) {
 	mod := filepath.Join(t.TempDir(), "fixed.mod")
 	text, err := os.ReadFile("go.mod")

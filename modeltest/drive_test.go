@@ -81,7 +81,7 @@ func (x *table) entry() *model.Entry {
 	})
 }
 
-// distance returns the number of steps to each state, or -1.
+// distances returns the number of steps to each state, or -1.
 func (x *table) distances() []int {
 	far := make([]int, len(x.to[0]))
 	for i := range far {
@@ -337,7 +337,6 @@ func (s *server) run() {
 	}
 }
 
-// serverAdapter connects a server.
 func serverAdapter(every time.Duration, greedy bool) Adapter[*server, lock] {
 	return Adapter[*server, lock]{
 		On: model.Selection{Fix: []string{"on"}},
@@ -516,7 +515,6 @@ func TestReports(t *testing.T) {
 	}
 }
 
-// TestRepeat repeats a behaviour.
 func TestRepeat(t *testing.T) {
 	broken := bulbAdapter()
 	broken.Do["Press"] = func(b *bulb) { b.On = b.presses < 2; b.presses++ }

@@ -28,7 +28,6 @@ var mailEntry = model.Define("mail", "", func(*model.Config) *model.Spec[mail] {
 
 type mailbox []letter
 
-// mailLock protects all mailboxes.
 var mailLock sync.Mutex
 
 func (b *mailbox) post(l letter) {

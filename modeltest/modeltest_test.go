@@ -36,7 +36,7 @@ func TestProblems(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		spoil func(*model.Spec[state])
-		want  string // in the only problem; empty for none
+		want  string // in the only error; empty for none
 	}{
 		{"good", func(*model.Spec[state]) {}, ""},
 		{"no initial state", func(s *model.Spec[state]) { s.Init = nil }, "no initial state"},

@@ -260,7 +260,7 @@ func TestReplay(t *testing.T) {
 	wantReport(t, replay(a, "Right Right Right"), true, "did not take step 3, Right")
 }
 
-// BenchmarkProcess covers 120,000 transitions.
+// BenchmarkProcess covers 120,000 steps.
 func BenchmarkProcess(b *testing.B) {
 	a := gridAdapter(gridProgram(b), "")
 	a.On = model.Selection{Set: map[string]any{"limit": 200}}

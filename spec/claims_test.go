@@ -18,7 +18,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files")
 
-// TestClaims checks the cases of all claims: with MC_LONG=1 or -update all of them, and otherwise every 20th.
+// TestClaims checks the scenarios of all claims: with MC_LONG=1 or -update all of them, and otherwise every 20th.
 // Verdicts must agree with the claim, and state counts with the golden file, so that no change of a spec goes
 // unnoticed.
 func TestClaims(t *testing.T) {
@@ -48,16 +48,15 @@ func folderOf(e *model.Entry) string {
 	return filepath.Join("classic", pkg)
 }
 
-// A claimChecker checks the claims of one spec.
 type claimChecker struct {
 	t      *testing.T
 	entry  *model.Entry
-	pinned map[string]string // the summaries in the golden file, by configuration
+	pinned map[string]string // the summaries in the golden file, by search
 	lines  []string          // of a new golden file
-	runs   int               // configurations so far, including those that were skipped
+	runs   int               // searches so far, including those that were skipped
 }
 
-// An outcome is the result of a case in one scenario.
+// An outcome is the result of one search of a claim.
 type outcome struct {
 	distinct uint64
 	agrees   bool   // with the verdicts of the claim
@@ -77,8 +76,8 @@ func (c *claimChecker) checkClaim(claim story.Claim) {
 	}
 }
 
-// checkCase searches one configuration with 2 workers, and compares the outcome with the golden file. It searches
-// a small one again with 1 or 8 workers.
+// checkCase searches one scenario with 2 workers, and compares the outcome with the golden file. It searches a small
+// one again with 1 or 8 workers.
 func (c *claimChecker) checkCase(id string, one *story.Verdicts, sel model.Selection) {
 	const small = 50_000 // distinct states
 	key := strings.Join([]string{id, sel.Scenario, one.Set.String(), strings.Join(one.Fix, ",")}, separator)
@@ -95,7 +94,6 @@ func (c *claimChecker) checkCase(id string, one *story.Verdicts, sel model.Selec
 	}
 }
 
-// separator separates the columns of a golden file.
 const separator = " | "
 
 // readGolden returns the last column of each line, by the columns before it.
@@ -125,7 +123,7 @@ func writeGolden(t *testing.T, path string, lines []string) {
 	}
 }
 
-// runCase searches a case in one scenario. It checks the verdicts, and replays the counterexamples.
+// runCase searches one scenario of a claim. It checks the verdicts, and replays the counterexamples.
 func runCase(t *testing.T, e *model.Entry, id string, c *story.Verdicts, sel model.Selection, workers int) outcome {
 	t.Helper()
 	m, err := e.Machine(sel)

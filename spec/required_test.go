@@ -12,8 +12,8 @@ import (
 	"mc/model"
 )
 
-// TestSameRequiredProperties checks that a bug has the same required properties in all configurations. Otherwise one
-// could disappear where the fix fails.
+// TestSameRequiredProperties checks that the spec of a bug has the same required properties in all scenarios. Otherwise
+// one could disappear where the fix fails.
 func TestSameRequiredProperties(t *testing.T) {
 	required := func(e *model.Entry, sel model.Selection) (names []string) {
 		m, err := e.Machine(sel)

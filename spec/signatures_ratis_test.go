@@ -101,7 +101,7 @@ func TestLogsRotated(t *testing.T) {
 	}
 }
 
-// TestLogsWithOnlyTimeouts has only the leader's log of finding 3, which shows that something is wrong, but not what.
+// TestLogsWithOnlyTimeouts has only the leader's log of finding-3, which shows that something is wrong, but not what.
 func TestLogsWithOnlyTimeouts(t *testing.T) {
 	if d := diagnose(t, "testdata/logs/released/ratis-finding3/node-3.log.gz")["finding-3"]; d.Answer != logs.CannotTell {
 		t.Errorf("got %s: %s", d.Answer, d.Text)

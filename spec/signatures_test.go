@@ -210,7 +210,6 @@ func timeOf(line string) string {
 	return line[:23]
 }
 
-// readLogSet reads the files in testdata/logs that match a pattern.
 func readLogSet(t *testing.T, pattern string) logSet {
 	t.Helper()
 	files, _ := filepath.Glob("testdata/logs/" + pattern)

@@ -53,7 +53,7 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
-// verdictLines returns a run in the format verdicts, without its heading.
+// verdictLines returns a search in the format verdicts, without its heading.
 func verdictLines(t *testing.T, search *result.Search) string {
 	format := traces.Formats[slices.IndexFunc(traces.Formats, func(f traces.Format) bool { return f.Name == "verdicts" })]
 	var text strings.Builder

@@ -8,7 +8,7 @@ import (
 	"mc/modeltest"
 )
 
-// TestSpecs looks for errors in the code of the specs; in that of the four large ones only with MC_LONG=1.
+// TestSpecs looks for errors in the code of the specs. The four large ones need MC_LONG=1.
 func TestSpecs(t *testing.T) {
 	for _, e := range All {
 		if e.Bug == "" || !testenv.Short() {

@@ -136,7 +136,7 @@ func TestJUnitResults(t *testing.T) {
 	}
 }
 
-// TestJUnitNamesAreUnique checks that a name says what was searched, so that it does not depend on the other runs.
+// TestJUnitNamesAreUnique checks that a name says what was searched, so that it does not depend on the other searches.
 func TestJUnitNamesAreUnique(t *testing.T) {
 	run := func(spec, scenario string, settings ...machine.Setting) result.Search {
 		return result.Search{

@@ -169,14 +169,13 @@ func hostile() *result.Trace {
 	return t
 }
 
-// initialOnly returns a counterexample without steps.
 func initialOnly() *result.Trace {
 	t := handmade()
 	t.Steps, t.Lanes, t.Arrows = t.Steps[:1], nil, nil
 	return t
 }
 
-// document returns a document with a run for each way in which a search can end.
+// document returns a document with a search for each way in which one can end.
 func document() *Document {
 	newResult := func(property string, kind machine.Kind, v result.Verdict, t *result.Trace) result.Result {
 		r := result.Result{Property: property, Kind: kind, Verdict: v, Trace: t}
@@ -220,7 +219,6 @@ func document() *Document {
 	}}
 }
 
-// explained adds an explanation to a lasso.
 func explained(r result.Result) result.Result {
 	r.Explanation = &result.Explanation{
 		Neglected: []result.Neglect{

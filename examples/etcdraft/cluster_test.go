@@ -31,7 +31,6 @@ func newCluster(t testing.TB, servers int, initial raft.State, room int, single 
 	return c
 }
 
-// start starts a server with what is on its disk.
 func (c *cluster) start(id raft.ID) {
 	config := lib.Config{ID: uint64(id) + 1, MaxSizePerMsg: math.MaxUint64}
 	if c.single {
@@ -101,7 +100,6 @@ func after(log raft.Entries, i raft.Index) raft.Entries {
 	return log
 }
 
-// add adds an entry of a term to a log.
 func add(log *raft.Entries, term uint64) {
 	for ; term < uint64(len(log)); term++ {
 		log[term]++

@@ -38,7 +38,6 @@ func newServer(voters raft.Servers) *server {
 	return &server{disk: d}
 }
 
-// start starts the server with what is on its disk.
 func (s *server) start(config lib.Config) (err error) {
 	config.Storage, config.Applied = s.disk, s.applied
 	config.ElectionTick, config.HeartbeatTick = 10, 1

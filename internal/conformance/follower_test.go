@@ -303,7 +303,6 @@ func TestNoInitialState(t *testing.T) {
 	}
 }
 
-// BenchmarkValidateTrace reports the time for each event of a trace.
 func BenchmarkValidateTrace(b *testing.B) {
 	m := machinetest.New(b, doors, model.Selection{})
 	round := written(b, []record.Event{

@@ -83,7 +83,6 @@ func TestLabels(t *testing.T) {
 	}
 }
 
-// TestUnfairActions checks that an action declared as unfair has no fairness condition.
 func TestUnfairActions(t *testing.T) {
 	m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
 		s.Actions[0], s.Actions[1] = s.Actions[0].FairEach(model.Unfair), s.Actions[1].Fair(model.Unfair)
@@ -94,7 +93,6 @@ func TestUnfairActions(t *testing.T) {
 	}
 }
 
-// TestFairnessOfInstances checks which instances belong to a fairness condition.
 func TestFairnessOfInstances(t *testing.T) {
 	for name, want := range map[string]string{
 		"Grant":                   "Grant(client=0) Grant(client=1)",
@@ -457,7 +455,6 @@ func noIndex(s *model.Spec[lock]) {
 		func(*lock, uint8) bool { return false }, func(*lock, uint8) {}))
 }
 
-// TestExpandAllocatesNothing checks that Expand does not allocate memory.
 func TestExpandAllocatesNothing(t *testing.T) {
 	m := mustMachine(t, lockEntry(nil), model.Selection{})
 	w, b := m.NewWorker(), m.NewBatch(64)

@@ -47,7 +47,7 @@ func (l *line) here() bool {
 	return true
 }
 
-// vetted returns the findings for a spec that spoil has changed.
+// vetted returns the diagnostics for a spec that spoil has changed.
 func vetted(t *testing.T, spoil func(s spec)) []vet.Diagnostic {
 	t.Helper()
 	e := model.Define("s", "", func(c *model.Config) *model.Spec[S] {
@@ -97,7 +97,7 @@ var (
 // specErrors lists the errors that vet must find.
 var specErrors = []struct {
 	name string
-	want string // part of the finding
+	want string // part of the diagnostic
 	make func(s spec, bad bool, l *line)
 }{
 	{"guard that writes", "guard of Rise: writes to the state", func(s spec, bad bool, l *line) {
@@ -277,8 +277,8 @@ var specErrors = []struct {
 	}},
 }
 
-// TestSpecErrors checks that each error is reported with its line, and nothing else, and
-// that there is no finding without the error. The line is the one that calls l.here.
+// TestSpecErrors checks that each error is reported with its line, and nothing else, and that there is no diagnostic
+// without the error. The line is the one that calls l.here.
 func TestSpecErrors(t *testing.T) {
 	calls, started = 0, time.Now()
 	for _, c := range specErrors {
@@ -311,7 +311,7 @@ func TestNoWitness(t *testing.T) {
 	}
 }
 
-// TestUnbuilt checks the finding for a spec that cannot be created.
+// TestUnbuilt checks the diagnostic for a spec that cannot be created.
 func TestUnbuilt(t *testing.T) {
 	found := vetted(t, func(s spec) {
 		if s.c.Bool("bad", true, "") {

@@ -46,7 +46,7 @@ func TestPassed(t *testing.T) {
 	}
 }
 
-// TestSettle checks that a search can decide obligations, but neither add, remove nor reopen one.
+// TestSettle checks that a search can decide properties, but neither add, remove nor reopen one.
 func TestSettle(t *testing.T) {
 	obligations := func() *Search {
 		return &Search{Results: []Result{

@@ -34,7 +34,6 @@ type tab struct {
 	errs []string
 }
 
-// browser starts a headless browser.
 func browser(t *testing.T) *tab {
 	t.Helper()
 	var program string
@@ -110,7 +109,6 @@ func valueOf[T any](b *tab, expression string) T {
 	return v
 }
 
-// until waits until a JavaScript expression is true.
 func (b *tab) until(condition string) {
 	b.Helper()
 	for start := time.Now(); !valueOf[bool](b, "!!("+condition+")"); time.Sleep(20 * time.Millisecond) {
@@ -163,7 +161,6 @@ var buildPages = sync.OnceValue(func() error {
 	return os.WriteFile(filepath.Join(bin, "first.html"), first, 0o666)
 })
 
-// bugs are the specs of the bugs.
 var bugs = []string{"append-window", "bcsid-map", "install-snapshot", "node-health"}
 
 // TestFirstScreens opens each bug, switches on its fix and reopens the link, on a desktop and on a phone.
@@ -245,8 +242,8 @@ func visible(b *tab, selectors ...string) {
 	}
 }
 
-// TestOtherWays switches the fix in paths that do not end with it: one that was found with
-// another fix, one whose problem occurs in other ways, and a path without a problem.
+// TestOtherWays switches the fix in traces that do not end with it: one that was found with another fix, one whose
+// violation occurs in other ways, and one without a violation.
 func TestOtherWays(t *testing.T) {
 	b := browser(t)
 	url := explorer(t)

@@ -88,7 +88,6 @@ func TestErrors(t *testing.T) {
 	}
 }
 
-// workFolder runs commands in a directory.
 type workFolder string
 
 func (h workFolder) run(command string) (code int, out, messages string) {
@@ -126,7 +125,6 @@ func (h workFolder) skipReason(condition string) string {
 	return "not " + condition
 }
 
-// tableForm converts standard error to the form used in the table.
 func tableForm(stderr string) string {
 	if stderr == "" {
 		return "-"

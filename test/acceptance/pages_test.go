@@ -144,7 +144,6 @@ func (p *page) writeGo(text string) {
 	p.write(name, text)
 }
 
-// writeGoMod writes a go.mod that requires this module.
 func (p *page) writeGoMod() {
 	mod, err := os.ReadFile(filepath.Join(repository, "go.mod"))
 	if err != nil {
@@ -203,7 +202,6 @@ func (p *page) diff(text string) {
 	p.Errorf("want exactly one file with these lines:\n%s", before)
 }
 
-// build builds the program of the page.
 func (p *page) build() {
 	if !p.stale {
 		return

@@ -15,7 +15,6 @@ type bit struct{ On bool }
 
 func never(*bit) bool { return false }
 
-// toggle returns a machine that alternates between two states.
 func toggle(t *testing.T, properties ...model.Property[bit]) *machine.Machine {
 	spec := &model.Spec[bit]{
 		Init: []bit{{}}, Properties: properties,

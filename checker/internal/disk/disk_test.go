@@ -192,7 +192,7 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// corner returns a grid with an early violation, and a late one to which many ways lead.
+// corner returns a grid with an early violation, and a late one to which many traces lead.
 func corner(t *testing.T) *machine.Machine {
 	return machinetest.New(t, machinetest.GridEntry(6, func(s *model.Spec[machinetest.Grid]) {
 		s.Properties = append(s.Properties,
@@ -201,8 +201,8 @@ func corner(t *testing.T) *machine.Machine {
 	}), model.Selection{})
 }
 
-// TestDamage changes a file between two runs. The second one must say so, and keep the early violation
-// if the states are intact.
+// TestDamage changes a file between two searches. The second one must say so, and keep the early violation if the
+// states are intact.
 func TestDamage(t *testing.T) {
 	m := corner(t)
 	for _, name := range []string{"states-1", "level-9/candidates-1", "level-9/record"} {

@@ -128,7 +128,6 @@ func TestNoTimeForALasso(t *testing.T) {
 	}
 }
 
-// BenchmarkEdges writes and reads the edges of a graph.
 func BenchmarkEdges(b *testing.B) {
 	const nodes, fan = 1 << 16, 8
 	m := machinetest.New(b, machinetest.Find(b, spec.All, "two-phase"), model.Selection{})

@@ -170,8 +170,6 @@ func TestWalksTellProgress(t *testing.T) {
 	}
 }
 
-// TestWalksAllocateNothingPerStep compares the allocations of walks with those of walks
-// that are 50 times as long.
 func TestWalksAllocateNothingPerStep(t *testing.T) {
 	m := machinetest.New(t, machinetest.GridEntry(200, nil), model.Selection{})
 	allocs := func(depth int) float64 {

@@ -18,14 +18,14 @@ import (
 	"mc/spec"
 )
 
-// figures returns the parts of a report that must not depend on the number of workers.
+// figures returns the parts of a search that must not depend on the number of workers.
 func figures(r *result.Search) result.Search {
 	f := *r
 	f.Seconds = 0
 	return f
 }
 
-// sameForAll checks that the report is the same for different numbers of workers.
+// sameForAll checks that the result is the same for different numbers of workers.
 func sameForAll(t *testing.T, name string, m *machine.Machine, o Options) *result.Search {
 	t.Helper()
 	var first *result.Search
@@ -81,8 +81,8 @@ func TestWalksFindWhatTheSearchFinds(t *testing.T) {
 	}
 }
 
-// againstSearch compares a report of walks with a complete search and checks each
-// behaviour. It returns the total number of steps beyond the shortest behaviours.
+// againstSearch compares walks with a complete search and checks each behaviour. It returns the total number of steps
+// beyond the shortest behaviours.
 func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Search) (longer int) {
 	t.Helper()
 	want := search(t, m, engine.Options{Properties: machinetest.Safety(m)})
@@ -124,8 +124,8 @@ func againstSearch(t *testing.T, name string, m *machine.Machine, r *result.Sear
 	return longer
 }
 
-// needsEachStep checks that a behaviour visits no state twice, stays within the bound
-// until its last state, and does not show the discovery if any single step is removed.
+// needsEachStep checks that a behaviour visits no state twice, stays within the bound until its last state, and does
+// not show its property if any single step is removed.
 func needsEachStep(t *testing.T, name string, m *machine.Machine, r result.Result) {
 	t.Helper()
 	b := r.Behaviour
@@ -187,7 +187,6 @@ func TestWalksAgreeOnRandomMachines(t *testing.T) {
 	t.Logf("%d discoveries, %d steps longer than the shortest ones", found, longer)
 }
 
-// TestWalksFindTheBug checks that one round of walks finds the bug in bcsid-map.
 func TestWalksFindTheBug(t *testing.T) {
 	m := machinetest.New(t, machinetest.Find(t, spec.All, "bcsid-map"), model.Selection{Scenario: "putblock-with-raft"})
 	p := m.Property("NoUpdateBcsidFailure")
@@ -200,7 +199,6 @@ func TestWalksFindTheBug(t *testing.T) {
 	}
 }
 
-// search returns the result of an exhaustive search.
 func search(t *testing.T, m *machine.Machine, o engine.Options) *result.Search {
 	r := bfs.Search(t.Context(), m, o)
 	return r

@@ -92,7 +92,7 @@ func TestPage(t *testing.T) {
 	}
 }
 
-// null returns the path to a null in an response, apart from those that stand for a missing object.
+// null returns the path to a null in a response, apart from those that stand for a missing object.
 func null(response any) string {
 	switch v := response.(type) {
 	case nil:

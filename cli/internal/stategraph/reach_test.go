@@ -10,8 +10,8 @@ import (
 	"mc/model"
 )
 
-// TestReach compares Worker.Reach on random machines with a search that takes one instance at a time and
-// keeps its states in a list.
+// TestReach compares Worker.Search on random machines with a search that takes one instance at a time and keeps its
+// states in a list.
 func TestReach(t *testing.T) {
 	all, cut := 0, 0
 	for n := range uint64(500) {

@@ -110,7 +110,6 @@ func TestBuildMerges(t *testing.T) {
 	}
 }
 
-// desk is a state of a few numbers.
 type desk struct{ A, B, C uint8 }
 
 func TestBuildMarks(t *testing.T) {

@@ -453,7 +453,6 @@ func (r *node) handleSnapshot(m Message, entries Log) {
 	r.send(Message{Type: MsgAppResp, To: m.From, Index: r.Commit})
 }
 
-// commitTo raises the commit index to i.
 func (r *node) commitTo(i Index) {
 	if i > r.log.last() {
 		panic(fmt.Sprintf("commit index %d is after the last entry %d", i, r.log.last()))
@@ -506,7 +505,7 @@ func (r *node) acknowledged(from ID, i Index) {
 	}
 	awaitsSnapshot := pr.Snapshot && pr.Match < r.Snapshot
 	if !pr.Replicate && !awaitsSnapshot {
-		pr.Replicate, pr.Snapshot, pr.Paused = true, false, false // becomeReplicate
+		pr.Replicate, pr.Snapshot, pr.Paused = true, false, false // Progress.BecomeReplicate
 		pr.Next = pr.Match + 1
 	}
 	if r.maybeCommit() {

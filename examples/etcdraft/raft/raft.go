@@ -31,7 +31,6 @@ type rules struct {
 	snapshots     bool  // servers take snapshots
 }
 
-// read declares all settings in c and returns their values.
 func read(c *model.Config) *rules {
 	return &rules{
 		servers:    c.Int("servers", 3, 1, maxServers-1, "servers in the cluster at the start"),

@@ -43,7 +43,7 @@ func TestRejectionIsNoDuplicate(t *testing.T) {
 	}
 }
 
-// TestScenarios searches the state spaces with the fix. All properties hold.
+// TestScenarios checks that all properties hold with the fix.
 func TestScenarios(t *testing.T) {
 	for _, want := range []struct {
 		scenario            string

@@ -75,7 +75,7 @@ func (r *rules) node(s *State, id ID) node {
 // settle does what an application of the raft library does after each input, until the library has no more work for it
 // (RawNode.HasReady). In each round it writes the log and the vote to disk, sends the messages, applies the committed
 // entries, and hands the server its messages to itself (Advance). All of this is one step: a crash in between has the
-// same outcome as a crash before the input and the loss of some messages.
+// same effect as a crash before the input and the loss of some messages.
 func (r *rules) settle(s *State, n *node) {
 	for {
 		toItself := r.sendAll(s, n)

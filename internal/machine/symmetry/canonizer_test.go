@@ -67,7 +67,6 @@ func renameCrowd(s *crowd, r *model.Renaming[uint8]) {
 	}
 }
 
-// randomCrowd returns a state with random values in some fields.
 func randomCrowd(r *rand.Rand, n int) (s crowd) {
 	some := func() bool { return r.IntN(3) == 0 }
 	who := func() uint8 { return uint8(r.IntN(n)) }
@@ -237,7 +236,6 @@ func TestCanonizeStops(t *testing.T) {
 	}
 }
 
-// TestRenamings checks the renamings of three members and of two sets.
 func TestRenamings(t *testing.T) {
 	type pair struct{ A, B [3]uint8 }
 	m := machinetest.New(t, model.Define("pair", "", func(*model.Config) *model.Spec[pair] {

@@ -9,7 +9,6 @@ import (
 	"mc/internal/test/testenv"
 )
 
-// randomFormula returns a formula of up to the given depth.
 func randomFormula(r *rand.Rand, predicates []*Formula, depth int) *Formula {
 	if depth == 0 || r.IntN(6) == 0 {
 		return predicates[r.IntN(len(predicates))]

@@ -74,7 +74,7 @@ type Random struct {
 	L int32
 }
 
-// RandomEntry returns the entry of a RandomSpec.
+// RandomEntry returns the entry of a [RandomSpec].
 func RandomEntry(r *rand.Rand) *model.Entry {
 	spec := RandomSpec(r)
 	return model.Define("random", "a random machine", func(*model.Config) *model.Spec[Random] { return spec })

@@ -12,12 +12,12 @@ import (
 // Spinning is the state of machines with functions that do not return.
 type Spinning struct{ N, M uint16 }
 
-// Spins returns a machine that hangs until the test ends. See unreturning for the places.
+// Spins returns a machine that hangs until the test ends, at one of the places that unreturning lists.
 func Spins(t testing.TB, where string) *machine.Machine {
 	return unreturning(t, where, func() { <-t.Context().Done() })
 }
 
-// Exits returns a machine that calls runtime.Goexit. See unreturning for the places.
+// Exits is like [Spins], but calls runtime.Goexit.
 func Exits(t testing.TB, where string) *machine.Machine { return unreturning(t, where, runtime.Goexit) }
 
 // unreturning returns a machine that calls leave in the state N=5, M=7: in a "guard", an "effect", a

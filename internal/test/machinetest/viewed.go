@@ -19,7 +19,6 @@ type viewed struct {
 	By     model.Optional[uint8] // the member that has changed its flag last
 }
 
-// hiddenValues is the number of values of viewed.Hidden.
 const hiddenValues = 3
 
 // Viewed returns a random machine with a view, and the same one without it. It extends a machine of [Lively] or
@@ -95,7 +94,6 @@ func Viewed(t *testing.T, seed uint64) (with, without *machine.Machine, right bo
 	return with, without, right
 }
 
-// viewedFormula returns a random formula with the given depth.
 func viewedFormula(r *rand.Rand, depth int, rarely func() func(*viewed) bool) model.Formula[viewed] {
 	if depth == 0 {
 		states, flip := r.Uint64(), rarely()
