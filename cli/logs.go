@@ -48,7 +48,8 @@ written with -o FILE.itf.json; give the same scenario, settings and fixes.
 
 The exit code is 12 if the logs show a bug or the spec does not allow the run.
 It is 20 if the logs do not suffice, or if only some of the behaviours that
-match the run violate a property. The other codes are those of check.`,
+match the run violate a property. It is 2 if a line of the run is malformed or
+names something that the spec lacks. The other codes are those of check.`,
 		Example: `  {mc} logs om1.log om2.log.gz om3.log
   {mc} logs --spec {spec} trace.jsonl`,
 	}
@@ -221,7 +222,7 @@ func (c *checkCmd) checkGivenRun(internalActions, names []string) error {
 	if err := cmp.Or(refused, err); isError[*machine.Fault](err) {
 		return &model.SpecError{Spec: s.entry.Name, Err: err}
 	} else if err != nil {
-		return err
+		return withNameHint(err)
 	}
 	res.Bug, res.Location = s.entry.Bug, catalog.Location(s.entry)
 	if len(s.properties) > 0 && !slices.Contains(s.properties, "all") && res.LeftOut != nil {
@@ -240,6 +241,19 @@ func (c *checkCmd) checkGivenRun(internalActions, names []string) error {
 		text = "the spec allows the run, and it violates no checked property"
 	}
 	return errors.Join(c.print(&c.doc), c.printLastLine(text), c.writeOutputs())
+}
+
+// withNameHint adds similar names to the error for an unknown name in a given run. It returns other errors unchanged.
+func withNameHint(err error) error {
+	in, isInput := errors.AsType[*conformance.InputError](err)
+	name, isName := errors.AsType[*machine.NameError](err)
+	if !isInput || !isName {
+		return err
+	}
+	const mostNames = 12
+	kind := string(name.Kind)
+	hint := cmp.Or(didYouMean(name.Name, name.Have), nameHint(kind, "", abbreviate(name.Have, mostNames)))
+	return fmt.Errorf("%s: %s: no such %s; %s", in.Place, name.Name, kind, hint)
 }
 
 // planGivenRun returns the scenario and the properties against which a given run is checked. It records the errors in

@@ -272,19 +272,15 @@ func TestRejections(t *testing.T) {
   Open: the system has true, the spec has false
   Locked: the system has true, the spec has false
   possible before: Locked true`},
-		{"no such action", `{"action":"Kick"}`, "line 1: door does not allow {\"action\":\"Kick\"}\n  the spec has no action Kick"},
-		{"no such value", `{"action":"Push","args":{"hands":3}}`,
-			"line 1: door does not allow {\"action\":\"Push\",\"args\":{\"hands\":3}}\n  Push has no hands 3; it has 0, 1"},
-		{"no such parameter", `{"action":"Push","args":{"feet":3}}`,
-			"line 1: door does not allow {\"action\":\"Push\",\"args\":{\"feet\":3}}\n  Push has the parameters (hands)"},
-		{"no action has it", `{"args":{"feet":3}}`,
-			"line 1: door does not allow {\"args\":{\"feet\":3}}\n  no action of the spec has these arguments"},
-		{"no such field", `{"state":{"Colour":"red"}}`,
-			"line 1: door does not allow {\"state\":{\"Colour\":\"red\"}}\n  the spec has no field Colour; it has Open, Locked, Opened"},
+		{"no such action", `{"action":"Kick"}`, "line 1: no such action: Kick; have Push, Close, Lock, Unlock"},
+		{"no such value", `{"action":"Push","args":{"hands":3}}`, "line 1: no such value of hands: 3; have 0, 1"},
+		{"no such parameter", `{"action":"Push","args":{"feet":3}}`, "line 1: no such parameter of Push: feet; have hands"},
+		{"no action has it", `{"args":{"feet":3}}`, "line 1: no action of the spec has these arguments"},
+		{"no such field", `{"state":{"Colour":"red"}}`, "line 1: no such field: Colour; have Open, Locked, Opened"},
 		{"two events", `{"action":"Push"} {"action":"Close"}`, "line 1: want one event in each line"},
-		{"no JSON", "\n{\n", "line 2: unexpected EOF"},
+		{"no JSON", "\n{\n", "line 2: invalid JSON: unexpected EOF"},
 		{"a program that was stopped", `{"action":"Push"}` + "\n" + `{"action":"Clo`, ""},
-		{"a typing error", `{"aktion":"Push"}`, `line 1: json: unknown field "aktion"`},
+		{"a typing error", `{"aktion":"Push"}`, `line 1: no such key: aktion; have action, args, state, call`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, err := ValidateTrace(m, nil, strings.NewReader(c.trace))

@@ -38,7 +38,7 @@ type File struct {
 // The first result is [Match]. A property is Violated if all these behaviours violate it, NotViolated if none does, and
 // otherwise Incomplete. Invariants, step invariants and freedom from deadlock are checked. So are temporal properties if
 // the run is a lasso, or violates them whatever follows. The others are in LeftOut. The error is about the contents of
-// the files.
+// the files, usually an [*InputError].
 func CheckRun(m *machine.Machine, internal []string, properties []int, files ...File) (*result.Search, error) {
 	f, err := newFollower(m, internal)
 	if err != nil {
@@ -76,10 +76,8 @@ type givenRun struct {
 	*reader
 	order   *order
 	files   []File
-	initial Event      // its reading is that of the first state
-	loop    int        // as in machine.Behaviour
-	unknown *Rejection // the first line that names something that the spec lacks; its file is read up to there
-	inFile  int        // the file with that line
+	initial Event // its reading is that of the first state
+	loop    int   // as in machine.Behaviour
 
 	safety, temporal []int
 	evaluator        *machine.Evaluator
@@ -107,19 +105,13 @@ func (g *givenRun) readFiles(hasInternal bool) error {
 			if hasInternal || len(g.files) > 1 {
 				return fmt.Errorf("%s: has all steps of a behaviour; want no other file and no internal actions", file.Name)
 			}
-			if err := g.readITF(in); err != nil {
-				return fmt.Errorf("%s: %w", file.Name, err)
-			}
-			return nil
+			return g.readITF(file.Name, in)
 		}
-		err := g.read(i, in)
-		if unknown, ok := errors.AsType[*Rejection](err); ok && g.unknown == nil {
-			g.unknown, g.inFile = unknown, i
-		} else if !ok && err != nil {
-			return fmt.Errorf("%s: %w", file.Name, err)
+		if err := g.read(i, file.Name+":", in); err != nil {
+			return err
 		}
 	}
-	if len(g.entries) == 0 && g.unknown == nil {
+	if len(g.entries) == 0 {
 		return fmt.Errorf("%s: no events", g.files[0].Name)
 	}
 	return nil
@@ -325,14 +317,27 @@ func (g *givenRun) check(search *result.Search) {
 	}
 	if b != nil && g.fault == nil {
 		search.Given.Trace = describe.TraceOfEnd(g.m, b, maxShown)
+		search.Given.Trace.Meaning = summary(search)
 	}
+}
+
+// summary returns the heading of the trace of a given run.
+func summary(search *result.Search) string {
+	text := "the given run"
+	if search.Given.Matched < search.Given.Events {
+		text = "the beginning of the given run"
+	}
+	for _, r := range search.Results[1:] {
+		if r.Verdict == result.Violated {
+			text += fmt.Sprintf("; %s is violated after %s", r.Property, plain.Count(r.Steps, "step"))
+		}
+	}
+	return text
 }
 
 // matchResult returns the result named Match, given the results of search.
 func (g *givenRun) matchResult(ends []*prefix, matches bool) result.Result {
 	r := result.Result{Property: Match, Kind: machine.Invariant, Verdict: result.Violated}
-	var refusal *Rejection
-	file := g.inFile
 	if errors.Is(g.err, errTooMany) && !matches && g.initial.Reading == nil {
 		matches = g.order.Restart(g.m.Init...).linearize(g.entries) == nil // a depth-first search may still find a match
 	}
@@ -344,27 +349,23 @@ func (g *givenRun) matchResult(ends []*prefix, matches bool) result.Result {
 		differences := g.initial.Differences(g.m.Init[0])
 		r.Meaning = "the first state is not an initial state; " + abbreviated(differences, "; ")
 		return r
-	// An event of another file may be refused only because one after the unknown line is missing.
-	case g.unknown != nil && (matches || len(g.files) > 1):
-		refusal = g.unknown
 	case matches:
 		r.Verdict = result.NotViolated
 		return r
-	default:
-		e := g.entries[ends[0].pending[0]] // of those that are left, it ends first
-		var states [][]byte
-		for _, p := range ends {
-			if slices.Equal(p.begun, ends[0].begun) && slices.Equal(p.pending, ends[0].pending) {
-				states = append(states, p.state)
-			}
-		}
-		f := g.order.Restart(states...)
-		refusal, file = f.reject(e), e.log
-		if allowed, _ := f.Step(e.Event); allowed { // then only the arguments in an ITF file can be wrong
-			refusal.Reasons = []string{"it leads to this state only with other arguments"}
+	}
+	e := g.entries[ends[0].pending[0]] // of those that are left, it ends first
+	var states [][]byte
+	for _, p := range ends {
+		if slices.Equal(p.begun, ends[0].begun) && slices.Equal(p.pending, ends[0].pending) {
+			states = append(states, p.state)
 		}
 	}
-	place := fmt.Sprintf("%s:%d", g.files[file].Name, refusal.Line)
+	f := g.order.Restart(states...)
+	refusal := f.reject(e)
+	if allowed, _ := f.Step(e.Event); allowed { // then only the arguments in an ITF file can be wrong
+		refusal.Reasons = []string{"it leads to this state only with other arguments"}
+	}
+	place := fmt.Sprintf("%s:%d", g.files[e.log].Name, refusal.Line)
 	if g.initial.Reading != nil { // the file is in ITF
 		place = fmt.Sprint("step ", refusal.Line)
 	}

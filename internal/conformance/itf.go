@@ -2,6 +2,7 @@ package conformance
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -27,54 +28,88 @@ func isITF(in *bufio.Reader) bool {
 }
 
 // readITF reads a behaviour as [describe.ITF] writes it. Each state but the first becomes an entry.
-func (g *givenRun) readITF(in io.Reader) error {
+func (g *givenRun) readITF(name string, in io.Reader) error {
 	var file struct {
-		States []map[string]any
-		Loop   *int
+		Meta         any `json:"#meta"`
+		Params, Vars any
+		States       []map[string]any
+		Loop         *int
 	}
 	data, err := io.ReadAll(in)
-	if err == nil {
-		err = json.Unmarshal(data, &file)
-	}
 	if err != nil {
-		return err
+		return &InputError{name, err}
+	}
+	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(data, new(json.RawMessage))); ok {
+		line := 1 + bytes.Count(bytes.TrimRight(data[:syntax.Offset], "\n"), []byte("\n"))
+		return &InputError{fmt.Sprint(name, ":", line), jsonError(syntax, data)}
+	}
+	d := json.NewDecoder(bytes.NewReader(data))
+	d.UseNumber()
+	d.DisallowUnknownFields()
+	if err := d.Decode(&file); err != nil {
+		return &InputError{name, jsonError(err, data, "#meta", "params", "vars", "states", "loop")}
 	}
 	if len(file.States) == 0 {
-		return errors.New("no states")
+		return &InputError{name, errors.New("no states")}
 	}
 	variables := describe.ITFState(g.m, g.m.Init[0], nil)
-	var states []*itfState
 	for i, values := range file.States {
-		delete(values, "#meta")
-		for _, name := range slices.Sorted(maps.Keys(values)) {
-			if variables[name] == nil {
-				return fmt.Errorf("state %d: %s has no variable %s", i, g.m.Name, name)
-			}
+		if err := g.addITFState(i, values, variables); err != nil {
+			return &InputError{fmt.Sprint(name, ": state ", i), err}
 		}
-		s := &itfState{m: g.m, values: values}
-		s.action, _ = values[describe.ITFAction].(string)
-		s.arguments, _ = values[describe.ITFPicks].(map[string]any)
-		delete(values, describe.ITFAction)
-		delete(values, describe.ITFPicks)
-		states = append(states, s)
 	}
 	if file.Loop != nil {
-		last := len(states) - 1
-		if g.loop = *file.Loop; g.loop < 0 || g.loop > last || !reflect.DeepEqual(states[g.loop].values, states[last].values) {
-			return fmt.Errorf("loop %d: want the index of a state that equals the last one", g.loop)
+		last := len(file.States) - 1
+		if g.loop = *file.Loop; g.loop < 0 || g.loop > last || !reflect.DeepEqual(file.States[g.loop], file.States[last]) {
+			return &InputError{name, fmt.Errorf("loop %d: want the index of a state that equals the last one", g.loop)}
 		}
-	}
-	g.initial.Reading = states[0]
-	for i := 1; i < len(states); i++ {
-		l := &line{text: cmp.Or(states[i].action, "a step to this state")}
-		if l.Event, err = g.translate(record.Event{Action: states[i].action}); err != nil {
-			g.unknown = &Rejection{Line: i, Event: l.text, Reasons: []string{err.Error()}}
-			break
-		}
-		l.Reading = states[i]
-		g.entries = append(g.entries, entry{line: l, begin: i, end: i})
 	}
 	return nil
+}
+
+// addITFState adds the i-th state of a file, which may have the variables of example. It leaves only the spec's own
+// variables in values.
+func (g *givenRun) addITFState(i int, values, example map[string]any) (err error) {
+	delete(values, "#meta")
+	withBigints(values)
+	s := &itfState{m: g.m, values: values}
+	s.action, _ = values[describe.ITFAction].(string)
+	s.arguments, _ = values[describe.ITFPicks].(map[string]any)
+	parameters := example[describe.ITFPicks].(map[string]any)
+	if err := cmp.Or(
+		checkNames("variable", values, slices.Sorted(maps.Keys(example))),
+		checkNames("parameter", s.arguments, slices.Sorted(maps.Keys(parameters))),
+	); err != nil {
+		return err
+	}
+	delete(values, describe.ITFAction)
+	delete(values, describe.ITFPicks)
+	if i == 0 {
+		g.initial.Reading = s
+		return nil
+	}
+	l := &line{text: cmp.Or(s.action, "a step to this state")}
+	l.Event, err = g.translate(record.Event{Action: s.action})
+	l.Reading = s
+	g.entries = append(g.entries, entry{line: l, begin: i, end: i})
+	return err
+}
+
+// withBigints replaces the plain numbers in a value, which earlier versions of ITF allow, by the form that mc writes.
+func withBigints(value any) any {
+	switch v := value.(type) {
+	case json.Number:
+		return map[string]any{"#bigint": v.String()}
+	case []any:
+		for i := range v {
+			v[i] = withBigints(v[i])
+		}
+	case map[string]any:
+		for key := range v {
+			v[key] = withBigints(v[key])
+		}
+	}
+	return value
 }
 
 // itfState is a [Reading] from a state in ITF, with the step that leads to it. What the file omits can have any value.

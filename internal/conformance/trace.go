@@ -29,9 +29,33 @@ func (r *Rejection) Error() string {
 	return fmt.Sprintf("line %d: %s does not allow %s\n  %s", r.Line, r.Spec, r.Event, strings.Join(r.Reasons, "\n  "))
 }
 
+// InputError is the error for a part of a file that is malformed, or names something that the spec lacks. Then Err is a
+// *machine.NameError.
+type InputError struct {
+	Place string // such as "run.jsonl:3"
+	Err   error
+}
+
+func (e *InputError) Error() string { return e.Place + ": " + e.Err.Error() }
+
+func (e *InputError) Unwrap() error { return e.Err }
+
+var errCutOff = errors.New("the file ends in the middle of an event")
+
+// checkNames returns an error for the least key of values that is not among the names of some kind.
+func checkNames[V any](kind machine.NameKind, values map[string]V, names []string) error {
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		if !slices.Contains(names, name) {
+			return &machine.NameError{Kind: kind, Name: name, Have: names}
+		}
+	}
+	return nil
+}
+
 // ValidateTrace reads the traces of some processes and checks whether a behaviour of m explains them. Only the
 // events of the same trace have an order. The internal actions leave no events. It returns the number
-// of events read. The error is a *Rejection if there is no such behaviour.
+// of events read. The error is a *Rejection if there is no such behaviour. It ignores an incomplete last line, which a
+// program leaves if it is stopped.
 func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (events int, err error) {
 	f, err := New(m, internal)
 	if err != nil {
@@ -40,7 +64,9 @@ func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (
 	r := newReader(m)
 	var readErr error // the entries before the invalid line are still there
 	for i := 0; i < len(traces) && readErr == nil; i++ {
-		readErr = r.read(i, traces[i])
+		if readErr = r.read(i, "line ", traces[i]); errors.Is(readErr, errCutOff) {
+			readErr = nil
+		}
 	}
 	if len(traces) == 1 && !r.hasCalls {
 		// There is only one order. Follow it with a copy of f, because linearize must start from the initial states.
@@ -150,24 +176,28 @@ func newLineScanner(r io.Reader) *lineScanner {
 	return s
 }
 
-// read appends the events of a trace to r.entries. The number log identifies the trace among several. read ignores an
-// incomplete last line, which a program leaves if it is stopped.
-func (r *reader) read(log int, trace io.Reader) error {
+// read appends the events of a trace to r.entries. The number log identifies the trace among several. Errors have
+// the number of the line after prefix.
+func (r *reader) read(log int, prefix string, trace io.Reader) error {
 	open := map[uint64]int{} // by Event.Call: the index in r.entries of each call that has not ended
 	lines := newLineScanner(trace)
 	number := 1
+	invalid := func(err error) error { return &InputError{fmt.Sprint(prefix, number), err} }
 	for ; lines.Scan(); number++ {
 		text := bytes.TrimSpace(lines.Bytes())
 		if l := r.known[string(text)]; l != nil {
 			r.entries = append(r.entries, entry{line: l, log: log, begin: number, end: number})
 			continue
 		}
-		e, err := decode(text)
-		if len(text) == 0 || lines.incomplete && errors.Is(err, io.ErrUnexpectedEOF) {
+		if len(text) == 0 {
 			continue
 		}
+		e, err := decode(text)
+		if lines.incomplete && errors.Is(err, io.ErrUnexpectedEOF) {
+			err = errCutOff
+		}
 		if err != nil {
-			return fmt.Errorf("line %d: %w", number, err)
+			return invalid(err)
 		}
 		// A call has two lines with the same number in Call.
 		i, ends := open[e.Call]
@@ -178,7 +208,7 @@ func (r *reader) read(log int, trace io.Reader) error {
 		l.Event, err = r.translate(e)
 		switch {
 		case err != nil:
-			return &Rejection{Line: number, Spec: r.m.Name, Event: l.text, Reasons: []string{err.Error()}}
+			return invalid(err)
 		case ends:
 			r.entries[i].line, r.entries[i].end = l, number
 			delete(open, e.Call)
@@ -191,9 +221,12 @@ func (r *reader) read(log int, trace io.Reader) error {
 		}
 	}
 	if errors.Is(lines.Err(), bufio.ErrTooLong) {
-		return fmt.Errorf("line %d: longer than %d MiB", number, maxLineBytes>>20)
+		return invalid(fmt.Errorf("longer than %d MiB", maxLineBytes>>20))
 	}
-	return lines.Err()
+	if lines.Err() != nil {
+		return invalid(lines.Err())
+	}
+	return nil
 }
 
 // withBeginning returns the event that ends a call, completed from the line that began it. The end need not repeat
@@ -210,22 +243,41 @@ func withBeginning(end record.Event, beginLine string) record.Event {
 	return end
 }
 
-// decode reads the only event of a line.
+// decode reads the only event of a line, which is not empty.
 func decode(line []byte) (e record.Event, err error) {
+	if line[0] != '{' {
+		return e, errors.New(`want an event, such as {"action":"Name"}`)
+	}
 	d := json.NewDecoder(bytes.NewReader(line))
 	d.UseNumber()
 	d.DisallowUnknownFields()
-	err = d.Decode(&e)
-	if err == nil && d.InputOffset() < int64(len(line)) {
-		err = errors.New("want one event in each line")
+	if err := d.Decode(&e); err != nil {
+		return e, jsonError(err, line, "action", "args", "state", "call")
 	}
-	return e, err
+	if d.InputOffset() < int64(len(line)) {
+		return e, errors.New("want one event in each line")
+	}
+	return e, nil
+}
+
+// jsonError rewords the error from decoding an object that may have the given keys, so that it names no Go types.
+func jsonError(err error, object []byte, keys ...string) error {
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return fmt.Errorf("%s: unexpected %s", wrong.Field, wrong.Value)
+	}
+	var values map[string]json.RawMessage
+	_ = json.Unmarshal(object, &values) // if it is malformed, there are none
+	return cmp.Or(checkNames("key", values, keys), fmt.Errorf("invalid JSON: %w", err))
 }
 
 // translate returns a recorded event in terms of the machine. The error names what the machine does not have.
 func (r *reader) translate(recorded record.Event) (e Event, _ error) {
 	if recorded.Action != "" && r.m.Action(recorded.Action) < 0 {
-		return e, errors.New("the spec has no action " + recorded.Action)
+		unknown := &machine.NameError{Kind: "action", Name: recorded.Action}
+		for _, a := range r.m.Actions {
+			unknown.Have = append(unknown.Have, a.Name)
+		}
+		return e, unknown
 	}
 	// An event without an action can be a step of any action that has its arguments.
 	for i, a := range r.m.Actions {
@@ -241,13 +293,12 @@ func (r *reader) translate(recorded record.Event) (e Event, _ error) {
 	if e.Steps == nil {
 		return e, errors.New("no action of the spec has these arguments")
 	}
+	if err := checkNames("field", recorded.State, r.fields); err != nil {
+		return e, err
+	}
 	state := &fieldValues{reader: r}
 	for name, value := range recorded.State {
-		at := slices.Index(r.fields, name)
-		if at < 0 {
-			return e, fmt.Errorf("the spec has no field %s; it has %s", name, abbreviated(r.fields, ", "))
-		}
-		state.values = append(state.values, fieldValue{at, fmt.Sprint(value)})
+		state.values = append(state.values, fieldValue{slices.Index(r.fields, name), fmt.Sprint(value)})
 	}
 	// recorded.State is a map, so restore the order of the spec's fields.
 	slices.SortFunc(state.values, func(f, g fieldValue) int { return f.at - g.at })
@@ -271,12 +322,12 @@ func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
 		text := spelling(p, fmt.Sprint(value))
 		// The elements of a collection depend on the state, so only other values can be checked here.
 		if !a.IsElement(i) && !slices.Contains(p.Values, text) {
-			return in, fmt.Errorf("%s has no %s %s; it has %s", a.Name, p.Name, text, abbreviated(p.Values, ", "))
+			return in, &machine.NameError{Kind: machine.NameKind("value of " + p.Name), Name: text, Have: p.Values}
 		}
 		in.Args = append(in.Args, machine.Arg{Name: p.Name, Value: text})
 	}
 	if len(in.Args) < len(args) { // some argument belongs to no parameter
-		return in, fmt.Errorf("%s has the parameters (%s)", a.Name, strings.Join(names, ", "))
+		return in, checkNames(machine.NameKind("parameter of "+a.Name), args, names)
 	}
 	return in, nil
 }
