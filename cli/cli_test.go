@@ -71,6 +71,13 @@ func TestExitOf(t *testing.T) {
 	}
 }
 
+func TestWhyNoPicture(t *testing.T) {
+	doc := &traces.Document{Searches: []result.Search{{Results: []result.Result{{Property: "P", Verdict: result.Violated}}}}}
+	if got, want := whyNoPicture(doc), "P is violated, but its trace is missing"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestNearest(t *testing.T) {
 	have := []string{"bcsid-map", "die-hard", "two-phase", "on", "off"}
 	for name, want := range map[string]string{

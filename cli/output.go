@@ -148,8 +148,17 @@ func (c *checkCmd) writeOutputs() error {
 	return err
 }
 
-// noCounterexample explains why a picture is not written.
-const noCounterexample = "not written, because there is no counterexample; to draw a witness, name it with --property"
+// whyNoPicture returns the reason why a document has no trace to draw.
+func whyNoPicture(doc *traces.Document) string {
+	for _, search := range doc.AllSearches() {
+		for _, r := range search.Results {
+			if r.Verdict == result.Violated && r.Trace == nil {
+				return r.Property + " is violated, but its trace is missing"
+			}
+		}
+	}
+	return "there is no counterexample; to draw a witness, name it with --property"
+}
 
 // writeOutput writes the results to one output of --out. A format that only draws traces gets the first one of each
 // spec.
@@ -165,7 +174,7 @@ func (c *checkCmd) writeOutput(o output) error {
 	}
 	chosen := c.doc.FirstTraces(options)
 	if chosen == nil {
-		c.logf("--out %s: %s", o.path, noCounterexample)
+		c.logf("--out %s: not written, because %s", o.path, whyNoPicture(&c.doc))
 		return nil
 	}
 	if o.Single {
@@ -193,7 +202,7 @@ func traceTitle(t *result.Trace) string {
 // their name.
 func (c *checkCmd) writePictures(dir string, all []*result.Trace) error {
 	if all == nil {
-		c.logf("--out %s: %s", dir, noCounterexample)
+		c.logf("--out %s: not written, because %s", dir, whyNoPicture(&c.doc))
 	}
 	bugNames := map[*result.Trace]string{}
 	for _, l := range c.doc.Bugs {

@@ -70,9 +70,6 @@ func (s *Builds) Build(key string, call func() (*Machine, error)) (*Machine, err
 	return m, nil
 }
 
-// Kept returns the machines that s refers to, for [New]. Only the call of a build may use it.
-func (s *Builds) Kept() []*Machine { return []*Machine{s.last, s.first} }
-
 // run makes b the current build.
 //
 //go:noinline

@@ -134,3 +134,9 @@ func specFrame() string {
 	}
 	return ""
 }
+
+// BoundError is the reason why a search is incomplete if a bound is the cause: that of the spec, or a limit on the
+// depth or the number of states.
+type BoundError string
+
+func (e BoundError) Error() string { return string(e) }

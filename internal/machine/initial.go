@@ -4,11 +4,14 @@ import (
 	"hash/maphash"
 	"math/bits"
 	"slices"
+	"sync"
 	"unsafe"
+	"weak"
 )
 
 // initialStates are the initial states of a spec. There may be millions, as for an inductive invariant. So they share
-// one allocation, and a command that builds a spec several times has them only once.
+// one allocation, and machines that have the same ones share them: a command may build a spec, and with it each abstract
+// spec, several times.
 type initialStates struct {
 	declared []byte   // one after the other
 	distinct [][]byte // parts of declared
@@ -23,7 +26,10 @@ func (s *initialStates) find(state []byte) (slot *uint32, tag uint32) {
 	hash := maphash.Bytes(digestSeed, state)
 	tag = uint32(hash) &^ s.indexMask
 	at, _ := bits.Mul64(hash, uint64(len(s.slots)))
-	for ; ; at = (at + 1) % uint64(len(s.slots)) {
+	for ; ; at++ {
+		if at == uint64(len(s.slots)) {
+			at = 0
+		}
 		slot = &s.slots[at]
 		if *slot == 0 || *slot&^s.indexMask == tag && string(s.distinct[*slot&s.indexMask-1]) == string(state) {
 			return slot, tag
@@ -37,16 +43,41 @@ func (m *Machine) isInitial(state []byte) bool {
 	return *slot != 0
 }
 
-// addInitialStates sets m.Init. It takes the states from one of the earlier machines if that has the same.
-func (m *Machine) addInitialStates(earlier []*Machine) {
-	for _, other := range earlier {
-		if other != nil && m.declares(other.initial.declared) {
-			m.initial, m.Init = other.initial, other.initial.distinct
-			return
+// shared has the lists of at least minShared initial states that some machine still uses.
+var shared struct {
+	sync.Mutex
+	lists []weak.Pointer[initialStates]
+}
+
+const minShared = 1 << 10
+
+// addInitialStates sets m.Init.
+func (m *Machine) addInitialStates() {
+	if m.Spec.Inits < minShared {
+		m.initial = m.newInitialStates()
+	} else {
+		m.initial = m.sharedInitialStates()
+	}
+	m.Init = m.initial.distinct
+}
+
+func (m *Machine) sharedInitialStates() *initialStates {
+	shared.Lock()
+	defer shared.Unlock()
+	shared.lists = slices.DeleteFunc(shared.lists, func(p weak.Pointer[initialStates]) bool { return p.Value() == nil })
+	for _, p := range shared.lists {
+		if s := p.Value(); s != nil && len(s.distinct[0]) == m.StateBytes && m.declares(s.declared) {
+			return s
 		}
 	}
+	s := m.newInitialStates()
+	shared.lists = append(shared.lists, weak.Make(s))
+	return s
+}
+
+func (m *Machine) newInitialStates() *initialStates {
 	n, size := m.Spec.Inits, m.StateBytes
-	s := &m.initial
+	s := new(initialStates)
 	s.declared, s.distinct = Bytes(make([]uint64, n*size/wordBytes)), make([][]byte, 0, n)
 	s.slots, s.indexMask = make([]uint32, n+n/2+1), uint32(1)<<bits.Len(uint(n))-1
 	for i := range n {
@@ -58,7 +89,7 @@ func (m *Machine) addInitialStates(earlier []*Machine) {
 		}
 	}
 	s.distinct = slices.Clip(s.distinct)
-	m.Init = s.distinct
+	return s
 }
 
 // copyInitial copies the i-th initial state of the spec.
@@ -77,14 +108,25 @@ func (m *Machine) declares(states []byte) bool {
 	return same
 }
 
-// InitialBytes returns the memory that the initial states take on the Go heap: in the spec, in m, and in the abstract
-// machines that it refines.
-func (m *Machine) InitialBytes() int64 {
+// InitialBytes returns the memory that initial states take on the Go heap: those of m, of the first machine of its spec,
+// which [Builds] keeps, and of the abstract machines that these refine.
+func (m *Machine) InitialBytes() (bytes int64) {
 	const sliceBytes, slotBytes = 24, 6
-	bytes := int64(m.Spec.Inits) * int64(int(m.layout.size)+m.StateBytes+sliceBytes+slotBytes)
-	for _, p := range m.Properties {
-		if p.Refines != nil {
-			bytes += p.Refines.Abstract.InitialBytes()
+	machines, counted := []*Machine{m}, map[*initialStates]bool{}
+	if m.build != nil && m.build.of.first != m {
+		machines = append(machines, m.build.of.first)
+	}
+	for i := 0; i < len(machines); i++ {
+		n := machines[i]
+		bytes += int64(n.Spec.Inits) * int64(n.layout.size) // the list in the spec
+		if !counted[n.initial] {
+			counted[n.initial] = true
+			bytes += int64(n.Spec.Inits) * int64(n.StateBytes+sliceBytes+slotBytes)
+		}
+		for _, p := range n.Properties {
+			if p.Refines != nil {
+				machines = append(machines, p.Refines.Abstract)
+			}
 		}
 	}
 	return bytes

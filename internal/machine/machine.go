@@ -70,7 +70,7 @@ type Machine struct {
 	IgnoredKeys []string
 
 	layout  layout
-	initial initialStates
+	initial *initialStates
 	build   *build // nil if it does not come from Builds.Build
 }
 
@@ -189,8 +189,8 @@ func (m *Machine) Action(name string) int {
 const MaxInstances = 1 << 22
 
 // New returns the machine of a spec. The error lists all errors of the spec. The machine is nil
-// only if the state type is invalid. It may share memory with the earlier machines of the spec, which may be nil.
-func New(spec *Spec, config Configuration, earlier ...*Machine) (*Machine, error) {
+// only if the state type is invalid.
+func New(spec *Spec, config Configuration) (*Machine, error) {
 	l, err := layoutOf(spec.State)
 	if err != nil {
 		return nil, err
@@ -218,7 +218,7 @@ func New(spec *Spec, config Configuration, earlier ...*Machine) (*Machine, error
 			errs = append(errs, fmt.Errorf("symmetric set %s has %d members; want 1 to %d", y.Name, y.Members, MaxMembers))
 		}
 	}
-	m.addInitialStates(earlier)
+	m.addInitialStates()
 	for i := range m.Properties {
 		errs = append(errs, m.compile(&m.Properties[i]))
 	}

@@ -2,6 +2,7 @@ package bfs
 
 import (
 	"context"
+	"math/bits"
 	"slices"
 	"sync/atomic"
 
@@ -144,7 +145,8 @@ func (s *search) trailBytes() int64 {
 type filter = memory.Bits
 
 func (s *search) bitOf(f filter, state []byte) uint64 {
-	return s.set.Hash(memory.Words(state)) % uint64(len(f)*64)
+	bit, _ := bits.Mul64(s.set.Hash(memory.Words(state)), uint64(len(f)*64)) // faster than a remainder
+	return bit
 }
 
 // maxFilterWords is the maximum size of a filter: 256 KiB.

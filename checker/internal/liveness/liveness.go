@@ -28,7 +28,7 @@ import (
 
 // ErrLeaves is the reason why a property is incomplete although all states within the bound were
 // searched.
-var ErrLeaves = errors.New("nothing to check: every fair behaviour that could violate a temporal property leaves the bound")
+var ErrLeaves = machine.BoundError("nothing to check: every fair behaviour that could violate a temporal property leaves the bound")
 
 // Check checks a temporal property on the graph. exhausted is true if the search has expanded all states within the
 // bound. Otherwise the verdict can only be violated or incomplete.

@@ -2,7 +2,6 @@ package liveness
 
 import (
 	"context"
-	"errors"
 	"unsafe"
 
 	"mc/internal/machine"
@@ -11,7 +10,7 @@ import (
 
 // errPossibleBeyond is the reason why "always possible" is incomplete although all states within the bound were
 // searched.
-var errPossibleBeyond = errors.New("some state has no path to its goal within the bound")
+var errPossibleBeyond = machine.BoundError("some state has no path to its goal within the bound")
 
 // avoids is the monitor for "always possible", whose nodes are the states in which the predicate is false.
 var avoids, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { return true }).Eventually().Always())
