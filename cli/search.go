@@ -97,13 +97,14 @@ func (s *search) newResult() *result.Search {
 	return res
 }
 
-// processBytes is about the memory of mc without any state. It counts for at most a third of a limit.
+// processBytes is about the memory of mc without any state. A small limit could not be kept anyway, and
+// leaves 16 MiB or two thirds to the search.
 const processBytes = 18 << 20
 
 // run searches with the given options. The result has every property of s, also if the search fails.
 func (s *search) run(ctx context.Context, o checker.Options) *result.Search {
 	o.Properties = s.propertyIndices()
-	o.OtherMemory = min(processBytes, o.MaxMemory/3)
+	o.OtherMemory = min(processBytes, max(o.MaxMemory/3, o.MaxMemory-16<<20))
 	found := s.checkIsolated(ctx, o)
 	res := s.newResult()
 	res.Settle(found)

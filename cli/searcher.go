@@ -44,8 +44,9 @@ func newSearcher(a *app, fs *pflag.FlagSet) *searcher {
 	return c
 }
 
-// start sets c.ctx, which ends at the time limit or with a signal.
+// start sets c.ctx, which ends at the time limit or with a signal. It also limits the garbage on Go's heap.
 func (c *searcher) start() {
+	limitHeap(c.options.MaxMemory)
 	if c.ctx == nil {
 		c.ctx, c.cancel = c.untilSignal()
 	}

@@ -13,12 +13,18 @@ import (
 // one allocation, and machines that have the same ones share them: a command may build a spec, and with it each abstract
 // spec, several times.
 type initialStates struct {
-	declared []byte   // one after the other
-	distinct [][]byte // parts of declared
-	// slots is a hash table with linear probing. A slot is 0, or has an index into distinct plus 1 in the bits of
-	// indexMask, and bits of the hash in the others.
+	declared   []byte // one after the other
+	stateBytes int
+	// slots is a hash table with linear probing. A slot is 0, or has the index of a state's first declaration plus 1 in
+	// the bits of indexMask, and bits of the hash in the others.
 	slots     []uint32
 	indexMask uint32
+	// distinct returns parts of declared. They may take more memory than the rest, and abstract machines do without.
+	distinct func() [][]byte
+}
+
+func (s *initialStates) state(i int) []byte {
+	return s.declared[i*s.stateBytes:][:s.stateBytes:s.stateBytes]
 }
 
 // find returns the slot that has a state, or else the empty one for it, and the bits of the hash for that slot.
@@ -31,7 +37,7 @@ func (s *initialStates) find(state []byte) (slot *uint32, tag uint32) {
 			at = 0
 		}
 		slot = &s.slots[at]
-		if *slot == 0 || *slot&^s.indexMask == tag && string(s.distinct[*slot&s.indexMask-1]) == string(state) {
+		if *slot == 0 || *slot&^s.indexMask == tag && string(s.state(int(*slot&s.indexMask)-1)) == string(state) {
 			return slot, tag
 		}
 	}
@@ -51,22 +57,16 @@ var shared struct {
 
 const minShared = 1 << 10
 
-// addInitialStates sets m.Init.
-func (m *Machine) addInitialStates() {
-	if m.Spec.Inits < minShared {
-		m.initial = m.newInitialStates()
-	} else {
-		m.initial = m.sharedInitialStates()
-	}
-	m.Init = m.initial.distinct
-}
-
+// sharedInitialStates returns the initial states of the spec.
 func (m *Machine) sharedInitialStates() *initialStates {
+	if m.Spec.Inits < minShared {
+		return m.newInitialStates()
+	}
 	shared.Lock()
 	defer shared.Unlock()
 	shared.lists = slices.DeleteFunc(shared.lists, func(p weak.Pointer[initialStates]) bool { return p.Value() == nil })
 	for _, p := range shared.lists {
-		if s := p.Value(); s != nil && len(s.distinct[0]) == m.StateBytes && m.declares(s.declared) {
+		if s := p.Value(); s != nil && s.stateBytes == m.StateBytes && m.declares(s.declared) {
 			return s
 		}
 	}
@@ -76,19 +76,29 @@ func (m *Machine) sharedInitialStates() *initialStates {
 }
 
 func (m *Machine) newInitialStates() *initialStates {
-	n, size := m.Spec.Inits, m.StateBytes
-	s := new(initialStates)
-	s.declared, s.distinct = Bytes(make([]uint64, n*size/wordBytes)), make([][]byte, 0, n)
-	s.slots, s.indexMask = make([]uint32, n+n/2+1), uint32(1)<<bits.Len(uint(n))-1
+	n := m.Spec.Inits
+	s := &initialStates{
+		declared: Bytes(make([]uint64, n*m.StateBytes/wordBytes)), stateBytes: m.StateBytes,
+		slots: make([]uint32, n+n/2+1), indexMask: uint32(1)<<bits.Len(uint(n)) - 1,
+	}
+	repeated := make([]bool, n)
 	for i := range n {
-		state := s.declared[i*size:][:size:size]
-		m.copyInitial(state, i)
-		if slot, tag := s.find(state); *slot == 0 {
-			s.distinct = append(s.distinct, state)
-			*slot = tag | uint32(len(s.distinct))
+		m.copyInitial(s.state(i), i)
+		slot, tag := s.find(s.state(i))
+		repeated[i] = *slot != 0
+		if !repeated[i] {
+			*slot = tag | uint32(i+1)
 		}
 	}
-	s.distinct = slices.Clip(s.distinct)
+	s.distinct = sync.OnceValue(func() [][]byte {
+		all := make([][]byte, 0, n)
+		for i := range n {
+			if !repeated[i] {
+				all = append(all, s.state(i))
+			}
+		}
+		return slices.Clip(all)
+	})
 	return s
 }
 
@@ -111,7 +121,7 @@ func (m *Machine) declares(states []byte) bool {
 // InitialBytes returns the memory that initial states take on the Go heap: those of m, of the first machine of its spec,
 // which [Builds] keeps, and of the abstract machines that these refine.
 func (m *Machine) InitialBytes() (bytes int64) {
-	const sliceBytes, slotBytes = 24, 6
+	const sliceBytes, indexBytes = 24, 7
 	machines, counted := []*Machine{m}, map[*initialStates]bool{}
 	if m.build != nil && m.build.of.first != m {
 		machines = append(machines, m.build.of.first)
@@ -121,7 +131,7 @@ func (m *Machine) InitialBytes() (bytes int64) {
 		bytes += int64(n.Spec.Inits) * int64(n.layout.size) // the list in the spec
 		if !counted[n.initial] {
 			counted[n.initial] = true
-			bytes += int64(n.Spec.Inits) * int64(n.StateBytes+sliceBytes+slotBytes)
+			bytes += int64(n.Spec.Inits)*int64(n.StateBytes+indexBytes) + int64(len(n.Init))*sliceBytes
 		}
 		for _, p := range n.Properties {
 			if p.Refines != nil {

@@ -191,6 +191,11 @@ const MaxInstances = 1 << 22
 // New returns the machine of a spec. The error lists all errors of the spec. The machine is nil
 // only if the state type is invalid.
 func New(spec *Spec, config Configuration) (*Machine, error) {
+	return newMachine(spec, config, false)
+}
+
+// newMachine is like New, but leaves Init of an abstract machine empty.
+func newMachine(spec *Spec, config Configuration, abstract bool) (*Machine, error) {
 	l, err := layoutOf(spec.State)
 	if err != nil {
 		return nil, err
@@ -218,7 +223,10 @@ func New(spec *Spec, config Configuration) (*Machine, error) {
 			errs = append(errs, fmt.Errorf("symmetric set %s has %d members; want 1 to %d", y.Name, y.Members, MaxMembers))
 		}
 	}
-	m.addInitialStates()
+	m.initial = m.sharedInitialStates()
+	if !abstract {
+		m.Init = m.initial.distinct()
+	}
 	for i := range m.Properties {
 		errs = append(errs, m.compile(&m.Properties[i]))
 	}

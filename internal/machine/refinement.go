@@ -13,7 +13,7 @@ import (
 // Refinement compares the steps of a machine with those of an abstract one, which must allow each of them, and each
 // initial state.
 type Refinement struct {
-	Abstract *Machine
+	Abstract *Machine // without Init
 	// mapping writes the abstract state for s to a, which is zero.
 	mapping func(s, a unsafe.Pointer)
 	finders *sync.Pool
@@ -22,11 +22,11 @@ type Refinement struct {
 // NewRefinement returns a refinement of the abstract spec. The mapping writes the abstract state for s to a. It
 // returns an error if that spec is invalid, or has fairness conditions that mc cannot check.
 func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refinement, error) {
-	m, err := New(abstract, Configuration{})
+	m, err := newMachine(abstract, Configuration{}, true)
 	if err != nil {
 		return nil, err
 	}
-	if len(m.Init) == 0 {
+	if abstract.Inits == 0 {
 		return nil, errors.New("it has no initial state when Refines is called")
 	}
 	for i, a := range m.Actions {
