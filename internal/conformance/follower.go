@@ -13,7 +13,6 @@ package conformance
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -270,23 +269,9 @@ func (f *Follower) argumentIs(
 	return printsAs(actual, text)
 }
 
-// printsAs reports whether traces or package record print a value as text. The text may also have the blank fields
-// that they leave out.
+// printsAs reports whether traces or package record print a value as text.
 func printsAs(value any, text string) bool {
-	if value == nil {
-		return false
-	}
-	short := machine.Text(value)
-	return short == text || fmt.Sprint(value) == text || len(text) > len(short) && withoutBlanks(text) == withoutBlanks(short)
-}
-
-var blankField = regexp.MustCompile(`, [\w.]+: (0|false|none|\{\}|\[(0(, 0)*)?\])([,}])`)
-
-func withoutBlanks(text string) string {
-	for blankField.MatchString(text) {
-		text = blankField.ReplaceAllString(text, "$4")
-	}
-	return text
+	return value != nil && (machine.PrintsAs(value, text) || fmt.Sprint(value) == text)
 }
 
 // Behaviour returns a behaviour that explains all events so far.

@@ -3,6 +3,7 @@ package conformance
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -67,6 +68,14 @@ func CheckRun(m *machine.Machine, internal []string, properties []int, files ...
 	checked := *search // after a hang, the goroutine may still write to it
 	if fault := supervise.Run(m, workers, stepTimeout, func() { g.check(&checked) }); fault != nil {
 		return nil, fault
+	}
+	if checked.Given.Trace != nil {
+		describe.ShortenMessages(context.Background(), checked.Given.Trace)
+	}
+	for _, r := range checked.Results {
+		if r.Trace != nil {
+			describe.ShortenMessages(context.Background(), r.Trace)
+		}
 	}
 	return &checked, nil
 }

@@ -230,7 +230,7 @@ func TestGivenRunTooMany(t *testing.T) {
 }
 
 // TestGivenRunKinds has a refinement that does not allow one initial state, properties that a finite run can refute, a
-// bound on internal steps, and a message with blank fields.
+// bound on internal steps, and a message with fields that are zero.
 func TestGivenRunKinds(t *testing.T) {
 	type message struct{ Kind, From, To uint8 }
 	type state struct {
@@ -262,6 +262,10 @@ func TestGivenRunKinds(t *testing.T) {
 	}), model.Selection{})
 	parameter := m.Actions[2].Params[0].Name
 	take := `{"action":"Take","args":{"` + parameter + `":"{Kind: 1, From: 0, To: 1}"}}` + "\n"
+	typo := File{"f", strings.NewReader(strings.Replace(take, "From", "Form", 1))}
+	if _, err := CheckRun(m, nil, nil, typo); !strings.HasPrefix(fmt.Sprint(err), "f:1: no such field of message: Form") {
+		t.Errorf("got %v, want an unknown field", err)
+	}
 	for _, c := range []struct {
 		file     string
 		internal []string

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -320,6 +322,9 @@ func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
 			continue
 		}
 		text := spelling(p, fmt.Sprint(value))
+		if err := checkRecord(p, text); err != nil {
+			return in, err
+		}
 		// The elements of a collection depend on the state, so only other values can be checked here.
 		if !a.IsElement(i) && !slices.Contains(p.Values, text) {
 			return in, &machine.NameError{Kind: machine.NameKind("value of " + p.Name), Name: text, Have: p.Values}
@@ -330,6 +335,30 @@ func instance(a *machine.Action, args record.Values) (machine.Instance, error) {
 		return in, checkNames(machine.NameKind("parameter of "+a.Name), args, names)
 	}
 	return in, nil
+}
+
+var (
+	innerValue = regexp.MustCompile(`\{[^{}]*\}`)
+	fieldName  = regexp.MustCompile(`(?:^|, )([\w.]+): `)
+)
+
+// checkRecord returns an error if the values of a parameter are records, and text names a field that they lack.
+func checkRecord(p machine.Domain, text string) error {
+	example := reflect.Zero(p.Typed.Type().Elem()).Interface()
+	var names []string
+	for _, f := range machine.RecordFields(example) {
+		names = append(names, f.Name)
+	}
+	text = strings.TrimPrefix(text, "{")
+	for innerValue.MatchString(text) {
+		text = innerValue.ReplaceAllString(text, "")
+	}
+	for _, match := range fieldName.FindAllStringSubmatch(text, -1) {
+		if names != nil && !slices.Contains(names, match[1]) {
+			return &machine.NameError{Kind: machine.NameKind("field of " + p.Name), Name: match[1], Have: names}
+		}
+	}
+	return nil
 }
 
 // spelling converts a value of a parameter from the text that a program has recorded to the text in traces. The two

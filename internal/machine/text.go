@@ -25,8 +25,7 @@ func Addressable(value any) reflect.Value {
 }
 
 // TextOf returns a value as traces print it: [1, 2] for an array, and {From: 0, To: 1} for a struct, unless the type
-// has a String method. It leaves out the fields with the tag show:"-", and the blank ones except the first. v must be
-// addressable.
+// has a String method. It leaves out the fields with the tag show:"-". v must be addressable.
 func TextOf(v reflect.Value) string {
 	// v.Interface panics for an unexported field, but not for a new Value at the same address.
 	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem()
@@ -39,47 +38,66 @@ func TextOf(v reflect.Value) string {
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
 	case v.Kind() == reflect.Struct:
-		return "{" + strings.Join(appendFields(nil, v.Type(), "", v), ", ") + "}"
+		for _, f := range appendFields(nil, v.Type(), "", v) {
+			parts = append(parts, f.String())
+		}
+		return "{" + strings.Join(parts, ", ") + "}"
 	}
 	return Escape(fmt.Sprint(v.Interface()))
 }
 
-// appendFields appends the texts of the fields of v, which is a struct of the type outer, or is embedded in one under
+// RecordField is a field of a record: of a struct that has no String method.
+type RecordField struct {
+	Name, Text string
+	Zero       bool
+}
+
+func (f RecordField) String() string { return f.Name + ": " + f.Text }
+
+// RecordFields returns the fields that [Text] prints for a record, and nil for other values.
+func RecordFields(value any) []RecordField {
+	t := reflect.TypeOf(value)
+	if t == nil || t.Kind() != reflect.Struct || t.Implements(stringer) {
+		return nil
+	}
+	return appendFields(nil, t, "", Addressable(value))
+}
+
+// PrintsAs reports whether text is the [Text] of a value. For a record, it may leave out fields that are zero.
+func PrintsAs(value any, text string) bool {
+	fields := RecordFields(value)
+	if fields == nil {
+		return Text(value) == text
+	}
+	rest, separator := text, "{"
+	for _, f := range fields {
+		after, has := strings.CutPrefix(rest, separator+f.String())
+		if has && (after == "}" || strings.HasPrefix(after, ", ")) {
+			rest, separator = after, ", "
+		} else if !f.Zero {
+			return false
+		}
+	}
+	return rest == "}" && separator != "{" || text == "{}"
+}
+
+// appendFields appends the fields of v, which is a struct of the type outer, or is embedded in one under
 // the given path. Embedded fields have their path only if their name alone is ambiguous.
-func appendFields(texts []string, outer reflect.Type, path string, v reflect.Value) []string {
+func appendFields(fields []RecordField, outer reflect.Type, path string, v reflect.Value) []RecordField {
 	for f, field := range v.Fields() {
 		switch {
 		case f.Name == "_" || f.Tag.Get("show") == "-":
 		case f.Anonymous && f.Type.Kind() == reflect.Struct && !f.Type.Implements(stringer):
-			texts = appendFields(texts, outer, path+f.Name+".", field)
-		case texts == nil || !blank(field):
+			fields = appendFields(fields, outer, path+f.Name+".", field)
+		default:
 			name := f.Name
 			if promoted, ok := outer.FieldByName(name); !ok || len(promoted.Index) != strings.Count(path, ".")+1 {
 				name = path + name
 			}
-			texts = append(texts, name+": "+TextOf(field))
+			fields = append(fields, RecordField{name, TextOf(field), field.IsZero()})
 		}
 	}
-	return texts
-}
-
-// blank reports whether v is zero, false or empty, so that a reader does not miss it. The zero of a named type is
-// an identifier or a constant like any other, so a value that contains one is not blank.
-func blank(v reflect.Value) bool { return v.IsZero() && !zeroHasName(v.Type()) }
-
-func zeroHasName(t reflect.Type) bool {
-	switch {
-	case CollectionOf(t) != NoCollection, IsOptional(t):
-	case t.Kind() == reflect.Array:
-		return zeroHasName(t.Elem())
-	case t.Kind() == reflect.Struct:
-		for f := range t.Fields() {
-			if f.Tag.Get("show") != "-" && zeroHasName(f.Type) {
-				return true
-			}
-		}
-	}
-	return (IsInteger(t) || t.Kind() == reflect.Bool) && t.PkgPath() != ""
+	return fields
 }
 
 // Escape replaces bytes that are not valid UTF-8 by escapes such as \xff. JSON cannot

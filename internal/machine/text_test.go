@@ -16,22 +16,16 @@ func TestZeroIdentifiersArePrinted(t *testing.T) {
 		Term             uint8
 		Granted          bool
 	}
-	if got, want := machine.Text(vote{Voter: 1}), "{Voter: 1, Candidate: 0}"; got != want {
+	if got, want := machine.Text(vote{Voter: 1}), "{Voter: 1, Candidate: 0, Term: 0, Granted: false}"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	type message struct {
-		Kind, Size uint8
-		vote
-		Best   vote
-		Route  [2]client
-		Sizes  [2]uint8
-		Acks   model.Seq[client, [2]client]
-		Leader model.Optional[client]
-		Last   model.Optional[client]
-	}
-	want := "{Kind: 0, Voter: 0, Candidate: 0, Best: {Voter: 0, Candidate: 0}, Route: [0, 0], Last: 0}"
-	if got := machine.Text(message{Last: model.Some[client](0)}); got != want {
-		t.Errorf("got %s, want %s", got, want)
+	for text, want := range map[string]bool{
+		"{Voter: 0, Candidate: 1, Term: 0, Granted: false}": true, "{Candidate: 1}": true, "{Candidate: 1, Granted: false}": true,
+		"{}": false, "{Voter: 0}": false, "{Candidate: 10}": false, "{Candidate: 1, Term: 1}": false, "{Candidate: 1": false,
+	} {
+		if got := machine.PrintsAs(vote{Candidate: 1}, text); got != want {
+			t.Errorf("%s: got %v, want %v", text, got, want)
+		}
 	}
 	m, err := model.Define("votes", "", func(*model.Config) *model.Spec[vote] {
 		return &model.Spec[vote]{Init: []vote{{}}, Actions: []model.Action[vote]{model.Do("Stay", func(*vote) {})}}
@@ -71,7 +65,7 @@ func TestTextOfAmbiguousFields(t *testing.T) {
 		Vote vote
 	}
 	got := machine.Text(message{Request: Request{Index: 2}, Reply: Reply{Term: 1}})
-	if want := "{To: 0, Index: 2, Reply.Term: 1, Vote: false}"; got != want {
+	if want := "{To: 0, Request.Term: 0, Index: 2, Reply.Term: 1, Vote: false}"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -29,7 +29,7 @@ func AddTraces(ctx context.Context, r *result.Search, mostSteps int) {
 	ctx, release := supervise.Prolong(ctx, grace)
 	defer release()
 	if r.Fault != nil {
-		r.FaultTrace = newTrace(r, r.Fault, mostSteps)
+		r.FaultTrace = newTrace(ctx, r, r.Fault, mostSteps)
 	}
 	for i := range r.Results {
 		if res := &r.Results[i]; res.Behaviour != nil {
@@ -40,7 +40,7 @@ func AddTraces(ctx context.Context, r *result.Search, mostSteps int) {
 
 func addTrace(ctx context.Context, r *result.Search, res *result.Result, mostSteps int) {
 	m, b := r.Machine, res.Behaviour
-	t := newTrace(r, b, mostSteps)
+	t := newTrace(ctx, r, b, mostSteps)
 	t.Property, t.Meaning, t.Kind = res.Property, res.Meaning, res.Kind
 	t.Verdict, t.Expected = res.Verdict, res.Expected
 	if res.Kind == machine.AlwaysPossible && (!r.Exhausted || r.Cut > 0 || r.Incomplete != "") {
@@ -53,52 +53,33 @@ func addTrace(ctx context.Context, r *result.Search, res *result.Result, mostSte
 	property := m.Property(res.Property)
 	t.Lasts = describe.Lasts(m, property, b.States[b.Steps()])
 	if m.Properties[property].Refines != nil {
-		t.Why = why(ctx, m, property, b)
+		t.Why = describe.Guarded(ctx, m, func(w *machine.Worker) []string { return describe.Why(w, property, b) })
 	}
 }
 
 // newTrace returns the steps of a behaviour of r as text.
-func newTrace(r *result.Search, b *machine.Behaviour, mostSteps int) *result.Trace {
+func newTrace(ctx context.Context, r *result.Search, b *machine.Behaviour, mostSteps int) *result.Trace {
 	m := r.Machine
 	if !r.SpecReturns() {
 		m = m.Concrete()
 	}
 	t := describe.TraceOfEnd(m, b, mostSteps)
+	if r.SpecReturns() {
+		describe.ShortenMessages(ctx, t)
+	}
 	t.Shortest = b.Loop == machine.NoLoop && r.Simulation == nil
 	return t
-}
-
-// why returns the result of describe.Why, or nil if a call of the spec's code in it does not return, or if ctx ends
-// first.
-func why(ctx context.Context, m *machine.Machine, property int, b *machine.Behaviour) []string {
-	if ctx.Err() != nil {
-		return nil
-	}
-	done := make(chan []string, 1)
-	go func() {
-		defer close(done)
-		// A panic in an explanation must not lose the verdicts.
-		defer func() { _ = recover() }()
-		w := m.NewWorker()
-		var results []string
-		fault := supervise.Run(m, []*machine.Worker{w}, supervise.ExplainTimeout, func() { results = describe.Why(w, property, b) })
-		if fault == nil {
-			done <- results
-		}
-	}()
-	select {
-	case results := <-done:
-		return results
-	case <-ctx.Done():
-		return nil
-	}
 }
 
 // Explain returns the trace of any behaviour of m. If the behaviour violates the property with the given index, or
 // reaches that witness, the trace is explained like one from [AddTraces]. The index is -1 for no property.
 func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, property int) *result.Trace {
 	if property < 0 || m.Verify(b, machine.Goal{Property: property}) != nil {
-		return describe.Trace(m, b)
+		t := describe.Trace(m, b)
+		if b.Fault == nil {
+			describe.ShortenMessages(ctx, t)
+		}
+		return t
 	}
 	p, search := &m.Properties[property], result.NewSearch(m, []int{property})
 	search.Results[0] = result.New(p, result.IfFound(p.Kind))
